@@ -39,6 +39,13 @@ func (s *Service) writeBilling(ctx context.Context, req *clusterpb.BillingReques
 		answer = func(tx *store.ReadTx) (any, error) { return s.visibleTo(ctx, tx).PaymentRequest(r.Number) }
 	case invoice.WhatRequests:
 		answer = func(tx *store.ReadTx) (any, error) { return s.paymentRequests(ctx, tx, req) }
+	case invoice.WhatCustomer:
+		number, _ := strconv.ParseUint(r.Number, 10, 64) // no customer has the number 0
+		answer = func(tx *store.ReadTx) (any, error) {
+			return s.visibleTo(ctx, tx).Customer(number, registry.ContactID(req.GetContact()))
+		}
+	case invoice.WhatLayout:
+		answer = func(tx *store.ReadTx) (any, error) { return tx.BankLayout(), nil }
 	case invoice.WhatRevenue:
 		answer = func(tx *store.ReadTx) (any, error) {
 			for !s.ledger.ReadOn(tx, ledgerStepRows) && ctx.Err() == nil {

@@ -26,7 +26,8 @@ func (s *Service) HouseOrder(ctx context.Context, req *clusterpb.HouseOrderReque
 		return nil
 	})
 	if err == nil && len(req.GetFrame()) > 0 {
-		out.Frame = s.exchange(ctx, registry.RegistrarID(out.GetRegistrarId()), cluster.Caller(ctx).Name, req.GetReason(), req.GetFrame())
+		frame, result := s.exchange(ctx, registry.RegistrarID(out.GetRegistrarId()), cluster.Caller(ctx).Name, req.GetReason(), req.GetFrame())
+		out.Frame, out.IsGift = frame, result.GetIsGift()
 	}
 	return out, err
 }

@@ -34,7 +34,7 @@ func bankRoutes() []route {
 type bankStatementInput struct {
 	File      string   `json:"file" max:"250000" example:"ZGF0ZSxhbW91bnQsY3VycmVuY3ksdGV4dCxiYWxhbmNlCjIwMjctMDMtMDEsNS4wMCxFVVIseCw1LjAwCg==" doc:"The camt.053 or CSV file, in base64."`
 	Encoding  string   `json:"encoding,omitempty" doc:"The encoding of a file that is not in UTF-8 or UTF-16, such as windows-1252."`
-	Columns   []string `json:"columns,omitempty" doc:"For CSV: FIELD=HEADING for each column whose heading is not the name of its field."`
+	Columns   []string `json:"columns,omitempty" doc:"For CSV: FIELD=HEADING for each column whose heading is not the name of its field. The default is those of the last import."`
 	Currency  string   `json:"currency,omitempty" doc:"For CSV: the currency, if no column has it."`
 	DateOrder string   `json:"date_order,omitempty" enum:"dmy,mdy" doc:"For CSV: the order of dates such as 03/04/2027."`
 	Opening   string   `json:"opening,omitempty" example:"0.00" doc:"For CSV: the balance before the first payment."`
@@ -56,9 +56,13 @@ func (in *bankStatementInput) plan(c *call) (file *bankfile.File, plan *invoice.
 	if err != nil {
 		return nil, nil, invalid("file", "want the file in base64")
 	}
+	var last store.BankLayout
+	if err := c.view(func(tx *store.ReadTx) error { last = tx.BankLayout(); return nil }); err != nil {
+		return nil, nil, err
+	}
 	file, err = bankfile.Read(content, bankfile.Options{
 		Encoding: in.Encoding, Columns: in.Columns, Currency: in.Currency, DateOrder: in.DateOrder, Opening: in.Opening, Closing: in.Closing, Unchecked: in.Unchecked,
-		DecimalMark: in.DecimalMark, Account: in.Account,
+		DecimalMark: in.DecimalMark, Account: in.Account, Last: func() store.BankLayout { return last },
 	})
 	if err == nil {
 		err = c.view(func(tx *store.ReadTx) (err error) { plan, err = invoice.PlanImport(tx, file.Import); return err })
@@ -139,7 +143,7 @@ type dismissBankPaymentInput struct {
 
 type assignBankPaymentInput struct {
 	dismissBankPaymentInput
-	Registrar   string `json:"registrar" example:"registrar-a" doc:"Its id, or the reference of a direct customer's payment request."`
+	Registrar   string `json:"registrar" example:"registrar-a" doc:"Its id, or the reference of a direct customer's payment request, or one of her domain names."`
 	DiffersFrom uint64 `json:"differs_from,omitempty" doc:"The last of the ledger rows that look like this payment, if none of them is it."`
 }
 

@@ -14,17 +14,21 @@ func paymentRequestRoutes() []route {
 	staff, books := calls.AccessTo(clusterpb.Admin_Billing_FullMethodName).ForStaff(), calls.AccessToSend(&fsmpb.BillingBook{})
 	return []route{
 		handle("GET "+all, "listPaymentRequests", "List the payment requests to direct customers", staff, listPaymentRequests),
-		handle("POST "+all, "createPaymentRequest", "Ask a direct customer to pay for a renewal or a restore",
+		handle("POST "+all, "createPaymentRequest", "Ask a direct customer to pay for a renewal, a restore or a new name",
 			calls.AccessToSend(&fsmpb.BillingRequest{}), createPaymentRequest).created(),
 		handle("GET "+one, "getPaymentRequest", "Show a payment request with its payments and invoices", staff, getPaymentRequest),
 		handle("POST "+one+"/payments", "payRequest", "Book a direct customer's payment", books, payRequest).created().
-			explained("Once the request is covered, its names are registered, renewed or restored within seconds."),
+			explained("Once the request is covered, its names are registered, renewed or restored within seconds. " +
+				"A payment that cannot be placed for certain is not refused: it waits for staff, and the status is pending."),
 		handle("POST "+one+"/repayments", "repayRequest", "Record that a direct customer got money back", books, repayRequest).created(),
+		handle("GET /v1/customers/{number}", "getCustomer", "Show a direct customer with her contacts and her account", staff, getCustomer),
+		handle("POST /v1/customers/{number}/join", "joinCustomer", "Make a direct customer a part of another", calls.AccessToSend(&fsmpb.CustomerJoin{}), joinCustomer).
+			explained("Her contacts, requests, invoices and money go to the other. This cannot be undone."),
 	}
 }
 
 type listPaymentRequestsInput struct {
-	Show    string `query:"show" enum:"open,overdue,credit" doc:"The default is open. An overdue one has an expired name, and credit lists all with a balance."`
+	Show    string `query:"show" enum:"open,overdue,held,credit" doc:"The default is open. An overdue one has an expired name, a held one a name that waits for the books, and credit lists all with a balance."`
 	Contact string `query:"contact" doc:"All requests of this registrant instead, the newest first."`
 	paging
 }
@@ -50,13 +54,14 @@ func listPaymentRequests(c *call, in *listPaymentRequestsInput) (*Page[invoice.P
 }
 
 type createPaymentRequestInput struct {
-	Names  []registry.DomainName `json:"names" doc:"Names of one registrant. One that is deleted is restored."`
-	Years  uint32                `json:"years,omitempty" max:"10" doc:"The default, and the meaning of 0, is the TLD's shortest period."`
-	Reason string                `json:"reason,omitempty"`
+	Names      []registry.DomainName `json:"names" doc:"Names of one registrant. One that is deleted is restored."`
+	Years      uint32                `json:"years,omitempty" max:"10" doc:"The default, and the meaning of 0, is the TLD's shortest period."`
+	Registrant string                `json:"registrant,omitempty" doc:"With this contact of the house registrar, the names are free ones to register for it."`
+	Reason     string                `json:"reason,omitempty"`
 }
 
 func createPaymentRequest(c *call, in *createPaymentRequestInput) (*Outcome, error) {
-	request := &fsmpb.BillingRequest{Years: in.Years}
+	request := &fsmpb.BillingRequest{Years: in.Years, Registrant: in.Registrant}
 	for _, name := range in.Names {
 		request.Names = append(request.Names, string(name))
 	}
@@ -75,7 +80,7 @@ func getPaymentRequest(c *call, in *paymentRequestPath) (r *invoice.PaymentReque
 type requestPaymentInput struct {
 	paymentRequestPath
 	Amount      string `json:"amount" example:"24.20" doc:"What the customer paid or got, before any fee of the provider."`
-	Currency    string `json:"currency" pattern:"^[A-Z]{3}$" example:"EUR" doc:"It must be that of the request."`
+	Currency    string `json:"currency" pattern:"^[A-Z]{3}$" example:"EUR" doc:"A payment in another currency than the request's waits for staff."`
 	Reference   string `json:"reference" max:"140" example:"card-4711" doc:"That of the provider or the bank. It can be booked only once, ever."`
 	BookedOn    string `json:"booked_on,omitempty" doc:"The day of the payment. The default is today."`
 	DiffersFrom uint64 `json:"differs_from,omitempty" doc:"The last of the ledger rows that look like this payment, if none of them is it."`
@@ -86,9 +91,9 @@ func (in *requestPaymentInput) book(c *call, isRepayment bool) (*Outcome, error)
 	if in.Reference == "" {
 		return nil, invalid("reference", "give the reference of the payment, so that a repeated call books nothing twice")
 	}
-	r, err := getPaymentRequest(c, &in.paymentRequestPath)
-	if err != nil {
-		return nil, err
+	r := &invoice.PaymentRequest{Reference: invoice.TypedPayer(in.Request)}
+	if !registry.IsRequestReference(r.Reference) { // the state machine knows what to do with one that it does not have
+		return nil, notFound("payment request", in.Request)
 	}
 	command, err := r.Booking(&fsmpb.BillingBook{Currency: in.Currency, Reference: in.Reference, BookedOn: in.BookedOn, DiffersFromRow: in.DiffersFrom}, in.Amount, isRepayment)
 	if err != nil {
@@ -100,3 +105,22 @@ func (in *requestPaymentInput) book(c *call, isRepayment bool) (*Outcome, error)
 func payRequest(c *call, in *requestPaymentInput) (*Outcome, error) { return in.book(c, false) }
 
 func repayRequest(c *call, in *requestPaymentInput) (*Outcome, error) { return in.book(c, true) }
+
+type customerPath struct {
+	Number uint64 `path:"number" example:"1" doc:"The number of the customer, which her payment requests have."`
+}
+
+func getCustomer(c *call, in *customerPath) (customer *invoice.Customer, err error) {
+	err = c.readVisible(func(v *visible.View) (err error) { customer, err = v.Customer(in.Number, ""); return err })
+	return customer, err
+}
+
+type joinCustomerInput struct {
+	customerPath
+	Into   uint64 `json:"into" example:"2" doc:"The number of the customer who she is."`
+	Reason string `json:"reason,omitempty"`
+}
+
+func joinCustomer(c *call, in *joinCustomerInput) (*Outcome, error) {
+	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_CustomerJoin{CustomerJoin: &fsmpb.CustomerJoin{From: in.Number, Into: in.Into}}})
+}

@@ -100,6 +100,8 @@ func rightsOfBank() []right {
 		{"GET /v1/payment-requests/RF00", "", "billing requests RF00", ""},
 		{"POST /v1/payment-requests/RF00/payments", `{"amount": "5", "currency": "EUR", "reference": "R"}`, "/billing/requests/pay", ""},
 		{"POST /v1/payment-requests/RF00/repayments", `{"amount": "5", "currency": "EUR", "reference": "R"}`, "/billing/requests/repay", ""},
+		{"GET /v1/customers/1", "", "billing customer 1", ""},
+		{"POST /v1/customers/1/join", `{"into": 2}`, "billing join 1 2", ""},
 		{"GET /v1/revenue", "", "billing revenue", ""},
 		{"GET /v1/registrars/registrar-a/promotions", "", "/registrars/registrar-a/promotions", ""},
 		{"GET /v1/tlds/example/promotions", "", "tld show example", ""},

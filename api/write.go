@@ -54,6 +54,8 @@ type Outcome struct {
 	CreditNote     string            `json:"credit_note,omitempty" doc:"The number of the credit note that a booking issued."`
 	PaymentRequest string            `json:"payment_request,omitempty" doc:"The reference of the payment request that was made."`
 	LedgerRow      uint64            `json:"ledger_row,omitempty" doc:"The number of a booking in the ledger."`
+	WaitingPayment uint64            `json:"waiting_payment,omitempty" doc:"The number under which a payment that could not be placed waits for staff."`
+	Note           string            `json:"note,omitempty" doc:"It is set if an order of staff gave a billed name time without asking its holder to pay."`
 	Balance        string            `json:"balance,omitempty" doc:"The balance after a booking."`
 	CheckedFields  []string          `json:"checked_fields,omitempty" doc:"The fields that a check, or a request for one, is about."`
 	AbuseReport    string            `json:"abuse_report,omitempty" doc:"The reference of a new abuse report."`
@@ -79,7 +81,9 @@ func (c *call) outcomeOf(result *fsmpb.Result) (*Outcome, error) {
 		out.Charged = registry.FormatAmount(result.GetChargedMinor(), out.Currency)
 	}
 	out.CreditNote, out.AbuseReport = result.GetInvoice(), result.GetAbuseReport()
-	out.PaymentRequest = result.GetPaymentRequest()
+	if out.PaymentRequest, out.WaitingPayment = result.GetPaymentRequest(), result.GetWaitingPayment(); result.GetIsGift() {
+		out.Note = core.GiftNote
+	}
 	if out.LedgerRow = result.GetLedgerRow(); out.LedgerRow != 0 {
 		out.Balance, out.Currency = registry.FormatAmount(result.GetAccount().GetBalanceMinor(), result.GetAccount().GetCurrency()), result.GetAccount().GetCurrency()
 	}

@@ -71,8 +71,11 @@ func paymentRow(p *invoice.BankPayment, mayDecide bool) row {
 	}}
 	if mayDecide && p.State != string(store.BankBooked) {
 		r.Key, r.Cells[len(r.Cells)-1] = key, cell{Text: "Assign", URL: withQuery("/billing/assign", "key", key, "to", p.Registrar)}
-		if p.Request != "" {
-			r.Cells[len(r.Cells)-1].URL = withQuery("/billing/assign", "key", key, "request", p.Request)
+		if to := cmp.Or(p.Request, p.Name); to != "" { // nothing is left to fill in
+			r.Cells[len(r.Cells)-1].URL = withQuery("/billing/assign", "key", key, "request", to, "preview", "1")
+		}
+		if p.Name != "" {
+			r.Cells[len(r.Cells)-1].Text = "Assign to " + displayOrderName(p.Name)
 		}
 	}
 	return r
@@ -84,7 +87,7 @@ func importStatement(req *request) (*change, error) {
 		Back: paymentsPath,
 		Fields: []field{
 			{Name: "file", Label: "Statement", Hint: "camt.053 or CSV.", Kind: fieldFile, Required: true},
-			{Name: "columns", Label: "Columns of a CSV file", Hint: "A line FIELD=HEADING for each. The fields are " + strings.Join(bankfile.Fields(), ", ") + ".", Kind: fieldLines, Mono: true},
+			{Name: "columns", Label: "Columns of a CSV file", Hint: "A line FIELD=HEADING for each, or nothing for those of the last import. The fields are " + strings.Join(bankfile.Fields(), ", ") + ".", Kind: fieldLines, Mono: true},
 			{Name: "currency", Label: "Currency", Hint: "If no column has it."},
 			{Name: "date-order", Label: "Order of dates", Kind: fieldSelect, Options: []option{{"", "2027-03-31 or 31.03.2027"}, {"dmy", "Day first: 31/03/2027"}, {"mdy", "Month first: 03/31/2027"}}},
 			{Name: "decimal-mark", Label: "Decimal mark", Kind: fieldSelect, Options: []option{
@@ -119,6 +122,11 @@ func (req *request) planStatement() (*plan, error) {
 	if o.Unchecked {
 		line = append(line, "--unchecked")
 	}
+	var last store.BankLayout
+	if err := req.view(func(tx *store.ReadTx) error { last = tx.BankLayout(); return nil }); err != nil {
+		return nil, err
+	}
+	o.Last = func() store.BankLayout { return last }
 	file, err := bankfile.Read(req.file("file"), o)
 	if err != nil {
 		return nil, err
@@ -205,13 +213,13 @@ func assignPayments(req *request) (*change, error) {
 		Head: head{Title: "Assign payments", Subtitle: "A debit or a reversal is taken from the registrar's account.", Crumbs: paymentCrumbs()}, Back: paymentsPath,
 		Fields: []field{
 			{Name: "key", Kind: fieldHidden}, {Name: "to", Label: "Registrar", Kind: fieldSelect, Options: choices},
-			{Name: "request", Label: "Or a payment request", Hint: "The reference that a direct customer should have quoted.", Mono: true},
+			{Name: "request", Label: "Or a direct customer", Hint: "The reference that she should have quoted, or her domain name.", Mono: true},
 			{Name: "differs", Label: "Possible duplicates", Kind: fieldTicks, Options: []option{{"yes", "I have checked that they are other payments"}}},
 		},
 		Plan: func() (*plan, error) {
 			switch to, request := req.value("to"), invoice.TypedPayer(req.value("request")); {
 			case to == "" && request == "":
-				return &plan{Notes: []string{"Choose a registrar, or give a payment request."}}, nil
+				return &plan{Notes: []string{"Choose a registrar, or give a payment request or a domain name."}}, nil
 			case to != "" && request != "":
 				return nil, invalid("request", "Give either a registrar or a payment request")
 			default:
@@ -256,6 +264,9 @@ func (req *request) planDecisions(verb, registrar string) (*plan, error) {
 				p.Commands = append(p.Commands, payment.Decision(registrar, differsFrom))
 				p.Lines = append(p.Lines, req.reasoned(line...))
 				p.Button = upperFirst(verb) + " " + counted(len(p.Commands), "payment", "payments")
+				if payment.Name != "" && payment.Name == registrar {
+					p.Reason = "The payment quotes the domain name"
+				}
 			}
 			p.Rows = append(p.Rows, d)
 		}

@@ -77,6 +77,8 @@ type orderItem struct {
 	transfer *registry.Transfer
 	tld      *registry.TLD
 
+	// isBilled is set if staff order something for which a direct customer would have to pay.
+	isBilled   bool
 	price      money.Amount
 	priceClass string
 	changes    []difference
@@ -202,8 +204,9 @@ func (o *ordering) describe() (*change, error) {
 		}
 		if o.fields != nil {
 			o.own = o.fields(o, one)
-			c.Fields = append(c.Fields, o.own...)
 		}
+		o.own = append(o.own, o.saleFields()...)
+		c.Fields = append(c.Fields, o.own...)
 		return nil
 	})
 }

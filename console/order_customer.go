@@ -10,6 +10,7 @@ import (
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 const (
@@ -92,10 +93,11 @@ func composeForCustomer(o *ordering, i *orderItem) error {
 
 // offerText tells the clerk whether the name that the form opens with is available, and at what price.
 func (o *ordering) offerText() string {
-	i := &orderItem{name: o.value("name")}
+	i, retail := &orderItem{name: o.value("name")}, money.Amount{}
 	err := o.within(func() error {
 		if o.load(i); i.problem == "" {
 			o.checkOrderable(i)
+			retail, i.isBilled = o.visibleIn(o.tx).RetailRegistration(registry.DomainName(i.name), 0)
 		}
 		return nil
 	})
@@ -107,18 +109,20 @@ func (o *ordering) offerText() string {
 		return o.explain(err)
 	case i.problem != "":
 		return displayOrderName(i.name) + " is not available: " + strings.TrimSuffix(i.problem, ".") + "."
+	case i.isBilled:
+		return displayOrderName(i.name) + " is available, for " + formatMoney(retail, i.tld.Policy.Currency) + " with tax."
 	default:
 		return displayOrderName(i.name) + " is available, for " + formatMoney(i.price, i.tld.Policy.Currency) + "."
 	}
 }
 
 // sendWithContact creates the new registrant first, and deletes it again if the name is refused.
-func (o *ordering) sendWithContact(i *orderItem) (*outcome, error) {
+func (o *ordering) sendWithContact(send func() (*outcome, error)) (*outcome, error) {
 	contact := o.newContact
 	if _, err := o.exchange(o.requestID(2), contact.body, contact.extensions...); err != nil {
 		return nil, err
 	}
-	done, err := o.sendOne(i)
+	done, err := send()
 	if err == nil || errors.Is(err, registry.CodeOutcomeUnknown) {
 		return done, err
 	}

@@ -10,6 +10,7 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/money"
@@ -88,6 +89,9 @@ func (o *ordering) plan() (*plan, error) {
 				return nil, err
 			}
 		}
+	}
+	if p, err := o.planSale(items); p != nil || err != nil {
+		return p, err
 	}
 	isCovered := true
 	err = o.within(func() error {
@@ -242,7 +246,9 @@ func (o *ordering) planOf(items []*orderItem, isCovered bool) *plan {
 		p.Button, p.Do = o.action+" "+displayOrderName(items[0].name), func() (*outcome, error) { return o.sendOne(items[0]) }
 	}
 	if o.newContact != nil {
-		p.Do = func() (*outcome, error) { return o.sendWithContact(items[0]) }
+		p.Do = func() (*outcome, error) {
+			return o.sendWithContact(func() (*outcome, error) { return o.sendOne(items[0]) })
+		}
 	}
 	if o.fee != "" {
 		o.addPrices(p, possible, isCovered)
@@ -256,6 +262,10 @@ func (o *ordering) addPrices(p *plan, items []*orderItem, isCovered bool) {
 	var amounts []string
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
 		amounts = append(amounts, formatMoney(sums[currency], currency))
+	}
+	if slices.ContainsFunc(items, func(i *orderItem) bool { return i.isBilled }) {
+		p.Button, p.Warnings = p.Button+" as a gift", append(p.Warnings, core.GiftNote+" The house registrar is charged "+strings.Join(amounts, " and ")+".")
+		return
 	}
 	if p.Button += " for " + strings.Join(amounts, " and "); !isCovered && !o.registrar.House {
 		p.Warnings = append(p.Warnings, "The account does not cover this. What cannot be paid will be refused.")

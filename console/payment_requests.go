@@ -27,6 +27,7 @@ func paymentRequestRoutes() []route {
 		{Path: paymentRequestsPath + "/pay", Access: books, Change: bookingToRequest("pay", "Book a customer's payment")},
 		{Path: paymentRequestsPath + "/repay", Access: books, Change: bookingToRequest("repay", "Record a repayment")},
 		{Path: customerPath, Access: staff, Page: showCustomer},
+		{Path: customerPath + "/join", Access: calls.AccessToSend(&fsmpb.CustomerJoin{}), Change: joinCustomers},
 	}
 }
 
@@ -59,7 +60,8 @@ func listPaymentRequests(req *request) (*list, error) {
 			Crumbs: billingCrumbs(), Actions: []link{{Text: "Ask for a payment", URL: paymentRequestsPath + "/new"}},
 		},
 		Filters: []field{{Name: "reference", Label: "Reference"}, {Name: "show", Label: "Show", Kind: fieldSelect, Options: []option{
-			{"", "Open"}, {visible.RequestsOverdue, "Unpaid and expired"}, {visible.RequestsWithCredit, "With a balance"},
+			{"", "Open"}, {visible.RequestsOverdue, "Unpaid and expired"}, {visible.RequestsHeld, "Waiting for the books"},
+			{visible.RequestsWithCredit, "With a balance"},
 		}}},
 		Columns: requestColumns(), Empty: "There is no such payment request.",
 		Each: func(after string, yield func(row) bool) error {
@@ -90,6 +92,9 @@ func (req *request) requestRow(cursor string, r *invoice.PaymentRequest) row {
 	if r.Contact == "" {
 		customer = cell{Text: "Applicant " + r.Application, URL: withQuery(portalRequestsPath, "q", r.Application)}
 	}
+	if r.Customer != 0 {
+		customer.URL = customerAddress(r.Customer)
+	}
 	var items []string
 	for _, i := range r.Items {
 		text := keyText(i.Operation) + " " + displayOrderName(i.Name)
@@ -97,6 +102,9 @@ func (req *request) requestRow(cursor string, r *invoice.PaymentRequest) row {
 			text += " (" + strings.TrimSuffix("void: "+i.Refusal, ": ") + ")"
 		}
 		items = append(items, text)
+	}
+	for _, h := range r.Held {
+		items = append(items, h.Sentence())
 	}
 	state, pay, repay := cell{Text: keyText(r.State), Value: r.State, Class: "st"}, cell{}, cell{}
 	if r.State == invoice.RequestUnpaid {
@@ -183,7 +191,14 @@ func (req *request) planRequestBooking(verb string) (*plan, error) {
 	}
 	amount := formatMoney(money.Of(book.GetAmountMinor()), r.Currency)
 	return &plan{
-		Button: "Book " + amount, Done: "Booked " + amount + ".", Dangerous: true, Commands: []*fsmpb.Command{command},
+		Button: "Book " + amount, Dangerous: true,
+		Do: func() (*outcome, error) {
+			result, err := req.execute(command)
+			if number := result.GetWaitingPayment(); number != 0 {
+				return &outcome{Message: fmt.Sprintf("Not booked yet: it waits as payment %d. Assign or dismiss it here.", number), Next: paymentsPath}, err
+			}
+			return &outcome{Message: "Booked " + amount + "."}, err
+		},
 		Rows:  []difference{{Subject: r.Reference + " for " + strings.Join(r.Names(), ", "), Before: r.Due + " due, with a balance of " + r.Balance, After: amount}},
 		Lines: []string{req.reasoned(append([]string{"billing", verb, r.Reference}, flags...)...)},
 	}, fsm.Lookup(command).Validate()

@@ -105,7 +105,9 @@ func (p *recordPage) domainAttributes() (attrs []recordAttribute) {
 	if days := int(d.ExpiresAt.Sub(p.v.now).Hours() / 24); p.isPresent && days > 0 {
 		paid += ", " + counted(days, "day", "days") + " from now"
 	}
-	attrs = append(attrs, textAttribute("Paid until", paid))
+	if attrs = append(attrs, textAttribute("Paid until", paid)); p.isPresent {
+		attrs = append(attrs, p.customerAttributes()...)
+	}
 	var contacts phrase
 	roles := map[registry.ContactRole]string{registry.RoleAdmin: "administrative", registry.RoleTech: "technical", registry.RoleBilling: "billing"}
 	for _, c := range d.Contacts {

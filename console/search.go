@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"math"
 	"net/netip"
 	"net/url"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"cadastre/query/history"
+	"cadastre/query/invoice"
 	"cadastre/query/search"
 	"cadastre/query/visible"
 	"cadastre/registry"
@@ -23,7 +25,7 @@ const (
 	maxLookedUp = 100
 )
 
-const searchHint = "Type a part of a domain name, a person's name, a company, an identity or telephone number, an e-mail or IP address, or the beginning of a host, id or case number. End with * to get a list."
+const searchHint = "Type a part of a domain name, a person's name, a company, an identity or telephone number, an e-mail or IP address, a payment reference or invoice number, or the beginning of a host, id or case number. End with * to get a list."
 
 // finder gathers what fits a text.
 type finder struct {
@@ -114,9 +116,38 @@ func (f *finder) findExactly() {
 	if r, found := f.tx.Registrar(registry.RegistrarID(f.text)); found && f.seesRegistrar(r.ID) {
 		f.addOther(registry.KindRegistrar, string(r.ID), r.Name, keyText(r.State.String()))
 	}
+	f.findInBooks()
 	if addr, err := netip.ParseAddr(f.text); err == nil {
 		f.tx.EachHostOfAddress(addr, "", f.adder(registry.KindHost))
 		f.tx.EachDomainOfAddress(addr, "", f.adder(registry.KindDomain))
+	}
+}
+
+// findInBooks finds what has a payment reference or the number of an invoice.
+func (f *finder) findInBooks() {
+	add := func(kind, text, address string) {
+		if f.may(address) {
+			f.hits = append(f.hits, row{Cells: []cell{{Text: text, URL: address, Class: "m"}, {}, {}, {Text: kind, Class: "soft"}}})
+		}
+	}
+	reference, kind, text := invoice.TypedPayer(f.text), "payment request", ""
+	for _, r := range f.tx.Registrars() {
+		if registry.PaymentReference(r.ID) == reference && f.seesRegistrar(r.ID) {
+			add("payment reference", reference, pathTo("registrars", string(r.ID), "invoices"))
+		}
+	}
+	i, isInvoice := f.tx.InvoiceAt(registry.InvoiceSequence(f.text))
+	switch {
+	case !isInvoice || !strings.EqualFold(i.Number, f.text):
+	case i.Direct != nil:
+		reference, kind, text = i.Direct.Request, "invoice", i.Number
+	case f.seesRegistrar(i.Registrar):
+		add("invoice", i.Number, pathTo("registrars", string(i.Registrar), "invoices"))
+	}
+	if r, err := f.visibleIn(f.tx).PaymentRequest(reference); err == nil && r.Customer != 0 {
+		add(kind, cmp.Or(text, reference), customerAddress(r.Customer))
+	} else if err == nil {
+		add(kind, cmp.Or(text, reference), withQuery(paymentRequestsPath, "reference", reference))
 	}
 }
 
@@ -187,6 +218,9 @@ func (f *finder) findParts() error {
 	}
 	for _, offer := range found.Free {
 		name, state := objectCell(registry.KindDomain, offer.Name), cell{Text: "Available: " + offerText(&offer), URL: f.registrationForm(offer.Name)}
+		if price, isBilled := f.visibleIn(f.tx).RetailRegistration(registry.DomainName(offer.Name), offer.Years); isBilled {
+			state.Text = "Available: " + formatMoney(price, offer.Currency) + " with tax for " + counted(offer.Years, "year", "years")
+		}
 		name.URL = ""
 		f.hits = append(f.hits, row{Cells: []cell{name, {}, state, {Text: "free name", Class: "soft"}}})
 	}

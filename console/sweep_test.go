@@ -140,7 +140,7 @@ func unlinked(t *testing.T, s *site) []string {
 		"/login", "/welcome", "/registrars/registrar-a/activate", "/search?q=ns1", "/registrars/registrar-a/access/certificate", "/domains/meadow.example/unlock", "/domains/meadow.example/restore",
 		"/contacts/holder-a/withdraw-verification", "/billing/incomplete", "/billing/assign", "/billing/dismiss", "/billing/resume", "/api-tokens/resume",
 		"/restore", "/periods", "/periods/resume", "/secrets/end?id=transfer-code:meadow.example",
-		"/billing/requests/pay", "/billing/requests/repay", "/billing/customer?contact=holder-a",
+		"/billing/requests/pay", "/billing/requests/repay", "/billing/customer?contact=holder-a", "/billing/customer/join",
 		"/abuse/dismiss", "/portal-requests/dismiss", "/plans/1/stop", "/surges/registrar-a/dismiss",
 		"/hosts/ns1.hoster.invalid/status?add=serverUpdateProhibited", "/contacts/holder-a/status?add=serverUpdateProhibited", "/orgs/reseller-a/status?add=serverUpdateProhibited",
 	}

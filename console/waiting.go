@@ -30,6 +30,10 @@ var queues = []queue{
 	{URL: abusePath, One: "abuse report waits for a decision", Many: "abuse reports wait for a decision", Class: "warn", count: countAbuseReports},
 	{URL: "/approvals", One: "proposal waits for your decision", Many: "proposals wait for your decision", count: countProposals},
 	{URL: portalRequestsPath, One: "application waits for a decision", Many: "applications wait for a decision", count: countPortalRequests},
+	{URL: paymentRequestsPath + "?show=held", One: "payment request has a name that waits for the books", Many: "payment requests have names that wait for the books",
+		Class: "warn", count: countHeldRequests, most: maxCountedRequests},
+	{URL: paymentRequestsPath + "?show=credit", One: "customer has money and no contact", Many: "customers have money and no contact", Class: "warn",
+		count: countStranded, most: maxCountedRequests},
 	{URL: paymentsPath, One: "bank payment has to be assigned", Many: "bank payments have to be assigned", count: countWaitingPayments},
 	{URL: paymentRequestsPath + "?show=overdue", One: "direct renewal is unpaid after expiry", Many: "direct renewals are unpaid after expiry", Class: "warn",
 		count: countOverdueRequests, most: maxCountedRequests},
@@ -82,4 +86,12 @@ func countOverdueRequests(req *request, tx *store.ReadTx) int {
 
 func countRequestsWithCredit(req *request, tx *store.ReadTx) int {
 	return countRequests(req.visibleIn(tx), visible.RequestsWithCredit)
+}
+
+func countHeldRequests(req *request, tx *store.ReadTx) int {
+	return countRequests(req.visibleIn(tx), visible.RequestsHeld)
+}
+
+func countStranded(req *request, tx *store.ReadTx) int {
+	return req.visibleIn(tx).CountStranded(maxCountedRequests)
 }

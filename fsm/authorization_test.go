@@ -285,6 +285,7 @@ func everyRightIsUsed(t *testing.T, attempts []attempt, cells [][]string) {
 
 		"mail_confirm": true, // in the tests of outbox/mail, with the link of a mail
 	}
+	succeeded["customer_join"] = true       // in the tests of query/invoice
 	succeeded["registrar_test_pass"] = true // in TestTestingRegistrar
 	for i := range attempts {
 		for _, cell := range cells[i] {

@@ -43,7 +43,7 @@ func dutyOf(a *attempt) registry.PersonRole {
 	switch {
 	case slices.Contains(support, a.verb):
 		return registry.SupportRole
-	case strings.Contains(a.body, "deposit_minor") && a.verb == "registrar_update", strings.HasPrefix(a.verb, "billing_"):
+	case strings.Contains(a.body, "deposit_minor") && a.verb == "registrar_update", strings.HasPrefix(a.verb, "billing_"), a.verb == "customer_join":
 		return registry.FinanceRole
 	case slices.Contains(policies, a.verb):
 		return registry.PolicyRole

@@ -9,6 +9,7 @@ import (
 	"cadastre/cluster/identity"
 	"cadastre/console"
 	"cadastre/epp"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -65,8 +66,10 @@ func (d consoleEPPService) Activity(ctx context.Context, id registry.RegistrarID
 }
 
 // houseOrder answers a frame that a member of staff sends for the house registrar.
-func (n *node) houseOrder(ctx context.Context, house registry.RegistrarID, staff, reason string, frame []byte) []byte {
-	return n.desk.Exchange(ctx, &epp.Person{Registrar: house, Staff: staff, Reason: reason}, frame)
+func (n *node) houseOrder(ctx context.Context, house registry.RegistrarID, staff, reason string, frame []byte) ([]byte, *fsmpb.Result) {
+	person := &epp.Person{Registrar: house, Staff: staff, Reason: reason}
+	response := n.desk.Exchange(ctx, person, frame)
+	return response, person.Result
 }
 
 func (d consoleEPPService) Certificate(id registry.RegistrarID, content []byte) (pinned *registry.PinnedCertificate, isOwn bool, err error) {

@@ -6,3 +6,15 @@ package registry
 // LevelReversalNeedsRequest refuses to reverse a direct customer's payment once her request is forgotten.
 // Before, the money went to the house registrar's account, where it was nobody's.
 const LevelReversalNeedsRequest uint32 = 8
+
+// LevelCustomers stores direct customers and keeps their money in accounts, and has a billed name
+// wait for the bank statements. Before, money lay on payment requests.
+const LevelCustomers uint32 = 8
+
+// LevelFiveDayTwins compares a payment with all of its payer and amount within five days. Before,
+// statements were compared by the day, and a reference in the bank's form overrode a doubt.
+const LevelFiveDayTwins uint32 = 8
+
+// LevelKeptFreezes remembers a freeze or a hold however long ago it ended. Before, it was forgotten
+// after two years, although further ones may have kept a period from running meanwhile.
+const LevelKeptFreezes uint32 = 8

@@ -41,6 +41,20 @@ const (
 	ItemVoid ItemState = "void"
 )
 
+// Want is how clearly a customer has shown that she wants an item. Stored.
+type Want uint8
+
+// The degrees, in rising order.
+const (
+	WantUnknown Want = iota
+	// WantOrdered is for what she or staff have asked for.
+	WantOrdered
+	// WantQuoted is for a name whose reference a payment has quoted.
+	WantQuoted
+	// WantPaid is the same for a payment of all that was asked.
+	WantPaid
+)
+
 // PaymentItem is the registration, renewal or restore of one name.
 type PaymentItem struct {
 	Operation Operation
@@ -58,6 +72,11 @@ type PaymentItem struct {
 	Invoice  uint64
 	// Refusal is why the rules refused an item that was paid.
 	Refusal Code
+	Want    Want
+	// LastDay is the deadline of a name that has outlasted it, and DaysWaited for how long it has since
+	// waited for the books.
+	LastDay    time.Time
+	DaysWaited uint32
 }
 
 // AwaitsInvoice reports whether the item is sold, and on no invoice yet.
@@ -65,11 +84,12 @@ func (i *PaymentItem) AwaitsInvoice() bool {
 	return i.State == ItemDone && i.Invoice == 0 && i.GrossMinor != 0
 }
 
-// PaymentRequest asks a direct customer for money, and accounts for all that was paid with its
-// reference. In the ledger, that money is on the account of the house registrar.
+// PaymentRequest is a list of names and prices that a direct customer is asked to pay.
 type PaymentRequest struct {
 	Reference string
 	Registrar RegistrarID
+	// CustomerNumber says whose account pays for it. It is 0 below LevelCustomers.
+	CustomerNumber uint64
 	// Contact and Customer are the id and the ROID of the registrant. An applicant has neither until
 	// the name is registered, and is reached through the PortalRequest that Application names.
 	Contact     ContactID
@@ -78,8 +98,17 @@ type PaymentRequest struct {
 	Language    string
 	Currency    string
 	Items       []PaymentItem
-	// Tax is that of the day of the first sale.
+	// Tax is that of the sales that wait for an invoice.
 	Tax Tax
+	// AskedMinor is the amount that she was last told to pay. AskedAt is when that last rose, or when
+	// she first paid towards it.
+	AskedMinor int64
+	AskedAt    time.Time
+	// ShowsAccount is set on the one request with which her balance is listed: the last that had a
+	// payment or a credit note. ShowsDebt is set if that is all it asks for.
+	ShowsAccount, ShowsDebt bool
+	// The next four sums are 0 once it has a CustomerNumber.
+	//
 	// PaidMinor is the sum of its payments, less repayments. MovedMinor is the credit that it took from
 	// the customer's other requests, less what it gave them. CreditedMinor is the sum of its credit notes.
 	PaidMinor, MovedMinor, CreditedMinor int64
@@ -109,23 +138,6 @@ func (p *PaymentRequest) SumMinor(state ItemState) (minor int64) {
 		}
 	}
 	return minor
-}
-
-// BalanceMinor returns the money that has bought nothing. It is negative if a payment was taken back after its sale.
-func (p *PaymentRequest) BalanceMinor() int64 {
-	return Sum(p.PaidMinor, p.MovedMinor, p.CreditedMinor, -p.SumMinor(ItemDone), -p.SumMinor(ItemInReview))
-}
-
-// SpendableMinor returns the balance without what waits to be paid back.
-func (p *PaymentRequest) SpendableMinor() int64 { return Sum(p.BalanceMinor(), -p.RefundMinor) }
-
-// CreditedRefundMinor returns the part of RefundMinor that credit notes gave.
-func (p *PaymentRequest) CreditedRefundMinor() int64 { return Least(p.RefundMinor, p.CreditedMinor) }
-
-// AddCreditNote counts the total of a credit note. It cancels a debt first, and the rest is to be paid back.
-func (p *PaymentRequest) AddCreditNote(minor int64) {
-	p.CreditedMinor = Sum(p.CreditedMinor, minor)
-	p.RefundMinor = Least(Sum(p.RefundMinor, minor), max(0, p.BalanceMinor()))
 }
 
 // AwaitsInvoice reports whether any item does.

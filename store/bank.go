@@ -40,11 +40,14 @@ const (
 	DoubtSeveral     BankDoubt = "several_references"
 	DoubtCurrency    BankDoubt = "currency"
 	DoubtFraction    BankDoubt = "fraction"
-	// DoubtFormerPerson is for a request that still has money of a person who is no longer behind the contact.
+	// DoubtFormerPerson is for the request of a customer who no longer has its contact.
 	DoubtFormerPerson BankDoubt = "former_person"
+	// DoubtReturned is for a customer's payment whose return is in the same file.
+	DoubtReturned BankDoubt = "returned"
 )
 
-// BankPayment is a payment on a bank statement. It is kept for ever, so that it is imported once.
+// BankPayment is a payment on a bank statement, or one that was reported otherwise and had to wait.
+// It is kept for ever, so that it is imported once.
 type BankPayment struct {
 	Number uint64
 	// ID tells it from other payments of the same day and amount.
@@ -72,6 +75,12 @@ type BankPayment struct {
 	Row       uint64
 	// Request is the reference of a direct customer's payment request, in the same way. Registrar is then the house registrar.
 	Request string
+	// Customer is the number of that request's customer.
+	Customer uint64
+	// Quoted has the references of all requests that it quotes, if those are several.
+	Quoted []string
+	// IsByHand is set if a clerk or a card provider reported it.
+	IsByHand bool
 	// DismissedAt is when staff dismissed it, and DismissedAfter the last ledger row by then.
 	DismissedAt    time.Time
 	DismissedAfter uint64
@@ -105,6 +114,9 @@ func bankPaymentFields(f *fields, p *BankPayment) {
 	number(f, 18, &p.DismissedAfter)
 	f.flag(19, &p.IsReversal)
 	text(f, 1100, &p.Request)
+	number(f, 1101, &p.Customer)
+	texts(f, 1102, &p.Quoted)
+	f.flag(1103, &p.IsByHand)
 }
 
 func bankDayKey(currency string, day time.Time) key {

@@ -42,3 +42,13 @@ func (tx *ReadTx) HasBankBalances(b BankBalances) bool { return tx.has(b.key()) 
 func (tx *ReadTx) AllBankBalances() []BankBalances {
 	return allRows(tx, tableBankBalances.key(), func(value []byte) BankBalances { return readValue("bank balances", value, bankBalancesFields) })
 }
+
+// BankBalancesFrom returns those of a currency from a day on, by day.
+func (tx *ReadTx) BankBalancesFrom(currency string, day time.Time) (all []BankBalances) {
+	prefix := tableBankBalances.key().str(currency)
+	tx.scan(prefix, tableBankBalances.key().str(currency).uint(uint64(day.Unix())), func(_, value []byte) bool {
+		all = append(all, readValue("bank balances", value, bankBalancesFields))
+		return true
+	})
+	return all
+}

@@ -57,6 +57,11 @@ const (
 	LedgerTax LedgerKind = 14
 	// LedgerDropFee is what a name that has just become free costs on top of its create.
 	LedgerDropFee LedgerKind = 15
+	// The rows of direct customers' accounts, which include tax. A move is one to or from another account.
+	LedgerCustomerPayment LedgerKind = 16
+	LedgerCustomerSale    LedgerKind = 17
+	LedgerCustomerRefund  LedgerKind = 18
+	LedgerCustomerMove    LedgerKind = 19
 )
 
 // String returns the kind as statements show it.
@@ -92,6 +97,14 @@ func (k LedgerKind) String() string {
 		return "tax"
 	case LedgerDropFee:
 		return "drop-fee"
+	case LedgerCustomerPayment:
+		return "customer-payment"
+	case LedgerCustomerSale:
+		return "customer-sale"
+	case LedgerCustomerRefund:
+		return "customer-refund"
+	case LedgerCustomerMove:
+		return "customer-move"
 	default:
 		return fmt.Sprintf("kind %d", uint8(k))
 	}
@@ -148,6 +161,11 @@ func (r *LedgerRow) TermBegins(calendar registry.Calendar) time.Time {
 // IsPayment reports whether the row is a payment, a payout, or the reversal of one.
 func (r *LedgerRow) IsPayment() bool { return r.From == AccountBank || r.To == AccountBank }
 
+// IsOfCustomer reports whether the row is one of a direct customer's account, and so of no registrar's.
+func (r *LedgerRow) IsOfCustomer() bool {
+	return r.From == AccountCustomers || r.To == AccountCustomers
+}
+
 // IsReversible reports whether staff booked the row, and no document was issued for it.
 func (r *LedgerRow) IsReversible() bool {
 	return r.Kind == LedgerDeposit || r.Kind == LedgerFee || r.Kind == LedgerCredit && r.Invoice == ""
@@ -197,9 +215,9 @@ func (tx *ReadTx) AccountBalance(account Account, currency string) money.Amount 
 	return decodeBalance(value)
 }
 
-// isIndexed says whether the rows of the account have an index. Those of the revenue are
-// nearly the whole ledger.
-func isIndexed(account Account) bool { return account != AccountRevenue }
+// isIndexed reports whether the rows of the account have an index. Those of the revenue are
+// nearly the whole ledger, and those of customers are found by their other side.
+func isIndexed(account Account) bool { return account != AccountRevenue && account != AccountCustomers }
 
 // EachLedgerRow calls fn for every row that moves money from or to the account, oldest
 // first, until it returns false.

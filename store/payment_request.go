@@ -1,7 +1,9 @@
 package store
 
 import (
+	"cmp"
 	"encoding/hex"
+	"strconv"
 	"time"
 
 	"cadastre/registry"
@@ -21,36 +23,30 @@ type RequestList string
 const (
 	// OpenRequests have open items, and are ordered by the earliest expiry of those. Those with a debt come first.
 	OpenRequests RequestList = "o"
-	// RequestsWithMoney have a balance other than zero.
+	// RequestsWithMoney show a balance.
 	RequestsWithMoney RequestList = "m"
 	// RequestsToInvoice have sales that are on no invoice yet.
 	RequestsToInvoice RequestList = "i"
+	// HeldRequests have a name that has outlasted its deadline, and are ordered by that.
+	HeldRequests RequestList = "w"
 	// RequestsToCheck are all, by CheckAt.
 	RequestsToCheck RequestList = "t"
 )
 
-// RequestsOf lists the requests of a customer, the newest first.
-func RequestsOf(customer registry.ROID) RequestList { return RequestList("c" + customer + "\x00") }
+// RequestsOf lists the requests to a contact, the newest first.
+func RequestsOf(contact registry.ROID) RequestList { return RequestList("c" + contact + "\x00") }
 
-// OpenRequestsOf is OpenRequests for one customer.
-func OpenRequestsOf(customer registry.ROID) RequestList { return RequestList("d" + customer + "\x00") }
+// RequestsOfCustomer lists those of a customer, the newest first.
+func RequestsOfCustomer(number uint64) RequestList { return customerList("a", number) }
 
-// CreditOf lists the requests of a customer that have money left and nothing open.
-func CreditOf(customer registry.ROID, currency string) RequestList {
-	return RequestList("k" + string(customer) + "\x00" + currency + "\x00")
-}
+// OpenRequestsOfCustomer lists those with an open item, the oldest first.
+func OpenRequestsOfCustomer(number uint64) RequestList { return customerList("b", number) }
 
-// PartPaidOf lists the open requests of a customer that have money, in the order of OpenRequests.
-func PartPaidOf(customer registry.ROID) RequestList { return RequestList("p" + customer + "\x00") }
+// RequestsWithMoneyOf lists those that show her balances, one for each currency.
+func RequestsWithMoneyOf(number uint64) RequestList { return customerList("e", number) }
 
-// DebtsOf lists the requests of a customer whose balance is negative.
-func DebtsOf(customer registry.ROID, currency string) RequestList {
-	return RequestList("g" + string(customer) + "\x00" + currency + "\x00")
-}
-
-// RefundsOf lists the requests of a customer on which the money of a credit note waits to be paid back.
-func RefundsOf(customer registry.ROID, currency string) RequestList {
-	return RequestList("r" + string(customer) + "\x00" + currency + "\x00")
+func customerList(letter string, number uint64) RequestList {
+	return RequestList(letter + strconv.FormatUint(number, 10) + "\x00")
 }
 
 // PastRequestsFor lists all requests that have an item for a registered name, the newest first.
@@ -70,27 +66,31 @@ func paymentRequestKeys(p *registry.PaymentRequest) (keys []key) {
 			keys = append(keys, list.key().uint(uint64(order)).tail(p.Reference))
 		}
 	}
-	created, isOpen, hasCustomer := p.CreatedAt.UnixMilli(), p.Has(registry.ItemOpen), p.Customer != ""
-	var first time.Time
+	created, isOpen := p.CreatedAt.UnixMilli(), p.Has(registry.ItemOpen)
+	var first, held time.Time
 	for _, item := range p.Items {
 		add(item.ROID != "", PastRequestsFor(item.ROID), -created)
 		if item.State == registry.ItemOpen && item.ROID != "" {
 			if add(true, RequestsFor(item.ROID), created); first.IsZero() || item.ExpiresAt.Before(first) {
 				first = item.ExpiresAt
 			}
+			held = cmp.Or(held, item.LastDay)
 		}
 	}
 	add(true, RequestsToCheck, p.CheckAt.UnixMilli())
-	add(p.BalanceMinor() < 0, OpenRequests, 0)
-	add(isOpen && p.BalanceMinor() >= 0, OpenRequests, first.UnixMilli()) // the zero time of an application sorts last
-	add(p.BalanceMinor() != 0, RequestsWithMoney, created)
 	add(p.AwaitsInvoice(), RequestsToInvoice, created)
-	add(hasCustomer, RequestsOf(p.Customer), -created)
-	add(hasCustomer && isOpen, OpenRequestsOf(p.Customer), first.UnixMilli())
-	add(hasCustomer && isOpen && p.SpendableMinor() > 0, PartPaidOf(p.Customer), first.UnixMilli())
-	add(hasCustomer && !isOpen && p.SpendableMinor() > 0, CreditOf(p.Customer, p.Currency), created)
-	add(hasCustomer && p.BalanceMinor() < 0, DebtsOf(p.Customer, p.Currency), created)
-	add(hasCustomer && p.CreditedRefundMinor() > 0, RefundsOf(p.Customer, p.Currency), created)
+	add(p.Customer != "", RequestsOf(p.Customer), -created)
+	if p.CustomerNumber == 0 {
+		addListsOfMoney(p, first, add)
+		return keys
+	}
+	add(p.ShowsDebt, OpenRequests, 0)
+	add(isOpen, OpenRequests, first.UnixMilli()) // the zero time of a new name sorts last
+	add(!held.IsZero(), HeldRequests, held.UnixMilli())
+	add(p.ShowsAccount, RequestsWithMoney, created)
+	add(p.ShowsAccount, RequestsWithMoneyOf(p.CustomerNumber), created)
+	add(true, RequestsOfCustomer(p.CustomerNumber), -created)
+	add(isOpen, OpenRequestsOfCustomer(p.CustomerNumber), created)
 	return keys
 }
 
@@ -195,6 +195,11 @@ func paymentRequestFields(f *fields, p *registry.PaymentRequest) {
 	f.time(16, &p.KeepUntil)
 	f.time(17, &p.CheckAt)
 	f.signed(18, &p.RefundMinor)
+	number(f, 19, &p.CustomerNumber)
+	f.signed(20, &p.AskedMinor)
+	f.time(21, &p.AskedAt)
+	f.flag(22, &p.ShowsAccount)
+	f.flag(23, &p.ShowsDebt)
 }
 
 func paymentItemFields(f *fields, i *registry.PaymentItem) {
@@ -209,6 +214,9 @@ func paymentItemFields(f *fields, i *registry.PaymentItem) {
 	f.signed(9, &i.NetMinor)
 	number(f, 10, &i.Invoice)
 	number(f, 11, &i.Refusal)
+	number(f, 12, &i.Want)
+	f.time(13, &i.LastDay)
+	number(f, 14, &i.DaysWaited)
 }
 
 func policyDirectFields(f *fields, p *registry.TLDPolicy) {

@@ -24,6 +24,7 @@ type IndexMismatch struct {
 const (
 	kindDataRequest   registry.ObjectKind = 240
 	kindPayment       registry.ObjectKind = 217
+	kindCustomerLink  registry.ObjectKind = 218
 	kindPortalRequest registry.ObjectKind = 246
 	kindPortalSession registry.ObjectKind = 247
 	kindNotice        registry.ObjectKind = 248
@@ -46,6 +47,8 @@ func (in *index) mismatch(rest []byte, isMissing bool) IndexMismatch {
 		m.Kind, m.Key = 0, "the request for data "+m.Key
 	case kindPayment:
 		m.Kind, m.Key = 0, "the payment request "+m.Key
+	case kindCustomerLink:
+		m.Kind = registry.KindContact
 	case kindPortalRequest:
 		m.Kind, m.Key = 0, "the request "+m.Key
 	case kindPortalSession:
@@ -91,6 +94,7 @@ func indexes() []index {
 		{tableContactName, "contacts by name", last(registry.KindContact)},
 		{tableContactAddress, "contacts by e-mail address", objectOfContactAddressRow},
 		{tablePaymentIndex, "payment requests", func(rest []byte) (registry.ObjectKind, string) { return kindPayment, requestReferenceOf(rest) }},
+		{tableCustomerContact, "contacts by customer", afterTime(kindCustomerLink)},
 		{tablePortalIndex, "requests from the site", func(rest []byte) (registry.ObjectKind, string) { return kindPortalRequest, requestIDOf(rest) }},
 		{tablePortalLogout, "sessions of registrants by time", afterTime(kindPortalSession)},
 		{tableOrgContact, "organisations by contact", last(registry.KindOrg)},
@@ -200,6 +204,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 		{tableDataRequest, kindDataRequest, func(_, value []byte) []key { return dataRequestKeys(decodeDataRequest(value)) }},
 		{tableReleasedName, kindReleasedName, func(_, value []byte) []key { return []key{releasedVariantKey(decodeReleasedName(value))} }},
 		{tablePaymentRequest, kindPayment, func(_, value []byte) []key { return paymentRequestKeys(decodePaymentRequest(value)) }},
+		{tableCustomerLink, kindCustomerLink, func(_, value []byte) []key { return decodeCustomerLink(value).indexKeys() }},
 		{tablePortalRequest, kindPortalRequest, func(_, value []byte) []key { return tx.portalRequestKeys(decodePortalRequest(value)) }},
 		{tablePortalSession, kindPortalSession, func(rest, value []byte) []key { return []key{new(decodePortalSession(rest, value)).logoutKey()} }},
 		{tableAbuseReport, kindAbuseReport, func(_, value []byte) []key { return abuseReportKeys(decodeAbuseReport(value)) }},

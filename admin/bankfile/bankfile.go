@@ -23,6 +23,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/textfile"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 const (
@@ -48,6 +49,8 @@ type Options struct {
 	DateOrder string
 	// DecimalMark is "point" or "comma". Without it, only amounts that can mean one thing are read.
 	DecimalMark string
+	// Last, if set, returns how the last table was read. It is asked only for one whose columns are neither named nor found.
+	Last func() store.BankLayout
 	// Opening and Closing are the balances before and after the file.
 	Opening, Closing string
 	// Unchecked accepts a table without Opening and Closing.
@@ -84,7 +87,9 @@ type payment struct {
 	position   int
 	batchMilli int64
 	// text is shown to staff. It and more are searched for creditor references.
-	payer, text, more   string
+	payer, text, more string
+	// documents has the numbers of what is paid. It counts as text, but is no part of the payment's id.
+	documents           string
 	isReversal, isBatch bool
 	// hasBalance says that place includes the balance after the payment.
 	hasBalance bool
@@ -125,7 +130,7 @@ func (f *File) read(content []byte, o Options) error {
 	case o.Account != "" && compact(o.Account) == "":
 		return fmt.Errorf("the account %.40q is no IBAN or account number", o.Account)
 	case !strings.HasPrefix(start, "<"):
-		err = f.readTable(text, o)
+		err = f.readWithLayout(text, o)
 	case len(o.Columns) > 0 || o.Currency+o.DateOrder+o.DecimalMark+o.Opening+o.Closing != "" || o.Unchecked:
 		return errors.New("columns, currency, order of dates, decimal mark and balances are for CSV files, and this is XML: leave them out")
 	default:
@@ -136,6 +141,25 @@ func (f *File) read(content []byte, o Options) error {
 	}
 	f.Import.Payments = identify(f.payments)
 	return fsm.Lookup(&fsmpb.Command{Body: &fsmpb.Command_BillingImport{BillingImport: f.Import}}).Validate()
+}
+
+// readWithLayout reads a table, with the columns of the last one if it needs some and has those.
+func (f *File) readWithLayout(text string, o Options) error {
+	if _, err := openTable(text, o); err != nil && len(o.Columns) == 0 && o.Last != nil {
+		last, tried := o.Last(), o
+		tried.Columns, tried.DateOrder, tried.DecimalMark = last.Columns, cmp.Or(o.DateOrder, last.DateOrder), cmp.Or(o.DecimalMark, last.DecimalMark)
+		if _, err := openTable(text, tried); err == nil {
+			o = tried
+			f.note("The columns are those of the last import: %s.", strings.Join(o.Columns, ", "))
+		}
+	}
+	if len(o.Columns) > 0 {
+		f.Import.Layout = &fsmpb.BankLayout{DateOrder: o.DateOrder, DecimalMark: o.DecimalMark}
+		for _, column := range o.Columns {
+			f.Import.Layout.Columns = append(f.Import.Layout.Columns, oneLine(column, billing.MaxBankTextBytes))
+		}
+	}
+	return f.readTable(text, o)
 }
 
 // decode takes the encoding that an XML file declares, unless another is named.
@@ -198,15 +222,22 @@ func bankReference(text string) string {
 }
 
 // creditorReferences finds references of the registry's form with the right check digits. Payers
-// write them in groups and in lower case, and banks break lines within them.
+// write them in groups and in lower case, and banks break lines within them. A bank that takes one for
+// a number drops or adds zeros after the check digits, which those do not notice.
 func creditorReferences(text string) (found []string) {
-	const digits = 18
+	const checkDigits, own, most = 2, 16, 21
 	for _, part := range strings.Split(compact(text), "RF")[1:] {
-		if len(part) < digits || strings.Trim(part[:digits], "0123456789") != "" {
+		digits := part[:len(part)-len(strings.TrimLeft(part, "0123456789"))]
+		if len(digits) <= checkDigits {
 			continue
 		}
-		if reference := "RF" + part[:digits]; registry.Mod97(reference) == 1 && !slices.Contains(found, reference) && len(found) < billing.MaxQuotedReferences {
-			found = append(found, reference)
+		check, rest := "RF"+digits[:checkDigits], digits[checkDigits:]
+		for _, number := range []string{rest[:min(len(rest), own)], rest[:min(len(rest), most)], rest} {
+			number = strings.TrimLeft(number, "0")
+			reference := check + strings.Repeat("0", max(0, own-len(number))) + number
+			if registry.IsRequestReference(reference) && len(number) > own/2 && !slices.Contains(found, reference) && len(found) < billing.MaxQuotedReferences {
+				found = append(found, reference)
+			}
 		}
 	}
 	return found

@@ -77,6 +77,7 @@ type (
 		Debtor     camtParty  `xml:"RltdPties>Dbtr"`
 		Creditor   camtParty  `xml:"RltdPties>Cdtr"`
 		References []string   `xml:"RmtInf>Strd>CdtrRefInf>Ref"`
+		Documents  []string   `xml:"RmtInf>Strd>RfrdDocInf>Nb"`
 		Remarks    []string   `xml:"RmtInf>Strd>AddtlRmtInf"`
 		Lines      []string   `xml:"RmtInf>Ustrd"`
 		Return     *struct{}  `xml:"RtrInf"`
@@ -164,8 +165,9 @@ func (f *File) readStatement(s *camtStatement, number uint32) error {
 	for i := range payments {
 		payments[i].part = fmt.Sprint(s.Page.Number, opening)
 	}
-	if day, err := camtDay(cmp.Or(last.Day, last.Time)); err == nil && len(payments) == 0 {
-		payments = []payment{{day: day}} // a statement without entries still shows the balance
+	isWhole := len(payments) == 0 || s.Page.Number == 0 || s.Page.IsLast
+	if day, err := camtDay(cmp.Or(last.Day, last.Time)); err == nil && !slices.ContainsFunc(payments, func(p payment) bool { return p.day.After(day) }) && isWhole {
+		payments = append(slices.Clip(payments), payment{day: day}) // it reaches to that day, with or without entries
 	}
 	f.addDays(start, opening, payments)
 	f.noteBalances(fmt.Sprintf("Statement %s of %s", oneLine(s.ID, 40), oneLine(account, 40)), opening, closing, oneLine(s.Currency, 3))
@@ -307,6 +309,6 @@ func (t *camtTransaction) describe(p payment) payment {
 		other = t.Creditor
 	}
 	p.payer, p.more = cmp.Or(other.Name, other.Name02), strings.Join([]string{t.EndToEnd, t.Info, p.text}, " ")
-	p.text = cmp.Or(strings.Join(slices.Concat(t.References, t.Lines, t.Remarks), " "), t.Info, p.text)
+	p.text, p.documents = cmp.Or(strings.Join(slices.Concat(t.References, t.Lines, t.Remarks), " "), t.Info, p.text), strings.Join(t.Documents, " ")
 	return p
 }

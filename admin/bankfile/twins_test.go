@@ -41,8 +41,19 @@ func TestBookingByHandAfterAnImport(t *testing.T) {
 	w.wantPaid(5 * 750)
 }
 
-func TestAnotherReferenceOfTheBankIsAnotherPayment(t *testing.T) {
+func TestSameAccountAndAmountWithinFiveDaysWaits(t *testing.T) {
 	w := newBooks(t, registry.MaxFeatureLevel)
+	w.wantImport(statementOf(0, paying(monday, "B-1", 750, regA)), bankfile.Options{}, bookedA)
+	w.wantImport(statementOf(750, paying("2027-01-09", "B-2", 750, regA), paying("2027-01-09", "B-3", 750, regB)), bankfile.Options{}, doubledA, "booked to reg-b")
+	wantRefusal(t, w.assign(2, regA, 0), "as ledger row 1;")
+	w.must(w.assign(2, regA, 1))
+	wantRefusal(t, w.byHand(regA, 750, "B-4", "2027-01-14"), "--differs-from 3")
+	w.wantImport(statementOf(2250, paying("2027-01-15", "B-5", 750, regA), paying("2027-01-18", "B-6", 750, regA)), bankfile.Options{}, bookedA, bookedA)
+	w.wantPaid(5 * 750)
+}
+
+func TestAnotherReferenceOfTheBankIsAnotherPaymentAtLevel7(t *testing.T) {
+	w := newBooks(t, registry.LevelFiveDayTwins-1)
 	w.wantImport(statementOf(0, paying(yesterday, "B-17a", 750, regA)), bankfile.Options{}, bookedA)
 	wantRefusal(t, w.byHand(regA, 750, "B-17a", ""), "already booked")
 	wantRefusal(t, w.byHand(regA, 750, "2027-0044", ""), "is in the books already")

@@ -8062,9 +8062,11 @@ func (x *HouseOrderRequest) GetReason() string {
 }
 
 type HouseOrderResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Frame         []byte                 `protobuf:"bytes,1,opt,name=frame,proto3" json:"frame,omitempty"`
-	RegistrarId   string                 `protobuf:"bytes,2,opt,name=registrar_id,json=registrarId,proto3" json:"registrar_id,omitempty"`
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Frame       []byte                 `protobuf:"bytes,1,opt,name=frame,proto3" json:"frame,omitempty"`
+	RegistrarId string                 `protobuf:"bytes,2,opt,name=registrar_id,json=registrarId,proto3" json:"registrar_id,omitempty"`
+	// As in the result of the command.
+	IsGift        bool `protobuf:"varint,3,opt,name=is_gift,json=isGift,proto3" json:"is_gift,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8111,6 +8113,13 @@ func (x *HouseOrderResponse) GetRegistrarId() string {
 		return x.RegistrarId
 	}
 	return ""
+}
+
+func (x *HouseOrderResponse) GetIsGift() bool {
+	if x != nil {
+		return x.IsGift
+	}
+	return false
 }
 
 type DisclosureGrantsRequest struct {
@@ -23179,10 +23188,11 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x06detail\x18\x04 \x01(\tR\x06detail\"A\n" +
 	"\x11HouseOrderRequest\x12\x14\n" +
 	"\x05frame\x18\x01 \x01(\fR\x05frame\x12\x16\n" +
-	"\x06reason\x18\x02 \x01(\tR\x06reason\"M\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\"f\n" +
 	"\x12HouseOrderResponse\x12\x14\n" +
 	"\x05frame\x18\x01 \x01(\fR\x05frame\x12!\n" +
-	"\fregistrar_id\x18\x02 \x01(\tR\vregistrarId\"\x19\n" +
+	"\fregistrar_id\x18\x02 \x01(\tR\vregistrarId\x12\x17\n" +
+	"\ais_gift\x18\x03 \x01(\bR\x06isGift\"\x19\n" +
 	"\x17DisclosureGrantsRequest\"^\n" +
 	"\x18DisclosureGrantsResponse\x12B\n" +
 	"\x06grants\x18\x01 \x03(\v2*.cadastre.cluster.v1.DisclosureGrantRecordR\x06grants\"\xb0\x02\n" +

@@ -8,7 +8,6 @@ import (
 	"cadastre/query/invoice"
 	"cadastre/query/invoice/pdf"
 	"cadastre/registry"
-	"cadastre/registry/money"
 )
 
 // maxRequestsListed bounds the payment requests on the page: ten years of a customer with twenty names.
@@ -71,8 +70,8 @@ func (v *visit) itemTexts(p *registry.PaymentRequest, b *invoice.Bill) (lines []
 
 func (v *visit) stateTexts(p *registry.PaymentRequest, b *invoice.Bill) []string {
 	lines := []string{v.text("payments."+invoice.StateOf(p, b.Standing), "amount", v.price(b.Due, p.Currency), "date", v.date(b.PayBy))}
-	if len(b.Items) == 0 && p.BalanceMinor() > 0 {
-		lines = append(lines, v.text("payments.credit", "amount", v.price(money.Of(p.BalanceMinor()), p.Currency)))
+	if len(b.Items) == 0 && b.Balance.IsPositive() {
+		lines = append(lines, v.text("payments.credit", "amount", v.price(b.Balance, p.Currency)))
 	}
 	return lines
 }
@@ -90,10 +89,10 @@ func (v *visit) billSection(p *registry.PaymentRequest, b *invoice.Bill) section
 	if b.Due.IsZero() {
 		return s
 	}
-	if b.Due.Less(b.Price) {
+	if b.Due != b.Price {
 		s.Facts = slices.Insert(s.Facts, 1, v.fact("payments.covered", v.price(b.Price.Minus(b.Due), p.Currency)))
 	}
-	s.Facts = facts(append(s.Facts, v.fact("invoice.payee", b.Payee), v.fact("invoice.account", b.IBAN), v.fact("invoice.bic", b.BIC), v.fact("apply.payment", b.Note))...)
+	s.Facts = facts(append(s.Facts, v.fact("invoice.payee", b.Payee), v.fact("invoice.account", b.IBAN), v.fact("invoice.bic", b.BIC), v.fact("apply.payment", b.HowToPay()))...)
 	if s.Text, s.QR = v.texts("invoice.request_note"), newQRCode(v.text("invoice.scan"), b.Code()); b.Link != "" {
 		s.Links = []link{{Text: v.text("payments.card"), URL: b.Link}}
 	}

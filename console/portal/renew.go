@@ -27,7 +27,7 @@ func (v *visit) renewalTerms(own invoice.SiteCustomer) (terms []option) {
 }
 
 func (v *visit) itemText(item *registry.PaymentItem, currency string) string {
-	return v.price(money.Of(item.GrossMinor), currency) + ": " + invoice.ItemText(v.locale(), item)
+	return v.price(money.Of(item.GrossMinor), currency) + ": " + invoice.ItemText(v.locale(), item, v.locale().Date)
 }
 
 func (v *visit) renewalTitle() string {

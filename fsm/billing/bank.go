@@ -21,14 +21,17 @@ const (
 	BankPaymentIDBytes = 16
 	// MaxBankTextBytes bounds a payer's name and a payment's text, as SEPA does.
 	MaxBankTextBytes = core.MaxReferenceBytes
-	// MaxQuotedReferences bounds the creditor references that are taken from one payment.
-	MaxQuotedReferences = 8
+	// MaxQuotedReferences bounds the creditor references that are taken from one payment. They stand
+	// for ten thousand names.
+	MaxQuotedReferences = 200
 	// creditorReferenceBytes is the most that ISO 11649 allows.
 	creditorReferenceBytes = 25
 	// maxOtherReferences allows that of the transaction and that of its batch.
 	maxOtherReferences = 2
 	// maxAccountBytes is the most that ISO 20022 allows for an IBAN or another account number.
 	maxAccountBytes = 34
+	// maxColumns bounds the named columns of a CSV file. Some banks spread a payment's text over 14.
+	maxColumns = 50
 	// maxWaitingPayments bounds the queue, and so the names of payers that the state holds.
 	maxWaitingPayments = 10_000
 )
@@ -44,6 +47,9 @@ func PlanImport(tx *store.ReadTx, customers Customers, c *fsmpb.BillingImport) (
 		}
 		plan[i] = im.recognise(given)
 		im.isListed[listing{given.GetStatement(), plan[i].Number}] = true
+		if plan[i].Number == 0 && given.GetIsReversal() {
+			im.noteReturn(&plan[i], given)
+		}
 	}
 	for i := range plan {
 		if p := &plan[i]; p.Number == 0 {
@@ -55,11 +61,23 @@ func PlanImport(tx *store.ReadTx, customers Customers, c *fsmpb.BillingImport) (
 			im.current = append(im.current, p)
 		}
 	}
-	if waiting > 0 && waiting+tx.CountWaitingPayments() > maxWaitingPayments {
-		return nil, core.Refuse(registry.CodeParameterPolicy, "payments", fmt.Sprint(waiting),
-			"more than %d payments would wait for a person; nothing was booked: assign or dismiss some first, see: cadastre billing payments", maxWaitingPayments)
+	if err := requireRoomInQueue(tx, waiting); err != nil {
+		return nil, err
 	}
 	return plan, nil
+}
+
+func requireRoomInQueue(tx *store.ReadTx, waiting int) error {
+	if waiting == 0 || waiting+tx.CountWaitingPayments() <= maxWaitingPayments {
+		return nil
+	}
+	return core.Refuse(registry.CodeParameterPolicy, "payments", fmt.Sprint(waiting),
+		"more than %d payments would wait for a person; nothing was booked: assign or dismiss some first, see: cadastre billing payments", maxWaitingPayments)
+}
+
+// lastPaymentNumber skips those that staff may have seen before a restore.
+func lastPaymentNumber(tx *store.ReadTx) uint64 {
+	return max(tx.LastBankPayment(), tx.NumberFloor().Floor)
 }
 
 // RequirePastDays refuses a statement with a day that is still to come, as when day and month are swapped.
@@ -87,6 +105,12 @@ type listing struct {
 	number    uint64
 }
 
+// returned is an amount that the bank takes back, with the bank's reference or the account that it quotes.
+type returned struct {
+	of     string
+	amount money.Amount
+}
+
 // bankImport matches the payments of one file.
 type bankImport struct {
 	tx          *store.ReadTx
@@ -99,6 +123,8 @@ type bankImport struct {
 	// under a new id, as when a day comes once as camt.053 and once as CSV.
 	isListed   map[listing]bool
 	references map[string]bool
+	// isReturned has what the new returns of the file take back.
+	isReturned map[returned]bool
 	// before has the new payments of the statements that are done, and current those of this one.
 	before, current []*store.BankPayment
 	statement       uint32
@@ -107,7 +133,7 @@ type bankImport struct {
 func newBankImport(tx *store.ReadTx, customers Customers) *bankImport {
 	im := &bankImport{
 		tx: tx, customers: customers, twins: NewTwins(tx), byReference: map[string]*registry.Registrar{}, currencies: map[string]bool{},
-		calendar: tx.Calendar(), isListed: map[listing]bool{}, references: map[string]bool{},
+		calendar: tx.Calendar(), isListed: map[listing]bool{}, references: map[string]bool{}, isReturned: map[returned]bool{},
 	}
 	for _, registrar := range tx.Registrars() {
 		im.byReference[registry.PaymentReference(registrar.ID)] = registrar
@@ -172,10 +198,10 @@ func (im *bankImport) hasTwin(p *store.BankPayment, statement uint32) bool {
 	if statement != im.statement {
 		im.before, im.current, im.statement = append(im.before, im.current...), nil, statement
 	}
-	isStored := slices.ContainsFunc(im.twins.sameDay(p), func(other *store.BankPayment) bool {
+	isStored := slices.ContainsFunc(im.twins.near(p), func(other *store.BankPayment) bool {
 		return im.twins.areAlike(p, other) && !im.isListed[listing{statement, other.Number}]
 	})
-	return isStored || slices.ContainsFunc(im.before, func(other *store.BankPayment) bool { return shareDay(p, other) && im.twins.areAlike(p, other) })
+	return isStored || slices.ContainsFunc(im.before, func(other *store.BankPayment) bool { return im.twins.areAlike(p, other) })
 }
 
 // mayHaveQuoted compares what else is known of a payment that was stored without a full id. The id
@@ -191,14 +217,14 @@ func mayHaveQuoted(stored *store.BankPayment, id registry.RegistrarID) bool {
 	}
 }
 
-// quoted returns the payers whose references a payment quotes, and the name if that is just one.
+// quoted returns a payer for each account whose references a payment quotes, and the name if that is just one.
 func (im *bankImport) quoted(given *fsmpb.BankPayment) (id registry.RegistrarID, named []payer) {
 	for _, reference := range given.GetCreditorReferences() {
 		from := payer{Registrar: im.byReference[reference]}
 		if from.Registrar == nil && registry.IsRequestReference(reference) {
 			from, _ = payerNamed(im.tx, im.customers, reference) // an unknown reference names nobody
 		}
-		if from.Registrar != nil && !slices.ContainsFunc(named, func(other payer) bool { return other.name() == from.name() }) {
+		if from.Registrar != nil && !slices.ContainsFunc(named, func(other payer) bool { return other.account() == from.account() }) {
 			named = append(named, from)
 		}
 	}
@@ -208,19 +234,42 @@ func (im *bankImport) quoted(given *fsmpb.BankPayment) (id registry.RegistrarID,
 	return id, named
 }
 
+// quotedRequests returns the references of the requests that a payment quotes, if those are several.
+func (im *bankImport) quotedRequests(given *fsmpb.BankPayment) []string {
+	known := slices.DeleteFunc(slices.Clone(given.GetCreditorReferences()), func(reference string) bool {
+		p, found := im.tx.PaymentRequest(reference)
+		return !found || p.CustomerNumber == 0
+	})
+	if len(known) < 2 {
+		return nil
+	}
+	return known
+}
+
+func (im *bankImport) noteReturn(p *store.BankPayment, given *fsmpb.BankPayment) {
+	im.isReturned[returned{p.Reference, p.Amount.Neg()}] = true
+	_, named := im.quoted(given)
+	for _, from := range named {
+		im.isReturned[returned{string(from.account()), p.Amount.Neg()}] = true
+	}
+}
+
 // match returns the registrar that a new payment names, and why it must wait, if it must.
 func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (registry.RegistrarID, store.BankDoubt) {
-	name, named := im.quoted(given)
-	var id registry.RegistrarID
+	_, named := im.quoted(given)
 	if len(named) == 1 {
-		id, p.Request = named[0].ID, named[0].reference()
+		p.Registrar, p.Request, p.Customer = named[0].ID, named[0].reference(), named[0].customer()
+	}
+	id := p.Registrar
+	if len(given.GetCreditorReferences()) > 1 {
+		p.Quoted = im.quotedRequests(given)
 	}
 	isBooked := slices.ContainsFunc(bankReferences(p), func(reference string) bool {
 		_, found := im.tx.BookedReference(reference)
 		return found
 	})
 	hasTwin := im.hasTwin(p, given.GetStatement())
-	isDoubled := isBooked || hasTwin || im.references[p.Reference] || len(im.twins.byHand(p, name)) > 0
+	isDoubled := isBooked || hasTwin || im.references[p.Reference] || len(im.twins.byHand(p, p.PaidFor())) > 0
 	im.references[p.Reference] = true
 	switch {
 	case given.GetIsReversal() && !hasTwin: // it may have the reference of what it reverses
@@ -230,7 +279,7 @@ func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (reg
 	case p.Amount.IsNegative():
 		return id, store.DoubtDebit
 	case given.GetIsBatch():
-		p.Request = ""
+		p.Request, p.Customer = "", 0
 		return "", store.DoubtBatch
 	case len(named) == 0:
 		return "", store.DoubtNoReference
@@ -240,8 +289,10 @@ func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (reg
 		return id, store.DoubtCurrency
 	case !p.Exact.IsZero():
 		return id, store.DoubtFraction
-	case named[0].joinsFormerMoney(im.tx, p.Amount):
+	case named[0].isFormer(im.tx) || named[0].joinsFormerMoney(im.tx, p.Amount):
 		return id, store.DoubtFormerPerson
+	case p.Customer != 0 && (im.isReturned[returned{p.Reference, p.Amount}] || im.isReturned[returned{string(named[0].account()), p.Amount}]):
+		return id, store.DoubtReturned // a name cannot be taken back, as a registrar's money can
 	default:
 		return id, ""
 	}
@@ -256,8 +307,7 @@ func billingImport(ctx *core.Context, customers Customers, c *fsmpb.BillingImpor
 	if err != nil {
 		return nil, err
 	}
-	// After a restore, a number that staff have seen must not name another payment.
-	result, last := core.OK(), max(ctx.Tx().LastBankPayment(), ctx.Tx().NumberFloor().Floor)
+	result, last := core.OK(), lastPaymentNumber(ctx.Read())
 	for _, p := range plan {
 		switch {
 		case p.Number != 0:
@@ -277,6 +327,9 @@ func billingImport(ctx *core.Context, customers Customers, c *fsmpb.BillingImpor
 	}
 	for _, day := range c.GetDays() {
 		ctx.Tx().PutBankBalances(BalancesOf(day))
+	}
+	if layout := c.GetLayout(); layout != nil {
+		ctx.Tx().PutBankLayout(store.BankLayout{Columns: layout.GetColumns(), DateOrder: layout.GetDateOrder(), DecimalMark: layout.GetDecimalMark()})
 	}
 	return result, nil
 }
@@ -307,8 +360,14 @@ func bookBankPayment(ctx *core.Context, customers Customers, p *store.BankPaymen
 	if _, isTaken := ctx.Tx().BookedReference(reference); isTaken { // a person has said that this is another payment
 		reference = ""
 	}
-	p.State, p.Registrar, p.Request = store.BankBooked, from.ID, from.reference()
+	if from.quoted = p.Quoted; p.Request != "" && p.Request != from.reference() {
+		from.quoted = append(slices.Clone(p.Quoted), p.Request)
+	}
+	p.State, p.Registrar, p.Request, p.Customer = store.BankBooked, from.ID, from.reference(), from.customer()
 	p.Row, err = bookPayment(ctx, from, payment{currency: p.Currency, amount: p.Amount, reference: reference, day: p.Day, isReturn: p.IsReversal})
+	if err == nil && p.IsByHand {
+		putHandPayment(ctx, from, handPaymentOf(p), p.Row)
+	}
 	return err
 }
 
@@ -332,10 +391,7 @@ func billingDecide(ctx *core.Context, customers Customers, c *fsmpb.BillingDecid
 			p.DismissedAt, p.DismissedAfter = ctx.Now(), ctx.Tx().LedgerLength()
 		}
 	default:
-		if err := requireNoTwin(ctx, p, registry.RegistrarID(c.GetRegistrar()), c.GetDiffersFromRow()); err != nil {
-			return nil, err
-		}
-		if err := bookBankPayment(ctx, customers, p, registry.RegistrarID(c.GetRegistrar())); err != nil {
+		if err := assign(ctx, customers, p, c); err != nil {
 			return nil, err
 		}
 	}
@@ -345,6 +401,24 @@ func billingDecide(ctx *core.Context, customers Customers, c *fsmpb.BillingDecid
 		result.LedgerRow, result.Account = p.Row, ctx.AccountState(registrar, p.Currency)
 	}
 	return result, nil
+}
+
+// assign books a payment to a registrar, to a request, or to the request for a name.
+func assign(ctx *core.Context, customers Customers, p *store.BankPayment, c *fsmpb.BillingDecide) error {
+	id := registry.RegistrarID(c.GetRegistrar())
+	_, isRegistrar := ctx.Tx().Registrar(id)
+	name, _ := registry.ParseTypedName(string(id)) // no domain has the empty name
+	if d, isName := ctx.Tx().Domain(name); isName && !isRegistrar && ctx.Has(registry.LevelCustomers) {
+		reference, err := customers.RequestFor(ctx, d)
+		if err != nil {
+			return err
+		}
+		id = registry.RegistrarID(reference)
+	}
+	if err := requireNoTwin(ctx, p, id, c.GetDiffersFromRow()); err != nil {
+		return err
+	}
+	return bookBankPayment(ctx, customers, p, id)
 }
 
 // importedAmount is the most that an import can book by itself.
@@ -362,60 +436,4 @@ func forgetPayers(command *fsmpb.Command) {
 	for _, payment := range command.GetBillingImport().GetPayments() {
 		payment.Payer, payment.Text = "", ""
 	}
-}
-
-func checkBillingImport(k *core.Checker, c *fsmpb.BillingImport) {
-	k.Count("payments", len(c.GetPayments()), MaxBankPayments)
-	seen := map[string]bool{}
-	for _, p := range c.GetPayments() {
-		day, err := time.Parse(time.DateOnly, p.GetDay())
-		amount := money.Of(p.GetAmountMinor())
-		k.Require(err == nil && p.GetDay() >= "1971", "day", p.GetDay(), "want the day on which the bank booked it, such as 2027-03-31")
-		k.Require(len(p.GetId()) == BankPaymentIDBytes && !seen[string(p.GetId())], "id", "", "each payment has an id of its own, of %d bytes", BankPaymentIDBytes)
-		k.Require(!amount.IsZero() && isBookable(amount), "amount", amount.Format(p.GetCurrency()),
-			"an amount is not zero, and at most %s", registry.FormatAmount(maxBookedMinor, p.GetCurrency()))
-		k.Require(len(p.GetCurrency()) == 3 && core.IsLine(p.GetCurrency()), "currency", p.GetCurrency(), "want a code of three letters, such as EUR")
-		k.Require(p.GetReference() != "", "reference", "", "each payment has a reference")
-		k.Reference(p.GetReference())
-		k.Count("creditor_references", len(p.GetCreditorReferences()), MaxQuotedReferences)
-		for _, quoted := range p.GetCreditorReferences() {
-			k.Require(len(quoted) <= creditorReferenceBytes && registry.Mod97(quoted) == 1, "creditor_references", "", "want references by ISO 11649, without spaces")
-		}
-		for _, text := range []string{p.GetPayer(), p.GetText()} {
-			k.Require(text == "" || core.IsLine(text) && len(text) <= MaxBankTextBytes, "text", "", "a payer and a text are each one line of at most %d bytes", MaxBankTextBytes)
-		}
-		seen[string(p.GetId())] = true
-		if id := string(p.GetFullId()); id != "" {
-			k.Require(len(id) == BankPaymentIDBytes && !seen[id], "full_id", "", "each payment has an id of its own, of %d bytes", BankPaymentIDBytes)
-			seen[id] = true
-		}
-		k.Count("other_references", len(p.GetOtherReferences()), maxOtherReferences)
-		for _, reference := range p.GetOtherReferences() {
-			k.Require(reference != "", "other_references", "", "a reference is not empty")
-			k.Reference(reference)
-		}
-		checkStatementAccount(k, p.GetAccount())
-		k.Require(p.GetBookedAtMs() == 0 || time.UnixMilli(p.GetBookedAtMs()).Sub(day.Add(12*time.Hour)).Abs() <= 12*time.Hour+registry.MaxOffset,
-			"booked_at_ms", fmt.Sprint(p.GetBookedAtMs()), "want an instant that is on %s in some time zone", p.GetDay())
-	}
-	checkStatementAccount(k, c.GetAcceptedAccount())
-	k.Count("days", len(c.GetDays()), MaxBankPayments)
-	for _, d := range c.GetDays() {
-		_, err := time.Parse(time.DateOnly, d.GetDay())
-		k.Require(err == nil && d.GetDay() >= "1971", "day", d.GetDay(), "want the day of the balances, such as 2027-03-31")
-		k.Require(len(d.GetCurrency()) == 3 && core.IsLine(d.GetCurrency()), "currency", d.GetCurrency(), "want a code of three letters, such as EUR")
-		checkStatementAccount(k, d.GetAccount())
-	}
-}
-
-func checkStatementAccount(k *core.Checker, account string) {
-	k.Require(account == "" || len(account) <= maxAccountBytes && core.IsMadeOf(account, core.DecimalDigits+core.CapitalLetters), "account", account,
-		"want an IBAN or account number of up to %d digits and capital letters", maxAccountBytes)
-}
-
-func checkBillingDecide(k *core.Checker, c *fsmpb.BillingDecide) {
-	k.Require(c.GetDismiss() == (c.GetRegistrar() == ""), "registrar", c.GetRegistrar(), "either name a registrar or dismiss the payment")
-	k.OptionalLine("registrar", c.GetRegistrar())
-	k.Require(!c.GetDismiss() || c.GetDiffersFromRow() == 0, "differs_from_row", fmt.Sprint(c.GetDiffersFromRow()), "only an assignment names a row")
-	k.Require(c.GetAmountMinor() != 0 && !money.Of(c.GetAmountMinor()).Less(money.Of(-maxBookedMinor)), "amount", "", "give the amount of the payment")
 }

@@ -13,25 +13,28 @@ import (
 )
 
 const (
-	// handDays is how far the day of a payment that staff booked by hand may be from the bank's: a
-	// transfer that is announced before a long weekend arrives within that time.
+	// handDays is how far apart the days of two reports of one payment may be: a transfer that is
+	// announced before a long weekend arrives within that time.
 	handDays = 5
-	// maxZoneDays is by how many days the dates in two time zones can differ.
-	maxZoneDays = 2
 	// maxTwinRows bounds the ledger rows that are named to staff. One is enough to hold a payment back.
 	maxTwinRows = 8
-	// maxHandRows bounds the rows of one payer and amount that a bank payment is compared with. The
-	// next one counts as a twin, so that a person compares the rest.
-	maxHandRows = 200
 )
 
 // Twins finds what may be the same transfer as a bank payment: in other files, where it can have
 // another id, reference and form, and among the payments that staff booked by hand.
 type Twins struct {
 	tx   *store.ReadTx
-	days map[bankDay][]*store.BankPayment
+	days map[bankDay]*nearPayments
 	// isStrict is false before registry.LevelPaymentIdentity.
 	isStrict bool
+	// hasFiveDays is false before registry.LevelFiveDayTwins.
+	hasFiveDays bool
+}
+
+// nearPayments are the imported payments of one day, and those of the other days within handDays by their payers.
+type nearPayments struct {
+	sameDay []*store.BankPayment
+	others  map[registry.RegistrarID][]*store.BankPayment
 }
 
 type bankDay struct {
@@ -41,21 +44,33 @@ type bankDay struct {
 
 // NewTwins returns a finder that is good until the state changes.
 func NewTwins(tx *store.ReadTx) *Twins {
-	return &Twins{tx: tx, days: map[bankDay][]*store.BankPayment{}, isStrict: tx.FeatureLevel() >= registry.LevelPaymentIdentity}
+	level := tx.FeatureLevel()
+	return &Twins{tx: tx, days: map[bankDay]*nearPayments{}, isStrict: level >= registry.LevelPaymentIdentity, hasFiveDays: level >= registry.LevelFiveDayTwins}
 }
 
-// sameDay returns the imported payments of p's day and currency.
-func (t *Twins) sameDay(p *store.BankPayment) []*store.BankPayment {
+// near returns the imported payments of p's day and currency, and those of its payer within handDays.
+func (t *Twins) near(p *store.BankPayment) []*store.BankPayment {
 	day := bankDay{p.Currency, p.Day.Unix(), p.WrittenDay.Unix()}
-	if _, isRead := t.days[day]; !isRead {
-		t.days[day] = nil
-		for offset := -maxZoneDays; offset <= maxZoneDays; offset++ {
-			others := t.tx.BankPaymentsOn(p.Currency, p.Day.AddDate(0, 0, offset))
-			t.days[day] = append(t.days[day], slices.DeleteFunc(others, func(other *store.BankPayment) bool { return !shareDay(p, other) })...)
+	found := t.days[day]
+	if found == nil {
+		found = &nearPayments{others: map[registry.RegistrarID][]*store.BankPayment{}}
+		t.days[day] = found
+		for offset := -handDays; offset <= handDays; offset++ {
+			for _, other := range t.tx.BankPaymentsOn(p.Currency, p.Day.AddDate(0, 0, offset)) {
+				switch payer := other.PaidFor(); {
+				case other.IsByHand:
+				case shareDay(p, other):
+					found.sameDay = append(found.sameDay, other)
+				case t.hasFiveDays && payer != "":
+					found.others[payer] = append(found.others[payer], other)
+				}
+			}
 		}
 	}
-	return t.days[day]
+	return append(slices.Clip(found.sameDay), found.others[p.PaidFor()]...)
 }
+
+func areNear(a, b time.Time) bool { return a.Sub(b).Abs() <= handDays*core.Day }
 
 // shareDay reports whether two payments are in one currency and of one day, in the registry's time zone or in the bank's.
 func shareDay(a, b *store.BankPayment) bool {
@@ -63,12 +78,14 @@ func shareDay(a, b *store.BankPayment) bool {
 	return a.Currency == b.Currency && (isOn(a.Day) || !a.WrittenDay.IsZero() && isOn(a.WrittenDay))
 }
 
-// areAlike reports whether two payments of one day may be the same, or one a part of the other.
+// areAlike reports whether payments of two statements may be the same, or one a part of the other. They
+// have one payer within handDays, or one day. Two that quote different requests differ, since many customers pay one price.
 func (t *Twins) areAlike(a, b *store.BankPayment) bool {
-	if a.Request != "" && b.Request != "" && a.Request != b.Request { // many customers pay the same price
+	if a.Request != "" && b.Request != "" && a.Request != b.Request {
 		return false
 	}
-	return a.Amount == b.Amount || t.isStrict && (isPartOfBatch(a, b) || isPartOfBatch(b, a))
+	isOfOnePayer := t.hasFiveDays && a.PaidFor() != "" && a.PaidFor() == b.PaidFor() && a.Currency == b.Currency && areNear(a.Day, b.Day)
+	return (isOfOnePayer || shareDay(a, b)) && (a.Amount == b.Amount || t.isStrict && (isPartOfBatch(a, b) || isPartOfBatch(b, a)))
 }
 
 // isPartOfBatch also knows a part that was stored without the sum of its batch, by its reference.
@@ -82,32 +99,38 @@ func bankReferences(p *store.BankPayment) []string {
 }
 
 // byHand returns the rows in which staff have booked the payment's amount, or that of its batch, to
-// the registrar. Only the newest are returned. One that is reversed counts too, since the bank may
+// the payer's account. Only the newest are returned. One that is reversed counts too, since the bank may
 // have returned that payment, and its reversal then holds the return back.
 func (t *Twins) byHand(p *store.BankPayment, id registry.RegistrarID) (rows []uint64) {
-	from, reversalsFrom := p.Day.AddDate(0, 0, -handDays), p.Day.AddDate(0, 0, -returnDays)
-	for _, amount := range []money.Amount{p.Amount, p.Batch} {
-		read := 0
-		t.tx.HandPaymentsBack(id, p.Currency, amount, func(row *store.LedgerRow) bool {
-			if row.At.Before(reversalsFrom) {
-				return false
-			}
-			if read++; read > maxHandRows {
-				rows = append(rows, row.Number)
-				return false
-			}
-			if row.Kind == store.LedgerReversal || hasReference(bankReferences(p), row.Reference) || !row.At.Before(from) && mayBeOfDay(row, p.Day) {
-				rows = append(rows, row.Number)
-			}
-			return len(rows) < maxTwinRows
-		})
+	first, reversalsFrom := p.Day.AddDate(0, 0, -handDays), p.Day.AddDate(0, 0, -returnDays)
+	ids := []registry.RegistrarID{id}
+	if request, found := t.tx.PaymentRequest(string(id)); found && request.CustomerNumber != 0 {
+		ids = append(ids, payer{request: request}.account())
+	}
+	for _, id := range ids {
+		for _, amount := range []money.Amount{p.Amount, p.Batch} {
+			read := 0
+			t.tx.HandPaymentsBack(id, p.Currency, amount, func(row *store.LedgerRow) bool {
+				if row.At.Before(reversalsFrom) {
+					return false
+				}
+				if read++; read > maxHandRows && !t.hasFiveDays {
+					rows = append(rows, row.Number)
+					return false
+				}
+				if row.Kind == store.LedgerReversal || hasReference(bankReferences(p), row.Reference) || !row.At.Before(first) && mayBeOfDay(row, p.Day) {
+					rows = append(rows, row.Number)
+				}
+				return len(rows) < maxTwinRows
+			})
+		}
 	}
 	return rows
 }
 
 // mayBeOfDay reports whether a payment that staff booked may be one of that day at the bank.
 func mayBeOfDay(row *store.LedgerRow, day time.Time) bool {
-	return row.BookedOn.IsZero() || row.BookedOn.Sub(day).Abs() <= handDays*24*time.Hour
+	return row.BookedOn.IsZero() || areNear(row.BookedOn, day)
 }
 
 // PaidIn returns what a row of a payment brought to the registrar. That is negative if it took money away.
@@ -150,9 +173,14 @@ func (t *Twins) BookedRows(p *store.BankPayment, id registry.RegistrarID) []uint
 	if !t.isStrict || p.State == store.BankBooked {
 		return nil
 	}
-	rows := append(t.byHand(p, id), t.parts(p)...)
+	rows, near := append(t.byHand(p, id), t.parts(p)...), t.near(p)
+	if from, err := payerNamed(t.tx, nil, string(id)); p.IsByHand {
+		if rows, near = t.parts(p), nil; err == nil {
+			rows = append(rows, handPaymentOf(p).twins(t.tx, from)...)
+		}
+	}
 	var sameBatch []uint64
-	for _, other := range t.sameDay(p) {
+	for _, other := range near {
 		later := p
 		if other.Number > p.Number {
 			later = other

@@ -27,6 +27,11 @@ const (
 
 // billingBook books what staff enters by hand.
 func billingBook(ctx *core.Context, customers Customers, c *fsmpb.BillingBook) (*fsmpb.Result, error) {
+	if doubtful, err := doubtAbout(ctx, customers, c); err != nil {
+		return nil, err
+	} else if doubtful != nil {
+		return queuePayment(ctx, doubtful)
+	}
 	from, err := payerNamed(ctx.Read(), customers, c.GetRegistrar())
 	if err != nil {
 		return nil, err
@@ -60,17 +65,19 @@ func billingBook(ctx *core.Context, customers Customers, c *fsmpb.BillingBook) (
 		err = issueCreditNote(ctx, from, c, &row)
 	case c.GetKind() == BookCredit:
 		row.Kind, row.Amount = store.LedgerCredit, row.Amount.Neg()
-		row.Number = postSigned(ctx, row)
+		row.Number = PostSigned(ctx, row)
 	default:
 		row.Kind = store.LedgerFee
-		row.Number = postSigned(ctx, row)
+		row.Number = PostSigned(ctx, row)
 	}
 	if err != nil {
 		return nil, err
 	}
 	result.LedgerRow, result.Invoice, result.Account = row.Number, row.Invoice, ctx.AccountState(registrar, row.Currency)
 	if p, found := ctx.Tx().PaymentRequest(from.reference()); found {
-		result.Account.BalanceMinor = p.BalanceMinor()
+		if result.Account.BalanceMinor = ctx.Tx().MoneyOf(p).Total().Minor(); p.CustomerNumber == 0 {
+			result.Account.BalanceMinor = p.BalanceMinor()
+		}
 	}
 	return result, nil
 }
@@ -83,7 +90,8 @@ func signed(row store.LedgerRow) store.LedgerRow {
 	return row
 }
 
-func postSigned(ctx *core.Context, row store.LedgerRow) uint64 { return ctx.Post(signed(row)) }
+// PostSigned posts a row whose amount may be negative.
+func PostSigned(ctx *core.Context, row store.LedgerRow) uint64 { return ctx.Post(signed(row)) }
 
 // payment is money that was paid in or, if negative, paid back.
 type payment struct {
@@ -101,7 +109,7 @@ type payment struct {
 // postPayment is post for a payment or its reversal, of which a direct customer's request has to learn.
 func postPayment(ctx *core.Context, from payer, row store.LedgerRow, isReturn bool) uint64 {
 	if row.Request != "" && row.IsPayment() {
-		from.customers.CountPayment(ctx, &row, isReturn || row.Undoes != 0)
+		from.customers.CountPayment(ctx, &row, from.quoted, isReturn || row.Undoes != 0)
 	}
 	return ctx.Post(row)
 }

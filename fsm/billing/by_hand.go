@@ -3,7 +3,6 @@ package billing
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"cadastre/fsm/core"
@@ -19,9 +18,6 @@ import (
 // returnDays is how far apart the reversal of a payment and its return in a statement may be.
 const returnDays = 60
 
-// maxRespelledRows bounds the newest payments of one payer and amount whose references are compared: one a day in returnDays.
-const maxRespelledRows = returnDays
-
 // bookByHand is bookPayment for a payment that a statement may have brought already.
 func bookByHand(ctx *core.Context, from payer, h payment) (uint64, error) {
 	account, found := from.Account(h.currency)
@@ -32,27 +28,82 @@ func bookByHand(ctx *core.Context, from payer, h payment) (uint64, error) {
 	if h.day.IsZero() && ctx.ProposedOn().Before(ctx.Tx().Calendar().Day(ctx.Now())) {
 		h.day = ctx.ProposedOn()
 	}
-	day := cmp.Or(h.day, ctx.Tx().Calendar().Day(ctx.Now()))
-	rows := importedLike(ctx, from.name(), h, day.AddDate(0, 0, -handDays), day.AddDate(0, 0, handDays))
-	if err := cmp.Or(requireNewReference(ctx, h.reference), h.requireNoneOf(newestRows(append(rows, respelled(ctx, from.name(), h)...)))); err != nil {
+	if err := cmp.Or(requireNewReference(ctx, h.reference), h.requireNoneOf(h.twins(ctx.Read(), from))); err != nil {
 		return 0, err
 	}
 	row, err := bookPayment(ctx, from, h)
 	if err == nil {
-		ctx.Tx().PutHandPayment(from.name(), h.currency, h.amount, row)
+		putHandPayment(ctx, from, h, row)
 	}
 	return row, err
+}
+
+// putHandPayment lets later payments find a row, by its request and by its customer.
+func putHandPayment(ctx *core.Context, from payer, h payment, row uint64) {
+	for _, id := range slices.Compact([]registry.RegistrarID{from.name(), from.account()}) {
+		ctx.Tx().PutHandPayment(id, h.currency, h.amount, row)
+	}
+}
+
+// twins returns, in order, the newest rows that may be a payment which is reported by hand: those of its
+// account and amount within five days, and those with its reference in another case. Staff know what they
+// have booked for a registrar themselves, and a customer pays two requests with two payments.
+func (h payment) twins(tx *store.ReadTx, from payer) []uint64 {
+	day := cmp.Or(h.day, tx.Calendar().Day(tx.Now()))
+	rows := importedLike(tx, from, h, day.AddDate(0, 0, -handDays), day.AddDate(0, 0, handDays))
+	if tx.FeatureLevel() < registry.LevelFiveDayTwins {
+		return newestRows(append(rows, respelled(tx, from.name(), h)...))
+	}
+	tx.HandPaymentsBack(from.name(), h.currency, h.amount, func(row *store.LedgerRow) bool {
+		isNear := from.request != nil && row.Undoes == 0 && areNear(cmp.Or(row.BookedOn, tx.Calendar().Day(row.At)), day)
+		if isNear || hasReference([]string{row.Reference}, h.reference) {
+			rows = append(rows, row.Number)
+		}
+		return row.At.After(day.AddDate(0, 0, -returnDays))
+	})
+	return newestRows(rows)
+}
+
+// importedLike returns, in order, the newest rows in which statements of some days have brought an amount to the payer's account.
+// One that is reversed counts too: a payment that the bank returned is not paid again.
+func importedLike(tx *store.ReadTx, from payer, h payment, first, last time.Time) (rows []uint64) {
+	if tx.FeatureLevel() < registry.LevelFiveDayTwins {
+		return importedByReference(tx, from.name(), h, first, last)
+	}
+	if from.request != nil && !hasPaidSince(tx, from, first) {
+		return nil // which spares most card payments the reading of all statements of those days
+	}
+	for day := first; !day.After(last); day = day.AddDate(0, 0, 1) {
+		for _, p := range tx.BankPaymentsOn(h.currency, day) {
+			isHers := p.PaidFor() == from.name() || p.Customer != 0 && p.Customer == from.customer()
+			if p.Row != 0 && !p.IsByHand && isHers && (p.Amount == h.amount || p.Batch == h.amount) {
+				rows = append(rows, p.Row)
+			}
+		}
+	}
+	return newestRows(rows)
+}
+
+// hasPaidSince reports false only if a customer can have no payment of that day or a later one.
+func hasPaidSince(tx *store.ReadTx, from payer, day time.Time) (has bool) {
+	tx.AccountRowsBefore(store.CreditAccount(from.customer()), tx.LedgerLength()+1, func(newest *store.LedgerRow) bool {
+		has = newest.At.After(day.AddDate(0, 0, -handDays))
+		return false
+	})
+	return has || len(tx.RequestPayments(from.reference())) > 0
 }
 
 // reversePayment books the row that undoes a payment, unless a statement has brought its return.
 // Without a day, it counts on that of the payment.
 func reversePayment(ctx *core.Context, from payer, row, undone *store.LedgerRow, day time.Time, differsFrom uint64) error {
-	id := row.Payer()
+	if request, found := ctx.Tx().PaymentRequest(row.Request); found || row.Request != "" {
+		from.request = cmp.Or(request, &registry.PaymentRequest{Reference: row.Request})
+	}
 	h := payment{currency: row.Currency, amount: PaidIn(row), differsFrom: differsFrom}
 	calendar := ctx.Tx().Calendar()
 	var rows []uint64
 	for _, around := range slices.CompactFunc([]time.Time{cmp.Or(day, calendar.Day(ctx.Now())), calendar.Day(ctx.Now())}, time.Time.Equal) {
-		rows = newestRows(append(rows, importedLike(ctx, id, h, around.AddDate(0, 0, -returnDays), around.AddDate(0, 0, handDays))...))
+		rows = newestRows(append(rows, importedLike(ctx.Read(), from, h, around.AddDate(0, 0, -returnDays), around.AddDate(0, 0, handDays))...))
 	}
 	if h.amount.IsPositive() { // what came in before a payout or a return is not its return
 		rows = slices.DeleteFunc(rows, func(number uint64) bool { return number < undone.Number })
@@ -62,67 +113,13 @@ func reversePayment(ctx *core.Context, from payer, row, undone *store.LedgerRow,
 	}
 	datePayment(ctx, row, cmp.Or(day, undone.BookedOn, calendar.Day(undone.At)))
 	row.Number = postPayment(ctx, from, *row, false)
-	ctx.Tx().PutHandPayment(id, h.currency, h.amount, row.Number)
+	putHandPayment(ctx, from, h, row.Number)
 	return nil
-}
-
-// importedLike returns, in order, the newest rows in which statements of some days have brought such a payment.
-// One that is reversed counts too: a payment that the bank returned is not paid again.
-func importedLike(ctx *core.Context, id registry.RegistrarID, h payment, from, to time.Time) (rows []uint64) {
-	if registry.IsRequestReference(string(id)) && len(ctx.Tx().RequestPayments(string(id))) == 0 {
-		return nil // which spares most card payments the reading of all statements of those days
-	}
-	var payments []*store.BankPayment
-	for day := from; !day.After(to); day = day.AddDate(0, 0, 1) {
-		payments = append(payments, slices.DeleteFunc(ctx.Tx().BankPaymentsOn(h.currency, day), func(p *store.BankPayment) bool {
-			return p.Amount != h.amount && p.Batch != h.amount
-		})...)
-	}
-	// The reference of a possible duplicate is not booked, and yet shows no other payment.
-	isOfDuplicate := slices.ContainsFunc(payments, func(p *store.BankPayment) bool {
-		return p.Doubt == store.DoubtDuplicate && slices.Contains(bankReferences(p), h.reference)
-	})
-	for _, p := range payments {
-		if p.Row != 0 && p.PaidFor() == id && (isOfDuplicate || !isOtherReference(h.reference, p)) {
-			rows = append(rows, p.Row)
-		}
-	}
-	return newestRows(rows)
-}
-
-// isOtherReference reports whether a reference that is not booked yet shows that it is of another
-// payment than p. It does if it has the form of the bank's: one of staff's own numbers shows nothing.
-func isOtherReference(reference string, p *store.BankPayment) bool {
-	form := func(text string) string {
-		return strings.Map(func(c rune) rune {
-			if strings.ContainsRune(core.DecimalDigits+core.CapitalLetters, c) || c >= 'a' && c <= 'z' {
-				return 'x'
-			}
-			return c
-		}, text)
-	}
-	return !hasReference(bankReferences(p), reference) && slices.ContainsFunc(bankReferences(p), func(own string) bool { return form(own) == form(reference) })
 }
 
 // hasReference ignores case, as people do when they type a reference.
 func hasReference(all []string, reference string) bool {
 	return reference != "" && slices.ContainsFunc(all, func(other string) bool { return unicode15.Lower(other) == unicode15.Lower(reference) })
-}
-
-// respelled returns the rows in which staff have lately booked the payment with its reference in another case.
-func respelled(ctx *core.Context, id registry.RegistrarID, h payment) (rows []uint64) {
-	if h.reference == "" {
-		return nil
-	}
-	read := 0
-	ctx.Tx().HandPaymentsBack(id, h.currency, h.amount, func(row *store.LedgerRow) bool {
-		if hasReference([]string{row.Reference}, h.reference) {
-			rows = append(rows, row.Number)
-		}
-		read++
-		return read < maxRespelledRows && row.At.After(ctx.Now().AddDate(0, 0, -returnDays))
-	})
-	return rows
 }
 
 // requireNoneOf refuses the payment if rows look like it, unless staff have named the newest.

@@ -5,9 +5,10 @@
 // money:
 //
 //   - book.go: what staff book by hand, which is a payment, a fee, a credit or a reversal.
-//     by_hand.go compares it with what statements have brought.
+//     by_hand.go compares it with what statements have brought, and by_hand_queue.go lets a
+//     customer's doubtful payment wait.
 //   - bank.go: the import of a statement, and the payments that wait for a person. bank_twins.go
-//     finds a payment that may be booked already.
+//     finds a payment that may be booked already, and statements.go how far the statements reach.
 //   - close.go: the closing of a month, which is this package's job. tax.go works out its tax.
 //   - invoice.go: numbers, credit notes, and the documents that a restore has lost.
 //   - settings.go and calendar.go: the registry's own details, and the days and months of the

@@ -56,7 +56,7 @@ func AddInvoice(ctx *core.Context, books *store.Books, invoice *store.Invoice) {
 // postTax takes tax from an account, or gives it back. number is that of its document, if it has one.
 func postTax(ctx *core.Context, id registry.RegistrarID, currency string, tax money.Amount, number string) {
 	if !tax.IsZero() {
-		postSigned(ctx, store.LedgerRow{
+		PostSigned(ctx, store.LedgerRow{
 			Kind: store.LedgerTax, From: store.RegistrarAccount(id), To: store.AccountTax, Amount: tax, Currency: currency, Invoice: number, At: ctx.Now(),
 		})
 	}

@@ -11,14 +11,12 @@ import (
 // Customers is what the books need to know of direct customers, whose money is on the house
 // registrar's account.
 type Customers interface {
-	// Repayable returns how much of a request's money can be paid back.
-	Repayable(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount
-	// JoinsFormerMoney reports whether a new payment would lie on a request beside money of a former
-	// person.
-	JoinsFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest, amount money.Amount) bool
-	// CountPayment adds a payment that is about to be posted to its request. isUndoing is set if it
-	// undoes another.
-	CountPayment(ctx *core.Context, row *store.LedgerRow, isUndoing bool)
+	moneyOnRequests
+	// CountPayment adds a payment that is about to be posted to the account of its request's customer.
+	// quoted has any further references, and isUndoing is set if it undoes another.
+	CountPayment(ctx *core.Context, row *store.LedgerRow, quoted []string, isUndoing bool)
+	// RequestFor returns the reference of an open request for a name, which may be a new one.
+	RequestFor(ctx *core.Context, d *registry.Domain) (string, error)
 	// Credit completes and issues the credit note for a customer's invoice, and the row that books it.
 	Credit(ctx *core.Context, books *store.Books, invoice, note *store.Invoice, row *store.LedgerRow) error
 	// Recover enters a customer's document again that a restore has lost.
@@ -31,6 +29,8 @@ type payer struct {
 	*registry.Registrar
 	// request is nil for a registrar's own money.
 	request *registry.PaymentRequest
+	// quoted has the references of all requests that her payment quotes, if those are several.
+	quoted []string
 	// customers may be nil where a registrar can only pay in.
 	customers Customers
 }
@@ -44,7 +44,7 @@ func payerNamed(tx *store.ReadTx, customers Customers, name string) (payer, erro
 		id = request.Registrar
 	}
 	if registrar, found := tx.Registrar(id); found {
-		return payer{registrar, request, customers}, nil
+		return payer{Registrar: registrar, request: request, customers: customers}, nil
 	}
 	if registry.IsRequestReference(name) {
 		return payer{}, core.Refuse(registry.CodeObjectDoesNotExist, "reference", name, "there is no such payment request; see: cadastre billing requests")
@@ -68,6 +68,39 @@ func (p payer) name() registry.RegistrarID {
 	return registry.RegistrarID(p.request.Reference)
 }
 
+// customer is the number of the request's customer, 0 if there is none.
+func (p payer) customer() uint64 {
+	if p.request == nil {
+		return 0
+	}
+	return p.request.CustomerNumber
+}
+
+// account is the same for all requests of a customer.
+func (p payer) account() registry.RegistrarID {
+	if p.customer() == 0 {
+		return p.name()
+	}
+	return registry.RegistrarID(store.CreditAccount(p.customer()))
+}
+
+// isFormer reports whether nobody is left for whom the request was made, so that only a person can tell whose its payment is.
+func (p payer) isFormer(tx *store.ReadTx) bool {
+	if p.customer() == 0 || p.request.Contact != "" {
+		return p.customer() != 0 && tx.HasLostItsContact(p.request)
+	}
+	_, isKnown := tx.PortalRequest(p.request.Application)
+	return !isKnown
+}
+
+// repayable returns how much of a customer's money can be paid back.
+func (p payer) repayable(tx *store.ReadTx) money.Amount {
+	if p.customer() == 0 {
+		return p.customers.Repayable(tx, p.request)
+	}
+	return tx.MoneyOf(p.request).Total()
+}
+
 // requireAccount returns the account that takes the payer's money in a currency, which may be left
 // out.
 func (p payer) requireAccount(currency string) (registry.Account, error) {
@@ -86,27 +119,12 @@ func (p payer) requireBookable(tx *store.ReadTx, kind, invoice string, amount mo
 	case p.request == nil:
 	case kind == BookFee, kind == BookCredit && invoice == "":
 		return core.Refuse(registry.CodeParameterPolicy, "kind", kind, "a payment request takes payments, repayments, their reversals, and credit notes for its invoices")
-	case kind == BookPayment && amount.IsNegative() && amount.Neg().Greater(p.customers.Repayable(tx, p.request)):
+	case kind == BookPayment && amount.IsNegative() && amount.Neg().Greater(p.repayable(tx)):
 		return core.Refuse(registry.CodeParameterRange, "amount", amount.Format(p.request.Currency),
-			"only %s of this request has bought nothing and can be paid back; to give back more, credit its invoice first",
-			p.customers.Repayable(tx, p.request).AtLeastZero().FormatWithCurrency(p.request.Currency))
+			"only %s of this customer's money has bought nothing and can be paid back; to give back more, credit its invoice first",
+			p.repayable(tx).AtLeastZero().FormatWithCurrency(p.request.Currency))
 	case kind == BookPayment:
 		return p.requireRoomForPayment(tx, amount)
 	}
 	return nil
-}
-
-func (p payer) joinsFormerMoney(tx *store.ReadTx, amount money.Amount) bool {
-	return p.request != nil && p.customers.JoinsFormerMoney(tx, p.request, amount)
-}
-
-// requireRoomForPayment refuses a new payment by joinsFormerMoney.
-func (p payer) requireRoomForPayment(tx *store.ReadTx, amount money.Amount) error {
-	if amount.IsNegative() || !p.joinsFormerMoney(tx, amount) {
-		return nil
-	}
-	return core.Refuse(registry.CodeStatusProhibits, "reference", p.reference(),
-		"the request has %s from before the contact got another name and e-mail address; pay that back first, "+
-			"or book this payment on another request of the contact, which you can make with: cadastre billing request NAME",
-		registry.FormatMoney(p.request.BalanceMinor(), p.request.Currency))
 }

@@ -28,3 +28,11 @@ func IsBilledDirectly(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain) b
 func RenewsItself(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain) bool {
 	return tld.Policy.AutoRenew && !IsBilledDirectly(tx, tld, d)
 }
+
+// isGift reports whether an order gives a billed name time for which its registrant has not paid.
+func (r *Context) isGift(tld *registry.TLD, d *registry.Domain, paid *Paid) bool {
+	return paid == nil && r.Has(registry.LevelCustomers) && IsBilledDirectly(&r.tx.ReadTx, tld, d)
+}
+
+// GiftNote is what front ends say of such an order.
+const GiftNote = "This is a gift: the customer is not asked to pay, and gets no invoice. To sell instead, make a payment request."

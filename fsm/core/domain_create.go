@@ -44,7 +44,7 @@ func (r *Context) domainCreate(c *fsmpb.DomainCreate, paid *Paid) (*fsmpb.Result
 	r.adoptHosts(domain)
 	result := r.createdResult(domain.ROID)
 	result.ExpiresAtMs, result.IdnTable = domain.ExpiresAt.UnixMilli(), domain.IDN.Table
-	result.DropFeeMinor = o.dropFee.Minor()
+	result.DropFeeMinor, result.IsGift = o.dropFee.Minor(), r.isGift(tld, domain, paid)
 	r.settled(result, tld, o.price.Plus(o.dropFee), o.years)
 	return result, nil
 }

@@ -43,7 +43,7 @@ func (r *Context) domainRenew(c *fsmpb.DomainRenew, paid *Paid) (*fsmpb.Result, 
 	r.updated(&next.Provenance)
 	r.putDomain(domain, next)
 	result := OK()
-	result.ExpiresAtMs = next.ExpiresAt.UnixMilli()
+	result.ExpiresAtMs, result.IsGift = next.ExpiresAt.UnixMilli(), r.isGift(tld, next, paid)
 	r.settled(result, tld, price, years)
 	return result, nil
 }

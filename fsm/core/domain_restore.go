@@ -44,6 +44,7 @@ func (r *Context) domainRestoreRequest(c *fsmpb.DomainRestoreRequest, paid *Paid
 	r.updated(&next.Provenance)
 	r.setDelegation(domain, &next)
 	result := OK()
+	result.IsGift = r.isGift(tld, domain, paid)
 	r.settled(result, tld, price, 0)
 	return result, nil
 }

@@ -99,7 +99,7 @@ func (r *Context) domainServerRestore(c *fsmpb.DomainServerRestore) (*fsmpb.Resu
 	r.setDelegation(old, next)
 	r.notifyChangeBy(registry.KindDomain, &next.Provenance, string(next.Name), r.changeBy(registry.ChangeRestore, c.GetCase()))
 	result := OK()
-	result.ExpiresAtMs = next.ExpiresAt.UnixMilli()
+	result.ExpiresAtMs, result.IsGift = next.ExpiresAt.UnixMilli(), r.isGift(tld, next, nil)
 	return result, nil
 }
 
@@ -137,6 +137,7 @@ func (r *Context) domainServerRenew(c *fsmpb.DomainServerRenew) (*fsmpb.Result, 
 	r.notifyChangeBy(registry.KindDomain, &next.Provenance, string(next.Name), r.changeBy(registry.ChangeRenew, c.GetCase()))
 	result := OK()
 	result.ExpiresAtMs, result.ChargedMinor, result.Currency, result.PeriodYears = until.UnixMilli(), price.Minor(), tld.Policy.Currency, years
+	result.IsGift = r.isGift(tld, next, nil)
 	return result, nil
 }
 

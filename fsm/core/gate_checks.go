@@ -47,6 +47,7 @@ func (r *Context) WriteContact(old, next *registry.Contact) {
 		r.gate(&contactChange{old: old, next: next})
 	}
 	r.endStaleLinks(old, next)
+	r.contactWritten(old, next)
 }
 
 // completeChecks ends the checks of the values that change, and records those that are reported.

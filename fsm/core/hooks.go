@@ -25,6 +25,9 @@ type Hooks struct {
 	// DomainChanged comes after each write of a domain. old is nil for a new one, and next is nil for
 	// one that is removed.
 	DomainChanged func(ctx *Context, old, next *registry.Domain, on Occasion)
+	// ContactWritten comes after each write of a contact. old is nil for a new one, and next is nil for
+	// one that is deleted.
+	ContactWritten func(ctx *Context, old, next *registry.Contact)
 	// ContactChanged comes after an update of a contact, unless an import or an erasure made it.
 	ContactChanged func(ctx *Context, old, next *registry.Contact)
 	// ReviewEnded comes after the manual review of the request that d still has.
@@ -117,6 +120,14 @@ func (r *Context) domainChanged(old, next *registry.Domain, on Occasion) {
 	for _, h := range r.rules.hooks {
 		if h.DomainChanged != nil {
 			h.DomainChanged(r, old, next, on)
+		}
+	}
+}
+
+func (r *Context) contactWritten(old, next *registry.Contact) {
+	for _, h := range r.rules.hooks {
+		if h.ContactWritten != nil {
+			h.ContactWritten(r, old, next)
 		}
 	}
 }

@@ -82,6 +82,7 @@ func (r *Context) createPending(o *offer, c *fsmpb.DomainCreate) (*fsmpb.Result,
 	result := r.createdResult(o.domain.ROID)
 	result.Code, result.ExpiresAtMs, result.IdnTable = uint32(registry.CodeOKPending), o.domain.ExpiresAt.UnixMilli(), o.domain.IDN.Table
 	result.DropFeeMinor = o.dropFee.Minor()
+	result.IsGift = r.isGift(o.tld, o.domain, o.paid)
 	r.settled(result, o.tld, o.price.Plus(o.dropFee), o.years)
 	return result, nil
 }

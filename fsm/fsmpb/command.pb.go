@@ -141,7 +141,7 @@ func (x MailStep_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use MailStep_Step.Descriptor instead.
 func (MailStep_Step) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{80, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{82, 0}
 }
 
 type PortalDecide_Decision int32
@@ -196,7 +196,7 @@ func (x PortalDecide_Decision) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use PortalDecide_Decision.Descriptor instead.
 func (PortalDecide_Decision) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{93, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{95, 0}
 }
 
 type EscrowStep_Kind int32
@@ -257,7 +257,7 @@ func (x EscrowStep_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use EscrowStep_Kind.Descriptor instead.
 func (EscrowStep_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{121, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{123, 0}
 }
 
 type TmchLoad_Step int32
@@ -313,7 +313,7 @@ func (x TmchLoad_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use TmchLoad_Step.Descriptor instead.
 func (TmchLoad_Step) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{252, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{254, 0}
 }
 
 type LordnStep_Step int32
@@ -375,7 +375,7 @@ func (x LordnStep_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use LordnStep_Step.Descriptor instead.
 func (LordnStep_Step) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{253, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{255, 0}
 }
 
 // Envelope is the content of one Raft log entry.
@@ -772,6 +772,7 @@ type Command struct {
 	//	*Command_BillingDecide
 	//	*Command_BillingRequest
 	//	*Command_PortalRenew
+	//	*Command_CustomerJoin
 	//	*Command_CaseRelease
 	//	*Command_DomainServerRestore
 	//	*Command_DomainServerRenew
@@ -2212,6 +2213,15 @@ func (x *Command) GetPortalRenew() *PortalRenew {
 	return nil
 }
 
+func (x *Command) GetCustomerJoin() *CustomerJoin {
+	if x != nil {
+		if x, ok := x.Body.(*Command_CustomerJoin); ok {
+			return x.CustomerJoin
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetCaseRelease() *CaseRelease {
 	if x != nil {
 		if x, ok := x.Body.(*Command_CaseRelease); ok {
@@ -3052,6 +3062,10 @@ type Command_PortalRenew struct {
 	PortalRenew *PortalRenew `protobuf:"bytes,5911,opt,name=portal_renew,json=portalRenew,proto3,oneof"`
 }
 
+type Command_CustomerJoin struct {
+	CustomerJoin *CustomerJoin `protobuf:"bytes,5912,opt,name=customer_join,json=customerJoin,proto3,oneof"`
+}
+
 type Command_CaseRelease struct {
 	CaseRelease *CaseRelease `protobuf:"bytes,400,opt,name=case_release,json=caseRelease,proto3,oneof"`
 }
@@ -3456,6 +3470,8 @@ func (*Command_BillingRequest) isCommand_Body() {}
 
 func (*Command_PortalRenew) isCommand_Body() {}
 
+func (*Command_CustomerJoin) isCommand_Body() {}
+
 func (*Command_CaseRelease) isCommand_Body() {}
 
 func (*Command_DomainServerRestore) isCommand_Body() {}
@@ -3759,6 +3775,10 @@ type Result struct {
 	PaymentsBooked  uint32 `protobuf:"varint,880,opt,name=payments_booked,json=paymentsBooked,proto3" json:"payments_booked,omitempty"`
 	PaymentsWaiting uint32 `protobuf:"varint,881,opt,name=payments_waiting,json=paymentsWaiting,proto3" json:"payments_waiting,omitempty"`
 	PaymentsKnown   uint32 `protobuf:"varint,882,opt,name=payments_known,json=paymentsKnown,proto3" json:"payments_known,omitempty"`
+	// Of a BillingBook that was not booked: the number under which the payment waits for a person.
+	WaitingPayment uint64 `protobuf:"varint,883,opt,name=waiting_payment,json=waitingPayment,proto3" json:"waiting_payment,omitempty"`
+	// Of a create, renew or restore of a name whose holder is billed: she was not asked to pay for it.
+	IsGift bool `protobuf:"varint,5911,opt,name=is_gift,json=isGift,proto3" json:"is_gift,omitempty"`
 	// Of the create of an internationalised domain: the tag of its IDN table.
 	IdnTable string `protobuf:"bytes,100,opt,name=idn_table,json=idnTable,proto3" json:"idn_table,omitempty"`
 	// Of a DomainServerSet: the variants that got the new registrant too.
@@ -4033,6 +4053,20 @@ func (x *Result) GetPaymentsKnown() uint32 {
 		return x.PaymentsKnown
 	}
 	return 0
+}
+
+func (x *Result) GetWaitingPayment() uint64 {
+	if x != nil {
+		return x.WaitingPayment
+	}
+	return 0
+}
+
+func (x *Result) GetIsGift() bool {
+	if x != nil {
+		return x.IsGift
+	}
+	return false
 }
 
 func (x *Result) GetIdnTable() string {
@@ -5212,8 +5246,10 @@ type BillingImport struct {
 	Days []*BankDay `protobuf:"bytes,2,rep,name=days,proto3" json:"days,omitempty"`
 	// An account that staff say is the registry's, although the billing settings may lack it.
 	AcceptedAccount string `protobuf:"bytes,3,opt,name=accepted_account,json=acceptedAccount,proto3" json:"accepted_account,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// How a CSV file was read, so that the next one needs no explanation.
+	Layout        *BankLayout `protobuf:"bytes,4,opt,name=layout,proto3" json:"layout,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *BillingImport) Reset() {
@@ -5267,6 +5303,74 @@ func (x *BillingImport) GetAcceptedAccount() string {
 	return ""
 }
 
+func (x *BillingImport) GetLayout() *BankLayout {
+	if x != nil {
+		return x.Layout
+	}
+	return nil
+}
+
+type BankLayout struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Of the form FIELD=HEADING.
+	Columns       []string `protobuf:"bytes,1,rep,name=columns,proto3" json:"columns,omitempty"`
+	DateOrder     string   `protobuf:"bytes,2,opt,name=date_order,json=dateOrder,proto3" json:"date_order,omitempty"`
+	DecimalMark   string   `protobuf:"bytes,3,opt,name=decimal_mark,json=decimalMark,proto3" json:"decimal_mark,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BankLayout) Reset() {
+	*x = BankLayout{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BankLayout) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BankLayout) ProtoMessage() {}
+
+func (x *BankLayout) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BankLayout.ProtoReflect.Descriptor instead.
+func (*BankLayout) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *BankLayout) GetColumns() []string {
+	if x != nil {
+		return x.Columns
+	}
+	return nil
+}
+
+func (x *BankLayout) GetDateOrder() string {
+	if x != nil {
+		return x.DateOrder
+	}
+	return ""
+}
+
+func (x *BankLayout) GetDecimalMark() string {
+	if x != nil {
+		return x.DecimalMark
+	}
+	return ""
+}
+
 // BankDay is what one statement, or one page of it, has of a day.
 type BankDay struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5285,7 +5389,7 @@ type BankDay struct {
 
 func (x *BankDay) Reset() {
 	*x = BankDay{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5297,7 +5401,7 @@ func (x *BankDay) String() string {
 func (*BankDay) ProtoMessage() {}
 
 func (x *BankDay) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5310,7 +5414,7 @@ func (x *BankDay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BankDay.ProtoReflect.Descriptor instead.
 func (*BankDay) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{23}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *BankDay) GetAccount() string {
@@ -5395,7 +5499,7 @@ type BankPayment struct {
 
 func (x *BankPayment) Reset() {
 	*x = BankPayment{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5407,7 +5511,7 @@ func (x *BankPayment) String() string {
 func (*BankPayment) ProtoMessage() {}
 
 func (x *BankPayment) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5420,7 +5524,7 @@ func (x *BankPayment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BankPayment.ProtoReflect.Descriptor instead.
 func (*BankPayment) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{24}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *BankPayment) GetId() []byte {
@@ -5545,7 +5649,7 @@ func (x *BankPayment) GetBookedAtMs() int64 {
 // BillingDecide assigns an imported payment to a registrar, or dismisses it.
 type BillingDecide struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The id of a registrar, or the reference of a direct customer's payment request.
+	// The id of a registrar, the reference of a direct customer's payment request, or a name of hers.
 	Registrar string `protobuf:"bytes,1,opt,name=registrar,proto3" json:"registrar,omitempty"`
 	Number    uint64 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
 	// That of the payment, for the rule that asks for a second person.
@@ -5559,7 +5663,7 @@ type BillingDecide struct {
 
 func (x *BillingDecide) Reset() {
 	*x = BillingDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5571,7 +5675,7 @@ func (x *BillingDecide) String() string {
 func (*BillingDecide) ProtoMessage() {}
 
 func (x *BillingDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5584,7 +5688,7 @@ func (x *BillingDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BillingDecide.ProtoReflect.Descriptor instead.
 func (*BillingDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{25}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *BillingDecide) GetRegistrar() string {
@@ -5627,14 +5731,16 @@ type BillingRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Names []string               `protobuf:"bytes,1,rep,name=names,proto3" json:"names,omitempty"`
 	// 0 stands for the shortest period.
-	Years         uint32 `protobuf:"varint,2,opt,name=years,proto3" json:"years,omitempty"`
+	Years uint32 `protobuf:"varint,2,opt,name=years,proto3" json:"years,omitempty"`
+	// With this contact of the house registrar, the names are free ones that are to be registered for it.
+	Registrant    string `protobuf:"bytes,3,opt,name=registrant,proto3" json:"registrant,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *BillingRequest) Reset() {
 	*x = BillingRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5646,7 +5752,7 @@ func (x *BillingRequest) String() string {
 func (*BillingRequest) ProtoMessage() {}
 
 func (x *BillingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5659,7 +5765,7 @@ func (x *BillingRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BillingRequest.ProtoReflect.Descriptor instead.
 func (*BillingRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{26}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *BillingRequest) GetNames() []string {
@@ -5676,6 +5782,67 @@ func (x *BillingRequest) GetYears() uint32 {
 	return 0
 }
 
+func (x *BillingRequest) GetRegistrant() string {
+	if x != nil {
+		return x.Registrant
+	}
+	return ""
+}
+
+// CustomerJoin makes two direct customers one.
+type CustomerJoin struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Her contacts, requests and money go to the other.
+	From          uint64 `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"`
+	Into          uint64 `protobuf:"varint,2,opt,name=into,proto3" json:"into,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CustomerJoin) Reset() {
+	*x = CustomerJoin{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CustomerJoin) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CustomerJoin) ProtoMessage() {}
+
+func (x *CustomerJoin) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CustomerJoin.ProtoReflect.Descriptor instead.
+func (*CustomerJoin) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *CustomerJoin) GetFrom() uint64 {
+	if x != nil {
+		return x.From
+	}
+	return 0
+}
+
+func (x *CustomerJoin) GetInto() uint64 {
+	if x != nil {
+		return x.Into
+	}
+	return 0
+}
+
 // PortalRenew is a BillingRequest that the customer makes on the site.
 type PortalRenew struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5688,7 +5855,7 @@ type PortalRenew struct {
 
 func (x *PortalRenew) Reset() {
 	*x = PortalRenew{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5700,7 +5867,7 @@ func (x *PortalRenew) String() string {
 func (*PortalRenew) ProtoMessage() {}
 
 func (x *PortalRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5713,7 +5880,7 @@ func (x *PortalRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalRenew.ProtoReflect.Descriptor instead.
 func (*PortalRenew) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{27}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *PortalRenew) GetRequest() *BillingRequest {
@@ -5750,7 +5917,7 @@ type BillingResume struct {
 
 func (x *BillingResume) Reset() {
 	*x = BillingResume{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5762,7 +5929,7 @@ func (x *BillingResume) String() string {
 func (*BillingResume) ProtoMessage() {}
 
 func (x *BillingResume) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5775,7 +5942,7 @@ func (x *BillingResume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BillingResume.ProtoReflect.Descriptor instead.
 func (*BillingResume) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{28}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *BillingResume) GetLastNumber() uint64 {
@@ -5824,7 +5991,7 @@ type RecoveredInvoice struct {
 
 func (x *RecoveredInvoice) Reset() {
 	*x = RecoveredInvoice{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5836,7 +6003,7 @@ func (x *RecoveredInvoice) String() string {
 func (*RecoveredInvoice) ProtoMessage() {}
 
 func (x *RecoveredInvoice) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5849,7 +6016,7 @@ func (x *RecoveredInvoice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoveredInvoice.ProtoReflect.Descriptor instead.
 func (*RecoveredInvoice) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{29}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *RecoveredInvoice) GetNumber() string {
@@ -5993,7 +6160,7 @@ type ContactErase struct {
 
 func (x *ContactErase) Reset() {
 	*x = ContactErase{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6005,7 +6172,7 @@ func (x *ContactErase) String() string {
 func (*ContactErase) ProtoMessage() {}
 
 func (x *ContactErase) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6018,7 +6185,7 @@ func (x *ContactErase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactErase.ProtoReflect.Descriptor instead.
 func (*ContactErase) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{30}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ContactErase) GetId() string {
@@ -6058,7 +6225,7 @@ type TextErase struct {
 
 func (x *TextErase) Reset() {
 	*x = TextErase{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6070,7 +6237,7 @@ func (x *TextErase) String() string {
 func (*TextErase) ProtoMessage() {}
 
 func (x *TextErase) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6083,7 +6250,7 @@ func (x *TextErase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TextErase.ProtoReflect.Descriptor instead.
 func (*TextErase) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{31}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *TextErase) GetSubject() string {
@@ -6125,7 +6292,7 @@ type ErasureRepeat struct {
 
 func (x *ErasureRepeat) Reset() {
 	*x = ErasureRepeat{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6137,7 +6304,7 @@ func (x *ErasureRepeat) String() string {
 func (*ErasureRepeat) ProtoMessage() {}
 
 func (x *ErasureRepeat) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6150,7 +6317,7 @@ func (x *ErasureRepeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErasureRepeat.ProtoReflect.Descriptor instead.
 func (*ErasureRepeat) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{32}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ErasureRepeat) GetErasure() *Erasure {
@@ -6178,7 +6345,7 @@ type Erasure struct {
 
 func (x *Erasure) Reset() {
 	*x = Erasure{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6190,7 +6357,7 @@ func (x *Erasure) String() string {
 func (*Erasure) ProtoMessage() {}
 
 func (x *Erasure) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6203,7 +6370,7 @@ func (x *Erasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erasure.ProtoReflect.Descriptor instead.
 func (*Erasure) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{33}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Erasure) GetRoid() string {
@@ -6276,7 +6443,7 @@ type ErasedField struct {
 
 func (x *ErasedField) Reset() {
 	*x = ErasedField{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6288,7 +6455,7 @@ func (x *ErasedField) String() string {
 func (*ErasedField) ProtoMessage() {}
 
 func (x *ErasedField) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6301,7 +6468,7 @@ func (x *ErasedField) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErasedField.ProtoReflect.Descriptor instead.
 func (*ErasedField) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{34}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ErasedField) GetField() string {
@@ -6353,7 +6520,7 @@ type RetentionSet struct {
 
 func (x *RetentionSet) Reset() {
 	*x = RetentionSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6365,7 +6532,7 @@ func (x *RetentionSet) String() string {
 func (*RetentionSet) ProtoMessage() {}
 
 func (x *RetentionSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6378,7 +6545,7 @@ func (x *RetentionSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetentionSet.ProtoReflect.Descriptor instead.
 func (*RetentionSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{35}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *RetentionSet) GetUnusedContacts() string {
@@ -6431,7 +6598,7 @@ type SessionOpen struct {
 
 func (x *SessionOpen) Reset() {
 	*x = SessionOpen{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6443,7 +6610,7 @@ func (x *SessionOpen) String() string {
 func (*SessionOpen) ProtoMessage() {}
 
 func (x *SessionOpen) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6456,7 +6623,7 @@ func (x *SessionOpen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionOpen.ProtoReflect.Descriptor instead.
 func (*SessionOpen) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *SessionOpen) GetName() string {
@@ -6535,7 +6702,7 @@ type SessionUse struct {
 
 func (x *SessionUse) Reset() {
 	*x = SessionUse{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6547,7 +6714,7 @@ func (x *SessionUse) String() string {
 func (*SessionUse) ProtoMessage() {}
 
 func (x *SessionUse) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6560,7 +6727,7 @@ func (x *SessionUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionUse.ProtoReflect.Descriptor instead.
 func (*SessionUse) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *SessionUse) GetName() string {
@@ -6604,7 +6771,7 @@ type LoginEnd struct {
 
 func (x *LoginEnd) Reset() {
 	*x = LoginEnd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6616,7 +6783,7 @@ func (x *LoginEnd) String() string {
 func (*LoginEnd) ProtoMessage() {}
 
 func (x *LoginEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6629,7 +6796,7 @@ func (x *LoginEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginEnd.ProtoReflect.Descriptor instead.
 func (*LoginEnd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *LoginEnd) GetName() string {
@@ -6674,7 +6841,7 @@ type LoginRefuse struct {
 
 func (x *LoginRefuse) Reset() {
 	*x = LoginRefuse{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6686,7 +6853,7 @@ func (x *LoginRefuse) String() string {
 func (*LoginRefuse) ProtoMessage() {}
 
 func (x *LoginRefuse) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6699,7 +6866,7 @@ func (x *LoginRefuse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginRefuse.ProtoReflect.Descriptor instead.
 func (*LoginRefuse) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *LoginRefuse) GetWho() string {
@@ -6755,7 +6922,7 @@ type PasskeyAdd struct {
 
 func (x *PasskeyAdd) Reset() {
 	*x = PasskeyAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6767,7 +6934,7 @@ func (x *PasskeyAdd) String() string {
 func (*PasskeyAdd) ProtoMessage() {}
 
 func (x *PasskeyAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6780,7 +6947,7 @@ func (x *PasskeyAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PasskeyAdd.ProtoReflect.Descriptor instead.
 func (*PasskeyAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *PasskeyAdd) GetLabel() string {
@@ -6849,7 +7016,7 @@ type APITokenCreate struct {
 
 func (x *APITokenCreate) Reset() {
 	*x = APITokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6861,7 +7028,7 @@ func (x *APITokenCreate) String() string {
 func (*APITokenCreate) ProtoMessage() {}
 
 func (x *APITokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6874,7 +7041,7 @@ func (x *APITokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokenCreate.ProtoReflect.Descriptor instead.
 func (*APITokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{41}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *APITokenCreate) GetName() string {
@@ -6938,7 +7105,7 @@ type APITokenRevoke struct {
 
 func (x *APITokenRevoke) Reset() {
 	*x = APITokenRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6950,7 +7117,7 @@ func (x *APITokenRevoke) String() string {
 func (*APITokenRevoke) ProtoMessage() {}
 
 func (x *APITokenRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6963,7 +7130,7 @@ func (x *APITokenRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokenRevoke.ProtoReflect.Descriptor instead.
 func (*APITokenRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{42}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *APITokenRevoke) GetName() string {
@@ -6996,7 +7163,7 @@ type APITokensResume struct {
 
 func (x *APITokensResume) Reset() {
 	*x = APITokensResume{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7008,7 +7175,7 @@ func (x *APITokensResume) String() string {
 func (*APITokensResume) ProtoMessage() {}
 
 func (x *APITokensResume) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7021,7 +7188,7 @@ func (x *APITokensResume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokensResume.ProtoReflect.Descriptor instead.
 func (*APITokensResume) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{43}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{45}
 }
 
 // ClusterInit is the first command of a cluster's log.
@@ -7041,7 +7208,7 @@ type ClusterInit struct {
 
 func (x *ClusterInit) Reset() {
 	*x = ClusterInit{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7053,7 +7220,7 @@ func (x *ClusterInit) String() string {
 func (*ClusterInit) ProtoMessage() {}
 
 func (x *ClusterInit) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7066,7 +7233,7 @@ func (x *ClusterInit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterInit.ProtoReflect.Descriptor instead.
 func (*ClusterInit) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{44}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ClusterInit) GetClusterId() string {
@@ -7119,7 +7286,7 @@ type Node struct {
 
 func (x *Node) Reset() {
 	*x = Node{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7131,7 +7298,7 @@ func (x *Node) String() string {
 func (*Node) ProtoMessage() {}
 
 func (x *Node) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7144,7 +7311,7 @@ func (x *Node) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Node.ProtoReflect.Descriptor instead.
 func (*Node) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{45}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Node) GetId() string {
@@ -7194,7 +7361,7 @@ type JoinTokenCreate struct {
 
 func (x *JoinTokenCreate) Reset() {
 	*x = JoinTokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7206,7 +7373,7 @@ func (x *JoinTokenCreate) String() string {
 func (*JoinTokenCreate) ProtoMessage() {}
 
 func (x *JoinTokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7219,7 +7386,7 @@ func (x *JoinTokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinTokenCreate.ProtoReflect.Descriptor instead.
 func (*JoinTokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{46}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *JoinTokenCreate) GetTokenSha256() []byte {
@@ -7253,7 +7420,7 @@ type NodeJoin struct {
 
 func (x *NodeJoin) Reset() {
 	*x = NodeJoin{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7265,7 +7432,7 @@ func (x *NodeJoin) String() string {
 func (*NodeJoin) ProtoMessage() {}
 
 func (x *NodeJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7278,7 +7445,7 @@ func (x *NodeJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeJoin.ProtoReflect.Descriptor instead.
 func (*NodeJoin) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{47}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *NodeJoin) GetTokenSha256() []byte {
@@ -7304,7 +7471,7 @@ type NodeRemove struct {
 
 func (x *NodeRemove) Reset() {
 	*x = NodeRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7316,7 +7483,7 @@ func (x *NodeRemove) String() string {
 func (*NodeRemove) ProtoMessage() {}
 
 func (x *NodeRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7329,7 +7496,7 @@ func (x *NodeRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeRemove.ProtoReflect.Descriptor instead.
 func (*NodeRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{48}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *NodeRemove) GetNodeId() string {
@@ -7351,7 +7518,7 @@ type NodeUpdate struct {
 
 func (x *NodeUpdate) Reset() {
 	*x = NodeUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7363,7 +7530,7 @@ func (x *NodeUpdate) String() string {
 func (*NodeUpdate) ProtoMessage() {}
 
 func (x *NodeUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7376,7 +7543,7 @@ func (x *NodeUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeUpdate.ProtoReflect.Descriptor instead.
 func (*NodeUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{49}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *NodeUpdate) GetNodeId() string {
@@ -7412,7 +7579,7 @@ type NodeRole struct {
 
 func (x *NodeRole) Reset() {
 	*x = NodeRole{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7424,7 +7591,7 @@ func (x *NodeRole) String() string {
 func (*NodeRole) ProtoMessage() {}
 
 func (x *NodeRole) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7437,7 +7604,7 @@ func (x *NodeRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeRole.ProtoReflect.Descriptor instead.
 func (*NodeRole) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{50}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *NodeRole) GetNodeId() string {
@@ -7464,7 +7631,7 @@ type NodeDeed struct {
 
 func (x *NodeDeed) Reset() {
 	*x = NodeDeed{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7476,7 +7643,7 @@ func (x *NodeDeed) String() string {
 func (*NodeDeed) ProtoMessage() {}
 
 func (x *NodeDeed) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7489,7 +7656,7 @@ func (x *NodeDeed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeDeed.ProtoReflect.Descriptor instead.
 func (*NodeDeed) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{51}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *NodeDeed) GetId() string {
@@ -7512,7 +7679,7 @@ type TrustPut struct {
 
 func (x *TrustPut) Reset() {
 	*x = TrustPut{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7524,7 +7691,7 @@ func (x *TrustPut) String() string {
 func (*TrustPut) ProtoMessage() {}
 
 func (x *TrustPut) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7537,7 +7704,7 @@ func (x *TrustPut) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrustPut.ProtoReflect.Descriptor instead.
 func (*TrustPut) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{52}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *TrustPut) GetExpectedVersion() uint64 {
@@ -7566,7 +7733,7 @@ type OperatorRevoke struct {
 
 func (x *OperatorRevoke) Reset() {
 	*x = OperatorRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7578,7 +7745,7 @@ func (x *OperatorRevoke) String() string {
 func (*OperatorRevoke) ProtoMessage() {}
 
 func (x *OperatorRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7591,7 +7758,7 @@ func (x *OperatorRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OperatorRevoke.ProtoReflect.Descriptor instead.
 func (*OperatorRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{53}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *OperatorRevoke) GetName() string {
@@ -7620,7 +7787,7 @@ type FeatureLevelRaise struct {
 
 func (x *FeatureLevelRaise) Reset() {
 	*x = FeatureLevelRaise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7632,7 +7799,7 @@ func (x *FeatureLevelRaise) String() string {
 func (*FeatureLevelRaise) ProtoMessage() {}
 
 func (x *FeatureLevelRaise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7645,7 +7812,7 @@ func (x *FeatureLevelRaise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeatureLevelRaise.ProtoReflect.Descriptor instead.
 func (*FeatureLevelRaise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{54}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *FeatureLevelRaise) GetLevel() uint32 {
@@ -7681,7 +7848,7 @@ type Tick struct {
 
 func (x *Tick) Reset() {
 	*x = Tick{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7693,7 +7860,7 @@ func (x *Tick) String() string {
 func (*Tick) ProtoMessage() {}
 
 func (x *Tick) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7706,7 +7873,7 @@ func (x *Tick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tick.ProtoReflect.Descriptor instead.
 func (*Tick) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{55}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Tick) GetActivity() *ActivityBatch {
@@ -7758,7 +7925,7 @@ type ActivityBatch struct {
 
 func (x *ActivityBatch) Reset() {
 	*x = ActivityBatch{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7770,7 +7937,7 @@ func (x *ActivityBatch) String() string {
 func (*ActivityBatch) ProtoMessage() {}
 
 func (x *ActivityBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7783,7 +7950,7 @@ func (x *ActivityBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityBatch.ProtoReflect.Descriptor instead.
 func (*ActivityBatch) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{56}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ActivityBatch) GetNodeId() string {
@@ -7827,7 +7994,7 @@ type Uptime struct {
 
 func (x *Uptime) Reset() {
 	*x = Uptime{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7839,7 +8006,7 @@ func (x *Uptime) String() string {
 func (*Uptime) ProtoMessage() {}
 
 func (x *Uptime) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7852,7 +8019,7 @@ func (x *Uptime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uptime.ProtoReflect.Descriptor instead.
 func (*Uptime) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{57}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Uptime) GetService() uint32 {
@@ -7893,7 +8060,7 @@ type ActivityCount struct {
 
 func (x *ActivityCount) Reset() {
 	*x = ActivityCount{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7905,7 +8072,7 @@ func (x *ActivityCount) String() string {
 func (*ActivityCount) ProtoMessage() {}
 
 func (x *ActivityCount) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7918,7 +8085,7 @@ func (x *ActivityCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityCount.ProtoReflect.Descriptor instead.
 func (*ActivityCount) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{58}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ActivityCount) GetMonthMs() int64 {
@@ -7972,7 +8139,7 @@ type ReportSent struct {
 
 func (x *ReportSent) Reset() {
 	*x = ReportSent{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7984,7 +8151,7 @@ func (x *ReportSent) String() string {
 func (*ReportSent) ProtoMessage() {}
 
 func (x *ReportSent) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7997,7 +8164,7 @@ func (x *ReportSent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportSent.ProtoReflect.Descriptor instead.
 func (*ReportSent) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{59}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ReportSent) GetTld() string {
@@ -8045,7 +8212,7 @@ type ClockSet struct {
 
 func (x *ClockSet) Reset() {
 	*x = ClockSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8057,7 +8224,7 @@ func (x *ClockSet) String() string {
 func (*ClockSet) ProtoMessage() {}
 
 func (x *ClockSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8070,7 +8237,7 @@ func (x *ClockSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockSet.ProtoReflect.Descriptor instead.
 func (*ClockSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{60}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *ClockSet) GetTimeMs() int64 {
@@ -8115,7 +8282,7 @@ type RegistrarCreate struct {
 
 func (x *RegistrarCreate) Reset() {
 	*x = RegistrarCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8127,7 +8294,7 @@ func (x *RegistrarCreate) String() string {
 func (*RegistrarCreate) ProtoMessage() {}
 
 func (x *RegistrarCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8140,7 +8307,7 @@ func (x *RegistrarCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarCreate.ProtoReflect.Descriptor instead.
 func (*RegistrarCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{61}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *RegistrarCreate) GetId() string {
@@ -8302,7 +8469,7 @@ type PinnedCertificate struct {
 
 func (x *PinnedCertificate) Reset() {
 	*x = PinnedCertificate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8314,7 +8481,7 @@ func (x *PinnedCertificate) String() string {
 func (*PinnedCertificate) ProtoMessage() {}
 
 func (x *PinnedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8327,7 +8494,7 @@ func (x *PinnedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinnedCertificate.ProtoReflect.Descriptor instead.
 func (*PinnedCertificate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{62}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *PinnedCertificate) GetSha256() []byte {
@@ -8363,7 +8530,7 @@ type RegistrarTestPass struct {
 
 func (x *RegistrarTestPass) Reset() {
 	*x = RegistrarTestPass{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8375,7 +8542,7 @@ func (x *RegistrarTestPass) String() string {
 func (*RegistrarTestPass) ProtoMessage() {}
 
 func (x *RegistrarTestPass) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8388,7 +8555,7 @@ func (x *RegistrarTestPass) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarTestPass.ProtoReflect.Descriptor instead.
 func (*RegistrarTestPass) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{63}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *RegistrarTestPass) GetId() string {
@@ -8427,7 +8594,7 @@ type RegistrarPublic struct {
 
 func (x *RegistrarPublic) Reset() {
 	*x = RegistrarPublic{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8439,7 +8606,7 @@ func (x *RegistrarPublic) String() string {
 func (*RegistrarPublic) ProtoMessage() {}
 
 func (x *RegistrarPublic) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8452,7 +8619,7 @@ func (x *RegistrarPublic) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarPublic.ProtoReflect.Descriptor instead.
 func (*RegistrarPublic) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{64}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *RegistrarPublic) GetStreet() string {
@@ -8585,7 +8752,7 @@ type RegistrarUpdate struct {
 
 func (x *RegistrarUpdate) Reset() {
 	*x = RegistrarUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8597,7 +8764,7 @@ func (x *RegistrarUpdate) String() string {
 func (*RegistrarUpdate) ProtoMessage() {}
 
 func (x *RegistrarUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8610,7 +8777,7 @@ func (x *RegistrarUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarUpdate.ProtoReflect.Descriptor instead.
 func (*RegistrarUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{65}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *RegistrarUpdate) GetId() string {
@@ -8850,7 +9017,7 @@ type RegistrarPassword struct {
 
 func (x *RegistrarPassword) Reset() {
 	*x = RegistrarPassword{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8862,7 +9029,7 @@ func (x *RegistrarPassword) String() string {
 func (*RegistrarPassword) ProtoMessage() {}
 
 func (x *RegistrarPassword) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8875,7 +9042,7 @@ func (x *RegistrarPassword) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarPassword.ProtoReflect.Descriptor instead.
 func (*RegistrarPassword) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{66}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *RegistrarPassword) GetPasswordHash() string {
@@ -8905,7 +9072,7 @@ type TLDPut struct {
 
 func (x *TLDPut) Reset() {
 	*x = TLDPut{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8917,7 +9084,7 @@ func (x *TLDPut) String() string {
 func (*TLDPut) ProtoMessage() {}
 
 func (x *TLDPut) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8930,7 +9097,7 @@ func (x *TLDPut) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLDPut.ProtoReflect.Descriptor instead.
 func (*TLDPut) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{67}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *TLDPut) GetName() string {
@@ -8983,7 +9150,7 @@ type PersonSet struct {
 
 func (x *PersonSet) Reset() {
 	*x = PersonSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8995,7 +9162,7 @@ func (x *PersonSet) String() string {
 func (*PersonSet) ProtoMessage() {}
 
 func (x *PersonSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9008,7 +9175,7 @@ func (x *PersonSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PersonSet.ProtoReflect.Descriptor instead.
 func (*PersonSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{68}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *PersonSet) GetName() string {
@@ -9078,7 +9245,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9090,7 +9257,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9103,7 +9270,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{69}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Invitation) GetEmail() string {
@@ -9137,7 +9304,7 @@ type CaseOpen struct {
 
 func (x *CaseOpen) Reset() {
 	*x = CaseOpen{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9149,7 +9316,7 @@ func (x *CaseOpen) String() string {
 func (*CaseOpen) ProtoMessage() {}
 
 func (x *CaseOpen) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9162,7 +9329,7 @@ func (x *CaseOpen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseOpen.ProtoReflect.Descriptor instead.
 func (*CaseOpen) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{70}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *CaseOpen) GetId() string {
@@ -9223,7 +9390,7 @@ type CaseAct struct {
 
 func (x *CaseAct) Reset() {
 	*x = CaseAct{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9235,7 +9402,7 @@ func (x *CaseAct) String() string {
 func (*CaseAct) ProtoMessage() {}
 
 func (x *CaseAct) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9248,7 +9415,7 @@ func (x *CaseAct) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseAct.ProtoReflect.Descriptor instead.
 func (*CaseAct) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{71}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *CaseAct) GetId() string {
@@ -9303,7 +9470,7 @@ type DomainLock struct {
 
 func (x *DomainLock) Reset() {
 	*x = DomainLock{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9315,7 +9482,7 @@ func (x *DomainLock) String() string {
 func (*DomainLock) ProtoMessage() {}
 
 func (x *DomainLock) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9328,7 +9495,7 @@ func (x *DomainLock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainLock.ProtoReflect.Descriptor instead.
 func (*DomainLock) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{72}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *DomainLock) GetName() string {
@@ -9349,7 +9516,7 @@ type DomainUnlock struct {
 
 func (x *DomainUnlock) Reset() {
 	*x = DomainUnlock{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9361,7 +9528,7 @@ func (x *DomainUnlock) String() string {
 func (*DomainUnlock) ProtoMessage() {}
 
 func (x *DomainUnlock) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9374,7 +9541,7 @@ func (x *DomainUnlock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainUnlock.ProtoReflect.Descriptor instead.
 func (*DomainUnlock) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{73}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *DomainUnlock) GetName() string {
@@ -9403,7 +9570,7 @@ type Freeze struct {
 
 func (x *Freeze) Reset() {
 	*x = Freeze{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9415,7 +9582,7 @@ func (x *Freeze) String() string {
 func (*Freeze) ProtoMessage() {}
 
 func (x *Freeze) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9428,7 +9595,7 @@ func (x *Freeze) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Freeze.ProtoReflect.Descriptor instead.
 func (*Freeze) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{74}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Freeze) GetTld() string {
@@ -9455,7 +9622,7 @@ type ContactDisclose struct {
 
 func (x *ContactDisclose) Reset() {
 	*x = ContactDisclose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9467,7 +9634,7 @@ func (x *ContactDisclose) String() string {
 func (*ContactDisclose) ProtoMessage() {}
 
 func (x *ContactDisclose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9480,7 +9647,7 @@ func (x *ContactDisclose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactDisclose.ProtoReflect.Descriptor instead.
 func (*ContactDisclose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{75}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *ContactDisclose) GetId() string {
@@ -9501,7 +9668,7 @@ type NoteAdd struct {
 
 func (x *NoteAdd) Reset() {
 	*x = NoteAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9513,7 +9680,7 @@ func (x *NoteAdd) String() string {
 func (*NoteAdd) ProtoMessage() {}
 
 func (x *NoteAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9526,7 +9693,7 @@ func (x *NoteAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteAdd.ProtoReflect.Descriptor instead.
 func (*NoteAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{76}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *NoteAdd) GetName() string {
@@ -9558,7 +9725,7 @@ type ContactVerify struct {
 
 func (x *ContactVerify) Reset() {
 	*x = ContactVerify{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9570,7 +9737,7 @@ func (x *ContactVerify) String() string {
 func (*ContactVerify) ProtoMessage() {}
 
 func (x *ContactVerify) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9583,7 +9750,7 @@ func (x *ContactVerify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactVerify.ProtoReflect.Descriptor instead.
 func (*ContactVerify) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{77}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ContactVerify) GetId() string {
@@ -9629,7 +9796,7 @@ type CheckReport struct {
 
 func (x *CheckReport) Reset() {
 	*x = CheckReport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9641,7 +9808,7 @@ func (x *CheckReport) String() string {
 func (*CheckReport) ProtoMessage() {}
 
 func (x *CheckReport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9654,7 +9821,7 @@ func (x *CheckReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckReport.ProtoReflect.Descriptor instead.
 func (*CheckReport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{78}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *CheckReport) GetFields() []string {
@@ -9698,7 +9865,7 @@ type ContactVerificationRequest struct {
 
 func (x *ContactVerificationRequest) Reset() {
 	*x = ContactVerificationRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9710,7 +9877,7 @@ func (x *ContactVerificationRequest) String() string {
 func (*ContactVerificationRequest) ProtoMessage() {}
 
 func (x *ContactVerificationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9723,7 +9890,7 @@ func (x *ContactVerificationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactVerificationRequest.ProtoReflect.Descriptor instead.
 func (*ContactVerificationRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{79}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ContactVerificationRequest) GetId() string {
@@ -9764,7 +9931,7 @@ type MailStep struct {
 
 func (x *MailStep) Reset() {
 	*x = MailStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9776,7 +9943,7 @@ func (x *MailStep) String() string {
 func (*MailStep) ProtoMessage() {}
 
 func (x *MailStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9789,7 +9956,7 @@ func (x *MailStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailStep.ProtoReflect.Descriptor instead.
 func (*MailStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{80}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *MailStep) GetStep() MailStep_Step {
@@ -9845,7 +10012,7 @@ type NoticeRef struct {
 
 func (x *NoticeRef) Reset() {
 	*x = NoticeRef{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9857,7 +10024,7 @@ func (x *NoticeRef) String() string {
 func (*NoticeRef) ProtoMessage() {}
 
 func (x *NoticeRef) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9870,7 +10037,7 @@ func (x *NoticeRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoticeRef.ProtoReflect.Descriptor instead.
 func (*NoticeRef) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{81}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *NoticeRef) GetRecipient() string {
@@ -9936,7 +10103,7 @@ type MailSet struct {
 
 func (x *MailSet) Reset() {
 	*x = MailSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9948,7 +10115,7 @@ func (x *MailSet) String() string {
 func (*MailSet) ProtoMessage() {}
 
 func (x *MailSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9961,7 +10128,7 @@ func (x *MailSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailSet.ProtoReflect.Descriptor instead.
 func (*MailSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{82}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *MailSet) GetRecipient() string {
@@ -10004,7 +10171,7 @@ type MailDecide struct {
 
 func (x *MailDecide) Reset() {
 	*x = MailDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10016,7 +10183,7 @@ func (x *MailDecide) String() string {
 func (*MailDecide) ProtoMessage() {}
 
 func (x *MailDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10029,7 +10196,7 @@ func (x *MailDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailDecide.ProtoReflect.Descriptor instead.
 func (*MailDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{83}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *MailDecide) GetRecipient() string {
@@ -10057,7 +10224,7 @@ type MailConfirm struct {
 
 func (x *MailConfirm) Reset() {
 	*x = MailConfirm{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10069,7 +10236,7 @@ func (x *MailConfirm) String() string {
 func (*MailConfirm) ProtoMessage() {}
 
 func (x *MailConfirm) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10082,7 +10249,7 @@ func (x *MailConfirm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailConfirm.ProtoReflect.Descriptor instead.
 func (*MailConfirm) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{84}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *MailConfirm) GetId() string {
@@ -10112,7 +10279,7 @@ type PortalLink struct {
 
 func (x *PortalLink) Reset() {
 	*x = PortalLink{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10124,7 +10291,7 @@ func (x *PortalLink) String() string {
 func (*PortalLink) ProtoMessage() {}
 
 func (x *PortalLink) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10137,7 +10304,7 @@ func (x *PortalLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalLink.ProtoReflect.Descriptor instead.
 func (*PortalLink) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{85}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *PortalLink) GetContact() string {
@@ -10174,7 +10341,7 @@ type PortalLogin struct {
 
 func (x *PortalLogin) Reset() {
 	*x = PortalLogin{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10186,7 +10353,7 @@ func (x *PortalLogin) String() string {
 func (*PortalLogin) ProtoMessage() {}
 
 func (x *PortalLogin) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10199,7 +10366,7 @@ func (x *PortalLogin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalLogin.ProtoReflect.Descriptor instead.
 func (*PortalLogin) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{86}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *PortalLogin) GetContact() string {
@@ -10233,7 +10400,7 @@ type PortalLogout struct {
 
 func (x *PortalLogout) Reset() {
 	*x = PortalLogout{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10245,7 +10412,7 @@ func (x *PortalLogout) String() string {
 func (*PortalLogout) ProtoMessage() {}
 
 func (x *PortalLogout) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10258,7 +10425,7 @@ func (x *PortalLogout) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalLogout.ProtoReflect.Descriptor instead.
 func (*PortalLogout) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{87}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *PortalLogout) GetSession() []byte {
@@ -10279,7 +10446,7 @@ type PortalVerify struct {
 
 func (x *PortalVerify) Reset() {
 	*x = PortalVerify{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10291,7 +10458,7 @@ func (x *PortalVerify) String() string {
 func (*PortalVerify) ProtoMessage() {}
 
 func (x *PortalVerify) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10304,7 +10471,7 @@ func (x *PortalVerify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalVerify.ProtoReflect.Descriptor instead.
 func (*PortalVerify) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{88}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *PortalVerify) GetContact() string {
@@ -10336,7 +10503,7 @@ type PortalHolder struct {
 
 func (x *PortalHolder) Reset() {
 	*x = PortalHolder{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10348,7 +10515,7 @@ func (x *PortalHolder) String() string {
 func (*PortalHolder) ProtoMessage() {}
 
 func (x *PortalHolder) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10361,7 +10528,7 @@ func (x *PortalHolder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalHolder.ProtoReflect.Descriptor instead.
 func (*PortalHolder) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{89}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *PortalHolder) GetPostal() *PostalInfo {
@@ -10422,7 +10589,7 @@ type PortalRequest struct {
 
 func (x *PortalRequest) Reset() {
 	*x = PortalRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10434,7 +10601,7 @@ func (x *PortalRequest) String() string {
 func (*PortalRequest) ProtoMessage() {}
 
 func (x *PortalRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10447,7 +10614,7 @@ func (x *PortalRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalRequest.ProtoReflect.Descriptor instead.
 func (*PortalRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{90}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *PortalRequest) GetId() string {
@@ -10526,7 +10693,7 @@ type PortalConfirm struct {
 
 func (x *PortalConfirm) Reset() {
 	*x = PortalConfirm{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10538,7 +10705,7 @@ func (x *PortalConfirm) String() string {
 func (*PortalConfirm) ProtoMessage() {}
 
 func (x *PortalConfirm) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10551,7 +10718,7 @@ func (x *PortalConfirm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalConfirm.ProtoReflect.Descriptor instead.
 func (*PortalConfirm) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{91}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *PortalConfirm) GetId() string {
@@ -10586,7 +10753,7 @@ type PortalWithdraw struct {
 
 func (x *PortalWithdraw) Reset() {
 	*x = PortalWithdraw{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10598,7 +10765,7 @@ func (x *PortalWithdraw) String() string {
 func (*PortalWithdraw) ProtoMessage() {}
 
 func (x *PortalWithdraw) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10611,7 +10778,7 @@ func (x *PortalWithdraw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalWithdraw.ProtoReflect.Descriptor instead.
 func (*PortalWithdraw) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{92}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *PortalWithdraw) GetId() string {
@@ -10639,7 +10806,7 @@ type PortalDecide struct {
 
 func (x *PortalDecide) Reset() {
 	*x = PortalDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10651,7 +10818,7 @@ func (x *PortalDecide) String() string {
 func (*PortalDecide) ProtoMessage() {}
 
 func (x *PortalDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10664,7 +10831,7 @@ func (x *PortalDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalDecide.ProtoReflect.Descriptor instead.
 func (*PortalDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{93}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *PortalDecide) GetId() string {
@@ -10692,7 +10859,7 @@ type ApplicationsDismiss struct {
 
 func (x *ApplicationsDismiss) Reset() {
 	*x = ApplicationsDismiss{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10704,7 +10871,7 @@ func (x *ApplicationsDismiss) String() string {
 func (*ApplicationsDismiss) ProtoMessage() {}
 
 func (x *ApplicationsDismiss) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10717,7 +10884,7 @@ func (x *ApplicationsDismiss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplicationsDismiss.ProtoReflect.Descriptor instead.
 func (*ApplicationsDismiss) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{94}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *ApplicationsDismiss) GetIds() []string {
@@ -10743,7 +10910,7 @@ type DataRequestAdd struct {
 
 func (x *DataRequestAdd) Reset() {
 	*x = DataRequestAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10755,7 +10922,7 @@ func (x *DataRequestAdd) String() string {
 func (*DataRequestAdd) ProtoMessage() {}
 
 func (x *DataRequestAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10768,7 +10935,7 @@ func (x *DataRequestAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequestAdd.ProtoReflect.Descriptor instead.
 func (*DataRequestAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{95}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *DataRequestAdd) GetId() string {
@@ -10816,7 +10983,7 @@ type DataRequestAnswer struct {
 
 func (x *DataRequestAnswer) Reset() {
 	*x = DataRequestAnswer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10828,7 +10995,7 @@ func (x *DataRequestAnswer) String() string {
 func (*DataRequestAnswer) ProtoMessage() {}
 
 func (x *DataRequestAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10841,7 +11008,7 @@ func (x *DataRequestAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequestAnswer.ProtoReflect.Descriptor instead.
 func (*DataRequestAnswer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{96}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *DataRequestAnswer) GetId() string {
@@ -10872,7 +11039,7 @@ type AbuseReportAdd struct {
 
 func (x *AbuseReportAdd) Reset() {
 	*x = AbuseReportAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10884,7 +11051,7 @@ func (x *AbuseReportAdd) String() string {
 func (*AbuseReportAdd) ProtoMessage() {}
 
 func (x *AbuseReportAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10897,7 +11064,7 @@ func (x *AbuseReportAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbuseReportAdd.ProtoReflect.Descriptor instead.
 func (*AbuseReportAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{97}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *AbuseReportAdd) GetName() string {
@@ -10941,7 +11108,7 @@ type AbuseReportDecide struct {
 
 func (x *AbuseReportDecide) Reset() {
 	*x = AbuseReportDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10953,7 +11120,7 @@ func (x *AbuseReportDecide) String() string {
 func (*AbuseReportDecide) ProtoMessage() {}
 
 func (x *AbuseReportDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10966,7 +11133,7 @@ func (x *AbuseReportDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbuseReportDecide.ProtoReflect.Descriptor instead.
 func (*AbuseReportDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{98}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *AbuseReportDecide) GetId() string {
@@ -11000,7 +11167,7 @@ type AbuseReportsDismiss struct {
 
 func (x *AbuseReportsDismiss) Reset() {
 	*x = AbuseReportsDismiss{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11012,7 +11179,7 @@ func (x *AbuseReportsDismiss) String() string {
 func (*AbuseReportsDismiss) ProtoMessage() {}
 
 func (x *AbuseReportsDismiss) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11025,7 +11192,7 @@ func (x *AbuseReportsDismiss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbuseReportsDismiss.ProtoReflect.Descriptor instead.
 func (*AbuseReportsDismiss) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{99}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *AbuseReportsDismiss) GetIds() []string {
@@ -11045,7 +11212,7 @@ type AbuseReportErase struct {
 
 func (x *AbuseReportErase) Reset() {
 	*x = AbuseReportErase{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11057,7 +11224,7 @@ func (x *AbuseReportErase) String() string {
 func (*AbuseReportErase) ProtoMessage() {}
 
 func (x *AbuseReportErase) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11070,7 +11237,7 @@ func (x *AbuseReportErase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbuseReportErase.ProtoReflect.Descriptor instead.
 func (*AbuseReportErase) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{100}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *AbuseReportErase) GetId() string {
@@ -11089,7 +11256,7 @@ type CaseClose struct {
 
 func (x *CaseClose) Reset() {
 	*x = CaseClose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11101,7 +11268,7 @@ func (x *CaseClose) String() string {
 func (*CaseClose) ProtoMessage() {}
 
 func (x *CaseClose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11114,7 +11281,7 @@ func (x *CaseClose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseClose.ProtoReflect.Descriptor instead.
 func (*CaseClose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{101}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *CaseClose) GetId() string {
@@ -11138,7 +11305,7 @@ type CaseRelease struct {
 
 func (x *CaseRelease) Reset() {
 	*x = CaseRelease{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11150,7 +11317,7 @@ func (x *CaseRelease) String() string {
 func (*CaseRelease) ProtoMessage() {}
 
 func (x *CaseRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11163,7 +11330,7 @@ func (x *CaseRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseRelease.ProtoReflect.Descriptor instead.
 func (*CaseRelease) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{102}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *CaseRelease) GetId() string {
@@ -11216,7 +11383,7 @@ type ApprovalRules struct {
 
 func (x *ApprovalRules) Reset() {
 	*x = ApprovalRules{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11228,7 +11395,7 @@ func (x *ApprovalRules) String() string {
 func (*ApprovalRules) ProtoMessage() {}
 
 func (x *ApprovalRules) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11241,7 +11408,7 @@ func (x *ApprovalRules) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApprovalRules.ProtoReflect.Descriptor instead.
 func (*ApprovalRules) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{103}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *ApprovalRules) GetGroups() []uint32 {
@@ -11285,7 +11452,7 @@ type ApprovalDecide struct {
 
 func (x *ApprovalDecide) Reset() {
 	*x = ApprovalDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11297,7 +11464,7 @@ func (x *ApprovalDecide) String() string {
 func (*ApprovalDecide) ProtoMessage() {}
 
 func (x *ApprovalDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11310,7 +11477,7 @@ func (x *ApprovalDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApprovalDecide.ProtoReflect.Descriptor instead.
 func (*ApprovalDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{104}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *ApprovalDecide) GetNumber() uint64 {
@@ -11346,7 +11513,7 @@ type CallEnd struct {
 
 func (x *CallEnd) Reset() {
 	*x = CallEnd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11358,7 +11525,7 @@ func (x *CallEnd) String() string {
 func (*CallEnd) ProtoMessage() {}
 
 func (x *CallEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11371,7 +11538,7 @@ func (x *CallEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallEnd.ProtoReflect.Descriptor instead.
 func (*CallEnd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{105}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *CallEnd) GetNumber() uint64 {
@@ -11405,7 +11572,7 @@ type CallPropose struct {
 
 func (x *CallPropose) Reset() {
 	*x = CallPropose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11417,7 +11584,7 @@ func (x *CallPropose) String() string {
 func (*CallPropose) ProtoMessage() {}
 
 func (x *CallPropose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11430,7 +11597,7 @@ func (x *CallPropose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPropose.ProtoReflect.Descriptor instead.
 func (*CallPropose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{106}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *CallPropose) GetMethod() string {
@@ -11485,7 +11652,7 @@ type PersonRemove struct {
 
 func (x *PersonRemove) Reset() {
 	*x = PersonRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11497,7 +11664,7 @@ func (x *PersonRemove) String() string {
 func (*PersonRemove) ProtoMessage() {}
 
 func (x *PersonRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11510,7 +11677,7 @@ func (x *PersonRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PersonRemove.ProtoReflect.Descriptor instead.
 func (*PersonRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{107}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *PersonRemove) GetName() string {
@@ -11538,7 +11705,7 @@ type TLDRemove struct {
 
 func (x *TLDRemove) Reset() {
 	*x = TLDRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11550,7 +11717,7 @@ func (x *TLDRemove) String() string {
 func (*TLDRemove) ProtoMessage() {}
 
 func (x *TLDRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11563,7 +11730,7 @@ func (x *TLDRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLDRemove.ProtoReflect.Descriptor instead.
 func (*TLDRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{108}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *TLDRemove) GetTld() string {
@@ -11592,7 +11759,7 @@ type VerifiedDeposit struct {
 
 func (x *VerifiedDeposit) Reset() {
 	*x = VerifiedDeposit{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11604,7 +11771,7 @@ func (x *VerifiedDeposit) String() string {
 func (*VerifiedDeposit) ProtoMessage() {}
 
 func (x *VerifiedDeposit) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11617,7 +11784,7 @@ func (x *VerifiedDeposit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifiedDeposit.ProtoReflect.Descriptor instead.
 func (*VerifiedDeposit) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{109}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *VerifiedDeposit) GetId() string {
@@ -11785,7 +11952,7 @@ type TLDPolicy struct {
 
 func (x *TLDPolicy) Reset() {
 	*x = TLDPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11797,7 +11964,7 @@ func (x *TLDPolicy) String() string {
 func (*TLDPolicy) ProtoMessage() {}
 
 func (x *TLDPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11810,7 +11977,7 @@ func (x *TLDPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLDPolicy.ProtoReflect.Descriptor instead.
 func (*TLDPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{110}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *TLDPolicy) GetRoidSuffix() string {
@@ -12543,7 +12710,7 @@ type EscrowRecipient struct {
 
 func (x *EscrowRecipient) Reset() {
 	*x = EscrowRecipient{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12555,7 +12722,7 @@ func (x *EscrowRecipient) String() string {
 func (*EscrowRecipient) ProtoMessage() {}
 
 func (x *EscrowRecipient) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12568,7 +12735,7 @@ func (x *EscrowRecipient) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowRecipient.ProtoReflect.Descriptor instead.
 func (*EscrowRecipient) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{111}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *EscrowRecipient) GetType() string {
@@ -12638,7 +12805,7 @@ type EscrowSend struct {
 
 func (x *EscrowSend) Reset() {
 	*x = EscrowSend{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12650,7 +12817,7 @@ func (x *EscrowSend) String() string {
 func (*EscrowSend) ProtoMessage() {}
 
 func (x *EscrowSend) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12663,7 +12830,7 @@ func (x *EscrowSend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowSend.ProtoReflect.Descriptor instead.
 func (*EscrowSend) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{112}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *EscrowSend) GetTld() string {
@@ -12715,7 +12882,7 @@ type OutboxLease struct {
 
 func (x *OutboxLease) Reset() {
 	*x = OutboxLease{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12727,7 +12894,7 @@ func (x *OutboxLease) String() string {
 func (*OutboxLease) ProtoMessage() {}
 
 func (x *OutboxLease) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12740,7 +12907,7 @@ func (x *OutboxLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxLease.ProtoReflect.Descriptor instead.
 func (*OutboxLease) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{113}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *OutboxLease) GetJob() string {
@@ -12781,7 +12948,7 @@ type OutboxHold struct {
 
 func (x *OutboxHold) Reset() {
 	*x = OutboxHold{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12793,7 +12960,7 @@ func (x *OutboxHold) String() string {
 func (*OutboxHold) ProtoMessage() {}
 
 func (x *OutboxHold) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12806,7 +12973,7 @@ func (x *OutboxHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxHold.ProtoReflect.Descriptor instead.
 func (*OutboxHold) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{114}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *OutboxHold) GetHold() bool {
@@ -12827,7 +12994,7 @@ type EventPlace struct {
 
 func (x *EventPlace) Reset() {
 	*x = EventPlace{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12839,7 +13006,7 @@ func (x *EventPlace) String() string {
 func (*EventPlace) ProtoMessage() {}
 
 func (x *EventPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12852,7 +13019,7 @@ func (x *EventPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventPlace.ProtoReflect.Descriptor instead.
 func (*EventPlace) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{115}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *EventPlace) GetIndex() uint64 {
@@ -12879,7 +13046,7 @@ type EventTypes struct {
 
 func (x *EventTypes) Reset() {
 	*x = EventTypes{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12891,7 +13058,7 @@ func (x *EventTypes) String() string {
 func (*EventTypes) ProtoMessage() {}
 
 func (x *EventTypes) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12904,7 +13071,7 @@ func (x *EventTypes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventTypes.ProtoReflect.Descriptor instead.
 func (*EventTypes) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{116}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *EventTypes) GetTypes() []string {
@@ -12935,7 +13102,7 @@ type WebhookSet struct {
 
 func (x *WebhookSet) Reset() {
 	*x = WebhookSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12947,7 +13114,7 @@ func (x *WebhookSet) String() string {
 func (*WebhookSet) ProtoMessage() {}
 
 func (x *WebhookSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12960,7 +13127,7 @@ func (x *WebhookSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookSet.ProtoReflect.Descriptor instead.
 func (*WebhookSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{117}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *WebhookSet) GetName() string {
@@ -13037,7 +13204,7 @@ type WebhookName struct {
 
 func (x *WebhookName) Reset() {
 	*x = WebhookName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13049,7 +13216,7 @@ func (x *WebhookName) String() string {
 func (*WebhookName) ProtoMessage() {}
 
 func (x *WebhookName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13062,7 +13229,7 @@ func (x *WebhookName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookName.ProtoReflect.Descriptor instead.
 func (*WebhookName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{118}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *WebhookName) GetName() string {
@@ -13091,7 +13258,7 @@ type WebhookProgress struct {
 
 func (x *WebhookProgress) Reset() {
 	*x = WebhookProgress{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13103,7 +13270,7 @@ func (x *WebhookProgress) String() string {
 func (*WebhookProgress) ProtoMessage() {}
 
 func (x *WebhookProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13116,7 +13283,7 @@ func (x *WebhookProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookProgress.ProtoReflect.Descriptor instead.
 func (*WebhookProgress) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{119}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *WebhookProgress) GetNode() string {
@@ -13156,7 +13323,7 @@ type WebhookAttempt struct {
 
 func (x *WebhookAttempt) Reset() {
 	*x = WebhookAttempt{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13168,7 +13335,7 @@ func (x *WebhookAttempt) String() string {
 func (*WebhookAttempt) ProtoMessage() {}
 
 func (x *WebhookAttempt) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13181,7 +13348,7 @@ func (x *WebhookAttempt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookAttempt.ProtoReflect.Descriptor instead.
 func (*WebhookAttempt) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{120}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *WebhookAttempt) GetNumber() uint64 {
@@ -13263,7 +13430,7 @@ type EscrowStep struct {
 
 func (x *EscrowStep) Reset() {
 	*x = EscrowStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13275,7 +13442,7 @@ func (x *EscrowStep) String() string {
 func (*EscrowStep) ProtoMessage() {}
 
 func (x *EscrowStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13288,7 +13455,7 @@ func (x *EscrowStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStep.ProtoReflect.Descriptor instead.
 func (*EscrowStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{121}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *EscrowStep) GetTld() string {
@@ -13420,7 +13587,7 @@ type StaffApproval struct {
 
 func (x *StaffApproval) Reset() {
 	*x = StaffApproval{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13432,7 +13599,7 @@ func (x *StaffApproval) String() string {
 func (*StaffApproval) ProtoMessage() {}
 
 func (x *StaffApproval) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13445,7 +13612,7 @@ func (x *StaffApproval) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StaffApproval.ProtoReflect.Descriptor instead.
 func (*StaffApproval) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{122}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *StaffApproval) GetNeededFor() []uint32 {
@@ -13494,7 +13661,7 @@ type DropFee struct {
 
 func (x *DropFee) Reset() {
 	*x = DropFee{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13506,7 +13673,7 @@ func (x *DropFee) String() string {
 func (*DropFee) ProtoMessage() {}
 
 func (x *DropFee) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13519,7 +13686,7 @@ func (x *DropFee) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DropFee.ProtoReflect.Descriptor instead.
 func (*DropFee) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{123}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *DropFee) GetDays() uint32 {
@@ -13554,7 +13721,7 @@ type Promotion struct {
 
 func (x *Promotion) Reset() {
 	*x = Promotion{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13566,7 +13733,7 @@ func (x *Promotion) String() string {
 func (*Promotion) ProtoMessage() {}
 
 func (x *Promotion) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13579,7 +13746,7 @@ func (x *Promotion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Promotion.ProtoReflect.Descriptor instead.
 func (*Promotion) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{124}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Promotion) GetName() string {
@@ -13661,7 +13828,7 @@ type PriceChange struct {
 
 func (x *PriceChange) Reset() {
 	*x = PriceChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13673,7 +13840,7 @@ func (x *PriceChange) String() string {
 func (*PriceChange) ProtoMessage() {}
 
 func (x *PriceChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13686,7 +13853,7 @@ func (x *PriceChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PriceChange.ProtoReflect.Descriptor instead.
 func (*PriceChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{125}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *PriceChange) GetFromMs() int64 {
@@ -13749,7 +13916,7 @@ type Automation struct {
 
 func (x *Automation) Reset() {
 	*x = Automation{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13761,7 +13928,7 @@ func (x *Automation) String() string {
 func (*Automation) ProtoMessage() {}
 
 func (x *Automation) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13774,7 +13941,7 @@ func (x *Automation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Automation.ProtoReflect.Descriptor instead.
 func (*Automation) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{126}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Automation) GetBefore() uint32 {
@@ -13854,7 +14021,7 @@ type DelegationFinding struct {
 
 func (x *DelegationFinding) Reset() {
 	*x = DelegationFinding{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13866,7 +14033,7 @@ func (x *DelegationFinding) String() string {
 func (*DelegationFinding) ProtoMessage() {}
 
 func (x *DelegationFinding) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13879,7 +14046,7 @@ func (x *DelegationFinding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationFinding.ProtoReflect.Descriptor instead.
 func (*DelegationFinding) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{127}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *DelegationFinding) GetFault() uint32 {
@@ -13927,7 +14094,7 @@ type DelegationWarning struct {
 
 func (x *DelegationWarning) Reset() {
 	*x = DelegationWarning{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13939,7 +14106,7 @@ func (x *DelegationWarning) String() string {
 func (*DelegationWarning) ProtoMessage() {}
 
 func (x *DelegationWarning) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13952,7 +14119,7 @@ func (x *DelegationWarning) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationWarning.ProtoReflect.Descriptor instead.
 func (*DelegationWarning) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{128}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *DelegationWarning) GetName() string {
@@ -13986,7 +14153,7 @@ type DelegationReport struct {
 
 func (x *DelegationReport) Reset() {
 	*x = DelegationReport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13998,7 +14165,7 @@ func (x *DelegationReport) String() string {
 func (*DelegationReport) ProtoMessage() {}
 
 func (x *DelegationReport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14011,7 +14178,7 @@ func (x *DelegationReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationReport.ProtoReflect.Descriptor instead.
 func (*DelegationReport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{129}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *DelegationReport) GetName() string {
@@ -14075,7 +14242,7 @@ type RDDSPolicy struct {
 
 func (x *RDDSPolicy) Reset() {
 	*x = RDDSPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14087,7 +14254,7 @@ func (x *RDDSPolicy) String() string {
 func (*RDDSPolicy) ProtoMessage() {}
 
 func (x *RDDSPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14100,7 +14267,7 @@ func (x *RDDSPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RDDSPolicy.ProtoReflect.Descriptor instead.
 func (*RDDSPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{130}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *RDDSPolicy) GetAvailability() bool {
@@ -14178,7 +14345,7 @@ type DisclosureGrant struct {
 
 func (x *DisclosureGrant) Reset() {
 	*x = DisclosureGrant{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14190,7 +14357,7 @@ func (x *DisclosureGrant) String() string {
 func (*DisclosureGrant) ProtoMessage() {}
 
 func (x *DisclosureGrant) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14203,7 +14370,7 @@ func (x *DisclosureGrant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureGrant.ProtoReflect.Descriptor instead.
 func (*DisclosureGrant) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{131}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *DisclosureGrant) GetId() string {
@@ -14267,7 +14434,7 @@ type OpenIDRequester struct {
 
 func (x *OpenIDRequester) Reset() {
 	*x = OpenIDRequester{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14279,7 +14446,7 @@ func (x *OpenIDRequester) String() string {
 func (*OpenIDRequester) ProtoMessage() {}
 
 func (x *OpenIDRequester) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14292,7 +14459,7 @@ func (x *OpenIDRequester) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenIDRequester.ProtoReflect.Descriptor instead.
 func (*OpenIDRequester) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{132}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *OpenIDRequester) GetIssuer() string {
@@ -14325,7 +14492,7 @@ type DisclosureRevoke struct {
 
 func (x *DisclosureRevoke) Reset() {
 	*x = DisclosureRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14337,7 +14504,7 @@ func (x *DisclosureRevoke) String() string {
 func (*DisclosureRevoke) ProtoMessage() {}
 
 func (x *DisclosureRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14350,7 +14517,7 @@ func (x *DisclosureRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureRevoke.ProtoReflect.Descriptor instead.
 func (*DisclosureRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{133}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *DisclosureRevoke) GetId() string {
@@ -14381,7 +14548,7 @@ type DisclosureRecord struct {
 
 func (x *DisclosureRecord) Reset() {
 	*x = DisclosureRecord{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14393,7 +14560,7 @@ func (x *DisclosureRecord) String() string {
 func (*DisclosureRecord) ProtoMessage() {}
 
 func (x *DisclosureRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14406,7 +14573,7 @@ func (x *DisclosureRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureRecord.ProtoReflect.Descriptor instead.
 func (*DisclosureRecord) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{134}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *DisclosureRecord) GetGrantId() string {
@@ -14502,7 +14669,7 @@ type SigningPolicy struct {
 
 func (x *SigningPolicy) Reset() {
 	*x = SigningPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14514,7 +14681,7 @@ func (x *SigningPolicy) String() string {
 func (*SigningPolicy) ProtoMessage() {}
 
 func (x *SigningPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14527,7 +14694,7 @@ func (x *SigningPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SigningPolicy.ProtoReflect.Descriptor instead.
 func (*SigningPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{135}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *SigningPolicy) GetDenial() uint32 {
@@ -14627,7 +14794,7 @@ type ZoneKeyAdd struct {
 
 func (x *ZoneKeyAdd) Reset() {
 	*x = ZoneKeyAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14639,7 +14806,7 @@ func (x *ZoneKeyAdd) String() string {
 func (*ZoneKeyAdd) ProtoMessage() {}
 
 func (x *ZoneKeyAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14652,7 +14819,7 @@ func (x *ZoneKeyAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyAdd.ProtoReflect.Descriptor instead.
 func (*ZoneKeyAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{136}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *ZoneKeyAdd) GetTld() string {
@@ -14727,7 +14894,7 @@ type ZoneKeyImport struct {
 
 func (x *ZoneKeyImport) Reset() {
 	*x = ZoneKeyImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14739,7 +14906,7 @@ func (x *ZoneKeyImport) String() string {
 func (*ZoneKeyImport) ProtoMessage() {}
 
 func (x *ZoneKeyImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14752,7 +14919,7 @@ func (x *ZoneKeyImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyImport.ProtoReflect.Descriptor instead.
 func (*ZoneKeyImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{137}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *ZoneKeyImport) GetTld() string {
@@ -14797,7 +14964,7 @@ type ZoneKeysAdopt struct {
 
 func (x *ZoneKeysAdopt) Reset() {
 	*x = ZoneKeysAdopt{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14809,7 +14976,7 @@ func (x *ZoneKeysAdopt) String() string {
 func (*ZoneKeysAdopt) ProtoMessage() {}
 
 func (x *ZoneKeysAdopt) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14822,7 +14989,7 @@ func (x *ZoneKeysAdopt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeysAdopt.ProtoReflect.Descriptor instead.
 func (*ZoneKeysAdopt) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{138}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *ZoneKeysAdopt) GetTld() string {
@@ -14858,7 +15025,7 @@ type NumbersRaise struct {
 
 func (x *NumbersRaise) Reset() {
 	*x = NumbersRaise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14870,7 +15037,7 @@ func (x *NumbersRaise) String() string {
 func (*NumbersRaise) ProtoMessage() {}
 
 func (x *NumbersRaise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14883,7 +15050,7 @@ func (x *NumbersRaise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NumbersRaise.ProtoReflect.Descriptor instead.
 func (*NumbersRaise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{139}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *NumbersRaise) GetFloor() uint64 {
@@ -14913,7 +15080,7 @@ type PeriodsHold struct {
 
 func (x *PeriodsHold) Reset() {
 	*x = PeriodsHold{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14925,7 +15092,7 @@ func (x *PeriodsHold) String() string {
 func (*PeriodsHold) ProtoMessage() {}
 
 func (x *PeriodsHold) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14938,7 +15105,7 @@ func (x *PeriodsHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeriodsHold.ProtoReflect.Descriptor instead.
 func (*PeriodsHold) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{140}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *PeriodsHold) GetFromMs() int64 {
@@ -14966,7 +15133,7 @@ type PeriodsResume struct {
 
 func (x *PeriodsResume) Reset() {
 	*x = PeriodsResume{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14978,7 +15145,7 @@ func (x *PeriodsResume) String() string {
 func (*PeriodsResume) ProtoMessage() {}
 
 func (x *PeriodsResume) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14991,7 +15158,7 @@ func (x *PeriodsResume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeriodsResume.ProtoReflect.Descriptor instead.
 func (*PeriodsResume) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{141}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *PeriodsResume) GetInHours() uint32 {
@@ -15014,7 +15181,7 @@ type ImportedKey struct {
 
 func (x *ImportedKey) Reset() {
 	*x = ImportedKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15026,7 +15193,7 @@ func (x *ImportedKey) String() string {
 func (*ImportedKey) ProtoMessage() {}
 
 func (x *ImportedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15039,7 +15206,7 @@ func (x *ImportedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedKey.ProtoReflect.Descriptor instead.
 func (*ImportedKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{142}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *ImportedKey) GetId() string {
@@ -15081,7 +15248,7 @@ type ZoneKeyStep struct {
 
 func (x *ZoneKeyStep) Reset() {
 	*x = ZoneKeyStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15093,7 +15260,7 @@ func (x *ZoneKeyStep) String() string {
 func (*ZoneKeyStep) ProtoMessage() {}
 
 func (x *ZoneKeyStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15106,7 +15273,7 @@ func (x *ZoneKeyStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyStep.ProtoReflect.Descriptor instead.
 func (*ZoneKeyStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{143}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *ZoneKeyStep) GetTld() string {
@@ -15137,7 +15304,7 @@ type ZoneKeyMove struct {
 
 func (x *ZoneKeyMove) Reset() {
 	*x = ZoneKeyMove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15149,7 +15316,7 @@ func (x *ZoneKeyMove) String() string {
 func (*ZoneKeyMove) ProtoMessage() {}
 
 func (x *ZoneKeyMove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15162,7 +15329,7 @@ func (x *ZoneKeyMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyMove.ProtoReflect.Descriptor instead.
 func (*ZoneKeyMove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{144}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *ZoneKeyMove) GetId() string {
@@ -15204,7 +15371,7 @@ type ZoneKeyDSSeen struct {
 
 func (x *ZoneKeyDSSeen) Reset() {
 	*x = ZoneKeyDSSeen{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15216,7 +15383,7 @@ func (x *ZoneKeyDSSeen) String() string {
 func (*ZoneKeyDSSeen) ProtoMessage() {}
 
 func (x *ZoneKeyDSSeen) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15229,7 +15396,7 @@ func (x *ZoneKeyDSSeen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyDSSeen.ProtoReflect.Descriptor instead.
 func (*ZoneKeyDSSeen) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{145}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *ZoneKeyDSSeen) GetTld() string {
@@ -15257,7 +15424,7 @@ type ZoneDSMissing struct {
 
 func (x *ZoneDSMissing) Reset() {
 	*x = ZoneDSMissing{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15269,7 +15436,7 @@ func (x *ZoneDSMissing) String() string {
 func (*ZoneDSMissing) ProtoMessage() {}
 
 func (x *ZoneDSMissing) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15282,7 +15449,7 @@ func (x *ZoneDSMissing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDSMissing.ProtoReflect.Descriptor instead.
 func (*ZoneDSMissing) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{146}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *ZoneDSMissing) GetTld() string {
@@ -15310,7 +15477,7 @@ type ZoneKeyRetire struct {
 
 func (x *ZoneKeyRetire) Reset() {
 	*x = ZoneKeyRetire{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15322,7 +15489,7 @@ func (x *ZoneKeyRetire) String() string {
 func (*ZoneKeyRetire) ProtoMessage() {}
 
 func (x *ZoneKeyRetire) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15335,7 +15502,7 @@ func (x *ZoneKeyRetire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyRetire.ProtoReflect.Descriptor instead.
 func (*ZoneKeyRetire) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{147}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *ZoneKeyRetire) GetTld() string {
@@ -15366,7 +15533,7 @@ type ZoneHold struct {
 
 func (x *ZoneHold) Reset() {
 	*x = ZoneHold{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15378,7 +15545,7 @@ func (x *ZoneHold) String() string {
 func (*ZoneHold) ProtoMessage() {}
 
 func (x *ZoneHold) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15391,7 +15558,7 @@ func (x *ZoneHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHold.ProtoReflect.Descriptor instead.
 func (*ZoneHold) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{148}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *ZoneHold) GetTld() string {
@@ -15425,7 +15592,7 @@ type ZoneRelease struct {
 
 func (x *ZoneRelease) Reset() {
 	*x = ZoneRelease{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15437,7 +15604,7 @@ func (x *ZoneRelease) String() string {
 func (*ZoneRelease) ProtoMessage() {}
 
 func (x *ZoneRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15450,7 +15617,7 @@ func (x *ZoneRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneRelease.ProtoReflect.Descriptor instead.
 func (*ZoneRelease) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{149}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *ZoneRelease) GetTld() string {
@@ -15472,7 +15639,7 @@ type ZoneSerialRaise struct {
 
 func (x *ZoneSerialRaise) Reset() {
 	*x = ZoneSerialRaise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15484,7 +15651,7 @@ func (x *ZoneSerialRaise) String() string {
 func (*ZoneSerialRaise) ProtoMessage() {}
 
 func (x *ZoneSerialRaise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15497,7 +15664,7 @@ func (x *ZoneSerialRaise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSerialRaise.ProtoReflect.Descriptor instead.
 func (*ZoneSerialRaise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{150}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *ZoneSerialRaise) GetTld() string {
@@ -15524,7 +15691,7 @@ type ZoneDSGone struct {
 
 func (x *ZoneDSGone) Reset() {
 	*x = ZoneDSGone{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15536,7 +15703,7 @@ func (x *ZoneDSGone) String() string {
 func (*ZoneDSGone) ProtoMessage() {}
 
 func (x *ZoneDSGone) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15549,7 +15716,7 @@ func (x *ZoneDSGone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDSGone.ProtoReflect.Descriptor instead.
 func (*ZoneDSGone) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{151}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *ZoneDSGone) GetTld() string {
@@ -15574,7 +15741,7 @@ type PremiumName struct {
 
 func (x *PremiumName) Reset() {
 	*x = PremiumName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15586,7 +15753,7 @@ func (x *PremiumName) String() string {
 func (*PremiumName) ProtoMessage() {}
 
 func (x *PremiumName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15599,7 +15766,7 @@ func (x *PremiumName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumName.ProtoReflect.Descriptor instead.
 func (*PremiumName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{152}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *PremiumName) GetLabel() string {
@@ -15648,7 +15815,7 @@ type PremiumLoad struct {
 
 func (x *PremiumLoad) Reset() {
 	*x = PremiumLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15660,7 +15827,7 @@ func (x *PremiumLoad) String() string {
 func (*PremiumLoad) ProtoMessage() {}
 
 func (x *PremiumLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15673,7 +15840,7 @@ func (x *PremiumLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumLoad.ProtoReflect.Descriptor instead.
 func (*PremiumLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{153}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *PremiumLoad) GetTld() string {
@@ -15700,7 +15867,7 @@ type PremiumRemove struct {
 
 func (x *PremiumRemove) Reset() {
 	*x = PremiumRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15712,7 +15879,7 @@ func (x *PremiumRemove) String() string {
 func (*PremiumRemove) ProtoMessage() {}
 
 func (x *PremiumRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15725,7 +15892,7 @@ func (x *PremiumRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumRemove.ProtoReflect.Descriptor instead.
 func (*PremiumRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{154}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *PremiumRemove) GetTld() string {
@@ -15754,7 +15921,7 @@ type IdentityNumber struct {
 
 func (x *IdentityNumber) Reset() {
 	*x = IdentityNumber{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15766,7 +15933,7 @@ func (x *IdentityNumber) String() string {
 func (*IdentityNumber) ProtoMessage() {}
 
 func (x *IdentityNumber) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15779,7 +15946,7 @@ func (x *IdentityNumber) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityNumber.ProtoReflect.Descriptor instead.
 func (*IdentityNumber) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{155}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *IdentityNumber) GetType() string {
@@ -15818,7 +15985,7 @@ type IDNTableLoad struct {
 
 func (x *IDNTableLoad) Reset() {
 	*x = IDNTableLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15830,7 +15997,7 @@ func (x *IDNTableLoad) String() string {
 func (*IDNTableLoad) ProtoMessage() {}
 
 func (x *IDNTableLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15843,7 +16010,7 @@ func (x *IDNTableLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IDNTableLoad.ProtoReflect.Descriptor instead.
 func (*IDNTableLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *IDNTableLoad) GetTag() string {
@@ -15891,7 +16058,7 @@ type IDNTableRemove struct {
 
 func (x *IDNTableRemove) Reset() {
 	*x = IDNTableRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15903,7 +16070,7 @@ func (x *IDNTableRemove) String() string {
 func (*IDNTableRemove) ProtoMessage() {}
 
 func (x *IDNTableRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15916,7 +16083,7 @@ func (x *IDNTableRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IDNTableRemove.ProtoReflect.Descriptor instead.
 func (*IDNTableRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *IDNTableRemove) GetTag() string {
@@ -15939,7 +16106,7 @@ type ReservedLoad struct {
 
 func (x *ReservedLoad) Reset() {
 	*x = ReservedLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15951,7 +16118,7 @@ func (x *ReservedLoad) String() string {
 func (*ReservedLoad) ProtoMessage() {}
 
 func (x *ReservedLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15964,7 +16131,7 @@ func (x *ReservedLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReservedLoad.ProtoReflect.Descriptor instead.
 func (*ReservedLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{158}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *ReservedLoad) GetTld() string {
@@ -15998,7 +16165,7 @@ type ReservedRemove struct {
 
 func (x *ReservedRemove) Reset() {
 	*x = ReservedRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16010,7 +16177,7 @@ func (x *ReservedRemove) String() string {
 func (*ReservedRemove) ProtoMessage() {}
 
 func (x *ReservedRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16023,7 +16190,7 @@ func (x *ReservedRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReservedRemove.ProtoReflect.Descriptor instead.
 func (*ReservedRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{159}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *ReservedRemove) GetTld() string {
@@ -16060,7 +16227,7 @@ type DSFollow struct {
 
 func (x *DSFollow) Reset() {
 	*x = DSFollow{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16072,7 +16239,7 @@ func (x *DSFollow) String() string {
 func (*DSFollow) ProtoMessage() {}
 
 func (x *DSFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16085,7 +16252,7 @@ func (x *DSFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DSFollow.ProtoReflect.Descriptor instead.
 func (*DSFollow) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{160}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *DSFollow) GetName() string {
@@ -16149,7 +16316,7 @@ type DSRollback struct {
 
 func (x *DSRollback) Reset() {
 	*x = DSRollback{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16161,7 +16328,7 @@ func (x *DSRollback) String() string {
 func (*DSRollback) ProtoMessage() {}
 
 func (x *DSRollback) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16174,7 +16341,7 @@ func (x *DSRollback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DSRollback.ProtoReflect.Descriptor instead.
 func (*DSRollback) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{161}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *DSRollback) GetName() string {
@@ -16207,7 +16374,7 @@ type ServersFollow struct {
 
 func (x *ServersFollow) Reset() {
 	*x = ServersFollow{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16219,7 +16386,7 @@ func (x *ServersFollow) String() string {
 func (*ServersFollow) ProtoMessage() {}
 
 func (x *ServersFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16232,7 +16399,7 @@ func (x *ServersFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServersFollow.ProtoReflect.Descriptor instead.
 func (*ServersFollow) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{162}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *ServersFollow) GetName() string {
@@ -16277,7 +16444,7 @@ type OwnRecord struct {
 
 func (x *OwnRecord) Reset() {
 	*x = OwnRecord{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16289,7 +16456,7 @@ func (x *OwnRecord) String() string {
 func (*OwnRecord) ProtoMessage() {}
 
 func (x *OwnRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16302,7 +16469,7 @@ func (x *OwnRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnRecord.ProtoReflect.Descriptor instead.
 func (*OwnRecord) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{163}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *OwnRecord) GetName() string {
@@ -16338,7 +16505,7 @@ type ParkingPolicy struct {
 
 func (x *ParkingPolicy) Reset() {
 	*x = ParkingPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16350,7 +16517,7 @@ func (x *ParkingPolicy) String() string {
 func (*ParkingPolicy) ProtoMessage() {}
 
 func (x *ParkingPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16363,7 +16530,7 @@ func (x *ParkingPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ParkingPolicy.ProtoReflect.Descriptor instead.
 func (*ParkingPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{164}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *ParkingPolicy) GetAddresses() [][]byte {
@@ -16391,7 +16558,7 @@ type ApexServer struct {
 
 func (x *ApexServer) Reset() {
 	*x = ApexServer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16403,7 +16570,7 @@ func (x *ApexServer) String() string {
 func (*ApexServer) ProtoMessage() {}
 
 func (x *ApexServer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16416,7 +16583,7 @@ func (x *ApexServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApexServer.ProtoReflect.Descriptor instead.
 func (*ApexServer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{165}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *ApexServer) GetName() string {
@@ -16449,7 +16616,7 @@ type PostalInfo struct {
 
 func (x *PostalInfo) Reset() {
 	*x = PostalInfo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16461,7 +16628,7 @@ func (x *PostalInfo) String() string {
 func (*PostalInfo) ProtoMessage() {}
 
 func (x *PostalInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16474,7 +16641,7 @@ func (x *PostalInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostalInfo.ProtoReflect.Descriptor instead.
 func (*PostalInfo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{166}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *PostalInfo) GetType() string {
@@ -16543,7 +16710,7 @@ type Phone struct {
 
 func (x *Phone) Reset() {
 	*x = Phone{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16555,7 +16722,7 @@ func (x *Phone) String() string {
 func (*Phone) ProtoMessage() {}
 
 func (x *Phone) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16568,7 +16735,7 @@ func (x *Phone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Phone.ProtoReflect.Descriptor instead.
 func (*Phone) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{167}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *Phone) GetNumber() string {
@@ -16595,7 +16762,7 @@ type Disclose struct {
 
 func (x *Disclose) Reset() {
 	*x = Disclose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16607,7 +16774,7 @@ func (x *Disclose) String() string {
 func (*Disclose) ProtoMessage() {}
 
 func (x *Disclose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16620,7 +16787,7 @@ func (x *Disclose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disclose.ProtoReflect.Descriptor instead.
 func (*Disclose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{168}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *Disclose) GetFlag() bool {
@@ -16652,7 +16819,7 @@ type AuthInfo struct {
 
 func (x *AuthInfo) Reset() {
 	*x = AuthInfo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16664,7 +16831,7 @@ func (x *AuthInfo) String() string {
 func (*AuthInfo) ProtoMessage() {}
 
 func (x *AuthInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16677,7 +16844,7 @@ func (x *AuthInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInfo.ProtoReflect.Descriptor instead.
 func (*AuthInfo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{169}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *AuthInfo) GetSalt() []byte {
@@ -16720,7 +16887,7 @@ type AuthInfoFailure struct {
 
 func (x *AuthInfoFailure) Reset() {
 	*x = AuthInfoFailure{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16732,7 +16899,7 @@ func (x *AuthInfoFailure) String() string {
 func (*AuthInfoFailure) ProtoMessage() {}
 
 func (x *AuthInfoFailure) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16745,7 +16912,7 @@ func (x *AuthInfoFailure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInfoFailure.ProtoReflect.Descriptor instead.
 func (*AuthInfoFailure) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{170}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *AuthInfoFailure) GetRoid() string {
@@ -16778,7 +16945,7 @@ type ContactCreate struct {
 
 func (x *ContactCreate) Reset() {
 	*x = ContactCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16790,7 +16957,7 @@ func (x *ContactCreate) String() string {
 func (*ContactCreate) ProtoMessage() {}
 
 func (x *ContactCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16803,7 +16970,7 @@ func (x *ContactCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactCreate.ProtoReflect.Descriptor instead.
 func (*ContactCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{171}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *ContactCreate) GetId() string {
@@ -16928,7 +17095,7 @@ type ContactUpdate struct {
 
 func (x *ContactUpdate) Reset() {
 	*x = ContactUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16940,7 +17107,7 @@ func (x *ContactUpdate) String() string {
 func (*ContactUpdate) ProtoMessage() {}
 
 func (x *ContactUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16953,7 +17120,7 @@ func (x *ContactUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactUpdate.ProtoReflect.Descriptor instead.
 func (*ContactUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{172}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *ContactUpdate) GetId() string {
@@ -17083,7 +17250,7 @@ type PostalInfoChange struct {
 
 func (x *PostalInfoChange) Reset() {
 	*x = PostalInfoChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17095,7 +17262,7 @@ func (x *PostalInfoChange) String() string {
 func (*PostalInfoChange) ProtoMessage() {}
 
 func (x *PostalInfoChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17108,7 +17275,7 @@ func (x *PostalInfoChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostalInfoChange.ProtoReflect.Descriptor instead.
 func (*PostalInfoChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{173}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *PostalInfoChange) GetType() string {
@@ -17159,7 +17326,7 @@ type Address struct {
 
 func (x *Address) Reset() {
 	*x = Address{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17171,7 +17338,7 @@ func (x *Address) String() string {
 func (*Address) ProtoMessage() {}
 
 func (x *Address) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17184,7 +17351,7 @@ func (x *Address) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Address.ProtoReflect.Descriptor instead.
 func (*Address) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{174}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *Address) GetStreet() []string {
@@ -17231,7 +17398,7 @@ type ContactDelete struct {
 
 func (x *ContactDelete) Reset() {
 	*x = ContactDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17243,7 +17410,7 @@ func (x *ContactDelete) String() string {
 func (*ContactDelete) ProtoMessage() {}
 
 func (x *ContactDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17256,7 +17423,7 @@ func (x *ContactDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactDelete.ProtoReflect.Descriptor instead.
 func (*ContactDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{175}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *ContactDelete) GetId() string {
@@ -17280,7 +17447,7 @@ type HostCreate struct {
 
 func (x *HostCreate) Reset() {
 	*x = HostCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17292,7 +17459,7 @@ func (x *HostCreate) String() string {
 func (*HostCreate) ProtoMessage() {}
 
 func (x *HostCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17305,7 +17472,7 @@ func (x *HostCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostCreate.ProtoReflect.Descriptor instead.
 func (*HostCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{176}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *HostCreate) GetName() string {
@@ -17363,7 +17530,7 @@ type HostUpdate struct {
 
 func (x *HostUpdate) Reset() {
 	*x = HostUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17375,7 +17542,7 @@ func (x *HostUpdate) String() string {
 func (*HostUpdate) ProtoMessage() {}
 
 func (x *HostUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17388,7 +17555,7 @@ func (x *HostUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostUpdate.ProtoReflect.Descriptor instead.
 func (*HostUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{177}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *HostUpdate) GetName() string {
@@ -17470,7 +17637,7 @@ type HostDelete struct {
 
 func (x *HostDelete) Reset() {
 	*x = HostDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17482,7 +17649,7 @@ func (x *HostDelete) String() string {
 func (*HostDelete) ProtoMessage() {}
 
 func (x *HostDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17495,7 +17662,7 @@ func (x *HostDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostDelete.ProtoReflect.Descriptor instead.
 func (*HostDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{178}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *HostDelete) GetName() string {
@@ -17516,7 +17683,7 @@ type HostReturn struct {
 
 func (x *HostReturn) Reset() {
 	*x = HostReturn{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17528,7 +17695,7 @@ func (x *HostReturn) String() string {
 func (*HostReturn) ProtoMessage() {}
 
 func (x *HostReturn) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17541,7 +17708,7 @@ func (x *HostReturn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostReturn.ProtoReflect.Descriptor instead.
 func (*HostReturn) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{179}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *HostReturn) GetName() string {
@@ -17562,7 +17729,7 @@ type DomainContact struct {
 
 func (x *DomainContact) Reset() {
 	*x = DomainContact{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17574,7 +17741,7 @@ func (x *DomainContact) String() string {
 func (*DomainContact) ProtoMessage() {}
 
 func (x *DomainContact) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17587,7 +17754,7 @@ func (x *DomainContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainContact.ProtoReflect.Descriptor instead.
 func (*DomainContact) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{180}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *DomainContact) GetRole() string {
@@ -17619,7 +17786,7 @@ type DelegationSigner struct {
 
 func (x *DelegationSigner) Reset() {
 	*x = DelegationSigner{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17631,7 +17798,7 @@ func (x *DelegationSigner) String() string {
 func (*DelegationSigner) ProtoMessage() {}
 
 func (x *DelegationSigner) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17644,7 +17811,7 @@ func (x *DelegationSigner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationSigner.ProtoReflect.Descriptor instead.
 func (*DelegationSigner) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{181}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *DelegationSigner) GetKeyTag() uint32 {
@@ -17695,7 +17862,7 @@ type PublicKey struct {
 
 func (x *PublicKey) Reset() {
 	*x = PublicKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17707,7 +17874,7 @@ func (x *PublicKey) String() string {
 func (*PublicKey) ProtoMessage() {}
 
 func (x *PublicKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17720,7 +17887,7 @@ func (x *PublicKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicKey.ProtoReflect.Descriptor instead.
 func (*PublicKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{182}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *PublicKey) GetFlags() uint32 {
@@ -17763,7 +17930,7 @@ type HostAttribute struct {
 
 func (x *HostAttribute) Reset() {
 	*x = HostAttribute{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17775,7 +17942,7 @@ func (x *HostAttribute) String() string {
 func (*HostAttribute) ProtoMessage() {}
 
 func (x *HostAttribute) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17788,7 +17955,7 @@ func (x *HostAttribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostAttribute.ProtoReflect.Descriptor instead.
 func (*HostAttribute) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{183}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *HostAttribute) GetName() string {
@@ -17840,7 +18007,7 @@ type DomainCreate struct {
 
 func (x *DomainCreate) Reset() {
 	*x = DomainCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17852,7 +18019,7 @@ func (x *DomainCreate) String() string {
 func (*DomainCreate) ProtoMessage() {}
 
 func (x *DomainCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17865,7 +18032,7 @@ func (x *DomainCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainCreate.ProtoReflect.Descriptor instead.
 func (*DomainCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{184}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *DomainCreate) GetName() string {
@@ -18042,7 +18209,7 @@ type DomainUpdate struct {
 
 func (x *DomainUpdate) Reset() {
 	*x = DomainUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18054,7 +18221,7 @@ func (x *DomainUpdate) String() string {
 func (*DomainUpdate) ProtoMessage() {}
 
 func (x *DomainUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18067,7 +18234,7 @@ func (x *DomainUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainUpdate.ProtoReflect.Descriptor instead.
 func (*DomainUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{185}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *DomainUpdate) GetName() string {
@@ -18226,7 +18393,7 @@ type DomainDelete struct {
 
 func (x *DomainDelete) Reset() {
 	*x = DomainDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18238,7 +18405,7 @@ func (x *DomainDelete) String() string {
 func (*DomainDelete) ProtoMessage() {}
 
 func (x *DomainDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18251,7 +18418,7 @@ func (x *DomainDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainDelete.ProtoReflect.Descriptor instead.
 func (*DomainDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{186}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *DomainDelete) GetName() string {
@@ -18275,7 +18442,7 @@ type DomainRenew struct {
 
 func (x *DomainRenew) Reset() {
 	*x = DomainRenew{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18287,7 +18454,7 @@ func (x *DomainRenew) String() string {
 func (*DomainRenew) ProtoMessage() {}
 
 func (x *DomainRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18300,7 +18467,7 @@ func (x *DomainRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRenew.ProtoReflect.Descriptor instead.
 func (*DomainRenew) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{187}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *DomainRenew) GetName() string {
@@ -18343,7 +18510,7 @@ type Fee struct {
 
 func (x *Fee) Reset() {
 	*x = Fee{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18355,7 +18522,7 @@ func (x *Fee) String() string {
 func (*Fee) ProtoMessage() {}
 
 func (x *Fee) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18368,7 +18535,7 @@ func (x *Fee) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fee.ProtoReflect.Descriptor instead.
 func (*Fee) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{188}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *Fee) GetAmountMinor() int64 {
@@ -18396,7 +18563,7 @@ type DomainRestoreRequest struct {
 
 func (x *DomainRestoreRequest) Reset() {
 	*x = DomainRestoreRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18408,7 +18575,7 @@ func (x *DomainRestoreRequest) String() string {
 func (*DomainRestoreRequest) ProtoMessage() {}
 
 func (x *DomainRestoreRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18421,7 +18588,7 @@ func (x *DomainRestoreRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRestoreRequest.ProtoReflect.Descriptor instead.
 func (*DomainRestoreRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{189}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *DomainRestoreRequest) GetName() string {
@@ -18455,7 +18622,7 @@ type DomainRestoreReport struct {
 
 func (x *DomainRestoreReport) Reset() {
 	*x = DomainRestoreReport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18467,7 +18634,7 @@ func (x *DomainRestoreReport) String() string {
 func (*DomainRestoreReport) ProtoMessage() {}
 
 func (x *DomainRestoreReport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18480,7 +18647,7 @@ func (x *DomainRestoreReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRestoreReport.ProtoReflect.Descriptor instead.
 func (*DomainRestoreReport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{190}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *DomainRestoreReport) GetName() string {
@@ -18553,7 +18720,7 @@ type Case struct {
 
 func (x *Case) Reset() {
 	*x = Case{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18565,7 +18732,7 @@ func (x *Case) String() string {
 func (*Case) ProtoMessage() {}
 
 func (x *Case) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18578,7 +18745,7 @@ func (x *Case) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Case.ProtoReflect.Descriptor instead.
 func (*Case) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{191}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *Case) GetType() string {
@@ -18615,7 +18782,7 @@ type DomainServerUpdate struct {
 
 func (x *DomainServerUpdate) Reset() {
 	*x = DomainServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18627,7 +18794,7 @@ func (x *DomainServerUpdate) String() string {
 func (*DomainServerUpdate) ProtoMessage() {}
 
 func (x *DomainServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18640,7 +18807,7 @@ func (x *DomainServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerUpdate.ProtoReflect.Descriptor instead.
 func (*DomainServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{192}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *DomainServerUpdate) GetName() string {
@@ -18685,7 +18852,7 @@ type DomainServerTransfer struct {
 
 func (x *DomainServerTransfer) Reset() {
 	*x = DomainServerTransfer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18697,7 +18864,7 @@ func (x *DomainServerTransfer) String() string {
 func (*DomainServerTransfer) ProtoMessage() {}
 
 func (x *DomainServerTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18710,7 +18877,7 @@ func (x *DomainServerTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerTransfer.ProtoReflect.Descriptor instead.
 func (*DomainServerTransfer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{193}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *DomainServerTransfer) GetName() string {
@@ -18754,7 +18921,7 @@ type DomainServerDelete struct {
 
 func (x *DomainServerDelete) Reset() {
 	*x = DomainServerDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18766,7 +18933,7 @@ func (x *DomainServerDelete) String() string {
 func (*DomainServerDelete) ProtoMessage() {}
 
 func (x *DomainServerDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18779,7 +18946,7 @@ func (x *DomainServerDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerDelete.ProtoReflect.Descriptor instead.
 func (*DomainServerDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{194}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *DomainServerDelete) GetName() string {
@@ -18814,7 +18981,7 @@ type DomainServerRestore struct {
 
 func (x *DomainServerRestore) Reset() {
 	*x = DomainServerRestore{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18826,7 +18993,7 @@ func (x *DomainServerRestore) String() string {
 func (*DomainServerRestore) ProtoMessage() {}
 
 func (x *DomainServerRestore) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18839,7 +19006,7 @@ func (x *DomainServerRestore) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerRestore.ProtoReflect.Descriptor instead.
 func (*DomainServerRestore) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{195}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *DomainServerRestore) GetName() string {
@@ -18871,7 +19038,7 @@ type DomainServerRenew struct {
 
 func (x *DomainServerRenew) Reset() {
 	*x = DomainServerRenew{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18883,7 +19050,7 @@ func (x *DomainServerRenew) String() string {
 func (*DomainServerRenew) ProtoMessage() {}
 
 func (x *DomainServerRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18896,7 +19063,7 @@ func (x *DomainServerRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerRenew.ProtoReflect.Descriptor instead.
 func (*DomainServerRenew) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{196}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *DomainServerRenew) GetName() string {
@@ -18944,7 +19111,7 @@ type DomainServerSet struct {
 
 func (x *DomainServerSet) Reset() {
 	*x = DomainServerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18956,7 +19123,7 @@ func (x *DomainServerSet) String() string {
 func (*DomainServerSet) ProtoMessage() {}
 
 func (x *DomainServerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18969,7 +19136,7 @@ func (x *DomainServerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerSet.ProtoReflect.Descriptor instead.
 func (*DomainServerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{197}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *DomainServerSet) GetName() string {
@@ -19023,7 +19190,7 @@ type NameServerSet struct {
 
 func (x *NameServerSet) Reset() {
 	*x = NameServerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19035,7 +19202,7 @@ func (x *NameServerSet) String() string {
 func (*NameServerSet) ProtoMessage() {}
 
 func (x *NameServerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19048,7 +19215,7 @@ func (x *NameServerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NameServerSet.ProtoReflect.Descriptor instead.
 func (*NameServerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{198}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *NameServerSet) GetNames() []string {
@@ -19067,7 +19234,7 @@ type DelegationSignerSet struct {
 
 func (x *DelegationSignerSet) Reset() {
 	*x = DelegationSignerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19079,7 +19246,7 @@ func (x *DelegationSignerSet) String() string {
 func (*DelegationSignerSet) ProtoMessage() {}
 
 func (x *DelegationSignerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19092,7 +19259,7 @@ func (x *DelegationSignerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationSignerSet.ProtoReflect.Descriptor instead.
 func (*DelegationSignerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{199}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *DelegationSignerSet) GetRecords() []*DelegationSigner {
@@ -19118,7 +19285,7 @@ type RegistrarMove struct {
 
 func (x *RegistrarMove) Reset() {
 	*x = RegistrarMove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19130,7 +19297,7 @@ func (x *RegistrarMove) String() string {
 func (*RegistrarMove) ProtoMessage() {}
 
 func (x *RegistrarMove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19143,7 +19310,7 @@ func (x *RegistrarMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarMove.ProtoReflect.Descriptor instead.
 func (*RegistrarMove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{200}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *RegistrarMove) GetId() string {
@@ -19201,7 +19368,7 @@ type PlanAction struct {
 
 func (x *PlanAction) Reset() {
 	*x = PlanAction{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19213,7 +19380,7 @@ func (x *PlanAction) String() string {
 func (*PlanAction) ProtoMessage() {}
 
 func (x *PlanAction) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19226,7 +19393,7 @@ func (x *PlanAction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanAction.ProtoReflect.Descriptor instead.
 func (*PlanAction) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{201}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *PlanAction) GetBody() isPlanAction_Body {
@@ -19375,7 +19542,7 @@ type Undo struct {
 
 func (x *Undo) Reset() {
 	*x = Undo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19387,7 +19554,7 @@ func (x *Undo) String() string {
 func (*Undo) ProtoMessage() {}
 
 func (x *Undo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19400,7 +19567,7 @@ func (x *Undo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Undo.ProtoReflect.Descriptor instead.
 func (*Undo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{202}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *Undo) GetActor() string {
@@ -19443,7 +19610,7 @@ type PlanItem struct {
 
 func (x *PlanItem) Reset() {
 	*x = PlanItem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19455,7 +19622,7 @@ func (x *PlanItem) String() string {
 func (*PlanItem) ProtoMessage() {}
 
 func (x *PlanItem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19468,7 +19635,7 @@ func (x *PlanItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanItem.ProtoReflect.Descriptor instead.
 func (*PlanItem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{203}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *PlanItem) GetKind() uint32 {
@@ -19530,7 +19697,7 @@ type LogPlace struct {
 
 func (x *LogPlace) Reset() {
 	*x = LogPlace{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19542,7 +19709,7 @@ func (x *LogPlace) String() string {
 func (*LogPlace) ProtoMessage() {}
 
 func (x *LogPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19555,7 +19722,7 @@ func (x *LogPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogPlace.ProtoReflect.Descriptor instead.
 func (*LogPlace) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{204}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *LogPlace) GetIndex() uint64 {
@@ -19584,7 +19751,7 @@ type UndoPart struct {
 
 func (x *UndoPart) Reset() {
 	*x = UndoPart{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19596,7 +19763,7 @@ func (x *UndoPart) String() string {
 func (*UndoPart) ProtoMessage() {}
 
 func (x *UndoPart) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19609,7 +19776,7 @@ func (x *UndoPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UndoPart.ProtoReflect.Descriptor instead.
 func (*UndoPart) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{205}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *UndoPart) GetPart() string {
@@ -19647,7 +19814,7 @@ type PlanRemark struct {
 
 func (x *PlanRemark) Reset() {
 	*x = PlanRemark{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19659,7 +19826,7 @@ func (x *PlanRemark) String() string {
 func (*PlanRemark) ProtoMessage() {}
 
 func (x *PlanRemark) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19672,7 +19839,7 @@ func (x *PlanRemark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanRemark.ProtoReflect.Descriptor instead.
 func (*PlanRemark) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{206}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *PlanRemark) GetPart() string {
@@ -19708,7 +19875,7 @@ type PlanAdd struct {
 
 func (x *PlanAdd) Reset() {
 	*x = PlanAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19720,7 +19887,7 @@ func (x *PlanAdd) String() string {
 func (*PlanAdd) ProtoMessage() {}
 
 func (x *PlanAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19733,7 +19900,7 @@ func (x *PlanAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanAdd.ProtoReflect.Descriptor instead.
 func (*PlanAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{207}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *PlanAdd) GetPlan() uint64 {
@@ -19775,7 +19942,7 @@ type PlanStart struct {
 
 func (x *PlanStart) Reset() {
 	*x = PlanStart{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19787,7 +19954,7 @@ func (x *PlanStart) String() string {
 func (*PlanStart) ProtoMessage() {}
 
 func (x *PlanStart) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19800,7 +19967,7 @@ func (x *PlanStart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanStart.ProtoReflect.Descriptor instead.
 func (*PlanStart) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{208}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *PlanStart) GetPlan() uint64 {
@@ -19854,7 +20021,7 @@ type PlanStop struct {
 
 func (x *PlanStop) Reset() {
 	*x = PlanStop{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19866,7 +20033,7 @@ func (x *PlanStop) String() string {
 func (*PlanStop) ProtoMessage() {}
 
 func (x *PlanStop) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19879,7 +20046,7 @@ func (x *PlanStop) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanStop.ProtoReflect.Descriptor instead.
 func (*PlanStop) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{209}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *PlanStop) GetPlan() uint64 {
@@ -19899,7 +20066,7 @@ type SurgeDismiss struct {
 
 func (x *SurgeDismiss) Reset() {
 	*x = SurgeDismiss{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19911,7 +20078,7 @@ func (x *SurgeDismiss) String() string {
 func (*SurgeDismiss) ProtoMessage() {}
 
 func (x *SurgeDismiss) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19924,7 +20091,7 @@ func (x *SurgeDismiss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SurgeDismiss.ProtoReflect.Descriptor instead.
 func (*SurgeDismiss) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{210}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *SurgeDismiss) GetRegistrar() string {
@@ -19946,7 +20113,7 @@ type HostServerUpdate struct {
 
 func (x *HostServerUpdate) Reset() {
 	*x = HostServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19958,7 +20125,7 @@ func (x *HostServerUpdate) String() string {
 func (*HostServerUpdate) ProtoMessage() {}
 
 func (x *HostServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19971,7 +20138,7 @@ func (x *HostServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostServerUpdate.ProtoReflect.Descriptor instead.
 func (*HostServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{211}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *HostServerUpdate) GetName() string {
@@ -20014,7 +20181,7 @@ type ContactServerUpdate struct {
 
 func (x *ContactServerUpdate) Reset() {
 	*x = ContactServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20026,7 +20193,7 @@ func (x *ContactServerUpdate) String() string {
 func (*ContactServerUpdate) ProtoMessage() {}
 
 func (x *ContactServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20039,7 +20206,7 @@ func (x *ContactServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactServerUpdate.ProtoReflect.Descriptor instead.
 func (*ContactServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{212}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *ContactServerUpdate) GetId() string {
@@ -20083,7 +20250,7 @@ type TTL struct {
 
 func (x *TTL) Reset() {
 	*x = TTL{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20095,7 +20262,7 @@ func (x *TTL) String() string {
 func (*TTL) ProtoMessage() {}
 
 func (x *TTL) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20108,7 +20275,7 @@ func (x *TTL) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TTL.ProtoReflect.Descriptor instead.
 func (*TTL) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{213}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *TTL) GetType() string {
@@ -20140,7 +20307,7 @@ type TTLBounds struct {
 
 func (x *TTLBounds) Reset() {
 	*x = TTLBounds{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20152,7 +20319,7 @@ func (x *TTLBounds) String() string {
 func (*TTLBounds) ProtoMessage() {}
 
 func (x *TTLBounds) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20165,7 +20332,7 @@ func (x *TTLBounds) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TTLBounds.ProtoReflect.Descriptor instead.
 func (*TTLBounds) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{214}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *TTLBounds) GetType() string {
@@ -20208,7 +20375,7 @@ type AdditionalEmail struct {
 
 func (x *AdditionalEmail) Reset() {
 	*x = AdditionalEmail{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20220,7 +20387,7 @@ func (x *AdditionalEmail) String() string {
 func (*AdditionalEmail) ProtoMessage() {}
 
 func (x *AdditionalEmail) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20233,7 +20400,7 @@ func (x *AdditionalEmail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdditionalEmail.ProtoReflect.Descriptor instead.
 func (*AdditionalEmail) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{215}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *AdditionalEmail) GetAddress() string {
@@ -20264,7 +20431,7 @@ type AuthProof struct {
 
 func (x *AuthProof) Reset() {
 	*x = AuthProof{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20276,7 +20443,7 @@ func (x *AuthProof) String() string {
 func (*AuthProof) ProtoMessage() {}
 
 func (x *AuthProof) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20289,7 +20456,7 @@ func (x *AuthProof) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthProof.ProtoReflect.Descriptor instead.
 func (*AuthProof) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{216}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *AuthProof) GetRoid() string {
@@ -20327,7 +20494,7 @@ type DomainTransferRequest struct {
 
 func (x *DomainTransferRequest) Reset() {
 	*x = DomainTransferRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20339,7 +20506,7 @@ func (x *DomainTransferRequest) String() string {
 func (*DomainTransferRequest) ProtoMessage() {}
 
 func (x *DomainTransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20352,7 +20519,7 @@ func (x *DomainTransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferRequest.ProtoReflect.Descriptor instead.
 func (*DomainTransferRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{217}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *DomainTransferRequest) GetName() string {
@@ -20399,7 +20566,7 @@ type DomainTransferApprove struct {
 
 func (x *DomainTransferApprove) Reset() {
 	*x = DomainTransferApprove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20411,7 +20578,7 @@ func (x *DomainTransferApprove) String() string {
 func (*DomainTransferApprove) ProtoMessage() {}
 
 func (x *DomainTransferApprove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20424,7 +20591,7 @@ func (x *DomainTransferApprove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferApprove.ProtoReflect.Descriptor instead.
 func (*DomainTransferApprove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{218}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *DomainTransferApprove) GetName() string {
@@ -20443,7 +20610,7 @@ type DomainTransferReject struct {
 
 func (x *DomainTransferReject) Reset() {
 	*x = DomainTransferReject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20455,7 +20622,7 @@ func (x *DomainTransferReject) String() string {
 func (*DomainTransferReject) ProtoMessage() {}
 
 func (x *DomainTransferReject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20468,7 +20635,7 @@ func (x *DomainTransferReject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferReject.ProtoReflect.Descriptor instead.
 func (*DomainTransferReject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{219}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{221}
 }
 
 func (x *DomainTransferReject) GetName() string {
@@ -20487,7 +20654,7 @@ type DomainTransferCancel struct {
 
 func (x *DomainTransferCancel) Reset() {
 	*x = DomainTransferCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20499,7 +20666,7 @@ func (x *DomainTransferCancel) String() string {
 func (*DomainTransferCancel) ProtoMessage() {}
 
 func (x *DomainTransferCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20512,7 +20679,7 @@ func (x *DomainTransferCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferCancel.ProtoReflect.Descriptor instead.
 func (*DomainTransferCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{220}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *DomainTransferCancel) GetName() string {
@@ -20532,7 +20699,7 @@ type ContactTransferRequest struct {
 
 func (x *ContactTransferRequest) Reset() {
 	*x = ContactTransferRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20544,7 +20711,7 @@ func (x *ContactTransferRequest) String() string {
 func (*ContactTransferRequest) ProtoMessage() {}
 
 func (x *ContactTransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20557,7 +20724,7 @@ func (x *ContactTransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferRequest.ProtoReflect.Descriptor instead.
 func (*ContactTransferRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{221}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *ContactTransferRequest) GetId() string {
@@ -20583,7 +20750,7 @@ type ContactTransferApprove struct {
 
 func (x *ContactTransferApprove) Reset() {
 	*x = ContactTransferApprove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20595,7 +20762,7 @@ func (x *ContactTransferApprove) String() string {
 func (*ContactTransferApprove) ProtoMessage() {}
 
 func (x *ContactTransferApprove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20608,7 +20775,7 @@ func (x *ContactTransferApprove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferApprove.ProtoReflect.Descriptor instead.
 func (*ContactTransferApprove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{222}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *ContactTransferApprove) GetId() string {
@@ -20627,7 +20794,7 @@ type ContactTransferReject struct {
 
 func (x *ContactTransferReject) Reset() {
 	*x = ContactTransferReject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20639,7 +20806,7 @@ func (x *ContactTransferReject) String() string {
 func (*ContactTransferReject) ProtoMessage() {}
 
 func (x *ContactTransferReject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20652,7 +20819,7 @@ func (x *ContactTransferReject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferReject.ProtoReflect.Descriptor instead.
 func (*ContactTransferReject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{223}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *ContactTransferReject) GetId() string {
@@ -20671,7 +20838,7 @@ type ContactTransferCancel struct {
 
 func (x *ContactTransferCancel) Reset() {
 	*x = ContactTransferCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20683,7 +20850,7 @@ func (x *ContactTransferCancel) String() string {
 func (*ContactTransferCancel) ProtoMessage() {}
 
 func (x *ContactTransferCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20696,7 +20863,7 @@ func (x *ContactTransferCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferCancel.ProtoReflect.Descriptor instead.
 func (*ContactTransferCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{224}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{226}
 }
 
 func (x *ContactTransferCancel) GetId() string {
@@ -20723,7 +20890,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20735,7 +20902,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20748,7 +20915,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{225}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *Transfer) GetStatus() uint32 {
@@ -20805,7 +20972,7 @@ type PollAck struct {
 
 func (x *PollAck) Reset() {
 	*x = PollAck{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20817,7 +20984,7 @@ func (x *PollAck) String() string {
 func (*PollAck) ProtoMessage() {}
 
 func (x *PollAck) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20830,7 +20997,7 @@ func (x *PollAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PollAck.ProtoReflect.Descriptor instead.
 func (*PollAck) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{226}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{228}
 }
 
 func (x *PollAck) GetSequence() uint64 {
@@ -20870,7 +21037,7 @@ type ZonePublish struct {
 
 func (x *ZonePublish) Reset() {
 	*x = ZonePublish{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20882,7 +21049,7 @@ func (x *ZonePublish) String() string {
 func (*ZonePublish) ProtoMessage() {}
 
 func (x *ZonePublish) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20895,7 +21062,7 @@ func (x *ZonePublish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZonePublish.ProtoReflect.Descriptor instead.
 func (*ZonePublish) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{229}
 }
 
 func (x *ZonePublish) GetTld() string {
@@ -20977,7 +21144,7 @@ type OwnerChange struct {
 
 func (x *OwnerChange) Reset() {
 	*x = OwnerChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20989,7 +21156,7 @@ func (x *OwnerChange) String() string {
 func (*OwnerChange) ProtoMessage() {}
 
 func (x *OwnerChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21002,7 +21169,7 @@ func (x *OwnerChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnerChange.ProtoReflect.Descriptor instead.
 func (*OwnerChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{228}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{230}
 }
 
 func (x *OwnerChange) GetOwner() string {
@@ -21066,7 +21233,7 @@ type OrgLink struct {
 
 func (x *OrgLink) Reset() {
 	*x = OrgLink{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21078,7 +21245,7 @@ func (x *OrgLink) String() string {
 func (*OrgLink) ProtoMessage() {}
 
 func (x *OrgLink) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21091,7 +21258,7 @@ func (x *OrgLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgLink.ProtoReflect.Descriptor instead.
 func (*OrgLink) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{229}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{231}
 }
 
 func (x *OrgLink) GetRole() string {
@@ -21120,7 +21287,7 @@ type OrgRole struct {
 
 func (x *OrgRole) Reset() {
 	*x = OrgRole{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21132,7 +21299,7 @@ func (x *OrgRole) String() string {
 func (*OrgRole) ProtoMessage() {}
 
 func (x *OrgRole) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21145,7 +21312,7 @@ func (x *OrgRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgRole.ProtoReflect.Descriptor instead.
 func (*OrgRole) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{230}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{232}
 }
 
 func (x *OrgRole) GetType() string {
@@ -21182,7 +21349,7 @@ type OrgContact struct {
 
 func (x *OrgContact) Reset() {
 	*x = OrgContact{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21194,7 +21361,7 @@ func (x *OrgContact) String() string {
 func (*OrgContact) ProtoMessage() {}
 
 func (x *OrgContact) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21207,7 +21374,7 @@ func (x *OrgContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgContact.ProtoReflect.Descriptor instead.
 func (*OrgContact) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{231}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{233}
 }
 
 func (x *OrgContact) GetType() string {
@@ -21252,7 +21419,7 @@ type OrgCreate struct {
 
 func (x *OrgCreate) Reset() {
 	*x = OrgCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21264,7 +21431,7 @@ func (x *OrgCreate) String() string {
 func (*OrgCreate) ProtoMessage() {}
 
 func (x *OrgCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21277,7 +21444,7 @@ func (x *OrgCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgCreate.ProtoReflect.Descriptor instead.
 func (*OrgCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{232}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{234}
 }
 
 func (x *OrgCreate) GetId() string {
@@ -21382,7 +21549,7 @@ type OrgUpdate struct {
 
 func (x *OrgUpdate) Reset() {
 	*x = OrgUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21394,7 +21561,7 @@ func (x *OrgUpdate) String() string {
 func (*OrgUpdate) ProtoMessage() {}
 
 func (x *OrgUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21407,7 +21574,7 @@ func (x *OrgUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgUpdate.ProtoReflect.Descriptor instead.
 func (*OrgUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{233}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{235}
 }
 
 func (x *OrgUpdate) GetId() string {
@@ -21510,7 +21677,7 @@ type OrgDelete struct {
 
 func (x *OrgDelete) Reset() {
 	*x = OrgDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21522,7 +21689,7 @@ func (x *OrgDelete) String() string {
 func (*OrgDelete) ProtoMessage() {}
 
 func (x *OrgDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21535,7 +21702,7 @@ func (x *OrgDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgDelete.ProtoReflect.Descriptor instead.
 func (*OrgDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{234}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{236}
 }
 
 func (x *OrgDelete) GetId() string {
@@ -21557,7 +21724,7 @@ type OrgServerUpdate struct {
 
 func (x *OrgServerUpdate) Reset() {
 	*x = OrgServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21569,7 +21736,7 @@ func (x *OrgServerUpdate) String() string {
 func (*OrgServerUpdate) ProtoMessage() {}
 
 func (x *OrgServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21582,7 +21749,7 @@ func (x *OrgServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgServerUpdate.ProtoReflect.Descriptor instead.
 func (*OrgServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{235}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{237}
 }
 
 func (x *OrgServerUpdate) GetId() string {
@@ -21625,7 +21792,7 @@ type KeyrelayCreate struct {
 
 func (x *KeyrelayCreate) Reset() {
 	*x = KeyrelayCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21637,7 +21804,7 @@ func (x *KeyrelayCreate) String() string {
 func (*KeyrelayCreate) ProtoMessage() {}
 
 func (x *KeyrelayCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21650,7 +21817,7 @@ func (x *KeyrelayCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyrelayCreate.ProtoReflect.Descriptor instead.
 func (*KeyrelayCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{236}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{238}
 }
 
 func (x *KeyrelayCreate) GetName() string {
@@ -21687,7 +21854,7 @@ type RelayedKey struct {
 
 func (x *RelayedKey) Reset() {
 	*x = RelayedKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21699,7 +21866,7 @@ func (x *RelayedKey) String() string {
 func (*RelayedKey) ProtoMessage() {}
 
 func (x *RelayedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21712,7 +21879,7 @@ func (x *RelayedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayedKey.ProtoReflect.Descriptor instead.
 func (*RelayedKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{237}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{239}
 }
 
 func (x *RelayedKey) GetKey() *PublicKey {
@@ -21763,7 +21930,7 @@ type MaintenanceItem struct {
 
 func (x *MaintenanceItem) Reset() {
 	*x = MaintenanceItem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21775,7 +21942,7 @@ func (x *MaintenanceItem) String() string {
 func (*MaintenanceItem) ProtoMessage() {}
 
 func (x *MaintenanceItem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21788,7 +21955,7 @@ func (x *MaintenanceItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceItem.ProtoReflect.Descriptor instead.
 func (*MaintenanceItem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{238}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{240}
 }
 
 func (x *MaintenanceItem) GetName() string {
@@ -21895,7 +22062,7 @@ type MaintenanceText struct {
 
 func (x *MaintenanceText) Reset() {
 	*x = MaintenanceText{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21907,7 +22074,7 @@ func (x *MaintenanceText) String() string {
 func (*MaintenanceText) ProtoMessage() {}
 
 func (x *MaintenanceText) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21920,7 +22087,7 @@ func (x *MaintenanceText) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceText.ProtoReflect.Descriptor instead.
 func (*MaintenanceText) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{239}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{241}
 }
 
 func (x *MaintenanceText) GetText() string {
@@ -21956,7 +22123,7 @@ type MaintenanceSystem struct {
 
 func (x *MaintenanceSystem) Reset() {
 	*x = MaintenanceSystem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21968,7 +22135,7 @@ func (x *MaintenanceSystem) String() string {
 func (*MaintenanceSystem) ProtoMessage() {}
 
 func (x *MaintenanceSystem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21981,7 +22148,7 @@ func (x *MaintenanceSystem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceSystem.ProtoReflect.Descriptor instead.
 func (*MaintenanceSystem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{240}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{242}
 }
 
 func (x *MaintenanceSystem) GetName() string {
@@ -22016,7 +22183,7 @@ type MaintenanceIntervention struct {
 
 func (x *MaintenanceIntervention) Reset() {
 	*x = MaintenanceIntervention{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22028,7 +22195,7 @@ func (x *MaintenanceIntervention) String() string {
 func (*MaintenanceIntervention) ProtoMessage() {}
 
 func (x *MaintenanceIntervention) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22041,7 +22208,7 @@ func (x *MaintenanceIntervention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceIntervention.ProtoReflect.Descriptor instead.
 func (*MaintenanceIntervention) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{241}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{243}
 }
 
 func (x *MaintenanceIntervention) GetConnection() bool {
@@ -22069,7 +22236,7 @@ type MaintenanceCreate struct {
 
 func (x *MaintenanceCreate) Reset() {
 	*x = MaintenanceCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22081,7 +22248,7 @@ func (x *MaintenanceCreate) String() string {
 func (*MaintenanceCreate) ProtoMessage() {}
 
 func (x *MaintenanceCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22094,7 +22261,7 @@ func (x *MaintenanceCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceCreate.ProtoReflect.Descriptor instead.
 func (*MaintenanceCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{242}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{244}
 }
 
 func (x *MaintenanceCreate) GetRoid() string {
@@ -22124,7 +22291,7 @@ type MaintenanceUpdate struct {
 
 func (x *MaintenanceUpdate) Reset() {
 	*x = MaintenanceUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22136,7 +22303,7 @@ func (x *MaintenanceUpdate) String() string {
 func (*MaintenanceUpdate) ProtoMessage() {}
 
 func (x *MaintenanceUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22149,7 +22316,7 @@ func (x *MaintenanceUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceUpdate.ProtoReflect.Descriptor instead.
 func (*MaintenanceUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{243}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{245}
 }
 
 func (x *MaintenanceUpdate) GetId() string {
@@ -22182,7 +22349,7 @@ type MaintenanceCancel struct {
 
 func (x *MaintenanceCancel) Reset() {
 	*x = MaintenanceCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22194,7 +22361,7 @@ func (x *MaintenanceCancel) String() string {
 func (*MaintenanceCancel) ProtoMessage() {}
 
 func (x *MaintenanceCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22207,7 +22374,7 @@ func (x *MaintenanceCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceCancel.ProtoReflect.Descriptor instead.
 func (*MaintenanceCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{244}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{246}
 }
 
 func (x *MaintenanceCancel) GetId() string {
@@ -22228,7 +22395,7 @@ type LaunchPhaseName struct {
 
 func (x *LaunchPhaseName) Reset() {
 	*x = LaunchPhaseName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[247]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22240,7 +22407,7 @@ func (x *LaunchPhaseName) String() string {
 func (*LaunchPhaseName) ProtoMessage() {}
 
 func (x *LaunchPhaseName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[247]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22253,7 +22420,7 @@ func (x *LaunchPhaseName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchPhaseName.ProtoReflect.Descriptor instead.
 func (*LaunchPhaseName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{245}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{247}
 }
 
 func (x *LaunchPhaseName) GetType() string {
@@ -22288,7 +22455,7 @@ type LaunchPhase struct {
 
 func (x *LaunchPhase) Reset() {
 	*x = LaunchPhase{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[248]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22300,7 +22467,7 @@ func (x *LaunchPhase) String() string {
 func (*LaunchPhase) ProtoMessage() {}
 
 func (x *LaunchPhase) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[248]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22313,7 +22480,7 @@ func (x *LaunchPhase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchPhase.ProtoReflect.Descriptor instead.
 func (*LaunchPhase) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{246}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{248}
 }
 
 func (x *LaunchPhase) GetPhase() *LaunchPhaseName {
@@ -22385,7 +22552,7 @@ type ClaimsNotice struct {
 
 func (x *ClaimsNotice) Reset() {
 	*x = ClaimsNotice{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[247]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[249]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22397,7 +22564,7 @@ func (x *ClaimsNotice) String() string {
 func (*ClaimsNotice) ProtoMessage() {}
 
 func (x *ClaimsNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[247]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[249]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22410,7 +22577,7 @@ func (x *ClaimsNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimsNotice.ProtoReflect.Descriptor instead.
 func (*ClaimsNotice) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{247}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{249}
 }
 
 func (x *ClaimsNotice) GetId() string {
@@ -22454,7 +22621,7 @@ type LaunchCode struct {
 
 func (x *LaunchCode) Reset() {
 	*x = LaunchCode{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[248]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[250]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22466,7 +22633,7 @@ func (x *LaunchCode) String() string {
 func (*LaunchCode) ProtoMessage() {}
 
 func (x *LaunchCode) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[248]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[250]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22479,7 +22646,7 @@ func (x *LaunchCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchCode.ProtoReflect.Descriptor instead.
 func (*LaunchCode) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{248}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{250}
 }
 
 func (x *LaunchCode) GetCode() string {
@@ -22521,7 +22688,7 @@ type SignedMark struct {
 
 func (x *SignedMark) Reset() {
 	*x = SignedMark{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[249]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[251]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22533,7 +22700,7 @@ func (x *SignedMark) String() string {
 func (*SignedMark) ProtoMessage() {}
 
 func (x *SignedMark) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[249]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[251]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22546,7 +22713,7 @@ func (x *SignedMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedMark.ProtoReflect.Descriptor instead.
 func (*SignedMark) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{249}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{251}
 }
 
 func (x *SignedMark) GetId() string {
@@ -22616,7 +22783,7 @@ type TmchAuthority struct {
 
 func (x *TmchAuthority) Reset() {
 	*x = TmchAuthority{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[250]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[252]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22628,7 +22795,7 @@ func (x *TmchAuthority) String() string {
 func (*TmchAuthority) ProtoMessage() {}
 
 func (x *TmchAuthority) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[250]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[252]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22641,7 +22808,7 @@ func (x *TmchAuthority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchAuthority.ProtoReflect.Descriptor instead.
 func (*TmchAuthority) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{250}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{252}
 }
 
 func (x *TmchAuthority) GetCertificate() []byte {
@@ -22663,7 +22830,7 @@ type TmchEntry struct {
 
 func (x *TmchEntry) Reset() {
 	*x = TmchEntry{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[251]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[253]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22675,7 +22842,7 @@ func (x *TmchEntry) String() string {
 func (*TmchEntry) ProtoMessage() {}
 
 func (x *TmchEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[251]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[253]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22688,7 +22855,7 @@ func (x *TmchEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchEntry.ProtoReflect.Descriptor instead.
 func (*TmchEntry) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{251}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{253}
 }
 
 func (x *TmchEntry) GetKey() string {
@@ -22738,7 +22905,7 @@ type TmchLoad struct {
 
 func (x *TmchLoad) Reset() {
 	*x = TmchLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[252]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[254]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22750,7 +22917,7 @@ func (x *TmchLoad) String() string {
 func (*TmchLoad) ProtoMessage() {}
 
 func (x *TmchLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[252]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[254]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22763,7 +22930,7 @@ func (x *TmchLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchLoad.ProtoReflect.Descriptor instead.
 func (*TmchLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{252}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{254}
 }
 
 func (x *TmchLoad) GetList() string {
@@ -22863,7 +23030,7 @@ type LordnStep struct {
 
 func (x *LordnStep) Reset() {
 	*x = LordnStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[253]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[255]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22875,7 +23042,7 @@ func (x *LordnStep) String() string {
 func (*LordnStep) ProtoMessage() {}
 
 func (x *LordnStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[253]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[255]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22888,7 +23055,7 @@ func (x *LordnStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnStep.ProtoReflect.Descriptor instead.
 func (*LordnStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{253}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{255}
 }
 
 func (x *LordnStep) GetTld() string {
@@ -22962,7 +23129,7 @@ type LordnDecide struct {
 
 func (x *LordnDecide) Reset() {
 	*x = LordnDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[254]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[256]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22974,7 +23141,7 @@ func (x *LordnDecide) String() string {
 func (*LordnDecide) ProtoMessage() {}
 
 func (x *LordnDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[254]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[256]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22987,7 +23154,7 @@ func (x *LordnDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnDecide.ProtoReflect.Descriptor instead.
 func (*LordnDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{254}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{256}
 }
 
 func (x *LordnDecide) GetTld() string {
@@ -23034,7 +23201,7 @@ type LaunchApplicationCreate struct {
 
 func (x *LaunchApplicationCreate) Reset() {
 	*x = LaunchApplicationCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[255]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[257]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23046,7 +23213,7 @@ func (x *LaunchApplicationCreate) String() string {
 func (*LaunchApplicationCreate) ProtoMessage() {}
 
 func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[255]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[257]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23059,7 +23226,7 @@ func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationCreate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{255}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{257}
 }
 
 func (x *LaunchApplicationCreate) GetDomain() *DomainCreate {
@@ -23108,7 +23275,7 @@ type LaunchApplicationUpdate struct {
 
 func (x *LaunchApplicationUpdate) Reset() {
 	*x = LaunchApplicationUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[256]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[258]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23120,7 +23287,7 @@ func (x *LaunchApplicationUpdate) String() string {
 func (*LaunchApplicationUpdate) ProtoMessage() {}
 
 func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[256]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[258]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23133,7 +23300,7 @@ func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationUpdate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{256}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{258}
 }
 
 func (x *LaunchApplicationUpdate) GetApplicationId() string {
@@ -23168,7 +23335,7 @@ type LaunchApplicationDelete struct {
 
 func (x *LaunchApplicationDelete) Reset() {
 	*x = LaunchApplicationDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[257]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[259]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23180,7 +23347,7 @@ func (x *LaunchApplicationDelete) String() string {
 func (*LaunchApplicationDelete) ProtoMessage() {}
 
 func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[257]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[259]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23193,7 +23360,7 @@ func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDelete.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{257}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{259}
 }
 
 func (x *LaunchApplicationDelete) GetApplicationId() string {
@@ -23233,7 +23400,7 @@ type LaunchApplicationDecide struct {
 
 func (x *LaunchApplicationDecide) Reset() {
 	*x = LaunchApplicationDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[258]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[260]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23245,7 +23412,7 @@ func (x *LaunchApplicationDecide) String() string {
 func (*LaunchApplicationDecide) ProtoMessage() {}
 
 func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[258]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[260]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23258,7 +23425,7 @@ func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDecide.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{258}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{260}
 }
 
 func (x *LaunchApplicationDecide) GetApplicationId() string {
@@ -23320,7 +23487,7 @@ type AllocationTokenCreate struct {
 
 func (x *AllocationTokenCreate) Reset() {
 	*x = AllocationTokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[259]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[261]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23332,7 +23499,7 @@ func (x *AllocationTokenCreate) String() string {
 func (*AllocationTokenCreate) ProtoMessage() {}
 
 func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[259]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[261]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23345,7 +23512,7 @@ func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenCreate.ProtoReflect.Descriptor instead.
 func (*AllocationTokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{259}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{261}
 }
 
 func (x *AllocationTokenCreate) GetTokenSha256() []byte {
@@ -23441,7 +23608,7 @@ type AllocationTokenRevoke struct {
 
 func (x *AllocationTokenRevoke) Reset() {
 	*x = AllocationTokenRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[260]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[262]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23453,7 +23620,7 @@ func (x *AllocationTokenRevoke) String() string {
 func (*AllocationTokenRevoke) ProtoMessage() {}
 
 func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[260]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[262]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23466,7 +23633,7 @@ func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenRevoke.ProtoReflect.Descriptor instead.
 func (*AllocationTokenRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{260}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{262}
 }
 
 func (x *AllocationTokenRevoke) GetTokenSha256() []byte {
@@ -23488,7 +23655,7 @@ type HostImport struct {
 
 func (x *HostImport) Reset() {
 	*x = HostImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[261]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[263]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23500,7 +23667,7 @@ func (x *HostImport) String() string {
 func (*HostImport) ProtoMessage() {}
 
 func (x *HostImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[261]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[263]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23513,7 +23680,7 @@ func (x *HostImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostImport.ProtoReflect.Descriptor instead.
 func (*HostImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{261}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{263}
 }
 
 func (x *HostImport) GetRegistrar() string {
@@ -23549,7 +23716,7 @@ type ObjectImport struct {
 
 func (x *ObjectImport) Reset() {
 	*x = ObjectImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[262]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[264]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23561,7 +23728,7 @@ func (x *ObjectImport) String() string {
 func (*ObjectImport) ProtoMessage() {}
 
 func (x *ObjectImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[262]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[264]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23574,7 +23741,7 @@ func (x *ObjectImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectImport.ProtoReflect.Descriptor instead.
 func (*ObjectImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{262}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{264}
 }
 
 func (x *ObjectImport) GetObjects() []*ImportedObject {
@@ -23605,7 +23772,7 @@ type FollowedSource struct {
 
 func (x *FollowedSource) Reset() {
 	*x = FollowedSource{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[263]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[265]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23617,7 +23784,7 @@ func (x *FollowedSource) String() string {
 func (*FollowedSource) ProtoMessage() {}
 
 func (x *FollowedSource) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[263]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[265]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23630,7 +23797,7 @@ func (x *FollowedSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FollowedSource.ProtoReflect.Descriptor instead.
 func (*FollowedSource) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{263}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{265}
 }
 
 func (x *FollowedSource) GetTld() string {
@@ -23664,7 +23831,7 @@ type ImportFollow struct {
 
 func (x *ImportFollow) Reset() {
 	*x = ImportFollow{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[264]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[266]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23676,7 +23843,7 @@ func (x *ImportFollow) String() string {
 func (*ImportFollow) ProtoMessage() {}
 
 func (x *ImportFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[264]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[266]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23689,7 +23856,7 @@ func (x *ImportFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportFollow.ProtoReflect.Descriptor instead.
 func (*ImportFollow) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{264}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{266}
 }
 
 func (x *ImportFollow) GetTld() string {
@@ -23720,7 +23887,7 @@ type ImportRun struct {
 
 func (x *ImportRun) Reset() {
 	*x = ImportRun{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[265]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[267]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23732,7 +23899,7 @@ func (x *ImportRun) String() string {
 func (*ImportRun) ProtoMessage() {}
 
 func (x *ImportRun) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[265]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[267]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23745,7 +23912,7 @@ func (x *ImportRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRun.ProtoReflect.Descriptor instead.
 func (*ImportRun) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{265}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{267}
 }
 
 func (x *ImportRun) GetTld() string {
@@ -23819,7 +23986,7 @@ type ImportFinish struct {
 
 func (x *ImportFinish) Reset() {
 	*x = ImportFinish{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[266]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[268]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23831,7 +23998,7 @@ func (x *ImportFinish) String() string {
 func (*ImportFinish) ProtoMessage() {}
 
 func (x *ImportFinish) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[266]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[268]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23844,7 +24011,7 @@ func (x *ImportFinish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportFinish.ProtoReflect.Descriptor instead.
 func (*ImportFinish) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{266}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{268}
 }
 
 func (x *ImportFinish) GetTld() string {
@@ -23942,7 +24109,7 @@ type ImportedObject struct {
 
 func (x *ImportedObject) Reset() {
 	*x = ImportedObject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[267]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[269]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -23954,7 +24121,7 @@ func (x *ImportedObject) String() string {
 func (*ImportedObject) ProtoMessage() {}
 
 func (x *ImportedObject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[267]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[269]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -23967,7 +24134,7 @@ func (x *ImportedObject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedObject.ProtoReflect.Descriptor instead.
 func (*ImportedObject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{267}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{269}
 }
 
 func (x *ImportedObject) GetKind() uint32 {
@@ -24245,7 +24412,7 @@ type ImportedCheck struct {
 
 func (x *ImportedCheck) Reset() {
 	*x = ImportedCheck{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[268]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[270]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24257,7 +24424,7 @@ func (x *ImportedCheck) String() string {
 func (*ImportedCheck) ProtoMessage() {}
 
 func (x *ImportedCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[268]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[270]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24270,7 +24437,7 @@ func (x *ImportedCheck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedCheck.ProtoReflect.Descriptor instead.
 func (*ImportedCheck) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{268}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{270}
 }
 
 func (x *ImportedCheck) GetField() string {
@@ -24340,7 +24507,7 @@ type ImportedDeadline struct {
 
 func (x *ImportedDeadline) Reset() {
 	*x = ImportedDeadline{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[269]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[271]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24352,7 +24519,7 @@ func (x *ImportedDeadline) String() string {
 func (*ImportedDeadline) ProtoMessage() {}
 
 func (x *ImportedDeadline) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[269]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[271]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24365,7 +24532,7 @@ func (x *ImportedDeadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedDeadline.ProtoReflect.Descriptor instead.
 func (*ImportedDeadline) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{269}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{271}
 }
 
 func (x *ImportedDeadline) GetFields() []string {
@@ -24438,7 +24605,7 @@ type ImportedPeriod struct {
 
 func (x *ImportedPeriod) Reset() {
 	*x = ImportedPeriod{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[270]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[272]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24450,7 +24617,7 @@ func (x *ImportedPeriod) String() string {
 func (*ImportedPeriod) ProtoMessage() {}
 
 func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[270]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[272]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24463,7 +24630,7 @@ func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedPeriod.ProtoReflect.Descriptor instead.
 func (*ImportedPeriod) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{270}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{272}
 }
 
 func (x *ImportedPeriod) GetStatus() string {
@@ -24499,7 +24666,7 @@ type ImportedPrices struct {
 
 func (x *ImportedPrices) Reset() {
 	*x = ImportedPrices{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[271]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[273]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24511,7 +24678,7 @@ func (x *ImportedPrices) String() string {
 func (*ImportedPrices) ProtoMessage() {}
 
 func (x *ImportedPrices) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[271]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[273]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24524,7 +24691,7 @@ func (x *ImportedPrices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedPrices.ProtoReflect.Descriptor instead.
 func (*ImportedPrices) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{271}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{273}
 }
 
 func (x *ImportedPrices) GetRenewMinor() int64 {
@@ -24580,7 +24747,7 @@ type DomainImport struct {
 
 func (x *DomainImport) Reset() {
 	*x = DomainImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[272]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[274]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24592,7 +24759,7 @@ func (x *DomainImport) String() string {
 func (*DomainImport) ProtoMessage() {}
 
 func (x *DomainImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[272]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[274]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24605,7 +24772,7 @@ func (x *DomainImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainImport.ProtoReflect.Descriptor instead.
 func (*DomainImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{272}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{274}
 }
 
 func (x *DomainImport) GetRegistrar() string {
@@ -24710,7 +24877,7 @@ type ImportedHost struct {
 
 func (x *ImportedHost) Reset() {
 	*x = ImportedHost{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[273]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[275]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24722,7 +24889,7 @@ func (x *ImportedHost) String() string {
 func (*ImportedHost) ProtoMessage() {}
 
 func (x *ImportedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[273]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[275]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24735,7 +24902,7 @@ func (x *ImportedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedHost.ProtoReflect.Descriptor instead.
 func (*ImportedHost) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{273}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{275}
 }
 
 func (x *ImportedHost) GetName() string {
@@ -24780,7 +24947,7 @@ type WebhookProgress_Report struct {
 
 func (x *WebhookProgress_Report) Reset() {
 	*x = WebhookProgress_Report{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[274]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[276]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24792,7 +24959,7 @@ func (x *WebhookProgress_Report) String() string {
 func (*WebhookProgress_Report) ProtoMessage() {}
 
 func (x *WebhookProgress_Report) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[274]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[276]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24805,7 +24972,7 @@ func (x *WebhookProgress_Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookProgress_Report.ProtoReflect.Descriptor instead.
 func (*WebhookProgress_Report) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{119, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{121, 0}
 }
 
 func (x *WebhookProgress_Report) GetName() string {
@@ -24895,7 +25062,7 @@ type EscrowStep_Count struct {
 
 func (x *EscrowStep_Count) Reset() {
 	*x = EscrowStep_Count{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[275]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[277]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24907,7 +25074,7 @@ func (x *EscrowStep_Count) String() string {
 func (*EscrowStep_Count) ProtoMessage() {}
 
 func (x *EscrowStep_Count) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[275]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[277]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24920,7 +25087,7 @@ func (x *EscrowStep_Count) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStep_Count.ProtoReflect.Descriptor instead.
 func (*EscrowStep_Count) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{121, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{123, 0}
 }
 
 func (x *EscrowStep_Count) GetUri() string {
@@ -24947,7 +25114,7 @@ type LordnStep_Result struct {
 
 func (x *LordnStep_Result) Reset() {
 	*x = LordnStep_Result{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[276]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[278]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -24959,7 +25126,7 @@ func (x *LordnStep_Result) String() string {
 func (*LordnStep_Result) ProtoMessage() {}
 
 func (x *LordnStep_Result) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[276]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[278]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -24972,7 +25139,7 @@ func (x *LordnStep_Result) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnStep_Result.ProtoReflect.Descriptor instead.
 func (*LordnStep_Result) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{253, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{255, 0}
 }
 
 func (x *LordnStep_Result) GetRoid() string {
@@ -25012,7 +25179,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"boot_epoch\x18\x02 \x01(\x04R\tbootEpoch\x12\x18\n" +
 	"\acounter\x18\x03 \x01(\x04R\acounter\x12\x19\n" +
 	"\bvia_node\x18\x04 \x01(\tR\aviaNode\x12\x17\n" +
-	"\x06digest\x18\xf8\x05 \x01(\x06R\x06digest\"\x9dg\n" +
+	"\x06digest\x18\xf8\x05 \x01(\x06R\x06digest\"\xe4g\n" +
 	"\aCommand\x12,\n" +
 	"\x05actor\x18\x01 \x01(\v2\x16.cadastre.fsm.v1.ActorR\x05actor\x129\n" +
 	"\n" +
@@ -25196,7 +25363,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x0ebilling_import\x18\xf0\x06 \x01(\v2\x1e.cadastre.fsm.v1.BillingImportH\x00R\rbillingImport\x12H\n" +
 	"\x0ebilling_decide\x18\xf1\x06 \x01(\v2\x1e.cadastre.fsm.v1.BillingDecideH\x00R\rbillingDecide\x12K\n" +
 	"\x0fbilling_request\x18\x96. \x01(\v2\x1f.cadastre.fsm.v1.BillingRequestH\x00R\x0ebillingRequest\x12B\n" +
-	"\fportal_renew\x18\x97. \x01(\v2\x1c.cadastre.fsm.v1.PortalRenewH\x00R\vportalRenew\x12B\n" +
+	"\fportal_renew\x18\x97. \x01(\v2\x1c.cadastre.fsm.v1.PortalRenewH\x00R\vportalRenew\x12E\n" +
+	"\rcustomer_join\x18\x98. \x01(\v2\x1d.cadastre.fsm.v1.CustomerJoinH\x00R\fcustomerJoin\x12B\n" +
 	"\fcase_release\x18\x90\x03 \x01(\v2\x1c.cadastre.fsm.v1.CaseReleaseH\x00R\vcaseRelease\x12[\n" +
 	"\x15domain_server_restore\x18\x91\x03 \x01(\v2$.cadastre.fsm.v1.DomainServerRestoreH\x00R\x13domainServerRestore\x12U\n" +
 	"\x13domain_server_renew\x18\x92\x03 \x01(\v2\".cadastre.fsm.v1.DomainServerRenewH\x00R\x11domainServerRenew\x12p\n" +
@@ -25244,8 +25412,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x17\n" +
 	"\x06object\x18\xb6\x02 \x01(\rR\x06object\x12\x18\n" +
 	"\ais_loss\x18\xb7\x02 \x01(\bR\x06isLoss\x12\x13\n" +
-	"\x04rule\x18\xfc\a \x03(\tR\x04rule\"\xdf\n" +
-	"\n" +
+	"\x04rule\x18\xfc\a \x03(\tR\x04rule\"\xa3\v\n" +
 	"\x06Result\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x123\n" +
 	"\x06errors\x18\x02 \x03(\v2\x1b.cadastre.fsm.v1.FieldErrorR\x06errors\x12\x12\n" +
@@ -25282,7 +25449,9 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x0fpayment_request\x18\x96. \x01(\tR\x0epaymentRequest\x12(\n" +
 	"\x0fpayments_booked\x18\xf0\x06 \x01(\rR\x0epaymentsBooked\x12*\n" +
 	"\x10payments_waiting\x18\xf1\x06 \x01(\rR\x0fpaymentsWaiting\x12&\n" +
-	"\x0epayments_known\x18\xf2\x06 \x01(\rR\rpaymentsKnown\x12\x1b\n" +
+	"\x0epayments_known\x18\xf2\x06 \x01(\rR\rpaymentsKnown\x12(\n" +
+	"\x0fwaiting_payment\x18\xf3\x06 \x01(\x04R\x0ewaitingPayment\x12\x18\n" +
+	"\ais_gift\x18\x97. \x01(\bR\x06isGift\x12\x1b\n" +
 	"\tidn_table\x18d \x01(\tR\bidnTable\x12\x1b\n" +
 	"\bvariants\x18\xe8\a \x03(\tR\bvariants\x12\x17\n" +
 	"\x06purges\x18\xf0\v \x01(\bR\x06purges\x12%\n" +
@@ -25387,11 +25556,18 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\blong_ago\x18F \x01(\bR\alongAgo\"B\n" +
 	"\rBillingOffset\x12\x17\n" +
 	"\afrom_ms\x18\x01 \x01(\x03R\x06fromMs\x12\x18\n" +
-	"\aseconds\x18\x02 \x01(\x11R\aseconds\"\xa2\x01\n" +
+	"\aseconds\x18\x02 \x01(\x11R\aseconds\"\xd7\x01\n" +
 	"\rBillingImport\x128\n" +
 	"\bpayments\x18\x01 \x03(\v2\x1c.cadastre.fsm.v1.BankPaymentR\bpayments\x12,\n" +
 	"\x04days\x18\x02 \x03(\v2\x18.cadastre.fsm.v1.BankDayR\x04days\x12)\n" +
-	"\x10accepted_account\x18\x03 \x01(\tR\x0facceptedAccount\"\xaf\x01\n" +
+	"\x10accepted_account\x18\x03 \x01(\tR\x0facceptedAccount\x123\n" +
+	"\x06layout\x18\x04 \x01(\v2\x1b.cadastre.fsm.v1.BankLayoutR\x06layout\"h\n" +
+	"\n" +
+	"BankLayout\x12\x18\n" +
+	"\acolumns\x18\x01 \x03(\tR\acolumns\x12\x1d\n" +
+	"\n" +
+	"date_order\x18\x02 \x01(\tR\tdateOrder\x12!\n" +
+	"\fdecimal_mark\x18\x03 \x01(\tR\vdecimalMark\"\xaf\x01\n" +
 	"\aBankDay\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\tR\aaccount\x12\x1a\n" +
 	"\bcurrency\x18\x02 \x01(\tR\bcurrency\x12\x10\n" +
@@ -25427,10 +25603,16 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12!\n" +
 	"\famount_minor\x18\x03 \x01(\x03R\vamountMinor\x12\x18\n" +
 	"\adismiss\x18\x04 \x01(\bR\adismiss\x12(\n" +
-	"\x10differs_from_row\x18\x05 \x01(\x04R\x0ediffersFromRow\"<\n" +
+	"\x10differs_from_row\x18\x05 \x01(\x04R\x0ediffersFromRow\"\\\n" +
 	"\x0eBillingRequest\x12\x14\n" +
 	"\x05names\x18\x01 \x03(\tR\x05names\x12\x14\n" +
-	"\x05years\x18\x02 \x01(\rR\x05years\"~\n" +
+	"\x05years\x18\x02 \x01(\rR\x05years\x12\x1e\n" +
+	"\n" +
+	"registrant\x18\x03 \x01(\tR\n" +
+	"registrant\"6\n" +
+	"\fCustomerJoin\x12\x12\n" +
+	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x12\n" +
+	"\x04into\x18\x02 \x01(\x04R\x04into\"~\n" +
 	"\vPortalRenew\x129\n" +
 	"\arequest\x18\x01 \x01(\v2\x1f.cadastre.fsm.v1.BillingRequestR\arequest\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -27169,7 +27351,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 }
 
 var file_fsm_fsmpb_command_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 277)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 279)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(ActorKind)(0),                     // 0: cadastre.fsm.v1.ActorKind
 	(MailStep_Step)(0),                 // 1: cadastre.fsm.v1.MailStep.Step
@@ -27200,260 +27382,262 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*BillingClose)(nil),               // 26: cadastre.fsm.v1.BillingClose
 	(*BillingOffset)(nil),              // 27: cadastre.fsm.v1.BillingOffset
 	(*BillingImport)(nil),              // 28: cadastre.fsm.v1.BillingImport
-	(*BankDay)(nil),                    // 29: cadastre.fsm.v1.BankDay
-	(*BankPayment)(nil),                // 30: cadastre.fsm.v1.BankPayment
-	(*BillingDecide)(nil),              // 31: cadastre.fsm.v1.BillingDecide
-	(*BillingRequest)(nil),             // 32: cadastre.fsm.v1.BillingRequest
-	(*PortalRenew)(nil),                // 33: cadastre.fsm.v1.PortalRenew
-	(*BillingResume)(nil),              // 34: cadastre.fsm.v1.BillingResume
-	(*RecoveredInvoice)(nil),           // 35: cadastre.fsm.v1.RecoveredInvoice
-	(*ContactErase)(nil),               // 36: cadastre.fsm.v1.ContactErase
-	(*TextErase)(nil),                  // 37: cadastre.fsm.v1.TextErase
-	(*ErasureRepeat)(nil),              // 38: cadastre.fsm.v1.ErasureRepeat
-	(*Erasure)(nil),                    // 39: cadastre.fsm.v1.Erasure
-	(*ErasedField)(nil),                // 40: cadastre.fsm.v1.ErasedField
-	(*RetentionSet)(nil),               // 41: cadastre.fsm.v1.RetentionSet
-	(*SessionOpen)(nil),                // 42: cadastre.fsm.v1.SessionOpen
-	(*SessionUse)(nil),                 // 43: cadastre.fsm.v1.SessionUse
-	(*LoginEnd)(nil),                   // 44: cadastre.fsm.v1.LoginEnd
-	(*LoginRefuse)(nil),                // 45: cadastre.fsm.v1.LoginRefuse
-	(*PasskeyAdd)(nil),                 // 46: cadastre.fsm.v1.PasskeyAdd
-	(*APITokenCreate)(nil),             // 47: cadastre.fsm.v1.APITokenCreate
-	(*APITokenRevoke)(nil),             // 48: cadastre.fsm.v1.APITokenRevoke
-	(*APITokensResume)(nil),            // 49: cadastre.fsm.v1.APITokensResume
-	(*ClusterInit)(nil),                // 50: cadastre.fsm.v1.ClusterInit
-	(*Node)(nil),                       // 51: cadastre.fsm.v1.Node
-	(*JoinTokenCreate)(nil),            // 52: cadastre.fsm.v1.JoinTokenCreate
-	(*NodeJoin)(nil),                   // 53: cadastre.fsm.v1.NodeJoin
-	(*NodeRemove)(nil),                 // 54: cadastre.fsm.v1.NodeRemove
-	(*NodeUpdate)(nil),                 // 55: cadastre.fsm.v1.NodeUpdate
-	(*NodeRole)(nil),                   // 56: cadastre.fsm.v1.NodeRole
-	(*NodeDeed)(nil),                   // 57: cadastre.fsm.v1.NodeDeed
-	(*TrustPut)(nil),                   // 58: cadastre.fsm.v1.TrustPut
-	(*OperatorRevoke)(nil),             // 59: cadastre.fsm.v1.OperatorRevoke
-	(*FeatureLevelRaise)(nil),          // 60: cadastre.fsm.v1.FeatureLevelRaise
-	(*Tick)(nil),                       // 61: cadastre.fsm.v1.Tick
-	(*ActivityBatch)(nil),              // 62: cadastre.fsm.v1.ActivityBatch
-	(*Uptime)(nil),                     // 63: cadastre.fsm.v1.Uptime
-	(*ActivityCount)(nil),              // 64: cadastre.fsm.v1.ActivityCount
-	(*ReportSent)(nil),                 // 65: cadastre.fsm.v1.ReportSent
-	(*ClockSet)(nil),                   // 66: cadastre.fsm.v1.ClockSet
-	(*RegistrarCreate)(nil),            // 67: cadastre.fsm.v1.RegistrarCreate
-	(*PinnedCertificate)(nil),          // 68: cadastre.fsm.v1.PinnedCertificate
-	(*RegistrarTestPass)(nil),          // 69: cadastre.fsm.v1.RegistrarTestPass
-	(*RegistrarPublic)(nil),            // 70: cadastre.fsm.v1.RegistrarPublic
-	(*RegistrarUpdate)(nil),            // 71: cadastre.fsm.v1.RegistrarUpdate
-	(*RegistrarPassword)(nil),          // 72: cadastre.fsm.v1.RegistrarPassword
-	(*TLDPut)(nil),                     // 73: cadastre.fsm.v1.TLDPut
-	(*PersonSet)(nil),                  // 74: cadastre.fsm.v1.PersonSet
-	(*Invitation)(nil),                 // 75: cadastre.fsm.v1.Invitation
-	(*CaseOpen)(nil),                   // 76: cadastre.fsm.v1.CaseOpen
-	(*CaseAct)(nil),                    // 77: cadastre.fsm.v1.CaseAct
-	(*DomainLock)(nil),                 // 78: cadastre.fsm.v1.DomainLock
-	(*DomainUnlock)(nil),               // 79: cadastre.fsm.v1.DomainUnlock
-	(*Freeze)(nil),                     // 80: cadastre.fsm.v1.Freeze
-	(*ContactDisclose)(nil),            // 81: cadastre.fsm.v1.ContactDisclose
-	(*NoteAdd)(nil),                    // 82: cadastre.fsm.v1.NoteAdd
-	(*ContactVerify)(nil),              // 83: cadastre.fsm.v1.ContactVerify
-	(*CheckReport)(nil),                // 84: cadastre.fsm.v1.CheckReport
-	(*ContactVerificationRequest)(nil), // 85: cadastre.fsm.v1.ContactVerificationRequest
-	(*MailStep)(nil),                   // 86: cadastre.fsm.v1.MailStep
-	(*NoticeRef)(nil),                  // 87: cadastre.fsm.v1.NoticeRef
-	(*MailSet)(nil),                    // 88: cadastre.fsm.v1.MailSet
-	(*MailDecide)(nil),                 // 89: cadastre.fsm.v1.MailDecide
-	(*MailConfirm)(nil),                // 90: cadastre.fsm.v1.MailConfirm
-	(*PortalLink)(nil),                 // 91: cadastre.fsm.v1.PortalLink
-	(*PortalLogin)(nil),                // 92: cadastre.fsm.v1.PortalLogin
-	(*PortalLogout)(nil),               // 93: cadastre.fsm.v1.PortalLogout
-	(*PortalVerify)(nil),               // 94: cadastre.fsm.v1.PortalVerify
-	(*PortalHolder)(nil),               // 95: cadastre.fsm.v1.PortalHolder
-	(*PortalRequest)(nil),              // 96: cadastre.fsm.v1.PortalRequest
-	(*PortalConfirm)(nil),              // 97: cadastre.fsm.v1.PortalConfirm
-	(*PortalWithdraw)(nil),             // 98: cadastre.fsm.v1.PortalWithdraw
-	(*PortalDecide)(nil),               // 99: cadastre.fsm.v1.PortalDecide
-	(*ApplicationsDismiss)(nil),        // 100: cadastre.fsm.v1.ApplicationsDismiss
-	(*DataRequestAdd)(nil),             // 101: cadastre.fsm.v1.DataRequestAdd
-	(*DataRequestAnswer)(nil),          // 102: cadastre.fsm.v1.DataRequestAnswer
-	(*AbuseReportAdd)(nil),             // 103: cadastre.fsm.v1.AbuseReportAdd
-	(*AbuseReportDecide)(nil),          // 104: cadastre.fsm.v1.AbuseReportDecide
-	(*AbuseReportsDismiss)(nil),        // 105: cadastre.fsm.v1.AbuseReportsDismiss
-	(*AbuseReportErase)(nil),           // 106: cadastre.fsm.v1.AbuseReportErase
-	(*CaseClose)(nil),                  // 107: cadastre.fsm.v1.CaseClose
-	(*CaseRelease)(nil),                // 108: cadastre.fsm.v1.CaseRelease
-	(*ApprovalRules)(nil),              // 109: cadastre.fsm.v1.ApprovalRules
-	(*ApprovalDecide)(nil),             // 110: cadastre.fsm.v1.ApprovalDecide
-	(*CallEnd)(nil),                    // 111: cadastre.fsm.v1.CallEnd
-	(*CallPropose)(nil),                // 112: cadastre.fsm.v1.CallPropose
-	(*PersonRemove)(nil),               // 113: cadastre.fsm.v1.PersonRemove
-	(*TLDRemove)(nil),                  // 114: cadastre.fsm.v1.TLDRemove
-	(*VerifiedDeposit)(nil),            // 115: cadastre.fsm.v1.VerifiedDeposit
-	(*TLDPolicy)(nil),                  // 116: cadastre.fsm.v1.TLDPolicy
-	(*EscrowRecipient)(nil),            // 117: cadastre.fsm.v1.EscrowRecipient
-	(*EscrowSend)(nil),                 // 118: cadastre.fsm.v1.EscrowSend
-	(*OutboxLease)(nil),                // 119: cadastre.fsm.v1.OutboxLease
-	(*OutboxHold)(nil),                 // 120: cadastre.fsm.v1.OutboxHold
-	(*EventPlace)(nil),                 // 121: cadastre.fsm.v1.EventPlace
-	(*EventTypes)(nil),                 // 122: cadastre.fsm.v1.EventTypes
-	(*WebhookSet)(nil),                 // 123: cadastre.fsm.v1.WebhookSet
-	(*WebhookName)(nil),                // 124: cadastre.fsm.v1.WebhookName
-	(*WebhookProgress)(nil),            // 125: cadastre.fsm.v1.WebhookProgress
-	(*WebhookAttempt)(nil),             // 126: cadastre.fsm.v1.WebhookAttempt
-	(*EscrowStep)(nil),                 // 127: cadastre.fsm.v1.EscrowStep
-	(*StaffApproval)(nil),              // 128: cadastre.fsm.v1.StaffApproval
-	(*DropFee)(nil),                    // 129: cadastre.fsm.v1.DropFee
-	(*Promotion)(nil),                  // 130: cadastre.fsm.v1.Promotion
-	(*PriceChange)(nil),                // 131: cadastre.fsm.v1.PriceChange
-	(*Automation)(nil),                 // 132: cadastre.fsm.v1.Automation
-	(*DelegationFinding)(nil),          // 133: cadastre.fsm.v1.DelegationFinding
-	(*DelegationWarning)(nil),          // 134: cadastre.fsm.v1.DelegationWarning
-	(*DelegationReport)(nil),           // 135: cadastre.fsm.v1.DelegationReport
-	(*RDDSPolicy)(nil),                 // 136: cadastre.fsm.v1.RDDSPolicy
-	(*DisclosureGrant)(nil),            // 137: cadastre.fsm.v1.DisclosureGrant
-	(*OpenIDRequester)(nil),            // 138: cadastre.fsm.v1.OpenIDRequester
-	(*DisclosureRevoke)(nil),           // 139: cadastre.fsm.v1.DisclosureRevoke
-	(*DisclosureRecord)(nil),           // 140: cadastre.fsm.v1.DisclosureRecord
-	(*SigningPolicy)(nil),              // 141: cadastre.fsm.v1.SigningPolicy
-	(*ZoneKeyAdd)(nil),                 // 142: cadastre.fsm.v1.ZoneKeyAdd
-	(*ZoneKeyImport)(nil),              // 143: cadastre.fsm.v1.ZoneKeyImport
-	(*ZoneKeysAdopt)(nil),              // 144: cadastre.fsm.v1.ZoneKeysAdopt
-	(*NumbersRaise)(nil),               // 145: cadastre.fsm.v1.NumbersRaise
-	(*PeriodsHold)(nil),                // 146: cadastre.fsm.v1.PeriodsHold
-	(*PeriodsResume)(nil),              // 147: cadastre.fsm.v1.PeriodsResume
-	(*ImportedKey)(nil),                // 148: cadastre.fsm.v1.ImportedKey
-	(*ZoneKeyStep)(nil),                // 149: cadastre.fsm.v1.ZoneKeyStep
-	(*ZoneKeyMove)(nil),                // 150: cadastre.fsm.v1.ZoneKeyMove
-	(*ZoneKeyDSSeen)(nil),              // 151: cadastre.fsm.v1.ZoneKeyDSSeen
-	(*ZoneDSMissing)(nil),              // 152: cadastre.fsm.v1.ZoneDSMissing
-	(*ZoneKeyRetire)(nil),              // 153: cadastre.fsm.v1.ZoneKeyRetire
-	(*ZoneHold)(nil),                   // 154: cadastre.fsm.v1.ZoneHold
-	(*ZoneRelease)(nil),                // 155: cadastre.fsm.v1.ZoneRelease
-	(*ZoneSerialRaise)(nil),            // 156: cadastre.fsm.v1.ZoneSerialRaise
-	(*ZoneDSGone)(nil),                 // 157: cadastre.fsm.v1.ZoneDSGone
-	(*PremiumName)(nil),                // 158: cadastre.fsm.v1.PremiumName
-	(*PremiumLoad)(nil),                // 159: cadastre.fsm.v1.PremiumLoad
-	(*PremiumRemove)(nil),              // 160: cadastre.fsm.v1.PremiumRemove
-	(*IdentityNumber)(nil),             // 161: cadastre.fsm.v1.IdentityNumber
-	(*IDNTableLoad)(nil),               // 162: cadastre.fsm.v1.IDNTableLoad
-	(*IDNTableRemove)(nil),             // 163: cadastre.fsm.v1.IDNTableRemove
-	(*ReservedLoad)(nil),               // 164: cadastre.fsm.v1.ReservedLoad
-	(*ReservedRemove)(nil),             // 165: cadastre.fsm.v1.ReservedRemove
-	(*DSFollow)(nil),                   // 166: cadastre.fsm.v1.DSFollow
-	(*DSRollback)(nil),                 // 167: cadastre.fsm.v1.DSRollback
-	(*ServersFollow)(nil),              // 168: cadastre.fsm.v1.ServersFollow
-	(*OwnRecord)(nil),                  // 169: cadastre.fsm.v1.OwnRecord
-	(*ParkingPolicy)(nil),              // 170: cadastre.fsm.v1.ParkingPolicy
-	(*ApexServer)(nil),                 // 171: cadastre.fsm.v1.ApexServer
-	(*PostalInfo)(nil),                 // 172: cadastre.fsm.v1.PostalInfo
-	(*Phone)(nil),                      // 173: cadastre.fsm.v1.Phone
-	(*Disclose)(nil),                   // 174: cadastre.fsm.v1.Disclose
-	(*AuthInfo)(nil),                   // 175: cadastre.fsm.v1.AuthInfo
-	(*AuthInfoFailure)(nil),            // 176: cadastre.fsm.v1.AuthInfoFailure
-	(*ContactCreate)(nil),              // 177: cadastre.fsm.v1.ContactCreate
-	(*ContactUpdate)(nil),              // 178: cadastre.fsm.v1.ContactUpdate
-	(*PostalInfoChange)(nil),           // 179: cadastre.fsm.v1.PostalInfoChange
-	(*Address)(nil),                    // 180: cadastre.fsm.v1.Address
-	(*ContactDelete)(nil),              // 181: cadastre.fsm.v1.ContactDelete
-	(*HostCreate)(nil),                 // 182: cadastre.fsm.v1.HostCreate
-	(*HostUpdate)(nil),                 // 183: cadastre.fsm.v1.HostUpdate
-	(*HostDelete)(nil),                 // 184: cadastre.fsm.v1.HostDelete
-	(*HostReturn)(nil),                 // 185: cadastre.fsm.v1.HostReturn
-	(*DomainContact)(nil),              // 186: cadastre.fsm.v1.DomainContact
-	(*DelegationSigner)(nil),           // 187: cadastre.fsm.v1.DelegationSigner
-	(*PublicKey)(nil),                  // 188: cadastre.fsm.v1.PublicKey
-	(*HostAttribute)(nil),              // 189: cadastre.fsm.v1.HostAttribute
-	(*DomainCreate)(nil),               // 190: cadastre.fsm.v1.DomainCreate
-	(*DomainUpdate)(nil),               // 191: cadastre.fsm.v1.DomainUpdate
-	(*DomainDelete)(nil),               // 192: cadastre.fsm.v1.DomainDelete
-	(*DomainRenew)(nil),                // 193: cadastre.fsm.v1.DomainRenew
-	(*Fee)(nil),                        // 194: cadastre.fsm.v1.Fee
-	(*DomainRestoreRequest)(nil),       // 195: cadastre.fsm.v1.DomainRestoreRequest
-	(*DomainRestoreReport)(nil),        // 196: cadastre.fsm.v1.DomainRestoreReport
-	(*Case)(nil),                       // 197: cadastre.fsm.v1.Case
-	(*DomainServerUpdate)(nil),         // 198: cadastre.fsm.v1.DomainServerUpdate
-	(*DomainServerTransfer)(nil),       // 199: cadastre.fsm.v1.DomainServerTransfer
-	(*DomainServerDelete)(nil),         // 200: cadastre.fsm.v1.DomainServerDelete
-	(*DomainServerRestore)(nil),        // 201: cadastre.fsm.v1.DomainServerRestore
-	(*DomainServerRenew)(nil),          // 202: cadastre.fsm.v1.DomainServerRenew
-	(*DomainServerSet)(nil),            // 203: cadastre.fsm.v1.DomainServerSet
-	(*NameServerSet)(nil),              // 204: cadastre.fsm.v1.NameServerSet
-	(*DelegationSignerSet)(nil),        // 205: cadastre.fsm.v1.DelegationSignerSet
-	(*RegistrarMove)(nil),              // 206: cadastre.fsm.v1.RegistrarMove
-	(*PlanAction)(nil),                 // 207: cadastre.fsm.v1.PlanAction
-	(*Undo)(nil),                       // 208: cadastre.fsm.v1.Undo
-	(*PlanItem)(nil),                   // 209: cadastre.fsm.v1.PlanItem
-	(*LogPlace)(nil),                   // 210: cadastre.fsm.v1.LogPlace
-	(*UndoPart)(nil),                   // 211: cadastre.fsm.v1.UndoPart
-	(*PlanRemark)(nil),                 // 212: cadastre.fsm.v1.PlanRemark
-	(*PlanAdd)(nil),                    // 213: cadastre.fsm.v1.PlanAdd
-	(*PlanStart)(nil),                  // 214: cadastre.fsm.v1.PlanStart
-	(*PlanStop)(nil),                   // 215: cadastre.fsm.v1.PlanStop
-	(*SurgeDismiss)(nil),               // 216: cadastre.fsm.v1.SurgeDismiss
-	(*HostServerUpdate)(nil),           // 217: cadastre.fsm.v1.HostServerUpdate
-	(*ContactServerUpdate)(nil),        // 218: cadastre.fsm.v1.ContactServerUpdate
-	(*TTL)(nil),                        // 219: cadastre.fsm.v1.TTL
-	(*TTLBounds)(nil),                  // 220: cadastre.fsm.v1.TTLBounds
-	(*AdditionalEmail)(nil),            // 221: cadastre.fsm.v1.AdditionalEmail
-	(*AuthProof)(nil),                  // 222: cadastre.fsm.v1.AuthProof
-	(*DomainTransferRequest)(nil),      // 223: cadastre.fsm.v1.DomainTransferRequest
-	(*DomainTransferApprove)(nil),      // 224: cadastre.fsm.v1.DomainTransferApprove
-	(*DomainTransferReject)(nil),       // 225: cadastre.fsm.v1.DomainTransferReject
-	(*DomainTransferCancel)(nil),       // 226: cadastre.fsm.v1.DomainTransferCancel
-	(*ContactTransferRequest)(nil),     // 227: cadastre.fsm.v1.ContactTransferRequest
-	(*ContactTransferApprove)(nil),     // 228: cadastre.fsm.v1.ContactTransferApprove
-	(*ContactTransferReject)(nil),      // 229: cadastre.fsm.v1.ContactTransferReject
-	(*ContactTransferCancel)(nil),      // 230: cadastre.fsm.v1.ContactTransferCancel
-	(*Transfer)(nil),                   // 231: cadastre.fsm.v1.Transfer
-	(*PollAck)(nil),                    // 232: cadastre.fsm.v1.PollAck
-	(*ZonePublish)(nil),                // 233: cadastre.fsm.v1.ZonePublish
-	(*OwnerChange)(nil),                // 234: cadastre.fsm.v1.OwnerChange
-	(*OrgLink)(nil),                    // 235: cadastre.fsm.v1.OrgLink
-	(*OrgRole)(nil),                    // 236: cadastre.fsm.v1.OrgRole
-	(*OrgContact)(nil),                 // 237: cadastre.fsm.v1.OrgContact
-	(*OrgCreate)(nil),                  // 238: cadastre.fsm.v1.OrgCreate
-	(*OrgUpdate)(nil),                  // 239: cadastre.fsm.v1.OrgUpdate
-	(*OrgDelete)(nil),                  // 240: cadastre.fsm.v1.OrgDelete
-	(*OrgServerUpdate)(nil),            // 241: cadastre.fsm.v1.OrgServerUpdate
-	(*KeyrelayCreate)(nil),             // 242: cadastre.fsm.v1.KeyrelayCreate
-	(*RelayedKey)(nil),                 // 243: cadastre.fsm.v1.RelayedKey
-	(*MaintenanceItem)(nil),            // 244: cadastre.fsm.v1.MaintenanceItem
-	(*MaintenanceText)(nil),            // 245: cadastre.fsm.v1.MaintenanceText
-	(*MaintenanceSystem)(nil),          // 246: cadastre.fsm.v1.MaintenanceSystem
-	(*MaintenanceIntervention)(nil),    // 247: cadastre.fsm.v1.MaintenanceIntervention
-	(*MaintenanceCreate)(nil),          // 248: cadastre.fsm.v1.MaintenanceCreate
-	(*MaintenanceUpdate)(nil),          // 249: cadastre.fsm.v1.MaintenanceUpdate
-	(*MaintenanceCancel)(nil),          // 250: cadastre.fsm.v1.MaintenanceCancel
-	(*LaunchPhaseName)(nil),            // 251: cadastre.fsm.v1.LaunchPhaseName
-	(*LaunchPhase)(nil),                // 252: cadastre.fsm.v1.LaunchPhase
-	(*ClaimsNotice)(nil),               // 253: cadastre.fsm.v1.ClaimsNotice
-	(*LaunchCode)(nil),                 // 254: cadastre.fsm.v1.LaunchCode
-	(*SignedMark)(nil),                 // 255: cadastre.fsm.v1.SignedMark
-	(*TmchAuthority)(nil),              // 256: cadastre.fsm.v1.TmchAuthority
-	(*TmchEntry)(nil),                  // 257: cadastre.fsm.v1.TmchEntry
-	(*TmchLoad)(nil),                   // 258: cadastre.fsm.v1.TmchLoad
-	(*LordnStep)(nil),                  // 259: cadastre.fsm.v1.LordnStep
-	(*LordnDecide)(nil),                // 260: cadastre.fsm.v1.LordnDecide
-	(*LaunchApplicationCreate)(nil),    // 261: cadastre.fsm.v1.LaunchApplicationCreate
-	(*LaunchApplicationUpdate)(nil),    // 262: cadastre.fsm.v1.LaunchApplicationUpdate
-	(*LaunchApplicationDelete)(nil),    // 263: cadastre.fsm.v1.LaunchApplicationDelete
-	(*LaunchApplicationDecide)(nil),    // 264: cadastre.fsm.v1.LaunchApplicationDecide
-	(*AllocationTokenCreate)(nil),      // 265: cadastre.fsm.v1.AllocationTokenCreate
-	(*AllocationTokenRevoke)(nil),      // 266: cadastre.fsm.v1.AllocationTokenRevoke
-	(*HostImport)(nil),                 // 267: cadastre.fsm.v1.HostImport
-	(*ObjectImport)(nil),               // 268: cadastre.fsm.v1.ObjectImport
-	(*FollowedSource)(nil),             // 269: cadastre.fsm.v1.FollowedSource
-	(*ImportFollow)(nil),               // 270: cadastre.fsm.v1.ImportFollow
-	(*ImportRun)(nil),                  // 271: cadastre.fsm.v1.ImportRun
-	(*ImportFinish)(nil),               // 272: cadastre.fsm.v1.ImportFinish
-	(*ImportedObject)(nil),             // 273: cadastre.fsm.v1.ImportedObject
-	(*ImportedCheck)(nil),              // 274: cadastre.fsm.v1.ImportedCheck
-	(*ImportedDeadline)(nil),           // 275: cadastre.fsm.v1.ImportedDeadline
-	(*ImportedPeriod)(nil),             // 276: cadastre.fsm.v1.ImportedPeriod
-	(*ImportedPrices)(nil),             // 277: cadastre.fsm.v1.ImportedPrices
-	(*DomainImport)(nil),               // 278: cadastre.fsm.v1.DomainImport
-	(*ImportedHost)(nil),               // 279: cadastre.fsm.v1.ImportedHost
-	(*WebhookProgress_Report)(nil),     // 280: cadastre.fsm.v1.WebhookProgress.Report
-	(*EscrowStep_Count)(nil),           // 281: cadastre.fsm.v1.EscrowStep.Count
-	(*LordnStep_Result)(nil),           // 282: cadastre.fsm.v1.LordnStep.Result
+	(*BankLayout)(nil),                 // 29: cadastre.fsm.v1.BankLayout
+	(*BankDay)(nil),                    // 30: cadastre.fsm.v1.BankDay
+	(*BankPayment)(nil),                // 31: cadastre.fsm.v1.BankPayment
+	(*BillingDecide)(nil),              // 32: cadastre.fsm.v1.BillingDecide
+	(*BillingRequest)(nil),             // 33: cadastre.fsm.v1.BillingRequest
+	(*CustomerJoin)(nil),               // 34: cadastre.fsm.v1.CustomerJoin
+	(*PortalRenew)(nil),                // 35: cadastre.fsm.v1.PortalRenew
+	(*BillingResume)(nil),              // 36: cadastre.fsm.v1.BillingResume
+	(*RecoveredInvoice)(nil),           // 37: cadastre.fsm.v1.RecoveredInvoice
+	(*ContactErase)(nil),               // 38: cadastre.fsm.v1.ContactErase
+	(*TextErase)(nil),                  // 39: cadastre.fsm.v1.TextErase
+	(*ErasureRepeat)(nil),              // 40: cadastre.fsm.v1.ErasureRepeat
+	(*Erasure)(nil),                    // 41: cadastre.fsm.v1.Erasure
+	(*ErasedField)(nil),                // 42: cadastre.fsm.v1.ErasedField
+	(*RetentionSet)(nil),               // 43: cadastre.fsm.v1.RetentionSet
+	(*SessionOpen)(nil),                // 44: cadastre.fsm.v1.SessionOpen
+	(*SessionUse)(nil),                 // 45: cadastre.fsm.v1.SessionUse
+	(*LoginEnd)(nil),                   // 46: cadastre.fsm.v1.LoginEnd
+	(*LoginRefuse)(nil),                // 47: cadastre.fsm.v1.LoginRefuse
+	(*PasskeyAdd)(nil),                 // 48: cadastre.fsm.v1.PasskeyAdd
+	(*APITokenCreate)(nil),             // 49: cadastre.fsm.v1.APITokenCreate
+	(*APITokenRevoke)(nil),             // 50: cadastre.fsm.v1.APITokenRevoke
+	(*APITokensResume)(nil),            // 51: cadastre.fsm.v1.APITokensResume
+	(*ClusterInit)(nil),                // 52: cadastre.fsm.v1.ClusterInit
+	(*Node)(nil),                       // 53: cadastre.fsm.v1.Node
+	(*JoinTokenCreate)(nil),            // 54: cadastre.fsm.v1.JoinTokenCreate
+	(*NodeJoin)(nil),                   // 55: cadastre.fsm.v1.NodeJoin
+	(*NodeRemove)(nil),                 // 56: cadastre.fsm.v1.NodeRemove
+	(*NodeUpdate)(nil),                 // 57: cadastre.fsm.v1.NodeUpdate
+	(*NodeRole)(nil),                   // 58: cadastre.fsm.v1.NodeRole
+	(*NodeDeed)(nil),                   // 59: cadastre.fsm.v1.NodeDeed
+	(*TrustPut)(nil),                   // 60: cadastre.fsm.v1.TrustPut
+	(*OperatorRevoke)(nil),             // 61: cadastre.fsm.v1.OperatorRevoke
+	(*FeatureLevelRaise)(nil),          // 62: cadastre.fsm.v1.FeatureLevelRaise
+	(*Tick)(nil),                       // 63: cadastre.fsm.v1.Tick
+	(*ActivityBatch)(nil),              // 64: cadastre.fsm.v1.ActivityBatch
+	(*Uptime)(nil),                     // 65: cadastre.fsm.v1.Uptime
+	(*ActivityCount)(nil),              // 66: cadastre.fsm.v1.ActivityCount
+	(*ReportSent)(nil),                 // 67: cadastre.fsm.v1.ReportSent
+	(*ClockSet)(nil),                   // 68: cadastre.fsm.v1.ClockSet
+	(*RegistrarCreate)(nil),            // 69: cadastre.fsm.v1.RegistrarCreate
+	(*PinnedCertificate)(nil),          // 70: cadastre.fsm.v1.PinnedCertificate
+	(*RegistrarTestPass)(nil),          // 71: cadastre.fsm.v1.RegistrarTestPass
+	(*RegistrarPublic)(nil),            // 72: cadastre.fsm.v1.RegistrarPublic
+	(*RegistrarUpdate)(nil),            // 73: cadastre.fsm.v1.RegistrarUpdate
+	(*RegistrarPassword)(nil),          // 74: cadastre.fsm.v1.RegistrarPassword
+	(*TLDPut)(nil),                     // 75: cadastre.fsm.v1.TLDPut
+	(*PersonSet)(nil),                  // 76: cadastre.fsm.v1.PersonSet
+	(*Invitation)(nil),                 // 77: cadastre.fsm.v1.Invitation
+	(*CaseOpen)(nil),                   // 78: cadastre.fsm.v1.CaseOpen
+	(*CaseAct)(nil),                    // 79: cadastre.fsm.v1.CaseAct
+	(*DomainLock)(nil),                 // 80: cadastre.fsm.v1.DomainLock
+	(*DomainUnlock)(nil),               // 81: cadastre.fsm.v1.DomainUnlock
+	(*Freeze)(nil),                     // 82: cadastre.fsm.v1.Freeze
+	(*ContactDisclose)(nil),            // 83: cadastre.fsm.v1.ContactDisclose
+	(*NoteAdd)(nil),                    // 84: cadastre.fsm.v1.NoteAdd
+	(*ContactVerify)(nil),              // 85: cadastre.fsm.v1.ContactVerify
+	(*CheckReport)(nil),                // 86: cadastre.fsm.v1.CheckReport
+	(*ContactVerificationRequest)(nil), // 87: cadastre.fsm.v1.ContactVerificationRequest
+	(*MailStep)(nil),                   // 88: cadastre.fsm.v1.MailStep
+	(*NoticeRef)(nil),                  // 89: cadastre.fsm.v1.NoticeRef
+	(*MailSet)(nil),                    // 90: cadastre.fsm.v1.MailSet
+	(*MailDecide)(nil),                 // 91: cadastre.fsm.v1.MailDecide
+	(*MailConfirm)(nil),                // 92: cadastre.fsm.v1.MailConfirm
+	(*PortalLink)(nil),                 // 93: cadastre.fsm.v1.PortalLink
+	(*PortalLogin)(nil),                // 94: cadastre.fsm.v1.PortalLogin
+	(*PortalLogout)(nil),               // 95: cadastre.fsm.v1.PortalLogout
+	(*PortalVerify)(nil),               // 96: cadastre.fsm.v1.PortalVerify
+	(*PortalHolder)(nil),               // 97: cadastre.fsm.v1.PortalHolder
+	(*PortalRequest)(nil),              // 98: cadastre.fsm.v1.PortalRequest
+	(*PortalConfirm)(nil),              // 99: cadastre.fsm.v1.PortalConfirm
+	(*PortalWithdraw)(nil),             // 100: cadastre.fsm.v1.PortalWithdraw
+	(*PortalDecide)(nil),               // 101: cadastre.fsm.v1.PortalDecide
+	(*ApplicationsDismiss)(nil),        // 102: cadastre.fsm.v1.ApplicationsDismiss
+	(*DataRequestAdd)(nil),             // 103: cadastre.fsm.v1.DataRequestAdd
+	(*DataRequestAnswer)(nil),          // 104: cadastre.fsm.v1.DataRequestAnswer
+	(*AbuseReportAdd)(nil),             // 105: cadastre.fsm.v1.AbuseReportAdd
+	(*AbuseReportDecide)(nil),          // 106: cadastre.fsm.v1.AbuseReportDecide
+	(*AbuseReportsDismiss)(nil),        // 107: cadastre.fsm.v1.AbuseReportsDismiss
+	(*AbuseReportErase)(nil),           // 108: cadastre.fsm.v1.AbuseReportErase
+	(*CaseClose)(nil),                  // 109: cadastre.fsm.v1.CaseClose
+	(*CaseRelease)(nil),                // 110: cadastre.fsm.v1.CaseRelease
+	(*ApprovalRules)(nil),              // 111: cadastre.fsm.v1.ApprovalRules
+	(*ApprovalDecide)(nil),             // 112: cadastre.fsm.v1.ApprovalDecide
+	(*CallEnd)(nil),                    // 113: cadastre.fsm.v1.CallEnd
+	(*CallPropose)(nil),                // 114: cadastre.fsm.v1.CallPropose
+	(*PersonRemove)(nil),               // 115: cadastre.fsm.v1.PersonRemove
+	(*TLDRemove)(nil),                  // 116: cadastre.fsm.v1.TLDRemove
+	(*VerifiedDeposit)(nil),            // 117: cadastre.fsm.v1.VerifiedDeposit
+	(*TLDPolicy)(nil),                  // 118: cadastre.fsm.v1.TLDPolicy
+	(*EscrowRecipient)(nil),            // 119: cadastre.fsm.v1.EscrowRecipient
+	(*EscrowSend)(nil),                 // 120: cadastre.fsm.v1.EscrowSend
+	(*OutboxLease)(nil),                // 121: cadastre.fsm.v1.OutboxLease
+	(*OutboxHold)(nil),                 // 122: cadastre.fsm.v1.OutboxHold
+	(*EventPlace)(nil),                 // 123: cadastre.fsm.v1.EventPlace
+	(*EventTypes)(nil),                 // 124: cadastre.fsm.v1.EventTypes
+	(*WebhookSet)(nil),                 // 125: cadastre.fsm.v1.WebhookSet
+	(*WebhookName)(nil),                // 126: cadastre.fsm.v1.WebhookName
+	(*WebhookProgress)(nil),            // 127: cadastre.fsm.v1.WebhookProgress
+	(*WebhookAttempt)(nil),             // 128: cadastre.fsm.v1.WebhookAttempt
+	(*EscrowStep)(nil),                 // 129: cadastre.fsm.v1.EscrowStep
+	(*StaffApproval)(nil),              // 130: cadastre.fsm.v1.StaffApproval
+	(*DropFee)(nil),                    // 131: cadastre.fsm.v1.DropFee
+	(*Promotion)(nil),                  // 132: cadastre.fsm.v1.Promotion
+	(*PriceChange)(nil),                // 133: cadastre.fsm.v1.PriceChange
+	(*Automation)(nil),                 // 134: cadastre.fsm.v1.Automation
+	(*DelegationFinding)(nil),          // 135: cadastre.fsm.v1.DelegationFinding
+	(*DelegationWarning)(nil),          // 136: cadastre.fsm.v1.DelegationWarning
+	(*DelegationReport)(nil),           // 137: cadastre.fsm.v1.DelegationReport
+	(*RDDSPolicy)(nil),                 // 138: cadastre.fsm.v1.RDDSPolicy
+	(*DisclosureGrant)(nil),            // 139: cadastre.fsm.v1.DisclosureGrant
+	(*OpenIDRequester)(nil),            // 140: cadastre.fsm.v1.OpenIDRequester
+	(*DisclosureRevoke)(nil),           // 141: cadastre.fsm.v1.DisclosureRevoke
+	(*DisclosureRecord)(nil),           // 142: cadastre.fsm.v1.DisclosureRecord
+	(*SigningPolicy)(nil),              // 143: cadastre.fsm.v1.SigningPolicy
+	(*ZoneKeyAdd)(nil),                 // 144: cadastre.fsm.v1.ZoneKeyAdd
+	(*ZoneKeyImport)(nil),              // 145: cadastre.fsm.v1.ZoneKeyImport
+	(*ZoneKeysAdopt)(nil),              // 146: cadastre.fsm.v1.ZoneKeysAdopt
+	(*NumbersRaise)(nil),               // 147: cadastre.fsm.v1.NumbersRaise
+	(*PeriodsHold)(nil),                // 148: cadastre.fsm.v1.PeriodsHold
+	(*PeriodsResume)(nil),              // 149: cadastre.fsm.v1.PeriodsResume
+	(*ImportedKey)(nil),                // 150: cadastre.fsm.v1.ImportedKey
+	(*ZoneKeyStep)(nil),                // 151: cadastre.fsm.v1.ZoneKeyStep
+	(*ZoneKeyMove)(nil),                // 152: cadastre.fsm.v1.ZoneKeyMove
+	(*ZoneKeyDSSeen)(nil),              // 153: cadastre.fsm.v1.ZoneKeyDSSeen
+	(*ZoneDSMissing)(nil),              // 154: cadastre.fsm.v1.ZoneDSMissing
+	(*ZoneKeyRetire)(nil),              // 155: cadastre.fsm.v1.ZoneKeyRetire
+	(*ZoneHold)(nil),                   // 156: cadastre.fsm.v1.ZoneHold
+	(*ZoneRelease)(nil),                // 157: cadastre.fsm.v1.ZoneRelease
+	(*ZoneSerialRaise)(nil),            // 158: cadastre.fsm.v1.ZoneSerialRaise
+	(*ZoneDSGone)(nil),                 // 159: cadastre.fsm.v1.ZoneDSGone
+	(*PremiumName)(nil),                // 160: cadastre.fsm.v1.PremiumName
+	(*PremiumLoad)(nil),                // 161: cadastre.fsm.v1.PremiumLoad
+	(*PremiumRemove)(nil),              // 162: cadastre.fsm.v1.PremiumRemove
+	(*IdentityNumber)(nil),             // 163: cadastre.fsm.v1.IdentityNumber
+	(*IDNTableLoad)(nil),               // 164: cadastre.fsm.v1.IDNTableLoad
+	(*IDNTableRemove)(nil),             // 165: cadastre.fsm.v1.IDNTableRemove
+	(*ReservedLoad)(nil),               // 166: cadastre.fsm.v1.ReservedLoad
+	(*ReservedRemove)(nil),             // 167: cadastre.fsm.v1.ReservedRemove
+	(*DSFollow)(nil),                   // 168: cadastre.fsm.v1.DSFollow
+	(*DSRollback)(nil),                 // 169: cadastre.fsm.v1.DSRollback
+	(*ServersFollow)(nil),              // 170: cadastre.fsm.v1.ServersFollow
+	(*OwnRecord)(nil),                  // 171: cadastre.fsm.v1.OwnRecord
+	(*ParkingPolicy)(nil),              // 172: cadastre.fsm.v1.ParkingPolicy
+	(*ApexServer)(nil),                 // 173: cadastre.fsm.v1.ApexServer
+	(*PostalInfo)(nil),                 // 174: cadastre.fsm.v1.PostalInfo
+	(*Phone)(nil),                      // 175: cadastre.fsm.v1.Phone
+	(*Disclose)(nil),                   // 176: cadastre.fsm.v1.Disclose
+	(*AuthInfo)(nil),                   // 177: cadastre.fsm.v1.AuthInfo
+	(*AuthInfoFailure)(nil),            // 178: cadastre.fsm.v1.AuthInfoFailure
+	(*ContactCreate)(nil),              // 179: cadastre.fsm.v1.ContactCreate
+	(*ContactUpdate)(nil),              // 180: cadastre.fsm.v1.ContactUpdate
+	(*PostalInfoChange)(nil),           // 181: cadastre.fsm.v1.PostalInfoChange
+	(*Address)(nil),                    // 182: cadastre.fsm.v1.Address
+	(*ContactDelete)(nil),              // 183: cadastre.fsm.v1.ContactDelete
+	(*HostCreate)(nil),                 // 184: cadastre.fsm.v1.HostCreate
+	(*HostUpdate)(nil),                 // 185: cadastre.fsm.v1.HostUpdate
+	(*HostDelete)(nil),                 // 186: cadastre.fsm.v1.HostDelete
+	(*HostReturn)(nil),                 // 187: cadastre.fsm.v1.HostReturn
+	(*DomainContact)(nil),              // 188: cadastre.fsm.v1.DomainContact
+	(*DelegationSigner)(nil),           // 189: cadastre.fsm.v1.DelegationSigner
+	(*PublicKey)(nil),                  // 190: cadastre.fsm.v1.PublicKey
+	(*HostAttribute)(nil),              // 191: cadastre.fsm.v1.HostAttribute
+	(*DomainCreate)(nil),               // 192: cadastre.fsm.v1.DomainCreate
+	(*DomainUpdate)(nil),               // 193: cadastre.fsm.v1.DomainUpdate
+	(*DomainDelete)(nil),               // 194: cadastre.fsm.v1.DomainDelete
+	(*DomainRenew)(nil),                // 195: cadastre.fsm.v1.DomainRenew
+	(*Fee)(nil),                        // 196: cadastre.fsm.v1.Fee
+	(*DomainRestoreRequest)(nil),       // 197: cadastre.fsm.v1.DomainRestoreRequest
+	(*DomainRestoreReport)(nil),        // 198: cadastre.fsm.v1.DomainRestoreReport
+	(*Case)(nil),                       // 199: cadastre.fsm.v1.Case
+	(*DomainServerUpdate)(nil),         // 200: cadastre.fsm.v1.DomainServerUpdate
+	(*DomainServerTransfer)(nil),       // 201: cadastre.fsm.v1.DomainServerTransfer
+	(*DomainServerDelete)(nil),         // 202: cadastre.fsm.v1.DomainServerDelete
+	(*DomainServerRestore)(nil),        // 203: cadastre.fsm.v1.DomainServerRestore
+	(*DomainServerRenew)(nil),          // 204: cadastre.fsm.v1.DomainServerRenew
+	(*DomainServerSet)(nil),            // 205: cadastre.fsm.v1.DomainServerSet
+	(*NameServerSet)(nil),              // 206: cadastre.fsm.v1.NameServerSet
+	(*DelegationSignerSet)(nil),        // 207: cadastre.fsm.v1.DelegationSignerSet
+	(*RegistrarMove)(nil),              // 208: cadastre.fsm.v1.RegistrarMove
+	(*PlanAction)(nil),                 // 209: cadastre.fsm.v1.PlanAction
+	(*Undo)(nil),                       // 210: cadastre.fsm.v1.Undo
+	(*PlanItem)(nil),                   // 211: cadastre.fsm.v1.PlanItem
+	(*LogPlace)(nil),                   // 212: cadastre.fsm.v1.LogPlace
+	(*UndoPart)(nil),                   // 213: cadastre.fsm.v1.UndoPart
+	(*PlanRemark)(nil),                 // 214: cadastre.fsm.v1.PlanRemark
+	(*PlanAdd)(nil),                    // 215: cadastre.fsm.v1.PlanAdd
+	(*PlanStart)(nil),                  // 216: cadastre.fsm.v1.PlanStart
+	(*PlanStop)(nil),                   // 217: cadastre.fsm.v1.PlanStop
+	(*SurgeDismiss)(nil),               // 218: cadastre.fsm.v1.SurgeDismiss
+	(*HostServerUpdate)(nil),           // 219: cadastre.fsm.v1.HostServerUpdate
+	(*ContactServerUpdate)(nil),        // 220: cadastre.fsm.v1.ContactServerUpdate
+	(*TTL)(nil),                        // 221: cadastre.fsm.v1.TTL
+	(*TTLBounds)(nil),                  // 222: cadastre.fsm.v1.TTLBounds
+	(*AdditionalEmail)(nil),            // 223: cadastre.fsm.v1.AdditionalEmail
+	(*AuthProof)(nil),                  // 224: cadastre.fsm.v1.AuthProof
+	(*DomainTransferRequest)(nil),      // 225: cadastre.fsm.v1.DomainTransferRequest
+	(*DomainTransferApprove)(nil),      // 226: cadastre.fsm.v1.DomainTransferApprove
+	(*DomainTransferReject)(nil),       // 227: cadastre.fsm.v1.DomainTransferReject
+	(*DomainTransferCancel)(nil),       // 228: cadastre.fsm.v1.DomainTransferCancel
+	(*ContactTransferRequest)(nil),     // 229: cadastre.fsm.v1.ContactTransferRequest
+	(*ContactTransferApprove)(nil),     // 230: cadastre.fsm.v1.ContactTransferApprove
+	(*ContactTransferReject)(nil),      // 231: cadastre.fsm.v1.ContactTransferReject
+	(*ContactTransferCancel)(nil),      // 232: cadastre.fsm.v1.ContactTransferCancel
+	(*Transfer)(nil),                   // 233: cadastre.fsm.v1.Transfer
+	(*PollAck)(nil),                    // 234: cadastre.fsm.v1.PollAck
+	(*ZonePublish)(nil),                // 235: cadastre.fsm.v1.ZonePublish
+	(*OwnerChange)(nil),                // 236: cadastre.fsm.v1.OwnerChange
+	(*OrgLink)(nil),                    // 237: cadastre.fsm.v1.OrgLink
+	(*OrgRole)(nil),                    // 238: cadastre.fsm.v1.OrgRole
+	(*OrgContact)(nil),                 // 239: cadastre.fsm.v1.OrgContact
+	(*OrgCreate)(nil),                  // 240: cadastre.fsm.v1.OrgCreate
+	(*OrgUpdate)(nil),                  // 241: cadastre.fsm.v1.OrgUpdate
+	(*OrgDelete)(nil),                  // 242: cadastre.fsm.v1.OrgDelete
+	(*OrgServerUpdate)(nil),            // 243: cadastre.fsm.v1.OrgServerUpdate
+	(*KeyrelayCreate)(nil),             // 244: cadastre.fsm.v1.KeyrelayCreate
+	(*RelayedKey)(nil),                 // 245: cadastre.fsm.v1.RelayedKey
+	(*MaintenanceItem)(nil),            // 246: cadastre.fsm.v1.MaintenanceItem
+	(*MaintenanceText)(nil),            // 247: cadastre.fsm.v1.MaintenanceText
+	(*MaintenanceSystem)(nil),          // 248: cadastre.fsm.v1.MaintenanceSystem
+	(*MaintenanceIntervention)(nil),    // 249: cadastre.fsm.v1.MaintenanceIntervention
+	(*MaintenanceCreate)(nil),          // 250: cadastre.fsm.v1.MaintenanceCreate
+	(*MaintenanceUpdate)(nil),          // 251: cadastre.fsm.v1.MaintenanceUpdate
+	(*MaintenanceCancel)(nil),          // 252: cadastre.fsm.v1.MaintenanceCancel
+	(*LaunchPhaseName)(nil),            // 253: cadastre.fsm.v1.LaunchPhaseName
+	(*LaunchPhase)(nil),                // 254: cadastre.fsm.v1.LaunchPhase
+	(*ClaimsNotice)(nil),               // 255: cadastre.fsm.v1.ClaimsNotice
+	(*LaunchCode)(nil),                 // 256: cadastre.fsm.v1.LaunchCode
+	(*SignedMark)(nil),                 // 257: cadastre.fsm.v1.SignedMark
+	(*TmchAuthority)(nil),              // 258: cadastre.fsm.v1.TmchAuthority
+	(*TmchEntry)(nil),                  // 259: cadastre.fsm.v1.TmchEntry
+	(*TmchLoad)(nil),                   // 260: cadastre.fsm.v1.TmchLoad
+	(*LordnStep)(nil),                  // 261: cadastre.fsm.v1.LordnStep
+	(*LordnDecide)(nil),                // 262: cadastre.fsm.v1.LordnDecide
+	(*LaunchApplicationCreate)(nil),    // 263: cadastre.fsm.v1.LaunchApplicationCreate
+	(*LaunchApplicationUpdate)(nil),    // 264: cadastre.fsm.v1.LaunchApplicationUpdate
+	(*LaunchApplicationDelete)(nil),    // 265: cadastre.fsm.v1.LaunchApplicationDelete
+	(*LaunchApplicationDecide)(nil),    // 266: cadastre.fsm.v1.LaunchApplicationDecide
+	(*AllocationTokenCreate)(nil),      // 267: cadastre.fsm.v1.AllocationTokenCreate
+	(*AllocationTokenRevoke)(nil),      // 268: cadastre.fsm.v1.AllocationTokenRevoke
+	(*HostImport)(nil),                 // 269: cadastre.fsm.v1.HostImport
+	(*ObjectImport)(nil),               // 270: cadastre.fsm.v1.ObjectImport
+	(*FollowedSource)(nil),             // 271: cadastre.fsm.v1.FollowedSource
+	(*ImportFollow)(nil),               // 272: cadastre.fsm.v1.ImportFollow
+	(*ImportRun)(nil),                  // 273: cadastre.fsm.v1.ImportRun
+	(*ImportFinish)(nil),               // 274: cadastre.fsm.v1.ImportFinish
+	(*ImportedObject)(nil),             // 275: cadastre.fsm.v1.ImportedObject
+	(*ImportedCheck)(nil),              // 276: cadastre.fsm.v1.ImportedCheck
+	(*ImportedDeadline)(nil),           // 277: cadastre.fsm.v1.ImportedDeadline
+	(*ImportedPeriod)(nil),             // 278: cadastre.fsm.v1.ImportedPeriod
+	(*ImportedPrices)(nil),             // 279: cadastre.fsm.v1.ImportedPrices
+	(*DomainImport)(nil),               // 280: cadastre.fsm.v1.DomainImport
+	(*ImportedHost)(nil),               // 281: cadastre.fsm.v1.ImportedHost
+	(*WebhookProgress_Report)(nil),     // 282: cadastre.fsm.v1.WebhookProgress.Report
+	(*EscrowStep_Count)(nil),           // 283: cadastre.fsm.v1.EscrowStep.Count
+	(*LordnStep_Result)(nil),           // 284: cadastre.fsm.v1.LordnStep.Result
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	9,   // 0: cadastre.fsm.v1.Envelope.commands:type_name -> cadastre.fsm.v1.Command
@@ -27461,401 +27645,403 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	7,   // 2: cadastre.fsm.v1.Command.actor:type_name -> cadastre.fsm.v1.Actor
 	8,   // 3: cadastre.fsm.v1.Command.request_id:type_name -> cadastre.fsm.v1.RequestID
 	15,  // 4: cadastre.fsm.v1.Command.seen:type_name -> cadastre.fsm.v1.Seen
-	134, // 5: cadastre.fsm.v1.Command.delegation_warning:type_name -> cadastre.fsm.v1.DelegationWarning
-	50,  // 6: cadastre.fsm.v1.Command.cluster_init:type_name -> cadastre.fsm.v1.ClusterInit
-	52,  // 7: cadastre.fsm.v1.Command.join_token_create:type_name -> cadastre.fsm.v1.JoinTokenCreate
-	53,  // 8: cadastre.fsm.v1.Command.node_join:type_name -> cadastre.fsm.v1.NodeJoin
-	54,  // 9: cadastre.fsm.v1.Command.node_remove:type_name -> cadastre.fsm.v1.NodeRemove
-	61,  // 10: cadastre.fsm.v1.Command.tick:type_name -> cadastre.fsm.v1.Tick
-	66,  // 11: cadastre.fsm.v1.Command.clock_set:type_name -> cadastre.fsm.v1.ClockSet
-	67,  // 12: cadastre.fsm.v1.Command.registrar_create:type_name -> cadastre.fsm.v1.RegistrarCreate
-	71,  // 13: cadastre.fsm.v1.Command.registrar_update:type_name -> cadastre.fsm.v1.RegistrarUpdate
-	69,  // 14: cadastre.fsm.v1.Command.registrar_test_pass:type_name -> cadastre.fsm.v1.RegistrarTestPass
-	73,  // 15: cadastre.fsm.v1.Command.tld_put:type_name -> cadastre.fsm.v1.TLDPut
-	177, // 16: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
-	178, // 17: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
-	181, // 18: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
-	182, // 19: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
-	183, // 20: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
-	184, // 21: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
-	190, // 22: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
-	191, // 23: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
-	192, // 24: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
-	193, // 25: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
-	233, // 26: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
-	223, // 27: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
-	224, // 28: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
-	225, // 29: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
-	226, // 30: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
-	227, // 31: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
-	228, // 32: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
-	229, // 33: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
-	230, // 34: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
-	232, // 35: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
-	195, // 36: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
-	196, // 37: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
-	72,  // 38: cadastre.fsm.v1.Command.registrar_password:type_name -> cadastre.fsm.v1.RegistrarPassword
-	198, // 39: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
-	217, // 40: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
-	218, // 41: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
-	261, // 42: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
-	262, // 43: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
-	263, // 44: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
-	264, // 45: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
-	265, // 46: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
-	266, // 47: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
-	176, // 48: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
-	60,  // 49: cadastre.fsm.v1.Command.feature_level_raise:type_name -> cadastre.fsm.v1.FeatureLevelRaise
-	238, // 50: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
-	239, // 51: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
-	240, // 52: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
-	241, // 53: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
-	242, // 54: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
-	159, // 55: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
-	160, // 56: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
-	162, // 57: cadastre.fsm.v1.Command.idn_table_load:type_name -> cadastre.fsm.v1.IDNTableLoad
-	163, // 58: cadastre.fsm.v1.Command.idn_table_remove:type_name -> cadastre.fsm.v1.IDNTableRemove
-	164, // 59: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
-	165, // 60: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
-	185, // 61: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
-	248, // 62: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
-	249, // 63: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
-	250, // 64: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
-	55,  // 65: cadastre.fsm.v1.Command.node_update:type_name -> cadastre.fsm.v1.NodeUpdate
-	56,  // 66: cadastre.fsm.v1.Command.node_role:type_name -> cadastre.fsm.v1.NodeRole
-	58,  // 67: cadastre.fsm.v1.Command.trust_put:type_name -> cadastre.fsm.v1.TrustPut
-	57,  // 68: cadastre.fsm.v1.Command.leader_transfer:type_name -> cadastre.fsm.v1.NodeDeed
-	57,  // 69: cadastre.fsm.v1.Command.node_certificate:type_name -> cadastre.fsm.v1.NodeDeed
-	59,  // 70: cadastre.fsm.v1.Command.operator_revoke:type_name -> cadastre.fsm.v1.OperatorRevoke
-	142, // 71: cadastre.fsm.v1.Command.zone_key_add:type_name -> cadastre.fsm.v1.ZoneKeyAdd
-	149, // 72: cadastre.fsm.v1.Command.zone_key_step:type_name -> cadastre.fsm.v1.ZoneKeyStep
-	151, // 73: cadastre.fsm.v1.Command.zone_key_ds_seen:type_name -> cadastre.fsm.v1.ZoneKeyDSSeen
-	153, // 74: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
-	154, // 75: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
-	155, // 76: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
-	157, // 77: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
-	156, // 78: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
-	143, // 79: cadastre.fsm.v1.Command.zone_key_import:type_name -> cadastre.fsm.v1.ZoneKeyImport
-	145, // 80: cadastre.fsm.v1.Command.numbers_raise:type_name -> cadastre.fsm.v1.NumbersRaise
-	147, // 81: cadastre.fsm.v1.Command.periods_resume:type_name -> cadastre.fsm.v1.PeriodsResume
-	144, // 82: cadastre.fsm.v1.Command.zone_keys_adopt:type_name -> cadastre.fsm.v1.ZoneKeysAdopt
-	65,  // 83: cadastre.fsm.v1.Command.report_sent:type_name -> cadastre.fsm.v1.ReportSent
-	152, // 84: cadastre.fsm.v1.Command.zone_ds_missing:type_name -> cadastre.fsm.v1.ZoneDSMissing
-	137, // 85: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
-	139, // 86: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
-	140, // 87: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
-	118, // 88: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
-	127, // 89: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
-	267, // 90: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
-	278, // 91: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
-	268, // 92: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
-	270, // 93: cadastre.fsm.v1.Command.import_follow:type_name -> cadastre.fsm.v1.ImportFollow
-	271, // 94: cadastre.fsm.v1.Command.import_run:type_name -> cadastre.fsm.v1.ImportRun
-	272, // 95: cadastre.fsm.v1.Command.import_finish:type_name -> cadastre.fsm.v1.ImportFinish
-	199, // 96: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
-	200, // 97: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
-	203, // 98: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
-	206, // 99: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
-	213, // 100: cadastre.fsm.v1.Command.plan_add:type_name -> cadastre.fsm.v1.PlanAdd
-	214, // 101: cadastre.fsm.v1.Command.plan_start:type_name -> cadastre.fsm.v1.PlanStart
-	214, // 102: cadastre.fsm.v1.Command.undo:type_name -> cadastre.fsm.v1.PlanStart
-	215, // 103: cadastre.fsm.v1.Command.plan_stop:type_name -> cadastre.fsm.v1.PlanStop
-	216, // 104: cadastre.fsm.v1.Command.surge_dismiss:type_name -> cadastre.fsm.v1.SurgeDismiss
-	114, // 105: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
-	74,  // 106: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
-	113, // 107: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
-	42,  // 108: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
-	43,  // 109: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
-	44,  // 110: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
-	45,  // 111: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
-	46,  // 112: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
-	47,  // 113: cadastre.fsm.v1.Command.api_token_create:type_name -> cadastre.fsm.v1.APITokenCreate
-	48,  // 114: cadastre.fsm.v1.Command.api_token_revoke:type_name -> cadastre.fsm.v1.APITokenRevoke
-	49,  // 115: cadastre.fsm.v1.Command.api_tokens_resume:type_name -> cadastre.fsm.v1.APITokensResume
-	109, // 116: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	110, // 117: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
-	112, // 118: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
-	111, // 119: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
-	76,  // 120: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
-	77,  // 121: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
-	107, // 122: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
-	78,  // 123: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
-	79,  // 124: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
-	81,  // 125: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
-	80,  // 126: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
-	82,  // 127: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
-	119, // 128: cadastre.fsm.v1.Command.outbox_lease:type_name -> cadastre.fsm.v1.OutboxLease
-	120, // 129: cadastre.fsm.v1.Command.outbox_hold:type_name -> cadastre.fsm.v1.OutboxHold
-	123, // 130: cadastre.fsm.v1.Command.webhook_set:type_name -> cadastre.fsm.v1.WebhookSet
-	124, // 131: cadastre.fsm.v1.Command.webhook_remove:type_name -> cadastre.fsm.v1.WebhookName
-	124, // 132: cadastre.fsm.v1.Command.webhook_test:type_name -> cadastre.fsm.v1.WebhookName
-	125, // 133: cadastre.fsm.v1.Command.webhook_progress:type_name -> cadastre.fsm.v1.WebhookProgress
-	256, // 134: cadastre.fsm.v1.Command.tmch_authority:type_name -> cadastre.fsm.v1.TmchAuthority
-	258, // 135: cadastre.fsm.v1.Command.tmch_load:type_name -> cadastre.fsm.v1.TmchLoad
-	259, // 136: cadastre.fsm.v1.Command.lordn_step:type_name -> cadastre.fsm.v1.LordnStep
-	260, // 137: cadastre.fsm.v1.Command.lordn_decide:type_name -> cadastre.fsm.v1.LordnDecide
-	83,  // 138: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
-	135, // 139: cadastre.fsm.v1.Command.delegation_report:type_name -> cadastre.fsm.v1.DelegationReport
-	36,  // 140: cadastre.fsm.v1.Command.contact_erase:type_name -> cadastre.fsm.v1.ContactErase
-	38,  // 141: cadastre.fsm.v1.Command.erasure_repeat:type_name -> cadastre.fsm.v1.ErasureRepeat
-	41,  // 142: cadastre.fsm.v1.Command.retention_set:type_name -> cadastre.fsm.v1.RetentionSet
-	37,  // 143: cadastre.fsm.v1.Command.text_erase:type_name -> cadastre.fsm.v1.TextErase
+	136, // 5: cadastre.fsm.v1.Command.delegation_warning:type_name -> cadastre.fsm.v1.DelegationWarning
+	52,  // 6: cadastre.fsm.v1.Command.cluster_init:type_name -> cadastre.fsm.v1.ClusterInit
+	54,  // 7: cadastre.fsm.v1.Command.join_token_create:type_name -> cadastre.fsm.v1.JoinTokenCreate
+	55,  // 8: cadastre.fsm.v1.Command.node_join:type_name -> cadastre.fsm.v1.NodeJoin
+	56,  // 9: cadastre.fsm.v1.Command.node_remove:type_name -> cadastre.fsm.v1.NodeRemove
+	63,  // 10: cadastre.fsm.v1.Command.tick:type_name -> cadastre.fsm.v1.Tick
+	68,  // 11: cadastre.fsm.v1.Command.clock_set:type_name -> cadastre.fsm.v1.ClockSet
+	69,  // 12: cadastre.fsm.v1.Command.registrar_create:type_name -> cadastre.fsm.v1.RegistrarCreate
+	73,  // 13: cadastre.fsm.v1.Command.registrar_update:type_name -> cadastre.fsm.v1.RegistrarUpdate
+	71,  // 14: cadastre.fsm.v1.Command.registrar_test_pass:type_name -> cadastre.fsm.v1.RegistrarTestPass
+	75,  // 15: cadastre.fsm.v1.Command.tld_put:type_name -> cadastre.fsm.v1.TLDPut
+	179, // 16: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
+	180, // 17: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
+	183, // 18: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
+	184, // 19: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
+	185, // 20: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
+	186, // 21: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
+	192, // 22: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
+	193, // 23: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
+	194, // 24: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
+	195, // 25: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
+	235, // 26: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
+	225, // 27: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
+	226, // 28: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
+	227, // 29: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
+	228, // 30: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
+	229, // 31: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
+	230, // 32: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
+	231, // 33: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
+	232, // 34: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
+	234, // 35: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
+	197, // 36: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
+	198, // 37: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
+	74,  // 38: cadastre.fsm.v1.Command.registrar_password:type_name -> cadastre.fsm.v1.RegistrarPassword
+	200, // 39: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
+	219, // 40: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
+	220, // 41: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
+	263, // 42: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
+	264, // 43: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
+	265, // 44: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
+	266, // 45: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
+	267, // 46: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
+	268, // 47: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
+	178, // 48: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
+	62,  // 49: cadastre.fsm.v1.Command.feature_level_raise:type_name -> cadastre.fsm.v1.FeatureLevelRaise
+	240, // 50: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
+	241, // 51: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
+	242, // 52: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
+	243, // 53: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
+	244, // 54: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
+	161, // 55: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
+	162, // 56: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
+	164, // 57: cadastre.fsm.v1.Command.idn_table_load:type_name -> cadastre.fsm.v1.IDNTableLoad
+	165, // 58: cadastre.fsm.v1.Command.idn_table_remove:type_name -> cadastre.fsm.v1.IDNTableRemove
+	166, // 59: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
+	167, // 60: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
+	187, // 61: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
+	250, // 62: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
+	251, // 63: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
+	252, // 64: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
+	57,  // 65: cadastre.fsm.v1.Command.node_update:type_name -> cadastre.fsm.v1.NodeUpdate
+	58,  // 66: cadastre.fsm.v1.Command.node_role:type_name -> cadastre.fsm.v1.NodeRole
+	60,  // 67: cadastre.fsm.v1.Command.trust_put:type_name -> cadastre.fsm.v1.TrustPut
+	59,  // 68: cadastre.fsm.v1.Command.leader_transfer:type_name -> cadastre.fsm.v1.NodeDeed
+	59,  // 69: cadastre.fsm.v1.Command.node_certificate:type_name -> cadastre.fsm.v1.NodeDeed
+	61,  // 70: cadastre.fsm.v1.Command.operator_revoke:type_name -> cadastre.fsm.v1.OperatorRevoke
+	144, // 71: cadastre.fsm.v1.Command.zone_key_add:type_name -> cadastre.fsm.v1.ZoneKeyAdd
+	151, // 72: cadastre.fsm.v1.Command.zone_key_step:type_name -> cadastre.fsm.v1.ZoneKeyStep
+	153, // 73: cadastre.fsm.v1.Command.zone_key_ds_seen:type_name -> cadastre.fsm.v1.ZoneKeyDSSeen
+	155, // 74: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
+	156, // 75: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
+	157, // 76: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
+	159, // 77: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
+	158, // 78: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
+	145, // 79: cadastre.fsm.v1.Command.zone_key_import:type_name -> cadastre.fsm.v1.ZoneKeyImport
+	147, // 80: cadastre.fsm.v1.Command.numbers_raise:type_name -> cadastre.fsm.v1.NumbersRaise
+	149, // 81: cadastre.fsm.v1.Command.periods_resume:type_name -> cadastre.fsm.v1.PeriodsResume
+	146, // 82: cadastre.fsm.v1.Command.zone_keys_adopt:type_name -> cadastre.fsm.v1.ZoneKeysAdopt
+	67,  // 83: cadastre.fsm.v1.Command.report_sent:type_name -> cadastre.fsm.v1.ReportSent
+	154, // 84: cadastre.fsm.v1.Command.zone_ds_missing:type_name -> cadastre.fsm.v1.ZoneDSMissing
+	139, // 85: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	141, // 86: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
+	142, // 87: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
+	120, // 88: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
+	129, // 89: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
+	269, // 90: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
+	280, // 91: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
+	270, // 92: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
+	272, // 93: cadastre.fsm.v1.Command.import_follow:type_name -> cadastre.fsm.v1.ImportFollow
+	273, // 94: cadastre.fsm.v1.Command.import_run:type_name -> cadastre.fsm.v1.ImportRun
+	274, // 95: cadastre.fsm.v1.Command.import_finish:type_name -> cadastre.fsm.v1.ImportFinish
+	201, // 96: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
+	202, // 97: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
+	205, // 98: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
+	208, // 99: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
+	215, // 100: cadastre.fsm.v1.Command.plan_add:type_name -> cadastre.fsm.v1.PlanAdd
+	216, // 101: cadastre.fsm.v1.Command.plan_start:type_name -> cadastre.fsm.v1.PlanStart
+	216, // 102: cadastre.fsm.v1.Command.undo:type_name -> cadastre.fsm.v1.PlanStart
+	217, // 103: cadastre.fsm.v1.Command.plan_stop:type_name -> cadastre.fsm.v1.PlanStop
+	218, // 104: cadastre.fsm.v1.Command.surge_dismiss:type_name -> cadastre.fsm.v1.SurgeDismiss
+	116, // 105: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
+	76,  // 106: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
+	115, // 107: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
+	44,  // 108: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
+	45,  // 109: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
+	46,  // 110: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
+	47,  // 111: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
+	48,  // 112: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
+	49,  // 113: cadastre.fsm.v1.Command.api_token_create:type_name -> cadastre.fsm.v1.APITokenCreate
+	50,  // 114: cadastre.fsm.v1.Command.api_token_revoke:type_name -> cadastre.fsm.v1.APITokenRevoke
+	51,  // 115: cadastre.fsm.v1.Command.api_tokens_resume:type_name -> cadastre.fsm.v1.APITokensResume
+	111, // 116: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	112, // 117: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
+	114, // 118: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
+	113, // 119: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
+	78,  // 120: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
+	79,  // 121: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
+	109, // 122: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
+	80,  // 123: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
+	81,  // 124: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
+	83,  // 125: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
+	82,  // 126: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
+	84,  // 127: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
+	121, // 128: cadastre.fsm.v1.Command.outbox_lease:type_name -> cadastre.fsm.v1.OutboxLease
+	122, // 129: cadastre.fsm.v1.Command.outbox_hold:type_name -> cadastre.fsm.v1.OutboxHold
+	125, // 130: cadastre.fsm.v1.Command.webhook_set:type_name -> cadastre.fsm.v1.WebhookSet
+	126, // 131: cadastre.fsm.v1.Command.webhook_remove:type_name -> cadastre.fsm.v1.WebhookName
+	126, // 132: cadastre.fsm.v1.Command.webhook_test:type_name -> cadastre.fsm.v1.WebhookName
+	127, // 133: cadastre.fsm.v1.Command.webhook_progress:type_name -> cadastre.fsm.v1.WebhookProgress
+	258, // 134: cadastre.fsm.v1.Command.tmch_authority:type_name -> cadastre.fsm.v1.TmchAuthority
+	260, // 135: cadastre.fsm.v1.Command.tmch_load:type_name -> cadastre.fsm.v1.TmchLoad
+	261, // 136: cadastre.fsm.v1.Command.lordn_step:type_name -> cadastre.fsm.v1.LordnStep
+	262, // 137: cadastre.fsm.v1.Command.lordn_decide:type_name -> cadastre.fsm.v1.LordnDecide
+	85,  // 138: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
+	137, // 139: cadastre.fsm.v1.Command.delegation_report:type_name -> cadastre.fsm.v1.DelegationReport
+	38,  // 140: cadastre.fsm.v1.Command.contact_erase:type_name -> cadastre.fsm.v1.ContactErase
+	40,  // 141: cadastre.fsm.v1.Command.erasure_repeat:type_name -> cadastre.fsm.v1.ErasureRepeat
+	43,  // 142: cadastre.fsm.v1.Command.retention_set:type_name -> cadastre.fsm.v1.RetentionSet
+	39,  // 143: cadastre.fsm.v1.Command.text_erase:type_name -> cadastre.fsm.v1.TextErase
 	16,  // 144: cadastre.fsm.v1.Command.billing_book:type_name -> cadastre.fsm.v1.BillingBook
 	25,  // 145: cadastre.fsm.v1.Command.billing_settings:type_name -> cadastre.fsm.v1.BillingSettings
 	26,  // 146: cadastre.fsm.v1.Command.billing_close:type_name -> cadastre.fsm.v1.BillingClose
-	34,  // 147: cadastre.fsm.v1.Command.billing_resume:type_name -> cadastre.fsm.v1.BillingResume
+	36,  // 147: cadastre.fsm.v1.Command.billing_resume:type_name -> cadastre.fsm.v1.BillingResume
 	28,  // 148: cadastre.fsm.v1.Command.billing_import:type_name -> cadastre.fsm.v1.BillingImport
-	31,  // 149: cadastre.fsm.v1.Command.billing_decide:type_name -> cadastre.fsm.v1.BillingDecide
-	32,  // 150: cadastre.fsm.v1.Command.billing_request:type_name -> cadastre.fsm.v1.BillingRequest
-	33,  // 151: cadastre.fsm.v1.Command.portal_renew:type_name -> cadastre.fsm.v1.PortalRenew
-	108, // 152: cadastre.fsm.v1.Command.case_release:type_name -> cadastre.fsm.v1.CaseRelease
-	201, // 153: cadastre.fsm.v1.Command.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
-	202, // 154: cadastre.fsm.v1.Command.domain_server_renew:type_name -> cadastre.fsm.v1.DomainServerRenew
-	85,  // 155: cadastre.fsm.v1.Command.contact_verification_request:type_name -> cadastre.fsm.v1.ContactVerificationRequest
-	101, // 156: cadastre.fsm.v1.Command.data_request_add:type_name -> cadastre.fsm.v1.DataRequestAdd
-	102, // 157: cadastre.fsm.v1.Command.data_request_answer:type_name -> cadastre.fsm.v1.DataRequestAnswer
-	103, // 158: cadastre.fsm.v1.Command.abuse_report_add:type_name -> cadastre.fsm.v1.AbuseReportAdd
-	104, // 159: cadastre.fsm.v1.Command.abuse_report_decide:type_name -> cadastre.fsm.v1.AbuseReportDecide
-	106, // 160: cadastre.fsm.v1.Command.abuse_report_erase:type_name -> cadastre.fsm.v1.AbuseReportErase
-	105, // 161: cadastre.fsm.v1.Command.abuse_reports_dismiss:type_name -> cadastre.fsm.v1.AbuseReportsDismiss
-	166, // 162: cadastre.fsm.v1.Command.ds_follow:type_name -> cadastre.fsm.v1.DSFollow
-	167, // 163: cadastre.fsm.v1.Command.ds_rollback:type_name -> cadastre.fsm.v1.DSRollback
-	168, // 164: cadastre.fsm.v1.Command.servers_follow:type_name -> cadastre.fsm.v1.ServersFollow
-	10,  // 165: cadastre.fsm.v1.Command.secret_end:type_name -> cadastre.fsm.v1.SecretEnd
-	11,  // 166: cadastre.fsm.v1.Command.answer_keep:type_name -> cadastre.fsm.v1.AnswerKeep
-	86,  // 167: cadastre.fsm.v1.Command.mail_step:type_name -> cadastre.fsm.v1.MailStep
-	88,  // 168: cadastre.fsm.v1.Command.mail_set:type_name -> cadastre.fsm.v1.MailSet
-	89,  // 169: cadastre.fsm.v1.Command.mail_decide:type_name -> cadastre.fsm.v1.MailDecide
-	90,  // 170: cadastre.fsm.v1.Command.mail_confirm:type_name -> cadastre.fsm.v1.MailConfirm
-	91,  // 171: cadastre.fsm.v1.Command.portal_link:type_name -> cadastre.fsm.v1.PortalLink
-	92,  // 172: cadastre.fsm.v1.Command.portal_login:type_name -> cadastre.fsm.v1.PortalLogin
-	93,  // 173: cadastre.fsm.v1.Command.portal_logout:type_name -> cadastre.fsm.v1.PortalLogout
-	94,  // 174: cadastre.fsm.v1.Command.portal_verify:type_name -> cadastre.fsm.v1.PortalVerify
-	96,  // 175: cadastre.fsm.v1.Command.portal_request:type_name -> cadastre.fsm.v1.PortalRequest
-	97,  // 176: cadastre.fsm.v1.Command.portal_confirm:type_name -> cadastre.fsm.v1.PortalConfirm
-	98,  // 177: cadastre.fsm.v1.Command.portal_withdraw:type_name -> cadastre.fsm.v1.PortalWithdraw
-	99,  // 178: cadastre.fsm.v1.Command.portal_decide:type_name -> cadastre.fsm.v1.PortalDecide
-	100, // 179: cadastre.fsm.v1.Command.applications_dismiss:type_name -> cadastre.fsm.v1.ApplicationsDismiss
-	12,  // 180: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
-	231, // 181: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
-	14,  // 182: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
-	18,  // 183: cadastre.fsm.v1.BillingTaxChange.tax:type_name -> cadastre.fsm.v1.BillingTax
-	18,  // 184: cadastre.fsm.v1.RecoveredSum.tax:type_name -> cadastre.fsm.v1.BillingTax
-	17,  // 185: cadastre.fsm.v1.BillingDetails.party:type_name -> cadastre.fsm.v1.BillingParty
-	18,  // 186: cadastre.fsm.v1.BillingDetails.tax:type_name -> cadastre.fsm.v1.BillingTax
-	19,  // 187: cadastre.fsm.v1.BillingDetails.tax_changes:type_name -> cadastre.fsm.v1.BillingTaxChange
-	17,  // 188: cadastre.fsm.v1.BillingSettings.seller:type_name -> cadastre.fsm.v1.BillingParty
-	23,  // 189: cadastre.fsm.v1.BillingSettings.bank_accounts:type_name -> cadastre.fsm.v1.BillingBankAccount
-	18,  // 190: cadastre.fsm.v1.BillingSettings.tax:type_name -> cadastre.fsm.v1.BillingTax
-	27,  // 191: cadastre.fsm.v1.BillingSettings.offsets:type_name -> cadastre.fsm.v1.BillingOffset
-	24,  // 192: cadastre.fsm.v1.BillingSettings.texts:type_name -> cadastre.fsm.v1.BillingText
-	19,  // 193: cadastre.fsm.v1.BillingSettings.tax_changes:type_name -> cadastre.fsm.v1.BillingTaxChange
-	20,  // 194: cadastre.fsm.v1.BillingSettings.exchange_rates:type_name -> cadastre.fsm.v1.BillingExchangeRate
-	30,  // 195: cadastre.fsm.v1.BillingImport.payments:type_name -> cadastre.fsm.v1.BankPayment
-	29,  // 196: cadastre.fsm.v1.BillingImport.days:type_name -> cadastre.fsm.v1.BankDay
-	32,  // 197: cadastre.fsm.v1.PortalRenew.request:type_name -> cadastre.fsm.v1.BillingRequest
-	35,  // 198: cadastre.fsm.v1.BillingResume.invoices:type_name -> cadastre.fsm.v1.RecoveredInvoice
-	18,  // 199: cadastre.fsm.v1.RecoveredInvoice.tax:type_name -> cadastre.fsm.v1.BillingTax
-	21,  // 200: cadastre.fsm.v1.RecoveredInvoice.sums:type_name -> cadastre.fsm.v1.RecoveredSum
-	39,  // 201: cadastre.fsm.v1.ErasureRepeat.erasure:type_name -> cadastre.fsm.v1.Erasure
-	40,  // 202: cadastre.fsm.v1.Erasure.fields:type_name -> cadastre.fsm.v1.ErasedField
-	51,  // 203: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
-	51,  // 204: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
-	62,  // 205: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
-	64,  // 206: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
-	63,  // 207: cadastre.fsm.v1.ActivityBatch.uptimes:type_name -> cadastre.fsm.v1.Uptime
-	119, // 208: cadastre.fsm.v1.ReportSent.lease:type_name -> cadastre.fsm.v1.OutboxLease
-	70,  // 209: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	68,  // 210: cadastre.fsm.v1.RegistrarCreate.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	22,  // 211: cadastre.fsm.v1.RegistrarUpdate.billing:type_name -> cadastre.fsm.v1.BillingDetails
-	70,  // 212: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	68,  // 213: cadastre.fsm.v1.RegistrarUpdate.add_own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	116, // 214: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	75,  // 215: cadastre.fsm.v1.PersonSet.invitation:type_name -> cadastre.fsm.v1.Invitation
-	204, // 216: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
-	187, // 217: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	84,  // 218: cadastre.fsm.v1.ContactVerify.check:type_name -> cadastre.fsm.v1.CheckReport
-	1,   // 219: cadastre.fsm.v1.MailStep.step:type_name -> cadastre.fsm.v1.MailStep.Step
-	87,  // 220: cadastre.fsm.v1.MailStep.notices:type_name -> cadastre.fsm.v1.NoticeRef
-	172, // 221: cadastre.fsm.v1.PortalHolder.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	173, // 222: cadastre.fsm.v1.PortalHolder.voice:type_name -> cadastre.fsm.v1.Phone
-	161, // 223: cadastre.fsm.v1.PortalHolder.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	95,  // 224: cadastre.fsm.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
-	95,  // 225: cadastre.fsm.v1.PortalConfirm.holder:type_name -> cadastre.fsm.v1.PortalHolder
-	2,   // 226: cadastre.fsm.v1.PortalDecide.decision:type_name -> cadastre.fsm.v1.PortalDecide.Decision
-	115, // 227: cadastre.fsm.v1.TLDRemove.with_all_names_in_deposit:type_name -> cadastre.fsm.v1.VerifiedDeposit
-	171, // 228: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
-	158, // 229: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
-	131, // 230: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
-	130, // 231: cadastre.fsm.v1.TLDPolicy.promotions:type_name -> cadastre.fsm.v1.Promotion
-	129, // 232: cadastre.fsm.v1.TLDPolicy.drop_fees:type_name -> cadastre.fsm.v1.DropFee
-	220, // 233: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
-	252, // 234: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
-	141, // 235: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
-	136, // 236: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
-	132, // 237: cadastre.fsm.v1.TLDPolicy.automation:type_name -> cadastre.fsm.v1.Automation
-	128, // 238: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
-	117, // 239: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
-	169, // 240: cadastre.fsm.v1.TLDPolicy.records:type_name -> cadastre.fsm.v1.OwnRecord
-	170, // 241: cadastre.fsm.v1.TLDPolicy.parking:type_name -> cadastre.fsm.v1.ParkingPolicy
-	122, // 242: cadastre.fsm.v1.WebhookSet.types:type_name -> cadastre.fsm.v1.EventTypes
-	121, // 243: cadastre.fsm.v1.WebhookSet.after:type_name -> cadastre.fsm.v1.EventPlace
-	280, // 244: cadastre.fsm.v1.WebhookProgress.reports:type_name -> cadastre.fsm.v1.WebhookProgress.Report
-	3,   // 245: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
-	281, // 246: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
-	133, // 247: cadastre.fsm.v1.DelegationWarning.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	133, // 248: cadastre.fsm.v1.DelegationReport.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	138, // 249: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
-	148, // 250: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	148, // 251: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
-	148, // 252: cadastre.fsm.v1.ZoneKeysAdopt.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	146, // 253: cadastre.fsm.v1.NumbersRaise.periods:type_name -> cadastre.fsm.v1.PeriodsHold
-	150, // 254: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
-	158, // 255: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
-	187, // 256: cadastre.fsm.v1.DSFollow.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	188, // 257: cadastre.fsm.v1.DSFollow.keys:type_name -> cadastre.fsm.v1.PublicKey
-	189, // 258: cadastre.fsm.v1.ServersFollow.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	172, // 259: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	173, // 260: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	173, // 261: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	175, // 262: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	174, // 263: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	221, // 264: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	235, // 265: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	161, // 266: cadastre.fsm.v1.ContactCreate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	84,  // 267: cadastre.fsm.v1.ContactCreate.checks:type_name -> cadastre.fsm.v1.CheckReport
-	179, // 268: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	173, // 269: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	173, // 270: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	175, // 271: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	174, // 272: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	221, // 273: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	235, // 274: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	235, // 275: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	235, // 276: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	161, // 277: cadastre.fsm.v1.ContactUpdate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	84,  // 278: cadastre.fsm.v1.ContactUpdate.checks:type_name -> cadastre.fsm.v1.CheckReport
-	180, // 279: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
-	219, // 280: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	235, // 281: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	219, // 282: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	235, // 283: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	235, // 284: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	235, // 285: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	188, // 286: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
-	186, // 287: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
-	175, // 288: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	187, // 289: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	188, // 290: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
-	194, // 291: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
-	219, // 292: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	235, // 293: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	189, // 294: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	251, // 295: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	253, // 296: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
-	255, // 297: cadastre.fsm.v1.DomainCreate.signed_mark:type_name -> cadastre.fsm.v1.SignedMark
-	186, // 298: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	186, // 299: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	175, // 300: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	187, // 301: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	188, // 302: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
-	187, // 303: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	188, // 304: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
-	219, // 305: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	235, // 306: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	235, // 307: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	235, // 308: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	189, // 309: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	194, // 310: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
-	194, // 311: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	197, // 312: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	197, // 313: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
-	197, // 314: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
-	197, // 315: cadastre.fsm.v1.DomainServerRestore.case:type_name -> cadastre.fsm.v1.Case
-	197, // 316: cadastre.fsm.v1.DomainServerRenew.case:type_name -> cadastre.fsm.v1.Case
-	204, // 317: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
-	205, // 318: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
-	197, // 319: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
-	187, // 320: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
-	197, // 321: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
-	198, // 322: cadastre.fsm.v1.PlanAction.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
-	203, // 323: cadastre.fsm.v1.PlanAction.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
-	78,  // 324: cadastre.fsm.v1.PlanAction.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
-	199, // 325: cadastre.fsm.v1.PlanAction.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
-	201, // 326: cadastre.fsm.v1.PlanAction.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
-	200, // 327: cadastre.fsm.v1.PlanAction.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
-	208, // 328: cadastre.fsm.v1.PlanAction.undo:type_name -> cadastre.fsm.v1.Undo
-	206, // 329: cadastre.fsm.v1.PlanAction.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
-	210, // 330: cadastre.fsm.v1.PlanItem.seen:type_name -> cadastre.fsm.v1.LogPlace
-	211, // 331: cadastre.fsm.v1.PlanItem.parts:type_name -> cadastre.fsm.v1.UndoPart
-	212, // 332: cadastre.fsm.v1.PlanItem.remarks:type_name -> cadastre.fsm.v1.PlanRemark
-	210, // 333: cadastre.fsm.v1.UndoPart.first:type_name -> cadastre.fsm.v1.LogPlace
-	210, // 334: cadastre.fsm.v1.UndoPart.last:type_name -> cadastre.fsm.v1.LogPlace
-	207, // 335: cadastre.fsm.v1.PlanAdd.action:type_name -> cadastre.fsm.v1.PlanAction
-	209, // 336: cadastre.fsm.v1.PlanAdd.items:type_name -> cadastre.fsm.v1.PlanItem
-	207, // 337: cadastre.fsm.v1.PlanStart.action:type_name -> cadastre.fsm.v1.PlanAction
-	197, // 338: cadastre.fsm.v1.PlanStart.case:type_name -> cadastre.fsm.v1.Case
-	197, // 339: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	197, // 340: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	222, // 341: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	194, // 342: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	222, // 343: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	234, // 344: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
-	236, // 345: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
-	172, // 346: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	173, // 347: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	173, // 348: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	237, // 349: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
-	237, // 350: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	237, // 351: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	236, // 352: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
-	236, // 353: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
-	179, // 354: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	173, // 355: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	173, // 356: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	197, // 357: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	222, // 358: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	243, // 359: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
-	188, // 360: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
-	245, // 361: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
-	246, // 362: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
-	245, // 363: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
-	247, // 364: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
-	244, // 365: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	244, // 366: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	251, // 367: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	4,   // 368: cadastre.fsm.v1.TmchLoad.step:type_name -> cadastre.fsm.v1.TmchLoad.Step
-	257, // 369: cadastre.fsm.v1.TmchLoad.put:type_name -> cadastre.fsm.v1.TmchEntry
-	119, // 370: cadastre.fsm.v1.TmchLoad.lease:type_name -> cadastre.fsm.v1.OutboxLease
-	5,   // 371: cadastre.fsm.v1.LordnStep.step:type_name -> cadastre.fsm.v1.LordnStep.Step
-	282, // 372: cadastre.fsm.v1.LordnStep.results:type_name -> cadastre.fsm.v1.LordnStep.Result
-	119, // 373: cadastre.fsm.v1.LordnStep.lease:type_name -> cadastre.fsm.v1.OutboxLease
-	190, // 374: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	254, // 375: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
-	251, // 376: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	191, // 377: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
-	251, // 378: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	273, // 379: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
-	269, // 380: cadastre.fsm.v1.ObjectImport.source:type_name -> cadastre.fsm.v1.FollowedSource
-	231, // 381: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
-	190, // 382: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	182, // 383: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
-	177, // 384: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
-	67,  // 385: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
-	276, // 386: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
-	277, // 387: cadastre.fsm.v1.ImportedObject.agreed_prices:type_name -> cadastre.fsm.v1.ImportedPrices
-	274, // 388: cadastre.fsm.v1.ImportedObject.checks:type_name -> cadastre.fsm.v1.ImportedCheck
-	275, // 389: cadastre.fsm.v1.ImportedObject.deadline:type_name -> cadastre.fsm.v1.ImportedDeadline
-	279, // 390: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
-	187, // 391: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	121, // 392: cadastre.fsm.v1.WebhookProgress.Report.revision:type_name -> cadastre.fsm.v1.EventPlace
-	121, // 393: cadastre.fsm.v1.WebhookProgress.Report.after:type_name -> cadastre.fsm.v1.EventPlace
-	126, // 394: cadastre.fsm.v1.WebhookProgress.Report.attempts:type_name -> cadastre.fsm.v1.WebhookAttempt
-	395, // [395:395] is the sub-list for method output_type
-	395, // [395:395] is the sub-list for method input_type
-	395, // [395:395] is the sub-list for extension type_name
-	395, // [395:395] is the sub-list for extension extendee
-	0,   // [0:395] is the sub-list for field type_name
+	32,  // 149: cadastre.fsm.v1.Command.billing_decide:type_name -> cadastre.fsm.v1.BillingDecide
+	33,  // 150: cadastre.fsm.v1.Command.billing_request:type_name -> cadastre.fsm.v1.BillingRequest
+	35,  // 151: cadastre.fsm.v1.Command.portal_renew:type_name -> cadastre.fsm.v1.PortalRenew
+	34,  // 152: cadastre.fsm.v1.Command.customer_join:type_name -> cadastre.fsm.v1.CustomerJoin
+	110, // 153: cadastre.fsm.v1.Command.case_release:type_name -> cadastre.fsm.v1.CaseRelease
+	203, // 154: cadastre.fsm.v1.Command.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
+	204, // 155: cadastre.fsm.v1.Command.domain_server_renew:type_name -> cadastre.fsm.v1.DomainServerRenew
+	87,  // 156: cadastre.fsm.v1.Command.contact_verification_request:type_name -> cadastre.fsm.v1.ContactVerificationRequest
+	103, // 157: cadastre.fsm.v1.Command.data_request_add:type_name -> cadastre.fsm.v1.DataRequestAdd
+	104, // 158: cadastre.fsm.v1.Command.data_request_answer:type_name -> cadastre.fsm.v1.DataRequestAnswer
+	105, // 159: cadastre.fsm.v1.Command.abuse_report_add:type_name -> cadastre.fsm.v1.AbuseReportAdd
+	106, // 160: cadastre.fsm.v1.Command.abuse_report_decide:type_name -> cadastre.fsm.v1.AbuseReportDecide
+	108, // 161: cadastre.fsm.v1.Command.abuse_report_erase:type_name -> cadastre.fsm.v1.AbuseReportErase
+	107, // 162: cadastre.fsm.v1.Command.abuse_reports_dismiss:type_name -> cadastre.fsm.v1.AbuseReportsDismiss
+	168, // 163: cadastre.fsm.v1.Command.ds_follow:type_name -> cadastre.fsm.v1.DSFollow
+	169, // 164: cadastre.fsm.v1.Command.ds_rollback:type_name -> cadastre.fsm.v1.DSRollback
+	170, // 165: cadastre.fsm.v1.Command.servers_follow:type_name -> cadastre.fsm.v1.ServersFollow
+	10,  // 166: cadastre.fsm.v1.Command.secret_end:type_name -> cadastre.fsm.v1.SecretEnd
+	11,  // 167: cadastre.fsm.v1.Command.answer_keep:type_name -> cadastre.fsm.v1.AnswerKeep
+	88,  // 168: cadastre.fsm.v1.Command.mail_step:type_name -> cadastre.fsm.v1.MailStep
+	90,  // 169: cadastre.fsm.v1.Command.mail_set:type_name -> cadastre.fsm.v1.MailSet
+	91,  // 170: cadastre.fsm.v1.Command.mail_decide:type_name -> cadastre.fsm.v1.MailDecide
+	92,  // 171: cadastre.fsm.v1.Command.mail_confirm:type_name -> cadastre.fsm.v1.MailConfirm
+	93,  // 172: cadastre.fsm.v1.Command.portal_link:type_name -> cadastre.fsm.v1.PortalLink
+	94,  // 173: cadastre.fsm.v1.Command.portal_login:type_name -> cadastre.fsm.v1.PortalLogin
+	95,  // 174: cadastre.fsm.v1.Command.portal_logout:type_name -> cadastre.fsm.v1.PortalLogout
+	96,  // 175: cadastre.fsm.v1.Command.portal_verify:type_name -> cadastre.fsm.v1.PortalVerify
+	98,  // 176: cadastre.fsm.v1.Command.portal_request:type_name -> cadastre.fsm.v1.PortalRequest
+	99,  // 177: cadastre.fsm.v1.Command.portal_confirm:type_name -> cadastre.fsm.v1.PortalConfirm
+	100, // 178: cadastre.fsm.v1.Command.portal_withdraw:type_name -> cadastre.fsm.v1.PortalWithdraw
+	101, // 179: cadastre.fsm.v1.Command.portal_decide:type_name -> cadastre.fsm.v1.PortalDecide
+	102, // 180: cadastre.fsm.v1.Command.applications_dismiss:type_name -> cadastre.fsm.v1.ApplicationsDismiss
+	12,  // 181: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
+	233, // 182: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
+	14,  // 183: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
+	18,  // 184: cadastre.fsm.v1.BillingTaxChange.tax:type_name -> cadastre.fsm.v1.BillingTax
+	18,  // 185: cadastre.fsm.v1.RecoveredSum.tax:type_name -> cadastre.fsm.v1.BillingTax
+	17,  // 186: cadastre.fsm.v1.BillingDetails.party:type_name -> cadastre.fsm.v1.BillingParty
+	18,  // 187: cadastre.fsm.v1.BillingDetails.tax:type_name -> cadastre.fsm.v1.BillingTax
+	19,  // 188: cadastre.fsm.v1.BillingDetails.tax_changes:type_name -> cadastre.fsm.v1.BillingTaxChange
+	17,  // 189: cadastre.fsm.v1.BillingSettings.seller:type_name -> cadastre.fsm.v1.BillingParty
+	23,  // 190: cadastre.fsm.v1.BillingSettings.bank_accounts:type_name -> cadastre.fsm.v1.BillingBankAccount
+	18,  // 191: cadastre.fsm.v1.BillingSettings.tax:type_name -> cadastre.fsm.v1.BillingTax
+	27,  // 192: cadastre.fsm.v1.BillingSettings.offsets:type_name -> cadastre.fsm.v1.BillingOffset
+	24,  // 193: cadastre.fsm.v1.BillingSettings.texts:type_name -> cadastre.fsm.v1.BillingText
+	19,  // 194: cadastre.fsm.v1.BillingSettings.tax_changes:type_name -> cadastre.fsm.v1.BillingTaxChange
+	20,  // 195: cadastre.fsm.v1.BillingSettings.exchange_rates:type_name -> cadastre.fsm.v1.BillingExchangeRate
+	31,  // 196: cadastre.fsm.v1.BillingImport.payments:type_name -> cadastre.fsm.v1.BankPayment
+	30,  // 197: cadastre.fsm.v1.BillingImport.days:type_name -> cadastre.fsm.v1.BankDay
+	29,  // 198: cadastre.fsm.v1.BillingImport.layout:type_name -> cadastre.fsm.v1.BankLayout
+	33,  // 199: cadastre.fsm.v1.PortalRenew.request:type_name -> cadastre.fsm.v1.BillingRequest
+	37,  // 200: cadastre.fsm.v1.BillingResume.invoices:type_name -> cadastre.fsm.v1.RecoveredInvoice
+	18,  // 201: cadastre.fsm.v1.RecoveredInvoice.tax:type_name -> cadastre.fsm.v1.BillingTax
+	21,  // 202: cadastre.fsm.v1.RecoveredInvoice.sums:type_name -> cadastre.fsm.v1.RecoveredSum
+	41,  // 203: cadastre.fsm.v1.ErasureRepeat.erasure:type_name -> cadastre.fsm.v1.Erasure
+	42,  // 204: cadastre.fsm.v1.Erasure.fields:type_name -> cadastre.fsm.v1.ErasedField
+	53,  // 205: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
+	53,  // 206: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
+	64,  // 207: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
+	66,  // 208: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
+	65,  // 209: cadastre.fsm.v1.ActivityBatch.uptimes:type_name -> cadastre.fsm.v1.Uptime
+	121, // 210: cadastre.fsm.v1.ReportSent.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	72,  // 211: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	70,  // 212: cadastre.fsm.v1.RegistrarCreate.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	22,  // 213: cadastre.fsm.v1.RegistrarUpdate.billing:type_name -> cadastre.fsm.v1.BillingDetails
+	72,  // 214: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	70,  // 215: cadastre.fsm.v1.RegistrarUpdate.add_own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	118, // 216: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	77,  // 217: cadastre.fsm.v1.PersonSet.invitation:type_name -> cadastre.fsm.v1.Invitation
+	206, // 218: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
+	189, // 219: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	86,  // 220: cadastre.fsm.v1.ContactVerify.check:type_name -> cadastre.fsm.v1.CheckReport
+	1,   // 221: cadastre.fsm.v1.MailStep.step:type_name -> cadastre.fsm.v1.MailStep.Step
+	89,  // 222: cadastre.fsm.v1.MailStep.notices:type_name -> cadastre.fsm.v1.NoticeRef
+	174, // 223: cadastre.fsm.v1.PortalHolder.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	175, // 224: cadastre.fsm.v1.PortalHolder.voice:type_name -> cadastre.fsm.v1.Phone
+	163, // 225: cadastre.fsm.v1.PortalHolder.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	97,  // 226: cadastre.fsm.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	97,  // 227: cadastre.fsm.v1.PortalConfirm.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	2,   // 228: cadastre.fsm.v1.PortalDecide.decision:type_name -> cadastre.fsm.v1.PortalDecide.Decision
+	117, // 229: cadastre.fsm.v1.TLDRemove.with_all_names_in_deposit:type_name -> cadastre.fsm.v1.VerifiedDeposit
+	173, // 230: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
+	160, // 231: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
+	133, // 232: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
+	132, // 233: cadastre.fsm.v1.TLDPolicy.promotions:type_name -> cadastre.fsm.v1.Promotion
+	131, // 234: cadastre.fsm.v1.TLDPolicy.drop_fees:type_name -> cadastre.fsm.v1.DropFee
+	222, // 235: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
+	254, // 236: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
+	143, // 237: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
+	138, // 238: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
+	134, // 239: cadastre.fsm.v1.TLDPolicy.automation:type_name -> cadastre.fsm.v1.Automation
+	130, // 240: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
+	119, // 241: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
+	171, // 242: cadastre.fsm.v1.TLDPolicy.records:type_name -> cadastre.fsm.v1.OwnRecord
+	172, // 243: cadastre.fsm.v1.TLDPolicy.parking:type_name -> cadastre.fsm.v1.ParkingPolicy
+	124, // 244: cadastre.fsm.v1.WebhookSet.types:type_name -> cadastre.fsm.v1.EventTypes
+	123, // 245: cadastre.fsm.v1.WebhookSet.after:type_name -> cadastre.fsm.v1.EventPlace
+	282, // 246: cadastre.fsm.v1.WebhookProgress.reports:type_name -> cadastre.fsm.v1.WebhookProgress.Report
+	3,   // 247: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
+	283, // 248: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
+	135, // 249: cadastre.fsm.v1.DelegationWarning.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	135, // 250: cadastre.fsm.v1.DelegationReport.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	140, // 251: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
+	150, // 252: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	150, // 253: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
+	150, // 254: cadastre.fsm.v1.ZoneKeysAdopt.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	148, // 255: cadastre.fsm.v1.NumbersRaise.periods:type_name -> cadastre.fsm.v1.PeriodsHold
+	152, // 256: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
+	160, // 257: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
+	189, // 258: cadastre.fsm.v1.DSFollow.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	190, // 259: cadastre.fsm.v1.DSFollow.keys:type_name -> cadastre.fsm.v1.PublicKey
+	191, // 260: cadastre.fsm.v1.ServersFollow.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	174, // 261: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	175, // 262: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	175, // 263: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	177, // 264: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	176, // 265: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	223, // 266: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	237, // 267: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	163, // 268: cadastre.fsm.v1.ContactCreate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	86,  // 269: cadastre.fsm.v1.ContactCreate.checks:type_name -> cadastre.fsm.v1.CheckReport
+	181, // 270: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	175, // 271: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	175, // 272: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	177, // 273: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	176, // 274: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	223, // 275: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	237, // 276: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	237, // 277: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	237, // 278: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	163, // 279: cadastre.fsm.v1.ContactUpdate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	86,  // 280: cadastre.fsm.v1.ContactUpdate.checks:type_name -> cadastre.fsm.v1.CheckReport
+	182, // 281: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
+	221, // 282: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	237, // 283: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	221, // 284: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	237, // 285: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	237, // 286: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	237, // 287: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	190, // 288: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
+	188, // 289: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
+	177, // 290: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	189, // 291: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	190, // 292: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
+	196, // 293: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
+	221, // 294: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	237, // 295: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	191, // 296: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	253, // 297: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	255, // 298: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
+	257, // 299: cadastre.fsm.v1.DomainCreate.signed_mark:type_name -> cadastre.fsm.v1.SignedMark
+	188, // 300: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	188, // 301: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	177, // 302: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	189, // 303: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	190, // 304: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
+	189, // 305: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	190, // 306: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
+	221, // 307: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	237, // 308: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	237, // 309: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	237, // 310: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	191, // 311: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	196, // 312: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
+	196, // 313: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	199, // 314: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	199, // 315: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
+	199, // 316: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
+	199, // 317: cadastre.fsm.v1.DomainServerRestore.case:type_name -> cadastre.fsm.v1.Case
+	199, // 318: cadastre.fsm.v1.DomainServerRenew.case:type_name -> cadastre.fsm.v1.Case
+	206, // 319: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
+	207, // 320: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
+	199, // 321: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
+	189, // 322: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
+	199, // 323: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
+	200, // 324: cadastre.fsm.v1.PlanAction.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
+	205, // 325: cadastre.fsm.v1.PlanAction.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
+	80,  // 326: cadastre.fsm.v1.PlanAction.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
+	201, // 327: cadastre.fsm.v1.PlanAction.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
+	203, // 328: cadastre.fsm.v1.PlanAction.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
+	202, // 329: cadastre.fsm.v1.PlanAction.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
+	210, // 330: cadastre.fsm.v1.PlanAction.undo:type_name -> cadastre.fsm.v1.Undo
+	208, // 331: cadastre.fsm.v1.PlanAction.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
+	212, // 332: cadastre.fsm.v1.PlanItem.seen:type_name -> cadastre.fsm.v1.LogPlace
+	213, // 333: cadastre.fsm.v1.PlanItem.parts:type_name -> cadastre.fsm.v1.UndoPart
+	214, // 334: cadastre.fsm.v1.PlanItem.remarks:type_name -> cadastre.fsm.v1.PlanRemark
+	212, // 335: cadastre.fsm.v1.UndoPart.first:type_name -> cadastre.fsm.v1.LogPlace
+	212, // 336: cadastre.fsm.v1.UndoPart.last:type_name -> cadastre.fsm.v1.LogPlace
+	209, // 337: cadastre.fsm.v1.PlanAdd.action:type_name -> cadastre.fsm.v1.PlanAction
+	211, // 338: cadastre.fsm.v1.PlanAdd.items:type_name -> cadastre.fsm.v1.PlanItem
+	209, // 339: cadastre.fsm.v1.PlanStart.action:type_name -> cadastre.fsm.v1.PlanAction
+	199, // 340: cadastre.fsm.v1.PlanStart.case:type_name -> cadastre.fsm.v1.Case
+	199, // 341: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	199, // 342: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	224, // 343: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	196, // 344: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	224, // 345: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	236, // 346: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
+	238, // 347: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
+	174, // 348: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	175, // 349: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	175, // 350: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	239, // 351: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
+	239, // 352: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	239, // 353: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	238, // 354: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
+	238, // 355: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
+	181, // 356: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	175, // 357: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	175, // 358: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	199, // 359: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	224, // 360: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	245, // 361: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
+	190, // 362: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
+	247, // 363: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
+	248, // 364: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
+	247, // 365: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
+	249, // 366: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
+	246, // 367: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	246, // 368: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	253, // 369: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	4,   // 370: cadastre.fsm.v1.TmchLoad.step:type_name -> cadastre.fsm.v1.TmchLoad.Step
+	259, // 371: cadastre.fsm.v1.TmchLoad.put:type_name -> cadastre.fsm.v1.TmchEntry
+	121, // 372: cadastre.fsm.v1.TmchLoad.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	5,   // 373: cadastre.fsm.v1.LordnStep.step:type_name -> cadastre.fsm.v1.LordnStep.Step
+	284, // 374: cadastre.fsm.v1.LordnStep.results:type_name -> cadastre.fsm.v1.LordnStep.Result
+	121, // 375: cadastre.fsm.v1.LordnStep.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	192, // 376: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	256, // 377: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
+	253, // 378: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	193, // 379: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
+	253, // 380: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	275, // 381: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
+	271, // 382: cadastre.fsm.v1.ObjectImport.source:type_name -> cadastre.fsm.v1.FollowedSource
+	233, // 383: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
+	192, // 384: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	184, // 385: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
+	179, // 386: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
+	69,  // 387: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
+	278, // 388: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
+	279, // 389: cadastre.fsm.v1.ImportedObject.agreed_prices:type_name -> cadastre.fsm.v1.ImportedPrices
+	276, // 390: cadastre.fsm.v1.ImportedObject.checks:type_name -> cadastre.fsm.v1.ImportedCheck
+	277, // 391: cadastre.fsm.v1.ImportedObject.deadline:type_name -> cadastre.fsm.v1.ImportedDeadline
+	281, // 392: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
+	189, // 393: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	123, // 394: cadastre.fsm.v1.WebhookProgress.Report.revision:type_name -> cadastre.fsm.v1.EventPlace
+	123, // 395: cadastre.fsm.v1.WebhookProgress.Report.after:type_name -> cadastre.fsm.v1.EventPlace
+	128, // 396: cadastre.fsm.v1.WebhookProgress.Report.attempts:type_name -> cadastre.fsm.v1.WebhookAttempt
+	397, // [397:397] is the sub-list for method output_type
+	397, // [397:397] is the sub-list for method input_type
+	397, // [397:397] is the sub-list for extension type_name
+	397, // [397:397] is the sub-list for extension extendee
+	0,   // [0:397] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -28010,6 +28196,7 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_BillingDecide)(nil),
 		(*Command_BillingRequest)(nil),
 		(*Command_PortalRenew)(nil),
+		(*Command_CustomerJoin)(nil),
 		(*Command_CaseRelease)(nil),
 		(*Command_DomainServerRestore)(nil),
 		(*Command_DomainServerRenew)(nil),
@@ -28039,16 +28226,16 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_PortalDecide)(nil),
 		(*Command_ApplicationsDismiss)(nil),
 	}
-	file_fsm_fsmpb_command_proto_msgTypes[64].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[65].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[66].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[67].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[82].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[117].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[172].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[173].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[185].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[197].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[201].OneofWrappers = []any{
+	file_fsm_fsmpb_command_proto_msgTypes[69].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[84].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[119].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[174].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[175].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[187].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[199].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[203].OneofWrappers = []any{
 		(*PlanAction_DomainServerUpdate)(nil),
 		(*PlanAction_DomainServerSet)(nil),
 		(*PlanAction_DomainLock)(nil),
@@ -28058,19 +28245,19 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*PlanAction_Undo)(nil),
 		(*PlanAction_RegistrarMove)(nil),
 	}
-	file_fsm_fsmpb_command_proto_msgTypes[213].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[227].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[233].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[237].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[238].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[259].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[215].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[229].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[235].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[239].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[240].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[261].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   277,
+			NumMessages:   279,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

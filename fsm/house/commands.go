@@ -7,6 +7,7 @@ import (
 
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
 )
 
 // commands are the commands about the site for registrants.
@@ -68,5 +69,11 @@ var commands = map[protoreflect.Name]core.Row{
 		Target:  core.Named(func(c *fsmpb.BillingRequest) string { return cmp.Or(c.GetNames()...) }),
 		Second:  core.Never(core.ChangesNoObject),
 		Handler: core.Handle(checkBillingRequest, billingRequest),
+	},
+	"customer_join": {
+		Title: "Customers joined", Since: 8, From: core.FromOperator | core.ForFinance,
+		Target:  core.Named(targetOfJoin),
+		Second:  core.SecondPerson{Request: "Give another customer all that belongs to", Groups: core.Always(registry.ApproveMoney), Version: versionOfJoin},
+		Handler: core.Handle(checkCustomerJoin, customerJoin),
 	},
 }

@@ -40,8 +40,9 @@ func continueDirectInvoices(ctx *core.Context) bool {
 	if canIssue(ctx.Read()) {
 		for _, listed := range ctx.Tx().PaymentRequests(store.RequestsToInvoice, ctx.Bound(tickSalesLimit)) {
 			p, _ := ctx.Tx().PaymentRequest(listed.Reference) // the one before may have settled its debt
-			invoiceRequest(ctx, p)
-			settleDebts(ctx, p) // a recovered invoice may bring credit notes
+			if invoiceRequest(ctx, p); p.CustomerNumber == 0 {
+				settleDebts(ctx, p) // a recovered invoice may bring credit notes
+			}
 			ctx.Tx().PutPaymentRequest(p)
 		}
 	}
@@ -107,7 +108,7 @@ func keepInvoiceUntil(ctx *core.Context, p *registry.PaymentRequest) time.Time {
 // BuyerOf returns the present name and address of a request's customer. Without a contact or an application, only an id is left.
 func BuyerOf(tx *store.ReadTx, p *registry.PaymentRequest) registry.Party {
 	var postal registry.PostalInfo
-	if c := customerOf(tx, p); c != nil && len(c.Postal) > 0 {
+	if c := contactOf(tx, p); c != nil && len(c.Postal) > 0 {
 		postal = c.Postal[max(0, slices.IndexFunc(c.Postal, func(info registry.PostalInfo) bool { return info.Type == "loc" }))]
 	} else if application, found := tx.PortalRequest(p.Application); found && application.Holder != nil {
 		postal = application.Holder.Postal
@@ -118,8 +119,8 @@ func BuyerOf(tx *store.ReadTx, p *registry.PaymentRequest) registry.Party {
 	}
 }
 
-// customerOf returns the contact of a request, or nil. While a sale waits for its invoice, the last version of a deleted one counts too.
-func customerOf(tx *store.ReadTx, p *registry.PaymentRequest) (last *registry.Contact) {
+// contactOf returns the contact of a request, or nil. While a sale waits for its invoice, the last version of a deleted one counts too.
+func contactOf(tx *store.ReadTx, p *registry.PaymentRequest) (last *registry.Contact) {
 	if c, found := tx.Contact(p.Contact); found && c.ROID == p.Customer {
 		return c
 	}
@@ -132,31 +133,6 @@ func customerOf(tx *store.ReadTx, p *registry.PaymentRequest) (last *registry.Co
 		})
 	}
 	return last
-}
-
-// IsOfFormerPerson reports whether the contact had both another name and another e-mail address when the
-// request was paid. Its invoices and its credit are then not those of whoever is behind the contact now.
-func IsOfFormerPerson(tx *store.ReadTx, p *registry.PaymentRequest) (isFormer bool) {
-	c, found := tx.Contact(p.Contact)
-	if !found || c.ROID != p.Customer {
-		return false
-	}
-	paidAt, invoices := p.CreatedAt, tx.RequestInvoices(p.Reference)
-	if len(invoices) > 0 && invoices[0].Direct.Buyer.Name == BuyerOf(tx, p).Name || len(invoices) == 0 && p.Has(registry.ItemOpen) {
-		return false
-	}
-	// An invoice may have been paid with credit alone. A payment after it may be anybody's.
-	if rows := tx.RequestPayments(p.Reference); len(rows) > 0 && (len(invoices) == 0 || !rows[0].At.After(invoices[0].IssuedAt)) {
-		paidAt = rows[0].At
-	}
-	hasSameName := func(a, b registry.PostalInfo) bool { return a.Name == b.Name && a.Organization == b.Organization }
-	seen := 0
-	tx.VersionsBack(c.ROID, math.MaxUint64, 0, func(v *store.Version) bool {
-		seen++
-		isFormer = v.Deleted || seen == core.MaxLaterVersions || tx.AddressKey(v.Contact()) != tx.AddressKey(c) && !slices.EqualFunc(v.Contact().Postal, c.Postal, hasSameName)
-		return !isFormer && !v.At.Before(paidAt)
-	})
-	return isFormer
 }
 
 // adoptRecovered gives a sale that is repeated after a restore the invoice that it had before, with the
@@ -173,7 +149,7 @@ func adoptRecovered(ctx *core.Context, p *registry.PaymentRequest, sale *store.D
 		}
 	}
 	ctx.Tx().SetDirectSale(i, sale)
-	p.AddCreditNote(i.Gross().Minus(net).Minus(tax).Minor())
+	addRefund(ctx, p, i.Gross().Minus(net).Minus(tax))
 	return i
 }
 
@@ -244,7 +220,7 @@ func (Customers) Recover(ctx *core.Context, books *store.Books, invoice *store.I
 	}
 	billing.BookCreditNote(ctx, invoice, &store.LedgerRow{Request: invoice.Direct.Request})
 	if p, found := ctx.Tx().PaymentRequest(invoice.Direct.Request); found && isCorrection && corrected.Direct != nil && len(corrected.Direct.Items) > 0 {
-		p.AddCreditNote(invoice.Gross().Neg().Minor())
+		addRefund(ctx, p, invoice.Gross().Neg())
 		checkSoon(ctx, p)
 	}
 }
@@ -267,10 +243,10 @@ func (Customers) Credit(ctx *core.Context, books *store.Books, invoice, note *st
 	billing.Issue(ctx, books, ctx.Tx().SettingsInForce(), note)
 	ctx.Tx().PutBooks(books)
 	billing.BookCreditNote(ctx, note, row)
-	p.AddCreditNote(note.Gross().Neg().Minor())
+	addRefund(ctx, p, note.Gross().Neg())
 	p.KeepUntil = core.Later(p.KeepUntil, sale.KeepUntil)
 	checkSoon(ctx, p)
-	if !IsOfFormerPerson(ctx.Read(), p) {
+	if IsOfItsContact(ctx.Read(), p) {
 		tellCustomer(ctx, p, registry.NoticeReceipt, note.Number, "")
 	}
 	return nil

@@ -50,84 +50,70 @@ func runSales(ctx *core.Context) (endsTick bool) {
 		if ctx.HasWorked(ctx.Share(ctx.Bound(tickSalesLimit))) {
 			break
 		}
-		p, _ := ctx.Tx().PaymentRequest(reference) // the one before may have taken its credit
-		ctx.AddWork(len(p.Items))
-		if restorePaidInTime(ctx, p) {
-			continue // it stays due
+		switch p, found := ctx.Tx().PaymentRequest(reference); { // the one before may have changed it
+		case !found:
+		case p.CustomerNumber == 0:
+			hasSold = checkWithOwnMoney(ctx, p) || hasSold
+		case !p.CheckAt.After(ctx.Now()):
+			hasSold = settle(ctx, reference) || hasSold
 		}
-		hasSold = checkRequest(ctx, p) || hasSold
 	}
 	ctx.EndStep()
 	return hasSold || hasRequestToCheck(ctx.Read())
 }
 
-// checkRequest sells what is paid, closes what can no longer be bought, and tells the customer what
-// became of a payment. It reports whether it has sold anything.
-func checkRequest(ctx *core.Context, p *registry.PaymentRequest) (hasSold bool) {
-	wasOpen, isCovered := p.Has(registry.ItemOpen), StandingOf(ctx.Read(), p).IsCovered()
-	hasLapsed := !isCovered && !p.EndsAt.IsZero() && !p.EndsAt.After(ctx.Now())
-	for n := range p.Items {
-		switch item := &p.Items[n]; {
-		case item.State != registry.ItemOpen:
-		case hasLapsed || !isForSale(ctx.Read(), p, item):
-			item.State = registry.ItemVoid
-		case isCovered && !isSaleDelayed(ctx, p, item):
-			hasSold = sell(ctx, p, item) || hasSold
-		}
-	}
-	if lacking := money.Of(p.SpendableMinor()).Neg(); lacking.IsPositive() && (hasSold || !IsOfFormerPerson(ctx.Read(), p)) {
-		moveMoney(ctx, p, lacking, creditFor(ctx.Read(), p))
-	}
-	syncApplication(ctx, p)
-	invoiceRequest(ctx, p)
-	settleDebts(ctx, p)
-	isOpen, isPaid := p.Has(registry.ItemOpen), p.HasNewPayment
-	if wasOpen || isPaid {
-		p.KeepUntil = core.Later(p.KeepUntil, ctx.Now().AddDate(requestMemoryYears, 0, 0))
-	}
-	p.HasNewPayment = isPaid && isOpen && isCovered
-	if p.CheckAt = nextCheck(ctx, p, isCovered); !p.CheckAt.After(ctx.Now()) {
-		ctx.Tx().DeletePaymentRequest(p.Reference)
-		return hasSold
-	}
+// checkSoon writes a request, and has the next tick settle its account before anything else falls due.
+func checkSoon(ctx *core.Context, p *registry.PaymentRequest) {
+	p.CheckAt = ctx.Now()
+	ctx.StopClock()
 	ctx.Tx().PutPaymentRequest(p)
-	switch {
-	case isOpen && isPaid && !isCovered:
-		tellCustomer(ctx, p, registry.NoticePayment, p.Reference, commandPlace(ctx))
-	case p.BalanceMinor() < 0 && ctx.Now().Before(DebtDueAt(ctx.Read(), p)) && !IsOfFormerPerson(ctx.Read(), p):
-		tellCustomer(ctx, p, registry.NoticePayment, p.Reference, commandPlace(ctx))
-	case !isOpen && p.SpendableMinor() > 0:
-		if isUsed := offerCredit(ctx, p); !isUsed && (isPaid || wasOpen) {
-			tellCustomer(ctx, p, registry.NoticeCredit, p.Reference, commandPlace(ctx))
-			offerRestores(ctx, p)
+}
+
+// settle buys what the account of a request pays for, and then brings its requests up to date. If
+// that is too much for one tick, the request stays due. It reports whether it has sold anything.
+func settle(ctx *core.Context, reference string) (hasSold bool) {
+	for !ctx.HasWorked(ctx.Share(ctx.Bound(tickSalesLimit))) {
+		p, _ := ctx.Tx().PaymentRequest(reference)
+		requests := requestsOfAccount(ctx.Read(), p)
+		s := spend(ctx.Read(), requests)
+		ctx.AddWork(len(s.lines))
+		isReady := func(l *line) bool { return l.isBought && !isSaleDelayed(ctx, l.request, l.PaymentItem) }
+		at := slices.IndexFunc(s.lines, isReady)
+		if at < 0 {
+			updateRequests(ctx, s, requests)
+			break
 		}
+		next := s.lines[at].request
+		hasSold = sellAll(ctx, next, slices.DeleteFunc(s.of[next.Reference], func(l *line) bool { return !isReady(l) })) || hasSold
 	}
 	return hasSold
 }
 
-// nextCheck returns when a request needs another look. One for which that is not in the future is done with.
-func nextCheck(ctx *core.Context, p *registry.PaymentRequest, isCovered bool) time.Time {
-	switch isOpen := p.Has(registry.ItemOpen); {
-	case isOpen && isCovered:
-		return ctx.Now().Add(saleRetryInterval)
-	case isOpen && !p.EndsAt.IsZero():
-		return core.Earlier(p.EndsAt, ctx.Now().Add(requestCheckInterval))
-	case isOpen, p.BalanceMinor() != 0, p.Has(registry.ItemInReview), p.AwaitsInvoice():
-		return ctx.Now().Add(requestCheckInterval)
-	default:
-		return p.KeepUntil
+// sellAll buys lines of one request from its customer's account, and puts them on one invoice. A renewal
+// or restore that the rules refuse stays open, and is tried again when its name changes.
+func sellAll(ctx *core.Context, p *registry.PaymentRequest, lines []*line) (hasSold bool) {
+	if !p.AwaitsInvoice() && !p.Has(registry.ItemInReview) {
+		p.Tax = registry.Tax{}
 	}
-}
-
-// offerRestores tells a customer who has paid too late what the deleted names cost now.
-func offerRestores(ctx *core.Context, p *registry.PaymentRequest) {
-	for _, item := range p.Items {
-		d, found := ctx.Tx().Domain(item.Name)
-		isDeleted := found && item.Refusal == 0 && d.ROID == item.ROID && d.Phase == registry.PhaseRedemption
-		if isDeleted && !slices.ContainsFunc(RequestsOfName(ctx.Read(), d), hasOwnMoney) {
-			remindCustomer(ctx, d.Name)
+	var spent money.Amount
+	for _, l := range lines {
+		if sell(ctx, p, l.PaymentItem) {
+			spent, hasSold = spent.Plus(l.price()), true
+		} else if l.Operation == registry.OperationCreate {
+			l.State = registry.ItemVoid
 		}
 	}
+	post(ctx, p, store.LedgerCustomerSale, store.CreditAccount, spent.Neg())
+	syncApplication(ctx, p, isToBePaidBack(ctx.Read(), p))
+	invoiceRequest(ctx, p)
+	checkSoon(ctx, p)
+	return hasSold
+}
+
+// isToBePaidBack reports whether a request's customer has money that she cannot spend.
+func isToBePaidBack(tx *store.ReadTx, p *registry.PaymentRequest) bool {
+	has := tx.MoneyOf(p)
+	return has.Refund.IsPositive() || has.Credit.IsPositive() && len(tx.CustomerLinks(p.CustomerNumber, 1)) == 0
 }
 
 // isSaleDelayed reports whether a paid item has to wait for something that ends without the customer.
@@ -135,26 +121,11 @@ func isSaleDelayed(ctx *core.Context, p *registry.PaymentRequest, item *registry
 	house, _ := ctx.Tx().Registrar(p.Registrar) // isForSale has found it
 	d, isRegistered := ctx.Tx().Domain(item.Name)
 	return house.State != registry.RegistrarActive || ctx.Tx().IsFrozen(item.Name.Parent()) ||
-		isRegistered && (d.Transfer.IsPending() || ctx.HasVersion(d.ROID) || givesWay(ctx, p, item))
-}
-
-// givesWay reports whether an item is left to another request for its name: one that has its own money while p
-// needs credit, or that has it for the same at a lower price. A restore also leaves a new payment the time to order that.
-func givesWay(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
-	needsCredit := !hasOwnMoney(p)
-	isNew := func(source *registry.PaymentRequest) bool { return source.HasNewPayment }
-	if needsCredit && item.Operation == registry.OperationRestore && slices.ContainsFunc(creditFor(ctx.Read(), p), isNew) {
-		return true
-	}
-	return slices.ContainsFunc(ctx.Tx().PaymentRequests(store.RequestsFor(item.ROID), maxPastRequests), func(other *registry.PaymentRequest) bool {
-		return other.Reference != p.Reference && hasOwnMoney(other) && slices.ContainsFunc(other.Items, func(i registry.PaymentItem) bool {
-			return i.ROID == item.ROID && isForSale(ctx.Read(), other, &i) && (needsCredit || i.Years == item.Years && money.Of(i.GrossMinor).Less(money.Of(item.GrossMinor)))
-		})
-	})
+		isRegistered && (d.Transfer.IsPending() || ctx.HasVersion(d.ROID))
 }
 
 // sell has the house registrar order an item at the price that was paid, under all rules for
-// registrars. It reports whether they allowed it; if not, the item is void and nothing else has changed.
+// registrars. It reports whether they allowed it; if not, nothing has changed but its Refusal.
 func sell(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
 	if p.Tax.Category == "" {
 		p.Tax = retailTax(ctx.Read(), p.Registrar)
@@ -178,27 +149,18 @@ func sell(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentI
 	err := ctx.Tx().Try(func() error { return orderItem(ctx, p, item, paid) })
 	ctx.Tx().SetCause(cause)
 	if err != nil {
-		item.State, item.Refusal = registry.ItemVoid, registry.Code(core.Refusal(err).GetCode())
+		item.Refusal = registry.Code(core.Refusal(err).GetCode())
 		return false
 	}
 	d, _ := ctx.Tx().Domain(item.Name)
 	if item.State, item.NetMinor = registry.ItemDone, net.Minor(); core.IsUngranted(d) {
 		item.State = registry.ItemInReview
 	}
-	for _, other := range ctx.Tx().PaymentRequests(store.RequestsFor(item.ROID), maxRequestsOfName) {
-		if other.Reference != p.Reference && other.CheckAt.After(ctx.Now()) {
-			ctx.AddWork(len(other.Items))
-			checkSoon(ctx, other)
-		}
-	}
-	if item.Operation == registry.OperationRestore && !d.ExpiresAt.After(ctx.Now()) {
-		remindCustomer(ctx, d.Name)
-	}
 	return true
 }
 
 func orderItem(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentItem, paid *core.Paid) error {
-	if item.Operation == registry.OperationCreate {
+	if p.Application != "" {
 		application, _ := ctx.Tx().PortalRequest(p.Application) // isForSale has found it
 		contact, _, err := registerApplied(ctx, application, registry.Agent{}, paid)
 		if err == nil {
@@ -208,6 +170,10 @@ func orderItem(ctx *core.Context, p *registry.PaymentRequest, item *registry.Pay
 	}
 	house, _ := ctx.Tx().Registrar(p.Registrar)
 	defer ctx.ActForHouse(house, registry.Agent{})()
+	if item.Operation == registry.OperationCreate {
+		_, err := registerFor(ctx, p.Contact, item.Name, item.Years, "", paid)
+		return err
+	}
 	name, fee := string(item.Name), &fsmpb.Fee{AmountMinor: paid.Net.Minor()}
 	if item.Operation == registry.OperationRenew {
 		_, err := ctx.Order(&fsmpb.Command{Body: &fsmpb.Command_DomainRenew{DomainRenew: &fsmpb.DomainRenew{
@@ -228,13 +194,13 @@ func orderItem(ctx *core.Context, p *registry.PaymentRequest, item *registry.Pay
 }
 
 // syncApplication keeps an application and its request in step. An approved one gives the request
-// its customer. One that was paid in vain waits for staff, so that the applicant's address is kept until the money is back.
-func syncApplication(ctx *core.Context, p *registry.PaymentRequest) {
+// its contact. One that was paid in vain waits for staff, so that the applicant's address is kept until the money is back.
+func syncApplication(ctx *core.Context, p *registry.PaymentRequest, hasMoney bool) {
 	application, found := ctx.Tx().PortalRequest(p.Application)
 	if !found || application.Payment != p.Reference || p.Has(registry.ItemOpen) {
 		return
 	}
-	switch state, hasMoney := application.State, p.BalanceMinor() > 0; {
+	switch state := application.State; {
 	case state == registry.RequestApproved:
 		if c, found := ctx.Tx().Contact(application.Contact); found && p.Customer == "" {
 			p.Contact, p.Customer = c.ID, c.ROID
@@ -264,10 +230,14 @@ func endReviewOfSale(ctx *core.Context, d *registry.Domain, isGranted bool) {
 	if !found {
 		return
 	}
-	if at := slices.IndexFunc(p.Items, func(i registry.PaymentItem) bool { return i.State == registry.ItemInReview }); at >= 0 {
+	if at := slices.IndexFunc(p.Items, func(i registry.PaymentItem) bool { return i.State == registry.ItemInReview && i.Name == d.Name }); at >= 0 {
 		if p.Items[at].State = registry.ItemDone; !isGranted {
 			p.Items[at].State, p.Items[at].NetMinor = registry.ItemVoid, 0
-			p.RefundMinor = max(0, p.BalanceMinor())
+			if p.CustomerNumber == 0 {
+				p.RefundMinor = max(0, p.BalanceMinor())
+			} else {
+				addRefund(ctx, p, money.Of(p.Items[at].GrossMinor))
+			}
 		}
 		checkSoon(ctx, p)
 	}
@@ -277,9 +247,15 @@ func endReviewOfSale(ctx *core.Context, d *registry.Domain, isGranted bool) {
 func requireNothingPaidFor(ctx *core.Context, tld *registry.TLD) error {
 	isInside := func(item registry.PaymentItem) bool { return item.Name.Parent() == tld.Name }
 	for _, p := range ctx.Tx().PaymentRequests(store.RequestsWithMoney, core.MaxAffected) {
-		if s := StandingOf(ctx.Read(), p); s.IsCovered() && slices.ContainsFunc(s.Items, isInside) {
+		var paid []*line
+		if p.CustomerNumber != 0 {
+			paid = slices.DeleteFunc(spendingFor(ctx.Read(), p).lines, func(l *line) bool { return !l.isBought || !isInside(*l.PaymentItem) })
+		} else if s := StandingOf(ctx.Read(), p); s.IsCovered() && slices.ContainsFunc(s.Items, isInside) {
+			paid = []*line{{request: p}}
+		}
+		if len(paid) > 0 {
 			return core.Refuse(registry.CodeAssociationForbids, "tld", string(tld.Name),
-				"the payment request %s is paid and not carried out: end the freeze until it is, then write a new deposit", p.Reference)
+				"the payment request %s is paid and not carried out: end the freeze until it is, then write a new deposit", paid[0].request.Reference)
 		}
 	}
 	return nil

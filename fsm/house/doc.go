@@ -2,19 +2,22 @@
 //
 // It owns two things. The files named portal and site are the site for registrants: logins,
 // applications, handovers, and what each contact may order. The files named direct are sales to
-// those customers: payment requests, their money, and their invoices. Whatever a customer gets is
-// an order of the house registrar, so all rules for registrars apply to it.
+// those customers. Whatever a customer gets is an order of the house registrar, so all rules for
+// registrars apply to it.
 //
-// A payment comes before any expiry. Booking a customer's money only marks her request
-// (direct_payment.go). A job then orders what is paid, in batches and before anything else falls
-// due (direct_sale.go), so a crash or a restore between the two loses nothing. direct_deadline.go
-// keeps a name that her money covers, or for which she was not asked in time, and
-// direct_paid_in_time.go restores one whose money was booked late.
+//   - A customer is stored, and each contact belongs to one (direct_customer.go).
+//   - A request lists names and prices (direct_request.go), and each name that is due has one
+//     (direct_ask.go).
+//   - A payment goes to her account and marks names as wanted (direct_account.go). One function
+//     decides what the account buys (direct_spend.go).
+//   - A job orders that, in batches and before anything else falls due (direct_sale.go), so a crash
+//     or a restore after a payment loses nothing. The invoice follows (direct_invoice.go).
+//   - An unpaid name goes only when the books show that it is unpaid (direct_deadline.go).
 //
 // It uses most hooks, which subject.go lists with its jobs. KeepName decides at a name's deadline,
 // and ContactOrder what a contact may do. TLDChanging and RegistrarChanging refuse what would leave
 // a sale without its invoice or its name. It imports billing, mail and privacy, and [Customers]
 // does for them what they cannot know.
 //
-// Start with portal_request.go for the site, and direct_request.go for sales.
+// Start with portal_request.go for the site, and direct_spend.go for sales.
 package house

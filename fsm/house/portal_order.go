@@ -2,6 +2,7 @@ package house
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -73,13 +74,16 @@ const siteContactPrefix = "w"
 // holderContact returns the house registrar's contact for who has followed the link of a request.
 // It creates one unless an equal one exists.
 func holderContact(ctx *core.Context, request *registry.PortalRequest, h *registry.Holder, paid *core.Paid) (id registry.ContactID, err error) {
-	seen := 0
+	seen, payer := 0, uint64(0)
+	if p, found := ctx.Tx().PaymentRequest(request.Payment); found {
+		payer = p.CustomerNumber
+	}
 	ctx.Tx().EachContactWithAddress(ctx.Tx().AddressKeyOf(request.Address), func(c *registry.Contact) bool {
 		if seen++; ctx.HasCodeAtHouse(c) {
 			return seen < maxReusableContacts
 		}
 		isSame := c.Voice == h.Voice && c.Kind == h.Kind && c.Identity == h.Identity && len(c.Postal) == 1 && samePostal(&c.Postal[0], &h.Postal)
-		if isSame && core.ActsFor(c, ctx.RegistrarID()) {
+		if isSame && core.ActsFor(c, ctx.RegistrarID()) && (payer == 0 || ctx.Tx().CustomerOf(c.ID) == payer) {
 			id = c.ID
 		}
 		return id == "" && seen < maxReusableContacts
@@ -106,11 +110,10 @@ func samePostal(a, b *registry.PostalInfo) bool {
 		a.City == b.City && a.StateProvince == b.StateProvince && a.PostalCode == b.PostalCode && a.CountryCode == b.CountryCode
 }
 
-// registerApplied registers the name of an application. The applicant gets every role that the TLD requires.
+// registerApplied registers the name of an application.
 func registerApplied(ctx *core.Context, request *registry.PortalRequest, agent registry.Agent, paid *core.Paid) (registry.ContactID, *fsmpb.Result, error) {
 	house, hasHouse := ctx.Tx().HouseRegistrar()
-	tld, hasTLD := ctx.Tx().TLDOf(request.Name)
-	if !hasHouse || !hasTLD {
+	if _, hasTLD := ctx.Tx().TLDOf(request.Name); !hasHouse || !hasTLD {
 		return "", nil, core.Refuse(registry.CodeParameterPolicy, "name", string(request.Name), "the registry has no house registrar, or does not have the name's TLD")
 	}
 	if err := core.RequireUnchanged(ctx.Read(), request.Bindings); err != nil {
@@ -121,12 +124,21 @@ func registerApplied(ctx *core.Context, request *registry.PortalRequest, agent r
 	if err != nil {
 		return "", nil, err
 	}
-	years, err := policy.PeriodYears(tld, request.Years)
+	result, err := registerFor(ctx, contact, request.Name, request.Years, request.ID, paid)
+	return contact, result, err
+}
+
+// registerFor has the acting registrar register a name in one of the registry's TLDs. The contact gets
+// every role that the TLD requires. application is "" if there is none.
+func registerFor(ctx *core.Context, contact registry.ContactID, name registry.DomainName, period uint32, application string, paid *core.Paid) (*fsmpb.Result, error) {
+	tld, _ := ctx.Tx().TLDOf(name)
+	years, err := policy.PeriodYears(tld, period)
 	if err != nil {
-		return "", nil, err
+		return nil, err
 	}
 	create := &fsmpb.DomainCreate{
-		Name: string(request.Name), Roid: request.ID, PeriodYears: years, Registrant: string(contact), Fee: &fsmpb.Fee{AmountMinor: HousePrice(ctx.Read(), tld, house.ID, request.Name, years).Minor()},
+		Name: string(name), Roid: cmp.Or(application, "0"), PeriodYears: years, Registrant: string(contact),
+		Fee: &fsmpb.Fee{AmountMinor: HousePrice(ctx.Read(), tld, ctx.RegistrarID(), name, years).Minor()},
 	}
 	if paid != nil {
 		create.Fee.AmountMinor = paid.Net.Minor()
@@ -136,8 +148,7 @@ func registerApplied(ctx *core.Context, request *registry.PortalRequest, agent r
 			create.Contacts = append(create.Contacts, &fsmpb.DomainContact{Role: role, Id: string(contact)})
 		}
 	}
-	result, err := ctx.Order(&fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: create}}, paid)
-	return contact, result, err
+	return ctx.Order(&fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: create}}, paid)
 }
 
 // completeApplication tries the registration and drops it again, so that nobody pays for a name

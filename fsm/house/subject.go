@@ -12,6 +12,11 @@ func Subject() core.Subject {
 		Commands: commands,
 		Jobs: []core.Job{
 			{
+				Name: "carry_over", Title: "moving the money of direct customers to their accounts after an upgrade",
+				After: "thaw", Since: registry.LevelCustomers, Tasks: core.Tasks(store.TaskCarryOver), PrecedesDue: true, InEveryPart: true,
+				Run: core.Exclusive(continueCarryOver),
+			},
+			{
 				Name: "direct_sales", Title: "carrying out the orders that direct customers have paid for",
 				After: "thaw", Since: registry.LevelDirectSales, Pending: hasRequestToCheck, PrecedesDue: true, InEveryPart: true,
 				Run: core.Exclusive(runSales),
@@ -25,6 +30,11 @@ func Subject() core.Subject {
 				After: "deadline_index", Since: registry.LevelDirectSales, Pending: hasInvoiceWork, Run: core.Batch(continueDirectInvoices),
 			},
 			{
+				Name: "due_names", Title: "making payment requests for the names that are due",
+				After: "contact_address_index", Since: registry.LevelCustomers, Tasks: core.Tasks(store.TaskDueNames), Pending: isDueNamesScanDue,
+				Run: core.Batch(continueDueNamesScan),
+			},
+			{
 				Name: "details_reminders", Title: "asking holders to check their data",
 				After: "contact_address_index", Since: registry.LevelDetailsReminders, Tasks: core.Tasks(store.TaskDetailsReminders), Pending: areDetailsRemindersDue,
 				Run: core.Step(continueDetailsReminders),
@@ -36,9 +46,11 @@ func Subject() core.Subject {
 		},
 		Hooks: core.Hooks{
 			TLDChanging:       checkTLDChange,
-			TLDChanged:        beginDetailsReminders,
+			TLDChanged:        onTLDChanged,
 			RegistrarChanging: requireDirectSalesClosed,
 			DomainChanged:     onDomainChanged,
+			ContactWritten:    linkContact,
+			LevelRaised:       beginCarryOver,
 			ReviewEnded:       endReview,
 			OfferEnded:        tellOfVoidOffer,
 			Restored:          endAccess,
@@ -55,13 +67,9 @@ func checkTLDChange(ctx *core.Context, old, next *registry.TLD) error {
 	return requireBooksForDirect(ctx, old, next)
 }
 
-func onDomainChanged(ctx *core.Context, old, next *registry.Domain, on core.Occasion) {
-	switch on {
-	case core.OnPaidRestore: // sell does what is needed
-	case core.OnTLDRemoval:
-		checkRequestsOfName(ctx, old)
-	default:
-		askForChangedName(ctx, old, next)
+func onTLDChanged(ctx *core.Context, old, next *registry.TLD) {
+	if beginDetailsReminders(ctx, old, next); ctx.Has(registry.LevelCustomers) && next != nil && next.Policy.DirectEnabled {
+		lookForDueNames(ctx)
 	}
 }
 

@@ -71,7 +71,7 @@ func (w *world) checkBankPayments(tx *store.ReadTx) {
 	seen, booked := map[int64]bool{}, map[int64]bool{}
 	references := map[string]bool{}
 	tx.BankPaymentsAfter(0, false, func(p *store.BankPayment) bool {
-		if (p.Payer != "") != (p.State == store.BankWaiting) {
+		if (p.Payer != "") != (p.State == store.BankWaiting && !p.IsByHand) {
 			w.books.fail(bankPayments, "", "the payer of %+v is kept wrongly", *p)
 		}
 		if strings.HasPrefix(p.Reference, "customer-") { // these share their amounts, and each has a reference of its own

@@ -115,6 +115,9 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 	moved, paid, charged := map[accountOfMonth]int64{}, map[accountOfMonth]int64{}, map[accountOfMonth]int64{}
 	onDocument, references := map[string]int64{}, map[string]bool{}
 	tx.LedgerAfter(0, func(row *store.LedgerRow) bool {
+		if row.IsOfCustomer() {
+			return true
+		}
 		id, _ := row.Registrar()
 		k, change := accountOfMonth{id, row.Currency, tx.Calendar().MonthOf(row.At)}, row.Amount.Minor()
 		if row.From == store.RegistrarAccount(id) {

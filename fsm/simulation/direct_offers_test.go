@@ -1,6 +1,7 @@
 package simulation_test
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -59,6 +60,11 @@ func (b *books) newRequests(e *event) {
 		isOfStaff, isKnown := b.requests[p.Reference]
 		b.requests[p.Reference] = isOfStaff || e.does == "billing_request" && e.result.GetPaymentRequest() == p.Reference
 		for _, item := range p.Items {
+			if !isKnown && item.ROID == "" && p.Application == "" {
+				sale := purchase{"create", item.Name, p.Registrar, item.Years, e.is.listed(item.Name) != nil, e.is.now, registry.Times(e.is.priceOfNew(item.Name).create, int64(item.Years))}
+				sale.minor = e.is.promoted(sale)
+				b.require(e, item.GrossMinor == e.retailPrice(sale), prices, "a customer is asked %d for %s, which costs %d", item.GrossMinor, item.Name, e.retailPrice(sale))
+			}
 			if d := e.is.domain(item.Name); !isKnown && d != nil && d.ROID == item.ROID {
 				b.newOffer(e, d, retailOffer{item, p.Customer, p.CreatedAt})
 				if e.verb == "tick" && slices.ContainsFunc(fsmhouse.RequestsOfName(e.tx, d), func(o *registry.PaymentRequest) bool { return b.requests[o.Reference] }) {
@@ -70,7 +76,7 @@ func (b *books) newRequests(e *event) {
 	})
 }
 
-// newOffer lets time repeat an earlier price for the same term, and leave out the fee for restoring a name that has lapsed.
+// newOffer wants the price of the policy. Below registry.LevelCustomers, it lets time repeat an earlier price for the same term, and leave out the fee for restoring a name that has lapsed.
 func (b *books) newOffer(e *event, d *registry.Domain, o retailOffer) {
 	r := b.names[d.ROID]
 	var fee, renewal int64
@@ -83,7 +89,7 @@ func (b *books) newOffer(e *event, d *registry.Domain, o retailOffer) {
 	isRepeated := slices.ContainsFunc(r.offers, func(old retailOffer) bool {
 		return old.customer == o.customer && old.ExpiresAt.Equal(o.ExpiresAt) && old.Years == o.Years && old.GrossMinor == o.GrossMinor
 	})
-	isRight := o.GrossMinor == registry.Sum(fee, renewal) || e.verb == "tick" && (isRepeated || r.hasLapsed && o.GrossMinor == renewal)
+	isRight := o.GrossMinor == registry.Sum(fee, renewal) || e.verb == "tick" && e.tx.FeatureLevel() < registry.LevelCustomers && (isRepeated || r.hasLapsed && o.GrossMinor == renewal)
 	b.require(e, isRight, prices, "a customer is asked %d to %s %s, which costs %d", o.GrossMinor, o.Operation, d.Name, registry.Sum(fee, renewal))
 	r.offers = append(r.offers, o)
 }
@@ -92,6 +98,10 @@ func (b *books) newOffer(e *event, d *registry.Domain, o retailOffer) {
 func (b *books) lapsed(e *event, d *registry.Domain) {
 	holder, found := e.tx.Contact(d.Registrant)
 	if !found || !e.is.registrar(d.Sponsor).House {
+		return
+	}
+	if e.tx.FeatureLevel() >= registry.LevelCustomers {
+		b.lapsedAfterWaiting(e, d)
 		return
 	}
 	isFor := func(i registry.PaymentItem) bool {
@@ -123,4 +133,34 @@ func (b *books) lapsed(e *event, d *registry.Domain) {
 		allowed("refused renewal from credit", refusals >= 7)
 	price := b.retailDue(e, d, "renew", e.is.policyOf(d.Name).MinPeriodYears, e.is.now)
 	b.require(e, isBarred || registry.IsLess(unspent, registry.Most(1, price)), directSales, "%s costs %d and was deleted, although its holder has %d", d.Name, price, unspent)
+}
+
+// lapsedAfterWaiting is lapsed for a customer with an account. It also requires that the books had their say.
+func (b *books) lapsedAfterWaiting(e *event, d *registry.Domain) {
+	if !e.isBilled(d) {
+		return
+	}
+	customer, currency := e.tx.CustomerOf(d.Registrant), e.is.policyOf(d.Name).Currency
+	free := e.tx.AccountBalance(store.CreditAccount(customer), currency).Minor()
+	var price int64
+	var isWarned, wasTried bool
+	for _, p := range e.tx.PaymentRequests(store.RequestsOfCustomer(customer), math.MaxInt) {
+		for _, i := range p.Items {
+			switch {
+			case i.State != registry.ItemOpen || p.Currency != currency:
+			case i.ROID != d.ROID && i.Want != registry.WantUnknown:
+				free = registry.Sum(free, -i.GrossMinor)
+			case i.ROID == d.ROID && i.Operation == registry.OperationRenew && i.ExpiresAt.Equal(d.ExpiresAt) && p.EndsAt.IsZero():
+				price, isWarned, wasTried = i.GrossMinor, !p.AskedAt.AddDate(0, 0, 7).After(e.is.now), i.DaysWaited == 14 && i.Want != registry.WantUnknown
+			}
+		}
+	}
+	b.require(e, isWarned, directSales, "%s was deleted, and its holder was not asked a week before", d.Name)
+	b.require(e, registry.IsLess(free, price) || allowed("refused renewal from credit", wasTried), directSales,
+		"%s costs %d and was deleted, although its holder has %d", d.Name, price, free)
+	over := -b.names[d.ROID].periods[toRenew].left
+	isKnown := slices.ContainsFunc(e.tx.AllBankBalances(), func(day store.BankBalances) bool {
+		return day.Currency == currency && day.Day.After(e.tx.Calendar().Day(e.is.now.Add(-over)))
+	})
+	b.require(e, isKnown || over >= 14*day, directSales, "%s was deleted %v after its deadline, and no statement reaches past that", d.Name, over)
 }

@@ -14,6 +14,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	fsmhouse "cadastre/fsm/house"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -33,6 +34,14 @@ func directGenerators() []generator {
 		}},
 		{"billing_book", directFeature, 8, finance, (*dice).customerBooking},
 		{"billing_import", directFeature, 3, finance, (*dice).customerStatement},
+		{"customer_join", directFeature, 1, finance, func(g *dice) proto.Message {
+			from, _ := g.somePayment()
+			into, _ := g.somePayment()
+			if from == nil || into == nil {
+				return nil
+			}
+			return &fsmpb.CustomerJoin{From: from.CustomerNumber, Into: into.CustomerNumber}
+		}},
 	}
 }
 
@@ -72,6 +81,9 @@ func (g *dice) billingRequest() proto.Message {
 				plan(&fsmpb.BillingRequest{Names: []string{string(d.Name)}}, "billing_request")
 				return nil
 			}
+			if g.level >= registry.LevelCustomers && g.oneIn(8) {
+				return &fsmpb.BillingRequest{Names: []string{g.unique("sold") + "." + string(d.TLD)}, Registrant: string(d.Registrant)}
+			}
 			return g.renewalFor(d.Registrant)
 		}
 		g.following = []string{"portal_request", "portal_request", "portal_request", "portal_confirm"}
@@ -107,13 +119,14 @@ func (g *dice) customerBooking() proto.Message {
 	}
 	c := &fsmpb.BillingBook{Registrar: p.Reference, Kind: billing.BookPayment, AmountMinor: minor, Reference: g.unique("card-"), Text: "why"}
 	g.w.view(func(tx *store.ReadTx) {
+		balance := fsmhouse.StandingOf(tx, p).Balance
 		switch row, invoice := pick(g, tx.RequestPayments(p.Reference)...), pick(g, tx.RequestInvoices(p.Reference)...); {
 		case row != nil && g.oneIn(6):
 			c.Kind, c.AmountMinor, c.Undoes = billing.BookReversal, 0, row.Number
 		case invoice != nil && g.oneIn(3):
 			c.Kind, c.AmountMinor, c.Invoice = billing.BookCredit, pick(g, 0, g.fine(33)), invoice.Number
-		case p.BalanceMinor() > 0 && g.oneIn(3):
-			c.AmountMinor = registry.Sum(-p.BalanceMinor(), -pick[int64](g, 0, 0, 1))
+		case balance.IsPositive() && g.oneIn(3):
+			c.AmountMinor = registry.Sum(balance.Neg().Minor(), -pick[int64](g, 0, 0, 1))
 		}
 	})
 	return c
@@ -132,6 +145,12 @@ func (g *dice) customerStatement() proto.Message {
 	}
 	if len(c.GetPayments()) == 0 {
 		return nil
+	}
+	if other, _ := g.somePayment(); g.oneIn(4) && other != nil && other.Reference != c.GetPayments()[0].GetCreditorReferences()[0] {
+		c.Payments[0].CreditorReferences = append(c.Payments[0].CreditorReferences, other.Reference)
+	}
+	if g.oneIn(2) {
+		c.Days = []*fsmpb.BankDay{{Currency: c.GetPayments()[0].GetCurrency(), Day: g.now.AddDate(0, 0, 1).Format(time.DateOnly)}}
 	}
 	if g.oneIn(3) {
 		g.planned = append(g.planned, command(operator(root), c, "billing_import"))
@@ -159,8 +178,12 @@ func (b *books) directSales(e *event) {
 		cameAlong := allowed("renewal moves with a variant", old != nil && old.Sponsor != d.Sponsor && old.ExpiresAt.Equal(d.ExpiresAt))
 		b.require(e, row.Kind != store.LedgerAutoRen || !e.isBilled(d) || cameAlong, directSales, "%s was renewed although nobody paid", d.Name)
 		if p, found := e.tx.PaymentRequest(row.Request); found && e.verb == "tick" {
-			b.require(e, p.SpendableMinor() >= 0, directSales, "%s was sold, and %d are missing", d.Name, -p.SpendableMinor())
-			b.require(e, d.Registrant == p.Contact && d.Sponsor == p.Registrar, directSales, "%s has paid for %s of %s", p.Contact, d.Name, d.Registrant)
+			left, isHers := e.tx.MoneyOf(p).Credit.Minor(), e.tx.CustomerOf(d.Registrant) == p.CustomerNumber
+			if p.CustomerNumber == 0 {
+				left, isHers = p.SpendableMinor(), d.Registrant == p.Contact
+			}
+			b.require(e, left >= 0 || row.Amount.IsZero(), directSales, "%s was sold, and %d are missing", d.Name, -left)
+			b.require(e, isHers && d.Sponsor == p.Registrar, directSales, "%s has paid for %s of %s", p.Contact, d.Name, d.Registrant)
 			b.lastSale = sale{e.result.GetIndex(), p.Reference, d.Name}
 		}
 	}
@@ -183,7 +206,7 @@ func (b *books) directSales(e *event) {
 }
 
 // checkCustomersMoney requires, from the ledger and the documents alone, that what customers have paid
-// is on an invoice, waits for one or for a review, or is the balance of a request.
+// is on an invoice, waits for one or for a review, or is in their accounts.
 func (w *world) checkCustomersMoney(tx *store.ReadTx) {
 	left, charged, isSold := map[string]int64{}, map[string]int64{}, map[string]bool{}
 	tx.LedgerAfter(0, func(row *store.LedgerRow) bool {
@@ -206,8 +229,15 @@ func (w *world) checkCustomersMoney(tx *store.ReadTx) {
 		}
 		return true
 	})
+	tx.EachBalance(func(account store.Account, currency string, amount money.Amount) {
+		if account.IsOfCustomer() {
+			left[currency] = registry.Sum(left[currency], amount.Neg().Minor())
+		}
+	})
 	tx.EachPaymentRequest(store.RequestsToCheck, func(p *registry.PaymentRequest) bool {
-		left[p.Currency] = registry.Sum(left[p.Currency], -p.BalanceMinor())
+		if p.CustomerNumber == 0 {
+			left[p.Currency] = registry.Sum(left[p.Currency], -p.BalanceMinor())
+		}
 		for _, item := range p.Items {
 			if d, found := tx.Domain(item.Name); item.State == registry.ItemInReview && found && d.Pending != nil {
 				left[p.Currency] = registry.Sum(left[p.Currency], -item.GrossMinor)

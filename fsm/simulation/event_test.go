@@ -130,7 +130,9 @@ func (w *world) observe(tx *store.ReadTx, e *event) {
 	e.contacts = changesOf(e.was.contacts, next.contacts, func(c *registry.Contact) registry.ROID { return c.ROID })
 	e.findEffects()
 	for row, found := tx.LedgerRow(tx.LedgerNumberAfter(w.lastRow)); found; row, found = tx.LedgerRow(tx.LedgerNumberAfter(w.lastRow)) {
-		e.rows, w.lastRow = append(e.rows, *row), row.Number
+		if w.lastRow = row.Number; !row.IsOfCustomer() { // checkCustomersMoney sees to those
+			e.rows = append(e.rows, *row)
+		}
 	}
 	if len(e.objects) > 0 && e.command.GetActor().GetKind() != fsmpb.ActorKind_ACTOR_KIND_REGISTRAR {
 		w.readMessages(tx, e)

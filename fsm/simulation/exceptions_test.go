@@ -262,7 +262,7 @@ var exceptions = []exception{
 	{
 		name:   "paid name waits for its registrar",
 		reason: "A name that is paid for is kept while the house registrar cannot order its renewal.",
-		page:   "staff/direct-billing", sentence: "It is tried every ten minutes, and the name is not deleted meanwhile.",
+		page:   "staff/direct-billing", sentence: "is tried every ten minutes, and keeps its name meanwhile",
 	},
 	{
 		name:   "period waits for staff",
@@ -277,7 +277,12 @@ var exceptions = []exception{
 	{
 		name:   "customer is asked after a wait",
 		reason: "A direct customer is asked only when the wait is over, and then has a week to pay.",
-		page:   "staff/direct-billing", sentence: "Its holder has had a request for at least 7 days.",
+		page:   "staff/direct-billing", sentence: "has known the amount for 7 days",
+	},
+	{
+		name:   "name waits for the books",
+		reason: "Money arrives by the bank's clock, so a billed name outlasts its deadline until the statements tell.",
+		page:   "staff/direct-billing", sentence: "waits for up to 14 more days",
 	},
 	{
 		name:   "lock after a waiting expiry",
@@ -294,7 +299,7 @@ var exceptions = []exception{
 	{
 		name:   "refused renewal from credit",
 		reason: "A customer's credit cannot save a name whose renewal the rules refuse day after day.",
-		page:   "staff/direct-billing", sentence: "it is renewed, unless the rules refuse that",
+		page:   "staff/direct-billing", sentence: "while the rules refuse an order that is paid",
 	},
 	{
 		name:   "renewal moves with a variant",
@@ -355,7 +360,7 @@ var exceptions = []exception{
 	{
 		name:   "invoice keeps its buyer",
 		reason: "An invoice must be kept as it was issued.",
-		page:   "staff/direct-billing", sentence: "An invoice keeps the buyer's name and address",
+		page:   "reference/direct-sales", sentence: "An invoice keeps the buyer's name and address",
 	},
 	{
 		name:   "former values of anybody",

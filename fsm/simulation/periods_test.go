@@ -2,9 +2,12 @@ package simulation_test
 
 import (
 	"cmp"
+	"math"
 	"time"
 
+	"cadastre/fsm/core"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // periodKind is something that a registrar has a time for.
@@ -52,7 +55,7 @@ func (b *books) runPeriods(e *event) {
 			if !isPaused && !e.isPaidAndHeldUp(d) { // time stops wherever something falls due, so that it is late only if it was before
 				waits := allowed("period waits for staff", d.Pending != nil) ||
 					allowed("expiry waits for a transfer", d.ExpiryWaits)
-				b.require(e, p.most > -mostOverdue || waits, periods, "the time to %v for %s does not end", kind, d.Name)
+				b.require(e, p.most > -mostOverdue || waits || e.waitsForBooks(d, kind, p), periods, "the time to %v for %s does not end", kind, d.Name)
 				p.most -= passed
 				isBilled := kind == toRenew && e.was.isHouse(d.Sponsor) && e.was.policyOf(d.Name).DirectEnabled
 				if allowed("customer is asked after a wait", waits && isBilled) {
@@ -115,4 +118,15 @@ func (b *books) follow(e *event, t *touch, kind periodKind, runs, hasRunOut bool
 		b.require(e, p.left <= 0, periods, "the time to %v for %s has ended, though its registrar could not use %v of it", kind, t.next.Name, p.left)
 	}
 	p.runs = runs
+}
+
+// waitsForBooks reports whether an overdue period is that of a name which its holder is asked to pay
+// for. It lasts a week from when she was last asked for more, and two weeks beyond.
+func (e *event) waitsForBooks(d *registry.Domain, kind periodKind, p *period) bool {
+	var askedAt time.Time
+	for _, request := range e.tx.PaymentRequests(store.PastRequestsFor(d.ROID), math.MaxInt) {
+		askedAt = core.Later(askedAt, request.AskedAt)
+	}
+	isBilled := !askedAt.IsZero() && (kind == toRenew || kind == toRestore)
+	return allowed("name waits for the books", isBilled && (p.most > -mostOverdue-14*day || e.was.now.Before(askedAt.Add(mostOverdue+14*day))))
 }

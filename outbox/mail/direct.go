@@ -17,7 +17,9 @@ type Payment struct {
 	Payee, IBAN, BIC, Link string
 	// Covered is the part of the price that earlier payments and credit cover, "" if there is none.
 	Covered string
-	Names   []BilledName
+	// Owed is what is asked beyond the price, because the bank took back an earlier payment.
+	Owed  string
+	Names []BilledName
 }
 
 // BilledName is one name of a Payment.
@@ -31,12 +33,13 @@ type BilledName struct {
 	IsBarred bool
 }
 
-// directKinds are those for the customers of the house registrar.
+// directKinds are those for the customers of the house registrar, and about them.
 func directKinds() []kind {
 	return []kind{
 		{name: registry.NoticePayment, isAlone: true, daily: maxDailyToOthers, isCostly: true, describe: describePayment},
 		{name: registry.NoticeCredit, isAlone: true, daily: maxDailyToOthers, isCostly: true, describe: describeCredit},
 		{name: registry.NoticeReceipt, isAlone: true, daily: maxDailyToOthers, isCostly: true, describe: describeReceipt},
+		{name: "held_names", isAlone: true, find: findHeldNames, describe: describeHeldNames},
 	}
 }
 
@@ -46,7 +49,7 @@ func whyWithheld(tx *store.ReadTx, n *registry.Notice, p *registry.PaymentReques
 	switch c, found := tx.AddresseeOf(n); {
 	case kind != registry.ToContact || !found:
 		return 0
-	case c.ROID != p.Customer || house.IsOfFormerPerson(tx, p):
+	case c.ROID != p.Customer || !house.IsOfItsContact(tx, p):
 		return registry.MailOtherPerson
 	case core.HasWrongEmail(tx, c):
 		return registry.MailWrongAddress
@@ -79,6 +82,8 @@ func (s *Sender) withBill(tx *store.ReadTx, p *registry.PaymentRequest, item Ite
 	item.Reference, item.Amount, item.Until, item.Text = p.Reference, b.Due.FormatWithCurrency(p.Currency), b.PayBy, b.Note
 	if item.Payment = (Payment{Payee: b.Payee, IBAN: b.IBAN, BIC: b.BIC, Link: b.Link}); b.Due.Less(b.Price) {
 		item.Payment.Covered = b.Price.Minus(b.Due).FormatWithCurrency(p.Currency)
+	} else if b.Due.Greater(b.Price) {
+		item.Payment.Owed = b.Due.Minus(b.Price).FormatWithCurrency(p.Currency)
 	}
 	for _, sold := range b.Items {
 		name := BilledName{Name: string(sold.Name), Price: registry.FormatMoney(sold.GrossMinor, p.Currency), Years: sold.Years, State: "new", Until: b.PayBy}
@@ -86,7 +91,7 @@ func (s *Sender) withBill(tx *store.ReadTx, p *registry.PaymentRequest, item Ite
 			name.State, item.IsOver = "owed", true
 		} else if found {
 			name.IsBarred = house.RenewalBar(d) != ""
-			switch name.State, name.Until = "expires", invoice.Deadline(d); {
+			switch name.State, name.Until = "expires", house.LastDayOf(p, d); {
 			case d.Phase != registry.PhaseNone:
 				name.State, item.IsOver = "deleted", true
 			case !d.ExpiryGraceEndsAt.IsZero():
@@ -106,13 +111,14 @@ func describeCredit(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool
 		return Item{}, false
 	}
 	item := s.aboutRequest(tx, n, p)
-	item.Amount, item.IsOver = registry.FormatMoney(p.SpendableMinor(), p.Currency), p.Contact == ""
+	spare := house.SpareCredit(tx, p)
+	item.Amount, item.IsOver = spare.FormatWithCurrency(p.Currency), p.Contact == "" && len(tx.CustomerLinks(p.CustomerNumber, 1)) == 0
 	for _, sold := range p.Items {
-		if sold.State == registry.ItemVoid {
+		if sold.State == registry.ItemVoid || sold.Refusal != 0 {
 			item.Lines = append(item.Lines, string(sold.Name))
 		}
 	}
-	return item, p.SpendableMinor() > 0
+	return item, spare.IsPositive()
 }
 
 func describeReceipt(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {

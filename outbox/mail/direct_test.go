@@ -89,7 +89,11 @@ func TestDirectCustomerIsWarnedDespiteAStatus(t *testing.T) {
 	w.holder("jane", "Jane", "jane@mail.test", "one.example")
 	w.must(`reg-a "domain_update": {"name": "one.example", "add_statuses": ["clientRenewProhibited"]}`)
 	has(t, w.mails(340*day, 1)[0], "It expires on 2028-03-01", "contact us before you pay")
-	has(t, w.mails(40*day, 1)[0], "Deleted: payment for one.example")
+	has(t, w.mails(40*day, 1)[0], "Overdue: payment for one.example", "contact us before you pay")
+	for range 13 { // it waits for a bank statement, a day at a time
+		w.pass(day)
+	}
+	has(t, w.mails(2*day, 1)[0], "Deleted: payment for one.example")
 }
 
 func TestDirectCustomerIsAskedForAReturnedPayment(t *testing.T) {

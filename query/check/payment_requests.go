@@ -8,19 +8,22 @@ import (
 	"cadastre/store"
 )
 
-// paymentRequests checks that each request has the money of its ledger rows, and each sale its invoice.
+// paymentRequests checks that each sale has its invoice, and that the money of customers is where staff see it.
 func (c *checker) paymentRequests() {
+	shown := map[balanceKey]bool{}
 	c.tx.EachPaymentRequest(store.RequestsToCheck, func(p *registry.PaymentRequest) bool {
-		object, paid := "payment request "+p.Reference, money.Amount{}
-		for _, row := range c.tx.RequestPayments(p.Reference) {
-			if row.To == store.AccountBank {
-				paid = paid.Minus(row.Amount)
-			} else {
-				paid = paid.Plus(row.Amount)
-			}
+		object := "payment request " + p.Reference
+		if customer, found := c.tx.Customer(p.CustomerNumber); p.CustomerNumber == 0 {
+			c.moneyOnRequest(object, p)
+		} else if !found || customer.JoinedInto != 0 {
+			c.problem(MissingReference, object, "there is no customer %d", p.CustomerNumber)
 		}
-		if paid != money.Of(p.PaidMinor) {
-			c.problem(WrongLedger, object, "it counts %s as paid, but its ledger rows have %s", money.Of(p.PaidMinor).FormatWithCurrency(p.Currency), paid.FormatWithCurrency(p.Currency))
+		for _, account := range []store.Account{store.CreditAccount(p.CustomerNumber), store.RefundAccount(p.CustomerNumber)} {
+			if k := (balanceKey{account, p.Currency}); p.ShowsAccount && shown[k] {
+				c.problem(WrongLedger, object, "it shows the account %s, as another request does", account)
+			} else if p.ShowsAccount {
+				shown[k] = true
+			}
 		}
 		for _, item := range p.Items {
 			isSame := func(line registry.PaymentItem) bool {
@@ -30,6 +33,17 @@ func (c *checker) paymentRequests() {
 			if item.Invoice != 0 && (!found || i.Direct == nil || i.Direct.Request != p.Reference || !slices.ContainsFunc(i.Direct.Items, isSame)) {
 				c.problem(WrongLedger, object, "%s is not on the invoice with the number %d", item.Name, item.Invoice)
 			}
+		}
+		return c.next()
+	})
+	c.tx.EachBalance(func(account store.Account, currency string, amount money.Amount) {
+		if account.IsOfCustomer() && !amount.IsZero() && !shown[balanceKey{account, currency}] && c.err == nil {
+			c.problem(WrongLedger, "account "+string(account), "it has %s, which no payment request shows", amount.FormatWithCurrency(currency))
+		}
+	})
+	c.tx.EachCustomerLink(func(link store.CustomerLink) bool {
+		if customer, found := c.tx.Customer(link.Customer); !found || customer.JoinedInto != 0 || !c.tx.HasContact(link.Contact) {
+			c.problem(MissingReference, "contact "+string(link.Contact), "it belongs to customer %d, but one of the two does not exist", link.Customer)
 		}
 		return c.next()
 	})

@@ -21,13 +21,13 @@ func (s shop) approves(number uint64) registry.ProposalState {
 	return registry.ProposalState(result.GetProposalState())
 }
 
-func TestApprovedPaymentKeepsItsDay(t *testing.T) {
+func TestNameWaitsForAPaymentThatNeedsApproval(t *testing.T) {
 	s, request := expiredShop(t, "one")
 	s.needsSecondPerson(registry.ApproveMoney)
 	s.goTo("2027-01-29")
 	number := s.must("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 1210`, request).GetProposal()
 	s.goTo("2027-01-30", "2027-02-01")
-	s.wantName("one", "deleted")
+	s.wantHeld("one.example is past its deadline, and is kept until 2027-02-14. Approve or refuse proposal 1.")
 	s.approves(number)
 	s.wantName("one", "2028")
 }

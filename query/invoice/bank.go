@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
+	"unicode"
 
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
 	"cadastre/fsm/billing"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
 	"cadastre/registry"
@@ -17,7 +20,7 @@ import (
 	"cadastre/store"
 )
 
-// BankPayment is a payment on a bank statement.
+// BankPayment is a payment on a bank statement, or one of a customer that was reported otherwise and had to wait.
 type BankPayment struct {
 	Number    uint64 `json:"number" doc:"It is 0 for a payment that is not imported yet."`
 	Day       string `json:"day" doc:"The day on which the bank booked it."`
@@ -25,13 +28,15 @@ type BankPayment struct {
 	Currency  string `json:"currency"`
 	Reference string `json:"reference" doc:"The bank's reference."`
 	State     string `json:"state" enum:"booked,waiting,dismissed"`
-	Doubt     string `json:"doubt,omitempty" enum:"duplicate,reversal,debit,batch,no_reference,several_references,currency,fraction,former_person" doc:"Why it was not booked."`
+	Doubt     string `json:"doubt,omitempty" enum:"duplicate,reversal,debit,batch,no_reference,several_references,currency,fraction,former_person,returned" doc:"Why it was not booked."`
 	Registrar string `json:"registrar,omitempty" doc:"The registrar that it was booked to, or else the one whose reference it quotes."`
 	Request   string `json:"payment_request,omitempty" doc:"The payment request of a direct customer, in the same way."`
 	Row       uint64 `json:"row,omitempty" doc:"Its row in the ledger."`
 	Payer     string `json:"payer,omitempty" doc:"The other party. It is kept only while the payment waits."`
 	Text      string `json:"text,omitempty" doc:"The remittance text. It is kept only while the payment waits."`
 
+	ByHand      bool     `json:"by_hand,omitempty" doc:"A clerk or a card provider reported it, and no statement."`
+	Name        string   `json:"name,omitempty" doc:"A name of a direct customer that its text has, if it waits without a known reference."`
 	Exact       string   `json:"exact,omitempty" doc:"The bank's amount, if it is finer than its currency. The ledger gets it without the rest."`
 	SimilarRows []uint64 `json:"similar_rows,omitempty" doc:"The ledger rows that may already be this payment, which is not booked, in order."`
 }
@@ -45,6 +50,7 @@ func PaymentOf(p *store.BankPayment) BankPayment {
 	return BankPayment{
 		Number: p.Number, Day: p.Day.UTC().Format(time.DateOnly), Amount: p.Amount.Format(p.Currency), Exact: exact, Request: p.Request, Currency: p.Currency,
 		Reference: p.Reference, State: string(p.State), Doubt: string(p.Doubt), Registrar: string(p.Registrar), Row: p.Row, Payer: p.Payer, Text: p.Text,
+		ByHand: p.IsByHand,
 	}
 }
 
@@ -53,6 +59,28 @@ func JudgedPaymentOf(twins *billing.Twins, p *store.BankPayment) BankPayment {
 	described := PaymentOf(p)
 	described.SimilarRows = twins.BookedRows(p, p.PaidFor())
 	return described
+}
+
+// BilledNameIn returns the first name of a direct customer that a payment's text has. It is "" if there is
+// none, or if the text has names of several holders.
+func BilledNameIn(tx *store.ReadTx, text string) string {
+	first := &registry.Domain{}
+	isOutsideName := func(r rune) bool { return r != '.' && r != '-' && !unicode.In(r, unicode.L, unicode.M, unicode.N) }
+	for word := range strings.FieldsFuncSeq(strings.ToLower(text), isOutsideName) {
+		name, err := registry.ParseTypedName(strings.TrimPrefix(strings.Trim(word, ".-"), "www."))
+		if err != nil {
+			continue
+		}
+		d, isRegistered := tx.Domain(name)
+		switch tld, _ := tx.TLDOf(name); {
+		case !isRegistered || !core.IsBilledDirectly(tx, tld, d):
+		case first.Name == "":
+			first = d
+		case tx.CustomerOf(d.Registrant) != tx.CustomerOf(first.Registrant):
+			return ""
+		}
+	}
+	return string(first.Name)
 }
 
 // Outcome says in words what became of the payment.
@@ -65,14 +93,17 @@ func (p *BankPayment) Outcome() string {
 	}
 	why := map[store.BankDoubt]string{
 		store.DoubtDuplicate: "may be a duplicate", store.DoubtReversal: "a reversal", store.DoubtDebit: "a debit", store.DoubtBatch: "a batch without full details",
-		store.DoubtNoReference: "no known reference", store.DoubtSeveral: "references of several registrars", store.DoubtCurrency: "no account in " + p.Currency,
-		store.DoubtFraction: "the bank has " + p.Exact, store.DoubtFormerPerson: "the request has a former person's money",
+		store.DoubtNoReference: "no known reference", store.DoubtSeveral: "references of several payers", store.DoubtCurrency: "no account in " + p.Currency,
+		store.DoubtFraction: "the bank has " + p.Exact, store.DoubtFormerPerson: "its customer no longer has the contact",
+		store.DoubtReturned: "the same file has its return",
 	}[store.BankDoubt(p.Doubt)]
 	if len(p.SimilarRows) > 0 {
 		why = "may be a duplicate of " + billing.LedgerRowsText(p.SimilarRows)
 	}
 	if p.Registrar != "" {
 		why += ", for " + cmp.Or(p.Request, p.Registrar)
+	} else if p.Name != "" {
+		why += ", but it names " + p.Name
 	}
 	return "waits: " + why
 }
@@ -118,11 +149,13 @@ func (c ImportCounts) Summary() string {
 // ImportPlan is what an import would do with each payment of a file.
 type ImportPlan struct {
 	ImportCounts
-	Payments []BankPayment    `json:"payments"`
-	LeftOut  []LeftOutAccount `json:"left_out,omitempty" doc:"The accounts in the file that are not imported."`
-	Gaps     []string         `json:"gaps,omitempty" doc:"Where the balances show that a statement is missing before or after this one."`
-	NewDays  uint32           `json:"new_days,omitempty" doc:"The days whose balances no earlier statement had."`
-	Detailed bool             `json:"detailed,omitempty" doc:"The cluster keeps balances, batches and all references. It does once its upgrade is complete."`
+	Payments     []BankPayment    `json:"payments"`
+	LeftOut      []LeftOutAccount `json:"left_out,omitempty" doc:"The accounts in the file that are not imported."`
+	Gaps         []string         `json:"gaps,omitempty" doc:"Where the balances show that a statement is missing before or after this one."`
+	NewDays      uint32           `json:"new_days,omitempty" doc:"The days whose balances no earlier statement had."`
+	Detailed     bool             `json:"detailed,omitempty" doc:"The cluster keeps balances, batches and all references. It does once its upgrade is complete."`
+	HasCustomers bool             `json:"has_customers,omitempty" doc:"It also takes many references in one payment, and remembers the columns of a CSV file."`
+	LastDay      string           `json:"last_day,omitempty" doc:"The latest day that a statement can have by now."`
 }
 
 // HasNews reports whether the import would change anything.
@@ -141,7 +174,10 @@ func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) (*ImportPlan, error) {
 	if err := fsm.Lookup(&fsmpb.Command{Body: &fsmpb.Command_BillingImport{BillingImport: c}}).Validate(); err != nil {
 		return nil, err
 	}
-	plan := &ImportPlan{Payments: []BankPayment{}, Detailed: tx.FeatureLevel() >= registry.LevelPaymentIdentity}
+	plan := &ImportPlan{
+		Payments: []BankPayment{}, Detailed: tx.FeatureLevel() >= registry.LevelPaymentIdentity, HasCustomers: tx.FeatureLevel() >= registry.LevelCustomers,
+		LastDay: tx.Calendar().Day(tx.Now()).AddDate(0, 0, 1).Format(time.DateOnly),
+	}
 	var err error
 	if plan.LeftOut, err = leftOutAccounts(tx, c); err != nil {
 		return nil, err
@@ -174,7 +210,16 @@ func (p *ImportPlan) accepted(file *fsmpb.BillingImport) *fsmpb.BillingImport {
 	}
 	c := proto.CloneOf(file)
 	c.Payments = slices.DeleteFunc(c.Payments, func(payment *fsmpb.BankPayment) bool { return isLeftOut(payment.GetAccount(), payment.GetCurrency()) })
-	c.Days = slices.DeleteFunc(c.Days, func(day *fsmpb.BankDay) bool { return isLeftOut(day.GetAccount(), day.GetCurrency()) })
+	c.Days = slices.DeleteFunc(c.Days, func(day *fsmpb.BankDay) bool {
+		isAhead := p.LastDay != "" && day.GetDay() > p.LastDay && day.GetOpeningMinor() == day.GetClosingMinor() // some banks date the closing balance so
+		return isAhead || isLeftOut(day.GetAccount(), day.GetCurrency())
+	})
+	if !p.HasCustomers {
+		c.Layout = nil
+		for _, payment := range c.GetPayments() {
+			payment.CreditorReferences = payment.CreditorReferences[:min(len(payment.CreditorReferences), billing.MaxQuotedAtLevel7)]
+		}
+	}
 	if !p.Detailed {
 		c.Days, c.AcceptedAccount = nil, ""
 		for _, payment := range c.GetPayments() {

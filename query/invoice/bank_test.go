@@ -64,7 +64,7 @@ func TestBankImport(t *testing.T) {
 	reversal := bankPayment("B6", -100, a)
 	reversal.IsReversal = true
 	command, got := w.importing(bankPayment("B1", 100, a), bankPayment("B2", 100, a), bankPayment("B3", 300), bankPayment("B4", 400, a, b), bankPayment("@R-1", 20000, a), reversal)
-	want := []string{"booked to " + a, "booked to " + a, "waits: no known reference", "waits: references of several registrars", "waits: may be a duplicate, for " + a, "waits: a reversal, for " + a}
+	want := []string{"booked to " + a, "booked to " + a, "waits: no known reference", "waits: references of several payers", "waits: may be a duplicate, for " + a, "waits: a reversal, for " + a}
 	if !slices.Equal(got, want) || command.GetBillingImport().GetPayments()[0].GetPayer() != "" {
 		t.Errorf("the plan is %q, and the command %v", got, command)
 	}

@@ -30,12 +30,14 @@ type Bill struct {
 	Link, Note string
 	// IsDebt is set if the bank took back what was paid for the items.
 	IsDebt bool
+	// Calendar is that of the books, which gives the days of its PDF.
+	Calendar registry.Calendar
 }
 
 // BillOf returns it. It has no items if nothing can be bought with the request any more, and nothing is owed.
 func BillOf(tx *store.ReadTx, p *registry.PaymentRequest) *Bill {
 	settings := tx.SettingsInForce()
-	b := &Bill{Standing: house.StandingOf(tx, p), Reference: p.Reference, Currency: p.Currency, PayBy: p.EndsAt, Payee: settings.Seller.Name}
+	b := &Bill{Standing: house.StandingOf(tx, p), Reference: p.Reference, Currency: p.Currency, PayBy: p.EndsAt, Payee: settings.Seller.Name, Calendar: tx.Calendar()}
 	for _, a := range settings.BankAccounts {
 		if a.Currency == p.Currency && b.IBAN == "" {
 			b.IBAN, b.BIC = a.IBAN, a.BIC
@@ -52,16 +54,19 @@ func BillOf(tx *store.ReadTx, p *registry.PaymentRequest) *Bill {
 		if tld, found := tx.TLDOf(item.Name); found {
 			b.Link, b.Note = cmp.Or(b.Link, policy.PaymentLink(tld, p.Reference, b.Due, p.Currency)), cmp.Or(b.Note, tld.Policy.PortalPayment)
 		}
-		if d, found := tx.Domain(item.Name); found && !b.IsDebt && (b.PayBy.IsZero() || Deadline(d).Before(b.PayBy)) {
-			b.PayBy = Deadline(d)
+		if d, found := tx.Domain(item.Name); found && !b.IsDebt && (b.PayBy.IsZero() || house.LastDayOf(p, d).Before(b.PayBy)) {
+			b.PayBy = house.LastDayOf(p, d)
 		}
 	}
 	return b
 }
 
-// Deadline returns when an unpaid name next loses something: it expires, is deleted, or can no longer be restored.
-func Deadline(d *registry.Domain) time.Time {
-	return cmp.Or(d.PhaseEndsAt, d.ExpiryGraceEndsAt, d.ExpiresAt)
+// HowToPay returns the TLD's own line if there is no IBAN, so that a customer is given one account.
+func (b *Bill) HowToPay() string {
+	if b.IBAN != "" {
+		return ""
+	}
+	return b.Note
 }
 
 // Code returns the rows of the QR code for banking apps, nil unless euros are due to an IBAN.
@@ -74,13 +79,13 @@ func (b *Bill) Code() [][]bool {
 	return rows
 }
 
-// ItemText says what an item is, with the term that it pays for.
-func ItemText(l texts.Locale, item *registry.PaymentItem) string {
+// ItemText says what an item is, with the term that it pays for. day writes the day of an instant.
+func ItemText(l texts.Locale, item *registry.PaymentItem, day func(time.Time) string) string {
 	text := l.Text("product." + string(item.Operation))
 	switch {
 	case item.Years == 0:
 	case item.Operation != registry.OperationCreate:
-		text += ", " + l.Text("invoice.from_to", "first", l.Date(item.ExpiresAt), "last", l.Date(policy.AddYears(item.ExpiresAt, item.Years)))
+		text += ", " + l.Text("invoice.from_to", "first", day(item.ExpiresAt), "last", day(policy.AddYears(item.ExpiresAt, item.Years)))
 	default:
 		text += ", " + yearsText(l, item.Years)
 	}
@@ -99,12 +104,13 @@ func (b *Bill) Document(tx *store.ReadTx, p *registry.PaymentRequest) *InvoiceDo
 }
 
 // completeDirect gives a direct customer's document its buyer and its lines.
-func (d *InvoiceDocument) completeDirect(i *store.Invoice) {
+func (d *InvoiceDocument) completeDirect(i *store.Invoice, calendar registry.Calendar) {
 	d.Buyer.Party, d.PaymentReference, d.BankAccounts = partyOf(&i.Direct.Buyer), i.Direct.Request, []BillingBankAccount{}
 	l := d.Locale()
+	day := func(at time.Time) string { return l.Date(calendar.DayAsOf(at, i.IssuedAt)) }
 	for _, item := range i.Direct.Items {
 		net := i.Unit.Format(item.NetMinor)
-		d.Lines = append(d.Lines, InvoiceLine{Description: ItemText(l, &item), Quantity: 1, UnitPrice: net, Sum: net})
+		d.Lines = append(d.Lines, InvoiceLine{Description: ItemText(l, &item, day), Quantity: 1, UnitPrice: net, Sum: net})
 	}
 }
 
@@ -175,6 +181,13 @@ func directWarnings(tx *store.ReadTx) (all []string) {
 			all = append(all, about+" have the house registrar's tax, which needs a tax number that their invoices lack. Give it another category.")
 		case lacksRate:
 			all = append(all, about+" are invoiced at once. Add this month's exchange rate; until then the latest earlier one is used, or none.")
+		}
+	}
+	if accounts := settings.BankAccounts; slices.ContainsFunc(tx.TLDs(), func(tld *registry.TLD) bool { return tld.Policy.DirectEnabled }) {
+		if at := slices.IndexFunc(accounts, func(a registry.BankAccount) bool { return a.Currency == "EUR" }); at >= 0 {
+			if err := epcqr.CheckAccount(accounts[at].IBAN, accounts[at].BIC); err != nil {
+				all = append(all, "Payment requests have no QR code: "+err.Error()+".")
+			}
 		}
 	}
 	return all

@@ -109,16 +109,6 @@ func TestCustomerCannotUndoADeletionByStaff(t *testing.T) {
 	s.wantName("one", "2028")
 }
 
-func TestCustomerPaidInTimeAndStaffBookLate(t *testing.T) {
-	for day, want := range map[string]string{"2027-01-30": "2028", "2027-01-31": "deleted"} {
-		s, request := expiredShop(t, "one", "two")
-		s.goTo("2027-01-30", "2027-02-02")
-		check(t, s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 2420, "booked_on": %q`, request, day))
-		s.wantName("one", want)
-		s.wantName("two", want)
-	}
-}
-
 func TestCustomerKeepsHerNameWhenBillingIsSwitchedOff(t *testing.T) {
 	s, _ := expiredShop(t, "one")
 	s.changePolicy(func(p *registry.TLDPolicy) { p.DirectEnabled, p.AutoRenew, p.ExpiryGraceDays = false, true, 0 })

@@ -23,43 +23,6 @@ func (s shop) reverses(reference string, row uint64) {
 	check(s.t, s.staff("billing_book", `"registrar": %q, "kind": "reversal", "undoes": %d, "text": "Wrong"`, reference, row))
 }
 
-func TestCustomerTimelyMoneyThatIsBookedLate(t *testing.T) {
-	var s shop
-	var old, due string
-	for _, test := range []struct {
-		name, one, two string
-		book           func()
-	}{
-		{"after late money was spent", "2028", "2028", func() { s.paidOn(tooLate, 1300, s.asks("other")); s.paidOn(inTime, 2420, due) }},
-		{"after late money of the request was spent", "2028", "2028", func() { s.paidOn(tooLate, 1300, due); s.asks("other"); s.paidOn(inTime, 2420, due) }},
-		{"after a reversal", "2028", "2028", func() { s.reverses(due, s.paidOn(tooLate, 2420, due)); s.paidOn(inTime, 2420, due) }},
-		{"around a repayment", "2028", "deleted", func() {
-			s.paidOn(inTime, 600, due)
-			s.paidOn(tooLate, 900, due)
-			s.paidOn(tooLate, -900, due)
-			s.paidOn(inTime, 610, due)
-		}},
-		{"with an old reference", "2028", "2028", func() { s.paidOn(inTime, 2420, old) }},
-		{"assigned to the restore", "deleted", "2028", func() { s.paidOn(inTime, 1210, s.asks("two")) }},
-		{"in two parts", "2028", "deleted", func() { s.paidOn(inTime, 600, s.asks("one")); s.paidOn(inTime, 610, due) }},
-		{"for another name", "deleted", "deleted", func() { s.paidOn(inTime, 1300, s.asks("other")) }},
-		{"late with an old reference", "deleted", "deleted", func() { s.paidOn(tooLate, 2420, old) }},
-		{"half of it late", "2028", "deleted", func() { s.paidOn(inTime, 1210, due); s.paidOn(tooLate, 1210, due) }},
-	} {
-		t.Run(test.name, func(t *testing.T) {
-			s = newShop(t, "one", "two", "other")
-			old = s.asks("other")
-			s.pays(1210, old)
-			s.goTo("2026-12-11", "2027-01-10")
-			due = s.open()[0]
-			s.goTo("2027-01-30", tooLate)
-			test.book()
-			s.wantName("one", test.one)
-			s.wantName("two", test.two)
-		})
-	}
-}
-
 func TestCustomerNewCreditPaysHerDebtFirst(t *testing.T) {
 	s := newShop(t, "one", "two", "three")
 	first := s.asks("one")
@@ -109,18 +72,4 @@ func TestPricesDoNotPassIntoAnotherCurrency(t *testing.T) {
 	s.wantIn(fmt.Sprint(change()), "tokens for .example have prices in EUR")
 	check(t, s.staff("allocation_token_revoke", token))
 	check(t, change())
-}
-
-func TestPaymentWaitsIfTooManyByHandAreLikeIt(t *testing.T) {
-	for count, want := range map[int]int{200: 1, 201: 0} {
-		s := newShop(t, "one")
-		request := s.asks("one")
-		for range count {
-			s.must("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 1`, request)
-		}
-		s.goTo("2026-02-01")
-		if have := int(s.statement(1, request).GetPaymentsBooked()); have != want {
-			t.Errorf("after %d by hand, %d are booked", count, have)
-		}
-	}
 }

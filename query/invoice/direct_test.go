@@ -26,7 +26,9 @@ func TestCustomerPaysTooLittleTooMuchAndTwice(t *testing.T) {
 	if waiting := s.statement(2420, first).GetPaymentsWaiting(); waiting != 1 {
 		t.Error("the same amount for the same request on the same day does not wait for a person")
 	}
-	s.goTo("2027-12-11") // her credit pays the next year
+	s.goTo("2027-12-11")
+	s.wantRequest(s.open()[0], "paid due 0.00 left 0.00")
+	s.goTo("2028-01-10", "2028-01-30") // her credit pays the next year
 	s.wantName("one", "2029")
 	s.wantIn(fmt.Sprint(s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": -81`, first)), "only 0.80 EUR")
 	check(t, s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": -80`, first))
@@ -61,7 +63,7 @@ func TestPaymentForANameThatHasLeftOrIsRefused(t *testing.T) {
 	check(t, s.staff("domain_server_transfer", `"name": "moved.example", "to": "acme"`))
 	s.must("house", "domain_update", `"name": "barred.example", "add_statuses": ["clientRenewProhibited"]`)
 	s.pays(4840, request)
-	s.wantRequest(request, "done due 0.00 left 36.30, 10.00+2.10")
+	s.wantRequest(request, "paid due 0.00 left 36.30, 10.00+2.10") // barred.example is tried again when it changes
 	for name, want := range map[string]string{"barred": "2027", "given": "2027", "kept": "2028", "moved": "2027"} {
 		s.wantName(name, want)
 	}
@@ -100,7 +102,7 @@ func TestRetailPricesWithPremiumNamesAndPromotions(t *testing.T) {
 
 func TestPaidApplications(t *testing.T) {
 	s := newShop(t)
-	first, second, rival := s.applies("AAAAAAAAAA", "one"), s.applies("BBBBBBBBBB", "two"), s.applies("CCCCCCCCCC", "two")
+	first, second, rival := s.applies("AAAAAAAAAA", "one"), s.applies("BBBBBBBBBB", "two"), s.appliesAs("CCCCCCCCCC", "two", "rival@mail.test", "Rita")
 	barred := s.applies("FFFFFFFFFF", "barred")
 	s.changePolicy(func(p *registry.TLDPolicy) { p.ReservedLabels = []string{"barred"} })
 	s.pays(2420, first, barred, second)
@@ -152,7 +154,7 @@ func TestCustomerWithManyNamesIsServedInSteps(t *testing.T) {
 	s := newShop(t, names...)
 	s.goTo("2026-12-11")
 	requests := s.open()
-	s.statement(1210*int64(len(names)), requests[0]) // one transfer for all
+	s.transfer(1210*int64(len(names)), strings.Join(requests, " "))
 	for left, ticks := len(requests), 0; left > 0; left, ticks = len(s.open()), ticks+1 {
 		if s.must("system", "tick", ""); len(requests) != 3 || left-len(s.open()) > 1 || ticks > 10 {
 			t.Fatalf("of %d requests, %d were open before tick %d and %d after it", len(requests), left, ticks, len(s.open()))

@@ -21,7 +21,11 @@ import (
 type shop struct{ *world }
 
 func newShop(t testing.TB, names ...string) shop {
-	s := shop{newWorld(t)}
+	return newShopAt(t, registry.MaxFeatureLevel, names...)
+}
+
+func newShopAt(t testing.TB, level uint32, names ...string) shop {
+	s := shop{newWorldAt(t, level)}
 	s.must("operator", "registrar_create", `"id": "house", "roid": "H", "currency": "EUR", "tlds": ["example"], "house": true`)
 	s.changePolicy(func(p *registry.TLDPolicy) {
 		p.DirectEnabled, p.ExpiryNoticeDays, p.ExpiryGraceDays, p.PortalEnabled, p.PortalApplications = true, []uint32{30, 7}, 20, true, true
@@ -49,11 +53,13 @@ func (s shop) customer(id string, names ...string) {
 }
 
 // applies makes and confirms an application, and returns the reference of its payment request.
-func (s shop) applies(id, name string) string {
-	s.must("system", "portal_request", `"id": %q, "kind": "application", "name": "%s.example", "language": "en", "address": "%[2]s@mail.test",
-		"holder": {"postal": {"type": "int", "name": "Ann", "city": "Bern", "country_code": "CH"}}`, id, name)
+func (s shop) applies(id, name string) string { return s.appliesAs(id, name, name+"@mail.test", "Ann") }
+
+func (s shop) appliesAs(id, name, address, holder string) string {
+	s.must("system", "portal_request", `"id": %q, "kind": "application", "name": "%s.example", "language": "en", "address": %q,
+		"holder": {"postal": {"type": "loc", "name": %q, "city": "Bern", "country_code": "CH"}}`, id, name, address, holder)
 	step := s.command("system", "mail_step", `"step": "BEGIN", "notices": [{"recipient": "request:%s", "kind": "apply", "queued_at_ms": %d}]`, id, s.now.UnixMilli())
-	step.GetMailStep().GetNotices()[0].LinkSha256 = registry.LinkHash("secret", name+"@mail.test")
+	step.GetMailStep().GetNotices()[0].LinkSha256 = registry.LinkHash("secret", address)
 	s.apply(step, s.command("system", "portal_confirm", `"id": %q, "secret": "secret"`, id))
 	return registry.RequestReference(id)
 }
@@ -78,11 +84,27 @@ func (s shop) settle() (ticks int) {
 	return ticks
 }
 
+// goTo lets time pass while the books are never behind: they reach past each of the days.
 func (s shop) goTo(days ...string) {
 	for _, day := range days {
 		var err error
 		s.now, err = time.Parse(time.DateOnly, day)
 		check(s.t, err)
+		s.balances(s.now.AddDate(0, 0, 1), 0, 0)
+		s.settle()
+	}
+}
+
+// balances imports a statement of one day that has no payments of interest.
+func (s shop) balances(day time.Time, openingMinor, closingMinor int64) {
+	s.must("operator", "billing_import", `"days": [{"currency": "EUR", "day": %q, "opening_minor": %d, "closing_minor": %d}]`,
+		day.Format(time.DateOnly), openingMinor, closingMinor)
+}
+
+// waitUntil lets the days pass one by one, without any statement.
+func (s shop) waitUntil(day string) {
+	for s.now.Format(time.DateOnly) < day {
+		s.now = s.now.AddDate(0, 0, 1)
 		s.settle()
 	}
 }

@@ -183,7 +183,7 @@ func (e *export) rows() {
 			begins = r.TermBegins(calendar).Format(time.DateOnly)
 		}
 		at := calendar.In(countsAt(calendar, r, e.closed.Month)).Format(time.RFC3339)
-		return line.Group == store.LinesReserved || !e.covers(line.Registrar) || e.row(
+		return r.IsOfCustomer() || line.Group == store.LinesReserved || !e.covers(line.Registrar) || e.row(
 			unlessZero(r.Number), at, string(line.Registrar), r.Currency, cmp.Or(r.Invoice, e.directInvoiceOf(r), e.invoiceOf(&line)), r.Kind.String(), cmp.Or(r.Object, r.Request),
 			unlessZero(r.Years), line.Class, begins, e.amount(line.Sum, r.Currency), unlessZero(r.Undoes), r.Reference, r.Text)
 	}

@@ -148,7 +148,7 @@ func DocumentOf(tx *store.ReadTx, i *store.Invoice) (*InvoiceDocument, error) {
 		}
 	}
 	if i.Direct != nil {
-		d.completeDirect(i)
+		d.completeDirect(i, tx.Calendar())
 	}
 	return d, nil
 }

@@ -24,17 +24,19 @@ const (
 // PaymentRequest is what a direct customer was asked to pay, and what became of it. It has no personal data.
 type PaymentRequest struct {
 	Reference   string           `json:"reference"`
-	State       string           `json:"state" enum:"unpaid,paid,done,void" doc:"A paid one waits for a review, a transfer or the end of a freeze."`
+	State       string           `json:"state" enum:"unpaid,paid,done,void" doc:"A paid one waits for a review, a transfer, the end of a freeze or, if credit covers it, the deadline of its names."`
+	Customer    uint64           `json:"customer,omitempty" doc:"The number of the customer whose account pays for it."`
 	Contact     string           `json:"contact,omitempty" doc:"The registrant. An applicant is none yet."`
 	Application string           `json:"application,omitempty"`
 	CreatedOn   string           `json:"created_on"`
 	PayBy       string           `json:"pay_by,omitempty" doc:"The next day on which a name expires or is lost, or the request lapses."`
 	Currency    string           `json:"currency"`
 	Due         string           `json:"due" doc:"What is still to be paid, with tax and less the customer's credit."`
-	Balance     string           `json:"balance" doc:"The money that has bought nothing. It is negative if a payment was taken back after its sale."`
+	Balance     string           `json:"balance" doc:"The customer's money that has bought nothing, shown with her request that was paid last. It is negative if a payment was taken back after its sale."`
 	Items       []RequestItem    `json:"items"`
 	Payments    []RequestPayment `json:"payments"`
 	Invoices    []Invoice        `json:"invoices"`
+	Held        []UnpaidName     `json:"held,omitempty" doc:"Its names that have outlasted their deadline, and wait for staff."`
 }
 
 // RequestItem is a registry.PaymentItem.
@@ -74,8 +76,8 @@ func RequestOf(tx *store.ReadTx, p *registry.PaymentRequest) PaymentRequest {
 	bill, amount, calendar := BillOf(tx, p), registry.UnitOf(p.Currency).Format, tx.Calendar()
 	r := PaymentRequest{
 		Reference: p.Reference, State: StateOf(p, bill.Standing), Contact: string(p.Contact), Application: p.Application, Currency: p.Currency,
-		CreatedOn: calendar.Day(p.CreatedAt).Format(time.DateOnly), Due: amount(bill.Due.Minor()), Balance: amount(p.BalanceMinor()),
-		Payments: []RequestPayment{}, Invoices: []Invoice{},
+		CreatedOn: calendar.Day(p.CreatedAt).Format(time.DateOnly), Due: amount(bill.Due.Minor()), Balance: amount(bill.Balance.Minor()),
+		Customer: p.CustomerNumber, Held: HeldNamesOf(tx, p), Payments: []RequestPayment{}, Invoices: []Invoice{},
 	}
 	if r.State == RequestUnpaid {
 		r.PayBy = calendar.Day(bill.PayBy).Format(time.DateOnly)
@@ -112,7 +114,7 @@ func (r *PaymentRequest) Names() (names []string) {
 
 // Booking returns the command that books a payment to the request, or a repayment. The amount is above zero for both.
 func (r *PaymentRequest) Booking(book *fsmpb.BillingBook, amount string, isRepayment bool) (*fsmpb.Command, error) {
-	minor, err := registry.ParseAmount(amount, r.Currency)
+	minor, err := registry.ParseAmount(amount, cmp.Or(book.GetCurrency(), r.Currency))
 	if err != nil || minor <= 0 {
 		return nil, cmp.Or(err, refuse(registry.CodeParameterRange, "amount", amount, "want an amount above zero"))
 	}

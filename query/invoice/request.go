@@ -31,6 +31,8 @@ const (
 	WhatWaiting  = "waiting"  // a list of those that wait
 	WhatRequest  = "request"  // the PaymentRequest whose reference is the number
 	WhatRequests = "requests" // a list of PaymentRequest
+	WhatCustomer = "customer" // the Customer with the number, or that of the contact
+	WhatLayout   = "layout"   // the store.BankLayout
 	WhatRevenue  = "pictures" // a ledger.RevenueReport; "revenue" is one of the Exports
 )
 

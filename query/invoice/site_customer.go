@@ -47,7 +47,7 @@ func (v SiteCustomer) Requests(c *registry.Contact, limit int) []*registry.Payme
 }
 
 func (v SiteCustomer) isOfFormerPerson(p *registry.PaymentRequest) bool {
-	return house.IsOfFormerPerson(v.tx, p)
+	return !house.IsOfItsContact(v.tx, p)
 }
 
 // RequestsOfName returns the open requests for a name that she holds.

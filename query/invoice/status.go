@@ -2,6 +2,7 @@ package invoice
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"cadastre/registry"
@@ -18,7 +19,7 @@ type BillingStatus struct {
 	LastNumber uint64              `json:"last_number" doc:"The place in the sequence of the last invoice or credit note."`
 	Months     []ClosedMonth       `json:"months"`
 	Incomplete []IncompleteDetails `json:"incomplete" doc:"Registrars whose invoices would lack something."`
-	Warnings   []string            `json:"warnings" doc:"What to consider before the next closing."`
+	Warnings   []string            `json:"warnings" doc:"What waits for staff, and what to consider before the next closing."`
 }
 
 // ClosedMonth is a month that is fixed for good.
@@ -76,8 +77,7 @@ func ReadStatus(tx *store.ReadTx) *BillingStatus {
 		s.Summary = fmt.Sprintf("%s is over and can be closed.", next)
 	}
 	s.Warnings = append(append(warnings(tx, &books, next), taxWarnings(tx, &books, next)...), missingStatements(tx, &books)...)
-	s.Warnings = append(s.Warnings, directWarnings(tx)...)
-	s.Warnings = append(s.Warnings, lostSaleWarnings(tx)...)
+	s.Warnings = append(s.Warnings, slices.Concat(directWarnings(tx), customerWarnings(tx), lostSaleWarnings(tx))...)
 	return s
 }
 

@@ -83,9 +83,9 @@ func emptyTotals(tx *store.ReadTx, month registry.Month) *MonthTotals {
 // bankWarnings names the money that may have arrived by the end of a month, and is on no account.
 func bankWarnings(tx *store.ReadTx, month registry.Month) []string {
 	all, waiting := []string{}, 0
-	for _, g := range findGaps(tx.AllBankBalances()) {
-		if registry.MonthOf(g.before.Day) <= month && month <= registry.MonthOf(g.after.Day) {
-			all = append(all, g.String())
+	for _, g := range billing.FindGaps(tx.AllBankBalances()) {
+		if registry.MonthOf(g.Before.Day) <= month && month <= registry.MonthOf(g.After.Day) {
+			all = append(all, gapText(g))
 		}
 	}
 	tx.BankPaymentsAfter(0, true, func(p *store.BankPayment) bool {

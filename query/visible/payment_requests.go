@@ -1,13 +1,17 @@
 package visible
 
 import (
+	"cmp"
+	"fmt"
 	"iter"
 	"slices"
 
+	"cadastre/fsm/core"
 	"cadastre/fsm/house"
 	"cadastre/query/history"
 	"cadastre/query/invoice"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -19,11 +23,14 @@ const (
 	RequestsOverdue = "overdue"
 	// RequestsWithCredit have money that has bought nothing, or lack some that was taken back.
 	RequestsWithCredit = "credit"
+	// RequestsHeld have a name that has outlasted its deadline, and waits for staff.
+	RequestsHeld = "held"
 )
 
-// RequestFilter selects payment requests: all those of a contact, or else those that Show names.
+// RequestFilter selects payment requests: all those of a contact or a customer, or else those that Show names.
 type RequestFilter struct {
-	Contact registry.ContactID
+	Contact  registry.ContactID
+	Customer uint64
 	// Show is RequestsOpen if it is empty.
 	Show string
 	// After is the cursor of the last request of the page before.
@@ -34,10 +41,14 @@ type RequestFilter struct {
 func (v *View) PaymentRequests(f RequestFilter) (iter.Seq2[string, *registry.PaymentRequest], error) {
 	list := store.OpenRequests
 	switch c, found := v.tx.Contact(f.Contact); {
-	case !slices.Contains([]string{"", RequestsOpen, RequestsOverdue, RequestsWithCredit}, f.Show), f.Contact != "" && f.Show != "":
-		return nil, &registry.Error{Code: registry.CodeParameterSyntax, Field: "show", Value: f.Show, Reason: "choose open, overdue or credit, or else a contact"}
+	case !slices.Contains([]string{"", RequestsOpen, RequestsOverdue, RequestsWithCredit, RequestsHeld}, f.Show), f.Contact != "" && f.Show != "":
+		return nil, &registry.Error{Code: registry.CodeParameterSyntax, Field: "show", Value: f.Show, Reason: "choose open, overdue, held or credit, or else a contact"}
 	case f.Show == RequestsWithCredit:
 		list = store.RequestsWithMoney
+	case f.Show == RequestsHeld:
+		list = store.HeldRequests
+	case f.Customer != 0:
+		list = store.RequestsOfCustomer(f.Customer)
 	case found && v.seesAllTLDs():
 		list = store.RequestsOf(c.ROID)
 	case f.Contact != "":
@@ -48,10 +59,13 @@ func (v *View) PaymentRequests(f RequestFilter) (iter.Seq2[string, *registry.Pay
 	}
 	return func(yield func(string, *registry.PaymentRequest) bool) {
 		v.tx.PaymentRequestsAfter(list, f.After, func(cursor string, p *registry.PaymentRequest) bool {
-			if !v.seesAllTLDs() || v.viewer.ctx.Err() != nil || f.Show == RequestsOverdue && p.BalanceMinor() >= 0 && !slices.ContainsFunc(p.Items, hasExpired) {
+			isDebt := p.ShowsDebt || p.CustomerNumber == 0 && p.BalanceMinor() < 0
+			switch {
+			case !v.seesAllTLDs() || v.viewer.ctx.Err() != nil || f.Show == RequestsOverdue && !isDebt && !slices.ContainsFunc(p.Items, hasExpired):
 				return false
-			}
-			if list != store.OpenRequests || p.BalanceMinor() < 0 {
+			case list == store.HeldRequests && len(house.WaitsOf(v.tx, p)) == 0:
+				return true
+			case list != store.OpenRequests || isDebt:
 				return yield(cursor, p)
 			}
 			s := house.StandingOf(v.tx, p)
@@ -133,4 +147,42 @@ func (v *View) CustomerMail(id registry.ContactID, limit int) (notices []*regist
 	}
 	slices.SortStableFunc(notices, func(a, b *registry.Notice) int { return b.At.Compare(a.At) })
 	return notices
+}
+
+// Customer returns the direct customer with a number or, if that is 0, the one of a contact.
+func (v *View) Customer(number uint64, contact registry.ContactID) (*invoice.Customer, error) {
+	c, found := invoice.CustomerOf(v.tx, cmp.Or(number, v.tx.CustomerOf(contact)))
+	if !found || !v.seesAllTLDs() {
+		return nil, errNotFound("customer", cmp.Or(string(contact), fmt.Sprint(number)), "there is no such direct customer")
+	}
+	return c, nil
+}
+
+// CustomerOfName returns the number of the customer who is billed for a name, and its open request. Both are zero if there is none.
+func (v *View) CustomerOfName(d *registry.Domain) (number uint64, open *invoice.PaymentRequest) {
+	if tld, found := v.tx.TLD(d.TLD); !found || !v.seesAllTLDs() || !core.IsBilledDirectly(v.tx, tld, d) {
+		return 0, nil
+	}
+	if p := house.OpenRequestOf(v.tx, d); p != nil {
+		open = new(invoice.RequestOf(v.tx, p))
+	}
+	return v.tx.CustomerOf(d.Registrant), open
+}
+
+// RetailRegistration returns what a direct customer pays for a free name, and reports whether its TLD bills her.
+func (v *View) RetailRegistration(name registry.DomainName, years uint32) (price money.Amount, isBilled bool) {
+	tld, found := v.tx.TLDOf(name)
+	seller, hasHouse := v.tx.HouseRegistrar()
+	if !found || !hasHouse || !v.isStaff() || !core.BillsCustomers(v.tx, tld) {
+		return price, false
+	}
+	return house.ApplicantPrice(v.tx, tld, seller.ID, name, cmp.Or(years, tld.Policy.MinPeriodYears)), true
+}
+
+// CountStranded counts, up to limit, the customers who have money and no contact.
+func (v *View) CountStranded(limit int) int {
+	if !v.seesAllTLDs() {
+		return 0
+	}
+	return len(v.tx.PaymentRequestsIf(store.RequestsWithMoney, limit, func(p *registry.PaymentRequest) bool { return invoice.IsStranded(v.tx, p) }))
 }

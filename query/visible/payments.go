@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"cadastre/fsm/billing"
+	"cadastre/fsm/house"
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
@@ -31,15 +32,23 @@ func (v *View) Payments(f PaymentFilter) iter.Seq[invoice.BankPayment] {
 		}
 		twins := billing.NewTwins(v.tx)
 		v.tx.BankPaymentsAfter(f.After, f.OnlyWaiting, func(stored *store.BankPayment) bool {
-			p := invoice.JudgedPaymentOf(twins, stored)
+			p := v.describePayment(twins, stored)
 			isSelected := (f.Month == 0 || f.Month == registry.MonthOf(stored.Day)) && (f.Search == "" || paymentContains(&p, f.Search))
 			return (!isSelected || yield(p)) && v.viewer.ctx.Err() == nil
 		})
 	}
 }
 
+func (v *View) describePayment(twins *billing.Twins, stored *store.BankPayment) invoice.BankPayment {
+	p := invoice.JudgedPaymentOf(twins, stored)
+	if stored.Registrar == "" && stored.Text != "" && v.tx.FeatureLevel() >= registry.LevelCustomers {
+		p.Name = invoice.BilledNameIn(v.tx, stored.Text)
+	}
+	return p
+}
+
 func paymentContains(p *invoice.BankPayment, search string) bool {
-	all := strings.Join([]string{p.Day, p.Amount, p.Registrar, p.Payer, p.Text, p.Reference}, " ")
+	all := strings.Join([]string{p.Day, p.Amount, p.Registrar, p.Request, p.Payer, p.Text, p.Reference}, " ")
 	return strings.Contains(strings.ToLower(all), strings.ToLower(search))
 }
 
@@ -49,14 +58,20 @@ func (v *View) Payment(number uint64) (*invoice.BankPayment, error) {
 	if !found || !v.seesAllTLDs() {
 		return nil, errNotFound("payment", fmt.Sprint(number), "there is no such payment; see: cadastre billing payments")
 	}
-	return new(invoice.JudgedPaymentOf(billing.NewTwins(v.tx), stored)), nil
+	return new(v.describePayment(billing.NewTwins(v.tx), stored)), nil
 }
 
-// SimilarRows returns the ledger rows that may already be the bank payment, if it is for that registrar.
+// SimilarRows returns the ledger rows that may already be the bank payment, if it is for that registrar, request or name.
 func (v *View) SimilarRows(number uint64, id registry.RegistrarID) []uint64 {
 	stored, found := v.tx.BankPayment(number)
 	if !found || !v.seesAllTLDs() {
 		return nil
+	}
+	name, _ := registry.ParseTypedName(string(id)) // no domain has the empty name
+	if d, isName := v.tx.Domain(name); isName {
+		if open := house.OpenRequestOf(v.tx, d); open != nil {
+			id = registry.RegistrarID(open.Reference)
+		}
 	}
 	return billing.NewTwins(v.tx).BookedRows(stored, id)
 }

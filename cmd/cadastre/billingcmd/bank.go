@@ -13,6 +13,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/query/invoice"
+	"cadastre/store"
 )
 
 func newImportCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -27,11 +28,12 @@ reference, or that of a payment request, are booked. All others wait for a perso
 overlaps with it, books nothing twice. A file that is damaged books nothing at all. Accounts that the billing settings
 do not have are left out, and a statement that is missing between two others is reported.
 
-The fields of --column are ` + strings.Join(bankfile.Fields(), ", ") + `.`,
+The fields of --column are ` + strings.Join(bankfile.Fields(), ", ") + `.
+Later files with the same headings need no --column, --date-order or --decimal-mark.`,
 		Example: "  cadastre billing import march.xml --dry-run\n  cadastre billing import march.csv --currency EUR --column date=Booked --column text=Purpose --opening 5000.00 --closing 6237.50",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Encoding = a.Encoding
+			o.Encoding, o.Last = a.Encoding, func() store.BankLayout { return lastLayout(cmd, flags) }
 			file, err := readBankFile(a, args[0], o)
 			if err != nil {
 				return err
@@ -67,6 +69,15 @@ The fields of --column are ` + strings.Join(bankfile.Fields(), ", ") + `.`,
 	f.StringVar(&reason, "reason", "", "reason, recorded in the audit log")
 	a.AddEncodingFlag(f)
 	return cmd
+}
+
+// lastLayout is zero if the cluster cannot tell, so that the file's own error is shown.
+func lastLayout(cmd *cobra.Command, flags *cli.ConnFlags) (layout store.BankLayout) {
+	_ = flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) (err error) {
+		layout, err = read[store.BankLayout](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatLayout})
+		return err
+	})
+	return layout
 }
 
 func readBankFile(a *cli.App, path string, o bankfile.Options) (*bankfile.File, error) {
@@ -142,7 +153,7 @@ func newAssignCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Short: "Book a waiting bank payment to a registrar",
 		Long: `Books the whole payment to the registrar's account in its currency. A debit or a reversal is taken from the account.
 A payment that was dismissed can still be assigned. One that may be booked already, by hand or from another file, is refused.
-For a direct customer, give the reference of her payment request as ID.`,
+For a direct customer, give the reference of her payment request, or one of her domain names, as ID.`,
 		Example: "  cadastre billing assign 17 acme --reason 'Confirmed by phone'",
 		Args:    cobra.ExactArgs(2),
 	})

@@ -39,7 +39,7 @@ func newRequestsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&request.Show, "show", "", "open, overdue (a name has expired, or a payment was taken back), or credit (money is left or owed)")
+	cmd.Flags().StringVar(&request.Show, "show", "", "open, overdue (a name has expired, or a payment was taken back), held (a name waits for the books), or credit (money is left or owed)")
 	cmd.Flags().StringVar(&request.Contact, "contact", "", "all requests of this registrant, the newest first")
 	return cmd
 }
@@ -48,11 +48,14 @@ func requestsText(list ...invoice.PaymentRequest) string {
 	if len(list) == 0 {
 		return "There are no such payment requests."
 	}
-	rows := [][]string{{"REFERENCE", "STATE", "CUSTOMER", "DUE", "BALANCE", "CURRENCY", "PAY BY", "NAMES"}}
+	rows, held := [][]string{{"REFERENCE", "STATE", "CUSTOMER", "DUE", "BALANCE", "CURRENCY", "PAY BY", "NAMES"}}, ""
 	for _, r := range list {
 		rows = append(rows, []string{r.Reference, r.State, cmp.Or(r.Contact, r.Application), r.Due, r.Balance, r.Currency, r.PayBy, strings.Join(r.Names(), " ")})
+		for _, h := range r.Held {
+			held += "\n" + h.Sentence()
+		}
 	}
-	return strings.TrimRight(cli.FormatTable(rows), "\n")
+	return strings.TrimRight(cli.FormatTable(rows), "\n") + held
 }
 
 func readRequest(ctx context.Context, client *cli.Client, reference string) (*invoice.PaymentRequest, error) {
@@ -81,8 +84,9 @@ func newRequestCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	request := &fsmpb.BillingRequest{}
 	cmd := &cobra.Command{
 		Use:   "request NAME...",
-		Short: "Ask a direct customer to pay for a renewal or a restore",
+		Short: "Ask a direct customer to pay for a renewal, a restore or a new name",
 		Long: `Makes one payment request for names of one registrant, and mails it. A name that is deleted is restored when it is paid.
+With --registrant, the names are free ones, and are registered when they are paid.
 If the same request is open already, it keeps its reference. This needs the role support.`,
 		Example: "  cadastre billing request mueller.example --years 2",
 		Args:    cobra.MinimumNArgs(1),
@@ -103,15 +107,17 @@ If the same request is open already, it keeps its reference. This needs the role
 			})
 		},
 	}
-	cmd.Flags().Uint32Var(&request.Years, "years", 0, "years of the renewal (default: the TLD's shortest period)")
+	cmd.Flags().Uint32Var(&request.Years, "years", 0, "years to pay for (default: the TLD's shortest period)")
+	cmd.Flags().StringVar(&request.Registrant, "registrant", "", "contact of the house registrar for whom the names are to be registered")
 	return cmd
 }
 
 func newPayCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	return withRequestBooking(a, flags, false, &cobra.Command{
-		Use:     "pay REFERENCE",
-		Short:   "Book a direct customer's payment by hand",
-		Long:    "Books money to a payment request. Once that is covered, its names are registered, renewed or restored, and the customer gets an invoice.",
+		Use:   "pay REFERENCE",
+		Short: "Book a direct customer's payment by hand",
+		Long: `Books money to the account of a request's customer. Once that covers the request's names, they are registered, renewed or
+restored, and she gets an invoice. A payment that may be booked already, or whose customer is unclear, waits: see "billing payments".`,
 		Example: "  cadastre billing pay RF112762441082704374 --amount 24.20 --reference CASH-17",
 	})
 }
@@ -120,7 +126,7 @@ func newRepayCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	return withRequestBooking(a, flags, true, &cobra.Command{
 		Use:     "repay REFERENCE",
 		Short:   "Record that a direct customer got money back",
-		Long:    "Takes money that has bought nothing off a payment request. It moves no money: make the transfer at your bank.",
+		Long:    "Takes money that has bought nothing off the account of a request's customer. It moves no money: make the transfer at your bank.",
 		Example: "  cadastre billing repay RF112762441082704374 --amount 24.20 --reason 'Paid twice'",
 	})
 }
@@ -129,6 +135,9 @@ func withRequestBooking(a *cli.App, flags *cli.ConnFlags, isRepayment bool, cmd 
 	var amount, reason string
 	book, f := &fsmpb.BillingBook{}, cmd.Flags()
 	f.StringVar(&amount, "amount", "", "amount with tax, in the currency of the request")
+	if !isRepayment {
+		f.StringVar(&book.Currency, "currency", "", "currency of the payment, if the request has another or is unknown; the payment then waits")
+	}
 	f.StringVar(&book.Reference, "reference", "", "reference of the bank or of your receipt, which is booked only once, ever")
 	f.StringVar(&book.BookedOn, "booked-on", "", "day on which the bank booked it (default: today)")
 	f.Uint64Var(&book.DiffersFromRow, "differs-from", 0, "book it although it looks like this ledger row, which is another payment")
@@ -136,9 +145,11 @@ func withRequestBooking(a *cli.App, flags *cli.ConnFlags, isRepayment bool, cmd 
 	cmd.Args = cobra.ExactArgs(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-			r, err := readRequest(ctx, client, args[0])
-			if err != nil {
-				return err
+			r, err := &invoice.PaymentRequest{Reference: invoice.TypedPayer(args[0])}, error(nil)
+			if book.GetCurrency() == "" {
+				if r, err = readRequest(ctx, client, args[0]); err != nil {
+					return err
+				}
 			}
 			command, err := r.Booking(book, amount, isRepayment)
 			if err != nil {
@@ -149,8 +160,12 @@ func withRequestBooking(a *cli.App, flags *cli.ConnFlags, isRepayment bool, cmd 
 			if err != nil {
 				return err
 			}
-			return a.PrintResult(map[string]any{"reference": r.Reference, "row": result.GetLedgerRow()},
-				fmt.Sprintf("Booked %s to %s as row %d.", registry.FormatMoney(book.GetAmountMinor(), r.Currency), r.Reference, result.GetLedgerRow()))
+			paid := registry.FormatMoney(book.GetAmountMinor(), book.GetCurrency())
+			text := fmt.Sprintf("Booked %s to %s as row %d.", paid, r.Reference, result.GetLedgerRow())
+			if number := result.GetWaitingPayment(); number != 0 {
+				text = fmt.Sprintf("The payment of %s is not booked yet, and waits as number %d; see: cadastre billing payments", paid, number)
+			}
+			return a.PrintResult(map[string]any{"reference": r.Reference, "row": result.GetLedgerRow(), "waiting_payment": result.GetWaitingPayment()}, text)
 		})
 	}
 	return cmd

@@ -8,6 +8,7 @@ import (
 	"text/tabwriter"
 
 	"cadastre/admin/jsondoc"
+	"cadastre/fsm/core"
 	"cadastre/query/listing"
 	"cadastre/registry"
 )
@@ -99,4 +100,11 @@ func Printable(text string) string {
 		}
 	}
 	return b.String()
+}
+
+// NoteGift tells staff if their order has given a direct customer something for which she would be billed.
+func (a *App) NoteGift(isGift bool) {
+	if isGift {
+		a.Printf("%s\n", core.GiftNote)
+	}
 }

@@ -135,7 +135,7 @@ func (f *eppFlags) resolve(a *cli.App, needsPassword bool) error {
 // open connects and, unless it is not wanted, logs in.
 func (f *eppFlags) open(ctx context.Context, a *cli.App, login bool) (*eppclient.Client, error) {
 	if f.house != nil {
-		return f.house.open(ctx)
+		return f.house.open(ctx, a)
 	}
 	if err := f.resolve(a, login); err != nil {
 		return nil, err

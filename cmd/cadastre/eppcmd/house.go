@@ -24,7 +24,8 @@ func NewHouseCommand(a *cli.App) *cobra.Command {
 		Use:   "house",
 		Short: "Register and manage the names of the registry's own registrar",
 		Long: `Gives orders for the house registrar, which "cadastre registrar create ID --house" makes. You need your staff
-certificate and the role support. The rules for registrars apply, and the history names you.`,
+certificate and the role support. The rules for registrars apply, and the history names you.
+The customer is not asked to pay, and gets no invoice. To sell a name or a renewal, use "cadastre billing request".`,
 		Example: `  cadastre house create contact jd1 --name 'Jane Doe' --city Berlin --cc DE --email jd@host.invalid
   cadastre house create domain demo.example --registrant jd1 --period 2y --why 'order 4711'
   cadastre house renew domain demo.example`,
@@ -47,17 +48,18 @@ func renameInHelp(cmd *cobra.Command) {
 
 // houseTransport carries frames over the admin service.
 type houseTransport struct {
+	app    *cli.App
 	client *cli.Client
 	reason string
 }
 
 // open fails at once if there is no house registrar, so that no order counts as unanswered.
-func (f *houseFlags) open(ctx context.Context) (*eppclient.Client, error) {
+func (f *houseFlags) open(ctx context.Context, a *cli.App) (*eppclient.Client, error) {
 	client, err := f.Dial(ctx)
 	if err != nil {
 		return nil, err
 	}
-	transport := &houseTransport{client, f.reason}
+	transport := &houseTransport{a, client, f.reason}
 	if _, err := transport.Exchange(ctx, nil); err != nil {
 		client.Close()
 		return nil, err
@@ -72,6 +74,7 @@ func (t *houseTransport) Exchange(ctx context.Context, frame []byte) ([]byte, er
 	if err != nil {
 		return nil, cli.UserError(err)
 	}
+	t.app.NoteGift(response.GetIsGift())
 	return response.GetFrame(), nil
 }
 

@@ -234,6 +234,7 @@ func decide(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision,
 		if err != nil {
 			return err
 		}
+		a.NoteGift(result.GetIsGift())
 		if changesDelegation(wanted) {
 			a.WarnOfPausedZones(ctx, client, name)
 		}

@@ -235,12 +235,20 @@ func (c *registrarChange) readCertificates(update *fsmpb.RegistrarUpdate) (err e
 // registrarChangedText confirms a change, with the new balance if it booked a payment.
 func registrarChangedText(ctx context.Context, client *cli.Client, update *fsmpb.RegistrarUpdate, currency string) string {
 	changed := fmt.Sprintf("Changed registrar %s.", update.GetId())
+	if update.GetDepositMinor() == 0 && !update.GetHouse() {
+		return changed
+	}
+	// The change is made. An error here must not look like a failure, or a payment would be booked again.
+	list, _ := client.ListRegistrars(ctx, &clusterpb.ListRegistrarsRequest{})
+	for _, r := range list.GetRegistrars() {
+		if state := registry.RegistrarState(r.GetState()); r.GetId() == update.GetId() && update.GetHouse() && state != registry.RegistrarActive {
+			changed += fmt.Sprintf(" It is %s, and takes no orders until you run: cadastre registrar set %s --state active", state, r.GetId())
+		}
+	}
 	if update.GetDepositMinor() == 0 {
 		return changed
 	}
 	amount := registry.FormatMoney(update.GetDepositMinor(), currency)
-	// The payment is booked. An error here must not look like a failure, or it would be booked again.
-	list, _ := client.ListRegistrars(ctx, &clusterpb.ListRegistrarsRequest{})
 	for _, r := range list.GetRegistrars() {
 		for _, a := range append(r.GetOtherAccounts(), &fsmpb.Account{Currency: r.GetCurrency(), BalanceMinor: r.GetBalanceMinor()}) {
 			if r.GetId() == update.GetId() && a.GetCurrency() == currency {

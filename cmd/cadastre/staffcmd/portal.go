@@ -67,6 +67,7 @@ func withPortalDecision(a *cli.App, flags *cli.ConnFlags, decision fsmpb.PortalD
 			if err != nil {
 				return err
 			}
+			a.NoteGift(result.GetIsGift())
 			text, isPending := "The request "+id+" is "+done+".", registry.Code(result.GetCode()) == registry.CodeOKPending
 			if decision == fsmpb.PortalDecide_APPROVE {
 				text += " The house registrar is charged " + registry.FormatMoney(result.GetChargedMinor(), result.GetCurrency()) + "."

@@ -3,9 +3,11 @@
 package epcqr
 
 import (
+	"errors"
 	"fmt"
 	"image"
 	"image/color"
+	"slices"
 	"strings"
 
 	"github.com/boombuler/barcode/qr"
@@ -39,14 +41,28 @@ func (t Transfer) payload() (string, error) {
 	switch {
 	case t.Cents < 1 || t.Cents > maxCents:
 		return "", fmt.Errorf("a QR code cannot ask for %s", registry.FormatMoney(t.Cents, "EUR"))
-	case registry.Mod97(iban) != 1:
-		return "", fmt.Errorf("a QR code needs an IBAN, and %q is none", t.IBAN)
 	case !strings.HasPrefix(reference, "RF") || registry.Mod97(reference) != 1:
 		return "", fmt.Errorf("a QR code needs a reference by ISO 11649, and %q is none", t.Reference)
 	case len(name) == 0 || len(text) > maxPayloadBytes:
 		return "", fmt.Errorf("the name %q is empty, or too long for a QR code", t.Name)
 	}
-	return text, nil
+	return text, CheckAccount(iban, withoutSpaces(t.BIC))
+}
+
+// economicArea has the countries of the EEA, whose accounts need no BIC.
+const economicArea = "AT BE BG CY CZ DE DK EE ES FI FR GR HR HU IE IS IT LI LT LU LV MT NL NO PL PT RO SE SI SK"
+
+// CheckAccount says why a code cannot name an account.
+func CheckAccount(iban, bic string) error {
+	switch {
+	case registry.Mod97(iban) != 1:
+		return fmt.Errorf("a QR code needs an IBAN, and %q is none", iban)
+	case bic == "" && !slices.Contains(strings.Fields(economicArea), iban[:2]):
+		return errors.New("an account outside the EEA needs its BIC")
+	case bic != "" && len(bic) != 8 && len(bic) != 11:
+		return fmt.Errorf("a BIC has 8 or 11 characters, and %q has %d", bic, len(bic))
+	}
+	return nil
 }
 
 func withoutSpaces(text string) string { return strings.Join(strings.Fields(text), "") }

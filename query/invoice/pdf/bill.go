@@ -1,6 +1,8 @@
 package pdf
 
 import (
+	"time"
+
 	"cadastre/query/invoice"
 	"cadastre/registry"
 )
@@ -10,10 +12,10 @@ const codeWidth = 42.0
 
 // bill draws what a payment request asks for, and how to pay it.
 func (s *sheet) bill(b *invoice.Bill) {
-	d := *s.d
+	d, day := *s.d, func(at time.Time) string { return s.words.Date(b.Calendar.Day(at)) }
 	for _, item := range b.Items {
 		price := registry.FormatAmount(item.GrossMinor, b.Currency)
-		d.Lines = append(d.Lines, invoice.InvoiceLine{Description: invoice.ItemText(s.words, &item), Quantity: 1, UnitPrice: price, Sum: price})
+		d.Lines = append(d.Lines, invoice.InvoiceLine{Description: invoice.ItemText(s.words, &item, day), Quantity: 1, UnitPrice: price, Sum: price})
 	}
 	s.d = &d
 	s.lines()
@@ -24,7 +26,7 @@ func (s *sheet) bill(b *invoice.Bill) {
 		s.row(plain(), "", "", s.words.Text("invoice.paid"), s.printed(d.Prepaid))
 	}
 	s.row(strong(), "", "", s.words.Text("invoice.due", "currency", b.Currency), s.printed(d.Invoice.Due))
-	s.y = s.block(left, s.y+5, right-left, plain(), false, d.Terms(), s.words.Text("invoice.request_note"), b.Note) + 3
+	s.y = s.block(left, s.y+5, right-left, plain(), false, d.Terms(), s.words.Text("invoice.request_note"), b.HowToPay()) + 3
 	s.facts("invoice.payee", b.Payee, "invoice.account", b.IBAN, "invoice.bic", b.BIC, "invoice.reference", b.Reference, "invoice.card", b.Link)
 	if rows := b.Code(); rows != nil {
 		s.room(codeWidth + 10)

@@ -2,7 +2,6 @@ package house
 
 import (
 	"slices"
-	"time"
 
 	"cadastre/fsm/billing"
 	"cadastre/fsm/core"
@@ -11,31 +10,21 @@ import (
 	"cadastre/store"
 )
 
+// Below registry.LevelCustomers, money lies on payment requests, and moves between those of a contact.
+
 // maxCreditSources bounds the requests whose credit one sale uses, and the open ones that new credit is tried on.
 const maxCreditSources = 20
 
-// Standing is what a payment request asks for at this moment.
-type Standing struct {
-	// Items are those that can still be bought, and Price is their sum.
-	Items []registry.PaymentItem
-	Price money.Amount
-	// Due is the part of the price that neither its payments nor the customer's credit cover. Without
-	// items, it is what the bank has taken back after it was spent.
-	Due money.Amount
-}
-
-// IsCovered reports whether something is to be sold, and paid for.
-func (s Standing) IsCovered() bool { return len(s.Items) > 0 && s.Due.IsZero() }
-
-// StandingOf judges a request by the present state of its names.
-func StandingOf(tx *store.ReadTx, p *registry.PaymentRequest) (s Standing) {
+// standingByOwnMoney is StandingOf for a request without a customer's number.
+func standingByOwnMoney(tx *store.ReadTx, p *registry.PaymentRequest) (s Standing) {
+	s.Balance = money.Of(p.BalanceMinor())
 	for _, item := range p.Items {
 		if isForSale(tx, p, &item) {
 			s.Items, s.Price = append(s.Items, item), s.Price.Plus(money.Of(item.GrossMinor))
 		}
 	}
 	if len(s.Items) == 0 {
-		return Standing{Due: money.Of(p.BalanceMinor()).Neg().AtLeastZero()}
+		return Standing{Due: s.Balance.Neg().AtLeastZero(), Balance: s.Balance}
 	}
 	s.Due = s.Price.Minus(money.Of(p.SpendableMinor()))
 	for _, source := range creditFor(tx, p) {
@@ -56,44 +45,11 @@ func creditFor(tx *store.ReadTx, p *registry.PaymentRequest) []*registry.Payment
 	})
 }
 
-// isForSale reports whether an item is open, and its name is still as it was when the request was made.
-func isForSale(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
-	house, hasHouse := tx.HouseRegistrar()
-	tld, hasTLD := tx.TLDOf(item.Name)
-	if item.State != registry.ItemOpen || !hasHouse || house.ID != p.Registrar || !hasTLD || tld.Policy.Currency != p.Currency {
-		return false
-	}
-	d, isRegistered := tx.Domain(item.Name)
-	if item.Operation == registry.OperationCreate {
-		application, found := tx.PortalRequest(p.Application)
-		return found && application.State == registry.RequestWaiting && application.Payment == p.Reference && !isRegistered
-	}
-	if !isRegistered || d.ROID != item.ROID || d.Sponsor != p.Registrar || !d.ExpiresAt.Equal(item.ExpiresAt) {
-		return false
-	}
-	if holder, found := tx.Contact(d.Registrant); !found || holder.ROID != p.Customer {
-		return false
-	}
-	if item.Operation == registry.OperationRestore {
-		return d.Phase == registry.PhaseRedemption
-	}
-	return d.Phase == registry.PhaseNone
-}
-
-// CountPayment implements billing.Customers. The next tick acts on the payment.
-func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, isUndoing bool) {
-	if p, found := ctx.Tx().PaymentRequest(row.Request); found {
-		addPayment(ctx, p, row, isUndoing)
-		p.HasNewPayment = p.HasNewPayment || billing.PaidIn(row).IsPositive()
-		checkSoon(ctx, p)
-	}
-}
-
-// checkSoon writes a request, and has the next tick look at it before anything else falls due.
-func checkSoon(ctx *core.Context, p *registry.PaymentRequest) {
-	p.CheckAt = ctx.Now()
-	ctx.StopClock()
-	ctx.Tx().PutPaymentRequest(p)
+// countOnRequest is CountPayment for a request without a customer's number.
+func countOnRequest(ctx *core.Context, p *registry.PaymentRequest, row *store.LedgerRow, isUndoing bool) {
+	addPayment(ctx, p, row, isUndoing)
+	p.HasNewPayment = p.HasNewPayment || billing.PaidIn(row).IsPositive()
+	checkSoon(ctx, p)
 }
 
 // moveMoney gives p up to an amount from other requests of its customer. The caller writes p.
@@ -176,17 +132,6 @@ func settleDebts(ctx *core.Context, p *registry.PaymentRequest) {
 			checkSoon(ctx, debt)
 		}
 	}
-}
-
-// DebtDueAt returns by when a payment that the bank took back is to be made again.
-func DebtDueAt(tx *store.ReadTx, p *registry.PaymentRequest) time.Time {
-	since := p.CreatedAt
-	for _, row := range tx.RequestPayments(p.Reference) {
-		if billing.PaidIn(row).IsNegative() {
-			since = row.At
-		}
-	}
-	return since.Add(registry.PaymentTime)
 }
 
 // offerCredit has the customer's open requests sold that the credit of p now covers. It reports whether there is any.

@@ -1,6 +1,9 @@
 package house
 
 import (
+	"math"
+	"slices"
+
 	"cadastre/fsm/billing"
 	"cadastre/fsm/core"
 	"cadastre/registry"
@@ -8,7 +11,7 @@ import (
 	"cadastre/store"
 )
 
-// Some money on a request buys nothing, and waits to be paid back: that of credit notes, of a
+// Below registry.LevelCustomers, some money on a request buys nothing, and waits to be paid back: that of credit notes, of a
 // registration that review has refused, and of a person who is no longer behind the contact.
 
 // hasFormerMoney is IsOfFormerPerson for the credit of a request. A payment that quotes it after the
@@ -33,7 +36,7 @@ func wasLastPaidByFormerPerson(tx *store.ReadTx, p *registry.PaymentRequest) boo
 // has one balance, so nothing would tell whose money is spent or given back later. The rest of an open request's price buys it at once.
 func (Customers) JoinsFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest, amount money.Amount) bool {
 	switch {
-	case p.BalanceMinor() <= 0:
+	case p.CustomerNumber != 0 || p.BalanceMinor() <= 0:
 		return false
 	case IsOfFormerPerson(tx, p):
 		return p.RefundMinor > 0 || wasLastPaidByFormerPerson(tx, p)
@@ -86,4 +89,29 @@ func (Customers) Repayable(tx *store.ReadTx, p *registry.PaymentRequest) money.A
 		cancelDebt(debt, &settled)
 	}
 	return money.Of(settled.BalanceMinor())
+}
+
+// IsOfFormerPerson reports whether the contact had both another name and another e-mail address when the
+// request was paid. Its invoices and its credit are then not those of whoever is behind the contact now.
+func IsOfFormerPerson(tx *store.ReadTx, p *registry.PaymentRequest) (isFormer bool) {
+	c, found := tx.Contact(p.Contact)
+	if !found || c.ROID != p.Customer {
+		return false
+	}
+	paidAt, invoices := p.CreatedAt, tx.RequestInvoices(p.Reference)
+	if len(invoices) > 0 && invoices[0].Direct.Buyer.Name == BuyerOf(tx, p).Name || len(invoices) == 0 && p.Has(registry.ItemOpen) {
+		return false
+	}
+	// An invoice may have been paid with credit alone. A payment after it may be anybody's.
+	if rows := tx.RequestPayments(p.Reference); len(rows) > 0 && (len(invoices) == 0 || !rows[0].At.After(invoices[0].IssuedAt)) {
+		paidAt = rows[0].At
+	}
+	hasSameName := func(a, b registry.PostalInfo) bool { return a.Name == b.Name && a.Organization == b.Organization }
+	seen := 0
+	tx.VersionsBack(c.ROID, math.MaxUint64, 0, func(v *store.Version) bool {
+		seen++
+		isFormer = v.Deleted || seen == core.MaxLaterVersions || tx.AddressKey(v.Contact()) != tx.AddressKey(c) && !slices.EqualFunc(v.Contact().Postal, c.Postal, hasSameName)
+		return !isFormer && !v.At.Before(paidAt)
+	})
+	return isFormer
 }

@@ -1,0 +1,144 @@
+package console
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"cadastre/epp/eppxml"
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
+	"cadastre/registry"
+	"cadastre/registry/money"
+)
+
+// Where a TLD bills its direct customers, the staff's Register, Renew and Restore make a payment request, or a gift.
+
+const giftChoice = "gift"
+
+func (o *ordering) isSale() bool {
+	return o.isStaff() && (o.fee == eppxml.FeeCreate || o.fee == eppxml.FeeRenew || o.fee == eppxml.FeeRestore)
+}
+
+func (o *ordering) saleFields() []field {
+	isBilling := func(tld *registry.TLD) bool {
+		return slices.Contains(o.registrar.TLDs, tld.Name) && core.BillsCustomers(o.tx, tld)
+	}
+	if !o.isSale() || !slices.ContainsFunc(o.tx.TLDs(), isBilling) {
+		return nil
+	}
+	return []field{{Name: "payment", Label: "Payment", Kind: fieldSelect, Options: []option{
+		{"", "Ask the customer to pay; it is done when she has"}, {giftChoice, "A gift: do it now, without payment or invoice"},
+	}}}
+}
+
+// holderOf returns who would have to pay for an item.
+func (o *ordering) holderOf(i *orderItem) string {
+	switch {
+	case o.fee != eppxml.FeeCreate:
+		return string(i.domain.Registrant)
+	case o.newContact != nil:
+		return o.newContact.name
+	default:
+		return o.value("registrant")
+	}
+}
+
+// planSale marks the items that are billed. It returns the plan that asks for their payment, or nil if there are none or they are gifts.
+func (o *ordering) planSale(items []*orderItem) (p *plan, err error) {
+	if !o.isSale() {
+		return nil, nil
+	}
+	err = o.within(func() error {
+		for _, i := range possibleItems(items) {
+			i.isBilled = core.IsBilledDirectly(o.tx, i.tld, &registry.Domain{
+				Name: registry.DomainName(i.name), Registrant: registry.ContactID(o.holderOf(i)), Provenance: registry.Provenance{Sponsor: o.registrar.ID},
+			})
+		}
+		if o.entry("payment") == giftChoice || !slices.ContainsFunc(items, func(i *orderItem) bool { return i.isBilled }) {
+			return nil
+		}
+		for _, f := range o.own {
+			if slices.Contains(laterFields(), f.Name) && o.value(f.Name) != "" {
+				return invalid(f.Name, "A payment request has only the name and its registrant. Leave “"+f.Label+"” empty, and add that once the name is paid")
+			}
+		}
+		p = o.planRequests(items)
+		return nil
+	})
+	return p, err
+}
+
+// laterFields are those of a registration that a payment request cannot carry.
+func laterFields() []string {
+	names := []string{"phase", "table", "token"}
+	for _, f := range domainPartFields("", &registry.Domain{}) {
+		names = append(names, f.Name)
+	}
+	return names
+}
+
+// planRequests makes as few requests as the holders and currencies allow.
+func (o *ordering) planRequests(items []*orderItem) *plan {
+	p := &plan{NoReason: true, Notes: append(o.listNotes, "The customer is mailed a payment request. Once she has paid, this is done and she gets an invoice.")}
+	var requests []*fsmpb.BillingRequest
+	filling := map[[2]string]*fsmpb.BillingRequest{}
+	for _, i := range items {
+		price := o.retailPrice(i)
+		if i.problem != "" {
+			p.Rows = append(p.Rows, i.rows(false)...)
+			continue
+		}
+		payer := [2]string{registry.ContactID(o.holderOf(i)).Key(), i.tld.Policy.Currency}
+		if r := filling[payer]; r == nil || len(r.GetNames()) == house.MaxRequestItems {
+			if filling[payer] = (&fsmpb.BillingRequest{Years: o.years}); o.fee == eppxml.FeeCreate {
+				filling[payer].Registrant = o.holderOf(i)
+			}
+			requests = append(requests, filling[payer])
+		}
+		filling[payer].Names = append(filling[payer].Names, i.name)
+		p.Rows = append(p.Rows, difference{Subject: o.action + " " + displayOrderName(i.name), After: formatMoney(price, i.tld.Policy.Currency) + " with tax"})
+	}
+	if c := o.newContact; c != nil {
+		p.Rows, p.Lines = append(p.Rows, c.changes...), []string{commandLine(append([]string{"house", "create", "contact", c.name}, c.flags...)...)}
+	}
+	for _, r := range requests {
+		p.Lines = append(p.Lines, commandLine(slices.Concat([]string{"billing", "request", fmt.Sprint("--years=", o.years)}, flagEach("--registrant", strings.Fields(r.GetRegistrant())), r.GetNames())...))
+		p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_BillingRequest{BillingRequest: r}})
+		p.Button, p.Done = "Send "+counted(len(requests), "payment request", "payment requests"), "The customer is asked to pay."
+	}
+	if p.Do = func() (*outcome, error) { return o.sendRequests(p) }; o.newContact != nil {
+		p.Do = func() (*outcome, error) {
+			return o.sendWithContact(func() (*outcome, error) { return o.sendRequests(p) })
+		}
+	}
+	return p
+}
+
+// retailPrice gives the item a problem if it has none.
+func (o *ordering) retailPrice(i *orderItem) money.Amount {
+	switch v, name := o.visibleIn(o.tx), registry.DomainName(i.name); {
+	case i.problem != "":
+	case !i.isBilled:
+		i.problem = "Nobody is billed for it, so order it by itself"
+	case o.fee == eppxml.FeeCreate:
+		price, _ := v.RetailRegistration(name, o.years)
+		return price
+	default:
+		item, _, err := v.RetailRenewal(name, o.years)
+		if err != nil {
+			i.problem = o.explain(err)
+		}
+		return money.Of(item.GrossMinor)
+	}
+	return money.Amount{}
+}
+
+func (o *ordering) sendRequests(p *plan) (*outcome, error) {
+	done, err := o.executeAll(p)
+	if err == nil {
+		done.Next = paymentRequestsPath
+	}
+	return done, err
+}

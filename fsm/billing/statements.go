@@ -1,0 +1,136 @@
+package billing
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/fsm/core"
+	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/registry/idn/unicode15"
+	"cadastre/store"
+)
+
+// How far the imported statements tell what has been paid.
+
+const (
+	// minAccountDigits is the least of a national account number that is looked for within an IBAN.
+	minAccountDigits = 6
+	// gapDays is how long before a deadline a missing statement may have had the payment. A request is mailed up to 105 days before it by default.
+	gapDays = 120
+)
+
+// IsSameAccount also finds an account number within its IBAN, since a bank may write either.
+func IsSameAccount(a, b string) bool {
+	a, b = strings.ReplaceAll(a, "-", ""), strings.ReplaceAll(b, "-", "")
+	if len(a) > len(b) {
+		a, b = b, a
+	}
+	number := strings.TrimLeft(a, "0")
+	return a == b || len(number) >= minAccountDigits && (strings.HasSuffix(b, number) || registry.Mod97(b) == 1 && strings.Contains(b, number))
+}
+
+// AccountsIn returns the registry's bank accounts in a currency.
+func AccountsIn(tx *store.ReadTx, currency string) (accounts []string) {
+	if settings, found := tx.BillingSettings(0); found {
+		for _, a := range settings.BankAccounts {
+			if a.Currency == currency {
+				accounts = append(accounts, a.IBAN)
+			}
+		}
+	}
+	return accounts
+}
+
+// Gap is a place where the balance of an account jumps between two statements.
+type Gap struct{ Before, After store.BankBalances }
+
+// FindGaps does not depend on the order in which statements came. One that names no account can be of any.
+func FindGaps(all []store.BankBalances) (gaps []Gap) {
+	slices.SortStableFunc(all, func(a, b store.BankBalances) int {
+		return cmp.Or(cmp.Compare(a.Currency, b.Currency), a.Day.Compare(b.Day), cmp.Compare(a.Page, b.Page))
+	})
+	for i := range all {
+		if before, isMissing := gapBefore(all, i); isMissing && !slices.Contains(gaps, Gap{before, all[i]}) {
+			gaps = append(gaps, Gap{before, all[i]})
+		}
+	}
+	return gaps
+}
+
+// gapBefore looks among the sorted balances for those that lead to the ones at an index: on the same
+// day, or on the last day before it that has any.
+func gapBefore(all []store.BankBalances, at int) (before store.BankBalances, isMissing bool) {
+	b, end := all[at], at
+	for end+1 < len(all) && all[end+1].Currency == b.Currency && all[end+1].Day.Equal(b.Day) {
+		end++
+	}
+	var dayBefore time.Time
+	for i := end; i >= 0 && all[i].Currency == b.Currency && !all[i].Day.Before(dayBefore); i-- {
+		other := all[i]
+		if other.Account != "" && b.Account != "" && !IsSameAccount(other.Account, b.Account) {
+			continue
+		}
+		isSameDay := other.Day.Equal(b.Day)
+		switch {
+		case isSameDay && other.Opening == b.Opening: // it is the same beginning
+			continue
+		case other.Closing == b.Opening, isSameDay && other.Closing == b.Closing && other.Page == 0:
+			return before, false
+		case !isMissing && (!isSameDay || other.Page != 0 && other.Page < b.Page):
+			before, isMissing = other, true
+		}
+		if !isSameDay && (other.Account != "" || b.Account == "") {
+			dayBefore = other.Day
+		}
+	}
+	return before, isMissing
+}
+
+// ReachesPast reports whether the statements of the account that customers pay into have a later day
+// than the given one, and none is missing up to it.
+func ReachesPast(tx *store.ReadTx, currency string, day time.Time) bool {
+	account := cmp.Or(AccountsIn(tx, currency)...)
+	all := slices.DeleteFunc(tx.BankBalancesFrom(currency, day.AddDate(0, 0, -gapDays)), func(b store.BankBalances) bool {
+		return b.Account != "" && account != "" && !IsSameAccount(b.Account, account)
+	})
+	return len(all) > 0 && all[len(all)-1].Day.After(day) && !slices.ContainsFunc(FindGaps(all), func(g Gap) bool { return !g.Before.Day.After(day) })
+}
+
+// WaitingFor returns the first waiting payment that quotes a name, or a reference of a customer. It is 0 if there is none.
+func WaitingFor(tx *store.ReadTx, customer uint64, name registry.DomainName) (number uint64) {
+	// Banks change capitals, drop dots and break lines.
+	plain := func(text string) string {
+		return unicode15.Lower(strings.NewReplacer(" ", "", ".", "", "-", "").Replace(text))
+	}
+	forms := []string{plain(string(name)), plain(idn.Display(string(name)))}
+	isHers := func(reference string) bool { return isRequestOf(tx, customer, reference) }
+	tx.BankPaymentsAfter(0, true, func(p *store.BankPayment) bool {
+		if text := plain(p.Text); strings.Contains(text, forms[0]) || strings.Contains(text, forms[1]) || isHers(p.Request) || slices.ContainsFunc(p.Quoted, isHers) {
+			number = p.Number
+		}
+		return number == 0
+	})
+	return number
+}
+
+// ProposedFor returns the first proposal that books a payment of a customer and waits for a second person. It is 0 if there is none.
+func ProposedFor(tx *store.ReadTx, customer uint64) (number uint64) {
+	tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
+		if p.Group != registry.ApproveMoney {
+			return true
+		}
+		if c := core.ProposedCommand(p).GetBillingBook(); c.GetKind() == BookPayment && isRequestOf(tx, customer, c.GetRegistrar()) {
+			number = p.Number
+		}
+		return number == 0
+	})
+	return number
+}
+
+func isRequestOf(tx *store.ReadTx, customer uint64, reference string) bool {
+	p, found := tx.PaymentRequest(reference)
+	return found && p.CustomerNumber == customer
+}

@@ -1,0 +1,144 @@
+package house
+
+import (
+	"cmp"
+	"math"
+	"time"
+
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/money"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// retailTax returns today's tax on what the customers of a registrar buy.
+func retailTax(tx *store.ReadTx, house registry.RegistrarID) registry.Tax {
+	registrar, _ := tx.Registrar(house)
+	return tx.SettingsInForce().TaxOn(cmp.Or(registrar, &registry.Registrar{}), tx.Calendar().Day(tx.Now()))
+}
+
+// ApplicantPrice returns what an applicant pays for a new name now. It includes tax if the TLD bills its customers.
+func ApplicantPrice(tx *store.ReadTx, tld *registry.TLD, house registry.RegistrarID, name registry.DomainName, years uint32) money.Amount {
+	if !core.BillsCustomers(tx, tld) {
+		return HousePrice(tx, tld, house, name, years)
+	}
+	tax, fee := retailTax(tx, house), policy.DropFee(tx, tld, name)
+	sale := policy.Sale{Operation: registry.OperationCreate, Name: name, Registrar: house, Years: years, At: tx.Now()}
+	return policy.RetailPrice(tx, tld, sale, tax).Plus(fee).Plus(fee.Tax(tax, registry.UnitOf(tld.Policy.Currency)))
+}
+
+// RenewalItem returns what the registrant has to buy to keep a name: a renewal or, if it is deleted, its restore.
+func RenewalItem(tx *store.ReadTx, d *registry.Domain, years uint32) (registry.PaymentItem, error) {
+	item, err := pricedItem(tx, d, years)
+	if status := RenewalBar(d); err == nil && status != "" {
+		err = core.Refuse(registry.CodeStatusProhibits, "status", string(status), "the status forbids renewing or restoring %s", d.Name)
+	}
+	return item, err
+}
+
+// OwnRenewalItem is RenewalItem for what the registrant can buy without staff.
+func OwnRenewalItem(tx *store.ReadTx, d *registry.Domain, years uint32) (registry.PaymentItem, error) {
+	item, err := RenewalItem(tx, d, years)
+	if err == nil && item.Operation == registry.OperationRestore && missedDeadline(tx, d).IsZero() {
+		err = core.Refuse(registry.CodeStatusProhibits, "name", string(d.Name), "the name was not deleted for lack of payment; ask the registry's staff to restore it")
+	}
+	return item, err
+}
+
+// RenewalBar returns the status that has to be lifted before the name can be renewed or restored, "" if there is none.
+func RenewalBar(d *registry.Domain) registry.Status {
+	if d.Phase == registry.PhaseRedemption { // a client's status can no longer be lifted
+		return core.FirstOf(d.Statuses, registry.StatusServerRenewProhibited, registry.StatusServerUpdateProhibited)
+	}
+	return core.FirstOf(d.Statuses, registry.StatusClientRenewProhibited, registry.StatusServerRenewProhibited)
+}
+
+// pricedItem is RenewalItem without regard to RenewalBar.
+func pricedItem(tx *store.ReadTx, d *registry.Domain, years uint32) (item registry.PaymentItem, err error) {
+	if tx.IsMirror(d.TLD) {
+		return item, core.ErrMirror(d.TLD)
+	}
+	tld, found := tx.TLD(d.TLD)
+	if !found || !core.IsBilledDirectly(tx, tld, d) {
+		return item, errNotBilled(d.Name)
+	}
+	item = registry.PaymentItem{Operation: registry.OperationRenew, Name: d.Name, ROID: d.ROID, ExpiresAt: d.ExpiresAt, State: registry.ItemOpen}
+	tax := retailTax(tx, d.Sponsor)
+	forbidding := core.FirstOf(d.Statuses, registry.StatusPendingCreate)
+	if d.Phase == registry.PhaseRedemption {
+		item.Operation, item.Years = registry.OperationRestore, yearsOfRestore(tx, d)
+		item.FeeMinor = policy.RetailPrice(tx, tld, policy.Sale{Operation: item.Operation, Domain: d, Registrar: d.Sponsor, At: tx.Now()}, tax).Minor()
+	} else {
+		item.Years, err = policy.PeriodYears(tld, years)
+		err = cmp.Or(err, policy.CheckTerm(tx.Now(), policy.AddYears(d.ExpiresAt, item.Years)))
+		forbidding = cmp.Or(forbidding, core.FirstOf(d.Statuses, registry.StatusPendingDelete))
+	}
+	if forbidding != "" {
+		return item, core.Refuse(registry.CodeStatusProhibits, "status", string(forbidding), "the status forbids renewing or restoring %s", d.Name)
+	}
+	if item.GrossMinor = item.FeeMinor; item.Years > 0 {
+		item.GrossMinor = money.Of(item.GrossMinor).Plus(policy.RetailPrice(tx, tld, policy.Renewal(d, item.Years, tx.Now()), tax)).Minor()
+	}
+	return item, err
+}
+
+// yearsOfRestore includes a year if the name may have expired by the time the restore is paid.
+func yearsOfRestore(tx *store.ReadTx, d *registry.Domain) uint32 {
+	if d.ExpiresAt.After(core.Later(tx.Now(), d.PhaseEndsAt)) {
+		return 0
+	}
+	return core.RestoreRenewYears
+}
+
+func currencyOf(ctx *core.Context, d *registry.Domain) string {
+	if tld, found := ctx.Tx().TLD(d.TLD); found {
+		return tld.Policy.Currency
+	}
+	return ""
+}
+
+// payableItem returns what the holder can buy to keep a name that expires soon, has expired or is deleted. The name is
+// nil if she can buy nothing.
+func payableItem(tx *store.ReadTx, name registry.DomainName) (*registry.Domain, registry.PaymentItem) {
+	if tld, found := tx.TLDOf(name); !found || !tld.Policy.DirectEnabled {
+		return nil, registry.PaymentItem{}
+	}
+	d, found := tx.Domain(name)
+	if !found {
+		return nil, registry.PaymentItem{}
+	}
+	item, err := pricedItem(tx, d, 0) // a name with a RenewalBar needs the warning too
+	if err != nil || d.Phase == registry.PhaseRedemption && missedDeadline(tx, d).IsZero() {
+		return nil, registry.PaymentItem{}
+	}
+	return d, item
+}
+
+// missedDeadline returns by when a name had to be paid that expiry has deleted. It is zero for any other name.
+func missedDeadline(tx *store.ReadTx, d *registry.Domain) (deadline time.Time) {
+	var deletion *store.Version
+	seen := 0
+	tx.VersionsBack(d.ROID, math.MaxUint64, 0, func(v *store.Version) bool {
+		before := v.Domain()
+		if seen++; before.Phase != registry.PhaseNone {
+			deletion = v
+			return seen < core.MaxLaterVersions
+		}
+		if deletion == nil || deletion.ActorKind != uint32(fsmpb.ActorKind_ACTOR_KIND_SYSTEM) || core.IsUngranted(before) {
+			return false
+		}
+		hadPassed := func(at time.Time) bool { return !at.IsZero() && !at.After(deletion.Domain().UpdatedAt) }
+		isUnverified := before.Verification != nil && hadPassed(before.Verification.DeleteAt)
+		if end := cmp.Or(before.ExpiryGraceEndsAt, before.ExpiresAt); hadPassed(end) && !isUnverified {
+			deadline = end
+		}
+		return false
+	})
+	return deadline
+}
+
+func errNotBilled(name registry.DomainName) error {
+	return core.Refuse(registry.CodeParameterPolicy, "name", string(name), "only names of the house registrar are billed, in a TLD with direct.enabled")
+}

@@ -1,0 +1,86 @@
+package invoice
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/store"
+)
+
+// maxCustomerItems bounds each list about one customer.
+const maxCustomerItems = 200
+
+// Customer is a direct customer with her money. It has no personal data.
+type Customer struct {
+	Number    uint64             `json:"number"`
+	Contacts  []string           `json:"contacts"`
+	Earlier   []uint64           `json:"earlier_customers" doc:"Those to whom her contacts belonged before. Join one with her if it is the same person."`
+	Accounts  []CustomerAccount  `json:"accounts" doc:"One for each currency in which she has or owes money."`
+	Movements []CustomerMovement `json:"movements" doc:"The newest 200 rows of her accounts, the newest first."`
+}
+
+// CustomerAccount is what a customer has in one currency.
+type CustomerAccount struct {
+	Currency string `json:"currency"`
+	Credit   string `json:"credit" doc:"What she can spend. It is negative if she owes money."`
+	Refund   string `json:"refund" doc:"What is to be paid back to her, and buys nothing."`
+	Request  string `json:"payment_request" doc:"The request that shows it, and on which to record a repayment."`
+}
+
+// CustomerMovement is a ledger row of a customer's account.
+type CustomerMovement struct {
+	Row      uint64 `json:"row"`
+	Day      string `json:"day"`
+	Kind     string `json:"kind" enum:"payment,sale,refund,move" doc:"A refund sets money aside to be paid back. A move comes from an upgrade, a joining or a cancelled debt."`
+	Amount   string `json:"amount" doc:"What it added to her money, with tax."`
+	Currency string `json:"currency"`
+	Request  string `json:"payment_request"`
+}
+
+// CustomerOf describes the customer with the number, or the one with whom she was joined.
+func CustomerOf(tx *store.ReadTx, number uint64) (*Customer, bool) {
+	stored, found := tx.Customer(number)
+	for found && stored.JoinedInto != 0 {
+		stored, found = tx.Customer(stored.JoinedInto)
+	}
+	if !found {
+		return nil, false
+	}
+	c := &Customer{Number: stored.Number, Contacts: []string{}, Earlier: []uint64{}, Accounts: []CustomerAccount{}, Movements: []CustomerMovement{}}
+	for _, link := range tx.CustomerLinks(c.Number, maxCustomerItems) {
+		contact, _ := tx.Contact(link.Contact) // a link goes with its contact
+		c.Contacts = append(c.Contacts, string(contact.ID))
+		for _, p := range tx.PaymentRequests(store.RequestsOf(contact.ROID), maxCustomerItems) {
+			if p.CustomerNumber != c.Number && !slices.Contains(c.Earlier, p.CustomerNumber) {
+				c.Earlier = append(c.Earlier, p.CustomerNumber)
+			}
+		}
+	}
+	for _, p := range tx.PaymentRequests(store.RequestsWithMoneyOf(c.Number), maxCustomerItems) {
+		has := tx.MoneyOf(p)
+		c.Accounts = append(c.Accounts, CustomerAccount{p.Currency, has.Credit.Format(p.Currency), has.Refund.Format(p.Currency), p.Reference})
+	}
+	for _, account := range []store.Account{store.CreditAccount(c.Number), store.RefundAccount(c.Number)} {
+		c.Movements = append(c.Movements, movementsOf(tx, account)...)
+	}
+	slices.SortFunc(c.Movements, func(a, b CustomerMovement) int { return cmp.Compare(b.Row, a.Row) })
+	c.Movements = c.Movements[:min(len(c.Movements), maxCustomerItems)]
+	return c, true
+}
+
+func movementsOf(tx *store.ReadTx, account store.Account) (newest []CustomerMovement) {
+	tx.AccountRowsBefore(account, tx.LedgerLength()+1, func(row *store.LedgerRow) bool {
+		amount := row.Amount
+		if row.From == account {
+			amount = amount.Neg()
+		}
+		newest = append(newest, CustomerMovement{
+			Row: row.Number, Day: tx.Calendar().Day(row.At).Format(time.DateOnly), Kind: strings.TrimPrefix(row.Kind.String(), "customer-"),
+			Amount: amount.Format(row.Currency), Currency: row.Currency, Request: row.Request,
+		})
+		return len(newest) < maxCustomerItems
+	})
+	return newest
+}

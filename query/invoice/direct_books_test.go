@@ -1,0 +1,189 @@
+package invoice_test
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+
+	"cadastre/query/invoice"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// lateShop has one.example, whose last day for payment is 30 January 2027, on the day before. The books reach to 11 January.
+func lateShop(t *testing.T) (shop, string) {
+	s, request := expiredShop(t, "one")
+	s.waitUntil("2027-01-29")
+	return s, request
+}
+
+func (s shop) wantHeld(want string) {
+	s.t.Helper()
+	s.view(func(tx *store.ReadTx) error {
+		var have string
+		for _, h := range invoice.HeldNames(tx) {
+			have += h.Sentence()
+		}
+		if have != want || !strings.Contains(strings.Join(invoice.ReadStatus(tx).Warnings, " "), want) {
+			s.t.Errorf("staff are told %q, want %q", have, want)
+		}
+		return nil
+	})
+}
+
+const heldUntil = "one.example is past its deadline, and is kept until 2027-02-13. "
+
+func TestNameWaitsTwoWeeksForAStatement(t *testing.T) {
+	s, request := lateShop(t)
+	s.wantHeld("")
+	s.waitUntil("2027-02-12")
+	s.wantName("one", "2027")
+	s.wantHeld(heldUntil + "Import the bank statements up to a day after 2027-01-30.")
+	s.view(func(tx *store.ReadTx) error {
+		p, _ := tx.PaymentRequest(request)
+		s.wantIn(invoice.RequestOf(tx, p).PayBy, "2027-01-30")
+		return nil
+	})
+	s.waitUntil("2027-02-13")
+	s.wantName("one", "deleted")
+	s.wantHeld("")
+}
+
+func TestNameGoesOnceAStatementReachesPastItsLastDay(t *testing.T) {
+	s, _ := lateShop(t)
+	s.waitUntil("2027-01-31")
+	s.balances(s.now.AddDate(0, 0, -1), 0, 0)
+	s.waitUntil("2027-02-02")
+	s.wantName("one", "2027")
+	s.balances(s.now.AddDate(0, 0, -2), 0, 0)
+	s.waitUntil("2027-02-03")
+	s.wantName("one", "deleted")
+}
+
+func TestNameWaitsForAMissingStatement(t *testing.T) {
+	s, _ := lateShop(t)
+	s.waitUntil("2027-02-01")
+	s.balances(s.now, 500, 500)
+	s.waitUntil("2027-02-05")
+	s.wantName("one", "2027")
+	s.balances(s.now.AddDate(0, 0, -7), 0, 500)
+	s.waitUntil("2027-02-06")
+	s.wantName("one", "deleted")
+}
+
+func TestPaymentThatIsBookedLateKeepsTheName(t *testing.T) {
+	s, request := lateShop(t)
+	s.waitUntil("2027-02-12")
+	s.paidOn("2027-01-30", 1210, request)
+	s.wantName("one", "2028")
+
+	s, _ = lateShop(t)
+	s.goTo("2027-01-30")
+	s.waitUntil("2027-03-14") // the redemption period has ended on 1 March
+	s.paidOn("2027-03-01", 7260, s.requestFor("one"))
+	s.wantName("one", "2028")
+}
+
+func TestNameWaitsForAPaymentThatMayBeItsOwn(t *testing.T) {
+	for text, waits := range map[string]bool{"Renewal ONE.EXAMPLE": true, "www one example": true, "%s and %s": true, "Domain": false, "%[2]s": false} {
+		s, request := lateShop(t)
+		s.customer("other", "theirs")
+		if strings.Contains(text, "%") {
+			text = fmt.Sprintf(text, request, s.asks("theirs"))
+		}
+		s.transfer(1210, text)
+		if s.goTo("2027-01-30", "2027-01-31"); !waits {
+			s.wantName("one", "deleted")
+			continue
+		}
+		s.wantHeld(heldUntil + "Assign or dismiss payment 1.")
+		check(t, s.staff("billing_decide", `"number": 1, "amount_minor": 1210, "registrar": "One.example"`))
+		s.wantName("one", "2028")
+		s.wantName("theirs", "2028") // as it was registered
+	}
+}
+
+func TestPaidNameThatTheRulesRefuseWaitsForStaff(t *testing.T) {
+	s, request := lateShop(t)
+	check(t, s.staff("domain_server_update", `"name": "one.example", "add_statuses": ["serverRenewProhibited"]`))
+	s.pays(1210, request)
+	s.goTo("2027-02-05")
+	s.view(func(tx *store.ReadTx) error {
+		s.wantIn(fmt.Sprint(invoice.HeldNames(tx)), "It is paid, but the rules refuse")
+		return nil
+	})
+	s.waitUntil("2027-02-19")
+	s.wantName("one", "deleted")
+	s.wantMoney(request, "12.10 0.00")
+}
+
+func TestPaymentAndItsReturnInOneFileBuyNothing(t *testing.T) {
+	s := newShop(t, "one")
+	paid, returned := bankPayment("B1", 1210), bankPayment("B2", -1210)
+	paid.CreditorReferences = []string{s.asks("one")}
+	returned.CreditorReferences, returned.IsReversal = paid.GetCreditorReferences(), true
+	command, outcomes := s.importing(paid, returned)
+	s.apply(command)
+	s.settle()
+	s.wantIn(outcomes[0], "waits: the same file has its return")
+	s.wantName("one", "2027")
+}
+
+func TestReportedPaymentIsNeverRefused(t *testing.T) {
+	s := newShop(t, "one", "two")
+	first, second := s.asks("one"), s.asks("two")
+	s.pays(1210, first)
+	const card = `"registrar": %q, "kind": "payment", "amount_minor": 1210, "currency": %q, "reference": %q`
+	for n, c := range []struct {
+		request, currency string
+		want              store.BankDoubt
+	}{
+		{first, "EUR", store.DoubtDuplicate}, {second, "EUR", store.DoubtDuplicate}, {first, "USD", store.DoubtCurrency},
+		{registry.RequestReference("lost"), "EUR", store.DoubtNoReference},
+	} {
+		number := s.must("operator", "billing_book", card, c.request, c.currency, fmt.Sprint("card-", n)).GetWaitingPayment()
+		s.view(func(tx *store.ReadTx) error {
+			if p, found := tx.BankPayment(number); !found || p.Doubt != c.want || p.State != store.BankWaiting {
+				t.Errorf("payment %d is %+v, want it to wait as %s", n, p, c.want)
+			}
+			return nil
+		})
+	}
+	s.wantIn(fmt.Sprint(s.staff("billing_book", card, second, "EUR", "card-1")), "payment 3, which waits")
+	const assign = `"number": 3, "amount_minor": 1210, "registrar": %q, "differs_from_row": %d`
+	refusal := fmt.Sprint(s.staff("billing_decide", assign, second, 0))
+	_, row, _ := strings.Cut(refusal, "--differs-from ")
+	number, _ := strconv.Atoi(strings.Fields(row + " 0")[0])
+	check(t, s.staff("billing_decide", assign, second, number))
+	s.wantName("two", "2028")
+	s.wantIn(fmt.Sprint(s.staff("billing_book", card, second, "EUR", "card-1")), "already booked")
+}
+
+func TestTwoRequestsArePaidOneAfterTheOther(t *testing.T) {
+	s := newShop(t, "one", "two", "three", "four")
+	for _, name := range []string{"one", "two"} {
+		s.paidOn("2026-01-10", 1210, s.asks(name))
+		s.wantName(name, "2028")
+	}
+	s.goTo("2026-01-16")
+	for _, name := range []string{"three", "four"} {
+		s.pays(1210, s.asks(name))
+		s.wantName(name, "2028")
+	}
+}
+
+func TestStatementDoesNotRepeatAPaymentByHandOnAnotherRequest(t *testing.T) {
+	s := newShop(t, "one", "two")
+	s.paidOn("2026-01-09", 1210, s.asks("one"))
+	s.wantIn(s.transfer(1210, s.asks("two")), "waits: may be a duplicate")
+}
+
+func TestNameThatIsDueGetsARequestWhenBillingBegins(t *testing.T) {
+	s := newShop(t, "one")
+	s.changePolicy(func(p *registry.TLDPolicy) { p.DirectEnabled, p.AutoRenew = false, false })
+	s.goTo("2027-01-10", "2027-01-12")
+	s.changePolicy(func(p *registry.TLDPolicy) { p.DirectEnabled = true })
+	s.settle()
+	s.wantRequest(s.requestFor("one"), "unpaid due 12.10 left 0.00")
+}

@@ -1,0 +1,146 @@
+package store
+
+import (
+	"strconv"
+	"strings"
+
+	"cadastre/registry"
+	"cadastre/registry/money"
+)
+
+// The direct customers. Their money is in the ledger, and their names and addresses are those of their contacts.
+const (
+	tableCustomer        table = 0xe7 // number → DirectCustomer
+	tableCustomerLink    table = 0xed // contact → CustomerLink
+	tableCustomerContact table = 0xee // number, contact
+)
+
+// TaskDueNames has a payment request made for each name that is due and has none.
+const TaskDueNames TaskKind = 239
+
+// DirectCustomer is somebody who buys from the house registrar.
+type DirectCustomer struct {
+	Number uint64
+	// JoinedInto is set once staff have found that she is another customer, who then has all that was hers.
+	JoinedInto uint64
+}
+
+func directCustomerFields(f *fields, c *DirectCustomer) {
+	number(f, 1, &c.Number)
+	number(f, 2, &c.JoinedInto)
+}
+
+// Customer returns the one with the number.
+func (tx *ReadTx) Customer(number uint64) (DirectCustomer, bool) {
+	return getRow(tx, tableCustomer.key().uint(number), func(value []byte) DirectCustomer { return readValue("customer", value, directCustomerFields) })
+}
+
+// PutCustomer writes one.
+func (tx *Tx) PutCustomer(c DirectCustomer) {
+	tx.set(tableCustomer.key().uint(c.Number), writeRow(&c, directCustomerFields))
+}
+
+// AddCustomer returns the number of a new one. After a restore, that is none which staff may have seen.
+func (tx *Tx) AddCustomer() uint64 {
+	number := max(tx.lastNumber(counterCustomers), tx.NumberFloor().Floor) + 1
+	tx.set(tableMeta.key().tail("counter/").tail(counterCustomers), uintRow(number))
+	tx.PutCustomer(DirectCustomer{Number: number})
+	return number
+}
+
+const counterCustomers = "customers"
+
+// CustomerLink says to which customer a contact belongs.
+type CustomerLink struct {
+	Contact  registry.ContactID
+	Customer uint64
+	// HasNewName and HasNewAddress record what has changed since it became hers.
+	HasNewName, HasNewAddress bool
+}
+
+func customerLinkFields(f *fields, l *CustomerLink) {
+	text(f, 1, &l.Contact)
+	number(f, 2, &l.Customer)
+	f.flag(3, &l.HasNewName)
+	f.flag(4, &l.HasNewAddress)
+}
+
+func decodeCustomerLink(value []byte) CustomerLink {
+	return readValue("customer of a contact", value, customerLinkFields)
+}
+
+func (l CustomerLink) indexKeys() []key {
+	if l.Customer == 0 {
+		return nil
+	}
+	return []key{tableCustomerContact.key().uint(l.Customer).tail(l.Contact.Key())}
+}
+
+// CustomerLink returns that of a contact. It is zero if the contact has none.
+func (tx *ReadTx) CustomerLink(id registry.ContactID) CustomerLink {
+	link, _ := getRow(tx, tableCustomerLink.key().tail(id.Key()), decodeCustomerLink)
+	return link
+}
+
+// CustomerOf returns the number of a contact's customer, 0 if it has none.
+func (tx *ReadTx) CustomerOf(id registry.ContactID) uint64 { return tx.CustomerLink(id).Customer }
+
+// PutCustomerLink writes a link, or deletes it if it has no customer.
+func (tx *Tx) PutCustomerLink(link CustomerLink) {
+	old, k := tx.CustomerLink(link.Contact), tableCustomerLink.key().tail(link.Contact.Key())
+	if link.Customer != 0 {
+		tx.set(k, writeRow(&link, customerLinkFields))
+	} else if old.Customer != 0 {
+		tx.del(k)
+	}
+	tx.moveIndexes(old.indexKeys(), link.indexKeys())
+}
+
+// CustomerLinks returns up to limit links of a customer, by the contact's id.
+func (tx *ReadTx) CustomerLinks(number uint64, limit int) (links []CustomerLink) {
+	tx.scan(tableCustomerContact.key().uint(number), nil, func(rest, _ []byte) bool {
+		links = append(links, tx.CustomerLink(registry.ContactID(rest)))
+		return len(links) < limit
+	})
+	return links
+}
+
+// EachCustomerLink calls fn for all links by the contact's id, until it returns false.
+func (tx *ReadTx) EachCustomerLink(fn func(CustomerLink) bool) {
+	tx.scan(tableCustomerLink.key(), nil, func(_, value []byte) bool { return fn(decodeCustomerLink(value)) })
+}
+
+// HasLostItsContact reports whether the contact that a request went to is deleted, or is another customer's by now.
+func (tx *ReadTx) HasLostItsContact(p *registry.PaymentRequest) bool {
+	return p.Contact != "" && tx.CustomerOf(p.Contact) != p.CustomerNumber
+}
+
+// AccountCustomers is the other side of all rows of customers' accounts. Those divide up the part of the house
+// registrar's account that is the customers' money, and take nothing from it.
+const AccountCustomers Account = "registry:customers"
+
+// CreditAccount has what a customer can spend. It is negative if the bank took back a payment that was spent.
+func CreditAccount(customer uint64) Account {
+	return Account("customer:" + strconv.FormatUint(customer, 10))
+}
+
+// RefundAccount has what is to be paid back to her.
+func RefundAccount(customer uint64) Account {
+	return Account("refund:" + strconv.FormatUint(customer, 10))
+}
+
+// IsOfCustomer reports whether the account is one of those two.
+func (a Account) IsOfCustomer() bool {
+	return strings.HasPrefix(string(a), "customer:") || strings.HasPrefix(string(a), "refund:")
+}
+
+// CustomerMoney is what a customer has in one currency.
+type CustomerMoney struct{ Credit, Refund money.Amount }
+
+// Total is the sum of both.
+func (m CustomerMoney) Total() money.Amount { return m.Credit.Plus(m.Refund) }
+
+// MoneyOf returns that of a request's customer, in its currency.
+func (tx *ReadTx) MoneyOf(p *registry.PaymentRequest) CustomerMoney {
+	return CustomerMoney{tx.AccountBalance(CreditAccount(p.CustomerNumber), p.Currency), tx.AccountBalance(RefundAccount(p.CustomerNumber), p.Currency)}
+}
