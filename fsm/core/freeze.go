@@ -5,7 +5,6 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
-	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
@@ -46,8 +45,6 @@ func (r *Context) freeze(c *fsmpb.Freeze) (*fsmpb.Result, error) {
 }
 
 const (
-	// freezeMemoryYears is how long a freeze is remembered: longer than any period that it extends.
-	freezeMemoryYears = 2
 	// maxFreezes bounds the freezes that are remembered. Beyond it the oldest one that has ended
 	// goes.
 	maxFreezes = 500
@@ -57,11 +54,10 @@ const (
 
 func (r *Context) recordFreeze(begun store.Freeze) {
 	hasEnded := func(f store.Freeze) bool { return !f.Until.IsZero() }
-	// Names that another freeze has stopped ever since have yet to get their time back for an old one.
-	isOwed := r.Has(registry.LevelOwedFreezes) && slices.ContainsFunc(r.tx.Freezes(), func(f store.Freeze) bool { return !hasEnded(f) })
-	freezes := slices.DeleteFunc(r.tx.Freezes(), func(f store.Freeze) bool {
-		return !isOwed && hasEnded(f) && policy.AddYears(f.Until, freezeMemoryYears).Before(r.now)
-	})
+	freezes := r.tx.Freezes()
+	if !r.Has(registry.LevelKeptFreezes) {
+		freezes = r.recentFreezes()
+	}
 	if at := slices.IndexFunc(freezes, hasEnded); len(freezes) >= maxFreezes && at >= 0 {
 		freezes = slices.Delete(freezes, at, at+1)
 	}
