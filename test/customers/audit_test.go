@@ -1,0 +1,303 @@
+package customers
+
+import (
+	"bytes"
+	"encoding/csv"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/test/await"
+)
+
+// longestWait is how long an unpaid name can outlast its grace period: a week's warning, then the wait for the books.
+const longestWait = (7 + 14 + 1) * day
+
+func (s *story) audit() {
+	s.readDocuments()
+	withMoney := list[*request](s.node, "/payment-requests", "show=credit&")
+	open := list[*request](s.node, "/payment-requests", "")
+	for _, p := range s.people {
+		s.auditAccount(p, withMoney, open)
+	}
+	s.auditNames()
+	for _, p := range s.people {
+		s.auditWishes(p)
+	}
+	unspent := sum(withMoney, func(r *request) amount { return r.Balance })
+	s.hold(s.balanceOf("house") == unspent-s.gifts, "the house registrar's balance is not the %d unspent less the %d of gifts", unspent, s.gifts)
+}
+
+// readDocuments requires numbers without gaps, documents that never change, the tax of their day, and each sale on one invoice.
+func (s *story) readDocuments() {
+	listed := list[document](s.node, "/invoices", "")
+	slices.Reverse(listed)
+	for n, d := range listed {
+		s.hold(d.Number == fmt.Sprintf("INV-%06d", n+1), "document %d has the number %s", n+1, d.Number)
+		before, isKnown := s.documents[d.Number]
+		s.hold(!isKnown || before == d, "%+v has become %+v", before, d)
+		s.hold(d.Net+d.Tax == d.Total, "%s does not add up", d.Number)
+		if s.documents[d.Number] = d; isKnown || d.Request == "" {
+			continue
+		}
+		soldOn, rate := d.IssuedOn, amount(0)
+		if d.Corrects != "" {
+			soldOn = s.documents[d.Corrects].IssuedOn
+		}
+		for _, r := range s.rates {
+			if !r.from.After(soldOn.Time) {
+				rate = r.permille
+			}
+		}
+		off := d.Tax*(1000+rate) - d.Total*rate
+		s.hold(max(off, -off) <= 1000+rate, "%s has %d of tax in %d, and the rate is %d per mille", d.Number, d.Tax, d.Total, rate)
+		s.readSale(d.Request)
+	}
+}
+
+func (s *story) readSale(reference string) {
+	r := s.request(reference)
+	s.learn(r)
+	p, done := s.owners[reference], r.itemsThatAre("done")
+	invoiced := sum(r.Invoices, func(d document) amount { return max(0, d.Total) })
+	s.hold(invoiced == priceOf(done), "%s of %v has sales of %d and invoices of %d", reference, p, priceOf(done), invoiced)
+	for _, i := range done {
+		if slices.Contains(s.sold[reference], i) {
+			continue
+		}
+		if s.note("sold "+i.Operation, reference, p, i); i.Operation == "create" {
+			s.names[i.Name] = &name{holder: p, firstYear: s.adopt(i.Name, p).CreatedAt.Year()}
+		}
+	}
+	s.sold[reference] = done
+}
+
+// forgetLostTime requires the documents of before the restore, and reads again what they sold.
+func (s *story) forgetLostTime() {
+	for _, d := range list[document](s.node, "/invoices", "") {
+		before, isKnown := s.documents[d.Number]
+		s.hold(!isKnown || before.Total == d.Total && before.Tax == d.Tax, "after the restore, %+v has become %+v", before, d)
+	}
+	clear(s.documents)
+	clear(s.sold)
+	for _, p := range s.people {
+		p.contacts = slices.DeleteFunc(p.contacts, func(id string) bool { return !s.call("GET /contacts/"+id, nil).isOK() })
+	}
+	for _, n := range s.names {
+		n.movedOn = s.today() // its periods stood still
+	}
+	s.audit()
+}
+
+// auditAccount requires that a person's money is all there, is shown once, and is promised once.
+func (s *story) auditAccount(p *person, withMoney, open []*request) {
+	var paid, returned amount
+	for _, e := range s.bank.entries {
+		if e.person == p && (e.kind == "payout" || e.state == "booked") {
+			paid += e.amount
+		}
+		if e.person == p && e.kind == "return" {
+			if returned -= e.amount; e.state != "booked" || !e.isAudited {
+				p.lostMoneyOn, e.isAudited = s.today(), e.state == "booked"
+			}
+		}
+	}
+	var bought, balance, takenOff amount
+	for _, d := range s.documents {
+		if d.Request != "" && s.ownerOf(d.Request) == p {
+			bought += d.Total
+		}
+	}
+	for _, r := range withMoney {
+		if s.ownerOf(r.Reference) == p {
+			s.hold(balance == 0, "the money of %v is shown twice", p)
+			balance = r.Balance
+		}
+	}
+	for _, r := range open {
+		if s.ownerOf(r.Reference) == p {
+			takenOff += max(0, priceOf(r.itemsThatAre("open"))-r.Due)
+		}
+	}
+	s.hold(paid == bought+balance, "%v has paid %d, with documents of %d and a balance of %d", p, paid, bought, balance)
+	s.hold(-balance <= returned, "%v owes %d, and the bank took back %d", p, -balance, returned)
+	s.hold(takenOff <= max(0, balance), "the requests of %v take off %d, and she has %d", p, takenOff, balance)
+	if balance < 0 {
+		p.lostMoneyOn = s.today()
+	}
+	p.balances = append(p.balances, balance)
+}
+
+// auditNames requires that each name has the years that were sold, and is deleted neither early nor late, nor while its holder has the money.
+func (s *story) auditNames() {
+	listed, years := map[string]domain{}, map[string]int{}
+	for _, d := range list[domain](s.node, "/domains", "") {
+		listed[d.Name] = d
+	}
+	for _, items := range s.sold {
+		for _, i := range items {
+			years[i.Name] += i.Years
+		}
+	}
+	for _, text := range sortedKeys(s.names) {
+		n := s.names[text]
+		d, isListed := listed[text]
+		if n.holder == nil {
+			continue
+		} else if d.Sponsor != "house" {
+			s.hold(isListed || n.isDeleted, "%s of %v is gone without a redemption period", text, n.holder)
+			s.note("names that left", text, n.holder, d.Sponsor)
+			n.holder = nil
+			continue
+		}
+		n.expires = d.ExpiresAt.Time
+		graceEnds := n.expires.Add(graceDays * day)
+		s.hold(n.expires.Year() == n.firstYear+years[text], "%s of %v expires in %d, and is paid until %d", text, n.holder, n.expires.Year(), n.firstYear+years[text])
+		if d.isDeleted() && !n.isDeleted {
+			s.note("deletions", text, n.holder)
+			s.hold(!s.today().Before(graceEnds), "%s of %v is deleted during its grace period", text, n.holder)
+			spare := slices.Min(n.holder.balances[max(0, len(n.holder.balances)-2):])
+			s.hold(spare < slices.Max(s.offered["renew"]) || s.hasQuoted(n.holder, text), "%s is deleted while %v has %d", text, n.holder, spare)
+		}
+		n.isDeleted = d.isDeleted()
+		s.hold(n.isDeleted || !s.today().After(graceEnds.Add(longestWait)) || !s.today().After(n.movedOn.Add(longestWait+graceDays*day)), "%s of %v is unpaid and still there", text, n.holder)
+	}
+}
+
+// hasQuoted reports whether a person's money is kept for another name, of which she has paid a part.
+func (s *story) hasQuoted(p *person, except string) bool {
+	return slices.ContainsFunc(list[*request](s.node, "/payment-requests", ""), func(r *request) bool {
+		return s.ownerOf(r.Reference) == p && r.Items[0].Name != except && r.Due > 0 && r.Due < priceOf(r.itemsThatAre("open"))
+	})
+}
+
+// auditWishes is the promise: who has paid in time all that was asked has her name.
+func (s *story) auditWishes(p *person) {
+	for _, w := range p.wishes {
+		w.items = slices.DeleteFunc(w.items, func(i item) bool {
+			n := s.names[i.Name]
+			if n != nil && n.holder == p && !n.isDeleted && (i.Operation != "renew" || n.expires.After(w.expiry[i.Name])) {
+				s.counts["wishes fulfilled"]++
+				return true
+			}
+			isLost := n != nil && (n.holder == nil || n.isDeleted && i.Operation == "renew") || s.today().After(w.readOn.Add(120*day))
+			s.hold(!isLost, "%v has lost %s, although %s paid what %s asked", p, i.Name, w.payment.id, w.request)
+			return false
+		})
+	}
+	p.wishes = slices.DeleteFunc(p.wishes, func(w *wish) bool { return len(w.items) == 0 })
+}
+
+func (s *story) balanceOf(id string) amount {
+	return get[struct{ Accounts []struct{ Balance amount } }](s.node, "/registrars/"+id+"/accounts").Accounts[0].Balance
+}
+
+// auditRegistrar requires a balance of its payments, less its invoices and what is not yet invoiced.
+func (s *story) auditRegistrar() {
+	want := s.registrarOpening
+	for _, e := range s.bank.entries {
+		if e.kind == "registrar" && e.state == "booked" {
+			want += e.amount
+		}
+	}
+	for _, d := range s.documents {
+		if d.Registrar == registrar {
+			want -= d.Total
+		}
+	}
+	type row struct {
+		Kind   string
+		At     date
+		Amount amount
+	}
+	for _, r := range list[row](s.node, "/registrars/"+registrar+"/ledger", "") {
+		if r.Kind != "deposit" && r.Kind != "tax" && (!r.At.Before(s.firstOpenMonth()) || slices.Contains([]string{"reservation", "reserve", "release"}, r.Kind)) {
+			want += r.Amount
+		}
+	}
+	s.hold(s.balanceOf(registrar) == want, "the registrar has %d and not %d", s.balanceOf(registrar), want)
+}
+
+// closedMonth has the closing balances by registrar.
+type closedMonth map[string]amount
+
+func (s *story) firstOpenMonth() time.Time {
+	return time.Date(2027, time.Month(1+len(s.closed)), 1, 0, 0, 0, 0, time.UTC)
+}
+
+// table is an export of a month.
+type table []map[string]string
+
+func (s *story) export(month, what string) (t table) {
+	rows, err := csv.NewReader(bytes.NewReader(s.must("GET /billing/months/"+month+"/exports/"+what, nil))).ReadAll()
+	s.require(err)
+	for _, row := range rows[1:] {
+		cells := map[string]string{}
+		for n, heading := range rows[0] {
+			cells[strings.TrimPrefix(heading, "\ufeff")] = row[n]
+		}
+		t = append(t, cells)
+	}
+	return t
+}
+
+// total adds up a column over the rows that have a value in another, or over all.
+func (s *story) total(t table, column string, where ...string) amount {
+	return sum(t, func(row map[string]string) (a amount) {
+		if len(where) == 0 || row[where[0]] == where[1] {
+			s.require(a.UnmarshalText([]byte(row[column])))
+		}
+		return a
+	})
+}
+
+// closeMonth requires the exports of a month to agree with each other, with the documents and with the bank.
+func (s *story) closeMonth() {
+	first := s.firstOpenMonth()
+	end, month := first.AddDate(0, 1, 0), first.Format("2006-01")
+	if s.bank.importedUntil.Before(end) || slices.ContainsFunc(s.bank.entries, func(e *entry) bool { return e.state != "booked" && e.state != "dismissed" && e.day.Before(end) }) {
+		return
+	}
+	s.must("POST /billing/months/"+month+"/close", object{})
+	await.True(s.t, time.Minute, month+" is closed", func() bool { return s.call("GET /billing/months/"+month, nil).status == http.StatusOK })
+	s.readDocuments()
+	same := func(what string, a, b amount) { s.hold(a == b, "%s: %s: %d is not %d", month, what, a, b) }
+	balances, direct, rows, closing := s.export(month, "balances"), s.export(month, "direct"), s.export(month, "rows"), closedMonth{}
+	for _, row := range balances {
+		id := row["registrar"]
+		of := func(column string) amount { return s.total(balances, column, "registrar", id) }
+		closing[id] = of("closing")
+		same(id+" adds up", of("opening")+of("payments")-of("charges")+of("credit_notes")-of("tax_booked")-of("reserved"), of("closing"))
+		if len(s.closed) > 0 {
+			same(id+" opens as it closed", of("opening"), s.closed[len(s.closed)-1][id])
+		}
+	}
+	var net, tax, allTax, cash amount
+	for _, number := range sortedKeys(s.documents) {
+		d := s.documents[number]
+		if d.Month != month {
+			continue
+		}
+		charged := slices.DeleteFunc(slices.Clone(rows), func(row map[string]string) bool { return row["kind"] == "tax" })
+		same(number+" and its rows", d.Net, s.total(charged, "charged", "invoice", number))
+		if allTax += d.Tax; d.Request != "" {
+			net, tax = net+d.Net, tax+d.Tax
+		} else if d.Registrar == registrar && d.Total > 0 {
+			s.later(s.days(1, 20), func() { s.addEntry(&entry{kind: "registrar", amount: d.Total, text: s.registrarReference}) })
+		}
+	}
+	for _, e := range s.bank.entries {
+		if e.person != nil && !e.day.Before(first) && e.day.Before(end) {
+			cash += e.amount
+		}
+	}
+	same("net of direct sales", s.total(direct, "net"), net)
+	same("tax of direct sales", s.total(direct, "tax"), tax)
+	same("tax", s.total(s.export(month, "tax"), "tax"), allTax)
+	same("revenue", s.total(s.export(month, "lines"), "sum"), s.total(s.export(month, "revenue"), "revenue"))
+	same("payments and the bank", s.total(balances, "payments", "registrar", "house"), cash)
+	s.closed = append(s.closed, closing)
+	s.note("months closed", month)
+}

@@ -1,0 +1,214 @@
+package customers
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"cadastre/internal/devcluster"
+)
+
+var (
+	firstSeed = flag.Uint64("seed", 1, "the first seed, which also chooses the currency and the time zone")
+	seeds     = flag.Uint64("seeds", 1, "how many seeds to play")
+	months    = flag.Int("months", 18, "how long each story lasts; the first names expire after twelve")
+	isTraced  = flag.Bool("trace", false, "print the whole story")
+)
+
+// registrar is the one to which customers transfer names.
+const registrar = "registrar-a"
+
+// story is one registry with everybody who uses it, and what they know.
+type story struct {
+	*node
+	random   *rand.Rand
+	currency currency
+	zone     string
+	people   []*person
+	bank     bank
+	agenda   []errand
+	counts   map[string]int
+	history  []string
+
+	prices map[string]amount
+	// offered has every price that an operation ever had.
+	offered map[string][]amount
+	rates   []taxRate
+	// gifts is what the names have cost that staff gave away.
+	gifts amount
+	// registrarReference is for its payments, and registrarOpening the balance with which it began.
+	registrarReference string
+	registrarOpening   amount
+
+	contacts  map[string]*person
+	owners    map[string]*person // by reference
+	customers map[uint64]*person
+	requests  map[string]*request // as first seen
+	names     map[string]*name
+	documents map[string]document
+	sold      map[string][]item // by reference
+	closed    []closedMonth
+	// backup is set during the time that a restore will lose.
+	backup     string
+	backedUpAt time.Time
+}
+
+// errand is something that somebody will do on a later day.
+type errand struct {
+	day time.Time
+	do  func()
+}
+
+// TestStoryDirectCustomers takes -seed, -seeds, -months and -trace.
+func TestStoryDirectCustomers(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("SKIPPED: each customer needs a loopback address of her own, which only Linux has")
+	}
+	program, err := devcluster.Build(context.Background(), t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			newStory(t, program, seed).play()
+		})
+	}
+}
+
+func newStory(t *testing.T, program string, seed uint64) *story {
+	s := &story{
+		random: rand.New(rand.NewPCG(seed, 0)), currency: []currency{{"EUR", 2, 100}, {"KWD", 3, 333}, {"JPY", 0, 157}}[seed%3], zone: []string{"UTC", "Europe/Amsterdam"}[seed%2],
+		counts: map[string]int{}, offered: map[string][]amount{}, rates: []taxRate{{permille: 210}},
+		contacts: map[string]*person{}, owners: map[string]*person{}, customers: map[uint64]*person{}, requests: map[string]*request{},
+		names: map[string]*name{}, documents: map[string]document{}, sold: map[string][]item{},
+	}
+	s.prices = map[string]amount{"create": s.currency.worth(2420), "renew": s.currency.worth(1210), "restore": s.currency.worth(6050)}
+	s.node = startNode(t, program, s.policy(false))
+	s.bank.importedUntil = s.today().Add(-day)
+	s.applySettings()
+	s.MustCLI("registrar", "create", "house", "--house", "--name", "Front desk", "--email", "desk@nic.example", "--tld", "example")
+	s.applyPrices()
+	for _, id := range []string{registrar, "registrar-b"} {
+		s.MustCLI("billing", "details", id, "--street", "Main Street 1", "--city", "Utrecht", "--country", "NL")
+	}
+	s.registrarReference, s.registrarOpening = referenceIn(s.MustCLI("billing", "details", registrar)), s.balanceOf(registrar)
+	for n := range 12 {
+		s.people = append(s.people, s.newPerson(n))
+	}
+	return s
+}
+
+func referenceIn(text string) string {
+	return regexp.MustCompile(`RF\d{18}`).FindString(strings.ReplaceAll(text, " ", ""))
+}
+
+func (s *story) play() {
+	firstExpiry, end := s.now.AddDate(1, 0, 0), s.now.AddDate(0, *months, 0)
+	backupAt := firstExpiry.Add(s.days(20, 100))
+	for s.now.Before(end) {
+		if s.now.Before(firstExpiry.Add(-60 * day)) {
+			for range 3 {
+				s.giveNames()
+			}
+			s.advance(s.days(12, 22))
+		} else {
+			s.advance(s.days(3, 11))
+		}
+		s.audit()
+		s.readMailOfCustomers()
+		s.runErrands()
+		if s.backup == "" {
+			s.closeMonth()
+			s.happen()
+		}
+		s.keepBooks()
+		switch {
+		case s.backup != "":
+			s.loseAndRestore()
+		case s.counts["backups"] == 0 && s.now.After(backupAt):
+			s.saveBackup()
+		}
+	}
+	s.audit()
+	s.auditRegistrar()
+	s.MustCLI("check")
+	for _, needed := range []string{"sold renew", "deletions", "waits for the books", "restores from a backup", "months closed"} {
+		s.hold(s.counts[needed] > 0, "the story had no %s", needed)
+	}
+	s.t.Log(s.currency.code, s.counts)
+}
+
+// happen has each of the rarer things happen with its chance.
+func (s *story) happen() {
+	for _, thing := range []struct {
+		percent int
+		do      func()
+	}{
+		{4, s.giveNames}, {5, s.orderAtDesk}, {10, s.apply}, {8, s.handOver}, {5, s.renewOnSite}, {4, s.move}, {4, s.goToRegistrar},
+		{6, s.repaySomebody}, {4, s.issueCreditNote}, {4, s.changePrices}, {2, s.changeTax}, {4, s.chargeBankFee},
+	} {
+		if s.chance(thing.percent) {
+			thing.do()
+		}
+	}
+}
+
+func (s *story) later(after time.Duration, do func()) {
+	s.agenda = append(s.agenda, errand{s.today().Add(after), do})
+}
+
+// runErrands does what has fallen due since the last step. The bank dates a payment with the errand's own day.
+func (s *story) runErrands() {
+	all := s.agenda
+	s.agenda = nil
+	for _, e := range all {
+		if e.day.After(s.today()) {
+			s.agenda = append(s.agenda, e)
+		} else {
+			s.onBankDay(e.day, e.do)
+		}
+	}
+}
+
+func (s *story) chance(percent int) bool { return s.random.IntN(100) < percent }
+
+func (s *story) days(least, most int) time.Duration {
+	return time.Duration(least+s.random.IntN(most-least+1)) * day
+}
+
+func pick[T any](s *story, from ...T) T { return from[s.random.IntN(len(from))] }
+
+func sortedKeys[T any](m map[string]T) []string { return slices.Sorted(maps.Keys(m)) }
+
+// note counts an event and adds it to the history.
+func (s *story) note(event string, details ...any) {
+	s.counts[event]++
+	s.history = append(s.history, fmt.Sprintln(append([]any{s.now.Format(time.DateOnly), event}, details...)...))
+	if *isTraced {
+		fmt.Print(s.history[len(s.history)-1])
+	}
+}
+
+// hold ends the story unless a rule holds, with the history of the people whom the message names.
+func (s *story) hold(isTrue bool, format string, args ...any) {
+	s.t.Helper()
+	if isTrue {
+		return
+	}
+	message := fmt.Sprintf(format, args...)
+	about := slices.DeleteFunc(slices.Clone(s.history), func(line string) bool {
+		return !strings.Contains(line, "backup") && !slices.ContainsFunc(s.people, func(p *person) bool {
+			return strings.Contains(message, p.name) && strings.Contains(line, p.name)
+		})
+	})
+	s.t.Fatalf("%s: %s\n%s", s.now.Format(time.DateOnly), message, strings.Join(about[max(0, len(about)-60):], ""))
+}
