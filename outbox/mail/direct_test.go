@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"cadastre/fsm/house"
+	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -141,4 +142,36 @@ func TestDirectCustomersWrongAddressSeesNothing(t *testing.T) {
 	w.must(`operator "mail_decide": {"recipient": "contact:jane"}`)
 	has(t, w.mails(0, 1)[0], "jane@mail.test", "Please pay 12.10 EUR")
 	wantOnSite(true)
+}
+
+func TestBookkeeperIsToldWhichNamesWait(t *testing.T) {
+	w := newWorld(t, billedDirectly)
+	w.billCustomers()
+	w.holder("jane", "Jane", "jane@mail.test", "one.example")
+	for name, role := range map[string]registry.PersonRole{"books": registry.FinanceRole, "desk": registry.SupportRole} {
+		w.must(`operator "person_set": {"name": %q, "roles": [%d]}`, name, role)
+		w.must(`%s "mail_set": {"recipient": "staff:%[1]s", "address": "%[1]s@nic.example"}`, name)
+	}
+	w.mails(340*day, 1)
+	w.mails(36*day, 1) // its last day, 2028-03-11, is over
+	for range 7 {
+		w.mails(day, 0)
+	}
+	has(t, w.mails(day, 1)[0], "books@nic.example", "one.example", "2028-03-11", "2028-03-25")
+	w.mails(day, 0)
+}
+
+func TestPaymentRequestNamesOneAccount(t *testing.T) {
+	for name, accounts := range map[string]string{"without an IBAN": ``, "with one": `{"currency": "EUR", "iban": "NL91ABNA0417164300"}`} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, billedDirectly+`, "portal_payment": "Pay at the counter."`)
+			w.must(`operator "registrar_update": {"id": "reg-a", "house": true}`)
+			w.must(`operator "billing_settings": {"seller": {"name": "R", "country": "NL", "tax_number": "NL000099998B57", "registration_number": "1"},
+			"tax": {"category": "S", "rate": 2100}, "bank_accounts": [%s]}`, accounts)
+			w.holder("jane", "Jane", "jane@mail.test", "one.example")
+			if body := w.mails(340*day, 1)[0].Body; strings.Contains(body, "Pay at the counter.") == strings.Contains(body, "NL91ABNA0417164300") {
+				t.Errorf("with the accounts [%s]:\n%s", accounts, body)
+			}
+		})
+	}
 }

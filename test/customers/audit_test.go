@@ -104,7 +104,7 @@ func (s *story) auditAccount(p *person, withMoney, open []*request) {
 			}
 		}
 	}
-	var bought, balance, takenOff amount
+	var bought, balance, takenOff, reserved amount
 	for _, d := range s.documents {
 		if d.Request != "" && s.ownerOf(d.Request) == p {
 			bought += d.Total
@@ -118,7 +118,10 @@ func (s *story) auditAccount(p *person, withMoney, open []*request) {
 	}
 	for _, r := range open {
 		if s.ownerOf(r.Reference) == p {
-			takenOff += max(0, priceOf(r.itemsThatAre("open"))-r.Due)
+			covered := max(0, priceOf(r.itemsThatAre("open"))-r.Due)
+			if takenOff += covered; s.hasPaidTowards(p, r) {
+				reserved += covered
+			}
 		}
 	}
 	s.hold(paid == bought+balance, "%v has paid %d, with documents of %d and a balance of %d", p, paid, bought, balance)
@@ -127,7 +130,7 @@ func (s *story) auditAccount(p *person, withMoney, open []*request) {
 	if balance < 0 {
 		p.lostMoneyOn = s.today()
 	}
-	p.balances = append(p.balances, balance)
+	p.spare = [2]amount{p.spare[1], balance - reserved}
 }
 
 // auditNames requires that each name has the years that were sold, and is deleted neither early nor late, nor while its holder has the money.
@@ -158,18 +161,19 @@ func (s *story) auditNames() {
 		if d.isDeleted() && !n.isDeleted {
 			s.note("deletions", text, n.holder)
 			s.hold(!s.today().Before(graceEnds), "%s of %v is deleted during its grace period", text, n.holder)
-			spare := slices.Min(n.holder.balances[max(0, len(n.holder.balances)-2):])
-			s.hold(spare < slices.Max(s.offered["renew"]) || s.hasQuoted(n.holder, text), "%s is deleted while %v has %d", text, n.holder, spare)
+			spare := min(n.holder.spare[0], n.holder.spare[1])
+			s.hold(spare < slices.Max(s.offered["renew"]), "%s is deleted while %v has %d", text, n.holder, spare)
 		}
 		n.isDeleted = d.isDeleted()
 		s.hold(n.isDeleted || !s.today().After(graceEnds.Add(longestWait)) || !s.today().After(n.movedOn.Add(longestWait+graceDays*day)), "%s of %v is unpaid and still there", text, n.holder)
 	}
 }
 
-// hasQuoted reports whether a person's money is kept for another name, of which she has paid a part.
-func (s *story) hasQuoted(p *person, except string) bool {
-	return slices.ContainsFunc(list[*request](s.node, "/payment-requests", ""), func(r *request) bool {
-		return s.ownerOf(r.Reference) == p && r.Items[0].Name != except && r.Due > 0 && r.Due < priceOf(r.itemsThatAre("open"))
+// hasPaidTowards reports whether a person has lately sent money for a name of a request, which is then kept for that.
+func (s *story) hasPaidTowards(p *person, r *request) bool {
+	isInside := func(a item) bool { return slices.ContainsFunc(r.Items, func(b item) bool { return a.Name == b.Name }) }
+	return slices.ContainsFunc(s.bank.entries, func(e *entry) bool {
+		return e.person == p && e.request != "" && s.today().Sub(e.day) < 180*day && slices.ContainsFunc(s.requests[e.request].Items, isInside)
 	})
 }
 

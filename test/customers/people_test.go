@@ -25,8 +25,8 @@ type person struct {
 	lastPaid map[string]string
 	// lostMoneyOn is the last day on which she was in debt, or money left her account for the bank.
 	lostMoneyOn time.Time
-	// balances has her money at each audit.
-	balances []amount
+	// spare is her money that is kept for no name, at the last two audits.
+	spare [2]amount
 }
 
 func (p *person) String() string {

@@ -42,11 +42,13 @@ func TestZBarReadsTheCode(t *testing.T) {
 
 func TestNoCodeForWhatBanksRefuse(t *testing.T) {
 	for name, change := range map[string]func(*Transfer){
-		"no amount":         func(t *Transfer) { t.Cents = 0 },
-		"a billion":         func(t *Transfer) { t.Cents = 1e11 },
-		"no name":           func(t *Transfer) { t.Name = " " },
-		"a national number": func(t *Transfer) { t.IBAN = "0532013000" },
-		"a wrong reference": func(t *Transfer) { t.Reference = "RF19539007547034" },
+		"no amount":              func(t *Transfer) { t.Cents = 0 },
+		"a billion":              func(t *Transfer) { t.Cents = 1e11 },
+		"no name":                func(t *Transfer) { t.Name = " " },
+		"a national number":      func(t *Transfer) { t.IBAN = "0532013000" },
+		"a wrong reference":      func(t *Transfer) { t.Reference = "RF19539007547034" },
+		"a BIC of 9 letters":     func(t *Transfer) { t.BIC = "ABNANL2AX" },
+		"no BIC outside the EEA": func(t *Transfer) { t.IBAN, t.BIC = "CH9300762011623852957", "" },
 	} {
 		wrong := transfer()
 		change(&wrong)
