@@ -67,8 +67,8 @@ func (s *story) readSale(reference string) {
 		if slices.Contains(s.sold[reference], i) {
 			continue
 		}
-		if s.note("sold "+i.Operation, reference, p, i); i.Operation == "create" {
-			s.names[i.Name] = &name{holder: p, firstYear: s.adopt(i.Name, p).CreatedAt.Year()}
+		if s.note("sold "+i.Operation, reference, p, i); i.Operation == "create" && s.names[i.Name] == nil {
+			s.names[i.Name] = &name{holder: p, isLost: s.backup != "", firstYear: s.adopt(i.Name, p).CreatedAt.Year()}
 		}
 	}
 	s.sold[reference] = done
@@ -85,8 +85,10 @@ func (s *story) forgetLostTime() {
 	for _, p := range s.people {
 		p.contacts = slices.DeleteFunc(p.contacts, func(id string) bool { return !s.call("GET /contacts/"+id, nil).isOK() })
 	}
-	for _, n := range s.names {
-		n.movedOn = s.today() // its periods stood still
+	for text, n := range s.names {
+		if n.movedOn = s.today(); n.isLost { // its periods stood still
+			delete(s.names, text)
+		}
 	}
 	s.audit()
 }
@@ -261,7 +263,7 @@ func (s *story) total(t table, column string, where ...string) amount {
 func (s *story) closeMonth() {
 	first := s.firstOpenMonth()
 	end, month := first.AddDate(0, 1, 0), first.Format("2006-01")
-	if s.bank.importedUntil.Before(end) || slices.ContainsFunc(s.bank.entries, func(e *entry) bool { return e.state != "booked" && e.state != "dismissed" && e.day.Before(end) }) {
+	if s.bank.importedUntil.Before(end) || slices.ContainsFunc(s.bank.entries, func(e *entry) bool { return !e.isDone() && e.day.Before(end) }) {
 		return
 	}
 	s.must("POST /billing/months/"+month+"/close", object{})

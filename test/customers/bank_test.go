@@ -47,6 +47,8 @@ type entry struct {
 	isAudited bool
 }
 
+func (e *entry) isDone() bool { return e.state == "booked" || e.state == "dismissed" }
+
 func (s *story) onBankDay(on time.Time, do func()) {
 	s.bank.day = slices.MaxFunc([]time.Time{on, s.bank.importedUntil.Add(day)}, time.Time.Compare)
 	do()
@@ -106,13 +108,14 @@ func (s *story) upload(statement string) {
 	s.must("POST /bank-statements", object{"file": base64.StdEncoding.EncodeToString([]byte(statement))})
 }
 
-// keepBooks is a bookkeeper who lets work lie for weeks, unless the registry says that a name waits for her.
+// keepBooks is a bookkeeper who lets work lie for two weeks, unless the registry says that a name waits for her.
 func (s *story) keepBooks() {
 	isNeeded := len(list[request](s.node, "/payment-requests", "show=held&")) > 0
 	if isNeeded {
 		s.note("waits for the books")
 	}
-	if isNeeded = isNeeded || s.backup != "" || s.today().Sub(s.bank.importedUntil) > 20*day; isNeeded || s.chance(50) {
+	isOverdue := func(e *entry) bool { return !e.isDone() && s.today().Sub(e.day) > 14*day }
+	if isNeeded = isNeeded || s.backup != "" || slices.ContainsFunc(s.bank.entries, isOverdue); isNeeded || s.chance(50) {
 		s.bank.statements = append(s.bank.statements, s.statement(s.today().Add(-day)))
 		if s.upload(s.bank.statements[len(s.bank.statements)-1]); s.chance(5) {
 			s.upload(pick(s, s.bank.statements...))

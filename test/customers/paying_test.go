@@ -77,7 +77,7 @@ func (s *story) decideOn(r *request) {
 	if len(items) == 0 {
 		return
 	}
-	way, delay := pick(s, p.ways...), map[string]time.Duration{"create": s.days(0, 10), "renew": s.days(0, 44), "restore": s.days(0, 30)}[items[0].Operation]
+	way, delay := pick(s, p.ways...), map[string]time.Duration{"renew": s.days(0, 44), "restore": s.days(0, 30)}[items[0].Operation]
 	switch operation := items[0].Operation; {
 	case len(p.contacts) == 0:
 		way = "exact"

@@ -46,6 +46,8 @@ type name struct {
 	isDeleted bool
 	// movedOn is when its holder last changed, or a transfer was requested.
 	movedOn time.Time
+	// isLost is set if it was registered after the backup.
+	isLost bool
 }
 
 // newPerson gives the first two the same address, as an agency would.
