@@ -71,7 +71,7 @@ func paymentRow(p *invoice.BankPayment, mayDecide bool) row {
 	}}
 	if mayDecide && p.State != string(store.BankBooked) {
 		r.Key, r.Cells[len(r.Cells)-1] = key, cell{Text: "Assign", URL: withQuery("/billing/assign", "key", key, "to", p.Registrar)}
-		if to := cmp.Or(p.Request, p.Name); to != "" { // nothing is left to fill in
+		if to := cmp.Or(p.Name, p.Request); to != "" { // nothing is left to fill in
 			r.Cells[len(r.Cells)-1].URL = withQuery("/billing/assign", "key", key, "request", to, "preview", "1")
 		}
 		if p.Name != "" {

@@ -81,7 +81,7 @@ func laterFields() []string {
 
 // planRequests makes as few requests as the holders and currencies allow.
 func (o *ordering) planRequests(items []*orderItem) *plan {
-	p := &plan{NoReason: true, Notes: append(o.listNotes, "The customer is mailed a payment request. Once she has paid, this is done and she gets an invoice.")}
+	p := &plan{NoReason: true, Notes: append(o.listNotes, "The customer is mailed a payment request. Once she has paid, this is done and she gets an invoice. If her credit covers it, that happens at once.")}
 	var requests []*fsmpb.BillingRequest
 	filling := map[[2]string]*fsmpb.BillingRequest{}
 	for _, i := range items {
@@ -106,7 +106,7 @@ func (o *ordering) planRequests(items []*orderItem) *plan {
 	for _, r := range requests {
 		p.Lines = append(p.Lines, commandLine(slices.Concat([]string{"billing", "request", fmt.Sprint("--years=", o.years)}, flagEach("--registrant", strings.Fields(r.GetRegistrant())), r.GetNames())...))
 		p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_BillingRequest{BillingRequest: r}})
-		p.Button, p.Done = "Send "+counted(len(requests), "payment request", "payment requests"), "The customer is asked to pay."
+		p.Button, p.Done = "Send "+counted(len(requests), "payment request", "payment requests"), "The customer is asked to pay what her credit does not cover."
 	}
 	if p.Do = func() (*outcome, error) { return o.sendRequests(p) }; o.newContact != nil {
 		p.Do = func() (*outcome, error) {

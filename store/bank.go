@@ -11,10 +11,11 @@ import (
 
 // Tables of the payments on bank statements. Only those that wait hold personal data.
 const (
-	tableBankPayment table = 0xd4 // number → payment
-	tableBankDay     table = 0xd5 // currency, day, amount, id → number
-	tableBankWaiting table = 0xd6 // number of a payment that waits
-	tableHandPayment table = 0xd3 // registrar, currency, amount, ledger row of a payment that staff booked by hand
+	tableBankPayment     table = 0xd4 // number → payment
+	tableBankDay         table = 0xd5 // currency, day, amount, id → number
+	tableBankWaiting     table = 0xd6 // number of a payment that waits
+	tableHandPayment     table = 0xd3 // registrar, currency, amount, ledger row of a payment that staff booked by hand
+	tableReportedPayment table = 0xef // reference → number of a payment that came from no statement, and had to wait
 )
 
 // BankState says what became of a payment on a statement. Stored.
@@ -136,6 +137,9 @@ func (tx *Tx) PutBankPayment(p BankPayment) {
 	}
 	tx.set(tableBankPayment.key().uint(p.Number), writeRow(&p, bankPaymentFields))
 	tx.set(p.dayKey().bytes(p.ID), uintRow(p.Number))
+	if p.IsByHand && p.Reference != "" {
+		tx.set(tableReportedPayment.key().tail(p.Reference), uintRow(p.Number))
+	}
 	// Whoever books it by hand later may know it by any of its references.
 	for _, reference := range p.OtherReferences {
 		if k := tableBookedReference.key().tail(reference); p.Row != 0 && !tx.has(k) {
@@ -165,6 +169,11 @@ func (tx *ReadTx) LastBankPayment() (last uint64) {
 // ImportedAs returns the number of the payment with the same currency, day, amount and id.
 func (tx *ReadTx) ImportedAs(p *BankPayment) (number uint64, found bool) {
 	return tx.rowNumber(p.dayKey().bytes(p.ID))
+}
+
+// ReportedAs returns the number of the payment with a reference that came from no statement, and had to wait.
+func (tx *ReadTx) ReportedAs(reference string) (number uint64, found bool) {
+	return tx.rowNumber(tableReportedPayment.key().tail(reference))
 }
 
 // BankPaymentsOn returns the payments that the bank booked on a day.

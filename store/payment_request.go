@@ -55,6 +55,9 @@ func PastRequestsFor(domain registry.ROID) RequestList { return RequestList("h" 
 // RequestsFor lists the requests that have an open item for a registered name.
 func RequestsFor(domain registry.ROID) RequestList { return RequestList("n" + domain + "\x00") }
 
+// RequestsForNew lists the requests that offer to register a name.
+func RequestsForNew(name registry.DomainName) RequestList { return RequestList("x" + name + "\x00") }
+
 func (l RequestList) key() key { return tablePaymentIndex.key().tail(string(l)) }
 
 func paymentRequestKeys(p *registry.PaymentRequest) (keys []key) {
@@ -83,6 +86,9 @@ func paymentRequestKeys(p *registry.PaymentRequest) (keys []key) {
 	if p.CustomerNumber == 0 {
 		addListsOfMoney(p, first, add)
 		return keys
+	}
+	for _, item := range p.Items {
+		add(item.State == registry.ItemOpen && item.ROID == "", RequestsForNew(item.Name), created)
 	}
 	add(p.ShowsDebt, OpenRequests, 0)
 	add(isOpen, OpenRequests, first.UnixMilli()) // the zero time of a new name sorts last

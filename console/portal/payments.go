@@ -89,8 +89,10 @@ func (v *visit) billSection(p *registry.PaymentRequest, b *invoice.Bill) section
 	if b.Due.IsZero() {
 		return s
 	}
-	if b.Due != b.Price {
+	if b.Due.Less(b.Price) {
 		s.Facts = slices.Insert(s.Facts, 1, v.fact("payments.covered", v.price(b.Price.Minus(b.Due), p.Currency)))
+	} else if b.Due.Greater(b.Price) {
+		s.Facts = slices.Insert(s.Facts, 1, v.fact("payments.owed", v.price(b.Due.Minus(b.Price), p.Currency)))
 	}
 	s.Facts = facts(append(s.Facts, v.fact("invoice.payee", b.Payee), v.fact("invoice.account", b.IBAN), v.fact("invoice.bic", b.BIC), v.fact("apply.payment", b.HowToPay()))...)
 	if s.Text, s.QR = v.texts("invoice.request_note"), newQRCode(v.text("invoice.scan"), b.Code()); b.Link != "" {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"cadastre/fsm/core"
@@ -224,8 +225,13 @@ func (im *bankImport) quoted(given *fsmpb.BankPayment) (id registry.RegistrarID,
 		if from.Registrar == nil && registry.IsRequestReference(reference) {
 			from, _ = payerNamed(im.tx, im.customers, reference) // an unknown reference names nobody
 		}
-		if from.Registrar != nil && !slices.ContainsFunc(named, func(other payer) bool { return other.account() == from.account() }) {
+		if from.Registrar == nil {
+			continue
+		}
+		if at := slices.IndexFunc(named, func(other payer) bool { return other.account() == from.account() }); at < 0 {
 			named = append(named, from)
+		} else if from.customer() != 0 && named[at].request.Currency != given.GetCurrency() {
+			named[at] = from
 		}
 	}
 	if len(named) == 1 {
@@ -317,7 +323,7 @@ func billingImport(ctx *core.Context, customers Customers, c *fsmpb.BillingImpor
 			result.PaymentsWaiting++
 		default:
 			result.PaymentsBooked++
-			if err := bookBankPayment(ctx, customers, &p, p.PaidFor()); err != nil {
+			if err := bookBankPayment(ctx, customers, &p, p.PaidFor(), ""); err != nil {
 				return nil, err
 			}
 		}
@@ -342,7 +348,7 @@ func BalancesOf(d *fsmpb.BankDay) store.BankBalances {
 	}
 }
 
-func bookBankPayment(ctx *core.Context, customers Customers, p *store.BankPayment, id registry.RegistrarID) (err error) {
+func bookBankPayment(ctx *core.Context, customers Customers, p *store.BankPayment, id registry.RegistrarID, name registry.DomainName) (err error) {
 	from, err := payerNamed(ctx.Read(), customers, string(id))
 	if err != nil {
 		return err
@@ -360,8 +366,8 @@ func bookBankPayment(ctx *core.Context, customers Customers, p *store.BankPaymen
 	if _, isTaken := ctx.Tx().BookedReference(reference); isTaken { // a person has said that this is another payment
 		reference = ""
 	}
-	if from.quoted = p.Quoted; p.Request != "" && p.Request != from.reference() {
-		from.quoted = append(slices.Clone(p.Quoted), p.Request)
+	if from.quoted = (Quoted{p.Quoted, name}); p.Request != "" && p.Request != from.reference() {
+		from.quoted.References = append(slices.Clone(p.Quoted), p.Request)
 	}
 	p.State, p.Registrar, p.Request, p.Customer = store.BankBooked, from.ID, from.reference(), from.customer()
 	p.Row, err = bookPayment(ctx, from, payment{currency: p.Currency, amount: p.Amount, reference: reference, day: p.Day, isReturn: p.IsReversal})
@@ -407,9 +413,12 @@ func billingDecide(ctx *core.Context, customers Customers, c *fsmpb.BillingDecid
 func assign(ctx *core.Context, customers Customers, p *store.BankPayment, c *fsmpb.BillingDecide) error {
 	id := registry.RegistrarID(c.GetRegistrar())
 	_, isRegistrar := ctx.Tx().Registrar(id)
-	name, _ := registry.ParseTypedName(string(id)) // no domain has the empty name
-	if d, isName := ctx.Tx().Domain(name); isName && !isRegistrar && ctx.Has(registry.LevelCustomers) {
-		reference, err := customers.RequestFor(ctx, d)
+	var name registry.DomainName
+	if typed, err := registry.ParseTypedName(string(id)); err == nil && strings.Contains(string(typed), ".") && !isRegistrar && ctx.Has(registry.LevelCustomers) {
+		if name = typed; p.Amount.IsNegative() {
+			return core.Refuse(registry.CodeParameterPolicy, "name", string(name), "money that went out pays for no name; assign it to the reference of the customer's request")
+		}
+		reference, err := customers.RequestFor(ctx, name)
 		if err != nil {
 			return err
 		}
@@ -418,7 +427,7 @@ func assign(ctx *core.Context, customers Customers, p *store.BankPayment, c *fsm
 	if err := requireNoTwin(ctx, p, id, c.GetDiffersFromRow()); err != nil {
 		return err
 	}
-	return bookBankPayment(ctx, customers, p, id)
+	return bookBankPayment(ctx, customers, p, id, name)
 }
 
 // importedAmount is the most that an import can book by itself.

@@ -25,6 +25,10 @@ func doubtAbout(ctx *core.Context, customers Customers, c *fsmpb.BillingBook) (*
 	if err := cmp.Or(err, policy.CheckCurrency(currency), requireNewReference(ctx, c.GetReference()), requireWholeBooking(ctx, c)); err != nil {
 		return nil, err
 	}
+	if number, isKnown := tx.ReportedAs(c.GetReference()); isKnown {
+		return nil, core.Refuse(registry.CodeObjectExists, "reference", c.GetReference(),
+			"this reference is that of payment %d, which is for staff to assign or dismiss; nothing was booked again", number)
+	}
 	p := &store.BankPayment{
 		Day: cmp.Or(given, ctx.ProposedOn(), tx.Calendar().Day(ctx.Now())), Currency: currency, Amount: amount, Reference: c.GetReference(),
 		State: store.BankWaiting, IsByHand: true,
@@ -53,18 +57,7 @@ func handPaymentOf(p *store.BankPayment) payment {
 	return payment{currency: p.Currency, amount: p.Amount, reference: p.Reference, day: p.Day}
 }
 
-// queuePayment has a payment wait, unless it does already.
 func queuePayment(ctx *core.Context, p *store.BankPayment) (*fsmpb.Result, error) {
-	var same uint64
-	ctx.Tx().BankPaymentsAfter(0, true, func(other *store.BankPayment) bool {
-		if p.Reference != "" && other.Reference == p.Reference {
-			same = other.Number
-		}
-		return same == 0
-	})
-	if same != 0 {
-		return nil, core.Refuse(registry.CodeObjectExists, "reference", p.Reference, "this reference is that of payment %d, which waits for a person; nothing was booked again", same)
-	}
 	if err := requireRoomInQueue(ctx.Read(), 1); err != nil {
 		return nil, err
 	}

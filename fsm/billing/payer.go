@@ -13,14 +13,22 @@ import (
 type Customers interface {
 	moneyOnRequests
 	// CountPayment adds a payment that is about to be posted to the account of its request's customer.
-	// quoted has any further references, and isUndoing is set if it undoes another.
-	CountPayment(ctx *core.Context, row *store.LedgerRow, quoted []string, isUndoing bool)
+	// isUndoing is set if it undoes another.
+	CountPayment(ctx *core.Context, row *store.LedgerRow, quoted Quoted, isUndoing bool)
 	// RequestFor returns the reference of an open request for a name, which may be a new one.
-	RequestFor(ctx *core.Context, d *registry.Domain) (string, error)
+	RequestFor(ctx *core.Context, name registry.DomainName) (string, error)
 	// Credit completes and issues the credit note for a customer's invoice, and the row that books it.
 	Credit(ctx *core.Context, books *store.Books, invoice, note *store.Invoice, row *store.LedgerRow) error
 	// Recover enters a customer's document again that a restore has lost.
 	Recover(ctx *core.Context, books *store.Books, invoice *store.Invoice, c *fsmpb.RecoveredInvoice)
+}
+
+// Quoted is what a customer's payment says beyond the request to which it is booked.
+type Quoted struct {
+	// References are those of all requests that it quotes, if those are several.
+	References []string
+	// Name is set if staff have assigned it to one name.
+	Name registry.DomainName
 }
 
 // payer is whose money a payment is: a registrar's, or that of a direct customer on the house
@@ -29,8 +37,7 @@ type payer struct {
 	*registry.Registrar
 	// request is nil for a registrar's own money.
 	request *registry.PaymentRequest
-	// quoted has the references of all requests that her payment quotes, if those are several.
-	quoted []string
+	quoted  Quoted
 	// customers may be nil where a registrar can only pay in.
 	customers Customers
 }

@@ -106,7 +106,7 @@ func WaitingFor(tx *store.ReadTx, customer uint64, name registry.DomainName) (nu
 		return unicode15.Lower(strings.NewReplacer(" ", "", ".", "", "-", "").Replace(text))
 	}
 	forms := []string{plain(string(name)), plain(idn.Display(string(name)))}
-	isHers := func(reference string) bool { return isRequestOf(tx, customer, reference) }
+	isHers := func(reference string) bool { return isRequestOf(tx, reference, customer, name) }
 	tx.BankPaymentsAfter(0, true, func(p *store.BankPayment) bool {
 		if text := plain(p.Text); strings.Contains(text, forms[0]) || strings.Contains(text, forms[1]) || isHers(p.Request) || slices.ContainsFunc(p.Quoted, isHers) {
 			number = p.Number
@@ -116,13 +116,13 @@ func WaitingFor(tx *store.ReadTx, customer uint64, name registry.DomainName) (nu
 	return number
 }
 
-// ProposedFor returns the first proposal that books a payment of a customer and waits for a second person. It is 0 if there is none.
-func ProposedFor(tx *store.ReadTx, customer uint64) (number uint64) {
+// ProposedFor returns the first proposal that books such a payment and waits for a second person. It is 0 if there is none.
+func ProposedFor(tx *store.ReadTx, customer uint64, name registry.DomainName) (number uint64) {
 	tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
 		if p.Group != registry.ApproveMoney {
 			return true
 		}
-		if c := core.ProposedCommand(p).GetBillingBook(); c.GetKind() == BookPayment && isRequestOf(tx, customer, c.GetRegistrar()) {
+		if c := core.ProposedCommand(p).GetBillingBook(); c.GetKind() == BookPayment && isRequestOf(tx, c.GetRegistrar(), customer, name) {
 			number = p.Number
 		}
 		return number == 0
@@ -130,7 +130,8 @@ func ProposedFor(tx *store.ReadTx, customer uint64) (number uint64) {
 	return number
 }
 
-func isRequestOf(tx *store.ReadTx, customer uint64, reference string) bool {
+// isRequestOf reports whether a request is to the customer or lists the name.
+func isRequestOf(tx *store.ReadTx, reference string, customer uint64, name registry.DomainName) bool {
 	p, found := tx.PaymentRequest(reference)
-	return found && p.CustomerNumber == customer
+	return found && (p.CustomerNumber == customer || slices.ContainsFunc(p.Items, func(i registry.PaymentItem) bool { return i.Name == name }))
 }

@@ -68,7 +68,7 @@ func addRefund(ctx *core.Context, p *registry.PaymentRequest, amount money.Amoun
 }
 
 // CountPayment implements billing.Customers. The next tick spends the money.
-func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted []string, isUndoing bool) {
+func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted billing.Quoted, isUndoing bool) {
 	p, found := ctx.Tx().PaymentRequest(row.Request)
 	if !found {
 		return
@@ -92,17 +92,21 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted []
 }
 
 // markWanted marks the names of a paid request, and of the others of its account that the payment quotes.
-func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted []string, amount money.Amount) {
+// A part of the amount that staff have assigned to one name marks only that.
+func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, amount money.Amount) {
 	var requests []*registry.PaymentRequest
 	var wanted []*registry.PaymentItem
 	var asked money.Amount
 	prices := map[string]money.Amount{}
-	for _, reference := range append([]string{paid.Reference}, quoted...) {
+	for _, reference := range append([]string{paid.Reference}, quoted.References...) {
 		old, found := ctx.Tx().PaymentRequest(reference)
 		if !found || old.CustomerNumber != paid.CustomerNumber || old.Currency != paid.Currency {
 			continue
 		}
 		eachPresentItem(ctx, old, func(p *registry.PaymentRequest, name registry.DomainName) {
+			if quoted.Name != "" && quoted.Name != name && amount.Less(money.Of(paid.AskedMinor)) {
+				return
+			}
 			at := slices.IndexFunc(requests, func(known *registry.PaymentRequest) bool { return known.Reference == p.Reference })
 			if at < 0 {
 				at, requests = len(requests), append(requests, p)

@@ -201,9 +201,9 @@ func scheduleCheck(ctx *core.Context, p *registry.PaymentRequest, isHeldUp bool)
 	switch application, found := ctx.Tx().PortalRequest(p.Application); {
 	case isHeldUp:
 		next = ctx.Now().Add(saleRetryInterval)
-	case p.Has(registry.ItemOpen):
-		next = core.Earlier(next, cmp.Or(p.EndsAt, next))
-	case p.ShowsAccount, p.Has(registry.ItemInReview), p.AwaitsInvoice(), found && application.State == registry.RequestRefundDue:
+	case p.Has(registry.ItemOpen) && !p.EndsAt.IsZero():
+		next = core.Earlier(next, lapseOf(p))
+	case p.Has(registry.ItemOpen), p.ShowsAccount, p.Has(registry.ItemInReview), p.AwaitsInvoice(), found && application.State == registry.RequestRefundDue:
 	case p.KeepUntil.After(ctx.Now()):
 		next = p.KeepUntil
 	default:

@@ -82,6 +82,7 @@ func linkContact(ctx *core.Context, old, next *registry.Contact) {
 	switch house, hasHouse := tx.HouseRegistrar(); {
 	case !ctx.Has(registry.LevelCustomers):
 	case next == nil:
+		closeRequestsOf(ctx, old)
 		tx.PutCustomerLink(store.CustomerLink{Contact: old.ID})
 	case old != nil:
 		followChanges(ctx, old, next)
@@ -104,10 +105,18 @@ func followChanges(ctx *core.Context, old, next *registry.Contact) {
 	link.HasNewAddress = was.HasNewAddress || tx.AddressKey(old) != tx.AddressKey(next)
 	if link.HasNewName && link.HasNewAddress {
 		link = store.CustomerLink{Contact: next.ID, Customer: tx.AddCustomer()}
+		closeRequestsOf(ctx, next)
 		lookForDueNames(ctx)
 	}
 	if link != was {
 		tx.PutCustomerLink(link)
+	}
+}
+
+// closeRequestsOf has the next tick close the requests to a contact that leaves its customer.
+func closeRequestsOf(ctx *core.Context, c *registry.Contact) {
+	for _, p := range ctx.Tx().PaymentRequests(store.OpenRequestsOfCustomer(ctx.Tx().CustomerOf(c.ID)), maxPastRequests) {
+		checkSoon(ctx, p) // which looks at all requests of its account
 	}
 }
 

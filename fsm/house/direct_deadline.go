@@ -17,6 +17,8 @@ const (
 	warningTime = 7 * core.Day
 	// booksDays is how long a name waits for the books, at most. It covers a holiday of the bookkeeper.
 	booksDays = 14
+	// maxLateHolders is how many new holders of an expired name get time to pay, so that handing it on does not keep it.
+	maxLateHolders = 3
 	// maxPastRequests bounds the requests for a name that are looked at.
 	maxPastRequests = 50
 )
@@ -56,6 +58,8 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 		}
 	case d.Phase == registry.PhaseNone && core.RenewsItself(tx, tld, d): // billing was switched off after it had expired
 		return func() { ctx.AutoRenew(tld, d, ctx.Now()) }
+	case countLateHolders(tx, d, item) > maxLateHolders:
+		return nil
 	case p.EndsAt.IsZero() && p.AskedAt.Add(warningTime).After(ctx.Now()):
 		return func() { putOff(ctx, p, d, time.Time{}, 0, p.AskedAt.Add(warningTime)) }
 	}
@@ -64,6 +68,14 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 		return nil
 	}
 	return func() { putOff(ctx, p, d, lastDay, item.DaysWaited+1, tomorrow) }
+}
+
+// countLateHolders counts the standing requests for an item that were made after its name had expired.
+func countLateHolders(tx *store.ReadTx, d *registry.Domain, item *registry.PaymentItem) int {
+	return len(tx.PaymentRequestsIf(store.PastRequestsFor(d.ROID), maxLateHolders+1, func(p *registry.PaymentRequest) bool {
+		other := itemFor(p, d.Name)
+		return p.EndsAt.IsZero() && p.CreatedAt.After(d.ExpiresAt) && other.Operation == item.Operation && other.ExpiresAt.Equal(item.ExpiresAt)
+	}))
 }
 
 func putOff(ctx *core.Context, p *registry.PaymentRequest, d *registry.Domain, lastDay time.Time, daysWaited uint32, to time.Time) {
@@ -94,6 +106,9 @@ func (s *spending) affordable(name registry.DomainName) (cheapest *line) {
 	}
 	return cheapest
 }
+
+// lapseOf returns when a request ends that has a last day of its own. It too waits for the books.
+func lapseOf(p *registry.PaymentRequest) time.Time { return policy.AddDays(p.EndsAt, booksDays) }
 
 // Deadline returns when an unpaid name next loses something: it expires, is deleted, or can no longer be restored.
 func Deadline(d *registry.Domain) time.Time {
@@ -132,7 +147,7 @@ func waitOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain, la
 	w := Wait{
 		Name: d.Name, LastDay: lastDay, Until: policy.AddDays(Deadline(d), booksDays-min(booksDays, itemFor(p, d.Name).DaysWaited)),
 		NeedsStatement: !billing.ReachesPast(tx, p.Currency, tx.Calendar().Day(lastDay)),
-		Payment:        billing.WaitingFor(tx, p.CustomerNumber, d.Name), Proposal: billing.ProposedFor(tx, p.CustomerNumber),
+		Payment:        billing.WaitingFor(tx, p.CustomerNumber, d.Name), Proposal: billing.ProposedFor(tx, p.CustomerNumber, d.Name),
 	}
 	if paid != nil {
 		w.Refusal = paid.Refusal

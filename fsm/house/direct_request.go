@@ -156,11 +156,18 @@ func billingRequest(ctx *core.Context, c *fsmpb.BillingRequest) (*fsmpb.Result, 
 }
 
 // RequestFor implements billing.Customers.
-func (Customers) RequestFor(ctx *core.Context, d *registry.Domain) (string, error) {
+func (Customers) RequestFor(ctx *core.Context, name registry.DomainName) (string, error) {
+	d, isRegistered := ctx.Tx().Domain(name)
+	if !isRegistered {
+		if offers := ctx.Tx().PaymentRequests(store.RequestsForNew(name), 2); len(offers) == 1 {
+			return offers[0].Reference, nil
+		}
+		return "", core.Refuse(registry.CodeObjectDoesNotExist, "name", string(name), "the name is not registered, and no request or more than one offers it; give the reference, see: cadastre billing requests")
+	}
 	if open := OpenRequestOf(ctx.Read(), d); open != nil {
 		return open.Reference, nil
 	}
-	result, err := requestRenewal(ctx, &fsmpb.BillingRequest{Names: []string{string(d.Name)}}, "")
+	result, err := requestRenewal(ctx, &fsmpb.BillingRequest{Names: []string{string(name)}}, "")
 	return result.GetPaymentRequest(), err
 }
 

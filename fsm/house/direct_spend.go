@@ -160,7 +160,7 @@ func SpareCredit(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount {
 func isForSale(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
 	house, hasHouse := tx.HouseRegistrar()
 	tld, hasTLD := tx.TLDOf(item.Name)
-	hasLapsed := p.CustomerNumber != 0 && !p.EndsAt.IsZero() && !p.EndsAt.After(tx.Now()) && item.Want != registry.WantPaid
+	hasLapsed := p.CustomerNumber != 0 && !p.EndsAt.IsZero() && !lapseOf(p).After(tx.Now()) && item.Want != registry.WantPaid
 	if item.State != registry.ItemOpen || hasLapsed || !hasHouse || house.ID != p.Registrar || !hasTLD || tld.Policy.Currency != p.Currency {
 		return false
 	}

@@ -57,7 +57,9 @@ func continueCarryOver(ctx *core.Context) (endsTick bool) {
 func carryOverContact(ctx *core.Context, contact registry.ROID, customer uint64) {
 	tx := ctx.Read()
 	requests := tx.PaymentRequestsIf(store.RequestsOf(contact), math.MaxInt, func(p *registry.PaymentRequest) bool { return p.CustomerNumber == 0 })
-	slices.Reverse(requests)
+	if slices.Reverse(requests); len(requests) > 0 {
+		carryOverChanges(ctx, requests[0])
+	}
 	isCovered := make([]bool, len(requests))
 	for i, p := range requests {
 		standing := StandingOf(tx, p)
@@ -70,6 +72,29 @@ func carryOverContact(ctx *core.Context, contact registry.ROID, customer uint64)
 			carryOver(ctx, p, customer, isCovered[i])
 		}
 	}
+}
+
+// carryOverChanges records whether the name or the address of a contact has changed since its first request.
+// What is older than a change of both was a former person's.
+func carryOverChanges(ctx *core.Context, first *registry.PaymentRequest) {
+	tx := ctx.Tx()
+	c, found := tx.Contact(first.Contact)
+	if !found || c.ROID != first.Customer {
+		return
+	}
+	link, seen := tx.CustomerLink(c.ID), 0
+	tx.VersionsBack(c.ROID, math.MaxUint64, 0, func(v *store.Version) bool {
+		if seen++; v.Deleted {
+			return false
+		}
+		hasNewName, hasNewAddress := link.HasNewName || !shareName(v.Contact().Postal, c.Postal...), link.HasNewAddress || tx.AddressKey(v.Contact()) != tx.AddressKey(c)
+		if hasNewName && hasNewAddress {
+			return false
+		}
+		link.HasNewName, link.HasNewAddress = hasNewName, hasNewAddress
+		return !v.At.Before(first.CreatedAt) && seen < core.MaxLaterVersions
+	})
+	tx.PutCustomerLink(link)
 }
 
 func carryOver(ctx *core.Context, p *registry.PaymentRequest, customer uint64, isCovered bool) {

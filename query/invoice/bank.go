@@ -36,7 +36,7 @@ type BankPayment struct {
 	Text      string `json:"text,omitempty" doc:"The remittance text. It is kept only while the payment waits."`
 
 	ByHand      bool     `json:"by_hand,omitempty" doc:"A clerk or a card provider reported it, and no statement."`
-	Name        string   `json:"name,omitempty" doc:"A name of a direct customer that its text has, if it waits without a known reference."`
+	Name        string   `json:"name,omitempty" doc:"A name of a direct customer that its text has, if it waits without a known reference or with that of a former customer."`
 	Exact       string   `json:"exact,omitempty" doc:"The bank's amount, if it is finer than its currency. The ledger gets it without the rest."`
 	SimilarRows []uint64 `json:"similar_rows,omitempty" doc:"The ledger rows that may already be this payment, which is not booked, in order."`
 }
@@ -61,26 +61,34 @@ func JudgedPaymentOf(twins *billing.Twins, p *store.BankPayment) BankPayment {
 	return described
 }
 
-// BilledNameIn returns the first name of a direct customer that a payment's text has. It is "" if there is
-// none, or if the text has names of several holders.
-func BilledNameIn(tx *store.ReadTx, text string) string {
-	first := &registry.Domain{}
+// BilledNameOf returns the name to which staff are likely to assign a waiting payment: the first that its text
+// has, or that of its request if the customer has lost the contact. It is "" if there is none, or several customers have one.
+func BilledNameOf(tx *store.ReadTx, p *store.BankPayment) (first string) {
 	isOutsideName := func(r rune) bool { return r != '.' && r != '-' && !unicode.In(r, unicode.L, unicode.M, unicode.N) }
-	for word := range strings.FieldsFuncSeq(strings.ToLower(text), isOutsideName) {
+	words := strings.FieldsFunc(strings.ToLower(p.Text), isOutsideName)
+	if request, found := tx.PaymentRequest(p.Request); found && p.Doubt == store.DoubtFormerPerson {
+		words = []string{string(request.Items[0].Name)}
+	} else if p.Registrar != "" {
+		return ""
+	}
+	var customers []uint64
+	for _, word := range words {
 		name, err := registry.ParseTypedName(strings.TrimPrefix(strings.Trim(word, ".-"), "www."))
 		if err != nil {
 			continue
 		}
 		d, isRegistered := tx.Domain(name)
-		switch tld, _ := tx.TLDOf(name); {
-		case !isRegistered || !core.IsBilledDirectly(tx, tld, d):
-		case first.Name == "":
-			first = d
-		case tx.CustomerOf(d.Registrant) != tx.CustomerOf(first.Registrant):
-			return ""
+		if tld, _ := tx.TLDOf(name); isRegistered && core.IsBilledDirectly(tx, tld, d) {
+			first, customers = cmp.Or(first, string(name)), append(customers, tx.CustomerOf(d.Registrant))
+		}
+		for _, offer := range tx.PaymentRequests(store.RequestsForNew(name), 2) {
+			first, customers = cmp.Or(first, string(name)), append(customers, offer.CustomerNumber)
 		}
 	}
-	return string(first.Name)
+	if len(slices.Compact(customers)) > 1 {
+		return ""
+	}
+	return first
 }
 
 // Outcome says in words what became of the payment.

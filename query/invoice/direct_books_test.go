@@ -150,7 +150,7 @@ func TestReportedPaymentIsNeverRefused(t *testing.T) {
 			return nil
 		})
 	}
-	s.wantIn(fmt.Sprint(s.staff("billing_book", card, second, "EUR", "card-1")), "payment 3, which waits")
+	s.wantIn(fmt.Sprint(s.staff("billing_book", card, second, "EUR", "card-1")), "payment 3, which is for staff")
 	const assign = `"number": 3, "amount_minor": 1210, "registrar": %q, "differs_from_row": %d`
 	refusal := fmt.Sprint(s.staff("billing_decide", assign, second, 0))
 	_, row, _ := strings.Cut(refusal, "--differs-from ")

@@ -96,7 +96,7 @@ func TestRetailPricesWithPremiumNamesAndPromotions(t *testing.T) {
 	s.pays(1210, one) // the price holds after the promotion
 	s.wantRequest(one, "done due 0.00 left 0.00, 10.00+2.10")
 	s.wantName("one", "2029")
-	s.goTo("2026-03-12")
+	s.goTo("2026-03-26")
 	s.wantRequest(gold, "void due 0.00 left 0.00")
 }
 

@@ -41,8 +41,8 @@ func (v *View) Payments(f PaymentFilter) iter.Seq[invoice.BankPayment] {
 
 func (v *View) describePayment(twins *billing.Twins, stored *store.BankPayment) invoice.BankPayment {
 	p := invoice.JudgedPaymentOf(twins, stored)
-	if stored.Registrar == "" && stored.Text != "" && v.tx.FeatureLevel() >= registry.LevelCustomers {
-		p.Name = invoice.BilledNameIn(v.tx, stored.Text)
+	if stored.State == store.BankWaiting && stored.Amount.IsPositive() && v.tx.FeatureLevel() >= registry.LevelCustomers {
+		p.Name = invoice.BilledNameOf(v.tx, stored)
 	}
 	return p
 }

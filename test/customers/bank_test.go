@@ -167,21 +167,24 @@ func (s *story) decide() {
 		}
 		s.hold(a.isOK(), "%s of %v cannot be assigned: %s", e.id, e.person, a.body)
 		s.note("assigned", e.id, e.person, body)
-		e.bookedTo = fmt.Sprint(body["registrar"])
+		s.readPayments() // its return may be the next
 	}
 	s.readPayments()
 }
 
-// targetOf returns the request that a payment is for, or one of its names if a restore has lost that.
+// targetOf returns the request that a payment is for, or a name if the payment quotes that or a restore has lost the request.
 func (s *story) targetOf(e *entry) string {
 	switch {
 	case e.kind == "registrar":
 		return registrar
 	case e.kind == "return":
 		return cmp.Or(e.returns.bookedTo, s.targetOf(e.returns))
-	case s.call("GET /payment-requests/"+e.request, nil).isOK():
-		return e.request
-	default:
-		return s.requests[e.request].Items[0].Name
 	}
+	w, _ := s.wishFor(e.request)
+	if w == nil {
+		return s.requests[e.request].Items[0].Name
+	} else if slices.ContainsFunc(w.items, func(i item) bool { return i.Name == e.text }) {
+		return e.text
+	}
+	return e.request
 }
