@@ -107,7 +107,7 @@ type TLDPolicy struct {
 
 	PortalEnabled      bool   `toml:"portal.enabled" table:"These settings are about the site for registrants. A node needs [portal] in its configuration to serve it." label:"Site for registrants" doc:"If true, the contacts of this TLD's names can log in to the site, and manage the names of the house registrar there."`
 	PortalApplications bool   `toml:"portal.applications" label:"Take applications from the public" doc:"If true, anybody can look for a name on the site and apply for it. Staff approve the application, which registers the name with the house registrar."`
-	PortalPayment      string `toml:"portal.payment" label:"How applicants pay" doc:"Applicants get this line with the price and their reference. Name the bank account in it, and say whether tax is added. Direct customers get it only if the billing settings have no bank account in their currency."`
+	PortalPayment      string `toml:"portal.payment" label:"How applicants pay" doc:"Applicants get this line with the price and their reference. Name the bank account in it, and say whether tax is added."`
 
 	PortalTermsVersion   string `toml:"portal.terms_version" label:"Version of the terms" doc:"Applicants and new holders must accept this version of the terms, such as 2027-01. It is recorded with the time. If it is empty, the site asks for no acceptance."`
 	PortalTermsURL       string `toml:"portal.terms_url" label:"Address of the terms" doc:"The site links to the terms at this https address. It is required with terms_version."`

@@ -15,7 +15,7 @@ const (
 	tableBankDay         table = 0xd5 // currency, day, amount, id → number
 	tableBankWaiting     table = 0xd6 // number of a payment that waits
 	tableHandPayment     table = 0xd3 // registrar, currency, amount, ledger row of a payment that staff booked by hand
-	tableReportedPayment table = 0xef // reference → number of a payment that came from no statement, and had to wait
+	tableReportedPayment table = 0xdf // reference → number of a payment that came from no statement, and had to wait
 )
 
 // BankState says what became of a payment on a statement. Stored.
