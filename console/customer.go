@@ -98,9 +98,13 @@ func customerAccounts(c *invoice.Customer) (accounts, movements table) {
 }
 
 func joinCustomers(req *request) (*change, error) {
+	back := paymentRequestsPath
+	if into := req.value("into"); into != "" {
+		back = withQuery(customerPath, "number", into)
+	}
 	return &change{
 		Head: head{Title: "Join two customers", Subtitle: "Do this only if they are the same person or company. It cannot be undone.", Crumbs: requestCrumbs()},
-		Back: withQuery(customerPath, "number", req.value("into")),
+		Back: back,
 		Fields: []field{
 			{Name: "from", Label: "Customer", Hint: "Her number. Her contacts, requests, invoices and money go to the other.", Required: true},
 			{Name: "into", Label: "Is the same as customer", Required: true},
