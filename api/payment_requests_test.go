@@ -27,7 +27,7 @@ func TestStoryCardPaymentByAPI(t *testing.T) {
 	staff := s.as("operator")
 	request := "/v1/payment-requests/" + staff.call("POST /v1/payment-requests", `{"names": ["card.example"]}`).is(201).text("payment_request")
 	staff.call("GET /v1/payment-requests", "").is(200, `{"items": [{"state": "unpaid", "due": "12.10"}]}`)
-	staff.call("POST "+request+"/payments", `{"amount": "15.00", "currency": "USD", "reference": "card-1"}`).is(422)
+	staff.call("POST "+request+"/payments", `{"amount": "15.00", "currency": "USD", "reference": "card-0"}`).is(202, `{"waiting_payment": 1}`)
 	const payment = `{"amount": "15.00", "currency": "EUR", "reference": "card-1"}`
 	staff.call("POST "+request+"/payments", payment).is(201)
 	staff.call("POST "+request+"/payments", payment).is(409)

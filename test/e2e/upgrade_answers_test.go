@@ -159,8 +159,22 @@ func (k keptAnswers) compare(t *testing.T, n *keptNode, m *upgradeManifest, r ro
 		if n.backup != "" {
 			acceptLaterUpdates(kept.Question, want[0].([]any), got.([]any))
 		}
+		if (n.backup != "" || r == afterRaise) && strings.HasPrefix(kept.Question, "billing requests ") {
+			endSellersRequest(want[0].([]any)[0].([]any))
+		}
 		if lost := firstLoss("", withoutMarked(t, kept.Question, want[0]), withoutMarked(t, kept.Question, got)); lost != "" {
 			t.Errorf("%s, %s: %s", kept.Question, r, lost)
+		}
+	}
+}
+
+// endSellersRequest corrects a kept list of requests for level 8. The contact direct-buyer has become
+// another person's, so the former holder keeps her part payment and is not asked for the rest.
+func endSellersRequest(kept []any) {
+	for _, item := range kept {
+		if request := item.(map[string]any); request["contact"] == "direct-buyer" {
+			request["state"], request["due"], request["pay_by"] = "void", "0.00", nil
+			request["items"].([]any)[0].(map[string]any)["state"] = "void"
 		}
 	}
 }
