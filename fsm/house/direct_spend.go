@@ -116,7 +116,8 @@ type Standing struct {
 	// Items are those that can still be bought, and Price is their sum.
 	Items []registry.PaymentItem
 	Price money.Amount
-	// Due is the part of the price that the customer's money does not cover, and her debt if the request shows that.
+	// Due is the part of the price that the customer's money does not cover, and her debt.
+	// Every open request asks for that, since no name is sold until it is settled.
 	Due money.Amount
 	// Balance is all her money if the request shows it, and otherwise zero.
 	Balance money.Amount
@@ -138,10 +139,13 @@ func StandingOf(tx *store.ReadTx, p *registry.PaymentRequest) Standing {
 }
 
 func (s *spending) standing(tx *store.ReadTx, p *registry.PaymentRequest) (standing Standing) {
+	balance := tx.MoneyOf(p).Total()
 	if p.ShowsAccount {
-		standing.Balance = tx.MoneyOf(p).Total()
+		standing.Balance = balance
 	}
-	standing.Price, standing.Due = priceOf(s.of[p.Reference]), standing.Balance.Neg().AtLeastZero()
+	if standing.Price = priceOf(s.of[p.Reference]); p.ShowsAccount || len(s.of[p.Reference]) > 0 {
+		standing.Due = balance.Neg().AtLeastZero()
+	}
 	for _, l := range s.of[p.Reference] {
 		standing.Items, standing.Due = append(standing.Items, *l.PaymentItem), standing.Due.Plus(l.price()).Minus(l.share)
 	}

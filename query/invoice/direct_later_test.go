@@ -33,6 +33,16 @@ func TestCustomerNewCreditPaysHerDebtFirst(t *testing.T) {
 	s.wantName("three", "2027")
 }
 
+func TestPayingWhatARequestAsksBuysItsNameDespiteADebt(t *testing.T) {
+	s := newShop(t, "one", "two")
+	first := s.asks("one")
+	s.reverses(first, s.paidOn("2026-01-10", 1210, first))
+	second := s.asks("two")
+	s.wantRequest(second, "unpaid due 24.20 left 0.00")
+	s.pays(2420, second)
+	s.wantName("two", "2028")
+}
+
 func TestCustomerDoesNotPayTheDebtOfAFormerPerson(t *testing.T) {
 	s := newShop(t, "one", "two")
 	first := s.asks("one")
