@@ -2,6 +2,7 @@ package customers
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"fmt"
 	"net/http"
@@ -53,6 +54,7 @@ func (s *story) readDocuments() {
 		}
 		off := d.Tax*(1000+rate) - d.Total*rate
 		s.hold(max(off, -off) <= 1000+rate, "%s has %d of tax in %d, and the rate is %d per mille", d.Number, d.Tax, d.Total, rate)
+		s.hold(s.call("GET /payment-requests/"+d.Request, nil).isOK(), "the sale of %s to %v was not repeated after the restore", d.Number, s.owners[d.Request])
 		s.readSale(d.Request)
 	}
 }
@@ -86,6 +88,7 @@ func (s *story) forgetLostTime() {
 		p.contacts = slices.DeleteFunc(p.contacts, func(id string) bool { return !s.call("GET /contacts/"+id, nil).isOK() })
 	}
 	for text, n := range s.names {
+		n.holder = cmp.Or(n.holder, n.holderInBackup)
 		if n.movedOn = s.today(); n.isLost { // its periods stood still
 			delete(s.names, text)
 		}
@@ -102,7 +105,7 @@ func (s *story) auditAccount(p *person, withMoney, open []*request) {
 		}
 		if e.person == p && e.kind == "return" {
 			if returned -= e.amount; e.state != "booked" || !e.isAudited {
-				p.lostMoneyOn, e.isAudited = s.today(), e.state == "booked"
+				p.lostMoneyOn, p.askedForMoreOn, e.isAudited = s.today(), s.today(), e.state == "booked"
 			}
 		}
 	}
@@ -154,6 +157,9 @@ func (s *story) auditNames() {
 		} else if d.Sponsor != "house" {
 			s.hold(isListed || n.isDeleted, "%s of %v is gone without a redemption period", text, n.holder)
 			s.note("names that left", text, n.holder, d.Sponsor)
+			if s.backup != "" {
+				n.holderInBackup = n.holder
+			}
 			n.holder = nil
 			continue
 		}
@@ -167,15 +173,17 @@ func (s *story) auditNames() {
 			s.hold(spare < slices.Max(s.offered["renew"]), "%s is deleted while %v has %d", text, n.holder, spare)
 		}
 		n.isDeleted = d.isDeleted()
-		s.hold(n.isDeleted || !s.today().After(graceEnds.Add(longestWait)) || !s.today().After(n.movedOn.Add(longestWait+graceDays*day)), "%s of %v is unpaid and still there", text, n.holder)
+		waitsSince := slices.MaxFunc([]time.Time{graceEnds, n.movedOn.Add(graceDays * day), n.holder.askedForMoreOn}, time.Time.Compare)
+		s.hold(n.isDeleted || !s.today().After(waitsSince.Add(longestWait)), "%s of %v is unpaid and still there", text, n.holder)
 	}
 }
 
 // hasPaidTowards reports whether a person has lately sent money for a name of a request, which is then kept for that.
+// An application lapses by the machine's clock, and so never in this story.
 func (s *story) hasPaidTowards(p *person, r *request) bool {
 	isInside := func(a item) bool { return slices.ContainsFunc(r.Items, func(b item) bool { return a.Name == b.Name }) }
 	return slices.ContainsFunc(s.bank.entries, func(e *entry) bool {
-		return e.person == p && e.request != "" && s.today().Sub(e.day) < 180*day && slices.ContainsFunc(s.requests[e.request].Items, isInside)
+		return e.person == p && e.request != "" && (s.today().Sub(e.day) < 180*day || r.Items[0].Operation == "create") && slices.ContainsFunc(s.requests[e.request].Items, isInside)
 	})
 }
 
@@ -266,7 +274,7 @@ func (s *story) closeMonth() {
 	if s.bank.importedUntil.Before(end) || slices.ContainsFunc(s.bank.entries, func(e *entry) bool { return !e.isDone() && e.day.Before(end) }) {
 		return
 	}
-	s.must("POST /billing/months/"+month+"/close", object{})
+	s.must("POST /billing/months/"+month+"/close", object{"long_ago": true})
 	await.True(s.t, time.Minute, month+" is closed", func() bool { return s.call("GET /billing/months/"+month, nil).status == http.StatusOK })
 	s.readDocuments()
 	same := func(what string, a, b amount) { s.hold(a == b, "%s: %s: %d is not %d", month, what, a, b) }

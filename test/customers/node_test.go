@@ -141,7 +141,10 @@ func decode[T any](n *node, body []byte) (value T) {
 	return value
 }
 
-func get[T any](n *node, path string) T { return decode[T](n, n.must("GET "+path, nil)) }
+func get[T any](n *node, path string) T {
+	n.t.Helper()
+	return decode[T](n, n.must("GET "+path, nil))
+}
 
 // list returns all pages of a list. The query is "" or ends with "&".
 func list[T any](n *node, path, query string) (all []T) {

@@ -21,6 +21,7 @@ type wish struct {
 }
 
 func (s *story) request(reference string) *request {
+	s.t.Helper()
 	return get[*request](s.node, "/payment-requests/"+reference)
 }
 
@@ -43,6 +44,7 @@ func (s *story) learn(r *request) {
 // readMailOfCustomers has customers decide on new requests, and pay the rest where they must expect to be asked for it.
 func (s *story) readMailOfCustomers() {
 	open := list[*request](s.node, "/payment-requests", "")
+	slices.SortStableFunc(open, func(a, b *request) int { return strings.Compare(a.Items[0].Name, b.Items[0].Name) }) // some references are random
 	for _, r := range open {
 		if s.requests[r.Reference] == nil {
 			s.decideOn(r)

@@ -25,6 +25,8 @@ type person struct {
 	lastPaid map[string]string
 	// lostMoneyOn is the last day on which she was in debt, or money left her account for the bank.
 	lostMoneyOn time.Time
+	// askedForMoreOn is when the return of a payment last raised what she is asked for, which gives her new time.
+	askedForMoreOn time.Time
 	// spare is her money that is kept for no name, at the last two audits.
 	spare [2]amount
 }
@@ -40,6 +42,8 @@ func (p *person) String() string {
 type name struct {
 	// holder is nil once the name is purged or has gone to a registrar.
 	holder *person
+	// holderInBackup is set if that happened after the backup.
+	holderInBackup *person
 	// firstYear is that of its expiry if nothing were sold for it.
 	firstYear int
 	expires   time.Time

@@ -118,6 +118,7 @@ func (s *story) repay(r *request) {
 }
 
 func (s *story) repaySomebody() {
+	s.advance(time.Second) // a tick spends what has just come by card
 	withCredit := slices.DeleteFunc(list[*request](s.node, "/payment-requests", "show=credit&"), func(r *request) bool { return r.Balance <= 0 })
 	if len(withCredit) > 0 {
 		s.repay(pick(s, withCredit...))
@@ -139,6 +140,7 @@ func (s *story) issueCreditNote() {
 		return
 	}
 	s.note("credit notes", s.ownerOf(d.Request), d.Number)
+	s.advance(time.Second)
 	if r := s.request(d.Request); r.Balance > 0 {
 		s.repay(r)
 	}

@@ -20,7 +20,7 @@ var (
 	firstSeed = flag.Uint64("seed", 1, "the first seed, which also chooses the currency and the time zone")
 	seeds     = flag.Uint64("seeds", 1, "how many seeds to play")
 	months    = flag.Int("months", 18, "how long each story lasts; the first names expire after twelve")
-	isTraced  = flag.Bool("trace", false, "print the whole story")
+	isTraced  = flag.Bool("story", false, "print the whole story")
 )
 
 // registrar is the one to which customers transfer names.
@@ -67,7 +67,7 @@ type errand struct {
 	do  func()
 }
 
-// TestStoryDirectCustomers takes -seed, -seeds, -months and -trace.
+// TestStoryDirectCustomers takes -seed, -seeds, -months and -story.
 func TestStoryDirectCustomers(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("SKIPPED: each customer needs a loopback address of her own, which only Linux has")
