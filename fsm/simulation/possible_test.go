@@ -204,7 +204,7 @@ func (w *world) tryCorrection(d *registry.Domain) *fsmpb.Result {
 		}
 	}
 	c := &fsmpb.ContactCreate{
-		Id: fmt.Sprint("true-", slices.Index(allNames(), d.Name)), Roid: "X", Email: "true@example.net", Kind: "organisation", Identity: number,
+		Id: fmt.Sprint("true-", w.index%1e9), Roid: "X", Email: "true@example.net", Kind: "organisation", Identity: number,
 		Postal: []*fsmpb.PostalInfo{{Type: "int", Name: "True", Street: []string{"T"}, City: "T", CountryCode: "CH"}}, Voice: &fsmpb.Phone{Number: "+41.2"},
 		Checks: []*fsmpb.CheckReport{{Fields: texts(registry.CheckedFields()), Method: "document"}},
 	}
