@@ -18,7 +18,7 @@ import (
 func (s *Service) checkImports(ctx context.Context, req *clusterpb.ZoneImportRequest) (*clusterpb.ZoneImportResponse, error) {
 	for _, c := range req.GetCommands() {
 		if c.GetObjectImport() == nil {
-			return nil, cluster.Refuse(registry.CodeParameterPolicy, "check", "", "a zone file import has no dry run")
+			return nil, cluster.Refuse(registry.CodeParameterPolicy, "check", "", "only imports of objects can be checked")
 		}
 		if err := fsm.Lookup(&fsmpb.Command{Reason: req.GetReason(), Body: c.GetBody()}).Validate(); err != nil {
 			return nil, err
@@ -32,8 +32,12 @@ func (s *Service) checkImports(ctx context.Context, req *clusterpb.ZoneImportReq
 		if person, found := tx.StaffPerson(cluster.CallerActor(ctx).GetId()); found && len(person.TLDs) > 0 {
 			return cluster.Refuse(registry.CodeAuthorization, "tld", "", "your roles are for some TLDs only, and contacts, hosts and registrars belong to all")
 		}
+		check := fsm.Rules().CheckImport
+		if req.GetReadBack() {
+			check = fsm.Rules().ReadBackImport
+		}
 		for _, c := range req.GetCommands() {
-			out.Results = append(out.Results, fsm.Rules().CheckImport(tx, c.GetObjectImport()))
+			out.Results = append(out.Results, check(tx, c.GetObjectImport()))
 		}
 		return nil
 	})
@@ -61,6 +65,6 @@ func followingMessage(f *registry.Following) *clusterpb.Following {
 	}
 	return &clusterpb.Following{
 		SinceMs: cluster.UnixMilli(f.Since), Run: f.Run, RunAsOfMs: cluster.UnixMilli(f.RunAsOf), AsOfMs: cluster.UnixMilli(f.AsOf),
-		Deposit: f.Deposit, Resend: f.Resend, Misfits: f.Misfits,
+		Deposit: f.Deposit, Resend: f.Resend, Misfits: f.Misfits, Transient: f.Transient,
 	}
 }

@@ -18,3 +18,7 @@ const LevelFiveDayTwins uint32 = 8
 // LevelKeptFreezes remembers a freeze or a hold however long ago it ended. Before, it was forgotten
 // after two years, although further ones may have kept a period from running meanwhile.
 const LevelKeptFreezes uint32 = 8
+
+// LevelOneImport lets one import correct what zone files and tables have brought, and knows a contact by
+// its key in the source. Before, zone files had a writer of their own, and contacts were scored by likeness.
+const LevelOneImport uint32 = 8

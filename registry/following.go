@@ -17,6 +17,8 @@ type Following struct {
 	Resend uint32
 	// Misfits counts what did not fit in the last import.
 	Misfits uint64
+	// Transient is how many of those were about dates, the policy or the zone, which each import judges anew.
+	Transient uint64
 }
 
 // IsFollowing reports whether the TLD follows another registry.

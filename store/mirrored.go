@@ -31,6 +31,7 @@ func followingFields(f *fields, s *registry.Following) {
 	text(f, 5, &s.Deposit)
 	number(f, 6, &s.Misfits)
 	number(f, 7, &s.Resend)
+	number(f, 8, &s.Transient)
 }
 
 func mirroredKey(tld registry.DomainName, kind registry.ObjectKind, name string) key {

@@ -123,7 +123,12 @@ func (s *Scanner) Next() (*Record, error) {
 	switch {
 	case ok:
 		s.lines.noteRecord(rr)
-		return s.record(rr)
+		r, err := RecordOf(rr)
+		if err != nil {
+			return nil, s.wrong("%v", err)
+		}
+		r.Line = s.lines.line()
+		return r, nil
 	case s.lines.err != nil && !errors.Is(s.lines.err, io.EOF):
 		return nil, fmt.Errorf("read the zone file after line %d: %w", s.lines.ended, s.lines.err)
 	case s.parser.Err() != nil:
@@ -147,15 +152,16 @@ func reasonOf(err error) string {
 	return reason
 }
 
-func (s *Scanner) record(rr dns.RR) (*Record, error) {
+// RecordOf returns a record as a Scanner gives it, without a line.
+func RecordOf(rr dns.RR) (*Record, error) {
 	head := rr.Header()
 	if head.Class != dns.ClassINET {
-		return nil, s.wrong("the class %s is not IN", dns.Class(head.Class))
+		return nil, fmt.Errorf("the class %s is not IN", dns.Class(head.Class))
 	}
 	if lacksData(rr) {
-		return nil, s.wrong("the %s record has no data; is the file cut off?", dns.Type(head.Rrtype))
+		return nil, fmt.Errorf("the %s record has no data; is the file cut off?", dns.Type(head.Rrtype))
 	}
-	r := &Record{Line: s.lines.line(), Owner: nameOf(head.Name), TTL: head.Ttl, Type: head.Rrtype}
+	r := &Record{Owner: nameOf(head.Name), TTL: head.Ttl, Type: head.Rrtype}
 	switch rr := rr.(type) {
 	case *dns.SOA:
 		r.Serial = rr.Serial
@@ -167,7 +173,7 @@ func (s *Scanner) record(rr dns.RR) (*Record, error) {
 	case *dns.AAAA:
 		r.Address, _ = netip.AddrFromSlice(rr.AAAA.To16())
 		if r.Address.Is4In6() {
-			return nil, s.wrong("%s is no address for a record of type AAAA", r.Address)
+			return nil, fmt.Errorf("%s is no address for a record of type AAAA", r.Address)
 		}
 		r.Data = r.Address.String()
 	case *dns.MX:
@@ -179,7 +185,7 @@ func (s *Scanner) record(rr dns.RR) (*Record, error) {
 	case *dns.DS:
 		digest, err := hex.DecodeString(rr.Digest)
 		if err != nil || len(digest) == 0 {
-			return nil, s.wrong("the digest of a DS record is missing or not hexadecimal")
+			return nil, errors.New("the digest of a DS record is missing or not hexadecimal")
 		}
 		r.DS = registry.DelegationSigner{KeyTag: rr.KeyTag, Algorithm: rr.Algorithm, DigestType: rr.DigestType, Digest: digest}
 	}

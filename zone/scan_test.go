@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	"github.com/miekg/dns"
 
 	"cadastre/zone"
@@ -77,74 +76,6 @@ func inWords(r *zone.Record) string {
 		words[1] = fmt.Sprint(r.Type)
 	}
 	return strings.Join(words, " ")
-}
-
-func TestReadDelegations(t *testing.T) {
-	const text = `example. 900 in soa a.nic.example. h.nic.example. 1 2 3 4 5
-example. 900 in ns a.nic.example.
-a.nic.example. 900 in a 192.0.2.1
-two.example. 600 in ns ns1.one.example.
-two.example. 600 in ns ns.other.net.
-two.example. 600 in ns NS.other.net.
-two.example. 600 in ns ns.held.example.
-one.example. 600 in ns ns1.one.example.
-one.example. 600 in rrsig ds 13 2 600 20300101000000 20200101000000 1 example. AAAA
-one.example. 600 in ds 5 13 2 AABB
-ns1.one.example. 600 in aaaa 2001:db8::1
-ns1.one.example. 600 in a 192.0.2.9
-ns1.one.example. 600 in a 192.0.2.9
-deep.three.example. 600 in ns ns.other.net.
-bare.example. 600 in ds 5 13 2 AABB
-text.example. 600 in txt hello
-ns.held.example. 600 in a 192.0.2.7
-example. 900 in soa a.nic.example. h.nic.example. 1 2 3 4 5
-`
-	c, err := zone.ReadDelegations(strings.NewReader(text), "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var got []string
-	for _, d := range c.Delegations {
-		line := string(d.Name) + ":"
-		for _, s := range d.Servers {
-			line += " " + string(s)
-		}
-		for _, h := range d.Hosts {
-			line += " [" + string(h.Name)
-			for _, a := range h.Addresses {
-				line += " " + a.String()
-			}
-			line += "]"
-		}
-		got = append(got, line)
-	}
-	want := []string{"one.example: ns1.one.example [ns1.one.example 192.0.2.9 2001:db8::1]", "two.example: ns.held.example ns.other.net ns1.one.example"}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Error(diff)
-	}
-	wantSkipped := []zone.Skipped{
-		{14, "deep.three.example", "only names directly below the TLD are registered: create three.example as a TLD first"},
-		{15, "bare.example", "the name has no NS records: it is not delegated"},
-		{16, "text.example", "a record of type TXT is no part of a delegation"},
-	}
-	if diff := cmp.Diff(wantSkipped, c.Skipped); diff != "" {
-		t.Error(diff)
-	}
-	if c.TLD != "example" || c.Serial != 1 || c.Records != 18 || c.Own != 5 {
-		t.Errorf("TLD %s, serial %d, %d records, %d own", c.TLD, c.Serial, c.Records, c.Own)
-	}
-	if len(c.Undelegated) != 1 || c.Undelegated[0].Name != "held.example" || len(c.Undelegated[0].Hosts) != 1 {
-		t.Errorf("a name on hold whose host another one uses: %+v", c.Undelegated)
-	}
-	for text, want := range map[string]string{
-		"":                              "no records",
-		"one.example. 1 IN NS a.net.\n": "say which TLD",
-		"a. 1 IN SOA b. c. 1 2 3 4 5\nb. 1 IN NS a.net.": "line 2: the name b does not lie in .a",
-	} {
-		if _, err := zone.ReadDelegations(strings.NewReader(text), ""); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: got %v, want %s", text, err, want)
-		}
-	}
 }
 
 func TestText(t *testing.T) {

@@ -1,7 +1,9 @@
 package zone_test
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 
@@ -28,13 +30,15 @@ func TestOutputOfDig(t *testing.T) {
 		"kdig":         {";; AXFR for xx.\n" + soa + one, "line 3: the file is the output of a zone transfer that did not finish"},
 		"open bracket": {soa + "old-key. 0 ANY TSIG (\n" + one, "line 3: the file is the output of a zone transfer that did not finish"},
 	} {
-		contents, err := zone.ReadDelegations(strings.NewReader(tt.text), "")
-		got := fmt.Sprint(err)
-		if err == nil {
-			got = ""
-			for _, d := range contents.Delegations {
-				got += fmt.Sprintf("%s:%d ", d.Name, d.Line)
+		got, scanner := "", zone.NewScanner(strings.NewReader(tt.text), "")
+		record, err := scanner.Next()
+		for ; err == nil; record, err = scanner.Next() {
+			if record.Server != "" {
+				got += fmt.Sprintf("%s:%d ", record.Owner, record.Line)
 			}
+		}
+		if !errors.Is(err, io.EOF) {
+			got = err.Error()
 		}
 		if got, _, _ = strings.Cut(got, ": transfer the zone"); got != tt.want {
 			t.Errorf("%s: %s, want %s", name, got, tt.want)

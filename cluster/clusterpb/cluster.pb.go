@@ -18649,6 +18649,7 @@ type Following struct {
 	Deposit       string                 `protobuf:"bytes,5,opt,name=deposit,proto3" json:"deposit,omitempty"`
 	Misfits       uint64                 `protobuf:"varint,6,opt,name=misfits,proto3" json:"misfits,omitempty"`
 	Resend        uint32                 `protobuf:"varint,7,opt,name=resend,proto3" json:"resend,omitempty"`
+	Transient     uint64                 `protobuf:"varint,8,opt,name=transient,proto3" json:"transient,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -18732,12 +18733,21 @@ func (x *Following) GetResend() uint32 {
 	return 0
 }
 
+func (x *Following) GetTransient() uint64 {
+	if x != nil {
+		return x.Transient
+	}
+	return 0
+}
+
 type ZoneImportRequest struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Commands []*fsmpb.Command       `protobuf:"bytes,1,rep,name=commands,proto3" json:"commands,omitempty"`
 	Reason   string                 `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
 	// Only say what would become of the objects of ObjectImport commands.
-	Check         bool `protobuf:"varint,310,opt,name=check,proto3" json:"check,omitempty"`
+	Check bool `protobuf:"varint,310,opt,name=check,proto3" json:"check,omitempty"`
+	// With check: the objects have been imported, so what they name must be here.
+	ReadBack      bool `protobuf:"varint,311,opt,name=read_back,json=readBack,proto3" json:"read_back,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -18789,6 +18799,13 @@ func (x *ZoneImportRequest) GetReason() string {
 func (x *ZoneImportRequest) GetCheck() bool {
 	if x != nil {
 		return x.Check
+	}
+	return false
+}
+
+func (x *ZoneImportRequest) GetReadBack() bool {
+	if x != nil {
+		return x.ReadBack
 	}
 	return false
 }
@@ -24026,7 +24043,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x14ListFollowedResponse\x12\x14\n" +
 	"\x05items\x18\x01 \x03(\tR\x05items\x12\x12\n" +
 	"\x04next\x18\x02 \x01(\tR\x04next\x12\x14\n" +
-	"\x05names\x18\x03 \x01(\x04R\x05names\"\xbf\x01\n" +
+	"\x05names\x18\x03 \x01(\x04R\x05names\"\xdd\x01\n" +
 	"\tFollowing\x12\x19\n" +
 	"\bsince_ms\x18\x01 \x01(\x03R\asinceMs\x12\x10\n" +
 	"\x03run\x18\x02 \x01(\x04R\x03run\x12\x1f\n" +
@@ -24034,11 +24051,13 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\bas_of_ms\x18\x04 \x01(\x03R\x06asOfMs\x12\x18\n" +
 	"\adeposit\x18\x05 \x01(\tR\adeposit\x12\x18\n" +
 	"\amisfits\x18\x06 \x01(\x04R\amisfits\x12\x16\n" +
-	"\x06resend\x18\a \x01(\rR\x06resend\"x\n" +
+	"\x06resend\x18\a \x01(\rR\x06resend\x12\x1c\n" +
+	"\ttransient\x18\b \x01(\x04R\ttransient\"\x96\x01\n" +
 	"\x11ZoneImportRequest\x124\n" +
 	"\bcommands\x18\x01 \x03(\v2\x18.cadastre.fsm.v1.CommandR\bcommands\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x15\n" +
-	"\x05check\x18\xb6\x02 \x01(\bR\x05check\"G\n" +
+	"\x05check\x18\xb6\x02 \x01(\bR\x05check\x12\x1c\n" +
+	"\tread_back\x18\xb7\x02 \x01(\bR\breadBack\"G\n" +
 	"\x12ZoneImportResponse\x121\n" +
 	"\aresults\x18\x01 \x03(\v2\x17.cadastre.fsm.v1.ResultR\aresults\"\x15\n" +
 	"\x13ClockConfirmRequest\"1\n" +

@@ -109,10 +109,10 @@ func TestWhatOthersHaveChangedOrLockedIsNotCorrected(t *testing.T) {
 	w.do("acme", "contact_update", `"id": "two", "email": "new@b.test"`)
 	before := w.objects()
 	w.take(files(2028, "Town", "192.0.2.1"), migration.Options{})
-	s := w.take(files(2029, "City", "192.0.2.2"), migration.Options{}, "used.example\tit is here already with other data (statuses and periods, expiry), which stays: it has been changed here",
+	s := w.take(files(2029, "City", "192.0.2.2"), migration.Options{}, "used.example\tit has been changed here since it was imported, and differs from the files in: statuses and periods, expiry; the files have values",
 		"locked.example\tit is here already with other data (expiry), which stays: the name is under registry lock",
-		"locked.example uses the contact and is locked", "locked.example uses the host and is locked", "contact two\tit is here already")
-	want(t, "map[other_data:5]", s.Losses)
+		"locked.example uses the contact and is locked", "locked.example uses the host and is locked", "contact two\tit has been changed here")
+	want(t, "map[other_data:3]", s.Losses)
 	sameLines(t, "the objects", before, w.objects())
 }
 
@@ -199,13 +199,12 @@ func TestStaffGiveAnImportedNameItsClass(t *testing.T) {
 	want(t, fmt.Sprint(registry.CodeOK, " 7"), set("pat", ""))
 }
 
-func TestMalformedValuesLeaveADelegationAlone(t *testing.T) {
+func TestMalformedValuesLeaveALiveDelegationAlone(t *testing.T) {
 	file := func(servers string, octets int) *migration.Tables {
 		return domainTable(t, "name,sponsor,expires_at,name_servers,ds\na.example,acme,2030-01-01,"+servers+",7 13 2 "+strings.Repeat("AB", octets)+"\n")
 	}
-	inBothModes(t, false, func(t *testing.T, w *world) {
-		w.take(file("ns1.b.test ns2.b.test", 32), migration.Options{})
-		w.take(file("ns1.b.test/ns2.b.test", 31), migration.Options{}, "[name_servers]", "[ds]")
-		want(t, "[ns1.b.test ns2.b.test] 1", w.domain("a.example").NameServers, len(w.domain("a.example").DS))
-	})
+	w := newWorld(t, date("2027-03-01"))
+	w.take(file("ns1.b.test ns2.b.test", 32), migration.Options{})
+	w.take(file("ns1.b.test/ns2.b.test", 31), migration.Options{}, "[name_servers]", "[ds]", "cannot all be taken: DNSSEC data [other_data]")
+	want(t, "[ns1.b.test ns2.b.test] 1", w.domain("a.example").NameServers, len(w.domain("a.example").DS))
 }

@@ -23,20 +23,20 @@ func adaTable(t *testing.T, cells string) *migration.Tables {
 
 func TestACorrectedFileDoesNotBringBackAnErasedContact(t *testing.T) {
 	for _, c := range []struct{ first, second, want string }{
-		{",acme,,ada@b.test", ",acme,2020-01-01,ada@b.test", "0 map[other_data:1]"},
-		{",acme,,ada@b.test", ",beta,,ada@b.test", "0 map[other_data:1]"},
-		{",acme,,ada@b.test", "C1-X,acme,,ada@b.test", "0 map[other_data:1]"},
-		{"C1-X,acme,2020-01-01,ada@b.test", "C1-X,acme,2020-01-02,ada@b.test", "0 map[other_data:1]"},
-		{"C1-X,acme,2020-01-01,ada@b.test", "C2-X,acme,2020-01-01,other@b.test", "1 map[]"},
-		{",acme,2020-01-01,ada@b.test", ",acme,2027-03-01T00:30:00Z,other@b.test", "1 map[]"},
+		{",acme,,ada@b.test", ",acme,2020-01-01,ada@b.test", "0 1 map[]"},
+		{",acme,,ada@b.test", ",beta,,ada@b.test", "0 1 map[]"},
+		{",acme,,ada@b.test", "C1-X,acme,,ada@b.test", "0 0 map[other_data:1]"},
+		{"C1-X,acme,2020-01-01,ada@b.test", "C1-X,acme,2020-01-02,ada@b.test", "0 1 map[]"},
+		{"C1-X,acme,2020-01-01,ada@b.test", "C2-X,acme,2020-01-01,other@b.test", "1 0 map[]"},
+		{",acme,2020-01-01,ada@b.test", ",acme,2027-03-01T00:30:00Z,other@b.test", "1 0 map[]"},
 	} {
 		w := newWorld(t, date("2027-03-01"))
 		w.take(adaTable(t, c.first), migration.Options{})
 		w.decide("contact_erase", `"id": "ada"`)
 		for _, dryRun := range []bool{true, false} {
 			s, _, err := w.try(adaTable(t, c.second), migration.Options{DryRun: dryRun})
-			if got := fmt.Sprint(must(s, err).Contacts.Created, " ", s.Losses); got != c.want {
-				t.Errorf("%s after %s: created and lost %s, want %s", c.second, c.first, got, c.want)
+			if got := fmt.Sprint(must(s, err).Contacts.Created, " ", s.Contacts.Refused, " ", s.Losses); got != c.want {
+				t.Errorf("%s after %s: created, refused and lost %s, want %s", c.second, c.first, got, c.want)
 			}
 		}
 	}
@@ -54,7 +54,7 @@ func TestAFileDoesNotBringBackErasedFormerValues(t *testing.T) {
 			change(w)
 			w.decide("contact_erase", `"id": "ada", "former": true`)
 			for _, cells := range []string{",acme,,old@b.test", ",acme,2020-01-01,old@b.test"} {
-				s := w.take(adaTable(t, cells), migration.Options{}, "ada\tit is here already with other data")
+				s := w.take(adaTable(t, cells), migration.Options{}, "contact ada\t")
 				want(t, "0 new@b.test", s.Contacts.Created, w.contact("ada").Email)
 			}
 		})
@@ -87,7 +87,7 @@ func TestACorrectedFileDoesNotBringBackADeletedHost(t *testing.T) {
 	for _, cells := range []string{",acme,2020-01-01", ",beta,", "H1-X,acme,"} {
 		for _, dryRun := range []bool{true, false} {
 			s := w.take(file(cells), migration.Options{DryRun: dryRun}, "ns.elsewhere.test\tit was imported before")
-			want(t, "0 map[other_data:1]", s.Hosts.Created, s.Losses)
+			want(t, "0 0 map[other_data:1]", s.Hosts.Created, s.Losses)
 		}
 		w.view(func(tx *store.ReadTx) { want(t, "false", tx.HasHost("ns.elsewhere.test")) })
 	}

@@ -165,7 +165,7 @@ func testCSVModel(t *testing.T, prefix string) {
 	a, d, c := w.domain("a.example"), w.domain("d.example"), w.contact("holder")
 	want(t, "[ns2.a.example] [{tech holder}] [{autoRenewPeriod 2019-11-15 00:00:00}] 2020-10-01 00:00:00 7 604800", a.NameServers, a.Contacts, a.RGPPeriods(w.now()),
 		a.ExpiresAt, a.DS[0].KeyTag, a.MaxSigLifeSeconds)
-	want(t, "[ns2.a.example] [{redemptionPeriod 2019-10-22 00:00:00}] [{257 3 8 [1 2 3]}]", d.NameServers, d.RGPPeriods(w.now()), d.Keys)
+	want(t, "[ns2.a.example] [{redemptionPeriod 2019-10-25 00:00:00}] [{257 3 8 [1 2 3]}]", d.NameServers, d.RGPPeriods(w.now()), d.Keys)
 	want(t, "[] [192.0.2.2]", w.domain("b.example").Statuses, w.addresses("ns2.a.example"))
 	want(t, "[{int Jo  [One Two] Town   US} {loc Jö  [] Köln   DE}] {+1.5 12} &{false [name.loc voice]}", c.Postal, c.Voice, c.Disclose)
 
@@ -175,7 +175,7 @@ func testCSVModel(t *testing.T, prefix string) {
 		follower.saysYes = true // the header counts more than these tables have
 		follower.take(&migration.Deposits{Files: parts, Key: keys}, migration.Options{}, "the header")
 		follower.saysYes = false
-		follower.take(deposits(diff), migration.Options{Accept: []string{"policy"}})
+		follower.take(deposits(diff), migration.Options{Accept: []string{"policy"}}, "earlier imports still counts (1)")
 		sameLines(t, "the objects", w.objects(), follower.objects())
 		follower.view(func(tx *store.ReadTx) {
 			want(t, "true false", tx.IsReserved("example", "kept"), tx.IsReserved("example", "freed"))

@@ -110,7 +110,9 @@ func (m *importer) loseNamed(loss core.ImportLoss, of *record, format string, ar
 		m.summary.Accepted[name]++
 		m.report(findingAccepted, of, format, text+" ["+name+"]")
 	default:
-		m.summary.Losses[name]++
+		if m.summary.Losses[name]++; isForecast(loss) {
+			m.summary.transient++
+		}
 		m.report(findingLoss, of, format, text+" ["+name+"]")
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/followed"
 	"cadastre/registry"
@@ -99,6 +100,9 @@ func (m *importer) findMirror() error {
 	}
 	if m.sendMirror == nil {
 		m.sendMirror = &mirror{tld: m.TLDs[names[at]]}
+	}
+	if m.delegations != nil && m.sendMirror.tld.Policy.HostAttributes {
+		m.omitted[registry.KindDomain] &^= core.FactState // a name that has only hosts for others is on hold
 	}
 	m.tlds[names[at]], m.sendMirror.isPattern, m.sendMirror.inSource = true, map[string]bool{}, map[followed.List]uint64{}
 	m.summary.Following = &FollowingSummary{TLD: names[at], AsOf: m.asOf}
@@ -193,7 +197,10 @@ func (m *importer) endRun() error {
 	if f == nil {
 		return nil
 	}
-	if m.summary.countPolicyDifferences(); m.DryRun {
+	m.summary.countPolicyDifferences()
+	end := &fsmpb.ImportRun{Tld: string(f.tld.Name), Run: f.run, AsOfMs: m.asOf.UnixMilli(), Ends: true, Deposit: m.depositID, Resend: m.resend}
+	if m.DryRun {
+		m.carryMisfits(end)
 		return nil
 	}
 	page, err := m.Follower.List(m.ctx, &followed.Request{TLD: f.tld.Name, List: followed.Patterns})
@@ -204,7 +211,20 @@ func (m *importer) endRun() error {
 	if want, isCounted := m.counted[registry.KindDomain]; isCounted && m.isDifferential() && uint64(want) != page.Names {
 		m.lose(nil, "the header of the last deposit counts %d domains, and .%s has %d: import a full deposit", want, f.tld.Name, page.Names)
 	}
-	return m.Follower.Record(m.ctx, &fsmpb.ImportRun{
-		Tld: string(f.tld.Name), Run: f.run, AsOfMs: m.asOf.UnixMilli(), Ends: true, Deposit: m.depositID, Resend: m.resend, Misfits: uint64(m.summary.Misfits),
-	})
+	m.carryMisfits(end)
+	return m.Follower.Record(m.ctx, end)
+}
+
+// carryMisfits counts the misfits for the end of an import. A differential deposit does not show whether
+// the objects of earlier ones fit by now, so they count until a complete source is read back.
+func (m *importer) carryMisfits(end *fsmpb.ImportRun) {
+	last, transient := m.sendMirror.tld.Following, uint64(m.summary.transient)
+	end.Misfits = uint64(m.summary.Misfits)
+	if earlier := last.Misfits - last.Transient; m.isDifferential() && earlier > 0 {
+		end.Misfits = max(end.Misfits, earlier+transient) // the same deposit may come again
+		m.lose(nil, "what did not fit in earlier imports still counts (%d): name the last full deposit too, and all since then, to compare everything", earlier)
+	}
+	if m.has(registry.LevelOneImport) {
+		end.Transient = transient
+	}
 }

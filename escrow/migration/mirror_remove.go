@@ -121,7 +121,7 @@ func (m *importer) withoutStored(records []*record) []*record {
 // sendAbsent deletes the domains first, and then what they used.
 func (m *importer) sendAbsent() error {
 	for _, p := range []*pile{&m.absentDomains, &m.absent} {
-		out := &outbox{importer: m, after: func(*record, core.ImportOutcome) {}}
+		out := &outbox{importer: m}
 		if err := m.eachGroup(p, func(records []*record) error { return out.add(records[0]) }, nil); err != nil {
 			return err
 		}

@@ -1,16 +1,11 @@
 package migration
 
 import (
-	"errors"
 	"fmt"
-	"io"
-	"strings"
 	"time"
 
 	"cadastre/fsm/core"
-	"cadastre/query/followed"
 	"cadastre/registry"
-	"cadastre/zone"
 )
 
 // FollowingSummary is the part of a Summary about a following TLD.
@@ -58,32 +53,4 @@ func (s *Summary) followingText() string {
 		text += "The zone was not compared: --compare-zone names the old registry's.\n"
 	}
 	return text
-}
-
-// comparesStoredZone reports whether the new zone is read from the registry after the import, rather
-// than worked out from the files.
-func (m *importer) comparesStoredZone() bool {
-	return m.sendMirror != nil && !m.DryRun && m.summary.Zone != nil && m.summary.Zone.TLD == m.sendMirror.tld.Name
-}
-
-func (m *importer) readStoredZone() error {
-	if !m.comparesStoredZone() {
-		return nil
-	}
-	for _, list := range []followed.List{followed.Delegations, followed.Glue} {
-		err := m.eachPage(followed.Request{List: list}, func(lines []string) {
-			scanner := zone.NewScanner(strings.NewReader(strings.Join(lines, "\n")+"\n"), m.sendMirror.tld.Name)
-			record, err := scanner.Next()
-			for ; err == nil; record, err = scanner.Next() {
-				m.noteZoneRecord(record, inNewZone)
-			}
-			if !errors.Is(err, io.EOF) {
-				m.keep(fmt.Errorf("read the zone of this registry: %w", err))
-			}
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }

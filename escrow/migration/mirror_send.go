@@ -2,10 +2,8 @@ package migration
 
 import (
 	"cmp"
-	"errors"
 	"slices"
 
-	"cadastre/fsm"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -14,8 +12,7 @@ import (
 // mirror asks the registry about the objects, and then sends only those that differ, so that no
 // others enter the log. It returns results as if all had been sent. Several may run at once.
 func (m *importer) mirror(commands []*fsmpb.ObjectImport) ([]*fsmpb.Result, error) {
-	source := &fsmpb.FollowedSource{Tld: string(m.sendMirror.tld.Name), Run: m.sendMirror.run, AsOfMs: m.asOf.UnixMilli()}
-	results, err := m.callMirror(commands, source, true)
+	results, err := m.call(commands, m.followedSource(), Check)
 	if err != nil || m.DryRun {
 		return results, err
 	}
@@ -35,30 +32,19 @@ func (m *importer) mirror(commands []*fsmpb.ObjectImport) ([]*fsmpb.Result, erro
 	if len(writes) == 0 {
 		return results, nil
 	}
-	written, err := m.callMirror(writes, source, false)
+	written, err := m.call(writes, m.followedSource(), Write)
 	for i := range written {
 		mergeResult(checks[i], written[i])
 	}
 	return results, err
 }
 
-func (m *importer) callMirror(commands []*fsmpb.ObjectImport, source *fsmpb.FollowedSource, check bool) ([]*fsmpb.Result, error) {
-	for _, c := range commands {
-		c.Source = source
+// followedSource returns nil unless the TLD follows.
+func (m *importer) followedSource() *fsmpb.FollowedSource {
+	if m.sendMirror == nil {
+		return nil
 	}
-	results, err := m.Registry.Import(m.ctx, commands, check)
-	if err != nil {
-		return nil, err
-	}
-	for i, result := range results {
-		if err := fsm.ResultError(result); err != nil {
-			return nil, err
-		}
-		if len(result.GetImported()) != len(commands[i].GetObjects()) {
-			return nil, errors.New("the node returned the wrong number of results")
-		}
-	}
-	return results, nil
+	return &fsmpb.FollowedSource{Tld: string(m.sendMirror.tld.Name), Run: m.sendMirror.run, AsOfMs: m.asOf.UnixMilli()}
 }
 
 // mergeResult replaces what a check said about the changed objects with what became of them. Only
@@ -83,7 +69,7 @@ func mergeResult(check, written *fsmpb.Result) {
 
 // mirrorReserved sends reserved names as objects, so that the registry knows them to be the source's.
 func (m *importer) mirrorReserved(records []*record) error {
-	out := &outbox{importer: m, after: func(*record, core.ImportOutcome) {}}
+	out := &outbox{importer: m}
 	for _, r := range records {
 		r.ReservedClass, r.IsPattern = uint32(cmp.Or(r.reservedClass(), registry.ClassReserved)), m.sendMirror.isPattern[r.GetKey()]
 		if err := out.add(r); err != nil {

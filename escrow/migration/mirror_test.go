@@ -97,7 +97,7 @@ func TestFollowReportsAWrongPolicy(t *testing.T) {
 		"": func(*registry.TLDPolicy) {},
 		"renewed.example\tin the old registry its autoRenewPeriod": func(p *registry.TLDPolicy) { p.AutoRenewGraceDays = 4 },
 		"new.example\tin the old registry its addPeriod":           func(p *registry.TLDPolicy) { p.AddGraceDays = 3 },
-		"redemptionPeriod":                     func(p *registry.TLDPolicy) { p.RedemptionDays = 1 },
+		"redemptionPeriod":                     func(p *registry.TLDPolicy) { p.RedemptionDays = 4 },
 		"pendingDelete":                        func(p *registry.TLDPolicy) { p.PendingDeleteDays = 3 },
 		"it is registered until 2028-01-01T01": func(p *registry.TLDPolicy) { p.AutoRenew = false },
 	} {

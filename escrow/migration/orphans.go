@@ -47,7 +47,7 @@ func (p *parentCheck) flush() error {
 	if len(p.names) == 0 {
 		return nil
 	}
-	results, err := p.callMirror([]*fsmpb.ObjectImport{{Objects: p.names}}, nil, true) // without a source it is a plain check
+	results, err := p.call([]*fsmpb.ObjectImport{{Objects: p.names}}, nil, Check) // without a source it is a plain check
 	if err != nil {
 		return err
 	}

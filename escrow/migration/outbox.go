@@ -16,8 +16,8 @@ const (
 	// callObjects are handed over at once: enough that the wait for the disk does not count, few
 	// enough that registrars' commands get between.
 	callObjects = 500
-	// CallBytes keeps a call well below what a node takes.
-	CallBytes = 256 << 10
+	// callBytes keeps a call well below what a node takes.
+	callBytes = 256 << 10
 	// maxCallsInFlight lets one be made ready and written to the log while another is applied.
 	maxCallsInFlight = 2
 )
@@ -25,7 +25,9 @@ const (
 // outbox hands objects over, some hundred at a time.
 type outbox struct {
 	*importer
-	// after is told of each object that is in the registry, or would be.
+	// isReadBack is set if the objects are only compared.
+	isReadBack bool
+	// after, if set, is told of each object that is in the registry, or would be.
 	after   func(*record, core.ImportOutcome)
 	waiting []*record
 	bytes   int
@@ -39,10 +41,13 @@ func (o *outbox) add(r *record) error {
 	o.prepareCorrection(r)
 	if err := core.ValidateImported(r.ImportedObject); err != nil {
 		o.refuse(r, err.Error())
-	} else {
-		o.waiting, o.bytes = append(o.waiting, r), o.bytes+proto.Size(r.ImportedObject)
+		return nil
 	}
-	if len(o.waiting) < callObjects && o.bytes < CallBytes {
+	return o.queue(r)
+}
+
+func (o *outbox) queue(r *record) error {
+	if o.waiting, o.bytes = append(o.waiting, r), o.bytes+proto.Size(r.ImportedObject); len(o.waiting) < callObjects && o.bytes < callBytes {
 		return nil
 	}
 	return o.send(maxCallsInFlight - 1)
@@ -58,14 +63,14 @@ func (o *outbox) prepareCorrection(r *record) {
 		r.Untold = uint32(core.AllFacts &^ core.FactAddresses)
 	}
 	r.UntoldColumns |= uint32(o.omittedColumns[r.kind()])
-	if o.LacksColumns || o.IsBelowLevel6 {
+	if !o.has(registry.LevelImportColumns) {
 		r.UntoldColumns, r.StandInEmail = 0, ""
 	}
-	if o.LacksVariantSets && r.GetVariantOrigin() != "" {
+	if !o.has(registry.LevelVariantSets) && r.GetVariantOrigin() != "" {
 		o.loseNamed(lossElements, r, "without the link to its variants: run cadastre cluster raise-level, and import again")
 		r.VariantOrigin = ""
 	}
-	if !o.IsBelowLevel6 {
+	if o.has(registry.LevelImportCorrection) {
 		return
 	}
 	if r.GetPriceClass() != "" {
@@ -86,7 +91,12 @@ type call struct {
 }
 
 func (o *outbox) begin(records []*record) *call {
-	c, check := &call{parts: slices.Collect(slices.Chunk(records, core.MaxImportedObjects)), ended: make(chan struct{})}, !o.isWriting
+	c, mode := &call{parts: slices.Collect(slices.Chunk(records, core.MaxImportedObjects)), ended: make(chan struct{})}, Check
+	if o.isReadBack {
+		mode = ReadBack
+	} else if o.isWriting {
+		mode = Write
+	}
 	commands := make([]*fsmpb.ObjectImport, len(c.parts))
 	for i, part := range c.parts {
 		commands[i] = &fsmpb.ObjectImport{}
@@ -96,11 +106,11 @@ func (o *outbox) begin(records []*record) *call {
 	}
 	o.callers.Go(func() {
 		defer close(c.ended)
-		if o.sendMirror != nil {
+		if o.sendMirror != nil && !o.isReadBack {
 			c.results, c.err = o.mirror(commands)
 			return
 		}
-		c.results, c.err = o.Registry.Import(o.ctx, commands, check)
+		c.results, c.err = o.call(commands, o.followedSource(), mode)
 	})
 	return c
 }
@@ -110,7 +120,7 @@ func (o *outbox) begin(records []*record) *call {
 func (o *outbox) send(left int) error {
 	if len(o.waiting) > 0 {
 		c := o.begin(o.waiting)
-		if !o.isWriting && !o.DryRun && o.sendMirror == nil {
+		if !o.isWriting && !o.DryRun && !o.isReadBack && o.sendMirror == nil {
 			<-c.ended
 			if o.isWriting = slices.ContainsFunc(c.results, hasNew); o.isWriting {
 				c = o.begin(o.waiting)
@@ -124,13 +134,10 @@ func (o *outbox) send(left int) error {
 			return c.err
 		}
 		for i, part := range c.parts {
-			if err := o.settle(part, c.results[i]); err != nil {
-				return err
-			}
-			o.done += len(part)
+			o.settle(part, c.results[i])
 		}
 	}
-	if s := &o.summary; o.Progress != nil {
+	if s := &o.summary; o.Progress != nil && !o.isReadBack {
 		all := s.Registrars.Found + s.Contacts.Found + s.Hosts.Found + s.Domains.Found
 		o.Progress(min(o.done, all), all)
 	}
@@ -144,46 +151,47 @@ func isChange(b byte) bool {
 	return outcome == core.ImportCreated || outcome == core.ImportCorrected || outcome == core.ImportRemoved
 }
 
-// settle counts and reports what became of the objects of a command.
-func (o *outbox) settle(records []*record, result *fsmpb.Result) error {
-	if err := fsm.ResultError(result); err != nil {
-		return err
+// call returns an outcome for each object, or an error.
+func (m *importer) call(commands []*fsmpb.ObjectImport, source *fsmpb.FollowedSource, mode Mode) ([]*fsmpb.Result, error) {
+	for _, c := range commands {
+		c.Source = source
 	}
-	if len(result.GetImported()) != len(records) {
-		return errors.New("the node returned the wrong number of results")
+	results, err := m.Registry.Import(m.ctx, commands, mode)
+	if err != nil {
+		return nil, err
 	}
+	for i, result := range results {
+		if err := fsm.ResultError(result); err != nil {
+			return nil, err
+		}
+		if len(result.GetImported()) != len(commands[i].GetObjects()) {
+			return nil, errors.New("the node returned the wrong number of results")
+		}
+	}
+	return results, nil
+}
+
+// settle takes the answers to a command.
+func (o *outbox) settle(records []*record, result *fsmpb.Result) {
 	remarks := result.GetErrors()
 	for i, r := range records {
-		outcome, reason := core.ImportOutcome(result.GetImported()[i]), "import it again to learn why"
-		for ; len(remarks) > 0 && int(remarks[0].GetObject()) == i; remarks = remarks[1:] {
-			switch reason = remarks[0].GetReason(); {
-			case outcome == core.ImportRefused:
-			case remarks[0].GetIsLoss():
-				o.summary.Due.add(remarks[0])
-				o.loseNamed(core.ImportLoss(remarks[0].GetField()), r, "%s", reason)
-			default:
-				o.report(findingNote, r, "", reason)
-			}
+		a, n := answer{outcome: core.ImportOutcome(result.GetImported()[i])}, 0
+		for n < len(remarks) && int(remarks[n].GetObject()) == i {
+			n++
 		}
-		switch count := o.summary.count(r.kind()); outcome &^ core.ImportOtherID {
-		case core.ImportCreated:
-			count.Created++
-			o.after(r, outcome)
-		case core.ImportPresent:
-			if !r.GetIsRemoved() && !r.GetIsUnchanged() {
-				count.Present++
-			}
-			o.after(r, outcome)
-		case core.ImportRemoved:
-			if o.summary.Following.Deleted.add(r.kind()); r.kind() == registry.KindDomain || r.kind() == registry.KindContact {
-				o.note(r, "deleted: the source no longer has it")
-			}
-		case core.ImportCorrected:
-			count.Corrected++
-			o.after(r, outcome)
-		case core.ImportRefused:
-			o.refuse(r, reason)
+		if a.remarks, remarks = remarks[:n], remarks[n:]; o.isReadBack {
+			o.reportDifferences(r, a)
+			continue
+		}
+		o.done++
+		o.reportWork(r, a)
+		if kind := a.outcome &^ core.ImportOtherID; o.after != nil && (kind == core.ImportCreated || kind == core.ImportPresent || kind == core.ImportCorrected) {
+			o.after(r, a.outcome)
+		}
+		if o.DryRun {
+			o.reportDifferences(r, a)
+		} else {
+			o.keepForReadBack(r, a)
 		}
 	}
-	return nil
 }

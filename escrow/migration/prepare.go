@@ -62,7 +62,7 @@ func (m *importer) prepareDomain(r *record) {
 		return
 	}
 	m.preparePeriods(r, tld)
-	m.prepareServers(r)
+	m.prepareServers(r, tld)
 	if d := r.GetDomain(); len(d.GetDs()) > 0 && len(d.GetKeys()) > 0 {
 		m.note(r, "it has DS records and keys; the DS records are kept (RFC 5910 section 4)")
 		d.Keys = nil
@@ -72,7 +72,7 @@ func (m *importer) prepareDomain(r *record) {
 	} else if !m.mayRemoveGlue() {
 		r.UntoldColumns |= uint32(core.ColumnGlue)
 	}
-	if !m.isDifferential() { // that lacks most contacts
+	if !m.isDifferential() && !m.delegations.isWholeSource() { // those lack the contacts
 		m.recordContacts(r)
 	}
 	m.keep(m.domains.add(r.GetKey(), r))
@@ -85,7 +85,7 @@ func (m *importer) mayRemoveGlue() bool {
 	return m.sendMirror != nil && !m.isDifferential() && m.complete[host] && !m.damaged[host] && m.omitted[host]&core.FactAddresses == 0
 }
 
-func (m *importer) prepareServers(r *record) {
+func (m *importer) prepareServers(r *record, tld *registry.TLD) {
 	d := r.GetDomain()
 	var servers []string
 	for _, name := range d.GetNameServers() {
@@ -95,8 +95,8 @@ func (m *importer) prepareServers(r *record) {
 			}
 		}
 		if server, err := registry.ParseDomainName(name); err != nil || registry.CheckHostName("ns", server) != nil { // such as "none"
-			r.Untold |= uint32(core.FactNameServers)
-			m.loseNamed(core.LossNameServers, r, "without its name server %.*s, which names no host; a name that is already here keeps its name servers", maxQuotedChars, name)
+			m.keepIfLive(r, core.FactNameServers)
+			m.loseNamed(core.LossNameServers, r, "without its name server %.*s, which names no host; a live name that is already here keeps its name servers", maxQuotedChars, name)
 		} else if !slices.Contains(servers, name) {
 			servers = append(servers, name)
 		}
@@ -105,16 +105,25 @@ func (m *importer) prepareServers(r *record) {
 	for _, input := range d.GetHostAttributes() {
 		if at := slices.IndexFunc(glue, func(a *fsmpb.HostAttribute) bool { return a.GetName() == input.GetName() }); at >= 0 {
 			glue[at].Addresses = append(glue[at].Addresses, input.GetAddresses()...)
-		} else if m.superordinate(input.GetName()) == r.GetKey() && slices.Contains(servers, input.GetName()) {
-			glue = append(glue, input)
-		} else {
+		} else if m.superordinate(input.GetName()) != r.GetKey() {
 			m.note(r, "without the addresses that it gives %s, which is not below it", input.GetName())
+		} else if tld.Policy.HostAttributes && !slices.Contains(servers, input.GetName()) {
+			m.loseNamed(core.LossAddresses, r, "without the addresses of %s: the TLD has no host objects here, and this name does not use it", input.GetName())
+		} else {
+			glue = append(glue, input)
 		}
 	}
 	d.NameServers, d.HostAttributes = servers, glue
 	if len(servers) == 0 && m.hasOnlyAttributes && m.sendMirror == nil {
 		r.Untold |= uint32(core.FactNameServers)
 		m.note(r, "its host_attributes are empty and there is no column name_servers: it keeps any name servers that it has here")
+	}
+}
+
+// keepIfLive leaves facts of a name as they are here, unless its TLD follows: then it takes the usable values.
+func (m *importer) keepIfLive(r *record, facts core.ImportFacts) {
+	if m.sendMirror == nil {
+		r.Untold |= uint32(facts)
 	}
 }
 
@@ -187,12 +196,13 @@ func (m *importer) preparePeriods(r *record, tld *registry.TLD) {
 		if start.After(m.asOf) || !end.After(m.asOf) { // the date was not that of its beginning: nobody is to lose a day
 			end = policy.AddDays(m.asOf, days)
 		}
-		p.EndsAtMs, p.IsEstimated = end.UnixMilli(), m.sendMirror != nil
+		p.EndsAtMs, p.IsEstimated = end.UnixMilli(), m.has(registry.LevelFollowing)
 		m.note(r, "the end of its %s is not given; by its dates and the policy here it is %s", p.GetStatus(), end.UTC().Format(time.RFC3339))
 	}
 }
 
-// beginningOf returns when a period most likely began, and how long it is here.
+// beginningOf returns when a period began at the latest, and how long it is here. The time of the last
+// update says nothing: not every registry sets it with a renewal or a deletion.
 func (m *importer) beginningOf(r *record, status registry.RGPStatus, tld *registry.TLD) (start time.Time, days uint32) {
 	at := func(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
 	switch p := &tld.Policy; status {
@@ -211,5 +221,5 @@ func (m *importer) beginningOf(r *record, status registry.RGPStatus, tld *regist
 	default:
 		days = p.PendingDeleteDays
 	}
-	return at(r.GetUpdatedAtMs()), days
+	return m.asOf, days
 }

@@ -21,7 +21,7 @@ func (m *importer) prepareContact(r *record) {
 	}
 	m.prepareEmail(r)
 	m.requireValue(r, "email", &c.Email)
-	if r.StandInEmail = m.defaults["email"]; c.GetEmail() == r.GetStandInEmail() && !m.LacksColumns {
+	if r.StandInEmail = m.defaults["email"]; c.GetEmail() == r.GetStandInEmail() && m.has(registry.LevelImportColumns) {
 		r.HasUnconfirmedEmail = true // whoever reads that mailbox is not the holder
 	}
 	for _, p := range c.GetPostal() {

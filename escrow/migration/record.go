@@ -38,11 +38,13 @@ const (
 	roleDeletion  role = iota
 	roleObject         // the object
 	rolePart           // a row that adds to it
+	roleZone           // what a zone file has at and below the domain
 	roleRelink         // a contact of the domain, in Key, has another id here, in Roid, or is not here
 	roleAttribute      // a host that a domain has as an attribute with addresses
 	roleBelow          // a host below the domain, with its registrar
 	roleGlue           // a host below the domain that was imported with addresses
 	roleUnread         // a host below the domain, whose row cannot be read
+	roleForeign        // a host below another TLD, whose addresses were left out
 	roleHeld           // a following TLD has the object
 	roleMention        // the object is only named by another one
 )
@@ -56,8 +58,6 @@ type record struct {
 	problem string
 	// loss describes data that were read and cannot be imported, as addLoss writes it.
 	loss string
-	// hadForeignGlue is set for a host whose addresses were left out. A pile does not keep it.
-	hadForeignGlue bool
 }
 
 func (r *record) kind() registry.ObjectKind { return registry.ObjectKind(r.GetKind()) }

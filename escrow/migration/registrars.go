@@ -120,7 +120,7 @@ func (m *importer) sendRegistrars() error {
 
 func (m *importer) reportRegistrar(r *record, outcome core.ImportOutcome, tlds []registry.DomainName) {
 	if have := m.Registrars[registry.RegistrarID(r.GetKey())]; have != nil {
-		if m.sendMirror == nil || m.sendMirror.tld.Following.AsOf.IsZero() {
+		if !m.delegations.isWholeSource() && (m.sendMirror == nil || m.sendMirror.tld.Following.AsOf.IsZero()) {
 			m.note(r, "the registrar exists here already and gets the objects")
 		}
 		for _, tld := range tlds {

@@ -59,7 +59,7 @@ func (m *importer) latest(records []*record) (wholes []*record) {
 	last := m.lastRank(records)
 	for _, r := range records {
 		switch rank := m.rank(r); {
-		case rank == 0 || rank < last || r.role == roleDeletion || r.role == roleHeld:
+		case rank == 0 || rank < last || r.role == roleDeletion || r.role == roleHeld || r.role == roleZone:
 		case r.role == roleObject:
 			wholes = append(wholes, r)
 		case rank > last || len(wholes) == 0:
@@ -70,6 +70,24 @@ func (m *importer) latest(records []*record) (wholes []*record) {
 		}
 	}
 	return wholes
+}
+
+// onlyOne returns the first of the records of an object, or nil. If there are others, it has a problem:
+// nobody can tell which is right. Only the holder of several names may be repeated as it was.
+func (m *importer) onlyOne(wholes []*record) *record {
+	if len(wholes) == 0 {
+		return nil
+	}
+	first := wholes[0]
+	for _, r := range wholes[1:] {
+		if !m.hasHolders || r.kind() != registry.KindContact {
+			first.addProblem(fmt.Sprintf("it is there twice, also in line %d, and neither is taken: remove the wrong one", r.line))
+		} else if !proto.Equal(r.ImportedObject, first.ImportedObject) || r.problem != first.problem {
+			first.addProblem(fmt.Sprintf("line %d seems to have the same holder with other data, and neither is taken: "+
+				"make them equal, or give two people different ids in a column registrant", r.line))
+		}
+	}
+	return first
 }
 
 // nameHosts turns all that names hosts by ROID into what names them by name.
@@ -115,26 +133,23 @@ func (m *importer) resolve() error {
 	var foreign registry.DomainName
 	fits := false
 	err := m.eachGroup(&m.byName, func(records []*record) error {
-		wholes := m.latest(records)
-		if len(wholes) == 0 && m.sendMirror != nil {
-			m.resolveAbsent(records)
-		}
-		for i, r := range wholes {
-			m.summary.count(r.kind()).Found++
-			if i > 0 {
-				m.refuse(r, fmt.Sprintf("it is there twice; that of line %d is taken", wholes[0].line))
-				continue
-			}
-			if tld := registry.DomainName(r.GetKey()).Parent(); r.kind() == registry.KindDomain && m.TLDs[tld] == nil {
-				foreign = tld
-			} else if r.kind() == registry.KindDomain {
-				m.tlds[tld], fits = true, true
-			}
+		r := m.withDelegation(m.onlyOne(m.latest(records)), records)
+		if r == nil {
 			if m.sendMirror != nil {
-				m.sendMirror.countInSource(r)
+				m.resolveAbsent(records)
 			}
-			m.prepare(r)
+			return nil
 		}
+		m.summary.count(r.kind()).Found++
+		if tld := registry.DomainName(r.GetKey()).Parent(); r.kind() == registry.KindDomain && m.TLDs[tld] == nil {
+			foreign = tld
+		} else if r.kind() == registry.KindDomain {
+			m.tlds[tld], fits = true, true
+		}
+		if m.sendMirror != nil {
+			m.sendMirror.countInSource(r)
+		}
+		m.prepare(r)
 		return nil
 	}, nil)
 	if err != nil {

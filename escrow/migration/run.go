@@ -1,8 +1,10 @@
-// Package migration takes over the objects of another registry, from its deposits (RFC 8909, RFC
-// 9022) or from tables. It reads all files before it changes anything, sorts on disk, and then
-// hands over registrars, contacts, hosts and domains in that order. It keeps no state: a second run
-// asks the registry what is there, and goes on where the first one ended. For a TLD that follows the
-// other registry it also deletes what the source no longer has (mirror.go).
+// Package migration takes over the objects of another registry. Deposits (RFC 8909, RFC 9022), tables
+// and zone files are readers that yield the same records. It reads all files before it changes
+// anything, sorts on disk, and then hands over registrars, contacts, hosts and domains in that order.
+// At the end it reads the objects and the zone back, and reports how they differ from the source
+// (read_back.go). It keeps no state: a second run asks the registry what is there, and goes on where
+// the first one ended. For a TLD that follows the other registry it also deletes what the source no
+// longer has (mirror.go).
 //
 // Start with run.go.
 package migration
@@ -21,18 +23,34 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/linesort"
 	"cadastre/registry"
+	"cadastre/zone"
+)
+
+// Mode says what the registry is to do with objects.
+type Mode uint8
+
+// The modes.
+const (
+	Write Mode = iota
+	// Check says what Write would do.
+	Check
+	// ReadBack is Check for objects that have been written, with all that they name.
+	ReadBack
 )
 
 // Registry is the one that takes over.
 type Registry interface {
-	// Import returns a result for each command. A check changes nothing. Several calls may be under
-	// way.
-	Import(ctx context.Context, commands []*fsmpb.ObjectImport, check bool) ([]*fsmpb.Result, error)
+	// Import returns a result for each command. Several calls may be under way.
+	Import(ctx context.Context, commands []*fsmpb.ObjectImport, mode Mode) ([]*fsmpb.Result, error)
+	// AwaitZone returns "" once the changes so far are published, or else why they are not.
+	AwaitZone(ctx context.Context, tld registry.DomainName) (whyNot string, err error)
+	// EachPublished calls fn for the records of a zone.
+	EachPublished(ctx context.Context, tld registry.DomainName, fn func(*zone.Record)) error
 	// Reserve puts labels on the list of a TLD. A *registry.Error is a refusal.
 	Reserve(ctx context.Context, tld registry.DomainName, labels []string, class registry.ReservedClass) error
 }
 
-// Source is the input of an import: Deposits or Tables.
+// Source is the input of an import: Deposits, Tables or a ZoneFile.
 type Source interface {
 	read(m *importer) error
 }
@@ -52,12 +70,8 @@ type Options struct {
 	Premium bool
 	// AfterFinish allows an import into a TLD that has stopped following.
 	AfterFinish bool
-	// IsBelowLevel6 says that the cluster cannot correct objects or take price classes yet.
-	IsBelowLevel6 bool
-	// LacksVariantSets says that the cluster cannot take the links between variants yet.
-	LacksVariantSets bool
-	// LacksColumns says that the cluster cannot yet correct parts of facts, or mark a stand-in as unconfirmed.
-	LacksColumns bool
+	// Level is the feature level of the cluster.
+	Level uint32
 	// Zone is the file with the last zone of the other registry, "" for none.
 	Zone string
 	// Dir is the directory for temporary files.
@@ -99,6 +113,12 @@ type importer struct {
 	// sendMirror is set for a following TLD. absentDomains and absent have what it holds and the source lacks.
 	sendMirror            *mirror
 	absentDomains, absent pile
+	// delegations is set if a zone file gives the name servers, glue and DS records.
+	delegations *delegations
+	// sent has the objects that were handed over, for the read-back.
+	sent pile
+	// hasHolders is set if the table of domains has their registrants too, and lacksMap if a heading is unknown.
+	hasHolders, lacksMap bool
 	// byROID and byName have what was read, named the contacts and hosts that count, domains the
 	// domains with their amendments.
 	byROID, byName, named, domains pile
@@ -139,14 +159,14 @@ func Run(ctx context.Context, source Source, options *Options) (*Summary, error)
 	defer m.callers.Wait()
 	defer cancel()
 	for _, sorter := range []*linesort.Sorter{
-		&m.byROID.Sorter, &m.byName.Sorter, &m.named.Sorter, &m.domains.Sorter, &m.absentDomains.Sorter, &m.absent.Sorter, &m.links, &m.zone,
+		&m.byROID.Sorter, &m.byName.Sorter, &m.named.Sorter, &m.domains.Sorter, &m.absentDomains.Sorter, &m.absent.Sorter, &m.sent.Sorter, &m.links, &m.zone,
 	} {
 		sorter.Dir, sorter.Run = options.Dir, sortBytes
 		defer sorter.Remove()
 	}
 	for _, step := range []func() error{
 		func() error { return source.read(m) }, m.findMirror, m.nameHosts, m.refuseRenamings, m.resolve, m.readZone, m.matchRegistrars, m.requireNoBlocker,
-		m.beginRun, m.sendRegistrars, m.sendNamed, m.amendLinks, m.sendDomains, m.sendAbsent, m.readStoredZone, m.compareZone, m.endRun,
+		m.beginRun, m.sendRegistrars, m.sendNamed, m.amendLinks, m.sendDomains, m.sendAbsent, m.readBack, m.readPublished, m.compareZone, m.endRun,
 	} {
 		if err := step(); err != nil || m.failed() != nil {
 			return nil, cmp.Or(err, m.failed())
@@ -154,6 +174,8 @@ func Run(ctx context.Context, source Source, options *Options) (*Summary, error)
 	}
 	return &m.summary, nil
 }
+
+func (m *importer) has(level uint32) bool { return m.Level >= level }
 
 func (m *importer) failed() error { return cmp.Or(m.err, m.ctx.Err()) }
 

@@ -22,13 +22,8 @@ func (m *importer) sendNamed() error {
 			return
 		}
 		m.recordGlue(r)
-		m.reportForeignGlue(r, outcome)
-		if r.role == roleMention && outcome == core.ImportCreated {
-			if m.tlds[registry.DomainName(m.superordinate(r.GetKey())).Parent()] {
-				m.loseNamed(core.LossAddresses, r, "domains name it and the files do not have it: made without addresses, so that the zone has no glue for it")
-			} else {
-				m.note(r, "domains name it and the files do not have it: made for %s", r.GetSponsor())
-			}
+		if r.role == roleMention && outcome == core.ImportCreated && m.delegations == nil {
+			m.note(r, "domains name it and the files do not have it: made for %s", r.GetSponsor())
 		}
 	}}
 	reserved, isThere := map[registry.DomainName][]*record{}, false
@@ -83,12 +78,18 @@ func (m *importer) sendNamed() error {
 	return err
 }
 
+// isForeignHost reports whether the record is a host below a TLD here whose domains the files do not have.
+func (m *importer) isForeignHost(r *record) bool {
+	if r.kind() != registry.KindHost || len(m.tlds) == 0 {
+		return false
+	}
+	above := m.superordinate(r.GetKey())
+	return above != "" && !m.tlds[registry.DomainName(above).Parent()]
+}
+
 // trimForeignHost leaves out what only the files of a host's own TLD may say about it.
 func (m *importer) trimForeignHost(r *record) {
-	if r.kind() != registry.KindHost || len(m.tlds) == 0 {
-		return
-	}
-	if above := m.superordinate(r.GetKey()); above == "" || m.tlds[registry.DomainName(above).Parent()] {
+	if !m.isForeignHost(r) {
 		return
 	}
 	if m.sendMirror == nil { // a following TLD never changes such a host
@@ -96,20 +97,14 @@ func (m *importer) trimForeignHost(r *record) {
 		if m.isOwnDeposit { // it has addresses only below its cluster's TLDs, which are rebuilt in any order
 			return
 		}
-		r.hadForeignGlue = len(r.GetHost().GetAddresses()) > 0
+		if len(r.GetHost().GetAddresses()) > 0 {
+			r.role = roleForeign
+			m.note(r, "its addresses are not taken, because the files have no domains of its TLD: import it with those, or import the hosts alone")
+		}
 	}
 	r.Host = &fsmpb.HostCreate{}
 	if !m.isOwnDeposit { // below a TLD with host attributes, no other deposit has the host
 		r.Statuses = nil
-	}
-}
-
-func (m *importer) reportForeignGlue(r *record, outcome core.ImportOutcome) {
-	const text = "its addresses are not taken, because the files have no domains of its TLD: import it with those, or import the hosts alone"
-	if r.hadForeignGlue && outcome == core.ImportCreated {
-		m.loseNamed(core.LossAddresses, r, text)
-	} else if r.hadForeignGlue {
-		m.note(r, text)
 	}
 }
 

@@ -1,6 +1,7 @@
 package migration_test
 
 import (
+	"strings"
 	"testing"
 
 	"google.golang.org/protobuf/encoding/protojson"
@@ -44,7 +45,7 @@ func TestFilesOfAnotherTLDChangeNoGlue(t *testing.T) {
 	w.do("operator", "tld_put", `"name": "yy", "roid": "T2", "policy": %s`, must(protojson.Marshal(core.PolicyToProto(&p))))
 	w.take(tables(t, "a.example,acme,2030-01-01,,ns1.a.example\n", "", "ns1.a.example,acme,192.0.2.1\nns2.a.example,acme,\n"), migration.Options{})
 	other := tables(t, "b.yy,beta,2030-01-01,,ns1.a.example\n", "", "ns1.a.example,beta,192.0.2.6\nns2.a.example,beta,192.0.2.6\nns3.a.example,beta,192.0.2.6\n")
-	want(t, "map[addresses:1]", w.take(other, migration.Options{}, "its addresses are not taken").Losses)
+	want(t, "map[addresses:2]", w.take(other, migration.Options{}, "its addresses are not taken", "it has no addresses here").Losses)
 	want(t, "[192.0.2.1] [] []", w.addresses("ns1.a.example"), w.addresses("ns2.a.example"), w.addresses("ns3.a.example"))
 	w.take(&migration.Tables{Hosts: other.Hosts}, migration.Options{})
 	want(t, "[192.0.2.6]", w.addresses("ns3.a.example"))
@@ -54,7 +55,7 @@ func TestContactsWithTheSameIDAndROIDStayApart(t *testing.T) {
 	w := newWorld(t, date("2027-03-01"))
 	take := func(name, sponsor, email string, texts ...string) {
 		source := tables(t, name+","+sponsor+",2030-01-01,c100\n", "", "")
-		source.Contacts = writeFile(t, "c.csv", "roid,"+contactHeadings+"C1-EPP,c100,"+sponsor+","+email+",Jo,Town,US\n")
+		source.Contacts = writeFile(t, "c.csv", "roid,"+contactHeadings+"C1-EPP,c100,"+sponsor+","+email+","+name+",Town,US\n")
 		w.take(source, migration.Options{Accept: []string{"roid", "contact_id", "contacts"}}, texts...)
 	}
 	take("a.example", "acme", "typo@b.test")
@@ -84,24 +85,32 @@ func TestAStandInAddressDoesNotIdentifyAContact(t *testing.T) {
 }
 
 func TestAResellersAddressDoesNotIdentifyAContact(t *testing.T) {
-	for _, c := range []struct{ first, second, created string }{
-		{"acme,2011-01-01,Ada", "beta,2019-05-05,Bob", "1"},
-		{"acme,2011-01-01,Ada", "acme,2019-05-05,Bob", "1"},
-		{"acme,2011-01-01,Ada", "beta,2019-05-05,Ada", "1"},
-		{"acme,,Ada", "beta,,Bob", "1"},
-		{"acme,2011-01-01,Ada", "acme,2019-05-05,Ada", "0"},
-		{"acme,2011-01-01,Ada", "beta,2011-01-01,Bob", "0"},
-		{"acme,2011-01-01,Ada", "acme,2011-01-01T02:00:00Z,Bob", "0"},
-		{"acme,,Ada", "acme,2011-01-01,Bob", "0"},
+	const same, doubt = "0 0", "0 1"
+	for _, c := range []struct{ first, second, want string }{
+		{"acme,2011-01-01,Ada", "acme,2011-01-01,Bob", same},
+		{"acme,,Ada", "acme,,Bob", same},
+		{"acme,2011-01-01,Ada", "acme,2019-05-05,Ada", same},
+		{"acme,2011-01-01,Ada", "beta,2011-01-01,Ada", same},
+		{"acme,2011-01-01,Ada", "beta,2019-05-05,Bob", doubt},
+		{"acme,2011-01-01,Ada", "acme,2019-05-05,Bob", doubt},
+		{"acme,,Ada", "beta,,Bob", doubt},
+		{"acme,2011-01-01,Ada", "beta,2011-01-01,Bob", doubt},
+		{"acme,2011-01-01,Ada", "acme,2011-01-01T02:00:00Z,Bob", doubt},
+		{"acme,,Ada", "acme,2011-01-01,Bob", doubt},
 	} {
 		t.Run(c.first+" "+c.second, func(t *testing.T) {
 			w := newWorld(t, date("2027-03-01"))
-			take := func(cells string) int {
+			take := func(cells string) migration.Count {
 				file := writeFile(t, "c.csv", "id,sponsor,created_at,name,email,city,country_code\none,"+cells+",all@reseller.test,Town,US\n")
-				return w.take(&migration.Tables{Contacts: file}, migration.Options{Accept: []string{"contact_id"}}).Contacts.Created
+				s, _, err := w.try(&migration.Tables{Contacts: file}, migration.Options{})
+				return must(s, err).Contacts
 			}
 			take(c.first)
-			want(t, c.created+" 0", take(c.second), take(c.second))
+			for range 2 {
+				count := take(c.second)
+				want(t, c.want, count.Created, count.Refused)
+			}
+			want(t, "true", strings.HasSuffix(map[string]string{same: c.second, doubt: c.first}[c.want], w.contact("one").Postal[0].Name))
 		})
 	}
 }

@@ -49,6 +49,8 @@ type Summary struct {
 	Notes     int               `json:"notes"`
 	Zone      *ZoneComparison   `json:"zone,omitempty"`
 	Following *FollowingSummary `json:"following,omitempty"`
+	// ZoneFile describes the one that was imported, if any.
+	ZoneFile *ZoneComparison `json:"-"`
 	// First are the first findings, misfits before notes.
 	First     []string `json:"first_findings"`
 	NeverHeld []string `json:"never_held"`
@@ -59,6 +61,8 @@ type Summary struct {
 	Accepted map[string]int `json:"accepted,omitempty"`
 	Due      Due            `json:"due"`
 
+	// transient counts the misfits that each import judges anew.
+	transient                int
 	misfitCauses, noteCauses causeList
 }
 
@@ -112,6 +116,17 @@ func (s *Summary) Text(report string) string {
 	if s.Zone != nil {
 		fmt.Fprintf(&b, "Differences to the zone of %s with serial %d: %d\n", s.Zone.TLD, s.Zone.Serial, s.Zone.Differences)
 	}
+	b.WriteString(s.FindingsText(report))
+	if len(s.NotHeld) > 0 {
+		fmt.Fprintf(&b, "\nWhat the old registry had, and its deposit says that it lacks:\n  %s\n", strings.Join(s.NotHeld, "\n  "))
+	}
+	fmt.Fprintf(&b, "\nWhat deposits and tables never hold:\n  %s\n", strings.Join(s.NeverHeld, "\n  "))
+	return b.String()
+}
+
+// FindingsText is the part of Text that has each cause of findings once.
+func (s *Summary) FindingsText(report string) string {
+	var b strings.Builder
 	b.WriteString(s.Due.text())
 	if len(s.First) > 0 {
 		fmt.Fprintf(&b, "\nWhat does not fit: %d. Notes: %d. All are in %s.\n%s%s", s.Misfits, s.Notes, report, s.misfitCauses.text(), s.noteCauses.text())
@@ -122,10 +137,6 @@ func (s *Summary) Text(report string) string {
 	if len(s.Accepted) > 0 {
 		fmt.Fprintf(&b, "\nAccepted losses: %s.\n", countsText(s.Accepted))
 	}
-	if len(s.NotHeld) > 0 {
-		fmt.Fprintf(&b, "\nWhat the old registry had, and its deposit says that it lacks:\n  %s\n", strings.Join(s.NotHeld, "\n  "))
-	}
-	fmt.Fprintf(&b, "\nWhat deposits and tables never hold:\n  %s\n", strings.Join(s.NeverHeld, "\n  "))
 	return b.String()
 }
 
@@ -152,6 +163,11 @@ func (m *importer) report(finding string, of *record, cause string, texts ...str
 	} else {
 		at = min(at, s.Misfits)
 		s.Misfits++
+	}
+	if finding == findingZone {
+		s.transient++
+	} else if of != nil && finding != findingNote {
+		m.explain(of)
 	}
 	for _, part := range texts {
 		causes.add(group+causeOf(cause, part), shown+printable(part))

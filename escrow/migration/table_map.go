@@ -168,6 +168,9 @@ func (c *mappedColumn) isCalled(heading string) bool {
 }
 
 func hasField(kind registry.ObjectKind, field string) bool {
+	if own, isOfHolder := strings.CutPrefix(field, holderPrefix); isOfHolder && kind == registry.KindDomain {
+		return own != "id" && hasField(registry.KindContact, own)
+	}
 	return (&record{}).sibling(kind, "", roleObject).set(field, "any")
 }
 

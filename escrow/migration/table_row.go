@@ -11,6 +11,7 @@ import (
 // unusedColumn stops the import at a column that has values in so many rows, gives no field, and is not left
 // out by the map. column is ready for a message.
 func (m *importer) unusedColumn(file, column string, filledCells int) {
+	m.lacksMap = true
 	m.obstruct("%s: the column %s is not taken over, and has %d values; say in the map which field it is, or list it under ignore", file, column, filledCells)
 }
 
@@ -28,14 +29,20 @@ func (m *importer) checkColumns(file string, t *table, headings []string) {
 	}
 	needed := map[registry.ObjectKind][]string{registry.KindDomain: {"sponsor", "expires_at"}, registry.KindHost: {"sponsor"}, registry.KindContact: {"sponsor", "email"}}
 	for _, field := range needed[t.kind] {
-		if t.columnsOf(field) == 0 && m.defaults[field] == "" {
+		switch {
+		case t.columnsOf(field) > 0 || m.defaults[field] != "":
+		case t.kind == registry.KindContact && m.hasHolders:
+			if field != "sponsor" { // that of the domain
+				m.obstruct("%s has no column %s%s; the map says what it is called, or gives a stand-in: %s = '...' under [defaults]", file, holderPrefix, field, field)
+			}
+		case field == "sponsor":
+			m.obstruct("%s has no column sponsor; the map says what it is called: sponsor = 'Theirs' under [%ss]; or --registrar ID gives one for all rows", file, t.kind)
+		default:
 			m.obstruct("%s has no column %s; the map says what it is called: %s = 'Theirs' under [%ss]", file, field, field, t.kind)
 		}
 	}
-	if t.kind == registry.KindDomain && t.columnsOf("name_servers") == 0 {
-		if m.hasOnlyAttributes = t.columnsOf("host_attributes") > 0; !m.hasOnlyAttributes {
-			m.note(nil, "%s has no column name_servers: new domains will not be in the zone", file)
-		}
+	if t.kind == registry.KindDomain {
+		m.hasOnlyAttributes = t.columnsOf("name_servers") == 0 && t.columnsOf("host_attributes") > 0
 	}
 	if t.kind == registry.KindContact && m.omitted[t.kind]&core.FactPostal != 0 {
 		m.note(nil, "%s has no column city: contacts that are here already keep their names and postal addresses", file)
@@ -47,6 +54,7 @@ func (m *importer) checkColumns(file string, t *table, headings []string) {
 
 // isList reports whether several columns can give the fact.
 func isList(field string) bool {
+	field = strings.TrimPrefix(field, holderPrefix)
 	return slices.Contains([]string{"statuses", "name_servers", "host_attributes", "addresses", "ds", "key", "grace"}, field) ||
 		strings.HasPrefix(field, "street") || strings.HasPrefix(field, "contact_")
 }

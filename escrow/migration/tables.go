@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"strings"
 	"time"
 
+	"cadastre/fsm/core"
 	"cadastre/internal/rowfile"
 	"cadastre/internal/textfile"
 	"cadastre/registry"
@@ -18,6 +20,10 @@ import (
 // Tables are CSV files with a row for each object, under headings. Each may be "".
 type Tables struct {
 	Domains, Contacts, Hosts, Registrars string
+	// Zone is a zone file that has the name servers, glue and DS records of the domains.
+	Zone string
+	// Registrar is that of the objects for which the tables give none.
+	Registrar string
 	// Map is the TOML that maps the names in the files.
 	Map string
 	// Encoding is that of the tables; "" leaves it to the map.
@@ -33,6 +39,8 @@ type table struct {
 	// fields has those that each column gives.
 	fields  [][]string
 	hasTabs bool
+	// holder has the columns of a table of domains that describe their registrants, if there are any.
+	holder *table
 }
 
 func (s *Tables) read(m *importer) error {
@@ -44,7 +52,53 @@ func (s *Tables) read(m *importer) error {
 	m.asOf = cmp.Or(s.AsOf, m.asOf)
 	m.ranks, m.registrarIDs = []int{1}, mapping.registrarIDs
 	m.accepted, m.defaults = slices.Concat(m.accepted, mapping.accepted), mapping.defaults
-	for i, file := range []string{s.Registrars, s.Contacts, s.Hosts, s.Domains} {
+	if m.defaults["sponsor"] = s.Registrar; s.Registrar != "" {
+		m.requireRegistrar(s.Registrar)
+	}
+	err = s.readFiles(m, mapping)
+	if m.lacksMap && s.Map == "" {
+		advice := s.proposeMap(m, mapping)
+		if err != nil {
+			return fmt.Errorf("%w\n%s", err, advice)
+		}
+		m.obstruct("%s", advice)
+	}
+	if err != nil {
+		return err
+	}
+	if m.hasHolders && s.Contacts != "" {
+		m.obstruct("%s has columns for the holders, and %s has contacts too: leave one out", s.Domains, s.Contacts)
+	}
+	return s.readZone(m)
+}
+
+func (s *Tables) readZone(m *importer) error {
+	hasOwn := m.omitted[registry.KindDomain]&delegationFacts != delegationFacts
+	switch {
+	case s.Zone == "" && s.Domains != "" && m.omitted[registry.KindDomain]&core.FactNameServers != 0:
+		m.note(nil, "%s has no column name_servers, and there is no --zone: new domains will not be in the zone", s.Domains)
+		return nil
+	case s.Zone == "":
+		return nil
+	case hasOwn || s.Hosts != "":
+		m.obstruct("%s gives the name servers, glue and DS records, and the tables have some too: leave out --hosts and list such columns under ignore, "+
+			"or pass the file as --compare-zone", s.Zone)
+	}
+	if err := m.readDelegations(s.Zone, m.commonTLD(), nil); err != nil {
+		return err
+	}
+	for _, tld := range slices.Sorted(maps.Keys(m.parents)) {
+		if !m.delegations.hadDelegations(tld) {
+			m.obstruct("%s has names of .%s, and %s is not their zone: import them apart", s.Domains, tld, s.Zone)
+		}
+	}
+	return nil
+}
+
+func (s *Tables) files() []string { return []string{s.Registrars, s.Contacts, s.Hosts, s.Domains} }
+
+func (s *Tables) readFiles(m *importer, mapping *tableMap) error {
+	for i, file := range s.files() {
 		if file == "" {
 			continue
 		}
@@ -56,7 +110,7 @@ func (s *Tables) read(m *importer) error {
 		}
 	}
 	for _, c := range mapping.columns {
-		if !c.isFound && c.field != ignoreKey && (c.kind == 0 || []string{s.Registrars, s.Contacts, s.Hosts, s.Domains}[slices.Index(kinds, c.kind)] != "") {
+		if !c.isFound && c.field != ignoreKey && (c.kind == 0 || s.files()[slices.Index(kinds, c.kind)] != "") {
 			m.obstruct("%s gives %q for %s, and there is no such column", s.Map, c.heading, c.field)
 		}
 	}
@@ -78,6 +132,7 @@ func (m *importer) readTable(file string, t *table) error {
 		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() && info.Size() == 0 {
 			return errors.New("the file is empty: export it again, or leave it out if there are no such objects")
 		}
+		m.lacksMap = true
 		return fmt.Errorf("none of the first lines has the heading %q; the map says what the column is called: %s = 'Theirs' under [%ss]", t.key(), t.key(), t.kind)
 	}
 	if err != nil {
@@ -96,6 +151,10 @@ func (m *importer) readTable(file string, t *table) error {
 		rows.DisableQuoting() // what writes escapes writes no quotes
 	}
 	m.checkColumns(file, t, rows.Headings)
+	if t.holder = t.holderColumns(); t.holder != nil {
+		m.hasHolders, m.complete[registry.KindContact] = true, true
+		m.checkColumns(file, t.holder, rows.Headings)
+	}
 	filledCells, err := m.readRows(file, t, rows)
 	if err == nil && slices.Max(filledCells) == 0 {
 		m.note(nil, "%s has no whole row", file)
@@ -128,7 +187,14 @@ func (m *importer) readRows(file string, t *table, rows *rowfile.Table) ([]int, 
 					filledCells[i]++
 				}
 			}
-			m.found(t.row(at.sibling(t.kind, "", roleObject), values))
+			r := t.row(at.sibling(t.kind, "", roleObject), values)
+			if t.kind != registry.KindRegistrar {
+				r.Sponsor = cmp.Or(r.GetSponsor(), m.defaults["sponsor"])
+			}
+			if t.holder != nil {
+				m.foundHolder(t.holder, r, values)
+			}
+			m.found(r)
 		}
 	}
 	return filledCells, m.failed()

@@ -41,7 +41,7 @@ func TestDepositsKeepTheLinksBetweenVariants(t *testing.T) {
 		w := newWorld(t, midnight)
 		w.setPolicy(offerVariants)
 		if isOlderAtFirst {
-			w.take(deposits(file), migration.Options{LacksVariantSets: true, Accept: []string{"elements"}}, "without the link to its variants")
+			w.take(deposits(file), migration.Options{Level: registry.LevelVariantSets - 1, Accept: []string{"elements"}}, "without the link to its variants")
 			requireVariants(w, 0)
 		}
 		w.take(deposits(file), migration.Options{})

@@ -1,10 +1,12 @@
 package migration_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -20,6 +22,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/zone"
 )
 
 // world is a registry of the TLD example with a manual clock, and no cluster around it.
@@ -33,6 +36,9 @@ type world struct {
 	objectsSent int
 	saysYes     bool
 	importing   sync.Mutex
+	// afterWrite runs after each import that was written, and unpublished is why the zone is behind.
+	afterWrite  func()
+	unpublished string
 }
 
 func must[T any](value T, err error) T {
@@ -152,28 +158,61 @@ func (w *world) enable(ids ...string) {
 	}
 }
 
-func (w *world) Import(_ context.Context, imports []*fsmpb.ObjectImport, check bool) (results []*fsmpb.Result, err error) {
+func (w *world) Import(_ context.Context, imports []*fsmpb.ObjectImport, mode migration.Mode) (results []*fsmpb.Result, err error) {
 	w.importing.Lock()
 	defer w.importing.Unlock()
 	var commands []*fsmpb.Command
 	for _, c := range imports {
-		if check {
+		switch mode {
+		case migration.Check:
 			w.view(func(tx *store.ReadTx) { results = append(results, fsm.Rules().CheckImport(tx, c)) })
-		} else {
+		case migration.ReadBack:
+			w.view(func(tx *store.ReadTx) { results = append(results, fsm.Rules().ReadBackImport(tx, c)) })
+		default:
 			w.objectsSent += len(c.GetObjects())
 		}
 		sent := command("operator", "object_import", "")
 		sent.Body = &fsmpb.Command_ObjectImport{ObjectImport: c}
 		commands = append(commands, sent)
 	}
-	if check {
+	if mode != migration.Write {
 		return results, nil
 	}
-	results = w.apply(commands...)
+	if results = w.apply(commands...); w.afterWrite != nil {
+		w.afterWrite()
+	}
 	if w.calls++; w.calls == w.failAfter {
 		return nil, os.ErrDeadlineExceeded
 	}
 	return results, nil
+}
+
+func (w *world) AwaitZone(context.Context, registry.DomainName) (string, error) {
+	return w.unpublished, nil
+}
+
+// EachPublished gives what a publisher would have.
+func (w *world) EachPublished(_ context.Context, name registry.DomainName, fn func(*zone.Record)) error {
+	w.view(func(tx *store.ReadTx) {
+		tld, _ := tx.TLD(name)
+		owners := []registry.DomainName{name}
+		for _, r := range tld.Policy.Records {
+			owners = append(owners, r.Name)
+		}
+		tx.EachDomainAfter("", func(d *registry.Domain) bool {
+			owners = append(append(owners, d.Name, registry.ParkedWWW(d.Name)), d.NameServerNames()...)
+			return true
+		})
+		for _, owner := range slices.Compact(slices.Sorted(slices.Values(owners))) {
+			if in, found := tx.TLDOf(owner); owner != name && (!found || in.Name != name) {
+				continue
+			}
+			for _, rr := range zone.Content(tx, tld, owner, 0) {
+				fn(must(zone.RecordOf(rr)))
+			}
+		}
+	})
+	return nil
 }
 
 func (w *world) Reserve(_ context.Context, tld registry.DomainName, labels []string, class registry.ReservedClass) error {
@@ -186,6 +225,7 @@ func (w *world) Reserve(_ context.Context, tld registry.DomainName, labels []str
 func (w *world) try(source migration.Source, options migration.Options) (*migration.Summary, string, error) {
 	var report strings.Builder
 	options.Registry, options.Follower, options.Report, options.Now = w, w, &report, w.now()
+	options.Level = cmp.Or(options.Level, registry.MaxFeatureLevel)
 	options.TLDs, options.Registrars = map[registry.DomainName]*registry.TLD{}, map[registry.RegistrarID]*registry.Registrar{}
 	w.view(func(tx *store.ReadTx) {
 		for _, tld := range tx.TLDs() {

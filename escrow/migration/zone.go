@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/netip"
 	"os"
+	"slices"
 	"strings"
 
 	"cadastre/fsm/core"
@@ -20,6 +21,8 @@ type ZoneComparison struct {
 	TLD         registry.DomainName `json:"tld"`
 	Serial      uint32              `json:"serial"`
 	Differences int                 `json:"differences"`
+	// Records and Delegations count those of a zone file that is imported.
+	Records, Delegations int `json:"-"`
 	// delegated are the TLDs of this registry for which the zone has NS records.
 	delegated []registry.DomainName
 }
@@ -31,6 +34,10 @@ const (
 	// asGlue is in the new zone if a delegation points to the owner, which a line without a text
 	// says before.
 	asGlue = "glue"
+	// These are in lines without a text too. The read-back of objects has a finding about the owner, or
+	// answers for its addresses.
+	isExplained = "explained"
+	ofHost      = "host"
 )
 
 func (m *importer) noteRecord(owner registry.DomainName, text, where string) {
@@ -41,36 +48,62 @@ func (m *importer) isCompared(owner registry.DomainName) bool {
 	return m.summary.Zone != nil && owner.IsBelow(m.summary.Zone.TLD)
 }
 
-func (m *importer) readZone() error {
-	if m.Zone == "" {
-		return nil
+// explain notes that the findings about an object cover its records in a zone file that is imported.
+func (m *importer) explain(r *record) {
+	if m.delegations != nil && (r.kind() == registry.KindDomain || r.kind() == registry.KindHost) {
+		m.noteRecord(registry.DomainName(r.GetKey()), "", isExplained)
 	}
-	f, err := os.Open(m.Zone)
+}
+
+// scanZone calls fn for each record of a file.
+func (m *importer) scanZone(file string, origin registry.DomainName, fn func(*zone.Record) error) error {
+	f, err := os.Open(file)
 	if err != nil {
 		return fmt.Errorf("read the zone file: %w", err)
 	}
 	defer func() { _ = f.Close() }() // only read
-	scanner := zone.NewScanner(textfile.Reader(f), m.commonTLD())
-	record, err := scanner.Next()
-	if errors.Is(err, io.EOF) || err == nil && (!record.IsSOA() || !m.coversImported(record.Owner)) {
+	scanner := zone.NewScanner(textfile.Reader(f), origin)
+	for m.failed() == nil {
+		record, err := scanner.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err == nil {
+			err = fn(record)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", file, err)
+		}
+	}
+	return m.failed()
+}
+
+// readZone reads the file that is only compared.
+func (m *importer) readZone() error {
+	if m.Zone == "" {
+		return nil
+	}
+	if m.isDifferential() && m.DryRun {
+		m.note(nil, "%s is not compared: with differential deposits alone that needs a real run", m.Zone)
+		return nil
+	}
+	errOtherZone := errors.New("another zone")
+	err := m.scanZone(m.Zone, m.commonTLD(), func(r *zone.Record) error {
+		if m.summary.Zone == nil {
+			if !r.IsSOA() || !m.coversImported(r.Owner) {
+				return errOtherZone
+			}
+			m.beginComparison(&ZoneComparison{TLD: r.Owner, Serial: r.Serial})
+		}
+		m.noteZoneRecord(r, inOldZone)
+		m.summary.Zone.noteCut(r, m.TLDs)
+		return nil
+	})
+	if m.summary.Zone == nil && (err == nil || errors.Is(err, errOtherZone)) {
 		m.obstruct("%s does not begin with the SOA record of a TLD that is imported", m.Zone)
 		return nil
 	}
-	if err == nil && m.isDifferential() && (m.DryRun || record.Owner != m.sendMirror.tld.Name) {
-		m.note(nil, "%s is not compared: with differential deposits alone that needs a real run, and the zone of .%s itself", m.Zone, m.sendMirror.tld.Name)
-		return nil
-	}
-	if err == nil {
-		m.summary.Zone = &ZoneComparison{TLD: record.Owner, Serial: record.Serial}
-		m.noteServers(m.TLDs[record.Owner])
-	}
-	for ; err == nil && m.failed() == nil; record, err = scanner.Next() {
-		m.noteZoneRecord(record, inOldZone)
-	}
-	if err != nil && !errors.Is(err, io.EOF) {
-		return fmt.Errorf("%s: %w", m.Zone, err)
-	}
-	return nil
+	return err
 }
 
 func (m *importer) noteZoneRecord(r *zone.Record, where string) {
@@ -79,8 +112,6 @@ func (m *importer) noteZoneRecord(r *zone.Record, where string) {
 		m.noteRecord(r.Owner, "NS "+string(r.Server), where)
 		if r.Owner == m.summary.Zone.TLD {
 			m.noteRecord(r.Server, "", ofApex)
-		} else if m.TLDs[r.Owner] != nil {
-			m.summary.Zone.delegated = append(m.summary.Zone.delegated, r.Owner)
 		}
 	case r.Address.IsValid():
 		m.noteRecord(r.Owner, addressText(r.Address), where)
@@ -88,7 +119,7 @@ func (m *importer) noteZoneRecord(r *zone.Record, where string) {
 		m.noteRecord(r.Owner, signerText(&r.DS), where)
 	case r.Data != "":
 		m.noteRecord(r.Owner, r.TypeName()+" "+r.Data, where)
-	case !r.IsOfSigner():
+	case !r.IsOfSigner() && r.Owner != m.summary.Zone.TLD: // such as a signer's private type at the apex
 		m.noteRecord(r.Owner, r.TypeName(), where)
 	}
 }
@@ -97,23 +128,27 @@ func (m *importer) noteZoneRecord(r *zone.Record, where string) {
 // change with the registry.
 const ofApex = "apex"
 
-// noteServers notes what the zone has by the policies of its TLD and of those below it.
-func (m *importer) noteServers(tld *registry.TLD) {
-	for _, r := range tld.Policy.Records {
-		m.noteRecord(r.Name, string(r.Type)+" "+r.Data, inNewZone)
+// beginComparison notes what a zone has by the policies of its TLD and of those below it.
+func (m *importer) beginComparison(c *ZoneComparison) {
+	m.summary.Zone = c
+	expect := func(owner registry.DomainName, text string) {
+		if m.DryRun && isWithin(owner, c.TLD) {
+			m.noteRecord(owner, text, inNewZone)
+		}
 	}
-	for _, other := range m.TLDs {
-		if other != tld && other.Name.Parent() != tld.Name {
+	for _, tld := range m.TLDs {
+		if !isWithin(tld.Name, c.TLD) {
 			continue
 		}
-		m.noteRecord(other.Name, "", ofApex)
-		for _, server := range other.Policy.ApexServers {
-			m.noteRecord(other.Name, "NS "+string(server.Name), inNewZone)
+		for _, r := range tld.Policy.Records {
+			expect(r.Name, string(r.Type)+" "+r.Data)
+		}
+		m.noteRecord(tld.Name, "", ofApex)
+		for _, server := range tld.Policy.ApexServers {
+			expect(tld.Name, "NS "+string(server.Name))
 			m.noteRecord(server.Name, "", ofApex)
 			for _, addr := range server.Addresses {
-				if m.isCompared(server.Name) {
-					m.noteRecord(server.Name, addressText(addr), inNewZone)
-				}
+				expect(server.Name, addressText(addr))
 			}
 		}
 	}
@@ -130,16 +165,17 @@ func signerText(ds *registry.DelegationSigner) string {
 	return fmt.Sprintf("DS %d %d %d %X", ds.KeyTag, ds.Algorithm, ds.DigestType, ds.Digest)
 }
 
+// noteGlue and noteDelegation work out the zone that a dry run would give.
 func (m *importer) noteGlue(host string, addresses [][]byte) {
 	for _, raw := range addresses {
-		if addr, ok := netip.AddrFromSlice(raw); ok && !m.comparesStoredZone() && m.isCompared(registry.DomainName(host)) {
+		if addr, ok := netip.AddrFromSlice(raw); ok && m.DryRun && m.isCompared(registry.DomainName(host)) {
 			m.noteRecord(registry.DomainName(host), addressText(addr), asGlue)
 		}
 	}
 }
 
 func (m *importer) noteDelegation(r *record) {
-	if m.summary.Zone == nil || m.comparesStoredZone() {
+	if m.summary.Zone == nil || !m.DryRun {
 		return
 	}
 	for _, glue := range r.GetDomain().GetHostAttributes() {
@@ -172,36 +208,70 @@ func (m *importer) noteDelegation(r *record) {
 	}
 }
 
+// ownerRecords is what the two zones have for one owner.
+type ownerRecords struct {
+	name string
+	// texts has each record once, and places where it is. The empty text has the marks.
+	texts  []string
+	places [][]string
+}
+
+func (o *ownerRecords) add(text, where string) {
+	if last := len(o.texts) - 1; last < 0 || o.texts[last] != text {
+		o.texts, o.places = append(o.texts, text), append(o.places, nil)
+	}
+	if places := &o.places[len(o.places)-1]; !slices.Contains(*places, where) {
+		*places = append(*places, where)
+	}
+}
+
+func (o *ownerRecords) hasMark(mark string) bool {
+	return o.texts[0] == "" && slices.Contains(o.places[0], mark)
+}
+
 // compareZone names each record that only one of the zones has.
 func (m *importer) compareZone() error {
-	var owner, text string
-	var isUsed, isOfApex, isOld, isNew bool
-	end := func() {
-		if text == "" || isOld == isNew {
-			return
+	var owner ownerRecords
+	err := m.zone.Each(func(key []byte, where string) error {
+		name, text, _ := strings.Cut(string(key), "\x00")
+		if name != owner.name {
+			m.compareOwner(&owner)
+			owner = ownerRecords{name, owner.texts[:0], owner.places[:0]}
 		}
-		finding, where := findingZone, "is in the zone file, and does not follow from what is imported"
+		owner.add(text, where)
+		return m.failed()
+	})
+	m.compareOwner(&owner)
+	return err
+}
+
+// compareOwner counts every difference if the zones are to be equal. A file that is only imported may
+// be a part of the zone, and what the read-back of objects covers does not count twice.
+func (m *importer) compareOwner(o *ownerRecords) {
+	isStrict := m.Zone != "" || m.sendMirror != nil
+	if !isStrict && !slices.ContainsFunc(o.places, func(places []string) bool { return slices.Contains(places, inOldZone) }) {
+		return
+	}
+	for i, text := range o.texts {
+		isOld := slices.Contains(o.places[i], inOldZone)
+		isNew := slices.Contains(o.places[i], inNewZone) || slices.Contains(o.places[i], asGlue) && o.hasMark(asGlue)
+		if text == "" || isOld == isNew {
+			continue
+		}
+		finding, where := findingNote, "is in the zone file, and not published here"
 		if isNew {
 			where = "is published here, and not in the zone file"
 		}
-		if isOfApex {
-			finding, where = findingNote, where+"; the TLD's own records follow from its policy"
-		} else {
+		switch kind, _, _ := strings.Cut(text, " "); {
+		case o.hasMark(ofApex) && (isNew || kind != "MX" && kind != "TXT" && kind != "SRV"):
+			where += "; the TLD's own records follow from its policy"
+		case m.Zone == "" && (o.hasMark(isExplained) || o.hasMark(ofHost) && (kind == "A" || kind == "AAAA")):
+		default:
+			if finding = findingZone; isOld && kind != "NS" && kind != "DS" && !o.hasMark(ofHost) {
+				where += "; if it is no glue, it belongs under [[records]] or [parking] in the policy"
+			}
 			m.summary.Zone.Differences++
 		}
-		m.report(finding, nil, where, owner+" "+text+" "+where)
+		m.report(finding, nil, where, o.name+" "+text+" "+where)
 	}
-	err := m.zone.Each(func(key []byte, where string) error {
-		if nextOwner, nextText, _ := strings.Cut(string(key), "\x00"); nextOwner != owner || nextText != text {
-			if end(); nextOwner != owner {
-				isUsed, isOfApex = false, false
-			}
-			owner, text, isOld, isNew = nextOwner, nextText, false, false
-		}
-		isUsed, isOfApex = isUsed || text == "" && where == asGlue, isOfApex || where == ofApex
-		isOld, isNew = isOld || where == inOldZone, isNew || where == inNewZone || where == asGlue && isUsed
-		return m.failed()
-	})
-	end()
-	return err
 }

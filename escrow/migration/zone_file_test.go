@@ -2,151 +2,192 @@ package migration_test
 
 import (
 	"fmt"
+	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 
-	"google.golang.org/protobuf/encoding/protojson"
-
-	"cadastre/fsm"
-	"cadastre/fsm/core"
+	"cadastre/escrow/migration"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/zone"
 )
 
-func TestACorrectedZoneFileReplacesDelegations(t *testing.T) {
-	for _, hasAttributes := range []bool{false, true} {
-		w := newWorldWith(t, date("2027-03-01"), hasAttributes)
-		w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
-		w.enable("acme")
-		w.do("operator", "host_import", `"registrar": "acme", "name": "ns.b.test", "roid": "x"`)
-		load := func(servers, address string, keyTag int) string {
-			result := w.apply(command("operator", "domain_import", `"registrar": "acme", "name": "a.example", "roid": "x", "corrects": true, "name_servers": [%s],
-				"hosts": [{"name": "ns.a.example", "roid": "y", "addresses": [%q]}], "ds": [{"key_tag": %d, "algorithm": 13, "digest_type": 2, "digest": "%s="}]`,
-				servers, address, keyTag, strings.Repeat("A", 43)))[0]
-			return fmt.Sprint(fsm.ResultError(result) == nil, len(result.GetImported()) > 0)
-		}
-		const first, second = "wAACAQ==", "wAACAg==" // 192.0.2.1 and 192.0.2.2
-		want(t, "true false", load(`"ns.a.example", "ns.b.test"`, first, 1))
-		before := w.objects()
-		want(t, "true false", load(`"ns.b.test", "ns.a.example"`, first, 1))
-		sameLines(t, "the objects", before, w.objects())
+const zoneHead = "$ORIGIN example.\n@ SOA a.nic h.nic 7 2 3 4 5\n"
 
-		want(t, "true true", load(`"ns.a.example"`, second, 2))
-		d := w.domain("a.example")
-		want(t, "[ns.a.example] 1 2 true false", d.NameServerNames(), len(d.DS), d.DS[0].KeyTag, strings.Contains(w.zone(), "192.0.2.2"), strings.Contains(w.zone(), "192.0.2.1"))
-
-		w.do("acme", "domain_update", `"name": "a.example", "add_statuses": ["clientDeleteProhibited"]`)
-		before = w.objects()
-		want(t, "false false", load(`"ns.a.example"`, first, 3))
-		sameLines(t, "the objects that a registrar has changed", before, w.objects())
-	}
+func zoneOf(t testing.TB, records string) *migration.ZoneFile {
+	return &migration.ZoneFile{File: writeFile(t, "old.zone", zoneHead+records), Registrar: "acme", Years: 1}
 }
 
-// recreateTLD removes the TLD, which must be empty, and creates it again.
-func (w *world) recreateTLD() {
-	var p registry.TLDPolicy
-	w.view(func(tx *store.ReadTx) { p = tx.TLDs()[0].Policy })
-	w.decide("tld_remove", `"tld": "example"`)
-	w.do("operator", "tld_put", `"name": "example", "roid": "T2", "policy": %s`, must(protojson.Marshal(core.PolicyToProto(&p))))
-	w.do("operator", "registrar_update", `"id": "acme", "add_tlds": ["example"]`)
-}
-
-func TestAZoneFileDoesNotBringBackADeletedName(t *testing.T) {
-	w := newWorld(t, date("2027-03-01"))
-	w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
+func worldOfAcme(t testing.TB, hostAttributes bool) *world {
+	w := newWorldWith(t, date("2027-03-01"), hostAttributes)
 	w.enable("acme")
-	const name = `"registrar": "acme", "name": "a.example", "roid": "x", "charged": true`
-	w.do("operator", "domain_import", name)
-	w.decide("domain_server_delete", `"name": "a.example", "now": true`)
-	w.wantRefusal("imported before", "operator", "domain_import", name)
-	w.recreateTLD()
-	w.do("operator", "domain_import", name)
+	return w
 }
 
-func TestAZoneFileLeavesANameUndelegated(t *testing.T) {
-	for _, hasAttributes := range []bool{false, true} {
-		w := newWorldWith(t, date("2027-03-01"), hasAttributes)
-		w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
-		w.enable("acme")
-		const (
-			held      = `"registrar": "acme", "name": "a.example", "roid": "x", "corrects": true, "hosts": [{"name": "ns.a.example", "roid": "y", "addresses": ["wAACAQ=="]}], `
-			none      = held + `"undelegated": true`
-			delegated = held + `"name_servers": ["ns.a.example"]`
-		)
-		w.do("operator", "domain_import", none)
-		w.do("operator", "domain_import", `"registrar": "acme", "name": "b.example", "roid": "z", "name_servers": ["ns.a.example"]`)
-		for _, step := range []struct{ fields, want string }{
-			{none, "false 0"},
-			{delegated + `, "ds": [{"key_tag": 1, "algorithm": 13, "digest_type": 2, "digest": "` + strings.Repeat("A", 43) + `="}]`, "true 1"},
-			{delegated, "true 0"},
-		} {
-			w.do("operator", "domain_import", "%s", step.fields)
-			d := w.domain("a.example")
-			want(t, step.want, d.IsDelegated(), len(d.DS))
-			wantAll(t, w.zone(), "192.0.2.1")
+// published returns the sorted records below the apex, each as "label TYPE data".
+func (w *world) published() string {
+	var lines []string
+	_ = w.EachPublished(w.t.Context(), "example", func(r *zone.Record) {
+		if data := r.Data + string(r.Server); r.Owner != "example" {
+			if len(r.DS.Digest) > 0 {
+				data = fmt.Sprint(r.DS.KeyTag)
+			}
+			lines = append(lines, strings.ReplaceAll(fmt.Sprint(r.Owner, " ", r.TypeName(), " ", data), ".example", ""))
 		}
-		w.wantRefusal("the file has none", "operator", "domain_import", none)
-		want(t, "true", w.domain("a.example").IsDelegated())
-		w.wantSound()
+	})
+	slices.Sort(lines)
+	return strings.Join(lines, ", ")
+}
+
+func hexDigest(pair string) string { return strings.Repeat(pair, 32) }
+
+func TestAZoneFileAndTheSameTablesGiveTheSameZone(t *testing.T) {
+	records := "one NS ns1.one\none NS ns.other.test.\ntwo NS ns1.one\nns1.one A 192.0.2.9\nns1.one A 192.0.2.9\none NS NS.other.test.\n" +
+		"one DS 7 7 2 " + hexDigest("AB") + "\none DS 9 13 2 " + hexDigest("CD") + "\nns1.one AAAA 2001:db8::1\n" +
+		"one RRSIG DS 13 2 600 20300101000000 20200101000000 1 example. AAAA\n"
+	const wanted = "ns1.one A 192.0.2.9, ns1.one AAAA 2001:db8::1, one DS 7, one DS 9, one NS ns.other.test, one NS ns1.one, two NS ns1.one"
+	for _, hostAttributes := range []bool{false, true} {
+		w := worldOfAcme(t, hostAttributes)
+		w.take(zoneOf(t, records), migration.Options{DryRun: true})
+		want(t, "", w.published())
+		s := w.take(zoneOf(t, records), migration.Options{})
+		want(t, "2 11 7 2028-03-01 00:00:00", s.ZoneFile.Delegations, s.ZoneFile.Records, s.Zone.Serial, w.domain("one.example").ExpiresAt)
+		want(t, wanted, w.published())
+		sent := w.objectsSent
+		w.pass(date("2027-03-05"))
+		w.take(zoneOf(t, records), migration.Options{})
+		want(t, "0 2028-03-01 00:00:00", w.objectsSent-sent, w.domain("one.example").ExpiresAt)
+
+		w = worldOfAcme(t, hostAttributes)
+		w.take(&migration.Tables{
+			Registrar: "acme", Hosts: writeFile(t, "hosts.csv", "name,addresses\nns1.one.example,192.0.2.9;2001:db8::1\n"),
+			Domains: writeFile(t, "domains.csv", "name,expires_at,name_servers,ds\none.example,2028-03-01,ns1.one.example;ns.other.test,7 7 2 "+hexDigest("AB")+";9 13 2 "+hexDigest("CD")+
+				"\ntwo.example,2028-03-01,ns1.one.example,\n"),
+		}, migration.Options{})
+		want(t, wanted, w.published())
 	}
 }
 
-func TestAPartOfAZoneFileLeavesTheGlueOfOthers(t *testing.T) {
-	w := newWorldWith(t, date("2027-03-01"), true)
-	w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
-	w.enable("acme")
-	const (
-		isp    = `"registrar": "acme", "name": "isp.example", "roid": "x", "corrects": true, "undelegated": true, "hosts": [%s]`
-		first  = `{"name": "ns1.isp.example", "roid": "a", "addresses": ["wAACAQ=="]}`
-		second = `{"name": "ns2.isp.example", "roid": "b", "addresses": ["wAACAg=="]}`
-		unused = `{"name": "ns3.isp.example", "roid": "c", "addresses": ["wAACAw=="]}`
-	)
-	w.do("operator", "domain_import", isp, first+","+second+","+unused)
-	w.do("operator", "domain_import", `"registrar": "acme", "name": "two.example", "roid": "z", "name_servers": ["ns2.isp.example"]`)
-	w.do("operator", "domain_import", isp, first)
-	const delegated = `"registrar": "acme", "name": "isp.example", "roid": "x", "complete": true, "name_servers": ["ns1.isp.example"], "hosts": [%s], "corrects": %t`
-	for _, hosts := range []string{first, first + "," + second} { // an address without an NS record makes no attribute
-		w.wantRefusal("other names use its name server ns2.isp.example", "operator", "domain_import", delegated, hosts, true)
-		w.wantRefusal("registered with other name servers", "operator", "domain_import", delegated, hosts, false)
+func TestAHosterWithManyHostsArrivesWhole(t *testing.T) {
+	records := "hoster NS ns0.hoster\n"
+	for i := range 70 {
+		records += fmt.Sprintf("ns%[1]d.hoster A 192.0.2.%[2]d\nc%[1]d NS ns%[1]d.hoster\n", i, i+1)
 	}
-	wantAll(t, w.zone(), "192.0.2.2")
-	want(t, "false 2", w.domain("isp.example").IsDelegated(), len(w.domain("isp.example").HostAttributes))
+	w := worldOfAcme(t, false)
+	w.take(zoneOf(t, records), migration.Options{})
+	want(t, "70 71", strings.Count(w.published(), " A "), strings.Count(w.published(), " NS "))
+}
+
+func TestWhatIsNoDelegationIsPublishedByThePolicyOrReported(t *testing.T) {
+	const records = `@ NS a.nic
+@ TXT "v=spf1 " "-all"
+@ TXT forgotten
+a.nic A 192.0.2.1
+www.nic A 192.0.2.80
+_nicname._tcp SRV 0 0 43 whois.nic
+parked A 198.51.100.7
+www.parked A 198.51.100.7
+hosted A 203.0.113.1
+hoster A 198.51.100.7
+www.hoster A 198.51.100.7
+ns.hoster A 192.0.2.53
+client NS ns.hoster
+old.client A 192.0.2.54
+deep.three NS ns.three
+ns.three A 192.0.2.55
+`
+	for _, isDryRun := range []bool{true, false} {
+		w := worldOfAcme(t, false)
+		w.setPolicy(func(p *registry.TLDPolicy) {
+			p.Parking.Addresses = []netip.Addr{netip.MustParseAddr("198.51.100.7")}
+			p.Records = []registry.OwnRecord{{Name: "example", Type: "TXT", Data: "v=spf1 -all"}, {Name: "www.nic.example", Type: "A", Data: "192.0.2.80"}}
+		})
+		w.take(zoneOf(t, records+"bare DS 5 13 2 "+hexDigest("AB")+"\n"), migration.Options{DryRun: isDryRun}, "example TXT forgotten is in", "_nicname._tcp.example SRV",
+			"hosted.example A 203.0.113.1 is in", "bare.example DS 5", "deep.three.example\tit is not directly below a TLD of this registry: create three.example")
+		w.view(func(tx *store.ReadTx) {
+			want(t, fmt.Sprint(!isDryRun, !isDryRun, false, false, false), tx.HasDomain("parked.example"), tx.HasDomain("hoster.example"),
+				tx.HasDomain("three.example"), tx.HasDomain("hosted.example"), tx.HasHost("hoster.example"))
+		})
+	}
+}
+
+func TestANameWithOnlyHostsStaysOutOfTheZone(t *testing.T) {
+	for _, hostAttributes := range []bool{false, true} {
+		w := worldOfAcme(t, hostAttributes)
+		w.take(zoneOf(t, "blog NS ns.held\nns.held A 192.0.2.1\n"), migration.Options{}, "it is registered and stays out of the zone")
+		want(t, "blog NS ns.held, ns.held A 192.0.2.1", w.published())
+	}
+}
+
+func TestAPartOfAZoneTakesNoLiveDelegationAway(t *testing.T) {
+	w := worldOfAcme(t, false)
+	w.take(zoneOf(t, "hoster NS ns.hoster\nns.hoster A 192.0.2.1\nother NS ns.b.test.\n"), migration.Options{})
+	w.take(zoneOf(t, "blog NS ns.hoster\nns.hoster A 192.0.2.1\n"), migration.Options{})
+	want(t, "blog NS ns.hoster, hoster NS ns.hoster, ns.hoster A 192.0.2.1, other NS ns.b.test", w.published())
+}
+
+func TestAFollowingTLDEqualsItsZoneFile(t *testing.T) {
+	for _, hostAttributes := range []bool{false, true} {
+		w := worldOfAcme(t, hostAttributes)
+		w.do("operator", "import_follow", `"tld": "example"`)
+		w.take(zoneOf(t, "hoster NS ns.hoster\nns.hoster A 192.0.2.1\nother NS ns.b.test.\n"), migration.Options{})
+		w.take(zoneOf(t, "blog NS ns.hoster\nns.hoster A 192.0.2.2\n"), migration.Options{})
+		want(t, "blog NS ns.hoster, ns.hoster A 192.0.2.2", w.published())
+	}
+}
+
+func TestAZoneFileTakesBackNoChangeOfARegistrar(t *testing.T) {
+	w := worldOfAcme(t, false)
+	w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
+	records := "shop NS ns.a.test.\nshop DS 7 13 2 " + hexDigest("AB") + "\n"
+	w.take(zoneOf(t, records+"blog NS ns.typo.test.\n"), migration.Options{})
+	w.do("acme", "domain_update", `"name": "shop.example", "remove_all_ds": true`)
+	w.take(zoneOf(t, records+"blog NS ns.a.test.\n"), migration.Options{}, "note\t-\t-\tshop.example DS 7", "changed here since it was imported, and differs from the files in: DNSSEC data")
+	want(t, "blog NS ns.a.test, shop NS ns.a.test", w.published())
+}
+
+func TestNamesOfTheOldZoneCommandAreCorrected(t *testing.T) {
+	w := worldOfAcme(t, false)
+	w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
+	w.do("operator", "host_import", `"registrar": "acme", "name": "ns.typo.test", "roid": "H1"`)
+	w.do("operator", "domain_import", `"registrar": "acme", "name": "shop.example", "roid": "D1", "period_years": 1, "name_servers": ["ns.typo.test"]`)
+	w.take(zoneOf(t, "shop NS ns.a.test.\n"), migration.Options{}, "corrected: name servers")
+	w.take(&migration.Tables{Registrar: "acme", Domains: writeFile(t, "d.csv", "name,expires_at\nshop.example,2031-01-01\n")}, migration.Options{}, "corrected: expiry")
+	want(t, "shop NS ns.a.test 2031-01-01 00:00:00", w.published(), w.domain("shop.example").ExpiresAt)
+}
+
+func TestAZoneFileIsChargedOnce(t *testing.T) {
+	w, source := worldOfAcme(t, false), zoneOf(t, "one NS ns.a.test.\ntwo NS ns.a.test.\n")
+	balance := func() (minor int64) {
+		w.view(func(tx *store.ReadTx) { minor = tx.Balance("acme").Minor() })
+		return minor
+	}
+	before := balance()
+	source.Charged, source.Years = true, 3
+	for _, isDryRun := range []bool{true, false, false} {
+		w.take(source, migration.Options{DryRun: isDryRun})
+	}
+	want(t, "60", before-balance())
+	w.do("acme", "domain_delete", `"name": "one.example"`)
+	w.take(source, migration.Options{}, "has been deleted or renamed since")
+	want(t, "30", before-balance())
 	w.wantSound()
 }
 
-// TestCorrectedDSRecordsComeWithTheirNameServers: servers below another name need a second command, which may be refused.
-func TestCorrectedDSRecordsComeWithTheirNameServers(t *testing.T) {
-	w := newWorld(t, date("2027-03-01"))
-	w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
-	w.enable("acme")
-	shop := `"registrar": "acme", "name": "shop.example", "roid": "x", "corrects": true, ` +
-		`"ds": [{"key_tag": %d, "algorithm": 13, "digest_type": 2, "digest": "` + strings.Repeat("A", 43) + `="}]%s`
-	w.do("operator", "domain_import", `"registrar": "acme", "name": "isp.example", "roid": "y", "hosts": [`+
-		`{"name": "old.isp.example", "roid": "a", "addresses": ["wAACAQ=="]}, {"name": "new.isp.example", "roid": "b", "addresses": ["wAACAg=="]}]`)
-	for _, step := range []struct {
-		tag           int
-		servers, want string
-	}{
-		{1, `, "name_servers": ["old.isp.example"]`, "[old.isp.example] 1"},
-		{2, "", "[old.isp.example] 1"},
-		{2, `, "name_servers": ["new.isp.example"], "complete": true`, "[new.isp.example] 2"},
+func TestAZoneFileThatCannotBeImported(t *testing.T) {
+	w := worldOfAcme(t, false)
+	for text, wanted := range map[string]string{
+		"":                              "no records",
+		"one.example. 1 IN NS a.net.\n": "say which TLD",
+		"a. SOA b. c. 1 2 3 4 5\n":      "the file is of .a, which is no TLD",
+		zoneHead + "b. NS a.net.\n":     "line 3: the name b does not lie in .example",
 	} {
-		w.do("operator", "domain_import", shop, step.tag, step.servers)
-		want(t, step.want, w.domain("shop.example").NameServers, w.domain("shop.example").DS[0].KeyTag)
+		_, _, err := w.try(&migration.ZoneFile{File: writeFile(t, "zone", text), Registrar: "acme", Years: 1}, migration.Options{})
+		wantAll(t, fmt.Sprint(err), wanted)
 	}
-}
-
-func TestCorrectedGlueComesWithItsDSRecords(t *testing.T) {
-	w := newWorld(t, date("2027-03-01"))
-	w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
-	w.enable("acme")
-	shop := `"registrar": "acme", "name": "shop.example", "roid": "x", "corrects": true, "hosts": [{"name": "ns.shop.example", "roid": "y", "addresses": [%q]}], ` +
-		`"ds": [{"key_tag": %d, "algorithm": 13, "digest_type": 2, "digest": "` + strings.Repeat("A", 43) + `="}]%s`
-	const servers = `, "name_servers": ["ns.shop.example"]`
-	w.do("operator", "domain_import", shop, "wAACBQ==", 1, servers)
-	w.do("operator", "domain_import", shop, "wAACBg==", 2, "")
-	wantAll(t, w.zone(), "192.0.2.5")
-	w.do("operator", "domain_import", shop, "wAACBg==", 2, servers+`, "complete": true`)
-	wantAll(t, w.zone(), "192.0.2.6")
-	want(t, "2", w.domain("shop.example").DS[0].KeyTag)
+	source := zoneOf(t, "one NS ns.a.test.\n")
+	source.Registrar, source.Years, source.Charged = "typo", 11, true
+	_, _, err := w.try(source, migration.Options{Level: registry.LevelOneImport - 1})
+	wantAll(t, fmt.Sprint(err), `there is no registrar "typo"`, "--period is 11", "--charged needs feature level 8")
 }

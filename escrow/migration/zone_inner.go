@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"cadastre/registry"
+	"cadastre/zone"
 )
 
 // Here xx and co.xx are two zones. Another registry may have had the names of both in one.
@@ -13,6 +14,13 @@ func isWithin(name, zone registry.DomainName) bool { return name == zone || name
 // hadDelegations reports whether the old zone had the delegations of the TLD's names.
 func (c *ZoneComparison) hadDelegations(tld registry.DomainName) bool {
 	return isWithin(tld, c.TLD) && !slices.ContainsFunc(c.delegated, func(cut registry.DomainName) bool { return isWithin(tld, cut) })
+}
+
+// noteCut notes whether the old zone delegates a TLD of this registry.
+func (c *ZoneComparison) noteCut(r *zone.Record, tlds map[registry.DomainName]*registry.TLD) {
+	if r.Server != "" && r.Owner != c.TLD && tlds[r.Owner] != nil {
+		c.delegated = append(c.delegated, r.Owner)
+	}
 }
 
 // coversImported reports whether the name is a TLD here, and names in it or below it are imported.
@@ -27,12 +35,12 @@ func (m *importer) coversImported(name registry.DomainName) bool {
 
 // commonTLD returns the imported TLD in which all others lie, "" if there is none.
 func (m *importer) commonTLD() (top registry.DomainName) {
-	for tld := range m.tlds {
+	for tld := range m.parents {
 		if top == "" || tld.Labels() < top.Labels() {
 			top = tld
 		}
 	}
-	for tld := range m.tlds {
+	for tld := range m.parents {
 		if !isWithin(tld, top) {
 			return ""
 		}

@@ -44,7 +44,7 @@ func (m *importer) beginMirror(source *fsmpb.FollowedSource) error {
 
 // assumesLinks reports whether the hosts and contacts that a domain names are taken for granted.
 func (m *importer) assumesLinks() bool {
-	return m.writer == nil && (m.mirror == nil || m.mirror.isDryRun)
+	return m.writer == nil && !m.isReadBack && (m.mirror == nil || m.mirror.isDryRun)
 }
 
 func (m *mirror) take(o *fsmpb.ImportedObject) (ImportOutcome, error) {

@@ -66,10 +66,11 @@ func (m *mirror) identifyContact(o *fsmpb.ImportedObject) (_ registry.ROID, repl
 		return "", nil, err
 	}
 	if !isKnown {
-		if earlier, _ := m.earlierContact(o); first == nil && earlier != "" {
-			return earlier, nil, nil
+		if first != nil {
+			return roid, nil, nil
 		}
-		return roid, nil, nil
+		earlier, _, err := m.earlierContact(o)
+		return cmp.Or(earlier, roid), nil, err
 	}
 	former, isHere := m.mirroredContact(o, known)
 	// A file that gains ROIDs, or corrects dates, must not bring an erased contact back as a new one.

@@ -69,6 +69,9 @@ func (m *mirror) updateDomain(o *fsmpb.ImportedObject, have, told *registry.Doma
 	if isRelinked := m.linkVariants(o, have); changed == 0 && !isRelinked {
 		return ImportPresent, nil
 	}
+	if m.isReadBack {
+		return m.wasCorrected(changed), nil
+	}
 	if m.writer == nil || changed == 0 {
 		return ImportCorrected, nil
 	}

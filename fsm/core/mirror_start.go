@@ -72,7 +72,7 @@ func (r *Context) importRun(c *fsmpb.ImportRun) (*fsmpb.Result, error) {
 	switch {
 	case c.GetEnds() && c.GetRun() == state.Run && state.RunAsOf.Equal(asOf):
 		state.RunAsOf, state.AsOf, state.Deposit, state.Misfits = time.Time{}, asOf, c.GetDeposit(), c.GetMisfits()
-		state.Resend = c.GetResend()
+		state.Resend, state.Transient = c.GetResend(), c.GetTransient()
 	case c.GetEnds() || c.GetRun() != state.Run+1:
 		return nil, errOtherRun(tld)
 	case c.GetContinues() != "" && (c.GetContinues() != state.Deposit || asOf.Before(Later(state.AsOf, state.RunAsOf))):
@@ -143,5 +143,6 @@ func (k *Checker) importRun(c *fsmpb.ImportRun) {
 	k.Name("tld", c.GetTld())
 	k.Require(c.GetAsOfMs() > 0, "as_of", "", "an import says which time its source describes")
 	k.TimeInRange("as_of", c.GetAsOfMs())
+	k.Require(c.GetTransient() <= c.GetMisfits(), "transient", "", "these are a part of the misfits")
 	k.lines("deposit", c.GetContinues(), c.GetDeposit())
 }

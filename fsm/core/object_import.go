@@ -38,6 +38,11 @@ const objectImportVerb = 310
 
 func isImported(v *store.Version) bool { return v.VerbNumber == objectImportVerb }
 
+// wrote reports whether an import wrote the version, so that another may replace it.
+func (m *importer) wrote(v *store.Version) bool {
+	return isImported(v) || m.has(registry.LevelOneImport) && (isByAnyImport(v) || CauseVerb(&v.Cause) == "host_import")
+}
+
 // importer looks at one object after another. It decides first and writes last, so that a refused
 // one leaves nothing behind.
 type importer struct {
@@ -48,7 +53,9 @@ type importer struct {
 	// writer is nil in a check, which takes for granted that what an object names will have been
 	// imported before it.
 	writer *Context
-	result *fsmpb.Result
+	// isReadBack is set in the check at the end of an import, which takes nothing for granted.
+	isReadBack bool
+	result     *fsmpb.Result
 	// mirror is set for a following TLD.
 	mirror *mirror
 }
@@ -60,7 +67,17 @@ func (r *Context) objectImport(c *fsmpb.ObjectImport) (*fsmpb.Result, error) {
 
 // CheckImport returns the result that a valid command would have, and writes nothing.
 func (rules *Rules) CheckImport(tx *store.ReadTx, c *fsmpb.ObjectImport) *fsmpb.Result {
-	result, err := (&importer{rules: rules, tx: tx, now: tx.Now()}).run(c)
+	return (&importer{rules: rules, tx: tx, now: tx.Now()}).check(c)
+}
+
+// ReadBackImport compares the objects of a command with those that are stored. One that it would create,
+// correct or remove is not as the source has it.
+func (rules *Rules) ReadBackImport(tx *store.ReadTx, c *fsmpb.ObjectImport) *fsmpb.Result {
+	return (&importer{rules: rules, tx: tx, now: tx.Now(), isReadBack: true}).check(c)
+}
+
+func (m *importer) check(c *fsmpb.ObjectImport) *fsmpb.Result {
+	result, err := m.run(c)
 	if err != nil {
 		return Refusal(err)
 	}
@@ -93,6 +110,7 @@ func (m *importer) object(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 			return 0, Refuse(registry.CodeObjectDoesNotExist, "clID", id, "there is no such registrar")
 		}
 	}
+	m.reportMissingGlue(o)
 	if m.mirror != nil {
 		return m.mirror.take(o)
 	}

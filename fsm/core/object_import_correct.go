@@ -25,9 +25,9 @@ func omittedFacts(o *fsmpb.ImportedObject) ImportFacts {
 }
 
 // partlyTaken returns the facts that a domain keeps because some of the file's values for them were
-// left out. The remainder must not replace a delegation that works.
+// left out. The remainder must not replace a live delegation that works. A following name takes it.
 func (m *importer) partlyTaken(o *fsmpb.ImportedObject, have, told *registry.Domain) (kept ImportFacts) {
-	if !m.has(registry.LevelWholeCorrections) {
+	if !m.has(registry.LevelWholeCorrections) || m.mirror != nil && m.has(registry.LevelOneImport) {
 		return 0
 	}
 	servers := told.NameServerNames()
@@ -39,24 +39,31 @@ func (m *importer) partlyTaken(o *fsmpb.ImportedObject, have, told *registry.Dom
 	if len(have.DS)+len(have.Keys) > 0 && slices.ContainsFunc(o.GetDomain().GetDs(), lacksSigner) {
 		kept |= FactSecurity
 	}
-	if kept != 0 {
-		m.remark("it keeps what it has here, because the file's values cannot all be taken: %s", kept)
+	const text = "it keeps what it has here, because the file's values cannot all be taken: %s"
+	switch {
+	case kept == 0:
+	case !m.has(registry.LevelOneImport):
+		m.remark(text, kept)
+	case m.isUntouched(have.ROID):
+		if _, differing := corrected(m.domainFacts(), have, told, ^kept); differing != 0 {
+			m.lose(LossOtherData, text, differing)
+		}
 	}
 	return kept
 }
 
-// isImportedObject reports whether the object came by an import of objects.
+// isImportedObject reports whether the object came by an import.
 func (m *importer) isImportedObject(roid registry.ROID) bool {
 	first := m.firstVersion(roid)
-	return first != nil && isImported(first)
+	return first != nil && m.wrote(first)
 }
 
 // wasImportedAs reports whether an import once made the object as it is told now, so that what
 // differs has happened since.
 func wasImportedAs[T any](m *importer, roid registry.ROID, isAsTold func(*T) bool, read func(*store.Version) *T) (was bool) {
 	m.tx.History(roid, func(v *store.Version) bool {
-		was = isImported(v) && isAsTold(read(v))
-		return !was && isImported(v)
+		was = m.wrote(v) && isAsTold(read(v))
+		return !was && m.wrote(v)
 	})
 	return was
 }
@@ -67,7 +74,19 @@ func (m *importer) stays(changed ImportFacts, why string) ImportOutcome {
 	return ImportPresent
 }
 
-const changedHere = "it has been changed here since it was imported"
+// changedHere is the outcome for an object that something else than an import has changed. wasAsTold
+// says that an import once made it as the source has it now.
+func (m *importer) changedHere(changed ImportFacts, wasAsTold bool) ImportOutcome {
+	if !m.has(registry.LevelOneImport) {
+		return m.changedHereAtLevel7(changed, wasAsTold)
+	}
+	text := "it has been changed here since it was imported, and differs from the files in: %s"
+	if !wasAsTold {
+		text += "; the files have values that it never had, and those are not taken either"
+	}
+	m.remark(text, changed).Field = RemarkChangedHere
+	return ImportPresent
+}
 
 func (m *importer) wasCorrected(changed ImportFacts) ImportOutcome {
 	m.remark("corrected: %s", changed)
@@ -79,7 +98,9 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 	if o.GetRoid() != "" && have.ROID != told.ROID {
 		m.lose(LossROID, "it keeps the ROID %s of the first import", have.ROID)
 	}
-	m.keepDeadline(have, told)
+	if m.keepDeadline(have, told); m.has(registry.LevelOneImport) {
+		keepEstimates(o, have, told)
+	}
 	facts, untold := m.domainFacts(), omittedFacts(o)|m.partlyTaken(o, have, told)
 	if told.PriceClass != "" {
 		untold &^= FactPrices
@@ -103,10 +124,8 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 		return changed == 0
 	}
 	switch protection := checkImportMayChange(m.tx, have); {
-	case !m.isUntouched(have.ROID) && wasImportedAs(m, have.ROID, isAsTold, (*store.Version).Domain):
-		return ImportPresent, nil
 	case !m.isUntouched(have.ROID):
-		return m.stays(changed, changedHere), nil
+		return m.changedHere(changed, wasImportedAs(m, have.ROID, isAsTold, (*store.Version).Domain)), nil
 	case have.Pending != nil || IsUngranted(next):
 		return m.stays(changed, "a request for it waits for staff, here or in the file"), nil
 	case protection != nil:
@@ -186,10 +205,10 @@ func (m *importer) correctContact(o *fsmpb.ImportedObject, have, told *registry.
 		return changed == 0
 	}
 	switch {
-	case changed == 0, !m.isUntouched(have.ROID) && wasImportedAs(m, have.ROID, isAsTold, (*store.Version).Contact):
+	case changed == 0:
 		return ImportPresent
 	case !m.isUntouched(have.ROID):
-		return m.stays(changed, changedHere)
+		return m.changedHere(changed, wasImportedAs(m, have.ROID, isAsTold, (*store.Version).Contact))
 	case m.hasErasedVersion(have.ROID):
 		return m.stays(changed, "former values of it have been erased, and the file may have those")
 	}

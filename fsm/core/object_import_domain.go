@@ -40,6 +40,9 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	if err := cmp.Or(m.requireFree(tld, d), m.requireCurrency(tld, d.Sponsor)); err != nil {
 		return 0, err
 	}
+	if err := m.chargeCreate(tld, o, d); err != nil {
+		return 0, err
+	}
 	m.reportUnpriced(tld, o, d)
 	m.beginOverdue(tld, d)
 	m.linkVariants(o, d)
@@ -47,6 +50,28 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		return ImportCreated, m.writer.putImportedDomain(tld, nil, d)
 	}
 	return ImportCreated, nil
+}
+
+// chargeCreate has the registrar pay for a new name, if the import asks for that.
+func (m *importer) chargeCreate(tld *registry.TLD, o *fsmpb.ImportedObject, d *registry.Domain) error {
+	years, r := o.GetChargedYears(), m.writer
+	if years == 0 {
+		return nil
+	}
+	quote := policy.Price(m.tx, tld, policy.Sale{Operation: registry.OperationCreate, Name: d.Name, Registrar: d.Sponsor, Years: years, At: m.now})
+	if quote.List.IsPremium() && !o.GetPremium() {
+		return Refuse(registry.CodeBilling, "name", string(d.Name), "the name has a premium price: pass --premium if the registrar has agreed to it")
+	}
+	registrar, found := m.tx.Registrar(d.Sponsor)
+	if !found || r == nil {
+		return nil
+	}
+	if err := r.requireCredit(tld, registrar, quote.Amount); err != nil {
+		return err
+	}
+	row := r.charge(tld, d.Sponsor, store.LedgerCreate, d, years, quote.Amount, nil)
+	d.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(m.now, tld.Policy.AddGraceDays), ChargeRow: row}}
+	return nil
 }
 
 // deletedDomain is the outcome for a name that has been here. If an import deleted it, its files
@@ -290,7 +315,7 @@ func (r *Context) putImportedDomain(tld *registry.TLD, old, d *registry.Domain) 
 }
 
 // ImportedDelegation returns as much of a domain that is taken over as decides what the zone has of
-// it.
+// it. A dry run has nothing else to compare with the old zone.
 func ImportedDelegation(tld *registry.TLD, o *fsmpb.ImportedObject) *registry.Domain {
 	m := &importer{result: OK()}
 	d := &registry.Domain{Name: registry.DomainName(o.GetKey()), Statuses: m.statuses(o)}
@@ -299,4 +324,17 @@ func ImportedDelegation(tld *registry.TLD, o *fsmpb.ImportedObject) *registry.Do
 		m.setSecurity(tld, d, o.GetDomain())
 	}
 	return d
+}
+
+// lenientForm returns the TLD without what is asked of registrars alone. A name that works with one
+// name server goes on working.
+func lenientForm(tld *registry.TLD) *registry.TLD {
+	lenient := *tld
+	lenient.Policy.KeyDataInterface, lenient.Policy.IDNTableRequired, lenient.Policy.MinNameServers = false, false, 0
+	return &lenient
+}
+
+func hasSigner(have []registry.DelegationSigner, given *fsmpb.DelegationSigner) bool {
+	record := delegationSignerFromProto(given)
+	return slices.ContainsFunc(have, func(h registry.DelegationSigner) bool { return h.SameAs(&record) })
 }

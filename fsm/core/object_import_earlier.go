@@ -22,7 +22,7 @@ func (m *importer) earlierImports(o *fsmpb.ImportedObject, key string) []registr
 	}
 	roids := slices.DeleteFunc(m.tx.ROIDsOf(registry.ObjectKind(o.GetKind()), key), func(roid registry.ROID) bool {
 		first := m.firstVersion(roid)
-		return first == nil || !isImported(first) || first.Key != o.GetKey() || o.GetRoid() != "" && o.GetRoid() != string(roid) && !isDerivedROID(roid)
+		return first == nil || !m.wrote(first) || first.Key != o.GetKey() || o.GetRoid() != "" && o.GetRoid() != string(roid) && !isDerivedROID(roid)
 	})
 	slices.Reverse(roids)
 	return roids
@@ -52,24 +52,30 @@ func (m *importer) staysDeleted() ImportOutcome {
 	return ImportDeleted
 }
 
-// earlierContact returns the ROID of the contact that an earlier file had under the same id, or "",
-// and whether that contact is still here. The e-mail address tells it from a stranger of another
-// registry. Where that is erased, a deleted contact counts as the same, and so does one with the
-// same registrar or date.
-func (m *importer) earlierContact(o *fsmpb.ImportedObject) (_ registry.ROID, isHere bool) {
+// earlierContact returns the ROID of the contact that an earlier file had under the same id, or "", and
+// whether that contact is still here. If the rest of its key differs, it is the same one with the same
+// name and e-mail address, and another if both differ. In between, and after an erasure, nobody can tell.
+func (m *importer) earlierContact(o *fsmpb.ImportedObject) (_ registry.ROID, isHere bool, doubt error) {
+	if !m.has(registry.LevelOneImport) {
+		roid, isHere := m.earlierContactByLikeness(o)
+		return roid, isHere, nil
+	}
 	id := registry.ContactID(o.GetKey())
+	isAlike := func(c *registry.Contact) bool { return hasImportedEmail(c, o) || hasImportedName(c, o) }
 	for _, roid := range m.earlierImports(o, id.Key()) {
 		have, found := m.tx.Contact(id)
-		isHere := found && have.ROID == roid
-		isSame := func(c *registry.Contact) bool {
-			return hasImportedEmail(c, o) && !m.isOtherPerson(c, o) || c.Email == registry.ErasedEmail &&
-				(!isHere || string(c.Sponsor) == o.GetSponsor() || c.CreatedAt.UnixMilli() == o.GetCreatedAtMs())
-		}
-		if isHere && isSame(have) || (isHere || m.existedAt(o, roid)) && wasImportedAs(m, roid, isSame, (*store.Version).Contact) {
-			return roid, isHere
+		switch isHere := found && have.ROID == roid; {
+		case isHere && hasImportedEmail(have, o) && hasImportedName(have, o):
+			return roid, true, nil
+		case !m.existedAt(o, roid):
+		case m.hadKey(o, roid), m.wasSamePerson(o, roid):
+			return roid, isHere, nil
+		case m.hasErasedVersion(roid), wasImportedAs(m, roid, isAlike, (*store.Version).Contact):
+			doubt = Refuse(registry.CodeConflict, "id", "", "it may be the contact that was imported under this id with another registrar or created_at: "+
+				"if so, import it with those as they were, or with its name and e-mail address as they were; if not, give it another id")
 		}
 	}
-	return "", false
+	return "", false, doubt
 }
 
 // hasErasedVersion reports whether an erasure or a retention period has taken values out of the

@@ -63,7 +63,7 @@ func (m *importer) identify(o *fsmpb.ImportedObject, suffix string) (registry.RO
 	if first != nil && !isVersionOf(first, o) {
 		return "", nil, Refuse(registry.CodeConflict, "roid", string(roid), "the object identifier is taken")
 	}
-	if first != nil && isContested && m.likeness(o, roid) == unlike {
+	if first != nil && isContested && m.isThirdContact(o, roid) {
 		return "", nil, Refuse(registry.CodeConflict, "roid", o.GetRoid(), "two other contacts came with this id and ROID: give it a created_at")
 	}
 	if o.GetRoid() != "" {
@@ -72,38 +72,41 @@ func (m *importer) identify(o *fsmpb.ImportedObject, suffix string) (registry.RO
 	return roid, first, nil
 }
 
-// How much a contact of a file has in common with one that is or was here.
-const (
-	unlike = iota
-	// perhapsAlike is for the same registrar, and for an erased contact, which must not come back as a new one.
-	perhapsAlike
-	alike
-)
-
-// isStranger reports whether a contact without a date is another than the one that has its id and ROID
-// here. Two registries that run the same software give out the same ones.
+// isStranger reports whether a contact without a date may be another than the one that has its id and
+// ROID here. Two registries that run the same software give out the same ones.
 func (m *importer) isStranger(o *fsmpb.ImportedObject, suffix string) bool {
-	if o.GetKind() != uint32(registry.KindContact) || o.GetCreatedAtMs() != 0 || !m.has(registry.LevelImportedStrangers) {
+	if o.GetKind() != uint32(registry.KindContact) || o.GetCreatedAtMs() != 0 {
 		return false
 	}
-	own := m.likeness(o, registry.ROID(o.GetRoid()))
-	return own == unlike || own == perhapsAlike && m.likeness(o, registry.ROID(derivedID(o)+"-"+suffix)) == alike
+	if !m.has(registry.LevelOneImport) {
+		return m.isStrangerByLikeness(o, suffix)
+	}
+	return !m.hadKey(o, registry.ROID(o.GetRoid())) || m.wasSamePerson(o, registry.ROID(derivedID(o)+"-"+suffix))
 }
 
-func (m *importer) likeness(o *fsmpb.ImportedObject, roid registry.ROID) int {
-	best := unlike
+// isThirdContact reports whether a stranger is also another than the one that has its derived ROID.
+func (m *importer) isThirdContact(o *fsmpb.ImportedObject, derived registry.ROID) bool {
+	if !m.has(registry.LevelOneImport) {
+		return m.likeness(o, derived) == unlike
+	}
+	return !m.hadKey(o, derived) && !m.wasSamePerson(o, derived)
+}
+
+// wasSamePerson reports whether an import once gave a contact the file's name and e-mail address.
+func (m *importer) wasSamePerson(o *fsmpb.ImportedObject, roid registry.ROID) bool {
+	return wasImportedAs(m, roid, func(c *registry.Contact) bool { return hasImportedEmail(c, o) && hasImportedName(c, o) }, (*store.Version).Contact)
+}
+
+// hadKey reports whether a contact ever had the file's registrar, and its date of creation if it has one.
+func (m *importer) hadKey(o *fsmpb.ImportedObject, roid registry.ROID) (had bool) {
 	m.tx.History(roid, func(v *store.Version) bool {
-		if v.Deleted || v.Kind != registry.KindContact {
-			return true
+		if !v.Deleted {
+			c := v.Contact()
+			had = string(c.Sponsor) == o.GetSponsor() && (o.GetCreatedAtMs() == 0 || c.CreatedAt.UnixMilli() == o.GetCreatedAtMs())
 		}
-		if c := v.Contact(); hasImportedEmail(c, o) && !m.isOtherPerson(c, o) {
-			best = alike
-		} else if string(c.Sponsor) == o.GetSponsor() || c.Email == registry.ErasedEmail {
-			best = perhapsAlike
-		}
-		return best != alike
+		return !had
 	})
-	return best
+	return had
 }
 
 // hasImportedEmail reports whether the contact has the e-mail address of the file. Strangers share a
@@ -115,22 +118,6 @@ func hasImportedEmail(c *registry.Contact, o *fsmpb.ImportedObject) bool {
 
 func hasImportedName(c *registry.Contact, o *fsmpb.ImportedObject) bool {
 	return len(c.Postal) > 0 && slices.ContainsFunc(o.GetContact().GetPostal(), func(p *fsmpb.PostalInfo) bool { return c.Postal[0].Name == p.GetName() })
-}
-
-// isOtherPerson reports whether the contact of the file is another one even if id and e-mail address are
-// the same, as those of a reseller's customers are. That takes two differences among name, registrar and
-// date of creation. A corrected time zone is none, and the very same date outweighs both others.
-func (m *importer) isOtherPerson(c *registry.Contact, o *fsmpb.ImportedObject) bool {
-	if !m.has(registry.LevelImportedStrangers) {
-		return false
-	}
-	isDated := o.GetCreatedAtMs() != 0 && !c.CreatedAt.Equal(m.firstVersion(c.ROID).At) // otherwise it has that of its import
-	gap := c.CreatedAt.Sub(importedTime(o.GetCreatedAtMs())).Abs()
-	hasOtherName, hasOtherSponsor := !hasImportedName(c, o) && !m.hasErasedVersion(c.ROID), string(c.Sponsor) != o.GetSponsor()
-	if isDated && gap > Day {
-		return hasOtherName || hasOtherSponsor
-	}
-	return hasOtherName && hasOtherSponsor && (!isDated || gap != 0)
 }
 
 func (m *importer) firstVersion(roid registry.ROID) (first *store.Version) {
@@ -154,12 +141,9 @@ func isVersionOf(v *store.Version, o *fsmpb.ImportedObject) bool {
 }
 
 // isUntouched reports whether nothing but imports made the object what it is.
-func (m *importer) isUntouched(roid registry.ROID) bool { return isUntouched(m.tx, roid) }
-
-func isUntouched(tx *store.ReadTx, roid registry.ROID) bool {
-	untouched := false
-	tx.History(roid, func(v *store.Version) bool {
-		untouched = isImported(v)
+func (m *importer) isUntouched(roid registry.ROID) (untouched bool) {
+	m.tx.History(roid, func(v *store.Version) bool {
+		untouched = m.wrote(v)
 		return untouched
 	})
 	return untouched

@@ -17,7 +17,11 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		return 0, err
 	}
 	if first == nil {
-		if earlier, isHere := m.earlierContact(o); earlier != "" {
+		earlier, isHere, err := m.earlierContact(o)
+		if err != nil {
+			return 0, err
+		}
+		if earlier != "" {
 			roid, first, m.result.Errors = earlier, m.firstVersion(earlier), m.result.GetErrors()[:remarks]
 			if !isHere {
 				m.scrubAgain(roid)
@@ -94,6 +98,8 @@ func (m *importer) host(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		return m.deleted(), nil
 	case found && m.isCorrectionOf(have, host):
 		return m.correctHost(o, have, host), nil
+	case found && m.wasReaddressedHere(have, host):
+		return m.changedHere(FactAddresses, true), nil
 	case first != nil && slices.Equal(first.Host().Addresses, host.Addresses):
 		return ImportPresent, nil
 	case found:
@@ -109,6 +115,32 @@ func (m *importer) host(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	m.yieldToDomain(host)
 	m.putHost(nil, host)
 	return ImportCreated, nil
+}
+
+// wasReaddressedHere reports whether an imported host has other addresses than the source gives, and
+// had some from an import before it was changed here.
+func (m *importer) wasReaddressedHere(have, told *registry.Host) bool {
+	return m.has(registry.LevelOneImport) && len(told.Addresses) > 0 && !slices.Equal(have.Addresses, told.Addresses) && !m.isUntouched(have.ROID) &&
+		wasImportedAs(m, have.ROID, func(h *registry.Host) bool { return len(h.Addresses) > 0 }, (*store.Version).Host)
+}
+
+// reportMissingGlue reports, in a check, a host inside a TLD that names use, that the source does not
+// have, and that has no addresses here.
+func (m *importer) reportMissingGlue(o *fsmpb.ImportedObject) {
+	isOnlyNamed := ImportFacts(o.GetUntold()) == AllFacts && len(o.GetHost().GetAddresses()) == 0
+	if m.writer != nil || o.GetKind() != uint32(registry.KindHost) || !isOnlyNamed && !o.GetIsRemoved() {
+		return
+	}
+	name := registry.DomainName(o.GetKey())
+	tld, isInside := m.tx.TLDOf(name)
+	if !isInside || tld.Policy.HostAttributes || slices.ContainsFunc(tld.Policy.ApexServers, func(s registry.ApexServer) bool { return s.Name == name }) {
+		return
+	}
+	have, found := m.tx.Host(name)
+	if found && len(have.Addresses) > 0 || o.GetIsRemoved() && (!found || !mayHaveLiveUser(m.tx, hostLink(have))) {
+		return
+	}
+	m.lose(LossAddresses, "it has no addresses here, so the zone has no glue for it: import them with the domains of .%s", tld.Name)
 }
 
 // identifier is importer.identify, or a function like it.
@@ -214,16 +246,19 @@ func (m *importer) linkContacts(tld *registry.TLD, d *registry.Domain, c *fsmpb.
 		if id != "" && m.mirror != nil {
 			return m.mirror.contactOf(d.Name, id)
 		}
-		if id == "" || id == string(d.Registrant) || m.writer == nil {
+		if id == "" || id == string(d.Registrant) || m.assumesLinks() {
 			return registry.ContactID(id)
 		}
 		if contact, found := m.tx.Contact(registry.ContactID(id)); found {
 			if contact.Sponsor == d.Sponsor {
 				return contact.ID
 			}
-			if first := m.firstVersion(contact.ROID); first != nil && isImported(first) {
+			if first := m.firstVersion(contact.ROID); first != nil && m.wrote(first) {
 				return contact.ID
 			}
+		}
+		if m.mayHaveLeftLinks(d.Name) {
+			return registry.ContactID(id)
 		}
 		m.lose(LossContacts, "without its contact %s, which is not here", id)
 		return ""
@@ -245,6 +280,16 @@ func (m *importer) linkContacts(tld *registry.TLD, d *registry.Domain, c *fsmpb.
 	}
 }
 
+// mayHaveLeftLinks reports, in a read-back, whether a live name has been changed or deleted here. Its
+// former hosts and contacts may be gone since, which is no loss of the import.
+func (m *importer) mayHaveLeftLinks(name registry.DomainName) bool {
+	if !m.isReadBack || m.mirror != nil {
+		return false
+	}
+	have, found := m.tx.Domain(name)
+	return !found || !m.isUntouched(have.ROID)
+}
+
 // linkServers gives a domain its name servers, in the form that the TLD has.
 func (m *importer) linkServers(tld *registry.TLD, d *registry.Domain, c *fsmpb.DomainCreate) {
 	for _, input := range c.GetNameServers() {
@@ -258,7 +303,7 @@ func (m *importer) linkServers(tld *registry.TLD, d *registry.Domain, c *fsmpb.D
 				}
 			}
 			d.HostAttributes = append(d.HostAttributes, attribute)
-		case m.assumesLinks() || m.tx.HasHost(name):
+		case m.assumesLinks() || m.tx.HasHost(name) || m.mayHaveLeftLinks(d.Name):
 			d.NameServers = append(d.NameServers, name)
 		default:
 			m.lose(LossNameServers, "without its name server %s, which is not here", name)

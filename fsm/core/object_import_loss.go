@@ -4,6 +4,10 @@ package core
 // field of a finding in the result of an import, and operators accept losses by these names.
 type ImportLoss string
 
+// RemarkChangedHere is the field of the remark that an object differs from the source because it has been
+// changed here. That is no loss.
+const RemarkChangedHere = "changed_here"
+
 // The losses that the registry finds.
 const (
 	LossAddresses   ImportLoss = "addresses"

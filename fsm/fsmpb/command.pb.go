@@ -23880,7 +23880,9 @@ type ImportRun struct {
 	Deposit string `protobuf:"bytes,6,opt,name=deposit,proto3" json:"deposit,omitempty"`
 	Misfits uint64 `protobuf:"varint,7,opt,name=misfits,proto3" json:"misfits,omitempty"`
 	// At the end: how often the last deposit had been made again.
-	Resend        uint32 `protobuf:"varint,8,opt,name=resend,proto3" json:"resend,omitempty"`
+	Resend uint32 `protobuf:"varint,8,opt,name=resend,proto3" json:"resend,omitempty"`
+	// At the end: how many of the misfits the next import need not answer for.
+	Transient     uint64 `protobuf:"varint,1700,opt,name=transient,proto3" json:"transient,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -23967,6 +23969,13 @@ func (x *ImportRun) GetMisfits() uint64 {
 func (x *ImportRun) GetResend() uint32 {
 	if x != nil {
 		return x.Resend
+	}
+	return 0
+}
+
+func (x *ImportRun) GetTransient() uint64 {
+	if x != nil {
+		return x.Transient
 	}
 	return 0
 }
@@ -24085,6 +24094,8 @@ type ImportedObject struct {
 	AgreedPrices *ImportedPrices `protobuf:"bytes,521,opt,name=agreed_prices,json=agreedPrices,proto3" json:"agreed_prices,omitempty"`
 	// If the name is on the list of premium names, it gets that class.
 	Premium bool `protobuf:"varint,522,opt,name=premium,proto3" json:"premium,omitempty"`
+	// If the domain is new here, its registrar pays for a create of so many years.
+	ChargedYears uint32 `protobuf:"varint,1700,opt,name=charged_years,json=chargedYears,proto3" json:"charged_years,omitempty"`
 	// A set of core.ImportFacts about which the source says nothing. A correction leaves them alone.
 	Untold uint32 `protobuf:"varint,523,opt,name=untold,proto3" json:"untold,omitempty"`
 	// A set of core.ImportColumns: the same for parts of the other facts.
@@ -24324,6 +24335,13 @@ func (x *ImportedObject) GetPremium() bool {
 		return x.Premium
 	}
 	return false
+}
+
+func (x *ImportedObject) GetChargedYears() uint32 {
+	if x != nil {
+		return x.ChargedYears
+	}
+	return 0
 }
 
 func (x *ImportedObject) GetUntold() uint32 {
@@ -24597,7 +24615,7 @@ type ImportedPeriod struct {
 	// A registry.RGPStatus.
 	Status   string `protobuf:"bytes,1,opt,name=status,proto3" json:"status,omitempty"`
 	EndsAtMs int64  `protobuf:"varint,2,opt,name=ends_at_ms,json=endsAtMs,proto3" json:"ends_at_ms,omitempty"`
-	// For following TLDs: the source does not give the end, which was worked out from the policy.
+	// The source does not give the end, which was worked out from the policy.
 	IsEstimated   bool `protobuf:"varint,1200,opt,name=is_estimated,json=isEstimated,proto3" json:"is_estimated,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -27221,7 +27239,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x03run\x18\x02 \x01(\x04R\x03run\x12\x18\n" +
 	"\bas_of_ms\x18\x03 \x01(\x03R\x06asOfMs\" \n" +
 	"\fImportFollow\x12\x10\n" +
-	"\x03tld\x18\x01 \x01(\tR\x03tld\"\xc7\x01\n" +
+	"\x03tld\x18\x01 \x01(\tR\x03tld\"\xe6\x01\n" +
 	"\tImportRun\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x10\n" +
 	"\x03run\x18\x02 \x01(\x04R\x03run\x12\x18\n" +
@@ -27230,12 +27248,13 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04ends\x18\x05 \x01(\bR\x04ends\x12\x18\n" +
 	"\adeposit\x18\x06 \x01(\tR\adeposit\x12\x18\n" +
 	"\amisfits\x18\a \x01(\x04R\amisfits\x12\x16\n" +
-	"\x06resend\x18\b \x01(\rR\x06resend\"f\n" +
+	"\x06resend\x18\b \x01(\rR\x06resend\x12\x1d\n" +
+	"\ttransient\x18\xa4\r \x01(\x04R\ttransient\"f\n" +
 	"\fImportFinish\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x10\n" +
 	"\x03run\x18\x02 \x01(\x04R\x03run\x12\x18\n" +
 	"\bas_of_ms\x18\x03 \x01(\x03R\x06asOfMs\x12\x18\n" +
-	"\amisfits\x18\x04 \x01(\x04R\amisfits\"\xfd\v\n" +
+	"\amisfits\x18\x04 \x01(\x04R\amisfits\"\xa3\f\n" +
 	"\x0eImportedObject\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\rR\x04kind\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x12\n" +
@@ -27268,7 +27287,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\vprice_class\x18\x88\x04 \x01(\tR\n" +
 	"priceClass\x12E\n" +
 	"\ragreed_prices\x18\x89\x04 \x01(\v2\x1f.cadastre.fsm.v1.ImportedPricesR\fagreedPrices\x12\x19\n" +
-	"\apremium\x18\x8a\x04 \x01(\bR\apremium\x12\x17\n" +
+	"\apremium\x18\x8a\x04 \x01(\bR\apremium\x12$\n" +
+	"\rcharged_years\x18\xa4\r \x01(\rR\fchargedYears\x12\x17\n" +
 	"\x06untold\x18\x8b\x04 \x01(\rR\x06untold\x12&\n" +
 	"\x0euntold_columns\x18\xb4\v \x01(\rR\runtoldColumns\x12%\n" +
 	"\x0estand_in_email\x18\xb5\v \x01(\tR\fstandInEmail\x127\n" +

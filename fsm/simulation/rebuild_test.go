@@ -40,15 +40,26 @@ func (s *successor) apply(actor *fsmpb.Actor, body proto.Message, verb string) *
 }
 
 // Import implements migration.Registry.
-func (s *successor) Import(_ context.Context, commands []*fsmpb.ObjectImport, check bool) (results []*fsmpb.Result, _ error) {
+func (s *successor) Import(_ context.Context, commands []*fsmpb.ObjectImport, mode migration.Mode) (results []*fsmpb.Result, _ error) {
 	for _, c := range commands {
-		if check {
+		switch mode {
+		case migration.Check:
 			s.view(func(tx *store.ReadTx) { results = append(results, fsm.Rules().CheckImport(tx, c)) })
-		} else {
+		case migration.ReadBack:
+			s.view(func(tx *store.ReadTx) { results = append(results, fsm.Rules().ReadBackImport(tx, c)) })
+		default:
 			results = append(results, s.apply(operator(root), c, "object_import"))
 		}
 	}
 	return results, nil
+}
+
+// AwaitZone implements migration.Registry. The successor publishes nothing.
+func (*successor) AwaitZone(context.Context, registry.DomainName) (string, error) { return "", nil }
+
+// EachPublished implements migration.Registry.
+func (*successor) EachPublished(context.Context, registry.DomainName, func(*zone.Record)) error {
+	return nil
 }
 
 // Reserve implements migration.Registry.
@@ -95,7 +106,7 @@ func (s *successor) takeDeposit(old *store.ReadTx, tld *registry.TLD, dir string
 	}
 	var report strings.Builder
 	options := &migration.Options{
-		Registry: s, Follower: s, Now: s.now, Dir: dir, Report: &report, TLDs: map[registry.DomainName]*registry.TLD{}, Registrars: map[registry.RegistrarID]*registry.Registrar{},
+		Registry: s, Follower: s, Level: registry.MaxFeatureLevel, Now: s.now, Dir: dir, Report: &report, TLDs: map[registry.DomainName]*registry.TLD{}, Registrars: map[registry.RegistrarID]*registry.Registrar{},
 	}
 	s.view(func(tx *store.ReadTx) {
 		for _, tld := range tx.TLDs() {

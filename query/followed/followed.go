@@ -36,7 +36,8 @@ const (
 	WithAddresses List = "with-addresses"
 	// HostName has the name of the host with Request.ROID, if there is one.
 	HostName List = "host-name"
-	// Delegations and Glue have the records that domains and hosts give, as lines of a zone file.
+	// Delegations and Glue have the records that domains and hosts give, as lines of a zone file. Only the
+	// command line of 0.4.0 asks for them.
 	Delegations List = "delegations"
 	Glue        List = "glue"
 )

@@ -69,19 +69,21 @@ func TestStoryImportLosesNoName(t *testing.T) {
 		t.Errorf("the dry run must report and import nothing; exit status %d: %s%s", dry.Code, dry.Stdout, dry.Stderr)
 	}
 	s, report := load(cli.ExitError)
-	if s.Delegations != 6 || s.Refused != 0 || s.NotImported != 0 {
+	if s.Delegations != 6 || s.Refused != 0 || s.Incomplete != 2 || s.NotImported != 0 {
 		t.Errorf("%+v", s)
 	}
 	for _, want := range []string{
-		"half.example\twithout its name server ns1.half.example", "dark.example\twithout its name server ns1.dark.example", "weak.example\tnone of its DS records",
-		"two.example\twithout a DS record", "ours.example\twithout its name server a.nic.example",
-		"held.example\tthe file has only its hosts, which others use: unless it is refused, it is registered without name servers",
+		"host ns1.half.example\tit has no addresses here", "host ns1.dark.example\tit has no addresses here", "weak.example\ttaken over although",
+		"held.example\tthe file does not delegate it",
 	} {
 		if !strings.Contains(report, want) {
 			t.Errorf("the report does not say %q:\n%s", want, report)
 		}
 	}
-	for name, want := range map[string]string{"half": "ns.hoster.test", "dark": "", "two": "ns.hoster.test", "weak": "ns.hoster.test", "held": "", "guest": "ns1.held.example", "ours": "ns.hoster.test"} {
+	for name, want := range map[string]string{
+		"half": "ns.hoster.test ns1.half.example", "dark": "ns1.dark.example", "two": "ns.hoster.test", "weak": "ns.hoster.test", "held": "", "guest": "ns1.held.example",
+		"ours": "a.nic.example ns.hoster.test",
+	} {
 		if got := servers(name + ".example"); got != want {
 			t.Errorf("%s has the name servers %q, want %q", name, got, want)
 		}
@@ -93,9 +95,7 @@ func TestStoryImportLosesNoName(t *testing.T) {
 	if s, report := load(0); s.Refused+s.Incomplete != 0 {
 		t.Errorf("%+v\n%s", s, report)
 	}
-	for name, want := range map[string]string{"half": "ns.hoster.test ns1.half.example", "dark": "ns1.dark.example"} {
-		if got := servers(name + ".example"); got != want {
-			t.Errorf("corrected, %s has the name servers %q, want %q", name, got, want)
-		}
+	if got := servers("ours.example"); got != "ns.hoster.test" {
+		t.Errorf("corrected, ours.example has the name servers %q", got)
 	}
 }

@@ -3,11 +3,13 @@ package e2e
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -101,8 +103,8 @@ func TestStoryImportZoneSkipsAnOversizedDomain(t *testing.T) {
 	}
 	report, err := os.ReadFile(file + ".skipped")
 	noError(t, err)
-	if text := string(report); !strings.HasPrefix(text, "line 6\thuge.example\t") || !strings.Contains(text, "at most") || !strings.Contains(text, "6000") {
-		t.Errorf("the report lacks the line, the name or the rule: %s", text)
+	if text := string(report); !regexp.MustCompile(`refused\t.*huge.zone:6\tdomain huge.example\t.*(at most.*6000|6000.*at most)`).MatchString(text) {
+		t.Errorf("the report lacks the line, the name or the rule: %.2000s", text)
 	}
 	if names := c.MustCLI("domain", "list"); !strings.Contains(names, "before.example") || !strings.Contains(names, "later.example") || strings.Contains(names, "huge") {
 		t.Errorf("the domains:\n%s", names)
@@ -137,8 +139,10 @@ func TestStoryImportZone(t *testing.T) {
 			t.Fatalf("the import ended by itself: %v\n%s", err, &said)
 		default:
 		}
-		_, err := os.Stat(file + ".import")
-		return err
+		if r := c.CLI("history", "ns1.hoster-0.net"); r.Code != 0 {
+			return errors.New(r.Stderr)
+		}
+		return nil
 	})
 	_ = cut.Process.Kill()
 	_ = <-ended // it was killed
@@ -153,21 +157,18 @@ func TestStoryImportZone(t *testing.T) {
 	if s.Refused != 0 || s.Delegations != delegations || s.NotImported+s.Incomplete != 0 {
 		t.Errorf("%+v", s)
 	}
-	if report, err := os.ReadFile(file + ".skipped"); err != nil || len(report) > 0 {
-		t.Errorf("report %q, %v", report, err)
+	if report, err := os.ReadFile(file + ".skipped"); err != nil || strings.Contains(string(report), "import-") {
+		t.Errorf("report %.2000q, %v", report, err)
 	}
-	// Once more, without the memory of it: nothing changes.
-	if err := os.Remove(file + ".import"); err != nil {
-		t.Fatal(err)
-	}
-	if err := json.Unmarshal([]byte(c.MustCLIWithin(patience, "import", "zone", file, "--registrar", "registrar-a", "--registrant", "imp-1", "--json")), &s); err != nil {
+	// Once more, for another registrar: the names are here, so nothing changes.
+	if err := json.Unmarshal([]byte(c.MustCLIWithin(patience, "import", "zone", file, "--registrar", "registrar-b", "--state", "unused", "--json")), &s); err != nil {
 		t.Fatal(err)
 	}
 	if s.Created != 0 || s.Refused != 0 {
 		t.Errorf("the second time: %+v", s)
 	}
-	if r := c.CLI("import", "zone", file, "--registrar", "registrar-b"); r.Code == 0 || !strings.Contains(r.Stderr, "for another registrar") {
-		t.Errorf("for another registrar: %d %s", r.Code, r.Stderr)
+	if counts := c.MustCLI("domain", "count"); strings.Contains(counts, "registrar-b") {
+		t.Errorf("names went to the other registrar:\n%s", counts)
 	}
 	want := importable(t, file)
 	exported := filepath.Join(t.TempDir(), "exported.zone")
@@ -198,7 +199,7 @@ func TestStoryImportZone(t *testing.T) {
 	if digest, err := os.ReadFile(exported + ".zonemd"); err != nil || !strings.HasPrefix(string(digest), "example.\t") || !strings.Contains(string(digest), " 1 1 ") {
 		t.Errorf("the digest of the zone: %q, %v", digest, err)
 	}
-	if out := c.MustCLI("history", "import-000001.example"); !strings.Contains(out, "domain_import by operator") || !strings.Contains(out, "because: import") {
+	if out := c.MustCLI("history", "import-000001.example"); !strings.Contains(out, "object_import by operator") || !strings.Contains(out, "because: import") {
 		t.Errorf("history:\n%s", out)
 	}
 }

@@ -161,7 +161,7 @@ func rollingUpgrade(t *testing.T, before string) {
 	names := append(load.settle(t), answers.names()...)
 	for _, id := range []string{"n1", "n2", "n3"} {
 		o.requireDomains(id, names)
-		o.requireSigning(id, keys)
+		o.requireSigning(before, id, keys)
 	}
 	o.waitVoters("n1", 3)
 	if found := o.features("n2"); found.Level != registry.MaxFeatureLevel || len(found.Obstacles) > 0 || len(found.Members) != 3 {
@@ -189,7 +189,7 @@ func (o *offlineCluster) apexRecords(id string, rrtype uint16) (records []dns.RR
 }
 
 // requireSigning has the node lead and publish a new serial, whose signature must be by one of the keys.
-func (o *offlineCluster) requireSigning(id string, keys []dns.RR) {
+func (o *offlineCluster) requireSigning(oldProgram, id string, keys []dns.RR) {
 	o.t.Helper()
 	o.leadOn(id)
 	before := o.apexRecords(id, dns.TypeSOA)[0].(*dns.SOA).Serial
@@ -197,7 +197,10 @@ func (o *offlineCluster) requireSigning(id string, keys []dns.RR) {
 signed-by-%[1]s.example. 3600 IN NS ns1.signing.test.
 signed-by-%[1]s.example. 3600 IN NS ns2.signing.test.
 `, id))
-	o.operate(id, "import", "zone", file, "--registrar", "registrar-a")
+	connection := []string{"--addr", o.node(id).Admin, "--ca", o.info.CA, "--cert", o.info.Operator.Cert, "--key", o.info.Operator.Key}
+	if r := devtest.Run(o.t, oldProgram, append([]string{"import", "zone", file, "--registrar", "registrar-a"}, connection...)...); r.Code != cli.ExitOK {
+		o.t.Fatalf("the old command line cannot import through %s: %s%s", id, r.Stdout, r.Stderr)
+	}
 	var soa []dns.RR
 	o.c.Eventually(60*time.Second, id+" publishes a new serial", func() error {
 		if soa = o.apexRecords(id, dns.TypeSOA); soa[0].(*dns.SOA).Serial == before {

@@ -27,8 +27,11 @@ The headings are the names of facts in "cadastre show --json"; * marks those tha
   registrars  id* name iana_id email url currency street city state_province postal_code country_code
               phone fax abuse_email abuse_phone whois_server rdap_base_url created_at updated_at
 
+One sheet is enough: the table of domains can describe their holders in columns such as registrant_name,
+registrant_email and registrant_city, and --zone takes the name servers, glue and DS records from a zone file.
+
 Several values stand in one cell with ";" between them, or in several columns. The map (TOML) gives
-the other registry's words:
+the other registry's words. Without one, a map is proposed for headings that are not known:
 
   created_at = 'Reg. Date'       # in every file that has this column
   date_format = 'DD.MM.YYYY'     # needed where day and month could be confused
@@ -53,15 +56,19 @@ the other registry's words:
 func newImportCSVCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	o, source := &objectImport{}, &migration.Tables{}
 	cmd := &cobra.Command{
-		Use:     "csv",
-		Short:   "Import a registry from CSV files",
-		Long:    importCSVHelp + objectImportHelp,
-		Example: "  cadastre import csv --domains domains.csv --contacts contacts.csv --hosts hosts.csv --registrars registrars.csv --map map.toml --dry-run",
-		Args:    cobra.NoArgs,
+		Use:   "csv",
+		Short: "Import a registry from CSV files",
+		Long:  importCSVHelp + objectImportHelp,
+		Example: "  cadastre import csv --domains names.csv --zone xx.zone --registrar house\n" +
+			"  cadastre import csv --domains domains.csv --contacts contacts.csv --hosts hosts.csv --registrars registrars.csv --map map.toml --dry-run",
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			first := cmp.Or(source.Domains, source.Contacts, source.Hosts, source.Registrars)
 			if first == "" {
 				return &cli.UsageError{Reason: "--domains FILE is required, or one of --contacts, --hosts and --registrars"}
+			}
+			if source.Zone != "" && source.Domains == "" {
+				return &cli.UsageError{Reason: "--zone needs --domains; a zone file alone is for: cadastre import zone"}
 			}
 			source.Encoding = a.Encoding
 			return o.run(cmd.Context(), a, flags, source, first)
@@ -73,6 +80,8 @@ func newImportCSVCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	f.StringVar(&source.Contacts, "contacts", "", "the table of contacts, with all that the domains name")
 	f.StringVar(&source.Hosts, "hosts", "", "the table of hosts")
 	f.StringVar(&source.Registrars, "registrars", "", "the table of registrars, or their ids under the headings old,new")
+	f.StringVar(&source.Zone, "zone", "", "a zone file that has the name servers, glue and DS records of the domains")
+	f.StringVar(&source.Registrar, "registrar", "", "the registrar of all rows that have no sponsor")
 	f.StringVar(&source.Map, "map", "", "TOML file that maps the tables' headings and values to Cadastre's")
 	f.TimeVar(&source.AsOf, "as-of", time.Time{}, []string{time.RFC3339}, "when the tables were exported, such as 2027-03-01T02:00:00Z (default: now)")
 	a.AddEncodingFlag(f)

@@ -35,7 +35,7 @@ func newImportFollowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "follow",
 		Short: "Make an empty TLD follow another registry",
-		Long: `Makes an empty TLD a copy of one that another registry still runs. Each import of deposits or tables
+		Long: `Makes an empty TLD a copy of one that another registry still runs. Each import
 then makes it equal to its source, deletions included, and reports where the policy here would have
 decided otherwise. Registrars can log in and read, and their changes are refused. Nothing is renewed,
 purged, charged, mailed, probed or deposited until "cadastre import finish".`,
@@ -154,7 +154,7 @@ func followingOfProto(f *clusterpb.Following) *registry.Following {
 	}
 	return &registry.Following{
 		Since: at(f.GetSinceMs()), Run: f.GetRun(), RunAsOf: at(f.GetRunAsOfMs()), AsOf: at(f.GetAsOfMs()), Deposit: f.GetDeposit(), Misfits: f.GetMisfits(),
-		Resend: f.GetResend(),
+		Resend: f.GetResend(), Transient: f.GetTransient(),
 	}
 }
 

@@ -19,23 +19,26 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
-	"cadastre/zone"
 )
 
 // objectImportHelp is the help text that the imports of deposits and tables share.
-const objectImportHelp = `The TLD must be here, with its policy. ROIDs, dates, statuses, grace periods, transfers, contacts
-and DS records are kept. What the rules would refuse of a new object, such as a reserved name, is
-taken over and listed. Nothing is charged and no message is sent. Registrars that are not here are
-made, disabled. No name is purged by being imported: what is overdue begins at the import, and is
-listed with all that will be charged. Nothing is deleted, unless the TLD follows the other registry:
-it then becomes equal to the files (see "cadastre import follow").
+const objectImportHelp = `ROIDs, dates, statuses, grace periods, transfers, contacts and DS records are kept. Nothing is charged.
+Registrars that are not here are made, disabled. No name is purged by being imported: what is overdue
+begins at the import, and is listed with all that will be charged.
 
-All files are read before anything changes; sorting takes about their size in the directory of the
-report. Started again, an import continues where it stopped. Objects that only imports have touched
-take the values of a corrected file. The exit status is 1 if something does not fit; the report names
-it with file and line, and a loss with a name in brackets, by which --accept takes it.`
+` + importHelp
 
-// objectImport is an import of deposits or tables, and the cluster as its migration.Registry.
+// importHelp is true of every import.
+const importHelp = `The TLD must be here, with its policy. What the rules would refuse of a new object, such as a reserved
+name, is taken over and listed. No message is sent. Nothing is deleted, unless the TLD follows the other
+registry: it then becomes equal to the files (see "cadastre import follow").
+
+All files are read before anything changes; sorting takes about twice their size in the directory of the
+report. Started again, an import continues where it stopped. Objects that only imports have touched take
+the values of a corrected file. At the end the objects and the zone are read back. The exit status is 1
+if they differ from the files; the report has file and line, and the name by which --accept takes a loss.`
+
+// objectImport is an import, and the cluster as its migration.Registry.
 type objectImport struct {
 	client               *cli.Client
 	app                  *cli.App
@@ -43,6 +46,8 @@ type objectImport struct {
 	afterFinish          bool
 	accept               []string
 	zone, reason, report string
+	// print, if set, replaces the usual summary.
+	print func(*migration.Summary) error
 }
 
 func (o *objectImport) register(cmd *cobra.Command) {
@@ -57,27 +62,11 @@ func (o *objectImport) register(cmd *cobra.Command) {
 	f.StringVar(&o.report, "report", "", "where all findings are listed (default: FILE.skipped)")
 }
 
-// Import implements migration.Registry.
-func (o *objectImport) Import(ctx context.Context, commands []*fsmpb.ObjectImport, check bool) ([]*fsmpb.Result, error) {
-	request := &clusterpb.ZoneImportRequest{Reason: o.reason, Check: check}
-	for _, c := range commands {
-		request.Commands = append(request.Commands, &fsmpb.Command{Body: &fsmpb.Command_ObjectImport{ObjectImport: c}})
-	}
-	response, err := callImport(ctx, o.client, request)
-	return response.GetResults(), err
-}
-
-// Reserve implements migration.Registry.
-func (o *objectImport) Reserve(ctx context.Context, tld registry.DomainName, labels []string, class registry.ReservedClass) error {
-	_, err := o.client.Commit(ctx, &fsmpb.Command{Reason: o.reason, Body: &fsmpb.Command_ReservedLoad{ReservedLoad: &fsmpb.ReservedLoad{Tld: string(tld), Labels: labels, Class: uint32(class)}}})
-	return err
-}
-
 // options asks the cluster what it has.
 func (o *objectImport) options(ctx context.Context) (*migration.Options, error) {
 	ctx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
 	defer cancel()
-	if _, err := o.Import(ctx, nil, true); err != nil { // who may not import learns it before hours of reading
+	if _, err := o.Import(ctx, nil, migration.Check); err != nil { // who may not import learns it before hours of reading
 		return nil, err
 	}
 	clock, clockErr := o.client.ClockGet(ctx, &clusterpb.ClockGetRequest{})
@@ -88,11 +77,10 @@ func (o *objectImport) options(ctx context.Context) (*migration.Options, error) 
 	}
 	options := &migration.Options{
 		Registry: o, Follower: o, Now: time.UnixMilli(clock.GetTimeMs()).UTC(), DryRun: o.dryRun, Zone: o.zone, Dir: filepath.Dir(o.report),
-		Accept: o.accept, Premium: o.premium, AfterFinish: o.afterFinish, IsBelowLevel6: tlds.GetFeatureLevel() < registry.LevelImportCorrection,
-		LacksVariantSets: tlds.GetFeatureLevel() < registry.LevelVariantSets, LacksColumns: tlds.GetFeatureLevel() < registry.LevelImportColumns,
+		Accept: o.accept, Premium: o.premium, AfterFinish: o.afterFinish, Level: tlds.GetFeatureLevel(),
 		TLDs: map[registry.DomainName]*registry.TLD{}, Registrars: map[registry.RegistrarID]*registry.Registrar{},
 	}
-	if o.premium && options.IsBelowLevel6 {
+	if o.premium && options.Level < registry.LevelImportCorrection {
 		return nil, errors.New("--premium needs feature level 6: see cadastre cluster raise-level")
 	}
 	for _, listed := range tlds.GetTlds() {
@@ -147,16 +135,26 @@ func (o *objectImport) run(ctx context.Context, a *cli.App, flags *cli.ConnFlags
 	if err := errors.Join(err, report.Flush(), f.Close()); err != nil {
 		return err
 	}
-	if summary.Zone != nil && !o.dryRun {
-		_, err = raiseSerial(ctx, o.client, &zone.Contents{TLD: summary.Zone.TLD, Serial: summary.Zone.Serial}, o.reason)
+	if z := summary.Zone; z != nil && z.Serial != 0 && !o.dryRun { // secondaries that hold that serial would not copy an older one
+		raise := &fsmpb.ZoneSerialRaise{Tld: string(z.TLD), Beyond: z.Serial}
+		if _, err = o.client.Commit(ctx, &fsmpb.Command{Reason: o.reason, Body: &fsmpb.Command_ZoneSerialRaise{ZoneSerialRaise: raise}}); err != nil {
+			err = fmt.Errorf("raise the serial of %s above %d: %w", z.TLD, z.Serial, err)
+		}
+	}
+	if err := errors.Join(err, o.printSummary(summary)); err != nil || summary.Misfits == 0 {
+		return err
+	}
+	a.Printf("Not everything fits: see %s.\n", o.report) // the summary ends as it does when all is well
+	return &cli.ExitStatusError{Status: cli.ExitError}
+}
+
+func (o *objectImport) printSummary(summary *migration.Summary) error {
+	if o.print != nil {
+		return o.print(summary)
 	}
 	document := struct {
 		*migration.Summary
 		Report string `json:"report"`
 	}{summary, o.report}
-	if err := errors.Join(err, a.PrintResult(document, summary.Text(o.report))); err != nil || summary.Misfits == 0 {
-		return err
-	}
-	a.Printf("Not everything fits: see %s.\n", o.report) // the summary ends as it does when all is well
-	return &cli.ExitStatusError{Status: cli.ExitError}
+	return o.app.PrintResult(document, summary.Text(o.report))
 }

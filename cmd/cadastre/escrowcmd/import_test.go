@@ -11,6 +11,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/escrow/migration"
 	"cadastre/registry"
 )
 
@@ -31,7 +32,7 @@ func (n *failsOnce) ZoneImport(context.Context, *clusterpb.ZoneImportRequest, ..
 // Both errors have the same code of gRPC, and only the overload passes.
 func TestImportRepeatsNoCallThatIsTooLarge(t *testing.T) {
 	node := &failsOnce{err: status.Error(codes.ResourceExhausted, "grpc: received message larger than max")}
-	_, err := callImport(t.Context(), &cli.Client{AdminClient: node}, &clusterpb.ZoneImportRequest{})
+	_, err := (&objectImport{client: &cli.Client{AdminClient: node}}).Import(t.Context(), nil, migration.Write)
 	if err == nil || node.calls != 1 || strings.Contains(err.Error(), "again") {
 		t.Errorf("a message that is too large: %d calls, %v", node.calls, err)
 	}
@@ -40,22 +41,7 @@ func TestImportRepeatsNoCallThatIsTooLarge(t *testing.T) {
 		t.Fatal(err)
 	}
 	node = &failsOnce{err: overloaded.Err()}
-	if _, err := callImport(t.Context(), &cli.Client{AdminClient: node}, &clusterpb.ZoneImportRequest{}); err != nil || node.calls != 2 {
+	if _, err := (&objectImport{client: &cli.Client{AdminClient: node}}).Import(t.Context(), nil, migration.Write); err != nil || node.calls != 2 {
 		t.Errorf("an overloaded node: %d calls, %v", node.calls, err)
-	}
-}
-
-func TestImportResumesOnlyTheSameUnfinishedRun(t *testing.T) {
-	target := func(roid registry.ROID, charged bool) string {
-		return importTarget(&registry.TLD{ROID: roid}, &importOptions{charged: charged}, 4)
-	}
-	for _, c := range []struct {
-		target     string
-		done, want int
-	}{{target("A-X", false), 2, 2}, {target("A-X", false), 4, 0}, {target("B-X", false), 2, 0}, {target("A-X", true), 2, 0}} {
-		saved := &importState{Target: target("A-X", false), Done: c.done, Created: c.done}
-		if got := saved.resumed(c.target, 4); got.Done != c.want || got.Created != c.want {
-			t.Errorf("%+v: resumed as %+v", c, got)
-		}
 	}
 }

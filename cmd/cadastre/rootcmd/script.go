@@ -107,15 +107,15 @@ func admitToScript(cmd *cobra.Command) error {
 	return nil
 }
 
-// setScriptFlags answers questions and gives a reason, unless the script does. An import keeps its
-// progress in temp, so that the real one does not take it for its own.
+// setScriptFlags answers questions and gives a reason, unless the script does. An import writes its
+// report to temp.
 func setScriptFlags(cmd *cobra.Command, temp string) (err error) {
 	values := map[string]string{"yes": "true", "reason": "a rehearsal"}
 	if cmd.Parent().Name() == "import" {
 		if cmd.Flags().Changed("state") || cmd.Flags().Changed("report") {
 			return errors.New("a rehearsed import writes no files: leave out --state and --report")
 		}
-		values["state"], values["report"] = filepath.Join(temp, "state"), filepath.Join(temp, "report")
+		values["report"] = filepath.Join(temp, "report")
 	}
 	for name, value := range values {
 		if flag := cmd.Flag(name); flag != nil && !flag.Changed {

@@ -26,14 +26,6 @@ func importedForm(tld *registry.TLD, c *fsmpb.DomainImport, create *fsmpb.Domain
 	return lenient
 }
 
-// lenientForm returns the TLD without what is asked of registrars alone. A name that works with one
-// name server goes on working.
-func lenientForm(tld *registry.TLD) *registry.TLD {
-	lenient := *tld
-	lenient.Policy.KeyDataInterface, lenient.Policy.IDNTableRequired, lenient.Policy.MinNameServers = false, false, 0
-	return &lenient
-}
-
 // completeImport adds to a domain what it lacks of its delegation: hosts below it, name servers, DS
 // records. One that has something else is not changed.
 func (r *Context) completeImport(tld *registry.TLD, domain *registry.Domain, c *fsmpb.DomainImport) (*fsmpb.Result, error) {

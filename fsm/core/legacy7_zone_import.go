@@ -11,6 +11,8 @@ import (
 	"cadastre/store"
 )
 
+// Only old logs, and the command line of releases up to 0.4.0, have domain_import and host_import.
+
 // domainImport registers a delegation of an existing zone. It is all or nothing, and doing it again changes nothing.
 func (r *Context) domainImport(c *fsmpb.DomainImport) (*fsmpb.Result, error) {
 	if err := r.actFor(c.GetRegistrar()); err != nil {
@@ -203,11 +205,6 @@ func sameSigners(have []registry.DelegationSigner, given []*fsmpb.DelegationSign
 		}
 	}
 	return len(have) == len(given)
-}
-
-func hasSigner(have []registry.DelegationSigner, given *fsmpb.DelegationSigner) bool {
-	record := delegationSignerFromProto(given)
-	return slices.ContainsFunc(have, func(h registry.DelegationSigner) bool { return h.SameAs(&record) })
 }
 
 func sameAddresses(have, given []netip.Addr) bool {

@@ -1,0 +1,171 @@
+package migration
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/zone"
+)
+
+// Handing an object over gives the counts, notes, and what time will do to it. Whether it is here as
+// the source has it is asked afterwards, so that a difference is reported until it is gone. A dry run
+// has only the first answer.
+
+// answer is what the registry says about one object.
+type answer struct {
+	outcome core.ImportOutcome
+	remarks []*fsmpb.FieldError
+}
+
+// lastRemark is the reason of a refusal, or what a correction changes.
+func (a answer) lastRemark() string {
+	if len(a.remarks) == 0 {
+		return ""
+	}
+	return a.remarks[len(a.remarks)-1].GetReason()
+}
+
+// isForecast reports whether a loss is about what time does, and no difference from the source.
+func isForecast(loss core.ImportLoss) bool {
+	return loss == core.LossExpired || loss == core.LossDeletion || loss == core.LossDueTransfer || loss == core.LossRenewal || loss == core.LossPolicy
+}
+
+// reportWork counts and reports what the run did to an object.
+func (m *importer) reportWork(r *record, a answer) {
+	if a.outcome == core.ImportRefused {
+		return
+	}
+	for _, remark := range a.remarks {
+		if loss := core.ImportLoss(remark.GetField()); remark.GetIsLoss() && isForecast(loss) {
+			m.summary.Due.add(remark)
+			m.loseNamed(loss, r, "%s", remark.GetReason())
+		} else if !remark.GetIsLoss() && remark.GetField() != core.RemarkChangedHere {
+			m.report(findingNote, r, "", remark.GetReason())
+		}
+	}
+	switch count := m.summary.count(r.kind()); a.outcome &^ core.ImportOtherID {
+	case core.ImportCreated:
+		count.Created++
+	case core.ImportCorrected:
+		count.Corrected++
+	case core.ImportPresent:
+		if !r.GetIsRemoved() && !r.GetIsUnchanged() {
+			count.Present++
+		}
+	case core.ImportRemoved:
+		if m.summary.Following.Deleted.add(r.kind()); r.kind() == registry.KindDomain || r.kind() == registry.KindContact {
+			m.note(r, "deleted: the source no longer has it")
+		}
+	}
+}
+
+// keepForReadBack keeps an object with what went wrong in writing it, which may explain a difference.
+func (m *importer) keepForReadBack(r *record, a answer) {
+	if r.GetIsUnchanged() {
+		return
+	}
+	kept := *r
+	kept.problem, kept.loss = "", ""
+	for _, remark := range a.remarks {
+		if loss := core.ImportLoss(remark.GetField()); a.outcome == core.ImportRefused {
+			kept.problem = remark.GetReason()
+		} else if remark.GetIsLoss() && !isForecast(loss) && m.counts(r, loss) {
+			kept.addLoss(loss, remark.GetReason())
+		}
+	}
+	m.keep(m.sent.add(fmt.Sprint(r.GetIsRemoved()), &kept))
+}
+
+// readBack compares each object that was handed over with what is stored now.
+func (m *importer) readBack() error {
+	defer m.sent.Remove()
+	out, wasRemoved := &outbox{importer: m, isReadBack: true}, false
+	err := m.sent.Each(func(key []byte, line string) error {
+		r, err := decodeRecord(key, []byte(line))
+		if err == nil && r.GetIsRemoved() != wasRemoved { // a host can come both ways, and a command has each object once
+			wasRemoved, err = r.GetIsRemoved(), out.flush()
+		}
+		if err != nil {
+			return err
+		}
+		return cmp.Or(out.queue(r), m.failed())
+	})
+	if err != nil {
+		return err
+	}
+	return out.flush()
+}
+
+// reportDifferences reports how an object is not here as the source has it.
+func (m *importer) reportDifferences(r *record, a answer) {
+	differs := !m.DryRun && isChange(byte(a.outcome))
+	switch {
+	case a.outcome == core.ImportRefused:
+		m.refuse(r, a.lastRemark())
+		return
+	case differs && r.problem != "":
+		m.refuse(r, r.problem)
+		return
+	case differs:
+		what, isKnown := strings.CutPrefix(a.lastRemark(), "corrected: ")
+		if !isKnown {
+			what = "it"
+		}
+		m.loseNamed(core.LossOtherData, r, "the import has not made this as the files have it: %s; run it again", what)
+	case a.outcome == core.ImportDeleted:
+		m.explain(r)
+	}
+	if at := slices.IndexFunc(a.remarks, func(e *fsmpb.FieldError) bool { return e.GetField() == core.RemarkChangedHere }); at >= 0 {
+		m.note(r, "%s", a.remarks[at].GetReason())
+		m.explain(r)
+		return
+	}
+	repeated := map[core.ImportLoss]bool{}
+	for _, remark := range a.remarks {
+		if loss := core.ImportLoss(remark.GetField()); remark.GetIsLoss() && !isForecast(loss) && m.counts(r, loss) {
+			m.loseNamed(loss, r, "%s", remark.GetReason())
+			repeated[loss] = true
+		}
+	}
+	for line := range strings.Lines(r.loss) {
+		if loss, text, _ := strings.Cut(line, "\t"); !m.DryRun && !repeated[core.ImportLoss(loss)] {
+			m.note(r, "%s", text)
+		}
+	}
+}
+
+// counts is false for the missing addresses of a host below another TLD, unless the files had some.
+func (m *importer) counts(r *record, loss core.ImportLoss) bool {
+	return loss != core.LossAddresses || r.role == roleForeign || !m.isForeignHost(r)
+}
+
+// readPublished waits for the zones of the source, and reads those that are compared.
+func (m *importer) readPublished() error {
+	if m.DryRun {
+		return nil
+	}
+	compared := m.summary.Zone
+	for _, tld := range slices.Sorted(maps.Keys(m.TLDs)) {
+		isCompared := compared != nil && compared.hadDelegations(tld)
+		if !isCompared && !m.tlds[tld] {
+			continue
+		}
+		whyNot, err := m.Registry.AwaitZone(m.ctx, tld)
+		if whyNot != "" {
+			m.report(findingZone, nil, "", fmt.Sprintf("the zone of .%s does not have all changes: %s", tld, whyNot))
+		}
+		if err == nil && isCompared {
+			err = m.Registry.EachPublished(m.ctx, tld, func(r *zone.Record) { m.noteZoneRecord(r, inNewZone) })
+		}
+		if err != nil {
+			return fmt.Errorf("read the zone of .%s back: %w", tld, err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,64 @@
+package migration_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"cadastre/escrow/migration"
+)
+
+const sheetHead = "name,expires_at,registrant_name,registrant_email,registrant_city,registrant_country_code\n"
+
+func sheetOf(t testing.TB, text, records string) *migration.Tables {
+	return &migration.Tables{Registrar: "acme", Domains: writeFile(t, "names.csv", text), Zone: zoneOf(t, records).File}
+}
+
+func TestASheetAndAZoneFileGiveWholeNames(t *testing.T) {
+	w := worldOfAcme(t, false)
+	source := sheetOf(t, sheetHead+"one.example,2029-06-01,Ada,ada@mail.test,Oslo,NO\ntwo.example,2030-06-01,Bo,ada@mail.test,Oslo,NO\n"+
+		"held.example,2031-06-01,Ada,ada@mail.test,Oslo,NO\n", "one NS ns.held\ntwo NS ns.a.test.\nns.held A 192.0.2.1\ntwo DS 7 13 2 "+hexDigest("AB")+"\nstray NS ns.a.test.\n")
+	for _, created := range []string{"2", "0"} {
+		s := w.take(source, migration.Options{}, "stray.example\tthe zone file has it, and the table of domains does not")
+		want(t, created+" 1", s.Contacts.Created, s.Misfits)
+	}
+	one, two := w.domain("one.example"), w.domain("two.example")
+	want(t, "ns.held A 192.0.2.1, one NS ns.held, two DS 7, two NS ns.a.test", w.published())
+	want(t, "Ada Bo true 2029-06-01 00:00:00", w.contact(one.Registrant).Postal[0].Name, w.contact(two.Registrant).Postal[0].Name,
+		one.Registrant == w.domain("held.example").Registrant, one.ExpiresAt)
+}
+
+func TestAHolderWithTwoAddressesIsADoubt(t *testing.T) {
+	w := worldOfAcme(t, false)
+	s := w.take(sheetOf(t, sheetHead+"one.example,2029-06-01,Ada,ada@mail.test,Oslo,NO\ntwo.example,2029-06-01,Ada,ada@mail.test,Bergen,NO\n", ""),
+		migration.Options{}, "line 3 seems to have the same holder with other data", "without its registrant")
+	want(t, "0 1", s.Contacts.Created, s.Contacts.Refused)
+	w.take(sheetOf(t, "registrant,"+sheetHead+"ada-1,one.example,2029-06-01,Ada,ada@mail.test,Oslo,NO\nada-2,two.example,2029-06-01,Ada,ada@mail.test,Bergen,NO\n"+
+		"ada-2,three.example,2029-06-01,,,,\n", ""), migration.Options{})
+	want(t, "ada-1 ada-2 ada-2", w.domain("one.example").Registrant, w.domain("two.example").Registrant, w.domain("three.example").Registrant)
+}
+
+func TestNameServersComeFromTheSheetOrTheZone(t *testing.T) {
+	_, _, err := worldOfAcme(t, false).try(sheetOf(t, "name,expires_at,name_servers\none.example,2029-06-01,ns.a.test\n", "one NS ns.b.test.\n"), migration.Options{})
+	wantAll(t, fmt.Sprint(err), "the tables have some too")
+}
+
+func TestAMapIsProposedAndNotUsed(t *testing.T) {
+	w, dir := worldOfAcme(t, false), t.TempDir()
+	source := sheetOf(t, "Our names\nAdresse web;Owner;Courriel;Town;Pays;Paid until;Remark\n"+
+		"one.example;Ada;ada@mail.test;Oslo;NO;25/06/2029;\ntwo.example;Bo;bo@mail.test;Oslo;NO;01/02/2030;friend\n", "one NS ns.a.test.\n")
+	proposed := filepath.Join(dir, "names.csv.map.toml")
+	_, _, err := w.try(source, migration.Options{Dir: dir})
+	wantAll(t, fmt.Sprint(err), "a map is proposed in "+proposed)
+	text := string(must(os.ReadFile(proposed)))
+	wantAll(t, text, `date_format = "DD/MM/YYYY"`, `name = "Adresse web"`, `registrant_email = "Courriel"`, `# ignore = ["Remark"]`)
+
+	writeFile(t, proposed, text+`ignore = ["Remark"]`)
+	_, _, err = w.try(source, migration.Options{Dir: dir}) // which keeps the corrected file
+	want(t, "true 0", err != nil, w.objectsSent)
+	source.Map = proposed
+	w.take(source, migration.Options{})
+	two := w.domain("two.example")
+	want(t, "bo@mail.test 2030-02-01 00:00:00", w.contact(two.Registrant).Email, two.ExpiresAt)
+}

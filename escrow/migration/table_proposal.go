@@ -1,0 +1,192 @@
+package migration
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"cadastre/internal/rowfile"
+	"cadastre/internal/textfile"
+	"cadastre/registry"
+)
+
+// A proposed map is only written, never used: a person reads it first.
+
+// sampleRows are looked at for a proposal.
+const sampleRows = 200
+
+// clue is a sign that a column has a field: its heading or all its values match. Either may be "".
+type clue struct{ field, heading, values string }
+
+// clues returns those for a kind of table. The first that fits counts.
+func clues(kind registry.ObjectKind) []clue {
+	const host = `[\pL\d-]+(\.[\pL\d-]+)*\.\pL[\pL\d-]+\.?`
+	common := []clue{{"sponsor", "registrar|sponsor|clid", ""}, {"expires_at", "expir|validuntil|paiduntil|renewal", ""}, {"created_at", "creat|registered|registrationdate|regdate|since", ""}, {"statuses", "status", ""}}
+	person := []clue{
+		{"email", "mail", `\S+@\S+`}, {"fax", "fax", ""}, {"voice", "phone|^tel|mobile", `\+\d[\d .()/-]{6,}`}, {"organization", "organi[sz]ation|company", ""},
+		{"postal_code", "zip|postcode|postalcode", ""}, {"city", "city|town", ""}, {"country_code", "country", `[A-Z]{2}`}, {"street", "street|address", ""},
+		{"name", "name|holder|owner|registrant|customer", ""},
+	}
+	switch kind {
+	case registry.KindDomain:
+		for i := range person {
+			person[i].field = holderPrefix + person[i].field
+		}
+		return slices.Concat([]clue{{"name_servers", `^ns\d*$|nameserver|^dns\d*$`, ""}, {"name", "^domain(name)?$", host}, {"registrant", "(holder|owner|registrant|customer)(id|no|number|handle)", ""}}, common, person)
+	case registry.KindHost:
+		return append([]clue{{"name", "host|server", host}, {"addresses", "^ip|address", ""}}, common...)
+	default:
+		return slices.Concat([]clue{{"id", "id$|handle", ""}}, common, person)
+	}
+}
+
+// proposeMap writes a map for the tables, and returns what to do next.
+func (s *Tables) proposeMap(m *importer, mapping *tableMap) string {
+	path := filepath.Join(m.Dir, filepath.Base(cmp.Or(s.Domains, s.Contacts, s.Hosts, s.Registrars))+".map.toml")
+	advice := fmt.Sprintf("a map is proposed in %s: read it, correct it, and pass it with --map", path)
+	p := &proposal{hasContacts: s.Contacts != "", hasZone: s.Zone != ""}
+	var err error
+	for i, file := range s.files() {
+		if file != "" && err == nil {
+			err = p.addTable(file, kinds[i], mapping)
+		}
+	}
+	var f *os.File
+	if err == nil {
+		f, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // an earlier one may have been corrected
+	}
+	if err == nil {
+		_, err = fmt.Fprintf(f, "# These are guesses. The fields are listed by: cadastre import csv --help\n%s%s", p.dateFormat, p.sections.String())
+		err = errors.Join(err, f.Close())
+	}
+	if err != nil && !errors.Is(err, os.ErrExist) {
+		return fmt.Sprintf("no map could be proposed: %v", err)
+	}
+	return advice
+}
+
+type proposal struct {
+	hasContacts, hasZone bool
+	dateFormat           string
+	sections             strings.Builder
+}
+
+// sample returns the headings of a table, and some values of each column.
+func sample(file, encoding string) (headings []string, columns [][]string, _ error) {
+	f, err := os.Open(file)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer func() { _ = f.Close() }() // only read
+	text, err := textfile.NamedReader(f, encoding)
+	if err != nil {
+		return nil, nil, err
+	}
+	rows, err := rowfile.NewTable(text, func(cells []string) int { // a title has one cell
+		if len(cells) < 2 || !isFilled(cells[1]) {
+			return -1
+		}
+		return 0
+	})
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", file, err)
+	}
+	columns = make([][]string, len(rows.Headings))
+	for range sampleRows {
+		values, _, err := rows.Next()
+		if err != nil { // the import reports it
+			break
+		}
+		for i, value := range values {
+			if isFilled(value) {
+				columns[i] = append(columns[i], printable(value))
+			}
+		}
+	}
+	return rows.Headings, columns, nil
+}
+
+func allMatch(pattern string, values []string) bool {
+	whole := regexp.MustCompile("^(" + pattern + ")$")
+	return pattern != "" && len(values) > 0 && !slices.ContainsFunc(values, func(value string) bool { return !whole.MatchString(value) })
+}
+
+func (p *proposal) addTable(file string, kind registry.ObjectKind, mapping *tableMap) error {
+	headings, columns, err := sample(file, mapping.encoding)
+	if err != nil {
+		return err
+	}
+	known := mapping.columnFields(kind, headings)
+	taken, guessed := slices.Concat(known...), map[string][]string{}
+	var fields, unknown []string
+	for i, heading := range headings {
+		if len(known[i]) > 0 || len(columns[i]) == 0 {
+			continue
+		}
+		field := p.guess(kind, heading, columns[i], taken)
+		if field == "" {
+			unknown = append(unknown, fmt.Sprintf("%q", printable(heading)))
+			continue
+		}
+		if guessed[field] == nil {
+			fields = append(fields, field)
+		}
+		taken, guessed[field] = append(taken, field), append(guessed[field], fmt.Sprintf("%q", printable(heading)))
+		p.noteDates(field, columns[i])
+	}
+	fmt.Fprintf(&p.sections, "\n[%ss]\n", kind)
+	for _, field := range fields {
+		value := strings.Join(guessed[field], ", ")
+		if len(guessed[field]) > 1 {
+			value = "[" + value + "]"
+		}
+		fmt.Fprintf(&p.sections, "%s = %s\n", field, value)
+	}
+	if len(unknown) > 0 {
+		fmt.Fprintf(&p.sections, "# Give each of these columns a field, or remove the # to leave them out:\n# %s = [%s]\n", ignoreKey, strings.Join(unknown, ", "))
+	}
+	return nil
+}
+
+// guess returns the field of a column, or "". Headings count before values.
+func (p *proposal) guess(kind registry.ObjectKind, heading string, values, taken []string) string {
+	for _, fits := range []func(clue) bool{
+		func(c clue) bool { return regexp.MustCompile(c.heading).MatchString(normalizeWord(heading)) },
+		func(c clue) bool { return allMatch(c.values, values) },
+	} {
+		for _, c := range clues(kind) {
+			if c.field == holderPrefix+"name" && p.hasContacts {
+				c.field = "registrant"
+			}
+			isWanted := hasField(kind, c.field) && (c.field != "name_servers" || !p.hasZone) && (!strings.HasPrefix(c.field, holderPrefix) || !p.hasContacts)
+			if isWanted && fits(c) && (isList(c.field) || !slices.Contains(taken, c.field)) {
+				return c.field
+			}
+		}
+	}
+	return ""
+}
+
+// noteDates proposes the order of day and month. It is left to a person if the values allow both.
+func (p *proposal) noteDates(field string, values []string) {
+	const day, month, rest = `([0-2]?\d|3[01])`, `(0?\d|1[0-2])`, `\d{4}( .*)?`
+	for _, divider := range []string{".", "/", "-"} {
+		d := regexp.QuoteMeta(divider)
+		isDayFirst, isMonthFirst := allMatch(day+d+month+d+rest, values), allMatch(month+d+day+d+rest, values)
+		dayFirst, monthFirst := "DD"+divider+"MM"+divider+"YYYY", "MM"+divider+"DD"+divider+"YYYY"
+		switch {
+		case !strings.HasSuffix(field, "_at"), strings.HasPrefix(p.dateFormat, "date_format"):
+		case isDayFirst && (!isMonthFirst || divider == "."):
+			p.dateFormat = fmt.Sprintf("date_format = %q\n", dayFirst)
+		case isDayFirst:
+			p.dateFormat = fmt.Sprintf("# The dates can be read both ways. Remove the # before the right one:\n# date_format = %q\n# date_format = %q\n", dayFirst, monthFirst)
+		case isMonthFirst:
+			p.dateFormat = fmt.Sprintf("date_format = %q\n", monthFirst)
+		}
+	}
+}

@@ -1,0 +1,234 @@
+package migration
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/zone"
+)
+
+// ZoneFile is a source that has only delegations. What it lacks is the same for all names, and a name
+// that is here already keeps its own.
+type ZoneFile struct {
+	File string
+	// TLD is that of the file; "" for the owner of its SOA record.
+	TLD                   registry.DomainName
+	Registrar, Registrant string
+	// Years is the term from now, for which the registrar pays if Charged is set.
+	Years   uint32
+	Charged bool
+}
+
+// delegationFacts are those that a zone file tells.
+const delegationFacts = core.FactNameServers | core.FactSecurity
+
+// delegations is what is known of a zone file that is imported, beside its records in the pile.
+type delegations struct {
+	ZoneComparison
+	// source is nil if tables have the rest.
+	source *ZoneFile
+	// isUsed has the name servers inside the zone, and isParent the names with delegations below them.
+	isUsed, isParent map[string]bool
+	// current collects the records of a domain while they follow each other.
+	current *record
+}
+
+func (d *delegations) isWholeSource() bool { return d != nil && d.source != nil }
+
+func (s *ZoneFile) read(m *importer) error {
+	m.ranks, m.complete[registry.KindDomain] = []int{1}, true
+	m.omitted[registry.KindDomain], m.omittedColumns[registry.KindDomain] = core.AllFacts, core.ColumnMaxSigLife
+	m.accepted = append(slices.Clone(m.accepted), string(core.LossPremium)) // the usual prices are what is asked for
+	m.requireRegistrar(s.Registrar)
+	if err := m.readDelegations(s.File, s.TLD, s); err != nil {
+		return err
+	}
+	tld := m.TLDs[m.delegations.TLD]
+	if p := &tld.Policy; s.Years < p.MinPeriodYears || s.Years > p.MaxPeriodYears {
+		m.obstruct("--period is %d, and names of .%s are registered for %d to %d years", s.Years, tld.Name, p.MinPeriodYears, p.MaxPeriodYears)
+	}
+	if s.Charged && tld.IsFollowing() {
+		m.obstruct(".%s follows another registry, and charges nothing: leave out --charged", tld.Name)
+	} else if s.Charged && !m.has(registry.LevelOneImport) {
+		m.obstruct("--charged needs feature level %d: see cadastre cluster raise-level", registry.LevelOneImport)
+	}
+	return nil
+}
+
+func (m *importer) requireRegistrar(id string) {
+	if m.Registrars[registry.RegistrarID(id)] == nil {
+		m.obstruct("there is no registrar %q: see cadastre registrar list", id)
+	}
+}
+
+// readDelegations sorts the records of a zone file in with their domains. Those that belong to none are
+// left to the comparison of the zones.
+func (m *importer) readDelegations(file string, origin registry.DomainName, source *ZoneFile) error {
+	d, at := &delegations{source: source, isUsed: map[string]bool{}, isParent: map[string]bool{}}, m.place(file, 0)
+	m.delegations, m.summary.ZoneFile, m.complete[registry.KindHost] = d, &d.ZoneComparison, true
+	m.omitted[registry.KindDomain] &^= delegationFacts
+	m.omittedColumns[registry.KindDomain] &^= core.ColumnDS | core.ColumnKey
+	err := m.scanZone(file, origin, func(r *zone.Record) error {
+		if d.Records++; d.Records == 1 {
+			if err := m.beginDelegations(r, origin); err != nil {
+				return err
+			}
+		}
+		if !isWithin(r.Owner, d.TLD) {
+			return &zone.SyntaxError{Line: r.Line, Reason: fmt.Sprintf("the name %s does not lie in .%s", r.Owner, d.TLD)}
+		}
+		if d.noteCut(r, m.TLDs); m.Zone == "" {
+			m.noteZoneRecord(r, inOldZone)
+		}
+		at.line = r.Line
+		m.takeZoneRecord(at, r)
+		return nil
+	})
+	if err == nil && d.Records == 0 {
+		return fmt.Errorf("%s: the file has no records", file)
+	}
+	if d.current != nil {
+		m.found(d.current)
+	}
+	return err
+}
+
+func (m *importer) beginDelegations(first *zone.Record, origin registry.DomainName) error {
+	d := m.delegations
+	if d.TLD = origin; first.IsSOA() && (origin == "" || d.source == nil) {
+		d.TLD = first.Owner
+	}
+	if d.Serial = first.Serial; d.TLD == "" {
+		return &zone.SyntaxError{Line: first.Line, Reason: "the first record is no SOA: say which TLD the file is of"}
+	}
+	if m.TLDs[d.TLD] == nil {
+		return fmt.Errorf("the file is of .%s, which is no TLD of this registry", d.TLD)
+	}
+	if m.Zone == "" {
+		m.beginComparison(&d.ZoneComparison)
+	}
+	return nil
+}
+
+func (m *importer) takeZoneRecord(at *record, r *zone.Record) {
+	d, name := m.delegations, string(r.Owner)
+	switch {
+	case r.IsSOA() && r.Owner == d.TLD:
+		d.Serial = r.Serial
+		return
+	case m.TLDs[r.Owner] != nil, r.Server == "" && !r.Address.IsValid() && len(r.DS.Digest) == 0:
+		return
+	case r.Address.IsValid():
+		name = m.superordinate(name)
+	case m.TLDs[r.Owner.Parent()] == nil:
+		d.isParent[m.superordinate(name)] = true
+	}
+	if r.Server.IsBelow(d.TLD) {
+		d.isUsed[string(r.Server)] = true
+	}
+	if tld := registry.DomainName(name).Parent(); d.source == nil && m.TLDs[tld] != nil && !m.parents[tld] {
+		return // its tables come in another run
+	}
+	if d.current == nil || d.current.GetKey() != name {
+		if d.current != nil {
+			m.found(d.current)
+		}
+		d.current = at.sibling(registry.KindDomain, name, roleZone)
+	}
+	switch c := d.current.GetDomain(); {
+	case r.Server != "":
+		c.NameServers = append(c.NameServers, string(r.Server))
+	case r.Address.IsValid():
+		c.HostAttributes = append(c.HostAttributes, &fsmpb.HostAttribute{Name: string(r.Owner), Addresses: [][]byte{r.Address.AsSlice()}})
+	default:
+		c.Ds = append(c.Ds, &fsmpb.DelegationSigner{KeyTag: uint32(r.DS.KeyTag), Algorithm: uint32(r.DS.Algorithm), DigestType: uint32(r.DS.DigestType), Digest: r.DS.Digest})
+	}
+}
+
+// withDelegation gives a domain what the zone file has for it. row is nil if no table has the domain,
+// and the result is nil if the file does not make it one either.
+func (m *importer) withDelegation(row *record, records []*record) *record {
+	var inZone *record
+	for _, r := range records {
+		if r.role == roleZone && inZone == nil {
+			inZone = r
+		} else if r.role == roleZone {
+			proto.Merge(inZone.GetDomain(), r.GetDomain())
+		}
+	}
+	if inZone == nil {
+		return row
+	}
+	isRegistered := m.trimDelegation(inZone)
+	if row == nil && !isRegistered {
+		return nil
+	}
+	if row == nil {
+		row = m.nameFromZone(inZone)
+	}
+	row.Untold, row.Statuses = row.GetUntold()|inZone.GetUntold(), append(row.Statuses, inZone.GetStatuses()...)
+	proto.Merge(row.GetDomain(), inZone.GetDomain())
+	return row
+}
+
+// trimDelegation keeps the records of a domain that it can have here, and reports whether they show that
+// it is registered: it is delegated or parked, or other names use its hosts.
+func (m *importer) trimDelegation(r *record) (isRegistered bool) {
+	d, c, tld := m.delegations, r.GetDomain(), m.TLDs[registry.DomainName(r.GetKey()).Parent()]
+	if tld == nil {
+		return len(c.GetNameServers()) > 0 // it is refused with advice
+	}
+	isDelegated := len(c.GetNameServers()) > 0
+	isParked := len(c.GetHostAttributes()) > 0 && !slices.ContainsFunc(c.GetHostAttributes(), func(a *fsmpb.HostAttribute) bool { return !isParking(tld, r.GetKey(), a) })
+	c.HostAttributes = slices.DeleteFunc(c.HostAttributes, func(a *fsmpb.HostAttribute) bool {
+		isOwn := slices.ContainsFunc(tld.Policy.ApexServers, func(s registry.ApexServer) bool { return string(s.Name) == a.GetName() })
+		isNeeded := d.isUsed[a.GetName()] && (isDelegated || !isOwn)
+		if isNeeded || isDelegated { // below a delegation, any other address was never served
+			m.noteRecord(registry.DomainName(a.GetName()), "", ofHost)
+		}
+		return !isNeeded && (!isDelegated || tld.Policy.HostAttributes)
+	})
+	if isDelegated {
+		slices.Sort(c.GetNameServers())
+		d.Delegations++
+		return true
+	}
+	c.Ds = nil
+	m.keepIfLive(r, delegationFacts)                                 // the file may be only a part of the zone
+	if tld.Policy.HostAttributes && len(c.GetHostAttributes()) > 0 { // only its name servers can have addresses
+		for _, a := range c.GetHostAttributes() {
+			c.NameServers = append(c.NameServers, a.GetName())
+		}
+		r.Statuses = []string{string(registry.StatusClientHold)}
+	}
+	return (isParked || len(c.GetHostAttributes()) > 0) && !d.isParent[r.GetKey()] // or it could not become a TLD
+}
+
+func isParking(tld *registry.TLD, domain string, a *fsmpb.HostAttribute) bool {
+	address, _ := netip.AddrFromSlice(a.GetAddresses()[0])
+	return (a.GetName() == domain || a.GetName() == string(registry.ParkedWWW(registry.DomainName(domain)))) && slices.Contains(tld.Policy.Parking.Addresses, address)
+}
+
+// nameFromZone returns the rest of a domain that only the zone file has.
+func (m *importer) nameFromZone(inZone *record) *record {
+	r, s := inZone.sibling(registry.KindDomain, inZone.GetKey(), roleObject), m.delegations.source
+	if s == nil {
+		r.problem = "the zone file has it, and the table of domains does not: add its row"
+		return r
+	}
+	r.Sponsor, r.Domain.Registrant, r.ExpiresAtMs = s.Registrar, s.Registrant, policy.AddYears(m.Now, s.Years).UnixMilli()
+	if s.Charged {
+		r.ChargedYears = s.Years
+	}
+	if len(inZone.GetDomain().GetNameServers()) == 0 || len(inZone.GetStatuses()) > 0 {
+		m.note(r, "the file does not delegate it, but parks it or uses its hosts: if it is new, it is registered and stays out of the zone")
+	}
+	return r
+}

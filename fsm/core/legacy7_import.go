@@ -1,0 +1,87 @@
+package core
+
+import (
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Below registry.LevelOneImport, an import scores how alike two contacts are.
+
+// How much a contact of a file has in common with one that is or was here.
+const (
+	unlike = iota
+	// perhapsAlike is for the same registrar, and for an erased contact, which must not come back as a new one.
+	perhapsAlike
+	alike
+)
+
+// isStrangerByLikeness reports whether a contact without a date is another than the one that has its id and ROID
+// here. Two registries that run the same software give out the same ones.
+func (m *importer) isStrangerByLikeness(o *fsmpb.ImportedObject, suffix string) bool {
+	if !m.has(registry.LevelImportedStrangers) {
+		return false
+	}
+	own := m.likeness(o, registry.ROID(o.GetRoid()))
+	return own == unlike || own == perhapsAlike && m.likeness(o, registry.ROID(derivedID(o)+"-"+suffix)) == alike
+}
+
+func (m *importer) likeness(o *fsmpb.ImportedObject, roid registry.ROID) int {
+	best := unlike
+	m.tx.History(roid, func(v *store.Version) bool {
+		if v.Deleted || v.Kind != registry.KindContact {
+			return true
+		}
+		if c := v.Contact(); hasImportedEmail(c, o) && !m.isOtherPerson(c, o) {
+			best = alike
+		} else if string(c.Sponsor) == o.GetSponsor() || c.Email == registry.ErasedEmail {
+			best = perhapsAlike
+		}
+		return best != alike
+	})
+	return best
+}
+
+// isOtherPerson reports whether the contact of the file is another one even if id and e-mail address are
+// the same, as those of a reseller's customers are. That takes two differences among name, registrar and
+// date of creation. A corrected time zone is none, and the very same date outweighs both others.
+func (m *importer) isOtherPerson(c *registry.Contact, o *fsmpb.ImportedObject) bool {
+	if !m.has(registry.LevelImportedStrangers) {
+		return false
+	}
+	isDated := o.GetCreatedAtMs() != 0 && !c.CreatedAt.Equal(m.firstVersion(c.ROID).At) // otherwise it has that of its import
+	gap := c.CreatedAt.Sub(importedTime(o.GetCreatedAtMs())).Abs()
+	hasOtherName, hasOtherSponsor := !hasImportedName(c, o) && !m.hasErasedVersion(c.ROID), string(c.Sponsor) != o.GetSponsor()
+	if isDated && gap > Day {
+		return hasOtherName || hasOtherSponsor
+	}
+	return hasOtherName && hasOtherSponsor && (!isDated || gap != 0)
+}
+
+// earlierContactByLikeness returns the ROID of the contact that an earlier file had under the same id, or "",
+// and whether that contact is still here. The e-mail address tells it from a stranger of another
+// registry. Where that is erased, a deleted contact counts as the same, and so does one with the
+// same registrar or date.
+func (m *importer) earlierContactByLikeness(o *fsmpb.ImportedObject) (_ registry.ROID, isHere bool) {
+	id := registry.ContactID(o.GetKey())
+	for _, roid := range m.earlierImports(o, id.Key()) {
+		have, found := m.tx.Contact(id)
+		isHere := found && have.ROID == roid
+		isSame := func(c *registry.Contact) bool {
+			return hasImportedEmail(c, o) && !m.isOtherPerson(c, o) || c.Email == registry.ErasedEmail &&
+				(!isHere || string(c.Sponsor) == o.GetSponsor() || c.CreatedAt.UnixMilli() == o.GetCreatedAtMs())
+		}
+		if isHere && isSame(have) || (isHere || m.existedAt(o, roid)) && wasImportedAs(m, roid, isSame, (*store.Version).Contact) {
+			return roid, isHere
+		}
+	}
+	return "", false
+}
+
+// changedHereAtLevel7 is changedHere below registry.LevelOneImport.
+func (m *importer) changedHereAtLevel7(changed ImportFacts, wasAsTold bool) ImportOutcome {
+	if wasAsTold {
+		return ImportPresent
+	}
+	return m.stays(changed, "it has been changed here since it was imported")
+}
