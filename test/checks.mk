@@ -137,7 +137,7 @@ tidy-check: ## Check that go.mod and go.sum are tidy.
 
 # The parts of check-all. Each is also a target.
 PARTS := race race-stories test-escrow test-migration test-night package-test test-container dns-diff simulation model fuzz-short fuzz-responder \
-  zone-years customers work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
+  zone-years customers imports work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
 # The stories that check-all runs under the race detector: parts of their names.
 RACE_STORIES := APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica RaiseLevelAsks \
   Operate DevJoin DevManualClock BadInputIs Hangup ForeignClients PagesOfOperations Filter ChainsChange NoListHas
@@ -250,6 +250,10 @@ zone-years: ## Random operators run zones for YEARS_SEEDS times YEARS_EACH years
 .PHONY: customers
 customers: test-program ## Direct customers, a bank and a bookkeeper use a node for three years, for each of five new SEEDS.
 	@for seed in $(SEEDS); do echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/customers -months 36 -seed $$seed) || exit; done
+
+.PHONY: imports
+imports: test-program ## Move a changing registry in by each of the ten ways, from the first of the SEEDS on.
+	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/imports -seeds 10 -seed $$seed)
 
 WORK_OBJECTS ?= 100000
 
