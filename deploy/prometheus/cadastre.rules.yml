@@ -510,7 +510,7 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "{{ $labels.tld }} follows another registry"
-          description: "Only imports change the TLD until `cadastre import finish`. See docs/migration/follow.md, \"Go live\"."
+          description: "Only imports change the TLD until `cadastre import finish`. See docs/migration/runbook.md, \"6. Open for registrars\"."
 
       - alert: CadastreWebhooksNotSent
         expr: max by (job) (cadastre_webhooks_without_sender) == 1

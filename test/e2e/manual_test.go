@@ -51,7 +51,7 @@ func staffPages() []string {
 		"verification", "data-requests", "erasure", "model-policies", "people", "approvals")
 }
 
-func migrationPages() []string { return pagesIn("migration", "data", "runbook", "zone-file") }
+func migrationPages() []string { return pagesIn("migration", "data", "runbook") }
 
 func pagesIn(dir string, names ...string) []string {
 	pages := []string{practicePage}
