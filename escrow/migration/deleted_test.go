@@ -87,7 +87,7 @@ func TestACorrectedFileDoesNotBringBackADeletedHost(t *testing.T) {
 	for _, cells := range []string{",acme,2020-01-01", ",beta,", "H1-X,acme,"} {
 		for _, dryRun := range []bool{true, false} {
 			s := w.take(file(cells), migration.Options{DryRun: dryRun}, "ns.elsewhere.test\tit was imported before")
-			want(t, "0 0 map[other_data:1]", s.Hosts.Created, s.Losses)
+			want(t, "0 map[other_data:1]", s.Hosts.Created, s.Losses)
 		}
 		w.view(func(tx *store.ReadTx) { want(t, "false", tx.HasHost("ns.elsewhere.test")) })
 	}

@@ -108,6 +108,7 @@ func (m *importer) loseNamed(loss core.ImportLoss, of *record, format string, ar
 		m.report(findingLoss, of, format, text)
 	case slices.Contains(m.accepted, name):
 		m.summary.Accepted[name]++
+		m.acceptMissingRecords(of, loss)
 		m.report(findingAccepted, of, format, text+" ["+name+"]")
 	default:
 		if m.summary.Losses[name]++; isForecast(loss) {

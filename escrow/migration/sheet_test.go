@@ -62,3 +62,31 @@ func TestAMapIsProposedAndNotUsed(t *testing.T) {
 	two := w.domain("two.example")
 	want(t, "bo@mail.test 2030-02-01 00:00:00", w.contact(two.Registrant).Email, two.ExpiresAt)
 }
+
+func TestASheetWithAPartOfTheZoneTakesNoLiveDelegationAway(t *testing.T) {
+	w, rows := worldOfAcme(t, false), "name,expires_at\none.example,2029-06-01\ntwo.example,2029-06-01\n"
+	w.take(sheetOf(t, rows, "one NS ns.a.test.\ntwo NS ns.a.test.\n"), migration.Options{})
+	w.take(sheetOf(t, rows, "one NS ns.a.test.\n"), migration.Options{}, "two.example\tthe zone file does not delegate it")
+	want(t, "one NS ns.a.test, two NS ns.a.test", w.published())
+}
+
+func TestACorrectedHolderDoesNotReplaceOneThatWasChangedHere(t *testing.T) {
+	w := worldOfAcme(t, false)
+	w.take(sheetOf(t, sheetHead+"one.example,2029-06-01,Ada Typo,old@mail.test,Oslo,NO\n", ""), migration.Options{})
+	w.do("acme", "contact_update", `"id": %q, "email": "new@mail.test"`, w.domain("one.example").Registrant)
+	w.take(sheetOf(t, sheetHead+"one.example,2029-06-01,Ada,old@mail.test,Oslo,NO\n", ""), migration.Options{}, "its registrant has been changed here")
+	want(t, "new@mail.test", w.contact(w.domain("one.example").Registrant).Email)
+}
+
+func TestTwoSheetsThatNumberTheirHoldersAlikeMergeNobody(t *testing.T) {
+	w := worldOfAcme(t, false)
+	w.take(sheetOf(t, "registrant,"+sheetHead+"101,one.example,2029-06-01,Ada,ada@mail.test,Oslo,NO\n", ""), migration.Options{})
+	w.take(sheetOf(t, "registrant,"+sheetHead+"101,two.example,2029-06-01,Zed,zed@mail.test,Oslo,NO\n", ""), migration.Options{},
+		"another name and e-mail address was imported under this id", "without its registrant")
+	want(t, "Ada", w.contact("101").Postal[0].Name, w.domain("two.example").Registrant)
+}
+
+func TestHoldersWithoutAnAddressAreNotOnePerson(t *testing.T) {
+	w, source := worldOfAcme(t, false), sheetOf(t, sheetHead+"one.example,2029-06-01,Jo,,Oslo,NO\ntwo.example,2029-06-01,Jo,,Oslo,NO\n", "")
+	want(t, "2", w.take(withMap(t, source, standInMap), migration.Options{}).Contacts.Created)
+}

@@ -41,14 +41,15 @@ func (m *importer) foundHolder(holder *table, domain *record, values []string) {
 	}
 	c := holder.row(domain.sibling(registry.KindContact, "", roleObject), values)
 	c.Sponsor = cmp.Or(c.GetSponsor(), domain.GetSponsor())
-	c.Key = cmp.Or(domain.GetDomain().GetRegistrant(), holderID(c))
+	c.Key = cmp.Or(domain.GetDomain().GetRegistrant(), holderID(c, domain.GetKey()))
 	domain.Domain.Registrant = c.GetKey()
 	m.found(c)
 }
 
 // holderID is the same in every row and every run for one registrar, name, organisation and e-mail address.
-func holderID(c *record) string {
-	key := []string{c.GetSponsor(), c.GetContact().GetEmail()}
+// Without an address nothing shows that two rows have one holder, so the domain stands in for it.
+func holderID(c *record, domain string) string {
+	key := []string{c.GetSponsor(), cmp.Or(c.GetContact().GetEmail(), domain)}
 	for _, p := range c.GetContact().GetPostal() {
 		key = append(key, p.GetName(), p.GetOrganization())
 	}

@@ -225,7 +225,7 @@ func (w *world) Reserve(_ context.Context, tld registry.DomainName, labels []str
 func (w *world) try(source migration.Source, options migration.Options) (*migration.Summary, string, error) {
 	var report strings.Builder
 	options.Registry, options.Follower, options.Report, options.Now = w, w, &report, w.now()
-	options.Level = cmp.Or(options.Level, registry.MaxFeatureLevel)
+	options.Level, options.Dir = cmp.Or(options.Level, registry.MaxFeatureLevel), cmp.Or(options.Dir, w.t.TempDir())
 	options.TLDs, options.Registrars = map[registry.DomainName]*registry.TLD{}, map[registry.RegistrarID]*registry.Registrar{}
 	w.view(func(tx *store.ReadTx) {
 		for _, tld := range tx.TLDs() {

@@ -38,6 +38,8 @@ const (
 	// answers for its addresses.
 	isExplained = "explained"
 	ofHost      = "host"
+	// acceptedLossOf is followed by a type of record that the owner may lack.
+	acceptedLossOf = "accepted "
 )
 
 func (m *importer) noteRecord(owner registry.DomainName, text, where string) {
@@ -54,6 +56,18 @@ func (m *importer) explain(r *record) {
 		m.noteRecord(registry.DomainName(r.GetKey()), "", isExplained)
 	}
 }
+
+// acceptMissingRecords notes which records of an object an accepted loss takes out of the zone.
+func (m *importer) acceptMissingRecords(r *record, loss core.ImportLoss) {
+	types := map[core.ImportLoss][]string{core.LossDS: {"DS"}, core.LossNameServers: {"NS"}, core.LossAddresses: {"A", "AAAA"}, lossOrphan: {"A", "AAAA"}}
+	for _, kind := range types[loss] {
+		if r != nil && m.summary.Zone != nil {
+			m.noteRecord(registry.DomainName(r.GetKey()), "", acceptedLossOf+kind)
+		}
+	}
+}
+
+func isAddress(kind string) bool { return kind == "A" || kind == "AAAA" }
 
 // scanZone calls fn for each record of a file.
 func (m *importer) scanZone(file string, origin registry.DomainName, fn func(*zone.Record) error) error {
@@ -119,10 +133,13 @@ func (m *importer) noteZoneRecord(r *zone.Record, where string) {
 		m.noteRecord(r.Owner, signerText(&r.DS), where)
 	case r.Data != "":
 		m.noteRecord(r.Owner, r.TypeName()+" "+r.Data, where)
-	case !r.IsOfSigner() && r.Owner != m.summary.Zone.TLD: // such as a signer's private type at the apex
+	case !r.IsOfSigner() && r.Type < firstPrivateType:
 		m.noteRecord(r.Owner, r.TypeName(), where)
 	}
 }
+
+// firstPrivateType begins those of RFC 6895 section 3.1, in which signers keep their state.
+const firstPrivateType = 65280
 
 // ofApex marks, in a line without a text, a name server of the TLD itself. Those are expected to
 // change with the registry.
@@ -263,12 +280,14 @@ func (m *importer) compareOwner(o *ownerRecords) {
 			where = "is published here, and not in the zone file"
 		}
 		switch kind, _, _ := strings.Cut(text, " "); {
-		case o.hasMark(ofApex) && (isNew || kind != "MX" && kind != "TXT" && kind != "SRV"):
+		case o.hasMark(ofApex) && (isNew || kind == "NS" || kind == "DS" || isAddress(kind) && m.TLDs[registry.DomainName(o.name)] == nil):
 			where += "; the TLD's own records follow from its policy"
-		case m.Zone == "" && (o.hasMark(isExplained) || o.hasMark(ofHost) && (kind == "A" || kind == "AAAA")):
+		case m.Zone == "" && (o.hasMark(isExplained) || o.hasMark(ofHost) && isAddress(kind)), isOld && o.hasMark(acceptedLossOf+kind):
 		default:
-			if finding = findingZone; isOld && kind != "NS" && kind != "DS" && !o.hasMark(ofHost) {
-				where += "; if it is no glue, it belongs under [[records]] or [parking] in the policy"
+			if finding = findingZone; kind == "NS" {
+				where += "; cadastre show NAME has its statuses and name servers"
+			} else if isOld && kind != "DS" && !o.hasMark(ofHost) {
+				where += "; if it is no glue, publish it by the policy's [[records]] or [parking], or remove it from the file"
 			}
 			m.summary.Zone.Differences++
 		}

@@ -54,10 +54,13 @@ func (s *ZoneFile) read(m *importer) error {
 	if p := &tld.Policy; s.Years < p.MinPeriodYears || s.Years > p.MaxPeriodYears {
 		m.obstruct("--period is %d, and names of .%s are registered for %d to %d years", s.Years, tld.Name, p.MinPeriodYears, p.MaxPeriodYears)
 	}
-	if s.Charged && tld.IsFollowing() {
-		m.obstruct(".%s follows another registry, and charges nothing: leave out --charged", tld.Name)
-	} else if s.Charged && !m.has(registry.LevelOneImport) {
+	switch registrar := m.Registrars[registry.RegistrarID(s.Registrar)]; {
+	case tld.IsFollowing() && (s.Charged || s.Registrant != ""):
+		m.obstruct(".%s follows another registry, so it charges nothing and has only the contacts of its source: leave out --charged and --registrant", tld.Name)
+	case s.Charged && !m.has(registry.LevelOneImport):
 		m.obstruct("--charged needs feature level %d: see cadastre cluster raise-level", registry.LevelOneImport)
+	case s.Charged && registrar != nil && !slices.Contains(registrar.TLDs, tld.Name):
+		m.obstruct("%s is not accredited for .%s, and cannot be charged for its names: see cadastre registrar set --add-tld", s.Registrar, tld.Name)
 	}
 	return nil
 }
@@ -163,8 +166,11 @@ func (m *importer) withDelegation(row *record, records []*record) *record {
 			proto.Merge(inZone.GetDomain(), r.GetDomain())
 		}
 	}
-	if inZone == nil {
+	if inZone == nil && (m.delegations == nil || row == nil || row.kind() != registry.KindDomain) {
 		return row
+	}
+	if inZone == nil {
+		inZone = row.sibling(registry.KindDomain, row.GetKey(), roleZone)
 	}
 	isRegistered := m.trimDelegation(inZone)
 	if row == nil && !isRegistered {
@@ -172,6 +178,11 @@ func (m *importer) withDelegation(row *record, records []*record) *record {
 	}
 	if row == nil {
 		row = m.nameFromZone(inZone)
+	}
+	if len(inZone.GetStatuses()) > 0 {
+		m.note(row, "the zone file has only its hosts, which others use: if it is new, it gets them as name servers, and clientHold until its registrar lifts that")
+	} else if len(inZone.GetDomain().GetNameServers()) == 0 {
+		m.note(row, "the zone file does not delegate it: if it is new, it is registered and stays out of the zone")
 	}
 	row.Untold, row.Statuses = row.GetUntold()|inZone.GetUntold(), append(row.Statuses, inZone.GetStatuses()...)
 	proto.Merge(row.GetDomain(), inZone.GetDomain())
@@ -226,9 +237,6 @@ func (m *importer) nameFromZone(inZone *record) *record {
 	r.Sponsor, r.Domain.Registrant, r.ExpiresAtMs = s.Registrar, s.Registrant, policy.AddYears(m.Now, s.Years).UnixMilli()
 	if s.Charged {
 		r.ChargedYears = s.Years
-	}
-	if len(inZone.GetDomain().GetNameServers()) == 0 || len(inZone.GetStatuses()) > 0 {
-		m.note(r, "the file does not delegate it, but parks it or uses its hosts: if it is new, it is registered and stays out of the zone")
 	}
 	return r
 }

@@ -83,6 +83,8 @@ func TestWhatIsNoDelegationIsPublishedByThePolicyOrReported(t *testing.T) {
 	const records = `@ NS a.nic
 @ TXT "v=spf1 " "-all"
 @ TXT forgotten
+@ CAA 0 issue "ca.test"
+@ A 192.0.2.80
 a.nic A 192.0.2.1
 www.nic A 192.0.2.80
 _nicname._tcp SRV 0 0 43 whois.nic
@@ -103,7 +105,8 @@ ns.three A 192.0.2.55
 			p.Parking.Addresses = []netip.Addr{netip.MustParseAddr("198.51.100.7")}
 			p.Records = []registry.OwnRecord{{Name: "example", Type: "TXT", Data: "v=spf1 -all"}, {Name: "www.nic.example", Type: "A", Data: "192.0.2.80"}}
 		})
-		w.take(zoneOf(t, records+"bare DS 5 13 2 "+hexDigest("AB")+"\n"), migration.Options{DryRun: isDryRun}, "example TXT forgotten is in", "_nicname._tcp.example SRV",
+		w.take(zoneOf(t, records+"bare DS 5 13 2 "+hexDigest("AB")+"\n"), migration.Options{DryRun: isDryRun}, "zone\t-\t-\texample TXT forgotten is in",
+			"zone\t-\t-\texample CAA is in", "zone\t-\t-\texample A 192.0.2.80 is in", "_nicname._tcp.example SRV",
 			"hosted.example A 203.0.113.1 is in", "bare.example DS 5", "deep.three.example\tit is not directly below a TLD of this registry: create three.example")
 		w.view(func(tx *store.ReadTx) {
 			want(t, fmt.Sprint(!isDryRun, !isDryRun, false, false, false), tx.HasDomain("parked.example"), tx.HasDomain("hoster.example"),
@@ -115,7 +118,7 @@ ns.three A 192.0.2.55
 func TestANameWithOnlyHostsStaysOutOfTheZone(t *testing.T) {
 	for _, hostAttributes := range []bool{false, true} {
 		w := worldOfAcme(t, hostAttributes)
-		w.take(zoneOf(t, "blog NS ns.held\nns.held A 192.0.2.1\n"), migration.Options{}, "it is registered and stays out of the zone")
+		w.take(zoneOf(t, "blog NS ns.held\nns.held A 192.0.2.1\n"), migration.Options{}, "held.example\tthe zone file")
 		want(t, "blog NS ns.held, ns.held A 192.0.2.1", w.published())
 	}
 }
@@ -190,4 +193,21 @@ func TestAZoneFileThatCannotBeImported(t *testing.T) {
 	source.Registrar, source.Years, source.Charged = "typo", 11, true
 	_, _, err := w.try(source, migration.Options{Level: registry.LevelOneImport - 1})
 	wantAll(t, fmt.Sprint(err), `there is no registrar "typo"`, "--period is 11", "--charged needs feature level 8")
+}
+
+func TestTheRegistrantOfAZoneFileIsAContactOfItsRegistrar(t *testing.T) {
+	w, source := worldOfAcme(t, false), zoneOf(t, "one NS ns.a.test.\n")
+	w.take(tables(t, "", "ours,acme,a@b.test,Jo,Town,US\ntheirs,beta,b@b.test,Al,Town,US\n", ""), migration.Options{})
+	for _, source.Registrant = range []string{"typo", "theirs"} {
+		want(t, "1", w.take(source, migration.Options{}, "acme has no such contact").Domains.Refused)
+	}
+	source.Registrant = "ours"
+	w.take(source, migration.Options{})
+	want(t, "ours", w.domain("one.example").Registrant)
+}
+
+func TestAnAcceptedLossIsNoDifferenceOfTheZones(t *testing.T) {
+	w, source := worldOfAcme(t, false), zoneOf(t, "one NS ns.a.test.\none DS 7 13 2 ABCD\n")
+	want(t, "2", w.take(source, migration.Options{Zone: source.File}, "[ds]", "one.example DS 7").Misfits)
+	w.take(source, migration.Options{Zone: source.File, Accept: []string{"ds"}})
 }

@@ -67,7 +67,7 @@ func (m *mirror) identifyContact(o *fsmpb.ImportedObject) (_ registry.ROID, repl
 	}
 	if !isKnown {
 		if first != nil {
-			return roid, nil, nil
+			return roid, nil, m.requireSamePerson(o, roid)
 		}
 		earlier, _, err := m.earlierContact(o)
 		return cmp.Or(earlier, roid), nil, err

@@ -126,6 +126,8 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 	switch protection := checkImportMayChange(m.tx, have); {
 	case !m.isUntouched(have.ROID):
 		return m.changedHere(changed, wasImportedAs(m, have.ROID, isAsTold, (*store.Version).Domain)), nil
+	case changed&FactRegistrant != 0 && m.wasChangedHere(have.Registrant):
+		return m.stays(changed, "its registrant has been changed here since it was imported"), nil
 	case have.Pending != nil || IsUngranted(next):
 		return m.stays(changed, "a request for it waits for staff, here or in the file"), nil
 	case protection != nil:
@@ -144,6 +146,12 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 		return m.wasCorrected(changed), m.writer.putImportedDomain(tld, have, next)
 	}
 	return m.wasCorrected(changed), nil
+}
+
+// wasChangedHere reports whether a contact came by an import, and something else has changed it since.
+func (m *importer) wasChangedHere(id registry.ContactID) bool {
+	c, found := m.tx.Contact(id)
+	return found && m.has(registry.LevelOneImport) && m.isImportedObject(c.ROID) && !m.isUntouched(c.ROID)
 }
 
 // checkGlueMayChange refuses other addresses for name servers that are attributes of the domain, if

@@ -37,7 +37,7 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	case !found && m.wasImportedAndDeleted(o):
 		return m.staysDeleted(), nil
 	}
-	if err := cmp.Or(m.requireFree(tld, d), m.requireCurrency(tld, d.Sponsor)); err != nil {
+	if err := cmp.Or(m.requireFree(tld, d), m.requireCurrency(tld, d.Sponsor), m.requireOwnRegistrant(o)); err != nil {
 		return 0, err
 	}
 	if err := m.chargeCreate(tld, o, d); err != nil {
@@ -50,6 +50,19 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		return ImportCreated, m.writer.putImportedDomain(tld, nil, d)
 	}
 	return ImportCreated, nil
+}
+
+// requireOwnRegistrant refuses a new name whose registrant does not come from the source, unless that is
+// a contact of its registrar. No later run would correct it.
+func (m *importer) requireOwnRegistrant(o *fsmpb.ImportedObject) error {
+	id := o.GetDomain().GetRegistrant()
+	if id == "" || omittedFacts(o)&FactRegistrant == 0 || !m.has(registry.LevelOneImport) {
+		return nil
+	}
+	if c, found := m.tx.Contact(registry.ContactID(id)); !found || string(c.Sponsor) != o.GetSponsor() {
+		return Refuse(registry.CodeObjectDoesNotExist, "registrant", id, "%s has no such contact", o.GetSponsor())
+	}
+	return nil
 }
 
 // chargeCreate has the registrar pay for a new name, if the import asks for that.

@@ -61,7 +61,6 @@ func (m *importer) earlierContact(o *fsmpb.ImportedObject) (_ registry.ROID, isH
 		return roid, isHere, nil
 	}
 	id := registry.ContactID(o.GetKey())
-	isAlike := func(c *registry.Contact) bool { return hasImportedEmail(c, o) || hasImportedName(c, o) }
 	for _, roid := range m.earlierImports(o, id.Key()) {
 		have, found := m.tx.Contact(id)
 		switch isHere := found && have.ROID == roid; {
@@ -70,12 +69,31 @@ func (m *importer) earlierContact(o *fsmpb.ImportedObject) (_ registry.ROID, isH
 		case !m.existedAt(o, roid):
 		case m.hadKey(o, roid), m.wasSamePerson(o, roid):
 			return roid, isHere, nil
-		case m.hasErasedVersion(roid), wasImportedAs(m, roid, isAlike, (*store.Version).Contact):
+		case m.mayBeSamePerson(o, roid):
 			doubt = Refuse(registry.CodeConflict, "id", "", "it may be the contact that was imported under this id with another registrar or created_at: "+
 				"if so, import it with those as they were, or with its name and e-mail address as they were; if not, give it another id")
 		}
 	}
 	return "", false, doubt
+}
+
+// mayBeSamePerson reports whether a contact ever had the file's name or e-mail address, or has lost values to an erasure.
+func (m *importer) mayBeSamePerson(o *fsmpb.ImportedObject, roid registry.ROID) (may bool) {
+	m.tx.History(roid, func(v *store.Version) bool {
+		may = v.IsErased || !v.Deleted && (hasImportedEmail(v.Contact(), o) || hasImportedName(v.Contact(), o))
+		return !may
+	})
+	return may
+}
+
+// requireSamePerson refuses a contact that has only its id and registrar in common with an earlier one.
+// The files of two TLDs may number their holders alike.
+func (m *importer) requireSamePerson(o *fsmpb.ImportedObject, roid registry.ROID) error {
+	if o.GetCreatedAtMs() != 0 || !m.has(registry.LevelOneImport) || m.mayBeSamePerson(o, roid) {
+		return nil
+	}
+	return Refuse(registry.CodeConflict, "id", "", "a contact with another name and e-mail address was imported under this id: "+
+		"give this one another id, or, if it is the same person, correct first the one and then the other")
 }
 
 // hasErasedVersion reports whether an erasure or a retention period has taken values out of the

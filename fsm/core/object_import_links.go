@@ -32,6 +32,11 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 			}
 		}
 	}
+	if first != nil {
+		if err := m.requireSamePerson(o, roid); err != nil {
+			return 0, err
+		}
+	}
 	if m.scrubAgain(roid); first == nil && m.staysErased(roid) {
 		return ImportDeleted, nil
 	}

@@ -156,7 +156,7 @@ var exceptions = []exception{
 	{
 		name:   "correction of a fresh import",
 		reason: "Whoever imports a name may put its mistakes right on the same day.",
-		page:   "reference/import-findings", sentence: "Under the approval rule names, it changes a name only within a day of importing it.",
+		page:   "reference/import-findings", sentence: "can be corrected only within a day of its import. Under the approval rule names, that holds for every name.",
 	},
 	{
 		name:   "end of a redirect",
@@ -407,7 +407,7 @@ var exceptions = []exception{
 	{
 		name:   "overdue name",
 		reason: "What was overdue in the old registry gets new dates, so that the import loses no name.",
-		page:   "migration/findings", sentence: "Whatever is overdue, or falls due within a minute, is a finding",
+		page:   "reference/import-findings", sentence: "Whatever is overdue, or falls due within a minute, is a finding",
 	},
 	{
 		name:   "overdue transfer gets a new date",

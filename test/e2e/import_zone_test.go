@@ -65,7 +65,7 @@ func TestStoryImportLosesNoName(t *testing.T) {
 	}
 	write(movedZone)
 	dry := c.CLI("import", "zone", file, "--registrar", "registrar-a", "--dry-run", "--yes")
-	if dry.Code != cli.ExitError || !strings.Contains(dry.Stdout, "ns1.half.example") || strings.Contains(c.MustCLI("domain", "list"), "half.example") {
+	if dry.Code != cli.ExitError || !strings.Contains(dry.Stdout, "ns1.dark.example") || strings.Contains(c.MustCLI("domain", "list"), "half.example") {
 		t.Errorf("the dry run must report and import nothing; exit status %d: %s%s", dry.Code, dry.Stdout, dry.Stderr)
 	}
 	s, report := load(cli.ExitError)
@@ -74,7 +74,7 @@ func TestStoryImportLosesNoName(t *testing.T) {
 	}
 	for _, want := range []string{
 		"host ns1.half.example\tit has no addresses here", "host ns1.dark.example\tit has no addresses here", "weak.example\ttaken over although",
-		"held.example\tthe file does not delegate it",
+		"held.example\tthe zone file does not delegate it",
 	} {
 		if !strings.Contains(report, want) {
 			t.Errorf("the report does not say %q:\n%s", want, report)
