@@ -105,6 +105,10 @@ func TestStoryReadsOfARealReplicaWithoutVoters(t *testing.T) {
 		if err := c.children[id].cmd.Process.Signal(syscall.SIGSTOP); err != nil {
 			t.Fatal(err)
 		}
+		// The signal is only on its way, and threads that still run would confirm the leader.
+		if _, err := syscall.Wait4(c.children[id].cmd.Process.Pid, nil, syscall.WUNTRACED, nil); err != nil {
+			t.Fatal(err)
+		}
 	}
 	for _, id := range []string{leader, "n4"} {
 		if err := read(id, nil, 2*time.Second); err == nil {
