@@ -76,9 +76,12 @@ func (m *importer) stays(changed ImportFacts, why string) ImportOutcome {
 
 // changedHere is the outcome for an object that something else than an import has changed. wasAsTold
 // says that an import once made it as the source has it now.
-func (m *importer) changedHere(changed ImportFacts, wasAsTold bool) ImportOutcome {
+func (m *importer) changedHere(roid registry.ROID, changed ImportFacts, wasAsTold bool) ImportOutcome {
 	if !m.has(registry.LevelOneImport) {
 		return m.changedHereAtLevel7(changed, wasAsTold)
+	}
+	if !m.isImportedObject(roid) {
+		return m.stays(changed, "it was made here, and not by an import")
 	}
 	text := "it has been changed here since it was imported, and differs from the files in: %s"
 	if !wasAsTold {
@@ -125,7 +128,7 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 	}
 	switch protection := checkImportMayChange(m.tx, have); {
 	case !m.isUntouched(have.ROID):
-		return m.changedHere(changed, wasImportedAs(m, have.ROID, isAsTold, (*store.Version).Domain)), nil
+		return m.changedHere(have.ROID, changed, wasImportedAs(m, have.ROID, isAsTold, (*store.Version).Domain)), nil
 	case changed&FactRegistrant != 0 && m.wasChangedHere(have.Registrant):
 		return m.stays(changed, "its registrant has been changed here since it was imported"), nil
 	case have.Pending != nil || IsUngranted(next):
@@ -216,7 +219,7 @@ func (m *importer) correctContact(o *fsmpb.ImportedObject, have, told *registry.
 	case changed == 0:
 		return ImportPresent
 	case !m.isUntouched(have.ROID):
-		return m.changedHere(changed, wasImportedAs(m, have.ROID, isAsTold, (*store.Version).Contact))
+		return m.changedHere(have.ROID, changed, wasImportedAs(m, have.ROID, isAsTold, (*store.Version).Contact))
 	case m.hasErasedVersion(have.ROID):
 		return m.stays(changed, "former values of it have been erased, and the file may have those")
 	}

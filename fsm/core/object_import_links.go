@@ -104,7 +104,7 @@ func (m *importer) host(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	case found && m.isCorrectionOf(have, host):
 		return m.correctHost(o, have, host), nil
 	case found && m.wasReaddressedHere(have, host):
-		return m.changedHere(FactAddresses, true), nil
+		return m.changedHere(have.ROID, FactAddresses, true), nil
 	case first != nil && slices.Equal(first.Host().Addresses, host.Addresses):
 		return ImportPresent, nil
 	case found:

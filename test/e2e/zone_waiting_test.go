@@ -34,7 +34,10 @@ func TestStoryZoneStatusCountsWaitingNames(t *testing.T) {
 	for i := range 300 {
 		rows = fmt.Appendf(rows, "name-%d.example,registrar-a,2028-01-01,ns.hoster.test\n", i)
 	}
-	c.MustCLI("import", "csv", "--domains", clitest.TempFile(t, "domains.csv", string(rows)))
+	imported := c.CLI("import", "csv", "--domains", clitest.TempFile(t, "domains.csv", string(rows)))
+	if imported.Code != cli.ExitError || !strings.Contains(imported.Stdout, "does not have all changes") {
+		t.Errorf("the import does not report the zone: %+v", imported)
+	}
 
 	requireLines(t, "zone status", c.MustCLI("zone", "status"), "publishing; 300 names wait")
 	requireLines(t, "zone status --json", c.MustCLI("zone", "status", "--json"), `"waiting": 300`, `"delegations": 0`)

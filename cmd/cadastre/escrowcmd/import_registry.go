@@ -26,6 +26,8 @@ const (
 	// election and a restart take less.
 	importPatience = 2 * time.Minute
 	importRetry    = 500 * time.Millisecond
+	// keyPatience is the same for a zone whose keys need an operator, which is the likely cause.
+	keyPatience = 20 * time.Second
 	// zonePollLimit is the longest pause between two questions about a zone.
 	zonePollLimit = 2 * time.Second
 	// fewWaiting changes leave with one publication. Registrars of a live TLD may keep adding so many.
@@ -81,7 +83,7 @@ func (o *objectImport) AwaitZone(ctx context.Context, tld registry.DomainName) (
 			return "its publication is paused; see: cadastre zone status", nil
 		case !z.GetHasWaiting(), enough > 0 && z.GetPublications() >= enough:
 			return "", nil
-		case time.Since(progressAt) > importPatience, len(z.GetKeyTroubles()) > 0 && z.GetPublications() == 0:
+		case time.Since(progressAt) > importPatience, len(z.GetKeyTroubles()) > 0 && time.Since(progressAt) > keyPatience:
 			return strings.Join(append(z.GetKeyTroubles(), "nothing is being published; see: cadastre zone status"), "; "), nil
 		}
 		if err := pause.For(ctx, wait); err != nil {
