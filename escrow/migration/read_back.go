@@ -147,7 +147,7 @@ func (m *importer) counts(r *record, loss core.ImportLoss) bool {
 
 // readPublished waits for the zones of the source, and reads those that are compared.
 func (m *importer) readPublished() error {
-	if m.DryRun {
+	if m.predictsZone() {
 		return nil
 	}
 	compared := m.summary.Zone

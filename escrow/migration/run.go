@@ -64,6 +64,8 @@ type Options struct {
 	Registrars map[registry.RegistrarID]*registry.Registrar
 	Now        time.Time
 	DryRun     bool
+	// IsRehearsed says that the registry publishes only after the import has ended.
+	IsRehearsed bool
 	// Accept has the names of the losses that do not make the import fail, beside those of the map.
 	Accept []string
 	// Premium gives the names on the list of premium names its classes and prices.

@@ -50,6 +50,9 @@ func (m *importer) isCompared(owner registry.DomainName) bool {
 	return m.summary.Zone != nil && owner.IsBelow(m.summary.Zone.TLD)
 }
 
+// predictsZone reports whether the new zone is worked out from the files, because none will be published.
+func (m *importer) predictsZone() bool { return m.DryRun || m.IsRehearsed }
+
 // explain notes that the findings about an object cover its records in a zone file that is imported.
 func (m *importer) explain(r *record) {
 	if m.delegations != nil && (r.kind() == registry.KindDomain || r.kind() == registry.KindHost) {
@@ -97,7 +100,7 @@ func (m *importer) readZone() error {
 	if m.Zone == "" {
 		return nil
 	}
-	if m.isDifferential() && m.DryRun {
+	if m.isDifferential() && m.predictsZone() {
 		m.note(nil, "%s is not compared: with differential deposits alone that needs a real run", m.Zone)
 		return nil
 	}
@@ -149,7 +152,7 @@ const ofApex = "apex"
 func (m *importer) beginComparison(c *ZoneComparison) {
 	m.summary.Zone = c
 	expect := func(owner registry.DomainName, text string) {
-		if m.DryRun && isWithin(owner, c.TLD) {
+		if m.predictsZone() && isWithin(owner, c.TLD) {
 			m.noteRecord(owner, text, inNewZone)
 		}
 	}
@@ -182,17 +185,17 @@ func signerText(ds *registry.DelegationSigner) string {
 	return fmt.Sprintf("DS %d %d %d %X", ds.KeyTag, ds.Algorithm, ds.DigestType, ds.Digest)
 }
 
-// noteGlue and noteDelegation work out the zone that a dry run would give.
+// noteGlue and noteDelegation predict the zone.
 func (m *importer) noteGlue(host string, addresses [][]byte) {
 	for _, raw := range addresses {
-		if addr, ok := netip.AddrFromSlice(raw); ok && m.DryRun && m.isCompared(registry.DomainName(host)) {
+		if addr, ok := netip.AddrFromSlice(raw); ok && m.predictsZone() && m.isCompared(registry.DomainName(host)) {
 			m.noteRecord(registry.DomainName(host), addressText(addr), asGlue)
 		}
 	}
 }
 
 func (m *importer) noteDelegation(r *record) {
-	if m.summary.Zone == nil || !m.DryRun {
+	if m.summary.Zone == nil || !m.predictsZone() {
 		return
 	}
 	for _, glue := range r.GetDomain().GetHostAttributes() {

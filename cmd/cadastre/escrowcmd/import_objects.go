@@ -44,6 +44,7 @@ type objectImport struct {
 	app                  *cli.App
 	dryRun, premium, yes bool
 	afterFinish          bool
+	isRehearsed          bool
 	accept               []string
 	zone, reason, report string
 	// print, if set, replaces the usual summary.
@@ -57,6 +58,8 @@ func (o *objectImport) register(cmd *cobra.Command) {
 	f.BoolVar(&o.premium, "premium", false, "names on the list of premium names get its prices, to which their registrars have agreed")
 	f.BoolVar(&o.yes, "yes", false, "for a following TLD: do not ask about files that lack unusually much, or are older than the last")
 	f.BoolVar(&o.afterFinish, "after-finish", false, "correct a TLD that has followed another registry and is live now")
+	f.BoolVar(&o.isRehearsed, "rehearsed", false, "set by a rehearsal, which publishes only between its commands")
+	f.Lookup("rehearsed").Hidden = true
 	f.StringSliceVar(&o.accept, "accept", nil, "losses that do not make the exit status 1: "+strings.Join(migration.LossNames(), ", "))
 	f.StringVar(&o.reason, "reason", "import", "what the history gives as the reason")
 	f.StringVar(&o.report, "report", "", "where all findings are listed (default: FILE.skipped)")
@@ -77,7 +80,7 @@ func (o *objectImport) options(ctx context.Context) (*migration.Options, error) 
 	}
 	options := &migration.Options{
 		Registry: o, Follower: o, Now: time.UnixMilli(clock.GetTimeMs()).UTC(), DryRun: o.dryRun, Zone: o.zone, Dir: filepath.Dir(o.report),
-		Accept: o.accept, Premium: o.premium, AfterFinish: o.afterFinish, Level: tlds.GetFeatureLevel(),
+		Accept: o.accept, Premium: o.premium, AfterFinish: o.afterFinish, IsRehearsed: o.isRehearsed, Level: tlds.GetFeatureLevel(),
 		TLDs: map[registry.DomainName]*registry.TLD{}, Registrars: map[registry.RegistrarID]*registry.Registrar{},
 	}
 	if o.premium && options.Level < registry.LevelImportCorrection {

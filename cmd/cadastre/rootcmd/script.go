@@ -108,14 +108,14 @@ func admitToScript(cmd *cobra.Command) error {
 }
 
 // setScriptFlags answers questions and gives a reason, unless the script does. An import writes its
-// report to temp.
+// report to temp, and does not wait for the zone.
 func setScriptFlags(cmd *cobra.Command, temp string) (err error) {
 	values := map[string]string{"yes": "true", "reason": "a rehearsal"}
 	if cmd.Parent().Name() == "import" {
 		if cmd.Flags().Changed("state") || cmd.Flags().Changed("report") {
 			return errors.New("a rehearsed import writes no files: leave out --state and --report")
 		}
-		values["report"] = filepath.Join(temp, "report")
+		values["report"], values["rehearsed"] = filepath.Join(temp, "report"), "true"
 	}
 	for name, value := range values {
 		if flag := cmd.Flag(name); flag != nil && !flag.Changed {
