@@ -22,12 +22,12 @@ import (
 // This file makes the cluster a migration.Registry.
 
 const (
-	// importPatience bounds the time in which calls fail one after another, or a zone makes no progress: an
+	// importTimeout bounds the time in which calls fail one after another, or a zone makes no progress: an
 	// election and a restart take less.
-	importPatience = 2 * time.Minute
-	importRetry    = 500 * time.Millisecond
-	// keyPatience is the same for a zone whose keys need an operator, which is the likely cause.
-	keyPatience = 20 * time.Second
+	importTimeout = 2 * time.Minute
+	importRetry   = 500 * time.Millisecond
+	// keyTroubleTimeout is the same for a zone whose keys need an operator, which is the likely cause.
+	keyTroubleTimeout = 20 * time.Second
 	// zonePollLimit is the longest pause between two questions about a zone.
 	zonePollLimit = 2 * time.Second
 	// fewWaiting changes leave with one publication. Registrars of a live TLD may keep adding so many.
@@ -83,7 +83,7 @@ func (o *objectImport) AwaitZone(ctx context.Context, tld registry.DomainName) (
 			return "its publication is paused; see: cadastre zone status", nil
 		case !z.GetHasWaiting(), enough > 0 && z.GetPublications() >= enough:
 			return "", nil
-		case time.Since(progressAt) > importPatience, len(z.GetKeyTroubles()) > 0 && time.Since(progressAt) > keyPatience:
+		case time.Since(progressAt) > importTimeout, len(z.GetKeyTroubles()) > 0 && time.Since(progressAt) > keyTroubleTimeout:
 			return strings.Join(append(z.GetKeyTroubles(), "nothing is being published; see: cadastre zone status"), "; "), nil
 		}
 		if err := pause.For(ctx, wait); err != nil {
@@ -140,7 +140,7 @@ func retry(ctx context.Context, call func(context.Context) error) error {
 			return fmt.Errorf("import: a call or its answer is too large: %w", err)
 		}
 		passing := !isRefusal || refused.Code == registry.CodeUnavailable || refused.Code == registry.CodeOutcomeUnknown || refused.Code == registry.CodeOverloaded
-		if !passing || ctx.Err() != nil || time.Since(began) > importPatience {
+		if !passing || ctx.Err() != nil || time.Since(began) > importTimeout {
 			return fmt.Errorf("import: %w (start it again to go on)", err)
 		}
 		if err := pause.For(ctx, importRetry); err != nil {
