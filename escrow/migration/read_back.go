@@ -115,7 +115,7 @@ func (m *importer) reportDifferences(r *record, a answer) {
 	case differs:
 		what, isKnown := strings.CutPrefix(a.lastRemark(), "corrected: ")
 		if !isKnown {
-			what = "it"
+			what = "whether it exists, or its values"
 		}
 		m.loseNamed(core.LossOtherData, r, "the import has not made this as the files have it: %s; run it again", what)
 	case a.outcome == core.ImportDeleted:
