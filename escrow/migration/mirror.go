@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/followed"
 	"cadastre/registry"
@@ -100,9 +99,6 @@ func (m *importer) findMirror() error {
 	}
 	if m.sendMirror == nil {
 		m.sendMirror = &mirror{tld: m.TLDs[names[at]]}
-	}
-	if m.delegations != nil && m.sendMirror.tld.Policy.HostAttributes {
-		m.omitted[registry.KindDomain] &^= core.FactState // a name that has only hosts for others is on hold
 	}
 	m.tlds[names[at]], m.sendMirror.isPattern, m.sendMirror.inSource = true, map[string]bool{}, map[followed.List]uint64{}
 	m.summary.Following = &FollowingSummary{TLD: names[at], AsOf: m.asOf}

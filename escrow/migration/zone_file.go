@@ -27,7 +27,7 @@ type ZoneFile struct {
 }
 
 // delegationFacts are those that a zone file tells.
-const delegationFacts = core.FactNameServers | core.FactSecurity
+const delegationFacts = core.FactNameServers | core.FactSecurity | core.FactHold
 
 // delegations is what is known of a zone file that is imported, beside its records in the pile.
 type delegations struct {
@@ -180,7 +180,7 @@ func (m *importer) withDelegation(row *record, records []*record) *record {
 		row = m.nameFromZone(inZone)
 	}
 	if len(inZone.GetStatuses()) > 0 {
-		m.note(row, "the zone file has only its hosts, which others use: if it is new, it gets them as name servers, and clientHold until its registrar lifts that")
+		m.note(row, "the zone file has only its hosts, which others use: if it is new, it gets them as name servers, and clientHold until a file delegates it or its registrar lifts that")
 	} else if len(inZone.GetDomain().GetNameServers()) == 0 {
 		m.note(row, "the zone file does not delegate it: if it is new, it is registered and stays out of the zone")
 	}

@@ -211,3 +211,11 @@ func TestAnAcceptedLossIsNoDifferenceOfTheZones(t *testing.T) {
 	want(t, "2", w.take(source, migration.Options{Zone: source.File}, "[ds]", "one.example DS 7").Misfits)
 	w.take(source, migration.Options{Zone: source.File, Accept: []string{"ds"}})
 }
+
+func TestACorrectedZoneFileDelegatesANameThatHadOnlyHosts(t *testing.T) {
+	const hosts = "blog NS ns.held\nns.held A 192.0.2.1\n"
+	w := worldOfAcme(t, true)
+	w.take(zoneOf(t, hosts), migration.Options{}, "held.example\tthe zone file")
+	w.take(zoneOf(t, hosts+"held NS ns.held\n"), migration.Options{})
+	want(t, "blog NS ns.held, held NS ns.held, ns.held A 192.0.2.1", w.published())
+}

@@ -21,6 +21,9 @@ func omittedFacts(o *fsmpb.ImportedObject) ImportFacts {
 	if o.GetCreatedAtMs() == 0 {
 		untold |= FactCreation
 	}
+	if untold&FactState == 0 { // which includes it
+		untold |= FactHold
+	}
 	return untold
 }
 

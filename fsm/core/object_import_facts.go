@@ -36,6 +36,8 @@ const (
 	FactDisclosure
 	FactIdentity
 	FactChecks
+	// FactHold is clientHold alone, which a zone file tells without the rest of FactState.
+	FactHold
 
 	// AllFacts has those of later versions too.
 	AllFacts = ^ImportFacts(0)
@@ -46,7 +48,7 @@ func (f ImportFacts) String() string {
 	var words []string
 	for i, word := range []string{
 		"registrar", "creation", "last update", "statuses and periods", "expiry", "registrant", "contacts", "name servers", "DNSSEC data",
-		"TTLs", "IDN table", "price class", "addresses", "postal address", "telephone", "fax", "e-mail", "disclosure", "identity", "checks",
+		"TTLs", "IDN table", "price class", "addresses", "postal address", "telephone", "fax", "e-mail", "disclosure", "identity", "checks", "hold",
 	} {
 		if f&(1<<i) != 0 {
 			words = append(words, word)
@@ -139,10 +141,21 @@ func takeState(a, b *registry.Domain) {
 	a.RestoreRequestedAt, a.RedemptionEndsAt, a.Verification = b.RestoreRequestedAt, b.RedemptionEndsAt, b.Verification
 }
 
+func (m *importer) sameHold(a, b *registry.Domain) bool {
+	return !m.has(registry.LevelOneImport) || a.Statuses.Has(registry.StatusClientHold) == b.Statuses.Has(registry.StatusClientHold)
+}
+
+func takeHold(a, b *registry.Domain) {
+	if a.Statuses = a.Statuses.Without(registry.StatusClientHold); b.Statuses.Has(registry.StatusClientHold) {
+		a.Statuses = a.Statuses.With(registry.StatusClientHold)
+	}
+}
+
 func (m *importer) domainFacts() []fact[registry.Domain] {
 	type domain = registry.Domain
 	return append(provenanceFacts(func(d *domain) *registry.Provenance { return &d.Provenance }),
 		fact[domain]{FactState, m.sameState, takeState},
+		fact[domain]{FactHold, m.sameHold, takeHold},
 		fact[domain]{
 			FactTerm,
 			func(a, b *domain) bool {
