@@ -45,6 +45,8 @@ const (
 	DoubtFormerPerson BankDoubt = "former_person"
 	// DoubtReturned is for a customer's payment whose return is in the same file.
 	DoubtReturned BankDoubt = "returned"
+	// DoubtLarge is for a customer's payment that no one person may book.
+	DoubtLarge BankDoubt = "large"
 )
 
 // BankPayment is a payment on a bank statement, or one that was reported otherwise and had to wait.

@@ -38,7 +38,7 @@ func doubtAbout(ctx *core.Context, customers Customers, c *fsmpb.BillingBook) (*
 		p.Doubt, p.Text = store.DoubtNoReference, c.GetRegistrar()
 		return p, nil //nolint:nilerr // an unknown reference is a doubt
 	}
-	h := handPaymentOf(p)
+	h, rules := handPaymentOf(p), tx.ApprovalRules()
 	h.differsFrom = c.GetDiffersFromRow()
 	switch p.Registrar, p.Request, p.Customer = from.ID, from.reference(), from.customer(); {
 	case currency != from.request.Currency:
@@ -47,6 +47,8 @@ func doubtAbout(ctx *core.Context, customers Customers, c *fsmpb.BillingBook) (*
 		p.Doubt = store.DoubtFormerPerson
 	case h.requireNoneOf(h.twins(tx, from)) != nil:
 		p.Doubt = store.DoubtDuplicate
+	case rules.Asks(registry.ApproveMoney) && core.ReachesThreshold(&rules, amount) && ctx.ProposedOn().IsZero(): // a proposal could lapse
+		p.Doubt = store.DoubtLarge
 	default:
 		return nil, nil
 	}

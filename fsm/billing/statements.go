@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/idn/unicode15"
@@ -109,20 +108,6 @@ func WaitingFor(tx *store.ReadTx, customer uint64, name registry.DomainName) (nu
 	isHers := func(reference string) bool { return isRequestOf(tx, reference, customer, name) }
 	tx.BankPaymentsAfter(0, true, func(p *store.BankPayment) bool {
 		if text := plain(p.Text); strings.Contains(text, forms[0]) || strings.Contains(text, forms[1]) || isHers(p.Request) || slices.ContainsFunc(p.Quoted, isHers) {
-			number = p.Number
-		}
-		return number == 0
-	})
-	return number
-}
-
-// ProposedFor returns the first proposal that books such a payment and waits for a second person. It is 0 if there is none.
-func ProposedFor(tx *store.ReadTx, customer uint64, name registry.DomainName) (number uint64) {
-	tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
-		if p.Group != registry.ApproveMoney {
-			return true
-		}
-		if c := core.ProposedCommand(p).GetBillingBook(); c.GetKind() == BookPayment && isRequestOf(tx, c.GetRegistrar(), customer, name) {
 			number = p.Number
 		}
 		return number == 0

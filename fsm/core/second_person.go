@@ -34,7 +34,7 @@ func (r *Context) runOrPropose(command Command, rules *registry.ApprovalRules) (
 	}
 	effects := r.staffEffects | later
 	request := slices.DeleteFunc(append(groupsOfEffects(effects), groups...), func(g registry.ApprovalGroup) bool { return !rules.Asks(g) })
-	if len(request) == 0 {
+	if len(request) == 0 || result.GetWaitingPayment() != 0 { // its assignment is what needs approval
 		return result, nil
 	}
 	kept := &fsmpb.Command{Actor: command.GetActor(), Reason: command.GetReason(), Body: command.GetBody()}

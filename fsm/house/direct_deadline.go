@@ -131,23 +131,20 @@ type Wait struct {
 	LastDay, Until time.Time
 	// NeedsStatement is set while the statements do not reach past LastDay.
 	NeedsStatement bool
-	// Payment is the number of a waiting payment that may be for the name, and Proposal that of one which
-	// needs a second person. Each may be 0.
-	Payment, Proposal uint64
+	// Payment is the number of a waiting payment that may be for the name, or 0.
+	Payment uint64
 	// Refusal is why the rules refuse the order, although the money is there.
 	Refusal registry.Code
 }
 
 // HasReason reports whether anything is left to wait for.
-func (w Wait) HasReason() bool {
-	return w.NeedsStatement || w.Payment != 0 || w.Proposal != 0 || w.Refusal != 0
-}
+func (w Wait) HasReason() bool { return w.NeedsStatement || w.Payment != 0 || w.Refusal != 0 }
 
 func waitOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain, lastDay time.Time, paid *line) Wait {
 	w := Wait{
 		Name: d.Name, LastDay: lastDay, Until: policy.AddDays(Deadline(d), booksDays-min(booksDays, itemFor(p, d.Name).DaysWaited)),
 		NeedsStatement: !billing.ReachesPast(tx, p.Currency, tx.Calendar().Day(lastDay)),
-		Payment:        billing.WaitingFor(tx, p.CustomerNumber, d.Name), Proposal: billing.ProposedFor(tx, p.CustomerNumber, d.Name),
+		Payment:        billing.WaitingFor(tx, p.CustomerNumber, d.Name),
 	}
 	if paid != nil {
 		w.Refusal = paid.Refusal

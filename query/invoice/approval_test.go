@@ -24,11 +24,13 @@ func (s shop) approves(number uint64) registry.ProposalState {
 func TestNameWaitsForAPaymentThatNeedsApproval(t *testing.T) {
 	s, request := expiredShop(t, "one")
 	s.needsSecondPerson(registry.ApproveMoney)
-	s.goTo("2027-01-29")
-	number := s.must("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 1210`, request).GetProposal()
-	s.goTo("2027-01-30", "2027-02-01")
-	s.wantHeld("one.example is past its deadline, and is kept until 2027-02-14. Approve or refuse proposal 1.")
-	s.approves(number)
+	s.goTo("2027-01-19")
+	payment := s.must("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 1210`, request).GetWaitingPayment()
+	s.goTo("2027-01-30", "2027-02-01") // a proposal would have lapsed by now
+	s.wantHeld("one.example is past its deadline, and is kept until 2027-02-14. Assign or dismiss payment 1.")
+	proposal := s.must("operator", "billing_decide", `"number": %d, "registrar": %q, "amount_minor": 1210`, payment, request).GetProposal()
+	s.wantName("one", "2027")
+	s.approves(proposal)
 	s.wantName("one", "2028")
 }
 

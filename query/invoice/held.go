@@ -36,8 +36,6 @@ func HeldNamesOf(tx *store.ReadTx, p *registry.PaymentRequest) (held []UnpaidNam
 			h.ToDo = "It is paid, but the rules refuse the order (" + w.Refusal.Error() + "). Remove the cause."
 		case w.Payment != 0:
 			h.ToDo = fmt.Sprintf("Assign or dismiss payment %d.", w.Payment)
-		case w.Proposal != 0:
-			h.ToDo = fmt.Sprintf("Approve or refuse proposal %d.", w.Proposal)
 		default:
 			h.ToDo = "Import the bank statements up to a day after " + h.LastDay + "."
 		}
