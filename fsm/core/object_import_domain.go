@@ -100,7 +100,7 @@ func (m *importer) deletedDomain(roid registry.ROID) ImportOutcome {
 // sourceDomain returns the domain as the source has it, and its first version if it has been here.
 func (m *importer) sourceDomain(tld *registry.TLD, o *fsmpb.ImportedObject) (*registry.Domain, *store.Version, error) {
 	name := registry.DomainName(o.GetKey())
-	roid, first, err := m.identify(o, tld.Policy.ROIDSuffix)
+	roid, first, err := m.identifyDomain(o, tld.Policy.ROIDSuffix)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -125,6 +125,17 @@ func (m *importer) sourceDomain(tld *registry.TLD, o *fsmpb.ImportedObject) (*re
 	m.remarkOnEligibility(tld, d)
 	m.setPrices(tld, d, o)
 	return d, first, nil
+}
+
+// identifyDomain is identify, except that a read-back spares itself the history of a name that is here
+// under its ROID. That search was more than half of its work.
+func (m *importer) identifyDomain(o *fsmpb.ImportedObject, suffix string) (registry.ROID, *store.Version, error) {
+	if m.isReadBack && m.has(registry.LevelImportCorrection) {
+		if d, found := m.tx.Domain(registry.DomainName(o.GetKey())); found && string(d.ROID) == cmp.Or(o.GetRoid(), derivedID(o)+"-"+suffix) {
+			return d.ROID, nil, nil
+		}
+	}
+	return m.identify(o, suffix)
 }
 
 // label returns what the name is registered as. One that fits no table still keeps others from its
