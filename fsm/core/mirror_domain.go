@@ -24,7 +24,7 @@ func (m *mirror) takeDomain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		m.reportOverdue(have)
 		return ImportPresent, nil
 	}
-	told, _, err := m.sourceDomain(m.tld, o)
+	told, _, err := m.sourceDomain(m.tld, o, have)
 	if err != nil {
 		return 0, err
 	}

@@ -18,12 +18,12 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	if !found {
 		return 0, Refuse(registry.CodeParameterPolicy, "name", o.GetKey(), ".%s is no TLD of this registry", name.Parent())
 	}
-	d, first, err := m.sourceDomain(tld, o)
+	have, found := m.tx.Domain(name)
+	d, first, err := m.sourceDomain(tld, o, have)
 	if err != nil {
 		return 0, err
 	}
 	roid := d.ROID
-	have, found := m.tx.Domain(name)
 	switch {
 	case found && m.has(registry.LevelImportCorrection) && (have.ROID == roid || m.isImportedObject(have.ROID)):
 		return m.correctDomain(tld, o, have, d)
@@ -98,9 +98,9 @@ func (m *importer) deletedDomain(roid registry.ROID) ImportOutcome {
 }
 
 // sourceDomain returns the domain as the source has it, and its first version if it has been here.
-func (m *importer) sourceDomain(tld *registry.TLD, o *fsmpb.ImportedObject) (*registry.Domain, *store.Version, error) {
+func (m *importer) sourceDomain(tld *registry.TLD, o *fsmpb.ImportedObject, have *registry.Domain) (*registry.Domain, *store.Version, error) {
 	name := registry.DomainName(o.GetKey())
-	roid, first, err := m.identifyDomain(o, tld.Policy.ROIDSuffix)
+	roid, first, err := m.identifyDomain(o, tld.Policy.ROIDSuffix, have)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -129,11 +129,9 @@ func (m *importer) sourceDomain(tld *registry.TLD, o *fsmpb.ImportedObject) (*re
 
 // identifyDomain is identify, except that a read-back spares itself the history of a name that is here
 // under its ROID. That search was more than half of its work.
-func (m *importer) identifyDomain(o *fsmpb.ImportedObject, suffix string) (registry.ROID, *store.Version, error) {
-	if m.isReadBack && m.has(registry.LevelImportCorrection) {
-		if d, found := m.tx.Domain(registry.DomainName(o.GetKey())); found && string(d.ROID) == cmp.Or(o.GetRoid(), derivedID(o)+"-"+suffix) {
-			return d.ROID, nil, nil
-		}
+func (m *importer) identifyDomain(o *fsmpb.ImportedObject, suffix string, have *registry.Domain) (registry.ROID, *store.Version, error) {
+	if m.isReadBack && m.has(registry.LevelImportCorrection) && have != nil && string(have.ROID) == cmp.Or(o.GetRoid(), derivedID(o)+"-"+suffix) {
+		return have.ROID, nil, nil
 	}
 	return m.identify(o, suffix)
 }
