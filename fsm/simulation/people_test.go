@@ -230,6 +230,8 @@ func groupOfCommand(e *event) registry.ApprovalGroup {
 	}
 	minor := registry.Sum(c.GetRegistrarCreate().GetOpeningDepositMinor(), c.GetRegistrarUpdate().GetDepositMinor(), c.GetBillingBook().GetAmountMinor(), bankMinor(c))
 	switch {
+	case e.result.GetWaitingPayment() != 0: // nothing is booked yet
+		return 0
 	case e.isBilling() && minor == 0 && c.GetBillingImport() == nil, c.GetRegistrarUpdate().GetBilling() != nil:
 		return registry.ApproveMoney
 	case e.does == "registrar_move" && !c.GetRegistrarMove().GetCheck(), e.does == "host_return", e.does == "contact_erase", e.does == "text_erase":
