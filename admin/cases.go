@@ -6,6 +6,7 @@ import (
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/core"
+	"cadastre/query/namestate"
 	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
@@ -59,7 +60,8 @@ func (s *Service) CaseNames(ctx context.Context, req *clusterpb.CaseNamesRequest
 		for _, name := range names {
 			message := &clusterpb.CaseName{Name: string(name), SkipsRenewal: true}
 			if d, found := tx.Domain(name); found {
-				message.Sponsor, message.Delegated = string(d.Sponsor), isInZone(tx, d)
+				message.Sponsor, message.Delegated = string(d.Sponsor), d.IsDelegated() || store.IsDelegation(tx.Withheld(d.TLD, name))
+				message.RemainingHosts = namestate.RemainingHosts(tx, d)
 				message.SkipsRenewal = !core.IsRenewableByCase(d, tx.FeatureLevel(), tx.Now())
 				for _, status := range d.Shown().Statuses {
 					message.Statuses = append(message.Statuses, string(status))
@@ -71,13 +73,4 @@ func (s *Service) CaseNames(ctx context.Context, req *clusterpb.CaseNamesRequest
 		return nil
 	})
 	return out, err
-}
-
-// isInZone reports whether a name is delegated, or about to be. A held zone keeps what it has.
-func isInZone(tx *store.ReadTx, d *registry.Domain) bool {
-	if tx.ZoneGuard(d.TLD).HeldAt.IsZero() {
-		return d.IsDelegated()
-	}
-	published, _ := tx.Published(d.TLD, d.Name)
-	return store.IsDelegation(published)
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
@@ -201,6 +202,7 @@ type keyLocations struct {
 	holders          map[string][]string // as far as they answered
 	answered, voters int
 	leader           string // "" if none is known
+	validators       cluster.Validators
 }
 
 // lookForKeys asks the voters.
@@ -213,12 +215,16 @@ func (s *Service) lookForKeys(ctx context.Context) (w keyLocations, err error) {
 		w.leader = status.LeaderID
 	}
 	w.voters = len(now.Voters)
+	var asking sync.WaitGroup // a node that is down keeps each question waiting
+	asking.Go(func() { w.validators = s.AskValidators(ctx) })
 	w.holders, w.answered = s.replicator.AskHolders(ctx, &now, now.Voters)
+	asking.Wait()
 	return w, nil
 }
 
 func (w *keyLocations) tell(zone *dnssec.RolloverInput) {
 	zone.Held = func(id string) bool { return len(w.holders[id]) > w.voters/2 }
+	zone.Lagging = func() string { return w.validators.Lagging(zone.TLD.Name, zone.Serial) }
 	zone.Lost = func(id string) bool { return w.answered > w.voters/2 && len(w.holders[id]) == 0 }
 	zone.AtHand = func(id string) bool { return w.leader == "" || slices.Contains(w.holders[id], w.leader) }
 }

@@ -143,7 +143,7 @@ func (s *Service) WaitSettled(ctx context.Context, req *clusterpb.WaitSettledReq
 // awaitsPublication reports whether names wait that will be published without an operator: those of a held zone will not.
 func awaitsPublication(tx *store.ReadTx) bool {
 	for _, tld := range tx.TLDs() {
-		if len(tx.Dirty(tld.Name, 1)) > 0 && tx.ZoneGuard(tld.Name).HeldAt.IsZero() {
+		if len(tx.Dirty(tld.Name, 1)) > 0 && !tx.ZoneGuard(tld.Name).KeepsContent() {
 			return true
 		}
 	}

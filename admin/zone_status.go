@@ -6,6 +6,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/core"
 	"cadastre/fsm/zone"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -53,12 +54,15 @@ func (s *Service) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatusReque
 
 func zoneStatus(tx *store.ReadTx, tld *registry.TLD, leftOut []string) *clusterpb.ZoneStatus {
 	state, guard := tx.ZoneState(tld.Name), tx.ZoneGuard(tld.Name)
-	zone.MoveWindow(&guard, tx.FeatureLevel(), tx.Now())
+	missing, most := core.MissingNames(tx, tld)
+	if tx.FeatureLevel() < registry.LevelWithheldRemovals {
+		missing, most = zone.RemovalsAtLevel7(tx, tld)
+	}
 	out := &clusterpb.ZoneStatus{
 		Tld: string(tld.Name), Serial: state.Serial, Publications: state.Publications, SignedAs: state.SignedAs,
-		Delegations: guard.Delegations, Counted: guard.IsCounted, Limit: guard.Limit, Removed: guard.Removed, MaxRemoved: policy.MaxRemoved(tld, guard.WindowBase),
+		Delegations: guard.Delegations, Counted: guard.IsCounted, Limit: guard.Limit, Removed: missing, MaxRemoved: most,
 		HeldAtMs: milliseconds(guard.HeldAt), DsGoneAtMs: milliseconds(guard.DSGoneAt),
-		FirstExpiryMs: milliseconds(tx.FirstExpiry(tld.Name)), Waiting: tx.CountDirty(tld.Name), LeftOut: leftOut,
+		FirstExpiryMs: milliseconds(tx.FirstExpiry(tld.Name)), Waiting: tx.CountDirty(tld.Name) + tx.CountZoneMoves(tld.Name, store.MoveWithheld), LeftOut: leftOut,
 	}
 	if loss := policy.LargeLoss(guard.Departures, guard.Delegations, tx.Now()); loss.Lost > 0 {
 		out.Loss = &clusterpb.ZoneLoss{Lost: loss.Lost, Before: loss.Before}
@@ -67,9 +71,6 @@ func zoneStatus(tx *store.ReadTx, tld *registry.TLD, leftOut []string) *clusterp
 		}
 	}
 	out.HasWaiting = out.GetWaiting() > 0
-	if tld.Policy.Signing.Denial == registry.DenialNone {
-		out.KeyTroubles = dnssec.ProblemsOfUnsigned(tld, tx.ZoneKeys(tld.Name))
-	}
 	if tx.Now().Before(guard.ReleasedUntil) {
 		out.ReleasedUntilMs = milliseconds(guard.ReleasedUntil)
 	}

@@ -154,11 +154,6 @@ func showCase(req *request) error {
 		if _, isUnderway := tx.Task(store.TaskCase, c.ID); isUnderway {
 			h.Subtitle += " This has not reached all of them yet."
 		}
-		for _, tld := range tx.TLDs() {
-			if !tx.ZoneGuard(tld.Name).HeldAt.IsZero() {
-				h.Subtitle += " The zone " + string(tld.Name) + " is paused, so no change reaches its DNS until an administrator releases it."
-			}
-		}
 		if c.ClosedAt.IsZero() {
 			h.Actions = []link{{Text: "Take an action", URL: address + "/act"}, {Text: "Add names or a date", URL: address + "/extend"}}
 			if len(measuresInForce(c)) > 0 {

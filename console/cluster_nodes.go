@@ -48,7 +48,7 @@ func (c *clusterState) memberState(place int) cell {
 	case !m.GetReachable():
 		return cell{Text: "No answer", Class: "st stop"}
 	case m.GetRaftSilent():
-		return cell{Text: "The leader does not hear it", Class: "st stop"}
+		return cell{Text: "Takes no part in the cluster", Class: "st stop"}
 	case c.behind(m) > inStepEntries:
 		return cell{Text: "Catching up", Class: "st wait nw"}
 	case m.GetProblem() != "":

@@ -31,6 +31,9 @@ func (req *request) restoreNotice(tx *store.ReadTx) (notice link) {
 	}
 	notice.Text = fmt.Sprintf("The registry was restored to its state of %s. Repeat lost changes by %s; until then, periods stand still.",
 		formatMinute(hold.From), formatMinute(hold.Until))
+	if hold.SkippedEntry != 0 {
+		notice.Text = "After a fault, periods stand still until the registry's operators resume them."
+	}
 	if req.may("/periods") {
 		notice.URL = "/periods"
 	}

@@ -16,12 +16,10 @@ import (
 	"cadastre/registry/policy"
 	"cadastre/registry/policy/document"
 	"cadastre/store"
-	"cadastre/zone"
 )
 
-// waitingNamesRead bounds how many unpublished names are looked at before a zone is released,
-// maxLeavingNamesListed how many are listed.
-const waitingNamesRead, maxLeavingNamesListed = 1000, 20
+// maxLeavingNamesListed is how many withheld names are shown before a zone is released.
+const maxLeavingNamesListed = 20
 
 func changePolicyPart(req *request) (*change, error) {
 	tld, err := req.viewTLD(nil)
@@ -216,25 +214,16 @@ func releaseZone(req *request) (*change, error) {
 	return &change{Head: h, Back: tldPath(tld), Plan: func() (*plan, error) { return p, nil }}, nil
 }
 
-// leavingNames lists the names that the next publication removes from the zone.
+// leavingNames lists the names that a release removes from the zone.
 type leavingNames struct {
-	First     []registry.DomainName
-	Count     int
-	MayBeMore bool
+	First []registry.DomainName
+	Count int
 }
 
 func findLeavingNames(tx *store.ReadTx, tld *registry.TLD) leavingNames {
-	waiting := tx.Dirty(tld.Name, waitingNamesRead)
-	leaving := leavingNames{MayBeMore: len(waiting) == waitingNamesRead}
-	for _, name := range waiting {
-		published, isPublished := tx.Published(tld.Name, name)
-		d, found := tx.Domain(name)
-		losesDelegation := found && store.IsDelegation(published) && !d.IsDelegated() // it may be parked instead
-		if losesDelegation || isPublished && len(zone.Content(tx, tld, name, 0)) == 0 {
-			if leaving.Count++; leaving.Count <= maxLeavingNamesListed {
-				leaving.First = append(leaving.First, name)
-			}
-		}
+	leaving := leavingNames{Count: int(tx.CountZoneMoves(tld.Name, store.MoveWithheld))}
+	for _, move := range tx.WithheldNames(tld.Name, maxLeavingNamesListed) {
+		leaving.First = append(leaving.First, move.Name)
 	}
 	return leaving
 }

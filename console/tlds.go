@@ -145,7 +145,7 @@ func showTLD(req *request) error {
 			page.Since = policyDifferences(document.Entries(shown), document.Entries(tld))
 			h.Subtitle = "This is the policy as " + version.Actor + " set it on " + formatMinute(version.At) + ". " + counted(len(page.Since), "setting is", "settings are") + " different now."
 		} else if !tx.ZoneGuard(tld.Name).HeldAt.IsZero() {
-			h.Subtitle = "Zone publication is paused: changes do not reach the DNS until an administrator releases the zone. " + h.Subtitle
+			h.Subtitle = "Zone publication is paused: no further names leave the DNS until an administrator releases the zone. " + h.Subtitle
 			h.Actions = append(h.Actions, link{Text: "Release the zone", URL: tldPath(tld, "release"), Main: true})
 		}
 		return nil

@@ -1,6 +1,9 @@
 package dnsedge
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // SecondaryRole says what a secondary does to a zone before it serves it. It is empty for an ordinary one.
 type SecondaryRole string
@@ -32,4 +35,14 @@ func (z *followedZone) watchValidator(serial uint32, hasAnswered bool, now time.
 	case z.HeldBackSince.IsZero(), serial != z.Held:
 		z.HeldBackSince = now
 	}
+}
+
+// Validators returns what is known of the validators. While the zones are loading, each has one status without a zone.
+func (s *Server) Validators() (all []SecondaryStatus) {
+	if s.primary != nil && s.IsLoading() {
+		for _, f := range s.primary.access.Load().notifier.followers {
+			all = append(all, SecondaryStatus{Name: f.Name, Address: f.Address, Role: f.Role})
+		}
+	}
+	return slices.DeleteFunc(append(all, s.Secondaries()...), func(status SecondaryStatus) bool { return status.Role != RoleValidator })
 }

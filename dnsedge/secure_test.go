@@ -67,3 +67,5 @@ func TestDelegationSignersAreAnswered(t *testing.T) {
 		t.Errorf("a domain on hold answers\n%s", got)
 	}
 }
+
+func (oneDomain) Withheld(_, _ registry.DomainName) []byte { return nil }

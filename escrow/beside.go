@@ -71,7 +71,7 @@ func (c *content) countBeside() {
 		return c.canContinue()
 	})
 	c.notHeld.count("freeze of the TLD", slices.ContainsFunc(c.tx.Freezes(), func(f store.Freeze) bool {
-		return !f.IsRestore && (f.TLD == "" || f.TLD == c.tld.Name) && c.hasHappened(f.From) && !c.hasHappened(f.Until)
+		return !f.IsAutomatic && (f.TLD == "" || f.TLD == c.tld.Name) && c.hasHappened(f.From) && !c.hasHappened(f.Until)
 	}))
 	c.countAccounts()
 }

@@ -14,7 +14,7 @@ import (
 // annotatePanic returns the value to panic with, after applying the entry panicked at the given
 // command. A defect names the entry, so that an operator can have it skipped; a failing disk and a
 // Halt are no such.
-func annotatePanic(reason any, e *Entry, place uint32) any {
+func annotatePanic(reason any, e *Entry, place uint32, job string) any {
 	switch reason.(type) {
 	case *store.Fault, *core.Halt:
 		return reason
@@ -22,7 +22,11 @@ func annotatePanic(reason any, e *Entry, place uint32) any {
 	if e == nil || len(e.Data) == 0 {
 		return reason
 	}
-	return &core.Halt{Index: e.Index, Digest: EntryDigest(e.Data), Reason: fmt.Sprintf("%s panicked: %v", describeCommand(e.Data, place), reason)}
+	what := describeCommand(e.Data, place)
+	if job != "" {
+		what = "the job " + job + " in a " + what
+	}
+	return &core.Halt{Index: e.Index, Digest: EntryDigest(e.Data), Reason: fmt.Sprintf("%s panicked: %v", what, reason)}
 }
 
 // describeCommand returns the name and sender of a command, and none of its content.

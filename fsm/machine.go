@@ -58,7 +58,7 @@ func (m *Machine) ApplyUntil(entries []Entry, isEnough func(pendingBytes int) bo
 		var current *Entry
 		defer func() {
 			if reason := recover(); reason != nil {
-				panic(annotatePanic(reason, current, tx.At().InEntry))
+				panic(annotatePanic(reason, current, tx.At().InEntry, effects.Job))
 			}
 		}()
 		for i := range entries {

@@ -119,8 +119,8 @@ func TestRestoreHoldCountsOnlyRunningTime(t *testing.T) {
 	s.expect(answerProhibits, `operator! periods_resume {"in_hours": 1}`)
 	s.restoreAfter(0)
 	s.jump(days(20)) // the node is started late, or the clock is confirmed
-	s.runFor(59 * time.Minute)
-	want(s, "held after 59 minutes", s.holdsPeriods(), true)
+	s.jump(71 * time.Hour)
+	want(s, "held after 71 hours", s.holdsPeriods(), true)
 	s.expect("parameter syntax error", `operator! periods_resume {"in_hours": 721}`)
 	s.do(`operator! periods_resume {"in_hours": 1}`)
 	s.runFor(59 * time.Minute)
@@ -136,7 +136,7 @@ func TestRestoresAndAFreezeCountOnce(t *testing.T) {
 	s.do(`operator! freeze {"on": true}`)
 	s.restoreAfter(days(6))
 	s.do(`operator! freeze {}`)
-	s.wait(days(6))
+	s.wait(days(2)) // within the hold
 	s.restoreAfter(days(6))
 	s.do(`operator! periods_resume {}`)
 	s.tickAll()

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -50,7 +51,7 @@ func skippedData(data []byte) []byte {
 
 // skip refuses every command of a skipped entry, so that a node which asks again with the same
 // request does not bring it back. Nothing else of it takes effect; the note makes the state differ
-// from one in which it was applied.
+// from one in which it was applied, and the hold keeps its cause from coming back.
 func skip(tx *store.Tx, data []byte) []*fsmpb.Result {
 	tx.RecordSkipped(EntryDigest(data))
 	tx.Keep()
@@ -58,6 +59,14 @@ func skip(tx *store.Tx, data []byte) []*fsmpb.Result {
 	if proto.Unmarshal(data, envelope) != nil {
 		return nil // nobody can have proposed it
 	}
+	var registrars []registry.RegistrarID
+	for _, command := range envelope.GetCommands() {
+		if actor := command.GetActor(); actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR {
+			registrars = append(registrars, registry.RegistrarID(actor.GetId()))
+		}
+	}
+	core.HoldAfterSkip(tx, registrars)
+	tx.Keep()
 	results := make([]*fsmpb.Result, len(envelope.GetCommands()))
 	for i, command := range envelope.GetCommands() {
 		tx.BeginCommand(uint32(i))

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -11,11 +10,12 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/zone/dnssec"
 	"cadastre/zone/keystore"
 	"cadastre/zone/publisher"
 )
 
-// AdoptedKey is a key of a zone whose state a restore has changed to fit the keys on the disk.
+// AdoptedKey is a key of a zone whose state a restore has changed.
 type AdoptedKey struct {
 	TLD   registry.DomainName `json:"tld"`
 	Tag   uint16              `json:"tag"`
@@ -53,6 +53,9 @@ func (a *keyAdopter) zones() (zones map[registry.DomainName]restoredZone, order 
 func (a *keyAdopter) problem(format string, args ...any) {
 	a.report.KeyProblems = append(a.report.KeyProblems, fmt.Sprintf(format, args...))
 }
+
+// clockMargin is how far the clocks of this machine and of the last leader may lie apart.
+const clockMargin = 24 * time.Hour
 
 // run adopts keys and signs their zones again. What goes wrong with a key goes into the report: it
 // must not keep a registry from being restored.
@@ -111,12 +114,12 @@ func (a *keyAdopter) adopt(ctx context.Context, zone restoredZone, newer []regis
 	name := zone.tld.Name
 	command := &fsmpb.ZoneKeysAdopt{Tld: string(name)}
 	var lost []registry.KeyRole // of active keys
-	present, isRolling := 0, false
+	hasOthers := false          // than active ones
 	for _, k := range zone.keys {
 		switch {
 		case k.State == registry.KeyRemoved:
 		case a.keys.Exists(&k):
-			present, isRolling = present+1, isRolling || k.Rolling && k.State < registry.KeyPublished
+			hasOthers = hasOthers || k.State != registry.KeyActive
 		default:
 			if command.Missing = append(command.Missing, k.ID); k.State == registry.KeyActive {
 				lost = append(lost, k.Role)
@@ -134,7 +137,7 @@ func (a *keyAdopter) adopt(ctx context.Context, zone restoredZone, newer []regis
 		}
 		command.Keys = append(command.Keys, &fsmpb.ImportedKey{Id: k.ID, Role: uint32(k.Role), Algorithm: uint32(k.Algorithm), PublicKey: k.PublicKey})
 	}
-	if len(command.Keys) == 0 && !isRolling && (len(lost) == 0 || present == 0) {
+	if len(command.Keys) == 0 && !hasOthers {
 		return nil
 	}
 	if err := a.commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeysAdopt{ZoneKeysAdopt: command}}); err != nil {
@@ -144,19 +147,18 @@ func (a *keyAdopter) adopt(ctx context.Context, zone restoredZone, newer []regis
 	if err != nil {
 		return err
 	}
-	changed := slices.DeleteFunc(after[name].keys, func(k registry.ZoneKey) bool {
+	keys := after[name].keys
+	changed := slices.DeleteFunc(slices.Clone(keys), func(k registry.ZoneKey) bool {
 		return slices.ContainsFunc(zone.keys, func(old registry.ZoneKey) bool { return old.ID == k.ID && old.State == k.State })
 	})
 	for _, k := range changed {
 		a.report.AdoptedKeys = append(a.report.AdoptedKeys, AdoptedKey{TLD: name, Tag: k.Tag, Role: k.Role.String(), State: k.State.String()})
 	}
-	switch {
-	case !isSigned(after[name].tld) && (isRolling || len(changed) > 0):
-		return errors.New("signing began after the backup, but its KSK or its ZSK is lacking; put that key back and restore again, or apply the policy with [signing] before resolvers reach the node")
-	case len(changed) == 0:
-		return nil
-	case !isSigned(zone.tld):
+	if !isSigned(zone.tld) {
 		a.report.SignedZones = append(a.report.SignedZones, string(name))
+	}
+	if registry.AwaitConfirmation(keys) {
+		a.problem("All keys of %s stay published until you confirm the parent's. After the start, %s", name, dnssec.ConfirmationAdvice(name))
 	}
 	return publisher.New(a.propose, a.store, publisher.NewKeyring(a.keys), a.logger).SettleZone(ctx, name)
 }

@@ -22,6 +22,7 @@ import (
 	"cadastre/store"
 	"cadastre/test/softhsm"
 	"cadastre/zone"
+	"cadastre/zone/caches"
 	"cadastre/zone/dnssec"
 	"cadastre/zone/keystore"
 	"cadastre/zone/publisher"
@@ -37,6 +38,9 @@ type signer struct {
 	token     *keystore.Token
 	now       time.Time
 	log       []loggedCommand
+	// caches, if set, are those of resolvers, which see each publication and each DS record of the parent.
+	caches *caches.Model
+	cached *caches.Zone
 }
 
 type loggedCommand struct {
@@ -122,17 +126,72 @@ func (s *signer) passDay() {
 	for moved := true; moved; {
 		err := publisher.New(s, s.store, publisher.NewKeyring(s.files), logger).Settle(s.t.Context())
 		mustOK(s.t, err)
+		s.look()
 		moved, err = keeper.Step(s.t.Context())
 		mustOK(s.t, err)
 	}
 	for _, k := range s.keys() {
-		if k.Role.IsEntryPoint() && k.DSSeenAt.IsZero() && (k.State == registry.KeyReady || k.State == registry.KeyActive) {
-			s.do(`"zone_key_ds_seen": {"tld": "example", "id": %q}`, k.ID)
+		if s.caches == nil || k.State == registry.KeyReady { // a parent that resolvers follow has its first record already
+			s.confirm(&k)
 		}
 		if k.State == registry.KeyRemoved {
 			mustOK(s.t, s.files.Delete(&k))
 		}
 	}
+}
+
+// confirm has the parent point to a key that waits for that.
+func (s *signer) confirm(k *registry.ZoneKey) {
+	if k.Role.IsEntryPoint() && k.DSSeenAt.IsZero() && (k.State == registry.KeyReady || k.State == registry.KeyActive) && !registry.AwaitConfirmation(s.keys()) {
+		s.point(k)
+	}
+}
+
+func (s *signer) point(k *registry.ZoneKey) {
+	if s.do(`"zone_key_ds_seen": {"tld": "example", "id": %q}`, k.ID); s.caches != nil {
+		s.caches.PutDS([]dns.RR{dnssec.DelegationSigner(&registry.TLD{Name: "example"}, k)}, s.now, 0)
+	}
+}
+
+// watch has resolvers follow the zone from now on, and fails the test when one cannot validate.
+func (s *signer) watch() {
+	s.cached = caches.NewZone("example.")
+	s.caches = caches.New(s.cached, s.now.Add(-48*time.Hour), func(f caches.Fault) {
+		// A restore publishes a new algorithm at once, and cannot add its signatures to what caches have from before.
+		if !f.HasOtherWay || f.Set.From.After(s.now) || f.KeySet.From.Before(s.now) {
+			s.t.Errorf("%s of %s does not validate with the DNSKEY set of %s: %+v", f.Set.Name, f.Set.From, f.KeySet.From, f)
+		}
+	})
+	s.look()
+	s.point(s.key(s.atParent()))
+}
+
+func (s *signer) look() {
+	if s.caches == nil {
+		return
+	}
+	mustOK(s.t, s.store.View(func(tx *store.ReadTx) error {
+		for _, owner := range []registry.DomainName{"example", "a.nic.example"} {
+			packed, _ := tx.Published("example", owner)
+			mustOK(s.t, s.cached.Put(string(owner)+".", false, packed))
+		}
+		return nil
+	}))
+	s.caches.Look(s.now, 0)
+}
+
+func (s *signer) key(tag uint16) *registry.ZoneKey {
+	keys := s.keys()
+	return &keys[slices.IndexFunc(keys, func(k registry.ZoneKey) bool { return k.Tag == tag })]
+}
+
+func (s *signer) countKeys() int {
+	return len(slices.DeleteFunc(s.keys(), func(k registry.ZoneKey) bool { return k.State == registry.KeyRemoved }))
+}
+
+// otherProblems returns those of a report that are not the request for the parent's key.
+func otherProblems(report *RecoveryReport) []string {
+	return slices.DeleteFunc(slices.Clone(report.KeyProblems), func(p string) bool { return strings.Contains(p, "key ds-seen") })
 }
 
 func (s *signer) roll(role registry.KeyRole, algorithm uint8) {
@@ -189,8 +248,9 @@ func (s *signer) requireValid(what string, trusted uint16) {
 	}
 }
 
-// TestKeysAreAdopted restores backups from before and from within a rollover with the keys of each
-// later day. The zone must validate from the key that the parent points to on that day.
+// TestKeysAreAdopted restores a backup from before a rollover, or from within it, on each later day. Resolvers keep
+// what the lost registry gave them. They must validate all the time: while the operator says nothing, which
+// removes no key, and after she has confirmed the parent's, which leaves only the keys that are needed.
 func TestKeysAreAdopted(t *testing.T) {
 	for name, c := range map[string]struct {
 		policy    string
@@ -203,28 +263,59 @@ func TestKeysAreAdopted(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := newSigner(t, c.policy, nil)
-			before, roles := slices.Clone(s.log), len(s.keys())
-			s.roll(c.role, c.algorithm)
-			s.passDay()
-			within := slices.Clone(s.log)
-			for day, isOver := 1, false; !isOver; day++ {
-				isOver = len(slices.DeleteFunc(s.keys(), func(k registry.ZoneKey) bool { return k.State == registry.KeyRemoved })) == roles
-				for when, backup := range map[string][]loggedCommand{"before": before, "within": within} {
-					r, report := s.restore(backup, s.dir)
-					what := fmt.Sprintf("a backup from %s the rollover, on day %d", when, day)
-					if len(report.KeyProblems) > 0 || day > 20 {
-						t.Fatalf("%s: %v", what, report.KeyProblems)
+			for day, isOver := 0, false; !isOver && !t.Failed(); day++ {
+				for _, isWithin := range []bool{false, true} {
+					s := newSigner(t, c.policy, nil)
+					s.watch()
+					backup, roles := slices.Clone(s.log), s.countKeys()
+					s.roll(c.role, c.algorithm)
+					if s.passDay(); isWithin {
+						backup = slices.Clone(s.log)
 					}
-					r.requireValid(what, s.atParent())
-					if r.passDay(); isOver {
-						r.requireValid(what+", a day later", s.atParent())
+					for range day {
+						s.passDay()
 					}
+					if isOver = s.countKeys() == roles; isOver && c.algorithm == 13 {
+						s.roll(c.role, c.algorithm) // the newest key is then one that no resolver knows
+					}
+					s.restoreAndConfirm(fmt.Sprintf("day %d, from within: %t", day, isWithin), backup, roles)
 				}
-				s.passDay()
 			}
 		})
 	}
+}
+
+func (s *signer) restoreAndConfirm(what string, backup []loggedCommand, roles int) {
+	r, report := s.restore(backup, s.dir)
+	r.caches, r.cached = s.caches, s.cached
+	r.look()
+	found := r.countKeys()
+	for range 3 {
+		r.passDay()
+	}
+	if len(otherProblems(report)) > 0 || r.countKeys() != found || len(report.KeyProblems) == 0 && found > roles {
+		s.t.Fatalf("%s: %d keys became %d; %v", what, found, r.countKeys(), report.KeyProblems)
+	}
+	r.point(r.key(s.atParent()))
+	for range 14 {
+		r.passDay()
+	}
+	if r.requireValid(what, s.atParent()); r.countKeys() != roles || r.key(s.atParent()).State != registry.KeyActive {
+		s.t.Errorf("%s: the keys are %+v", what, r.keys())
+	}
+}
+
+// TestAStandbyKeyIsPublishedByARestore: the parent may point to it by now.
+func TestAStandbyKeyIsPublishedByARestore(t *testing.T) {
+	s := newSigner(t, "tld_limits.json", nil)
+	k, err := s.files.Generate("example", registry.KeyCSK, 13)
+	mustOK(t, err)
+	add, err := protojson.Marshal(&fsmpb.ZoneKeyAdd{Tld: "example", Id: k.ID, Role: uint32(k.Role), Algorithm: 13, PublicKey: k.PublicKey})
+	mustOK(t, err)
+	s.do(`"zone_key_add": %s`, add)
+	r, _ := s.restore(s.log, s.dir)
+	r.requireValid("the standby key", k.Tag)
+	r.requireValid("the active key", s.atParent())
 }
 
 // TestKeysThatAreNotAdopted: what cannot be used is reported and changes nothing. A key of an earlier
@@ -331,7 +422,7 @@ func TestSigningBeganAfterTheBackup(t *testing.T) {
 			mustOK(t, err)
 			for day := range 12 {
 				r, report := s.restore(backup, s.dir)
-				if len(report.KeyProblems)+len(report.MissingKeys) > 0 || !slices.Equal(report.SignedZones, []string{"example"}) {
+				if len(otherProblems(report))+len(report.MissingKeys) > 0 || !slices.Equal(report.SignedZones, []string{"example"}) {
 					t.Fatalf("day %d: %+v", day, report)
 				}
 				r.requireValid(fmt.Sprint("day ", day), s.atParent())
@@ -347,30 +438,15 @@ func TestSigningBeganAfterTheBackup(t *testing.T) {
 	}
 }
 
-// TestSigningBeganAndTheZSKIsLost: the restored zone has a problem until it is signed again, which is
-// with the KSK that the parent knows.
+// TestSigningBeganAndTheZSKIsLost: the leader makes another, and signs with the KSK that the parent knows.
 func TestSigningBeganAndTheZSKIsLost(t *testing.T) {
 	s := newSigner(t, "tld_limits_split.json", nil)
 	keys := s.keys()
 	mustOK(t, s.files.Delete(&keys[slices.IndexFunc(keys, func(k registry.ZoneKey) bool { return k.Role == registry.KeyZSK })]))
 	r, report := s.restore(s.unsignedBackup(), s.dir)
-	problems := func() (found []string) {
-		mustOK(t, r.store.View(func(tx *store.ReadTx) error {
-			tld, _ := tx.TLD("example")
-			found = dnssec.ProblemsOfUnsigned(tld, tx.ZoneKeys(tld.Name))
-			return nil
-		}))
-		return found
-	}
-	if r.passDay(); len(report.AdoptedKeys) != 1 || len(report.KeyProblems) != 1 || len(problems()) != 1 {
-		t.Fatalf("%+v and %q, want a key that stands by, and one problem in each", report, problems())
-	}
-	policy, err := protojson.Marshal(s.log[1].command.GetTldPut())
-	mustOK(t, err)
-	r.do(`"tld_put": %s`, policy)
 	r.passDay()
 	r.requireValid("signed again", s.atParent())
-	if len(problems()) > 0 || len(r.keys()) != 2 {
-		t.Errorf("problems %q with the keys %+v", problems(), r.keys())
+	if len(report.SignedZones) != 1 || len(r.keys()) != 2 {
+		t.Errorf("%+v with the keys %+v", report, r.keys())
 	}
 }

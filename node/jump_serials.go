@@ -3,9 +3,9 @@ package node
 import (
 	"context"
 	"fmt"
-	"math"
 	"time"
 
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/store"
 )
@@ -13,18 +13,24 @@ import (
 const (
 	// maxPublicationsPerSecond limits a leader's publications of one zone.
 	maxPublicationsPerSecond = 20
-	// clockMargin is how far the clocks of this machine and of the last leader may lie apart.
-	clockMargin = 24 * time.Hour
-	// maxSerialJump leaves room for further publications below 2^31, from where on a serial is no
+	// serialLineGap is the distance between the lines of serialAfter.
+	serialLineGap = 1 << 30
+	// maxLostSerials leaves room for a gap and further publications below 2^31, from where on a serial is no
 	// longer a later one (RFC 1982 section 3.2).
-	maxSerialJump = math.MaxInt32 - 1<<24
+	maxLostSerials = serialLineGap - 1<<24
 )
 
-// serialJump is by how much serials must grow to lie beyond all that may have been published since
-// the state was current.
-func serialJump(lost time.Duration) uint32 {
-	seconds := uint64((max(lost, 0) + clockMargin) / time.Second)
-	return uint32(min(seconds*maxPublicationsPerSecond, maxSerialJump))
+// serialAfter returns a serial beyond all that may have been served since a state was current, also by a
+// registry that was restored from another backup.
+//
+// The present time alone gives four candidates. Each grows as fast as publications can, so what was served
+// after an earlier restore stays below the same one. The first that lies above all that was lost is taken.
+// It is the same for all backups, unless they straddle a moment that comes once in 20 months.
+func serialAfter(serial uint32, lost time.Duration, now time.Time) uint32 {
+	const perPublication = time.Second / maxPublicationsPerSecond
+	least := serial + uint32(min(max(lost, 0)/perPublication, maxLostSerials))
+	line := uint32(now.UnixMilli() / perPublication.Milliseconds())
+	return least + (line-least)%serialLineGap
 }
 
 // serialJumps returns the commands by which all published zones go on with serials beyond those
@@ -32,10 +38,10 @@ func serialJump(lost time.Duration) uint32 {
 // 1034 section 4.3.5). The time of the last entry tells how old the state is.
 func (t *takeover) serialJumps() (jumps []*fsmpb.ZoneSerialRaise, err error) {
 	err = t.store.View(func(tx *store.ReadTx) error {
-		jump := serialJump(time.Since(tx.LeaderNow()))
+		now := core.Later(time.Now(), tx.LeaderNow()) // this machine's clock may be behind
 		for _, tld := range tx.TLDs() {
 			if zone := tx.ZoneState(tld.Name); zone.Publications > 0 {
-				jumps = append(jumps, &fsmpb.ZoneSerialRaise{Tld: string(tld.Name), Beyond: (zone.Serial + jump) | 1}) // 0 would be none
+				jumps = append(jumps, &fsmpb.ZoneSerialRaise{Tld: string(tld.Name), Beyond: serialAfter(zone.Serial, now.Sub(tx.LeaderNow()), now) | 1}) // 0 would be none
 			}
 		}
 		return nil

@@ -10,7 +10,7 @@ import (
 	"cadastre/store"
 )
 
-type billingDescs struct{ waits, held, restoreHolds, stoppedPlans *prometheus.Desc }
+type billingDescs struct{ waits, held, restoreHolds, stoppedPlans, skippedEntry *prometheus.Desc }
 
 func newBillingDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *billingDescs {
 	return &billingDescs{
@@ -18,6 +18,7 @@ func newBillingDescs(desc func(name, help string, labels ...string) *prometheus.
 		held:         desc("billing_invoices_held", "1 from a restore until staff have resumed billing, if it is set up; else 0."),
 		restoreHolds: desc("restore_held", "1 while a restore or a recovery holds back tokens, outbox, periods or billing, else 0.", "what"),
 		stoppedPlans: desc("restore_stopped_plan", "1 for each plan that a restore or a recovery of the last seven days has stopped.", "plan"),
+		skippedEntry: desc("skipped_entry", "Index of the last entry of the log that was skipped, until periods are resumed; else 0."),
 	}
 }
 
@@ -32,6 +33,8 @@ func (d *billingDescs) collect(out chan<- prometheus.Metric, n *node) {
 		for _, number := range holds.StoppedPlans(tx) {
 			gauges(out)(d.stoppedPlans, 1, strconv.FormatUint(number, 10))
 		}
+		hold, _ := tx.PeriodHold()
+		gauges(out)(d.skippedEntry, float64(hold.SkippedEntry))
 		return nil
 	})
 	gauges(out)(d.waits, boolValue(books.Closing != nil && books.Closing.WaitsFor != ""))

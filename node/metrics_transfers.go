@@ -97,8 +97,19 @@ func (n *node) secondaries() []*clusterpb.ZoneSecondary {
 	if n.dns == nil {
 		return nil
 	}
-	var out []*clusterpb.ZoneSecondary
-	for _, s := range n.dns.Secondaries() {
+	return secondaryMessages(n.dns.Secondaries())
+}
+
+// validators lists those of them that validate.
+func (n *node) validators() []*clusterpb.ZoneSecondary {
+	if n.dns == nil {
+		return nil
+	}
+	return secondaryMessages(n.dns.Validators())
+}
+
+func secondaryMessages(all []dnsedge.SecondaryStatus) (out []*clusterpb.ZoneSecondary) {
+	for _, s := range all {
 		out = append(out, &clusterpb.ZoneSecondary{
 			Name: s.Name, Address: s.Address.String(), Zone: s.Zone, Serial: s.Serial, Acknowledged: s.Acknowledged, AcknowledgedAtMs: unixMilli(s.AcknowledgedAt),
 			Held: s.Held, HeldAtMs: unixMilli(s.HeldAt), Attempts: uint32(s.Attempts), Error: s.Error, HeldBackSeconds: uint32(s.HeldBack().Seconds()),

@@ -255,6 +255,7 @@ func (n *node) lead(ctx context.Context) error {
 			ticker := publisher.NewTicker(n.raft, n.store, time.Now, n.logger.With("part", "ticker"))
 			ticker.ConfirmHashes(n.confirmHash)
 			ticker.YieldWith(&n.tickMeter)
+			ticker.CloseWhile(n.raft.RefusesRegistrars)
 			_ = ticker.Run(ctx) // ends with ctx only
 		})
 		keepAt("autopilot", func(ctx context.Context) {

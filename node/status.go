@@ -11,6 +11,8 @@ func (n *node) fillStatus(status *clusterpb.StatusResponse) {
 	status.DiskLow, status.DiskShort, status.DiskFreeBytes, status.Unready = disk.IsLow, disk.IsShort, disk.FreeBytes, n.unreadiness()
 	status.DiskBytes = disk.SizeBytes
 	status.Failed, status.NoDns = n.failure() != nil, !n.answersDNS() || n.isDrained.Load()
+	stall, _ := n.raft.Stall()
+	status.Stalled, status.Validators = stall != "", n.validators()
 	if n.epp != nil {
 		status.EppSessions = uint64(n.epp.Stats().Sessions)
 	}

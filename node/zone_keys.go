@@ -93,6 +93,9 @@ func (n *node) openToken(of *Config) (*keystore.Token, error) {
 func (n *node) newKeeper() *publisher.Keeper {
 	return publisher.NewKeeper(publisher.KeeperConfig{
 		Proposer: n.raft, Viewer: n.store, Custody: n.keys, Held: n.replicator.HeldByMajority, Lost: n.replicator.IsLost, ParentTags: parentKeys,
+		Lagging: func(ctx context.Context, zone registry.DomainName, serial uint32) string {
+			return n.server.AskValidators(ctx).Lagging(zone, serial)
+		},
 		Logger: n.logger.With("part", "keys"), Panics: n.panics, Alarms: &n.keyAlarms,
 	})
 }

@@ -69,6 +69,11 @@ func (a *admission) admit(command *fsmpb.Command, committed uint64) error {
 // take commands of the cluster itself only.
 func (n *Node) SetOthersLow(low bool) { n.admission.othersLow.Store(low) }
 
+// RefusesRegistrars reports whether this node, as a leader, takes commands of the cluster itself only.
+func (n *Node) RefusesRegistrars() bool {
+	return diskLevel(n.admission.disk.level.Load()) >= diskLow || n.admission.othersLow.Load()
+}
+
 // isSystemCommand says whether the cluster needs the command to keep going.
 func isSystemCommand(command *fsmpb.Command) bool {
 	return fsm.Lookup(command).Traits().Has(core.IsVital)

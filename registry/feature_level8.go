@@ -22,3 +22,18 @@ const LevelKeptFreezes uint32 = 8
 // LevelOneImport lets one import correct what zone files and tables have brought, and knows a contact by
 // its key in the source. Before, zone files had a writer of their own, and contacts were scored by likeness.
 const LevelOneImport uint32 = 8
+
+// LevelOutages stops periods while the registry is down or refuses all changes, and deletes no name for
+// a missing verification while its registrar is suspended. Before, only a freeze or a restore stopped them.
+const LevelOutages uint32 = 8
+
+// LevelSkipHold holds the periods after a skipped entry, and stops what may have caused the halt.
+const LevelSkipHold uint32 = 8
+
+// LevelWithheldRemovals counts the names that are missing from a zone, and has a pause withhold only
+// removals. Before, every removal counted, and a pause kept the whole zone as it was.
+const LevelWithheldRemovals uint32 = 8
+
+// LevelRestoredKeys has a restore publish all keys that it finds until the parent's is confirmed. Before,
+// it concluded from them how far their rollovers had come.
+const LevelRestoredKeys uint32 = 8

@@ -75,11 +75,14 @@ const (
 	KeyWithdrawn KeyState = 7 // of an old algorithm: out of the DNSKEY set, still signs the zone
 	KeyRemoved   KeyState = 8 // the zone shows nothing of it any more; its private half may go
 	KeyForeign   KeyState = 9 // of another signer of the zone: in the DNSKEY set, and never in another state
+	// KeyRestored is for a key that a restore has found beside the active ones. It is in the DNSKEY set until it
+	// is known whether the parent points to it.
+	KeyRestored KeyState = 10
 )
 
 // String returns the state's name.
 func (s KeyState) String() string {
-	names := []string{"unknown", "standby", "signing", "published", "ready", "active", "retiring", "withdrawn", "removed", "foreign"}
+	names := []string{"unknown", "standby", "signing", "published", "ready", "active", "retiring", "withdrawn", "removed", "foreign", "restored"}
 	if int(s) < len(names) {
 		return names[s]
 	}
@@ -109,10 +112,12 @@ type ZoneKey struct {
 	DSSeenAt time.Time
 	// DSMissingAt is since when the parent does not point to it although the zone rests on that; zero: it does, or need not yet.
 	DSMissingAt time.Time
-	// DSLeftAt is when the parent last stopped pointing to it while it was a successor; zero: never.
+	// DSLeftAt is when the parent last stopped pointing to it while it was a successor or restored; zero: never.
 	DSLeftAt time.Time
 	// AnnouncedAt is from when on the parent may point to the first key of a role: no cache has the zone without signatures.
 	AnnouncedAt time.Time
+	// SignsAll has a restored key sign every set until it is active or gone, since resolvers may know no other.
+	SignsAll bool
 }
 
 // Flags returns those of the DNSKEY record (RFC 4034 section 2.1.1).
@@ -135,7 +140,17 @@ func (k *ZoneKey) SameAs(other ZoneKey) bool {
 func (k *ZoneKey) IsSuccessor() bool { return k.Rolling && k.Replaces != "" && k.State < KeyActive }
 
 // InDNSKEYSet says whether the zone publishes the key.
-func (k *ZoneKey) InDNSKEYSet() bool { return k.State >= KeyPublished && k.State <= KeyRetiring }
+func (k *ZoneKey) InDNSKEYSet() bool {
+	return k.State >= KeyPublished && k.State <= KeyRetiring || k.State == KeyRestored
+}
+
+// AwaitsConfirmation reports whether the key is restored, and no operator has said yet which key the parent points to.
+func (k *ZoneKey) AwaitsConfirmation() bool { return k.State == KeyRestored && k.DSLeftAt.IsZero() }
+
+// AwaitConfirmation reports whether one of the keys does.
+func AwaitConfirmation(keys []ZoneKey) bool {
+	return slices.ContainsFunc(keys, func(k ZoneKey) bool { return k.AwaitsConfirmation() })
+}
 
 // IsAnnounced says whether the parent may point to the key once it is active.
 func (k *ZoneKey) IsAnnounced() bool { return !k.AnnouncedAt.IsZero() || k.Replaces != "" }
@@ -147,7 +162,7 @@ func KeysAtParent(keys []ZoneKey) (at []ZoneKey) {
 	for i := range keys {
 		k := &keys[i]
 		isFollowed := slices.ContainsFunc(keys, func(o ZoneKey) bool { return o.Replaces == k.ID && isReady(&o) })
-		if k.Role.IsEntryPoint() && (isReady(k) || k.State == KeyActive && k.IsAnnounced() && !isFollowed) {
+		if k.Role.IsEntryPoint() && (isReady(k) || k.AwaitsConfirmation() || k.State == KeyActive && k.IsAnnounced() && !isFollowed) {
 			at = append(at, *k)
 		}
 	}

@@ -23,8 +23,24 @@ type Freeze struct {
 	TLD registry.DomainName
 	// Until is zero while the freeze lasts.
 	From, Until time.Time
-	// IsRestore marks the time of a PeriodHold, which stops periods but not registrars.
-	IsRestore bool
+	// IsAutomatic marks an outage or the time of a PeriodHold. It stops periods, and refuses no command.
+	IsAutomatic bool
+}
+
+// metaOpenAt is the time of the last tick at which registrars could act, from registry.LevelOutages on.
+const metaOpenAt = "open-at"
+
+// OpenAt returns that time. It is zero under a manual clock.
+func (tx *ReadTx) OpenAt() time.Time { return tx.metaTime(metaOpenAt) }
+
+// SetOpenAt moves it.
+func (tx *Tx) SetOpenAt(t time.Time) { tx.setMetaTime(metaOpenAt, t) }
+
+// ForgetOpenAt makes it zero.
+func (tx *Tx) ForgetOpenAt() {
+	if !tx.OpenAt().IsZero() {
+		tx.del(tableMeta.key().tail(metaOpenAt))
+	}
 }
 
 // Frozen returns the TLDs that are frozen; the empty name stands for all, and for what belongs to
@@ -119,7 +135,7 @@ func freezesFields(f *fields, freezes *[]Freeze) {
 		text(f, 1, &freeze.TLD)
 		f.time(2, &freeze.From)
 		f.time(3, &freeze.Until)
-		f.flag(4, &freeze.IsRestore)
+		f.flag(4, &freeze.IsAutomatic)
 	})
 }
 

@@ -9,20 +9,31 @@ import (
 // metaPeriodHold is the row of the PeriodHold. It exists only while periods are held.
 const metaPeriodHold = "period-hold"
 
-// PeriodHold stops all periods after a restore or a recovery, as a freeze of everything does, except
+// PeriodHold stops all periods after a restore, a recovery or a skipped entry, as a freeze of everything does, except
 // that registrars can still make changes. It has an entry among the Freezes, which gives the periods
 // their time back.
 type PeriodHold struct {
-	// From is the time of the restored state, and Until is when the hold ends by itself.
+	// From is the time of the restored state or of the halt. Until is when the hold ends by itself; zero: never.
 	From, Until time.Time
-	// RunningAt is the last time at which the registry is known to have run.
+	// RunningAt is the last time at which the registry is known to have run, below registry.LevelOutages.
 	RunningAt time.Time
+	// SkippedEntry is the index of the last entry that was skipped during the hold, or 0. Registrars and
+	// Jobs are stopped because of that.
+	SkippedEntry uint64
+	Registrars   []registry.RegistrarID
+	Jobs         []string
 }
+
+// EndsBy reports whether the hold ends by itself no later than at a time.
+func (h PeriodHold) EndsBy(t time.Time) bool { return !h.Until.IsZero() && !h.Until.After(t) }
 
 func periodHoldFields(f *fields, h *PeriodHold) {
 	f.time(1, &h.From)
 	f.time(2, &h.Until)
 	f.time(3, &h.RunningAt)
+	number(f, 4, &h.SkippedEntry)
+	texts(f, 5, &h.Registrars)
+	texts(f, 6, &h.Jobs)
 }
 
 // PeriodHold returns the hold, and reports whether there is one.
@@ -44,7 +55,7 @@ func (tx *ReadTx) HoldsPeriods() bool {
 	return isHeld
 }
 
-// IsTimeStopped reports whether the periods under a TLD stand still, because of a freeze or a restore.
+// IsTimeStopped reports whether the periods under a TLD stand still, because of a freeze or a hold.
 func (tx *ReadTx) IsTimeStopped(tld registry.DomainName) bool {
 	return tx.IsFrozen(tld) || tx.HoldsPeriods()
 }

@@ -30,7 +30,7 @@ func (tx *Tx) NoteFrozenChange(tld registry.DomainName, at time.Time) {
 // domains and hosts. It reports false if there is no such freeze.
 func (tx *ReadTx) UnchangedSince(tld registry.DomainName) (since time.Time, isFrozen bool) {
 	for _, f := range tx.Freezes() {
-		if f.TLD == tld && f.Until.IsZero() && !f.IsRestore {
+		if f.TLD == tld && f.Until.IsZero() && !f.IsAutomatic {
 			since, isFrozen = f.From, true
 		}
 	}

@@ -49,6 +49,7 @@ func (tx *ReadTx) VerifyCounters(next func() bool, report func(CounterMismatch))
 	c.registrants()
 	c.patterns()
 	c.removedNames()
+	c.zoneMoves()
 	var openCases uint64
 	tx.EachCaseFile(func(file *CaseFile) bool {
 		if file.ClosedAt.IsZero() {

@@ -8,7 +8,9 @@ import (
 
 // Types of records that tell what a published owner is (IANA registry).
 const (
+	rrtypeA          = 1
 	rrtypeNS         = 2
+	rrtypeAAAA       = 28
 	rrtypeDS         = 43
 	rrtypeSOA        = 6
 	rrtypeRRSIG      = 46

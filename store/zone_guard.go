@@ -14,6 +14,7 @@ type ZoneGuard struct {
 	// Delegations is how many are published, if IsCounted: a zone that was published before they were counted has no
 	// count until the publisher gives it.
 	Delegations uint64
+	// Expected, WindowAt, WindowBase, Removed and Recent count only below registry.LevelWithheldRemovals.
 	// Expected is how many delegations are about to leave because somebody decided so for each of them.
 	Expected  uint64
 	IsCounted bool
@@ -23,9 +24,11 @@ type ZoneGuard struct {
 	WindowBase, Removed uint64
 	// Recent is what Removed is the sum of, oldest first, from registry.LevelRemovalWindow on.
 	Recent []Removals
-	// HeldAt is since when the zone is not published; zero: it is. Limit is why.
+	// HeldAt is since when the zone is paused; zero: it is not. Limit is why.
 	HeldAt time.Time
 	Limit  string
+	// WithholdsRemovals is set for a pause that began at registry.LevelWithheldRemovals or later.
+	WithholdsRemovals bool
 	// ReleasedUntil is until when no limit counts.
 	ReleasedUntil time.Time
 	// DSGoneAt is when the parent was said to point to no key any more; zero: it may.
@@ -39,6 +42,11 @@ type ZoneGuard struct {
 	LongestTTLSeconds    uint32
 	// Departures are the names that left on the last days, from registry.LevelDepartures on.
 	Departures []registry.Departures
+}
+
+// KeepsContent reports whether no change reaches the zone: its TLD is being removed, or its pause is of an earlier level.
+func (g ZoneGuard) KeepsContent() bool {
+	return !g.HeldAt.IsZero() && (!g.WithholdsRemovals || g.Limit == registry.HeldForRemoval)
 }
 
 // Removals counts the delegations that left a zone within a few minutes.
@@ -76,6 +84,7 @@ func zoneGuardFields(f *fields, g *ZoneGuard) {
 	f.time(13, &g.DSAbsentAt)
 	messages(f, 820, &g.Departures, departuresFields)
 	messages(f, 821, &g.Recent, removalsFields)
+	f.flag(1700, &g.WithholdsRemovals)
 }
 
 func removalsFields(f *fields, r *Removals) {

@@ -74,4 +74,5 @@ func zoneKeyFields(f *fields, k *registry.ZoneKey) {
 	f.time(15, &k.DSMissingAt)
 	f.time(16, &k.AnnouncedAt)
 	f.time(1520, &k.DSLeftAt)
+	f.flag(1700, &k.SignsAll)
 }

@@ -53,7 +53,7 @@ func LiesBelowCut(objects Objects, tld *registry.TLD, owner registry.DomainName)
 		return true
 	}
 	for name := parentOf(owner); name != "" && name != tld.Name; name = parentOf(name) {
-		if domain, found := objects.Domain(name); found && domain.TLD == tld.Name && domain.IsDelegated() {
+		if domain, found := objects.Domain(name); found && domain.TLD == tld.Name && domain.IsDelegated() || len(withheld(objects, tld, name, dns.TypeNS)) > 0 {
 			return true
 		}
 	}
@@ -68,7 +68,7 @@ func parentOf(name registry.DomainName) registry.DomainName {
 // Ancestors returns the names strictly between owner and the apex, the nearest first.
 func Ancestors(tld, owner registry.DomainName) []registry.DomainName {
 	var names []registry.DomainName
-	for name := parentOf(owner); name != "" && name != tld; name = parentOf(name) {
+	for name := parentOf(owner); name.IsBelow(tld); name = parentOf(name) {
 		names = append(names, name)
 	}
 	return names

@@ -29,6 +29,8 @@ type Objects interface {
 	TLDs() []*registry.TLD
 	// KeysAtParent returns the keys of a TLD to which the DS records of the zone above point.
 	KeysAtParent(tld registry.DomainName) []registry.ZoneKey
+	// Withheld returns the published records that a paused zone keeps at an owner.
+	Withheld(tld, owner registry.DomainName) []byte
 }
 
 // Records returns what the zone of tld publishes at owner under the serial: complete
@@ -43,14 +45,26 @@ func Content(objects Objects, tld *registry.TLD, owner registry.DomainName, seri
 	if owner == tld.Name {
 		return append(apexRecords(tld, serial), ownRecords(tld, owner, false)...)
 	}
-	if rrs := delegation(objects, tld, owner); len(rrs) > 0 {
-		return append(rrs, addresses(objects, tld, owner)...)
+	cut, rrs := delegation(objects, tld, owner), addresses(objects, tld, owner)
+	if len(cut) == 0 {
+		cut = withheld(objects, tld, owner, dns.TypeNS, dns.TypeDS)
 	}
-	rrs := addresses(objects, tld, owner)
+	if len(rrs) == 0 {
+		rrs = withheld(objects, tld, owner, dns.TypeA, dns.TypeAAAA)
+	}
+	if len(cut) > 0 {
+		return append(cut, rrs...)
+	}
 	if len(rrs) == 0 { // a name server keeps its own addresses
 		rrs = parkedRecords(objects, tld, owner)
 	}
 	return slices.Concat(rrs, ownRecords(tld, owner, len(rrs) > 0), dsyncRecords(tld, owner))
+}
+
+// withheld returns the records of some types that stay at an owner only because its zone is paused.
+func withheld(objects Objects, tld *registry.TLD, owner registry.DomainName, types ...uint16) []dns.RR {
+	rrs, _ := Unpack(objects.Withheld(tld.Name, owner)) // they were checked before they were published
+	return slices.DeleteFunc(rrs, func(rr dns.RR) bool { return !slices.Contains(types, rr.Header().Rrtype) })
 }
 
 // apexRecords returns the SOA and NS records of the zone itself.

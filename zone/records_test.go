@@ -275,3 +275,5 @@ func TestRecords(t *testing.T) {
 		})
 	}
 }
+
+func (objects) Withheld(_, _ registry.DomainName) []byte { return nil }

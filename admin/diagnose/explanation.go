@@ -46,17 +46,15 @@ func (e *Explanation) Because(reason, message, command string) *Explanation {
 // further out.
 func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	e := explainState(name, f)
-	if f.GetZoneHeldAtMs() == 0 || len(f.GetOwnRecords()) > 0 || f.GetTld() == "" || slices.Equal(f.GetWanted(), f.GetPublished()) {
+	if f.GetZoneHeldAtMs() == 0 {
 		return e
 	}
-	if e.Reason != "not_published" { // the name is to leave the zone, and has not
-		e.Evidence = append(e.Evidence, e.Sentence)
-		e.addDifference(f)
-	}
-	return e.Because("zone_held", "Publication of the zone "+f.GetTld()+" is paused, so the last change of "+e.Domain+" is not in the DNS.", "cadastre zone status "+f.GetTld())
+	e.Evidence = append(e.Evidence, e.Sentence)
+	e.addDifference(f)
+	return e.Because("zone_held", "Publication of the zone "+f.GetTld()+" is paused, so "+e.Domain+" has not left the DNS.", "cadastre zone status "+f.GetTld())
 }
 
-// explainState is Explain for a zone that is not paused.
+// explainState is Explain for a name that no pause withholds.
 func explainState(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	e := &Explanation{Name: name, Domain: f.GetDomain(), Evidence: []string{}, State: f.GetState()}
 	domain, deletion := f.GetDomain(), f.GetDeletion()

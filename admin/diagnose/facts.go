@@ -61,6 +61,7 @@ func explainDomain(tx *store.ReadTx, tld *registry.TLD, out *clusterpb.ExplainNa
 	for _, p := range domain.RGPPeriods(tx.Now()) {
 		out.Statuses = append(out.Statuses, string(p.Status))
 	}
+	out.RemainingHosts = namestate.RemainingHosts(tx, domain)
 	for _, server := range domain.NameServers {
 		var addresses []netip.Addr
 		if host, found := tx.Host(server); found { // the servers of a redirect need no host objects
@@ -85,10 +86,11 @@ func delegatedServer(name registry.DomainName, addresses []netip.Addr) *clusterp
 func explainZone(tx *store.ReadTx, tld *registry.TLD, out *clusterpb.ExplainNameResponse) error {
 	name, state := registry.DomainName(out.GetDomain()), tx.ZoneState(tld.Name)
 	out.Serial = state.Serial
-	if heldAt := tx.ZoneGuard(tld.Name).HeldAt; !heldAt.IsZero() {
-		out.ZoneHeldAtMs = heldAt.UnixMilli()
+	if guard := tx.ZoneGuard(tld.Name); !guard.HeldAt.IsZero() && store.IsDelegation(tx.Withheld(tld.Name, name)) {
+		out.ZoneHeldAtMs = guard.HeldAt.UnixMilli()
+	} else {
+		out.Wanted = zone.Texts(zone.Content(tx, tld, name, state.Serial))
 	}
-	out.Wanted = zone.Texts(zone.Content(tx, tld, name, state.Serial))
 	packed, _ := tx.Published(tld.Name, name)
 	rrs, err := zone.Unpack(packed)
 	out.Published = zone.Texts(rrs)

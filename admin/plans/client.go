@@ -52,7 +52,6 @@ func NewPreview(ctx context.Context, admin clusterpb.AdminClient, action *fsmpb.
 			p.Items, p.Rows = append(p.Items, row.GetItem()), append(p.Rows, row)
 		}
 		if names = names[len(part):]; len(names) == 0 {
-			p.Warning = strings.TrimSpace(p.Warning + " " + PausedZonesWarning(ctx, admin, p.domainNames()))
 			return p, nil
 		}
 	}

@@ -1912,7 +1912,11 @@ type StatusResponse struct {
 	// Unset by programs that do not tell it.
 	Location *Location `protobuf:"bytes,720,opt,name=location,proto3" json:"location,omitempty"`
 	// Of a leader: the voters in the order in which they are to lead.
-	Succession    []string `protobuf:"bytes,721,rep,name=succession,proto3" json:"succession,omitempty"`
+	Succession []string `protobuf:"bytes,721,rep,name=succession,proto3" json:"succession,omitempty"`
+	// The node has left Raft until its disk answers again.
+	Stalled bool `protobuf:"varint,842,opt,name=stalled,proto3" json:"stalled,omitempty"`
+	// The secondaries of this node that validate. One without a zone has not been asked about any yet.
+	Validators    []*ZoneSecondary `protobuf:"bytes,843,rep,name=validators,proto3" json:"validators,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2230,6 +2234,20 @@ func (x *StatusResponse) GetLocation() *Location {
 func (x *StatusResponse) GetSuccession() []string {
 	if x != nil {
 		return x.Succession
+	}
+	return nil
+}
+
+func (x *StatusResponse) GetStalled() bool {
+	if x != nil {
+		return x.Stalled
+	}
+	return false
+}
+
+func (x *StatusResponse) GetValidators() []*ZoneSecondary {
+	if x != nil {
+		return x.Validators
 	}
 	return nil
 }
@@ -15598,9 +15616,11 @@ type CaseName struct {
 	Delegated bool                   `protobuf:"varint,3,opt,name=delegated,proto3" json:"delegated,omitempty"`
 	Statuses  []string               `protobuf:"bytes,4,rep,name=statuses,proto3" json:"statuses,omitempty"`
 	// The action renew would skip it.
-	SkipsRenewal  bool `protobuf:"varint,1520,opt,name=skips_renewal,json=skipsRenewal,proto3" json:"skips_renewal,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	SkipsRenewal bool `protobuf:"varint,1520,opt,name=skips_renewal,json=skipsRenewal,proto3" json:"skips_renewal,omitempty"`
+	// The hosts in or below the name whose addresses stay in the zone under a hold, since other names use them.
+	RemainingHosts []string `protobuf:"bytes,1700,rep,name=remaining_hosts,json=remainingHosts,proto3" json:"remaining_hosts,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *CaseName) Reset() {
@@ -15666,6 +15686,13 @@ func (x *CaseName) GetSkipsRenewal() bool {
 		return x.SkipsRenewal
 	}
 	return false
+}
+
+func (x *CaseName) GetRemainingHosts() []string {
+	if x != nil {
+		return x.RemainingHosts
+	}
+	return nil
 }
 
 // An empty request asks for all proposals in one answer, which may be too large to send.
@@ -19004,6 +19031,8 @@ type ExplainNameResponse struct {
 	Deletion *DomainDeletion `protobuf:"bytes,13,opt,name=deletion,proto3" json:"deletion,omitempty"`
 	// Set if the delegation keeps failing the weekly tests.
 	Failing *FailingDelegation `protobuf:"bytes,680,opt,name=failing,proto3" json:"failing,omitempty"`
+	// As in CaseName.
+	RemainingHosts []string `protobuf:"bytes,1700,rep,name=remaining_hosts,json=remainingHosts,proto3" json:"remaining_hosts,omitempty"`
 	// The domain has no name servers, and resolves to the parking addresses of its TLD.
 	Parked bool `protobuf:"varint,590,opt,name=parked,proto3" json:"parked,omitempty"`
 	// The records that the policy of the TLD has at the name itself.
@@ -19138,6 +19167,13 @@ func (x *ExplainNameResponse) GetDeletion() *DomainDeletion {
 func (x *ExplainNameResponse) GetFailing() *FailingDelegation {
 	if x != nil {
 		return x.Failing
+	}
+	return nil
+}
+
+func (x *ExplainNameResponse) GetRemainingHosts() []string {
+	if x != nil {
+		return x.RemainingHosts
 	}
 	return nil
 }
@@ -22704,7 +22740,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\tTurnClaim\x12\x12\n" +
 	"\x04work\x18\x01 \x01(\tR\x04work\x12\x16\n" +
 	"\x06ticket\x18\x02 \x01(\x04R\x06ticket\x12\x1b\n" +
-	"\thas_begun\x18\x03 \x01(\bR\bhasBegun\"\x9e\r\n" +
+	"\thas_begun\x18\x03 \x01(\bR\bhasBegun\"\xfe\r\n" +
 	"\x0eStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12#\n" +
 	"\rapplied_index\x18\x02 \x01(\x04R\fappliedIndex\x12!\n" +
@@ -22756,7 +22792,11 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\blocation\x18\xd0\x05 \x01(\v2\x1d.cadastre.cluster.v1.LocationR\blocation\x12\x1f\n" +
 	"\n" +
 	"succession\x18\xd1\x05 \x03(\tR\n" +
-	"successionB\r\n" +
+	"succession\x12\x19\n" +
+	"\astalled\x18\xca\x06 \x01(\bR\astalled\x12C\n" +
+	"\n" +
+	"validators\x18\xcb\x06 \x03(\v2\".cadastre.cluster.v1.ZoneSecondaryR\n" +
+	"validatorsB\r\n" +
 	"\v_keeps_keys\"\x83\x02\n" +
 	"\bLocation\x12\x12\n" +
 	"\x04site\x18\x01 \x01(\tR\x04site\x12'\n" +
@@ -23793,13 +23833,14 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x05after\x18\x02 \x01(\tR\x05after\"\\\n" +
 	"\x11CaseNamesResponse\x123\n" +
 	"\x05names\x18\x01 \x03(\v2\x1d.cadastre.cluster.v1.CaseNameR\x05names\x12\x12\n" +
-	"\x04more\x18\x02 \x01(\bR\x04more\"\x98\x01\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\"\xc2\x01\n" +
 	"\bCaseName\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\asponsor\x18\x02 \x01(\tR\asponsor\x12\x1c\n" +
 	"\tdelegated\x18\x03 \x01(\bR\tdelegated\x12\x1a\n" +
 	"\bstatuses\x18\x04 \x03(\tR\bstatuses\x12$\n" +
-	"\rskips_renewal\x18\xf0\v \x01(\bR\fskipsRenewal\"\x96\x01\n" +
+	"\rskips_renewal\x18\xf0\v \x01(\bR\fskipsRenewal\x12(\n" +
+	"\x0fremaining_hosts\x18\xa4\r \x03(\tR\x0eremainingHosts\"\x96\x01\n" +
 	"\x14ListProposalsRequest\x12\x14\n" +
 	"\x05paged\x18\x01 \x01(\bR\x05paged\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\x04R\x05after\x12\x1b\n" +
@@ -24064,7 +24105,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x14ClockConfirmResponse\x12\x19\n" +
 	"\bmoved_ms\x18\x01 \x01(\x03R\amovedMs\"(\n" +
 	"\x12ExplainNameRequest\x12\x12\n" +
-	"\x04name\x18\x01 \x01(\tR\x04name\"\xda\x04\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\"\x84\x05\n" +
 	"\x13ExplainNameResponse\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\tR\x06domain\x12\x1a\n" +
@@ -24082,7 +24123,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x06serial\x18\v \x01(\rR\x06serial\x12%\n" +
 	"\x0fzone_held_at_ms\x18\f \x01(\x03R\fzoneHeldAtMs\x12?\n" +
 	"\bdeletion\x18\r \x01(\v2#.cadastre.cluster.v1.DomainDeletionR\bdeletion\x12A\n" +
-	"\afailing\x18\xa8\x05 \x01(\v2&.cadastre.cluster.v1.FailingDelegationR\afailing\x12\x17\n" +
+	"\afailing\x18\xa8\x05 \x01(\v2&.cadastre.cluster.v1.FailingDelegationR\afailing\x12(\n" +
+	"\x0fremaining_hosts\x18\xa4\r \x03(\tR\x0eremainingHosts\x12\x17\n" +
 	"\x06parked\x18\xce\x04 \x01(\bR\x06parked\x12 \n" +
 	"\vown_records\x18\xcf\x04 \x03(\tR\n" +
 	"ownRecords\x12\x15\n" +
@@ -24916,423 +24958,424 @@ var file_cluster_clusterpb_cluster_proto_depIdxs = []int32{
 	34,  // 14: cadastre.cluster.v1.StatusResponse.turn_claims:type_name -> cadastre.cluster.v1.TurnClaim
 	37,  // 15: cadastre.cluster.v1.StatusResponse.health:type_name -> cadastre.cluster.v1.NodeHealth
 	36,  // 16: cadastre.cluster.v1.StatusResponse.location:type_name -> cadastre.cluster.v1.Location
-	339, // 17: cadastre.cluster.v1.Location.round_trip_microseconds:type_name -> cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
-	38,  // 18: cadastre.cluster.v1.NodeHealth.findings:type_name -> cadastre.cluster.v1.NodeFinding
-	39,  // 19: cadastre.cluster.v1.NodeHealth.clients:type_name -> cadastre.cluster.v1.ClientCertificate
-	38,  // 20: cadastre.cluster.v1.NodeHealth.coming_findings:type_name -> cadastre.cluster.v1.NodeFinding
-	45,  // 21: cadastre.cluster.v1.MailNoticesResponse.notices:type_name -> cadastre.cluster.v1.MailNotice
-	347, // 22: cadastre.cluster.v1.ErasurePlanRequest.erase:type_name -> cadastre.fsm.v1.ContactErase
-	52,  // 23: cadastre.cluster.v1.ErasurePlanResponse.contacts:type_name -> cadastre.cluster.v1.PlannedErasure
-	55,  // 24: cadastre.cluster.v1.ErasuresResponse.erasures:type_name -> cadastre.cluster.v1.ErasureRecord
-	348, // 25: cadastre.cluster.v1.ErasureRecord.erasure:type_name -> cadastre.fsm.v1.Erasure
-	349, // 26: cadastre.cluster.v1.RetentionRequest.dry_run:type_name -> cadastre.fsm.v1.RetentionSet
-	349, // 27: cadastre.cluster.v1.RetentionResponse.periods:type_name -> cadastre.fsm.v1.RetentionSet
-	59,  // 28: cadastre.cluster.v1.BackupState.unusable:type_name -> cadastre.cluster.v1.UnusableBackups
-	62,  // 29: cadastre.cluster.v1.SeedSourcesResponse.sources:type_name -> cadastre.cluster.v1.SeedSource
-	65,  // 30: cadastre.cluster.v1.SeedManifestPart.files:type_name -> cadastre.cluster.v1.SeedFile
-	74,  // 31: cadastre.cluster.v1.ReadObjectRequest.consistency:type_name -> cadastre.cluster.v1.ReadConsistency
-	191, // 32: cadastre.cluster.v1.ReadObjectResponse.facts:type_name -> cadastre.cluster.v1.ObjectFact
-	77,  // 33: cadastre.cluster.v1.KeyGenerateResponse.key:type_name -> cadastre.cluster.v1.ZoneKey
-	77,  // 34: cadastre.cluster.v1.KeyListResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
-	83,  // 35: cadastre.cluster.v1.KeyImportRequest.keys:type_name -> cadastre.cluster.v1.KeyPair
-	77,  // 36: cadastre.cluster.v1.KeyImportResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
-	77,  // 37: cadastre.cluster.v1.KeyRollResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
-	87,  // 38: cadastre.cluster.v1.KeyRollResponse.timeline:type_name -> cadastre.cluster.v1.KeyEvent
-	343, // 39: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
-	93,  // 40: cadastre.cluster.v1.ExecuteRequest.keep:type_name -> cadastre.cluster.v1.KeptOfPerson
-	343, // 41: cadastre.cluster.v1.DryRunRequest.commands:type_name -> cadastre.fsm.v1.Command
-	344, // 42: cadastre.cluster.v1.DryRunResponse.results:type_name -> cadastre.fsm.v1.Result
-	160, // 43: cadastre.cluster.v1.DryRunCallRequest.remove:type_name -> cadastre.cluster.v1.RemoveRequest
-	211, // 44: cadastre.cluster.v1.DryRunCallRequest.raise_level:type_name -> cadastre.cluster.v1.RaiseLevelRequest
-	224, // 45: cadastre.cluster.v1.DryRunCallRequest.revoke_operator:type_name -> cadastre.cluster.v1.RevokeOperatorRequest
-	212, // 46: cadastre.cluster.v1.DryRunCallResponse.levels:type_name -> cadastre.cluster.v1.RaiseLevelResponse
-	344, // 47: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
-	242, // 48: cadastre.cluster.v1.ExecuteResponse.person:type_name -> cadastre.cluster.v1.Person
-	42,  // 49: cadastre.cluster.v1.Member.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
-	58,  // 50: cadastre.cluster.v1.Member.backup:type_name -> cadastre.cluster.v1.BackupState
-	41,  // 51: cadastre.cluster.v1.Member.old_clients:type_name -> cadastre.cluster.v1.SeenClient
-	37,  // 52: cadastre.cluster.v1.Member.health:type_name -> cadastre.cluster.v1.NodeHealth
-	36,  // 53: cadastre.cluster.v1.Member.location:type_name -> cadastre.cluster.v1.Location
-	98,  // 54: cadastre.cluster.v1.MembersResponse.members:type_name -> cadastre.cluster.v1.Member
-	100, // 55: cadastre.cluster.v1.MembersResponse.pending_work:type_name -> cadastre.cluster.v1.PendingWork
-	350, // 56: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	283, // 57: cadastre.cluster.v1.TLD.following:type_name -> cadastre.cluster.v1.Following
-	351, // 58: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
-	350, // 59: cadastre.cluster.v1.CountMisfitsRequest.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	115, // 60: cadastre.cluster.v1.CountMisfitsResponse.misfits:type_name -> cadastre.cluster.v1.Misfit
-	110, // 61: cadastre.cluster.v1.ListIDNTablesResponse.tables:type_name -> cadastre.cluster.v1.IDNTable
-	113, // 62: cadastre.cluster.v1.PreviewIDNTableResponse.tlds:type_name -> cadastre.cluster.v1.IDNTablePreview
-	114, // 63: cadastre.cluster.v1.IDNTablePreview.findings:type_name -> cadastre.cluster.v1.IDNFinding
-	118, // 64: cadastre.cluster.v1.HostUsersResponse.users:type_name -> cadastre.cluster.v1.HostUser
-	101, // 65: cadastre.cluster.v1.ListTLDsResponse.tlds:type_name -> cadastre.cluster.v1.TLD
-	352, // 66: cadastre.cluster.v1.Registrar.other_accounts:type_name -> cadastre.fsm.v1.Account
-	353, // 67: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	354, // 68: cadastre.cluster.v1.Registrar.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	121, // 69: cadastre.cluster.v1.Registrar.checklist:type_name -> cadastre.cluster.v1.ChecklistItem
-	121, // 70: cadastre.cluster.v1.Registrar.tests:type_name -> cadastre.cluster.v1.ChecklistItem
-	126, // 71: cadastre.cluster.v1.DisclosureGrantsResponse.grants:type_name -> cadastre.cluster.v1.DisclosureGrantRecord
-	355, // 72: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
-	129, // 73: cadastre.cluster.v1.DisclosuresResponse.entries:type_name -> cadastre.cluster.v1.DisclosureEntry
-	134, // 74: cadastre.cluster.v1.WebhooksResponse.webhooks:type_name -> cadastre.cluster.v1.Webhook
-	356, // 75: cadastre.cluster.v1.Webhook.log:type_name -> cadastre.fsm.v1.WebhookAttempt
-	357, // 76: cadastre.cluster.v1.SetWebhookRequest.types:type_name -> cadastre.fsm.v1.EventTypes
-	134, // 77: cadastre.cluster.v1.SetWebhookResponse.webhook:type_name -> cadastre.cluster.v1.Webhook
-	358, // 78: cadastre.cluster.v1.OutboxStatusResponse.senders:type_name -> cadastre.fsm.v1.OutboxLease
-	144, // 79: cadastre.cluster.v1.PortalRequestsResponse.requests:type_name -> cadastre.cluster.v1.PortalRequest
-	359, // 80: cadastre.cluster.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
-	147, // 81: cadastre.cluster.v1.AbuseReportsResponse.reports:type_name -> cadastre.cluster.v1.AbuseReport
-	150, // 82: cadastre.cluster.v1.DataRequestsResponse.requests:type_name -> cadastre.cluster.v1.DataRequest
-	120, // 83: cadastre.cluster.v1.ListRegistrarsResponse.registrars:type_name -> cadastre.cluster.v1.Registrar
-	344, // 84: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
-	171, // 85: cadastre.cluster.v1.ReportChunk.summary:type_name -> cadastre.cluster.v1.ReportSummary
-	171, // 86: cadastre.cluster.v1.ReportSendResponse.summary:type_name -> cadastre.cluster.v1.ReportSummary
-	360, // 87: cadastre.cluster.v1.ActivityResponse.batch:type_name -> cadastre.fsm.v1.ActivityBatch
-	361, // 88: cadastre.cluster.v1.BillingRequest.statement:type_name -> cadastre.fsm.v1.BillingImport
-	180, // 89: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
-	183, // 90: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
-	191, // 91: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
-	188, // 92: cadastre.cluster.v1.RegistrarActivityResponse.refused:type_name -> cadastre.cluster.v1.RefusedCommand
-	189, // 93: cadastre.cluster.v1.RegistrarActivityResponse.refused_today:type_name -> cadastre.cluster.v1.RefusedCount
-	190, // 94: cadastre.cluster.v1.RegistrarActivityResponse.certificates:type_name -> cadastre.cluster.v1.UsedCertificate
-	194, // 95: cadastre.cluster.v1.AuctionsResponse.auctions:type_name -> cadastre.cluster.v1.Auction
-	197, // 96: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
-	200, // 97: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
-	203, // 98: cadastre.cluster.v1.TmchStatusResponse.lists:type_name -> cadastre.cluster.v1.TmchList
-	204, // 99: cadastre.cluster.v1.TmchStatusResponse.reports:type_name -> cadastre.cluster.v1.LordnSeries
-	205, // 100: cadastre.cluster.v1.LordnSeries.results:type_name -> cadastre.cluster.v1.LordnResult
-	362, // 101: cadastre.cluster.v1.TmchEntriesResponse.entries:type_name -> cadastre.fsm.v1.TmchEntry
-	209, // 102: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
-	217, // 103: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	217, // 104: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	218, // 105: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
-	363, // 106: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	217, // 107: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	346, // 108: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	229, // 109: cadastre.cluster.v1.APITokensResponse.tokens:type_name -> cadastre.cluster.v1.APIToken
-	233, // 110: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
-	236, // 111: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
-	239, // 112: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
-	364, // 113: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	245, // 114: cadastre.cluster.v1.SecretsResponse.secrets:type_name -> cadastre.cluster.v1.Secret
-	242, // 115: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
-	247, // 116: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
-	250, // 117: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
-	99,  // 118: cadastre.cluster.v1.OverviewResponse.members:type_name -> cadastre.cluster.v1.MembersResponse
-	263, // 119: cadastre.cluster.v1.OverviewResponse.hours:type_name -> cadastre.cluster.v1.NodeHour
-	277, // 120: cadastre.cluster.v1.OverviewResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	340, // 121: cadastre.cluster.v1.OverviewResponse.keys:type_name -> cadastre.cluster.v1.OverviewResponse.KeysEntry
-	274, // 122: cadastre.cluster.v1.OverviewResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
-	264, // 123: cadastre.cluster.v1.NodeHour.figures:type_name -> cadastre.cluster.v1.Figures
-	265, // 124: cadastre.cluster.v1.NodeHour.events:type_name -> cadastre.cluster.v1.Event
-	341, // 125: cadastre.cluster.v1.NodeHour.published_at_ms:type_name -> cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
-	98,  // 126: cadastre.cluster.v1.NodeHour.heard:type_name -> cadastre.cluster.v1.Member
-	1,   // 127: cadastre.cluster.v1.Event.kind:type_name -> cadastre.cluster.v1.Event.Kind
-	0,   // 128: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
-	346, // 129: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	274, // 130: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
-	277, // 131: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	278, // 132: cadastre.cluster.v1.ZoneStatus.loss:type_name -> cadastre.cluster.v1.ZoneLoss
-	342, // 133: cadastre.cluster.v1.ZoneLoss.causes:type_name -> cadastre.cluster.v1.ZoneLoss.Cause
-	343, // 134: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
-	344, // 135: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
-	291, // 136: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
-	290, // 137: cadastre.cluster.v1.ExplainNameResponse.deletion:type_name -> cadastre.cluster.v1.DomainDeletion
-	301, // 138: cadastre.cluster.v1.ExplainNameResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
-	365, // 139: cadastre.cluster.v1.Delegation.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	366, // 140: cadastre.cluster.v1.Delegation.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	294, // 141: cadastre.cluster.v1.DelegationTest.answers:type_name -> cadastre.cluster.v1.ServerAnswer
-	367, // 142: cadastre.cluster.v1.DelegationTest.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	292, // 143: cadastre.cluster.v1.ProbeRequest.delegation:type_name -> cadastre.cluster.v1.Delegation
-	293, // 144: cadastre.cluster.v1.ProbeResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
-	365, // 145: cadastre.cluster.v1.TestDelegationRequest.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	366, // 146: cadastre.cluster.v1.TestDelegationRequest.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	292, // 147: cadastre.cluster.v1.TestDelegationResponse.delegation:type_name -> cadastre.cluster.v1.Delegation
-	293, // 148: cadastre.cluster.v1.TestDelegationResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
-	301, // 149: cadastre.cluster.v1.ZoneHealthResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
-	367, // 150: cadastre.cluster.v1.FailingDelegation.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	368, // 151: cadastre.cluster.v1.PlanPreviewRequest.action:type_name -> cadastre.fsm.v1.PlanAction
-	368, // 152: cadastre.cluster.v1.PlanPreviewResponse.action:type_name -> cadastre.fsm.v1.PlanAction
-	304, // 153: cadastre.cluster.v1.PlanPreviewResponse.rows:type_name -> cadastre.cluster.v1.PlanRow
-	369, // 154: cadastre.cluster.v1.PlanRow.item:type_name -> cadastre.fsm.v1.PlanItem
-	305, // 155: cadastre.cluster.v1.PlanRow.changes:type_name -> cadastre.cluster.v1.PlanChange
-	308, // 156: cadastre.cluster.v1.PlansResponse.plans:type_name -> cadastre.cluster.v1.Plan
-	304, // 157: cadastre.cluster.v1.PlansResponse.rows:type_name -> cadastre.cluster.v1.PlanRow
-	311, // 158: cadastre.cluster.v1.SurgesResponse.surges:type_name -> cadastre.cluster.v1.Surge
-	314, // 159: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
-	315, // 160: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	318, // 161: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
-	315, // 162: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	323, // 163: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
-	327, // 164: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
-	328, // 165: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
-	330, // 166: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
-	331, // 167: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
-	331, // 168: cadastre.cluster.v1.EscrowSummary.not_held:type_name -> cadastre.cluster.v1.EscrowCount
-	336, // 169: cadastre.cluster.v1.CheckChunk.problems:type_name -> cadastre.cluster.v1.CheckProblem
-	81,  // 170: cadastre.cluster.v1.OverviewResponse.KeysEntry.value:type_name -> cadastre.cluster.v1.KeyListResponse
-	17,  // 171: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
-	20,  // 172: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
-	22,  // 173: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
-	24,  // 174: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
-	27,  // 175: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
-	29,  // 176: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
-	158, // 177: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	31,  // 178: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
-	33,  // 179: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
-	184, // 180: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
-	262, // 181: cadastre.cluster.v1.Peer.LastHour:input_type -> cadastre.cluster.v1.LastHourRequest
-	258, // 182: cadastre.cluster.v1.Peer.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
-	185, // 183: cadastre.cluster.v1.Peer.PublicCertificate:input_type -> cadastre.cluster.v1.PublicCertificateRequest
-	219, // 184: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
-	222, // 185: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
-	266, // 186: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
-	268, // 187: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
-	60,  // 188: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
-	63,  // 189: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
-	66,  // 190: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
-	68,  // 191: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
-	70,  // 192: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
-	72,  // 193: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
-	13,  // 194: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
-	15,  // 195: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
-	173, // 196: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
-	175, // 197: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
-	9,   // 198: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
-	6,   // 199: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
-	4,   // 200: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
-	295, // 201: cadastre.cluster.v1.Peer.Probe:input_type -> cadastre.cluster.v1.ProbeRequest
-	88,  // 202: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
-	89,  // 203: cadastre.cluster.v1.Admin.DryRun:input_type -> cadastre.cluster.v1.DryRunRequest
-	91,  // 204: cadastre.cluster.v1.Admin.DryRunCall:input_type -> cadastre.cluster.v1.DryRunCallRequest
-	97,  // 205: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
-	260, // 206: cadastre.cluster.v1.Admin.Overview:input_type -> cadastre.cluster.v1.OverviewRequest
-	258, // 207: cadastre.cluster.v1.Admin.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
-	102, // 208: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
-	103, // 209: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
-	104, // 210: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
-	106, // 211: cadastre.cluster.v1.Admin.CountMisfits:input_type -> cadastre.cluster.v1.CountMisfitsRequest
-	108, // 212: cadastre.cluster.v1.Admin.ListIDNTables:input_type -> cadastre.cluster.v1.ListIDNTablesRequest
-	111, // 213: cadastre.cluster.v1.Admin.PreviewIDNTable:input_type -> cadastre.cluster.v1.PreviewIDNTableRequest
-	116, // 214: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
-	153, // 215: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
-	122, // 216: cadastre.cluster.v1.Admin.HouseOrder:input_type -> cadastre.cluster.v1.HouseOrderRequest
-	154, // 217: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
-	156, // 218: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
-	158, // 219: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	160, // 220: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
-	162, // 221: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
-	164, // 222: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
-	166, // 223: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
-	168, // 224: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
-	178, // 225: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
-	169, // 226: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
-	169, // 227: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
-	82,  // 228: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
-	181, // 229: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
-	195, // 230: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
-	192, // 231: cadastre.cluster.v1.Admin.Auctions:input_type -> cadastre.cluster.v1.AuctionsRequest
-	198, // 232: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
-	208, // 233: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
-	211, // 234: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
-	124, // 235: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
-	127, // 236: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
-	177, // 237: cadastre.cluster.v1.Admin.Billing:input_type -> cadastre.cluster.v1.BillingRequest
-	130, // 238: cadastre.cluster.v1.Admin.Events:input_type -> cadastre.cluster.v1.EventsRequest
-	132, // 239: cadastre.cluster.v1.Admin.Webhooks:input_type -> cadastre.cluster.v1.WebhooksRequest
-	135, // 240: cadastre.cluster.v1.Admin.SetWebhook:input_type -> cadastre.cluster.v1.SetWebhookRequest
-	139, // 241: cadastre.cluster.v1.Admin.OutboxStatus:input_type -> cadastre.cluster.v1.OutboxStatusRequest
-	137, // 242: cadastre.cluster.v1.Admin.HeldPeriods:input_type -> cadastre.cluster.v1.HeldPeriodsRequest
-	148, // 243: cadastre.cluster.v1.Admin.DataRequests:input_type -> cadastre.cluster.v1.DataRequestsRequest
-	141, // 244: cadastre.cluster.v1.Admin.PortalRequests:input_type -> cadastre.cluster.v1.PortalRequestsRequest
-	143, // 245: cadastre.cluster.v1.Admin.PortalRequestShow:input_type -> cadastre.cluster.v1.PortalRequestShowRequest
-	145, // 246: cadastre.cluster.v1.Admin.AbuseReports:input_type -> cadastre.cluster.v1.AbuseReportsRequest
-	43,  // 247: cadastre.cluster.v1.Admin.MailNotices:input_type -> cadastre.cluster.v1.MailNoticesRequest
-	46,  // 248: cadastre.cluster.v1.Admin.MailSettings:input_type -> cadastre.cluster.v1.MailSettingsRequest
-	48,  // 249: cadastre.cluster.v1.Admin.MailTest:input_type -> cadastre.cluster.v1.MailTestRequest
-	151, // 250: cadastre.cluster.v1.Admin.ExportContact:input_type -> cadastre.cluster.v1.ExportContactRequest
-	213, // 251: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
-	215, // 252: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
-	221, // 253: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
-	224, // 254: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
-	226, // 255: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
-	230, // 256: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
-	227, // 257: cadastre.cluster.v1.Admin.APITokens:input_type -> cadastre.cluster.v1.APITokensRequest
-	243, // 258: cadastre.cluster.v1.Admin.Secrets:input_type -> cadastre.cluster.v1.SecretsRequest
-	95,  // 259: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
-	231, // 260: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
-	234, // 261: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
-	237, // 262: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
-	240, // 263: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
-	249, // 264: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
-	252, // 265: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
-	270, // 266: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
-	254, // 267: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
-	256, // 268: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
-	75,  // 269: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
-	78,  // 270: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
-	80,  // 271: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
-	85,  // 272: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
-	272, // 273: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
-	275, // 274: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
-	279, // 275: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
-	284, // 276: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
-	281, // 277: cadastre.cluster.v1.Admin.ListFollowed:input_type -> cadastre.cluster.v1.ListFollowedRequest
-	286, // 278: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
-	288, // 279: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
-	312, // 280: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
-	302, // 281: cadastre.cluster.v1.Admin.PlanPreview:input_type -> cadastre.cluster.v1.PlanPreviewRequest
-	306, // 282: cadastre.cluster.v1.Admin.Plans:input_type -> cadastre.cluster.v1.PlansRequest
-	309, // 283: cadastre.cluster.v1.Admin.Surges:input_type -> cadastre.cluster.v1.SurgesRequest
-	11,  // 284: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
-	316, // 285: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
-	321, // 286: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
-	319, // 287: cadastre.cluster.v1.Admin.Search:input_type -> cadastre.cluster.v1.SearchRequest
-	297, // 288: cadastre.cluster.v1.Admin.TestDelegation:input_type -> cadastre.cluster.v1.TestDelegationRequest
-	299, // 289: cadastre.cluster.v1.Admin.ZoneHealth:input_type -> cadastre.cluster.v1.ZoneHealthRequest
-	325, // 290: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
-	201, // 291: cadastre.cluster.v1.Admin.TmchStatus:input_type -> cadastre.cluster.v1.TmchStatusRequest
-	206, // 292: cadastre.cluster.v1.Admin.TmchEntries:input_type -> cadastre.cluster.v1.TmchEntriesRequest
-	324, // 293: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
-	334, // 294: cadastre.cluster.v1.Admin.Check:input_type -> cadastre.cluster.v1.CheckRequest
-	332, // 295: cadastre.cluster.v1.Admin.ExportTables:input_type -> cadastre.cluster.v1.ExportTablesRequest
-	50,  // 296: cadastre.cluster.v1.Admin.ErasurePlan:input_type -> cadastre.cluster.v1.ErasurePlanRequest
-	53,  // 297: cadastre.cluster.v1.Admin.Erasures:input_type -> cadastre.cluster.v1.ErasuresRequest
-	56,  // 298: cadastre.cluster.v1.Admin.Retention:input_type -> cadastre.cluster.v1.RetentionRequest
-	337, // 299: cadastre.cluster.v1.Admin.InParts:input_type -> cadastre.cluster.v1.InPartsRequest
-	18,  // 300: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
-	21,  // 301: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
-	23,  // 302: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
-	25,  // 303: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
-	28,  // 304: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
-	30,  // 305: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
-	159, // 306: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	32,  // 307: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
-	35,  // 308: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
-	187, // 309: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
-	263, // 310: cadastre.cluster.v1.Peer.LastHour:output_type -> cadastre.cluster.v1.NodeHour
-	259, // 311: cadastre.cluster.v1.Peer.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
-	186, // 312: cadastre.cluster.v1.Peer.PublicCertificate:output_type -> cadastre.cluster.v1.PublicCertificateResponse
-	220, // 313: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	223, // 314: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
-	267, // 315: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
-	269, // 316: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
-	61,  // 317: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
-	64,  // 318: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
-	67,  // 319: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
-	69,  // 320: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
-	71,  // 321: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
-	73,  // 322: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
-	14,  // 323: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
-	16,  // 324: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
-	174, // 325: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
-	176, // 326: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
-	10,  // 327: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
-	7,   // 328: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
-	5,   // 329: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
-	296, // 330: cadastre.cluster.v1.Peer.Probe:output_type -> cadastre.cluster.v1.ProbeResponse
-	94,  // 331: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
-	90,  // 332: cadastre.cluster.v1.Admin.DryRun:output_type -> cadastre.cluster.v1.DryRunResponse
-	92,  // 333: cadastre.cluster.v1.Admin.DryRunCall:output_type -> cadastre.cluster.v1.DryRunCallResponse
-	99,  // 334: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
-	261, // 335: cadastre.cluster.v1.Admin.Overview:output_type -> cadastre.cluster.v1.OverviewResponse
-	259, // 336: cadastre.cluster.v1.Admin.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
-	101, // 337: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
-	119, // 338: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
-	105, // 339: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
-	107, // 340: cadastre.cluster.v1.Admin.CountMisfits:output_type -> cadastre.cluster.v1.CountMisfitsResponse
-	109, // 341: cadastre.cluster.v1.Admin.ListIDNTables:output_type -> cadastre.cluster.v1.ListIDNTablesResponse
-	112, // 342: cadastre.cluster.v1.Admin.PreviewIDNTable:output_type -> cadastre.cluster.v1.PreviewIDNTableResponse
-	117, // 343: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
-	120, // 344: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
-	123, // 345: cadastre.cluster.v1.Admin.HouseOrder:output_type -> cadastre.cluster.v1.HouseOrderResponse
-	155, // 346: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
-	157, // 347: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
-	159, // 348: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	161, // 349: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
-	163, // 350: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
-	165, // 351: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
-	167, // 352: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
-	26,  // 353: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
-	179, // 354: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
-	170, // 355: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
-	172, // 356: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
-	84,  // 357: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
-	182, // 358: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
-	196, // 359: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
-	193, // 360: cadastre.cluster.v1.Admin.Auctions:output_type -> cadastre.cluster.v1.AuctionsResponse
-	199, // 361: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
-	210, // 362: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
-	212, // 363: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
-	125, // 364: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
-	128, // 365: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
-	170, // 366: cadastre.cluster.v1.Admin.Billing:output_type -> cadastre.cluster.v1.ReportChunk
-	131, // 367: cadastre.cluster.v1.Admin.Events:output_type -> cadastre.cluster.v1.EventsResponse
-	133, // 368: cadastre.cluster.v1.Admin.Webhooks:output_type -> cadastre.cluster.v1.WebhooksResponse
-	136, // 369: cadastre.cluster.v1.Admin.SetWebhook:output_type -> cadastre.cluster.v1.SetWebhookResponse
-	140, // 370: cadastre.cluster.v1.Admin.OutboxStatus:output_type -> cadastre.cluster.v1.OutboxStatusResponse
-	138, // 371: cadastre.cluster.v1.Admin.HeldPeriods:output_type -> cadastre.cluster.v1.HeldPeriodsResponse
-	149, // 372: cadastre.cluster.v1.Admin.DataRequests:output_type -> cadastre.cluster.v1.DataRequestsResponse
-	142, // 373: cadastre.cluster.v1.Admin.PortalRequests:output_type -> cadastre.cluster.v1.PortalRequestsResponse
-	144, // 374: cadastre.cluster.v1.Admin.PortalRequestShow:output_type -> cadastre.cluster.v1.PortalRequest
-	146, // 375: cadastre.cluster.v1.Admin.AbuseReports:output_type -> cadastre.cluster.v1.AbuseReportsResponse
-	44,  // 376: cadastre.cluster.v1.Admin.MailNotices:output_type -> cadastre.cluster.v1.MailNoticesResponse
-	47,  // 377: cadastre.cluster.v1.Admin.MailSettings:output_type -> cadastre.cluster.v1.MailSettingsResponse
-	49,  // 378: cadastre.cluster.v1.Admin.MailTest:output_type -> cadastre.cluster.v1.MailTestResponse
-	152, // 379: cadastre.cluster.v1.Admin.ExportContact:output_type -> cadastre.cluster.v1.ExportContactResponse
-	214, // 380: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
-	216, // 381: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
-	220, // 382: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	225, // 383: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
-	248, // 384: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
-	246, // 385: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
-	228, // 386: cadastre.cluster.v1.Admin.APITokens:output_type -> cadastre.cluster.v1.APITokensResponse
-	244, // 387: cadastre.cluster.v1.Admin.Secrets:output_type -> cadastre.cluster.v1.SecretsResponse
-	96,  // 388: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
-	232, // 389: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
-	235, // 390: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
-	238, // 391: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
-	241, // 392: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
-	251, // 393: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
-	253, // 394: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
-	271, // 395: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
-	255, // 396: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
-	257, // 397: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
-	76,  // 398: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
-	79,  // 399: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
-	81,  // 400: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
-	86,  // 401: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
-	273, // 402: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
-	276, // 403: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
-	280, // 404: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
-	285, // 405: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
-	282, // 406: cadastre.cluster.v1.Admin.ListFollowed:output_type -> cadastre.cluster.v1.ListFollowedResponse
-	287, // 407: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
-	289, // 408: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
-	313, // 409: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
-	303, // 410: cadastre.cluster.v1.Admin.PlanPreview:output_type -> cadastre.cluster.v1.PlanPreviewResponse
-	307, // 411: cadastre.cluster.v1.Admin.Plans:output_type -> cadastre.cluster.v1.PlansResponse
-	310, // 412: cadastre.cluster.v1.Admin.Surges:output_type -> cadastre.cluster.v1.SurgesResponse
-	12,  // 413: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
-	317, // 414: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
-	322, // 415: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
-	320, // 416: cadastre.cluster.v1.Admin.Search:output_type -> cadastre.cluster.v1.SearchResponse
-	298, // 417: cadastre.cluster.v1.Admin.TestDelegation:output_type -> cadastre.cluster.v1.TestDelegationResponse
-	300, // 418: cadastre.cluster.v1.Admin.ZoneHealth:output_type -> cadastre.cluster.v1.ZoneHealthResponse
-	326, // 419: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
-	202, // 420: cadastre.cluster.v1.Admin.TmchStatus:output_type -> cadastre.cluster.v1.TmchStatusResponse
-	207, // 421: cadastre.cluster.v1.Admin.TmchEntries:output_type -> cadastre.cluster.v1.TmchEntriesResponse
-	329, // 422: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
-	335, // 423: cadastre.cluster.v1.Admin.Check:output_type -> cadastre.cluster.v1.CheckChunk
-	333, // 424: cadastre.cluster.v1.Admin.ExportTables:output_type -> cadastre.cluster.v1.ExportTablesChunk
-	51,  // 425: cadastre.cluster.v1.Admin.ErasurePlan:output_type -> cadastre.cluster.v1.ErasurePlanResponse
-	54,  // 426: cadastre.cluster.v1.Admin.Erasures:output_type -> cadastre.cluster.v1.ErasuresResponse
-	57,  // 427: cadastre.cluster.v1.Admin.Retention:output_type -> cadastre.cluster.v1.RetentionResponse
-	338, // 428: cadastre.cluster.v1.Admin.InParts:output_type -> cadastre.cluster.v1.AnswerPart
-	300, // [300:429] is the sub-list for method output_type
-	171, // [171:300] is the sub-list for method input_type
-	171, // [171:171] is the sub-list for extension type_name
-	171, // [171:171] is the sub-list for extension extendee
-	0,   // [0:171] is the sub-list for field type_name
+	274, // 17: cadastre.cluster.v1.StatusResponse.validators:type_name -> cadastre.cluster.v1.ZoneSecondary
+	339, // 18: cadastre.cluster.v1.Location.round_trip_microseconds:type_name -> cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
+	38,  // 19: cadastre.cluster.v1.NodeHealth.findings:type_name -> cadastre.cluster.v1.NodeFinding
+	39,  // 20: cadastre.cluster.v1.NodeHealth.clients:type_name -> cadastre.cluster.v1.ClientCertificate
+	38,  // 21: cadastre.cluster.v1.NodeHealth.coming_findings:type_name -> cadastre.cluster.v1.NodeFinding
+	45,  // 22: cadastre.cluster.v1.MailNoticesResponse.notices:type_name -> cadastre.cluster.v1.MailNotice
+	347, // 23: cadastre.cluster.v1.ErasurePlanRequest.erase:type_name -> cadastre.fsm.v1.ContactErase
+	52,  // 24: cadastre.cluster.v1.ErasurePlanResponse.contacts:type_name -> cadastre.cluster.v1.PlannedErasure
+	55,  // 25: cadastre.cluster.v1.ErasuresResponse.erasures:type_name -> cadastre.cluster.v1.ErasureRecord
+	348, // 26: cadastre.cluster.v1.ErasureRecord.erasure:type_name -> cadastre.fsm.v1.Erasure
+	349, // 27: cadastre.cluster.v1.RetentionRequest.dry_run:type_name -> cadastre.fsm.v1.RetentionSet
+	349, // 28: cadastre.cluster.v1.RetentionResponse.periods:type_name -> cadastre.fsm.v1.RetentionSet
+	59,  // 29: cadastre.cluster.v1.BackupState.unusable:type_name -> cadastre.cluster.v1.UnusableBackups
+	62,  // 30: cadastre.cluster.v1.SeedSourcesResponse.sources:type_name -> cadastre.cluster.v1.SeedSource
+	65,  // 31: cadastre.cluster.v1.SeedManifestPart.files:type_name -> cadastre.cluster.v1.SeedFile
+	74,  // 32: cadastre.cluster.v1.ReadObjectRequest.consistency:type_name -> cadastre.cluster.v1.ReadConsistency
+	191, // 33: cadastre.cluster.v1.ReadObjectResponse.facts:type_name -> cadastre.cluster.v1.ObjectFact
+	77,  // 34: cadastre.cluster.v1.KeyGenerateResponse.key:type_name -> cadastre.cluster.v1.ZoneKey
+	77,  // 35: cadastre.cluster.v1.KeyListResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
+	83,  // 36: cadastre.cluster.v1.KeyImportRequest.keys:type_name -> cadastre.cluster.v1.KeyPair
+	77,  // 37: cadastre.cluster.v1.KeyImportResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
+	77,  // 38: cadastre.cluster.v1.KeyRollResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
+	87,  // 39: cadastre.cluster.v1.KeyRollResponse.timeline:type_name -> cadastre.cluster.v1.KeyEvent
+	343, // 40: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
+	93,  // 41: cadastre.cluster.v1.ExecuteRequest.keep:type_name -> cadastre.cluster.v1.KeptOfPerson
+	343, // 42: cadastre.cluster.v1.DryRunRequest.commands:type_name -> cadastre.fsm.v1.Command
+	344, // 43: cadastre.cluster.v1.DryRunResponse.results:type_name -> cadastre.fsm.v1.Result
+	160, // 44: cadastre.cluster.v1.DryRunCallRequest.remove:type_name -> cadastre.cluster.v1.RemoveRequest
+	211, // 45: cadastre.cluster.v1.DryRunCallRequest.raise_level:type_name -> cadastre.cluster.v1.RaiseLevelRequest
+	224, // 46: cadastre.cluster.v1.DryRunCallRequest.revoke_operator:type_name -> cadastre.cluster.v1.RevokeOperatorRequest
+	212, // 47: cadastre.cluster.v1.DryRunCallResponse.levels:type_name -> cadastre.cluster.v1.RaiseLevelResponse
+	344, // 48: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
+	242, // 49: cadastre.cluster.v1.ExecuteResponse.person:type_name -> cadastre.cluster.v1.Person
+	42,  // 50: cadastre.cluster.v1.Member.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
+	58,  // 51: cadastre.cluster.v1.Member.backup:type_name -> cadastre.cluster.v1.BackupState
+	41,  // 52: cadastre.cluster.v1.Member.old_clients:type_name -> cadastre.cluster.v1.SeenClient
+	37,  // 53: cadastre.cluster.v1.Member.health:type_name -> cadastre.cluster.v1.NodeHealth
+	36,  // 54: cadastre.cluster.v1.Member.location:type_name -> cadastre.cluster.v1.Location
+	98,  // 55: cadastre.cluster.v1.MembersResponse.members:type_name -> cadastre.cluster.v1.Member
+	100, // 56: cadastre.cluster.v1.MembersResponse.pending_work:type_name -> cadastre.cluster.v1.PendingWork
+	350, // 57: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	283, // 58: cadastre.cluster.v1.TLD.following:type_name -> cadastre.cluster.v1.Following
+	351, // 59: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
+	350, // 60: cadastre.cluster.v1.CountMisfitsRequest.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	115, // 61: cadastre.cluster.v1.CountMisfitsResponse.misfits:type_name -> cadastre.cluster.v1.Misfit
+	110, // 62: cadastre.cluster.v1.ListIDNTablesResponse.tables:type_name -> cadastre.cluster.v1.IDNTable
+	113, // 63: cadastre.cluster.v1.PreviewIDNTableResponse.tlds:type_name -> cadastre.cluster.v1.IDNTablePreview
+	114, // 64: cadastre.cluster.v1.IDNTablePreview.findings:type_name -> cadastre.cluster.v1.IDNFinding
+	118, // 65: cadastre.cluster.v1.HostUsersResponse.users:type_name -> cadastre.cluster.v1.HostUser
+	101, // 66: cadastre.cluster.v1.ListTLDsResponse.tlds:type_name -> cadastre.cluster.v1.TLD
+	352, // 67: cadastre.cluster.v1.Registrar.other_accounts:type_name -> cadastre.fsm.v1.Account
+	353, // 68: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	354, // 69: cadastre.cluster.v1.Registrar.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	121, // 70: cadastre.cluster.v1.Registrar.checklist:type_name -> cadastre.cluster.v1.ChecklistItem
+	121, // 71: cadastre.cluster.v1.Registrar.tests:type_name -> cadastre.cluster.v1.ChecklistItem
+	126, // 72: cadastre.cluster.v1.DisclosureGrantsResponse.grants:type_name -> cadastre.cluster.v1.DisclosureGrantRecord
+	355, // 73: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	129, // 74: cadastre.cluster.v1.DisclosuresResponse.entries:type_name -> cadastre.cluster.v1.DisclosureEntry
+	134, // 75: cadastre.cluster.v1.WebhooksResponse.webhooks:type_name -> cadastre.cluster.v1.Webhook
+	356, // 76: cadastre.cluster.v1.Webhook.log:type_name -> cadastre.fsm.v1.WebhookAttempt
+	357, // 77: cadastre.cluster.v1.SetWebhookRequest.types:type_name -> cadastre.fsm.v1.EventTypes
+	134, // 78: cadastre.cluster.v1.SetWebhookResponse.webhook:type_name -> cadastre.cluster.v1.Webhook
+	358, // 79: cadastre.cluster.v1.OutboxStatusResponse.senders:type_name -> cadastre.fsm.v1.OutboxLease
+	144, // 80: cadastre.cluster.v1.PortalRequestsResponse.requests:type_name -> cadastre.cluster.v1.PortalRequest
+	359, // 81: cadastre.cluster.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	147, // 82: cadastre.cluster.v1.AbuseReportsResponse.reports:type_name -> cadastre.cluster.v1.AbuseReport
+	150, // 83: cadastre.cluster.v1.DataRequestsResponse.requests:type_name -> cadastre.cluster.v1.DataRequest
+	120, // 84: cadastre.cluster.v1.ListRegistrarsResponse.registrars:type_name -> cadastre.cluster.v1.Registrar
+	344, // 85: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
+	171, // 86: cadastre.cluster.v1.ReportChunk.summary:type_name -> cadastre.cluster.v1.ReportSummary
+	171, // 87: cadastre.cluster.v1.ReportSendResponse.summary:type_name -> cadastre.cluster.v1.ReportSummary
+	360, // 88: cadastre.cluster.v1.ActivityResponse.batch:type_name -> cadastre.fsm.v1.ActivityBatch
+	361, // 89: cadastre.cluster.v1.BillingRequest.statement:type_name -> cadastre.fsm.v1.BillingImport
+	180, // 90: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
+	183, // 91: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
+	191, // 92: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
+	188, // 93: cadastre.cluster.v1.RegistrarActivityResponse.refused:type_name -> cadastre.cluster.v1.RefusedCommand
+	189, // 94: cadastre.cluster.v1.RegistrarActivityResponse.refused_today:type_name -> cadastre.cluster.v1.RefusedCount
+	190, // 95: cadastre.cluster.v1.RegistrarActivityResponse.certificates:type_name -> cadastre.cluster.v1.UsedCertificate
+	194, // 96: cadastre.cluster.v1.AuctionsResponse.auctions:type_name -> cadastre.cluster.v1.Auction
+	197, // 97: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
+	200, // 98: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
+	203, // 99: cadastre.cluster.v1.TmchStatusResponse.lists:type_name -> cadastre.cluster.v1.TmchList
+	204, // 100: cadastre.cluster.v1.TmchStatusResponse.reports:type_name -> cadastre.cluster.v1.LordnSeries
+	205, // 101: cadastre.cluster.v1.LordnSeries.results:type_name -> cadastre.cluster.v1.LordnResult
+	362, // 102: cadastre.cluster.v1.TmchEntriesResponse.entries:type_name -> cadastre.fsm.v1.TmchEntry
+	209, // 103: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
+	217, // 104: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	217, // 105: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	218, // 106: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
+	363, // 107: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	217, // 108: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	346, // 109: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	229, // 110: cadastre.cluster.v1.APITokensResponse.tokens:type_name -> cadastre.cluster.v1.APIToken
+	233, // 111: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
+	236, // 112: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
+	239, // 113: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
+	364, // 114: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	245, // 115: cadastre.cluster.v1.SecretsResponse.secrets:type_name -> cadastre.cluster.v1.Secret
+	242, // 116: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
+	247, // 117: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
+	250, // 118: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
+	99,  // 119: cadastre.cluster.v1.OverviewResponse.members:type_name -> cadastre.cluster.v1.MembersResponse
+	263, // 120: cadastre.cluster.v1.OverviewResponse.hours:type_name -> cadastre.cluster.v1.NodeHour
+	277, // 121: cadastre.cluster.v1.OverviewResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	340, // 122: cadastre.cluster.v1.OverviewResponse.keys:type_name -> cadastre.cluster.v1.OverviewResponse.KeysEntry
+	274, // 123: cadastre.cluster.v1.OverviewResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	264, // 124: cadastre.cluster.v1.NodeHour.figures:type_name -> cadastre.cluster.v1.Figures
+	265, // 125: cadastre.cluster.v1.NodeHour.events:type_name -> cadastre.cluster.v1.Event
+	341, // 126: cadastre.cluster.v1.NodeHour.published_at_ms:type_name -> cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
+	98,  // 127: cadastre.cluster.v1.NodeHour.heard:type_name -> cadastre.cluster.v1.Member
+	1,   // 128: cadastre.cluster.v1.Event.kind:type_name -> cadastre.cluster.v1.Event.Kind
+	0,   // 129: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
+	346, // 130: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	274, // 131: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	277, // 132: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	278, // 133: cadastre.cluster.v1.ZoneStatus.loss:type_name -> cadastre.cluster.v1.ZoneLoss
+	342, // 134: cadastre.cluster.v1.ZoneLoss.causes:type_name -> cadastre.cluster.v1.ZoneLoss.Cause
+	343, // 135: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
+	344, // 136: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
+	291, // 137: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
+	290, // 138: cadastre.cluster.v1.ExplainNameResponse.deletion:type_name -> cadastre.cluster.v1.DomainDeletion
+	301, // 139: cadastre.cluster.v1.ExplainNameResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
+	365, // 140: cadastre.cluster.v1.Delegation.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	366, // 141: cadastre.cluster.v1.Delegation.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	294, // 142: cadastre.cluster.v1.DelegationTest.answers:type_name -> cadastre.cluster.v1.ServerAnswer
+	367, // 143: cadastre.cluster.v1.DelegationTest.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	292, // 144: cadastre.cluster.v1.ProbeRequest.delegation:type_name -> cadastre.cluster.v1.Delegation
+	293, // 145: cadastre.cluster.v1.ProbeResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
+	365, // 146: cadastre.cluster.v1.TestDelegationRequest.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	366, // 147: cadastre.cluster.v1.TestDelegationRequest.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	292, // 148: cadastre.cluster.v1.TestDelegationResponse.delegation:type_name -> cadastre.cluster.v1.Delegation
+	293, // 149: cadastre.cluster.v1.TestDelegationResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
+	301, // 150: cadastre.cluster.v1.ZoneHealthResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
+	367, // 151: cadastre.cluster.v1.FailingDelegation.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	368, // 152: cadastre.cluster.v1.PlanPreviewRequest.action:type_name -> cadastre.fsm.v1.PlanAction
+	368, // 153: cadastre.cluster.v1.PlanPreviewResponse.action:type_name -> cadastre.fsm.v1.PlanAction
+	304, // 154: cadastre.cluster.v1.PlanPreviewResponse.rows:type_name -> cadastre.cluster.v1.PlanRow
+	369, // 155: cadastre.cluster.v1.PlanRow.item:type_name -> cadastre.fsm.v1.PlanItem
+	305, // 156: cadastre.cluster.v1.PlanRow.changes:type_name -> cadastre.cluster.v1.PlanChange
+	308, // 157: cadastre.cluster.v1.PlansResponse.plans:type_name -> cadastre.cluster.v1.Plan
+	304, // 158: cadastre.cluster.v1.PlansResponse.rows:type_name -> cadastre.cluster.v1.PlanRow
+	311, // 159: cadastre.cluster.v1.SurgesResponse.surges:type_name -> cadastre.cluster.v1.Surge
+	314, // 160: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
+	315, // 161: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	318, // 162: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
+	315, // 163: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	323, // 164: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
+	327, // 165: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
+	328, // 166: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
+	330, // 167: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
+	331, // 168: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
+	331, // 169: cadastre.cluster.v1.EscrowSummary.not_held:type_name -> cadastre.cluster.v1.EscrowCount
+	336, // 170: cadastre.cluster.v1.CheckChunk.problems:type_name -> cadastre.cluster.v1.CheckProblem
+	81,  // 171: cadastre.cluster.v1.OverviewResponse.KeysEntry.value:type_name -> cadastre.cluster.v1.KeyListResponse
+	17,  // 172: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
+	20,  // 173: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
+	22,  // 174: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
+	24,  // 175: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
+	27,  // 176: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
+	29,  // 177: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
+	158, // 178: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	31,  // 179: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
+	33,  // 180: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
+	184, // 181: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
+	262, // 182: cadastre.cluster.v1.Peer.LastHour:input_type -> cadastre.cluster.v1.LastHourRequest
+	258, // 183: cadastre.cluster.v1.Peer.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	185, // 184: cadastre.cluster.v1.Peer.PublicCertificate:input_type -> cadastre.cluster.v1.PublicCertificateRequest
+	219, // 185: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
+	222, // 186: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
+	266, // 187: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
+	268, // 188: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
+	60,  // 189: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
+	63,  // 190: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
+	66,  // 191: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
+	68,  // 192: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
+	70,  // 193: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
+	72,  // 194: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
+	13,  // 195: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
+	15,  // 196: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
+	173, // 197: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
+	175, // 198: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
+	9,   // 199: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
+	6,   // 200: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
+	4,   // 201: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
+	295, // 202: cadastre.cluster.v1.Peer.Probe:input_type -> cadastre.cluster.v1.ProbeRequest
+	88,  // 203: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
+	89,  // 204: cadastre.cluster.v1.Admin.DryRun:input_type -> cadastre.cluster.v1.DryRunRequest
+	91,  // 205: cadastre.cluster.v1.Admin.DryRunCall:input_type -> cadastre.cluster.v1.DryRunCallRequest
+	97,  // 206: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
+	260, // 207: cadastre.cluster.v1.Admin.Overview:input_type -> cadastre.cluster.v1.OverviewRequest
+	258, // 208: cadastre.cluster.v1.Admin.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	102, // 209: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
+	103, // 210: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
+	104, // 211: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
+	106, // 212: cadastre.cluster.v1.Admin.CountMisfits:input_type -> cadastre.cluster.v1.CountMisfitsRequest
+	108, // 213: cadastre.cluster.v1.Admin.ListIDNTables:input_type -> cadastre.cluster.v1.ListIDNTablesRequest
+	111, // 214: cadastre.cluster.v1.Admin.PreviewIDNTable:input_type -> cadastre.cluster.v1.PreviewIDNTableRequest
+	116, // 215: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
+	153, // 216: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
+	122, // 217: cadastre.cluster.v1.Admin.HouseOrder:input_type -> cadastre.cluster.v1.HouseOrderRequest
+	154, // 218: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
+	156, // 219: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
+	158, // 220: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	160, // 221: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
+	162, // 222: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
+	164, // 223: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
+	166, // 224: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
+	168, // 225: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
+	178, // 226: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
+	169, // 227: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
+	169, // 228: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
+	82,  // 229: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
+	181, // 230: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
+	195, // 231: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
+	192, // 232: cadastre.cluster.v1.Admin.Auctions:input_type -> cadastre.cluster.v1.AuctionsRequest
+	198, // 233: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
+	208, // 234: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
+	211, // 235: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
+	124, // 236: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
+	127, // 237: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
+	177, // 238: cadastre.cluster.v1.Admin.Billing:input_type -> cadastre.cluster.v1.BillingRequest
+	130, // 239: cadastre.cluster.v1.Admin.Events:input_type -> cadastre.cluster.v1.EventsRequest
+	132, // 240: cadastre.cluster.v1.Admin.Webhooks:input_type -> cadastre.cluster.v1.WebhooksRequest
+	135, // 241: cadastre.cluster.v1.Admin.SetWebhook:input_type -> cadastre.cluster.v1.SetWebhookRequest
+	139, // 242: cadastre.cluster.v1.Admin.OutboxStatus:input_type -> cadastre.cluster.v1.OutboxStatusRequest
+	137, // 243: cadastre.cluster.v1.Admin.HeldPeriods:input_type -> cadastre.cluster.v1.HeldPeriodsRequest
+	148, // 244: cadastre.cluster.v1.Admin.DataRequests:input_type -> cadastre.cluster.v1.DataRequestsRequest
+	141, // 245: cadastre.cluster.v1.Admin.PortalRequests:input_type -> cadastre.cluster.v1.PortalRequestsRequest
+	143, // 246: cadastre.cluster.v1.Admin.PortalRequestShow:input_type -> cadastre.cluster.v1.PortalRequestShowRequest
+	145, // 247: cadastre.cluster.v1.Admin.AbuseReports:input_type -> cadastre.cluster.v1.AbuseReportsRequest
+	43,  // 248: cadastre.cluster.v1.Admin.MailNotices:input_type -> cadastre.cluster.v1.MailNoticesRequest
+	46,  // 249: cadastre.cluster.v1.Admin.MailSettings:input_type -> cadastre.cluster.v1.MailSettingsRequest
+	48,  // 250: cadastre.cluster.v1.Admin.MailTest:input_type -> cadastre.cluster.v1.MailTestRequest
+	151, // 251: cadastre.cluster.v1.Admin.ExportContact:input_type -> cadastre.cluster.v1.ExportContactRequest
+	213, // 252: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
+	215, // 253: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
+	221, // 254: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
+	224, // 255: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
+	226, // 256: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
+	230, // 257: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
+	227, // 258: cadastre.cluster.v1.Admin.APITokens:input_type -> cadastre.cluster.v1.APITokensRequest
+	243, // 259: cadastre.cluster.v1.Admin.Secrets:input_type -> cadastre.cluster.v1.SecretsRequest
+	95,  // 260: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
+	231, // 261: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
+	234, // 262: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
+	237, // 263: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
+	240, // 264: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
+	249, // 265: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
+	252, // 266: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
+	270, // 267: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
+	254, // 268: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
+	256, // 269: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
+	75,  // 270: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
+	78,  // 271: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
+	80,  // 272: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
+	85,  // 273: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
+	272, // 274: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
+	275, // 275: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
+	279, // 276: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
+	284, // 277: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
+	281, // 278: cadastre.cluster.v1.Admin.ListFollowed:input_type -> cadastre.cluster.v1.ListFollowedRequest
+	286, // 279: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
+	288, // 280: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
+	312, // 281: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
+	302, // 282: cadastre.cluster.v1.Admin.PlanPreview:input_type -> cadastre.cluster.v1.PlanPreviewRequest
+	306, // 283: cadastre.cluster.v1.Admin.Plans:input_type -> cadastre.cluster.v1.PlansRequest
+	309, // 284: cadastre.cluster.v1.Admin.Surges:input_type -> cadastre.cluster.v1.SurgesRequest
+	11,  // 285: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
+	316, // 286: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
+	321, // 287: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
+	319, // 288: cadastre.cluster.v1.Admin.Search:input_type -> cadastre.cluster.v1.SearchRequest
+	297, // 289: cadastre.cluster.v1.Admin.TestDelegation:input_type -> cadastre.cluster.v1.TestDelegationRequest
+	299, // 290: cadastre.cluster.v1.Admin.ZoneHealth:input_type -> cadastre.cluster.v1.ZoneHealthRequest
+	325, // 291: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
+	201, // 292: cadastre.cluster.v1.Admin.TmchStatus:input_type -> cadastre.cluster.v1.TmchStatusRequest
+	206, // 293: cadastre.cluster.v1.Admin.TmchEntries:input_type -> cadastre.cluster.v1.TmchEntriesRequest
+	324, // 294: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
+	334, // 295: cadastre.cluster.v1.Admin.Check:input_type -> cadastre.cluster.v1.CheckRequest
+	332, // 296: cadastre.cluster.v1.Admin.ExportTables:input_type -> cadastre.cluster.v1.ExportTablesRequest
+	50,  // 297: cadastre.cluster.v1.Admin.ErasurePlan:input_type -> cadastre.cluster.v1.ErasurePlanRequest
+	53,  // 298: cadastre.cluster.v1.Admin.Erasures:input_type -> cadastre.cluster.v1.ErasuresRequest
+	56,  // 299: cadastre.cluster.v1.Admin.Retention:input_type -> cadastre.cluster.v1.RetentionRequest
+	337, // 300: cadastre.cluster.v1.Admin.InParts:input_type -> cadastre.cluster.v1.InPartsRequest
+	18,  // 301: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
+	21,  // 302: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
+	23,  // 303: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
+	25,  // 304: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
+	28,  // 305: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
+	30,  // 306: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
+	159, // 307: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	32,  // 308: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
+	35,  // 309: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
+	187, // 310: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
+	263, // 311: cadastre.cluster.v1.Peer.LastHour:output_type -> cadastre.cluster.v1.NodeHour
+	259, // 312: cadastre.cluster.v1.Peer.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	186, // 313: cadastre.cluster.v1.Peer.PublicCertificate:output_type -> cadastre.cluster.v1.PublicCertificateResponse
+	220, // 314: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	223, // 315: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
+	267, // 316: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
+	269, // 317: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
+	61,  // 318: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
+	64,  // 319: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
+	67,  // 320: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
+	69,  // 321: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
+	71,  // 322: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
+	73,  // 323: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
+	14,  // 324: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
+	16,  // 325: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
+	174, // 326: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
+	176, // 327: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
+	10,  // 328: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
+	7,   // 329: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
+	5,   // 330: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
+	296, // 331: cadastre.cluster.v1.Peer.Probe:output_type -> cadastre.cluster.v1.ProbeResponse
+	94,  // 332: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
+	90,  // 333: cadastre.cluster.v1.Admin.DryRun:output_type -> cadastre.cluster.v1.DryRunResponse
+	92,  // 334: cadastre.cluster.v1.Admin.DryRunCall:output_type -> cadastre.cluster.v1.DryRunCallResponse
+	99,  // 335: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
+	261, // 336: cadastre.cluster.v1.Admin.Overview:output_type -> cadastre.cluster.v1.OverviewResponse
+	259, // 337: cadastre.cluster.v1.Admin.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	101, // 338: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
+	119, // 339: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
+	105, // 340: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
+	107, // 341: cadastre.cluster.v1.Admin.CountMisfits:output_type -> cadastre.cluster.v1.CountMisfitsResponse
+	109, // 342: cadastre.cluster.v1.Admin.ListIDNTables:output_type -> cadastre.cluster.v1.ListIDNTablesResponse
+	112, // 343: cadastre.cluster.v1.Admin.PreviewIDNTable:output_type -> cadastre.cluster.v1.PreviewIDNTableResponse
+	117, // 344: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
+	120, // 345: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
+	123, // 346: cadastre.cluster.v1.Admin.HouseOrder:output_type -> cadastre.cluster.v1.HouseOrderResponse
+	155, // 347: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
+	157, // 348: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
+	159, // 349: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	161, // 350: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
+	163, // 351: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
+	165, // 352: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
+	167, // 353: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
+	26,  // 354: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
+	179, // 355: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
+	170, // 356: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
+	172, // 357: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
+	84,  // 358: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
+	182, // 359: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
+	196, // 360: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
+	193, // 361: cadastre.cluster.v1.Admin.Auctions:output_type -> cadastre.cluster.v1.AuctionsResponse
+	199, // 362: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
+	210, // 363: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
+	212, // 364: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
+	125, // 365: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
+	128, // 366: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
+	170, // 367: cadastre.cluster.v1.Admin.Billing:output_type -> cadastre.cluster.v1.ReportChunk
+	131, // 368: cadastre.cluster.v1.Admin.Events:output_type -> cadastre.cluster.v1.EventsResponse
+	133, // 369: cadastre.cluster.v1.Admin.Webhooks:output_type -> cadastre.cluster.v1.WebhooksResponse
+	136, // 370: cadastre.cluster.v1.Admin.SetWebhook:output_type -> cadastre.cluster.v1.SetWebhookResponse
+	140, // 371: cadastre.cluster.v1.Admin.OutboxStatus:output_type -> cadastre.cluster.v1.OutboxStatusResponse
+	138, // 372: cadastre.cluster.v1.Admin.HeldPeriods:output_type -> cadastre.cluster.v1.HeldPeriodsResponse
+	149, // 373: cadastre.cluster.v1.Admin.DataRequests:output_type -> cadastre.cluster.v1.DataRequestsResponse
+	142, // 374: cadastre.cluster.v1.Admin.PortalRequests:output_type -> cadastre.cluster.v1.PortalRequestsResponse
+	144, // 375: cadastre.cluster.v1.Admin.PortalRequestShow:output_type -> cadastre.cluster.v1.PortalRequest
+	146, // 376: cadastre.cluster.v1.Admin.AbuseReports:output_type -> cadastre.cluster.v1.AbuseReportsResponse
+	44,  // 377: cadastre.cluster.v1.Admin.MailNotices:output_type -> cadastre.cluster.v1.MailNoticesResponse
+	47,  // 378: cadastre.cluster.v1.Admin.MailSettings:output_type -> cadastre.cluster.v1.MailSettingsResponse
+	49,  // 379: cadastre.cluster.v1.Admin.MailTest:output_type -> cadastre.cluster.v1.MailTestResponse
+	152, // 380: cadastre.cluster.v1.Admin.ExportContact:output_type -> cadastre.cluster.v1.ExportContactResponse
+	214, // 381: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
+	216, // 382: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
+	220, // 383: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	225, // 384: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
+	248, // 385: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
+	246, // 386: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
+	228, // 387: cadastre.cluster.v1.Admin.APITokens:output_type -> cadastre.cluster.v1.APITokensResponse
+	244, // 388: cadastre.cluster.v1.Admin.Secrets:output_type -> cadastre.cluster.v1.SecretsResponse
+	96,  // 389: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
+	232, // 390: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
+	235, // 391: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
+	238, // 392: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
+	241, // 393: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
+	251, // 394: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
+	253, // 395: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
+	271, // 396: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
+	255, // 397: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
+	257, // 398: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
+	76,  // 399: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
+	79,  // 400: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
+	81,  // 401: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
+	86,  // 402: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
+	273, // 403: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
+	276, // 404: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
+	280, // 405: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
+	285, // 406: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
+	282, // 407: cadastre.cluster.v1.Admin.ListFollowed:output_type -> cadastre.cluster.v1.ListFollowedResponse
+	287, // 408: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
+	289, // 409: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
+	313, // 410: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
+	303, // 411: cadastre.cluster.v1.Admin.PlanPreview:output_type -> cadastre.cluster.v1.PlanPreviewResponse
+	307, // 412: cadastre.cluster.v1.Admin.Plans:output_type -> cadastre.cluster.v1.PlansResponse
+	310, // 413: cadastre.cluster.v1.Admin.Surges:output_type -> cadastre.cluster.v1.SurgesResponse
+	12,  // 414: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
+	317, // 415: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
+	322, // 416: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
+	320, // 417: cadastre.cluster.v1.Admin.Search:output_type -> cadastre.cluster.v1.SearchResponse
+	298, // 418: cadastre.cluster.v1.Admin.TestDelegation:output_type -> cadastre.cluster.v1.TestDelegationResponse
+	300, // 419: cadastre.cluster.v1.Admin.ZoneHealth:output_type -> cadastre.cluster.v1.ZoneHealthResponse
+	326, // 420: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
+	202, // 421: cadastre.cluster.v1.Admin.TmchStatus:output_type -> cadastre.cluster.v1.TmchStatusResponse
+	207, // 422: cadastre.cluster.v1.Admin.TmchEntries:output_type -> cadastre.cluster.v1.TmchEntriesResponse
+	329, // 423: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
+	335, // 424: cadastre.cluster.v1.Admin.Check:output_type -> cadastre.cluster.v1.CheckChunk
+	333, // 425: cadastre.cluster.v1.Admin.ExportTables:output_type -> cadastre.cluster.v1.ExportTablesChunk
+	51,  // 426: cadastre.cluster.v1.Admin.ErasurePlan:output_type -> cadastre.cluster.v1.ErasurePlanResponse
+	54,  // 427: cadastre.cluster.v1.Admin.Erasures:output_type -> cadastre.cluster.v1.ErasuresResponse
+	57,  // 428: cadastre.cluster.v1.Admin.Retention:output_type -> cadastre.cluster.v1.RetentionResponse
+	338, // 429: cadastre.cluster.v1.Admin.InParts:output_type -> cadastre.cluster.v1.AnswerPart
+	301, // [301:430] is the sub-list for method output_type
+	172, // [172:301] is the sub-list for method input_type
+	172, // [172:172] is the sub-list for extension type_name
+	172, // [172:172] is the sub-list for extension extendee
+	0,   // [0:172] is the sub-list for field type_name
 }
 
 func init() { file_cluster_clusterpb_cluster_proto_init() }

@@ -74,14 +74,21 @@ func (r *Reading) Findings(now time.Time) []Finding {
 		}
 	}
 	switch {
-	case r.Members.GetLeaderId() == "":
-		on(TopicVoters, "CadastreNoLeader")(Now, "cluster", fmt.Sprintf("no leader: nothing can be registered; %d of %d voters answer", up, voters), `bring voters back; if they are lost permanently, see docs/operators/recovery.md, "Lost quorum"`)
+	case !r.HasLeader():
+		advice := `bring voters back; if they are lost permanently, see docs/operators/emergencies.md, "Lost quorum"`
+		for _, m := range r.Members.GetMembers() {
+			if r.explainsNoLeader(m) {
+				on(TopicNode, "")(Now, m.GetId(), m.GetProblem(), "")
+				advice = "remove the cause above, and leave the nodes running meanwhile; see docs/operators/emergencies.md"
+			}
+		}
+		on(TopicVoters, "CadastreNoLeader")(Now, "cluster", fmt.Sprintf("no leader: nothing can be registered; %d of %d voters are up", up, voters), advice)
 	case voters > 1 && up <= voters/2+1 && up < voters:
 		on(TopicVoters, "CadastreVoterMissing")(Now, "cluster", "registrations stop if one more voter fails", "bring the missing voter back, or replace it: "+addMemberCommand)
 	case voters < 3:
 		on(TopicVoters, "")(Soon, "cluster", "with fewer than three voters, registrations stop if one fails", addMemberCommand)
 	}
-	if r.Unread != nil && r.Members.GetLeaderId() != "" {
+	if r.Unread != nil && r.HasLeader() {
 		on(TopicOther, "")(Soon, "cluster", "zones and keys cannot be read: "+r.Unread.Error(), "")
 	}
 	if _, fit := r.disksOfVoters(); r.IsLowOnDisk() {
@@ -96,6 +103,11 @@ func (r *Reading) Findings(now time.Time) []Finding {
 	r.watchFindings(on)
 	Sort(out)
 	return out
+}
+
+// explainsNoLeader reports whether there is none while the node answers, but has left Raft.
+func (r *Reading) explainsNoLeader(m *clusterpb.Member) bool {
+	return m.GetVotes() && m.GetReachable() && m.GetRaftSilent() && !r.HasLeader()
 }
 
 // Sort puts the most urgent first.
@@ -155,7 +167,7 @@ func (r *Reading) nodeFindings(now time.Time, on findingAdder) {
 			on(TopicNode, "CadastreNodeDown")(Soon, m.GetId(), "does not answer: "+m.GetProblem(), "look at its log; if it is lost: cadastre cluster remove "+m.GetId())
 			continue
 		}
-		if m.GetProblem() != "" {
+		if m.GetProblem() != "" && !r.explainsNoLeader(m) {
 			urgency, alert := Soon, ""
 			if m.GetDiskLow() {
 				urgency, alert = Now, "CadastreDiskLow"
@@ -195,7 +207,7 @@ func (r *Reading) zoneFindings(now time.Time, on findingAdder) {
 		if z.GetLimit() == registry.HeldForRemoval {
 			on(TopicOther, "CadastreZoneHeld")(Note, z.GetTld(), "the TLD is being removed with its names, and its zone stays as it is until then", "cadastre domain count --tld "+z.GetTld())
 		} else if z.GetHeldAtMs() != 0 {
-			on(TopicHeld, "CadastreZoneHeld")(Now, z.GetTld(), "zone publication is paused: "+z.GetLimit(), "cadastre zone release "+z.GetTld()+", once you have checked that the removals are intended")
+			on(TopicHeld, "CadastreZoneHeld")(Now, z.GetTld(), "zone publication is paused: "+z.GetLimit(), "have the removals undone; if they are intended: cadastre zone release "+z.GetTld())
 		}
 		lossFinding(z, on)
 		for _, problem := range z.GetKeyTroubles() {
@@ -209,7 +221,13 @@ func (r *Reading) zoneFindings(now time.Time, on findingAdder) {
 		}
 		var late []string
 		for _, s := range r.Secondaries {
-			if s.GetZone() == z.GetTld() && IsLate(s, now) {
+			switch {
+			case s.GetZone() != z.GetTld():
+			case s.GetHeldAtMs() != 0 && s.GetAcknowledgedAtMs() != 0 && int32(s.GetHeld()-z.GetSerial()) > 0:
+				on(TopicOther, "CadastreSecondaryBehind")(Now, z.GetTld(),
+					fmt.Sprintf("the secondary %s has serial %d, which is ahead of %d here, so it takes no updates", s.GetName(), s.GetHeld(), z.GetSerial()),
+					fmt.Sprintf("set first_serial = %d in the TLD's policy, and apply it", s.GetHeld()))
+			case IsLate(s, now):
 				late = append(late, s.GetName())
 			}
 		}

@@ -46,6 +46,11 @@ func (r *Reading) Voters() (up, all int) {
 	return up, all
 }
 
+// HasLeader reports whether a leader is known that has not left Raft itself.
+func (r *Reading) HasLeader() bool {
+	return r.Members.GetLeaderId() != "" && !slices.ContainsFunc(r.Members.GetMembers(), func(m *clusterpb.Member) bool { return m.GetIsLeader() && m.GetRaftSilent() })
+}
+
 // isEveryNodeReachable reports whether what no member tells of is really not there.
 func (r *Reading) isEveryNodeReachable() bool {
 	return !slices.ContainsFunc(r.Members.GetMembers(), func(m *clusterpb.Member) bool { return !m.GetReachable() })

@@ -20,7 +20,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the cluster has no leader, so nothing can be registered"
-          description: "A majority of the voters cannot reach each other. DNS, WHOIS and RDAP still answer from each node's copy. Start the missing voters or fix the network. If they are lost, see docs/operators/recovery.md, \"Lost quorum\"."
+          description: "A majority of the voters cannot reach each other. DNS, WHOIS and RDAP still answer from each node's copy. Start the missing voters or fix the network. If they are lost, see docs/operators/emergencies.md, \"Lost quorum\"."
 
       - alert: CadastreTwoLeaders
         expr: sum by (job) (cadastre_raft_is_leader) > 1
@@ -183,14 +183,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "publication of the zone {{ $labels.tld }} is paused"
-          description: "More delegations would leave the zone than its policy allows. `cadastre zone status` shows one of them. If the removals are intended, run `cadastre zone release`. See docs/operators/paused-zone.md."
+          description: "More delegations would leave the zone than its policy allows. `cadastre zone status` shows one of them. If the removals are intended, run `cadastre zone release`. See docs/operators/emergencies.md, \"A zone is paused\"."
 
       - alert: CadastreZoneShrinks
         expr: max by (job, tld) (cadastre_zone_lost_delegations) > 0
         labels: {severity: warning}
         annotations:
           summary: "the zone {{ $labels.tld }} has lost a tenth or more of its delegations within seven days"
-          description: "Run `cadastre status` for the causes and one of the names. See docs/operators/paused-zone.md."
+          description: "Run `cadastre status` for the causes and one of the names. See docs/operators/emergencies.md, \"A zone is paused\"."
 
       - alert: CadastreSignaturesNotRenewed
         expr: (time() - max by (job, tld) (cadastre_zone_signature_renewal_seconds)) > 86400
@@ -498,6 +498,13 @@ groups:
           summary: "periods stand still since a restore"
           description: "Registrars must repeat their lost changes before the time that `cadastre periods status` shows. See docs/operators/restore.md, \"Periods stand still\"."
 
+      - alert: CadastreEntrySkipped
+        expr: max by (job) (cadastre_skipped_entry) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "periods stand still since an entry of the log was skipped"
+          description: "Run `cadastre periods status` to see which registrars and jobs are stopped too. See docs/operators/emergencies.md, \"An entry that stops the registry\"."
+
       - alert: CadastrePlanStopped
         expr: max by (job, plan) (cadastre_restore_stopped_plan) == 1
         labels: {severity: info}
@@ -620,7 +627,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has failed, and answers only DNS"
-          description: "Its zones get no changes and no new signatures until it is restarted. See docs/operators/disk-trouble.md, \"A write fails\"."
+          description: "Its zones get no changes and no new signatures until it is restarted. See docs/operators/emergencies.md, \"A disk hangs or fails\"."
 
       - alert: CadastreDiskHangs
         expr: cadastre_disk_stalled == 1
@@ -628,14 +635,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the disk of {{ $labels.instance }} hangs"
-          description: "The node answers DNS from memory, so do not restart it. See docs/operators/disk-trouble.md, \"The disk is slow or hangs\"."
+          description: "The node answers DNS from memory, so do not restart it. See docs/operators/emergencies.md, \"A disk hangs or fails\"."
 
       - alert: CadastreDiskStalls
         expr: increase(cadastre_disk_stalls_total[1h]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} left Raft in the last hour because its disk was slow"
-          description: "It rejoins by itself. See docs/operators/disk-trouble.md, \"The disk is slow or hangs\"."
+          description: "It rejoins by itself. See docs/operators/emergencies.md, \"A disk hangs or fails\"."
 
       - alert: CadastreStateDiffers
         expr: cadastre_state_hash_match == 0

@@ -334,14 +334,6 @@ func sameRedirect(a, b *registry.Redirect) bool {
 		slices.EqualFunc(a.DS, b.DS, func(x, y registry.DelegationSigner) bool { return x.SameAs(&y) })
 }
 
-// expectRemoval has a delegation that leaves the zone by a decision not count as one that leaves by
-// mistake.
-func (r *Context) expectRemoval(tld registry.DomainName) {
-	guard := r.tx.ZoneGuard(tld)
-	guard.Expected++
-	r.tx.PutZoneGuard(tld, &guard)
-}
-
 // renewForCase adds the year that a winner may ask for, though the name is locked. Its registrar
 // pays.
 func (r *Context) renewForCase(file *store.CaseFile, d *registry.Domain) *registry.Domain {

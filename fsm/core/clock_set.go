@@ -21,7 +21,7 @@ func (r *Context) clockSet(c *fsmpb.ClockSet) (*fsmpb.Result, error) {
 	if goal := r.tx.ClockGoal(); target.Before(goal) {
 		return nil, Refuse(registry.CodeParameterRange, "time", target.Format(time.RFC3339), "registry time is on its way to %s", goal.Format(time.RFC3339))
 	}
-	if hold, isHeld := r.tx.PeriodHold(); len(r.tx.DueUntil(target, 1)) > 0 || isHeld && hold.Until.Before(target) {
+	if hold, _ := r.tx.PeriodHold(); len(r.tx.DueUntil(target, 1)) > 0 || hold.EndsBy(target.Add(-1)) {
 		r.tx.SetClockGoal(target)
 		return OK(), nil
 	}
@@ -38,6 +38,7 @@ func AdvanceClock(tx *store.Tx, leaderTimeMs int64) time.Time {
 	}
 	if tx.ClockMode() == registry.ClockSystem && stamp.After(tx.Now()) {
 		tx.SetNow(stamp)
+		recordOutage(tx)
 	}
 	tx.Keep()
 	return tx.Now()

@@ -118,6 +118,9 @@ func (r *Context) apply(command Command) (*fsmpb.Result, error) {
 	if len(command.ProtoReflect().GetUnknown()) > 0 || command.GetBody() == nil {
 		panic(&Halt{Index: r.tx.At().Index, Reason: "it holds a command that this program does not know"})
 	}
+	if err := r.requireUnstopped(); err != nil {
+		return nil, err
+	}
 	if err := command.validate(r.tx.FeatureLevel()); err != nil {
 		return nil, err
 	}
@@ -181,4 +184,6 @@ type Effects struct {
 	// HashComparedIndex is the index at which the state hash was last found equal to the
 	// leader's, 0 if no entry compared them.
 	HashComparedIndex uint64
+	// Job is the job of a tick that is running, so that a panic can name it.
+	Job string
 }

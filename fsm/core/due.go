@@ -12,8 +12,8 @@ import (
 // before the next.
 func (r *Context) doDue(limit int) (done int, more bool, err error) {
 	goal := r.tx.ClockGoal()
-	hold, isHeld := r.tx.PeriodHold()
-	endsHold := isHeld && !hold.Until.After(goal)
+	hold, _ := r.tx.PeriodHold()
+	endsHold := hold.EndsBy(goal)
 	if endsHold { // a manual clock stops there, and the next tick ends the hold
 		goal = hold.Until
 	}

@@ -36,7 +36,7 @@ func (r *Context) freeze(c *fsmpb.Freeze) (*fsmpb.Result, error) {
 	case c.GetOn():
 		r.recordFreeze(store.Freeze{TLD: tld, From: r.now})
 	default:
-		r.endFreeze(func(f store.Freeze) bool { return f.TLD == tld && !f.IsRestore })
+		r.endFreeze(func(f store.Freeze) bool { return f.TLD == tld && !f.IsAutomatic })
 		if tld == "" {
 			r.restartPeriodHold()
 		}
@@ -53,19 +53,23 @@ const (
 )
 
 func (r *Context) recordFreeze(begun store.Freeze) {
-	hasEnded := func(f store.Freeze) bool { return !f.Until.IsZero() }
 	freezes := r.tx.Freezes()
 	if !r.Has(registry.LevelKeptFreezes) {
 		freezes = r.recentFreezes()
 	}
+	addFreeze(r.tx, freezes, begun)
+}
+
+func addFreeze(tx *store.Tx, freezes []store.Freeze, begun store.Freeze) {
+	hasEnded := func(f store.Freeze) bool { return !f.Until.IsZero() }
 	if at := slices.IndexFunc(freezes, hasEnded); len(freezes) >= maxFreezes && at >= 0 {
 		freezes = slices.Delete(freezes, at, at+1)
 	}
 	freezes = append(freezes, begun)
-	if begun.IsRestore { // it begins in the past
+	if begun.IsAutomatic { // it begins in the past
 		slices.SortStableFunc(freezes, func(a, b store.Freeze) int { return a.From.Compare(b.From) })
 	}
-	r.tx.PutFreezes(freezes)
+	tx.PutFreezes(freezes)
 }
 
 func (r *Context) endFreeze(matches func(store.Freeze) bool) {

@@ -32,6 +32,7 @@ func (r *Context) putDomainOn(on Occasion, old, next *registry.Domain) {
 	r.forgetTransferVariants(old, next)
 	r.updateFailing(old, next)
 	r.countDeparture(old, next)
+	r.noteZoneMove(old, next)
 	r.domainChanged(old, next, on)
 	if r.Has(registry.LevelDerivedPublication) {
 		r.markChangedDomain(old, next)

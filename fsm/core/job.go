@@ -103,7 +103,19 @@ func (r *Context) EndStep() { r.extraWork, r.isClockStopped = 0, false }
 func (r *Context) StopClock() { r.isClockStopped = true }
 
 func (r *Context) hasPrecedingWork() bool {
-	return slices.ContainsFunc(r.rules.jobs, func(j Job) bool { return j.PrecedesDue && j.hasWork(&r.tx.ReadTx, r.level) })
+	return slices.ContainsFunc(r.rules.runningJobs(&r.tx.ReadTx), func(j *Job) bool { return j.PrecedesDue && j.hasWork(&r.tx.ReadTx) })
+}
+
+// runningJobs returns the jobs of the feature level that are not stopped after a skipped entry.
+func (rules *Rules) runningJobs(tx *store.ReadTx) []*Job {
+	hold, _ := tx.PeriodHold()
+	jobs, level := make([]*Job, 0, len(rules.jobs)), tx.FeatureLevel()
+	for i := range rules.jobs {
+		if j := &rules.jobs[i]; level >= j.Since && !slices.Contains(hold.Jobs, j.Name) {
+			jobs = append(jobs, j)
+		}
+	}
+	return jobs
 }
 
 // MaxTickParts bounds the entries over which a tick is spread. With more of them, a part would cost
@@ -118,12 +130,14 @@ func (r *Context) Share(bound int) int { return max(min(bound, 2), bound/max(1, 
 // follow at once. All parts together do about as much as an undivided tick.
 func (r *Context) runJobs(part, parts int) (more bool, err error) {
 	t := &Tick{Context: r}
-	for _, j := range r.rules.jobs {
+	for _, j := range r.rules.runningJobs(&r.tx.ReadTx) {
 		if r.parts = 1; j.InEveryPart {
 			r.parts = parts
 		}
-		if r.Has(j.Since) && (j.InEveryPart || j.part(parts) == part) && (j.onlyIf == nil || j.onlyIf(t)) {
+		if (j.InEveryPart || j.part(parts) == part) && (j.onlyIf == nil || j.onlyIf(t)) {
+			r.effects.Job = j.Name
 			j.Run(t)
+			r.effects.Job = ""
 		}
 		if t.isOver || t.err != nil {
 			break
@@ -134,11 +148,11 @@ func (r *Context) runJobs(part, parts int) (more bool, err error) {
 
 // part returns the part of a tick in which the job runs. It follows from the name, so that a new row
 // in the table moves no other job, and old entries replay alike.
-func (j Job) part(parts int) int { return int(crc32.ChecksumIEEE([]byte(j.Name)) % uint32(parts)) }
+func (j *Job) part(parts int) int { return int(crc32.ChecksumIEEE([]byte(j.Name)) % uint32(parts)) }
 
-func (j Job) hasWork(tx *store.ReadTx, level uint32) bool {
+func (j *Job) hasWork(tx *store.ReadTx) bool {
 	switch {
-	case j.Routine != "" || level < j.Since:
+	case j.Routine != "":
 		return false
 	case j.Pending != nil:
 		return j.Pending(tx)
@@ -158,9 +172,8 @@ type Work struct {
 
 // PendingWork lists what ticks are still working on, in the order in which they do it.
 func (rules *Rules) PendingWork(tx *store.ReadTx) (pending []Work) {
-	level := tx.FeatureLevel()
-	for _, j := range rules.jobs {
-		if j.hasWork(tx, level) {
+	for _, j := range rules.runningJobs(tx) {
+		if j.hasWork(tx) {
 			pending = append(pending, Work{Job: j.Name, Title: j.Title})
 		}
 	}
@@ -169,13 +182,11 @@ func (rules *Rules) PendingWork(tx *store.ReadTx) (pending []Work) {
 
 // HasWork reports whether a tick has something to do.
 func (rules *Rules) HasWork(tx *store.ReadTx) bool {
-	level := tx.FeatureLevel()
-	return slices.ContainsFunc(rules.jobs, func(j Job) bool { return j.hasWork(tx, level) })
+	return slices.ContainsFunc(rules.runningJobs(tx), func(j *Job) bool { return j.hasWork(tx) })
 }
 
 // IsSettled reports whether ticks have nothing left to do that changes an answer. Compressing the
 // history, which can take hours, changes none.
 func (rules *Rules) IsSettled(tx *store.ReadTx) bool {
-	level := tx.FeatureLevel()
-	return !slices.ContainsFunc(rules.jobs, func(j Job) bool { return !j.changesNoAnswer && j.hasWork(tx, level) })
+	return !slices.ContainsFunc(rules.runningJobs(tx), func(j *Job) bool { return !j.changesNoAnswer && j.hasWork(tx) })
 }

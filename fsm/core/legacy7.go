@@ -20,3 +20,25 @@ func (r *Context) recentFreezes() []store.Freeze {
 		return !isOwed && hasEnded(f) && policy.AddYears(f.Until, freezeMemoryYears).Before(r.now)
 	})
 }
+
+// withOutageAtLevel7 moves the end of a hold by the time in which the registry did not run.
+func (r *Context) withOutageAtLevel7(hold store.PeriodHold) store.PeriodHold {
+	if r.tx.ClockMode() == registry.ClockSystem {
+		if gap := r.now.Sub(hold.RunningAt); gap >= minOutage {
+			hold.Until = hold.Until.Add(gap)
+		}
+		hold.RunningAt = r.now
+		r.tx.PutPeriodHold(hold)
+	}
+	return hold
+}
+
+// expectRemoval has a delegation that leaves the zone by a decision not count as one that leaves by
+// mistake, below registry.LevelWithheldRemovals.
+func (r *Context) expectRemoval(tld registry.DomainName) {
+	if !r.Has(registry.LevelWithheldRemovals) {
+		guard := r.tx.ZoneGuard(tld)
+		guard.Expected++
+		r.tx.PutZoneGuard(tld, &guard)
+	}
+}

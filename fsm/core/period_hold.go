@@ -18,9 +18,6 @@ const (
 	RestoreHoldHours = 72
 	// MaxHoldHours keeps a typing error from stopping all renewals for more than 30 days.
 	MaxHoldHours = 30 * 24
-	// minOutage is the gap between two ticks, which normally come every few seconds, from which the
-	// registry counts as having been down.
-	minOutage = 5 * time.Minute
 	// PeriodsResumed is the subject in the audit log of the change that ends a hold. The subject of
 	// one that begins or moves a hold is the time of its end.
 	PeriodsResumed = "periods"
@@ -38,14 +35,20 @@ func (r *Context) holdPeriods(c *fsmpb.PeriodsHold) {
 	hold, isHeld := r.tx.PeriodHold()
 	if !isHeld {
 		hold.From = Earlier(time.UnixMilli(c.GetFromMs()).UTC(), r.now)
-		r.recordFreeze(store.Freeze{From: hold.From, IsRestore: true})
+		r.recordFreeze(store.Freeze{From: hold.From, IsAutomatic: true})
 	}
-	r.holdUntil(hold, Later(hold.Until, r.now.Add(time.Duration(c.GetHours())*time.Hour)))
+	if hold.SkippedEntry == 0 {
+		r.holdUntil(hold, Later(hold.Until, r.now.Add(time.Duration(c.GetHours())*time.Hour)))
+	}
+	r.noteOpen(true) // so that the time until the node is started is an outage
 }
 
 func (k *Checker) periodsResume(c *fsmpb.PeriodsResume) {
 	k.Require(c.GetInHours() <= MaxHoldHours, "in_hours", fmt.Sprint(c.GetInHours()),
 		"give at most %d hours; the hold can be extended again later", MaxHoldHours)
+	if c.GetRegistrar() != "" {
+		k.Require(c.GetInHours() == 0, "in_hours", fmt.Sprint(c.GetInHours()), "a registrar goes on at once: leave it out")
+	}
 	k.Require(k.Reason != "", "reason", "", "give a reason; it is recorded in the history")
 }
 
@@ -54,6 +57,9 @@ func (r *Context) periodsResume(c *fsmpb.PeriodsResume) (*fsmpb.Result, error) {
 	hold, isHeld := r.tx.PeriodHold()
 	if !isHeld {
 		return nil, Refuse(registry.CodeStatusProhibits, "periods", "", "no restore holds the periods; to stop them, see: cadastre freeze --help")
+	}
+	if c.GetRegistrar() != "" {
+		return OK(), r.resumeRegistrar(hold, registry.RegistrarID(c.GetRegistrar()))
 	}
 	if c.GetInHours() > 0 {
 		return r.holdUntil(hold, r.now.Add(time.Duration(c.GetInHours())*time.Hour)), nil
@@ -74,39 +80,33 @@ func (r *Context) holdUntil(hold store.PeriodHold, until time.Time) *fsmpb.Resul
 func (r *Context) endPeriodHold() {
 	r.tx.DeletePeriodHold()
 	r.tx.RecordEffect(PeriodsResumed)
-	r.endFreeze(func(f store.Freeze) bool { return f.IsRestore })
+	r.endFreeze(func(f store.Freeze) bool { return f.IsAutomatic })
 }
 
-// endPeriodHoldIfOver ends the hold when its time is up, and reports whether it did. Time in which the
-// registry did not run does not count: the node may be started days after the restore, and registry
-// time makes up the age of an old backup only when the clock is confirmed.
+// endPeriodHoldIfOver ends the hold when its time is up, and reports whether it did.
 func (r *Context) endPeriodHoldIfOver() (hasEnded bool) {
 	hold, isHeld := r.tx.PeriodHold()
 	if !isHeld {
 		return false
 	}
-	if r.tx.ClockMode() == registry.ClockSystem { // the leap of a manual clock is no outage
-		if gap := r.now.Sub(hold.RunningAt); gap >= minOutage {
-			hold.Until = hold.Until.Add(gap)
-		}
-		hold.RunningAt = r.now
-		r.tx.PutPeriodHold(hold)
+	if !r.Has(registry.LevelOutages) {
+		hold = r.withOutageAtLevel7(hold)
 	}
 	if r.tx.IsFrozen("") {
 		r.restartPeriodHold()
 		return false
 	}
-	if hold.Until.After(r.now) {
+	if !hold.EndsBy(r.now) {
 		return false
 	}
 	r.endPeriodHold()
 	return true
 }
 
-// restartPeriodHold gives a hold its whole time again. While the registry is frozen, nobody can
-// repeat a change.
+// restartPeriodHold gives a hold its whole time again. During a freeze of everything or an outage,
+// nobody can repeat a change.
 func (r *Context) restartPeriodHold() {
-	if hold, isHeld := r.tx.PeriodHold(); isHeld {
+	if hold, _ := r.tx.PeriodHold(); !hold.Until.IsZero() {
 		hold.Until = Later(hold.Until, r.now.Add(RestoreHoldHours*time.Hour))
 		r.tx.PutPeriodHold(hold)
 	}

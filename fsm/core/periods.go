@@ -10,7 +10,7 @@ import (
 )
 
 // From registry.LevelPausedPeriods on, a period does not run while its owner cannot act: during a
-// freeze, and under a lock. The hold after a restore (period_hold.go) counts as a freeze here.
+// freeze, and under a lock. A hold (period_hold.go) and an outage (outage.go) count as freezes here.
 // standstill.go says when a period stands still, and this file gives it the time back.
 
 // timeToRenew is how long a name can be renewed whose term ended during a freeze or under a lock.

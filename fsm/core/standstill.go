@@ -1,6 +1,7 @@
 package core
 
 import (
+	"math"
 	"slices"
 
 	"cadastre/registry"
@@ -40,6 +41,7 @@ var standstills = []standstill{
 	{reviewPeriod, registry.LevelPausedPeriods, (*Context).isLockedBeforeGrant},
 	{checkPeriod, registry.LevelVerification, (*Context).mayHaveFrozenRegistrant},
 	{checkPeriod, registry.LevelReviewStopsDeadline, (*Context).hasVerifiedRegistrantInReview},
+	{checkPeriod, registry.LevelOutages, (*Context).isHeldAtSuspendedRegistrar},
 	{unverifiedDeletion, registry.LevelVerification, (*Context).isProtectedFromDeletion},
 	{unverifiedDeletion, registry.LevelReviewStopsDeadline, (*Context).isInReview},
 }
@@ -86,6 +88,22 @@ func (r *Context) mayHaveFrozenRegistrant(d *registry.Domain) bool {
 	users := r.tx.ContactUsers(d.Registrant, r.Bound(verificationWindow))
 	return len(users) == r.Bound(verificationWindow) ||
 		slices.ContainsFunc(users, func(name registry.DomainName) bool { return slices.Contains(frozen, name.Parent()) })
+}
+
+// isHeldAtSuspendedRegistrar reports whether the name's deletion is next, and its registrar cannot
+// report a check, or has been able to for less than a week.
+func (r *Context) isHeldAtSuspendedRegistrar(d *registry.Domain) (wasSuspended bool) {
+	registrar, found := r.tx.Registrar(d.Sponsor)
+	if !found || d.Verification == nil || !d.Verification.IsHeld {
+		return false
+	}
+	seen := 0
+	r.tx.VersionsBack(registrar.ROID, math.MaxUint64, 0, func(v *store.Version) bool {
+		wasSuspended = v.Registrar().State != registry.RegistrarActive
+		seen++
+		return !wasSuspended && r.now.Sub(v.At) < timeToRenew && seen < MaxLaterVersions
+	})
+	return wasSuspended
 }
 
 // isProtectedFromDeletion reports whether the domain is locked, in a case, deleted or not granted.

@@ -42,6 +42,11 @@ func (r *Context) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 	if known {
 		r.effects.HashComparedIndex = c.GetHashIndex()
 	}
+	if c.GetIsClosed() {
+		r.stopJob(c.GetFailedJob())
+		return OK(), nil
+	}
+	r.noteOpen(c.GetIsRegular())
 	more, err := r.runJobs(int(c.GetPart()), max(1, int(c.GetParts())))
 	if err != nil {
 		return nil, err

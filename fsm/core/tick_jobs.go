@@ -27,6 +27,10 @@ var tickJobs = []Job{
 		Since: EveryLevel, Tasks: Tasks(store.TaskExpiryNotices), Pending: isAnythingDue, InEveryPart: true, Run: (*Tick).runDue,
 	},
 	{
+		Name: "zone_moves", Title: "counting the names that have left zones, or publishing removals after a pause",
+		Since: registry.LevelWithheldRemovals, Pending: hasZoneMovesToEnd, Run: Batch((*Context).endZoneMoves),
+	},
+	{
 		Name: "republish", Title: "publishing a whole zone again after its TTLs or signing changed",
 		Since: EveryLevel, Tasks: Tasks(store.TaskRepublish), Run: Step((*Context).republish),
 	},
@@ -224,8 +228,8 @@ var tickJobs = []Job{
 }
 
 func isPeriodHoldOver(tx *store.ReadTx) bool {
-	hold, isHeld := tx.PeriodHold()
-	return isHeld && !hold.Until.After(tx.ClockGoal())
+	hold, _ := tx.PeriodHold()
+	return hold.EndsBy(tx.ClockGoal())
 }
 
 // isAnythingDue also holds while a manual clock is on its way to a later time.

@@ -141,7 +141,7 @@ func (r *Context) finishRemoval(tld *registry.TLD) {
 	r.tx.EndTask(store.TaskRemoveTLD, string(tld.Name))
 	r.dropTLD(tld)
 	r.tx.PutFrozen(slices.DeleteFunc(slices.Clone(r.tx.Frozen()), func(name registry.DomainName) bool { return name == tld.Name }))
-	r.endFreeze(func(f store.Freeze) bool { return f.TLD == tld.Name && !f.IsRestore })
+	r.endFreeze(func(f store.Freeze) bool { return f.TLD == tld.Name && !f.IsAutomatic })
 	if _, isNested := r.tx.TLDOf(tld.Name); isNested { // the hosts that stay lie in the TLD above now
 		r.tx.PutTask(store.TaskHostsAdopt, "", "")
 	}

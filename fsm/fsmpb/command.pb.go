@@ -7841,7 +7841,13 @@ type Tick struct {
 	// between them. 0 means 1.
 	Parts uint32 `protobuf:"varint,1360,opt,name=parts,proto3" json:"parts,omitempty"`
 	// Which of the parts this is, from 0.
-	Part          uint32 `protobuf:"varint,1361,opt,name=part,proto3" json:"part,omitempty"`
+	Part uint32 `protobuf:"varint,1361,opt,name=part,proto3" json:"part,omitempty"`
+	// The leader takes no changes of registrars, or cannot run the jobs. The tick runs none, and only moves the clock.
+	IsClosed bool `protobuf:"varint,1700,opt,name=is_closed,json=isClosed,proto3" json:"is_closed,omitempty"`
+	// With is_closed, after a skipped entry: the job that failed when the leader tried a tick.
+	FailedJob string `protobuf:"bytes,1701,opt,name=failed_job,json=failedJob,proto3" json:"failed_job,omitempty"`
+	// The next tick follows within seconds, so a long gap is an outage. A sender that skips time leaves it out.
+	IsRegular     bool `protobuf:"varint,1702,opt,name=is_regular,json=isRegular,proto3" json:"is_regular,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7909,6 +7915,27 @@ func (x *Tick) GetPart() uint32 {
 		return x.Part
 	}
 	return 0
+}
+
+func (x *Tick) GetIsClosed() bool {
+	if x != nil {
+		return x.IsClosed
+	}
+	return false
+}
+
+func (x *Tick) GetFailedJob() string {
+	if x != nil {
+		return x.FailedJob
+	}
+	return ""
+}
+
+func (x *Tick) GetIsRegular() bool {
+	if x != nil {
+		return x.IsRegular
+	}
+	return false
 }
 
 // ActivityBatch is what a node has answered since its batch before.
@@ -15126,7 +15153,9 @@ func (x *PeriodsHold) GetHours() uint32 {
 type PeriodsResume struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// How long from now it ends, 0 for at once.
-	InHours       uint32 `protobuf:"varint,1,opt,name=in_hours,json=inHours,proto3" json:"in_hours,omitempty"`
+	InHours uint32 `protobuf:"varint,1,opt,name=in_hours,json=inHours,proto3" json:"in_hours,omitempty"`
+	// If set, only this registrar goes on, which a skipped entry has stopped. The hold stays.
+	Registrar     string `protobuf:"bytes,2,opt,name=registrar,proto3" json:"registrar,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -15166,6 +15195,13 @@ func (x *PeriodsResume) GetInHours() uint32 {
 		return x.InHours
 	}
 	return 0
+}
+
+func (x *PeriodsResume) GetRegistrar() string {
+	if x != nil {
+		return x.Registrar
+	}
+	return ""
 }
 
 type ImportedKey struct {
@@ -25791,7 +25827,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x06sha256\x18\x02 \x01(\fR\x06sha256\"D\n" +
 	"\x11FeatureLevelRaise\x12\x14\n" +
 	"\x05level\x18\x01 \x01(\rR\x05level\x12\x19\n" +
-	"\bnode_ids\x18\x02 \x03(\tR\anodeIds\"\xa2\x01\n" +
+	"\bnode_ids\x18\x02 \x03(\tR\anodeIds\"\x80\x02\n" +
 	"\x04Tick\x12;\n" +
 	"\bactivity\x18\xc0\x02 \x01(\v2\x1e.cadastre.fsm.v1.ActivityBatchR\bactivity\x12\x1d\n" +
 	"\n" +
@@ -25800,7 +25836,12 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x05parts\x18\xd0\n" +
 	" \x01(\rR\x05parts\x12\x13\n" +
 	"\x04part\x18\xd1\n" +
-	" \x01(\rR\x04part\"\xac\x01\n" +
+	" \x01(\rR\x04part\x12\x1c\n" +
+	"\tis_closed\x18\xa4\r \x01(\bR\bisClosed\x12\x1e\n" +
+	"\n" +
+	"failed_job\x18\xa5\r \x01(\tR\tfailedJob\x12\x1e\n" +
+	"\n" +
+	"is_regular\x18\xa6\r \x01(\bR\tisRegular\"\xac\x01\n" +
 	"\rActivityBatch\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x126\n" +
@@ -26508,9 +26549,10 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\aperiods\x18\x02 \x01(\v2\x1c.cadastre.fsm.v1.PeriodsHoldR\aperiods\"<\n" +
 	"\vPeriodsHold\x12\x17\n" +
 	"\afrom_ms\x18\x01 \x01(\x03R\x06fromMs\x12\x14\n" +
-	"\x05hours\x18\x02 \x01(\rR\x05hours\"*\n" +
+	"\x05hours\x18\x02 \x01(\rR\x05hours\"H\n" +
 	"\rPeriodsResume\x12\x19\n" +
-	"\bin_hours\x18\x01 \x01(\rR\ainHours\"n\n" +
+	"\bin_hours\x18\x01 \x01(\rR\ainHours\x12\x1c\n" +
+	"\tregistrar\x18\x02 \x01(\tR\tregistrar\"n\n" +
 	"\vImportedKey\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\rR\x04role\x12\x1c\n" +

@@ -219,3 +219,5 @@ func (s *state) TLDs() []*registry.TLD { return s.tlds.rows }
 
 // KeysAtParent has nothing to tell: no TLD lies below another.
 func (s *state) KeysAtParent(registry.DomainName) []registry.ZoneKey { return nil }
+
+func (*state) Withheld(_, _ registry.DomainName) []byte { return nil }

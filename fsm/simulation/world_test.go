@@ -180,6 +180,13 @@ func (w *world) pass(target time.Time) {
 func (w *world) settle() bool {
 	var closed registry.Month
 	for left := maxTicks; left > 0; left-- {
+		if left == maxTicks {
+			w.view(func(tx *store.ReadTx) {
+				if job, fails := fsm.Rules().TryTick(tx, tx.LeaderNow()); fails {
+					w.books.fail(ticks, "tick", "the job %q fails in a trial", job)
+				}
+			})
+		}
 		result := w.send(&fsmpb.Command{Actor: cluster(), Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}})
 		if !succeeded(result) {
 			w.books.fail(ticks, "tick", "a tick is refused: %v", result.GetErrors())

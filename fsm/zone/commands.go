@@ -23,7 +23,7 @@ var commands = map[protoreflect.Name]core.Row{
 		Handler: core.Handle(checkZoneHold, zoneHold),
 	},
 	"zone_release": {
-		Title: "Zone publication resumed", Since: 4, From: core.FromOperator,
+		Title: "Zone publication resumed", Since: 4, From: core.FromCluster | core.FromOperator, Relay: core.LeaderOnly(),
 		Target:  core.About(registry.KindTLD, (*fsmpb.ZoneRelease).GetTld),
 		Event:   core.ClusterEvent{Text: "Publication of the zone @ was resumed"},
 		Second:  core.Never(core.ChangesNoObject),

@@ -35,6 +35,7 @@ func zoneDSGone(ctx *core.Context, c *fsmpb.ZoneDSGone) (*fsmpb.Result, error) {
 	if !ctx.Has(registry.LevelSigningEnd) {
 		return core.OK(), nil
 	}
+	letRestoredGo(ctx, tld, anyKey)
 	keys := ctx.Tx().ZoneKeys(tld.Name)
 	for i := range keys {
 		if k := &keys[i]; !k.DSSeenAt.IsZero() || !k.DSMissingAt.IsZero() {

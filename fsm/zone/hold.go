@@ -7,9 +7,10 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
-// zoneHold stops the publications of a zone, since the next one breaks a limit. A zone that was published since the
+// zoneHold marks a zone as paused, since too many names would be missing. A zone that was published since the
 // limit was looked at is not held: its publisher looks again.
 func zoneHold(ctx *core.Context, c *fsmpb.ZoneHold) (*fsmpb.Result, error) {
 	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
@@ -24,8 +25,34 @@ func zoneHold(ctx *core.Context, c *fsmpb.ZoneHold) (*fsmpb.Result, error) {
 		return nil, core.Refuse(registry.CodeConflict, "tld", string(tld.Name), "the zone is released until %s", guard.ReleasedUntil.Format(time.RFC3339))
 	}
 	if guard.HeldAt.IsZero() {
-		guard.HeldAt, guard.Limit = ctx.Now(), c.GetLimit()
+		guard.HeldAt, guard.Limit, guard.WithholdsRemovals = ctx.Now(), c.GetLimit(), ctx.Has(registry.LevelWithheldRemovals)
 		ctx.Tx().PutZoneGuard(tld.Name, &guard)
 	}
+	return core.OK(), nil
+}
+
+// zoneRelease ends a pause. The leader does so when too few names are missing. After an operator's release
+// nothing is withheld for a while.
+func zoneRelease(ctx *core.Context, c *fsmpb.ZoneRelease) (*fsmpb.Result, error) {
+	isOperator := ctx.Actor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR
+	if !isOperator && !ctx.Has(registry.LevelWithheldRemovals) {
+		return nil, core.Refuse(registry.CodeAuthorization, "command", "zone_release", "this kind of actor may not send this command")
+	}
+	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
+	if err != nil {
+		return nil, err
+	}
+	guard := ctx.Tx().ZoneGuard(tld.Name)
+	switch {
+	case guard.HeldAt.IsZero():
+		return nil, core.Refuse(registry.CodeStatusProhibits, "tld", string(tld.Name), "the zone is not held")
+	case isOperator:
+		guard.ReleasedUntil = ctx.Now().Add(policy.ReleaseTime)
+	case guard.KeepsContent() || core.MustPause(ctx.Read(), tld.Name):
+		return nil, core.Refuse(registry.CodeConflict, "tld", string(tld.Name), "only an operator can end this pause")
+	}
+	guard.HeldAt, guard.Limit, guard.WithholdsRemovals = time.Time{}, "", false
+	ctx.Tx().PutZoneGuard(tld.Name, &guard)
+	ctx.Effects().Dirty = true
 	return core.OK(), nil
 }

@@ -118,6 +118,10 @@ func zoneKeyDSSeen(ctx *core.Context, c *fsmpb.ZoneKeyDSSeen) (*fsmpb.Result, er
 		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "the zone has no such key")
 	case !k.Role.IsEntryPoint():
 		return nil, core.Refuse(registry.CodeParameterPolicy, "id", c.GetId(), "the parent does not point to a %s", k.Role)
+	case k.State == registry.KeyRestored:
+		if err := rollToRestored(ctx, tld, k); err != nil {
+			return nil, err
+		}
 	case k.State != registry.KeyReady && k.State != registry.KeyActive:
 		return nil, core.Refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the key is %s; its DS record belongs at the parent once it is ready, not before", k.State)
 	case !ctx.Has(registry.LevelDSMissing) && !k.DSSeenAt.IsZero():
@@ -130,6 +134,7 @@ func zoneKeyDSSeen(ctx *core.Context, c *fsmpb.ZoneKeyDSSeen) (*fsmpb.Result, er
 	ctx.Tx().PutZoneKey(k)
 	if ctx.Has(registry.LevelDSMissing) && ctx.Actor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
 		parentWentBack(ctx, tld, k)
+		letRestoredGo(ctx, tld, anyKey)
 	}
 	ctx.MarkDirty(tld.Name, tld.Name) // the CDS and CDNSKEY records go
 	return core.OK(), nil
@@ -348,6 +353,9 @@ func zoneKeyRetire(ctx *core.Context, c *fsmpb.ZoneKeyRetire) (*fsmpb.Result, er
 		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "the zone has no such key")
 	case !ctx.Has(registry.LevelEmergencyRollover):
 		return retireAtLevel4(ctx, tld, k, c)
+	case k.State == registry.KeyRestored:
+		letRestoredGo(ctx, tld, func(o *registry.ZoneKey) bool { return o.ID == k.ID })
+		return core.OK(), nil
 	}
 	return giveUp(ctx, tld, k)
 }
@@ -452,6 +460,7 @@ func zoneKeyStep(ctx *core.Context, c *fsmpb.ZoneKeyStep) (*fsmpb.Result, error)
 			return nil, core.Refuse(registry.CodeStatusProhibits, "id", move.GetId(), "a %s does not go from %s to %s", k.Role, from, to)
 		default:
 			k.State, k.StateAt, k.ObservedAt = to, ctx.Now(), time.Time{}
+			k.SignsAll = k.SignsAll && to != registry.KeyActive
 			noteActive(ctx, k)
 		}
 		moved = append(moved, k)

@@ -51,6 +51,48 @@ func zonePublish(ctx *core.Context, c *fsmpb.ZonePublish) (*fsmpb.Result, error)
 	return result, nil
 }
 
+// keepsContent says whether a publication leaves what the zone says of the registry as it is: only the zone's keys,
+// signatures and denial records go on.
+func keepsContent(ctx *core.Context, tld *registry.TLD, c *fsmpb.ZonePublish, owners []store.OwnerRecords) bool {
+	for i := range owners {
+		o := &owners[i]
+		published, _ := ctx.Tx().Published(tld.Name, o.Owner)
+		if !o.NSEC3 && !store.SameContent(published, o.RRs) {
+			return false
+		}
+	}
+	return len(c.GetCleaned()) == 0
+}
+
+// publishWithin puts a publication in force unless it has new content for a zone that keeps its own, and counts the delegations.
+func publishWithin(ctx *core.Context, tld *registry.TLD, c *fsmpb.ZonePublish, first bool, owners []store.OwnerRecords) error {
+	guard := ctx.Tx().ZoneGuard(tld.Name)
+	if guard.KeepsContent() && !keepsContent(ctx, tld, c, owners) {
+		return core.Refuse(registry.CodeZoneHeld, "tld", string(tld.Name), "the zone is held since %s: %s", guard.HeldAt.Format(time.RFC3339), guard.Limit)
+	}
+	before := guard
+	added, removed := ctx.Tx().Publish(tld.Name, c.GetSerial(), c.GetSignedAs(), owners)
+	switch {
+	case guard.IsCounted:
+	case first:
+		guard.IsCounted = true
+	case c.Delegations != nil:
+		guard.IsCounted, guard.Delegations = true, c.GetDelegations()
+	default:
+		return nil // counted with the next publication by a newer leader
+	}
+	if added == 0 && removed == 0 && before.IsCounted {
+		return nil
+	}
+	if ctx.Has(registry.LevelWithheldRemovals) {
+		guard.Delegations += added - min(removed, guard.Delegations+added)
+	} else if limit := CountRemovals(&guard, tld, ctx.Tx().FeatureLevel(), ctx.Now(), added, removed); limit != "" {
+		return core.Refuse(registry.CodeZoneHeld, "tld", string(tld.Name), "%s", limit)
+	}
+	ctx.Tx().PutZoneGuard(tld.Name, &guard)
+	return nil
+}
+
 // ownerRecords returns what a change publishes.
 func ownerRecords(ctx *core.Context, tld registry.DomainName, change *fsmpb.OwnerChange) (records store.OwnerRecords, err error) {
 	records = store.OwnerRecords{

@@ -5,7 +5,7 @@ package check
 func (o *objectCheck) periodHold() {
 	open, want := 0, 0
 	for _, f := range o.tx.Freezes() {
-		if f.IsRestore && f.Until.IsZero() {
+		if f.IsAutomatic && f.Until.IsZero() {
 			open++
 		}
 	}

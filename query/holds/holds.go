@@ -4,8 +4,10 @@
 package holds
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"cadastre/fsm/core"
@@ -47,7 +49,10 @@ var table = []struct {
 		Name: Periods, Effect: "periods stand still, so time transfers, renews, deletes and purges no name",
 		Advice:  fmt.Sprintf("have registrars repeat their lost changes; by default the hold ends after %d hours", core.RestoreHoldHours),
 		Command: "cadastre periods resume --reason TEXT",
-	}, (*store.ReadTx).HoldsPeriods},
+	}, func(tx *store.ReadTx) bool {
+		hold, isHeld := tx.PeriodHold()
+		return isHeld && hold.SkippedEntry == 0
+	}},
 	{Hold{
 		Name: Billing, Effect: "no invoices are issued and no month is closed",
 		Advice:  "find out which invoices were issued and which months were exported in the lost time",
@@ -95,19 +100,27 @@ func (h Hold) Step() string { return h.Advice + ". To resume: " + h.Command }
 
 // HeldPeriods describes the hold of the periods, and what would have happened without it.
 type HeldPeriods struct {
-	Held  bool       `json:"held" doc:"Whether periods stand still after a restore or a recovery."`
-	From  string     `json:"from" doc:"The time of the restored data. Changes between it and the restore are lost."`
-	Until string     `json:"until" doc:"When periods go on by themselves. An outage moves it."`
+	Held  bool       `json:"held" doc:"Whether periods stand still after a restore, a recovery or a skipped entry of the log."`
+	From  string     `json:"from" doc:"The time of the restored data, or of the halt. Changes between it and a restore are lost."`
+	Until string     `json:"until" doc:"When periods go on by themselves. An outage moves it. It is empty if only an operator ends the hold."`
 	Names []HeldName `json:"names" doc:"The names that time would have acted on by then, the earliest first."`
 	Total int        `json:"total" doc:"The number of such names, which is more than are listed if the list is cut."`
+
+	SkippedEntry      uint64   `json:"skipped_entry,omitempty" doc:"The entry of the log that was skipped, if that is the reason."`
+	StoppedRegistrars []string `json:"stopped_registrars,omitempty" doc:"The registrars whose commands were in it. A registrar sees only itself."`
+	StoppedJobs       []string `json:"stopped_jobs,omitempty" doc:"The background jobs that have failed since."`
 }
 
-// Summary describes the state in two sentences at most.
+// Summary describes the state in a few sentences.
 func (p *HeldPeriods) Summary() string {
 	if !p.Held {
 		return "No restore holds the periods."
 	}
-	text := fmt.Sprintf("Periods stand still from %s until %s. Names that time would have acted on by then: %d", p.From, p.Until, p.Total)
+	text := fmt.Sprintf("Periods stand still from %s until %s. Names that time would have acted on by then: %d", p.From, cmp.Or(p.Until, "they are resumed"), p.Total)
+	if p.SkippedEntry != 0 {
+		text = fmt.Sprintf("Entry %d was skipped. Stopped registrars: %s. Stopped jobs: %s. %s",
+			p.SkippedEntry, cmp.Or(strings.Join(p.StoppedRegistrars, ", "), "none"), cmp.Or(strings.Join(p.StoppedJobs, ", "), "none"), text)
+	}
 	if len(p.Names) < p.Total {
 		text += fmt.Sprintf(", of which %d are listed", len(p.Names))
 	}

@@ -31,7 +31,17 @@ func ReadPeriods(tx *store.ReadTx, registrar registry.RegistrarID) *HeldPeriods 
 	if !isHeld {
 		return out
 	}
-	out.Held, out.From, out.Until = true, timeText(hold.From), timeText(hold.Until)
+	out.Held, out.From, out.SkippedEntry, out.StoppedJobs = true, timeText(hold.From), hold.SkippedEntry, hold.Jobs
+	for _, id := range hold.Registrars {
+		if registrar == "" || id == registrar {
+			out.StoppedRegistrars = append(out.StoppedRegistrars, string(id))
+		}
+	}
+	if hold.Until.IsZero() {
+		hold.Until = tx.Now()
+	} else {
+		out.Until = timeText(hold.Until)
+	}
 	seen := map[registry.DomainName]bool{} // a parked name that has changed is also among those that are due
 	add := func(name registry.DomainName) {
 		d, found := tx.Domain(name)

@@ -43,7 +43,9 @@ func Of(tx *store.ReadTx, d *registry.Domain) (all []State) {
 		return []State{deletion(d)}
 	}
 	add := func(kind Kind, forStaff string) { all = append(all, State{Kind: kind, ForStaff: forStaff}) }
-	if d.Statuses.Has(registry.StatusServerHold) {
+	if hosts := RemainingHosts(tx, d); len(hosts) > 0 {
+		add(Hold, "Taken out of the DNS by the registry. "+RemainingHostsText(hosts))
+	} else if d.Statuses.Has(registry.StatusServerHold) {
 		add(Hold, "Taken out of the DNS by the registry")
 	} else if d.Statuses.Has(registry.StatusClientHold) {
 		add(Hold, "Taken out of the DNS by its registrar")

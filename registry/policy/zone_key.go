@@ -164,6 +164,8 @@ func MayMoveKey(k *registry.ZoneKey, to registry.KeyState) bool {
 		return k.Rolling && k.Role.SignsZone()
 	case move{registry.KeySigning, registry.KeyPublished}, move{registry.KeyWithdrawn, registry.KeyRemoved}, move{registry.KeyRetiring, registry.KeyRemoved}:
 		return true
+	case move{registry.KeyRestored, registry.KeyWithdrawn}, move{registry.KeyRestored, registry.KeyRemoved}:
+		return !k.AwaitsConfirmation()
 	case move{registry.KeyPublished, registry.KeyReady}:
 		return k.Role.IsEntryPoint()
 	case move{registry.KeyPublished, registry.KeyActive}:

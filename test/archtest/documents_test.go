@@ -168,7 +168,7 @@ func TestManualDescribesThePresent(t *testing.T) {
 
 // TestMessagesNameSections: a message of the program or an alert that sends people to the manual
 // names a page that exists. If it names a section, as in
-// docs/operators/recovery.md, "Lost quorum", the page has it.
+// docs/operators/emergencies.md, "Lost quorum", the page has it.
 func TestMessagesNameSections(t *testing.T) {
 	messages := map[string]string{} // by place
 	for _, s := range sources(t) {

@@ -52,7 +52,7 @@ func TestStoryOperationsWithTwoPeople(t *testing.T) {
 	t.Parallel()
 	pages := operatorPages()
 	printed := runManual(t, manualRun{pages: pages, skipOutput: true, before: map[string]string{
-		pages[1]: twoPeople, "operators/paused-zone.md": keyProcedures,
+		pages[1]: twoPeople, "operators/secondaries.md": keyProcedures,
 	}})
 	for _, command := range []string{
 		"cluster demote", "cluster promote", "cluster remove", "operator revoke", "ca rotate", "gossip rotate", "tld apply",

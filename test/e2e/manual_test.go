@@ -42,8 +42,8 @@ const (
 
 // operatorPages, staffPages and migrationPages list pages in the order in which their commands run.
 func operatorPages() []string {
-	return pagesIn("operators", "configure", "nodes", "certificates", "dnssec", "paused-zone", "secondaries", "maintenance",
-		"upgrade", "check", "monitor", "automate", "escrow", "backup", "restore", "recovery")
+	return pagesIn("operators", "configure", "nodes", "certificates", "dnssec", "secondaries", "maintenance",
+		"upgrade", "check", "monitor", "automate", "escrow", "backup", "restore", "emergencies")
 }
 
 func staffPages() []string {

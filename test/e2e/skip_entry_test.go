@@ -93,6 +93,16 @@ func TestStorySkippedEntryEndsAnOutage(t *testing.T) {
 	o.startWith(faulty, "n1")
 	o.start("n2") // a program without the defect
 	o.startWith(faulty, "n3")
+	c.Eventually(30*time.Second, "a change by another registrar", func() error {
+		if r := c.CLI("epp", "create", "host", "ns2.host.invalid", "-r", "registrar-b"); r.Code != cli.ExitOK && !strings.Contains(r.Stdout+r.Stderr, "2302") {
+			return errors.New(r.Stdout + r.Stderr)
+		}
+		return nil
+	})
+	if create(faultyDomain) == nil || !strings.Contains(c.MustCLI("periods", "status"), "Stopped registrars: registrar-a.") {
+		t.Error("the registrar that sent the command is not stopped")
+	}
+	c.MustCLI("periods", "resume", "--reason", "it has promised not to send that again")
 	c.Eventually(30*time.Second, "a registration after the outage", func() error { return create("after.example") })
 	requireSameState(t, c, 3)
 	if r := c.CLI("epp", "info", "domain", faultyDomain); r.Code == cli.ExitOK {
@@ -121,6 +131,9 @@ func (o *offlineCluster) awaitHalts(count int) (last string) {
 		}
 		return nil
 	})
+	if status := o.c.CLI("status").Stdout; count > 1 && (!strings.Contains(status, "that is not a majority") || !strings.Contains(strings.Split(status, "\n")[1], "panicked")) {
+		o.t.Errorf("status does not begin with the cause:\n%s", status)
+	}
 	for id, command := range o.servers {
 		if err := command.Process.Signal(syscall.SIGTERM); err != nil {
 			o.t.Error(err)

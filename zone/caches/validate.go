@@ -19,6 +19,8 @@ type Fault struct {
 	IsEntry     bool
 	// Algorithm is that by which there is no way; 0 if any would do.
 	Algorithm uint8
+	// HasOtherWay is set if the set validates by another algorithm, which most resolvers accept.
+	HasOtherWay bool
 }
 
 // check validates each set with each DNSKEY set and each DS set that a resolver may have at the
@@ -88,7 +90,8 @@ func (c *Model) checkSet(set, keySet *Version) {
 			return rr.(*dns.DNSKEY).Algorithm == algorithm && c.signs(rr.(*dns.DNSKEY), set)
 		})
 		if !signed {
-			c.report(Fault{Set: set, KeySet: keySet, Algorithm: algorithm})
+			hasOther := slices.ContainsFunc(keySet.RRs, func(rr dns.RR) bool { return c.signs(rr.(*dns.DNSKEY), set) })
+			c.report(Fault{Set: set, KeySet: keySet, Algorithm: algorithm, HasOtherWay: hasOther})
 		}
 	}
 }

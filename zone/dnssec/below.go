@@ -141,6 +141,9 @@ func (b *builder) loadBelow(owner registry.DomainName, servers *set) error {
 // isAbove reports whether authoritative records lie below a name that has none and is not below
 // a cut.
 func (b *builder) isAbove(owner registry.DomainName) bool {
+	if !owner.IsBelow(b.req.TLD.Name) {
+		return false
+	}
 	if b.above == nil {
 		b.above = make(map[registry.DomainName]bool)
 		for _, n := range b.nodes {

@@ -234,7 +234,7 @@ func (b *builder) apexRecords(apex *node) []dns.RR {
 		rrs = append(rrs, key)
 	}
 	parent := keys.Parent
-	if keys.KeepKeySet {
+	if len(keys.Anchors) > 0 {
 		rrs, parent = apex.recordsOf(dns.TypeDNSKEY), apex.recordsOf(dns.TypeCDS, dns.TypeCDNSKEY)
 	}
 	if b.denial() == registry.DenialNSEC3 {
@@ -347,7 +347,7 @@ func (b *builder) change(n *node, signing *signer) (Change, error) {
 	if end := n.firstExpiry(signing.now, signing.keys); !end.IsZero() {
 		c.ResignAt = end.Add(-signing.refresh)
 	}
-	if n.owner == b.req.TLD.Name && n.key == nil && signing.keys != nil && signing.keys.KeepKeySet {
+	if n.owner == b.req.TLD.Name && n.key == nil && signing.keys != nil && len(signing.keys.Anchors) > 0 {
 		c.ResignAt = signing.now.Add(awayRetry) // the key may be back by then, with its signature near the end
 	}
 	return c, nil

@@ -133,7 +133,7 @@ func (n *node) firstExpiry(now time.Time, keys *KeySet) time.Time {
 	var first time.Time
 	for _, s := range n.sets {
 		for _, sig := range s.sigs {
-			if keys != nil && len(keys.Away) > 0 && keys.keepsToEnd(sig) {
+			if keys != nil && keys.keepsToEnd(sig) {
 				continue
 			}
 			if end := sigTime(sig.Expiration, now); first.IsZero() || end.Before(first) {

@@ -14,14 +14,12 @@ import (
 // Key is a key that signs.
 type Key struct {
 	Record *dns.DNSKEY
+	// Signer is nil while the private half is out of reach. What such a lost key has signed stays until it
+	// is due for renewal, and then goes, because BIND rejects a set whose first signature has expired.
 	Signer crypto.Signer
-	// IsAway says that the private half is out of reach: what it has signed is kept, see keepsToEnd. IsSpare says that the
-	// zone does without that.
-	IsAway, IsSpare bool
-	// IsFormer reports whether the key is away and has been replaced: its signatures stay for the resolvers
-	// that do not know its successor yet.
-	IsFormer bool
 }
+
+func (k *Key) isLost() bool { return k.Signer == nil }
 
 // KeySet is what a zone is signed with at a moment.
 type KeySet struct {
@@ -32,8 +30,9 @@ type KeySet struct {
 	Zone []Key
 	// Parent holds the CDS and CDNSKEY records of the apex (RFC 7344); none while there is nothing to tell the parent.
 	Parent []dns.RR
-	// KeepKeySet has the DNSKEY, CDS and CDNSKEY sets stay as they are published: resolvers know them by a key that is away.
-	KeepKeySet bool
+	// Anchors are the lost keys that the parent may point to. While there is one, the DNSKEY, CDS and CDNSKEY
+	// sets stay as they are published, with its signatures to their end.
+	Anchors []*dns.DNSKEY
 	// Away says which keys are out of reach, and why.
 	Away []error
 }
@@ -48,30 +47,14 @@ func (s *KeySet) PublishForeign(tld *registry.TLD, keys []registry.ZoneKey) {
 	}
 }
 
-// keepsToEnd reports whether the signature is by a key that cannot renew it, and resolvers need it. Those of
-// spare keys go when they are due for renewal, because BIND rejects a set whose first signature has expired.
+// keepsToEnd reports whether the signature is by one of the Anchors, over a set that they hold in place.
 func (s *KeySet) keepsToEnd(sig *dns.RRSIG) bool {
-	return isKeySetType(sig.TypeCovered) && slices.ContainsFunc(s.Apex, func(k Key) bool {
-		return k.IsAway && !k.IsSpare && k.Record.Algorithm == sig.Algorithm && k.Record.KeyTag() == sig.KeyTag
-	})
+	return isKeySetType(sig.TypeCovered) && slices.ContainsFunc(s.Anchors, func(k *dns.DNSKEY) bool { return k.Algorithm == sig.Algorithm && k.KeyTag() == sig.KeyTag })
 }
 
-// awayMark follows a key in a fingerprint that has not signed what changed lately, since it is out of reach.
+// awayMark follows a lost key in a fingerprint. A sweep thus adds its signatures if it comes back, and
+// takes them out when it is removed.
 const awayMark = "?"
-
-// formerMark ends the fingerprint of a zone that keeps the signatures of a former key, so that a sweep
-// takes them out when the key goes.
-const formerMark = " with-former-signatures"
-
-// hasFormer reports whether the zone keeps the signatures of a former key.
-func (s *KeySet) hasFormer() bool {
-	for i := range s.Zone {
-		if s.Zone[i].IsFormer {
-			return true
-		}
-	}
-	return false
-}
 
 // LacksSignatures reports whether a fingerprint has a key that has not signed everything, because it
 // was out of reach.
@@ -95,19 +78,13 @@ func Fingerprint(signing *registry.SigningPolicy, keys *KeySet) string {
 		parts[0] += "-opt-out"
 	}
 	for i := range keys.Zone {
-		if key := &keys.Zone[i]; !key.IsFormer {
-			parts = append(parts, keyName(key.Record))
+		name := keyName(keys.Zone[i].Record)
+		if keys.Zone[i].isLost() {
+			name += awayMark
 		}
+		parts = append(parts, name)
 	}
 	slices.Sort(parts[1:])
-	for i := range keys.Zone {
-		if key := &keys.Zone[i]; key.IsAway && !key.IsFormer {
-			parts[slices.Index(parts, keyName(key.Record))] += awayMark
-		}
-	}
-	if keys.hasFormer() {
-		return strings.Join(parts, " ") + formerMark
-	}
 	return strings.Join(parts, " ")
 }
 

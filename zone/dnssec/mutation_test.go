@@ -157,3 +157,5 @@ func TestVerifyFindsWhatIsMissing(t *testing.T) {
 		})
 	}
 }
+
+func (*emptyView) Withheld(_, _ registry.DomainName) []byte { return nil }

@@ -62,13 +62,17 @@ type RolloverInput struct {
 	// Confirmed says whether the parent, asked just now, points to a key and not to one of another algorithm that it
 	// replaces; nil: the parent cannot be asked.
 	Confirmed func(id string) bool
+	// Serial is that of the published zone. Lagging returns a validator that does not serve what the zone
+	// shows, or ""; nil: there is none.
+	Serial  uint32
+	Lagging func() string
 }
 
 // ReadRolloverInput reads it from the state.
 func ReadRolloverInput(tx *store.ReadTx, tld *registry.TLD) (RolloverInput, error) {
 	shown, err := ReadShown(tx, tld.Name, tx.ZoneState(tld.Name).SignedAs)
 	s := RolloverInput{TLD: tld, Keys: tx.ZoneKeys(tld.Name), Shown: shown, Now: tx.Now(), Guard: tx.ZoneGuard(tld.Name), Level: tx.FeatureLevel()}
-	s.Foreign = tx.ForeignKeys(tld.Name)
+	s.Foreign, s.Serial = tx.ForeignKeys(tld.Name), tx.ZoneState(tld.Name).Serial
 	if parent, found := tx.TLDOf(tld.Name); found {
 		s.Parent = parent.Name
 	}
@@ -143,6 +147,23 @@ func (p *planner) key(k *registry.ZoneKey) {
 		if p.observed(k, !p.inKeySet(k), "the DNSKEY set without it to be published") && p.over(k, p.keySetCached(k), "the DNSKEY set with it to leave caches") {
 			p.move(k, registry.KeyRemoved)
 		}
+	case registry.KeyRestored:
+		p.restored(k)
+	}
+}
+
+// restored lets a key go that the parent does not point to, once no cache can have its DS record or its signatures alone.
+func (p *planner) restored(k *registry.ZoneKey) {
+	until := policy.CachedUntil(p.TLD, k.DSLeftAt, policy.DSTTL(p.TLD), p.Guard.DSUntil)
+	switch {
+	case k.AwaitsConfirmation():
+		p.wait(k, time.Time{}, "an operator to confirm the parent's DS record")
+	case !p.observed(k, p.isSignedByActive(), "all of the zone to be signed by the active key"):
+	case !p.over(k, until, "its DS record to leave caches") || !p.over(k, p.recordsCached(k), "its signatures to leave caches"):
+	case signsZone(p.Keys, k):
+		p.move(k, registry.KeyWithdrawn)
+	default:
+		p.move(k, registry.KeyRemoved)
 	}
 }
 
@@ -348,14 +369,20 @@ func (p *planner) parentFollowed(k *registry.ZoneKey) bool {
 	return p.confirmed(k, successor)
 }
 
-// observed says whether the zone shows the key's state; once it does, that is noted first.
+// observed reports whether the zone shows the key's state, and all validators serve that. Each wait for
+// caches begins then, so it is noted first.
 func (p *planner) observed(k *registry.ZoneKey, shown bool, what string) bool {
-	switch {
-	case !k.ObservedAt.IsZero():
+	if !k.ObservedAt.IsZero() {
 		return true
-	case shown:
+	}
+	if shown && p.Lagging != nil && !p.hurries(k) {
+		if validator := p.Lagging(); validator != "" {
+			shown, what = false, "the validator "+validator+" to serve the present zone"
+		}
+	}
+	if shown {
 		p.move(k, k.State)
-	default:
+	} else {
 		p.wait(k, time.Time{}, what)
 	}
 	return false
@@ -405,8 +432,10 @@ func (p *planner) signs(k *registry.ZoneKey) bool {
 
 // signsNoMore reports whether an active key has signed all of the zone in place of k. That the fingerprint
 // lacks k is not enough: a key that was replaced before it had signed everything never appears there.
-func (p *planner) signsNoMore(k *registry.ZoneKey) bool {
-	return !p.signs(k) && p.find(func(o *registry.ZoneKey) bool {
+func (p *planner) signsNoMore(k *registry.ZoneKey) bool { return !p.signs(k) && p.isSignedByActive() }
+
+func (p *planner) isSignedByActive() bool {
+	return p.find(func(o *registry.ZoneKey) bool {
 		return o.State == registry.KeyActive && o.Role.SignsZone() && p.signs(o)
 	}) != nil
 }

@@ -23,6 +23,11 @@ func RecoveryAdvice(tld *registry.TLD, keys []registry.ZoneKey, k *registry.Zone
 	return fmt.Sprintf("cadastre key retire %s %d", tld.Name, k.Tag)
 }
 
+// ConfirmationAdvice says what an operator does about restored keys.
+func ConfirmationAdvice(tld registry.DomainName) string {
+	return fmt.Sprintf("look up the DS record at the parent, once it has the last one that you sent, and run: cadastre key ds-seen %s TAG; if it has none: cadastre key ds-gone %[1]s", tld)
+}
+
 // takeOverTime is how long the voters may take to get the private part of a new key from each
 // other.
 const takeOverTime = time.Minute
@@ -30,6 +35,9 @@ const takeOverTime = time.Minute
 // Problems returns the problems with a zone's keys that need an operator; each line names the
 // command.
 func Problems(s *RolloverInput) (problems []string) {
+	if registry.AwaitConfirmation(s.Keys) {
+		problems = append(problems, "a restore has published all keys that it found: "+ConfirmationAdvice(s.TLD.Name))
+	}
 	for i := range s.Keys {
 		k := &s.Keys[i]
 		switch {
@@ -78,17 +86,4 @@ func (s *RolloverInput) leavesWithOther(k *registry.ZoneKey) bool {
 		return o.ID != k.ID && k.IsSuccessor() && o.IsSuccessor() && o.Algorithm == k.Algorithm && policy.IsNewAlgorithm(s.Keys, k.Algorithm) &&
 			!o.DSSeenAt.IsZero() && s.isAway(&o)
 	})
-}
-
-// ProblemsOfUnsigned is Problems for a zone without signing. A restore leaves keys waiting there if
-// signing began after the backup and the ZSK is lacking. Imported keys wait too, but on purpose, and with
-// their DS record seen.
-func ProblemsOfUnsigned(tld *registry.TLD, keys []registry.ZoneKey) (problems []string) {
-	for i := range keys {
-		if k := &keys[i]; k.State == registry.KeyStandby && k.Rolling && k.Role.IsEntryPoint() && k.DSSeenAt.IsZero() {
-			problems = append(problems, fmt.Sprintf("the zone is not signed, although key %d was made to sign it, and resolvers reject the zone if the parent points to that key: "+
-				"apply the policy with [signing] again, or give the key up: cadastre key retire %s %d", k.Tag, tld.Name, k.Tag))
-		}
-	}
-	return problems
 }

@@ -29,7 +29,7 @@ func Timeline(s *RolloverInput) []Event {
 
 func simulate(s *RolloverInput) []Event {
 	sim := *s
-	sim.Keys, sim.Held, sim.Confirmed = slices.Clone(s.Keys), nil, nil
+	sim.Keys, sim.Held, sim.Confirmed, sim.Lagging = slices.Clone(s.Keys), nil, nil, nil
 	var events []Event
 	for len(events) < maxEvents {
 		sim.Shown = simulated(&sim)

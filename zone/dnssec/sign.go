@@ -76,7 +76,7 @@ func (s *signer) plan(n *node) {
 				kept = append(kept, sig)
 				continue
 			}
-			if keys[i].IsAway {
+			if keys[i].isLost() {
 				continue
 			}
 			s.jobs = append(s.jobs, job{owner: n.owner, set: set, key: &keys[i], tag: s.tag(&keys[i])})
@@ -98,10 +98,10 @@ func (s *signer) renew(n *node) {
 			at := slices.IndexFunc(set.sigs, func(sig *dns.RRSIG) bool {
 				return sig.KeyTag == s.tag(&keys[i]) && sig.Algorithm == keys[i].Record.Algorithm && sigTime(sig.Expiration, s.now).Equal(first)
 			})
-			if at >= 0 && (!keys[i].IsAway || keys[i].IsSpare) {
+			if at >= 0 && !s.keys.keepsToEnd(set.sigs[at]) {
 				set.sigs = slices.Delete(set.sigs, at, at+1)
 			}
-			if at >= 0 && !keys[i].IsAway {
+			if at >= 0 && !keys[i].isLost() {
 				s.jobs = append(s.jobs, job{owner: n.owner, set: set, key: &keys[i], tag: s.tag(&keys[i])})
 			}
 		}
@@ -128,7 +128,7 @@ func (s *signer) reusable(set *set, key *Key) *dns.RRSIG {
 			continue
 		}
 		refresh := s.refresh
-		if key.IsAway && !key.IsSpare {
+		if s.keys.keepsToEnd(sig) {
 			refresh = 0
 		}
 		if sigTime(sig.Expiration, s.now).Sub(s.now) > refresh && !sigTime(sig.Inception, s.now).After(s.now) {

@@ -288,9 +288,9 @@ func (c *checker) verifiers() (zoneKeys, apexKeys []checkedKey, err error) {
 	if c.req.Keys == nil {
 		return nil, nil, nil
 	}
-	list := func(keys []Key) (out []checkedKey, err error) {
+	list := func(keys []Key, anchors []*dns.DNSKEY) (out []checkedKey, err error) {
 		for i := range keys {
-			if keys[i].IsSpare {
+			if keys[i].isLost() && !slices.Contains(anchors, keys[i].Record) {
 				continue
 			}
 			verify, err := newVerifier(keys[i].Record)
@@ -304,10 +304,10 @@ func (c *checker) verifiers() (zoneKeys, apexKeys []checkedKey, err error) {
 		}
 		return out, nil
 	}
-	if zoneKeys, err = list(c.req.Keys.Zone); err != nil {
+	if zoneKeys, err = list(c.req.Keys.Zone, nil); err != nil {
 		return nil, nil, err
 	}
-	apexKeys, err = list(c.req.Keys.Apex)
+	apexKeys, err = list(c.req.Keys.Apex, c.req.Keys.Anchors)
 	return zoneKeys, apexKeys, err
 }
 

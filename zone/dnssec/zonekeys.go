@@ -44,31 +44,28 @@ func Assemble(tld *registry.TLD, keys []registry.ZoneKey, signer func(*registry.
 		if k.InDNSKEYSet() {
 			out.Published = append(out.Published, record)
 		}
-		if k.Role.SignsZone() && isRetiringInEmergency(keys, k) {
-			if _, err := signer(k); err != nil {
-				out.Zone = append(out.Zone, Key{Record: record, IsAway: true, IsSpare: true, IsFormer: true})
-			}
-		}
-		if !signsKeySet(k) && !signsZone(keys, k) {
+		hasSigned := k.Role.SignsZone() && k.State == registry.KeyRetiring
+		if !signsKeySet(k) && !signsZone(keys, k) && !hasSigned {
 			continue
 		}
-		private, err := signer(k)
-		if err != nil {
-			if k.State == registry.KeyActive && k.Role.SignsZone() {
-				return nil, err
+		key := Key{Record: record}
+		switch private, err := signer(k); {
+		case err == nil:
+			key.Signer = private
+		case k.State == registry.KeyActive && k.Role.SignsZone():
+			return nil, err
+		default:
+			if out.Away = append(out.Away, err); isTrusted(k) {
+				out.Anchors = append(out.Anchors, record)
 			}
-			out.Away = append(out.Away, err)
 		}
-		key := Key{Record: record, Signer: private, IsAway: err != nil, IsSpare: err != nil && !isTrusted(k)}
-		out.KeepKeySet = out.KeepKeySet || key.IsAway && !key.IsSpare
 		if signsKeySet(k) {
 			out.Apex = append(out.Apex, key)
 		}
-		if signsZone(keys, k) {
-			key.IsSpare = key.IsAway // another key signs the zone too
+		if signsZone(keys, k) || hasSigned && key.isLost() { // resolvers may not know its successor yet
 			out.Zone = append(out.Zone, key)
 		}
-		if announced(k) && !key.IsAway {
+		if announced(keys, k) && !key.isLost() {
 			out.Parent = append(out.Parent, parentRecords(tld, k)...)
 		}
 	}
@@ -78,41 +75,41 @@ func Assemble(tld *registry.TLD, keys []registry.ZoneKey, signer func(*registry.
 	return out, nil
 }
 
-// isRetiringInEmergency reports whether the key's successor may have begun to sign before resolvers knew it.
-func isRetiringInEmergency(keys []registry.ZoneKey, k *registry.ZoneKey) bool {
-	return k.State == registry.KeyRetiring && slices.ContainsFunc(keys, func(o registry.ZoneKey) bool {
-		return o.Replaces == k.ID && o.Emergency && (o.State == registry.KeyActive || o.State == registry.KeyRetiring)
-	})
-}
-
 // isTrusted says whether resolvers may know the zone's keys by this one: the parent points to it.
 func isTrusted(k *registry.ZoneKey) bool {
-	return k.Role.IsEntryPoint() && (k.State == registry.KeyActive || k.State < registry.KeyActive && !k.DSSeenAt.IsZero())
+	return k.Role.IsEntryPoint() && (k.State == registry.KeyActive || k.State < registry.KeyActive && !k.DSSeenAt.IsZero() || k.AwaitsConfirmation())
 }
 
 // signsKeySet says whether the key signs the DNSKEY, CDS and CDNSKEY sets. One that was replaced does for as long as it is
 // among them: the parent may go back to it.
-func signsKeySet(k *registry.ZoneKey) bool { return k.Role.IsEntryPoint() && k.InDNSKEYSet() }
+func signsKeySet(k *registry.ZoneKey) bool {
+	return (k.Role.IsEntryPoint() || k.SignsAll) && k.InDNSKEYSet()
+}
 
 // signsZone says whether the key signs the other sets. One of a new algorithm does before it is seen, and one of an
 // old algorithm still after: a zone bears signatures of each algorithm of its DNSKEY set (RFC 4035 section 2.2).
 func signsZone(keys []registry.ZoneKey, k *registry.ZoneKey) bool {
-	if !k.Role.SignsZone() {
+	if !k.Role.SignsZone() && !k.SignsAll {
 		return false
 	}
 	switch k.State {
 	case registry.KeyActive, registry.KeySigning, registry.KeyWithdrawn:
 		return true
-	case registry.KeyPublished, registry.KeyReady:
-		return policy.IsNewAlgorithm(keys, k.Algorithm)
+	case registry.KeyPublished, registry.KeyReady, registry.KeyRestored:
+		return k.SignsAll || policy.IsNewAlgorithm(keys, k.Algorithm)
 	default:
 		return false
 	}
 }
 
-// announced says whether the zone tells the parent of the key (RFC 7344, RFC 8078): until the parent points to it.
-func announced(k *registry.ZoneKey) bool {
-	return k.Role.IsEntryPoint() && k.DSSeenAt.IsZero() && (k.State == registry.KeyReady || k.State == registry.KeyActive && k.IsAnnounced())
+// announced says whether the zone tells the parent of the key (RFC 7344, RFC 8078): until the parent points to it or to
+// its successor, and not while that is unknown after a restore.
+func announced(keys []registry.ZoneKey, k *registry.ZoneKey) bool {
+	isSettled := func(o registry.ZoneKey) bool {
+		return o.AwaitsConfirmation() || o.IsSuccessor() && o.Replaces == k.ID && !o.DSSeenAt.IsZero()
+	}
+	return k.Role.IsEntryPoint() && k.DSSeenAt.IsZero() && (k.State == registry.KeyReady || k.State == registry.KeyActive && k.IsAnnounced()) &&
+		!slices.ContainsFunc(keys, isSettled)
 }
 
 func parentRecords(tld *registry.TLD, k *registry.ZoneKey) []dns.RR {
@@ -189,12 +186,13 @@ func ReadShown(view View, tld registry.DomainName, signedAs string) (Shown, erro
 // Is says whether all of the zone is signed as its keys and policy say that it should be. Without keys there is nothing
 // that it should be.
 func (s Shown) Is(tld *registry.TLD, keys []registry.ZoneKey) bool {
-	set := &KeySet{}
+	isLost := func(word string) bool { return strings.HasSuffix(word, awayMark) }
+	have, want := strings.Fields(s.SignedAs), []string{Fingerprint(&tld.Policy.Signing, &KeySet{})}
 	for i := range keys {
-		if signsZone(keys, &keys[i]) {
-			set.Zone = append(set.Zone, Key{Record: Record(tld, &keys[i])})
+		if name := keyName(Record(tld, &keys[i])); signsZone(keys, &keys[i]) && !slices.Contains(have, name+awayMark) {
+			want = append(want, name)
 		}
 	}
-	want := Fingerprint(&tld.Policy.Signing, set)
-	return len(set.Zone) == 0 || want == strings.ReplaceAll(strings.TrimSuffix(s.SignedAs, formerMark), awayMark, "")
+	slices.Sort(want[1:])
+	return len(want) == 1 || slices.Equal(slices.DeleteFunc(have, isLost), want)
 }

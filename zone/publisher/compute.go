@@ -137,13 +137,18 @@ func (c *computation) clean(owners []registry.DomainName) {
 	}
 }
 
-// repair asks for the owners at which an earlier release published a record that stops secondaries.
+// repair asks for the owners at which an earlier release published a record that stops secondaries or verifiers.
 // This program publishes none, so a leader looks only until it finds no more.
 func (c *computation) repair(sweeps *sweeps) {
 	if sweeps.repaired[c.tld.Name] {
 		return
 	}
 	owners := dnssec.PublishedUnreadable(c.tx.ReadTx, c.tld.Name, maxRenewals)
+	for above := c.tld.Name.Parent(); above != ""; above = above.Parent() { // names outside the zone
+		if _, found := c.tx.ChainRow(c.tld.Name, dnssec.ChainKey(registry.DenialNSEC3, above)); found {
+			owners = append(owners, above)
+		}
+	}
 	c.request.Owners = append(c.request.Owners, owners...)
 	sweeps.repaired[c.tld.Name] = len(owners) == 0
 }

@@ -40,7 +40,7 @@ func (n *rollingNode) secure(t *testing.T, name string) {
 	}}})
 }
 
-// TestHeldZoneStaysSigned holds a zone for longer than signatures live. Its content stays as it is, while signatures are
+// TestHeldZoneStaysSigned holds a zone at level 7 for longer than signatures live. Its content stays as it is, while signatures are
 // renewed and keys replaced; what waits is published after the release.
 func TestHeldZoneStaysSigned(t *testing.T) {
 	for name, denial := range map[string]registry.SigningPolicy{
@@ -49,7 +49,7 @@ func TestHeldZoneStaysSigned(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			denial.Layout, denial.ZSKLifetimeDays = registry.LayoutSplit, 20
 			n := newRollingNode(t, denial)
-			n.raiseLevel(t)
+			n.raiseToLevel7(t)
 			n.policy.MaxRemovedDelegations, n.policy.MaxRemovedPercent = 3, 1
 			n.sign(t, n.policy.Signing)
 			for i := range 12 {

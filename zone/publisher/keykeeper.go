@@ -45,7 +45,9 @@ type KeeperConfig struct {
 	// ParentTags asks a server of the parent, or a resolver, which of the keys the zone's DS set points to, and returns
 	// their ids, and "" if it points to others; nil: nobody is asked.
 	ParentTags func(ctx context.Context, server string, tld *registry.TLD, keys []registry.ZoneKey) ([]string, error)
-	Logger     *slog.Logger
+	// Lagging returns a validator that does not serve a zone at the serial or a later one, or ""; nil: there is none.
+	Lagging func(ctx context.Context, zone registry.DomainName, serial uint32) string
+	Logger  *slog.Logger
 	// Alarms has what an operator is to do about the keys of zones; nil: only the log does.
 	Alarms *Alarms
 	// Panics logs and counts panics; nil: one of its own does.
@@ -57,6 +59,7 @@ type KeeperConfig struct {
 type Keeper struct {
 	KeeperConfig
 	parents map[registry.DomainName]parentAnswer
+	shown   map[subject]showing
 }
 
 // NewKeeper returns a keeper that does not run yet.
@@ -72,7 +75,7 @@ func NewKeeper(cfg KeeperConfig) *Keeper {
 	}); tells && cfg.AtHand == nil {
 		cfg.AtHand = keys.Has
 	}
-	return &Keeper{KeeperConfig: cfg, parents: make(map[registry.DomainName]parentAnswer)}
+	return &Keeper{KeeperConfig: cfg, parents: make(map[registry.DomainName]parentAnswer), shown: make(map[subject]showing)}
 }
 
 // Run looks after the keys until ctx is done.
@@ -166,6 +169,9 @@ func (k *Keeper) zone(ctx context.Context, zone *dnssec.RolloverInput) (moved bo
 // look tells the input who has the private halves and what the parent said.
 func (k *Keeper) look(ctx context.Context, zone *dnssec.RolloverInput) {
 	zone.Held = func(id string) bool { return k.Held == nil || k.Held(ctx, id) }
+	zone.Lagging = func() string {
+		return k.lagging(ctx, subject{zone.TLD.Name, zone.TLD.Name}, fmt.Sprint(zone.Shown), zone.Serial)
+	}
 	if k.AtHand != nil {
 		zone.AtHand = func(id string) bool {
 			at := slices.IndexFunc(zone.Keys, func(key registry.ZoneKey) bool { return key.ID == id })

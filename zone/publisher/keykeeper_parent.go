@@ -28,6 +28,7 @@ type parentAnswer struct {
 	ids           []string  // of the keys that it points to; "" stands for others
 	known         bool      // it answered
 	pending       bool      // it is served here, and its next publication may say something else
+	serial        uint32    // of its zone, if it is served here
 }
 
 // isOlder reports whether the parent was asked longer ago, by either clock.
@@ -52,6 +53,7 @@ func (k *Keeper) readParent(tx *store.ReadTx, of *dnssec.RolloverInput) error {
 	}
 	k.parents[of.TLD.Name] = parentAnswer{
 		queriedAt: time.Now(), at: of.Now, ids: dnssec.PointedTo(of.TLD, of.Keys, rrs), known: true, pending: tx.IsDirty(of.Parent, of.TLD.Name),
+		serial: tx.ZoneState(of.Parent).Serial,
 	}
 	return nil
 }
@@ -65,12 +67,16 @@ func (k *Keeper) confirmed(zone *dnssec.RolloverInput, id string) bool {
 // askParent asks the parent for the DS set when it is time to, has the state note what is news, and
 // reports whether the plan may be another now.
 func (k *Keeper) askParent(ctx context.Context, zone *dnssec.RolloverInput, plan *dnssec.Plan) (news bool, err error) {
-	if !k.asksParent(zone) {
+	if !k.asksParent(zone) || registry.AwaitConfirmation(zone.Keys) {
 		return false, nil
 	}
 	if zone.Parent != "" {
 		answer := k.parents[zone.TLD.Name]
 		if answer.pending || !zone.Guard.DSGoneAt.IsZero() {
+			return false, nil
+		}
+		isUrgent := slices.ContainsFunc(zone.Keys, func(key registry.ZoneKey) bool { return key.Emergency && key.IsSuccessor() })
+		if len(plan.AskParent) > 0 && !isUrgent && k.lagging(ctx, subject{zone.Parent, zone.TLD.Name}, fmt.Sprint(answer.ids), answer.serial) != "" {
 			return false, nil
 		}
 		return k.recordParent(ctx, zone, answer.ids)

@@ -45,7 +45,7 @@ func (r *Keyring) Keys(tx *store.ReadTx, tld *registry.TLD) (*dnssec.KeySet, err
 	if err == nil && set == nil {
 		return nil, errNoKeyYet
 	}
-	if set != nil && set.KeepKeySet && !isWhole(tx.ZoneState(tld.Name).SignedAs) {
+	if set != nil && len(set.Anchors) > 0 && !isWhole(tx.ZoneState(tld.Name).SignedAs) {
 		return nil, errors.Join(set.Away...) // there is no DNSKEY set yet that could be kept
 	}
 	if set != nil && !tx.ZoneGuard(tld.Name).DSGoneAt.IsZero() {

@@ -17,6 +17,8 @@ type known struct {
 	hosts  map[registry.DomainName][]registry.DomainName // the first of those below a domain
 	links  map[string][]byte                             // rows of the denial chain, by key; nil: none
 	guests []*registry.TLD                               // see TLDs
+	// isAnyWithheld is false unless a zone is paused.
+	isAnyWithheld bool
 	// What is known of the denial chain: a publication asks for the neighbours of hundreds of names, when it is made and when it is
 	// checked, and between them there may be nothing but rows that were deleted.
 	from, before gaps
@@ -26,6 +28,7 @@ type known struct {
 // newKnown returns a state that must be closed.
 func newKnown(tx *store.ReadTx, tld registry.DomainName) *known {
 	k := &known{ReadTx: tx, tld: tld, owners: make(map[registry.DomainName]knownOwner), links: make(map[string][]byte), chain: tx.ReadChain(tld)}
+	k.isAnyWithheld = len(tx.WithholdingZones()) > 0
 	for _, other := range tx.TLDs() {
 		isServed := slices.ContainsFunc(other.Policy.ApexServers, func(s registry.ApexServer) bool { return s.Name.IsBelow(tld) })
 		if other.Name != tld && (isServed || other.Name.IsBelow(tld)) {
@@ -78,6 +81,14 @@ func (k *known) Published(tld, owner registry.DomainName) ([]byte, bool) {
 	}
 	o := k.read(owner)
 	return o.published, o.published != nil
+}
+
+// Withheld returns what a pause keeps at owner.
+func (k *known) Withheld(tld, owner registry.DomainName) []byte {
+	if !k.isAnyWithheld {
+		return nil
+	}
+	return k.ReadTx.Withheld(tld, owner)
 }
 
 // ChainRow returns the row of the denial chain at key.

@@ -94,7 +94,7 @@ func (p *Publisher) settle(ctx context.Context, picks func(registry.DomainName) 
 // step is what is done for one zone at a time.
 type step struct {
 	tld         registry.DomainName
-	hold        *fsmpb.ZoneHold    // nil: none
+	hold        *fsmpb.Command     // begins or ends a pause; nil: none
 	publication *fsmpb.ZonePublish // nil: none; beside a hold or an error, it keeps the last good content signed
 	more        bool               // another step may be needed at once
 	isBehind    bool               // so many names wait that the next step follows without a pause
@@ -118,7 +118,7 @@ func (p *Publisher) prepare(ctx context.Context, picks func(registry.DomainName)
 			if ctx.Err() == nil && !tx.IsBeingRemoved(tld.Name) { // or else the node stops or leads no more, or the TLD goes: nothing is wrong with the zone
 				p.report(tld.Name, err)
 			}
-			s := &step{tld: tld.Name, publication: publication, more: more}
+			s := &step{tld: tld.Name, hold: pauseCommand(tx, tld), publication: publication, more: more}
 			s.isBehind = len(publication.GetCleaned()) > 0 && (tx.HasBacklog(tld.Name) || len(tx.Dirty(tld.Name, 2*maxOwners)) == 2*maxOwners)
 			if held, is := errors.AsType[*heldError](err); is {
 				s.hold = held.hold // an operator decides
@@ -197,14 +197,14 @@ func (p *Publisher) report(tld registry.DomainName, err error) {
 	}
 }
 
-// hold has the cluster stop publishing a zone.
-func (p *Publisher) hold(ctx context.Context, hold *fsmpb.ZoneHold) error {
-	result, err := p.send(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneHold{ZoneHold: hold}})
+// hold has the cluster begin or end the pause of a zone.
+func (p *Publisher) hold(ctx context.Context, s *step) error {
+	result, err := p.send(ctx, s.hold)
 	if err == nil {
 		err = fsm.ResultError(result)
 	}
 	if err != nil && !errors.Is(err, registry.CodeConflict) {
-		return fmt.Errorf("hold the zone %s: %w", hold.GetTld(), err)
+		return fmt.Errorf("begin or end the pause of %s: %w", s.tld, err)
 	}
 	return nil
 }
@@ -222,7 +222,7 @@ func (p *Publisher) propose(ctx context.Context, s *step) {
 	defer p.panics.Catch(&s.err, "tld", s.tld)
 	s.isLost = s.publication != nil
 	if s.hold != nil {
-		s.err = p.hold(ctx, s.hold)
+		s.err = p.hold(ctx, s)
 	}
 	if s.publication == nil {
 		return

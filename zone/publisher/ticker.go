@@ -29,10 +29,14 @@ type Ticker struct {
 	logger   *slog.Logger
 	confirm  HashConfirmer
 	meter    *TickMeter
+	// refuses reports whether the leader turns all changes of registrars away.
+	refuses func() bool
 	// level is the cluster's feature level, and parts over how many entries the next tick is spread
 	// if it has to yield.
 	level uint32
 	parts uint32
+	// isAfterSkip is set while each tick is tried first, as a whole.
+	isAfterSkip bool
 }
 
 // HashConfirmer says whether the other nodes may be held to this node's state hash at the index.
@@ -40,7 +44,7 @@ type HashConfirmer func(ctx context.Context, index uint64, hash []byte) bool
 
 // NewTicker returns a ticker; now is the node's clock.
 func NewTicker(p proposer, v viewer, now func() time.Time, logger *slog.Logger) *Ticker {
-	return &Ticker{proposer: p, viewer: v, now: now, logger: logger, meter: &TickMeter{}}
+	return &Ticker{proposer: p, viewer: v, now: now, logger: logger, meter: &TickMeter{}, refuses: func() bool { return false }}
 }
 
 // ConfirmHashes has every state hash confirmed before a tick carries it; to be called before Run.
@@ -48,6 +52,9 @@ func (t *Ticker) ConfirmHashes(confirm HashConfirmer) { t.confirm = confirm }
 
 // YieldWith makes ticks yield to the registrars that the meter sees; to be called before Run.
 func (t *Ticker) YieldWith(meter *TickMeter) { t.meter = meter }
+
+// CloseWhile makes it an outage when refuses reports true; to be called before Run.
+func (t *Ticker) CloseWhile(refuses func() bool) { t.refuses = refuses }
 
 // Run ticks until ctx is done: at once while work is due, else every tickInterval.
 func (t *Ticker) Run(ctx context.Context) error {
@@ -64,9 +71,9 @@ func (t *Ticker) Run(ctx context.Context) error {
 				compared = t.now()
 			}
 			if !compares || t.confirm != nil && !t.confirm(ctx, tick.GetHashIndex(), tick.GetHash()) {
-				tick = &fsmpb.Tick{}
+				tick.HashIndex, tick.Hash = 0, nil
 			}
-			if due && t.meter.hasRegistrars() {
+			if due && !t.isAfterSkip && t.meter.hasRegistrars() {
 				more, err = t.proposeYielding(ctx, tick)
 			} else {
 				more, err = t.proposeTick(ctx, tick)
@@ -92,10 +99,16 @@ func (t *Ticker) Run(ctx context.Context) error {
 // prepare says whether anything is due, unless that is known, and makes the tick that would do it.
 func (t *Ticker) prepare(isDue bool) (due bool, tick *fsmpb.Tick, err error) {
 	err = t.viewer.View(func(tx *store.ReadTx) error {
-		due = isDue || fsm.Rules().HasWork(tx) || tx.ClockMode() == registry.ClockSystem && len(tx.DueUntil(t.now(), 1)) > 0
-		t.level = tx.FeatureLevel()
 		index, _ := tx.Applied()
-		tick = &fsmpb.Tick{HashIndex: index, Hash: tx.StateHash()}
+		hold, _ := tx.PeriodHold()
+		t.level, t.isAfterSkip = tx.FeatureLevel(), hold.SkippedEntry != 0
+		tick = &fsmpb.Tick{HashIndex: index, Hash: tx.StateHash(), IsClosed: t.level >= registry.LevelOutages && t.refuses()}
+		if t.isAfterSkip && !tick.GetIsClosed() {
+			tick.FailedJob, tick.IsClosed = fsm.Rules().TryTick(tx, t.now())
+		}
+		if due = tick.GetFailedJob() != ""; !tick.GetIsClosed() {
+			due = isDue || fsm.Rules().HasWork(tx) || tx.ClockMode() == registry.ClockSystem && len(tx.DueUntil(t.now(), 1)) > 0
+		}
 		return nil
 	})
 	if err != nil {
@@ -107,6 +120,7 @@ func (t *Ticker) prepare(isDue bool) (due bool, tick *fsmpb.Tick, err error) {
 func (t *Ticker) proposeTick(ctx context.Context, tick *fsmpb.Tick) (more bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
+	tick.IsRegular = t.level >= registry.LevelOutages
 	result, err := t.proposer.Propose(ctx, &fsmpb.Command{
 		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"},
 		Body:  &fsmpb.Command_Tick{Tick: tick},

@@ -57,6 +57,9 @@ func gather(ctx context.Context, client *cli.Client) (*health.Reading, error) {
 	found := &health.Reading{Members: members, Keys: make(map[string][]*clusterpb.ZoneKey)}
 	caller := client.Credentials.Identity()
 	found.Caller = &health.CallerCertificate{Name: caller.Name, ExpiresAt: client.Credentials.Certificate().NotAfter, Renewal: caller.IssueCommand()}
+	if !found.HasLeader() { // the calls below would wait for one
+		return found, nil
+	}
 	if secondaries, err := client.ZoneSecondaries(ctx, &clusterpb.ZoneSecondariesRequest{}); err == nil { // a node without a name server has none
 		found.Secondaries = secondaries.GetSecondaries()
 	}
@@ -109,6 +112,8 @@ type nodeOverview struct {
 	LastBackupAt    string `json:"last_backup_at,omitempty"`
 	Version         string `json:"version"`
 	locationDocument
+
+	state string
 }
 
 type zoneOverview struct {
@@ -137,6 +142,9 @@ func newOverview(g *health.Reading, now time.Time) *overview {
 	for _, m := range g.Members.GetMembers() {
 		n := nodeOverview{ID: m.GetId(), Role: cmp.Or(cli.FormatRole(m.GetRole()), "not a member"), Up: m.GetReachable(), DiskFreeBytes: m.GetDiskFreeBytes(),
 			LastBackupAt: cli.FormatTime(m.GetBackup().GetLastAtMs()), Version: m.GetVersion(), locationDocument: newLocationDocument(g.Members, m)}
+		if n.state = "up"; m.GetRaftSilent() {
+			n.state = "out of Raft"
+		}
 		if m.GetReachable() {
 			n.BehindEntries = newest - m.GetAppliedIndex()
 		}
@@ -208,7 +216,7 @@ func (o *overview) text(a *cli.App) string {
 	for _, n := range o.Nodes {
 		row := []string{n.ID, n.Role, "unreachable", "-", "-", "-", "-", "-"}
 		if n.Up {
-			row = []string{n.ID, n.Role, "up", fmt.Sprint(n.BehindEntries), fmt.Sprintf("%d MiB", n.DiskFreeBytes>>20), fmt.Sprintf("%d days", n.CertificateDays), cmp.Or(n.LastBackupAt, "-"), n.Version}
+			row = []string{n.ID, n.Role, n.state, fmt.Sprint(n.BehindEntries), fmt.Sprintf("%d MiB", n.DiskFreeBytes>>20), fmt.Sprintf("%d days", n.CertificateDays), cmp.Or(n.LastBackupAt, "-"), n.Version}
 		}
 		nodes = append(nodes, append(row, n.cells()...))
 	}

@@ -173,7 +173,7 @@ func soleText(a *cli.App, cfg *node.Config, r *node.RecoveryReport) string {
 		text += "One of them predates the last rotation: if you had finished that rotation, run `cadastre ca rotate --finish` again.\n"
 	}
 	for _, k := range r.AdoptedKeys {
-		text += fmt.Sprintf("The private keys are newer than the data: %s %d of %s is now %s.\n", k.Role, k.Tag, k.TLD, k.State)
+		text += fmt.Sprintf("%s %d of %s is now %s.\n", k.Role, k.Tag, k.TLD, k.State)
 	}
 	for _, zone := range r.SignedZones {
 		text += fmt.Sprintf("The data has %s unsigned, but the parent may point to its keys. It is now signed, with NSEC3 and opt-out: apply your policy again if its [signing] differs.\n", zone)

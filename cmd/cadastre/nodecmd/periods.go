@@ -28,9 +28,10 @@ func NewPeriodsCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "periods",
-		Short: "Show, extend or end the hold of periods after a restore",
+		Short: "Show, extend or end the hold of periods after a restore or a skipped entry",
 		Long: `After a restore or a recovery, periods stand still while registrars repeat their lost changes. Time
-transfers, renews, deletes and purges no name. Afterwards each period goes on with what it had left.`,
+transfers, renews, deletes and purges no name. Afterwards each period goes on with what it had left.
+After "node skip-entry" the hold has no end, and also stops what may have caused the halt.`,
 		Example: "  cadastre periods status\n  cadastre periods resume --reason 'all registrars are done'",
 	}
 	flags.AddFlags(cmd)
@@ -67,9 +68,10 @@ func newPeriodsResumeCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	resume := &fsmpb.PeriodsResume{}
 	command := &fsmpb.Command{Body: &fsmpb.Command_PeriodsResume{PeriodsResume: resume}}
 	cmd := &cobra.Command{
-		Use:     "resume --reason TEXT",
-		Short:   "Let periods run again, now or later",
-		Long:    "Ends the hold, which cannot be undone. With --in-hours, it gives the hold an earlier or later end.",
+		Use:   "resume --reason TEXT",
+		Short: "Let periods run again, now or later",
+		Long: `Ends the hold, which cannot be undone. With --in-hours, it gives the hold an earlier or later end.
+After a skipped entry, first install a program without the bug: the stopped jobs and registrars go on too.`,
 		Example: "  cadastre periods resume --reason 'all registrars are done'\n  cadastre periods resume --in-hours 120 --reason 'holidays'",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -87,12 +89,15 @@ func newPeriodsResumeCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				text, until := "Periods run again.", cli.FormatTime(result.GetExpiresAtMs())
 				if until != "" {
 					text = "Periods stand still until " + until + "."
+				} else if resume.GetRegistrar() != "" {
+					text = resume.GetRegistrar() + " can work again. Periods still stand still."
 				}
-				return a.PrintResult(HoldEndDocument{Held: until != "", Until: until, RaftIndex: result.GetIndex()}, text)
+				return a.PrintResult(HoldEndDocument{Held: until != "" || resume.GetRegistrar() != "", Until: until, RaftIndex: result.GetIndex()}, text)
 			})
 		},
 	}
 	cmd.Flags().Uint32Var(&resume.InHours, "in-hours", 0, "end the hold so many hours from now instead of at once")
+	cmd.Flags().StringVar(&resume.Registrar, "registrar", "", "only let this registrar work again, which a skipped entry has stopped")
 	cmd.Flags().StringVar(&command.Reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
@@ -116,6 +121,6 @@ func holdsText(a *cli.App, periods holds.HeldPeriods) string {
 	}
 	periods.Names = periods.Names[:min(len(periods.Names), namesAfterRestore)]
 	return text + "\n" + periodsText(a, &periods) +
-		"Time in which the node does not run is added. For the present end and all names: cadastre periods status\n" +
+		"After an outage, such as the time until you start the node, the hold begins again. For the present end and all names: cadastre periods status\n" +
 		"All further steps are in docs/operators/restore.md, \"After a restore\".\n\n"
 }

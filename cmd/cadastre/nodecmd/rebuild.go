@@ -94,10 +94,10 @@ func (f *rebuildFindings) refuse(id string) error {
 	case f.votes && f.voters == 0:
 		return fmt.Errorf("node %s is the only voter: no other node may hold what it has acknowledged. Recover its data, or restore a backup (docs/operators/restore.md, \"Restore\")", id)
 	case f.votes && f.answer < needed:
-		return fmt.Errorf("node %s must not be rebuilt now: of the %d other voters only %d answer, and %d are needed to go on without it. Bring the others back first, or recover a lost quorum (docs/operators/recovery.md, \"Lost quorum\")",
+		return fmt.Errorf("node %s must not be rebuilt now: of the %d other voters only %d answer, and %d are needed to go on without it. Bring the others back first, or recover a lost quorum (docs/operators/emergencies.md, \"Lost quorum\")",
 			id, f.voters, f.answer, needed)
 	case f.leader == "" || f.leader == id:
-		return fmt.Errorf("node %s must not be rebuilt now: the cluster has no leader. Bring the other voters back first, or recover a lost quorum (docs/operators/recovery.md, \"Lost quorum\")", id)
+		return fmt.Errorf("node %s must not be rebuilt now: the cluster has no leader. Bring the other voters back first, or recover a lost quorum (docs/operators/emergencies.md, \"Lost quorum\")", id)
 	case len(f.sources) == 0:
 		return fmt.Errorf("no other node answers that could give its state to node %s", id)
 	}

@@ -26,8 +26,9 @@ func newNodeSkipEntryCommand(a *cli.App) *cobra.Command {
 start. The last line of a node's log names the entry and its digest. Without --digest
 this shows what the entry holds and changes nothing.
 
-Run it on every node of the cluster, replicas too, and then start them. None of the entry's commands
-takes effect, and their senders are told so. A node that has applied the entry refuses: rebuild it from
+Go node by node, replicas too: stop one, run this, start it, and wait until it answers DNS. None of the
+entry's commands takes effect. Afterwards periods stand still, and the entry's registrars and any job
+that fails are stopped, until you run "cadastre periods resume". A node that has applied the entry refuses: rebuild it from
 the others once they run. If most nodes have applied it, do not skip it: run their version of the program on the others.`,
 		Example: "  cadastre node skip-entry --config n1.toml --index 81234\n  cadastre node skip-entry --config n1.toml --index 81234 --digest 90f3b1c2d4e5a687",
 		Args:    cobra.NoArgs,
@@ -79,7 +80,7 @@ func skipEntry(a *cli.App, cfg *node.Config, skip raftnode.Skip) error {
 	if !entry.IsSkipped {
 		return a.PrintResult(document, fmt.Sprintf("Entry %d holds:\n%s\nNothing was changed. To skip it, add --digest %s", skip.Index, commandsText(commands), entry.Digest))
 	}
-	return a.PrintResult(document, fmt.Sprintf("Node %s skips entry %d. Do the same on every other node before you start them.", cfg.NodeID, skip.Index))
+	return a.PrintResult(document, fmt.Sprintf("Node %s skips entry %d. Start it, wait until it answers DNS, and go on with the next node. After the last, see: cadastre periods status", cfg.NodeID, skip.Index))
 }
 
 func commandsText(commands []skippedCommand) string {

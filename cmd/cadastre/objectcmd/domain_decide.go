@@ -235,9 +235,6 @@ func decide(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision,
 			return err
 		}
 		a.NoteGift(result.GetIsGift())
-		if changesDelegation(wanted) {
-			a.WarnOfPausedZones(ctx, client, name)
-		}
 		if wanted.GetDomainUnlock() != nil && registry.Code(result.GetCode()) == registry.CodeOKPending {
 			text = "A second person of the registrar has to send the same command within 24 hours."
 		}
@@ -266,12 +263,6 @@ func decide(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision,
 		}
 		return a.PrintResult(document, text)
 	})
-}
-
-// changesDelegation reports whether a decision is meant to show in the DNS.
-func changesDelegation(c *fsmpb.Command) bool {
-	set := c.GetDomainServerSet()
-	return set.GetNameServers() != nil || set.GetDs() != nil || c.GetDomainServerDelete() != nil || c.GetDomainServerRestore() != nil
 }
 
 // warnOfFormerDS prints what a plan would warn of for new name servers. What is wrong with the change is

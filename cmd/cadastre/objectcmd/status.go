@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -99,8 +100,9 @@ func newStatusCommand(a *cli.App, flags *cli.ConnFlags, object statusObject) *co
 				if err != nil {
 					return err
 				}
-				if object.kind == registry.KindDomain && slices.Contains(slices.Concat(change.add, change.remove), string(registry.StatusServerHold)) {
-					a.WarnOfPausedZones(ctx, client, key)
+				if object.kind == registry.KindDomain && slices.Contains(change.add, string(registry.StatusServerHold)) {
+					facts, _ := client.ExplainName(ctx, &clusterpb.ExplainNameRequest{Name: key}) // it is only advice
+					a.NoteRemainingHosts(key, facts.GetRemainingHosts())
 				}
 				return a.PrintResult(map[string]any{object.kind.String(): key, "raft_index": result.GetIndex()}, fmt.Sprintf("Changed %s %s.", object.kind, key))
 			})

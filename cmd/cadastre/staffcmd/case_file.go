@@ -148,7 +148,6 @@ func openCase(ctx context.Context, a *cli.App, client *cli.Client, open *fsmpb.C
 		send = client.TryCheck
 	}
 	var waiting cli.PendingProposals
-	defer a.WarnOfPausedZones(ctx, client, fit...)
 	for first := true; first || len(fit) > 0; first = false {
 		batch := min(len(fit), caseBatch)
 		open.Names = fit[:batch]
@@ -231,12 +230,11 @@ func namesOfCase(ctx context.Context, client *cli.Client, id string) (names []*c
 	}
 }
 
-func warnOfPausedZones(ctx context.Context, a *cli.App, client *cli.Client, inCase []*clusterpb.CaseName) {
-	names := make([]string, len(inCase))
-	for i, n := range inCase {
-		names[i] = n.GetName()
+// noteRemainingHosts names the hosts that a hold on the names leaves in the zone.
+func noteRemainingHosts(a *cli.App, names []*clusterpb.CaseName) {
+	for _, n := range names {
+		a.NoteRemainingHosts(n.GetName(), n.GetRemainingHosts())
 	}
-	a.WarnOfPausedZones(ctx, client, names...)
 }
 
 func newCaseShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -252,13 +250,14 @@ func newCaseShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				warnOfPausedZones(ctx, a, client, names)
+				noteRemainingHosts(a, names)
 				cli.SortNames(a, names, (*clusterpb.CaseName).GetName)
 				rows, documents := [][]string{{"NAME", "SPONSOR", "IN THE ZONE", "STATUSES"}}, []map[string]any{}
 				for _, n := range names {
 					inZone := map[bool]string{true: "yes", false: "no"}[n.GetDelegated()]
 					rows = append(rows, []string{n.GetName(), cmp.Or(n.GetSponsor(), "(nobody)"), inZone, strings.Join(n.GetStatuses(), " ")})
-					documents = append(documents, map[string]any{"name": n.GetName(), "sponsor": n.GetSponsor(), "delegated": n.GetDelegated(), "statuses": append([]string{}, n.GetStatuses()...)})
+					documents = append(documents, map[string]any{"name": n.GetName(), "sponsor": n.GetSponsor(), "delegated": n.GetDelegated(), "statuses": append([]string{}, n.GetStatuses()...),
+						"remaining_hosts": cli.NonNil(n.GetRemainingHosts())})
 				}
 				return a.PrintResult(documents, a.FormatNameTable(rows))
 			})
@@ -313,8 +312,9 @@ renew     the names get a further year, which their registrars pay, once in a ca
 				if err != nil {
 					return err
 				}
-				if act.GetHold() || act.GetRedirect() != nil {
-					warnOfPausedZones(ctx, a, client, names)
+				if act.GetHold() {
+					held, _ := namesOfCase(ctx, client, act.GetId()) // it is only advice
+					noteRemainingHosts(a, held)
 				}
 				return a.PrintResult(map[string]any{"case": act.GetId(), "names": len(names), "skipped": skipped, "leave_zone": leave, "raft_index": result.GetIndex()},
 					caseActText(args[1], len(names), skipped, act.GetId()))

@@ -45,9 +45,9 @@ func newZoneStatusCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status [TLD]",
 		Short: "Show each zone's serial, and whether all changes are published",
-		Long: `Shows each zone's serial, how it is signed, how many delegations it has, how many left it in the
-current hour, and how many may leave. If more would leave, publication is paused (the zone is
-"held") until you run "cadastre zone release". Problems with keys or with the parent's DS records
+		Long: `Shows each zone's serial, how it is signed, how many delegations it has, how many of an hour ago
+are missing, and how many may be. If more would be, the zone is paused ("held"): further removals
+wait for "cadastre zone release", and all else is published. Problems with keys or with the parent's DS records
 follow the table, each with the command that fixes it.
 
 A zone is "published" only when no name waits. After a large import that takes minutes. With --wait,
@@ -160,11 +160,11 @@ func newZoneReleaseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "release TLD",
 		Short: "Resume the paused publication of a zone",
-		Long: `If a zone would lose more delegations within an hour than its policy allows, its publication is
-paused. The zone keeps its last content, and its signatures are still renewed.
+		Long: `If a zone would lose more delegations within an hour than its policy allows, it is paused. Further
+names then keep their records instead of leaving. The pause ends by itself when enough names are back.
 
-First check what is about to leave the zone, with "cadastre zone status" and "cadastre history
-NAME". This command then publishes all waiting changes and lifts the limit for an hour.`,
+If the removals are intended, this command publishes them and lifts the limit for an hour. Check them
+first, with "cadastre zone status" and "cadastre history NAME".`,
 		Example: "  cadastre zone release example --reason 'deletions of registrar-b are intended, ticket 4711'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

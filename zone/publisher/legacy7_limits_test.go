@@ -9,35 +9,13 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
-	"cadastre/store"
 	"cadastre/zone/publisher"
 )
 
-func (n *signingNode) asOperator(t *testing.T, command *fsmpb.Command) {
+// raiseToLevel7 is for the last level at which a pause keeps the whole zone.
+func (n *signingNode) raiseToLevel7(t *testing.T) {
 	t.Helper()
-	command.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: "op"}
-	n.mustPropose(t, command)
-}
-
-func (n *signingNode) raiseLevel(t *testing.T) {
-	t.Helper()
-	n.asOperator(t, &fsmpb.Command{Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}}})
-}
-
-func (n *signingNode) guard(t *testing.T) (guard store.ZoneGuard) {
-	t.Helper()
-	if err := n.View(func(tx *store.ReadTx) error { guard = tx.ZoneGuard("example"); return nil }); err != nil {
-		t.Fatal(err)
-	}
-	return guard
-}
-
-// remove deletes domains from the registry, and so from the zone.
-func (n *signingNode) remove(t *testing.T, first, end int) {
-	t.Helper()
-	for i := first; i < end; i++ {
-		n.asRegistrar(t, &fsmpb.Command{Body: &fsmpb.Command_DomainDelete{DomainDelete: &fsmpb.DomainDelete{Name: fmt.Sprintf("d%d.example", i)}}})
-	}
+	n.asOperator(t, &fsmpb.Command{Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: 7}}})
 }
 
 // TestZoneThatShrinksIsHeld has a zone lose more than its policy allows: the last publication stays in force until an
@@ -52,7 +30,7 @@ func TestZoneThatShrinksIsHeld(t *testing.T) {
 		n.addDelegation(t, fmt.Sprintf("d%d", i))
 	}
 	n.settle(t)
-	n.raiseLevel(t) // only now are delegations counted: those that are there by the publisher
+	n.raiseToLevel7(t) // only now are delegations counted: those that are there by the publisher
 	n.remove(t, 0, 8)
 	n.settle(t)
 	if guard := n.guard(t); guard.Delegations != 32 || guard.Removed != 8 || !guard.HeldAt.IsZero() {
@@ -91,7 +69,7 @@ func TestZoneThatShrinksIsHeld(t *testing.T) {
 // TestOrdinaryDayPasses lets a day's deletions of a small TLD leave at once.
 func TestOrdinaryDayPasses(t *testing.T) {
 	n := newSigningNode(t, registry.SigningPolicy{})
-	n.raiseLevel(t)
+	n.raiseToLevel7(t)
 	for i := range 300 {
 		n.addDelegation(t, fmt.Sprintf("d%d", i))
 	}
@@ -111,7 +89,7 @@ func newLimitedNode(t *testing.T) *signingNode {
 	t.Helper()
 	n := newSigningNode(t, registry.SigningPolicy{})
 	n.at = time.Now()
-	n.raiseLevel(t)
+	n.raiseToLevel7(t)
 	n.policy.MaxRemovedDelegations, n.policy.MaxRemovedPercent = 3, 1
 	n.sign(t, n.policy.Signing)
 	for i := range 12 {

@@ -7,32 +7,13 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
-	"cadastre/registry/policy"
 )
 
-func checkZoneKeysAdopt(k *core.Checker, c *fsmpb.ZoneKeysAdopt) {
-	k.Name("tld", c.GetTld())
-	k.Count("keys", len(c.GetKeys()), maxZoneKeys)
-	k.Count("missing", len(c.GetMissing()), maxZoneKeys)
-	for _, key := range c.GetKeys() {
-		checkZoneKeyID(k, "id", key.GetId())
-		checkPublicHalf(k, key)
-	}
-	for _, id := range c.GetMissing() {
-		checkZoneKeyID(k, "missing", id)
-	}
-}
-
-// zoneKeysAdopt brings the keys of a restored zone to where the private keys on the disk show that
+// adoptAtLevel7 brings the keys of a restored zone to where the private keys on the disk show that
 // they had come. A private key is deleted when its rollover has ended, so a missing key with a
 // successor on the disk was replaced. Where both are there, the parent may point to either, and both
 // sign the DNSKEY set. A zone whose first keys are there is signed, because the parent may point to them.
-func zoneKeysAdopt(ctx *core.Context, c *fsmpb.ZoneKeysAdopt) (*fsmpb.Result, error) {
-	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
-	if err != nil {
-		return nil, err
-	}
-	known := len(forgetRemoved(ctx, tld))
+func adoptAtLevel7(ctx *core.Context, tld *registry.TLD, c *fsmpb.ZoneKeysAdopt) (*fsmpb.Result, error) {
 	a := &keyAdoption{now: ctx.Now(), keys: presentKeys(ctx, tld), missing: c.GetMissing(), isSigned: tld.Policy.Signing.Denial != registry.DenialNone}
 	before := slices.Clone(a.keys)
 	for _, found := range c.GetKeys() {
@@ -40,11 +21,8 @@ func zoneKeysAdopt(ctx *core.Context, c *fsmpb.ZoneKeysAdopt) (*fsmpb.Result, er
 			a.keys, a.found = append(a.keys, importedKey(ctx, tld, found, registry.KeyStandby)), append(a.found, found.GetId())
 		}
 	}
-	if known+len(a.found) > maxZoneKeys {
-		return nil, core.Refuse(registry.CodeParameterRange, "tld", c.GetTld(), "a zone has at most %d keys; those removed are forgotten after a month", maxZoneKeys)
-	}
 	if first := a.firstKeys(); first != nil {
-		tld = signWith(ctx, tld, first)
+		tld = signWith(ctx, tld, first[0])
 		a.begin(first)
 	}
 	for _, role := range []registry.KeyRole{registry.KeyCSK, registry.KeyKSK, registry.KeyZSK} {
@@ -66,28 +44,6 @@ func zoneKeysAdopt(ctx *core.Context, c *fsmpb.ZoneKeysAdopt) (*fsmpb.Result, er
 		ctx.MarkDirty(tld.Name, tld.Name)
 	}
 	return core.OK(), nil
-}
-
-// signWith returns the TLD with a policy under which the keys sign its zone. The lost policy's way
-// of denial is not known, and resolvers accept any, so it is that of a new TLD.
-func signWith(ctx *core.Context, old *registry.TLD, keys []*registry.ZoneKey) *registry.TLD {
-	tld := *old
-	signing := &tld.Policy.Signing
-	if signing.Denial == registry.DenialNone {
-		signing.Denial, signing.OptOut = registry.DenialNSEC3, true
-	}
-	if signing.Layout = registry.LayoutSplit; len(keys) == 1 {
-		signing.Layout, signing.ZSKLifetimeDays = registry.LayoutCSK, 0
-	}
-	if policy.ZoneAlgorithm(old) != keys[0].Algorithm {
-		signing.Algorithm = keys[0].Algorithm
-	}
-	forgetDSGone(ctx, old)
-	if *signing != old.Policy.Signing {
-		tld.Revision, tld.UpdatedAt = old.Revision+1, ctx.Now()
-		ctx.Tx().PutTLD(&tld)
-	}
-	return &tld
 }
 
 // keyAdoption is the work on the keys of one zone.

@@ -6,19 +6,20 @@ import (
 	"time"
 
 	"cadastre/fsm/core"
-	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
+// Below registry.LevelWithheldRemovals, each removal counts when it is published.
+
 // removalsStep is the span whose removals are kept as one number, so that a window has about a dozen.
 // They count until the last of them is a window old.
 const removalsStep = 5 * time.Minute
 
-// MoveWindow has the guard forget the removals that no longer count: those from before the window, and
+// moveWindow has the guard forget the removals that no longer count: those from before the window, and
 // those that a release has let pass.
-func MoveWindow(guard *store.ZoneGuard, level uint32, now time.Time) {
+func moveWindow(guard *store.ZoneGuard, level uint32, now time.Time) {
 	if level < registry.LevelRemovalWindow {
 		moveWindowAtLevel6(guard, now)
 		return
@@ -51,7 +52,7 @@ func noteRemovals(guard *store.ZoneGuard, now time.Time, removed uint64) {
 // CountRemovals adds what a publication puts into and takes out of the zone to the guard and says which limit that
 // breaks, "" if none. The publisher asks before it proposes, applying asks again.
 func CountRemovals(guard *store.ZoneGuard, tld *registry.TLD, level uint32, now time.Time, added, removed uint64) (limit string) {
-	MoveWindow(guard, level, now)
+	moveWindow(guard, level, now)
 	decided := min(removed, guard.Expected)
 	guard.Expected -= decided
 	guard.Removed += removed - decided
@@ -84,42 +85,9 @@ func forgetUnneededRemovals(ctx *core.Context, tld *registry.TLD) {
 	}
 }
 
-// keepsContent says whether a publication leaves what the zone says of the registry as it is: only the zone's keys,
-// signatures and denial records go on.
-func keepsContent(ctx *core.Context, tld *registry.TLD, c *fsmpb.ZonePublish, owners []store.OwnerRecords) bool {
-	for i := range owners {
-		o := &owners[i]
-		published, _ := ctx.Tx().Published(tld.Name, o.Owner)
-		if !o.NSEC3 && !store.SameContent(published, o.RRs) {
-			return false
-		}
-	}
-	return len(c.GetCleaned()) == 0
-}
-
-// publishWithin puts a publication in force unless it has new content and the zone is held or a limit broken.
-func publishWithin(ctx *core.Context, tld *registry.TLD, c *fsmpb.ZonePublish, first bool, owners []store.OwnerRecords) error {
-	guard := ctx.Tx().ZoneGuard(tld.Name)
-	if !guard.HeldAt.IsZero() && !keepsContent(ctx, tld, c, owners) {
-		return core.Refuse(registry.CodeZoneHeld, "tld", string(tld.Name), "the zone is held since %s: %s", guard.HeldAt.Format(time.RFC3339), guard.Limit)
-	}
-	before := guard
-	added, removed := ctx.Tx().Publish(tld.Name, c.GetSerial(), c.GetSignedAs(), owners)
-	switch {
-	case guard.IsCounted:
-	case first:
-		guard.IsCounted = true
-	case c.Delegations != nil:
-		guard.IsCounted, guard.Delegations = true, c.GetDelegations()
-	default:
-		return nil // counted with the next publication by a newer leader
-	}
-	if added == 0 && removed == 0 && before.IsCounted {
-		return nil
-	}
-	if limit := CountRemovals(&guard, tld, ctx.Tx().FeatureLevel(), ctx.Now(), added, removed); limit != "" {
-		return core.Refuse(registry.CodeZoneHeld, "tld", string(tld.Name), "%s", limit)
-	}
-	ctx.Tx().PutZoneGuard(tld.Name, &guard)
-	return nil
+// RemovalsAtLevel7 returns how many delegations have left the zone within the window, and how many may.
+func RemovalsAtLevel7(tx *store.ReadTx, tld *registry.TLD) (removed, most uint64) {
+	guard := tx.ZoneGuard(tld.Name)
+	moveWindow(&guard, tx.FeatureLevel(), tx.Now())
+	return guard.Removed, policy.MaxRemoved(tld, guard.WindowBase)
 }

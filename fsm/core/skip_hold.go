@@ -1,0 +1,77 @@
+package core
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// What made an entry halt the nodes is still in the state, or in a registrar's program, after the entry
+// is skipped. So a skip begins a hold of periods that only an operator ends. Until then the registrars
+// of the entry are stopped, and so is each job that the leader finds failing when it tries a tick.
+
+// HoldAfterSkip begins that hold, or adds to the one that there is.
+func HoldAfterSkip(tx *store.Tx, registrars []registry.RegistrarID) {
+	if tx.FeatureLevel() < registry.LevelSkipHold {
+		return
+	}
+	hold, isHeld := tx.PeriodHold()
+	if !isHeld {
+		hold.From = tx.Now()
+		addFreeze(tx, tx.Freezes(), store.Freeze{From: hold.From, IsAutomatic: true})
+	}
+	hold.Until, hold.SkippedEntry = time.Time{}, tx.At().Index
+	hold.Registrars = slices.Compact(slices.Sorted(slices.Values(append(hold.Registrars, registrars...))))
+	tx.PutPeriodHold(hold)
+}
+
+// stopJob keeps a job from running until the hold ends.
+func (r *Context) stopJob(name string) {
+	hold, _ := r.tx.PeriodHold()
+	if hold.SkippedEntry != 0 && slices.ContainsFunc(r.rules.runningJobs(&r.tx.ReadTx), func(j *Job) bool { return j.Name == name }) {
+		hold.Jobs = append(hold.Jobs, name)
+		r.tx.PutPeriodHold(hold)
+	}
+}
+
+// requireUnstopped comes before all that looks at a registrar's command.
+func (r *Context) requireUnstopped() error {
+	if r.party != byRegistrar {
+		return nil
+	}
+	if hold, _ := r.tx.PeriodHold(); slices.Contains(hold.Registrars, r.RegistrarID()) {
+		return Refuse(registry.CodeOverloaded, "registrar", string(r.RegistrarID()),
+			"one of your commands may have stopped the registry, which takes none of them until its operators have looked: ask them")
+	}
+	return nil
+}
+
+// resumeRegistrar lets one stopped registrar go on.
+func (r *Context) resumeRegistrar(hold store.PeriodHold, id registry.RegistrarID) error {
+	at := slices.Index(hold.Registrars, id)
+	if at < 0 {
+		return Refuse(registry.CodeStatusProhibits, "registrar", string(id), "it is not stopped; see: cadastre periods status")
+	}
+	hold.Registrars = slices.Delete(hold.Registrars, at, at+1)
+	r.tx.PutPeriodHold(hold)
+	return nil
+}
+
+// TryTick runs a tick at the leader's time on a trial of the state. It reports whether that panics, and in
+// which job, if in one.
+func (rules *Rules) TryTick(tx *store.ReadTx, now time.Time) (job string, fails bool) {
+	trial, effects := tx.Trial(), &Effects{}
+	defer func() {
+		reason := recover()
+		if fault, isFault := reason.(*store.Fault); isFault {
+			panic(fault)
+		}
+		job, fails = effects.Job, reason != nil
+	}()
+	tick := &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}
+	rules.Apply(trial, tick, AdvanceClock(trial, now.UnixMilli()), effects)
+	return "", false
+}

@@ -1,0 +1,121 @@
+package core
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// A faulty script must not empty a zone. So the names are counted that the zone had an hour ago and
+// would lack now. While they are more than the policy allows, each further one is withheld: it keeps
+// what is published for it. Nothing else waits.
+
+const (
+	// zoneMovesStep bounds the moves that one tick forgets, and the withheld names that it lets go.
+	zoneMovesStep = 1000
+	// zoneMovesRounding lets the moves of some minutes end together, in one tick.
+	zoneMovesRounding = 5 * time.Minute
+)
+
+// MissingNames returns how many names the zone would lack that it had an hour ago, and how many may be missing.
+func MissingNames(tx *store.ReadTx, tld *registry.TLD) (missing, most uint64) {
+	left := tx.CountZoneMoves(tld.Name, store.MoveLeft)
+	return left + tx.CountZoneMoves(tld.Name, store.MoveWithheld), policy.MaxRemoved(tld, tx.ZoneGuard(tld.Name).Delegations+left)
+}
+
+// MustPause reports whether names of the zone are withheld, and have to stay so.
+func MustPause(tx *store.ReadTx, zone registry.DomainName) bool {
+	tld, found := tx.TLD(zone)
+	if !found || tx.CountZoneMoves(zone, store.MoveWithheld) == 0 {
+		return false
+	}
+	missing, most := MissingNames(tx, tld)
+	return missing > most && isGuarded(tx, zone)
+}
+
+// isGuarded is false after a release, and for a TLD that is being removed.
+func isGuarded(tx *store.ReadTx, zone registry.DomainName) bool {
+	guard := tx.ZoneGuard(zone)
+	return !tx.Now().Before(guard.ReleasedUntil) && guard.Limit != registry.HeldForRemoval
+}
+
+// noteZoneMove follows a domain into and out of its zone. Either version may be nil.
+func (r *Context) noteZoneMove(old, next *registry.Domain) {
+	d, was, is := cmp.Or(next, old), old != nil && old.IsDelegated(), next != nil && next.IsDelegated()
+	isDecided := old != nil && next != nil && r.isSingleHold(old, next)
+	if !r.Has(registry.LevelWithheldRemovals) || old != nil && was == is && !isDecided {
+		return
+	}
+	if old == nil && r.tx.CountZoneMoves(d.TLD, store.MoveLeft)+r.tx.CountZoneMoves(d.TLD, store.MoveWithheld) == 0 {
+		return // which spares an import a search for each name
+	}
+	if move, found := r.tx.ZoneMove(d.Name); found { // it is as it was, registered anew, or meant to leave
+		r.forgetZoneMove(move)
+		return
+	}
+	tld, found := r.tx.TLD(d.TLD)
+	if !found || old == nil || isDecided || r.now.Sub(d.CreatedAt) < policy.PublicationWindow || !isGuarded(&r.tx.ReadTx, d.TLD) {
+		return
+	}
+	move := store.ZoneMove{Name: d.Name, Kind: store.MoveLeft, Until: r.endOfMove()}
+	switch missing, most := MissingNames(&r.tx.ReadTx, tld); {
+	case is:
+		move.Kind = store.MoveArrived
+	case missing >= most:
+		servers := slices.Concat(r.tx.PublishedServers(d.TLD, d.Name), old.Shown().NameServerNames()) // a publication may be under way
+		move = store.ZoneMove{Name: d.Name, Kind: store.MoveWithheld, Servers: slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(servers))), r.isOutsideTLDs)}
+	}
+	r.tx.PutZoneMove(move)
+}
+
+func (r *Context) isOutsideTLDs(host registry.DomainName) bool {
+	_, isInside := r.tx.TLDOf(host)
+	return !isInside
+}
+
+// isSingleHold reports whether staff, a case or a missed verification hold the name, and no plan or import.
+func (r *Context) isSingleHold(old, next *registry.Domain) bool {
+	gains := func(before, after registry.Statuses) bool {
+		return after.Has(registry.StatusServerHold) && !before.Has(registry.StatusServerHold)
+	}
+	return (gains(old.Statuses, next.Statuses) || gains(old.CaseStatuses, next.CaseStatuses)) && r.party != ByImport && r.tx.Cause().Plan == 0
+}
+
+func (r *Context) endOfMove() time.Time {
+	return r.now.Add(policy.PublicationWindow + zoneMovesRounding - 1).Truncate(zoneMovesRounding)
+}
+
+func (r *Context) forgetZoneMove(move store.ZoneMove) {
+	if r.tx.DeleteZoneMove(move); move.Kind != store.MoveWithheld {
+		return
+	}
+	for _, owner := range append(move.Servers, move.Name) {
+		r.markHostDirty(owner)
+	}
+}
+
+func hasZoneMovesToEnd(tx *store.ReadTx) bool {
+	return len(tx.ZoneMovesUntil(tx.Now(), 1)) > 0 || slices.ContainsFunc(tx.WithholdingZones(), func(zone registry.DomainName) bool { return !MustPause(tx, zone) })
+}
+
+// endZoneMoves forgets the moves that are an hour old, and lets the names go that need not be withheld any more.
+func (r *Context) endZoneMoves() (more bool) {
+	moves := r.tx.ZoneMovesUntil(r.now, r.Bound(zoneMovesStep))
+	for _, move := range moves {
+		r.forgetZoneMove(move)
+	}
+	zones := slices.DeleteFunc(r.tx.WithholdingZones(), func(zone registry.DomainName) bool { return MustPause(&r.tx.ReadTx, zone) })
+	if len(zones) == 0 {
+		return len(moves) == r.Bound(zoneMovesStep)
+	}
+	for _, move := range r.tx.WithheldNames(zones[0], r.Bound(zoneMovesStep)) {
+		if r.forgetZoneMove(move); isGuarded(&r.tx.ReadTx, zones[0]) {
+			r.tx.PutZoneMove(store.ZoneMove{Name: move.Name, Kind: store.MoveLeft, Until: r.endOfMove()})
+		}
+	}
+	return true
+}
