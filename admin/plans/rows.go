@@ -101,6 +101,7 @@ func domainValue(d *registry.Domain, part string) (value string, isShown bool) {
 		return d.PriceClass, true
 	default:
 		status := registry.Status(part)
-		return either(d.Statuses.Has(status), "set", "not set"), registry.IsClientStatus(registry.KindDomain, status)
+		return either(d.OwnStatuses().Has(status), "set", "not set"),
+			registry.IsClientStatus(registry.KindDomain, status) || registry.IsServerStatus(registry.KindDomain, status)
 	}
 }

@@ -122,7 +122,7 @@ func (r *Context) judge(c change) error {
 	default:
 		// Staff pass these rules, and meet those of judgeSecondPerson.
 		if r.obeysLocks {
-			return r.judgeUndo(c.reach(r, e))
+			return r.judgeUndo(c, c.reach(r, e))
 		}
 	}
 	return nil

@@ -20,8 +20,8 @@ type undoKind[T any] struct {
 	sponsor func(*T) registry.RegistrarID
 }
 
-func undoDomains() undoKind[registry.Domain] {
-	return undoKind[registry.Domain]{domainParts(), (*store.Version).Domain, func(d *registry.Domain) registry.RegistrarID { return d.Sponsor }}
+func undoDomains(level uint32) undoKind[registry.Domain] {
+	return undoKind[registry.Domain]{domainParts(level), (*store.Version).Domain, func(d *registry.Domain) registry.RegistrarID { return d.Sponsor }}
 }
 
 func undoHosts() undoKind[registry.Host] {
@@ -132,8 +132,14 @@ func (c *itemChange) undoObject() error {
 	}
 }
 
-// judgeUndo is the gate's rule for an undo: what the registry has locked stays as it is.
-func (r *Context) judgeUndo(reached reach) error {
+// judgeUndo is the gate's rule for an undo: what the registry has locked stays as it is. A lock
+// against updates that the undo itself takes back protects nothing.
+func (r *Context) judgeUndo(c change, reached reach) error {
+	const lock = registry.StatusServerUpdateProhibited
+	if d, is := c.(*domainChange); is && d.next != nil && !d.next.Statuses.Has(lock) && r.Has(registry.LevelUndoServerStatuses) {
+		unlocked := *reached.domain
+		unlocked.Statuses, reached.domain = unlocked.Statuses.Without(lock), &unlocked
+	}
 	if r.requireUnlocked(&reached) != nil {
 		return staysError(registry.LeftLocked)
 	}
@@ -192,12 +198,14 @@ func (k undoKind[T]) formerValue(c *itemChange, part objectPart[T], present *T, 
 	return nil, staysError(registry.LeftConflict)
 }
 
-// requireStatusFits refuses a client status that forbids what is pending (RFC 5731 section 2.3).
+// requireStatusFits refuses a status that forbids what is pending (RFC 5731 section 2.3).
 func requireStatusFits(part string, present registry.Statuses) error {
 	switch status := registry.Status(part); {
 	case present.Has(status):
 	case status == registry.StatusClientDeleteProhibited && present.Has(registry.StatusPendingDelete),
+		status == registry.StatusServerDeleteProhibited && present.Has(registry.StatusPendingDelete),
 		status == registry.StatusClientTransferProhibited && present.Has(registry.StatusPendingTransfer),
+		status == registry.StatusServerTransferProhibited && present.Has(registry.StatusPendingTransfer),
 		status == registry.StatusClientUpdateProhibited && present.Has(registry.StatusPendingUpdate):
 		return staysError(registry.LeftConflict)
 	}

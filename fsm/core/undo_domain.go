@@ -33,7 +33,7 @@ func (c *itemChange) undoDomain() error {
 	u.dsRemoval = findPart(c.item.GetParts(), PartDSRemoval)
 	u.noteReplacedContacts()
 	u.noteGrantedRequest()
-	undoDomains().takeBack(c, &u.next, u.prepare)
+	undoDomains(c.level).takeBack(c, &u.next, u.prepare)
 	u.removeActorsDS()
 	if u.hasDoubtfulDS && findPart(c.undone, partNameServers) != nil {
 		c.left = append(c.left, leftPart{partDS, staysError(registry.LeftConflict)})
@@ -96,7 +96,32 @@ func (u *domainUndo) prepare(part string, former *registry.Domain, v PartVersion
 			}
 		}
 	}
-	return requireStatusFits(part, u.next.Statuses)
+	err := requireStatusFits(part, u.next.Statuses)
+	if status := registry.Status(part); err == nil && registry.IsServerStatus(registry.KindDomain, status) {
+		return u.prepareServerStatus(status, v)
+	}
+	return err
+}
+
+// prepareServerStatus leaves a status that staff have decided about since, even if they came to the
+// same end. It names the effects itself, since the gate sees none while a case has the status too.
+func (u *domainUndo) prepareServerStatus(status registry.Status, v PartVersions) error {
+	if !u.isSameSince(v.Last, func(a, b *registry.Domain) bool { return sameOwnStatus(a, b, status) }) {
+		return staysError(registry.LeftConflict)
+	}
+	isLifted := u.old.OwnStatuses().Has(status)
+	u.staffEffects |= When(isLifted, EffectUnlock) | When(!isLifted && status == registry.StatusServerHold, effectHold)
+	return nil
+}
+
+// isSameSince reports whether a value of the domain has been as it is now in all versions from one on.
+func (u *domainUndo) isSameSince(first *store.Version, same func(a, b *registry.Domain) bool) bool {
+	isSame := true
+	isComplete := u.walkBack(u.roid(), func(later *store.Version) bool {
+		isSame = same(later.Domain(), u.old)
+		return isSame && first.Place().Precedes(later.Place())
+	})
+	return isSame && isComplete
 }
 
 func (u *domainUndo) prepareRegistrant(id registry.ContactID, change *store.Version) (err error) {
@@ -224,7 +249,7 @@ func (u *domainUndo) continueWith(written *registry.Domain) {
 		return
 	}
 	next := *written
-	for _, part := range domainParts() {
+	for _, part := range domainParts(u.level) {
 		if part.take != nil && findPart(u.undone, part.name) != nil {
 			part.take(&next, &u.next)
 		}
@@ -253,13 +278,8 @@ func (u *domainUndo) hasServersOf(version *store.Version) bool {
 
 // prepareDeletion restores a name, or has one deleted again that staff have restored.
 func (u *domainUndo) prepareDeletion(v PartVersions) error {
-	isSame := true
-	isComplete := u.walkBack(u.roid(), func(later *store.Version) bool {
-		isSame = sameDeletion(later.Domain(), u.old)
-		return isSame && v.Last.Place().Precedes(later.Place())
-	})
 	switch {
-	case !isSame || !isComplete || u.old.Phase == registry.PhasePendingRestore:
+	case !u.isSameSince(v.Last, sameDeletion) || u.old.Phase == registry.PhasePendingRestore:
 		return staysError(registry.LeftConflict)
 	case u.old.Phase == registry.PhaseRedemption:
 		u.next, u.operation = *u.restored(u.tld, u.old, nil), registry.ChangeRestore

@@ -57,7 +57,7 @@ func (s *undoSearch) findAllParts(interrupted func() error) ([]*fsmpb.PlanItem, 
 	err := s.includeNewlySigned(interrupted)
 	for i := 0; i < len(s.items) && err == nil; i++ {
 		if item := s.items[i]; item.GetKind() == uint32(registry.KindDomain) {
-			undoDomains().findParts(s, item)
+			undoDomains(s.tx.FeatureLevel()).findParts(s, item)
 			err = interrupted()
 		}
 	}

@@ -18,6 +18,8 @@ const (
 	partCode        = "transfer_code"
 	partDS          = "ds"
 	partName        = "name"
+	// partServerStatuses stands for those that an undo only lists.
+	partServerStatuses = "server_statuses"
 )
 
 // PartDSRemoval takes the place of the DS part in an item whose former DS records cannot return.
@@ -61,8 +63,7 @@ func listPart[T any, S ~[]V, V comparable](name string, of func(*T) *S) objectPa
 	return objectPart[T]{name: name, same: func(a, b *T) bool { return slices.Equal(*of(a), *of(b)) }, take: func(to, from *T) { *of(to) = *of(from) }}
 }
 
-// statusParts returns a part for each client status of the kind, and one that lists all server statuses.
-func statusParts[T any](kind registry.ObjectKind, of func(*T) *registry.Statuses) (parts []objectPart[T]) {
+func clientStatusParts[T any](of func(*T) *registry.Statuses) (parts []objectPart[T]) {
 	for _, status := range []registry.Status{
 		registry.StatusClientHold, registry.StatusClientUpdateProhibited, registry.StatusClientDeleteProhibited,
 		registry.StatusClientTransferProhibited, registry.StatusClientRenewProhibited,
@@ -76,15 +77,49 @@ func statusParts[T any](kind registry.ObjectKind, of func(*T) *registry.Statuses
 			},
 		})
 	}
-	return append(parts, objectPart[T]{name: "server_statuses", stays: registry.LeftUncovered, same: func(a, b *T) bool {
+	return parts
+}
+
+// statusParts returns a part for each client status of the kind, and one that lists all server statuses.
+func statusParts[T any](kind registry.ObjectKind, of func(*T) *registry.Statuses) []objectPart[T] {
+	return append(clientStatusParts(of), objectPart[T]{name: partServerStatuses, stays: registry.LeftUncovered, same: func(a, b *T) bool {
 		return !slices.ContainsFunc(slices.Concat(*of(a), *of(b)), func(status registry.Status) bool {
 			return registry.IsServerStatus(kind, status) && of(a).Has(status) != of(b).Has(status)
 		})
 	}})
 }
 
+// domainStatusParts has a part for each server status that a domain can have of its own. What cases, a
+// registry lock and a verification lay over those is only listed.
+func domainStatusParts(level uint32) []objectPart[registry.Domain] {
+	statuses := func(d *registry.Domain) *registry.Statuses { return &d.Statuses }
+	if level < registry.LevelUndoServerStatuses {
+		return statusParts(registry.KindDomain, statuses)
+	}
+	parts := clientStatusParts(statuses)
+	for _, status := range append(registry.CaseLocks(), registry.StatusServerRenewProhibited, registry.StatusServerHold) {
+		parts = append(parts, objectPart[registry.Domain]{
+			name: string(status), same: func(a, b *registry.Domain) bool { return sameOwnStatus(a, b, status) },
+			take: func(to, from *registry.Domain) {
+				own := to.OwnStatuses().Without(status)
+				if from.OwnStatuses().Has(status) {
+					own = own.With(status)
+				}
+				to.SetStatuses(own, to.CaseStatuses)
+			},
+		})
+	}
+	return append(parts, objectPart[registry.Domain]{name: partServerStatuses, stays: registry.LeftUncovered, same: func(a, b *registry.Domain) bool {
+		return a.HasRegistryLock == b.HasRegistryLock && slices.Equal(a.CaseStatuses, b.CaseStatuses)
+	}})
+}
+
+func sameOwnStatus(a, b *registry.Domain, status registry.Status) bool {
+	return a.OwnStatuses().Has(status) == b.OwnStatuses().Has(status)
+}
+
 // domainParts are in the order in which they go back: what is pending ends before a status forbids it.
-func domainParts() []objectPart[registry.Domain] {
+func domainParts(level uint32) []objectPart[registry.Domain] {
 	return append([]objectPart[registry.Domain]{
 		{name: partTransfer, onlyEnds: true, same: func(a, b *registry.Domain) bool { return samePendingTransfer(a.Transfer, b.Transfer) }},
 		{name: partRequest, onlyEnds: true, same: func(a, b *registry.Domain) bool {
@@ -110,7 +145,7 @@ func domainParts() []objectPart[registry.Domain] {
 		{name: "price_class", stays: registry.LeftMoney, same: func(a, b *registry.Domain) bool { return a.PriceClass == b.PriceClass }},
 		{name: "redirect", stays: registry.LeftUncovered, same: func(a, b *registry.Domain) bool { return sameRedirect(a.Redirect, b.Redirect) }},
 		{name: "organisations", stays: registry.LeftUncovered, same: func(a, b *registry.Domain) bool { return slices.Equal(a.Orgs, b.Orgs) }},
-	}, statusParts(registry.KindDomain, func(d *registry.Domain) *registry.Statuses { return &d.Statuses })...)
+	}, domainStatusParts(level)...)
 }
 
 func hostParts() []objectPart[registry.Host] {
