@@ -35,7 +35,7 @@ func NewPlanCommand(a *cli.App) *cobra.Command {
 		Example: "  cadastre plan wait 7",
 		Args:    cobra.ExactArgs(1),
 		RunE: withPlan(flags, func(ctx context.Context, client *cli.Client, number uint64) error {
-			return awaitPlan(ctx, a, client, number)
+			return awaitPlan(ctx, a, client, number, false)
 		}),
 	})
 	return group

@@ -94,7 +94,7 @@ func (p *planning) run(ctx context.Context, a *cli.App, client *cli.Client, acti
 		if err := a.PrintResult(jsondoc.PlanPreviewOf(preview), planTable(a, preview.Rows)+summary+"\nNothing was changed."); err != nil || p.dryRun {
 			return err
 		}
-		return errLeftOut(preview.Rows)
+		return errOfResult(action.GetUndo() != nil, counts, preview.Rows)
 	}
 	if !p.yes {
 		sample := preview.Sample(sampleRows)
@@ -121,11 +121,11 @@ func (p *planning) run(ctx context.Context, a *cli.App, client *cli.Client, acti
 		return err
 	}
 	a.Printf("Plan %d has started. To stop it: cadastre plan stop %[1]d --reason TEXT\n", number)
-	return awaitPlan(ctx, a, client, number)
+	return awaitPlan(ctx, a, client, number, action.GetUndo() != nil)
 }
 
 // awaitPlan waits for the end of a plan, and prints what it has left out.
-func awaitPlan(ctx context.Context, a *cli.App, client *cli.Client, number uint64) error {
+func awaitPlan(ctx context.Context, a *cli.App, client *cli.Client, number uint64, isUndo bool) error {
 	bar := a.NewProgressBar()
 	_, err := plans.Await(ctx, client, number, func(c registry.PlanCounts) {
 		bar.Update("Changing", int64(c.Total()-c.Waiting), int64(c.Total()), fmt.Sprint(c.Total(), " objects"))
@@ -143,11 +143,19 @@ func awaitPlan(ctx context.Context, a *cli.App, client *cli.Client, number uint6
 	if p.GetState() != string(registry.PlanDone) {
 		return fmt.Errorf("plan %d is not done: its state is %s", number, p.GetState())
 	}
-	return errLeftOut(rows)
+	return errOfResult(isUndo, plans.CountsOf(p), rows)
 }
 
-// errLeftOut fails if something stays that a plan could have changed. What an undo never covers is only listed.
-func errLeftOut(rows []*clusterpb.PlanRow) error {
+// errOfResult fails if an undo has changed nothing, or if something stays that a plan could have changed.
+// Otherwise, what an undo never covers is only listed.
+func errOfResult(isUndo bool, counts registry.PlanCounts, rows []*clusterpb.PlanRow) error {
+	switch {
+	case !isUndo || counts.Changed+counts.Partly > 0:
+	case counts.Left > 0:
+		return errors.New("nothing was taken back; the list says what stays, and why")
+	default:
+		return errors.New("nothing was taken back: none of the changes that an undo covers is still in force")
+	}
 	for _, row := range rows {
 		for _, remark := range row.GetItem().GetRemarks() {
 			if why := remark.GetWhy(); why != registry.LeftNew && why != registry.LeftMoney && why != registry.LeftUncovered {

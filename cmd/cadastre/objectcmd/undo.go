@@ -24,7 +24,8 @@ func NewUndoCommand(a *cli.App) *cobra.Command {
 		Long: `Finds in the history what a registrar, a person, an API token or a plan changed in a span of time,
 shows a plan that takes it back, and asks. A value goes back only if it is still what that actor
 left. Conflicts, locked names, completed transfers, purges, erasures, new objects and money are
-listed and stay. Disable the credential first; see docs/staff/undo.md, "A password was stolen".`,
+listed and stay. The exit status is 1 if nothing was taken back. Disable the credential first; see
+docs/staff/undo.md, "A password was stolen".`,
 		Example: "  cadastre undo --actor reg-a --since 3h --dry-run\n  cadastre undo --actor reg-a --since 2027-03-16T09:00:00Z --reason 'stolen password'\n" +
 			"  cadastre undo --actor plan:7 --reason 'wrong list'",
 		Args: cobra.NoArgs,
