@@ -49,7 +49,8 @@ func TestUndoTakesBackThePlansStatusesAndNoOthers(t *testing.T) {
 }
 
 func TestUndoLeavesTheHoldOfAVerification(t *testing.T) {
-	s := scenario{verifyingWorld(t, `, "verify_required": ["email"], "verify_hold_after_days": 14`)}
+	s := scenario{verifyingWorld(t, "")}
+	s.do(`operator! contact_verification_request {"id": "c-one", "fields": ["email"]}`)
 	s.planStatuses("add", `"serverHold"`, "one.example")
 	s.onDay(15)
 	s.runPlan(undoFirstPlan, "one changed")
