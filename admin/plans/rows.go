@@ -43,6 +43,10 @@ func undoneChange(tx *store.ReadTx, item *fsmpb.PlanItem, part *fsmpb.UndoPart) 
 	if core.IsVariantPart(part) {
 		return changeOf(name, "same holder", "goes along")
 	}
+	if name == core.PartRenamedHost {
+		from, to := core.RenameOfPart(tx, part)
+		return changeOf(name, from, to)
+	}
 	switch v, found := core.VersionsOfPart(tx, item, part); {
 	case !found:
 	case v.Last.Deleted:

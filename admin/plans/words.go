@@ -140,6 +140,8 @@ func remarkText(item *fsmpb.PlanItem, remark *fsmpb.PlanRemark, refusal string) 
 		return "there is no such name"
 	case remark.GetPart() == "name_servers" && remark.GetWhy() == registry.LeftConflict && core.IsNewObject(item):
 		return "name servers: conflict: the name was registered without any, or somebody has changed them since; check that they are the holder's"
+	case remark.GetPart() == core.PartRenamedHost:
+		return "name servers: conflict: one of the former hosts has been renamed since, and the undo uses its old name; ask the registrar which is right"
 	case remark.GetPart() != "":
 		return PartText(remark.GetPart()) + ": " + text
 	default:

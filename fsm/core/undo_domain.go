@@ -21,6 +21,11 @@ type domainUndo struct {
 	dsRemoval *fsmpb.UndoPart
 	// hasDoubtfulDS is set if DS records stay that may have been made for the actor's servers.
 	hasDoubtfulDS bool
+	// servers are the present names of the former hosts, and renames is what has made them differ.
+	servers []registry.DomainName
+	renames []*fsmpb.UndoPart
+	// hasDoubtfulHost is set if one of them keeps a name that its host has given up.
+	hasDoubtfulHost bool
 }
 
 func (c *itemChange) undoDomain() error {
@@ -35,6 +40,7 @@ func (c *itemChange) undoDomain() error {
 	u.noteGrantedRequest()
 	undoDomains(c.level).takeBack(c, &u.next, u.prepare)
 	u.removeActorsDS()
+	u.useRenamedHosts()
 	if u.hasDoubtfulDS && findPart(c.undone, partNameServers) != nil {
 		c.left = append(c.left, leftPart{partDS, staysError(registry.LeftConflict)})
 	}
@@ -308,8 +314,11 @@ func (u *domainUndo) prepareNameServers(former *registry.Domain, change *store.V
 	if err := requireHostModel(u.tld, len(former.NameServers), len(former.HostAttributes)); err != nil {
 		return err
 	}
+	if u.servers = former.NameServerNames(); len(former.NameServers) > 0 && u.Has(registry.LevelUndoRenamedHosts) {
+		u.servers = u.followRenames(former.NameServers, change)
+	}
 	var missing []string
-	for _, server := range former.NameServerNames() {
+	for _, server := range u.servers {
 		if slices.Contains(u.old.NameServerNames(), server) {
 			continue
 		}

@@ -369,10 +369,11 @@ func (w *world) undoEverybody(t *testing.T, name string, random *rand.Rand) (cha
 
 func requireFormerServers(t *testing.T, tx *store.ReadTx, p *store.Plan) {
 	core.EachPlanItem(tx, p.Number, 0, func(_ uint64, item *fsmpb.PlanItem) bool {
+		followsRename := slices.ContainsFunc(item.GetParts(), func(part *fsmpb.UndoPart) bool { return part.GetPart() == core.PartRenamedHost })
 		for _, part := range item.GetParts() {
 			if d, found := tx.Domain(registry.DomainName(item.GetName())); found && part.GetPart() == "name_servers" && item.GetOutcome() != registry.ItemWaiting {
 				before, _ := tx.VersionAt(d.ROID, part.GetFirst().GetIndex(), part.GetFirst().GetInEntry())
-				if want := before.Domain().NameServerNames(); !slices.Equal(d.NameServerNames(), want) {
+				if want := before.Domain().NameServerNames(); !followsRename && !slices.Equal(d.NameServerNames(), want) {
 					t.Errorf("%s has the servers %v, want %v", d.Name, d.NameServerNames(), want)
 				}
 			}
