@@ -3,6 +3,8 @@ package publisher_test
 import (
 	"fmt"
 	"runtime"
+	"runtime/debug"
+	"slices"
 	"testing"
 
 	"cadastre/fsm/fsmpb"
@@ -29,9 +31,13 @@ func TestChainAndBackCost(t *testing.T) {
 		runtime.ReadMemStats(&after)
 		return after.Mallocs - before.Mallocs
 	}
+	factor := uint64(2)
+	if build, _ := debug.ReadBuildInfo(); slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		factor = 3 // sync.Pool then drops iterators at random, so that reading allocates too
+	}
 	first := cost(registry.DenialNSEC3)
 	for _, denial := range []registry.Denial{registry.DenialNSEC, registry.DenialNSEC3} {
-		if took := cost(denial); took > 2*first {
+		if took := cost(denial); took > factor*first {
 			t.Errorf("to %s takes %d allocations, the first signing %d", denial, took, first)
 		}
 	}
