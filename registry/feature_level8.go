@@ -37,3 +37,11 @@ const LevelWithheldRemovals uint32 = 8
 // LevelRestoredKeys has a restore publish all keys that it finds until the parent's is confirmed. Before,
 // it concluded from them how far their rollovers had come.
 const LevelRestoredKeys uint32 = 8
+
+// LevelUndoServerStatuses has an undo take back the server statuses that staff gave a domain or took
+// from it. Before, it only listed them.
+const LevelUndoServerStatuses uint32 = 8
+
+// LevelUndoRenamedHosts has an undo follow a former name server that somebody else has renamed since,
+// or list the domain. Before, it silently delegated to the name that was given up.
+const LevelUndoRenamedHosts uint32 = 8
