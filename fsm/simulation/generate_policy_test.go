@@ -285,7 +285,7 @@ func changeZone(g *dice, tld registry.DomainName, p *registry.TLDPolicy) {
 	p.SOARefreshSeconds, p.SOARetrySeconds, p.SOAExpireSeconds, p.SOAMinimumSeconds = seconds, seconds, seconds, seconds
 	p.ApexTTLSeconds, p.DelegationTTLSeconds, p.FirstSerial = seconds, seconds, pick[uint32](g, 0, 2024020100)
 	p.TTLBounds = some(g, 3, registry.TTLBounds{Type: "NS", Min: 300, Max: 3600, Default: 900})
-	p.MaxRemovedDelegations, p.MaxRemovedPercent = pick[uint32](g, 0, 50), pick[uint32](g, 0, 100)
+	p.MaxRemovedDelegations, p.MaxRemovedPercent = pick[uint32](g, 0, 1), pick[uint32](g, 0, 100)
 }
 
 func changeSigning(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {

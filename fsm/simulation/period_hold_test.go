@@ -7,6 +7,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 func (g *dice) restoreBackup() proto.Message {
@@ -22,7 +23,24 @@ func (g *dice) periodsResume() proto.Message {
 }
 
 // isTimeStopped reports whether no period runs under the TLD.
-func (s *state) isTimeStopped(tld registry.DomainName) bool { return s.holdsPeriods || s.isFrozen(tld) }
+func (s *state) isTimeStopped(tld registry.DomainName) bool {
+	return s.holdsPeriods || s.isOut || s.isFrozen(tld)
+}
+
+// outageEvery is how many steps apart those are before which the registry may be down.
+const outageEvery = 13
+
+// passOutage has the registry down for up to 30 hours of the time until the target.
+func (w *world) passOutage(target time.Time) {
+	isManual := false
+	w.view(func(tx *store.ReadTx) { isManual = tx.ClockMode() == registry.ClockManual })
+	if isManual || target.Sub(w.now) < time.Hour || !w.hasLevel(registry.LevelOutages) || !w.settle() {
+		return
+	}
+	w.send(command(cluster(), &fsmpb.Tick{IsRegular: true}, "tick"))
+	w.is.isOut, w.now = true, w.now.Add(min(target.Sub(w.now), 30*time.Hour))
+	w.settle()
+}
 
 // timeOfCodes returns the time at which a transfer code must have been valid to be accepted now.
 func (s *state) timeOfCodes() time.Time {

@@ -64,7 +64,9 @@ type state struct {
 	rules        registry.ApprovalRules
 	frozen       []registry.DomainName
 	holdsPeriods bool
-	hold         store.PeriodHold
+	// isOut is set if an outage follows.
+	isOut bool
+	hold  store.PeriodHold
 }
 
 func orNil[T any](object *T, found bool) *T {
@@ -113,6 +115,7 @@ func readCase(tx *store.ReadTx, id string) *openCase {
 // readSettings follows the store in what has no versions, as far as the command is about it.
 func (s *state) readSettings(tx *store.ReadTx, verb string) {
 	s.hold, s.holdsPeriods = tx.PeriodHold() // a tick can end that
+	s.isOut = false
 	switch subject, _, _ := strings.Cut(verb, "_"); subject {
 	case "person", "operator", "approval":
 		s.people, s.rules = tx.People(), tx.ApprovalRules()

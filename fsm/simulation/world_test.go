@@ -116,6 +116,9 @@ func (w *world) prepare(s *step) {
 	if s.bound != 0 {
 		w.machine.MaxBound = s.bound
 	}
+	if s.at.After(w.now) && s.number%outageEvery == 0 {
+		w.passOutage(s.at)
+	}
 	if s.at.After(w.now) {
 		w.passDays(s.at)
 	} else if s.settles {
