@@ -244,7 +244,7 @@ func keyMessage(tld *registry.TLD, k *registry.ZoneKey) *clusterpb.ZoneKey {
 	out := &clusterpb.ZoneKey{
 		Id: k.ID, Role: uint32(k.Role), Algorithm: uint32(k.Algorithm), Tag: uint32(k.Tag), State: uint32(k.State), Rolling: k.Rolling, Replaces: k.Replaces,
 		Emergency: k.Emergency, CreatedAtMs: cluster.UnixMilli(k.CreatedAt), StateAtMs: cluster.UnixMilli(k.StateAt), ObservedAtMs: cluster.UnixMilli(k.ObservedAt), DsSeenAtMs: cluster.UnixMilli(k.DSSeenAt),
-		Dnskey: dnssec.Record(tld, k).String(),
+		Dnskey: dnssec.Record(tld, k).String(), AwaitsConfirmation: k.AwaitsConfirmation(),
 	}
 	if k.Role.IsEntryPoint() {
 		out.Ds = dnssec.DelegationSigner(tld, k).String()

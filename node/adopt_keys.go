@@ -102,7 +102,11 @@ func (a *keyAdopter) listMissing(lacks func(*registry.ZoneKey) bool) error {
 	zones, order, err := a.zones()
 	for _, name := range order {
 		for _, k := range zones[name].keys {
-			if k.State != registry.KeyRemoved && lacks(&k) {
+			switch {
+			case k.State == registry.KeyRemoved || !lacks(&k):
+			case k.State == registry.KeyRestored:
+				a.problem("The key %d of %s is not here. That is right if a rollover has ended it since the backup. If the parent points to it, put your copy back before you start the node.", k.Tag, k.TLD)
+			default:
 				a.report.MissingKeys = append(a.report.MissingKeys, fmt.Sprintf("%s %d", k.TLD, k.Tag))
 			}
 		}

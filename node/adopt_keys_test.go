@@ -189,9 +189,11 @@ func (s *signer) countKeys() int {
 	return len(slices.DeleteFunc(s.keys(), func(k registry.ZoneKey) bool { return k.State == registry.KeyRemoved }))
 }
 
-// otherProblems returns those of a report that are not the request for the parent's key.
+// otherProblems returns those of a report that are about neither the parent's key nor a key that a rollover has ended.
 func otherProblems(report *RecoveryReport) []string {
-	return slices.DeleteFunc(slices.Clone(report.KeyProblems), func(p string) bool { return strings.Contains(p, "key ds-seen") })
+	return slices.DeleteFunc(slices.Clone(report.KeyProblems), func(p string) bool {
+		return strings.Contains(p, "key ds-seen") || strings.Contains(p, "if a rollover has ended it")
+	})
 }
 
 func (s *signer) roll(role registry.KeyRole, algorithm uint8) {
@@ -318,6 +320,24 @@ func TestAStandbyKeyIsPublishedByARestore(t *testing.T) {
 	r.requireValid("the active key", s.atParent())
 }
 
+// TestARestoreKeepsAKeyWhoseFileComesLater: the parent still points to it.
+func TestARestoreKeepsAKeyWhoseFileComesLater(t *testing.T) {
+	for _, algorithm := range []uint8{13, 15} {
+		s := newSigner(t, "tld_limits.json", nil)
+		backup, first := slices.Clone(s.log), s.keys()[0]
+		s.roll(registry.KeyCSK, algorithm)
+		file := filepath.Join("example", first.ID+".key")
+		sealed, err := os.ReadFile(filepath.Join(s.dir, file))
+		mustOK(t, err)
+		mustOK(t, os.Remove(filepath.Join(s.dir, file)))
+		r, _ := s.restore(backup, s.dir)
+		r.passDay()
+		mustOK(t, os.WriteFile(filepath.Join(r.dir, file), sealed, 0o600))
+		r.passDay()
+		r.requireValid(fmt.Sprint("beside algorithm ", algorithm), first.Tag)
+	}
+}
+
 // TestKeysThatAreNotAdopted: what cannot be used is reported and changes nothing. A key of an earlier
 // release, which has no note, is used if its role follows from the key that is gone.
 func TestKeysThatAreNotAdopted(t *testing.T) {
@@ -332,7 +352,7 @@ func TestKeysThatAreNotAdopted(t *testing.T) {
 	require := func(problem string, adopted int) {
 		t.Helper()
 		r, report := s.restore(backup, s.dir)
-		if got := strings.Join(report.KeyProblems, "\n"); !strings.Contains(got, problem) || problem == "" && got != "" || len(report.AdoptedKeys) != adopted {
+		if got := strings.Join(otherProblems(report), "\n"); !strings.Contains(got, problem) || problem == "" && got != "" || len(report.AdoptedKeys) != adopted {
 			t.Errorf("%+v, want %q and %d changed keys", report, problem, adopted)
 		}
 		r.requireValid(problem, s.atParent())
@@ -377,8 +397,8 @@ func TestKeysInAnHSMAreAdopted(t *testing.T) {
 			s.passDay()
 		}
 		r, report := s.restore(backup, "")
-		if len(report.KeyProblems)+len(report.MissingKeys) > 0 || len(report.AdoptedKeys) != 2 {
-			t.Errorf("algorithm %d: %+v, want one key removed and one active", algorithm, report)
+		if len(otherProblems(report))+len(report.MissingKeys) > 0 || len(report.AdoptedKeys) != 2 {
+			t.Errorf("algorithm %d: %+v, want one key restored and one active", algorithm, report)
 		}
 		r.requireValid(fmt.Sprint("algorithm ", algorithm), s.atParent())
 	}

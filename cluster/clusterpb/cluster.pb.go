@@ -4807,10 +4807,12 @@ type ZoneKey struct {
 	// The voters that have the private half, as far as they answered.
 	HeldBy []string `protobuf:"bytes,15,rep,name=held_by,json=heldBy,proto3" json:"held_by,omitempty"`
 	// What the key waits for, and until when, 0 if that is not a matter of time alone.
-	WaitsFor      string `protobuf:"bytes,16,opt,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
-	WaitsUntilMs  int64  `protobuf:"varint,17,opt,name=waits_until_ms,json=waitsUntilMs,proto3" json:"waits_until_ms,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	WaitsFor     string `protobuf:"bytes,16,opt,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
+	WaitsUntilMs int64  `protobuf:"varint,17,opt,name=waits_until_ms,json=waitsUntilMs,proto3" json:"waits_until_ms,omitempty"`
+	// The key is restored, and no operator has said yet which key the parent points to.
+	AwaitsConfirmation bool `protobuf:"varint,18,opt,name=awaits_confirmation,json=awaitsConfirmation,proto3" json:"awaits_confirmation,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *ZoneKey) Reset() {
@@ -4960,6 +4962,13 @@ func (x *ZoneKey) GetWaitsUntilMs() int64 {
 		return x.WaitsUntilMs
 	}
 	return 0
+}
+
+func (x *ZoneKey) GetAwaitsConfirmation() bool {
+	if x != nil {
+		return x.AwaitsConfirmation
+	}
+	return false
 }
 
 type KeyGenerateRequest struct {
@@ -22983,7 +22992,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x04roid\x18\x03 \x01(\tR\x04roid\x125\n" +
 	"\x05facts\x18\x04 \x03(\v2\x1f.cadastre.cluster.v1.ObjectFactR\x05facts\x12#\n" +
 	"\rapplied_index\x18\x05 \x01(\x04R\fappliedIndex\x12\x17\n" +
-	"\anode_id\x18\x06 \x01(\tR\x06nodeId\"\xd8\x03\n" +
+	"\anode_id\x18\x06 \x01(\tR\x06nodeId\"\x89\x04\n" +
 	"\aZoneKey\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\rR\x04role\x12\x1c\n" +
@@ -23003,7 +23012,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x06dnskey\x18\x0e \x01(\tR\x06dnskey\x12\x17\n" +
 	"\aheld_by\x18\x0f \x03(\tR\x06heldBy\x12\x1b\n" +
 	"\twaits_for\x18\x10 \x01(\tR\bwaitsFor\x12$\n" +
-	"\x0ewaits_until_ms\x18\x11 \x01(\x03R\fwaitsUntilMs\"p\n" +
+	"\x0ewaits_until_ms\x18\x11 \x01(\x03R\fwaitsUntilMs\x12/\n" +
+	"\x13awaits_confirmation\x18\x12 \x01(\bR\x12awaitsConfirmation\"p\n" +
 	"\x12KeyGenerateRequest\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\rR\x04role\x12\x1c\n" +

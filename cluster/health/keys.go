@@ -1,23 +1,28 @@
 package health
 
 import (
+	"slices"
+
 	"cadastre/cluster/clusterpb"
 	"cadastre/registry"
 )
 
-// KeysForParent returns the keys that the parent is to point to now: a new one once it is ready,
-// else the active ones. Of an active key that waits for something the parent is not to have the
-// record yet.
-func KeysForParent(keys []*clusterpb.ZoneKey) (wanted []*clusterpb.ZoneKey) {
-	for _, state := range []registry.KeyState{registry.KeyReady, registry.KeyActive} {
-		for _, k := range keys {
-			if registry.KeyState(k.GetState()) == state && k.GetDs() != "" && len(k.GetHeldBy()) > 0 { // one that is lost is no use to the parent
-				wanted = append(wanted, k)
-			}
-		}
-		if len(wanted) > 0 {
-			break
-		}
+// KeysForParent returns the keys that the parent is to point to now: a new one once it is ready or
+// confirmed, else the active ones. After a restore it may be any that is published, until an operator has
+// said which. Of an active key that waits for something the parent is not to have the record yet.
+func KeysForParent(keys []*clusterpb.ZoneKey) []*clusterpb.ZoneKey {
+	among := func(fits func(*clusterpb.ZoneKey, registry.KeyState) bool) []*clusterpb.ZoneKey {
+		return slices.DeleteFunc(slices.Clone(keys), func(k *clusterpb.ZoneKey) bool {
+			return !fits(k, registry.KeyState(k.GetState())) || k.GetDs() == "" || len(k.GetHeldBy()) == 0 // one that is lost is no use to the parent
+		})
 	}
-	return wanted
+	successors := among(func(k *clusterpb.ZoneKey, state registry.KeyState) bool {
+		return state == registry.KeyReady || state == registry.KeyPublished && k.GetDsSeenAtMs() != 0
+	})
+	if len(successors) > 0 {
+		return successors
+	}
+	return among(func(k *clusterpb.ZoneKey, state registry.KeyState) bool {
+		return state == registry.KeyActive || k.GetAwaitsConfirmation()
+	})
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // A restored state does not say which key the parent points to by now, or which ones resolvers know. So
-// every key that is here gets published, and stays until an operator has confirmed the parent's.
+// every key gets published, and stays until an operator has confirmed the parent's.
 
 func checkZoneKeysAdopt(k *core.Checker, c *fsmpb.ZoneKeysAdopt) {
 	k.Name("tld", c.GetTld())
@@ -70,11 +70,9 @@ func zoneKeysAdopt(ctx *core.Context, c *fsmpb.ZoneKeysAdopt) (*fsmpb.Result, er
 		switch k := &keys[i]; {
 		case k == entry || k == signer:
 			activate(ctx, k, before)
-		case isHere(k):
-			k.SignsAll = k.SignsAll || k.Algorithm != entry.Algorithm || k.Role.SignsZone() && !isSignerKnown
+		case isHere(k) || hasMovedOn: // or else it is a lost key like any other
+			k.SignsAll = k.SignsAll || k.Algorithm != entry.Algorithm || k.Role.SignsZone() && !isSignerKnown || !isHere(k) // its file may still be brought
 			keepRestored(ctx, k)
-		case hasMovedOn: // or else it is a lost key like any other
-			moveKey(ctx, k, registry.KeyRemoved)
 		}
 	}
 	return core.OK(), nil

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -43,7 +44,7 @@ func TestStoryLostKeyIsReplaced(t *testing.T) {
 	answer := keyList(t, c)
 	c.Eventually(10*time.Second, "the new key alone signs", func() error {
 		answer = keyList(t, c)
-		if strings.Contains(answer.SignedAs, fmt.Sprint("/", lost.Tag)) {
+		if slices.Contains(strings.Fields(answer.SignedAs), fmt.Sprint("13/", lost.Tag)) || !strings.Contains(answer.SignedAs, fmt.Sprint("/", answer.Keys[len(answer.Keys)-1].Tag)) {
 			return errors.New("signed as " + answer.SignedAs)
 		}
 		return nil

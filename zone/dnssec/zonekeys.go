@@ -41,7 +41,7 @@ func Assemble(tld *registry.TLD, keys []registry.ZoneKey, signer func(*registry.
 	for i := range keys {
 		k := &keys[i]
 		record := Record(tld, k)
-		if k.InDNSKEYSet() {
+		if k.InDNSKEYSet() && !isLostOfOtherAlgorithm(keys, k, signer) {
 			out.Published = append(out.Published, record)
 		}
 		hasSigned := k.Role.SignsZone() && k.State == registry.KeyRetiring
@@ -77,7 +77,17 @@ func Assemble(tld *registry.TLD, keys []registry.ZoneKey, signer func(*registry.
 
 // isTrusted says whether resolvers may know the zone's keys by this one: the parent points to it.
 func isTrusted(k *registry.ZoneKey) bool {
-	return k.Role.IsEntryPoint() && (k.State == registry.KeyActive || k.State < registry.KeyActive && !k.DSSeenAt.IsZero() || k.AwaitsConfirmation())
+	return k.Role.IsEntryPoint() && (k.State == registry.KeyActive || k.State < registry.KeyActive && !k.DSSeenAt.IsZero())
+}
+
+// isLostOfOtherAlgorithm reports whether a restored key would put an algorithm into the DNSKEY set with which it cannot sign
+// the zone (RFC 4035 section 2.2).
+func isLostOfOtherAlgorithm(keys []registry.ZoneKey, k *registry.ZoneKey, signer func(*registry.ZoneKey) (crypto.Signer, error)) bool {
+	if k.State != registry.KeyRestored || !policy.IsNewAlgorithm(keys, k.Algorithm) {
+		return false
+	}
+	_, err := signer(k)
+	return err != nil
 }
 
 // signsKeySet says whether the key signs the DNSKEY, CDS and CDNSKEY sets. One that was replaced does for as long as it is

@@ -269,7 +269,8 @@ func checkParentDS(tld *clusterpb.TLD, keys []*clusterpb.ZoneKey, scope cli.DNSS
 			}
 			tags = append(tags, fmt.Sprint(ds.KeyTag))
 			for _, k := range keys {
-				isSigning := registry.KeyState(k.GetState()) == registry.KeyActive || registry.KeyState(k.GetState()) == registry.KeyReady
+				state := registry.KeyState(k.GetState())
+				isSigning := state == registry.KeyActive || len(k.GetHeldBy()) > 0 && (&registry.ZoneKey{State: state}).InDNSKEYSet() // each such key signs the DNSKEY set
 				if isSigning && strings.Contains(strings.ToUpper(strings.ReplaceAll(k.GetDs(), " ", "")), strings.ToUpper(ds.Digest)) {
 					return nil
 				}

@@ -178,9 +178,6 @@ func soleText(a *cli.App, cfg *node.Config, r *node.RecoveryReport) string {
 	for _, zone := range r.SignedZones {
 		text += fmt.Sprintf("The data has %s unsigned, but the parent may point to its keys. It is now signed, with NSEC3 and opt-out: apply your policy again if its [signing] differs.\n", zone)
 	}
-	if len(r.AdoptedKeys) > 0 {
-		text += "After the start, compare `cadastre key ds` with the DS records at the parent.\n"
-	}
 	for _, problem := range r.KeyProblems {
 		text += problem + "\n"
 	}

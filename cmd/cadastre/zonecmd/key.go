@@ -14,6 +14,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/zone/dnssec"
 	"cadastre/zone/keystore"
 )
 
@@ -115,6 +116,9 @@ publish yet.`,
 				if registry.KeyState(k.GetState()) == registry.KeyActive && k.GetWaitsFor() != "" {
 					early = "\n; not yet: the key waits for " + strings.TrimSuffix(k.GetWaitsFor()+", until "+cli.FormatTime(k.GetWaitsUntilMs()), ", until ")
 				}
+			}
+			if slices.ContainsFunc(response.GetKeys(), (*clusterpb.ZoneKey).GetAwaitsConfirmation) {
+				early = "\n; a restore does not know which key the parent points to, so change nothing there yet: " + dnssec.ConfirmationAdvice(registry.DomainName(args[0]))
 			}
 			if len(wanted) == 0 {
 				return fmt.Errorf("the zone %s has no key that a parent could point to; one that was just made or imported counts once it signs, see: cadastre key list %[1]s", args[0])
