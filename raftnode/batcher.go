@@ -128,6 +128,9 @@ func (n *Node) submit(command *fsmpb.Command) (*proposal, error) {
 	if err := n.admission.admit(command, r.CommitIndex()); err != nil {
 		return nil, &refusedError{err}
 	}
+	if err := n.tryAfterSkip(command); err != nil {
+		return nil, err
+	}
 	return n.batcher.submit(command)
 }
 

@@ -11,7 +11,8 @@ import (
 
 // What made an entry halt the nodes is still in the state, or in a registrar's program, after the entry
 // is skipped. So a skip begins a hold of periods that only an operator ends. Until then the registrars
-// of the entry are stopped, and so is each job that the leader finds failing when it tries a tick.
+// of the entry are stopped, and the leader tries each command before it proposes it: a job that fails in
+// a tick is stopped, and any other command that fails is refused.
 
 // HoldAfterSkip begins that hold, or adds to the one that there is.
 func HoldAfterSkip(tx *store.Tx, registrars []registry.RegistrarID) {
@@ -60,9 +61,9 @@ func (r *Context) resumeRegistrar(hold store.PeriodHold, id registry.RegistrarID
 	return nil
 }
 
-// TryTick runs a tick at the leader's time on a trial of the state. It reports whether that panics, and in
+// Try runs a command at the leader's time on a trial of the state. It reports whether that panics, and in
 // which job, if in one.
-func (rules *Rules) TryTick(tx *store.ReadTx, now time.Time) (job string, fails bool) {
+func (rules *Rules) Try(tx *store.ReadTx, command *fsmpb.Command, now time.Time) (job string, fails bool) {
 	trial, effects := tx.Trial(), &Effects{}
 	defer func() {
 		reason := recover()
@@ -71,7 +72,11 @@ func (rules *Rules) TryTick(tx *store.ReadTx, now time.Time) (job string, fails 
 		}
 		job, fails = effects.Job, reason != nil
 	}()
-	tick := &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}
-	rules.Apply(trial, tick, AdvanceClock(trial, now.UnixMilli()), effects)
+	rules.Apply(trial, command, AdvanceClock(trial, now.UnixMilli()), effects)
 	return "", false
+}
+
+// TryTick tries a tick that runs all jobs that are not stopped.
+func (rules *Rules) TryTick(tx *store.ReadTx, now time.Time) (job string, fails bool) {
+	return rules.Try(tx, &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}, now)
 }

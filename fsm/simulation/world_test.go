@@ -227,6 +227,13 @@ func (w *world) send(c *fsmpb.Command) *fsmpb.Result {
 	if number := proposalOf(c); number != 0 {
 		w.view(func(tx *store.ReadTx) { e.proposal = orNil(tx.Proposal(number)) })
 	}
+	if w.index%8 == 0 { // as the leader does after a skipped entry
+		w.view(func(tx *store.ReadTx) {
+			if _, fails := fsm.Rules().Try(tx, c, w.now); fails {
+				w.books.fail(refusals, e.verb, "it fails in a trial")
+			}
+		})
+	}
 	data := must(proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: w.now.UnixMilli(), Commands: []*fsmpb.Command{c}}))
 	w.index++
 	w.log = append(w.log, fsm.Entry{Index: w.index, Term: 1, Data: data})

@@ -99,7 +99,7 @@ func TestStorySkippedEntryEndsAnOutage(t *testing.T) {
 		}
 		return nil
 	})
-	if create(faultyDomain) == nil || !strings.Contains(c.MustCLI("periods", "status"), "Stopped registrars: registrar-a.") {
+	if create("after.example") == nil || !strings.Contains(c.MustCLI("periods", "status"), "Stopped registrars: registrar-a.") {
 		t.Error("the registrar that sent the command is not stopped")
 	}
 	c.MustCLI("periods", "resume", "--reason", "it has promised not to send that again")
