@@ -110,11 +110,15 @@ func TestUndoPassesOnlyTheLockThatItLifts(t *testing.T) {
 	want(s, "the holder in the case", s.holderEmail("n1.example"), "other@first.net")
 }
 
-func TestUndoListsARegistryLock(t *testing.T) {
-	s, _ := newUndoScenario(t, 1)
-	s.apply(s.draft("ben", `{"domain_lock": {}}`, "n0.example"))
+func TestUndoLiftsOnlyTheRegistryLocksOfAPlan(t *testing.T) {
+	s, _ := newUndoScenario(t, 4)
+	s.apply(s.draft("ben", `{"domain_lock": {}}`, "n1.example", "n2.example", "n3.example"))
 	s.tickAll()
-	s.do(`as-ben! domain_server_update {"name": "n0.example", "add_statuses": ["serverHold"]}`)
-	s.runPlan(s.undoFromNow("ben"), "n0 partly server_statuses:uncovered")
+	s.do(`as-ben! domain_lock {"name": "n0.example"}`)
+	s.do(`as-ben! domain_server_update {"name": "n1.example", "add_statuses": ["serverHold"]}`)
+	s.do(`as-ben! domain_unlock {"name": "n3.example", "seconds": 600}`)
+	s.runPlan(s.undoFromNow("ben"), "n0 left registry_lock:uncovered", "n1 changed", "n2 changed", "n3 left server_statuses:uncovered registry_lock:conflict")
+	s.wantStatuses("n1.example", "[]")
+	s.wantStatuses("n2.example", "[]")
 	s.wantStatuses("n0.example", fmt.Sprint(registry.CaseLocks()))
 }

@@ -2,6 +2,7 @@ package core
 
 import (
 	"slices"
+	"time"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -48,8 +49,8 @@ func (c *itemChange) undoDomain() error {
 		return nil
 	}
 	if part := c.undone[0].GetPart(); len(c.undone) == 1 &&
-		(part == partNameServers && sameNameServers(old, &u.next) || part == partRegistrant && old.Registrant == u.next.Registrant) {
-		return nil // the rename of its host, or the item of a variant, has done it
+		(part == partLock || part == partNameServers && sameNameServers(old, &u.next) || part == partRegistrant && old.Registrant == u.next.Registrant) {
+		return nil // lifting the lock, the rename of its host, or the item of a variant has done it
 	}
 	var variants []*registry.Domain
 	if changesRegistrantOnly(u.old, &u.next) {
@@ -69,6 +70,8 @@ func (c *itemChange) undoDomain() error {
 
 func (u *domainUndo) prepare(part string, former *registry.Domain, v PartVersions) error {
 	switch part {
+	case partLock:
+		return u.liftPlannedLock(v)
 	case partTransfer:
 		u.continueWith(u.FailDomainTransfer(u.old, registry.TransferServerCancelled, u.now))
 	case partRequest:
@@ -118,6 +121,27 @@ func (u *domainUndo) prepareServerStatus(status registry.Status, v PartVersions)
 	isLifted := u.old.OwnStatuses().Has(status)
 	u.staffEffects |= When(isLifted, EffectUnlock) | When(!isLifted && status == registry.StatusServerHold, effectHold)
 	return nil
+}
+
+// liftPlannedLock ends a registry lock that a plan has set, unless somebody has asked to lift it since. Any
+// other lock was wanted for this one name, and only its own procedure ends it.
+func (u *domainUndo) liftPlannedLock(v PartVersions) error {
+	isUntouched := func(a, _ *registry.Domain) bool {
+		return a.HasRegistryLock && a.UnlockedUntil.IsZero() && a.UnlockAsk == nil
+	}
+	switch {
+	case !u.old.HasRegistryLock || v.Last.Plan == 0:
+		return staysError(registry.LeftUncovered)
+	case !u.isSameSince(v.Last, isUntouched):
+		return staysError(registry.LeftConflict)
+	}
+	u.staffEffects |= EffectUnlock
+	u.obeysLocks = false
+	err := u.setLock(u.old, false, time.Time{})
+	u.obeysLocks = true
+	unlocked, _ := u.tx.Domain(u.old.Name)
+	u.continueWith(unlocked)
+	return err
 }
 
 // isSameSince reports whether a value of the domain has been as it is now in all versions from one on.

@@ -18,6 +18,7 @@ const (
 	partCode        = "transfer_code"
 	partDS          = "ds"
 	partName        = "name"
+	partLock        = "registry_lock"
 	// partServerStatuses stands for those that an undo only lists.
 	partServerStatuses = "server_statuses"
 )
@@ -89,8 +90,8 @@ func statusParts[T any](kind registry.ObjectKind, of func(*T) *registry.Statuses
 	}})
 }
 
-// domainStatusParts has a part for each server status that a domain can have of its own. What cases, a
-// registry lock and a verification lay over those is only listed.
+// domainStatusParts has a part for each server status that a domain can have of its own. What cases and
+// a verification lay over those is only listed.
 func domainStatusParts(level uint32) []objectPart[registry.Domain] {
 	statuses := func(d *registry.Domain) *registry.Statuses { return &d.Statuses }
 	if level < registry.LevelUndoServerStatuses {
@@ -110,7 +111,7 @@ func domainStatusParts(level uint32) []objectPart[registry.Domain] {
 		})
 	}
 	return append(parts, objectPart[registry.Domain]{name: partServerStatuses, stays: registry.LeftUncovered, same: func(a, b *registry.Domain) bool {
-		return a.HasRegistryLock == b.HasRegistryLock && slices.Equal(a.CaseStatuses, b.CaseStatuses)
+		return a.HasRegistryLock != b.HasRegistryLock || slices.Equal(a.CaseStatuses, b.CaseStatuses) // the lock is a part of its own
 	}})
 }
 
@@ -120,7 +121,11 @@ func sameOwnStatus(a, b *registry.Domain, status registry.Status) bool {
 
 // domainParts are in the order in which they go back: what is pending ends before a status forbids it.
 func domainParts(level uint32) []objectPart[registry.Domain] {
-	return append([]objectPart[registry.Domain]{
+	var lock []objectPart[registry.Domain]
+	if level >= registry.LevelUndoServerStatuses {
+		lock = append(lock, objectPart[registry.Domain]{name: partLock, same: func(a, b *registry.Domain) bool { return a.HasRegistryLock == b.HasRegistryLock }})
+	}
+	return slices.Concat(lock, []objectPart[registry.Domain]{
 		{name: partTransfer, onlyEnds: true, same: func(a, b *registry.Domain) bool { return samePendingTransfer(a.Transfer, b.Transfer) }},
 		{name: partRequest, onlyEnds: true, same: func(a, b *registry.Domain) bool {
 			return a.Pending.IsUpdate() == b.Pending.IsUpdate() && (!a.Pending.IsUpdate() || a.Pending.Proposal == b.Pending.Proposal)
@@ -145,7 +150,7 @@ func domainParts(level uint32) []objectPart[registry.Domain] {
 		{name: "price_class", stays: registry.LeftMoney, same: func(a, b *registry.Domain) bool { return a.PriceClass == b.PriceClass }},
 		{name: "redirect", stays: registry.LeftUncovered, same: func(a, b *registry.Domain) bool { return sameRedirect(a.Redirect, b.Redirect) }},
 		{name: "organisations", stays: registry.LeftUncovered, same: func(a, b *registry.Domain) bool { return slices.Equal(a.Orgs, b.Orgs) }},
-	}, domainStatusParts(level)...)
+	}, domainStatusParts(level))
 }
 
 func hostParts() []objectPart[registry.Host] {
