@@ -32,6 +32,8 @@ type Tried struct {
 	Refusals map[string]string
 	// Before and After are set for a name of a list that would change. After is nil if it would be removed.
 	Before, After *registry.Domain
+	// State is the state with the change, until the next item is tried. It is set with Before.
+	State *store.ReadTx
 }
 
 // PlanRequest asks what an operator's action would do to the names. An undo finds its objects itself.
@@ -127,6 +129,7 @@ func (d *Draft) note(c *itemChange) *Tried {
 	if name := registry.DomainName(c.item.GetName()); d.Action.GetUndo() == nil {
 		tried.Before, _ = c.past.Domain(name)
 		tried.After, _ = c.tx.Domain(name)
+		tried.State = &c.tx.ReadTx
 	} else if c.item.GetKind() == uint32(registry.KindDomain) && isDelegatedIn(c.past, name) && !isDelegatedIn(&c.tx.ReadTx, name) {
 		d.LeavingDNS = append(d.LeavingDNS, string(name))
 	}
