@@ -214,6 +214,9 @@ func (y *yearStory) command(args []string, outcome string) {
 	case "approved":
 		y.propose(args...)
 		y.approve()
+	case "queued":
+		r := y.requireExit(cli.ExitPending, args, y.try(args...))
+		y.values[rest] = strings.TrimPrefix(regexp.MustCompile(`number \d+`).FindString(r.Stdout), "number ")
 	case "fails":
 		r := y.requireExit(cli.ExitError, args, y.try(args...))
 		requireLines(y.t, fmt.Sprint(args), r.Stdout+r.Stderr, rest)

@@ -165,7 +165,11 @@ func withRequestBooking(a *cli.App, flags *cli.ConnFlags, isRepayment bool, cmd 
 			if number := result.GetWaitingPayment(); number != 0 {
 				text = fmt.Sprintf("The payment of %s is not booked yet, and waits as number %d; see: cadastre billing payments", paid, number)
 			}
-			return a.PrintResult(map[string]any{"reference": r.Reference, "row": result.GetLedgerRow(), "waiting_payment": result.GetWaitingPayment()}, text)
+			err = a.PrintResult(map[string]any{"reference": r.Reference, "row": result.GetLedgerRow(), "waiting_payment": result.GetWaitingPayment()}, text)
+			if err == nil && result.GetWaitingPayment() != 0 {
+				return &cli.ExitStatusError{Status: cli.ExitPending}
+			}
+			return err
 		})
 	}
 	return cmd
