@@ -93,7 +93,7 @@ func parkedRecords(objects Objects, tld *registry.TLD, owner registry.DomainName
 	if owner != name && owner != registry.ParkedWWW(name) {
 		return nil
 	}
-	if domain, found := objects.Domain(name); !found || !policy.IsParked(tld, domain) {
+	if domain, found := objects.Domain(name); !found || !policy.IsParked(tld, domain) || len(withheld(objects, tld, name, dns.TypeNS)) > 0 {
 		return nil
 	}
 	ttlSeconds := policy.ParkingTTLSeconds(tld)

@@ -279,7 +279,11 @@ func (r *Context) layCases(d *registry.Domain, change registry.Change, isSecret 
 	if d.Verification.Holds() {
 		statuses = statuses.With(registry.StatusServerHold)
 	}
-	for _, file := range r.tx.CasesOf(d.Name) {
+	files := r.tx.CasesOf(d.Name)
+	if slices.ContainsFunc(files, func(file *store.CaseFile) bool { return file.Holds }) {
+		defer r.leaveUncounted(d.Name)
+	}
+	for _, file := range files {
 		if file.Locks {
 			for _, status := range registry.CaseLocks() {
 				statuses = statuses.With(status)

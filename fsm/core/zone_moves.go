@@ -77,12 +77,16 @@ func (r *Context) isOutsideTLDs(host registry.DomainName) bool {
 	return !isInside
 }
 
-// isSingleHold reports whether staff, a case or a missed verification hold the name, and no plan or import.
+// isSingleHold reports whether staff hold the name, and no plan or import.
 func (r *Context) isSingleHold(old, next *registry.Domain) bool {
-	gains := func(before, after registry.Statuses) bool {
-		return after.Has(registry.StatusServerHold) && !before.Has(registry.StatusServerHold)
+	return next.OwnStatuses().Has(registry.StatusServerHold) && !old.OwnStatuses().Has(registry.StatusServerHold) && r.party != ByImport && r.tx.Cause().Plan == 0
+}
+
+// leaveUncounted takes a name that a case holds out of the count, and ends its wait.
+func (r *Context) leaveUncounted(name registry.DomainName) {
+	if move, found := r.tx.ZoneMove(name); found {
+		r.forgetZoneMove(move)
 	}
-	return (gains(old.Statuses, next.Statuses) || gains(old.CaseStatuses, next.CaseStatuses)) && r.party != ByImport && r.tx.Cause().Plan == 0
 }
 
 func (r *Context) endOfMove() time.Time {
@@ -95,6 +99,9 @@ func (r *Context) forgetZoneMove(move store.ZoneMove) {
 	}
 	for _, owner := range append(move.Servers, move.Name) {
 		r.markHostDirty(owner)
+	}
+	if tld, found := r.tx.TLDOf(move.Name); found && tld.Policy.Parking.IsOn() {
+		r.MarkDirty(tld.Name, registry.ParkedWWW(move.Name))
 	}
 }
 

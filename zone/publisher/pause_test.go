@@ -2,6 +2,8 @@ package publisher_test
 
 import (
 	"fmt"
+	"math"
+	"net/netip"
 	"strings"
 	"testing"
 	"time"
@@ -131,6 +133,39 @@ func TestAPauseWithholdsOnlyRemovals(t *testing.T) {
 		if n.want(false, "1 2 3 4 5 6 7 8 9 10"); n.text("ns.d5.example") != "" {
 			t.Error("the glue has stayed")
 		}
+	}
+}
+
+// TestHoldsOfAVerificationCount: one request holds all names of a contact.
+func TestHoldsOfAVerificationCount(t *testing.T) {
+	signing := registry.SigningPolicy{Denial: registry.DenialNSEC3}
+	n := newPausingNode(t, signing)
+	n.policy.VerifyHoldAfterDays = math.MaxUint32 // at once
+	n.sign(t, signing)
+	n.send(`"contact_create": {"id": "many", "roid": "C9", "email": "many@mail.test", "postal": [{"type": "int", "name": "Many Names", "city": "Ede", "country_code": "NL"}]}`)
+	for i := range 6 {
+		n.send(`"domain_update": {"name": "d%d.example", "registrant": "many"}`, i)
+	}
+	n.order(`"contact_verification_request": {"id": "many", "fields": ["name"]}`)
+	n.want(true, "0 1 2")
+	n.order(`"case_open": {"id": "C1", "type": "court", "names": ["d4.example"]}`)
+	n.order(`"case_act": {"id": "C1", "hold": true}`)
+	n.want(true, "0 1 2 4")
+}
+
+func TestAParkedNameThatIsWithheldHasNoAddresses(t *testing.T) {
+	signing := registry.SigningPolicy{Denial: registry.DenialNSEC3}
+	n := newPausingNode(t, signing)
+	n.policy.Parking.Addresses = []netip.Addr{netip.MustParseAddr("192.0.2.80")}
+	n.sign(t, signing)
+	n.hold("add", 0, 3)
+	n.send(`"domain_update": {"name": "d3.example", "remove_all_ds": true, "remove_name_servers": ["ns.d3.net"]}`)
+	if n.want(true, "0 1 2"); n.text("www.d3.example") != "" {
+		t.Errorf("below the delegation is %s", n.text("www.d3.example"))
+	}
+	n.order(`"zone_release": {"tld": "example"}`)
+	if n.want(false, "0 1 2 3"); !strings.Contains(n.text("www.d3.example"), "192.0.2.80") {
+		t.Error("the name is not parked after the pause")
 	}
 }
 
