@@ -68,7 +68,7 @@ type TLDPolicy struct {
 
 	ApexTTLSeconds       uint32 `toml:"apex_ttl_seconds" required:"yes" range:"at least 1" label:"TTL of the TLD's own records" doc:"The TLD's own records, such as its SOA and NS records, have this TTL."`
 	DelegationTTLSeconds uint32 `toml:"delegation_ttl_seconds" required:"yes" range:"at least 1" label:"TTL of delegations" doc:"The NS, DS and glue records of domains have this TTL, unless ttl_bounds or the registrar sets another."`
-	FirstSerial          uint32 `toml:"first_serial" off:"None" label:"Serial to continue from" doc:"When you migrate a zone, set this to its last serial on the old system. If a secondary is ahead, set it to that one's. New serials are then greater (RFC 1982). With 0, there is no such lower limit."`
+	FirstSerial          uint32 `toml:"first_serial" off:"None" label:"Serial to continue from" doc:"When you migrate a zone, set this to its last serial on the old system. New serials are then greater (RFC 1982). With 0, there is no such lower limit."`
 
 	ExpiryGraceDays   uint32     `toml:"expiry_grace_days" range:"0 to 180" label:"Grace period after expiry" doc:"Without auto_renew, an expired domain can still be renewed for this many days before it is deleted. It must be 0 if auto_renew is true.\nThe exception is a TLD that bills direct customers: with auto_renew, it then holds only for their names."`
 	PurgeTimeSeconds  uint32     `toml:"purge_time_seconds" off:"Any time of day" range:"0 to 86400" label:"Time at which names become available" doc:"Deleted names become available this many seconds after midnight UTC: 50400 is 14:00, and 86400 is midnight. With 0, each name becomes available as soon as its periods end."`
