@@ -36,17 +36,23 @@ type Cluster struct {
 	// run is the latest run of `cadastre dev`, running whether it has not been ended.
 	run     *devcluster.Cluster
 	running bool
+
+	leavesZonesBroken bool
 }
 
 // Start starts a new cluster with additional arguments of `cadastre dev` and returns when
-// it is ready. The cluster is stopped when the test ends.
+// it is ready. When the test ends, its signed zones are verified and it is stopped.
 func Start(t testing.TB, binary string, args ...string) *Cluster {
 	t.Helper()
 	c := &Cluster{t: t}
 	t.TempDir() // first, so that it is removed after the cluster has stopped
 	t.Cleanup(func() {
-		if c.running {
-			c.Stop()
+		if !c.running {
+			return
+		}
+		defer c.Stop()
+		if info, err := c.run.Info(); err == nil { // or else `cadastre dev` has ended by itself
+			c.VerifyZones(binary, info)
 		}
 	})
 	for attempt := 1; ; attempt++ {

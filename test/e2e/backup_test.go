@@ -54,6 +54,11 @@ func newOffline(t *testing.T, c *devtest.Cluster, info *devcluster.Info) *offlin
 			o.stop(id)
 		}
 	})
+	t.Cleanup(func() {
+		if len(o.servers) > 0 {
+			c.VerifyZones(program(t), o.info)
+		}
+	})
 	return o
 }
 
