@@ -69,6 +69,7 @@ type Status struct {
 	Serial    uint32 `json:"serial"`
 	SignedAs  string `json:"signed_as"`
 	HeldSince string `json:"held_since"`
+	Waiting   uint64 `json:"waiting"`
 }
 
 // HasWholeChain is false for an unsigned zone, and while a chain of denial is built or taken down.
