@@ -75,7 +75,7 @@ func TestStoryTLDBelowAnotherValidates(t *testing.T) {
 	requireTool(t, "unbound", "unbound")
 	now := time.Date(2026, 2, 1, 0, 0, 0, 0, time.UTC)
 	c := devtest.Start(t, program(t), "--clock", now.Format(time.RFC3339))
-	for tld, denial := range map[string]string{"xx": "nsec3", "com.xx": "nsec"} {
+	for tld, denial := range map[string]string{"xx": "nsec", "com.xx": "nsec3"} {
 		policy := strings.NewReplacer("{tld}", tld, "{denial}", denial).Replace(nestedPolicy)
 		c.MustCLI("tld", "apply", "-f", clitest.TempFile(t, tld+".toml", policy), "--yes")
 		c.MustCLI("registrar", "set", "registrar-a", "--add-tld", tld)
