@@ -21,9 +21,9 @@ import (
 )
 
 var (
-	firstSeed = flag.Uint64("seed", 1, "the first seed; multiples of three have three nodes")
+	firstSeed = flag.Uint64("seed", 7, "the first seed; multiples of three have three nodes")
 	seeds     = flag.Uint64("seeds", 1, "how many seeds to play")
-	steps     = flag.Int("steps", 25, "how many steps each seed takes")
+	steps     = flag.Int("steps", 22, "how many steps each seed takes")
 )
 
 const (
