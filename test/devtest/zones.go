@@ -39,7 +39,7 @@ func (c *Cluster) VerifyZones(binary string, info *devcluster.Info) {
 }
 
 func listens(address string) bool {
-	conn, err := net.DialTimeout("tcp", address, time.Second)
+	conn, err := (&net.Dialer{Timeout: time.Second}).DialContext(context.Background(), "tcp", address)
 	return err == nil && conn.Close() == nil
 }
 
