@@ -133,7 +133,7 @@ func (s *story) look() {
 func (z *zone) hasSeen(parent []dns.RR) error {
 	tags := keyTags(slices.DeleteFunc(slices.Clone(parent), func(rr dns.RR) bool { return rr.Header().Name != z.name+"." }))
 	for _, k := range z.listed {
-		if slices.Contains(tags, k.Tag) && k.DSSeenAt.IsZero() && !z.isUnconfirmed {
+		if slices.Contains(tags, k.Tag) && k.DSSeenAt.IsZero() && k.State != "restored" && !z.isUnconfirmed {
 			return fmt.Errorf("%s has not seen the DS record of key %d", z.name, k.Tag)
 		}
 	}

@@ -161,6 +161,13 @@ func (s *story) checkRestoredKeys(z *zone, found, wereActive []key) {
 func (s *story) confirmParents() {
 	for _, z := range s.zones {
 		keys := slices.DeleteFunc(s.keys(z), func(k key) bool { return !slices.Contains(keyTags(z.ds), k.Tag) })
+		keys = slices.DeleteFunc(keys, func(k key) bool {
+			isGone := k.State == "restored" && len(s.keyFiles(s.nodes[0].Data, z, k)) == 0
+			if isGone && s.CLI("key", "ds-seen", z.name, fmt.Sprint(k.Tag)).Code == 0 {
+				s.t.Fatalf("key %d was confirmed, which cannot sign", k.Tag)
+			}
+			return isGone
+		})
 		if len(keys) == 0 {
 			s.t.Fatalf("the parent points to no key of %s", z.name)
 		}

@@ -309,6 +309,11 @@ func (p *planner) takeOver(k *registry.ZoneKey, newAlgorithm bool) {
 	default:
 		p.move(old, registry.KeyRetiring)
 	}
+	for i := range p.Keys { // an algorithm leaves the DNSKEY set with all its keys
+		if o := &p.Keys[i]; newAlgorithm && old != nil && old.Role.SignsZone() && o.State == registry.KeyRestored && !o.AwaitsConfirmation() && o.Algorithm == old.Algorithm {
+			p.move(o, registry.KeyWithdrawn)
+		}
+	}
 }
 
 // replacesLost says whether the key replaces one in an emergency whose private half is gone: what the zone would have to

@@ -284,6 +284,9 @@ parent again.`,
 				if err != nil {
 					return err
 				}
+				if registry.KeyState(k.GetState()) == registry.KeyRestored && len(k.GetHeldBy()) == 0 {
+					return fmt.Errorf("no voter has the private half of key %d: put its file back, or confirm another key once the parent points to it; see: cadastre key ds %s", k.GetTag(), args[0])
+				}
 				_, err = client.Commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeyDsSeen{ZoneKeyDsSeen: &fsmpb.ZoneKeyDSSeen{Tld: args[0], Id: k.GetId()}}})
 				if err != nil {
 					return err
