@@ -121,7 +121,7 @@ func wasServedBy(v *caches.Version, at time.Time) bool { return !v.From.After(at
 
 // requireReplaced requires that keys stop being active while the clock stands still.
 func (s *story) requireReplaced(z *zone, old []key) (active []key) {
-	await.True(s.t, patience, "the emergency rollover does not wait", func() bool {
+	await.True(s.t, timeout, "the emergency rollover does not wait", func() bool {
 		active = s.keys(z, "active")
 		return len(active) == len(z.roles()) && !slices.ContainsFunc(active, func(k key) bool { return k.isAmong(old) })
 	})
@@ -224,9 +224,11 @@ func (s *story) loseActiveKeys() {
 
 // replaceLost returns the tag to which the parent is to point.
 func (s *story) replaceLost(z *zone, lost []key) string {
-	if at := s.now; z.isStuck { // the old DNSKEY set does not have the key that signs from now on
-		z.excuses = append(z.excuses, func(f caches.Fault) bool { return !f.IsEntry && wasServedBy(f.KeySet, at) && !f.Set.From.Before(at) })
-	}
+	at, signsZone := s.now, z.isStuck
+	z.excuses = append(z.excuses, func(f caches.Fault) bool { // the old DNSKEY set does not have the key that signs from now on
+		isForParent := len(f.Set.RRs) > 0 && slices.Contains([]uint16{dns.TypeCDS, dns.TypeCDNSKEY}, f.Set.RRs[0].Header().Rrtype)
+		return (signsZone || isForParent) && !f.IsEntry && wasServedBy(f.KeySet, at) && !f.Set.From.Before(at)
+	})
 	s.must("key", "roll", z.name, "--emergency", "--reason", "lost")
 	z.isStuck = false
 	active := s.requireReplaced(z, lost)

@@ -99,7 +99,7 @@ func (s *story) look() {
 		s.counts["withheld names"] += len(z.pause.withheld)
 	}
 	wanted, served := s.wanted(), map[*zone][]dns.RR{}
-	await.NoError(s.t, patience, stamp(s.now)+": the zones are as EPP says", func() (err error) {
+	await.NoError(s.t, timeout, stamp(s.now)+": the zones are as EPP says", func() (err error) {
 		for _, z := range s.zones {
 			z.listed = s.keys(z)
 		}

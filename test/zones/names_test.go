@@ -33,7 +33,7 @@ func (s *story) login() {
 	registrar := info.Registrars[0]
 	tls, err := eppclient.LoadTLS(info.CA, registrar.Cert, registrar.Key)
 	s.require(err)
-	session, err := eppclient.Dial(s.t.Context(), eppclient.Config{Address: s.nodes[0].EPP, TLS: tls, Timeout: patience})
+	session, err := eppclient.Dial(s.t.Context(), eppclient.Config{Address: s.nodes[0].EPP, TLS: tls, Timeout: timeout})
 	s.require(err)
 	s.t.Cleanup(func() { _ = session.Close() })
 	s.require(session.Login(s.t.Context(), registrar.ID, registrar.Password))

@@ -123,7 +123,7 @@ func (s *story) replaceData(file string) {
 		s.require(s.Running().StartNode(s.t.Context(), n.ID))
 	}
 	if len(s.nodes) > 1 {
-		s.Eventually(patience, "the others vote", func() error {
+		s.Eventually(timeout, "the others vote", func() error {
 			if status := s.CLI("status").Stdout; !strings.Contains(status, "survives the loss of 1") {
 				return errors.New(status)
 			}

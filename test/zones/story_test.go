@@ -30,8 +30,8 @@ const (
 	day = 24 * time.Hour
 	// propagation and rootTTL are the manual's defaults for propagation_seconds and ds_ttl_seconds.
 	propagation, rootTTL = time.Hour, day
-	// patience bounds each wait for the registry, on a busy machine.
-	patience = time.Minute
+	// timeout bounds each wait for the registry, on a busy machine.
+	timeout = time.Minute
 )
 
 type story struct {
