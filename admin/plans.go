@@ -37,7 +37,10 @@ func (s *Service) PlanPreview(ctx context.Context, req *clusterpb.PlanPreviewReq
 		}
 		earlier, firstMs, err := core.EarlierChanges(tx, draft.Action.GetUndo(), ctx.Err)
 		out.Action, out.Groups = draft.Action, draft.Groups
-		out.Warning = cmp.Or(plans.WarningText(draft.LeavingDNS, earlier, firstMs), plans.FormerDSWarning(keepDS), plans.RemainingHostsWarning(remaining))
+		out.Warning = cmp.Or(plans.WarningText(draft.LeavingDNS, earlier, firstMs), plans.FormerDSWarning(keepDS))
+		if out.Warning == "" && len(remaining) > 0 {
+			out.Warning = namestate.RemainingHostsText(plans.HostsInWarning(remaining)) + "."
+		}
 		return err
 	})
 }

@@ -1,11 +1,9 @@
 package plans
 
-import "cadastre/query/namestate"
-
-// RemainingHostsWarning warns of the hosts that the holds of a plan leave in the zone, if there are any.
-func RemainingHostsWarning(hosts []string) string {
-	if len(hosts) == 0 {
-		return ""
+// HostsInWarning returns the first hosts of a list, as many as a warning names, and says if there are more.
+func HostsInWarning(hosts []string) []string {
+	if len(hosts) <= maxNamesInWarning {
+		return hosts
 	}
-	return namestate.RemainingHostsText(hosts[:min(len(hosts), maxNamesInWarning)]) + either(len(hosts) > maxNamesInWarning, " and others.", ".")
+	return append(hosts[:maxNamesInWarning:maxNamesInWarning], "and others")
 }
