@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"slices"
 	"strings"
@@ -184,5 +186,30 @@ func TestDeactivatedAccountIsReplaced(t *testing.T) {
 	noError(t, err)
 	if m.renew(t.Context(), h); m.Certificate(name) == old.certificate || slices.Equal(h.record.Load().AccountKey, old.AccountKey) {
 		t.Errorf("not renewed with a new account: %+v", m.States())
+	}
+}
+
+// TestAnIssuedCertificateIsFetchedLater: the node stopped, or gave up waiting, after the CA had taken the order.
+func TestAnIssuedCertificateIsFetchedLater(t *testing.T) {
+	ca, nodes, _ := threeNodes(t)
+	m, h := nodes[0], nodes[0].hosts[0]
+	lost := *h.record.Load()
+	noError(t, m.order(t.Context(), h, &lost))
+	orders, restarted := ca.Orders.Load(), New(m.cfg)
+	if restarted.renew(t.Context(), restarted.hosts[0]); !restarted.Certificate(name).Leaf.Equal(lost.certificate.Leaf) || ca.Orders.Load() != orders {
+		t.Errorf("%d more orders; %+v", ca.Orders.Load()-orders, restarted.States())
+	}
+}
+
+func TestRetryAfterIsObeyed(t *testing.T) {
+	ca := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Retry-After", "86400")
+		w.WriteHeader(http.StatusTooManyRequests)
+	}))
+	defer ca.Close()
+	m := New(Config{NodeID: "n1", Dir: t.TempDir(), Hosts: []string{name}, Directory: ca.URL, Log: slog.New(slog.DiscardHandler)})
+	m.renew(t.Context(), m.hosts[0])
+	if r := m.hosts[0].record.Load(); r.isDue("n2", r.TriedAt.Add(day-time.Minute), time.Time{}) || !r.isDue("n2", r.TriedAt.Add(day), time.Time{}) {
+		t.Errorf("told at %s to wait a day, it waits until %s", r.TriedAt, r.RetryAt)
 	}
 }

@@ -1,6 +1,7 @@
 package acme
 
 import (
+	"cmp"
 	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
@@ -9,6 +10,7 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 	"time"
 
@@ -32,7 +34,7 @@ func (m *Manager) renew(ctx context.Context, h *host) {
 	}
 	switch {
 	case err == nil:
-		r.Attempts, r.Problem = 0, ""
+		r.Attempts, r.Problem, r.Order, r.OrderKey = 0, "", "", nil
 	case ctx.Err() != nil: // the node stops
 		return
 	default:
@@ -72,7 +74,10 @@ func newKey() (key *ecdsa.PrivateKey, der []byte, err error) {
 func (m *Manager) order(ctx context.Context, h *host, r *record) error {
 	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
 	defer cancel()
-	ca := m.newClient()
+	ca, web := m.newClient(), *m.web
+	seen := &exchange{next: cmp.Or(web.Transport, http.DefaultTransport)}
+	web.Transport, ca.HTTPClient = seen, &web
+	defer func() { r.RetryAt = seen.retryAt }()
 	directory, err := ca.GetDirectory(ctx)
 	if err != nil {
 		return fmt.Errorf("read the CA's directory: %w", err)
@@ -84,9 +89,18 @@ func (m *Manager) order(ctx context.Context, h *host, r *record) error {
 	if err != nil {
 		return fmt.Errorf("open the account at the CA: %w", err)
 	}
+	if isIssued, err := resumeOrder(ctx, ca, account, h.name, r); isIssued || err != nil {
+		return err
+	}
 	key, der, err := newKey()
 	if err != nil {
 		return err
+	}
+	seen.newOrder, seen.onOrder = directory.NewOrder, func(location string) error {
+		r.Revision, r.Order, r.OrderKey = r.Revision+1, location, der
+		begun := *r
+		h.record.Store(&begun)
+		return m.save(h)
 	}
 	request, err := acmez.NewCSR(key, []string{h.name})
 	if err != nil {
@@ -108,10 +122,39 @@ func (m *Manager) order(ctx context.Context, h *host, r *record) error {
 	if err != nil {
 		return err
 	}
+	return r.takeCertificate(h.name, der, chains)
+}
+
+func (r *record) takeCertificate(host string, key []byte, chains []acme.Certificate) error {
 	if len(chains) == 0 {
 		return errors.New("the CA sent no certificate")
 	}
-	return r.setCertificate(h.name, string(pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: der}))+string(chains[0].ChainPEM))
+	return r.setCertificate(host, string(pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: key}))+string(chains[0].ChainPEM))
+}
+
+// resumeOrder fetches the certificate of an earlier attempt, and fails while the CA may still issue it (RFC 8555 section 7.4).
+func resumeOrder(ctx context.Context, ca *acme.Client, account acme.Account, host string, r *record) (isIssued bool, err error) {
+	if r.Order == "" {
+		return false, nil
+	}
+	order, err := ca.GetOrder(ctx, account, acme.Order{Location: r.Order})
+	if problem, isProblem := errors.AsType[acme.Problem](err); isProblem && problem.Status < http.StatusInternalServerError && problem.Type != acme.ProblemTypeRateLimited {
+		return false, nil // the CA has forgotten it, or it is of a former account
+	}
+	switch {
+	case err != nil:
+		return false, fmt.Errorf("ask for the earlier order: %w", err)
+	case order.Status == acme.StatusProcessing:
+		return false, errors.New("the CA is still working on the order")
+	case order.Status != acme.StatusValid:
+		return false, nil
+	}
+	chains, err := ca.GetCertificateChain(ctx, account, order.Certificate)
+	if err != nil {
+		return false, fmt.Errorf("fetch the certificate of the earlier order: %w", err)
+	}
+	r.Order = "" // a certificate that is of no use is not fetched again
+	return true, r.takeCertificate(host, r.OrderKey, chains)
 }
 
 // isOrderRefused reports whether the CA refused to begin an order, other than for a rate limit.
@@ -136,15 +179,11 @@ func (m *Manager) replaceAccount(ctx context.Context, ca *acme.Client, r *record
 	return account, err
 }
 
-// account finds the account of a key, or creates it.
+// account creates the account of a key. The CA answers with the one that it has, if it has one (RFC 8555 section 7.3.1).
 func (m *Manager) account(ctx context.Context, ca *acme.Client, der []byte) (acme.Account, error) {
 	key, err := x509.ParseECPrivateKey(der)
 	if err != nil {
 		return acme.Account{}, err
-	}
-	found, err := ca.GetAccount(ctx, acme.Account{PrivateKey: key})
-	if problem, _ := errors.AsType[acme.Problem](err); problem.Type != acme.ProblemTypeAccountDoesNotExist {
-		return found, err
 	}
 	account := acme.Account{PrivateKey: key, TermsOfServiceAgreed: true}
 	if m.cfg.Email != "" {

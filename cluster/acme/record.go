@@ -35,6 +35,11 @@ type record struct {
 	TriedAt  time.Time `json:"tried_at"`
 	TriedBy  string    `json:"tried_by"`
 	Problem  string    `json:"problem"`
+	// RetryAt is the time before which the CA wants no further attempt, or zero.
+	RetryAt time.Time `json:"retry_at,omitzero"`
+	// Order is the URL of an order whose outcome is not known, and OrderKey (SEC 1) the key of its certificate.
+	Order    string `json:"order,omitempty"`
+	OrderKey []byte `json:"order_key,omitempty"`
 
 	certificate *tls.Certificate
 }
@@ -92,7 +97,7 @@ func (r *record) isDue(node string, now, advised time.Time) bool {
 		if r.TriedBy == node { // the others go first, since the trouble may be this node's
 			wait += wait / 2
 		}
-		return waited >= wait
+		return waited >= wait && waited >= r.RetryAt.Sub(r.TriedAt)
 	}
 	if r.certificate == nil {
 		return true
