@@ -74,10 +74,7 @@ func isOpenWithoutNotice(tx *store.ReadTx, tld *registry.TLD, name registry.Doma
 }
 
 func (v *visit) term(years uint32, amount money.Amount, currency string) string {
-	if years == 1 {
-		return v.text("apply.one_year", "price", v.price(amount, currency))
-	}
-	return v.text("apply.many_years", "years", strconv.Itoa(int(years)), "price", v.price(amount, currency))
+	return v.locale().Years("apply", int(years), "price", v.price(amount, currency))
 }
 
 func showSearch(v *visit) (*page, error) {

@@ -183,3 +183,6 @@ func (v *visit) languages() (links []link) {
 	}
 	return links
 }
+
+// Isolate keeps the order of a title that may be a name.
+func (f *frame) Isolate(title string) string { return f.visit.locale().Isolate(title) }

@@ -89,7 +89,7 @@ func ItemText(l texts.Locale, item *registry.PaymentItem, day func(time.Time) st
 	default:
 		text += ", " + yearsText(l, item.Years)
 	}
-	return text + ", " + idn.Display(string(item.Name)) // last, as in describe
+	return text + ", " + l.Isolate(idn.Display(string(item.Name))) // last, as in describe
 }
 
 // Document returns the bill in the form of an invoice, with prices that include tax. It has personal data.

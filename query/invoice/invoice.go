@@ -7,7 +7,6 @@ package invoice
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -257,19 +256,14 @@ func describe(l texts.Locale, p *store.Product) string {
 	if p.Class != "" {
 		text += ", " + l.Text("product.class", "class", p.Class)
 	}
-	text += ", ." + idn.Display(string(p.TLD)) // last, because a number after a right-to-left name would join it
+	text += ", " + l.Isolate("."+idn.Display(string(p.TLD))) // last, because a number after a right-to-left name would join it
 	if key := map[store.LedgerKind]string{store.LedgerRefund: "product.refund", store.LedgerRecharge: "product.recharge"}[p.Undoing]; key != "" {
 		return l.Text(key, "text", text)
 	}
 	return text
 }
 
-func yearsText(l texts.Locale, years uint32) string {
-	if years == 1 {
-		return l.Text("product.one_year")
-	}
-	return l.Text("product.many_years", "years", fmt.Sprint(years))
-}
+func yearsText(l texts.Locale, years uint32) string { return l.Years("product", int(years)) }
 
 // FileName returns the name of its files, without an ending.
 func (d *InvoiceDocument) FileName() string { return cmp.Or(d.Invoice.Number, d.PaymentReference) }

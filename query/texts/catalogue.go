@@ -6,6 +6,7 @@ package texts
 
 import (
 	"bytes"
+	"cmp"
 	"embed"
 	"fmt"
 	"io/fs"
@@ -103,7 +104,7 @@ func (c Catalogue) readFile(files fs.FS, file string, originals map[string]strin
 }
 
 func checkText(key, text string, originals map[string]string) error {
-	switch original, isKnown := originals[key]; {
+	switch original, isKnown := originals[englishKey(key)]; {
 	case !isKnown:
 		return fmt.Errorf("the catalogue has no text %s; see the files that cadastre portal texts writes", key)
 	case text == "" || !slices.Equal(placeholders(text), placeholders(original)):
@@ -133,6 +134,32 @@ func (c Catalogue) Choose(accepted string, chosen ...string) string {
 				return candidate
 			}
 		}
+		if near := c.nearest(language.Make(tag)); near != "" {
+			return near
+		}
+	}
+	return ""
+}
+
+// nearest returns the catalogue's variety of a language, such as pt-br for pt or nb for no, and "" if it has
+// none in the reader's script. The matcher alone would also answer with English, before the reader's next choice.
+func (c Catalogue) nearest(wanted language.Tag) string {
+	base := func(tag language.Tag) string {
+		found, _, _ := language.Macro.Make(tag.String()).Raw()
+		return cmp.Or(map[string]string{"nb": "no"}[found.String()], found.String()) // the CLDR keeps Bokmål apart from its macrolanguage
+	}
+	var names []string
+	var tags []language.Tag
+	for _, name := range slices.Sorted(maps.Keys(c)) {
+		if tag := language.Make(name); base(tag) == base(wanted) {
+			names, tags = append(names, name), append(tags, tag)
+		}
+	}
+	if len(tags) == 0 {
+		return ""
+	}
+	if _, at, confidence := language.NewMatcher(tags).Match(wanted); confidence >= language.High {
+		return names[at]
 	}
 	return ""
 }

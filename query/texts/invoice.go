@@ -30,7 +30,8 @@ func ForInvoices(tag string, own []registry.InvoiceText) Locale {
 
 // InvoiceTexts returns the texts of a language that invoices use, by key.
 func (c Catalogue) InvoiceTexts(tag string) (found []registry.InvoiceText) {
-	for _, key := range slices.Sorted(maps.Keys(ForInvoices("", nil).Catalogue[English])) {
+	keys := slices.AppendSeq([]string{"product" + twoYears, "product" + fewYears}, maps.Keys(ForInvoices("", nil).Catalogue[English]))
+	for _, key := range slices.Sorted(slices.Values(keys)) {
 		if text := (Locale{Catalogue: c, Language: tag}).find(key); text != "" {
 			found = append(found, registry.InvoiceText{Key: key, Text: text})
 		}

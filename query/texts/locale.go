@@ -27,8 +27,26 @@ func (l Locale) find(key string) string {
 }
 
 // Text returns a text with its placeholders filled from pairs of name and value. It is in English if
-// the language lacks it.
+// the language lacks it. In a language that is written from right to left, each value keeps its own direction.
 func (l Locale) Text(key string, pairs ...string) string {
+	if len(pairs) > 0 && l.IsRightToLeft() {
+		pairs = slices.Clone(pairs)
+		for i := 1; i < len(pairs); i += 2 {
+			pairs[i] = l.Isolate(pairs[i])
+		}
+	}
+	return l.fill(key, pairs...)
+}
+
+// Isolate keeps right-to-left text from reordering a name or number that stands in it (Unicode Standard Annex 9, section 2.4).
+func (l Locale) Isolate(value string) string {
+	if value == "" || !l.IsRightToLeft() {
+		return value
+	}
+	return "\u2068" + value + "\u2069"
+}
+
+func (l Locale) fill(key string, pairs ...string) string {
 	text := cmp.Or(l.find(key), l.Catalogue[English][key], key)
 	if len(pairs) == 0 {
 		return text
@@ -46,7 +64,7 @@ func (l Locale) Date(at time.Time) string {
 		return ""
 	}
 	at = at.In(cmp.Or(l.Zone, time.UTC))
-	return l.Text("site.date", "year", at.Format("2006"), "month", at.Format("01"), "day", at.Format("02"))
+	return l.fill("site.date", "year", at.Format("2006"), "month", at.Format("01"), "day", at.Format("02"))
 }
 
 // Time writes an instant with its zone, and "" for the zero time.

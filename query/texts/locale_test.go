@@ -1,6 +1,7 @@
 package texts
 
 import (
+	"cmp"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -38,5 +39,55 @@ func TestLocale(t *testing.T) {
 		if in(tag).IsRightToLeft() != want {
 			t.Errorf("%s: want right to left to be %t", tag, want)
 		}
+	}
+}
+
+func withTexts(t *testing.T, files map[string]string) Catalogue {
+	t.Helper()
+	c, err := Load("")
+	for name, text := range files {
+		err = cmp.Or(err, c.read(fstest.MapFS{name + "/own.toml": {Data: []byte(text)}}, c[English]))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func TestBrowsersGetTheNearestVariety(t *testing.T) {
+	const text = "[site]\nskip = 'x'"
+	c := withTexts(t, map[string]string{"nb": text, "pt-br": text, "zh-cn": text})
+	for header, want := range map[string]string{
+		"no,en;q=0.5": "nb", "pt,en;q=0.5": "pt-br", "pt-PT": "pt-br", "zh-Hans-CN,en;q=0.5": "zh-cn", "zh-TW,en;q=0.5": "en", "cy,de;q=0.5": "de", "is": "",
+	} {
+		if got := c.Choose(header); got != want {
+			t.Errorf("%s gets %q, want %q", header, got, want)
+		}
+	}
+}
+
+func TestYearsHaveThePluralOfTheLanguage(t *testing.T) {
+	c := withTexts(t, map[string]string{
+		"pl": "[product]\none_year = '1 rok'\nfew_years = '{years} lata'\nmany_years = '{years} lat'",
+		"cs": "[product]\nmany_years = '{years} let'",
+	})
+	polish := ForInvoices("pl", c.InvoiceTexts("pl"))
+	for want, got := range map[string]string{
+		"1 rok": polish.Years("product", 1), "2 lata": polish.Years("product", 2), "5 lat": polish.Years("product", 5),
+		"2 let": Locale{Catalogue: c, Language: "cs"}.Years("product", 2),
+	} {
+		if got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestValuesAreIsolatedInRightToLeftText(t *testing.T) {
+	arabic := Locale{Catalogue: withTexts(t, map[string]string{"ar": "[invoice]\ntitle = 'فاتورة {number}'"}), Language: "ar"}
+	if got := arabic.Text("invoice.title", "number", "24-7"); got != "فاتورة \u206824-7\u2069" {
+		t.Errorf("the title is %+q", got)
+	}
+	if got := arabic.Date(time.Date(2027, 3, 1, 0, 0, 0, 0, time.UTC)); got != "2027-03-01" {
+		t.Errorf("a date is one value, but it is %+q", got)
 	}
 }

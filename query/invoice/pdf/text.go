@@ -119,11 +119,11 @@ func isNumberWithin(in *shaping.Input, run *shaping.Output) bool {
 	return in.Direction == di.DirectionLTR && !slices.ContainsFunc(text, unicode.IsLetter) && slices.ContainsFunc(text, unicode.IsDigit)
 }
 
-// directionOf returns that of the first letter.
+// directionOf returns that of the first letter. Only right-to-left text isolates its values, so such a mark counts as its letter.
 func directionOf(line string) di.Direction {
 	for _, r := range line {
 		switch properties, _ := bidi.LookupRune(r); properties.Class() {
-		case bidi.R, bidi.AL:
+		case bidi.R, bidi.AL, bidi.FSI:
 			return di.DirectionRTL
 		case bidi.L:
 			return di.DirectionLTR
