@@ -71,10 +71,15 @@ func (c *call) createDomain(ctx context.Context, command *fsmpb.DomainCreate) (*
 
 // periodYears returns a period in years, 0 if none was given.
 func periodYears(p eppxml.Period) (uint32, error) {
-	if p.Unit == eppxml.UnitMonth {
+	const monthsPerYear = 12
+	switch {
+	case p.Unit != eppxml.UnitMonth:
+		return uint32(p.Count), nil
+	case p.Count%monthsPerYear != 0:
 		return 0, refuse(registry.CodeParameterPolicy, "period", "", "give the period in years")
+	default:
+		return uint32(p.Count / monthsPerYear), nil
 	}
-	return uint32(p.Count), nil
 }
 
 func domainContacts(given []eppxml.DomainContact) ([]*fsmpb.DomainContact, error) {
