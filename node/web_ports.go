@@ -33,6 +33,15 @@ func (c *Config) webServices() []webService {
 	}, func(s webService) bool { return s.address == "" })
 }
 
+// convertHosts gives the base URLs the host names that browsers use, which are in ASCII.
+func (c *Config) convertHosts() {
+	for _, base := range []*string{&c.RDAP.BaseURL, &c.Console.BaseURL, &c.Portal.BaseURL, &c.API.BaseURL} {
+		if host, name := hostOf(*base), serverName(*base); name != "" && !strings.EqualFold(strings.TrimSuffix(host, "."), name) {
+			*base = strings.Replace(*base, host, name, 1)
+		}
+	}
+}
+
 func serverName(baseURL string) string {
 	host := hostOf(baseURL)
 	name, err := registry.ParseTypedName(host)
