@@ -265,3 +265,25 @@ func TestTokenOfARegistrarDisabledAtLevel6StaysEnded(t *testing.T) {
 		t.Errorf("%d tokens at the raise and %d once the registrar is enabled, want 1 and 0", kept, tokens())
 	}
 }
+
+func TestANewHolderAtTheHouseReplacesTheOtherContacts(t *testing.T) {
+	const moves = `nic contact_update {"id": "stranger", "email": "buyer@b.test"}`
+	for _, test := range []struct {
+		want    string
+		changes []string
+	}{
+		{"[{admin stranger} {tech stranger}]", []string{moves, `staff domain_server_set {"name": "shop.example", "registrant": "stranger"}`}},
+		{"[{admin stranger} {tech stranger} {billing tech}]", []string{
+			moves, `nic/staff:clerk domain_update {"name": "shop.example", "registrant": "stranger", "add_contacts": [{"role": "billing", "id": "tech"}]}`,
+		}},
+		{"[{admin admin} {tech tech}]", []string{`staff domain_server_set {"name": "shop.example", "registrant": "stranger"}`}}, // the same mailbox
+	} {
+		r := withHouse(t)
+		r.Must(test.changes...)
+		r.View(func(tx *store.ReadTx) {
+			if d, _ := tx.Domain("shop.example"); fmt.Sprint(d.Contacts) != test.want {
+				t.Errorf("%s: the contacts are %v, want %s", test.changes, d.Contacts, test.want)
+			}
+		})
+	}
+}

@@ -45,3 +45,7 @@ const LevelUndoServerStatuses uint32 = 8
 // LevelUndoRenamedHosts has an undo follow a former name server that somebody else has renamed since,
 // or list the domain. Before, it silently delegated to the name that was given up.
 const LevelUndoRenamedHosts uint32 = 8
+
+// LevelNewHolder has a new holder of a name of the house registrar take the place of its other contacts, by
+// whichever command. Before, only a handover and a transfer did that.
+const LevelNewHolder uint32 = 8

@@ -2,6 +2,7 @@ package core
 
 import (
 	"bytes"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -30,12 +31,33 @@ func (r *Context) endSecretsOfName(old, next *registry.Domain) {
 	isOfHouse := func() bool { return r.isHouse(old.Sponsor) || next != nil && r.isHouse(next.Sponsor) } // a lower level kept the offer of a name that left
 	if isReplaced && r.party != ByRegistry && old.Sponsor == next.Sponsor && isOfHouse() {
 		r.removeContactCodes(next, next.Registrant)
+		r.replaceFormerContacts(old, next)
 	}
 	if (isReplaced || next == nil || old.Sponsor != next.Sponsor || old.Phase != next.Phase) && isOfHouse() {
 		if offer := r.tx.HandoverOf(old.Name); offer != nil {
 			r.EndOffer(offer)
 		}
 	}
+}
+
+// replaceFormerContacts puts the new holder of a name of the house registrar in the place of the contacts that the former one
+// chose, since they have rights on the site. Contacts that come with the same change stay. An import and an undo set all of them.
+func (r *Context) replaceFormerContacts(old, next *registry.Domain) {
+	former, hasFormer := r.tx.Contact(old.Registrant)
+	holder, hasHolder := r.tx.Contact(next.Registrant)
+	if !r.Has(registry.LevelNewHolder) || r.party == ByImport || r.obeysLocks || !hasHolder || hasFormer && r.tx.AddressKey(former) == r.tx.AddressKey(holder) {
+		return
+	}
+	var links []registry.DomainContact
+	for _, link := range next.Contacts {
+		if slices.Contains(old.Contacts, link) {
+			link.ID = next.Registrant
+		}
+		if !slices.Contains(links, link) {
+			links = append(links, link)
+		}
+	}
+	next.Contacts = links
 }
 
 // endRequestsOfHolder ends what is pending for a name that is about to get another registrant, and
