@@ -59,12 +59,13 @@ type TLDPolicy struct {
 	RequireDS                bool     `toml:"require_ds" label:"Delegations need DNSSEC" doc:"If true, a domain that has name servers must also have a DS record or a key."`
 	OfferRegistrantExtension bool     `toml:"offer_registrant_extension" label:"Offer the registrant extension" doc:"If true, the EPP greeting offers Cadastre's own extension for the kind and identity number of contacts. It also does if a rule of any TLD uses them. ICANN's tests allow only standard extensions."`
 
-	AllowWeakAuthInfo    bool   `toml:"allow_weak_auth_info" label:"Allow weak transfer codes" doc:"If true, registrars may set transfer codes (authInfo) that are easy to guess, contrary to RFC 9154 section 4.1."`
-	AuthInfoCharacters   uint32 `toml:"auth_info_characters" zero:"8" range:"8 to 64" label:"Minimum length of a transfer code" doc:"A transfer code (authInfo) must have at least this many characters. Clients that use RFC 9154 always need at least 20."`
-	AuthInfoDays         uint32 `toml:"auth_info_days" zero:"30" range:"1 to 3660" label:"Lifetime of a transfer code" doc:"A transfer code (authInfo) expires this many days after it was set (RFC 9154 section 4.2)."`
-	KeyDataInterface     bool   `toml:"key_data_interface" label:"Accept keys instead of DS records" doc:"If true, registrars submit DNSSEC keys and the registry computes the DS records (RFC 5910 section 4). If false, they submit DS records."`
-	MaxDelegationSigners uint32 `toml:"max_delegation_signers" zero:"8" range:"1 to 16" label:"Maximum DS records" doc:"A domain may have at most this many DS records or keys."`
-	RestoreReportDays    uint32 `toml:"restore_report_days" max:"365" zero:"7" range:"1 to 365" label:"Time for a restore report" doc:"After requesting a restore, the registrar has this many days to send the restore report (RFC 3915)."`
+	AllowWeakAuthInfo    bool     `toml:"allow_weak_auth_info" label:"Allow weak transfer codes" doc:"If true, registrars may set transfer codes (authInfo) that are easy to guess, contrary to RFC 9154 section 4.1."`
+	AuthInfoCharacters   uint32   `toml:"auth_info_characters" zero:"8" range:"8 to 64" label:"Minimum length of a transfer code" doc:"A transfer code (authInfo) must have at least this many characters. Clients that use RFC 9154 always need at least 20."`
+	AuthInfoDays         uint32   `toml:"auth_info_days" zero:"30" range:"1 to 3660" label:"Lifetime of a transfer code" doc:"A transfer code (authInfo) expires this many days after it was set (RFC 9154 section 4.2)."`
+	KeyDataInterface     bool     `toml:"key_data_interface" label:"Accept keys instead of DS records" doc:"If true, registrars submit DNSSEC keys and the registry computes the DS records (RFC 5910 section 4). If false, they submit DS records."`
+	MaxDelegationSigners uint32   `toml:"max_delegation_signers" zero:"8" range:"1 to 16" label:"Maximum DS records" doc:"A domain may have at most this many DS records or keys."`
+	ExtraDSAlgorithms    []uint32 `toml:"extra_ds_algorithms" range:"up to 8 numbers from 18 to 251" label:"Further DS algorithms" doc:"DS records and keys may have these algorithms, besides 8, 10, 13 to 17 and 23. Add one when IANA has assigned it and validators know it."`
+	RestoreReportDays    uint32   `toml:"restore_report_days" max:"365" zero:"7" range:"1 to 365" label:"Time for a restore report" doc:"After requesting a restore, the registrar has this many days to send the restore report (RFC 3915)."`
 
 	ApexTTLSeconds       uint32 `toml:"apex_ttl_seconds" required:"yes" range:"at least 1" label:"TTL of the TLD's own records" doc:"The TLD's own records, such as its SOA and NS records, have this TTL."`
 	DelegationTTLSeconds uint32 `toml:"delegation_ttl_seconds" required:"yes" range:"at least 1" label:"TTL of delegations" doc:"The NS, DS and glue records of domains have this TTL, unless ttl_bounds or the registrar sets another."`

@@ -170,6 +170,7 @@ func policyNamesFields(f *fields, p *registry.TLDPolicy) {
 	number(f, 31, &p.TransferPendingDays)
 	f.flag(50, &p.KeyDataInterface)
 	number(f, 51, &p.MaxDelegationSigners)
+	numbers(f, 1700, &p.ExtraDSAlgorithms)
 	number(f, 52, &p.RestoreReportDays)
 	f.flag(53, &p.AllowWeakAuthInfo)
 	messages(f, 70, &p.TTLBounds, ttlBoundsFields)

@@ -33,7 +33,7 @@ func (r *Context) keyrelayCreate(c *fsmpb.KeyrelayCreate) (*fsmpb.Result, error)
 	relay := &registry.KeyRelay{From: r.RegistrarID()}
 	for _, given := range c.GetKeys() {
 		relayed := registry.RelayedKey{Key: publicKeyFromProto(given.GetKey()), For: given.GetFor()}
-		if err := policy.CheckRelayedKey(&relayed.Key); err != nil {
+		if err := policy.CheckRelayedKey(tld, &relayed.Key); err != nil {
 			return nil, err
 		}
 		if given.UntilMs != nil {

@@ -11872,7 +11872,8 @@ type TLDPolicy struct {
 	// Registrars give keys rather than DS records.
 	KeyDataInterface bool `protobuf:"varint,50,opt,name=key_data_interface,json=keyDataInterface,proto3" json:"key_data_interface,omitempty"`
 	// DS records or keys of a domain; 0: eight.
-	MaxDelegationSigners uint32 `protobuf:"varint,51,opt,name=max_delegation_signers,json=maxDelegationSigners,proto3" json:"max_delegation_signers,omitempty"`
+	MaxDelegationSigners uint32   `protobuf:"varint,51,opt,name=max_delegation_signers,json=maxDelegationSigners,proto3" json:"max_delegation_signers,omitempty"`
+	ExtraDsAlgorithms    []uint32 `protobuf:"varint,5916,rep,packed,name=extra_ds_algorithms,json=extraDsAlgorithms,proto3" json:"extra_ds_algorithms,omitempty"`
 	// How long a registrar has for the report of a restore; 0: seven days.
 	RestoreReportDays uint32 `protobuf:"varint,52,opt,name=restore_report_days,json=restoreReportDays,proto3" json:"restore_report_days,omitempty"`
 	AllowWeakAuthInfo bool   `protobuf:"varint,53,opt,name=allow_weak_auth_info,json=allowWeakAuthInfo,proto3" json:"allow_weak_auth_info,omitempty"`
@@ -12236,6 +12237,13 @@ func (x *TLDPolicy) GetMaxDelegationSigners() uint32 {
 		return x.MaxDelegationSigners
 	}
 	return 0
+}
+
+func (x *TLDPolicy) GetExtraDsAlgorithms() []uint32 {
+	if x != nil {
+		return x.ExtraDsAlgorithms
+	}
+	return nil
 }
 
 func (x *TLDPolicy) GetRestoreReportDays() uint32 {
@@ -26197,7 +26205,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x0fVerifiedDeposit\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12!\n" +
 	"\fwatermark_ms\x18\x02 \x01(\x03R\vwatermarkMs\x12\x18\n" +
-	"\adomains\x18\x03 \x01(\x04R\adomains\"\xe3%\n" +
+	"\adomains\x18\x03 \x01(\x04R\adomains\"\x94&\n" +
 	"\tTLDPolicy\x12\x1f\n" +
 	"\vroid_suffix\x18\x01 \x01(\tR\n" +
 	"roidSuffix\x12\x1a\n" +
@@ -26234,7 +26242,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x16delegation_ttl_seconds\x18\x1e \x01(\rR\x14delegationTtlSeconds\x122\n" +
 	"\x15transfer_pending_days\x18\x1f \x01(\rR\x13transferPendingDays\x12,\n" +
 	"\x12key_data_interface\x182 \x01(\bR\x10keyDataInterface\x124\n" +
-	"\x16max_delegation_signers\x183 \x01(\rR\x14maxDelegationSigners\x12.\n" +
+	"\x16max_delegation_signers\x183 \x01(\rR\x14maxDelegationSigners\x12/\n" +
+	"\x13extra_ds_algorithms\x18\x9c. \x03(\rR\x11extraDsAlgorithms\x12.\n" +
 	"\x13restore_report_days\x184 \x01(\rR\x11restoreReportDays\x12/\n" +
 	"\x14allow_weak_auth_info\x185 \x01(\bR\x11allowWeakAuthInfo\x12A\n" +
 	"\rpremium_names\x18< \x03(\v2\x1c.cadastre.fsm.v1.PremiumNameR\fpremiumNames\x12A\n" +

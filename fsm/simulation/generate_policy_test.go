@@ -230,6 +230,7 @@ func changePeriods(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
 func changeLimits(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
 	p.MinNameServers, p.MaxNameServers, p.MaxDelegationSigners = pick[uint32](g, 1, 1, 2), pick[uint32](g, 2, 13), pick[uint32](g, 0, 1)
 	p.AllowPrivateAddresses, p.AllowWeakAuthInfo, p.AuthInfoCharacters, p.KeyDataInterface = g.oneIn(2), g.oneIn(2), pick[uint32](g, 0, 12), g.oneIn(4)
+	p.ExtraDSAlgorithms = []uint32{18}[:p.MaxDelegationSigners]
 }
 
 func changeContacts(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {

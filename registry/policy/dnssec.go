@@ -2,6 +2,7 @@ package policy
 
 import (
 	"fmt"
+	"slices"
 
 	"cadastre/registry"
 )
@@ -30,13 +31,20 @@ const (
 // isSigningAlgorithm says whether delegations may rest on the DNSSEC algorithm: those of
 // IANA's registry that sign zones and do not use MD5, SHA-1 or the withdrawn GOST of 2001
 // (RFC 9904, RFC 9905, RFC 9906). A delegation that validators ignore is worse than none.
-func isSigningAlgorithm(algorithm uint8) bool {
+func isSigningAlgorithm(tld *registry.TLD, algorithm uint8) bool {
 	switch algorithm {
 	case 8, 10, 13, 14, 15, 16, 17, 23:
 		return true
 	default:
-		return false
+		return slices.Contains(tld.Policy.ExtraDSAlgorithms, uint32(algorithm))
 	}
+}
+
+// areExtraAlgorithms reports whether a policy may add the numbers. Those up to 17 are built in or unsafe, and those from 252 on
+// name no algorithm of IANA (RFC 4034 appendix A.1).
+func areExtraAlgorithms(numbers []uint32) bool {
+	const maxCount, first, last = 8, 18, 251
+	return len(numbers) <= maxCount && !slices.ContainsFunc(numbers, func(n uint32) bool { return n < first || n > last })
 }
 
 // CheckDelegationSigner says whether the DS record can be published under the TLD.
@@ -47,7 +55,7 @@ func CheckDelegationSigner(tld *registry.TLD, ds *registry.DelegationSigner) err
 	switch {
 	case tld.Policy.KeyDataInterface:
 		return wrong(registry.CodeParameterPolicy, "keyTag", ds.KeyTag, "this TLD takes keys, not DS records; use keyData (RFC 5910 section 4)")
-	case !isSigningAlgorithm(ds.Algorithm):
+	case !isSigningAlgorithm(tld, ds.Algorithm):
 		return wrong(registry.CodeParameterPolicy, "alg", ds.Algorithm, "the algorithm is not one that delegations may rest on here (RFC 9904)")
 	case ds.DigestType == digestSHA1:
 		return wrong(registry.CodeParameterPolicy, "digestType", ds.DigestType, "SHA-1 digests are not published here; use digest type 2 or 4 (RFC 9905)")
@@ -58,7 +66,7 @@ func CheckDelegationSigner(tld *registry.TLD, ds *registry.DelegationSigner) err
 	case ds.DigestType == digestSHA384 && len(ds.Digest) != sha384Octets:
 		return wrong(registry.CodeParameterSyntax, "digest", "", "a SHA-384 digest has 48 octets")
 	case ds.Key != nil:
-		return checkKey(ds.Key)
+		return checkKey(tld, ds.Key)
 	}
 	return nil
 }
@@ -69,10 +77,10 @@ func CheckPublicKey(tld *registry.TLD, key *registry.PublicKey) error {
 		return &registry.Error{Code: registry.CodeParameterPolicy, Field: "flags", Value: fmt.Sprint(key.Flags),
 			Reason: "this TLD takes DS records, not keys; use dsData (RFC 5910 section 4)"}
 	}
-	return checkKey(key)
+	return checkKey(tld, key)
 }
 
-func checkKey(key *registry.PublicKey) error {
+func checkKey(tld *registry.TLD, key *registry.PublicKey) error {
 	wrong := func(code registry.Code, field string, value any, reason string) error {
 		return &registry.Error{Code: code, Field: field, Value: fmt.Sprint(value), Reason: reason}
 	}
@@ -81,7 +89,7 @@ func checkKey(key *registry.PublicKey) error {
 		return wrong(registry.CodeParameterRange, "flags", key.Flags, "the flags of the key of a delegation are 257 (RFC 4034 section 2.1.1)")
 	case key.Protocol != keyProtocol:
 		return wrong(registry.CodeParameterRange, "protocol", key.Protocol, "the protocol of a key is 3 (RFC 4034 section 2.1.2)")
-	case !isSigningAlgorithm(key.Algorithm):
+	case !isSigningAlgorithm(tld, key.Algorithm):
 		return wrong(registry.CodeParameterPolicy, "alg", key.Algorithm, "the algorithm is not one that delegations may rest on here (RFC 9904)")
 	case len(key.Data) == 0:
 		return wrong(registry.CodeParameterSyntax, "pubKey", "", "the public key is empty")
@@ -104,7 +112,7 @@ func CheckDelegationSignerCount(tld *registry.TLD, count int) error {
 
 // CheckRelayedKey says whether a key may be relayed from one DNS operator to another (RFC
 // 8063): one that signs zones, entry point or not.
-func CheckRelayedKey(key *registry.PublicKey) error {
+func CheckRelayedKey(tld *registry.TLD, key *registry.PublicKey) error {
 	const withoutEntryPoint = keyFlags - 1 // RFC 4034 section 2.1.1
 	if key.Flags != keyFlags && key.Flags != withoutEntryPoint {
 		return &registry.Error{Code: registry.CodeParameterRange, Field: "flags", Value: fmt.Sprint(key.Flags),
@@ -112,5 +120,5 @@ func CheckRelayedKey(key *registry.PublicKey) error {
 	}
 	entry := *key
 	entry.Flags = keyFlags
-	return checkKey(&entry)
+	return checkKey(tld, &entry)
 }

@@ -269,6 +269,8 @@ func checkPolicy(name registry.DomainName, p *registry.TLDPolicy, find, parse ta
 		return bad("registrant_required", "a domain of a thin TLD has no contacts, so that none can be required")
 	case p.MaxDelegationSigners > MaxDelegationSignersLimit:
 		return bad("max_delegation_signers", "a domain has at most %d DS records or keys", MaxDelegationSignersLimit)
+	case !areExtraAlgorithms(p.ExtraDSAlgorithms):
+		return bad("extra_ds_algorithms", "list at most 8 algorithms from 18 to 251: the others are built in, unsafe or private")
 	case len(p.ApexServers) == 0 || len(p.ApexServers) > 13:
 		return bad("apex_servers", "a TLD has 1 to 13 name servers")
 	case p.SOAMName == "" || p.SOARName == "":

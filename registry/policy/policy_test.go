@@ -103,6 +103,7 @@ func TestCheckPolicyNamesTheField(t *testing.T) {
 		"apex_servers":           func(p *registry.TLDPolicy) { p.ApexServers[0].Addresses = nil },
 		"soa_mname":              func(p *registry.TLDPolicy) { p.SOARName = "" },
 		"soa_refresh_seconds":    func(p *registry.TLDPolicy) { p.SOARetrySeconds = 0 },
+		"extra_ds_algorithms":    func(p *registry.TLDPolicy) { p.ExtraDSAlgorithms = []uint32{18, 5} },
 		"max_delegation_signers": func(p *registry.TLDPolicy) { p.MaxDelegationSigners = 17 },
 		"premium_names": func(p *registry.TLDPolicy) {
 			p.PremiumNames = []registry.PremiumName{{Label: "a", Class: "x"}, {Label: "a", Class: "x"}}
