@@ -9,6 +9,7 @@ import (
 	"crypto/sha256"
 	"crypto/sha512"
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"math/big"
 
@@ -58,6 +59,9 @@ func ecdsaVerifier(record *dns.DNSKEY, key []byte) (verifier, error) {
 	}, nil
 }
 
+// ErrWideExponent is for an RSA key that is whole, but that Go's library cannot use.
+var ErrWideExponent = errors.New("RSA keys with an exponent of more than 32 bits are not supported")
+
 func rsaVerifier(record *dns.DNSKEY, key []byte) (verifier, error) {
 	// RFC 3110 section 2: the length of the exponent in one octet, or in three of which the first is zero.
 	if len(key) < 3 {
@@ -68,8 +72,11 @@ func rsaVerifier(record *dns.DNSKEY, key []byte) (verifier, error) {
 		length, rest = int(key[1])<<8|int(key[2]), key[3:]
 	}
 	const maxExponentOctets = 4
-	if length > maxExponentOctets || length >= len(rest) {
+	if length >= len(rest) {
 		return nil, fmt.Errorf("public key of %s: an exponent of %d octets", keyName(record), length)
+	}
+	if length > maxExponentOctets {
+		return nil, fmt.Errorf("public key of %s: %w", keyName(record), ErrWideExponent)
 	}
 	public := &rsa.PublicKey{E: int(new(big.Int).SetBytes(rest[:length]).Int64()), N: new(big.Int).SetBytes(rest[length:])}
 	return func(data, signature []byte) bool {
