@@ -23,6 +23,7 @@ func NewExportCommand(a *cli.App) *cobra.Command {
 		flags             cli.ConnFlags
 		dir, backup, temp string
 		request           clusterpb.ExportTablesRequest
+		isForSheets       bool
 	)
 	cmd := &cobra.Command{
 		Use:   "export --out DIR",
@@ -32,8 +33,8 @@ DS records, hosts, contacts, registrars, the ledger and events. With the tables 
 scripts that load them into SQLite and PostgreSQL, and manifest.json.
 
 Contacts have only their id, country, kind and state of verification. --personal adds names, addresses
-and numbers; it needs the keeper role and is recorded. Import the files into a spreadsheet as text,
-and do not just open them. See docs/operators/export.md.`,
+and numbers; it needs the keeper role and is recorded. For a spreadsheet, add --spreadsheet,
+or it may run a cell as a formula. See docs/operators/export.md.`,
 		Example: "  cadastre export --out tables\n  cadastre export --out tables --backup monday.backup",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -49,7 +50,7 @@ and do not just open them. See docs/operators/export.md.`,
 			case request.Reason != "" && !request.Personal:
 				return &cli.UsageError{Reason: "--reason is only for --personal: other exports are not recorded"}
 			}
-			manifest, err := saveExport(a, dir, func(out export.Output) error {
+			manifest, err := saveExport(a, dir, isForSheets, func(out export.Output) error {
 				if backup == "" {
 					return exportNode(cmd.Context(), &flags, &request, out)
 				}
@@ -65,6 +66,7 @@ and do not just open them. See docs/operators/export.md.`,
 	cmd.Flags().StringVar(&dir, "out", "", "directory to create")
 	cmd.Flags().BoolVar(&request.Personal, "personal", false, "include personal data, which is recorded")
 	cmd.Flags().StringVar(&request.Reason, "reason", "", "with --personal: the purpose, for the record")
+	cmd.Flags().BoolVar(&isForSheets, "spreadsheet", false, "put an apostrophe before cells that a spreadsheet would take for formulas, and write no SQL scripts")
 	cmd.Flags().StringVar(&backup, "backup", "", "export this backup instead of a node")
 	cmd.Flags().StringVar(&temp, "temp-dir", "", "where to unpack the backup (default: beside the file)")
 	return cmd

@@ -15,7 +15,7 @@ import (
 )
 
 // saveExport creates dir with the files that write gives. The directory gets its name only once it is complete.
-func saveExport(a *cli.App, dir string, write func(export.Output) error) (manifest *export.Manifest, err error) {
+func saveExport(a *cli.App, dir string, isForSheets bool, write func(export.Output) error) (manifest *export.Manifest, err error) {
 	dir = filepath.Clean(dir)
 	if _, err := os.Lstat(dir); err == nil {
 		return nil, fmt.Errorf("%s exists already: give --out the name of a new directory", dir)
@@ -32,7 +32,10 @@ func saveExport(a *cli.App, dir string, write func(export.Output) error) (manife
 	if err := os.Mkdir(files.dir, 0o700); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(write(files.write), files.closeFile(), durable.SyncDir(files.dir)); err != nil {
+	if err = errors.Join(write(files.write), files.closeFile()); err == nil && isForSheets {
+		err = keepForSpreadsheets(files.dir)
+	}
+	if err := errors.Join(err, durable.SyncDir(files.dir)); err != nil {
 		return nil, err
 	}
 	data, err := os.ReadFile(filepath.Join(files.dir, export.ManifestFile))
