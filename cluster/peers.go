@@ -31,9 +31,11 @@ const (
 	connectTimeout = time.Second
 	// reachTimeout bounds a node's attempt to connect to another by Raft and then here.
 	reachTimeout = 8 * time.Second
-	// MaxMessageBytes is above the largest legal command and result; what streams stays far
+	// MaxMessageBytes is above the largest result; what streams stays far
 	// below it.
 	MaxMessageBytes = 1 << 20
+	// maxRequestBytes is what the log takes in one command. A bank statement and an IDN table each come in one request.
+	maxRequestBytes = 8 << 20
 	// maxHeaderListBytes bounds the metadata of a call; there is next to none.
 	maxHeaderListBytes = 16 << 10
 	// A silent connection is probed after keepaliveTime and given up keepaliveTimeout later;
@@ -130,7 +132,7 @@ func dialNoting(creds *identity.Credentials, nodeID, address string, trouble *di
 			Backoff:           backoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second},
 			MinConnectTimeout: DialTimeout,
 		}),
-		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(MaxMessageBytes), grpc.MaxCallSendMsgSize(MaxMessageBytes)),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(MaxMessageBytes), grpc.MaxCallSendMsgSize(maxRequestBytes)),
 		grpc.WithUnaryInterceptor(callInParts),
 		grpc.WithStreamInterceptor(streamInParts),
 		grpc.WithMaxHeaderListSize(maxHeaderListBytes),

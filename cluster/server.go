@@ -224,7 +224,7 @@ func (s *Server) newGRPC() *grpc.Server {
 		grpc.Creds(credentials.NewTLS(s.creds.PeerServerTLS(identity.AdmitKinds(identity.KindNode, identity.KindOperator, identity.KindRequester)))),
 		grpc.ConnectionTimeout(handshakeTimeout),
 		grpc.MaxConcurrentStreams(maxConcurrentStreams),
-		grpc.MaxRecvMsgSize(MaxMessageBytes),
+		grpc.MaxRecvMsgSize(maxRequestBytes),
 		grpc.MaxSendMsgSize(MaxMessageBytes),
 		grpc.MaxHeaderListSize(maxHeaderListBytes),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: keepaliveTime, Timeout: keepaliveTimeout}),

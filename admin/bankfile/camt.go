@@ -7,10 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 )
 
@@ -89,7 +91,13 @@ type (
 	}
 )
 
+// maxCamtRecords bounds the memory for a file, which is decoded at once: it counts the elements that become a struct each.
+const maxCamtRecords = 10 * billing.MaxBankPayments
+
 func (f *File) readCamt(text string) error {
+	if len(regexp.MustCompile(`<([^\s<>:]+:)?(Document|Stmt|Bal|Ntry|TxDtls)[\s/>]`).FindAllStringIndex(text, maxCamtRecords+1)) > maxCamtRecords {
+		return fmt.Errorf("the file has more than %d statements, balances, entries and details: export a shorter period", maxCamtRecords)
+	}
 	decoder := xml.NewDecoder(strings.NewReader(text))
 	decoder.CharsetReader = func(_ string, decoded io.Reader) (io.Reader, error) { return decoded, nil }
 	var document camtDocument

@@ -1,8 +1,10 @@
 package migration
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"slices"
@@ -10,7 +12,6 @@ import (
 	"time"
 	"unicode"
 
-	"cadastre/escrow/rdecsv"
 	"cadastre/internal/textfile"
 	"cadastre/internal/timetext"
 	"cadastre/internal/tomlfile"
@@ -20,6 +21,8 @@ import (
 const (
 	// ignoreKey stands in the map, like a field, for the columns that are left out.
 	ignoreKey = "ignore"
+	// maxMapBytes holds some 15,000 translations of values.
+	maxMapBytes = 1 << 20
 	// What a backslash in a value means.
 	backslashEscapes, backslashText = "escapes", "text"
 )
@@ -55,8 +58,15 @@ func readTableMap(file string) (*tableMap, error) {
 		return nil, fmt.Errorf("read the map: %w", err)
 	}
 	defer func() { _ = f.Close() }() // only read
+	content, err := io.ReadAll(io.LimitReader(f, maxMapBytes+1))
+	if err != nil {
+		return nil, fmt.Errorf("read the map: %w", err)
+	}
+	if len(content) > maxMapBytes {
+		return nil, fmt.Errorf("%s: a map has at most %d bytes: translate the values of the largest section in the tables themselves", file, maxMapBytes)
+	}
 	var document map[string]any
-	if err := tomlfile.Decode(&rdecsv.Bounded{From: f}, file, &document); err != nil {
+	if err := tomlfile.Decode(bytes.NewReader(content), file, &document); err != nil {
 		return nil, err
 	}
 	for _, key := range slices.Sorted(maps.Keys(document)) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"google.golang.org/grpc/status"
 
 	"cadastre/cmd/cadastre/billingcmd"
 	"cadastre/cmd/cadastre/cli"
@@ -41,6 +42,9 @@ func Execute(ctx context.Context, a *cli.App, args []string) int {
 	}
 	if silent, ok := errors.AsType[*cli.ExitStatusError](err); ok {
 		return silent.Status
+	}
+	if _, isBare := err.(interface{ GRPCStatus() *status.Status }); isBare { //nolint:errorlint // a wrapped one has words of its own
+		err = cli.UserError(err)
 	}
 	_, wrongUsage := errors.AsType[*cli.UsageError](err)
 	a.Printf("cadastre: %s\n", cli.OneLine(err))
