@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/internal/shellword"
 	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/registry/money"
@@ -87,16 +88,7 @@ func groupDigits(number string) string {
 func commandLine(arguments ...string) string {
 	line := "cadastre"
 	for _, argument := range arguments {
-		line += " " + shellWord(argument)
+		line += " " + shellword.Quote(argument)
 	}
 	return line
-}
-
-func shellWord(word string) string {
-	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.,:/=@+"
-	if word != "" && strings.Trim(word, plain) == "" {
-		return word
-	}
-	word = strings.Map(func(r rune) rune { return max(r, ' ') }, word) // a terminal acts on pasted control characters, quoted or not
-	return "'" + strings.NewReplacer("'", `'\''`, "\x7f", " ").Replace(word) + "'"
 }

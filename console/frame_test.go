@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"os/exec"
 	"regexp"
 	"strconv"
 	"strings"
@@ -55,15 +54,6 @@ func TestListIsPagedAndExportedWhole(t *testing.T) {
 	for i, r := range rows {
 		if r.N != strconv.Itoa(i+1) {
 			t.Fatalf("row %d is %s", i+1, r.N)
-		}
-	}
-}
-
-func TestShellTakesWordsAsTheyAre(t *testing.T) {
-	for _, word := range []string{"", "a b", "it's", "$HOME", "`echo a`", "a;b", "*", "~", `"\`, "a#b c", "é"} {
-		out, err := exec.CommandContext(t.Context(), "sh", "-c", "printf '[%s]' "+shellWord(word)).Output()
-		if err != nil || string(out) != "["+word+"]" {
-			t.Errorf("%q arrives as %s: %v", word, out, err)
 		}
 	}
 }

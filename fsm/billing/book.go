@@ -7,6 +7,7 @@ import (
 
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/shellword"
 	"cadastre/registry"
 	"cadastre/registry/money"
 	"cadastre/store"
@@ -153,7 +154,7 @@ func bookReversal(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *stor
 	value := fmt.Sprint(c.GetUndoes())
 	undone, found := ctx.Tx().LedgerRow(c.GetUndoes())
 	if !found || undone.From != row.From && undone.To != row.From || row.Request != "" && row.Request != undone.Request {
-		return core.Refuse(registry.CodeObjectDoesNotExist, "row", value, "the account has no such row; see: cadastre registrar ledger %s", c.GetRegistrar())
+		return core.Refuse(registry.CodeObjectDoesNotExist, "row", value, "the account has no such row; see: cadastre registrar ledger %s", shellword.Quote(c.GetRegistrar()))
 	}
 	if earlier, isReversed := ctx.Tx().ReversalOf(undone.Number); isReversed {
 		return core.Refuse(registry.CodeObjectExists, "row", value, "the row is already reversed by row %d", earlier)

@@ -8,6 +8,7 @@ import (
 
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/shellword"
 	"cadastre/registry"
 	"cadastre/registry/money"
 	"cadastre/store"
@@ -94,7 +95,7 @@ func issueCreditNote(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *s
 	}
 	invoice, found := ctx.Tx().Invoice(c.GetInvoice())
 	if !found || invoice.Registrar != registrar.ID || row.Request != "" && (invoice.Direct == nil || invoice.Direct.Request != row.Request) {
-		return core.Refuse(registry.CodeObjectDoesNotExist, "invoice", c.GetInvoice(), "the registrar has no such invoice; see: cadastre billing invoices --registrar %s", registrar.ID)
+		return core.Refuse(registry.CodeObjectDoesNotExist, "invoice", c.GetInvoice(), "the registrar has no such invoice; see: cadastre billing invoices --registrar %s", shellword.Quote(registrar.ID))
 	}
 	left := ctx.Tx().Returnable(invoice)
 	amount := cmp.Or(money.Of(c.GetAmountMinor()), left)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/shellword"
 	"cadastre/registry"
 )
 
@@ -107,7 +108,7 @@ func (r *Context) requireOnlyHouse(registrar *registry.Registrar) error {
 		return nil
 	}
 	if other, found := r.tx.HouseRegistrar(); found && other.ID != registrar.ID {
-		return Refuse(registry.CodeObjectExists, "house", string(other.ID), "the registry has a house registrar already; to end that, run: cadastre registrar set %s --house=false", other.ID)
+		return Refuse(registry.CodeObjectExists, "house", string(other.ID), "the registry has a house registrar already; to end that, run: cadastre registrar set %s --house=false", shellword.Quote(other.ID))
 	}
 	return nil
 }

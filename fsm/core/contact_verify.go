@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/shellword"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -80,7 +81,7 @@ func (r *Context) contactVerificationRequest(c *fsmpb.ContactVerificationRequest
 			fields = open
 		}
 		if len(fields) == 0 || slices.ContainsFunc(fields, func(field registry.CheckedField) bool { return !slices.Contains(open, field) }) {
-			return nil, Refuse(registry.CodeStatusProhibits, "id", c.GetId(), "there is no such request to withdraw; see: cadastre contact status %s", c.GetId())
+			return nil, Refuse(registry.CodeStatusProhibits, "id", c.GetId(), "there is no such request to withdraw; see: cadastre contact status %s", shellword.Quote(c.GetId()))
 		}
 		r.withdrawRequests(&next, fields)
 	} else {

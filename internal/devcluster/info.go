@@ -7,6 +7,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"cadastre/internal/shellword"
 )
 
 // InfoFile is the name of the file in the cluster's folder that says where everything is.
@@ -72,7 +74,7 @@ func ReadInfo(dir string) (*Info, error) {
 	path := filepath.Join(dir, InfoFile)
 	content, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("no dev cluster runs in %s; start one: cadastre dev --dir %s", dir, dir)
+		return nil, fmt.Errorf("no dev cluster runs in %s; start one: cadastre dev --dir %s", dir, shellword.Quote(dir))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the dev cluster's %s: %w", InfoFile, err)

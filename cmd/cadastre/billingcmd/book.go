@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/shellword"
 	"cadastre/registry"
 	"cadastre/registry/policy/document"
 )
@@ -65,7 +66,7 @@ func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd 
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if book.Registrar = args[0]; len(args) > 1 {
 			if book.Undoes, err = strconv.ParseUint(args[1], 10, 64); err != nil {
-				return &cli.UsageError{Reason: fmt.Sprintf("%q is no number of a row; see: cadastre registrar ledger %s", args[1], args[0])}
+				return &cli.UsageError{Reason: fmt.Sprintf("%q is no number of a row; see: cadastre registrar ledger %s", args[1], shellword.Quote(args[0]))}
 			}
 		}
 		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {

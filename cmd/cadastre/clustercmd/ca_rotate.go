@@ -18,6 +18,7 @@ import (
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/internal/pause"
+	"cadastre/internal/shellword"
 	"cadastre/registry"
 )
 
@@ -171,7 +172,7 @@ func (r *rotation) finish(ctx context.Context) error {
 		return err
 	}
 	if !r.client.Credentials.IssuedBy(present.Certificate()) {
-		return fmt.Errorf("the certificate that you use is from the old CA and would lock you out: issue a new one with `cadastre ca operator --dir %s`", r.dir)
+		return fmt.Errorf("the certificate that you use is from the old CA and would lock you out: issue a new one with `cadastre ca operator --dir %s`", shellword.Quote(r.dir))
 	}
 	status, err := r.status(ctx)
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/internal/shellword"
 )
 
 const (
@@ -127,7 +128,7 @@ func (d *devCluster) restart(ctx context.Context, id string) error {
 func askDev(ctx context.Context, dir, id string) error {
 	conn, err := (&net.Dialer{Timeout: devControlReadTimeout}).DialContext(ctx, "unix", devSocketPath(dir))
 	if err != nil {
-		return fmt.Errorf("no `cadastre dev` runs in %s; start the whole cluster again: cadastre dev --dir %s", dir, dir)
+		return fmt.Errorf("no `cadastre dev` runs in %s; start the whole cluster again: cadastre dev --dir %s", dir, shellword.Quote(dir))
 	}
 	defer func() { _ = conn.Close() }() // nothing is lost
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()

@@ -11,6 +11,7 @@ import (
 
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/internal/devcluster"
+	"cadastre/internal/shellword"
 )
 
 // superviseDev keeps the cluster until ctx ends.
@@ -37,7 +38,7 @@ func superviseDev(ctx context.Context, a *cli.App, d *devCluster, requests net.L
 				}
 				continue
 			}
-			d.announce("%s ended (%s). Bring it back: cadastre dev --dir %s --start %s", id, d.process(m).cmd.ProcessState, d.dir, id)
+			d.announce("%s ended (%s). Bring it back: cadastre dev --dir %s --start %s", id, d.process(m).cmd.ProcessState, shellword.Quote(d.dir), id)
 		}
 	}
 	d.announce("Stopping.")
@@ -60,25 +61,25 @@ func (d *devCluster) guide(info *devcluster.Info) string {
 	fmt.Fprintf(&b, "Cluster %s is ready at %s, serving .%s.\n\n%s\n", info.ClusterID, time.Now().Format(time.TimeOnly), strings.Join(info.TLDs, ", ."), cli.FormatTable(rows))
 	fmt.Fprintf(&b, "Try, in another shell:\n")
 	for _, line := range []string{
-		fmt.Sprintf("cadastre epp --dev %s -r registrar-a create host ns1.host.invalid", d.dir),
-		fmt.Sprintf("cadastre epp --dev %s -r registrar-a create domain demo.%s --ns ns1.host.invalid", d.dir, tld),
-		fmt.Sprintf("cadastre epp --dev %s -r registrar-a info domain demo.%s", d.dir, tld),
+		fmt.Sprintf("cadastre epp --dev %s -r registrar-a create host ns1.host.invalid", shellword.Quote(d.dir)),
+		fmt.Sprintf("cadastre epp --dev %s -r registrar-a create domain demo.%s --ns ns1.host.invalid", shellword.Quote(d.dir), tld),
+		fmt.Sprintf("cadastre epp --dev %s -r registrar-a info domain demo.%s", shellword.Quote(d.dir), tld),
 		fmt.Sprintf("dig @%s -p %s +norecurse %s SOA", host, dnsPort, tld),
 		fmt.Sprintf("whois -h %s -p %s demo.%s", host, whoisPort, tld),
 		fmt.Sprintf("curl -k %sdomain/demo.%s", first.RDAP, tld),
-		fmt.Sprintf("cadastre cluster members --dev %s", d.dir),
+		fmt.Sprintf("cadastre cluster members --dev %s", shellword.Quote(d.dir)),
 	} {
 		fmt.Fprintf(&b, "  %s\n", line)
 	}
 	if first.Console != "" && len(info.People) > 0 {
 		fmt.Fprintf(&b, "\nThe console is at %s; your browser will warn of its certificate. Log in as staff, or for a registrar:\n", first.Console)
-		fmt.Fprintf(&b, "  cadastre console login --dev %s\n  cadastre console login --dev %[1]s --person %s\n", d.dir, info.People[0].Name)
+		fmt.Fprintf(&b, "  cadastre console login --dev %s\n  cadastre console login --dev %[1]s --person %s\n", shellword.Quote(d.dir), info.People[0].Name)
 	}
 	if first.Portal != "" {
 		fmt.Fprintf(&b, "\nThe site for registrants is at %s once a TLD's policy has portal.enabled.\n", first.Portal)
 	}
 	if first.API != "" {
-		fmt.Fprintf(&b, "\nThe HTTP API is described at %sv1/openapi.json. Get a token for it:\n  cadastre api token create --person %s --dev %s\n", first.API, devOperator, d.dir)
+		fmt.Fprintf(&b, "\nThe HTTP API is described at %sv1/openapi.json. Get a token for it:\n  cadastre api token create --person %s --dev %s\n", first.API, devOperator, shellword.Quote(d.dir))
 	}
 	fmt.Fprintf(&b, "\nEverything else is in %s. Ctrl-C stops the cluster; the same command resumes it.\n", d.infoPath())
 	return b.String()

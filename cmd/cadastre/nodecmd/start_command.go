@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/internal/shellword"
 	"cadastre/node"
 )
 
@@ -18,7 +19,7 @@ func StartCommand(configPath string, cfg *node.Config) string {
 
 func startCommandFor(unitDirs []string, configPath, dataDir string, isRoot bool) string {
 	if !isService(unitDirs, configPath) {
-		return "cadastre server --config " + configPath
+		return "cadastre server --config " + shellword.Quote(configPath)
 	}
 	if !isRoot {
 		return startService

@@ -14,6 +14,7 @@ import (
 
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/shellword"
 	"cadastre/registry"
 )
 
@@ -137,7 +138,7 @@ While staff's finding stands that the e-mail address is wrong, --withdraw needs 
 					return err
 				}
 				fields := strings.Join(result.GetCheckedFields(), ", ")
-				text := fmt.Sprintf("Requested verification of %s: %s.\nFor the dates, run: cadastre domain list --verification due --contact %s", args[0], fields, args[0])
+				text := fmt.Sprintf("Requested verification of %s: %s.\nFor the dates, run: cadastre domain list --verification due --contact %s", args[0], fields, shellword.Quote(args[0]))
 				if request.GetWithdraw() {
 					text = fmt.Sprintf("Withdrew the request for verification of %s: %s.", args[0], fields)
 				}

@@ -11,6 +11,7 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/internal/shellword"
 	"cadastre/internal/timetext"
 	"cadastre/query/history"
 )
@@ -61,7 +62,7 @@ func NewShowCommand(a *cli.App) *cobra.Command {
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if at == "" {
-				return &cli.UsageError{Reason: "--at is required: a time or a date, such as 2027-03-01; all versions are in: cadastre history " + args[0]}
+				return &cli.UsageError{Reason: "--at is required: a time or a date, such as 2027-03-01; all versions are in: cadastre history " + shellword.Quote(args[0])}
 			}
 			instant, err := timetext.Parse(at)
 			if err != nil {
@@ -73,7 +74,7 @@ func NewShowCommand(a *cli.App) *cobra.Command {
 					return err
 				}
 				if len(versions) == 0 {
-					return fmt.Errorf("there was no domain, contact, registrar or other object %s at %s; see: cadastre history %s", args[0], at, args[0])
+					return fmt.Errorf("there was no domain, contact, registrar or other object %s at %s; see: cadastre history %s", args[0], at, shellword.Quote(args[0]))
 				}
 				return a.PrintResult(versions, shownText(versions))
 			})

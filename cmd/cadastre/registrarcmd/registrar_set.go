@@ -14,6 +14,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
+	"cadastre/internal/shellword"
 	"cadastre/query/disclose"
 	"cadastre/registry"
 	"cadastre/registry/policy/document"
@@ -242,7 +243,7 @@ func registrarChangedText(ctx context.Context, client *cli.Client, update *fsmpb
 	list, _ := client.ListRegistrars(ctx, &clusterpb.ListRegistrarsRequest{})
 	for _, r := range list.GetRegistrars() {
 		if state := registry.RegistrarState(r.GetState()); r.GetId() == update.GetId() && update.GetHouse() && state != registry.RegistrarActive {
-			changed += fmt.Sprintf(" It is %s, and takes no orders until you run: cadastre registrar set %s --state active", state, r.GetId())
+			changed += fmt.Sprintf(" It is %s, and takes no orders until you run: cadastre registrar set %s --state active", state, shellword.Quote(r.GetId()))
 		}
 	}
 	if update.GetDepositMinor() == 0 {

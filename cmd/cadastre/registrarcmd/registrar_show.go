@@ -10,6 +10,7 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/internal/shellword"
 	"cadastre/query/onboarding"
 	"cadastre/registry"
 )
@@ -75,7 +76,7 @@ func checklistText(d *jsondoc.Registrar) string {
 	for _, step := range d.Checklist {
 		text += "\n  " + box[step.Done] + step.Title + ": " + cli.Printable(step.Detail)
 		if command := next[step.Name]; isTesting && !step.Done && command != "" {
-			text += "\n      cadastre registrar " + strings.Replace(command, "ID", cli.Printable(d.ID), 1)
+			text += "\n      cadastre registrar " + strings.Replace(command, "ID", shellword.Quote(cli.Printable(d.ID)), 1)
 		}
 		if isTesting && step.Name == onboarding.Test {
 			for _, operation := range d.Tests {

@@ -10,6 +10,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/shellword"
 )
 
 func newCaseReleaseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -109,7 +110,7 @@ func namesToRelease(id string, inCase []*clusterpb.CaseName, typed []string) (na
 			return nil, err
 		}
 		if !isInCase[name] {
-			return nil, fmt.Errorf("%s is not in the case %s, so no name was taken out; see: cadastre case show %s", name, id, id)
+			return nil, fmt.Errorf("%s is not in the case %s, so no name was taken out; see: cadastre case show %s", name, id, shellword.Quote(id))
 		}
 		names = append(names, name)
 	}

@@ -14,6 +14,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/shellword"
 	"cadastre/query/events"
 )
 
@@ -226,7 +227,7 @@ func (w *webhookCommands) newTest() *cobra.Command {
 				}
 				test := d.LastTest()
 				if test == nil {
-					return errors.New("the result of the test is not known yet; see: cadastre webhook show " + args[0])
+					return errors.New("the result of the test is not known yet; see: cadastre webhook show " + shellword.Quote(args[0]))
 				}
 				if err := w.PrintResult(test, events.TestType+": "+deliveryText(test)); err != nil || test.Delivered {
 					return err
