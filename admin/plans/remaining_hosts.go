@@ -1,6 +1,6 @@
 package plans
 
-// HostsInWarning returns the first hosts of a list, as many as a warning names, and says if there are more.
+// HostsInWarning returns the first hosts of a list, as many as a warning names, followed by a mark if there are more.
 func HostsInWarning(hosts []string) []string {
 	if len(hosts) <= maxNamesInWarning {
 		return hosts

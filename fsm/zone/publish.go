@@ -51,7 +51,7 @@ func zonePublish(ctx *core.Context, c *fsmpb.ZonePublish) (*fsmpb.Result, error)
 	return result, nil
 }
 
-// keepsContent says whether a publication leaves what the zone says of the registry as it is: only the zone's keys,
+// keepsContent reports whether a publication leaves what the zone says of the registry as it is: only the zone's keys,
 // signatures and denial records go on.
 func keepsContent(ctx *core.Context, tld *registry.TLD, c *fsmpb.ZonePublish, owners []store.OwnerRecords) bool {
 	for i := range owners {

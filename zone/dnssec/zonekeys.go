@@ -112,7 +112,7 @@ func signsZone(keys []registry.ZoneKey, k *registry.ZoneKey) bool {
 	}
 }
 
-// announced says whether the zone tells the parent of the key (RFC 7344, RFC 8078): until the parent points to it or to
+// announced reports whether the zone tells the parent of the key (RFC 7344, RFC 8078): until the parent points to it or to
 // its successor, and not while that is unknown after a restore.
 func announced(keys []registry.ZoneKey, k *registry.ZoneKey) bool {
 	isSettled := func(o registry.ZoneKey) bool {
