@@ -413,7 +413,11 @@ func addRowsOfLevel7(tx *store.ReadTx, kind string, add func(row any) bool) {
 		tx.PlansBack(0, func(p *store.Plan) bool { return add(p) })
 	case "holds":
 		hold, _ := tx.PeriodHold()
-		add([]any{hold, tx.Freezes(), tx.Books().IsStopped, tx.Outbox().IsHeld()})
+		var freezes []map[string]any
+		for _, f := range tx.Freezes() { // under the names with which the answers were kept
+			freezes = append(freezes, map[string]any{"TLD": f.TLD, "From": f.From, "Until": f.Until, "IsRestore": f.IsAutomatic})
+		}
+		add([]any{hold, freezes, tx.Books().IsStopped, tx.Outbox().IsHeld()})
 	case "pauses":
 		guard := tx.ZoneGuard("paused")
 		add([]any{guard.HeldAt, guard.Delegations, guard.Removed, guard.Recent})
