@@ -43,7 +43,7 @@ func Execute(ctx context.Context, a *cli.App, args []string) int {
 	if silent, ok := errors.AsType[*cli.ExitStatusError](err); ok {
 		return silent.Status
 	}
-	if _, isBare := err.(interface{ GRPCStatus() *status.Status }); isBare { //nolint:errorlint // a wrapped one has words of its own
+	if _, isBare := err.(interface{ GRPCStatus() *status.Status }); isBare { // a wrapped one has words of its own
 		err = cli.UserError(err)
 	}
 	_, wrongUsage := errors.AsType[*cli.UsageError](err)
