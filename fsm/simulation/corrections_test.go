@@ -45,7 +45,7 @@ func (b *books) corrects(e *event, t *touch) bool {
 		r.agreeToClass(e.is, t.next)
 	}
 	if e.does != "object_import" {
-		r.isOnlyImported = false
+		r.isOnlyImported = r.isOnlyImported && e.isImport() && e.tx.FeatureLevel() >= registry.LevelOneImport
 		return false
 	}
 	b.require(e, r.isOnlyImported, imports, "%s was corrected, which others had changed", t.old.Name)

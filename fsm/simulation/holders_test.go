@@ -73,7 +73,7 @@ func (b *books) begun(e *event, d *registry.Domain) {
 		r.paidUntil = e.is.now
 	case *fsmpb.Command_DomainImport, *fsmpb.Command_ObjectImport:
 		r.importedAt, isOpened = e.is.now, e.does == "object_import"
-		r.isOnlyImported = isOpened
+		r.isOnlyImported = isOpened || e.tx.FeatureLevel() >= registry.LevelOneImport
 		if d.PriceClass != "" {
 			r.agree(e.is, d.Name)
 		}
