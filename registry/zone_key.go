@@ -157,11 +157,11 @@ func (k *ZoneKey) IsAnnounced() bool { return !k.AnnouncedAt.IsZero() || k.Repla
 
 // KeysAtParent returns the keys to which a parent that is served here points: those of which the zone's CDS records told last
 // (RFC 7344 section 4.1). A key that is ready takes the place of the one that it replaces, unless an operator had the parent go back.
-// Restored keys stand beside them until they take over or leave the zone: resolvers may know no other.
+// Restored keys stand beside them until they take over, or until caches have the active key: resolvers may know no other.
 func KeysAtParent(keys []ZoneKey) (at []ZoneKey) {
 	isReady := func(k *ZoneKey) bool { return k.State == KeyReady && k.DSMissingAt.IsZero() }
 	isRestored := func(k *ZoneKey) bool {
-		return k.State == KeyRestored || k.State == KeyPublished && !k.DSSeenAt.IsZero()
+		return k.State == KeyRestored && k.ObservedAt.IsZero() && k.DSMissingAt.IsZero() || k.State == KeyPublished && !k.DSSeenAt.IsZero()
 	}
 	for i := range keys {
 		k := &keys[i]

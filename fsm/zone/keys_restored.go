@@ -73,6 +73,10 @@ func zoneKeysAdopt(ctx *core.Context, c *fsmpb.ZoneKeysAdopt) (*fsmpb.Result, er
 		case isHere(k) || hasMovedOn: // or else it is a lost key like any other
 			k.SignsAll = k.SignsAll || k.Algorithm != entry.Algorithm || k.Role.SignsZone() && !isSignerKnown || !isHere(k) // its file may still be brought
 			keepRestored(ctx, k)
+			if !isHere(k) && k.Algorithm != entry.Algorithm { // nothing signs with its algorithm, so no DS record may have it (RFC 4035 section 2.2)
+				k.DSMissingAt = ctx.Now()
+				ctx.Tx().PutZoneKey(k)
+			}
 		}
 	}
 	return core.OK(), nil

@@ -287,6 +287,10 @@ func (s *story) checkSerial(z *zone, address string) {
 func (s *story) checkIXFR(z *zone, address string, old []dns.RR) {
 	answer, err := zonecheck.Transfer(address, new(dns.Msg).SetIxfr(z.name+".", serialOf(old), ".", "."))
 	s.require(err)
+	if serialOf(answer) != serialOf(z.served) {
+		s.counts["transfers of a later serial"]++ // the next look compares that one
+		return
+	}
 	have := setOf(answer)
 	if len(answer) > 1 && answer[1].Header().Rrtype == dns.TypeSOA {
 		s.counts["incremental transfers"]++

@@ -153,11 +153,18 @@ func (p *planner) key(k *registry.ZoneKey) {
 }
 
 // restored lets a key go that the parent does not point to, once no cache can have its DS record or its signatures alone.
+// A parent that is served here points to it until it is observed, so that waits until caches have the active key.
 func (p *planner) restored(k *registry.ZoneKey) {
-	until := policy.CachedUntil(p.TLD, k.DSLeftAt, policy.DSTTL(p.TLD), p.Guard.DSUntil)
+	dsLeftAt, keySetUntil := k.DSLeftAt, time.Time{}
+	if p.Parent != "" {
+		dsLeftAt = k.ObservedAt
+		keySetUntil = policy.CachedUntil(p.TLD, k.DSLeftAt, time.Duration(policy.DNSKEYTTLSeconds(p.TLD))*time.Second, p.Guard.KeySetUntil)
+	}
+	until := policy.CachedUntil(p.TLD, dsLeftAt, policy.DSTTL(p.TLD), p.Guard.DSUntil)
 	switch {
 	case k.AwaitsConfirmation():
 		p.wait(k, time.Time{}, "an operator to confirm the parent's DS record")
+	case !p.over(k, keySetUntil, "DNSKEY sets without the active key to leave caches"):
 	case !p.observed(k, p.isSignedByActive(), "all of the zone to be signed by the active key"):
 	case !p.over(k, until, "its DS record to leave caches") || !p.over(k, p.recordsCached(k), "its signatures to leave caches"):
 	case signsZone(p.Keys, k):
