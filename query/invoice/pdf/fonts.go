@@ -26,13 +26,22 @@ func systemFontDirs() []string {
 // fonts finds a font for each character: the built-in one, or else one from the directories.
 type fonts struct {
 	dirs []string
-	// faces are those in use, the built-in one first. absent are the characters that no file has.
-	faces  []*font.Face
-	absent map[rune]bool
+	own  *font.Face
 	// files is nil until a character has needed one.
-	files     []string
+	files []*fontFile
+	// found has the first font with each character that was asked for, nil if none has it.
+	found map[rune]*font.Face
+	// previous is the font from a file that the line being shaped has used last.
+	previous  *font.Face
 	segmenter shaping.Segmenter
 	shaper    shaping.HarfbuzzShaper
+}
+
+// fontFile is read only as far as it is needed. Both lists have an entry for each font in it.
+type fontFile struct {
+	path       string
+	characters []font.Cmap
+	faces      []*font.Face
 }
 
 func hasOutline(face *font.Face, r rune) bool {
@@ -44,78 +53,105 @@ func hasOutline(face *font.Face, r rune) bool {
 }
 
 func (f *fonts) builtIn() *font.Face {
-	if f.faces == nil {
+	if f.own == nil {
 		face, err := font.ParseTTF(bytes.NewReader(dejavusans.TTF))
 		if err != nil {
 			panic("the built-in font cannot be read: " + err.Error())
 		}
-		f.faces, f.absent = []*font.Face{face}, map[rune]bool{}
+		f.own, f.found = face, map[rune]*font.Face{}
 	}
-	return f.faces[0]
+	return f.own
 }
 
 func (f *fonts) isBuiltIn(r rune) bool { return hasOutline(f.builtIn(), r) }
 
-// ResolveFace is how the shaper asks for the font of a character.
-func (f *fonts) ResolveFace(r rune) *font.Face { return cmp.Or(f.find(r), f.builtIn()) }
-
-// find returns a font that has the character, nil if there is none.
-func (f *fonts) find(r rune) *font.Face {
-	f.builtIn()
-	has := func(face *font.Face) bool { return hasOutline(face, r) }
-	if at := slices.IndexFunc(f.faces, has); at >= 0 {
-		return f.faces[at]
+// ResolveFace is how the shaper asks for the font of a character. A line stays with its font while it can,
+// since a sign must come from the font of its letter.
+func (f *fonts) ResolveFace(r rune) *font.Face {
+	if f.isBuiltIn(r) {
+		return f.builtIn()
 	}
-	if f.absent[r] {
-		return nil
+	if f.previous == nil || !hasOutline(f.previous, r) {
+		f.previous = f.find(r)
 	}
-	for _, file := range f.fontFiles() {
-		if face := faceWith(file, r); face != nil {
-			f.faces = append(f.faces, face)
-			return face
-		}
-	}
-	f.absent[r] = true
-	return nil
+	return cmp.Or(f.previous, f.builtIn())
 }
 
-// faceWith returns the font in a file that has the character. A file that cannot be read has none.
-func faceWith(file string, r rune) *font.Face {
-	content, err := os.Open(file)
-	if err != nil {
-		return nil
+// find returns the first font that has the character, nil if there is none.
+func (f *fonts) find(r rune) *font.Face {
+	if f.isBuiltIn(r) {
+		return f.builtIn()
 	}
-	defer func() { _ = content.Close() }()
-	loaders, _ := opentype.NewLoaders(content)
-	for _, loader := range loaders {
-		// Only the table of characters is read from the many files that are not needed.
-		raw, _ := loader.RawTable(opentype.MustNewTag("cmap"))
-		table, _, _ := tables.ParseCmap(raw)
-		characters, _, err := font.ProcessCmap(table, tables.FPNone)
-		if err != nil {
+	face, isKnown := f.found[r]
+	for i := 0; !isKnown && face == nil && i < len(f.fontFiles()); i++ {
+		face = f.files[i].faceWith(r)
+	}
+	f.found[r] = face
+	return face
+}
+
+// faceWith returns the font in the file that has the character. A file that cannot be read has none.
+func (file *fontFile) faceWith(r rune) *font.Face {
+	if file.characters == nil {
+		file.characters = []font.Cmap{}
+		file.read(func(_ int, loader *opentype.Loader) {
+			raw, _ := loader.RawTable(opentype.MustNewTag("cmap"))
+			table, _, _ := tables.ParseCmap(raw)
+			characters, _, _ := font.ProcessCmap(table, tables.FPNone) // nil if it is damaged
+			file.characters, file.faces = append(file.characters, characters), append(file.faces, nil)
+		})
+	}
+	for i, characters := range file.characters {
+		if characters == nil {
 			continue
 		}
 		if _, found := characters.Lookup(r); !found {
 			continue
 		}
-		if loaded, err := font.NewFont(loader); err == nil && hasOutline(font.NewFace(loaded), r) {
-			return font.NewFace(loaded)
+		if file.faces[i] == nil {
+			file.load(i)
+		}
+		if face := file.faces[i]; face != nil && hasOutline(face, r) {
+			return face
 		}
 	}
 	return nil
 }
 
+func (file *fontFile) load(index int) {
+	file.read(func(i int, loader *opentype.Loader) {
+		if i != index {
+			return
+		}
+		if loaded, err := font.NewFont(loader); err == nil {
+			file.faces[i] = font.NewFace(loaded)
+		}
+	})
+}
+
+func (file *fontFile) read(fn func(index int, loader *opentype.Loader)) {
+	content, err := os.Open(file.path)
+	if err != nil {
+		return
+	}
+	defer func() { _ = content.Close() }()
+	loaders, _ := opentype.NewLoaders(content)
+	for i, loader := range loaders {
+		fn(i, loader)
+	}
+}
+
 // fontFiles lists the files of the directories, upright fonts of normal weight without serifs first.
-func (f *fonts) fontFiles() []string {
+func (f *fonts) fontFiles() []*fontFile {
 	if f.files != nil {
 		return f.files
 	}
-	f.files = []string{}
+	f.files = []*fontFile{}
 	for _, dir := range f.dirs {
 		_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error { // most machines lack some of them
 			if slices.Contains([]string{".ttf", ".otf", ".ttc"}, strings.ToLower(filepath.Ext(path))) {
 				if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() <= maxFontBytes {
-					f.files = append(f.files, path)
+					f.files = append(f.files, &fontFile{path: path})
 				}
 			}
 			return nil
@@ -127,6 +163,6 @@ func (f *fonts) fontFiles() []string {
 		}
 		return n
 	}
-	slices.SortStableFunc(f.files, func(a, b string) int { return cmp.Compare(oddness(a), oddness(b)) })
+	slices.SortStableFunc(f.files, func(a, b *fontFile) int { return cmp.Compare(oddness(a.path), oddness(b.path)) })
 	return f.files
 }

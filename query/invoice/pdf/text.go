@@ -94,7 +94,7 @@ func millimetres(length fixed.Int26_6, st style) float64 {
 // shape returns the runs of a line from left to right.
 func (s *sheet) shape(line string) (runs []shaping.Output) {
 	in := shaping.Input{Text: []rune(line), Size: fixed.I(shapingSize), Direction: directionOf(line)}
-	in.RunEnd = len(in.Text)
+	in.RunEnd, s.fonts.previous = len(in.Text), nil
 	for _, run := range s.fonts.segmenter.Split(in, s.fonts) {
 		runs = append(runs, s.fonts.shaper.Shape(run))
 	}
