@@ -7,6 +7,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/privacy"
+	"cadastre/query/person"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -18,15 +19,18 @@ func (s *Service) ErasurePlan(ctx context.Context, req *clusterpb.ErasurePlanReq
 	}
 	out := &clusterpb.ErasurePlanResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
-		plan, err := privacy.PlanErasure(tx, req.GetErase())
-		for _, p := range plan {
+		plan, err := person.SuggestErasure(tx, req.GetErase(), req.GetTake())
+		if err != nil {
+			return err
+		}
+		for _, p := range plan.Contacts {
 			out.Contacts = append(out.Contacts, &clusterpb.PlannedErasure{
 				Id: string(p.ID), Roid: string(p.ROID), Sponsor: string(p.Sponsor), IsDeleted: p.IsDeleted, Stays: p.Stays,
 				Extent: string(p.Extent), Summary: p.Summary(),
 			})
 		}
-		out.LastNumber, out.UnrelatedQuotes = tx.CountErasures(), privacy.CountUnrelatedQuotes(fsm.Rules(), tx, plan)
-		return err
+		out.Command, out.LastNumber, out.UnrelatedQuotes = plan.Command, tx.CountErasures(), privacy.CountUnrelatedQuotes(fsm.Rules(), tx, plan.Contacts)
+		return nil
 	})
 	return out, err
 }

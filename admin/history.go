@@ -38,7 +38,7 @@ func (s *Service) History(req *clusterpb.HistoryRequest, stream grpc.ServerStrea
 			}
 		}
 		if h.at == 0 {
-			h.addNotes(req.GetName())
+			h.addNotes(h.view.NotesOfHistory(req.GetName(), objects, maxShownNotes))
 		}
 		h.chunk.Done = true
 		return h.flush()
@@ -66,11 +66,11 @@ type sentHistory struct {
 // maxShownNotes bounds the notes that come with a history.
 const maxShownNotes = 1000
 
-// addNotes adds what staff wrote about the name, as versions without facts.
-func (h *sentHistory) addNotes(name string) {
-	for _, note := range h.view.NotesOf(name, maxShownNotes) {
+// addNotes adds what staff wrote, as versions without facts.
+func (h *sentHistory) addNotes(notes []visible.Note) {
+	for _, note := range notes {
 		h.addMessage(&clusterpb.ObjectVersion{
-			Name: name, AtMs: cluster.UnixMilli(note.At), Verb: "note_add", ActorKind: uint32(fsmpb.ActorKind_ACTOR_KIND_OPERATOR), Actor: note.By,
+			Name: note.Name, AtMs: cluster.UnixMilli(note.At), Verb: "note_add", ActorKind: uint32(fsmpb.ActorKind_ACTOR_KIND_OPERATOR), Actor: note.By,
 			Reason: h.view.Read(note.Text), Note: note.Number,
 		})
 	}

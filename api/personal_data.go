@@ -84,10 +84,11 @@ type planErasureInput struct {
 	erasurePath
 	Former bool     `query:"former" doc:"Keep the contact, and erase only the values that it no longer has."`
 	Keep   []string `query:"keep" doc:"Ids or ROIDs of copies and originals to leave as they are."`
+	Take   []string `query:"take" doc:"Contacts to erase in place of the suggestion for them, or besides: an id or a ROID, alone or with versions, as in jane-1:2-3. The oldest version is 1."`
 }
 
 func planErasure(c *call, in *planErasureInput) (*ErasurePlan, error) {
-	plan, err := c.admin().ErasurePlan(c.ctx, &clusterpb.ErasurePlanRequest{Erase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former, Keep: in.Keep}})
+	plan, err := c.admin().ErasurePlan(c.ctx, &clusterpb.ErasurePlanRequest{Erase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former, Keep: in.Keep}, Take: in.Take})
 	return &ErasurePlan{UnrelatedQuotes: plan.GetUnrelatedQuotes(), Contacts: converted(plan.GetContacts(), func(p *clusterpb.PlannedErasure) ErasedContact {
 		return ErasedContact{ID: p.GetId(), ROID: p.GetRoid(), Sponsor: p.GetSponsor(), Erased: p.GetExtent(), Summary: p.GetSummary()}
 	})}, err
@@ -97,11 +98,16 @@ type eraseContactInput struct {
 	erasurePath
 	Former bool     `json:"former,omitempty" doc:"Keep the contact, and erase only the values that it no longer has."`
 	Keep   []string `json:"keep,omitempty" doc:"Ids or ROIDs of copies and originals to leave as they are."`
+	Take   []string `json:"take,omitempty" doc:"Contacts to erase in place of the suggestion for them, or besides: an id or a ROID, alone or with versions, as in jane-1:2-3. The oldest version is 1."`
 	reasoned
 }
 
 func eraseContact(c *call, in *eraseContactInput) (*Outcome, error) {
-	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_ContactErase{ContactErase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former, Keep: in.Keep}}})
+	plan, err := c.admin().ErasurePlan(c.ctx, &clusterpb.ErasurePlanRequest{Erase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former, Keep: in.Keep}, Take: in.Take})
+	if err != nil {
+		return nil, err
+	}
+	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_ContactErase{ContactErase: plan.GetCommand()}})
 }
 
 type eraseTextInput struct {

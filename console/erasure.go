@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/privacy"
+	"cadastre/query/person"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -136,16 +137,18 @@ func eraseContact(req *request) (*change, error) {
 				{"all", "All personal data, and delete the contact"}, {"former", "Only former values, whoever's they were, and keep the contact (--former)"},
 			}},
 			{Name: "keep", Label: "Related contacts to leave out", Hint: "Ids or ROIDs from the preview, with spaces between them.", Mono: true},
+			{Name: "take", Label: "Further contacts or versions of the person", Mono: true,
+				Hint: "Ids or ROIDs, with spaces between them. Write jane-1:2-3 for the second and third version in its history."},
 		},
 		Plan: func() (p *plan, err error) {
 			err = req.view(func(tx *store.ReadTx) error {
 				erase := &fsmpb.ContactErase{Id: req.value("contact"), Former: req.value("what") == "former", Keep: strings.Fields(req.value("keep"))}
-				planned, err := privacy.PlanErasure(tx, erase)
+				planned, err := person.SuggestErasure(tx, erase, strings.Fields(req.value("take")))
 				if err != nil {
 					return err
 				}
 				p = req.planErasure(erase, planned)
-				if count := privacy.CountUnrelatedQuotes(fsm.Rules(), tx, planned); count > 0 {
+				if count := privacy.CountUnrelatedQuotes(fsm.Rules(), tx, planned.Contacts); count > 0 {
 					p.Warnings = append(p.Warnings, counted(int(count), "note, reason or case about another object also loses", "notes, reasons and cases about other objects also lose")+
 						" this person's name, address or number. The export of the contact shows them.")
 				}
@@ -156,8 +159,7 @@ func eraseContact(req *request) (*change, error) {
 	}, nil
 }
 
-func (req *request) planErasure(erase *fsmpb.ContactErase, planned []privacy.PlannedErasure) *plan {
-	erase.Id = string(planned[0].ROID)
+func (req *request) planErasure(erase *fsmpb.ContactErase, planned *person.Erasure) *plan {
 	var flags []string
 	if erase.GetFormer() {
 		flags = []string{"--former"}
@@ -165,16 +167,19 @@ func (req *request) planErasure(erase *fsmpb.ContactErase, planned []privacy.Pla
 	for _, kept := range erase.GetKeep() {
 		flags = append(flags, "--keep="+kept)
 	}
+	for _, taken := range strings.Fields(req.value("take")) {
+		flags = append(flags, "--take="+taken)
+	}
 	p := &plan{
 		Button: "Erase for good", Done: "The erasure has begun. The data leaves the files of all nodes within a week.", Dangerous: true,
 		Warnings: []string{"Nobody can undo this, not even by restoring a backup."},
 		Notes: []string{"The values are also removed from the notes, reasons, reports and messages that quote them. Who changed what and when remains.",
 			"Open cases, issued invoices and waiting bank payments keep their texts, and the list of erasures names them. Closing a case erases its texts.",
 			"The registrar of a contact that is deleted gets a message, without your name and reason."},
-		Lines:    []string{req.lineAbout([]string{"contact", "erase"}, flags, erase.GetId())},
-		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactErase{ContactErase: erase}}},
+		Lines:    []string{req.lineAbout([]string{"contact", "erase"}, flags, planned.Command.GetId())},
+		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactErase{ContactErase: planned.Command}}},
 	}
-	for _, c := range planned {
+	for _, c := range planned.Contacts {
 		change := difference{Subject: fmt.Sprintf("Contact %s (%s)", c.ID, c.ROID), Before: "Deleted, with its history", After: "Erased: " + c.Summary()}
 		if c.IsDeleted || c.Stays {
 			change.Before = "Held by " + string(c.Sponsor)

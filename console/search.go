@@ -232,6 +232,10 @@ func (f *finder) findParts() error {
 	for _, hit := range found.Contacts {
 		f.add(registry.KindContact, row{Cells: []cell{f.contactCell(hit.ID, hit.Look), {Text: sponsorName(f.tx, registry.RegistrarID(hit.Sponsor))}, {}}})
 	}
+	for _, hit := range found.PastContacts {
+		shown := cell{Text: hit.ID + " (" + hit.ROID + ")", URL: erasureLink(registry.ROID(hit.ROID)).URL}
+		f.hits = append(f.hits, row{Cells: []cell{shown, {}, {Text: hit.Summary()}, {Text: "history of a contact", Class: "soft"}}})
+	}
 	if all := withQuery("/domains", "contains", f.text); found.IsCountPartial {
 		f.further = append(f.further, link{Text: "Look through all names", URL: all})
 	} else if found.DomainCount > len(found.Domains) {

@@ -219,6 +219,11 @@ func (w *world) prepareFor(a *attempt) bool {
 // send has the sender do the attempt and returns the result code as EPP has it.
 func (w *world) send(s *sender, a *attempt) registry.Code {
 	w.t.Helper()
+	return registry.Code(w.apply(w.commandOf(s, a)).GetCode())
+}
+
+func (w *world) commandOf(s *sender, a *attempt) *fsmpb.Command {
+	w.t.Helper()
 	proof := ""
 	if s.proof {
 		proof = `, "auth_proof": ` + proofJSON()
@@ -231,7 +236,7 @@ func (w *world) send(s *sender, a *attempt) registry.Code {
 	})
 	c := w.command(s.id, a.verb, strings.NewReplacer("PROOF", proof, "THEDOMAIN", string(plain)).Replace(w.withPlanDigest(w.withDigest(a.body))))
 	c.Actor.Kind, c.RequestId, c.Reason = s.kind, nil, "a reason"
-	return registry.Code(w.apply(c).GetCode())
+	return c
 }
 
 // TestAuthorization has every sender try every command that the log knows. Who has no right

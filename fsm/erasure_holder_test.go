@@ -38,7 +38,7 @@ func TestErasureLeavesOtherHoldersOfTheID(t *testing.T) {
 	}
 	useOnce("old.example", "Late has left Bern")
 	w.view(func(tx *store.ReadTx) {
-		privacy.EachQuote(fsm.Rules(), tx, roids[1], func(q *store.Quote) bool {
+		privacy.EachQuote(fsm.Rules(), tx, roids[1], noOtherContact, func(q *store.Quote) bool {
 			if !strings.HasPrefix(q.Texts[0], "Middle") {
 				t.Errorf("the export has %q", q.Texts)
 			}

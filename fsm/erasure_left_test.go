@@ -103,7 +103,7 @@ func TestErasureInTheBooks(t *testing.T) {
 			w.must(fmt.Sprintf(`operator feature_level_raise {"level": %d}`, registry.MaxFeatureLevel))
 			roid, exported := w.roidOf("jane"), 0
 			w.view(func(tx *store.ReadTx) {
-				privacy.EachQuote(fsm.Rules(), tx, roid, func(q *store.Quote) bool {
+				privacy.EachQuote(fsm.Rules(), tx, roid, noOtherContact, func(q *store.Quote) bool {
 					if q.Kind == store.QuoteBooking {
 						exported++
 					}

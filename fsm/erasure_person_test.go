@@ -30,7 +30,7 @@ func TestErasureLeavesTheEarlierPeopleOfTheNamedContact(t *testing.T) {
 	for _, both := range []*world{w, restored} {
 		both.requireNoRowWith("houten")
 		both.requireRowWith("mrkfirst mrklast", "jan van dijk (domains@reseller.test) has shown")
-		both.requireRefusal(`operator! contact_erase {"id": "jane"}`, "stay unless you erase them with --former")
+		both.requireNoPlan(&fsmpb.ContactErase{Id: "jane"}, "stay unless you erase them with --take or --former")
 		both.requireSound()
 	}
 	w.requirePlan(&fsmpb.ContactErase{Id: "jane", Former: true}, wasDeleted+" (this includes versions that may be another person's, 2 of 3)", isStranger)
@@ -127,7 +127,7 @@ func TestErasureReachesTheHistoryOfRegistrarsAndTLDs(t *testing.T) {
 	w.because("complaint of mrkmail@host.test", "operator", "tld_put", w.fileWith(`tld.json {"contacts_at_transfer": 2}`))
 	roid, exported := w.roidOf("jane"), 0
 	w.view(func(tx *store.ReadTx) {
-		privacy.EachQuote(fsm.Rules(), tx, roid, func(*store.Quote) bool { exported++; return true })
+		privacy.EachQuote(fsm.Rules(), tx, roid, noOtherContact, func(*store.Quote) bool { exported++; return true })
 		plan, err := privacy.PlanErasure(tx, &fsmpb.ContactErase{Id: "jane"})
 		if counted := privacy.CountUnrelatedQuotes(fsm.Rules(), tx, plan); err != nil || counted != 2 || exported != 2 {
 			t.Errorf("the preview counts %d reasons (%v) and the export has %d, want 2", counted, err, exported)

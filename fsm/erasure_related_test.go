@@ -3,10 +3,11 @@ package fsm_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/fsm/privacy"
+	"cadastre/query/person"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -37,16 +38,28 @@ func (w *world) rewriteJane(name, email string) {
 		"address": {"city": "Bergen", "country_code": "NO"}}]}`, email, name))
 }
 
+func (w *world) requireNoPlan(erase *fsmpb.ContactErase, why string, take ...string) {
+	w.t.Helper()
+	w.view(func(tx *store.ReadTx) {
+		if _, err := person.SuggestErasure(tx, erase, take); err == nil || !strings.Contains(err.Error(), why) {
+			w.t.Errorf("the plan gives %v, want a refusal with %q", err, why)
+		}
+	})
+}
+
 func (w *world) requirePlan(erase *fsmpb.ContactErase, want ...string) {
 	w.t.Helper()
 	w.view(func(tx *store.ReadTx) {
-		plan, err := privacy.PlanErasure(tx, erase)
-		var got []string
-		for i := range plan {
-			got = append(got, plan[i].Summary())
+		plan, err := person.SuggestErasure(tx, erase, nil)
+		if err != nil {
+			w.t.Fatal(err)
 		}
-		if err != nil || !slices.Equal(got, want) {
-			w.t.Errorf("the plan is %q (%v), want %q", got, err, want)
+		var got []string
+		for _, c := range plan.Contacts {
+			got = append(got, c.Summary())
+		}
+		if !slices.Equal(got, want) {
+			w.t.Errorf("the plan is %q, want %q", got, want)
 		}
 	})
 }
@@ -54,7 +67,7 @@ func (w *world) requirePlan(erase *fsmpb.ContactErase, want ...string) {
 const (
 	wasDeleted = "all versions; it was deleted before"
 	byName     = " (recognised by the name)"
-	othersStay = " (the other versions may be another person's, and stay unless you erase them with --former)"
+	othersStay = " (the other versions may be another person's, and stay unless you erase them with --take or --former)"
 	isStranger = "nothing; no version is recognised as this person's"
 )
 
@@ -128,7 +141,7 @@ func TestErasureLeavesOutARelatedContact(t *testing.T) {
 	w := newCopiedWorld(t)
 	copied := w.copyAndLeave()
 	for _, keep := range []registry.ContactID{"c-one", copied} {
-		w.requireRefusal(fmt.Sprintf(`operator! contact_erase {"id": %q, "keep": [%q]}`, copied, keep), "only a copy or an original")
+		w.requireNoPlan(&fsmpb.ContactErase{Id: string(copied), Keep: []string{string(keep)}}, "only a copy or an original")
 	}
 	for _, keep := range []string{"JANE", string(w.roidOf("jane"))} {
 		w.requirePlan(&fsmpb.ContactErase{Id: string(copied), Keep: []string{keep}}, wasDeleted, "nothing; it is left out")
@@ -148,12 +161,12 @@ func TestErasureRefusesARelatedContactWithTooManyVersions(t *testing.T) {
 		updates = append(updates, w.command("reg-a", "contact_update", fmt.Sprintf(`{"id": "jane", "email": "a%d@host.test"}`, i)))
 	}
 	w.apply(updates...)
-	w.requireRefusal(fmt.Sprintf(`operator! contact_erase {"id": %q}`, copied), "leave it out with --keep")
+	w.requireNoPlan(&fsmpb.ContactErase{Id: string(copied)}, "leave it out with --keep")
 	w.must(fmt.Sprintf(`operator! contact_erase {"id": %q, "keep": ["jane"]}`, copied))
 	w.tickAll()
 	w.erase("jane")
 	w.requireNoRowWith("a999@")
-	w.requireRefusal(`operator! contact_erase {"id": "jane"}`, "only the latest 1000 versions are compared")
+	w.requireNoPlan(&fsmpb.ContactErase{Id: "jane"}, "only the latest 1000 versions are compared")
 	w.must(`operator! contact_erase {"id": "jane", "former": true}`)
 	w.tickAll()
 	w.requireNoRowWith("mrk")

@@ -180,7 +180,7 @@ func TestErasureLeavesNoMarker(t *testing.T) {
 			roid, ledger := w.roidOf("jane"), w.ledger()
 			var kinds []store.QuoteKind
 			w.view(func(tx *store.ReadTx) {
-				privacy.EachQuote(fsm.Rules(), tx, roid, func(q *store.Quote) bool { kinds = append(kinds, q.Kind); return true })
+				privacy.EachQuote(fsm.Rules(), tx, roid, noOtherContact, func(q *store.Quote) bool { kinds = append(kinds, q.Kind); return true })
 			})
 			for _, kind := range []store.QuoteKind{store.QuoteNote, store.QuoteReason, store.QuoteRestoreReport, store.QuoteApplication,
 				store.QuoteMessage, store.QuoteProposal, store.QuoteCase, store.QuoteDisclosure} {
@@ -423,3 +423,5 @@ func TestTwoErasuresOfOneContactAreRepeated(t *testing.T) {
 	restored.requireNoRowWith("mrk")
 	restored.requireSound()
 }
+
+func noOtherContact(registry.ContactID) bool { return false }

@@ -17,6 +17,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/person"
 	"cadastre/registry"
 	"cadastre/registry/money"
 	"cadastre/store"
@@ -154,11 +155,11 @@ func (w *world) command(actor, verb, body string) *fsmpb.Command {
 	if known, reasoned := strings.CutSuffix(actor, "!"); reasoned {
 		actor, c.Reason = known, "a reason"
 	}
-	if person, isNamed := strings.CutPrefix(actor, "as-"); isNamed {
-		c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: person}
+	if name, isNamed := strings.CutPrefix(actor, "as-"); isNamed {
+		c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: name}
 	}
-	if person, registrar, isPerson := strings.Cut(actor, "@"); isPerson {
-		c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: registrar, Person: person}
+	if name, registrar, isPerson := strings.Cut(actor, "@"); isPerson {
+		c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: registrar, Person: name}
 	}
 	kind := map[string]fsmpb.ActorKind{"operator": fsmpb.ActorKind_ACTOR_KIND_OPERATOR, "system": fsmpb.ActorKind_ACTOR_KIND_SYSTEM}[actor]
 	if kind == fsmpb.ActorKind_ACTOR_KIND_UNSPECIFIED {
@@ -176,6 +177,13 @@ func (w *world) command(actor, verb, body string) *fsmpb.Command {
 	}
 	if create := c.GetContactCreate(); create != nil && create.GetRoid() == "" {
 		create.Roid = fmt.Sprint("C", w.counter)
+	}
+	if erase := c.GetContactErase(); erase != nil && len(erase.GetContacts()) == 0 { // staff confirm the suggestion
+		w.view(func(tx *store.ReadTx) {
+			if plan, _ := person.SuggestErasure(tx, erase, nil); plan != nil && len(plan.Command.GetContacts()) > 0 {
+				erase.Keep, erase.Contacts = nil, plan.Command.GetContacts()
+			}
+		})
 	}
 	if create := c.GetOrgCreate(); create != nil && create.GetRoid() == "" {
 		create.Roid = fmt.Sprint("O", w.counter)

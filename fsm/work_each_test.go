@@ -123,8 +123,9 @@ func TestWorkOfEachCommand(t *testing.T) {
 				if w.prepareFor(a) {
 					w.must(`operator outbox_hold {}`) // later attempts need it
 				}
+				command := w.commandOf(&senders()[s], a)
 				before := w.store.Work()
-				code := w.send(&senders()[s], a)
+				code := registry.Code(w.apply(command).GetCode())
 				limit := uint64(usualRows)
 				if a.verb == "disclosure_grant" {
 					limit = grantRows

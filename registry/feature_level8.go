@@ -49,3 +49,11 @@ const LevelUndoRenamedHosts uint32 = 8
 // LevelNewHolder has a new holder of a name of the house registrar take the place of its other contacts, by
 // whichever command. Before, only a handover and a transfer did that.
 const LevelNewHolder uint32 = 8
+
+// LevelConfirmedErasure has an erasure list the contacts and versions that staff confirm, and gives one rule for
+// the records that are a person's. Before, Apply guessed the versions, and took requests on the site by address.
+const LevelConfirmedErasure uint32 = 8
+
+// LevelUnkeyedVariants loads an IDN table whose variants would join ASCII labels only in some contexts, as those of
+// ICANN's Myanmar table do. Before, it was refused.
+const LevelUnkeyedVariants uint32 = 8

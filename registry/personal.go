@@ -143,3 +143,8 @@ func (c *Contact) SameValuesIn(other *Contact, field PersonalField) bool {
 		return !slices.Equal(f.realValues(c), f.realValues(other))
 	})
 }
+
+// IsNameless reports whether the contact's name is erased.
+func (c *Contact) IsNameless() bool {
+	return !c.HasValuesIn(fieldName) || !slices.ContainsFunc(c.Postal, func(p PostalInfo) bool { return p.Name != ErasedText })
+}

@@ -23,8 +23,8 @@ type PersonalValues struct {
 	terms []searchTerm
 	// staying are the values of the contacts that were given to Remove.
 	staying []searchTerm
-	// isShared is what ShareNames was given, if anything.
-	isShared func(name string) bool
+	// isShared is what Share was given, if anything.
+	isShared func(value string, isName bool) bool
 }
 
 // NewPersonalValues returns empty values with the rules of a feature level.
@@ -121,11 +121,11 @@ func (p *PersonalValues) Remove(c *Contact) {
 	}
 }
 
-// ShareNames has the names for which isShared reports true no longer say whom a text is about.
-func (p *PersonalValues) ShareNames(isShared func(name string) bool) {
+// Share has the names, addresses and numbers for which isShared reports true no longer say whom a text is about.
+func (p *PersonalValues) Share(isShared func(value string, isName bool) bool) {
 	p.isShared = isShared
 	for i := range p.terms {
-		if term := &p.terms[i]; term.Identifies == fieldName && isShared(term.Text) {
+		if term := &p.terms[i]; term.Identifies != "" && isShared(term.Text, term.Identifies == fieldName) {
 			term.Identifies = ""
 		}
 	}
@@ -169,7 +169,7 @@ func (p *PersonalValues) Identify(text string) bool {
 		}
 		// The index of names tells some spellings apart that are found here, so a namesake may have this one.
 		written := string([]rune(unicode15.Lower(text))[utf8.RuneCountInString(lower[:at]):][:utf8.RuneCountInString(t.folded)])
-		return written == t.Text || !p.isShared(written)
+		return written == t.Text || !p.isShared(written, true)
 	})
 }
 

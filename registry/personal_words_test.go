@@ -41,7 +41,7 @@ func TestRedactInEveryScript(t *testing.T) {
 
 func TestNamesakeKeepsItsOwnSpelling(t *testing.T) {
 	values := valuesOfName(registry.LevelAllScripts, "IŞIK YILMAZ")
-	values.ShareNames(func(name string) bool { return name == "işık yılmaz" })
+	values.Share(func(name string, _ bool) bool { return name == "işık yılmaz" })
 	if values.Identify("Sayın Işık Yılmaz") || !values.Identify("Sayın IŞIK YILMAZ") {
 		t.Error("only the spelling that no other contact has says whom a text is about")
 	}

@@ -21,22 +21,28 @@ func (tx *ReadTx) KnowsAddresses() bool {
 
 // BackfillContactAddresses indexes further contacts.
 func (tx *Tx) BackfillContactAddresses() {
-	cursor, found := tx.Task(TaskContactAddresses, "")
+	tx.indexContacts(TaskContactAddresses, func(c *registry.Contact) []key { return []key{tx.contactAddressKey(c)} })
+}
+
+// indexContacts writes the rows of the contacts after the cursor of a task, one step's worth.
+func (tx *Tx) indexContacts(task TaskKind, rowsOf func(*registry.Contact) []key) {
+	cursor, found := tx.Task(task, "")
 	if !found {
 		return
 	}
 	var keys []key
+	seen := 0
 	tx.EachContactFrom("", cursor, func(c *registry.Contact) bool {
-		keys, cursor = append(keys, tx.contactAddressKey(c)), c.ID.Key()
-		return len(keys) < contactNamesStep
+		keys, cursor, seen = append(keys, rowsOf(c)...), c.ID.Key(), seen+1
+		return seen < contactNamesStep
 	})
 	for _, k := range keys {
 		tx.set(k, nil)
 	}
-	if len(keys) < contactNamesStep {
-		tx.EndTask(TaskContactAddresses, "")
+	if seen < contactNamesStep {
+		tx.EndTask(task, "")
 	} else {
-		tx.PutTask(TaskContactAddresses, "", cursor)
+		tx.PutTask(task, "", cursor)
 	}
 }
 

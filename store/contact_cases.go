@@ -2,6 +2,8 @@ package store
 
 import (
 	"bytes"
+	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -32,10 +34,50 @@ func (s *search) aboutCase(file *CaseFile) func() bool {
 	return func() bool {
 		*s.budget -= 4 * costScan
 		_, found := s.tx.findNameOfContact(tableCaseName.key().str(file.ID), s.id, func(name string) bool {
-			return s.level < registry.LevelOwnRegistration || s.tx.wasNameOfContact(name, s.roid, file.ClosedAt)
+			return s.level < registry.LevelOwnRegistration ||
+				s.tx.wasNameOfContact(name, s.roid, file.ClosedAt) && s.wasContactDuring(name, file.OpenedAt, cmp.Or(file.ClosedAt, s.tx.Now()))
 		})
 		return found
 	}
+}
+
+// isOfOtherTime reports whether a record is about a domain that did not name the contact when the record was
+// made. The time of an application's record does not say when its text was written.
+func (s *search) isOfOtherTime(q *Quote) bool {
+	if s.level < registry.LevelConfirmedErasure || q.Kind == QuoteApplication {
+		return false
+	}
+	name := unicode15.Lower(q.Subject)
+	if last := s.tx.LastVersionOf(registry.ROID(q.Subject)); last != nil && last.Kind == registry.KindDomain {
+		name = last.Key
+	}
+	return !s.wasContactDuring(name, q.At, q.At)
+}
+
+// wasContactDuring reports whether a domain named the contact at some time between the two instants. A deleted
+// one stays with its last contacts. It is also true if the name had not been registered by then.
+func (s *search) wasContactDuring(name string, from, until time.Time) bool {
+	if s.level < registry.LevelConfirmedErasure {
+		return true
+	}
+	contactUntil, isNamed, isPast, seen := s.tx.deletedContactUntil(s.id, s.roid), false, false, 0
+	wasRegistered := false
+	for _, registration := range slices.Backward(s.tx.ROIDsOf(registry.KindDomain, name)) {
+		s.tx.VersionsBack(registration, math.MaxUint64, 0, func(v *Version) bool {
+			if seen++; !v.Deleted && !v.At.After(until) {
+				isOurs := !v.At.Before(s.since) && (contactUntil.IsZero() || !v.At.After(contactUntil))
+				isNamed = isOurs && missingContacts([]registry.ContactID{s.id}, contactsOfDomain(v.Domain())) == nil
+				wasRegistered, isPast = true, v.At.Before(from)
+			}
+			isPast = isPast || seen >= maxComparedVersions
+			return !isNamed && !isPast
+		})
+		if isNamed || isPast {
+			break
+		}
+	}
+	*s.budget -= 2*costScan + seen
+	return isNamed || !wasRegistered
 }
 
 // isOfLaterRegistration reports whether a record is about a name that had gone from the contact to

@@ -10,6 +10,16 @@ import (
 // The id of a deleted contact can go to another one. Notes, messages and the index of former uses have
 // only the id, so their time has to tell which contact they are about.
 
+// ContactWithID returns the contact that had last got the id by that time, "" if none had.
+func (tx *ReadTx) ContactWithID(id registry.ContactID, at time.Time) registry.ROID {
+	for _, roid := range slices.Backward(tx.ROIDsOf(registry.KindContact, id.Key())) {
+		if first := tx.FirstVersionOf(roid); first != nil && !first.At.After(at) {
+			return roid
+		}
+	}
+	return ""
+}
+
 // deletedContactUntil returns the last instant at which the id stood for a deleted contact, or zero if no other
 // has got it since. An instant in which both existed counts for both.
 func (tx *ReadTx) deletedContactUntil(id registry.ContactID, contact registry.ROID) time.Time {

@@ -310,9 +310,7 @@ func (tx *Tx) erase(job *erasureJob, budget *int, proposals RedactProposal) bool
 		}
 		s := tx.newSearch(job.ROID, proposals, budget)
 		s.write, s.values, s.isWide, s.isWhole = tx, tx.valuesToErase(job, versions), job.number != 0, job.IsWhole()
-		if s.isWide {
-			s.values.ShareNames(func(name string) bool { return tx.hasContactNamed(name, nil) })
-		}
+		s.share(func(registry.ContactID) bool { return false }) // what the person's contacts still have is not erased
 		isComplete := s.values.Len() == 0 && !s.isWhole || s.run(&job.search)
 		*budget -= 2*costScan + len(versions)
 		if !isComplete {
@@ -360,11 +358,33 @@ func (tx *ReadTx) valuesToErase(job *erasureJob, versions []*Version) *registry.
 	for _, v := range versions {
 		values.Add(v.Contact(), job.FieldsAt(v.Place())...)
 	}
+	tx.addValuesOfSameOrder(job, values)
 	if present, found := tx.Contact(registry.ContactID(versions[0].Key)); found && present.ROID == job.ROID {
 		values.Remove(present)
 	}
 	tx.removeValuesOfNeighbours(&job.Erasure, values)
 	return values
+}
+
+// addValuesOfSameOrder adds what the following jobs of the same order will erase. A text may have the person's
+// values from several contacts, and once this job has been there, it no longer says whom it is about.
+func (tx *ReadTx) addValuesOfSameOrder(job *erasureJob, values *registry.PersonalValues) {
+	if job.number == 0 || tx.FeatureLevel() < registry.LevelConfirmedErasure {
+		return
+	}
+	added := 0
+	tx.scan(taskKey(TaskErase, ""), taskKey(TaskErase, string(uintRow(job.number+1))), func(_, value []byte) bool {
+		next := readValue("erasure under way", value, erasureJobFields)
+		if !next.At.Equal(job.At) {
+			return false
+		}
+		versions, _ := tx.versionsToErase(&next)
+		for _, v := range versions {
+			values.Add(v.Contact(), next.FieldsAt(v.Place())...)
+		}
+		added += 1 + len(versions)
+		return added < erasedAtOnce
+	})
 }
 
 // removeValuesOfNeighbours leaves in free text what the person shares with those who had the contact just
@@ -385,17 +405,6 @@ func (tx *ReadTx) removeValuesOfNeighbours(e *registry.Erasure, values *registry
 			tx.versionsFrom(e.ROID, f.Before, remove)
 		}
 	}
-}
-
-// hasContactNamed reports whether a contact has the name, apart from those with the given keys.
-func (tx *ReadTx) hasContactNamed(name string, except []string) (found bool) {
-	for _, consent := range []registry.Consent{registry.ConsentOpen, registry.ConsentGiven, registry.ConsentRefused} {
-		tx.EachContactNamed(NamesWithConsent(consent), registry.FoldName(name)+"\x00", "", func(_ string, id registry.ContactID) bool {
-			found = found || !slices.Contains(except, id.Key())
-			return !found
-		})
-	}
-	return found
 }
 
 // EachFailedErasure calls fn for each finished erasure that has left a value in a version of its

@@ -35,13 +35,13 @@ func (tx *ReadTx) CountUnrelatedQuotes(erasures []registry.Erasure, proposals Re
 	if len(searches) == 0 {
 		return 0
 	}
-	values.ShareNames(func(name string) bool { return tx.hasContactNamed(name, deleted) })
 	s := searches[0]
 	s.values, s.isWide = values, true
+	s.share(func(id registry.ContactID) bool { return slices.Contains(deleted, id.Key()) })
 	s.report = eachOnce(func(q *Quote) bool {
 		isUnrelated := !q.isRelated() && (s.level >= registry.LevelKeptTexts || !tx.isInOpenCase(q.Subject))
 		for _, other := range searches[1:] {
-			isUnrelated = isUnrelated && (!other.about(q.Subject)() || other.isOfOtherHolder(q))
+			isUnrelated = isUnrelated && (!other.about(q.Subject)() || other.isOfOtherHolder(q) || other.isOfOtherTime(q))
 		}
 		if isUnrelated {
 			count++

@@ -106,7 +106,7 @@ type search struct {
 	since      time.Time
 	containsID bool
 	values     *registry.PersonalValues
-	// isWide adds the cases and textTables, which are read from end to end.
+	// isWide adds textTables, which are read from end to end.
 	isWide bool
 	// isWhole has the notes about the contact count whatever they say.
 	isWhole bool
@@ -154,9 +154,9 @@ const (
 // the position at which to go on.
 type searchPart func(from string) (next string, isDone bool)
 
-// EachQuote calls fn for the records that quote a contact, until it returns false. They include
-// all that an erasure of the contact would change.
-func (tx *ReadTx) EachQuote(roid registry.ROID, proposals RedactProposal, fn func(*Quote) bool) {
+// EachQuote calls fn for the records that an erasure of the contact would change, until it returns false.
+// isOwn reports which other contacts are the same person's.
+func (tx *ReadTx) EachQuote(roid registry.ROID, isOwn func(registry.ContactID) bool, proposals RedactProposal, fn func(*Quote) bool) {
 	budget := int(^uint(0) >> 1)
 	s := tx.newSearch(roid, proposals, &budget)
 	if s.id == "" {
@@ -167,7 +167,17 @@ func (tx *ReadTx) EachQuote(roid registry.ROID, proposals RedactProposal, fn fun
 		return true
 	})
 	s.isWide, s.isWhole, s.report = true, true, eachOnce(fn)
+	s.share(func(id registry.ContactID) bool { return s.containsID && id.Key() == s.id.Key() || isOwn(id) })
 	s.run(&searchProgress{})
+}
+
+// share has the values that other people's contacts have no longer say whom a text is about.
+func (s *search) share(isOwn func(registry.ContactID) bool) {
+	if s.isWide || s.level >= registry.LevelConfirmedErasure {
+		s.values.Share(func(value string, isName bool) bool {
+			return (isName || s.level >= registry.LevelConfirmedErasure) && s.tx.isSharedValue(value, isName, isOwn)
+		})
+	}
 }
 
 // eachOnce returns a function that passes each record on only once.
@@ -243,7 +253,7 @@ func (s *search) subjectFrom(stage uint8, from string) (at string, parts []searc
 			}
 			return s.partsOfObject(use.Name, use.ROID)
 		})
-	case stage == stageCases && s.isWide:
+	case stage == stageCases && (s.isWide || s.level >= registry.LevelConfirmedErasure):
 		first(tableCase.key(), func(rest, value []byte) []searchPart { return s.partsOfCase(decodeCase(string(rest), value)) })
 	case stage == stageTables && s.isWide && from == "":
 		parts, found = s.partsOfTables(), true
@@ -326,15 +336,20 @@ func (s *search) rows(prefix key, fn func(k key, value []byte)) searchPart {
 
 func (s *search) redaction() *Redaction { return &Redaction{values: s.values, level: s.level} }
 
-// takes reports whether the caller is to write the redacted record. It counts if it is related to
-// the contact. In a wide search it also counts if it says by itself whom it is about, but then an open
-// case keeps it as it is until it closes. So does one for which the change was made.
+// takes has the one rule for what is the person's, in her copy and in her erasure. A record that quotes her is
+// hers if it is about her contact, or about a name while she was its contact, or if it has a value that
+// only her contacts have. It reports whether the caller is to write the redacted record. An open case keeps
+// the last kind as it is until it closes, and so does one for which the change was made.
 func (s *search) takes(r *Redaction, q Quote, isAbout func() bool) bool {
 	if len(r.texts) == 0 || s.closed != nil && !s.closed.covers(s.tx, &q) {
 		return false
 	}
-	isRelated := func() bool { return isAbout() && !s.isOfLaterRegistration(&q) && !s.isOfOtherHolder(&q) }
-	isIdentified := s.isWide && slices.ContainsFunc(r.texts, s.values.Identify)
+	isRelated := func() bool {
+		return isAbout() && !s.isOfLaterRegistration(&q) && !s.isOfOtherHolder(&q) && !s.isOfOtherTime(&q)
+	}
+	// Nobody confirms what a retention period removes, and a registrar chooses the values, so it keeps to the contact's names.
+	isIdentified := slices.ContainsFunc(r.texts, s.values.Identify) &&
+		(s.isWide || s.level >= registry.LevelConfirmedErasure && isAbout() && !s.isOfLaterRegistration(&q) && !s.isOfOtherHolder(&q))
 	if id := s.openCaseOf(q.cause); id != "" && (isIdentified || isRelated()) {
 		s.keepFor(id, r.texts)
 		return false

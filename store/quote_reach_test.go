@@ -205,7 +205,7 @@ func (w *quoteWorld) look() (tables []table, isExported bool) {
 			}
 			return true
 		})
-		tx.EachQuote(quotedROID, redactCommand, func(q *Quote) bool {
+		tx.EachQuote(quotedROID, func(registry.ContactID) bool { return false }, redactCommand, func(q *Quote) bool {
 			isExported = isExported || slices.Contains(q.Texts, quotingText)
 			return true
 		})

@@ -1,10 +1,6 @@
 package store
 
-import (
-	"slices"
-
-	"cadastre/registry"
-)
+import "cadastre/registry"
 
 // textTables are the tables with free text that no index leads to from a contact. An erasure that
 // staff orders reads all of their rows. A search in progress stores its place in this list, so new
@@ -69,15 +65,7 @@ func (s *search) isAboutContact(note *registry.Note) bool {
 	if name != s.id.Key() {
 		return registry.ROID(note.Name) == s.roid
 	}
-	if s.tx.namesOtherThanContact(note.Name) {
-		return false
-	}
-	for _, roid := range slices.Backward(s.tx.ROIDsOf(registry.KindContact, name)) {
-		if first := s.tx.FirstVersionOf(roid); first != nil && !first.At.After(note.At) {
-			return roid == s.roid
-		}
-	}
-	return false
+	return !s.tx.namesOtherThanContact(note.Name) && s.tx.ContactWithID(s.id, note.At) == s.roid
 }
 
 func (s *search) message(k key, value []byte) {

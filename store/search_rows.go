@@ -151,7 +151,7 @@ func (tx *ReadTx) contactSearchKeys(c *registry.Contact) []key {
 		return nil
 	}
 	keys := []key{tableContactName.key().tail(string(IDsSponsoredBy(c.Sponsor))).tail(c.ID.Key())}
-	return slices.Concat(keys, contactNameKeys(c, tx.SearchNamesOf(c)), tx.contactAddressKeys(c))
+	return slices.Concat(keys, contactNameKeys(c, tx.SearchNamesOf(c)), tx.contactAddressKeys(c), tx.contactValueKeys(c))
 }
 
 // moveSearchRows replaces the rows by which searches find an object, where they differ.

@@ -130,3 +130,24 @@ func isClosedCase(row []byte) bool {
 	}
 	return false
 }
+
+// EachPastContact calls fn for the contacts that were changed or deleted, by id from the given one on, with the
+// versions that no longer hold. It also calls it without versions for the others, and stops when it returns false.
+func (tx *ReadTx) EachPastContact(fromID string, fn func(id string, roid registry.ROID, past []*registry.Contact) bool) {
+	tx.scan(contactROIDsPrefix(), contactROIDsPrefix().tail(fromID), func(rest, value []byte) bool {
+		id, _ := cutKey("ROIDs of a contact id", rest)
+		roid := registry.ROID(value)
+		var past []*registry.Contact
+		if tx.anyRow(tableHistory.key().str(string(roid))) { // which lacks most first versions
+			var before *Version
+			tx.History(roid, func(v *Version) bool {
+				if before != nil && !before.Deleted {
+					past = append(past, before.Contact())
+				}
+				before = v
+				return true
+			})
+		}
+		return fn(id, roid, past)
+	})
+}

@@ -93,6 +93,7 @@ func indexes() []index {
 		{tableSubordinate, IndexOfSubordinateHosts, last(registry.KindHost)},
 		{tableContactName, "contacts by name", last(registry.KindContact)},
 		{tableContactAddress, "contacts by e-mail address", objectOfContactAddressRow},
+		{tableContactValue, "contacts by number", objectOfContactAddressRow},
 		{tablePaymentIndex, "payment requests", func(rest []byte) (registry.ObjectKind, string) { return kindPayment, requestReferenceOf(rest) }},
 		{tableCustomerContact, "contacts by customer", afterTime(kindCustomerLink)},
 		{tablePortalIndex, "requests from the site", func(rest []byte) (registry.ObjectKind, string) { return kindPortalRequest, requestIDOf(rest) }},

@@ -16,6 +16,7 @@ import (
 	"cadastre/fsm/mail"
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/idn/unicode15"
 	"cadastre/store"
 )
 
@@ -67,6 +68,18 @@ func firstContactOf(ctx context.Context, tx *store.ReadTx, address registry.Addr
 		return false
 	})
 	return first, err
+}
+
+// contactInOtherCase returns a contact whose address differs only in capitals beyond ASCII. A mail server may
+// take that for another mailbox, so the link goes to the address as it is stored, and opens only that one's contacts.
+func contactInOtherCase(ctx context.Context, tx *store.ReadTx, address string) (found *registry.Contact) {
+	tx.EachContactWithValue(address, func(c *registry.Contact) bool {
+		if registry.AddressKeyOf(unicode15.Lower(c.MailAddress())) == registry.AddressKeyOf(unicode15.Lower(address)) && house.PortalServes(tx, c) {
+			found = c
+		}
+		return found == nil && ctx.Err() == nil
+	})
+	return found
 }
 
 func showLogin(v *visit) (*page, error) {
@@ -149,6 +162,9 @@ func (s *Server) sendLink(ctx context.Context, asked linkRequest) (err error) {
 		c, err := firstContactOf(ctx, tx, tx.AddressKeyOf(asked.address))
 		if c == nil && err == nil && tx.FeatureLevel() < registry.LevelMailboxKeys {
 			c, err = firstContactOf(ctx, tx, tx.AddressKeyOf(local+"@"+idn.Display(domain)))
+		}
+		if c == nil && err == nil {
+			c = contactInOtherCase(ctx, tx, asked.address)
 		}
 		if c != nil {
 			link = house.LoginLinkFor(tx, c, asked.language, s.cfg.Now())

@@ -53,9 +53,9 @@ func contactServerStatuses(c *registry.Contact) registry.Statuses {
 	return own
 }
 
-// keepsIdentity reports whether a contact is still the same person or organisation, by its names,
-// its kind and its number.
-func keepsIdentity(old, next *registry.Contact) bool {
+// KeepsName reports whether a contact has exactly the names, the kind and the number that it had. What was
+// verified or given to the holder rests on these, whoever the person is.
+func KeepsName(old, next *registry.Contact) bool {
 	return keepsKindAndNumber(old, next) && slices.EqualFunc(old.Postal, next.Postal, sameNames)
 }
 
@@ -80,7 +80,7 @@ func isFirstNumberUnchecked(old, next *registry.Contact, check registry.ContactC
 func keepsField(old, next *registry.Contact, field registry.CheckedField) bool {
 	switch field {
 	case registry.CheckedName:
-		return keepsIdentity(old, next)
+		return KeepsName(old, next)
 	case registry.CheckedEmail:
 		if old.MailAddress() != next.MailAddress() && strings.HasPrefix(old.Checks.Of(field).Reference, LinkReference) {
 			return false // a link proves only the address that it went to

@@ -107,7 +107,7 @@ func contactEffects(old, next *registry.Contact) Effect {
 	}
 	return statusEffects(registry.KindContact, old.Statuses, next.Statuses) |
 		codeEffects(old.AuthInfo, next.AuthInfo) |
-		When(!keepsIdentity(old, next), effectRegistrant) |
+		When(!KeepsName(old, next), effectRegistrant) |
 		When(old.MailAddress() != next.MailAddress() && old.AddressKey() != next.AddressKey(), effectLogin) |
 		When(!hasSameData(old, next) || !slices.Equal(old.Orgs, next.Orgs), effectDetails)
 }

@@ -84,7 +84,7 @@ func (r *Context) EndOffer(offer *registry.PortalRequest) {
 func (r *Context) changeContact(old, next *registry.Contact) {
 	r.recordEmailOrigin(old, next)
 	isFollowed := r.Has(registry.LevelSecretsFollowHolder) && r.isHouse(old.Sponsor)
-	isOther := isFollowed && (!keepsIdentity(old, next) || r.changesMailbox(old, next) || isEmailDisowned(old, next))
+	isOther := isFollowed && (!KeepsName(old, next) || r.changesMailbox(old, next) || isEmailDisowned(old, next))
 	if isOther && isSameCode(old.AuthInfo, next.AuthInfo) {
 		next.AuthInfo = registry.AuthInfo{}
 	}

@@ -6,7 +6,7 @@ import (
 	"cadastre/store"
 )
 
-// What a state needs that is raised from a level below 7. Most of it is backfills, which ticks do
+// What a state needs that is raised from a level below 8. Most of it is backfills, which ticks do
 // afterwards.
 
 // beforeRaiseFromOlder still runs under the rules of the former level.
@@ -55,6 +55,9 @@ func (r *Context) afterRaiseFromOlder(former uint32) {
 	}
 	if begins(registry.LevelErasure) {
 		r.tx.BeginFormerUses()
+	}
+	if begins(registry.LevelConfirmedErasure) {
+		r.tx.BeginContactValues()
 	}
 	if begins(registry.LevelRepair) {
 		r.beginRepair()

@@ -26,7 +26,7 @@ const subjectFields = `
 	DomainServerUpdate.name DomainServerTransfer.name DomainServerDelete.name DomainServerSet.name DomainServerRestore.name DomainServerRenew.name
 	CaseOpen.id CaseAct.id CaseRelease.id CaseClose.id
 	HostCreate.roid HostUpdate.name HostDelete.name HostServerUpdate.name
-	ContactCreate.id,roid ContactUpdate.id ContactDelete.id ContactServerUpdate.id ContactErase.id
+	ContactCreate.id,roid ContactUpdate.id ContactDelete.id ContactServerUpdate.id ContactErase.id ConfirmedContact.roid
 	ContactVerify.id ContactVerificationRequest.id TextErase.subject
 	ContactTransferRequest.id ContactTransferApprove.id ContactTransferReject.id ContactTransferCancel.id
 	OrgCreate.id,roid OrgUpdate.id OrgDelete.id OrgServerUpdate.id`

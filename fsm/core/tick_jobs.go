@@ -201,6 +201,10 @@ var tickJobs = []Job{
 		Since: registry.LevelMailboxKeys, Tasks: Tasks(store.TaskAddressKeys), Run: storeStep((*store.Tx).BackfillAddressKeys),
 	},
 	{
+		Name: "contact_value_index", Title: "indexing contacts by their numbers after an upgrade",
+		Since: registry.LevelConfirmedErasure, Tasks: Tasks(store.TaskContactValues), Run: storeStep((*store.Tx).BackfillContactValues),
+	},
+	{
 		Name: "old_results", Routine: "it only frees space",
 		Since: EveryLevel, Run: Batch(func(r *Context) bool {
 			return r.tx.PurgeResults(r.tx.LeaderNow().Add(-resultWindow), tickPurgeLimit) >= tickPurgeLimit

@@ -18,7 +18,7 @@ func (r *Context) fieldsToRecheck(old, next *registry.Contact) []registry.Checke
 	if r.party != byRegistrar || !r.Has(registry.LevelChecksFollowValues) {
 		return nil
 	}
-	isSomebodyElse := !keepsIdentity(old, next)
+	isSomebodyElse := !KeepsName(old, next)
 	fields := slices.DeleteFunc(registry.CheckedFields(), func(field registry.CheckedField) bool {
 		before, after := old.Checks.Of(field), next.Checks.Of(field)
 		isChanged := before.State != "" && !keepsField(old, next, field) || isFirstNumberUnchecked(old, next, before)

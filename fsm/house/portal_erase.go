@@ -22,6 +22,22 @@ func AddressesOf(tx *store.ReadTx, roid registry.ROID) (addresses []registry.Add
 	return addresses
 }
 
+// RequestsOf returns the requests at one of a contact's addresses that are that contact's. Others may use the
+// same address, and an application has no contact until it is approved.
+func RequestsOf(tx *store.ReadTx, id registry.ContactID, roid registry.ROID, address registry.AddressKey) []*registry.PortalRequest {
+	return slices.DeleteFunc(tx.PortalRequestsOf(address), func(r *registry.PortalRequest) bool {
+		isOffer := r.Kind == registry.RequestHandover && r.State != registry.RequestApproved // its address is the other person's
+		return r.Contact.Key() != id.Key() || r.ContactROID != "" && r.ContactROID != roid || isOffer
+	})
+}
+
+func requestsToErase(ctx *core.Context, id registry.ContactID, roid registry.ROID, address registry.AddressKey) []*registry.PortalRequest {
+	if !ctx.Has(registry.LevelConfirmedErasure) {
+		return ctx.Tx().PortalRequestsOf(address)
+	}
+	return RequestsOf(ctx.Read(), id, roid, address)
+}
+
 // EraseOrigin implements privacy.SiteRequests.
 func (Customers) EraseOrigin(ctx *core.Context, planned *privacy.PlannedErasure, erase func(*registry.PortalRequest)) {
 	id, hasPrefix := strings.CutPrefix(planned.ID.Key(), siteContactPrefix)
@@ -35,7 +51,7 @@ func (Customers) EraseOrigin(ctx *core.Context, planned *privacy.PlannedErasure,
 	}
 }
 
-// EraseOfContact deletes the requests with an address that an erasure of the contact removes. If
+// EraseOfContact deletes its requests with an address that an erasure of the contact removes. If
 // the contact keeps its address, its request for erasure is answered instead. All else that waits
 // for staff stays: an application may have been paid for, and other requests must still be answered.
 func (Customers) EraseOfContact(ctx *core.Context, roid registry.ROID, erase func(*registry.PortalRequest)) {
@@ -47,7 +63,7 @@ func (Customers) EraseOfContact(ctx *core.Context, roid registry.ROID, erase fun
 	present, stays := ctx.Tx().Contact(id)
 	for _, address := range AddressesOf(ctx.Read(), roid) {
 		isKept := stays && present.ROID == roid && ctx.Tx().AddressKey(present) == address
-		for _, request := range ctx.Tx().PortalRequestsOf(address) {
+		for _, request := range requestsToErase(ctx, id, roid, address) {
 			asksForErasure := request.AsksToErase(id, roid)
 			switch {
 			case request.WaitsForStaff() && !asksForErasure, isUnderReview(ctx, request):
@@ -73,7 +89,7 @@ func (Customers) EraseOfVersions(ctx *core.Context, e *registry.Erasure, erase f
 		}
 	}
 	for _, address := range erased {
-		for _, request := range ctx.Tx().PortalRequestsOf(address) {
+		for _, request := range requestsToErase(ctx, versions[0].Contact.ID, e.ROID, address) {
 			asksForErasure := request.Kind == registry.RequestErasure && request.Contact.Key() == versions[0].Contact.ID.Key()
 			if (!request.WaitsForStaff() || asksForErasure) && !isUnderReview(ctx, request) && !slices.Contains(kept, address) {
 				erase(request)

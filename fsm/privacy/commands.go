@@ -80,6 +80,6 @@ func commands(site SiteRequests) map[protoreflect.Name]core.Row {
 }
 
 func versionOfErasure(tx *store.ReadTx, command core.Command) string {
-	roid, _ := contactToErase(tx, command.GetContactErase()) // none is a version too
+	roid, _ := namedContact(tx, command.GetContactErase()) // none is a version too
 	return core.LastVersionOf(tx, roid)
 }

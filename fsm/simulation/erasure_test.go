@@ -7,6 +7,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/privacy"
+	suggestion "cadastre/query/person"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -17,7 +18,7 @@ func erasureGenerators() []generator {
 	return []generator{
 		{"contact_erase", "erasure", 4, byStaff(registry.SupportRole), func(g *dice) proto.Message {
 			contact := g.ownContact(false)
-			return &fsmpb.ContactErase{Id: pick(g, string(contact.ID), string(contact.ROID)), Former: g.oneIn(3)}
+			return g.confirmed(&fsmpb.ContactErase{Id: pick(g, string(contact.ID), string(contact.ROID)), Former: g.oneIn(3)})
 		}},
 		{"text_erase", "erasure", 2, byStaff(registry.SupportRole), (*dice).textErase},
 		{"erasure_repeat", "erasure", 1, byOffline(), (*dice).erasureRepeat},
@@ -26,6 +27,16 @@ func erasureGenerators() []generator {
 			return &fsmpb.RetentionSet{UnusedContacts: period(), History: period(), DisclosureLog: period(), Messages: period()}
 		}},
 	}
+}
+
+// confirmed lists the versions that the program suggests, as staff do who accept the suggestion.
+func (g *dice) confirmed(c *fsmpb.ContactErase) *fsmpb.ContactErase {
+	g.w.view(func(tx *store.ReadTx) {
+		if plan, err := suggestion.SuggestErasure(tx, c, nil); err == nil {
+			c.Contacts = plan.Command.GetContacts()
+		}
+	})
+	return c
 }
 
 // textErase erases a note about a name, or the reason for one of its changes.

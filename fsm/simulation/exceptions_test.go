@@ -318,11 +318,6 @@ var exceptions = []exception{
 
 	// Erasure.
 	{
-		name: "FAULT: rest of a second name",
-		reason: "A person with two names may be searched for twice. The first search takes the first name and the address out of " +
-			"a text, so that the second does not recognise the person there, and the other last name stays.",
-	},
-	{
 		name:   "erased contact is deleted",
 		reason: "An erasure, or its repetition after a restore, deletes a contact without its registrar's order.",
 		page:   "staff/erasure", sentence: "The contact is deleted at once",

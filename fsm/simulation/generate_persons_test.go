@@ -129,7 +129,7 @@ func (g *dice) personErase() proto.Message {
 	if known == nil {
 		return nil
 	}
-	return &fsmpb.ContactErase{Id: string(known.roid), Former: g.isUsed(known.roid) && !g.oneIn(4)}
+	return g.confirmed(&fsmpb.ContactErase{Id: string(known.roid), Former: g.isUsed(known.roid) && !g.oneIn(4)})
 }
 
 // isShared reports whether the last person of the contact has been in another one.

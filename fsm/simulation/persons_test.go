@@ -43,8 +43,6 @@ type knownPerson struct {
 	mayBeThinned bool
 	// isInDoubt is set if the name changed while the e-mail address, which links the two names, was erased.
 	isInDoubt bool
-	// wasRenamed is set if the person has had two names.
-	wasRenamed bool
 	// lastName is the marker in the latest name, and wasNameless is set if a contact had the person without any name.
 	lastName    string
 	wasNameless bool
@@ -91,7 +89,6 @@ func (b *books) followPersons(e *event) {
 		b.persons[p].wasNameless = b.persons[p].wasNameless || c.next.IsNameless()
 		if p == personOf(c.old) {
 			isRenamed := !slices.EqualFunc(c.old.Postal, c.next.Postal, func(a, b registry.PostalInfo) bool { return a.Name == b.Name })
-			b.persons[p].wasRenamed = b.persons[p].wasRenamed || isRenamed
 			b.persons[p].isInDoubt = b.persons[p].isInDoubt || isRenamed && c.old.Email == registry.ErasedEmail
 			continue
 		}
@@ -222,9 +219,7 @@ func (w *world) checkErased(found mentions, s *state, when string) {
 		isKept := known.hadCases && len(s.cases.rows) > 0 // a case that closes may leave a name to another
 		if !allowed("open case keeps data", isKept) {
 			for _, m := range found[p] {
-				isRestOfName := bytes.Contains(m.around, []byte(registry.ErasedText+" "+m.marker+" ("+registry.ErasedText+")"))
 				if allowed("version in doubt", known.isInDoubt && m.marker != known.lastName) ||
-					allowed("FAULT: rest of a second name", known.wasRenamed && isRestOfName) ||
 					allowed("invoice keeps its buyer", m.table == invoiceTable) {
 					continue
 				}

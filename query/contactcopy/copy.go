@@ -34,7 +34,7 @@ type Copy struct {
 	Looks    []Look    `json:"looks"`
 	// Mail lists what the registry has mailed to the contact lately, or is about to.
 	Mail []Mail `json:"mail"`
-	// SiteRequests are those with an address that the contact has or had.
+	// SiteRequests are those that the contact has made, or that have led to it.
 	SiteRequests []SiteRequest `json:"site_requests"`
 	// Payments are the requests to a direct customer, with their payments and invoices.
 	Payments []invoice.PaymentRequest `json:"payment_requests,omitempty"`

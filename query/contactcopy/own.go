@@ -7,13 +7,14 @@ import (
 
 	"cadastre/query/history"
 	"cadastre/query/invoice"
+	"cadastre/query/person"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
 // Own is the part of a Copy that whoever reads the contact's mail may have without a check by staff.
 // A registrar can give a contact anybody's name, so it has no texts that quote the contact. Nor does
-// it reach back to when the contact had another address or name, and may have been another person.
+// it reach back to when the contact had another address, or may have been another person.
 type Own struct {
 	Contact  string    `json:"contact"`
 	ROID     string    `json:"roid"`
@@ -21,7 +22,7 @@ type Own struct {
 	Versions []Version `json:"versions"`
 	Uses     []Use     `json:"uses"`
 	Mail     []Mail    `json:"mail"`
-	// SiteRequests are those with the present address.
+	// SiteRequests are the contact's at its present address.
 	SiteRequests []SiteRequest `json:"site_requests"`
 	// Payments are those that the site shows her.
 	Payments []invoice.PaymentRequest `json:"payment_requests,omitempty"`
@@ -57,11 +58,13 @@ func MakeOwn(tx *store.ReadTx, c *registry.Contact) *Own {
 // seller which the contact has lost since. In doubt a version counts: staff can make the complete copy.
 func (g *gathering) countForeignVersions(present *registry.Contact) (count int) {
 	own, ofOthers := present.LowerValuesIn(registry.AllFields), map[string]bool{}
+	var she person.Person
+	she.Add(present)
 	for i, v := range g.versions {
 		if v.contact == nil {
 			continue
 		}
-		values, isOther := v.contact.LowerValuesIn(registry.AllFields), history.MayBeOtherPerson(v.contact, present)
+		values, isOther := v.contact.LowerValuesIn(registry.AllFields), !she.Compare(v.contact).MayBeSame()
 		for _, value := range values {
 			if isOther && !slices.Contains(own, value) {
 				ofOthers[value] = true

@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/privacy"
 	"cadastre/query/history"
+	"cadastre/query/person"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -25,13 +26,33 @@ func (g *gathering) addMentions(ctx context.Context) {
 		}
 		return true
 	})
-	privacy.EachQuote(fsm.Rules(), g.tx, g.roid, func(q *store.Quote) bool {
+	privacy.EachQuote(fsm.Rules(), g.tx, g.roid, g.isOwnContact(), func(q *store.Quote) bool {
 		if !g.isSecretQuote(q) {
 			g.out.Mentions = append(g.out.Mentions, Mention{At: q.At, Kind: string(q.Kind), Subject: q.Subject, By: q.By, Texts: q.Texts})
 		}
 		return ctx.Err() == nil
 	})
 	slices.SortStableFunc(g.out.Mentions, func(a, b Mention) int { return a.At.Compare(b.At) })
+}
+
+// isOwnContact returns a function that reports whether another contact is the same person's. A name is
+// enough only in a copy or an original.
+func (g *gathering) isOwnContact() func(registry.ContactID) bool {
+	var she person.Person
+	for _, v := range g.versions {
+		if v.contact != nil {
+			she.Add(v.contact)
+		}
+	}
+	return func(id registry.ContactID) bool {
+		c, found := g.tx.Contact(id)
+		if !found {
+			return false
+		}
+		isRelated := slices.ContainsFunc(g.out.Related, func(r Related) bool { return r.ROID == string(c.ROID) })
+		likeness := she.Compare(c)
+		return likeness.MayBeSame() && (isRelated || !likeness.MayBeNamesake)
+	}
 }
 
 // isAbout reports whether a name, an id or a ROID led to the contact's data at the time.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/fsm/house"
 	"cadastre/query/history"
 	"cadastre/registry"
 )
@@ -23,7 +24,7 @@ type SiteRequest struct {
 func (g *gathering) addSiteRequests(look history.Look, addresses ...registry.AddressKey) {
 	g.out.SiteRequests = []SiteRequest{}
 	for _, address := range addresses {
-		for _, r := range g.tx.PortalRequestsOf(address) {
+		for _, r := range house.RequestsOf(g.tx, g.id, g.roid, address) {
 			request := SiteRequest{At: r.CreatedAt, Reference: r.ID, Kind: string(r.Kind), Name: string(r.Name), State: string(r.State)}
 			for _, fact := range history.FactsOfRequest(r, g.id, look) {
 				request.Data = append(request.Data, Fact(fact))

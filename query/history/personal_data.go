@@ -1,10 +1,6 @@
 package history
 
-import (
-	"slices"
-
-	"cadastre/registry"
-)
+import "cadastre/registry"
 
 // PersonalData is what a contact says about a person, as programs get it.
 type PersonalData struct {
@@ -65,17 +61,4 @@ func NameAndTown(c *registry.Contact, look Look) string {
 		return c.Postal[0].Name
 	}
 	return c.Postal[0].Name + ", " + c.Postal[0].City
-}
-
-// MayBeOtherPerson reports whether a version has a name, an organisation or an identity number that the
-// contact no longer has.
-func MayBeOtherPerson(version, present *registry.Contact) bool {
-	names := map[string]bool{"": true}
-	for _, p := range present.Postal {
-		names[registry.FoldName(p.Name)], names[registry.FoldName(p.Organization)] = true, true
-	}
-	return version.Identity.Number != "" && version.Identity.Key() != present.Identity.Key() ||
-		slices.ContainsFunc(version.Postal, func(p registry.PostalInfo) bool {
-			return !names[registry.FoldName(p.Name)] || !names[registry.FoldName(p.Organization)]
-		})
 }

@@ -3,6 +3,7 @@ package search
 import (
 	"cmp"
 	"context"
+	"strings"
 	"sync"
 
 	"cadastre/query/history"
@@ -60,13 +61,16 @@ func (q *Query) findContacts(ctx context.Context, tx *store.ReadTx, r *Result) e
 	if len(wanted.words) == 0 {
 		return nil
 	}
+	if from, isOfPast := strings.CutPrefix(q.After, pastCursor); isOfPast {
+		return q.findPastContacts(ctx, tx, from, r)
+	}
 	var ids []registry.ContactID
 	read, limit, number := 0, maxScannedContacts, typedNumber(q.Text)
 	if number != "" {
 		limit = maxDecodedContacts
 	}
 	tx.EachContactText(q.Person.Registrar, q.After, func(id []byte, texts [][]byte) bool {
-		if wanted.areIn(texts) || number != "" && hasNumber(tx, registry.ContactID(id), number) {
+		if wanted.areIn(texts) || number != "" && hasNumberNow(tx, registry.ContactID(id), number) {
 			if len(ids) == maxContacts {
 				r.NextContacts = string(ids[maxContacts-1])
 				return false
@@ -88,7 +92,10 @@ func (q *Query) findContacts(ctx context.Context, tx *store.ReadTx, r *Result) e
 	if q.Person.Registrar != "" {
 		return nil
 	}
-	return q.record(ctx, r.Contacts)
+	if err := q.record(ctx, r.Contacts); err != nil || r.NextContacts != "" {
+		return err
+	}
+	return q.findPastContacts(ctx, tx, "", r)
 }
 
 // record sends the records together, so that they take one round trip.

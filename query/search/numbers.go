@@ -38,12 +38,13 @@ func typedNumber(text string) string {
 	return plainNumber(text)
 }
 
-// hasNumber reports whether the number is the contact's identity number or ends its telephone number.
-func hasNumber(tx *store.ReadTx, id registry.ContactID, number string) bool {
+func hasNumberNow(tx *store.ReadTx, id registry.ContactID, number string) bool {
 	c, found := tx.Contact(id)
-	if !found {
-		return false
-	}
+	return found && hasNumber(c, number)
+}
+
+// hasNumber reports whether the number is the contact's identity number or ends its telephone number.
+func hasNumber(c *registry.Contact, number string) bool {
 	dialled := strings.TrimLeft(number, "0")
 	return plainNumber(c.Identity.Number) == number || len(dialled) >= minNumberDigits && strings.HasSuffix(plainNumber(c.Voice.Number), dialled)
 }

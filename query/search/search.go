@@ -51,6 +51,7 @@ type Result struct {
 	IsCountPartial   bool           `json:"domain_count_is_partial" doc:"The search stopped before the last name. A list of domains with the filter contains has all."`
 	SearchedContacts bool           `json:"searched_contacts" doc:"It is false for staff who lack the role support for all TLDs."`
 	Contacts         []FoundContact `json:"contacts" doc:"The contacts whose names, organisations or e-mail addresses have all words of the text, or whose identity or telephone number it is, by id."`
+	PastContacts     []PastContact  `json:"past_contacts,omitempty" doc:"For staff: the deleted contacts that the text finds, and those that it finds only in earlier versions. They follow the last of the contacts."`
 	NextContacts     string         `json:"next,omitempty" doc:"Pass this as after to search the further contacts."`
 	Free             []Offer        `json:"free" doc:"The names that the text could be registered as."`
 }

@@ -175,6 +175,28 @@ func (v *View) NotesOf(name string, limit int) (notes []Note) {
 	return notes
 }
 
+// NotesOfHistory returns the notes on a name and on the contacts among its objects, the oldest first. Notes are
+// filed under what staff typed, so a contact has those under its ROID, and those under its id while that was its own.
+func (v *View) NotesOfHistory(name string, objects []history.Object, limit int) []Note {
+	notes := v.NotesOf(name, limit)
+	for _, o := range objects {
+		first := v.tx.FirstVersionOf(o.ROID)
+		if first == nil || first.Kind != registry.KindContact {
+			continue
+		}
+		if string(o.ROID) != name {
+			notes = append(notes, v.NotesOf(string(o.ROID), limit)...)
+		}
+		if first.Key != name {
+			notes = append(notes, slices.DeleteFunc(v.NotesOf(first.Key, limit), func(n Note) bool {
+				return v.tx.ContactWithID(registry.ContactID(first.Key), n.At) != o.ROID
+			})...)
+		}
+	}
+	slices.SortStableFunc(notes, func(a, b Note) int { return a.At.Compare(b.At) })
+	return notes
+}
+
 // ContactArgument returns what names a contact in a command that takes an id or a ROID: its id, unless
 // that would be read as the ROID of another.
 func (v *View) ContactArgument(id registry.ContactID) string {

@@ -33,6 +33,7 @@ type erasedContact struct {
 func newContactEraseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	var (
 		reason string
+		take   []string
 		yes    bool
 	)
 	erase := &fsmpb.ContactErase{}
@@ -43,9 +44,10 @@ func newContactEraseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 copies, and from the notes, reasons, reports and messages that quote it. Who changed what and when
 remains. With --former the contact stays, and only the values that it no longer has are erased.
 
-A contact that has been another person's too loses only the versions of the person whom ID describes
-now. With --former, ID loses all its former values, whoever's they were. A copy or an original that
-you give with --keep loses nothing, until you repeat the command without it.
+The command suggests the versions of the person whom ID describes now. With --take you choose the
+versions of a contact yourself, where the oldest is 1, or add a contact that "cadastre search" has
+found. A copy or an original that you give with --keep loses nothing, until you repeat the command
+without it. With --former, ID loses all its former values, whoever's they were.
 
 ID is the contact's id or its ROID. The command shows what it will do and asks first. An open case
 about a name that uses or used the contact prevents it. The data leaves the files of all nodes
@@ -57,7 +59,7 @@ within a week. This cannot be undone, not even by restoring a backup.`,
 				return &cli.UsageError{Reason: "--reason is missing; the history keeps it"}
 			}
 			erase.Id = args[0]
-			plan, err := cli.Call(cmd, flags, (*cli.Client).ErasurePlan, &clusterpb.ErasurePlanRequest{Erase: erase})
+			plan, err := cli.Call(cmd, flags, (*cli.Client).ErasurePlan, &clusterpb.ErasurePlanRequest{Erase: erase, Take: take})
 			if err == nil && !yes {
 				a.Printf("%s\n", erasurePlanText(plan))
 				err = a.Confirm("Erase this for good?")
@@ -65,9 +67,9 @@ within a week. This cannot be undone, not even by restoring a backup.`,
 			if err != nil {
 				return err
 			}
-			erase.Id = plan.GetContacts()[0].GetRoid() // the id may go to another contact while the user reads
+			erase.Id = plan.GetContacts()[0].GetRoid() // a node of an older release gives no command
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ContactErase{ContactErase: erase}})
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ContactErase{ContactErase: cmp.Or(plan.GetCommand(), erase)}})
 				if err != nil {
 					return err
 				}
@@ -79,6 +81,7 @@ within a week. This cannot be undone, not even by restoring a backup.`,
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	cmd.Flags().BoolVar(&erase.Former, "former", false, "keep the contact, and erase only its former values")
 	cmd.Flags().StringArrayVar(&erase.Keep, "keep", nil, "id or ROID of a copy or an original to leave as it is (repeatable)")
+	cmd.Flags().StringArrayVar(&take, "take", nil, "id or ROID of a contact that is the person's, alone or with versions, as in jane-1:2-3 (repeatable)")
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	return cmd
 }

@@ -25,8 +25,9 @@ and accents. A text with at least six digits also finds the contacts with that i
 can leave out punctuation and the calling code. For each contact it prints the id and the domains, and no
 personal data.
 
-Staff need the role support for all TLDs to find contacts, and each contact that is found is recorded in the
-disclosure log. A registrar's people find that registrar's domains and contacts.`,
+Staff also find the contacts that are deleted, or that had the text only in earlier versions. They need the role
+support for all TLDs, and each contact that is found is recorded in the disclosure log.
+A registrar's people find that registrar's domains and contacts.`,
 		Example: "  cadastre search bank\n  cadastre search jane doe\n  cadastre search jane@mail.example\n  cadastre search 555-4321",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -62,6 +63,9 @@ func searchText(a *cli.App, r *search.Result) string {
 			c.Uses.First = append(c.Uses.First, "and more")
 		}
 		fmt.Fprintf(&rows, "contact\t%s\t%s\t%s\n", c.ID, c.Sponsor, a.FormatNames(strings.Join(c.Uses.First, " ")))
+	}
+	for _, c := range r.PastContacts {
+		fmt.Fprintf(&rows, "history\t%s\t%s\t%s\n", cli.Printable(c.ID), c.ROID, c.Summary())
 	}
 	for _, o := range r.Free {
 		fmt.Fprintf(&rows, "free\t%s\t\t%s\n", a.FormatNames(o.Name), strings.TrimSpace(o.Price+" "+o.Currency+" "+o.Class))

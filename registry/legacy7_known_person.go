@@ -8,8 +8,9 @@ import (
 	"cadastre/registry/idn/unicode15"
 )
 
-// KnownPerson recognises one person in the versions of a contact, and of those that were copied from each
-// other. A registrar may write somebody else into a contact, so a common origin alone proves nothing. The
+// KnownPerson is for erasures below LevelConfirmedErasure. It recognises one person in the versions of a
+// contact, and of those that were copied from each other.
+// A registrar may write somebody else into a contact, so a common origin alone proves nothing. The
 // zero value recognises nobody.
 type KnownPerson struct{ signs map[personSign]bool }
 
@@ -89,9 +90,4 @@ func (p *KnownPerson) SignIn(c *Contact) string {
 // same type and country. That outweighs every sign.
 func (p *KnownPerson) HasOtherNumberThan(c *Contact) bool {
 	return p.signs[issuerSign(c)] && !p.signs[identitySign(c)]
-}
-
-// IsNameless reports whether the contact's name is erased.
-func (c *Contact) IsNameless() bool {
-	return !c.HasValuesIn(fieldName) || !slices.ContainsFunc(c.Postal, func(p PostalInfo) bool { return p.Name != ErasedText })
 }

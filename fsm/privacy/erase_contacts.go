@@ -1,0 +1,86 @@
+package privacy
+
+import (
+	"math"
+	"slices"
+
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// maxRelatedVersions bounds the versions of one contact among which an erasure looks for the person.
+const maxRelatedVersions = 1000
+
+// ContactVersion is a version of a contact, and whether it describes the person who is erased.
+type ContactVersion struct {
+	Contact *registry.Contact
+	Place   registry.LogPlace
+	IsOwn   bool
+}
+
+// LatestVersions returns the latest versions of a contact without its deletion, the latest first, and
+// whether those are all.
+func LatestVersions(tx *store.ReadTx, roid registry.ROID) (versions []ContactVersion, isComplete bool) {
+	isComplete = true
+	tx.VersionsBack(roid, math.MaxUint64, 0, func(v *store.Version) bool {
+		if isComplete = len(versions) < maxRelatedVersions; isComplete && !v.Deleted {
+			versions = append(versions, ContactVersion{Contact: v.Contact(), Place: v.Place()})
+		}
+		return isComplete
+	})
+	return versions, isComplete
+}
+
+// ContactToErase returns the contact that a command names, or why nothing can be erased now.
+func ContactToErase(tx *store.ReadTx, c *fsmpb.ContactErase) (registry.ROID, error) {
+	if tx.FeatureLevel() < registry.LevelErasure {
+		return "", core.Refuse(registry.CodeFeatureLevel, "id", c.GetId(), "erasure needs feature level %d: run cadastre cluster raise-level", registry.LevelErasure)
+	}
+	if !tx.KnowsFormerUses() || tx.IsIndexingContactValues() {
+		return "", core.Refuse(registry.CodeConflict, "id", c.GetId(), "the history is still being indexed since the feature level was raised: try again later")
+	}
+	return namedContact(tx, c)
+}
+
+func namedContact(tx *store.ReadTx, c *fsmpb.ContactErase) (registry.ROID, error) {
+	roid, err := FindContact(tx, "id", c.GetId())
+	if all := tx.ROIDsOf(registry.KindContact, registry.ContactID(c.GetId()).Key()); err != nil && len(all) > 0 && tx.FeatureLevel() < registry.LevelOwnContactID {
+		return contactAtLevel6(tx, c, all)
+	}
+	return roid, err
+}
+
+// FindContact returns the contact that has the ROID or has had the id. An id that several contacts have
+// had is not enough, since they may be different people.
+func FindContact(tx *store.ReadTx, field, name string) (registry.ROID, error) {
+	if v := tx.LastVersionOf(registry.ROID(name)); v != nil && v.Kind == registry.KindContact {
+		return registry.ROID(name), nil
+	}
+	switch all := tx.ROIDsOf(registry.KindContact, registry.ContactID(name).Key()); len(all) {
+	case 0:
+		return "", core.Refuse(registry.CodeObjectDoesNotExist, field, name, "no contact ever had this id or ROID")
+	case 1:
+		return all[0], nil
+	default:
+		return "", core.Refuse(registry.CodeConflict, field, name,
+			"%d contacts have had this id, the latest being %s and the one before it %s: name one by its ROID; see: cadastre history", len(all), all[len(all)-1], all[len(all)-2])
+	}
+}
+
+// ContactsToKeep returns the related contacts that ids or ROIDs stand for.
+func ContactsToKeep(tx *store.ReadTx, related []registry.ROID, names []string) (kept []registry.ROID, err error) {
+	for _, name := range names {
+		hadID, count := tx.ROIDsOf(registry.KindContact, registry.ContactID(name).Key()), len(kept)
+		for _, roid := range related {
+			if string(roid) == name || slices.Contains(hadID, roid) {
+				kept = append(kept, roid)
+			}
+		}
+		if len(kept) == count {
+			return nil, core.Refuse(registry.CodeParameterPolicy, "keep", name, "only a copy or an original of the contact can be left out: give an id or a ROID from its list")
+		}
+	}
+	return kept, nil
+}

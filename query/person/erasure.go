@@ -1,0 +1,237 @@
+package person
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Erasure is what staff get to confirm.
+type Erasure struct {
+	// Command lists the contacts and versions, if the feature level allows that.
+	Command *fsmpb.ContactErase
+	// Contacts has the named contact first.
+	Contacts []privacy.PlannedErasure
+}
+
+// candidate is a contact that may have versions of the person.
+type candidate struct {
+	roid registry.ROID
+	// versions begin with the latest. isComplete is false if there are older ones.
+	versions   []privacy.ContactVersion
+	isComplete bool
+	// isKept and isChosen are set if staff have left it out, or have said which versions go.
+	isKept, isChosen bool
+	remark           string
+}
+
+// SuggestErasure plans the erasure of the person whom the named contact describes now, or did when it was
+// deleted, in that contact and in its copies. take replaces the suggestion for a contact, or adds one:
+// each entry is an id or a ROID, optionally followed by a colon and the numbers of versions, as in "jane-1:2-3".
+func SuggestErasure(tx *store.ReadTx, asked *fsmpb.ContactErase, take []string) (*Erasure, error) {
+	named, err := privacy.ContactToErase(tx, asked)
+	if err != nil {
+		return nil, err
+	}
+	command := &fsmpb.ContactErase{Id: string(named), Former: asked.GetFormer()}
+	if tx.FeatureLevel() < registry.LevelConfirmedErasure {
+		if len(take) > 0 {
+			return nil, core.Refuse(registry.CodeFeatureLevel, "take", take[0], "choosing versions needs feature level %d: run cadastre cluster raise-level", registry.LevelConfirmedErasure)
+		}
+		command.Keep = asked.GetKeep()
+		plan, err := privacy.PlanErasure(tx, asked)
+		return &Erasure{Command: command, Contacts: plan}, err
+	}
+	all, err := candidatesOf(tx, named, asked.GetKeep(), take)
+	if err != nil {
+		return nil, err
+	}
+	person := recognise(tx, all, asked.GetFormer())
+	for i, c := range all {
+		command.Contacts = append(command.Contacts, c.confirmed(tx, person, i == 0, asked.GetFormer()))
+	}
+	plan, err := privacy.PlanErasure(tx, command)
+	for i := range plan {
+		plan[i].IsKept, plan[i].Remark = all[i].isKept, all[i].remark
+	}
+	if err == nil {
+		err = privacy.RequireSomethingToErase(asked.GetId(), plan)
+	}
+	return &Erasure{Command: command, Contacts: plan}, err
+}
+
+// choice is an entry of take.
+var choice = regexp.MustCompile(`^(.+):(\d{1,9})(?:-(\d{1,9}))?$`)
+
+// candidatesOf returns the named contact, those that staff have added, and the copies and originals of all.
+func candidatesOf(tx *store.ReadTx, named registry.ROID, keep, take []string) (all []*candidate, err error) {
+	var roids []registry.ROID
+	hasAllCopies := true
+	add := func(roid registry.ROID) *candidate {
+		related, isComplete := tx.RelatedContacts(roid)
+		hasAllCopies = hasAllCopies && isComplete
+		for i, other := range append([]registry.ROID{roid}, related...) {
+			if !slices.Contains(roids, other) && (i == 0 || !tx.IsErased(other)) {
+				c := &candidate{roid: other}
+				c.versions, c.isComplete = privacy.LatestVersions(tx, other)
+				roids, all = append(roids, other), append(all, c)
+			}
+		}
+		return all[slices.Index(roids, roid)]
+	}
+	add(named)
+	for _, text := range take {
+		parts := choice.FindStringSubmatch(text)
+		if parts == nil {
+			parts = []string{text, text, "", ""}
+		}
+		roid, err := privacy.FindContact(tx, "take", parts[1])
+		if err == nil {
+			err = add(roid).choose(text, parts[2], parts[3])
+		}
+		if err != nil {
+			return nil, err
+		}
+		if len(all) > 1+store.MaxRelatedContacts {
+			break
+		}
+	}
+	if len(all) > 1+store.MaxRelatedContacts || !hasAllCopies {
+		return nil, core.Refuse(registry.CodeParameterPolicy, "id", string(named),
+			"the contact has more than %d copies and further contacts, which is more than one erasure covers: set a retention period instead", store.MaxRelatedContacts)
+	}
+	related, _ := tx.RelatedContacts(named) // an erased one may be left out, too
+	kept, err := privacy.ContactsToKeep(tx, slices.Concat(roids[1:], related), keep)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range all {
+		if c.isKept = slices.Contains(kept, c.roid); c.isKept && c.isChosen {
+			return nil, core.Refuse(registry.CodeParameterPolicy, "keep", string(c.roid), "the contact is both taken and left out: choose one")
+		}
+		if !c.isComplete && !c.isKept && !c.isChosen && c.roid != named {
+			return nil, core.Refuse(registry.CodeParameterPolicy, "keep", string(c.roid),
+				"this related contact has more than %d versions, which is more than one erasure compares: leave it out with --keep, or take it whole with --take", len(c.versions))
+		}
+	}
+	return all, nil
+}
+
+// choose marks the versions with the numbers from first to last, or all. The oldest has the number 1.
+func (c *candidate) choose(text, first, last string) error {
+	from, to := 1, len(c.versions)
+	if first != "" {
+		from, _ = strconv.Atoi(first) // the pattern admits only numbers
+		if to = from; last != "" {
+			to, _ = strconv.Atoi(last)
+		}
+		if !c.isComplete {
+			return core.Refuse(registry.CodeParameterPolicy, "take", text, "a contact with more than %d versions can only be taken whole", len(c.versions))
+		}
+	}
+	if from < 1 || to < from || to > len(c.versions) {
+		return core.Refuse(registry.CodeParameterRange, "take", text, "the contact has the versions 1 to %d, the oldest first; see: cadastre history %s", len(c.versions), c.roid)
+	}
+	c.isChosen, c.remark = true, "as you chose"
+	for n := from; n <= to; n++ {
+		c.versions[len(c.versions)-n].IsOwn = true
+	}
+	return nil
+}
+
+// recognise marks the versions that describe the person, and follows the person from one to the next.
+func recognise(tx *store.ReadTx, all []*candidate, onlyFormer bool) *Person {
+	person, named := &Person{}, all[0]
+	if !named.isChosen && len(named.versions) > 0 && !tx.IsErased(named.roid) {
+		named.versions[0].IsOwn = true
+	}
+	for _, spared := range tx.SparedVersions(named.roid) { // what an earlier erasure has left of the person
+		if v := tx.VersionMadeAt(spared.ROID, spared.Place); v != nil && !onlyFormer && !named.isChosen {
+			person.Add(v.Contact())
+		}
+	}
+	for _, c := range all {
+		for _, v := range c.versions {
+			if v.IsOwn {
+				person.Add(v.Contact)
+			}
+		}
+	}
+	for hasLearnt := true; hasLearnt; {
+		hasLearnt = slices.ContainsFunc(all, func(c *candidate) bool { return !c.isKept && !c.isChosen && c.recognise(person) })
+	}
+	return person
+}
+
+// recognise reports whether it has marked further versions. One whose name is erased has only values
+// that the next one has too, so it goes with that.
+func (c *candidate) recognise(person *Person) (hasMarked bool) {
+	namesake := &Person{}
+	for _, v := range c.versions {
+		if l := person.Compare(v.Contact); !v.IsOwn && l.Sign != "" && l.HasOtherNumber {
+			namesake.Add(v.Contact)
+			if c.remark == "" {
+				c.remark = "the " + l.Sign + " is the same, but the identity number differs"
+			}
+		}
+	}
+	for i := range c.versions {
+		v := &c.versions[i]
+		l := person.Compare(v.Contact)
+		switch {
+		case v.IsOwn:
+			continue
+		case l.MayBeSame() && (l.Sign == number || !namesake.Compare(v.Contact).MayBeSame()):
+			if !slices.ContainsFunc(c.versions, isOwn) {
+				c.remark = "recognised by the " + l.Sign
+			}
+		case i == 0 || !c.versions[i-1].IsOwn || !v.Contact.IsNameless():
+			continue
+		}
+		v.IsOwn, hasMarked = true, true
+		person.Add(v.Contact)
+	}
+	return hasMarked
+}
+
+func isOwn(v privacy.ContactVersion) bool { return v.IsOwn }
+
+// confirmed returns the contact as the command lists it.
+func (c *candidate) confirmed(tx *store.ReadTx, person *Person, isNamed, onlyFormer bool) *fsmpb.ConfirmedContact {
+	out := &fsmpb.ConfirmedContact{Roid: string(c.roid), LastIndex: tx.LastVersionOf(c.roid).Index}
+	others := 0
+	for i, v := range c.versions {
+		switch {
+		case v.IsOwn:
+			out.Versions = append(out.Versions, uint32(i))
+		case c.isKept && person.Compare(v.Contact).MayBeSame():
+			out.Spared = append(out.Spared, uint32(i))
+		case v.Contact.HasValuesIn(registry.AllFields):
+			others++
+		}
+	}
+	out.IsWhole = len(out.GetVersions()) > 0 && others == 0 && (c.isComplete || c.isChosen)
+	switch {
+	case !isNamed || c.isChosen:
+	case onlyFormer && others > 0: // they go whoever's they were
+		out.IsWhole, c.remark = true, fmt.Sprintf("this includes versions that may be another person's, %d of %d", others, len(c.versions))
+	case onlyFormer, out.GetIsWhole(), tx.IsErased(c.roid):
+		out.IsWhole, c.remark = true, ""
+	default:
+		c.remark = "the other versions may be another person's, and stay unless you erase them with --take or --former"
+	}
+	if !c.isComplete && !out.GetIsWhole() && !c.isKept {
+		c.remark = fmt.Sprintf("only the latest %d versions are compared, and the others stay unless you take the whole contact with --take", len(c.versions))
+	}
+	if out.GetIsWhole() {
+		out.Versions = nil
+	}
+	return out
+}

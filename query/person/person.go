@@ -1,0 +1,93 @@
+// Package person decides whether two contacts may be one person, and suggests what an erasure takes.
+// Both are guesses, so they are made outside the state machine, and staff confirm the result.
+//
+// Start with person.go.
+package person
+
+import (
+	"slices"
+	"strings"
+
+	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
+)
+
+// minFirstNameBytes keeps an initial from linking two people.
+const minFirstNameBytes = 3
+
+// Person is what is known of one person from versions of contacts. The zero value is nobody.
+type Person struct{ known map[trait]bool }
+
+type trait struct{ kind, value string }
+
+// The kinds of traits. Staff read the first three.
+const (
+	number = "identity number"
+	name   = "name"
+	// mailbox is an e-mail address that spells the first word of the name. It survives a marriage.
+	mailbox = "first name and e-mail address"
+	// address and issuer link nobody by themselves. Resellers enter their own address.
+	address, issuer = "address", "issuer"
+)
+
+func traitsOf(c *registry.Contact) (traits []trait) {
+	if c.Identity.Number != "" {
+		traits = append(traits, trait{number, c.Identity.Key()}, trait{issuer, c.Identity.Type + " " + c.Identity.Country})
+	}
+	email := unicode15.Lower(c.Email)
+	local, _, _ := strings.Cut(registry.FoldName(email), "@")
+	words := strings.FieldsFunc(local, func(r rune) bool { return strings.ContainsRune(" .-_+0123456789", r) })
+	for _, postal := range c.Postal {
+		if postal.Name == registry.ErasedText {
+			continue
+		}
+		folded := registry.FoldName(postal.Name)
+		traits = append(traits, trait{name, folded})
+		first, _, _ := strings.Cut(strings.ReplaceAll(folded, ",", " "), " ")
+		if len(first) >= minFirstNameBytes && slices.Contains(words, first) {
+			traits = append(traits, trait{mailbox, first + " " + email})
+		}
+	}
+	if email != registry.ErasedEmail {
+		traits = append(traits, trait{address, email})
+	}
+	return traits
+}
+
+// Add takes the contact to describe the person.
+func (p *Person) Add(c *registry.Contact) {
+	if p.known == nil {
+		p.known = map[trait]bool{}
+	}
+	for _, t := range traitsOf(c) {
+		p.known[t] = true
+	}
+}
+
+// Likeness is the result of comparing a contact with a person.
+type Likeness struct {
+	// Sign is what they have in common, such as "name", or "" if that is nothing.
+	Sign string
+	// HasOtherNumber is set if they have different identity numbers of one type and country.
+	HasOtherNumber bool
+	// MayBeNamesake is set if they have only the name in common.
+	MayBeNamesake bool
+}
+
+// MayBeSame reports whether they may be one person. Different identity numbers outweigh every sign.
+func (l Likeness) MayBeSame() bool { return l.Sign != "" && !l.HasOtherNumber }
+
+// Compare is the one place that decides whether a contact may be the person.
+func (p *Person) Compare(c *registry.Contact) Likeness {
+	shared := map[string]bool{}
+	for _, t := range traitsOf(c) {
+		shared[t.kind] = shared[t.kind] || p.known[t]
+	}
+	l := Likeness{HasOtherNumber: shared[issuer] && !shared[number], MayBeNamesake: !shared[number] && !shared[address]}
+	for _, sign := range []string{mailbox, name, number} {
+		if shared[sign] {
+			l.Sign = sign
+		}
+	}
+	return l
+}

@@ -1,0 +1,89 @@
+package search
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"cadastre/query/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// pastCursor begins a value of Query.After with which the search of the history goes on. An id has at most 16 characters.
+	pastCursor = "in-the-history-from:"
+	// maxScannedHistories is about half a second's worth.
+	maxScannedHistories = 100_000
+)
+
+// PastContact is a contact that a search has found only in its history.
+type PastContact struct {
+	ID        string `json:"id"`
+	ROID      string `json:"roid"`
+	IsDeleted bool   `json:"deleted"`
+	Versions  []int  `json:"versions" doc:"The versions that the text finds. The oldest is 1."`
+}
+
+// findPastContacts is for staff, who must find all that is held about a person. Each contact is recorded as a look.
+func (q *Query) findPastContacts(ctx context.Context, tx *store.ReadTx, fromID string, r *Result) error {
+	if q.Person.Registrar != "" {
+		return nil
+	}
+	wanted, number := newWords(q.Text), typedNumber(q.Text)
+	matches := func(c *registry.Contact) bool {
+		texts := [][]byte{[]byte(c.Email), []byte(c.AdditionalEmail.Address)}
+		for _, postal := range c.Postal {
+			texts = append(texts, []byte(postal.Name), []byte(postal.Organization))
+		}
+		texts = slices.DeleteFunc(texts, func(text []byte) bool {
+			return string(text) == registry.ErasedText || string(text) == registry.ErasedEmail
+		})
+		return wanted.areIn(texts) || number != "" && hasNumber(c, number)
+	}
+	read, lastID := 0, ""
+	tx.EachPastContact(fromID, func(id string, roid registry.ROID, past []*registry.Contact) bool {
+		if id != lastID && (len(r.PastContacts) >= maxContacts || read >= maxScannedHistories) { // an id's contacts stay together
+			r.NextContacts = pastCursor + id
+			return false
+		}
+		read, lastID = read+1+len(past), id
+		found := PastContact{ROID: string(roid)}
+		for i, c := range past {
+			if matches(c) {
+				found.ID, found.Versions = string(c.ID), append(found.Versions, i+1)
+			}
+		}
+		if found.ID != "" {
+			present, exists := tx.Contact(registry.ContactID(id))
+			if found.IsDeleted = !exists || present.ROID != roid; found.IsDeleted || !matches(present) {
+				r.PastContacts = append(r.PastContacts, found)
+			}
+		}
+		return ctx.Err() == nil
+	})
+	errs := make([]error, len(r.PastContacts))
+	var all sync.WaitGroup
+	for i, c := range r.PastContacts {
+		key := history.KeyOfLook(tx, registry.ContactID(c.ID), registry.ROID(c.ROID))
+		all.Go(func() { errs[i] = q.Reader.Record(ctx, registry.KindContact, key, registry.ViaSearch) })
+	}
+	all.Wait()
+	return cmp.Or(errs...)
+}
+
+// Summary says where the contact was found, such as "deleted; found in versions 1, 2".
+func (c *PastContact) Summary() string {
+	text := "found in version"
+	if len(c.Versions) > 1 {
+		text += "s"
+	}
+	text += " " + strings.ReplaceAll(strings.Trim(fmt.Sprint(c.Versions), "[]"), " ", ", ")
+	if c.IsDeleted {
+		return "deleted; " + text
+	}
+	return "changed since; " + text
+}
