@@ -251,3 +251,19 @@ func FuzzCompile(f *testing.F) {
 		}
 	})
 }
+
+// In ICANN's Myanmar table the letter WA is a variant of "o", and the digit zero one of "0". They are
+// variants of each other only in labels that have nothing else.
+func TestVariantsInAContextJoinNoASCIILabels(t *testing.T) {
+	set := setOf(t, lgr(`<char cp='0'><var cp='၀'/></char><char cp='o'><var cp='ဝ'/></char><char cp='က'/>
+		<char cp='ဝ'><var cp='o'/><var cp='၀' when="circles"/></char><char cp='၀'><var cp='0'/><var cp='ဝ' when="circles"/></char>`,
+		`<rule name="circles"><start/><class count="1+">101D 1040</class><end/></rule>`))
+	if set.Key("ကဝ") != set.Key("ကo") || set.Key("က၀") != set.Key("က0") || set.Key("ကဝ") == set.Key("က၀") {
+		t.Errorf("the keys are %q and %q", set.Key("ကဝ"), set.Key("က၀"))
+	}
+	for label, isOffered := range map[string]bool{"ကဝ": true, "က၀": true, "ဝဝ": false, "ဝ၀": false} {
+		if _, found := set.Deduce(label); found != isOffered {
+			t.Errorf("%s is offered: %t, want %t", label, found, isOffered)
+		}
+	}
+}

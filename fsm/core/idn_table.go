@@ -82,6 +82,9 @@ func (r *Context) idnTableLoad(c *fsmpb.IDNTableLoad) (*fsmpb.Result, error) {
 		if err != nil {
 			return nil, err
 		}
+		if table.HasUnkeyedVariants() && !r.Has(registry.LevelUnkeyedVariants) {
+			return nil, Refuse(registry.CodeParameterPolicy, "tag", t.Tag, "the variants of this table need feature level %d: run cadastre cluster raise-level", registry.LevelUnkeyedVariants)
+		}
 		t.Name, t.Version = table.Name, table.Version
 	}
 	r.tx.PutIDNTable(t, c.GetPart())

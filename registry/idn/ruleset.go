@@ -150,6 +150,7 @@ func LoadRuleset(data string) (*Table, error) {
 		}
 		indexed.entries[e.Text], indexed.longest = e, max(indexed.longest, utf8.RuneCountInString(e.Text))
 	}
+	indexed.unkeyed = unkeyedVariants(r)
 	return &Table{Tag: r.Tag, Name: r.Name, Version: r.Version, rules: indexed}, nil
 }
 
@@ -158,6 +159,8 @@ type indexedRuleset struct {
 	*Ruleset
 	entries map[string]*Entry
 	longest int // code points of an entry
+	// unkeyed are the variants that keys leave out. A label in which one of them holds is not offered.
+	unkeyed map[rewrite]bool
 }
 
 func (r *Ruleset) checkHead() error {

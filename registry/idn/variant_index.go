@@ -43,11 +43,8 @@ func newVariantIndex(tables []*Table) (*variantIndex, error) {
 			b, isSingleB := single(pair.to)
 			if !isSingleA || !isSingleB {
 				sequences = append(sequences, pair)
-			} else if a, b = x.root(a), x.root(b); a != b {
-				if max(a, b) < utf8.RuneSelf {
-					return nil, errASCIIVariants(string(a), string(b))
-				}
-				x.lowest[max(a, b)] = min(a, b)
+			} else if !x.join(a, b) {
+				return nil, errASCIIVariants(string(x.root(a)), string(x.root(b)))
 			}
 		}
 	}
@@ -67,10 +64,44 @@ func (t *Table) variantPairs() (pairs []rewrite) {
 	}
 	for _, e := range t.rules.Entries {
 		for _, v := range e.Variants {
-			pairs = append(pairs, rewrite{e.Text, v.Text})
+			if pair := (rewrite{e.Text, v.Text}); !t.rules.unkeyed[pair] {
+				pairs = append(pairs, pair)
+			}
 		}
 	}
 	return pairs
+}
+
+// unkeyedVariants returns the variants that hold only in some context, and that would give two ASCII labels one key
+// if they held in all. In ICANN's Myanmar table, those of the letter WA and the digit zero would join "o" and "0".
+func unkeyedVariants(r *Ruleset) map[rewrite]bool {
+	x, unkeyed := &variantIndex{lowest: map[rune]rune{}}, map[rewrite]bool{}
+	for _, hasContext := range []bool{false, true} {
+		for _, e := range r.Entries {
+			for _, v := range e.Variants {
+				a, isSingleA := single(e.Text)
+				b, isSingleB := single(v.Text)
+				if isSingleA && isSingleB && (v.When.Rule != 0) == hasContext && !x.join(a, b) && hasContext && max(a, b) >= utf8.RuneSelf {
+					unkeyed[rewrite{e.Text, v.Text}] = true
+				}
+			}
+		}
+	}
+	return unkeyed
+}
+
+// HasUnkeyedVariants reports whether the table has variants that keys leave out.
+func (t *Table) HasUnkeyedVariants() bool { return t.rules != nil && len(t.rules.unkeyed) > 0 }
+
+// join makes two code points variants, or reports false if that would make two of ASCII variants.
+func (x *variantIndex) join(a, b rune) bool {
+	if a, b = x.root(a), x.root(b); a != b {
+		if max(a, b) < utf8.RuneSelf {
+			return false
+		}
+		x.lowest[max(a, b)] = min(a, b)
+	}
+	return true
 }
 
 func single(s string) (rune, bool) {
