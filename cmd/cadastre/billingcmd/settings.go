@@ -1,6 +1,7 @@
 package billingcmd
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"os"
@@ -15,8 +16,10 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
 	"cadastre/internal/tomlfile"
 	"cadastre/query/invoice"
+	"cadastre/registry/policy/document"
 )
 
 // keptLogo stands in a file of settings for the logo that is set.
@@ -32,55 +35,120 @@ type settingsFile struct {
 }
 
 func newSettingsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	var path, reason string
+	var change settingsChange
 	cmd := &cobra.Command{
 		Use:   "settings",
 		Short: "Show or set the registry's details for invoices",
-		Long: `Prints the settings as a TOML file. With -f it replaces all of them by those of a file; invoices that were issued
-stay as they are. With "-f -", logo and text_dir are relative to the working directory.
+		Long: `Prints the settings as a TOML file. With -f it replaces all of them by those of a file. It shows the difference,
+and asks first at a terminal. Invoices that were issued stay as they are.
+With "-f -", logo and text_dir are relative to the working directory.
 docs/staff/invoices.md has an example.`,
 		Example: "  cadastre billing settings > billing.toml\n  cadastre billing settings -f billing.toml",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if change.path != "" {
+				return change.run(cmd, a, flags)
+			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				if path != "" {
-					return setSettings(ctx, a, client, path, reason)
-				}
 				settings, err := readSettings(ctx, client)
 				if err != nil {
 					return err
 				}
-				file := settingsFile{BillingSettings: *settings}
-				if len(settings.Logo) > 0 {
-					file.LogoFile = keptLogo
-				}
-				text, err := toml.Marshal(file)
+				text, err := settingsText(settings)
 				if err != nil {
 					return err
 				}
-				return a.PrintVerbatim(settings, string(text))
+				return a.PrintVerbatim(settings, text)
 			})
 		},
 	}
-	cmd.Flags().StringVarP(&path, "file", "f", "", "TOML file with all settings; - reads standard input")
-	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the audit log")
+	cmd.Flags().StringVarP(&change.path, "file", "f", "", "TOML file with all settings; - reads standard input")
+	cmd.Flags().StringVar(&change.reason, "reason", "", "reason, recorded in the audit log")
+	cmd.Flags().BoolVar(&change.yes, "yes", false, "do not ask for confirmation")
+	cmd.Flags().BoolVar(&change.dryRun, "dry-run", false, "only show the difference")
 	return cmd
+}
+
+func settingsText(settings *invoice.BillingSettings) (string, error) {
+	file := settingsFile{BillingSettings: *settings}
+	if len(settings.Logo) > 0 {
+		file.LogoFile = keptLogo
+	}
+	text, err := toml.Marshal(file)
+	return string(text), err
+}
+
+// settingsChange is how the settings are replaced.
+type settingsChange struct {
+	path, reason string
+	yes, dryRun  bool
+}
+
+// run connects twice, because the user's answer may take longer than a call may.
+func (c *settingsChange) run(cmd *cobra.Command, a *cli.App, flags *cli.ConnFlags) error {
+	var (
+		command    *fsmpb.Command
+		difference []string
+	)
+	err := flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) (err error) {
+		command, difference, err = planSettings(ctx, a, client, c.path, c.reason)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	for _, line := range difference {
+		a.Printf("%s\n", cli.Printable(line))
+	}
+	if c.dryRun {
+		return a.PrintResult(map[string]any{"difference": append([]string{}, difference...)}, fmt.Sprintf("%d lines differ; nothing was changed.", len(difference)))
+	}
+	if len(difference) > 0 && !c.yes && c.path != "-" && a.IsInteractive() {
+		if err := a.Confirm("Apply these billing settings?"); err != nil {
+			return err
+		}
+	}
+	return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+		if _, err := client.Commit(ctx, command); err != nil {
+			return err
+		}
+		status, err := readStatus(ctx, client)
+		if err != nil {
+			return err
+		}
+		return a.PrintResult(status, "The billing settings are set. "+statusText(status))
+	})
+}
+
+// settingsDifference takes nil for the old settings if there are none.
+func settingsDifference(old, next *invoice.BillingSettings) ([]string, error) {
+	after, err := settingsText(next)
+	if old == nil || err != nil {
+		return document.DiffLines("", after), err
+	}
+	before, err := settingsText(old)
+	lines := document.DiffLines(before, after)
+	if len(next.Logo) > 0 && !bytes.Equal(old.Logo, next.Logo) {
+		lines = append(lines, "+ another logo")
+	}
+	return lines, err
 }
 
 func readSettings(ctx context.Context, client *cli.Client) (*invoice.BillingSettings, error) {
 	return read[*invoice.BillingSettings](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatSettings})
 }
 
-func setSettings(ctx context.Context, a *cli.App, client *cli.Client, path, reason string) error {
+// planSettings reads a file, and returns the command that applies it and the lines that this changes.
+func planSettings(ctx context.Context, a *cli.App, client *cli.Client, path, reason string) (*fsmpb.Command, []string, error) {
 	in, closeFile, err := a.OpenInput(path)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	defer closeFile()
 	name := cli.InputName(path)
 	file := &settingsFile{}
 	if err := tomlfile.Decode(in, name, file); err != nil {
-		return &cli.UsageError{Reason: err.Error()}
+		return nil, nil, &cli.UsageError{Reason: err.Error()}
 	}
 	old, unread := readSettings(ctx, client)
 	if unread == nil { // otherwise these are the first, or the cluster refuses what they would remove
@@ -89,7 +157,7 @@ func setSettings(ctx context.Context, a *cli.App, client *cli.Client, path, reas
 	switch logo := file.LogoFile; {
 	case logo == keptLogo:
 		if unread != nil {
-			return unread
+			return nil, nil, unread
 		}
 		file.Logo = old.Logo
 	case logo != "":
@@ -97,7 +165,7 @@ func setSettings(ctx context.Context, a *cli.App, client *cli.Client, path, reas
 			logo = filepath.Join(filepath.Dir(path), logo)
 		}
 		if file.Logo, err = os.ReadFile(logo); err != nil {
-			return err
+			return nil, nil, err
 		}
 	}
 	if dir := file.TextDir; dir != "" {
@@ -105,7 +173,7 @@ func setSettings(ctx context.Context, a *cli.App, client *cli.Client, path, reas
 			dir = filepath.Join(filepath.Dir(path), dir)
 		}
 		if err := file.ReadTexts(dir); err != nil {
-			return &cli.UsageError{Reason: fmt.Sprintf("%s: %v", name, err)}
+			return nil, nil, &cli.UsageError{Reason: fmt.Sprintf("%s: %v", name, err)}
 		}
 	}
 	command, err := file.Command()
@@ -114,16 +182,10 @@ func setSettings(ctx context.Context, a *cli.App, client *cli.Client, path, reas
 		err = fsm.Lookup(command).Validate()
 	}
 	if err != nil {
-		return &cli.UsageError{Reason: fmt.Sprintf("%s: %v", name, err)}
+		return nil, nil, &cli.UsageError{Reason: fmt.Sprintf("%s: %v", name, err)}
 	}
-	if _, err := client.Commit(ctx, command); err != nil {
-		return err
-	}
-	status, err := readStatus(ctx, client)
-	if err != nil {
-		return err
-	}
-	return a.PrintResult(status, "The billing settings are set. "+statusText(status))
+	difference, err := settingsDifference(old, &file.BillingSettings)
+	return command, difference, err
 }
 
 func newDetailsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {

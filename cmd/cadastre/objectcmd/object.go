@@ -16,7 +16,7 @@ func NewObjectCommands(a *cli.App) []*cobra.Command {
 		flags := &cli.ConnFlags{}
 		group := &cobra.Command{
 			Use:     object.kind.String(),
-			Short:   "Set and remove server statuses of " + object.phrase(),
+			Short:   "Show " + object.phrase() + ", and set its server statuses",
 			Long:    fmt.Sprintf("Shows %s, and sets and removes the statuses that only the registry can set. The registrar gets a message.", object.phrase()),
 			Example: statusExample(object),
 		}
@@ -29,6 +29,8 @@ func NewObjectCommands(a *cli.App) []*cobra.Command {
 				newDomainRestoreCommand(a, flags), newDomainRenewCommand(a, flags), newDomainCountCommand(a, flags))
 		}
 		if object.kind == registry.KindContact {
+			group.Short = "Show, verify, export and erase contacts, and set their server statuses"
+			group.Long = "Shows contacts, has them verified, makes the copy for a person, erases personal data, and sets the statuses that only the registry can set."
 			group.AddCommand(newContactVerifyCommand(a, flags), newContactRequestVerificationCommand(a, flags), newContactExportCommand(a, flags), newContactEraseCommand(a, flags), newContactErasuresCommand(a, flags))
 		}
 		if object.kind == registry.KindHost {

@@ -35,7 +35,7 @@ func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 // Execute is Run for a caller that has made the App.
 func Execute(ctx context.Context, a *cli.App, args []string) int {
 	root := New(a)
-	root.SetArgs(normalizeArgs(args))
+	root.SetArgs(withUsualName(normalizeArgs(args)))
 	cmd, err := root.ExecuteContextC(ctx)
 	if err == nil {
 		return cli.ExitOK
@@ -81,22 +81,15 @@ func New(a *cli.App) *cobra.Command {
 		Long: `Cadastre runs the registry of a top-level domain: EPP for registrars, authoritative DNS, WHOIS,
 RDAP and a web console. Every node of a cluster holds the whole database.
 
-Commands that talk to a cluster need its address and your certificate. They look for them in this order:
+Daily work:
 
-  1. The flags --addr, --ca, --cert and --key, or --dev DIR for a cluster of "cadastre dev".
-  2. The variables CADASTRE_ADDR, CADASTRE_CA, CADASTRE_CERT and CADASTRE_KEY
-     (for "cadastre epp": CADASTRE_EPP_ADDR and so on).
-  3. The context that --context or CADASTRE_CONTEXT names, or the default context.
-
-Contexts are in ~/.config/cadastre/contexts.toml, in /etc/cadastre/contexts.toml, or in the file that
-CADASTRE_CONTEXTS names. The examples in this help assume a default context:
-
-  default = "prod"
-  [context.prod]
-  addr = ["n1.nic.example:7947", "n2.nic.example:7947"]
-  ca = "ca.crt"        # relative to this file
-  cert = "alice.crt"
-  key = "alice.key"`,
+  cadastre status                   what needs attention
+  cadastre console login            open the web console
+  cadastre search TEXT              find a name or a person
+  cadastre domain show NAME         see a name; "domain why" says why it does not resolve
+  cadastre application list         see the applications that wait
+  cadastre invoice list             see the invoices
+  cadastre tld set TLD KEY=VALUE    change a price or a rule`,
 		Example: `  cadastre dev --dir /tmp/cadastre   # try a whole cluster on this machine
   cadastre setup --tld example       # start a real registry`,
 		SilenceErrors: true,
@@ -113,6 +106,7 @@ CADASTRE_CONTEXTS names. The examples in this help assume a default context:
 	prepare(a, root)
 	groupCommands(root)
 	hideUnusedFlags(root)
+	addConnectionHelp(root)
 	return root
 }
 
@@ -186,7 +180,7 @@ func prepare(a *cli.App, cmd *cobra.Command) {
 		cmd.Args = cobra.ArbitraryArgs
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return &cli.UsageError{Reason: fmt.Sprintf("unknown command %q for %q", args[0], cmd.CommandPath())}
+				return &cli.UsageError{Reason: fmt.Sprintf("unknown command %q for %q%s", args[0], cmd.CommandPath(), suggest(cmd, args[0]))}
 			}
 			a.Printf("%s", cmd.UsageString())
 			return &cli.UsageError{Reason: fmt.Sprintf("%q needs a command", cmd.CommandPath())}

@@ -43,6 +43,35 @@ func groupCommands(root *cobra.Command) {
 	root.SetCompletionCommandGroupID(last)
 }
 
+const connectionHelp = `
+Commands that talk to a cluster need its address and your certificate. They look for them in this order:
+
+  1. The flags --addr, --ca, --cert and --key, or --dev DIR for a cluster of "cadastre dev".
+  2. The variables CADASTRE_ADDR, CADASTRE_CA, CADASTRE_CERT and CADASTRE_KEY
+     (for "cadastre epp": CADASTRE_EPP_ADDR and so on).
+  3. The context that --context or CADASTRE_CONTEXT names, or the default context.
+
+Contexts are in ~/.config/cadastre/contexts.toml, in /etc/cadastre/contexts.toml, or in the file that
+CADASTRE_CONTEXTS names. The examples in this help assume a default context:
+
+  default = "prod"
+  [context.prod]
+  addr = ["n1.nic.example:7947", "n2.nic.example:7947"]
+  ca = "ca.crt"        # relative to this file
+  cert = "alice.crt"
+  key = "alice.key"
+`
+
+// addConnectionHelp ends the help of the root with what people need only once.
+func addConnectionHelp(root *cobra.Command) {
+	usual := root.HelpFunc()
+	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
+		if usual(cmd, args); cmd == root {
+			cmd.Print(connectionHelp)
+		}
+	})
+}
+
 // urgentCommands are those for which --urgent has an effect: holds, and changes of keys and nodes.
 var urgentCommands = []string{
 	"domain status", "case open", "case act", "operator revoke", "gossip rotate", "ca rotate", "node rebuild",

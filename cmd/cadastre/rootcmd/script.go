@@ -63,7 +63,7 @@ func (s scriptCommands) run(ctx context.Context, args []string, connect func() (
 		defer func() { err = errors.Join(err, os.Chdir(before)) }()
 	}
 	root := New(&cli.App{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard})
-	cmd, rest, err := root.Find(args)
+	cmd, rest, err := root.Find(withUsualName(args))
 	if err != nil {
 		return "", err
 	}

@@ -24,7 +24,7 @@ func NewPortalCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "portal",
-		Short: "Decide on requests from the site for registrants",
+		Short: "Decide on applications and other requests from the site for registrants",
 		Long: `On the site for registrants, people apply for names and ask for their data to be erased. Their
 requests wait here for staff with the role support.`,
 		Example: "  cadastre portal list\n  cadastre portal approve K7M2QX9ABC --reason 'paid on 3 March'",

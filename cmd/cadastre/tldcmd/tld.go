@@ -21,12 +21,13 @@ func NewTLDCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tld",
 		Short: "Create TLDs, and show and change their policies",
-		Long: `A TLD's policy holds its prices, periods, name servers and reserved labels. You change it by
-applying a policy file. docs/reference/tld-policy.md describes every setting.`,
-		Example: "  cadastre tld show example > example.toml\n  cadastre tld apply -f example.toml",
+		Long: `A TLD's policy holds its prices, periods, name servers and reserved labels. You change single
+settings, or apply a whole policy file. docs/reference/tld-policy.md describes every setting.`,
+		Example: "  cadastre tld set example renew_price=14.00\n  cadastre tld show example > example.toml\n  cadastre tld apply -f example.toml",
 	}
 	flags.AddFlags(cmd)
-	cmd.AddCommand(newTLDApplyCommand(a, flags), newTLDListCommand(a, flags), newTLDShowCommand(a, flags), newTLDModelCommand(a), newTLDTablesCommand(a, flags), newTLDRemoveCommand(a, flags))
+	cmd.AddCommand(newTLDApplyCommand(a, flags), newTLDSetCommand(a, flags),
+		newTLDListCommand(a, flags), newTLDShowCommand(a, flags), newTLDModelCommand(a), newTLDTablesCommand(a, flags), newTLDRemoveCommand(a, flags))
 	return cmd
 }
 

@@ -51,29 +51,39 @@ sacrificial_domain, contacts_at_transfer and [approval] keep their current value
 			if err != nil {
 				return err
 			}
-			client, err := flags.Dial(cmd.Context())
-			if err != nil {
-				return err
-			}
-			defer client.Close()
-			return reviewAndApplyPolicy(cmd.Context(), a, client, tld, &how)
+			return reviewAndApplyPolicy(cmd.Context(), a, flags, tld.Name, &how, func(*registry.TLD) (*registry.TLD, error) { return tld, nil })
 		},
 	}
+	cmd.Flags().StringVarP(&how.file, "file", "f", "", "the policy file, TOML; - reads standard input")
+	how.addFlags(cmd)
+	return cmd
+}
+
+func (how *tldApplication) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVarP(&how.file, "file", "f", "", "the policy file, TOML; - reads standard input")
 	f.BoolVar(&how.yes, "yes", false, "do not ask for confirmation")
 	f.BoolVar(&how.dryRun, "dry-run", false, "only show the difference")
 	f.BoolVar(&how.isStrict, "strict", false, "refuse a policy that has warnings")
 	f.StringVar(&how.reason, "reason", "", "reason, recorded in the history")
-	return cmd
 }
 
-// reviewAndApplyPolicy has one timeout for reading and one for applying. Counting names and the
-// user's answer, which come between them, may take longer.
-func reviewAndApplyPolicy(ctx context.Context, a *cli.App, client *cli.Client, tld *registry.TLD, how *tldApplication) error {
+// reviewAndApplyPolicy applies what next makes of the policy in force, which is nil for a new TLD. It has one timeout
+// for reading and one for applying. Counting names and the user's answer, which come between them, may take longer.
+func reviewAndApplyPolicy(
+	ctx context.Context, a *cli.App, flags *cli.ConnFlags, name registry.DomainName, how *tldApplication, next func(*registry.TLD) (*registry.TLD, error),
+) error {
+	client, err := flags.Dial(ctx)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
 	reading, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
 	defer cancel()
-	current, err := ReadCurrentPolicy(reading, client, tld.Name)
+	current, err := ReadCurrentPolicy(reading, client, name)
+	if err != nil {
+		return err
+	}
+	tld, err := next(current.tld)
 	if err != nil {
 		return err
 	}
