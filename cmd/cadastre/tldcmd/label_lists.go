@@ -44,6 +44,7 @@ func (l *listFlags) require(withFile bool) error {
 }
 
 // sendBatches has commands for all the names applied, a batch after another, and says how far it came.
+// Each batch has the usual time limit. A long list takes more than that in all, so its ctx must have none.
 func sendBatches(ctx context.Context, a *cli.App, client *cli.Client, list *listFlags, count int, done string, command func(from, to int) *fsmpb.Command) error {
 	var waiting cli.PendingProposals
 	for from, to := range labellist.Batches(count) {

@@ -51,7 +51,7 @@ be repeated. Labels that the file does not name stay as they are.`,
 				if err != nil {
 					return err
 				}
-				return sendBatches(ctx, a, client, &list, len(names), "loaded", func(from, to int) *fsmpb.Command {
+				return sendBatches(cmd.Context(), a, client, &list, len(names), "loaded", func(from, to int) *fsmpb.Command {
 					return &fsmpb.Command{Body: &fsmpb.Command_PremiumLoad{PremiumLoad: &fsmpb.PremiumLoad{Tld: list.tld, Names: names[from:to]}}}
 				})
 			})

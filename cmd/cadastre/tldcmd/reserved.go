@@ -64,7 +64,7 @@ Without --class, new labels become reserved, and labels that are on the list kee
 				if err := requireRoomForPatterns(ctx, client, list.tld, labels); err != nil {
 					return err
 				}
-				return sendBatches(ctx, a, client, &list, len(labels), cmp.Or(className, "reserved"), func(from, to int) *fsmpb.Command {
+				return sendBatches(cmd.Context(), a, client, &list, len(labels), cmp.Or(className, "reserved"), func(from, to int) *fsmpb.Command {
 					return &fsmpb.Command{Body: &fsmpb.Command_ReservedLoad{ReservedLoad: &fsmpb.ReservedLoad{Tld: list.tld, Labels: labels[from:to], Class: uint32(class)}}}
 				})
 			})
