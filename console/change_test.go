@@ -42,7 +42,7 @@ func TestFileTravelsFromPreviewToChange(t *testing.T) {
 	cert, err := os.ReadFile(s.filesOf("uploaded").Certificate)
 	must(t, err)
 	form := s.as(t, "manager-a").get("/people/set")
-	form.submit("Show what changes", "certificate", strings.Repeat("x", 4<<20+1)).has("at most 4 MB")
+	form.submit("Show what changes", "certificate", strings.Repeat("x", 4<<20+1)).has("at most 4 MiB")
 	form.submit("Show what changes", "name", hostile, "role", "billing", "certificate", string(cert)).submit("Give").has(hostile).lacks(hostile)
 	s.as(t, "uploaded").get("/me").has(hostile).lacks(hostile)
 	s.as(t, "manager-a").get("/people.csv").has(`"'=1+1`).lacks("manager-b", "keeper")

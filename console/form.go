@@ -27,7 +27,7 @@ const (
 )
 
 func errTooLarge() error {
-	return invalid("", "The form is too large. A file has at most 4 MB; the command line takes larger ones")
+	return invalid("", "The form is too large. A file has at most 4 MiB; the command line takes larger ones")
 }
 
 // readForm reads query and body. An uploaded file becomes a value, in base64.

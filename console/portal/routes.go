@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -132,7 +133,11 @@ func (v *visit) answer(rt *route) (p *page, err error) {
 	}
 	badForm := v.r.ParseForm()
 	_ = http.NewResponseController(v.w).SetReadDeadline(time.Time{}) // as above
-	if v.chooseLanguage(); badForm != nil {
+	v.chooseLanguage()
+	if _, isTooLarge := errors.AsType[*http.MaxBytesError](badForm); isTooLarge {
+		return nil, v.invalid("", "error.form_size", "most", strconv.Itoa(maxFormBytes>>10))
+	}
+	if badForm != nil {
 		return nil, v.invalid("", "error.form")
 	}
 	if err := v.admit(rt); err != nil {
