@@ -133,7 +133,7 @@ func TestOwnDataAndErasure(t *testing.T) {
 
 	paid := w.apply("new.example", "anna@mail.test")
 	w.client().post("/apply", person("name", "more.example", "years", "1", "email", "anna@mail.test")...).is(http.StatusOK)
-	c.get("/data/bert/download").is(http.StatusOK, paid, "more.example", "Jürg Müller", `"erasure"`).lacks("staff")
+	c.get("/data/bert/download").is(http.StatusOK, `"erasure"`).lacks("staff", paid, "more.example", "Jürg Müller") // who only shares the address
 	c.post("/names/bert.example/delete", "again", "shop.example").is(http.StatusUnprocessableEntity, "nothing was deleted")
 	c.post("/names/bert.example/delete", "again", "bert.example").leadsTo("/names?done=deleted")
 	w.mail("anna@mail.test", "The name was deleted")
@@ -141,8 +141,9 @@ func TestOwnDataAndErasure(t *testing.T) {
 	w.Must(`staff contact_erase {"id": "bert"}`)
 	c.get("/data").leadsTo("/login")
 	w.View(func(tx *store.ReadTx) {
-		if left := tx.PortalRequestsOf(registry.AddressKeyOf("anna@mail.test")); len(left) != 1 || left[0].ID != paid {
-			t.Errorf("the erasure has left %+v, want only the application that waits", left)
+		if left := tx.PortalRequestsOf(registry.AddressKeyOf("anna@mail.test")); len(left) != 2 ||
+			left[0].Kind != registry.RequestApplication || left[1].Kind != registry.RequestApplication {
+			t.Errorf("the erasure has left %+v, want only the two applications of somebody else", left)
 		}
 	})
 	must(t, w.decide(paid, "APPROVE"))

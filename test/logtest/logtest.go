@@ -15,6 +15,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/person"
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/keptlog"
@@ -74,10 +75,16 @@ func (r *Registry) Command(line string) *fsmpb.Command {
 		create.Roid = roid
 	} else if create := c.GetContactCreate(); create != nil {
 		create.Roid = roid
+	} else if erase := c.GetContactErase(); erase != nil { // staff confirm the suggestion
+		r.View(func(tx *store.ReadTx) {
+			if plan, err := person.SuggestErasure(tx, erase, nil); err == nil {
+				c.Body = &fsmpb.Command_ContactErase{ContactErase: plan.Command}
+			}
+		})
 	}
-	id, person, _ := strings.Cut(words[0], "/")
-	c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: id, Person: person}
-	if agent := registry.ParseAgent(person); !agent.IsZero() {
+	id, user, _ := strings.Cut(words[0], "/")
+	c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: id, Person: user}
+	if agent := registry.ParseAgent(user); !agent.IsZero() {
 		c.Actor.Person, c.Actor.Staff, c.Actor.Contact = "", agent.Staff, string(agent.Contact)
 	}
 	switch id {

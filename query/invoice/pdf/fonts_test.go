@@ -1,12 +1,15 @@
 package pdf
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"testing"
 
 	"codeberg.org/go-fonts/dejavu/dejavusansmono"
 	"codeberg.org/go-fonts/dejavu/dejavuserif"
+	"github.com/go-text/typesetting/font"
+	"golang.org/x/image/font/gofont/goregular"
 )
 
 // Two files have the letter. Which one a document gets must not depend on what was printed before.
@@ -17,7 +20,11 @@ func TestFontOfACharacterDoesNotDependOnEarlierOnes(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	probe := &fonts{dirs: []string{dir}}
+	small, err := font.ParseTTF(bytes.NewReader(goregular.TTF)) // the built-in font has all that both have
+	if err != nil {
+		t.Fatal(err)
+	}
+	probe := &fonts{dirs: []string{dir}, own: small}
 	var inBoth, inSecond rune
 	for r := rune(0x80); r < 0x1e000; r++ {
 		first, second := probe.fontFiles()[0].faceWith(r) != nil, probe.fontFiles()[1].faceWith(r) != nil
@@ -30,7 +37,7 @@ func TestFontOfACharacterDoesNotDependOnEarlierOnes(t *testing.T) {
 	if inBoth == 0 || inSecond == 0 {
 		t.Fatalf("the fonts do not suit the test: %U and %U", inBoth, inSecond)
 	}
-	f := &fonts{dirs: []string{dir}}
+	f := &fonts{dirs: []string{dir}, own: small, found: map[rune]*font.Face{}}
 	second := f.ResolveFace(inSecond)
 	if f.ResolveFace(inBoth) != second {
 		t.Error("a line has changed its font without need")
