@@ -53,6 +53,26 @@ func TestErasureTakesTheVersionsThatStaffChoose(t *testing.T) {
 	w.requireNoPlan(&fsmpb.ContactErase{Id: "jane"}, "no contact ever had", "nobody")
 }
 
+func TestChoiceOfVersionsReadsTheSameEverywhere(t *testing.T) {
+	w := newReusedWorld(t)
+	if got := w.planErasure("jane", "jane:1").GetContactErase().GetContacts()[0].GetVersions(); !slices.Equal(got, []uint32{1}) {
+		t.Errorf("a second person would see the versions %v", got)
+	}
+	w.view(func(tx *store.ReadTx) {
+		plan, err := person.SuggestErasure(tx, &fsmpb.ContactErase{Id: "jane"}, []string{"jane"})
+		if err != nil || !strings.Contains(plan.Contacts[0].Summary(), "may have two people: versions 1-2") {
+			t.Errorf("the plan is %+v (%v)", plan, err)
+		}
+	})
+}
+
+// The copy of Jan is in use, so it stays. That must not make it a copy of Els, who is in the contact now.
+func TestErasureOfAnEarlierPersonLeavesNoTraceOnTheNext(t *testing.T) {
+	w := newReusedWorld(t)
+	w.eraseTaken("jane", "jane:2")
+	w.requirePlan(&fsmpb.ContactErase{Id: "jane"}, "only versions 2-3 of 3; it is deleted"+othersStay, isStranger) // the erased one goes with the next
+}
+
 func TestErasureTakesAContactThatIsNoCopy(t *testing.T) {
 	w := newJaneWorld(t, registry.MaxFeatureLevel, `@tld.json`)
 	w.createNamedContact("reg-b", "maiden", "Mrkfirst Mrkmaiden", "")

@@ -24,7 +24,7 @@ func newReusedWorld(t *testing.T) *world {
 
 func TestErasureLeavesTheEarlierPeopleOfTheNamedContact(t *testing.T) {
 	w, restored := newReusedWorld(t), newReusedWorld(t)
-	w.requirePlan(&fsmpb.ContactErase{Id: "jane"}, "only this person's versions, 1 of 3; it is deleted"+othersStay, isStranger)
+	w.requirePlan(&fsmpb.ContactErase{Id: "jane"}, "only version 3 of 3; it is deleted"+othersStay, isStranger)
 	w.erase("jane")
 	restored.repeatErasuresOf(w)
 	for _, both := range []*world{w, restored} {
@@ -52,7 +52,7 @@ func TestRetentionRemovesTheVersionsThatAnErasureLeaves(t *testing.T) {
 
 func TestWhoIsTakenForTheSamePerson(t *testing.T) {
 	type holder struct{ name, email, number string }
-	const whole, part = "all versions; it is deleted", "only this person's versions, 1 of 2; it is deleted" + othersStay
+	const whole, part = "all versions; it is deleted", "only version 2 of 2; it is deleted" + othersStay
 	const reseller = "domains@reseller.test"
 	for name, c := range map[string]struct {
 		before, after     holder
@@ -101,7 +101,7 @@ func TestErasureIsFinishedInAContactThatWasLeftOut(t *testing.T) {
 	w.tickAll()
 	w.requireRowWith("mrkfirst mrklast")
 	w.requirePlan(&fsmpb.ContactErase{Id: string(copied)},
-		"nothing; this person's versions are erased already", "only this person's versions, 1 of 3; it keeps its present values"+byName)
+		"nothing; this person's versions are erased already", "only version 1 of 3; it keeps its present values"+byName)
 	w.erase(string(copied))
 	w.requireNoRowWith("mrk")
 	w.requireRowWith("bob@host.test", "bob-again@host.test")

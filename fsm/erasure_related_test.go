@@ -79,7 +79,7 @@ func TestErasureLeavesTheNextPersonInAnOriginal(t *testing.T) {
 		both.rewriteJane("Bob Brandvold", "bob@host.test")
 		both.addNote("jane", "has shown his passport")
 	}
-	w.requirePlan(&fsmpb.ContactErase{Id: string(copied)}, wasDeleted, "only this person's versions, 1 of 2; it keeps its present values"+byName)
+	w.requirePlan(&fsmpb.ContactErase{Id: string(copied)}, wasDeleted, "only version 1 of 2; it keeps its present values"+byName)
 	w.erase(string(copied))
 	restored.repeatErasuresOf(w)
 	for _, both := range []*world{w, restored} {
@@ -96,7 +96,7 @@ func TestErasureLeavesTheCopyOfAnEarlierPerson(t *testing.T) {
 	w := newCopiedWorld(t)
 	w.copyAndLeave()
 	w.rewriteJane("Bob Brandvold", "mrkmail@host.test") // the address of their reseller
-	w.requirePlan(&fsmpb.ContactErase{Id: "jane"}, "only this person's versions, 1 of 2; it is deleted"+othersStay, isStranger)
+	w.requirePlan(&fsmpb.ContactErase{Id: "jane"}, "only version 2 of 2; it is deleted"+othersStay, isStranger)
 	w.erase("jane")
 	w.requireNoRowWith("brandvold")
 	w.requireRowWith("mrkfirst mrklast")
@@ -112,7 +112,7 @@ func TestErasureLeavesThePeopleBeforeAndBetween(t *testing.T) {
 		both.rewriteJane("Cleo Castberg", "cleo@host.test")
 		both.rewriteJane("Bob Brandvold", "bob-again@host.test")
 	}
-	w.requirePlan(&fsmpb.ContactErase{Id: string(copied)}, wasDeleted, "only this person's versions, 2 of 4; it is deleted"+byName)
+	w.requirePlan(&fsmpb.ContactErase{Id: string(copied)}, wasDeleted, "only versions 2, 4 of 4; it is deleted"+byName)
 	w.erase(string(copied))
 	restored.repeatErasuresOf(w)
 	for _, both := range []*world{w, restored} {

@@ -128,6 +128,9 @@ func (tx *Tx) PutCaseName(id string, n CaseName) {
 	}
 	tx.set(tableCaseName.key().str(id).tail(string(n.Name)), value)
 	tx.set(tableNameCase.key().str(string(n.Name)).tail(id), nil)
+	if tx.FeatureLevel() >= registry.LevelConfirmedErasure {
+		tx.set(caseOfNameRow(string(n.Name), id), nil)
+	}
 }
 
 // DeleteCaseName takes a name out of an open case.
@@ -137,6 +140,9 @@ func (tx *Tx) DeleteCaseName(id string, name registry.DomainName) {
 		tx.set(tableCaseReleased.key().str(id).tail(string(name)), nil)
 	} else if file, found := tx.CaseFile(id); found && file.IsSecret && tx.FeatureLevel() >= registry.LevelReleasedNames {
 		tx.set(tableCaseReleased.key().str(id).tail(string(name)), []byte{1})
+	}
+	if ofName := caseOfNameRow(string(name), id); tx.has(ofName) {
+		tx.del(ofName)
 	}
 	tx.del(row)
 	tx.LeaveCase(id, name)

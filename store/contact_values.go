@@ -52,10 +52,11 @@ func (tx *Tx) BeginContactValues() {
 	tx.BackfillContactValues()
 }
 
-// IsIndexingContactValues reports whether that is still under way.
-func (tx *ReadTx) IsIndexingContactValues() bool {
-	_, isUnderWay := tx.Task(TaskContactValues, "")
-	return isUnderWay
+// IsIndexingForErasures reports whether that, or BeginCasesOfNames, is still under way.
+func (tx *ReadTx) IsIndexingForErasures() bool {
+	_, lacksValues := tx.Task(TaskContactValues, "")
+	_, lacksCases := tx.Task(TaskCasesOfNames, "")
+	return lacksValues || lacksCases
 }
 
 // BackfillContactValues indexes further contacts.

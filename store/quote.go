@@ -106,7 +106,7 @@ type search struct {
 	since      time.Time
 	containsID bool
 	values     *registry.PersonalValues
-	// isWide adds textTables, which are read from end to end.
+	// isWide adds the cases and textTables, which are read from end to end.
 	isWide bool
 	// isWhole has the notes about the contact count whatever they say.
 	isWhole bool
@@ -253,7 +253,7 @@ func (s *search) subjectFrom(stage uint8, from string) (at string, parts []searc
 			}
 			return s.partsOfObject(use.Name, use.ROID)
 		})
-	case stage == stageCases && (s.isWide || s.level >= registry.LevelConfirmedErasure):
+	case stage == stageCases && s.isWide:
 		first(tableCase.key(), func(rest, value []byte) []searchPart { return s.partsOfCase(decodeCase(string(rest), value)) })
 	case stage == stageTables && s.isWide && from == "":
 		parts, found = s.partsOfTables(), true
@@ -279,7 +279,7 @@ func (s *search) partsOfObject(name string, roid registry.ROID) []searchPart {
 	if lower := unicode15.Lower(name); lower != name {
 		parts = append(parts, s.rows(tableNote.key().str(lower), s.note))
 	}
-	return parts
+	return append(parts, s.partsOfCasesOf(name)...)
 }
 
 func (s *search) partsOfVersions(roid registry.ROID, isRelated func() bool) []searchPart {

@@ -86,7 +86,7 @@ func (tx *ReadTx) dueRetentionWalk() (walk retentionWalk, isDue bool) {
 // each contact, which returns the cost of what it did.
 func (tx *Tx) ContinueRetention(budget int, unused func(*registry.Contact) (cost int)) {
 	walk, isDue := tx.dueRetentionWalk()
-	if !isDue || !tx.KnowsFormerUses() || tx.IsErasing() {
+	if !isDue || !tx.KnowsFormerUses() || tx.IsIndexingForErasures() || tx.IsErasing() {
 		return
 	}
 	periods := tx.Retention()

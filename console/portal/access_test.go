@@ -258,6 +258,7 @@ func TestApplicationsAndSearchesAreLimited(t *testing.T) {
 		w.client().post("/apply", person("name", "new.example", "years", "1", "email", "a0@mail.test")...).is(http.StatusOK)
 	}
 	w.client().post("/apply", person("name", "new.example", "years", "1", "email", "A0@mail.test")...).is(http.StatusTooManyRequests, "Too many requests are open")
+	w.stopClock()
 	for range 30 {
 		c.get("/?q=a").is(http.StatusOK)
 	}

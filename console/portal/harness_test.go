@@ -48,6 +48,7 @@ type world struct {
 	// ahead is how far the clock was moved; writes counts the commands of the site.
 	ahead, writes, clients atomic.Int64
 	log                    lockedLog
+	stoppedAt              atomic.Pointer[time.Time]
 }
 
 type lockedLog struct {
@@ -68,7 +69,15 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func (w *world) now() time.Time { return time.Now().Add(time.Duration(w.ahead.Load())) }
+func (w *world) now() time.Time {
+	if stopped := w.stoppedAt.Load(); stopped != nil {
+		return *stopped
+	}
+	return time.Now().Add(time.Duration(w.ahead.Load()))
+}
+
+// stopClock keeps a visitor's allowance from growing back while a slow machine uses it up.
+func (w *world) stopClock() { w.stoppedAt.Store(new(w.now())) }
 
 func (w *world) pass(d time.Duration) {
 	w.ahead.Add(int64(d))

@@ -101,6 +101,7 @@ func TestLookupShowsOnlyWhatIsPublic(t *testing.T) {
 	w.as("holder").get("/lookup?name=shop.example").is(http.StatusOK, "Example Registry", "Country Switzerland").lacks("Lane 1", "@mail.test")
 	w.setPolicy(func(p *registry.TLDPolicy) { p.PortalEnabled, p.PortalApplications = false, false })
 	c := w.client()
+	w.stopClock()
 	for range 30 {
 		c.get("/lookup?name=far.other").is(http.StatusOK)
 	}

@@ -58,6 +58,7 @@ func (r *Context) afterRaiseFromOlder(former uint32) {
 	}
 	if begins(registry.LevelConfirmedErasure) {
 		r.tx.BeginContactValues()
+		r.tx.BeginCasesOfNames()
 	}
 	if begins(registry.LevelRepair) {
 		r.beginRepair()

@@ -205,6 +205,10 @@ var tickJobs = []Job{
 		Since: registry.LevelConfirmedErasure, Tasks: Tasks(store.TaskContactValues), Run: storeStep((*store.Tx).BackfillContactValues),
 	},
 	{
+		Name: "case_name_index", Title: "indexing cases by their names after an upgrade",
+		Since: registry.LevelConfirmedErasure, Tasks: Tasks(store.TaskCasesOfNames), Run: storeStep((*store.Tx).BackfillCasesOfNames),
+	},
+	{
 		Name: "old_results", Routine: "it only frees space",
 		Since: EveryLevel, Run: Batch(func(r *Context) bool {
 			return r.tx.PurgeResults(r.tx.LeaderNow().Add(-resultWindow), tickPurgeLimit) >= tickPurgeLimit

@@ -6218,8 +6218,8 @@ func (x *ContactErase) GetContacts() []*ConfirmedContact {
 	return nil
 }
 
-// ConfirmedContact says which versions of a contact are the person's. The latest one has the number 0, and
-// a deletion has none.
+// ConfirmedContact says which versions of a contact are the person's. The oldest has the number 1, among
+// the latest thousand, and a deletion has none.
 type ConfirmedContact struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Roid  string                 `protobuf:"bytes,1,opt,name=roid,proto3" json:"roid,omitempty"`

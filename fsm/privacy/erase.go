@@ -78,7 +78,7 @@ func contactErase(ctx *core.Context, site SiteRequests, c *fsmpb.ContactErase) (
 			site.EraseOfContact(ctx, planned.ROID, erase)
 		}
 	}
-	if len(spared) > 0 && !c.GetFormer() {
+	if len(spared) > 0 && !c.GetFormer() && !plan[0].leavesLatest { // or else the contact now stands for somebody else
 		ctx.Tx().PutSparedVersions(plan[0].ROID, spared)
 	}
 	result := core.OK()
@@ -179,7 +179,11 @@ func isFreeText(name protoreflect.Name, r *store.Redaction) bool {
 // effectsOfErasure returns core.EffectUnlock if an erasure may forget a wrong value of a contact that stays.
 func effectsOfErasure(ctx *core.Context, command core.Command) core.Effect {
 	c := command.GetContactErase()
-	if !ctx.Has(registry.LevelWrongValues) || !c.GetFormer() && len(c.GetContacts()) == 0 {
+	hasFindings := func(listed *fsmpb.ConfirmedContact) bool {
+		last := ctx.Tx().LastVersionOf(registry.ROID(listed.GetRoid()))
+		return last != nil && core.HasFindings(ctx.Read(), registry.ContactID(last.Key))
+	}
+	if !ctx.Has(registry.LevelWrongValues) || !c.GetFormer() && !slices.ContainsFunc(c.GetContacts(), hasFindings) {
 		return 0
 	}
 	plan, _ := PlanErasure(ctx.Read(), c) // the command itself is refused with the error

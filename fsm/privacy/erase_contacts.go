@@ -3,6 +3,8 @@ package privacy
 import (
 	"math"
 	"slices"
+	"strconv"
+	"strings"
 
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
@@ -38,7 +40,7 @@ func ContactToErase(tx *store.ReadTx, c *fsmpb.ContactErase) (registry.ROID, err
 	if tx.FeatureLevel() < registry.LevelErasure {
 		return "", core.Refuse(registry.CodeFeatureLevel, "id", c.GetId(), "erasure needs feature level %d: run cadastre cluster raise-level", registry.LevelErasure)
 	}
-	if !tx.KnowsFormerUses() || tx.IsIndexingContactValues() {
+	if !tx.KnowsFormerUses() || tx.IsIndexingForErasures() {
 		return "", core.Refuse(registry.CodeConflict, "id", c.GetId(), "the history is still being indexed since the feature level was raised: try again later")
 	}
 	return namedContact(tx, c)
@@ -83,4 +85,27 @@ func ContactsToKeep(tx *store.ReadTx, related []registry.ROID, names []string) (
 		}
 	}
 	return kept, nil
+}
+
+// VersionRanges returns ascending numbers as ranges, such as "1-3" and "5".
+func VersionRanges(numbers []int) (ranges []string) {
+	for from, to := 0, 0; from < len(numbers); from = to + 1 {
+		for to = from; to+1 < len(numbers) && numbers[to+1] == numbers[to]+1; {
+			to++
+		}
+		text := strconv.Itoa(numbers[from])
+		if to > from {
+			text += "-" + strconv.Itoa(numbers[to])
+		}
+		ranges = append(ranges, text)
+	}
+	return ranges
+}
+
+// NameVersions returns words such as "version 2" or "versions 1-3, 5".
+func NameVersions(numbers []int) string {
+	if len(numbers) == 1 {
+		return "version " + strconv.Itoa(numbers[0])
+	}
+	return "versions " + strings.Join(VersionRanges(numbers), ", ")
 }

@@ -22,6 +22,10 @@ type PlannedErasure struct {
 	IsDeleted, Stays bool
 	// IsKept is set if staff have left it out, and isDone if the person's versions are erased already.
 	IsKept, isDone bool
+	// leavesLatest is set if the latest version is not the person's.
+	leavesLatest bool
+	// numbers are those of the person's versions. The oldest is 1.
+	numbers []int
 	// ownVersions counts the versions that describe the person, and otherVersions the rest that have personal data.
 	ownVersions, otherVersions, versions int
 	// Remark says why versions are taken for the person's, or why they stay.
@@ -55,10 +59,9 @@ func PlanErasure(tx *store.ReadTx, c *fsmpb.ContactErase) (plan []PlannedErasure
 			return nil, core.Refuse(registry.CodeConflict, "id", c.GetId(), "the contact %s has changed since the erasure was planned: order it again", last.Key)
 		}
 		planned, obstacle := planErasureOf(tx, roid, c.GetFormer())
-		if i == 0 && obstacle != "" && takesLatest(confirmed) {
+		if planned.limitToConfirmed(tx, confirmed); i == 0 && obstacle != "" && !planned.leavesLatest {
 			return nil, refuseInUse(c, obstacle)
 		}
-		planned.limitToConfirmed(tx, confirmed)
 		if err := planned.requireNoCase(tx, c); err != nil {
 			return nil, err
 		}
@@ -67,24 +70,21 @@ func PlanErasure(tx *store.ReadTx, c *fsmpb.ContactErase) (plan []PlannedErasure
 	return plan, nil
 }
 
-func takesLatest(c *fsmpb.ConfirmedContact) bool {
-	return c.GetIsWhole() || slices.Contains(c.GetVersions(), 0)
-}
-
 // limitToConfirmed reduces the plan to the person's versions.
 func (p *PlannedErasure) limitToConfirmed(tx *store.ReadTx, confirmed *fsmpb.ConfirmedContact) {
 	versions, _ := LatestVersions(tx, p.ROID)
 	hasData := false
 	for i := range versions {
 		v := &versions[i]
-		v.IsOwn = confirmed.GetIsWhole() || slices.Contains(confirmed.GetVersions(), uint32(i))
+		v.IsOwn = confirmed.GetIsWhole() || slices.Contains(confirmed.GetVersions(), uint32(len(versions)-i))
 		hasData = hasData || v.IsOwn && v.Contact.HasValuesIn(registry.AllFields)
-		if i == 0 && v.IsOwn && p.Stays || slices.Contains(confirmed.GetSpared(), uint32(i)) {
+		if i == 0 && v.IsOwn && p.Stays || slices.Contains(confirmed.GetSpared(), uint32(len(versions)-i)) {
 			p.spared = append(p.spared, store.SparedVersion{ROID: p.ROID, Place: v.Place})
 		}
 	}
 	p.count(versions)
-	p.isDone = tx.IsErased(p.ROID) || !confirmed.GetIsWhole() && p.ownVersions > 0 && !hasData && (!takesLatest(confirmed) || !p.IsDeleted)
+	p.leavesLatest = len(versions) > 0 && !versions[0].IsOwn && !tx.IsErased(p.ROID)
+	p.isDone = tx.IsErased(p.ROID) || !confirmed.GetIsWhole() && p.ownVersions > 0 && !hasData && (p.leavesLatest || !p.IsDeleted)
 	switch {
 	case p.isDone || p.ownVersions == 0:
 		p.leaveAlone()
@@ -186,7 +186,7 @@ func (p *PlannedErasure) outcome() string {
 	}
 	versions := "all versions"
 	if p.Extent == ErasesSome {
-		versions = fmt.Sprintf("only this person's versions, %d of %d", p.ownVersions, p.versions)
+		versions = fmt.Sprintf("only %s of %d", NameVersions(p.numbers), p.versions)
 	}
 	switch {
 	case p.IsDeleted:
@@ -207,9 +207,9 @@ func (p *PlannedErasure) leaveAlone() {
 // count notes how many of the versions are the person's, and how many others still have personal data.
 func (p *PlannedErasure) count(versions []ContactVersion) {
 	p.versions = len(versions)
-	for _, v := range versions {
+	for i, v := range slices.Backward(versions) {
 		if v.IsOwn {
-			p.ownVersions++
+			p.ownVersions, p.numbers = p.ownVersions+1, append(p.numbers, len(versions)-i)
 		} else if v.Contact.HasValuesIn(registry.AllFields) {
 			p.otherVersions++
 		}

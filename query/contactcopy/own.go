@@ -64,7 +64,8 @@ func (g *gathering) countForeignVersions(present *registry.Contact) (count int) 
 		if v.contact == nil {
 			continue
 		}
-		values, isOther := v.contact.LowerValuesIn(registry.AllFields), !she.Compare(v.contact).MayBeSame()
+		likeness := she.Compare(v.contact)
+		values, isOther := v.contact.LowerValuesIn(registry.AllFields), !likeness.MayBeSame() || likeness.HasOtherOrganisation
 		for _, value := range values {
 			if isOther && !slices.Contains(own, value) {
 				ofOthers[value] = true

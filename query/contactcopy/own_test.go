@@ -61,3 +61,16 @@ func TestOwnCopyHasNothingOfAFormerHolder(t *testing.T) {
 		})
 	}
 }
+
+func TestOwnCopyHasNothingOfAFormerCompany(t *testing.T) {
+	r := logtest.New(t)
+	r.Must(`reg-a contact_create {"id": "cust", "email": "it@agency.invalid",
+		"postal": [{"type": "int", "name": "Domain Admin", "organization": "Seller Ltd", "city": "Bern", "country_code": "CH"}]}`)
+	r.Must(`reg-a contact_update {"id": "cust", "postal": [{"type": "int", "organization": "Buyer Ltd"}]}`)
+	r.View(func(tx *store.ReadTx) {
+		c, _ := tx.Contact("cust")
+		if content, err := json.Marshal(contactcopy.MakeOwn(tx, c)); err != nil || strings.Contains(string(content), "Seller") || !strings.Contains(string(content), "Buyer") {
+			t.Errorf("the copy is %s (%v)", content, err)
+		}
+	})
+}

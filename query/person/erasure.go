@@ -139,11 +139,31 @@ func (c *candidate) choose(text, first, last string) error {
 	if from < 1 || to < from || to > len(c.versions) {
 		return core.Refuse(registry.CodeParameterRange, "take", text, "the contact has the versions 1 to %d, the oldest first; see: cadastre history %s", len(c.versions), c.roid)
 	}
-	c.isChosen, c.remark = true, "as you chose"
+	c.isChosen = true
 	for n := from; n <= to; n++ {
 		c.versions[len(c.versions)-n].IsOwn = true
 	}
+	c.remark = c.doubtAboutChoice()
 	return nil
+}
+
+// doubtAboutChoice names the chosen versions that do not look like the latest of them.
+func (c *candidate) doubtAboutChoice() string {
+	person := &Person{}
+	var numbers []int
+	for i, v := range c.versions {
+		switch {
+		case !v.IsOwn || v.Contact.IsNameless():
+		case person.known == nil || person.Compare(v.Contact).MayBeSame():
+			person.Add(v.Contact)
+		default:
+			numbers = append(numbers, len(c.versions)-i)
+		}
+	}
+	if slices.Reverse(numbers); len(numbers) == 0 {
+		return ""
+	}
+	return "your choice may have two people: " + privacy.NameVersions(numbers) + " and the later ones do not look alike"
 }
 
 // recognise marks the versions that describe the person, and follows the person from one to the next.
@@ -207,12 +227,12 @@ func isOwn(v privacy.ContactVersion) bool { return v.IsOwn }
 func (c *candidate) confirmed(tx *store.ReadTx, person *Person, isNamed, onlyFormer bool) *fsmpb.ConfirmedContact {
 	out := &fsmpb.ConfirmedContact{Roid: string(c.roid), LastIndex: tx.LastVersionOf(c.roid).Index}
 	others := 0
-	for i, v := range c.versions {
-		switch {
+	for i, v := range slices.Backward(c.versions) {
+		switch n := uint32(len(c.versions) - i); {
 		case v.IsOwn:
-			out.Versions = append(out.Versions, uint32(i))
+			out.Versions = append(out.Versions, n)
 		case c.isKept && person.Compare(v.Contact).MayBeSame():
-			out.Spared = append(out.Spared, uint32(i))
+			out.Spared = append(out.Spared, n)
 		case v.Contact.HasValuesIn(registry.AllFields):
 			others++
 		}

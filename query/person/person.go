@@ -26,8 +26,8 @@ const (
 	name   = "name"
 	// mailbox is an e-mail address that spells the first word of the name. It survives a marriage.
 	mailbox = "first name and e-mail address"
-	// address and issuer link nobody by themselves. Resellers enter their own address.
-	address, issuer = "address", "issuer"
+	// These link nobody by themselves. Resellers enter their own address.
+	address, issuer, organisation = "address", "issuer", "organisation"
 )
 
 func traitsOf(c *registry.Contact) (traits []trait) {
@@ -38,6 +38,9 @@ func traitsOf(c *registry.Contact) (traits []trait) {
 	local, _, _ := strings.Cut(registry.FoldName(email), "@")
 	words := strings.FieldsFunc(local, func(r rune) bool { return strings.ContainsRune(" .-_+0123456789", r) })
 	for _, postal := range c.Postal {
+		if postal.Organization != "" && postal.Organization != registry.ErasedText {
+			traits = append(traits, trait{organisation, registry.FoldName(postal.Organization)})
+		}
 		if postal.Name == registry.ErasedText {
 			continue
 		}
@@ -70,6 +73,8 @@ type Likeness struct {
 	Sign string
 	// HasOtherNumber is set if they have different identity numbers of one type and country.
 	HasOtherNumber bool
+	// HasOtherOrganisation is set if the contact names an organisation, and none of the person's.
+	HasOtherOrganisation bool
 	// MayBeNamesake is set if they have only the name in common.
 	MayBeNamesake bool
 }
@@ -84,6 +89,8 @@ func (p *Person) Compare(c *registry.Contact) Likeness {
 		shared[t.kind] = shared[t.kind] || p.known[t]
 	}
 	l := Likeness{HasOtherNumber: shared[issuer] && !shared[number], MayBeNamesake: !shared[number] && !shared[address]}
+	isShared, hasOrganisation := shared[organisation]
+	l.HasOtherOrganisation = hasOrganisation && !isShared
 	for _, sign := range []string{mailbox, name, number} {
 		if shared[sign] {
 			l.Sign = sign

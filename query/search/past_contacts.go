@@ -3,11 +3,11 @@ package search
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
 
+	"cadastre/fsm/privacy"
 	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
@@ -22,10 +22,11 @@ const (
 
 // PastContact is a contact that a search has found only in its history.
 type PastContact struct {
-	ID        string `json:"id"`
-	ROID      string `json:"roid"`
-	IsDeleted bool   `json:"deleted"`
-	Versions  []int  `json:"versions" doc:"The versions that the text finds. The oldest is 1."`
+	ID        string   `json:"id"`
+	ROID      string   `json:"roid"`
+	IsDeleted bool     `json:"deleted"`
+	Versions  []int    `json:"versions" doc:"The versions that the text finds. The oldest is 1."`
+	Take      []string `json:"take,omitempty" doc:"If the latest version is not among them, it may be another person's. Give this to the erasure then."`
 }
 
 // findPastContacts is for staff, who must find all that is held about a person. Each contact is recorded as a look.
@@ -60,6 +61,11 @@ func (q *Query) findPastContacts(ctx context.Context, tx *store.ReadTx, fromID s
 		if found.ID != "" {
 			present, exists := tx.Contact(registry.ContactID(id))
 			if found.IsDeleted = !exists || present.ROID != roid; found.IsDeleted || !matches(present) {
+				if !found.IsDeleted || !matches(past[len(past)-1]) {
+					for _, versions := range privacy.VersionRanges(found.Versions) {
+						found.Take = append(found.Take, found.ROID+":"+versions)
+					}
+				}
 				r.PastContacts = append(r.PastContacts, found)
 			}
 		}
@@ -75,15 +81,27 @@ func (q *Query) findPastContacts(ctx context.Context, tx *store.ReadTx, fromID s
 	return cmp.Or(errs...)
 }
 
-// Summary says where the contact was found, such as "deleted; found in versions 1, 2".
+// Summary says where the contact was found, such as "deleted; found in versions 1-2".
 func (c *PastContact) Summary() string {
-	text := "found in version"
-	if len(c.Versions) > 1 {
-		text += "s"
-	}
-	text += " " + strings.ReplaceAll(strings.Trim(fmt.Sprint(c.Versions), "[]"), " ", ", ")
+	text := "found in " + privacy.NameVersions(c.Versions)
 	if c.IsDeleted {
 		return "deleted; " + text
 	}
 	return "changed since; " + text
+}
+
+// findSiteRequests lists for staff the requests on the site that have the address and belong to no contact.
+func (q *Query) findSiteRequests(ctx context.Context, tx *store.ReadTx, r *Result) error {
+	for _, request := range tx.PortalRequestsOf(tx.AddressKeyOf(strings.TrimSpace(q.Text))) {
+		if request.Kind == registry.RequestErasure || request.State == registry.RequestApproved {
+			continue
+		}
+		reader := *q.Reader
+		reader.Purpose = history.PurposeOfRequest(request.ID)
+		if err := reader.Record(ctx, registry.KindDomain, string(request.Name), registry.ViaSearch); err != nil {
+			return err
+		}
+		r.SiteRequests = append(r.SiteRequests, request.ID)
+	}
+	return nil
 }

@@ -52,6 +52,7 @@ type Result struct {
 	SearchedContacts bool           `json:"searched_contacts" doc:"It is false for staff who lack the role support for all TLDs."`
 	Contacts         []FoundContact `json:"contacts" doc:"The contacts whose names, organisations or e-mail addresses have all words of the text, or whose identity or telephone number it is, by id."`
 	PastContacts     []PastContact  `json:"past_contacts,omitempty" doc:"For staff: the deleted contacts that the text finds, and those that it finds only in earlier versions. They follow the last of the contacts."`
+	SiteRequests     []string       `json:"site_requests,omitempty" doc:"For staff: the references of the requests on the site that have the text as their e-mail address, and have led to no contact."`
 	NextContacts     string         `json:"next,omitempty" doc:"Pass this as after to search the further contacts."`
 	Free             []Offer        `json:"free" doc:"The names that the text could be registered as."`
 }
@@ -75,6 +76,11 @@ func (q *Query) Run(ctx context.Context, tx *store.ReadTx) (*Result, error) {
 	}
 	if r.SearchedContacts = q.Person.Registrar != "" || q.Reader != nil && len(q.Person.TLDs) == 0 && q.Person.Has(registry.SupportRole); r.SearchedContacts {
 		if err := q.findContacts(ctx, tx, r); err != nil {
+			return nil, err
+		}
+	}
+	if r.SearchedContacts && q.Person.Registrar == "" && q.After == "" {
+		if err := q.findSiteRequests(ctx, tx, r); err != nil {
 			return nil, err
 		}
 	}

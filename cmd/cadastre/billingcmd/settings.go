@@ -122,7 +122,12 @@ func (c *settingsChange) run(cmd *cobra.Command, a *cli.App, flags *cli.ConnFlag
 
 // settingsDifference takes nil for the old settings if there are none.
 func settingsDifference(old, next *invoice.BillingSettings) ([]string, error) {
-	after, err := settingsText(next)
+	stored := *next
+	stored.BankAccounts = slices.Clone(next.BankAccounts)
+	for i, account := range stored.BankAccounts { // which are stored without spaces
+		stored.BankAccounts[i].IBAN = strings.ToUpper(strings.Join(strings.Fields(account.IBAN), ""))
+	}
+	after, err := settingsText(&stored)
 	if old == nil || err != nil {
 		return document.DiffLines("", after), err
 	}

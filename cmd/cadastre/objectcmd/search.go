@@ -10,6 +10,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/internal/shellword"
 	"cadastre/query/search"
 )
 
@@ -67,6 +68,9 @@ func searchText(a *cli.App, r *search.Result) string {
 	for _, c := range r.PastContacts {
 		fmt.Fprintf(&rows, "history\t%s\t%s\t%s\n", cli.Printable(c.ID), c.ROID, c.Summary())
 	}
+	for _, reference := range r.SiteRequests {
+		fmt.Fprintf(&rows, "request\t%s\t\tsee: cadastre portal show %[1]s\n", reference)
+	}
 	for _, o := range r.Free {
 		fmt.Fprintf(&rows, "free\t%s\t\t%s\n", a.FormatNames(o.Name), strings.TrimSpace(o.Price+" "+o.Currency+" "+o.Class))
 	}
@@ -75,6 +79,15 @@ func searchText(a *cli.App, r *search.Result) string {
 	_ = table.Flush()
 	if rows.Len() == 0 {
 		text.WriteString("Nothing was found.\n")
+	}
+	for _, c := range r.PastContacts {
+		if len(c.Take) > 0 {
+			fmt.Fprintf(&text, "The latest version of %s may be another person's. To erase only what was found: cadastre contact erase %[1]s", shellword.Quote(c.ROID))
+			for _, versions := range c.Take {
+				text.WriteString(" --take " + shellword.Quote(versions))
+			}
+			text.WriteString("\n")
+		}
 	}
 	if r.IsCountPartial || r.DomainCount > len(r.Domains) {
 		text.WriteString("There may be more names. To get all, run: cadastre domain list --contains TEXT\n")

@@ -19,6 +19,7 @@ func TestOtherNamesLeadToCommands(t *testing.T) {
 func TestMistakesGetAHint(t *testing.T) {
 	for line, want := range map[string]string{
 		"stauts":                            `did you mean "cadastre status"?`,
+		"serach x --dev somewhere":          `"cadastre search"`,
 		"domain lcok":                       `"cadastre domain lock"`,
 		"domain create":                     `"cadastre house create domain"`,
 		"invoices":                          `"cadastre billing invoices"`,

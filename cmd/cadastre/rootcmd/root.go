@@ -106,6 +106,7 @@ Daily work:
 	prepare(a, root)
 	groupCommands(root)
 	hideUnusedFlags(root)
+	root.SetFlagErrorFunc(blameCommandFirst)
 	addConnectionHelp(root)
 	return root
 }
@@ -180,7 +181,7 @@ func prepare(a *cli.App, cmd *cobra.Command) {
 		cmd.Args = cobra.ArbitraryArgs
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return &cli.UsageError{Reason: fmt.Sprintf("unknown command %q for %q%s", args[0], cmd.CommandPath(), suggest(cmd, args[0]))}
+				return unknownCommand(cmd, args[0])
 			}
 			a.Printf("%s", cmd.UsageString())
 			return &cli.UsageError{Reason: fmt.Sprintf("%q needs a command", cmd.CommandPath())}

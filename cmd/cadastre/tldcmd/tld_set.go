@@ -59,6 +59,8 @@ func parseSettings(name registry.DomainName, args []string) (map[string]string, 
 			problem = "a policy has no such setting" + tablesWith(entries, key)
 		case entries[at].IsNested:
 			problem = "this setting does not fit on a line: edit the output of cadastre tld show, and apply it"
+		case value == "" && strings.HasSuffix(key, "_price") && !strings.Contains(key, "."):
+			problem = "the price is missing; write 0 if it is free"
 		case isRepeated:
 			problem = "the setting is given twice"
 		}
