@@ -137,7 +137,7 @@ tidy-check: ## Check that go.mod and go.sum are tidy.
 
 # The parts of check-all. Each is also a target.
 PARTS := race race-stories test-escrow test-migration test-night package-test test-container dns-diff simulation model fuzz-short fuzz-responder \
-  zone-years customers imports undo zones work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
+  zone-years customers imports undo people zones work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
 # The stories that check-all runs under the race detector: parts of their names.
 RACE_STORIES := APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica RaiseLevelAsks \
   Operate DevJoin DevManualClock BadInputIs Hangup ForeignClients PagesOfOperations Filter ChainsChange NoListHas
@@ -258,6 +258,10 @@ imports: test-program ## Move a changing registry in by each of the ten ways, fr
 .PHONY: undo
 undo: test-program ## Undo a mistaken plan and a theft among honest changes on three nodes, for ten seeds from the first of the SEEDS on.
 	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/undo -seeds 10 -seed $$seed)
+
+.PHONY: people
+people: test-program ## People come, change and are erased, and everybody reads what they can, for three seeds from the first of the SEEDS on.
+	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/people -seeds 3 -steps 100 -seed $$seed)
 
 .PHONY: zones
 zones: test-program ## Registrars and an operator work on two signed zones, for three seeds from the first of the SEEDS on.
