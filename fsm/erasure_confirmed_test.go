@@ -73,6 +73,15 @@ func TestErasureOfAnEarlierPersonLeavesNoTraceOnTheNext(t *testing.T) {
 	w.requirePlan(&fsmpb.ContactErase{Id: "jane"}, "only versions 2-3 of 3; it is deleted"+othersStay, isStranger) // the erased one goes with the next
 }
 
+func TestChosenVersionTakesThoseWithoutANameAlong(t *testing.T) {
+	w := newJaneWorld(t, registry.MaxFeatureLevel, `@tld.json`)
+	w.must(`reg-a contact_update {"id": "jane", "postal": [{"type": "int", "name": "Mrkfirst Mrkwed"}]}`)
+	w.must(`operator! contact_erase {"id": "jane", "former": true}`)
+	w.tickAll()
+	w.eraseTaken("jane", "jane:2")
+	w.requireNoRowWith("mrk")
+}
+
 func TestErasureTakesAContactThatIsNoCopy(t *testing.T) {
 	w := newJaneWorld(t, registry.MaxFeatureLevel, `@tld.json`)
 	w.createNamedContact("reg-b", "maiden", "Mrkfirst Mrkmaiden", "")

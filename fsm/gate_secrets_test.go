@@ -276,7 +276,10 @@ func TestANewHolderAtTheHouseReplacesTheOtherContacts(t *testing.T) {
 		{"[{admin stranger} {tech stranger} {billing tech}]", []string{
 			moves, `nic/staff:clerk domain_update {"name": "shop.example", "registrant": "stranger", "add_contacts": [{"role": "billing", "id": "tech"}]}`,
 		}},
-		{"[{admin admin} {tech tech}]", []string{`staff domain_server_set {"name": "shop.example", "registrant": "stranger"}`}}, // the same mailbox
+		{"[{admin stranger} {tech stranger}]", []string{ // another client of the same agency
+			`nic contact_update {"id": "stranger", "postal": [{"type": "int", "name": "Bob Buyer"}]}`, `staff domain_server_set {"name": "shop.example", "registrant": "stranger"}`,
+		}},
+		{"[{admin admin} {tech tech}]", []string{`staff domain_server_set {"name": "shop.example", "registrant": "stranger"}`}}, // the same name and mailbox
 	} {
 		r := withHouse(t)
 		r.Must(test.changes...)

@@ -45,7 +45,10 @@ func (r *Context) endSecretsOfName(old, next *registry.Domain) {
 func (r *Context) replaceFormerContacts(old, next *registry.Domain) {
 	former, hasFormer := r.tx.Contact(old.Registrant)
 	holder, hasHolder := r.tx.Contact(next.Registrant)
-	if !r.Has(registry.LevelNewHolder) || r.party == ByImport || r.obeysLocks || !hasHolder || hasFormer && r.tx.AddressKey(former) == r.tx.AddressKey(holder) {
+	if !r.Has(registry.LevelNewHolder) || r.party == ByImport || r.obeysLocks || !hasHolder {
+		return
+	}
+	if hasFormer && r.tx.AddressKey(former) == r.tx.AddressKey(holder) && KeepsName(former, holder) { // an agency gives one address to many
 		return
 	}
 	var links []registry.DomainContact

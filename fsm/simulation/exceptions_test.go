@@ -92,6 +92,11 @@ var exceptions = []exception{
 		page:   "registrars/epp-transfers", sentence: "Contacts stay or are copied, as the TLD's policy says.",
 	},
 	{
+		name:   "renewal after an outage",
+		reason: "The expiry date does not move, and an automatic renewal takes nothing from anybody, so the first tick makes it.",
+		page:   "operators/restore", sentence: "An automatic renewal is made and charged after the hold.",
+	},
+	{
 		name:   "sale while periods are held",
 		reason: "The hold after a restore stops time, and not what a customer has paid for.",
 		page:   "staff/direct-billing", sentence: "Names are renewed at once",

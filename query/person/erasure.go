@@ -140,6 +140,9 @@ func (c *candidate) choose(text, first, last string) error {
 		return core.Refuse(registry.CodeParameterRange, "take", text, "the contact has the versions 1 to %d, the oldest first; see: cadastre history %s", len(c.versions), c.roid)
 	}
 	c.isChosen = true
+	for from > 1 && c.versions[len(c.versions)-from+1].Contact.IsNameless() { // which no search can find
+		from--
+	}
 	for n := from; n <= to; n++ {
 		c.versions[len(c.versions)-n].IsOwn = true
 	}

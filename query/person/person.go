@@ -27,12 +27,15 @@ const (
 	// mailbox is an e-mail address that spells the first word of the name. It survives a marriage.
 	mailbox = "first name and e-mail address"
 	// These link nobody by themselves. Resellers enter their own address.
-	address, issuer, organisation = "address", "issuer", "organisation"
+	address, telephone, issuer, organisation = "address", "telephone", "issuer", "organisation"
 )
 
 func traitsOf(c *registry.Contact) (traits []trait) {
 	if c.Identity.Number != "" {
 		traits = append(traits, trait{number, c.Identity.Key()}, trait{issuer, c.Identity.Type + " " + c.Identity.Country})
+	}
+	if c.Voice.Number != "" {
+		traits = append(traits, trait{telephone, c.Voice.Number})
 	}
 	email := unicode15.Lower(c.Email)
 	local, _, _ := strings.Cut(registry.FoldName(email), "@")
@@ -88,7 +91,7 @@ func (p *Person) Compare(c *registry.Contact) Likeness {
 	for _, t := range traitsOf(c) {
 		shared[t.kind] = shared[t.kind] || p.known[t]
 	}
-	l := Likeness{HasOtherNumber: shared[issuer] && !shared[number], MayBeNamesake: !shared[number] && !shared[address]}
+	l := Likeness{HasOtherNumber: shared[issuer] && !shared[number], MayBeNamesake: !shared[number] && !shared[address] && !shared[telephone]}
 	isShared, hasOrganisation := shared[organisation]
 	l.HasOtherOrganisation = hasOrganisation && !isShared
 	for _, sign := range []string{mailbox, name, number} {
