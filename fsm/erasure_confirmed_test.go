@@ -156,3 +156,13 @@ func TestRetentionReachesTheClosedCasesOfHerNames(t *testing.T) {
 	w.passDays(11)
 	w.requireNoRowWith("mrk")
 }
+
+func TestAnswerToARequestAboutHerNameIsHers(t *testing.T) {
+	w := newJaneWorld(t, registry.MaxFeatureLevel, `@tld.json`)
+	w.must(`reg-a domain_create {"name": "one.example", "registrant": "jane"}`)
+	w.must(`operator data_request_add {"id": "R-1", "requester": "police", "subject": "one.example", "purpose": "an inquiry"}`)
+	w.because("she is in Mrkcity", "operator", "data_request_answer", `{"id": "R-1", "granted": true}`)
+	w.must(`reg-a domain_update {"name": "one.example", "registrant": "c-one"}`)
+	w.erase("jane")
+	w.requireNoRowWith("mrk")
+}

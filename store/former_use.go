@@ -144,9 +144,19 @@ func (tx *Tx) noteReasons(index uint64, changes []Change) {
 	for i := range changes {
 		c := &changes[i]
 		if c.Reason != "" && tx.indexesFormerUses() || c.Proposal != 0 && c.CLTRID != "" && tx.FeatureLevel() >= registry.LevelAllTexts {
-			tx.set(tableReasonOf.key().str(unicode15.Lower(c.Key)).uint(index), nil)
+			tx.set(tableReasonOf.key().str(unicode15.Lower(tx.subjectOfReason(c))).uint(index), nil)
 		}
 	}
+}
+
+// subjectOfReason returns the key of a change or, for the answer to a request for data, what that asked about.
+func (tx *ReadTx) subjectOfReason(c *Change) string {
+	if c.Kind == 0 && tx.FeatureLevel() >= registry.LevelConfirmedErasure {
+		if request, found := tx.DataRequest(c.Key); found {
+			return request.Subject
+		}
+	}
+	return c.Key
 }
 
 // NoteCopy records that one contact was made as a copy of another.

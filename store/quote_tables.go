@@ -184,7 +184,7 @@ func (s *search) caseOfProposal(number uint64) string {
 // forgotten by now; then the objects that it changed have to tell.
 func (s *search) subjectOf(c *Change, ofEntry []Change) string {
 	if c.Key != "" {
-		return c.Key
+		return s.tx.subjectOfReason(c)
 	}
 	if p, found := s.tx.Proposal(c.Proposal); found && s.proposals != nil {
 		return s.proposals(p, s.redaction())

@@ -77,10 +77,15 @@ func (s *story) judge(who, place, content string) {
 		}
 		return words
 	})
-	s.holdNone(where(slices.Sorted(maps.Keys(s.markersIn(content))), func(m string) bool {
+	left := where(slices.Sorted(maps.Keys(s.markersIn(content))), func(m string) bool {
 		p := s.owners[m]
 		return p != nil && p.isErased && !(s.isRestored && p.mayReturn) && !(strings.Contains(place, "INV-") && s.markersIn(p.invoiced)[m])
-	}), "gone", "%s reads %s", who, place)
+	})
+	if len(left) > 0 {
+		const around = 200
+		at := max(0, strings.Index(strings.ToLower(content), left[0]))
+		s.holdNone(left, "gone", "%s reads %q in %s", who, content[max(0, at-around):min(len(content), at+around)], place)
+	}
 }
 
 // judgeSearch applies find, and returns the markers that the person's contacts still have.

@@ -83,7 +83,8 @@ func (s *story) open() {
 	s.allow(registrarA, s.agency)
 	s.allow(s.agency.email, s.agency)
 	if s.hasRetention {
-		s.MustCLI("retention", "set", "--unused-contacts", "90d", "--history", fmt.Sprint(historyDays, "d"), "--disclosure-log", "1y", "--messages", "1y", "--yes")
+		period := fmt.Sprint(historyDays, "d") // the manual has messages and the disclosure log kept no longer than the history
+		s.MustCLI("retention", "set", "--unused-contacts", "90d", "--history", period, "--disclosure-log", period, "--messages", period, "--yes")
 	}
 }
 
