@@ -1,6 +1,7 @@
 package dnssec
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -378,7 +379,10 @@ func (p *planner) parentFollowed(k *registry.ZoneKey) bool {
 			return false
 		}
 	}
-	return p.confirmed(k, successor)
+	next := p.find(func(o *registry.ZoneKey) bool {
+		return o.IsSuccessor() && o.Replaces == successor.ID && !o.DSSeenAt.IsZero()
+	})
+	return p.confirmed(k, cmp.Or(next, successor)) // the parent may be one key further by now
 }
 
 // observed reports whether the zone shows the key's state, and all validators serve that. Each wait for

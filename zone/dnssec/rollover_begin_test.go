@@ -134,3 +134,20 @@ func TestEmergencyPassesOverNoStandbyKey(t *testing.T) {
 		}
 	}
 }
+
+// The parent will never point to the second key again, so the first must not wait for that.
+func TestAKeyLeavesWhenTheParentIsOneKeyFurther(t *testing.T) {
+	now := time.Date(2026, 8, 1, 12, 0, 0, 0, time.UTC)
+	longAgo := now.AddDate(0, -1, 0)
+	s := &RolloverInput{
+		TLD: &registry.TLD{Name: "example"}, Now: now, Level: registry.MaxFeatureLevel, Confirmed: func(id string) bool { return id == "third" },
+		Keys: []registry.ZoneKey{
+			{ID: "first", Role: registry.KeyCSK, State: registry.KeyRetiring, ObservedAt: longAgo},
+			{ID: "second", Role: registry.KeyCSK, State: registry.KeyActive, Replaces: "first", DSSeenAt: longAgo},
+			{ID: "third", Role: registry.KeyCSK, State: registry.KeyReady, Rolling: true, Replaces: "second", DSSeenAt: now},
+		},
+	}
+	if moves := PlanKeys(s).Moves; len(moves) != 1 || moves[0].ID != "first" || moves[0].To != registry.KeyRemoved {
+		t.Errorf("the moves are %+v", moves)
+	}
+}
