@@ -131,6 +131,11 @@ func (p *PersonalValues) Share(isShared func(value string, isName bool) bool) {
 	}
 }
 
+// ShareNames is Share for names alone.
+func (p *PersonalValues) ShareNames(isShared func(name string) bool) {
+	p.Share(func(value string, isName bool) bool { return isName && isShared(value) })
+}
+
 // TermsIn returns the terms that Redact would remove from any of the texts.
 func (p *PersonalValues) TermsIn(texts []string) (terms []PersonalTerm) {
 	for _, t := range p.terms {

@@ -173,10 +173,11 @@ func (tx *ReadTx) EachQuote(roid registry.ROID, isOwn func(registry.ContactID) b
 
 // share has the values that other people's contacts have no longer say whom a text is about.
 func (s *search) share(isOwn func(registry.ContactID) bool) {
-	if s.isWide || s.level >= registry.LevelConfirmedErasure {
-		s.values.Share(func(value string, isName bool) bool {
-			return (isName || s.level >= registry.LevelConfirmedErasure) && s.tx.isSharedValue(value, isName, isOwn)
-		})
+	switch {
+	case s.level >= registry.LevelConfirmedErasure:
+		s.values.Share(func(value string, isName bool) bool { return s.tx.isSharedValue(value, isName, isOwn) })
+	case s.isWide:
+		s.values.ShareNames(func(name string) bool { return s.tx.isSharedValue(name, true, isOwn) })
 	}
 }
 
