@@ -269,10 +269,27 @@ func testLeaderLost(t *testing.T, c *realCluster, lose, revive func(*child)) {
 	}
 	revive(c.children[leader])
 	c.awaitServing(t, leader)
+	appliedAt := func(id string) uint64 { return c.stateHash(t, id).GetIndex() }
+	for goal, applied := appliedAt(followers[0]), appliedAt(leader); applied < goal; applied = appliedAt(leader) { // in steps too
+		clustertest.Eventually(t, "the lost node catches up", func() bool { return appliedAt(leader) > applied })
+	}
 	clustertest.Eventually(t, "the lost node is level with the others", func() bool { return c.sameHash(t, "n1", "n2", "n3") })
 	if got := c.balance(t, leader); got != want {
 		t.Errorf("%s after its return: balance %d, want %d", leader, got, want)
 	}
+}
+
+// stateHash returns nil if the node does not answer. It closes its connection, because tests ask it often
+// and a node takes only so many.
+func (c *realCluster) stateHash(t *testing.T, id string) *clusterpb.StateHashResponse {
+	t.Helper()
+	conn, err := Dial(c.operator, id, c.children[id].GRPC)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = conn.Close() }()
+	got, _ := clusterpb.NewAdminClient(conn).StateHash(clustertest.Context(t), &clusterpb.StateHashRequest{})
+	return got
 }
 
 // balance is a linearizable read at the node.
@@ -326,8 +343,8 @@ func (c *realCluster) sameHash(t *testing.T, ids ...string) bool {
 	t.Helper()
 	var first *clusterpb.StateHashResponse
 	for _, id := range ids {
-		got, err := c.admin(t, id).StateHash(clustertest.Context(t), &clusterpb.StateHashRequest{})
-		if err != nil {
+		got := c.stateHash(t, id)
+		if got == nil {
 			return false
 		}
 		if first == nil {
