@@ -26,8 +26,8 @@ type PlannedErasure struct {
 	leavesLatest bool
 	// numbers are those of the person's versions. The oldest is 1.
 	numbers []int
-	// ownVersions counts the versions that describe the person, and otherVersions the rest that have personal data.
-	ownVersions, otherVersions, versions int
+	// otherVersions counts the rest that have personal data.
+	otherVersions, versions int
 	// Remark says why versions are taken for the person's, or why they stay.
 	Remark string
 	// spared has the last version of each of the person's tenures that the erasure leaves.
@@ -84,9 +84,9 @@ func (p *PlannedErasure) limitToConfirmed(tx *store.ReadTx, confirmed *fsmpb.Con
 	}
 	p.count(versions)
 	p.leavesLatest = len(versions) > 0 && !versions[0].IsOwn && !tx.IsErased(p.ROID)
-	p.isDone = tx.IsErased(p.ROID) || !confirmed.GetIsWhole() && p.ownVersions > 0 && !hasData && (p.leavesLatest || !p.IsDeleted)
+	p.isDone = tx.IsErased(p.ROID) || !confirmed.GetIsWhole() && len(p.numbers) > 0 && !hasData && (p.leavesLatest || !p.IsDeleted)
 	switch {
-	case p.isDone || p.ownVersions == 0:
+	case p.isDone || len(p.numbers) == 0:
 		p.leaveAlone()
 	case !confirmed.GetIsWhole():
 		slices.Reverse(versions)
@@ -209,7 +209,7 @@ func (p *PlannedErasure) count(versions []ContactVersion) {
 	p.versions = len(versions)
 	for i, v := range slices.Backward(versions) {
 		if v.IsOwn {
-			p.ownVersions, p.numbers = p.ownVersions+1, append(p.numbers, len(versions)-i)
+			p.numbers = append(p.numbers, len(versions)-i)
 		} else if v.Contact.HasValuesIn(registry.AllFields) {
 			p.otherVersions++
 		}

@@ -122,7 +122,7 @@ func (p *PlannedErasure) limitRelated(tx *store.ReadTx, person *registry.KnownPe
 		return nil
 	}
 	p.count(versions)
-	switch p.Remark = grounds; p.ownVersions {
+	switch p.Remark = grounds; len(p.numbers) {
 	case 0:
 		p.leaveAlone()
 	case p.versions:
