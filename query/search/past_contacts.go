@@ -16,7 +16,7 @@ import (
 const (
 	// pastCursor begins a value of Query.After with which the search of the history goes on. An id has at most 16 characters.
 	pastCursor = "in-the-history-from:"
-	// maxScannedHistories is about half a second's worth.
+	// maxScannedHistories bounds the contacts and versions that one call reads.
 	maxScannedHistories = 100_000
 )
 
