@@ -54,6 +54,9 @@ func (h payment) twins(tx *store.ReadTx, from payer) []uint64 {
 	if tx.FeatureLevel() < registry.LevelFiveDayTwins {
 		return newestRows(append(rows, respelled(tx, from.name(), h)...))
 	}
+	if from.request == nil && h.reference == "" { // no row below could match
+		return rows
+	}
 	tx.HandPaymentsBack(from.name(), h.currency, h.amount, func(row *store.LedgerRow) bool {
 		isNear := from.request != nil && row.Undoes == 0 && areNear(cmp.Or(row.BookedOn, tx.Calendar().Day(row.At)), day)
 		if isNear || hasReference([]string{row.Reference}, h.reference) {
