@@ -57,3 +57,7 @@ const LevelConfirmedErasure uint32 = 8
 // LevelUnkeyedVariants loads an IDN table whose variants would join ASCII labels only in some contexts, as those of
 // ICANN's Myanmar table do. Before, it was refused.
 const LevelUnkeyedVariants uint32 = 8
+
+// LevelRegistrationTerm has a direct customer's invoice say from when to when a name is registered. Before,
+// it gave only the number of years.
+const LevelRegistrationTerm uint32 = 8

@@ -60,6 +60,7 @@ type PaymentItem struct {
 	Operation Operation
 	Name      DomainName
 	// ROID and ExpiresAt are those of the name when the request was made, so that no term is sold twice.
+	// The years count from ExpiresAt, which a registration gets when it is granted (LevelRegistrationTerm).
 	ROID      ROID
 	ExpiresAt time.Time
 	// Years is 0 for the restore of a name that does not expire in its redemption period.

@@ -156,7 +156,15 @@ func sell(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentI
 	if item.State, item.NetMinor = registry.ItemDone, net.Minor(); core.IsUngranted(d) {
 		item.State = registry.ItemInReview
 	}
+	beginTerm(ctx, item)
 	return true
+}
+
+// beginTerm gives a registration that has just been granted the start of its term. Its invoice may be issued later.
+func beginTerm(ctx *core.Context, item *registry.PaymentItem) {
+	if item.Operation == registry.OperationCreate && item.State == registry.ItemDone && ctx.Has(registry.LevelRegistrationTerm) {
+		item.ExpiresAt = ctx.Now()
+	}
 }
 
 func orderItem(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentItem, paid *core.Paid) error {
@@ -239,6 +247,7 @@ func endReviewOfSale(ctx *core.Context, d *registry.Domain, isGranted bool) {
 				addRefund(ctx, p, money.Of(p.Items[at].GrossMinor))
 			}
 		}
+		beginTerm(ctx, &p.Items[at])
 		checkSoon(ctx, p)
 	}
 }

@@ -69,6 +69,14 @@ func (b *Bill) HowToPay() string {
 	return b.Note
 }
 
+// InGroups splits an IBAN or a reference into groups of four, as ISO 13616 and ISO 11649 have them printed.
+func InGroups(number string) (groups []string) {
+	for group := range slices.Chunk([]rune(strings.ReplaceAll(number, " ", "")), 4) {
+		groups = append(groups, string(group))
+	}
+	return groups
+}
+
 // Code returns the rows of the QR code for banking apps, nil unless euros are due to an IBAN.
 func (b *Bill) Code() [][]bool {
 	if b.Currency != "EUR" {
@@ -79,12 +87,13 @@ func (b *Bill) Code() [][]bool {
 	return rows
 }
 
-// ItemText says what an item is, with the term that it pays for. day writes the day of an instant.
+// ItemText says what an item is, with the term that it pays for: its days if they are known, and otherwise
+// its years. day writes the day of an instant.
 func ItemText(l texts.Locale, item *registry.PaymentItem, day func(time.Time) string) string {
 	text := l.Text("product." + string(item.Operation))
 	switch {
 	case item.Years == 0:
-	case item.Operation != registry.OperationCreate:
+	case !item.ExpiresAt.IsZero():
 		text += ", " + l.Text("invoice.from_to", "first", day(item.ExpiresAt), "last", day(policy.AddYears(item.ExpiresAt, item.Years)))
 	default:
 		text += ", " + yearsText(l, item.Years)

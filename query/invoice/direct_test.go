@@ -128,6 +128,27 @@ func TestPaidApplications(t *testing.T) {
 	}
 }
 
+func TestInvoiceGivesTheTermOfARegistration(t *testing.T) {
+	want := func(s shop, number, line string) {
+		t.Helper()
+		if got := s.document(number).Lines[0].Description; got != line {
+			t.Errorf("%s says %q, want %q", number, got, line)
+		}
+	}
+	s := newShopAt(t, registry.LevelRegistrationTerm-1)
+	s.pays(2420, s.applies("AAAAAAAAAA", "before"))
+	s.raiseLevel()
+	s.goTo("2026-03-05")
+	s.pays(2420, s.applies("BBBBBBBBBB", "after"))
+	s.changePolicy(func(p *registry.TLDPolicy) { p.Approval.NeededFor = []registry.StaffNeed{registry.NeedCreate} })
+	s.pays(2420, s.appliesAs("CCCCCCCCCC", "reviewed", "carl@mail.test", "Carl"))
+	s.goTo("2026-03-07")
+	check(t, s.staff("approval_decide", `"number": 1, "approve": true`))
+	want(s, "INV-000001", "Registration, 1 year, before.example")
+	want(s, "INV-000002", "Registration, 2026-03-05 to 2027-03-05, after.example")
+	want(s, "INV-000003", "Registration, 2026-03-07 to 2027-03-07, reviewed.example")
+}
+
 func TestStatementIsWorkedOffInBatches(t *testing.T) {
 	s := newShop(t)
 	const customers = 120
