@@ -1,6 +1,7 @@
 package pdf
 
 import (
+	"strings"
 	"time"
 
 	"cadastre/query/invoice"
@@ -27,11 +28,23 @@ func (s *sheet) bill(b *invoice.Bill) {
 	}
 	s.row(strong(), "", "", s.words.Text("invoice.due", "currency", b.Currency), s.printed(d.Invoice.Due))
 	s.y = s.block(left, s.y+5, right-left, plain(), false, d.Terms(), s.words.Text("invoice.request_note"), b.HowToPay()) + 3
-	s.facts("invoice.payee", b.Payee, "invoice.account", b.IBAN, "invoice.bic", b.BIC, "invoice.reference", b.Reference, "invoice.card", b.Link)
+	s.toCopy(s.words.Text("invoice.amount", "currency", b.Currency), s.printed(d.Invoice.Due))
+	s.toCopy(s.words.Text("invoice.account"), invoice.InGroups(b.IBAN)...)
+	s.toCopy(s.words.Text("invoice.reference"), invoice.InGroups(b.Reference)...)
+	s.facts("invoice.payee", b.Payee, "invoice.bic", b.BIC, "invoice.card", b.Link)
 	if rows := b.Code(); rows != nil {
 		s.room(codeWidth + 10)
 		s.y = s.block(left, s.y+3, right-left, plain(), false, s.words.Text("invoice.scan"))
 		s.code(rows)
+	}
+}
+
+// toCopy draws in large print what the customer enters at her bank, unless it is empty.
+func (s *sheet) toCopy(label string, groups ...string) {
+	if large := (style{size: 14, isBold: true}); len(groups) > 0 {
+		s.room(plain().lineHeight() + 2*large.lineHeight())
+		s.y = s.block(left, s.y, right-left, style{size: 9, grey: 90}, false, label)
+		s.y = s.block(left, s.y, right-left, large, false, strings.Join(groups, " ")) + 2
 	}
 }
 

@@ -93,6 +93,16 @@ func TestLongInvoiceLosesNothing(t *testing.T) {
 	}
 }
 
+func TestRequestHasItsValuesInGroups(t *testing.T) {
+	d := sample("Jane Doe", 0)
+	d.Invoice.Number, d.Invoice.Request, d.Invoice.Due = "", d.PaymentReference, "24.20"
+	d.Bill = &invoice.Bill{Reference: d.PaymentReference, Currency: "EUR", Payee: d.Seller.Name, IBAN: "NL91ABNA0417164300", BIC: "ABNANL2A"}
+	path, _ := printed(t, "request", d)
+	if text := textOf(t, path); !strings.Contains(text, "Amount EUR 24.20 Account NL91 ABNA 0417 1643 00 Payment reference RF18 5390 0754 7034") {
+		t.Errorf("the text is %q", text)
+	}
+}
+
 func TestOtherScripts(t *testing.T) {
 	d := sample("شركة النطاقات المحدودة (Acme) 2027", 1)
 	d.Invoice.Type, d.Invoice.Corrects, d.Invoice.Net, d.Invoice.Tax, d.Invoice.Total = invoice.TypeCreditNote, "INV-000016", "-10.00", "-2.10", "-12.10"
