@@ -144,7 +144,7 @@ func TestStoryNationalRegistry(t *testing.T) {
 	p.run(t, "clock", "set", "2028-04-12T00:00:00Z")
 	p.readsMail("2028-04-15 12:41 EEST")
 	p.open("/names?lang=bg")
-	p.reads("expired", bg("Expired; unless it is renewed by 2028-04-15, 12:41:07")+" EEST")
+	p.reads("expired", bg("Expired; unless it is renewed by 15 April 2028, 12:41")+" EEST")
 	p.as(t, "support").get("/domains/xn--90at3a4b.xn--90ae").has("Expired; can be renewed until 15 Apr 2028")
 
 	// A node without the site needs none of its files.
@@ -220,7 +220,7 @@ func (p *nationalStory) looksUp() {
 	p.open("/?q=хляб")
 	p.reads("taken", bg("It is registered already"))
 	p.click("хляб.бг")
-	p.reads("lookup", "2027-03-16, 11:41:07 EET", "България", bg("Report inaccurate data"))
+	p.reads("lookup", bg("16 March 2027, 11:41")+" EET", "България", bg("Report inaccurate data"))
 	p.sees("lookup")
 	p.click(bg("Terms of service"))
 	p.reads("terms")

@@ -66,6 +66,7 @@ func TestStoryDirectCustomer(t *testing.T) {
 	p.open(p.mail(customer, "Somebody has applied"))
 	p.click("Confirm the application")
 	p.sees("pay-application", "To pay: 24.20 EUR", "NL91ABNA0417164300", "Scan this code", "Pay by card")
+	p.selectsByOneClick("24.20", "NL91ABNA0417164300", regexp.MustCompile(`RF\d{18}`).FindString(p.text()))
 	p.mail(customer, "Reference: RF")
 	first := p.transfers("2027-03-16", "24.20")
 	p.mail(customer, "is now registered to you")
@@ -78,11 +79,11 @@ func TestStoryDirectCustomer(t *testing.T) {
 	p.click("Renew")
 	p.sees("renew", "To pay: 12.10 EUR")
 	p.click("Continue to payment")
-	p.sees("pay-renewal", "Renewal, 2028-03-16 to 2029-03-16, bakery.example")
+	p.sees("pay-renewal", "Renewal, 16 March 2028 to 16 March 2029, bakery.example")
 	p.transfers("2028-02-16", "12.10")
 	p.mail(customer, "bakery.example is registered until 2029-03-16")
 	p.click("Payments and invoices")
-	p.sees("payments", "Invoice INV-000001", "Invoice INV-000002")
+	p.sees("payments", "Invoice INV-000001", "Invoice INV-000002", "Registration, 16 March 2027 to 16 March 2028")
 	p.getsOnlyOwnInvoices(t, first)
 
 	for _, step := range [][2]string{{"365d", "It expires on 2029-03-16"}, {"23d", "It expires on 2029-03-16"}, {"7d", "will be deleted on 2029-04-05"}} {
@@ -90,6 +91,10 @@ func TestStoryDirectCustomer(t *testing.T) {
 		p.mail(customer, step[1])
 	}
 	p.mail(customer, "We ask this once a year")
+	p.logIn(customer)
+	p.sees("names-expired", "unless it is renewed by 5 April 2029, 09:41 UTC")
+	p.click("bakery.example")
+	p.sees("name-expired", "it is deleted and stops working Renew")
 	p.staffSeeTheCustomer(t)
 	p.run(t, "clock", "advance", "21d")
 	wantMatch(t, p.run(t, "billing", "status"), "bakery.example is past its deadline, and is kept until 2029-04-19")
@@ -103,6 +108,20 @@ func TestStoryDirectCustomer(t *testing.T) {
 	p.has("bakery.example Available")
 	p.moneyComesAndGoesByHand(t, first)
 	p.run(t, "check")
+}
+
+// selectsByOneClick clicks once on each value of a transfer, and compares what a copy would take.
+func (p *portalStory) selectsByOneClick(values ...string) {
+	for i, want := range values {
+		at := evaluate[[]float64](p.browser, fmt.Sprintf(`(r => [r.x + 5, r.y + 5])(document.querySelectorAll(".transfer code")[%d].getBoundingClientRect())`, i))
+		for _, kind := range []string{"mousePressed", "mouseReleased"} {
+			p.call("Input.dispatchMouseEvent", params{"type": kind, "x": at[0], "y": at[1], "button": "left", "clickCount": 1})
+		}
+		if got := evaluate[string](p.browser, "getSelection().toString()"); got != want {
+			p.t.Errorf("a click selects %q, want %q", got, want)
+		}
+	}
+	evaluate[bool](p.browser, "getSelection().empty(); true")
 }
 
 func (p *portalStory) getsOnlyOwnInvoices(t *testing.T, reference string) {

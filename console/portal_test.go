@@ -263,7 +263,7 @@ func (p *portalStory) manages() {
 	p.sees("handover-open", "You have offered this name to anna@mail.test")
 	p.click("Deutsch")
 	p.open("/names/bakery.example")
-	p.sees("name-german", "Läuft ab am 16.03.2028")
+	p.sees("name-german", "Läuft ab am 16. März 2028")
 	p.click("Abmelden")
 	p.open(p.mail("anna@mail.test", "wants to give"))
 	p.fillPerson("Anna Meier")

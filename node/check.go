@@ -99,7 +99,7 @@ func (c *Checked) checkMail(cfg *Config) {
 	if err := mail.CheckTemplates(cfg.Mail.TemplateDir, cfg.Mail.Language); err != nil {
 		c.note("table %q: %v", "mail", err)
 	}
-	if site := (texts.Locale{Language: cfg.Portal.Language}); cfg.Mail.Language == "" && site.Language != "" && !site.IsEnglish() {
+	if site := (texts.Locale{Language: cfg.Portal.look().UsualLanguage()}); cfg.Mail.Language == "" && site.Language != "" && !site.IsEnglish() {
 		c.note("key %q: the site is in %q, but reminders are in English unless a TLD's policy names a language; set this key too", "mail.language", site.Language)
 	}
 }

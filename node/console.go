@@ -38,7 +38,7 @@ func (n *node) openConsole() error {
 	n.console, err = console.New(console.Config{
 		EPPService: consoleEPPService{n}, Tests: tests, TestURL: c.TestURL, PayIn: c.PayIn, Rehearsals: &n.rehearsals,
 		NodeID: n.cfg.NodeID, BaseURL: c.baseURL(), CertificatePort: certificatePort, OpenID: providers, State: n.store, Cluster: consoleCluster{n},
-		Logger: n.logger.With("service", "console"), Panics: n.panics, Ledger: &n.ledger, Texts: n.usableTexts(), Language: n.cfg.Portal.Language,
+		Logger: n.logger.With("service", "console"), Panics: n.panics, Ledger: &n.ledger, Texts: n.usableTexts(), Language: n.cfg.Portal.look().UsualLanguage(),
 	})
 	return err
 }

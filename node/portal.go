@@ -15,15 +15,16 @@ import (
 
 // PortalConfig is about the site for registrants.
 type PortalConfig struct {
-	Listen   string `toml:"listen,omitempty" is:"address" doc:"The node serves the site over HTTPS at this address. If it is empty, the node does not serve it."`
-	BaseURL  string `toml:"base_url,omitempty" doc:"Registrants reach the site at this URL, which has no path and another host name than the console. It is required with listen, and on every node that sends mail."`
-	TLSCert  string `toml:"tls_cert,omitempty" is:"file" doc:"This PEM file has the certificate chain that browsers see. If it is empty, they see the node's own certificate. A renewed file is used from the next connection on."`
-	TLSKey   string `toml:"tls_key,omitempty" is:"file" doc:"This PEM file has the private key for tls_cert. Set both or neither."`
-	Name     string `toml:"name,omitempty" doc:"Every page shows this name of the registry."`
-	Logo     string `toml:"logo,omitempty" is:"file" doc:"Every page shows this PNG, JPEG, WebP or SVG file of at most 512 KiB beside the name."`
-	Language string `toml:"language,omitempty" omitted:"en" doc:"Visitors get this language if the site has none that their browser asks for. The program has texts for en and de."`
-	TimeZone string `toml:"time_zone,omitempty" doc:"The site, the lookup page and mail to registrants give dates in this zone, such as Atlantic/Reykjavik. If it is empty, they use that of the billing settings, or else UTC."`
-	TextDir  string `toml:"text_dir,omitempty" is:"file" doc:"Files LANGUAGE/NAME.toml in this directory replace built-in texts or add languages. They are read at the start."`
+	Listen    string   `toml:"listen,omitempty" is:"address" doc:"The node serves the site over HTTPS at this address. If it is empty, the node does not serve it."`
+	BaseURL   string   `toml:"base_url,omitempty" doc:"Registrants reach the site at this URL, which has no path and another host name than the console. It is required with listen, and on every node that sends mail."`
+	TLSCert   string   `toml:"tls_cert,omitempty" is:"file" doc:"This PEM file has the certificate chain that browsers see. If it is empty, they see the node's own certificate. A renewed file is used from the next connection on."`
+	TLSKey    string   `toml:"tls_key,omitempty" is:"file" doc:"This PEM file has the private key for tls_cert. Set both or neither."`
+	Name      string   `toml:"name,omitempty" doc:"Every page shows this name of the registry."`
+	Logo      string   `toml:"logo,omitempty" is:"file" doc:"Every page shows this PNG, JPEG, WebP or SVG file of at most 512 KiB beside the name."`
+	Language  string   `toml:"language,omitempty" omitted:"en" doc:"Visitors get this language if the site has none that their browser asks for. The program has texts for en and de."`
+	Languages []string `toml:"languages,omitempty" doc:"The site offers only these languages, such as ['is', 'en']. They must include language, and the first stands in for it if it is omitted. If the list is empty, the site offers all that have texts."`
+	TimeZone  string   `toml:"time_zone,omitempty" doc:"The site, the lookup page and mail to registrants give dates in this zone, such as Atlantic/Reykjavik. If it is empty, they use that of the billing settings, or else UTC."`
+	TextDir   string   `toml:"text_dir,omitempty" is:"file" doc:"Files LANGUAGE/NAME.toml in this directory replace built-in texts or add languages. They are read at the start."`
 
 	TrustedProxies []netip.Prefix `toml:"trusted_proxies,omitempty" doc:"Reverse proxies in these networks name the client in X-Forwarded-For. Limits then apply to that client. The header of anybody else is ignored."`
 }
@@ -53,7 +54,7 @@ func hostOf(address string) string {
 }
 
 func (c *PortalConfig) look() *portal.Look {
-	look := &portal.Look{Name: c.Name, LogoFile: c.Logo, Language: c.Language, TextDir: c.TextDir}
+	look := &portal.Look{Name: c.Name, LogoFile: c.Logo, Language: c.Language, Languages: c.Languages, TextDir: c.TextDir}
 	if c.TimeZone != "" {
 		look.TimeZone, _ = invoice.LoadTimeZone(c.TimeZone) // validate has read it
 	}

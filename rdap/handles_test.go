@@ -142,8 +142,8 @@ func TestPageSaysWhenADeletedNameBecomesFree(t *testing.T) {
 		tx.PutDomain(d, &late)
 	})
 	for name, want := range map[string]string{
-		"leaving.example": `(?s)can still restore it \(until 2026-02-01, 04:04:05 UTC\).*Becomes free on\D*2026-02-06, 04:04:05 UTC`,
-		"held.example":    `(?s)it will soon be free.*Becomes free on\D*2026-01-05, 04:04:05 UTC`,
+		"leaving.example": `(?s)can still restore it \(until 1 February 2026, 04:04 UTC\).*Becomes free on\D*6 February 2026, 04:04 UTC`,
+		"held.example":    `(?s)it will soon be free.*Becomes free on\D*5 January 2026, 04:04 UTC`,
 	} {
 		if body := w.ask("/lookup?name="+name, "", nil).Body.String(); !regexp.MustCompile(want).MatchString(body) {
 			t.Errorf("%s lacks %q:\n%s", name, want, body)

@@ -51,12 +51,14 @@ func TestOperatorsFiles(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 	for want, look := range map[string]Look{
-		"has no text apply.titel": {TextDir: write("fr/site.toml", "[apply]\ntitel = 'a'")},
-		"the same placeholders":   {TextDir: write("fr/site.toml", "[apply]\ntitle = 'Demander {nom}'")},
-		"no language's directory": {TextDir: write("site.toml", "")},
-		"fr/site.toml":            {TextDir: write("fr/site.toml", "[apply")},
-		`no texts in "fr"`:        {Language: "fr"},
-		"want a .png":             {LogoFile: filepath.Join(write("logo.html", "a"), "logo.html")},
+		"has no text apply.titel":               {TextDir: write("fr/site.toml", "[apply]\ntitel = 'a'")},
+		"the same placeholders":                 {TextDir: write("fr/site.toml", "[apply]\ntitle = 'Demander {nom}'")},
+		"no language's directory":               {TextDir: write("site.toml", "")},
+		"fr/site.toml":                          {TextDir: write("fr/site.toml", "[apply")},
+		`no texts in "fr"`:                      {Language: "fr"},
+		`languages: there are no texts in "is"`: {Languages: []string{"is", "en"}},
+		`languages: add "de"`:                   {Language: "de", Languages: []string{"en"}},
+		"want a .png":                           {LogoFile: filepath.Join(write("logo.html", "a"), "logo.html")},
 	} {
 		if err := look.Check(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q, got %v", want, err)
@@ -73,4 +75,23 @@ func TestLanguageFollowsTheVisitor(t *testing.T) {
 	w.mail("bert@mail.test", "Ihr Link zur Anmeldung", "lang=de")
 	c.get("/?lang=en")
 	c.get("/login").is(http.StatusOK, "Mail me a link")
+}
+
+func TestOnlyChosenLanguagesAreOffered(t *testing.T) {
+	w := newWorld(t)
+	offer := func(accepted string, languages ...string) *client {
+		cfg := w.server.cfg
+		cfg.Look = Look{Languages: languages}
+		var err error
+		w.server, err = New(cfg)
+		must(t, err)
+		c := w.client()
+		c.header.Set("Accept-Language", accepted)
+		return c
+	}
+	offer("de", "en").get("/login?lang=de").is(http.StatusOK, "Mail me a link").lacks("Deutsch", "English")
+	offer("en", "de").get("/login?lang=en").is(http.StatusOK, "Anmelden").lacks("Mail me a link", "English")
+	offer("fr", "de", "en").get("/login").is(http.StatusOK, "Anmelden", "Deutsch English")
+	offer("en", "de", "en").get("/login").is(http.StatusOK, "Mail me a link")
+	offer("fr").get("/login").is(http.StatusOK, "Mail me a link", "Deutsch English")
 }

@@ -21,7 +21,7 @@ func TestExpiredNameIsNotCalledActive(t *testing.T) {
 	w.pass(392 * 24 * time.Hour)
 	c, end := w.as("holder"), w.domain("shop.example").ExpiresAt.UTC().AddDate(0, 0, 30)
 	for _, path := range []string{"/names", shop, "/lookup?name=shop.example"} {
-		c.get(path).is(http.StatusOK, "Expired; unless it is renewed by "+end.Format(time.DateOnly), "Expired on").lacks("Active", "Expires on")
+		c.get(path).is(http.StatusOK, "Expired; unless it is renewed by "+end.Format("2 January 2006, 15:04 UTC,"), "Expired on").lacks("Active", "Expires on")
 	}
 	w.View(func(tx *store.ReadTx) {
 		facts, err := diagnose.Facts(tx, "shop.example")
@@ -31,7 +31,7 @@ func TestExpiredNameIsNotCalledActive(t *testing.T) {
 		}
 	})
 	w.Must(`staff billing_settings {"no_invoices": true, "time_zone": "Asia/Tokyo", "offsets": [{"from_ms": 1000, "seconds": 32400}]}`)
-	c.get(shop).is(http.StatusOK, end.Add(9*time.Hour).Format("2006-01-02, 15:04:05 JST"))
+	c.get(shop).is(http.StatusOK, end.Add(9*time.Hour).Format("2 January 2006, 15:04 JST"))
 }
 
 func TestNotAvailableSaysWhy(t *testing.T) {

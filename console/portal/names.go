@@ -133,9 +133,15 @@ func (v *visit) listedName(tx *store.ReadTx, d *registry.Domain) item {
 	if d.ExpiresAt.Before(tx.Now()) {
 		line = "names.expired_line"
 	}
-	return item{Title: idn.Display(string(d.Name)), URL: pathTo("names", string(d.Name)), Lines: append(
-		namestate.InLanguage(v.locale(), namestate.Of(tx, d)), v.text(line, "date", v.date(d.ExpiresAt), "registrar", registrarFacts(tx, d.Sponsor)[0]),
-	)}
+	urgent, others := v.states(tx, d)
+	listed := item{
+		Title: idn.Display(string(d.Name)), URL: pathTo("names", string(d.Name)), Urgent: urgent,
+		Lines: append(others, v.text(line, "date", v.date(d.ExpiresAt), "registrar", registrarFacts(tx, d.Sponsor)[0])),
+	}
+	if urgent != "" {
+		listed.Links = v.renewalLinks(tx, d)
+	}
+	return listed
 }
 
 // expiryLabel returns the key of the label for the name's date of expiry.
@@ -146,8 +152,20 @@ func expiryLabel(expiry, now time.Time) string {
 	return "name.expires"
 }
 
-// states describes the name's states, and then its locks.
-func (v *visit) states(tx *store.ReadTx, d *registry.Domain) []string {
+// states describes the name's states. One is urgent if the name is lost unless it is renewed or restored.
+func (v *visit) states(tx *store.ReadTx, d *registry.Domain) (urgent string, others []string) {
+	all := namestate.Of(tx, d)
+	for i, text := range namestate.InLanguage(v.locale(), all) {
+		if kind := all[i].Kind; kind == namestate.Expired || kind == namestate.Restorable {
+			urgent = text
+		} else {
+			others = append(others, text)
+		}
+	}
+	return urgent, others
+}
+
+func (v *visit) locks(d *registry.Domain) []string {
 	var keys []string
 	if d.Statuses.Has(registry.StatusClientUpdateProhibited, registry.StatusServerUpdateProhibited) {
 		keys = append(keys, "state.locked")
@@ -155,7 +173,7 @@ func (v *visit) states(tx *store.ReadTx, d *registry.Domain) []string {
 	if d.Statuses.Has(registry.StatusClientTransferProhibited, registry.StatusServerTransferProhibited) {
 		keys = append(keys, "state.transfer_locked")
 	}
-	return append(namestate.InLanguage(v.locale(), namestate.Of(tx, d)), v.texts(keys...)...)
+	return v.texts(keys...)
 }
 
 // ownRoles returns the roles that the session's contacts have for the route's name.
@@ -181,15 +199,31 @@ func showName(v *visit) (*page, error) {
 		for _, role := range roles {
 			roleTexts = append(roleTexts, v.text("role."+string(role)))
 		}
+		urgent, states := v.states(tx, d)
 		about := section{Facts: facts(
-			v.fact("name.state", v.states(tx, d)...), v.fact("name.registered", v.date(d.CreatedAt)), v.fact(expiryLabel(d.ExpiresAt, tx.Now()), v.date(d.ExpiresAt)),
+			v.fact("name.state", append(states, v.locks(d)...)...), v.fact("name.registered", v.date(d.CreatedAt)), v.fact(expiryLabel(d.ExpiresAt, tx.Now()), v.date(d.ExpiresAt)),
 			v.fact("name.registrar", registrarFacts(tx, d.Sponsor)...), v.fact("name.role", strings.Join(roleTexts, ", ")),
 			v.fact("servers.title", parts[orders.Servers]...), v.fact("dnssec.title", parts[orders.Signers]...),
 		)}
 		if d.Verification != nil && slices.Contains(roles, disclose.RoleRegistrant) {
 			about.Warning = v.text("name.verify")
 		}
-		p.Sections = []section{about, v.withRenewal(v.customerIn(tx), v.actions(tx)), v.publicData(tx, roles)}
+		actions, renewal := v.actions(tx), v.renewalLinks(tx, d)
+		if renewal != nil {
+			actions.Text = nil
+		}
+		if urgent == "" {
+			actions.Links = append(renewal, actions.Links...)
+		} else {
+			p.Sections = []section{{Urgent: urgent, Links: renewal}}
+			if renewal == nil {
+				p.Sections[0].Text = v.texts("name.ask_renewal")
+			}
+		}
+		if p.Sections = append(p.Sections, about); actions.Text != nil || actions.Links != nil {
+			p.Sections = append(p.Sections, actions)
+		}
+		p.Sections = append(p.Sections, v.publicData(tx, roles))
 		return nil
 	})
 	return p, err
@@ -206,7 +240,7 @@ func (v *visit) actions(tx *store.ReadTx) section {
 	add := func(isAllowed bool, below ...string) {
 		for _, path := range below {
 			if isAllowed {
-				s.Links = append(s.Links, link{Text: v.text(path + ".title"), URL: v.namePath(path)})
+				s.Links = append(s.Links, link{Text: v.text(path + ".title"), URL: v.namePath(path), IsHarmful: path == "delete"})
 			}
 		}
 	}

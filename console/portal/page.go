@@ -30,8 +30,11 @@ type page struct {
 
 // section shows its parts in this order.
 type section struct {
-	Title, Warning string
-	Text           []string
+	// Urgent says that a name is about to be lost.
+	Title, Urgent, Warning string
+	Text                   []string
+	// Transfer is what the visitor enters at her bank.
+	Transfer []entry
 	// Code is for the visitor to copy.
 	Code  string
 	Facts []fact
@@ -39,6 +42,12 @@ type section struct {
 	Items []item
 	Form  *form
 	Links []link
+}
+
+// entry is a value in large print, which one tap selects. Its groups stand apart, but a copy has neither spaces nor the unit.
+type entry struct {
+	Label, Unit string
+	Groups      []string
 }
 
 type fact struct {
@@ -50,14 +59,17 @@ type fact struct {
 
 // item is an entry of a list, which leads somewhere or has a button.
 type item struct {
-	Title, URL string
-	Lines      []string
-	Form       *form
+	Title, URL, Urgent string
+	Lines              []string
+	Form               *form
+	Links              []link
 }
 
 type link struct {
 	Text, URL, Language string
 	IsCurrent           bool
+	// IsMain and IsHarmful are for a link that looks like a button.
+	IsMain, IsHarmful bool
 }
 
 type form struct {
@@ -170,9 +182,12 @@ func (v *visit) menu() (links []link) {
 }
 
 // languages links to this page in each language. The answer to a form cannot be asked for again, so
-// there they lead to the first page.
+// there they lead to the first page. A site with one language has no such links.
 func (v *visit) languages() (links []link) {
-	for _, tag := range slices.Sorted(maps.Keys(v.server.catalogue)) {
+	if len(v.server.offered) == 1 {
+		return nil
+	}
+	for _, tag := range slices.Sorted(maps.Keys(v.server.offered)) {
 		path, query := "", v.r.URL.Query()
 		if v.r.Method == http.MethodPost {
 			path, query = "/", url.Values{}

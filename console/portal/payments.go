@@ -85,16 +85,22 @@ func (v *visit) documentTitle(number, corrects string) string {
 
 // billSection says what a request is for and, if anything is due, how to pay.
 func (v *visit) billSection(p *registry.PaymentRequest, b *invoice.Bill) section {
-	s := section{Facts: []fact{v.fact("payments.for", v.itemTexts(p, b)...), v.fact("payments.state", v.stateTexts(p, b)...), v.fact("invoice.reference", p.Reference)}}
+	s := section{Facts: []fact{v.fact("payments.for", v.itemTexts(p, b)...), v.fact("payments.state", v.stateTexts(p, b)...)}}
 	if b.Due.IsZero() {
+		s.Facts = append(s.Facts, v.fact("invoice.reference", p.Reference))
 		return s
 	}
+	s.Transfer = slices.DeleteFunc([]entry{
+		{Label: v.text("payments.amount"), Groups: []string{v.locale().Number(b.Due.Format(p.Currency))}, Unit: p.Currency},
+		{Label: v.text("invoice.account"), Groups: invoice.InGroups(b.IBAN)},
+		{Label: v.text("invoice.reference"), Groups: invoice.InGroups(p.Reference)},
+	}, func(e entry) bool { return len(e.Groups) == 0 })
 	if b.Due.Less(b.Price) {
 		s.Facts = slices.Insert(s.Facts, 1, v.fact("payments.covered", v.price(b.Price.Minus(b.Due), p.Currency)))
 	} else if b.Due.Greater(b.Price) {
 		s.Facts = slices.Insert(s.Facts, 1, v.fact("payments.owed", v.price(b.Due.Minus(b.Price), p.Currency)))
 	}
-	s.Facts = facts(append(s.Facts, v.fact("invoice.payee", b.Payee), v.fact("invoice.account", b.IBAN), v.fact("invoice.bic", b.BIC), v.fact("apply.payment", b.HowToPay()))...)
+	s.Facts = facts(append(s.Facts, v.fact("invoice.payee", b.Payee), v.fact("invoice.bic", b.BIC), v.fact("apply.payment", b.HowToPay()))...)
 	if s.Text, s.QR = v.texts("invoice.request_note"), newQRCode(v.text("invoice.scan"), b.Code()); b.Link != "" {
 		s.Links = []link{{Text: v.text("payments.card"), URL: b.Link}}
 	}

@@ -3,6 +3,8 @@ package portal
 import (
 	"fmt"
 	"net/http"
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -43,4 +45,36 @@ func TestOneRequestForAllOwnNames(t *testing.T) {
 	}
 	c.get(c.post("/payments", "names", "shop.example second.example").Header().Get("Location")).is(http.StatusOK, "To pay: 24.20 EUR")
 	w.requireConsistent()
+}
+
+func TestExpiredNameIsUrgentAndHasOneAction(t *testing.T) {
+	w := newWorld(t)
+	w.billCustomers()
+	marked := func(id, path string) string {
+		var found []string
+		for _, match := range regexp.MustCompile(`class="(?:note stop )?(urgent|main|harm)">(\w+)`).FindAllStringSubmatch(w.as(id).get(path).Body.String(), -1) {
+			found = append(found, match[1]+" "+match[2])
+		}
+		return strings.Join(found, ", ")
+	}
+	want := func(id, path, marks string) {
+		t.Helper()
+		if got := marked(id, path); got != marks {
+			t.Errorf("%s sees %q on %s, want %q", id, got, path, marks)
+		}
+	}
+	want("bert", "/names", "")
+	want("holder", shop, "main Renew, harm Delete")
+	w.pass(w.domain("shop.example").ExpiresAt.Add(time.Hour).Sub(w.now()))
+	want("bert", "/names", "urgent Expired, main Renew")
+	want("holder", shop, "urgent Expired, main Renew, harm Delete")
+	want("tech", "/names", "urgent Expired")
+	w.as("tech").get(shop).is(http.StatusOK, "its holder has to contact its registrar").lacks("Renew")
+}
+
+func TestRequestHasItsValuesInGroups(t *testing.T) {
+	w := newWorld(t)
+	reference := w.billCustomers("shop.example")["shop.example"]
+	grouped := regexp.MustCompile(`....`).ReplaceAllString(reference, "$0 ")
+	w.as("holder").get("/payments/"+reference).is(http.StatusOK, "Amount 12.10 EUR Payment reference "+grouped).lacks("Account")
 }

@@ -5,15 +5,17 @@ import (
 	"strings"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/registry/money"
+	"cadastre/store"
 )
 
 // renewalTerms returns the periods for which the route's name can be renewed, or the one choice of its restore.
 func (v *visit) renewalTerms(own invoice.SiteCustomer) (terms []option) {
 	currency := v.tld.Policy.Currency
-	for years := v.tld.Policy.MinPeriodYears; years <= v.tld.Policy.MaxPeriodYears && v.rights.IsHolder; years++ {
+	for years := v.tld.Policy.MinPeriodYears; years <= v.tld.Policy.MaxPeriodYears; years++ {
 		item, err := own.Renewal(v.domain, years)
 		if err != nil {
 			break
@@ -27,22 +29,23 @@ func (v *visit) renewalTerms(own invoice.SiteCustomer) (terms []option) {
 }
 
 func (v *visit) itemText(item *registry.PaymentItem, currency string) string {
-	return v.price(money.Of(item.GrossMinor), currency) + ": " + invoice.ItemText(v.locale(), item, v.locale().Date)
+	return v.price(money.Of(item.GrossMinor), currency) + ": " + invoice.ItemText(v.locale(), item, v.date)
 }
 
-func (v *visit) renewalTitle() string {
-	if v.domain.Phase != registry.PhaseNone {
+func renewalTitle(d *registry.Domain) string {
+	if d.Phase != registry.PhaseNone {
 		return "renew.restore"
 	}
 	return "renew.title"
 }
 
-// withRenewal adds Renew or Restore to the actions for the route's name.
-func (v *visit) withRenewal(own invoice.SiteCustomer, actions section) section {
-	if len(v.renewalTerms(own)) > 0 {
-		actions.Text, actions.Links = nil, append([]link{{Text: v.text(v.renewalTitle()), URL: v.namePath("renew")}}, actions.Links...)
+// renewalLinks returns Renew or Restore, or nothing if the visitor can do neither here.
+func (v *visit) renewalLinks(tx *store.ReadTx, d *registry.Domain) []link {
+	tld, _ := tx.TLD(d.TLD) // a name has its TLD
+	if _, err := v.customerIn(tx).Renewal(d, tld.Policy.MinPeriodYears); err != nil || !house.RightsOn(tx, d, v.session.Address()).IsHolder {
+		return nil
 	}
-	return actions
+	return []link{{Text: v.text(renewalTitle(d)), URL: pathTo("names", string(d.Name), "renew"), IsMain: true}}
 }
 
 func showRenewal(v *visit) (p *page, err error) {
@@ -55,7 +58,7 @@ func showRenewal(v *visit) (p *page, err error) {
 		for _, open := range own.RequestsOfName(v.domain) {
 			s.Items = append(s.Items, v.listedRequest(own, open))
 		}
-		p = v.namePage(v.renewalTitle(), s)
+		p = v.namePage(renewalTitle(v.domain), s)
 		return nil
 	})
 	return p, err

@@ -63,6 +63,8 @@ type Look struct {
 	Name, LogoFile string
 	// Language is for visitors who ask for none that the catalogue has.
 	Language string
+	// Languages are those that visitors get, if not all of the catalogue.
+	Languages []string
 	// TextDir has files LANGUAGE/NAME.toml that replace or add to the built-in texts.
 	TextDir string
 	// TimeZone is that of dates; nil stands for that of the books.
@@ -75,18 +77,24 @@ type Server struct {
 	handler   http.Handler
 	layout    *template.Template
 	catalogue texts.Catalogue
-	assets    *assets
-	limiters  map[limit]*prefixlimit.Limiter
-	menu      []route
+	// offered is the part of the catalogue from which visitors choose.
+	offered  texts.Catalogue
+	assets   *assets
+	limiters map[limit]*prefixlimit.Limiter
+	menu     []route
 	// linkRequests wait for sendLinks.
 	linkRequests chan linkRequest
 }
 
+// UsualLanguage returns the language that the operator has chosen for visitors who ask for none, or "".
+func (l *Look) UsualLanguage() string { return cmp.Or(l.Language, cmp.Or(l.Languages...)) }
+
 // Check reports what is wrong with the files of a look.
 func (l *Look) Check() error {
-	_, badTexts := loadCatalogue(l.TextDir, l.Language)
+	c, badTexts := loadCatalogue(l.TextDir, l.Language)
+	_, badList := l.offeredOf(c)
 	_, badLogo := loadAssets(l.LogoFile)
-	return cmp.Or(badTexts, badLogo)
+	return cmp.Or(badTexts, badList, badLogo)
 }
 
 func loadCatalogue(dir, usualLanguage string) (texts.Catalogue, error) {
@@ -100,14 +108,34 @@ func loadCatalogue(dir, usualLanguage string) (texts.Catalogue, error) {
 	return c, nil
 }
 
+// offeredOf returns the languages of the catalogue that the operator has chosen.
+func (l *Look) offeredOf(c texts.Catalogue) (texts.Catalogue, error) {
+	if len(l.Languages) == 0 {
+		return c, nil
+	}
+	offered := texts.Catalogue{}
+	for _, tag := range l.Languages {
+		if offered[tag] = c[tag]; c[tag] == nil {
+			return nil, fmt.Errorf("portal.languages: there are no texts in %q; add them in portal.text_dir", tag)
+		}
+	}
+	if l.Language != "" && offered[l.Language] == nil {
+		return nil, fmt.Errorf("portal.languages: add %q, which is portal.language", l.Language)
+	}
+	return offered, nil
+}
+
 // New reads the catalogue and the logo.
 func New(cfg Config) (s *Server, err error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	cfg.Language = cmp.Or(cfg.Language, texts.English)
+	cfg.Language = cmp.Or(cfg.UsualLanguage(), texts.English)
 	s = &Server{cfg: cfg, limiters: map[limit]*prefixlimit.Limiter{}, linkRequests: make(chan linkRequest, maxLinkRequests)}
 	if s.catalogue, err = loadCatalogue(cfg.TextDir, cfg.Language); err != nil {
+		return nil, err
+	}
+	if s.offered, err = cfg.offeredOf(s.catalogue); err != nil {
 		return nil, err
 	}
 	if s.assets, err = loadAssets(cfg.LogoFile); err != nil {

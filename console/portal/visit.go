@@ -65,7 +65,7 @@ func (v *visit) chooseLanguage() {
 	if cookie, err := v.r.Cookie(languageCookie); err == nil {
 		kept = cookie.Value
 	}
-	v.language = cmp.Or(v.server.catalogue.Choose(v.r.Header.Get("Accept-Language"), chosen, kept), v.server.cfg.Language)
+	v.language = cmp.Or(v.server.offered.Choose(v.r.Header.Get("Accept-Language"), chosen, kept), v.server.cfg.Language)
 	if chosen == v.language {
 		v.setCookie(languageCookie, chosen)
 	}
@@ -105,7 +105,7 @@ func (v *visit) price(amount money.Amount, currency string) string {
 	return v.locale().Number(amount.Format(currency)) + " " + currency
 }
 
-func (v *visit) date(at time.Time) string { return v.locale().Date(at) }
+func (v *visit) date(at time.Time) string { return v.locale().LongDate(at) }
 
 // value returns an entry as one line.
 func (v *visit) value(name string) string {

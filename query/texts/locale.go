@@ -67,12 +67,30 @@ func (l Locale) Date(at time.Time) string {
 	return l.fill("site.date", "year", at.Format("2006"), "month", at.Format("01"), "day", at.Format("02"))
 }
 
-// Time writes an instant with its zone, and "" for the zero time.
+// LongDate is Date with the name of the month. A language that lacks those texts gets Date, and so no English word.
+func (l Locale) LongDate(at time.Time) string {
+	at = at.In(cmp.Or(l.Zone, time.UTC))
+	month := l.find("month." + strings.ToLower(at.Month().String()))
+	if at.IsZero() || month == "" || l.find("site.long_date") == "" {
+		return l.Date(at)
+	}
+	return l.fill("site.long_date", "year", at.Format("2006"), "month", month, "day", at.Format("2"))
+}
+
+// Time writes an instant to the minute, with its zone, and "" for the zero time.
 func (l Locale) Time(at time.Time) string {
 	if at.IsZero() {
 		return ""
 	}
-	return l.Text("site.time", "date", l.Date(at), "time", at.In(cmp.Or(l.Zone, time.UTC)).Format("15:04:05 MST"))
+	return l.Text("site.time", "date", l.LongDate(at), "time", Clock(at.In(cmp.Or(l.Zone, time.UTC))))
+}
+
+// Clock writes the time of day with its zone, as 09:19 CET. A zone without an abbreviation is written as UTC+04:00.
+func Clock(at time.Time) string {
+	if name, _ := at.Zone(); strings.IndexAny(name, "+-") == 0 {
+		return at.Format("15:04 UTC-07:00")
+	}
+	return at.Format("15:04 MST")
 }
 
 // Number gives a decimal number the language's decimal mark.

@@ -29,7 +29,7 @@ func TestLocale(t *testing.T) {
 	for want, got := range map[string]string{
 		"Ísland": in("is").Country("IS"), "Danaveldi": in("is").Country("DK"), "Alemanha": in("pt-br").Country("DE"), "WS": in("sm").Country("WS"), "": in("en").Country(""),
 		"Norge": in("nb").Country("NO"), "Sverige": in("no").Country("SE"),
-		"01.01.2028, 00:30:00 CET": in("de-ch").Time(time.Date(2027, 12, 31, 23, 30, 0, 0, time.UTC)),
+		"1. Januar 2028, 00:30 CET": in("de-ch").Time(time.Date(2027, 12, 31, 23, 30, 0, 0, time.UTC)),
 	} {
 		if got != want {
 			t.Errorf("got %q, want %q", got, want)
@@ -52,6 +52,22 @@ func withTexts(t *testing.T, files map[string]string) Catalogue {
 		t.Fatal(err)
 	}
 	return c
+}
+
+func TestDatesAreWrittenAsTheLanguageDoes(t *testing.T) {
+	c := withTexts(t, map[string]string{
+		"en-us": "[site]\nlong_date = '{month} {day}, {year}'", "lt": "[site]\nlong_date = '{year} m. {month} {day} d.'\n[month]\nmarch = 'kovo'",
+		"is": "[site]\ndate = '{day}.{month}.{year}'", "fr": "[site]\nlong_date = '{day} {month} {year}'",
+	})
+	at, tbilisi := time.Date(2027, 2, 28, 21, 19, 10, 0, time.UTC), time.FixedZone("+04", 4*3600)
+	for tag, want := range map[string]string{
+		"en": "1 March 2027", "de": "1. März 2027", "en-us": "March 1, 2027", "lt": "2027 m. kovo 1 d.", "is": "01.03.2027", "fr": "2027-03-01",
+	} {
+		l := Locale{Catalogue: c, Language: tag, Zone: tbilisi}
+		if got := l.Time(at); got != want+", 01:19 UTC+04:00" || l.LongDate(time.Time{}) != "" {
+			t.Errorf("%s writes %q, want the day as %q", tag, got, want)
+		}
+	}
 }
 
 func TestBrowsersGetTheNearestVariety(t *testing.T) {
