@@ -91,7 +91,7 @@ func TestStoryDirectCustomer(t *testing.T) {
 		p.mail(customer, step[1])
 	}
 	p.mail(customer, "We ask this once a year")
-	p.logIn(customer)
+	p.open("/names")
 	p.sees("names-expired", "unless it is renewed by 5 April 2029, 09:41 UTC")
 	p.click("bakery.example")
 	p.sees("name-expired", "it is deleted and stops working Renew")
