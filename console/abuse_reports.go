@@ -75,7 +75,7 @@ func listAbuseReports(req *request) (*list, error) {
 					state.Text, state.URL = "Open a case", openCaseURL(r)
 				}
 				if !yield(row{Cursor: r.Cursor(), Key: r.ID, Cells: []cell{
-					{Text: r.ID, URL: abuseReportURL(r), Class: "m"}, minuteCell(r.ReceivedAt), objectCell(registry.KindDomain, string(r.Name)),
+					{Text: r.ID, URL: abuseReportURL(r), Class: "m"}, req.zone.minuteCell(r.ReceivedAt), objectCell(registry.KindDomain, string(r.Name)),
 					objectCell(registry.KindRegistrar, string(r.Registrar)), {Text: keyText(r.Category), Value: r.Category}, state,
 				}}) {
 					break
@@ -93,7 +93,7 @@ func listAbuseFigures(req *request) (*list, error) {
 		return nil, err
 	}
 	l := &list{
-		Head: head{Title: "Abuse reports", Subtitle: "The reports of " + formatTime(month.Begin(), "January 2006") + ", by the registrar that had the name."},
+		Head: head{Title: "Abuse reports", Subtitle: "The reports of " + month.Begin().Format("January 2006") + ", by the registrar that had the name."},
 		Tabs: abuseTabs(2), Empty: "No report came in that month.", Filters: []field{monthFilter()},
 		Columns: []column{{Name: "registrar", Label: "Registrar"}, {Name: "reports", Label: "Reports", Right: true}, {Name: "names", Label: "Names", Right: true}, {Name: "kinds", Label: "Kinds"}},
 	}
@@ -148,12 +148,12 @@ func showAbuseReport(req *request) error {
 	h := head{Title: "Abuse report " + r.ID, Crumbs: abuseCrumbs(), Subtitle: abuseStateText(r) + "."}
 	section := recordSection{Title: "Report", Links: []link{{Text: "The name " + string(r.Name), URL: pathTo("domains", string(r.Name))}}, Attributes: []recordAttribute{
 		textAttribute("Name", string(r.Name)), textAttribute("Registrar", string(r.Registrar)), textAttribute("Kind", keyText(r.Category)),
-		textAttribute("Received", formatMinute(r.ReceivedAt)+" from "+cmp.Or(r.RecordedBy, "the public form")), textAttribute("Reporter", cmp.Or(reporter, "Not given")),
+		textAttribute("Received", req.zone.minute(r.ReceivedAt)+" from "+cmp.Or(r.RecordedBy, "the public form")), textAttribute("Reporter", cmp.Or(reporter, "Not given")),
 	}}
 	if r.Decision == "" {
 		h.Actions = []link{{Text: "Open a case", URL: openCaseURL(r), Main: true}, {Text: "Refer or dismiss", URL: withQuery(abuseReportURL(r)+"/decide", "decision", registry.AbuseReferred)}}
 	} else {
-		section.Attributes = append(section.Attributes, textAttribute("Decided", formatMinute(r.DecidedAt)+" by "+r.DecidedBy), textAttribute("Why", reason))
+		section.Attributes = append(section.Attributes, textAttribute("Decided", req.zone.minute(r.DecidedAt)+" by "+r.DecidedBy), textAttribute("Why", reason))
 		h.Actions = []link{{Text: "Erase the texts", URL: abuseReportURL(r) + "/erase?preview=1"}}
 	}
 	if r.CaseID != "" {

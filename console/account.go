@@ -192,7 +192,7 @@ func (req *request) accountMessages(tx *store.ReadTx, r *registry.Registrar, a *
 	case daysCovered(left, dailySpend) > 330: // a day without its year would mislead
 		title += ", enough for at least 11 months"
 	default:
-		title += ", enough until about " + formatTime(req.now.AddDate(0, 0, int(daysCovered(left, dailySpend))), "2 January")
+		title += ", enough until about " + req.zone.format(req.now.AddDate(0, 0, int(daysCovered(left, dailySpend))), "2 January")
 	}
 	if !tax.IsZero() {
 		subtitle += " Of the balance, " + formatAmount(tax, r.Currency) + " is kept for tax that is not yet invoiced."
@@ -224,7 +224,7 @@ func (req *request) accountMoney(tx *store.ReadTx, r *registry.Registrar, a *led
 			m.Earlier = withQuery(accountPath(r, "ledger"), "after", m.Latest.Rows[accountRows-1].Cursor)
 			return false
 		}
-		m.Latest.Rows = append(m.Latest.Rows, entryRow(e, isLinked && req.seesChargedName(tx, e)))
+		m.Latest.Rows = append(m.Latest.Rows, entryRow(req.zone, e, isLinked && req.seesChargedName(tx, e)))
 		return true
 	})
 	return m

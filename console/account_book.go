@@ -182,7 +182,7 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 					return err
 				}
 				book.DiffersFromRow, line = differsFrom, append(line, more...)
-				p, err = bookingPlan(book, "Reversal of the "+strings.ToLower(what)+" of "+formatMinute(row.At), line)
+				p, err = bookingPlan(book, "Reversal of the "+strings.ToLower(what)+" of "+req.zone.minute(row.At), line)
 				return err
 			})
 			return p, err

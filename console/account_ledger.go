@@ -89,7 +89,7 @@ func (req *request) seesChargedName(tx *store.ReadTx, e *report.Entry) bool {
 	return found && req.seesRegistrar(d.Sponsor)
 }
 
-func entryRow(e *report.Entry, isLinked bool) row {
+func entryRow(tz timeZone, e *report.Entry, isLinked bool) row {
 	number := strconv.FormatUint(e.Number, 10)
 	what, _ := ledgerKindNames(e.Kind)
 	name, amount := accountNameCell(e.Object, isLinked), priceCell(e.Change, e.Currency)
@@ -108,7 +108,7 @@ func entryRow(e *report.Entry, isLinked bool) row {
 		}
 	}
 	return row{Cursor: number, Cells: []cell{
-		{Text: number, Class: "soft"}, {Text: formatMinute(e.At), Value: formatISO(e.At), Class: "soft nw"}, {Text: what, Value: e.Kind.String()},
+		{Text: number, Class: "soft"}, {Text: tz.minute(e.At), Value: formatISO(e.At), Class: "soft nw"}, {Text: what, Value: e.Kind.String()},
 		name, years, amount, priceCell(e.Balance, e.Currency), {Text: e.Currency}, undoes, {Text: e.Reference}, {Text: e.Text}, {Text: e.Invoice},
 	}}
 }
@@ -171,11 +171,11 @@ func (req *request) searchLedger(a *ledger.Account, after string, yield func(row
 	return req.view(func(tx *store.ReadTx) (stop error) {
 		a.Before(tx, before, only, func(e *report.Entry) bool {
 			matches := prefix.Matches(e.Object) || strings.EqualFold(e.Reference, search) || number > 0 && (e.Number == number || e.Undoes == number)
-			if e.Number <= span.After || matches && (kind == "" || kind == e.Kind.String()) && !yield(entryRow(e, isLinked && req.seesChargedName(tx, e))) {
+			if e.Number <= span.After || matches && (kind == "" || kind == e.Kind.String()) && !yield(entryRow(req.zone, e, isLinked && req.seesChargedName(tx, e))) {
 				return false
 			}
 			if read++; read == maxAccountScan {
-				stop = &scanStop{strconv.FormatUint(e.Number, 10), "Read " + formatCount(read) + " entries, back to " + formatMinute(e.At) + "."}
+				stop = &scanStop{strconv.FormatUint(e.Number, 10), "Read " + formatCount(read) + " entries, back to " + req.zone.minute(e.At) + "."}
 			}
 			return stop == nil
 		})
@@ -223,7 +223,7 @@ func accountMonths(req *request, r *registry.Registrar) (*list, error) {
 	}
 	for month := calendar.MonthOf(req.now); month >= calendar.MonthOf(r.CreatedAt); month-- {
 		m := a.Month(month)
-		name := cell{Text: formatTime(m.Begin(), "January 2006"), Value: m.String(), URL: statementPath(r, month)}
+		name := cell{Text: m.Begin().Format("January 2006"), Value: m.String(), URL: statementPath(r, month)}
 		l.Rows = append(l.Rows, row{Cells: []cell{name, priceCell(m.Opening, r.Currency), priceCell(m.Closing, r.Currency)}})
 	}
 	return l, nil

@@ -54,14 +54,14 @@ func plotBalance(r *registry.Registrar, a *ledger.Account, spendable money.Amoun
 	short := func(amount money.Amount) string { return shortAmount(amount, r.Currency) }
 	p := &balancePlot{
 		Label: fmt.Sprintf("Balance since %s: between %s and %s %s, %s now",
-			formatDay(first), short(least), short(most), r.Currency, short(a.Balance)),
+			first.Format(dayLayout), short(least), short(most), r.Currency, short(a.Balance)),
 		Today: x(balancePastDays), Weeks: table{Label: "Balance by week", Columns: []column{{Label: "Day"}, {Label: "Balance", Right: true}}},
 	}
 	var points []string
 	for i, balance := range balances {
 		points = append(points, fmt.Sprint(x(i), y(balance)))
 		if (balancePastDays-i)%7 == 0 {
-			p.Weeks.Rows = append(p.Weeks.Rows, row{Cells: []cell{{Text: formatDay(first.AddDate(0, 0, i))}, priceCell(balance, r.Currency)}})
+			p.Weeks.Rows = append(p.Weeks.Rows, row{Cells: []cell{{Text: first.AddDate(0, 0, i).Format(dayLayout)}, priceCell(balance, r.Currency)}})
 		}
 	}
 	p.Line = "M" + strings.Join(points, "L")

@@ -19,14 +19,14 @@ func (req *request) dayFilter(name string, fallback time.Time) (time.Time, error
 	if req.value(name) == "" {
 		return fallback, nil
 	}
-	return parseTime(name, req.value(name))
+	return req.typedZone.parse(name, req.value(name))
 }
 
 func accountPrices(req *request, r *registry.Registrar) (*list, error) {
 	return &list{
 		Head: accountHead(r, "Prices", "What holds now, and every change that is announced. The price of a premium name is shown before it is registered.",
 			link{Text: "Promotions", URL: accountPath(r, "promotions")}),
-		Filters: []field{{Name: "from", Label: "From", Hint: formatTime(req.now, time.DateOnly)}},
+		Filters: []field{{Name: "from", Label: "From", Hint: req.zone.format(req.now, time.DateOnly)}},
 		Columns: []column{
 			{Name: "tld", Label: "TLD"}, {Name: "from", Label: "From"}, {Name: "class", Label: "Names"}, {Name: "currency", Label: "Currency"},
 			{Name: "create", Label: "Register, a year", Right: true}, {Name: "renew", Label: "Renew, a year", Right: true},
@@ -45,7 +45,7 @@ func accountPrices(req *request, r *registry.Registrar) (*list, error) {
 				var rows []row
 				for _, name := range r.TLDs {
 					if tld, found := tx.TLD(name); found {
-						rows = append(rows, accountPriceRows(tld, from)...)
+						rows = append(rows, accountPriceRows(req.zone, tld, from)...)
 					}
 				}
 				return eachOfRows(rows, req.value("q"))(after, yield)
@@ -54,7 +54,7 @@ func accountPrices(req *request, r *registry.Registrar) (*list, error) {
 	}, nil
 }
 
-func accountPriceRows(tld *registry.TLD, from time.Time) (rows []row) {
+func accountPriceRows(tz timeZone, tld *registry.TLD, from time.Time) (rows []row) {
 	usual := policy.UsualPrices(tld, from)
 	holding := registry.PriceChange{
 		From: from, CreatePriceMinor: usual.CreatePrice(1).Minor(), RenewPriceMinor: usual.RenewPrice(1).Minor(),
@@ -68,7 +68,7 @@ func accountPriceRows(tld *registry.TLD, from time.Time) (rows []row) {
 			c.TransferPriceMinor = c.RenewPriceMinor
 		}
 		rows = append(rows, row{Cells: []cell{
-			{Text: idn.Display(string(tld.Name)), Value: string(tld.Name), Class: "m"}, {Text: formatDay(c.From), Value: formatISO(c.From)},
+			{Text: idn.Display(string(tld.Name)), Value: string(tld.Name), Class: "m"}, {Text: tz.day(c.From), Value: formatISO(c.From)},
 			{Text: cmp.Or(c.Class, "standard")}, {Text: tld.Policy.Currency},
 			priceCell(money.Of(c.CreatePriceMinor), tld.Policy.Currency), priceCell(money.Of(c.RenewPriceMinor), tld.Policy.Currency),
 			priceCell(money.Of(c.TransferPriceMinor), tld.Policy.Currency), priceCell(money.Of(c.RestorePriceMinor), tld.Policy.Currency),
@@ -81,7 +81,7 @@ func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
 	usual, isLinked := req.now.AddDate(0, 0, renewalDays), req.may("/domains")
 	return &list{
 		Head:    accountHead(r, "Coming renewals", "Names that expire before the date below, and what another year will cost, in "+r.Currency+". Those that are being transferred away first are under Transfers."),
-		Filters: currencyFields(r, nameFilter(), field{Name: "before", Label: "Before", Hint: formatTime(usual, time.DateOnly)}),
+		Filters: currencyFields(r, nameFilter(), field{Name: "before", Label: "Before", Hint: req.zone.format(usual, time.DateOnly)}),
 		Columns: []column{
 			{Name: "name", Label: "Name"}, {Name: "expires_at", Label: "Paid until"}, {Name: "then", Label: "Then"},
 			{Name: "price", Label: "A year", Right: true}, {Name: "sum", Label: "Sum so far", Right: true},
@@ -110,7 +110,7 @@ func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
 				name := accountNameCell(string(d.Name), isLinked)
 				at.sum = at.sum.Plus(price)
 				return yield(row{Cursor: at.format(d.Name), Key: string(d.Name), Cells: []cell{
-					name, {Text: formatDay(d.ExpiresAt), Value: formatISO(d.ExpiresAt)}, then, priceCell(price, r.Currency), priceCell(at.sum, r.Currency),
+					name, {Text: req.zone.day(d.ExpiresAt), Value: formatISO(d.ExpiresAt)}, then, priceCell(price, r.Currency), priceCell(at.sum, r.Currency),
 				}})
 			})
 		},

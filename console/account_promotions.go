@@ -29,7 +29,7 @@ func accountPromotions(req *request, r *registry.Registrar) (*list, error) {
 			for _, p := range policy.PromotionsFor(&tld.Policy, r.ID, req.now) {
 				l.Rows = append(l.Rows, row{Cells: []cell{
 					{Text: idn.Display(string(name)), Value: string(name), Class: "m"}, {Text: p.Name},
-					{Text: formatMinute(p.From), Value: formatISO(p.From)}, {Text: formatMinute(p.Until), Value: formatISO(p.Until)}, {Text: promotionText(&p, tld.Policy.Currency)},
+					{Text: req.zone.minute(p.From), Value: formatISO(p.From)}, {Text: req.zone.minute(p.Until), Value: formatISO(p.Until)}, {Text: promotionText(&p, tld.Policy.Currency)},
 				}})
 			}
 		}

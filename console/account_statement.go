@@ -66,7 +66,7 @@ func accountStatement(req *request) error {
 	}
 	if ending == "json" {
 		return req.export(&list{Columns: entryColumns(), Each: func(after string, yield func(row) bool) error {
-			return req.eachEntryOf(a, &m, after, func(e *report.Entry) bool { return yield(entryRow(e, false)) })
+			return req.eachEntryOf(a, &m, after, func(e *report.Entry) bool { return yield(entryRow(timeZone{}, e, false)) })
 		}}, ".json")
 	}
 	page := &statementView{Registrar: r, Month: sumsOfMonth(r, m, calendar.MonthOf(req.now)), Path: statementPath(r, month)}
@@ -80,14 +80,14 @@ func accountStatement(req *request) error {
 	if err := cmp.Or(err, page.readEntries(req, a, r.Currency)); err != nil {
 		return err
 	}
-	subtitle := fmt.Sprintf("From %s to %s. Times are UTC.", formatAmount(m.Opening, r.Currency), formatMoney(m.Closing, r.Currency))
+	subtitle := fmt.Sprintf("From %s to %s. Times are %s.", formatAmount(m.Opening, r.Currency), formatMoney(m.Closing, r.Currency), req.zone.name())
 	if page.Issuer != nil && page.Issuer.TimeZone != "" {
-		subtitle += " Months end at midnight in " + page.Issuer.TimeZone + "."
+		subtitle += " Months end at midnight there."
 	}
 	if page.Month.IsOpen {
 		subtitle += " The month has not ended."
 	}
-	h := accountHead(r, "Statement for "+formatTime(month.Begin(), "January 2006"), subtitle, link{Text: "Other months", URL: withQuery(accountPath(r, "statements"), "currency", otherCurrency(r))})
+	h := accountHead(r, "Statement for "+month.Begin().Format("January 2006"), subtitle, link{Text: "Other months", URL: withQuery(accountPath(r, "statements"), "currency", otherCurrency(r))})
 	return req.render("account_statement.html", h, page)
 }
 
@@ -119,7 +119,7 @@ func (page *statementView) readEntries(req *request, a *ledger.Account, currency
 			last, page.Next = balance("Carried forward", before), withQuery(page.Path, "after", rows[statementRows].Cursor)
 			return false
 		}
-		rows = append(rows, entryRow(e, false))
+		rows = append(rows, entryRow(req.zone, e, false))
 		return true
 	})
 	page.Entries = table{Label: "Entries of the month", Columns: entryColumns(), Rows: append(rows, last)}

@@ -53,7 +53,7 @@ func apiTokenList(req *request) (*list, error) {
 		l.Rows = append(l.Rows, row{Cells: []cell{
 			{Text: t.GetId(), Class: "m"}, {Text: t.GetName()}, {Text: cmp.Or(t.GetRegistrar(), "the registry"), Blank: t.GetRegistrar() == ""}, {Text: t.GetLabel()},
 			{Text: token.State(time.Now())}, {Text: apiTokenRights(t.GetReadOnly())}, {Text: cmp.Or(strings.Join(t.GetNetworks(), " "), "anywhere")},
-			loginTimeCell(token.ExpiresAt), {Text: t.GetCreatedBy()}, action,
+			req.zone.minuteCell(token.ExpiresAt), {Text: t.GetCreatedBy()}, action,
 		}})
 	}
 	return l, err

@@ -45,14 +45,14 @@ func (req *request) readProposal() (*proposalView, error) {
 		p := seen.Proposal
 		verb, body := v.Proposed(seen)
 		*view = proposalView{
-			Proposal: p, reason: v.Read(seen.Reason), body: body, title: proposalTitle(p.Method, verb, body), state: proposalState(tx, p).Text,
+			Proposal: p, reason: v.Read(seen.Reason), body: body, title: proposalTitle(p.Method, verb, body), state: proposalState(req.zone, tx, p).Text,
 			isUndecided: v.IsUndecided(seen), isOutdated: fsm.Rules().IsOutdated(tx, p),
 			isBeingMade: core.IsExecuting(tx, p), mayDecide: fsm.Rules().MayDecide(tx, req.Name, p), obstacle: core.Obstacle(tx, p),
 		}
 		if view.isUndecided && p.State == registry.ProposalWaits {
-			view.effects = commandEffects(tx, v, body)
+			view.effects = commandEffects(req.zone, tx, v, body)
 		} else { // the state of today is not the one that it was to change
-			view.effects = fieldDifferences(nil, body)
+			view.effects = fieldDifferences(req.zone, nil, body)
 		}
 		for _, name := range history.ProposedSecrets(p) {
 			view.effects = append(view.effects, difference{Subject: secretText(name), After: "Set; the value is not shown"})
@@ -152,7 +152,7 @@ func showProposal(req *request) error {
 	if cameToNothing && p.subject != "" && p.Group != registry.ApproveRegistration {
 		h.Actions = append(h.Actions, link{Text: "Propose again", URL: p.resubmitURL()})
 	}
-	attrs := []recordAttribute{textAttribute("Proposed", formatMinute(p.At)+" by "+p.Author), textAttribute("Why", cmp.Or(p.reason, "not said")), textAttribute("Rule", ruleText(p.Group))}
+	attrs := []recordAttribute{textAttribute("Proposed", req.zone.minute(p.At)+" by "+p.Author), textAttribute("Why", cmp.Or(p.reason, "not said")), textAttribute("Rule", ruleText(p.Group))}
 	if p.subject != "" {
 		attrs = append(attrs, recordAttribute{Label: "Record", Value: phrase{req.allowedLink(subjectIn(p.body), p.subject)}})
 	}
@@ -160,7 +160,7 @@ func showProposal(req *request) error {
 		attrs = append(attrs, textAttribute("Agreed so far", strings.Join(p.agreed, ", ")))
 	}
 	if p.DecidedBy != "" {
-		attrs = append(attrs, textAttribute("Decided", formatMinute(p.DecidedAt)+" by "+p.DecidedBy))
+		attrs = append(attrs, textAttribute("Decided", req.zone.minute(p.DecidedAt)+" by "+p.DecidedBy))
 	}
 	effects := table{Label: "Before and after", Columns: []column{{Label: "What"}, {}, {Label: "Proposed"}}}
 	if p.isUndecided && p.State == registry.ProposalWaits {

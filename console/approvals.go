@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -128,16 +127,12 @@ func (req *request) eachProposal(after string, yield func(row) bool) error {
 			verb, body := p.Outline()
 			number := fmt.Sprint(p.Number)
 			return yield(row{Cursor: number, Cells: []cell{
-				{Text: number}, {Text: proposalTitle(p.Method, verb, body), URL: proposalAddress(p.Number)}, {Text: p.Author}, minuteCell(p.At),
-				{Text: v.Read(p.Reason)}, proposalState(tx, p.Proposal), {Text: p.DecidedBy}, minuteCell(p.DecidedAt),
+				{Text: number}, {Text: proposalTitle(p.Method, verb, body), URL: proposalAddress(p.Number)}, {Text: p.Author}, req.zone.minuteCell(p.At),
+				{Text: v.Read(p.Reason)}, proposalState(req.zone, tx, p.Proposal), {Text: p.DecidedBy}, req.zone.minuteCell(p.DecidedAt),
 			}})
 		})
 		return nil
 	})
-}
-
-func minuteCell(at time.Time) cell {
-	return cell{Text: formatMinute(at), Value: formatISO(at), Class: "nw"}
 }
 
 // proposalSubject returns the name or id that a proposal is about, "" if there is none.
@@ -165,7 +160,7 @@ func addsHold(body proto.Message) bool {
 	return slices.Contains(update.GetAddStatuses(), string(registry.StatusServerHold))
 }
 
-func proposalState(tx *store.ReadTx, p *registry.Proposal) cell {
+func proposalState(tz timeZone, tx *store.ReadTx, p *registry.Proposal) cell {
 	switch {
 	case p.State == registry.ProposalApproved:
 		return cell{Text: "Approved by " + p.DecidedBy}
@@ -180,9 +175,9 @@ func proposalState(tx *store.ReadTx, p *registry.Proposal) cell {
 	case p.State == registry.ProposalVoid:
 		return cell{Text: "Void: " + history.WhyEnded(p.State, p.Code), Class: "soft"}
 	case p.State == registry.ProposalLapsed:
-		return cell{Text: "Lapsed on " + formatDay(p.DecidedAt), Class: "soft"}
+		return cell{Text: "Lapsed on " + tz.day(p.DecidedAt), Class: "soft"}
 	case core.HasLapsed(tx, p):
-		return cell{Text: "Lapsed on " + formatDay(core.LapsesAt(tx, p)), Class: "soft"}
+		return cell{Text: "Lapsed on " + tz.day(core.LapsesAt(tx, p)), Class: "soft"}
 	case p.FailedAtOnce():
 		return cell{Text: "Urgent, and failed: " + history.WhyEnded(p.State, p.Code), Class: "soft"}
 	case p.State == registry.ProposalFailed:

@@ -53,5 +53,5 @@ func (req *request) auctionRow(a *listing.Auction) row {
 	if a.State == listing.AuctionOpen && a.TokenID == "" && req.may("/tokens/new") {
 		token = cell{Text: "Create one", URL: "/tokens/new?" + url.Values{"name": {string(a.Name)}, "also": {"auction"}}.Encode(), Blank: true}
 	}
-	return row{Cursor: string(a.Name), Cells: []cell{{Text: string(a.Name), Class: "m"}, state, minuteCell(a.OpenedAt), minuteCell(a.FreeAt), token}}
+	return row{Cursor: string(a.Name), Cells: []cell{{Text: string(a.Name), Class: "m"}, state, req.zone.minuteCell(a.OpenedAt), req.zone.minuteCell(a.FreeAt), token}}
 }

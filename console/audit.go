@@ -59,7 +59,7 @@ func listChanges(req *request) (*list, error) {
 		kinds = append(kinds, kindOption(kind))
 	}
 	l := &list{
-		Head: head{Title: "Audit log", Subtitle: "Every change that you may see, the latest first. Times are UTC."}, Tabs: req.auditTabs(), NewestFirst: true, Empty: "No change fits.",
+		Head: head{Title: "Audit log", Subtitle: "Every change that you may see, the latest first. Times are " + req.zone.name() + "."}, Tabs: req.auditTabs(), NewestFirst: true, Empty: "No change fits.",
 		Filters: []field{
 			{Name: "actor", Label: "Person or registrar"}, {Name: "object", Label: "Object or case"}, {Name: "since", Label: "From", Hint: "YYYY-MM-DD"},
 			{Name: "until", Label: "Until", Hint: "YYYY-MM-DD"}, {Name: "q", Label: "Any words"},
@@ -139,12 +139,12 @@ func (req *request) eachChange(after string, yield func(row) bool) error {
 				object.URL, undo = "", cell{Text: "Not yours any more", Class: "soft"}
 			}
 			return yield(row{Cursor: cursor(place), Cells: []cell{
-				minuteCell(c.At), {Text: req.doerOf(tx, &c.Cause)}, action, {Text: kind.Label, Value: kind.Value, Class: "soft"}, object, {Text: view.Read(reason)},
+				req.zone.minuteCell(c.At), {Text: req.doerOf(tx, &c.Cause)}, action, {Text: kind.Label, Value: kind.Value, Class: "soft"}, object, {Text: view.Read(reason)},
 				{Text: c.Approver}, {Text: c.Node, Class: "m"}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)}, undo,
 			}})
 		})
 		if stop != nil {
-			return &scanStop{Cursor: cursor(stop.Place), Message: "Read as many changes as one search may, back to " + formatMinute(stop.At) + "."}
+			return &scanStop{Cursor: cursor(stop.Place), Message: "Read as many changes as one search may, back to " + req.zone.minute(stop.At) + "."}
 		}
 		return err
 	})

@@ -37,7 +37,7 @@ func (req *request) eachDisclosure(after string, yield func(row) bool) error {
 			for _, d := range found {
 				before = d.Number
 				if beginsAny(search, d.Requester, d.Key, d.GrantID) && !yield(row{Cursor: fmt.Sprint(d.Number), Cells: []cell{
-					minuteCell(d.At), {Text: d.Requester}, objectCell(d.Kind, d.Key), {Text: cmp.Or(d.QueryPurpose, d.Purpose)}, valueCell(d.GrantID),
+					req.zone.minuteCell(d.At), {Text: d.Requester}, objectCell(d.Kind, d.Key), {Text: cmp.Or(d.QueryPurpose, d.Purpose)}, valueCell(d.GrantID),
 					{Text: viaText(d.Via), Value: string(d.Via)},
 				}}) {
 					return nil
@@ -78,7 +78,7 @@ func listPastRoles(req *request) (*list, error) {
 				rows = append(rows, row{Cells: []cell{
 					{Text: cmp.Or(c.Name, "all others")}, {Text: cmp.Or(string(c.Registrar), "staff"), Blank: c.Registrar == ""},
 					{Text: strings.ReplaceAll(roles, " ", ", "), Value: roles},
-					{Text: cmp.Or(strings.Join(asTexts(c.TLDs), " "), "all"), Blank: len(c.TLDs) == 0}, minuteCell(c.At), {Text: c.By}, {Text: c.Approver}, {Text: c.Reason},
+					{Text: cmp.Or(strings.Join(asTexts(c.TLDs), " "), "all"), Blank: len(c.TLDs) == 0}, req.zone.minuteCell(c.At), {Text: c.By}, {Text: c.Approver}, {Text: c.Reason},
 				}})
 			}
 			return rows
@@ -98,7 +98,7 @@ func listPolicyChanges(req *request) (*list, error) {
 				if !req.seesTLD(tld.Name) || cmp.Or(storedName(req.value("tld")), tld.Name) != tld.Name {
 					continue
 				}
-				changes := []difference{{Subject: "All settings", Before: "The TLD did not exist", After: "Made on " + formatDay(tld.CreatedAt)}}
+				changes := []difference{{Subject: "All settings", Before: "The TLD did not exist", After: "Made on " + req.zone.day(tld.CreatedAt)}}
 				if then, found := past.TLD(tld.Name); found {
 					changes = factDifferences(history.PolicyFacts(&then.Policy), history.PolicyFacts(&tld.Policy))
 				}

@@ -44,7 +44,7 @@ func (req *request) closingPlan(status *invoice.BillingStatus) (*plan, error) {
 	}
 	p := &plan{
 		Button: "Close " + month.String(), Done: month.String() + " is being closed.", Dangerous: true, NoReason: true,
-		Rows:     []difference{{Subject: formatTime(month.Begin(), "January 2006"), Before: "Open", After: "Closed for good"}},
+		Rows:     []difference{{Subject: month.Begin().Format("January 2006"), Before: "Open", After: "Closed for good"}},
 		Notes:    []string{"Each account's balance is recorded. Unless the settings say otherwise, each account with charges gets an invoice with tax."},
 		Warnings: totals.Warnings, Lines: []string{commandLine(line...)},
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_BillingClose{BillingClose: closing}}},

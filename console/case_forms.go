@@ -76,7 +76,7 @@ func extendCase(req *request, c *visible.Case) *change {
 				}
 			}
 			if p, err = req.planCase("Change the case", c.ID, names, false); err == nil && req.value("review") != "" {
-				p.Rows = append(p.Rows, difference{Subject: "Review by", Before: formatTime(c.ReviewAt, time.DateOnly), After: req.value("review")})
+				p.Rows = append(p.Rows, difference{Subject: "Review by", Before: req.zone.format(c.ReviewAt, time.DateOnly), After: req.value("review")})
 			}
 			return p, err
 		},
@@ -107,7 +107,7 @@ func (req *request) planCase(button, id string, names []string, locks bool) (*pl
 		if locks && !c.Locks {
 			act := &fsmpb.CaseAct{Id: id, Lock: true}
 			if c.Locks = true; found {
-				p.Rows = commandEffects(tx, v, act)
+				p.Rows = commandEffects(req.zone, tx, v, act)
 			}
 			p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_CaseAct{CaseAct: act}})
 			p.Lines = append(p.Lines, req.lineAbout([]string{"case", "act"}, nil, cmp.Or(id, "NUMBER"), "lock"))
@@ -116,7 +116,7 @@ func (req *request) planCase(button, id string, names []string, locks bool) (*pl
 			if tld, isInside := tx.TLDOf(registry.DomainName(name)); isInside && !req.seesTLD(tld.Name) {
 				return invalid("names", "Your roles are not for ."+string(tld.Name))
 			}
-			p.Rows = append(p.Rows, joiningCase(tx, c, registry.DomainName(name)))
+			p.Rows = append(p.Rows, joiningCase(req.zone, tx, c, registry.DomainName(name)))
 		}
 		return nil
 	})
@@ -132,13 +132,14 @@ func (req *request) caseOpening(id string, names []string) (open *fsmpb.CaseOpen
 	}
 	review, err := req.dayFilter("review", time.Time{})
 	if !review.IsZero() {
-		open.ReviewAtMs, flags = review.UnixMilli(), append(flags, "--review", req.value("review"))
+		text, _ := req.typedZone.inUTC(req.value("review"))
+		open.ReviewAtMs, flags = review.UnixMilli(), append(flags, "--review", text)
 	}
 	return open, flags, err
 }
 
 // joiningCase describes the effect of adding a name to a case.
-func joiningCase(tx *store.ReadTx, c *visible.Case, name registry.DomainName) difference {
+func joiningCase(tz timeZone, tx *store.ReadTx, c *visible.Case, name registry.DomainName) difference {
 	if tld, isInside := tx.TLDOf(name); !isInside || name.Parent() != tld.Name {
 		return difference{Subject: string(name), Problem: "No domain of this registry can have this name"}
 	}
@@ -146,7 +147,7 @@ func joiningCase(tx *store.ReadTx, c *visible.Case, name registry.DomainName) di
 	if !found {
 		return difference{Subject: string(name), Before: "Not registered", After: "Reserved until the case is closed"}
 	}
-	after := "In the case. " + caseMeasures(c)
+	after := "In the case. " + caseMeasures(tz, c)
 	if c.Locks && d.Transfer.IsPending() {
 		after += "; its transfer ends"
 	}

@@ -47,9 +47,9 @@ func caseTypeText(kind string) string {
 func caseTitle(c *visible.Case) string { return caseTypeText(c.Type) + " " + c.ID }
 
 // caseMeasures describes the measures that a case applies to its names.
-func caseMeasures(c *visible.Case) string {
+func caseMeasures(tz timeZone, c *visible.Case) string {
 	if !c.ClosedAt.IsZero() {
-		return "Closed on " + formatDay(c.ClosedAt)
+		return "Closed on " + tz.day(c.ClosedAt)
 	}
 	var all []string
 	if c.Locks {
@@ -93,7 +93,7 @@ func listCases(req *request) (*list, error) {
 			return cmp.Or(b.ClosedAt.Compare(a.ClosedAt), cmp.Or(a.ReviewAt, never).Compare(cmp.Or(b.ReviewAt, never)))
 		})
 		for _, c := range cases {
-			rows = append(rows, caseRow(v, c, req.now))
+			rows = append(rows, caseRow(req.zone, v, c, req.now))
 		}
 		return req.ctx.Err()
 	})
@@ -116,16 +116,16 @@ func listCases(req *request) (*list, error) {
 	}, err
 }
 
-func caseRow(v *visible.View, c *visible.Case, now time.Time) row {
-	review := cell{Text: formatDay(c.ReviewAt), Value: formatISO(c.ReviewAt), Class: "nw"}
+func caseRow(tz timeZone, v *visible.View, c *visible.Case, now time.Time) row {
+	review := cell{Text: tz.day(c.ReviewAt), Value: formatISO(c.ReviewAt), Class: "nw"}
 	if c.ReviewAt.IsZero() {
 		review = cell{Text: "No date", Class: "soft", Blank: true}
 	} else if isOverdue(c, now) {
 		review.Text, review.Class = "Overdue since "+review.Text, "st warn"
 	}
 	return row{Cells: []cell{
-		objectCell(registry.KindCase, c.ID), {Text: caseTypeText(c.Type), Value: c.Type}, {Text: formatCount(c.Names), Value: fmt.Sprint(c.Names)}, {Text: caseMeasures(c)},
-		{Text: c.OpenedBy}, review, {Text: formatDay(c.OpenedAt), Value: formatISO(c.OpenedAt), Class: "nw"}, {Text: v.Read(c.Reason)},
+		objectCell(registry.KindCase, c.ID), {Text: caseTypeText(c.Type), Value: c.Type}, {Text: formatCount(c.Names), Value: fmt.Sprint(c.Names)}, {Text: caseMeasures(tz, c)},
+		{Text: c.OpenedBy}, review, {Text: tz.day(c.OpenedAt), Value: formatISO(c.OpenedAt), Class: "nw"}, {Text: v.Read(c.Reason)},
 	}}
 }
 
@@ -150,7 +150,7 @@ func showCase(req *request) error {
 	var sections []recordSection
 	err := req.viewCase(func(tx *store.ReadTx, c *visible.Case) {
 		address, v := pathTo("cases", c.ID), req.visibleIn(tx)
-		h = head{Title: caseTitle(c), Crumbs: caseCrumbs(c.ID)[:1], Subtitle: counted(c.Names, "name", "names") + ". " + caseMeasures(c) + "."}
+		h = head{Title: caseTitle(c), Crumbs: caseCrumbs(c.ID)[:1], Subtitle: counted(c.Names, "name", "names") + ". " + caseMeasures(req.zone, c) + "."}
 		if _, isUnderway := tx.Task(store.TaskCase, c.ID); isUnderway {
 			h.Subtitle += " This has not reached all of them yet."
 		}
@@ -163,14 +163,14 @@ func showCase(req *request) error {
 		}
 		names := table{Label: "Names of the case", Columns: previewColumns()}
 		for _, name := range v.CaseNames(c, "", maxUsersListed) {
-			names.Rows = append(names.Rows, caseNameRow(tx, name))
+			names.Rows = append(names.Rows, caseNameRow(req.zone, tx, name))
 		}
 		listing.SortAsWritten(req.alphabetIn(tx), names.Rows, row.name)
 		steps := table{Label: "Steps", Columns: []column{{Label: "When"}, {Label: "Who"}, {Label: "What"}, {Label: "Afterwards"}, {Label: "Why"}}}
 		for step, after := range v.CaseSteps(c) {
 			steps.Rows = append(steps.Rows, row{Cells: []cell{
-				{Text: formatMinute(step.At), Class: "soft nw"}, {Text: step.Actor}, {Text: caseStepName(tx, c.ROID(), step)},
-				{Text: caseMeasures(after)}, {Text: v.Read(v.ReasonOf(step))},
+				{Text: req.zone.minute(step.At), Class: "soft nw"}, {Text: step.Actor}, {Text: caseStepName(tx, c.ROID(), step)},
+				{Text: caseMeasures(req.zone, after)}, {Text: v.Read(v.ReasonOf(step))},
 			}})
 			if len(steps.Rows) == maxMomentsListed {
 				break
@@ -178,7 +178,7 @@ func showCase(req *request) error {
 		}
 		sections = []recordSection{
 			{Title: "Case", Attributes: []recordAttribute{
-				textAttribute("Why", v.Read(c.Reason)), textAttribute("Opened", formatMinute(c.OpenedAt)+" by "+c.OpenedBy), textAttribute("Review by", cmp.Or(formatDay(c.ReviewAt), "No date")),
+				textAttribute("Why", v.Read(c.Reason)), textAttribute("Opened", req.zone.minute(c.OpenedAt)+" by "+c.OpenedBy), textAttribute("Review by", cmp.Or(req.zone.day(c.ReviewAt), "No date")),
 				textAttribute("Registrars", secrecyText(c.IsSecret)),
 			}},
 			{Title: "Names", Aside: link{Text: "All of them, as a list", URL: address + "/names"}, Tables: []table{names}},
@@ -198,10 +198,10 @@ func secrecyText(isSecret bool) string {
 	return "Are told of each action, with the reason"
 }
 
-func caseNameRow(tx *store.ReadTx, name registry.DomainName) row {
+func caseNameRow(tz timeZone, tx *store.ReadTx, name registry.DomainName) row {
 	r := row{Cursor: string(name), Cells: []cell{{Text: string(name), Class: "m"}, {}, {Text: "Not registered", Class: "soft"}}}
 	if d, found := tx.Domain(name); found {
-		r.Cells = []cell{objectCell(registry.KindDomain, string(name)), {Text: sponsorName(tx, d.Sponsor), Value: string(d.Sponsor)}, domainState(tx, d, tx.Now())}
+		r.Cells = []cell{objectCell(registry.KindDomain, string(name)), {Text: sponsorName(tx, d.Sponsor), Value: string(d.Sponsor)}, domainState(tz, tx, d, tx.Now())}
 	}
 	return r
 }
@@ -211,7 +211,7 @@ func (req *request) scanCaseNames(tx *store.ReadTx, c *visible.Case) nameScan {
 		for hasMore := true; hasMore; {
 			names := req.visibleIn(tx).CaseNames(c, registry.DomainName(after), rowsPerBatch)
 			for _, name := range names {
-				if after = string(name); !visit(after, func() row { return caseNameRow(tx, name) }) {
+				if after = string(name); !visit(after, func() row { return caseNameRow(req.zone, tx, name) }) {
 					return
 				}
 			}

@@ -229,7 +229,7 @@ func (req *request) preview(c *change, page *changePage) error {
 			delete(page.Unticked, key)
 		}
 	}
-	if page.More, err = req.server.fragment(cmp.Or(p.Template, "nothing"), p.Data); err != nil || p.UrgentUnder == 0 {
+	if page.More, err = req.fragment(cmp.Or(p.Template, "nothing"), p.Data); err != nil || p.UrgentUnder == 0 {
 		return err
 	}
 	return req.view(func(tx *store.ReadTx) error {
@@ -276,7 +276,7 @@ func (req *request) showOutcome(crumbs []link, done *outcome) error {
 		req.setFlash(done.Message)
 		return req.redirect(done.Next)
 	}
-	more, err := req.server.fragment(cmp.Or(done.Template, "nothing"), done.Data)
+	more, err := req.fragment(cmp.Or(done.Template, "nothing"), done.Data)
 	if err != nil {
 		return err
 	}

@@ -41,6 +41,7 @@ type clusterState struct {
 	health.Reading
 	hours []*clusterpb.NodeHour
 	now   time.Time
+	zone  timeZone
 }
 
 func (req *request) readCluster() (*clusterState, error) {
@@ -48,7 +49,7 @@ func (req *request) readCluster() (*clusterState, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &clusterState{hours: reported.GetHours(), now: time.Now(), Reading: health.Reading{
+	c := &clusterState{hours: reported.GetHours(), now: time.Now(), zone: req.zone, Reading: health.Reading{
 		Members: reported.GetMembers(), Zones: reported.GetZones(), Secondaries: reported.GetSecondaries(), Keys: map[string][]*clusterpb.ZoneKey{},
 	}}
 	for tld, keys := range reported.GetKeys() {
@@ -86,7 +87,7 @@ func showCluster(req *request) error {
 		return err
 	}
 	page := &clusterPage{Nodes: c.nodeTable(req), Events: sidebarEvents(c.events())}
-	page.Plots = hourPlots(health.Points(c.hours, c.now), page.Events)
+	page.Plots = hourPlots(req.zone, health.Points(c.hours, c.now), page.Events)
 	if c.successor() != "" {
 		page.NodeActions = []link{{Text: "Move leadership", URL: "/cluster/leader?preview=1"}}
 	}
@@ -206,7 +207,7 @@ func (c *clusterState) zoneTable(tx *store.ReadTx) table {
 func (c *clusterState) zoneState(z *clusterpb.ZoneStatus) cell {
 	switch {
 	case z.GetHeldAtMs() != 0:
-		return cell{Text: "Paused since " + nearTime(time.UnixMilli(z.GetHeldAtMs()), c.now), Class: "st stop"}
+		return cell{Text: "Paused since " + c.zone.near(time.UnixMilli(z.GetHeldAtMs()), c.now), Class: "st stop"}
 	case z.GetPublications() == 0:
 		return cell{Text: "Not published yet", Class: "st wait"}
 	}
@@ -234,14 +235,4 @@ func (c *clusterState) secondariesOf(tld string) cell {
 		return cell{Text: "None here", Class: "soft nw"}
 	}
 	return cell{Text: fmt.Sprintf("%d of %d follow", follow, all), Class: class}
-}
-
-// nearTime writes "today 03:00" where the day has such a name.
-func nearTime(at, now time.Time) string {
-	for i, name := range []string{"yesterday", "today", "tomorrow"} {
-		if formatDay(at) == formatDay(now.UTC().AddDate(0, 0, i-1)) {
-			return name + formatTime(at, " 15:04")
-		}
-	}
-	return formatMinute(at)
 }

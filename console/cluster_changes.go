@@ -98,7 +98,7 @@ func renewNodeCertificate(req *request) (*change, error) {
 	id, ends := req.path("node"), ""
 	for _, certificate := range c.hours[place].GetHeard().GetCertificates() {
 		if certificate.GetService() == "node" {
-			ends = formatMinute(time.UnixMilli(certificate.GetExpiresAtMs()))
+			ends = req.zone.minute(time.UnixMilli(certificate.GetExpiresAtMs()))
 		}
 	}
 	h := head{Title: "Renew the certificate of " + id, Crumbs: append(clusterCrumbs(), link{Text: id, URL: pathTo("cluster", "nodes", id)}),

@@ -33,9 +33,9 @@ func (c *clusterState) events() []clusterEvent {
 	letter, letteredAt := 'A'-1, time.Time{}
 	for i, e := range slices.Backward(reported) {
 		at := time.UnixMilli(e.GetAtMs())
-		events[i] = clusterEvent{At: at, Clock: formatTime(at, "15:04"), Text: eventMessage(e)}
+		events[i] = clusterEvent{At: at, Clock: c.zone.format(at, "15:04"), Text: eventMessage(e)}
 		if c.now.Sub(at) > 23*time.Hour {
-			events[i].Clock = formatTime(at, "2 Jan")
+			events[i].Clock = c.zone.format(at, "2 Jan")
 		}
 		shows := e.GetKind() != clusterpb.Event_DEED || e.GetVerb() == "zone_hold" || e.GetVerb() == "zone_release"
 		if shows && c.now.Sub(at) < (health.Steps-1)*health.Step {
@@ -96,7 +96,7 @@ func listClusterEvents(req *request) (*list, error) {
 		Columns: []column{{Name: "at", Label: "Time"}, {Name: "event", Label: "Event"}},
 	}
 	for _, e := range c.events() {
-		l.Rows = append(l.Rows, row{Cells: []cell{{Text: formatTime(e.At, "2 Jan, 15:04:05"), Value: formatISO(e.At), Class: "nw"}, {Text: e.Text}}})
+		l.Rows = append(l.Rows, row{Cells: []cell{{Text: req.zone.format(e.At, "2 Jan, 15:04:05"), Value: formatISO(e.At), Class: "nw"}, {Text: e.Text}}})
 	}
 	return l, nil
 }

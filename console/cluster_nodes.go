@@ -120,7 +120,7 @@ func showNode(req *request) error {
 	if mayLead(m) {
 		h.Actions = append(h.Actions, link{Text: "Make it the leader", URL: withQuery("/cluster/leader", "to", m.GetId(), "preview", "1")})
 	}
-	attrs := [][2]string{{"Joined", formatMinute(time.UnixMilli(m.GetJoinedAtMs()))}, {"Version", heard.GetVersion()},
+	attrs := [][2]string{{"Joined", req.zone.minute(time.UnixMilli(m.GetJoinedAtMs()))}, {"Version", heard.GetVersion()},
 		{"Raft", m.GetRaftAddress()}, {"gRPC", m.GetGrpcAddress()}, {"EPP", m.GetEppAddress()}, {"DNS", m.GetDnsAddress()}}
 	if heard != nil {
 		attrs = append(attrs, [][2]string{{"Changes held", formatCount(heard.GetAppliedIndex())}, {"EPP sessions", formatCount(heard.GetEppSessions())},
@@ -128,13 +128,13 @@ func showNode(req *request) error {
 	}
 	attrs = append(attrs, c.locationAttributes(m, heard.GetLocation())...)
 	for _, certificate := range heard.GetCertificates() {
-		attrs = append(attrs, [2]string{strings.TrimSuffix("Certificate, "+certificate.GetService(), ", node"), "until " + formatDay(time.UnixMilli(certificate.GetExpiresAtMs()))})
+		attrs = append(attrs, [2]string{strings.TrimSuffix("Certificate, "+certificate.GetService(), ", node"), "until " + req.zone.day(time.UnixMilli(certificate.GetExpiresAtMs()))})
 	}
 	return req.render("node.html", h, struct {
 		ID         string
 		Attributes [][2]string
 		Plots      []hourPlot
-	}{m.GetId(), attrs, hourPlots(health.Points(c.hours[place:place+1], c.now), nil)})
+	}{m.GetId(), attrs, hourPlots(req.zone, health.Points(c.hours[place:place+1], c.now), nil)})
 }
 
 // locationAttributes lists what is known of where a node is.

@@ -56,7 +56,7 @@ type hourPlot struct {
 	Marks                           map[string]int // by letter: where
 }
 
-func hourPlots(points []health.Point, events []clusterEvent) (plots []hourPlot) {
+func hourPlots(tz timeZone, points []health.Point, events []clusterEvent) (plots []hourPlot) {
 	first, last := points[0].At, points[len(points)-1].At
 	marks := map[string]int{}
 	for _, e := range events {
@@ -71,7 +71,7 @@ func hourPlots(points []health.Point, events []clusterEvent) (plots []hourPlot) 
 		}
 		values, peak := f.series(points)
 		p := hourPlot{Title: f.title, Unit: f.unit, Now: formatFigure(presentFigure(values)), Max: formatFigure(peak), Marks: marks,
-			From: formatTime(last.Add(-time.Hour), "15:04"), Middle: formatTime(last.Add(-time.Hour/2), "15:04"), To: formatTime(last, "15:04")}
+			From: tz.format(last.Add(-time.Hour), "15:04"), Middle: tz.format(last.Add(-time.Hour/2), "15:04"), To: tz.format(last, "15:04")}
 		top := roundAbove(peak)
 		if i+1 < len(allSeries) && allSeries[i+1].isOverlay {
 			beside, highest := allSeries[i+1].series(points)
@@ -160,7 +160,7 @@ func listStats(req *request) (*list, error) {
 		if math.IsNaN(p.CommandsPerSecond) {
 			continue
 		}
-		cells := []cell{{Text: formatTime(p.At, time.TimeOnly), Value: formatISO(p.At)}}
+		cells := []cell{{Text: req.zone.format(p.At, time.TimeOnly), Value: formatISO(p.At)}}
 		for _, f := range allSeries {
 			text := formatFigure(f.of(&p))
 			cells = append(cells, cell{Text: text, Value: strings.ReplaceAll(text, ",", ""), Blank: math.IsNaN(f.of(&p))})

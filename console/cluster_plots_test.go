@@ -19,7 +19,7 @@ func TestPlotHasGaps(t *testing.T) {
 // TestCalendar: 1 August 2027 is a Sunday, and work that ends at midnight is not on the next day.
 func TestCalendar(t *testing.T) {
 	month := time.Date(2027, 8, 1, 0, 0, 0, 0, time.UTC)
-	weeks := newCalendar(month, month, []*registry.Maintenance{{StartsAt: month.Add(23 * time.Hour), EndsAt: month.Add(48 * time.Hour)}}).Weeks
+	weeks := newCalendar(timeZone{}, month, month, []*registry.Maintenance{{StartsAt: month.Add(23 * time.Hour), EndsAt: month.Add(48 * time.Hour)}}).Weeks
 	if len(weeks) != 6 || weeks[5][1].Number != 31 || len(weeks[0][6].Work) != 1 || len(weeks[1][0].Work) != 1 || len(weeks[1][1].Work) != 0 {
 		t.Errorf("%+v", weeks)
 	}

@@ -128,7 +128,7 @@ func (req *request) lastChangeOf(roid registry.ROID) (*store.Version, error) {
 func (req *request) changedMeanwhile(last *store.Version) error {
 	what := "this has changed since you opened the form"
 	if last.Actor != "" && (req.isStaff() || last.Actor == string(req.Registrar)) {
-		what = fmt.Sprintf("%s changed %s at %s", last.Actor, last.Key, formatTime(last.At, time.TimeOnly))
+		what = fmt.Sprintf("%s changed %s at %s", last.Actor, last.Key, req.zone.format(last.At, time.TimeOnly))
 	}
 	return conflicting("Not changed: " + what + ". Compare, then try again")
 }

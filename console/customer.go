@@ -65,7 +65,7 @@ func (req *request) joinLinks(c *invoice.Customer) []link {
 }
 
 func (req *request) customerTables(v *visible.View, c *invoice.Customer, hers visible.RequestFilter) ([]table, error) {
-	contacts, names, mail := table{Label: "Contacts", Columns: []column{{Label: "Contact"}}}, req.customerNames(v, "", nil), customerMail(v, "")
+	contacts, names, mail := table{Label: "Contacts", Columns: []column{{Label: "Contact"}}}, req.customerNames(v, "", nil), customerMail(req.zone, v, "")
 	for _, contact := range c.Contacts {
 		id := registry.ContactID(contact)
 		used, err := v.CustomerNames(id, maxCustomerRows)
@@ -77,7 +77,7 @@ func (req *request) customerTables(v *visible.View, c *invoice.Customer, hers vi
 			names.Rows = append(names.Rows, req.customerNames(v, id, used).Rows...)
 		}
 		if len(mail.Rows) < maxCustomerRows {
-			mail.Rows = append(mail.Rows, customerMail(v, id).Rows...)
+			mail.Rows = append(mail.Rows, customerMail(req.zone, v, id).Rows...)
 		}
 	}
 	documents, err := req.customerMoney(v, hers)
@@ -169,14 +169,14 @@ func (req *request) customerNames(v *visible.View, id registry.ContactID, names 
 		if d.Phase != registry.PhaseNone {
 			state = cell{Text: "Deleted", Class: "st stop"}
 		} else if !d.ExpiryGraceEndsAt.IsZero() {
-			state = cell{Text: "Expired, to be deleted at " + formatMinute(d.ExpiryGraceEndsAt), Class: "st warn"}
+			state = cell{Text: "Expired, to be deleted at " + req.zone.minute(d.ExpiryGraceEndsAt), Class: "st warn"}
 		}
 		if _, _, err := v.RetailRenewal(d.Name, 0); d.Registrant.Key() != id.Key() {
 			role = "Contact"
 		} else if err == nil {
 			ask = linkCell(req.allowedLink("Ask for a payment", withQuery(paymentRequestsPath+"/new", "names", string(d.Name))))
 		}
-		t.Rows = append(t.Rows, row{Cells: []cell{{Text: displayOrderName(string(d.Name)), URL: pathTo("domains", string(d.Name))}, {Text: role}, minuteCell(d.ExpiresAt), state, ask}})
+		t.Rows = append(t.Rows, row{Cells: []cell{{Text: displayOrderName(string(d.Name)), URL: pathTo("domains", string(d.Name))}, {Text: role}, req.zone.minuteCell(d.ExpiresAt), state, ask}})
 	}
 	return t
 }
@@ -208,10 +208,10 @@ func (req *request) customerMoney(v *visible.View, hers visible.RequestFilter) (
 	return []table{requests, payments, invoices}, nil
 }
 
-func customerMail(v *visible.View, id registry.ContactID) table {
+func customerMail(tz timeZone, v *visible.View, id registry.ContactID) table {
 	t := table{Label: "Recent mail", Columns: []column{{Label: "Time"}, {Label: "Notice"}, {Label: "About"}, {Label: "State"}, {Label: "Problem"}}}
 	for _, n := range v.CustomerMail(id, maxCustomerRows) {
-		t.Rows = append(t.Rows, row{Cells: []cell{minuteCell(n.At), {Text: keyText(n.Kind)}, {Text: n.Subject, Class: "m"}, {Text: keyText(string(n.State))}, {Text: n.Problem()}}})
+		t.Rows = append(t.Rows, row{Cells: []cell{tz.minuteCell(n.At), {Text: keyText(n.Kind)}, {Text: n.Subject, Class: "m"}, {Text: keyText(string(n.State))}, {Text: n.Problem()}}})
 	}
 	return t
 }

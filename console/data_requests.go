@@ -48,13 +48,13 @@ func listDataRequests(req *request) (*list, error) {
 	return l, req.readVisible(func(v *visible.View) error {
 		for r := range v.DataRequests(isAnswered) {
 			state := cell{Text: keyText(r.State(req.now)), Value: r.State(req.now), Class: "st " + map[string]string{"open": "wait", "overdue": "stop"}[r.State(req.now)]}
-			answer := cell{Text: fmt.Sprintf("%s, %s: %s", formatMinute(r.AnsweredAt), r.AnsweredBy, v.Read(r.Reason))}
+			answer := cell{Text: fmt.Sprintf("%s, %s: %s", req.zone.minute(r.AnsweredAt), r.AnsweredBy, v.Read(r.Reason))}
 			if !isAnswered {
 				answer = linkCell(req.allowedLink("Record the answer", pathTo("data-requests", r.ID, "answer")))
 				answer.Blank = true
 			}
 			l.Rows = append(l.Rows, row{Cells: []cell{
-				{Text: r.ID}, state, minuteCell(r.DueAt()), {Text: v.Read(r.Requester)},
+				{Text: r.ID}, state, req.zone.minuteCell(r.DueAt()), {Text: v.Read(r.Requester)},
 				{Text: r.Subject, URL: withQuery("/search", "q", r.Subject), Class: "m"},
 				{Text: v.Read(r.Purpose), Class: "brk"}, answer,
 			}})
@@ -69,7 +69,7 @@ func addDataRequest(req *request) (*change, error) {
 		Fields: []field{
 			{Name: "id", Label: "Reference", Hint: "Your own file number.", Required: true}, {Name: "from", Label: "Who asks", Required: true},
 			{Name: "about", Label: "Domain name or contact id", Required: true, Mono: true}, {Name: "purpose", Label: "Purpose", Required: true},
-			{Name: "received", Label: "Received", Hint: "YYYY-MM-DD, or a time such as 2027-03-01T09:30:00Z. Empty means now."},
+			{Name: "received", Label: "Received", Hint: "YYYY-MM-DD, or a time such as 2027-03-01 09:30. Empty means now."},
 		},
 		Plan: func() (*plan, error) {
 			add := &fsmpb.DataRequestAdd{Id: req.value("id"), Requester: req.value("from"), Subject: req.value("about"), Purpose: req.value("purpose")}
@@ -79,7 +79,7 @@ func addDataRequest(req *request) (*change, error) {
 			received, err := req.dayFilter("received", time.Time{})
 			due, arguments := "72 hours from now", []string{"disclosure", "request", "add", "--from", add.GetRequester(), "--about", add.GetSubject(), "--purpose", add.GetPurpose()}
 			if !received.IsZero() {
-				add.ReceivedAtMs, due = received.UnixMilli(), formatMinute(received.Add(registry.DataRequestTime))
+				add.ReceivedAtMs, due = received.UnixMilli(), req.zone.minute(received.Add(registry.DataRequestTime))
 				arguments = append(arguments, "--received", received.Format(time.RFC3339))
 			}
 			return &plan{

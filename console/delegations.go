@@ -81,7 +81,7 @@ func (req *request) failingRow(f *registry.FailingDelegation) row {
 	return row{Cursor: name + " " + sponsor, Cells: []cell{
 		{Text: idn.Display(name), Value: name, URL: objectAddress(registry.KindDomain, name), Class: "m"},
 		{Text: sponsor, URL: req.allowedLink(sponsor, pathTo("registrars", sponsor)).URL},
-		{Text: formatDay(f.Since), Value: f.Since.Format("2006-01-02T15:04:05Z"), Class: "nw"},
+		{Text: req.zone.day(f.Since), Value: f.Since.Format("2006-01-02T15:04:05Z"), Class: "nw"},
 		{Text: registry.FaultCodes(f.Findings)},
 		{Text: problem, Value: registry.FindingsText(f.Findings)},
 		{Text: "Test now", URL: withQuery(delegationTestPath, "name", name), Class: "nw"},
@@ -170,5 +170,5 @@ func (p *recordPage) addDelegationTest(inDNS *recordSection, failing *clusterpb.
 		findings.Rows = append(findings.Rows, row{Cells: []cell{{Text: f.Sentence}, {Text: f.Evidence}, {Text: f.Code, Class: "m"}}})
 	}
 	inDNS.Tables = append(inDNS.Tables, findings)
-	p.Subtitle = append(p.Subtitle, link{Text: " Its name servers have failed the registry's tests since " + formatDay(time.UnixMilli(failing.GetSinceMs()).UTC()) + "."})
+	p.Subtitle = append(p.Subtitle, link{Text: " Its name servers have failed the registry's tests since " + p.v.zone.day(time.UnixMilli(failing.GetSinceMs()).UTC()) + "."})
 }

@@ -24,14 +24,14 @@ import (
 // will.
 func (req *request) withEffects(body proto.Message, p *plan) (*plan, error) {
 	return p, req.view(func(tx *store.ReadTx) error {
-		p.Rows = commandEffects(tx, req.visibleIn(tx), body)
+		p.Rows = commandEffects(req.zone, tx, req.visibleIn(tx), body)
 		return nil
 	})
 }
 
 // commandEffects compares what a command or call says with the state. Of one that it does not know
 // it shows every field.
-func commandEffects(tx *store.ReadTx, v *visible.View, body proto.Message) []difference {
+func commandEffects(tz timeZone, tx *store.ReadTx, v *visible.View, body proto.Message) []difference {
 	switch c := body.(type) {
 	case *fsmpb.DomainServerUpdate:
 		d, _ := tx.Domain(registry.DomainName(c.GetName()))
@@ -39,15 +39,15 @@ func commandEffects(tx *store.ReadTx, v *visible.View, body proto.Message) []dif
 	case *fsmpb.DomainServerTransfer, *fsmpb.DomainServerDelete, *fsmpb.DomainServerSet, *fsmpb.DomainLock, *fsmpb.DomainUnlock,
 		*fsmpb.DomainServerRestore, *fsmpb.DomainServerRenew:
 		if d, found := tx.Domain(registry.DomainName(subjectIn(body))); found {
-			return effectsOnDomain(tx, d, body)
+			return effectsOnDomain(tz, tx, d, body)
 		}
 	case *fsmpb.CaseAct, *fsmpb.CaseClose:
 		if file, found := v.Case(subjectIn(body)); found {
-			return effectsOnCase(file, body)
+			return effectsOnCase(tz, file, body)
 		}
 	case *fsmpb.CaseRelease:
 		if file, found := v.Case(c.GetId()); found {
-			return effectsOfRelease(v, file, c)
+			return effectsOfRelease(tz, v, file, c)
 		}
 	case *fsmpb.BillingImport, *fsmpb.BillingDecide:
 		if rows := bankEffects(tx, v, body); rows != nil {
@@ -62,13 +62,13 @@ func commandEffects(tx *store.ReadTx, v *visible.View, body proto.Message) []dif
 		}
 		return factDifferences(before, history.PolicyFacts(&next.Policy))
 	}
-	return fieldDifferences(presentFields(tx, body), body)
+	return fieldDifferences(tz, presentFields(tx, body), body)
 }
 
 // subjectIn returns the name or id of what a command or request is about, "" for nothing.
 func subjectIn(body proto.Message) string { return history.SubjectOf(body) }
 
-func effectsOnDomain(tx *store.ReadTx, d *registry.Domain, body proto.Message) (rows []difference) {
+func effectsOnDomain(tz timeZone, tx *store.ReadTx, d *registry.Domain, body proto.Message) (rows []difference) {
 	add := func(what, before, after string) {
 		rows = append(rows, difference{Subject: what, Before: before, After: after})
 	}
@@ -89,17 +89,17 @@ func effectsOnDomain(tx *store.ReadTx, d *registry.Domain, body proto.Message) (
 		}
 	case *fsmpb.DomainServerDelete:
 		isNew := slices.ContainsFunc(d.RGPPeriods(tx.Now()), func(p registry.RGPPeriod) bool { return p.Status == registry.RGPAddPeriod })
-		if add("Registration", "Paid until "+formatDay(d.ExpiresAt), "Deleted; its registrar can restore it for a while"); c.GetNow() || isNew {
+		if add("Registration", "Paid until "+tz.day(d.ExpiresAt), "Deleted; its registrar can restore it for a while"); c.GetNow() || isNew {
 			rows[0].After = "Deleted and free; nobody can restore it"
 		}
 	case *fsmpb.DomainServerRestore:
-		after := "Restored; paid until " + formatDay(d.ExpiresAt)
+		after := "Restored; paid until " + tz.day(d.ExpiresAt)
 		if !d.ExpiresAt.After(tx.Now()) {
-			after = "Restored, but it expired on " + formatDay(d.ExpiresAt) + " and needs a renewal"
+			after = "Restored, but it expired on " + tz.day(d.ExpiresAt) + " and needs a renewal"
 		}
-		add("Registration", domainState(tx, d, tx.Now()).Text, after)
+		add("Registration", domainState(tz, tx, d, tx.Now()).Text, after)
 	case *fsmpb.DomainServerRenew:
-		return effectsOfRenewal(tx, d, c)
+		return effectsOfRenewal(tz, tx, d, c)
 	case *fsmpb.DomainServerSet:
 		if c.Registrant != nil {
 			add("Registrant", string(d.Registrant), c.GetRegistrant())
@@ -117,18 +117,18 @@ func effectsOnDomain(tx *store.ReadTx, d *registry.Domain, body proto.Message) (
 	return rows
 }
 
-func effectsOfRenewal(tx *store.ReadTx, d *registry.Domain, c *fsmpb.DomainServerRenew) []difference {
+func effectsOfRenewal(tz timeZone, tx *store.ReadTx, d *registry.Domain, c *fsmpb.DomainServerRenew) []difference {
 	tld, found := tx.TLD(d.TLD)
 	if !found {
 		return nil
 	}
-	term := difference{Subject: "Paid until", Before: formatDay(d.ExpiresAt)}
+	term := difference{Subject: "Paid until", Before: tz.day(d.ExpiresAt)}
 	years, err := policy.PeriodYears(tld, c.GetPeriodYears())
 	if err != nil {
 		term.Problem = "The TLD has no period of " + counted(c.GetPeriodYears(), "year", "years")
 		return []difference{term}
 	}
-	term.After = formatDay(policy.AddYears(d.ExpiresAt, years))
+	term.After = tz.day(policy.AddYears(d.ExpiresAt, years))
 	price := difference{Subject: "Charge to " + sponsorName(tx, d.Sponsor), After: "Nothing"}
 	if !c.GetFree() {
 		price.After = policy.Price(tx, tld, policy.Renewal(d, years, tx.Now())).Amount.FormatWithCurrency(tld.Policy.Currency)
@@ -136,8 +136,8 @@ func effectsOfRenewal(tx *store.ReadTx, d *registry.Domain, c *fsmpb.DomainServe
 	return []difference{term, price}
 }
 
-func effectsOfRelease(v *visible.View, c *visible.Case, release *fsmpb.CaseRelease) (rows []difference) {
-	before := caseMeasures(c)
+func effectsOfRelease(tz timeZone, v *visible.View, c *visible.Case, release *fsmpb.CaseRelease) (rows []difference) {
+	before := caseMeasures(tz, c)
 	for _, name := range release.GetNames() {
 		effect := difference{Subject: name, Before: "In the case. " + before, After: "Free of the case"}
 		if !v.HasCaseName(c, registry.DomainName(name)) {
@@ -149,7 +149,7 @@ func effectsOfRelease(v *visible.View, c *visible.Case, release *fsmpb.CaseRelea
 	if release.GetRedirect() {
 		c.Redirect = nil
 	}
-	if after := caseMeasures(c); after != before {
+	if after := caseMeasures(tz, c); after != before {
 		rows = append(rows, difference{Subject: counted(c.Names, "name", "names") + " of " + caseTitle(c), Before: before, After: after})
 	}
 	return rows
@@ -162,8 +162,8 @@ func signersIn(input []*fsmpb.DelegationSigner) (all []registry.DelegationSigner
 	return all
 }
 
-func effectsOnCase(c *visible.Case, body proto.Message) []difference {
-	effect := difference{Subject: counted(c.Names, "name", "names") + " of " + caseTitle(c), Before: caseMeasures(c), After: "Free of the case"}
+func effectsOnCase(tz timeZone, c *visible.Case, body proto.Message) []difference {
+	effect := difference{Subject: counted(c.Names, "name", "names") + " of " + caseTitle(c), Before: caseMeasures(tz, c), After: "Free of the case"}
 	if act, isAct := body.(*fsmpb.CaseAct); isAct {
 		c.Locks, c.Holds, c.Renews = c.Locks || act.GetLock(), c.Holds || act.GetHold(), c.Renews || act.GetRenew()
 		if act.GetRedirect() != nil {
@@ -172,7 +172,7 @@ func effectsOnCase(c *visible.Case, body proto.Message) []difference {
 				c.Redirect.NameServers = append(c.Redirect.NameServers, registry.DomainName(name))
 			}
 		}
-		effect.After = caseMeasures(c)
+		effect.After = caseMeasures(tz, c)
 	}
 	return []difference{effect}
 }
@@ -221,7 +221,7 @@ func presentFields(tx *store.ReadTx, body proto.Message) map[string]string {
 }
 
 // fieldDifferences has a row for each field that says something, or takes away what is present.
-func fieldDifferences(present map[string]string, body proto.Message) (rows []difference) {
+func fieldDifferences(tz timeZone, present map[string]string, body proto.Message) (rows []difference) {
 	if body == nil {
 		return nil
 	}
@@ -233,23 +233,23 @@ func fieldDifferences(present map[string]string, body proto.Message) (rows []dif
 		f, name := fields.Get(i), string(fields.Get(i).Name())
 		if message.Has(f) || present[name] != "" {
 			before := history.Fact{Name: name, Value: present[name]}.Readable(currency)
-			after := history.Fact{Name: name, Value: fieldText(f, message.Get(f))}.Readable(currency)
+			after := history.Fact{Name: name, Value: fieldText(tz, f, message.Get(f))}.Readable(currency)
 			rows = append(rows, difference{Subject: keyText(after.Name), Before: before.Value, After: after.Value})
 		}
 	}
 	return rows
 }
 
-func fieldText(f protoreflect.FieldDescriptor, value protoreflect.Value) string {
+func fieldText(tz timeZone, f protoreflect.FieldDescriptor, value protoreflect.Value) string {
 	var parts []string
 	switch known := value.Interface().(type) {
 	case protoreflect.List:
 		for i := range known.Len() {
-			parts = append(parts, fieldText(f, known.Get(i)))
+			parts = append(parts, fieldText(tz, f, known.Get(i)))
 		}
 		return strings.Join(parts, " ")
 	case protoreflect.Message:
-		for _, d := range fieldDifferences(nil, known.Interface()) {
+		for _, d := range fieldDifferences(tz, nil, known.Interface()) {
 			parts = append(parts, d.Subject+": "+d.After)
 		}
 		return "(" + strings.Join(parts, ", ") + ")"
@@ -260,7 +260,7 @@ func fieldText(f protoreflect.FieldDescriptor, value protoreflect.Value) string 
 		return hex.EncodeToString(known)
 	case int64:
 		if strings.HasSuffix(string(f.Name()), "_at_ms") {
-			return formatMinute(time.UnixMilli(known))
+			return tz.minute(time.UnixMilli(known))
 		}
 		if strings.HasSuffix(string(f.Name()), "_minor") {
 			return registry.HundredthsText(known)

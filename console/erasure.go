@@ -101,14 +101,14 @@ func listErasures(req *request) (*list, error) {
 				return invalid("after", "The address names no place in this list")
 			}
 			return req.view(func(tx *store.ReadTx) error {
-				tx.EachErasure(number, func(r *store.ErasureRecord) bool { return yield(erasureRow(r, tx.LeftOf(r.ROID))) })
+				tx.EachErasure(number, func(r *store.ErasureRecord) bool { return yield(erasureRow(req.zone, r, tx.LeftOf(r.ROID))) })
 				return nil
 			})
 		},
 	}, nil
 }
 
-func erasureRow(r *store.ErasureRecord, left []string) row {
+func erasureRow(tz timeZone, r *store.ErasureRecord, left []string) row {
 	fields := r.FieldNames()
 	what := cell{Text: "Former values: " + strings.Join(fields, ", "), Value: strings.Join(fields, " ")}
 	switch {
@@ -121,10 +121,10 @@ func erasureRow(r *store.ErasureRecord, left []string) row {
 	}
 	done := cell{Text: "Under way", Class: "st wait", Blank: true}
 	if !r.DoneAt.IsZero() {
-		done = minuteCell(r.DoneAt)
+		done = tz.minuteCell(r.DoneAt)
 	}
 	number := strconv.FormatUint(r.Number, 10)
-	cells := []cell{{Text: number}, {Text: string(r.ROID), Class: "m"}, what, {Text: r.By}, minuteCell(r.At), done, {Text: strings.Join(left, ", ")}}
+	cells := []cell{{Text: number}, {Text: string(r.ROID), Class: "m"}, what, {Text: r.By}, tz.minuteCell(r.At), done, {Text: strings.Join(left, ", ")}}
 	return row{Cursor: number, Cells: cells}
 }
 

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"html/template"
 	"strings"
-	"time"
 
 	"cadastre/internal/shellword"
 	"cadastre/query/listing"
@@ -13,9 +12,10 @@ import (
 )
 
 // templateFunctions returns the functions that all templates may call.
-func templateFunctions() template.FuncMap {
+func templateFunctions(tz timeZone) template.FuncMap {
 	return template.FuncMap{
-		"day": formatDay, "minute": formatMinute, "iso": formatISO, "join": strings.Join, "query": withQuery,
+		"day": tz.day, "minute": tz.minute, "time": tz.format, "zone": tz.name, "iso": formatISO,
+		"join": strings.Join, "query": withQuery,
 		"names":   listing.WithWrittenNames,
 		"refusal": listing.RefusalWithWrittenNames,
 		"count":   func(n any) string { return groupDigits(fmt.Sprint(n)) },
@@ -26,18 +26,6 @@ func templateFunctions() template.FuncMap {
 			return path
 		},
 	}
-}
-
-func formatDay(t time.Time) string    { return formatTime(t, "2 Jan 2006") }
-func formatMinute(t time.Time) string { return formatTime(t, "2 Jan 2006, 15:04") }
-func formatISO(t time.Time) string    { return formatTime(t, time.RFC3339) }
-
-// formatTime writes a time in UTC, "" for never.
-func formatTime(t time.Time, layout string) string {
-	if t.IsZero() {
-		return ""
-	}
-	return t.UTC().Format(layout)
 }
 
 // formatAmount writes an amount as −4,114.00, with the decimals of its currency.

@@ -10,6 +10,7 @@ import (
 	"cadastre/internal/prefixlimit"
 	"cadastre/internal/recheck"
 	"cadastre/internal/webserver"
+	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -81,7 +82,7 @@ func (req *request) answerList(r *route) error {
 	ending := ""
 	for _, known := range []string{".csv", ".json"} {
 		if strings.HasSuffix(req.r.URL.Path, known) {
-			ending = known
+			ending, req.zone = known, timeZone{}
 		}
 	}
 	if open, endsInWildcard := strings.CutSuffix(r.Path, "}"); endsInWildcard {
@@ -207,6 +208,8 @@ func (req *request) catchUp() error {
 	req.isReadOnly = req.server.cfg.Cluster.CatchUp(ctx) != nil
 	return req.view(func(tx *store.ReadTx) error {
 		req.now, req.hasSessions = tx.Now(), tx.FeatureLevel() >= registry.LevelConsoleSessions
+		req.zone = timeZone{invoice.PublicTimeZone(tx, nil)}
+		req.typedZone = req.zone
 		if wall := time.Now().UTC(); tx.ClockMode() == registry.ClockSystem && !req.isReadOnly && wall.After(req.now) {
 			req.now = wall // the state's time moves only with the log
 		}

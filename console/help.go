@@ -96,5 +96,5 @@ func showHelp(req *request) error {
 	if err != nil {
 		return err
 	}
-	return req.render("help.html", head{Title: "Help", Subtitle: "Every change is shown to you before it is made. All times are UTC."}, sections)
+	return req.render("help.html", head{Title: "Help", Subtitle: "Every change is shown to you before it is made. Times are " + req.zone.name() + "."}, sections)
 }

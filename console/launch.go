@@ -60,7 +60,7 @@ func applicationState(status registry.ApplicationStatus, custom string) cell {
 }
 
 // launchMessage names the phases that take applications now, or next.
-func launchMessage(tlds []*registry.TLD, now time.Time) string {
+func launchMessage(tz timeZone, tlds []*registry.TLD, now time.Time) string {
 	var running []string
 	next, nextAt := "", time.Time{}
 	for _, tld := range tlds {
@@ -69,12 +69,12 @@ func launchMessage(tlds []*registry.TLD, now time.Time) string {
 			case !p.Applications:
 			case p.StartsAt.After(now):
 				if next == "" || p.StartsAt.Before(nextAt) {
-					next, nextAt = " Next: "+name+" on "+formatDay(p.StartsAt)+".", p.StartsAt
+					next, nextAt = " Next: "+name+" on "+tz.day(p.StartsAt)+".", p.StartsAt
 				}
 			case p.EndsAt.IsZero():
 				running = append(running, name)
 			case p.EndsAt.After(now):
-				running = append(running, name+" until "+formatDay(p.EndsAt))
+				running = append(running, name+" until "+tz.day(p.EndsAt))
 			}
 		}
 	}
@@ -102,7 +102,10 @@ func listApplications(req *request) (*list, error) {
 	l.Each = func(after string, yield func(row) bool) error {
 		return req.view(func(tx *store.ReadTx) error { return req.eachApplication(tx, after, yield) })
 	}
-	return l, req.view(func(tx *store.ReadTx) error { l.Head.Subtitle = launchMessage(req.ownTLDs(tx), req.now); return nil })
+	return l, req.view(func(tx *store.ReadTx) error {
+		l.Head.Subtitle = launchMessage(req.zone, req.ownTLDs(tx), req.now)
+		return nil
+	})
 }
 
 // eachApplication has cursors of name and identifier. Where it stops at another's application, the
@@ -139,7 +142,7 @@ func (req *request) applicationRow(a *registry.Application) row {
 		name.URL = pathTo("launch", name.Text)
 	}
 	return row{Cursor: a.ID + " " + name.Text, Key: a.ID, Cells: []cell{name, {Text: string(a.Domain.Sponsor)},
-		{Text: a.Phase.String()}, applicationState(a.Status, a.StatusName), minuteCell(a.Domain.CreatedAt), {Text: a.ID, Class: "m soft"}}}
+		{Text: a.Phase.String()}, applicationState(a.Status, a.StatusName), req.zone.minuteCell(a.Domain.CreatedAt), {Text: a.ID, Class: "m soft"}}}
 }
 
 // competitor is an application among those for its name.

@@ -98,6 +98,13 @@ type table struct {
 	HasCaption bool
 }
 
+// Stacks reports whether a phone shows each row as a block. A wide table would scroll sideways, and
+// hide the amounts and actions in its last columns.
+func (t table) Stacks() bool {
+	const fitting = 3
+	return len(slices.DeleteFunc(slices.Clone(t.Columns), func(c column) bool { return c.Label == "" })) > fitting
+}
+
 // listPage is the data for list.html.
 type listPage struct {
 	*list
@@ -222,10 +229,10 @@ func (req *request) serveList(l *list, ending string) error {
 		page.Table.Headings = req.sortHeadings(l, order)
 	}
 	req.linkPages(page, b.next)
-	if page.Top, err = req.server.fragment(cmp.Or(l.Above, "nothing"), l.Data); err != nil {
+	if page.Top, err = req.fragment(cmp.Or(l.Above, "nothing"), l.Data); err != nil {
 		return err
 	}
-	if page.Bottom, err = req.server.fragment(cmp.Or(l.Below, "nothing"), l.Data); err != nil {
+	if page.Bottom, err = req.fragment(cmp.Or(l.Below, "nothing"), l.Data); err != nil {
 		return err
 	}
 	return req.render("list.html", l.Head, page)

@@ -102,7 +102,7 @@ func cellNumber(text string) (float64, bool) {
 			return number, true
 		}
 	}
-	for _, layout := range []string{time.RFC3339, "2 Jan 2006, 15:04", "2 Jan 2006"} {
+	for _, layout := range []string{time.RFC3339, minuteLayout, dayLayout} {
 		if at, err := time.Parse(layout, text); err == nil {
 			return float64(at.Unix()), true
 		}

@@ -68,7 +68,7 @@ func refusedLogins(req *request) (*list, error) {
 			return req.view(func(tx *store.ReadTx) error {
 				tx.EachRefusedLogin(below, func(r *registry.RefusedLogin) bool {
 					matches := strings.HasPrefix(strings.ToLower(r.Who), search) || strings.HasPrefix(r.Address, search)
-					return !matches || yield(refusedLoginRow(r))
+					return !matches || yield(refusedLoginRow(req.zone, r))
 				})
 				return nil
 			})
@@ -76,16 +76,12 @@ func refusedLogins(req *request) (*list, error) {
 	}, nil
 }
 
-func refusedLoginRow(r *registry.RefusedLogin) row {
+func refusedLoginRow(tz timeZone, r *registry.RefusedLogin) row {
 	why := "Wrong, used before, run out or revoked"
 	if r.Code == registry.CodeAuthorization {
 		why = "Has no access"
 	}
 	return row{Cursor: strconv.FormatUint(r.Number, 10), Cells: []cell{
-		loginTimeCell(r.At), {Text: cmp.Or(r.Who, "unknown"), Blank: r.Who == ""}, {Text: loginMethodText(r.Way)}, {Text: why}, {Text: r.Address, Class: "m"}, {Text: r.Node},
+		tz.minuteCell(r.At), {Text: cmp.Or(r.Who, "unknown"), Blank: r.Who == ""}, {Text: loginMethodText(r.Way)}, {Text: why}, {Text: r.Address, Class: "m"}, {Text: r.Node},
 	}}
-}
-
-func loginTimeCell(at time.Time) cell {
-	return cell{Text: formatMinute(at), Value: formatISO(at), Class: "nw"}
 }

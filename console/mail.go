@@ -61,7 +61,7 @@ func listNotices(req *request) (*list, error) {
 			}
 			state := cell{Text: keyText(string(n.State)), Value: string(n.State), Class: "st " + map[registry.NoticeState]string{registry.NoticeWaiting: "wait", registry.NoticeFailed: "stop"}[n.State]}
 			l.Rows = append(l.Rows, row{Cells: []cell{
-				minuteCell(n.At), state, {Text: string(n.Recipient), URL: withQuery("/mail", "to", string(n.Recipient))}, {Text: keyText(n.Kind), Value: n.Kind},
+				req.zone.minuteCell(n.At), state, {Text: string(n.Recipient), URL: withQuery("/mail", "to", string(n.Recipient))}, {Text: keyText(n.Kind), Value: n.Kind},
 				{Text: n.Subject, Class: "m"}, {Text: problem}, {Text: n.MessageID, Class: "soft brk"},
 			}})
 		}

@@ -80,7 +80,7 @@ func (req *request) maintenanceTLDs(m *registry.Maintenance) string {
 }
 
 func listMaintenance(req *request) (*list, error) {
-	month, err := time.Parse("2006-01", cmp.Or(req.value("month"), formatTime(req.now, "2006-01")))
+	month, err := time.Parse("2006-01", cmp.Or(req.value("month"), req.zone.format(req.now, "2006-01")))
 	if err != nil {
 		return nil, invalid("month", "Write a month as 2027-03")
 	}
@@ -96,12 +96,12 @@ func listMaintenance(req *request) (*list, error) {
 		slices.SortStableFunc(all, func(a, b *registry.Maintenance) int { return b.StartsAt.Compare(a.StartsAt) })
 		for _, m := range all {
 			if !m.Cancelled && m.EndsAt.After(req.now) {
-				l.Head.Subtitle = "From " + nearTime(m.StartsAt, req.now) + " until " + nearTime(m.EndsAt, req.now) + " UTC, " + maintenanceImpact(m) + "."
+				l.Head.Subtitle = "From " + req.zone.near(m.StartsAt, req.now) + " until " + req.zone.near(m.EndsAt, req.now) + " " + req.zone.name() + ", " + maintenanceImpact(m) + "."
 			}
-			l.Rows = append(l.Rows, row{Cells: []cell{{Text: cmp.Or(m.Name, "Maintenance"), URL: pathTo("maintenance", m.ID)}, maintenanceState(m, req.now), minuteCell(m.StartsAt), minuteCell(m.EndsAt),
+			l.Rows = append(l.Rows, row{Cells: []cell{{Text: cmp.Or(m.Name, "Maintenance"), URL: pathTo("maintenance", m.ID)}, maintenanceState(m, req.now), req.zone.minuteCell(m.StartsAt), req.zone.minuteCell(m.EndsAt),
 				{Text: maintenanceImpact(m)}, {Text: req.maintenanceTLDs(m)}, {Text: m.ID}, {Text: fmt.Sprint(len(notifiedRegistrars(registrars, m)))}}})
 		}
-		l.Data = newCalendar(month, req.now, all)
+		l.Data = newCalendar(req.zone, month, req.now, all)
 		return nil
 	})
 }
@@ -119,18 +119,19 @@ type calendarDay struct {
 	Work    []link
 }
 
-func newCalendar(month, now time.Time, all []*registry.Maintenance) calendar {
+func newCalendar(tz timeZone, month, now time.Time, all []*registry.Maintenance) calendar {
 	c := calendar{Month: month}
 	for at := month; at.Month() == month.Month(); at = at.AddDate(0, 0, 1) {
 		if at.Day() == 1 || at.Weekday() == time.Monday {
 			c.Weeks = append(c.Weeks, [7]calendarDay{})
 		}
-		d := calendarDay{Number: at.Day(), IsToday: formatDay(at) == formatDay(now)}
+		begin, end := tz.instant(at), tz.instant(at.AddDate(0, 0, 1))
+		d := calendarDay{Number: at.Day(), IsToday: tz.day(begin) == tz.day(now)}
 		for _, m := range slices.Backward(all) {
-			if !m.Cancelled && m.EndsAt.After(at) && m.StartsAt.Before(at.AddDate(0, 0, 1)) {
+			if !m.Cancelled && m.EndsAt.After(begin) && m.StartsAt.Before(end) {
 				text := cmp.Or(m.Name, "Maintenance")
-				if !m.StartsAt.Before(at) {
-					text = formatTime(m.StartsAt, "15:04 ") + text
+				if !m.StartsAt.Before(begin) {
+					text = tz.format(m.StartsAt, "15:04 ") + text
 				}
 				d.Work = append(d.Work, link{Text: text, URL: pathTo("maintenance", m.ID)})
 			}
@@ -166,7 +167,7 @@ func (req *request) maintenanceAttributes(m *registry.Maintenance) [][2]string {
 	if m.Intervention != nil && m.Intervention.Implementation {
 		afterwards = append(afterwards, "Programs must be changed.")
 	}
-	return [][2]string{{"What", m.Name}, {"From", formatMinute(m.StartsAt)}, {"Until", formatMinute(m.EndsAt)}, {"Meanwhile", maintenanceImpact(m)}, {"TLDs", req.maintenanceTLDs(m)},
+	return [][2]string{{"What", m.Name}, {"From", req.zone.minute(m.StartsAt)}, {"Until", req.zone.minute(m.EndsAt)}, {"Meanwhile", maintenanceImpact(m)}, {"TLDs", req.maintenanceTLDs(m)},
 		{"Kind", map[bool]string{false: "Planned", true: "Emergency"}[m.Emergency]}, {"Environment", cmp.Or(m.CustomName, m.Environment)},
 		{"Description", strings.Join(texts, "\n")}, {"Afterwards", strings.Join(afterwards, " ")}, {"More", m.Detail}}
 }
@@ -181,6 +182,6 @@ func showMaintenance(req *request) error {
 		h.Actions = []link{{Text: "Change", URL: pathTo("maintenance", m.ID, "change")}, {Text: "Cancel the maintenance", URL: pathTo("maintenance", m.ID, "cancel")}}
 	}
 	return req.render("maintenance.html", h, append(req.maintenanceAttributes(m)[1:], [][2]string{
-		{"Announced", formatMinute(m.CreatedAt)}, {"Changed", formatMinute(m.UpdatedAt)}, {"Reminder", formatMinute(m.CourtesyAt)}, {"Told", strings.Join(notified, ", ")}, {"Identifier", m.ID},
+		{"Announced", req.zone.minute(m.CreatedAt)}, {"Changed", req.zone.minute(m.UpdatedAt)}, {"Reminder", req.zone.minute(m.CourtesyAt)}, {"Told", strings.Join(notified, ", ")}, {"Identifier", m.ID},
 	}...))
 }

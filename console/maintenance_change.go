@@ -10,25 +10,9 @@ import (
 
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/timetext"
 	"cadastre/registry"
 	"cadastre/store"
 )
-
-// minuteInField is the layout of times in form fields.
-const minuteInField = "2006-01-02 15:04"
-
-// parseTime reads a day or a time, in UTC unless it says otherwise; zero for nothing.
-func parseTime(fieldName, text string) (time.Time, error) {
-	at, err := time.Parse(minuteInField, strings.Replace(text, "T", " ", 1))
-	if err != nil {
-		at, err = timetext.Parse(text)
-	}
-	if err != nil && text != "" {
-		return at, invalid(fieldName, "Write a time in UTC as 2027-03-16 02:00, or a day as 2027-03-16")
-	}
-	return at, nil
-}
 
 func announceMaintenance(req *request) (*change, error) {
 	return req.maintenanceForm("Announce maintenance", &registry.Maintenance{Name: "Maintenance", Environment: "production", CourtesyHours: 24,
@@ -65,8 +49,8 @@ func (req *request) maintenanceForm(title string, old *registry.Maintenance) (*c
 	c := &change{Back: "/maintenance", Subject: old.ROID, Plan: func() (*plan, error) { return req.planMaintenance(old) },
 		Head: head{Title: title, Crumbs: maintenanceCrumbs(), Subtitle: "Registrars find a message in their queues now, before it begins and when it is over."},
 		Fields: []field{
-			{Name: "start", Label: "From", Hint: "In UTC, such as " + formatTime(req.now.AddDate(0, 0, 7), time.DateOnly) + " 02:00", Value: formatTime(old.StartsAt, minuteInField), Required: true},
-			{Name: "end", Label: "Until", Hint: "If left empty, it lasts one hour", Value: formatTime(old.EndsAt, minuteInField)},
+			{Name: "start", Label: "From", Hint: "In " + req.zone.name() + ", such as " + req.zone.format(req.now.AddDate(0, 0, 7), time.DateOnly) + " 02:00", Value: req.zone.inField(old.StartsAt), Required: true},
+			{Name: "end", Label: "Until", Hint: "If left empty, it lasts one hour", Value: req.zone.inField(old.EndsAt)},
 			{Name: "name", Label: "What", Value: old.Name},
 		}}
 	impacts := []option{{"", "is not mentioned"}}
@@ -103,10 +87,10 @@ func (req *request) maintenanceForm(title string, old *registry.Maintenance) (*c
 func (req *request) parseMaintenance(old *registry.Maintenance) (m *registry.Maintenance, flags []string, err error) {
 	m = new(*old)
 	m.Name, m.Systems, m.TLDs = req.value("name"), nil, nil
-	if m.StartsAt, err = parseTime("start", req.value("start")); err != nil {
+	if m.StartsAt, err = req.typedZone.parse("start", req.value("start")); err != nil {
 		return nil, nil, err
 	}
-	if m.EndsAt, err = parseTime("end", cmp.Or(req.value("end"), formatISO(m.StartsAt.Add(time.Hour)))); err != nil {
+	if m.EndsAt, err = req.typedZone.parse("end", cmp.Or(req.value("end"), formatISO(m.StartsAt.Add(time.Hour)))); err != nil {
 		return nil, nil, err
 	}
 	if !m.EndsAt.After(m.StartsAt) || !m.EndsAt.After(req.now) {
@@ -179,7 +163,7 @@ func cancelMaintenance(req *request) (*change, error) {
 		}
 		return &plan{
 			Button: "Cancel the maintenance", Done: "The maintenance is cancelled.", Lines: []string{req.reasoned("maintenance", "cancel", m.ID)},
-			Rows:     []difference{{Subject: cmp.Or(m.Name, "Maintenance"), Before: "From " + formatMinute(m.StartsAt), After: "Cancelled"}},
+			Rows:     []difference{{Subject: cmp.Or(m.Name, "Maintenance"), Before: "From " + req.zone.minute(m.StartsAt), After: "Cancelled"}},
 			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_MaintenanceCancel{MaintenanceCancel: &fsmpb.MaintenanceCancel{Id: m.ID}}}},
 		}, nil
 	}}, nil

@@ -77,7 +77,7 @@ func registrationFields(o *ordering, _ *orderItem) []field {
 // the quote.
 func (o *ordering) paidUntil(i *orderItem, from time.Time) string {
 	years, _ := policy.PeriodYears(i.tld, o.years)
-	return formatDay(policy.AddYears(from, years))
+	return o.zone.day(policy.AddYears(from, years))
 }
 
 func composeRegistration(o *ordering, i *orderItem) error {
@@ -109,17 +109,17 @@ func (o *ordering) composeCreate(i *orderItem, holder string, parts orders.Parts
 func composeRenewal(o *ordering, i *orderItem) error {
 	expires := i.domain.ExpiresAt
 	i.unless(registry.StatusClientRenewProhibited, registry.StatusServerRenewProhibited, registry.StatusPendingDelete, registry.StatusPendingTransfer)
-	if known := i.listed.ExpiresAt; !known.IsZero() && formatDay(known) != formatDay(expires) {
-		i.problem = "It is paid until " + formatDay(expires) + " by now"
+	if known := i.listed.ExpiresAt; !known.IsZero() && known.UTC().Format(time.DateOnly) != expires.UTC().Format(time.DateOnly) {
+		i.problem = "It is paid until " + o.zone.day(expires) + " by now"
 	}
-	i.body, i.flags = &eppxml.DomainRenew{Name: i.name, CurExpDate: expires, Period: orders.Period(o.years)}, []string{"--expires", formatTime(expires, time.DateOnly)}
-	i.shows("Paid until", formatDay(expires), o.paidUntil(i, expires))
+	i.body, i.flags = &eppxml.DomainRenew{Name: i.name, CurExpDate: expires, Period: orders.Period(o.years)}, []string{"--expires", expires.UTC().Format(time.DateOnly)}
+	i.shows("Paid until", o.zone.day(expires), o.paidUntil(i, expires))
 	return nil
 }
 
 func composeDeletion(o *ordering, i *orderItem) error {
 	i.unless(registry.StatusClientDeleteProhibited, registry.StatusServerDeleteProhibited, registry.StatusPendingDelete, registry.StatusPendingTransfer)
-	after := "Deleted; can be restored until " + formatDay(policy.AddDays(o.now, i.tld.Policy.RedemptionDays))
+	after := "Deleted; can be restored until " + o.zone.day(policy.AddDays(o.now, i.tld.Policy.RedemptionDays))
 	if slices.ContainsFunc(i.domain.Graces, func(g registry.Grace) bool { return g.Kind == registry.GraceAdd && g.EndsAt.After(o.now) }) {
 		after, o.next = "Free for anybody at once. The fee is refunded, up to your monthly limit of refunds", "/domains"
 	}
@@ -140,7 +140,7 @@ func composeRestore(o *ordering, i *orderItem) error {
 	}
 	o.next = cmp.Or(o.next, "/do/domain/report?") + "&name=" + i.name
 	i.sends(orders.Restore(i.name, nil))
-	i.shows("State", "Deleted", "Restored, if the report comes by "+formatDay(policy.AddDays(o.now, policy.RestoreReportDays(i.tld))))
+	i.shows("State", "Deleted", "Restored, if the report comes by "+o.zone.day(policy.AddDays(o.now, policy.RestoreReportDays(i.tld))))
 	return nil
 }
 
@@ -156,7 +156,7 @@ func composeRestoreReport(o *ordering, i *orderItem) error {
 		"--deleted", formatISO(r.DelTime), "--restored", formatISO(r.ResTime), "--reason", r.ResReason, "--pre", r.PreData, "--post", r.PostData)
 	i.shows("State", "Waits for the report", "Registered")
 	if expires := i.domain.ExpiresAt; !expires.After(o.now) {
-		i.shows("Paid until", formatDay(expires), formatDay(policy.AddYears(expires, 1))+", charged now")
+		i.shows("Paid until", o.zone.day(expires), o.zone.day(policy.AddYears(expires, 1))+", charged now")
 	}
 	return nil
 }

@@ -72,7 +72,7 @@ func composeTransferAnswer(o *ordering, i *orderItem) error {
 		after = "It goes to " + string(t.Requester) + " at once"
 	}
 	o.composeTransfer(i, op, nil)
-	i.shows("Transfer", string(t.Requester)+" asked for it on "+formatMinute(t.RequestedAt), after)
+	i.shows("Transfer", string(t.Requester)+" asked for it on "+o.zone.minute(t.RequestedAt), after)
 	return nil
 }
 
@@ -84,6 +84,6 @@ func composeTransferCode(o *ordering, i *orderItem) error {
 	i.secret, i.body = orders.NewTransferCode(o.kind, i.name, tlds)
 	i.flags = []string{"--auth", "CODE"}
 	i.unless(registry.StatusClientUpdateProhibited, registry.StatusServerUpdateProhibited)
-	i.shows("Transfer code", "Any earlier one", "A new one, valid until "+formatDay(policy.AuthInfoExpiry(o.now, tlds...)))
+	i.shows("Transfer code", "Any earlier one", "A new one, valid until "+o.zone.day(policy.AuthInfoExpiry(o.now, tlds...)))
 	return nil
 }

@@ -55,7 +55,7 @@ func showOverview(req *request) error {
 	var registrars []*registry.Registrar
 	err := req.view(func(tx *store.ReadTx) error {
 		tlds := req.ownTLDs(tx)
-		page.Waiting, h.Subtitle = req.waitingTasks(tx), formatTime(req.now, "Monday, 2 January 2006")+", in "+tldsText(tlds)+"."
+		page.Waiting, h.Subtitle = req.waitingTasks(tx), req.zone.format(req.now, "Monday, 2 January 2006")+", in "+tldsText(tlds)+"."
 		if len(tlds) == 0 {
 			h.Subtitle, h.Actions = "There is no TLD yet.", []link{{Text: "Add a TLD", URL: "/tlds", Main: true}}
 		}
@@ -119,10 +119,10 @@ func (page *overviewPage) addGrowth(growth []ledger.GrowthMonth) {
 	if before.HasNames {
 		change = strings.Replace("+"+formatCount(now.Names-before.Names), "+−", "−", 1) + " this month"
 	}
-	inBefore := formatTime(before.Month.Begin(), " in January")
+	inBefore := before.Month.Begin().Format(" in January")
 	page.Figures = []keyFigure{
 		{link{Text: "Names", URL: "/domains"}, known(now.HasNames, now.Names), change},
-		{link{Text: "Registered this month", URL: withQuery("/domains", "created_since", formatTime(now.Month.Begin(), "2006-01-02"))}, formatCount(now.Registered), formatCount(before.Registered) + inBefore},
+		{link{Text: "Registered this month", URL: withQuery("/domains", "created_since", formatISO(now.Month.Begin()))}, formatCount(now.Registered), formatCount(before.Registered) + inBefore},
 		{link{Text: "Deleted this month"}, known(now.HasRemoved, now.Removed), known(before.HasRemoved, before.Removed) + inBefore},
 	}
 }
@@ -136,7 +136,7 @@ func (page *overviewPage) addRevenue(report *ledger.RevenueReport, now registry.
 			return strings.TrimSpace(formatMoney(sums[month.String()+c.Value], c.Value))
 		}
 		page.Figures = append(page.Figures, keyFigure{
-			link{Text: "Revenue this month", URL: withQuery(revenuePath, "currency", c.Value)}, amount(now), amount(now.Add(-1)) + formatTime(now.Add(-1).Begin(), " in January"),
+			link{Text: "Revenue this month", URL: withQuery(revenuePath, "currency", c.Value)}, amount(now), amount(now.Add(-1)) + now.Add(-1).Begin().Format(" in January"),
 		})
 	}
 }

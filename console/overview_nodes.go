@@ -79,9 +79,9 @@ func (req *request) certificateTasks(ctx context.Context, registrars []*registry
 	for _, r := range registrars {
 		switch end, isNear := lastCertificateEnd(admittingCertificates(r, activity[r.ID]), time.Now()); {
 		case isNear && end.Before(time.Now()):
-			tasks = append(tasks, registrarTask(r, "/access", "Its certificate expired on "+formatDay(end)+"."))
+			tasks = append(tasks, registrarTask(r, "/access", "Its certificate expired on "+req.zone.day(end)+"."))
 		case isNear:
-			tasks = append(tasks, registrarTask(r, "/access", "Its certificate is valid until "+formatDay(end)+"."))
+			tasks = append(tasks, registrarTask(r, "/access", "Its certificate is valid until "+req.zone.day(end)+"."))
 		}
 	}
 	return tasks

@@ -3,6 +3,7 @@ package console
 import (
 	"fmt"
 	"strconv"
+	"time"
 
 	"cadastre/cluster/calls"
 	"cadastre/fsm/core"
@@ -30,7 +31,7 @@ func (req *request) restoreNotice(tx *store.ReadTx) (notice link) {
 		return notice
 	}
 	notice.Text = fmt.Sprintf("The registry was restored to its state of %s. Repeat lost changes by %s; until then, periods stand still.",
-		formatMinute(hold.From), formatMinute(hold.Until))
+		req.zone.minute(hold.From), req.zone.minute(hold.Until))
 	if hold.SkippedEntry != 0 {
 		notice.Text = "After a fault, periods stand still until the registry's operators resume them."
 	}
@@ -80,8 +81,9 @@ func listHeldNames(req *request) (*list, error) {
 			l.Head.Actions = []link{{Text: "End or extend the hold", URL: "/periods/resume"}}
 		}
 		for _, n := range periods.Names {
+			due, _ := time.Parse(time.RFC3339, n.DueAt) // ReadPeriods wrote it
 			l.Rows = append(l.Rows, row{Cells: []cell{
-				{Text: n.Name, URL: pathTo("domains", n.Name)}, {Text: n.Registrar}, {Text: keyText(n.Action), Value: n.Action}, {Text: n.DueAt},
+				{Text: n.Name, URL: pathTo("domains", n.Name)}, {Text: n.Registrar}, {Text: keyText(n.Action), Value: n.Action}, req.zone.minuteCell(due),
 			}})
 		}
 		return nil

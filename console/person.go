@@ -58,7 +58,7 @@ func (req *request) showPerson(p *registry.Person) error {
 	page.Sessions.Columns[0].Label, page.Sessions.Columns[1].Label = "", ""
 	for _, key := range logins.Passkeys {
 		page.Passkeys.Rows = append(page.Passkeys.Rows, row{Cells: []cell{
-			{Text: key.Label}, loginTimeCell(key.AddedAt), {Text: cmp.Or(formatMinute(key.ChallengedAt), "never")}, req.endingCell("Remove", logins, key.ID),
+			{Text: key.Label}, req.zone.minuteCell(key.AddedAt), {Text: cmp.Or(req.zone.minute(key.ChallengedAt), "never")}, req.endingCell("Remove", logins, key.ID),
 		}})
 	}
 	page.FreshLogin = req.freshLoginAddress()
@@ -101,7 +101,7 @@ func (req *request) loginSessionRows(l *registry.Logins) (rows []row) {
 		}
 		rows = append(rows, row{Cells: []cell{
 			{Text: l.Name, URL: withQuery("/people/show", "person", l.Name, "of", string(l.Registrar))}, {Text: cmp.Or(string(l.Registrar), "the registry"), Blank: l.Registrar == ""},
-			loginTimeCell(s.BeganAt), loginTimeCell(s.UsedAt), {Text: loginMethodText(s.Way)}, {Text: s.Address, Class: "m"}, action,
+			req.zone.minuteCell(s.BeganAt), req.zone.minuteCell(s.UsedAt), {Text: loginMethodText(s.Way)}, {Text: s.Address, Class: "m"}, action,
 		}})
 	}
 	return rows
@@ -154,7 +154,7 @@ func (req *request) endLogin(l *registry.Logins, back string) (*change, error) {
 	for _, s := range l.Sessions {
 		if digest(s.TokenSHA256) == req.value("id") {
 			end.TokenSha256, p.Button, p.Done = s.TokenSHA256, "End the session", "The session has ended, on all nodes."
-			p.Rows = []difference{{Subject: "Session from " + s.Address, Before: "open since " + formatMinute(s.BeganAt), After: "ended"}}
+			p.Rows = []difference{{Subject: "Session from " + s.Address, Before: "open since " + req.zone.minute(s.BeganAt), After: "ended"}}
 		}
 	}
 	for _, key := range l.Passkeys {

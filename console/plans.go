@@ -74,7 +74,7 @@ func listPlans(req *request) (*list, error) {
 			for _, p := range page.GetPlans() {
 				number := fmt.Sprint(p.GetNumber())
 				rows = append(rows, row{Cursor: number, Cells: []cell{
-					{Text: "Plan " + number, Value: number, URL: planURL(p.GetNumber()), Class: "nw"}, minuteCell(time.UnixMilli(p.GetCreatedAtMs()).UTC()), {Text: p.GetAuthor()},
+					{Text: "Plan " + number, Value: number, URL: planURL(p.GetNumber()), Class: "nw"}, req.zone.minuteCell(time.UnixMilli(p.GetCreatedAtMs()).UTC()), {Text: p.GetAuthor()},
 					{Text: upperFirst(p.GetAction())}, {Text: p.GetReason()}, {Text: keyText(p.GetState()), Value: p.GetState()}, {Text: planCountsText(p)},
 				}})
 			}

@@ -86,7 +86,7 @@ func (req *request) portalRequestRow(r *visible.SiteRequest) row {
 		}
 	}
 	accept.Blank, reject.Blank = true, true
-	return row{Key: r.ID, Cells: []cell{{Text: r.ID, URL: action(r.ID, "show").URL, Class: "m"}, {Text: portalRequestText(r)}, price, state, minuteCell(r.CreatedAt), accept, reject}}
+	return row{Key: r.ID, Cells: []cell{{Text: r.ID, URL: action(r.ID, "show").URL, Class: "m"}, {Text: portalRequestText(r)}, price, state, req.zone.minuteCell(r.CreatedAt), accept, reject}}
 }
 
 func portalRequestText(r *visible.SiteRequest) string {

@@ -191,11 +191,10 @@ func (k recordKind) changing(describe func(*request, *record) *change) func(*req
 // endOfDay reads a field with a time, or with a date, which stands for its last instant. An empty
 // one gives zero.
 func (req *request) endOfDay(name string) (time.Time, error) {
-	at, err := req.dayFilter(name, time.Time{})
-	if err == nil && len(req.value(name)) == len(time.DateOnly) {
-		at = at.AddDate(0, 0, 1).Add(-time.Millisecond)
+	if _, last, isLocal := req.typedZone.span(req.value(name)); isLocal && len(req.value(name)) == len(time.DateOnly) {
+		return last, nil
 	}
-	return at, err
+	return req.dayFilter(name, time.Time{})
 }
 
 // allowedLink returns a link that leads somewhere only if the viewer may follow it.

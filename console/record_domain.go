@@ -49,7 +49,7 @@ func (p *recordPage) explainDomain(inDNS *recordSection) error {
 	if err != nil {
 		return err
 	}
-	e, state := diagnose.Explain(p.r.Key, facts), domainState(p.tx, d, p.v.now).Text
+	e, state := diagnose.Explain(p.r.Key, facts), domainState(p.v.zone, p.tx, d, p.v.now).Text
 	switch e.Reason {
 	case "":
 		p.Subtitle = phrase{{Text: "Registered and in the DNS. " + state + "."}}
@@ -101,7 +101,7 @@ func (p *recordPage) domainAttributes() (attrs []recordAttribute) {
 		attrs = append(attrs, recordAttribute{Label: "Registrant", Value: holder})
 	}
 	attrs = append(attrs, p.deadlineAttributes()...)
-	paid := formatDay(d.ExpiresAt)
+	paid := p.v.zone.day(d.ExpiresAt)
 	if days := int(d.ExpiresAt.Sub(p.v.now).Hours() / 24); p.isPresent && days > 0 {
 		paid += ", " + counted(days, "day", "days") + " from now"
 	}
@@ -125,7 +125,7 @@ func (p *recordPage) domainAttributes() (attrs []recordAttribute) {
 	if d.IsLocked() && d.UnlockedUntil.IsZero() {
 		attrs = append(attrs, textAttribute("Registry lock", "In force, also for the hosts below it"))
 	} else if d.IsLocked() {
-		attrs = append(attrs, textAttribute("Registry lock", "Lifted until "+formatMinute(d.UnlockedUntil)))
+		attrs = append(attrs, textAttribute("Registry lock", "Lifted until "+p.v.zone.minute(d.UnlockedUntil)))
 	}
 	return attrs
 }
@@ -278,11 +278,11 @@ func (p *recordPage) extractAttributes() []recordAttribute {
 		case "Verification":
 			continue
 		case "Paid until": // paper has no today
-			text = formatDay(d.ExpiresAt)
+			text = p.v.zone.day(d.ExpiresAt)
 		}
 		attrs = append(attrs, recordAttribute{Label: f.Label, Value: phrase{{Text: text}}, Mono: f.Mono})
 	}
-	attrs = append(attrs, textAttribute("Last changed", formatMinute(p.r.At)+" UTC"), textAttribute("Locks", locksText(d.Statuses.Shown())),
+	attrs = append(attrs, textAttribute("Last changed", p.v.zone.minute(p.r.At)+" "+p.v.zone.name()), textAttribute("Locks", locksText(d.Statuses.Shown())),
 		textAttribute("EPP statuses", cmp.Or(strings.Join(asTexts(d.Statuses.Shown()), ", "), "none set")),
 		textAttribute("Name servers", cmp.Or(strings.Join(asTexts(d.NameServerNames()), ", "), "none")))
 	for _, ds := range signerLines(d.DS) {

@@ -8,6 +8,7 @@ import (
 
 	"cadastre/internal/timetext"
 	"cadastre/query/listing"
+	"cadastre/query/namestate"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -19,6 +20,9 @@ const maxScannedRows = 100_000
 // lockedWithoutCase stands among the statuses of the filter for locks of the registry that neither
 // a case nor a registry lock has set.
 const lockedWithoutCase = "lockedWithoutCase"
+
+// expiredNames stands among those statuses too, since EPP has none for it.
+const expiredNames = "expired"
 
 // list shows the objects of the kind, by the filters of the command line.
 func (k recordKind) list(req *request) (*list, error) {
@@ -145,7 +149,7 @@ func (k recordKind) describeDomains(req *request, tx *store.ReadTx, l *list) {
 
 func (req *request) stateOptions() []option {
 	options := []option{
-		{"", "Any"}, {"ok", "Active"}, {"inactive", "No name servers"}, {"addPeriod", "New"}, {"autoRenewPeriod", "Just renewed automatically"},
+		{"", "Any"}, {"ok", "Active"}, {expiredNames, "Expired"}, {"inactive", "No name servers"}, {"addPeriod", "New"}, {"autoRenewPeriod", "Just renewed automatically"},
 		{"pendingCreate", "Waits for review"}, {"pendingTransfer", "Transfer requested"}, {"pendingDelete", "Deleted"}, {"redemptionPeriod", "Can be restored"},
 		{"pendingRestore", "Being restored"}, {"serverHold", "Held by the registry"}, {"clientHold", "Held by its registrar"},
 		{"serverTransferProhibited", "Registry bars transfer"}, {"clientTransferProhibited", "Registrar bars transfer"},
@@ -179,6 +183,10 @@ func (k recordKind) selection(req *request, parameter func(name string) string) 
 			return nil, nil, notFound("There is no such registrar")
 		case p.Name == "tld" && value != "" && !req.seesTLD(storedName(value)):
 			return nil, nil, notFound("There is no such TLD")
+		case p.Name == "expires_before", p.Name == "created_since", p.Name == "changed_since":
+			value, _ = req.typedZone.inUTC(value)
+		case p.Name == "status" && value == expiredNames:
+			value, part.Keeps = "", namestate.IsExpired
 		case p.Name == "status" && value == lockedWithoutCase && req.isStaff():
 			value, part.Keeps = "", func(d *registry.Domain) bool { return len(serverLocks(k.Kind, d.OwnStatuses())) > 0 }
 		}
@@ -211,7 +219,7 @@ func (k recordKind) rowOf(req *request, tx *store.ReadTx, found *listing.Row) ro
 	r := row{Cursor: found.Place, Key: found.Cells[0], Cells: make([]cell, len(names))}
 	for i, value := range found.Cells[:len(names)] {
 		if r.Cells[i].Text = value; isVisible { // an export has no use for words
-			r.Cells[i] = k.cellOf(tx, found, names[i], value)
+			r.Cells[i] = k.cellOf(req.zone, tx, found, names[i], value)
 		}
 	}
 	if isVisible && k.Kind == registry.KindContact {
@@ -221,7 +229,7 @@ func (k recordKind) rowOf(req *request, tx *store.ReadTx, found *listing.Row) ro
 }
 
 // cellOf puts a value of the command line's list into words.
-func (k recordKind) cellOf(tx *store.ReadTx, found *listing.Row, name, value string) cell {
+func (k recordKind) cellOf(tz timeZone, tx *store.ReadTx, found *listing.Row, name, value string) cell {
 	switch name {
 	case "name":
 		return objectCell(k.Kind, value)
@@ -229,7 +237,7 @@ func (k recordKind) cellOf(tx *store.ReadTx, found *listing.Row, name, value str
 		return cell{Text: sponsorName(tx, registry.RegistrarID(value))}
 	case "statuses":
 		if found.Domain != nil {
-			return domainState(tx, found.Domain, tx.Now())
+			return domainState(tz, tx, found.Domain, tx.Now())
 		}
 		statuses, use := strings.Fields(value), "Not in use"
 		if slices.Contains(statuses, "linked") {
@@ -238,7 +246,7 @@ func (k recordKind) cellOf(tx *store.ReadTx, found *listing.Row, name, value str
 		return cell{Text: strings.TrimSuffix(use+". "+locksText(statuses), ". "+noLocks)}
 	case "created_at", "updated_at", "expires_at":
 		if at, err := timetext.Parse(value); err == nil {
-			return cell{Text: formatDay(at), Class: "nw"}
+			return cell{Text: tz.day(at), Class: "nw"}
 		}
 		return cell{Text: "–", Class: "soft"}
 	case "addresses":
@@ -271,7 +279,7 @@ func (k recordKind) preview(req *request, tx *store.ReadTx, name, value string, 
 	part.MaxRead = maxGlancedRows
 	stoppedAt, err := filter.EachIn(req.ctx, tx, part, func(found *listing.Row) bool {
 		if more = len(rows) == limit; !more {
-			rows = append(rows, row{Cells: []cell{objectCell(k.Kind, found.Cells[0]), k.cellOf(tx, found, "sponsor", found.Cells[1]), k.cellOf(tx, found, "statuses", found.Cells[2])}})
+			rows = append(rows, row{Cells: []cell{objectCell(k.Kind, found.Cells[0]), k.cellOf(req.zone, tx, found, "sponsor", found.Cells[1]), k.cellOf(req.zone, tx, found, "statuses", found.Cells[2])}})
 		}
 		return !more
 	})
@@ -283,12 +291,12 @@ func previewColumns() []column {
 }
 
 // previewRow is a row of glance for an object that is at hand.
-func (r *record) previewRow(tx *store.ReadTx) row {
+func (r *record) previewRow(tz timeZone, tx *store.ReadTx) row {
 	state := cell{Text: locksText(r.Statuses)}
 	if r.End != nil {
-		state = cell{Text: "Gone since " + formatDay(r.End.At), Class: "soft"}
+		state = cell{Text: "Gone since " + tz.day(r.End.At), Class: "soft"}
 	} else if r.Domain != nil {
-		state = domainState(tx, r.Domain, tx.Now())
+		state = domainState(tz, tx, r.Domain, tx.Now())
 	}
 	return row{Cells: []cell{objectCell(r.Kind, r.Key), {Text: sponsorName(tx, r.Sponsor)}, state}}
 }

@@ -28,7 +28,7 @@ func (p *recordPage) describeObject() error {
 			p.head.Actions = append(p.head.Actions, link{Text: "Replace on all names", URL: withQuery("/do/domain/replace-ns", "old", p.r.Key)})
 		case p.r.Statuses.Has(registry.StatusPendingTransfer):
 			p.head.Actions = append(p.head.Actions[:1], own("Approve the transfer", "approve"), own("Refuse the transfer", "reject"))
-			p.Subtitle = append(p.Subtitle, link{Text: " " + namestate.TransferText(p.tx, p.r.Contact().Transfer) + "."})
+			p.Subtitle = append(p.Subtitle, link{Text: " " + namestate.TransferText(p.tx, p.r.Contact().Transfer, p.v.zone.get()) + "."})
 		default:
 			p.head.Actions = append(p.head.Actions, own("Make a transfer code", "code"))
 		}
@@ -97,7 +97,7 @@ func (p *recordPage) addUsers() (err error) {
 		left := maxLookedUp
 		p.tx.EachOrgUser(registry.OrgID(p.r.Key), func(kind registry.ObjectKind, key string) bool {
 			if r := p.v.presentRecord(p.tx, kind, key); r != nil {
-				users.Rows = append(users.Rows, r.previewRow(p.tx))
+				users.Rows = append(users.Rows, r.previewRow(p.v.zone, p.tx))
 			}
 			left--
 			more = left == 0

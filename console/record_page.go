@@ -92,7 +92,7 @@ func (k recordKind) extract(req *request) error {
 	}
 	return req.render("extract.html", head{
 		Title: "Extract from the register: " + p.r.Key, Crumbs: []link{{Text: k.Title, URL: k.Path}, {Text: p.r.Key, URL: p.Address}},
-		Subtitle: fmt.Sprintf("As of %s. Made by %s on %s UTC, from entry %d of the log.", cmp.Or(p.At, formatDay(req.now)), req.Name, formatMinute(req.now), p.r.Index),
+		Subtitle: fmt.Sprintf("As of %s. Made by %s on %s %s, from entry %d of the log.", cmp.Or(p.At, req.zone.day(req.now)), req.Name, req.zone.minute(req.now), req.zone.name(), p.r.Index),
 	}, p.extractAttributes())
 }
 
@@ -118,12 +118,12 @@ func (k recordKind) read(req *request) (*recordPage, error) {
 			return err
 		}
 		if p.r.End != nil {
-			p.Subtitle = phrase{{Text: "Gone since " + formatDay(p.r.End.At) + ". This is how it was last."}}
+			p.Subtitle = phrase{{Text: "Gone since " + req.zone.day(p.r.End.At) + ". This is how it was last."}}
 			if p.r.Domain != nil {
 				p.Subtitle[0].Text += req.availability(tx, key)
 			}
 		} else if !p.isPresent {
-			p.Subtitle = phrase{{Text: "This is how it was on " + formatMinute(at) + " UTC. "}, {Text: "Show it as it is today", URL: p.Address}}
+			p.Subtitle = phrase{{Text: "This is how it was on " + req.zone.minute(at) + " " + req.zone.name() + ". "}, {Text: "Show it as it is today", URL: p.Address}}
 		}
 		return p.addTimeline()
 	})
@@ -134,7 +134,7 @@ func (k recordKind) read(req *request) (*recordPage, error) {
 func (k recordKind) absent(req *request, tx *store.ReadTx, key string, at time.Time) error {
 	switch {
 	case !at.IsZero():
-		return notFound("There was no such " + k.OneWord + " on " + formatDay(at))
+		return notFound("There was no such " + k.OneWord + " on " + req.zone.day(at))
 	case !req.seesEverything():
 		return notFound("There is no such " + k.OneWord + " among those that you may see")
 	case k.Kind != registry.KindDomain || key == "":
@@ -222,13 +222,13 @@ func textAttribute(label, text string) recordAttribute {
 
 // withProvenance puts what all objects have around the facts of one.
 func (p *recordPage) withProvenance(createdText string, attrs []recordAttribute) []recordAttribute {
-	r, created := p.r, formatDay(p.r.CreatedAt)
+	r, created := p.r, p.v.zone.day(p.r.CreatedAt)
 	if p.v.seesRegistrar(r.Creator) {
 		created += " by " + sponsorName(p.tx, r.Creator)
 	}
 	sponsor := p.v.allowedLink(sponsorName(p.tx, r.Sponsor), objectAddress(registry.KindRegistrar, string(r.Sponsor)))
 	return slices.Concat(
-		[]recordAttribute{{Label: "Registrar", Value: phrase{sponsor, {Text: ", since " + cmp.Or(formatDay(r.TransferredAt), formatDay(r.CreatedAt))}}}},
+		[]recordAttribute{{Label: "Registrar", Value: phrase{sponsor, {Text: ", since " + cmp.Or(p.v.zone.day(r.TransferredAt), p.v.zone.day(r.CreatedAt))}}}},
 		attrs,
 		[]recordAttribute{textAttribute(createdText, created), {Label: "ROID", Value: phrase{{Text: string(r.ROID)}}, Mono: true}},
 	)
@@ -246,7 +246,7 @@ func (p *recordPage) addLocks() {
 			effect.Class += " stop"
 		}
 		if set := p.since(func(r *record) bool { return r.Statuses.Has(status) }); set != nil {
-			by = cell{Text: strings.TrimSuffix(p.v.doerOf(p.tx, &set.Cause), " over EPP") + ", " + formatDay(set.At)}
+			by = cell{Text: strings.TrimSuffix(p.v.doerOf(p.tx, &set.Cause), " over EPP") + ", " + p.v.zone.day(set.At)}
 			if said := p.read(p.view().ReasonOf(set.Version)); said != "" {
 				reason = cell{Text: said}
 			}
@@ -317,7 +317,7 @@ func (p *recordPage) addNotes() {
 	all := table{Label: "Open cases, then notes", Columns: []column{{Label: "Since"}, {Label: "What"}, {Label: "Who", Right: true}}}
 	for _, c := range p.cases {
 		what := p.v.allowedLink(caseTitle(c)+": "+p.read(c.Reason), objectAddress(registry.KindCase, c.ID))
-		all.Rows = append(all.Rows, row{Cells: []cell{{Text: formatMinute(c.OpenedAt), Class: "soft nw"}, linkCell(what), {Text: c.OpenedBy, Class: "nw"}}})
+		all.Rows = append(all.Rows, row{Cells: []cell{{Text: p.v.zone.minute(c.OpenedAt), Class: "soft nw"}, linkCell(what), {Text: c.OpenedBy, Class: "nw"}}})
 	}
 	notes := append(p.view().NotesOf(p.r.Key, maxNotesRead), p.view().NotesOf(string(p.r.ROID), maxNotesRead)...)
 	slices.SortStableFunc(notes, func(a, b visible.Note) int { return a.At.Compare(b.At) })
@@ -329,7 +329,7 @@ func (p *recordPage) addNotes() {
 		}
 	}
 	for _, n := range slices.Backward(notes[max(0, len(notes)-maxNotesListed):]) {
-		cells := []cell{{Text: formatMinute(n.At), Class: "soft nw"}, {Text: p.read(n.Text), Class: "brk"}, {Text: n.By, Class: "nw"}}
+		cells := []cell{{Text: p.v.zone.minute(n.At), Class: "soft nw"}, {Text: p.read(n.Text), Class: "brk"}, {Text: n.By, Class: "nw"}}
 		if mayErase {
 			cells = append(cells, cell{Text: "Erase the note", URL: eraseNoteAddress(&n), Class: "nw"})
 		}

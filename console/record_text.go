@@ -109,8 +109,8 @@ var stateClasses = map[namestate.Kind]string{
 }
 
 // domainState returns the most important state of a domain, or its locks if nothing else is the matter.
-func domainState(tx *store.ReadTx, d *registry.Domain, now time.Time) cell {
-	first := namestate.Of(tx, d)[0]
+func domainState(tz timeZone, tx *store.ReadTx, d *registry.Domain, now time.Time) cell {
+	first := namestate.InZone(tx, d, tz.get())[0]
 	state := cell{Text: first.ForStaff, Class: stateClasses[first.Kind]}
 	switch d = d.Shown(); {
 	case first.Kind != namestate.Active && first.Kind != namestate.Inactive:
@@ -123,7 +123,7 @@ func domainState(tx *store.ReadTx, d *registry.Domain, now time.Time) cell {
 		return state
 	}
 	if periods := d.RGPPeriods(now); len(d.Statuses) == 0 && len(periods) > 0 && periods[0].Status == registry.RGPAddPeriod {
-		return cell{Text: "New; refunded if deleted by " + formatDay(periods[0].EndsAt)}
+		return cell{Text: "New; refunded if deleted by " + tz.day(periods[0].EndsAt)}
 	}
 	if locks := locksText(d.Statuses); locks != noLocks {
 		return cell{Text: locks}

@@ -60,7 +60,7 @@ func (req *request) planPin(r *registry.Registrar) (*plan, error) {
 	if !isFirst && r.HasCertificate(cert.SHA256) {
 		return nil, invalid("certificate", "This certificate is pinned already")
 	}
-	rows := []difference{{Subject: "Certificate, valid until " + formatDay(cert.ExpiresAt), After: hex.EncodeToString(cert.SHA256)}}
+	rows := []difference{{Subject: "Certificate, valid until " + req.zone.day(cert.ExpiresAt), After: hex.EncodeToString(cert.SHA256)}}
 	update, flag := &fsmpb.RegistrarUpdate{AddCertificateSha256: [][]byte{cert.SHA256}}, "--add-epp-cert"
 	if isOwn {
 		rows = append(rows, difference{Subject: "Its subject", After: cert.Subject})

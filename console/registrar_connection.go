@@ -91,7 +91,7 @@ func (req *request) connectionOf(r *registry.Registrar, needsFresh bool) (*regis
 		c.Refused = append(c.Refused, refusedSum{resultDescription(code), code, count})
 	}
 	slices.SortFunc(c.Refused, func(a, b refusedSum) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Code, b.Code)) })
-	c.Refused, c.Warning = c.Refused[:min(len(c.Refused), connectionCodes)], certificateWarning(r, c.Certificates, time.Now())
+	c.Refused, c.Warning = c.Refused[:min(len(c.Refused), connectionCodes)], certificateWarning(req.zone, r, c.Certificates, time.Now())
 	return c, nil
 }
 
@@ -138,7 +138,7 @@ func lastCertificateEnd(certificates []registrarCertificate, now time.Time) (end
 	return end, !end.IsZero() && !end.After(now.AddDate(0, 0, certificateWarningDays))
 }
 
-func certificateWarning(r *registry.Registrar, certificates []registrarCertificate, now time.Time) string {
+func certificateWarning(tz timeZone, r *registry.Registrar, certificates []registrarCertificate, now time.Time) string {
 	if len(certificates) == 0 {
 		if r.PinsCertificates {
 			return "No certificate is pinned: no program can log in."
@@ -149,9 +149,9 @@ func certificateWarning(r *registry.Registrar, certificates []registrarCertifica
 	case !isNear:
 		return ""
 	case slices.ContainsFunc(certificates, func(c registrarCertificate) bool { return c.UsedAt.IsZero() }):
-		return "The certificate in use is valid until " + formatDay(end) + ". Another one is pinned and not in use yet."
+		return "The certificate in use is valid until " + tz.day(end) + ". Another one is pinned and not in use yet."
 	default:
-		return "The certificate in use is valid until " + formatDay(end) + ". The next one is not pinned yet."
+		return "The certificate in use is valid until " + tz.day(end) + ". The next one is not pinned yet."
 	}
 }
 
@@ -181,7 +181,7 @@ func registrarRefusals(req *request, r *registry.Registrar) (*list, error) {
 		for _, c := range slices.Backward(n.GetRefused()) {
 			at := time.UnixMilli(c.GetAtMs())
 			l.Rows = append(l.Rows, row{Cells: []cell{
-				{Text: formatTime(at, "2 Jan, 15:04:05"), Value: formatISO(at), Class: "soft nw"}, {Text: c.GetVerb()}, {Text: c.GetObject(), Class: "m"},
+				{Text: req.zone.format(at, "2 Jan, 15:04:05"), Value: formatISO(at), Class: "soft nw"}, {Text: c.GetVerb()}, {Text: c.GetObject(), Class: "m"},
 				{Text: fmt.Sprint(c.GetCode()), Class: "m soft"}, {Text: resultDescription(c.GetCode()) + ": " + c.GetReason()},
 				{Text: c.GetSender()}, {Text: n.GetNodeId()}, {Text: c.GetCltrid(), Class: "m soft"}, {Text: c.GetSvtrid()},
 			}})

@@ -43,13 +43,13 @@ func (req *request) readMessage(tx *store.ReadTx, r *registry.Registrar, number 
 		button = "Acknowledge this and all older messages"
 	}
 	return &messageView{
-		Message: m, Text: messageText(m, text) + ".", XML: strings.ReplaceAll(string(frame), "><", ">\n<"),
+		Message: m, Text: messageText(req.zone, m, text) + ".", XML: strings.ReplaceAll(string(frame), "><", ">\n<"),
 		Path: accountPath(r, "messages", strconv.FormatUint(number, 10)), Button: button,
 	}, err
 }
 
 // messageText writes the times and amounts in the text that programs get as the pages do.
-func messageText(m *visible.Message, text string) string {
+func messageText(tz timeZone, m *visible.Message, text string) string {
 	if b := m.LowBalance; b != nil {
 		return "The balance fell to " + formatMoney(money.Of(b.BalanceMinor), b.Currency) + ", below the warning level of " + formatAmount(money.Of(b.ThresholdMinor), b.Currency)
 	}
@@ -57,7 +57,7 @@ func messageText(m *visible.Message, text string) string {
 	for i, word := range words {
 		instant := strings.TrimRight(word, ".,;")
 		if at, err := time.Parse(time.RFC3339, instant); err == nil {
-			words[i] = formatMinute(at) + word[len(instant):]
+			words[i] = tz.minute(at) + word[len(instant):]
 		}
 	}
 	return strings.NewReplacer(
@@ -114,7 +114,7 @@ func (req *request) eachMessage(r *registry.Registrar, after string, yield func(
 			if m, err = req.readMessage(tx, r, n); err != nil {
 				return false
 			}
-			number, at, action := strconv.FormatUint(n, 10), minuteCell(m.At), cell{}
+			number, at, action := strconv.FormatUint(n, 10), req.zone.minuteCell(m.At), cell{}
 			if req.ordersFor(r.ID) {
 				at.URL = m.Path
 			}

@@ -58,7 +58,7 @@ func (req *request) eachDue(after string, until time.Time, fn func(*store.ReadTx
 				return false
 			}
 			if read++; read == maxDueScan {
-				stop = &scanStop{p.String(), "Read as far as " + formatDay(at) + "."}
+				stop = &scanStop{p.String(), "Read as far as " + req.zone.day(at) + "."}
 			}
 			return stop == nil
 		})
@@ -127,7 +127,7 @@ func (req *request) transferCells(kind, name string, t *registry.Transfer) []cel
 		object.URL, stop = "", answer("Cancel")
 	}
 	return []cell{
-		object, {Text: string(t.Losing)}, {Text: string(t.Requester)}, minuteCell(t.RequestedAt),
-		{Text: formatMinute(t.ActAt), Value: formatISO(t.ActAt), Class: "st wait"}, agree, stop,
+		object, {Text: string(t.Losing)}, {Text: string(t.Requester)}, req.zone.minuteCell(t.RequestedAt),
+		{Text: req.zone.minute(t.ActAt), Value: formatISO(t.ActAt), Class: "st wait"}, agree, stop,
 	}
 }

@@ -60,21 +60,25 @@ type layout struct {
 }
 
 // render answers with the file of templates/, executed with the data, within the layout.
-func (req *request) render(file string, h head, data any) (err error) {
+func (req *request) render(file string, h head, data any) error {
+	templates, err := req.server.templatesIn(req.zone)
+	if err != nil {
+		return err
+	}
 	h.Actions = req.allowed(h.Actions)
 	page := &layout{head: h, Registry: "Cadastre", Assets: req.server.assets.version, Now: req.now, IsReadOnly: req.isReadOnly}
-	if page.Body, err = req.server.fragment(file, data); err != nil {
+	if page.Body, err = req.fragment(file, data); err != nil {
 		return err
 	}
 	if tabs := req.registrarTabs(); tabs != nil && h.Status == 0 {
-		above, err := req.server.fragment("tabs", tabs)
+		above, err := req.fragment("tabs", tabs)
 		if err != nil {
 			return err
 		}
 		page.Body = above + page.Body
 	}
-	if req.server.templates.Lookup(file+" how") != nil {
-		if page.Message, err = req.server.fragment(file+" how", data); err != nil {
+	if templates.Lookup(file+" how") != nil {
+		if page.Message, err = req.fragment(file+" how", data); err != nil {
 			return err
 		}
 	}
@@ -85,7 +89,7 @@ func (req *request) render(file string, h head, data any) (err error) {
 	}
 	page.Flash = req.takeFlash()
 	var out bytes.Buffer
-	if err := req.server.templates.ExecuteTemplate(&out, "layout.html", page); err != nil {
+	if err := templates.ExecuteTemplate(&out, "layout.html", page); err != nil {
 		return err
 	}
 	req.w.Header().Set("Content-Type", "text/html; charset=utf-8")
@@ -131,8 +135,12 @@ func (req *request) allowed(links []link) []link {
 }
 
 // fragment executes a template for a place within another.
-func (s *Server) fragment(name string, data any) (template.HTML, error) {
+func (req *request) fragment(name string, data any) (template.HTML, error) {
+	templates, err := req.server.templatesIn(req.zone)
+	if err != nil {
+		return "", err
+	}
 	var out strings.Builder
-	err := s.templates.ExecuteTemplate(&out, name, data)
+	err = templates.ExecuteTemplate(&out, name, data)
 	return template.HTML(out.String()), err // html/template has escaped it
 }

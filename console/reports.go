@@ -46,7 +46,7 @@ func recurringJobs(req *request, tx *store.ReadTx, c *clusterState) (kinds [3][]
 		kinds[0] = c.backupJobs()
 	}
 	for _, tld := range req.ownTLDs(tx) {
-		kinds[1], kinds[2] = append(kinds[1], escrowJobs(tx, tld)...), append(kinds[2], monthlyJob(tx, tld))
+		kinds[1], kinds[2] = append(kinds[1], escrowJobs(req.zone, tx, tld)...), append(kinds[2], monthlyJob(req.zone, tx, tld))
 	}
 	return kinds
 }
@@ -100,14 +100,14 @@ func (c *clusterState) backupJobs() (all []job) {
 		if state == nil {
 			continue
 		}
-		d := job{name: "Backup", of: hour.GetNodeId(), next: nearTime(timeOfMs(state.GetNextAtMs()), c.now), file: cell{Text: filepath.Base(cmp.Or(state.GetFile(), "None")), Value: state.GetFile(), Class: "m brk"},
+		d := job{name: "Backup", of: hour.GetNodeId(), next: c.zone.near(timeOfMs(state.GetNextAtMs()), c.now), file: cell{Text: filepath.Base(cmp.Or(state.GetFile(), "None")), Value: state.GetFile(), Class: "m brk"},
 			result: cell{Text: "The first one is being saved", Class: "st wait"}}
 		if last := timeOfMs(state.GetLastAtMs()); !last.IsZero() {
-			d.result, d.size = cell{Text: upperFirst(nearTime(last, c.now)) + ", read back and whole", Class: "st"}, formatBytes(state.GetBytes())
+			d.result, d.size = cell{Text: upperFirst(c.zone.near(last, c.now)) + ", read back and whole", Class: "st"}, formatBytes(state.GetBytes())
 			if at := timeOfMs(state.GetStateAtMs()); !at.IsZero() && last.Sub(at).Abs() > health.StaleBackup {
-				d.result = cell{Text: "The last one has the data of " + formatMinute(at), Class: "st warn"}
+				d.result = cell{Text: "The last one has the data of " + c.zone.minute(at), Class: "st warn"}
 			} else if c.now.Sub(last).Abs() > health.BackupWarning {
-				d.result = cell{Text: "None since " + formatMinute(last), Class: "st warn"}
+				d.result = cell{Text: "None since " + c.zone.minute(last), Class: "st warn"}
 			}
 		}
 		for _, files := range state.GetUnusable() {

@@ -16,16 +16,16 @@ import (
 // depositsListed is the number of a recipient's latest deposits in the list: one year's.
 const depositsListed = 366
 
-func escrowJobs(tx *store.ReadTx, tld *registry.TLD) (all []job) {
+func escrowJobs(tz timeZone, tx *store.ReadTx, tld *registry.TLD) (all []job) {
 	name := string(tld.Name)
 	for _, s := range escrow.Statuses(tx, tld) {
-		d := job{name: "Escrow", of: name, next: nearTime(s.Next, tx.Now()), result: cell{Text: "None was due yet", Class: "st wait"},
+		d := job{name: "Escrow", of: name, next: tz.near(s.Next, tx.Now()), result: cell{Text: "None was due yet", Class: "st wait"},
 			file: cell{Text: "Deposits for " + s.Recipient.To, Value: s.Recipient.To, URL: pathTo("reports", name, "deposits"), Class: "brk"}}
 		if s.Last != nil {
-			d.result, d.size = depositResult(tx, s.Last), formatBytes(s.Last.Upload.Octets)
+			d.result, d.size = depositResult(tz, tx, s.Last), formatBytes(s.Last.Upload.Octets)
 		}
 		if len(s.Open) > 0 {
-			d.result = depositResult(tx, s.Open[0])
+			d.result = depositResult(tz, tx, s.Open[0])
 		}
 		all = append(all, d)
 	}
@@ -35,8 +35,8 @@ func escrowJobs(tx *store.ReadTx, tld *registry.TLD) (all []job) {
 	return all
 }
 
-func depositResult(tx *store.ReadTx, d *registry.Deposit) cell {
-	progress, arrived := escrow.Progress(tx, d), upperFirst(nearTime(d.ArrivedAt, tx.Now()))+", delivered"
+func depositResult(tz timeZone, tx *store.ReadTx, d *registry.Deposit) cell {
+	progress, arrived := escrow.Progress(tx, d), upperFirst(tz.near(d.ArrivedAt, tx.Now()))+", delivered"
 	c := cell{Value: progress, Class: "st", Text: map[string]string{
 		"waiting": "Waits to be sent", "sending": "Being sent", "failed": "Not sent", "given-up": "Given up",
 		"delivered": arrived, "reporting": arrived + "; ICANN is yet to be told", "reported": arrived + " and reported to ICANN",
@@ -45,7 +45,7 @@ func depositResult(tx *store.ReadTx, d *registry.Deposit) cell {
 	case d.Stage == registry.DepositGivenUp:
 		c.Class = "st warn"
 	case d.IsOpen():
-		c.Class, c.Text = "st wait", c.Text+", due "+nearTime(d.DueAt, tx.Now())
+		c.Class, c.Text = "st wait", c.Text+", due "+tz.near(d.DueAt, tx.Now())
 		if problem := escrow.Problem(d); problem != "" {
 			c.Class, c.Text = "st warn", c.Text+": "+problem
 		}
@@ -68,8 +68,8 @@ func listDeposits(req *request) (*list, error) {
 		for i := range tld.Policy.Escrow {
 			end := len(l.Rows) + depositsListed
 			tx.DepositsBack(tld.Policy.Escrow[i].Key(tld.Name, policy.Midnight(tx.Now())), func(d *registry.Deposit) bool {
-				day := formatTime(d.Day, time.DateOnly)
-				l.Rows = append(l.Rows, row{Key: day, Cells: []cell{{Text: formatDay(d.Day), Value: day, Class: "nw"}, {Text: string(d.Type)}, {Text: d.To, Class: "m brk"}, depositResult(tx, d),
+				day := d.Day.Format(time.DateOnly)
+				l.Rows = append(l.Rows, row{Key: day, Cells: []cell{{Text: d.Day.Format(dayLayout), Value: day, Class: "nw"}, {Text: string(d.Type)}, {Text: d.To, Class: "m brk"}, depositResult(req.zone, tx, d),
 					{Text: formatBytes(d.Upload.Octets), Value: fmt.Sprint(d.Upload.Octets), Class: "nw"}, {Text: d.Node},
 					{Text: "Resend", Class: "nw", URL: withQuery(pathTo("reports", name, "deposits", "send"), "date", day, "preview", "1")}}})
 				return len(l.Rows) < end
@@ -84,18 +84,18 @@ func listDeposits(req *request) (*list, error) {
 func resendDeposit(req *request) (*change, error) {
 	name := req.path("tld")
 	h := head{Title: "Send a deposit of " + name, Crumbs: reportCrumbs(), Subtitle: "Deposits are sent automatically. Resend one if its recipient asks for it."}
-	date := field{Name: "date", Label: "Day", Value: formatTime(req.now, time.DateOnly), Required: true}
+	date := field{Name: "date", Label: "Day", Hint: "A deposit has the data of this day's beginning in UTC.", Value: req.now.UTC().Format(time.DateOnly), Required: true}
 	return &change{Head: h, Back: pathTo("reports", name, "deposits"), Fields: []field{date}, Plan: func() (*plan, error) {
 		day, err := time.Parse(time.DateOnly, req.value("date"))
 		if err != nil {
 			return nil, invalid("date", "Write a day as 2027-03-16")
 		}
-		p := &plan{Button: "Send the deposit of " + formatDay(day), Done: "The deposit is on its way.", Lines: []string{commandLine("escrow", "send", name, "--date", req.value("date"))},
+		p := &plan{Button: "Send the deposit of " + day.Format(dayLayout), Done: "The deposit is on its way.", Lines: []string{commandLine("escrow", "send", name, "--date", req.value("date"))},
 			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_EscrowSend{EscrowSend: &fsmpb.EscrowSend{Tld: name, DayMs: day.UnixMilli()}}}}}
 		_, err = req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 			for _, recipient := range tld.Policy.Escrow {
 				if d, found := tx.Deposit(recipient.Key(tld.Name, day)); found {
-					p.Rows = append(p.Rows, difference{Subject: recipient.To, Before: depositResult(tx, d).Text, After: "Resent"})
+					p.Rows = append(p.Rows, difference{Subject: recipient.To, Before: depositResult(req.zone, tx, d).Text, After: "Resent"})
 				} else if _, isDue := policy.DepositOn(&recipient, day); isDue {
 					p.Rows = append(p.Rows, difference{Subject: recipient.To, After: "Sent"})
 				}

@@ -35,14 +35,14 @@ const noReportSent = "None was sent from here; only a contract with ICANN requir
 
 // monthlyJob takes a TLD to owe reports if it has sent one within a year: most country codes owe
 // none.
-func monthlyJob(tx *store.ReadTx, tld *registry.TLD) job {
+func monthlyJob(tz timeZone, tx *store.ReadTx, tld *registry.TLD) job {
 	d := job{name: "Monthly report", of: string(tld.Name), result: cell{Text: noReportSent, Class: "soft"},
 		file: cell{Text: "Files by month", Blank: true, URL: pathTo("reports", string(tld.Name), "months")}}
 	for back := range 12 {
 		month := report.MonthOf(tx.Now()).Add(-1 - back)
 		if at, next := monthSentAt(tx, tld, month), month.Add(1); !at.IsZero() {
-			d.result, d.size = cell{Text: formatTime(month.Begin(), "January") + " sent on " + formatTime(at, "2 January"), Class: "st"}, "2 files"
-			if d.next = formatTime(next.Begin(), "January") + " due by " + formatTime(next.DueAt().Add(-time.Second), "2 January"); tx.Now().After(next.DueAt()) {
+			d.result, d.size = cell{Text: month.Begin().Format("January") + " sent on " + tz.format(at, "2 January"), Class: "st"}, "2 files"
+			if d.next = next.Begin().Format("January") + " due by " + next.DueAt().Add(-time.Second).Format("2 January"); tx.Now().After(next.DueAt()) {
 				d.result.Text, d.result.Class = d.result.Text+"; the next is overdue", "st stop"
 			}
 			break
@@ -67,11 +67,11 @@ func listMonthlyReports(req *request) (*list, error) {
 				state, send := cell{Text: "Not sent", Class: "soft", Blank: true}, cell{Text: "Send", URL: path + "/send" + query + "&preview=1"}
 				sent, isSent := tx.ReportDelivery(tld.Name, month.Begin(), kind)
 				if isSent {
-					state, send.Text = minuteCell(sent.At), "Send again"
+					state, send.Text = req.zone.minuteCell(sent.At), "Send again"
 				} else if month.End().After(req.now) {
 					state.Text, send = "The month is not over", cell{}
 				}
-				l.Rows = append(l.Rows, row{Cells: []cell{{Text: formatTime(month.Begin(), "January 2006"), Value: month.String()},
+				l.Rows = append(l.Rows, row{Cells: []cell{{Text: month.Begin().Format("January 2006"), Value: month.String()},
 					{Text: (&report.Request{Kind: kind, TLD: tld.Name, Month: month}).FileName(), URL: path + "/file.csv" + query, Class: "m"}, state, {Text: sent.By}, send}})
 			}
 		}
@@ -143,7 +143,7 @@ func sendMonthlyReport(req *request) (*change, error) {
 			}}
 		_, err = req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 			if sent, found := tx.ReportDelivery(tld.Name, requested.Month.Begin(), requested.Kind); found {
-				p.Rows[0].Before = "Sent on " + formatMinute(sent.At) + " by " + sent.By
+				p.Rows[0].Before = "Sent on " + req.zone.minute(sent.At) + " by " + sent.By
 			}
 			return nil
 		})

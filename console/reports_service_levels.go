@@ -44,7 +44,7 @@ func listServiceLevels(req *request) (*list, error) {
 	l := &list{
 		Head: head{
 			Title: "Service levels of " + req.path("tld"), Crumbs: reportCrumbs(),
-			Subtitle: "What the nodes measured of themselves in " + formatTime(month.Begin(), "January 2006") + ", beside ICANN's limits.",
+			Subtitle: "What the nodes measured of themselves in " + month.Begin().Format("January 2006") + ", beside ICANN's limits.",
 		},
 		Filters: []field{monthFilter()},
 		Columns: []column{

@@ -29,6 +29,9 @@ type request struct {
 	admin clusterpb.AdminClient
 	// now is the registry's time.
 	now time.Time
+	// zone is that of the times that are shown, and typedZone that of those in fields. Both are the
+	// registry's, but an export shows UTC.
+	zone, typedZone timeZone
 	// isReadOnly is set if no leader has confirmed the node's state.
 	isReadOnly bool
 	// hasSessions is false below feature level 5, where only certificates let people in.

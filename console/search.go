@@ -92,7 +92,7 @@ func (f *finder) add(kind registry.ObjectKind, r row) {
 
 func (f *finder) addRecord(r *record) {
 	if f.seesRecord(r) {
-		f.add(r.Kind, r.previewRow(f.tx))
+		f.add(r.Kind, r.previewRow(f.zone, f.tx))
 	}
 }
 
@@ -111,7 +111,7 @@ func (f *finder) findExactly() {
 	f.findByROID(registry.ROID(f.text))
 	f.findByROID(registry.ROID(strings.ToUpper(f.text)))
 	if c, found := f.visibleIn(f.tx).Case(f.text); found {
-		f.addOther(registry.KindCase, c.ID, "", caseMeasures(c))
+		f.addOther(registry.KindCase, c.ID, "", caseMeasures(f.zone, c))
 	}
 	if r, found := f.tx.Registrar(registry.RegistrarID(f.text)); found && f.seesRegistrar(r.ID) {
 		f.addOther(registry.KindRegistrar, string(r.ID), r.Name, keyText(r.State.String()))
@@ -160,7 +160,7 @@ func (f *finder) findByROID(roid registry.ROID) {
 	}
 	if r := newRecord(history.Before(f.tx, roid, last.Index, last.InEntry)); f.seesRecord(r) {
 		r.End = last
-		hit := r.previewRow(f.tx)
+		hit := r.previewRow(f.zone, f.tx)
 		hit.Cells[0].URL = withQuery(r.address(), "at", last.At.Format(time.RFC3339Nano))
 		f.add(r.Kind, hit)
 	}
@@ -198,7 +198,7 @@ func (f *finder) findBeginnings() error {
 	}
 	limit := len(f.hits) + hitsPerKind
 	for c := range f.visibleIn(f.tx).Cases(visible.CaseFilter{Prefix: f.text}) {
-		if f.addOther(registry.KindCase, c.ID, "", caseMeasures(c)); len(f.hits) >= limit {
+		if f.addOther(registry.KindCase, c.ID, "", caseMeasures(f.zone, c)); len(f.hits) >= limit {
 			break
 		}
 	}

@@ -40,7 +40,7 @@ func secretList(req *request) (*list, error) {
 		role := registry.SecretKind(s.GetKind()).Role()
 		until, action := cell{Text: "never", Blank: true}, cell{Text: "for the role " + role.String(), Class: "soft nw"}
 		if s.GetExpiresAtMs() != 0 {
-			until = loginTimeCell(time.UnixMilli(s.GetExpiresAtMs()).UTC())
+			until = req.zone.minuteCell(time.UnixMilli(s.GetExpiresAtMs()).UTC())
 		}
 		if req.has(role) {
 			action = cell{Text: "End", URL: withQuery(secretsPath+"/end", "id", s.GetId())}

@@ -107,7 +107,7 @@ type Server struct {
 	cfg       Config
 	mux       *http.ServeMux
 	routes    map[string]*route // by the patterns of mux
-	templates *template.Template
+	templates sync.Map          // by the name of a time zone, of *template.Template
 	assets    *assets
 	attempts  attempts
 
@@ -129,8 +129,8 @@ func New(cfg Config) (_ *Server, err error) {
 	if s.base, err = url.Parse(strings.ToLower(cfg.BaseURL)); err != nil {
 		return nil, fmt.Errorf("read the console's address: %w", err)
 	}
-	if s.templates, err = template.New("").Funcs(templateFunctions()).ParseFS(templateFiles, "templates/*.html"); err != nil {
-		return nil, fmt.Errorf("read the console's templates: %w", err)
+	if _, err = s.templatesIn(timeZone{}); err != nil {
+		return nil, err
 	}
 	if s.assets, err = loadAssets(); err != nil {
 		return nil, fmt.Errorf("read the console's files: %w", err)
@@ -142,6 +142,19 @@ func New(cfg Config) (_ *Server, err error) {
 		s.add(&r)
 	}
 	return s, nil
+}
+
+// templatesIn returns the templates that write times in the zone.
+func (s *Server) templatesIn(tz timeZone) (*template.Template, error) {
+	if parsed, found := s.templates.Load(tz.name()); found {
+		return parsed.(*template.Template), nil
+	}
+	parsed, err := template.New("").Funcs(templateFunctions(tz)).ParseFS(templateFiles, "templates/*.html")
+	if err != nil {
+		return nil, fmt.Errorf("read the console's templates: %w", err)
+	}
+	s.templates.Store(tz.name(), parsed)
+	return parsed, nil
 }
 
 // Serve answers on the ports until ctx ends.

@@ -93,16 +93,16 @@ func testRegistryPage(req *request) error {
 	case err != nil:
 		h.Subtitle, h.Actions = req.explain(err), afresh
 	default:
-		h.Title, h.Actions = "It is "+formatMinute(t.Now)+" here", afresh
+		h.Title, h.Actions = "It is "+req.zone.minute(t.Now)+" here", afresh
 		h.Subtitle = "The clock stands still until you move it. You have " + formatAmount(money.Of(t.BalanceMinor), t.Currency) + " of play money."
 		page.Address = net.JoinHostPort((&url.URL{Host: req.r.Host}).Hostname(), strconv.Itoa(t.Port))
 		page.Line = commandLine("epp", "--addr", page.Address, "--id", string(req.Registrar), "--ca", "CA", "--cert", "CERT", "--key", "KEY", "poll")
-		page.Past, page.Names = testEvents(t, req.Registrar), testNames(t)
+		page.Past, page.Names = testEvents(req.zone, t, req.Registrar), testNames(req.zone, t)
 	}
 	return req.render("test_registry.html", h, page)
 }
 
-func testEvents(t *TestRegistry, id registry.RegistrarID) table {
+func testEvents(tz timeZone, t *TestRegistry, id registry.RegistrarID) table {
 	events := slices.Clone(t.Messages)
 	for _, e := range t.Ledger {
 		if e.From == store.RegistrarAccount(id) {
@@ -114,12 +114,12 @@ func testEvents(t *TestRegistry, id registry.RegistrarID) table {
 	slices.SortStableFunc(events, func(a, b registry.Note) int { return b.At.Compare(a.At) })
 	past := table{Label: "Latest events", Columns: []column{{Label: "Time"}, {Label: "Name"}, {Label: "What"}}}
 	for _, e := range events {
-		past.Rows = append(past.Rows, row{Cells: []cell{{Text: formatMinute(e.At), Class: "soft nw"}, {Text: e.Name, Class: "m"}, {Text: e.Text}}})
+		past.Rows = append(past.Rows, row{Cells: []cell{{Text: tz.minute(e.At), Class: "soft nw"}, {Text: e.Name, Class: "m"}, {Text: e.Text}}})
 	}
 	return past
 }
 
-func testNames(t *TestRegistry) table {
+func testNames(tz timeZone, t *TestRegistry) table {
 	names := table{Label: "Coming events", Columns: []column{{Label: "Time"}, {Label: "Name"}, {Label: "What"}}}
 	for _, d := range t.Domains {
 		what := "It expires"
@@ -135,7 +135,7 @@ func testNames(t *TestRegistry) table {
 		case !d.ExpiryGraceEndsAt.IsZero():
 			what = "It is deleted"
 		}
-		names.Rows = append(names.Rows, row{Cells: []cell{{Text: formatMinute(d.NextDueAt()), Class: "soft nw"}, {Text: string(d.Name), Class: "m"}, {Text: what}}})
+		names.Rows = append(names.Rows, row{Cells: []cell{{Text: tz.minute(d.NextDueAt()), Class: "soft nw"}, {Text: string(d.Name), Class: "m"}, {Text: what}}})
 	}
 	return names
 }

@@ -57,7 +57,7 @@ func (p *recordPage) addTimeline() error {
 			return invalid("before", "The address names no place in this timeline")
 		}
 	} else if p.isPresent {
-		t.Today, t.Coming = "Today, "+formatTime(p.v.now, "2 January 2006"), slices.DeleteFunc(p.future(), func(m moment) bool { return !m.fits(chosen) })
+		t.Today, t.Coming = "Today, "+p.v.zone.format(p.v.now, "2 January 2006"), slices.DeleteFunc(p.future(), func(m moment) bool { return !m.fits(chosen) })
 	} else if p.r.End != nil {
 		end := p.momentOf(p.r.End, "Removed from the register under this name.")
 		if p.addMoney(&end, p.r.End); end.fits(chosen) {
@@ -133,7 +133,7 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 			}
 			m.Removed, m.Added = append(m.Removed, orders.Missing(after, before)...), append(m.Added, orders.Missing(before, after)...)
 		case c.Name == "expires_at":
-			m.Removed, m.Added = append(m.Removed, "until "+formatDay(old.Domain.ExpiresAt)), append(m.Added, "until "+formatDay(r.Domain.ExpiresAt))
+			m.Removed, m.Added = append(m.Removed, "until "+p.v.zone.day(old.Domain.ExpiresAt)), append(m.Added, "until "+p.v.zone.day(r.Domain.ExpiresAt))
 		default:
 			m.Removed, m.Added = append(m.Removed, c.Before...), append(m.Added, c.After...)
 		}

@@ -26,7 +26,7 @@ func changePolicyPart(req *request) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	parts := policyParts(tld)
+	parts := policyParts(req.zone, tld)
 	part := parts[max(0, slices.IndexFunc(parts, func(p policyPart) bool { return p.Title == req.value("part") }))]
 	c := &change{Back: tldPath(tld), Subject: tld.ROID, Fields: part.fields(), Head: head{Title: part.Title + ": change the policy", Crumbs: tldCrumbs(tld),
 		Subtitle: "Nothing changes before you have seen the difference.", Actions: []link{{Text: "Edit all as TOML", URL: tldPath(tld, "toml", "change")}}}}
@@ -98,7 +98,7 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 	policy.FillLeftOut(old, next)
 	name, before := string(next.Name), cmp.Or(old, &registry.TLD{Name: next.Name})
 	put := &fsmpb.TLDPut{Name: name, Roid: randomROIDPart(), Policy: core.PolicyToProto(&next.Policy)}
-	p := &plan{Rows: policyDifferences(document.Entries(before), document.Entries(next)), Done: "The policy of " + name + " is in force.", Dangerous: true,
+	p := &plan{Rows: policyDifferences(req.zone, document.Entries(before), document.Entries(next)), Done: "The policy of " + name + " is in force.", Dangerous: true,
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_TldPut{TldPut: put}}}, Lines: []string{req.reasoned("tld", "apply", "-f", name+".toml")}}
 	if len(p.Rows) == 0 {
 		return &plan{Notes: []string{"This is the policy that is in force."}}, nil
@@ -199,7 +199,7 @@ func releaseZone(req *request) (*change, error) {
 		if guard, name := tx.ZoneGuard(tld.Name), string(tld.Name); !guard.HeldAt.IsZero() {
 			p = &plan{
 				Button: "Release " + name, Dangerous: true, Done: "The zone " + name + " is published again.", Lines: []string{req.reasoned("zone", "release", name)},
-				Rows:     []difference{{Subject: "Zone " + name, Before: "Paused since " + formatMinute(guard.HeldAt), After: "Published, without a limit for " + roughSpan(policy.ReleaseTime)}},
+				Rows:     []difference{{Subject: "Zone " + name, Before: "Paused since " + req.zone.minute(guard.HeldAt), After: "Published, without a limit for " + roughSpan(policy.ReleaseTime)}},
 				Notes:    []string{"Why publication is paused: " + guard.Limit + "."},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ZoneRelease{ZoneRelease: &fsmpb.ZoneRelease{Tld: name}}}},
 				Template: "leaving names", Data: findLeavingNames(tx, tld),

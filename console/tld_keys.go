@@ -106,7 +106,7 @@ func showZoneKeys(req *request) error {
 		}
 	}
 	page.Tabs = req.tldTabs(tld)
-	h := head{Title: "Keys of " + string(tld.Name), Crumbs: tldCrumbs(tld), Live: true, Subtitle: page.message(reported.GetKeys()[string(tld.Name)]),
+	h := head{Title: "Keys of " + string(tld.Name), Crumbs: tldCrumbs(tld), Live: true, Subtitle: page.message(req.zone, reported.GetKeys()[string(tld.Name)]),
 		Actions: []link{{Text: "Roll a key", URL: tldPath(tld, "keys", "roll") + "?preview=1"}}}
 	if tld.Policy.Signing.Denial == registry.DenialNone {
 		h.Subtitle = "Not signed: forged answers go unnoticed. Keys are made as soon as the policy asks for signatures."
@@ -119,7 +119,7 @@ func keyStep(at time.Time, text string) dnssec.Event {
 	return dnssec.Event{At: at, Text: upperFirst(strings.Replace(text, " -> ", " becomes ", 1)) + "."}
 }
 
-func (p *zoneKeysPage) message(reported *clusterpb.KeyListResponse) string {
+func (p *zoneKeysPage) message(tz timeZone, reported *clusterpb.KeyListResponse) string {
 	switch {
 	case len(p.Problems) > 0:
 		return "Resolvers may fail: something is wrong with the keys. Follow the steps below now."
@@ -128,7 +128,7 @@ func (p *zoneKeysPage) message(reported *clusterpb.KeyListResponse) string {
 	case reported.GetSignedAs() == "":
 		return "The zone is being signed."
 	case len(p.Coming) > 0:
-		return "The zone is signed, and a rollover is under way. Its next step is on " + formatMinute(p.Coming[0].At) + " at the earliest."
+		return "The zone is signed, and a rollover is under way. Its next step is on " + tz.minute(p.Coming[0].At) + " at the earliest."
 	}
 	return "The zone is signed. No rollover is under way."
 }

@@ -77,32 +77,32 @@ func (req *request) asFlags(names ...string) (flags []string) {
 }
 
 // changeZoneKey is a change of the key that the address names.
-func changeZoneKey(title string, planOf func(*registry.ZoneKey) *plan) func(*request) (*change, error) {
+func changeZoneKey(title string, planOf func(timeZone, *registry.ZoneKey) *plan) func(*request) (*change, error) {
 	return func(req *request) (c *change, err error) {
 		_, err = req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 			k, found := tx.ZoneKey(tld.Name, req.path("key"))
 			if !found {
 				return notFound("The zone has no such key")
 			}
-			h := head{Title: fmt.Sprintf("%s key %d", title, k.Tag), Crumbs: tldCrumbs(tld), Subtitle: fmt.Sprintf("This %s has been %s since %s.", k.Role, k.State, formatMinute(k.StateAt))}
-			c = &change{Head: h, Back: tldPath(tld, "keys"), BaseVersion: k.State.String(), Plan: func() (*plan, error) { return planOf(k), nil }}
+			h := head{Title: fmt.Sprintf("%s key %d", title, k.Tag), Crumbs: tldCrumbs(tld), Subtitle: fmt.Sprintf("This %s has been %s since %s.", k.Role, k.State, req.zone.minute(k.StateAt))}
+			c = &change{Head: h, Back: tldPath(tld, "keys"), BaseVersion: k.State.String(), Plan: func() (*plan, error) { return planOf(req.zone, k), nil }}
 			return nil
 		})
 		return c, err
 	}
 }
 
-func planDSSeen(k *registry.ZoneKey) *plan {
+func planDSSeen(tz timeZone, k *registry.ZoneKey) *plan {
 	return &plan{
 		Button: "Confirm the DS record", Dangerous: true, Done: fmt.Sprintf("Noted that the parent points to key %d.", k.Tag),
-		Rows:     []difference{{Subject: "DS record seen at the parent", Before: cmp.Or(formatMinute(k.DSSeenAt), "Not yet"), After: "Now"}},
+		Rows:     []difference{{Subject: "DS record seen at the parent", Before: cmp.Or(tz.minute(k.DSSeenAt), "Not yet"), After: "Now"}},
 		Notes:    []string{"Confirm only when every name server of the parent has the record. The rollover then continues, and without the record resolvers would fail."},
 		Lines:    []string{commandLine("key", "ds-seen", string(k.TLD), fmt.Sprint(k.Tag))},
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ZoneKeyDsSeen{ZoneKeyDsSeen: &fsmpb.ZoneKeyDSSeen{Tld: string(k.TLD), Id: k.ID}}}},
 	}
 }
 
-func planKeyRetirement(k *registry.ZoneKey) *plan {
+func planKeyRetirement(_ timeZone, k *registry.ZoneKey) *plan {
 	if k.State == registry.KeyActive {
 		return &plan{Notes: []string{"Nothing: the zone rests on this key. Roll it instead."}}
 	}

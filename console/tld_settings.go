@@ -21,7 +21,10 @@ type policyPart struct {
 }
 
 // policySetting is an entry of the document in words.
-type policySetting struct{ document.Entry }
+type policySetting struct {
+	document.Entry
+	zone timeZone
+}
 
 // unit returns the one that the key ends with, "" for none.
 func (s policySetting) unit() string {
@@ -47,7 +50,7 @@ func (s policySetting) Text() string {
 		return timeOfDay(s.Value) + " UTC"
 	}
 	if s.IsNested {
-		s.Value = nestedText(s.Value)
+		s.Value = nestedText(s.zone, s.Value)
 	}
 	if text := []rune(s.Value); len(text) > settingRunes {
 		return string(text[:settingRunes]) + "…"
@@ -90,14 +93,14 @@ func (s policySetting) withUnit(value string) string {
 
 // nestedText turns "type landrush, ends_at 2027-06-01T00:00:00Z, applications true" into
 // "landrush, ends at 1 Jun 2027, 00:00, applications".
-func nestedText(tables string) string {
+func nestedText(tz timeZone, tables string) string {
 	lines := strings.Split(tables, "\n")
 	for i, line := range lines {
 		pairs := strings.Split(line, ", ")
 		for j, pair := range pairs {
 			key, value, _ := strings.Cut(pair, " ")
 			if at, err := time.Parse(time.RFC3339, value); err == nil {
-				value = formatMinute(at)
+				value = tz.minute(at)
 			}
 			switch key = strings.ReplaceAll(key, "_", " "); {
 			case value == "true":
@@ -114,7 +117,7 @@ func nestedText(tables string) string {
 }
 
 // policyParts sorts the settings by what their keys contain, so that a new one appears by itself.
-func policyParts(tld *registry.TLD) []policyPart {
+func policyParts(tz timeZone, tld *registry.TLD) []policyPart {
 	topics := [][]string{ // the last that fits counts
 		{"Prices", "currency", "price", "premium_", "promotions"},
 		{"Life of a name", "_days", "_years", "auto_renew", "purge_", "expiry_"},
@@ -142,11 +145,11 @@ func policyParts(tld *registry.TLD) []policyPart {
 				at = i
 			}
 		}
-		parts[at].Title, parts[at].Settings = topics[at][0], append(parts[at].Settings, policySetting{e})
+		parts[at].Title, parts[at].Settings = topics[at][0], append(parts[at].Settings, policySetting{e, tz})
 		if e.Value == defaults[n].Value {
-			parts[at].Unchanged = append(parts[at].Unchanged, policySetting{e})
+			parts[at].Unchanged = append(parts[at].Unchanged, policySetting{e, tz})
 		} else {
-			parts[at].Changed = append(parts[at].Changed, policySetting{e})
+			parts[at].Changed = append(parts[at].Changed, policySetting{e, tz})
 		}
 	}
 	return slices.DeleteFunc(parts, func(p policyPart) bool { return p.Title == "" })
@@ -193,7 +196,7 @@ func (s policySetting) choices() []option {
 func (p *policyPart) HasForm() bool { return len(p.fields()) > 0 }
 
 // policyDifferences compares two policies. Of long lists it gives only the items that differ.
-func policyDifferences(before, after []document.Entry) (rows []difference) {
+func policyDifferences(tz timeZone, before, after []document.Entry) (rows []difference) {
 	for i, next := range after {
 		old := before[i]
 		if old.Value == next.Value {
@@ -211,7 +214,7 @@ func policyDifferences(before, after []document.Entry) (rows []difference) {
 			old.Value, next.Value = strings.Join(differing['-'], "; "), strings.Join(differing['+'], "; ")
 			what += fmt.Sprintf(" (%d out, %d in)", len(differing['-']), len(differing['+']))
 		}
-		rows = append(rows, difference{Subject: what, Before: policySetting{old}.Text(), After: policySetting{next}.Text()})
+		rows = append(rows, difference{Subject: what, Before: policySetting{old, tz}.Text(), After: policySetting{next, tz}.Text()})
 	}
 	return rows
 }

@@ -140,10 +140,10 @@ func showTLD(req *request) error {
 		h = head{Title: string(tld.Name), Crumbs: tldCrumbs(tld)[:1], Actions: []link{{Text: "Its names", URL: withQuery("/domains", "tld", string(tld.Name))}},
 			Subtitle: fmt.Sprintf("%s. A year costs %s %s.", tldReach(tx, tld), formatAmount(prices.CreatePrice(1), tld.Policy.Currency), tld.Policy.Currency)}
 		page.Path, page.Tabs, page.MayChange = tldPath(tld), req.tldTabs(tld), req.has(registry.PolicyRole)
-		page.Parts, page.Warnings, page.Coming, page.Versions = policyParts(shown), policy.Warnings(shown), upcomingTLDEvents(tld, req.now), policyVersions(tx, tld)
+		page.Parts, page.Warnings, page.Coming, page.Versions = policyParts(req.zone, shown), policy.Warnings(shown), upcomingTLDEvents(tld, req.now), policyVersions(req.zone, tx, tld)
 		if page.IsPast = version != nil; page.IsPast {
-			page.Since = policyDifferences(document.Entries(shown), document.Entries(tld))
-			h.Subtitle = "This is the policy as " + version.Actor + " set it on " + formatMinute(version.At) + ". " + counted(len(page.Since), "setting is", "settings are") + " different now."
+			page.Since = policyDifferences(req.zone, document.Entries(shown), document.Entries(tld))
+			h.Subtitle = "This is the policy as " + version.Actor + " set it on " + req.zone.minute(version.At) + ". " + counted(len(page.Since), "setting is", "settings are") + " different now."
 		} else if !tx.ZoneGuard(tld.Name).HeldAt.IsZero() {
 			h.Subtitle = "Zone publication is paused: no further names leave the DNS until an administrator releases the zone. " + h.Subtitle
 			h.Actions = append(h.Actions, link{Text: "Release the zone", URL: tldPath(tld, "release"), Main: true})
@@ -191,18 +191,18 @@ func (req *request) requestedPolicy(tx *store.ReadTx, tld *registry.TLD) (*regis
 		return found == nil
 	})
 	if found == nil {
-		return nil, nil, notFound("There is no such version of the policy: the TLD was made on " + formatDay(tld.CreatedAt))
+		return nil, nil, notFound("There is no such version of the policy: the TLD was made on " + req.zone.day(tld.CreatedAt))
 	}
 	return found.TLD(), found, nil
 }
 
-func policyVersions(tx *store.ReadTx, tld *registry.TLD) (versions []policyVersion) {
+func policyVersions(tz timeZone, tx *store.ReadTx, tld *registry.TLD) (versions []policyVersion) {
 	var later []document.Entry
 	read := 0
 	tx.VersionsBack(tld.ROID, math.MaxUint64, 0, func(version *store.Version) bool {
 		entries := document.Entries(version.TLD())
 		if n := len(versions) - 1; n >= 0 {
-			if versions[n].Rows, versions[n].Before = policyDifferences(entries, later), version.Index; len(versions[n].Rows) == 0 {
+			if versions[n].Rows, versions[n].Before = policyDifferences(tz, entries, later), version.Index; len(versions[n].Rows) == 0 {
 				versions = versions[:n] // a first list of labels makes a version too
 			}
 		}

@@ -30,7 +30,7 @@ func tokenRoutes() []route {
 	}
 }
 
-func tokenState(tx *store.ReadTx, t *registry.AllocationToken, now time.Time) cell {
+func tokenState(tz timeZone, tx *store.ReadTx, t *registry.AllocationToken, now time.Time) cell {
 	switch {
 	case !t.RevokedAt.IsZero():
 		return cell{Text: "Revoked", Value: "revoked", Class: "soft"}
@@ -39,7 +39,7 @@ func tokenState(tx *store.ReadTx, t *registry.AllocationToken, now time.Time) ce
 	case tx.HasTokenExpired(t):
 		return cell{Text: "Expired", Value: "expired", Class: "soft"}
 	case now.Before(t.ValidFrom):
-		return cell{Text: "From " + formatMinute(t.ValidFrom), Value: "waiting", Class: "st wait"}
+		return cell{Text: "From " + tz.minute(t.ValidFrom), Value: "waiting", Class: "st wait"}
 	}
 	return cell{Text: "Usable", Value: "usable", Class: "st"}
 }
@@ -90,8 +90,8 @@ func listTokens(req *request) (*list, error) {
 				hash := hex.EncodeToString(t.SHA256)
 				cells := []cell{{Text: policy.TokenID(t.SHA256), Class: "m"}, {Text: string(t.Name + t.TLD), Class: "m"}, {Text: cmp.Or(string(t.Registrar), "Any"), Blank: t.Registrar == ""}}
 				if slices.ContainsFunc(cells, func(c cell) bool { return beginsAny(search, c.Text) }) {
-					cells = append(cells, cell{Text: tokenGives(t, tx.CurrencyOf(t.Name+t.TLD))}, tokenState(tx, t, req.now), cell{Text: fmt.Sprint(t.Uses)})
-					return yield(row{Cursor: hash, Key: hash, Cells: append(cells, minuteCell(tx.WithPresentEnd(t).ValidUntil), cell{Text: t.CreatedBy})})
+					cells = append(cells, cell{Text: tokenGives(t, tx.CurrencyOf(t.Name+t.TLD))}, tokenState(req.zone, tx, t, req.now), cell{Text: fmt.Sprint(t.Uses)})
+					return yield(row{Cursor: hash, Key: hash, Cells: append(cells, req.zone.minuteCell(tx.WithPresentEnd(t).ValidUntil), cell{Text: t.CreatedBy})})
 				}
 				if read++; read == tokensSearched {
 					stop = &scanStop{Cursor: hash, Message: "Read " + formatCount(read) + " tokens."}
@@ -144,10 +144,10 @@ func (req *request) parseToken() (t *registry.AllocationToken, err error) {
 	if t.DiscountPercent = uint32(percent); err != nil || percent > 100 || percent > 0 && t.HasPrice {
 		return nil, invalid("discount", "A discount is a whole number up to 100, in the place of a price")
 	}
-	if t.ValidFrom, err = parseTime("from", req.value("from")); err != nil {
+	if t.ValidFrom, err = req.typedZone.parse("from", req.value("from")); err != nil {
 		return nil, err
 	}
-	if t.ValidUntil, err = parseTime("until", req.value("until")); err != nil {
+	if t.ValidUntil, err = req.typedZone.parse("until", req.value("until")); err != nil {
 		return nil, err
 	}
 	return t, req.view(func(tx *store.ReadTx) error {
@@ -191,7 +191,7 @@ func (req *request) planToken(t *registry.AllocationToken, currency string) *pla
 	}
 	return &plan{Button: "Create the allocation token", Lines: []string{req.reasoned(line...)}, Rows: []difference{
 		{Subject: "For", After: what}, {Subject: "Registrar", After: cmp.Or(string(t.Registrar), "Any")}, {Subject: "Gives", After: tokenGives(t, currency)},
-		{Subject: "Valid", After: "From " + cmp.Or(formatMinute(t.ValidFrom), "now") + " until " + cmp.Or(formatMinute(t.ValidUntil), lasts)},
+		{Subject: "Valid", After: "From " + cmp.Or(req.zone.minute(t.ValidFrom), "now") + " until " + cmp.Or(req.zone.minute(t.ValidUntil), lasts)},
 	}, Do: func() (*outcome, error) {
 		secret := rand.Text()
 		sum := sha256.Sum256([]byte(secret))
@@ -215,7 +215,7 @@ func revokeTokens(req *request) (*change, error) {
 				if err != nil || !found {
 					return notFound("There is no such token")
 				}
-				p.Rows = append(p.Rows, difference{Subject: policy.TokenID(hash) + " for " + string(t.Name+t.TLD), Before: tokenState(tx, t, req.now).Text, After: "Revoked"})
+				p.Rows = append(p.Rows, difference{Subject: policy.TokenID(hash) + " for " + string(t.Name+t.TLD), Before: tokenState(req.zone, tx, t, req.now).Text, After: "Revoked"})
 				if t.RevokedAt.IsZero() {
 					p.Lines = append(p.Lines, req.reasoned("token", "revoke", policy.TokenID(hash)))
 					p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_AllocationTokenRevoke{AllocationTokenRevoke: &fsmpb.AllocationTokenRevoke{TokenSha256: hash}}})

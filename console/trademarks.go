@@ -44,7 +44,7 @@ func listClearinghouse(req *request) (*list, error) {
 			class = map[bool]string{true: "st warn", false: "soft"}[s.GetNeeded()]
 		}
 		if s.GetCreatedAtMs() != 0 {
-			details = counted(int(s.GetEntries()), "entry", "entries") + ", made " + nearTime(time.UnixMilli(s.GetCreatedAtMs()), now) + ". "
+			details = counted(int(s.GetEntries()), "entry", "entries") + ", made " + req.zone.near(time.UnixMilli(s.GetCreatedAtMs()), now) + ". "
 		}
 		if s.GetProblem() != "" {
 			details += "The last download failed: " + s.GetProblem() + "."
@@ -54,7 +54,7 @@ func listClearinghouse(req *request) (*list, error) {
 	for _, s := range status.GetReports() {
 		class, state := "st", "All are judged"
 		if s.GetOldestAtMs() != 0 {
-			class, state = "st wait", "Due "+nearTime(time.UnixMilli(s.GetOldestAtMs()).Add(policy.LordnDeadline), now)
+			class, state = "st wait", "Due "+req.zone.near(time.UnixMilli(s.GetOldestAtMs()).Add(policy.LordnDeadline), now)
 		}
 		if s.GetProblem() != "" {
 			class, state = "st warn", state+": "+s.GetProblem()

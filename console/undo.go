@@ -24,7 +24,7 @@ func undoForm(req *request) (*change, error) {
 		Back: plansPath,
 		Fields: []field{
 			{Name: "actor", Label: "Whose changes", Hint: "The id of a registrar, a person, the id of an API token, or plan:NUMBER.", Required: true},
-			{Name: "since", Label: "From", Hint: "A time in UTC such as 2027-03-16 09:00, a date, or a span such as 3h or 2d. A theft often begins before its surge."},
+			{Name: "since", Label: "From", Hint: "A time in " + req.zone.name() + " such as 2027-03-16 09:00, a date, or a span such as 3h or 2d. A theft often begins before its surge."},
 			{Name: "until", Label: "Until", Hint: "Empty: until now. Once the registrar works again, give the time at which it was disabled."},
 			{Name: "now", Kind: fieldHidden, Value: req.now.UTC().Format(time.RFC3339)}, // so that a span means the same when it is confirmed
 		},
@@ -37,7 +37,9 @@ func (req *request) planUndo() (*plan, error) {
 	if err != nil {
 		return nil, invalid("since", "Open this form again")
 	}
-	action, err := plans.ParseUndo(req.value("actor"), req.value("since"), req.value("until"), now)
+	since, _ := req.typedZone.inUTC(req.value("since"))
+	_, until := req.typedZone.inUTC(req.value("until"))
+	action, err := plans.ParseUndo(req.value("actor"), since, until, now)
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +47,14 @@ func (req *request) planUndo() (*plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.Lines = []string{req.reasoned(append([]string{"undo"}, req.filledFlags("actor", "since", "until")...)...)}
+	arguments := append([]string{"undo"}, req.filledFlags("actor")...)
+	if since != "" {
+		arguments = append(arguments, "--since", since)
+	}
+	if until != "" {
+		arguments = append(arguments, "--until", until)
+	}
+	p.Lines = []string{req.reasoned(arguments...)}
 	return p, nil
 }
 
@@ -71,7 +80,7 @@ func listSurges(req *request) (*list, error) {
 	for _, s := range response.GetSurges() {
 		id, since := s.GetRegistrar(), time.UnixMilli(s.GetSinceMs()).UTC()
 		l.Rows = append(l.Rows, row{Cells: []cell{
-			objectCell(registry.KindRegistrar, id), minuteCell(since), {Text: fmt.Sprint(s.Changes)}, {Text: fmt.Sprint(s.Usual)},
+			objectCell(registry.KindRegistrar, id), req.zone.minuteCell(since), {Text: fmt.Sprint(s.Changes)}, {Text: fmt.Sprint(s.Usual)},
 			step("Disable", withQuery(pathTo("registrars", id, "change"), "state", "disabled", "preview", "1")),
 			step("Look and undo", withQuery(undoPath, "actor", "registrar:"+id, "since", since.Format(time.RFC3339))),
 			step("Dismiss", pathTo("surges", id, "dismiss")),

@@ -94,7 +94,7 @@ func (req *request) eachDeadline(after string, yield func(row) bool) error {
 			return yield(row{Cursor: found.Place, Cells: []cell{
 				objectCell(registry.KindDomain, string(d.Name)), {Text: sponsorName(tx, d.Sponsor), Value: string(d.Sponsor)}, {Text: string(d.Registrant), Class: "m"},
 				{Text: checkedFieldsText(d.Verification.Fields), Value: strings.Join(asTexts(d.Verification.Fields), " ")},
-				state, minuteCell(d.Verification.HoldAt), minuteCell(d.Verification.DeleteAt), linkCell(req.reportingLink(tx, d)),
+				state, req.zone.minuteCell(d.Verification.HoldAt), req.zone.minuteCell(d.Verification.DeleteAt), linkCell(req.reportingLink(tx, d)),
 			}})
 		})
 		if err != nil || stoppedAt == "" {
@@ -135,7 +135,7 @@ func (p *recordPage) deadlineAttributes() []recordAttribute {
 		}
 		return []recordAttribute{{Label: "Verification", Value: phrase{{Text: "Nothing is due. "}, {Text: "Request it", URL: address}}}}
 	}
-	text := "The registrant's " + checkedFieldsText(d.Verification.Fields) + " must be verified by " + formatMinute(d.Verification.HoldAt) + ". "
+	text := "The registrant's " + checkedFieldsText(d.Verification.Fields) + " must be verified by " + p.v.zone.minute(d.Verification.HoldAt) + ". "
 	if d.Verification.HoldAt.IsZero() {
 		text = "The registrant's " + checkedFieldsText(d.Verification.Fields) + " must be verified. No date is set. "
 	}
@@ -172,7 +172,7 @@ func (p *recordPage) addChecks() {
 			by = "another party"
 		}
 		checks.Rows = append(checks.Rows, row{Cells: []cell{
-			{Text: checkedFieldLabel(check.Field)}, state, minuteCell(check.At), {Text: by}, {Text: checkMethodLabel(check.Method)}, {Text: check.Reference, Class: "brk"},
+			{Text: checkedFieldLabel(check.Field)}, state, p.v.zone.minuteCell(check.At), {Text: by}, {Text: checkMethodLabel(check.Method)}, {Text: check.Reference, Class: "brk"},
 		}})
 	}
 	section := recordSection{Title: "Verification", Text: phrase{{Text: "Nothing is verified or requested."}}}
@@ -349,9 +349,9 @@ func (req *request) deadlineNotes() (notes []string, err error) {
 			if !req.seesTLD(tld.Name) {
 				continue
 			}
-			note := "Its names under ." + string(tld.Name) + " go on hold on " + formatDay(policy.AddDays(req.now, tld.Policy.VerifyHoldAfterDays.Days()))
+			note := "Its names under ." + string(tld.Name) + " go on hold on " + req.zone.day(policy.AddDays(req.now, tld.Policy.VerifyHoldAfterDays.Days()))
 			if days := tld.Policy.VerifyDeleteAfterDays; days != 0 {
-				note += " and are deleted on " + formatDay(policy.AddDays(req.now, days))
+				note += " and are deleted on " + req.zone.day(policy.AddDays(req.now, days))
 			}
 			notes = append(notes, note+", unless it is verified.")
 		}

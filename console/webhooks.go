@@ -103,7 +103,7 @@ func (req *request) webhook(tx *store.ReadTx) (*registry.Webhook, error) {
 	return w, nil
 }
 
-func webhookStanding(w *registry.Webhook, outbox registry.Outbox) string {
+func webhookStanding(tz timeZone, w *registry.Webhook, outbox registry.Outbox) string {
 	switch {
 	case outbox.IsHeld():
 		return outboxHeldText
@@ -112,7 +112,7 @@ func webhookStanding(w *registry.Webhook, outbox registry.Outbox) string {
 	case w.IsOff:
 		return "It is switched off. When you switch it on, it goes on where it stopped."
 	case w.Failures > 0:
-		return fmt.Sprintf("Deliveries have failed since %s: %s. The next attempt is at %s.", formatMinute(w.FailingSince), w.Problem, formatMinute(w.RetryAt))
+		return fmt.Sprintf("Deliveries have failed since %s: %s. The next attempt is at %s.", tz.minute(w.FailingSince), w.Problem, tz.minute(w.RetryAt))
 	default:
 		return "Events are delivered to " + w.URL
 	}
@@ -132,7 +132,7 @@ func listDeliveries(req *request) (*list, error) {
 			return err
 		}
 		to := func(page string) string { return webhooksPath(w.Registrar, w.Name, page) }
-		l.Head = head{Title: "Webhook " + w.Name, Crumbs: req.webhookCrumbs(), Subtitle: webhookStanding(w, tx.Outbox()), Actions: []link{
+		l.Head = head{Title: "Webhook " + w.Name, Crumbs: req.webhookCrumbs(), Subtitle: webhookStanding(req.zone, w, tx.Outbox()), Actions: []link{
 			{Text: "Send a test event", URL: to("test"), Main: true}, {Text: "Change", URL: to("change")}, {Text: "Replace the secret", URL: to("secret")}, {Text: "Remove", URL: to("remove")},
 		}}
 		for _, a := range req.visibleIn(tx).Deliveries(w) {
@@ -143,7 +143,7 @@ func listDeliveries(req *request) (*list, error) {
 			if a.Status != 0 {
 				status.Text = fmt.Sprint(a.Status)
 			}
-			l.Rows = append(l.Rows, row{Cells: []cell{minuteCell(a.At), {Text: a.EventType}, {Text: a.EventID, Class: "m"}, result, status, {Text: fmt.Sprint(a.Milliseconds)}}})
+			l.Rows = append(l.Rows, row{Cells: []cell{req.zone.minuteCell(a.At), {Text: a.EventType}, {Text: a.EventID, Class: "m"}, result, status, {Text: fmt.Sprint(a.Milliseconds)}}})
 		}
 		return nil
 	})

@@ -33,14 +33,18 @@ type State struct {
 	Kind Kind
 	// Until is the deadline for a renewal or a restore. It is zero if there is none.
 	Until time.Time
-	// ForStaff is the state in English, with details for staff and the registrar, and with times in UTC.
+	// ForStaff is the state in English, with details for staff and the registrar.
 	ForStaff string
 }
 
-// Of returns the states of a domain, the most important first. There is at least one.
-func Of(tx *store.ReadTx, d *registry.Domain) (all []State) {
+// Of is InZone for UTC.
+func Of(tx *store.ReadTx, d *registry.Domain) []State { return InZone(tx, d, time.UTC) }
+
+// InZone returns the states of a domain, the most important first, with the times for staff in the
+// zone. There is at least one.
+func InZone(tx *store.ReadTx, d *registry.Domain, zone *time.Location) (all []State) {
 	if d = d.Shown(); d.Phase != registry.PhaseNone {
-		return []State{deletion(d)}
+		return []State{deletion(d, zone)}
 	}
 	add := func(kind Kind, forStaff string) { all = append(all, State{Kind: kind, ForStaff: forStaff}) }
 	if hosts := RemainingHosts(tx, d); len(hosts) > 0 {
@@ -55,14 +59,14 @@ func Of(tx *store.ReadTx, d *registry.Domain) (all []State) {
 		if d.Statuses.Has(registry.StatusPendingCreate) {
 			kind = Review
 		}
-		add(kind, "Waits for manual review until "+deadline(d.Pending.EndsAt))
+		add(kind, "Waits for manual review until "+deadline(d.Pending.EndsAt, zone))
 	}
 	if d.Transfer.IsPending() {
-		add(Transfer, TransferText(tx, d.Transfer))
+		add(Transfer, TransferText(tx, d.Transfer, zone))
 	}
 	switch until := d.ExpiryGraceEndsAt; {
 	case until.After(tx.Now()):
-		all = append(all, State{Expired, until, "Expired; can be renewed until " + deadline(until)})
+		all = append(all, State{Expired, until, "Expired; can be renewed until " + deadline(until, zone)})
 	case !until.IsZero():
 		add(Expired, "Expired")
 	case !d.HasNameServers():
@@ -73,7 +77,12 @@ func Of(tx *store.ReadTx, d *registry.Domain) (all []State) {
 	return all
 }
 
-func deletion(d *registry.Domain) State {
+// IsExpired reports whether one of a domain's states is Expired.
+func IsExpired(d *registry.Domain) bool {
+	return d.Phase == registry.PhaseNone && !d.ExpiryGraceEndsAt.IsZero()
+}
+
+func deletion(d *registry.Domain, zone *time.Location) State {
 	s := State{Kind: Restorable}
 	if d.Phase == registry.PhasePendingDelete {
 		s.Kind = Deleted
@@ -82,11 +91,11 @@ func deletion(d *registry.Domain) State {
 	case !d.PausedAt.IsZero():
 		s.ForStaff = "Deleted; kept while it is locked"
 	case d.Phase == registry.PhaseRedemption:
-		s.Until, s.ForStaff = d.PhaseEndsAt, "Deleted; can be restored until "+deadline(d.PhaseEndsAt)
+		s.Until, s.ForStaff = d.PhaseEndsAt, "Deleted; can be restored until "+deadline(d.PhaseEndsAt, zone)
 	case d.Phase == registry.PhasePendingRestore:
-		s.ForStaff = "Being restored; the report is due by " + deadline(d.PhaseEndsAt)
+		s.ForStaff = "Being restored; the report is due by " + deadline(d.PhaseEndsAt, zone)
 	default:
-		s.ForStaff = "Becomes available on " + deadline(d.PhaseEndsAt)
+		s.ForStaff = "Becomes available on " + deadline(d.PhaseEndsAt, zone)
 	}
 	return s
 }
@@ -104,14 +113,16 @@ func InLanguage(l texts.Locale, states []State) (lines []string) {
 }
 
 // TransferText describes the pending transfer of a domain or a contact for staff.
-func TransferText(tx *store.ReadTx, t *registry.Transfer) string {
+func TransferText(tx *store.ReadTx, t *registry.Transfer, zone *time.Location) string {
 	name := func(id registry.RegistrarID) string {
 		if r, found := tx.Registrar(id); found && r.Name != "" {
 			return r.Name
 		}
 		return string(id)
 	}
-	return "Transfer to " + name(t.Requester) + " pending; " + name(t.Losing) + " answers by " + deadline(t.ActAt)
+	return "Transfer to " + name(t.Requester) + " pending; " + name(t.Losing) + " answers by " + deadline(t.ActAt, zone)
 }
 
-func deadline(at time.Time) string { return at.UTC().Format("2 Jan 2006 15:04 MST") }
+func deadline(at time.Time, zone *time.Location) string {
+	return at.In(zone).Format("2 Jan 2006 ") + texts.Clock(at.In(zone))
+}
