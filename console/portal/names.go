@@ -139,7 +139,7 @@ func (v *visit) listedName(tx *store.ReadTx, d *registry.Domain) item {
 		Lines: append(others, v.text(line, "date", v.date(d.ExpiresAt), "registrar", registrarFacts(tx, d.Sponsor)[0])),
 	}
 	if urgent != "" {
-		listed.Links = v.renewalLinks(tx, d)
+		listed.Links = v.renewalLinks(v.customerIn(tx), d)
 	}
 	return listed
 }
@@ -208,7 +208,7 @@ func showName(v *visit) (*page, error) {
 		if d.Verification != nil && slices.Contains(roles, disclose.RoleRegistrant) {
 			about.Warning = v.text("name.verify")
 		}
-		actions, renewal := v.actions(tx), v.renewalLinks(tx, d)
+		actions, renewal := v.actions(tx), v.renewalLinks(v.customerIn(tx), d)
 		if renewal != nil {
 			actions.Text = nil
 		}

@@ -5,11 +5,9 @@ import (
 	"strings"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/fsm/house"
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/registry/money"
-	"cadastre/store"
 )
 
 // renewalTerms returns the periods for which the route's name can be renewed, or the one choice of its restore.
@@ -40,9 +38,8 @@ func renewalTitle(d *registry.Domain) string {
 }
 
 // renewalLinks returns Renew or Restore, or nothing if the visitor can do neither here.
-func (v *visit) renewalLinks(tx *store.ReadTx, d *registry.Domain) []link {
-	tld, _ := tx.TLD(d.TLD) // a name has its TLD
-	if _, err := v.customerIn(tx).Renewal(d, tld.Policy.MinPeriodYears); err != nil || !house.RightsOn(tx, d, v.session.Address()).IsHolder {
+func (v *visit) renewalLinks(own invoice.SiteCustomer, d *registry.Domain) []link {
+	if !own.MayRenew(d) {
 		return nil
 	}
 	return []link{{Text: v.text(renewalTitle(d)), URL: pathTo("names", string(d.Name), "renew"), IsMain: true}}

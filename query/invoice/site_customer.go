@@ -60,6 +60,13 @@ func (v SiteCustomer) Renewal(d *registry.Domain, years uint32) (registry.Paymen
 	return house.OwnRenewalItem(v.tx, d, years)
 }
 
+// MayRenew reports whether she holds the name, and can order its renewal or its restore.
+func (v SiteCustomer) MayRenew(d *registry.Domain) bool {
+	tld, _ := v.tx.TLD(d.TLD) // a name has its TLD
+	_, err := v.Renewal(d, tld.Policy.MinPeriodYears)
+	return err == nil && house.RightsOn(v.tx, d, v.address).IsHolder
+}
+
 // Bill returns what a request of hers asks for.
 func (v SiteCustomer) Bill(p *registry.PaymentRequest) *Bill { return BillOf(v.tx, p) }
 

@@ -87,7 +87,7 @@ func (l Locale) Time(at time.Time) string {
 
 // Clock writes the time of day with its zone, as 09:19 CET. A zone without an abbreviation is written as UTC+04:00.
 func Clock(at time.Time) string {
-	if name, _ := at.Zone(); strings.IndexAny(name, "+-") == 0 {
+	if name, _ := at.Zone(); strings.ContainsAny(name, "+-") {
 		return at.Format("15:04 UTC-07:00")
 	}
 	return at.Format("15:04 MST")
