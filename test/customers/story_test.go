@@ -108,7 +108,7 @@ func newStory(t *testing.T, program string, seed uint64) *story {
 }
 
 func referenceIn(text string) string {
-	return regexp.MustCompile(`RF\d{18}`).FindString(strings.ReplaceAll(text, " ", ""))
+	return regexp.MustCompile(`RF\d{18}`).FindString(strings.NewReplacer(" ", "", "<span>", "", "</span>", "").Replace(text))
 }
 
 func (s *story) play() {
