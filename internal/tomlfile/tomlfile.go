@@ -15,32 +15,49 @@ import (
 // Decode decodes a document in which every key must be known. Its errors have the name of the
 // document, the line and the key.
 func Decode(from io.Reader, name string, into any) error {
-	err := toml.NewDecoder(textfile.Reader(from)).DisallowUnknownFields().EnableUnmarshalerInterface().Decode(into)
-	if strict, ok := errors.AsType[*toml.StrictMissingError](err); ok && len(strict.Errors) > 0 {
-		first := strict.Errors[0]
-		line, _ := first.Position()
-		return fmt.Errorf("%s:%d: unknown key %q", name, line, strings.Join(first.Key(), "."))
+	err := decode(textfile.Reader(from), into)
+	if err == nil {
+		return nil
 	}
-	if bad, ok := errors.AsType[*toml.DecodeError](err); ok {
-		line, column := bad.Position()
-		if strings.Contains(bad.Error(), "cannot decode TOML") && strings.HasSuffix(bad.Error(), "of type string") {
-			return fmt.Errorf("%s:%d:%d: key %q: the value is a text: write it in quotes", name, line, column, strings.Join(bad.Key(), "."))
-		}
-		problem := strings.TrimPrefix(bad.Error(), "toml: ")
-		// The library names the first byte of a character as if that were the character.
-		problem = strings.Replace(problem, "U+00C2 'Â'", "(perhaps a no-break space from a web page)", 1)
-		if value, field, found := strings.Cut(problem, "struct field "); found { // names of the program's types tell people nothing
-			problem = value + valueName(field[strings.LastIndex(field, " of type ")+len(" of type "):])
-		}
-		if key := strings.Join(bad.Key(), "."); key != "" {
-			return fmt.Errorf("%s:%d:%d: key %q: %s", name, line, column, key, problem)
-		}
+	switch line, column, problem := describe(err); {
+	case line == 0:
+		return fmt.Errorf("%s: %w", name, err)
+	case column == 0:
+		return fmt.Errorf("%s:%d: %s", name, line, problem)
+	default:
 		return fmt.Errorf("%s:%d:%d: %s", name, line, column, problem)
 	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", name, err)
+}
+
+func decode(from io.Reader, into any) error {
+	return toml.NewDecoder(from).DisallowUnknownFields().EnableUnmarshalerInterface().Decode(into)
+}
+
+// describe puts an error of the library into the words of a document. What it cannot tell of the position is 0.
+func describe(err error) (line, column int, problem string) {
+	if strict, ok := errors.AsType[*toml.StrictMissingError](err); ok && len(strict.Errors) > 0 {
+		first := strict.Errors[0]
+		line, _ = first.Position()
+		return line, 0, fmt.Sprintf("unknown key %q", strings.Join(first.Key(), "."))
 	}
-	return nil
+	bad, ok := errors.AsType[*toml.DecodeError](err)
+	if !ok {
+		return 0, 0, err.Error()
+	}
+	line, column = bad.Position()
+	problem = strings.TrimPrefix(bad.Error(), "toml: ")
+	if strings.Contains(problem, "cannot decode TOML") && strings.HasSuffix(problem, "of type string") {
+		problem = "the value is a text: write it in quotes"
+	}
+	// The library names the first byte of a character as if that were the character.
+	problem = strings.Replace(problem, "U+00C2 'Â'", "(perhaps a no-break space from a web page)", 1)
+	if value, field, found := strings.Cut(problem, "struct field "); found { // names of the program's types tell people nothing
+		problem = value + valueName(field[strings.LastIndex(field, " of type ")+len(" of type "):])
+	}
+	if key := strings.Join(bad.Key(), "."); key != "" {
+		problem = fmt.Sprintf("key %q: %s", key, problem)
+	}
+	return line, column, problem
 }
 
 // valueName returns the TOML name for the values of a Go type.
@@ -51,6 +68,8 @@ func valueName(goType string) string {
 		return "array of tables"
 	case isTable:
 		return "table"
+	case isList:
+		return "a list in brackets"
 	default:
 		return goType
 	}
