@@ -11,6 +11,7 @@ import (
 	"cadastre/console/portal"
 	"cadastre/epp"
 	"cadastre/query/invoice"
+	"cadastre/registry"
 )
 
 // PortalConfig is about the site for registrants.
@@ -26,6 +27,8 @@ type PortalConfig struct {
 	TimeZone  string   `toml:"time_zone,omitempty" doc:"The site, the lookup page and mail to registrants give dates in this zone, such as Atlantic/Reykjavik. If it is empty, they use that of the billing settings, or else UTC."`
 	TextDir   string   `toml:"text_dir,omitempty" is:"file" doc:"Files LANGUAGE/NAME.toml in this directory replace built-in texts or add languages. They are read at the start."`
 
+	CallingCode string `toml:"calling_code,omitempty" doc:"An empty field for a telephone number shows this code of the registry's country, such as +354."`
+
 	TrustedProxies []netip.Prefix `toml:"trusted_proxies,omitempty" doc:"Reverse proxies in these networks name the client in X-Forwarded-For. Limits then apply to that client. The header of anybody else is ignored."`
 }
 
@@ -34,6 +37,8 @@ func (c *PortalConfig) validate(consoleURL string) error {
 		return fmt.Errorf(`key "portal.time_zone": %w`, err)
 	}
 	switch {
+	case c.CallingCode != "" && !registry.IsPhoneNumber(c.CallingCode+".1"):
+		return errors.New(`key "portal.calling_code": give a plus and one to three digits, such as +354`)
 	case c.Listen+c.BaseURL+c.TLSCert+c.TLSKey == "": // the rest is also for the lookup page of RDAP
 		return nil
 	case (c.TLSCert == "") != (c.TLSKey == ""):
@@ -54,7 +59,7 @@ func hostOf(address string) string {
 }
 
 func (c *PortalConfig) look() *portal.Look {
-	look := &portal.Look{Name: c.Name, LogoFile: c.Logo, Language: c.Language, Languages: c.Languages, TextDir: c.TextDir}
+	look := &portal.Look{Name: c.Name, LogoFile: c.Logo, Language: c.Language, Languages: c.Languages, TextDir: c.TextDir, CallingCode: c.CallingCode}
 	if c.TimeZone != "" {
 		look.TimeZone, _ = invoice.LoadTimeZone(c.TimeZone) // validate has read it
 	}

@@ -80,7 +80,7 @@ type form struct {
 }
 
 type field struct {
-	Name, Label, Hint, Value string
+	Name, Label, Hint, Value, Placeholder string
 	// Type is that of an input, or "textarea"; it is empty for text. Complete is its autocomplete.
 	// "email" becomes text with a keyboard for addresses, because browsers refuse internationalised ones.
 	Type, Complete        string

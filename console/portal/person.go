@@ -30,6 +30,7 @@ func (v *visit) addressFields(c *registry.Contact, required []string) []field {
 		v.personField("voice", "tel", strings.Replace(c.Voice.Number, ".", " ", 1), slices.Contains(required, "voice")),
 	}
 	fields[6].Hint, fields[7].Hint, fields[7].Type = v.text("person.country_hint"), v.text("person.voice_hint"), "tel"
+	fields[7].Placeholder = v.server.cfg.CallingCode
 	return slices.DeleteFunc(fields, func(f field) bool { return f.Name == "street3" && f.Value == "" })
 }
 

@@ -67,6 +67,8 @@ type Look struct {
 	Languages []string
 	// TextDir has files LANGUAGE/NAME.toml that replace or add to the built-in texts.
 	TextDir string
+	// CallingCode, such as +354, stands in an empty field for a telephone number.
+	CallingCode string
 	// TimeZone is that of dates; nil stands for that of the books.
 	TimeZone *time.Location
 }
