@@ -57,7 +57,7 @@ func (s *AdminService) CreateToken(ctx context.Context, req *clusterpb.CreateTok
 	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
-	token := newToken()
+	token := NewJoinToken()
 	sum := sha256.Sum256([]byte(token))
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
 		Actor: CallerActor(ctx), Reason: req.GetReason(),
@@ -74,8 +74,8 @@ func (s *AdminService) CreateToken(ctx context.Context, req *clusterpb.CreateTok
 	return &clusterpb.CreateTokenResponse{Token: token, Result: result}, nil
 }
 
-// newToken returns a random token of lower-case letters and digits.
-func newToken() string {
+// NewJoinToken returns a random token of lower-case letters and digits.
+func NewJoinToken() string {
 	secret := make([]byte, tokenBytes)
 	_, _ = rand.Read(secret) // never fails: crypto/rand ends the process instead
 	return strings.ToLower(base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(secret))

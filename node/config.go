@@ -236,6 +236,16 @@ func LoadConfig(path string) (*Config, error) {
 	return &cfg, nil
 }
 
+// ConfigOf checks settings as LoadConfig checks a file, and leaves the names of files as they are.
+func ConfigOf(settings tomlfile.Settings) (*Config, error) {
+	cfg := defaultConfig()
+	if err := settings.Decode(&cfg); err != nil {
+		return nil, err
+	}
+	cfg.convertHosts()
+	return &cfg, cfg.validate()
+}
+
 func (c *Config) validate() error {
 	if err := c.validateTexts(); err != nil {
 		return err

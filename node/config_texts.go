@@ -42,6 +42,17 @@ func (c *Config) resolvePaths(dir string) {
 	})
 }
 
+// RelativeFiles returns the files and directories that the configuration names by a relative path, by key.
+func (c *Config) RelativeFiles() map[string][]string {
+	files := map[string][]string{}
+	eachText(reflect.ValueOf(c).Elem(), "", func(key string, tag reflect.StructTag, text *string) {
+		if tag.Get("is") == "file" && *text != "" && !filepath.IsAbs(*text) {
+			files[key] = append(files[key], *text)
+		}
+	})
+	return files
+}
+
 // validateTexts reports whether the required keys are there and the addresses are some.
 func (c *Config) validateTexts() error {
 	var missing, errs error

@@ -7,6 +7,9 @@ import (
 	"io"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/cluster/identity"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/raftnode"
@@ -33,7 +36,8 @@ func (e *ClusterExistsError) Error() string {
 
 // Init makes the state of a new cluster: it runs raft in this process until the
 // first command is applied. If an earlier attempt was interrupted, this one completes it.
-func Init(ctx context.Context, cfg *Config, clock Clock, log io.Writer) (clusterID string, err error) {
+// Any further commands follow the first. An attempt that is interrupted among them cannot be completed.
+func Init(ctx context.Context, cfg *Config, clock Clock, log io.Writer, commands ...*fsmpb.Command) (clusterID string, err error) {
 	n, err := openFirst(cfg, log)
 	if err != nil {
 		return "", err
@@ -45,6 +49,9 @@ func Init(ctx context.Context, cfg *Config, clock Clock, log io.Writer) (cluster
 	done := make(chan error, 1)
 	go func() { done <- n.raft.Run(running) }()
 	err = beginCluster(ctx, n, clock)
+	for i := 0; err == nil && i < len(commands); i++ {
+		err = commitAlone(ctx, n, commands[i])
+	}
 	stop()
 	return n.creds.ClusterID(), errors.Join(err, <-done)
 }
@@ -123,7 +130,7 @@ func beginCluster(ctx context.Context, n *node, clock Clock) error {
 		return err
 	}
 	if id == "" {
-		return proposeFirst(ctx, n, clock)
+		return commitAlone(ctx, n, firstCommand(n.cfg, n.creds.ClusterID(), clock))
 	}
 	if mode != clock.Mode {
 		return fmt.Errorf("an earlier attempt made cluster %s with another clock; start the node with: cadastre server", id)
@@ -160,23 +167,50 @@ func (n *node) correctAddress(ctx context.Context) error {
 	return n.raft.AddVoter(ctx, n.cfg.NodeID, n.raft.Address())
 }
 
-// proposeFirst commits the cluster's first command.
-func proposeFirst(ctx context.Context, n *node, clock Clock) error {
-	command := &fsmpb.Command{
+// firstCommand begins a cluster with this node as its only voter.
+func firstCommand(cfg *Config, clusterID string, clock Clock) *fsmpb.Command {
+	return &fsmpb.Command{
 		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "init"},
 		Body: &fsmpb.Command_ClusterInit{ClusterInit: &fsmpb.ClusterInit{
-			ClusterId: n.creds.ClusterID(), ClockMode: uint32(clock.Mode), ClockStartMs: clock.Start.UnixMilli(),
+			ClusterId: clusterID, ClockMode: uint32(clock.Mode), ClockStartMs: clock.Start.UnixMilli(),
 			FeatureLevel: registry.MaxFeatureLevel,
-			FirstNode: &fsmpb.Node{Id: n.cfg.NodeID, Role: uint32(registry.RoleVoter),
-				RaftAddress: n.cfg.advertisedRaft(), GrpcAddress: n.cfg.advertisedGRPC()},
+			FirstNode: &fsmpb.Node{Id: cfg.NodeID, Role: uint32(registry.RoleVoter),
+				RaftAddress: cfg.advertisedRaft(), GrpcAddress: cfg.advertisedGRPC()},
 		}},
 	}
+}
+
+// commitAlone commits a command on a node that is the whole cluster.
+func commitAlone(ctx context.Context, n *node, command *fsmpb.Command) error {
 	if err := fsm.Lookup(command).Validate(); err != nil {
 		return err
 	}
 	result, err := n.raft.Propose(ctx, command)
 	if err != nil {
-		return fmt.Errorf("commit the first command: %w", err)
+		return fmt.Errorf("commit the first commands: %w", err)
 	}
 	return fsm.ResultError(result)
+}
+
+// TryInit returns the first refusal that a new cluster would give to the commands. It touches no disk.
+func TryInit(commands ...*fsmpb.Command) (err error) {
+	st, err := store.Open(store.InMemory)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, st.Close()) }()
+	cfg := &Config{NodeID: "n1", Raft: RaftConfig{Listen: "127.0.0.1:7946"}, GRPC: GRPCConfig{Listen: "127.0.0.1:7947"}}
+	now, machine := time.Now(), fsm.New(st)
+	first := firstCommand(cfg, identity.NewClusterID(), Clock{Mode: registry.ClockSystem, Start: now})
+	for i, command := range append([]*fsmpb.Command{first}, commands...) {
+		data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: now.UnixMilli(), Commands: []*fsmpb.Command{command}})
+		if err != nil {
+			return err
+		}
+		results, _ := machine.Apply([]fsm.Entry{{Index: uint64(i + 1), Term: 1, Data: data}})
+		if err := fsm.ResultError(results[0][0]); err != nil {
+			return err
+		}
+	}
+	return nil
 }

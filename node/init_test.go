@@ -24,7 +24,7 @@ func TestClusterInitAgain(t *testing.T) {
 		{"after the election", func(t *testing.T, n *node) { runFirst(t, n, func(*testing.T, context.Context) {}) }},
 		{"with the first command in the log only", func(t *testing.T, n *node) {
 			runFirst(t, n, func(t *testing.T, ctx context.Context) {
-				if err := proposeFirst(ctx, n, systemClock()); err != nil {
+				if err := commitAlone(ctx, n, firstCommand(n.cfg, n.creds.ClusterID(), systemClock())); err != nil {
 					t.Error(err)
 				}
 			})

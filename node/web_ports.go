@@ -33,6 +33,16 @@ func (c *Config) webServices() []webService {
 	}, func(s webService) bool { return s.address == "" })
 }
 
+// WebHosts returns the host names at which the web services are reached.
+func (c *Config) WebHosts() (hosts []string) {
+	for _, s := range c.webServices() {
+		if s.host != "" {
+			hosts = append(hosts, s.host)
+		}
+	}
+	return hosts
+}
+
 // convertHosts gives the base URLs the host names that browsers use, which are in ASCII.
 func (c *Config) convertHosts() {
 	for _, base := range []*string{&c.RDAP.BaseURL, &c.Console.BaseURL, &c.Portal.BaseURL, &c.API.BaseURL} {

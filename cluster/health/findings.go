@@ -27,7 +27,7 @@ const (
 	certificateWeeks    = 14              // days
 	certificateNow      = 3               // days
 	signaturesWarning   = 48 * time.Hour  // before the first ends; they are renewed days earlier
-	addMemberCommand    = "cadastre cluster token, then cadastre setup --join on a new machine"
+	addMemberCommand    = "add a node to registry.toml, then cadastre setup -f registry.toml"
 	backupDirAdvice     = "set backup.folder in a node's configuration, or run cadastre backup daily"
 )
 

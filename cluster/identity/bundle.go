@@ -29,6 +29,14 @@ func (b *Bundle) Write(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("create the bundle's directory: %w", err)
 	}
+	if err := durable.WriteFiles(dir, b.Files()); err != nil {
+		return fmt.Errorf("write bundle of %s: %w", b.Identity, err)
+	}
+	return nil
+}
+
+// Files returns what Write writes, in its order.
+func (b *Bundle) Files() []durable.File {
 	files := []durable.File{
 		{Name: CACertFile, Content: b.caPEM, Mode: 0o644},
 	}
@@ -39,10 +47,7 @@ func (b *Bundle) Write(dir string) error {
 	if b.gossipKey != nil {
 		files = append(files, durable.File{Name: GossipKeyFile, Content: b.gossipKey, Mode: 0o600})
 	}
-	if err := durable.WriteFiles(dir, files); err != nil {
-		return fmt.Errorf("write bundle of %s: %w", b.Identity, err)
-	}
-	return nil
+	return files
 }
 
 // PathsIn returns where Write puts the files of a holder of the name in dir.

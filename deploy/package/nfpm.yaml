@@ -10,7 +10,7 @@ maintainer: Cadastre <hostmaster@localhost>
 description: |
   domain registry replicated by Raft
   Each node holds the whole registry, takes EPP commands of registrars and
-  answers DNS, WHOIS and RDAP. Begin with: cadastre setup --tld example
+  answers DNS, WHOIS and RDAP. Begin with: cadastre init
   Installing starts nothing, and upgrading restarts nothing.
 depends:
   - libc6 (>= ${GLIBC})

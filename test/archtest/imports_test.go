@@ -26,7 +26,7 @@ var layers = [][]string{
 // commandPackages are those below cmd/cadastre. Each imports only those before it.
 var commandPackages = []string{
 	"cli", "eppcmd", "zonecmd", "escrowcmd", "tldcmd", "registrarcmd", "billingcmd", "objectcmd", "staffcmd",
-	"nodecmd", "clustercmd", "devcmd", "rootcmd",
+	"registryfile", "nodecmd", "clustercmd", "devcmd", "rootcmd",
 }
 
 // rule says what a package may import from this module and why the line is drawn there. A path

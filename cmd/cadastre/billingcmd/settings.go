@@ -25,13 +25,32 @@ import (
 // keptLogo stands in a file of settings for the logo that is set.
 const keptLogo = "keep"
 
-// settingsFile is the TOML file of the settings.
-type settingsFile struct {
+// SettingsFile is the TOML file of the settings.
+type SettingsFile struct {
 	// LogoFile is relative to the file.
 	LogoFile string `toml:"logo"`
 	// TextDir is relative to the file too.
 	TextDir string `toml:"text_dir,omitempty"`
 	invoice.BillingSettings
+}
+
+// ReadFiles reads the logo and the texts that it names, relative to the directory.
+func (f *SettingsFile) ReadFiles(dir string) (err error) {
+	resolve := func(path string) string {
+		if filepath.IsAbs(path) {
+			return path
+		}
+		return filepath.Join(dir, path)
+	}
+	if f.LogoFile != "" && f.LogoFile != keptLogo {
+		if f.Logo, err = os.ReadFile(resolve(f.LogoFile)); err != nil {
+			return fmt.Errorf("key %q: %w", "logo", err)
+		}
+	}
+	if f.TextDir == "" {
+		return nil
+	}
+	return f.ReadTexts(resolve(f.TextDir))
 }
 
 func newSettingsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -50,7 +69,7 @@ docs/staff/invoices.md has an example.`,
 				return change.run(cmd, a, flags)
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				settings, err := readSettings(ctx, client)
+				settings, err := ReadSettings(ctx, client)
 				if err != nil {
 					return err
 				}
@@ -70,7 +89,7 @@ docs/staff/invoices.md has an example.`,
 }
 
 func settingsText(settings *invoice.BillingSettings) (string, error) {
-	file := settingsFile{BillingSettings: *settings}
+	file := SettingsFile{BillingSettings: *settings}
 	if len(settings.Logo) > 0 {
 		file.LogoFile = keptLogo
 	}
@@ -139,7 +158,8 @@ func settingsDifference(old, next *invoice.BillingSettings) ([]string, error) {
 	return lines, err
 }
 
-func readSettings(ctx context.Context, client *cli.Client) (*invoice.BillingSettings, error) {
+// ReadSettings asks for the settings in force.
+func ReadSettings(ctx context.Context, client *cli.Client) (*invoice.BillingSettings, error) {
 	return read[*invoice.BillingSettings](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatSettings})
 }
 
@@ -151,35 +171,22 @@ func planSettings(ctx context.Context, a *cli.App, client *cli.Client, path, rea
 	}
 	defer closeFile()
 	name := cli.InputName(path)
-	file := &settingsFile{}
+	file := &SettingsFile{}
 	if err := tomlfile.Decode(in, name, file); err != nil {
 		return nil, nil, &cli.UsageError{Reason: err.Error()}
 	}
-	old, unread := readSettings(ctx, client)
+	old, unread := ReadSettings(ctx, client)
 	if unread == nil { // otherwise these are the first, or the cluster refuses what they would remove
 		file.Replace(old)
 	}
-	switch logo := file.LogoFile; {
-	case logo == keptLogo:
+	if file.LogoFile == keptLogo {
 		if unread != nil {
 			return nil, nil, unread
 		}
 		file.Logo = old.Logo
-	case logo != "":
-		if !filepath.IsAbs(logo) {
-			logo = filepath.Join(filepath.Dir(path), logo)
-		}
-		if file.Logo, err = os.ReadFile(logo); err != nil {
-			return nil, nil, err
-		}
 	}
-	if dir := file.TextDir; dir != "" {
-		if !filepath.IsAbs(dir) {
-			dir = filepath.Join(filepath.Dir(path), dir)
-		}
-		if err := file.ReadTexts(dir); err != nil {
-			return nil, nil, &cli.UsageError{Reason: fmt.Sprintf("%s: %v", name, err)}
-		}
+	if err := file.ReadFiles(filepath.Dir(path)); err != nil {
+		return nil, nil, &cli.UsageError{Reason: fmt.Sprintf("%s: %v", name, err)}
 	}
 	command, err := file.Command()
 	if err == nil {

@@ -10,14 +10,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/registryfile"
 	"cadastre/internal/devcluster"
 )
 
 // devOptions are the flags of `cadastre dev`.
 type devOptions struct {
-	dir, start, clock, tldFile string
-	nodes, replicas, basePort  int
-	tlds                       []string
+	dir, start, clock, tldFile, file string
+	nodes, replicas, basePort        int
+	tlds                             []string
+	// registry is what file holds.
+	registry *registryfile.File
 }
 
 const (
@@ -37,10 +40,15 @@ says where everything is. Started again on the same directory it resumes the clu
 1) has the ports BASE+100*I for EPP, then +1 DNS, +2 WHOIS, +3 RDAP, +4 admin, +5 metrics, +6 Raft,
 +7 gossip, +8 console, +9 console with a certificate, +12 HTTP API, +13 site for registrants.
 
+With -f, the cluster has the policy, the billing settings and the house registrar of a file from
+"cadastre init", and its site has that look. It keeps its own ports and saves mail in DIR/mail. It
+reads no secrets, sends no deposits and connects to nothing outside.
+
 A node that is killed from outside stays down until "cadastre dev --dir DIR --start NODE" in another
 shell brings it back.`,
 		Example: `  cadastre dev --dir /tmp/cadastre
   cadastre dev --dir /tmp/cadastre --start n2
+  cadastre dev --dir trial -f registry.toml
   cadastre dev --dir /tmp/months --clock 2000-06-01T00:00:00Z --tld example --tld test`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return runDev(a, cmd, &o) },
@@ -53,6 +61,9 @@ shell brings it back.`,
 	f.IntVar(&o.basePort, "base-port", defaultDevPort, "where the blocks of ports begin")
 	f.StringSliceVar(&o.tlds, "tld", []string{"example"}, "TLD to serve (repeatable)")
 	f.StringVar(&o.tldFile, "tld-file", "", "policy file of the TLD to serve, instead of --tld")
+	f.StringVarP(&o.file, "file", "f", "", "try the registry that this file describes, instead of --tld; - reads standard input")
+	cmd.MarkFlagsMutuallyExclusive("file", "tld")
+	cmd.MarkFlagsMutuallyExclusive("file", "tld-file")
 	f.StringVar(&o.clock, "clock", "system", "system, manual, or the time at which a manual clock starts")
 	return cmd
 }
@@ -87,6 +98,11 @@ func runDev(a *cli.App, cmd *cobra.Command, o *devOptions) error {
 			return err
 		}
 		return a.PrintResult(map[string]string{"started": o.start}, fmt.Sprintf("%s is back.", o.start))
+	}
+	if o.file != "" {
+		if o.registry, err = registryfile.Read(a, o.file, registryfile.ForTrial); err != nil {
+			return err
+		}
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("make the directory: %w", err)

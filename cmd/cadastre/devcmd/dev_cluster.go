@@ -17,6 +17,7 @@ import (
 
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/registryfile"
 	"cadastre/internal/devcluster"
 	"cadastre/node"
 	"cadastre/registry"
@@ -25,6 +26,9 @@ import (
 
 // devCluster runs the nodes of a dev cluster as child processes.
 type devCluster struct {
+	// registry is set while a cluster is made from a registry's file.
+	registry *registryfile.File
+
 	dir        string // absolute
 	executable string
 	progress   io.Writer
@@ -130,6 +134,11 @@ func (d *devCluster) prepareNode(ca *identity.CA, m devMember) error {
 		API:     node.APIConfig{Listen: d.settings.address(m, devcluster.PortAPI)},
 		Metrics: node.MetricsConfig{Listen: d.settings.address(m, devcluster.PortMetrics), Profiles: true},
 		Log:     node.LogConfig{Level: "info", Format: "text"},
+	}
+	if d.registry != nil {
+		if err := d.registry.CopyLook(&cfg); err != nil {
+			return err
+		}
 	}
 	content, err := toml.Marshal(&cfg)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -190,6 +191,11 @@ func (d *devCluster) fillCluster(ctx context.Context, client *cli.Client, tlds [
 		})
 		if err != nil {
 			return fmt.Errorf("make .%s: %w", tld.Name, err)
+		}
+	}
+	if d.registry != nil {
+		if _, err := d.registry.Complete(ctx, &cli.App{Stderr: io.Discard}, client); err != nil {
+			return err
 		}
 	}
 	var group errgroup.Group

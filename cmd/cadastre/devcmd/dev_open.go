@@ -41,6 +41,9 @@ func openDev(ctx context.Context, o *devOptions, given func(flag string) bool, p
 		if given("tld-file") {
 			d.announce("--tld-file counts only when a cluster is made, so it changes nothing; change a policy with: cadastre tld apply -f %s --dev %s", o.tldFile, o.dir)
 		}
+		if o.registry != nil {
+			d.announce("-f counts only when a cluster is made, so it changes nothing; to try a changed file, use another --dir")
+		}
 		err = d.resume(ctx)
 	} else {
 		if settings != nil { // an interrupted first start may have left servers
@@ -86,6 +89,7 @@ func makeDev(ctx context.Context, o *devOptions, progress io.Writer) (*devCluste
 	if err != nil {
 		return nil, err
 	}
+	d.registry = o.registry
 	if err := d.checkPorts(); err != nil {
 		return d, err
 	}
@@ -94,6 +98,10 @@ func makeDev(ctx context.Context, o *devOptions, progress io.Writer) (*devCluste
 
 // policies returns the TLDs to serve.
 func (o *devOptions) policies() ([]*registry.TLD, error) {
+	if o.registry != nil {
+		o.registry.TLD.Policy.Escrow = nil
+		return []*registry.TLD{o.registry.TLD}, nil
+	}
 	if o.tldFile != "" {
 		f, err := os.Open(o.tldFile)
 		if err != nil {

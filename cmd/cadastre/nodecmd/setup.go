@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/tldcmd"
@@ -32,49 +33,47 @@ const (
 type setupOptions struct {
 	tld, tldFile, dir, data, node, address, user string
 	join, from, consoleURL, backupDir            string
-	model                                        string
+	model, file                                  string
+	start                                        bool
 }
 
 // NewSetupCommand returns the command "setup".
 func NewSetupCommand(a *cli.App) *cobra.Command {
 	var o setupOptions
 	cmd := &cobra.Command{
-		Use:   "setup {--tld TLD | --join ADDR --from DIR}",
-		Short: "Set up a node on this machine",
-		Long: `With --tld, sets up the first node of a new registry. It creates a CA, certificates for the node and
-for one staff user, the node's keys and configuration, the cluster and the signed TLD. The prices and
-periods of the TLD are examples: change them in the policy file that setup writes. With --policy, the
-TLD starts from one of the model policies in docs/staff/model-policies.md.
+		Use:   "setup {-f FILE | --from FILE | --tld TLD | --join ADDR --from DIR}",
+		Short: "Set up a registry, or a node on this machine",
+		Long: `With -f, runs on your workstation and reads the file that "cadastre init" wrote. The first run creates
+the CA and your context in ~/.config/cadastre, and writes a secret file for each node into the working
+directory. A later run creates what the cluster lacks, such as the file of a new node, reports what
+differs, and changes nothing that exists.
 
-With --join, sets up a further node and copies the database from the cluster. --from is a directory
-that you prepare on a machine with the CA and copy here. It holds the files from "cadastre ca node"
+With --from and such a file, sets up that node on this machine. With --start it also starts the node
+and waits until it is ready. If the node exists, it reports how its settings differ from the file.
+
+Without a file, --tld sets up the first node of a registry with example prices, and keeps the CA on
+that node. --join sets up a further one from a directory that holds the files of "cadastre ca node"
 and, in a file named token, a join token from "cadastre cluster token".
 
-Setup overwrites nothing and leaves nothing running. It prints how to start the node. If it is
-interrupted, run it again with the same options and it continues.`,
-		Example: `  cadastre setup --tld example
+If setup is interrupted, run it again with the same options and it continues.`,
+		Example: `  cadastre setup -f registry.toml
+  cadastre setup --from n1.node --start
   cadastre setup --tld example --policy city
-  cadastre setup --tld-file example.toml --address 192.0.2.1 --console-url https://console.nic.example:8443/
   cadastre setup --join 192.0.2.1 --from n2 --backup-dir /var/lib/cadastre/backups`,
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			s, err := o.plan(cmd.Flags().Changed)
-			if err != nil {
-				return err
-			}
-			s.app = a
-			return s.run(cmd.Context())
-		},
+		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd, a) },
 	}
 	f := cmd.Flags()
+	f.StringVarP(&o.file, "file", "f", "", "the file that describes the registry; - reads standard input")
+	f.BoolVar(&o.start, "start", false, "with --from FILE: start the node, and wait until it is ready")
 	f.StringVar(&o.tld, "tld", "", "the TLD of the new registry")
 	f.StringVar(&o.model, "policy", "", "with --tld: the model policy to start from: "+strings.Join(document.ModelNames(), ", "))
 	f.StringVar(&o.tldFile, "tld-file", "", "policy file of the TLD, instead of --tld")
 	f.StringVar(&o.join, "join", "", "join the cluster of the node at this host or host:port")
-	f.StringVar(&o.from, "from", "", "with --join: directory with this node's certificate files and the join token")
+	f.StringVar(&o.from, "from", "", "this node's file from \"setup -f\", or - for standard input; with --join, a directory with this node's certificate files and the join token")
 	f.StringVar(&o.consoleURL, "console-url", "", "serve the web console at this URL, such as https://console.nic.example:8443/, and for logins with a certificate on the next port")
 	f.StringVar(&o.backupDir, "backup-dir", "", "save a backup in this directory every day")
-	f.StringVar(&o.dir, "dir", SetupConfigDir, "directory for the configuration, the CA and the staff user's certificate")
+	f.StringVar(&o.dir, "dir", SetupConfigDir, "directory for the configuration, the CA and the staff user's certificate; with -f, the default is ~/.config/cadastre")
 	f.StringVar(&o.data, "data", SetupDataDir, "directory for the node's data; with another --dir, its subdirectory data")
 	f.StringVar(&o.node, "node", "n1", "name of the node, which cannot be changed later; with --join, the name in the certificate")
 	f.StringVar(&o.address, "address", "", "IP address at which other nodes and resolvers reach this machine (default: its only one; with --join, the one in the certificate)")
@@ -82,17 +81,53 @@ interrupted, run it again with the same options and it continues.`,
 	return cmd
 }
 
-// plan looks at the options and at the machine; it changes nothing.
-func (o *setupOptions) plan(isSet func(flag string) bool) (*setup, error) {
-	if len(slices.DeleteFunc([]string{o.tld, o.tldFile, o.join}, func(value string) bool { return value == "" })) != 1 {
-		return nil, &cli.UsageError{Reason: "give either --tld TLD or --tld-file FILE for the first node, or --join ADDR for a further node"}
+func (o *setupOptions) run(cmd *cobra.Command, a *cli.App) error {
+	switch isSet := cmd.Flags().Changed; {
+	case o.file != "":
+		if !isSet("dir") {
+			o.dir = ""
+		}
+		if err := allowOnly(cmd, "-f", "file", "dir"); err != nil {
+			return err
+		}
+		return setUpCluster(cmd.Context(), a, o.file, o.dir)
+	case o.from != "" && o.join+o.tld+o.tldFile == "":
+		s, err := o.planMachine(isSet)
+		if err != nil {
+			return err
+		}
+		if s.file, err = readNodeFile(a, o.from); err != nil {
+			return err
+		}
+		if err := allowOnly(cmd, "--from FILE", "from", "start", "dir", "data", "user"); err != nil {
+			return err
+		}
+		s.app = a
+		return s.runFromFile(cmd.Context(), o.start)
+	case o.start:
+		return &cli.UsageError{Reason: "--start goes with --from FILE"}
+	default:
+		s, err := o.plan(isSet)
+		if err != nil {
+			return err
+		}
+		s.app = a
+		return s.run(cmd.Context())
 	}
-	if o.model != "" && o.tld == "" {
-		return nil, &cli.UsageError{Reason: "--policy NAME goes with --tld TLD"}
-	}
-	if (o.join == "") != (o.from == "") {
-		return nil, &cli.UsageError{Reason: "--join ADDR and --from DIR must be used together"}
-	}
+}
+
+// allowOnly refuses the command's other flags, for which the registry's file has the values.
+func allowOnly(cmd *cobra.Command, form string, names ...string) (err error) {
+	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
+		if f.Changed && !slices.Contains(names, f.Name) {
+			err = &cli.UsageError{Reason: fmt.Sprintf("--%s does not go with %s", f.Name, form)}
+		}
+	})
+	return err
+}
+
+// planMachine decides the directories and the user.
+func (o *setupOptions) planMachine(isSet func(flag string) bool) (*setup, error) {
 	dir, err := filepath.Abs(o.dir)
 	if err != nil {
 		return nil, err
@@ -105,7 +140,23 @@ func (o *setupOptions) plan(isSet func(flag string) bool) (*setup, error) {
 		return nil, err
 	}
 	s := &setup{dir: dir, data: data, node: o.node}
-	if s.owner, err = o.serviceUser(); err != nil {
+	s.owner, err = o.serviceUser()
+	return s, err
+}
+
+// plan looks at the options and at the machine; it changes nothing.
+func (o *setupOptions) plan(isSet func(flag string) bool) (*setup, error) {
+	if len(slices.DeleteFunc([]string{o.tld, o.tldFile, o.join}, func(value string) bool { return value == "" })) != 1 {
+		return nil, &cli.UsageError{Reason: "give either -f FILE on a workstation, --from FILE on a node, --tld TLD or --tld-file FILE for a first node, or --join ADDR for a further one"}
+	}
+	if o.model != "" && o.tld == "" {
+		return nil, &cli.UsageError{Reason: "--policy NAME goes with --tld TLD"}
+	}
+	if (o.join == "") != (o.from == "") {
+		return nil, &cli.UsageError{Reason: "--join ADDR and --from DIR must be used together"}
+	}
+	s, err := o.planMachine(isSet)
+	if err != nil {
 		return nil, err
 	}
 	if s.console, err = parseConsoleURL(o.consoleURL); err != nil {

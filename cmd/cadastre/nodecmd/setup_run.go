@@ -18,6 +18,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/registryfile"
 	"cadastre/cmd/cadastre/tldcmd"
 	"cadastre/internal/pause"
 	"cadastre/node"
@@ -32,19 +33,21 @@ const (
 	SetupSealFile     = "seal.key"
 	setupCADir        = "ca"
 	setupOperatorDir  = "operator"
-	setupOperatorName = "admin"
+	setupOperatorName = registryfile.Operator
 	setupLogFile      = "setup.log"
 )
 
-// setupContexts lets operators' commands on this machine find the node without options.
-const setupContexts = `default = "local"
+// contextsText lets the first staff user's commands find the nodes without options. addresses is a list in TOML.
+func contextsText(name, addresses string) string {
+	return fmt.Sprintf(`default = "%s"
 
-[context.local]
-addr = ["127.0.0.1:7947"]
+[context.%[1]s]
+addr = %s
 ca = "operator/ca.crt"
 cert = "operator/admin.crt"
 key = "operator/admin.key"
-`
+`, name, addresses)
+}
 
 // setupTimeout bounds the making of a cluster and the signing of an empty zone on a busy machine.
 const setupTimeout = 2 * time.Minute
@@ -63,6 +66,8 @@ type setup struct {
 	tld  *registry.TLD
 	ca   *identity.CA
 	join *setupJoin
+	// file is set if the node comes from a workstation's file and not from flags.
+	file *nodeFile
 }
 
 func (s *setup) path(name string) string { return filepath.Join(s.dir, name) }
@@ -88,13 +93,11 @@ func (s *setup) run(ctx context.Context) error {
 			{"create the cluster", s.makeCluster}, {"create the signed TLD", s.makeTLD},
 		}
 	}
-	if err := s.begin(); err != nil {
+	if err := s.begin(s.config(nil)); err != nil {
 		return err
 	}
-	for _, step := range append(steps, setupStep{"give the files to the node's user", s.chownData}) {
-		if err := step.do(ctx); err != nil {
-			return fmt.Errorf("%s: %w; the earlier steps are kept: run the same command again to continue", step.what, err)
-		}
+	if err := s.runSteps(ctx, steps...); err != nil {
+		return err
 	}
 	if s.join != nil {
 		return s.finishJoin()
@@ -105,12 +108,21 @@ func (s *setup) run(ctx context.Context) error {
 	return s.printNextSteps()
 }
 
+// runSteps ends by giving the files to the node's user.
+func (s *setup) runSteps(ctx context.Context, steps ...setupStep) error {
+	for _, step := range append(steps, setupStep{"give the files to the node's user", s.chownData}) {
+		if err := step.do(ctx); err != nil {
+			return fmt.Errorf("%s: %w; the earlier steps are kept: run the same command again to continue", step.what, err)
+		}
+	}
+	return nil
+}
+
 // begin refuses to overwrite anything, and tells an interrupted setup, whose files are its own, from another node's.
-func (s *setup) begin() error {
+func (s *setup) begin(config string) error {
 	if _, err := os.Lstat(s.path(setupConfigFile)); err == nil {
 		return fmt.Errorf("%s already exists, so this machine has a node; nothing was changed", s.path(setupConfigFile))
 	}
-	config := s.config(nil)
 	unfinished, err := os.ReadFile(s.path(setupUnfinished))
 	switch {
 	case err == nil && string(unfinished) == config:
@@ -170,7 +182,7 @@ func (s *setup) makeKeys(context.Context) error {
 		return err
 	}
 	s.app.Printf("Created the certificates of node %s and staff user %s, and the node's seal key.\n", s.node, setupOperatorName)
-	return cli.WriteAtomic(s.path(cli.ContextsFileName), setupContexts, 0o644)
+	return cli.WriteAtomic(s.path(cli.ContextsFileName), contextsText("local", `["127.0.0.1:7947"]`), 0o644)
 }
 
 // makeSealKey keeps the key of an interrupted run, which may have sealed something already.
@@ -301,11 +313,21 @@ func (s *setup) operatorFlags() *cli.ConnFlags {
 func (s *setup) chownData(context.Context) error {
 	_, err := os.Stat(s.backupDir)
 	isNewBackupDir := s.backupDir != "" && errors.Is(err, fs.ErrNotExist)
-	if isNewBackupDir {
-		if err := errors.Join(os.MkdirAll(filepath.Dir(s.backupDir), 0o755), os.Mkdir(s.backupDir, 0o700)); err != nil {
+	if isNewBackupDir { // one that existed may hold other people's files
+		if err := errors.Join(os.MkdirAll(filepath.Dir(s.backupDir), 0o755), os.Mkdir(s.backupDir, 0o700), s.chown(s.backupDir)); err != nil {
 			return err
 		}
 	}
+	return filepath.WalkDir(s.data, func(path string, _ fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		return s.chown(path)
+	})
+}
+
+// chown makes the node's user the owner of one file.
+func (s *setup) chown(path string) error {
 	if s.owner == nil {
 		return nil
 	}
@@ -317,15 +339,5 @@ func (s *setup) chownData(context.Context) error {
 	if err != nil {
 		return fmt.Errorf("user %s: %w", s.owner.Username, err)
 	}
-	if isNewBackupDir { // one that existed may hold other people's files
-		if err := os.Lchown(s.backupDir, uid, gid); err != nil {
-			return err
-		}
-	}
-	return filepath.WalkDir(s.data, func(path string, _ fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		return os.Lchown(path, uid, gid)
-	})
+	return os.Lchown(path, uid, gid)
 }

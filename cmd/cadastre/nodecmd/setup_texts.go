@@ -21,7 +21,12 @@ func (s *setup) config(seeds []string) string {
 	} else {
 		text = fmt.Sprintf("# Written by \"cadastre setup\" for the TLD %s.\n", s.tld.Name)
 	}
-	text += ConfigText(&ConfigValues{
+	return text + s.usualConfig(seeds)
+}
+
+// usualConfig has the usual ports, and the console and the backups that s asks for.
+func (s *setup) usualConfig(seeds []string) string {
+	text := ConfigText(&ConfigValues{
 		Node: s.node, Address: s.address, State: s.stateDir(), TLS: identity.PathsIn(s.tlsDir(), s.node),
 		GossipKey: filepath.Join(s.tlsDir(), identity.GossipKeyFile), Seal: s.path(SetupSealFile), seeds: seeds,
 	})

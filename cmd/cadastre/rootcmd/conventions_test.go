@@ -54,7 +54,7 @@ func TestEveryCommandHasADryRunOrAReason(t *testing.T) {
 func TestEveryFileFlagReadsStandardInput(t *testing.T) {
 	// What commands need before they read their file, beside the flags below.
 	needs := map[string]string{
-		"case open": "c1", "case release": "c1", "domain transfer": "--to other", "domain set": "--registrant other",
+		"case open": "c1", "case release": "c1", "dev": "--dir unused", "domain transfer": "--to other", "domain set": "--registrant other",
 		"domain status": "--add serverHold", "epp update domain": "--add-status clientHold", "house update domain": "--add-status clientHold",
 	}
 	errRead := errors.New("standard input was read")
@@ -69,7 +69,7 @@ func TestEveryFileFlagReadsStandardInput(t *testing.T) {
 			}
 			args := append(strings.Fields(path+" "+needs[path]), "--"+name, "-")
 			for other, value := range map[string]string{"reason": "test", "tld": "example", "dry-run": "true"} {
-				if cmd.Flag(other) != nil {
+				if cmd.Flag(other) != nil && path != "setup" && path != "dev" { // their files name the TLD
 					args = append(args, "--"+other+"="+value)
 				}
 			}

@@ -19,6 +19,7 @@ import (
 	"cadastre/cmd/cadastre/nodecmd"
 	"cadastre/cmd/cadastre/objectcmd"
 	"cadastre/cmd/cadastre/registrarcmd"
+	"cadastre/cmd/cadastre/registryfile"
 	"cadastre/cmd/cadastre/staffcmd"
 	"cadastre/cmd/cadastre/tldcmd"
 	"cadastre/cmd/cadastre/zonecmd"
@@ -91,7 +92,7 @@ Daily work:
   cadastre invoice list             see the invoices
   cadastre tld set TLD KEY=VALUE    change a price or a rule`,
 		Example: `  cadastre dev --dir /tmp/cadastre   # try a whole cluster on this machine
-  cadastre setup --tld example       # start a real registry`,
+  cadastre init                      # describe a real registry in one file`,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Version:       node.BuildVersion(),
@@ -132,7 +133,7 @@ func addCommands(a *cli.App, root *cobra.Command) {
 		escrowcmd.NewReportCommand(a),
 		escrowcmd.NewEscrowCommand(a),
 		escrowcmd.NewImportCommand(a),
-		nodecmd.NewSetupCommand(a),
+		registryfile.NewInitCommand(a), nodecmd.NewSetupCommand(a),
 		nodecmd.NewServerCommand(a),
 		nodecmd.NewBackupCommand(a),
 		nodecmd.NewRestoreCommand(a),

@@ -15,7 +15,7 @@ const nodeGroup, clusterGroup = "Set up and run a node", "Operate the cluster"
 
 var commandGroups = []commandGroup{
 	{"Try Cadastre", "dev demo"},
-	{nodeGroup, "setup server backup restore node"},
+	{nodeGroup, "init setup server backup restore node"},
 	{clusterGroup, "status doctor check rehearse cluster ca operator gossip clock"},
 	{"TLDs, prices and launches", "tld premium reserved launch tmch token"},
 	{"Registrars", "registrar billing maintenance"},

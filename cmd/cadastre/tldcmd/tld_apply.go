@@ -176,6 +176,9 @@ type CurrentPolicy struct {
 	revision *uint64
 }
 
+// TLD returns nil if the TLD does not exist.
+func (p *CurrentPolicy) TLD() *registry.TLD { return p.tld }
+
 // ReadCurrentPolicy asks for the policy of a TLD. It is empty if the TLD does not exist.
 func ReadCurrentPolicy(ctx context.Context, client *cli.Client, name registry.DomainName) (CurrentPolicy, error) {
 	current, err := client.GetTLD(ctx, &clusterpb.GetTLDRequest{Name: string(name)})

@@ -40,15 +40,47 @@ func Model(model string, name registry.DomainName, servers []registry.ApexServer
 	if err != nil {
 		return nil, err
 	}
-	country := unicode15.Upper(string(name.AncestorWithLabels(1)))
-	if country == "UK" { // the one country whose TLD is not its code
-		country = "GB"
-	}
-	if len(tld.Policy.RegistrantCountries) > 0 && registry.IsAssignedCountry(country) {
+	if country := CountryOf(name); len(tld.Policy.RegistrantCountries) > 0 && country != "" {
 		tld.Policy.RegistrantCountries = []string{country}
 	}
 	if strings.HasPrefix(model, "country") && !policy.IsCountryCode(name) { // such as a country code that is newer than the program
 		tld.Policy.RDDS.ICANNNotices = registry.OmitICANNNotices
 	}
+	return tld, nil
+}
+
+// CountryOf returns the country whose code is the name's last label, or "".
+func CountryOf(name registry.DomainName) string {
+	country := unicode15.Upper(string(name.AncestorWithLabels(1)))
+	if country == "UK" { // the one country whose TLD is not its code
+		return "GB"
+	}
+	if !registry.IsAssignedCountry(country) {
+		return ""
+	}
+	return country
+}
+
+// WithSettings returns a new TLD's policy with the settings in the place of its own, checked as a document is.
+func WithSettings(base *registry.TLD, settings tomlfile.Settings) (*registry.TLD, error) {
+	start := *base
+	if currency, isText := settings["currency"].(string); isText { // the remaining prices are written in its unit
+		start.Policy.Currency = currency
+	}
+	if _, isSet := settings["apex_servers"]; isSet {
+		start.Policy.ApexServers = nil
+	}
+	doc := Of(&start)[0]
+	if err := settings.Decode(doc); err != nil {
+		return nil, err
+	}
+	tld, err := parse(reflect.ValueOf(doc).Elem())
+	if err != nil {
+		return nil, err
+	}
+	if _, isSet := settings["soa.mname"]; !isSet {
+		tld.Policy.SOAMName = tld.Policy.ApexServers[0].Name
+	}
+	recordEmpty(settings.Tables(), &tld.Policy)
 	return tld, nil
 }

@@ -1,0 +1,82 @@
+package nodecmd
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"time"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/registryfile"
+	"cadastre/internal/durable"
+	"cadastre/internal/textfile"
+)
+
+const (
+	// nodeFileSuffix ends the name of a node's file.
+	nodeFileSuffix = ".node"
+	// nodeFileLifetime is how long a node's file can set up a node.
+	nodeFileLifetime = 24 * time.Hour
+	// maxNodeFileBytes leaves room for the attachments in base64, and for the policy.
+	maxNodeFileBytes = 2 * registryfile.MaxAttachmentBytes
+)
+
+// nodeFile takes all that a node needs from the workstation to its machine. It has Commands for
+// the node that founds the cluster, a Token for one that joins, and neither for a member.
+type nodeFile struct {
+	ClusterID string     `json:"cluster_id"`
+	Node      string     `json:"node"`
+	Address   netip.Addr `json:"address"`
+	TLD       string     `json:"tld"`
+	IsSigned  bool       `json:"signed"`
+	Expires   time.Time  `json:"expires"`
+	// Settings, in TOML, are laid over the configuration of a node that is set up by flags.
+	Settings    string            `json:"settings"`
+	Attachments map[string][]byte `json:"attachments,omitempty"`
+	// Credentials are the files of "cadastre ca node".
+	Credentials []durable.File `json:"credentials,omitempty"`
+	// Peers are admin addresses. A node joins at the first, and founds a cluster only if none answers.
+	Peers    []string `json:"peers,omitempty"`
+	Token    string   `json:"token,omitempty"`
+	Commands [][]byte `json:"commands,omitempty"`
+}
+
+func (f *nodeFile) isFounding() bool { return len(f.Commands) > 0 }
+
+// write saves it in the working directory.
+func (f *nodeFile) write() error {
+	content, err := json.MarshalIndent(f, "", "  ")
+	if err != nil {
+		return err
+	}
+	return cli.WriteAtomic(f.Node+nodeFileSuffix, string(content)+"\n", 0o600)
+}
+
+func readNodeFile(a *cli.App, path string) (*nodeFile, error) {
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		return nil, &cli.UsageError{Reason: "--join ADDR and --from DIR must be used together"}
+	}
+	input, closeInput, err := a.OpenInput(path)
+	if err != nil {
+		return nil, err
+	}
+	defer closeInput()
+	f := &nodeFile{}
+	decoder := json.NewDecoder(textfile.Reader(textfile.Limit(input, maxNodeFileBytes)))
+	decoder.DisallowUnknownFields()
+	if err = decoder.Decode(f); err == nil && (f.ClusterID == "" || f.Node == "" || !f.Address.IsValid() || f.Token != "" && len(f.Peers) == 0) {
+		err = errors.New("a part is missing")
+	}
+	for name := range f.Attachments {
+		if !filepath.IsLocal(name) {
+			err = fmt.Errorf("%q is outside the directory of the configuration", name)
+		}
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s is not a whole file NAME%s from \"cadastre setup -f\" of this release: %w", cli.InputName(path), nodeFileSuffix, err)
+	}
+	return f, nil
+}

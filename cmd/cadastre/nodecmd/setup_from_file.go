@@ -1,0 +1,228 @@
+package nodecmd
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"maps"
+	"net"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/cluster"
+	"cadastre/cluster/identity"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/durable"
+	"cadastre/internal/textfile"
+	"cadastre/internal/tomlfile"
+	"cadastre/node"
+	"cadastre/registry"
+)
+
+// runFromFile sets up the node of s.file, or compares the file with the node that this machine has.
+func (s *setup) runFromFile(ctx context.Context, start bool) error {
+	f := s.file
+	s.node, s.address, s.backupDir = f.Node, f.Address, filepath.Join(s.data, "backups")
+	if start && !isService(UnitDirs(), s.path(setupConfigFile)) {
+		return &cli.UsageError{Reason: "--start needs the systemd unit of the package, and the directory " + SetupConfigDir}
+	}
+	settings, err := s.fileSettings()
+	if err != nil {
+		return err
+	}
+	var differences []string
+	if _, err = os.Lstat(s.path(setupConfigFile)); err == nil {
+		differences, err = s.compareWithNode(settings)
+	} else {
+		err = s.createNode(ctx, settings)
+	}
+	if err != nil {
+		return err
+	}
+	return s.finishFromFile(ctx, start, differences)
+}
+
+// fileSettings returns the whole configuration that the file asks for.
+func (s *setup) fileSettings() (tomlfile.Settings, error) {
+	usual, err := tomlfile.ParseSettings(s.usualConfig(nil))
+	if err != nil {
+		return nil, err
+	}
+	given, err := tomlfile.ParseSettings(s.file.Settings)
+	settings := usual.With(given)
+	s.backupDir, _ = settings["backup.folder"].(string)
+	if s.backupDir != "" && !filepath.IsAbs(s.backupDir) {
+		s.backupDir = s.path(s.backupDir)
+	}
+	return settings, err
+}
+
+func (s *setup) createNode(ctx context.Context, settings tomlfile.Settings) error {
+	f := s.file
+	if err := s.checkFile(ctx, settings); err != nil {
+		return fmt.Errorf("%w; nothing was changed", err)
+	}
+	text, err := settings.TOML()
+	if err != nil {
+		return err
+	}
+	s.join = &setupJoin{clusterID: f.ClusterID, files: f.Credentials, token: f.Token}
+	deed, create := "founded", setupStep{"found the registry", s.foundCluster}
+	if !f.isFounding() {
+		s.join.peer, deed, create = f.Peers[0], "joined", setupStep{"join the cluster", s.joinCluster}
+	}
+	err = s.begin(fmt.Sprintf("# Written by \"cadastre setup\" when this node %s cluster %s.\n"+
+		"# docs/reference/node-settings.md describes all settings. Check this file with \"cadastre server --check --config FILE\".\n%s", deed, f.ClusterID, text))
+	if err != nil {
+		return err
+	}
+	err = s.runSteps(ctx, setupStep{"install the node's certificate", s.installCertificate}, setupStep{"write the files that the settings name", s.writeAttachments}, create)
+	if err != nil {
+		return err
+	}
+	return os.Rename(s.path(setupUnfinished), s.path(setupConfigFile))
+}
+
+// checkFile returns an error if the file must not set up a node on this machine.
+func (s *setup) checkFile(ctx context.Context, settings tomlfile.Settings) error {
+	f := s.file
+	const replace = "run \"cadastre cluster remove %[1]s\" and \"cadastre setup -f\" on the workstation, and use the new file"
+	switch {
+	case len(f.Credentials) == 0:
+		return fmt.Errorf("%[1]s is a member of the cluster, so its file sets up no node. To replace its machine, "+replace, f.Node)
+	case time.Now().After(f.Expires):
+		return fmt.Errorf("the file expired at %s: run \"cadastre setup -f\" on the workstation again", f.Expires.Format(time.RFC3339))
+	}
+	cfg, err := node.ConfigOf(settings)
+	if err != nil {
+		return err
+	}
+	for _, address := range append([]string{cfg.Gossip.Listen}, cfg.DNS.Listen...) {
+		host, _, _ := net.SplitHostPort(address) // ConfigOf has checked it
+		listener, err := new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(host, "0"))
+		if err != nil {
+			return fmt.Errorf("the file is for node %s, whose address %s this machine does not have", f.Node, host)
+		}
+		_ = listener.Close() // nothing was accepted
+	}
+	if !f.isFounding() {
+		return nil
+	}
+	peer, err := answeringPeer(ctx, f)
+	if peer != "" {
+		return fmt.Errorf("the registry exists already, as the node at %[2]s shows, and this file would found a second one. To bring %[1]s back, "+replace, f.Node, peer)
+	}
+	return err
+}
+
+// answeringPeer returns the address of a peer that shows a certificate of the file's cluster, or "".
+func answeringPeer(ctx context.Context, f *nodeFile) (peer string, err error) {
+	dir, err := os.MkdirTemp("", "cadastre-setup-")
+	if err != nil {
+		return "", err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	if err := durable.WriteFiles(dir, f.Credentials); err != nil {
+		return "", err
+	}
+	creds, err := identity.LoadCredentials(identity.PathsIn(dir, f.Node), slog.New(slog.DiscardHandler))
+	if err != nil {
+		return "", err
+	}
+	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: cluster.DialTimeout}, Config: creds.PeerClientTLS("")}
+	dialer.Config.NextProtos = []string{"h2"}
+	for _, address := range f.Peers {
+		if conn, err := dialer.DialContext(ctx, "tcp", address); err == nil {
+			_ = conn.Close() // the handshake was all
+			return address, nil
+		}
+	}
+	return "", ctx.Err()
+}
+
+// foundCluster creates the state. That of an interrupted run has served nobody, and is made anew.
+func (s *setup) foundCluster(ctx context.Context) error {
+	commands := make([]*fsmpb.Command, len(s.file.Commands))
+	for i, encoded := range s.file.Commands {
+		commands[i] = &fsmpb.Command{}
+		if err := proto.Unmarshal(encoded, commands[i]); err != nil {
+			return err
+		}
+	}
+	if err := os.RemoveAll(s.stateDir()); err != nil {
+		return err
+	}
+	return s.withLog(func(cfg *node.Config, log io.Writer) error {
+		_, err := node.Init(ctx, cfg, node.Clock{Mode: registry.ClockSystem, Start: time.Now()}, log, commands...)
+		if err == nil {
+			s.app.Printf("Founded cluster %s with the TLD %s.\n", s.file.ClusterID, s.file.TLD)
+		}
+		return err
+	})
+}
+
+// writeAttachments writes those that are missing, so that only the node's user can read them.
+func (s *setup) writeAttachments(context.Context) error {
+	for _, name := range slices.Sorted(maps.Keys(s.file.Attachments)) {
+		path, content := s.path(name), s.file.Attachments[name]
+		present, err := os.ReadFile(path)
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+			if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), durable.WriteFile(path, content, 0o600), s.chown(path)); err != nil {
+				return err
+			}
+			s.app.Printf("Wrote %s.\n", path)
+		case err != nil:
+			return err
+		case !bytes.Equal(present, content):
+			s.app.Printf("Warning: %s differs from the workstation's, and stays as it is.\n", path)
+		}
+	}
+	return nil
+}
+
+// compareWithNode returns the settings in which the node on this machine differs from the file.
+func (s *setup) compareWithNode(wanted tomlfile.Settings) (differences []string, err error) {
+	path := s.path(setupConfigFile)
+	cfg, err := node.LoadConfig(path)
+	if err != nil {
+		return nil, err
+	}
+	creds, err := identity.LoadCredentials(identity.Paths{CA: cfg.TLS.CA, Certificate: cfg.TLS.Cert, Key: cfg.TLS.Key}, slog.New(slog.DiscardHandler))
+	if err != nil {
+		return nil, err
+	}
+	if creds.ClusterID() != s.file.ClusterID || cfg.NodeID != s.node {
+		return nil, fmt.Errorf("this machine has node %s of cluster %s, but the file is for node %s of cluster %s; nothing was changed", cfg.NodeID, creds.ClusterID(), s.node, s.file.ClusterID)
+	}
+	text, err := textfile.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	present, err := tomlfile.ParseSettings(text)
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range wanted.Keys() {
+		if key == "gossip.seeds" || reflect.DeepEqual(wanted[key], present[key]) { // any one seed is enough
+			continue
+		}
+		value := "not set"
+		if present[key] != nil {
+			value = tomlfile.Format(present[key])
+		}
+		differences = append(differences, fmt.Sprintf("%s: %s in the file, %s on this node", key, tomlfile.Format(wanted[key]), value))
+	}
+	return differences, s.writeAttachments(context.Background())
+}

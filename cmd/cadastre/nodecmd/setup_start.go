@@ -1,0 +1,118 @@
+package nodecmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os/exec"
+	"strings"
+
+	"github.com/miekg/dns"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/node"
+)
+
+// maxReadinessBytes bounds the reasons that are read of a node that is not ready.
+const maxReadinessBytes = 4096
+
+// finishFromFile starts the node if it is to, and says what is left to do.
+func (s *setup) finishFromFile(ctx context.Context, start bool, differences []string) error {
+	cfg, err := node.LoadConfig(s.path(setupConfigFile))
+	if err != nil {
+		return err
+	}
+	text, records := "", []string{}
+	if len(differences) > 0 {
+		text = fmt.Sprintf("The node keeps its own settings. To change one, edit %s and restart the node:\n  %s\n\n", s.path(setupConfigFile), strings.Join(differences, "\n  "))
+	} else if s.join == nil {
+		text = "This machine has the node already, and its settings agree with the file.\n"
+	}
+	if start {
+		if records, err = s.startNode(ctx, cfg); err != nil {
+			return err
+		}
+		text += fmt.Sprintf("Node %s of cluster %s is running.\n", s.node, s.file.ClusterID)
+	} else if s.join != nil {
+		text += fmt.Sprintf("Node %s of cluster %s is set up. Start it:\n\n  %s\n%s", s.node, s.file.ClusterID, s.startCommand(), s.backupNote())
+	}
+	if len(records) > 0 {
+		text += fmt.Sprintf("\nThe DS record of %s is:\n\n  %s\n\n\"cadastre key ds %[1]s\" says when the parent may publish it. If the TLD is signed elsewhere today,\n"+
+			"move its keys instead: docs/migration/keys.md.\n", s.file.TLD, strings.Join(records, "\n  "))
+	}
+	if s.file.isFounding() {
+		text += fmt.Sprintf("\nCopy these away from the nodes, each to another place, as docs/operators/backup.md explains:\n\n  %s\n  %s\n  %s\n",
+			cfg.Keys.SealFile, cfg.KeysDir(), s.backupDir)
+	}
+	return s.app.PrintVerbatim(map[string]any{
+		"cluster_id": s.file.ClusterID, "node": s.node, "config": s.path(setupConfigFile), "differences": cli.NonNil(differences), "ds": cli.NonNil(records),
+	}, strings.TrimSpace(text))
+}
+
+// startNode starts the unit and waits until the node is ready. For a new registry, it returns the DS records.
+func (s *setup) startNode(ctx context.Context, cfg *node.Config) (records []string, err error) {
+	words := strings.Fields(startService)
+	command := exec.CommandContext(ctx, words[0], words[1:]...)
+	command.Stdout, command.Stderr = s.app.Stderr, s.app.Stderr
+	if err = command.Run(); err == nil {
+		waiting, cancel := context.WithTimeout(ctx, setupTimeout)
+		defer cancel()
+		err = retry(waiting, func() (err error) {
+			if err = checkReady(waiting, cfg.Metrics.Listen); err == nil && s.file.isFounding() && s.file.IsSigned && len(cfg.DNS.Listen) > 0 {
+				records, err = servedDS(waiting, cfg.DNS.Listen[0], s.file.TLD)
+			}
+			return err
+		})
+	}
+	if err != nil {
+		for _, reason := range node.Check(cfg).Errors {
+			s.app.Printf("error: %s\n", reason)
+		}
+		return nil, fmt.Errorf("the node is set up, but not ready: %w; see \"journalctl -u cadastre\", then run the same command again%s", err, strings.TrimSuffix(s.backupNote(), "\n"))
+	}
+	return records, nil
+}
+
+// checkReady asks the health check of the node, if it has one.
+func checkReady(ctx context.Context, address string) error {
+	if address == "" {
+		return nil
+	}
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/readyz", http.NoBody)
+	if err != nil {
+		return err
+	}
+	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request) // never through a proxy
+	if err != nil {
+		return err
+	}
+	defer func() { _ = response.Body.Close() }() // it was only read
+	if response.StatusCode == http.StatusOK {
+		return nil
+	}
+	reasons, err := io.ReadAll(io.LimitReader(response.Body, maxReadinessBytes))
+	return errors.Join(errors.New(strings.TrimSpace(string(reasons))), err)
+}
+
+// servedDS returns the DS records for the keys that a name server has at the top of a zone.
+func servedDS(ctx context.Context, address, tld string) (records []string, err error) {
+	if host, port, _ := net.SplitHostPort(address); host == "" {
+		address = net.JoinHostPort("127.0.0.1", port)
+	}
+	answer, _, err := cli.ExchangeDNS(ctx, new(dns.Msg).SetQuestion(dns.Fqdn(tld), dns.TypeDNSKEY), address)
+	if err != nil {
+		return nil, err
+	}
+	for _, record := range answer.Answer {
+		if key, isKey := record.(*dns.DNSKEY); isKey && key.Flags&dns.SEP != 0 {
+			records = append(records, key.ToDS(dns.SHA256).String())
+		}
+	}
+	if len(records) == 0 {
+		return nil, errors.New("the zone is not signed yet")
+	}
+	return records, nil
+}

@@ -1,0 +1,233 @@
+package nodecmd
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/identity"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/registryfile"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/shellword"
+	"cadastre/internal/tomlfile"
+	"cadastre/registry"
+)
+
+// unfinishedCADir has the CA until the first run has written everything else.
+const unfinishedCADir = "ca.unfinished"
+
+// workstation prepares a cluster from a registry's file, on the machine that keeps the CA.
+type workstation struct {
+	app  *cli.App
+	file *registryfile.File
+	dir  string // has the CA, the certificate of the first staff user and the context
+	ca   *identity.CA
+}
+
+// setUpCluster is "setup -f". An empty dir stands for the directory in which commands look for the user's contexts.
+func setUpCluster(ctx context.Context, a *cli.App, path, dir string) (err error) {
+	w := &workstation{app: a, dir: dir}
+	if w.file, err = registryfile.Read(a, path, registryfile.ForSetup); err != nil {
+		return err
+	}
+	if dir == "" {
+		config, err := os.UserConfigDir()
+		if err != nil {
+			return fmt.Errorf("%w; give the directory for the CA with --dir", err)
+		}
+		w.dir = filepath.Join(config, "cadastre")
+	}
+	if _, err := os.Lstat(w.path(setupCADir)); errors.Is(err, fs.ErrNotExist) {
+		return w.found(dir != "")
+	}
+	if w.ca, err = identity.LoadCA(w.path(setupCADir)); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
+	defer cancel()
+	return w.complete(ctx)
+}
+
+func (w *workstation) path(name string) string { return filepath.Join(w.dir, name) }
+
+// found creates the CA and the files of a new cluster. No other run writes a file that founds one.
+func (w *workstation) found(isOwnDir bool) (err error) {
+	if _, err := os.Lstat(w.path(unfinishedCADir)); err != nil { // otherwise they are of an interrupted run
+		for _, name := range []string{setupOperatorDir, cli.ContextsFileName} {
+			if _, err := os.Lstat(w.path(name)); err == nil {
+				return fmt.Errorf("%s exists, but the CA %s does not; nothing was changed. For the same registry, bring its CA back. For a new one, choose another --dir", w.path(name), w.path(setupCADir))
+			}
+		}
+	}
+	if err := os.RemoveAll(w.path(unfinishedCADir)); err != nil {
+		return err
+	}
+	if w.ca, err = identity.InitCA(w.path(unfinishedCADir), ""); err != nil {
+		return err
+	}
+	if err := errors.Join(w.writeContext(), w.writeFoundingFiles()); err != nil {
+		return err
+	}
+	if err := os.Rename(w.path(unfinishedCADir), w.path(setupCADir)); err != nil {
+		return err
+	}
+	text := fmt.Sprintf("Created the CA of cluster %s in %s. Whoever has it can act as any user.\nKeep a copy of it in a safe place, and none on a node.\n\n%s",
+		w.ca.ClusterID(), w.path(setupCADir), nodeCommands(w.file.Nodes))
+	if isOwnDir {
+		text += fmt.Sprintf("\nCommands find the cluster after: export %s=%s\n", cli.ContextsVariable, shellword.Quote(w.path(cli.ContextsFileName)))
+	}
+	text += "\nThen run \"cadastre status\", and \"cadastre console login\" if the file has a console."
+	return w.print(w.file.Nodes, nil, text)
+}
+
+func (w *workstation) writeContext() error {
+	bundle, err := w.ca.Issue(identity.KindOperator, registryfile.Operator, nil, identity.DefaultOperatorLifetime)
+	if err != nil {
+		return err
+	}
+	if err := bundle.Write(w.path(setupOperatorDir)); err != nil {
+		return err
+	}
+	return cli.WriteAtomic(w.path(cli.ContextsFileName), contextsText("registry", tomlfile.Format(w.file.AdminAddresses())), 0o644)
+}
+
+// writeFoundingFiles gives the first node the registry and the hashes of the others' tokens.
+func (w *workstation) writeFoundingFiles() error {
+	commands, err := w.file.Commands()
+	if err != nil {
+		return err
+	}
+	addresses := w.file.AdminAddresses()
+	for _, n := range w.file.Nodes[1:] {
+		token := cluster.NewJoinToken()
+		sum := sha256.Sum256([]byte(token))
+		commands = append(commands, registryfile.ByOperator(&fsmpb.Command{Body: &fsmpb.Command_JoinTokenCreate{JoinTokenCreate: &fsmpb.JoinTokenCreate{
+			TokenSha256: sum[:], Role: uint32(registry.RoleVoter), LifetimeSeconds: int64(nodeFileLifetime / time.Second),
+		}}}))
+		if err := w.writeNodeFile(n, &nodeFile{Token: token, Peers: addresses[:1]}); err != nil {
+			return err
+		}
+	}
+	first := &nodeFile{Peers: addresses[1:]}
+	for _, command := range commands {
+		encoded, err := proto.Marshal(command)
+		if err != nil {
+			return err
+		}
+		first.Commands = append(first.Commands, encoded)
+	}
+	return w.writeNodeFile(w.file.Nodes[0], first)
+}
+
+// writeNodeFile adds what every node's file has, and a certificate unless the node is a member.
+func (w *workstation) writeNodeFile(n registryfile.Node, f *nodeFile) (err error) {
+	f.ClusterID, f.Node, f.Address, f.Expires = w.ca.ClusterID(), n.ID, n.Addresses[0], time.Now().Add(nodeFileLifetime).UTC().Truncate(time.Second)
+	f.TLD, f.IsSigned, f.Attachments = string(w.file.TLD.Name), w.file.TLD.Policy.Signing.Denial != registry.DenialNone, w.file.Attachments
+	if f.Settings, err = w.file.NodeSettings(n).TOML(); err != nil {
+		return err
+	}
+	if f.isFounding() || f.Token != "" {
+		bundle, err := w.ca.Issue(identity.KindNode, n.ID, w.file.Hosts(n), identity.DefaultNodeLifetime)
+		if err != nil {
+			return err
+		}
+		f.Credentials = bundle.Files()
+	}
+	return f.write()
+}
+
+// complete is every later run. It creates what the cluster lacks, and reports what differs.
+func (w *workstation) complete(ctx context.Context) error {
+	paths := identity.PathsIn(w.path(setupOperatorDir), registryfile.Operator)
+	flags := &cli.ConnFlags{Addr: strings.Join(w.file.AdminAddresses(), ","), CA: paths.CA, Cert: paths.Certificate, Key: paths.Key}
+	client, err := flags.Dial(ctx)
+	if err != nil {
+		w.app.Printf("%s has the CA of cluster %s, so this run needs one of its nodes. Start one.\n"+
+			"Only if no node was ever set up with it, delete %s, %s and %s there to begin again.\n", w.dir, w.ca.ClusterID(), setupCADir, setupOperatorDir, cli.ContextsFileName)
+		return err
+	}
+	defer client.Close()
+	differences, err := w.file.Complete(ctx, w.app, client)
+	if err != nil {
+		return err
+	}
+	members, err := client.Members(ctx, &clusterpb.MembersRequest{})
+	if err != nil {
+		return cli.UserError(err)
+	}
+	differences = append(differences, w.memberDifferences(members.GetMembers())...)
+	var missing []registryfile.Node
+	for _, n := range w.file.Nodes {
+		f := &nodeFile{}
+		if !slices.ContainsFunc(members.GetMembers(), func(m *clusterpb.Member) bool { return m.GetId() == n.ID }) {
+			token, err := client.CreateToken(ctx, &clusterpb.CreateTokenRequest{
+				Role: uint32(registry.RoleVoter), LifetimeSeconds: int64(nodeFileLifetime / time.Second), Reason: "cadastre setup",
+			})
+			if err != nil {
+				return cli.UserError(err)
+			}
+			f.Token, f.Peers, missing = token.GetToken(), []string{client.Address}, append(missing, n)
+		}
+		if err := w.writeNodeFile(n, f); err != nil {
+			return err
+		}
+	}
+	return w.printComparison(missing, differences)
+}
+
+func (w *workstation) memberDifferences(members []*clusterpb.Member) (differences []string) {
+	for _, m := range members {
+		at := slices.IndexFunc(w.file.Nodes, func(n registryfile.Node) bool { return n.ID == m.GetId() })
+		if at < 0 {
+			differences = append(differences, fmt.Sprintf("node %s is a member, but not in the file; to remove it: cadastre cluster remove %[1]s", m.GetId()))
+		} else if listed := w.file.AdminAddresses()[at]; listed != m.GetGrpcAddress() {
+			differences = append(differences, fmt.Sprintf("node %s: %s in the file, %s in force; to move it, see docs/operators/nodes.md", m.GetId(), listed, m.GetGrpcAddress()))
+		}
+	}
+	return differences
+}
+
+func (w *workstation) printComparison(missing []registryfile.Node, differences []string) error {
+	text := "The cluster agrees with the file.\n"
+	if len(differences) > 0 {
+		text = "The cluster differs from the file, and keeps its own values:\n"
+	}
+	for _, difference := range differences {
+		text += "  " + cli.Printable(difference) + "\n"
+	}
+	text += "To compare the settings of a node that exists, give its new file NAME" + nodeFileSuffix + " to \"cadastre setup --from\" there."
+	if len(missing) > 0 {
+		text += "\n\n" + nodeCommands(missing) + "\nA node is a name server only if the policy lists it under apex_servers; see: cadastre tld show " + string(w.file.TLD.Name)
+	}
+	return w.print(missing, differences, text)
+}
+
+func (w *workstation) print(missing []registryfile.Node, differences []string, text string) error {
+	files := []string{}
+	for _, n := range missing {
+		files = append(files, n.ID+nodeFileSuffix)
+	}
+	return w.app.PrintVerbatim(map[string]any{
+		"cluster_id": w.ca.ClusterID(), "ca_dir": w.path(setupCADir), "node_files": files, "differences": cli.NonNil(differences),
+	}, text)
+}
+
+func nodeCommands(nodes []registryfile.Node) string {
+	text := "These files are secret, and work for one day. Set up the nodes in this order, then delete the files:\n\n"
+	for _, n := range nodes {
+		text += fmt.Sprintf("  ssh root@%s cadastre setup --from - --start < %s%s\n", n.Addresses[0], n.ID, nodeFileSuffix)
+	}
+	return text
+}

@@ -1,0 +1,150 @@
+package registryfile
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/billingcmd"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/tldcmd"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/shellword"
+	"cadastre/internal/tomlfile"
+	"cadastre/query/invoice"
+	"cadastre/registry"
+	"cadastre/registry/policy/document"
+)
+
+// Complete creates in a running cluster what it lacks of the file, and changes nothing that it has.
+// It returns a line for each difference, with the way to apply it. Omitted keys are not compared.
+func (f *File) Complete(ctx context.Context, a *cli.App, client *cli.Client) (differences []string, err error) {
+	create := func(what string, command *fsmpb.Command) error {
+		if _, err := client.Commit(ctx, command); err != nil {
+			return fmt.Errorf("create %s: %w", what, err)
+		}
+		a.Printf("Created %s.\n", what)
+		return nil
+	}
+	for _, part := range []func(context.Context, *cli.Client, createFunc) ([]string, error){f.completeTLD, f.completeBilling, f.completeHouse} {
+		found, err := part(ctx, client, create)
+		if err != nil {
+			return nil, err
+		}
+		differences = append(differences, found...)
+	}
+	return differences, nil
+}
+
+type createFunc func(what string, command *fsmpb.Command) error
+
+func (f *File) completeTLD(ctx context.Context, client *cli.Client, create createFunc) ([]string, error) {
+	current, err := tldcmd.ReadCurrentPolicy(ctx, client, f.TLD.Name)
+	if err != nil {
+		return nil, err
+	}
+	if current.TLD() == nil {
+		return nil, create("the TLD "+string(f.TLD.Name), f.tldCommand())
+	}
+	return f.policyDifferences(current.TLD()), nil
+}
+
+func (f *File) policyDifferences(current *registry.TLD) (differences []string) {
+	inForce := document.Entries(current)
+	for i, wanted := range document.Entries(f.TLD) {
+		switch {
+		case f.settings["tld."+wanted.Key] == nil || wanted.Value == inForce[i].Value:
+		case wanted.IsNested:
+			differences = append(differences, fmt.Sprintf("%s differs; to change it, edit the output of \"cadastre tld show %s\" and apply that", wanted.Key, current.Name))
+		default:
+			differences = append(differences, fmt.Sprintf("%s: %s in the file, %s in force; to apply it: cadastre tld set %s %s",
+				wanted.Key, orEmpty(wanted.Value), orEmpty(inForce[i].Value), current.Name, shellword.Quote(wanted.Key+"="+wanted.Value)))
+		}
+	}
+	return differences
+}
+
+func orEmpty(value string) string {
+	if value == "" {
+		return "empty"
+	}
+	return value
+}
+
+func (f *File) completeBilling(ctx context.Context, client *cli.Client, create createFunc) ([]string, error) {
+	if f.billing == nil {
+		return nil, nil
+	}
+	current, err := billingcmd.ReadSettings(ctx, client)
+	if errors.Is(err, registry.CodeObjectDoesNotExist) {
+		command, err := f.billingCommand()
+		if err != nil {
+			return nil, err
+		}
+		return nil, create("the billing settings", command)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return f.billingDifferences(current)
+}
+
+// billingDifferences compares the commands, in which every value has its stored spelling.
+func (f *File) billingDifferences(current *invoice.BillingSettings) (differences []string, err error) {
+	inForce, err := tomlfile.SettingsOf(current)
+	if err != nil {
+		return nil, err
+	}
+	commandOf := func(settings tomlfile.Settings) proto.Message {
+		billing, err := f.decodeBilling(settings)
+		if err != nil {
+			return nil
+		}
+		if billing.Logo == nil {
+			billing.Logo = current.Logo
+		}
+		command, _ := billing.Command() // a value that does not fit the others differs
+		return command
+	}
+	given, same := f.settings.Table("billing"), commandOf(inForce)
+	for _, key := range given.Keys() {
+		if proto.Equal(same, commandOf(inForce.With(tomlfile.Settings{key: given[key]}))) {
+			continue
+		}
+		value := "something else"
+		if inForce[key] != nil {
+			value = tomlfile.Format(inForce[key])
+		}
+		differences = append(differences, fmt.Sprintf("billing.%s: %s in the file, %s in force; to change it, edit the output of \"cadastre billing settings\" and apply that with -f",
+			key, tomlfile.Format(given[key]), value))
+	}
+	return differences, nil
+}
+
+func (f *File) completeHouse(ctx context.Context, client *cli.Client, create createFunc) ([]string, error) {
+	if !f.hasHouse() {
+		return nil, nil
+	}
+	list, err := client.ListRegistrars(ctx, &clusterpb.ListRegistrarsRequest{})
+	if err != nil {
+		return nil, cli.UserError(err)
+	}
+	var houses []string
+	for _, r := range list.GetRegistrars() {
+		if r.GetHouse() && slices.Contains(r.GetTlds(), string(f.TLD.Name)) {
+			return nil, nil
+		} else if r.GetHouse() {
+			houses = append(houses, r.GetId())
+		}
+	}
+	if len(houses) == 0 {
+		return nil, create("the house registrar", f.houseCommand())
+	}
+	return []string{fmt.Sprintf("the house registrar %s lacks the TLD; to add it: cadastre registrar set %s --add-tld %s",
+		strings.Join(houses, " or "), shellword.Quote(houses[0]), f.TLD.Name)}, nil
+}

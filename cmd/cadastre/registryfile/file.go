@@ -1,0 +1,263 @@
+package registryfile
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"net/netip"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"cadastre/cluster/identity"
+	"cadastre/cmd/cadastre/billingcmd"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/escrow/courier"
+	"cadastre/internal/textfile"
+	"cadastre/internal/tomlfile"
+	"cadastre/node"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/registry/policy/document"
+)
+
+// maxNameServers is how many name servers a TLD may have.
+const maxNameServers = 13
+
+// File is a registry.toml without mistakes.
+type File struct {
+	TLD *registry.TLD
+	// Nodes are in the order of the file. The first founds the cluster.
+	Nodes []Node
+	// Shared has what the settings of all nodes have in common. The names of its files are as written.
+	Shared *node.Config
+	// Dir is the directory to which the names of files are relative.
+	Dir string
+	// Attachments are the files that the node settings name by a relative path, by that path.
+	Attachments map[string][]byte
+
+	eppHost  string
+	billing  *billingcmd.SettingsFile // nil if the file has none
+	settings tomlfile.Settings
+}
+
+// Node is a machine of the cluster. The other nodes reach it at its first address.
+type Node struct {
+	ID        string
+	Addresses []netip.Addr
+}
+
+// Purpose says how much of what a file names is read.
+type Purpose int
+
+// A trial needs no attachments, which may be secrets.
+const (
+	ForSetup Purpose = iota
+	ForTrial
+)
+
+// Read reads and checks a file. It prints every mistake, or else every warning.
+func Read(a *cli.App, path string, purpose Purpose) (*File, error) {
+	input, closeInput, err := a.OpenInput(path)
+	if err != nil {
+		return nil, err
+	}
+	defer closeInput()
+	path = cli.InputName(path) // whose directory is then the working one
+	text, err := io.ReadAll(textfile.Reader(textfile.Limit(input, document.MaxBytes)))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	f, mistakes := parse(path, string(text), purpose)
+	for _, mistake := range mistakes {
+		a.Printf("%s\n", cli.Printable(mistake))
+	}
+	if len(mistakes) > 0 {
+		return nil, fmt.Errorf("correct the mistakes in %s; nothing was set up", path)
+	}
+	for _, warning := range f.warnings() {
+		a.Printf("Warning: %s.\n", warning)
+	}
+	return f, nil
+}
+
+func parse(path, text string, purpose Purpose) (*File, []string) {
+	d := tomlfile.NewDraft(path, text)
+	if d.Settings == nil {
+		return nil, d.Mistakes()
+	}
+	f := &File{settings: d.Settings, Dir: filepath.Dir(path), Attachments: map[string][]byte{}}
+	model := f.readTop(d)
+	f.readNodes(d)
+	d.Check("tld", tomlfile.Settings{"name": "example", "expiry_notices": []any{30}}, func(s tomlfile.Settings) error { return f.readTLD(model, s) })
+	if d.Line("billing") > 0 {
+		d.Check("billing", billingStandIns(), f.readBilling)
+	}
+	d.Check("node", nodeStandIns(), func(s tomlfile.Settings) error { return f.readShared(s, purpose) })
+	if len(d.Mistakes()) == 0 {
+		f.checkTogether(d)
+	}
+	return f, d.Mistakes()
+}
+
+// readTop reads the keys before the tables, and returns the model.
+func (f *File) readTop(d *tomlfile.Draft) (model string) {
+	for _, key := range d.Settings.Keys() {
+		table, _, isInTable := strings.Cut(key, ".")
+		text, _ := d.Settings[key].(string)
+		switch {
+		case key == "model" && slices.Contains(document.ModelNames(), text):
+			model = text
+		case key == "model":
+			d.Report(key, "key %q: the models are %s", key, strings.Join(document.ModelNames(), ", "))
+		case key == "epp_host":
+			name, err := registry.ParseTypedName(text)
+			if err != nil {
+				d.Report(key, "key %q: give the host name to which registrars connect, such as 'epp.nic.example'", key)
+			}
+			f.eppHost = string(name)
+		case !isInTable || !slices.Contains([]string{"nodes", "tld", "billing", "node"}, table):
+			d.Report(key, "unknown key %q: the file has model, epp_host, nodes.NAME, and the tables [tld], [billing] and [node]", key)
+		}
+	}
+	return model
+}
+
+func (f *File) readNodes(d *tomlfile.Draft) {
+	listed, owners := d.Settings.Table("nodes"), map[netip.Addr]string{}
+	ids := listed.Keys()
+	slices.SortStableFunc(ids, func(a, b string) int { return d.Line("nodes."+a) - d.Line("nodes."+b) })
+	for _, id := range ids {
+		key, n := "nodes."+id, Node{ID: id}
+		if err := identity.CheckName("node", id); err != nil {
+			d.Report(key, "%v", err)
+		}
+		texts, _ := listed[id].([]any)
+		if len(texts) == 0 {
+			d.Report(key, "key %q: list the node's IP addresses, such as ['192.0.2.1', '2001:db8::1']", key)
+		}
+		for _, text := range texts {
+			switch address, err := netip.ParseAddr(fmt.Sprint(text)); {
+			case err != nil || address.IsUnspecified() || address.IsMulticast() || address.Zone() != "" || address.Is4In6():
+				d.Report(key, "key %q: %s is no IP address of a machine", key, tomlfile.Format(text))
+			case owners[address] != "":
+				d.Report(key, "key %q: %s is already an address of %s", key, address, owners[address])
+			default:
+				owners[address], n.Addresses = id, append(n.Addresses, address)
+			}
+		}
+		if len(n.Addresses) > 0 {
+			f.Nodes = append(f.Nodes, n)
+		}
+	}
+	if len(ids) == 0 && d.Line("nodes") == 0 {
+		d.Report("nodes", "there is no node: above the first table, add a line such as nodes.n1 = ['192.0.2.1']")
+	}
+	if len(f.Nodes) == 0 { // so that the rest can be checked
+		f.Nodes = []Node{{ID: "n1", Addresses: []netip.Addr{netip.AddrFrom4([4]byte{192, 0, 2, 1})}}}
+	}
+}
+
+func (f *File) readTLD(model string, settings tomlfile.Settings) error {
+	text, _ := settings["name"].(string)
+	name, err := registry.ParseTypedName(strings.TrimPrefix(text, "."))
+	if err != nil {
+		return errors.New(`key "name": give the name of the TLD under [tld], such as name = 'li'`)
+	}
+	var servers []registry.ApexServer
+	for i, n := range f.Nodes[:min(len(f.Nodes), maxNameServers)] {
+		servers = append(servers, registry.ApexServer{Name: registry.DomainName(fmt.Sprintf("%c.nic.%s", 'a'+i, name)), Addresses: n.Addresses})
+	}
+	base := document.Default(name, servers)
+	if model != "" {
+		if base, err = document.Model(model, name, servers); err != nil {
+			return err
+		}
+	}
+	if f.TLD, err = document.WithSettings(base, settings); err != nil {
+		return err
+	}
+	policy.FillLeftOut(nil, f.TLD)
+	return cmp.Or(courier.CheckRecipients(nil, f.TLD.Policy.Escrow), node.TryInit(f.tldCommand()))
+}
+
+func billingStandIns() tomlfile.Settings {
+	return tomlfile.Settings{
+		"seller.name": "x", "seller.street": []any{"x"}, "seller.city": "x", "seller.country": "LI", "seller.registration_number": "1",
+		"seller.tax_number": "1", "tax.category": "S", "tax.rate": "10",
+	}
+}
+
+func (f *File) readBilling(settings tomlfile.Settings) (err error) {
+	if f.billing, err = f.decodeBilling(settings); err != nil {
+		return err
+	}
+	command, err := f.billingCommand()
+	if err != nil {
+		return err
+	}
+	return node.TryInit(command)
+}
+
+func (f *File) decodeBilling(settings tomlfile.Settings) (*billingcmd.SettingsFile, error) {
+	billing := &billingcmd.SettingsFile{}
+	if err := settings.Decode(billing); err != nil {
+		return nil, err
+	}
+	return billing, billing.ReadFiles(f.Dir)
+}
+
+// checkTogether reports what one part of the file needs of another.
+func (f *File) checkTogether(d *tomlfile.Draft) {
+	p := &f.TLD.Policy
+	isPaidTo := f.billing != nil && !f.billing.NoInvoices && f.hasBankAccount()
+	if p.DirectEnabled && !isPaidTo {
+		d.Report("tld.direct.enabled", "direct customers need [billing] with invoices and a bank_account in %s", p.Currency)
+	}
+	if f.hasHouse() && (f.billing == nil || f.billing.Seller.Name == "" || f.billing.Seller.Email == "") {
+		d.Report("billing.seller", "the house registrar, which holds the names of direct customers, needs name and email under [billing.seller]")
+	}
+	if (p.DirectEnabled || p.PortalEnabled) && f.Shared.Mail.Relay+f.Shared.Mail.Dir == "" {
+		d.Report("node.mail", "direct customers and the site need mail: set relay and from under [node.mail]")
+	}
+	if p.PortalEnabled && f.Shared.Portal.BaseURL == "" {
+		d.Report("tld.portal.enabled", "the site needs portal.base_url under [node]")
+	}
+	if len(d.Mistakes()) > 0 {
+		return
+	}
+	commands, err := f.Commands()
+	if err == nil {
+		err = node.TryInit(commands...)
+	}
+	if err != nil {
+		d.Report("", "%v", err)
+	}
+}
+
+func (f *File) hasBankAccount() bool {
+	for _, account := range f.billing.BankAccounts {
+		if strings.EqualFold(account.Currency, f.TLD.Policy.Currency) {
+			return true
+		}
+	}
+	return false
+}
+
+func (f *File) warnings() []string {
+	warnings := policy.Warnings(f.TLD)
+	lacksIPv6 := !slices.ContainsFunc(f.TLD.Policy.ApexServers, func(s registry.ApexServer) bool {
+		return len(s.Addresses) == 0 || slices.ContainsFunc(s.Addresses, netip.Addr.Is6) // the addresses of a server elsewhere are not known
+	})
+	if lacksIPv6 {
+		warnings = append(warnings, "no name server has an IPv6 address, so resolvers with only IPv6 cannot reach the TLD (RFC 3901)")
+	}
+	for _, entry := range document.Entries(f.TLD) {
+		isMoney := slices.Contains([]string{"currency", "create_price", "renew_price", "transfer_price", "restore_price"}, entry.Key)
+		if isMoney && f.settings["tld."+entry.Key] == nil {
+			warnings = append(warnings, fmt.Sprintf("[tld] has no %s, so it is %s, which is only an example", entry.Key, entry.Value))
+		}
+	}
+	return warnings
+}

@@ -1,0 +1,169 @@
+package registryfile
+
+import (
+	"bufio"
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/internal/shellword"
+	"cadastre/registry"
+	"cadastre/registry/policy/document"
+)
+
+// answers are what "cadastre init" is told, by flags or at a terminal.
+type answers struct {
+	tld, country, currency, timeZone, callingCode, letters string
+	name, address, email, registrationNumber               string
+	taxRate, taxNumber, iban, price, directPrice           string
+	nodes, domain, relay, acme                             string
+}
+
+// A question fills one answer.
+type question struct {
+	flag, text string
+	answer     *string
+	// propose returns the answer that follows from the earlier ones, and whether that makes the question unnecessary.
+	propose func() (proposal string, isSettled bool)
+}
+
+// none is the answer that leaves something out.
+const none = "none"
+
+func (w *answers) questions() []question {
+	settled := func(value func(country) string, otherwise string) func() (string, bool) {
+		return func() (string, bool) {
+			proposal := cmp.Or(value(proposalFor(strings.ToUpper(w.country))), otherwise)
+			return proposal, proposal != ""
+		}
+	}
+	suggest := func(value string) func() (string, bool) { return func() (string, bool) { return value, false } }
+	return []question{
+		{"tld", "name of the TLD", &w.tld, suggest("")},
+		{"country", "country of the registry, in two letters", &w.country, func() (string, bool) { return w.countryOfTLD(), w.countryOfTLD() != "" }},
+		{"currency", "currency, such as EUR", &w.currency, settled(func(c country) string { return c.currency }, "")},
+		{"time-zone", "time zone, such as Europe/Lisbon", &w.timeZone, settled(func(c country) string { return c.timeZone }, "")},
+		{"calling-code", "calling code, such as +351", &w.callingCode, settled(func(c country) string { return c.callingCode }, none)},
+		{"letters", "letters that names may have beyond a to z, or the tag of a table of \"cadastre tld tables\", or none", &w.letters, settled(func(c country) string { return c.letters }, none)},
+		{"name", "legal name of the registry", &w.name, suggest("")},
+		{"address", "its address: street, postal code if there is one, and city, with commas between them", &w.address, suggest("")},
+		{"email", "its e-mail address", &w.email, suggest("")},
+		{"registration-number", "its number in the register of companies", &w.registrationNumber, suggest("")},
+		{"tax-rate", "its rate of VAT in percent, or none", &w.taxRate, suggest("")},
+		{"tax-number", "its tax number", &w.taxNumber, func() (string, bool) { return "", w.taxRate == none }},
+		{"iban", "its IBAN or account number", &w.iban, suggest("")},
+		{"price", "price of a name for a year, for registrars and without tax", &w.price, suggest("")},
+		{"direct-price", "the same for direct customers and with tax, or none if you have no such customers", &w.directPrice, suggest("")},
+		{"nodes", "IP addresses of the nodes, with spaces between nodes and commas between the addresses of one", &w.nodes, suggest("")},
+		{"domain", "domain under which epp, console, my and rdap are the host names of the services", &w.domain, func() (string, bool) {
+			_, domain, _ := strings.Cut(w.email, "@")
+			return domain, false
+		}},
+		{"relay", "mail relay, as user@host:port, or as host:port if it needs no login", &w.relay, suggest("")},
+		{"acme", "yes to get certificates from Let's Encrypt and accept its terms, or no", &w.acme, suggest("")},
+	}
+}
+
+// countryOfTLD returns "" for a TLD that is no country's code.
+func (w *answers) countryOfTLD() string {
+	name, err := registry.ParseTypedName(strings.TrimPrefix(w.tld, "."))
+	if err != nil {
+		return ""
+	}
+	return document.CountryOf(name)
+}
+
+// NewInitCommand returns the command "init".
+func NewInitCommand(a *cli.App) *cobra.Command {
+	var (
+		w   answers
+		out string
+	)
+	cmd := &cobra.Command{
+		Use:   "init",
+		Short: "Write the file that describes a new registry",
+		Long: `Asks about your registry and writes registry.toml, which "cadastre setup -f" and "cadastre dev -f" read.
+A flag answers its question. From the country, it proposes the currency, the time zone, the calling
+code and the letters of names. It connects to nothing, and overwrites no file.`,
+		Example: "  cadastre init\n  cadastre init --tld li --price 12.00 --direct-price none",
+		Args:    cobra.NoArgs,
+		RunE: func(*cobra.Command, []string) error {
+			if _, err := os.Lstat(out); err == nil {
+				return fmt.Errorf("%s exists already: edit it, or choose another file with --out", out)
+			}
+			if err := w.complete(a, a.IsInteractive()); err != nil {
+				return err
+			}
+			return w.write(a, out)
+		},
+	}
+	for _, q := range w.questions() {
+		cmd.Flags().StringVar(q.answer, q.flag, "", q.text)
+	}
+	cmd.Flags().StringVar(&out, "out", "registry.toml", "the file to write")
+	return cmd
+}
+
+// complete asks what the flags leave open, or names the missing flags if nobody can be asked.
+func (w *answers) complete(a *cli.App, canAsk bool) error {
+	var missing []string
+	input := bufio.NewScanner(a.Stdin)
+	for _, q := range w.questions() {
+		proposal, isSettled := q.propose()
+		switch {
+		case *q.answer != "":
+		case isSettled || !canAsk && proposal != "":
+			if *q.answer = proposal; proposal != "" {
+				a.Printf("Proposed %s: %s\n", strings.ReplaceAll(q.flag, "-", " "), proposal)
+			}
+		case !canAsk:
+			missing = append(missing, "--"+q.flag)
+		default:
+			if err := ask(a, input, q, proposal); err != nil {
+				return err
+			}
+		}
+	}
+	if len(missing) > 0 {
+		return &cli.UsageError{Reason: "without a terminal, give " + strings.Join(missing, ", ")}
+	}
+	return nil
+}
+
+func ask(a *cli.App, input *bufio.Scanner, q question, proposal string) error {
+	prompt := strings.ToUpper(q.text[:1]) + q.text[1:]
+	if proposal != "" {
+		prompt += " [" + proposal + "]"
+	}
+	for *q.answer == "" {
+		a.Printf("%s: ", prompt)
+		if !input.Scan() {
+			return cmp.Or(input.Err(), errors.New("the answers ended, so nothing was written"))
+		}
+		*q.answer = cmp.Or(strings.TrimSpace(input.Text()), proposal)
+	}
+	return nil
+}
+
+// write keeps a file with mistakes too, so that nobody has to answer again.
+func (w *answers) write(a *cli.App, path string) error {
+	if err := cli.WriteAtomic(path, w.text(), 0o644); err != nil {
+		return err
+	}
+	a.Printf("Wrote %s.\n", path)
+	f, err := Read(a, path, ForTrial)
+	if err != nil {
+		return err
+	}
+	next := "Read it, and change what does not suit you."
+	if password := f.Shared.Mail.PasswordFile; password != "" {
+		next += " Save the relay's password beside it, in a file named " + password + "."
+	}
+	file := shellword.Quote(path)
+	return a.PrintResult(map[string]string{"file": path}, fmt.Sprintf("%s\n\n  cadastre dev --dir trial -f %s   # try it on this machine\n  cadastre setup -f %[2]s             # set it up", next, file))
+}

@@ -1,0 +1,82 @@
+package registryfile
+
+import (
+	"cmp"
+	"io"
+	"strings"
+	"testing"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/query/invoice"
+	"cadastre/registry"
+	"cadastre/registry/idn"
+)
+
+func TestInitAsks(t *testing.T) {
+	var (
+		w       answers
+		prompts strings.Builder
+	)
+	typed := []string{
+		".is", "Example's Registry", "Quay 1, 101, Reykjavík", "desk@nic.test", "123", "24", "45678", "IS14 0159 2600 7654 5510 7303 39", "", "5000", "7000",
+		"192.0.2.1, 2001:db8::1 192.0.2.2", "", "desk@nic.test@smtp.nic.test:465", "yes",
+	}
+	if err := w.complete(&cli.App{Stdin: strings.NewReader(strings.Join(typed, "\n")), Stderr: &prompts}, true); err != nil {
+		t.Fatal(err, prompts.String())
+	}
+	f := mustParse(t, w.text())
+	p, seller, mail := &f.TLD.Policy, &f.billing.Seller, &f.Shared.Mail
+	if p.Currency != "ISK" || registry.FormatAmount(p.RenewPriceMinor, "ISK") != "5000" || registry.FormatAmount(p.DirectRenewPriceMinor, "ISK") != "7000" ||
+		f.billing.TimeZone != "Atlantic/Reykjavik" || f.Shared.Portal.CallingCode != "+354" ||
+		seller.Name != "Example's Registry" || seller.PostalCode != "101" || seller.City != "Reykjavík" || seller.Country != "IS" ||
+		len(f.Nodes) != 2 || len(f.Nodes[0].Addresses) != 2 || mail.User != "desk@nic.test" || mail.TLS != "implicit" || f.eppHost != "epp.nic.test" {
+		t.Errorf("the file is\n%s", w.text())
+	}
+	for _, want := range []string{"0061-007A", "00F0 ", "00FD-00FE"} { // a to z, ð, ý and þ
+		if !strings.Contains(p.IDNCustomTables[0], want) {
+			t.Errorf("the table lacks %s:\n%s", want, p.IDNCustomTables[0])
+		}
+	}
+}
+
+func TestInitNamesTheMissingFlags(t *testing.T) {
+	w := answers{tld: "us", name: "x", address: "x", email: "x@nic.test", registrationNumber: "1", taxRate: none, iban: "1", price: "1", relay: "x", acme: "no"}
+	err := w.complete(&cli.App{Stderr: io.Discard}, false)
+	if want := "without a terminal, give --time-zone, --direct-price, --nodes"; err == nil || err.Error() != want {
+		t.Errorf("%v, want %s", err, want)
+	}
+}
+
+// TestEveryProposalIsValid writes and reads the file of one country for each set of letters.
+func TestEveryProposalIsValid(t *testing.T) {
+	seen := map[string]bool{}
+	for line := range strings.Lines(countries) {
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+		code, c := line[:2], proposalFor(line[:2])
+		if err := registry.CheckCurrency(c.currency); err != nil && c.currency != "" {
+			t.Errorf("%s: %v", code, err)
+		}
+		if _, isBuiltIn := idn.Builtin(c.language); !isBuiltIn && c.language != "" && c.letters == "" {
+			t.Errorf("%s has a language without letters", code)
+		}
+		w := answers{
+			tld: "example", country: code, name: "x", address: "Quay 1, Town", email: "x@nic.test", registrationNumber: "1", taxRate: none, iban: "1",
+			price: "10", directPrice: none, nodes: "192.0.2.1", relay: "smtp.nic.test:587", acme: "no",
+		}
+		w.timeZone, w.currency = cmp.Or(c.timeZone, "UTC"), cmp.Or(c.currency, "EUR")
+		if err := w.complete(&cli.App{Stderr: io.Discard}, false); err != nil {
+			t.Fatal(code, err)
+		}
+		if _, err := invoice.LoadTimeZone(w.timeZone); err != nil {
+			t.Errorf("%s: %v", code, err)
+		}
+		if !seen[c.letters] {
+			if _, mistakes := parse(code, w.text(), ForTrial); len(mistakes) > 0 {
+				t.Error(mistakes)
+			}
+		}
+		seen[c.letters] = true
+	}
+}

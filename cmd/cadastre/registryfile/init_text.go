@@ -1,0 +1,121 @@
+package registryfile
+
+import (
+	"cmp"
+	"fmt"
+	"net/mail"
+	"strings"
+
+	"cadastre/internal/tomlfile"
+	"cadastre/registry/idn"
+)
+
+// page is a file that is being written.
+type page struct{ strings.Builder }
+
+func (p *page) line(text string) { p.WriteString(text + "\n") }
+
+// set writes a line of which each %s is a value.
+func (p *page) set(format string, values ...any) {
+	for i := range values {
+		values[i] = tomlfile.Format(values[i])
+	}
+	p.line(fmt.Sprintf(format, values...))
+}
+
+// text returns the file for the answers.
+func (w *answers) text() string {
+	p := &page{}
+	if w.countryOfTLD() != "" {
+		p.line("model = 'country' # holders need a contact in the country; see docs/staff/model-policies.md")
+	} else {
+		p.line("model = 'open' # see docs/staff/model-policies.md")
+	}
+	p.set("epp_host = %s", "epp."+w.domain)
+	for i, addresses := range strings.Fields(strings.ReplaceAll(w.nodes, ", ", ",")) {
+		p.set("nodes.n%s = %s", i+1, strings.Split(addresses, ","))
+	}
+	w.writeTLD(p)
+	w.writeBilling(p)
+	w.writeNode(p)
+	return p.String()
+}
+
+func (w *answers) writeTLD(p *page) {
+	p.line("\n[tld] # see docs/reference/tld-policy.md")
+	p.set("name = %s", strings.TrimPrefix(w.tld, "."))
+	p.set("currency = %s", strings.ToUpper(w.currency))
+	for _, kind := range []string{"create", "renew", "transfer", "restore"} {
+		p.set(kind+"_price = %s", w.price)
+	}
+	if w.directPrice == none {
+		p.line("mail.registrants = ['transfer']\nportal.enabled = true")
+	} else {
+		p.line("expiry_notices = [45, 14, 3]\nexpiry_grace_days = 30\nmail.registrants = ['expiry', 'transfer']")
+		p.line("portal = { enabled = true, applications = true }")
+		p.set("direct = { enabled = true, create_price = %[1]s, renew_price = %[1]s, restore_price = %[1]s }", w.directPrice)
+	}
+	switch _, isBuiltIn := idn.Builtin(w.letters); {
+	case isBuiltIn:
+		p.set("idn_tables = %s", []string{w.letters})
+	case w.letters != none:
+		tag := "und"
+		if proposed := proposalFor(strings.ToUpper(w.country)); proposed.letters == w.letters {
+			tag = cmp.Or(proposed.language, tag)
+		}
+		p.line("idn_custom_tables = ['''\n" + idnTable(tag, w.letters) + "''']")
+	}
+}
+
+func (w *answers) writeBilling(p *page) {
+	p.line("\n[billing] # see docs/staff/invoices.md")
+	p.set("time_zone = %s", w.timeZone)
+	p.line("terms_days = 14\nnumber_prefix = 'INV-'")
+	if w.taxRate == none {
+		p.line("tax = { category = 'O', note = 'Not subject to VAT' }")
+	} else {
+		p.set("tax = { category = 'S', rate = %s }", strings.TrimRight(w.taxRate, " %"))
+	}
+	p.set("bank_account = [{ currency = %s, iban = %s }]", strings.ToUpper(w.currency), w.iban)
+	p.line("\n[billing.seller]")
+	p.set("name = %s", w.name)
+	p.set("email = %s", w.email)
+	parts := strings.Split(w.address, ",")
+	for i := range parts {
+		parts[i] = strings.TrimSpace(parts[i])
+	}
+	street, city, postalCode := parts[:len(parts)-1], parts[len(parts)-1], ""
+	if last := len(street) - 1; last > 0 {
+		street, postalCode = street[:last], street[last]
+	}
+	p.set("street = %s\npostal_code = %s\ncity = %s\ncountry = %s", street, postalCode, city, strings.ToUpper(w.country))
+	p.set("registration_number = %s", w.registrationNumber)
+	if w.taxNumber != "" {
+		p.set("tax_number = %s", w.taxNumber)
+	}
+}
+
+func (w *answers) writeNode(p *page) {
+	p.line("\n[node] # see docs/reference/node-settings.md")
+	p.set("console.base_url = %s", "https://console."+w.domain+"/")
+	p.set("rdap.base_url = %s", "https://rdap."+w.domain+"/")
+	p.set("portal.base_url = %s", "https://my."+w.domain+"/")
+	p.line("portal.languages = ['en']")
+	if w.callingCode != none {
+		p.set("portal.calling_code = %s", w.callingCode)
+	}
+	if answer := strings.ToLower(w.acme); answer != "no" && answer != "n" { // any other answer than yes shows up as a mistake
+		p.set("acme = { directory = 'https://acme-v02.api.letsencrypt.org/directory', agree_to_terms = %s }", answer == "yes" || answer == "y")
+	}
+	p.line("\n[node.mail]")
+	at := strings.LastIndexByte(w.relay, '@') // a user's name may have one too
+	p.set("relay = %s", w.relay[at+1:])
+	if strings.HasSuffix(w.relay, ":465") {
+		p.line("tls = 'implicit'")
+	}
+	if at >= 0 {
+		p.set("user = %s\npassword_file = 'mail-password'", w.relay[:at])
+	}
+	p.set("from = %s", (&mail.Address{Name: w.name, Address: w.email}).String())
+	p.set("operators = %s", []string{w.email})
+}

@@ -1,0 +1,156 @@
+package registryfile
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"maps"
+	"net/netip"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"cadastre/internal/tomlfile"
+	"cadastre/node"
+)
+
+// MaxAttachmentBytes bounds all attachments together. Logos and the texts of many languages fit well.
+const MaxAttachmentBytes = 16 << 20
+
+// The ports at which nodes reach each other.
+const adminPort, gossipPort = 7947, 7948
+
+// ownSettings returns the keys that setup decides on each node, with values that only serve to check the others.
+func ownSettings() tomlfile.Settings {
+	return tomlfile.Settings{
+		"node_id": "n1", "data_dir": "/", "tls.ca": "/", "tls.cert": "/", "tls.key": "/", "gossip.key_file": "/", "keys.seal_file": "/",
+		"raft.listen": ":7946", "raft.advertise": "192.0.2.1:7946", "grpc.listen": ":7947", "grpc.advertise": "192.0.2.1:7947",
+		"gossip.advertise": "192.0.2.1:7948", "gossip.seeds": []any{},
+	}
+}
+
+func nodeStandIns() tomlfile.Settings {
+	return tomlfile.Settings{
+		"mail.relay": "relay.invalid:587", "mail.from": "x@from.invalid", "acme.directory": "https://acme.invalid/", "acme.agree_to_terms": true,
+	}
+}
+
+// withServices switches on each web service that has a base_url, at that URL's port.
+func (f *File) withServices(given tomlfile.Settings) tomlfile.Settings {
+	derived := tomlfile.Settings{"rdap.listen": ":443"}
+	for _, service := range []string{"rdap", "console", "portal", "api"} {
+		text, _ := given[service+".base_url"].(string)
+		if base, err := url.Parse(text); err == nil && text != "" {
+			derived[service+".listen"] = ":" + cmp.Or(base.Port(), "443")
+		}
+	}
+	if derived["console.listen"] != nil {
+		derived["console.cert_listen"] = ":8444"
+	}
+	if name, isText := f.settings["billing.seller.name"].(string); isText {
+		derived["portal.name"] = name
+	}
+	return derived.With(given)
+}
+
+func (f *File) readShared(settings tomlfile.Settings, purpose Purpose) (err error) {
+	for _, key := range ownSettings().Keys() {
+		if settings[key] != nil {
+			return fmt.Errorf("key %q: setup decides this for each node; leave it out", key)
+		}
+	}
+	f.Shared, err = node.ConfigOf(f.withServices(settings).With(ownSettings()))
+	for joined, isJoined := err.(interface{ Unwrap() []error }); isJoined; joined, isJoined = err.(interface{ Unwrap() []error }) {
+		err = joined.Unwrap()[0]
+	}
+	if err != nil || purpose == ForTrial {
+		return err
+	}
+	clear(f.Attachments)
+	files := f.Shared.RelativeFiles()
+	for _, key := range slices.Sorted(maps.Keys(files)) {
+		for _, path := range files[key] {
+			if err := f.attach(path); err != nil {
+				return fmt.Errorf("key %q: %w; a relative path is copied from beside this file, and an absolute one is on the nodes", key, err)
+			}
+		}
+	}
+	return nil
+}
+
+// attach reads a file, or all files below a directory.
+func (f *File) attach(path string) error {
+	if path = filepath.Clean(path); !filepath.IsLocal(path) || path == "." {
+		return fmt.Errorf("%s is not below the directory of this file", path)
+	}
+	dir, left := os.DirFS(f.Dir), int64(MaxAttachmentBytes)
+	for _, content := range f.Attachments {
+		left -= int64(len(content))
+	}
+	return fs.WalkDir(dir, path, func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		info, err := fs.Stat(dir, name)
+		if err != nil {
+			return err
+		}
+		if left -= info.Size(); left < 0 || !info.Mode().IsRegular() {
+			return fmt.Errorf("%s: only ordinary files of %d MiB in all are copied", name, MaxAttachmentBytes>>20)
+		}
+		f.Attachments[name], err = fs.ReadFile(dir, name)
+		return err
+	})
+}
+
+// NodeSettings returns what a node's configuration has beyond that of a node which was set up by flags.
+func (f *File) NodeSettings(n Node) tomlfile.Settings {
+	dns, seeds := []any{}, []any{}
+	for _, address := range n.Addresses {
+		dns = append(dns, netip.AddrPortFrom(address, 53).String())
+	}
+	for _, other := range f.Nodes {
+		if other.ID != n.ID {
+			seeds = append(seeds, other.at(gossipPort))
+		}
+	}
+	own := tomlfile.Settings{"dns.listen": dns, "gossip.seeds": seeds, "gossip.advertise": n.at(gossipPort)}
+	return own.With(f.withServices(f.settings.Table("node")))
+}
+
+// CopyLook gives a trial's node the names, languages and texts of the file's site and mail, and no other setting.
+func (f *File) CopyLook(cfg *node.Config) (err error) {
+	site, mail := f.Shared.Portal, &f.Shared.Mail
+	site.Listen, site.BaseURL, site.TLSCert, site.TLSKey, site.TrustedProxies = cfg.Portal.Listen, cfg.Portal.BaseURL, "", "", nil
+	cfg.Portal, cfg.Console.PayIn = site, f.Shared.Console.PayIn
+	cfg.Mail.From, cfg.Mail.Language, cfg.Mail.TemplateDir = cmp.Or(mail.From, cfg.Mail.From), mail.Language, mail.TemplateDir
+	for _, path := range []*string{&cfg.Portal.Logo, &cfg.Portal.TextDir, &cfg.Mail.TemplateDir} {
+		if *path != "" && !filepath.IsAbs(*path) {
+			if *path, err = filepath.Abs(filepath.Join(f.Dir, *path)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// Hosts returns the addresses and host names of a node's certificate.
+func (f *File) Hosts(n Node) []string {
+	hosts := append([]string{"127.0.0.1", "localhost", cmp.Or(f.eppHost, "localhost")}, f.Shared.WebHosts()...)
+	for _, address := range n.Addresses {
+		hosts = append(hosts, address.String())
+	}
+	slices.Sort(hosts)
+	return slices.Compact(hosts)
+}
+
+// AdminAddresses returns where the command line reaches the nodes.
+func (f *File) AdminAddresses() (addresses []string) {
+	for _, n := range f.Nodes {
+		addresses = append(addresses, n.at(adminPort))
+	}
+	return addresses
+}
+
+func (n Node) at(port uint16) string { return netip.AddrPortFrom(n.Addresses[0], port).String() }
