@@ -161,11 +161,11 @@ func (e manualExample) reportOutput(t *testing.T, printed string) {
 func runOnOwnPorts(t *testing.T, script string) (string, error) {
 	t.Helper()
 	binary := program(t)
-	for _, tool := range []string{"bash", "sed", "grep"} {
+	for _, tool := range []string{"bash", "grep"} {
 		requireTool(t, tool, tool)
 	}
 	base := devtest.FreeBasePort(t)
-	there := []string{"s/:72/:7$((n + 1))/g", fmt.Sprintf("s/:%d/:$((%d + n))/g", (base+100)/100, base/100)}
+	there := []string{"write_config n1 72", fmt.Sprintf("write_config n1 %d", base/100+1), " 7$((n + 1))", fmt.Sprintf(" $((%d + n))", base/100)}
 	var back []string
 	for n := 1; n <= 3; n++ {
 		shown, free := fmt.Sprintf(":7%d0", n+1), fmt.Sprintf(":%d", (base+n*100)/10)

@@ -14,83 +14,76 @@ import (
 )
 
 // productionTimeout bounds all commands of one test, of which one waits 30 seconds for votes.
-const productionTimeout = 5 * time.Minute
+const productionTimeout = 8 * time.Minute
 
-// TestStoryProductionPage runs the production page, and checks the output that it shows.
+// workstation is the number of that machine in testdata/production.
+const workstation = "9"
+
+// maxRegistryFileLines and maxSetupCommands are what the production page promises.
+const maxRegistryFileLines, maxSetupCommands = 50, 6
+
+// TestStoryProductionPage takes the page's file to a live registry, with a real ACME server and mail
+// relay, and goes on with the page for a country code. A customer then registers a name and pays.
 func TestStoryProductionPage(t *testing.T) {
-	t.Parallel()
-	steps := productionSteps(t, readManual(t)[productionPage])
-	steps = append(steps, productionStep{
-		machines: []string{"1", "2", "3"},
-		commands: `curl -sS --cacert /var/lib/cadastre/tls/ca.crt -o /dev/null -w 'console %{http_code}\n' --resolve console.registry.test:8443:127.0.0.1 https://console.registry.test:8443/login
-until ls /var/lib/cadastre/backups/*.backup; do sleep 0.1; done`,
-		shown: "console 200",
-	}, productionStep{
-		machines: []string{"1"},
-		commands: `cd /etc/cadastre/operator
-for i in 1 2 3; do
-  curl -sS --cacert ca.crt --cert admin.crt --key admin.key --resolve console.registry.test:8444:10.53.0.$i \
-    https://console.registry.test:8444/domains.json | grep first.example
-done`,
-	})
-	runOnMachines(t, steps)
-}
-
-// countryCodeNeeds makes what the reader of the page brings: certificates, and a relay on each
-// machine's loopback. One certificate serves the relay and the sites, and the machine trusts it.
-const countryCodeNeeds = `mkdir relay
-selfsign() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout $1.key -out $1.crt -subj /CN=$1 "${@:2}"; }
-selfsign bravo
-selfsign public -addext subjectAltName=DNS:my.registry.test,DNS:rdap.registry.test,DNS:console.registry.test,IP:127.0.0.1
-install -Dm 644 public.crt /etc/ssl/certs/ca-certificates.crt
-cp public.crt relay/cert.pem
-cp public.key relay/key.pem
-echo relay-password > mail-password
-sleep infinity | python3 /run/package/server.py relay cadastre relay-password > relay/port &
-until [ -s relay/port ]; do kill -0 $!; sleep 0.1; done`
-
-// countryCodeResults does what the page leaves to a browser and to the registrar, and waits for the
-// mail that any of the nodes may send.
-const countryCodeResults = `get() { curl -sS --fail --resolve "$1:127.0.0.1" "https://$1$2"; }
-get my.registry.test:443 /login | grep 'Example Registry'
-get rdap.registry.test:443 /domain/devries.example | grep -i ns1.hoster.test
-get console.registry.test:8443 /login > /dev/null
-cadastre billing status | (! grep 'would lack')
-cadastre epp check domain free.example --addr 10.53.0.2:700 --ca /etc/cadastre/ca/ca.crt \
-  --cert bravo.crt --key bravo.key --id bravo --password-file bravo.password
-for i in 1 2 3; do
-  openssl s_client -connect 10.53.0.$i:700 -cert bravo.crt -key bravo.key -CAfile /etc/cadastre/ca/ca.crt \
-    -verify_hostname epp.registry.test 2>&1 | grep -a 'Verification: OK'
-done
-cadastre registrar show bravo | (! grep 'It still needs')
-for i in 1 2 3; do grep -l ops@registry.test /run/machine$i/root/relay/*.json; done
-until grep -l berta@bravo.test /run/machine?/root/relay/*.json; do sleep 0.5; done`
-
-// TestStoryCountryCodePage runs the page for a country code on the cluster of the production page.
-func TestStoryCountryCodePage(t *testing.T) {
 	t.Parallel()
 	requireTool(t, "openssl", "openssl")
 	if _, err := os.Stat("/usr/lib/python3/dist-packages/aiosmtpd"); err != nil {
 		t.Skip("SKIPPED: aiosmtpd is not installed (Debian: apt-get install python3-aiosmtpd)")
 	}
 	manual := readManual(t)
-	// The relay chooses its port, so the shell has to fill that into the configuration. Mail would
-	// otherwise wait for a minute.
-	page := strings.NewReplacer(
-		"'smtp.registry.test:587'", "'127.0.0.1:$(cat relay/port)'\ninterval = '1s'",
-		"node.toml <<'END'", "node.toml <<END",
-	).Replace(manual[countryCodePage])
-	runOnMachines(t, slices.Concat(
-		productionSteps(t, manual[productionPage]),
-		[]productionStep{{machines: []string{"1", "2", "3"}, commands: countryCodeNeeds}},
+	setUp, _, _ := strings.Cut(manual[productionPage], "## Check it")
+	commands := 1 // init
+	for _, step := range productionSteps(t, setUp)[1:] {
+		if lines := strings.Count(step.commands, "\n"); step.isFile && lines-2 > maxRegistryFileLines {
+			t.Errorf("the file has %d lines", lines-2)
+		} else if !step.isFile {
+			commands += lines - 1
+		}
+	}
+	if commands > maxSetupCommands {
+		t.Errorf("the page needs %d commands", commands)
+	}
+	// Mail would otherwise wait for a minute.
+	page := strings.NewReplacer("https://acme-v02.api.letsencrypt.org/directory", "https://acme.test/dir", "mail.user", "mail.interval = '1s'\nmail.user").Replace(manual[productionPage])
+	page, again, _ := strings.Cut(page, "## Run setup again")
+	runOnMachines(t, withPebble(t), slices.Concat(
+		[]productionStep{scriptStep(t, "outside.sh", workstation), scriptStep(t, "names.sh", workstation, "1", "2", "3", "4")},
 		productionSteps(t, page),
-		[]productionStep{{machines: []string{"1"}, commands: countryCodeResults}},
+		[]productionStep{scriptStep(t, "unchanged.sh", workstation)},
+		productionSteps(t, again+manual[countryCodePage]),
+		[]productionStep{scriptStep(t, "results.sh", workstation), scriptStep(t, "customer.sh", workstation), scriptStep(t, "new_node.sh", workstation)},
 	))
 }
 
-// runOnMachines runs the steps on three machines. Each is a network and mount namespace with its own
-// /etc, /var/lib and /root. testdata/production builds them and stands in for apt, systemctl and scp.
-func runOnMachines(t *testing.T, steps []productionStep) {
+// withPebble returns a directory that has the program of the ACME server.
+func withPebble(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", dir, "github.com/letsencrypt/pebble/v2/cmd/pebble").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	return dir
+}
+
+// scriptStep runs a script of testdata/production, which ends at its first failure.
+func scriptStep(t *testing.T, name string, machines ...string) productionStep {
+	t.Helper()
+	script, err := os.ReadFile(filepath.Join("testdata", "production", name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return productionStep{machines: machines, commands: string(script)}
+}
+
+// TestStorySetupByFlags makes three nodes with a console and backups without a registry's file.
+func TestStorySetupByFlags(t *testing.T) {
+	t.Parallel()
+	runOnMachines(t, t.TempDir(), []productionStep{scriptStep(t, "by_flags.sh", "1")})
+}
+
+// runOnMachines runs the steps on the machines. Each is a network and mount namespace with its own
+// /etc, /var/lib and /root. testdata/production builds them and stands in for apt, systemctl, ssh and scp.
+func runOnMachines(t *testing.T, dir string, steps []productionStep) {
 	t.Helper()
 	if os.Geteuid() != 0 {
 		t.Skip("SKIPPED: namespaces need root")
@@ -100,7 +93,7 @@ func runOnMachines(t *testing.T, steps []productionStep) {
 	} {
 		requireTool(t, tool, debian)
 	}
-	dir, script := t.TempDir(), ""
+	script := ""
 	for i, step := range steps {
 		if err := os.WriteFile(filepath.Join(dir, fmt.Sprint("step", i)), []byte(step.commands), 0o644); err != nil {
 			t.Fatal(err)
@@ -133,17 +126,21 @@ func runOnMachines(t *testing.T, steps []productionStep) {
 type productionStep struct {
 	machines        []string
 	commands, shown string
+	// isFile is set if the commands only write the registry's file.
+	isFile bool
 }
 
 func productionSteps(t *testing.T, page string) (steps []productionStep) {
 	t.Helper()
 	// Like a reader, use addresses of one's own: doctor reports those that are for documentation.
-	page = strings.ReplaceAll(page, "192.0.2.", "10.53.0.")
-	for _, block := range regexp.MustCompile("(?s)```(\\w*)\n(.*?)```").FindAllStringSubmatch(page, -1) {
+	page = strings.NewReplacer("192.0.2.", "10.53.0.", "2001:db8::", "fd53::").Replace(page)
+	for _, block := range regexp.MustCompile("(?s)```([\\w ]*)\n(.*?)```").FindAllStringSubmatch(page, -1) {
 		first, _, _ := strings.Cut(block[2], "\n")
-		switch machines := regexp.MustCompile(`[1-3]`).FindAllString(first, -1); {
-		case block[1] == "sh" && strings.HasPrefix(first, "# On n") && len(machines) > 0:
+		switch machines := regexp.MustCompile(`[1-9]`).FindAllString(strings.Replace(first, "workstation", workstation, 1), -1); {
+		case block[1] == "sh" && strings.HasPrefix(first, "# On ") && len(machines) > 0:
 			steps = append(steps, productionStep{machines: machines, commands: block[2]})
+		case block[1] == "toml registry":
+			steps = append(steps, productionStep{machines: []string{workstation}, commands: "cat > registry.toml <<'END'\n" + block[2] + "END\n", isFile: true})
 		case block[1] == "text" && len(steps) > 0:
 			steps[len(steps)-1].shown += block[2]
 		case block[1] == "bash": // as on other pages, for what a new registry cannot do yet, such as closing a month
@@ -159,7 +156,7 @@ func requireShown(t *testing.T, shown, printed string) {
 	t.Helper()
 	for line := range strings.Lines(shown) {
 		pattern := strings.NewReplacer("…", ".*", " ", `[ \t]+`).Replace(regexp.QuoteMeta(strings.TrimSpace(line)))
-		if !regexp.MustCompile("(?m)^" + pattern + "$").MatchString(printed) {
+		if !regexp.MustCompile("(?m)^ *" + pattern + "$").MatchString(printed) {
 			t.Errorf("the page shows %q, but the output is:\n%s", line, printed)
 		}
 	}

@@ -1,4 +1,4 @@
-"""An SMTP server on loopback that writes each mail to a file and relays nothing.
+"""An SMTP server, on loopback unless at=HOST:PORT is given, that writes each mail to a file and relays nothing.
 
 It ends when its standard input does. Python's own parser reads the mail, so that tests compare with
 what another program makes of it.
@@ -82,11 +82,12 @@ async def main() -> None:
     tls.load_cert_chain(os.path.join(directory, "cert.pem"), os.path.join(directory, "key.pem"))
     implicit = "implicit-tls" in options
     starttls = not implicit and "no-tls" not in options and "local" not in options
+    host, _, port = next((o[3:] for o in options if o.startswith("at=")), "127.0.0.1:0").partition(":")
     server = await loop.create_server(lambda: SMTP(
         handler, hostname="relay.test", tls_context=tls if starttls else None, require_starttls=starttls,
         authenticator=authenticate, auth_required="local" not in options, auth_require_tls=starttls,
         auth_exclude_mechanism=["PLAIN"] if "login-only" in options else [], enable_SMTPUTF8="no-smtputf8" not in options,
-    ), "127.0.0.1", 0, ssl=tls if implicit else None)
+    ), host, int(port), ssl=tls if implicit else None)
     print(server.sockets[0].getsockname()[1], flush=True)
     await loop.run_in_executor(None, sys.stdin.read)
 
