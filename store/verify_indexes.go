@@ -32,6 +32,7 @@ const (
 	kindToken         registry.ObjectKind = 255
 	kindReleasedName  registry.ObjectKind = 220
 	kindAbuseReport   registry.ObjectKind = 231
+	kindCaseName      registry.ObjectKind = 232
 )
 
 func (in *index) mismatch(rest []byte, isMissing bool) IndexMismatch {
@@ -55,6 +56,9 @@ func (in *index) mismatch(rest []byte, isMissing bool) IndexMismatch {
 		m.Kind, m.Key = 0, "a session of a registrant"
 	case kindAbuseReport:
 		m.Kind, m.Key = 0, "the abuse report "+m.Key
+	case kindCaseName:
+		id, name := cutKey("name of a case", []byte(m.Key))
+		m.Kind, m.Key = 0, name+" in the case "+id
 	case kindToken: // its key is the hash of a secret
 		m.Kind, m.Key = 0, "an allocation token"
 	}
@@ -117,6 +121,10 @@ func indexes() []index {
 			return kindReleasedName, string(releasedNameKey(name)[1:])
 		}},
 		{tableRedirectServer, "name servers of redirects", last(registry.KindCase)},
+		{tableCaseOfName, "cases by name", func(rest []byte) (registry.ObjectKind, string) {
+			name, id, _ := bytes.Cut(rest, []byte{separator})
+			return kindCaseName, string(tableCaseName.key().str(string(id)).bytes(name)[1:])
+		}},
 		{tableOpenProposal, "open proposals", func(rest []byte) (registry.ObjectKind, string) { return kindProposal, string(skipBytes(rest, 1)) }},
 		{tableDataRequestQueue, "requests for data by time", func(rest []byte) (registry.ObjectKind, string) { return kindDataRequest, string(skipBytes(rest, 1+8)) }},
 		{tableAbuseQueue, "abuse reports by time", func(rest []byte) (registry.ObjectKind, string) {
@@ -211,6 +219,10 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 		{tableAbuseReport, kindAbuseReport, func(_, value []byte) []key { return abuseReportKeys(decodeAbuseReport(value)) }},
 		{tableNotice, kindNotice, func(rest, value []byte) []key { return noticeQueueKeys(decodeNotice(rest, value)) }},
 		{tableCase, registry.KindCase, func(id, value []byte) []key { return redirectServerKeys(decodeCase(string(id), value)) }},
+		{tableCaseName, kindCaseName, func(rest, _ []byte) []key {
+			id, name := cutKey("name of a case", rest)
+			return []key{caseOfNameRow(name, id)}
+		}},
 		{tableProposal, kindProposal, func(number, value []byte) []key {
 			p := decodeProposal(decodeUint("proposal", number), value)
 			if queue := proposalQueue(p); queue != 0 {
@@ -290,6 +302,9 @@ func (tx *ReadTx) isComplete(t table) bool {
 		return tx.FeatureLevel() >= registry.LevelRepair && !tx.IsRepairing()
 	case tableRedirectServer:
 		return tx.FeatureLevel() >= registry.LevelCaseRules
+	case tableCaseOfName:
+		_, isFilling := tx.Task(TaskCasesOfNames, "")
+		return tx.FeatureLevel() >= registry.LevelConfirmedErasure && !isFilling
 	case tableOpenProposal:
 		return tx.hasProposalQueues()
 	default:

@@ -26,15 +26,21 @@ func TestVerifyFindsLostRows(t *testing.T) {
 			tx.PutPollMessage(&registry.PollMessage{Registrar: "reg-a"})
 			tx.PutPollMessage(&registry.PollMessage{Registrar: "reg-a"})
 			tx.AddProposal(waiting, 1)
+			tx.PutCaseName("c1", CaseName{Name: "a.example"})
 		},
 		func(tx *Tx) {
 			tx.del(pollKey("reg-a", 1))
 			tx.del(postingsByAccountKey(RegistrarAccount("reg-a"), 1))
 			tx.del(QueueOfStaff.key().uint(1))
 			tx.del(proposalCountKey(waiting))
+			tx.del(caseOfNameRow("a.example", "c1"))
+			tx.set(caseOfNameRow("b.example", "c1"), nil)
 		},
 	}
-	wants := [][]string{nil, {"proposal 1 missing: true", "messages for reg-a: 2, not 1", "open proposals of alice: 0, not 1", "registrar:reg-a"}}
+	wants := [][]string{nil, {
+		"a.example in the case c1 missing: true", "b.example in the case c1 missing: false",
+		"proposal 1 missing: true", "messages for reg-a: 2, not 1", "open proposals of alice: 0, not 1", "registrar:reg-a",
+	}}
 	for i, entry := range entries {
 		var got []string
 		err := st.Update(func(tx *Tx) error {
