@@ -76,7 +76,7 @@ func extendCase(req *request, c *visible.Case) *change {
 				}
 			}
 			if p, err = req.planCase("Change the case", c.ID, names, false); err == nil && req.value("review") != "" {
-				p.Rows = append(p.Rows, difference{Subject: "Review by", Before: req.zone.format(c.ReviewAt, time.DateOnly), After: req.value("review")})
+				p.Rows = append(p.Rows, difference{Subject: "Review by", Before: timeZone{}.format(c.ReviewAt, time.DateOnly), After: req.value("review")})
 			}
 			return p, err
 		},
@@ -130,10 +130,9 @@ func (req *request) caseOpening(id string, names []string) (open *fsmpb.CaseOpen
 	if open.GetSecret() {
 		flags = append(flags, "--secret")
 	}
-	review, err := req.dayFilter("review", time.Time{})
+	review, err := timeZone{}.parse("review", req.value("review")) // a day, as on the command line
 	if !review.IsZero() {
-		text, _ := req.typedZone.inUTC(req.value("review"))
-		open.ReviewAtMs, flags = review.UnixMilli(), append(flags, "--review", text)
+		open.ReviewAtMs, flags = review.UnixMilli(), append(flags, "--review", review.Format(time.DateOnly))
 	}
 	return open, flags, err
 }

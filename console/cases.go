@@ -117,7 +117,7 @@ func listCases(req *request) (*list, error) {
 }
 
 func caseRow(tz timeZone, v *visible.View, c *visible.Case, now time.Time) row {
-	review := cell{Text: tz.day(c.ReviewAt), Value: formatISO(c.ReviewAt), Class: "nw"}
+	review := cell{Text: timeZone{}.day(c.ReviewAt), Value: formatISO(c.ReviewAt), Class: "nw"}
 	if c.ReviewAt.IsZero() {
 		review = cell{Text: "No date", Class: "soft", Blank: true}
 	} else if isOverdue(c, now) {
@@ -178,7 +178,7 @@ func showCase(req *request) error {
 		}
 		sections = []recordSection{
 			{Title: "Case", Attributes: []recordAttribute{
-				textAttribute("Why", v.Read(c.Reason)), textAttribute("Opened", req.zone.minute(c.OpenedAt)+" by "+c.OpenedBy), textAttribute("Review by", cmp.Or(req.zone.day(c.ReviewAt), "No date")),
+				textAttribute("Why", v.Read(c.Reason)), textAttribute("Opened", req.zone.minute(c.OpenedAt)+" by "+c.OpenedBy), textAttribute("Review by", cmp.Or(timeZone{}.day(c.ReviewAt), "No date")),
 				textAttribute("Registrars", secrecyText(c.IsSecret)),
 			}},
 			{Title: "Names", Aside: link{Text: "All of them, as a list", URL: address + "/names"}, Tables: []table{names}},

@@ -142,7 +142,7 @@ func TestPageSaysWhenADeletedNameBecomesFree(t *testing.T) {
 		tx.PutDomain(d, &late)
 	})
 	for name, want := range map[string]string{
-		"leaving.example": `(?s)can still restore it \(until 1 February 2026, 04:04 UTC\).*Becomes free on\D*6 February 2026, 04:04 UTC`,
+		"leaving.example": `(?s)can still be restored \(until 1 February 2026, 04:04 UTC\).*Becomes free on\D*6 February 2026, 04:04 UTC`,
 		"held.example":    `(?s)it will soon be free.*Becomes free on\D*5 January 2026, 04:04 UTC`,
 	} {
 		if body := w.ask("/lookup?name="+name, "", nil).Body.String(); !regexp.MustCompile(want).MatchString(body) {

@@ -70,7 +70,11 @@ func (b *Bill) HowToPay() string {
 }
 
 // InGroups splits an IBAN or a reference into groups of four, as ISO 13616 and ISO 11649 have them printed.
+// A national account number has groups of its own, and stays as it is.
 func InGroups(number string) (groups []string) {
+	if number != "" && (number[0] <= '9' || strings.Contains(number, "-")) {
+		return []string{number}
+	}
 	for group := range slices.Chunk([]rune(strings.ReplaceAll(number, " ", "")), 4) {
 		groups = append(groups, string(group))
 	}

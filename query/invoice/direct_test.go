@@ -266,3 +266,13 @@ func TestErasureLeavesAnInvoiceForItsPeriod(t *testing.T) {
 	}
 	s.wantRequest(request, "gone")
 }
+
+func TestOnlyInternationalNumbersAreGrouped(t *testing.T) {
+	for number, want := range map[string]string{
+		"NL91ABNA0417164300": "NL91 ABNA 0417 1643 00", "RF18539007547034": "RF18 5390 0754 7034", "12-3456-7890123-00": "12-3456-7890123-00", "123456789": "123456789",
+	} {
+		if got := strings.Join(invoice.InGroups(number), " "); got != want {
+			t.Errorf("%s is printed as %s, want %s", number, got, want)
+		}
+	}
+}
