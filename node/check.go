@@ -53,6 +53,21 @@ func Check(cfg *Config) *Checked {
 	return c
 }
 
+// CheckElsewhere is the part of Check that another machine can do: the node's own ports, and the site's look
+// unless that names an absolute path. Relative paths are below dir.
+func CheckElsewhere(cfg *Config, dir string) error {
+	if err := cfg.checkOwnPorts(); err != nil || filepath.IsAbs(cfg.Portal.Logo) || filepath.IsAbs(cfg.Portal.TextDir) {
+		return err
+	}
+	look := cfg.Portal.look()
+	for _, path := range []*string{&look.LogoFile, &look.TextDir} {
+		if *path != "" {
+			*path = filepath.Join(dir, *path)
+		}
+	}
+	return look.Check()
+}
+
 func (c *Checked) fail(err error) {
 	if err != nil && !slices.Contains(c.Errors, err.Error()) {
 		c.Errors = append(c.Errors, err.Error())

@@ -308,6 +308,13 @@ func (c *Config) advertisedGRPC() string { return cmp.Or(c.GRPC.Advertise, c.GRP
 func (c *Config) storeDir() string { return filepath.Join(c.DataDir, "store") }
 func (c *Config) raftDir() string  { return filepath.Join(c.DataDir, "raft") }
 
+// HasStarted reports whether a node has run on the data directory, and was not removed from its cluster since.
+func (c *Config) HasStarted() bool {
+	_, removed := os.Stat(c.RemovedFile())
+	entries, _ := os.ReadDir(c.raftDir()) // a missing directory has none
+	return len(entries) > 0 && removed != nil
+}
+
 // KeysDir returns the directory of the zones' private keys.
 func (c *Config) KeysDir() string { return filepath.Join(c.DataDir, "keys") }
 

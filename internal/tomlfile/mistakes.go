@@ -94,6 +94,9 @@ func (d *Draft) Line(key string) int {
 	return d.lines[key]
 }
 
+// Has reports whether the document sets the key, whether or not its value can be read.
+func (d *Draft) Has(key string) bool { return d.Settings[key] != nil || slices.Contains(d.unread, key) }
+
 // Report records a mistake at the line of a key, unless that line could not be read.
 func (d *Draft) Report(key, format string, args ...any) {
 	if !slices.Contains(d.unread, key) {

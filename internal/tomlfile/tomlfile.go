@@ -51,6 +51,7 @@ func describe(err error) (line, column int, problem string) {
 	}
 	// The library names the first byte of a character as if that were the character.
 	problem = strings.Replace(problem, "U+00C2 'Â'", "(perhaps a no-break space from a web page)", 1)
+	problem = strings.Replace(problem, "U+00E2 'â'", "(perhaps a curly quote from a word processor)", 1)
 	if value, field, found := strings.Cut(problem, "struct field "); found { // names of the program's types tell people nothing
 		problem = value + valueName(field[strings.LastIndex(field, " of type ")+len(" of type "):])
 	}

@@ -27,9 +27,9 @@ func TestStoryDevFromFile(t *testing.T) {
 	}
 	c := devtest.Start(t, program(t), "--nodes", "1", "-f", file)
 	for command, want := range map[string]string{
-		"tld show ge": "create_price = '30.00'", "billing settings": "Asia/Tbilisi", "registrar show house": "Trial Registry", "epp check domain ქართული.ge": "available",
+		"tld show ge": "create_price = '30.00'", "billing settings": "Asia/Tbilisi", "registrar show house": "Trial Registry", "epp check domain ქართული.ge": "avail=1",
 	} {
-		if got := c.MustCLI(strings.Fields(command)...); !strings.Contains(got, want) || strings.Contains(got, "not available") {
+		if got := c.MustCLI(strings.Fields(command)...); !strings.Contains(got, want) {
 			t.Errorf("%s lacks %q:\n%s", command, want, got)
 		}
 	}

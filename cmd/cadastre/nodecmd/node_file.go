@@ -20,6 +20,9 @@ const (
 	nodeFileSuffix = ".node"
 	// nodeFileLifetime is how long a node's file can set up a node.
 	nodeFileLifetime = 24 * time.Hour
+	// foundingLifetime is that of the file that founds a registry. Peers that are down cannot tell
+	// that the registry exists, so the file must be dead before anybody depends on it.
+	foundingLifetime = time.Hour
 	// maxNodeFileBytes leaves room for the attachments in base64, and for the policy.
 	maxNodeFileBytes = 2 * registryfile.MaxAttachmentBytes
 )
@@ -36,6 +39,8 @@ type nodeFile struct {
 	// Settings, in TOML, are laid over the configuration of a node that is set up by flags.
 	Settings    string            `json:"settings"`
 	Attachments map[string][]byte `json:"attachments,omitempty"`
+	// Hosts are the names and addresses that the node's certificate should have.
+	Hosts []string `json:"hosts"`
 	// Credentials are the files of "cadastre ca node".
 	Credentials []durable.File `json:"credentials,omitempty"`
 	// Peers are admin addresses. A node joins at the first, and founds a cluster only if none answers.

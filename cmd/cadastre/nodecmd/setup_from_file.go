@@ -30,6 +30,9 @@ import (
 	"cadastre/registry"
 )
 
+// replaceAdvice is a format whose first argument is the node.
+const replaceAdvice = "run \"cadastre cluster remove %[1]s\" and \"cadastre setup -f\" on the workstation, and use the new file"
+
 // runFromFile sets up the node of s.file, or compares the file with the node that this machine has.
 func (s *setup) runFromFile(ctx context.Context, start bool) error {
 	f := s.file
@@ -43,7 +46,7 @@ func (s *setup) runFromFile(ctx context.Context, start bool) error {
 	}
 	var differences []string
 	if _, err = os.Lstat(s.path(setupConfigFile)); err == nil {
-		differences, err = s.compareWithNode(settings)
+		differences, err = s.completeNode(ctx, settings)
 	} else {
 		err = s.createNode(ctx, settings)
 	}
@@ -80,7 +83,7 @@ func (s *setup) createNode(ctx context.Context, settings tomlfile.Settings) erro
 	s.join = &setupJoin{clusterID: f.ClusterID, files: f.Credentials, token: f.Token}
 	deed, create := "founded", setupStep{"found the registry", s.foundCluster}
 	if !f.isFounding() {
-		s.join.peer, deed, create = f.Peers[0], "joined", setupStep{"join the cluster", s.joinCluster}
+		s.join.peer, deed, create = f.Peers[0], "joined", setupStep{"join the cluster, whose first node must be running", s.joinCluster}
 	}
 	err = s.begin(fmt.Sprintf("# Written by \"cadastre setup\" when this node %s cluster %s.\n"+
 		"# docs/reference/node-settings.md describes all settings. Check this file with \"cadastre server --check --config FILE\".\n%s", deed, f.ClusterID, text))
@@ -97,10 +100,9 @@ func (s *setup) createNode(ctx context.Context, settings tomlfile.Settings) erro
 // checkFile returns an error if the file must not set up a node on this machine.
 func (s *setup) checkFile(ctx context.Context, settings tomlfile.Settings) error {
 	f := s.file
-	const replace = "run \"cadastre cluster remove %[1]s\" and \"cadastre setup -f\" on the workstation, and use the new file"
 	switch {
 	case len(f.Credentials) == 0:
-		return fmt.Errorf("%[1]s is a member of the cluster, so its file sets up no node. To replace its machine, "+replace, f.Node)
+		return fmt.Errorf("%[1]s is a member of the cluster, so its file sets up no node. To replace its machine, "+replaceAdvice, f.Node)
 	case time.Now().After(f.Expires):
 		return fmt.Errorf("the file expired at %s: run \"cadastre setup -f\" on the workstation again", f.Expires.Format(time.RFC3339))
 	}
@@ -121,7 +123,7 @@ func (s *setup) checkFile(ctx context.Context, settings tomlfile.Settings) error
 	}
 	peer, err := answeringPeer(ctx, f)
 	if peer != "" {
-		return fmt.Errorf("the registry exists already, as the node at %[2]s shows, and this file would found a second one. To bring %[1]s back, "+replace, f.Node, peer)
+		return fmt.Errorf("the registry exists already, as the node at %[2]s shows, and this file would found a second one. To bring %[1]s back, "+replaceAdvice, f.Node, peer)
 	}
 	return err
 }
@@ -192,8 +194,8 @@ func (s *setup) writeAttachments(context.Context) error {
 	return nil
 }
 
-// compareWithNode returns the settings in which the node on this machine differs from the file.
-func (s *setup) compareWithNode(wanted tomlfile.Settings) (differences []string, err error) {
+// completeNode gives the node on this machine the files and the data that it lacks, and returns how it differs from the file.
+func (s *setup) completeNode(ctx context.Context, wanted tomlfile.Settings) (differences []string, err error) {
 	path := s.path(setupConfigFile)
 	cfg, err := node.LoadConfig(path)
 	if err != nil {
@@ -205,6 +207,14 @@ func (s *setup) compareWithNode(wanted tomlfile.Settings) (differences []string,
 	}
 	if creds.ClusterID() != s.file.ClusterID || cfg.NodeID != s.node {
 		return nil, fmt.Errorf("this machine has node %s of cluster %s, but the file is for node %s of cluster %s; nothing was changed", cfg.NodeID, creds.ClusterID(), s.node, s.file.ClusterID)
+	}
+	if err := errors.Join(s.writeAttachments(ctx), s.rejoin(ctx, cfg)); err != nil {
+		return nil, err
+	}
+	for _, host := range s.file.Hosts {
+		if creds.Certificate().VerifyHostname(host) != nil {
+			differences = append(differences, fmt.Sprintf("the node's certificate lacks %s; to renew it, see docs/operators/certificates.md", host))
+		}
 	}
 	text, err := textfile.ReadFile(path)
 	if err != nil {
@@ -224,5 +234,20 @@ func (s *setup) compareWithNode(wanted tomlfile.Settings) (differences []string,
 		}
 		differences = append(differences, fmt.Sprintf("%s: %s in the file, %s on this node", key, tomlfile.Format(wanted[key]), value))
 	}
-	return differences, s.writeAttachments(context.Background())
+	return differences, nil
+}
+
+// rejoin copies the database to a node whose data directory is gone, as after a restore of the cluster.
+func (s *setup) rejoin(ctx context.Context, cfg *node.Config) error {
+	if s.file.Token == "" {
+		if _, err := os.Stat(cfg.DataDir); err != nil {
+			return fmt.Errorf("node %[1]s has no data (%[2]w): "+replaceAdvice, s.node, err)
+		}
+		return nil
+	}
+	if cfg.HasStarted() {
+		return nil
+	}
+	s.join = &setupJoin{clusterID: s.file.ClusterID, token: s.file.Token, peer: s.file.Peers[0]}
+	return s.runSteps(ctx, setupStep{"join the cluster", s.joinCluster})
 }

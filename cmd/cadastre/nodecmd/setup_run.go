@@ -210,6 +210,9 @@ func (s *setup) makeCluster(ctx context.Context) error {
 // withLog runs fn with the node's configuration and a log, which has the reasons if something fails.
 func (s *setup) withLog(fn func(cfg *node.Config, log io.Writer) error) error {
 	cfg, err := node.LoadConfig(s.path(setupUnfinished))
+	if errors.Is(err, fs.ErrNotExist) { // a finished node joins again
+		cfg, err = node.LoadConfig(s.path(setupConfigFile))
+	}
 	if err != nil {
 		return err
 	}

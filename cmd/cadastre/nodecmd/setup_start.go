@@ -29,7 +29,7 @@ func (s *setup) finishFromFile(ctx context.Context, start bool, differences []st
 	if len(differences) > 0 {
 		text = fmt.Sprintf("The node keeps its own settings. To change one, edit %s and restart the node:\n  %s\n\n", s.path(setupConfigFile), strings.Join(differences, "\n  "))
 	} else if s.join == nil {
-		text = "This machine has the node already, and its settings agree with the file.\n"
+		text = "This machine has the node already, with the values that the file sets.\n"
 	}
 	if start {
 		if records, err = s.startNode(ctx, cfg); err != nil {

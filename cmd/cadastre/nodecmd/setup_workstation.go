@@ -88,7 +88,7 @@ func (w *workstation) found(isOwnDir bool) (err error) {
 	if isOwnDir {
 		text += fmt.Sprintf("\nCommands find the cluster after: export %s=%s\n", cli.ContextsVariable, shellword.Quote(w.path(cli.ContextsFileName)))
 	}
-	text += "\nThen run \"cadastre status\", and \"cadastre console login\" if the file has a console."
+	text += "\nThe first file works for one hour. Half a minute after the last command, \"cadastre status\" shows that the nodes vote."
 	return w.print(w.file.Nodes, nil, text)
 }
 
@@ -133,13 +133,18 @@ func (w *workstation) writeFoundingFiles() error {
 
 // writeNodeFile adds what every node's file has, and a certificate unless the node is a member.
 func (w *workstation) writeNodeFile(n registryfile.Node, f *nodeFile) (err error) {
-	f.ClusterID, f.Node, f.Address, f.Expires = w.ca.ClusterID(), n.ID, n.Addresses[0], time.Now().Add(nodeFileLifetime).UTC().Truncate(time.Second)
+	lifetime := nodeFileLifetime
+	if f.isFounding() {
+		lifetime = foundingLifetime
+	}
+	f.ClusterID, f.Node, f.Address, f.Hosts = w.ca.ClusterID(), n.ID, n.Addresses[0], w.file.Hosts(n)
+	f.Expires = time.Now().Add(lifetime).UTC().Truncate(time.Second)
 	f.TLD, f.IsSigned, f.Attachments = string(w.file.TLD.Name), w.file.TLD.Policy.Signing.Denial != registry.DenialNone, w.file.Attachments
 	if f.Settings, err = w.file.NodeSettings(n).TOML(); err != nil {
 		return err
 	}
 	if f.isFounding() || f.Token != "" {
-		bundle, err := w.ca.Issue(identity.KindNode, n.ID, w.file.Hosts(n), identity.DefaultNodeLifetime)
+		bundle, err := w.ca.Issue(identity.KindNode, n.ID, f.Hosts, identity.DefaultNodeLifetime)
 		if err != nil {
 			return err
 		}
@@ -200,16 +205,17 @@ func (w *workstation) memberDifferences(members []*clusterpb.Member) (difference
 }
 
 func (w *workstation) printComparison(missing []registryfile.Node, differences []string) error {
-	text := "The cluster agrees with the file.\n"
+	text := "The values that the file sets are in force.\n"
 	if len(differences) > 0 {
 		text = "The cluster differs from the file, and keeps its own values:\n"
 	}
 	for _, difference := range differences {
 		text += "  " + cli.Printable(difference) + "\n"
 	}
-	text += "To compare the settings of a node that exists, give its new file NAME" + nodeFileSuffix + " to \"cadastre setup --from\" there."
+	text += "Omitted keys and the model are not compared. For [node] and epp_host, give a node its new file NAME" + nodeFileSuffix + " with \"cadastre setup --from\"."
 	if len(missing) > 0 {
-		text += "\n\n" + nodeCommands(missing) + "\nA node is a name server only if the policy lists it under apex_servers; see: cadastre tld show " + string(w.file.TLD.Name)
+		text += "\n\nSome nodes are no members yet. " + nodeCommands(missing) +
+			"\nAdd a new node to apex_servers in the policy if it is to be a name server, and to addr in " + w.path(cli.ContextsFileName) + "."
 	}
 	return w.print(missing, differences, text)
 }
@@ -225,7 +231,7 @@ func (w *workstation) print(missing []registryfile.Node, differences []string, t
 }
 
 func nodeCommands(nodes []registryfile.Node) string {
-	text := "These files are secret, and work for one day. Set up the nodes in this order, then delete the files:\n\n"
+	text := "These files are secret, and expire. Set up the nodes in this order, then delete the files:\n\n"
 	for _, n := range nodes {
 		text += fmt.Sprintf("  ssh root@%s cadastre setup --from - --start < %s%s\n", n.Addresses[0], n.ID, nodeFileSuffix)
 	}

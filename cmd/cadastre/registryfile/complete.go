@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -49,6 +50,14 @@ func (f *File) completeTLD(ctx context.Context, client *cli.Client, create creat
 		return nil, err
 	}
 	if current.TLD() == nil {
+		served, err := client.TLDCurrencies(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if len(served) > 0 { // a mistyped name must not become a TLD
+			return nil, fmt.Errorf("the file is for the TLD %s, but the cluster has %s; nothing was changed. Correct the name, or add a TLD with \"cadastre tld apply\"",
+				f.TLD.Name, strings.Join(slices.Sorted(maps.Keys(served)), ", "))
+		}
 		return nil, create("the TLD "+string(f.TLD.Name), f.tldCommand())
 	}
 	return f.policyDifferences(current.TLD()), nil
@@ -64,6 +73,13 @@ func (f *File) policyDifferences(current *registry.TLD) (differences []string) {
 		default:
 			differences = append(differences, fmt.Sprintf("%s: %s in the file, %s in force; to apply it: cadastre tld set %s %s",
 				wanted.Key, orEmpty(wanted.Value), orEmpty(inForce[i].Value), current.Name, shellword.Quote(wanted.Key+"="+wanted.Value)))
+		}
+	}
+	for _, derived := range f.TLD.Policy.ApexServers {
+		for _, server := range current.Policy.ApexServers {
+			if f.settings["tld.apex_servers"] == nil && server.Name == derived.Name && !slices.Equal(server.Addresses, derived.Addresses) {
+				differences = append(differences, fmt.Sprintf("name server %s: %s by the file's nodes, %s in force under apex_servers", server.Name, derived.Addresses, server.Addresses))
+			}
 		}
 	}
 	return differences

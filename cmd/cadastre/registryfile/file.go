@@ -95,6 +95,7 @@ func parse(path, text string, purpose Purpose) (*File, []string) {
 		d.Check("billing", billingStandIns(), f.readBilling)
 	}
 	d.Check("node", nodeStandIns(), func(s tomlfile.Settings) error { return f.readShared(s, purpose) })
+	checkNeeds(d)
 	if len(d.Mistakes()) == 0 {
 		f.checkTogether(d)
 	}
@@ -208,24 +209,27 @@ func (f *File) decodeBilling(settings tomlfile.Settings) (*billingcmd.SettingsFi
 	return billing, billing.ReadFiles(f.Dir)
 }
 
-// checkTogether reports what one part of the file needs of another.
-func (f *File) checkTogether(d *tomlfile.Draft) {
-	p := &f.TLD.Policy
-	isPaidTo := f.billing != nil && !f.billing.NoInvoices && f.hasBankAccount()
-	if p.DirectEnabled && !isPaidTo {
-		d.Report("tld.direct.enabled", "direct customers need [billing] with invoices and a bank_account in %s", p.Currency)
+// checkNeeds reports the keys that the TLD's customers need in the other tables.
+func checkNeeds(d *tomlfile.Draft) {
+	isOn := func(key string) bool { return d.Settings[key] == true }
+	if isOn("tld.direct.enabled") && !d.Has("billing.bank_account") {
+		d.Report("tld.direct.enabled", "direct customers need a bank_account under [billing]")
 	}
-	if f.hasHouse() && (f.billing == nil || f.billing.Seller.Name == "" || f.billing.Seller.Email == "") {
-		d.Report("billing.seller", "the house registrar, which holds the names of direct customers, needs name and email under [billing.seller]")
+	if (isOn("tld.direct.enabled") || isOn("tld.portal.applications")) && !d.Has("billing.seller.email") {
+		d.Report("billing.seller", "the house registrar, which holds the names of direct customers, needs seller.name and seller.email under [billing]")
 	}
-	if (p.DirectEnabled || p.PortalEnabled) && f.Shared.Mail.Relay+f.Shared.Mail.Dir == "" {
-		d.Report("node.mail", "direct customers and the site need mail: set relay and from under [node.mail]")
+	if (isOn("tld.direct.enabled") || isOn("tld.portal.enabled")) && !d.Has("node.mail.relay") && !d.Has("node.mail.dir") {
+		d.Report("node.mail", "direct customers and the site need mail: set mail.relay and mail.from under [node]")
 	}
-	if p.PortalEnabled && f.Shared.Portal.BaseURL == "" {
+	if isOn("tld.portal.enabled") && !d.Has("node.portal.base_url") {
 		d.Report("tld.portal.enabled", "the site needs portal.base_url under [node]")
 	}
-	if len(d.Mistakes()) > 0 {
-		return
+}
+
+// checkTogether tries tables that are right by themselves as one registry.
+func (f *File) checkTogether(d *tomlfile.Draft) {
+	if p := &f.TLD.Policy; p.DirectEnabled && (f.billing.NoInvoices || !f.hasBankAccount()) {
+		d.Report("billing.bank_account", "direct customers need invoices, and a bank_account in %s", p.Currency)
 	}
 	commands, err := f.Commands()
 	if err == nil {
@@ -252,6 +256,9 @@ func (f *File) warnings() []string {
 	})
 	if lacksIPv6 {
 		warnings = append(warnings, "no name server has an IPv6 address, so resolvers with only IPv6 cannot reach the TLD (RFC 3901)")
+	}
+	if f.eppHost == "" {
+		warnings = append(warnings, "there is no epp_host, so the nodes' certificates fit only registrars that connect to an IP address")
 	}
 	for _, entry := range document.Entries(f.TLD) {
 		isMoney := slices.Contains([]string{"currency", "create_price", "renew_price", "transfer_price", "restore_price"}, entry.Key)

@@ -50,7 +50,9 @@ func TestEveryMistakeIsReportedAtItsLine(t *testing.T) {
 		{"rate = '21'", "rate = '21%%'", "percentage"},
 		{"NL91", "NL19", "check digits"},
 		{"'Arnhem'", "Arnhem", "needs quotes"},
+		{"rdap.registry.test/", "rdap.registry.test:8444/", "need the same port"},
 		{"'https://my.registry.test/'", "'my.registry.test'", "portal.base_url"},
+		{"['en']", "['is', 'en']", `no texts in "is"`},
 		{"agree_to_terms = true", "agree_to_terms = false", "terms of service"},
 		{"registry.test:587", "registry.test", "host:port"},
 		{"'Example Registry <notices@registry.test>'", "'Example Registry'", "no sender"},
@@ -85,7 +87,8 @@ func TestMissingSettings(t *testing.T) {
 	}
 	requireMistakes(t, without(`name =|seller.tax_number|mail.from`), "r.toml:7: .*name of the TLD.*", "r.toml:28: .*tax number.*", "r.toml:44: .*mail.from.*")
 	requireMistakes(t, without(`bank_account|mail.(relay|user|password|from|operators)|portal.base_url`),
-		"r.toml:19: the site needs portal.base_url.*", "r.toml:20: .*bank_account in EUR", "r.toml:37: .*need mail.*")
+		"r.toml:19: the site needs portal.base_url.*", "r.toml:20: .*need a bank_account.*", "r.toml:37: .*need mail.*")
+	requireMistakes(t, strings.Replace(manualsFile(t), "[{ currency = 'EUR'", "[{ currency = 'USD'", 1), "r.toml:27: .*bank_account in EUR")
 	requireMistakes(t, "", "r.toml: there is no node.*", "r.toml: .*name of the TLD.*")
 	requireMistakes(t, "nodes.n1 = ['192.0.2.1'\n[tld]\nname = 'li'\n", "r.toml:2: .*")
 }
@@ -135,12 +138,12 @@ func TestAttachments(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"mail-password", "texts/nl/site.toml", "unnamed"} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(name), 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte("#"+name), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
 	f, mistakes := parse(path, text, ForSetup)
-	if got := fmt.Sprintf("%s", f.Attachments); len(mistakes) > 0 || got != "map[mail-password:mail-password texts/nl/site.toml:texts/nl/site.toml]" {
+	if got := fmt.Sprintf("%s", f.Attachments); len(mistakes) > 0 || got != "map[mail-password:#mail-password texts/nl/site.toml:#texts/nl/site.toml]" {
 		t.Errorf("attachments %s, mistakes %q", got, mistakes)
 	}
 	if _, mistakes := parse(path, strings.Replace(text, "'texts'", "'../texts'", 1), ForSetup); len(mistakes) != 1 {
@@ -155,6 +158,10 @@ func TestOnlyGivenKeysAreCompared(t *testing.T) {
 	want := []string{"renew_price: 12.00 in the file, 14.00 in force; to apply it: cadastre tld set example renew_price=12.00"}
 	if got := f.policyDifferences(&inForce); !slices.Equal(got, want) {
 		t.Errorf("the policy differs in %q, want %q", got, want)
+	}
+	moved := mustParse(t, strings.Replace(manualsFile(t), "db8::3", "db8::33", 1))
+	if got := moved.policyDifferences(f.TLD); len(got) != 1 || !strings.HasPrefix(got[0], "name server c.nic.example: [192.0.2.3 2001:db8::33]") {
+		t.Errorf("with another address, the policy differs in %q", got)
 	}
 	billing := f.billing.BillingSettings
 	billing.BankAccounts = []invoice.BillingBankAccount{{Currency: "EUR", IBAN: "NL91ABNA0417164300"}}

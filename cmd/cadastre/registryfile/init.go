@@ -51,15 +51,15 @@ func (w *answers) questions() []question {
 		{"calling-code", "calling code, such as +351", &w.callingCode, settled(func(c country) string { return c.callingCode }, none)},
 		{"letters", "letters that names may have beyond a to z, or the tag of a table of \"cadastre tld tables\", or none", &w.letters, settled(func(c country) string { return c.letters }, none)},
 		{"name", "legal name of the registry", &w.name, suggest("")},
-		{"address", "its address: street, postal code if there is one, and city, with commas between them", &w.address, suggest("")},
+		{"address", "its address, as \"street, postal code, city\" or \"street, city\"", &w.address, suggest("")},
 		{"email", "its e-mail address", &w.email, suggest("")},
 		{"registration-number", "its number in the register of companies", &w.registrationNumber, suggest("")},
 		{"tax-rate", "its rate of VAT in percent, or none", &w.taxRate, suggest("")},
 		{"tax-number", "its tax number", &w.taxNumber, func() (string, bool) { return "", w.taxRate == none }},
 		{"iban", "its IBAN or account number", &w.iban, suggest("")},
-		{"price", "price of a name for a year, for registrars and without tax", &w.price, suggest("")},
+		{"price", "price of a name for a year, for registrars and without tax, such as 12.50 or 1500", &w.price, suggest("")},
 		{"direct-price", "the same for direct customers and with tax, or none if you have no such customers", &w.directPrice, suggest("")},
-		{"nodes", "IP addresses of the nodes, with spaces between nodes and commas between the addresses of one", &w.nodes, suggest("")},
+		{"nodes", "IPv4 address of each node, each followed by its IPv6 address if it has one", &w.nodes, suggest("")},
 		{"domain", "domain under which epp, console, my and rdap are the host names of the services", &w.domain, func() (string, bool) {
 			_, domain, _ := strings.Cut(w.email, "@")
 			return domain, false
@@ -119,7 +119,7 @@ func (w *answers) complete(a *cli.App, canAsk bool) error {
 		case *q.answer != "":
 		case isSettled || !canAsk && proposal != "":
 			if *q.answer = proposal; proposal != "" {
-				a.Printf("Proposed %s: %s\n", strings.ReplaceAll(q.flag, "-", " "), proposal)
+				a.Printf("Proposed %s: %s (to be changed in the file, or with --%s)\n", strings.ReplaceAll(q.flag, "-", " "), proposal, q.flag)
 			}
 		case !canAsk:
 			missing = append(missing, "--"+q.flag)
@@ -160,7 +160,7 @@ func (w *answers) write(a *cli.App, path string) error {
 	if err != nil {
 		return err
 	}
-	next := "Read it, and change what does not suit you."
+	next := fmt.Sprintf("Nodes in it: %d. Read it, and change what does not suit you.", len(f.Nodes))
 	if password := f.Shared.Mail.PasswordFile; password != "" {
 		next += " Save the relay's password beside it, in a file named " + password + "."
 	}

@@ -18,8 +18,8 @@ func TestInitAsks(t *testing.T) {
 		prompts strings.Builder
 	)
 	typed := []string{
-		".is", "Example's Registry", "Quay 1, 101, Reykjavík", "desk@nic.test", "123", "24", "45678", "IS14 0159 2600 7654 5510 7303 39", "", "5000", "7000",
-		"192.0.2.1, 2001:db8::1 192.0.2.2", "", "desk@nic.test@smtp.nic.test:465", "yes",
+		".is", "Lén, Example's Registry", "Quay 1, 101, Reykjavík", "desk@nic.test", "123", "24", "45678", "IS14 0159 2600 7654 5510 7303 39", "", "5000", "7000",
+		"192.0.2.1 2001:db8::1, 192.0.2.2, 192.0.2.3", "", "desk@nic.test@smtp.nic.test:465", "yes",
 	}
 	if err := w.complete(&cli.App{Stdin: strings.NewReader(strings.Join(typed, "\n")), Stderr: &prompts}, true); err != nil {
 		t.Fatal(err, prompts.String())
@@ -28,8 +28,8 @@ func TestInitAsks(t *testing.T) {
 	p, seller, mail := &f.TLD.Policy, &f.billing.Seller, &f.Shared.Mail
 	if p.Currency != "ISK" || registry.FormatAmount(p.RenewPriceMinor, "ISK") != "5000" || registry.FormatAmount(p.DirectRenewPriceMinor, "ISK") != "7000" ||
 		f.billing.TimeZone != "Atlantic/Reykjavik" || f.Shared.Portal.CallingCode != "+354" ||
-		seller.Name != "Example's Registry" || seller.PostalCode != "101" || seller.City != "Reykjavík" || seller.Country != "IS" ||
-		len(f.Nodes) != 2 || len(f.Nodes[0].Addresses) != 2 || mail.User != "desk@nic.test" || mail.TLS != "implicit" || f.eppHost != "epp.nic.test" {
+		seller.Name != "Lén, Example's Registry" || seller.PostalCode != "101" || seller.City != "Reykjavík" || seller.Country != "IS" ||
+		len(f.Nodes) != 3 || len(f.Nodes[0].Addresses) != 2 || mail.User != "desk@nic.test" || mail.TLS != "implicit" || f.eppHost != "epp.nic.test" {
 		t.Errorf("the file is\n%s", w.text())
 	}
 	for _, want := range []string{"0061-007A", "00F0 ", "00FD-00FE"} { // a to z, ð, ý and þ

@@ -3,7 +3,6 @@ package registryfile
 import (
 	"cmp"
 	"fmt"
-	"net/mail"
 	"strings"
 
 	"cadastre/internal/tomlfile"
@@ -32,13 +31,27 @@ func (w *answers) text() string {
 		p.line("model = 'open' # see docs/staff/model-policies.md")
 	}
 	p.set("epp_host = %s", "epp."+w.domain)
-	for i, addresses := range strings.Fields(strings.ReplaceAll(w.nodes, ", ", ",")) {
-		p.set("nodes.n%s = %s", i+1, strings.Split(addresses, ","))
+	for i, addresses := range addressesByNode(w.nodes) {
+		p.set("nodes.n%s = %s", i+1, addresses)
 	}
 	w.writeTLD(p)
 	w.writeBilling(p)
 	w.writeNode(p)
 	return p.String()
+}
+
+// addressesByNode begins a node at each address, except at an IPv6 address that follows an IPv4 address.
+func addressesByNode(text string) (nodes [][]string) {
+	previous := ":"
+	for _, address := range strings.Fields(strings.ReplaceAll(text, ",", " ")) {
+		if strings.Contains(address, ":") && !strings.Contains(previous, ":") {
+			nodes[len(nodes)-1] = append(nodes[len(nodes)-1], address)
+		} else {
+			nodes = append(nodes, []string{address})
+		}
+		previous = address
+	}
+	return nodes
 }
 
 func (w *answers) writeTLD(p *page) {
@@ -116,6 +129,6 @@ func (w *answers) writeNode(p *page) {
 	if at >= 0 {
 		p.set("user = %s\npassword_file = 'mail-password'", w.relay[:at])
 	}
-	p.set("from = %s", (&mail.Address{Name: w.name, Address: w.email}).String())
+	p.set("from = %s", `"`+strings.NewReplacer(`"`, `\"`, `\`, `\\`).Replace(w.name)+`" <`+w.email+">")
 	p.set("operators = %s", []string{w.email})
 }

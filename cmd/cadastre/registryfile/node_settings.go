@@ -64,9 +64,16 @@ func (f *File) readShared(settings tomlfile.Settings, purpose Purpose) (err erro
 	for joined, isJoined := err.(interface{ Unwrap() []error }); isJoined; joined, isJoined = err.(interface{ Unwrap() []error }) {
 		err = joined.Unwrap()[0]
 	}
-	if err != nil || purpose == ForTrial {
+	if err == nil && purpose == ForSetup {
+		err = f.readAttachments()
+	}
+	if err != nil {
 		return err
 	}
+	return node.CheckElsewhere(f.Shared, f.Dir)
+}
+
+func (f *File) readAttachments() error {
 	clear(f.Attachments)
 	files := f.Shared.RelativeFiles()
 	for _, key := range slices.Sorted(maps.Keys(files)) {
