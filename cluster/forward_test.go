@@ -123,13 +123,24 @@ func TestProposeHoldsWhileThereIsNoLeader(t *testing.T) {
 	}
 }
 
+// endsBetweenAttempts has a deadline that interrupts nothing. The outcome of an interrupted attempt is rightly unknown.
+type endsBetweenAttempts struct {
+	context.Context
+	end time.Time
+}
+
+func (c endsBetweenAttempts) Err() error {
+	if time.Now().After(c.end) {
+		return context.DeadlineExceeded
+	}
+	return c.Context.Err()
+}
+
 func TestProposeGivesUpWithTheRightCode(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	c := startFakeCluster(t, "", "n1", "n2")
 	short := func() context.Context {
-		ctx, cancel := context.WithTimeout(context.Background(), 300*time.Millisecond)
-		t.Cleanup(cancel)
-		return ctx
+		return endsBetweenAttempts{t.Context(), time.Now().Add(300 * time.Millisecond)}
 	}
 	_, err := c.nodes["n2"].forwarder.Propose(short(), registrarCommand())
 	if !errors.Is(err, registry.CodeUnavailable) {
