@@ -14,7 +14,7 @@ type page struct{ strings.Builder }
 
 func (p *page) line(text string) { p.WriteString(text + "\n") }
 
-// set writes a line of which each %s is a value.
+// set writes a line of which each verb is a value in TOML.
 func (p *page) set(format string, values ...any) {
 	for i := range values {
 		values[i] = tomlfile.Format(values[i])
@@ -32,7 +32,7 @@ func (w *answers) text() string {
 	}
 	p.set("epp_host = %s", "epp."+w.domain)
 	for i, addresses := range addressesByNode(w.nodes) {
-		p.set("nodes.n%s = %s", i+1, addresses)
+		p.set("nodes.n%v = %s", i+1, addresses)
 	}
 	w.writeTLD(p)
 	w.writeBilling(p)
@@ -118,7 +118,7 @@ func (w *answers) writeNode(p *page) {
 		p.set("portal.calling_code = %s", w.callingCode)
 	}
 	if answer := strings.ToLower(w.acme); answer != "no" && answer != "n" { // any other answer than yes shows up as a mistake
-		p.set("acme = { directory = 'https://acme-v02.api.letsencrypt.org/directory', agree_to_terms = %s }", answer == "yes" || answer == "y")
+		p.set("acme = { directory = 'https://acme-v02.api.letsencrypt.org/directory', agree_to_terms = %v }", answer == "yes" || answer == "y")
 	}
 	p.line("\n[node.mail]")
 	at := strings.LastIndexByte(w.relay, '@') // a user's name may have one too
