@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	"cadastre/registry"
@@ -68,7 +69,7 @@ func accountPriceRows(tz timeZone, tld *registry.TLD, from time.Time) (rows []ro
 			c.TransferPriceMinor = c.RenewPriceMinor
 		}
 		rows = append(rows, row{Cells: []cell{
-			{Text: idn.Display(string(tld.Name)), Value: string(tld.Name), Class: "m"}, {Text: tz.minute(c.From), Value: formatISO(c.From)},
+			{Text: idn.Display(string(tld.Name)), Value: string(tld.Name), Class: "m"}, {Text: strings.TrimSuffix(tz.minute(c.From), ", 00:00"), Value: formatISO(c.From)},
 			{Text: cmp.Or(c.Class, "standard")}, {Text: tld.Policy.Currency},
 			priceCell(money.Of(c.CreatePriceMinor), tld.Policy.Currency), priceCell(money.Of(c.RenewPriceMinor), tld.Policy.Currency),
 			priceCell(money.Of(c.TransferPriceMinor), tld.Policy.Currency), priceCell(money.Of(c.RestorePriceMinor), tld.Policy.Currency),
