@@ -81,12 +81,12 @@ func (s *setup) createNode(ctx context.Context, settings tomlfile.Settings) erro
 		return err
 	}
 	s.join = &setupJoin{clusterID: f.ClusterID, files: f.Credentials, token: f.Token}
-	deed, create := "founded", setupStep{"found the registry", s.foundCluster}
+	origin, create := "founded", setupStep{"found the registry", s.foundCluster}
 	if !f.isFounding() {
-		s.join.peer, deed, create = f.Peers[0], "joined", setupStep{"join the cluster, whose first node must be running", s.joinCluster}
+		s.join.peer, origin, create = f.Peers[0], "joined", setupStep{"join the cluster, whose first node must be running", s.joinCluster}
 	}
 	err = s.begin(fmt.Sprintf("# Written by \"cadastre setup\" when this node %s cluster %s.\n"+
-		"# docs/reference/node-settings.md describes all settings. Check this file with \"cadastre server --check --config FILE\".\n%s", deed, f.ClusterID, text))
+		"# docs/reference/node-settings.md describes all settings. Check this file with \"cadastre server --check --config FILE\".\n%s", origin, f.ClusterID, text))
 	if err != nil {
 		return err
 	}

@@ -49,6 +49,9 @@ func setUpCluster(ctx context.Context, a *cli.App, path, dir string) (err error)
 		}
 		w.dir = filepath.Join(config, "cadastre")
 	}
+	if w.dir, err = filepath.Abs(w.dir); err != nil { // the printed paths must hold in other directories too
+		return err
+	}
 	if _, err := os.Lstat(w.path(setupCADir)); errors.Is(err, fs.ErrNotExist) {
 		return w.found(dir != "")
 	}

@@ -1,6 +1,7 @@
 package registryfile
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -72,7 +73,7 @@ func (f *File) policyDifferences(current *registry.TLD) (differences []string) {
 			differences = append(differences, fmt.Sprintf("%s differs; to change it, edit the output of \"cadastre tld show %s\" and apply that", wanted.Key, current.Name))
 		default:
 			differences = append(differences, fmt.Sprintf("%s: %s in the file, %s in force; to apply it: cadastre tld set %s %s",
-				wanted.Key, orEmpty(wanted.Value), orEmpty(inForce[i].Value), current.Name, shellword.Quote(wanted.Key+"="+wanted.Value)))
+				wanted.Key, cmp.Or(wanted.Value, "empty"), cmp.Or(inForce[i].Value, "empty"), current.Name, shellword.Quote(wanted.Key+"="+wanted.Value)))
 		}
 	}
 	for _, derived := range f.TLD.Policy.ApexServers {
@@ -83,13 +84,6 @@ func (f *File) policyDifferences(current *registry.TLD) (differences []string) {
 		}
 	}
 	return differences
-}
-
-func orEmpty(value string) string {
-	if value == "" {
-		return "empty"
-	}
-	return value
 }
 
 func (f *File) completeBilling(ctx context.Context, client *cli.Client, create createFunc) ([]string, error) {

@@ -17,6 +17,7 @@ import (
 	"cadastre/internal/textfile"
 	"cadastre/internal/tomlfile"
 	"cadastre/node"
+	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/registry/policy/document"
@@ -228,7 +229,7 @@ func checkNeeds(d *tomlfile.Draft) {
 
 // checkTogether tries tables that are right by themselves as one registry.
 func (f *File) checkTogether(d *tomlfile.Draft) {
-	if p := &f.TLD.Policy; p.DirectEnabled && (f.billing.NoInvoices || !f.hasBankAccount()) {
+	if p := &f.TLD.Policy; p.DirectEnabled && (f.billing.NoInvoices || !slices.ContainsFunc(f.billing.BankAccounts, f.takesPrices)) {
 		d.Report("billing.bank_account", "direct customers need invoices, and a bank_account in %s", p.Currency)
 	}
 	commands, err := f.Commands()
@@ -240,13 +241,9 @@ func (f *File) checkTogether(d *tomlfile.Draft) {
 	}
 }
 
-func (f *File) hasBankAccount() bool {
-	for _, account := range f.billing.BankAccounts {
-		if strings.EqualFold(account.Currency, f.TLD.Policy.Currency) {
-			return true
-		}
-	}
-	return false
+// takesPrices reports whether the account is in the TLD's currency.
+func (f *File) takesPrices(account invoice.BillingBankAccount) bool {
+	return strings.EqualFold(account.Currency, f.TLD.Policy.Currency)
 }
 
 func (f *File) warnings() []string {
