@@ -12,7 +12,7 @@ until link=$(mails | grep -o "$site/[^ ]*code=[^ ]*"); do sleep 0.2; done
 link=${link#"$site"}
 post "${link%%\?*}" -d "${link#*\?}" > request
 sed 's/<[^>]*>//g' request | grep -c NL91ABNA0417164300
-reference=$(cadastre billing requests | grep devries.example | grep -o 'RF[0-9A-Z]*')
+reference=$(cadastre billing requests | grep devries.example | grep -ow 'RF[0-9]\+')
 cadastre billing pay "$reference" --amount 24.20
 until curl -sf https://rdap.registry.test/domain/devries.example > /dev/null; do sleep 0.2; done
 until mails | grep 'INV-.*\.pdf'; do sleep 0.2; done
