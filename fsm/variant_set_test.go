@@ -237,6 +237,21 @@ func TestVariantsThatLoseTheirRegistrantStayTogether(t *testing.T) {
 	}
 }
 
+func TestVariantWithoutRegistrantStaysInItsSetAtEveryRegistrar(t *testing.T) {
+	s := newScenario(t, offering("fr")+fmt.Sprintf(`, "data_model": %d`, registry.DataModelPerRegistrar))
+	s.do("operator idn_table_load %s", tableParts("own", 0)[0])
+	s.setPolicy(offering("own") + fmt.Sprintf(`, "data_model": %d`, registry.DataModelPerRegistrar))
+	s.tickAll()
+	s.register(accented)
+	s.do(`operator registrar_update {"id": "reg-a", "add_thin_tlds": ["example"]}`)
+	s.do(`reg-a domain_create {"name": %q}`, simple)
+	s.do(`operator registrar_update {"id": "reg-a", "remove_thin_tlds": ["example"]}`)
+	for _, to := range []registry.RegistrarID{"reg-b", "reg-a"} {
+		s.do(`operator! domain_server_transfer {"name": %q, "to": %q}`, simple, to)
+		want(s, "the variant's sponsor", s.domain(accented).Sponsor, to)
+	}
+}
+
 func aLabels(s scenario, name string) string {
 	ascii, err := idn.ASCII(name)
 	want(s, "the error", err, nil)

@@ -61,3 +61,7 @@ const LevelUnkeyedVariants uint32 = 8
 // LevelRegistrationTerm has a direct customer's invoice say from when to when a name is registered. Before,
 // it gave only the number of years.
 const LevelRegistrationTerm uint32 = 8
+
+// LevelVariantsByOrigin keeps a variant without a registrant in its set at every registrar. Before, the set
+// parted at a registrar that sends contacts, if another of its names had a registrant.
+const LevelVariantsByOrigin uint32 = 8

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -76,7 +77,7 @@ func (m *Model) shareRegistrant(d *Domain) registry.Code {
 func (m *Model) moveVariants(d *Domain, at time.Time) {
 	for _, v := range m.variants(d.Name) {
 		t := &Transfer{Requester: d.Sponsor, Losing: v.Sponsor, RequestedAt: d.Transfer.RequestedAt, ExpiresAt: v.ExpiresAt}
-		v.Sponsor, v.Registrant, v.Secret, v.Orgs = d.Sponsor, d.Registrant, Secret{}, nil
+		v.Sponsor, v.Registrant, v.Secret, v.Orgs = d.Sponsor, cmp.Or(d.Registrant, v.Registrant), Secret{}, nil
 		for i, g := range v.Graces {
 			if g.Kind == "autoRenew" && g.EndsAt.After(at) {
 				m.undo("refund", g.Charge)
@@ -84,7 +85,7 @@ func (m *Model) moveVariants(d *Domain, at time.Time) {
 			}
 		}
 		if m.IsThin(v.Sponsor) {
-			v.Contacts = nil
+			v.Registrant, v.Contacts = "", nil
 		}
 		for name, h := range m.Hosts {
 			if domain, inside := m.superordinate(name); inside && domain == v.Name {

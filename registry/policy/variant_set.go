@@ -13,9 +13,15 @@ import (
 const maxVariantSet = 32
 
 // SharesHolder reports whether two domains of the TLD have the same registrar and the same
-// registrant. Without a registrant, they must have been registered as variants of each other.
+// registrant. If one has no registrant, they must have been registered as variants of each other.
 func SharesHolder(names Names, tld *registry.TLD, a, b *registry.Domain) bool {
-	return MayShareHolder(names, tld, a, b) && (a.Registrant != "" && b.Registrant != "" || names.VariantOrigin(a) == names.VariantOrigin(b))
+	if a.Registrant != "" && b.Registrant != "" {
+		return MayShareHolder(names, tld, a, b)
+	}
+	if names.FeatureLevel() < registry.LevelVariantsByOrigin && !MayShareHolder(names, tld, a, b) {
+		return false
+	}
+	return a.Sponsor == b.Sponsor && names.VariantOrigin(a) == names.VariantOrigin(b)
 }
 
 // MayShareHolder reports whether neither the registrars nor the registrants of two domains show different holders.
