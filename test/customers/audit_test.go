@@ -234,6 +234,12 @@ func (s *story) auditRegistrar() {
 	s.hold(s.balanceOf(registrar) == want, "the registrar has %d and not %d", s.balanceOf(registrar), want)
 }
 
+// repeatedSale is a document that keeps its month, while its charge is booked in the month in which it is repeated.
+type repeatedSale struct {
+	lastMonth string
+	uncharged amount
+}
+
 // closedMonth has the closing balances by registrar.
 type closedMonth map[string]amount
 
@@ -289,13 +295,19 @@ func (s *story) closeMonth() {
 		}
 	}
 	var net, tax, allTax, cash amount
+	charges := slices.DeleteFunc(rows, func(row map[string]string) bool { return row["kind"] == "tax" })
 	for _, number := range sortedKeys(s.documents) {
 		d := s.documents[number]
+		charged := s.total(charges, "charged", "invoice", number)
+		if sale := s.repeated[number]; sale != nil {
+			sale.uncharged -= charged
+			s.hold(month < sale.lastMonth || sale.uncharged == 0, "%s: the rows of %s lack %d after the restore", month, number, sale.uncharged)
+		} else if d.Month == month {
+			same(number+" and its rows", d.Net, charged)
+		}
 		if d.Month != month {
 			continue
 		}
-		charged := slices.DeleteFunc(slices.Clone(rows), func(row map[string]string) bool { return row["kind"] == "tax" })
-		same(number+" and its rows", d.Net, s.total(charged, "charged", "invoice", number))
 		if allTax += d.Tax; d.Request != "" {
 			net, tax = net+d.Net, tax+d.Tax
 		} else if d.Registrar == registrar && d.Total > 0 {

@@ -2,6 +2,7 @@ package customers
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -159,6 +160,10 @@ func (s *story) loseAndRestore() {
 	invoices := s.t.TempDir()
 	s.MustCLI("billing", "invoices", "--out", invoices)
 	s.restore(s.backup)
+	lost := maps.Clone(s.documents)
+	for _, d := range list[document](s.node, "/invoices", "") {
+		delete(lost, d.Number)
+	}
 	s.require(os.Remove(s.backup))
 	s.backup = ""
 	s.note("restores from a backup")
@@ -182,6 +187,9 @@ func (s *story) loseAndRestore() {
 	s.advance(time.Second)
 	s.MustCLI("periods", "resume", "--reason", "all payments are booked again")
 	s.advance(s.now.Sub(s.backedUpAt)) // the periods stood still for so long, and what credit bought at a deadline is bought again
+	for number, d := range lost {
+		s.repeated[number] = &repeatedSale{lastMonth: s.today().Format("2006-01"), uncharged: d.Net}
+	}
 	s.forgetLostTime()
 	s.readMailOfCustomers()
 	s.runErrands()
