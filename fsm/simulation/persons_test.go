@@ -41,7 +41,7 @@ type knownPerson struct {
 	isBeingErased, hadCases bool
 	// mayBeThinned is set if a retention period may have taken some of the person's values.
 	mayBeThinned bool
-	// isInDoubt is set if the name changed while the e-mail address, which links the two names, was erased.
+	// isInDoubt is set if what links two versions was erased: the e-mail address while the name changed, or the name that a copy shares.
 	isInDoubt bool
 	// lastName is the marker in the latest name, and wasNameless is set if a contact had the person without any name.
 	lastName    string
@@ -118,7 +118,10 @@ func (b *books) followPersons(e *event) {
 	repeated := e.executed.GetErasureRepeat().GetErasure()
 	if slices.ContainsFunc(repeated.GetFields(), func(f *fsmpb.ErasedField) bool { return f.GetField() == "name" }) {
 		for _, p := range b.contact(registry.ROID(repeated.GetRoid())).persons { // also the earlier ones lose their names
-			b.persons[p].wasNameless = true
+			known := b.persons[p]
+			if known.wasNameless = true; len(known.contacts) > 1 {
+				known.isInDoubt, known.lastName = true, ""
+			}
 		}
 	}
 }
