@@ -135,9 +135,9 @@ tidy-check: ## Check that go.mod and go.sum are tidy.
 
 # The other checks.
 
-# The parts of check-all. Each is also a target.
-PARTS := race race-stories test-escrow test-migration test-night package-test test-container dns-diff simulation model fuzz-short fuzz-responder \
-  zone-years customers imports undo people zones work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
+# The parts of check-all. Each is also a target. Those with new seeds come first, since they are the most likely to fail.
+PARTS := simulation model customers imports undo people zones race race-stories test-escrow test-migration test-night package-test test-container \
+  dns-diff fuzz-short fuzz-responder zone-years work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
 # The stories that check-all runs under the race detector: parts of their names.
 RACE_STORIES := APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica RaiseLevelAsks \
   Operate DevJoin DevManualClock BadInputIs Hangup ForeignClients PagesOfOperations Filter ChainsChange NoListHas
