@@ -247,6 +247,9 @@ func (s withPermanentRedirects) Domain(name registry.DomainName) (*registry.Doma
 	return d.Shown(), true
 }
 
+// Withheld returns nothing, since a deposit is of the register and not of what a paused zone still serves.
+func (withPermanentRedirects) Withheld(_, _ registry.DomainName) []byte { return nil }
+
 func (s withPermanentRedirects) EachActiveHostUser(server registry.DomainName, fn func(registry.DomainName) bool) {
 	s.eachUser(s.ReadTx.EachHostUser, server, fn)
 }
