@@ -23,12 +23,14 @@ type example struct {
 	status                    int
 }
 
-// examplesOfManual reads the blocks of docs/api.md, and creates the tokens that they use.
+// examplesOfManual reads the blocks of the API's guide and reference, and creates the tokens that they use.
 func (s *site) examplesOfManual() (examples []example) {
 	page, err := os.ReadFile("../docs/api.md")
 	must(s.t, err)
+	further, err := os.ReadFile("../docs/reference/api.md")
+	must(s.t, err)
 	tokens := map[string]string{"Bearer $STAFF": s.as("operator").token, "Bearer $REGISTRAR": s.as("manager-a").token}
-	for _, block := range regexp.MustCompile("(?s)```http\n(.*?)\n```").FindAllStringSubmatch(string(page), -1) {
+	for _, block := range regexp.MustCompile("(?s)```http\n(.*?)\n```").FindAllStringSubmatch(string(page)+string(further), -1) {
 		parts := strings.Split(block[1], "\n\n")
 		head := strings.Split(parts[0], "\n")
 		e := example{line: head[0], body: strings.Join(parts[1:len(parts)-1], "")}

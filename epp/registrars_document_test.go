@@ -14,17 +14,8 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// registrarsDocuments are what registrars read. Their frames are sent, and their answers compared.
-// Each list of pages is one conversation.
-func registrarsDocuments() [][]string {
-	return [][]string{
-		{"sessions", "contacts", "domains", "transfers", "deletion", "prices", "messages", "contact-transfers"},
-		{"extensions"},
-		{"registrant"},
-	}
-}
-
-func registrarsPage(name string) string { return "../docs/registrars/epp-" + name + ".md" }
+// registrarsPage returns the path of a page that registrars read. Each is one conversation.
+func registrarsPage(name string) string { return "../docs/reference/epp-" + name + ".md" }
 
 // TestRegistrarsDocument runs each conversation against a real server of its own: every command is sent
 // in order, on one connection for each registrar, and every answer must be the one shown, with
@@ -33,12 +24,10 @@ func registrarsPage(name string) string { return "../docs/registrars/epp-" + nam
 // Together the documents must show every command and every extension on offer.
 func TestRegistrarsDocument(t *testing.T) {
 	frames, shown, around := &frameCollector{}, &exchanges{}, readEnvelope(t)
-	for _, pages := range registrarsDocuments() {
-		t.Run(pages[0], func(t *testing.T) {
+	for _, page := range []string{"conversation", "extensions", "registrant"} {
+		t.Run(page, func(t *testing.T) {
 			s := &script{t: t, h: newHarness(t, Limits{}, io.Discard), clients: map[string]*client{}, frames: frames}
-			for _, page := range pages {
-				runDocument(t, s, registrarsPage(page), around, shown)
-			}
+			runDocument(t, s, registrarsPage(page), around, shown)
 		})
 	}
 	t.Run("complete", func(t *testing.T) { shown.wantAll(t) })
@@ -103,13 +92,13 @@ type envelope struct {
 // readEnvelope finds the block that registrars read.
 func readEnvelope(t *testing.T) *envelope {
 	t.Helper()
-	data, err := os.ReadFile(registrarsPage("sessions"))
+	data, err := os.ReadFile(registrarsPage("conversation"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	found := regexp.MustCompile("(?s)```xml envelope\n(.*?)\\[example\\](.*?)```").FindStringSubmatch(string(data))
 	if found == nil {
-		t.Fatalf("%s shows no envelope", registrarsPage("sessions"))
+		t.Fatalf("%s shows no envelope", registrarsPage("conversation"))
 	}
 	return &envelope{before: found[1], after: found[2], namespaces: regexp.MustCompile(` xmlns:\w+="[^"]+"`).FindAllString(found[1], -1)}
 }

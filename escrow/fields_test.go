@@ -21,7 +21,7 @@ func fieldsLeftOut() map[string]string {
 		"Domain.ExpiryWaits":         "the import sees from the dates that the term has ended",
 		"Domain.PeriodsAsOf":         "it dates the freezes of the old registry",
 		"Domain.EndedUngranted":      "the name is written as pendingDelete, and is purged",
-		"Domain.AutomaticDSAt":       "it only shortens a TTL for two days, as docs/staff/ds-automation.md says",
+		"Domain.AutomaticDSAt":       "it only shortens a TTL for two days, as docs/reference/delegations.md says",
 		"Registrar.AwaitsActivation": "every imported registrar has to be activated",
 		"Registrar.PassedTests":      "staff activate imported registrars without tests",
 		"Registrar.PinsCertificates": "staff set the credentials again, which are counted",

@@ -130,7 +130,7 @@ func (l *exitLog) findings(now time.Time) (findings []*clusterpb.NodeFinding) {
 		if e.reason != reasonStopped && now.Sub(e.at).Abs() < exitsShownFor {
 			findings = append(findings, &clusterpb.NodeFinding{
 				Urgency: health.Note, Text: fmt.Sprintf("was down at %s: %s", e.at.UTC().Format(time.RFC3339), e.reason),
-				Command: `see docs/operators/troubleshoot.md, "A node stops or does not start"`,
+				Command: `see docs/operators/emergencies.md, "A node stops or does not start"`,
 			})
 		}
 	}

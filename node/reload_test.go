@@ -10,7 +10,7 @@ import (
 	"cadastre/test/filled"
 )
 
-// TestKeysOfARunningNode: a node that runs takes over what docs/operators/configure.md says, and
+// TestKeysOfARunningNode: a node that runs takes over what docs/reference/node-settings.md says, and
 // tells of every other key.
 func TestKeysOfARunningNode(t *testing.T) {
 	var running, next Config

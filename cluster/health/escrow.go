@@ -39,7 +39,7 @@ func (r *Reading) EscrowLine() string {
 // escrowFindings go by registry time, as deadlines do.
 func (r *Reading) escrowFindings(on findingAdder) {
 	if len(r.Escrow.GetRecipients()) > 0 && !slices.ContainsFunc(r.Members.GetMembers(), (*clusterpb.Member).GetSendsDeposits) {
-		advice := `set [escrow] in a node's configuration; see docs/operators/escrow.md`
+		advice := `set [escrow] in a node's configuration; see docs/operators/icann.md`
 		if !r.isEveryNodeReachable() {
 			advice = "bring back the node that sends them, or " + advice
 		}

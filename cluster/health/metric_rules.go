@@ -65,7 +65,7 @@ var metricRules = []metricRule{
 	{alert: "CadastreCommitSlow", urgency: Soon, series: []string{"cadastre_raft_commit_seconds"}, measure: p99, window: 5 * time.Minute, op: ">", limit: 1, hold: 5 * time.Minute,
 		text: "one change in a hundred takes {value} s or more to commit", command: "look for a slow disk with cadastre doctor, and for an overloaded processor"},
 	{alert: "CadastreClockWrong", urgency: Now, series: []string{"cadastre_clock_step_seconds"}, op: "!=", limit: 0,
-		text: "leads and ignores its own clock, which is {value} s ahead of the cluster's time", command: `see docs/operators/troubleshoot.md, "The time is wrong"`},
+		text: "leads and ignores its own clock, which is {value} s ahead of the cluster's time", command: `see docs/operators/emergencies.md, "The time is wrong"`},
 	{alert: "CadastreCallsFail", urgency: Soon, series: []string{`cadastre_grpc_requests_total{code=~"Internal|Unknown|DataLoss"}`}, by: []string{"method"},
 		measure: perSecond, window: 5 * time.Minute, op: ">", limit: 0.1, hold: 5 * time.Minute, text: "calls of {method} fail", command: "read its log"},
 	{alert: "CadastreCallsRefused", urgency: Note, series: []string{`cadastre_grpc_requests_total{code=~"Unauthenticated|PermissionDenied"}`},
@@ -74,9 +74,9 @@ var metricRules = []metricRule{
 
 	// Tests of delegations.
 	{alert: "CadastreDelegationsUntested", urgency: Soon, series: []string{`cadastre_delegation_tests_total{result="untested"}`}, measure: increase, window: 15 * time.Minute, op: ">", limit: 0,
-		text: "accepted {value} commands in 15 minutes without the test of their name servers that the policy asks for", command: `see docs/operators/prober.md, "Watch it"`},
+		text: "accepted {value} commands in 15 minutes without the test of their name servers that the policy asks for", command: `see docs/staff/delegations.md, "Run a prober"`},
 	{alert: "CadastreProberBehind", urgency: Soon, series: []string{"cadastre_prober_lag_seconds"}, op: ">", limit: 86400, hold: 30 * time.Minute,
-		text: "its prober is more than a day behind its schedule", command: `see docs/operators/prober.md, "Watch it"`},
+		text: "its prober is more than a day behind its schedule", command: `see docs/staff/delegations.md, "Run a prober"`},
 
 	// Mail.
 	{alert: "CadastreMailBroken", urgency: Soon, series: []string{"cadastre_mail_broken"}, op: "==", limit: 1, hold: 5 * time.Minute,
@@ -112,15 +112,15 @@ var metricRules = []metricRule{
 	{alert: "CadastreCertificateNotRenewed", urgency: Soon, series: []string{"cadastre_certificate_renewal_failed"}, by: []string{"service"}, op: "==", limit: 1, hold: 10 * time.Minute,
 		text: "cannot use the new certificate files of {service}, and would not start with them", command: "read its log, and fix the files before the next restart"},
 	{alert: "CadastreACMEOrderFailed", urgency: Soon, series: []string{"cadastre_acme_order_failed"}, by: []string{"host"}, op: "==", limit: 1,
-		about: "cluster", text: "the certificate of {host} could not be obtained or renewed", command: `see docs/operators/https.md, "An order fails"`},
+		about: "cluster", text: "the certificate of {host} could not be obtained or renewed", command: `see docs/operators/web.md, "An order fails"`},
 	{alert: "CadastreACMECertificateEnds", urgency: Now, series: []string{"cadastre_acme_lifetime_used_ratio"}, by: []string{"host"}, op: ">", limit: 0.9,
-		text: "its certificate of {host} is in the last tenth of its lifetime, or has expired", command: `see docs/operators/https.md, "An order fails"`},
+		text: "its certificate of {host} is in the last tenth of its lifetime, or has expired", command: `see docs/operators/web.md, "An order fails"`},
 	{alert: "CadastreAuthorityRotationUnfinished", urgency: Soon, series: []string{"cadastre_trusted_authorities"}, op: ">", limit: 1, hold: 7 * day,
 		about: "cluster", text: "the replacement of the CA has been unfinished for a week", command: "give everybody a new certificate, then run cadastre ca rotate --finish"},
 	{alert: "CadastreGossipRotationUnfinished", urgency: Note, series: []string{"cadastre_gossip_keys"}, op: ">", limit: 1, hold: day,
 		text: "still has an old gossip key", command: "cadastre gossip rotate"},
 	{alert: "CadastreTokenLoginStopped", urgency: Now, series: []string{"cadastre_pkcs11_login_stopped"}, op: "==", limit: 1,
-		text: "has stopped logging in to its HSM", command: `see docs/operators/hsm.md, "The HSM refuses the login"`},
+		text: "has stopped logging in to its HSM", command: `see docs/operators/dnssec.md, "The HSM refuses the login"`},
 	{alert: "CadastreTokenOutOfReach", urgency: Soon, series: []string{"cadastre_pkcs11_up"}, op: "==", limit: 0, hold: 10 * time.Minute,
 		text: "has not reached its HSM for ten minutes, and cannot update zones while it leads", command: "read its log; meanwhile: cadastre cluster transfer-leader"},
 
@@ -142,7 +142,7 @@ var metricRules = []metricRule{
 		text: "could not complete {value} zone transfers in 30 minutes", command: "cadastre zone secondaries; if too many run at once, raise dns.max_transfers"},
 	{alert: "CadastreValidatorHoldsBack", urgency: Now, series: []string{"cadastre_dns_secondary_held_back_seconds"}, by: []string{"secondary", "zone"}, op: ">", limit: 30,
 		about: "{zone}", text: "the validator {secondary} holds back an update, so the servers behind it keep an older zone",
-		command: "read the validator's log, and see docs/operators/second-opinion.md"},
+		command: "read the validator's log, and see docs/operators/dns.md"},
 	{alert: "CadastreTransfersRefused", urgency: Note, series: []string{"cadastre_dns_transfers_refused_total"}, by: []string{"reason"}, measure: increase, window: 15 * time.Minute, op: ">", limit: 20,
 		text: "refused {value} zone transfers in 15 minutes ({reason})", command: "its log shows the client"},
 	{alert: "CadastreTSIGFailures", urgency: Note, series: []string{"cadastre_dns_tsig_failures_total"}, measure: increase, window: 15 * time.Minute, op: ">", limit: 10,

@@ -12,7 +12,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
-          description: "The cluster keeps working while a majority of its voters is up. Read the node's log: its last line says why it stopped. See docs/operators/troubleshoot.md."
+          description: "The cluster keeps working while a majority of its voters is up. Read the node's log: its last line says why it stopped. See docs/operators/emergencies.md."
 
       - alert: CadastreNoLeader
         expr: sum by (job) (cadastre_raft_is_leader) == 0
@@ -204,7 +204,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the validator {{ $labels.secondary }} holds back an update of {{ $labels.zone }}"
-          description: "The servers behind it keep an older zone until its signatures expire. The validator's log names the record that it refuses. See docs/operators/second-opinion.md."
+          description: "The servers behind it keep an older zone until its signatures expire. The validator's log names the record that it refuses. See docs/operators/dns.md."
 
       - alert: CadastreSecondaryBehind
         expr: min by (job, instance, secondary, zone) (cadastre_dns_secondary_behind) > 0
@@ -212,7 +212,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the secondary {{ $labels.secondary }} has served an old version of {{ $labels.zone }} for 15 minutes"
-          description: "Run `cadastre zone secondaries` to see its serial and the last error. See docs/operators/secondaries.md."
+          description: "Run `cadastre zone secondaries` to see its serial and the last error. See docs/operators/dns.md."
 
       - alert: CadastreTransfersRefused
         expr: sum by (job, instance, reason) (increase(cadastre_dns_transfers_refused_total[15m])) > 20
@@ -226,7 +226,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has stopped logging in to its HSM"
-          description: "The HSM refused the PIN, is locked, or would lock after one more wrong PIN. The node's log says which. By default, signatures stay valid for at least a week. See docs/operators/hsm.md, \"The HSM refuses the login\"."
+          description: "The HSM refused the PIN, is locked, or would lock after one more wrong PIN. The node's log says which. By default, signatures stay valid for at least a week. See docs/operators/dnssec.md, \"The HSM refuses the login\"."
 
       - alert: CadastreTokenOutOfReach
         expr: cadastre_pkcs11_up == 0
@@ -360,7 +360,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "a deposit of {{ $labels.tld }} for {{ $labels.to }} fails or is slow"
-          description: "Run `cadastre escrow status` to see why. See docs/operators/escrow.md, \"When a deposit fails\"."
+          description: "Run `cadastre escrow status` to see why. See docs/operators/icann.md, \"When a deposit fails\"."
 
       - alert: CadastreEscrowDeadline
         expr: min by (job, tld, to) (cadastre_escrow_time_left_seconds) < 8 * 3600
@@ -368,7 +368,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "a deposit of {{ $labels.tld }} for {{ $labels.to }} is overdue, or due within 8 hours"
-          description: "The deposit has not arrived, or has not been reported to ICANN. Run `cadastre escrow status` now. See docs/operators/escrow.md, \"When a deposit fails\"."
+          description: "The deposit has not arrived, or has not been reported to ICANN. Run `cadastre escrow status` now. See docs/operators/icann.md, \"When a deposit fails\"."
 
       - alert: CadastreEscrowLacksNames
         expr: max by (job, tld, to) (cadastre_escrow_last_deposit_omitted_names) > 0
@@ -376,7 +376,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "deposits of {{ $labels.tld }} for {{ $labels.to }} lack names"
-          description: "Their registrars have no IANA ID. Give them one, or set all_registrars for this recipient in the TLD's policy. See docs/operators/escrow.md, \"Set up daily deposits\"."
+          description: "Their registrars have no IANA ID. Give them one, or set all_registrars for this recipient in the TLD's policy. See docs/operators/icann.md, \"Set up daily deposits\"."
 
       - alert: CadastreEscrowNoSender
         expr: count by (job) (cadastre_escrow_open_deposits) > 0 and on (job) sum by (job) (cadastre_escrow_sender) == 0
@@ -384,7 +384,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "deposits are due, but no running node is set up to send them"
-          description: "Start the node that sends deposits, or add [escrow] to a node's configuration. See docs/operators/escrow.md, \"Set up daily deposits\"."
+          description: "Start the node that sends deposits, or add [escrow] to a node's configuration. See docs/operators/icann.md, \"Set up daily deposits\"."
 
       - alert: CadastreCertificateNotRenewed
         expr: cadastre_certificate_renewal_failed == 1
@@ -399,14 +399,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the certificate of {{ $labels.host }} could not be obtained or renewed"
-          description: "The nodes keep the certificate that they have, and try again. Their logs have the CA's answer. See docs/operators/https.md."
+          description: "The nodes keep the certificate that they have, and try again. Their logs have the CA's answer. See docs/operators/web.md."
 
       - alert: CadastreACMECertificateEnds
         expr: cadastre_acme_lifetime_used_ratio > 0.9
         labels: {severity: critical}
         annotations:
           summary: "the certificate of {{ $labels.host }} on {{ $labels.instance }} is in the last tenth of its lifetime, or has expired"
-          description: "Its renewal is long overdue. Remove the cause that the log gives, or set tls_cert for the service. See docs/operators/https.md."
+          description: "Its renewal is long overdue. Remove the cause that the log gives, or set tls_cert for the service. See docs/operators/web.md."
 
       - alert: CadastreUpgradeUnfinished
         expr: min by (job) (cadastre_feature_level_supported) > on (job) max by (job) (cadastre_feature_level)
@@ -461,7 +461,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} urgent commands are unconfirmed after a day, or were refused and not undone"
-          description: "Find them with `cadastre approval list`. A second person must confirm each, or it must be undone. See docs/staff/approvals.md, \"When it cannot wait\"."
+          description: "Find them with `cadastre approval list`. A second person must confirm each, or it must be undone. See docs/staff/people.md, \"When it cannot wait\"."
 
       - alert: CadastreChangeSurge
         expr: max by (job, registrar, since) (cadastre_registrar_surge_changes) > 0
@@ -482,7 +482,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "no webhooks and no mail are sent"
-          description: "A restore, a recovery or an operator has stopped them. Unless this registry is a drill, run `cadastre outbox resume`. See docs/webhooks.md, \"After a restore\"."
+          description: "A restore, a recovery or an operator has stopped them. Unless this registry is a drill, run `cadastre outbox resume`. See docs/operators/restore.md, \"After a restore\"."
 
       - alert: CadastreTokensHeld
         expr: max by (job) (cadastre_restore_held{what="tokens"}) == 1
@@ -533,7 +533,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the deliveries of {{ $value }} webhooks of the staff fail"
-          description: "Run `cadastre webhook list` to see which and why. No event is lost meanwhile. See docs/webhooks.md, \"When deliveries fail\"."
+          description: "Run `cadastre webhook list` to see which and why. No event is lost meanwhile. See docs/events.md, \"When deliveries fail\"."
 
       - alert: CadastreClosingWaits
         expr: max by (job) (cadastre_billing_closing_waits) == 1
@@ -547,21 +547,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the trademark list {{ $labels.list }} is missing or stale"
-          description: "A launch phase that runs, or starts within a week, needs it. `cadastre tmch status` shows why the last download failed. See docs/operators/clearinghouse.md, \"Keep the lists current\"."
+          description: "A launch phase that runs, or starts within a week, needs it. `cadastre tmch status` shows why the last download failed. See docs/operators/icann.md, \"Keep the lists current\"."
 
       - alert: CadastreTrademarkReportsLate
         expr: max by (job) (cadastre_tmch_report_waited_seconds) > 21600
         labels: {severity: warning}
         annotations:
           summary: "the Trademark Clearinghouse has not taken the report of a registration after six hours"
-          description: "The deadline is 26 hours. Run `cadastre tmch status`. See docs/operators/clearinghouse.md, \"Reports of registrations\"."
+          description: "The deadline is 26 hours. Run `cadastre tmch status`. See docs/operators/icann.md, \"A report is rejected\"."
 
       - alert: CadastreTrademarkReportsRejected
         expr: max by (job) (cadastre_tmch_rejected_reports) > 0
         labels: {severity: critical}
         annotations:
           summary: "the reports of {{ $value }} registrations to the Trademark Clearinghouse are rejected"
-          description: "Run `cadastre tmch status` to see the lines at fault. See docs/operators/clearinghouse.md, \"A report is rejected\"."
+          description: "Run `cadastre tmch status` to see the lines at fault. See docs/operators/icann.md, \"A report is rejected\"."
 
       - alert: CadastreMonthlyReportsUnsent
         expr: max by (job) (cadastre_icann_reports_unsent) > 0
@@ -576,7 +576,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "no invoices are issued since a restore"
-          description: "No month closes until staff confirm the last invoice number with `cadastre billing resume`. See docs/staff/invoices.md, \"After a restore\"."
+          description: "No month closes until staff confirm the last invoice number with `cadastre billing resume`. See docs/operators/restore.md, \"Confirm the invoices\"."
 
       - alert: CadastreDataRequestOverdue
         expr: max by (job) (cadastre_data_requests_overdue) > 0
@@ -612,7 +612,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} accepted commands without the test of their name servers"
-          description: "The policy asks for that test, but no prober completed it in time. See docs/operators/prober.md, \"Watch it\"."
+          description: "The policy asks for that test, but no prober completed it in time. See docs/staff/delegations.md, \"Run a prober\"."
 
       - alert: CadastreProberBehind
         expr: cadastre_prober_lag_seconds > 86400
@@ -620,7 +620,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the prober of {{ $labels.instance }} is more than a day behind its schedule"
-          description: "Delegations are tested less often than they should be. See docs/operators/prober.md, \"Watch it\"."
+          description: "Delegations are tested less often than they should be. See docs/staff/delegations.md, \"Run a prober\"."
 
       - alert: CadastreNodeFailed
         expr: cadastre_node_failed == 1
@@ -672,4 +672,4 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the clock of {{ $labels.instance }} is {{ $value }} s ahead of the cluster's time"
-          description: "This node is the leader and ignores its own clock, so that nothing expires by mistake. Correct the clock. See docs/operators/troubleshoot.md, \"The time is wrong\"."
+          description: "This node is the leader and ignores its own clock, so that nothing expires by mistake. Correct the clock. See docs/operators/emergencies.md, \"The time is wrong\"."

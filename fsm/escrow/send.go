@@ -31,7 +31,7 @@ func escrowSend(ctx *core.Context, c *fsmpb.EscrowSend) (*fsmpb.Result, error) {
 	date := day.Format(time.DateOnly)
 	switch {
 	case len(tld.Policy.Escrow) == 0:
-		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "tld", c.GetTld(), `its policy has no [[escrow]]; see docs/operators/escrow.md`)
+		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "tld", c.GetTld(), `its policy has no [[escrow]]; see docs/operators/icann.md`)
 	case tld.IsFollowing():
 		return nil, core.ErrMirror(tld.Name)
 	case day.After(ctx.Now()):

@@ -18,12 +18,12 @@ var exceptions = []exception{
 	{
 		name:   "house contact keeps its rights",
 		reason: "A contact that never left the house registrar is the same customer when its name returns.",
-		page:   "operators/portal", sentence: "A contact that has stayed with the house registrar keeps its rights when its name comes back.",
+		page:   "reference/secrets", sentence: "A contact that has stayed with the house registrar keeps its rights when its name comes back.",
 	},
 	{
 		name:   "codes end in steps",
 		reason: "Ending the codes of many names is left to ticks.",
-		page:   "operators/portal", sentence: "The codes of a person who leaves, and those of a contact with more than 200 names, end within seconds.",
+		page:   "reference/secrets", sentence: "The codes of a person who leaves, and those of a contact with more than 200 names, end within seconds.",
 	},
 	{
 		name:   "token opens a reserved name",
@@ -38,12 +38,12 @@ var exceptions = []exception{
 	{
 		name:   "locked variant cancels a transfer",
 		reason: "Variants move together, so one that must not move keeps the others too.",
-		page:   "staff/idn", sentence: "is cancelled when its time is over",
+		page:   "reference/names", sentence: "is cancelled when its time is over",
 	},
 	{
 		name:   "restore cancels a transfer",
 		reason: "A holder at the house registrar may have rejected the transfer in the time that was lost.",
-		page:   "operators/restore", sentence: "their pending transfers are cancelled",
+		page:   "reference/backups", sentence: "their pending transfers are cancelled",
 	},
 	{
 		name:   "name goes back to a disabled registrar",
@@ -63,12 +63,12 @@ var exceptions = []exception{
 	{
 		name:   "variant goes along",
 		reason: "A variant moves with the name that was asked for, so that both keep one holder.",
-		page:   "staff/idn", sentence: "The variants go along at no cost and keep their terms",
+		page:   "reference/names", sentence: "The variants go along at no cost and keep their terms",
 	},
 	{
 		name:   "secret move without a warning",
 		reason: "A warning would tell the holder of the case.",
-		page:   "operators/mail", sentence: "unless a secret case has moved it",
+		page:   "reference/mail-templates", sentence: "unless a secret case has moved it",
 	},
 	{
 		name:   "variants change in steps",
@@ -79,7 +79,7 @@ var exceptions = []exception{
 	{
 		name:   "lock after the time of a purge",
 		reason: "A name whose purge was due before the lock came is purged, also in a freeze.",
-		page:   "staff/cases", sentence: "A lock does not stop a purge whose time has already come.",
+		page:   "reference/names", sentence: "A lock does not stop a purge whose time has already come.",
 	},
 	{
 		name:   "renewal of a locked name",
@@ -89,32 +89,32 @@ var exceptions = []exception{
 	{
 		name:   "contacts follow a transfer",
 		reason: "serverUpdateProhibited does not forbid a transfer, and a transfer may replace the contacts.",
-		page:   "registrars/epp-transfers", sentence: "Contacts stay or are copied, as the TLD's policy says.",
+		page:   "reference/epp-conversation", sentence: "Contacts stay or are copied, as the TLD's policy says.",
 	},
 	{
 		name:   "renewal after an outage",
 		reason: "The expiry date does not move, and an automatic renewal takes nothing from anybody, so the first tick makes it.",
-		page:   "operators/restore", sentence: "An automatic renewal is made and charged after the hold.",
+		page:   "reference/backups", sentence: "An automatic renewal is made and charged after the hold.",
 	},
 	{
 		name:   "sale while periods are held",
 		reason: "The hold after a restore stops time, and not what a customer has paid for.",
-		page:   "staff/direct-billing", sentence: "Names are renewed at once",
+		page:   "reference/direct-sales", sentence: "names are renewed at once",
 	},
 	{
 		name:   "move ends a waiting registration",
 		reason: "A registration that waits for staff ends when its registrar's names are moved, also in a freeze.",
-		page:   "staff/approvals", sentence: "when the name is deleted, expires, moves to another registrar",
+		page:   "reference/approvals", sentence: "when the name is deleted, expires, moves to another registrar",
 	},
 	{
 		name:   "ordered purge in a freeze",
 		reason: "A purge that was ordered is no period that runs out, so ticks finish it.",
-		page:   "operators/restore", sentence: "purges that staff order | They go on.",
+		page:   "reference/backups", sentence: "purges that staff order | They go on.",
 	},
 	{
 		name:   "verified registrant skips review",
 		reason: "Staff have consented in advance to what this registrant does.",
-		page:   "staff/approvals", sentence: "To let a registrant skip review, verify it with an end date",
+		page:   "staff/people", sentence: "To let a registrant skip review, verify it with an end date",
 	},
 	{
 		name:   "imported transfer skips review",
@@ -134,12 +134,12 @@ var exceptions = []exception{
 	{
 		name:   "zone overrides a lock",
 		reason: "The TLD has chosen to let the zone of a locked name change its delegation.",
-		page:   "staff/ds-automation", sentence: "With override_locks = true, a locked name can remove its DS records",
+		page:   "reference/delegations", sentence: "With override_locks = true, a locked name can remove its DS records",
 	},
 	{
 		name:   "rollback",
 		reason: "Old DS records come back if the new ones break the name, whatever its locks and the TLD's rules.",
-		page:   "staff/ds-automation", sentence: "A lock does not stop that",
+		page:   "reference/delegations", sentence: "A lock does not stop that",
 	},
 
 	// Approvals.
@@ -151,12 +151,12 @@ var exceptions = []exception{
 	{
 		name:   "payment outlives changes",
 		reason: "Money that has arrived is to be booked, whatever else happened to the account.",
-		page:   "staff/approvals", sentence: "A payment is not voided by changes of the account.",
+		page:   "reference/approvals", sentence: "A payment is not voided by changes of the account.",
 	},
 	{
 		name:   "urgent command",
 		reason: "In an emergency one person acts, and a second one looks at it afterwards.",
-		page:   "staff/approvals", sentence: "With --urgent, a hold, a revocation, or work on keys and nodes takes effect at once.",
+		page:   "staff/people", sentence: "With --urgent, a hold, a revocation, or work on keys and nodes takes effect at once.",
 	},
 	{
 		name:   "correction of a fresh import",
@@ -166,12 +166,12 @@ var exceptions = []exception{
 	{
 		name:   "end of a redirect",
 		reason: "Taking a redirect back gives the name the delegation that its holder chose.",
-		page:   "staff/approvals", sentence: "Taking it back waits only under unlock.",
+		page:   "reference/approvals", sentence: "Taking it back waits only under unlock.",
 	},
 	{
 		name:   "order that restores or transfers",
 		reason: "An order of staff for a customer that brings a name back or in needs no second person.",
-		page:   "staff/approvals", sentence: "Register, renew, restore or transfer a name",
+		page:   "reference/approvals", sentence: "Register, renew, restore or transfer a name",
 	},
 
 	// Delegations.
@@ -183,7 +183,7 @@ var exceptions = []exception{
 	{
 		name:   "name follows its zone",
 		reason: "The holder's own zone has asked for these name servers.",
-		page:   "concepts/life-of-a-name", sentence: "name servers also follow its own zone",
+		page:   "staff/delegations", sentence: "csync follows name servers",
 	},
 	{
 		name:   "redirected name",
@@ -210,7 +210,7 @@ var exceptions = []exception{
 	{
 		name:   "erasure ends a finding",
 		reason: "The registry cannot recognise a wrong value that it has had to forget.",
-		page:   "staff/verification", sentence: "so erasing former values ends the finding too",
+		page:   "reference/registrant-rules", sentence: "so erasing former values ends the finding too",
 	},
 	{
 		name:   "deadline after a request",
@@ -225,7 +225,7 @@ var exceptions = []exception{
 	{
 		name:   "deadline waits only once",
 		reason: "Otherwise a registrar could put a deadline off for ever with one request after another.",
-		page:   "staff/verification", sentence: "Only the first counts",
+		page:   "reference/registrant-rules", sentence: "Only the first counts",
 	},
 	{
 		name:   "unverified name",
@@ -235,44 +235,44 @@ var exceptions = []exception{
 	{
 		name:   "transfer of an ineligible name",
 		reason: "A registrar must not be able to keep a name by leaving its data incomplete.",
-		page:   "staff/eligibility", sentence: "A request for a transfer | Nothing",
+		page:   "reference/registrant-rules", sentence: "A request for a transfer | Nothing",
 	},
 	{
 		name:   "limit of names",
 		reason: "Neither a transfer nor a first identity number gives a registrant a further name.",
-		page:   "staff/eligibility", sentence: "The limit does not stop a transfer, nor a contact's first identity number",
+		page:   "reference/registrant-rules", sentence: "The limit does not stop a transfer, nor a contact's first identity number",
 	},
 	{
 		name:   "later name needs a newer check",
 		reason: "A name that gets another registrant is asked about anew.",
-		page:   "staff/verification", sentence: "takes a request back, but not for names that the contact gets later",
+		page:   "reference/registrant-rules", sentence: "takes a request back, but not for names that the contact gets later",
 	},
 	{
 		name:   "deadline in a secret case",
 		reason: "A message would tell the registrar of the case.",
-		page:   "staff/cases", sentence: "The registrar then gets no change message",
+		page:   "reference/names", sentence: "The registrar then gets no change message",
 	},
 	{
 		name:   "older name stays ineligible",
 		reason: "A name that broke a rule before may still be updated, so that its mistakes can be corrected.",
-		page:   "staff/eligibility", sentence: "Any other update of a name or its contacts | The rules that the name met before.",
+		page:   "reference/registrant-rules", sentence: "Any other update of a name or its contacts | The rules that the name met before.",
 	},
 	{
 		name:   "decision without a required role",
 		reason: "Staff must be able to give a name to a new registrant, and have no way to add a contact.",
-		page:   "staff/eligibility", sentence: "Staff cannot add contacts, so their decision passes if an older name lacks a required role.",
+		page:   "reference/registrant-rules", sentence: "Staff cannot add contacts, so their decision passes if an older name lacks a required role.",
 	},
 
 	// Periods.
 	{
 		name:   "paid name waits for its registrar",
 		reason: "A name that is paid for is kept while the house registrar cannot order its renewal.",
-		page:   "staff/direct-billing", sentence: "is tried every ten minutes, and keeps its name meanwhile",
+		page:   "reference/direct-sales", sentence: "is tried every ten minutes, and keeps its name meanwhile",
 	},
 	{
 		name:   "period waits for staff",
 		reason: "What waits for review does not end by time.",
-		page:   "staff/approvals", sentence: "A transfer that is under way when the policy begins to require review waits",
+		page:   "reference/approvals", sentence: "A transfer that is under way when the policy begins to require review waits",
 	},
 	{
 		name:   "expiry waits for a transfer",
@@ -282,34 +282,34 @@ var exceptions = []exception{
 	{
 		name:   "customer is asked after a wait",
 		reason: "A direct customer is asked only when the wait is over, and then has a week to pay.",
-		page:   "staff/direct-billing", sentence: "has known the amount for 7 days",
+		page:   "staff/direct-customers", sentence: "has known the amount for 7 days",
 	},
 	{
 		name:   "name waits for the books",
 		reason: "Money arrives by the bank's clock, so a billed name outlasts its deadline until the statements tell.",
-		page:   "staff/direct-billing", sentence: "waits for up to 14 more days",
+		page:   "staff/direct-customers", sentence: "waits for up to 14 more days",
 	},
 	{
 		name:   "lock after a waiting expiry",
 		reason: "A case's lock ends the transfer that an expiry waited for, and leaves a week to renew.",
-		page:   "staff/cases", sentence: "it can be renewed for seven days after the lock ends",
+		page:   "reference/names", sentence: "it can be renewed for seven days after the lock ends",
 	},
 
 	// Money.
 	{
 		name:   "credited charge of a lost invoice",
 		reason: "After a restore, a correction cannot take back what a credit note has taken back already.",
-		page:   "staff/invoices", sentence: "never takes back more than is left of it",
+		page:   "reference/books", sentence: "never takes back more than is left of it",
 	},
 	{
 		name:   "refused renewal from credit",
 		reason: "A customer's credit cannot save a name whose renewal the rules refuse day after day.",
-		page:   "staff/direct-billing", sentence: "while the rules refuse an order that is paid",
+		page:   "reference/direct-sales", sentence: "while the rules refuse an order that is paid",
 	},
 	{
 		name:   "renewal moves with a variant",
 		reason: "The gaining registrar takes over a variant's automatic renewal, for which no customer was asked.",
-		page:   "staff/idn", sentence: "is refunded to the losing registrar and charged to the gaining one",
+		page:   "reference/names", sentence: "is refunded to the losing registrar and charged to the gaining one",
 	},
 	{
 		name:   "tax of a recovered invoice",
@@ -318,14 +318,14 @@ var exceptions = []exception{
 	{
 		name:   "house registrar has no limit",
 		reason: "The registry cannot owe money to itself.",
-		page:   "staff/approvals", sentence: "because its credit has no limit",
+		page:   "reference/approvals", sentence: "because its credit has no limit",
 	},
 
 	// Erasure.
 	{
 		name:   "erased contact is deleted",
 		reason: "An erasure, or its repetition after a restore, deletes a contact without its registrar's order.",
-		page:   "staff/erasure", sentence: "The contact is deleted at once",
+		page:   "reference/personal-data", sentence: "The contact is deleted at once",
 	},
 	{
 		name:   "unused contact is deleted",
@@ -335,27 +335,27 @@ var exceptions = []exception{
 	{
 		name:   "person is still a contact",
 		reason: "Names still need the person's present values.",
-		page:   "staff/erasure", sentence: "is still in use, it loses only its former values",
+		page:   "reference/personal-data", sentence: "is still in use, it loses only its former values",
 	},
 	{
 		name:   "two identity numbers",
 		reason: "Versions with different numbers are taken to be of different persons.",
-		page:   "staff/erasure", sentence: "Different identity numbers of the same type and country outweigh all of these",
+		page:   "reference/personal-data", sentence: "Different identity numbers of the same type and country outweigh all of these",
 	},
 	{
 		name:   "retention leaves texts",
 		reason: "Once retention has removed a person's values, no erasure can search texts for them.",
-		page:   "staff/erasure", sentence: "Unlike an erasure, it searches no other texts.",
+		page:   "reference/personal-data", sentence: "Unlike an erasure, it searches no other texts.",
 	},
 	{
 		name:   "open case keeps data",
 		reason: "What an open case is about is evidence until it closes.",
-		page:   "concepts/personal-data", sentence: "What is about an open case or one of its names",
+		page:   "reference/personal-data", sentence: "What is about an open case or one of its names",
 	},
 	{
 		name:   "version in doubt",
 		reason: "A version that may be another person's is not erased.",
-		page:   "staff/erasure", sentence: "When it is in doubt, the erasure leaves a version",
+		page:   "staff/data-requests", sentence: "When it is in doubt, the erasure leaves a version",
 	},
 	{
 		name:   "invoice keeps its buyer",
@@ -365,22 +365,22 @@ var exceptions = []exception{
 	{
 		name:   "former values of anybody",
 		reason: "An erasure of former values takes those of everybody whom the contact stood for.",
-		page:   "staff/erasure", sentence: "It does not ask whose they were",
+		page:   "reference/personal-data", sentence: "It does not ask whose they were",
 	},
 	{
 		name:   "version without a name",
 		reason: "Nothing tells any more whose version it was.",
-		page:   "staff/erasure", sentence: "A version whose name is erased goes with the next one.",
+		page:   "reference/personal-data", sentence: "A version whose name is erased goes with the next one.",
 	},
 	{
 		name:   "former sponsor hears of an erasure",
 		reason: "A registrar that had the contact has copies to erase.",
-		page:   "events", sentence: "every registrar that ever sponsored the contact gets it",
+		page:   "reference/api", sentence: "every registrar that ever sponsored the contact gets it",
 	},
 	{
 		name:   "erasure drops a warning",
 		reason: "A notice cannot be sent to an address that is erased.",
-		page:   "operators/mail", sentence: "or a retention period removes the address there, the notice is deleted too",
+		page:   "reference/personal-data", sentence: "a notice to that address is deleted too",
 	},
 
 	// Deposits and rebuilt registries.
@@ -392,7 +392,7 @@ var exceptions = []exception{
 	{
 		name:   "expired name in a deposit",
 		reason: "A name in its grace after expiry, or whose expiry has to wait, is deposited as it is.",
-		page:   "operators/escrow", sentence: "Those tests object to names in an expiry grace period",
+		page:   "reference/icann", sentence: "Those tests object to names in an expiry grace period",
 	},
 	{
 		name:   "redirect becomes a delegation",
@@ -430,7 +430,7 @@ var exceptions = []exception{
 	{
 		name:   "deposit only counts",
 		reason: "Names that an application or an auction keeps are free in the rebuilt registry.",
-		page:   "operators/escrow", sentence: "Only a backup holds what is counted",
+		page:   "reference/icann", sentence: "Only a backup holds what is counted",
 	},
 	{
 		name:   "variant of a name in a case",
@@ -440,7 +440,7 @@ var exceptions = []exception{
 	{
 		name:   "IDN table has gone",
 		reason: "The successor has only the tables that the TLD has now.",
-		page:   "staff/idn", sentence: "A name whose table the TLD no longer has gets a present one that fits.",
+		page:   "reference/names", sentence: "a name whose table the TLD no longer has gets a present one that fits.",
 	},
 	{
 		name:   "end of a paused period",
@@ -449,6 +449,6 @@ var exceptions = []exception{
 	{
 		name:   "short TTL after a change",
 		reason: "A deposit does not say that DS records have just changed by themselves.",
-		page:   "staff/ds-automation", sentence: "TTL after a change. So set the opt-outs again",
+		page:   "reference/delegations", sentence: "TTL after a change. So set the opt-outs again",
 	},
 }

@@ -7,7 +7,7 @@ import (
 	"cadastre/registry"
 )
 
-// waiting has the promises of docs/staff/approvals.md about what an approval is for, and about what
+// waiting has the promises of docs/reference/approvals.md about what an approval is for, and about what
 // one member of staff can do alone. It looks at what happened to names, not at the fields of commands.
 func (b *books) waiting(e *event) {
 	if !e.isDone() {

@@ -42,7 +42,7 @@ type letter struct {
 	locale texts.Locale
 }
 
-// Item is one thing that a mail tells of. docs/operators/mail.md says what its fields mean for each kind.
+// Item is one thing that a mail tells of. docs/reference/mail-templates.md says what its fields mean for each kind.
 type Item struct {
 	Name, Registrar, Text  string
 	Amount, Limit, Urgency string

@@ -380,7 +380,7 @@ func (c typeCase) run(t *testing.T) (types []string) {
 	return types
 }
 
-// TestEveryTypeIsDerived takes the meaning of each type from docs/events.md.
+// TestEveryTypeIsDerived takes the meaning of each type from docs/reference/api.md.
 func TestEveryTypeIsDerived(t *testing.T) {
 	exceptions := map[string]string{
 		"invoice.issued": "it needs a closed month, and TestInvoicesAreEventsInTheOrderOfTheLog derives it",

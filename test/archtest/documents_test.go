@@ -91,7 +91,7 @@ func TestContentsReachEveryPage(t *testing.T) {
 			return
 		}
 		reached[page] = true
-		if name := filepath.Base(page); strings.HasPrefix(page, docs) && (name == "README.md" || name == "commands.md") {
+		if strings.HasPrefix(page, docs) && filepath.Base(page) == "README.md" {
 			for _, link := range linksOf(t, page) {
 				visit(link.target)
 			}
@@ -149,7 +149,7 @@ func TestManualDescribesThePresent(t *testing.T) {
 	}
 	oldRelease := regexp.MustCompile(`[^\w.](` + strings.Join(releases[1:], "|") + `)\.?[^\d.]`) // not a part of an IP address
 	level := regexp.MustCompile(`(?i)\b(feature\s+level|level\s+\d)`)
-	exempt := regexp.MustCompile(`docs/(operators/upgrade|concepts/glossary|reference/(alerts|metrics|node-settings|tld-policy|commands(/.*)?))\.md$`)
+	exempt := regexp.MustCompile(`docs/(operators/upgrade|reference/(older-releases|glossary|commands|metrics|node-settings|tld-policy))\.md$`)
 	code := regexp.MustCompile("`[^`]*`")
 	for _, page := range append(manualPages(t), filepath.Join(repository, "README.md")) {
 		if exempt.MatchString(filepath.ToSlash(page)) {

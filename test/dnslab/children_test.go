@@ -242,7 +242,7 @@ const zonemasterProfile = `{"net": {"ipv4": true, "ipv6": false}, "no_network": 
 
 // TestStoryZonemasterAgrees has Zonemaster test the same children from the lab's root down. It must
 // name each fault that the prober finds, and find nothing wrong where the prober does not. Where
-// they differ, docs/staff/delegation-tests.md says why.
+// they differ, docs/reference/delegations.md says why.
 func TestStoryZonemasterAgrees(t *testing.T) {
 	lab := dnslab.Enter(t, append(dnslab.Programs(), "zonemaster-cli")...)
 	if lab == nil {

@@ -136,7 +136,7 @@ func TestStoryExport(t *testing.T) {
 	dir, manifest := exportTables(t, "--dev", c.Dir, "--personal", "--reason", "yearly audit")
 	requireOutcome(t, cli.ExitOK, "yearly audit", "disclosure", "log", "--dev", c.Dir)
 
-	queries := strings.Split(regexp.MustCompile("(?s)```sql\n(.*?)```").FindStringSubmatch(readManual(t)["operators/export.md"])[1], "\n\n")
+	queries := strings.Split(regexp.MustCompile("(?s)```sql\n(.*?)```").FindStringSubmatch(readManual(t)["reference/export.md"])[1], "\n\n")
 	names, statuses, revenue := answersOfCommands(t, c)
 	answers := []string{
 		names, statuses, revenue, "EUR|registrar-a|Registrar registrar-a|40\nEUR|registrar-b|Registrar registrar-b|22.34", "2031-01|3\n2032-01|1",

@@ -50,12 +50,11 @@ cadastre key roll example
 // approval rule.
 func TestStoryOperationsWithTwoPeople(t *testing.T) {
 	t.Parallel()
-	pages := operatorPages()
-	printed := runManual(t, manualRun{pages: pages, skipOutput: true, before: map[string]string{
-		pages[1]: twoPeople, "operators/secondaries.md": keyProcedures,
+	printed := runManual(t, manualRun{group: "operators", skipOutput: true, before: map[string]string{
+		pageOf("operators", "nodes"): twoPeople, pageOf("operators", "dns"): keyProcedures,
 	}})
 	for _, command := range []string{
-		"cluster demote", "cluster promote", "cluster remove", "operator revoke", "ca rotate", "gossip rotate", "tld apply",
+		"cluster demote", "cluster promote", "cluster remove", "operator revoke", "ca rotate", "gossip rotate", "tld set",
 		"key ds-seen", "key generate", "key retire", "key roll",
 	} {
 		if !strings.Contains(printed, "carol approved: "+command) {

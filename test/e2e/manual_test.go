@@ -5,8 +5,10 @@ import (
 	"flag"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"reflect"
 	"regexp"
@@ -23,14 +25,14 @@ import (
 
 // The manual's examples are tests. A block marked "sh" is run. A block marked "text output" after
 // it shows lines that the commands must print. A block marked "bash" is only checked for commands
-// and flags that do not exist.
+// and flags that do not exist. testdata/manual has the cluster on which the examples run, and the
+// steps around them that a reader does not need.
 
 var rewriteManual = flag.Bool("rewrite-manual", false, "replace the output that the manual shows where the program prints something else")
 
 const (
 	manualDir = "../../docs"
-	// practicePage makes the cluster on which the commands of the other pages run.
-	practicePage = "getting-started/practice-cluster.md"
+	stepsDir  = "testdata/manual"
 	// The commands of productionPage and countryCodePage run on three machines instead.
 	productionPage  = "getting-started/production.md"
 	countryCodePage = "getting-started/country-code.md"
@@ -40,37 +42,28 @@ const (
 	exampleEnd = "--- end of the example ---"
 )
 
-// operatorPages, staffPages and migrationPages list pages in the order in which their commands run.
-func operatorPages() []string {
-	return pagesIn("operators", "configure", "nodes", "certificates", "dnssec", "secondaries", "maintenance",
-		"upgrade", "check", "monitor", "automate", "escrow", "backup", "restore", "emergencies")
-}
-
-func staffPages() []string {
-	return pagesIn("staff", "policy", "registrars", "prices", "launches", "direct-registration", "support", "abuse", "cases", "billing", "invoices", "bank",
-		"verification", "data-requests", "erasure", "model-policies", "people", "approvals")
-}
-
-func migrationPages() []string { return pagesIn("migration", "data", "runbook") }
-
-func pagesIn(dir string, names ...string) []string {
-	pages := []string{practicePage}
-	for _, name := range names {
-		pages = append(pages, dir+"/"+name+".md")
+// manualGroups lists the pages of each directory in the order in which their commands run.
+func manualGroups() map[string][]string {
+	return map[string][]string{
+		"operators": {"nodes", "certificates", "dnssec", "dns", "upgrade", "monitor", "automate", "icann", "backup", "emergencies"},
+		"staff": {
+			"policy", "registrars", "prices", "launches", "direct-customers", "support", "cases", "payments", "invoices",
+			"verification", "data-requests", "people",
+		},
+		"migration": {"data", "runbook"},
 	}
-	return pages
 }
 
 // readManual returns the text of every page, by its path under docs.
 func readManual(t *testing.T) map[string]string {
 	t.Helper()
 	pages, dir := map[string]string{}, os.DirFS(manualDir)
-	err := fs.WalkDir(dir, ".", func(path string, _ fs.DirEntry, err error) error {
-		if err != nil || filepath.Ext(path) != ".md" {
+	err := fs.WalkDir(dir, ".", func(page string, _ fs.DirEntry, err error) error {
+		if err != nil || path.Ext(page) != ".md" {
 			return err
 		}
-		text, err := fs.ReadFile(dir, path)
-		pages[path] = string(text)
+		text, err := fs.ReadFile(dir, page)
+		pages[page] = string(text)
 		return err
 	})
 	if err != nil {
@@ -83,80 +76,72 @@ func readManual(t *testing.T) map[string]string {
 // print with what the pages show.
 func TestStoryOperationsDocument(t *testing.T) {
 	t.Parallel()
-	for name, pages := range map[string][]string{"operators": operatorPages(), "staff": staffPages(), "migration": migrationPages()} {
-		t.Run(name, func(t *testing.T) {
+	for group := range manualGroups() {
+		t.Run(group, func(t *testing.T) {
 			t.Parallel()
-			runManual(t, manualRun{pages: pages})
+			runManual(t, manualRun{group: group})
 		})
 	}
 }
 
-// A manualRun is one shell script, made of the examples of some pages.
+// A manualRun is one shell script, made of the examples of a group of pages.
 type manualRun struct {
-	pages []string
+	group string
 	// before has further commands to run before a page.
 	before map[string]string
 	// skipOutput is for runs in which the commands print something else than the pages show.
 	skipOutput bool
 }
 
-// A manualExample is a block of commands, and the block of output that follows it, if any.
-type manualExample struct{ page, text, commands, shown string }
-
-func examplesOf(page, text string) (examples []manualExample) {
-	for _, m := range regexp.MustCompile("(?ms)^```sh\n(.*?)^```\n(?:\n```text output\n(.*?)^```\n)?").FindAllStringSubmatch(text, -1) {
-		examples = append(examples, manualExample{page: page, text: m[0], commands: m[1], shown: m[2]})
-	}
-	return examples
-}
-
 // runManual runs the examples in order, in one shell, and returns all that they printed.
 func runManual(t *testing.T, run manualRun) string {
 	t.Helper()
-	manual := readManual(t)
-	var examples []manualExample
+	examples := examplesOfGroup(t, run.group)
 	var script strings.Builder
-	for _, page := range run.pages {
-		found := examplesOf(page, manual[page])
-		if len(found) == 0 {
-			t.Fatalf("%s has no commands to run", page)
-		}
-		script.WriteString(run.before[page] + "\n")
-		for _, example := range found {
-			script.WriteString(example.commands + "echo '" + exampleEnd + "'\n")
-		}
-		examples = append(examples, found...)
+	before := maps.Clone(run.before)
+	for _, example := range examples {
+		script.WriteString(before[example.file] + "\n" + onOneMachine(example.commands) + "echo '" + exampleEnd + "'\n")
+		delete(before, example.file)
 	}
 	out, err := runOnOwnPorts(t, script.String())
 	printed := strings.Split(out, exampleEnd+"\n")
 	for i, example := range examples[:min(len(examples), len(printed)-1)] {
-		t.Logf("%s:\n%s%s", example.page, example.commands, printed[i])
+		t.Logf("%s:\n%s%s", example.file, example.commands, printed[i])
 		if !run.skipOutput && !showsLinesOf(example.shown, printed[i]) {
 			example.reportOutput(t, printed[i])
 		}
 	}
 	if err != nil {
 		failed := examples[min(len(examples), len(printed))-1]
-		t.Fatalf("%s: %v\n%s%s", failed.page, err, failed.commands, printed[len(printed)-1])
+		t.Fatalf("%s: %v\n%s%s", failed.file, err, failed.commands, printed[len(printed)-1])
 	}
 	return strings.Join(printed, "")
+}
+
+// onOneMachine turns commands for a production cluster into those for the test's. An example for one
+// node begins with a comment such as "# On n1".
+func onOneMachine(commands string) string {
+	node, _, _ := strings.Cut(strings.TrimPrefix(commands, "# On "), "\n")
+	return strings.NewReplacer(
+		"~/.config/cadastre/ca", "ca", "/etc/cadastre/node.toml", node+".toml", "chown -R cadastre: /var/lib/cadastre", "",
+		"systemctl stop cadastre", "stop_node "+node, "systemctl start cadastre", "start_node "+node,
+	).Replace(commands)
 }
 
 // reportOutput fails the test, or corrects the page if -rewrite-manual asks for that.
 func (e manualExample) reportOutput(t *testing.T, printed string) {
 	t.Helper()
-	if !*rewriteManual {
-		t.Errorf("%s: after\n%sthe page shows\n%sbut the program prints\n%s(-rewrite-manual corrects the page)", e.page, e.commands, e.shown, printed)
+	if !*rewriteManual || !strings.Contains(e.text, e.shown) {
+		t.Errorf("%s: after\n%swant\n%sbut the program prints\n%s(-rewrite-manual corrects the output below an example)", e.file, e.commands, e.shown, printed)
 		return
 	}
 	corrected := "```sh\n" + e.commands + "```\n\n```text output\n" + printed + "```\n"
-	text := strings.Replace(readManual(t)[e.page], e.text, corrected, 1)
-	if err := os.WriteFile(filepath.Join(manualDir, e.page), []byte(text), 0o644); err != nil {
+	if err := os.WriteFile(e.file, []byte(strings.Replace(textOf(t, e.file), e.text, corrected, 1)), 0o644); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// runOnOwnPorts runs a script in an empty directory. The ports of the practice cluster, which begin
+// runOnOwnPorts runs a script in an empty directory. The ports of the cluster, which begin
 // at 7200, 7300 and 7400, are replaced with free ones, and put back in the output.
 func runOnOwnPorts(t *testing.T, script string) (string, error) {
 	t.Helper()
@@ -182,9 +167,9 @@ func runOnOwnPorts(t *testing.T, script string) (string, error) {
 	out, err := command.CombinedOutput()
 	if err != nil {
 		logs, _ := filepath.Glob(filepath.Join(command.Dir, "n?.log")) // the pattern is valid
-		for _, path := range logs {
-			content, _ := os.ReadFile(path) // a log that cannot be read is shown as empty
-			t.Logf("%s:\n%s", path, content)
+		for _, log := range logs {
+			content, _ := os.ReadFile(log) // a log that cannot be read is shown as empty
+			t.Logf("%s:\n%s", log, content)
 		}
 	}
 	return strings.NewReplacer(append(back, command.Dir+"/", "")...).Replace(string(out)), err
@@ -234,9 +219,10 @@ func TestShowsLinesOf(t *testing.T) {
 // TestEveryExampleIsRun fails for a page that has commands to run, but is on none of the lists. The
 // path to production and the pages on EPP have tests of their own.
 func TestEveryExampleIsRun(t *testing.T) {
-	run := slices.Concat(operatorPages(), staffPages(), migrationPages(), []string{productionPage, countryCodePage})
 	for page, text := range readManual(t) {
-		if len(examplesOf(page, text)) > 0 && !slices.Contains(run, page) && !strings.HasPrefix(page, "registrars/epp-") {
+		group, name := path.Split(strings.TrimSuffix(page, ".md"))
+		isRun := slices.Contains(manualGroups()[path.Clean(group)], name) || page == productionPage || page == countryCodePage
+		if len(examplesIn(page, text)) > 0 && !isRun && !strings.HasPrefix(page, "reference/epp-") {
 			t.Errorf("no test runs the sh blocks of %s: list the page, or mark its blocks as bash", page)
 		}
 	}

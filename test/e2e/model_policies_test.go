@@ -18,7 +18,7 @@ import (
 
 // TestManualShowsTheModelPolicies wants each model in the manual as the program has it.
 func TestManualShowsTheModelPolicies(t *testing.T) {
-	page, err := os.ReadFile(manualDir + "/staff/model-policies.md")
+	page, err := os.ReadFile(manualDir + "/reference/model-policies.md")
 	if err != nil {
 		t.Fatal(err)
 	}

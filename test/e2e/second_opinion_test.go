@@ -58,7 +58,7 @@ func startKnotBetween(t *testing.T, c *devtest.Cluster, role string) (knot, publ
 		"/run/knot", "DIR", "/var/lib/knot", "DIR", "user: knot:knot", "identity: IDENTITY", "syslog", "stderr",
 	).Replace(string(shipped))
 	settings := strings.NewReplacer("192.0.2.20:53", knot.address, "validator", role, "tsig.secret", clitest.TempFile(t, "secret", secondarySecret)).
-		Replace(regexp.MustCompile("(?s)```toml(.*?)```").FindStringSubmatch(readManual(t)["operators/second-opinion.md"])[1])
+		Replace(regexp.MustCompile("(?s)## Get a second opinion.*?```toml(.*?)```").FindStringSubmatch(readManual(t)["operators/dns.md"])[1])
 	for _, address := range regexp.MustCompile(`\d+\.\d+\.\d+\.\d+`).FindAllString(knot.config.Text+settings, -1) {
 		if address != "127.0.0.1" {
 			t.Fatalf("the example address %s was not replaced", address)

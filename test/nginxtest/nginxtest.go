@@ -27,7 +27,7 @@ import (
 const (
 	program = "/usr/sbin/nginx"
 	// manualPage has the example, from the root of the repository.
-	manualPage = "docs/operators/proxy.md"
+	manualPage = "docs/reference/cluster.md"
 )
 
 // frame is what Debian's nginx.conf has around the example. One process stays in the foreground, and

@@ -1,6 +1,7 @@
 package reference
 
 import (
+	"flag"
 	"fmt"
 	"go/ast"
 	"go/constant"
@@ -14,6 +15,10 @@ import (
 	"testing"
 	"time"
 )
+
+const repository = "../../"
+
+var rewrite = flag.Bool("rewrite", false, "write the references of limits and lifetimes anew")
 
 // TestConstantsReference checks the numbers in the pages on limits and lifetimes. A table row that
 // ends in <!-- package.Constant unit --> has the value of that constant in its second column. The

@@ -30,17 +30,3 @@ func Section(page, name, text string, write bool) error {
 		return fmt.Errorf("section %q of %s is out of date: run make reference", name, page)
 	}
 }
-
-// Page checks that a page consists of the text. With write, it makes the page so.
-func Page(page, text string, write bool) error {
-	if write {
-		if err := os.WriteFile(page, []byte(text), 0o644); err != nil {
-			return fmt.Errorf("write the manual: %w", err)
-		}
-		return nil
-	}
-	if data, err := os.ReadFile(page); err != nil || string(data) != text {
-		return fmt.Errorf("%s is missing or out of date: run make reference", page)
-	}
-	return nil
-}

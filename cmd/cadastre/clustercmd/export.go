@@ -34,7 +34,7 @@ scripts that load them into SQLite and PostgreSQL, and manifest.json.
 
 Contacts have only their id, country, kind and state of verification. --personal adds names, addresses
 and numbers; it needs the keeper role and is recorded. For a spreadsheet, add --spreadsheet,
-or it may run a cell as a formula. See docs/operators/export.md.`,
+or it may run a cell as a formula. See docs/operators/automate.md.`,
 		Example: "  cadastre export --out tables\n  cadastre export --out tables --backup monday.backup",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

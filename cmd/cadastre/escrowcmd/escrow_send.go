@@ -85,7 +85,7 @@ func awaitDeposits(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, send *f
 		switch {
 		case !isOpen || wait == 0:
 		case members != nil && !slices.ContainsFunc(members.GetMembers(), func(m *clusterpb.Member) bool { return m.GetSendsDeposits() || !m.GetReachable() }):
-			outcome = errors.New(`the deposit waits: no node has [escrow] in its configuration; see docs/operators/escrow.md`)
+			outcome = errors.New(`the deposit waits: no node has [escrow] in its configuration; see docs/operators/icann.md`)
 		case isInProgress && time.Now().Before(end) && pause.For(cmd.Context(), depositPoll) == nil:
 			continue
 		default:

@@ -82,7 +82,7 @@ func senderNote(ctx context.Context, client *cli.Client, recipients []escrowReci
 	if err != nil || slices.ContainsFunc(members.GetMembers(), (*clusterpb.Member).GetSendsDeposits) {
 		return ""
 	}
-	return "\nNo node that answers sends deposits: set [escrow] in a node's configuration. See docs/operators/escrow.md."
+	return "\nNo node that answers sends deposits: set [escrow] in a node's configuration. See docs/operators/icann.md."
 }
 
 // depositDay reads --date; 0 for none.
@@ -121,7 +121,7 @@ func readEscrowStatus(ctx context.Context, client *cli.Client, request *clusterp
 
 func escrowText(a *cli.App, recipients []escrowRecipient) string {
 	if len(recipients) == 0 {
-		return `No deposits are sent: there is no [[escrow]] in the policy. See docs/operators/escrow.md.`
+		return `No deposits are sent: there is no [[escrow]] in the policy. See docs/operators/icann.md.`
 	}
 	rows, notes := [][]string{{"TLD", "DATE", "TYPE", "RESEND", "STATE", "DOMAINS", "ARRIVED", "NODE", "TO"}}, ""
 	for _, r := range recipients {

@@ -14,7 +14,7 @@ func escrowExample(tld *registry.TLD) string {
 		return ""
 	}
 	return fmt.Sprintf(`
-# To send daily deposits, complete this block and remove each "# "; see docs/operators/escrow.md.
+# To send daily deposits, complete this block and remove each "# "; see docs/operators/icann.md.
 # [[escrow]]
 # to = 'sftp://user@host:22/folder/'
 # host_key = 'ssh-ed25519 ...'

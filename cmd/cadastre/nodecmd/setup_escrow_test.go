@@ -19,7 +19,7 @@ func TestTheExampleOfARecipientHoldsAllNamesOfACountry(t *testing.T) {
 		if read, err := document.Read(strings.NewReader(text+escrowExample(tld)), "policy.toml"); err != nil || len(read.Policy.Escrow) != 0 {
 			t.Fatalf("%s, as setup writes it: %v", name, err)
 		}
-		_, block, _ := strings.Cut(escrowExample(tld), "escrow.md.")
+		_, block, _ := strings.Cut(escrowExample(tld), "icann.md.")
 		read, err := document.Read(strings.NewReader(text+strings.ReplaceAll(block, "\n# ", "\n")), "policy.toml")
 		if err != nil || len(read.Policy.Escrow) != 1 || read.Policy.Escrow[0].AllRegistrars != wanted {
 			t.Errorf("%s, without the marks of comments: %v, want one recipient with all_registrars = %t", name, err, wanted)

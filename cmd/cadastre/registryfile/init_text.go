@@ -26,9 +26,9 @@ func (p *page) set(format string, values ...any) {
 func (w *answers) text() string {
 	p := &page{}
 	if w.countryOfTLD() != "" {
-		p.line("model = 'country' # holders need a contact in the country; see docs/staff/model-policies.md")
+		p.line("model = 'country' # holders need a contact in the country; see docs/reference/model-policies.md")
 	} else {
-		p.line("model = 'open' # see docs/staff/model-policies.md")
+		p.line("model = 'open' # see docs/reference/model-policies.md")
 	}
 	p.set("epp_host = %s", "epp."+w.domain)
 	for i, addresses := range addressesByNode(w.nodes) {

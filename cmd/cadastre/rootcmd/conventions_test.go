@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -92,4 +93,12 @@ type oneTLD struct{ clusterpb.AdminClient }
 
 func (oneTLD) ListTLDs(context.Context, *clusterpb.ListTLDsRequest, ...grpc.CallOption) (*clusterpb.ListTLDsResponse, error) {
 	return &clusterpb.ListTLDsResponse{Tlds: []*clusterpb.TLD{{Name: "example", Policy: &fsmpb.TLDPolicy{Currency: "EUR"}}}}, nil
+}
+
+// listedCommands leaves out the commands that only hold others. prepare gives those the same
+// function as the root.
+func listedCommands(top *cobra.Command) []*cobra.Command {
+	return slices.DeleteFunc(commandsUnder(top), func(cmd *cobra.Command) bool {
+		return !cmd.Runnable() || reflect.ValueOf(cmd.RunE).Pointer() == reflect.ValueOf(cmd.Root().RunE).Pointer()
+	})
 }

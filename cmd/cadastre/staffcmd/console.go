@@ -23,7 +23,7 @@ func NewConsoleCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "console",
 		Short:   "Log in to the web console",
-		Long:    `The console runs on the nodes whose configuration has [console] listen. See docs/operators/console.md.`,
+		Long:    `The console runs on the nodes whose configuration has [console] listen. See docs/operators/web.md.`,
 		Example: "  cadastre console login",
 	}
 	flags.AddFlags(cmd)
@@ -53,7 +53,7 @@ certificate with that person's roles: give it to nobody else. Then add a passkey
 				return err
 			}
 			if baseURL = cmp.Or(baseURL, response.GetBaseUrl()); baseURL == "" {
-				return errors.New(`this node has no console: ask one that has, give --base-url, or see docs/operators/console.md`)
+				return errors.New(`this node has no console: ask one that has, give --base-url, or see docs/operators/web.md`)
 			}
 			address := console.TicketURL(baseURL, response.GetTicket())
 			return a.PrintResult(map[string]any{"url": address, "person": response.GetName(), "valid_seconds": registry.TicketLifetime.Seconds()}, address)

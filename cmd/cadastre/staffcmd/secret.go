@@ -18,7 +18,7 @@ func NewSecretCommand(a *cli.App) *cobra.Command {
 		Use:   "secret",
 		Short: "List and end links, invitations, tokens and transfer codes",
 		Long: `Whoever knows one of these secrets has the right that it was made for. The registry keeps only their hashes,
-and so cannot show them. See docs/staff/secrets.md.`,
+and so cannot show them. See docs/reference/secrets.md.`,
 		Example: "  cadastre secret list --about shop.example\n  cadastre secret end transfer-code:shop.example --reason 'sent to the wrong address'",
 	}
 	flags.AddFlags(cmd)

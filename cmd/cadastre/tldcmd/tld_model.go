@@ -19,7 +19,7 @@ func newTLDModelCommand(a *cli.App) *cobra.Command {
 		Use:   "model MODEL TLD --server HOST",
 		Short: "Print a model policy as a file that you can edit and apply",
 		Long: `Prints the policy of a new TLD, starting from one of the models: ` + strings.Join(document.ModelNames(), ", ") + `.
-docs/staff/model-policies.md describes them. The prices are examples, and so is the country of
+docs/reference/model-policies.md describes them. The prices are examples, and so is the country of
 registrants unless the TLD ends in a country's code. The command needs no cluster and changes nothing.`,
 		Example: "  cadastre tld model city example --server a.nic.example=192.0.2.1 --server ns.provider.test > example.toml",
 		Args:    cobra.ExactArgs(2),

@@ -20,7 +20,7 @@ const limit = 14 * time.Minute
 func Run(ctx context.Context, args []string) (err error) {
 	flags := flag.NewFlagSet("night", flag.ExitOnError)
 	bin := flags.String("bin", "bin/cadastre", "the program")
-	manual := flags.String("manual", "docs/getting-started/practice-cluster.md", "the manual with the commands that make the cluster")
+	manual := flags.String("manual", "test/e2e/testdata/manual/cluster.md", "the page with the commands that make the cluster")
 	only := flags.String("only", "", "play only the steps whose names have this part")
 	if err := load.ParseFlags(flags, args); err != nil {
 		return err
