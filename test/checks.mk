@@ -56,7 +56,7 @@ test-full: test-program ## Run at their full sizes the tests of the packages tha
 STORY := .
 
 # Stories also wait, so four of a package run at once. The packages that take longest begin.
-STORIES = -run '^TestStory.*($(STORY))' -parallel 4 ./test/e2e ./console ./api ./query/check ./test/dnslab ./test/faults ./zone/probe $(call packages-with,TestStory)
+STORIES = -run '^TestStory.*($(STORY))' -parallel 4 ./test/e2e ./console ./test/promises ./api ./query/check ./test/dnslab ./test/faults ./zone/probe $(call packages-with,TestStory)
 
 .PHONY: test-stories
 # Nodes that wait for a processor still use it for their timers, so more packages at once would take longer.
@@ -126,7 +126,7 @@ lint: linter ## Check format and the size of files, and run the linters on all c
 .PHONY: deadcode
 deadcode: linter ## List functions that only tests reach, or nobody; forty seconds of a processor.
 	@all=$$(GOGC=400 $(DEADCODE) ./cmd/cadastre ./test/bench/...) || exit 1; \
-	dead=$$(grep -v '^\(internal/devcluster\|test/nameserver\)/' <<<"$$all"); \
+	dead=$$(grep -v '^\(internal/devcluster\|test/nameserver\|test/faults\)/' <<<"$$all"); \
 	if [ -n "$$dead" ]; then echo "only tests reach these, or nobody: move them to the tests, or remove them"; echo "$$dead"; exit 1; fi
 
 .PHONY: tidy-check
@@ -136,7 +136,7 @@ tidy-check: ## Check that go.mod and go.sum are tidy.
 # The other checks.
 
 # The parts of check-all. Each is also a target. Those with new seeds come first, since they are the most likely to fail.
-PARTS := simulation model customers imports undo people zones race race-stories test-escrow test-migration test-night package-test test-container \
+PARTS := simulation model promises customers imports undo people zones race race-stories test-escrow test-migration test-night package-test test-container \
   dns-diff fuzz-short fuzz-responder zone-years work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
 # The stories that check-all runs under the race detector: parts of their names.
 RACE_STORIES := APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica RaiseLevelAsks \
@@ -246,6 +246,14 @@ YEARS_EACH ?= 50
 zone-years: TEST_TIMEOUT := 0
 zone-years: ## Random operators run zones for YEARS_SEEDS times YEARS_EACH years, and every cache is validated.
 	@$(call go-test,-run '^TestYears$$' ./zone/publisher/years -seeds $(YEARS_SEEDS) -seed $(YEARS_FIRST_SEED) -years $(YEARS_EACH))
+
+PROMISES_SEEDS ?= 3
+PROMISES_MONTHS ?= 36
+
+.PHONY: promises
+promises: test-program ## Hold three nodes to the ten promises for three years, for three seeds from the first of the SEEDS on; needs root on Linux.
+	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; \
+	  $(call go-test,-run '^TestStory' -parallel 3 ./test/promises -seeds $(PROMISES_SEEDS) -months $(PROMISES_MONTHS) -seed $$seed)
 
 .PHONY: customers
 customers: test-program ## Direct customers, a bank and a bookkeeper use a node for three years, for each of five new SEEDS.

@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 )
 
@@ -57,24 +59,50 @@ func Build(ctx context.Context, dir string) (string, error) {
 	return binary, nil
 }
 
-// BuildCommit compiles the program of a commit into dir, where it also unpacks the sources, and
-// returns its path. The working directory must be within the repository.
+// BuildCommit compiles the program of a commit into dir, and returns its path. The working directory must be within the
+// repository. The sources stay in its directory bin, because the build cache knows a package by its path.
 func BuildCommit(ctx context.Context, dir, commit string) (string, error) {
-	top, err := exec.CommandContext(ctx, "git", "rev-parse", "--show-toplevel").Output()
+	out, err := exec.CommandContext(ctx, "git", "rev-parse", "--show-toplevel", commit+"^{commit}").Output()
 	if err != nil {
-		return "", fmt.Errorf("find the git repository: %w", err)
+		return "", fmt.Errorf("find the commit %s: %w", commit, err)
 	}
-	archive, binary := filepath.Join(dir, "source.tar"), filepath.Join(dir, "cadastre-before")
-	for _, step := range [][]string{
-		{"git", "-C", string(bytes.TrimSpace(top)), "archive", "--prefix", "source/", "--output", archive, commit},
-		{"tar", "-xf", archive, "-C", dir},
-		{"go", "-C", filepath.Join(dir, "source"), "build", "-o", binary, "./cmd/cadastre"},
-	} {
-		if out, err := exec.CommandContext(ctx, step[0], step[1:]...).CombinedOutput(); err != nil {
-			return "", fmt.Errorf("build commit %s: %s: %w: %s", commit, step[0], err, out)
-		}
+	top, hash, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
+	source, binary := filepath.Join(top, "bin", "commits", hash), filepath.Join(dir, "cadastre-before")
+	if err := unpack(ctx, top, hash, source); err != nil {
+		return "", fmt.Errorf("unpack commit %s: %w", commit, err)
+	}
+	if out, err := exec.CommandContext(ctx, "go", "-C", source, "build", "-buildvcs=false", "-o", binary, "./cmd/cadastre").CombinedOutput(); err != nil {
+		return "", fmt.Errorf("build commit %s: %w: %s", commit, err, out)
 	}
 	return binary, nil
+}
+
+// unpack writes the files of a commit into a directory, unless that exists. Other processes may do the same meanwhile.
+func unpack(ctx context.Context, repository, commit, dir string) (err error) {
+	if _, err := os.Stat(dir); err == nil {
+		return nil
+	}
+	if err := os.MkdirAll(filepath.Dir(dir), 0o750); err != nil {
+		return err
+	}
+	partial, err := os.MkdirTemp(filepath.Dir(dir), ".partial")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(partial)) }()
+	archive := filepath.Join(partial, "source.tar")
+	for _, step := range [][]string{
+		{"git", "-C", repository, "archive", "--prefix", "source/", "--output", archive, commit},
+		{"tar", "-xf", archive, "-C", partial},
+	} {
+		if out, err := exec.CommandContext(ctx, step[0], step[1:]...).CombinedOutput(); err != nil {
+			return fmt.Errorf("%s: %w: %s", step[0], err, out)
+		}
+	}
+	if err := os.Rename(filepath.Join(partial, "source"), dir); !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	return nil
 }
 
 // lockedBuffer is a buffer that a process writes while a test reads.

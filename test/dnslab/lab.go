@@ -65,6 +65,11 @@ func Enter(t testing.TB, programs ...string) *Lab {
 	if _, isBenchmark := t.(*testing.B); isBenchmark {
 		args = append(args, "-test.bench="+pattern, "-test.benchtime=1x")
 	}
+	flag.Visit(func(f *flag.Flag) {
+		if !strings.HasPrefix(f.Name, "test.") || f.Name == "test.parallel" {
+			args = append(args, "-"+f.Name+"="+f.Value.String())
+		}
+	})
 	command := exec.CommandContext(t.Context(), "unshare", args...)
 	command.Env = append(os.Environ(), outerVariable+"="+own)
 	out, err := command.CombinedOutput()

@@ -42,8 +42,10 @@ type Config struct {
 	Signed   bool
 	// MoreSigning are further lines of the policies' table "signing".
 	MoreSigning string
-	// ManualClock gives the cluster a manual clock.
-	ManualClock bool
+	// Clock is the option --clock of `cadastre cluster init`, or "" for the system's.
+	Clock string
+	// MoreSettings are further tables of each node's settings, where IP stands for its address.
+	MoreSettings string
 	// ReplicasWait leaves it to the caller to Join the replicas.
 	ReplicasWait bool
 	// DiskBytes gives each node's data a file system of its own of this size; 0 does not.

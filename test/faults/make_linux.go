@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -64,15 +65,12 @@ func (c *Cluster) makeFiles(ctx context.Context) error {
 		{"ca", "registrar", registrarID, "--dir", c.path("ca"), "--out", c.path("registrar")},
 	}
 	c.info = &devcluster.Info{
-		TLDs: append([]string{"example"}, c.cfg.MoreTLDs...), CA: c.path("certs", "ca.crt"), Clock: "system",
+		TLDs: append([]string{"example"}, c.cfg.MoreTLDs...), CA: c.path("certs", "ca.crt"), Clock: cmp.Or(c.cfg.Clock, "system"),
 		Registrars: []devcluster.Registrar{{
 			ID: registrarID, Password: registrarPassword,
 			Files: devcluster.Files{Cert: c.path("registrar", registrarID+".crt"), Key: c.path("registrar", registrarID+".key")},
 		}},
 		Operator: devcluster.Files{Cert: c.path("certs", "alice.crt"), Key: c.path("certs", "alice.key")},
-	}
-	if c.cfg.ManualClock {
-		c.info.Clock = "manual"
 	}
 	for i := range c.cfg.Voters + c.cfg.Replicas {
 		id, role := fmt.Sprintf("n%d", i+1), "voter"
@@ -156,7 +154,7 @@ interval = "200ms"
 [disk]
 low_water_mb = 16
 `, c.net.subnet)
-	config = strings.NewReplacer("ID", id, "IP", ip).Replace(config)
+	config = strings.NewReplacer("ID", id, "IP", ip).Replace(config + c.cfg.MoreSettings)
 	return os.WriteFile(c.path(id, "node.toml"), []byte(config), 0o600)
 }
 
@@ -219,4 +217,38 @@ func (c *Cluster) Join(ctx context.Context, id, peer string) error {
 		return err
 	}
 	return c.StartNode(id)
+}
+
+// Restore loses every node and its disk, except for the first node's keys, and makes the cluster again from a backup.
+func (c *Cluster) Restore(ctx context.Context, backup string) error {
+	first := c.info.Nodes[0]
+	for _, n := range c.info.Nodes {
+		if err := c.Kill(n.ID); err != nil {
+			return err
+		}
+	}
+	keys := filepath.Join(first.Data, "keys")
+	if err := tool("cp", "-aT", keys, c.path("keys")); err != nil {
+		return err
+	}
+	for _, n := range c.info.Nodes {
+		if err := c.RenewDisk(n.ID); err != nil {
+			return err
+		}
+	}
+	if err := errors.Join(os.Mkdir(first.Data, 0o700), tool("cp", "-aT", c.path("keys"), keys)); err != nil {
+		return err
+	}
+	if _, err := c.RunAt(ctx, first.ID, "restore", "--new-cluster", "--from", backup, "--config", first.Config); err != nil {
+		return err
+	}
+	if err := errors.Join(c.StartNode(first.ID), c.WaitReady(ctx, first.ID)); err != nil {
+		return err
+	}
+	for _, n := range c.info.Nodes[1:] {
+		if err := c.Join(ctx, n.ID, first.ID); err != nil {
+			return err
+		}
+	}
+	return c.waitVotes(ctx)
 }

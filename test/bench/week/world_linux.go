@@ -78,7 +78,7 @@ func newWorld(ctx context.Context, o *options) (*world, error) {
 	}
 	c, err := faults.Start(ctx, faults.Config{
 		Binary: bin, Dir: o.dir, Layout: faults.Layout{Voters: 1, Replicas: 1, Links: []faults.Link{{A: leader, B: far, RoundTrip: roundTrip}}},
-		Signed: true, MoreSigning: "layout = \"ksk-zsk\"\ndnskey_ttl_seconds = 3600\n", ManualClock: true, ReplicasWait: true,
+		Signed: true, MoreSigning: "layout = \"ksk-zsk\"\ndnskey_ttl_seconds = 3600\n", Clock: "manual", ReplicasWait: true,
 	})
 	if err != nil {
 		return nil, err

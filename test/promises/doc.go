@@ -1,0 +1,5 @@
+// Package promises plays a random story on three real nodes, and holds it to the ten promises of docs/promises.md. The story
+// uses only public interfaces. It begins on the last release, which it upgrades, and has faults and a restore.
+//
+// Start with story_linux_test.go.
+package promises

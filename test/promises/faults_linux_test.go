@@ -1,0 +1,46 @@
+package promises
+
+import "errors"
+
+// fault is what goes wrong with a node during one step. The zero value means that nothing does.
+type fault struct {
+	what, node string
+	isDown     bool
+	begin, end func() error
+}
+
+// chooseFault has every other step go wrong, more often for the leader than for another node.
+func (s *story) chooseFault() fault {
+	if s.chance(50) {
+		return fault{}
+	}
+	c := s.cluster
+	leader, err := c.Leader(s.t.Context(), longestPause, "")
+	s.hold(othersCarryOn, err == nil, "the nodes", "%v", err)
+	id := pick(s, leader, leader, pick(s, c.Others(leader, false)...))
+	others, start := c.Others(id, false), func() error { return c.StartNode(id) }
+	f := pick(s,
+		fault{"is killed", id, true, func() error { return c.Kill(id) }, start},
+		fault{"loses power", id, true, func() error { return c.CutPower(id) }, start},
+		fault{"loses power with the others, which return", id, true, func() error {
+			return errors.Join(c.CutPower(id, others[0], others[1]), c.StartNode(others[0]), c.StartNode(others[1]))
+		}, start},
+		fault{"is cut off", id, false, func() error { return c.CutBoth(id, others...) }, c.Heal},
+		fault{"is not heard", id, false, func() error { return errors.Join(c.Cut(id, others[0]), c.Cut(id, others[1])) }, c.Heal},
+		fault{"has a stalled disk", id, false, func() error { return c.Freeze(id) }, func() error { return c.Thaw(id) }})
+	s.note("fault", id, f.what)
+	return f
+}
+
+func (s *story) endFault(f fault) {
+	s.require(f.end())
+	s.failed = ""
+	s.awaitNodes()
+}
+
+func (s *story) awaitNodes() {
+	for _, n := range s.cluster.Info().Nodes {
+		err := s.cluster.WaitReady(s.t.Context(), n.ID)
+		s.hold(othersCarryOn, err == nil, n.ID, "%v", err)
+	}
+}

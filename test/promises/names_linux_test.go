@@ -1,0 +1,201 @@
+package promises
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/miekg/dns"
+
+	"cadastre/test/zonecheck"
+)
+
+// name is what the registry has confirmed about a name.
+type name struct {
+	sponsor, server string
+	// holder is 0 for a direct customer's name, and for one without a registrant.
+	holder               person
+	isHeld               bool
+	createdAt, paidUntil time.Time
+	// deletedAt is the earliest time at which its redemption period can have begun, or zero.
+	deletedAt time.Time
+}
+
+// domain is a name as the API lists it.
+type domain struct {
+	Name, Sponsor, Registrant string
+	Statuses                  []string
+	ExpiresAt                 time.Time               `json:"expires_at"`
+	NameServers               []struct{ Name string } `json:"name_servers"`
+}
+
+func (d domain) has(status string) bool { return slices.Contains(d.Statuses, status) }
+
+func (d domain) server() string {
+	var names []string
+	for _, each := range d.NameServers {
+		names = append(names, each.Name)
+	}
+	return strings.Join(names, " ")
+}
+
+// member returns a text member of a JSON object, or "".
+func member(body, key string) string {
+	var members object
+	if json.Unmarshal([]byte(body), &members) != nil {
+		return ""
+	}
+	text, _ := members[key].(string)
+	return text
+}
+
+// addYears makes 28 February of a 29th that the year lacks.
+func addYears(t time.Time, years int) time.Time {
+	later := t.AddDate(years, 0, 0)
+	if later.Month() != t.Month() {
+		return later.Add(-day)
+	}
+	return later
+}
+
+func (n name) renewsByItself(text string) bool {
+	return n.sponsor != house && strings.HasSuffix(text, "."+renewingTLD)
+}
+
+// deadline returns when time may next act on the name.
+func (n name) deadline(text string) time.Time {
+	switch {
+	case !n.deletedAt.IsZero():
+		return n.deletedAt.Add(redemption + pendingDelete)
+	case n.renewsByItself(text):
+		return n.paidUntil
+	}
+	return n.paidUntil.Add(expiryGrace)
+}
+
+func (s *story) deadlinesBefore(limit time.Time) (deadlines []time.Time) {
+	for _, text := range slices.Sorted(maps.Keys(s.names)) {
+		if at := s.names[text].deadline(text); at.After(s.now.Add(day)) && at.Before(limit) {
+			deadlines = append(deadlines, at)
+		}
+	}
+	return deadlines
+}
+
+// auditNames requires of each sound node the names as they were confirmed, but for what time may have done to them.
+func (s *story) auditNames() {
+	for _, node := range s.soundNodes() {
+		listed := map[string]domain{}
+		for _, d := range listAt[domain](s, node, "/domains?") {
+			listed[d.Name] = d
+			_, isKnown := s.names[d.Name]
+			s.hold(onlyOwnersChange, isKnown, d.Name, "nobody has registered it, and %s has %+v", node.ID, d)
+		}
+		for _, text := range slices.Sorted(maps.Keys(s.names)) {
+			s.auditName(node.ID, text, listed[text])
+		}
+	}
+}
+
+// auditName takes a domain without a name for one that is not listed.
+func (s *story) auditName(node, text string, d domain) {
+	n, isFree := s.names[text], d.Name == ""
+	holdDeadline := func(event string) {
+		s.note(event, text)
+		p := periodsAreKept
+		if n.deletedAt.IsZero() && s.now.Add(longestStep*day).Before(n.paidUntil) {
+			p = changesAreKept
+		}
+		s.hold(p, !s.now.Before(n.deadline(text)), text, "on %s it %s before %s", node, event, n.deadline(text))
+	}
+	if n.deletedAt.IsZero() && (isFree || d.has("pendingDelete")) {
+		holdDeadline("expires")
+		s.hold(periodsAreKept, !n.renewsByItself(text), text, "%s has deleted it instead of renewing it", node)
+		n.deletedAt = n.deadline(text)
+	}
+	if isFree {
+		holdDeadline("becomes free")
+		if delete(s.names, text); n.holder != 0 {
+			s.formerHolders = append(s.formerHolders, n.holder)
+		}
+		return
+	}
+	if n.renewsByItself(text) && d.ExpiresAt.After(n.paidUntil) && !s.now.Before(n.paidUntil) {
+		s.note("renews by itself", text)
+		n.paidUntil = addYears(n.paidUntil, 1)
+		s.charge(n.sponsor, text, s.prices["renew"])
+	}
+	s.names[text] = n
+	isSame := d.Sponsor == n.sponsor && d.ExpiresAt.Equal(n.paidUntil) && d.server() == n.server && d.has("serverHold") == n.isHeld &&
+		d.has("pendingDelete") != n.deletedAt.IsZero() && (n.holder == 0 || d.Registrant == n.holder.id())
+	s.hold(changesAreKept, isSame, text, "%+v was confirmed, and %s has %+v", n, node, d)
+}
+
+// auditDNS requires each sound node to serve the register's delegations and no others, in a zone that a verifier accepts.
+func (s *story) auditDNS() {
+	delegations := map[string]string{}
+	for _, d := range list[domain](s, "/domains?") {
+		if !d.has("serverHold") && !d.has("pendingDelete") && d.server() != "" {
+			delegations[dns.Fqdn(d.Name)] = dns.Fqdn(d.server())
+		}
+	}
+	for _, node := range s.soundNodes() {
+		s.holdSoon(dnsIsTrue, node.ID, func() error {
+			if err := s.compareZones(node.DNS, delegations); err != nil {
+				return err
+			}
+			return s.resolve(node.DNS, delegations)
+		})
+	}
+}
+
+func (s *story) compareZones(address string, want map[string]string) error {
+	served := map[string]string{}
+	for _, tld := range s.cluster.Info().TLDs {
+		records, err := zonecheck.Transfer(address, new(dns.Msg).SetAxfr(dns.Fqdn(tld)))
+		if err != nil {
+			return err
+		}
+		if err := zonecheck.Verify(zonecheck.File(records), s.now); err != nil {
+			return err
+		}
+		addDelegations(served, records)
+	}
+	return differences(served, want)
+}
+
+// resolve asks for every registered name, as a resolver does.
+func (s *story) resolve(address string, want map[string]string) error {
+	served := map[string]string{}
+	for text := range s.names {
+		reply, _, err := (&dns.Client{Timeout: attemptTimeout}).Exchange(new(dns.Msg).SetQuestion("www."+dns.Fqdn(text), dns.TypeA).SetEdns0(1232, true), address)
+		if err != nil {
+			return err
+		}
+		if addDelegations(served, reply.Ns); served[dns.Fqdn(text)] == "" && reply.Rcode != dns.RcodeNameError {
+			return fmt.Errorf("neither a referral nor a denial: %v", reply)
+		}
+	}
+	return differences(served, want)
+}
+
+func addDelegations(to map[string]string, records []dns.RR) {
+	for _, rr := range records {
+		if ns, isNS := rr.(*dns.NS); isNS && dns.CountLabel(ns.Hdr.Name) > 1 {
+			to[ns.Hdr.Name] = strings.TrimSpace(to[ns.Hdr.Name] + " " + ns.Ns)
+		}
+	}
+}
+
+// differences returns an error for the first key whose values differ.
+func differences[T comparable](got, want map[string]T) error {
+	for _, key := range slices.Concat(slices.Sorted(maps.Keys(got)), slices.Sorted(maps.Keys(want))) {
+		if got[key] != want[key] {
+			return fmt.Errorf("%s has %v, and should have %v", key, got[key], want[key])
+		}
+	}
+	return nil
+}

@@ -1,0 +1,101 @@
+package promises
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/miekg/dns"
+
+	"cadastre/test/zonecheck"
+)
+
+// loseAndRestore takes a backup, loses all nodes after some more work, and follows the manual.
+func (s *story) loseAndRestore() {
+	s.advance()
+	s.auditDNS()
+	dir := s.t.TempDir()
+	backup := filepath.Join(dir, "registry.backup")
+	s.note("takes a backup")
+	s.mustOperate("backup", "--out", backup)
+	_, err := s.run("backup", "verify", backup)
+	s.hold(backupIsWhole, err == nil, "the backup", "%v", err)
+	before, confirmed, importedUntil := s.describe(), s.clone(), s.bank.importedUntil
+
+	s.importStatement()
+	s.sendOrders(nil)
+	s.erase()
+	s.mustOperate("contact", "erasures", "--save", dir)
+	s.mustOperate("billing", "invoices", "--out", dir)
+	lastInvoice := ""
+	for _, d := range list[document](s, "/invoices?") {
+		lastInvoice = max(lastInvoice, d.Number)
+	}
+
+	s.note("restores the registry")
+	err = s.cluster.Restore(s.t.Context(), backup)
+	s.hold(backupIsWhole, err == nil, "the backup", "%v", err)
+	s.awaitNodes()
+	s.facts, s.bank.importedUntil = confirmed, importedUntil
+	s.holdAsBefore(before, "the restore")
+	s.auditPrivacy()
+	s.setClock(s.now.Add(2 * day))
+	s.holdAsBefore(before, "two days of the hold")
+
+	s.mustOperate("api", "token", "resume")
+	s.mustOperate("outbox", "resume")
+	s.mustOperate("billing", "resume", "--last", cmp.Or(lastInvoice, "none"), "--from", dir)
+	s.importStatement()
+	s.mustOperate("periods", "resume", "--reason", "all payments are booked again")
+	s.auditNames()
+	s.auditDNS()
+	s.auditBooks()
+	s.checkData()
+}
+
+// describe returns the rows of the register's tables with their personal data, and the zones' keys.
+func (s *story) describe() (rows []string) {
+	dir := filepath.Join(s.t.TempDir(), "tables")
+	s.mustOperate("export", "--out", dir, "--personal", "--reason", "a drill")
+	for _, table := range []string{"domains", "domain_contacts", "name_servers", "hosts", "contacts", "registrars", "ledger"} {
+		content, err := os.ReadFile(filepath.Join(dir, table+".csv"))
+		s.require(err)
+		s.judge(staff, "the table "+table, string(content))
+		for line := range strings.Lines(string(content)) {
+			rows = append(rows, table+": "+line)
+		}
+	}
+	for _, tld := range s.cluster.Info().TLDs {
+		records, err := zonecheck.Transfer(s.soundNodes()[0].DNS, new(dns.Msg).SetAxfr(dns.Fqdn(tld)))
+		s.require(err)
+		for _, rr := range records {
+			if key, isKey := rr.(*dns.DNSKEY); isKey && key.Flags&dns.SEP != 0 {
+				rows = append(rows, fmt.Sprintln(key))
+			}
+		}
+	}
+	return rows
+}
+
+// holdAsBefore requires the same rows as before, except those of erased people.
+func (s *story) holdAsBefore(before []string, after string) {
+	count := func(rows []string) map[string]int {
+		counts := map[string]int{}
+		for _, row := range rows {
+			counts[row]++
+		}
+		for p := range s.isErased {
+			for row := range counts {
+				if slices.Contains(strings.FieldsFunc(row, func(r rune) bool { return r == ',' || r == ' ' }), p.id()) && strings.HasPrefix(row, "contacts: ") {
+					delete(counts, row)
+				}
+			}
+		}
+		return counts
+	}
+	err := differences(count(s.describe()), count(before))
+	s.hold(backupIsWhole, err == nil, "the register", "after %s, the row %v", after, err)
+}

@@ -1,0 +1,241 @@
+package promises
+
+import (
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"cadastre/internal/devcluster"
+	"cadastre/test/dnslab"
+)
+
+var (
+	firstSeed = flag.Uint64("seed", 1, "the first seed")
+	seeds     = flag.Uint64("seeds", 1, "how many seeds to play")
+	months    = flag.Int("months", 16, "how long each story lasts; the first names become free after fourteen")
+)
+
+const (
+	// lastRelease is the commit of 0.4.0. If the variable is set, it names a program that was built from it.
+	lastRelease         = "b84304e0"
+	lastReleaseVariable = "CADASTRE_TEST_LAST_RELEASE"
+
+	day = 24 * time.Hour
+	// longestStep is below the 44 days that a customer's name waits for the bank's statement.
+	longestStep = 40
+	// historyLines is how much of the history a failure prints.
+	historyLines = 40
+)
+
+// promise is the number of one on the page.
+type promise int
+
+const (
+	changesAreKept promise = iota + 1
+	soldOnce
+	othersCarryOn
+	onlyOwnersChange
+	periodsAreKept
+	dnsIsTrue
+	chargedOnce
+	bookedOnce
+	dataIsPrivate
+	backupIsWhole
+)
+
+// story is one registry with everybody who uses it.
+type story struct {
+	*registry
+	facts
+	random *rand.Rand
+	seed   uint64
+	// prices are those of a year, or of one restore, by operation.
+	prices    map[string]amount
+	bank      bank
+	customers []*customer
+	// people has the registrar of everybody who was ever entered, and isErased those whom staff have erased.
+	people   map[person]string
+	isErased map[person]bool
+	counts   map[string]int
+	history  []string
+}
+
+// facts are what the registry has confirmed. A restore takes them back to those of its backup.
+type facts struct {
+	names map[string]name
+	// charges are by registrar, and sales by the reference of a customer's request.
+	charges map[string][]charge
+	sales   map[string]amount
+	// formerHolders have a contact that no name uses any more.
+	formerHolders []person
+}
+
+func (f facts) clone() facts {
+	charges := map[string][]charge{}
+	for id, each := range f.charges {
+		charges[id] = slices.Clone(each)
+	}
+	return facts{maps.Clone(f.names), charges, maps.Clone(f.sales), slices.Clone(f.formerHolders)}
+}
+
+// TestStoryPromises takes -seed, -seeds and -months. A seed decides what everybody does, but not how the faults meet it.
+func TestStoryPromises(t *testing.T) {
+	if os.Geteuid() != 0 {
+		t.Skip("SKIPPED: network namespaces and disks need root")
+	}
+	buildPrograms(t)
+	if dnslab.Enter(t, "nsenter", "mkfs.ext4", "fsfreeze", "ldns-verify-zone") == nil {
+		return
+	}
+	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			newStory(t, seed).play()
+		})
+	}
+}
+
+// buildPrograms names both programs in the environment, since no module can be fetched inside the namespace.
+func buildPrograms(t *testing.T) {
+	program, err := devcluster.Build(t.Context(), t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	release := os.Getenv(lastReleaseVariable)
+	if release == "" {
+		if exec.Command("git", "cat-file", "-e", lastRelease).Run() != nil {
+			t.Skipf("SKIPPED: this checkout lacks the commit %s to upgrade from (a shallow clone, or no clone)", lastRelease)
+		}
+		if release, err = devcluster.BuildCommit(t.Context(), t.TempDir(), lastRelease); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for variable, value := range map[string]string{"CADASTRE_TEST_BINARY": program, lastReleaseVariable: release} {
+		if err := os.Setenv(variable, value); err != nil { // t.Setenv forbids parallel subtests
+			t.Fatal(err)
+		}
+	}
+}
+
+func newStory(t *testing.T, seed uint64) *story {
+	s := &story{
+		registry: startRegistry(t, os.Getenv(lastReleaseVariable)), random: rand.New(rand.NewPCG(seed, 0)), seed: seed,
+		facts:  facts{names: map[string]name{}, charges: map[string][]charge{}, sales: map[string]amount{}},
+		prices: map[string]amount{"create": 10_00, "renew": 9_00, "transfer": 8_00, "restore": 40_00},
+		people: map[person]string{}, isErased: map[person]bool{}, counts: map[string]int{},
+	}
+	s.openBooks()
+	s.applyPolicies()
+	s.addUsers()
+	return s
+}
+
+func (s *story) play() {
+	end := s.now.AddDate(0, *months, 0)
+	length := int(end.Sub(s.now) / day)
+	upgradeAt := s.now.Add(s.days(0, length/2))
+	restoreAt := s.now.Add(s.days(length/2, length*3/4))
+	for s.now.Before(end) || s.counts["restores the registry"] == 0 {
+		s.step()
+		switch {
+		case s.now.After(upgradeAt) && s.counts["raises the level"] == 0:
+			s.upgrade()
+		case s.now.After(restoreAt) && s.counts["restores the registry"] == 0:
+			s.loseAndRestore()
+		}
+	}
+	s.checkData()
+	for _, needed := range []string{"races", "trespasses", "renews by itself", "expires", "becomes free", "sells", "closes a month", "erases", "fault"} {
+		if s.counts[needed] == 0 {
+			s.t.Errorf("nothing in the story %s", needed)
+		}
+	}
+	s.t.Log(s.counts)
+}
+
+// step has a fault begin among the registrars' orders, and last while the bank's statement comes. A manual clock waits for
+// every node that answers, so time passes during a fault only if the node is down.
+func (s *story) step() {
+	fault := s.chooseFault()
+	if !fault.isDown {
+		s.advance()
+	}
+	s.failed = fault.node
+	s.sendOrders(fault.begin)
+	if fault.isDown {
+		s.advance()
+	}
+	s.importStatement()
+	s.auditNames()
+	s.auditDNS()
+	if fault.end != nil {
+		s.endFault(fault)
+		s.auditNames()
+		s.auditDNS()
+	}
+	s.auditBooks()
+	s.auditPrivacy()
+
+	s.serveCustomers()
+	s.keepBooks()
+	if s.chance(15) {
+		s.changePrices()
+	}
+	if s.chance(40) {
+		s.erase()
+	}
+}
+
+// advance moves the clock by some weeks, or to the last minute of a period.
+func (s *story) advance() {
+	to := s.now.Add(s.days(10, longestStep))
+	if deadlines := s.deadlinesBefore(to); len(deadlines) > 0 && s.chance(60) {
+		to = pick(s, deadlines...).Add(-time.Minute)
+	}
+	s.setClock(to)
+	s.auditNames()
+}
+
+func (s *story) chance(percent int) bool { return s.random.IntN(100) < percent }
+
+func (s *story) days(least, most int) time.Duration {
+	return time.Duration(least+s.random.IntN(most-least+1)) * day
+}
+
+func pick[T any](s *story, from ...T) T { return from[s.random.IntN(len(from))] }
+
+// note counts an event and adds it to the history.
+func (s *story) note(event string, details ...any) {
+	s.counts[event]++
+	s.history = append(s.history, fmt.Sprintln(append([]any{s.now.Format(time.DateTime), event}, details...)...))
+}
+
+// hold ends the story unless a promise holds. It prints the latest events, and those about the subject.
+func (s *story) hold(p promise, isKept bool, subject any, format string, args ...any) {
+	s.t.Helper()
+	if isKept {
+		return
+	}
+	var lines []string
+	for n, line := range s.history {
+		if n >= len(s.history)-historyLines/2 || strings.Contains(line, fmt.Sprint(" ", subject)) {
+			lines = append(lines, line)
+		}
+	}
+	s.t.Fatalf("seed %d breaks promise %d at %s: %v: %s\n%s", s.seed, p, s.now.Format(time.DateTime), subject, fmt.Sprintf(format, args...),
+		strings.Join(lines[max(0, len(lines)-historyLines):], ""))
+}
+
+// holdSoon is hold for something that may take the two minutes of the promises.
+func (s *story) holdSoon(p promise, subject any, try func() error) {
+	s.t.Helper()
+	err := retry(func(int) error { return try() })
+	s.hold(p, err == nil, subject, "%v", err)
+}
