@@ -129,7 +129,8 @@ func (w *world) start() {
 	}
 	var running sync.WaitGroup
 	running.Go(func() { sender.Run(w.t.Context()) })
-	running.Go(func() { w.server.sendLinks(w.t.Context()) })
+	first := w.server // a test may replace it
+	running.Go(func() { first.sendLinks(w.t.Context()) })
 	w.t.Cleanup(func() {
 		running.Wait()
 		if text := w.log.text.String(); strings.Contains(text, "@") || regexp.MustCompile(`ERROR msg="(a |panic)`).MatchString(text) {
