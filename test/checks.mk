@@ -195,7 +195,7 @@ test-migration: test-program ## A registry of MIGRATION_DOMAINS domains rebuilt 
 	@$(call go-test,-count 1 -run '^TestMigration' $(call packages-with,TestMigration),CADASTRE_TEST_MIGRATION=1 CADASTRE_MIGRATION_DOMAINS=$(MIGRATION_DOMAINS))
 
 .PHONY: test-night
-test-night: build ## The manual's cluster in network namespaces, on small disks: what goes wrong at night, with the gaps in writes; needs root on Linux.
+test-night: build ## Three nodes in network namespaces, on small disks: what goes wrong at night, with the gaps in writes; needs root on Linux.
 	$(BENCH) night -bin $(BIN) $(ARGS)
 
 # The seeds of `make simulation` and `make model`: five new ones, unless you name some. Both print them.

@@ -47,7 +47,7 @@ var subcommands = []subcommand{
 	{"join", join.Run, "backups and the join of a node while registrars write"},
 	{"list", list.Run, "time and memory of listing all names, on a filled cluster"},
 	{"undo", undo.Run, "time until redirected names are right again, on a filled cluster"},
-	{"night", runNight, "operational failures on the manual's cluster; needs root"},
+	{"night", runNight, "operational failures on a cluster that was set up by hand; needs root"},
 	{"planet", runPlanet, "commands, publication and failover of distant nodes, beside etcd; needs root"},
 	{"publish", publish.Run, "time from a create until all nodes serve it"},
 	{"rehearse", rehearse.Run, "400 days of a large signed registry in a rehearsal"},

@@ -24,7 +24,7 @@ const (
 	noticeTimeout = 30 * time.Second
 )
 
-// Night plays one trouble after the other on the manual's cluster, while a registrar works.
+// Night plays one trouble after the other on a cluster from StartManual, while a registrar works.
 type Night struct {
 	Cluster *Cluster
 	Out     io.Writer

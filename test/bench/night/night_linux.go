@@ -49,7 +49,7 @@ func Run(ctx context.Context, args []string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
-	fmt.Printf("ok    %-34s %.1f s\n", "the manual's cluster", time.Since(began).Seconds())
+	fmt.Printf("ok    %-34s %.1f s\n", "the cluster", time.Since(began).Seconds())
 	night := &faults.Night{Cluster: c, Out: os.Stdout, Only: *only}
 	return night.Run(ctx)
 }
