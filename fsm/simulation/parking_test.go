@@ -60,7 +60,7 @@ func (w *world) checkParking(tx *store.ReadTx, tld *registry.TLD) {
 			!d.Statuses.Has(registry.StatusClientHold, registry.StatusServerHold, registry.StatusPendingCreate) &&
 			(d.Phase == registry.PhaseNone || d.Phase == registry.PhasePendingRestore)
 		var want []string
-		if isParked && len(tld.Policy.Parking.Addresses) > 0 {
+		if move, _ := tx.ZoneMove(name); isParked && move.Kind != store.MoveWithheld && len(tld.Policy.Parking.Addresses) > 0 { // a pause keeps the delegation
 			want = []string{"A " + tld.Policy.Parking.Addresses[0].String()}
 		}
 		for _, owner := range []registry.DomainName{name, "www." + name} {
