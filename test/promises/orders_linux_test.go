@@ -102,11 +102,15 @@ func (s *story) confirm(event, text, who string, after name, price amount) {
 }
 
 // refusal is an order that would break a promise.
-func (s *story) refusal(p promise, event, text string, r request) order {
-	return order{s.inTurn(r), func(a answer) {
-		s.note(event, text, r.who, r.line)
-		s.hold(p, a.status >= http.StatusBadRequest && a.status < http.StatusInternalServerError, text, "%s may send %s: status %d: %s", r.who, r.line, a.status, a.body)
+func (s *story) refusal(p promise, event, text, how string, send func() answer) order {
+	return order{send, func(a answer) {
+		s.note(event, text, how)
+		s.hold(p, a.status >= http.StatusBadRequest && a.status < http.StatusInternalServerError, text, "%s gets %v", how, a)
 	}}
+}
+
+func (s *story) refusedRequest(p promise, event, text string, r request) order {
+	return s.refusal(p, event, text, r.who+" "+r.line, s.inTurn(r))
 }
 
 func fee(price amount) object { return object{"amount": price.String(), "currency": "EUR"} }
@@ -133,7 +137,7 @@ func (s *story) race() order {
 	return order{func() answer {
 		var racers sync.WaitGroup
 		for i, r := range registrars {
-			racers.Go(func() { answers[i] = s.createOverEPP(nodes[i], r, text, server) })
+			racers.Go(func() { answers[i] = s.createOverEPP(nodes[i], r.ID, text, server) })
 		}
 		racers.Wait()
 		return slices.MinFunc(answers[:], func(a, b answer) int { return a.status - b.status })
@@ -146,34 +150,63 @@ func (s *story) race() order {
 	}}
 }
 
-// createOverEPP follows the registrars' manual: if a create got no answer, the name's sponsor says whether it was done.
-func (r *registry) createOverEPP(nodes []devcluster.Node, registrar devcluster.Registrar, text, server string) (a answer) {
-	const exists, failed = 2302, 2400
-	isUnknown := false
+// overEPP sends a command to the nodes in turn until one answers. Its result code is the body, and isRepeated reports whether an
+// earlier attempt may have been carried out.
+func (r *registry) overEPP(nodes []devcluster.Node, id string, command eppxml.Body) (a answer, isRepeated bool) {
+	const commandFailed = 2400
+	info := r.cluster.Info()
+	registrar := info.Registrars[slices.IndexFunc(info.Registrars, func(r devcluster.Registrar) bool { return r.ID == id })]
 	err := retry(func(attempt int) error {
 		ctx, cancel := context.WithTimeout(context.Background(), attemptTimeout)
 		defer cancel()
-		session := load.NewSession(r.cluster.Info(), registrar, nodes[attempt%len(nodes)].EPP)
+		session := load.NewSession(info, registrar, nodes[attempt%len(nodes)].EPP)
 		defer session.Close()
 		if err := session.Connect(ctx); err != nil {
 			return err
 		}
-		response, err := session.Do(ctx, &eppxml.DomainCreate{Name: text, NS: &eppxml.NameServers{HostObjs: []string{server}}, AuthInfo: &eppxml.AuthInfo{}})
-		if err != nil || response.Code() >= failed {
-			isUnknown = true
-			return fmt.Errorf("create: %v, %w", response, err)
+		response, err := session.Do(ctx, command)
+		if err != nil || response.Code() >= commandFailed {
+			isRepeated = true
+			return fmt.Errorf("%v, %w", response, err)
 		}
-		a = answer{http.StatusConflict, fmt.Sprint(response.Code())}
-		if response.OK() || response.Code() == exists && isUnknown &&
-			strings.Contains(r.send(nodes, staff, "GET /domains/"+text, nil).body, `"`+registrar.ID+`"`) {
-			a.status = http.StatusCreated
+		if a = (answer{http.StatusConflict, fmt.Sprint(response.Code())}); response.OK() {
+			a.status = http.StatusOK
 		}
 		return nil
 	})
 	if err != nil {
-		return answer{body: err.Error()}
+		return answer{body: err.Error()}, isRepeated
+	}
+	return a, isRepeated
+}
+
+// createOverEPP follows the registrars' manual: if a create got no answer, the name's sponsor says whether it was done.
+func (r *registry) createOverEPP(nodes []devcluster.Node, id, text, server string) answer {
+	a, isRepeated := r.overEPP(nodes, id, &eppxml.DomainCreate{Name: text, NS: &eppxml.NameServers{HostObjs: []string{server}}, AuthInfo: &eppxml.AuthInfo{}})
+	if isRepeated && a.status == http.StatusConflict && member(r.send(nodes, staff, "GET /domains/"+text, nil).body, "sponsor") == id {
+		a.status = http.StatusOK
 	}
 	return a
+}
+
+// trespass has somebody without the right try to change a name.
+func (s *story) trespass(text string, n name, renewal object) order {
+	path, other, server := "/domains/"+text, otherThan(n.sponsor), s.otherServer(n)
+	if s.chance(50) {
+		nodes, command := s.anyNodes(), pick[eppxml.Body](s, &eppxml.DomainDelete{Name: text}, &eppxml.DomainRenew{Name: text, CurExpDate: n.paidUntil},
+			&eppxml.DomainUpdate{Name: text, Add: &eppxml.DomainAddRem{NS: &eppxml.NameServers{HostObjs: []string{server}}}})
+		return s.refusal(onlyOwnersChange, "trespasses", text, fmt.Sprintf("%s %T", other, command), func() answer {
+			a, _ := s.overEPP(nodes, other, command)
+			return a
+		})
+	}
+	return s.refusedRequest(onlyOwnersChange, "trespasses", text, pick(s,
+		request{other, "PATCH " + path, object{"name_servers": []object{{"name": server}}}},
+		request{other, "DELETE " + path, nil},
+		request{other, "POST " + path + "/renew", renewal},
+		request{other, "POST " + path + "/transfer-code", nil},
+		request{other, "POST " + path + "/transfer", object{"code": "A-guessed-code-123456789"}},
+		request{viewer, "POST " + path + "/server-statuses", object{"add": []string{"serverUpdateProhibited"}, "reason": "a try"}}))
 }
 
 // orderFor chooses what somebody does to a registered name. The order is empty if the choice does not suit the name.
@@ -185,22 +218,16 @@ func (s *story) orderFor(text string, n name) order {
 	switch {
 	case !n.deletedAt.IsZero():
 		if n.sponsor == house || !s.now.Before(n.deletedAt.Add(redemption)) || !s.now.Before(n.paidUntil) || s.chance(70) {
-			return s.refusal(periodsAreKept, "tries to take", text, take)
+			return s.refusedRequest(periodsAreKept, "tries to take", text, take)
 		}
 		n.deletedAt = time.Time{}
 		return s.change("restores", text, n.sponsor, n, s.prices["restore"], s.inTurn(
 			request{n.sponsor, "POST " + path + "/restore", object{"fee": fee(s.prices["restore"])}},
 			request{n.sponsor, "POST " + path + "/restore-report", object{"cause": "deleted by mistake"}}))
 	case choice == "take":
-		return s.refusal(soldOnce, "tries to take", text, take)
+		return s.refusedRequest(soldOnce, "tries to take", text, take)
 	case choice == "trespass":
-		return s.refusal(onlyOwnersChange, "trespasses", text, pick(s,
-			request{other, "PATCH " + path, object{"name_servers": []object{{"name": s.otherServer(n)}}}},
-			request{other, "DELETE " + path, nil},
-			request{other, "POST " + path + "/renew", renewal},
-			request{other, "POST " + path + "/transfer-code", nil},
-			request{other, "POST " + path + "/transfer", object{"code": "A-guessed-code-123456789"}},
-			request{viewer, "POST " + path + "/server-statuses", object{"add": []string{"serverUpdateProhibited"}, "reason": "a try"}}))
+		return s.trespass(text, n, renewal)
 	case choice == "hold":
 		n.isHeld = !n.isHeld
 		body := object{map[bool]string{true: "add", false: "remove"}[n.isHeld]: []string{"serverHold"}, "reason": "a complaint"}
@@ -209,7 +236,7 @@ func (s *story) orderFor(text string, n name) order {
 		return order{}
 	case choice == "underpay":
 		renewal["fee"] = fee(s.prices["renew"] - 1)
-		return s.refusal(chargedOnce, "states too little", text, request{n.sponsor, "POST " + path + "/renew", renewal})
+		return s.refusedRequest(chargedOnce, "states too little", text, request{n.sponsor, "POST " + path + "/renew", renewal})
 	case choice == "update":
 		n.server = s.otherServer(n)
 		return s.change("updates", text, n.sponsor, n, 0, s.inTurn(request{n.sponsor, "PATCH " + path, object{"name_servers": []object{{"name": n.server}}}}))
