@@ -169,6 +169,10 @@ bench-failover: build ## Kill the leader under load ten times and measure the ti
 bench-planet: build ## Distant nodes beside etcd (Debian: etcd-server), then both on one machine; ten minutes, needs root on Linux.
 	$(BENCH) planet -bin $(BIN) $(ARGS)
 
+.PHONY: bench-signer
+bench-signer: build ## Measure the import of a zone file until it is served, beside Knot's signer (Debian: knot-dnssecutils).
+	$(BENCH) signer -bin $(BIN) $(ARGS)
+
 .PHONY: bench-dns
 bench-dns: build ## DNS answers of a node beside NSD, Knot and an echo (Debian: nsd, knot, dnsperf), with rate limits; a minute.
 	$(BENCH) dns -bin $(BIN) $(ARGS)

@@ -55,6 +55,7 @@ var subcommands = []subcommand{
 	{"retention", retention.Run, "latency of creates while retention walks over a million contacts"},
 	{"scale", runScale, "times, memory, disk and rates of one node at several sizes"},
 	{"sign", sign.Run, "the first signing of a large zone, then single publications"},
+	{"signer", runSigner, "the import of a zone file until it is served, beside Knot's signer"},
 	{"soak", runSoak, "random faults under load; needs root"},
 	{"webhooks", webhooks.Run, "the rate of creates with ten webhooks, one of them hanging"},
 	{"week", runWeek, "traffic to a replica and NSD behind a slow link, over a week with a rollover; needs root"},

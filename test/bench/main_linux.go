@@ -16,6 +16,7 @@ func runDNS(ctx context.Context, args []string) error    { return dns.Run(ctx, a
 func runGuard(ctx context.Context, args []string) error  { return guard.Run(ctx, args) }
 func runNight(ctx context.Context, args []string) error  { return night.Run(ctx, args) }
 func runPlanet(ctx context.Context, args []string) error { return planet.Run(ctx, args) }
+func runSigner(ctx context.Context, args []string) error { return dns.RunSigner(ctx, args) }
 func runSoak(ctx context.Context, args []string) error   { return soak.Run(ctx, args) }
 func runScale(ctx context.Context, args []string) error  { return scale.Run(ctx, args) }
 func runWeek(ctx context.Context, args []string) error   { return week.Run(ctx, args) }

@@ -11,6 +11,7 @@ func runDNS(context.Context, []string) error    { return skip("dns") }
 func runGuard(context.Context, []string) error  { return skip("guard") }
 func runNight(context.Context, []string) error  { return skip("night") }
 func runPlanet(context.Context, []string) error { return skip("planet") }
+func runSigner(context.Context, []string) error { return skip("signer") }
 func runSoak(context.Context, []string) error   { return skip("soak") }
 func runScale(context.Context, []string) error  { return skip("scale") }
 func runWeek(context.Context, []string) error   { return skip("week") }

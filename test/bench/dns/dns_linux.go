@@ -9,7 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,6 +22,7 @@ const nodeName, echoName = "cadastre", "echo"
 
 type settings struct {
 	zone           Zone
+	queries        Queries
 	runs           int
 	bin, dir, hold string
 	others         []string // the servers beside the node
@@ -36,6 +37,7 @@ func Run(ctx context.Context, args []string) (err error) {
 	flags.IntVar(&s.zone.SignedPercent, "signed", 5, "percent of them that have a DS record")
 	flags.IntVar(&s.runs, "runs", 15, "turns of each server")
 	flags.StringVar(&s.dir, "dir", "", "directory of the node's data, which is kept for the next run; default a temporary one")
+	queries := flags.String("queries", "mixed", "what is asked: mixed, denials or tcp-denials")
 	only := flags.String("only", "cadastre,nsd,knot,echo", "servers to measure, always with cadastre; a path stands for another build of it")
 	flags.StringVar(&s.hold, "hold", "", "make this file when the servers are ready, and begin the turns when it has been removed")
 	echoOn := flags.String("echo", "", "be the echo on this address (used by the benchmark itself)")
@@ -49,6 +51,11 @@ func Run(ctx context.Context, args []string) (err error) {
 	if s.runs < 1 || s.zone.Delegations < 1 || s.zone.SignedPercent < 0 || s.zone.SignedPercent > 100 {
 		return errors.New("want at least 1 for -runs and -delegations, and -signed from 0 to 100")
 	}
+	at := slices.IndexFunc(allQueries(), func(q Queries) bool { return q.name == *queries })
+	if at < 0 {
+		return fmt.Errorf("-queries: %q is not mixed, denials or tcp-denials", *queries)
+	}
+	s.queries = allQueries()[at]
 	if _, err := exec.LookPath("dnsperf"); err != nil {
 		return fmt.Errorf("install dnsperf: %w", err)
 	}
@@ -56,6 +63,8 @@ func Run(ctx context.Context, args []string) (err error) {
 		switch peer, isPeer := peers[name]; {
 		case isPeer && nameserver.Find(peer.program) == "":
 			fmt.Printf("SKIPPED: %s is not installed\n", name)
+		case name == echoName && s.queries.transport != "udp":
+			fmt.Println("SKIPPED: the echo server has no TCP")
 		case isPeer, name == echoName, strings.Contains(name, "/"):
 			s.others = append(s.others, name)
 		case name != nodeName:
@@ -139,26 +148,31 @@ func measure(ctx context.Context, s *settings, servers []*Server) error {
 	var turns []load.Turn
 	for _, server := range servers {
 		server.turns = servers[0].turns // all get the same questions in a round
-		turns = append(turns, server.Turn)
+		turns = append(turns, server.Turns(s.queries))
 	}
 	rates, err := load.Alternate(ctx, s.runs, turns...)
 	if err != nil {
 		return err
 	}
-	fmt.Print("| server | answers a second | a second of its processor | octets | at half load | resident |\n|---|---|---|---|---|---|\n")
-	for i, server := range servers {
-		perSecond := rates[i].ByClock().Median
-		half, err := server.ask(ctx, "-v", "-Q", strconv.Itoa(int(perSecond/2)))
-		if err != nil {
-			return err
-		}
-		fmt.Printf("| %s | %.0f | %.0f | %d | median %s, p99 %s | %d MB |\n", server.name, perSecond, rates[i].ByCPU().Median,
-			half.meanOctets, half.latencies.Quantile(0.5), half.latencies.Quantile(0.99), server.residentMB())
+	var names []string
+	for _, server := range servers {
+		names = append(names, server.name)
 	}
-	fmt.Println("\nThe rate limit of each name server applies to the load, and no query was lost.")
-	for i := 1; i < len(servers); i++ {
-		ratios := rates[0].Over(rates[i])
-		fmt.Printf("cadastre ÷ %s: %s by processor time, %s by the clock\n", servers[i].name, ratios.ByCPU(), ratios.ByClock())
-	}
+	report("answers", names, rates)
+	fmt.Println("The latency is that at half load. The rate limit of each name server applies to UDP, and no query was lost.")
 	return nil
+}
+
+// report prints each system's median figures, and the first one's ratios to each other.
+func report(unit string, names []string, rates []load.Rates) {
+	fmt.Printf("| | %s a second | a second of processor time | latency | resident |\n|---|---|---|---|---|\n", unit)
+	for i, r := range rates {
+		latency := time.Duration(r.Latency().Median) * time.Microsecond
+		fmt.Printf("| %s | %.0f | %.0f | %s | %.0f MB |\n", names[i], r.ByClock().Median, r.ByCPU().Median, latency, r.Memory().Median)
+	}
+	for i := 1; i < len(rates); i++ {
+		r := rates[0].Over(rates[i])
+		fmt.Printf("| %s ÷ %s | %s | %s | %s | %s |\n", names[0], names[i], r.ByClock(), r.ByCPU(), r.Latency(), r.Memory())
+	}
+	fmt.Println()
 }

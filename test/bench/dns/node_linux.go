@@ -30,7 +30,7 @@ type Node struct {
 }
 
 // Import makes a node in a new directory, has it import and publish the zone, and stops it. The
-// rate is that of names, and its processor time is the node's.
+// rate is that of names, its latency the whole time, and its processor time and memory are the node's.
 func Import(ctx context.Context, bin, dir string, basePort int, zone Zone) (n *Node, rate load.Rate, err error) {
 	n = &Node{bin: bin, dir: dir, zone: zone}
 	file := filepath.Join(dir, "imported.zone")
@@ -48,14 +48,18 @@ func Import(ctx context.Context, bin, dir string, basePort int, zone Zone) (n *N
 	if err := errors.Join(zone.write(file), load.AwaitPublished(ctx, n.cli)); err != nil {
 		return nil, rate, err
 	}
-	began, names := time.Now(), float64(zone.Delegations)
-	used, err := cpuTimeOf([]int{n.info.Nodes[0].PID}, func() error {
-		if _, err := n.cli(ctx, "import", "zone", file, "--registrar", n.info.Registrars[0].ID); err != nil {
-			return err
-		}
-		return load.AwaitPublished(ctx, n.cli)
+	began, pid := time.Now(), n.info.Nodes[0].PID
+	var highestKB int64
+	used, err := cpuTimeOf([]int{pid}, func() (err error) {
+		_, highestKB, err = load.WatchMemory(pid, func() error {
+			if _, err := n.cli(ctx, "import", "zone", file, "--registrar", n.info.Registrars[0].ID); err != nil {
+				return err
+			}
+			return load.AwaitPublished(ctx, n.cli)
+		})
+		return err
 	})
-	rate = load.Rate{PerSecond: names / time.Since(began).Seconds(), PerCPUSecond: names / used.Seconds()}
+	rate = zone.rate(time.Since(began), used, highestKB)
 	return n, rate, errors.Join(err, os.Remove(file))
 }
 

@@ -88,7 +88,7 @@ func startEcho(ctx context.Context, model *Server, s *settings) (*Server, error)
 	if err != nil {
 		return nil, err
 	}
-	t, err := model.ask(ctx)
+	t, err := model.ask(ctx, s.queries)
 	if err != nil {
 		return nil, err
 	}

@@ -14,7 +14,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"cadastre/internal/pause"
-	"cadastre/test/bench/load"
 	"cadastre/test/nameserver"
 )
 
@@ -111,15 +110,6 @@ func (s *Server) pids() []int {
 		}
 	}
 	return pids
-}
-
-// residentMB is the memory of the server's largest process.
-func (s *Server) residentMB() (mb int64) {
-	for _, pid := range s.pids() {
-		kb, _ := load.MemoryKB(pid) // one that has ended has none
-		mb = max(mb, kb>>10)
-	}
-	return mb
 }
 
 // cpuTimeOf returns the processor time that the processes use during the work. It reads their

@@ -15,35 +15,58 @@ import (
 	"cadastre/test/bench/load"
 )
 
-// queriesPerTurn keeps the 30% that get NXDOMAIN within what Knot allows; see highLimit.
-const queriesPerTurn = 100_000
+// Queries are what dnsperf sends in a turn. Their count keeps those that get NXDOMAIN within what Knot allows; see highLimit.
+type Queries struct {
+	name, transport string
+	count           int
+	areDenials      bool
+}
+
+// Mixed returns the queries of an ordinary day.
+func Mixed() Queries { return Queries{"mixed", "udp", 100_000, false} }
+
+// allQueries also has floods of random names.
+func allQueries() []Queries {
+	return []Queries{Mixed(), {"denials", "udp", 30_000, true}, {"tcp-denials", "tcp", 30_000, true}}
+}
 
 // clientAddress is the source of a turn's queries. Each turn has a /24 of the loopback network.
 func clientAddress(turn int) net.IP { return net.IPv4(127, byte(turn>>8), byte(turn), 1) }
 
-// turn is what one run of dnsperf has measured.
-type turn struct {
+// Turns returns the server's turns with the queries. In each, dnsperf asks as fast as it can, which gives the rates, and then at
+// half of that rate, which gives the latency. A turn fails unless all queries are answered.
+func (s *Server) Turns(q Queries) load.Turn {
+	return func(ctx context.Context) (load.Rate, error) {
+		full, err := s.ask(ctx, q)
+		if err != nil {
+			return load.Rate{}, err
+		}
+		half, err := s.ask(ctx, q, "-v", "-Q", strconv.Itoa(int(full.rate.PerSecond/2)))
+		if err != nil {
+			return load.Rate{}, err
+		}
+		full.rate.LatencyMicros, full.rate.MemoryMB = float64(half.latencies.Quantile(0.5).Microseconds()), load.LargestMB(s.pids()...)
+		return full.rate, nil
+	}
+}
+
+// run is what one run of dnsperf has measured.
+type run struct {
 	rate       load.Rate
 	meanOctets int
 	latencies  load.Samples // only with dnsperf's -v
 }
 
-// Turn has dnsperf ask the next questions as fast as it can. It fails unless all are answered.
-func (s *Server) Turn(ctx context.Context) (load.Rate, error) {
-	t, err := s.ask(ctx)
-	return t.rate, err
-}
-
-// ask is Turn with further flags for dnsperf.
-func (s *Server) ask(ctx context.Context, flags ...string) (t turn, err error) {
+// ask has dnsperf send the next queries, with further flags.
+func (s *Server) ask(ctx context.Context, q Queries, flags ...string) (t run, err error) {
 	s.turns++
 	file := filepath.Join(s.dir, "questions")
-	if err := os.WriteFile(file, s.zone.questions(s.turns), 0o600); err != nil {
+	if err := os.WriteFile(file, s.zone.questions(q, s.turns), 0o600); err != nil {
 		return t, err
 	}
 	args := append([]string{
 		"-c", loadCPU, "dnsperf", "-s", "127.0.0.1", "-p", strconv.Itoa(s.Port()), "-a", clientAddress(s.turns).String(),
-		"-d", file, "-n", "1", "-c", "8", "-T", "1", "-D", "-b", "1024", "-t", "2", "-l", "30",
+		"-m", q.transport, "-d", file, "-n", "1", "-c", "8", "-T", "1", "-D", "-b", "1024", "-t", "2", "-l", "30",
 	}, flags...)
 	var out []byte
 	used, err := cpuTimeOf(s.pids(), func() (err error) {
@@ -60,10 +83,10 @@ func (s *Server) ask(ctx context.Context, flags ...string) (t turn, err error) {
 		}
 		return value
 	}
-	if number("NOERROR")+number("NXDOMAIN") != queriesPerTurn {
-		return t, fmt.Errorf("%s has not answered all %d queries:%s%s", s.name, queriesPerTurn, summary, s.Log())
+	if number("NOERROR")+number("NXDOMAIN") != float64(q.count) {
+		return t, fmt.Errorf("%s has not answered all %d queries:%s%s", s.name, q.count, summary, s.Log())
 	}
-	t.rate = load.Rate{PerSecond: number("Queries per second:"), PerCPUSecond: queriesPerTurn / used.Seconds()}
+	t.rate = load.Rate{PerSecond: number("Queries per second:"), PerCPUSecond: float64(q.count) / used.Seconds()}
 	t.meanOctets = int(number(", response"))
 	for line := range strings.Lines(single) { // such as "> NOERROR name type seconds"
 		if fields := strings.Fields(line); len(fields) > 1 && fields[0] == ">" {

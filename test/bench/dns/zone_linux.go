@@ -10,6 +10,9 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"time"
+
+	"cadastre/test/bench/load"
 )
 
 const (
@@ -53,13 +56,23 @@ func (z Zone) write(path string) error {
 	return errors.Join(w.Flush(), f.Close())
 }
 
-// questions returns those of one turn, as dnsperf reads them: 62% below delegations, 4% for DS
+// rate returns that of some work on all names of the zone.
+func (z Zone) rate(took, cpu time.Duration, highestKB int64) load.Rate {
+	names := float64(z.Delegations)
+	return load.Rate{PerSecond: names / took.Seconds(), PerCPUSecond: names / cpu.Seconds(), LatencyMicros: float64(took.Microseconds()), MemoryMB: float64(highestKB) / 1024}
+}
+
+// questions returns those of one turn, as dnsperf reads them. Mixed ones are 62% below delegations, 4% for DS
 // records, 30% about names that do not exist, and 4% about the apex.
-func (z Zone) questions(turn int) []byte {
+func (z Zone) questions(q Queries, turn int) []byte {
 	var b bytes.Buffer
 	r := rand.New(rand.NewPCG(1, uint64(turn)))
-	for i := range queriesPerTurn {
-		switch kind := r.IntN(100); {
+	for i := range q.count {
+		kind := r.IntN(100)
+		if q.areDenials {
+			kind = 66
+		}
+		switch {
 		case kind < 62:
 			fmt.Fprintf(&b, "www.%s A\n", domainName(r.IntN(z.Delegations)))
 		case kind < 66:

@@ -26,6 +26,8 @@ type result struct {
 	// generator for each operation.
 	NodesCPUMicros float64 `json:"nodes_cpu_us_per_op"`
 	LoadCPUMicros  float64 `json:"load_cpu_us_per_op"`
+	// MemoryMB is the resident memory of the largest node afterwards.
+	MemoryMB float64 `json:"memory_mb"`
 }
 
 // window is what CPU was used while something was measured.
@@ -57,10 +59,11 @@ func (w *window) end() error {
 	return err
 }
 
-// fill sets the CPU time for each of the operations.
+// fill sets the CPU time for each of the operations, and the memory.
 func (w *window) fill(r *result, operations int) {
 	perOp := func(d time.Duration) float64 { return float64(d.Microseconds()) / float64(max(operations, 1)) }
 	r.NodesCPUMicros, r.LoadCPUMicros = perOp(w.used[0]), perOp(w.used[1])
+	r.MemoryMB = load.LargestMB(w.nodes...)
 }
 
 // measure runs every caller in a loop, each call after the answer to the one before, and

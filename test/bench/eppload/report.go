@@ -51,7 +51,7 @@ func summarize(all []result) *report {
 		for _, field := range []func(*result) *float64{
 			func(x *result) *float64 { return &x.PerSecond }, func(x *result) *float64 { return &x.P50Micros },
 			func(x *result) *float64 { return &x.P99Micros }, func(x *result) *float64 { return &x.NodesCPUMicros },
-			func(x *result) *float64 { return &x.LoadCPUMicros },
+			func(x *result) *float64 { return &x.LoadCPUMicros }, func(x *result) *float64 { return &x.MemoryMB },
 		} {
 			var values []float64
 			for i := range group {
@@ -124,10 +124,10 @@ func (x *result) line() string {
 
 func (r *report) print(out io.Writer) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
-	_, _ = fmt.Fprintln(table, "operation\tcallers\tper second\tp50 ms\tp99 ms\tnodes CPU µs\tload CPU µs\t") // Flush returns the error
+	_, _ = fmt.Fprintln(table, "operation\tcallers\tper second\tp50 ms\tp99 ms\tnodes CPU µs\tload CPU µs\tlargest node MB\t") // Flush returns the error
 	for _, m := range r.Medians {
-		_, _ = fmt.Fprintf(table, "%s %s\t%d\t%.0f\t%.2f\t%.2f\t%.0f\t%.0f\t\n", m.System, m.Operation, m.Concurrency,
-			m.PerSecond, m.P50Micros/1e3, m.P99Micros/1e3, m.NodesCPUMicros, m.LoadCPUMicros)
+		_, _ = fmt.Fprintf(table, "%s %s\t%d\t%.0f\t%.2f\t%.2f\t%.0f\t%.0f\t%.0f\t\n", m.System, m.Operation, m.Concurrency,
+			m.PerSecond, m.P50Micros/1e3, m.P99Micros/1e3, m.NodesCPUMicros, m.LoadCPUMicros, m.MemoryMB)
 	}
 	if err := table.Flush(); err != nil {
 		return err

@@ -12,7 +12,7 @@ import (
 func WithTurns(ctx context.Context, bin string, sessions int, measured time.Duration, use func(creates, checks load.Turn) error) error {
 	o := &options{concurrency: []int{sessions}, reads: sessions, measured: measured, registrars: defaultRegistrars}
 	rate := func(r result) load.Rate {
-		return load.Rate{PerSecond: r.PerSecond, PerCPUSecond: 1e6 / r.NodesCPUMicros}
+		return load.Rate{PerSecond: r.PerSecond, PerCPUSecond: 1e6 / r.NodesCPUMicros, LatencyMicros: r.P50Micros, MemoryMB: r.MemoryMB}
 	}
 	return startCadastre(bin, bin)(ctx, o, func(s ...system) error {
 		cluster, _ := s[0].(*cadastreLoad)

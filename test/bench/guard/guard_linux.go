@@ -55,8 +55,8 @@ func Run(ctx context.Context, args []string) (err error) {
 			return fmt.Errorf("build the last release, or name its program with -release: %w", err)
 		}
 	}
-	fmt.Print("A ratio above 1 means that this build is faster. It is the median of the turns, with the lowest and the highest.\n\n",
-		"| a second | this build | release | ratio by the clock | by the nodes' processor time |\n|---|---|---|---|---|\n")
+	fmt.Print("A ratio above 1 means that this build is better. It is the median of the turns, with the lowest and the highest.\n\n",
+		"| a second | this build | release | ratio by the clock | by the nodes' processor time | by latency | by memory |\n|---|---|---|---|---|---|---|\n")
 	if err := o.compareEPP(ctx); err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (o *options) compareZone(ctx context.Context) error {
 			return err
 		}
 		defer server.Stop()
-		turns[i] = server.Turn
+		turns[i] = server.Turns(dns.Mixed())
 	}
 	return o.compare(ctx, "DNS answers", turns[0], turns[1])
 }
@@ -121,10 +121,11 @@ func (o *options) compare(ctx context.Context, what string, build, release load.
 func row(what string, build, release load.Rates) string {
 	cell := func(ratio load.Spread) string {
 		if ratio.Highest < 1 {
-			return ratio.String() + ", always slower"
+			return ratio.String() + ", always worse"
 		}
 		return ratio.String()
 	}
-	ratios := build.Over(release)
-	return fmt.Sprintf("| %s | %.0f | %.0f | %s | %s |", what, build.ByClock().Median, release.ByClock().Median, cell(ratios.ByClock()), cell(ratios.ByCPU()))
+	rates, costs := build.Over(release), release.Over(build)
+	return fmt.Sprintf("| %s | %.0f | %.0f | %s | %s | %s | %s |", what, build.ByClock().Median, release.ByClock().Median,
+		cell(rates.ByClock()), cell(rates.ByCPU()), cell(costs.Latency()), cell(costs.Memory()))
 }

@@ -77,6 +77,16 @@ func WatchMemory(pid int, work func() error) (beforeKB, highestKB int64, err err
 	return beforeKB, highestKB, err
 }
 
+// LargestMB returns the resident memory of the largest of the processes. One that has ended has none.
+func LargestMB(pids ...int) (mb float64) {
+	for _, pid := range pids {
+		if kb, err := MemoryKB(pid); err == nil {
+			mb = max(mb, float64(kb)/1024)
+		}
+	}
+	return mb
+}
+
 // MemoryKB returns the resident memory of a process.
 func MemoryKB(pid int) (int64, error) {
 	status, err := os.Open(fmt.Sprintf("/proc/%d/status", pid))

@@ -6,8 +6,12 @@ import (
 	"slices"
 )
 
-// Rate is how much a system did in a second, and in a second of its processor time.
-type Rate struct{ PerSecond, PerCPUSecond float64 }
+// Rate is how much a system did in a second and in a second of its processor time, and what that cost otherwise.
+type Rate struct {
+	PerSecond, PerCPUSecond float64
+	// LatencyMicros is the median time of an operation, and MemoryMB the resident memory of the system's largest process.
+	LatencyMicros, MemoryMB float64
+}
 
 // Turn loads a system once.
 type Turn func(ctx context.Context) (Rate, error)
@@ -33,11 +37,11 @@ func Alternate(ctx context.Context, rounds int, systems ...Turn) ([]Rates, error
 	return rates, nil
 }
 
-// Over divides each rate by the other system's of the same round, which met about the same machine.
+// Over divides each figure by the other system's of the same round, which met about the same machine.
 func (r Rates) Over(other Rates) Rates {
 	ratios := make(Rates, len(r))
-	for i := range r {
-		ratios[i] = Rate{r[i].PerSecond / other[i].PerSecond, r[i].PerCPUSecond / other[i].PerCPUSecond}
+	for i, o := range other {
+		ratios[i] = Rate{r[i].PerSecond / o.PerSecond, r[i].PerCPUSecond / o.PerCPUSecond, r[i].LatencyMicros / o.LatencyMicros, r[i].MemoryMB / o.MemoryMB}
 	}
 	return ratios
 }
@@ -47,6 +51,12 @@ func (r Rates) ByClock() Spread { return r.spread(func(r Rate) float64 { return 
 
 // ByCPU summarises the rates for each second of processor time. There must be at least one.
 func (r Rates) ByCPU() Spread { return r.spread(func(r Rate) float64 { return r.PerCPUSecond }) }
+
+// Latency summarises the latencies. There must be at least one.
+func (r Rates) Latency() Spread { return r.spread(func(r Rate) float64 { return r.LatencyMicros }) }
+
+// Memory summarises the resident memory. There must be at least one rate.
+func (r Rates) Memory() Spread { return r.spread(func(r Rate) float64 { return r.MemoryMB }) }
 
 func (r Rates) spread(of func(Rate) float64) Spread {
 	n := len(r)

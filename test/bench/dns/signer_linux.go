@@ -1,0 +1,103 @@
+package dns
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"syscall"
+	"time"
+
+	"cadastre/internal/devcluster"
+	"cadastre/test/bench/load"
+)
+
+// signerConfig signs as a dev cluster does. It takes Knot's directory and the zone file.
+const signerConfig = `database:
+  storage: %q
+policy:
+  - id: same
+    algorithm: ecdsap256sha256
+    single-type-signing: on
+    nsec3: on
+    nsec3-opt-out: on
+    nsec3-iterations: 0
+    nsec3-salt-length: 0
+    signing-threads: 2
+zone:
+  - domain: example
+    file: %q
+    dnssec-signing: on
+    dnssec-policy: same
+`
+
+// RunSigner is the subcommand "signer"; args are its flags.
+func RunSigner(ctx context.Context, args []string) (err error) {
+	var zone Zone
+	flags := flag.NewFlagSet("signer", flag.ExitOnError)
+	bin := flags.String("bin", "bin/cadastre", "the program")
+	flags.IntVar(&zone.Delegations, "delegations", 300_000, "delegations in the zone")
+	flags.IntVar(&zone.SignedPercent, "signed", 60, "percent of them that have a DS record")
+	runs := flags.Int("runs", 3, "turns of each program")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
+	if *runs < 1 || zone.Delegations < 1 || zone.SignedPercent < 0 || zone.SignedPercent > 100 {
+		return errors.New("want at least 1 for -runs and -delegations, and -signed from 0 to 100")
+	}
+	if _, err := exec.LookPath("kzonesign"); err != nil {
+		return fmt.Errorf("install knot-dnssecutils: %w", err)
+	}
+	basePort, err := devcluster.FreeBasePort()
+	if err != nil {
+		return err
+	}
+	rates, err := load.Alternate(ctx, *runs,
+		inNewDirectory(func(ctx context.Context, dir string) (load.Rate, error) {
+			_, rate, err := Import(ctx, *bin, dir, basePort, zone)
+			return rate, err
+		}),
+		inNewDirectory(zone.signWithKnot))
+	if err != nil {
+		return err
+	}
+	report("names", []string{nodeName, "kzonesign"}, rates)
+	fmt.Println("The latency is the time until the node serves the zone, or until Knot has signed and validated its file.")
+	return nil
+}
+
+func inNewDirectory(turn func(ctx context.Context, dir string) (load.Rate, error)) load.Turn {
+	return func(ctx context.Context) (load.Rate, error) {
+		dir, err := os.MkdirTemp("", "cadastre-bench-signer-")
+		if err != nil {
+			return load.Rate{}, err
+		}
+		rate, err := turn(ctx, dir)
+		return rate, errors.Join(err, os.RemoveAll(dir))
+	}
+}
+
+// signWithKnot has kzonesign replace the zone's file by a signed one, and validate that.
+func (z Zone) signWithKnot(ctx context.Context, dir string) (load.Rate, error) {
+	file, config := filepath.Join(dir, "example.zone"), filepath.Join(dir, "knot.conf")
+	if err := errors.Join(z.write(file), os.WriteFile(config, fmt.Appendf(nil, signerConfig, dir, file), 0o600)); err != nil {
+		return load.Rate{}, err
+	}
+	var used time.Duration
+	var highestKB int64
+	began := time.Now()
+	for _, args := range [][]string{{"--config", config, apex}, {"--config", config, "--verify", apex}} {
+		command := exec.CommandContext(ctx, "kzonesign", args...)
+		if out, err := command.CombinedOutput(); err != nil {
+			return load.Rate{}, fmt.Errorf("kzonesign %q: %w: %s", args, err, out)
+		}
+		used += command.ProcessState.UserTime() + command.ProcessState.SystemTime()
+		if usage, isKnown := command.ProcessState.SysUsage().(*syscall.Rusage); isKnown {
+			highestKB = max(highestKB, usage.Maxrss)
+		}
+	}
+	return z.rate(time.Since(began), used, highestKB), nil
+}
