@@ -23,7 +23,7 @@ const (
 // that it needs.
 func customerOrder() order {
 	return order{
-		kind: registry.KindDomain, verb: "new", title: "Register a name", subtitle: "Enter the name, its registrant and its name servers. You see the price before anything is done.",
+		kind: registry.KindDomain, verb: "new", title: "Register a name", subtitle: "Enter the name and its registrant. You see the price before anything is done.",
 		action: "Register", done: "Registered", line: "create", fee: eppxml.FeeCreate, isForeign: true, isSingle: true, fields: customerFields, compose: composeForCustomer,
 	}
 }

@@ -165,7 +165,7 @@ func newDismissCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	return withDecision(a, flags, new(uint64), &cobra.Command{
 		Use:     "dismiss NUMBER",
 		Short:   "Take a waiting bank payment off the list",
-		Long:    "For a payment that concerns no registrar, or is booked already. Nothing is booked, and no later import brings it back.",
+		Long:    "For a payment that concerns no registrar, or is booked already. Nothing is booked, the payer's name and text are removed, and no later import brings it back.",
 		Example: "  cadastre billing dismiss 18 --reason 'Bank charges'",
 		Args:    cobra.ExactArgs(1),
 	})
