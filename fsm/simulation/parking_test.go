@@ -60,7 +60,7 @@ func (w *world) checkParking(tx *store.ReadTx, tld *registry.TLD) {
 			!d.Statuses.Has(registry.StatusClientHold, registry.StatusServerHold, registry.StatusPendingCreate) &&
 			(d.Phase == registry.PhaseNone || d.Phase == registry.PhasePendingRestore)
 		var want []string
-		if move, _ := tx.ZoneMove(name); isParked && move.Kind != store.MoveWithheld && len(tld.Policy.Parking.Addresses) > 0 { // a pause keeps the delegation
+		if isParked && len(tld.Policy.Parking.Addresses) > 0 && !store.IsDelegation(tx.Withheld(tld.Name, name)) { // a pause keeps what was published
 			want = []string{"A " + tld.Policy.Parking.Addresses[0].String()}
 		}
 		for _, owner := range []registry.DomainName{name, "www." + name} {
