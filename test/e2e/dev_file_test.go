@@ -1,10 +1,13 @@
 package e2e
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"cadastre/test/devtest"
 )
@@ -33,6 +36,18 @@ func TestStoryDevFromFile(t *testing.T) {
 			t.Errorf("%s lacks %q:\n%s", command, want, got)
 		}
 	}
+	c.Eventually(time.Minute, "dev suggests commands", func() error {
+		if !strings.Contains(c.Output(), "cluster members") {
+			return errors.New(c.Output())
+		}
+		return nil
+	})
+	for _, suggested := range regexp.MustCompile(`(?m)^ +cadastre (epp .*)`).FindAllStringSubmatch(c.Output(), -1) {
+		if r := devtest.Run(t, program(t), strings.Fields(suggested[1])...); r.Code != 0 {
+			t.Errorf("%s: %s%s", suggested[1], r.Stdout, r.Stderr)
+		}
+	}
+	c.MustCLI("history", "demo.ge")
 	config, err := os.ReadFile(c.Node("n1").Config)
 	if err != nil || !strings.Contains(string(config), "Trial Registry") {
 		t.Fatalf("the site lacks the registry's name: %v\n%s", err, config)

@@ -60,10 +60,20 @@ func (d *devCluster) guide(info *devcluster.Info) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "Cluster %s is ready at %s, serving .%s.\n\n%s\n", info.ClusterID, time.Now().Format(time.TimeOnly), strings.Join(info.TLDs, ", ."), cli.FormatTable(rows))
 	fmt.Fprintf(&b, "Try, in another shell:\n")
+	epp, more := "cadastre epp --dev "+shellword.Quote(d.dir)+" -r registrar-a", ""
+	if d.registry != nil { // a real registry's policy asks for contacts and two name servers
+		country := "BE"
+		if allowed := d.registry.TLD.Policy.RegistrantCountries; len(allowed) > 0 {
+			country = allowed[0]
+		}
+		fmt.Fprintf(&b, "  %s create contact jd1 --name Jane --street Lane --city Town --cc %s --voice +1.2025550100 --email jane@mail.invalid\n", epp, country)
+		fmt.Fprintf(&b, "  %s create host ns2.host.invalid\n", epp)
+		more = " --ns ns2.host.invalid --registrant jd1 --contact admin:jd1 --contact tech:jd1"
+	}
 	for _, line := range []string{
-		fmt.Sprintf("cadastre epp --dev %s -r registrar-a create host ns1.host.invalid", shellword.Quote(d.dir)),
-		fmt.Sprintf("cadastre epp --dev %s -r registrar-a create domain demo.%s --ns ns1.host.invalid", shellword.Quote(d.dir), tld),
-		fmt.Sprintf("cadastre epp --dev %s -r registrar-a info domain demo.%s", shellword.Quote(d.dir), tld),
+		epp + " create host ns1.host.invalid",
+		fmt.Sprintf("%s create domain demo.%s --ns ns1.host.invalid%s", epp, tld, more),
+		fmt.Sprintf("%s info domain demo.%s", epp, tld),
 		fmt.Sprintf("dig @%s -p %s +norecurse %s SOA", host, dnsPort, tld),
 		fmt.Sprintf("whois -h %s -p %s demo.%s", host, whoisPort, tld),
 		fmt.Sprintf("curl -k %sdomain/demo.%s", first.RDAP, tld),
