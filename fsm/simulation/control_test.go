@@ -112,6 +112,8 @@ func (b *books) mayGain(e *event, d *registry.Domain, at access, rank int) bool 
 		return b.controls.most[at] >= rank
 	case actor.GetContact() != "":
 		return b.controls.ranks[access{d.ROID, mailboxOf(e.was.contact(registry.ContactID(actor.GetContact())))}] >= max(rank, 2)
+	case e.executed.GetContactVerificationRequest().GetWithdraw(): // staff take back their finding that the address is wrong
+		return e.isApproved() || !e.was.rules.Asks(registry.ApproveUnlock)
 	case !slices.Contains([]string{"domain_update", "contact_update", "contact_verify", "domain_server_set", "domain_server_transfer"}, e.does):
 		return false
 	case e.staff == "" && actor.GetStaff() == "":
