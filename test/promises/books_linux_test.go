@@ -10,11 +10,10 @@ import (
 	"time"
 )
 
-const (
-	// openingBalance is what package faults gives the first registrar.
-	openingBalance amount = 9_000_000_00
-	taxPercent            = 21
-)
+// openingBalance is what package faults gives the first registrar.
+const openingBalance amount = 9_000_000_00
+
+const taxPercent = 21
 
 // amount counts cents.
 type amount int64

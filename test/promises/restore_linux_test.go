@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/miekg/dns"
 
@@ -50,6 +51,7 @@ func (s *story) loseAndRestore() {
 	s.mustOperate("billing", "resume", "--last", cmp.Or(lastInvoice, "none"), "--from", dir)
 	s.importStatement()
 	s.mustOperate("periods", "resume", "--reason", "all payments are booked again")
+	s.setClock(s.now.Add(time.Minute)) // which waits for all that was held back
 	s.auditNames()
 	s.auditDNS()
 	s.auditBooks()
