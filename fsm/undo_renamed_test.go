@@ -92,3 +92,24 @@ func TestUndoFollowsNoRenameOfItsActor(t *testing.T) {
 	s.runPlan(undo, "c.host.net changed", "n0 changed")
 	s.wantDelegation("n0.example", "[c.host.net b.host.net] []")
 }
+
+// A rename rewrites the name's servers, but is nobody's decision for the thief's among them.
+func TestUndoBringsBackNothingThatTheActorAdded(t *testing.T) {
+	for servers, between := range map[string]string{
+		"[c.host.net b.host.net] []": `reg-a host_update {"name": "a.host.net", "new_name": "c.host.net"}`,
+		"[a.host.net b.host.net] []": `reg-a domain_update {"name": "n0.example", "remove_name_servers": ["a.host.net"]}`,
+	} {
+		t.Run(servers, func(t *testing.T) {
+			s, _ := newUndoScenario(t, 1)
+			s.do(`operator person_set {"name": "tom", "registrar": "reg-a", "roles": [%d]}`, registry.TechnicalRole)
+			undo := s.undoFromNow("tom")
+			s.do(`tom@reg-a domain_update {"name": "n0.example", "add_name_servers": ["ns.thief.net"], "add_ds": %s}`, dsOfKey(666))
+			s.doAll([]string{between, `tom@reg-a host_create {"name": "ns2.thief.net"}`})
+			s.do(`reg-a domain_update {"name": "n0.example", "add_ds": %s}`, dsOfKey(1))
+			s.do(`tom@reg-a domain_update {"name": "n0.example", "add_name_servers": ["ns2.thief.net"], "add_ds": %s}`, dsOfKey(667))
+			s.runPlan(undo, "ns2.thief.net left new", "n0 partly name_servers:conflict ds:conflict")
+			s.wantDelegation("n0.example", servers)
+			want(s, "the DS records", len(s.domain("n0.example").DS), 0)
+		})
+	}
+}

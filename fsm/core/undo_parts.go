@@ -1,6 +1,7 @@
 package core
 
 import (
+	"fmt"
 	"slices"
 
 	"cadastre/fsm/fsmpb"
@@ -47,6 +48,8 @@ type objectPart[T any] struct {
 	same func(a, b *T) bool
 	// take copies the value. It is nil where more has to happen, which the file of the kind does.
 	take func(to, from *T)
+	// keepsAdded reports whether a list still has an element that changes from former to left have added. It is nil for other values.
+	keepsAdded func(now, former, left *T) bool
 	// onlyEnds is for what is cleared rather than set to its former value.
 	onlyEnds bool
 	// stays is set for a part that an undo only lists, and says why.
@@ -62,6 +65,24 @@ func valuePart[T any, V comparable](name string, of func(*T) *V) objectPart[T] {
 
 func listPart[T any, S ~[]V, V comparable](name string, of func(*T) *S) objectPart[T] {
 	return objectPart[T]{name: name, same: func(a, b *T) bool { return slices.Equal(*of(a), *of(b)) }, take: func(to, from *T) { *of(to) = *of(from) }}
+}
+
+// keepsAdded returns that function of a part, for the elements of a list.
+func keepsAdded[T any, V comparable](elements func(*T) []V) func(now, former, left *T) bool {
+	return func(now, former, left *T) bool {
+		return slices.ContainsFunc(elements(now), func(e V) bool { return slices.Contains(elements(left), e) && !slices.Contains(elements(former), e) })
+	}
+}
+
+// digestsAndKeys returns what identifies each DS record and key of a domain.
+func digestsAndKeys(d *registry.Domain) (all []string) {
+	for _, ds := range d.DS {
+		all = append(all, fmt.Sprint(ds.KeyTag, ds.Digest))
+	}
+	for _, key := range d.Keys {
+		all = append(all, string(key.Data))
+	}
+	return all
 }
 
 func clientStatusParts[T any](of func(*T) *registry.Statuses) (parts []objectPart[T]) {
@@ -136,12 +157,12 @@ func domainParts(level uint32) []objectPart[registry.Domain] {
 			take: func(to, from *registry.Domain) { to.AuthInfo = from.AuthInfo },
 		},
 		{
-			name: partNameServers, same: sameNameServers,
+			name: partNameServers, same: sameNameServers, keepsAdded: keepsAdded((*registry.Domain).NameServerNames),
 			take: func(to, from *registry.Domain) {
 				to.NameServers, to.HostAttributes = from.NameServers, from.HostAttributes
 			},
 		},
-		{name: partDS, same: sameSecurity, take: func(to, from *registry.Domain) { to.DS, to.Keys = from.DS, from.Keys }},
+		{name: partDS, same: sameSecurity, keepsAdded: keepsAdded(digestsAndKeys), take: func(to, from *registry.Domain) { to.DS, to.Keys = from.DS, from.Keys }},
 		valuePart("max_sig_life", func(d *registry.Domain) *uint32 { return &d.MaxSigLifeSeconds }),
 		listPart("ttls", func(d *registry.Domain) *registry.TTLs { return &d.TTLs }),
 		valuePart(partRegistrant, func(d *registry.Domain) *registry.ContactID { return &d.Registrant }),

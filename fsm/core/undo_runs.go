@@ -16,6 +16,8 @@ type changeRun[T any] struct {
 	isOver bool
 	// undoneAt is set while that value comes from a shorter undo, which continues the run.
 	undoneAt *fsmpb.LogPlace
+	// isMixed is set if somebody else has changed the part in between, and has kept something that the actor added.
+	isMixed bool
 }
 
 func (run *changeRun[T]) goesOn() bool { return run != nil && (!run.isOver || run.undoneAt != nil) }
@@ -123,8 +125,8 @@ func (f *runFinder[T]) extendRuns(next *T, v *store.Version, isOwn bool) {
 	for _, part := range f.parts {
 		switch run := f.runs[part.name]; {
 		case part.same(f.present, next):
-		case isOwn && run.goesOn():
-			*run = changeRun[T]{first: run.first, last: placeOfVersion(v), former: run.former, left: next}
+		case isOwn && (run.goesOn() || run != nil && part.keepsAdded != nil && part.keepsAdded(f.present, run.former, run.left)):
+			*run = changeRun[T]{first: run.first, last: placeOfVersion(v), former: run.former, left: next, isMixed: run.isMixed || !run.goesOn()}
 		case isOwn:
 			f.runs[part.name] = &changeRun[T]{first: placeOfVersion(v), last: placeOfVersion(v), former: f.present, left: next}
 		case part.name == partTransfer && f.isInForce(partCode) && part.same(f.present, new(T)):
@@ -196,6 +198,9 @@ func (f *runFinder[T]) noteRuns(item *fsmpb.PlanItem) {
 		run := f.runs[part.name]
 		if run != nil && run.undoneAt != nil {
 			run.last, run.left = run.undoneAt, f.present
+		}
+		if run != nil && run.isMixed {
+			addRemark(item, part.name, registry.LeftConflict)
 		}
 		switch {
 		case run == nil, sponsor != f.home && f.sponsor(run.left) != sponsor:
