@@ -65,8 +65,6 @@ type udpWorker struct {
 	read, accepted, answered int
 	isAhead                  bool
 
-	gatherings int // pauses since the socket was last found empty
-
 	// Arguments and results of the two callbacks, which are made once so that no call allocates.
 	received, toSend, sent int
 	errno                  syscall.Errno
@@ -177,7 +175,6 @@ func (w *udpWorker) receive(fd uintptr) bool {
 		n, _, errno = syscall.RawSyscall6(unix.SYS_RECVMMSG, fd, uintptr(unsafe.Pointer(&w.recv[0])), udpBatch, unix.MSG_DONTWAIT, 0, 0)
 	}
 	if errno == unix.EAGAIN {
-		w.gatherings = 0
 		return false
 	}
 	w.received, w.errno = int(n), errno
@@ -229,9 +226,6 @@ func (w *udpWorker) serve(ctx context.Context, s *Server) error {
 			continue // after a fault of the program, with the query behind the one that met it
 		}
 		w.flush()
-		if w.shouldGather() {
-			w.gather()
-		}
 	}
 }
 
