@@ -18,9 +18,9 @@ import (
 // manualTimeout bounds the commands of the manual that make a cluster.
 const manualTimeout = 3 * time.Minute
 
-// StartManual makes the cluster of the operators' manual by the manual's own commands, each node in
-// a network namespace and on a disk of its own. Only the addresses and seal keys differ. The nodes
-// are started again afterwards, as processes of this one.
+// StartManual makes a cluster by the commands of a page, the one on which the manual's examples run. Each node has a
+// network namespace and a disk of its own, so only the addresses and seal keys differ. The nodes are started again
+// afterwards, as processes of this one.
 func StartManual(ctx context.Context, cfg Config, manual string) (_ *Cluster, err error) {
 	cfg.Voters, cfg.Replicas = 3, 0
 	c := &Cluster{cfg: cfg, nodes: make(map[string]*process), cuts: make(map[[2]string]bool)}
@@ -121,8 +121,8 @@ func (c *Cluster) manualCommands(path string) (string, error) {
 		n := int(address[len(address)-1]-'0') - 1
 		return fmt.Sprintf("%s.%d:7%d", c.net.subnet, n, n+1)
 	})
-	// The other nodes' configurations are made of the first one's.
-	return strings.ReplaceAll(out, "s/:72/:7$((n + 1))/g", fmt.Sprintf("s/%s.1:72/%s.$n:7$((n + 1))/g", c.net.subnet, c.net.subnet)), nil
+	// The function that writes a node's settings gets its id and those hundreds.
+	return strings.ReplaceAll(out, "127.0.0.1:${2}", c.net.subnet+".${1#n}:${2}"), nil
 }
 
 // runManual runs the commands, those of a node in its namespace, and stops the nodes.
