@@ -330,5 +330,8 @@ func (g *dice) favourCustomers(sales map[store.LedgerKind]int) {
 func (e *event) isPaidAndHeldUp(d *registry.Domain) bool {
 	sponsor := e.was.registrar(d.Sponsor)
 	return allowed("paid name waits for its registrar", sponsor.House && sponsor.State != registry.RegistrarActive &&
-		slices.ContainsFunc(fsmhouse.RequestsOfName(e.tx, d), func(p *registry.PaymentRequest) bool { return fsmhouse.StandingOf(e.tx, p).IsCovered() }))
+		slices.ContainsFunc(fsmhouse.RequestsOfName(e.tx, d), func(p *registry.PaymentRequest) bool {
+			return fsmhouse.StandingOf(e.tx, p).IsCovered() ||
+				slices.ContainsFunc(p.Items, func(i registry.PaymentItem) bool { return i.Name == d.Name && i.Want == registry.WantPaid })
+		}))
 }

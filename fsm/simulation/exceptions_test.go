@@ -290,8 +290,8 @@ var exceptions = []exception{
 		page:   "staff/direct-customers", sentence: "waits for up to 14 more days",
 	},
 	{
-		name:   "lock after a waiting expiry",
-		reason: "A case's lock ends the transfer that an expiry waited for, and leaves a week to renew.",
+		name:   "standstill after a waiting expiry",
+		reason: "If the transfer that an expiry waited for ends under a lock or while time stands still, a week to renew is left.",
 		page:   "reference/names", sentence: "it can be renewed for seven days after the lock ends",
 	},
 

@@ -87,7 +87,8 @@ func (b *books) periods(e *event, t *touch) {
 	if t.effects.has(sponsor) && t.effects.has(term) { // the new registrar of a name that is still expired gets its own time
 		r.periods[toRenew].runs = false
 	}
-	if allowed("lock after a waiting expiry", t.old != nil && t.old.ExpiryWaits && !d.ExpiryWaits && e.is.isCaseLocked(d.Name)) {
+	standsStill := e.is.isCaseLocked(d.Name) || e.is.isTimeStopped(d.TLD)
+	if allowed("standstill after a waiting expiry", t.old != nil && t.old.ExpiryWaits && !d.ExpiryWaits && standsStill) {
 		r.periods[toRenew].most = max(0, r.periods[toRenew].most)
 	}
 	b.follow(e, t, toRenew, !d.ExpiryGraceEndsAt.IsZero(), e.verb == "tick" && t.effects.has(ends) && !isDeletedUnverified(e, t.old), func() (time.Time, uint32) {

@@ -3,6 +3,7 @@ package simulation_test
 import (
 	"context"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -222,7 +223,8 @@ func questions(old *store.ReadTx) (all []question) {
 			return fmt.Sprint(zone.Content(withPermanentRedirects{withUsualTTLs{tx}}, tld, name, 1))
 		}})
 		if name.Parent() != tld.Name || allowed("deposit only counts", isAppliedFor(old, tld, name)) ||
-			allowed("variant of a name in a case", isVariantInCase(old, tld, name)) {
+			allowed("variant of a name in a case", isVariantInCase(old, tld, name)) ||
+			allowed("IDN table has gone", isVariantByFormerTable(old, tld, name)) {
 			continue
 		}
 		all = append(all, question{"check", string(name), func(tx *store.ReadTx) string {
@@ -294,6 +296,14 @@ func isVariantInCase(tx *store.ReadTx, tld *registry.TLD, name registry.DomainNa
 	return slices.ContainsFunc(tx.LabelsInCases(tld.Name), func(label string) bool {
 		other := registry.DomainName(label+".") + tld.Name
 		return other != name && checkedVariantKey(tld, other) == checkedVariantKey(tld, name)
+	})
+}
+
+// isVariantByFormerTable reports whether a registered name keeps this one by a table that the TLD no longer has.
+func isVariantByFormerTable(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) bool {
+	return slices.ContainsFunc(tx.RegisteredVariants(tld.Name, name, checkedVariantKey(tld, name), math.MaxInt), func(other registry.DomainName) bool {
+		d, _ := tx.Domain(other)
+		return d.IDN.Table != "" && !slices.Contains(tld.Policy.IDNTables, d.IDN.Table)
 	})
 }
 

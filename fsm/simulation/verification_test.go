@@ -62,19 +62,21 @@ func (b *books) deadlines(e *event, t *touch) {
 	}
 	d, is := t.next, t.next.Verification
 	b.whileStaffDecide(e, t)
+	answered := func(id registry.ContactID) bool {
+		return slices.ContainsFunc([]*registry.Contact{e.was.contact(id), e.is.contact(id)}, func(c *registry.Contact) bool {
+			return c != nil && !slices.ContainsFunc(was.Fields, func(field registry.CheckedField) bool {
+				check := c.Checks.Of(field)
+				return check.State != registry.CheckVerified && check.State != registry.CheckEnded || check.At.Before(was.RequestedAt)
+			})
+		})
+	}
 	// One update of a contact may answer a deadline, and change a value about which the TLD then asks.
 	isAskedAgain := was != nil && is != nil && e.does == "contact_update" && is.RequestedAt.Equal(e.is.now) &&
 		(is.RequestedAt.After(was.RequestedAt) || was.IsHeld && !is.IsHeld || is.HoldAt.Before(was.HoldAt))
+	// An answer reaches a contact's names over several ticks, and a name may get its next registrant first.
+	isAskedAgain = isAskedAgain || was != nil && is != nil && d.Registrant != t.old.Registrant && answered(t.old.Registrant)
 	switch {
 	case was != nil && is == nil, isAskedAgain:
-		answered := func(id registry.ContactID) bool {
-			return slices.ContainsFunc([]*registry.Contact{e.was.contact(id), e.is.contact(id)}, func(c *registry.Contact) bool {
-				return c != nil && !slices.ContainsFunc(was.Fields, func(field registry.CheckedField) bool {
-					check := c.Checks.Of(field)
-					return check.State != registry.CheckVerified && check.State != registry.CheckEnded || check.At.Before(was.RequestedAt)
-				})
-			})
-		}
 		b.require(e, answered(d.Registrant) || answered(t.old.Registrant), deadlines, "%s lost its deadline without a check", d.Name)
 		if isAskedAgain {
 			b.whyDeadline(e, t)
