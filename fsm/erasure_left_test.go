@@ -62,6 +62,29 @@ func TestWhatACaseKeepsIsErasedWhenItCloses(t *testing.T) {
 	}
 }
 
+// Each note is known to be hers only by the address, which both of her contacts have.
+func TestKeptTextsLoseTheValuesOfAllHerContacts(t *testing.T) {
+	w := newComplaintWorld(t)
+	w.must(`reg-b contact_create {"id": "married", "postal": [{"type": "int", "name": "Mrkfirst Mrkwed", "city": "C", "country_code": "CH"}], "email": "mrkmail@host.test"}`)
+	w.addNote("other.example", "Ms Mrkwed wrote from mrkmail@host.test")
+	w.addNote("other.example", "Ms Mrklast wrote from mrkmail@host.test")
+	w.passDays(1)
+	confirmed := func(id registry.ContactID) (text string) {
+		roid := w.roidOf(id)
+		w.view(func(tx *store.ReadTx) {
+			text = fmt.Sprintf(`{"roid": %q, "last_index": %d, "is_whole": true}`, roid, tx.LastVersionOf(roid).Index)
+		})
+		return text
+	}
+	w.must(`operator! contact_erase {"id": "jane", "contacts": [` + confirmed("jane") + `, ` + confirmed("married") + `]}`)
+	w.tickAll()
+	w.requireRowWith("ms mrkwed wrote", "ms mrklast wrote")
+	w.must(`operator! case_close {"id": "C-1"}`)
+	w.tickAll()
+	w.requireNoRowWith("mrk")
+	w.requireSound()
+}
+
 func TestKeptTextsWaitForTheLastCase(t *testing.T) {
 	w := newComplaintWorld(t)
 	w.erase("jane")

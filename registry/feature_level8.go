@@ -65,3 +65,7 @@ const LevelRegistrationTerm uint32 = 8
 // LevelVariantsByOrigin keeps a variant without a registrant in its set at every registrar. Before, the set
 // parted at a registrar that sends contacts, if another of its names had a registrant.
 const LevelVariantsByOrigin uint32 = 8
+
+// LevelKeptValuesOfPerson erases the values of all of a person's contacts at once from what a closed case has kept.
+// Before, the search for one contact could remove the address by which that for the next would have found the text.
+const LevelKeptValuesOfPerson uint32 = 8

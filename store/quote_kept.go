@@ -172,11 +172,20 @@ func (tx *Tx) ContinueKeptTexts(budget int, proposals RedactProposal) {
 	tx.PutTask(TaskKeptTexts, task.Subject, string(writeRow(&job, keptTextsJobFields)))
 }
 
-// firstKeptValues returns the first contact whose values the case has kept, "" if there is none.
+// firstKeptValues returns the first contact whose values the case has kept, "" if there is none. They include those
+// of the person's other contacts, because a text no longer says whom it is about once the shared value is erased.
 func (tx *ReadTx) firstKeptValues(caseID string) (contact registry.ROID, kept keptValues) {
+	isShared := func(term registry.PersonalTerm) bool {
+		return term.Identifies != "" && slices.Contains(kept.terms, term)
+	}
 	tx.scan(tableKeptValues.key().str(caseID), nil, func(rest, value []byte) bool {
-		contact, kept = registry.ROID(rest), readValue("kept values", value, keptValuesFields)
-		return false
+		switch next := readValue("kept values", value, keptValuesFields); {
+		case contact == "":
+			contact, kept = registry.ROID(rest), next
+		case slices.ContainsFunc(next.terms, isShared):
+			kept.terms = append(kept.terms, next.terms...)
+		}
+		return tx.FeatureLevel() >= registry.LevelKeptValuesOfPerson
 	})
 	return contact, kept
 }
