@@ -26,10 +26,17 @@ func (tx *ReadTx) Registrars() []*registry.Registrar {
 // RegistrarDirectory returns what all registrars are known by.
 func (tx *ReadTx) RegistrarDirectory() *registry.Directory {
 	read := func() *registry.Directory { return registry.NewDirectory(tx.Registrars()) }
-	if tx.registrars == nil {
+	switch {
+	case tx.cache != nil && !tx.staged.changes(tableRegistrar):
+		if tx.cache.registrars == nil {
+			tx.cache.registrars = read()
+		}
+		return tx.cache.registrars
+	case tx.cache == nil && tx.registrars != nil:
+		return viewList(tx.registrars, tableRegistrar.key(), read)
+	default:
 		return read()
 	}
-	return viewList(tx.registrars, tableRegistrar.key(), read)
 }
 
 // PutRegistrar writes r with its history.

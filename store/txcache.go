@@ -76,7 +76,9 @@ type txCache struct {
 	tlds []*registry.TLD
 	// tldRules are what package policy has made of them together.
 	tldRules *registry.WorkedOut
-	work     *workCounters
+	// registrars are all registrars after the commands so far, nil if nobody has asked for them.
+	registrars *registry.Directory
+	work       *workCounters
 	// pendingBytes is the size of rows.
 	pendingBytes int
 	// spareStaged and spareResults are the empty buffers that the last transaction left.
@@ -112,7 +114,7 @@ func newTxCache(db source, dirty *dirtyNames, filter *keyFilter, objects *rowCac
 
 // load makes anew what is ahead of the commit.
 func (m *txCache) load(entries dirtyEntries) {
-	m.dirtyEntries, m.floors, m.tlds = entries, dueFloors{}, nil
+	m.dirtyEntries, m.floors, m.tlds, m.registrars = entries, dueFloors{}, nil, nil
 	m.dirtyCount = 0
 	for _, names := range entries {
 		m.dirtyCount += len(names)
@@ -223,6 +225,9 @@ func (m *txCache) addSeen(row seenRow) {
 func (m *txCache) put(w *stagedWrite) {
 	if table(w.key[0]) == tableTLD {
 		m.tlds = nil
+	}
+	if table(w.key[0]) == tableRegistrar {
+		m.registrars = nil
 	}
 	local := isLocal(table(w.key[0]))
 	at, known := m.pending[w.key]
