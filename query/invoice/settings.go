@@ -159,7 +159,7 @@ func ReadDetails(tx *store.ReadTx, id registry.RegistrarID) (*RegistrarBilling, 
 	settings = cmp.Or(settings, &registry.BillingSettings{})
 	effective, _ := settings.DetailsOf(r)
 	effective.Tax, effective.TaxChanges = settings.TaxOn(r, tx.Calendar().Day(tx.Now())), nil
-	missing := lacksInOpenMonths(tx, settings, r)
+	missing := lacksInOpenMonths(tx, settings)(r)
 	if !found {
 		missing = "the registry's own details"
 	}

@@ -51,8 +51,9 @@ func ReadStatus(tx *store.ReadTx) *BillingStatus {
 		s.Closing, s.NextMonth, s.WaitsFor = c.Month.String(), c.Month.String(), string(c.WaitsFor)
 	}
 	if settings, found := tx.BillingSettings(0); found && !settings.NoInvoices {
+		missingFor := lacksInOpenMonths(tx, settings)
 		for _, r := range tx.Registrars() {
-			if missing := lacksInOpenMonths(tx, settings, r); missing != "" && !r.House {
+			if missing := missingFor(r); missing != "" && !r.House {
 				s.Incomplete = append(s.Incomplete, IncompleteDetails{Registrar: string(r.ID), Missing: missing})
 			}
 		}

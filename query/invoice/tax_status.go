@@ -9,19 +9,21 @@ import (
 	"cadastre/store"
 )
 
-// lacksInOpenMonths names what the registrar's invoices lack, from the month to close next up to the present one.
-func lacksInOpenMonths(tx *store.ReadTx, settings *registry.BillingSettings, r *registry.Registrar) string {
+// lacksInOpenMonths returns a function that names what a registrar's invoices lack, from the month to close next up to the present one.
+func lacksInOpenMonths(tx *store.ReadTx, settings *registry.BillingSettings) func(*registry.Registrar) string {
 	books, present := tx.Books(), tx.Calendar().MonthOf(tx.Now())
 	first := tx.NextMonth(&books)
 	if books.Closing != nil {
 		first = books.Closing.Month
 	}
-	for month := min(first, present); month <= present; month = month.Add(1) {
-		if missing := settings.LacksIn(r, month); missing != "" {
-			return missing
+	return func(r *registry.Registrar) string {
+		for month := min(first, present); month <= present; month = month.Add(1) {
+			if missing := settings.LacksIn(r, month); missing != "" {
+				return missing
+			}
 		}
+		return ""
 	}
-	return ""
 }
 
 // missingRates returns the currencies in which one of the registrars pays tax, and that have no exchange rate for the month.
