@@ -155,9 +155,13 @@ func (b *books) lapsedAfterWaiting(e *event, d *registry.Domain) {
 			}
 		}
 	}
-	b.require(e, isWarned, directSales, "%s was deleted, and its holder was not asked a week before", d.Name)
 	b.require(e, registry.IsLess(free, price) || allowed("refused renewal from credit", wasTried), directSales,
 		"%s costs %d and was deleted, although its holder has %d", d.Name, price, free)
+	isLate := func(p *registry.PaymentRequest) bool { return p.EndsAt.IsZero() && p.CreatedAt.After(d.ExpiresAt) }
+	if allowed("fourth late holder", price != 0 && len(e.tx.PaymentRequestsIf(store.PastRequestsFor(d.ROID), math.MaxInt, isLate)) > 3) {
+		return
+	}
+	b.require(e, isWarned, directSales, "%s was deleted, and its holder was not asked a week before", d.Name)
 	over := -b.names[d.ROID].periods[toRenew].left
 	isKnown := slices.ContainsFunc(e.tx.AllBankBalances(), func(day store.BankBalances) bool {
 		return day.Currency == currency && day.Day.After(e.tx.Calendar().Day(e.is.now.Add(-over)))

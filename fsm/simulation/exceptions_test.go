@@ -307,6 +307,11 @@ var exceptions = []exception{
 		page:   "reference/direct-sales", sentence: "while the rules refuse an order that is paid",
 	},
 	{
+		name:   "fourth late holder",
+		reason: "Otherwise an unpaid name could be kept for ever by handing it on.",
+		page:   "reference/direct-sales", sentence: "only the first three new holders get time to pay",
+	},
+	{
 		name:   "renewal moves with a variant",
 		reason: "The gaining registrar takes over a variant's automatic renewal, for which no customer was asked.",
 		page:   "reference/names", sentence: "is refunded to the losing registrar and charged to the gaining one",

@@ -87,6 +87,9 @@ func (b *books) periods(e *event, t *touch) {
 	if t.effects.has(sponsor) && t.effects.has(term) { // the new registrar of a name that is still expired gets its own time
 		r.periods[toRenew].runs = false
 	}
+	if t.effects.has(term) { // a renewed name that is still expired is billed anew
+		r.periods[toRenew].most = max(0, r.periods[toRenew].most)
+	}
 	standsStill := e.is.isCaseLocked(d.Name) || e.is.isTimeStopped(d.TLD)
 	if allowed("standstill after a waiting expiry", t.old != nil && t.old.ExpiryWaits && !d.ExpiryWaits && standsStill) {
 		r.periods[toRenew].most = max(0, r.periods[toRenew].most)
