@@ -98,7 +98,7 @@ func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
 			return nil, err
 		}
 	}
-	return c, c.waitVotes(ctx)
+	return c, c.WaitVotes(ctx)
 }
 
 // firstNodes returns the nodes that Start starts.

@@ -136,7 +136,7 @@ func failingDisk(t *testing.T, c *Cluster, r *load.Registrar) {
 	requireOneLine(t, c, old)
 	must(t, c.Rebuild(t.Context(), old, next))
 	must(t, c.WaitReady(t.Context(), old))
-	must(t, c.waitVotes(t.Context()))
+	must(t, c.WaitVotes(t.Context()))
 	more(t, r, 10, settleTimeout)
 }
 

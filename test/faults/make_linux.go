@@ -250,5 +250,5 @@ func (c *Cluster) Restore(ctx context.Context, backup string) error {
 			return err
 		}
 	}
-	return c.waitVotes(ctx)
+	return c.WaitVotes(ctx)
 }

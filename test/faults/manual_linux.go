@@ -62,7 +62,7 @@ func StartManual(ctx context.Context, cfg Config, manual string) (_ *Cluster, er
 			return nil, err
 		}
 	}
-	return c, c.waitVotes(ctx)
+	return c, c.WaitVotes(ctx)
 }
 
 // addManualNode makes the node's namespace and disk, and knows its ports.

@@ -110,8 +110,8 @@ func (c *Cluster) Lead(ctx context.Context, id string) error {
 	})
 }
 
-// waitVotes waits until autopilot has given all voters their votes.
-func (c *Cluster) waitVotes(ctx context.Context) error {
+// WaitVotes waits until autopilot has given all voters their votes.
+func (c *Cluster) WaitVotes(ctx context.Context) error {
 	return eventually(ctx, readyTimeout, "the votes", func(ctx context.Context) error {
 		leader, err := c.Leader(ctx, readyTimeout, "")
 		if err != nil {

@@ -320,7 +320,7 @@ func (s *Soak) recovered(ctx context.Context) (time.Duration, error) {
 		}
 	}
 	// A rebuilt node joins without a vote: without it the next fault could take the majority.
-	if err := s.Cluster.waitVotes(ctx); err != nil {
+	if err := s.Cluster.WaitVotes(ctx); err != nil {
 		return 0, err
 	}
 	want := s.registrar.Count() + 20

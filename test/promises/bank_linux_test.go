@@ -79,22 +79,27 @@ func (b *bank) statement(first, last time.Time) string {
 		b.statements, last.Format(time.DateOnly), iban, balance("OPBD", opening, first), balance("CLBD", opening+closing, last), entries.String())
 }
 
-// importStatement imports the days until yesterday, often with some that the books have already.
-func (s *story) importStatement() {
+func (s *story) importStatement() { s.carryOut(s.statementOrder()) }
+
+// statementOrder imports the days until yesterday, often with some that the books have already.
+func (s *story) statementOrder() order {
 	first, last := s.bank.importedUntil.Add(day-pick(s, 0, s.days(0, 90))), s.today().Add(-day)
 	if !last.After(s.bank.importedUntil) {
-		return
+		return order{}
 	}
-	s.note("imports", first.Format(time.DateOnly), last.Format(time.DateOnly))
-	s.must("POST /bank-statements", object{"file": base64.StdEncoding.EncodeToString([]byte(s.bank.statement(first, last)))})
-	fresh := slices.DeleteFunc(slices.Clone(s.bank.payments), func(p *payment) bool { return s.bank.isImported(p) || p.day.After(last) })
-	s.bank.importedUntil = last
-	s.auditPayments()
-	for _, p := range fresh {
-		if p.customer != nil {
-			s.sell(p)
+	file := base64.StdEncoding.EncodeToString([]byte(s.bank.statement(first, last)))
+	return order{s.inTurn(request{staff, "POST /bank-statements", object{"file": file}}), func(a answer) {
+		s.note("imports", first.Format(time.DateOnly), last.Format(time.DateOnly))
+		s.hold(bookedOnce, a.isOK(), "the statement", "it gets %v", a)
+		fresh := slices.DeleteFunc(slices.Clone(s.bank.payments), func(p *payment) bool { return s.bank.isImported(p) || p.day.After(last) })
+		s.bank.importedUntil = last
+		s.auditPayments()
+		for _, p := range fresh {
+			if p.customer != nil {
+				s.sell(p)
+			}
 		}
-	}
+	}}
 }
 
 // auditPayments requires that each imported payment is listed once, as booked or as waiting, and no other.
@@ -129,7 +134,9 @@ func (s *story) keepBooks() {
 			p.number = 0
 		}
 	}
-	s.closeMonths()
+	for s.chance(70) && s.carryOut(s.closingOrder()) {
+		continue // the other months are left to the next step, where a fault may meet them
+	}
 	for _, id := range []string{registrarA, registrarB} {
 		if s.chance(60) {
 			s.pay(payment{registrar: id, amount: amount(100_00 + len(s.bank.payments)), text: pick(s, s.bank.references[id], s.bank.references[id], "for domains")})

@@ -55,19 +55,23 @@ bank_account = [{currency = "EUR", iban = %q}]
 `, taxPercent, iban)))
 }
 
-// closeMonths closes those for which the books have all statements.
-func (s *story) closeMonths() {
-	for ; !s.bank.importedUntil.Before(s.bank.openMonth.AddDate(0, 1, 0)); s.bank.openMonth = s.bank.openMonth.AddDate(0, 1, 0) {
-		path := "/billing/months/" + s.bank.openMonth.Format("2006-01")
+// closingOrder closes the first open month, if the books have all its statements.
+func (s *story) closingOrder() order {
+	next, path := s.bank.openMonth.AddDate(0, 1, 0), "/billing/months/"+s.bank.openMonth.Format("2006-01")
+	if s.bank.importedUntil.Before(next) {
+		return order{}
+	}
+	return order{s.inTurn(request{staff, "POST " + path + "/close", object{"long_ago": true}}), func(a answer) {
 		s.note("closes a month", path)
-		s.must("POST "+path+"/close", object{"long_ago": true})
+		s.hold(chargedOnce, a.isOK(), path, "its closing gets %v", a)
 		s.holdSoon(chargedOnce, path, func() error {
 			if a := s.call(staff, "GET "+path, nil); !a.isOK() {
 				return errors.New(a.body)
 			}
 			return nil
 		})
-	}
+		s.bank.openMonth = next
+	}}
 }
 
 // auditBooks computes the accounts and the invoices again, from the orders and the bank's statements.

@@ -79,7 +79,7 @@ func (s *story) changeOnSite(c *customer, text string) {
 		return
 	}
 	s.note("trespasses on the site", text, c.name)
-	s.hold(onlyOwnersChange, a.status >= http.StatusBadRequest, text, "the holder of %s may change it", c.name)
+	s.hold(onlyOwnersChange, a.isRefusalFor(onlyOwnersChange), text, "the holder of %s gets %v", c.name, a)
 }
 
 func (r *registry) newBrowser() *http.Client {
@@ -110,6 +110,7 @@ func (s *story) mailedLink(c *customer, path string) (fields url.Values) {
 		for _, file := range files {
 			content, err := os.ReadFile(file)
 			s.require(err)
+			s.judgeMail(string(content))
 			if found := link.FindSubmatch(content); found != nil {
 				fields, err = url.ParseQuery(string(found[1]))
 				return errors.Join(err, os.Remove(file))

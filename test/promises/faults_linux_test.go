@@ -1,6 +1,9 @@
 package promises
 
-import "errors"
+import (
+	"errors"
+	"strings"
+)
 
 // fault is what goes wrong with a node during one step. The zero value means that nothing does.
 type fault struct {
@@ -25,6 +28,9 @@ func (s *story) chooseFault() fault {
 		fault{"loses power with the others, which return", id, true, func() error {
 			return errors.Join(c.CutPower(id, others[0], others[1]), c.StartNode(others[0]), c.StartNode(others[1]))
 		}, start},
+		fault{"loses its disk", id, true, func() error { return c.Kill(id) }, func() error {
+			return errors.Join(c.Rebuild(s.t.Context(), id, others[0]), c.WaitVotes(s.t.Context()))
+		}},
 		fault{"is cut off", id, false, func() error { return c.CutBoth(id, others...) }, c.Heal},
 		fault{"is not heard", id, false, func() error { return errors.Join(c.Cut(id, others[0]), c.Cut(id, others[1])) }, c.Heal},
 		fault{"has a stalled disk", id, false, func() error { return c.Freeze(id) }, func() error { return c.Thaw(id) }})
@@ -32,7 +38,14 @@ func (s *story) chooseFault() fault {
 	return f
 }
 
+// endFault waits until the registry reports the fault, and then ends it.
 func (s *story) endFault(f fault) {
+	s.holdSoon(dnsIsTrue, f.node, func() error {
+		if out, _ := s.operate("status"); !strings.Contains(out, "2 of 3 voters") { // its exit status tells of the fault too
+			return errors.New("the status does not report it: " + out)
+		}
+		return nil
+	})
 	s.require(f.end())
 	s.failed = ""
 	s.awaitNodes()

@@ -17,11 +17,21 @@ import (
 type name struct {
 	sponsor, server string
 	// holder is 0 for a direct customer's name, and for one without a registrant.
-	holder               person
+	holder person
+	// keyTag is that of its DS record, or 0.
+	keyTag               int
 	isHeld               bool
 	createdAt, paidUntil time.Time
 	// deletedAt is the earliest time at which its redemption period can have begun, or zero.
 	deletedAt time.Time
+}
+
+// dnssec returns the name's DS records as the API takes them.
+func (n name) dnssec() []string {
+	if n.keyTag == 0 {
+		return []string{}
+	}
+	return []string{fmt.Sprint(n.keyTag, " 13 2 ", strings.Repeat("ab", 32))}
 }
 
 // domain is a name as the API lists it.
@@ -134,41 +144,55 @@ func (s *story) auditName(node, text string, d domain) {
 	s.hold(changesAreKept, isSame, text, "%+v was confirmed, and %s has %+v", n, node, d)
 }
 
-// auditDNS requires each sound node to serve the register's delegations and no others, in a zone that a verifier accepts.
+// auditDNS requires each sound node to serve the confirmed delegations and no others, in a zone that a verifier accepts.
+// It follows auditNames.
 func (s *story) auditDNS() {
 	delegations := map[string]string{}
-	for _, d := range list[domain](s, "/domains?") {
-		if !d.has("serverHold") && !d.has("pendingDelete") && d.server() != "" {
-			delegations[dns.Fqdn(d.Name)] = dns.Fqdn(d.server())
+	for text, n := range s.names {
+		if n.isHeld || !n.deletedAt.IsZero() || n.server == "" {
+			continue
+		}
+		if delegations[dns.Fqdn(text)] = dns.Fqdn(n.server); n.keyTag != 0 {
+			delegations["DS of "+dns.Fqdn(text)] = fmt.Sprint(n.keyTag)
 		}
 	}
-	for _, node := range s.soundNodes() {
-		s.holdSoon(dnsIsTrue, node.ID, func() error {
-			if err := s.compareZones(node.DNS, delegations); err != nil {
-				return err
+	s.holdSoon(dnsIsTrue, "the zones", func() error {
+		for _, node := range s.soundNodes() {
+			keys, err := s.compareZones(node.DNS, delegations)
+			if err == nil {
+				err = s.resolve(node.DNS, keys, delegations)
 			}
-			return s.resolve(node.DNS, delegations)
-		})
-	}
+			if err != nil {
+				return fmt.Errorf("%s: %w", node.ID, err)
+			}
+		}
+		return nil
+	})
 }
 
-func (s *story) compareZones(address string, want map[string]string) error {
+// compareZones also returns the zones' keys.
+func (s *story) compareZones(address string, want map[string]string) (keys []*dns.DNSKEY, err error) {
 	served := map[string]string{}
 	for _, tld := range s.cluster.Info().TLDs {
 		records, err := zonecheck.Transfer(address, new(dns.Msg).SetAxfr(dns.Fqdn(tld)))
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if err := zonecheck.Verify(zonecheck.File(records), s.now); err != nil {
-			return err
+			return nil, err
 		}
 		addDelegations(served, records)
+		for _, rr := range records {
+			if key, isKey := rr.(*dns.DNSKEY); isKey {
+				keys = append(keys, key)
+			}
+		}
 	}
-	return differences(served, want)
+	return keys, differences(served, want)
 }
 
 // resolve asks for every registered name, as a resolver does.
-func (s *story) resolve(address string, want map[string]string) error {
+func (s *story) resolve(address string, keys []*dns.DNSKEY, want map[string]string) error {
 	served := map[string]string{}
 	for text := range s.names {
 		reply, _, err := (&dns.Client{Timeout: attemptTimeout}).Exchange(new(dns.Msg).SetQuestion("www."+dns.Fqdn(text), dns.TypeA).SetEdns0(1232, true), address)
@@ -178,14 +202,39 @@ func (s *story) resolve(address string, want map[string]string) error {
 		if addDelegations(served, reply.Ns); served[dns.Fqdn(text)] == "" && reply.Rcode != dns.RcodeNameError {
 			return fmt.Errorf("neither a referral nor a denial: %v", reply)
 		}
+		if !s.hasSignedProof(reply.Ns, keys) {
+			return fmt.Errorf("neither DS nor NSEC3 records with valid signatures: %v", reply)
+		}
 	}
 	return differences(served, want)
 }
 
+// hasSignedProof reports whether there are DS or NSEC3 records, and one of the keys has signed each. They are sets of one record.
+func (s *story) hasSignedProof(records []dns.RR, keys []*dns.DNSKEY) (hasProof bool) {
+	for _, rr := range records {
+		if kind := rr.Header().Rrtype; kind != dns.TypeDS && kind != dns.TypeNSEC3 {
+			continue
+		}
+		hasProof = slices.ContainsFunc(records, func(other dns.RR) bool {
+			signature, isSignature := other.(*dns.RRSIG)
+			return isSignature && signature.ValidityPeriod(s.now) &&
+				slices.ContainsFunc(keys, func(key *dns.DNSKEY) bool { return signature.Verify(key, []dns.RR{rr}) == nil })
+		})
+		if !hasProof {
+			return false
+		}
+	}
+	return hasProof
+}
+
 func addDelegations(to map[string]string, records []dns.RR) {
+	add := func(key string, value any) { to[key] = strings.TrimSpace(fmt.Sprint(to[key], " ", value)) }
 	for _, rr := range records {
 		if ns, isNS := rr.(*dns.NS); isNS && dns.CountLabel(ns.Hdr.Name) > 1 {
-			to[ns.Hdr.Name] = strings.TrimSpace(to[ns.Hdr.Name] + " " + ns.Ns)
+			add(ns.Hdr.Name, ns.Ns)
+		}
+		if ds, isDS := rr.(*dns.DS); isDS {
+			add("DS of "+ds.Hdr.Name, ds.KeyTag)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"net/http"
 	"slices"
 	"strings"
@@ -31,14 +32,15 @@ type request struct {
 }
 
 // sendOrders sends a step's orders at once, at most one for each name. A fault, if any, begins when some have their answer.
-func (s *story) sendOrders(beginFault func() error) {
-	orders := []order{s.register(), s.register(), s.race()}
+// The further orders are settled last.
+func (s *story) sendOrders(beginFault func() error, further ...order) {
+	orders := []order{s.register(), s.register(), s.race(), s.tryOut()}
 	for _, text := range slices.Sorted(maps.Keys(s.names)) {
 		if n := s.names[text]; s.chance(1200/(len(s.names)+20)) || !n.deletedAt.IsZero() {
 			orders = append(orders, s.orderFor(text, n))
 		}
 	}
-	orders = slices.DeleteFunc(orders, func(o order) bool { return o.send == nil })
+	orders = slices.DeleteFunc(append(orders, further...), func(o order) bool { return o.send == nil })
 	answers, answered := make([]answer, len(orders)), make(chan struct{}, len(orders))
 	var senders sync.WaitGroup
 	for i, o := range orders {
@@ -60,6 +62,14 @@ func (s *story) sendOrders(beginFault func() error) {
 		s.hold(othersCarryOn, answers[i].status != 0, "an order", "no answer: %s", answers[i].body)
 		o.settle(answers[i])
 	}
+}
+
+// carryOut sends one order by itself, and reports whether it was not empty.
+func (s *story) carryOut(o order) bool {
+	if o.send != nil {
+		o.settle(o.send())
+	}
+	return o.send != nil
 }
 
 // anyNodes returns all nodes from a random one on. Registrars do not know which has failed.
@@ -105,8 +115,19 @@ func (s *story) confirm(event, text, who string, after name, price amount) {
 func (s *story) refusal(p promise, event, text, how string, send func() answer) order {
 	return order{send, func(a answer) {
 		s.note(event, text, how)
-		s.hold(p, a.status >= http.StatusBadRequest && a.status < http.StatusInternalServerError, text, "%s gets %v", how, a)
+		s.hold(p, a.isRefusalFor(p), text, "%s gets %v", how, a)
 	}}
+}
+
+// isRefusalFor reports whether an order was refused for the sake of the promise, and not for a mistake in its form.
+func (a answer) isRefusalFor(p promise) bool {
+	switch p {
+	case onlyOwnersChange: // what belongs to others may be hidden
+		return a.status == http.StatusForbidden || a.status == http.StatusNotFound || member(a.body, "code") == "wrong_transfer_code"
+	case chargedOnce:
+		return !a.isOK() && a.status < http.StatusInternalServerError && strings.Contains(a.body, "fee")
+	}
+	return a.status == http.StatusConflict
 }
 
 func (s *story) refusedRequest(p promise, event, text string, r request) order {
@@ -123,10 +144,26 @@ func (s *story) newName(prefix, tld string) string {
 func (s *story) register() order {
 	text, id, years := s.newName("name", pick(s, renewingTLD, lapsingTLD)), pick(s, registrarA, registrarB), pick(s, 1, 1, 1, 2)
 	n := name{sponsor: id, holder: s.newPerson(id), server: pick(s, nameServers()...), createdAt: s.now, paidUntil: addYears(s.now, years)}
+	n.keyTag = s.anyKeyTag()
 	price := s.prices["create"] * amount(years)
 	return s.change("registers", text, id, n, price, s.inTurn(request{id, "POST /contacts", n.holder.contact()}, request{id, "POST /domains", object{
 		"name": text, "years": years, "registrant": n.holder.id(), "name_servers": []object{{"name": n.server}}, "fee": fee(price + pick[amount](s, 0, 0, 5_00)),
+		"dnssec": n.dnssec(),
 	}}))
+}
+
+// anyKeyTag leaves every other name unsigned.
+func (s *story) anyKeyTag() int { return pick(s, 0, 1+s.random.IntN(math.MaxUint16)) }
+
+// tryOut has a registrar delete a name in its add grace period, which frees the name and refunds its price.
+func (s *story) tryOut() order {
+	text, id, price := s.newName("trial", pick(s, renewingTLD, lapsingTLD)), pick(s, registrarA, registrarB), s.prices["create"]
+	return order{s.inTurn(request{id, "POST /domains", object{"name": text}}, request{id, "DELETE /domains/" + text, nil}), func(a answer) {
+		s.note("tries out", text, id)
+		s.hold(othersCarryOn, a.isOK(), text, "%s gets %v", id, a)
+		s.charge(id, text, price)
+		s.charge(id, text, -price)
+	}}
 }
 
 // race has both registrars send the same create over EPP.
@@ -153,7 +190,7 @@ func (s *story) race() order {
 // overEPP sends a command to the nodes in turn until one answers. Its result code is the body, and isRepeated reports whether an
 // earlier attempt may have been carried out.
 func (r *registry) overEPP(nodes []devcluster.Node, id string, command eppxml.Body) (a answer, isRepeated bool) {
-	const commandFailed = 2400
+	const authorizationError, commandFailed = 2201, 2400
 	info := r.cluster.Info()
 	registrar := info.Registrars[slices.IndexFunc(info.Registrars, func(r devcluster.Registrar) bool { return r.ID == id })]
 	err := retry(func(attempt int) error {
@@ -171,6 +208,8 @@ func (r *registry) overEPP(nodes []devcluster.Node, id string, command eppxml.Bo
 		}
 		if a = (answer{http.StatusConflict, fmt.Sprint(response.Code())}); response.OK() {
 			a.status = http.StatusOK
+		} else if response.Code() == authorizationError {
+			a.status = http.StatusForbidden
 		}
 		return nil
 	})
@@ -238,8 +277,9 @@ func (s *story) orderFor(text string, n name) order {
 		renewal["fee"] = fee(s.prices["renew"] - 1)
 		return s.refusedRequest(chargedOnce, "states too little", text, request{n.sponsor, "POST " + path + "/renew", renewal})
 	case choice == "update":
-		n.server = s.otherServer(n)
-		return s.change("updates", text, n.sponsor, n, 0, s.inTurn(request{n.sponsor, "PATCH " + path, object{"name_servers": []object{{"name": n.server}}}}))
+		n.server, n.keyTag = s.otherServer(n), s.anyKeyTag()
+		body := object{"name_servers": []object{{"name": n.server}}, "dnssec": n.dnssec()}
+		return s.change("updates", text, n.sponsor, n, 0, s.inTurn(request{n.sponsor, "PATCH " + path, body}))
 	case choice == "hand over":
 		n.holder = s.newPerson(n.sponsor)
 		return s.change("hands over", text, n.sponsor, n, 0, s.inTurn(

@@ -7,11 +7,14 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
+	"cadastre/epp/eppxml"
 	"cadastre/internal/devcluster"
 )
 
@@ -53,8 +56,25 @@ func (s *story) judge(reader, source, text string) {
 		p := person(number)
 		s.hold(dataIsPrivate, !s.isErased[p], p.id(), "she is erased, and %s shows her", source)
 		s.hold(dataIsPrivate, reader == staff || reader == s.people[p] || reader == p.id(), p.id(), "%s shows her to %q", source, reader)
-		s.counts["sees a marker"]++
 	}
+}
+
+// judgeMail requires that a mail has only the markers of its recipient.
+func (s *story) judgeMail(content string) {
+	to := regexp.MustCompile(`(?m)^To: .*`).FindString(content)
+	for _, found := range regexp.MustCompile(`\bzq\d+x\b`).FindAllString(content, -1) { // not inside of Base64
+		s.hold(dataIsPrivate, strings.Contains(to, found), found, "she is in the mail %s", to)
+	}
+}
+
+// holdSeen requires that her registrar and staff see a person, and that EPP shows her to no other registrar.
+func (s *story) holdSeen(p person) {
+	for _, reader := range []string{s.people[p], staff} {
+		a := s.call(reader, "GET /contacts/"+p.id(), nil)
+		s.hold(dataIsPrivate, strings.Contains(a.body, p.marker()), p.id(), "%s gets %v", reader, a)
+	}
+	a, _ := s.overEPP(s.soundNodes(), otherThan(s.people[p]), &eppxml.ContactInfo{ID: p.id()})
+	s.hold(dataIsPrivate, a.status == http.StatusForbidden, p.id(), "another registrar's contact:info gets %v", a)
 }
 
 // auditPrivacy has everybody read the lists, the erased contacts, and some other contacts and names.
@@ -71,6 +91,9 @@ func (s *story) auditPrivacy() {
 	for _, p := range people {
 		paths = append(paths, "/contacts/"+p.id(), "/contacts/"+p.id()+"/history")
 		s.lookUp(node, "/entity/"+p.id(), "contact "+p.id())
+		if p != 0 && !s.isErased[p] {
+			s.holdSeen(p)
+		}
 	}
 	for _, reader := range []string{registrarA, registrarB, staff} {
 		for _, path := range paths {
@@ -80,6 +103,13 @@ func (s *story) auditPrivacy() {
 	log, err := os.ReadFile(node.Log)
 	s.require(err)
 	s.judge("", "the log of "+node.ID, string(log))
+	mails, err := filepath.Glob(s.path("mail", "[^.]*.eml"))
+	s.require(err)
+	for _, file := range mails {
+		content, err := os.ReadFile(file)
+		s.require(err)
+		s.judgeMail(string(content))
+	}
 }
 
 // lookUp asks RDAP and WHOIS as the public does.

@@ -18,6 +18,9 @@ import (
 func (s *story) loseAndRestore() {
 	s.advance()
 	s.auditDNS()
+	unused := s.newPerson(registrarA) // so that somebody in the backup is erased after it
+	s.hold(othersCarryOn, s.call(registrarA, "POST /contacts", unused.contact()).isOK(), unused.id(), "her contact is refused")
+	s.formerHolders = append(s.formerHolders, unused)
 	dir := s.t.TempDir()
 	backup := filepath.Join(dir, "registry.backup")
 	s.note("takes a backup")

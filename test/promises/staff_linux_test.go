@@ -5,6 +5,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"cadastre/internal/devcluster"
 )
@@ -126,10 +127,17 @@ func (s *story) checkData() {
 	s.hold(chargedOnce, err == nil, "the check", "%v", err)
 }
 
-// holdAuthor requires that the history names who made the latest change of a name.
+// holdAuthor requires that the history names who has just changed a name. For the house registrar, that must be a customer.
 func (s *story) holdAuthor(text, who string) {
-	versions := list[struct{ Actor, Verb string }](s, "/domains/"+text+"/history?")
-	s.hold(onlyOwnersChange, len(versions) > 0 && versions[len(versions)-1].Actor == who, text, "%s has changed it, and its history is %v", who, versions)
+	type version struct {
+		Actor, Person string
+		At            time.Time
+	}
+	versions := list[version](s, "/domains/"+text+"/history?")
+	isNamed := slices.ContainsFunc(versions, func(v version) bool {
+		return v.At.Equal(s.now) && v.Actor == who && (who != house || strings.HasPrefix(v.Person, "contact:"))
+	})
+	s.hold(onlyOwnersChange, isNamed, text, "%s has changed it, and its history is %v", who, versions)
 }
 
 func otherThan(registrar string) string {

@@ -160,19 +160,20 @@ func (s *story) play() {
 	s.t.Log(s.counts)
 }
 
-// step has a fault begin among the registrars' orders, and last while the bank's statement comes. A manual clock waits for
-// every node that answers, so time passes during a fault only if the node is down.
+// step has a fault begin among the orders of registrars and the bookkeeper. A manual clock waits for every node that answers,
+// so time passes during a fault only if the node is down.
 func (s *story) step() {
 	fault := s.chooseFault()
-	if !fault.isDown {
+	advancesLater := fault.isDown && s.chance(50)
+	if !advancesLater {
 		s.advance()
 	}
 	s.failed = fault.node
-	s.sendOrders(fault.begin)
-	if fault.isDown {
+	s.sendOrders(fault.begin, s.closingOrder(), s.statementOrder())
+	if advancesLater {
 		s.advance()
+		s.importStatement()
 	}
-	s.importStatement()
 	s.auditNames()
 	s.auditDNS()
 	if fault.end != nil {
