@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // personsFeature is on in every second world. Its contacts are persons, whom free text quotes.
@@ -127,6 +128,11 @@ func (g *dice) personErase() proto.Message {
 		return !c.isErased && (!g.isUsed(c.roid) || g.oneIn(8)) && (g.w.books.isShared(c) || g.oneIn(4))
 	})
 	if known == nil {
+		return nil
+	}
+	isLosingName := false // the suggestion, which staff confirm unread here, would then part the versions that still have it
+	g.w.view(func(tx *store.ReadTx) { isLosingName = tx.IsBeingErased(known.roid) })
+	if isLosingName && slices.ContainsFunc(known.persons, func(p person) bool { return g.w.books.persons[p].wasNameless }) {
 		return nil
 	}
 	return g.confirmed(&fsmpb.ContactErase{Id: string(known.roid), Former: g.isUsed(known.roid) && !g.oneIn(4)})
