@@ -136,9 +136,8 @@ func TestLinksOfTheManual(t *testing.T) {
 }
 
 // TestManualDescribesThePresent: feature levels, and releases before the newest, belong in the
-// upgrade guide and the changelog. The glossary and the generated references have to name them too,
-// and the page on performance marks the figures that were last measured on an old release. What the
-// program prints may be quoted in a block or as code.
+// upgrade guide and the changelog. The glossary and the generated references have to name them too.
+// What the program prints may be quoted in a block or as code.
 func TestManualDescribesThePresent(t *testing.T) {
 	var releases []string // the newest first
 	for _, found := range regexp.MustCompile(`(?m)^## (\d+\.\d+\.\d+)$`).FindAllStringSubmatch(prose(t, filepath.Join(repository, "CHANGELOG.md")), -1) {
@@ -156,11 +155,7 @@ func TestManualDescribesThePresent(t *testing.T) {
 			continue
 		}
 		text := code.ReplaceAllString(prose(t, page), "")
-		found := level.FindAllStringSubmatch(text, -1)
-		if filepath.Base(page) != "performance.md" {
-			found = append(found, oldRelease.FindAllStringSubmatch(text, -1)...)
-		}
-		for _, words := range found {
+		for _, words := range append(level.FindAllStringSubmatch(text, -1), oldRelease.FindAllStringSubmatch(text, -1)...) {
 			t.Errorf("%s says %q, which belongs in the upgrade guide or the changelog", page, words[1])
 		}
 	}
