@@ -122,11 +122,15 @@ func (s *successor) takeDeposit(old *store.ReadTx, tld *registry.TLD, dir string
 }
 
 // checkRebuilt rebuilds the registry from its deposits, and compares what both answer.
-// An import applies a contact's checks to its names at once, so the old registry first gets the
-// ticks that it needs for the same.
+// An import applies a contact's checks to its names and works out their variants at once, so the old
+// registry first gets the ticks that it needs for the same.
 func (w *world) checkRebuilt(byFollowing bool) {
 	isBehind := false
-	if w.view(func(tx *store.ReadTx) { _, isBehind = tx.FirstTask(store.TaskVerification) }); isBehind {
+	w.view(func(tx *store.ReadTx) {
+		_, isBehind = tx.FirstTask(store.TaskVerification)
+		isBehind = isBehind || slices.ContainsFunc(tx.TLDs(), func(tld *registry.TLD) bool { return tx.IsRekeying(tld.Name) })
+	})
+	if isBehind {
 		w.books.isEnding = true
 		w.settle()
 	}
