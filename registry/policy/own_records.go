@@ -71,8 +71,8 @@ func parseService(data string, numbers int, rule string) (RecordData, error) {
 		out.Numbers = append(out.Numbers, uint16(n))
 	}
 	if target := words[numbers]; target != "." {
-		_, notAddress := netip.ParseAddr(target)
 		name, err := registry.ParseDomainName(target)
+		_, notAddress := netip.ParseAddr(string(name))
 		if err != nil || name.Labels() < 2 || notAddress == nil {
 			return RecordData{}, errors.New(rule)
 		}

@@ -14,6 +14,7 @@ func FuzzParseRecordData(f *testing.F) {
 	f.Add("A", "192.0.2.1")
 	f.Add("AAAA", "2001:DB8:0::1")
 	f.Add("MX", "010  Mail.Example.NET.")
+	f.Add("MX", "10 192.0.2.1.")
 	f.Add("SRV", "0 0 0 .")
 	f.Add("TXT", `v=spf1 "\`)
 	f.Fuzz(func(t *testing.T, of, text string) {
