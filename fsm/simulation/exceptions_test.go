@@ -290,6 +290,11 @@ var exceptions = []exception{
 		page:   "staff/direct-customers", sentence: "waits for up to 14 more days",
 	},
 	{
+		name:   "renewed name is billed anew",
+		reason: "A direct customer's name that is still expired after a renewal waits for the books again.",
+		page:   "staff/direct-customers", sentence: "waits for up to 14 more days",
+	},
+	{
 		name:   "standstill after a waiting expiry",
 		reason: "If the transfer that an expiry waited for ends under a lock or while time stands still, a week to renew is left.",
 		page:   "reference/names", sentence: "it can be renewed for seven days after the lock ends",

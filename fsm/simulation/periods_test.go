@@ -87,11 +87,9 @@ func (b *books) periods(e *event, t *touch) {
 	if t.effects.has(sponsor) && t.effects.has(term) { // the new registrar of a name that is still expired gets its own time
 		r.periods[toRenew].runs = false
 	}
-	if t.effects.has(term) { // a renewed name that is still expired is billed anew
-		r.periods[toRenew].most = max(0, r.periods[toRenew].most)
-	}
 	standsStill := e.is.isCaseLocked(d.Name) || e.is.isTimeStopped(d.TLD)
-	if allowed("standstill after a waiting expiry", t.old != nil && t.old.ExpiryWaits && !d.ExpiryWaits && standsStill) {
+	if allowed("standstill after a waiting expiry", t.old != nil && t.old.ExpiryWaits && !d.ExpiryWaits && standsStill) ||
+		allowed("renewed name is billed anew", t.effects.has(term) && e.is.isHouse(d.Sponsor) && policy.DirectEnabled) {
 		r.periods[toRenew].most = max(0, r.periods[toRenew].most)
 	}
 	b.follow(e, t, toRenew, !d.ExpiryGraceEndsAt.IsZero(), e.verb == "tick" && t.effects.has(ends) && !isDeletedUnverified(e, t.old), func() (time.Time, uint32) {
