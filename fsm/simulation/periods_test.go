@@ -5,7 +5,6 @@ import (
 	"math"
 	"time"
 
-	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -29,6 +28,8 @@ type period struct {
 	// left goes down whenever the registrar can act, most only while nothing pauses the period.
 	// They differ for the time to renew, since a locked name can be renewed.
 	left, most time.Duration
+	// askedAt is when the holder was last asked to pay for the name, if she is a direct customer.
+	askedAt time.Time
 }
 
 // mostOverdue is by how much a period may be longer than it has to be: it gets up to a week after a
@@ -45,6 +46,9 @@ func (b *books) runPeriods(e *event) {
 		r := b.names[d.ROID]
 		for kind := range periodKinds {
 			p := &r.periods[kind]
+			if p.runs && (kind == toRenew || kind == toRestore) {
+				p.noteRequests(e, d)
+			}
 			if !p.runs || e.was.isTimeStopped(d.TLD) {
 				continue
 			}
@@ -55,7 +59,7 @@ func (b *books) runPeriods(e *event) {
 			if !isPaused && !e.isPaidAndHeldUp(d) { // time stops wherever something falls due, so that it is late only if it was before
 				waits := allowed("period waits for staff", d.Pending != nil) ||
 					allowed("expiry waits for a transfer", d.ExpiryWaits)
-				b.require(e, p.most > -mostOverdue || waits || e.waitsForBooks(d, kind, p), periods, "the time to %v for %s does not end", kind, d.Name)
+				b.require(e, p.most > -mostOverdue || waits || p.waitsForBooks(), periods, "the time to %v for %s does not end", kind, d.Name)
 				p.most -= passed
 				isBilled := kind == toRenew && e.was.isHouse(d.Sponsor) && e.was.policyOf(d.Name).DirectEnabled
 				if allowed("customer is asked after a wait", waits && isBilled) {
@@ -122,13 +126,17 @@ func (b *books) follow(e *event, t *touch, kind periodKind, runs, hasRunOut bool
 	p.runs = runs
 }
 
-// waitsForBooks reports whether an overdue period is that of a name which its holder is asked to pay
-// for. It lasts a week from when she was last asked for more, and two weeks beyond.
-func (e *event) waitsForBooks(d *registry.Domain, kind periodKind, p *period) bool {
-	var askedAt time.Time
+// noteRequests counts the time by which a period is overdue from when the holder was last asked to pay.
+func (p *period) noteRequests(e *event, d *registry.Domain) {
 	for _, request := range e.tx.PaymentRequests(store.PastRequestsFor(d.ROID), math.MaxInt) {
-		askedAt = core.Later(askedAt, request.AskedAt)
+		if request.AskedAt.After(p.askedAt) {
+			p.askedAt, p.most = request.AskedAt, max(p.most, request.AskedAt.Sub(e.was.now))
+		}
 	}
-	isBilled := !askedAt.IsZero() && (kind == toRenew || kind == toRestore)
-	return allowed("name waits for the books", isBilled && (p.most > -mostOverdue-14*day || e.was.now.Before(askedAt.Add(mostOverdue+14*day))))
+}
+
+// waitsForBooks reports whether an overdue period is that of a name which its holder is asked to pay
+// for. It lasts two weeks longer.
+func (p *period) waitsForBooks() bool {
+	return allowed("name waits for the books", !p.askedAt.IsZero() && p.most > -mostOverdue-14*day)
 }

@@ -86,6 +86,15 @@ func (b *books) aloneInDNS(e *event, t *touch) {
 		b.require(e, !resolves(e.was, t.old) || resolves(e.was, t.next), twoPeople, "%s%s alone took %s out of the DNS", orderer, e.staff, t.old.Name)
 	}
 	if e.was.rules.Asks(registry.ApproveUnlock) && t.next != nil {
-		b.require(e, t.old.Verification == nil || t.next.Verification != nil, twoPeople, "%s%s alone ended the deadline of %s", orderer, e.staff, t.old.Name)
+		b.require(e, !e.was.awaitsCheck(t.old) || t.next.Verification != nil, twoPeople, "%s%s alone ended the deadline of %s", orderer, e.staff, t.old.Name)
 	}
+}
+
+// awaitsCheck reports whether the name has a deadline that its registrant has not met. A name learns
+// of a check in a later step, which any change of the contact may take.
+func (s *state) awaitsCheck(d *registry.Domain) bool {
+	registrant := s.contact(d.Registrant)
+	return d.Verification != nil && slices.ContainsFunc(d.Verification.Fields, func(field registry.CheckedField) bool {
+		return registrant == nil || !registrant.Checks.Of(field).Answers(d.Verification.RequestedAt)
+	})
 }
