@@ -111,12 +111,15 @@ func (b *bench) run(ctx context.Context) error {
 		return err
 	}
 	rest := func(ctx context.Context) error { load.Pause(ctx, b.window); return nil }
+	closing := func(ctx context.Context) error {
+		return load.PrintCost(b.info, func() error { return b.closeMonth(ctx) })
+	}
 	var took time.Duration
 	var medians [3]time.Duration
 	for i, phase := range []struct {
 		name string
 		work func(context.Context) error
-	}{{"before", rest}, {"during", b.closeMonth}, {"after", rest}} {
+	}{{"before", rest}, {"during", closing}, {"after", rest}} {
 		began := time.Now()
 		creates, err := b.createDuring(ctx, phase.work)
 		if err != nil {

@@ -68,7 +68,7 @@ func Run(ctx context.Context, args []string) (err error) {
 	if err := b.billCustomers(ctx, dir); err != nil {
 		return err
 	}
-	return b.compare(ctx)
+	return load.PrintCost(b.info, func() error { return b.compare(ctx) })
 }
 
 func (b *bench) cli(ctx context.Context, args ...string) (string, error) {

@@ -2,10 +2,13 @@ package load
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"os"
 	"strconv"
 	"time"
+
+	"cadastre/internal/devcluster"
 )
 
 // clockTick is the unit of CPU time in /proc: USER_HZ is 100 on every Linux that Go runs on.
@@ -34,4 +37,22 @@ func CPUTime(pids ...int) (time.Duration, error) {
 		}
 	}
 	return total, nil
+}
+
+// PrintCost does the work, and prints the processor time that the nodes took meanwhile and their memory at its end.
+func PrintCost(info *devcluster.Info, work func() error) error {
+	var pids []int
+	for _, node := range info.Nodes {
+		pids = append(pids, node.PID)
+	}
+	began := time.Now()
+	before, beforeErr := CPUTime(pids...)
+	err := work()
+	if after, afterErr := CPUTime(pids...); beforeErr != nil || afterErr != nil {
+		fmt.Printf("the nodes' processor time and memory are unknown: %v\n", cmp.Or(beforeErr, afterErr))
+	} else {
+		fmt.Printf("the nodes took %.1f s of processor time in %.1f s, and the largest has %.0f MB\n",
+			(after - before).Seconds(), time.Since(began).Seconds(), LargestMB(pids...))
+	}
+	return err
 }

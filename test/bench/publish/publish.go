@@ -25,33 +25,38 @@ func Run(ctx context.Context, args []string) error {
 	if err := load.ParseFlags(flags, args); err != nil {
 		return err
 	}
-	if *rate > 0 {
-		return load.WithCluster(ctx, *bin, func(ctx context.Context, _ *devcluster.Cluster, info *devcluster.Info) error {
-			return paced(ctx, info, *creates, *rate)
-		})
-	}
 	return load.WithCluster(ctx, *bin, func(ctx context.Context, _ *devcluster.Cluster, info *devcluster.Info) error {
-		session := load.NewSession(info, info.Registrars[0], info.Nodes[0].EPP)
-		defer session.Close()
-		var create, served load.Samples
-		for i := range *creates {
-			name := fmt.Sprintf("publish-%d.%s", i, info.TLDs[0])
-			started := time.Now()
-			if _, err := session.Create(ctx, name, load.HostName); err != nil {
-				return err
+		return load.PrintCost(info, func() error {
+			if *rate > 0 {
+				return paced(ctx, info, *creates, *rate)
 			}
-			acknowledged := time.Now()
-			create = append(create, acknowledged.Sub(started))
-			slowest, err := servedByAll(ctx, info, name, acknowledged, load.WaitServed)
-			if err != nil {
-				return err
-			}
-			served = append(served, slowest)
-		}
-		fmt.Printf("create, sent to acknowledged:            %v\n", create)
-		fmt.Printf("acknowledged to served by all %d nodes:   %v\n", len(info.Nodes), served)
-		return nil
+			return oneByOne(ctx, info, *creates)
+		})
 	})
+}
+
+// oneByOne registers each name when all name servers have the one before.
+func oneByOne(ctx context.Context, info *devcluster.Info, creates int) error {
+	session := load.NewSession(info, info.Registrars[0], info.Nodes[0].EPP)
+	defer session.Close()
+	var create, served load.Samples
+	for i := range creates {
+		name := fmt.Sprintf("publish-%d.%s", i, info.TLDs[0])
+		started := time.Now()
+		if _, err := session.Create(ctx, name, load.HostName); err != nil {
+			return err
+		}
+		acknowledged := time.Now()
+		create = append(create, acknowledged.Sub(started))
+		slowest, err := servedByAll(ctx, info, name, acknowledged, load.WaitServed)
+		if err != nil {
+			return err
+		}
+		served = append(served, slowest)
+	}
+	fmt.Printf("create, sent to acknowledged:            %v\n", create)
+	fmt.Printf("acknowledged to served by all %d nodes:   %v\n", len(info.Nodes), served)
+	return nil
 }
 
 // waiter waits until a name server has a name.

@@ -125,7 +125,8 @@ func (r *race) run(ctx context.Context) error {
 			group.Go(func() error { return r.compete(ctx, one, session, i == 0) })
 		}
 	}
-	return group.Wait()
+	load.Pause(ctx, time.Until(r.freeAt))
+	return load.PrintCost(r.info, group.Wait)
 }
 
 // compete has one session try its registrar's next name as fast as it is answered.

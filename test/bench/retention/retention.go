@@ -108,7 +108,11 @@ func (b *bench) compare(ctx context.Context, w walk) (float64, error) {
 	if _, err := b.cli(ctx, "retention", "set", w.flag, "1d"); err != nil {
 		return 0, err
 	}
-	during, err := b.measure(ctx)
+	var during load.Samples
+	err = load.PrintCost(b.info, func() (err error) {
+		during, err = b.measure(ctx)
+		return err
+	})
 	if err != nil {
 		return 0, err
 	}

@@ -70,7 +70,7 @@ func measure(ctx context.Context, info *devcluster.Info, names int, cli load.CLI
 		{"found right in DNS", func() error { return awaitDNS(ctx, info, names, false) }},
 	} {
 		began := time.Now()
-		if err := step.do(); err != nil {
+		if err := load.PrintCost(info, step.do); err != nil {
 			return fmt.Errorf("not %s: %w", step.what, err)
 		}
 		fmt.Printf("%7.1f s  %d names %s\n", time.Since(began).Seconds(), names, step.what)

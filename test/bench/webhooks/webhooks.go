@@ -63,7 +63,7 @@ func Run(ctx context.Context, args []string) error {
 		for n := range *sessions {
 			creating.Go(func() { b.creates.Create(ctx, fmt.Sprint("s", n), n) })
 		}
-		return errors.Join(b.compare(ctx, *pairs), b.creates.Violations())
+		return errors.Join(load.PrintCost(info, func() error { return b.compare(ctx, *pairs) }), b.creates.Violations())
 	})
 }
 
