@@ -230,11 +230,19 @@ func TestRefundIsNotSpentAndCancelsADebt(t *testing.T) {
 }
 
 func TestRefusedRegistrationIsToBePaidBack(t *testing.T) {
-	s := newShop(t)
+	t.Run("now", func(t *testing.T) { refuseAndPayBack(t, newShop(t), func() {}) })
+	t.Run("across the raise to level 8", func(t *testing.T) {
+		s := newShopAt7(t)
+		refuseAndPayBack(t, s, func() { s.raiseLevel(); s.settle() })
+	})
+}
+
+func refuseAndPayBack(t *testing.T, s shop, meanwhile func()) {
 	s.changePolicy(func(p *registry.TLDPolicy) { p.Approval.NeededFor = []registry.StaffNeed{registry.NeedCreate} })
 	request := s.applies("AAAAAAAAAA", "one")
 	s.pays(2420, request)
 	check(t, s.staff("approval_decide", `"number": 1`))
+	meanwhile()
 	s.wantMoney(request, "0.00 24.20")
 	for _, step := range []struct {
 		minor int64
