@@ -22,6 +22,9 @@ func (b *books) waiting(e *event) {
 			b.aloneInDNS(e, t)
 		}
 	}
+	if !e.isApproved() && !e.isImport() {
+		b.aloneMeetsDeadline(e)
+	}
 }
 
 // gainsWhatWasSeen holds the contacts and name servers that an approval gives a name against those
@@ -86,15 +89,30 @@ func (b *books) aloneInDNS(e *event, t *touch) {
 		b.require(e, !resolves(e.was, t.old) || resolves(e.was, t.next), twoPeople, "%s%s alone took %s out of the DNS", orderer, e.staff, t.old.Name)
 	}
 	if e.was.rules.Asks(registry.ApproveUnlock) && t.next != nil {
-		b.require(e, !e.was.awaitsCheck(t.old) || t.next.Verification != nil, twoPeople, "%s%s alone ended the deadline of %s", orderer, e.staff, t.old.Name)
+		b.require(e, !isUnmet(t.old, e.was.contact(t.old.Registrant)) || t.next.Verification != nil,
+			twoPeople, "%s%s alone ended the deadline of %s", orderer, e.staff, t.old.Name)
 	}
 }
 
-// awaitsCheck reports whether the name has a deadline that its registrant has not met. A name learns
-// of a check in a later step, which any change of the contact may take.
-func (s *state) awaitsCheck(d *registry.Domain) bool {
-	registrant := s.contact(d.Registrant)
-	return d.Verification != nil && slices.ContainsFunc(d.Verification.Fields, func(field registry.CheckedField) bool {
-		return registrant == nil || !registrant.Checks.Of(field).Answers(d.Verification.RequestedAt)
-	})
+// aloneMeetsDeadline sees that one member of staff does not give a registrant the checks that a
+// deadline waits for. That decides it, although the name may learn of it only in a later step.
+func (b *books) aloneMeetsDeadline(e *event) {
+	staff := e.executed.GetActor().GetStaff() + e.staff
+	if staff == "" || e.does == "approval_decide" || !e.was.rules.Asks(registry.ApproveUnlock) {
+		return
+	}
+	for _, c := range e.contacts {
+		for _, d := range e.was.domains.rows {
+			if c.old != nil && c.next != nil && d.Registrant.Key() == c.old.ID.Key() {
+				b.require(e, !isUnmet(d, c.old) || isUnmet(d, c.next), twoPeople, "%s alone met the deadline of %s", staff, d.Name)
+			}
+		}
+	}
+}
+
+// isUnmet reports whether the name has a deadline that its registrant, who may be nil, has not met.
+func isUnmet(d *registry.Domain, registrant *registry.Contact) bool {
+	return d.Verification != nil && (registrant == nil || slices.ContainsFunc(d.Verification.Fields, func(field registry.CheckedField) bool {
+		return lacksCheck(d, registrant, field)
+	}))
 }
