@@ -197,6 +197,22 @@ bench-list: build ## List all names of the cluster that `make fill` has made in 
 bench-console: build ## The console on the cluster in FILL_DIR: time of every page, memory of lists, and what ten users cost DNS and EPP.
 	$(BENCH) console -bin $(BIN) -dir $(FILL_DIR) $(ARGS)
 
+.PHONY: bench-undo
+bench-undo: build ## Redirect 100 000 names of the cluster in FILL_DIR, and measure their undo until DNS is right again.
+	$(BENCH) undo -bin $(BIN) -dir $(FILL_DIR) $(ARGS)
+
+.PHONY: bench-webhooks
+bench-webhooks: build ## The rate of creates with ten webhooks, one of them hanging, against that without.
+	$(BENCH) webhooks -bin $(BIN) $(ARGS)
+
+.PHONY: bench-direct
+bench-direct: build ## Latency of creates and login links while 100 000 direct customers get payment requests.
+	$(BENCH) direct -bin $(BIN) $(ARGS)
+
+.PHONY: bench-follow
+bench-follow: build ## Time of the last import into a following TLD, and of going live.
+	$(BENCH) follow -bin $(BIN) $(ARGS)
+
 .PHONY: bench-apply
 bench-apply: ## CPU time of applying a create on one node at 10 000 and at 1 000 000 domains, beside 300 TLDs and beside long lists, and checkpoints.
 	$(BENCH) apply $(ARGS)

@@ -111,15 +111,12 @@ func (b *bench) run(ctx context.Context) error {
 		return err
 	}
 	rest := func(ctx context.Context) error { load.Pause(ctx, b.window); return nil }
-	closing := func(ctx context.Context) error {
-		return load.PrintCost(b.info, func() error { return b.closeMonth(ctx) })
-	}
 	var took time.Duration
 	var medians [3]time.Duration
 	for i, phase := range []struct {
 		name string
 		work func(context.Context) error
-	}{{"before", rest}, {"during", closing}, {"after", rest}} {
+	}{{"before", rest}, {"during", b.closeMonth}, {"after", rest}} {
 		began := time.Now()
 		creates, err := b.createDuring(ctx, phase.work)
 		if err != nil {
@@ -163,7 +160,7 @@ func (b *bench) createDuring(ctx context.Context, work func(context.Context) err
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	done := make(chan error, 1)
-	go func() { done <- work(ctx) }()
+	go func() { done <- load.PrintCost(b.info, func() error { return work(ctx) }) }()
 	for len(done) == 0 {
 		load.Pause(ctx, time.Duration(rand.ExpFloat64()*float64(b.pace)))
 		b.created++

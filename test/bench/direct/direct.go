@@ -68,7 +68,7 @@ func Run(ctx context.Context, args []string) (err error) {
 	if err := b.billCustomers(ctx, dir); err != nil {
 		return err
 	}
-	return load.PrintCost(b.info, func() error { return b.compare(ctx) })
+	return b.compare(ctx)
 }
 
 func (b *bench) cli(ctx context.Context, args ...string) (string, error) {
@@ -133,8 +133,16 @@ func (b *bench) compare(ctx context.Context) error {
 // latency has the p99 of creates, and the time of the slowest login link.
 type latency struct{ create, link time.Duration }
 
-// measure registers names until the work is done and a round of login links has arrived.
-func (b *bench) measure(ctx context.Context, when string, work func(context.Context) error) (latency, error) {
+func (b *bench) measure(ctx context.Context, when string, work func(context.Context) error) (took latency, err error) {
+	err = load.PrintCost(b.info, func() (err error) {
+		took, err = b.createDuring(ctx, when, work)
+		return err
+	})
+	return took, err
+}
+
+// createDuring registers names until the work is done and a round of login links has arrived.
+func (b *bench) createDuring(ctx context.Context, when string, work func(context.Context) error) (latency, error) {
 	s := load.NewSession(b.info, b.info.Registrars[1], b.info.Nodes[0].EPP)
 	defer s.Close()
 	err := s.Connect(ctx)

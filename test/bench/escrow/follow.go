@@ -41,14 +41,18 @@ func RunFollow(ctx context.Context, args []string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Stop()) }()
+	info, err := c.Info()
 	step := func(label string, args ...string) time.Duration {
 		if err != nil {
 			return 0
 		}
 		start := time.Now()
-		if out, failure := exec.CommandContext(ctx, *bin, append(args, "--dev", c.Dir())...).CombinedOutput(); failure != nil {
-			err = fmt.Errorf("%s: %w\n%s", label, failure, out)
-		}
+		err = load.PrintCost(info, func() error {
+			if out, err := exec.CommandContext(ctx, *bin, append(args, "--dev", c.Dir())...).CombinedOutput(); err != nil {
+				return fmt.Errorf("%s: %w\n%s", label, err, out)
+			}
+			return nil
+		})
 		fmt.Printf("%d domains, %s: %.1f s\n", *domains, label, time.Since(start).Seconds())
 		return time.Since(start)
 	}

@@ -35,7 +35,7 @@ func Run(ctx context.Context, args []string) error {
 		var took load.Samples
 		var all []*load.Registrar
 		for try := range *tries {
-			next, registrar, err := killLeader(ctx, c, info, try)
+			next, registrar, err := killLeader(ctx, c, try)
 			if err != nil {
 				return fmt.Errorf("try %d: %w", try+1, err)
 			}
@@ -60,7 +60,11 @@ func Run(ctx context.Context, args []string) error {
 
 // killLeader loads the followers, kills the leader, and brings it back when a create has
 // succeeded.
-func killLeader(ctx context.Context, c *devcluster.Cluster, info *devcluster.Info, try int) (time.Duration, *load.Registrar, error) {
+func killLeader(ctx context.Context, c *devcluster.Cluster, try int) (time.Duration, *load.Registrar, error) {
+	info, err := c.Info() // a node that was killed before is another process now
+	if err != nil {
+		return 0, nil, err
+	}
 	leader, err := load.Leader(ctx, c)
 	if err != nil {
 		return 0, nil, err
@@ -80,7 +84,11 @@ func killLeader(ctx context.Context, c *devcluster.Cluster, info *devcluster.Inf
 	if err := c.KillNode(ctx, leader); err != nil {
 		return 0, nil, err
 	}
-	next, err := firstAfter(ctx, registrar, killed)
+	var next time.Duration
+	err = load.PrintCost(&followers, func() (err error) {
+		next, err = firstAfter(ctx, registrar, killed)
+		return err
+	})
 	if err == nil {
 		load.Pause(ctx, warmUp)
 	}

@@ -63,19 +63,27 @@ func Run(ctx context.Context, args []string) error {
 		for n := range *sessions {
 			creating.Go(func() { b.creates.Create(ctx, fmt.Sprint("s", n), n) })
 		}
-		return errors.Join(load.PrintCost(info, func() error { return b.compare(ctx, *pairs) }), b.creates.Violations())
+		return errors.Join(b.compare(ctx, *pairs), b.creates.Violations())
 	})
 }
 
 // compare takes turns in the order without, with, with, without, which cancels a steady drift.
 func (b *bench) compare(ctx context.Context, pairs int) error {
+	info, err := b.cluster.Info() // the nodes were restarted for the receiver
+	if err != nil {
+		return err
+	}
 	if _, _, err := b.measure(ctx, true); err != nil { // warms up
 		return err
 	}
 	rates, requests := map[bool]float64{}, 0.0
 	for turn := range 2 * pairs {
 		sends := (turn+1)/2%2 == 1
-		rate, delivered, err := b.measure(ctx, sends)
+		var rate, delivered float64
+		err := load.PrintCost(info, func() (err error) {
+			rate, delivered, err = b.measure(ctx, sends)
+			return err
+		})
 		if err != nil {
 			return err
 		}
