@@ -128,6 +128,9 @@ func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing
 		}
 	}
 	for _, p := range requests {
+		if asked.IsPositive() && !amount.Less(asked) { // whatever is due after this is new to her
+			p.AskedAt = ctx.Now()
+		}
 		p.HasNewPayment = true
 		ctx.Tx().PutPaymentRequest(p)
 	}

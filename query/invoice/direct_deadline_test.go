@@ -146,3 +146,22 @@ func TestCustomerHasNothingOfAFormerPerson(t *testing.T) {
 		s.wantName("two", want)
 	}
 }
+
+// The new amount is lower than the last that she was told, but she has paid that.
+func TestCustomerWhoPaysAllAsTheBankTakesMoneyBackHasAWeek(t *testing.T) {
+	s := newShop(t, "one", "two")
+	sold := s.asks("two")
+	s.paidOn("2026-01-01", 1000, sold)
+	row := s.paidOn("2026-01-01", 210, sold)
+	s.goTo("2026-12-11", "2027-01-10")
+	request := s.requestFor("one")
+	s.pays(10, request)
+	s.goTo("2027-01-29")
+	s.must("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 1200`, request)
+	s.reverses(sold, row)
+	s.wantMoney(request, "10.00 0.00")
+	s.goTo("2027-01-30", "2027-02-04")
+	s.wantName("one", "2027")
+	s.goTo("2027-02-05")
+	s.wantName("one", "deleted")
+}
