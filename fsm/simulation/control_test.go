@@ -112,7 +112,7 @@ func (b *books) mayGain(e *event, d *registry.Domain, at access, rank int) bool 
 		return b.controls.most[at] >= rank
 	case actor.GetContact() != "":
 		return b.controls.ranks[access{d.ROID, mailboxOf(e.was.contact(registry.ContactID(actor.GetContact())))}] >= max(rank, 2)
-	case e.executed.GetContactVerificationRequest().GetWithdraw(): // staff take back their finding that the address is wrong
+	case e.executed.GetContactVerificationRequest().GetWithdraw(), e.verifiesWrongAddress(): // staff take back their finding that the address is wrong
 		return e.isApproved() || !e.was.rules.Asks(registry.ApproveUnlock)
 	case !slices.Contains([]string{"domain_update", "contact_update", "contact_verify", "domain_server_set", "domain_server_transfer"}, e.does):
 		return false
@@ -121,6 +121,12 @@ func (b *books) mayGain(e *event, d *registry.Domain, at access, rank int) bool 
 	default:
 		return e.isApproved() || !e.was.rules.Asks(registry.ApproveNames) || old.Statuses.Has(registry.StatusPendingCreate)
 	}
+}
+
+// verifiesWrongAddress reports whether staff check an address that only a failed check keeps from its rights.
+func (e *event) verifiesWrongAddress() bool {
+	c := e.was.contact(registry.ContactID(e.executed.GetContactVerify().GetId()))
+	return c != nil && !c.HasUnconfirmedEmail && c.Checks.Of(registry.CheckedEmail).State == registry.CheckFailed
 }
 
 // keepsHouseContact reports whether the name had a contact of its new registrar with the mailbox before it moved.
