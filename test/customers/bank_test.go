@@ -110,6 +110,11 @@ func (s *story) upload(statement string) {
 
 // keepBooks is a bookkeeper who lets work lie for two weeks, unless the registry says that a name waits for her.
 func (s *story) keepBooks() {
+	for _, p := range s.people {
+		p.wishes = slices.DeleteFunc(p.wishes, func(w *wish) bool {
+			return !w.lapsesOn.IsZero() && !s.today().Before(w.lapsesOn) && w.payment != nil && w.payment.state != "booked"
+		})
+	}
 	isNeeded := len(list[request](s.node, "/payment-requests", "show=held&")) > 0
 	if isNeeded {
 		s.note("waits for the books")

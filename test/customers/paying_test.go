@@ -18,6 +18,8 @@ type wish struct {
 	payment *entry
 	// usesCredit is set if less than the price was asked.
 	usesCredit bool
+	// lapsesOn is when an order ends whose payment is still not booked, which then is credit. It is zero for other requests.
+	lapsesOn time.Time
 }
 
 func (s *story) request(reference string) *request {
@@ -106,6 +108,9 @@ func (s *story) wishFor(reference string) (*wish, *request) {
 		}
 	}
 	w.usesCredit = r.Due < priceOf(w.items)
+	if p := s.owners[reference]; p != nil && r.PayBy.Equal(p.orders[reference].Add(60*day)) {
+		w.lapsesOn = r.PayBy.Add(14 * day)
+	}
 	return w, r
 }
 
