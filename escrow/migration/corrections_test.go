@@ -95,6 +95,20 @@ func TestObjectsWithoutROIDsAreCorrectedUnderTheirNames(t *testing.T) {
 	want(t, "2029 holder", w.domain("a.example").ExpiresAt.Year(), w.domain("a.example").Registrant)
 }
 
+func TestACorrectionReportsTheROIDsThatItKeeps(t *testing.T) {
+	w := newWorld(t, date("2027-03-01"))
+	w.enable("acme")
+	files := func(suffix string) *migration.Tables {
+		return &migration.Tables{
+			Domains: writeFile(t, "d.csv", "name,roid,sponsor,expires_at\na.example,D1-"+suffix+",acme,2030-01-01\n"),
+			Hosts:   writeFile(t, "h.csv", "name,roid,sponsor,addresses\nns.a.example,H1-"+suffix+",acme,192.0.2.1\n"),
+		}
+	}
+	w.take(files("OLD"), migration.Options{})
+	s := w.take(files("NEW"), migration.Options{}, "it keeps the ROID D1-OLD", "it keeps the ROID H1-OLD")
+	want(t, "map[roid:2]", s.Losses)
+}
+
 func TestWhatOthersHaveChangedOrLockedIsNotCorrected(t *testing.T) {
 	w := newWorld(t, date("2027-03-01"))
 	w.enable("acme")

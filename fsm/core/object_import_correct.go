@@ -99,11 +99,16 @@ func (m *importer) wasCorrected(changed ImportFacts) ImportOutcome {
 	return ImportCorrected
 }
 
+// reportKeptROID reports that the source has another ROID for an object, since a correction changes none.
+func (m *importer) reportKeptROID(o *fsmpb.ImportedObject, have, told registry.ROID) {
+	if o.GetRoid() != "" && have != told {
+		m.lose(LossROID, "it keeps the ROID %s of the first import", have)
+	}
+}
+
 // correctDomain finds that a domain is here as told, or makes it so.
 func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, have, told *registry.Domain) (ImportOutcome, error) {
-	if o.GetRoid() != "" && have.ROID != told.ROID {
-		m.lose(LossROID, "it keeps the ROID %s of the first import", have.ROID)
-	}
+	m.reportKeptROID(o, have.ROID, told.ROID)
 	if m.keepDeadline(have, told); m.has(registry.LevelOneImport) {
 		keepEstimates(o, have, told)
 	}
@@ -249,6 +254,9 @@ func (m *importer) isCorrectionOf(have, told *registry.Host) bool {
 // correctHost finds that a host is here as told, or makes it so. It never takes all addresses
 // away: a registry of another TLD knows the same host without any.
 func (m *importer) correctHost(o *fsmpb.ImportedObject, have, told *registry.Host) ImportOutcome {
+	if m.has(registry.LevelOneImport) {
+		m.reportKeptROID(o, have.ROID, told.ROID)
+	}
 	untold := omittedFacts(o)
 	if len(told.Addresses) == 0 {
 		untold |= FactAddresses | FactTTLs
