@@ -9,6 +9,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // eligibilityGenerators make the commands that the rules on labels and registrants look at.
@@ -160,6 +161,9 @@ func (b *books) eligibility(e *event) {
 		}
 		before := e.was.contact(d.Registrant)
 		if allowed("limit of names", !isNewHolder && before != nil && before.Identity.IsZero() && e.tx.FeatureLevel() >= registry.LevelFirstNumber) {
+			continue
+		}
+		if _, isCounting := e.tx.Task(store.TaskRegistrantCounts, string(d.TLD)); allowed("names are still being counted", isCounting) {
 			continue
 		}
 		names := e.is.namesBeside(d)

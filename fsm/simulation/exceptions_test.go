@@ -243,6 +243,11 @@ var exceptions = []exception{
 		page:   "reference/registrant-rules", sentence: "The limit does not stop a transfer, nor a contact's first identity number",
 	},
 	{
+		name:   "names are still being counted",
+		reason: "A TLD's first limit must not stop all registrations while ticks count its names.",
+		page:   "reference/registrant-rules", sentence: "Until that ends, a registrant is judged by those counted so far.",
+	},
+	{
 		name:   "later name needs a newer check",
 		reason: "A name that gets another registrant is asked about anew.",
 		page:   "reference/registrant-rules", sentence: "takes a request back, but not for names that the contact gets later",
