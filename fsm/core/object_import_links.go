@@ -27,9 +27,7 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 				m.scrubAgain(roid)
 				return m.staysDeleted(), nil
 			}
-			if o.GetRoid() != "" && o.GetRoid() != string(roid) {
-				m.lose(LossROID, "it keeps the ROID %s of the first import", roid)
-			}
+			m.reportKeptROID(o, roid, registry.ROID(o.GetRoid()))
 		}
 	}
 	if first != nil {
