@@ -102,9 +102,6 @@ func (b *bench) fill(ctx context.Context, cfg devcluster.Config) error {
 }
 
 func (b *bench) run(ctx context.Context) error {
-	if _, err := b.c.Run(ctx, "clock", "set", b.month.End().Format(time.DateOnly), "--dev", b.c.Dir()); err != nil {
-		return err
-	}
 	b.session = load.NewSession(b.info, b.info.Registrars[0], b.info.Nodes[0].EPP)
 	defer b.session.Close()
 	if err := errors.Join(load.AwaitQuiet(ctx, b.c), b.session.Connect(ctx)); err != nil {

@@ -28,7 +28,7 @@ const (
 func billedID(n int) registry.RegistrarID { return registry.RegistrarID(fmt.Sprintf("billed-%04d", n)) }
 
 // FillLedger makes billing settings, registrars and their charges in the state of a node that does not
-// run, and returns the month of the charges. These are ledger rows alone, without their domains.
+// run, and returns the month of the charges, which has then ended. These are ledger rows alone, without their domains.
 func FillLedger(ctx context.Context, storeDir string, registrars, rows int) (month registry.Month, err error) {
 	st, err := store.Open(storeDir)
 	if err != nil {
@@ -54,10 +54,26 @@ func FillLedger(ctx context.Context, storeDir string, registrars, rows int) (mon
 			return nil
 		}))
 	}
+	if month = registry.MonthOf(f.now); err == nil {
+		err = f.endMonth(ctx, month)
+	}
 	if err != nil {
 		return 0, fmt.Errorf("fill %s: %w", storeDir, err)
 	}
-	return registry.MonthOf(f.now), st.Flush()
+	return month, st.Flush()
+}
+
+// endMonth moves the clock, and ticks until the rows are compressed. A real registry has done that day by day.
+func (f *filler) endMonth(ctx context.Context, month registry.Month) error {
+	err := f.apply(operator(&fsmpb.Command{Body: &fsmpb.Command_ClockSet{ClockSet: &fsmpb.ClockSet{TimeMs: month.End().UnixMilli()}}}))
+	tick := &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}
+	for hasWork := true; hasWork && err == nil; {
+		err = errors.Join(ctx.Err(), f.apply(tick), f.store.View(func(tx *store.ReadTx) error {
+			hasWork = fsm.Rules().HasWork(tx)
+			return nil
+		}))
+	}
+	return err
 }
 
 func (f *filler) makeBilled(registrars int) error {
