@@ -87,7 +87,7 @@ func newCAIssueCommand(a *cli.App, k issueKind) *cobra.Command {
 		Use:   fmt.Sprintf("%s %s --dir CA --out DIR", k.kind, k.argument),
 		Short: fmt.Sprintf("Issue a certificate for %s", who),
 		Long: fmt.Sprintf(`Issues a key and a certificate for %s and writes them to a directory, with the CA's
-certificate beside them. %s`, who, again),
+certificate beside them. Files of the same name there are replaced. %s`, who, again),
 		Example: fmt.Sprintf("  cadastre ca %s %s --dir ca --out %s", k.kind, k.example, k.example),
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
