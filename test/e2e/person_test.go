@@ -24,9 +24,15 @@ func operatePeople(t *testing.T, c *devtest.Cluster) {
 	}
 	kim, sue, tess, vera := as("kim"), as("sue"), as("tess"), as("vera")
 	for _, command := range []string{
-		"person set kim --role keeper", "person set sue --role support", "person set tess --role support,policy --tld example", "person set --others --role viewer",
+		"person set kim --role keeper", "person set sue --role support", "person set tess --role support,policy --tld example",
 	} {
 		c.MustCLI(strings.Fields(command)...)
+	}
+	const warning = "Staff who are not on this list may do everything."
+	_, before := kim("person", "list")
+	c.MustCLI("person", "set", "--others", "--role", "viewer")
+	if _, after := kim("person", "list"); !strings.Contains(before, warning) || strings.Contains(after, warning) {
+		t.Errorf("person list is to warn until others have roles; before:\n%s\nafter:\n%s", before, after)
 	}
 	defer func() { // for what others do with this cluster
 		if code, out := kim("person", "remove", "--others"); code != cli.ExitOK {

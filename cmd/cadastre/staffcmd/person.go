@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -87,6 +88,9 @@ func newPersonListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			}
 			if len(documents) == 0 {
 				return a.PrintResult(documents, "Nobody has roles: every operator may do everything.")
+			}
+			if !slices.ContainsFunc(documents, func(d PersonDocument) bool { return d.Name == "" }) {
+				a.Printf("Staff who are not on this list may do everything. To end that: cadastre person set --others --role viewer\n")
 			}
 			return a.PrintResult(documents, a.FormatNameTable(rows))
 		},
