@@ -109,6 +109,19 @@ func TestACorrectionReportsTheROIDsThatItKeeps(t *testing.T) {
 	want(t, "map[roid:2]", s.Losses)
 }
 
+// The files of another TLD know the server under their own ROID, and without addresses.
+func TestAHostThatOnlyGetsItsAddressesLosesNoROID(t *testing.T) {
+	w := newWorld(t, date("2027-03-01"))
+	w.enable("acme")
+	hosts := func(row string) string { return writeFile(t, "h.csv", "name,roid,sponsor,addresses\n"+row+"\n") }
+	w.take(&migration.Tables{Hosts: hosts("ns.a.example,H7-YY,acme,")}, migration.Options{})
+	s := w.take(&migration.Tables{
+		Domains: writeFile(t, "d.csv", "name,roid,sponsor,expires_at\na.example,D1-EX,acme,2030-01-01\n"),
+		Hosts:   hosts("ns.a.example,H1-EX,acme,192.0.2.1"),
+	}, migration.Options{}, "H7-YY of this name is here already")
+	want(t, "map[]", s.Losses)
+}
+
 func TestWhatOthersHaveChangedOrLockedIsNotCorrected(t *testing.T) {
 	w := newWorld(t, date("2027-03-01"))
 	w.enable("acme")

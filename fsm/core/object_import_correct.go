@@ -254,7 +254,8 @@ func (m *importer) isCorrectionOf(have, told *registry.Host) bool {
 // correctHost finds that a host is here as told, or makes it so. It never takes all addresses
 // away: a registry of another TLD knows the same host without any.
 func (m *importer) correctHost(o *fsmpb.ImportedObject, have, told *registry.Host) ImportOutcome {
-	if m.has(registry.LevelOneImport) {
+	// One that began without addresses is another registry's note of the server, of which sharedHost has told.
+	if m.has(registry.LevelOneImport) && have.ROID != told.ROID && len(m.firstVersion(have.ROID).Host().Addresses) > 0 {
 		m.reportKeptROID(o, have.ROID, told.ROID)
 	}
 	untold := omittedFacts(o)
