@@ -78,6 +78,8 @@ type PaymentItem struct {
 	// waited for the books.
 	LastDay    time.Time
 	DaysWaited uint32
+	// Warnings is how often the deadline was moved because the amount was new to her.
+	Warnings uint32
 }
 
 // AwaitsInvoice reports whether the item is sold, and on no invoice yet.
@@ -102,7 +104,7 @@ type PaymentRequest struct {
 	// Tax is that of the sales that wait for an invoice.
 	Tax Tax
 	// AskedMinor is the amount that she was last told to pay. AskedAt is when that last rose, or when
-	// she first paid towards it, or paid all of it.
+	// she last paid towards it.
 	AskedMinor int64
 	AskedAt    time.Time
 	// ShowsAccount is set on the one request with which her balance is listed: the last that had a

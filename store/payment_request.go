@@ -223,6 +223,7 @@ func paymentItemFields(f *fields, i *registry.PaymentItem) {
 	number(f, 12, &i.Want)
 	f.time(13, &i.LastDay)
 	number(f, 14, &i.DaysWaited)
+	number(f, 15, &i.Warnings)
 }
 
 func policyDirectFields(f *fields, p *registry.TLDPolicy) {

@@ -113,9 +113,6 @@ func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing
 			}
 			if item := itemFor(requests[at], name); !slices.Contains(wanted, item) {
 				wanted, prices[p.Reference] = append(wanted, item), prices[p.Reference].Plus(money.Of(item.GrossMinor))
-				if item.Want < registry.WantQuoted { // if she is short, she gets time to pay the rest
-					requests[at].AskedAt = ctx.Now()
-				}
 			}
 		})
 	}
@@ -128,9 +125,7 @@ func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing
 		}
 	}
 	for _, p := range requests {
-		if asked.IsPositive() && !amount.Less(asked) { // whatever is due after this is new to her
-			p.AskedAt = ctx.Now()
-		}
+		restartWarning(ctx, p) // whatever is due after this is new to her
 		p.HasNewPayment = true
 		ctx.Tx().PutPaymentRequest(p)
 	}

@@ -64,7 +64,7 @@ func offer(ctx *core.Context, d *registry.Domain, items []registry.PaymentItem) 
 func noteAsked(ctx *core.Context, p *registry.PaymentRequest, due money.Amount) bool {
 	before := money.Of(p.AskedMinor)
 	if p.AskedMinor = due.Minor(); due.Greater(before) || p.AskedAt.IsZero() {
-		p.AskedAt = ctx.Now()
+		restartWarning(ctx, p)
 	}
 	if p.Has(registry.ItemOpen) || p.HasNewPayment || p.KeepUntil.IsZero() {
 		p.KeepUntil = core.Later(p.KeepUntil, ctx.Now().AddDate(requestMemoryYears, 0, 0))

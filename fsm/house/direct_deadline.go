@@ -15,6 +15,8 @@ import (
 const (
 	// warningTime is how long a holder has known an amount, at least, before her name is lost. A transfer arrives within it.
 	warningTime = 7 * core.Day
+	// maxWarnings is how often a name outlasts its deadline for a new amount, so that paying cents does not keep it.
+	maxWarnings = 4
 	// booksDays is how long a name waits for the books, at most. It covers a holiday of the bookkeeper.
 	booksDays = 14
 	// maxLateHolders is how many new holders of an expired name get time to pay, so that handing it on does not keep it.
@@ -61,13 +63,23 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 	case countLateHolders(tx, d, item) > maxLateHolders:
 		return nil
 	case p.EndsAt.IsZero() && p.AskedAt.Add(warningTime).After(ctx.Now()):
-		return func() { putOff(ctx, p, d, time.Time{}, 0, p.AskedAt.Add(warningTime)) }
+		return func() {
+			item.Warnings++
+			putOff(ctx, p, d, time.Time{}, 0, p.AskedAt.Add(warningTime))
+		}
 	}
 	lastDay := cmp.Or(item.LastDay, Deadline(d))
 	if wait := waitOf(tx, p, d, lastDay, paid); item.DaysWaited >= booksDays || !wait.HasReason() {
 		return nil
 	}
 	return func() { putOff(ctx, p, d, lastDay, item.DaysWaited+1, tomorrow) }
+}
+
+// restartWarning gives the customer time for a new amount, unless a name of the request has had all of that.
+func restartWarning(ctx *core.Context, p *registry.PaymentRequest) {
+	if !slices.ContainsFunc(p.Items, func(i registry.PaymentItem) bool { return i.State == registry.ItemOpen && i.Warnings >= maxWarnings }) {
+		p.AskedAt = ctx.Now()
+	}
 }
 
 // countLateHolders counts the standing requests for an item that were made after its name had expired.

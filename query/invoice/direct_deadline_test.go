@@ -157,11 +157,28 @@ func TestCustomerWhoPaysAllAsTheBankTakesMoneyBackHasAWeek(t *testing.T) {
 	request := s.requestFor("one")
 	s.pays(10, request)
 	s.goTo("2027-01-29")
-	s.must("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 1200`, request)
+	for _, part := range []int{700, 500} {
+		s.must("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": %d`, request, part)
+	}
 	s.reverses(sold, row)
 	s.wantMoney(request, "10.00 0.00")
 	s.goTo("2027-01-30", "2027-02-04")
 	s.wantName("one", "2027")
 	s.goTo("2027-02-05")
+	s.wantName("one", "deleted")
+}
+
+func TestCustomerCannotKeepANameWithCentsThatTheBankTakesBack(t *testing.T) {
+	s, request := expiredShop(t, "one")
+	// Each return moves the deadline to a week after its day. The fourth gives 23 February.
+	for _, days := range [][]string{
+		{"2027-01-29", "2027-01-30"}, {"2027-02-04", "2027-02-05"}, {"2027-02-10", "2027-02-11"}, {"2027-02-16", "2027-02-17"}, {"2027-02-22"},
+	} {
+		s.goTo(days[0])
+		s.reverses(request, s.paidOn(days[0], 1, request))
+		s.goTo(days[1:]...)
+		s.wantName("one", "2027")
+	}
+	s.goTo("2027-02-23")
 	s.wantName("one", "deleted")
 }

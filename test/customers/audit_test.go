@@ -105,8 +105,11 @@ func (s *story) auditAccount(p *person, withMoney, open []*request) {
 		}
 		if e.person == p && e.kind == "return" {
 			if returned -= e.amount; e.state != "booked" || !e.isAudited {
-				p.lostMoneyOn, p.askedForMoreOn, e.isAudited = s.today(), s.today(), e.state == "booked"
+				p.lostMoneyOn, p.newAmountOn, e.isAudited = s.today(), s.today(), e.state == "booked"
 			}
+		}
+		if e.person == p && e.kind == "payment" && e.state == "booked" && !e.isAudited {
+			p.newAmountOn, e.isAudited = s.today(), true
 		}
 	}
 	var bought, balance, takenOff, reserved amount
@@ -173,7 +176,7 @@ func (s *story) auditNames() {
 			s.hold(spare < slices.Max(s.offered["renew"]), "%s is deleted while %v has %d", text, n.holder, spare)
 		}
 		n.isDeleted = d.isDeleted()
-		waitsSince := slices.MaxFunc([]time.Time{graceEnds, n.movedOn.Add(graceDays * day), n.holder.askedForMoreOn}, time.Time.Compare)
+		waitsSince := slices.MaxFunc([]time.Time{graceEnds, n.movedOn.Add(graceDays * day), n.holder.newAmountOn}, time.Time.Compare)
 		s.hold(n.isDeleted || !s.today().After(waitsSince.Add(longestWait)), "%s of %v is unpaid and still there", text, n.holder)
 	}
 }
