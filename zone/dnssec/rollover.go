@@ -280,6 +280,9 @@ func (p *planner) ready(k *registry.ZoneKey) {
 		return
 	}
 	until := k.DSSeenAt
+	if p.Parent != "" && k.StateAt.After(until) { // it has pointed to a restored key and to its predecessor until now
+		until = k.StateAt
+	}
 	if !k.Emergency {
 		until = policy.CachedUntil(p.TLD, until, policy.DSTTL(p.TLD), p.Guard.DSUntil)
 	}
