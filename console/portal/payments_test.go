@@ -8,14 +8,17 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
+const billingSettings = `"seller": {"name": "Registry", "country": "NL", "tax_number": "NL000099998B57", "registration_number": "1"},
+	"tax": {"category": "S", "rate": 2100}, "number_prefix": "INV-"`
+
 // billCustomers makes a payment request for each name, and returns their references by name.
 func (w *world) billCustomers(names ...string) map[string]string {
-	w.Must(`staff billing_settings {"seller": {"name": "Registry", "country": "NL", "tax_number": "NL000099998B57", "registration_number": "1"},
-		"tax": {"category": "S", "rate": 2100}, "number_prefix": "INV-"}`)
+	w.Must(`staff billing_settings {` + billingSettings + `}`)
 	w.setPolicy(func(p *registry.TLDPolicy) {
 		p.DirectEnabled, p.DirectRenewPriceMinor, p.ExpiryNoticeDays, p.ExpiryGraceDays = true, 1210, []uint32{30}, 20
 	})
@@ -77,4 +80,31 @@ func TestRequestHasItsValuesInGroups(t *testing.T) {
 	reference := w.billCustomers("shop.example")["shop.example"]
 	grouped := regexp.MustCompile(`....`).ReplaceAllString(reference, "$0 ")
 	w.as("holder").get("/payments/"+reference).is(http.StatusOK, "Amount 12.10 EUR Payment reference "+grouped).lacks("Account")
+}
+
+// At every time of day, one of the two zones has another date than UTC.
+func TestRequestAndInvoiceNameTheSameDays(t *testing.T) {
+	for zone, hours := range map[string]int{"Etc/GMT-14": 14, "Etc/GMT+12": -12} {
+		t.Run(zone, func(t *testing.T) {
+			w := newWorld(t)
+			reference := w.billCustomers("shop.example")["shop.example"]
+			w.Must(fmt.Sprintf(`staff billing_settings {%s, "time_zone": %q, "offsets": [{"from_ms": 1000, "seconds": %d}]}`, billingSettings, zone, hours*3600))
+			expiry := func() time.Time { return w.domain("shop.example").ExpiresAt.In(time.FixedZone(zone, hours*3600)) }
+			from, unpaid := expiry(), w.as("holder").get("/payments/"+reference)
+			w.Must(fmt.Sprintf(`staff billing_book {"registrar": %q, "kind": "payment", "amount_minor": 1210}`, reference))
+			w.pass(time.Minute)
+			term := func(layout string) string { return from.Format(layout) + " to " + expiry().Format(layout) }
+
+			unpaid.is(http.StatusOK, term("2 January 2006"))
+			w.View(func(tx *store.ReadTx) {
+				issued, err := invoice.Find(tx, "", "INV-000001")
+				must(t, err)
+				document, err := invoice.DocumentOf(tx, issued)
+				must(t, err)
+				if got, want := document.Lines[0].Description, term(time.DateOnly); !strings.Contains(got, want) {
+					t.Errorf("the invoice says %q, want %s", got, want)
+				}
+			})
+		})
+	}
 }
