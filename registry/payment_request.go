@@ -104,7 +104,7 @@ type PaymentRequest struct {
 	// Tax is that of the sales that wait for an invoice.
 	Tax Tax
 	// AskedMinor is the amount that she was last told to pay. AskedAt is when that last rose, or when
-	// she last paid towards it.
+	// she last paid into her account.
 	AskedMinor int64
 	AskedAt    time.Time
 	// ShowsAccount is set on the one request with which her balance is listed: the last that had a

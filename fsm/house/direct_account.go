@@ -125,7 +125,6 @@ func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing
 		}
 	}
 	for _, p := range requests {
-		restartWarning(ctx, p) // whatever is due after this is new to her
 		p.HasNewPayment = true
 		ctx.Tx().PutPaymentRequest(p)
 	}

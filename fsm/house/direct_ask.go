@@ -64,7 +64,7 @@ func offer(ctx *core.Context, d *registry.Domain, items []registry.PaymentItem) 
 func noteAsked(ctx *core.Context, p *registry.PaymentRequest, due money.Amount) bool {
 	before := money.Of(p.AskedMinor)
 	if p.AskedMinor = due.Minor(); due.Greater(before) || p.AskedAt.IsZero() {
-		restartWarning(ctx, p)
+		p.AskedAt = ctx.Now()
 	}
 	if p.Has(registry.ItemOpen) || p.HasNewPayment || p.KeepUntil.IsZero() {
 		p.KeepUntil = core.Later(p.KeepUntil, ctx.Now().AddDate(requestMemoryYears, 0, 0))
@@ -163,7 +163,11 @@ func updateRequests(ctx *core.Context, s *spending, requests []*registry.Payment
 		requests = append(requests, shown)
 	}
 	hasNewCredit := shown != nil && shown.HasNewPayment
+	hasPaid := slices.ContainsFunc(requests, func(p *registry.PaymentRequest) bool { return p.HasNewPayment })
 	for _, p := range requests {
+		if hasPaid { // the requests share her money, so whatever is due now is new to her
+			p.AskedAt = ctx.Now()
+		}
 		hasNewCredit = closeItems(p, s.of[p.Reference]) || hasNewCredit
 		updateShown(ctx.Read(), p)
 		syncApplication(ctx, p, isToBePaidBack(ctx.Read(), p))

@@ -62,7 +62,7 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 		return func() { ctx.AutoRenew(tld, d, ctx.Now()) }
 	case countLateHolders(tx, d, item) > maxLateHolders:
 		return nil
-	case p.EndsAt.IsZero() && p.AskedAt.Add(warningTime).After(ctx.Now()):
+	case warnedUntil(p, item).After(ctx.Now()):
 		return func() {
 			item.Warnings++
 			putOff(ctx, p, d, time.Time{}, 0, p.AskedAt.Add(warningTime))
@@ -75,11 +75,12 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 	return func() { putOff(ctx, p, d, lastDay, item.DaysWaited+1, tomorrow) }
 }
 
-// restartWarning gives the customer time for a new amount, unless a name of the request has had all of that.
-func restartWarning(ctx *core.Context, p *registry.PaymentRequest) {
-	if !slices.ContainsFunc(p.Items, func(i registry.PaymentItem) bool { return i.State == registry.ItemOpen && i.Warnings >= maxWarnings }) {
-		p.AskedAt = ctx.Now()
+// warnedUntil returns when the customer has had her time for the latest amount. It is zero if the name gets no such time.
+func warnedUntil(p *registry.PaymentRequest, item *registry.PaymentItem) time.Time {
+	if !p.EndsAt.IsZero() || item.Warnings >= maxWarnings {
+		return time.Time{}
 	}
+	return p.AskedAt.Add(warningTime)
 }
 
 // countLateHolders counts the standing requests for an item that were made after its name had expired.
@@ -129,11 +130,12 @@ func Deadline(d *registry.Domain) time.Time {
 
 // LastDayOf returns by when the bank must have the money for a name of a request. Waiting for the books does not move that.
 func LastDayOf(p *registry.PaymentRequest, d *registry.Domain) time.Time {
-	lastDay := cmp.Or(itemFor(p, d.Name).LastDay, Deadline(d))
-	if lastDay.Equal(d.ExpiresAt) || !p.EndsAt.IsZero() {
+	item := itemFor(p, d.Name)
+	lastDay := cmp.Or(item.LastDay, Deadline(d))
+	if lastDay.Equal(d.ExpiresAt) {
 		return lastDay
 	}
-	return core.Later(lastDay, p.AskedAt.Add(warningTime))
+	return core.Later(lastDay, warnedUntil(p, item))
 }
 
 // Wait says why a name has outlasted its deadline.

@@ -322,6 +322,11 @@ var exceptions = []exception{
 		page:   "reference/direct-sales", sentence: "only the first three new holders get time to pay",
 	},
 	{
+		name:   "fifth new amount",
+		reason: "Otherwise an unpaid name could be kept for ever by paying cents.",
+		page:   "staff/direct-customers", sentence: "four times at most for one deadline",
+	},
+	{
 		name:   "renewal moves with a variant",
 		reason: "The gaining registrar takes over a variant's automatic renewal, for which no customer was asked.",
 		page:   "reference/names", sentence: "is refunded to the losing registrar and charged to the gaining one",

@@ -182,3 +182,62 @@ func TestCustomerCannotKeepANameWithCentsThatTheBankTakesBack(t *testing.T) {
 	s.goTo("2027-02-23")
 	s.wantName("one", "deleted")
 }
+
+func TestCustomerInDebtCannotKeepANameWithCents(t *testing.T) {
+	s := newShop(t, "one", "two")
+	sold := s.asks("two")
+	s.reverses(sold, s.paidOn("2026-01-01", 1210, sold))
+	s.goTo("2026-12-11", "2027-01-10")
+	request := s.requestFor("one")
+	// Each payment moves the deadline to a week after its day. The fourth gives 23 February.
+	for _, days := range [][]string{
+		{"2027-01-29", "2027-01-30"}, {"2027-02-04", "2027-02-05"}, {"2027-02-10", "2027-02-11"}, {"2027-02-16", "2027-02-17"}, {"2027-02-22"},
+	} {
+		s.goTo(days[0])
+		s.paidOn(days[0], 1, request)
+		s.goTo(days[1:]...)
+		s.wantName("one", "2027")
+	}
+	s.goTo("2027-02-23")
+	s.wantName("one", "deleted")
+}
+
+func TestCustomerWhoPaysTooLittleForAnOrderHasAWeek(t *testing.T) {
+	s, _ := expiredShop(t, "one", "two")
+	s.goTo("2027-01-25")
+	order := s.asks("one")
+	s.goTo("2027-01-29")
+	s.paidOn("2027-01-29", 1200, order)
+	s.goTo("2027-01-30", "2027-02-04")
+	s.paidOn("2027-02-04", 10, order)
+	s.wantName("one", "2028")
+}
+
+func TestCustomerWhoPaysWithAnotherNamesReferenceHasAWeek(t *testing.T) {
+	s := newShop(t, "one", "two")
+	sold := s.asks("two")
+	s.pays(1210, sold)
+	s.goTo("2026-12-11", "2027-01-10", "2027-01-29")
+	s.paidOn("2027-01-29", 1200, sold)
+	s.goTo("2027-01-30", "2027-02-04")
+	s.wantName("one", "2027")
+	s.goTo("2027-02-05")
+	s.wantName("one", "deleted")
+}
+
+func TestCustomerHasFourWeeksForEachName(t *testing.T) {
+	s := newShop(t, "one")
+	s.goTo("2026-01-31")
+	s.registers("two", 1) // to be deleted on 20 February 2027
+	s.goTo("2026-12-11", "2027-01-10")
+	request := s.requestFor("one")
+	for _, days := range [][]string{
+		{"2027-01-29", "2027-01-30"}, {"2027-02-04", "2027-02-05"}, {"2027-02-10", "2027-02-11"}, {"2027-02-16", "2027-02-17", "2027-02-20"}, {"2027-02-22", "2027-02-23"},
+	} {
+		s.goTo(days[0])
+		s.paidOn(days[0], 100, request)
+		s.goTo(days[1:]...)
+	}
+	s.wantName("one", "deleted")
+	s.wantName("two", "2027")
+}
