@@ -142,7 +142,7 @@ func (b *books) wentDark(e *event, old, d *registry.Domain) {
 	}
 	hasNoGlue := !slices.ContainsFunc(old.NameServers, func(server registry.DomainName) bool {
 		host := e.is.host(server)
-		return host == nil || len(host.Addresses) > 0
+		return e.was.isFound(server, 2) && (host == nil || len(host.Addresses) > 0) // one that nobody found has not kept it alive
 	})
 	isReleased := slices.ContainsFunc(old.NameServers, func(server registry.DomainName) bool {
 		tld := e.is.tldOf(server)
