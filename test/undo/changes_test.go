@@ -178,6 +178,11 @@ func (s *story) rename(a actor, h *object) {
 	if !a.isBad {
 		s.givenUp = append(s.givenUp, h.name)
 	}
+	for _, d := range s.objects {
+		if servers := d.values["name_servers"]; a.isBad && slices.Contains(strings.Fields(servers), h.id) {
+			d.serversAtRenames = append(d.serversAtRenames, servers)
+		}
+	}
 	h.name, s.hosts[update.NewName] = update.NewName, h
 	s.note(h, a.isBad, "rename")
 }

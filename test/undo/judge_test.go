@@ -113,11 +113,24 @@ func (s *story) faultOf(o *object, part, got string, l listing) string {
 		s.counts["taken back"]++
 	case got == wanted:
 	case isListed && (got == o.values[part] || part == "ds" && got == "" && isTouched): // unsigned is better than the thief's key
+	case isListed && part == "name_servers" && o.isBackBeforeRenames(got):
 	case wanted == o.values[part] && o.isAsThiefLeftIt(part):
 	default:
 		return fmt.Sprintf("it should be %q", wanted)
 	}
 	return ""
+}
+
+// isBackBeforeRenames reports whether a name whose servers were changed between two of the thief's renames has those
+// that the thief found. The manual says so, since the honest change has a name of the thief's in it.
+func (o *object) isBackBeforeRenames(servers string) bool {
+	at := o.serversAtRenames
+	for i := 1; i < len(at); i++ {
+		if at[i-1] == servers && at[i] != servers {
+			return true
+		}
+	}
+	return false
 }
 
 // isAsThiefLeftIt reports whether honest changes have led back to the thief's last value, which then counts as the thief's.

@@ -38,6 +38,8 @@ type object struct {
 	// mustReturn is set where no honest change stands in an undo's way. Random changes leave such objects alone.
 	mustReturn bool
 	hasCode    bool
+	// serversAtRenames has a domain's name servers at each time that the thief renamed one of them.
+	serversAtRenames []string
 }
 
 func words(all []string) string { return strings.Join(slices.Sorted(slices.Values(all)), " ") }
