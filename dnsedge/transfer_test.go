@@ -263,7 +263,10 @@ func TestTransferDifference(t *testing.T) {
 			}
 		}
 	})
-	// The random serials need not include one from before the zone, which only the first steps can reach.
+	// The random serials need include neither the present one nor one from before the zone.
+	if answer, err := fetch(t, s, ixfr(z.serial), &dns.Transfer{}); err != nil || len(answer) != 1 {
+		t.Errorf("the present serial gives %d records, %v, want the SOA record alone", len(answer), err)
+	}
 	if answer, err := fetch(t, s, ixfr(first-1), &dns.Transfer{}); err != nil || len(answer) != len(states[z.serial])+1 {
 		t.Errorf("a serial from before the zone gives %d records, %v, want all %d", len(answer), err, len(states[z.serial])+1)
 	}
