@@ -128,8 +128,12 @@ func Deadline(d *registry.Domain) time.Time {
 	return cmp.Or(d.PhaseEndsAt, d.ExpiryGraceEndsAt, d.ExpiresAt)
 }
 
-// LastDayOf returns by when the bank must have the money for a name of a request. Waiting for the books does not move that.
-func LastDayOf(p *registry.PaymentRequest, d *registry.Domain) time.Time {
+// LastDayOf returns by when the bank must have the money for a name of a request. All its requests have the same day,
+// and waiting for the books does not move it.
+func LastDayOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain) time.Time {
+	if !p.EndsAt.IsZero() { // a standing request can be long, and need not be read again for each name
+		p = cmp.Or(OpenRequestOf(tx, d), p)
+	}
 	item := itemFor(p, d.Name)
 	lastDay := cmp.Or(item.LastDay, Deadline(d))
 	if lastDay.Equal(d.ExpiresAt) {

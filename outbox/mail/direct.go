@@ -91,7 +91,7 @@ func (s *Sender) withBill(tx *store.ReadTx, p *registry.PaymentRequest, item Ite
 			name.State, item.IsOver = "owed", true
 		} else if found {
 			name.IsBarred = house.RenewalBar(d) != ""
-			switch name.State, name.Until = "expires", house.LastDayOf(p, d); {
+			switch name.State, name.Until = "expires", house.LastDayOf(tx, p, d); {
 			case d.Phase != registry.PhaseNone:
 				name.State, item.IsOver = "deleted", true
 			case !d.ExpiryGraceEndsAt.IsZero():

@@ -54,8 +54,10 @@ func BillOf(tx *store.ReadTx, p *registry.PaymentRequest) *Bill {
 		if tld, found := tx.TLDOf(item.Name); found {
 			b.Link, b.Note = cmp.Or(b.Link, policy.PaymentLink(tld, p.Reference, b.Due, p.Currency)), cmp.Or(b.Note, tld.Policy.PortalPayment)
 		}
-		if d, found := tx.Domain(item.Name); found && !b.IsDebt && (b.PayBy.IsZero() || house.LastDayOf(p, d).Before(b.PayBy)) {
-			b.PayBy = house.LastDayOf(p, d)
+		if d, found := tx.Domain(item.Name); found && !b.IsDebt {
+			if lastDay := house.LastDayOf(tx, p, d); b.PayBy.IsZero() || lastDay.Before(b.PayBy) {
+				b.PayBy = lastDay
+			}
 		}
 	}
 	return b

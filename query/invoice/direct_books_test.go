@@ -32,6 +32,15 @@ func (s shop) wantHeld(want string) {
 	})
 }
 
+func (s shop) wantPayBy(request, day string) {
+	s.t.Helper()
+	s.view(func(tx *store.ReadTx) error {
+		p, _ := tx.PaymentRequest(request)
+		s.wantIn(invoice.RequestOf(tx, p).PayBy, day)
+		return nil
+	})
+}
+
 const heldUntil = "one.example is past its deadline, and is kept until 2027-02-13. "
 
 func TestNameWaitsTwoWeeksForAStatement(t *testing.T) {
@@ -40,14 +49,16 @@ func TestNameWaitsTwoWeeksForAStatement(t *testing.T) {
 	s.waitUntil("2027-02-12")
 	s.wantName("one", "2027")
 	s.wantHeld(heldUntil + "Import the bank statements up to a day after 2027-01-30.")
-	s.view(func(tx *store.ReadTx) error {
-		p, _ := tx.PaymentRequest(request)
-		s.wantIn(invoice.RequestOf(tx, p).PayBy, "2027-01-30")
-		return nil
-	})
+	s.wantPayBy(request, "2027-01-30")
 	s.waitUntil("2027-02-13")
 	s.wantName("one", "deleted")
 	s.wantHeld("")
+}
+
+func TestOrderGivesNoLaterDayWhileItsNameWaitsForTheBooks(t *testing.T) {
+	s, _ := expiredShop(t, "one", "two")
+	s.waitUntil("2027-02-02")
+	s.wantPayBy(s.asks("one"), "2027-01-30")
 }
 
 func TestNameGoesOnceAStatementReachesPastItsLastDay(t *testing.T) {

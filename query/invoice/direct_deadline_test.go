@@ -208,6 +208,7 @@ func TestCustomerWhoPaysTooLittleForAnOrderHasAWeek(t *testing.T) {
 	order := s.asks("one")
 	s.goTo("2027-01-29")
 	s.paidOn("2027-01-29", 1200, order)
+	s.wantPayBy(order, "2027-02-05")
 	s.goTo("2027-01-30", "2027-02-04")
 	s.paidOn("2027-02-04", 10, order)
 	s.wantName("one", "2028")
