@@ -99,7 +99,7 @@ func (s *story) auditAccount(id string, documents []document) {
 		At           time.Time
 		Amount       amount
 	}
-	balance, deposits := openingBalance+s.bank.paidBy(id), amount(0)
+	balance, deposits := openingBalance+s.bank.paidBy(id)-s.reservedBy(id), amount(0)
 	ordered, charged := map[string]int{}, map[string]int{}
 	for _, c := range s.charges[id] {
 		ordered[fmt.Sprint(c)]++

@@ -24,6 +24,10 @@ type name struct {
 	createdAt, paidUntil time.Time
 	// deletedAt is the earliest time at which its redemption period can have begun, or zero.
 	deletedAt time.Time
+	// transfersAt is the earliest time at which a pending transfer can end by itself, or zero. reserved is its price.
+	transfersAt time.Time
+	reserved    amount
+	isStolen    bool
 }
 
 // dnssec returns the name's DS records as the API takes them.
@@ -78,6 +82,8 @@ func (n name) renewsByItself(text string) bool {
 // deadline returns when time may next act on the name.
 func (n name) deadline(text string) time.Time {
 	switch {
+	case !n.transfersAt.IsZero():
+		return n.transfersAt
 	case !n.deletedAt.IsZero():
 		return n.deletedAt.Add(redemption + pendingDelete)
 	case n.renewsByItself(text):
@@ -105,6 +111,7 @@ func (s *story) auditNames() {
 			s.hold(onlyOwnersChange, isKnown, d.Name, "nobody has registered it, and %s has %+v", node.ID, d)
 		}
 		for _, text := range slices.Sorted(maps.Keys(s.names)) {
+			s.auditTransfer(node.ID, text, listed[text])
 			s.auditName(node.ID, text, listed[text])
 		}
 	}
@@ -140,7 +147,8 @@ func (s *story) auditName(node, text string, d domain) {
 	}
 	s.names[text] = n
 	isSame := d.Sponsor == n.sponsor && d.ExpiresAt.Equal(n.paidUntil) && d.server() == n.server && d.has("serverHold") == n.isHeld &&
-		d.has("pendingDelete") != n.deletedAt.IsZero() && (n.holder == 0 || d.Registrant == n.holder.id())
+		d.has("pendingDelete") != n.deletedAt.IsZero() && d.has("pendingTransfer") != n.transfersAt.IsZero() &&
+		(n.holder == 0 || d.Registrant == n.holder.id())
 	s.hold(changesAreKept, isSame, text, "%+v was confirmed, and %s has %+v", n, node, d)
 }
 
@@ -181,12 +189,12 @@ func (s *story) compareZones(address string, want map[string]string) (keys []*dn
 		if err := zonecheck.Verify(zonecheck.File(records), s.now); err != nil {
 			return nil, err
 		}
-		addDelegations(served, records)
-		for _, rr := range records {
-			if key, isKey := rr.(*dns.DNSKEY); isKey {
-				keys = append(keys, key)
-			}
+		trusted, err := s.trustedKeys(tld, records)
+		if err != nil {
+			return nil, err
 		}
+		keys = append(keys, trusted...)
+		addDelegations(served, records)
 	}
 	return keys, differences(served, want)
 }
@@ -215,12 +223,7 @@ func (s *story) hasSignedProof(records []dns.RR, keys []*dns.DNSKEY) (hasProof b
 		if kind := rr.Header().Rrtype; kind != dns.TypeDS && kind != dns.TypeNSEC3 {
 			continue
 		}
-		hasProof = slices.ContainsFunc(records, func(other dns.RR) bool {
-			signature, isSignature := other.(*dns.RRSIG)
-			return isSignature && signature.ValidityPeriod(s.now) &&
-				slices.ContainsFunc(keys, func(key *dns.DNSKEY) bool { return signature.Verify(key, []dns.RR{rr}) == nil })
-		})
-		if !hasProof {
+		if hasProof = s.isSigned([]dns.RR{rr}, records, keys); !hasProof {
 			return false
 		}
 	}

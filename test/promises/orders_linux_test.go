@@ -253,8 +253,12 @@ func (s *story) orderFor(text string, n name) order {
 	path, other, age := "/domains/"+text, otherThan(n.sponsor), s.now.Sub(n.createdAt)
 	renewal := object{"expires_at": n.paidUntil.Format(time.RFC3339), "years": 1, "fee": fee(s.prices["renew"])}
 	take := request{other, "POST /domains", object{"name": text}}
-	choice := pick(s, "take", "trespass", "trespass", "underpay", "renew", "update", "update", "hand over", "hand over", "transfer", "hold", "delete")
+	choice := pick(s, "take", "trespass", "trespass", "underpay", "renew", "update", "update", "hand over", "hand over", "transfer", "transfer", "hold", "delete")
 	switch {
+	case n.isStolen: // its order is the undo
+		return order{}
+	case !n.transfersAt.IsZero():
+		return s.reject(text, n)
 	case !n.deletedAt.IsZero():
 		if n.sponsor == house || !s.now.Before(n.deletedAt.Add(redemption)) || !s.now.Before(n.paidUntil) || s.chance(70) {
 			return s.refusedRequest(periodsAreKept, "tries to take", text, take)
@@ -268,18 +272,14 @@ func (s *story) orderFor(text string, n name) order {
 	case choice == "trespass":
 		return s.trespass(text, n, renewal)
 	case choice == "hold":
-		n.isHeld = !n.isHeld
-		body := object{map[bool]string{true: "add", false: "remove"}[n.isHeld]: []string{"serverHold"}, "reason": "a complaint"}
-		return s.change("holds or releases", text, staff, n, 0, s.inTurn(request{staff, "POST " + path + "/server-statuses", body}))
+		return s.toggleHold(text, n)
 	case n.sponsor == house || !s.now.Before(n.paidUntil):
 		return order{}
 	case choice == "underpay":
 		renewal["fee"] = fee(s.prices["renew"] - 1)
 		return s.refusedRequest(chargedOnce, "states too little", text, request{n.sponsor, "POST " + path + "/renew", renewal})
 	case choice == "update":
-		n.server, n.keyTag = s.otherServer(n), s.anyKeyTag()
-		body := object{"name_servers": []object{{"name": n.server}}, "dnssec": n.dnssec()}
-		return s.change("updates", text, n.sponsor, n, 0, s.inTurn(request{n.sponsor, "PATCH " + path, body}))
+		return s.update(text, n)
 	case choice == "hand over":
 		n.holder = s.newPerson(n.sponsor)
 		return s.change("hands over", text, n.sponsor, n, 0, s.inTurn(
@@ -294,29 +294,26 @@ func (s *story) orderFor(text string, n name) order {
 	case choice == "transfer":
 		return s.transfer(text, n)
 	}
+	return s.delete(text, n)
+}
+
+func (s *story) toggleHold(text string, n name) order {
+	n.isHeld = !n.isHeld
+	body := object{map[bool]string{true: "add", false: "remove"}[n.isHeld]: []string{"serverHold"}, "reason": "a complaint"}
+	return s.change("holds or releases", text, staff, n, 0, s.inTurn(request{staff, "POST /domains/" + text + "/server-statuses", body}))
+}
+
+func (s *story) update(text string, n name) order {
+	n.server, n.keyTag = s.otherServer(n), s.anyKeyTag()
+	body := object{"name_servers": []object{{"name": n.server}}, "dnssec": n.dnssec()}
+	return s.change("updates", text, n.sponsor, n, 0, s.inTurn(request{n.sponsor, "PATCH /domains/" + text, body}))
+}
+
+func (s *story) delete(text string, n name) order {
 	n.deletedAt = s.now
-	return s.change("deletes", text, n.sponsor, n, 0, s.inTurn(request{n.sponsor, "DELETE " + path, nil}))
+	return s.change("deletes", text, n.sponsor, n, 0, s.inTurn(request{n.sponsor, "DELETE /domains/" + text, nil}))
 }
 
 func (s *story) otherServer(n name) string {
 	return pick(s, slices.DeleteFunc(nameServers(), func(server string) bool { return server == n.server })...)
-}
-
-// transfer has the other registrar ask with the name's code, and the sponsor approve.
-func (s *story) transfer(text string, n name) order {
-	from, path, price, nodes := n.sponsor, "POST /domains/"+text+"/transfer", s.prices["transfer"], s.anyNodes()
-	n.sponsor, n.paidUntil = otherThan(from), addYears(n.paidUntil, 1)
-	return s.change("transfers", text, from, n, price, func() answer {
-		a := s.send(nodes, from, path+"-code", nil)
-		if member(a.body, "code") == "secret_shown" { // the first answer was lost
-			a = s.send(nodes, from, path+"-code", nil)
-		}
-		if a.isOK() {
-			a = s.send(nodes, n.sponsor, path, object{"code": member(a.body, "code"), "fee": fee(price)})
-		}
-		if a.isOK() {
-			a = s.send(nodes, from, path+"/approve", nil)
-		}
-		return a
-	})
 }

@@ -27,10 +27,11 @@ func (s *story) loseAndRestore() {
 	s.mustOperate("backup", "--out", backup)
 	_, err := s.run("backup", "verify", backup)
 	s.hold(backupIsWhole, err == nil, "the backup", "%v", err)
-	before, confirmed, importedUntil := s.describe(), s.clone(), s.bank.importedUntil
+	before, keys, confirmed, importedUntil := s.describe(), s.servedKeys(), s.clone(), s.bank.importedUntil
 
 	s.importStatement()
 	s.sendOrders(nil)
+	s.updateParent()
 	s.erase()
 	s.mustOperate("contact", "erasures", "--save", dir)
 	s.mustOperate("billing", "invoices", "--out", dir)
@@ -44,11 +45,15 @@ func (s *story) loseAndRestore() {
 	s.hold(backupIsWhole, err == nil, "the backup", "%v", err)
 	s.awaitNodes()
 	s.facts, s.bank.importedUntil = confirmed, importedUntil
-	s.holdAsBefore(before, "the restore")
+	s.holdAsBefore(before, keys, "the restore")
 	s.auditPrivacy()
 	s.setClock(s.now.Add(2 * day))
-	s.holdAsBefore(before, "two days of the hold")
+	s.holdAsBefore(before, keys, "two days of the hold")
 
+	s.auditDNS()
+	for _, tld := range s.cluster.Info().TLDs {
+		s.confirmParent(tld)
+	}
 	s.mustOperate("api", "token", "resume")
 	s.mustOperate("outbox", "resume")
 	s.mustOperate("billing", "resume", "--last", cmp.Or(lastInvoice, "none"), "--from", dir)
@@ -61,7 +66,7 @@ func (s *story) loseAndRestore() {
 	s.checkData()
 }
 
-// describe returns the rows of the register's tables with their personal data, and the zones' keys.
+// describe returns the rows of the register's tables with their personal data.
 func (s *story) describe() (rows []string) {
 	dir := filepath.Join(s.t.TempDir(), "tables")
 	s.mustOperate("export", "--out", dir, "--personal", "--reason", "a drill")
@@ -73,20 +78,29 @@ func (s *story) describe() (rows []string) {
 			rows = append(rows, table+": "+line)
 		}
 	}
+	return rows
+}
+
+// servedKeys returns the DNSKEY records to which a parent can point.
+func (s *story) servedKeys() (keys []string) {
 	for _, tld := range s.cluster.Info().TLDs {
 		records, err := zonecheck.Transfer(s.soundNodes()[0].DNS, new(dns.Msg).SetAxfr(dns.Fqdn(tld)))
 		s.require(err)
 		for _, rr := range records {
 			if key, isKey := rr.(*dns.DNSKEY); isKey && key.Flags&dns.SEP != 0 {
-				rows = append(rows, fmt.Sprintln(key))
+				keys = append(keys, key.String())
 			}
 		}
 	}
-	return rows
+	return keys
 }
 
-// holdAsBefore requires the same rows as before, except those of erased people.
-func (s *story) holdAsBefore(before []string, after string) {
+// holdAsBefore requires the same rows as before, except those of erased people, and every key that was served.
+func (s *story) holdAsBefore(before, keys []string, after string) {
+	served := s.servedKeys()
+	for _, key := range keys {
+		s.hold(backupIsWhole, slices.Contains(served, key), "a key", "after %s, no zone has %s", after, key)
+	}
 	count := func(rows []string) map[string]int {
 		counts := map[string]int{}
 		for _, row := range rows {

@@ -14,10 +14,11 @@ import (
 const (
 	renewingTLD, lapsingTLD = "example", "test"
 
-	addGrace      = 5 * day
-	expiryGrace   = 30 * day
-	redemption    = 30 * day
-	pendingDelete = 5 * day
+	addGrace        = 5 * day
+	expiryGrace     = 30 * day
+	redemption      = 30 * day
+	pendingDelete   = 5 * day
+	transferPending = 5 * day
 )
 
 // The direct customers' prices include tax.
@@ -42,7 +43,7 @@ redemption_days = %[10]d
 pending_delete_days = %[11]d
 min_period_years = 1
 max_period_years = 10
-transfer_pending_days = 5
+transfer_pending_days = %[12]d
 restore_report_days = 7
 min_name_servers = 1
 max_name_servers = 13
@@ -53,7 +54,7 @@ soa = {mname = "a.nic.%[1]s", rname = "hostmaster.nic.%[1]s", refresh_seconds = 
 apex_servers = [{name = "a.nic.%[1]s", addresses = ["192.0.2.1"]}]
 signing = {denial = "nsec3", opt_out = true}
 `, tld, strings.ToUpper(tld), s.prices["create"], s.prices["renew"], s.prices["transfer"], s.prices["restore"], tld == renewingTLD,
-		addGrace/day, expiryGrace/day, redemption/day, pendingDelete/day)
+		addGrace/day, expiryGrace/day, redemption/day, pendingDelete/day, transferPending/day)
 	if tld == renewingTLD {
 		text += fmt.Sprintf(`expiry_notices = [45, 14]
 portal = {enabled = true, applications = true}

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/miekg/dns"
+
 	"cadastre/internal/devcluster"
 	"cadastre/test/dnslab"
 )
@@ -63,6 +65,8 @@ type story struct {
 	// people has the registrar of everybody who was ever entered, and isErased those whom staff have erased.
 	people   map[person]string
 	isErased map[person]bool
+	// parentDS has the root zone's record for each TLD, once the operator has sent one.
+	parentDS map[string]*dns.DS
 	counts   map[string]int
 	history  []string
 }
@@ -129,11 +133,12 @@ func newStory(t *testing.T, seed uint64) *story {
 		registry: startRegistry(t, os.Getenv(lastReleaseVariable)), random: rand.New(rand.NewPCG(seed, 0)), seed: seed,
 		facts:  facts{names: map[string]name{}, charges: map[string][]charge{}, sales: map[string]amount{}},
 		prices: map[string]amount{"create": 10_00, "renew": 9_00, "transfer": 8_00, "restore": 40_00},
-		people: map[person]string{}, isErased: map[person]bool{}, counts: map[string]int{},
+		people: map[person]string{}, isErased: map[person]bool{}, parentDS: map[string]*dns.DS{}, counts: map[string]int{},
 	}
 	s.openBooks()
 	s.applyPolicies()
 	s.addUsers()
+	s.importNames(lapsingTLD)
 	return s
 }
 
@@ -152,7 +157,9 @@ func (s *story) play() {
 		}
 	}
 	s.checkData()
-	for _, needed := range []string{"races", "trespasses", "renews by itself", "expires", "becomes free", "sells", "closes a month", "erases", "fault"} {
+	for _, needed := range []string{
+		"races", "trespasses", "renews by itself", "expires", "becomes free", "sells", "closes a month", "erases", "fault", "undoes", "rolls a key",
+	} {
 		if s.counts[needed] == 0 {
 			s.t.Errorf("nothing in the story %s", needed)
 		}
@@ -165,11 +172,15 @@ func (s *story) play() {
 func (s *story) step() {
 	fault := s.chooseFault()
 	advancesLater := fault.isDown && s.chance(50)
+	var undo order
 	if !advancesLater {
 		s.advance()
+		if s.chance(20) || s.counts["undoes"] == 0 {
+			undo = s.steal()
+		}
 	}
 	s.failed = fault.node
-	s.sendOrders(fault.begin, s.closingOrder(), s.statementOrder())
+	s.sendOrders(fault.begin, undo, s.closingOrder(), s.statementOrder())
 	if advancesLater {
 		s.advance()
 		s.importStatement()
@@ -186,6 +197,15 @@ func (s *story) step() {
 
 	s.serveCustomers()
 	s.keepBooks()
+	if s.chance(60) {
+		s.updateParent()
+	}
+	if s.chance(25) || s.counts["rolls a key"] == 0 {
+		s.rollKey()
+	}
+	if s.chance(10) {
+		s.importNames(pick(s, renewingTLD, lapsingTLD))
+	}
 	if s.chance(15) {
 		s.changePrices()
 	}
