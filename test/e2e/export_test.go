@@ -187,6 +187,9 @@ func requirePlainExports(t *testing.T, c *devtest.Cluster) {
 	}
 	refused := []string{"export", "--out", filepath.Join(empty, "tables")}
 	requireOutcome(t, cli.ExitError, "role keeper", slices.Concat(refused, viewer, []string{"--personal"})...)
+	if r := devtest.Run(t, program(t), append([]string{"backup", "--out", backup + ".viewer"}, viewer...)...); !strings.Contains(r.Stderr, "role keeper") || strings.Contains(r.Stderr, "checkpoint") {
+		t.Errorf("the backup of a viewer gives %+v, want only the missing role", r)
+	}
 	requireOutcome(t, cli.ExitUsage, "needs a node", append(refused, "--personal", "--backup", backup)...)
 	c.MustCLI("person", "set", "analyst", "--role", "viewer", "--tld", "example")
 	requireOutcome(t, cli.ExitError, "TLD", append(refused, viewer...)...)

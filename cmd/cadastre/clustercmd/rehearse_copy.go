@@ -1,7 +1,6 @@
 package clustercmd
 
 import (
-	"cmp"
 	"context"
 	"crypto/x509"
 	"encoding/pem"
@@ -15,7 +14,6 @@ import (
 	"time"
 
 	"cadastre/admin/rehearsal"
-	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
 	"cadastre/cluster/seed"
@@ -68,23 +66,12 @@ func CopyNode(ctx context.Context, client *cli.Client, job *rehearsal.Job) error
 	}
 	job.Source = "a copy of node " + members.GetAnsweredBy()
 	describeMembers(members, job)
-	stream, err := client.Backup(ctx, &clusterpb.BackupRequest{})
-	if err != nil {
-		return cli.UserError(err)
-	}
 	if err := os.Mkdir(job.Dir, 0o700); err != nil {
 		return err
 	}
-	var refusal error // which the reader would report as a damaged stream
-	chunks := cluster.NewChunkReader(func() (*clusterpb.CheckpointChunk, error) {
-		chunk, err := stream.Recv()
-		if err != nil && !errors.Is(err, io.EOF) {
-			refusal = cli.UserError(err)
-		}
-		return chunk, err
+	return client.ReadState(ctx, func(archive io.Reader) error {
+		return raftnode.UnpackCheckpoint(archive, filepath.Join(job.Dir, seed.StateFolder))
 	})
-	err = raftnode.UnpackCheckpoint(chunks, filepath.Join(job.Dir, seed.StateFolder))
-	return cmp.Or(refusal, err)
 }
 
 func askMembers(ctx context.Context, client *cli.Client) (*clusterpb.MembersResponse, error) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"path/filepath"
 	"strconv"
 	"time"
@@ -12,8 +13,6 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"cadastre/cluster"
-	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
 	"cadastre/cluster/seed"
 	"cadastre/cmd/cadastre/cli"
@@ -69,16 +68,16 @@ func saveBackup(ctx context.Context, a *cli.App, flags *cli.ConnFlags, out strin
 		return nil, err
 	}
 	defer client.Close()
-	stream, err := client.Backup(ctx, &clusterpb.BackupRequest{})
-	if err != nil {
-		return nil, cli.UserError(err)
-	}
 	bar := a.NewProgressBar()
 	defer bar.End()
-	info, err := seed.SaveBackup(ctx, seed.SaveBackupConfig{
-		Archive: cluster.NewChunkReader(stream.Recv), Path: out, ProgramVersion: node.BuildVersion(), TakenAt: time.Now(),
-		Progress:  func(done, total int64) { bar.Show("receiving", done, total) },
-		Verifying: func() { bar.Println("received; reading it back") },
+	var info *seed.BackupInfo
+	err = client.ReadState(ctx, func(archive io.Reader) (err error) {
+		info, err = seed.SaveBackup(ctx, seed.SaveBackupConfig{
+			Archive: archive, Path: out, ProgramVersion: node.BuildVersion(), TakenAt: time.Now(),
+			Progress:  func(done, total int64) { bar.Show("receiving", done, total) },
+			Verifying: func() { bar.Println("received; reading it back") },
+		})
+		return err
 	})
 	if err != nil {
 		return nil, err
