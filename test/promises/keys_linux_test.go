@@ -26,6 +26,18 @@ func (s *story) rollKey() {
 	s.mustOperate(args...)
 }
 
+// finishRollovers requires that each zone comes down to one key within a month, if its parent follows.
+func (s *story) finishRollovers() {
+	limit := s.now.Add(30 * day)
+	for len(s.servedKeys()) > len(s.cluster.Info().TLDs) {
+		s.hold(dnsIsTrue, s.now.Before(limit), "the rollovers", "they do not end: %q", s.servedKeys())
+		s.updateParent()
+		s.setClock(s.now.Add(3 * day))
+		s.auditNames()
+		s.auditDNS()
+	}
+}
+
 // updateParent has the root zone publish the DS records that the registry asks for.
 func (s *story) updateParent() {
 	for _, tld := range s.cluster.Info().TLDs {

@@ -108,7 +108,7 @@ func (s *story) confirm(event, text, who string, after name, price amount) {
 	}
 	s.names[text] = after
 	s.charge(after.sponsor, text, price)
-	s.holdAuthor(text, who)
+	s.holdAuthor(text, who, s.now)
 }
 
 // refusal is an order that would break a promise.

@@ -2,7 +2,6 @@ package promises
 
 import (
 	"cmp"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -32,6 +31,7 @@ func (s *story) loseAndRestore() {
 	s.importStatement()
 	s.sendOrders(nil)
 	s.updateParent()
+	s.rollKey()
 	s.erase()
 	s.mustOperate("contact", "erasures", "--save", dir)
 	s.mustOperate("billing", "invoices", "--out", dir)

@@ -2,6 +2,7 @@ package promises
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -113,7 +114,7 @@ func (s *story) upgrade() {
 		return
 	}
 	s.note("raises the level")
-	s.program = program
+	s.program, s.countsAtUpgrade = program, maps.Clone(s.counts)
 	s.holdSoon(othersCarryOn, "the feature level", func() error {
 		_, err := s.operate("cluster", "raise-level", "--yes")
 		return err
@@ -128,15 +129,15 @@ func (s *story) checkData() {
 	s.hold(chargedOnce, err == nil, "the check", "%v", err)
 }
 
-// holdAuthor requires that the history names who has just changed a name. For the house registrar, that must be a customer.
-func (s *story) holdAuthor(text, who string) {
+// holdAuthor requires that the history names who has changed a name since a time. For the house registrar, that must be a customer.
+func (s *story) holdAuthor(text, who string, since time.Time) {
 	type version struct {
 		Actor, Person string
 		At            time.Time
 	}
 	versions := list[version](s, "/domains/"+text+"/history?")
 	isNamed := slices.ContainsFunc(versions, func(v version) bool {
-		return v.At.Equal(s.now) && v.Actor == who && (who != house || strings.HasPrefix(v.Person, "contact:"))
+		return !v.At.Before(since) && !v.At.After(s.now) && v.Actor == who && (who != house || strings.HasPrefix(v.Person, "contact:"))
 	})
 	s.hold(onlyOwnersChange, isNamed, text, "%s has changed it, and its history is %v", who, versions)
 }

@@ -21,7 +21,7 @@ import (
 var (
 	firstSeed = flag.Uint64("seed", 1, "the first seed")
 	seeds     = flag.Uint64("seeds", 1, "how many seeds to play")
-	months    = flag.Int("months", 16, "how long each story lasts; the first names become free after fourteen")
+	months    = flag.Int("months", 16, "how long each story lasts at least")
 )
 
 const (
@@ -67,8 +67,9 @@ type story struct {
 	isErased map[person]bool
 	// parentDS has the root zone's record for each TLD, once the operator has sent one.
 	parentDS map[string]*dns.DS
-	counts   map[string]int
-	history  []string
+	// counts are by event. countsAtUpgrade is nil until the feature level is raised.
+	counts, countsAtUpgrade map[string]int
+	history                 []string
 }
 
 // facts are what the registry has confirmed. A restore takes them back to those of its backup.
@@ -147,7 +148,10 @@ func (s *story) play() {
 	length := int(end.Sub(s.now) / day)
 	upgradeAt := s.now.Add(s.days(0, length/2))
 	restoreAt := s.now.Add(s.days(length/2, length*3/4))
-	for s.now.Before(end) || s.counts["restores the registry"] == 0 {
+	for s.now.Before(end) || len(s.missingEvents()) > 0 {
+		if s.now.After(addYears(end, 2)) {
+			s.t.Fatalf("the story lacks %q", s.missingEvents())
+		}
 		s.step()
 		switch {
 		case s.now.After(upgradeAt) && s.counts["raises the level"] == 0:
@@ -156,15 +160,25 @@ func (s *story) play() {
 			s.loseAndRestore()
 		}
 	}
+	s.finishRollovers()
 	s.checkData()
-	for _, needed := range []string{
-		"races", "trespasses", "renews by itself", "expires", "becomes free", "sells", "closes a month", "erases", "fault", "undoes", "rolls a key",
-	} {
-		if s.counts[needed] == 0 {
-			s.t.Errorf("nothing in the story %s", needed)
-		}
-	}
 	s.t.Log(s.counts)
+}
+
+// missingEvents returns what every story must have, and this one has not had yet.
+func (s *story) missingEvents() []string {
+	once := []string{"restores the registry", "renews by itself", "expires", "becomes free", "sells"}
+	afterUpgrade := []string{"races", "trespasses", "closes a month", "erases", "fault", "undoes", "rolls a key", "takes over", "transfers by itself"}
+	return slices.Concat(slices.DeleteFunc(once, func(event string) bool { return s.counts[event] > 0 }), slices.DeleteFunc(afterUpgrade, s.hasHadSinceUpgrade))
+}
+
+func (s *story) hasHadSinceUpgrade(event string) bool {
+	return s.countsAtUpgrade != nil && s.counts[event] > s.countsAtUpgrade[event]
+}
+
+// isTimeFor is chance for an event that also comes right after the upgrade.
+func (s *story) isTimeFor(event string, percent int) bool {
+	return s.chance(percent) || s.countsAtUpgrade != nil && !s.hasHadSinceUpgrade(event)
 }
 
 // step has a fault begin among the orders of registrars and the bookkeeper. A manual clock waits for every node that answers,
@@ -175,7 +189,7 @@ func (s *story) step() {
 	var undo order
 	if !advancesLater {
 		s.advance()
-		if s.chance(20) || s.counts["undoes"] == 0 {
+		if s.isTimeFor("undoes", 20) {
 			undo = s.steal()
 		}
 	}
@@ -200,10 +214,10 @@ func (s *story) step() {
 	if s.chance(60) {
 		s.updateParent()
 	}
-	if s.chance(25) || s.counts["rolls a key"] == 0 {
+	if s.isTimeFor("rolls a key", 25) {
 		s.rollKey()
 	}
-	if s.chance(10) {
+	if s.isTimeFor("takes over", 10) {
 		s.importNames(pick(s, renewingTLD, lapsingTLD))
 	}
 	if s.chance(15) {

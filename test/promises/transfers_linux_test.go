@@ -2,6 +2,9 @@ package promises
 
 import "time"
 
+// timedRules is the author that the history gives for what a published period does.
+const timedRules = "ticker"
+
 // transfer has the other registrar ask with the name's code. The sponsor approves at once, or leaves that to time.
 func (s *story) transfer(text string, n name) order {
 	from, to, path, price, nodes := n.sponsor, otherThan(n.sponsor), "POST /domains/"+text+"/transfer", s.prices["transfer"], s.anyNodes()
@@ -15,7 +18,7 @@ func (s *story) transfer(text string, n name) order {
 		}
 		return s.send(nodes, to, path, object{"code": member(a.body, "code"), "fee": fee(price)})
 	}
-	if s.chance(50) && n.paidUntil.After(s.now.Add(2*transferPending)) {
+	if s.isTimeFor("transfers by itself", 50) && n.paidUntil.After(s.now.Add(2*transferPending)) {
 		n.transfersAt, n.reserved = s.now.Add(transferPending), price
 		return s.change("asks for", text, to, n, 0, ask)
 	}
@@ -43,6 +46,7 @@ func (s *story) auditTransfer(node, text string, d domain) {
 	if n := s.names[text]; !n.transfersAt.IsZero() && d.Sponsor == otherThan(n.sponsor) {
 		s.note("transfers by itself", text)
 		s.hold(onlyOwnersChange, !s.now.Before(n.transfersAt), text, "%s has transferred it before %s", node, n.transfersAt)
+		s.holdAuthor(text, timedRules, n.transfersAt)
 		s.names[text] = n.transferred()
 		s.charge(d.Sponsor, text, n.reserved)
 	}
