@@ -57,13 +57,15 @@ const checkedRemovalMonths = 12
 // removedNames counts the removals again from the history of the domains that lost their names.
 func (c *counterCheck) removedNames() {
 	first, actual := registry.MonthOf(c.tx.Now()).Add(1-checkedRemovalMonths), map[string]uint64{}
+	var firstEntry uint64 // it is read whole, since its rows are in the order of names and not of time
 	c.tx.scanBack(tableEndedName.key(), nil, func(rest, _ []byte) bool {
+		entry := decodeUint("ended name", rest[:8])
 		_, roid := cutKey("ended name", skipBytes(rest, 8+1))
 		if registry.ObjectKind(rest[8]) != registry.KindDomain {
 			return c.next()
 		}
 		var end *Version
-		c.tx.VersionsBack(registry.ROID(roid), decodeUint("ended name", rest[:8])+1, 0, func(v *Version) bool {
+		c.tx.VersionsBack(registry.ROID(roid), entry+1, 0, func(v *Version) bool {
 			if v.Deleted {
 				end = v
 			} else if d := v.Domain(); end != nil && registry.MonthOf(end.At) >= first && d.WasRegistered() {
@@ -71,7 +73,10 @@ func (c *counterCheck) removedNames() {
 			}
 			return v.Deleted
 		})
-		return c.next() && (end == nil || registry.MonthOf(end.At) >= first)
+		if end != nil && registry.MonthOf(end.At) < first {
+			firstEntry = max(firstEntry, entry)
+		}
+		return c.next() && entry >= firstEntry
 	})
 	c.tx.scan(tableRemovedNames.key(), removedNamesKey(first), func(rest, _ []byte) bool {
 		if len(rest) > 4 { // not the mark of the beginning

@@ -69,6 +69,35 @@ func TestRemovedNamesAreCountedAgain(t *testing.T) {
 	wantMismatches("names deleted under .example in 2027-04: 0, not 1", "names deleted under .test in 2027-05: 2, not 0")
 }
 
+// A manual clock passes many days in one entry, here from before the twelve checked months into them.
+func TestRemovedNamesOfOneEntryInTwoMonths(t *testing.T) {
+	st, err := Open(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer st.Close()
+	early, late := &registry.Domain{Name: "z.example", TLD: "example"}, &registry.Domain{Name: "a.example", TLD: "example"}
+	early.ROID, late.ROID = "OLD1-X", "OLD2-X"
+	applyAt(t, st, 1, time.January, func(tx *Tx) {
+		tx.SetFeatureLevel(registry.MaxFeatureLevel)
+		tx.PutDomain(nil, early)
+		tx.PutDomain(nil, late)
+	})
+	applyAt(t, st, 2, time.January, func(tx *Tx) {
+		tx.DeleteDomain(early)
+		tx.SetNow(tx.Now().AddDate(1, 0, 0))
+		tx.SetCauseTime(tx.Now())
+		tx.DeleteDomain(late)
+	})
+	err = st.View(func(tx *ReadTx) error {
+		tx.VerifyCounters(func() bool { return true }, func(m CounterMismatch) { t.Errorf("a right counter is reported: %+v", m) })
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestOpenCasesAmongClosedOnes(t *testing.T) {
 	st, err := Open(t.TempDir())
 	if err != nil {
