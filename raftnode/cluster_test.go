@@ -72,12 +72,7 @@ func TestLaggingFollowerGetsACheckpoint(t *testing.T) {
 	c.register(0, 3)
 	c.agree("n1", "n2", "n3")
 	lagging := c.nodes["n3"]
-	if c.leader() == lagging {
-		if err := lagging.node.TransferLeadership(testContext(t), ""); err != nil {
-			t.Fatal(err)
-		}
-		c.leader()
-	}
+	c.leaderOtherThan(lagging)
 	before, _ := lagging.stateHash(t)
 	lagging.kill(t)
 	c.register(3, 30)
@@ -250,10 +245,7 @@ func TestMembership(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.agree("n1", "n2")
-	if err := leader.node.TransferLeadership(ctx, "n2"); err != nil {
-		t.Fatal(err)
-	}
-	eventually(t, "n2 leads", func() error { return errUnless(n2.node.IsLeader(), "not yet") })
+	eventually(t, "n2 leads", func() error { return c.returnLeadership(n2) })
 	if err := n2.node.DemoteVoter(ctx, "n1"); err != nil {
 		t.Fatal(err)
 	}
@@ -310,14 +302,7 @@ func TestRunLeaderEndsWithLeadership(t *testing.T) {
 	}
 	from := c.leader()
 	eventually(t, "work on the leader", runsOn(from.id))
-	to := from
-	eventually(t, "another leader", func() error { // on a busy machine the old one can win the election
-		if err := from.node.TransferLeadership(testContext(t), ""); err != nil {
-			t.Log(err)
-		}
-		to = c.leader()
-		return errUnless(to != from, "leadership did not move")
-	})
+	to := c.leaderOtherThan(from)
 	eventually(t, "work on the new leader only", runsOn(to.id))
 	cancel()
 	helpers.Wait()

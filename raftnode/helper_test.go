@@ -274,6 +274,19 @@ func (c *cluster) returnLeadership(to *testNode) error {
 	return errors.New("nobody leads")
 }
 
+// leaderOtherThan has a node hand over if it leads, and returns the leader. On a busy machine a
+// transfer can time out, or the same node can win the election, so it tries again.
+func (c *cluster) leaderOtherThan(from *testNode) (leader *testNode) {
+	c.t.Helper()
+	eventually(c.t, "another node leads", func() error {
+		if leader = c.leader(); leader != from {
+			return nil
+		}
+		return errors.Join(errors.New(from.id+" leads"), from.node.TransferLeadership(testContext(c.t), ""))
+	})
+	return leader
+}
+
 // leader waits for a node that leads and is known as leader by a majority.
 func (c *cluster) leader() *testNode {
 	c.t.Helper()

@@ -1,7 +1,6 @@
 package raftnode
 
 import (
-	"errors"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -82,17 +81,7 @@ func TestLeaderThatDoesNotStampSetsNoTimeBack(t *testing.T) {
 	c.propose(clusterInit())
 	c.agree("n1", "n2", "n3")
 	passed.Store(int64(silence))
-	before := c.leader()
-	if err := before.node.TransferLeadership(testContext(t), ""); err != nil {
-		t.Fatal(err)
-	}
-	var leader *testNode
-	eventually(t, "another node leads", func() error {
-		if leader = c.leader(); leader == before {
-			return errors.New("the old one leads")
-		}
-		return nil
-	})
+	leader := c.leaderOtherThan(c.leader())
 	leader.propose(t, registrarCreate(1))
 	if behind := time.Since(leader.stamped(t)) + silence; behind > maxClockStep {
 		t.Errorf("the cluster's time is %s behind", behind.Round(time.Second))

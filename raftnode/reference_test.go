@@ -57,11 +57,7 @@ func behindTheLog(t *testing.T, fetch func(c *cluster) FetchFunc) *cluster {
 	c.propose(clusterInit())
 	c.register(0, 3)
 	c.agree("n1", "n2", "n3")
-	if c.leader() == c.nodes["n3"] {
-		if err := c.nodes["n3"].node.TransferLeadership(testContext(t), ""); err != nil {
-			t.Fatal(err)
-		}
-	}
+	c.leaderOtherThan(c.nodes["n3"])
 	c.nodes["n3"].kill(t)
 	c.register(3, 30)
 	c.nodes["n1"].snapshot(t)
