@@ -245,7 +245,10 @@ func TestMembership(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.agree("n1", "n2")
-	eventually(t, "n2 leads", func() error { return c.returnLeadership(n2) })
+	if err := leader.node.TransferLeadership(ctx, "n2"); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "n2 leads", func() error { return errUnless(n2.node.IsLeader(), "not yet") })
 	if err := n2.node.DemoteVoter(ctx, "n1"); err != nil {
 		t.Fatal(err)
 	}
