@@ -1,6 +1,7 @@
 package raftnode
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -158,7 +159,11 @@ func (n *Node) TransferLeadership(ctx context.Context, toID string) error {
 	if toID != "" && !slices.ContainsFunc(servers, func(s Server) bool { return s.ID == toID && s.Suffrage == Voter }) {
 		return fmt.Errorf("leadership cannot go to %q: it is not a voter of this cluster", toID)
 	}
-	return n.classifyChange(n.await(ctx, n.beginTransfer(r, servers, toID)))
+	toID = cmp.Or(toID, n.successor())
+	if err := n.awaitCaughtUp(ctx, r, toID); err != nil {
+		return err
+	}
+	return n.classifyChange(n.await(ctx, beginTransfer(r, servers, toID)))
 }
 
 // Reach connects to a node at an address, as raft would, and returns why that fails.

@@ -229,7 +229,7 @@ func (n *Node) handOver(r *raft.Raft) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*n.cfg.Timeouts.Election)
 	defer cancel()
-	if err := n.await(ctx, n.beginTransfer(r, servers, "")); err != nil {
+	if err := n.await(ctx, beginTransfer(r, servers, n.successor())); err != nil {
 		n.cfg.Logger.Warn("leadership was not handed over; the others elect a leader after a timeout", "error", err)
 	}
 }

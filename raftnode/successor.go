@@ -1,10 +1,23 @@
 package raftnode
 
 import (
+	"cmp"
+	"context"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"cadastre/internal/pause"
+)
+
+const (
+	// catchUpElections is how many election timeouts a voter has to catch up before a transfer.
+	// Commands go on meanwhile, so it may be longer than the one that raft allows.
+	catchUpElections = 2
+	// catchUpPollInterval is short beside the time between two heartbeats.
+	catchUpPollInterval = 5 * time.Millisecond
 )
 
 // maxSuccessorLag is how many entries a voter may lack and still take over without delay: about what
@@ -73,11 +86,30 @@ func (n *Node) successor() string {
 	return best
 }
 
-// beginTransfer begins to hand leadership to the voter, or to the successor if none is named.
-func (n *Node) beginTransfer(r *raft.Raft, servers []Server, toID string) raft.Future {
-	if toID == "" {
-		toID = n.successor()
+// awaitCaughtUp waits until the voter, or any other if none is named, answers that it has all that
+// the log holds now. raft must not do this waiting. It refuses all commands meanwhile, and if the
+// term ends during a second wait for the same voter, it refuses them in all later terms too.
+func (n *Node) awaitCaughtUp(ctx context.Context, r *raft.Raft, toID string) error {
+	ctx, cancel := context.WithTimeout(ctx, catchUpElections*n.cfg.Timeouts.Election)
+	defer cancel()
+	last, began := r.LastIndex(), time.Now()
+	isCaughtUp := func(s raft.Server) bool {
+		contact := n.transport.Load().contact(s.ID)
+		return (toID == "" || string(s.ID) == toID) && contact.At.After(began) && contact.LastLogIndex >= last
 	}
+	for !slices.ContainsFunc(votersOf(r), isCaughtUp) {
+		if _, err := n.leading(); err != nil {
+			return err
+		}
+		if pause.For(ctx, catchUpPollInterval) != nil {
+			return fmt.Errorf("%s does not answer or is behind the leader; see: cadastre status", cmp.Or(toID, "every other voter"))
+		}
+	}
+	return nil
+}
+
+// beginTransfer begins to hand leadership to the voter, or to the one that raft chooses if none is named.
+func beginTransfer(r *raft.Raft, servers []Server, toID string) raft.Future {
 	if at := slices.IndexFunc(servers, func(s Server) bool { return s.ID == toID && s.Suffrage == Voter }); at >= 0 {
 		return r.LeadershipTransferToServer(raft.ServerID(servers[at].ID), raft.ServerAddress(servers[at].Address))
 	}
