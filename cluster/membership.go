@@ -242,7 +242,7 @@ func (s *Server) transferLeaderHere(ctx context.Context, toID string) error {
 }
 
 // refuseShortOfDisk refuses a successor with less room than this leader: it would hand leadership back at once. Who does not
-// answer is for raft to judge.
+// answer is refused by the transfer itself.
 func (s *Server) refuseShortOfDisk(ctx context.Context, toID string) error {
 	if toID == "" {
 		return nil // raft's choice has room

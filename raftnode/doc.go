@@ -10,7 +10,7 @@
 //   - Distant peers get a pipeline of this package; raft's own can wedge a follower (raft#612).
 //   - Leadership for reads is confirmed by voters only; VerifyLeader counts non-voters.
 //   - A leader whose disk hangs goes on sending heartbeats (raft#503), so stall.go cuts it off.
-//   - Leadership goes only to a voter that has caught up; waiting for one can block raft for good (successor.go).
+//   - A transfer of leadership to a voter that is behind can block raft for good, so successor.go waits for it first.
 //   - The first failed write is final, and raft_storage.go keeps raft from panicking at it.
 //   - After a checkpoint was installed, log entries that it overtook are removed, so that
 //     a stale suffix can neither block replication (raft#697) nor be sent to others.

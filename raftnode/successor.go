@@ -86,7 +86,7 @@ func (n *Node) successor() string {
 	return best
 }
 
-// awaitCaughtUp waits until the voter, or any other if none is named, answers that it has all that
+// awaitCaughtUp waits until the voter, or any other if none is named, answers and has all that
 // the log holds now. raft must not do this waiting. It refuses all commands meanwhile, and if the
 // term ends during a second wait for the same voter, it refuses them in all later terms too.
 func (n *Node) awaitCaughtUp(ctx context.Context, r *raft.Raft, toID string) error {
@@ -95,14 +95,15 @@ func (n *Node) awaitCaughtUp(ctx context.Context, r *raft.Raft, toID string) err
 	last, began := r.LastIndex(), time.Now()
 	isCaughtUp := func(s raft.Server) bool {
 		contact := n.transport.Load().contact(s.ID)
-		return (toID == "" || string(s.ID) == toID) && contact.At.After(began) && contact.LastLogIndex >= last
+		hasAll := contact.matchedTerm == r.CurrentTerm() && contact.matched >= last
+		return (toID == "" || string(s.ID) == toID) && hasAll && contact.At.After(began)
 	}
 	for !slices.ContainsFunc(votersOf(r), isCaughtUp) {
 		if _, err := n.leading(); err != nil {
 			return err
 		}
 		if pause.For(ctx, catchUpPollInterval) != nil {
-			return fmt.Errorf("%s does not answer or is behind the leader; see: cadastre status", cmp.Or(toID, "every other voter"))
+			return fmt.Errorf("%s does not answer or is behind the leader; see: cadastre status", cmp.Or(toID, "the successor"))
 		}
 	}
 	return nil

@@ -3,6 +3,8 @@ package raftnode
 import (
 	"strings"
 	"testing"
+
+	"github.com/hashicorp/raft"
 )
 
 // raft refuses all commands during a transfer, and a second one to a voter that is down may never end.
@@ -26,4 +28,25 @@ func TestTransferToAVoterThatIsDownStopsNoCommand(t *testing.T) {
 		}
 		return errUnless(strings.HasPrefix(err.Error(), "n3 does not answer"), err.Error())
 	})
+}
+
+func TestOnlyAnAcceptedAppendShowsThatAVoterHasCaughtUp(t *testing.T) {
+	tr := &peerTransport{contacts: map[raft.ServerID]PeerContact{}, said: map[raft.ServerID]saidLast{}}
+	for _, step := range []struct {
+		what      string
+		args      raft.AppendEntriesRequest
+		isSuccess bool
+		want      uint64
+	}{
+		{"a heartbeat", raft.AppendEntriesRequest{}, true, 0},
+		{"a refused append", raft.AppendEntriesRequest{PrevLogEntry: 7}, false, 0},
+		{"an append", raft.AppendEntriesRequest{PrevLogEntry: 4, Entries: []*raft.Log{{Index: 5}}}, true, 5},
+		{"another heartbeat", raft.AppendEntriesRequest{}, true, 5},
+	} {
+		// The voter has led before, and its log still has entries up to 9 that were never committed.
+		tr.noteContact("n2", &step.args, &raft.AppendEntriesResponse{LastLog: 9, Success: step.isSuccess}, nil)
+		if got := tr.contact("n2").matched; got != step.want {
+			t.Errorf("after %s the logs match up to %d, want %d", step.what, got, step.want)
+		}
+	}
 }

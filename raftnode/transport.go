@@ -36,6 +36,10 @@ type PeerContact struct {
 	LastLogIndex uint64
 	// IsRecent says whether that was within the time in which a peer is to answer.
 	IsRecent bool
+
+	// matched is up to where the peer's log was the same as the leader's in matchedTerm. A heartbeat
+	// does not tell: the log of a former leader may be long enough, and yet have to be replaced.
+	matched, matchedTerm uint64
 }
 
 // peerTransport carries raft's messages. It names to the stream layer the node that a
@@ -266,9 +270,13 @@ func (t *peerTransport) noteContact(id raft.ServerID, args *raft.AppendEntriesRe
 	case args.PrevLogEntry > 0:
 		t.said[id] = saidLast{term: args.Term, previous: args.PrevLogEntry, commit: args.LeaderCommitIndex, answer: *resp, at: time.Now()}
 	}
-	c := PeerContact{At: time.Now(), LastLogIndex: resp.LastLog}
-	if prev := t.contacts[id]; prev.LastLogIndex > c.LastLogIndex && prev.At.Add(time.Second).After(c.At) {
+	prev := t.contacts[id]
+	c := PeerContact{At: time.Now(), LastLogIndex: resp.LastLog, matched: prev.matched, matchedTerm: prev.matchedTerm}
+	if prev.LastLogIndex > c.LastLogIndex && prev.At.Add(time.Second).After(c.At) {
 		c.LastLogIndex = prev.LastLogIndex // answers on two connections may overtake each other
+	}
+	if upTo := args.PrevLogEntry + uint64(len(args.Entries)); resp.Success && upTo > 0 {
+		c.matched, c.matchedTerm = upTo, args.Term
 	}
 	t.contacts[id] = c
 }
