@@ -12,10 +12,7 @@ import (
 // rollKey has the operator replace a zone's key, perhaps with one of another algorithm, unless a rollover is running.
 func (s *story) rollKey() {
 	tld, algorithm := pick(s, renewingTLD, lapsingTLD), pick(s, dns.ECDSAP256SHA256, dns.ED25519)
-	type key struct{ State string }
-	var listed struct{ Keys []key }
-	s.require(json.Unmarshal([]byte(s.mustOperate("key", "list", tld, "--json")), &listed))
-	if s.parentDS[tld] == nil || slices.ContainsFunc(listed.Keys, func(k key) bool { return k.State != "active" && k.State != "removed" }) {
+	if s.parentDS[tld] == nil || s.isRolling(tld) {
 		return
 	}
 	args := []string{"key", "roll", tld}
@@ -26,11 +23,19 @@ func (s *story) rollKey() {
 	s.mustOperate(args...)
 }
 
+// isRolling reports whether a key of the zone is on its way in or out, served or not.
+func (s *story) isRolling(tld string) bool {
+	type key struct{ State string }
+	var listed struct{ Keys []key }
+	s.require(json.Unmarshal([]byte(s.mustOperate("key", "list", tld, "--json")), &listed))
+	return slices.ContainsFunc(listed.Keys, func(k key) bool { return k.State != "active" && k.State != "removed" })
+}
+
 // finishRollovers requires that each zone comes down to one key within a month, if its parent follows.
 func (s *story) finishRollovers() {
 	limit := s.now.Add(30 * day)
-	for len(s.servedKeys()) > len(s.cluster.Info().TLDs) {
-		s.hold(dnsIsTrue, s.now.Before(limit), "the rollovers", "they do not end: %q", s.servedKeys())
+	for tlds := s.cluster.Info().TLDs; len(s.servedKeys()) > len(tlds) || slices.ContainsFunc(tlds, s.isRolling); {
+		s.hold(dnsIsTrue, s.now.Before(limit), "the rollovers", "they do not end; the zones have the keys %q", s.servedKeys())
 		s.updateParent()
 		s.setClock(s.now.Add(3 * day))
 		s.auditNames()
