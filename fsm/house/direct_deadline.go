@@ -142,6 +142,14 @@ func LastDayOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain)
 	return core.Later(lastDay, warnedUntil(p, item))
 }
 
+// LastDay returns by when a name must be renewed or restored: the day of its requests, or its deadline if it has none.
+func LastDay(tx *store.ReadTx, d *registry.Domain) time.Time {
+	if p := OpenRequestOf(tx, d); p != nil {
+		return LastDayOf(tx, p, d)
+	}
+	return Deadline(d)
+}
+
 // Wait says why a name has outlasted its deadline.
 type Wait struct {
 	Name registry.DomainName

@@ -51,9 +51,8 @@ type Domain struct {
 	IsOwn, IsGranted bool
 	// Orgs are the organisations that are shown, by role.
 	Orgs []Org
-	// RestorableUntil is until when a deleted domain can be restored, and FreeAt when others can have the name; zero if it is not
-	// deleted.
-	RestorableUntil, FreeAt time.Time
+	// FreeAt is when others can have the name of a deleted domain; zero if it is not deleted.
+	FreeAt time.Time
 	// TermsURI is the page with the terms of use of the TLD, "" for the usual ones.
 	TermsURI string
 	// ComplaintURI is where the TLD takes complaints about wrong data, "" for nowhere.
@@ -98,9 +97,7 @@ func DomainOf(tx *store.ReadTx, name registry.DomainName, to Audience) (*Domain,
 	if !policy.IsThin(tld, registrar) {
 		out.addContacts(tx, d, &tld.Policy.RDDS, to)
 	}
-	if out.FreeAt = FreeAt(tld, d); d.Phase == registry.PhaseRedemption && d.PausedAt.IsZero() {
-		out.RestorableUntil = d.PhaseEndsAt
-	}
+	out.FreeAt = FreeAt(tld, d)
 	return out, true
 }
 

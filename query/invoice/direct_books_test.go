@@ -5,8 +5,10 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"cadastre/query/invoice"
+	"cadastre/query/namestate"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -41,6 +43,22 @@ func (s shop) wantPayBy(request, day string) {
 	})
 }
 
+// wantState compares the first state of a name, with the last day that the site and the console show for it.
+func (s shop) wantState(name registry.DomainName, kind namestate.Kind, day string) {
+	s.t.Helper()
+	s.view(func(tx *store.ReadTx) error {
+		d, _ := tx.Domain(name)
+		state, shown := namestate.Of(tx, d)[0], ""
+		if !state.Until.IsZero() {
+			shown = state.Until.Format(time.DateOnly)
+		}
+		if state.Kind != kind || shown != day {
+			s.t.Errorf("%s is shown as %s until %q, want %s until %q", name, state.Kind, shown, kind, day)
+		}
+		return nil
+	})
+}
+
 const heldUntil = "one.example is past its deadline, and is kept until 2027-02-13. "
 
 func TestNameWaitsTwoWeeksForAStatement(t *testing.T) {
@@ -59,6 +77,17 @@ func TestOrderGivesNoLaterDayWhileItsNameWaitsForTheBooks(t *testing.T) {
 	s, _ := expiredShop(t, "one", "two")
 	s.waitUntil("2027-02-02")
 	s.wantPayBy(s.asks("one"), "2027-01-30")
+}
+
+func TestStateGivesNoLaterDayWhileANameWaitsForTheBooks(t *testing.T) {
+	s, _ := lateShop(t)
+	s.wantState("one.example", namestate.Expired, "2027-01-30")
+	s.waitUntil("2027-02-02")
+	s.wantState("one.example", namestate.Expired, "")
+	s.waitUntil("2027-02-13")
+	s.wantState("one.example", namestate.Restorable, "2027-03-15") // after 30 days of redemption
+	s.waitUntil("2027-03-18")
+	s.wantState("one.example", namestate.Restorable, "")
 }
 
 func TestNameGoesOnceAStatementReachesPastItsLastDay(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"cadastre/fsm/house"
 	"cadastre/query/contactcopy"
 	"cadastre/query/invoice"
+	"cadastre/query/namestate"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -209,6 +210,7 @@ func TestCustomerWhoPaysTooLittleForAnOrderHasAWeek(t *testing.T) {
 	s.goTo("2027-01-29")
 	s.paidOn("2027-01-29", 1200, order)
 	s.wantPayBy(order, "2027-02-05")
+	s.wantState("one.example", namestate.Expired, "2027-02-05")
 	s.goTo("2027-01-30", "2027-02-04")
 	s.paidOn("2027-02-04", 10, order)
 	s.wantName("one", "2028")

@@ -7,6 +7,7 @@ package namestate
 import (
 	"time"
 
+	"cadastre/fsm/house"
 	"cadastre/query/texts"
 	"cadastre/registry"
 	"cadastre/store"
@@ -31,7 +32,8 @@ const (
 // State is one thing that holds for a domain.
 type State struct {
 	Kind Kind
-	// Until is the deadline for a renewal or a restore. It is zero if there is none.
+	// Until is the last day for a renewal or a restore, as on the name's payment requests. It is zero
+	// if there is none, or if it has passed.
 	Until time.Time
 	// ForStaff is the state in English, with details for staff and the registrar.
 	ForStaff string
@@ -44,7 +46,7 @@ func Of(tx *store.ReadTx, d *registry.Domain) []State { return InZone(tx, d, tim
 // zone. There is at least one.
 func InZone(tx *store.ReadTx, d *registry.Domain, zone *time.Location) (all []State) {
 	if d = d.Shown(); d.Phase != registry.PhaseNone {
-		return []State{deletion(d, zone)}
+		return []State{deletion(tx, d, zone)}
 	}
 	add := func(kind Kind, forStaff string) { all = append(all, State{Kind: kind, ForStaff: forStaff}) }
 	if hosts := RemainingHosts(tx, d); len(hosts) > 0 {
@@ -64,11 +66,9 @@ func InZone(tx *store.ReadTx, d *registry.Domain, zone *time.Location) (all []St
 	if d.Transfer.IsPending() {
 		add(Transfer, TransferText(tx, d.Transfer, zone))
 	}
-	switch until := d.ExpiryGraceEndsAt; {
-	case until.After(tx.Now()):
-		all = append(all, State{Expired, until, "Expired; can be renewed until " + deadline(until, zone)})
-	case !until.IsZero():
-		add(Expired, "Expired")
+	switch {
+	case IsExpired(d):
+		all = append(all, withLastDay(tx, d, zone, State{Kind: Expired, ForStaff: "Expired"}, "renewed"))
 	case !d.HasNameServers():
 		add(Inactive, "Not in the DNS: no name servers")
 	case d.IsDelegated() || len(all) == 0:
@@ -82,7 +82,15 @@ func IsExpired(d *registry.Domain) bool {
 	return d.Phase == registry.PhaseNone && !d.ExpiryGraceEndsAt.IsZero()
 }
 
-func deletion(d *registry.Domain, zone *time.Location) State {
+// withLastDay adds until when the name can be renewed or restored, unless that day has passed.
+func withLastDay(tx *store.ReadTx, d *registry.Domain, zone *time.Location, s State, verb string) State {
+	if until := house.LastDay(tx, d); until.After(tx.Now()) {
+		s.Until, s.ForStaff = until, s.ForStaff+"; can be "+verb+" until "+deadline(until, zone)
+	}
+	return s
+}
+
+func deletion(tx *store.ReadTx, d *registry.Domain, zone *time.Location) State {
 	s := State{Kind: Restorable}
 	if d.Phase == registry.PhasePendingDelete {
 		s.Kind = Deleted
@@ -91,7 +99,7 @@ func deletion(d *registry.Domain, zone *time.Location) State {
 	case !d.PausedAt.IsZero():
 		s.ForStaff = "Deleted; kept while it is locked"
 	case d.Phase == registry.PhaseRedemption:
-		s.Until, s.ForStaff = d.PhaseEndsAt, "Deleted; can be restored until "+deadline(d.PhaseEndsAt, zone)
+		s = withLastDay(tx, d, zone, State{Kind: Restorable, ForStaff: "Deleted"}, "restored")
 	case d.Phase == registry.PhasePendingRestore:
 		s.ForStaff = "Being restored; the report is due by " + deadline(d.PhaseEndsAt, zone)
 	default:

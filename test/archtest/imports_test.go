@@ -82,7 +82,7 @@ func rules() []rule {
 		{"query/disclose", with(state, "zone"), "who sees what is decided once, below the protocols that show it"},
 		{"query/texts", types, "the site, mail and invoices share one catalogue"},
 		{"query/lookup", with(state, "query/disclose", "query/namestate"), "the lookup page shows no more than RDAP and WHOIS"},
-		{"query/namestate", with(state, "query/texts", "zone"), "a name has the same state wherever it is shown"},
+		{"query/namestate", with(state, "fsm/house", "query/texts", "zone"), "a name has the same state wherever it is shown"},
 		{"query/listing", with(state, "query/disclose"), "a list is the same in every service and on the command line"},
 		{"query/history", with(machine, "query/disclose"), "the past reads the same on the command line and in the console"},
 		{"query/search", with(machine, "query/disclose", "query/listing", "query/history"), "a search finds the same, and records the same, in the console, the API and the command line"},
