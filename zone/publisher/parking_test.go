@@ -35,12 +35,12 @@ func (n *signingNode) ownersWith(t *testing.T, text string) []string {
 // TestParkingAndOwnRecords changes names and the policy at random. After each round exactly the
 // names without servers are parked, and the validators of other projects accept the zone.
 func TestParkingAndOwnRecords(t *testing.T) {
-	records := []registry.OwnRecord{
-		{Name: "example", Type: registry.RecordTXT, Data: `own "text" \ ` + strings.Repeat("long ", 120)},
-		{Name: "_nicname._tcp.example", Type: registry.RecordSRV, Data: "0 0 43 own.example.net"},
-		{Name: "_other._tcp.example", Type: registry.RecordSRV, Data: "0 0 44 own.example.net"},
-		{Name: "nic.example", Type: registry.RecordMX, Data: "10 own.example.net"},
-		{Name: "key._domainkey.nic.example", Type: registry.RecordTXT, Data: "own"},
+	records := []registry.OwnRecord{ // their mark has a hyphen, so that the base64 of a random key cannot contain it
+		{Name: "example", Type: registry.RecordTXT, Data: `own-data "text" \ ` + strings.Repeat("long ", 120)},
+		{Name: "_nicname._tcp.example", Type: registry.RecordSRV, Data: "0 0 43 own-data.example.net"},
+		{Name: "_other._tcp.example", Type: registry.RecordSRV, Data: "0 0 44 own-data.example.net"},
+		{Name: "nic.example", Type: registry.RecordMX, Data: "10 own-data.example.net"},
+		{Name: "key._domainkey.nic.example", Type: registry.RecordTXT, Data: "own-data"},
 	}
 	for name, signing := range map[string]registry.SigningPolicy{
 		"nsec3 opt-out": {Denial: registry.DenialNSEC3, OptOut: true}, "nsec3": {Denial: registry.DenialNSEC3}, "nsec": {Denial: registry.DenialNSEC},
@@ -92,7 +92,7 @@ func TestParkingAndOwnRecords(t *testing.T) {
 				n.settle(t)
 				slices.Sort(wantParked)
 				slices.Sort(wantOwn)
-				if diff := cmp.Diff([][]string{wantParked, wantOwn}, [][]string{n.ownersWith(t, "198.51.100."), n.ownersWith(t, "own")}); diff != "" {
+				if diff := cmp.Diff([][]string{wantParked, wantOwn}, [][]string{n.ownersWith(t, "198.51.100."), n.ownersWith(t, "own-data")}); diff != "" {
 					t.Fatalf("round %d (-want +got):\n%s", round, diff)
 				}
 				if address != "" && len(n.ownersWith(t, address)) != len(wantParked) {
