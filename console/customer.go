@@ -169,7 +169,7 @@ func (req *request) customerNames(v *visible.View, id registry.ContactID, names 
 		if d.Phase != registry.PhaseNone {
 			state = cell{Text: "Deleted", Class: "st stop"}
 		} else if !d.ExpiryGraceEndsAt.IsZero() {
-			state = cell{Text: "Expired", Class: "st warn"}
+			state = cell{Text: "Expired, to be deleted unless paid by " + req.zone.minute(v.LastDay(d)), Class: "st warn"}
 		}
 		if _, _, err := v.RetailRenewal(d.Name, 0); d.Registrant.Key() != id.Key() {
 			role = "Contact"

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"time"
 
 	"cadastre/fsm/core"
 	"cadastre/fsm/house"
@@ -136,6 +137,9 @@ func (v *View) CustomerNames(id registry.ContactID, limit int) (names []*registr
 	}
 	return names, nil
 }
+
+// LastDay returns by when one of the CustomerNames must be paid for.
+func (v *View) LastDay(d *registry.Domain) time.Time { return house.LastDay(v.tx, d) }
 
 // CustomerMail returns up to limit recent notices to the contact.
 func (v *View) CustomerMail(id registry.ContactID, limit int) (notices []*registry.Notice) {
