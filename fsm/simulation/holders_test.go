@@ -85,7 +85,8 @@ func (b *books) begun(e *event, d *registry.Domain) {
 		r.agree(e.is, d.Name)
 	}
 	b.names[d.ROID] = r
-	b.require(e, e.was.domain(d.Name) == nil, holders, "%s was registered anew while somebody had it", d.Name)
+	former := e.was.domain(d.Name)
+	b.require(e, former == nil || e.isFreeFromNow(former), holders, "%s was registered anew while somebody had it", d.Name)
 	b.require(e, !e.was.isInCase(d.Name, func(*openCase) bool { return true }) || e.isImport(), holders, "%s was registered, which a case reserves", d.Name)
 	isOpened = allowed("token opens a reserved name", isOpened && d.Name != e.is.policyOf(d.Name).SacrificialDomain)
 	isTakenOver := allowed("import of a kept name", e.does == "object_import")
@@ -93,12 +94,20 @@ func (b *books) begun(e *event, d *registry.Domain) {
 	b.require(e, e.is.mayHold(d.Sponsor, d.TLD) || e.isImport(), rights, "%s was registered for %s, which may not register there", d.Name, d.Sponsor)
 }
 
+// isFreeFromNow reports whether a deleted name's last period ends at this instant, from which a
+// create need not wait for a tick.
+func (e *event) isFreeFromNow(d *registry.Domain) bool {
+	isLast := d.Phase == registry.PhasePendingDelete || d.Phase == registry.PhaseRedemption && e.is.policyOf(d.Name).PendingDeleteDays == 0
+	return isLast && d.PhaseEndsAt.Equal(e.is.now)
+}
+
 // gone sees why a name is free again.
 func (b *books) gone(e *event, old *registry.Domain) {
 	byHolder := e.does == "domain_delete" && e.by == old.Sponsor
 	byTime := e.verb == "tick" && old.Phase == registry.PhasePendingDelete && !old.PhaseEndsAt.After(e.is.now)
+	byCreate := e.does == "domain_create" && e.is.domain(old.Name) != nil && e.isFreeFromNow(old)
 	wasNeverGranted := old.Statuses.Has(registry.StatusPendingCreate) && (e.by == "" || e.by == old.Sponsor)
-	b.require(e, byHolder || byTime || wasNeverGranted || e.does == "domain_server_delete", holders, "%s of %s is gone", old.Name, old.Sponsor)
+	b.require(e, byHolder || byTime || byCreate || wasNeverGranted || e.does == "domain_server_delete", holders, "%s of %s is gone", old.Name, old.Sponsor)
 }
 
 // changed sees who changed what the registrar of a name sets.
