@@ -237,7 +237,11 @@ func (p *planner) comingZSK(algorithm uint8) *registry.ZoneKey {
 }
 
 func (p *planner) published(k *registry.ZoneKey) {
-	if !p.observed(k, p.inKeySet(k), "the DNSKEY set with it to be published") || !p.over(k, p.keySetCached(k), "the DNSKEY set without it to leave caches") || !p.held(k) {
+	// A restored key of a new algorithm has not been in the state signing, so it waits for that here.
+	skippedSigning := k.SignsAll && policy.IsNewAlgorithm(p.Keys, k.Algorithm)
+	if !p.observed(k, p.inKeySet(k) && (!skippedSigning || isWhole(p.Shown.SignedAs)), "the DNSKEY set with it to be published") ||
+		!p.over(k, p.keySetCached(k), "the DNSKEY set without it to leave caches") ||
+		skippedSigning && !p.over(k, p.recordsCached(k), "sets without its signatures to leave caches") || !p.held(k) {
 		return
 	}
 	switch {
