@@ -231,8 +231,11 @@ func showName(v *visit) (*page, error) {
 
 func (v *visit) actions(tx *store.ReadTx) section {
 	s := section{Title: v.text("name.actions")}
-	if !v.rights.ChangesServers || v.domain.Phase != registry.PhaseNone {
-		if s.Text = v.texts("name.ask_registrar"); v.rights.AwaitsConfirmation && v.domain.Phase == registry.PhaseNone {
+	if v.domain.Phase != registry.PhaseNone {
+		return s // its state says whether it can be restored
+	}
+	if !v.rights.ChangesServers {
+		if s.Text = v.texts("name.ask_registrar"); v.rights.AwaitsConfirmation {
 			s.Text = v.texts("name.unconfirmed")
 		}
 		return s
