@@ -75,6 +75,27 @@ func TestExpiredNameIsUrgentAndHasOneAction(t *testing.T) {
 	w.as("tech").get(shop).is(http.StatusOK, "its holder has to contact its registrar").lacks("Renew")
 }
 
+// The name has 20 days of grace and 30 of redemption. No statement arrives, so it outlasts each by two weeks.
+func TestPagesPromiseNothingAfterTheLastDay(t *testing.T) {
+	w := newWorld(t)
+	w.billCustomers()
+	passDays := func(days int) {
+		for range days {
+			w.pass(24 * time.Hour)
+		}
+	}
+	w.pass(w.domain("shop.example").ExpiresAt.Add(time.Hour).Sub(w.now()))
+	w.as("holder").get(shop).is(http.StatusOK, "unless it is renewed by").lacks("too late")
+	passDays(21)
+	w.as("holder").get(shop).is(http.StatusOK, "the last day to renew it has passed")
+	passDays(15)
+	w.as("holder").get(shop).is(http.StatusOK, "can still be restored (until").lacks("too late")
+	passDays(30)
+	w.as("holder").get(shop).is(http.StatusOK, "the last day to restore it has passed").lacks("can still be restored")
+	passDays(14)
+	w.as("holder").get(shop).is(http.StatusOK, "it will soon be free").lacks("restore")
+}
+
 func TestRequestHasItsValuesInGroups(t *testing.T) {
 	w := newWorld(t)
 	reference := w.billCustomers("shop.example")["shop.example"]

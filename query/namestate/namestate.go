@@ -35,6 +35,8 @@ type State struct {
 	// Until is the last day for a renewal or a restore, as on the name's payment requests. It is zero
 	// if there is none, or if it has passed.
 	Until time.Time
+	// IsLate reports whether that day has passed. The name may then be lost at any time.
+	IsLate bool
 	// ForStaff is the state in English, with details for staff and the registrar.
 	ForStaff string
 }
@@ -82,10 +84,12 @@ func IsExpired(d *registry.Domain) bool {
 	return d.Phase == registry.PhaseNone && !d.ExpiryGraceEndsAt.IsZero()
 }
 
-// withLastDay adds until when the name can be renewed or restored, unless that day has passed.
+// withLastDay adds until when the name can be renewed or restored, or that this day has passed.
 func withLastDay(tx *store.ReadTx, d *registry.Domain, zone *time.Location, s State, verb string) State {
 	if until := house.LastDay(tx, d); until.After(tx.Now()) {
 		s.Until, s.ForStaff = until, s.ForStaff+"; can be "+verb+" until "+deadline(until, zone)
+	} else {
+		s.IsLate, s.ForStaff = true, s.ForStaff+"; had to be "+verb+" by "+deadline(until, zone)
 	}
 	return s
 }
@@ -112,7 +116,10 @@ func deletion(tx *store.ReadTx, d *registry.Domain, zone *time.Location) State {
 func InLanguage(l texts.Locale, states []State) (lines []string) {
 	for _, s := range states {
 		text := l.Text(string(s.Kind))
-		if !s.Until.IsZero() {
+		switch {
+		case s.IsLate:
+			text = l.Text(string(s.Kind) + "_late")
+		case !s.Until.IsZero():
 			text = l.Text(string(s.Kind)+"_until", "state", text, "time", l.Time(s.Until))
 		}
 		lines = append(lines, text)
