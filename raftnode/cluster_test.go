@@ -196,7 +196,7 @@ func TestStateSurvivesRestartWithoutReplay(t *testing.T) {
 }
 
 func TestNotLeader(t *testing.T) {
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(2)
 	leader := c.leader()
 	follower := c.nodes["n2"]
@@ -225,7 +225,7 @@ func TestNotLeader(t *testing.T) {
 }
 
 func TestMembership(t *testing.T) {
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	leader := c.nodes["n1"]
 	leader.propose(t, clusterInit())

@@ -215,6 +215,17 @@ func newCluster(t *testing.T, tune func(*Config)) *cluster {
 	return c
 }
 
+// newSteadyCluster is for tests that need no election. Its leader stays, however busy the machine is.
+func newSteadyCluster(t *testing.T, tune func(*Config)) *cluster {
+	t.Helper()
+	return newCluster(t, func(cfg *Config) {
+		cfg.Timeouts = Timeouts{Heartbeat: patience, Election: patience, LeaderLease: patience}
+		if tune != nil {
+			tune(cfg)
+		}
+	})
+}
+
 func (c *cluster) add(id string) *testNode {
 	c.t.Helper()
 	n := &testNode{id: id, address: freeport.Address(c.t), dir: c.t.TempDir(), ca: c.ca, cert: c.ca.issue(c.t, id), net: c.net, tune: c.tune, fatal: make(chan error, 1)}
@@ -242,6 +253,9 @@ func (c *cluster) votersAt(count int, addressOf func(*testNode) string) {
 		c.t.Fatal(err)
 	}
 	first.run(c.t)
+	if first.node.cfg.Timeouts.Heartbeat >= patience { // too long to wait for
+		first.startElection(c.t, first)
+	}
 	eventually(c.t, "the first node leads", func() error { return errUnless(first.node.IsLeader(), "not yet") })
 	if address := addressOf(first); address != first.address {
 		eventually(c.t, "the first node has its address", func() error { return first.node.AddVoter(testContext(c.t), first.id, address) })
@@ -381,6 +395,15 @@ func (n *testNode) start(t *testing.T) {
 	t.Helper()
 	n.open(t)
 	n.run(t)
+}
+
+// startElection asks the candidate to stand at once.
+func (n *testNode) startElection(t *testing.T, candidate *testNode) {
+	t.Helper()
+	start := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+	eventually(t, "an election begins", func() error {
+		return n.node.transport.Load().TimeoutNow(raft.ServerID(candidate.id), raft.ServerAddress(candidate.address), start, &raft.TimeoutNowResponse{})
+	})
 }
 
 func (n *testNode) running() *Node {

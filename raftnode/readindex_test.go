@@ -9,14 +9,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/raft"
-
 	"cadastre/registry"
 )
 
 func TestReadIndexThenWaitAppliedSeesEveryAcknowledgedWrite(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(3)
 	leader := c.leader()
 	leader.propose(t, clusterInit())
@@ -114,7 +112,7 @@ func TestReadIndexRefusedWithoutVoters(t *testing.T) {
 
 func TestAnswerConfirmTerm(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(2)
 	leader := c.leader()
 	follower := c.nodes["n2"]
@@ -144,7 +142,7 @@ func TestReadStartsItsRoundBesideAnotherOne(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	entered, release := make(chan struct{}), make(chan struct{})
 	var holdNext atomic.Bool
-	c := newCluster(t, func(cfg *Config) {
+	c := newSteadyCluster(t, func(cfg *Config) {
 		ask := cfg.ConfirmTerm
 		cfg.ConfirmTerm = func(ctx context.Context, id string, term uint64) error {
 			if holdNext.CompareAndSwap(true, false) {
@@ -175,11 +173,8 @@ func TestReadStartsItsRoundBesideAnotherOne(t *testing.T) {
 // The leader can ask nobody here, so it answers exactly where the caller's own term is enough.
 func TestCallersTermReplacesTheRoundOnlyInAMajority(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, func(cfg *Config) {
+	c := newSteadyCluster(t, func(cfg *Config) {
 		cfg.ConfirmTerm = func(context.Context, string, uint64) error { return errCut }
-		if cfg.NodeID != "n1" {
-			cfg.Timeouts = Timeouts{Heartbeat: patience} // n1 leads throughout
-		}
 	})
 	c.voters(3)
 	n1, n4 := c.nodes["n1"].node, c.add("n4")
@@ -233,10 +228,7 @@ func TestDeposedLeaderAnswersNoFollower(t *testing.T) {
 	}
 	c.net.partition(old.id, others[0].id, others[1].id)
 	// The election is started by hand, long before the old leader's lease ends.
-	start := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
-	eventually(t, "an election begins", func() error {
-		return others[1].node.transport.Load().TimeoutNow(raft.ServerID(others[0].id), raft.ServerAddress(others[0].address), start, &raft.TimeoutNowResponse{})
-	})
+	others[1].startElection(t, others[0])
 	eventually(t, "a new leader", func() error { return errUnless(others[0].node.IsLeader() || others[1].node.IsLeader(), "none") })
 	t.Logf("the old leader still takes itself for one: %t", old.node.IsLeader())
 	for _, n := range others {
