@@ -232,7 +232,7 @@ func showName(v *visit) (*page, error) {
 func (v *visit) actions(tx *store.ReadTx) section {
 	s := section{Title: v.text("name.actions")}
 	if v.domain.Phase != registry.PhaseNone {
-		return s // its state says whether it can be restored
+		return s // the state shows whether it can be restored
 	}
 	if !v.rights.ChangesServers {
 		if s.Text = v.texts("name.ask_registrar"); v.rights.AwaitsConfirmation {

@@ -90,6 +90,32 @@ func TestStateGivesNoLaterDayWhileANameWaitsForTheBooks(t *testing.T) {
 	s.wantState("one.example", namestate.Restorable, "")
 }
 
+func TestLastDayDoesNotPassWhilePeriodsStandStill(t *testing.T) {
+	stops := map[string]func(shop){
+		"freeze": func(s shop) { check(t, s.staff("freeze", `"tld": "example", "on": true`)) },
+		"lock": func(s shop) {
+			check(t, s.staff("case_open", `"id": "C1", "type": "court", "names": ["one.example"]`))
+			check(t, s.staff("case_act", `"id": "C1", "lock": true`))
+		},
+	}
+	for name, stop := range stops {
+		for since, isLate := range map[string]bool{"2027-01-29": false, "2027-01-31": true} {
+			s, _ := lateShop(t)
+			s.waitUntil(since)
+			stop(s)
+			s.waitUntil("2027-02-04")
+			s.view(func(tx *store.ReadTx) error {
+				d, _ := tx.Domain("one.example")
+				state := namestate.Of(tx, d)[0]
+				if state.IsLate != isLate || strings.HasPrefix(state.ForStaff, "Expired; had to be renewed by 30 Jan 2027") != isLate {
+					t.Errorf("%s since %s: the state is %+v, want late: %t", name, since, state, isLate)
+				}
+				return nil
+			})
+		}
+	}
+}
+
 func TestNameGoesOnceAStatementReachesPastItsLastDay(t *testing.T) {
 	s, _ := lateShop(t)
 	s.waitUntil("2027-01-31")

@@ -5,6 +5,7 @@
 package namestate
 
 import (
+	"cmp"
 	"time"
 
 	"cadastre/fsm/house"
@@ -35,7 +36,7 @@ type State struct {
 	// Until is the last day for a renewal or a restore, as on the name's payment requests. It is zero
 	// if there is none, or if it has passed.
 	Until time.Time
-	// IsLate reports whether that day has passed. The name may then be lost at any time.
+	// IsLate reports whether that day has passed and will not move. The name may then be lost at any time.
 	IsLate bool
 	// ForStaff is the state in English, with details for staff and the registrar.
 	ForStaff string
@@ -88,10 +89,17 @@ func IsExpired(d *registry.Domain) bool {
 func withLastDay(tx *store.ReadTx, d *registry.Domain, zone *time.Location, s State, verb string) State {
 	if until := house.LastDay(tx, d); until.After(tx.Now()) {
 		s.Until, s.ForStaff = until, s.ForStaff+"; can be "+verb+" until "+deadline(until, zone)
-	} else {
+	} else if hasPassed(tx, d, until) {
 		s.IsLate, s.ForStaff = true, s.ForStaff+"; had to be "+verb+" by "+deadline(until, zone)
 	}
 	return s
+}
+
+// hasPassed reports whether a period of the domain has ended, not counting the time that it gets
+// back after a freeze or a lock.
+func hasPassed(tx *store.ReadTx, d *registry.Domain, end time.Time) bool {
+	end, _ = tx.Postponed(d.TLD, cmp.Or(d.PeriodsAsOf, d.CreatedAt), end)
+	return !end.After(cmp.Or(d.PausedAt, tx.Now()))
 }
 
 func deletion(tx *store.ReadTx, d *registry.Domain, zone *time.Location) State {
