@@ -66,7 +66,7 @@ func TestOrderlyStopHandsLeadershipOver(t *testing.T) {
 
 func TestLaggingFollowerGetsACheckpoint(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, func(cfg *Config) { cfg.TrailingEntries = 1 })
+	c := newSteadyCluster(t, func(cfg *Config) { cfg.TrailingEntries = 1 })
 	c.voters(3)
 	c.propose(clusterInit())
 	c.register(0, 3)

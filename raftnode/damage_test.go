@@ -27,7 +27,7 @@ func openTestLog(t *testing.T, dir string) (*logStore, chan error) {
 // message that says where; the others go on, and the node comes back when it is cleared.
 func TestNodeWithADamagedLogIsRebuilt(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(3)
 	c.propose(clusterInit())
 	c.register(0, 30)

@@ -215,7 +215,7 @@ func newCluster(t *testing.T, tune func(*Config)) *cluster {
 	return c
 }
 
-// newSteadyCluster is for tests that need no election. Its leader stays, however busy the machine is.
+// newSteadyCluster returns a cluster whose leader stays until it hands over, however busy the machine is.
 func newSteadyCluster(t *testing.T, tune func(*Config)) *cluster {
 	t.Helper()
 	return newCluster(t, func(cfg *Config) {

@@ -49,7 +49,7 @@ func (c *cluster) fetchFrom(id string, count *atomic.Int64) FetchFunc {
 func behindTheLog(t *testing.T, fetch func(c *cluster) FetchFunc) *cluster {
 	t.Helper()
 	var c *cluster
-	c = newCluster(t, func(cfg *Config) {
+	c = newSteadyCluster(t, func(cfg *Config) {
 		cfg.TrailingEntries = 1
 		cfg.Fetch = func(ctx context.Context, ref Reference, dir string) error { return fetch(c)(ctx, ref, dir) }
 	})
