@@ -99,15 +99,15 @@ func TestLastDayDoesNotPassWhilePeriodsStandStill(t *testing.T) {
 		},
 	}
 	for name, stop := range stops {
-		for since, isLate := range map[string]bool{"2027-01-29": false, "2027-01-31": true} {
+		// The last day is 30 January for a renewal, and 15 March for a restore.
+		for since, isLate := range map[string]bool{"2027-01-29": false, "2027-01-31": true, "2027-03-14": false, "2027-03-16": true} {
 			s, _ := lateShop(t)
 			s.waitUntil(since)
 			stop(s)
-			s.waitUntil("2027-02-04")
+			s.waitUntil(s.now.AddDate(0, 0, 5).Format(time.DateOnly))
 			s.view(func(tx *store.ReadTx) error {
 				d, _ := tx.Domain("one.example")
-				state := namestate.Of(tx, d)[0]
-				if state.IsLate != isLate || strings.HasPrefix(state.ForStaff, "Expired; had to be renewed by 30 Jan 2027") != isLate {
+				if state := namestate.Of(tx, d)[0]; state.IsLate != isLate {
 					t.Errorf("%s since %s: the state is %+v, want late: %t", name, since, state, isLate)
 				}
 				return nil

@@ -90,7 +90,7 @@ func withLastDay(tx *store.ReadTx, d *registry.Domain, zone *time.Location, s St
 	if until := house.LastDay(tx, d); until.After(tx.Now()) {
 		s.Until, s.ForStaff = until, s.ForStaff+"; can be "+verb+" until "+deadline(until, zone)
 	} else if hasPassed(tx, d, until) {
-		s.IsLate, s.ForStaff = true, s.ForStaff+"; had to be "+verb+" by "+deadline(until, zone)
+		s.IsLate, s.ForStaff = true, s.ForStaff+"; was due to be "+verb+" by "+deadline(until, zone)
 	}
 	return s
 }
@@ -110,6 +110,7 @@ func deletion(tx *store.ReadTx, d *registry.Domain, zone *time.Location) State {
 	switch {
 	case !d.PausedAt.IsZero():
 		s.ForStaff = "Deleted; kept while it is locked"
+		s.IsLate = d.Phase == registry.PhaseRedemption && hasPassed(tx, d, house.LastDay(tx, d))
 	case d.Phase == registry.PhaseRedemption:
 		s = withLastDay(tx, d, zone, State{Kind: Restorable, ForStaff: "Deleted"}, "restored")
 	case d.Phase == registry.PhasePendingRestore:
