@@ -10,6 +10,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
+	"cadastre/query/namestate"
 	"cadastre/query/visible"
 	"cadastre/registry"
 )
@@ -166,10 +167,10 @@ func (req *request) customerNames(v *visible.View, id registry.ContactID, names 
 	t := table{Label: "Names", Columns: []column{{Label: "Name"}, {Label: "Role"}, {Label: "Expires"}, {Label: "State"}, {Label: "To do"}}}
 	for _, d := range names {
 		role, state, ask := "Registrant", cell{Text: "Registered", Class: "st"}, cell{}
-		if d.Phase != registry.PhaseNone {
-			state = cell{Text: "Deleted", Class: "st stop"}
-		} else if !d.ExpiryGraceEndsAt.IsZero() {
-			state = cell{Text: "Expired, to be deleted unless paid by " + req.zone.minute(v.LastDay(d)), Class: "st warn"}
+		for _, s := range v.States(d, req.zone.get()) {
+			if s.Kind == namestate.Expired || d.Phase != registry.PhaseNone {
+				state = cell{Text: s.ForStaff, Class: stateClasses[s.Kind]}
+			}
 		}
 		if _, _, err := v.RetailRenewal(d.Name, 0); d.Registrant.Key() != id.Key() {
 			role = "Contact"

@@ -8,6 +8,7 @@ import (
 
 	"cadastre/fsm/core"
 	"cadastre/query/disclose"
+	"cadastre/query/namestate"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 )
@@ -71,6 +72,9 @@ func (f *forecast) addDomain(d *registry.Domain) {
 	}
 	if !d.PausedAt.IsZero() && (d.Phase != registry.PhaseNone || !core.RenewsItself(f.tx, tld, d)) {
 		return // nothing ends while the lock lasts
+	}
+	if slices.ContainsFunc(namestate.Of(f.tx, d), func(s namestate.State) bool { return s.IsLate }) {
+		return // the name waits from day to day, so no date is known
 	}
 	switch d.Phase {
 	case registry.PhaseNone:

@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm/house"
 	"cadastre/query/history"
 	"cadastre/query/invoice"
+	"cadastre/query/namestate"
 	"cadastre/registry"
 	"cadastre/registry/money"
 	"cadastre/store"
@@ -138,8 +139,10 @@ func (v *View) CustomerNames(id registry.ContactID, limit int) (names []*registr
 	return names, nil
 }
 
-// LastDay returns by when one of the CustomerNames must be paid for.
-func (v *View) LastDay(d *registry.Domain) time.Time { return house.LastDay(v.tx, d) }
+// States returns the states of one of the CustomerNames, with times in the zone.
+func (v *View) States(d *registry.Domain, zone *time.Location) []namestate.State {
+	return namestate.InZone(v.tx, d, zone)
+}
 
 // CustomerMail returns up to limit recent notices to the contact.
 func (v *View) CustomerMail(id registry.ContactID, limit int) (notices []*registry.Notice) {
