@@ -108,7 +108,7 @@ func (s *story) auditAccount(p *person, withMoney, open []*request) {
 				p.lostMoneyOn, p.newAmountOn, e.isAudited = s.today(), s.today(), e.state == "booked"
 			}
 		}
-		if e.person == p && (e.kind == "payment" || e.kind == "card") && e.state == "booked" && !e.isAudited {
+		if e.person == p && (e.kind == "payout" || (e.kind == "payment" || e.kind == "card") && e.state == "booked") && !e.isAudited {
 			p.newAmountOn, e.isAudited = s.today(), true
 		}
 	}

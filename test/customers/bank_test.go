@@ -43,7 +43,7 @@ type entry struct {
 	returns *entry
 	// isLost is set if it was reported after the backup.
 	isLost bool
-	// isAudited is set once an audit has seen a payment or a return booked.
+	// isAudited is set once an audit has seen a repayment, or a payment or a return booked.
 	isAudited bool
 }
 

@@ -25,7 +25,7 @@ type person struct {
 	lastPaid map[string]string
 	// lostMoneyOn is the last day on which she was in debt, or money left her account for the bank.
 	lostMoneyOn time.Time
-	// newAmountOn is when a payment or its return last changed what she is asked for, which gives her new time.
+	// newAmountOn is when a payment, its return or a repayment last changed what she is asked for, which gives her new time.
 	newAmountOn time.Time
 	// spare is her money that is kept for no name, at the last two audits.
 	spare [2]amount
