@@ -73,7 +73,7 @@ func (s *Server) keysWithout(ctx context.Context, node *registry.Node) error {
 		}
 		if time.Now().After(until) {
 			return Refuse(registry.CodeStatusProhibits, "node", node.ID, "it may have the last copies of private keys: "+strings.Join(missing, "; ")+
-				`. Set "keys.seal_file" on the voters that lack them, or replace the keys with: cadastre key roll`)
+				`. Set "keys.seal_file" on the voters that lack them, replace an active key (cadastre key roll), or give up a new one (cadastre key retire)`)
 		}
 		if err := pause.For(ctx, answerRetry); err != nil {
 			return err
