@@ -56,6 +56,9 @@ func (s *Service) KeyGenerate(ctx context.Context, req *clusterpb.KeyGenerateReq
 	if err != nil {
 		return nil, err
 	}
+	if err := s.replicator.AwaitCopies(ctx, *k); err != nil {
+		return nil, err
+	}
 	return &clusterpb.KeyGenerateResponse{Key: keyMessage(zone.TLD, k)}, nil
 }
 
@@ -165,12 +168,15 @@ func (s *Service) KeyRoll(ctx context.Context, req *clusterpb.KeyRollRequest) (*
 		return nil, err
 	}
 	out := &clusterpb.KeyRollResponse{}
+	var successors []registry.ZoneKey
 	for i := range successions {
 		next := &successions[i]
 		var k *registry.ZoneKey
 		switch {
 		case !req.GetDryRun():
-			k, err = s.successor(ctx, &zone, next, req)
+			if k, err = s.successor(ctx, &zone, next, req); err == nil {
+				successors = append(successors, *k)
+			}
 		case next.Takes != nil:
 			k = new(*next.Takes)
 		default:
@@ -190,6 +196,9 @@ func (s *Service) KeyRoll(ctx context.Context, req *clusterpb.KeyRollRequest) (*
 			return o.ID == k.ID || next.GivesUp != nil && o.ID == next.GivesUp.ID
 		}), *k)
 		out.Keys = append(out.Keys, keyMessage(zone.TLD, k))
+	}
+	if err := s.replicator.AwaitCopies(ctx, successors...); err != nil {
+		return nil, err
 	}
 	for _, event := range dnssec.Timeline(&zone) {
 		out.Timeline = append(out.Timeline, &clusterpb.KeyEvent{AtMs: event.At.UnixMilli(), Text: event.Text})

@@ -2,12 +2,14 @@ package cluster
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"slices"
 	"sync"
 	"time"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/internal/pause"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -17,6 +19,8 @@ const (
 	keyReplicationInterval = time.Second
 	// keyCallTimeout bounds one question to one voter.
 	keyCallTimeout = 2 * time.Second
+	// newKeyTimeout bounds the wait for the other voters to fetch new keys; it covers an election.
+	newKeyTimeout = 20 * time.Second
 	// MaxPrivateKeyBytes bounds what is taken from another voter; RSA-4096 has some 2400.
 	MaxPrivateKeyBytes = 8 << 10
 )
@@ -221,6 +225,25 @@ func (c *KeyReplicator) held(keys []registry.ZoneKey) (ids []string) {
 func (c *KeyReplicator) HeldByMajority(ctx context.Context, id string) bool {
 	holders, voters, err := c.holders(ctx)
 	return err == nil && len(holders[id]) > voters/2
+}
+
+// AwaitCopies waits until the loss of this node's disk would lose none of the keys. Private keys are not in the log, so
+// a committed entry does not ensure that. A key in a token is on no node's disk, and its vendor's tools copy it.
+func (c *KeyReplicator) AwaitCopies(ctx context.Context, keys ...registry.ZoneKey) error {
+	if !c.Enabled() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, newKeyTimeout)
+	defer cancel()
+	for _, k := range c.ownCopies(keys) {
+		for !c.HeldByMajority(ctx, k.ID) {
+			if pause.For(ctx, answerRetry) != nil {
+				return Refuse(registry.CodeOutcomeUnknown, "key", fmt.Sprint(k.Tag), "the key was added, but too few voters have fetched it. "+
+					`Do not repeat the command: check that they run and have "keys.seal_file", then see: cadastre key list `+string(k.TLD))
+			}
+		}
+	}
+	return nil
 }
 
 // IsLost says of a key whether no voter has it, as a majority of them says.

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"sync"
@@ -89,6 +90,21 @@ func TestReplicaKeepsTheLastKey(t *testing.T) {
 	}
 	c.nodes["n2"].keys.set(key.ID, true)
 	clustertest.Eventually(t, "the replica gives up what all voters have", func() bool { return !round() })
+}
+
+func TestKeyOnOneDiskIsNotConfirmed(t *testing.T) {
+	c, key := signedFakeCluster(t, func(*store.Tx) {})
+	n1 := c.nodes["n1"]
+	n1.keys.set(key.ID, true)
+	ctx, cancel := context.WithTimeout(t.Context(), 3*answerRetry)
+	defer cancel()
+	if err := n1.replicator.AwaitCopies(ctx, *key); !errors.Is(err, registry.CodeOutcomeUnknown) || !strings.Contains(err.Error(), "4711") {
+		t.Errorf("on one voter of three: %v, want an unknown outcome that names the key", err)
+	}
+	c.nodes["n3"].keys.set(key.ID, true)
+	if err := n1.replicator.AwaitCopies(t.Context(), *key); err != nil {
+		t.Errorf("on two voters of three: %v", err)
+	}
 }
 
 // TestNodeWithTheLastKeyStaysVoter: of three voters only n3 has the private key.

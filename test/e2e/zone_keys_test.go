@@ -105,6 +105,34 @@ func requireAbsent(t *testing.T, where string, content []byte, secrets [][]byte)
 	}
 }
 
+// TestStoryConfirmedKeyIsOnTwoDisks looks at the disks at once, since the voters soon fetch any key by themselves.
+func TestStoryConfirmedKeyIsOnTwoDisks(t *testing.T) {
+	t.Parallel()
+	c := devtest.Start(t, program(t))
+	c.Eventually(time.Minute, "a signed zone", func() error {
+		if keyList(t, c).SignedAs == "" {
+			return errors.New("it is not signed")
+		}
+		return nil
+	})
+	for i, verb := range []string{"roll", "generate"} {
+		c.MustCLI("key", verb, "example")
+		holders := 0
+		for _, id := range []string{"n1", "n2", "n3"} {
+			files, err := filepath.Glob(filepath.Join(c.Node(id).Data, "keys", "example", "*.key"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if len(files) == 2+i {
+				holders++
+			}
+		}
+		if holders < 2 {
+			t.Errorf("after key %s, %d of 3 voters have all keys", verb, holders)
+		}
+	}
+}
+
 // TestStoryPrivateKeysStayWithVoters runs a cluster with a replica, rolls a key, makes a backup, stops everything and looks
 // for the private keys everywhere but in the sealed files of the voters.
 func TestStoryPrivateKeysStayWithVoters(t *testing.T) {

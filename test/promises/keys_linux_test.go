@@ -21,14 +21,32 @@ func (s *story) rollKey() {
 	}
 	s.note("rolls a key", tld, algorithm)
 	s.mustOperate(args...)
+	if s.counts["upgrades"] > 0 { // the node that takes commands is upgraded first
+		return
+	}
+	s.holdSoon(changesAreKept, tld, func() error { // 0.4.0 answers before a second voter has the private key
+		if keys := s.listKeys(tld); slices.ContainsFunc(keys, func(k listedKey) bool { return len(k.HeldBy) < 2 }) {
+			return fmt.Errorf("a key is on too few voters: %v", keys)
+		}
+		return nil
+	})
+}
+
+type listedKey struct {
+	State  string
+	HeldBy []string `json:"held_by"`
+}
+
+// listKeys returns the keys of a zone that are not removed.
+func (s *story) listKeys(tld string) []listedKey {
+	var listed struct{ Keys []listedKey }
+	s.require(json.Unmarshal([]byte(s.mustOperate("key", "list", tld, "--json")), &listed))
+	return slices.DeleteFunc(listed.Keys, func(k listedKey) bool { return k.State == "removed" })
 }
 
 // isRolling reports whether a key of the zone is on its way in or out, served or not.
 func (s *story) isRolling(tld string) bool {
-	type key struct{ State string }
-	var listed struct{ Keys []key }
-	s.require(json.Unmarshal([]byte(s.mustOperate("key", "list", tld, "--json")), &listed))
-	return slices.ContainsFunc(listed.Keys, func(k key) bool { return k.State != "active" && k.State != "removed" })
+	return slices.ContainsFunc(s.listKeys(tld), func(k listedKey) bool { return k.State != "active" })
 }
 
 // finishRollovers requires that each zone comes down to one key within a month, if its parent follows.
