@@ -51,15 +51,14 @@ func (s *Service) KeyImport(ctx context.Context, req *clusterpb.KeyImportRequest
 	if zone, err = s.zoneOf(ctx, req.GetTld()); err != nil {
 		return nil, err
 	}
-	imported := slices.DeleteFunc(slices.Concat(zone.Keys, zone.Foreign), func(k registry.ZoneKey) bool {
-		return k.State == registry.KeyRemoved || !slices.ContainsFunc(keys, k.SameAs)
-	})
-	if err := s.replicator.AwaitCopies(ctx, imported...); err != nil {
+	if err := s.replicator.AwaitImport(ctx, body); err != nil {
 		return nil, err
 	}
 	out := &clusterpb.KeyImportResponse{IsSigned: zone.TLD.Policy.Signing.Denial != registry.DenialNone}
-	for _, k := range imported {
-		out.Keys = append(out.Keys, keyMessage(zone.TLD, &k))
+	for _, k := range slices.Concat(zone.Keys, zone.Foreign) {
+		if k.State != registry.KeyRemoved && slices.ContainsFunc(keys, k.SameAs) {
+			out.Keys = append(out.Keys, keyMessage(zone.TLD, &k))
+		}
 	}
 	return out, nil
 }

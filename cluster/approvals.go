@@ -201,6 +201,10 @@ func (s *AdminService) DecideProposal(ctx context.Context, req *clusterpb.Decide
 		response.State, err = uint32(registry.ProposalApproved), s.runApproved(ctx, p)
 	case decided == 0 && p.State == registry.ProposalApproved && p.Method != "" && !result.GetConfirmed():
 		err = s.makeCall(ctx, p) // below registry.LevelProposalLife the outcome is not recorded
+	case p.State == registry.ProposalApproved && p.Method == "" && !result.GetConfirmed():
+		if imported := core.ProposedCommand(p).GetZoneKeyImport(); imported != nil {
+			err = s.replicator.AwaitImport(ctx, imported)
+		}
 	}
 	return response, err
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/fsmpb"
 	"cadastre/internal/pause"
 	"cadastre/registry"
 	"cadastre/store"
@@ -227,23 +228,34 @@ func (c *KeyReplicator) HeldByMajority(ctx context.Context, id string) bool {
 	return err == nil && len(holders[id]) > voters/2
 }
 
-// AwaitCopies waits until the loss of this node's disk would lose none of the keys. Private keys are not in the log, so
+// AwaitCopies waits until the loss of one disk would lose none of the keys. Private keys are not in the log, so
 // a committed entry does not ensure that. A key in a token is on no node's disk, and its vendor's tools copy it.
 func (c *KeyReplicator) AwaitCopies(ctx context.Context, keys ...registry.ZoneKey) error {
-	if !c.Enabled() {
-		return nil
-	}
 	ctx, cancel := context.WithTimeout(ctx, newKeyTimeout)
 	defer cancel()
-	for _, k := range c.ownCopies(keys) {
+	for _, k := range keys {
+		if c.Enabled() && c.cfg.Keys.IsShared(&k) {
+			continue
+		}
 		for !c.HeldByMajority(ctx, k.ID) {
 			if pause.For(ctx, answerRetry) != nil {
-				return Refuse(registry.CodeOutcomeUnknown, "key", fmt.Sprint(k.Tag), "the key was added, but too few voters have fetched it. "+
-					`Do not repeat the command: check that they run and have "keys.seal_file", then see: cadastre key list `+string(k.TLD))
+				return Refuse(registry.CodeOutcomeUnknown, "key", fmt.Sprint(k.Tag), "the key was added, but too few voters have its private key. "+
+					`Check that they all run and have "keys.seal_file". An import can be repeated. For the key's holders and its DS record, see: cadastre key list --json `+string(k.TLD))
 			}
 		}
 	}
 	return nil
+}
+
+// AwaitImport is AwaitCopies for the private keys of an import that this node has applied.
+func (c *KeyReplicator) AwaitImport(ctx context.Context, imported *fsmpb.ZoneKeyImport) error {
+	now, err := c.ReadKeyState()
+	if err != nil {
+		return err
+	}
+	return c.AwaitCopies(ctx, slices.DeleteFunc(now.keys, func(k registry.ZoneKey) bool {
+		return !slices.ContainsFunc(imported.GetKeys(), func(named *fsmpb.ImportedKey) bool { return named.GetId() == k.ID })
+	})...)
 }
 
 // IsLost says of a key whether no voter has it, as a majority of them says.

@@ -73,7 +73,8 @@ func (s *Server) keysWithout(ctx context.Context, node *registry.Node) error {
 		}
 		if time.Now().After(until) {
 			return Refuse(registry.CodeStatusProhibits, "node", node.ID, "it may have the last copies of private keys: "+strings.Join(missing, "; ")+
-				`. Set "keys.seal_file" on the voters that lack them, replace an active key (cadastre key roll), or give up a new one (cadastre key retire)`)
+				`. Set "keys.seal_file" on the voters that lack them. If the node is lost, import the keys again if you have their files, `+
+				`or give up a new key with "cadastre key retire". For a key in use, see "A key is lost or stolen" in the manual`)
 		}
 		if err := pause.For(ctx, answerRetry); err != nil {
 			return err

@@ -231,6 +231,18 @@ func TestMigrationKeysMove(t *testing.T) {
 	}
 }
 
+// TestMigrationKeysAreLostBeforeApproval loses the one node that has the private keys while their import waits.
+func TestMigrationKeysAreLostBeforeApproval(t *testing.T) {
+	s := beginSwitch(t, "3", "", "-a 13 -f KSK", "-a 13")
+	bob := operatorOf(t, s.c, "bob", t.TempDir(), "n1")
+	s.c.MustCLI("approval", "rules", "-f", clitest.TempFile(t, "rules.toml", "second_person = ['keys']"))
+	requireLines(t, "key import", s.c.CLI(s.importArgs("--node", "n3")...).Stderr, "cadastre approval approve 1")
+	s.c.KillNode("n3")
+	requireOutcome(t, cli.ExitError, "too few voters have its private key", append([]string{"approval", "approve", "1"}, bob...)...)
+	s.c.MustCLI(s.importArgs("--node", "n1", "--urgent")...)
+	s.c.MustCLI("cluster", "remove", "n3", "--node", "n1")
+}
+
 func TestMigrationKeysReplaceThoseMadeHere(t *testing.T) {
 	s := beginSwitch(t, "1", "", "-a 8 -b 2048 -f KSK", "-a 8 -b 1024")
 	s.sign(1)
