@@ -28,7 +28,7 @@
 // said without the state, and the second applies the command and returns core.Refuse to refuse it.
 // Old logs must replay as they did, so give the rule a constant in registry/feature_level8.go and
 // apply it only if ctx.Has that level. The tests send commands through the whole machine: add yours
-// to fsm/billing_test.go, and run it with go test -run NAME ./fsm.
+// here, with the registry of test/billingtest. Those that use scripts are in fsm/billing_test.go.
 //
 // Start with book.go.
 package billing

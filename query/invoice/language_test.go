@@ -7,21 +7,23 @@ import (
 
 	"cadastre/query/invoice"
 	"cadastre/store"
+	"cadastre/test/billingtest"
+	"cadastre/test/logtest"
 )
 
 func TestInvoicesKeepTheTextsOfTheirIssue(t *testing.T) {
-	w := january(t)
+	w := billingtest.January(t)
 	set := func(language string, own ...invoice.BillingText) error {
 		var old *invoice.BillingSettings
-		w.view(func(tx *store.ReadTx) (err error) { old, err = invoice.ReadSettings(tx, 0); return err })
+		w.Read(func(tx *store.ReadTx) (err error) { old, err = invoice.ReadSettings(tx, 0); return err })
 		next := *old
 		next.Language, next.Texts = language, own
 		next.Replace(old)
 		command, err := next.Command()
 		if err == nil {
-			sent := w.command("operator", "billing_settings", "")
+			sent := w.Build("operator", "billing_settings", "")
 			sent.Body = command.GetBody()
-			w.apply(sent)
+			w.MustApply(sent)
 		}
 		return err
 	}
@@ -34,11 +36,11 @@ func TestInvoicesKeepTheTextsOfTheirIssue(t *testing.T) {
 			t.Errorf("want %q, got %v", want, err)
 		}
 	}
-	check(t, set("de-at", invoice.BillingText{Key: "product.create", Text: "Eintragung"}))
-	w.closeMonth()
-	issued := w.documents()[0].UBL()
-	check(t, set(""))
-	if now := w.documents()[0].UBL(); !bytes.Equal(now, issued) || !bytes.Contains(now, []byte("Eintragung, ")) || !bytes.Contains(now, []byte(" Jahr")) {
+	logtest.Check(t, set("de-at", invoice.BillingText{Key: "product.create", Text: "Eintragung"}))
+	w.CloseMonth()
+	issued := w.Documents()[0].UBL()
+	logtest.Check(t, set(""))
+	if now := w.Documents()[0].UBL(); !bytes.Equal(now, issued) || !bytes.Contains(now, []byte("Eintragung, ")) || !bytes.Contains(now, []byte(" Jahr")) {
 		t.Errorf("the invoice was\n%s\nand is\n%s", issued, now)
 	}
 }

@@ -18,6 +18,8 @@ import (
 	"cadastre/registry"
 	"cadastre/registry/money"
 	"cadastre/store"
+	"cadastre/test/billingtest"
+	"cadastre/test/logtest"
 	"cadastre/test/size"
 )
 
@@ -27,7 +29,7 @@ import (
 // months have no invoices, and "credited" buys nothing. With an even one, "both" has its invoices
 // credited and its names refunded too, so that it gets more back than it was charged, but never more tax.
 type randomBooks struct {
-	*world
+	*billingtest.World
 	*rand.Rand
 	// changes has the changes of tax of each registrar, and under "" those of the settings.
 	changes    map[string][]string
@@ -53,24 +55,24 @@ func buyers() []string { return []string{"credited", "postpaid", "prepaid"} }
 
 func newRandomBooks(t testing.TB, seed uint64) *randomBooks {
 	b := &randomBooks{
-		world: newWorld(t), Rand: rand.New(rand.NewPCG(seed, 0)), changes: map[string][]string{}, undoings: map[int][]*fsmpb.Command{}, paid: map[string]int64{},
+		World: billingtest.New(t), Rand: rand.New(rand.NewPCG(seed, 0)), changes: map[string][]string{}, undoings: map[int][]*fsmpb.Command{}, paid: map[string]int64{},
 	}
 	var policy registry.TLDPolicy
-	b.view(func(tx *store.ReadTx) error { policy = tx.TLDs()[0].Policy; return nil })
+	b.Read(func(tx *store.ReadTx) error { policy = tx.TLDs()[0].Policy; return nil })
 	for _, currency := range currencies() {
 		policy.ROIDSuffix, policy.Currency, policy.AddGraceDays, policy.PremiumNames = currency, currency, 60, nil
 		policy.CreatePriceMinor, policy.RenewPriceMinor, policy.TransferPriceMinor = registry.FromThousandths(1003*steps()[currency]), 700, 900
 		policy.SacrificialDomain = ""
-		b.must("operator", "tld_put", `"name": %q, "roid": "T%s", "policy": %s`, strings.ToLower(currency), currency, protojson.Format(core.PolicyToProto(&policy)))
+		b.Do("operator", "tld_put", `"name": %q, "roid": "T%s", "policy": %s`, strings.ToLower(currency), currency, protojson.Format(core.PolicyToProto(&policy)))
 	}
 	for n, id := range buyers() {
-		b.must("operator", "registrar_create", `"id": %q, "roid": "R%d", "currency": "EUR"`, id, n)
-		b.must("operator", "registrar_update", `"id": %q, "add_currencies": ["JPY", "KWD"], "add_tlds": ["eur", "jpy", "kwd"]`, id)
+		b.Do("operator", "registrar_create", `"id": %q, "roid": "R%d", "currency": "EUR"`, id, n)
+		b.Do("operator", "registrar_update", `"id": %q, "add_currencies": ["JPY", "KWD"], "add_tlds": ["eur", "jpy", "kwd"]`, id)
 		b.sendTaxes(id)
 	}
-	b.must("operator", "registrar_create", `"id": "both", "roid": "RB", "currency": "EUR", "tlds": ["eur"], "credit_limit_minor": 10000000,
+	b.Do("operator", "registrar_create", `"id": "both", "roid": "RB", "currency": "EUR", "tlds": ["eur"], "credit_limit_minor": 10000000,
 		"public": {"country_code": "NL"}`)
-	b.must("operator", "registrar_update", `"id": "both", "billing": {"party": {"country": "DE", "tax_number": "DE123456789"}}`)
+	b.Do("operator", "registrar_update", `"id": "both", "billing": {"party": {"country": "DE", "tax_number": "DE123456789"}}`)
 	b.sendTaxes("")
 	for day := range lastDay {
 		b.live(day, seed%2 == 1)
@@ -81,7 +83,7 @@ func newRandomBooks(t testing.TB, seed uint64) *randomBooks {
 func (b *randomBooks) sendTaxes(id string) {
 	changes := strings.Join(b.changes[id], ", ")
 	if id != "" {
-		b.must("operator", "registrar_update", `"id": %q, "billing": {"party": {"country": "DE", "tax_number": "DE123456789"}, "tax_changes": [%s]}`, id, changes)
+		b.Do("operator", "registrar_update", `"id": %q, "billing": {"party": {"country": "DE", "tax_number": "DE123456789"}, "tax_changes": [%s]}`, id, changes)
 		return
 	}
 	var rates []string
@@ -89,26 +91,26 @@ func (b *randomBooks) sendTaxes(id string) {
 		rates = append(rates, fmt.Sprintf(`{"month": "2026-%02d", "currency": "JPY", "rate": "0.006%d"}`, n+1, n),
 			fmt.Sprintf(`{"month": "2026-%02d", "currency": "KWD", "rate": "3.0%d"}`, n+1, n))
 	}
-	b.must("operator", "billing_settings", `"seller": {"name": "Registry", "country": "NL", "tax_number": "NL000099998B57", "registration_number": "12345678"},
+	b.Do("operator", "billing_settings", `"seller": {"name": "Registry", "country": "NL", "tax_number": "NL000099998B57", "registration_number": "12345678"},
 		"tax": {"category": "S", "rate": 2100}, "terms_days": 14, "number_prefix": "INV-", "tax_changes": [%s], "no_invoices": %v,
 		"tax_currency": "EUR", "exchange_rates": [%s]`, changes, b.noInvoices, strings.Join(rates, ", "))
 }
 
 // try sends a command that may be refused for want of money.
 func (b *randomBooks) try(c *fsmpb.Command) *fsmpb.Result {
-	results, _ := b.machine.Apply([]fsm.Entry{b.entry(c)})
-	result := results[0][0]
+	results := b.Apply(c)
+	result := results[0]
 	if registry.Code(result.GetCode()) == registry.CodeBilling {
 		return nil
 	}
-	check(b.t, fsm.ResultError(result))
+	logtest.Check(b.T, fsm.ResultError(result))
 	return result
 }
 
 func (b *randomBooks) live(day int, switchesInvoices bool) {
-	b.now = b.now.Add(24 * time.Hour)
+	b.Now = b.Now.Add(24 * time.Hour)
 	for _, c := range b.undoings[day] {
-		b.apply(c)
+		b.MustApply(c)
 	}
 	if day < sellingDays {
 		b.sell(day)
@@ -117,30 +119,30 @@ func (b *randomBooks) live(day int, switchesInvoices bool) {
 		taxes := []string{
 			`"S", "rate": 2100`, `"S", "rate": 810`, `"S", "rate": 1900`, `"Z"`, `"AE"`, `"O"`, `"E", "note": "Exempt by law"`, `"E", "note": "Exempt by treaty"`,
 		}
-		tomorrow := b.now.AddDate(0, 0, 1).Format(time.DateOnly)
+		tomorrow := b.Now.AddDate(0, 0, 1).Format(time.DateOnly)
 		b.changes[id] = append(b.changes[id], fmt.Sprintf(`{"from": %q, "tax": {"category": %s}}`, tomorrow, taxes[b.IntN(len(taxes))]))
 		b.sendTaxes(id)
 	}
-	if b.now.Day() == 4 {
+	if b.Now.Day() == 4 {
 		b.noInvoices = switchesInvoices && b.IntN(3) == 0
 		b.sendTaxes("")
-		b.close(registry.MonthOf(b.now).Add(-1))
+		b.Close(registry.MonthOf(b.Now).Add(-1))
 	}
 	if !switchesInvoices {
 		b.credit("credited")
 		b.sellAndCredit(day)
 	}
-	b.view(func(tx *store.ReadTx) error {
+	b.Read(func(tx *store.ReadTx) error {
 		for _, currency := range currencies() {
 			if balance := tx.AccountBalance(store.RegistrarAccount("prepaid"), currency).Minor(); balance < 0 {
-				return fmt.Errorf("on %s the prepaid account has %d %s", b.now, balance, currency)
+				return fmt.Errorf("on %s the prepaid account has %d %s", b.Now, balance, currency)
 			}
 		}
 		return nil
 	})
 	if !switchesInvoices && day < sellingDays && b.IntN(4) == 0 {
 		currency := currencies()[b.IntN(3)]
-		b.must("operator", "billing_book", `"registrar": "credited", "kind": "fee", "currency": %q, "amount_minor": %d, "text": "x"`, currency, b.amount(currency))
+		b.Do("operator", "billing_book", `"registrar": "credited", "kind": "fee", "currency": %q, "amount_minor": %d, "text": "x"`, currency, b.amount(currency))
 	}
 }
 
@@ -157,26 +159,26 @@ func (b *randomBooks) sell(day int) {
 	if b.IntN(3) == 0 {
 		amount := b.amount(currency)
 		b.paid[currency] = registry.Sum(b.paid[currency], amount)
-		b.must("operator", "billing_book", `"registrar": "prepaid", "kind": "payment", "currency": %q, "amount_minor": %d`, currency, amount)
+		b.Do("operator", "billing_book", `"registrar": "prepaid", "kind": "payment", "currency": %q, "amount_minor": %d`, currency, amount)
 	}
 	for range 2 {
 		b.names++
 		name := fmt.Sprintf("name%d.%s", b.names, strings.ToLower(currency))
-		if b.try(b.command("prepaid", "domain_create", `"name": %q, "roid": "D%d", "period_years": 1`, name, b.names)) != nil {
-			undoOn(58, b.command("prepaid", "domain_delete", `"name": %q`, name))
+		if b.try(b.Build("prepaid", "domain_create", `"name": %q, "roid": "D%d", "period_years": 1`, name, b.names)) != nil {
+			undoOn(58, b.Build("prepaid", "domain_delete", `"name": %q`, name))
 		}
 	}
-	fee := b.must("operator", "billing_book", `"registrar": "postpaid", "kind": "fee", "currency": %q, "amount_minor": %d, "text": "x"`,
+	fee := b.Do("operator", "billing_book", `"registrar": "postpaid", "kind": "fee", "currency": %q, "amount_minor": %d, "text": "x"`,
 		currency, b.amount(currency))
-	undoOn(80, b.command("operator", "billing_book", `"registrar": "postpaid", "kind": "reversal", "undoes": %d, "text": "y"`, fee.GetLedgerRow()))
+	undoOn(80, b.Build("operator", "billing_book", `"registrar": "postpaid", "kind": "reversal", "undoes": %d, "text": "y"`, fee.GetLedgerRow()))
 }
 
 // sellAndCredit is a day of "both".
 func (b *randomBooks) sellAndCredit(day int) {
 	if day < sellingDays {
 		name, on := fmt.Sprintf("both%d.eur", day), day+1+b.IntN(58)
-		b.must("both", "domain_create", `"name": %q, "roid": "B%d", "period_years": 1`, name, day)
-		b.undoings[on] = append(b.undoings[on], b.command("both", "domain_delete", `"name": %q`, name))
+		b.Do("both", "domain_create", `"name": %q, "roid": "B%d", "period_years": 1`, name, day)
+		b.undoings[on] = append(b.undoings[on], b.Build("both", "domain_delete", `"name": %q`, name))
 	}
 	if b.IntN(4) == 0 {
 		b.credit("both")
@@ -191,7 +193,7 @@ func checkReturns(t *testing.T, documents []*invoice.InvoiceDocument) {
 	for _, d := range documents {
 		amount := func(text string) int64 {
 			minor, err := registry.ParseAmount(text, d.Invoice.Currency)
-			check(t, err)
+			logtest.Check(t, err)
 			return minor
 		}
 		var lines int64
@@ -209,7 +211,7 @@ func checkReturns(t *testing.T, documents []*invoice.InvoiceDocument) {
 func checkExactInUBL(t *testing.T, d *invoice.InvoiceDocument) {
 	t.Helper()
 	read, err := invoice.ParseUBL(d.UBL())
-	check(t, err)
+	logtest.Check(t, err)
 	i, format := d.Invoice, registry.UnitOf(d.Invoice.Currency).Format
 	if format(read.GetNetMinor()) != i.Net || format(read.GetTaxMinor()) != i.Tax || format(read.GetDueMinor()) != i.Due ||
 		d.ConvertedTax != nil && read.GetExchangeRate() != d.ConvertedTax.Rate {
@@ -221,7 +223,7 @@ func checkExactInUBL(t *testing.T, d *invoice.InvoiceDocument) {
 func (b *randomBooks) credit(id registry.RegistrarID) {
 	var oldest *store.Invoice
 	var left int64
-	b.view(func(tx *store.ReadTx) error {
+	b.Read(func(tx *store.ReadTx) error {
 		tx.InvoicesBack(id, func(i *store.Invoice) bool {
 			if rest := tx.Returnable(i).Minor(); rest > 0 {
 				oldest, left = i, rest
@@ -231,7 +233,7 @@ func (b *randomBooks) credit(id registry.RegistrarID) {
 		return nil
 	})
 	if oldest != nil {
-		b.must("operator", "billing_book", `"registrar": %q, "kind": "credit", "invoice": %q, "amount_minor": %d, "text": "z"`,
+		b.Do("operator", "billing_book", `"registrar": %q, "kind": "credit", "invoice": %q, "amount_minor": %d, "text": "z"`,
 			id, oldest.Number, registry.Least(left, b.amount(oldest.Currency)))
 	}
 }
@@ -239,7 +241,7 @@ func (b *randomBooks) credit(id registry.RegistrarID) {
 func TestTaxOfSalesAndUndoingsAddsUpToNothing(t *testing.T) {
 	for _, seed := range size.Of([]uint64{1}, []uint64{0, 1}) {
 		b := newRandomBooks(t, seed)
-		b.view(func(tx *store.ReadTx) error {
+		b.Read(func(tx *store.ReadTx) error {
 			tx.EachBalance(func(account store.Account, currency string, balance money.Amount) {
 				want := map[store.Account]int64{store.RegistrarAccount("prepaid"): b.paid[currency], store.AccountBank: -b.paid[currency]}[account]
 				if account == store.AccountRevenue && currency == "EUR" {
@@ -251,7 +253,7 @@ func TestTaxOfSalesAndUndoingsAddsUpToNothing(t *testing.T) {
 			})
 			return nil
 		})
-		documents := b.documents()
+		documents := b.Documents()
 		checkReturns(t, documents)
 		for _, d := range documents {
 			checkExactInUBL(t, d)
@@ -262,6 +264,6 @@ func TestTaxOfSalesAndUndoingsAddsUpToNothing(t *testing.T) {
 		if !slices.ContainsFunc(documents, func(d *invoice.InvoiceDocument) bool { return len(d.Taxes) > 1 && d.Invoice.Undoes != "" }) {
 			t.Errorf("seed %d: none of %d documents takes back several rates", seed, len(documents))
 		}
-		b.checkBooks()
+		b.CheckBooks()
 	}
 }

@@ -12,14 +12,15 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/query/invoice/pdf"
 	"cadastre/query/report"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/billingtest"
 	"cadastre/test/keptlog"
+	"cadastre/test/logtest"
 )
 
 // releasedBooks lists the digests of the files that a release's program wrote from the states of its
@@ -30,15 +31,15 @@ const releasedBooks = "books.txt"
 // release wrote them, byte for byte, also after the feature level was raised.
 func TestStoryBooksOfReleases(t *testing.T) {
 	lists, err := filepath.Glob(filepath.Join("..", "..", "testdata", "upgrade", "*", releasedBooks))
-	if check(t, err); len(lists) == 0 {
+	if logtest.Check(t, err); len(lists) == 0 {
 		t.Fatal("no release has a list of its books")
 	}
 	for _, list := range lists {
 		before, after := replayBooks(t, filepath.Dir(list))
 		content, err := os.ReadFile(list)
-		if check(t, err); len(content) == 0 && os.Getenv("CADASTRE_KEEP_BOOKS") != "" {
+		if logtest.Check(t, err); len(content) == 0 && os.Getenv("CADASTRE_KEEP_BOOKS") != "" {
 			content = []byte(strings.Join(before, "\n") + "\n")
-			check(t, os.WriteFile(list, content, 0o600))
+			logtest.Check(t, os.WriteFile(list, content, 0o600))
 		}
 		want := strings.Split(strings.TrimSpace(string(content)), "\n")
 		for when, have := range map[string][]string{"at its own level": before, "at the latest level": after} {
@@ -63,51 +64,28 @@ func closesMonth(e keptlog.Entry) bool {
 // replayBooks returns the digests at the end of each history that closes a month, before and after the level is raised.
 func replayBooks(t *testing.T, release string) (before, after []string) {
 	files, err := filepath.Glob(filepath.Join(release, keptlog.Pattern))
-	check(t, err)
+	logtest.Check(t, err)
 	printer := pdf.NewPrinter()
 	for _, file := range files {
-		check(t, keptlog.Each(file, func(h *keptlog.History) {
+		logtest.Check(t, keptlog.Each(file, func(h *keptlog.History) {
 			if !slices.ContainsFunc(h.Entries, closesMonth) {
 				return
 			}
-			st, err := store.Open(store.InMemory)
-			check(t, err)
-			defer func() { check(t, st.Close()) }()
-			w := &world{t: t, store: st, machine: fsm.New(st)}
-			for _, e := range h.Entries {
-				w.machine.Apply([]fsm.Entry{{Index: e.Index, Term: 1, Data: e.Data}})
-				w.index = e.Index
-			}
-			exports := w.releasedExports()
-			before = append(before, w.digests(h.Name, exports, printer)...)
-			w.raiseLevel()
-			after = append(after, w.digests(h.Name, exports, printer)...)
+			w := &billingtest.World{Registry: logtest.Replay(t, h)}
+			defer func() { logtest.Check(t, w.Store.Close()) }()
+			exports := releasedExports(w)
+			before = append(before, digests(w, h.Name, exports, printer)...)
+			w.RaiseLevel()
+			after = append(after, digests(w, h.Name, exports, printer)...)
 		}))
 	}
 	return before, after
 }
 
-// raiseLevel raises the feature level, whatever roles and nodes the history has left.
-func (w *world) raiseLevel() {
-	raise := w.command("operator", "feature_level_raise", `"level": %d`, registry.MaxFeatureLevel)
-	raise.Actor.Id = "upgrader"
-	check(w.t, w.store.Update(func(tx *store.Tx) error {
-		if _, hasRoles := tx.StaffPerson("upgrader"); hasRoles {
-			tx.PutPerson(&registry.Person{Name: "upgrader", Roles: []registry.PersonRole{registry.KeeperRole}})
-		}
-		for _, node := range tx.Nodes() {
-			raise.GetFeatureLevelRaise().NodeIds = append(raise.GetFeatureLevelRaise().NodeIds, node.ID)
-		}
-		tx.Keep()
-		return nil
-	}))
-	w.apply(raise)
-}
-
 // releasedExports returns the kinds of export that the release of the state's feature level had.
-func (w *world) releasedExports() []string {
+func releasedExports(w *billingtest.World) []string {
 	exports := []string{"lines", "balances", "revenue", "rows"}
-	w.view(func(tx *store.ReadTx) error {
+	w.Read(func(tx *store.ReadTx) error {
 		if tx.FeatureLevel() >= registry.LevelDirectSales {
 			exports = append(exports, "tax", "direct")
 		}
@@ -117,16 +95,16 @@ func (w *world) releasedExports() []string {
 }
 
 // digests has a line for each document, and one for each kind of export over all closed months.
-func (w *world) digests(history string, exports []string, printer *pdf.Printer) (lines []string) {
+func digests(w *billingtest.World, history string, exports []string, printer *pdf.Printer) (lines []string) {
 	add := func(name string, content []byte) {
 		digest := sha256.Sum256(content)
 		lines = append(lines, fmt.Sprintf("%x %s %s", digest[:8], history, name))
 	}
-	w.view(func(tx *store.ReadTx) error {
+	w.Read(func(tx *store.ReadTx) error {
 		for _, what := range exports {
 			var out bytes.Buffer
 			for _, closed := range tx.ClosedMonths() {
-				check(w.t, invoice.Export(w.t.Context(), tx, what, closed.Month, "", &out))
+				logtest.Check(w.T, invoice.Export(w.T.Context(), tx, what, closed.Month, "", &out))
 			}
 			add(what, out.Bytes())
 		}
@@ -135,7 +113,7 @@ func (w *world) digests(history string, exports []string, printer *pdf.Printer) 
 			tx.EachAccountMonth(closed.Month, func(a *store.AccountMonth) bool {
 				if _, found := tx.Registrar(a.Registrar); found {
 					request := &report.Request{Kind: report.AccountStatement, Registrar: a.Registrar, Currency: a.Currency, Month: closed.Month}
-					check(w.t, report.Write(w.t.Context(), tx, request, &statements))
+					logtest.Check(w.T, report.Write(w.T.Context(), tx, request, &statements))
 				}
 				return true
 			})
@@ -146,11 +124,11 @@ func (w *world) digests(history string, exports []string, printer *pdf.Printer) 
 				return true
 			}
 			d, err := invoice.DocumentOf(tx, i)
-			check(w.t, err)
+			logtest.Check(w.T, err)
 			add(i.Number+".xml", d.UBL())
 			if !bytes.ContainsFunc(d.UBL(), func(r rune) bool { return r > 0x7f }) { // other letters may come from the machine's fonts
 				drawn, _, err := printer.Print(d)
-				check(w.t, err)
+				logtest.Check(w.T, err)
 				add(i.Number+".pdf", drawn)
 			}
 			return true

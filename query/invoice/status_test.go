@@ -6,13 +6,14 @@ import (
 
 	"cadastre/query/invoice"
 	"cadastre/store"
+	"cadastre/test/billingtest"
 )
 
 func TestStatusWarnsOfWhatAClosingCannotTakeBack(t *testing.T) {
-	w := january(t)
+	w := billingtest.January(t)
 	want := func(parts ...string) {
 		t.Helper()
-		w.view(func(tx *store.ReadTx) error {
+		w.Read(func(tx *store.ReadTx) error {
 			got := invoice.ReadStatus(tx).Warnings
 			for i, part := range parts {
 				if i >= len(got) || !strings.Contains(got[i], part) {
@@ -26,7 +27,7 @@ func TestStatusWarnsOfWhatAClosingCannotTakeBack(t *testing.T) {
 		})
 	}
 	want()
-	w.now = w.now.AddDate(0, 2, 0)
-	w.must("operator", "billing_settings", `"seller": {"name": "R", "country": "NL", "registration_number": "1"}, "tax": {"category": "O"}`)
+	w.Now = w.Now.AddDate(0, 2, 0)
+	w.Do("operator", "billing_settings", `"seller": {"name": "R", "country": "NL", "registration_number": "1"}, "tax": {"category": "O"}`)
 	want("The ledger begins in 2026-01", "no bank account in EUR")
 }

@@ -1,79 +1,58 @@
 package invoice_test
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
-	books "cadastre/query/check"
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/billingtest"
+	"cadastre/test/logtest"
 )
 
-// checkBooks runs what `cadastre check` does. It also works in a cleanup.
-func (w *world) checkBooks() {
-	w.t.Helper()
-	w.view(func(tx *store.ReadTx) error {
-		return books.Run(context.WithoutCancel(w.t.Context()), tx, books.Options{}, func(p books.Problem) {
-			if p.Kind == books.WrongLedger {
-				w.t.Error(p.String())
-			}
-		})
-	})
-}
-
-// setTaxes gives the registry a lower rate from 20 January on, and has it pay its tax in crowns.
-func (w *world) setTaxes(rates string) {
-	w.must("operator", "billing_settings", `"seller": {"name": "Registry", "country": "CZ", "tax_number": "CZ12345678", "registration_number": "12345678"},
-		"tax": {"category": "S", "rate": 2100}, "tax_changes": [{"from": "2026-01-20", "tax": {"category": "S", "rate": 1000}}], "number_prefix": "INV-",
-		"tax_currency": "CZK", "exchange_rates": [%s]`, rates)
-}
-
-const januaryRate = `{"month": "2026-01", "currency": "EUR", "rate": "24.335"}`
-
 // twoRates has fees of 100.00 and 50.00 at two rates in January, which are reversed in February.
-func twoRates(t testing.TB) *world {
-	w := newWorld(t)
-	w.setTaxes("")
-	w.must("operator", "registrar_create", `"id": "acme", "roid": "R", "currency": "EUR", "public": {"country_code": "CZ"}`)
-	w.must("operator", "billing_book", `"registrar": "acme", "kind": "fee", "amount_minor": 10000, "text": "early"`)
-	w.now = w.now.AddDate(0, 0, 10)
-	w.must("operator", "billing_book", `"registrar": "acme", "kind": "fee", "amount_minor": 5000, "text": "late"`)
-	w.now = registry.MonthOf(w.now).End()
+func twoRates(t testing.TB) *billingtest.World {
+	w := billingtest.New(t)
+	w.SetTaxes("")
+	w.Do("operator", "registrar_create", `"id": "acme", "roid": "R", "currency": "EUR", "public": {"country_code": "CZ"}`)
+	w.Do("operator", "billing_book", `"registrar": "acme", "kind": "fee", "amount_minor": 10000, "text": "early"`)
+	w.Now = w.Now.AddDate(0, 0, 10)
+	w.Do("operator", "billing_book", `"registrar": "acme", "kind": "fee", "amount_minor": 5000, "text": "late"`)
+	w.Now = registry.MonthOf(w.Now).End()
 	for row := range 2 {
-		w.must("operator", "billing_book", `"registrar": "acme", "kind": "reversal", "undoes": %d, "text": "wrong"`, row+1)
+		w.Do("operator", "billing_book", `"registrar": "acme", "kind": "reversal", "undoes": %d, "text": "wrong"`, row+1)
 	}
 	return w
 }
 
-func (w *world) closeTwoMonths() {
-	w.setTaxes(januaryRate)
-	w.now = registry.MonthOf(w.now).End()
-	w.close(registry.MonthOf(w.now).Add(-2))
-	w.close(registry.MonthOf(w.now).Add(-1))
+func closeTwoMonths(w *billingtest.World) {
+	w.SetTaxes(billingtest.JanuaryRate)
+	w.Now = registry.MonthOf(w.Now).End()
+	w.Close(registry.MonthOf(w.Now).Add(-2))
+	w.Close(registry.MonthOf(w.Now).Add(-1))
 }
 
 func TestClosingWaitsForTheExchangeRate(t *testing.T) {
 	w := twoRates(t)
-	w.close(registry.MonthOf(w.now).Add(-1))
-	if got := w.write(invoice.Request{What: invoice.WhatStatus}); !strings.Contains(got, "acme lacks the exchange rate of EUR for 2026-01") {
+	w.Close(registry.MonthOf(w.Now).Add(-1))
+	if got := w.Write(invoice.Request{What: invoice.WhatStatus}); !strings.Contains(got, "acme lacks the exchange rate of EUR for 2026-01") {
 		t.Errorf("the status is %s", got)
 	}
-	w.setTaxes(januaryRate)
-	w.must("system", "tick", "")
-	if got := w.documents(); len(got) != 1 {
+	w.SetTaxes(billingtest.JanuaryRate)
+	w.Do("system", "tick", "")
+	if got := w.Documents(); len(got) != 1 {
 		t.Errorf("%d documents", len(got))
 	}
 }
 
 func TestDocumentsStateEachRateAndTheTaxCurrency(t *testing.T) {
 	w := twoRates(t)
-	w.closeTwoMonths()
-	documents := w.documents()
+	closeTwoMonths(w)
+	documents := w.Documents()
 	for n, d := range documents { // 26.00 at 24.335
 		for _, want := range []string{
 			"<cbc:TaxCurrencyCode>CZK<", `<cbc:TaxAmount currencyID="CZK">632.71<`, `<cbc:TaxAmount currencyID="EUR">21.00<`, `<cbc:TaxAmount currencyID="EUR">5.00<`,
@@ -88,37 +67,37 @@ func TestDocumentsStateEachRateAndTheTaxCurrency(t *testing.T) {
 2026-02,acme,EUR,INV-000002,INV-000001,2026-01,S,21,-100.00,-21.00,CZK,24.335,-511.04
 2026-02,acme,EUR,INV-000002,INV-000001,2026-01,S,10,-50.00,-5.00,CZK,24.335,-121.68
 `
-	if diff := cmp.Diff(want, w.write(invoice.Request{What: "tax"})); diff != "" || len(documents) != 2 {
+	if diff := cmp.Diff(want, w.Write(invoice.Request{What: "tax"})); diff != "" || len(documents) != 2 {
 		t.Errorf("%d documents (-want +got):\n%s", len(documents), diff)
 	}
 }
 
 func TestResumeWithSeveralRates(t *testing.T) {
 	lost, files := twoRates(t), map[string][]byte{}
-	lost.closeTwoMonths()
-	for _, d := range lost.documents() {
+	closeTwoMonths(lost)
+	for _, d := range lost.Documents() {
 		files[d.Invoice.Number] = d.UBL()
 	}
 	w := twoRates(t)
-	w.now = lost.now.AddDate(0, 0, -1)
-	w.must("offline", "numbers_raise", `"floor": 1000`)
-	w.now = lost.now
+	w.Now = lost.Now.AddDate(0, 0, -1)
+	w.Do("offline", "numbers_raise", `"floor": 1000`)
+	w.Now = lost.Now
 	command, err := invoice.Resume(0, "INV-000002", files, nil)
-	check(t, err)
-	command.Actor = w.command("operator", "tick", "").GetActor()
-	w.apply(command)
-	w.close(registry.MonthOf(w.now).Add(-2))
-	w.close(registry.MonthOf(w.now).Add(-1))
-	w.view(func(tx *store.ReadTx) error {
+	logtest.Check(t, err)
+	command.Actor = w.Build("operator", "tick", "").GetActor()
+	w.MustApply(command)
+	w.Close(registry.MonthOf(w.Now).Add(-2))
+	w.Close(registry.MonthOf(w.Now).Add(-1))
+	w.Read(func(tx *store.ReadTx) error {
 		if last, balance := tx.Books().LastInvoice, tx.Balance("acme").Minor(); last != 2 || balance != 0 {
 			t.Errorf("there are %d documents, and the account has %d", last, balance)
 		}
 		return nil
 	})
-	if diff := cmp.Diff(lost.write(invoice.Request{What: "tax"}), w.write(invoice.Request{What: "tax"})); diff != "" {
+	if diff := cmp.Diff(lost.Write(invoice.Request{What: "tax"}), w.Write(invoice.Request{What: "tax"})); diff != "" {
 		t.Errorf("(-lost +recovered):\n%s", diff)
 	}
-	w.checkBooks()
+	w.CheckBooks()
 }
 
 func TestTaxChangeOnOneLine(t *testing.T) {

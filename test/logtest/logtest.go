@@ -1,4 +1,5 @@
 // Package logtest gives tests a state machine without Raft, to which they send commands in JSON.
+// `make upgrade-data` keeps what they send, and later releases replay it.
 package logtest
 
 import (
@@ -10,46 +11,89 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
-	"cadastre/query/person"
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/keptlog"
 )
 
-// Registry has the TLDs example and other, and the registrars reg-a, reg-b and reg-c.
+// Registry is a state machine with its store and its clock.
 type Registry struct {
+	T     testing.TB
 	Store *store.Store
+	// Now is the leader's time, which a test may set. While it is zero, the machine's clock counts.
+	Now time.Time
 
-	t       testing.TB
-	machine *fsm.Machine
-	made    atomic.Uint64
-	mu      sync.Mutex
-	index   uint64
-	ahead   time.Duration
-	kept    keptlog.History
+	machine   *fsm.Machine
+	made      atomic.Uint64
+	mu        sync.Mutex
+	ahead     time.Duration
+	kept      *keptlog.History // nil unless the log is recorded
+	keptBytes int
 }
 
-// New returns a registry whose clock is that of the machine, until Pass moves it.
-func New(t testing.TB) *Registry {
-	st, err := store.Open(store.InMemory)
+type settings struct {
+	level   uint32
+	now     time.Time
+	dir     string
+	isEmpty bool
+}
+
+// Option changes how a registry begins.
+type Option func(*settings)
+
+// Level chooses a feature level other than the latest. With 0, an Empty registry gets no entry at all.
+func Level(level uint32) Option { return func(s *settings) { s.level = level } }
+
+// At stops the clock at the instant, until the test moves it.
+func At(now time.Time) Option { return func(s *settings) { s.now = now } }
+
+// Empty leaves out the cluster, the TLDs and the registrars.
+func Empty() Option { return func(s *settings) { s.isEmpty = true } }
+
+// InDir keeps the store in a directory, which may already have a state.
+func InDir(dir string) Option { return func(s *settings) { s.dir = dir } }
+
+// Check ends the test if there is an error.
+func Check(t testing.TB, err error) {
+	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = st.Close() })
-	r := &Registry{Store: st, t: t, machine: fsm.New(st), kept: keptlog.History{Name: t.Name()}}
-	if dir := keptlog.Dir(); dir != "" {
-		t.Cleanup(func() {
-			if err := r.kept.Append(dir); err != nil {
-				t.Error(err)
-			}
-		})
+}
+
+// New returns a registry with the TLDs example and other, and the registrars reg-a, reg-b and reg-c.
+func New(t testing.TB, options ...Option) *Registry {
+	t.Helper()
+	s := settings{level: registry.MaxFeatureLevel, dir: store.InMemory}
+	for _, option := range options {
+		option(&s)
 	}
-	r.Must(fmt.Sprintf(`system cluster_init {"cluster_id": "test-cluster", "clock_mode": 1, "first_node": {"id": "n1"}, "feature_level": %d}`, registry.MaxFeatureLevel))
+	r := open(t, s.dir)
+	t.Cleanup(func() { _ = r.Store.Close() })
+	r.Now = s.now
+	r.startRecording()
+	if !s.isEmpty {
+		r.fill(s.level)
+	} else if s.level > 0 {
+		r.Do("operator", "feature_level_raise", `"level": %d`, s.level)
+	}
+	return r
+}
+
+func open(t testing.TB, dir string) *Registry {
+	t.Helper()
+	st, err := store.Open(dir)
+	Check(t, err)
+	return &Registry{T: t, Store: st, machine: fsm.New(st)}
+}
+
+func (r *Registry) fill(level uint32) {
+	r.Must(fmt.Sprintf(`system cluster_init {"cluster_id": "test-cluster", "clock_mode": 1, "first_node": {"id": "n1"}, "feature_level": %d}`, level))
 	for _, tld := range []string{"example", "other"} {
 		r.Must(fmt.Sprintf(`staff tld_put {"name": %q, "roid": "T%s", "policy": {"no_sacrificial_domain": true, "roid_suffix": "EX", "currency": "EUR",
 			"min_period_years": 1, "max_period_years": 10, "auto_renew": true, "add_grace_days": 5, "redemption_days": 30, "pending_delete_days": 5,
@@ -59,91 +103,69 @@ func New(t testing.TB) *Registry {
 	for _, id := range []string{"a", "b", "c"} {
 		r.Must(fmt.Sprintf(`staff registrar_create {"id": "reg-%s", "roid": "R%s", "currency": "EUR", "tlds": ["example", "other"]}`, id, strings.ToUpper(id)))
 	}
-	return r
-}
-
-// Command reads "ACTOR VERB JSON". The actor is staff, system, offline, a registrar, or
-// REGISTRAR/PERSON, where PERSON may be an agent such as staff:ann.
-func (r *Registry) Command(line string) *fsmpb.Command {
-	r.t.Helper()
-	words, c := strings.SplitN(line, " ", 3), &fsmpb.Command{}
-	if err := protojson.Unmarshal(fmt.Appendf(nil, `{%q: %s}`, words[1], words[2]), c); err != nil {
-		r.t.Fatalf("%s: %v", line, err)
-	}
-	roid := fmt.Sprint("X", r.made.Add(1)) // which the node that takes a command would choose
-	if create := c.GetDomainCreate(); create != nil {
-		create.Roid = roid
-	} else if create := c.GetContactCreate(); create != nil {
-		create.Roid = roid
-	} else if erase := c.GetContactErase(); erase != nil { // staff confirm the suggestion
-		r.View(func(tx *store.ReadTx) {
-			if plan, err := person.SuggestErasure(tx, erase, nil); err == nil {
-				c.Body = &fsmpb.Command_ContactErase{ContactErase: plan.Command}
-			}
-		})
-	}
-	id, user, _ := strings.Cut(words[0], "/")
-	c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: id, Person: user}
-	if agent := registry.ParseAgent(user); !agent.IsZero() {
-		c.Actor.Person, c.Actor.Staff, c.Actor.Contact = "", agent.Staff, string(agent.Contact)
-	}
-	switch id {
-	case "staff":
-		c.Actor.Kind, c.Reason = fsmpb.ActorKind_ACTOR_KIND_OPERATOR, "a test"
-	case "system":
-		c.Actor.Kind = fsmpb.ActorKind_ACTOR_KIND_SYSTEM
-	case "offline":
-		c.Actor.Kind = fsmpb.ActorKind_ACTOR_KIND_OFFLINE
-	}
-	return c
 }
 
 func (r *Registry) apply(commands ...*fsmpb.Command) ([]*fsmpb.Result, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: time.Now().Add(r.ahead).UnixMilli(), Commands: commands})
+	now := r.Now
+	if now.IsZero() {
+		now = time.Now().Add(r.ahead)
+	}
+	envelope := &fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: now.UnixMilli(), Commands: commands}
+	data, err := proto.Marshal(envelope)
 	if err != nil {
 		return nil, err
 	}
-	r.index++
-	results, _ := r.machine.Apply([]fsm.Entry{{Index: r.index, Term: 1, Data: data}})
-	if keptlog.Dir() != "" {
-		r.View(func(tx *store.ReadTx) {
-			r.kept.Entries = append(r.kept.Entries, keptlog.Entry{Index: r.index, Data: data, Hash: tx.StateHash()[:keptlog.HashBytes]})
-		})
+	var entry fsm.Entry
+	err = r.Store.View(func(tx *store.ReadTx) error {
+		index, term := tx.Applied()
+		entry = fsm.Entry{Index: index + 1, Term: max(1, term), Data: data}
+		return nil
+	})
+	if err != nil {
+		return nil, err
 	}
+	results, _ := r.machine.Apply([]fsm.Entry{entry})
+	r.record(entry)
 	return results[0], nil
 }
 
-// Try applies the commands as one entry, and returns the first refusal.
-func (r *Registry) Try(lines ...string) error {
-	r.t.Helper()
-	var commands []*fsmpb.Command
-	for _, line := range lines {
-		commands = append(commands, r.Command(line))
-	}
+// Apply applies the commands as one entry. They may be refused.
+func (r *Registry) Apply(commands ...*fsmpb.Command) []*fsmpb.Result {
+	r.T.Helper()
 	results, err := r.apply(commands...)
-	for i, result := range results {
-		if err := fsm.ResultError(result); err != nil {
-			return fmt.Errorf("%s: %w", lines[i], err)
-		}
-	}
-	return err
+	Check(r.T, err)
+	return results
 }
 
-// Must is Try for commands that have to succeed.
-func (r *Registry) Must(lines ...string) {
-	r.t.Helper()
-	if err := r.Try(lines...); err != nil {
-		r.t.Fatal(err)
+// MustApply is Apply for commands that have to succeed. It returns the result of the last.
+func (r *Registry) MustApply(commands ...*fsmpb.Command) (last *fsmpb.Result) {
+	r.T.Helper()
+	for i, result := range r.Apply(commands...) {
+		if err := fsm.ResultError(result); err != nil {
+			r.T.Fatalf("%s: %v", core.Verb(commands[i]), err)
+		}
+		last = result
 	}
+	return last
+}
+
+// Index returns that of the last entry.
+func (r *Registry) Index() (index uint64) {
+	r.View(func(tx *store.ReadTx) { index, _ = tx.Applied() })
+	return index
 }
 
 // Pass moves the clock, and does what falls due.
 func (r *Registry) Pass(d time.Duration) {
-	r.t.Helper()
+	r.T.Helper()
 	r.mu.Lock()
-	r.ahead += d
+	if r.Now.IsZero() {
+		r.ahead += d
+	} else {
+		r.Now = r.Now.Add(d)
+	}
 	r.mu.Unlock()
 	for range 3 {
 		r.Must("system tick {}")
@@ -152,10 +174,17 @@ func (r *Registry) Pass(d time.Duration) {
 
 // View reads the state.
 func (r *Registry) View(fn func(*store.ReadTx)) {
-	r.t.Helper()
-	if err := r.Store.View(func(tx *store.ReadTx) error { fn(tx); return nil }); err != nil {
-		r.t.Fatal(err)
-	}
+	r.T.Helper()
+	r.Read(func(tx *store.ReadTx) error {
+		fn(tx)
+		return nil
+	})
+}
+
+// Read is View for a function whose error ends the test.
+func (r *Registry) Read(fn func(*store.ReadTx) error) {
+	r.T.Helper()
+	Check(r.T, r.Store.View(fn))
 }
 
 // Propose applies a command as a cluster would.

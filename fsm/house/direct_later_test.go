@@ -1,4 +1,4 @@
-package invoice_test
+package house_test
 
 import (
 	"fmt"
@@ -9,6 +9,8 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/billingtest"
+	"cadastre/test/logtest"
 )
 
 const inTime, tooLate = "2027-01-20", "2027-02-02"
@@ -16,11 +18,11 @@ const inTime, tooLate = "2027-01-20", "2027-02-02"
 // paidOn books a payment of a day at the bank, and returns its row.
 func (s shop) paidOn(day string, minor int64, reference string) uint64 {
 	defer s.settle()
-	return s.must("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": %d, "booked_on": %q`, reference, minor, day).GetLedgerRow()
+	return s.Do("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": %d, "booked_on": %q`, reference, minor, day).GetLedgerRow()
 }
 
 func (s shop) reverses(reference string, row uint64) {
-	check(s.t, s.staff("billing_book", `"registrar": %q, "kind": "reversal", "undoes": %d, "text": "Wrong"`, reference, row))
+	logtest.Check(s.T, s.staff("billing_book", `"registrar": %q, "kind": "reversal", "undoes": %d, "text": "Wrong"`, reference, row))
 }
 
 func TestCustomerNewCreditPaysHerDebtFirst(t *testing.T) {
@@ -48,7 +50,7 @@ func TestCustomerDoesNotPayTheDebtOfAFormerPerson(t *testing.T) {
 	first := s.asks("one")
 	s.reverses(first, s.paidOn("2026-01-10", 1210, first))
 	s.goTo("2026-01-11")
-	s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Next Holder"}]`)
+	s.Do("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Next Holder"}]`)
 	s.goTo("2026-01-12")
 	second := s.asks("two")
 	s.pays(2420, second)
@@ -62,24 +64,24 @@ func TestCustomerSalesAreNotInvoicedToAFormerHouseRegistrar(t *testing.T) {
 	s.goTo("2026-02-02")
 	const ordinary = `"id": "house", "house": false`
 	s.wantIn(fmt.Sprint(s.staff("registrar_update", ordinary)), "direct sales of 2026-01")
-	check(t, s.staff("billing_close", `"month": "2026-01"`))
-	check(t, s.staff("registrar_update", ordinary))
+	logtest.Check(t, s.staff("billing_close", `"month": "2026-01"`))
+	logtest.Check(t, s.staff("registrar_update", ordinary))
 }
 
 func TestPricesDoNotPassIntoAnotherCurrency(t *testing.T) {
-	s := shop{newWorld(t)}
+	s := shop{billingtest.New(t)}
 	var p registry.TLDPolicy
-	s.view(func(tx *store.ReadTx) error { p = tx.TLDs()[0].Policy; return nil })
+	s.Read(func(tx *store.ReadTx) error { p = tx.TLDs()[0].Policy; return nil })
 	p.Currency = "USD"
 	change := func() error {
 		return s.staff("tld_put", `"name": "example", "roid": "T", "policy": %s`, protojson.Format(core.PolicyToProto(&p)))
 	}
 	const token = `"token_sha256": "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAE="`
-	check(t, s.staff("premium_load", `"tld": "example", "names": [{"label": "silver", "class": "b", "create_price_minor": 7000, "renew_price_minor": 3000, "restore_price_minor": 4000}]`))
-	check(t, s.staff("allocation_token_create", token+`, "name": "one.example", "price_minor": 900`))
+	logtest.Check(t, s.staff("premium_load", `"tld": "example", "names": [{"label": "silver", "class": "b", "create_price_minor": 7000, "renew_price_minor": 3000, "restore_price_minor": 4000}]`))
+	logtest.Check(t, s.staff("allocation_token_create", token+`, "name": "one.example", "price_minor": 900`))
 	s.wantIn(fmt.Sprint(change()), "premium names have prices in EUR")
-	check(t, s.staff("premium_remove", `"tld": "example", "labels": ["silver"]`))
+	logtest.Check(t, s.staff("premium_remove", `"tld": "example", "labels": ["silver"]`))
 	s.wantIn(fmt.Sprint(change()), "tokens for .example have prices in EUR")
-	check(t, s.staff("allocation_token_revoke", token))
-	check(t, change())
+	logtest.Check(t, s.staff("allocation_token_revoke", token))
+	logtest.Check(t, change())
 }

@@ -1,4 +1,4 @@
-package invoice_test
+package house_test
 
 import (
 	"fmt"
@@ -11,6 +11,8 @@ import (
 	"cadastre/query/namestate"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/billingtest"
+	"cadastre/test/logtest"
 )
 
 // lateShop has one.example, whose last day for payment is 30 January 2027, on the day before. The books reach to 11 January.
@@ -21,22 +23,22 @@ func lateShop(t *testing.T) (shop, string) {
 }
 
 func (s shop) wantHeld(want string) {
-	s.t.Helper()
-	s.view(func(tx *store.ReadTx) error {
+	s.T.Helper()
+	s.Read(func(tx *store.ReadTx) error {
 		var have string
 		for _, h := range invoice.HeldNames(tx) {
 			have += h.Sentence()
 		}
 		if have != want || !strings.Contains(strings.Join(invoice.ReadStatus(tx).Warnings, " "), want) {
-			s.t.Errorf("staff are told %q, want %q", have, want)
+			s.T.Errorf("staff are told %q, want %q", have, want)
 		}
 		return nil
 	})
 }
 
 func (s shop) wantPayBy(request, day string) {
-	s.t.Helper()
-	s.view(func(tx *store.ReadTx) error {
+	s.T.Helper()
+	s.Read(func(tx *store.ReadTx) error {
 		p, _ := tx.PaymentRequest(request)
 		s.wantIn(invoice.RequestOf(tx, p).PayBy, day)
 		return nil
@@ -45,15 +47,15 @@ func (s shop) wantPayBy(request, day string) {
 
 // wantState compares the first state of a name, with the last day that the site and the console show for it.
 func (s shop) wantState(name registry.DomainName, kind namestate.Kind, day string) {
-	s.t.Helper()
-	s.view(func(tx *store.ReadTx) error {
+	s.T.Helper()
+	s.Read(func(tx *store.ReadTx) error {
 		d, _ := tx.Domain(name)
 		state, shown := namestate.Of(tx, d)[0], ""
 		if !state.Until.IsZero() {
 			shown = state.Until.Format(time.DateOnly)
 		}
 		if state.Kind != kind || shown != day {
-			s.t.Errorf("%s is shown as %s until %q, want %s until %q", name, state.Kind, shown, kind, day)
+			s.T.Errorf("%s is shown as %s until %q, want %s until %q", name, state.Kind, shown, kind, day)
 		}
 		return nil
 	})
@@ -92,10 +94,10 @@ func TestStateGivesNoLaterDayWhileANameWaitsForTheBooks(t *testing.T) {
 
 func TestLastDayDoesNotPassWhilePeriodsStandStill(t *testing.T) {
 	stops := map[string]func(shop){
-		"freeze": func(s shop) { check(t, s.staff("freeze", `"tld": "example", "on": true`)) },
+		"freeze": func(s shop) { logtest.Check(t, s.staff("freeze", `"tld": "example", "on": true`)) },
 		"lock": func(s shop) {
-			check(t, s.staff("case_open", `"id": "C1", "type": "court", "names": ["one.example"]`))
-			check(t, s.staff("case_act", `"id": "C1", "lock": true`))
+			logtest.Check(t, s.staff("case_open", `"id": "C1", "type": "court", "names": ["one.example"]`))
+			logtest.Check(t, s.staff("case_act", `"id": "C1", "lock": true`))
 		},
 	}
 	for name, stop := range stops {
@@ -104,8 +106,8 @@ func TestLastDayDoesNotPassWhilePeriodsStandStill(t *testing.T) {
 			s, _ := lateShop(t)
 			s.waitUntil(since)
 			stop(s)
-			s.waitUntil(s.now.AddDate(0, 0, 5).Format(time.DateOnly))
-			s.view(func(tx *store.ReadTx) error {
+			s.waitUntil(s.Now.AddDate(0, 0, 5).Format(time.DateOnly))
+			s.Read(func(tx *store.ReadTx) error {
 				d, _ := tx.Domain("one.example")
 				if state := namestate.Of(tx, d)[0]; state.IsLate != isLate {
 					t.Errorf("%s since %s: the state is %+v, want late: %t", name, since, state, isLate)
@@ -119,10 +121,10 @@ func TestLastDayDoesNotPassWhilePeriodsStandStill(t *testing.T) {
 func TestNameGoesOnceAStatementReachesPastItsLastDay(t *testing.T) {
 	s, _ := lateShop(t)
 	s.waitUntil("2027-01-31")
-	s.balances(s.now.AddDate(0, 0, -1), 0, 0)
+	s.balances(s.Now.AddDate(0, 0, -1), 0, 0)
 	s.waitUntil("2027-02-02")
 	s.wantName("one", "2027")
-	s.balances(s.now.AddDate(0, 0, -2), 0, 0)
+	s.balances(s.Now.AddDate(0, 0, -2), 0, 0)
 	s.waitUntil("2027-02-03")
 	s.wantName("one", "deleted")
 }
@@ -130,10 +132,10 @@ func TestNameGoesOnceAStatementReachesPastItsLastDay(t *testing.T) {
 func TestNameWaitsForAMissingStatement(t *testing.T) {
 	s, _ := lateShop(t)
 	s.waitUntil("2027-02-01")
-	s.balances(s.now, 500, 500)
+	s.balances(s.Now, 500, 500)
 	s.waitUntil("2027-02-05")
 	s.wantName("one", "2027")
-	s.balances(s.now.AddDate(0, 0, -7), 0, 500)
+	s.balances(s.Now.AddDate(0, 0, -7), 0, 500)
 	s.waitUntil("2027-02-06")
 	s.wantName("one", "deleted")
 }
@@ -164,7 +166,7 @@ func TestNameWaitsForAPaymentThatMayBeItsOwn(t *testing.T) {
 			continue
 		}
 		s.wantHeld(heldUntil + "Assign or dismiss payment 1.")
-		check(t, s.staff("billing_decide", `"number": 1, "amount_minor": 1210, "registrar": "One.example"`))
+		logtest.Check(t, s.staff("billing_decide", `"number": 1, "amount_minor": 1210, "registrar": "One.example"`))
 		s.wantName("one", "2028")
 		s.wantName("theirs", "2028") // as it was registered
 	}
@@ -172,10 +174,10 @@ func TestNameWaitsForAPaymentThatMayBeItsOwn(t *testing.T) {
 
 func TestPaidNameThatTheRulesRefuseWaitsForStaff(t *testing.T) {
 	s, request := lateShop(t)
-	check(t, s.staff("domain_server_update", `"name": "one.example", "add_statuses": ["serverRenewProhibited"]`))
+	logtest.Check(t, s.staff("domain_server_update", `"name": "one.example", "add_statuses": ["serverRenewProhibited"]`))
 	s.pays(1210, request)
 	s.goTo("2027-02-05")
-	s.view(func(tx *store.ReadTx) error {
+	s.Read(func(tx *store.ReadTx) error {
 		s.wantIn(fmt.Sprint(invoice.HeldNames(tx)), "It is paid, but the rules refuse")
 		return nil
 	})
@@ -186,11 +188,11 @@ func TestPaidNameThatTheRulesRefuseWaitsForStaff(t *testing.T) {
 
 func TestPaymentAndItsReturnInOneFileBuyNothing(t *testing.T) {
 	s := newShop(t, "one")
-	paid, returned := bankPayment("B1", 1210), bankPayment("B2", -1210)
+	paid, returned := billingtest.BankPayment("B1", 1210), billingtest.BankPayment("B2", -1210)
 	paid.CreditorReferences = []string{s.asks("one")}
 	returned.CreditorReferences, returned.IsReversal = paid.GetCreditorReferences(), true
-	command, outcomes := s.importing(paid, returned)
-	s.apply(command)
+	command, outcomes := s.Importing(paid, returned)
+	s.MustApply(command)
 	s.settle()
 	s.wantIn(outcomes[0], "waits: the same file has its return")
 	s.wantName("one", "2027")
@@ -208,8 +210,8 @@ func TestReportedPaymentIsNeverRefused(t *testing.T) {
 		{first, "EUR", store.DoubtDuplicate}, {second, "EUR", store.DoubtDuplicate}, {first, "USD", store.DoubtCurrency},
 		{registry.RequestReference("lost"), "EUR", store.DoubtNoReference},
 	} {
-		number := s.must("operator", "billing_book", card, c.request, c.currency, fmt.Sprint("card-", n)).GetWaitingPayment()
-		s.view(func(tx *store.ReadTx) error {
+		number := s.Do("operator", "billing_book", card, c.request, c.currency, fmt.Sprint("card-", n)).GetWaitingPayment()
+		s.Read(func(tx *store.ReadTx) error {
 			if p, found := tx.BankPayment(number); !found || p.Doubt != c.want || p.State != store.BankWaiting {
 				t.Errorf("payment %d is %+v, want it to wait as %s", n, p, c.want)
 			}
@@ -221,7 +223,7 @@ func TestReportedPaymentIsNeverRefused(t *testing.T) {
 	refusal := fmt.Sprint(s.staff("billing_decide", assign, second, 0))
 	_, row, _ := strings.Cut(refusal, "--differs-from ")
 	number, _ := strconv.Atoi(strings.Fields(row + " 0")[0])
-	check(t, s.staff("billing_decide", assign, second, number))
+	logtest.Check(t, s.staff("billing_decide", assign, second, number))
 	s.wantName("two", "2028")
 	s.wantIn(fmt.Sprint(s.staff("billing_book", card, second, "EUR", "card-1")), "already booked")
 }

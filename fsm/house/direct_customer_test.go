@@ -1,4 +1,4 @@
-package invoice_test
+package house_test
 
 import (
 	"fmt"
@@ -7,15 +7,16 @@ import (
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/logtest"
 )
 
 func (s shop) customerOf(contact string) (number uint64) {
-	s.view(func(tx *store.ReadTx) error { number = tx.CustomerOf(registry.ContactID(contact)); return nil })
+	s.Read(func(tx *store.ReadTx) error { number = tx.CustomerOf(registry.ContactID(contact)); return nil })
 	return number
 }
 
 func (s shop) customerOfRequest(reference string) (number uint64) {
-	s.view(func(tx *store.ReadTx) error {
+	s.Read(func(tx *store.ReadTx) error {
 		p, _ := tx.PaymentRequest(reference)
 		number = p.CustomerNumber
 		return nil
@@ -58,7 +59,7 @@ func TestNewNameAndAddressMakeANewCustomer(t *testing.T) {
 		s := newShop(t, "one")
 		was := s.customerOf("jane")
 		for _, update := range c.updates {
-			s.must("house", "contact_update", `"id": "jane", %s`, update)
+			s.Do("house", "contact_update", `"id": "jane", %s`, update)
 		}
 		if isNew := s.customerOf("jane") != was; isNew != c.isNew {
 			t.Errorf("after %q, she is a new customer: %t", c.updates, isNew)
@@ -72,17 +73,17 @@ func TestStaffSayThatACustomerIsTheSame(t *testing.T) {
 	s.pays(1700, old)
 	was := s.customerOf("jane")
 	s.goTo("2026-12-11")
-	s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Jane Married"}]`)
+	s.Do("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Jane Married"}]`)
 	s.settle()
 	request, is := s.requestFor("two"), s.customerOf("jane")
 	s.wantRequest(request, "unpaid due 12.10 left 0.00")
 	s.wantIn(s.transfer(720, old), "waits: its customer no longer has the contact")
-	s.view(func(tx *store.ReadTx) error {
+	s.Read(func(tx *store.ReadTx) error {
 		c, _ := invoice.CustomerOf(tx, is)
 		s.wantIn(fmt.Sprint(c.Earlier, invoice.ReadStatus(tx).Warnings), fmt.Sprintf("[%d]", was), fmt.Sprintf("money and no contact: %d.", was))
 		return nil
 	})
-	check(t, s.staff("customer_join", `"from": %d, "into": %d`, was, is))
+	logtest.Check(t, s.staff("customer_join", `"from": %d, "into": %d`, was, is))
 	s.wantRequest(request, "unpaid due 7.20 left 0.00")
 	s.wantMoney(old, "4.90 0.00")
 	s.wantIn(fmt.Sprint(s.staff("customer_join", `"from": %d, "into": %d`, is, was)), fmt.Sprintf("she is customer %d by now", is))
@@ -91,7 +92,7 @@ func TestStaffSayThatACustomerIsTheSame(t *testing.T) {
 
 func TestRestoreGivesNoCustomerNumberTwice(t *testing.T) {
 	s := newShop(t)
-	s.must("offline", "numbers_raise", `"floor": 1000`)
+	s.Do("offline", "numbers_raise", `"floor": 1000`)
 	if s.customer("later"); s.customerOf("later") != 1001 {
 		t.Errorf("she is customer %d", s.customerOf("later"))
 	}
@@ -110,16 +111,16 @@ func TestMoneyOfLevel7IsCarriedOver(t *testing.T) {
 		s.pays(2000, requests["credit"], requests["heir"])
 		s.reverses(requests["debt"], s.paidOn("2026-01-10", 1210, requests["debt"]))
 		s.pays(1210, requests["refund"])
-		check(t, s.staff("billing_book", `"registrar": %q, "kind": "credit", "invoice": "INV-000004", "text": "In error"`, requests["refund"]))
+		logtest.Check(t, s.staff("billing_book", `"registrar": %q, "kind": "credit", "invoice": "INV-000004", "text": "In error"`, requests["refund"]))
 		s.pays(400, requests["buyer"])
 		requests["applicant"] = s.applies("AAAAAAAAAA", "new")
 		s.pays(420, requests["applicant"])
 		s.goTo("2026-01-11")
 		for _, id := range []string{"heir", "buyer"} {
-			s.must("house", "contact_update", `"id": %q, "email": "new-%[1]s@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`, id)
+			s.Do("house", "contact_update", `"id": %q, "email": "new-%[1]s@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`, id)
 		}
 		s.goTo("2026-01-20")
-		if s.must("operator", "feature_level_raise", `"level": %d`, registry.LevelCustomers); paysMeanwhile {
+		if s.Do("operator", "feature_level_raise", `"level": %d`, registry.LevelCustomers); paysMeanwhile {
 			s.statement(710, requests["part"])
 		}
 		s.settle()
@@ -139,7 +140,7 @@ func TestMoneyOfLevel7IsCarriedOver(t *testing.T) {
 		s.wantRequest(s.asks("heir"), "unpaid due 12.10 left 0.00")
 		s.pays(2000, requests["applicant"])
 		s.wantName("new", "2027")
-		s.view(func(tx *store.ReadTx) error {
+		s.Read(func(tx *store.ReadTx) error {
 			s.wantIn(fmt.Sprint(invoice.ReadStatus(tx).Warnings), "customers have money and no contact")
 			return nil
 		})

@@ -1,4 +1,4 @@
-package invoice_test
+package house_test
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/logtest"
 )
 
 func TestCustomerPaysTooLittleTooMuchAndTwice(t *testing.T) {
@@ -31,7 +32,7 @@ func TestCustomerPaysTooLittleTooMuchAndTwice(t *testing.T) {
 	s.goTo("2028-01-10", "2028-01-30") // her credit pays the next year
 	s.wantName("one", "2029")
 	s.wantIn(fmt.Sprint(s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": -81`, first)), "only 0.80 EUR")
-	check(t, s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": -80`, first))
+	logtest.Check(t, s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": -80`, first))
 	s.wantRequest(first, "done due 0.00 left 0.00, 20.00+4.20")
 }
 
@@ -39,11 +40,11 @@ func TestCustomerPaysTooLate(t *testing.T) {
 	s := newShop(t, "late")
 	s.customer("never", "lost")
 	s.goTo("2026-12-11")
-	renewal := s.must("operator", "billing_request", `"names": ["late.example"]`).GetPaymentRequest()
+	renewal := s.Do("operator", "billing_request", `"names": ["late.example"]`).GetPaymentRequest()
 	s.goTo("2027-01-10", "2027-01-30", "2027-01-31")
 	s.wantName("late", "deleted")
 	s.pays(1210, renewal)
-	restore := s.must("operator", "billing_request", `"names": ["late.example"]`).GetPaymentRequest()
+	restore := s.Do("operator", "billing_request", `"names": ["late.example"]`).GetPaymentRequest()
 	s.wantRequest(restore, "unpaid due 60.50 left 0.00")
 	s.pays(6050, restore)
 	s.wantRequest(renewal, "void due 0.00 left 0.00")
@@ -56,12 +57,12 @@ func TestCustomerPaysTooLate(t *testing.T) {
 func TestPaymentForANameThatHasLeftOrIsRefused(t *testing.T) {
 	s := newShop(t, "barred", "given", "kept", "moved")
 	s.customer("other")
-	s.must("operator", "registrar_create", `"id": "acme", "roid": "A", "currency": "EUR", "tlds": ["example"]`)
+	s.Do("operator", "registrar_create", `"id": "acme", "roid": "A", "currency": "EUR", "tlds": ["example"]`)
 	s.goTo("2026-12-11")
 	request := s.open()[0]
-	s.must("house", "domain_update", `"name": "given.example", "registrant": "other"`)
-	check(t, s.staff("domain_server_transfer", `"name": "moved.example", "to": "acme"`))
-	s.must("house", "domain_update", `"name": "barred.example", "add_statuses": ["clientRenewProhibited"]`)
+	s.Do("house", "domain_update", `"name": "given.example", "registrant": "other"`)
+	logtest.Check(t, s.staff("domain_server_transfer", `"name": "moved.example", "to": "acme"`))
+	s.Do("house", "domain_update", `"name": "barred.example", "add_statuses": ["clientRenewProhibited"]`)
 	s.pays(4840, request)
 	s.wantRequest(request, "paid due 0.00 left 36.30, 10.00+2.10") // barred.example is tried again when it changes
 	for name, want := range map[string]string{"barred": "2027", "given": "2027", "kept": "2028", "moved": "2027"} {
@@ -73,11 +74,11 @@ func TestPaidNameOutlastsWhatHoldsItsRenewalUp(t *testing.T) {
 	s := newShop(t, "one")
 	s.goTo("2026-12-11")
 	request := s.open()[0]
-	check(t, s.staff("registrar_update", `"id": "house", "state": %d`, registry.RegistrarSuspended))
+	logtest.Check(t, s.staff("registrar_update", `"id": "house", "state": %d`, registry.RegistrarSuspended))
 	s.pays(1210, request)
 	s.goTo("2027-01-10", "2027-01-30", "2027-03-20")
 	s.wantRequest(request, "paid due 0.00 left 12.10")
-	check(t, s.staff("registrar_update", `"id": "house", "state": %d`, registry.RegistrarActive))
+	logtest.Check(t, s.staff("registrar_update", `"id": "house", "state": %d`, registry.RegistrarActive))
 	s.goTo("2027-03-21")
 	s.wantName("one", "2028")
 }
@@ -85,10 +86,10 @@ func TestPaidNameOutlastsWhatHoldsItsRenewalUp(t *testing.T) {
 func TestRetailPricesWithPremiumNamesAndPromotions(t *testing.T) {
 	s := newShop(t, "gold", "one")
 	ask := func(name string) string {
-		return s.must("operator", "billing_request", `"names": ["%s.example"], "years": 2`, name).GetPaymentRequest()
+		return s.Do("operator", "billing_request", `"names": ["%s.example"], "years": 2`, name).GetPaymentRequest()
 	}
 	s.changePolicy(func(p *registry.TLDPolicy) {
-		p.Promotions = []registry.Promotion{{Name: "half", From: s.now, Until: s.now.AddDate(0, 0, 5), Operations: []registry.Operation{"renew"}, DiscountPercent: 50}}
+		p.Promotions = []registry.Promotion{{Name: "half", From: s.Now, Until: s.Now.AddDate(0, 0, 5), Operations: []registry.Operation{"renew"}, DiscountPercent: 50}}
 	})
 	gold, one := ask("gold"), ask("one")
 	s.wantRequest(gold, "unpaid due 58.08 left 0.00") // 2 × 24.00 and tax
@@ -110,7 +111,7 @@ func TestPaidApplications(t *testing.T) {
 	s.wantRequest(second, "done due 0.00 left 0.00, 20.00+4.20")
 	s.wantRequest(rival, "void due 0.00 left 24.20")
 	s.wantRequest(barred, "void due 0.00 left 24.20")
-	s.view(func(tx *store.ReadTx) error {
+	s.Read(func(tx *store.ReadTx) error {
 		one, _ := tx.Domain("one.example")
 		two, _ := tx.Domain("two.example")
 		if r, _ := tx.PortalRequest("CCCCCCCCCC"); r.State != registry.RequestRefundDue || one.ROID == two.ROID || tx.HasContact("wffffffffff") {
@@ -123,7 +124,7 @@ func TestPaidApplications(t *testing.T) {
 		request := s.applies(fmt.Sprint("DDDDDDDDD", n+2), fmt.Sprint("reviewed", n))
 		s.pays(2420, request)
 		s.wantRequest(request, "paid due 0.00 left 0.00")
-		check(t, s.staff("approval_decide", `"number": %d, "approve": %t`, n+1, n == 0))
+		logtest.Check(t, s.staff("approval_decide", `"number": %d, "approve": %t`, n+1, n == 0))
 		s.wantRequest(request, want)
 	}
 }
@@ -137,13 +138,13 @@ func TestInvoiceGivesTheTermOfARegistration(t *testing.T) {
 	}
 	s := newShopAt(t, registry.LevelRegistrationTerm-1)
 	s.pays(2420, s.applies("AAAAAAAAAA", "before"))
-	s.raiseLevel()
+	s.RaiseLevel()
 	s.goTo("2026-03-05")
 	s.pays(2420, s.applies("BBBBBBBBBB", "after"))
 	s.changePolicy(func(p *registry.TLDPolicy) { p.Approval.NeededFor = []registry.StaffNeed{registry.NeedCreate} })
 	s.pays(2420, s.appliesAs("CCCCCCCCCC", "reviewed", "carl@mail.test", "Carl"))
 	s.goTo("2026-03-07")
-	check(t, s.staff("approval_decide", `"number": 1, "approve": true`))
+	logtest.Check(t, s.staff("approval_decide", `"number": 1, "approve": true`))
 	want(s, "INV-000001", "Registration, 1 year, before.example")
 	want(s, "INV-000002", "Registration, 2026-03-05 to 2027-03-05, after.example")
 	want(s, "INV-000003", "Registration, 2026-03-07 to 2027-03-07, reviewed.example")
@@ -157,8 +158,8 @@ func TestStatementIsWorkedOffInBatches(t *testing.T) {
 	}
 	s.goTo("2026-12-11", "2027-01-29")
 	s.statement(1210, s.open()...)
-	s.now = s.now.AddDate(0, 0, 2) // all of them are due for deletion by the next tick
-	s.must("system", "tick", "")
+	s.Now = s.Now.AddDate(0, 0, 2) // all of them are due for deletion by the next tick
+	s.Do("system", "tick", "")
 	if left, ticks := len(s.open()), s.settle(); left != customers-50 || ticks > 10 {
 		t.Errorf("the first tick left %d requests, and they took %d ticks", left, ticks)
 	}
@@ -177,7 +178,7 @@ func TestCustomerWithManyNamesIsServedInSteps(t *testing.T) {
 	requests := s.open()
 	s.transfer(1210*int64(len(names)), strings.Join(requests, " "))
 	for left, ticks := len(requests), 0; left > 0; left, ticks = len(s.open()), ticks+1 {
-		if s.must("system", "tick", ""); len(requests) != 3 || left-len(s.open()) > 1 || ticks > 10 {
+		if s.Do("system", "tick", ""); len(requests) != 3 || left-len(s.open()) > 1 || ticks > 10 {
 			t.Fatalf("of %d requests, %d were open before tick %d and %d after it", len(requests), left, ticks, len(s.open()))
 		}
 	}
@@ -191,7 +192,7 @@ func TestCustomerWithManyNamesIsServedInSteps(t *testing.T) {
 func soldAndCredited(t testing.TB) (s shop, request string) {
 	s, request = threeNamesDue(t)
 	s.pays(3000, request)
-	check(t, s.staff("billing_book", `"registrar": "house", "kind": "credit", "invoice": "INV-000001", "amount_minor": 1000, "text": "Goodwill"`))
+	logtest.Check(t, s.staff("billing_book", `"registrar": "house", "kind": "credit", "invoice": "INV-000001", "amount_minor": 1000, "text": "Goodwill"`))
 	return s, request
 }
 
@@ -204,9 +205,9 @@ func threeNamesDue(t testing.TB) (s shop, request string) {
 
 func TestClosedMonthHasDirectSales(t *testing.T) {
 	s, request := soldAndCredited(t)
-	check(t, s.staff("billing_book", `"registrar": "house", "kind": "credit", "invoice": "INV-000001", "text": "The rest"`))
+	logtest.Check(t, s.staff("billing_book", `"registrar": "house", "kind": "credit", "invoice": "INV-000001", "text": "The rest"`))
 	s.wantRequest(request, "done due 0.00 left 30.00, 24.79+5.21, -10.00+-2.10, -14.79+-3.11")
-	s.closeMonth()
+	s.CloseMonth()
 	for what, want := range map[string][]string{
 		"direct": {"INV-000001,2026-12-11,," + request + ",CH,EUR,renew,one.example,1,S,21,8.26,1.74,10.00,2026-12-11", "three.example,1,S,21,8.27,1.73", "-10.00,-2.10,-12.10"},
 		"tax":    {"house,EUR,INV-000001,,2026-12,S,21,24.79,5.21"},
@@ -214,7 +215,7 @@ func TestClosedMonthHasDirectSales(t *testing.T) {
 		"totals": {`"payments":"30.00","charges":"24.79","invoiced":"24.79","tax":"5.21","due":"0.00"`},
 		"open":   {"[]"},
 	} {
-		s.wantIn(s.write(invoice.Request{What: what, Month: registry.MonthOf(s.now).Add(-1)}), want...)
+		s.wantIn(s.Write(invoice.Request{What: what, Month: registry.MonthOf(s.Now).Add(-1)}), want...)
 	}
 	s.wantIn(string(s.document("INV-000001").UBL()), "Jane Müller", "This invoice is paid", "Renewal, 2027-01-10 to 2028-01-10, one.example")
 }
@@ -223,30 +224,30 @@ func TestRestoreInvoicesNoSaleTwice(t *testing.T) {
 	lost, request := soldAndCredited(t)
 	for _, resumesFirst := range []bool{false, true} {
 		s, _ := threeNamesDue(t)
-		s.must("offline", "numbers_raise", `"floor": 1000`)
+		s.Do("offline", "numbers_raise", `"floor": 1000`)
 		resume, err := invoice.Resume(0, "INV-000002", map[string][]byte{"1": lost.document("INV-000001").UBL(), "2": lost.document("INV-000002").UBL()}, nil)
-		check(t, err)
-		if resume.Actor = s.command("operator", "tick", "").GetActor(); resumesFirst {
-			s.apply(resume)
+		logtest.Check(t, err)
+		if resume.Actor = s.Build("operator", "tick", "").GetActor(); resumesFirst {
+			s.MustApply(resume)
 		}
 		s.pays(3000, request)
 		if s.wantName("one", "2028"); !resumesFirst {
 			s.wantRequest(request, "done due 0.00 left 0.00")
-			s.apply(resume)
+			s.MustApply(resume)
 			s.settle()
 		}
 		s.wantRequest(request, "done due 0.00 left 12.10, 24.79+5.21, -10.00+-2.10")
-		s.closeMonth()
-		s.wantIn(s.write(invoice.Request{What: "direct", Month: registry.MonthOf(s.now).Add(-1)}), "renew,one.example,1,S,21,8.26,1.74,10.00")
+		s.CloseMonth()
+		s.wantIn(s.Write(invoice.Request{What: "direct", Month: registry.MonthOf(s.Now).Add(-1)}), "renew,one.example,1,S,21,8.26,1.74,10.00")
 	}
 }
 
 func TestErasureLeavesAnInvoiceForItsPeriod(t *testing.T) {
 	s := newShop(t, "one")
-	request := s.must("operator", "billing_request", `"names": ["one.example"]`).GetPaymentRequest()
+	request := s.Do("operator", "billing_request", `"names": ["one.example"]`).GetPaymentRequest()
 	s.pays(1210, request)
 	var roid registry.ROID
-	s.view(func(tx *store.ReadTx) error {
+	s.Read(func(tx *store.ReadTx) error {
 		c, _ := tx.Contact("jane")
 		if _, err := invoice.Read(tx, "house", "INV-000001"); err == nil {
 			t.Error("the people of the house registrar can read a customer's invoice")
@@ -254,12 +255,12 @@ func TestErasureLeavesAnInvoiceForItsPeriod(t *testing.T) {
 		roid = c.ROID
 		return nil
 	})
-	s.must("house", "domain_update", `"name": "one.example", "registrant": ""`)
-	check(t, s.staff("contact_erase", `"id": "jane"`))
+	s.Do("house", "domain_update", `"name": "one.example", "registrant": ""`)
+	logtest.Check(t, s.staff("contact_erase", `"id": "jane"`))
 	for _, step := range [][2]string{{"2028-12-31", "Jane Müller Bern [invoice INV-000001 (until 2029-01-01)]"}, {"2029-01-01", registry.ErasedText + "  []"}} {
 		s.goTo(step[0])
 		buyer := s.document("INV-000001").Buyer.Party
-		s.view(func(tx *store.ReadTx) error {
+		s.Read(func(tx *store.ReadTx) error {
 			s.wantIn(strings.Join([]string{buyer.Name, buyer.City, fmt.Sprint(tx.LeftOf(roid))}, " "), step[1])
 			return nil
 		})

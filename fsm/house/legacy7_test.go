@@ -1,4 +1,4 @@
-package invoice_test
+package house_test
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/logtest"
 )
 
 // These tests hold the rules of feature level 7, at which money lies on payment requests. A cluster
@@ -26,7 +27,7 @@ func TestCustomerPaidInTimeAndStaffBookLate(t *testing.T) {
 	for day, want := range map[string]string{"2027-01-30": "2028", "2027-01-31": "deleted"} {
 		s, request := expiredShopAt7(t, "one", "two")
 		s.goTo("2027-01-30", "2027-02-02")
-		check(t, s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 2420, "booked_on": %q`, request, day))
+		logtest.Check(t, s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 2420, "booked_on": %q`, request, day))
 		s.wantName("one", want)
 		s.wantName("two", want)
 	}
@@ -72,10 +73,10 @@ func TestCustomerMoneyIsCountedWhenRedemptionEnds(t *testing.T) {
 	for day, want := range map[string]string{inTime: "2028", tooLate: "free"} {
 		s, request := expiredShopAt7(t, "one")
 		s.goTo("2027-01-30", tooLate)
-		check(t, s.staff("domain_server_update", `"name": "one.example", "add_statuses": ["serverRenewProhibited"]`))
+		logtest.Check(t, s.staff("domain_server_update", `"name": "one.example", "add_statuses": ["serverRenewProhibited"]`))
 		s.paidOn(day, 1210, request)
 		s.wantName("one", "deleted")
-		check(t, s.staff("domain_server_update", `"name": "one.example", "remove_statuses": ["serverRenewProhibited"]`))
+		logtest.Check(t, s.staff("domain_server_update", `"name": "one.example", "remove_statuses": ["serverRenewProhibited"]`))
 		s.goTo("2027-03-01", "2027-03-10")
 		s.wantName("one", want)
 	}
@@ -123,7 +124,7 @@ func TestPaymentWaitsIfTooManyByHandAreLikeIt(t *testing.T) {
 		s := newShopAt7(t, "one")
 		request := s.asks("one")
 		for range count {
-			s.must("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 1`, request)
+			s.Do("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 1`, request)
 		}
 		s.goTo("2026-02-01")
 		if have := int(s.statement(1, request).GetPaymentsBooked()); have != want {
@@ -138,8 +139,8 @@ func TestCustomerPaysWithTheReferenceOfAFormerPerson(t *testing.T) {
 		old := s.asks("old")
 		s.pays(2420, old)
 		s.goTo("2026-01-11")
-		s.must("house", "domain_create", `"name": "two.example", "roid": "D", "registrant": "jane", "fee": {"amount_minor": 9999}`)
-		s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
+		s.Do("house", "domain_create", `"name": "two.example", "roid": "D", "registrant": "jane", "fee": {"amount_minor": 9999}`)
+		s.Do("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
 		s.goTo("2026-12-11", "2027-01-11", bookedOn)
 		s.paidOn(bookedOn, -1210, old)
 		s.paidOn(inTime, 600, old)
@@ -157,10 +158,10 @@ func TestLaterPaymentDoesNotOpenTheInvoiceOfAFormerPerson(t *testing.T) {
 	fromCredit := s.asks("two")
 	s.goTo("2026-01-11")
 	s.wantRequest(fromCredit, "done due 0.00 left 0.00, 10.00+2.10")
-	s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
+	s.Do("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
 	s.goTo("2026-01-12")
 	s.pays(100, fromCredit)
-	s.view(func(tx *store.ReadTx) error {
+	s.Read(func(tx *store.ReadTx) error {
 		if p, _ := tx.PaymentRequest(fromCredit); !house.IsOfFormerPerson(tx, p) {
 			t.Error("the invoice counts as the new person's")
 		}
@@ -175,7 +176,7 @@ func formerCredit(t *testing.T) (shop, string) {
 	request := s.asks("one")
 	s.pays(6210, request)
 	s.goTo("2026-01-11")
-	s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
+	s.Do("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
 	s.goTo("2026-01-12")
 	return s, request
 }
@@ -189,7 +190,7 @@ func TestNoPaymentJoinsTheCreditOfAFormerPerson(t *testing.T) {
 	s.wantIn(fmt.Sprint(s.staff("billing_decide", assign, old)), refusal)
 	s.wantIn(fmt.Sprint(s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 500`, old)), refusal)
 	own := s.asks("one")
-	check(t, s.staff("billing_decide", assign, own))
+	logtest.Check(t, s.staff("billing_decide", assign, own))
 	s.wantName("one", "2029")
 	s.bankReverses(3, -1210, own, 0)
 	s.wantRequest(own, "unpaid due 12.10 left -12.10, 10.00+2.10")
@@ -209,10 +210,10 @@ func TestFailedRepaymentsDoNotFreeTheCreditOfAFormerPerson(t *testing.T) {
 
 func TestPartPaymentOfAFormerPersonStaysOnItsRequest(t *testing.T) {
 	s := newShopAt7(t, "one", "two")
-	both := s.must("operator", "billing_request", `"names": ["one.example", "two.example"]`).GetPaymentRequest()
+	both := s.Do("operator", "billing_request", `"names": ["one.example", "two.example"]`).GetPaymentRequest()
 	s.pays(2000, both)
 	s.goTo("2026-01-11")
-	s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
+	s.Do("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
 	s.goTo("2026-01-12")
 	if result := s.statement(100, both); result.GetPaymentsWaiting() != 1 {
 		t.Fatalf("a payment of less than the rest does not wait: %v", result)
@@ -231,10 +232,10 @@ func TestMoneyOfARefusedApplicationBuysNothing(t *testing.T) {
 	s.changePolicy(func(p *registry.TLDPolicy) { p.Approval.NeededFor = []registry.StaffNeed{registry.NeedCreate} })
 	request := s.applies("AAAAAAAAAA", "one")
 	s.pays(2420, request)
-	check(t, s.staff("approval_decide", `"number": 1`))
+	logtest.Check(t, s.staff("approval_decide", `"number": 1`))
 	wantRefund := func(want int64) {
 		t.Helper()
-		s.view(func(tx *store.ReadTx) error {
+		s.Read(func(tx *store.ReadTx) error {
 			if p, _ := tx.PaymentRequest(request); p.BalanceMinor() != want || p.SpendableMinor() != 0 {
 				t.Errorf("the request has %d, of which %d can be spent; want %d and 0", p.BalanceMinor(), p.SpendableMinor(), want)
 			}
@@ -257,7 +258,7 @@ func TestCreditNoteCancelsTheDebtOfAnotherRequest(t *testing.T) {
 		if isReturnedFirst {
 			s.reverses(paid, row)
 		}
-		check(t, s.staff("billing_book", `"registrar": %q, "kind": "credit", "invoice": "INV-000001", "text": "Waived"`, sold))
+		logtest.Check(t, s.staff("billing_book", `"registrar": %q, "kind": "credit", "invoice": "INV-000001", "text": "Waived"`, sold))
 		if !isReturnedFirst {
 			s.reverses(paid, row)
 		}
@@ -271,7 +272,7 @@ func TestApprovedPaymentKeepsItsDay(t *testing.T) {
 	s, request := expiredShopAt7(t, "one")
 	s.needsSecondPerson(registry.ApproveMoney)
 	s.goTo("2027-01-29")
-	number := s.must("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 1210`, request).GetProposal()
+	number := s.Do("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 1210`, request).GetProposal()
 	s.goTo("2027-01-30", "2027-02-01")
 	s.wantName("one", "deleted")
 	s.approves(number)

@@ -1,4 +1,4 @@
-package invoice_test
+package house_test
 
 import (
 	"testing"
@@ -9,6 +9,7 @@ import (
 	"cadastre/query/namestate"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/logtest"
 )
 
 // expiredShop has names that will be deleted on 30 January 2027, and returns the request for them.
@@ -19,7 +20,7 @@ func expiredShop(t *testing.T, names ...string) (shop, string) {
 }
 
 func (s shop) asks(name string) string {
-	reference := s.must("operator", "billing_request", `"names": ["%s.example"]`, name).GetPaymentRequest()
+	reference := s.Do("operator", "billing_request", `"names": ["%s.example"]`, name).GetPaymentRequest()
 	s.settle()
 	return reference
 }
@@ -41,10 +42,10 @@ func TestCustomerPartPaymentKeepsAName(t *testing.T) {
 
 func TestCustomerCreditRenewsOnceAStatusIsLifted(t *testing.T) {
 	s, request := expiredShop(t, "one")
-	s.must("house", "domain_update", `"name": "one.example", "add_statuses": ["clientRenewProhibited"]`)
+	s.Do("house", "domain_update", `"name": "one.example", "add_statuses": ["clientRenewProhibited"]`)
 	s.pays(1210, request)
 	s.wantName("one", "2027")
-	s.must("house", "domain_update", `"name": "one.example", "remove_statuses": ["clientRenewProhibited"]`)
+	s.Do("house", "domain_update", `"name": "one.example", "remove_statuses": ["clientRenewProhibited"]`)
 	s.settle()
 	s.wantName("one", "2028")
 }
@@ -52,7 +53,7 @@ func TestCustomerCreditRenewsOnceAStatusIsLifted(t *testing.T) {
 func TestCustomerPaysAfterARestoreByStaff(t *testing.T) {
 	s, request := expiredShop(t, "one")
 	s.goTo("2027-01-31")
-	check(t, s.staff("domain_server_restore", `"name": "one.example"`))
+	logtest.Check(t, s.staff("domain_server_restore", `"name": "one.example"`))
 	s.pays(1210, request)
 	s.wantName("one", "2028")
 }
@@ -61,7 +62,7 @@ func TestCustomerWhoIsNewHasAWeek(t *testing.T) {
 	s, _ := expiredShop(t, "one")
 	s.customer("heir")
 	s.goTo("2027-01-29")
-	s.must("house", "domain_update", `"name": "one.example", "registrant": "heir"`)
+	s.Do("house", "domain_update", `"name": "one.example", "registrant": "heir"`)
 	s.goTo("2027-01-30", "2027-02-04")
 	s.wantName("one", "2027")
 	s.goTo("2027-02-06")
@@ -70,7 +71,7 @@ func TestCustomerWhoIsNewHasAWeek(t *testing.T) {
 
 func TestCustomerIsAskedDespiteAStatus(t *testing.T) {
 	s := newShop(t, "one")
-	s.must("house", "domain_update", `"name": "one.example", "add_statuses": ["clientRenewProhibited"]`)
+	s.Do("house", "domain_update", `"name": "one.example", "add_statuses": ["clientRenewProhibited"]`)
 	s.goTo("2026-12-11")
 	s.wantRequest(s.open()[0], "unpaid due 12.10 left 0.00")
 	s.goTo("2027-01-10", "2027-01-31")
@@ -83,9 +84,9 @@ func TestCustomerRefundBuysNothing(t *testing.T) {
 	s := newShop(t, "one", "two")
 	first, second := s.asks("one"), s.asks("two")
 	s.pays(1210, first)
-	check(t, s.staff("billing_book", `"registrar": %q, "kind": "credit", "invoice": "INV-000001", "text": "Withdrawn"`, first))
+	logtest.Check(t, s.staff("billing_book", `"registrar": %q, "kind": "credit", "invoice": "INV-000001", "text": "Withdrawn"`, first))
 	s.wantRequest(second, "unpaid due 12.10 left 0.00")
-	check(t, s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": -1210`, first))
+	logtest.Check(t, s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": -1210`, first))
 	s.goTo("2026-02-01")
 	s.pays(1210, first) // new money with the old reference is credit
 	s.wantName("two", "2028")
@@ -95,11 +96,11 @@ func TestCustomerCannotUndoADeletionByStaff(t *testing.T) {
 	s, renewal := expiredShop(t, "one")
 	s.goTo("2027-01-31")
 	restore := s.open()[0]
-	check(t, s.staff("domain_server_restore", `"name": "one.example"`))
-	check(t, s.staff("domain_server_delete", `"name": "one.example"`))
+	logtest.Check(t, s.staff("domain_server_restore", `"name": "one.example"`))
+	logtest.Check(t, s.staff("domain_server_delete", `"name": "one.example"`))
 	s.pays(7260, renewal, restore)
 	s.wantName("one", "deleted")
-	s.view(func(tx *store.ReadTx) error {
+	s.Read(func(tx *store.ReadTx) error {
 		d, _ := tx.Domain("one.example")
 		if _, err := house.OwnRenewalItem(tx, d, 0); err == nil {
 			t.Error("the site offers the restore")
@@ -119,9 +120,9 @@ func TestCustomerKeepsHerNameWhenBillingIsSwitchedOff(t *testing.T) {
 
 func TestCustomerOwesAReturnedPayment(t *testing.T) {
 	s, request := expiredShop(t, "one")
-	row := s.must("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 1210`, request).GetLedgerRow()
+	row := s.Do("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 1210`, request).GetLedgerRow()
 	s.settle()
-	check(t, s.staff("billing_book", `"registrar": %q, "kind": "reversal", "undoes": %d, "text": "Returned"`, request, row))
+	logtest.Check(t, s.staff("billing_book", `"registrar": %q, "kind": "reversal", "undoes": %d, "text": "Returned"`, request, row))
 	s.wantRequest(s.open()[0], "unpaid due 12.10 left -12.10, 10.00+2.10")
 	s.goTo("2027-02-01")
 	s.pays(1210, request)
@@ -134,8 +135,8 @@ func TestCustomerHasNothingOfAFormerPerson(t *testing.T) {
 		request := s.asks("one")
 		s.pays(2420, request)
 		s.goTo("2026-02-01")
-		s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": %q}]`, name)
-		s.view(func(tx *store.ReadTx) error {
+		s.Do("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": %q}]`, name)
+		s.Read(func(tx *store.ReadTx) error {
 			c, _ := tx.Contact("jane")
 			_, isShown := invoice.CustomerAt(tx, tx.AddressKey(c)).Request(request)
 			if isCopied := len(contactcopy.MakeOwn(tx, c).Payments) > 0; isShown != (want == "2028") || isCopied != isShown {
@@ -159,7 +160,7 @@ func TestCustomerWhoPaysAllAsTheBankTakesMoneyBackHasAWeek(t *testing.T) {
 	s.pays(10, request)
 	s.goTo("2027-01-29")
 	for _, part := range []int{700, 500} {
-		s.must("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": %d`, request, part)
+		s.Do("operator", "billing_book", `"registrar": %q, "kind": "payment", "amount_minor": %d`, request, part)
 	}
 	s.reverses(sold, row)
 	s.wantMoney(request, "10.00 0.00")

@@ -1,4 +1,4 @@
-package invoice_test
+package house_test
 
 import (
 	"fmt"
@@ -13,33 +13,35 @@ import (
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/billingtest"
+	"cadastre/test/logtest"
 )
 
 // transfer imports one payment with a text, which may have references, and returns what became of it.
 func (s shop) transfer(minor int64, text string) string {
-	id := fmt.Sprintf("%016d", s.index)
-	p := &fsmpb.BankPayment{Id: []byte(id), Day: s.now.Format(time.DateOnly), Currency: "EUR", AmountMinor: minor, Reference: id, Text: text[:min(len(text), billing.MaxBankTextBytes-1)] + "."}
+	id := fmt.Sprintf("%016d", s.Index())
+	p := &fsmpb.BankPayment{Id: []byte(id), Day: s.Now.Format(time.DateOnly), Currency: "EUR", AmountMinor: minor, Reference: id, Text: text[:min(len(text), billing.MaxBankTextBytes-1)] + "."}
 	p.CreditorReferences = slices.DeleteFunc(strings.Fields(text), func(word string) bool { return !registry.IsRequestReference(word) })
-	command, outcomes := s.importing(p)
-	s.apply(command)
+	command, outcomes := s.Importing(p)
+	s.MustApply(command)
 	return outcomes[0]
 }
 
 // wantMoney compares the credit of a request's customer, and what is to be paid back to her.
 func (s shop) wantMoney(reference, want string) {
-	s.t.Helper()
-	s.view(func(tx *store.ReadTx) error {
+	s.T.Helper()
+	s.Read(func(tx *store.ReadTx) error {
 		p, _ := tx.PaymentRequest(reference)
 		if has := tx.MoneyOf(p); has.Credit.Format("EUR")+" "+has.Refund.Format("EUR") != want {
-			s.t.Errorf("she has %s and %s, want %s", has.Credit.Format("EUR"), has.Refund.Format("EUR"), want)
+			s.T.Errorf("she has %s and %s, want %s", has.Credit.Format("EUR"), has.Refund.Format("EUR"), want)
 		}
 		return nil
 	})
 }
 
 func (s shop) requestFor(name string) (reference string) {
-	s.t.Helper()
-	s.view(func(tx *store.ReadTx) error {
+	s.T.Helper()
+	s.Read(func(tx *store.ReadTx) error {
 		d, _ := tx.Domain(registry.DomainName(name + ".example"))
 		if p := house.OpenRequestOf(tx, d); p != nil {
 			reference = p.Reference
@@ -50,14 +52,14 @@ func (s shop) requestFor(name string) (reference string) {
 }
 
 func (s shop) registers(name string, years int) {
-	s.must("house", "domain_create", `"name": "%s.example", "roid": "D", "registrant": "jane", "period_years": %d, "fee": {"amount_minor": 9999}`, name, years)
+	s.Do("house", "domain_create", `"name": "%s.example", "roid": "D", "registrant": "jane", "period_years": %d, "fee": {"amount_minor": 9999}`, name, years)
 }
 
 // mailsAbout counts the notices of a kind to Jane that are about a request.
 func (s shop) mailsAbout(kind, reference string) (count int) {
-	s.view(func(tx *store.ReadTx) error {
+	s.Read(func(tx *store.ReadTx) error {
 		tx.EachNoticeOf(registry.ContactRecipient("jane"), func(n *registry.Notice) bool {
-			if n.Kind == kind && n.Subject == reference && !n.QueuedAt.Before(s.now) {
+			if n.Kind == kind && n.Subject == reference && !n.QueuedAt.Before(s.Now) {
 				count++
 			}
 			return true
@@ -119,17 +121,17 @@ func TestShortPaymentTakesNothingFromAWholeOne(t *testing.T) {
 	for _, isShortFirst := range []bool{true, false} {
 		s := newShop(t, "short", "whole")
 		short, whole := s.asks("short"), s.asks("whole")
-		payments := []*fsmpb.BankPayment{bankPayment("B1", 1100), bankPayment("B2", 1210)}
+		payments := []*fsmpb.BankPayment{billingtest.BankPayment("B1", 1100), billingtest.BankPayment("B2", 1210)}
 		payments[0].CreditorReferences, payments[1].CreditorReferences = []string{short}, []string{whole}
 		if !isShortFirst {
 			slices.Reverse(payments)
 		}
-		command, _ := s.importing(payments...)
-		s.apply(command)
+		command, _ := s.Importing(payments...)
+		s.MustApply(command)
 		s.settle()
 		s.wantName("whole", "2028")
 		s.wantName("short", "2027")
-		s.view(func(tx *store.ReadTx) error {
+		s.Read(func(tx *store.ReadTx) error {
 			p, _ := tx.PaymentRequest(short)
 			s.wantIn(invoice.RequestOf(tx, p).Due, "1.10")
 			return nil
@@ -191,7 +193,7 @@ func TestWantedNameKeepsItsMoneyFromAnother(t *testing.T) {
 	s.goTo("2026-06-01")
 	s.registers("keep", 1)
 	s.goTo("2026-12-11", "2027-01-10")
-	request := s.must("operator", "billing_request", `"names": ["keep.example"], "years": 2`).GetPaymentRequest()
+	request := s.Do("operator", "billing_request", `"names": ["keep.example"], "years": 2`).GetPaymentRequest()
 	s.pays(2000, request)
 	s.goTo("2027-01-30")
 	s.wantName("drop", "deleted")
@@ -221,7 +223,7 @@ func TestRefundIsNotSpentAndCancelsADebt(t *testing.T) {
 	first, second := s.asks("one"), s.asks("two")
 	s.pays(1210, first)
 	row := s.paidOn("2026-01-01", 1210, second)
-	check(t, s.staff("billing_book", `"registrar": %q, "kind": "credit", "invoice": "INV-000001", "amount_minor": 400, "text": "Goodwill"`, first))
+	logtest.Check(t, s.staff("billing_book", `"registrar": %q, "kind": "credit", "invoice": "INV-000001", "amount_minor": 400, "text": "Goodwill"`, first))
 	s.wantMoney(first, "0.00 4.84")
 	s.reverses(second, row)
 	s.wantMoney(first, "-7.26 0.00")
@@ -233,7 +235,7 @@ func TestRefusedRegistrationIsToBePaidBack(t *testing.T) {
 	t.Run("now", func(t *testing.T) { refuseAndPayBack(t, newShop(t), func() {}) })
 	t.Run("across the raise to level 8", func(t *testing.T) {
 		s := newShopAt7(t)
-		refuseAndPayBack(t, s, func() { s.raiseLevel(); s.settle() })
+		refuseAndPayBack(t, s, func() { s.RaiseLevel(); s.settle() })
 	})
 }
 
@@ -241,7 +243,7 @@ func refuseAndPayBack(t *testing.T, s shop, meanwhile func()) {
 	s.changePolicy(func(p *registry.TLDPolicy) { p.Approval.NeededFor = []registry.StaffNeed{registry.NeedCreate} })
 	request := s.applies("AAAAAAAAAA", "one")
 	s.pays(2420, request)
-	check(t, s.staff("approval_decide", `"number": 1`))
+	logtest.Check(t, s.staff("approval_decide", `"number": 1`))
 	meanwhile()
 	s.wantMoney(request, "0.00 24.20")
 	for _, step := range []struct {
@@ -249,7 +251,7 @@ func refuseAndPayBack(t *testing.T, s shop, meanwhile func()) {
 		want  registry.RequestState
 	}{{-1000, registry.RequestRefundDue}, {-1420, registry.RequestLapsed}} {
 		s.paidOn("2026-01-10", step.minor, request)
-		s.view(func(tx *store.ReadTx) error {
+		s.Read(func(tx *store.ReadTx) error {
 			application, _ := tx.PortalRequest("AAAAAAAAAA")
 			s.wantIn(string(application.State), string(step.want))
 			return nil
@@ -261,14 +263,14 @@ func TestStaffSellANewName(t *testing.T) {
 	s := newShop(t, "taken")
 	s.wantIn(fmt.Sprint(s.staff("billing_request", `"names": ["taken.example"], "registrant": "jane"`)), "taken.example")
 	s.wantIn(fmt.Sprint(s.staff("billing_request", `"names": ["new.example"], "registrant": "nobody"`)), "nobody")
-	request := s.must("operator", "billing_request", `"names": ["new.example", "next.example"], "registrant": "jane", "years": 2`).GetPaymentRequest()
+	request := s.Do("operator", "billing_request", `"names": ["new.example", "next.example"], "registrant": "jane", "years": 2`).GetPaymentRequest()
 	s.settle()
 	s.wantName("new", "free")
 	s.wantRequest(request, "unpaid due 96.80 left 0.00")
 	s.pays(9680, request)
 	s.wantName("new", "2028")
 	s.wantRequest(request, "done due 0.00 left 0.00, 80.00+16.80")
-	if !s.must("house", "domain_renew", `"name": "new.example", "current_expiry_date": "2028-01-10", "fee": {"amount_minor": 9999}`).GetIsGift() {
+	if !s.Do("house", "domain_renew", `"name": "new.example", "current_expiry_date": "2028-01-10", "fee": {"amount_minor": 9999}`).GetIsGift() {
 		t.Error("a renewal without a request is not called a gift")
 	}
 }

@@ -1,4 +1,4 @@
-package invoice_test
+package house_test
 
 import (
 	"fmt"
@@ -6,18 +6,19 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/store"
+	"cadastre/test/logtest"
 )
 
 // bankReverses imports a reversal, which gets the number, and assigns it to the request. A twin needs the row of the first.
 func (s shop) bankReverses(number int, minor int64, request string, differsFrom uint64) (row uint64) {
-	s.t.Helper()
-	c, id := s.command("operator", "billing_import", ""), fmt.Sprintf("returned-%07d", number)
+	s.T.Helper()
+	c, id := s.Build("operator", "billing_import", ""), fmt.Sprintf("returned-%07d", number)
 	c.GetBillingImport().Payments = []*fsmpb.BankPayment{{
 		Id: []byte(id), Reference: id, Day: "2026-01-12", Currency: "EUR", AmountMinor: minor, IsReversal: true, CreditorReferences: []string{request},
 	}}
-	s.apply(c)
-	check(s.t, s.staff("billing_decide", `"number": %d, "amount_minor": %d, "registrar": %q, "differs_from_row": %d`, number, minor, request, differsFrom))
-	s.view(func(tx *store.ReadTx) error {
+	s.MustApply(c)
+	logtest.Check(s.T, s.staff("billing_decide", `"number": %d, "amount_minor": %d, "registrar": %q, "differs_from_row": %d`, number, minor, request, differsFrom))
+	s.Read(func(tx *store.ReadTx) error {
 		p, _ := tx.BankPayment(uint64(number))
 		row = p.Row
 		return nil
@@ -32,7 +33,7 @@ func TestReturnedPaymentOfACustomerIsNotTheHouseRegistrars(t *testing.T) {
 	s.statement(-1210, request)
 	const assign = `"number": 2, "amount_minor": -1210, "registrar": %q`
 	s.wantIn(fmt.Sprint(s.staff("billing_decide", assign, "house")), "assign it to "+request)
-	check(t, s.staff("billing_decide", assign, request))
+	logtest.Check(t, s.staff("billing_decide", assign, request))
 	s.wantRequest(request, "unpaid due 12.10 left -12.10, 10.00+2.10")
 }
 
@@ -40,9 +41,9 @@ func TestNoPaymentOfAForgottenRequestIsReversed(t *testing.T) {
 	s := newShop(t, "one")
 	request := s.asks("one")
 	s.pays(500, request)
-	check(t, s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": -500`, request))
+	logtest.Check(t, s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": -500`, request))
 	var repayment uint64
-	s.view(func(tx *store.ReadTx) error {
+	s.Read(func(tx *store.ReadTx) error {
 		repayment = tx.RequestPayments(request)[1].Number
 		return nil
 	})

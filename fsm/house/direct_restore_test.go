@@ -1,4 +1,4 @@
-package invoice_test
+package house_test
 
 import (
 	"strings"
@@ -7,18 +7,20 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/store"
+	"cadastre/test/billingtest"
+	"cadastre/test/logtest"
 )
 
 // resumes ends the hold of a restore with two documents of the lost registry.
 func (s shop) resumes(lost shop) {
-	s.apply(s.resumeCommand(lost))
+	s.MustApply(s.resumeCommand(lost))
 	s.settle()
 }
 
 func (s shop) resumeCommand(lost shop) *fsmpb.Command {
 	resume, err := invoice.Resume(0, "INV-000002", map[string][]byte{"1": lost.document("INV-000001").UBL(), "2": lost.document("INV-000002").UBL()}, nil)
-	check(s.t, err)
-	resume.Actor = s.command("operator", "tick", "").GetActor()
+	logtest.Check(s.T, err)
+	resume.Actor = s.Build("operator", "tick", "").GetActor()
 	return resume
 }
 
@@ -26,14 +28,14 @@ func TestRestoreFindsTheInvoiceOfALostRequest(t *testing.T) {
 	lost := newShop(t, "one")
 	former := lost.asks("one")
 	lost.pays(1210, former)
-	check(t, lost.staff("billing_book", `"registrar": "house", "kind": "credit", "invoice": "INV-000001", "amount_minor": 400, "text": "Goodwill"`))
+	logtest.Check(t, lost.staff("billing_book", `"registrar": "house", "kind": "credit", "invoice": "INV-000001", "amount_minor": 400, "text": "Goodwill"`))
 
 	s := newShop(t, "older")
-	s.must("offline", "numbers_raise", `"floor": 1000`)
+	s.Do("offline", "numbers_raise", `"floor": 1000`)
 	s.resumes(lost)
 	s.customer("later", "other")
 	wantWarning := func(want bool) {
-		s.view(func(tx *store.ReadTx) error {
+		s.Read(func(tx *store.ReadTx) error {
 			if all := strings.Join(invoice.ReadStatus(tx).Warnings, " "); strings.Contains(all, "direct sales on INV-000001.") != want {
 				t.Errorf("want a warning: %t; have: %s", want, all)
 			}
@@ -50,16 +52,16 @@ func TestRestoreFindsTheInvoiceOfALostRequest(t *testing.T) {
 	s.pays(1210, request)
 	s.wantRequest(request, "done due 0.00 left 4.84, 10.00+2.10, -4.00+-0.84")
 	wantWarning(false)
-	s.closeMonth()
+	s.CloseMonth()
 }
 
 func TestRecoveredCreditNoteCancelsTheDebtOfAWaitingSale(t *testing.T) {
 	lost := newShop(t, "one", "other")
 	lost.pays(1210, lost.asks("one"))
-	check(t, lost.staff("billing_book", `"registrar": "house", "kind": "credit", "invoice": "INV-000001", "text": "Waived"`))
+	logtest.Check(t, lost.staff("billing_book", `"registrar": "house", "kind": "credit", "invoice": "INV-000001", "text": "Waived"`))
 
 	s := newShop(t, "one", "other")
-	s.must("offline", "numbers_raise", `"floor": 1000`)
+	s.Do("offline", "numbers_raise", `"floor": 1000`)
 	credited := s.asks("one")
 	s.pays(1210, credited)
 	s.goTo("2026-01-21")
@@ -76,10 +78,10 @@ func TestResumeDoesNotWarnOfARepeatedSale(t *testing.T) {
 	lost.pays(1210, lost.asks("other"))
 
 	s := newShop(t, "one", "other")
-	s.must("offline", "numbers_raise", `"floor": 1000`)
+	s.Do("offline", "numbers_raise", `"floor": 1000`)
 	s.pays(1210, s.asks("one"))
-	s.apply(s.resumeCommand(lost))
-	s.view(func(tx *store.ReadTx) error {
+	s.MustApply(s.resumeCommand(lost))
+	s.Read(func(tx *store.ReadTx) error {
 		s.wantIn(strings.Join(invoice.ReadStatus(tx).Warnings, " "), "direct sales on INV-000002.")
 		return nil
 	})
@@ -88,24 +90,24 @@ func TestResumeDoesNotWarnOfARepeatedSale(t *testing.T) {
 func TestRestoreIssuesNoCreditNoteTwice(t *testing.T) {
 	lost, request := soldAndCredited(t)
 	s, _ := threeNamesDue(t)
-	s.must("offline", "numbers_raise", `"floor": 1000`)
+	s.Do("offline", "numbers_raise", `"floor": 1000`)
 	s.resumes(lost)
 	s.pays(3000, request)
 
-	former, w := invoiced(t), invoiced(t)
-	former.must("operator", "billing_book", creditOfAcme+`, "amount_minor": 1000`)
-	w.must("offline", "numbers_raise", `"floor": 1000`)
-	resume, err := invoice.Resume(1, "INV-000002", map[string][]byte{"note": former.documents()[1].UBL()}, nil)
-	check(t, err)
-	resume.Actor = w.command("operator", "tick", "").GetActor()
-	w.apply(resume)
+	former, w := billingtest.Invoiced(t), billingtest.Invoiced(t)
+	former.Do("operator", "billing_book", billingtest.CreditOfAcme+`, "amount_minor": 1000`)
+	w.Do("offline", "numbers_raise", `"floor": 1000`)
+	resume, err := invoice.Resume(1, "INV-000002", map[string][]byte{"note": former.Documents()[1].UBL()}, nil)
+	logtest.Check(t, err)
+	resume.Actor = w.Build("operator", "tick", "").GetActor()
+	w.MustApply(resume)
 
 	const credit = `"registrar": %q, "kind": "credit", "invoice": "INV-000001", "amount_minor": 1000, "text": %q`
 	for id, each := range map[string]shop{"house": s, "acme": {w}} {
 		if err := each.staff("billing_book", credit, id, "Goodwill"); err == nil || !strings.Contains(err.Error(), "INV-000002") {
 			t.Errorf("the repeated credit of %s: %v", id, err)
 		}
-		check(t, each.staff("billing_book", credit, id, "Goodwill, in addition to INV-000002"))
+		logtest.Check(t, each.staff("billing_book", credit, id, "Goodwill, in addition to INV-000002"))
 	}
 }
 
@@ -113,10 +115,10 @@ func TestRestoreInvoicesADeletedCustomer(t *testing.T) {
 	s := newShop(t, "one")
 	s.customer("heir")
 	request := s.asks("one")
-	s.must("offline", "numbers_raise", `"floor": 1000`)
+	s.Do("offline", "numbers_raise", `"floor": 1000`)
 	s.pays(1210, request)
-	s.must("house", "domain_update", `"name": "one.example", "registrant": "heir"`)
-	s.must("house", "contact_delete", `"id": "jane"`)
-	check(t, s.staff("billing_resume", ""))
+	s.Do("house", "domain_update", `"name": "one.example", "registrant": "heir"`)
+	s.Do("house", "contact_delete", `"id": "jane"`)
+	logtest.Check(t, s.staff("billing_resume", ""))
 	s.wantIn(string(s.document("INV-000001").UBL()), "Jane Müller", "Seeweg 3")
 }

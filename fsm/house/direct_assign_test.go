@@ -1,4 +1,4 @@
-package invoice_test
+package house_test
 
 import (
 	"fmt"
@@ -8,13 +8,14 @@ import (
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/logtest"
 )
 
 func (s shop) wantProposedName(number uint64, want string) {
-	s.t.Helper()
-	s.view(func(tx *store.ReadTx) error {
+	s.T.Helper()
+	s.Read(func(tx *store.ReadTx) error {
 		if p, _ := tx.BankPayment(number); invoice.BilledNameOf(tx, p) != want {
-			s.t.Errorf("staff are offered %q, want %q", invoice.BilledNameOf(tx, p), want)
+			s.T.Errorf("staff are offered %q, want %q", invoice.BilledNameOf(tx, p), want)
 		}
 		return nil
 	})
@@ -25,7 +26,7 @@ func TestPaymentThatIsAssignedToANameBuysThatName(t *testing.T) {
 		s, _ := expiredShop(t, "one", "two")
 		s.transfer(minor, "renewal two.example only")
 		s.wantProposedName(1, "two.example")
-		check(t, s.staff("billing_decide", `"number": 1, "amount_minor": %d, "registrar": "two.example"`, minor))
+		logtest.Check(t, s.staff("billing_decide", `"number": 1, "amount_minor": %d, "registrar": "two.example"`, minor))
 		s.wantName("two", "2028")
 		s.goTo("2027-01-30", "2027-01-31")
 		s.wantName("one", other)
@@ -41,7 +42,7 @@ func TestPaymentIsAssignedToANameThatIsAppliedFor(t *testing.T) {
 	s.transfer(2500, "for both.example")
 	s.wantProposedName(1, "new.example")
 	s.wantProposedName(2, "")
-	check(t, s.staff("billing_decide", `"number": 1, "amount_minor": 2420, "registrar": "new.example"`))
+	logtest.Check(t, s.staff("billing_decide", `"number": 1, "amount_minor": 2420, "registrar": "new.example"`))
 	s.wantName("new", "2027")
 	s.wantIn(fmt.Sprint(s.staff("billing_decide", `"number": 2, "amount_minor": 2500, "registrar": "both.example"`)), "more than one offers it")
 }
@@ -56,23 +57,23 @@ func TestDebitOrdersNoName(t *testing.T) {
 
 func TestNameWaitsForAPaymentOfItsFormerCustomer(t *testing.T) {
 	s, old := expiredShop(t, "one")
-	s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Jane Married"}]`)
+	s.Do("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Jane Married"}]`)
 	s.goTo("2027-01-11", "2027-01-28")
 	s.wantIn(s.transfer(1210, old), "no longer has the contact")
 	s.goTo("2027-01-30", "2027-01-31")
 	s.wantHeld(heldUntil + "Assign or dismiss payment 1.")
 	s.wantProposedName(1, "one.example")
-	check(t, s.staff("billing_decide", `"number": 1, "amount_minor": 1210, "registrar": "one.example"`))
+	logtest.Check(t, s.staff("billing_decide", `"number": 1, "amount_minor": 1210, "registrar": "one.example"`))
 	s.wantName("one", "2028")
 }
 
 func TestJoinedCustomerHasOneRequestForAName(t *testing.T) {
 	s, _ := expiredShop(t, "one")
 	was := s.customerOf("jane")
-	s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Jane Married"}]`)
+	s.Do("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Jane Married"}]`)
 	s.goTo("2027-01-11")
-	check(t, s.staff("customer_join", `"from": %d, "into": %d`, was, s.customerOf("jane")))
-	s.view(func(tx *store.ReadTx) error {
+	logtest.Check(t, s.staff("customer_join", `"from": %d, "into": %d`, was, s.customerOf("jane")))
+	s.Read(func(tx *store.ReadTx) error {
 		if d, _ := tx.Domain("one.example"); len(house.RequestsOfName(tx, d)) != 1 {
 			t.Errorf("the name has %d requests", len(house.RequestsOfName(tx, d)))
 		}
@@ -85,7 +86,7 @@ func TestDismissedCardPaymentIsNotBookedWhenItIsRepeated(t *testing.T) {
 	request := s.asks("one")
 	s.pays(1210, request)
 	const card = `"registrar": %q, "kind": "payment", "amount_minor": 1210, "reference": "card-1"`
-	check(t, s.staff("billing_decide", `"number": %d, "amount_minor": 1210, "dismiss": true`, s.must("operator", "billing_book", card, request).GetWaitingPayment()))
+	logtest.Check(t, s.staff("billing_decide", `"number": %d, "amount_minor": 1210, "dismiss": true`, s.Do("operator", "billing_book", card, request).GetWaitingPayment()))
 	s.goTo("2026-01-20")
 	s.wantIn(fmt.Sprint(s.staff("billing_book", card, request)), "nothing was booked again")
 	s.wantMoney(request, "0.00 0.00")
@@ -94,7 +95,7 @@ func TestDismissedCardPaymentIsNotBookedWhenItIsRepeated(t *testing.T) {
 func TestOrderWaitsForTheStatementOfItsLastDay(t *testing.T) {
 	for day, want := range map[string]string{"2026-03-24": "2027", "2026-03-26": "free"} {
 		s := newShop(t)
-		request := s.must("operator", "billing_request", `"names": ["new.example"], "registrant": "jane"`).GetPaymentRequest()
+		request := s.Do("operator", "billing_request", `"names": ["new.example"], "registrant": "jane"`).GetPaymentRequest()
 		s.goTo(day)
 		s.paidOn("2026-03-10", 2420, request)
 		s.wantName("new", want)
@@ -104,11 +105,11 @@ func TestOrderWaitsForTheStatementOfItsLastDay(t *testing.T) {
 func TestHandingAnUnpaidNameOnDoesNotKeepIt(t *testing.T) {
 	s, _ := expiredShop(t, "one")
 	s.customer("other")
-	s.must("house", "contact_update", `"id": "other", "email": "nina@mail.test"`)
+	s.Do("house", "contact_update", `"id": "other", "email": "nina@mail.test"`)
 	for n, day := range []string{"2027-01-28", "2027-02-03", "2027-02-09", "2027-02-15"} {
 		s.waitUntil(day)
 		s.wantName("one", "2027")
-		s.must("house", "domain_update", `"name": "one.example", "registrant": %q`, []string{"other", "jane"}[n%2])
+		s.Do("house", "domain_update", `"name": "one.example", "registrant": %q`, []string{"other", "jane"}[n%2])
 	}
 	s.waitUntil("2027-02-17")
 	s.wantName("one", "deleted")
@@ -119,10 +120,10 @@ func TestChangeOfAContactAtLevel7Counts(t *testing.T) {
 	request := s.asks("one")
 	s.pays(2000, request)
 	s.goTo("2026-01-11")
-	s.must("house", "contact_update", `"id": "jane", "postal": [{"type": "loc", "name": "Nina Next"}]`)
-	s.must("operator", "feature_level_raise", `"level": %d`, registry.LevelCustomers)
+	s.Do("house", "contact_update", `"id": "jane", "postal": [{"type": "loc", "name": "Nina Next"}]`)
+	s.Do("operator", "feature_level_raise", `"level": %d`, registry.LevelCustomers)
 	s.settle()
-	s.must("house", "contact_update", `"id": "jane", "email": "nina@mail.test"`)
+	s.Do("house", "contact_update", `"id": "jane", "email": "nina@mail.test"`)
 	if s.customerOf("jane") == s.customerOfRequest(request) {
 		t.Error("the new person has the money of the former")
 	}

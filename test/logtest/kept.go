@@ -1,0 +1,71 @@
+package logtest
+
+import (
+	"testing"
+
+	"cadastre/fsm"
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/test/keptlog"
+)
+
+// maxKeptBytes bounds the entries of a history that is kept. Longer ones repeat a few commands, and
+// would fill the repository.
+const maxKeptBytes = 128 << 10
+
+// startRecording has the log written when the test ends, if `make upgrade-data` asks for that.
+func (r *Registry) startRecording() {
+	dir := keptlog.Dir()
+	if dir == "" || r.Index() > 0 { // a replay begins with an empty state
+		return
+	}
+	t := r.T
+	r.kept = &keptlog.History{Name: t.Name()}
+	t.Cleanup(func() {
+		if r.kept != nil {
+			Check(t, r.kept.Append(dir))
+		}
+	})
+}
+
+func (r *Registry) record(e fsm.Entry) {
+	r.keptBytes += len(e.Data)
+	if r.keptBytes > maxKeptBytes {
+		r.kept = nil
+	}
+	if r.kept == nil {
+		return
+	}
+	r.View(func(tx *store.ReadTx) {
+		hash := tx.StateHash()[:keptlog.HashBytes]
+		r.kept.Entries = append(r.kept.Entries, keptlog.Entry{Index: e.Index, Data: e.Data, Hash: hash})
+	})
+}
+
+// Replay returns the registry at the end of a kept history, and does not record it again. The caller
+// closes its store, since one test replays thousands.
+func Replay(t testing.TB, h *keptlog.History) *Registry {
+	r := open(t, store.InMemory)
+	for _, e := range h.Entries {
+		r.machine.Apply([]fsm.Entry{{Index: e.Index, Term: 1, Data: e.Data}})
+	}
+	r.View(func(tx *store.ReadTx) { r.Now = tx.LeaderNow() })
+	return r
+}
+
+// RaiseLevel raises the feature level, whatever roles and nodes the history has left.
+func (r *Registry) RaiseLevel() {
+	raise := r.Build("operator", "feature_level_raise", `"level": %d`, registry.MaxFeatureLevel)
+	raise.Actor.Id = "upgrader"
+	Check(r.T, r.Store.Update(func(tx *store.Tx) error {
+		if _, hasRoles := tx.StaffPerson("upgrader"); hasRoles {
+			tx.PutPerson(&registry.Person{Name: "upgrader", Roles: []registry.PersonRole{registry.KeeperRole}})
+		}
+		for _, node := range tx.Nodes() {
+			raise.GetFeatureLevelRaise().NodeIds = append(raise.GetFeatureLevelRaise().NodeIds, node.ID)
+		}
+		tx.Keep()
+		return nil
+	}))
+	r.MustApply(raise)
+}
