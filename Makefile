@@ -78,7 +78,7 @@ freeze-level: ## Keep the log's language as that of feature level LEVEL, before 
 	@echo "Now name it in fsm/level.go and raise registry.MaxFeatureLevel."
 
 # The packages whose tests write the kept logs.
-RECORDED_TESTS = ./fsm ./fsm/model ./fsm/house ./fsm/billing ./query/invoice
+RECORDED_TESTS = ./fsm ./fsm/model ./fsm/house ./fsm/billing ./query/invoice ./admin/bankfile ./escrow/migration
 
 .PHONY: upgrade-data
 upgrade-data: ## Keep data of release RELEASE, which the present sources must be: folders, backups, answers, and the logs of the tests.
@@ -86,7 +86,7 @@ upgrade-data: ## Keep data of release RELEASE, which the present sources must be
 	CADASTRE_UPGRADE_DATA=$(CURDIR)/testdata/upgrade/$(RELEASE) CADASTRE_UPGRADE_PROGRAM=$(PROGRAM) $(GO) test ./test/e2e -run '^TestMakeUpgradeData$$' -count 1 -v
 	@if [ -z "$(PROGRAM)" ]; then set -e; rm -f testdata/upgrade/$(RELEASE)/*.jsonl.gz; \
 	  logs=$$(mktemp -d); trap 'rm -r $$logs' EXIT; mkdir $$logs/log $$logs/simulation; \
-	  CADASTRE_KEEP_LOG=$$logs/log $(GO) test $(RECORDED_TESTS) -skip '^Test(KeptLogs$$|Make)' -count 1; \
+	  CADASTRE_KEEP_LOG=$$logs/log $(GO) test $(RECORDED_TESTS) -skip '^Test(KeptLogs$$|Make|StoryBooksOfReleases|StoryUBL|StoryFollowSixtyDays|Migration)' -count 1; \
 	  CADASTRE_KEEP_LOG=$$logs/simulation $(GO) test ./fsm/simulation -run '^TestSimulation$$' -count 1; \
 	  for name in log simulation; do \
 	    CADASTRE_KEEP_LOG=$$logs/$$name CADASTRE_PACK_LOG=$(CURDIR)/testdata/upgrade/$(RELEASE)/$$name $(GO) test ./fsm -run '^TestMakeKeptLog$$' -count 1; \

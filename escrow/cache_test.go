@@ -16,14 +16,14 @@ import (
 // sameFromCache requires that a differential deposit is the same with and without a cache, and
 // reports whether the cache was of use.
 func (w *world) sameFromCache(request escrow.Request, cache *escrow.Cache) bool {
-	w.t.Helper()
+	w.T.Helper()
 	request.TLD, request.Type = "example", escrow.Diff
 	want, wantSummary := w.write(request)
 	request.Cache = cache
 	got, summary := w.write(request)
 	wantSummary.IsFromChanges = summary.IsFromChanges
 	if difference := cmp.Diff(want, got) + cmp.Diff(wantSummary, summary); difference != "" {
-		w.t.Fatalf("%v:\n%s", request.At, difference)
+		w.T.Fatalf("%v:\n%s", request.At, difference)
 	}
 	return summary.IsFromChanges
 }
@@ -35,17 +35,17 @@ func TestDifferentialFromChanges(t *testing.T) {
 		t.Run(fmt.Sprint(tlds), func(t *testing.T) {
 			w := newWorld(t, uint64(seed), tlds...)
 			w.day(80)
-			w.pass(w.now.Add(time.Millisecond))
+			w.pass(w.Now.Add(time.Millisecond))
 			var daily, rare escrow.Cache
-			request := escrow.Request{TLD: "example", Type: escrow.Full, At: w.now, AllRegistrars: seed == 0}
+			request := escrow.Request{TLD: "example", Type: escrow.Full, At: w.Now, AllRegistrars: seed == 0}
 			for _, request.Cache = range []*escrow.Cache{&daily, &rare} {
 				w.write(request)
 			}
 			request.Cache = nil
 			w.day(20)
 			for day := range 15 {
-				w.pass(w.now.Add(time.Millisecond))
-				request.At = w.now
+				w.pass(w.Now.Add(time.Millisecond))
+				request.At = w.Now
 				w.day(30 * (1 - day/9))
 				if !w.sameFromCache(request, &daily) || day%3 == 2 && !w.sameFromCache(request, &rare) {
 					t.Errorf("the deposit of %v read all objects", request.At)
@@ -67,8 +67,8 @@ func TestDifferentialAfterARegistrarJoins(t *testing.T) {
 	w := newWorld(t, 3, "example")
 	var cache escrow.Cache
 	next := func() bool {
-		w.pass(w.now.Truncate(24*time.Hour).AddDate(0, 0, 1))
-		return w.sameFromCache(escrow.Request{At: w.now}, &cache)
+		w.pass(w.Now.Truncate(24*time.Hour).AddDate(0, 0, 1))
+		return w.sameFromCache(escrow.Request{At: w.Now}, &cache)
 	}
 	w.day(100)
 	w.day(0)
@@ -78,7 +78,7 @@ func TestDifferentialAfterARegistrarJoins(t *testing.T) {
 	if first, second := next(), next(); first || !second {
 		t.Errorf("from the changes: %v on that day, %v on the next", first, second)
 	}
-	if w.sameFromCache(escrow.Request{At: w.now, Registrar: registry.RegistrarID("local")}, &cache) || w.sameFromCache(escrow.Request{}, &cache) {
+	if w.sameFromCache(escrow.Request{At: w.Now, Registrar: registry.RegistrarID("local")}, &cache) || w.sameFromCache(escrow.Request{}, &cache) {
 		t.Error("the cache was used for a part, or for the present")
 	}
 }
@@ -93,11 +93,11 @@ func newRememberedWorld(t *testing.T) (w *world, depositAfter func(days int) (is
 			Postal: []*fsmpb.PostalInfo{{Type: "int", Name: id, City: "Bonn", CountryCode: "DE"}},
 		}}})
 	}
-	w.pass(w.now.AddDate(0, 0, 1))
+	w.pass(w.Now.AddDate(0, 0, 1))
 	var cache escrow.Cache
 	return w, func(days int) bool {
-		w.pass(w.now.Truncate(24*time.Hour).AddDate(0, 0, days))
-		return w.sameFromCache(escrow.Request{At: w.now}, &cache)
+		w.pass(w.Now.Truncate(24*time.Hour).AddDate(0, 0, days))
+		return w.sameFromCache(escrow.Request{At: w.Now}, &cache)
 	}
 }
 
@@ -108,7 +108,7 @@ func TestDifferentialAfterAnErasure(t *testing.T) {
 	_, evidence := secret()
 	for _, id := range []string{"Carl", "Dora"} {
 		w.must("", &fsmpb.Command{Body: &fsmpb.Command_ContactVerify{ContactVerify: &fsmpb.ContactVerify{
-			Id: id, UntilMs: w.now.AddDate(0, 6, 0).UnixMilli(), EvidenceSha256: evidence,
+			Id: id, UntilMs: w.Now.AddDate(0, 6, 0).UnixMilli(), EvidenceSha256: evidence,
 		}}})
 	}
 	depositAfter(1)

@@ -86,8 +86,8 @@ func TestHistoryGivesWhatWas(t *testing.T) {
 				}
 				deposit, _ := w.write(request)
 				states = append(states, deposit)
-				evenings = append(evenings, evening{w.now.Add(time.Millisecond), request, deposit})
-				w.pass(w.now.Add(time.Millisecond))
+				evenings = append(evenings, evening{w.Now.Add(time.Millisecond), request, deposit})
+				w.pass(w.Now.Add(time.Millisecond))
 			}
 			checkSchema(t, states...)
 			all := strings.Join(states, "")
@@ -158,7 +158,7 @@ func TestRefusedRequests(t *testing.T) {
 	for what, request := range map[string]escrow.Request{
 		"there is no such TLD":       {TLD: "other", Type: escrow.Full},
 		"there is no such registrar": {TLD: "example", Type: escrow.Full, Registrar: "nobody"},
-		"has not begun":              {TLD: "example", Type: escrow.Full, At: w.now.Truncate(24*time.Hour).AddDate(0, 0, 1)},
+		"has not begun":              {TLD: "example", Type: escrow.Full, At: w.Now.Truncate(24*time.Hour).AddDate(0, 0, 1)},
 		"or was none then":           {TLD: "example", Type: escrow.Full, At: begin.Truncate(24 * time.Hour)},
 		"of a midnight":              {TLD: "example", Type: escrow.Full, At: begin},
 	} {
@@ -177,16 +177,16 @@ func TestRefusedRequests(t *testing.T) {
 func TestDifferentialsLeadToTheWhole(t *testing.T) {
 	w := newWorld(t, 11, "example", "test")
 	w.day(80)
-	w.pass(w.now.Add(time.Millisecond))
-	first, last := w.now, w.now.AddDate(0, 0, 20)
-	for w.now.Before(last) {
-		if w.now.Equal(last.AddDate(0, 0, -3)) { // contacts are no longer kept, and go
+	w.pass(w.Now.Add(time.Millisecond))
+	first, last := w.Now, w.Now.AddDate(0, 0, 20)
+	for w.Now.Before(last) {
+		if w.Now.Equal(last.AddDate(0, 0, -3)) { // contacts are no longer kept, and go
 			policy := policyOf("example")
 			policy.DataModel, policy.RegistrantRequired = registry.DataModelThin, false
 			w.must("", &fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "again", Policy: core.PolicyToProto(policy)}}})
 		}
 		w.day(30)
-		w.pass(w.now.Add(time.Millisecond))
+		w.pass(w.Now.Add(time.Millisecond))
 	}
 	usual := escrow.Request{TLD: "example", Type: escrow.Full, At: first, AllRegistrars: true}
 	whole, _ := w.write(usual)
@@ -270,12 +270,12 @@ func TestLateWorkBelongsToItsDay(t *testing.T) {
 		Id: "jd1", Roid: "C1", Email: "j@example.com", AuthInfo: auth, Postal: []*fsmpb.PostalInfo{{Type: "int", Name: "J", City: "D", CountryCode: "US"}}}}})
 	w.must("reg-a", &fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: &fsmpb.DomainCreate{Name: "d2.example", Roid: "D1", PeriodYears: 1, Registrant: "jd1", AuthInfo: auth}}})
 	w.pass(time.Date(2027, 3, 5, 23, 59, 58, 0, time.UTC))
-	w.now = time.Date(2027, 3, 6, 0, 0, 0, 300e6, time.UTC)
-	request := escrow.Request{TLD: "example", Type: escrow.Full, At: w.now.Truncate(time.Second)}
+	w.Now = time.Date(2027, 3, 6, 0, 0, 0, 300e6, time.UTC)
+	request := escrow.Request{TLD: "example", Type: escrow.Full, At: w.Now.Truncate(time.Second)}
 	if err := w.tryWrite(request); !isCode(err, registry.CodeParameterRange) {
 		t.Errorf("before the node knows that the day has begun: %v", err)
 	}
-	w.pass(w.now)
+	w.pass(w.Now)
 	deposit, _ := w.write(request)
 	if !strings.Contains(deposit, "<rdeDomain:exDate>2028-03-05T23:59:59.5Z<") {
 		t.Error(deposit)

@@ -26,8 +26,8 @@ func TestPastKnowsListsAndRemovedTLDs(t *testing.T) {
 		}
 		w.day(0)
 		deposit, _ := w.write(escrow.Request{TLD: "example", Type: escrow.Full})
-		w.pass(w.now.Add(time.Millisecond))
-		evenings[w.now] = lines(t, deposit)
+		w.pass(w.Now.Add(time.Millisecond))
+		evenings[w.Now] = lines(t, deposit)
 	}
 	w.must("", &fsmpb.Command{Body: &fsmpb.Command_TldRemove{TldRemove: &fsmpb.TLDRemove{Tld: "test"}}})
 	for midnight, want := range evenings {

@@ -118,7 +118,7 @@ func livelyDeposit(t *testing.T, p *registry.TLDPolicy) string {
 	request := escrow.Request{TLD: "example", Type: escrow.Full, Dir: t.TempDir()}
 	request.EPP.Objects, request.EPP.Extensions = epp.Services()
 	var out strings.Builder
-	if err := w.store.View(func(tx *store.ReadTx) error { _, err := escrow.Write(t.Context(), tx, &request, &out); return err }); err != nil {
+	if err := w.Store.View(func(tx *store.ReadTx) error { _, err := escrow.Write(t.Context(), tx, &request, &out); return err }); err != nil {
 		t.Fatal(err)
 	}
 	return out.String()

@@ -20,32 +20,28 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/logtest"
 )
 
 // world is a registry to which random things happen.
 type world struct {
-	t       *testing.T
-	random  *rand.Rand
-	store   *store.Store
-	machine *fsm.Machine
-	now     time.Time
-	index   uint64
-	roids   int
-	tlds    []string
-	done    map[string]int // successes by verb
+	*logtest.Registry
+	random *rand.Rand
+	roids  int
+	tlds   []string
+	done   map[string]int // successes by verb
 }
 
 var begin = time.Date(2026, 2, 27, 9, 0, 0, 123e6, time.UTC)
 
 func newWorld(t *testing.T, seed uint64, tlds ...string) *world {
 	t.Helper()
-	st, err := store.Open(store.InMemory)
-	if err != nil {
-		t.Fatal(err)
+	w := &world{
+		Registry: logtest.New(t, logtest.Empty(), logtest.At(begin)),
+		random:   rand.New(rand.NewPCG(seed, 22)),
+		tlds:     tlds,
+		done:     map[string]int{},
 	}
-	t.Cleanup(func() { _ = st.Close() })
-	w := &world{t: t, random: rand.New(rand.NewPCG(seed, 22)), store: st, machine: fsm.New(st), now: begin, tlds: tlds, done: map[string]int{}}
-	w.must("", &fsmpb.Command{Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}}})
 	for i, tld := range tlds {
 		w.must("", &fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: tld, Roid: fmt.Sprint("T", i), Policy: core.PolicyToProto(policyOf(tld))}}})
 	}
@@ -79,7 +75,7 @@ func policyOf(tld string) *registry.TLDPolicy {
 
 // send does a command, of an operator if nobody is named.
 func (w *world) send(actor string, c *fsmpb.Command) registry.Code {
-	w.t.Helper()
+	w.T.Helper()
 	switch {
 	case c.GetTick() != nil:
 		c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM}
@@ -88,13 +84,7 @@ func (w *world) send(actor string, c *fsmpb.Command) registry.Code {
 	default:
 		c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: actor}
 	}
-	data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: w.now.UnixMilli(), Commands: []*fsmpb.Command{c}})
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	w.index++
-	results, _ := w.machine.Apply([]fsm.Entry{{Index: w.index, Term: 1, Data: data}})
-	code := registry.Code(results[0][0].GetCode())
+	code := registry.Code(w.Apply(c)[0].GetCode())
 	if code.IsSuccess() {
 		w.done[core.Verb(c)]++
 	}
@@ -102,35 +92,35 @@ func (w *world) send(actor string, c *fsmpb.Command) registry.Code {
 }
 
 func (w *world) must(actor string, c *fsmpb.Command) {
-	w.t.Helper()
+	w.T.Helper()
 	if code := w.send(actor, c); !code.IsSuccess() {
-		w.t.Fatalf("%s by %q: %v", core.Verb(c), actor, code)
+		w.T.Fatalf("%s by %q: %v", core.Verb(c), actor, code)
 	}
 }
 
 // pass lets time pass until the instant, with all that falls due.
 func (w *world) pass(until time.Time) {
-	w.t.Helper()
+	w.T.Helper()
 	for {
 		next := until
-		if err := w.store.View(func(tx *store.ReadTx) error {
-			if due := tx.DueUntil(until, 1); len(due) > 0 && due[0].At.After(w.now) {
+		if err := w.Store.View(func(tx *store.ReadTx) error {
+			if due := tx.DueUntil(until, 1); len(due) > 0 && due[0].At.After(w.Now) {
 				next = due[0].At
 			}
 			return nil
 		}); err != nil {
-			w.t.Fatal(err)
+			w.T.Fatal(err)
 		}
-		if next.After(w.now) {
-			w.now = next
+		if next.After(w.Now) {
+			w.Now = next
 		}
 		for busy := true; busy; {
 			w.must("", &fsmpb.Command{Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}})
-			if err := w.store.View(func(tx *store.ReadTx) error { busy = fsm.Rules().HasWork(tx); return nil }); err != nil {
-				w.t.Fatal(err)
+			if err := w.Store.View(func(tx *store.ReadTx) error { busy = fsm.Rules().HasWork(tx); return nil }); err != nil {
+				w.T.Fatal(err)
 			}
 		}
-		if !w.now.Before(until) {
+		if !w.Now.Before(until) {
 			return
 		}
 	}
@@ -138,10 +128,10 @@ func (w *world) pass(until time.Time) {
 
 // day has a day of commands, which ends just before midnight.
 func (w *world) day(commands int) {
-	midnight := w.now.Add(time.Millisecond).Truncate(24*time.Hour).AddDate(0, 0, 1)
+	midnight := w.Now.Add(time.Millisecond).Truncate(24*time.Hour).AddDate(0, 0, 1)
 	for left := commands; left > 0; left-- {
-		limit := int(midnight.Sub(w.now)/time.Millisecond) / (left + 1)
-		w.pass(w.now.Add(time.Duration(w.random.IntN(limit)) * time.Millisecond))
+		limit := int(midnight.Sub(w.Now)/time.Millisecond) / (left + 1)
+		w.pass(w.Now.Add(time.Duration(w.random.IntN(limit)) * time.Millisecond))
 		c := w.command()
 		_ = w.send(w.sender(c), c) // it may be refused
 		if w.random.IntN(12) == 0 {
@@ -158,7 +148,7 @@ func (w *world) sender(c *fsmpb.Command) string {
 	if !ok || c.GetDomainTransferRequest() != nil {
 		return anybody
 	}
-	if err := w.store.View(func(tx *store.ReadTx) error {
+	if err := w.Store.View(func(tx *store.ReadTx) error {
 		if contact, found := tx.Contact(registry.ContactID(c.GetDomainCreate().GetRegistrant())); found {
 			anybody = string(contact.Sponsor)
 		}
@@ -167,7 +157,7 @@ func (w *world) sender(c *fsmpb.Command) string {
 		}
 		return nil
 	}); err != nil {
-		w.t.Fatal(err)
+		w.T.Fatal(err)
 	}
 	return anybody
 }
@@ -263,11 +253,11 @@ func (w *world) command() *fsmpb.Command {
 
 // write returns a deposit with what the program says of it.
 func (w *world) write(request escrow.Request) (string, *escrow.Summary) {
-	w.t.Helper()
-	return write(w.t, w.store, request)
+	w.T.Helper()
+	return write(w.T, w.Store, request)
 }
 
-func write(t *testing.T, st *store.Store, request escrow.Request) (string, *escrow.Summary) {
+func write(t testing.TB, st *store.Store, request escrow.Request) (string, *escrow.Summary) {
 	t.Helper()
 	var out bytes.Buffer
 	var summary *escrow.Summary
@@ -284,8 +274,8 @@ func write(t *testing.T, st *store.Store, request escrow.Request) (string, *escr
 }
 
 func (w *world) tryWrite(request escrow.Request) error {
-	return w.store.View(func(tx *store.ReadTx) error {
-		_, err := escrow.Write(w.t.Context(), tx, &request, io.Discard)
+	return w.Store.View(func(tx *store.ReadTx) error {
+		_, err := escrow.Write(w.T.Context(), tx, &request, io.Discard)
 		return err
 	})
 }

@@ -8,9 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/proto"
-
 	"cadastre/admin/bankfile"
 	"cadastre/fsm"
 	"cadastre/fsm/billing"
@@ -18,6 +15,7 @@ import (
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/logtest"
 )
 
 const (
@@ -132,23 +130,14 @@ func tableOf(opening int64, entries []bankEntry, hasID, hasBalance bool) (string
 
 // books is a state machine with two registrars and a bank account, on 20 January 2027.
 type books struct {
-	t          *testing.T
-	store      *store.Store
-	machine    *fsm.Machine
-	index      uint64
-	daysPassed int
+	*logtest.Registry
 }
 
 func newBooks(t *testing.T, level uint32) *books { return newBooksIn(t, level, "EUR") }
 
 func newBooksIn(t *testing.T, level uint32, currency string) *books {
-	st, err := store.Open(store.InMemory)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = st.Close() })
-	w := &books{t: t, store: st, machine: fsm.New(st)}
-	w.must(w.do("feature_level_raise", `"level": %d`, level))
+	start := time.Date(2027, 1, 20, 0, 0, 0, 0, time.UTC)
+	w := &books{logtest.New(t, logtest.Empty(), logtest.Level(level), logtest.At(start))}
 	w.must(w.do("billing_settings", `"no_invoices": true, "bank_accounts": [{"currency": %q, "iban": %q}]`, currency, ownIBAN))
 	for i, id := range []registry.RegistrarID{regA, regB} {
 		w.must(w.do("registrar_create", `"id": %q, "roid": "R%d", "currency": %q`, id, i, currency))
@@ -157,46 +146,33 @@ func newBooksIn(t *testing.T, level uint32, currency string) *books {
 }
 
 func (w *books) must(err error) {
-	w.t.Helper()
-	if err != nil {
-		w.t.Fatal(err)
-	}
-}
-
-func (w *books) view(fn func(*store.ReadTx)) {
-	w.must(w.store.View(func(tx *store.ReadTx) error { fn(tx); return nil }))
+	w.T.Helper()
+	logtest.Check(w.T, err)
 }
 
 // do applies a command whose fields are written in JSON.
 func (w *books) do(verb, fields string, args ...any) error {
-	c := &fsmpb.Command{}
-	w.must(protojson.Unmarshal(fmt.Appendf(nil, `{%q: {%s}}`, verb, fmt.Sprintf(fields, args...)), c))
-	return w.apply(c)
+	return w.Send("operator", verb, fields, args...)
 }
 
 func (w *books) apply(c *fsmpb.Command) error {
 	c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: "operator"}
-	now := time.Date(2027, 1, 20+w.daysPassed, 0, 0, 0, 0, time.UTC)
-	data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: now.UnixMilli(), Commands: []*fsmpb.Command{c}})
-	w.must(err)
-	w.index++
-	results, _ := w.machine.Apply([]fsm.Entry{{Index: w.index, Term: 1, Data: data}})
-	return fsm.ResultError(results[0][0])
+	return fsm.ResultError(w.Apply(c)[0])
 }
 
 // plan does what the command line does before it sends an import.
 func (w *books) plan(text string, o bankfile.Options) (plan *invoice.ImportPlan, command *fsmpb.Command, err error) {
-	w.t.Helper()
+	w.T.Helper()
 	file, err := bankfile.Read([]byte(text), o)
 	w.must(err)
-	if w.view(func(tx *store.ReadTx) { plan, err = invoice.PlanImport(tx, file.Import) }); err != nil {
+	if w.View(func(tx *store.ReadTx) { plan, err = invoice.PlanImport(tx, file.Import) }); err != nil {
 		return nil, nil, err
 	}
 	return plan, plan.Command(file.Import), nil
 }
 
 func (w *books) mustImport(text string, o bankfile.Options) *invoice.ImportPlan {
-	w.t.Helper()
+	w.T.Helper()
 	plan, command, err := w.plan(text, o)
 	w.must(err)
 	w.must(w.apply(command))
@@ -218,7 +194,7 @@ func (w *books) assign(number uint64, id registry.RegistrarID, differsFrom uint6
 }
 
 func (w *books) payments(onlyWaiting bool) (all []invoice.BankPayment) {
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		twins := billing.NewTwins(tx)
 		tx.BankPaymentsAfter(0, onlyWaiting, func(p *store.BankPayment) bool {
 			all = append(all, invoice.JudgedPaymentOf(twins, p))
@@ -230,6 +206,6 @@ func (w *books) payments(onlyWaiting bool) (all []invoice.BankPayment) {
 
 // missing returns what the status of billing says of missing statements.
 func (w *books) missing() (gaps []string) {
-	w.view(func(tx *store.ReadTx) { gaps = invoice.ReadStatus(tx).Warnings })
+	w.View(func(tx *store.ReadTx) { gaps = invoice.ReadStatus(tx).Warnings })
 	return slices.DeleteFunc(gaps, func(warning string) bool { return !strings.Contains(warning, "is missing") })
 }

@@ -95,7 +95,7 @@ func TestThirdDecimalIsBooked(t *testing.T) {
 	w.must(w.do("registrar_update", `"id": %q, "add_currencies": ["KWD"]`, regA))
 	table := fmt.Sprintf("date;amount;text\n%s;1.255;%s\n%[1]s;2.250;%[2]s\n", monday, registry.PaymentReference(regA))
 	w.wantImport(table, bankfile.Options{Currency: "KWD", DecimalMark: "point", Opening: "0.001", Closing: "3.506"}, bookedA, bookedA)
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		if got := registry.FormatAmount(tx.AccountBalance(store.RegistrarAccount(regA), "KWD").Minor(), "KWD"); got != "3.505" {
 			t.Errorf("the balance is %s", got)
 		}

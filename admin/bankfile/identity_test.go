@@ -25,21 +25,21 @@ func statementOf(opening int64, entries ...bankEntry) string {
 
 // wantImport imports a file, and compares what becomes of its payments.
 func (w *books) wantImport(text string, o bankfile.Options, want ...string) {
-	w.t.Helper()
+	w.T.Helper()
 	var got []string
 	for _, p := range w.mustImport(text, o).Payments {
 		got = append(got, p.Planned())
 	}
 	if !slices.Equal(got, want) {
-		w.t.Errorf("got %q, want %q", got, want)
+		w.T.Errorf("got %q, want %q", got, want)
 	}
 }
 
 func (w *books) wantPaid(minor int64) {
-	w.t.Helper()
-	w.view(func(tx *store.ReadTx) {
+	w.T.Helper()
+	w.View(func(tx *store.ReadTx) {
 		if paid := tx.AccountBalance(store.AccountBank, "EUR").Neg().Minor(); paid != minor {
-			w.t.Errorf("%d are booked, want %d", paid, minor)
+			w.T.Errorf("%d are booked, want %d", paid, minor)
 		}
 	})
 }

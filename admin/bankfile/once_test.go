@@ -117,7 +117,7 @@ func (w *books) bookCarelessly(r *rand.Rand, e bankEntry) {
 		return
 	}
 	var paid uint64
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		tx.EachLedgerRow(store.RegistrarAccount(to), func(row *store.LedgerRow) bool {
 			if row.From == store.AccountBank && row.Amount.Minor() == -e.minor() {
 				paid = row.Number
@@ -203,7 +203,7 @@ func sumKey(day string, id registry.RegistrarID, minor int64) string {
 // bookedOn sums the ledger by registrar and the nearest of the bank's days.
 func (w *books) bookedOn() map[string]int64 {
 	sums := map[string]int64{}
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		tx.EachLedgerRow(store.AccountBank, func(row *store.LedgerRow) bool {
 			id, _ := row.Registrar()
 			day, minor := cmp.Or(row.BookedOn, row.At).UTC().Day(), row.Amount.Minor()
@@ -228,18 +228,18 @@ func paidOn(all []bankEntry) map[string]int64 {
 }
 
 func (w *books) wantNothingTwice(all []bankEntry) {
-	w.t.Helper()
+	w.T.Helper()
 	paid := paidOn(all)
 	for key, minor := range w.bookedOn() {
 		if registry.IsMore(minor, paid[key]) {
-			w.t.Fatalf("%s: %d are booked, and %d were paid\n%+v\n%+v", key, minor, paid[key], all, w.payments(false))
+			w.T.Fatalf("%s: %d are booked, and %d were paid\n%+v\n%+v", key, minor, paid[key], all, w.payments(false))
 		}
 	}
 }
 
 // wantNothingLost wants all that is not in the ledger in the queue, and no statement missed.
 func (w *books) wantNothingLost(all []bankEntry) {
-	w.t.Helper()
+	w.T.Helper()
 	seen := w.bookedOn()
 	for _, p := range w.payments(true) {
 		key := sumKey(p.Day, payerOf(p), p.Value().Minor())
@@ -247,10 +247,10 @@ func (w *books) wantNothingLost(all []bankEntry) {
 	}
 	for key, minor := range paidOn(all) {
 		if registry.IsLess(seen[key], minor) {
-			w.t.Fatalf("%s: %d were paid, and only %d are booked or wait\n%+v\n%+v", key, minor, seen[key], all, w.payments(false))
+			w.T.Fatalf("%s: %d were paid, and only %d are booked or wait\n%+v\n%+v", key, minor, seen[key], all, w.payments(false))
 		}
 	}
 	if gaps := w.missing(); len(gaps) > 0 {
-		w.t.Fatalf("all statements are there, but: %q\n%+v", gaps, all)
+		w.T.Fatalf("all statements are there, but: %q\n%+v", gaps, all)
 	}
 }

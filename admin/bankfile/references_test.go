@@ -49,7 +49,7 @@ func TestReferenceAsTheNumberOfADocument(t *testing.T) {
 func TestImportRemembersItsColumns(t *testing.T) {
 	w := newBooks(t, registry.MaxFeatureLevel)
 	last := func() (layout store.BankLayout) {
-		w.view(func(tx *store.ReadTx) { layout = tx.BankLayout() })
+		w.View(func(tx *store.ReadTx) { layout = tx.BankLayout() })
 		return layout
 	}
 	table := func(day string) string {
@@ -72,7 +72,7 @@ func TestStatementReachesToItsClosingBalance(t *testing.T) {
 		w := newBooks(t, registry.MaxFeatureLevel)
 		text := strings.Replace(statementOf(0, paying(monday, "B-1", 100, regA)), "</Bal><Ntry>", "<Dt><Dt>"+closing+"</Dt></Dt></Bal><Ntry>", 1)
 		w.wantImport(text, bankfile.Options{}, bookedA)
-		w.view(func(tx *store.ReadTx) {
+		w.View(func(tx *store.ReadTx) {
 			if have := billing.ReachesPast(tx, "EUR", time.Date(2027, 1, 5, 0, 0, 0, 0, time.UTC)); have != want {
 				t.Errorf("a statement that closes on %s reaches past Tuesday: %t", closing, have)
 			}

@@ -206,7 +206,7 @@ func TestReturnWeeksAfterTheReversal(t *testing.T) {
 	w := newBooks(t, registry.MaxFeatureLevel)
 	w.mustImport(statementOf(0, paying(today, "B-1", 500, regA)), bankfile.Options{})
 	w.must(w.reverse(regA, 1, "", 0))
-	w.daysPassed = 21
+	w.Now = w.Now.AddDate(0, 0, 21)
 	w.must(w.byHand(regB, 1, "", "")) // moves the registry's time
 	w.mustImport(statementOf(500, paying("2027-02-10", "B-2", -500, regA)), bankfile.Options{})
 	wantRefusal(t, w.assign(2, regA, 0), "as ledger row 2;")

@@ -8,8 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"cadastre/escrow"
 	"cadastre/escrow/courier"
 	"cadastre/escrow/icann"
@@ -19,27 +17,26 @@ import (
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
+	"cadastre/test/logtest"
 	"cadastre/test/size"
 )
 
 // world is a state machine with a clock of its own, the couriers of two nodes and an agent. It
 // begins on a Thursday.
 type world struct {
+	*logtest.Registry
 	*agent
-	store   *store.Store
-	machine *fsm.Machine
-	n1, n2  *courier.Courier
+	n1, n2 *courier.Courier
 
 	applying sync.Mutex
-	now      time.Time
-	index    uint64
 }
 
 func newWorld(t *testing.T) *world {
-	w := &world{agent: newAgent(t), store: must(store.Open(size.Of(store.InMemory, t.TempDir()))), now: time.Date(2026, 1, 1, 9, 0, 0, 0, time.UTC)}
-	t.Cleanup(func() { _ = w.store.Close() })
-	w.machine, w.n1, w.n2 = fsm.New(w.store), w.courier("n1"), w.courier("n2")
-	check(w.do(&fsmpb.Command{Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}}}))
+	start := logtest.At(time.Date(2026, 1, 1, 9, 0, 0, 0, time.UTC))
+	dir := logtest.InDir(size.Of(store.InMemory, t.TempDir()))
+	w := &world{agent: newAgent(t), Registry: logtest.New(t, logtest.Empty(), start, dir)}
+	w.n1 = w.courier("n1")
+	w.n2 = w.courier("n2")
 	check(w.policy("example", w.recipient))
 	check(w.do(&fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: &fsmpb.RegistrarCreate{
 		Id: "reg-a", Roid: "R1", Name: "A", Email: "a@example.com", Currency: "EUR", IanaId: 8, Tlds: []string{"example"}, PasswordHash: "$argon2id$secret",
@@ -53,7 +50,7 @@ func (w *world) courier(node string) *courier.Courier {
 		NodeID: node, Cluster: w, SSHKeyFile: w.key("ssh"), ICANN: &icann.Client{URL: w.icann.URL, PasswordDir: w.keys},
 		Log: slog.New(slog.NewTextHandler(w.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
 		Packer: courier.Packer{
-			Store: w.store, Dir: w.t.TempDir(), PGPKeyFile: w.key("registry.asc"), Services: escrow.Services{Objects: []string{"urn:ietf:params:xml:ns:domain-1.0"}},
+			Store: w.Store, Dir: w.t.TempDir(), PGPKeyFile: w.key("registry.asc"), Services: escrow.Services{Objects: []string{"urn:ietf:params:xml:ns:domain-1.0"}},
 			FreeBytes: func() (uint64, error) { return 1 << 30, w.event("disk") },
 		},
 	}
@@ -62,13 +59,9 @@ func (w *world) courier(node string) *courier.Courier {
 func (w *world) apply(c *fsmpb.Command, later time.Duration) *fsmpb.Result {
 	w.applying.Lock()
 	defer w.applying.Unlock()
-	w.index, w.now = w.index+1, w.now.Add(later)
-	data := must(proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: w.now.UnixMilli(), Commands: []*fsmpb.Command{c}}))
-	results, _ := w.machine.Apply([]fsm.Entry{{Index: w.index, Term: 1, Data: data}})
-	return results[0][0]
+	w.Now = w.Now.Add(later)
+	return w.Apply(c)[0]
 }
-
-func (w *world) Linearizable(ctx context.Context) error { return ctx.Err() }
 
 func (w *world) Propose(ctx context.Context, c *fsmpb.Command) (result *fsmpb.Result, err error) {
 	if err := ctx.Err(); err != nil {
@@ -93,7 +86,7 @@ func (w *world) send(c *fsmpb.EscrowSend) error {
 }
 
 func (w *world) policy(tld string, recipients ...registry.EscrowRecipient) error {
-	return w.do(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: tld, Roid: fmt.Sprint("T", w.index), Policy: core.PolicyToProto(&registry.TLDPolicy{
+	return w.do(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: tld, Roid: fmt.Sprint("T", w.Index()), Policy: core.PolicyToProto(&registry.TLDPolicy{
 		ROIDSuffix: "EX", Currency: "EUR", MinPeriodYears: 1, MaxPeriodYears: 10, ApexServers: []registry.ApexServer{{Name: "ns.provider.com"}},
 		SOAMName: "ns.provider.com", SOARName: "h.provider.com", SOARefreshSeconds: 1, SOARetrySeconds: 1, SOAExpireSeconds: 1, SOAMinimumSeconds: 1,
 		ApexTTLSeconds: 1, DelegationTTLSeconds: 3600, Escrow: recipients,
@@ -103,7 +96,7 @@ func (w *world) policy(tld string, recipients ...registry.EscrowRecipient) error
 func (w *world) create(name string) {
 	check(fsm.ResultError(w.apply(&fsmpb.Command{
 		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: "reg-a"},
-		Body:  &fsmpb.Command_DomainCreate{DomainCreate: &fsmpb.DomainCreate{Name: name, Roid: fmt.Sprint("X", w.index), PeriodYears: 5}},
+		Body:  &fsmpb.Command_DomainCreate{DomainCreate: &fsmpb.DomainCreate{Name: name, Roid: fmt.Sprint("X", w.Index()), PeriodYears: 5}},
 	}, 0)))
 }
 
@@ -118,7 +111,7 @@ func (w *world) pass(d time.Duration) {
 func (w *world) clock() time.Time {
 	w.applying.Lock()
 	defer w.applying.Unlock()
-	return w.now
+	return w.Now
 }
 
 func (w *world) today() time.Time { return policy.Midnight(w.clock()) }
@@ -131,7 +124,7 @@ func (w *world) midnight() string {
 
 // openDeposits returns the open deposits of all TLDs.
 func (w *world) openDeposits() (open []*registry.Deposit) {
-	check(w.store.View(func(tx *store.ReadTx) error {
+	check(w.Store.View(func(tx *store.ReadTx) error {
 		for _, tld := range tx.TLDs() {
 			open = append(open, tx.OpenDeposits(tld.Name)...)
 		}

@@ -92,7 +92,7 @@ func TestMigrationRoundTrip(t *testing.T) {
 	w := openWorld(t, filepath.Join(data, "store"))
 	w.setPolicy(usualPolicy)
 	names, now := live(w, domains).names, w.now()
-	if err := cmp.Or(w.store.Flush(), w.store.Close()); err != nil {
+	if err := cmp.Or(w.Store.Flush(), w.Store.Close()); err != nil {
 		t.Fatal(err)
 	}
 	with(func(c cluster) {

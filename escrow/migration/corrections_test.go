@@ -24,9 +24,9 @@ func withMap(t *testing.T, source *migration.Tables, text string) *migration.Tab
 
 // wantConsistent runs the checks of `cadastre check` but that of zones, which nobody publishes here.
 func (w *world) wantConsistent() {
-	w.t.Helper()
-	w.view(func(tx *store.ReadTx) {
-		must(0, check.Run(w.t.Context(), tx, check.Options{Skip: []check.Part{check.PartZones}}, func(p check.Problem) { w.t.Error(p.String()) }))
+	w.T.Helper()
+	w.View(func(tx *store.ReadTx) {
+		must(0, check.Run(w.T.Context(), tx, check.Options{Skip: []check.Part{check.PartZones}}, func(p check.Problem) { w.T.Error(p.String()) }))
 	})
 }
 
@@ -173,7 +173,7 @@ func TestALaterCorrectionKeepsToTheApprovalRules(t *testing.T) {
 
 func (w *world) renewalPrice(name registry.DomainName) (minor int64) {
 	d := w.domain(name)
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		prices := policy.PricesOf(tx, tx.TLDs()[0], d, tx.Now())
 		minor = prices.RenewPrice(1).Minor()
 	})
@@ -214,7 +214,7 @@ func TestStaffGiveAnImportedNameItsClass(t *testing.T) {
 	set := func(who, class string) string {
 		c := command("operator", "domain_server_set", `"name": "gold.example", "price_class": %q`, class)
 		c.Actor.Id = who
-		return fmt.Sprint(registry.Code(w.apply(c)[0].GetCode()), " ", w.renewalPrice("gold.example"))
+		return fmt.Sprint(registry.Code(w.Apply(c)[0].GetCode()), " ", w.renewalPrice("gold.example"))
 	}
 	w.do("operator", "person_set", `"name": "sam", "roles": [%d]`, registry.SupportRole)
 	w.do("operator", "person_set", `"name": "pat", "roles": [%d, %d]`, registry.SupportRole, registry.PolicyRole)

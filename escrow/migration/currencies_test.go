@@ -20,7 +20,7 @@ func TestDepositsOfTLDsInTwoCurrenciesRebuildBothAccounts(t *testing.T) {
 		w := newWorld(t, date("2026-01-10"))
 		w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
 		var p registry.TLDPolicy
-		w.view(func(tx *store.ReadTx) { p = tx.TLDs()[0].Policy })
+		w.View(func(tx *store.ReadTx) { p = tx.TLDs()[0].Policy })
 		p.Currency, p.SacrificialDomain = "USD", "lame-hosts.other"
 		w.do("operator", "tld_put", `"name": "other", "roid": "T2", "policy": %s`, must(protojson.Marshal(core.PolicyToProto(&p))))
 		return w
@@ -32,7 +32,7 @@ func TestDepositsOfTLDsInTwoCurrenciesRebuildBothAccounts(t *testing.T) {
 	old.do("reg-a", "domain_create", `"name": "one.other", "roid": "DB", "period_years": 1`) // 0.10 EUR and -0.10 USD are left
 	for _, tld := range []registry.DomainName{"example", "other"} {
 		var text strings.Builder
-		old.view(func(tx *store.ReadTx) {
+		old.View(func(tx *store.ReadTx) {
 			services := escrow.Services{Objects: []string{"urn:ietf:params:xml:ns:domain-1.0"}}
 			summary := must(escrow.Write(t.Context(), tx, &escrow.Request{TLD: tld, Type: escrow.Full, AllRegistrars: true, EPP: services}, &text))
 			wantAll(t, fmt.Sprint(summary.NotHeld), "other currencies than the TLD's 1}", "registrars' balances 2}")
@@ -42,5 +42,5 @@ func TestDepositsOfTLDsInTwoCurrenciesRebuildBothAccounts(t *testing.T) {
 		w.take(deposits(file), migration.Options{})
 	}
 	want(t, "reg-a reg-a", w.domain("one.example").Sponsor, w.domain("one.other").Sponsor)
-	w.view(func(tx *store.ReadTx) { want(t, "[{EUR 0 0} {USD 0 0}]", tx.Registrars()[0].Accounts()) })
+	w.View(func(tx *store.ReadTx) { want(t, "[{EUR 0 0} {USD 0 0}]", tx.Registrars()[0].Accounts()) })
 }

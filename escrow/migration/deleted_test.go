@@ -11,7 +11,7 @@ import (
 
 // decide sends a command of staff, and lets the ticks finish it.
 func (w *world) decide(verb, fields string) {
-	w.t.Helper()
+	w.T.Helper()
 	w.do("operator", verb, "%s", fields)
 	w.pass(w.now().Add(time.Hour))
 }
@@ -70,7 +70,7 @@ func TestACorrectedFileDoesNotBringBackADeletedName(t *testing.T) {
 	w.decide("domain_server_delete", `"name": "a.example", "now": true`)
 	for _, cells := range []string{"acme,2020-01-01", "beta,"} {
 		w.take(file(cells), migration.Options{}, "a.example\tit was imported before")
-		w.view(func(tx *store.ReadTx) { want(t, "false", tx.HasDomain("a.example")) })
+		w.View(func(tx *store.ReadTx) { want(t, "false", tx.HasDomain("a.example")) })
 	}
 	want(t, "1", w.take(file("beta,2027-03-01T00:30:00Z"), migration.Options{}).Domains.Created) // registered anew at the other registry
 }
@@ -89,7 +89,7 @@ func TestACorrectedFileDoesNotBringBackADeletedHost(t *testing.T) {
 			s := w.take(file(cells), migration.Options{DryRun: dryRun}, "ns.elsewhere.test\tit was imported before")
 			want(t, "0 map[other_data:1]", s.Hosts.Created, s.Losses)
 		}
-		w.view(func(tx *store.ReadTx) { want(t, "false", tx.HasHost("ns.elsewhere.test")) })
+		w.View(func(tx *store.ReadTx) { want(t, "false", tx.HasHost("ns.elsewhere.test")) })
 	}
 	want(t, "1", w.take(file(",beta,2027-03-01T00:30:00Z"), migration.Options{}).Hosts.Created) // created anew at the other registry
 }

@@ -31,7 +31,7 @@ func TestPatternsAndClassesSurviveDeposits(t *testing.T) {
 		w := newWorld(t, old.now())
 		w.take(deposits(files...), migration.Options{})
 		var entries []registry.ReservedLabel
-		w.view(func(tx *store.ReadTx) {
+		w.View(func(tx *store.ReadTx) {
 			tx.EachReserved("example", "", func(e registry.ReservedLabel) bool { entries = append(entries, e); return true })
 		})
 		want(t, list, entries)
@@ -63,7 +63,7 @@ func TestReservationsOfRegisteredNamesSurviveDeposits(t *testing.T) {
 		w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
 		summary := w.take(deposits(files...), migration.Options{}, "the label is")
 		var entries []registry.ReservedLabel
-		w.view(func(tx *store.ReadTx) {
+		w.View(func(tx *store.ReadTx) {
 			tx.EachReserved("example", "", func(e registry.ReservedLabel) bool { entries = append(entries, e); return true })
 		})
 		want(t, list, entries, summary.Domains.Created)

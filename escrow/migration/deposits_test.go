@@ -46,7 +46,7 @@ func TestExamplesOfTheRFC(t *testing.T) {
 	want(t, "[{int John Doe Example Inc. [123 Example Dr. Suite 100] Dulles VA 20166-6503 US}] {+1.7035555555 1234} &{false [voice email]} [clientDeleteProhibited] 2009-12-03 09:05:00",
 		c.Postal, c.Voice, c.Disclose, c.Statuses, c.TransferredAt)
 	want(t, "[192.0.2.2 192.0.2.29 2001:db8:1::1]", w.addresses("ns1.example1.example"))
-	w.view(func(tx *store.ReadTx) { want(t, "true", tx.IsReserved("example", "xn--exampl-gva")) })
+	w.View(func(tx *store.ReadTx) { want(t, "true", tx.IsReserved("example", "xn--exampl-gva")) })
 }
 
 // TestDepositsOfAnotherRegistry takes its expected values from the files in testdata.
@@ -71,7 +71,7 @@ func TestDepositsOfAnotherRegistry(t *testing.T) {
 	want(t, "[{int Mara Holm Birch Ltd [1 Mill Lane Back Yard] Town North 1234 NO}] {+47.5550100 7} &{false [voice email]} [clientUpdateProhibited] 2018-03-04 05:06:00",
 		c.Postal, c.Voice, c.Disclose, c.Statuses, c.TransferredAt)
 	want(t, "[192.0.2.53 2001:db8::53]", w.addresses("ns.birch.example"))
-	w.view(func(tx *store.ReadTx) { want(t, "true", tx.IsReserved("example", "oak")) })
+	w.View(func(tx *store.ReadTx) { want(t, "true", tx.IsReserved("example", "oak")) })
 }
 
 // withTables gives a deposit of the CSV model tables; those that are not named are empty. That of
@@ -177,7 +177,7 @@ func testCSVModel(t *testing.T, prefix string) {
 		follower.saysYes = false
 		follower.take(deposits(diff), migration.Options{Accept: []string{"policy"}}, "earlier imports still counts (1)")
 		sameLines(t, "the objects", w.objects(), follower.objects())
-		follower.view(func(tx *store.ReadTx) {
+		follower.View(func(tx *store.ReadTx) {
 			want(t, "true false", tx.IsReserved("example", "kept"), tx.IsReserved("example", "freed"))
 		})
 	}
@@ -247,7 +247,7 @@ func FuzzFiles(f *testing.F) {
 	f.Add("", "id,name,sponsor,expires_at,email,address,ds,transfer,statuses,voice\nabc,a.example,acme,2030-01-01,a@b,\"Town, DE\",1 2 9 AB,pending acme to abc,ok,+1 2\n")
 	w := newWorld(f, date("2026-01-09"))
 	f.Fuzz(func(t *testing.T, deposit, table string) {
-		w.t = t
+		w.T = t
 		file := writeFile(t, "t.csv", table)
 		_, _, _ = w.try(deposits(writeFile(t, file+".xml", deposit)), migration.Options{})
 		_, _, _ = w.try(&migration.Tables{Domains: file, Contacts: file, Hosts: file, Registrars: file}, migration.Options{})

@@ -101,14 +101,14 @@ func TestFollowedContactThatCameBackIsCopiedAndErasedWhole(t *testing.T) {
 	}
 	w.take(smallTables(t, "a.example,bob,", "bob,Bob", ""), migration.Options{})
 	bob := w.contact("bob")
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		own := contactcopy.MakeOwn(tx, bob)
 		want(t, "3 1", len(own.Versions), len(own.Uses))
 	})
 	w.take(smallTables(t, "a.example,,", "bob,Bob", ""), migration.Options{})
 	w.do("operator", "contact_erase", `"id": "bob"`)
 	w.pass(w.now().AddDate(0, 0, 1))
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		tx.History(bob.ROID, func(v *store.Version) bool {
 			want(t, "false", v.Contact().Email == bob.Email)
 			return true
@@ -122,7 +122,7 @@ func TestFollowedRequestsAreDecidedElsewhere(t *testing.T) {
 	w.take(deposits(depositOfDay(t, "FULL", 1, 0, domainElement("a", `<d:status s="pendingCreate"/>`)+domainElement("b", ""))), migration.Options{})
 	number := w.domain("a.example").Pending.Proposal
 	isElsewhere := func() (is bool) {
-		w.view(func(tx *store.ReadTx) {
+		w.View(func(tx *store.ReadTx) {
 			p, found := tx.Proposal(number)
 			is = found && fsm.Rules().IsDecidedElsewhere(tx, p)
 		})
@@ -184,7 +184,7 @@ func TestFollowLeavesALabelThatStaffLoadLater(t *testing.T) {
 	w.take(deposits(old.depositNow()), migration.Options{})
 	old.do("operator", "reserved_remove", labels)
 	w.take(deposits(old.depositNow()), migration.Options{})
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		want(t, "blocked blocked", tx.ReservedClass("example", "police"), tx.ReservedClass("example", "bank*"))
 	})
 	w.wantSound()

@@ -39,7 +39,7 @@ func newStoppedCluster(t *testing.T, binary string, follows bool) stoppedCluster
 }
 
 func (s stoppedCluster) start(t *testing.T) cluster {
-	if err := cmp.Or(s.store.Flush(), s.store.Close()); err != nil {
+	if err := cmp.Or(s.Store.Flush(), s.Store.Close()); err != nil {
 		t.Fatal(err)
 	}
 	s.dev.Run()

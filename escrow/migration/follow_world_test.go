@@ -21,14 +21,14 @@ import (
 )
 
 func (w *world) List(_ context.Context, request *followed.Request) (page *followed.Page, err error) {
-	w.view(func(tx *store.ReadTx) { page, err = followed.Read(tx, request) })
+	w.View(func(tx *store.ReadTx) { page, err = followed.Read(tx, request) })
 	return page, err
 }
 
 func (w *world) Record(_ context.Context, run *fsmpb.ImportRun) error {
 	c := command("operator", "import_run", "")
 	c.Body = &fsmpb.Command_ImportRun{ImportRun: run}
-	return fsm.ResultError(w.apply(c)[0])
+	return fsm.ResultError(w.Apply(c)[0])
 }
 
 func (w *world) Confirm(question string) error {
@@ -46,30 +46,30 @@ func newFollower(t testing.TB, now time.Time) *world {
 
 func (w *world) finish() error {
 	var run uint64
-	w.view(func(tx *store.ReadTx) { run = must(core.MirrorTLD(tx, "example")).Following.Run })
-	return fsm.ResultError(w.apply(command("operator", "import_finish", `"tld": "example", "run": %d`, run))[0])
+	w.View(func(tx *store.ReadTx) { run = must(core.MirrorTLD(tx, "example")).Following.Run })
+	return fsm.ResultError(w.Apply(command("operator", "import_finish", `"tld": "example", "run": %d`, run))[0])
 }
 
 func (w *world) wantRefusal(text, actor, verb, fields string, args ...any) {
-	w.t.Helper()
-	wantAll(w.t, fmt.Sprint(verb, ": ", fsm.ResultError(w.apply(command(actor, verb, fields, args...))[0])), text)
+	w.T.Helper()
+	wantAll(w.T, fmt.Sprint(verb, ": ", fsm.ResultError(w.Apply(command(actor, verb, fields, args...))[0])), text)
 }
 
 func (w *world) wantSound() {
-	w.t.Helper()
-	w.view(func(tx *store.ReadTx) {
-		if err := check.Run(w.t.Context(), tx, check.Options{}, func(p check.Problem) { w.t.Errorf("%+v", p) }); err != nil {
-			w.t.Error(err)
+	w.T.Helper()
+	w.View(func(tx *store.ReadTx) {
+		if err := check.Run(w.T.Context(), tx, check.Options{}, func(p check.Problem) { w.T.Errorf("%+v", p) }); err != nil {
+			w.T.Error(err)
 		}
 	})
 }
 
 // wantQuiet checks that no registrar has been told anything, and returns the length of the ledger.
 func (w *world) wantQuiet() (rows uint64) {
-	w.t.Helper()
-	w.view(func(tx *store.ReadTx) {
+	w.T.Helper()
+	w.View(func(tx *store.ReadTx) {
 		for _, r := range tx.Registrars() {
-			want(w.t, "0", tx.PollQueue(r.ID).Count)
+			want(w.T, "0", tx.PollQueue(r.ID).Count)
 		}
 		rows = tx.LedgerLength()
 	})
@@ -127,7 +127,7 @@ func (w *world) tables() *migration.Tables {
 	hosts := newExport("name addresses ttl_a former_name")
 	contacts := newExport("id email additional_email primary_email voice voice_extension fax disclosed not_disclosed kind identity name_int organization_int " +
 		"city_int state_province_int country_code_int name_loc street_loc city_loc postal_code_loc country_code_loc" + transfer)
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		tx.EachDomain(func(d *registry.Domain) bool {
 			graces := ""
 			for _, p := range d.RGPPeriods(tx.Now()) {
@@ -147,7 +147,7 @@ func (w *world) tables() *migration.Tables {
 			return contacts.add(tx, &c.Provenance, c.Transfer, nil, contactValues(c))
 		})
 	})
-	return &migration.Tables{Domains: domains.file(w.t), Hosts: hosts.file(w.t), Contacts: contacts.file(w.t)}
+	return &migration.Tables{Domains: domains.file(w.T), Hosts: hosts.file(w.T), Contacts: contacts.file(w.T)}
 }
 
 func contactValues(c *registry.Contact) map[string]any {

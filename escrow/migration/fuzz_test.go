@@ -14,7 +14,7 @@ import (
 
 // dryRun fails if the input forges a line of the report, or if an object is refused without one.
 func dryRun(t *testing.T, w *world, source migration.Source, zone string) {
-	w.t = t
+	w.T = t
 	s, report, err := w.try(source, migration.Options{DryRun: true, Zone: zone})
 	refusals := 0
 	for line := range strings.Lines(report) {

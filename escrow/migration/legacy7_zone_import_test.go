@@ -20,7 +20,7 @@ func TestACorrectedZoneFileReplacesDelegations(t *testing.T) {
 		w.enable("acme")
 		w.do("operator", "host_import", `"registrar": "acme", "name": "ns.b.test", "roid": "x"`)
 		load := func(servers, address string, keyTag int) string {
-			result := w.apply(command("operator", "domain_import", `"registrar": "acme", "name": "a.example", "roid": "x", "corrects": true, "name_servers": [%s],
+			result := w.Apply(command("operator", "domain_import", `"registrar": "acme", "name": "a.example", "roid": "x", "corrects": true, "name_servers": [%s],
 				"hosts": [{"name": "ns.a.example", "roid": "y", "addresses": [%q]}], "ds": [{"key_tag": %d, "algorithm": 13, "digest_type": 2, "digest": "%s="}]`,
 				servers, address, keyTag, strings.Repeat("A", 43)))[0]
 			return fmt.Sprint(fsm.ResultError(result) == nil, len(result.GetImported()) > 0)
@@ -45,7 +45,7 @@ func TestACorrectedZoneFileReplacesDelegations(t *testing.T) {
 // recreateTLD removes the TLD, which must be empty, and creates it again.
 func (w *world) recreateTLD() {
 	var p registry.TLDPolicy
-	w.view(func(tx *store.ReadTx) { p = tx.TLDs()[0].Policy })
+	w.View(func(tx *store.ReadTx) { p = tx.TLDs()[0].Policy })
 	w.decide("tld_remove", `"tld": "example"`)
 	w.do("operator", "tld_put", `"name": "example", "roid": "T2", "policy": %s`, must(protojson.Marshal(core.PolicyToProto(&p))))
 	w.do("operator", "registrar_update", `"id": "acme", "add_tlds": ["example"]`)

@@ -44,12 +44,12 @@ func live(w *world, domains int) *life {
 	})
 	for i := 0; i < l.names; i += 9 {
 		for _, id := range registrars() { // one of them is its sponsor
-			w.apply(command(id, "domain_update", `"name": %q, "add_name_servers": ["ns3.provider.test"]`, nameOf(i)))
+			w.Apply(command(id, "domain_update", `"name": %q, "add_name_servers": ["ns3.provider.test"]`, nameOf(i)))
 		}
 	}
 	l.day(2, 0)
 	w.setPolicy(func(p *registry.TLDPolicy) { p.Approval = registry.StaffApproval{IsGiven: true} })
-	w.view(func(tx *store.ReadTx) { tx.EachDomain(func(*registry.Domain) bool { domains--; return true }) })
+	w.View(func(tx *store.ReadTx) { tx.EachDomain(func(*registry.Domain) bool { domains--; return true }) })
 	l.day(domains+l.names/25, l.names/8)
 	return l
 }
@@ -68,7 +68,7 @@ func (l *life) day(creates, changes int) {
 	for range creates {
 		commands = append(commands, l.create()...)
 	}
-	l.view(func(tx *store.ReadTx) {
+	l.View(func(tx *store.ReadTx) {
 		for range changes {
 			if d, found := tx.Domain(nameOf(l.random.IntN(l.names))); found {
 				commands = append(commands, l.change(d)...)
@@ -76,7 +76,7 @@ func (l *life) day(creates, changes int) {
 		}
 	})
 	for entry := range slices.Chunk(commands, 64) {
-		l.apply(entry...) // some are refused
+		l.Apply(entry...) // some are refused
 	}
 	l.pass(midnight)
 }

@@ -23,7 +23,7 @@ func (w *world) depositNow() string { return w.deposit(escrow.Full, time.Time{})
 func (w *world) depositFindings() []escrow.Finding {
 	f := must(os.Open(w.depositNow()))
 	defer f.Close()
-	return must(escrow.Verify(f, escrow.FileName{}, w.t.TempDir())).Findings
+	return must(escrow.Verify(f, escrow.FileName{}, w.T.TempDir())).Findings
 }
 
 func TestWhatATableWithholdsIsNeverShown(t *testing.T) {
@@ -34,7 +34,7 @@ func TestWhatATableWithholdsIsNeverShown(t *testing.T) {
 		source.Domains = writeFile(t, "d.csv", "name,sponsor,registrant,expires_at\nprivate.example,acme,c-one,2028-01-01\n")
 		s := w.take(source, migration.Options{}, "what is withheld stays so")
 		want(t, "map[disclosure:1]", s.Losses)
-		w.view(func(tx *store.ReadTx) {
+		w.View(func(tx *store.ReadTx) {
 			shown, _ := disclose.ContactResult(tx, "c-one", disclose.Audience{})
 			want(t, `Jo [] "" ""`, shown.Postal.Name, shown.Postal.Street, fmt.Sprintf("%q %q", shown.Voice.Number, shown.Email))
 		})
@@ -105,7 +105,7 @@ func TestAHostOfAnotherRegistrarIsAFindingAndNoTransfer(t *testing.T) {
 			migration.Options{DryRun: dryRun}, "hosts.csv:2\thost ns1.a.example\tits registrar is beta in the files, and here it is acme")
 		want(t, "map[host_sponsor:1]", s.Losses)
 	}
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		host, _ := tx.Host("ns1.a.example")
 		want(t, "acme true true", host.Sponsor, host.TransferredAt.IsZero(), host.UpdatedAt.IsZero())
 	})

@@ -18,9 +18,9 @@ import (
 )
 
 func (w *world) wantImportError(source migration.Source, text string) {
-	w.t.Helper()
+	w.T.Helper()
 	_, _, err := w.try(source, migration.Options{})
-	wantAll(w.t, fmt.Sprint(err), text)
+	wantAll(w.T, fmt.Sprint(err), text)
 }
 
 func TestFollowByDeposits(t *testing.T) {
@@ -198,7 +198,7 @@ func TestFollowKeepsErasedContactsErased(t *testing.T) {
 	for i, contacts := range []string{"bob,Bob", "bob,Robert", "", "bob,Bob"} {
 		w.objectsSent = 0
 		w.take(smallTables(t, "a.example,,", contacts, ""), migration.Options{})
-		w.view(func(tx *store.ReadTx) {
+		w.View(func(tx *store.ReadTx) {
 			want(t, "false false", tx.HasContact("bob"), contacts != "" && w.objectsSent > 0)
 		})
 		w.pass(date(lifeBegins).AddDate(0, 0, i+1))
@@ -210,7 +210,7 @@ func TestFollowSparesOtherTLDs(t *testing.T) {
 	w := newFollower(t, date(lifeBegins))
 	w.enable("registrar-a")
 	var policy registry.TLDPolicy
-	w.view(func(tx *store.ReadTx) { policy = tx.TLDs()[0].Policy })
+	w.View(func(tx *store.ReadTx) { policy = tx.TLDs()[0].Policy })
 	policy.ROIDSuffix, policy.SacrificialDomain = "LIVE", ""
 	w.do("operator", "tld_put", `"name": "live", "roid": "T2", "policy": %s`, must(protojson.Marshal(core.PolicyToProto(&policy))))
 	w.do("operator", "registrar_update", `"id": "registrar-a", "add_tlds": ["live"]`)
@@ -256,8 +256,8 @@ func TestFinishNeedsASecondPerson(t *testing.T) {
 	followsAfterApproval := func(proposal uint64) (follows bool) {
 		c := command("operator", "approval_decide", `"number": %d, "approve": true`, proposal)
 		c.Actor.Id = "second"
-		w.apply(c)
-		w.view(func(tx *store.ReadTx) { follows = tx.IsMirror("example") })
+		w.Apply(c)
+		w.View(func(tx *store.ReadTx) { follows = tx.IsMirror("example") })
 		return follows
 	}
 	early := w.do("operator", "import_finish", `"tld": "example"`).GetProposal()

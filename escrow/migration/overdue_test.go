@@ -23,7 +23,7 @@ leaving.example,acme,2026-01-01,ns.b.test,pendingDelete,,pendingDelete,2026-02-0
 `
 
 func (w *world) countDomains() (n int) {
-	w.view(func(tx *store.ReadTx) { tx.EachDomain(func(*registry.Domain) bool { n++; return true }) })
+	w.View(func(tx *store.ReadTx) { tx.EachDomain(func(*registry.Domain) bool { n++; return true }) })
 	return n
 }
 

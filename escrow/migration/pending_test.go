@@ -25,7 +25,7 @@ func withName(t *testing.T) *world {
 }
 
 func rebuilt(old *world, texts ...string) *world {
-	w := newWorld(old.t, old.now())
+	w := newWorld(old.T, old.now())
 	w.take(deposits(old.deposit(escrow.Full, time.Time{})), migration.Options{}, texts...)
 	return w
 }
@@ -47,12 +47,12 @@ func TestTransfersGoOnUntilStaffStopTheImportedRegistrar(t *testing.T) {
 func TestPendingUpdateEndsAsRefusedEvenIfStaffAgree(t *testing.T) {
 	old := withName(t)
 	old.setPolicy(func(p *registry.TLDPolicy) { p.Approval.NeededFor = []registry.StaffNeed{registry.NeedDelegation} })
-	old.apply(command("registrar-a", "domain_update", `"name": "a.example", "remove_name_servers": ["ns1.provider.test"]`))
+	old.Apply(command("registrar-a", "domain_update", `"name": "a.example", "remove_name_servers": ["ns1.provider.test"]`))
 	w := rebuilt(old, "what its pending update would change")
 	want(t, "[pendingUpdate]", w.domain("a.example").Statuses)
 	w.do("operator", "approval_decide", `"number": %d, "approve": true`, w.domain("a.example").Pending.Proposal)
 	want(t, "[] [ns1.provider.test]", w.domain("a.example").Statuses, w.domain("a.example").NameServers)
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		m, _ := tx.PollMessage("registrar-a", tx.PollQueue("registrar-a").Head)
 		want(t, "true true", m.Kind == registry.PollDecision, m.IsRefused)
 	})

@@ -54,7 +54,7 @@ func TestAZoneThatIsBehindIsADifference(t *testing.T) {
 func TestNeitherOfTwoRowsIsTaken(t *testing.T) {
 	w := worldOfAcme(t, false)
 	w.take(domainRows(t, "name,expires_at\nshop.example,2021-01-01\nSHOP.example,2028-01-01\n"), migration.Options{}, "also in line 3, and neither is taken")
-	w.view(func(tx *store.ReadTx) { want(t, "false", tx.HasDomain("shop.example")) })
+	w.View(func(tx *store.ReadTx) { want(t, "false", tx.HasDomain("shop.example")) })
 }
 
 func TestOnlyAFollowingNameTakesAPartOfItsDSRecords(t *testing.T) {
@@ -93,7 +93,7 @@ func TestMisfitsCountUntilACompleteSourceClearsThem(t *testing.T) {
 	}
 	w := newFollower(t, old.now())
 	misfits := func() (n uint64) {
-		w.view(func(tx *store.ReadTx) { n = tx.TLDs()[0].Following.Misfits })
+		w.View(func(tx *store.ReadTx) { n = tx.TLDs()[0].Following.Misfits })
 		return n
 	}
 	damaged := strings.Replace(string(must(os.ReadFile(files[0]))), "exDate>2028", "exDate>x", 1)

@@ -29,7 +29,7 @@ func TestImportAfterARestoreKeepsErasures(t *testing.T) {
 			for roid, field := range map[registry.ROID]registry.PersonalField{"C1-OLD": "email", "C2-OLD": registry.AllFields} {
 				e := &registry.Erasure{ROID: roid, At: w.now(), Fields: []registry.ErasedField{{Field: field, Before: registry.LogPlace{Index: 1 << 20}}}}
 				repeat := &fsmpb.Command_ErasureRepeat{ErasureRepeat: &fsmpb.ErasureRepeat{Erasure: privacy.ErasureToProto(e)}}
-				want(t, "<nil>", fsm.ResultError(w.apply(&fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OFFLINE}, Body: repeat})[0]))
+				want(t, "<nil>", fsm.ResultError(w.Apply(&fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OFFLINE}, Body: repeat})[0]))
 			}
 			w.pass(w.now().AddDate(0, 0, 2))
 			for range 2 {
@@ -38,7 +38,7 @@ func TestImportAfterARestoreKeepsErasures(t *testing.T) {
 			}
 			w.take(tables(t, "new@b.test", w.now().Format("2006-01-02")), migration.Options{})
 			want(t, "new@b.test", w.contact("ada").Email)
-			w.view(func(tx *store.ReadTx) { want(t, "true", tx.FirstVersionOf("C2-OLD") == nil) })
+			w.View(func(tx *store.ReadTx) { want(t, "true", tx.FirstVersionOf("C2-OLD") == nil) })
 			w.wantSound()
 		})
 	}

@@ -68,7 +68,7 @@ func (w *world) objects() string {
 		b.Write(append(must(json.Marshal(values)), '\n'))
 		return true
 	}
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		tx.EachDomain(func(d *registry.Domain) bool {
 			periods, waits := d.RGPPeriods(tx.Now()), d.Pending != nil
 			d.AuthInfo, d.Graces, d.Pending, d.RestoreAgreed = registry.AuthInfo{}, nil, nil, registry.AgreedPrices{}
@@ -90,7 +90,7 @@ func (w *world) objects() string {
 
 func (w *world) zone() string {
 	var lines []string
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		add := func(owner registry.DomainName) bool {
 			for _, rr := range zone.Content(tx, tx.TLDs()[0], owner, 7) {
 				lines = append(lines, rr.String())
@@ -122,7 +122,7 @@ func TestRoundTrip(t *testing.T) {
 	if s := w.take(deposits(file), options); s.Contacts.Present == 0 || s.Domains.Created < 300 || s.Zone == nil {
 		t.Errorf("the second run: %+v", s)
 	}
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		_, isCharged := tx.LedgerRow(1)
 		for _, r := range tx.Registrars() {
 			want(t, "disabled 0 false", r.State, tx.PollQueue(r.ID).Count, isCharged)
@@ -179,7 +179,7 @@ func TestNewNamesHaveROIDsAndHistoriesOfTheirOwn(t *testing.T) {
 		if start := w.now(); file != "" {
 			w.pass(start.Add(time.Hour))
 			w.take(deposits(file), migration.Options{}, fmt.Sprintf("before-%d.example\tits ROID is I", generation-1))
-			w.view(func(tx *store.ReadTx) {
+			w.View(func(tx *store.ReadTx) {
 				_, wasThere := tx.Before(start.Add(time.Minute)).Domain("after0-0.example")
 				want(t, "false", wasThere)
 			})
@@ -187,7 +187,7 @@ func TestNewNamesHaveROIDsAndHistoriesOfTheirOwn(t *testing.T) {
 		for i := range 20 {
 			created(fmt.Sprint("after", i))
 		}
-		w.view(func(tx *store.ReadTx) {
+		w.View(func(tx *store.ReadTx) {
 			tx.EachDomain(func(d *registry.Domain) bool {
 				var history []string
 				tx.History(d.ROID, func(v *store.Version) bool { history = append(history, v.Key); return true })

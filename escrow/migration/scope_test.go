@@ -31,10 +31,10 @@ func twoRegistrars(t *testing.T) *world {
 
 // write writes a deposit under a name that says nothing about it.
 func (w *world) write(request escrow.Request) (file string, summary *escrow.Summary) {
-	f := must(os.Create(filepath.Join(w.t.TempDir(), "deposit.xml")))
+	f := must(os.Create(filepath.Join(w.T.TempDir(), "deposit.xml")))
 	defer f.Close()
 	request.TLD, request.EPP.Objects = "example", []string{"urn:ietf:params:xml:ns:domain-1.0"}
-	w.view(func(tx *store.ReadTx) { summary = must(escrow.Write(w.t.Context(), tx, &request, f)) })
+	w.View(func(tx *store.ReadTx) { summary = must(escrow.Write(w.T.Context(), tx, &request, f)) })
 	return f.Name(), summary
 }
 
@@ -69,7 +69,7 @@ func TestADepositSaysWhichNamesItLeavesOut(t *testing.T) {
 	old.do("operator", "registrar_update", `"id": "acme", "iana_id": 0`)
 	for _, kind := range []escrow.Type{escrow.Full, escrow.Diff, escrow.Thin} {
 		old.pass(old.now().AddDate(0, 0, 1))
-		old.view(func(tx *store.ReadTx) {
+		old.View(func(tx *store.ReadTx) {
 			_, err := escrow.Write(t.Context(), tx, &escrow.Request{TLD: "example", Type: kind, Dir: t.TempDir()}, io.Discard)
 			want(t, "true", errors.Is(err, escrow.ErrNoNames))
 			wantAll(t, fmt.Sprint(err), "all 2 names", "all_registrars = true")
@@ -100,9 +100,9 @@ func TestNamesThatACaseKeepsAreNotFreeInTheRebuiltRegistry(t *testing.T) {
 	w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
 	w.take(deposits(old.deposit(escrow.Full, before), old.deposit(escrow.Diff, opened), old.deposit(escrow.Diff, released)), migration.Options{})
 	w.enable("acme")
-	w.view(func(tx *store.ReadTx) { want(t, "blocked", tx.ReservedClass("example", "bot")) })
+	w.View(func(tx *store.ReadTx) { want(t, "blocked", tx.ReservedClass("example", "bot")) })
 	for name, code := range map[string]registry.Code{"bot": registry.CodeParameterPolicy, "bot-net": registry.CodeParameterPolicy, "freed": registry.CodeOK} {
-		result := w.apply(command("acme", "domain_create", `"name": "%s.example", "roid": "x"`, name))[0]
+		result := w.Apply(command("acme", "domain_create", `"name": "%s.example", "roid": "x"`, name))[0]
 		if registry.Code(result.GetCode()) != code {
 			t.Errorf("%s: %v, want %v", name, fsm.ResultError(result), code)
 		}
@@ -116,7 +116,7 @@ func TestWhatARoundTripLosesIsCarriedOrCounted(t *testing.T) {
 	old.listPremium(50000, "gold", "silver", "bronze")
 	old.do("operator", "case_open", `"id": "k1", "type": "urs", "names": ["one.example"]`)
 	old.do("operator", "case_act", `"id": "k1", "redirect": {"names": ["ns1.provider.test", "ns2.provider.test"]}`)
-	old.view(func(tx *store.ReadTx) { want(t, "2 0", tx.PollQueue("acme").Count, tx.PollQueue("beta").Count) })
+	old.View(func(tx *store.ReadTx) { want(t, "2 0", tx.PollQueue("acme").Count, tx.PollQueue("beta").Count) })
 	want(t, "[]", old.depositFindings())
 	file, written := old.write(escrow.Request{Type: escrow.Full})
 	w := newWorld(t, old.now())
@@ -124,7 +124,7 @@ func TestWhatARoundTripLosesIsCarriedOrCounted(t *testing.T) {
 	wantAll(t, fmt.Sprint(written.NotHeld), "{names' cases, whose measures become permanent 1}", "{names' rights to a refund in a grace period 2}",
 		"{registrars' opt-outs from automatic updates 1}", "{entries of the list of premium names 3}", "{messages that registrars have not read 2}", "{registrars' balances 2}")
 	wantAll(t, s.Text(""), "1 mark of the house registrar (beta)", "1 names' cases", "2 names' rights to a refund", "1 registrars' opt-outs", "3 entries of the list of premium names", "2 registrars' balances")
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		r, _ := tx.Registrar("acme")
 		want(t, "abuse@b.test +49.5678 https://rdap.b.test/", r.Public.AbuseEmail, r.Public.AbusePhone, r.Public.RDAPBaseURL)
 	})

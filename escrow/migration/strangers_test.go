@@ -40,7 +40,7 @@ func TestARefusedContactIsNotReplacedByOneInAnotherCase(t *testing.T) {
 func TestFilesOfAnotherTLDChangeNoGlue(t *testing.T) {
 	w := newWorld(t, date("2027-03-01"))
 	var p registry.TLDPolicy
-	w.view(func(tx *store.ReadTx) { p = tx.TLDs()[0].Policy })
+	w.View(func(tx *store.ReadTx) { p = tx.TLDs()[0].Policy })
 	p.ROIDSuffix, p.SacrificialDomain = "YY", "lame-hosts.yy"
 	w.do("operator", "tld_put", `"name": "yy", "roid": "T2", "policy": %s`, must(protojson.Marshal(core.PolicyToProto(&p))))
 	w.take(tables(t, "a.example,acme,2030-01-01,,ns1.a.example\n", "", "ns1.a.example,acme,192.0.2.1\nns2.a.example,acme,\n"), migration.Options{})

@@ -17,7 +17,7 @@ func TestRowThatIsCutOffIsRefused(t *testing.T) {
 			"acme\nacme,cut.example,2028-01-01,ns.b.te"),
 	}, migration.Options{}, "d.csv:4\tdomain cut.example\tthe row has 4 values under 5 headings", "d.csv:3\tdomain\tthe row has 1 values")
 	want(t, "1 2", s.Domains.Created, s.Domains.Refused)
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		_, found := tx.Domain("cut.example")
 		want(t, "false", found)
 	})

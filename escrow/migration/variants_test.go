@@ -31,7 +31,7 @@ func TestDepositsKeepTheLinksBetweenVariants(t *testing.T) {
 	requireVariants := func(w *world, count int) {
 		t.Helper()
 		d := w.domain("strasse.example")
-		w.view(func(tx *store.ReadTx) {
+		w.View(func(tx *store.ReadTx) {
 			if held := policy.VariantsOfSameHolder(tx, d); len(held) != count {
 				t.Errorf("%d variants go with the name, want %d", len(held), count)
 			}

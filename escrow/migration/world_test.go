@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/proto"
 
 	"cadastre/escrow"
 	"cadastre/escrow/migration"
@@ -22,14 +21,13 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/logtest"
 	"cadastre/zone"
 )
 
 // world is a registry of the TLD example with a manual clock, and no cluster around it.
 type world struct {
-	t       testing.TB
-	store   *store.Store
-	machine *fsm.Machine
+	*logtest.Registry
 	// calls counts the imports that were written; with failAfter of them the next one fails.
 	calls, failAfter int
 	// objectsSent counts the objects in those imports, and saysYes is the answer to their questions.
@@ -51,15 +49,13 @@ func must[T any](value T, err error) T {
 func date(s string) time.Time { return must(time.Parse(time.DateOnly, s)) }
 
 func openWorld(t testing.TB, dir string) *world {
-	st := must(store.Open(dir))
-	return &world{t: t, store: st, machine: fsm.New(st)}
+	return &world{Registry: logtest.New(t, logtest.Empty(), logtest.Level(0), logtest.InDir(dir))}
 }
 
 func newWorld(t testing.TB, now time.Time) *world { return newWorldWith(t, now, false) }
 
 func newWorldWith(t testing.TB, now time.Time, hostAttributes bool) *world {
 	w := openWorld(t, t.TempDir())
-	t.Cleanup(func() { _ = w.store.Close() })
 	w.do("system", "cluster_init", `"cluster_id": "12345678", "clock_mode": 2, "clock_start_ms": %d, "feature_level": %d, "first_node": {"id": "n1", "role": 1}`, now.UnixMilli(), registry.MaxFeatureLevel)
 	w.setPolicy(func(p *registry.TLDPolicy) {
 		if usualPolicy(p); hostAttributes {
@@ -78,13 +74,13 @@ func usualPolicy(p *registry.TLDPolicy) {
 }
 
 func (w *world) setPolicy(change func(*registry.TLDPolicy)) {
-	w.t.Helper()
+	w.T.Helper()
 	p := registry.TLDPolicy{
 		ROIDSuffix: "EX", Currency: "EUR", CreatePriceMinor: 10, RenewPriceMinor: 7, TransferPriceMinor: 9, RestorePriceMinor: 40, MinPeriodYears: 1, MaxPeriodYears: 10,
 		ApexServers: []registry.ApexServer{{Name: "a.nic.test"}}, SOAMName: "a.nic.example", SOARName: "h.nic.example", SOARefreshSeconds: 1, SOARetrySeconds: 1,
 		SOAExpireSeconds: 1, SOAMinimumSeconds: 1, ApexTTLSeconds: 1, DelegationTTLSeconds: 3600,
 	}
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		if tld, found := tx.TLD("example"); found {
 			p = tld.Policy
 		}
@@ -93,50 +89,22 @@ func (w *world) setPolicy(change func(*registry.TLDPolicy)) {
 	w.do("operator", "tld_put", `"name": "example", "roid": "T1", "policy": %s`, must(protojson.Marshal(core.PolicyToProto(&p))))
 }
 
-func (w *world) view(fn func(*store.ReadTx)) {
-	w.t.Helper()
-	if err := w.store.View(func(tx *store.ReadTx) error { fn(tx); return nil }); err != nil {
-		w.t.Fatal(err)
-	}
-}
-
 func (w *world) now() (now time.Time) {
-	w.view(func(tx *store.ReadTx) { now = tx.Now() })
+	w.View(func(tx *store.ReadTx) { now = tx.Now() })
 	return now
 }
 
 func command[S ~string](actor S, verb, fields string, args ...any) *fsmpb.Command {
-	c := &fsmpb.Command{}
-	if err := protojson.Unmarshal(fmt.Appendf(nil, `{%q: {%s}}`, verb, fmt.Sprintf(fields, args...)), c); err != nil {
-		panic(err)
-	}
-	c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(actor)}
-	switch actor {
-	case "system":
-		c.Actor.Kind = fsmpb.ActorKind_ACTOR_KIND_SYSTEM
-	case "operator":
-		c.Actor.Kind, c.Reason = fsmpb.ActorKind_ACTOR_KIND_OPERATOR, "a test"
+	c := must(logtest.Parse(string(actor), fmt.Sprintf("%q: {%s}", verb, fmt.Sprintf(fields, args...))))
+	if actor == "operator" {
+		c.Reason = "a test"
 	}
 	return c
 }
 
-// apply makes one entry of the commands.
-func (w *world) apply(commands ...*fsmpb.Command) []*fsmpb.Result {
-	var entry fsm.Entry
-	w.view(func(tx *store.ReadTx) { entry.Index, entry.Term = tx.Applied() })
-	entry.Index, entry.Term = entry.Index+1, max(1, entry.Term)
-	entry.Data = must(proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: time.Now().UnixMilli(), Commands: commands}))
-	results, _ := w.machine.Apply([]fsm.Entry{entry})
-	return results[0]
-}
-
 func (w *world) do(actor, verb, fields string, args ...any) *fsmpb.Result {
-	w.t.Helper()
-	result := w.apply(command(actor, verb, fields, args...))[0]
-	if err := fsm.ResultError(result); err != nil {
-		w.t.Fatalf("%s by %s: %v", verb, actor, err)
-	}
-	return result
+	w.T.Helper()
+	return w.MustApply(command(actor, verb, fields, args...))
 }
 
 // pass lets time pass, with all that falls due.
@@ -151,8 +119,8 @@ func (w *world) pass(until time.Time) {
 func (w *world) enable(ids ...string) {
 	for i, id := range ids {
 		var currency string
-		w.view(func(tx *store.ReadTx) { currency = tx.TLDs()[0].Policy.Currency })
-		w.apply(command("operator", "registrar_create", `"id": %q, "roid": "R%d", "name": "Söhne & Töchter", "iana_id": %d, "currency": %q, "tlds": ["example"],
+		w.View(func(tx *store.ReadTx) { currency = tx.TLDs()[0].Policy.Currency })
+		w.Apply(command("operator", "registrar_create", `"id": %q, "roid": "R%d", "name": "Söhne & Töchter", "iana_id": %d, "currency": %q, "tlds": ["example"],
 			"email": "a@b.test", "public": {"street": "Weg 1\nHof", "city": "Köln", "country_code": "DE", "phone": "+49.1234", "whois_server": "whois.b.test"}`, id, i, 100+i, currency))
 		w.do("operator", "registrar_update", `"id": %q, "state": 1, "deposit_minor": 10000000000`, id)
 	}
@@ -165,9 +133,9 @@ func (w *world) Import(_ context.Context, imports []*fsmpb.ObjectImport, mode mi
 	for _, c := range imports {
 		switch mode {
 		case migration.Check:
-			w.view(func(tx *store.ReadTx) { results = append(results, fsm.Rules().CheckImport(tx, c)) })
+			w.View(func(tx *store.ReadTx) { results = append(results, fsm.Rules().CheckImport(tx, c)) })
 		case migration.ReadBack:
-			w.view(func(tx *store.ReadTx) { results = append(results, fsm.Rules().ReadBackImport(tx, c)) })
+			w.View(func(tx *store.ReadTx) { results = append(results, fsm.Rules().ReadBackImport(tx, c)) })
 		default:
 			w.objectsSent += len(c.GetObjects())
 		}
@@ -178,7 +146,7 @@ func (w *world) Import(_ context.Context, imports []*fsmpb.ObjectImport, mode mi
 	if mode != migration.Write {
 		return results, nil
 	}
-	if results = w.apply(commands...); w.afterWrite != nil {
+	if results = w.Apply(commands...); w.afterWrite != nil {
 		w.afterWrite()
 	}
 	if w.calls++; w.calls == w.failAfter {
@@ -193,7 +161,7 @@ func (w *world) AwaitZone(context.Context, registry.DomainName) (string, error) 
 
 // EachPublished gives what a publisher would have.
 func (w *world) EachPublished(_ context.Context, name registry.DomainName, fn func(*zone.Record)) error {
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		tld, _ := tx.TLD(name)
 		owners := []registry.DomainName{name}
 		for _, r := range tld.Policy.Records {
@@ -218,16 +186,16 @@ func (w *world) EachPublished(_ context.Context, name registry.DomainName, fn fu
 func (w *world) Reserve(_ context.Context, tld registry.DomainName, labels []string, class registry.ReservedClass) error {
 	c := command("operator", "reserved_load", `"tld": %q`, tld)
 	c.GetReservedLoad().Labels, c.GetReservedLoad().Class = labels, uint32(class)
-	return fsm.ResultError(w.apply(c)[0])
+	return fsm.ResultError(w.Apply(c)[0])
 }
 
 // try imports, and returns the report too.
 func (w *world) try(source migration.Source, options migration.Options) (*migration.Summary, string, error) {
 	var report strings.Builder
 	options.Registry, options.Follower, options.Report, options.Now = w, w, &report, w.now()
-	options.Level, options.Dir = cmp.Or(options.Level, registry.MaxFeatureLevel), cmp.Or(options.Dir, w.t.TempDir())
+	options.Level, options.Dir = cmp.Or(options.Level, registry.MaxFeatureLevel), cmp.Or(options.Dir, w.T.TempDir())
 	options.TLDs, options.Registrars = map[registry.DomainName]*registry.TLD{}, map[registry.RegistrarID]*registry.Registrar{}
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		for _, tld := range tx.TLDs() {
 			options.TLDs[tld.Name] = tld
 		}
@@ -241,10 +209,10 @@ func (w *world) try(source migration.Source, options migration.Options) (*migrat
 
 // take imports. Each misfit must hold one of the texts, and each text must be in the report.
 func (w *world) take(source migration.Source, options migration.Options, texts ...string) *migration.Summary {
-	w.t.Helper()
+	w.T.Helper()
 	summary, report, err := w.try(source, options)
 	if err != nil {
-		w.t.Fatal(err)
+		w.T.Fatal(err)
 	}
 	for line := range strings.Lines(report) {
 		isExpected := strings.HasPrefix(line, "note\t") || strings.HasPrefix(line, "accepted\t")
@@ -252,10 +220,10 @@ func (w *world) take(source migration.Source, options migration.Options, texts .
 			isExpected = isExpected || strings.Contains(line, text)
 		}
 		if !isExpected {
-			w.t.Errorf("the report says: %s", line)
+			w.T.Errorf("the report says: %s", line)
 		}
 	}
-	wantAll(w.t, report, texts...)
+	wantAll(w.T, report, texts...)
 	return summary
 }
 
@@ -272,9 +240,9 @@ func deposits(files ...string) *migration.Deposits { return &migration.Deposits{
 
 // deposit writes one of a midnight, or of now, and returns the file.
 func (w *world) deposit(kind escrow.Type, at time.Time) string {
-	f := must(os.Create(filepath.Join(w.t.TempDir(), "deposit.xml")))
+	f := must(os.Create(filepath.Join(w.T.TempDir(), "deposit.xml")))
 	defer func() { _ = f.Close() }()
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		services := escrow.Services{Objects: []string{"urn:ietf:params:xml:ns:domain-1.0"}}
 		must(escrow.Write(context.Background(), tx, &escrow.Request{TLD: "example", Type: kind, At: at, AllRegistrars: true, EPP: services}, f))
 	})
@@ -282,23 +250,23 @@ func (w *world) deposit(kind escrow.Type, at time.Time) string {
 }
 
 func (w *world) domain(name registry.DomainName) (d *registry.Domain) {
-	w.t.Helper()
-	if w.view(func(tx *store.ReadTx) { d, _ = tx.Domain(name) }); d == nil {
-		w.t.Fatalf("%s is not registered", name)
+	w.T.Helper()
+	if w.View(func(tx *store.ReadTx) { d, _ = tx.Domain(name) }); d == nil {
+		w.T.Fatalf("%s is not registered", name)
 	}
 	return d
 }
 
 func (w *world) contact(id registry.ContactID) (c *registry.Contact) {
-	w.t.Helper()
-	if w.view(func(tx *store.ReadTx) { c, _ = tx.Contact(id) }); c == nil {
-		w.t.Fatalf("there is no contact %q", id)
+	w.T.Helper()
+	if w.View(func(tx *store.ReadTx) { c, _ = tx.Contact(id) }); c == nil {
+		w.T.Fatalf("there is no contact %q", id)
 	}
 	return c
 }
 
 func (w *world) addresses(name registry.DomainName) (text string) {
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		if host, found := tx.Host(name); found {
 			text = fmt.Sprint(host.Addresses)
 		}

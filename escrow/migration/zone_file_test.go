@@ -28,7 +28,7 @@ func worldOfAcme(t testing.TB, hostAttributes bool) *world {
 // published returns the sorted records below the apex, each as "label TYPE data".
 func (w *world) published() string {
 	var lines []string
-	_ = w.EachPublished(w.t.Context(), "example", func(r *zone.Record) {
+	_ = w.EachPublished(w.T.Context(), "example", func(r *zone.Record) {
 		if data := r.Data + string(r.Server); r.Owner != "example" {
 			if len(r.DS.Digest) > 0 {
 				data = fmt.Sprint(r.DS.KeyTag)
@@ -108,7 +108,7 @@ ns.three A 192.0.2.55
 		w.take(zoneOf(t, records+"bare DS 5 13 2 "+hexDigest("AB")+"\n"), migration.Options{DryRun: isDryRun}, "zone\t-\t-\texample TXT forgotten is in",
 			"zone\t-\t-\texample CAA is in", "zone\t-\t-\texample A 192.0.2.80 is in", "_nicname._tcp.example SRV",
 			"hosted.example A 203.0.113.1 is in", "bare.example DS 5", "deep.three.example\tit is not directly below a TLD of this registry: create three.example")
-		w.view(func(tx *store.ReadTx) {
+		w.View(func(tx *store.ReadTx) {
 			want(t, fmt.Sprint(!isDryRun, !isDryRun, false, false, false), tx.HasDomain("parked.example"), tx.HasDomain("hoster.example"),
 				tx.HasDomain("three.example"), tx.HasDomain("hosted.example"), tx.HasHost("hoster.example"))
 		})
@@ -163,7 +163,7 @@ func TestNamesOfTheOldZoneCommandAreCorrected(t *testing.T) {
 func TestAZoneFileIsChargedOnce(t *testing.T) {
 	w, source := worldOfAcme(t, false), zoneOf(t, "one NS ns.a.test.\ntwo NS ns.a.test.\n")
 	balance := func() (minor int64) {
-		w.view(func(tx *store.ReadTx) { minor = tx.Balance("acme").Minor() })
+		w.View(func(tx *store.ReadTx) { minor = tx.Balance("acme").Minor() })
 		return minor
 	}
 	before := balance()

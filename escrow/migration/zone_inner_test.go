@@ -14,7 +14,7 @@ import (
 // addTLD creates a TLD with the policy of the TLD example.
 func (w *world) addTLD(name string, changes ...func(*registry.TLDPolicy)) {
 	var policy []byte
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		tld, _ := tx.TLD("example")
 		p := tld.Policy
 		p.ROIDSuffix, p.SacrificialDomain = "CO", ""
@@ -54,7 +54,7 @@ func TestFollowKeepsTheLockOfAHostBelowATLDWithAttributes(t *testing.T) {
 	w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
 	w.addTLD("late", withAttributes)
 	w.take(deposits(old.depositNow()), migration.Options{})
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		h, _ := tx.Host("ns.a.late")
 		want(t, "[clientDeleteProhibited]", h.Statuses)
 	})

@@ -76,7 +76,7 @@ func TestLoginLinkWaitsForOnePaymentRequestAtMost(t *testing.T) {
 	w.billCustomers()
 	w.holders(4)
 	w.afterMail = func() {
-		w.afterMail, w.now = nil, w.now.Add(time.Second)
+		w.afterMail, w.Now = nil, w.Now.Add(time.Second)
 		w.must(`system "portal_link": {"contact": "bulk3", "language": "en"}`)
 	}
 	if got := placeOf(w.mails(340*day, 5), "/enter?"); got != 1 {
@@ -125,7 +125,7 @@ func TestDirectCustomersWrongAddressSeesNothing(t *testing.T) {
 	w.billCustomers()
 	w.holder("jane", "Jane", "stranger@mail.test", "one.example")
 	wantOnSite := func(want bool) {
-		w.view(func(tx *store.ReadTx) {
+		w.View(func(tx *store.ReadTx) {
 			c, _ := tx.Contact("jane")
 			d, _ := tx.Domain("one.example")
 			if isServed, rights := house.PortalServes(tx, c), house.RightsOn(tx, d, tx.AddressKey(c)); isServed != want || (rights.Contact != "") != want {

@@ -16,7 +16,7 @@ func TestLoginLinksDoNotWait(t *testing.T) {
 	w := newWorld(t, `, "portal_enabled": true`)
 	w.holder("jane", "Jane", "jane@mail.test", "jane.example")
 	w.sender.Portal, w.sender.Interval = "https://my.nic.example/", time.Hour
-	w.sender.recent = map[counter][]time.Time{{lane{registry.NoticeVerification, "reg-a"}, addressKey("jane@mail.test")}: slices.Repeat([]time.Time{w.now}, maxDailyToOthers)}
+	w.sender.recent = map[counter][]time.Time{{lane{registry.NoticeVerification, "reg-a"}, addressKey("jane@mail.test")}: slices.Repeat([]time.Time{w.Now}, maxDailyToOthers)}
 	seen := w.sender.promptMailAt()
 	w.must(`system "portal_link": {"contact": "jane", "language": "de"}`)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -12,7 +12,7 @@ import (
 
 // askForTransfer has reg-b ask for a name of reg-a.
 func (w *world) askForTransfer(name string) {
-	w.t.Helper()
+	w.T.Helper()
 	sum := sha256.Sum256([]byte("code"))
 	salt, hash := base64.StdEncoding.EncodeToString(make([]byte, 16)), base64.StdEncoding.EncodeToString(sum[:])
 	w.must(`reg-a "domain_update": {"name": %q, "auth_info": {"salt": %q, "hash": %q}}`, name, salt, hash)
@@ -20,7 +20,7 @@ func (w *world) askForTransfer(name string) {
 }
 
 func (w *world) registrantOf(name registry.DomainName) (id registry.ContactID) {
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		d, _ := tx.Domain(name)
 		id = d.Registrant
 	})

@@ -14,7 +14,7 @@ import (
 
 // holders makes contacts of reg-a, each with an address and a name of its own.
 func (w *world) holders(count int) {
-	w.t.Helper()
+	w.T.Helper()
 	for i := range count {
 		w.holder(fmt.Sprint("bulk", i), "Bulk", fmt.Sprintf("bulk%d@mail.test", i), fmt.Sprintf("bulk%d.example", i))
 	}
@@ -22,8 +22,8 @@ func (w *world) holders(count int) {
 
 // holderAtBravo makes a contact of reg-b with a name.
 func (w *world) holderAtBravo(id, address string) {
-	w.t.Helper()
-	w.must(`reg-b "contact_create": {"id": %q, "roid": "C%d", "email": %q, "postal": [{"type": "loc", "name": "B", "city": "B", "country_code": "CH"}]}`, id, w.index, address)
+	w.T.Helper()
+	w.must(`reg-b "contact_create": {"id": %q, "roid": "C%d", "email": %q, "postal": [{"type": "loc", "name": "B", "city": "B", "country_code": "CH"}]}`, id, w.Index(), address)
 	w.must(`reg-b "domain_create": {"name": "%s.example", "roid": "D", "registrant": %[1]q}`, id)
 }
 
@@ -39,7 +39,7 @@ func TestLinksAndWarningsGoBeforeOtherMail(t *testing.T) {
 	w.holderAtBravo("small", "small@mail.test")
 	w.askForTransfer("bulk9.example")
 	w.afterMail = func() {
-		w.afterMail, w.now = nil, w.now.Add(time.Second)
+		w.afterMail, w.Now = nil, w.Now.Add(time.Second)
 		w.must(`system "portal_link": {"contact": "bulk7", "language": "en"}`)
 	}
 	mails := w.mails(time.Minute, bulk+3)
@@ -81,7 +81,7 @@ func TestOthersDoNotUseUpTheMailOfAnAddress(t *testing.T) {
 }
 
 func (w *world) attemptsOf(to registry.Recipient) (attempts uint32) {
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		tx.EachNoticeOf(to, func(n *registry.Notice) bool {
 			attempts += n.Attempts
 			return true

@@ -60,16 +60,16 @@ func TestTransferIsMailed(t *testing.T) {
 
 // confirm follows the only link of a mail.
 func (w *world) confirm(m smtptest.Mail) error {
-	w.t.Helper()
+	w.T.Helper()
 	links := regexp.MustCompile(`https://console.nic.example/confirm-email\?(\S+)`).FindAllStringSubmatch(m.Body, -1)
 	if len(links) != 1 {
-		w.t.Fatalf("want one link:\n%s", m.Body)
+		w.T.Fatalf("want one link:\n%s", m.Body)
 	}
 	query, _ := url.ParseQuery(links[0][1])
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		tx.EachRow(func(key string, value []byte) {
 			if strings.Contains(key+string(value), query.Get("code")) {
-				w.t.Errorf("the state has the secret of a link in %q", key)
+				w.T.Errorf("the state has the secret of a link in %q", key)
 			}
 		})
 	})
@@ -98,7 +98,7 @@ func TestLinkVerifiesTheAddressOnce(t *testing.T) {
 	if err := w.confirm(held); err != nil {
 		t.Fatal(err)
 	}
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		c, _ := tx.Contact("One")
 		d, _ := tx.Domain("b.example")
 		if check := c.Checks.Of(registry.CheckedEmail); check.State != registry.CheckVerified || check.Method != "reachability" || d.Verification != nil || len(d.Statuses) > 0 {
@@ -127,7 +127,7 @@ func TestNoticesGoWithTheirContact(t *testing.T) {
 	w.wantNotices("contact:one", "verification sent 0")
 	w.must(`operator "reason": "asked", "contact_erase": {"id": "one"}`)
 	w.wantNotices("contact:one", "")
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		tx.VerifyIndexes(func() bool { return true }, func(m store.IndexMismatch) { t.Errorf("%+v", m) })
 		if done := tx.CountNotices(store.DoneNotices); done != 1 {
 			t.Errorf("%d notices are counted, want that of the other contact", done)
@@ -244,7 +244,7 @@ func TestMailToRegistrars(t *testing.T) {
 	w.mails(time.Hour, 0)
 	w.must(`reg-a/boss "mail_set": {"recipient": "registrar:reg-a", "language": "", "digest": false}`)
 
-	w.certificates = map[registry.RegistrarID]time.Time{"reg-a": w.now.Add(31 * day)}
+	w.certificates = map[registry.RegistrarID]time.Time{"reg-a": w.Now.Add(31 * day)}
 	w.mails(0, 0)
 	has(t, w.mails(2*day, 1)[0], "certificate with which reg-a connects expires on 2027-04-02")
 	w.mails(10*day, 0)
@@ -259,7 +259,7 @@ func TestMailToStaff(t *testing.T) {
 		w.must(`operator "person_set": {"name": %q, "roles": [%s]}`, name, roles)
 		w.must(`%s "mail_set": {"recipient": "staff:%[1]s", "address": "%[1]s@nic.example"}`, name)
 	}
-	w.must(`alice "reason": "order", "case_open": {"id": "C 1", "type": "court", "names": ["a.example"], "review_at_ms": %d}`, w.now.Add(2*day).UnixMilli())
+	w.must(`alice "reason": "order", "case_open": {"id": "C 1", "type": "court", "names": ["a.example"], "review_at_ms": %d}`, w.Now.Add(2*day).UnixMilli())
 	w.must(`alice "approval_rules": {"groups": [3], "lapse_days": 7}`)
 	w.must(`alice "reason": "a private matter", "domain_server_renew": {"name": "a.example", "period_years": 1}`)
 	m := w.mails(0, 1)[0]
@@ -272,7 +272,7 @@ func TestMailToStaff(t *testing.T) {
 	for _, m := range w.mails(day, 2) {
 		has(t, m, "Subject: Case C 1 is overdue", "/cases/C%201")
 	}
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		if left := tx.MailSettings("staff:carol").Address; left != "" {
 			t.Errorf("%s has outlived the person", left)
 		}
@@ -285,7 +285,7 @@ func TestCasesAreSearchedHourlyAndWhenDue(t *testing.T) {
 	w.must(`operator "person_set": {"name": "alice", "roles": [2, 5]}`)
 	w.must(`alice "mail_set": {"recipient": "staff:alice", "address": "alice@nic.example"}`)
 	open := func(id string, due time.Duration) {
-		w.must(`alice "reason": "order", "case_open": {"id": %q, "type": "court", "names": ["a.example"], "review_at_ms": %d}`, id, w.now.Add(due).UnixMilli())
+		w.must(`alice "reason": "order", "case_open": {"id": %q, "type": "court", "names": ["a.example"], "review_at_ms": %d}`, id, w.Now.Add(due).UnixMilli())
 	}
 	open("seen", 10*time.Minute)
 	w.mails(0, 0)
@@ -313,7 +313,7 @@ func TestLinkProvesOnlyTheAddressThatItWentTo(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.must(`reg-a "contact_update": {"id": "one", "additional_email": {}}`)
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		if c, _ := tx.Contact("one"); c.Checks.Of(registry.CheckedEmail).State == registry.CheckVerified {
 			t.Errorf("%s counts as verified", c.MailAddress())
 		}

@@ -10,26 +10,20 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/proto"
-
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/logtest"
 	"cadastre/test/smtptest"
 )
 
 // world is the real state machine without Raft, and a real relay.
 type world struct {
-	t       *testing.T
-	store   *store.Store
-	machine *fsm.Machine
-	relay   *smtptest.Server
-	sender  *Sender
-	log     bytes.Buffer
-	index   uint64
-	now     time.Time
+	*logtest.Registry
+	relay  *smtptest.Server
+	sender *Sender
+	log    bytes.Buffer
 	// loses is a step that the log does not take, as without a leader.
 	loses        fsmpb.MailStep_Step
 	certificates map[registry.RegistrarID]time.Time
@@ -54,12 +48,11 @@ func newMailer(relay *smtptest.Server, node string, log *bytes.Buffer) *Mailer {
 
 func newWorld(t *testing.T, policy string, options ...smtptest.Option) *world {
 	t.Parallel()
-	st, err := store.Open(store.InMemory)
-	if err != nil {
-		t.Fatal(err)
+	start := time.Date(2027, 3, 1, 12, 0, 0, 0, time.UTC)
+	w := &world{
+		Registry: logtest.New(t, logtest.Empty(), logtest.Level(0), logtest.At(start)),
+		relay:    smtptest.Start(t, options...),
 	}
-	t.Cleanup(func() { _ = st.Close() })
-	w := &world{t: t, store: st, machine: fsm.New(st), relay: smtptest.Start(t, options...), now: time.Date(2027, 3, 1, 12, 0, 0, 0, time.UTC)}
 	w.sender = w.newSender("n1")
 	w.must(`system "cluster_init": {"cluster_id": "test-cluster", "clock_mode": 1, "first_node": {"id": "n1"}, "feature_level": %d}`, registry.MaxFeatureLevel)
 	w.must(tldPolicy, policy)
@@ -75,13 +68,11 @@ func newWorld(t *testing.T, policy string, options ...smtptest.Option) *world {
 
 func (w *world) newSender(node string) *Sender {
 	return &Sender{
-		Mailer: newMailer(w.relay, node, &w.log), Store: w.store, Cluster: w, Now: func() time.Time { return w.now },
+		Mailer: newMailer(w.relay, node, &w.log), Store: w.Store, Cluster: w, Now: func() time.Time { return w.Now },
 		Certificates: func(context.Context) map[registry.RegistrarID]time.Time { return w.certificates },
 		MessageText:  func(_ *store.ReadTx, m *registry.PollMessage) string { return "about " + m.Key },
 	}
 }
-
-func (w *world) Linearizable(context.Context) error { return nil }
 
 func (w *world) Propose(_ context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
 	if step := command.GetMailStep(); step != nil && step.GetStep() == w.loses {
@@ -90,51 +81,42 @@ func (w *world) Propose(_ context.Context, command *fsmpb.Command) (*fsmpb.Resul
 	if w.afterMail != nil && command.GetMailStep().GetStep() == fsmpb.MailStep_SENT {
 		w.afterMail()
 	}
-	data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: w.now.UnixMilli(), Commands: []*fsmpb.Command{command}})
-	w.index++
-	results, _ := w.machine.Apply([]fsm.Entry{{Index: w.index, Term: 1, Data: data}})
-	return results[0][0], err
+	return w.Apply(command)[0], nil
 }
 
 // try applies a command that is given as its actor and the rest of its JSON.
 func (w *world) try(format string, args ...any) (*fsmpb.Result, error) {
-	w.t.Helper()
+	w.T.Helper()
 	actor, text, _ := strings.Cut(fmt.Sprintf(format, args...), " ")
-	command := &fsmpb.Command{}
-	if err := protojson.Unmarshal([]byte("{"+text+"}"), command); err != nil {
-		w.t.Fatal(err)
+	command, err := logtest.Parse(actor, text)
+	logtest.Check(w.T, err)
+	if actor != "system" && !strings.HasPrefix(actor, "reg-") {
+		command.Actor.Kind = fsmpb.ActorKind_ACTOR_KIND_OPERATOR
 	}
-	id, person, _ := strings.Cut(actor, "/")
-	command.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: id, Person: person}
-	if id == "system" {
-		command.Actor.Kind = fsmpb.ActorKind_ACTOR_KIND_SYSTEM
-	} else if strings.HasPrefix(id, "reg-") {
-		command.Actor.Kind = fsmpb.ActorKind_ACTOR_KIND_REGISTRAR
-	}
-	result, err := w.Propose(w.t.Context(), command)
+	result, err := w.Propose(w.T.Context(), command)
 	return result, errors.Join(err, fsm.ResultError(result))
 }
 
 func (w *world) must(format string, args ...any) *fsmpb.Result {
-	w.t.Helper()
+	w.T.Helper()
 	result, err := w.try(format, args...)
 	if err != nil {
-		w.t.Fatalf("%s: %v", fmt.Sprintf(format, args...), err)
+		w.T.Fatalf("%s: %v", fmt.Sprintf(format, args...), err)
 	}
 	return result
 }
 
 // holder makes a contact with its names.
 func (w *world) holder(id, name, address string, domains ...string) {
-	w.t.Helper()
-	w.must(`reg-a "contact_create": {"id": %q, "roid": "C%d", "email": %q, "postal": [{"type": "loc", "name": %q, "city": "Bern", "country_code": "CH"}]}`, id, w.index, address, name)
+	w.T.Helper()
+	w.must(`reg-a "contact_create": {"id": %q, "roid": "C%d", "email": %q, "postal": [{"type": "loc", "name": %q, "city": "Bern", "country_code": "CH"}]}`, id, w.Index(), address, name)
 	for _, domain := range domains {
 		w.must(`reg-a "domain_create": {"name": %q, "roid": "D", "registrant": %q}`, domain, id)
 	}
 }
 
 func (w *world) pass(d time.Duration) {
-	w.now = w.now.Add(d)
+	w.Now = w.Now.Add(d)
 	for w.must(`system "tick": {}`).GetMoreDue() {
 		continue
 	}
@@ -142,16 +124,16 @@ func (w *world) pass(d time.Duration) {
 
 // mails moves the clock, has the sender queue and send, and returns what the relay got.
 func (w *world) mails(after time.Duration, want int) []smtptest.Mail {
-	w.t.Helper()
+	w.T.Helper()
 	for _, d := range []time.Duration{after, time.Minute} {
 		w.pass(d)
-		if err := w.sender.round(w.t.Context()); err != nil {
-			w.t.Logf("round: %v", err)
+		if err := w.sender.round(w.T.Context()); err != nil {
+			w.T.Logf("round: %v", err)
 		}
 	}
 	mails := w.relay.Take()
 	if len(mails) != want {
-		w.t.Fatalf("got %d mails, want %d: %+v\n%s", len(mails), want, mails, &w.log)
+		w.T.Fatalf("got %d mails, want %d: %+v\n%s", len(mails), want, mails, &w.log)
 	}
 	return mails
 }
@@ -159,7 +141,7 @@ func (w *world) mails(after time.Duration, want int) []smtptest.Mail {
 // notices returns "kind state code" for each notice of a recipient.
 func (w *world) notices(to registry.Recipient) string {
 	var all []string
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		tx.EachNoticeOf(to, func(n *registry.Notice) bool {
 			all = append(all, fmt.Sprint(n.Kind, " ", n.State, " ", n.Code))
 			return true
@@ -169,15 +151,9 @@ func (w *world) notices(to registry.Recipient) string {
 }
 
 func (w *world) wantNotices(to registry.Recipient, want string) {
-	w.t.Helper()
+	w.T.Helper()
 	if got := w.notices(to); got != want {
-		w.t.Errorf("%s has %q, want %q", to, got, want)
-	}
-}
-
-func (w *world) view(read func(*store.ReadTx)) {
-	if err := w.store.View(func(tx *store.ReadTx) error { read(tx); return nil }); err != nil {
-		w.t.Fatal(err)
+		w.T.Errorf("%s has %q, want %q", to, got, want)
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 // how many of them are in compressed blocks.
 func (w *world) rowsOfThePast() (rows map[string]string, archived int) {
 	rows = map[string]string{}
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		tx.EachRow(func(key string, value []byte) {
 			if key[0] == 0x40 || 0xA8 <= key[0] && key[0] <= 0xAB {
 				rows[key] = string(value)

@@ -171,7 +171,7 @@ func TestDamageIsFound(t *testing.T) {
 
 func TestLostPostingsAreFound(t *testing.T) {
 	w := newSoundWorld(t)
-	err := w.store.Update(func(tx *store.Tx) error { // without the end of an entry only the balances are written
+	err := w.Store.Update(func(tx *store.Tx) error { // without the end of an entry only the balances are written
 		tx.PostLedger(store.LedgerRow{Kind: store.LedgerDeposit, From: store.AccountBank, To: store.RegistrarAccount("reg-a"), Amount: money.Of(5), Currency: "EUR"})
 		tx.Keep()
 		return nil
@@ -232,7 +232,7 @@ func TestCheckEndsWithItsContext(t *testing.T) {
 			cancel()
 		}
 	}}
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		err := check.Run(ctx, tx, options, func(p check.Problem) { t.Error(p) })
 		if !errors.Is(err, context.Canceled) || fmt.Sprint(parts) != "[objects counters]" {
 			t.Errorf("ended with %v after %v", err, parts)

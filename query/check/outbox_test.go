@@ -16,12 +16,12 @@ func TestDamageOfWebhooksTokensAndMailIsFound(t *testing.T) {
 		return h
 	}
 	notice := func(to registry.Recipient, kind string) *registry.Notice {
-		return &registry.Notice{Recipient: to, Kind: kind, State: registry.NoticeWaiting, QueuedAt: w.now, At: w.now}
+		return &registry.Notice{Recipient: to, Kind: kind, State: registry.NoticeWaiting, QueuedAt: w.Now, At: w.Now}
 	}
 	attempts, tokens := []registry.WebhookAttempt{{Number: 1}}, []registry.APIToken{{SHA256: make([]byte, 32)}}
 	w.do("operator", "person_set", `{"name": "tech", "registrar": "reg-a", "roles": [%d]}`, registry.TechnicalRole)
 	w.write(func(tx *store.Tx) {
-		tx.LogWebhookAttempts(hook(tx, "", "sound", w.index), attempts)
+		tx.LogWebhookAttempts(hook(tx, "", "sound", w.Index()+1), attempts)
 		tx.LogWebhookAttempts(hook(tx, "reg-a", "sound", 1), attempts)
 		tx.PutLogins(&registry.Logins{Registrar: "reg-a", Name: "tech", APITokens: tokens})
 		tx.PutLogins(&registry.Logins{Name: "unlisted", APITokens: tokens})
@@ -33,7 +33,7 @@ func TestDamageOfWebhooksTokensAndMailIsFound(t *testing.T) {
 	w.expect()
 	w.write(func(tx *store.Tx) {
 		hook(tx, "reg-z", "orphan", 1)
-		hook(tx, "", "ahead", w.index+10)
+		hook(tx, "", "ahead", w.Index()+10)
 		tx.LogWebhookAttempts(&registry.Webhook{Registrar: "reg-b", Name: "sound"}, attempts)
 		tx.PutLogins(&registry.Logins{Registrar: "reg-b", Name: "tech", APITokens: tokens})
 		tx.PutNotice(notice("contact:gone", "expiry"))
@@ -48,7 +48,7 @@ func TestDamageOfWebhooksTokensAndMailIsFound(t *testing.T) {
 func TestWrongCountOfNoticesIsFound(t *testing.T) {
 	w := newSoundWorld(t)
 	w.write(func(tx *store.Tx) {
-		n := registry.Notice{Recipient: "registrar:reg-a", Kind: "digest", State: registry.NoticeFailed, QueuedAt: w.now, At: w.now}
+		n := registry.Notice{Recipient: "registrar:reg-a", Kind: "digest", State: registry.NoticeFailed, QueuedAt: w.Now, At: w.Now}
 		tx.PutNotice(&n)
 		n.Key = "unknown"
 		tx.DeleteNotice(&n)

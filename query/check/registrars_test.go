@@ -13,7 +13,7 @@ func TestDamageOfHouseAndOwnCertificatesIsFound(t *testing.T) {
 		w.write(func(tx *store.Tx) {
 			old, _ := tx.Registrar(id)
 			r := *old
-			r.House, r.OwnCertificates, r.CertificateSHA256 = true, []registry.PinnedCertificate{{SHA256: sum, ExpiresAt: w.now}}, pinned
+			r.House, r.OwnCertificates, r.CertificateSHA256 = true, []registry.PinnedCertificate{{SHA256: sum, ExpiresAt: w.Now}}, pinned
 			tx.PutRegistrar(&r)
 		})
 	}

@@ -4,11 +4,11 @@ import (
 	"path/filepath"
 	"testing"
 
-	"cadastre/fsm"
 	"cadastre/query/check"
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/keptlog"
+	"cadastre/test/logtest"
 )
 
 // TestStoryStatesOfReleases replays the histories that the released programs wrote. Whatever is
@@ -30,27 +30,15 @@ func TestStoryStatesOfReleases(t *testing.T) {
 }
 
 func raiseHistory(t *testing.T, h *keptlog.History) {
-	st, err := store.Open(store.InMemory)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() {
-		if err := st.Close(); err != nil {
-			t.Error(err)
-		}
-	}()
-	w := &world{t: t, store: st, machine: fsm.New(st)}
-	for _, e := range h.Entries {
-		w.machine.Apply([]fsm.Entry{{Index: e.Index, Term: 1, Data: e.Data}})
-		w.index = e.Index
-	}
+	w := &world{Registry: logtest.Replay(t, h)}
+	defer func() { logtest.Check(t, w.Store.Close()) }()
 	for _, p := range w.problems(check.PartZones) {
 		if !p.IsRepairable {
 			t.Errorf("%s: %s", h.Name, p)
 		}
 	}
 	var level uint32
-	w.view(func(tx *store.ReadTx) { w.now, level = tx.LeaderNow(), tx.FeatureLevel() })
+	w.View(func(tx *store.ReadTx) { level = tx.FeatureLevel() })
 	if level >= registry.LevelErasure { // an erasure that is under way is meant to change the past
 		w.tickWhile((*store.ReadTx).IsErasing)
 	}

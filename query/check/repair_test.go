@@ -15,12 +15,12 @@ import (
 
 // repair requires the problems, all of them repairable, and none after the level was raised.
 func (w *world) repair(want ...string) {
-	w.t.Helper()
+	w.T.Helper()
 	w.settle()
 	w.expect(want...)
 	for _, p := range w.problems() {
 		if !p.IsRepairable {
-			w.t.Errorf("%s is not said to be repairable", p)
+			w.T.Errorf("%s is not said to be repairable", p)
 		}
 	}
 	w.raise()
@@ -29,12 +29,12 @@ func (w *world) repair(want ...string) {
 }
 
 func (w *world) balance(id registry.RegistrarID) (minor int64) {
-	w.view(func(tx *store.ReadTx) { minor = tx.Balance(id).Minor() })
+	w.View(func(tx *store.ReadTx) { minor = tx.Balance(id).Minor() })
 	return minor
 }
 
 func (w *world) host(name registry.DomainName) (host *registry.Host) {
-	w.view(func(tx *store.ReadTx) { host, _ = tx.Host(name) })
+	w.View(func(tx *store.ReadTx) { host, _ = tx.Host(name) })
 	return host
 }
 
@@ -67,8 +67,8 @@ func TestRepairSeesReleasesOfItsOwnEntry(t *testing.T) {
 	w.do("reg-a", "domain_create", `{"name": "waits.bank"}`)
 	w.do("operator", "feature_level_raise", `{"level": %d}`, registry.MaxFeatureLevel)
 	entry := []*fsmpb.Command{w.command("clerk", "approval_decide", `{"number": 1, "approve": false}`)}
-	w.apply(append(entry, slices.Repeat([]*fsmpb.Command{w.command("system", "tick", "{}")}, 10)...)...)
-	w.view(func(tx *store.ReadTx) {
+	w.MustApply(append(entry, slices.Repeat([]*fsmpb.Command{w.command("system", "tick", "{}")}, 10)...)...)
+	w.View(func(tx *store.ReadTx) {
 		if tx.IsRepairing() {
 			t.Fatal("the repair has not finished within the entry")
 		}
@@ -139,7 +139,7 @@ func TestRepairEndsAFormerSponsorsUpdate(t *testing.T) {
 	if d := w.domain("seized.bank"); d.Pending != nil || d.HasNameServers() {
 		t.Errorf("the name is %+v", d)
 	}
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		queue := tx.PollQueue("reg-a")
 		if last, _ := tx.PollMessage("reg-a", queue.Head+queue.Count-1); last.Kind != registry.PollDecision || !last.IsRefused {
 			t.Errorf("the former registrar's last message is %+v", last)
@@ -198,7 +198,7 @@ func TestRepairOfAHostWithAFormerParent(t *testing.T) {
 	for _, tld := range []string{"test", "co.test"} {
 		put := w.command("operator", "tld_put", policyJSON, tld, `"no_sacrificial_domain": true`)
 		put.GetTldPut().Roid = fmt.Sprint("T", len(tld))
-		w.apply(put)
+		w.MustApply(put)
 		w.settle()
 	}
 	w.repair("wrong-index: host ns.one.co.test")

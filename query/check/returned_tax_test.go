@@ -12,7 +12,7 @@ import (
 
 func TestTaxThatCameBackTwiceIsFound(t *testing.T) {
 	w := newWorld(t, registry.MaxFeatureLevel)
-	month, tax := registry.MonthOf(w.now), registry.Tax{Category: registry.TaxStandard, Rate: 2100}
+	month, tax := registry.MonthOf(w.Now), registry.Tax{Category: registry.TaxStandard, Rate: 2100}
 	for n, i := range []store.Invoice{
 		{Number: "A-000001", Net: money.Of(100)}, {Number: "A-000002", Net: money.Of(-100), Undoes: "A-000001"}, {Number: "A-000003", Net: money.Of(-100), Corrects: "A-000001"},
 	} {
@@ -23,7 +23,7 @@ func TestTaxThatCameBackTwiceIsFound(t *testing.T) {
 			tx.PutBooks(&store.Books{LastInvoice: i.Sequence})
 		})
 		isFound := false
-		w.view(func(tx *store.ReadTx) {
+		w.View(func(tx *store.ReadTx) {
 			err := check.Run(t.Context(), tx, check.Options{}, func(p check.Problem) { isFound = isFound || strings.Contains(p.String(), "more tax was given back") })
 			if err != nil || isFound != (i.Corrects != "") {
 				t.Errorf("after %s it is found: %v (%v)", i.Number, isFound, err)

@@ -9,27 +9,21 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
-	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"cadastre/fsm"
-	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/check"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/logtest"
 	"cadastre/zone"
 )
 
 // world is a state machine with the TLDs .example, .bank (where staff review registrations and
 // delegations) and .old (which renews nothing by itself), and the registrars reg-a and reg-b.
 type world struct {
-	t        testing.TB
-	store    *store.Store
-	machine  *fsm.Machine
-	now      time.Time
-	index    uint64
+	*logtest.Registry
 	commands int
 }
 
@@ -40,13 +34,8 @@ const policyJSON = `{"name": %q, "roid": "T%[1]s", "policy": {"roid_suffix": "EX
  "soa_expire_seconds": 60, "soa_minimum_seconds": 60, "apex_ttl_seconds": 60, "delegation_ttl_seconds": 60, %s}}`
 
 func newWorld(t testing.TB, level uint32) *world {
-	st, err := store.Open(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = st.Close() })
-	w := &world{t: t, store: st, machine: fsm.New(st), now: time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)}
-	w.do("operator", "feature_level_raise", `{"level": %d}`, level)
+	start := logtest.At(time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC))
+	w := &world{Registry: logtest.New(t, logtest.Empty(), logtest.Level(level), logtest.InDir(t.TempDir()), start)}
 	w.do("operator", "tld_put", policyJSON, "example", `"auto_renew": true, "no_sacrificial_domain": true`)
 	w.do("operator", "tld_put", policyJSON, "bank", `"approval": {"needed_for": [1, 4], "days": 10}, "auto_renew": true, "sacrificial_domain": "kept.bank"`)
 	w.do("operator", "tld_put", policyJSON, "old", `"expiry_grace_days": 30, "no_sacrificial_domain": true`)
@@ -59,106 +48,66 @@ func newWorld(t testing.TB, level uint32) *world {
 
 // command makes a command of a registrar, of "system", or of an operator of any other name.
 func (w *world) command(actor, verb, format string, args ...any) *fsmpb.Command {
-	w.t.Helper()
-	c := &fsmpb.Command{}
-	if err := protojson.Unmarshal(fmt.Appendf(nil, "{%q: %s}", verb, fmt.Sprintf(format, args...)), c); err != nil {
-		w.t.Fatal(err)
-	}
+	w.T.Helper()
+	c, err := logtest.Parse(actor, fmt.Sprintf("%q: %s", verb, fmt.Sprintf(format, args...)))
+	logtest.Check(w.T, err)
 	w.commands++
 	body := c.ProtoReflect().Mutable(c.ProtoReflect().WhichOneof(c.ProtoReflect().Descriptor().Oneofs().ByName("body"))).Message()
 	if roid := body.Descriptor().Fields().ByName("roid"); roid != nil && !body.Has(roid) {
 		body.Set(roid, protoreflect.ValueOfString(fmt.Sprint("X", w.commands)))
 	}
-	switch {
-	case actor == "system":
-		c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM}
-	case strings.HasPrefix(actor, "reg-"):
-		c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: actor}
-	default:
-		c.Actor, c.Reason = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: actor}, "a reason"
+	if actor != "system" && !strings.HasPrefix(actor, "reg-") {
+		c.Actor.Kind = fsmpb.ActorKind_ACTOR_KIND_OPERATOR
+		c.Reason = "a reason"
 	}
 	return c
 }
 
 func (w *world) do(actor, verb, format string, args ...any) {
-	w.t.Helper()
-	w.apply(w.command(actor, verb, format, args...))
-}
-
-// apply applies commands that must succeed, as one entry.
-func (w *world) apply(commands ...*fsmpb.Command) {
-	w.t.Helper()
-	data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: w.now.UnixMilli(), Commands: commands})
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	w.index++
-	results, _ := w.machine.Apply([]fsm.Entry{{Index: w.index, Term: 1, Data: data}})
-	for i, result := range results[0] {
-		if err := fsm.ResultError(result); err != nil {
-			w.t.Fatalf("%s: %v", core.Verb(commands[i]), err)
-		}
-	}
-}
-
-func (w *world) view(fn func(tx *store.ReadTx)) {
-	w.t.Helper()
-	if err := w.store.View(func(tx *store.ReadTx) error { fn(tx); return nil }); err != nil {
-		w.t.Fatal(err)
-	}
+	w.T.Helper()
+	w.MustApply(w.command(actor, verb, format, args...))
 }
 
 // write changes the state past all rules.
 func (w *world) write(fn func(tx *store.Tx)) {
-	w.t.Helper()
-	w.index++
-	err := w.store.Update(func(tx *store.Tx) error {
-		tx.BeginEntry(w.index, 1)
+	w.T.Helper()
+	index := w.Index() + 1
+	err := w.Store.Update(func(tx *store.Tx) error {
+		tx.BeginEntry(index, 1)
 		fn(tx)
 		tx.Keep()
 		tx.EndEntry()
 		return nil
 	})
 	if err != nil {
-		w.t.Fatal(err)
+		w.T.Fatal(err)
 	}
 }
 
 // raise raises the feature level as far as it goes, and ticks until the repair has finished.
 func (w *world) raise() {
-	w.t.Helper()
-	w.write(func(tx *store.Tx) { // whatever roles there are
-		if _, hasRoles := tx.StaffPerson("upgrader"); hasRoles {
-			tx.PutPerson(&registry.Person{Name: "upgrader", Roles: []registry.PersonRole{registry.KeeperRole}})
-		}
-	})
-	raise := w.command("upgrader", "feature_level_raise", `{"level": %d}`, registry.MaxFeatureLevel)
-	w.view(func(tx *store.ReadTx) {
-		for _, node := range tx.Nodes() {
-			raise.GetFeatureLevelRaise().NodeIds = append(raise.GetFeatureLevelRaise().NodeIds, node.ID)
-		}
-	})
-	w.apply(raise)
+	w.T.Helper()
+	w.RaiseLevel()
 	w.tickWhile((*store.ReadTx).IsRepairing)
 }
 
 func (w *world) tickWhile(condition func(*store.ReadTx) bool) {
-	w.t.Helper()
+	w.T.Helper()
 	for ticks, isDue := 0, true; isDue; ticks++ {
 		if ticks > 1000 {
-			w.t.Fatal("work is due for ever")
+			w.T.Fatal("work is due for ever")
 		}
 		w.do("system", "tick", "{}")
-		w.view(func(tx *store.ReadTx) { isDue = condition(tx) })
+		w.View(func(tx *store.ReadTx) { isDue = condition(tx) })
 	}
 }
 
 // settle does what is due and publishes the zones.
 func (w *world) settle() {
-	w.t.Helper()
+	w.T.Helper()
 	w.tickWhile(fsm.Rules().HasWork)
 	var tlds []*registry.TLD
-	w.view(func(tx *store.ReadTx) { tlds = tx.TLDs() })
+	w.View(func(tx *store.ReadTx) { tlds = tx.TLDs() })
 	for _, tld := range tlds {
 		for w.publish(tld.Name) {
 		}
@@ -167,16 +116,16 @@ func (w *world) settle() {
 
 // publish publishes some of the names that await it, and reports whether there were any.
 func (w *world) publish(name registry.DomainName) bool {
-	w.t.Helper()
-	p := &fsmpb.ZonePublish{Tld: string(name), ReadIndex: w.index}
-	w.view(func(tx *store.ReadTx) {
+	w.T.Helper()
+	p := &fsmpb.ZonePublish{Tld: string(name), ReadIndex: w.Index()}
+	w.View(func(tx *store.ReadTx) {
 		tld, _ := tx.TLD(name)
 		p.BaseSerial = tx.ZoneState(name).Serial
 		p.Serial = p.GetBaseSerial() + 1
 		for _, owner := range tx.Dirty(name, 500) {
 			records, err := zone.Records(tx, tld, owner, p.GetSerial())
 			if err != nil {
-				w.t.Fatal(err)
+				w.T.Fatal(err)
 			}
 			p.Cleaned = append(p.Cleaned, string(owner))
 			p.Changes = append(p.Changes, &fsmpb.OwnerChange{Owner: string(owner), Rrs: records})
@@ -185,32 +134,32 @@ func (w *world) publish(name registry.DomainName) bool {
 	if len(p.GetCleaned()) == 0 {
 		return false
 	}
-	w.apply(&fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM}, Body: &fsmpb.Command_ZonePublish{ZonePublish: p}})
+	w.MustApply(&fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM}, Body: &fsmpb.Command_ZonePublish{ZonePublish: p}})
 	return true
 }
 
 func (w *world) passDays(days int) {
-	w.t.Helper()
-	w.now = w.now.AddDate(0, 0, days)
+	w.T.Helper()
+	w.Now = w.Now.AddDate(0, 0, days)
 	w.settle()
 }
 
 func (w *world) domain(name registry.DomainName) (d *registry.Domain) {
-	w.view(func(tx *store.ReadTx) { d, _ = tx.Domain(name) })
+	w.View(func(tx *store.ReadTx) { d, _ = tx.Domain(name) })
 	return d
 }
 
 // decide is the decision of staff about what waits at a domain.
 func (w *world) decide(name registry.DomainName, approve bool) {
-	w.t.Helper()
+	w.T.Helper()
 	w.do("clerk", "approval_decide", `{"number": %d, "approve": %t}`, w.domain(name).Pending.Proposal, approve)
 }
 
 func (w *world) problems(skip ...check.Part) (found []check.Problem) {
-	w.t.Helper()
-	w.view(func(tx *store.ReadTx) {
-		if err := check.Run(w.t.Context(), tx, check.Options{Skip: skip}, func(p check.Problem) { found = append(found, p) }); err != nil {
-			w.t.Fatal(err)
+	w.T.Helper()
+	w.View(func(tx *store.ReadTx) {
+		if err := check.Run(w.T.Context(), tx, check.Options{Skip: skip}, func(p check.Problem) { found = append(found, p) }); err != nil {
+			w.T.Fatal(err)
 		}
 	})
 	return found
@@ -218,17 +167,17 @@ func (w *world) problems(skip ...check.Part) (found []check.Problem) {
 
 // expect requires exactly these problems, each given as "kind: object".
 func (w *world) expect(want ...string) {
-	w.t.Helper()
+	w.T.Helper()
 	var got []string
 	found := w.problems()
 	for _, p := range found {
 		got = append(got, fmt.Sprintf("%s: %s", p.Kind, p.Object))
 		if p.Message == "" || p.Fix == "" {
-			w.t.Errorf("%+v does not say what is wrong and what to do", p)
+			w.T.Errorf("%+v does not say what is wrong and what to do", p)
 		}
 	}
 	slices.Sort(got)
 	if diff := cmp.Diff(slices.Sorted(slices.Values(want)), slices.Compact(got), cmpopts.EquateEmpty()); diff != "" {
-		w.t.Errorf("problems (-want +got):\n%s\n%v", diff, found)
+		w.T.Errorf("problems (-want +got):\n%s\n%v", diff, found)
 	}
 }

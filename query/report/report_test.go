@@ -23,28 +23,28 @@ import (
 
 // requireLast compares a column of the last line of a report on example.
 func (w *world) requireLast(kind report.Kind, day, column string, want int) {
-	w.t.Helper()
+	w.T.Helper()
 	rows := w.rows(report.Request{Kind: kind, TLD: "example", Month: report.MonthOf(date(day))})
 	if got := rows[len(rows)-1][slices.Index(rows[0], column)]; got != fmt.Sprint(want) {
-		w.t.Errorf("%s in the month of %s is %s, want %d", column, day, got, want)
+		w.T.Errorf("%s in the month of %s is %s, want %d", column, day, got, want)
 	}
 }
 
 func TestOctets(t *testing.T) {
 	w := newWorld(t)
 	w.pass(date("2026-01-27")) // the grace period ends with the first instant of February
-	w.must("reg-1", "domain_create", `"name": "a.example", "roid": "D", "period_years": 2`)
+	w.Do("reg-1", "domain_create", `"name": "a.example", "roid": "D", "period_years": 2`)
 	w.pass(date("2026-02-01"))
-	w.must("reg-1", "domain_renew", `"name": "a.example", "period_years": 1, "current_expiry_date": "2028-01-27"`)
+	w.Do("reg-1", "domain_renew", `"name": "a.example", "period_years": 1, "current_expiry_date": "2028-01-27"`)
 	w.requireLast(report.Transactions, "2026-01-01", "net-adds-2-yr", 0)
-	february, zeros := report.MonthOf(w.now), strings.Repeat(",0", 33)+"\r\n"
+	february, zeros := report.MonthOf(w.Now), strings.Repeat(",0", 33)+"\r\n"
 	text, _ := w.write(report.Request{Kind: report.Transactions, TLD: "example", Month: february})
 	want := "attempted-adds\r\n" + `"Smith, ""Jones"" & Söhne",1,1,0,0,1` + zeros + `"=1+1",2,0,0,0,0` + zeros + `"Third",3,0,0,0,0` + zeros + "Totals,,1,0,0,1" + zeros
 	if !strings.HasSuffix(text, want) {
 		t.Errorf("got\n%s\nwant at its end\n%s", text, want)
 	}
 	w.pass(date("2026-03-02"))
-	w.must("system", "tick", "")
+	w.Do("system", "tick", "")
 	text, _ = w.write(report.Request{Kind: report.AccountStatement, Registrar: "reg-1", Month: february})
 	want = "number,at,kind,object,years,amount,balance,currency,undoes,reference,reason,invoice\r\n,2026-02-01T00:00:00.000Z,opening balance,,,,999979.98,EUR,,,,\r\n" +
 		"5,2026-02-01T00:00:00.000Z,renew,a.example,1,-7.03,999972.95,EUR,,,,\r\n,2026-03-01T00:00:00.000Z,closing balance,,,,999972.95,EUR,,,,\r\n"
@@ -55,11 +55,11 @@ func TestOctets(t *testing.T) {
 
 func TestWhatWasDueCountsInItsMonth(t *testing.T) {
 	w := newWorld(t)
-	w.must("reg-1", "domain_create", `"name": "a.example", "roid": "D", "period_years": 1`)
+	w.Do("reg-1", "domain_create", `"name": "a.example", "roid": "D", "period_years": 1`)
 	w.pass(date("2026-01-20"))
-	w.must("reg-1", "domain_delete", `"name": "a.example"`)
-	w.now = date("2026-03-02") // the cluster was down when the name was to be purged, on 24 February
-	w.pass(w.now)
+	w.Do("reg-1", "domain_delete", `"name": "a.example"`)
+	w.Now = date("2026-03-02") // the cluster was down when the name was to be purged, on 24 February
+	w.pass(w.Now)
 	w.requireLast(report.Transactions, "2026-02-01", "deleted-domains-nograce", 1)
 	w.requireLast(report.Transactions, "2026-02-01", "total-domains", 0)
 	w.requireLast(report.Transactions, "2026-03-01", "deleted-domains-nograce", 0)
@@ -68,14 +68,14 @@ func TestWhatWasDueCountsInItsMonth(t *testing.T) {
 func TestAttributesCountOnceForEachRegistrar(t *testing.T) {
 	w := newWorld(t)
 	var policy registry.TLDPolicy
-	w.view(func(tx *store.ReadTx) { policy = tx.TLDs()[0].Policy })
+	w.View(func(tx *store.ReadTx) { policy = tx.TLDs()[0].Policy })
 	policy.HostAttributes, policy.SacrificialDomain = true, ""
-	w.must("operator", "tld_put", `"name": "third", "roid": "T3", "policy": %s`, protojson.Format(core.PolicyToProto(&policy)))
+	w.Do("staff", "tld_put", `"name": "third", "roid": "T3", "policy": %s`, protojson.Format(core.PolicyToProto(&policy)))
 	for i, id := range []string{"reg-1", "reg-1", "reg-2"} {
-		w.must("operator", "registrar_update", `"id": %q, "add_tlds": ["third"]`, id)
-		w.must(id, "domain_create", `"name": "d%d.third", "roid": "D", "host_attributes": [{"name": "ns.provider.com"}, {"name": "ns%[1]d.provider.com"}]`, i)
+		w.Do("staff", "registrar_update", `"id": %q, "add_tlds": ["third"]`, id)
+		w.Do(id, "domain_create", `"name": "d%d.third", "roid": "D", "host_attributes": [{"name": "ns.provider.com"}, {"name": "ns%[1]d.provider.com"}]`, i)
 	}
-	rows := w.rows(report.Request{Kind: report.Transactions, TLD: "third", Month: report.MonthOf(w.now)})
+	rows := w.rows(report.Request{Kind: report.Transactions, TLD: "third", Month: report.MonthOf(w.Now)})
 	if len(rows) != 4 || rows[1][3] != "3" || rows[2][3] != "2" {
 		t.Errorf("want two registrars, with three and two name servers: %q", rows)
 	}
@@ -83,7 +83,7 @@ func TestAttributesCountOnceForEachRegistrar(t *testing.T) {
 
 func TestRefusals(t *testing.T) {
 	w := newWorld(t)
-	now := report.MonthOf(w.now)
+	now := report.MonthOf(w.Now)
 	for r, want := range map[report.Request]registry.Code{
 		{Kind: report.Activity, TLD: "absent", Month: now}:                              registry.CodeObjectDoesNotExist,
 		{Kind: report.Activity, TLD: "example", Month: now + 1}:                         registry.CodeParameterRange,
@@ -100,22 +100,22 @@ func TestRefusals(t *testing.T) {
 
 // withNode has the node n1 begin a cluster with a manual clock.
 func (w *world) withNode() *world {
-	w.must("system", "cluster_init", `"cluster_id": "cluster-one", "clock_mode": 2, "clock_start_ms": %d, "feature_level": %d,
-		"first_node": {"id": "n1", "role": 1, "raft_address": "127.0.0.1:1"}`, w.now.UnixMilli(), registry.MaxFeatureLevel)
+	w.Do("system", "cluster_init", `"cluster_id": "cluster-one", "clock_mode": 2, "clock_start_ms": %d, "feature_level": %d,
+		"first_node": {"id": "n1", "role": 1, "raft_address": "127.0.0.1:1"}`, w.Now.UnixMilli(), registry.MaxFeatureLevel)
 	return w
 }
 
 func (w *world) carry(batch *fsmpb.ActivityBatch) {
-	w.t.Helper()
-	w.must("system", "tick", `"activity": %s`, protojson.Format(batch))
+	w.T.Helper()
+	w.Do("system", "tick", `"activity": %s`, protojson.Format(batch))
 }
 
 func TestCountsArriveOnce(t *testing.T) {
 	w := newWorld(t).withNode()
-	cfg := meter.Config{NodeID: "n1", Dir: t.TempDir(), Viewer: w.store, Drain: func(func(string, registry.Activity, uint64)) {}, Logger: slog.New(slog.DiscardHandler)}
+	cfg := meter.Config{NodeID: "n1", Dir: t.TempDir(), Viewer: w.Store, Drain: func(func(string, registry.Activity, uint64)) {}, Logger: slog.New(slog.DiscardHandler)}
 	m := meter.Open(cfg)
 	offer := func() (batch *fsmpb.ActivityBatch) {
-		w.view(func(tx *store.ReadTx) { batch, _, _ = m.Batch(tx.LastActivityBatch("n1")) })
+		w.View(func(tx *store.ReadTx) { batch, _, _ = m.Batch(tx.LastActivityBatch("n1")) })
 		return batch
 	}
 	m.Count(registry.ActivityDomainCreate, "reg-1", "A.Example.")
@@ -148,11 +148,11 @@ func TestCountsArriveOnce(t *testing.T) {
 
 func TestCountsOfNothingAreLeftOut(t *testing.T) {
 	w := newWorld(t).withNode()
-	now, create := w.now.UnixMilli(), uint32(registry.ActivityDomainCreate)
+	now, create := w.Now.UnixMilli(), uint32(registry.ActivityDomainCreate)
 	w.carry(&fsmpb.ActivityBatch{NodeId: "stranger", Number: 1, Counts: []*fsmpb.ActivityCount{{MonthMs: now, Activity: create, Count: 1}}})
 	w.carry(&fsmpb.ActivityBatch{NodeId: "n1", Number: 1, Counts: []*fsmpb.ActivityCount{
 		{MonthMs: now, Activity: 200, Count: 1}, {MonthMs: now, Activity: 256 + create, Count: 1}, {MonthMs: now, Activity: create, Registrar: "nobody", Count: 1},
-		{MonthMs: w.now.AddDate(10000, 0, 0).UnixMilli(), Activity: create, Count: 1}, {MonthMs: now, Activity: create, Count: 10},
+		{MonthMs: w.Now.AddDate(10000, 0, 0).UnixMilli(), Activity: create, Count: 1}, {MonthMs: now, Activity: create, Count: 10},
 	}})
 	w.requireLast(report.Activity, "2026-01-01", "srs-dom-create", 10)
 }

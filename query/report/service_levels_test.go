@@ -15,12 +15,12 @@ import (
 
 // withThreeNodes begins a cluster on the system's clock.
 func (w *world) withThreeNodes() *world {
-	w.must("system", "cluster_init", `"cluster_id": "cluster-one", "clock_mode": 1, "feature_level": %d,
+	w.Do("system", "cluster_init", `"cluster_id": "cluster-one", "clock_mode": 1, "feature_level": %d,
 		"first_node": {"id": "n1", "role": 1, "raft_address": "127.0.0.1:1"}`, registry.MaxFeatureLevel)
 	for n := 2; n <= 3; n++ {
 		token := fmt.Sprintf(`"token_sha256": "%sA="`, strings.Repeat(fmt.Sprint(n), 42))
-		w.must("operator", "join_token_create", `%s, "role": 1, "lifetime_seconds": 60`, token)
-		w.must("system", "node_join", `%s, "node": {"id": "n%d", "raft_address": "127.0.0.1:%[2]d", "grpc_address": "127.0.0.2:%[2]d", "max_feature_level": %d}`, token, n, registry.MaxFeatureLevel)
+		w.Do("staff", "join_token_create", `%s, "role": 1, "lifetime_seconds": 60`, token)
+		w.Do("system", "node_join", `%s, "node": {"id": "n%d", "raft_address": "127.0.0.1:%[2]d", "grpc_address": "127.0.0.2:%[2]d", "max_feature_level": %d}`, token, n, registry.MaxFeatureLevel)
 	}
 	return w
 }
@@ -73,7 +73,7 @@ func TestServiceLevels(t *testing.T) {
 		}
 	}
 	w.requireLast(report.Activity, "2026-02-01", "srs-dom-check", 0) // timings are no activity
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		periods := 0
 		tx.EachUptime(date("2026-02-01"), registry.ServiceDNS, func(string, time.Time, time.Time) { periods++ })
 		if periods != 6 {
@@ -91,11 +91,11 @@ func TestServiceLevels(t *testing.T) {
 func TestAbuseFigures(t *testing.T) {
 	w := newWorld(t)
 	for name, registrar := range map[string]string{"a.example": "reg-1", "b.example": "reg-2", "c.example": "reg-2", "d.other": "reg-2"} {
-		w.must(registrar, "domain_create", `"name": %q, "roid": "D", "period_years": 1`, name)
+		w.Do(registrar, "domain_create", `"name": %q, "roid": "D", "period_years": 1`, name)
 	}
 	add := func(name, category string) {
-		w.must("operator", "abuse_report_add", `"name": %q, "category": %q, "details": "seen"`, name, category)
-		w.pass(w.now.Add(time.Hour))
+		w.Do("staff", "abuse_report_add", `"name": %q, "category": %q, "details": "seen"`, name, category)
+		w.pass(w.Now.Add(time.Hour))
 	}
 	add("a.example", "spam") // in January
 	w.pass(date("2026-02-01"))
@@ -104,11 +104,11 @@ func TestAbuseFigures(t *testing.T) {
 	}
 	add("a.example", "other")
 	var open []string
-	w.view(func(tx *store.ReadTx) {
+	w.View(func(tx *store.ReadTx) {
 		tx.EachAbuseReport(false, "", func(r *registry.AbuseReport) bool { open = append(open, r.ID); return true })
 	})
-	w.must("operator", "abuse_report_decide", `"id": %q, "decision": "case"`, open[1])      // after five hours
-	w.must("operator", "abuse_report_decide", `"id": %q, "decision": "dismissed"`, open[2]) // after four
+	w.Do("staff", "abuse_report_decide", `"id": %q, "decision": "case"`, open[1])      // after five hours
+	w.Do("staff", "abuse_report_decide", `"id": %q, "decision": "dismissed"`, open[2]) // after four
 	w.pass(date("2026-03-01"))
 	add("a.example", "spam")
 	got, _ := w.write(report.Request{Kind: report.Abuse, TLD: "example", Month: report.MonthOf(date("2026-02-01"))})

@@ -9,14 +9,12 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/proto"
 
-	"cadastre/fsm"
 	"cadastre/fsm/core"
-	"cadastre/fsm/fsmpb"
 	"cadastre/query/report"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/logtest"
 )
 
 const (
@@ -28,22 +26,12 @@ const (
 // world is a registry of the TLDs example and other, and of the registrars reg-1 to reg-3 with the
 // numbers 1 to 3.
 type world struct {
-	t       *testing.T
-	store   *store.Store
-	machine *fsm.Machine
-	now     time.Time
-	index   uint64
+	*logtest.Registry
 }
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	st, err := store.Open(store.InMemory)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = st.Close() })
-	w := &world{t: t, store: st, machine: fsm.New(st), now: date("2026-01-10")}
-	w.must("operator", "feature_level_raise", `"level": %d`, registry.MaxFeatureLevel)
+	w := &world{logtest.New(t, logtest.Empty(), logtest.At(date("2026-01-10")))}
 	for _, tld := range []string{"example", "other"} {
 		policy := protojson.Format(core.PolicyToProto(&registry.TLDPolicy{
 			ROIDSuffix: "EX", Currency: "EUR", CreatePriceMinor: 1001, RenewPriceMinor: 703, TransferPriceMinor: 907, RestorePriceMinor: 4000,
@@ -52,10 +40,10 @@ func newWorld(t *testing.T) *world {
 			ApexServers: []registry.ApexServer{{Name: "a.nic.test"}}, SOAMName: "a.nic.test", SOARName: "h.nic.test",
 			SOARefreshSeconds: 1, SOARetrySeconds: 1, SOAExpireSeconds: 1, SOAMinimumSeconds: 1, ApexTTLSeconds: 1, DelegationTTLSeconds: 3600,
 		}))
-		w.must("operator", "tld_put", `"name": %q, "roid": %[1]q, "policy": %s`, tld, policy)
+		w.Do("staff", "tld_put", `"name": %q, "roid": %[1]q, "policy": %s`, tld, policy)
 	}
 	for i, name := range []string{`Smith, "Jones" & Söhne`, "=1+1", "Third"} {
-		w.must("operator", "registrar_create", `"id": "reg-%d", "iana_id": %[1]d, "roid": "R%[1]d", "name": %q, "email": "a@example.com", "currency": "EUR",
+		w.Do("staff", "registrar_create", `"id": "reg-%d", "iana_id": %[1]d, "roid": "R%[1]d", "name": %q, "email": "a@example.com", "currency": "EUR",
 			"tlds": ["example", "other"], "opening_deposit_minor": 100000000, "password_hash": "$argon2id$secret"`, i+1, name)
 	}
 	return w
@@ -66,110 +54,73 @@ func date(text string) time.Time {
 	return at
 }
 
-// send applies a command whose fields are written in JSON.
-func (w *world) send(actor, verb, fields string, args ...any) error {
-	w.t.Helper()
-	c := &fsmpb.Command{}
-	if err := protojson.Unmarshal(fmt.Appendf(nil, `{%q: {%s}}`, verb, fmt.Sprintf(fields, args...)), c); err != nil {
-		w.t.Fatal(verb, err)
-	}
-	c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: actor}
-	switch actor {
-	case "system":
-		c.Actor.Kind = fsmpb.ActorKind_ACTOR_KIND_SYSTEM
-	case "operator":
-		c.Actor.Kind, c.Reason = fsmpb.ActorKind_ACTOR_KIND_OPERATOR, "a test"
-	}
-	data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: w.now.UnixMilli(), Commands: []*fsmpb.Command{c}})
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	w.index++
-	results, _ := w.machine.Apply([]fsm.Entry{{Index: w.index, Term: 1, Data: data}})
-	return fsm.ResultError(results[0][0])
-}
-
-func (w *world) must(actor, verb, fields string, args ...any) {
-	w.t.Helper()
-	if err := w.send(actor, verb, fields, args...); err != nil {
-		w.t.Fatal(verb, err)
-	}
-}
-
-func (w *world) view(fn func(tx *store.ReadTx)) {
-	w.t.Helper()
-	if err := w.store.View(func(tx *store.ReadTx) error { fn(tx); return nil }); err != nil {
-		w.t.Fatal(err)
-	}
-}
-
 // pass lets time pass, with a tick whenever something falls due. Registry time follows with the
 // next command.
 func (w *world) pass(until time.Time) {
 	for {
 		var due []store.Due
-		if w.view(func(tx *store.ReadTx) { due = tx.DueUntil(until, 1) }); len(due) == 0 {
-			w.now = until
+		if w.View(func(tx *store.ReadTx) { due = tx.DueUntil(until, 1) }); len(due) == 0 {
+			w.Now = until
 			return
 		}
-		if due[0].At.After(w.now) {
-			w.now = due[0].At
+		if due[0].At.After(w.Now) {
+			w.Now = due[0].At
 		}
-		w.must("system", "tick", "")
+		w.Do("system", "tick", "")
 	}
 }
 
 // act does something at random to a name. It may be refused.
 func (w *world) act(random *rand.Rand, name string) error {
 	var d *registry.Domain
-	w.view(func(tx *store.ReadTx) { d, _ = tx.Domain(registry.DomainName(name)) })
+	w.View(func(tx *store.ReadTx) { d, _ = tx.Domain(registry.DomainName(name)) })
 	anybody, named := fmt.Sprint("reg-", 1+random.IntN(3)), fmt.Sprintf(`"name": %q`, name)
 	years := []int{1, 1, 1 + random.IntN(10)}[random.IntN(3)]
 	if d == nil {
 		host := fmt.Sprintf("ns%d.provider.com", random.IntN(60))
-		_ = w.send(anybody, "host_create", `"name": %q, "roid": "H"`, host) // it may be there
-		return w.send(anybody, "domain_create", `%s, "roid": "D", "period_years": %d, "name_servers": [%q]`, named, years, host)
+		_ = w.Send(anybody, "host_create", `"name": %q, "roid": "H"`, host) // it may be there
+		return w.Send(anybody, "domain_create", `%s, "roid": "D", "period_years": %d, "name_servers": [%q]`, named, years, host)
 	}
 	switch sponsor, dice := string(d.Sponsor), random.IntN(20); {
 	case dice == 0:
-		return w.send("operator", "domain_server_delete", `%s, "now": %t`, named, random.IntN(2) == 0)
+		return w.Send("staff", "domain_server_delete", `%s, "now": %t`, named, random.IntN(2) == 0)
 	case dice == 1:
-		return w.send("operator", "domain_server_transfer", `%s, "to": %q`, named, anybody)
+		return w.Send("staff", "domain_server_transfer", `%s, "to": %q`, named, anybody)
 	case d.Phase == registry.PhasePendingRestore:
-		return w.send(sponsor, "domain_restore_report", `%s, "pre_data": "a", "post_data": "b", "reason": "c", "statements": ["d", "e"], "deleted_at_ms": %d, "restored_at_ms": %[2]d`,
-			named, w.now.UnixMilli())
+		return w.Send(sponsor, "domain_restore_report", `%s, "pre_data": "a", "post_data": "b", "reason": "c", "statements": ["d", "e"], "deleted_at_ms": %d, "restored_at_ms": %[2]d`,
+			named, w.Now.UnixMilli())
 	case d.Phase != registry.PhaseNone:
-		return w.send(sponsor, "domain_restore_request", "%s", named)
+		return w.Send(sponsor, "domain_restore_request", "%s", named)
 	case d.Transfer.IsPending() && dice < 5:
-		return w.send(string(d.Transfer.Requester), "domain_transfer_cancel", "%s", named)
+		return w.Send(string(d.Transfer.Requester), "domain_transfer_cancel", "%s", named)
 	case d.Transfer.IsPending():
-		return w.send(sponsor, []string{"domain_transfer_approve", "domain_transfer_reject"}[dice%2], "%s", named)
+		return w.Send(sponsor, []string{"domain_transfer_approve", "domain_transfer_reject"}[dice%2], "%s", named)
 	case dice < 8:
-		return w.send(sponsor, "domain_delete", "%s", named)
+		return w.Send(sponsor, "domain_delete", "%s", named)
 	case dice < 12:
-		return w.send(sponsor, "domain_renew", `%s, "period_years": %d, "current_expiry_date": %q`, named, years, d.ExpiresAt.Format(time.DateOnly))
+		return w.Send(sponsor, "domain_renew", `%s, "period_years": %d, "current_expiry_date": %q`, named, years, d.ExpiresAt.Format(time.DateOnly))
 	default:
-		w.must(sponsor, "domain_update", `%s, "auth_info": %s`, named, code)
-		return w.send(anybody, "domain_transfer_request", `%s, "period_years": 1, "auth_proof": %s`, named, code)
+		w.Do(sponsor, "domain_update", `%s, "auth_info": %s`, named, code)
+		return w.Send(anybody, "domain_transfer_request", `%s, "period_years": 1, "auth_proof": %s`, named, code)
 	}
 }
 
 func (w *world) write(r report.Request) (string, error) {
 	var out strings.Builder
-	err := w.store.View(func(tx *store.ReadTx) error { return report.Write(w.t.Context(), tx, &r, &out) })
+	err := w.Store.View(func(tx *store.ReadTx) error { return report.Write(w.T.Context(), tx, &r, &out) })
 	return out.String(), err
 }
 
 // rows reads a report as ICANN would.
 func (w *world) rows(r report.Request) [][]string {
-	w.t.Helper()
+	w.T.Helper()
 	text, err := w.write(r)
 	if err != nil {
-		w.t.Fatal(err)
+		w.T.Fatal(err)
 	}
 	rows, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 	if err != nil || strings.Count(text, "\r\n") != len(rows) {
-		w.t.Fatalf("not as RFC 4180 has it: %v\n%q", err, text)
+		w.T.Fatalf("not as RFC 4180 has it: %v\n%q", err, text)
 	}
 	return rows
 }

@@ -125,9 +125,9 @@ func TestStoryYears(t *testing.T) {
 	for seed := range *seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			w, r := newWorld(t), &rebuild{cells: map[cell]int{}, balances: map[cell]int64{}, seen: seen}
-			first := report.MonthOf(w.now)
+			first := report.MonthOf(w.Now)
 			names := liveYears(w, r, rand.New(rand.NewPCG(seed, 4)))
-			w.view(func(tx *store.ReadTx) {
+			w.View(func(tx *store.ReadTx) {
 				var ledger []store.LedgerRow
 				tx.EachLedgerRow(store.AccountRevenue, func(row *store.LedgerRow) bool { ledger = append(ledger, *row); return true })
 				for _, name := range names {
@@ -136,7 +136,7 @@ func TestStoryYears(t *testing.T) {
 					}
 				}
 			})
-			for month := first; month < report.MonthOf(w.now); month++ {
+			for month := first; month < report.MonthOf(w.Now); month++ {
 				r.compare(w, month, "example")
 				r.compare(w, month, "other")
 				r.compareStatement(w, month, fmt.Sprint("reg-", 1+int(month)%3))
@@ -159,34 +159,34 @@ func TestStoryYears(t *testing.T) {
 func liveYears(w *world, r *rebuild, random *rand.Rand) []string {
 	names := map[string]bool{}
 	for range 24 {
-		end := time.Date(w.now.Year(), w.now.Month()+1, 1, 0, 0, 0, 0, time.UTC)
+		end := time.Date(w.Now.Year(), w.Now.Month()+1, 1, 0, 0, 0, 0, time.UTC)
 		for {
 			gap := 2 * time.Hour
-			if w.now.Day() > 3 && end.Sub(w.now) > 4*day {
+			if w.Now.Day() > 3 && end.Sub(w.Now) > 4*day {
 				gap = 2 * day
 			}
-			next := w.now.Add(time.Second + time.Duration(random.Int64N(int64(gap))).Truncate(time.Millisecond))
+			next := w.Now.Add(time.Second + time.Duration(random.Int64N(int64(gap))).Truncate(time.Millisecond))
 			if !next.Before(end) {
 				break
 			}
 			w.pass(next)
 			n := random.IntN(1 + random.IntN(50))
-			name := fmt.Sprintf("d%d-%d.%s", w.now.Add(15*day).Month(), (n+w.now.Year()%2*25)%50, []string{"example", "other"}[n%5/4])
+			name := fmt.Sprintf("d%d-%d.%s", w.Now.Add(15*day).Month(), (n+w.Now.Year()%2*25)%50, []string{"example", "other"}[n%5/4])
 			names[name] = true
 			_ = w.act(random, name)
 		}
 		w.pass(end.Add(-time.Millisecond))
-		w.view(func(tx *store.ReadTx) { r.endMonth(tx, w.now) })
+		w.View(func(tx *store.ReadTx) { r.endMonth(tx, w.Now) })
 		w.pass(end)
 	}
-	w.must("system", "tick", "")
+	w.Do("system", "tick", "")
 	return slices.Collect(maps.Keys(names))
 }
 
 func (r *rebuild) compare(w *world, month report.Month, tld string) {
 	rows := w.rows(report.Request{Kind: report.Transactions, TLD: registry.DomainName(tld), Month: month})
 	if len(rows) != 5 || len(rows[0]) != 39 {
-		w.t.Fatalf("want a header of 39 columns, three registrars and totals: %q", rows)
+		w.T.Fatalf("want a header of 39 columns, three registrars and totals: %q", rows)
 	}
 	for i := 2; i < 39; i++ {
 		sum := 0
@@ -196,7 +196,7 @@ func (r *rebuild) compare(w *world, month report.Month, tld string) {
 				want = sum
 			}
 			if row[i] != fmt.Sprint(want) {
-				w.t.Errorf("%s, %s, %s: %s is %s, want %d", month, tld, row[0], rows[0][i], row[i], want)
+				w.T.Errorf("%s, %s, %s: %s is %s, want %d", month, tld, row[0], rows[0][i], row[i], want)
 			}
 		}
 	}
@@ -207,10 +207,10 @@ func (r *rebuild) compareStatement(w *world, month report.Month, id string) {
 	for _, row := range w.rows(report.Request{Kind: report.AccountStatement, Registrar: registry.RegistrarID(id), Month: month})[1:] {
 		amount, _ := registry.ParseAmount(row[5], "EUR") // the balances have none
 		if balance += amount; row[6] != registry.FormatAmount(balance, "EUR") {
-			w.t.Fatalf("%s, %s: %q, want a balance of %d", month, id, row, balance)
+			w.T.Fatalf("%s, %s: %q, want a balance of %d", month, id, row, balance)
 		}
 	}
 	if want := r.balances[cell{month: month.String(), registrar: id}]; balance != want {
-		w.t.Errorf("%s, %s: the statement ends at %d, the account held %d", month, id, balance, want)
+		w.T.Errorf("%s, %s: the statement ends at %d, the account held %d", month, id, balance, want)
 	}
 }

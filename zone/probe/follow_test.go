@@ -53,7 +53,7 @@ func dsOfKeys(keys ...signingKey) []registry.DelegationSigner {
 type servedZone []dns.RR
 
 // zoneSignedBy returns the zone with further records. The keys sign everything.
-func zoneSignedBy(t *testing.T, keys []signingKey, lines ...string) servedZone {
+func zoneSignedBy(t testing.TB, keys []signingKey, lines ...string) servedZone {
 	t.Helper()
 	z := parsedRecords(t, append(lines, "@ SOA ns1.operator.net. h 7 14400 3600 604800 60")...)
 	for _, k := range keys {
@@ -75,7 +75,7 @@ func zoneSignedBy(t *testing.T, keys []signingKey, lines ...string) servedZone {
 	return z
 }
 
-func parsedRecords(t *testing.T, lines ...string) (z servedZone) {
+func parsedRecords(t testing.TB, lines ...string) (z servedZone) {
 	t.Helper()
 	parser := dns.NewZoneParser(strings.NewReader("$TTL 60\n"+strings.Join(lines, "\n")+"\n"), followedName, "")
 	for rr, ok := parser.Next(); ok; rr, ok = parser.Next() {
@@ -88,7 +88,7 @@ func parsedRecords(t *testing.T, lines ...string) (z servedZone) {
 }
 
 // signed returns the zone with the signatures of one set replaced by those of the keys.
-func (z servedZone) signed(t *testing.T, name string, rrtype uint16, keys ...signingKey) servedZone {
+func (z servedZone) signed(t testing.TB, name string, rrtype uint16, keys ...signingKey) servedZone {
 	t.Helper()
 	records, old := Records(&dns.Msg{Answer: z}, name, rrtype)
 	z = slices.DeleteFunc(slices.Clone(z), func(rr dns.RR) bool { sig, is := rr.(*dns.RRSIG); return is && slices.Contains(old, sig) })
@@ -270,7 +270,7 @@ func testWishedServers(t *testing.T) {
 		"a new server is lame":  {scene{first: moved("@ CSYNC 0 1 A NS", "@ NS c", "c A 198.18.9.9")}, "would not work"},
 	} {
 		test.ds = dsOfKeys(key)
-		w, err := test.child().wishedServers(t.Context(), newScanWorld(t, 0).store)
+		w, err := test.child().wishedServers(t.Context(), newScanWorld(t, 0).Store)
 		got := fmt.Sprint(err)
 		if w != nil {
 			got = w.text()

@@ -37,7 +37,7 @@ func newFollowWorld(t *testing.T) *followWorld {
 	w.must(`"registrar", "domain_create": {"name": "shop.example", "roid": "D", "name_servers": ["a.test", "b.test"], "ds": [{"key_tag": %d, "algorithm": 13, "digest_type": 2, "digest": %q}]}`,
 		ds.KeyTag, base64.StdEncoding.EncodeToString(ds.Digest))
 	p := w.probers["n1"]
-	w.follower = &Follower{NodeID: "n1", Client: p.Client, State: w.store, Proposer: w, Log: p.Log, Panics: p.Panics}
+	w.follower = &Follower{NodeID: "n1", Client: p.Client, State: w.Store, Proposer: w, Log: p.Log, Panics: p.Panics}
 	p.jobs = append(p.jobs, w.follower)
 	return w
 }
@@ -60,11 +60,11 @@ func (w *followWorld) serve(z servedZone) {
 }
 
 func (w *followWorld) serveRollover() {
-	w.serve(zoneSignedBy(w.t, []signingKey{w.old, w.next}, w.next.cds()))
+	w.serve(zoneSignedBy(w.T, []signingKey{w.old, w.next}, w.next.cds()))
 }
 
 func (w *followWorld) delegation() (d *registry.Delegation) {
-	_ = w.store.View(func(tx *store.ReadTx) error {
+	_ = w.Store.View(func(tx *store.ReadTx) error {
 		domain, _ := tx.Domain("shop.example")
 		d = zone.DelegationOf(tx, domain)
 		return nil
@@ -73,9 +73,9 @@ func (w *followWorld) delegation() (d *registry.Delegation) {
 }
 
 func (w *followWorld) wantKey(when string, key signingKey) {
-	w.t.Helper()
+	w.T.Helper()
 	if got := w.delegation().DS; fmt.Sprint(got) != fmt.Sprint(dsOfKeys(key)) {
-		w.t.Fatalf("%s, the DS records are %v, want those of key %d", when, got, key.KeyTag())
+		w.T.Fatalf("%s, the DS records are %v, want those of key %d", when, got, key.KeyTag())
 	}
 }
 
@@ -150,7 +150,7 @@ func TestNewServersAreDatedByTheirZone(t *testing.T) {
 		<-time.After(10 * time.Minute)
 		want := time.Now().Add(-time.Hour)
 		s := scene{ds: dsOfKeys(key), first: z.signed(t, followedName, dns.TypeSOA, key)}
-		if w, err := s.child().wishedServers(t.Context(), newScanWorld(t, 0).store); err != nil || !w.signedAt.Equal(want) {
+		if w, err := s.child().wishedServers(t.Context(), newScanWorld(t, 0).Store); err != nil || !w.signedAt.Equal(want) {
 			t.Errorf("got %+v, %v, want the date %s", w, err, want)
 		}
 	})
@@ -161,7 +161,7 @@ func TestNewServersAreTestedWithTheRegistrysGlue(t *testing.T) {
 		w, key := newScanWorld(t, 1), newSigningKey(t, 257, dns.ECDSAP256SHA256)
 		w.must(`"registrar", "host_create": {"name": "ns.d0.example", "roid": "H3", "addresses": ["xhIJCQ=="]}`)
 		s := scene{ds: dsOfKeys(key), first: zoneSignedBy(t, []signingKey{key}, "@ CSYNC 0 1 NS", "@ NS ns.d0.example.")}
-		if _, err := s.child().wishedServers(t.Context(), w.store); !strings.Contains(fmt.Sprint(err), "198.18.9.9") {
+		if _, err := s.child().wishedServers(t.Context(), w.Store); !strings.Contains(fmt.Sprint(err), "198.18.9.9") {
 			t.Errorf("got %v, want a failure of the registered address", err)
 		}
 	})
@@ -173,7 +173,7 @@ func TestNewServerInsideTheDomainKeepsItsGlue(t *testing.T) {
 		w.must(`"registrar", "domain_create": {"name": "shop.example", "roid": "D", "name_servers": ["a.test", "b.test"]}`)
 		w.must(`"registrar", "host_create": {"name": "a.shop.example", "roid": "H3", "addresses": ["xhIDAQ=="]}`)
 		s := scene{ds: dsOfKeys(key), first: zoneSignedBy(t, []signingKey{key}, "@ CSYNC 0 1 NS", "@ NS a", "a A 198.18.3.1")}
-		if wish, err := s.child().wishedServers(t.Context(), w.store); err != nil || wish == nil || !strings.Contains(wish.text(), "198.18.3.1") {
+		if wish, err := s.child().wishedServers(t.Context(), w.Store); err != nil || wish == nil || !strings.Contains(wish.text(), "198.18.3.1") {
 			t.Errorf("got %+v, %v, want the registered address", wish, err)
 		}
 	})

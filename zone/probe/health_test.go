@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -14,29 +15,24 @@ import (
 	"time"
 
 	"github.com/miekg/dns"
-	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/panics"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/logtest"
 )
 
 // scanWorld is the real state machine without Raft, and nodes with a network each.
 type scanWorld struct {
-	t       *testing.T
-	store   *store.Store
-	machine *fsm.Machine
+	*logtest.Registry
 	dirs    map[string]string
 	nets    map[string]*fakeNetwork
 	through map[string]time.Time
 
 	mu      sync.Mutex
 	probers map[string]*Prober
-	index   uint64
-	now     time.Time
 	reports int
 }
 
@@ -45,14 +41,10 @@ const scanTLD = `"operator", "tld_put": {"name": "example", "roid": "T1", "polic
 	"soa_retry_seconds": 1, "soa_expire_seconds": 1, "soa_minimum_seconds": 1, "apex_ttl_seconds": 1, "delegation_ttl_seconds": 1, "automation": {"checks": %v}}}`
 
 func newScanWorld(t *testing.T, domains int, nodes ...string) *scanWorld {
-	st, err := store.Open(store.InMemory)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = st.Close() })
+	start := time.Date(2027, 3, 1, 12, 0, 0, 0, time.UTC)
 	w := &scanWorld{
-		t: t, store: st, machine: fsm.New(st), now: time.Date(2027, 3, 1, 12, 0, 0, 0, time.UTC),
-		dirs: map[string]string{}, nets: map[string]*fakeNetwork{}, probers: map[string]*Prober{}, through: map[string]time.Time{},
+		Registry: logtest.New(t, logtest.Empty(), logtest.Level(0), logtest.At(start)),
+		dirs:     map[string]string{}, nets: map[string]*fakeNetwork{}, probers: map[string]*Prober{}, through: map[string]time.Time{},
 	}
 	w.must(`"system", "cluster_init": {"cluster_id": "test-cluster", "clock_mode": 1, "first_node": {"id": "n1"}, "feature_level": %d}`, registry.MaxFeatureLevel)
 	w.must(scanTLD, true)
@@ -72,29 +64,22 @@ func newScanWorld(t *testing.T, domains int, nodes ...string) *scanWorld {
 
 // must applies a command that is given as its actor and the rest of its JSON.
 func (w *scanWorld) must(format string, args ...any) {
-	w.t.Helper()
-	command, text := &fsmpb.Command{}, fmt.Sprintf(format, args...)
-	var actor string
-	_, _ = fmt.Sscanf(text, "%q", &actor)
-	if err := protojson.Unmarshal([]byte("{"+text[len(actor)+3:]+"}"), command); err != nil {
-		w.t.Fatal(err)
-	}
-	kinds := map[string]fsmpb.ActorKind{"system": fsmpb.ActorKind_ACTOR_KIND_SYSTEM, "operator": fsmpb.ActorKind_ACTOR_KIND_OPERATOR, "registrar": fsmpb.ActorKind_ACTOR_KIND_REGISTRAR}
-	command.Actor = &fsmpb.Actor{Kind: kinds[actor], Id: actor}
-	if result, err := w.Propose(w.t.Context(), command); err != nil || fsm.ResultError(result) != nil {
-		w.t.Fatal(text, result, err)
+	w.T.Helper()
+	actor, text, _ := strings.Cut(fmt.Sprintf(format, args...), ", ")
+	command, err := logtest.Parse(strings.Trim(actor, `"`), text)
+	logtest.Check(w.T, err)
+	if result, err := w.Propose(w.T.Context(), command); err != nil || fsm.ResultError(result) != nil {
+		w.T.Fatal(text, result, err)
 	}
 }
 
 func (w *scanWorld) Propose(_ context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: w.now.UnixMilli(), Commands: []*fsmpb.Command{command}})
-	if w.index++; command.GetDelegationReport() != nil {
+	if command.GetDelegationReport() != nil {
 		w.reports++
 	}
-	results, _ := w.machine.Apply([]fsm.Entry{{Index: w.index, Term: 1, Data: data}})
-	return results[0][0], err
+	return w.Apply(command)[0], nil
 }
 
 func (w *scanWorld) Live(context.Context) []string { return slices.Sorted(maps.Keys(w.probers)) }
@@ -108,18 +93,18 @@ func (w *scanWorld) TestOn(ctx context.Context, node string, d *registry.Delegat
 
 // start has a node begin with nothing but its files.
 func (w *scanWorld) start(node string) {
-	log := slog.New(slog.NewTextHandler(w.t.Output(), nil))
-	p := New(Options{NodeID: node, Client: w.nets[node].client(0), State: w.store, Proposer: w, Peers: w, Dir: w.dirs[node], Log: log, Panics: panics.New(log)})
+	log := slog.New(slog.NewTextHandler(w.T.Output(), nil))
+	p := New(Options{NodeID: node, Client: w.nets[node].client(0), State: w.Store, Proposer: w, Peers: w, Dir: w.dirs[node], Log: log, Panics: panics.New(log)})
 	w.probers[node], w.through[node] = p, p.resume()
 }
 
 // pass moves the registry's clock, and has the nodes do what is due.
 func (w *scanWorld) pass(d time.Duration) {
 	<-time.After(2 * liveCacheTime)
-	w.now = w.now.Add(d)
+	w.Now = w.Now.Add(d)
 	w.must(`"system", "tick": {}`)
-	for _, node := range w.Live(w.t.Context()) {
-		w.through[node] = w.probers[node].catchUp(w.t.Context(), w.through[node])
+	for _, node := range w.Live(w.T.Context()) {
+		w.through[node] = w.probers[node].catchUp(w.T.Context(), w.through[node])
 	}
 }
 
@@ -137,7 +122,7 @@ func (w *scanWorld) answer(answer func(fakeQuery) []byte) {
 
 // state returns the records, and how many messages the registrar has got.
 func (w *scanWorld) state() (failing []*registry.FailingDelegation, messages uint64) {
-	_ = w.store.View(func(tx *store.ReadTx) error {
+	_ = w.Store.View(func(tx *store.ReadTx) error {
 		tx.EachFailing("", "", "", func(f *registry.FailingDelegation) bool { failing = append(failing, f); return true })
 		messages = tx.PollQueue("registrar").Count
 		return nil
@@ -146,9 +131,9 @@ func (w *scanWorld) state() (failing []*registry.FailingDelegation, messages uin
 }
 
 func (w *scanWorld) want(when string, records int, messages uint64) {
-	w.t.Helper()
+	w.T.Helper()
 	if failing, got := w.state(); len(failing) != records || got != messages {
-		w.t.Fatalf("%s: %d records and %d messages, want %d and %d", when, len(failing), got, records, messages)
+		w.T.Fatalf("%s: %d records and %d messages, want %d and %d", when, len(failing), got, records, messages)
 	}
 }
 
@@ -173,7 +158,7 @@ func (w *scanWorld) untilSuspect() {
 			}
 		}
 	}
-	w.t.Fatal("no test failed within a week")
+	w.T.Fatal("no test failed within a week")
 }
 
 func TestEachDomainIsTestedOnceAWeekByOneNode(t *testing.T) {
@@ -223,7 +208,7 @@ func TestLifeOfAFailingDelegation(t *testing.T) {
 
 		w.answer(lame)
 		w.untilSuspect()
-		first := w.now
+		first := w.Now
 		w.passDays(2)
 		w.want("after two days", 0, 0)
 		w.start("n1")
