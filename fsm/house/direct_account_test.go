@@ -235,7 +235,7 @@ func TestRefusedRegistrationIsToBePaidBack(t *testing.T) {
 	t.Run("now", func(t *testing.T) { refuseAndPayBack(t, newShop(t), func() {}) })
 	t.Run("across the raise to level 8", func(t *testing.T) {
 		s := newShopAt7(t)
-		refuseAndPayBack(t, s, func() { s.RaiseLevel(); s.settle() })
+		refuseAndPayBack(t, s, func() { s.RaiseLevel("operator"); s.settle() })
 	})
 }
 

@@ -138,7 +138,7 @@ func TestInvoiceGivesTheTermOfARegistration(t *testing.T) {
 	}
 	s := newShopAt(t, registry.LevelRegistrationTerm-1)
 	s.pays(2420, s.applies("AAAAAAAAAA", "before"))
-	s.RaiseLevel()
+	s.RaiseLevel("operator")
 	s.goTo("2026-03-05")
 	s.pays(2420, s.applies("BBBBBBBBBB", "after"))
 	s.changePolicy(func(p *registry.TLDPolicy) { p.Approval.NeededFor = []registry.StaffNeed{registry.NeedCreate} })

@@ -46,12 +46,12 @@ func (s shop) changePolicy(change func(*registry.TLDPolicy)) {
 }
 
 func (s shop) customer(id string, names ...string) {
-	commands := []*fsmpb.Command{s.Build("house", "contact_create", `"id": %q, "roid": "C", "email": "%[1]s@mail.test",
+	creates := []*fsmpb.Command{s.Build("house", "contact_create", `"id": %q, "roid": "C", "email": "%[1]s@mail.test",
 		"postal": [{"type": "loc", "name": "Jane Müller", "street": ["Seeweg 3"], "city": "Bern", "country_code": "CH"}]`, id)}
 	for _, name := range names {
-		commands = append(commands, s.Build("house", "domain_create", `"name": "%s.example", "roid": "D", "registrant": %q, "fee": {"amount_minor": 9999}`, name, id))
+		creates = append(creates, s.Build("house", "domain_create", `"name": "%s.example", "roid": "D", "registrant": %q, "fee": {"amount_minor": 9999}`, name, id))
 	}
-	s.MustApply(commands...)
+	s.MustApply(creates...)
 }
 
 // applies makes and confirms an application, and returns the reference of its payment request.

@@ -87,7 +87,12 @@ func (w *world) write(fn func(tx *store.Tx)) {
 // raise raises the feature level as far as it goes, and ticks until the repair has finished.
 func (w *world) raise() {
 	w.T.Helper()
-	w.RaiseLevel()
+	w.write(func(tx *store.Tx) { // whatever roles there are
+		if _, hasRoles := tx.StaffPerson("upgrader"); hasRoles {
+			tx.PutPerson(&registry.Person{Name: "upgrader", Roles: []registry.PersonRole{registry.KeeperRole}})
+		}
+	})
+	w.RaiseLevel("upgrader")
 	w.tickWhile((*store.ReadTx).IsRepairing)
 }
 

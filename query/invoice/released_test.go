@@ -75,7 +75,14 @@ func replayBooks(t *testing.T, release string) (before, after []string) {
 			defer func() { logtest.Check(t, w.Store.Close()) }()
 			exports := releasedExports(w)
 			before = append(before, digests(w, h.Name, exports, printer)...)
-			w.RaiseLevel()
+			logtest.Check(t, w.Store.Update(func(tx *store.Tx) error { // whatever roles the history has left
+				if _, hasRoles := tx.StaffPerson("upgrader"); hasRoles {
+					tx.PutPerson(&registry.Person{Name: "upgrader", Roles: []registry.PersonRole{registry.KeeperRole}})
+				}
+				tx.Keep()
+				return nil
+			}))
+			w.RaiseLevel("upgrader")
 			after = append(after, digests(w, h.Name, exports, printer)...)
 		}))
 	}

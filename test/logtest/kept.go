@@ -53,19 +53,16 @@ func Replay(t testing.TB, h *keptlog.History) *Registry {
 	return r
 }
 
-// RaiseLevel raises the feature level, whatever roles and nodes the history has left.
-func (r *Registry) RaiseLevel() {
-	raise := r.Build("operator", "feature_level_raise", `"level": %d`, registry.MaxFeatureLevel)
-	raise.Actor.Id = "upgrader"
-	Check(r.T, r.Store.Update(func(tx *store.Tx) error {
-		if _, hasRoles := tx.StaffPerson("upgrader"); hasRoles {
-			tx.PutPerson(&registry.Person{Name: "upgrader", Roles: []registry.PersonRole{registry.KeeperRole}})
-		}
+// RaiseLevel has the operator raise the feature level to the latest, on whatever nodes there are.
+func (r *Registry) RaiseLevel(operator string) {
+	r.T.Helper()
+	c := r.Build("operator", "feature_level_raise", `"level": %d`, registry.MaxFeatureLevel)
+	c.Actor.Id = operator
+	raise := c.GetFeatureLevelRaise()
+	r.View(func(tx *store.ReadTx) {
 		for _, node := range tx.Nodes() {
-			raise.GetFeatureLevelRaise().NodeIds = append(raise.GetFeatureLevelRaise().NodeIds, node.ID)
+			raise.NodeIds = append(raise.NodeIds, node.ID)
 		}
-		tx.Keep()
-		return nil
-	}))
-	r.MustApply(raise)
+	})
+	r.MustApply(c)
 }
