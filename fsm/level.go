@@ -38,6 +38,11 @@ var level6 []byte
 //go:embed levels/level7.binpb
 var level7 []byte
 
+// level8 is the same for feature level 8, of the fifth release.
+//
+//go:embed levels/level8.binpb
+var level8 []byte
+
 // Levels tells which feature level a command needs. What is in none of the frozen
 // languages needs the level of this program.
 type Levels struct {
@@ -45,7 +50,7 @@ type Levels struct {
 }
 
 // NewLevels reads the languages of the levels before the present one.
-func NewLevels() (*Levels, error) { return readLevels(level4, level5, level6, level7) }
+func NewLevels() (*Levels, error) { return readLevels(level4, level5, level6, level7, level8) }
 
 func readLevels(languages ...[]byte) (*Levels, error) {
 	levels := &Levels{}

@@ -10,18 +10,21 @@ import "fmt"
 //	level 5  the second release
 //	level 6  the third release
 //	level 7  the fourth release
-//	level 8  not released; each of its rules gets a constant in feature_level8.go
+//	level 8  the fifth release
+//	level 9  not released; each of its rules gets a constant in feature_level9.go
 const (
 	// MinFeatureLevel is the lowest level of a cluster that this program can take part in.
 	MinFeatureLevel uint32 = 4
 	// MaxFeatureLevel is the highest, and that of a new cluster.
-	MaxFeatureLevel uint32 = 8
+	MaxFeatureLevel uint32 = 9
 	// Level5 is that from which on the rules hold that were corrected or added since the first release.
 	Level5 uint32 = 5
 	// Level6 is that of the third release.
 	Level6 uint32 = 6
 	// Level7 is that of the fourth release.
 	Level7 uint32 = 7
+	// Level8 is that of the fifth release.
+	Level8 uint32 = 8
 )
 
 // CheckFeatureLevel says whether this program can take part in a cluster of the level.

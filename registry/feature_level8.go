@@ -1,6 +1,6 @@
 package registry
 
-// This file has the rules of feature level 8, which is not released. Each gets a constant: the level
+// This file has the rules of feature level 8, that of release 0.5.0. Each has a constant: the level
 // from which it holds.
 
 // LevelReversalNeedsRequest refuses to reverse a direct customer's payment once her request is forgotten.
