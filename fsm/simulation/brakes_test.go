@@ -40,8 +40,8 @@ func (b *books) freezes(e *event, t *touch) {
 	if e.verb == "tick" && !allowed("move ends a waiting registration", isMoving) &&
 		!allowed("ordered purge in a freeze", b.names[d.ROID].isPurgeOrdered) {
 		renewal := when(e.was.isOut && allowed("renewal after an outage", t.effects.has(term) && e.is.policyOf(d.Name).AutoRenew), term)
-		// A term begins with the approval, so the expiry date of a registration that still waits is provisional.
-		provisional := when(e.was.isOut && t.next != nil && t.next.Statuses.Has(registry.StatusPendingCreate), term)
+		isWaiting := t.next != nil && t.next.Statuses.Has(registry.StatusPendingCreate)
+		provisional := when(allowed("provisional expiry", e.was.isOut && isWaiting), term)
 		b.require(e, !t.effects.has((ends|term)&^(renewal|provisional)) && t.old.Phase == t.next.Phase, freezes, "%s is frozen and something fell due: %v", d.Name, t.effects)
 	}
 }

@@ -21,8 +21,8 @@
 //     begins: `cadastre check` after every command.
 //
 // The exceptions to the invariants are listed in exceptions_test.go, each with its reason and the
-// sentence of the manual that allows it. A check names one in a call of allowed. A test fails for
-// an exception that no check uses, or whose sentence has left its page. When a new seed fails, ask
+// section of the manual that allows it. A check names one in a call of allowed. A test fails for
+// an exception that no check uses, or whose section has left its page. When a new seed fails, ask
 // what a user would expect, and correct the product or the invariant before you add to that list.
 //
 // A failure is shrunk to a short script, and says how to run its world again:

@@ -58,27 +58,22 @@ func exceptionOf(n ast.Node) (name string, isCall bool) {
 	return name, true
 }
 
-// TestExceptionsAreInTheManual looks for the sentence of each exception on its page.
+// TestExceptionsAreInTheManual looks for the section of each exception on its page.
 func TestExceptionsAreInTheManual(t *testing.T) {
 	for _, e := range exceptions {
-		if e.page == "" && e.sentence == "" {
+		if e.page == "" && e.section == "" {
 			t.Logf("not in the manual: %s: %s", e.name, e.reason)
 			continue
 		}
-		switch text, err := os.ReadFile(filepath.Join("..", "..", "docs", e.page+".md")); {
-		case err != nil || e.sentence == "":
-			t.Errorf("%s: give a page of the manual and a sentence of it: %v", e.name, err)
-		case !strings.Contains(plainText(string(text)), e.sentence):
-			t.Errorf("%s: docs/%s.md does not say %q: quote the new sentence if it still allows this, or else remove the exception",
-				e.name, e.page, e.sentence)
+		text, err := os.ReadFile(filepath.Join("..", "..", "docs", e.page+".md"))
+		if err != nil {
+			t.Errorf("%s: %v", e.name, err)
+			continue
+		}
+		heading := regexp.MustCompile(`(?m)^#+ ` + regexp.QuoteMeta(e.section) + `$`)
+		if !heading.Match(text) {
+			t.Errorf("%s: docs/%s.md has no section %q: name the one that allows this, or remove the exception",
+				e.name, e.page, e.section)
 		}
 	}
-}
-
-// markup matches emphasis, backquotes, and the brackets and targets of links.
-var markup = regexp.MustCompile("\\]\\([^)]*\\)|[][*`]")
-
-// plainText returns a page as one line without markup.
-func plainText(page string) string {
-	return strings.Join(strings.Fields(markup.ReplaceAllString(page, "")), " ")
 }
