@@ -83,10 +83,10 @@ RECORDED_TESTS = ./fsm ./fsm/model ./fsm/house ./fsm/billing ./query/invoice ./a
 .PHONY: upgrade-data
 upgrade-data: ## Keep data of release RELEASE, which the present sources must be: folders, backups, answers, and the logs of the tests.
 	@test -n "$(RELEASE)" || { echo "say which: make upgrade-data RELEASE=COMMIT [PROGRAM=/path/to/its/cadastre]"; exit 2; }
-	CADASTRE_UPGRADE_DATA=$(CURDIR)/testdata/upgrade/$(RELEASE) CADASTRE_UPGRADE_PROGRAM=$(PROGRAM) $(GO) test ./test/e2e -run '^TestMakeUpgradeData$$' -count 1 -v
+	CADASTRE_UPGRADE_DATA=$(CURDIR)/testdata/upgrade/$(RELEASE) CADASTRE_UPGRADE_PROGRAM=$(PROGRAM) $(GO) test ./test/e2e -run '^TestMakeUpgradeData$$' -count 1 -v -timeout $(TEST_TIMEOUT)
 	@if [ -z "$(PROGRAM)" ]; then set -e; rm -f testdata/upgrade/$(RELEASE)/*.jsonl.gz; \
 	  logs=$$(mktemp -d); trap 'rm -r $$logs' EXIT; mkdir $$logs/log $$logs/simulation; \
-	  CADASTRE_KEEP_LOG=$$logs/log $(GO) test $(RECORDED_TESTS) -skip '^Test(KeptLogs$$|Make|StoryBooksOfReleases|StoryUBL|StoryFollowSixtyDays|Migration)' -count 1; \
+	  CADASTRE_KEEP_LOG=$$logs/log $(GO) test $(RECORDED_TESTS) -skip '^Test(KeptLogs$$|Make|StoryBooksOfReleases|StoryUBL|StoryFollowSixtyDays|Migration|TaxOfSales)' -count 1 -timeout $(TEST_TIMEOUT); \
 	  CADASTRE_KEEP_LOG=$$logs/simulation $(GO) test ./fsm/simulation -run '^TestSimulation$$' -count 1; \
 	  for name in log simulation; do \
 	    CADASTRE_KEEP_LOG=$$logs/$$name CADASTRE_PACK_LOG=$(CURDIR)/testdata/upgrade/$(RELEASE)/$$name $(GO) test ./fsm -run '^TestMakeKeptLog$$' -count 1; \

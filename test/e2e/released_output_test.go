@@ -152,6 +152,12 @@ func TestStoryReleasedFeatures(t *testing.T) {
 	released.Require(t, releasedDir+"json-output-features.txt", useEveryFeature(t, releasedProgram(t)).keys)
 }
 
+// TestStoryReleasedCountry is the same for countryScript.
+func TestStoryReleasedCountry(t *testing.T) {
+	t.Parallel()
+	released.Require(t, releasedDir+"json-output-country.txt", runCountry(t, releasedProgram(t)).keys)
+}
+
 // TestStoryReleasedVerbs is the same for verbsScript.
 func TestStoryReleasedVerbs(t *testing.T) {
 	t.Parallel()

@@ -66,6 +66,8 @@ func readQuestions(t *testing.T, m *upgradeManifest) []string {
 	file := questionsFile
 	if m.IsInterrupted {
 		file = interruptedQuestions
+	} else if m.IsCountry {
+		file = countryQuestions
 	}
 	questions, err := os.ReadFile(file)
 	noError(t, err)
@@ -112,7 +114,7 @@ func keepAnswers(t *testing.T, binary, release string, m *upgradeManifest) {
 func readAnswers(t *testing.T, release, form string, m *upgradeManifest) keptAnswers {
 	t.Helper()
 	answers := keptAnswers{form: form}
-	if !m.HasFeatures && !m.IsInterrupted {
+	if !m.HasFeatures && !m.isFurther() {
 		return answers
 	}
 	lines, err := os.ReadFile(filepath.Join(release, answersFile))
@@ -389,6 +391,12 @@ func (n *keptNode) rows(kind string) string {
 		case "logins":
 			tx.EachLogins(func(l *registry.Logins) { add(l) })
 			tx.EachRefusedLogin(0, func(l *registry.RefusedLogin) bool { return add(l) })
+		case "customers":
+			tx.EachCustomerLink(func(link store.CustomerLink) bool { return add([]any{link.Contact, link.Customer}) })
+		case "nodes":
+			for _, node := range tx.Nodes() {
+				add([]any{node.ID, node.Role})
+			}
 		default:
 			addRowsOfLevel7(tx, kind, add)
 		}
@@ -513,7 +521,7 @@ func whyEmpty() map[string]string {
 func emptyTables(t *testing.T, release string) map[string]string {
 	t.Helper()
 	hasRows := map[byte]bool{}
-	for _, form := range []string{keptStopped, keptKilled, filepath.Join(keptInterrupted, keptKilled)} {
+	for _, form := range []string{keptStopped, keptKilled, filepath.Join(keptInterrupted, keptKilled), filepath.Join(keptCountry, keptKilled)} {
 		st, err := store.Open(filepath.Join(unpack(t, release, form), "data", "store"))
 		noError(t, err)
 		err = st.View(func(tx *store.ReadTx) error {

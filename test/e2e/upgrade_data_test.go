@@ -63,6 +63,9 @@ type upgradeManifest struct {
 	// marks the manifest in that.
 	HasInterrupted bool `json:"has_interrupted,omitempty"`
 	IsInterrupted  bool `json:"is_interrupted,omitempty"`
+	// HasCountry and IsCountry are the same for keptCountry.
+	HasCountry bool `json:"has_country,omitempty"`
+	IsCountry  bool `json:"is_country,omitempty"`
 	// APIToken is one that the script has made.
 	APIToken string `json:"api_token,omitempty"`
 	// EmptyTables has the tables of the store without a row, each with the reason.
@@ -99,7 +102,7 @@ func TestMakeUpgradeData(t *testing.T) {
 	}
 	s := useEveryFeature(t, binary)
 	c, folder := s.c, t.TempDir()
-	m := upgradeManifest{Held: map[string]heldAnswer{}, HasStaff: true, HasFeatures: true, HasInterrupted: true, APIToken: s.values["api_token"]}
+	m := upgradeManifest{Held: map[string]heldAnswer{}, HasStaff: true, HasFeatures: true, HasInterrupted: true, HasCountry: true, APIToken: s.values["api_token"]}
 	m.Program = strings.TrimSpace(devtest.Run(t, binary, "--version").Stdout)
 	var features featuresAnswer
 	decodeJSON(t, c.MustCLI("cluster", "features", "--json"), &features)
@@ -130,6 +133,7 @@ func TestMakeUpgradeData(t *testing.T) {
 	m.Held[keptStopped] = packFolder(t, binary, config, filepath.Join(out, keptStopped+archiveSuffix))
 	m.ClusterID = m.Held[keptStopped].ClusterID
 	keepInterrupted(t, binary, filepath.Join(out, keptInterrupted), m.Level)
+	keepCountry(t, binary, filepath.Join(out, keptCountry), m.Level)
 	m.EmptyTables = emptyTables(t, out)
 	writeKeptJSON(t, filepath.Join(out, "manifest.json"), m)
 	keepAnswers(t, binary, out, &m)
@@ -357,18 +361,30 @@ func TestStoryUpgradeData(t *testing.T) {
 			t.Run(filepath.Base(release)+"/"+keptZone, func(t *testing.T) { openSavedZone(t, release) })
 		}
 		if m.HasInterrupted {
-			dir, other := filepath.Join(release, keptInterrupted), upgradeManifest{}
-			readKeptJSON(t, filepath.Join(dir, "manifest.json"), &other)
-			for _, kept := range other.forms() {
-				t.Run(filepath.Base(release)+"/"+keptInterrupted+"-"+kept, func(t *testing.T) { openInterrupted(t, dir, kept, &other) })
-			}
+			openFurther(t, release, keptInterrupted, openInterrupted)
+		}
+		if m.HasCountry {
+			openFurther(t, release, keptCountry, openCountry)
 		}
 	}
 }
 
+// openFurther calls open for each form of the registry in a directory of the release.
+func openFurther(t *testing.T, release, name string, open func(t *testing.T, dir, form string, m *upgradeManifest)) {
+	dir := filepath.Join(release, name)
+	var m upgradeManifest
+	readKeptJSON(t, filepath.Join(dir, "manifest.json"), &m)
+	for _, form := range m.forms() {
+		t.Run(filepath.Base(release)+"/"+name+"-"+form, func(t *testing.T) { open(t, dir, form, &m) })
+	}
+}
+
+// isFurther reports whether the manifest is of a further registry beside the release's main one.
+func (m *upgradeManifest) isFurther() bool { return m.IsInterrupted || m.IsCountry }
+
 // forms returns the folders and backups that are kept of the release.
 func (m *upgradeManifest) forms() []string {
-	if m.IsInterrupted {
+	if m.isFurther() {
 		return []string{keptKilled, keptBackup}
 	}
 	if m.HasFeatures {
@@ -382,7 +398,7 @@ func openKept(t *testing.T, binary, release, kept string, m *upgradeManifest) *k
 	t.Helper()
 	if kept == keptStopped || kept == keptKilled {
 		n := newKeptNode(t, binary, unpack(t, release, kept), m.ClusterID, "n1")
-		if m.IsInterrupted {
+		if m.isFurther() {
 			n.useSealKey(filepath.Join(release, keptSealKey))
 		}
 		return n

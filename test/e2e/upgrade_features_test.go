@@ -93,8 +93,7 @@ func (s *featureSession) writeKeysAndMarks() {
 	_, err := key.Generate(256)
 	noError(s.t, err)
 	s.write("other.dnskey", key.String()+"\n")
-	s.values["raft2"], s.values["grpc2"] = fmt.Sprint("127.0.0.1:", s.c.BasePort+800), fmt.Sprint("127.0.0.1:", s.c.BasePort+801)
-	s.values["admin"] = s.c.Node("n1").Admin
+	s.addJoinAddresses()
 }
 
 // connect restarts the node with a clearinghouse, an ICANN, a key for deposits and a receiver of webhooks.

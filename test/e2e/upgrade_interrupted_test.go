@@ -42,16 +42,22 @@ func keepInterrupted(t *testing.T, binary, out string, level uint32) {
 	s.play(readScript(t, interruptedScript))
 	c.MustCLI("backup", "--out", filepath.Join(out, keptBackup))
 	s.killDuringPlan()
-	seal, err := os.ReadFile(filepath.Join(filepath.Dir(c.Node("n1").Config), "tls", keptSealKey))
+	s.keepKilled(out, upgradeManifest{Level: level, IsInterrupted: true})
+	requirePlanUnderWay(t, unpack(t, out, keptKilled))
+}
+
+// keepKilled keeps the folder and the seal key of the killed node beside its backup, and the answers from both.
+func (s *session) keepKilled(out string, m upgradeManifest) {
+	t := s.t
+	config := s.c.Node("n1").Config
+	seal, err := os.ReadFile(filepath.Join(filepath.Dir(config), "tls", keptSealKey))
 	noError(t, errors.Join(err, os.WriteFile(filepath.Join(out, keptSealKey), seal, 0o600)))
 
-	m := upgradeManifest{Level: level, IsInterrupted: true}
-	m.Program = strings.TrimSpace(devtest.Run(t, binary, "--version").Stdout)
-	m.Held = map[string]heldAnswer{keptKilled: packFolder(t, binary, c.Node("n1").Config, filepath.Join(out, keptKilled+archiveSuffix))}
+	m.Program = strings.TrimSpace(devtest.Run(t, s.binary, "--version").Stdout)
+	m.Held = map[string]heldAnswer{keptKilled: packFolder(t, s.binary, config, filepath.Join(out, keptKilled+archiveSuffix))}
 	m.ClusterID = m.Held[keptKilled].ClusterID
-	requirePlanUnderWay(t, unpack(t, out, keptKilled))
 	writeKeptJSON(t, filepath.Join(out, "manifest.json"), m)
-	keepAnswers(t, binary, out, &m)
+	keepAnswers(t, s.binary, out, &m)
 }
 
 // useSealKey gives a node that does not run yet a copy of the file as its seal key.
