@@ -292,7 +292,10 @@ func (f *follower) notified(d due, err error) {
 	if z.AcknowledgedAt.IsZero() || z.Acknowledged != d.serial { // alerts count from the first time
 		z.Acknowledged, z.AcknowledgedAt = d.serial, now
 	}
-	z.toldAt, z.Attempts, z.Error, z.needsReminder = now, 0, "", false
+	if z.Attempts > 0 || !z.needsReminder { // a reminder does not end the error that caused it
+		z.Error = ""
+	}
+	z.toldAt, z.Attempts, z.needsReminder = now, 0, false
 	z.delayNotify(now.Add(notifyInterval))
 	z.nextCheck = earlier(z.nextCheck, now.Add(checkInterval))
 }
@@ -313,14 +316,15 @@ func (f *follower) checked(zone string, serial uint32, err error) {
 	}
 	if err == nil {
 		z.Held, z.HeldAt = serial, now
-		if int32(serial-z.Serial) < 0 && now.Sub(z.toldAt) >= remindInterval {
-			z.needsReminder = true
-		}
 		if z.Attempts == 0 { // any error is that of an earlier question
 			z.Error = ""
 		}
 	} else if z.Error == "" {
 		z.Error = err.Error()
+	}
+	mayBeBehind := err != nil || int32(serial-z.Serial) < 0 // one without the zone answers SERVFAIL
+	if mayBeBehind && now.Sub(z.toldAt) >= remindInterval {
+		z.needsReminder = true
 	}
 	z.nextCheck = now.Add(checkIdleInterval)
 	if err == nil && !z.IsCurrent() || !z.HeldBackSince.IsZero() {

@@ -139,6 +139,20 @@ func TestNoNotifyWithinASecondOfATransfer(t *testing.T) {
 	}
 }
 
+func TestASecondaryWithoutTheZoneIsToldAgain(t *testing.T) {
+	_, f, z := acknowledgedFollower(t)
+	z.toldAt = time.Now().Add(-remindInterval)
+	f.checked("example", 0, errors.New("SERVFAIL"))
+	d, _ := f.due(time.Now().Add(time.Second))
+	if !d.notify {
+		t.Fatal("no NOTIFY is due")
+	}
+	f.notified(d, nil)
+	if z.Error != "SERVFAIL" {
+		t.Errorf("after the reminder, its error is %q", z.Error)
+	}
+}
+
 func TestASecondaryThatStaysBehindIsToldAgain(t *testing.T) {
 	for name, test := range map[string]struct {
 		serves       uint32

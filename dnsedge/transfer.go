@@ -50,6 +50,7 @@ type primary struct {
 	access    atomic.Pointer[transferAccess]
 	changed   chan struct{} // there are other secondaries
 	stats     transferCounters
+	refusals  refusalLog
 }
 
 // transferCounters are sums since the server was made.
@@ -111,7 +112,7 @@ func (p *primary) serve(ctx context.Context, q *slowQuery, send func([]byte) err
 	if session.failure != 0 {
 		p.stats.badSignatures.Add(1)
 		r := new(dns.Msg).SetRcode(m, dns.RcodeNotAuth)
-		p.log.Debug("a signature does not hold", "client", q.client, "key", display(session.stub.Hdr.Name), "error", dns.RcodeToString[int(session.failure)])
+		p.logRefusal(ctx, q.client, "a signature does not hold", "key", display(session.stub.Hdr.Name), "error", dns.RcodeToString[int(session.failure)])
 		return p.reply(session, m, r, q, send)
 	}
 	qtype := m.Question[0].Qtype
@@ -233,7 +234,7 @@ func (p *primary) transfer(ctx context.Context, session *tsigSession, m *dns.Msg
 		admitted = admitted || allow[i].admits(zone, q.client.Addr(), session.keyName(), q.encrypted)
 	}
 	if !admitted {
-		p.log.Debug("transfer refused: no rule admits it", "zone", zone, "client", q.client, "key", display(session.keyName()))
+		p.logRefusal(ctx, q.client, "transfer refused: no rule admits it", "zone", zone, "key", display(session.keyName()))
 		return refuse(dns.RcodeRefused, &p.stats.refused)
 	}
 	if q.transport == UDP && qtype == dns.TypeAXFR { // RFC 5936 section 4.2

@@ -1,0 +1,43 @@
+package dnsedge
+
+import (
+	"context"
+	"log/slog"
+	"net/netip"
+	"sync"
+	"time"
+)
+
+// maxRefusalLines bounds the refusals in the log for each minute, since anybody can cause one.
+const maxRefusalLines = 10
+
+// refusalLog chooses the refusals that are logged: one a minute for each address, so that an eager
+// client does not hide the others.
+type refusalLog struct {
+	mu     sync.Mutex
+	since  time.Time
+	logged map[netip.Addr]bool
+}
+
+func (r *refusalLog) admit(client netip.Addr, now time.Time) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if now.Sub(r.since) >= time.Minute {
+		r.since = now
+		r.logged = map[netip.Addr]bool{}
+	}
+	if r.logged[client] || len(r.logged) >= maxRefusalLines {
+		return false
+	}
+	r.logged[client] = true
+	return true
+}
+
+// logRefusal tells the operator which address and key a refused secondary has used.
+func (p *primary) logRefusal(ctx context.Context, client netip.AddrPort, message string, args ...any) {
+	level := slog.LevelDebug
+	if p.refusals.admit(client.Addr(), time.Now()) {
+		level = slog.LevelInfo
+	}
+	p.log.Log(ctx, level, message, append(args, "client", client)...)
+}
