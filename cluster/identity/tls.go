@@ -59,6 +59,7 @@ func (c *Credentials) RegistrarServerTLS(getCertificate func(*tls.ClientHelloInf
 	}
 	cfg.MinVersion = tls.VersionTLS12
 	cfg.CipherSuites = publicCipherSuites
+	cfg.DynamicRecordSizingDisabled = true // some clients read a frame with one call, which gives one record
 	return c.following(cfg)
 }
 
