@@ -166,7 +166,7 @@ func TestStoryOpenID(t *testing.T) {
 	s.run(t, "person", "set", "olga", "--registrar", "registrar-b", "--role", "billing", "--openid-issuer", provider.Issuer, "--openid-subject", "4711")
 	b.click("Log in with Company login")
 	b.has("olga", "Works for registrar-b as billing")
-	b.has("Log in again to add one") // the provider has not said when she authenticated
+	b.has("your provider has not said when you logged in", "auth_time")
 	provider.User = openidtest.Claims{"sub": "4711", "auth_time": time.Now().Add(-8 * time.Hour).Unix()}
 	b.open("/login/openid?next=/me")
 	b.has("Log in again to add one")

@@ -27,10 +27,21 @@ func (req *request) isFreshlyLoggedIn() bool {
 	if req.session.Way != registry.LoginByOpenID {
 		return true
 	}
-	token := []byte(req.cookie(sessionCookie))
-	age := time.Now().Unix() - int64(binary.BigEndian.Uint64(token[len(token)-tokenTimeBytes:]))
+	age := time.Now().Unix() - req.providerLoginTime().Unix()
 	limit := int64(freshLoginTime / time.Second)
 	return -limit < age && age < limit // the provider's clock may be ahead
+}
+
+// providerLoginTime returns when a viewer who came by OpenID has authenticated at the provider. It is
+// zero if the provider did not say.
+func (req *request) providerLoginTime() time.Time {
+	token := []byte(req.cookie(sessionCookie))
+	return time.Unix(int64(binary.BigEndian.Uint64(token[len(token)-tokenTimeBytes:])), 0)
+}
+
+// lacksLoginTime reports whether the viewer's login cannot count as fresh, however recent it is.
+func (req *request) lacksLoginTime() bool {
+	return req.session != nil && req.session.Way == registry.LoginByOpenID && req.providerLoginTime().IsZero()
 }
 
 // freshLoginAddress returns where the viewer logs in so that it counts as fresh.

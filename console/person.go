@@ -20,6 +20,7 @@ type personPage struct {
 	Sessions, Passkeys table
 	// The rest is for the viewer's own page.
 	IsOwn, HasSession, HasPasskeys bool
+	LacksLoginTime                 bool
 	NewPasskey, FreshLogin         string
 }
 
@@ -62,6 +63,7 @@ func (req *request) showPerson(p *registry.Person) error {
 		}})
 	}
 	page.FreshLogin = req.freshLoginAddress()
+	page.LacksLoginTime = req.lacksLoginTime()
 	if page.IsOwn && req.mayAddPasskey() {
 		if page.NewPasskey, err = req.offerPasskey(); err != nil {
 			return err
