@@ -19,6 +19,7 @@ import (
 	"google.golang.org/protobuf/types/dynamicpb"
 
 	"cadastre/cluster"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/fsm/fsmpb"
@@ -145,36 +146,19 @@ func filledLists() map[protoreflect.Name]list {
 	}
 }
 
-// smallLists are the other calls whose answers have rows, with what keeps those few.
+// smallLists are the calls whose answers have rows and are not sent in parts, with what keeps those
+// small. A bound on the number of rows is not enough where users choose their texts.
 func smallLists() map[protoreflect.Name]string {
 	const perNode, oneCommand, oneZone = "a row for each node", "the result of one command", "the keys of one zone"
 	return map[protoreflect.Name]string{
 		"Members": perNode, "Features": perNode, "Trust": perNode, "FindPeers": perNode,
-		"Execute": oneCommand, "CreateToken": oneCommand, "DecideProposal": oneCommand,
-		"KeyList": oneZone, "KeyRoll": oneZone, "KeyImport": oneZone,
-		"DryRun":          "a result for each command of the request",
-		"ZoneImport":      "a result for each command of the request",
-		"TmchStatus":      "four lists, and some lines for each TLD in its launch",
-		"Auctions":        "at most 1,000 rows, each of a bounded size",
-		"TmchEntries":     "one page of short entries",
-		"AbuseReports":    "one page of maxAbusePage reports",
-		"ListIDNTables":   "the built-in tables and at most 256 loaded ones",
-		"PreviewIDNTable": "a row for each TLD, and at most maxIDNFindings names",
-		"CountMisfits":    "a row for each setting",
-		"ZoneSecondaries": "the secondaries in the node's configuration file",
-		"ReadObject":      "the facts of one object",
-		"ExplainName":     "the name servers of one name",
-		"TestDelegation":  "the name servers of one name",
-		"ZoneHealth":      "a page of 200 rows, each of a bounded size",
-		"EscrowWrite":     "a count for each kind of object",
-		"Check":           "nothing; TestCheckSendsAnyNumberOfProblems has a state of its own",
-		"ExportTables":    "nothing; it sends files in chunks of a bounded size",
-		"ErasurePlan":     "a contact and at most 200 copies of it",
-		"MailNotices":     "at most 1,000 rows, each of a bounded size",
-		"OutboxStatus":    "a row for webhooks and one for mail",
-		"Surges":          "at most one short row for each registrar",
-		"SetWebhook":      oneCommand,
-		"GetRegistrar":    "one registrar",
+		"Execute": oneCommand, "CreateToken": oneCommand, "DecideProposal": oneCommand, "SetWebhook": oneCommand,
+		"KeyRoll": oneZone, "KeyImport": oneZone,
+		"ZoneImport":   "a result for each command of the request",
+		"EscrowWrite":  "a count for each kind of object",
+		"Check":        "nothing; TestCheckSendsAnyNumberOfProblems has a state of its own",
+		"ExportTables": "nothing; it sends files in chunks of a bounded size",
+		"OutboxStatus": "a row for webhooks and one for mail",
 	}
 }
 
@@ -199,8 +183,10 @@ func hasRows(m protoreflect.MessageDescriptor) bool {
 func TestEveryCallWithRowsIsKnown(t *testing.T) {
 	for _, m := range adminMethods() {
 		_, isFilled := filledLists()[m.Name()]
-		if _, isSmall := smallLists()[m.Name()]; hasRows(m.Output()) && !isFilled && !isSmall {
-			t.Errorf("%s answers with rows: set InParts in its row in cluster/calls and add it to filledLists, or say in smallLists what bounds them", m.Name())
+		_, isSmall := smallLists()[m.Name()]
+		isInParts := calls.Of(fmt.Sprintf("/%s/%s", m.Parent().FullName(), m.Name())).InParts
+		if hasRows(m.Output()) && !isFilled && !isSmall && !isInParts {
+			t.Errorf("%s answers with rows: set InParts in its row in cluster/calls, or say in smallLists what bounds them", m.Name())
 		}
 	}
 }

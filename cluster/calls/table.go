@@ -25,7 +25,7 @@ var rows = map[string]Row{
 		within: bothByHandler("the command is judged where it is applied"),
 	},
 	clusterpb.Admin_DryRun_FullMethodName: {
-		staff: viewer, scoped: true,
+		staff: viewer, scoped: true, InParts: true,
 		within: within{tlds: byHandler("each command is tried with the caller's rights")},
 	},
 	clusterpb.Admin_HouseOrder_FullMethodName: {
@@ -111,7 +111,7 @@ var rows = map[string]Row{
 	// TLDs, their lists and launches.
 	clusterpb.Admin_AllocationTokens_FullMethodName: {staff: viewer},
 	clusterpb.Admin_TmchStatus_FullMethodName:       {staff: viewer, InParts: true},
-	clusterpb.Admin_TmchEntries_FullMethodName:      {staff: viewer},
+	clusterpb.Admin_TmchEntries_FullMethodName:      {staff: viewer, InParts: true},
 	clusterpb.Admin_ListTLDs_FullMethodName: {
 		staff: viewer, scoped: true, InParts: true,
 		within: within{tlds: byHandler("it lists the caller's TLDs")},
@@ -125,12 +125,12 @@ var rows = map[string]Row{
 		within: within{tlds: inOwnTLD((*clusterpb.ListLabelsRequest).GetTld)},
 	},
 	clusterpb.Admin_ListIDNTables_FullMethodName: {
-		staff: viewer, scoped: true,
+		staff: viewer, scoped: true, InParts: true,
 		within: within{tlds: byHandler("it lists the caller's TLDs")},
 	},
-	clusterpb.Admin_PreviewIDNTable_FullMethodName: {staff: viewer, isSlow: true},
+	clusterpb.Admin_PreviewIDNTable_FullMethodName: {staff: viewer, InParts: true},
 	clusterpb.Admin_CountMisfits_FullMethodName: {
-		staff: viewer, scoped: true, isSlow: true,
+		staff: viewer, scoped: true, InParts: true,
 		within: within{tlds: inOwnTLD((*clusterpb.CountMisfitsRequest).GetTld)},
 	},
 	clusterpb.Admin_Applications_FullMethodName: {
@@ -138,14 +138,14 @@ var rows = map[string]Row{
 		within: within{tlds: inOwnTLD((*clusterpb.ApplicationsRequest).GetTld)},
 	},
 	clusterpb.Admin_Auctions_FullMethodName: {
-		staff: viewer, scoped: true, auction: true,
+		staff: viewer, scoped: true, auction: true, InParts: true,
 		within: within{tlds: byHandler("it lists the auctions of the caller's TLDs")},
 	},
 
 	// Zones and their keys.
 	clusterpb.Admin_ZoneSecondaries_FullMethodName: {staff: viewer, InParts: true},
 	clusterpb.Admin_ZoneImport_FullMethodName:      {staff: keeper},
-	clusterpb.Admin_ListFollowed_FullMethodName:    {staff: keeper},
+	clusterpb.Admin_ListFollowed_FullMethodName:    {staff: keeper, InParts: true},
 	clusterpb.Admin_KeyImport_FullMethodName:       {staff: keeper},
 	clusterpb.Admin_ZoneStatus_FullMethodName: {
 		staff: viewer, scoped: true, InParts: true,
@@ -182,7 +182,7 @@ var rows = map[string]Row{
 		within: within{tlds: inOwnTLD((*clusterpb.HistoryRequest).GetName)},
 	},
 	clusterpb.Admin_ExplainName_FullMethodName: {
-		staff: viewer, scoped: true,
+		staff: viewer, scoped: true, InParts: true,
 		within: within{tlds: inOwnTLD((*clusterpb.ExplainNameRequest).GetName)},
 	},
 	clusterpb.Admin_ListObjects_FullMethodName: {
@@ -194,18 +194,18 @@ var rows = map[string]Row{
 		within: byParameters(func(r *clusterpb.CountDomainsRequest) *[]*clusterpb.ListParameter { return &r.Parameters }),
 	},
 	clusterpb.Admin_Search_FullMethodName: {
-		staff: viewer, scoped: true, registrar: Technicians(), isSlow: true,
+		staff: viewer, scoped: true, registrar: Technicians(), InParts: true,
 		within: bothByHandler("package search finds what the caller may see, and contacts only with the role for that"),
 	},
 	clusterpb.Admin_TestDelegation_FullMethodName: {
-		staff: viewer, scoped: true, registrar: Technicians(), isSlow: true,
+		staff: viewer, scoped: true, registrar: Technicians(), InParts: true,
 		within: within{
 			registrar: byHandler("another registrar's name is tested as if it were free"),
 			tlds:      inOwnTLD((*clusterpb.TestDelegationRequest).GetName),
 		},
 	},
 	clusterpb.Admin_ZoneHealth_FullMethodName: {
-		staff: viewer, scoped: true, registrar: Technicians(),
+		staff: viewer, scoped: true, registrar: Technicians(), InParts: true,
 		within: within{
 			registrar: ownRegistrar(func(r *clusterpb.ZoneHealthRequest) *string { return &r.RegistrarId }),
 			tlds:      inOwnTLD((*clusterpb.ZoneHealthRequest).GetTld),
@@ -224,7 +224,7 @@ var rows = map[string]Row{
 	},
 
 	// Cases, personal data and requests from the public.
-	clusterpb.Admin_AbuseReports_FullMethodName:      {staff: viewer},
+	clusterpb.Admin_AbuseReports_FullMethodName:      {staff: viewer, InParts: true},
 	clusterpb.Admin_DisclosureGrants_FullMethodName:  {staff: viewer, InParts: true},
 	clusterpb.Admin_Disclosures_FullMethodName:       {staff: viewer, InParts: true},
 	clusterpb.Admin_DataRequests_FullMethodName:      {staff: viewer, InParts: true},
@@ -244,7 +244,7 @@ var rows = map[string]Row{
 	},
 
 	// Registrars and their money.
-	clusterpb.Admin_GetRegistrar_FullMethodName:    {staff: viewer},
+	clusterpb.Admin_GetRegistrar_FullMethodName:    {staff: viewer, InParts: true},
 	clusterpb.Admin_ListRegistrars_FullMethodName:  {staff: viewer, InParts: true},
 	clusterpb.Admin_MaintenanceList_FullMethodName: {staff: viewer, InParts: true},
 	clusterpb.Admin_MaintenanceShow_FullMethodName: {staff: viewer, InParts: true},
@@ -273,7 +273,7 @@ var rows = map[string]Row{
 
 	// Events, webhooks and mail.
 	clusterpb.Admin_OutboxStatus_FullMethodName: {staff: viewer},
-	clusterpb.Admin_MailNotices_FullMethodName:  {staff: viewer},
+	clusterpb.Admin_MailNotices_FullMethodName:  {staff: viewer, InParts: true},
 	clusterpb.Admin_MailTest_FullMethodName:     {staff: keeper},
 	clusterpb.Admin_Events_FullMethodName: {
 		staff: viewer, scoped: true, zone: true, auction: true, registrar: registry.RegistrarRoles(), InParts: true,
