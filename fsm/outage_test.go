@@ -8,6 +8,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/query/holds"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
@@ -120,4 +121,53 @@ func TestNoNameIsDeletedWhileItsRegistrarIsSuspended(t *testing.T) {
 	w.wantDeadline("one.example", "held 2000-04-14")
 	w.onDay(104)
 	w.wantDeadline("one.example", "deleted")
+}
+
+func TestAnOutageMovesOnlyTheDropsWithinIt(t *testing.T) {
+	const outage = 6 * time.Minute
+	for name, test := range map[string]struct{ beginsBefore, moves time.Duration }{
+		"days before the drop":     {beginsBefore: days(3)},
+		"until a second before it": {beginsBefore: outage + time.Second},
+		"until the drop":           {beginsBefore: outage, moves: days(1)},
+		"around the drop":          {beginsBefore: time.Minute, moves: days(1)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScenario(t, `"purge_time_seconds": 50400`)
+			s.register("gold.example")
+			s.wait(days(6))
+			s.do(`reg-a domain_delete {"name": "gold.example"}`)
+			s.wait(days(31))
+			drop := s.domain("gold.example").PhaseEndsAt
+			s.wait(drop.Sub(s.now) - test.beginsBefore)
+			s.do(regularTick)
+			s.now = s.now.Add(outage)
+			drop = drop.Add(test.moves)
+
+			s.do(`reg-b host_create {"name": "ns.early.test"}`) // no tick has looked at the name yet
+			s.view(func(tx *store.ReadTx) {
+				tld, _ := tx.TLD("example")
+				d, _ := tx.Domain("gold.example")
+				want(s, "announced drop", policy.ScheduledPurge(tx, tld, d).Unix(), drop.Unix())
+			})
+			s.tickAll()
+			s.jump(drop.Sub(s.now) - time.Second)
+			want(s, "phase a second before the drop", s.domain("gold.example").Phase, registry.PhasePendingDelete)
+			s.jump(time.Second)
+			s.view(func(tx *store.ReadTx) {
+				_, found := tx.Domain("gold.example")
+				want(s, "registered after the drop", found, false)
+			})
+		})
+	}
+}
+
+func TestAnOutageIsReportedForAWeek(t *testing.T) {
+	s := newScenario(t, "")
+	s.do(regularTick)
+	s.now = s.now.Add(time.Hour)
+	s.tickAll()
+	s.jump(days(7) - time.Second)
+	s.view(func(tx *store.ReadTx) { want(s, "outages within the week", len(holds.RecentOutages(tx)), 1) })
+	s.jump(time.Second)
+	s.view(func(tx *store.ReadTx) { want(s, "outages after it", len(holds.RecentOutages(tx)), 0) })
 }

@@ -3,6 +3,7 @@ package node
 import (
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -10,7 +11,7 @@ import (
 	"cadastre/store"
 )
 
-type billingDescs struct{ waits, held, restoreHolds, stoppedPlans, skippedEntry *prometheus.Desc }
+type billingDescs struct{ waits, held, restoreHolds, stoppedPlans, skippedEntry, outages *prometheus.Desc }
 
 func newBillingDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *billingDescs {
 	return &billingDescs{
@@ -18,6 +19,7 @@ func newBillingDescs(desc func(name, help string, labels ...string) *prometheus.
 		held:         desc("billing_invoices_held", "1 from a restore until staff have resumed billing, if it is set up; else 0."),
 		restoreHolds: desc("restore_held", "1 while a restore or a recovery holds back tokens, outbox, periods or billing, else 0.", "what"),
 		stoppedPlans: desc("restore_stopped_plan", "1 for each plan that a restore or a recovery of the last seven days has stopped.", "plan"),
+		outages:      desc("outage_seconds", "Length of each of the five latest outages of the last seven days.", "from"),
 		skippedEntry: desc("skipped_entry", "Index of the last entry of the log that was skipped, until periods are resumed; else 0."),
 	}
 }
@@ -32,6 +34,10 @@ func (d *billingDescs) collect(out chan<- prometheus.Metric, n *node) {
 		}
 		for _, number := range holds.StoppedPlans(tx) {
 			gauges(out)(d.stoppedPlans, 1, strconv.FormatUint(number, 10))
+		}
+		for _, outage := range holds.RecentOutages(tx) {
+			length := outage.Until.Sub(outage.From).Truncate(time.Second)
+			gauges(out)(d.outages, length.Seconds(), outage.From.UTC().Format(time.RFC3339))
 		}
 		hold, _ := tx.PeriodHold()
 		gauges(out)(d.skippedEntry, float64(hold.SkippedEntry))

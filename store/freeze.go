@@ -25,6 +25,8 @@ type Freeze struct {
 	From, Until time.Time
 	// IsAutomatic marks an outage or the time of a PeriodHold. It stops periods, and refuses no command.
 	IsAutomatic bool
+	// IsOutage tells an outage from a hold, from registry.LevelOutageKeepsDrops on.
+	IsOutage bool
 }
 
 // metaOpenAt is the time of the last tick at which registrars could act, from registry.LevelOutages on.
@@ -79,19 +81,57 @@ func (tx *ReadTx) Freezes() []Freeze {
 // FrozenTimes returns when the TLD was frozen since the given time, in order and without overlaps.
 // A freeze that lasts counts until now. None counts for the time in which another registry ran the TLD.
 func (tx *ReadTx) FrozenTimes(tld registry.DomainName, since, now time.Time) []Freeze {
+	return tx.frozenTimesAmong(tx.Freezes(), tld, since, now)
+}
+
+// StoppedTimes returns the frozen times that the periods of a domain have not got back yet. Nobody
+// can act on a name in pending delete, so an outage counts for it only if its purge fell within it.
+func (tx *ReadTx) StoppedTimes(d *registry.Domain, now time.Time) []Freeze {
+	since := d.CreatedAt
+	if d.PeriodsAsOf.After(since) {
+		since = d.PeriodsAsOf
+	}
+	var counted []Freeze
+	for _, f := range tx.Freezes() {
+		if !f.Until.IsZero() && !f.Until.After(since) {
+			continue
+		}
+		if f.IsOutage && d.Phase == registry.PhasePendingDelete {
+			purge := Postpone(d.PhaseEndsAt, tx.frozenTimesAmong(counted, d.TLD, since, now))
+			if purge.After(f.Until) {
+				continue
+			}
+		}
+		counted = append(counted, f)
+	}
+	return tx.frozenTimesAmong(counted, d.TLD, since, now)
+}
+
+// PostponedPhaseEnd returns when the phase of a deleted domain ends with its StoppedTimes, and
+// whether there are any.
+func (tx *ReadTx) PostponedPhaseEnd(d *registry.Domain) (time.Time, bool) {
+	stops := tx.StoppedTimes(d, tx.Now())
+	return Postpone(d.PhaseEndsAt, stops), len(stops) > 0
+}
+
+func (tx *ReadTx) frozenTimesAmong(freezes []Freeze, tld registry.DomainName, since, now time.Time) []Freeze {
 	switch t, found := tx.TLD(tld); {
 	case found && t.IsFollowing():
 		return nil
 	case found && t.FollowedUntil.After(since):
 		since = t.FollowedUntil
 	}
-	return tx.FrozenTimesOf(func(frozen registry.DomainName) bool { return frozen == tld }, since, now)
+	return mergeFreezes(freezes, func(frozen registry.DomainName) bool { return frozen == tld }, since, now)
 }
 
 // FrozenTimesOf is FrozenTimes for all the TLDs that counts admits together.
 func (tx *ReadTx) FrozenTimesOf(counts func(tld registry.DomainName) bool, since, now time.Time) []Freeze {
+	return mergeFreezes(tx.Freezes(), counts, since, now)
+}
+
+func mergeFreezes(freezes []Freeze, counts func(tld registry.DomainName) bool, since, now time.Time) []Freeze {
 	var times []Freeze
-	for _, f := range tx.Freezes() {
+	for _, f := range freezes {
 		if f.Until.IsZero() {
 			f.Until = now
 		}
@@ -136,6 +176,7 @@ func freezesFields(f *fields, freezes *[]Freeze) {
 		f.time(2, &freeze.From)
 		f.time(3, &freeze.Until)
 		f.flag(4, &freeze.IsAutomatic)
+		f.flag(5, &freeze.IsOutage)
 	})
 }
 

@@ -505,6 +505,13 @@ groups:
           summary: "periods stand still since an entry of the log was skipped"
           description: "Run `cadastre periods status` to see which registrars and jobs are stopped too. See docs/operators/emergencies.md, \"An entry that stops the registry\"."
 
+      - alert: CadastreRecentOutage
+        expr: max by (job, from) (cadastre_outage_seconds) > 0
+        labels: {severity: info}
+        annotations:
+          summary: "the registry had an outage from {{ $labels.from }}"
+          description: "Periods stood still meanwhile. If you do not know why, read the nodes' logs of that time. See docs/operators/emergencies.md."
+
       - alert: CadastrePlanStopped
         expr: max by (job, plan) (cadastre_restore_stopped_plan) == 1
         labels: {severity: info}

@@ -26,7 +26,10 @@ func outageStart(tx *store.ReadTx) (time.Time, bool) {
 func recordOutage(tx *store.Tx) {
 	if since, isOut := outageStart(&tx.ReadTx); isOut {
 		isRecorded := func(f store.Freeze) bool { return f.IsAutomatic && f.From.Equal(since) && !f.Until.IsZero() }
-		addFreeze(tx, slices.DeleteFunc(tx.Freezes(), isRecorded), store.Freeze{From: since, Until: tx.Now(), IsAutomatic: true})
+		addFreeze(tx, slices.DeleteFunc(tx.Freezes(), isRecorded), store.Freeze{
+			From: since, Until: tx.Now(), IsAutomatic: true,
+			IsOutage: tx.FeatureLevel() >= registry.LevelOutageKeepsDrops,
+		})
 	}
 }
 

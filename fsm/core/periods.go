@@ -39,7 +39,7 @@ func (r *Context) FrozenTimes(tld registry.DomainName, since time.Time) []store.
 // WithStoppedTime gives the periods of a domain the time back for which a freeze or a lock has
 // stopped them so far. Every command that decides by those periods loads the domain through it.
 func (r *Context) WithStoppedTime(d *registry.Domain) *registry.Domain {
-	freezes := r.FrozenTimes(d.TLD, Later(d.PeriodsAsOf, d.CreatedAt))
+	freezes := r.tx.StoppedTimes(d, r.now)
 	isPaused := !d.PausedAt.IsZero()
 	if len(freezes) == 0 && !isPaused {
 		return d
@@ -101,7 +101,7 @@ func postpone(end *time.Time, stops []store.Freeze) bool {
 // It then goes on in a frozen TLD.
 func (r *Context) isPurgeDecided(d *registry.Domain) bool {
 	end := d.PhaseEndsAt
-	return d.Phase == registry.PhasePendingDelete && !postpone(&end, r.FrozenTimes(d.TLD, Later(d.PeriodsAsOf, d.CreatedAt)))
+	return d.Phase == registry.PhasePendingDelete && !postpone(&end, r.tx.StoppedTimes(d, r.now))
 }
 
 // stoppedTimeStep bounds the domains at which one tick looks after a freeze, and stoppedTimeWrites

@@ -133,11 +133,27 @@ func (b *books) drops(e *event) {
 			b.dropped.isEarly[t.old.ROID] = true
 		}
 	}
+	b.dropsOutlastOutage(e)
 	clear(b.dropped.announced)
 	for _, d := range e.is.domains.rows {
 		if !isLiving(d) {
 			b.dropped.announced[d.ROID] = policy.ScheduledPurge(e.tx, e.is.tldOf(d.Name), d)
 		}
+	}
+}
+
+// dropsOutlastOutage sees that an outage moves no purge that was announced for after its end.
+func (b *books) dropsOutlastOutage(e *event) {
+	if !e.was.isOut || e.was.holdsPeriods || e.tx.FeatureLevel() < registry.LevelOutageKeepsDrops {
+		return
+	}
+	for _, d := range e.is.domains.rows {
+		was := b.dropped.announced[d.ROID]
+		if d.Phase != registry.PhasePendingDelete || !was.After(e.is.now) || e.was.isFrozen(d.TLD) {
+			continue
+		}
+		is := policy.ScheduledPurge(e.tx, e.is.tldOf(d.Name), d)
+		b.require(e, is.Equal(was), drops, "an outage has moved the purge of %s from %v to %v", d.Name, was, is)
 	}
 }
 

@@ -27,6 +27,7 @@ type Releases interface {
 	EachReleasedVariant(tld registry.DomainName, common string, fn func(registry.DomainName) bool)
 	HadAuction(tld registry.DomainName) bool
 	IsPurgeOrdered(d *registry.Domain) bool
+	PostponedPhaseEnd(d *registry.Domain) (time.Time, bool)
 }
 
 // Clock is registry time, which stands still for a frozen TLD; *store.ReadTx implements it.
@@ -59,7 +60,7 @@ func ScheduledPurge(names Names, tld *registry.TLD, d *registry.Domain) time.Tim
 	if d.Phase == registry.PhaseNone || names.IsPurgeOrdered(d) {
 		return time.Time{}
 	}
-	end, wasFrozen := names.Postponed(d.TLD, later(d.PeriodsAsOf, d.CreatedAt), d.PhaseEndsAt)
+	end, wasFrozen := names.PostponedPhaseEnd(d)
 	switch {
 	case d.Phase == registry.PhaseRedemption && wasFrozen:
 		end = later(end, names.Now())
