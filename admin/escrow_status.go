@@ -72,6 +72,7 @@ func depositMessage(tx *store.ReadTx, d *registry.Deposit) *clusterpb.EscrowDepo
 		Domains: d.Upload.Domains(),
 	}
 	if d.IsOpen() {
+		out.Held = tx.Outbox().IsHeldByRestore()
 		out.RetrySeconds = uint32(max(0, d.RetryAt.Sub(tx.LeaderNow())) / time.Second)
 	}
 	return out

@@ -46,7 +46,9 @@ func depositResult(tz timeZone, tx *store.ReadTx, d *registry.Deposit) cell {
 		c.Class = "st warn"
 	case d.IsOpen():
 		c.Class, c.Text = "st wait", c.Text+", due "+tz.near(d.DueAt, tx.Now())
-		if problem := escrow.Problem(d); problem != "" {
+		if tx.Outbox().IsHeldByRestore() {
+			c.Text += ": a restore holds it back until the outbox is resumed"
+		} else if problem := escrow.Problem(d); problem != "" {
 			c.Class, c.Text = "st warn", c.Text+": "+problem
 		}
 		if tx.Now().After(d.DueAt) {

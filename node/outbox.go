@@ -56,7 +56,7 @@ func (d *outboxDescs) collect(out chan<- prometheus.Metric, n *node) {
 			}
 		}
 		isHeld := tx.Outbox().IsHeld()
-		gauge(d.held, boolValue(isHeld && (tx.Outbox().HeldBy == "" || len(all) > 0 || n.alwaysSends.Load())))
+		gauge(d.held, boolValue(isHeld && (tx.Outbox().IsHeldByRestore() || len(all) > 0 || n.alwaysSends.Load())))
 		gauge(d.unsent, boolValue(!isHeld && lacksWebhookSender(tx)))
 		return nil
 	})

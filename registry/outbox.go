@@ -33,3 +33,7 @@ type Outbox struct {
 
 // IsHeld reports whether nothing may be sent.
 func (o Outbox) IsHeld() bool { return !o.HeldAt.IsZero() }
+
+// IsHeldByRestore reports whether a restore or a recovery has stopped the sending. The registry may
+// then be a copy beside the real one, so its escrow deposits wait too.
+func (o Outbox) IsHeldByRestore() bool { return o.IsHeld() && o.HeldBy == "" }

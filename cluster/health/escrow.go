@@ -73,13 +73,15 @@ func judgeDeposit(d *clusterpb.EscrowDeposit, now time.Time) (urgency, alert, te
 		text = "is not reported to ICANN"
 	}
 	text += ", due by " + due.Format(time.RFC3339)
-	if d.GetProblem() != "" {
+	if d.GetHeld() {
+		text += ": a restore holds it back until the outbox is resumed"
+	} else if d.GetProblem() != "" {
 		text += ": " + d.GetProblem()
 	}
 	switch left := due.Sub(now); {
 	case left < depositNow:
 		return Now, "CadastreEscrowDeadline", text
-	case left < depositSoon || d.GetFailures() > 0:
+	case left < depositSoon || d.GetFailures() > 0 || d.GetHeld():
 		return Soon, "CadastreEscrowFailing", text
 	default:
 		return "", "", ""

@@ -110,6 +110,9 @@ func (c *Courier) SendNext(ctx context.Context) {
 
 // next picks among the deposits that failed least often the oldest of the smallest TLD.
 func (c *Courier) next(tx *store.ReadTx) *registry.Deposit {
+	if tx.Outbox().IsHeldByRestore() {
+		return nil
+	}
 	if lease, _ := tx.EscrowLease(); lease.Lease().Bars(c.NodeID, tx.LeaderNow()) {
 		return nil
 	}

@@ -42,9 +42,9 @@ var table = []struct {
 		Advice: "revoke again those that were revoked in the lost time", Command: "cadastre api token resume",
 	}, hasSuspendedTokens},
 	{Hold{
-		Name: Outbox, Effect: "no webhooks and no mail are sent",
+		Name: Outbox, Effect: "no webhooks and no mail are sent, nor reports or escrow deposits",
 		Advice: "make sure that this registry is not a drill", Command: "cadastre outbox resume",
-	}, func(tx *store.ReadTx) bool { return tx.Outbox().IsHeld() && tx.Outbox().HeldBy == "" }},
+	}, func(tx *store.ReadTx) bool { return tx.Outbox().IsHeldByRestore() }},
 	{Hold{
 		Name: Periods, Effect: "periods stand still, so time transfers, renews, deletes and purges no name",
 		Advice:  fmt.Sprintf("have registrars repeat their lost changes; by default the hold ends after %d hours", core.RestoreHoldHours),

@@ -11,6 +11,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/query/holds"
 )
 
 // escrowRecipient is the output of "cadastre escrow status --json" for each.
@@ -28,6 +29,7 @@ type escrowDeposit struct {
 	Resend       uint32 `json:"resend"`
 	State        string `json:"state"`
 	Open         bool   `json:"open"`
+	Held         bool   `json:"held,omitempty"`
 	DueAt        string `json:"due_at"`
 	ArrivedAt    string `json:"arrived_at,omitempty"`
 	ReportedAt   string `json:"reported_at,omitempty"`
@@ -111,7 +113,7 @@ func readEscrowStatus(ctx context.Context, client *cli.Client, request *clusterp
 				Date: day(d.GetDayMs()), Type: d.GetType(), Resend: d.GetResend(), State: d.GetState(), Open: d.GetOpen(),
 				DueAt: cli.FormatTime(d.GetDueAtMs()), ArrivedAt: cli.FormatTime(d.GetArrivedAtMs()), ReportedAt: cli.FormatTime(d.GetReportedAtMs()),
 				Node: d.GetNode(), Failures: d.GetFailures(), Problem: d.GetProblem(), RetrySeconds: d.GetRetrySeconds(),
-				Parts: d.GetParts(), Bytes: d.GetOctets(), Domains: d.GetDomains(), Omitted: d.GetOmitted(),
+				Parts: d.GetParts(), Bytes: d.GetOctets(), Domains: d.GetDomains(), Omitted: d.GetOmitted(), Held: d.GetHeld(),
 			})
 		}
 		recipients = append(recipients, recipient)
@@ -135,7 +137,9 @@ func escrowText(a *cli.App, recipients []escrowRecipient) string {
 			}
 			rows = append(rows, []string{r.TLD, d.Date, d.Type, fmt.Sprint(d.Resend), d.State, domains, cmp.Or(d.ArrivedAt, "-"), cmp.Or(d.Node, "-"), r.To})
 			subject := fmt.Sprintf("\n%s %s to %s: ", r.TLD, d.Date, r.To)
-			if d.Open && d.Problem != "" {
+			if d.Held {
+				notes += subject + "a restore holds it back; " + holds.Named(holds.Outbox).Step()
+			} else if d.Open && d.Problem != "" {
 				notes += fmt.Sprintf("%s%s.\n  Due by %s; attempt %d follows in %s or a little later. The log of %s says more.",
 					subject, d.Problem, d.DueAt, d.Failures+1, time.Duration(d.RetrySeconds)*time.Second, d.Node)
 			}

@@ -19,7 +19,8 @@ func NewOutboxCommand(a *cli.App) *cobra.Command {
 		Use:   "outbox",
 		Short: "Stop or resume the sending of webhooks and mail",
 		Long: `Webhooks and mail are sent by one node at a time. After a restore or a recovery nothing is sent until
-you resume it, because the registry may be a drill, and would repeat what it sent since its backup.`,
+you resume it, because the registry may be a drill, and would repeat what it sent since its backup.
+Escrow deposits wait then too, but not after "cadastre outbox hold".`,
 		Example: "  cadastre outbox status\n  cadastre outbox resume",
 	}
 	flags.AddFlags(cmd)
