@@ -234,6 +234,7 @@ func (s *Service) lookForKeys(ctx context.Context) (w keyLocations, err error) {
 func (w *keyLocations) tell(zone *dnssec.RolloverInput) {
 	zone.Held = func(id string) bool { return len(w.holders[id]) > w.voters/2 }
 	zone.Lagging = func() string { return w.validators.Lagging(zone.TLD.Name, zone.Serial) }
+	zone.Validator = w.validators.Of(zone.TLD.Name)
 	zone.Lost = func(id string) bool { return w.answered > w.voters/2 && len(w.holders[id]) == 0 }
 	zone.AtHand = func(id string) bool { return w.leader == "" || slices.Contains(w.holders[id], w.leader) }
 }

@@ -49,7 +49,7 @@ func (s *Service) Overview(ctx context.Context, req *clusterpb.OverviewRequest) 
 				return err
 			}
 			out.Keys[status.GetTld()] = keyList(&input, &latest.keys)
-			status.KeyTroubles = dnssec.Problems(&input)
+			addKeyProblems(status, &input)
 		}
 		return nil
 	})

@@ -47,9 +47,16 @@ func (s *Service) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatusReque
 	}
 	for i, input := range signed {
 		where.tell(&input)
-		out.Zones[i].KeyTroubles = dnssec.Problems(&input)
+		addKeyProblems(out.GetZones()[i], &input)
 	}
 	return out, nil
+}
+
+func addKeyProblems(status *clusterpb.ZoneStatus, input *dnssec.RolloverInput) {
+	for _, p := range dnssec.Problems(input) {
+		status.KeyTroubles = append(status.KeyTroubles, p.String())
+		status.KeyProblems = append(status.KeyProblems, &clusterpb.KeyProblem{Id: p.ID, Text: p.Text, Step: p.Step})
+	}
 }
 
 func zoneStatus(tx *store.ReadTx, tld *registry.TLD, leftOut []string) *clusterpb.ZoneStatus {

@@ -2,16 +2,21 @@ package cluster
 
 import (
 	"context"
+	"slices"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/registry"
 )
 
 // Validators are what the nodes know of the secondaries that validate zones.
-type Validators []*clusterpb.ZoneSecondary
+type Validators struct {
+	known []*clusterpb.ZoneSecondary
+	// silent are the members that did not answer. Each may feed a validator that no other knows.
+	silent []string
+}
 
-// AskValidators asks all members, since each has secondaries of its own. One that does not answer is left out.
-func (s *Server) AskValidators(ctx context.Context) (all Validators) {
+// AskValidators asks all members, since each has secondaries of its own.
+func (s *Server) AskValidators(ctx context.Context) Validators {
 	servers, _ := s.raft.Servers() // none before Raft has started
 	var others []string
 	for _, server := range servers {
@@ -21,24 +26,44 @@ func (s *Server) AskValidators(ctx context.Context) (all Validators) {
 	}
 	own := &clusterpb.StatusResponse{}
 	s.tell(own)
-	for _, status := range append(s.peers.Statuses(ctx, others), own) {
-		all = append(all, status.GetValidators()...)
+	return validatorsOf(others, append(s.peers.Statuses(ctx, others), own))
+}
+
+func validatorsOf(asked []string, answers []*clusterpb.StatusResponse) Validators {
+	all := Validators{silent: slices.Clone(asked)}
+	for _, status := range answers {
+		all.known = append(all.known, status.GetValidators()...)
+		all.silent = slices.DeleteFunc(all.silent, func(id string) bool { return id == status.GetNodeId() })
 	}
 	return all
 }
 
+// Of returns the name of a validator of the zone, or "".
+func (all Validators) Of(zone registry.DomainName) string {
+	for _, v := range all.known {
+		if v.GetZone() == string(zone) || v.GetZone() == "" {
+			return v.GetName()
+		}
+	}
+	return ""
+}
+
 // Lagging returns the name of one that no node has seen serve the zone at the serial or a later one, or "".
+// While a member is silent, it describes the one that this member may have.
 func (all Validators) Lagging(zone registry.DomainName, serial uint32) string {
 	serves := map[string]bool{}
-	for _, v := range all {
+	for _, v := range all.known {
 		if v.GetZone() == string(zone) && v.GetHeldAtMs() != 0 && int32(v.GetHeld()-serial) >= 0 {
 			serves[v.GetAddress()] = true
 		}
 	}
-	for _, v := range all {
+	for _, v := range all.known {
 		if (v.GetZone() == string(zone) || v.GetZone() == "") && !serves[v.GetAddress()] {
 			return v.GetName()
 		}
+	}
+	if len(all.silent) > 0 {
+		return "of node " + all.silent[0] + ", which does not answer and may have one,"
 	}
 	return ""
 }

@@ -90,11 +90,21 @@ func (n *node) openToken(of *Config) (*keystore.Token, error) {
 	return token, nil
 }
 
+// validatorsFresh lets one answer about the validators serve all zones in a round of the keeper, since
+// a silent member makes each question slow.
+const validatorsFresh = 250 * time.Millisecond
+
 func (n *node) newKeeper() *publisher.Keeper {
+	var validators cluster.Validators
+	var answeredAt time.Time
 	return publisher.NewKeeper(publisher.KeeperConfig{
 		Proposer: n.raft, Viewer: n.store, Custody: n.keys, Held: n.replicator.HeldByMajority, Lost: n.replicator.IsLost, ParentTags: parentKeys,
 		Lagging: func(ctx context.Context, zone registry.DomainName, serial uint32) string {
-			return n.server.AskValidators(ctx).Lagging(zone, serial)
+			if time.Since(answeredAt) > validatorsFresh {
+				validators = n.server.AskValidators(ctx)
+				answeredAt = time.Now()
+			}
+			return validators.Lagging(zone, serial)
 		},
 		Logger: n.logger.With("part", "keys"), Panics: n.panics, Alarms: &n.keyAlarms,
 	})

@@ -118,6 +118,9 @@ type ZoneKey struct {
 	AnnouncedAt time.Time
 	// SignsAll has a restored key sign every set until it is active or gone, since resolvers may know no other.
 	SignsAll bool
+	// AwaitsDSRemoval is set from when it is replaced in an emergency until the parent has removed its
+	// DS record. Whoever has the key can forge the zone until then.
+	AwaitsDSRemoval bool
 }
 
 // Flags returns those of the DNSKEY record (RFC 4034 section 2.1.1).

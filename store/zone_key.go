@@ -73,6 +73,7 @@ func zoneKeyFields(f *fields, k *registry.ZoneKey) {
 	f.time(14, &k.DSSeenAt)
 	f.time(15, &k.DSMissingAt)
 	f.time(16, &k.AnnouncedAt)
+	f.flag(30, &k.AwaitsDSRemoval)
 	f.time(1520, &k.DSLeftAt)
 	f.flag(1700, &k.SignsAll)
 }

@@ -210,8 +210,8 @@ func (r *Reading) zoneFindings(now time.Time, on findingAdder) {
 			on(TopicHeld, "CadastreZoneHeld")(Now, z.GetTld(), "zone publication is paused: "+z.GetLimit(), "have the removals undone; if they are intended: cadastre zone release "+z.GetTld())
 		}
 		lossFinding(z, on)
-		for _, problem := range z.GetKeyTroubles() {
-			on(TopicKeys, "CadastreZoneKeys")(Now, z.GetTld(), problem, "")
+		for _, problem := range keyProblems(z) {
+			on(TopicKeys, "CadastreZoneKeys")(Now, z.GetTld(), problem.GetText(), problem.GetStep())
 		}
 		for _, record := range z.GetLeftOut() {
 			on(TopicOther, "")(Soon, z.GetTld(), record, "")

@@ -2,6 +2,7 @@ package health
 
 import (
 	"slices"
+	"strconv"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/registry"
@@ -25,4 +26,15 @@ func KeysForParent(keys []*clusterpb.ZoneKey) []*clusterpb.ZoneKey {
 	return among(func(k *clusterpb.ZoneKey, state registry.KeyState) bool {
 		return state == registry.KeyActive || k.GetAwaitsConfirmation()
 	})
+}
+
+// keyProblems returns the problems with a zone's keys. A node before 0.6.0 sends only their texts.
+func keyProblems(z *clusterpb.ZoneStatus) []*clusterpb.KeyProblem {
+	problems := z.GetKeyProblems()
+	if len(problems) == 0 {
+		for i, text := range z.GetKeyTroubles() {
+			problems = append(problems, &clusterpb.KeyProblem{Id: strconv.Itoa(i + 1), Text: text})
+		}
+	}
+	return problems
 }

@@ -15817,8 +15817,10 @@ func (x *ZoneSerialRaise) GetBeyond() uint32 {
 
 // ZoneDSGone notes that the parent no longer points to any key of a zone.
 type ZoneDSGone struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Tld           string                 `protobuf:"bytes,1,opt,name=tld,proto3" json:"tld,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Tld   string                 `protobuf:"bytes,1,opt,name=tld,proto3" json:"tld,omitempty"`
+	// If set, only the DS record of this key is gone, which has been replaced.
+	Id            string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -15856,6 +15858,13 @@ func (*ZoneDSGone) Descriptor() ([]byte, []int) {
 func (x *ZoneDSGone) GetTld() string {
 	if x != nil {
 		return x.Tld
+	}
+	return ""
+}
+
+func (x *ZoneDSGone) GetId() string {
+	if x != nil {
+		return x.Id
 	}
 	return ""
 }
@@ -26692,10 +26701,11 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\";\n" +
 	"\x0fZoneSerialRaise\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x16\n" +
-	"\x06beyond\x18\x02 \x01(\rR\x06beyond\"\x1e\n" +
+	"\x06beyond\x18\x02 \x01(\rR\x06beyond\".\n" +
 	"\n" +
 	"ZoneDSGone\x12\x10\n" +
-	"\x03tld\x18\x01 \x01(\tR\x03tld\"\xc3\x01\n" +
+	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\tR\x02id\"\xc3\x01\n" +
 	"\vPremiumName\x12\x14\n" +
 	"\x05label\x18\x01 \x01(\tR\x05label\x12\x14\n" +
 	"\x05class\x18\x02 \x01(\tR\x05class\x12,\n" +

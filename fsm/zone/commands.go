@@ -74,7 +74,7 @@ var commands = map[protoreflect.Name]core.Row{
 		Title: "DS record gone from the parent", Since: 4, From: core.FromOperator,
 		Target:  core.About(registry.KindTLD, (*fsmpb.ZoneDSGone).GetTld),
 		Second:  core.SecondPerson{Request: "Confirm that the parent has no DS record of", Groups: core.Always(registry.ApproveKeys), Version: versionOfZoneKeys},
-		Handler: core.Handle(core.CheckTLD, zoneDSGone),
+		Handler: core.Handle(checkZoneDSGone, zoneDSGone),
 	},
 	"zone_ds_missing": {
 		Title: "DS record missing at the parent", Since: 5, From: core.FromCluster, Relay: core.LeaderOnly(),

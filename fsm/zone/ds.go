@@ -20,6 +20,9 @@ func zoneDSGone(ctx *core.Context, c *fsmpb.ZoneDSGone) (*fsmpb.Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	if c.GetId() != "" {
+		return oldDSGone(ctx, tld, c.GetId())
+	}
 	guard := ctx.Tx().ZoneGuard(tld.Name)
 	if guard.DSGoneAt.IsZero() {
 		for _, k := range ctx.Tx().ZoneKeys(tld.Name) {
@@ -38,6 +41,7 @@ func zoneDSGone(ctx *core.Context, c *fsmpb.ZoneDSGone) (*fsmpb.Result, error) {
 	letRestoredGo(ctx, tld, anyKey)
 	keys := ctx.Tx().ZoneKeys(tld.Name)
 	for i := range keys {
+		noteDSRemoved(ctx, &keys[i])
 		if k := &keys[i]; !k.DSSeenAt.IsZero() || !k.DSMissingAt.IsZero() {
 			k.DSSeenAt, k.DSMissingAt = time.Time{}, time.Time{}
 			ctx.Tx().PutZoneKey(k)
@@ -207,6 +211,7 @@ func zoneDSMissing(ctx *core.Context, c *fsmpb.ZoneDSMissing) (*fsmpb.Result, er
 	if !found {
 		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "the zone has no such key")
 	}
+	noteDSRemoved(ctx, k)
 	if k.DSSeenAt.IsZero() || k.State > registry.KeyActive {
 		return core.OK(), nil
 	}

@@ -87,6 +87,9 @@ func useStandby(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey, c *fs
 		return core.OK(), nil
 	}
 	k.Rolling, k.Replaces, k.Emergency = true, c.GetReplaces(), c.GetEmergency()
+	if ctx.Has(registry.LevelKeyEmergencySteps) && !k.Emergency {
+		k.DSSeenAt = time.Time{} // that may have been years ago, and there is time to look again
+	}
 	makeWay(ctx, tld, k)
 	if err := checkReplaces(ctx, ctx.Tx().ZoneKeys(k.TLD), k); err != nil {
 		return nil, err
@@ -98,7 +101,7 @@ func useStandby(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey, c *fs
 // forgetRemoved drops the keys that have been gone for long and returns the others.
 func forgetRemoved(ctx *core.Context, tld *registry.TLD) []registry.ZoneKey {
 	return slices.DeleteFunc(ctx.Tx().ZoneKeys(tld.Name), func(k registry.ZoneKey) bool {
-		gone := k.State == registry.KeyRemoved && ctx.Now().Sub(k.StateAt) > policy.RemovedKeyLifetime
+		gone := k.State == registry.KeyRemoved && !k.AwaitsDSRemoval && ctx.Now().Sub(k.StateAt) > policy.RemovedKeyLifetime
 		if gone {
 			ctx.Tx().DeleteZoneKey(tld.Name, k.ID)
 		}
@@ -122,6 +125,9 @@ func zoneKeyDSSeen(ctx *core.Context, c *fsmpb.ZoneKeyDSSeen) (*fsmpb.Result, er
 		if err := rollToRestored(ctx, tld, k); err != nil {
 			return nil, err
 		}
+	case mayHaveSpareDS(ctx, k):
+		noteSpareDS(ctx, k)
+		return core.OK(), nil
 	case k.State != registry.KeyReady && k.State != registry.KeyActive:
 		return nil, core.Refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the key is %s; its DS record belongs at the parent once it is ready, not before", k.State)
 	case !ctx.Has(registry.LevelDSMissing) && !k.DSSeenAt.IsZero():
@@ -373,7 +379,7 @@ func giveUp(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey) (*fsmpb.R
 		return core.OK(), nil // it is on its way out, or gone
 	case k.State == registry.KeyActive:
 		return nil, core.Refuse(registry.CodeStatusProhibits, "id", k.ID,
-			"the zone depends on the key; roll it: cadastre key roll %s, with --emergency if its private half is gone", tld.Name)
+			"the zone depends on the key; roll it: cadastre key roll %s; if its private half is gone, follow cadastre status", tld.Name)
 	case parentPointsTo(ctx, entry) && ctx.Tx().ZoneGuard(tld.Name).DSGoneAt.IsZero():
 		old := keyWithID(keys, entry.Replaces)
 		if old == nil {
@@ -468,6 +474,7 @@ func zoneKeyStep(ctx *core.Context, c *fsmpb.ZoneKeyStep) (*fsmpb.Result, error)
 	if reason := policy.CheckKeys(before, keys); reason != "" {
 		return nil, core.Refuse(registry.CodeStatusProhibits, "tld", string(tld.Name), "%s", reason)
 	}
+	awaitDSRemovals(ctx, moved)
 	for _, k := range moved {
 		ctx.Tx().PutZoneKey(k)
 	}

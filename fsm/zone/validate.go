@@ -55,6 +55,13 @@ func checkZoneKeyDSSeen(k *core.Checker, c *fsmpb.ZoneKeyDSSeen) {
 	checkZoneKeyID(k, "id", c.GetId())
 }
 
+func checkZoneDSGone(k *core.Checker, c *fsmpb.ZoneDSGone) {
+	core.CheckTLD(k, c)
+	if c.GetId() != "" {
+		checkZoneKeyID(k, "id", c.GetId())
+	}
+}
+
 func checkZoneDSMissing(k *core.Checker, c *fsmpb.ZoneDSMissing) {
 	k.Name("tld", c.GetTld())
 	if c.GetId() != "" {

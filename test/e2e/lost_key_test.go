@@ -16,7 +16,7 @@ import (
 )
 
 // TestStoryLostKeyIsReplaced deletes the only copy of a zone's key while its node is down. The zone
-// stands still, the operator is told the command that replaces the key, and with it all goes on.
+// stands still, and the operator is told the safe way, but replaces the key at once. All goes on then too.
 func TestStoryLostKeyIsReplaced(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1", "--clock", "2030-01-01T00:00:00Z")
@@ -29,7 +29,7 @@ func TestStoryLostKeyIsReplaced(t *testing.T) {
 	}
 	c.Run()
 
-	command := "cadastre key roll example --emergency"
+	command := "cadastre key generate example --role csk"
 	if status := c.MustCLI("zone", "status"); !strings.Contains(status, command) {
 		t.Errorf("the status does not name the way out:\n%s", status)
 	}

@@ -37,8 +37,7 @@ cadastre() {
 
 // keyProcedures are those that the manual shows with key tags of its own, and so does not run.
 const keyProcedures = `
-first_tag() { sed -n 's/.*"tag": \([0-9]*\).*/\1/p' | sed -n 1p; }
-cadastre key ds-seen example $(cadastre key list example --json | first_tag)
+cadastre key ds-seen example $(cadastre key ds example | awk 'NR == 1 { print $5 }')
 tags() { cadastre key list example --json | sed -n 's/.*"tag": \([0-9]*\).*/\1/p' | sort; }
 tags > tags.before
 cadastre key generate example

@@ -128,6 +128,52 @@ func TestStoryKnotHoldsBackABadSignature(t *testing.T) {
 	awaitFinding(false)
 }
 
+func TestStoryKnotPassesARollover(t *testing.T) {
+	t.Parallel()
+	requireTool(t, "nsd", "nsd")
+	requireTool(t, "knotd", "knot")
+	start := time.Now().UTC().AddDate(0, 0, -10) // Knot goes by the real time, at which all signatures must hold
+	c := devtest.Start(t, program(t), "--nodes", "1", "--clock", start.Format(time.RFC3339))
+	knot, public := startKnotBetween(t, c, "validator")
+	if result := c.CLI("key", "roll", "example"); !strings.Contains(result.Stderr, "two CSKs") {
+		t.Fatalf("the rollover of a CSK is not refused: %+v", result)
+	}
+
+	c.MustCLI("key", "ds-gone", "example")
+	c.MustCLI("clock", "advance", "26h")
+	knot.kill() // it would refuse the unsigned zone
+	c.MustCLI("tld", "set", "example", "signing.denial=none", "signing.opt_out=false", "--yes")
+	c.MustCLI("clock", "advance", "1m")
+	c.MustCLI("tld", "set", "example", "signing.denial=nsec3", "signing.opt_out=true", "signing.layout=ksk-zsk", "--yes")
+	c.MustCLI("clock", "advance", "1m")
+	knot.start()
+	c.MustCLI("key", "roll", "example", "--role", "ksk")
+	c.MustCLI("key", "roll", "example", "--role", "zsk")
+	pace := time.Tick(time.Second / 2) // each step waits until Knot has been asked for its serial
+	c.Eventually(3*catchUpTime, "the end of both rollovers", func() error {
+		<-pace
+		waits := ""
+		for _, k := range keyList(t, c).Keys {
+			if k.State == "ready" && k.DSSeenAt == "" {
+				c.MustCLI("key", "ds-seen", "example", k.ID)
+			}
+			if k.State != "removed" && (k.State != "active" || k.Replaces == "") {
+				waits += fmt.Sprintf("%s %s waits for %q. ", k.State, k.Role, k.WaitsFor)
+			}
+		}
+		if waits == "" {
+			return nil
+		}
+		if strings.Contains(waits, "leave caches") && !strings.Contains(waits, "validator") {
+			c.MustCLI("clock", "advance", "26h")
+		}
+		return fmt.Errorf("%s\n%s", waits, knot.process.Log())
+	})
+	c.MustCLI("epp", "create", "host", "ns1.hoster.invalid")
+	registerSigned(c, "after.example")
+	awaitDSAt(t, public.address, "after.example")
+}
+
 func TestStoryKnotSigns(t *testing.T) {
 	t.Parallel()
 	requireTool(t, "nsd", "nsd")

@@ -185,7 +185,7 @@ func (s *story) loseNewKey() {
 	s.must("key", "retire", z.name, fmt.Sprint(lost.Tag))
 }
 
-// loseActiveKeys follows docs/operators/emergencies.md in the way that avoids an outage.
+// loseActiveKeys takes the steps that the status gives, which avoid an outage.
 func (s *story) loseActiveKeys() {
 	z := pick(s, s.zones...)
 	s.release()
@@ -197,25 +197,25 @@ func (s *story) loseActiveKeys() {
 	z.isStuck = slices.ContainsFunc(lost, key.isSigner)
 	s.createDomain()
 	s.advance(pick(s, time.Hour, day))
-	if status := s.MustCLI("zone", "status", z.name); !strings.Contains(status, "key roll "+z.name+" --emergency") {
-		s.t.Fatalf("the status does not name the way out:\n%s", status)
-	}
 	switch {
 	case !slices.ContainsFunc(lost, key.isEntry):
 		s.replaceLost(z, lost)
 	case z == s.zones[0]:
-		s.must("key", "generate", z.name, "--role", z.roles()[0])
-		z.ds = append(z.ds, s.parseDS(s.keys(z, "standby")[0].DS))
-		s.advance(rootTTL)
-		s.must("key", "ds-seen", z.name, s.replaceLost(z, lost))
+		s.takeStep(z, "generate", "--role", strings.ToLower(z.roles()[0]))
+		standby := s.keys(z, "standby")[0]
+		z.ds = append(z.ds, s.parseDS(standby.DS))
+		s.takeStep(z, "ds-seen", fmt.Sprint(standby.Tag))
+		s.advance(rootTTL + propagation)
+		s.replaceLost(z, lost)
 		s.advance(2*day + propagation) // the old DS record stays while caches may have the old DNSKEY set
 		s.followKeys()
+		s.takeStep(z, "ds-gone", fmt.Sprint(lost[slices.IndexFunc(lost, key.isEntry)].Tag))
 	default:
-		s.must("key", "ds-gone", z.name, "--reason", "lost")
+		s.takeStep(z, "ds-gone")
 		s.advance(rootTTL + propagation)
 		tag := s.replaceLost(z, lost)
-		s.advance(time.Duration(slices.Max(z.ttls[:]))*time.Second + propagation)
-		s.must("key", "ds-seen", z.name, tag)
+		s.advance(2*day + propagation) // the longest TTL that the zone may have had
+		s.takeStep(z, "ds-seen", tag)
 		if s.look(); len(z.ds) == 0 {
 			s.t.Fatalf("%s has no DS record", z.name)
 		}
@@ -229,8 +229,17 @@ func (s *story) replaceLost(z *zone, lost []key) string {
 		isForParent := len(f.Set.RRs) > 0 && slices.Contains([]uint16{dns.TypeCDS, dns.TypeCDNSKEY}, f.Set.RRs[0].Header().Rrtype)
 		return (signsZone || isForParent) && !f.IsEntry && wasServedBy(f.KeySet, at) && !f.Set.From.Before(at)
 	})
-	s.must("key", "roll", z.name, "--emergency", "--reason", "lost")
+	s.takeStep(z, "roll", "--emergency")
 	z.isStuck = false
 	active := s.requireReplaced(z, lost)
 	return fmt.Sprint(active[slices.IndexFunc(active, key.isEntry)].Tag)
+}
+
+// takeStep runs a command on the zone's keys, which the status must be asking for.
+func (s *story) takeStep(z *zone, verb string, more ...string) {
+	args := append([]string{"key", verb, z.name}, more...)
+	if status := s.MustCLI("zone", "status", z.name); !strings.Contains(status, "cadastre "+strings.Join(args, " ")) {
+		s.t.Fatalf("the status does not ask for %v:\n%s", args, status)
+	}
+	s.must(args...)
 }

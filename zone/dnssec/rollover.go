@@ -67,6 +67,13 @@ type RolloverInput struct {
 	// shows, or ""; nil: there is none.
 	Serial  uint32
 	Lagging func() string
+	// Validator names a secondary that validates the zone, or is "".
+	Validator string
+	// IsSecureAtParent reports whether the published zone of Parent has a DS record of this one.
+	IsSecureAtParent bool
+	// FirstExpiry is when the first signature of the zone ends. It is read only while a key that the
+	// parent points to waits for its turn.
+	FirstExpiry time.Time
 }
 
 // ReadRolloverInput reads it from the state.
@@ -76,6 +83,11 @@ func ReadRolloverInput(tx *store.ReadTx, tld *registry.TLD) (RolloverInput, erro
 	s.Foreign, s.Serial = tx.ForeignKeys(tld.Name), tx.ZoneState(tld.Name).Serial
 	if parent, found := tx.TLDOf(tld.Name); found {
 		s.Parent = parent.Name
+		delegation, _ := tx.Published(parent.Name, tld.Name)
+		s.IsSecureAtParent = store.IsSecure(delegation)
+	}
+	if slices.ContainsFunc(s.Keys, func(k registry.ZoneKey) bool { return k.State < registry.KeyActive && isDSSeen(&k) }) {
+		s.FirstExpiry = tx.FirstExpiry(tld.Name)
 	}
 	return s, err
 }
@@ -120,6 +132,9 @@ func (p *planner) key(k *registry.ZoneKey) {
 	if p.replacesLost(k) {
 		p.takeOverAlone(k)
 		return
+	}
+	if k.AwaitsDSRemoval {
+		p.plan.AskParent = append(p.plan.AskParent, k.ID)
 	}
 	switch k.State {
 	case registry.KeyStandby:

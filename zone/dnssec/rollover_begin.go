@@ -31,6 +31,9 @@ func BeginRollover(s *RolloverInput, role registry.KeyRole, algorithm uint8, eme
 	}
 	var out []Succession
 	for _, k := range old {
+		if p.stopsValidator(&k) {
+			return nil, refuse(registry.CodeStatusProhibits, "tld", string(s.TLD.Name), p.validatorAdvice())
+		}
 		next := Succession{Old: k, Algorithm: k.Algorithm}
 		if algorithm != 0 {
 			next.Algorithm = algorithm
@@ -69,13 +72,28 @@ func BeginRollover(s *RolloverInput, role registry.KeyRole, algorithm uint8, eme
 	return out, nil
 }
 
-// standbys returns the keys of a role that stand by and are not lost.
+// stopsValidator reports whether a second key beside k would make a validator refuse the zone. Knot DNS
+// 3.2 lets a key with the SEP flag sign ordinary records only while it is the zone's only DNSKEY
+// (policy_from_zone and kasp_zone_keys_from_rr in its source), and has no setting for that.
+func (p *planner) stopsValidator(k *registry.ZoneKey) bool {
+	return p.Validator != "" && k.Role == registry.KeyCSK
+}
+
+func (p *planner) validatorAdvice() string {
+	return fmt.Sprintf("Knot DNS 3.2 takes no update while a zone has two CSKs, so first switch validation off on %s "+
+		`and remove its role from the nodes' settings; see docs/operators/dnssec.md, "Roll a CSK behind a validator"`,
+		p.Validator)
+}
+
+// standbys returns the keys of a role that stand by and are not lost. The one whose DS record was
+// confirmed last comes first.
 func (p *planner) standbys(role registry.KeyRole) (keys []*registry.ZoneKey) {
 	for i := range p.Keys {
 		if k := &p.Keys[i]; k.State == registry.KeyStandby && !k.Rolling && k.Role == role && !p.isLost(k) {
 			keys = append(keys, k)
 		}
 	}
+	slices.SortStableFunc(keys, func(a, b *registry.ZoneKey) int { return b.DSSeenAt.Compare(a.DSSeenAt) })
 	return keys
 }
 

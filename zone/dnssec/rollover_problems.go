@@ -12,7 +12,7 @@ import (
 // RecoveryAdvice returns the advice for an operator who has lost a private key.
 func RecoveryAdvice(tld *registry.TLD, keys []registry.ZoneKey, k *registry.ZoneKey) string {
 	if k.State == registry.KeyActive {
-		return fmt.Sprintf("cadastre key roll %s --emergency", tld.Name)
+		return fmt.Sprintf("follow the steps of cadastre zone status %s", tld.Name)
 	}
 	if entry := policy.EntryPointOf(keys, k); isDSSeen(entry) {
 		k = entry
@@ -32,47 +32,79 @@ func ConfirmationAdvice(tld registry.DomainName) string {
 // other.
 const takeOverTime = time.Minute
 
-// Problems returns the problems with a zone's keys that need an operator; each line names the
-// command.
-func Problems(s *RolloverInput) (problems []string) {
+// Problem is something about a zone's keys that needs an operator.
+type Problem struct {
+	// ID names the key and the step. It does not depend on the words.
+	ID string
+	// Text says what is wrong, and Step what to do next.
+	Text, Step string
+}
+
+func (p Problem) String() string { return p.Text + "; " + p.Step }
+
+// Problems returns the problems with a zone's keys.
+func Problems(s *RolloverInput) (problems []Problem) {
 	if registry.AwaitConfirmation(s.Keys) {
-		problems = append(problems, "a restore has published all keys that it found: "+ConfirmationAdvice(s.TLD.Name))
+		problems = append(problems, Problem{
+			ID: "restored", Text: "a restore has published all keys that it found", Step: ConfirmationAdvice(s.TLD.Name),
+		})
+	}
+	p := &planner{RolloverInput: s}
+	if entry := p.activeEntry(); entry != nil && s.isAway(entry) { // no other key can be replaced without it
+		return append(problems, p.missingKeyProblem(entry))
 	}
 	for i := range s.Keys {
-		k := &s.Keys[i]
-		switch {
-		case k.State > registry.KeyActive || k.State == registry.KeyStandby && !k.Rolling:
-		case s.isAway(k):
-			if !s.leavesWithOther(k) {
-				problems = append(problems, s.missingKeyProblem(k))
-			}
-		case !k.DSMissingAt.IsZero() && s.Parent != "":
-			if k.State == registry.KeyReady { // an active one gets there by itself
-				problems = append(problems, fmt.Sprintf("the zone %s points to the key that %s key %d is to replace, as an operator said: go on with cadastre key ds-seen %s %d, or give the key up: cadastre key retire %s %d",
-					s.Parent, k.State, k.Tag, s.TLD.Name, k.Tag, s.TLD.Name, k.Tag))
-			}
-		case !k.DSMissingAt.IsZero():
-			problems = append(problems, fmt.Sprintf("since %s the parent does not point to %s key %d, as it should: give it the DS record (cadastre key ds %s)",
-				k.DSMissingAt.UTC().Format(time.RFC3339), k.State, k.Tag, s.TLD.Name))
+		if problem, found := p.problemOf(&s.Keys[i]); found {
+			problems = append(problems, problem)
 		}
 	}
 	return problems
 }
 
+func (p *planner) problemOf(k *registry.ZoneKey) (Problem, bool) {
+	switch {
+	case k.AwaitsDSRemoval:
+		return p.oldDSProblem(k)
+	case k.State > registry.KeyActive || k.State == registry.KeyStandby && !k.Rolling:
+	case p.isAway(k):
+		return p.missingKeyProblem(k), !p.leavesWithOther(k)
+	case !k.DSMissingAt.IsZero() && k.State == registry.KeyActive && !p.Guard.DSGoneAt.IsZero():
+		return p.stepBackToValidation(k).about(k, "the zone is not validated since key %d took over", k.Tag), true
+	case !k.DSMissingAt.IsZero() && p.Parent != "":
+		next := newStep("decide", "go on with cadastre key ds-seen %s %d, or give the key up: cadastre key retire %[1]s %[2]d",
+			p.TLD.Name, k.Tag)
+		problem := next.about(k, "the zone %s points to the key that %s key %d is to replace, as an operator said",
+			p.Parent, k.State, k.Tag)
+		return problem, k.State == registry.KeyReady // an active one gets there by itself
+	case !k.DSMissingAt.IsZero():
+		return p.stepToGiveDS(k).about(k, "since %s the parent does not point to %s key %d, as it should",
+			timeText(k.DSMissingAt), k.State, k.Tag), true
+	case k.Emergency && k.State == registry.KeyReady && !isDSSeen(k) && p.Parent == "":
+		return p.stepForStolenKey(k).about(k, "the key that key %d is to replace in an emergency is still active", k.Tag), true
+	}
+	return Problem{}, false
+}
+
 // CannotSign returns what an operator must do for the zone to be signed at all, or "" if it is
 // signed.
 func CannotSign(s *RolloverInput) string {
+	p := &planner{RolloverInput: s}
 	for i := range s.Keys {
 		if k := &s.Keys[i]; k.State == registry.KeyActive && k.Role.SignsZone() && s.AtHand != nil && !s.AtHand(k.ID) {
-			return s.missingKeyProblem(k)
+			return p.missingKeyProblem(k).String()
 		}
 	}
 	return ""
 }
 
-func (s *RolloverInput) missingKeyProblem(k *registry.ZoneKey) string {
-	return fmt.Sprintf("the private half of %s key %d is not on the leader: bring it back (cadastre key list %s), or if it is gone for good: %s",
-		k.State, k.Tag, s.TLD.Name, RecoveryAdvice(s.TLD, s.Keys, k))
+func (p *planner) missingKeyProblem(k *registry.ZoneKey) Problem {
+	next := newStep("give-up", "%s", RecoveryAdvice(p.TLD, p.Keys, k))
+	if k.State == registry.KeyActive {
+		next = p.stepForLostKey()
+	}
+	next.text = "if it is gone for good: " + next.text
+	return next.about(k, "the private half of %s key %d is not on the leader; bring it back if a voter (cadastre key list %s) "+
+		"or your copy has it", k.State, k.Tag, p.TLD.Name)
 }
 
 func (s *RolloverInput) isAway(k *registry.ZoneKey) bool {

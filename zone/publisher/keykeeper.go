@@ -186,7 +186,10 @@ func (k *Keeper) look(ctx context.Context, zone *dnssec.RolloverInput) {
 
 // report raises or lowers the alarm about the keys of a zone.
 func (k *Keeper) report(zone *dnssec.RolloverInput, err error) {
-	troubles := dnssec.Problems(zone)
+	var troubles []string
+	for _, problem := range dnssec.Problems(zone) {
+		troubles = append(troubles, problem.String())
+	}
 	if err != nil {
 		troubles = append(troubles, err.Error())
 	}

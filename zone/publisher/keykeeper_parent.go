@@ -113,11 +113,15 @@ func (k *Keeper) recordParent(ctx context.Context, zone *dnssec.RolloverInput, s
 	}
 	for i := range zone.Keys {
 		key := &zone.Keys[i]
-		if !key.Role.IsEntryPoint() || key.State != registry.KeyReady && key.State != registry.KeyActive {
-			continue
-		}
 		isSeen := slices.Contains(seen, key.ID)
+		missing := &fsmpb.Command_ZoneDsMissing{ZoneDsMissing: &fsmpb.ZoneDSMissing{Tld: string(zone.TLD.Name), Id: key.ID}}
 		switch {
+		case key.AwaitsDSRemoval && !isSeen:
+			err = k.proposeForKeys(ctx, &fsmpb.Command{Body: missing})
+		case !key.Role.IsEntryPoint() || key.State != registry.KeyReady && key.State != registry.KeyActive:
+			continue
+		case isSeen && key.Emergency && key.IsSuccessor() && slices.Contains(seen, key.Replaces):
+			continue // it would take over at once, while caches have only the old record: an operator says when
 		case isSeen && (key.DSSeenAt.IsZero() || isGone && zone.Level >= registry.LevelDSMissing):
 			if keepsAlgorithm(zone.Keys, key.ID, seen) {
 				continue
@@ -125,7 +129,7 @@ func (k *Keeper) recordParent(ctx context.Context, zone *dnssec.RolloverInput, s
 			err = k.proposeForKeys(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeyDsSeen{ZoneKeyDsSeen: &fsmpb.ZoneKeyDSSeen{Tld: string(zone.TLD.Name), Id: key.ID}}})
 			k.Logger.Info("the parent points to a key of a zone", "tld", zone.TLD.Name, "key", key.ID, "tag", key.Tag, "error", err)
 		case !isSeen && !isGone && isMissed(zone, key, seen) && zone.Level >= registry.LevelDSMissing:
-			err = k.proposeForKeys(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneDsMissing{ZoneDsMissing: &fsmpb.ZoneDSMissing{Tld: string(zone.TLD.Name), Id: key.ID}}})
+			err = k.proposeForKeys(ctx, &fsmpb.Command{Body: missing})
 		default:
 			continue
 		}

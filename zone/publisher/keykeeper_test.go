@@ -191,7 +191,7 @@ func TestKSKOutOfReach(t *testing.T) {
 		w.pass(t, 12)
 	}
 	w.validate(t)
-	if list := w.keyAlarms.List(); len(list) != 1 || !strings.Contains(list[0].Reason, "cadastre key roll example --emergency") {
+	if list := w.keyAlarms.List(); len(list) != 1 || !strings.Contains(list[0].Reason, "cadastre key generate example --role ksk") {
 		t.Errorf("the alarms are %v", list)
 	}
 	if err := w.store.Put(ksk, private); err != nil {

@@ -132,25 +132,65 @@ func (w *trial) goesOn(t *testing.T) bool {
 	return text != "" && strings.HasPrefix(w.signedAs(t), "nsec3")
 }
 
-// obey does what the alarms say, one command, and returns it.
+// obey does what the alarms say until the zone has other keys or the parent another DS set, and returns
+// the last command. The steps that prepare the replacement of a lost key count as part of that.
 func (w *trial) obey(t *testing.T) string {
 	t.Helper()
+	for range 10 {
+		isLost := w.key(t, func(k registry.ZoneKey) bool {
+			return k.State == registry.KeyActive && k.Role.IsEntryPoint() && !w.store.Has(&k)
+		}) != nil
+		command := w.takeStep(t)
+		if !isLost || strings.HasSuffix(command, "--emergency") {
+			return command
+		}
+		w.pass(t, 1)
+		if len(w.keyAlarms.List()) == 0 { // a rollover that was under way has replaced it
+			return command
+		}
+	}
+	t.Fatalf("the steps do not end: %v", w.keyAlarms.List())
+	return ""
+}
+
+// takeStep does the first thing that the alarms say, and returns it.
+func (w *trial) takeStep(t *testing.T) string {
+	t.Helper()
 	said := ""
-	for _, alarm := range append(w.alarms.List(), w.keyAlarms.List()...) {
+	for _, alarm := range append(w.keyAlarms.List(), w.alarms.List()...) {
 		said += alarm.Reason + "\n"
 	}
-	command := regexp.MustCompile(`cadastre key (roll example --emergency|retire example \d+|ds example)`).FindString(said)
+	command := regexp.MustCompile(`wait until|cadastre key (roll example --emergency|ds example|generate example|` +
+		`(retire|ds-seen|ds-gone) example \d+)`).FindString(said)
 	words := strings.Fields(command)
+	isNamed := func(k registry.ZoneKey) bool { return fmt.Sprint(k.Tag) == words[4] }
 	switch {
 	case command == "":
 		t.Fatalf("the alarms name no command:\n%s\nkeys: %s", said, w.states(t))
+	case command == "wait until":
+		w.pass(t, 25)
+	case words[2] == "generate":
+		old := w.key(t, func(k registry.ZoneKey) bool { return k.State == registry.KeyActive && k.Role.IsEntryPoint() })
+		k, err := w.store.Generate("example", old.Role, old.Algorithm)
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.operate(t, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeyAdd{ZoneKeyAdd: &fsmpb.ZoneKeyAdd{
+			Tld: "example", Id: k.ID, Role: uint32(k.Role), Algorithm: uint32(k.Algorithm), PublicKey: k.PublicKey,
+		}}})
+	case words[2] == "ds-seen":
+		seen := &fsmpb.ZoneKeyDSSeen{Tld: "example", Id: w.key(t, isNamed).ID}
+		w.parent = append(w.parent, seen.GetId())
+		w.operate(t, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeyDsSeen{ZoneKeyDsSeen: seen}})
+	case words[2] == "ds-gone": // the leader sees that by itself
+		w.parent = slices.DeleteFunc(slices.Clone(w.parent), func(id string) bool { return id == w.key(t, isNamed).ID })
 	case words[2] == "roll":
 		w.replace(t, 0, 0, true)
 	case words[2] == "retire":
 		if w.key(t, func(k registry.ZoneKey) bool { return k.IsSuccessor() && !k.DSLeftAt.IsZero() }) != nil {
 			w.pass(t, 25) // until its DS record has left caches
 		}
-		k := w.key(t, func(k registry.ZoneKey) bool { return fmt.Sprint(k.Tag) == words[4] })
+		k := w.key(t, isNamed)
 		w.operate(t, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeyRetire{ZoneKeyRetire: &fsmpb.ZoneKeyRetire{Tld: "example", Id: k.ID}}})
 	default:
 		wanted := w.key(t, func(k registry.ZoneKey) bool { return k.State == registry.KeyReady && w.store.Has(&k) })
@@ -249,7 +289,7 @@ func mishaps() []mishap {
 }
 
 // TestEveryStateHasAWayBack has everything befall rollovers of all kinds in each of their states.
-// The zone goes on at once, or after the one command that the alarm names, and ends with one good
+// The zone goes on at once, or after the one remedy that the alarm names, and ends with one good
 // key of each role.
 func TestEveryStateHasAWayBack(t *testing.T) {
 	rollovers := []struct {
@@ -293,12 +333,11 @@ func TestEveryStateHasAWayBack(t *testing.T) {
 	}
 }
 
-// recover has the zone go on, by at most one command on its keys, and come to an end that is good.
+// recover has the zone go on, by at most one remedy for its keys, and come to an end that is good.
 func (w *trial) recover(t *testing.T) {
 	t.Helper()
 	costs := w.key(t, func(k registry.ZoneKey) bool { // until the parent has followed
-		isBack := slices.Contains(w.parent, k.ID) && k.State >= registry.KeyWithdrawn // to what the zone has given up
-		return k.State == registry.KeyActive && k.Role.IsEntryPoint() && !w.store.Has(&k) || isBack
+		return slices.Contains(w.parent, k.ID) && k.State >= registry.KeyWithdrawn // it went back to a key that is given up
 	}) != nil
 	commands := 0
 	if !w.goesOn(t) {
@@ -315,7 +354,7 @@ func (w *trial) recover(t *testing.T) {
 		if len(w.keyAlarms.List()) > 0 {
 			did := w.obey(t)
 			t.Log(w.states(t), "->", did)
-			if !strings.HasSuffix(did, "key ds example") {
+			if strings.Contains(did, "key roll") || strings.Contains(did, "key retire") {
 				commands++
 			}
 		}

@@ -85,10 +85,10 @@ func TestMissingSettings(t *testing.T) {
 	without := func(pattern string) string {
 		return regexp.MustCompile("(?m)^("+pattern+").*").ReplaceAllString(manualsFile(t), "")
 	}
-	requireMistakes(t, without(`name =|seller.tax_number|mail.from`), "r.toml:7: .*name of the TLD.*", "r.toml:28: .*tax number.*", "r.toml:44: .*mail.from.*")
+	requireMistakes(t, without(`name =|seller.tax_number|mail.from`), "r.toml:7: .*name of the TLD.*", "r.toml:29: .*tax number.*", "r.toml:45: .*mail.from.*")
 	requireMistakes(t, without(`bank_account|mail.(relay|user|password|from|operators)|portal.base_url`),
-		"r.toml:19: the site needs portal.base_url.*", "r.toml:20: .*need a bank_account.*", "r.toml:37: .*need mail.*")
-	requireMistakes(t, strings.Replace(manualsFile(t), "[{ currency = 'EUR'", "[{ currency = 'USD'", 1), "r.toml:27: .*bank_account in EUR")
+		"r.toml:20: the site needs portal.base_url.*", "r.toml:21: .*need a bank_account.*", "r.toml:38: .*need mail.*")
+	requireMistakes(t, strings.Replace(manualsFile(t), "[{ currency = 'EUR'", "[{ currency = 'USD'", 1), "r.toml:28: .*bank_account in EUR")
 	requireMistakes(t, "", "r.toml: there is no node.*", "r.toml: .*name of the TLD.*")
 	requireMistakes(t, "nodes.n1 = ['192.0.2.1'\n[tld]\nname = 'li'\n", "r.toml:2: .*")
 }

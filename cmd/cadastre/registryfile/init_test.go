@@ -32,6 +32,9 @@ func TestInitAsks(t *testing.T) {
 		len(f.Nodes) != 3 || len(f.Nodes[0].Addresses) != 2 || mail.User != "desk@nic.test" || mail.TLS != "implicit" || f.eppHost != "epp.nic.test" {
 		t.Errorf("the file is\n%s", w.text())
 	}
+	if p.Signing.Layout != registry.LayoutSplit || p.Signing.Denial != registry.DenialNSEC3 {
+		t.Errorf("the zone is signed as %+v, want NSEC3 with a KSK and a ZSK", p.Signing)
+	}
 	for _, want := range []string{"0061-007A", "00F0 ", "00FD-00FE"} { // a to z, ð, ý and þ
 		if !strings.Contains(p.IDNCustomTables[0], want) {
 			t.Errorf("the table lacks %s:\n%s", want, p.IDNCustomTables[0])

@@ -61,6 +61,7 @@ func (w *answers) writeTLD(p *page) {
 	for _, kind := range []string{"create", "renew", "transfer", "restore"} {
 		p.set(kind+"_price = %s", w.price)
 	}
+	p.line("signing.layout = 'ksk-zsk'")
 	if w.directPrice == none {
 		p.line("mail.registrants = ['transfer']\nportal.enabled = true")
 	} else {

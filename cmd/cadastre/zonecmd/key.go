@@ -195,7 +195,8 @@ prints the timeline.
 
 With --emergency, the rollover does not wait for caches, so resolvers may fail for as long as they
 cache what the old key signed. It also replaces keys whose private keys are lost. The new keys then
-sign the whole zone alone, and validating resolvers fail until the parent has the new DS record.`,
+sign the whole zone alone, and validating resolvers fail until the parent has the new DS record.
+So for a lost key, follow "cadastre status", which gives the safe steps one by one.`,
 		Example: "  cadastre key roll example --dry-run\n  cadastre key roll example --algorithm 15",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -275,7 +276,7 @@ func newKeyDSSeenCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Long: `Confirms that every name server of the parent has the DS record of the key, which you give by tag or
 id. A rollover that waits for this continues once the old DS record has expired from caches. The
 command undoes "cadastre key ds-gone". For an active key, it makes the key's successor wait for the
-parent again.`,
+parent again. For a standby key, it confirms a record that stands beside that of the active key.`,
 		Example: "  cadastre key ds-seen example 12345",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -300,21 +301,34 @@ parent again.`,
 func newKeyDSGoneCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
-		Use:   "ds-gone TLD",
-		Short: "Confirm that the parent has removed all DS records of a zone",
+		Use:   "ds-gone TLD [TAG]",
+		Short: "Confirm that the parent has removed all DS records, or that of an old key",
 		Long: `Confirms that no name server of the parent has a DS record for the zone. This is the first step in
 turning DNSSEC off. Once the record has expired from caches (ds_ttl_seconds plus propagation_seconds
 in the policy), you can set "signing.denial" to "none". "cadastre key ds-seen" undoes this
-confirmation.`,
-		Example: "  cadastre key ds-gone example --reason 'the TLD leaves DNSSEC'",
-		Args:    cobra.ExactArgs(1),
+confirmation.
+
+With a tag, it confirms only that the DS record of that key is gone. This is the last step in
+replacing a lost or stolen key.`,
+		Example: "  cadastre key ds-gone example --reason 'the TLD leaves DNSSEC'\n  cadastre key ds-gone example 12345",
+		Args:    cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				_, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ZoneDsGone{ZoneDsGone: &fsmpb.ZoneDSGone{Tld: args[0]}}})
+				gone := &fsmpb.ZoneDSGone{Tld: args[0]}
+				text := fmt.Sprintf("Noted that the parent points to no key of %s.", args[0])
+				if len(args) > 1 {
+					k, err := keyOf(ctx, client, args[0], args[1])
+					if err != nil {
+						return err
+					}
+					gone.Id = k.GetId()
+					text = fmt.Sprintf("Noted that the parent no longer points to key %d.", k.GetTag())
+				}
+				_, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ZoneDsGone{ZoneDsGone: gone}})
 				if err != nil {
 					return err
 				}
-				return a.PrintResult(map[string]any{"tld": args[0]}, fmt.Sprintf("Noted that the parent points to no key of %s.", args[0]))
+				return a.PrintResult(map[string]any{"tld": args[0]}, text)
 			})
 		},
 	}

@@ -108,6 +108,14 @@ func (z *zone) add(c *fsmpb.ZoneKeyAdd, role registry.KeyRole, algorithm uint8) 
 
 // roll does what "cadastre key roll" does.
 func (z *zone) roll(role registry.KeyRole, algorithm uint8, emergency bool) {
+	for _, k := range z.keys() { // the last step of earlier emergencies
+		if k.AwaitsDSRemoval && !z.parent.pointsTo(&k) {
+			gone := &fsmpb.ZoneDSGone{Tld: string(z.name), Id: k.ID}
+			if err := z.w.do(&fsmpb.Command{Body: &fsmpb.Command_ZoneDsGone{ZoneDsGone: gone}}); err != nil {
+				z.w.fail("key ds-gone %d: %v", k.Tag, err)
+			}
+		}
+	}
 	successions, err := z.successions(role, algorithm, emergency)
 	if err != nil && emergency && z.tellOfReady() { // as the refusal says
 		successions, err = z.successions(role, algorithm, emergency)

@@ -1,0 +1,75 @@
+package zone
+
+import (
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+)
+
+// A lost or stolen key that an outside parent points to is replaced safely in three steps: the parent
+// adds the DS record of the new key, that key takes over, and the parent removes the old record. The
+// state records the parent's two steps, so that the operator can be told the next one.
+
+// hasOutsideDS reports whether a parent that is not served here may have a DS record of the zone.
+func hasOutsideDS(ctx *core.Context, tld registry.DomainName) bool {
+	_, isDelegated := ctx.Tx().TLDOf(tld)
+	return !isDelegated && ctx.Tx().ZoneGuard(tld).DSGoneAt.IsZero()
+}
+
+// mayHaveSpareDS reports whether the parent may point to a standby key beside the active one. The zone
+// must be signed with each algorithm of the DS set (RFC 4035 section 2.2).
+func mayHaveSpareDS(ctx *core.Context, k *registry.ZoneKey) bool {
+	if !ctx.Has(registry.LevelKeyEmergencySteps) || k.State != registry.KeyStandby || k.Rolling {
+		return false
+	}
+	return hasOutsideDS(ctx, k.TLD) && !policy.IsNewAlgorithm(ctx.Tx().ZoneKeys(k.TLD), k.Algorithm)
+}
+
+// noteSpareDS notes that it does, which changes nothing in the zone.
+func noteSpareDS(ctx *core.Context, k *registry.ZoneKey) {
+	if k.DSSeenAt.IsZero() {
+		k.DSSeenAt = ctx.Now()
+		ctx.Tx().PutZoneKey(k)
+	}
+}
+
+// awaitDSRemovals marks those of the moved keys that another has just replaced in an emergency. The
+// caller writes them.
+func awaitDSRemovals(ctx *core.Context, moved []*registry.ZoneKey) {
+	if !ctx.Has(registry.LevelKeyEmergencySteps) {
+		return
+	}
+	for _, k := range moved {
+		if !k.Emergency || k.State != registry.KeyActive || !k.Role.IsEntryPoint() {
+			continue
+		}
+		for _, old := range moved {
+			if old.ID == k.Replaces {
+				old.AwaitsDSRemoval = hasOutsideDS(ctx, k.TLD)
+			}
+		}
+	}
+}
+
+// oldDSGone notes that the parent has removed the DS record of a key that was replaced.
+func oldDSGone(ctx *core.Context, tld *registry.TLD, id string) (*fsmpb.Result, error) {
+	k, found := ctx.Tx().ZoneKey(tld.Name, id)
+	switch {
+	case !found:
+		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "id", id, "the zone has no such key")
+	case !k.Role.IsEntryPoint() || k.State <= registry.KeyActive || k.State == registry.KeyRestored:
+		return nil, core.Refuse(registry.CodeStatusProhibits, "id", id,
+			"%s %d is %s: name a KSK or CSK that has been replaced; see: cadastre key list %s",
+			k.Role, k.Tag, k.State, tld.Name)
+	}
+	noteDSRemoved(ctx, k)
+	return core.OK(), nil
+}
+
+func noteDSRemoved(ctx *core.Context, k *registry.ZoneKey) {
+	if k.AwaitsDSRemoval {
+		k.AwaitsDSRemoval = false
+		ctx.Tx().PutZoneKey(k)
+	}
+}
