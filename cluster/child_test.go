@@ -35,6 +35,9 @@ const childEnv = "CADASTRE_CLUSTER_TEST_NODE"
 // childStableFor is how long a node must be well in these tests before it votes.
 const childStableFor = 500 * time.Millisecond
 
+// childTimeout lets a leader, and a transfer of leadership, outlast a pause of the machine of a second.
+const childTimeout = 2500 * time.Millisecond
+
 // exitRemoved is how a child ends that was told of its removal.
 const exitRemoved = 7
 
@@ -96,8 +99,7 @@ func runNode(ctx context.Context, cfg childSettings) error {
 		},
 		Fetch: fetcher.Fetch, RetainBytes: cfg.RetainBytes,
 		Store: st, Machine: fsm.New(st), Logger: log, Fatal: func(err error) { cancel(err) },
-		// Election also bounds a transfer of leadership, which takes several writes to a busy disk.
-		Timeouts: raftnode.Timeouts{Heartbeat: 600 * time.Millisecond, Election: 1500 * time.Millisecond, LeaderLease: 600 * time.Millisecond},
+		Timeouts: raftnode.Timeouts{Heartbeat: childTimeout, Election: childTimeout, LeaderLease: childTimeout},
 	})
 	if err != nil {
 		return err

@@ -76,7 +76,7 @@ func TestOverloadIsFinalUnlessAnAttemptMayHaveBeenApplied(t *testing.T) {
 		if !errors.Is(err, registry.CodeOverloaded) || !strings.Contains(err.Error(), "full") {
 			t.Errorf("from %s: %v", id, err)
 		}
-		if took := time.Since(start); took > time.Second || len(c.group.applied) > 0 {
+		if took := time.Since(start); took > proposeAttemptTimeout || len(c.group.applied) > 0 {
 			t.Errorf("from %s: the refusal took %s, applied %v", id, took, c.group.applied)
 		}
 		// The first answer is lost, the next ones refuse: what became of it is still found out.

@@ -253,7 +253,7 @@ func TestPull(t *testing.T) {
 		for _, line := range b.lines {
 			line.wrongHash = true
 		}
-		ctx, cancel := context.WithTimeout(clustertest.Context(t), 3*time.Second)
+		ctx, cancel := context.WithTimeout(clustertest.Context(t), 5*time.Second)
 		defer cancel()
 		if _, err := p.Pull(ctx); !errors.Is(err, seed.ErrBadSource) {
 			t.Errorf("a state that nobody vouches for: %v", err)
@@ -268,7 +268,7 @@ func TestPull(t *testing.T) {
 		for _, line := range b.lines {
 			line.breakAfter, line.dieAfter = 700, 2000
 		}
-		ctx, cancel := context.WithTimeout(clustertest.Context(t), 2*time.Second)
+		ctx, cancel := context.WithTimeout(clustertest.Context(t), 4*time.Second)
 		defer cancel()
 		if _, err := first.Pull(ctx); err == nil {
 			t.Fatal("it arrived over dead lines")

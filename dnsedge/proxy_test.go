@@ -115,7 +115,7 @@ func proxied(t *testing.T, from string, certs *testCertificate) *Server {
 	return serve(t, exampleSource(t), func(c *Config) {
 		c.Proxies = []netip.Prefix{netip.MustParsePrefix(from)}
 		c.RateLimit = RateLimit{PerSecond: 1, Burst: 1, Slip: -1}
-		c.MaxTCPConnsPerClient, c.TCPIOTimeout = 1, time.Second
+		c.MaxTCPConnsPerClient, c.TCPIOTimeout = 1, 2*time.Second
 		if certs != nil {
 			c.ListenTLS, c.TLS = []string{"127.0.0.1:0"}, certs.server
 		}

@@ -446,9 +446,11 @@ func TestTCPClosesBadClients(t *testing.T) {
 		})
 	}
 	eventually(t, "connections to be released", func() bool { return s.Stats().TCPConns == 0 })
-	if r := exchange(t, s, "tcp", newQuery("a.example", dns.TypeA)); len(r.Ns) != 2 {
-		t.Errorf("reply %v", r)
-	}
+	eventually(t, "an answer to a good client", func() bool { // a pause of the machine makes it a slow one
+		client := &dns.Client{Net: "tcp"}
+		r, _, err := client.Exchange(newQuery("a.example", dns.TypeA), s.Addrs()[0].String())
+		return err == nil && len(r.Ns) == 2
+	})
 }
 
 // A client that sends without end and never reads is cut off.

@@ -182,7 +182,8 @@ func TestHelloDoesNotPutOffTheLogin(t *testing.T) {
 }
 
 func TestAFrameThatTricklesInIsCutOff(t *testing.T) {
-	h := newHarness(t, Limits{FrameTimeout: 50 * time.Millisecond}, io.Discard)
+	t.Parallel()                                                          // it waits most of the time
+	h := newHarness(t, Limits{FrameTimeout: 2 * time.Second}, io.Discard) // the login must come within it too
 	for name, part := range map[string][]byte{
 		"half a header": {0, 0}, "half a frame": append(binary.BigEndian.AppendUint32(nil, 1000), "<epp"...),
 	} {

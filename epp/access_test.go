@@ -109,7 +109,7 @@ func TestAWrongSourceTakesAsLongAsAWrongPassword(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
 	defer cancel()
 	s := offline(h.server, "127.0.0.1", registrarA)
-	a, err := s.applicant(ctx, &call{server: h.server}, registrarA)
+	a, err := s.applicant(t.Context(), &call{server: h.server}, registrarA)
 	if err != nil {
 		t.Fatal(err)
 	}

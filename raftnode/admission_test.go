@@ -95,7 +95,7 @@ func (m *slowMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool) (
 func TestALeaderWhoseStateLagsTakesNoMore(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	machine := &slowMachine{gate: make(chan struct{})}
-	c := newCluster(t, func(cfg *Config) {
+	c := newSteadyCluster(t, func(cfg *Config) {
 		machine.StateMachine = cfg.Machine
 		cfg.Machine = machine
 	})
@@ -144,7 +144,7 @@ func TestALeaderWithALowDiskTakesOnlyWhatTheClusterNeeds(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	var free atomic.Uint64
 	free.Store(5000)
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	n := c.nodes["n1"]
 	n.propose(t, clusterInit())

@@ -64,7 +64,7 @@ func (m *countingMachine) lowest() uint64 {
 func TestBatcherPacksConcurrentCommands(t *testing.T) {
 	counting := &countingMachine{}
 	stamp := time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)
-	c := newCluster(t, func(cfg *Config) {
+	c := newSteadyCluster(t, func(cfg *Config) {
 		counting.inner = cfg.Machine
 		cfg.Machine = counting
 		cfg.Now = func() time.Time { return stamp }
@@ -147,7 +147,7 @@ func TestOutcomeUnknownWithoutMajority(t *testing.T) {
 func countingCluster(t *testing.T) (*cluster, *countingMachine) {
 	t.Helper()
 	counting := &countingMachine{}
-	c := newCluster(t, func(cfg *Config) {
+	c := newSteadyCluster(t, func(cfg *Config) {
 		counting.inner = cfg.Machine
 		cfg.Machine = counting
 	})
@@ -158,7 +158,7 @@ func countingCluster(t *testing.T) (*cluster, *countingMachine) {
 func TestProposeDeadline(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	machine := &slowMachine{gate: make(chan struct{})}
-	c := newCluster(t, func(cfg *Config) { machine.StateMachine, cfg.Machine = cfg.Machine, machine })
+	c := newSteadyCluster(t, func(cfg *Config) { machine.StateMachine, cfg.Machine = cfg.Machine, machine })
 	c.voters(1)
 	n := c.nodes["n1"]
 	before := n.propose(t, clusterInit()).GetIndex()
@@ -282,7 +282,7 @@ func TestBatcherBoundsItsQueueByOctets(t *testing.T) {
 // Commands that are submitted before any is waited for are committed, each with its result in
 // its place, also where one of them is refused at once.
 func TestSubmitManyAndWait(t *testing.T) {
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	n := c.nodes["n1"]
 	n.propose(t, clusterInit())

@@ -117,7 +117,7 @@ func TestUnpackCheckpointKeepsWhatIsThere(t *testing.T) {
 
 func TestCheckpointStreamHasTheSizeItAnnounces(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	n := c.nodes["n1"]
 	n.propose(t, clusterInit())

@@ -55,7 +55,7 @@ func TestLeaderClock(t *testing.T) {
 // lead whose clock was ten years behind from the start: the cluster's time follows neither.
 func TestClockJumpsAreBounded(t *testing.T) {
 	var ahead, behind atomic.Int64
-	c := newCluster(t, func(cfg *Config) {
+	c := newSteadyCluster(t, func(cfg *Config) {
 		id := cfg.NodeID
 		cfg.Now = func() time.Time {
 			if id == "n1" {

@@ -94,7 +94,7 @@ func TestTimeThatIsAheadGoesSlower(t *testing.T) {
 func TestNewLeaderWaitsForDistantClocks(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	const roundTrip = 300 * time.Millisecond
-	c := newCluster(t, func(cfg *Config) {
+	c := newSteadyCluster(t, func(cfg *Config) {
 		cfg.AskClock = func(ctx context.Context, _ string) (time.Time, error) {
 			err := pause.For(ctx, 4*roundTrip)
 			return time.Now(), err

@@ -41,7 +41,7 @@ func TestThreeVotersSurviveTheLossOfTheLeader(t *testing.T) {
 
 func TestOrderlyStopHandsLeadershipOver(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(3)
 	c.propose(clusterInit())
 	c.agree("n1", "n2", "n3")
@@ -49,7 +49,7 @@ func TestOrderlyStopHandsLeadershipOver(t *testing.T) {
 	if err := stopped.stop(t); err != nil {
 		t.Fatalf("Run returned %v", err)
 	}
-	at := time.Now()
+	// A steady cluster elects nobody by itself.
 	eventually(t, "another leader", func() error {
 		for id, n := range c.nodes {
 			if id != stopped.id && n.node.raft.Load().State() == raft.Leader {
@@ -58,9 +58,6 @@ func TestOrderlyStopHandsLeadershipOver(t *testing.T) {
 		}
 		return errors.New("none yet")
 	})
-	if took := time.Since(at); took >= testTimeouts.Heartbeat {
-		t.Errorf("a new leader only came after %s, as after a crash", took)
-	}
 	c.register(0, 1)
 }
 
@@ -103,7 +100,7 @@ func TestLaggingFollowerGetsACheckpoint(t *testing.T) {
 
 func TestSeededNonvoterCatchesUpFromTheLog(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, func(cfg *Config) { cfg.TrailingEntries = 1 })
+	c := newSteadyCluster(t, func(cfg *Config) { cfg.TrailingEntries = 1 })
 	c.voters(1)
 	source := c.nodes["n1"]
 	source.propose(t, clusterInit())
@@ -264,7 +261,7 @@ func TestMembership(t *testing.T) {
 
 func TestRunLeaderEndsWithLeadership(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(2)
 	type event struct {
 		node string

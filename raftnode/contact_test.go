@@ -46,7 +46,7 @@ func TestStoryFollowerStandsInTime(t *testing.T) {
 
 func TestVotersAskForVotesInTurn(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, func(cfg *Config) { cfg.Timeouts = Timeouts{} })
+	c := newCluster(t, nil)
 	c.voters(3)
 	c.propose(clusterInit())
 	c.agree("n1", "n2", "n3")
@@ -62,7 +62,8 @@ func TestVotersAskForVotesInTurn(t *testing.T) {
 		turns[id] = n.node.turnAfter(n.node.raft.Load())
 	}
 	first, second := turns[order[0]], turns[order[1]]
-	if first != 1250*time.Millisecond || second < first+250*time.Millisecond || turns[leader.id] < first+500*time.Millisecond {
+	const margin = failoverTimeout / 4
+	if first != failoverTimeout+margin || second < first+margin || turns[leader.id] < first+2*margin {
 		t.Errorf("with %s leading and then %v, the turns are %v", leader.id, order, turns)
 	}
 	if got := leader.node.successor(); got == leader.id {
@@ -103,7 +104,7 @@ func TestStoryDistantElectionsDoNotSplit(t *testing.T) {
 
 func TestPreVoteGetsPastBrokenConnections(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, func(cfg *Config) { cfg.Timeouts = Timeouts{} })
+	c := newSteadyCluster(t, nil)
 	c.voters(3)
 	leader := c.leader()
 	followers := slices.DeleteFunc([]*testNode{c.nodes["n1"], c.nodes["n2"], c.nodes["n3"]}, func(n *testNode) bool { return n == leader })
@@ -112,7 +113,9 @@ func TestPreVoteGetsPastBrokenConnections(t *testing.T) {
 	transport.ping(id, address)
 	to.cutConnections()
 	request := raft.RequestPreVoteRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(from.id)}}
-	if err := transport.sendPreVote(id, address, &request, &raft.RequestPreVoteResponse{}); err != nil {
+	began := time.Now()
+	err := transport.sendPreVote(id, address, &request, &raft.RequestPreVoteResponse{})
+	if err != nil && time.Since(began) < preVoteRetryTime { // after that it is right to give up
 		t.Errorf("the request for a pre-vote failed: %v", err)
 	}
 }

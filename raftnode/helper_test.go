@@ -32,9 +32,11 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// testTimeouts are short so that failovers are quick, and long enough for the race
-// detector on a busy machine.
-var testTimeouts = Timeouts{Heartbeat: 600 * time.Millisecond, Election: 600 * time.Millisecond, LeaderLease: 600 * time.Millisecond}
+// failoverTimeout is short enough to wait for. A leader outlasts a pause of the machine of one
+// second, even if the last heartbeat was half a second before it.
+const failoverTimeout = 2500 * time.Millisecond
+
+var testTimeouts = Timeouts{Heartbeat: failoverTimeout, Election: failoverTimeout, LeaderLease: failoverTimeout}
 
 // patience is how long tests wait for something that must happen.
 const patience = 40 * time.Second
@@ -202,6 +204,8 @@ type cluster struct {
 	tune  func(*Config)
 }
 
+// newCluster returns a cluster that notices a lost leader or majority by its timeouts. Tests that
+// do not need that use newSteadyCluster.
 func newCluster(t *testing.T, tune func(*Config)) *cluster {
 	t.Helper()
 	t.TempDir() // the folders of the nodes are removed after the nodes are stopped
@@ -219,7 +223,8 @@ func newCluster(t *testing.T, tune func(*Config)) *cluster {
 func newSteadyCluster(t *testing.T, tune func(*Config)) *cluster {
 	t.Helper()
 	return newCluster(t, func(cfg *Config) {
-		cfg.Timeouts = Timeouts{Heartbeat: patience, Election: patience, LeaderLease: patience}
+		const never = 2 * patience // no wait of a test is ended by an election
+		cfg.Timeouts = Timeouts{Heartbeat: never, Election: never, LeaderLease: never}
 		if tune != nil {
 			tune(cfg)
 		}
@@ -253,9 +258,6 @@ func (c *cluster) votersAt(count int, addressOf func(*testNode) string) {
 		c.t.Fatal(err)
 	}
 	first.run(c.t)
-	if first.node.cfg.Timeouts.Heartbeat >= patience { // too long to wait for
-		first.startElection(c.t, first)
-	}
 	eventually(c.t, "the first node leads", func() error { return errUnless(first.node.IsLeader(), "not yet") })
 	if address := addressOf(first); address != first.address {
 		eventually(c.t, "the first node has its address", func() error { return first.node.AddVoter(testContext(c.t), first.id, address) })
@@ -389,6 +391,10 @@ func (n *testNode) run(t *testing.T) {
 	n.cancel, n.done = cancel, done
 	n.mu.Unlock()
 	eventually(t, "node "+n.id+" runs", func() error { _, err := node.running(); return err })
+	voters := votersOf(node.raft.Load())
+	if len(voters) == 1 && node.isSelf(voters[0]) && node.cfg.Timeouts.Heartbeat >= failoverTimeout {
+		n.startElection(t, n) // its own would begin only after the timeout
+	}
 }
 
 func (n *testNode) start(t *testing.T) {

@@ -88,7 +88,7 @@ func TestSilentStrangersDoNotKeepPeersOut(t *testing.T) {
 // TestLengthsThatLie sends messages of raft whose lengths promise four gigabytes, over
 // connections that the node admits: nothing is set aside for what has not come.
 func TestLengthsThatLie(t *testing.T) {
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	c.propose(clusterInit())
 	n := c.nodes["n1"]

@@ -17,7 +17,7 @@ import (
 
 func TestInstallOfWhatTheStateHasIsDoneAtOnce(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	n := c.nodes["n1"]
 	n.propose(t, clusterInit())
@@ -79,7 +79,7 @@ func TestInstallsThatGoOnAfterARestoreAreACircle(t *testing.T) {
 }
 
 func TestBadInstallLeavesTheStateAlone(t *testing.T) {
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	n := c.nodes["n1"]
 	n.propose(t, clusterInit())
@@ -113,7 +113,7 @@ func TestBadInstallLeavesTheStateAlone(t *testing.T) {
 // node that gets it all the same, and goes no further.
 func TestDamagedStateDoesNotSpreadByStream(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	sender := c.nodes["n1"]
 	sender.propose(t, clusterInit())
@@ -184,7 +184,7 @@ func flipInTables(t *testing.T, dir, text string) {
 }
 
 func TestSnapshotNeverGetsAheadOfTheState(t *testing.T) {
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	n := c.nodes["n1"].node
 	for _, tt := range []struct {

@@ -11,7 +11,7 @@ import (
 
 func TestCommandsAboveTheLevelAreNotProposed(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	n := c.nodes["n1"]
 	first := clusterInit()

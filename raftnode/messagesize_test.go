@@ -64,7 +64,7 @@ func TestNodeFarBehindCatchesUpOverABrittleLine(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	const entries, octets = 24, 750_000
 	var machine *weighingMachine
-	c := newCluster(t, func(cfg *Config) {
+	c := newSteadyCluster(t, func(cfg *Config) {
 		if cfg.NodeID == "n2" {
 			machine = &weighingMachine{StateMachine: cfg.Machine}
 			cfg.Machine = machine

@@ -100,7 +100,7 @@ func TestSoleVoterKeepsWhatItsLogHolds(t *testing.T) {
 // TestSoleVoterFromAStateAlone is what a restore does: there is a state and no log.
 func TestSoleVoterFromAStateAlone(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(3)
 	first := c.leader()
 	first.propose(t, clusterInit())

@@ -57,7 +57,7 @@ func TestLeaderThatDoesNotStampSetsNoTimeBack(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	const silence = 10 * time.Minute
 	var passed atomic.Int64 // for all clocks, those included that nobody can set
-	c := newCluster(t, func(cfg *Config) {
+	c := newSteadyCluster(t, func(cfg *Config) {
 		cfg.Now = func() time.Time { return time.Now().Add(time.Duration(passed.Load())) }
 	})
 	begun := time.Now()
@@ -92,7 +92,7 @@ func TestLeaderThatDoesNotStampSetsNoTimeBack(t *testing.T) {
 func TestLoneNodeGoesByItsClock(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	var off atomic.Int64
-	c := newCluster(t, func(cfg *Config) {
+	c := newSteadyCluster(t, func(cfg *Config) {
 		cfg.Now = func() time.Time { return time.Now().Add(time.Duration(off.Load())) }
 	})
 	c.voters(1)

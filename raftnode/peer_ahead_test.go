@@ -8,7 +8,7 @@ import (
 // In a join the leader begins to send before the state is copied, and registrars go on meanwhile.
 func TestNodeWithALaterStateGoesOnFromIt(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, func(cfg *Config) { cfg.TrailingEntries = 1 })
+	c := newSteadyCluster(t, func(cfg *Config) { cfg.TrailingEntries = 1 })
 	c.voters(1)
 	leader := c.nodes["n1"]
 	leader.propose(t, clusterInit())

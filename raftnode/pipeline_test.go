@@ -250,7 +250,7 @@ func (c *cluster) awaitPipelines(leader *testNode) {
 func TestDistantVotersLoseNothing(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	const roundTrip, writers, each = 30 * time.Millisecond, 8, 12
-	c := newCluster(t, func(cfg *Config) { cfg.Timeouts = Timeouts{} })
+	c := newCluster(t, nil)
 	links := c.distantVoters(roundTrip)
 	c.propose(clusterInit())
 	leader := c.leader()

@@ -42,7 +42,7 @@ func TestReadIndexThenWaitAppliedSeesEveryAcknowledgedWrite(t *testing.T) {
 
 func TestReadIndexOfSingleVoterAsksNobody(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	n := c.leader()
 	n2 := c.add("n2")
@@ -62,7 +62,7 @@ func TestReadIndexOfSingleVoterAsksNobody(t *testing.T) {
 // serve a linearizable read, least of all when another leader has written meanwhile.
 func TestReadIndexRefusedWithoutVoters(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(3)
 	n1 := c.nodes["n1"]
 	c.propose(clusterInit())
@@ -77,6 +77,7 @@ func TestReadIndexRefusedWithoutVoters(t *testing.T) {
 	if err := replica.node.AnswerConfirmTerm("n1", term); err != nil {
 		t.Fatalf("the non-voter does not answer: %v", err)
 	}
+	c.nodes["n3"].startElection(t, c.nodes["n2"])
 	elected := make(chan struct{})
 	go func() {
 		defer close(elected)
@@ -215,7 +216,7 @@ func TestCallersTermReplacesTheRoundOnlyInAMajority(t *testing.T) {
 // A leader that does not know yet that it was replaced gives no index to the voters who replaced it.
 func TestDeposedLeaderAnswersNoFollower(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, func(cfg *Config) { cfg.Timeouts.LeaderLease = cfg.Timeouts.Heartbeat })
+	c := newSteadyCluster(t, nil)
 	c.voters(3)
 	c.propose(clusterInit())
 	c.agree("n1", "n2", "n3")
@@ -239,7 +240,7 @@ func TestDeposedLeaderAnswersNoFollower(t *testing.T) {
 }
 
 func TestErrorsOfAStoppedNode(t *testing.T) {
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	n := c.nodes["n1"].node
 	if err := c.nodes["n1"].stop(t); err != nil {

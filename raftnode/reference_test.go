@@ -175,7 +175,7 @@ func TestFetchedStateSurvivesARestart(t *testing.T) {
 
 func TestLogIsHeldForAFetch(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, func(cfg *Config) { cfg.TrailingEntries = 1; cfg.RetainBytes = 16 << 10 })
+	c := newSteadyCluster(t, func(cfg *Config) { cfg.TrailingEntries = 1; cfg.RetainBytes = 16 << 10 })
 	c.voters(1)
 	n := c.nodes["n1"]
 	n.propose(t, clusterInit())
@@ -205,7 +205,7 @@ func TestLogIsHeldForAFetch(t *testing.T) {
 }
 
 func TestHeldCheckpointsAreBounded(t *testing.T) {
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	n := c.nodes["n1"]
 	n.propose(t, clusterInit())
@@ -284,5 +284,19 @@ func TestBadReferences(t *testing.T) {
 	}
 	if ref, err := readReference(bytes.NewReader(whole[len(referenceMagic):])); err != nil || ref.Index != 3 || ref.Term != 2 {
 		t.Errorf("%+v, %v", ref, err)
+	}
+}
+
+// raft sends errors as text, so these are part of the protocol between releases.
+func TestErrorsThatOtherNodesReadKeepTheirText(t *testing.T) {
+	for want, err := range map[string]error{
+		"the checkpoint is being fetched":                       errFetching,
+		"the checkpoint cannot be fetched: send it as a stream": errWantsStream,
+		"bad checkpoint stream":                                 ErrBadCheckpoint,
+		"operation not supported with current protocol version": raft.ErrUnsupportedProtocol,
+	} {
+		if err.Error() != want {
+			t.Errorf("nodes of other releases expect %q, not %q", want, err)
+		}
 	}
 }

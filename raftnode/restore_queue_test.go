@@ -45,7 +45,7 @@ func (n *testNode) install(t *testing.T, at position, content io.Reader) error {
 // meanwhile is answered right after the restore, and is no circle.
 func TestRequestsBehindARestoreAreNoCircle(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	sender := c.nodes["n1"]
 	sender.propose(t, clusterInit())

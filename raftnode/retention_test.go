@@ -46,7 +46,7 @@ func TestLogSizes(t *testing.T) {
 
 func TestLogIsBoundedByOctets(t *testing.T) {
 	const bound = 64 << 10
-	c := newCluster(t, func(cfg *Config) { cfg.RetainBytes = bound })
+	c := newSteadyCluster(t, func(cfg *Config) { cfg.RetainBytes = bound })
 	c.voters(1)
 	n := c.nodes["n1"]
 	n.propose(t, clusterInit())
@@ -92,7 +92,7 @@ func TestLogIsBoundedByOctets(t *testing.T) {
 // A node that fetches the state has the others keep their logs, but not many times what they are
 // bounded to, where the entries are large.
 func TestHeldLogOfLargeEntriesIsBounded(t *testing.T) {
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	n := c.nodes["n1"].node
 	const octets = 200_000
@@ -114,7 +114,7 @@ func TestHeldLogOfLargeEntriesIsBounded(t *testing.T) {
 // TestLogIsKeptByAge: entries stay, however many they are, until they are older than RetainAge.
 func TestLogIsKeptByAge(t *testing.T) {
 	for age, isKept := range map[time.Duration]bool{time.Hour: true, time.Nanosecond: false} {
-		c := newCluster(t, func(cfg *Config) { cfg.TrailingEntries, cfg.RetainAge = 1, age })
+		c := newSteadyCluster(t, func(cfg *Config) { cfg.TrailingEntries, cfg.RetainAge = 1, age })
 		c.voters(1)
 		n := c.nodes["n1"]
 		n.propose(t, clusterInit())

@@ -81,7 +81,7 @@ func appendUncommitted(t *testing.T, n *testNode, count int) {
 	r := n.node.raft.Load()
 	want := r.LastIndex() + uint64(count)
 	for range count {
-		r.Apply(data, time.Second)
+		r.Apply(data, patience)
 	}
 	eventually(t, "entries in the log of the cut-off leader", func() error {
 		return errUnless(r.LastIndex() >= want, "not yet")

@@ -112,7 +112,7 @@ func TestBacklogIsAppliedInBoundedTransactions(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	for name, machine := range map[string]*costlyMachine{"time": {takes: maxTransactionTime}, "memory": {bytes: maxTransactionBytes}} {
 		t.Run(name, func(t *testing.T) {
-			c := newCluster(t, func(cfg *Config) {
+			c := newSteadyCluster(t, func(cfg *Config) {
 				if cfg.NodeID == "n2" {
 					machine.StateMachine, cfg.Machine = cfg.Machine, machine
 				}
@@ -139,8 +139,8 @@ func TestLeaderWithASlowDiskGivesWay(t *testing.T) {
 	c.voters(3)
 	c.propose(clusterInit())
 	old := c.leader().node
-	for i, seconds := range []time.Duration{2, 2, 0, 2, 2, 2} {
-		old.log.appended(seconds * time.Second)
+	for i, timeouts := range []time.Duration{2, 2, 0, 2, 2, 2} {
+		old.log.appended(timeouts * failoverTimeout)
 		if reason, _ := old.Stall(); (reason != "") != (i == 5) {
 			t.Fatalf("after append %d the stall is %q", i, reason)
 		}

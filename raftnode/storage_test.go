@@ -28,7 +28,7 @@ func TestCrashAroundTheSwap(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	for _, step := range []string{"unpacked", "staged", "swapped"} {
 		t.Run(step, func(t *testing.T) {
-			c := newCluster(t, func(cfg *Config) { cfg.TrailingEntries = 1 })
+			c := newSteadyCluster(t, func(cfg *Config) { cfg.TrailingEntries = 1 })
 			c.voters(1)
 			leader := c.nodes["n1"]
 			leader.propose(t, clusterInit())
@@ -209,7 +209,7 @@ func (m *haltingMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool
 
 func TestHaltOfTheStateMachineIsFatal(t *testing.T) {
 	machine := &haltingMachine{applied: make(chan uint64, 100)}
-	c := newCluster(t, func(cfg *Config) {
+	c := newSteadyCluster(t, func(cfg *Config) {
 		machine.StateMachine = cfg.Machine
 		cfg.Machine = machine
 	})
@@ -238,7 +238,7 @@ func TestHaltOfTheStateMachineIsFatal(t *testing.T) {
 }
 
 func TestStrangersAreRefusedBeforeDecoding(t *testing.T) {
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(1)
 	n := c.nodes["n1"]
 	otherCA := newTestCA(t)
@@ -275,11 +275,11 @@ func TestStrangersAreRefusedBeforeDecoding(t *testing.T) {
 
 func TestDialProvesWhichNodeAnswers(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c := newCluster(t, nil)
+	c := newSteadyCluster(t, nil)
 	c.voters(2)
 	n1, n2 := c.nodes["n1"], c.nodes["n2"]
 	dial := func(id, address string) error {
-		conn, err := n1.node.stream.Dial(dialTarget(raft.ServerID(id), raft.ServerAddress(address)), time.Second)
+		conn, err := n1.node.stream.Dial(dialTarget(raft.ServerID(id), raft.ServerAddress(address)), patience)
 		if err != nil {
 			return err
 		}
@@ -291,10 +291,10 @@ func TestDialProvesWhichNodeAnswers(t *testing.T) {
 	if err := dial("n3", n2.address); err == nil || !strings.Contains(err.Error(), "authenticate node n3") {
 		t.Errorf("n2 was taken for n3: %v", err)
 	}
-	if _, err := n1.node.stream.Dial(raft.ServerAddress(n2.address), time.Second); err == nil {
+	if _, err := n1.node.stream.Dial(raft.ServerAddress(n2.address), patience); err == nil {
 		t.Error("dialled a target that names no node")
 	}
-	impostor := newCluster(t, nil)
+	impostor := newSteadyCluster(t, nil)
 	impostor.voters(1)
 	if err := dial("n1", impostor.nodes["n1"].address); err == nil {
 		t.Error("a node of another cluster was accepted")

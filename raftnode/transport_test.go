@@ -65,6 +65,7 @@ func TestIdleLeaderRepeatsItselfSeldom(t *testing.T) {
 
 // A cluster with nothing to do keeps its leader, and followers learn soon of what comes then.
 func TestIdleClusterKeepsItsLeader(t *testing.T) {
+	t.Parallel() // it waits most of the time
 	c := newCluster(t, nil)
 	c.voters(3)
 	leader := c.leader()
