@@ -39,7 +39,7 @@ func (m *importer) recordListedContact(r *record) {
 }
 
 func (m *importer) recordLocalContact(r *record, outcome core.ImportOutcome) {
-	if m.sendMirror != nil {
+	if m.mirror != nil {
 		return
 	}
 	local := r.GetKey()
@@ -83,7 +83,7 @@ func (m *importer) amendLinks() error {
 			if len(listed) == 1 && !m.damaged[registry.KindContact] { // it may be written in another case
 				local = listed[0]
 			}
-			if m.sendMirror == nil { // otherwise the registry knows what became of the source's contacts
+			if m.mirror == nil { // otherwise the registry knows what became of the source's contacts
 				local = arrived[local]
 			}
 			if local == id {

@@ -44,7 +44,7 @@ type mirror struct {
 }
 
 // isDifferential reports whether the source has only the changes since the last import.
-func (m *importer) isDifferential() bool { return m.sendMirror != nil && m.sendMirror.continues != "" }
+func (m *importer) isDifferential() bool { return m.mirror != nil && m.mirror.continues != "" }
 
 // continueLast drops the deposits that a following TLD has taken already from a chain without a full
 // one, and checks that the others continue them. The last may come again as it was. An incremental
@@ -56,7 +56,7 @@ func (m *importer) continueLast(chain []*deposit) []*deposit {
 		return chain
 	}
 	last := tld.Following.Deposit
-	m.sendMirror = &mirror{tld: tld, continues: last, newNames: map[string]string{}}
+	m.mirror = &mirror{tld: tld, continues: last, newNames: map[string]string{}}
 	for _, d := range chain {
 		wasInterrupted := d.watermark.After(tld.Following.AsOf) && !d.watermark.After(tld.Following.RunAsOf)
 		if d.id == last && d.resend != tld.Following.Resend || wasInterrupted && d.resend > 0 {
@@ -97,26 +97,26 @@ func (m *importer) findMirror() error {
 	case m.asOf.After(m.Now.Add(maxAhead)):
 		m.obstruct("the files are of %s, and registry time is only %s: correct --as-of, or the clock that is wrong", m.asOf.Format(time.RFC3339), m.Now.Format(time.RFC3339))
 	}
-	if m.sendMirror == nil {
-		m.sendMirror = &mirror{tld: m.TLDs[names[at]]}
+	if m.mirror == nil {
+		m.mirror = &mirror{tld: m.TLDs[names[at]]}
 	}
-	m.tlds[names[at]], m.sendMirror.isPattern, m.sendMirror.inSource = true, map[string]bool{}, map[followed.List]uint64{}
+	m.tlds[names[at]], m.mirror.isPattern, m.mirror.inSource = true, map[string]bool{}, map[followed.List]uint64{}
 	m.summary.Following = &FollowingSummary{TLD: names[at], AsOf: m.asOf}
 	for _, pattern := range m.patterns {
-		m.sendMirror.isPattern[pattern.GetKey()] = true
+		m.mirror.isPattern[pattern.GetKey()] = true
 	}
 	return m.listStored()
 }
 
 // eachPage calls fn for the pages of one of the TLD's lists.
 func (m *importer) eachPage(request followed.Request, fn func(items []string)) error {
-	request.TLD, request.AsOf = m.sendMirror.tld.Name, m.asOf
+	request.TLD, request.AsOf = m.mirror.tld.Name, m.asOf
 	for {
 		page, err := m.Follower.List(m.ctx, &request)
 		if err != nil {
 			return err
 		}
-		m.sendMirror.names = page.Names
+		m.mirror.names = page.Names
 		fn(page.Items)
 		if request.After = page.Next; page.Next == "" || m.failed() != nil {
 			return m.failed()
@@ -144,11 +144,11 @@ func (m *importer) leaveStoredName(records []*record, name string) {
 		}
 	}
 	if name != "" && m.mayHideRenaming(first) {
-		m.sendMirror.untracedHost = name
+		m.mirror.untracedHost = name
 	}
 	held := m.storedHostName(first.GetRoid())
 	if held != "" && name != "" && name != held {
-		m.sendMirror.newNames[held] = name
+		m.mirror.newNames[held] = name
 	}
 	if name != "" && m.rank(first) == 1 {
 		return // no domain of these deposits has its former name, and the registry renames it
@@ -165,7 +165,7 @@ func (m *importer) leaveStoredName(records []*record, name string) {
 
 // beginRun asks about what looks like the wrong files, and then tells the registry that they come.
 func (m *importer) beginRun() error {
-	f := m.sendMirror
+	f := m.mirror
 	if f == nil {
 		return nil
 	}
@@ -189,7 +189,7 @@ func (m *importer) beginRun() error {
 }
 
 func (m *importer) endRun() error {
-	f := m.sendMirror
+	f := m.mirror
 	if f == nil {
 		return nil
 	}
@@ -214,7 +214,7 @@ func (m *importer) endRun() error {
 // carryMisfits counts the misfits for the end of an import. A differential deposit does not show whether
 // the objects of earlier ones fit by now, so they count until a complete source is read back.
 func (m *importer) carryMisfits(end *fsmpb.ImportRun) {
-	last, transient := m.sendMirror.tld.Following, uint64(m.summary.transient)
+	last, transient := m.mirror.tld.Following, uint64(m.summary.transient)
 	end.Misfits = uint64(m.summary.Misfits)
 	if earlier := last.Misfits - last.Transient; m.isDifferential() && earlier > 0 {
 		end.Misfits = max(end.Misfits, earlier+transient) // the same deposit may come again

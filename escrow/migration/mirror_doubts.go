@@ -11,7 +11,7 @@ import (
 
 // doubts returns a sentence for each sign that the files are wrong or incomplete.
 func (m *importer) doubts() ([]string, error) {
-	f := m.sendMirror
+	f := m.mirror
 	var doubts []string
 	if last := f.tld.Following.AsOf; m.asOf.Before(last) {
 		doubts = append(doubts, fmt.Sprintf("The files are of %s, and would take .%s back from %s.", m.asOf.Format(time.RFC3339), f.tld.Name, last.Format(time.RFC3339)))
@@ -50,7 +50,7 @@ func (f *mirror) countInSource(r *record) {
 
 // unusualDrops finds what an empty table or column would take away from the names that stay.
 func (m *importer) unusualDrops() (doubts []string, _ error) {
-	f := m.sendMirror
+	f := m.mirror
 	for _, c := range []struct {
 		list followed.List
 		kind registry.ObjectKind

@@ -39,7 +39,7 @@ func (m *importer) isUncertain(kind registry.ObjectKind) bool {
 // listStored adds a record for each object that the source ought to have. For a differential deposit
 // those are the names that time would have changed here.
 func (m *importer) listStored() error {
-	at, isWhole := m.place("."+string(m.sendMirror.tld.Name), 0), !m.isDifferential()
+	at, isWhole := m.place("."+string(m.mirror.tld.Name), 0), !m.isDifferential()
 	for _, held := range []struct {
 		list     followed.List
 		kind     registry.ObjectKind
@@ -85,7 +85,7 @@ func (m *importer) resolveAbsent(records []*record) {
 	switch r.IsRemoved = true; {
 	case r.kind() == registry.KindRegistrar:
 		m.note(r, "the old registry has deleted it; here it stays, with its account")
-	case r.kind() == kindReserved && m.sendMirror.isPattern[r.GetKey()]:
+	case r.kind() == kindReserved && m.mirror.isPattern[r.GetKey()]:
 	case r.kind() == registry.KindHost: // a domain may yet have it as an attribute
 		r.role = roleHeld
 		m.keep(m.named.add(r.group(), r))
@@ -95,7 +95,7 @@ func (m *importer) resolveAbsent(records []*record) {
 		if records[at].role == roleHeld && m.isDifferential() {
 			r.IsRemoved, r.IsUnchanged = false, true
 		} else {
-			m.sendMirror.removals++
+			m.mirror.removals++
 			m.keep(m.domains.add(r.GetKey(), r.sibling(r.kind(), r.GetKey(), roleHeld))) // for parentCheck
 		}
 		m.keep(m.absentDomains.add(r.GetKey(), r))

@@ -13,22 +13,22 @@ import (
 // mayHideRenaming reports whether names here may have the host as an attribute under another name. They
 // cannot if it is newer than the last import, and this program's deposits list the users.
 func (m *importer) mayHideRenaming(host *record) bool {
-	tld := m.sendMirror.tld
-	isRepeated := m.depositID == m.sendMirror.continues
+	tld := m.mirror.tld
+	isRepeated := m.depositID == m.mirror.continues
 	return tld.Policy.HostAttributes && !m.isOwnDeposit && !isRepeated && host.GetCreatedAtMs() <= tld.Following.AsOf.UnixMilli()
 }
 
 // refuseRenamings stops the import if the former name of a host cannot be known, or if hosts take each
 // other's names, so that none can move first.
 func (m *importer) refuseRenamings() error {
-	if m.sendMirror == nil {
+	if m.mirror == nil {
 		return nil
 	}
-	if name := m.sendMirror.untracedHost; name != "" {
+	if name := m.mirror.untracedHost; name != "" {
 		m.obstruct("the host %s may have been renamed, which changes alone do not tell a TLD with host_attributes: "+
 			"name the full deposit before them too, and all between them", name)
 	}
-	newNames, reachedFrom := m.sendMirror.newNames, map[string]string{}
+	newNames, reachedFrom := m.mirror.newNames, map[string]string{}
 	for _, start := range slices.Sorted(maps.Keys(newNames)) {
 		name := start
 		for ; name != "" && reachedFrom[name] == ""; name = newNames[name] {
@@ -42,13 +42,13 @@ func (m *importer) refuseRenamings() error {
 }
 
 func (m *importer) takesVacatedName(r *record) bool {
-	return m.sendMirror != nil && r.kind() == registry.KindHost && m.sendMirror.newNames[r.GetKey()] != ""
+	return m.mirror != nil && r.kind() == registry.KindHost && m.mirror.newNames[r.GetKey()] != ""
 }
 
 // sendHeirs sends the hosts that take vacated names, each after the one that had its name.
 func (m *importer) sendHeirs(out *outbox, heirs map[string]*record) error {
 	for {
-		free := slices.DeleteFunc(slices.Sorted(maps.Keys(heirs)), func(name string) bool { return heirs[m.sendMirror.newNames[name]] != nil })
+		free := slices.DeleteFunc(slices.Sorted(maps.Keys(heirs)), func(name string) bool { return heirs[m.mirror.newNames[name]] != nil })
 		if len(free) == 0 {
 			return nil
 		}

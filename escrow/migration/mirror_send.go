@@ -9,9 +9,9 @@ import (
 	"cadastre/registry"
 )
 
-// mirror asks the registry about the objects, and then sends only those that differ, so that no
+// sendMirror asks the registry about the objects, and then sends only those that differ, so that no
 // others enter the log. It returns results as if all had been sent. Several may run at once.
-func (m *importer) mirror(commands []*fsmpb.ObjectImport) ([]*fsmpb.Result, error) {
+func (m *importer) sendMirror(commands []*fsmpb.ObjectImport) ([]*fsmpb.Result, error) {
 	results, err := m.call(commands, m.followedSource(), Check)
 	if err != nil || m.DryRun {
 		return results, err
@@ -41,10 +41,10 @@ func (m *importer) mirror(commands []*fsmpb.ObjectImport) ([]*fsmpb.Result, erro
 
 // followedSource returns nil unless the TLD follows.
 func (m *importer) followedSource() *fsmpb.FollowedSource {
-	if m.sendMirror == nil {
+	if m.mirror == nil {
 		return nil
 	}
-	return &fsmpb.FollowedSource{Tld: string(m.sendMirror.tld.Name), Run: m.sendMirror.run, AsOfMs: m.asOf.UnixMilli()}
+	return &fsmpb.FollowedSource{Tld: string(m.mirror.tld.Name), Run: m.mirror.run, AsOfMs: m.asOf.UnixMilli()}
 }
 
 // mergeResult replaces what a check said about the changed objects with what became of them. Only
@@ -71,7 +71,7 @@ func mergeResult(check, written *fsmpb.Result) {
 func (m *importer) mirrorReserved(records []*record) error {
 	out := &outbox{importer: m}
 	for _, r := range records {
-		r.ReservedClass, r.IsPattern = uint32(cmp.Or(r.reservedClass(), registry.ClassReserved)), m.sendMirror.isPattern[r.GetKey()]
+		r.ReservedClass, r.IsPattern = uint32(cmp.Or(r.reservedClass(), registry.ClassReserved)), m.mirror.isPattern[r.GetKey()]
 		if err := out.add(r); err != nil {
 			return err
 		}

@@ -106,8 +106,8 @@ func (o *outbox) begin(records []*record) *call {
 	}
 	o.callers.Go(func() {
 		defer close(c.ended)
-		if o.sendMirror != nil && !o.isReadBack {
-			c.results, c.err = o.mirror(commands)
+		if o.mirror != nil && !o.isReadBack {
+			c.results, c.err = o.sendMirror(commands)
 			return
 		}
 		c.results, c.err = o.call(commands, o.followedSource(), mode)
@@ -120,7 +120,7 @@ func (o *outbox) begin(records []*record) *call {
 func (o *outbox) send(left int) error {
 	if len(o.waiting) > 0 {
 		c := o.begin(o.waiting)
-		if !o.isWriting && !o.DryRun && !o.isReadBack && o.sendMirror == nil {
+		if !o.isWriting && !o.DryRun && !o.isReadBack && o.mirror == nil {
 			<-c.ended
 			if o.isWriting = slices.ContainsFunc(c.results, hasNew); o.isWriting {
 				c = o.begin(o.waiting)

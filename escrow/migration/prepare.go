@@ -82,7 +82,7 @@ func (m *importer) prepareDomain(r *record) {
 // takes a following TLD, and files that have all addresses.
 func (m *importer) mayRemoveGlue() bool {
 	const host = registry.KindHost
-	return m.sendMirror != nil && !m.isDifferential() && m.complete[host] && !m.damaged[host] && m.omitted[host]&core.FactAddresses == 0
+	return m.mirror != nil && !m.isDifferential() && m.complete[host] && !m.damaged[host] && m.omitted[host]&core.FactAddresses == 0
 }
 
 func (m *importer) prepareServers(r *record, tld *registry.TLD) {
@@ -114,7 +114,7 @@ func (m *importer) prepareServers(r *record, tld *registry.TLD) {
 		}
 	}
 	d.NameServers, d.HostAttributes = servers, glue
-	if len(servers) == 0 && m.hasOnlyAttributes && m.sendMirror == nil {
+	if len(servers) == 0 && m.hasOnlyAttributes && m.mirror == nil {
 		r.Untold |= uint32(core.FactNameServers)
 		m.note(r, "its host_attributes are empty and there is no column name_servers: it keeps any name servers that it has here")
 	}
@@ -122,7 +122,7 @@ func (m *importer) prepareServers(r *record, tld *registry.TLD) {
 
 // keepIfLive leaves facts of a name as they are here, unless its TLD follows: then it takes the usable values.
 func (m *importer) keepIfLive(r *record, facts core.ImportFacts) {
-	if m.sendMirror == nil {
+	if m.mirror == nil {
 		r.Untold |= uint32(facts)
 	}
 }

@@ -113,7 +113,7 @@ func (m *importer) reportDifferences(r *record, a answer) {
 		m.refuse(r, r.problem)
 		return
 	case differs:
-		what, isKnown := strings.CutPrefix(a.lastRemark(), "corrected: ")
+		what, isKnown := strings.CutPrefix(a.lastRemark(), core.RemarkCorrected)
 		if !isKnown {
 			what = "whether it exists, or its values"
 		}

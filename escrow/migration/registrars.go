@@ -64,7 +64,7 @@ func (m *importer) matchRegistrars() error {
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.Registrars)) { // a differential deposit lacks the registrars that have not changed
-		if number := fmt.Sprint(byIANAID, m.Registrars[id].IANAID); m.isDifferential() && m.registrars[number] != nil && slices.Contains(m.Registrars[id].TLDs, m.sendMirror.tld.Name) {
+		if number := fmt.Sprint(byIANAID, m.Registrars[id].IANAID); m.isDifferential() && m.registrars[number] != nil && slices.Contains(m.Registrars[id].TLDs, m.mirror.tld.Name) {
 			m.registrarIDs[number] = cmp.Or(m.registrarIDs[number], string(id))
 		}
 	}
@@ -120,7 +120,7 @@ func (m *importer) sendRegistrars() error {
 
 func (m *importer) reportRegistrar(r *record, outcome core.ImportOutcome, tlds []registry.DomainName) {
 	if have := m.Registrars[registry.RegistrarID(r.GetKey())]; have != nil {
-		if !m.delegations.isWholeSource() && (m.sendMirror == nil || m.sendMirror.tld.Following.AsOf.IsZero()) {
+		if !m.delegations.isWholeSource() && (m.mirror == nil || m.mirror.tld.Following.AsOf.IsZero()) {
 			m.note(r, "the registrar exists here already and gets the objects")
 		}
 		for _, tld := range tlds {

@@ -135,7 +135,7 @@ func (m *importer) resolve() error {
 	err := m.eachGroup(&m.byName, func(records []*record) error {
 		r := m.withDelegation(m.onlyOne(m.latest(records)), records)
 		if r == nil {
-			if m.sendMirror != nil {
+			if m.mirror != nil {
 				m.resolveAbsent(records)
 			}
 			return nil
@@ -146,8 +146,8 @@ func (m *importer) resolve() error {
 		} else if r.kind() == registry.KindDomain {
 			m.tlds[tld], fits = true, true
 		}
-		if m.sendMirror != nil {
-			m.sendMirror.countInSource(r)
+		if m.mirror != nil {
+			m.mirror.countInSource(r)
 		}
 		m.prepare(r)
 		return nil

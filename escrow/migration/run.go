@@ -112,8 +112,8 @@ type importer struct {
 	parents  map[registry.DomainName]bool
 	// damaged has the kinds with a row of which it is not certain which object it is about.
 	damaged map[registry.ObjectKind]bool
-	// sendMirror is set for a following TLD. absentDomains and absent have what it holds and the source lacks.
-	sendMirror            *mirror
+	// mirror is set for a following TLD. absentDomains and absent have what it holds and the source lacks.
+	mirror                *mirror
 	absentDomains, absent pile
 	// delegations is set if a zone file gives the name servers, glue and DS records.
 	delegations *delegations

@@ -92,7 +92,7 @@ func (m *importer) trimForeignHost(r *record) {
 	if !m.isForeignHost(r) {
 		return
 	}
-	if m.sendMirror == nil { // a following TLD never changes such a host
+	if m.mirror == nil { // a following TLD never changes such a host
 		r.Untold = uint32(core.AllFacts)
 		if m.isOwnDeposit { // it has addresses only below its cluster's TLDs, which are rebuilt in any order
 			return
@@ -164,7 +164,7 @@ func (m *importer) reserve(waiting map[registry.DomainName][]*record, r *record)
 
 // sendReserved takes the way of every list, with its role and its second person.
 func (m *importer) sendReserved(tld registry.DomainName, records []*record) error {
-	if m.sendMirror != nil {
+	if m.mirror != nil {
 		return m.mirrorReserved(records)
 	}
 	for _, class := range []registry.ReservedClass{registry.NotReserved, registry.ClassBlocked} {

@@ -268,7 +268,7 @@ func (m *importer) compareZone() error {
 // compareOwner counts every difference if the zones are to be equal. A file that is only imported may
 // be a part of the zone, and what the read-back of objects covers does not count twice.
 func (m *importer) compareOwner(o *ownerRecords) {
-	isStrict := m.Zone != "" || m.sendMirror != nil
+	isStrict := m.Zone != "" || m.mirror != nil
 	if !isStrict && !slices.ContainsFunc(o.places, func(places []string) bool { return slices.Contains(places, inOldZone) }) {
 		return
 	}

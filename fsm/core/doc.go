@@ -42,5 +42,22 @@
 //     of a TLD change (variant_keys.go), and the gate keeps a set with one registrant
 //     (gate_variants.go).
 //
+// The beginning of a file's name tells its family:
+//
+//   - context, command, authorize, validate, subject, hooks: how a command is checked and applied.
+//   - domain, host, contact, org, transfer: the objects of registrars.
+//   - tld, premium, reserved, idn, variant: TLDs and the names that they offer.
+//   - registrar, money, price, currency: accounts and charges.
+//   - gate, effect, freeze, case, verification: what protects an object from a change.
+//   - approval, proposal, review, binding: commands that wait for a person.
+//   - person, roles, passkey, api, secret: people and their credentials.
+//   - tick, job, walk, due, expiry, period, purge: what happens as time passes.
+//   - delegation, ds, servers: tests of name servers, and what a domain's own zone asks for.
+//   - launch, allocation, trademark, lordn: launches.
+//   - plan, undo: changes to many names.
+//   - object_import, mirror: imports, and TLDs that follow another registry.
+//   - cluster, node, join, clock, lease: the cluster itself.
+//   - legacy: rules that only older feature levels reach.
+//
 // Start with context.go, and then follow domain_create.go into gate.go.
 package core

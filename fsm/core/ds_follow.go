@@ -68,8 +68,8 @@ func CheckNotReplayed(d *registry.Domain, signedAt, last time.Time) error {
 	return nil
 }
 
-// CheckMayMirrorNow returns why a domain cannot follow its zone for the time being.
-func CheckMayMirrorNow(tx *store.ReadTx, d *registry.Domain) error {
+// CheckMayFollowNow returns why a domain cannot follow its zone for the time being.
+func CheckMayFollowNow(tx *store.ReadTx, d *registry.Domain) error {
 	if tx.IsFrozen(d.TLD) {
 		return errFrozen(string(d.Name))
 	}
@@ -96,7 +96,7 @@ func (r *Context) requireTimely(d *registry.Domain, signedAt, last time.Time) er
 	if signedAt.After(r.now.Add(maxSignedAhead)) {
 		return Refuse(registry.CodeConflict, "name", string(d.Name), "the signature of the records begins in the future; check the node's clock")
 	}
-	return cmp.Or(CheckNotReplayed(d, signedAt, last), CheckMayMirrorNow(&r.tx.ReadTx, d))
+	return cmp.Or(CheckNotReplayed(d, signedAt, last), CheckMayFollowNow(&r.tx.ReadTx, d))
 }
 
 // dsFollow gives a domain the DS records or keys that its zone asks for.

@@ -29,6 +29,6 @@ func (m *importer) openAccount(have *registry.Registrar, c *fsmpb.RegistrarCreat
 	if m.writer != nil {
 		m.writer.tx.PutRegistrar(&next)
 	}
-	m.remark("corrected: it gets an account in %s", c.GetCurrency())
+	m.remark(RemarkCorrected+"it gets an account in %s", c.GetCurrency())
 	return &next
 }

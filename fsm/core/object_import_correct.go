@@ -95,7 +95,7 @@ func (m *importer) changedHere(roid registry.ROID, changed ImportFacts, wasAsTol
 }
 
 func (m *importer) wasCorrected(changed ImportFacts) ImportOutcome {
-	m.remark("corrected: %s", changed)
+	m.remark(RemarkCorrected+"%s", changed)
 	return ImportCorrected
 }
 
@@ -298,6 +298,6 @@ func (m *importer) correctRegistrar(have *registry.Registrar, c *fsmpb.Registrar
 	if m.writer != nil {
 		m.writer.tx.PutRegistrar(&next)
 	}
-	m.remark("corrected: name, number or addresses")
+	m.remark(RemarkCorrected + "name, number or addresses")
 	return ImportCorrected
 }

@@ -8,6 +8,10 @@ type ImportLoss string
 // changed here. That is no loss.
 const RemarkChangedHere = "changed_here"
 
+// RemarkCorrected begins the remark that says what a correction changes. It is part of stored
+// results, and importers of all releases look for it, so it must not be reworded.
+const RemarkCorrected = "corrected: "
+
 // The losses that the registry finds.
 const (
 	LossAddresses   ImportLoss = "addresses"

@@ -26,7 +26,7 @@ func (p *Prober) ungranted(ctx context.Context, tld *registry.TLD, d *registry.D
 		if present, found := tx.Domain(d.Name); found && describe(zone.DelegationOf(tx, present)) == describe(d) {
 			domain = present
 			sponsor, _ := tx.Registrar(domain.Sponsor)
-			forNow := core.CheckMayMirrorNow(tx, domain)
+			forNow := core.CheckMayFollowNow(tx, domain)
 			dsObstacle = cmp.Or(policy.CheckFollowDS(tld, sponsor, domain), forNow)
 			removalObstacle = policy.CheckRemoveDS(tx.FeatureLevel(), tld, domain)
 			serversObstacle = cmp.Or(policy.CheckFollowServers(tx.FeatureLevel(), tld, sponsor, domain), forNow)
