@@ -90,10 +90,10 @@ func (a *auditReader) registrarStepOf(c *store.Change) *registrarStep {
 func (s *registrarStep) action() string {
 	r, actions := s.registrar, []string{}
 	for _, part := range s.changed {
-		switch part.label {
-		case "State":
+		switch {
+		case part.field == "state":
 			actions = append(actions, "State set to "+r.State.String())
-		case "Credit limit":
+		case part.page == "credit":
 			actions = append(actions, "Credit limit set to "+formatAmount(money.Of(r.CreditLimit), r.Currency))
 		default:
 			actions = append(actions, part.label+" changed")

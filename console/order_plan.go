@@ -42,12 +42,14 @@ func (req *request) exchange(in *fsmpb.RequestID, body eppxml.Body, extensions .
 		return answer, err
 	}
 	result := &answer.Results[0]
-	refusal := &registry.Error{Code: registry.CodeParameterPolicy, Reason: "Not done: " + cmp.Or(strings.Join(result.Reasons, "; "), result.Msg)}
+	reason := cmp.Or(strings.Join(result.Reasons, "; "), result.Msg)
+	refusal := &registry.Error{Code: registry.CodeParameterPolicy, Reason: "Not done: " + reason}
 	if len(result.Values) > 0 {
 		refusal.Value = result.Values[0].Text
 	}
 	if result.Code == eppClosing {
-		refusal.Code, refusal.Reason = registry.CodeOutcomeUnknown, strings.TrimPrefix(refusal.Reason, "Not done: ")
+		refusal.Code = registry.CodeOutcomeUnknown
+		refusal.Reason = reason
 	}
 	return answer, refusal
 }

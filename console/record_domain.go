@@ -13,6 +13,13 @@ import (
 	"cadastre/registry"
 )
 
+// The labels of the attributes that are treated differently on paper.
+const (
+	registrantLabel   = "Registrant"
+	verificationLabel = "Verification"
+	paidUntilLabel    = "Paid until"
+)
+
 // maxCountedUsers is up to where the names that a server serves are counted.
 const maxCountedUsers = 1000
 
@@ -98,14 +105,14 @@ func (p *recordPage) domainAttributes() (attrs []recordAttribute) {
 		if p.v.isStaff() {
 			holder = append(append(holder, link{Text: ", personal data hidden. "}), p.disclosing(id)...)
 		}
-		attrs = append(attrs, recordAttribute{Label: "Registrant", Value: holder})
+		attrs = append(attrs, recordAttribute{Label: registrantLabel, Value: holder})
 	}
 	attrs = append(attrs, p.deadlineAttributes()...)
 	paid := p.v.zone.day(d.ExpiresAt)
 	if days := int(d.ExpiresAt.Sub(p.v.now).Hours() / 24); p.isPresent && days > 0 {
 		paid += ", " + counted(days, "day", "days") + " from now"
 	}
-	if attrs = append(attrs, textAttribute("Paid until", paid)); p.isPresent {
+	if attrs = append(attrs, textAttribute(paidUntilLabel, paid)); p.isPresent {
 		attrs = append(attrs, p.customerAttributes()...)
 	}
 	var contacts phrase
@@ -273,11 +280,11 @@ func (p *recordPage) extractAttributes() []recordAttribute {
 			text += part.Text
 		}
 		switch f.Label {
-		case "Registrant":
+		case registrantLabel:
 			text = string(d.Registrant)
-		case "Verification":
+		case verificationLabel:
 			continue
-		case "Paid until": // paper has no today
+		case paidUntilLabel: // paper has no today
 			text = p.v.zone.day(d.ExpiresAt)
 		}
 		attrs = append(attrs, recordAttribute{Label: f.Label, Value: phrase{{Text: text}}, Mono: f.Mono})

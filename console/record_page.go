@@ -246,7 +246,7 @@ func (p *recordPage) addLocks() {
 			effect.Class += " stop"
 		}
 		if set := p.since(func(r *record) bool { return r.Statuses.Has(status) }); set != nil {
-			by = cell{Text: strings.TrimSuffix(p.v.doerOf(p.tx, &set.Cause), " over EPP") + ", " + p.v.zone.day(set.At)}
+			by = cell{Text: strings.TrimSuffix(p.v.doerOf(p.tx, &set.Cause), overEPP) + ", " + p.v.zone.day(set.At)}
 			if said := p.read(p.view().ReasonOf(set.Version)); said != "" {
 				reason = cell{Text: said}
 			}

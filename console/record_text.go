@@ -14,19 +14,13 @@ import (
 
 // lockDescription describes the effect of a status that can be set, and returns "" for the others.
 func lockDescription(status registry.Status) string {
-	switch strings.TrimPrefix(strings.TrimPrefix(string(status), "client"), "server") {
+	switch kind := lockKind(status); kind {
 	case "Hold":
 		return "Taken out of the DNS"
 	case "TransferProhibited":
 		return "Cannot change registrar"
-	case "UpdateProhibited":
-		return "Cannot be changed"
-	case "DeleteProhibited":
-		return "Cannot be deleted"
-	case "RenewProhibited":
-		return "Cannot be renewed"
-	case "LinkProhibited":
-		return "Cannot be linked to"
+	case "UpdateProhibited", "DeleteProhibited", "RenewProhibited", "LinkProhibited":
+		return "Cannot be " + barredActions[kind]
 	case string(registry.StatusHold):
 		return "On hold"
 	case string(registry.StatusTerminated):
@@ -62,12 +56,29 @@ func explainedStatuses(statuses []string) (explained []string) {
 
 const noLocks = "No locks"
 
+// overEPP follows the name of a registrar whose program has acted.
+const overEPP = " over EPP"
+
+// barredActions complete "Cannot be" for the kinds of locks that bar something.
+var barredActions = map[string]string{
+	"TransferProhibited": "transferred",
+	"UpdateProhibited":   "changed",
+	"DeleteProhibited":   "deleted",
+	"RenewProhibited":    "renewed",
+	"LinkProhibited":     "linked to",
+}
+
+// lockKind returns a status without the prefix that says who set it.
+func lockKind(status registry.Status) string {
+	return strings.TrimPrefix(strings.TrimPrefix(string(status), "client"), "server")
+}
+
 // locksText sums up statuses: "Cannot be changed, deleted or transferred".
 func locksText[S ~string](statuses []S) string {
 	var all, barred []string
 	for _, status := range statuses {
-		text := strings.Replace(lockDescription(registry.Status(status)), "change registrar", "be transferred", 1)
-		if what, isBarred := strings.CutPrefix(text, "Cannot be "); isBarred {
+		text := lockDescription(registry.Status(status))
+		if what, isBarred := barredActions[lockKind(registry.Status(status))]; isBarred {
 			barred = append(barred, what)
 		} else if text != "" && !slices.Contains(all, text) {
 			all = append(all, text)
@@ -77,7 +88,7 @@ func locksText[S ~string](statuses []S) string {
 	switch barred = slices.Compact(barred); {
 	case len(barred) > 1:
 		all = append(all, "Cannot be "+strings.Join(barred[:len(barred)-1], ", ")+" or "+barred[len(barred)-1])
-	case slices.Contains(barred, "transferred"):
+	case slices.Contains(barred, barredActions["TransferProhibited"]):
 		all = append(all, lockDescription(registry.StatusServerTransferProhibited))
 	case len(barred) == 1:
 		all = append(all, "Cannot be "+barred[0])
@@ -156,7 +167,7 @@ func (w *viewer) doerOf(tx *store.ReadTx, c *store.Cause) string {
 	case c.Person != "":
 		return c.Person + ", " + sponsorName(tx, id)
 	default:
-		return sponsorName(tx, id) + " over EPP"
+		return sponsorName(tx, id) + overEPP
 	}
 }
 

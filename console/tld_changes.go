@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/rand"
+	"errors"
 	"net/netip"
 	"slices"
 	"strings"
@@ -51,9 +52,10 @@ func changePolicyPart(req *request) (*change, error) {
 
 // markInvalidSetting marks the field whose key the refusal of a document names.
 func markInvalidSetting(err error) error {
-	_, key, _ := strings.Cut(err.Error(), `key "`)
-	key, _, _ = strings.Cut(key, `"`)
-	return invalid(key, err.Error())
+	if wrong, ok := errors.AsType[*document.KeyError](err); ok {
+		return invalid(wrong.Key, err.Error())
+	}
+	return invalid("", err.Error())
 }
 
 // changePolicyDocument begins with the present policy, or with that of ?version= to go back to it.

@@ -133,7 +133,7 @@ func (p *recordPage) deadlineAttributes() []recordAttribute {
 		if !p.isPresent || d.Registrant == "" || !p.v.may(address) {
 			return nil
 		}
-		return []recordAttribute{{Label: "Verification", Value: phrase{{Text: "Nothing is due. "}, {Text: "Request it", URL: address}}}}
+		return []recordAttribute{{Label: verificationLabel, Value: phrase{{Text: "Nothing is due. "}, {Text: "Request it", URL: address}}}}
 	}
 	text := "The registrant's " + checkedFieldsText(d.Verification.Fields) + " must be verified by " + p.v.zone.minute(d.Verification.HoldAt) + ". "
 	if d.Verification.HoldAt.IsZero() {
@@ -146,7 +146,7 @@ func (p *recordPage) deadlineAttributes() []recordAttribute {
 	if p.isPresent {
 		value = append(value, p.v.reportingLink(p.tx, d))
 	}
-	return []recordAttribute{{Label: "Verification", Value: value}}
+	return []recordAttribute{{Label: verificationLabel, Value: value}}
 }
 
 func (f *forecast) addDeadline(v *registry.VerificationDeadline) {

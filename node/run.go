@@ -21,6 +21,9 @@ const (
 	slowStop = 5 * time.Second
 )
 
+// StartedMessage is logged once by each run of a node, which tells the runs in a log apart.
+const StartedMessage = "node started"
+
 // run starts everything and waits for the end, whatever brings it.
 func (n *node) run(ctx context.Context) error {
 	failed := make(chan error, 1)
@@ -73,7 +76,7 @@ func (n *node) run(ctx context.Context) error {
 		base.start(abandonAfter(backupStopTimeout, n.backups.log, n.backups.Run))
 		base.start(abandonAfter(backupStopTimeout, n.backups.log, n.keepErasureList))
 	}
-	n.logger.Info("node started", "cluster", n.creds.ClusterID(), "applied_index", n.raft.AppliedIndex(), "version", BuildVersion())
+	n.logger.Info(StartedMessage, "cluster", n.creds.ClusterID(), "applied_index", n.raft.AppliedIndex(), "version", BuildVersion())
 
 	end := n.waitForEnd(ctx, failed, dnsFailed)
 	if end.atOnce {

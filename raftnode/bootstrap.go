@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 )
 
 // HasState says whether a cluster was bootstrapped or joined with this node's data.
@@ -86,7 +87,7 @@ func (n *Node) repeatBootstrap() error {
 	switch vote, err := n.log.GetUint64(voted); {
 	case err == nil && vote > 0, n.applied.get() > 0:
 		return n.refuseBootstrap("the node has taken part in a cluster")
-	case err != nil && err.Error() != "not found": // the convention of raft
+	case err != nil && !errors.Is(err, raftboltdb.ErrKeyNotFound):
 		return fmt.Errorf("read the last vote: %w", err)
 	}
 	if err := n.log.SetUint64(term, 0); err != nil {

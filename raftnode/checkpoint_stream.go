@@ -48,7 +48,7 @@ const (
 )
 
 // ErrBadCheckpoint is returned when a checkpoint stream breaks its format, is cut short or
-// does not match its checksums.
+// does not match its checksums. Like errFetching, it must not be reworded.
 var ErrBadCheckpoint = errors.New("bad checkpoint stream")
 
 // manifest describes a checkpoint. The position is a statement about the data for early

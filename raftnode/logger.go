@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
 )
 
 const (
@@ -70,7 +71,7 @@ func (b *logBridge) level(level hclog.Level, msg string, attrs []slog.Attr) slog
 	if msg == "failed to take snapshot" {
 		for _, a := range attrs {
 			text := a.Value.String()
-			if strings.Contains(text, "nothing new to snapshot") || strings.Contains(text, errSnapshotAhead.Error()) {
+			if strings.Contains(text, raft.ErrNothingNewToSnapshot.Error()) || strings.Contains(text, errSnapshotAhead.Error()) {
 				return slog.LevelDebug
 			}
 		}

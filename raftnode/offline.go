@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
 	"cadastre/store"
 )
@@ -105,7 +106,7 @@ func (s *LocalState) readEntry(log *logStore, index uint64) error {
 // readTerm reads raft's current term, 0 if there is none yet.
 func readTerm(stable raft.StableStore) (uint64, error) {
 	term, err := stable.GetUint64([]byte(currentTermKey))
-	if err != nil && err.Error() != "not found" { // the convention of raft
+	if err != nil && !errors.Is(err, raftboltdb.ErrKeyNotFound) {
 		return 0, fmt.Errorf("read the current term: %w", err)
 	}
 	return term, nil

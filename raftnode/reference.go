@@ -43,6 +43,7 @@ const (
 	fetchedStateName = "state"
 )
 
+// raft sends errors as text, and leaders of all releases look for these. They must not be reworded.
 var (
 	errFetching    = errors.New("the checkpoint is being fetched")
 	errWantsStream = errors.New("the checkpoint cannot be fetched: send it as a stream")

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -131,6 +132,15 @@ func (c *Credentials) TrustsClient(cert *x509.Certificate) bool {
 	return err == nil
 }
 
+const notValidInCluster = "is not valid in cluster"
+
+// IsUnknownAuthority reports whether a handshake failed because this side does not trust the other's
+// CA. It has to read the text, which is all that gRPC keeps of that error.
+func IsUnknownAuthority(err error) bool {
+	text := err.Error()
+	return strings.Contains(text, notValidInCluster) && strings.Contains(text, x509.UnknownAuthorityError{}.Error())
+}
+
 func (c *Credentials) verifyPeer(cs tls.ConnectionState, usage x509.ExtKeyUsage) (Identity, error) {
 	if len(cs.PeerCertificates) == 0 {
 		return Identity{}, errors.New("the other side presented no certificate")
@@ -141,8 +151,8 @@ func (c *Credentials) verifyPeer(cs tls.ConnectionState, usage x509.ExtKeyUsage)
 		KeyUsages: []x509.ExtKeyUsage{usage},
 	})
 	if err != nil {
-		return Identity{}, fmt.Errorf("certificate %q is not valid in cluster %s: %w",
-			leaf.Subject.CommonName, c.ClusterID(), err)
+		return Identity{}, fmt.Errorf("certificate %q %s %s: %w",
+			leaf.Subject.CommonName, notValidInCluster, c.ClusterID(), err)
 	}
 	id, err := ParseIdentity(leaf)
 	if err != nil {

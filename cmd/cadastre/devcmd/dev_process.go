@@ -16,6 +16,7 @@ import (
 
 	"cadastre/internal/devcluster"
 	"cadastre/internal/pause"
+	"cadastre/node"
 )
 
 const (
@@ -155,7 +156,7 @@ func LastLogLine(path string) string {
 		if strings.HasPrefix(line, "cadastre: ") {
 			return line
 		}
-		if strings.Contains(line, `msg="node started"`) {
+		if strings.Contains(line, "msg="+strconv.Quote(node.StartedMessage)) {
 			break
 		}
 	}

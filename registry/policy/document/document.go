@@ -76,7 +76,7 @@ func recordEmpty(keys map[string]any, p *registry.TLDPolicy) {
 func parse(doc reflect.Value) (*registry.TLD, error) {
 	name, err := registry.ParseTypedName(strings.TrimPrefix(doc.FieldByName(nameField).String(), "."))
 	if err != nil {
-		return nil, fmt.Errorf("key %q: %w", "name", err)
+		return nil, &KeyError{Key: "name", Err: err}
 	}
 	tld := &registry.TLD{Name: name}
 	p := &tld.Policy
@@ -91,7 +91,7 @@ func parse(doc reflect.Value) (*registry.TLD, error) {
 		name registry.DomainName
 	}{{"soa.mname", p.SOAMName}, {"soa.rname", p.SOARName}} {
 		if _, err := registry.ParseDomainName(string(host.name)); err != nil { // there is none
-			return nil, fmt.Errorf("key %q: %w", host.key, err)
+			return nil, &KeyError{Key: host.key, Err: err}
 		}
 	}
 	if err := cmp.Or(policy.CheckBounds(p), policy.CheckPatterns(tld)); err != nil {
@@ -106,7 +106,7 @@ func parseReservedLabels(input []string, tld registry.DomainName) ([]string, err
 	for _, text := range input {
 		label, err := ParseReservedLabel(text, tld)
 		if err != nil {
-			return nil, fmt.Errorf("key %q: %w", "reserved_labels", err)
+			return nil, &KeyError{Key: "reserved_labels", Err: err}
 		}
 		if !slices.Contains(labels, label) {
 			labels = append(labels, label)

@@ -41,7 +41,7 @@ func WithEntries(tld *registry.TLD, values map[string]string) (*registry.TLD, er
 	eachEntry(reflect.ValueOf(doc).Elem(), "", func(e Entry, place reflect.Value) {
 		if text, isSet := values[e.Key]; isSet && text != e.Value && errs == nil {
 			if err := setEntry(place, text); err != nil {
-				errs = fmt.Errorf("key %q: %w", e.Key, err)
+				errs = &KeyError{Key: e.Key, Err: err}
 			}
 		}
 	})

@@ -1,6 +1,7 @@
 package document
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -25,6 +26,18 @@ func TestEntriesOfAForm(t *testing.T) {
 	for key, value := range map[string]string{"create_price": "9O", "signing.algorithm": "269", "auto_renew": "yes", "apex_servers": "a", "add_grace_days": "-1"} {
 		if _, err := WithEntries(tld, map[string]string{key: value}); err == nil || !strings.Contains(err.Error(), key) {
 			t.Errorf("%s = %s: %v", key, value, err)
+		}
+	}
+}
+
+func TestAWrongEntryTellsItsKey(t *testing.T) {
+	tld := Default("example", []registry.ApexServer{{Name: "ns.other.test"}})
+	for key, value := range map[string]string{
+		"create_price": "9O", "signing.algorithm": "269", "auto_renew": "yes", "soa.mname": "", "reserved_labels": "a_b",
+	} {
+		_, err := WithEntries(tld, map[string]string{key: value})
+		if wrong, ok := errors.AsType[*KeyError](err); !ok || wrong.Key != key {
+			t.Errorf("%s = %q: %v", key, value, err)
 		}
 	}
 }

@@ -75,7 +75,7 @@ func keyed[S, K any](parse func(S) (K, error)) func(string, S) (K, error) {
 	return func(key string, display S) (K, error) {
 		stored, err := parse(display)
 		if err != nil {
-			return stored, fmt.Errorf("key %q: %w", key, err)
+			return stored, &KeyError{Key: key, Err: err}
 		}
 		return stored, nil
 	}
@@ -143,7 +143,7 @@ func parseApexServers(key string, input []apexServer) ([]registry.ApexServer, er
 	for _, s := range input {
 		name, err := registry.ParseTypedName(s.Name)
 		if err != nil {
-			return nil, fmt.Errorf("key %q: %w", key+".name", err)
+			return nil, &KeyError{Key: key + ".name", Err: err}
 		}
 		addresses, err := parseAddresses(key+".addresses", s.Addresses)
 		if err != nil {

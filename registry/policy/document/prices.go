@@ -34,7 +34,7 @@ func parsePremiumNames(key string, documents []PremiumName, tld registry.DomainN
 		input := &documents[i]
 		label, err := ParseLabel(input.Label, tld)
 		if err != nil {
-			return nil, fmt.Errorf("key %q: %w", key+".label", err)
+			return nil, &KeyError{Key: key + ".label", Err: err}
 		}
 		name := registry.PremiumName{Label: label, Class: input.Class}
 		for _, price := range []struct {
@@ -88,7 +88,7 @@ func parsePriceChanges(key string, documents []PriceChange, currency string) ([]
 		input := &documents[i]
 		at, err := timetext.Parse(string(input.From))
 		if err != nil {
-			return nil, fmt.Errorf("key %q: %w", key+".from", err)
+			return nil, &KeyError{Key: key + ".from", Err: err}
 		}
 		change := registry.PriceChange{From: at.UTC().Truncate(time.Millisecond), Class: input.Class}
 		prices := []struct {

@@ -56,7 +56,7 @@ func parsePromotions(key string, documents []Promotion, currency string) (promot
 		}
 		p.From, p.Until = p.From.UTC().Truncate(time.Millisecond), p.Until.UTC().Truncate(time.Millisecond)
 		if (input.Price == "") == (input.DiscountPercent == 0) { // or a forgotten price would be 0.00
-			return nil, fmt.Errorf("key %q: give %q either a price or a discount_percent", key, p.Name)
+			return nil, &KeyError{Key: key, Err: fmt.Errorf("give %q either a price or a discount_percent", p.Name)}
 		}
 		if input.Price != "" {
 			if p.PriceMinor, err = ParseAmount(input.Price, currency); err != nil {

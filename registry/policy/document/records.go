@@ -29,7 +29,7 @@ func parseOwnRecords(key string, input []ownRecord, tld registry.DomainName) ([]
 	for _, r := range input {
 		name, err := parseRecordName(r.Name, tld)
 		if err != nil {
-			return nil, fmt.Errorf("key %q: %w", key+".name", err)
+			return nil, &KeyError{Key: key + ".name", Err: err}
 		}
 		of := registry.RecordType(unicode15.Upper(r.Type))
 		text := r.Data
@@ -38,7 +38,7 @@ func parseOwnRecords(key string, input []ownRecord, tld registry.DomainName) ([]
 		}
 		data, err := policy.ParseRecordData(of, text)
 		if err != nil {
-			return nil, fmt.Errorf("key %q: the record at %s: %w", key, name, err)
+			return nil, &KeyError{Key: key, Err: fmt.Errorf("the record at %s: %w", name, err)}
 		}
 		records = append(records, registry.OwnRecord{Name: name, Type: of, Data: data.String()})
 	}
@@ -78,7 +78,7 @@ func parseAddresses(key string, texts []string) ([]netip.Addr, error) {
 	for _, text := range texts {
 		addr, err := netip.ParseAddr(text)
 		if err != nil || addr.Zone() != "" {
-			return nil, fmt.Errorf("key %q: %q is not an IP address", key, text)
+			return nil, &KeyError{Key: key, Err: fmt.Errorf("%q is not an IP address", text)}
 		}
 		addresses = append(addresses, addr.Unmap())
 	}
