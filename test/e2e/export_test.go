@@ -164,6 +164,7 @@ func TestStoryExport(t *testing.T) {
 	if strings.Count(since, `"type"`) != 1 || uint64(strings.Count(all, `"type"`)) != manifest.Rows["events"]+1 {
 		t.Errorf("after %d events the cursor continues with\n%s\nof\n%s", manifest.Rows["events"], since, all)
 	}
+	requireOutcome(t, cli.ExitOK, "without a purpose", "export", "--personal", "--out", dir+"-again", "--dev", c.Dir)
 	requireOutcome(t, cli.ExitError, "exists already", "export", "--out", dir, "--dev", c.Dir)
 	requirePlainExports(t, c)
 }

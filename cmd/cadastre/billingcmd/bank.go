@@ -130,14 +130,14 @@ func newPaymentsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				if len(payments) == 0 {
-					return a.PrintResult(payments, "There are no such payments.")
-				}
 				rows := [][]string{{"NUMBER", "DAY", "AMOUNT", "STATE", "REFERENCE", "PAYER", "TEXT"}}
+				if len(payments) == 0 {
+					return a.PrintList(payments, rows, "There are no such payments.")
+				}
 				for _, p := range payments {
 					rows = append(rows, []string{fmt.Sprint(p.Number), p.Day, p.Amount + " " + p.Currency, p.Outcome(), p.Reference, p.Payer, p.Text})
 				}
-				return a.PrintResult(payments, strings.TrimRight(cli.FormatTable(rows), "\n"))
+				return a.PrintList(payments, rows, strings.TrimRight(cli.FormatTable(rows), "\n"))
 			})
 		},
 	}

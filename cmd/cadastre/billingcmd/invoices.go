@@ -44,7 +44,7 @@ Scripts that the built-in font lacks, such as Chinese or Thai, need a font on th
 				if err != nil {
 					return err
 				}
-				return a.PrintResult(list, invoicesText(list))
+				return a.PrintList(list, invoiceRows(list), invoicesText(list))
 			})
 		},
 	}
@@ -58,11 +58,15 @@ func invoicesText(list []invoice.Invoice) string {
 	if len(list) == 0 {
 		return "There are no such invoices. A month has them once it is closed; see: cadastre billing status"
 	}
+	return cli.FormatTable(invoiceRows(list))
+}
+
+func invoiceRows(list []invoice.Invoice) [][]string {
 	rows := [][]string{{"NUMBER", "TYPE", "REGISTRAR", "MONTH", "NET", "TAX", "TOTAL", "DUE", "CURRENCY", "DUE ON"}}
 	for _, i := range list {
 		rows = append(rows, []string{i.Number, strings.ReplaceAll(i.Type, "_", " "), i.Registrar, i.Month, i.Net, i.Tax, i.Total, i.Due, i.Currency, i.DueOn})
 	}
-	return cli.FormatTable(rows)
+	return rows
 }
 
 func writeFiles(ctx context.Context, a *cli.App, client *cli.Client, request *clusterpb.BillingRequest, dir string) ([]invoice.Invoice, error) {
@@ -119,14 +123,14 @@ func newOverdueCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 					return err
 				}
 				open = slices.DeleteFunc(open, func(i invoice.OpenInvoice) bool { return i.DaysOverdue == 0 && !all })
-				if len(open) == 0 {
-					return a.PrintResult(open, "No invoice is overdue.")
-				}
 				rows := [][]string{{"NUMBER", "REGISTRAR", "DUE ON", "DAYS OVERDUE", "TOTAL", "OPEN", "CURRENCY"}}
+				if len(open) == 0 {
+					return a.PrintList(open, rows, "No invoice is overdue.")
+				}
 				for _, i := range open {
 					rows = append(rows, []string{i.Number, i.Registrar, i.DueOn, fmt.Sprint(i.DaysOverdue), i.Total, i.Open, i.Currency})
 				}
-				return a.PrintResult(open, cli.FormatTable(rows))
+				return a.PrintList(open, rows, cli.FormatTable(rows))
 			})
 		},
 	}

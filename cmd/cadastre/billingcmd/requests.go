@@ -35,7 +35,7 @@ func newRequestsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return a.PrintResult(list, requestsText(list...))
+				return a.PrintList(list, requestRows(list), requestsText(list...))
 			})
 		},
 	}
@@ -48,14 +48,21 @@ func requestsText(list ...invoice.PaymentRequest) string {
 	if len(list) == 0 {
 		return "There are no such payment requests."
 	}
-	rows, held := [][]string{{"REFERENCE", "STATE", "CUSTOMER", "DUE", "BALANCE", "CURRENCY", "PAY BY", "NAMES"}}, ""
+	held := ""
 	for _, r := range list {
-		rows = append(rows, []string{r.Reference, r.State, cmp.Or(r.Contact, r.Application), r.Due, r.Balance, r.Currency, r.PayBy, strings.Join(r.Names(), " ")})
 		for _, h := range r.Held {
 			held += "\n" + h.Sentence()
 		}
 	}
-	return strings.TrimRight(cli.FormatTable(rows), "\n") + held
+	return strings.TrimRight(cli.FormatTable(requestRows(list)), "\n") + held
+}
+
+func requestRows(list []invoice.PaymentRequest) [][]string {
+	rows := [][]string{{"REFERENCE", "STATE", "CUSTOMER", "DUE", "BALANCE", "CURRENCY", "PAY BY", "NAMES"}}
+	for _, r := range list {
+		rows = append(rows, []string{r.Reference, r.State, cmp.Or(r.Contact, r.Application), r.Due, r.Balance, r.Currency, r.PayBy, strings.Join(r.Names(), " ")})
+	}
+	return rows
 }
 
 func readRequest(ctx context.Context, client *cli.Client, reference string) (*invoice.PaymentRequest, error) {

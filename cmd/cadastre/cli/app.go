@@ -31,6 +31,8 @@ type App struct {
 	Stdout, Stderr io.Writer
 	// JSON asks for output for machines.
 	JSON bool
+	// CSV asks for a list as comma-separated values. JSON goes before it.
+	CSV bool
 	// Encoding is that of tables and lists, "" for UTF-8 or UTF-16.
 	Encoding string
 	// DryRun is set while a command of OfferDryRun runs with --dry-run.

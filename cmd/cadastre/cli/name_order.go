@@ -46,8 +46,8 @@ func (a *App) WithSortFlag(cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-func (a *App) sortsAsWritten(asCSV bool) bool {
-	return a.nameOrder == orderWritten || a.nameOrder == "" && !a.JSON && !asCSV && a.showsWrittenNames()
+func (a *App) sortsAsWritten() bool {
+	return a.nameOrder == orderWritten || a.nameOrder == "" && !a.JSON && a.showsWrittenNames()
 }
 
 // localAlphabet follows the same variables as sort(1).
@@ -58,15 +58,15 @@ func localAlphabet() *listing.Alphabet {
 
 // SortNames puts a list into the order of --sort.
 func SortNames[T any](a *App, items []T, name func(T) string) {
-	if a.sortsAsWritten(false) {
+	if a.sortsAsWritten() {
 		listing.SortAsWritten(localAlphabet(), items, name)
 	}
 }
 
 // NewNamePrinter is NewRowPrinter for rows that begin with a name, which it puts into the order of --sort.
-func (a *App) NewNamePrinter(asCSV bool) RowPrinter {
-	printer := a.NewRowPrinter(asCSV)
-	if !a.sortsAsWritten(asCSV) {
+func (a *App) NewNamePrinter() RowPrinter {
+	printer := a.NewRowPrinter()
+	if !a.sortsAsWritten() {
 		return printer
 	}
 	return &sortedRows{RowPrinter: printer, app: a}

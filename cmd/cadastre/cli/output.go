@@ -20,6 +20,9 @@ func (a *App) PrintResult(value any, text string) error {
 
 // PrintVerbatim is PrintResult for a text that people copy, in which names stay as they are.
 func (a *App) PrintVerbatim(value any, text string) error {
+	if a.CSV && !a.JSON {
+		return &UsageError{Reason: "this result is not a list: use --json instead of --csv"}
+	}
 	if !a.JSON {
 		_, err := fmt.Fprintln(a.Stdout, strings.TrimRight(text, "\n"))
 		return err

@@ -23,15 +23,37 @@ type RowPrinter interface {
 }
 
 // NewRowPrinter returns what prints a list as it was asked for: --json, --csv or a table.
-func (a *App) NewRowPrinter(asCSV bool) RowPrinter {
+func (a *App) NewRowPrinter() RowPrinter {
 	switch {
 	case a.JSON:
 		return newJSONRows(a.Stdout)
-	case asCSV:
+	case a.CSV:
 		return &csvRows{listing.NewCSV(a.Stdout)}
 	default:
 		return &tableRows{out: bufio.NewWriterSize(a.Stdout, printerBytes), showsWrittenNames: a.showsWrittenNames()}
 	}
+}
+
+// PrintList is PrintResult for a command that takes --csv. With that flag it prints only the rows,
+// of which the first has the headings.
+func (a *App) PrintList(value any, rows [][]string, text string) error {
+	if a.JSON || !a.CSV {
+		return a.PrintResult(value, text)
+	}
+	var columns []string
+	for _, heading := range rows[0] {
+		columns = append(columns, strings.ToLower(strings.ReplaceAll(heading, " ", "_")))
+	}
+	printer := a.NewRowPrinter()
+	if err := printer.Begin(columns); err != nil {
+		return err
+	}
+	for _, row := range rows[1:] {
+		if err := printer.Row(row); err != nil {
+			return err
+		}
+	}
+	return printer.End()
 }
 
 type csvRows struct{ *listing.CSV }

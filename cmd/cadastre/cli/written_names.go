@@ -11,7 +11,7 @@ import (
 
 // showsWrittenNames reports whether a person reads the output. Scripts get only the ASCII form of
 // names, so that each stays one word.
-func (a *App) showsWrittenNames() bool { return isTerminal(a.Stdout) }
+func (a *App) showsWrittenNames() bool { return !a.CSV && isTerminal(a.Stdout) }
 
 func isTerminal(w io.Writer) bool {
 	f, isFile := w.(*os.File)

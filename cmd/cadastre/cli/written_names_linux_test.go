@@ -39,7 +39,8 @@ func TestNamesAtATerminal(t *testing.T) {
 		return func(a *App) error {
 			t.Setenv("LC_ALL", locale)
 			a.nameOrder = order
-			p := a.NewNamePrinter(asCSV)
+			a.CSV = asCSV
+			p := a.NewNamePrinter()
 			return errors.Join(p.Begin([]string{"name"}), p.Row([]string{"ost.se"}), p.Row([]string{name}), p.Row([]string{"zoo.se"}), p.End())
 		}
 	}
@@ -63,7 +64,8 @@ func TestNamesAtATerminal(t *testing.T) {
 func TestLongListIsNotSortedUnasked(t *testing.T) {
 	var out, notes strings.Builder
 	a := &App{Stdout: &out, Stderr: &notes}
-	p := &sortedRows{RowPrinter: a.NewRowPrinter(true), app: a}
+	a.CSV = true
+	p := &sortedRows{RowPrinter: a.NewRowPrinter(), app: a}
 	var err error
 	for range maxSortedUnasked + 1 {
 		err = errors.Join(err, p.Row([]string{"b"}))

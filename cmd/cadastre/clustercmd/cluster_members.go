@@ -33,7 +33,8 @@ from a voter to its nearest majority, which a change takes at least while that v
 			if err != nil {
 				return err
 			}
-			return a.PrintResult(membersDocument(response), membersTable(response, local))
+			rows := memberRows(response, local)
+			return a.PrintList(membersDocument(response), rows, membersTable(response, rows))
 		},
 	}
 	flags.AddFlags(cmd)
@@ -77,8 +78,8 @@ func membersDocument(r *clusterpb.MembersResponse) any {
 	}
 }
 
-// membersTable shows the members; with local, only the node that answered was asked.
-func membersTable(r *clusterpb.MembersResponse, local bool) string {
+// memberRows shows the members; with local, only the node that answered was asked.
+func memberRows(r *clusterpb.MembersResponse, local bool) [][]string {
 	rows := [][]string{{"NODE", "ROLE", "RAFT", "STATE", "APPLIED", "HASH", "GOSSIP", "ADMIN", "SITE", "TO LEADER", "TO MAJORITY", "PROBLEM"}}
 	for _, m := range r.GetMembers() {
 		raft := "-"
@@ -101,6 +102,10 @@ func membersTable(r *clusterpb.MembersResponse, local bool) string {
 		row := []string{m.GetId(), cmp.Or(cli.FormatRole(m.GetRole()), "-"), raft, state, applied, hash, cmp.Or(m.GetGossip(), "-"), m.GetGrpcAddress()}
 		rows = append(rows, slices.Concat(row, newLocationDocument(r, m).cells(), []string{m.GetProblem()}))
 	}
+	return rows
+}
+
+func membersTable(r *clusterpb.MembersResponse, rows [][]string) string {
 	leader := cmp.Or(r.GetLeaderId(), "none known")
 	return fmt.Sprintf("cluster %s, answered by %s, leader: %s\n%s", r.GetClusterId(), r.GetAnsweredBy(), leader, cli.FormatTable(rows))
 }

@@ -59,6 +59,9 @@ or it may run a cell as a formula. See docs/operators/automate.md.`,
 			if err != nil {
 				return err
 			}
+			if request.Personal && request.Reason == "" {
+				a.Printf("This export of personal data is recorded without a purpose. Next time, give one with --reason.\n")
+			}
 			return a.PrintResult(manifest, exportText(dir, manifest))
 		},
 	}

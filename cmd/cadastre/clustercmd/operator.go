@@ -83,7 +83,7 @@ func newOperatorRevokedCommand(a *cli.App) *cobra.Command {
 				rows = append(rows, []string{r.GetName(), cli.FormatTime(r.GetRevokedAtMs()), what})
 				document = append(document, map[string]string{"operator": r.GetName(), "revoked_at": cli.FormatTime(r.GetRevokedAtMs()), "sha256": hex.EncodeToString(r.GetSha256())})
 			}
-			return a.PrintResult(map[string]any{"revoked": document}, cli.FormatTable(rows))
+			return a.PrintList(map[string]any{"revoked": document}, rows, cli.FormatTable(rows))
 		},
 	}
 	flags.AddFlags(cmd)

@@ -137,7 +137,7 @@ func newImportStatusCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if len(documents) == 0 {
 				text = "No TLD follows another registry."
 			}
-			return a.PrintResult(map[string]any{"following": documents}, text)
+			return a.PrintList(map[string]any{"following": documents}, rows, text)
 		},
 	}
 }

@@ -160,7 +160,11 @@ repeats the erasures that a backup does not have. Nodes that save backups do thi
 				if err != nil {
 					return cli.UserError(err)
 				}
-				rows, text := erasureRows(listed.GetErasures())
+				rows, table := erasureRows(listed.GetErasures())
+				text := cli.FormatTable(table)
+				if len(rows) == 0 {
+					text = "Staff has not ordered any erasure."
+				}
 				document := map[string]any{"erasures": rows}
 				if dir != "" {
 					path, err := cli.SaveErasureList(ctx, client, dir)
@@ -169,7 +173,7 @@ repeats the erasures that a backup does not have. Nodes that save backups do thi
 					}
 					document["saved"], text = path, text+"\nSaved the list as "+path+"."
 				}
-				return a.PrintResult(document, text)
+				return a.PrintList(document, table, text)
 			})
 		},
 	}
@@ -177,11 +181,9 @@ repeats the erasures that a backup does not have. Nodes that save backups do thi
 	return cmd
 }
 
-func erasureRows(records []*clusterpb.ErasureRecord) (rows []jsondoc.Erasure, text string) {
-	if len(records) == 0 {
-		return []jsondoc.Erasure{}, "Staff has not ordered any erasure."
-	}
-	table := [][]string{{"NUMBER", "OF", "FIELDS", "BY", "ORDERED", "DONE", "LEFT IN"}}
+func erasureRows(records []*clusterpb.ErasureRecord) (rows []jsondoc.Erasure, table [][]string) {
+	rows = []jsondoc.Erasure{}
+	table = [][]string{{"NUMBER", "OF", "FIELDS", "BY", "ORDERED", "DONE", "LEFT IN"}}
 	for _, r := range records {
 		row := jsondoc.ErasureOf(r)
 		rows = append(rows, row)
@@ -192,5 +194,5 @@ func erasureRows(records []*clusterpb.ErasureRecord) (rows []jsondoc.Erasure, te
 		left := cli.Printable(cmp.Or(strings.Join(row.Left, ", "), "-"))
 		table = append(table, []string{strconv.FormatUint(row.Number, 10), about, fields, row.By, row.At, cmp.Or(row.DoneAt, "under way"), left})
 	}
-	return rows, cli.FormatTable(table)
+	return rows, table
 }

@@ -97,7 +97,6 @@ func newDataRequestAnswerCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Comman
 }
 
 func newDataRequestListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	var asCSV bool
 	request := &clusterpb.DataRequestsRequest{}
 	cmd := &cobra.Command{
 		Use:     "list",
@@ -117,7 +116,7 @@ func newDataRequestListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command 
 					cli.FormatTime(r.GetAnsweredAtMs()), r.GetAnsweredBy(), r.GetReason(),
 				})
 			}
-			printer := a.NewRowPrinter(asCSV)
+			printer := a.NewRowPrinter()
 			if err := printer.Begin([]string{"id", "state", "received_at", "due_at", "requester", "subject", "purpose", "answered_at", "answered_by", "reason"}); err != nil {
 				return err
 			}
@@ -128,6 +127,5 @@ func newDataRequestListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command 
 		},
 	}
 	cmd.Flags().BoolVar(&request.All, "all", false, "also list the requests that were answered")
-	cmd.Flags().BoolVar(&asCSV, "csv", false, "print comma-separated values")
 	return cmd
 }

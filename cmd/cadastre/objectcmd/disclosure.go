@@ -184,7 +184,7 @@ each grant, and why.`,
 				documents = append(documents, d)
 				rows = append(rows, []string{d.ID, d.Requester, d.knownBy(), d.Purpose, cmp.Or(strings.Join(d.TLDs, ","), "all"), d.ExpiresAt, d.RevokedAt, fmt.Sprint(d.Disclosures)})
 			}
-			return a.PrintResult(documents, a.FormatNameTable(rows))
+			return a.PrintList(documents, rows, a.FormatNameTable(rows))
 		},
 	}
 }

@@ -40,7 +40,7 @@ the host or its parent domain is deleted. The host's registrar sees the same in 
 					return err
 				}
 				cli.SortNames(a, document.Users, func(user hostUserDocument) string { return user.Domain })
-				return a.PrintResult(document, hostUsersTable(a, document))
+				return a.PrintList(document, hostUserRows(document), hostUsersTable(a, document))
 			})
 		},
 	})
@@ -69,11 +69,15 @@ func readHostUsers(ctx context.Context, client *cli.Client, name string) (*HostU
 	}
 }
 
-func hostUsersTable(a *cli.App, d *HostUsersDocument) string {
+func hostUserRows(d *HostUsersDocument) [][]string {
 	rows := [][]string{{"DOMAIN", "SPONSOR"}}
 	for _, user := range d.Users {
 		rows = append(rows, []string{user.Domain, user.Sponsor})
 	}
+	return rows
+}
+
+func hostUsersTable(a *cli.App, d *HostUsersDocument) string {
 	count := fmt.Sprintf("%d domains", len(d.Users))
 	if len(d.Users) == 1 {
 		count = "1 domain"
@@ -85,7 +89,7 @@ func hostUsersTable(a *cli.App, d *HostUsersDocument) string {
 	if len(d.Users) == 0 {
 		return head
 	}
-	return head + "\n" + strings.TrimRight(a.FormatNameTable(rows), "\n")
+	return head + "\n" + strings.TrimRight(a.FormatNameTable(hostUserRows(d)), "\n")
 }
 
 func newHostReturnCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {

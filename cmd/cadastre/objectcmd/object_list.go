@@ -51,7 +51,6 @@ func (p *listParameters) request() ([]*clusterpb.ListParameter, error) {
 
 func newObjectListCommand(a *cli.App, flags *cli.ConnFlags, kind registry.ObjectKind) *cobra.Command {
 	var (
-		asCSV      bool
 		parameters *listParameters
 		newPrinter = a.NewRowPrinter
 	)
@@ -77,7 +76,7 @@ spreadsheet would take for a formula.`, plural, strings.Join(listing.Columns(kin
 				return err
 			}
 			defer client.Close()
-			return printObjects(cmd.Context(), client, &clusterpb.ListObjectsRequest{Kind: uint32(kind), Parameters: params}, newPrinter(asCSV))
+			return printObjects(cmd.Context(), client, &clusterpb.ListObjectsRequest{Kind: uint32(kind), Parameters: params}, newPrinter())
 		},
 	}
 	if kind == registry.KindDomain {
@@ -87,7 +86,6 @@ spreadsheet would take for a formula.`, plural, strings.Join(listing.Columns(kin
 		cmd, newPrinter = a.WithSortFlag(cmd), a.NewNamePrinter
 	}
 	parameters = registerListParameters(cmd, kind)
-	cmd.Flags().BoolVar(&asCSV, "csv", false, "print comma-separated values")
 	return cmd
 }
 
@@ -122,7 +120,6 @@ func printObjects(ctx context.Context, client *cli.Client, request *clusterpb.Li
 
 func newDomainCountCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	var (
-		asCSV      bool
 		parameters *listParameters
 	)
 	cmd := &cobra.Command{
@@ -158,8 +155,8 @@ func newDomainCountCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if a.JSON {
 				return a.PrintResult(documents, "")
 			}
-			printer := a.NewRowPrinter(asCSV)
-			if err := errors.Join(printer.Begin(rows[0]), printRows(printer, rows[1:]), printer.End()); err != nil || asCSV {
+			printer := a.NewRowPrinter()
+			if err := errors.Join(printer.Begin(rows[0]), printRows(printer, rows[1:]), printer.End()); err != nil || a.CSV {
 				return err
 			}
 			_, err = fmt.Fprintf(a.Stdout, "In all: %d\n", total)
@@ -167,7 +164,6 @@ func newDomainCountCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		},
 	}
 	parameters = registerListParameters(cmd, registry.KindDomain)
-	cmd.Flags().BoolVar(&asCSV, "csv", false, "print comma-separated values")
 	return cmd
 }
 

@@ -77,7 +77,7 @@ func newPlanListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 						table = append(table, []string{fmt.Sprint(p.GetNumber()), cli.FormatTime(p.GetCreatedAtMs()), p.GetAuthor(), p.GetState(), countsText(p), p.GetAction()})
 					}
 					if request.From = page.GetNext(); request.GetFrom() == 0 {
-						return a.PrintResult(all, a.FormatNameTable(table))
+						return a.PrintList(all, table, a.FormatNameTable(table))
 					}
 				}
 			})
@@ -90,7 +90,6 @@ func countsText(p *clusterpb.Plan) string {
 }
 
 func newPlanShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	var asCSV bool
 	var why string
 	cmd := &cobra.Command{
 		Use:     "show NUMBER",
@@ -106,10 +105,10 @@ func newPlanShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			rows = slices.DeleteFunc(rows, func(row *clusterpb.PlanRow) bool {
 				return why != "" && (row.GetItem().GetKind() != uint32(registry.KindDomain) || !slices.Contains(plans.ReasonsOf(row), why))
 			})
-			if !asCSV {
+			if !a.CSV {
 				return printPlan(a, p, rows)
 			}
-			out := a.NewRowPrinter(true)
+			out := a.NewRowPrinter()
 			err = out.Begin([]string{"name", "kind", "result", "changes", "left", "why"})
 			for i := 0; i < len(rows) && err == nil; i++ {
 				err = out.Row(append(planCells(rows[i]), strings.Join(plans.ReasonsOf(rows[i]), " ")))
@@ -124,7 +123,6 @@ func newPlanShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		return nil
 	}
 	cmd.Flags().StringVar(&why, "why", "", "only the domains that are listed for this reason, such as new or transferred")
-	cmd.Flags().BoolVar(&asCSV, "csv", false, "print the objects as CSV")
 	return cmd
 }
 

@@ -36,11 +36,13 @@ func NewSurgeCommand(a *cli.App) *cobra.Command {
 				return err
 			}
 			all, texts := []jsondoc.Surge{}, []string{}
+			rows := [][]string{{"REGISTRAR", "SINCE", "LAST", "CHANGES", "USUAL"}}
 			for _, found := range response.GetSurges() {
 				s := jsondoc.SurgeOf(found)
+				rows = append(rows, []string{s.Registrar, s.Since, s.Last, fmt.Sprint(s.Changes), fmt.Sprint(s.Usual)})
 				all, texts = append(all, s), append(texts, fmt.Sprintf(surgeText, s.Registrar, s.Since, s.Last, s.Changes, s.Usual))
 			}
-			return a.PrintResult(all, cmp.Or(strings.Join(texts, "\n\n"), "No registrar has changed unusually many delegations."))
+			return a.PrintList(all, rows, cmp.Or(strings.Join(texts, "\n\n"), "No registrar has changed unusually many delegations."))
 		},
 	})
 	return group

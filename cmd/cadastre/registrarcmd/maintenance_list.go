@@ -105,7 +105,7 @@ func newMaintenanceListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command 
 				documents = append(documents, d)
 				rows = append(rows, []string{d.ID, d.Name, d.State, d.Start, d.End, strings.Join(d.Systems, ","), cmp.Or(strings.Join(d.TLDs, ","), "all")})
 			}
-			return a.PrintResult(documents, a.FormatNameTable(rows))
+			return a.PrintList(documents, rows, a.FormatNameTable(rows))
 		},
 	}
 }

@@ -56,7 +56,7 @@ func newRegistrarListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 					rows = append(rows, []string{d.ID, "", "", "", other.Balance, other.CreditLimit, other.Currency})
 				}
 			}
-			return a.PrintResult(documents, a.FormatNameTable(rows))
+			return a.PrintList(documents, rows, a.FormatNameTable(rows))
 		},
 	}
 }

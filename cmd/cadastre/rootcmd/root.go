@@ -104,6 +104,7 @@ Daily work:
 	root.PersistentFlags().BoolVar(&a.JSON, "json", false, "print the result as JSON")
 	addCommands(a, root)
 	offerDryRuns(a, root)
+	offerCSV(a, root)
 	prepare(a, root)
 	groupCommands(root)
 	hideUnusedFlags(root)

@@ -63,7 +63,6 @@ func newAbuseAddCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 }
 
 func newAbuseListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	var asCSV bool
 	request := &clusterpb.AbuseReportsRequest{}
 	cmd := &cobra.Command{
 		Use:     "list",
@@ -73,12 +72,11 @@ func newAbuseListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				return printAbuseReports(ctx, client, request, a.NewRowPrinter(asCSV))
+				return printAbuseReports(ctx, client, request, a.NewRowPrinter())
 			})
 		},
 	}
 	cmd.Flags().BoolVar(&request.Decided, "decided", false, "list the decided reports instead")
-	cmd.Flags().BoolVar(&asCSV, "csv", false, "print comma-separated values")
 	return cmd
 }
 

@@ -174,9 +174,9 @@ func newAPITokenListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				rows = append(rows, []string{d.ID, d.Person, d.Registrar, d.State, may, cmp.Or(strings.Join(d.From, ","), "anywhere"), d.ExpiresAt, d.CreatedBy, d.Label})
 			}
 			if len(documents) == 0 {
-				return a.PrintResult(documents, "There are no API tokens.")
+				return a.PrintList(documents, rows, "There are no API tokens.")
 			}
-			return a.PrintResult(documents, cli.FormatTable(rows))
+			return a.PrintList(documents, rows, cli.FormatTable(rows))
 		},
 	}
 }

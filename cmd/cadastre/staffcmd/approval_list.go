@@ -109,15 +109,15 @@ With --all it also lists the last 10000 that have ended.`,
 				if err != nil {
 					return err
 				}
-				if len(documents) == 0 {
-					return a.PrintResult(documents, "Nothing waits for a second person.")
-				}
 				rows := [][]string{{"NUMBER", "STATE", "BY", "AT", "COMMAND", "REASON"}}
+				if len(documents) == 0 {
+					return a.PrintList(documents, rows, "Nothing waits for a second person.")
+				}
 				for i := range documents {
 					d := &documents[i]
 					rows = append(rows, []string{fmt.Sprint(d.Number), d.State, d.Author, d.At, proposalText(d.Verb, d.Details), d.Reason})
 				}
-				return a.PrintResult(documents, a.FormatNameTable(rows))
+				return a.PrintList(documents, rows, a.FormatNameTable(rows))
 			})
 		},
 	}

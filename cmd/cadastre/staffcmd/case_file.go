@@ -206,9 +206,9 @@ func newCaseListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				rows = append(rows, []string{d.ID, d.Type, strings.TrimSuffix(d.ReviewAt, "T00:00:00Z"), d.ClosedAt, fmt.Sprint(d.Names), strings.Join(d.Acts, ", "), d.Reason})
 			}
 			if len(documents) == 0 {
-				return a.PrintResult(documents, "No case is open.")
+				return a.PrintList(documents, rows, "No case is open.")
 			}
-			return a.PrintResult(documents, a.FormatNameTable(rows))
+			return a.PrintList(documents, rows, a.FormatNameTable(rows))
 		},
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "also the closed ones")

@@ -54,7 +54,6 @@ fails, it prints the relay's answer. It works without a leader, and while the ou
 }
 
 func newMailListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	var asCSV bool
 	request := &clusterpb.MailNoticesRequest{}
 	cmd := &cobra.Command{
 		Use:   "list [RECIPIENT]",
@@ -74,17 +73,16 @@ mail. For a notice that waits, "at" is the time of the next attempt. Findings fo
 			if response.GetHasMore() {
 				defer a.Printf("There are more: give a recipient, --state or a higher --limit. In all, %d wait and %d have failed.\n", response.GetWaiting(), response.GetFailed())
 			}
-			return printNotices(a, asCSV, response.GetNotices())
+			return printNotices(a, response.GetNotices())
 		},
 	}
 	cmd.Flags().StringVar(&request.State, "state", "", "list only notices that are waiting, failed or done")
 	cmd.Flags().Uint32Var(&request.Limit, "limit", 100, "list at most this many, up to 1000")
-	cmd.Flags().BoolVar(&asCSV, "csv", false, "print comma-separated values")
 	return cmd
 }
 
-func printNotices(a *cli.App, asCSV bool, notices []*clusterpb.MailNotice) error {
-	printer := a.NewRowPrinter(asCSV)
+func printNotices(a *cli.App, notices []*clusterpb.MailNotice) error {
+	printer := a.NewRowPrinter()
 	if err := printer.Begin([]string{"at", "state", "recipient", "kind", "subject", "attempts", "code", "problem", "message_id"}); err != nil {
 		return err
 	}

@@ -87,12 +87,12 @@ func newPersonListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				rows = append(rows, []string{cmp.Or(d.Name, othersName), d.Registrar, strings.Join(d.Roles, ","), cmp.Or(strings.Join(d.TLDs, ","), "all"), login})
 			}
 			if len(documents) == 0 {
-				return a.PrintResult(documents, "Nobody has roles: every operator may do everything.")
+				return a.PrintList(documents, rows, "Nobody has roles: every operator may do everything.")
 			}
 			if !slices.ContainsFunc(documents, func(d PersonDocument) bool { return d.Name == "" }) {
 				a.Printf("Staff who are not on this list may do everything. To end that: cadastre person set --others --role viewer\n")
 			}
-			return a.PrintResult(documents, a.FormatNameTable(rows))
+			return a.PrintList(documents, rows, a.FormatNameTable(rows))
 		},
 	}
 }

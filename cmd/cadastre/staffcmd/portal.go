@@ -83,7 +83,6 @@ func withPortalDecision(a *cli.App, flags *cli.ConnFlags, decision fsmpb.PortalD
 }
 
 func newPortalListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	var asCSV bool
 	request := &clusterpb.PortalRequestsRequest{}
 	cmd := &cobra.Command{
 		Use:     "list",
@@ -96,16 +95,15 @@ func newPortalListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return printPortalRequests(a, asCSV, response.GetRequests())
+			return printPortalRequests(a, response.GetRequests())
 		},
 	}
 	cmd.Flags().BoolVar(&request.All, "all", false, "also list those that wait for a link in a mail, and those that have ended")
-	cmd.Flags().BoolVar(&asCSV, "csv", false, "print comma-separated values")
 	return cmd
 }
 
-func printPortalRequests(a *cli.App, asCSV bool, requests []*clusterpb.PortalRequest) error {
-	printer := a.NewRowPrinter(asCSV)
+func printPortalRequests(a *cli.App, requests []*clusterpb.PortalRequest) error {
+	printer := a.NewRowPrinter()
 	if err := printer.Begin([]string{"id", "kind", "state", "name", "contact", "years", "price", "currency", "taken", "created_at"}); err != nil {
 		return err
 	}

@@ -48,9 +48,9 @@ the house registrar's names, and that of the domain or contact that --about name
 				rows = append(rows, []string{d.ID, d.Holder, d.Registrar, d.Purpose, d.CreatedBy, d.CreatedAt, cmp.Or(d.ExpiresAt, "never")})
 			}
 			if len(documents) == 0 {
-				return a.PrintResult(documents, "There are no such secrets.")
+				return a.PrintList(documents, rows, "There are no such secrets.")
 			}
-			return a.PrintResult(documents, a.FormatNameTable(rows))
+			return a.PrintList(documents, rows, a.FormatNameTable(rows))
 		},
 	}
 	cmd.Flags().StringVar(&request.Kind, "kind", "", "only secrets of this kind")

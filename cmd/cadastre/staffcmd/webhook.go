@@ -145,7 +145,7 @@ func (w *webhookCommands) newList() *cobra.Command {
 				for _, d := range docs {
 					rows = append(rows, []string{d.Name, cmp.Or(d.Registrar, "(staff)"), d.State, d.URL, cmp.Or(strings.Join(d.Types, ","), "all"), d.Problem})
 				}
-				return w.PrintResult(append([]*jsondoc.Webhook{}, docs...), cli.FormatTable(rows))
+				return w.PrintList(append([]*jsondoc.Webhook{}, docs...), rows, cli.FormatTable(rows))
 			})
 		},
 	}

@@ -94,9 +94,11 @@ func newListLabelsCommand(a *cli.App, flags *cli.ConnFlags, reserved bool) *cobr
 					for _, n := range names {
 						labels = append(labels, n.Label)
 					}
-					return a.PrintResult(labels, labelsTable(a, names, true))
+					rows := labelRows(a, names, true)
+					return a.PrintList(labels, rows, a.FormatNameTable(rows))
 				}
-				return a.PrintResult(names, labelsTable(a, names, false))
+				rows := labelRows(a, names, false)
+				return a.PrintList(names, rows, a.FormatNameTable(rows))
 			})
 		},
 	}
@@ -132,11 +134,11 @@ func readLabels(ctx context.Context, client *cli.Client, tld string, reserved bo
 	}
 }
 
-func labelsTable(a *cli.App, names []document.PremiumName, reserved bool) string {
+func labelRows(a *cli.App, names []document.PremiumName, reserved bool) [][]string {
 	rows := [][]string{{"LABEL", "CLASS", "CREATE", "RENEW", "RESTORE"}}
 	if reserved {
 		rows = [][]string{{"LABEL"}}
-		if slices.ContainsFunc(names, func(n document.PremiumName) bool { return n.Class == registry.ClassBlocked.String() }) {
+		if a.CSV || slices.ContainsFunc(names, func(n document.PremiumName) bool { return n.Class == registry.ClassBlocked.String() }) {
 			rows[0] = append(rows[0], "CLASS")
 		}
 	}
@@ -144,7 +146,7 @@ func labelsTable(a *cli.App, names []document.PremiumName, reserved bool) string
 		row := []string{n.Label, n.Class, n.CreatePrice, n.RenewPrice, n.RestorePrice}
 		rows = append(rows, row[:len(rows[0])])
 	}
-	return a.FormatNameTable(rows)
+	return rows
 }
 
 func newRemoveLabelsCommand(a *cli.App, flags *cli.ConnFlags, reserved bool) *cobra.Command {

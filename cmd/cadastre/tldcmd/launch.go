@@ -92,7 +92,7 @@ func newLaunchApplicationsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Comma
 					rows = append(rows, []string{d.ID, d.Name, d.Registrar, d.Phase, strings.TrimSpace(d.Status + " " + d.StatusName), d.AppliedAt,
 						fmt.Sprint(d.Years), d.Reserved, strings.Join(d.Codes, ","), d.marksText()})
 				}
-				return a.PrintResult(documents, a.FormatNameTable(rows))
+				return a.PrintList(documents, rows, a.FormatNameTable(rows))
 			})
 		},
 	}

@@ -65,7 +65,7 @@ func newTLDListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 						prices.RenewPrice(1).Format(p.GetCurrency()), prices.RestorePrice().Format(p.GetCurrency()),
 						p.GetCurrency(), strings.Join(servers, ","), cli.FormatTime(t.GetCreatedAtMs())})
 				}
-				return a.PrintResult(document.Of(tlds...), a.FormatNameTable(rows))
+				return a.PrintList(document.Of(tlds...), rows, a.FormatNameTable(rows))
 			})
 		},
 	})

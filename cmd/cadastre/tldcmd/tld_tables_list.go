@@ -32,7 +32,7 @@ func newTablesListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				for _, t := range tables {
 					rows = append(rows, []string{t.Tag, t.State, t.Version, strings.Join(t.TLDs, ","), t.Name})
 				}
-				return a.PrintResult(tables, a.FormatNameTable(rows))
+				return a.PrintList(tables, rows, a.FormatNameTable(rows))
 			})
 		},
 	}

@@ -135,7 +135,7 @@ func newTokenListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 					rows = append(rows, []string{d.ID, d.Name + d.TLD, d.Registrar, d.State, fmt.Sprint(d.Uses), d.Price,
 						cli.FormatNonZero(uint64(d.DiscountPercent)), fmt.Sprint(d.UnlocksReserved), d.ValidUntil, fmt.Sprint(d.Premium)})
 				}
-				return a.PrintResult(documents, a.FormatNameTable(rows))
+				return a.PrintList(documents, rows, a.FormatNameTable(rows))
 			})
 		},
 	}

@@ -39,7 +39,7 @@ awarded while a winner's token is usable, registered, or withdrawn by the regist
 					if request.After = page.GetNext(); request.GetAfter() == "" {
 						cli.SortNames(a, documents, func(d jsondoc.Auction) string { return d.Name })
 						cli.SortNames(a, rows[1:], func(row []string) string { return row[0] })
-						return a.PrintResult(documents, a.FormatNameTable(rows))
+						return a.PrintList(documents, rows, a.FormatNameTable(rows))
 					}
 				}
 			})

@@ -62,8 +62,8 @@ func keyDocumentOf(k *clusterpb.ZoneKey) KeyDocument {
 	}
 }
 
-func keyTable(keys []*clusterpb.ZoneKey) (documents []KeyDocument, text string) {
-	rows := [][]string{{"TAG", "ROLE", "ALGORITHM", "STATE", "SINCE", "HELD BY", "WAITS FOR", "ID"}}
+func keyTable(keys []*clusterpb.ZoneKey) (documents []KeyDocument, rows [][]string) {
+	rows = [][]string{{"TAG", "ROLE", "ALGORITHM", "STATE", "SINCE", "HELD BY", "WAITS FOR", "ID"}}
 	documents = []KeyDocument{}
 	for _, k := range keys {
 		d := keyDocumentOf(k)
@@ -74,7 +74,7 @@ func keyTable(keys []*clusterpb.ZoneKey) (documents []KeyDocument, text string) 
 		rows = append(rows, []string{fmt.Sprint(d.Tag), d.Role, fmt.Sprint(d.Algorithm), d.State, d.StateAt, strings.Join(d.HeldBy, ","), waits, d.ID})
 		documents = append(documents, d)
 	}
-	return documents, cli.FormatTable(rows)
+	return documents, rows
 }
 
 func newKeyListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -89,8 +89,9 @@ func newKeyListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			documents, text := keyTable(response.GetKeys())
-			return a.PrintResult(map[string]any{"keys": documents, "signed_as": response.GetSignedAs()}, text+"\nSigned as: "+cmp.Or(response.GetSignedAs(), "not signed"))
+			documents, rows := keyTable(response.GetKeys())
+			text := cli.FormatTable(rows) + "\nSigned as: " + cmp.Or(response.GetSignedAs(), "not signed")
+			return a.PrintList(map[string]any{"keys": documents, "signed_as": response.GetSignedAs()}, rows, text)
 		},
 	}
 }

@@ -46,7 +46,7 @@ Exits with status 3 if the policy asks for tests and no running node has a probe
 					return err
 				}
 				cli.SortNames(a, out.Failing, func(f jsondoc.FailingDelegation) string { return f.Name })
-				if err := a.PrintResult(out, out.text(a)); err != nil || !out.Checks || len(out.Probers) > 0 {
+				if err := a.PrintList(out, out.rows(), out.text(a)); err != nil || !out.Checks || len(out.Probers) > 0 {
 					return err
 				}
 				return &cli.ExitStatusError{Status: cli.ExitAttention}
@@ -87,9 +87,13 @@ func (d *healthDocument) text(a *cli.App) string {
 	if len(d.Failing) == 0 {
 		return summary
 	}
+	return a.FormatNameTable(d.rows()) + "\n" + summary
+}
+
+func (d *healthDocument) rows() [][]string {
 	rows := [][]string{{"NAME", "REGISTRAR", "FAILING SINCE", "SEEN FROM", "FAULTS"}}
 	for _, f := range d.Failing {
 		rows = append(rows, []string{f.Name, f.Registrar, f.Since, strings.Join(f.Nodes, ", "), f.Codes})
 	}
-	return a.FormatNameTable(rows) + "\n" + summary
+	return rows
 }
