@@ -47,16 +47,33 @@ run: build ## Start a three-node cluster, leave it running and print what to try
 demo: build ## Tell the main story on three real nodes, with measured times.
 	$(BIN) demo
 
+GOVULNCHECK_VERSION := 1.11.0
+# The database of vulnerabilities. A copy on this machine is file:///PATH.
+VULN_DB ?= https://vuln.go.dev
+
 .PHONY: vuln
-vuln: ## Look for known vulnerabilities where the database can be reached.
-	@if ! command -v govulncheck >/dev/null; then echo "SKIPPED: govulncheck is not installed (go install golang.org/x/vuln/cmd/govulncheck@latest)"; \
-	elif ! curl -fsS --max-time 10 -o /dev/null https://vuln.go.dev/index/modules.json; then echo "SKIPPED: the vulnerability database cannot be reached from here"; \
-	else govulncheck ./...; fi
+vuln: ## Look for known vulnerabilities. It fails if the database cannot be reached.
+	$(COMPILE) run golang.org/x/vuln/cmd/govulncheck@v$(GOVULNCHECK_VERSION) -db $(VULN_DB) ./...
+
+# The generators. protoc is Debian's, and protoc-gen-go has the version of its library in go.mod.
+PROTOC_VERSION := 3.21.12
+PROTOC_GEN_GRPC_VERSION := 1.6.2
+GENERATORS := bin/generators
+
+.PHONY: generators
+generators:
+	@[ "$$(protoc --version)" = "libprotoc $(PROTOC_VERSION)" ] || { echo "install protoc $(PROTOC_VERSION) (Debian: protobuf-compiler)" >&2; exit 1; }
+	@$(COMPILE) build -o $(GENERATORS)/ google.golang.org/protobuf/cmd/protoc-gen-go
+	@[ "$$($(GENERATORS)/protoc-gen-go-grpc --version 2>/dev/null)" = "protoc-gen-go-grpc $(PROTOC_GEN_GRPC_VERSION)" ] || \
+	  GOBIN="$(CURDIR)/$(GENERATORS)" $(COMPILE) install google.golang.org/grpc/cmd/protoc-gen-go-grpc@v$(PROTOC_GEN_GRPC_VERSION)
+
+# generate-into writes the protobuf code below the directory $(1).
+generate-into = protoc -I . --plugin=$(GENERATORS)/protoc-gen-go --plugin=$(GENERATORS)/protoc-gen-go-grpc \
+  --go_out=paths=source_relative:$(1) --go-grpc_out=paths=source_relative:$(1) fsm/fsmpb/command.proto cluster/clusterpb/cluster.proto
 
 .PHONY: generate
-generate: ## Make the protobuf code anew (needs protoc, protoc-gen-go, protoc-gen-go-grpc).
-	protoc -I . --go_out=. --go_opt=paths=source_relative fsm/fsmpb/command.proto
-	protoc -I . --go_out=. --go_opt=paths=source_relative --go-grpc_out=. --go-grpc_opt=paths=source_relative cluster/clusterpb/cluster.proto
+generate: generators ## Make the protobuf code anew (Debian: protobuf-compiler).
+	$(call generate-into,.)
 
 .PHONY: reference
 reference: ## Write the generated pages of docs/reference anew.

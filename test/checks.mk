@@ -35,7 +35,7 @@ test-program:
 
 .PHONY: check
 check: ## What .ci/run runs, without installing programs, and with skips allowed.
-	$(MAKE) --no-print-directory --keep-going test test-full test-stories lint python-types tidy-check
+	$(MAKE) --no-print-directory --keep-going test test-full test-stories lint python-types tidy-check generate-check
 
 # The slowest packages are named first, so that none of them is left to run alone, and those that wait alternate with those that compute.
 SHORT_TESTS = -short -parallel 6 -run '.' -skip '$(OTHER_TESTS)' \
@@ -132,6 +132,13 @@ deadcode: linter ## List functions that only tests reach, or nobody; forty secon
 .PHONY: tidy-check
 tidy-check: ## Check that go.mod and go.sum are tidy.
 	$(GO) mod tidy -diff
+
+.PHONY: generate-check
+generate-check: generators ## Check that the protobuf code is what `make generate` writes.
+	@set -e; dir=$$(mktemp -d); trap 'rm -r $$dir' EXIT; $(call generate-into,$$dir); \
+	for file in $$(cd $$dir && find . -type f); do \
+	  cmp $$dir/$$file $$file || { echo "$$file is out of date: run make generate"; exit 1; }; \
+	done
 
 # The other checks.
 
