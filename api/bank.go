@@ -27,6 +27,13 @@ func bankRoutes() []route {
 			calls.AccessToSend(&fsmpb.BillingDecide{}), assignBankPayment),
 		handle("POST /v1/bank-payments/{number}/dismiss", "dismissBankPayment", "Take a waiting bank payment off the list",
 			calls.AccessToSend(&fsmpb.BillingDecide{}), dismissBankPayment),
+		handle("GET /v1/bank-payments/{number}", "getBankPayment", "Show a bank payment with its shares", staff,
+			getBankPayment),
+		handle("POST /v1/bank-payments/{number}/divide", "divideBankPayment", "Book a bank payment to several payers",
+			calls.AccessToSend(&fsmpb.BillingDecide{}), divideBankPayment).explained("The rest of it waits."),
+		handle("POST /v1/bank-payments/{number}/unassign", "unassignBankPayment", "Let a booked bank payment wait again",
+			calls.AccessToSend(&fsmpb.BillingDecide{}), unassignBankPayment).
+			explained("What the money has bought stays, so a payer whose balance is less than her share is left in debt."),
 		handle("GET /v1/revenue", "getRevenue", "Show revenue by month, TLD and operation, and the renewal rate", staff, getRevenue),
 	}
 }
@@ -148,8 +155,8 @@ type assignBankPaymentInput struct {
 }
 
 func (in *dismissBankPaymentInput) decide(c *call, registrar string, differsFrom uint64) (*Outcome, error) {
-	var p *invoice.BankPayment
-	if err := c.readVisible(func(v *visible.View) (err error) { p, err = v.Payment(in.Number); return err }); err != nil {
+	p, err := getBankPayment(c, &bankPaymentPath{Number: in.Number})
+	if err != nil {
 		return nil, err
 	}
 	return c.execute(in.Reason, p.Decision(registrar, differsFrom))
@@ -164,6 +171,59 @@ func assignBankPayment(c *call, in *assignBankPaymentInput) (*Outcome, error) {
 
 func dismissBankPayment(c *call, in *dismissBankPaymentInput) (*Outcome, error) {
 	return in.decide(c, "", 0)
+}
+
+type bankPaymentPath struct {
+	Number uint64 `path:"number" example:"1"`
+}
+
+func getBankPayment(c *call, in *bankPaymentPath) (p *invoice.BankPayment, err error) {
+	err = c.readVisible(func(v *visible.View) (err error) {
+		p, err = v.Payment(in.Number)
+		return err
+	})
+	return p, err
+}
+
+// GivenShare is a part of a bank payment that is to be booked.
+type GivenShare struct {
+	To     string `json:"to" example:"registrar-a" doc:"A registrar, or a direct customer's reference or domain name."`
+	Amount string `json:"amount" example:"24.20" doc:"It is above zero, also for a part of a debit."`
+}
+
+type divideBankPaymentInput struct {
+	dismissBankPaymentInput
+	Shares      []GivenShare `json:"shares"`
+	DiffersFrom uint64       `json:"differs_from,omitempty" doc:"As for an assignment."`
+}
+
+func divideBankPayment(c *call, in *divideBankPaymentInput) (*Outcome, error) {
+	p, err := getBankPayment(c, &bankPaymentPath{Number: in.Number})
+	if err != nil {
+		return nil, err
+	}
+	var shares []string
+	for _, share := range in.Shares {
+		shares = append(shares, share.To+"="+share.Amount)
+	}
+	command, err := p.Division(shares, in.DiffersFrom)
+	if err != nil {
+		return nil, err
+	}
+	return c.execute(in.Reason, command)
+}
+
+type unassignBankPaymentInput struct {
+	dismissBankPaymentInput
+	From string `json:"from,omitempty" doc:"The reference or registrar of one share. The default is the whole payment."`
+}
+
+func unassignBankPayment(c *call, in *unassignBankPaymentInput) (*Outcome, error) {
+	p, err := getBankPayment(c, &bankPaymentPath{Number: in.Number})
+	if err != nil {
+		return nil, err
+	}
+	return c.execute(in.Reason, p.TakingBack(in.From))
 }
 
 type revenueInput struct {

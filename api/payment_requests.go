@@ -21,6 +21,10 @@ func paymentRequestRoutes() []route {
 			explained("Once the request is covered, its names are registered, renewed or restored within seconds. " +
 				"A payment that cannot be placed for certain is not refused: it waits for staff, and the status is pending."),
 		handle("POST "+one+"/repayments", "repayRequest", "Record that a direct customer got money back", books, repayRequest).created(),
+		handle("POST "+one+"/waive", "waiveShortfall", "Sell the names of a request for what its customer has paid",
+			calls.AccessToSend(&fsmpb.BillingWaive{}), waiveShortfall),
+		handle("POST /v1/billing/release", "releaseUnpaidNames", "Let names leave redemption although the books are behind",
+			calls.AccessToSend(&fsmpb.BillingRelease{}), releaseUnpaidNames).explained("This cannot be undone."),
 		handle("GET /v1/customers/{number}", "getCustomer", "Show a direct customer with her contacts and her account", staff, getCustomer),
 		handle("POST /v1/customers/{number}/join", "joinCustomer", "Make a direct customer a part of another", calls.AccessToSend(&fsmpb.CustomerJoin{}), joinCustomer).
 			explained("Her contacts, requests, invoices and money go to the other. This cannot be undone."),
@@ -105,6 +109,37 @@ func (in *requestPaymentInput) book(c *call, isRepayment bool) (*Outcome, error)
 func payRequest(c *call, in *requestPaymentInput) (*Outcome, error) { return in.book(c, false) }
 
 func repayRequest(c *call, in *requestPaymentInput) (*Outcome, error) { return in.book(c, true) }
+
+type waiveShortfallInput struct {
+	paymentRequestPath
+	Amount string `json:"amount" example:"0.50" doc:"What the request still asks for."`
+	Reason string `json:"reason" example:"Fee of her bank"`
+}
+
+func waiveShortfall(c *call, in *waiveShortfallInput) (*Outcome, error) {
+	r, err := getPaymentRequest(c, &in.paymentRequestPath)
+	if err != nil {
+		return nil, err
+	}
+	command, err := r.Waiver(in.Amount)
+	if err != nil {
+		return nil, err
+	}
+	return c.execute(in.Reason, command)
+}
+
+type releaseUnpaidNamesInput struct {
+	Names  []string `json:"names" doc:"Held names of payment requests that are in redemption."`
+	Reason string   `json:"reason" example:"The account is closed"`
+}
+
+func releaseUnpaidNames(c *call, in *releaseUnpaidNamesInput) (*Outcome, error) {
+	command, err := invoice.Release(in.Names)
+	if err != nil {
+		return nil, err
+	}
+	return c.execute(in.Reason, command)
+}
 
 type customerPath struct {
 	Number uint64 `path:"number" example:"1" doc:"The number of the customer, which her payment requests have."`

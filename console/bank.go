@@ -27,6 +27,8 @@ func bankRoutes() []route {
 		{Path: "/billing/import", Access: calls.AccessToSend(&fsmpb.BillingImport{}), Change: importStatement},
 		{Path: "/billing/assign", Access: calls.AccessToSend(&fsmpb.BillingDecide{}), Change: assignPayments},
 		{Path: "/billing/dismiss", Access: calls.AccessToSend(&fsmpb.BillingDecide{}), Change: dismissPayments},
+		{Path: "/billing/divide", Access: calls.AccessToSend(&fsmpb.BillingDecide{}), Change: dividePayment},
+		{Path: "/billing/unassign", Access: calls.AccessToSend(&fsmpb.BillingDecide{}), Change: unassignPayment},
 		{Path: revenuePath, Access: staff, Page: showRevenue},
 	}
 }
@@ -47,6 +49,7 @@ func listBankPayments(req *request) (*list, error) {
 		Columns: []column{
 			{Name: "number", Label: "Number"}, {Name: "day", Label: "Day"}, {Name: "amount", Label: "Amount", Right: true}, {Name: "currency", Label: "Currency"},
 			{Name: "state", Label: "State"}, {Name: "payer", Label: "Payer"}, {Name: "text", Label: "Text"}, {Name: "reference", Label: "Bank's reference"}, {Label: "To do"},
+			{Label: "Or"},
 		},
 		Empty: "There is no such payment.", Bulk: req.allowed([]link{{Text: "Assign", URL: "/billing/assign"}, {Text: "Dismiss", URL: "/billing/dismiss"}}),
 		Each: func(after string, yield func(row) bool) error {
@@ -78,6 +81,19 @@ func paymentRow(p *invoice.BankPayment, mayDecide bool) row {
 			r.Cells[len(r.Cells)-1].Text = "Assign to " + displayOrderName(p.Name)
 		}
 	}
+	var other cell
+	divide := cell{Text: "Divide", URL: withQuery("/billing/divide", "key", key)}
+	switch {
+	case !mayDecide:
+	case p.Row != 0:
+		other = cell{Text: "Take back", URL: withQuery("/billing/unassign", "key", key)}
+	case len(p.Proposed) == 0:
+		other = divide
+	}
+	if r.Key != "" && (len(p.Proposed) > 0 || p.Row != 0) {
+		r.Cells[len(r.Cells)-1] = divide
+	}
+	r.Cells = append(r.Cells, other)
 	return r
 }
 
@@ -175,8 +191,18 @@ func bankEffects(tx *store.ReadTx, v *visible.View, body any) []difference {
 		if planned, err := invoice.PlanImport(tx, c); err == nil {
 			return importDifferences(planned)
 		}
+	case *fsmpb.BillingWaive:
+		if r, err := v.PaymentRequest(c.GetPaymentRequest()); err == nil {
+			return waiverDifferences(r, c)
+		}
 	case *fsmpb.BillingDecide:
-		if p, err := v.Payment(c.GetNumber()); err == nil {
+		switch p, err := v.Payment(c.GetNumber()); {
+		case err != nil:
+		case c.GetTakeBack():
+			return takingBackDifferences(p, c.GetRegistrar())
+		case len(c.GetShares()) > 0:
+			return divisionDifferences(v, p, c.GetShares())
+		default:
 			p.SimilarRows = v.SimilarRows(p.Number, registry.RegistrarID(c.GetRegistrar()))
 			return []difference{decisionDifference(p, c.GetRegistrar())}
 		}
@@ -256,8 +282,10 @@ func (req *request) planDecisions(verb, registrar string) (*plan, error) {
 			}
 			d := decisionDifference(payment, registrar)
 			switch {
-			case payment.Row != 0 || registrar == "" && payment.State == string(store.BankDismissed):
+			case payment.State == string(store.BankBooked) || registrar == "" && payment.State == string(store.BankDismissed):
 				d.Problem = "It is already " + payment.Outcome()
+			case registrar != "" && len(payment.Proposed) > 0:
+				d.Problem = "It quotes several customers: choose Divide in the list"
 			case differsFrom != 0 && req.value("differs") == "":
 				d.Problem = "It may be booked already, as " + billing.LedgerRowsText(payment.SimilarRows)
 			default:

@@ -49,7 +49,7 @@ func commandEffects(tz timeZone, tx *store.ReadTx, v *visible.View, body proto.M
 		if file, found := v.Case(c.GetId()); found {
 			return effectsOfRelease(tz, v, file, c)
 		}
-	case *fsmpb.BillingImport, *fsmpb.BillingDecide:
+	case *fsmpb.BillingImport, *fsmpb.BillingDecide, *fsmpb.BillingWaive:
 		if rows := bankEffects(tx, v, body); rows != nil {
 			return rows
 		}

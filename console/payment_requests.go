@@ -24,6 +24,11 @@ func paymentRequestRoutes() []route {
 	return []route{
 		{Path: paymentRequestsPath, Access: staff, List: listPaymentRequests},
 		{Path: paymentRequestsPath + "/new", Access: calls.AccessToSend(&fsmpb.BillingRequest{}), Change: newPaymentRequest},
+		{Path: paymentRequestsPath + "/waive", Access: calls.AccessToSend(&fsmpb.BillingWaive{}), Change: waiveShortfall},
+		{
+			Path: paymentRequestsPath + "/release", Access: calls.AccessToSend(&fsmpb.BillingRelease{}),
+			Change: releaseUnpaidNames,
+		},
 		{Path: paymentRequestsPath + "/pay", Access: books, Change: bookingToRequest("pay", "Book a customer's payment")},
 		{Path: paymentRequestsPath + "/repay", Access: books, Change: bookingToRequest("repay", "Record a repayment")},
 		{Path: customerPath, Access: staff, Page: showCustomer},
@@ -49,15 +54,19 @@ func requestColumns() []column {
 	return []column{
 		{Name: "reference", Label: "Reference"}, {Name: "customer", Label: "Customer"}, {Name: "names", Label: "For"}, {Name: "state", Label: "State"},
 		{Name: "pay_by", Label: "Pay by"}, {Name: "due", Label: "Due", Right: true}, {Name: "balance", Label: "Balance", Right: true},
-		{Name: "currency", Label: "Currency"}, {Label: "Payment"}, {Label: "Repayment"},
+		{Name: "currency", Label: "Currency"}, {Label: "Payment"}, {Label: "Repayment"}, {Label: "Shortfall"},
 	}
 }
 
 func listPaymentRequests(req *request) (*list, error) {
+	actions := []link{{Text: "Ask for a payment", URL: paymentRequestsPath + "/new"}}
+	if req.value("show") == visible.RequestsHeld {
+		actions = append(actions, link{Text: "Release names", URL: paymentRequestsPath + "/release"})
+	}
 	return &list{
 		Head: head{
 			Title: "Payment requests", Subtitle: "What direct customers are asked to pay. A balance is money that has bought nothing.",
-			Crumbs: billingCrumbs(), Actions: []link{{Text: "Ask for a payment", URL: paymentRequestsPath + "/new"}},
+			Crumbs: billingCrumbs(), Actions: actions,
 		},
 		Filters: []field{{Name: "reference", Label: "Reference"}, {Name: "show", Label: "Show", Kind: fieldSelect, Options: []option{
 			{"", "Open"}, {visible.RequestsOverdue, "Unpaid and expired"}, {visible.RequestsHeld, "Waiting for the books"},
@@ -113,9 +122,14 @@ func (req *request) requestRow(cursor string, r *invoice.PaymentRequest) row {
 	if minor, _ := registry.ParseAmount(r.Balance, r.Currency); minor > 0 { // RequestOf wrote it
 		repay = linkCell(req.allowedLink("Record", withQuery(paymentRequestsPath+"/repay", "request", r.Reference, "amount", r.Balance)))
 	}
+	var waive cell
+	if r.IsPartlyPaid() {
+		address := withQuery(paymentRequestsPath+"/waive", "request", r.Reference, "preview", "1")
+		waive = linkCell(req.allowedLink("Waive", address))
+	}
 	return row{Cursor: cursor, Cells: []cell{
 		{Text: r.Reference, Class: "m nw"}, customer, {Text: strings.Join(items, ", ")}, state, {Text: r.PayBy, Class: "nw"},
-		{Text: r.Due}, {Text: r.Balance}, {Text: r.Currency}, pay, repay,
+		{Text: r.Due}, {Text: r.Balance}, {Text: r.Currency}, pay, repay, waive,
 	}}
 }
 

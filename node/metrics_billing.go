@@ -8,15 +8,20 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"cadastre/query/holds"
+	"cadastre/query/invoice"
 	"cadastre/store"
 )
 
-type billingDescs struct{ waits, held, restoreHolds, stoppedPlans, skippedEntry, outages *prometheus.Desc }
+type billingDescs struct {
+	waits, held, waitingNames, restoreHolds, stoppedPlans, skippedEntry, outages *prometheus.Desc
+}
 
 func newBillingDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *billingDescs {
 	return &billingDescs{
-		waits:        desc("billing_closing_waits", "1 while the closing of a month waits for the billing details of a registrar, else 0."),
-		held:         desc("billing_invoices_held", "1 from a restore until staff have resumed billing, if it is set up; else 0."),
+		waits: desc("billing_closing_waits", "1 while the closing of a month waits for the billing details of a registrar, else 0."),
+		held:  desc("billing_invoices_held", "1 from a restore until staff have resumed billing, if it is set up; else 0."),
+		waitingNames: desc("billing_names_waiting",
+			"Names of direct customers that have waited too long for the books, among the first 100 requests.", "needs"),
 		restoreHolds: desc("restore_held", "1 while a restore or a recovery holds back tokens, outbox, periods or billing, else 0.", "what"),
 		stoppedPlans: desc("restore_stopped_plan", "1 for each plan that a restore or a recovery of the last seven days has stopped.", "plan"),
 		outages:      desc("outage_seconds", "Length of each of the five latest outages of the last seven days.", "from"),
@@ -38,6 +43,9 @@ func (d *billingDescs) collect(out chan<- prometheus.Metric, n *node) {
 		for _, outage := range holds.RecentOutages(tx) {
 			length := outage.Until.Sub(outage.From).Truncate(time.Second)
 			gauges(out)(d.outages, length.Seconds(), outage.From.UTC().Format(time.RFC3339))
+		}
+		for needs, count := range invoice.NeglectedNames(tx) {
+			gauges(out)(d.waitingNames, float64(count), needs)
 		}
 		hold, _ := tx.PeriodHold()
 		gauges(out)(d.skippedEntry, float64(hold.SkippedEntry))

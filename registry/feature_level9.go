@@ -10,3 +10,16 @@ const LevelOutageKeepsDrops = 9
 // LevelKeyEmergencySteps records the parent's part in replacing a lost or stolen key: that it has
 // added the DS record of a standby key, and that it has removed that of the old key.
 const LevelKeyEmergencySteps = 9
+// The money of direct customers.
+const (
+	// LevelBankDay judges a customer's payment by the bank's day, whenever it is booked.
+	LevelBankDay = 9
+	// LevelRedemptionAwaitsBooks ends no billed name's redemption period while the books may lack its payment.
+	LevelRedemptionAwaitsBooks = 9
+	// LevelCreditAtExpiry spends credit on a name when that expires.
+	LevelCreditAtExpiry = 9
+	// LevelPaymentShares divides a payment among several payers, and lets staff assign one again.
+	LevelPaymentShares = 9
+	// LevelTwinsByAccount takes no payment for the duplicate of one on another bank account.
+	LevelTwinsByAccount = 9
+)

@@ -80,6 +80,14 @@ type PaymentItem struct {
 	DaysWaited uint32
 	// Warnings is how often the deadline was moved because the amount was new to her.
 	Warnings uint32
+	// PaidOn is the bank's day of the payment that completed the price of a new name.
+	PaidOn time.Time
+	// MissedAt is when expiry deleted the name of a restore. It is zero until that matters.
+	MissedAt time.Time
+	// WaivedMinor is what staff have taken off its price.
+	WaivedMinor int64
+	// IsReleased is set once staff have let the name leave redemption ahead of the books.
+	IsReleased bool
 }
 
 // AwaitsInvoice reports whether the item is sold, and on no invoice yet.

@@ -47,6 +47,8 @@ const (
 	DoubtReturned BankDoubt = "returned"
 	// DoubtLarge is for a customer's payment that no one person may book.
 	DoubtLarge BankDoubt = "large"
+	// DoubtTakenBack is for a payment that was booked to the wrong payer.
+	DoubtTakenBack BankDoubt = "taken_back"
 )
 
 // BankPayment is a payment on a bank statement, or one that was reported otherwise and had to wait.
@@ -89,6 +91,40 @@ type BankPayment struct {
 	DismissedAfter uint64
 	// Payer and Text help a person to decide, and are empty unless the payment waits.
 	Payer, Text string
+	// Account is the one of the billing settings that it came into, if that is known.
+	Account string
+	// Shares are set if it is divided. Row is then that of the first, and State is that of the rest.
+	Shares []BankShare
+}
+
+// BankShare is the part of a payment that is booked to one registrar or payment request.
+type BankShare struct {
+	PaidFor registry.RegistrarID
+	Amount  money.Amount
+	Row     uint64
+}
+
+func bankShareFields(f *fields, s *BankShare) {
+	text(f, 1, &s.PaidFor)
+	f.amount(2, &s.Amount)
+	number(f, 3, &s.Row)
+}
+
+// Bookings returns its shares, or the whole payment as one share if that is booked.
+func (p *BankPayment) Bookings() []BankShare {
+	if len(p.Shares) > 0 || p.Row == 0 {
+		return p.Shares
+	}
+	return []BankShare{{PaidFor: p.PaidFor(), Amount: p.Amount, Row: p.Row}}
+}
+
+// Rest returns the part that is booked to nobody.
+func (p *BankPayment) Rest() money.Amount {
+	rest := p.Amount
+	for _, share := range p.Bookings() {
+		rest = rest.Minus(share.Amount)
+	}
+	return rest
 }
 
 // PaidFor returns the reference of its payment request, or else its registrar, like LedgerRow.Payer.
@@ -120,6 +156,8 @@ func bankPaymentFields(f *fields, p *BankPayment) {
 	number(f, 1101, &p.Customer)
 	texts(f, 1102, &p.Quoted)
 	f.flag(1103, &p.IsByHand)
+	text(f, 1104, &p.Account)
+	messages(f, 1105, &p.Shares, bankShareFields)
 }
 
 func bankDayKey(currency string, day time.Time) key {

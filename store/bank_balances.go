@@ -52,3 +52,12 @@ func (tx *ReadTx) BankBalancesFrom(currency string, day time.Time) (all []BankBa
 	})
 	return all
 }
+
+// AnyBankBalances reports whether those of any statement in a currency pass a filter.
+func (tx *ReadTx) AnyBankBalances(currency string, passes func(BankBalances) bool) (found bool) {
+	tx.scan(tableBankBalances.key().str(currency), nil, func(_, value []byte) bool {
+		found = passes(readValue("bank balances", value, bankBalancesFields))
+		return !found
+	})
+	return found
+}

@@ -3,6 +3,7 @@ package store
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -245,6 +246,28 @@ func (tx *ReadTx) EachLedgerRow(account Account, fn func(*LedgerRow) bool) {
 		}
 		return each(last, value)
 	})
+}
+
+// AccountRowsSince returns the rows of an indexed account from a time on, the newest first. It has those
+// of the entry that is being applied too, which the index still lacks.
+func (tx *ReadTx) AccountRowsSince(account Account, since time.Time) (rows []*LedgerRow) {
+	end := tx.LedgerLength() + 1
+	if tx.cache != nil {
+		for _, row := range slices.Backward(slices.Concat(tx.cache.packed.ledger, tx.cache.packed.stagedLedger)) {
+			end = row.Number
+			if (row.From == account || row.To == account) && !row.At.Before(since) {
+				rows = append(rows, new(row))
+			}
+		}
+	}
+	tx.AccountRowsBefore(account, end, func(row *LedgerRow) bool {
+		if row.At.Before(since) {
+			return false
+		}
+		rows = append(rows, row)
+		return true
+	})
+	return rows
 }
 
 // EachBalance calls fn for every account, by name.

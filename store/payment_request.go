@@ -224,6 +224,10 @@ func paymentItemFields(f *fields, i *registry.PaymentItem) {
 	f.time(13, &i.LastDay)
 	number(f, 14, &i.DaysWaited)
 	number(f, 15, &i.Warnings)
+	f.time(20, &i.PaidOn)
+	f.time(21, &i.MissedAt)
+	f.signed(22, &i.WaivedMinor)
+	f.flag(23, &i.IsReleased)
 }
 
 func policyDirectFields(f *fields, p *registry.TLDPolicy) {

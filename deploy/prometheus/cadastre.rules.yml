@@ -542,6 +542,13 @@ groups:
           summary: "the deliveries of {{ $value }} webhooks of the staff fail"
           description: "Run `cadastre webhook list` to see which and why. No event is lost meanwhile. See docs/events.md, \"When deliveries fail\"."
 
+      - alert: CadastreNamesWaitForBooks
+        expr: max by (job, needs) (cadastre_billing_names_waiting) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "names of direct customers wait for {{ $labels.needs }}"
+          description: "Their holders may have paid. Run `cadastre billing requests --show held` to see what the bookkeeper has to do. See docs/staff/direct-customers.md, \"When names wait for the books\"."
+
       - alert: CadastreClosingWaits
         expr: max by (job) (cadastre_billing_closing_waits) == 1
         labels: {severity: warning}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"cadastre/fsm/core"
@@ -120,6 +119,7 @@ type bankImport struct {
 	byReference map[string]*registry.Registrar
 	currencies  map[string]bool
 	calendar    registry.Calendar
+	accounts    map[string][]string // by currency
 	// isListed has the earlier payments that each statement has too. A new payment may be any other
 	// under a new id, as when a day comes once as camt.053 and once as CSV.
 	isListed   map[listing]bool
@@ -135,10 +135,14 @@ func newBankImport(tx *store.ReadTx, customers Customers) *bankImport {
 	im := &bankImport{
 		tx: tx, customers: customers, twins: NewTwins(tx), byReference: map[string]*registry.Registrar{}, currencies: map[string]bool{},
 		calendar: tx.Calendar(), isListed: map[listing]bool{}, references: map[string]bool{}, isReturned: map[returned]bool{},
+		accounts: map[string][]string{},
 	}
 	for _, registrar := range tx.Registrars() {
 		im.byReference[registry.PaymentReference(registrar.ID)] = registrar
 		for _, account := range registrar.Accounts() {
+			if !im.currencies[account.Currency] {
+				im.accounts[account.Currency] = AccountsIn(tx, account.Currency)
+			}
 			im.currencies[account.Currency] = true
 		}
 	}
@@ -151,6 +155,9 @@ func (im *bankImport) recognise(given *fsmpb.BankPayment) store.BankPayment {
 	p := store.BankPayment{
 		ID: given.GetId(), Day: day, Currency: given.GetCurrency(), Amount: money.Of(given.GetAmountMinor()), Batch: money.Of(given.GetBatchMinor()),
 		Reference: given.GetReference(), OtherReferences: given.GetOtherReferences(), Payer: given.GetPayer(), Text: given.GetText(),
+	}
+	if im.tx.FeatureLevel() >= registry.LevelTwinsByAccount {
+		p.Account = im.listedAccount(given)
 	}
 	byShortID, found := im.stored(&p)
 	if im.twins.isStrict {
@@ -169,6 +176,16 @@ func (im *bankImport) recognise(given *fsmpb.BankPayment) store.BankPayment {
 		return *byShortID
 	}
 	return p
+}
+
+// listedAccount returns the account of a payment as the settings write it, "" if they do not have it.
+func (im *bankImport) listedAccount(given *fsmpb.BankPayment) string {
+	for _, account := range im.accounts[given.GetCurrency()] {
+		if IsSameAccount(account, given.GetAccount()) {
+			return account
+		}
+	}
+	return ""
 }
 
 func (im *bankImport) stored(p *store.BankPayment) (*store.BankPayment, bool) {
@@ -209,6 +226,8 @@ func (im *bankImport) hasTwin(p *store.BankPayment, statement uint32) bool {
 // that it has can be that of another payment too, on another page of its statement.
 func mayHaveQuoted(stored *store.BankPayment, id registry.RegistrarID) bool {
 	switch {
+	case stored.Doubt == store.DoubtTakenBack: // what it quoted is no longer known
+		return true
 	case stored.Doubt == store.DoubtNoReference || stored.Doubt == store.DoubtSeveral:
 		return id == ""
 	case stored.Doubt == store.DoubtBatch, stored.Doubt != "" && stored.State == store.BankBooked: // staff chose the registrar
@@ -290,6 +309,9 @@ func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (reg
 	case len(named) == 0:
 		return "", store.DoubtNoReference
 	case len(named) > 1:
+		if p.Shares = im.exactShares(p, named); len(p.Shares) > 0 {
+			return "", ""
+		}
 		return "", store.DoubtSeveral
 	case !named[0].HasAccount(p.Currency), p.Request != "" && named[0].request.Currency != p.Currency:
 		return id, store.DoubtCurrency
@@ -323,7 +345,7 @@ func billingImport(ctx *core.Context, customers Customers, c *fsmpb.BillingImpor
 			result.PaymentsWaiting++
 		default:
 			result.PaymentsBooked++
-			if err := bookBankPayment(ctx, customers, &p, p.PaidFor(), ""); err != nil {
+			if err := bookPlanned(ctx, customers, &p); err != nil {
 				return nil, err
 			}
 		}
@@ -348,14 +370,29 @@ func BalancesOf(d *fsmpb.BankDay) store.BankBalances {
 	}
 }
 
+// bookPlanned books a payment as PlanImport has matched it.
+func bookPlanned(ctx *core.Context, customers Customers, p *store.BankPayment) error {
+	planned := p.Shares
+	if len(planned) == 0 {
+		return bookBankPayment(ctx, customers, p, p.PaidFor(), "")
+	}
+	p.Shares = nil
+	for _, share := range planned {
+		if err := bookShare(ctx, customers, p, part{payer: share.PaidFor, amount: share.Amount}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// bookBankPayment books a whole payment to one payer.
 func bookBankPayment(ctx *core.Context, customers Customers, p *store.BankPayment, id registry.RegistrarID, name registry.DomainName) (err error) {
 	from, err := payerNamed(ctx.Read(), customers, string(id))
 	if err != nil {
 		return err
 	}
 	if quoted, found := ctx.Tx().PaymentRequest(p.Request); found && from.request == nil && from.ID == quoted.Registrar && p.Currency == quoted.Currency {
-		return core.Refuse(registry.CodeParameterPolicy, "registrar", string(id),
-			"the payment quotes the request of a direct customer, which would not learn of it; assign it to %s instead", p.Request)
+		return errQuotesRequest(p, id)
 	}
 	if p.Doubt != "" && !p.IsReversal { // an import has judged the others
 		if err := from.requireRoomForPayment(ctx.Read(), p.Amount); err != nil {
@@ -366,7 +403,7 @@ func bookBankPayment(ctx *core.Context, customers Customers, p *store.BankPaymen
 	if _, isTaken := ctx.Tx().BookedReference(reference); isTaken { // a person has said that this is another payment
 		reference = ""
 	}
-	if from.quoted = (Quoted{p.Quoted, name}); p.Request != "" && p.Request != from.reference() {
+	if from.quoted = (Quoted{References: p.Quoted, Name: name}); p.Request != "" && p.Request != from.reference() {
 		from.quoted.References = append(slices.Clone(p.Quoted), p.Request)
 	}
 	p.State, p.Registrar, p.Request, p.Customer = store.BankBooked, from.ID, from.reference(), from.customer()
@@ -375,59 +412,6 @@ func bookBankPayment(ctx *core.Context, customers Customers, p *store.BankPaymen
 		putHandPayment(ctx, from, handPaymentOf(p), p.Row)
 	}
 	return err
-}
-
-// billingDecide assigns a payment that waits or was dismissed, or dismisses one that waits.
-func billingDecide(ctx *core.Context, customers Customers, c *fsmpb.BillingDecide) (*fsmpb.Result, error) {
-	value := fmt.Sprint(c.GetNumber())
-	p, found := ctx.Tx().BankPayment(c.GetNumber())
-	switch {
-	case !found:
-		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "payment", value, "there is no such payment; see: cadastre billing payments")
-	case p.Amount != money.Of(c.GetAmountMinor()):
-		return nil, core.Refuse(registry.CodeConflict, "amount", registry.FormatAmount(c.GetAmountMinor(), p.Currency), "payment %s is of %s", value,
-			p.Amount.FormatWithCurrency(p.Currency))
-	case p.State == store.BankBooked:
-		return nil, core.Refuse(registry.CodeObjectExists, "payment", value, "it is already booked to %s; to undo that, run: cadastre billing reverse %[1]s %d", p.Registrar, p.Row)
-	case c.GetDismiss() && p.State == store.BankDismissed:
-		return nil, core.Refuse(registry.CodeObjectExists, "payment", value, "it is already dismissed")
-	case c.GetDismiss():
-		p.State = store.BankDismissed
-		if ctx.Has(registry.LevelPaymentIdentity) {
-			p.DismissedAt, p.DismissedAfter = ctx.Now(), ctx.Tx().LedgerLength()
-		}
-	default:
-		if err := assign(ctx, customers, p, c); err != nil {
-			return nil, err
-		}
-	}
-	ctx.Tx().PutBankPayment(*p)
-	result := core.OK()
-	if registrar, found := ctx.Tx().Registrar(p.Registrar); found && p.Row != 0 {
-		result.LedgerRow, result.Account = p.Row, ctx.AccountState(registrar, p.Currency)
-	}
-	return result, nil
-}
-
-// assign books a payment to a registrar, to a request, or to the request for a name.
-func assign(ctx *core.Context, customers Customers, p *store.BankPayment, c *fsmpb.BillingDecide) error {
-	id := registry.RegistrarID(c.GetRegistrar())
-	_, isRegistrar := ctx.Tx().Registrar(id)
-	var name registry.DomainName
-	if typed, err := registry.ParseTypedName(string(id)); err == nil && strings.Contains(string(typed), ".") && !isRegistrar && ctx.Has(registry.LevelCustomers) {
-		if name = typed; p.Amount.IsNegative() {
-			return core.Refuse(registry.CodeParameterPolicy, "name", string(name), "money that went out pays for no name; assign it to the reference of the customer's request")
-		}
-		reference, err := customers.RequestFor(ctx, name)
-		if err != nil {
-			return err
-		}
-		id = registry.RegistrarID(reference)
-	}
-	if err := requireNoTwin(ctx, p, id, c.GetDiffersFromRow()); err != nil {
-		return err
-	}
-	return bookBankPayment(ctx, customers, p, id, name)
 }
 
 // importedAmount is the most that an import can book by itself.

@@ -67,8 +67,32 @@ func checkStatementAccount(k *core.Checker, account string) {
 }
 
 func checkBillingDecide(k *core.Checker, c *fsmpb.BillingDecide) {
-	k.Require(c.GetDismiss() == (c.GetRegistrar() == ""), "registrar", c.GetRegistrar(), "either name a registrar or dismiss the payment")
+	switch {
+	case c.GetTakeBack():
+		k.Require(!c.GetDismiss() && len(c.GetShares()) == 0 && c.GetDiffersFromRow() == 0, "take_back", "",
+			"take the payment back first, and then decide on it again")
+	case len(c.GetShares()) > 0:
+		k.Require(!c.GetDismiss() && c.GetRegistrar() == "", "shares", "", "either divide, assign or dismiss the payment")
+		checkShares(k, c.GetShares())
+	default:
+		k.Require(c.GetDismiss() == (c.GetRegistrar() == ""), "registrar", c.GetRegistrar(),
+			"either name a registrar or dismiss the payment")
+	}
 	k.OptionalLine("registrar", c.GetRegistrar())
 	k.Require(!c.GetDismiss() || c.GetDiffersFromRow() == 0, "differs_from_row", fmt.Sprint(c.GetDiffersFromRow()), "only an assignment names a row")
 	k.Require(c.GetAmountMinor() != 0 && !money.Of(c.GetAmountMinor()).Less(money.Of(-maxBookedMinor)), "amount", "", "give the amount of the payment")
+}
+
+func checkShares(k *core.Checker, shares []*fsmpb.PaymentShare) {
+	k.Count("shares", len(shares), MaxQuotedReferences)
+	isSeen := map[string]bool{}
+	for _, share := range shares {
+		payer := share.GetPayer()
+		amount := money.Of(share.GetAmountMinor())
+		k.OptionalLine("shares", payer)
+		k.Require(payer != "" && !isSeen[payer], "shares", payer, "give each reference, domain name or registrar once")
+		k.Require(amount.IsPositive() && isBookable(amount), "shares", payer,
+			"a share is above zero, also that of a debit, and no more than the payment")
+		isSeen[payer] = true
+	}
 }

@@ -84,6 +84,9 @@ func (t *Twins) areAlike(a, b *store.BankPayment) bool {
 	if a.Request != "" && b.Request != "" && a.Request != b.Request {
 		return false
 	}
+	if a.Account != "" && b.Account != "" && a.Account != b.Account {
+		return false
+	}
 	isOfOnePayer := t.hasFiveDays && a.PaidFor() != "" && a.PaidFor() == b.PaidFor() && a.Currency == b.Currency && areNear(a.Day, b.Day)
 	return (isOfOnePayer || shareDay(a, b)) && (a.Amount == b.Amount || t.isStrict && (isPartOfBatch(a, b) || isPartOfBatch(b, a)))
 }
@@ -206,7 +209,27 @@ func (t *Twins) BookedRows(p *store.BankPayment, id registry.RegistrarID) []uint
 			rows = append(rows, number)
 		}
 	}
+	for _, own := range p.Shares {
+		rows = slices.DeleteFunc(rows, func(row uint64) bool { return row == own.Row })
+	}
 	return newestRows(rows)
+}
+
+// RowsLikeShares is BookedRows for a payment that is to be booked in these shares.
+func (t *Twins) RowsLikeShares(p *store.BankPayment, shares []store.BankShare) (rows []uint64) {
+	for _, share := range shares {
+		rows = append(rows, t.BookedRows(p, share.PaidFor)...)
+		if share.Amount != p.Amount {
+			rows = append(rows, t.shareByHand(p, share)...)
+		}
+	}
+	return newestRows(rows)
+}
+
+func (t *Twins) shareByHand(p *store.BankPayment, share store.BankShare) []uint64 {
+	alone := *p
+	alone.Amount = share.Amount
+	return t.byHand(&alone, share.PaidFor)
 }
 
 // newestRows returns the last maxTwinRows of the rows, in order and each once.
@@ -224,8 +247,12 @@ func LedgerRowsText(rows []uint64) string {
 
 // requireNoTwin judges a payment again when it is assigned. A person who has compared it with the
 // ledger names the newest row that looks like it, so that a later one stops the assignment again.
-func requireNoTwin(ctx *core.Context, p *store.BankPayment, id registry.RegistrarID, differsFrom uint64) error {
-	rows := NewTwins(ctx.Read()).BookedRows(p, id)
+func requireNoTwin(ctx *core.Context, p *store.BankPayment, differsFrom uint64, parts ...part) error {
+	var shares []store.BankShare
+	for _, to := range parts {
+		shares = append(shares, store.BankShare{PaidFor: to.payer, Amount: to.amount})
+	}
+	rows := NewTwins(ctx.Read()).RowsLikeShares(p, shares)
 	if len(rows) == 0 || rows[len(rows)-1] == differsFrom {
 		return nil
 	}

@@ -82,6 +82,11 @@ func importedLike(tx *store.ReadTx, from payer, h payment, first, last time.Time
 			if p.Row != 0 && !p.IsByHand && isHers && (p.Amount == h.amount || p.Batch == h.amount) {
 				rows = append(rows, p.Row)
 			}
+			for _, share := range p.Shares {
+				if !p.IsByHand && share.PaidFor == from.name() && (share.Amount == h.amount || p.Amount == h.amount) {
+					rows = append(rows, share.Row)
+				}
+			}
 		}
 	}
 	return newestRows(rows)

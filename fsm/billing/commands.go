@@ -80,10 +80,17 @@ func versionOfBooking(tx *store.ReadTx, command core.Command) string {
 func versionOfStatement(*store.ReadTx, core.Command) string { return "bank statement" }
 
 func versionOfPayment(tx *store.ReadTx, command core.Command) string {
-	if p, found := tx.BankPayment(command.GetBillingDecide().GetNumber()); found {
-		return "payment " + string(p.State)
+	p, found := tx.BankPayment(command.GetBillingDecide().GetNumber())
+	if !found {
+		return core.NoObject
 	}
-	return core.NoObject
+	version := "payment " + string(p.State)
+	if len(p.Shares) > 0 || command.GetBillingDecide().GetTakeBack() {
+		for _, share := range p.Bookings() {
+			version += fmt.Sprint(" ", share.Row)
+		}
+	}
+	return version
 }
 
 func versionOfBooks(tx *store.ReadTx) string {

@@ -19,6 +19,8 @@ const (
 	minAccountDigits = 6
 	// gapDays is how long before a deadline a missing statement may have had the payment. A request is mailed up to 105 days before it by default.
 	gapDays = 120
+	// finalGapDays is the same for the end of redemption, which comes two months later.
+	finalGapDays = gapDays + 60
 )
 
 // IsSameAccount also finds an account number within its IBAN, since a bank may write either.
@@ -96,6 +98,32 @@ func ReachesPast(tx *store.ReadTx, currency string, day time.Time) bool {
 		return b.Account != "" && account != "" && !IsSameAccount(b.Account, account)
 	})
 	return len(all) > 0 && all[len(all)-1].Day.After(day) && !slices.ContainsFunc(FindGaps(all), func(g Gap) bool { return !g.Before.Day.After(day) })
+}
+
+// AccountBehind returns the first listed account in a currency whose statements do not reach past a day, or
+// have a gap up to it. One that never had a statement does not count, and a statement that names no account
+// is of the first. The account is "" if the settings list none.
+func AccountBehind(tx *store.ReadTx, currency string, day time.Time) (account string, found bool) {
+	accounts := AccountsIn(tx, currency)
+	if len(accounts) == 0 {
+		accounts = []string{""}
+	}
+	since := day.AddDate(0, 0, -finalGapDays)
+	mayHidePayment := func(g Gap) bool { return !g.Before.Day.After(day) && g.After.Day.After(since) }
+	all := tx.BankBalancesFrom(currency, since.AddDate(-1, 0, 0)) // a quiet account has one statement a year
+	for n, account := range accounts {
+		isOwn := func(b store.BankBalances) bool {
+			return account == "" || b.Account == "" && n == 0 || IsSameAccount(b.Account, account)
+		}
+		own := slices.DeleteFunc(slices.Clone(all), func(b store.BankBalances) bool { return !isOwn(b) })
+		if len(own) == 0 && !tx.AnyBankBalances(currency, isOwn) {
+			continue
+		}
+		if len(own) == 0 || !own[len(own)-1].Day.After(day) || slices.ContainsFunc(FindGaps(own), mayHidePayment) {
+			return account, true
+		}
+	}
+	return "", false
 }
 
 // WaitingFor returns the first waiting payment that quotes a name, or a reference of a customer. It is 0 if there is none.

@@ -17,6 +17,7 @@ import (
 const subjectFields = `
 	APITokenCreate.name,registrar PersonSet.name,registrar PersonRemove.name,registrar AuthInfoFailure.roid
 	RegistrarCreate.id,roid RegistrarUpdate.id RegistrarMove.id BillingBook.registrar BillingDecide.registrar RecoveredInvoice.registrar
+	PaymentShare.payer BillingWaive.payment_request BillingRelease.names
 	TLDPut.name,roid TLDRemove.tld ImportFinish.tld PremiumLoad.tld PremiumName.label PremiumRemove.tld,labels ReservedLoad.tld,labels ReservedRemove.tld,labels
 	ZoneSerialRaise.tld ZoneKeyImport.tld ImportedKey.id ZoneKeyDSSeen.tld,id ZoneKeyRetire.tld,id ZoneDSGone.tld
 	LaunchApplicationCreate.application_roid LaunchApplicationUpdate.application_id LaunchApplicationDelete.application_id,name

@@ -64,6 +64,20 @@ var commands = map[protoreflect.Name]core.Row{
 		Second:  core.Never("like any registration, it comes under manual review"),
 		Handler: core.Handle(checkPortalDecide, portalDecide),
 	},
+	"billing_waive": {
+		Title: "Shortfall waived", Since: 9, From: core.FromOperator | core.ForFinance,
+		Target:  core.Named((*fsmpb.BillingWaive).GetPaymentRequest),
+		Second:  core.SecondPerson{Request: "Waive the shortfall of", Groups: groupsOfWaiver, Version: versionOfWaiver},
+		Handler: core.Handle(checkBillingWaive, billingWaive),
+	},
+	"billing_release": {
+		Title: "Names released ahead of the books", Since: 9, From: core.FromOperator | core.ForFinance,
+		Target: core.NoTarget(),
+		Second: core.SecondPerson{
+			Request: "Release names ahead of the books", Groups: core.Always(registry.ApproveMoney), Version: versionOfRelease,
+		},
+		Handler: core.Handle(checkBillingRelease, billingRelease),
+	},
 	"billing_request": {
 		Title: "Payment request made", Since: 7, From: core.FromOperator | core.ForSupport,
 		Target:  core.Named(func(c *fsmpb.BillingRequest) string { return cmp.Or(c.GetNames()...) }),

@@ -81,7 +81,7 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted bi
 	switch {
 	case isUndoing:
 	case amount.IsPositive():
-		markWanted(ctx, p, quoted, amount)
+		markWanted(ctx, p, quoted, row)
 		p, _ = ctx.Tx().PaymentRequest(row.Request)
 	default: // a repayment
 		change.Refund = money.Max(amount, ctx.Tx().MoneyOf(p).Refund.Neg())
@@ -93,7 +93,8 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted bi
 
 // markWanted marks the names of a paid request, and of the others of its account that the payment quotes.
 // A part of the amount that staff have assigned to one name marks only that.
-func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, amount money.Amount) {
+func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, payment *store.LedgerRow) {
+	amount := billing.PaidIn(payment)
 	var requests []*registry.PaymentRequest
 	var wanted []*registry.PaymentItem
 	var asked money.Amount
@@ -103,6 +104,7 @@ func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing
 		if !found || old.CustomerNumber != paid.CustomerNumber || old.Currency != paid.Currency {
 			continue
 		}
+		reopenOrder(ctx, old, payment)
 		eachPresentItem(ctx, old, func(p *registry.PaymentRequest, name registry.DomainName) {
 			if quoted.Name != "" && quoted.Name != name && amount.Less(money.Of(paid.AskedMinor)) {
 				return
@@ -120,6 +122,9 @@ func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing
 		asked = asked.Plus(money.Min(money.Of(p.AskedMinor), prices[p.Reference]))
 	}
 	for _, item := range wanted {
+		if ctx.Has(registry.LevelBankDay) {
+			notePaidOn(item, bankDayOf(ctx.Read(), payment), !amount.Less(asked))
+		}
 		if item.Want, item.Refusal = max(item.Want, registry.WantQuoted), 0; !amount.Less(asked) {
 			item.Want = registry.WantPaid
 		}

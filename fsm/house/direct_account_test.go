@@ -166,7 +166,7 @@ func TestOneTransferQuotesManyRequests(t *testing.T) {
 		requests = append(requests, s.asks(name))
 	}
 	theirs := s.asks("theirs")
-	s.wantIn(s.transfer(2420, requests[0]+" "+theirs), "waits: references of several payers")
+	s.wantIn(s.transfer(2400, requests[0]+" "+theirs), "waits: references of several payers")
 	s.wantIn(s.transfer(12*1210, strings.Join(requests, " ")), "booked to "+requests[0])
 	s.settle()
 	for _, name := range names {
@@ -175,8 +175,8 @@ func TestOneTransferQuotesManyRequests(t *testing.T) {
 	s.wantName("theirs", "2027")
 }
 
-func TestCreditBuysAnUnwantedNameOnlyAtItsDeadline(t *testing.T) {
-	s := newShop(t, "one")
+func TestCreditBuysAnUnwantedNameOnlyAtItsDeadlineAtLevel8(t *testing.T) {
+	s := newShopAt(t, registry.LevelCustomers, "one")
 	s.goTo("2026-06-01")
 	s.registers("two", 1)
 	s.goTo("2026-12-11", "2027-01-10")
@@ -204,17 +204,17 @@ func TestCustomerIsToldWhenHerCreditGoesElsewhere(t *testing.T) {
 	s := newShop(t, "one")
 	s.goTo("2026-06-01")
 	s.registers("two", 1)
-	s.goTo("2026-12-11", "2027-01-10")
+	s.goTo("2026-12-11")
 	s.pays(2420, s.asks("two"))
-	s.goTo("2027-01-29")
+	s.goTo("2027-01-09")
 	s.asks("two")
 	s.wantName("two", "2029")
 	if request := s.requestFor("one"); s.mailsAbout(registry.NoticePayment, request) != 1 {
 		t.Error("she is not asked for the name that her credit had covered")
 	}
-	s.goTo("2027-01-30", "2027-02-04")
+	s.goTo("2027-01-10", "2027-01-29")
 	s.wantName("one", "2027")
-	s.goTo("2027-02-05")
+	s.goTo("2027-01-30")
 	s.wantName("one", "deleted")
 }
 

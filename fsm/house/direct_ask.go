@@ -77,7 +77,7 @@ func noteAsked(ctx *core.Context, p *registry.PaymentRequest, due money.Amount) 
 func lacksRequest(ctx *core.Context, d *registry.Domain) bool {
 	tld, found := ctx.Tx().TLD(d.TLD)
 	return found && tld.Policy.DirectEnabled && !d.ExpiresAt.After(policy.AddDays(ctx.Now(), tld.Policy.ExpiryNoticeDays[0])) &&
-		Customers{}.IsPayable(ctx.Read(), d.Name) && standingRequest(ctx, d) == nil
+		standingRequest(ctx, d) == nil && Customers{}.IsPayable(ctx.Read(), d.Name)
 }
 
 // onDomainChanged has the requests for a name follow its state.
@@ -105,6 +105,7 @@ func onDomainChanged(ctx *core.Context, old, next *registry.Domain, on core.Occa
 	default:
 		Customers{}.Remind(ctx, next.Name)
 	}
+	spendAtExpiry(ctx, next)
 }
 
 // lookForDueNames has ticks go through the house registrar's names now. They do so again each day.
@@ -205,7 +206,7 @@ func scheduleCheck(ctx *core.Context, p *registry.PaymentRequest, isHeldUp bool)
 	switch application, found := ctx.Tx().PortalRequest(p.Application); {
 	case isHeldUp:
 		next = ctx.Now().Add(saleRetryInterval)
-	case p.Has(registry.ItemOpen) && !p.EndsAt.IsZero():
+	case p.Has(registry.ItemOpen) && canLapse(ctx.Read(), p):
 		next = core.Earlier(next, lapseOf(p))
 	case p.Has(registry.ItemOpen), p.ShowsAccount, p.Has(registry.ItemInReview), p.AwaitsInvoice(), found && application.State == registry.RequestRefundDue:
 	case p.KeepUntil.After(ctx.Now()):

@@ -92,12 +92,12 @@ func TestDismissedCardPaymentIsNotBookedWhenItIsRepeated(t *testing.T) {
 	s.wantMoney(request, "0.00 0.00")
 }
 
-func TestOrderWaitsForTheStatementOfItsLastDay(t *testing.T) {
-	for day, want := range map[string]string{"2026-03-24": "2027", "2026-03-26": "free"} {
+func TestOrderIsBoughtByMoneyOfItsLastDay(t *testing.T) {
+	for day, want := range map[string]string{"2026-03-11": "2027", "2026-03-12": "free"} {
 		s := newShop(t)
 		request := s.Do("operator", "billing_request", `"names": ["new.example"], "registrant": "jane"`).GetPaymentRequest()
-		s.goTo(day)
-		s.paidOn("2026-03-10", 2420, request)
+		s.goTo("2026-06-01")
+		s.paidOn(day, 2420, request)
 		s.wantName("new", want)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"cadastre/fsm/billing"
 	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -17,8 +16,12 @@ const (
 	warningTime = 7 * core.Day
 	// maxWarnings is how often a name outlasts its deadline for a new amount, so that paying cents does not keep it.
 	maxWarnings = 4
-	// booksDays is how long a name waits for the books, at most. It covers a holiday of the bookkeeper.
+	// booksDays is how long a name waits for the books before its deletion. It covers a holiday of the bookkeeper.
 	booksDays = 14
+	// A name that waits in redemption is looked at daily for dailyLookDays, and then every rareLookDays, since
+	// each look adds a version to its history.
+	dailyLookDays = 70
+	rareLookDays  = 7
 	// maxLateHolders is how many new holders of an expired name get time to pay, so that handing it on does not keep it.
 	maxLateHolders = 3
 	// maxPastRequests bounds the requests for a name that are looked at.
@@ -44,6 +47,13 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 	}
 	s := spendingFor(tx, open...)
 	ctx.AddWork(len(s.lines) / reminderWork)
+	if isFinal(tx, d) && len(repriceTimely(tx, s)) > 0 { // its payment was booked before registry.LevelBankDay
+		return func() {
+			p, _ := tx.PaymentRequest(open[0].Reference)
+			checkSoon(ctx, p)
+			ctx.MoveDeadline(d, ctx.Now().Add(core.Day))
+		}
+	}
 	paid, p := s.affordable(d.Name), cmp.Or(standingOne(open), open[0])
 	item, tomorrow := itemFor(p, d.Name), ctx.Now().Add(core.Day)
 	switch {
@@ -61,7 +71,9 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 	case d.Phase == registry.PhaseNone && core.RenewsItself(tx, tld, d): // billing was switched off after it had expired
 		return func() { ctx.AutoRenew(tld, d, ctx.Now()) }
 	case countLateHolders(tx, d, item) > maxLateHolders:
-		return nil
+		if !isFinal(tx, d) {
+			return nil
+		}
 	case warnedUntil(p, item).After(ctx.Now()):
 		return func() {
 			item.Warnings++
@@ -69,8 +81,13 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 		}
 	}
 	lastDay := cmp.Or(item.LastDay, Deadline(d))
-	if wait := waitOf(tx, p, d, lastDay, paid); item.DaysWaited >= booksDays || !wait.HasReason() {
+	if wait := waitOf(tx, p, d, lastDay, paid); item.DaysWaited >= booksDays && !wait.IsFinal || !wait.HasReason() {
 		return nil
+	}
+	if item.DaysWaited >= dailyLookDays {
+		return func() {
+			putOff(ctx, p, d, lastDay, item.DaysWaited+rareLookDays, policy.AddDays(ctx.Now(), rareLookDays))
+		}
 	}
 	return func() { putOff(ctx, p, d, lastDay, item.DaysWaited+1, tomorrow) }
 }
@@ -94,6 +111,9 @@ func countLateHolders(tx *store.ReadTx, d *registry.Domain, item *registry.Payme
 func putOff(ctx *core.Context, p *registry.PaymentRequest, d *registry.Domain, lastDay time.Time, daysWaited uint32, to time.Time) {
 	item := itemFor(p, d.Name)
 	item.LastDay, item.DaysWaited = lastDay, daysWaited
+	if isFinal(ctx.Read(), d) && item.MissedAt.IsZero() { // a long wait buries it in the history
+		item.MissedAt = missedDeadline(ctx.Read(), d)
+	}
 	ctx.Tx().PutPaymentRequest(p)
 	ctx.MoveDeadline(d, to)
 }
@@ -118,6 +138,15 @@ func (s *spending) affordable(name registry.DomainName) (cheapest *line) {
 		return nil
 	}
 	return cheapest
+}
+
+// canLapse reports whether a request has a last day of its own, and no name that waits in redemption.
+func canLapse(tx *store.ReadTx, p *registry.PaymentRequest) bool {
+	waits := func(i registry.PaymentItem) bool {
+		return i.State == registry.ItemOpen && i.Operation == registry.OperationRestore && !i.LastDay.IsZero()
+	}
+	return !p.EndsAt.IsZero() &&
+		(tx.FeatureLevel() < registry.LevelRedemptionAwaitsBooks || !slices.ContainsFunc(p.Items, waits))
 }
 
 // lapseOf returns when a request ends that has a last day of its own. It too waits for the books.
@@ -148,48 +177,4 @@ func LastDay(tx *store.ReadTx, d *registry.Domain) time.Time {
 		return LastDayOf(tx, p, d)
 	}
 	return Deadline(d)
-}
-
-// Wait says why a name has outlasted its deadline.
-type Wait struct {
-	Name registry.DomainName
-	// LastDay was the last day for payment, and Until is when the name goes whatever the books say.
-	LastDay, Until time.Time
-	// NeedsStatement is set while the statements do not reach past LastDay.
-	NeedsStatement bool
-	// Payment is the number of a waiting payment that may be for the name, or 0.
-	Payment uint64
-	// Refusal is why the rules refuse the order, although the money is there.
-	Refusal registry.Code
-}
-
-// HasReason reports whether anything is left to wait for.
-func (w Wait) HasReason() bool { return w.NeedsStatement || w.Payment != 0 || w.Refusal != 0 }
-
-func waitOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain, lastDay time.Time, paid *line) Wait {
-	w := Wait{
-		Name: d.Name, LastDay: lastDay, Until: policy.AddDays(Deadline(d), booksDays-min(booksDays, itemFor(p, d.Name).DaysWaited)),
-		NeedsStatement: !billing.ReachesPast(tx, p.Currency, tx.Calendar().Day(lastDay)),
-		Payment:        billing.WaitingFor(tx, p.CustomerNumber, d.Name),
-	}
-	if paid != nil {
-		w.Refusal = paid.Refusal
-	}
-	return w
-}
-
-// WaitsOf returns what the names of a request wait for. It is no part of Apply.
-func WaitsOf(tx *store.ReadTx, p *registry.PaymentRequest) (waits []Wait) {
-	if !slices.ContainsFunc(p.Items, func(i registry.PaymentItem) bool { return !i.LastDay.IsZero() }) {
-		return nil
-	}
-	s := spendingFor(tx, p)
-	for _, l := range s.of[p.Reference] {
-		if d, found := tx.Domain(l.Name); found && !l.LastDay.IsZero() {
-			if w := waitOf(tx, p, d, l.LastDay, s.affordable(l.Name)); w.HasReason() {
-				waits = append(waits, w)
-			}
-		}
-	}
-	return waits
 }

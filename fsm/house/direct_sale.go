@@ -75,7 +75,7 @@ func settle(ctx *core.Context, reference string) (hasSold bool) {
 	for !ctx.HasWorked(ctx.Share(ctx.Bound(tickSalesLimit))) {
 		p, _ := ctx.Tx().PaymentRequest(reference)
 		requests := requestsOfAccount(ctx.Read(), p)
-		s := spend(ctx.Read(), requests)
+		s := spendWithDates(ctx, requests)
 		ctx.AddWork(len(s.lines))
 		isReady := func(l *line) bool { return l.isBought && !isSaleDelayed(ctx, l.request, l.PaymentItem) }
 		at := slices.IndexFunc(s.lines, isReady)
@@ -83,10 +83,61 @@ func settle(ctx *core.Context, reference string) (hasSold bool) {
 			updateRequests(ctx, s, requests)
 			break
 		}
-		next := s.lines[at].request
-		hasSold = sellAll(ctx, next, slices.DeleteFunc(s.of[next.Reference], func(l *line) bool { return !isReady(l) })) || hasSold
+		ready := slices.DeleteFunc(s.of[s.lines[at].request.Reference], func(l *line) bool { return !isReady(l) })
+		if rival := earlierRival(ctx, ready); rival != nil {
+			ready = []*line{rival}
+		}
+		hasSold = sellAll(ctx, ready[0].request, ready) || hasSold
 	}
 	return hasSold
+}
+
+// spendWithDates is spend once the dates have had their effect on the requests: the bank's day on the
+// price of a deleted name, and its expiry on a name that credit covers.
+func spendWithDates(ctx *core.Context, requests []*registry.PaymentRequest) *spending {
+	tx := ctx.Read()
+	s := spend(tx, requests)
+	if repriced := repriceTimely(tx, s); len(repriced) > 0 {
+		for _, l := range repriced {
+			ctx.Tx().PutPaymentRequest(l.request)
+		}
+		s = spend(tx, requests)
+	}
+	hasMarked := false
+	for _, p := range requests {
+		if s.coversExpired(tx, p) {
+			for _, l := range s.of[p.Reference] {
+				l.Want = registry.WantPaid
+			}
+			ctx.Tx().PutPaymentRequest(p)
+			hasMarked = true
+		}
+	}
+	if hasMarked {
+		return spend(tx, requests)
+	}
+	return s
+}
+
+// coversExpired reports whether credit covers a whole request, of which a name has expired and is not yet bought.
+func (s *spending) coversExpired(tx *store.ReadTx, p *registry.PaymentRequest) bool {
+	hasExpired := func(l *line) bool {
+		return l.Operation == registry.OperationRenew && !l.ExpiresAt.After(tx.Now()) && !l.isBought && l.Refusal == 0
+	}
+	return tx.FeatureLevel() >= registry.LevelCreditAtExpiry &&
+		slices.ContainsFunc(s.of[p.Reference], hasExpired) && s.standing(tx, p).IsCovered()
+}
+
+// spendAtExpiry has the next tick renew an expired name whose holder is asked for nothing.
+func spendAtExpiry(ctx *core.Context, d *registry.Domain) {
+	if d == nil || d.ExpiryGraceEndsAt.IsZero() || !ctx.Has(registry.LevelCreditAtExpiry) {
+		return
+	}
+	tx := ctx.Read()
+	p := standingRequest(ctx, d)
+	if p != nil && tx.MoneyOf(p).Credit.IsPositive() && spendingFor(tx, p).coversExpired(tx, p) {
+		checkSoon(ctx, p)
+	}
 }
 
 // sellAll buys lines of one request from its customer's account, and puts them on one invoice. A renewal
@@ -121,7 +172,7 @@ func isSaleDelayed(ctx *core.Context, p *registry.PaymentRequest, item *registry
 	house, _ := ctx.Tx().Registrar(p.Registrar) // isForSale has found it
 	d, isRegistered := ctx.Tx().Domain(item.Name)
 	return house.State != registry.RegistrarActive || ctx.Tx().IsFrozen(item.Name.Parent()) ||
-		isRegistered && (d.Transfer.IsPending() || ctx.HasVersion(d.ROID))
+		isRegistered && (d.Transfer.IsPending() || ctx.HasVersion(d.ROID)) || awaitsRivalsPayment(ctx.Read(), p, item)
 }
 
 // sell has the house registrar order an item at the price that was paid, under all rules for

@@ -37,7 +37,7 @@ type spending struct {
 // spend is the one function that decides what an account buys. First come the names that were paid in
 // full. The other wanted names of a request are bought once the money covers them all, beside the quoted
 // names of her other requests. What is left counts against the quoted names and then against the oldest
-// requests, and buys a name only at its deadline.
+// requests, and buys a name only at its expiry or its deadline.
 // It changes nothing. The requests are those of one account, the oldest first.
 func spend(tx *store.ReadTx, requests []*registry.PaymentRequest) *spending {
 	s := &spending{of: map[string][]*line{}, left: tx.MoneyOf(requests[0]).Credit.AtLeastZero()}
@@ -164,7 +164,7 @@ func SpareCredit(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount {
 func isForSale(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
 	house, hasHouse := tx.HouseRegistrar()
 	tld, hasTLD := tx.TLDOf(item.Name)
-	hasLapsed := p.CustomerNumber != 0 && !p.EndsAt.IsZero() && !lapseOf(p).After(tx.Now()) && item.Want != registry.WantPaid
+	hasLapsed := p.CustomerNumber != 0 && canLapse(tx, p) && !lapseOf(p).After(tx.Now()) && item.Want != registry.WantPaid
 	if item.State != registry.ItemOpen || hasLapsed || !hasHouse || house.ID != p.Registrar || !hasTLD || tld.Policy.Currency != p.Currency {
 		return false
 	}

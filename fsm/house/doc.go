@@ -12,7 +12,8 @@
 //     decides what the account buys (direct_spend.go).
 //   - A job orders that, in batches and before anything else falls due (direct_sale.go), so a crash
 //     or a restore after a payment loses nothing. The invoice follows (direct_invoice.go).
-//   - An unpaid name goes only when the books show that it is unpaid (direct_deadline.go).
+//   - An unpaid name goes only when the books show that it is unpaid (direct_deadline.go,
+//     direct_wait.go), and a payment that is booked late counts from the bank's day (direct_bank_day.go).
 //
 // It uses most hooks, which subject.go lists with its jobs. KeepName decides at a name's deadline,
 // and ContactOrder what a contact may do. TLDChanging and RegistrarChanging refuse what would leave

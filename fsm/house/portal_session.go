@@ -211,7 +211,7 @@ func expirePortal(ctx *core.Context) bool {
 			next.EndsAt = now.Add(extra) // it goes by the leader's clock, and freezes by registry time
 			ctx.Tx().PutPortalRequest(request, &next)
 		case request.State == registry.RequestWaiting:
-			endPortalRequest(ctx, request, registry.RequestLapsed, request.Contact)
+			lapseRequest(ctx, request)
 		default:
 			if request.Kind == registry.RequestHandover && IsHandoverValid(ctx.Read(), request) {
 				tellOfEndedOffer(ctx, request, registry.OutcomeLapsed)

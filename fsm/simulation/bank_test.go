@@ -60,7 +60,7 @@ func (g *dice) billingImport() proto.Message {
 
 // bankMinor is the amount by which the rule for money judges an import or a decision.
 func bankMinor(c *fsmpb.Command) int64 {
-	minor := c.GetBillingDecide().GetAmountMinor()
+	minor := registry.Sum(c.GetBillingDecide().GetAmountMinor(), c.GetBillingWaive().GetAmountMinor())
 	for _, p := range c.GetBillingImport().GetPayments() {
 		minor = registry.Sum(minor, registry.Times(max(0, p.GetAmountMinor()), int64(len(p.GetCreditorReferences()))))
 	}
@@ -71,7 +71,10 @@ func (w *world) checkBankPayments(tx *store.ReadTx) {
 	seen, booked := map[int64]bool{}, map[int64]bool{}
 	references := map[string]bool{}
 	tx.BankPaymentsAfter(0, false, func(p *store.BankPayment) bool {
-		if (p.Payer != "") != (p.State == store.BankWaiting && !p.IsByHand) {
+		// A payment that waits a second time has lost its payer.
+		_, wasBooked := tx.BookedReference(p.Reference)
+		needsPayer := p.State == store.BankWaiting && !p.IsByHand
+		if p.Payer != "" && !needsPayer || p.Payer == "" && needsPayer && !wasBooked {
 			w.books.fail(bankPayments, "", "the payer of %+v is kept wrongly", *p)
 		}
 		if strings.HasPrefix(p.Reference, "customer-") { // these share their amounts, and each has a reference of its own

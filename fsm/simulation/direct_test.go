@@ -34,6 +34,9 @@ func directGenerators() []generator {
 		}},
 		{"billing_book", directFeature, 8, finance, (*dice).customerBooking},
 		{"billing_import", directFeature, 3, finance, (*dice).customerStatement},
+		{"billing_decide", directFeature, 2, finance, (*dice).customerDecision},
+		{"billing_waive", directFeature, 1, finance, (*dice).billingWaive},
+		{"billing_release", directFeature, 1, finance, (*dice).billingRelease},
 		{"customer_join", directFeature, 1, finance, func(g *dice) proto.Message {
 			from, _ := g.somePayment()
 			into, _ := g.somePayment()
@@ -138,7 +141,8 @@ func (g *dice) customerStatement() proto.Message {
 	for n := range 3 {
 		if p, minor := g.somePayment(); p != nil {
 			c.Payments = append(c.Payments, &fsmpb.BankPayment{
-				Id: fmt.Appendf(nil, "%12d%4d", g.number, n), Day: g.now.Format(time.DateOnly), Currency: p.Currency, AmountMinor: minor,
+				Id: fmt.Appendf(nil, "%12d%4d", g.number, n), Currency: p.Currency, AmountMinor: minor,
+				Day:       g.now.AddDate(0, 0, -pick(g, 0, 0, 3, 40)).Format(time.DateOnly),
 				Reference: fmt.Sprint(g.unique("customer-"), "-", n), Payer: "Payer", CreditorReferences: []string{p.Reference},
 			})
 		}
@@ -146,8 +150,9 @@ func (g *dice) customerStatement() proto.Message {
 	if len(c.GetPayments()) == 0 {
 		return nil
 	}
-	if other, _ := g.somePayment(); g.oneIn(4) && other != nil && other.Reference != c.GetPayments()[0].GetCreditorReferences()[0] {
+	if other, minor := g.somePayment(); g.oneIn(4) && other != nil && other.Reference != c.GetPayments()[0].GetCreditorReferences()[0] {
 		c.Payments[0].CreditorReferences = append(c.Payments[0].CreditorReferences, other.Reference)
+		c.Payments[0].AmountMinor = registry.Sum(c.GetPayments()[0].GetAmountMinor(), minor)
 	}
 	if g.oneIn(2) {
 		c.Days = []*fsmpb.BankDay{{Currency: c.GetPayments()[0].GetCurrency(), Day: g.now.AddDate(0, 0, 1).Format(time.DateOnly)}}
@@ -188,6 +193,7 @@ func (b *books) directSales(e *event) {
 		}
 	}
 	for _, t := range e.touched {
+		b.redemptionEnded(e, &t)
 		if t.old == nil || t.old.Phase != registry.PhaseNone || !t.effects.has(ends) {
 			continue
 		}

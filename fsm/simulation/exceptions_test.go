@@ -291,17 +291,22 @@ var exceptions = []exception{
 	{
 		name:   "customer is asked after a wait",
 		reason: "A direct customer is asked only when the wait is over, and then has a week to pay.",
-		page:   "staff/direct-customers", section: "Five rules",
+		page:   "reference/direct-sales", section: "Deadlines",
 	},
 	{
 		name:   "name waits for the books",
 		reason: "Money arrives by the bank's clock, so a billed name outlasts its deadline until the statements tell.",
-		page:   "staff/direct-customers", section: "Five rules",
+		page:   "reference/direct-sales", section: "Deadlines",
+	},
+	{
+		name:   "redemption waits for the books",
+		reason: "Its end cannot be undone, so a billed name waits without a limit.",
+		page:   "reference/direct-sales", section: "Deadlines",
 	},
 	{
 		name:   "renewed name is billed anew",
 		reason: "A direct customer's name that is still expired after a renewal waits for the books again.",
-		page:   "staff/direct-customers", section: "Five rules",
+		page:   "reference/direct-sales", section: "Deadlines",
 	},
 	{
 		name:   "standstill after a waiting expiry",
@@ -318,7 +323,7 @@ var exceptions = []exception{
 	{
 		name:   "refused renewal from credit",
 		reason: "A customer's credit cannot save a name whose renewal the rules refuse day after day.",
-		page:   "reference/direct-sales", section: "Customers and payments",
+		page:   "reference/direct-sales", section: "Deadlines",
 	},
 	{
 		name:   "fourth late holder",
@@ -328,7 +333,7 @@ var exceptions = []exception{
 	{
 		name:   "fifth new amount",
 		reason: "Otherwise an unpaid name could be kept for ever by paying cents.",
-		page:   "staff/direct-customers", section: "Five rules",
+		page:   "reference/direct-sales", section: "Deadlines",
 	},
 	{
 		name:   "renewal moves with a variant",

@@ -59,6 +59,9 @@ func (b *books) runPeriods(e *event) {
 			if !isPaused && !e.isPaidAndHeldUp(d) { // time stops wherever something falls due, so that it is late only if it was before
 				waits := allowed("period waits for staff", d.Pending != nil) ||
 					allowed("expiry waits for a transfer", d.ExpiryWaits)
+				if kind == toRestore && p.most < 0 && allowed("redemption waits for the books", e.waitingRestore(d) != nil) {
+					p.most = 0
+				}
 				b.require(e, p.most > -mostOverdue || waits || p.waitsForBooks(), periods, "the time to %v for %s does not end", kind, d.Name)
 				p.most -= passed
 				isBilled := kind == toRenew && e.was.isHouse(d.Sponsor) && e.was.policyOf(d.Name).DirectEnabled

@@ -3,6 +3,7 @@ package check
 import (
 	"fmt"
 
+	"cadastre/fsm/billing"
 	"cadastre/store"
 )
 
@@ -18,7 +19,12 @@ func (c *checker) bankPayments() {
 		if waits != c.tx.IsBankPaymentQueued(p.Number) || !waits && p.Payer+p.Text != "" {
 			c.problem(WrongIndex, object, "it is %s, which does not fit the queue or what is kept of its payer", p.State)
 		}
-		if (p.State == store.BankBooked) != (p.Row != 0) || p.Row != 0 && (rows[p.Row] || !c.isBookedAs(p)) {
+		fits := (p.State == store.BankBooked) == p.Rest().IsZero() && p.Rest().Sign() != -p.Amount.Sign()
+		for _, share := range p.Bookings() {
+			fits = fits && !rows[share.Row] && c.isBookedAs(p, share)
+			rows[share.Row] = true
+		}
+		if !fits {
 			c.problem(WrongLedger, object, "it is %s, which does not fit its ledger row %d", p.State, p.Row)
 		}
 		for _, reference := range p.OtherReferences {
@@ -26,7 +32,7 @@ func (c *checker) bankPayments() {
 				c.problem(WrongIndex, object, "one of its references is not on record as booked, so it could be booked again by hand")
 			}
 		}
-		if rows[p.Row] = true; waits {
+		if waits {
 			waiting++
 		}
 		return c.next()
@@ -36,11 +42,8 @@ func (c *checker) bankPayments() {
 	}
 }
 
-func (c *checker) isBookedAs(p *store.BankPayment) bool {
-	from, to, amount := store.AccountBank, store.RegistrarAccount(p.Registrar), p.Amount
-	if amount.IsNegative() {
-		from, to, amount = to, from, amount.Neg()
-	}
-	row, found := c.tx.LedgerRow(p.Row)
-	return found && row.From == from && row.To == to && row.Amount == amount && row.Currency == p.Currency
+func (c *checker) isBookedAs(p *store.BankPayment, share store.BankShare) bool {
+	row, found := c.tx.LedgerRow(share.Row)
+	return found && row.IsPayment() && row.Payer() == share.PaidFor &&
+		billing.PaidIn(row) == share.Amount && row.Currency == p.Currency
 }

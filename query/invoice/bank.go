@@ -28,7 +28,7 @@ type BankPayment struct {
 	Currency  string `json:"currency"`
 	Reference string `json:"reference" doc:"The bank's reference."`
 	State     string `json:"state" enum:"booked,waiting,dismissed"`
-	Doubt     string `json:"doubt,omitempty" enum:"duplicate,reversal,debit,batch,no_reference,several_references,currency,fraction,former_person,returned,large" doc:"Why it was not booked."`
+	Doubt     string `json:"doubt,omitempty" enum:"duplicate,reversal,debit,batch,no_reference,several_references,currency,fraction,former_person,returned,large,taken_back" doc:"Why it was not booked."`
 	Registrar string `json:"registrar,omitempty" doc:"The registrar that it was booked to, or else the one whose reference it quotes."`
 	Request   string `json:"payment_request,omitempty" doc:"The payment request of a direct customer, in the same way."`
 	Row       uint64 `json:"row,omitempty" doc:"Its row in the ledger."`
@@ -39,6 +39,10 @@ type BankPayment struct {
 	Name        string   `json:"name,omitempty" doc:"A name of a direct customer that its text has, if it waits without a known reference or with that of a former customer."`
 	Exact       string   `json:"exact,omitempty" doc:"The bank's amount, if it is finer than its currency. The ledger gets it without the rest."`
 	SimilarRows []uint64 `json:"similar_rows,omitempty" doc:"The ledger rows that may already be this payment, which is not booked, in order."`
+
+	Shares   []PaymentShare `json:"shares,omitempty" doc:"What is booked of it. Lists have this only if it is divided."`
+	Rest     string         `json:"rest,omitempty" doc:"What is not booked of a divided payment. The state is that of this."`
+	Proposed []PaymentShare `json:"proposed_shares,omitempty" doc:"What its references ask for, if it is for several customers."`
 }
 
 // PaymentOf describes a payment.
@@ -47,11 +51,16 @@ func PaymentOf(p *store.BankPayment) BankPayment {
 	if !p.Exact.IsZero() {
 		exact = p.Exact.Format(p.Currency)
 	}
-	return BankPayment{
+	described := BankPayment{
 		Number: p.Number, Day: p.Day.UTC().Format(time.DateOnly), Amount: p.Amount.Format(p.Currency), Exact: exact, Request: p.Request, Currency: p.Currency,
 		Reference: p.Reference, State: string(p.State), Doubt: string(p.Doubt), Registrar: string(p.Registrar), Row: p.Row, Payer: p.Payer, Text: p.Text,
 		ByHand: p.IsByHand,
+		Shares: sharesOf(p.Shares, p.Currency),
 	}
+	if len(p.Shares) > 0 {
+		described.Rest = p.Rest().Format(p.Currency)
+	}
+	return described
 }
 
 // JudgedPaymentOf is PaymentOf with what the ledger has by now.
@@ -93,6 +102,9 @@ func BilledNameOf(tx *store.ReadTx, p *store.BankPayment) (first string) {
 
 // Outcome says in words what became of the payment.
 func (p *BankPayment) Outcome() string {
+	if p.Rest != "" {
+		return p.outcomeOfShares()
+	}
 	switch store.BankState(p.State) {
 	case store.BankBooked:
 		return "booked to " + cmp.Or(p.Request, p.Registrar)
@@ -104,6 +116,7 @@ func (p *BankPayment) Outcome() string {
 		store.DoubtNoReference: "no known reference", store.DoubtSeveral: "references of several payers", store.DoubtCurrency: "no account in " + p.Currency,
 		store.DoubtFraction: "the bank has " + p.Exact, store.DoubtFormerPerson: "its customer no longer has the contact",
 		store.DoubtReturned: "the same file has its return", store.DoubtLarge: "an amount that needs a second person",
+		store.DoubtTakenBack: "its booking was taken back",
 	}[store.BankDoubt(p.Doubt)]
 	if len(p.SimilarRows) > 0 {
 		why = "may be a duplicate of " + billing.LedgerRowsText(p.SimilarRows)
@@ -112,6 +125,9 @@ func (p *BankPayment) Outcome() string {
 		why += ", for " + cmp.Or(p.Request, p.Registrar)
 	} else if p.Name != "" {
 		why += ", but it names " + p.Name
+	}
+	if len(p.Proposed) > 0 {
+		why += "; divide it"
 	}
 	return "waits: " + why
 }

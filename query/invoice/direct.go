@@ -44,7 +44,7 @@ func BillOf(tx *store.ReadTx, p *registry.PaymentRequest) *Bill {
 		}
 	}
 	if application, found := tx.PortalRequest(p.Application); found {
-		b.PayBy = application.EndsAt
+		b.PayBy = cmp.Or(p.Items[0].LastDay, application.EndsAt) // waiting for the books gives her no more time
 	}
 	if b.IsDebt = len(b.Items) == 0 && b.Due.IsPositive(); b.IsDebt {
 		b.PayBy, b.Price = house.DebtDueAt(tx, p), money.Max(b.Due, money.Of(p.SumMinor(registry.ItemDone)))

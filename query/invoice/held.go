@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/registry/idn"
@@ -21,9 +22,11 @@ type UnpaidName struct {
 	Name    string `json:"name"`
 	Request string `json:"payment_request"`
 	LastDay string `json:"last_day" doc:"The last day on which the bank had to have the money."`
-	Until   string `json:"until" doc:"The day on which it stops waiting."`
+	Until   string `json:"until" doc:"The day on which it stops waiting, unless it is in redemption."`
 	Payment uint64 `json:"payment,omitempty" doc:"A waiting payment that quotes the name or a reference of its holder."`
 	ToDo    string `json:"to_do" doc:"What staff have to do, in a sentence."`
+
+	InRedemption bool `json:"in_redemption,omitempty" doc:"It waits until staff have done that, or release it."`
 }
 
 // HeldNamesOf returns those of a request.
@@ -31,11 +34,14 @@ func HeldNamesOf(tx *store.ReadTx, p *registry.PaymentRequest) (held []UnpaidNam
 	day := func(at time.Time) string { return tx.Calendar().Day(at).Format(time.DateOnly) }
 	for _, w := range house.WaitsOf(tx, p) {
 		h := UnpaidName{Name: string(w.Name), Request: p.Reference, LastDay: day(w.LastDay), Until: day(w.Until), Payment: w.Payment}
+		h.InRedemption = w.IsFinal
 		switch {
 		case w.Refusal != 0:
 			h.ToDo = "It is paid, but the rules refuse the order (" + w.Refusal.Error() + "). Remove the cause."
 		case w.Payment != 0:
 			h.ToDo = fmt.Sprintf("Assign or dismiss payment %d.", w.Payment)
+		case w.Account != "":
+			h.ToDo = "Import the bank statements of " + w.Account + " up to a day after " + h.LastDay + ", without a gap."
 		default:
 			h.ToDo = "Import the bank statements up to a day after " + h.LastDay + "."
 		}
@@ -57,7 +63,69 @@ func HeldNames(tx *store.ReadTx) []UnpaidName {
 
 // Sentence says what waits, until when, and what to do.
 func (h UnpaidName) Sentence() string {
+	if h.InRedemption {
+		return idn.Display(h.Name) + " stays in redemption until the books are complete, or you release it. " + h.ToDo
+	}
 	return fmt.Sprintf("%s is past its deadline, and is kept until %s. %s", idn.Display(h.Name), h.Until, h.ToDo)
+}
+
+// heldNoticeDays is how long before a name stops waiting for the books the bookkeepers are told. A weekly
+// import of the statements causes hardly any mail.
+const heldNoticeDays = 6
+
+// IsUrgent reports whether it is time to tell staff of a name that waits until that day.
+func IsUrgent(tx *store.ReadTx, until string) bool {
+	return until <= tx.Calendar().Day(tx.Now()).AddDate(0, 0, heldNoticeDays).Format(time.DateOnly)
+}
+
+// MailedBookkeepers returns the members of staff who are mailed about names that wait.
+func MailedBookkeepers(tx *store.ReadTx) (recipients []registry.Recipient) {
+	for _, settings := range tx.AllMailSettings() {
+		kind, name := settings.Recipient.Parts()
+		if kind != registry.ToStaff || settings.Address == "" {
+			continue
+		}
+		if person, found := tx.Person("", name); found && person.Has(registry.FinanceRole) && len(person.TLDs) == 0 {
+			recipients = append(recipients, settings.Recipient)
+		}
+	}
+	return recipients
+}
+
+// NeglectedNames counts the first names that operators must know of, by what they wait for: those that are
+// overdue in redemption, and all urgent ones while no bookkeeper gets mail.
+func NeglectedNames(tx *store.ReadTx) map[string]int {
+	counts := map[string]int{}
+	held := tx.PaymentRequests(store.HeldRequests, maxListedInStatus)
+	isUntold := len(held) > 0 && len(MailedBookkeepers(tx)) == 0
+	for _, p := range held {
+		for _, w := range house.WaitsOf(tx, p) {
+			isUrgent := IsUrgent(tx, tx.Calendar().Day(w.Until).Format(time.DateOnly))
+			switch {
+			case !w.IsOverdue && (!isUntold || !isUrgent):
+			case w.NeedsStatement:
+				counts["a statement of "+cmp.Or(w.Account, "the main account in "+p.Currency)]++
+			case w.Payment != 0:
+				counts["a decision on a payment"]++
+			default:
+				counts["a paid order that is refused"]++
+			}
+		}
+	}
+	return counts
+}
+
+// Release returns the command that lets names leave redemption ahead of the books.
+func Release(typed []string) (*fsmpb.Command, error) {
+	release := &fsmpb.BillingRelease{}
+	for _, text := range typed {
+		name, err := registry.ParseTypedName(text)
+		if err != nil {
+			return nil, err
+		}
+		release.Names = append(release.Names, string(name))
+	}
+	return &fsmpb.Command{Body: &fsmpb.Command_BillingRelease{BillingRelease: release}}, nil
 }
 
 // IsStranded reports whether a request shows the money of a customer who has no contact and no waiting

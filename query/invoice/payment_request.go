@@ -24,7 +24,7 @@ const (
 // PaymentRequest is what a direct customer was asked to pay, and what became of it. It has no personal data.
 type PaymentRequest struct {
 	Reference   string           `json:"reference"`
-	State       string           `json:"state" enum:"unpaid,paid,done,void" doc:"A paid one waits for a review, a transfer, the end of a freeze or, if credit covers it, the deadline of its names."`
+	State       string           `json:"state" enum:"unpaid,paid,done,void" doc:"A paid one waits for a review, a transfer, the end of a freeze or, if credit covers it, the expiry of its names."`
 	Customer    uint64           `json:"customer,omitempty" doc:"The number of the customer whose account pays for it."`
 	Contact     string           `json:"contact,omitempty" doc:"The registrant. An applicant is none yet."`
 	Application string           `json:"application,omitempty"`
@@ -47,6 +47,7 @@ type RequestItem struct {
 	Price     string `json:"price" doc:"With tax."`
 	State     string `json:"state" enum:"open,review,done,void"`
 	Refusal   string `json:"refusal,omitempty" doc:"Why the rules refused it although it was paid."`
+	Waived    string `json:"waived,omitempty" doc:"What staff have taken off the price."`
 }
 
 // RequestPayment is money that came or went with the reference of a request.
@@ -90,6 +91,9 @@ func RequestOf(tx *store.ReadTx, p *registry.PaymentRequest) PaymentRequest {
 		if item.Refusal != 0 {
 			shown.Refusal = item.Refusal.Error()
 		}
+		if item.WaivedMinor != 0 {
+			shown.Waived = amount(item.WaivedMinor)
+		}
 		r.Items = append(r.Items, shown)
 	}
 	for _, row := range tx.RequestPayments(p.Reference) {
@@ -123,6 +127,27 @@ func (r *PaymentRequest) Booking(book *fsmpb.BillingBook, amount string, isRepay
 	}
 	book.Registrar, book.Kind, book.AmountMinor, book.Currency = r.Reference, billing.BookPayment, minor, cmp.Or(book.GetCurrency(), r.Currency)
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingBook{BillingBook: book}}, nil
+}
+
+// IsPartlyPaid reports whether the request has a shortfall that staff can waive.
+func (r *PaymentRequest) IsPartlyPaid() bool {
+	covered := writtenAmount(r.Due, r.Currency).Neg()
+	for _, item := range r.Items {
+		if item.State == string(registry.ItemOpen) {
+			covered = covered.Plus(writtenAmount(item.Price, r.Currency))
+		}
+	}
+	return r.State == RequestUnpaid && covered.IsPositive()
+}
+
+// Waiver returns the command that waives the shortfall of the request, which must be that amount.
+func (r *PaymentRequest) Waiver(amount string) (*fsmpb.Command, error) {
+	minor, err := registry.ParseAmount(amount, r.Currency)
+	if err != nil {
+		return nil, err
+	}
+	waive := &fsmpb.BillingWaive{PaymentRequest: r.Reference, AmountMinor: minor}
+	return &fsmpb.Command{Body: &fsmpb.Command_BillingWaive{BillingWaive: waive}}, nil
 }
 
 // TypedPayer returns a reference as it is stored, however it was spaced or capitalised, and any other text as it is.

@@ -44,11 +44,15 @@ func (v *View) describePayment(twins *billing.Twins, stored *store.BankPayment) 
 	if stored.State == store.BankWaiting && stored.Amount.IsPositive() && v.tx.FeatureLevel() >= registry.LevelCustomers {
 		p.Name = invoice.BilledNameOf(v.tx, stored)
 	}
+	p.Proposed = invoice.ProposedShares(v.tx, stored)
 	return p
 }
 
 func paymentContains(p *invoice.BankPayment, search string) bool {
 	all := strings.Join([]string{p.Day, p.Amount, p.Registrar, p.Request, p.Payer, p.Text, p.Reference}, " ")
+	for _, share := range p.Shares {
+		all += " " + share.To
+	}
 	return strings.Contains(strings.ToLower(all), strings.ToLower(search))
 }
 
@@ -58,7 +62,9 @@ func (v *View) Payment(number uint64) (*invoice.BankPayment, error) {
 	if !found || !v.seesAllTLDs() {
 		return nil, errNotFound("payment", fmt.Sprint(number), "there is no such payment; see: cadastre billing payments")
 	}
-	return new(v.describePayment(billing.NewTwins(v.tx), stored)), nil
+	p := v.describePayment(billing.NewTwins(v.tx), stored)
+	p.Shares = invoice.BookedShares(v.tx, stored)
+	return &p, nil
 }
 
 // SimilarRows returns the ledger rows that may already be the bank payment, if it is for that registrar, request or name.
@@ -73,7 +79,7 @@ func (v *View) SimilarRows(number uint64, id registry.RegistrarID) []uint64 {
 			id = registry.RegistrarID(open.Reference)
 		}
 	}
-	return billing.NewTwins(v.tx).BookedRows(stored, id)
+	return billing.NewTwins(v.tx).RowsLikeShares(stored, []store.BankShare{{PaidFor: id, Amount: stored.Rest()}})
 }
 
 // CountWaitingPayments returns the number of bank payments that wait for a person.

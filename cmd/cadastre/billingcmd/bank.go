@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -118,7 +117,7 @@ func newPaymentsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "payments",
 		Short:   "List the bank payments that wait for a person",
-		Long:    `Lists what "billing import" did not book, and why. Settle each with "billing assign" or "billing dismiss".`,
+		Long:    `Lists what "billing import" did not book, and why. Settle each with "billing assign", "billing divide" or "billing dismiss".`,
 		Example: "  cadastre billing payments\n  cadastre billing payments --all --month 2027-03",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -153,7 +152,8 @@ func newAssignCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Short: "Book a waiting bank payment to a registrar",
 		Long: `Books the whole payment to the registrar's account in its currency. A debit or a reversal is taken from the account.
 A payment that was dismissed can still be assigned. One that may be booked already, by hand or from another file, is refused.
-For a direct customer, give the reference of her payment request, or one of her domain names, as ID.`,
+For a direct customer, give the reference of her payment request, or one of her domain names, as ID. If the payment
+also quotes other customers, she gets what her request asks for, and the rest waits: see "billing divide".`,
 		Example: "  cadastre billing assign 17 acme --reason 'Confirmed by phone'",
 		Args:    cobra.ExactArgs(2),
 	})
@@ -176,18 +176,11 @@ func withDecision(a *cli.App, flags *cli.ConnFlags, differsFrom *uint64, cmd *co
 	var reason string
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the audit log; put no payer's name here")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if _, err := strconv.ParseUint(args[0], 10, 64); err != nil {
-			return &cli.UsageError{Reason: fmt.Sprintf("%q is no number of a payment; see: cadastre billing payments", args[0])}
-		}
 		registrar := strings.Join(args[1:], "")
 		if len(args) > 1 && registrar == "" {
 			return &cli.UsageError{Reason: "name the registrar; see: cadastre registrar list"}
 		}
-		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-			p, err := read[*invoice.BankPayment](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatPayment, Number: args[0]})
-			if err != nil {
-				return err
-			}
+		return withPayment(cmd, flags, args[0], func(ctx context.Context, client *cli.Client, p *invoice.BankPayment) error {
 			command := p.Decision(registrar, *differsFrom)
 			command.Reason = reason
 			result, err := client.Commit(ctx, command)
@@ -197,6 +190,9 @@ func withDecision(a *cli.App, flags *cli.ConnFlags, differsFrom *uint64, cmd *co
 			text := fmt.Sprintf("Dismissed payment %d of %s %s.", p.Number, p.Amount, p.Currency)
 			if registrar != "" {
 				text = fmt.Sprintf("Booked %s %s to %s as row %d.", p.Amount, p.Currency, registrar, result.GetLedgerRow())
+			}
+			if after, err := readPayment(ctx, client, args[0]); err == nil && after.Rest != "" {
+				text = outcomeText(after)
 			}
 			return a.PrintResult(map[string]any{"number": p.Number, "registrar": registrar, "row": result.GetLedgerRow()}, text)
 		})

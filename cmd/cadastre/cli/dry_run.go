@@ -37,6 +37,14 @@ func EndDryRun(format string, args ...any) error {
 	return &dryRunReport{DryRun: true, Findings: []string{fmt.Sprintf(format, args...)}}
 }
 
+// WithFindings adds to what a dry run prints, if the error is the end of one. It returns that error.
+func WithFindings(err error, findings []string) error {
+	if report, isReport := errors.AsType[*dryRunReport](err); isReport {
+		report.Findings = append(report.Findings, findings...)
+	}
+	return err
+}
+
 // OfferDryRun gives a command --dry-run, with which Commit only tries a change and Confirm does not
 // ask. A command that changes anything in another way must look at App.DryRun first.
 func (a *App) OfferDryRun(cmd *cobra.Command) {

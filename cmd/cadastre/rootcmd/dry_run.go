@@ -16,6 +16,7 @@ var triedCommands = []string{
 	"clock advance", "clock set", "clock confirm", "periods resume",
 	"tld remove", "import finish", "launch allocate", "launch invalidate", "launch reject", "tmch dismiss", "token revoke",
 	"billing assign", "billing credit", "billing dismiss", "billing fee", "billing join", "billing pay", "billing repay", "billing resume", "billing reverse",
+	"billing divide", "billing release", "billing unassign", "billing waive",
 	"domain delete", "domain lock", "domain renew", "domain restore", "domain set", "domain status", "domain transfer",
 	"contact erase", "note erase", "disclosure revoke", "disclosure request answer", "maintenance cancel",
 	"case act", "case close", "abuse decide", "abuse dismiss", "abuse erase", "portal approve", "portal dismiss", "portal erase", "portal refuse",

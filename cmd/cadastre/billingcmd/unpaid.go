@@ -1,0 +1,79 @@
+package billingcmd
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/query/invoice"
+)
+
+func newWaiveCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var amount, reason string
+	cmd := &cobra.Command{
+		Use:   "waive REFERENCE",
+		Short: "Let a direct customer off the rest of a payment request",
+		Long: `Sells the names of a request for what its customer has paid, as when her bank has taken a fee.
+The invoice has the lower price. The amount must be what the request still asks for.`,
+		Example: "  cadastre billing waive RF112762441082704374 --amount 0.50 --reason 'Fee of her bank'",
+		Args:    cobra.ExactArgs(1),
+	}
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if amount == "" || reason == "" {
+			return &cli.UsageError{Reason: "give the --amount that is missing, and a --reason"}
+		}
+		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+			r, err := readRequest(ctx, client, args[0])
+			if err != nil {
+				return err
+			}
+			command, err := r.Waiver(amount)
+			if err != nil {
+				return err
+			}
+			command.Reason = reason
+			if _, err := client.Commit(ctx, command); err != nil {
+				return err
+			}
+			return a.PrintResult(map[string]any{"reference": r.Reference, "waived": r.Due, "currency": r.Currency},
+				fmt.Sprintf("Waived %s %s. The request %s is now paid.", r.Due, r.Currency, r.Reference))
+		})
+	}
+	cmd.Flags().StringVar(&amount, "amount", "", "the amount that is missing, with tax")
+	cmd.Flags().StringVar(&reason, "reason", "", paymentReasonHelp)
+	return cmd
+}
+
+type releaseDocument struct {
+	Names []string `json:"names"`
+}
+
+func newReleaseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var reason string
+	cmd := &cobra.Command{
+		Use:   "release NAME...",
+		Short: "Let unpaid names leave redemption although the books are behind",
+		Long: `For names that wait for a statement which will never come: see "billing requests --show held".
+Once they have left redemption, nothing brings them back, and a payment that turns up is only credit.`,
+		Example: "  cadastre billing release bakery.example --reason 'The bank confirms that nothing came'",
+		Args:    cobra.MinimumNArgs(1),
+	}
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		command, err := invoice.Release(args)
+		if err != nil {
+			return err
+		}
+		command.Reason = reason
+		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+			if _, err := client.Commit(ctx, command); err != nil {
+				return err
+			}
+			return a.PrintResult(releaseDocument{Names: command.GetBillingRelease().GetNames()},
+				"The names no longer wait for the books, and leave redemption within a week.")
+		})
+	}
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the audit log")
+	return cmd
+}

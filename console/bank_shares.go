@@ -1,0 +1,146 @@
+package console
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/invoice"
+	"cadastre/query/visible"
+	"cadastre/registry/money"
+)
+
+// changeOfPayment returns a form about the payment that the address names. complete adds what depends on that.
+func (req *request) changeOfPayment(title string, complete func(*change, *invoice.BankPayment)) (*change, error) {
+	c := &change{
+		Head: head{Title: title, Crumbs: paymentCrumbs()}, Back: paymentsPath,
+		Fields: []field{{Name: "key", Kind: fieldHidden}},
+		Plan:   func() (*plan, error) { return &plan{Notes: []string{"Choose a payment in the list first."}}, nil },
+	}
+	if req.value("key") == "" {
+		return c, nil
+	}
+	number, _ := strconv.ParseUint(req.value("key"), 10, 63) // no payment has the number 0
+	return c, req.readVisible(func(v *visible.View) error {
+		p, err := v.Payment(number)
+		if err != nil {
+			return err
+		}
+		c.Head.Subtitle = strings.TrimSuffix(paymentText(p)+": "+p.Text, ": ")
+		complete(c, p)
+		return nil
+	})
+}
+
+func dividePayment(req *request) (*change, error) {
+	return req.changeOfPayment("Divide a payment", func(c *change, p *invoice.BankPayment) {
+		var proposed []string
+		for _, share := range p.Proposed {
+			proposed = append(proposed, share.To+" = "+share.Amount)
+		}
+		shares := field{
+			Name: "shares", Label: "Shares", Kind: fieldLines, Mono: true, Required: true, Value: strings.Join(proposed, "\n"),
+			Hint: "On each line a reference, domain name or registrar, and its amount: bakery.example = 24.20. The rest waits.",
+		}
+		c.Fields = append(c.Fields, shares, differsFromField())
+		c.Plan = func() (*plan, error) { return req.planDivision(p) }
+	})
+}
+
+func (req *request) planDivision(payment *invoice.BankPayment) (*plan, error) {
+	differsFrom, flags, err := req.differsFrom()
+	if err != nil {
+		return nil, err
+	}
+	command, err := payment.Division(req.linesOf("shares"), differsFrom)
+	if err != nil {
+		return nil, err
+	}
+	if err := fsm.Lookup(command).Validate(); err != nil {
+		return nil, err
+	}
+	shares := command.GetBillingDecide().GetShares()
+	if rest := restAfter(payment, shares); rest.IsNegative() {
+		return nil, invalid("shares", "The shares are "+formatMoney(rest.Neg(), payment.Currency)+
+			" more than is left of the payment. Lower one of them, and waive its shortfall afterwards if you wish")
+	}
+	line := []string{"billing", "divide", fmt.Sprint(payment.Number)}
+	for _, share := range shares {
+		line = append(line, share.GetPayer()+"="+money.Of(share.GetAmountMinor()).Format(payment.Currency))
+	}
+	p := &plan{
+		Button: "Book " + counted(len(shares), "share", "shares"), Done: "Divided.", Dangerous: true,
+		Commands: []*fsmpb.Command{command}, Lines: []string{req.reasoned(append(line, flags...)...)},
+	}
+	return p, req.readVisible(func(v *visible.View) error {
+		p.Rows = divisionDifferences(v, payment, shares)
+		return nil
+	})
+}
+
+func restAfter(p *invoice.BankPayment, shares []*fsmpb.PaymentShare) money.Amount {
+	rest := p.Unbooked().Abs()
+	for _, share := range shares {
+		rest = rest.Minus(money.Of(share.GetAmountMinor()))
+	}
+	return rest
+}
+
+func divisionDifferences(v *visible.View, p *invoice.BankPayment, shares []*fsmpb.PaymentShare) (rows []difference) {
+	verb := "Gets "
+	if p.Value().IsNegative() {
+		verb = "Loses "
+	}
+	for _, share := range shares {
+		d := difference{Subject: share.GetPayer(), After: verb + formatMoney(money.Of(share.GetAmountMinor()), p.Currency)}
+		if r, err := v.PaymentRequest(share.GetPayer()); err == nil {
+			d.Subject += " for " + strings.Join(r.Names(), ", ")
+			d.Before = r.Due + " " + r.Currency + " due"
+		}
+		rows = append(rows, d)
+	}
+	whole := difference{Subject: paymentText(p), Before: upperFirst(p.Outcome()), After: "Booked in full"}
+	if rest := restAfter(p, shares); !rest.IsZero() {
+		whole.After = "The rest of " + formatMoney(rest, p.Currency) + " waits"
+	}
+	return append(rows, whole)
+}
+
+func unassignPayment(req *request) (*change, error) {
+	return req.changeOfPayment("Take back a payment", func(c *change, p *invoice.BankPayment) {
+		if len(p.Shares) > 1 {
+			from := field{Name: "from", Label: "From", Kind: fieldSelect, Options: []option{{"", "All payers"}}}
+			for _, share := range p.Shares {
+				from.Options = append(from.Options, option{share.To, share.Label()})
+			}
+			c.Fields = append(c.Fields, from)
+		}
+		c.Plan = func() (*plan, error) {
+			from := req.value("from")
+			rows := takingBackDifferences(p, from)
+			if len(rows) == 0 {
+				return &plan{Notes: []string{"Nothing is booked that could be taken back."}}, nil
+			}
+			line := append([]string{"billing", "unassign", fmt.Sprint(p.Number)}, strings.Fields(from)...)
+			return &plan{
+				Button: "Take it back", Done: "The payment waits again.", Dangerous: true, Rows: rows,
+				Commands: []*fsmpb.Command{p.TakingBack(from)}, Lines: []string{req.reasoned(line...)},
+			}, nil
+		}
+	})
+}
+
+func takingBackDifferences(p *invoice.BankPayment, from string) (rows []difference) {
+	for _, share := range p.Shares {
+		if from == "" || from == share.To {
+			before := "Has " + share.Amount + " " + p.Currency + " of payment " + fmt.Sprint(p.Number)
+			rows = append(rows, difference{Subject: share.Label(), Before: before, After: "The money waits again"})
+		}
+	}
+	for _, sentence := range p.DebtsWithout(from) {
+		rows = append(rows, difference{Subject: "Debt", After: sentence})
+	}
+	return rows
+}

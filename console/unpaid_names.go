@@ -1,0 +1,104 @@
+package console
+
+import (
+	"strings"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
+	"cadastre/query/invoice"
+	"cadastre/query/visible"
+	"cadastre/registry/money"
+)
+
+func waiveShortfall(req *request) (*change, error) {
+	return &change{
+		Head: head{
+			Title: "Waive a shortfall", Crumbs: requestCrumbs(),
+			Subtitle: "The customer gets her names for what she has paid, and the invoice has that price.",
+		},
+		Back:   paymentRequestsPath,
+		Fields: []field{{Name: "request", Label: "Payment request", Mono: true, Required: true}},
+		Plan:   req.planWaiver,
+	}, nil
+}
+
+func (req *request) planWaiver() (*plan, error) {
+	p := &plan{Done: "Waived. The request is now paid.", Dangerous: true}
+	return p, req.readVisible(func(v *visible.View) error {
+		r, err := v.PaymentRequest(req.value("request"))
+		if err != nil {
+			return err
+		}
+		if !r.IsPartlyPaid() {
+			return invalid("request", "Only a request that is paid in part has a shortfall")
+		}
+		command, err := r.Waiver(r.Due)
+		if err != nil {
+			return err
+		}
+		p.Button = "Waive " + r.Due + " " + r.Currency
+		p.Rows = waiverDifferences(r, command.GetBillingWaive())
+		p.Commands = []*fsmpb.Command{command}
+		p.Lines = []string{req.reasoned("billing", "waive", r.Reference, "--amount="+r.Due)}
+		return nil
+	})
+}
+
+func waiverDifferences(r *invoice.PaymentRequest, c *fsmpb.BillingWaive) []difference {
+	return []difference{{
+		Subject: r.Reference + " for " + strings.Join(r.Names(), ", "),
+		Before:  r.Due + " " + r.Currency + " due",
+		After:   formatMoney(money.Of(c.GetAmountMinor()), r.Currency) + " waived",
+	}}
+}
+
+func releaseUnpaidNames(req *request) (*change, error) {
+	return &change{
+		Head: head{
+			Title: "Release names", Crumbs: requestCrumbs(),
+			Subtitle: "These names stay in redemption because the books may lack their payments.",
+		},
+		Back: paymentRequestsPath + "?show=held",
+		Plan: req.planUnpaidRelease,
+	}, nil
+}
+
+func (req *request) planUnpaidRelease() (*plan, error) {
+	p := &plan{Done: "The names no longer wait for the books.", Dangerous: true}
+	var names []string
+	err := req.readVisible(func(v *visible.View) error {
+		requests, err := v.PaymentRequests(visible.RequestFilter{Show: visible.RequestsHeld})
+		if err != nil {
+			return err
+		}
+		for _, request := range requests {
+			for _, h := range v.DescribeRequest(request).Held {
+				if !h.InRedemption {
+					continue
+				}
+				if len(p.Rows) == house.MaxReleased {
+					p.Notes = []string{"More names wait. Come back for them afterwards."}
+					return nil
+				}
+				row := difference{Key: h.Name, Subject: displayOrderName(h.Name), Before: h.ToDo, After: "Leaves redemption"}
+				p.Rows = append(p.Rows, row)
+				if req.isTicked(h.Name) {
+					names = append(names, h.Name)
+				}
+			}
+		}
+		return req.ctx.Err()
+	})
+	if len(p.Rows) == 0 {
+		p.Notes = []string{"No name waits at the end of its redemption period."}
+	}
+	if err != nil || len(names) == 0 {
+		return p, err
+	}
+	command, err := invoice.Release(names)
+	p.Button = "Release " + counted(len(names), "name", "names")
+	p.Warnings = []string{"A holder whose payment turns up later has lost her name for good."}
+	p.Commands = []*fsmpb.Command{command}
+	p.Lines = []string{req.reasoned(append([]string{"billing", "release"}, names...)...)}
+	return p, err
+}

@@ -1,0 +1,166 @@
+package house_test
+
+import (
+	"fmt"
+	"testing"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/test/billingtest"
+	"cadastre/test/logtest"
+)
+
+// arrived is a payment that the bank had on a day.
+func arrived(day string, minor int64, references ...string) *fsmpb.BankPayment {
+	p := billingtest.BankPayment("", minor)
+	p.Day = day
+	p.CreditorReferences = references
+	return p
+}
+
+func (s shop) importOf(payments ...*fsmpb.BankPayment) *fsmpb.Command {
+	for n, p := range payments {
+		p.Reference = fmt.Sprintf("%08d%08d", s.Index(), n)
+		p.Id = []byte(p.GetReference())
+	}
+	command, _ := s.Importing(payments...)
+	return command
+}
+
+func (s shop) imports(payments ...*fsmpb.BankPayment) *fsmpb.Result {
+	defer s.settle()
+	return s.MustApply(s.importOf(payments...))
+}
+
+// deletedShop has names that were deleted on 30 January 2027, three weeks later. It returns their old request.
+func deletedShop(t *testing.T, names ...string) (shop, string) {
+	s, request := expiredShop(t, names...)
+	s.changePolicy(func(p *registry.TLDPolicy) { p.DirectRenewPriceMinor = 1500 })
+	s.goTo("2027-01-30", "2027-02-20")
+	s.wantName(names[0], "deleted")
+	return s, request
+}
+
+func TestBankDayDecidesOnTheFee(t *testing.T) {
+	for day, want := range map[string]string{
+		"2027-01-30": "done due 0.00 left 0.00, 10.00+2.10",
+		"2027-01-31": "unpaid due 63.40 left 0.00", // 60.50 and the new 15.00, less 12.10
+	} {
+		s, request := deletedShop(t, "one")
+		restore := s.requestFor("one")
+		s.MustApply(s.importOf(arrived(day, 1210, request)), s.Build("system", "tick", "")) // in one entry
+		s.settle()
+		s.wantRequest(restore, want)
+	}
+}
+
+func TestPaymentThatIsAssignedAfterTheDeletionBringsTheNameBack(t *testing.T) {
+	s, request := deletedShop(t, "one", "two")
+	s.imports(arrived("2027-01-01", 1210))
+	logtest.Check(t, s.staff("billing_decide", `"number": 1, "amount_minor": 1210, "registrar": "two.example"`))
+	s.wantName("one", "deleted")
+	s.wantName("two", "2028")
+	s.wantMoney(request, "0.00 0.00")
+}
+
+func TestTimelyMoneyCountsOnce(t *testing.T) {
+	s, request := deletedShop(t, "one", "two")
+	s.imports(arrived("2027-01-20", 1210, s.requestFor("one")), arrived("2027-02-10", 1210, request))
+	s.wantMoney(request, "12.10 0.00")
+}
+
+func TestLateMoneyDoesNotCompleteATimelyPart(t *testing.T) {
+	s, request := deletedShop(t, "one")
+	s.paidOn("2027-02-10", 1000, request)
+	s.paidOn("2027-01-20", 210, request)
+	s.wantName("one", "deleted")
+	s.paidOn("2027-01-21", 1000, request)
+	s.wantName("one", "2028")
+	s.wantMoney(request, "10.00 0.00")
+}
+
+func TestFeeIsNotTakenFromWhoHadPaidInTime(t *testing.T) {
+	s, request := deletedShop(t, "one")
+	s.imports(arrived("2027-02-10", 7550, s.requestFor("one")), arrived("2027-01-20", 1210, request))
+	s.wantName("one", "2028")
+	s.wantMoney(request, "75.50 0.00")
+}
+
+func TestTimelyMoneyForAnotherNameBuysThat(t *testing.T) {
+	s, _ := deletedShop(t, "one")
+	order := s.Do("operator", "billing_request", `"names": ["new.example"], "registrant": "jane"`).GetPaymentRequest()
+	s.paidOn("2027-01-20", 2420, order)
+	s.wantName("new", "2028")
+	s.wantName("one", "deleted")
+}
+
+func TestTimelyPaymentOfLevel8BringsTheNameBack(t *testing.T) {
+	s := newShopAt(t, registry.LevelCustomers, "one")
+	s.goTo("2026-12-11", "2027-01-10")
+	request := s.requestFor("one")
+	s.goTo("2027-01-30", "2027-02-20")
+	s.paidOn("2027-01-20", 1210, request)
+	s.wantName("one", "deleted")
+	s.Do("operator", "feature_level_raise", `"level": %d`, registry.LevelBankDay)
+	s.goTo("2027-03-01")
+	s.wantName("one", "2028")
+}
+
+func TestApplicantWhoFirstPaidInFullWins(t *testing.T) {
+	for winner := range 2 {
+		for _, day := range []string{"2026-01-13", "2026-01-15"} { // on the same day, the statement's order decides
+			s := newShop(t)
+			both := []string{s.applies("AAAAAAAAAA", "new"), s.appliesAs("BBBBBBBBBB", "new", "rival@mail.test", "Rival")}
+			first := both[winner]
+			second := both[1-winner]
+			s.waitUntil("2026-01-19")
+			s.imports(arrived("2026-01-11", 420, second), arrived(day, 2420, first), arrived("2026-01-15", 2000, second))
+			s.wantRequest(first, "done due 0.00 left 0.00, 20.00+4.20")
+			s.wantRequest(second, "void due 0.00 left 24.20")
+		}
+	}
+}
+
+func TestLaterPayerWaitsForTheDecisionOnARivalsPayment(t *testing.T) {
+	for isDismissed, want := range map[bool]string{false: "24.20 0.00", true: "0.00 0.00"} {
+		s := newShop(t)
+		first := s.applies("AAAAAAAAAA", "new")
+		second := s.appliesAs("BBBBBBBBBB", "new", "rival@mail.test", "Rival")
+		other := s.applies("CCCCCCCCCC", "other")
+		s.waitUntil("2026-01-19")
+		s.imports(arrived("2026-01-12", 4800, first, other), arrived("2026-01-15", 2420, second))
+		s.wantName("new", "free")
+		if isDismissed {
+			logtest.Check(t, s.decides(`"dismiss": true`))
+		} else {
+			logtest.Check(t, s.decides(`"registrar": %q`, first))
+		}
+		s.waitUntil("2026-01-20")
+		s.wantName("new", "2027")
+		s.wantMoney(second, want)
+	}
+}
+
+func TestApplicationWaitsForTheBooks(t *testing.T) {
+	s := newShop(t)
+	paid := s.applies("AAAAAAAAAA", "paid")
+	unpaid := s.applies("BBBBBBBBBB", "unpaid")
+	s.goTo("2026-03-01")
+	s.waitUntil("2026-04-10")
+	s.wantPayBy(paid, "2026-03-11")
+	s.imports(arrived("2026-03-11", 2420))
+	s.goTo("2026-04-11", "2026-04-12")
+	logtest.Check(t, s.staff("billing_decide", `"number": 1, "amount_minor": 2420, "registrar": %q`, paid))
+	s.wantName("paid", "2027")
+	s.goTo("2026-04-13")
+	s.wantRequest(unpaid, "void due 0.00 left 0.00")
+}
+
+func TestCreditRenewsANameWhenItExpires(t *testing.T) {
+	s := newShop(t, "one", "two")
+	s.pays(2420, s.asks("two"))
+	s.goTo("2026-12-11", "2027-01-09")
+	s.wantName("one", "2027")
+	s.goTo("2027-01-10")
+	s.wantName("one", "2028")
+}

@@ -1,0 +1,159 @@
+package house
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"cadastre/fsm/billing"
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/money"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// What a name or an application waits for after its last day, and how staff end that.
+
+const (
+	// MaxReleased bounds the names of one release: a month's unpaid names of a large registry.
+	MaxReleased = 1000
+	// applicationBooksDays bounds how long an applicant's data is kept for a payment that the books may lack.
+	applicationBooksDays = 180
+)
+
+// Wait says why a name has outlasted its deadline.
+type Wait struct {
+	Name registry.DomainName
+	// LastDay was the last day for payment, and Until is when the name goes whatever the books say.
+	LastDay, Until time.Time
+	// IsFinal is set at the end of redemption, where the name waits beyond Until. IsOverdue is set once it does.
+	IsFinal, IsOverdue bool
+	// NeedsStatement is set while the statements do not reach past LastDay. Account says which, if that is known.
+	NeedsStatement bool
+	Account        string
+	// Payment is the number of a waiting payment that may be for the name, or 0.
+	Payment uint64
+	// Refusal is why the rules refuse the order, although the money is there.
+	Refusal registry.Code
+}
+
+// HasReason reports whether anything is left to wait for.
+func (w Wait) HasReason() bool { return w.NeedsStatement || w.Payment != 0 || w.Refusal != 0 }
+
+// isFinal reports whether nothing brings a name back after its next deadline.
+func isFinal(tx *store.ReadTx, d *registry.Domain) bool {
+	return d.Phase == registry.PhaseRedemption && tx.FeatureLevel() >= registry.LevelRedemptionAwaitsBooks
+}
+
+func waitOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain, lastDay time.Time, paid *line) Wait {
+	item := itemFor(p, d.Name)
+	if item.IsReleased {
+		return Wait{}
+	}
+	w := Wait{
+		Name: d.Name, LastDay: lastDay, Until: policy.AddDays(Deadline(d), booksDays-min(booksDays, item.DaysWaited)),
+		IsFinal: isFinal(tx, d), IsOverdue: item.DaysWaited > booksDays,
+		Payment: billing.WaitingFor(tx, p.CustomerNumber, d.Name),
+	}
+	if day := tx.Calendar().Day(lastDay); w.IsFinal {
+		w.Account, w.NeedsStatement = missingStatement(tx, p.Currency, day, item.DaysWaited)
+	} else {
+		w.NeedsStatement = !billing.ReachesPast(tx, p.Currency, day)
+	}
+	if paid != nil {
+		w.Refusal = paid.Refusal
+	}
+	return w
+}
+
+// missingStatement is billing.AccountBehind, but gives the very first statement of the main account its time too.
+func missingStatement(tx *store.ReadTx, currency string, day time.Time, daysWaited uint32) (string, bool) {
+	if account, found := billing.AccountBehind(tx, currency, day); found {
+		return account, true
+	}
+	return "", daysWaited < booksDays && !billing.ReachesPast(tx, currency, day)
+}
+
+// WaitsOf returns what the names of a request wait for. It is no part of Apply.
+func WaitsOf(tx *store.ReadTx, p *registry.PaymentRequest) (waits []Wait) {
+	if !slices.ContainsFunc(p.Items, func(i registry.PaymentItem) bool { return !i.LastDay.IsZero() }) {
+		return nil
+	}
+	s := spendingFor(tx, p)
+	for _, l := range s.of[p.Reference] {
+		if d, found := tx.Domain(l.Name); found && !l.LastDay.IsZero() {
+			if w := waitOf(tx, p, d, l.LastDay, s.affordable(l.Name)); w.HasReason() {
+				waits = append(waits, w)
+			}
+		}
+	}
+	return waits
+}
+
+// lapseRequest ends a request of the site whose time is over. An application gets another day instead
+// while the books may lack its payment, because its end deletes the applicant's data.
+func lapseRequest(ctx *core.Context, request *registry.PortalRequest) {
+	p, found := ctx.Tx().PaymentRequest(request.Payment)
+	if found && ctx.Has(registry.LevelBankDay) {
+		item := &p.Items[0]
+		item.LastDay = cmp.Or(item.LastDay, request.EndsAt)
+		if item.DaysWaited < applicationBooksDays && isForSale(ctx.Read(), p, item) && mayBePaid(ctx.Read(), p, item) {
+			item.DaysWaited++
+			ctx.Tx().PutPaymentRequest(p)
+			next := *request
+			next.EndsAt = ctx.Tx().LeaderNow().Add(core.Day)
+			ctx.Tx().PutPortalRequest(request, &next)
+			return
+		}
+	}
+	endPortalRequest(ctx, request, registry.RequestLapsed, request.Contact)
+}
+
+// mayBePaid also counts a stranger's payment of the right amount, since a waiting application keeps nobody from its name.
+func mayBePaid(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
+	firstDay := tx.Calendar().Day(p.CreatedAt)
+	lastDay := tx.Calendar().Day(item.LastDay)
+	if _, isMissing := missingStatement(tx, p.Currency, lastDay, item.DaysWaited); isMissing || item.Want == registry.WantPaid {
+		return true
+	}
+	fits := false
+	tx.BankPaymentsAfter(0, true, func(waiting *store.BankPayment) bool {
+		isInTime := !waiting.Day.Before(firstDay) && !waiting.Day.After(lastDay)
+		fits = isInTime && waiting.Currency == p.Currency && waiting.Rest() == money.Of(p.AskedMinor)
+		return !fits
+	})
+	return fits || billing.WaitingFor(tx, p.CustomerNumber, item.Name) != 0
+}
+
+// billingRelease lets names leave redemption when they are next looked at.
+func billingRelease(ctx *core.Context, c *fsmpb.BillingRelease) (*fsmpb.Result, error) {
+	for _, name := range c.GetNames() {
+		var p *registry.PaymentRequest
+		d, found := ctx.Tx().Domain(registry.DomainName(name))
+		if found && isFinal(ctx.Read(), d) {
+			p = OpenRequestOf(ctx.Read(), d)
+		}
+		if p == nil || itemFor(p, d.Name).LastDay.IsZero() {
+			return nil, core.Refuse(registry.CodeStatusProhibits, "name", name,
+				"it does not wait for the books at the end of its redemption period; no name was released; "+
+					"see: cadastre billing requests --show held")
+		}
+		itemFor(p, d.Name).IsReleased = true
+		ctx.Tx().PutPaymentRequest(p)
+	}
+	return core.OK(), nil
+}
+
+func checkBillingRelease(k *core.Checker, c *fsmpb.BillingRelease) {
+	k.Require(len(c.GetNames()) > 0, "names", "", "give the names to release")
+	k.Count("names", len(c.GetNames()), MaxReleased)
+	for _, name := range c.GetNames() {
+		k.Name("name", name)
+	}
+	k.Require(k.Reason != "", "reason", "", "say why the names need not wait for the books")
+}
+
+// versionOfRelease never changes, since each name is judged again when the release takes effect.
+func versionOfRelease(*store.ReadTx, core.Command) string { return "waiting names" }

@@ -1,0 +1,130 @@
+package house_test
+
+import (
+	"fmt"
+	"maps"
+	"testing"
+
+	"cadastre/query/invoice"
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/test/logtest"
+)
+
+const (
+	mainAccount   = "NL91ABNA0417164300"
+	secondAccount = "NL20INGB0001234567"
+)
+
+func (s shop) listsSecondAccount() {
+	s.Do("operator", "billing_settings", `"tax": {"category": "S", "rate": 2100}, "number_prefix": "INV-",
+		"seller": {"name": "R", "country": "NL", "tax_number": "NL000099998B57", "registration_number": "1"},
+		"bank_accounts": [{"currency": "EUR", "iban": %q}, {"currency": "EUR", "iban": %q}]`, mainAccount, secondAccount)
+}
+
+func (s shop) secondStatement(day string, openingMinor, closingMinor int64) {
+	s.Do("operator", "billing_import", `"days": [{"account": %q, "currency": "EUR", "day": %q,
+		"opening_minor": %d, "closing_minor": %d}]`, secondAccount, day, openingMinor, closingMinor)
+}
+
+func (s shop) wantRestorable(want bool) {
+	s.T.Helper()
+	s.View(func(tx *store.ReadTx) {
+		d, found := tx.Domain("one.example")
+		if have := found && d.Phase == registry.PhaseRedemption; have != want {
+			s.T.Errorf("on %v the name is in redemption: %t, want %t", s.Now, have, want)
+		}
+	})
+}
+
+func (s shop) wantNeglected(want map[string]int) {
+	s.T.Helper()
+	s.View(func(tx *store.ReadTx) {
+		if have := invoice.NeglectedNames(tx); !maps.Equal(have, want) {
+			s.T.Errorf("operators are told of %v, want %v", have, want)
+		}
+	})
+}
+
+// The redemption period of deletedShop ends on 1 March.
+func TestRedemptionWaitsForEachAccount(t *testing.T) {
+	s, _ := deletedShop(t, "one")
+	s.listsSecondAccount()
+	s.secondStatement("2026-08-01", 0, 0)
+	s.goTo("2027-03-01", "2027-03-02")
+	s.wantNeglected(nil)
+	s.waitUntil("2027-04-01")
+	s.wantNeglected(map[string]int{"a statement of " + secondAccount: 1})
+	s.secondStatement("2027-04-01", 500, 500)
+	s.waitUntil("2027-04-03")
+	s.wantRestorable(true)
+	s.secondStatement("2027-01-05", 0, 500)
+	s.waitUntil("2027-04-04")
+	s.wantRestorable(false)
+	s.wantNeglected(nil)
+}
+
+func TestRedemptionDoesNotWaitForAnAccountWithoutStatements(t *testing.T) {
+	s, _ := deletedShop(t, "one")
+	s.listsSecondAccount()
+	s.goTo("2027-03-01")
+	s.wantRestorable(false)
+}
+
+func TestRedemptionWaitsForAPaymentThatMayBeHers(t *testing.T) {
+	s, request := deletedShop(t, "one")
+	payment := arrived("2027-01-20", 1210)
+	payment.Text = "for one.example"
+	s.imports(payment)
+	s.goTo("2027-03-01")
+	s.waitUntil("2027-12-31")
+	s.wantNeglected(map[string]int{"a decision on a payment": 1})
+	logtest.Check(t, s.staff("billing_decide", `"number": 1, "amount_minor": 1210, "registrar": "one.example"`))
+	s.wantName("one", "2028")
+	s.wantMoney(request, "0.00 0.00")
+}
+
+func TestRestoreThatStaffOfferedWaitsForTheBooksToo(t *testing.T) {
+	s := newShop(t, "one")
+	s.goTo("2026-02-01")
+	logtest.Check(t, s.staff("domain_server_delete", `"name": "one.example"`))
+	request := s.asks("one")
+	s.waitUntil("2026-05-01")
+	s.paidOn("2026-02-10", 6050, request)
+	s.wantName("one", "2027")
+}
+
+func TestStaffReleaseAName(t *testing.T) {
+	s, _ := deletedShop(t, "one")
+	s.wantIn(fmt.Sprint(s.staff("billing_release", `"names": ["one.example"]`)), "does not wait")
+	s.waitUntil("2027-03-20")
+	s.wantIn(fmt.Sprint(s.staff("billing_release", `"names": ["one.example", "none.example"]`)), "no name was released")
+	s.waitUntil("2027-03-22")
+	s.wantRestorable(true)
+	logtest.Check(t, s.staff("billing_release", `"names": ["one.example"]`))
+	s.wantHeld("")
+	s.waitUntil("2027-03-23")
+	s.wantRestorable(false)
+}
+
+func TestOperatorsHearOfWaitingNamesWhileNoBookkeeperGetsMail(t *testing.T) {
+	s, _ := lateShop(t)
+	s.waitUntil("2027-02-06")
+	s.wantNeglected(nil)
+	s.waitUntil("2027-02-07") // six days before the wait ends
+	s.wantNeglected(map[string]int{"a statement of the main account in EUR": 1})
+}
+
+func TestPaymentOnAnotherAccountIsNoDuplicate(t *testing.T) {
+	for account, want := range map[string]string{secondAccount: "2028", "0417164300": "2027", "": "2027"} {
+		s := newShop(t, "one")
+		s.listsSecondAccount()
+		strangers := arrived("2026-01-10", 1210)
+		strangers.Account = account
+		s.imports(strangers)
+		hers := arrived("2026-01-10", 1210, s.asks("one"))
+		hers.Account = mainAccount
+		s.imports(hers)
+		s.wantName("one", want)
+	}
+}
