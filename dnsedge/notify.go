@@ -64,6 +64,8 @@ type SecondaryStatus struct {
 	Role                   SecondaryRole
 	// HeldBackSince is since when a validator has been behind without taking an update; zero if it is not.
 	HeldBackSince time.Time
+	// StuckSince is since when its answers have shown the same old serial; zero if it is not behind.
+	StuckSince time.Time
 }
 
 // IsCurrent says whether the secondary serves what is served here, as far as is known.
@@ -92,6 +94,7 @@ type followedZone struct {
 	nextNotify, nextCheck time.Time
 	toldAt                time.Time // of the last acknowledgement, also of a reminder
 	needsReminder         bool      // until one is acknowledged
+	answered              uint32    // the serial in its last answer
 }
 
 func newNotifier(secondaries []Secondary, keys tsigKeys, log *slog.Logger, guard *panics.Guard) (*notifier, error) {
@@ -315,6 +318,7 @@ func (f *follower) checked(zone string, serial uint32, err error) {
 		serial = z.Acknowledged
 	}
 	if err == nil {
+		z.watchProgress(serial, now)
 		z.Held, z.HeldAt = serial, now
 		if z.Attempts == 0 { // any error is that of an earlier question
 			z.Error = ""

@@ -1,0 +1,24 @@
+package dnsedge
+
+import "time"
+
+// Stuck returns for how long the secondary's answers have shown the same old serial.
+func (s *SecondaryStatus) Stuck() time.Duration {
+	if s.StuckSince.IsZero() {
+		return 0
+	}
+	return time.Since(s.StuckSince)
+}
+
+// watchProgress takes note of the serial in an answer. The secondary of a busy zone is always a little
+// behind, so the time begins anew with each update that it serves. A transfer does not count, since
+// the secondary may have thrown it away.
+func (z *followedZone) watchProgress(serial uint32, now time.Time) {
+	switch {
+	case int32(serial-z.Serial) >= 0:
+		z.StuckSince = time.Time{}
+	case z.StuckSince.IsZero(), serial != z.answered:
+		z.StuckSince = now
+	}
+	z.answered = serial
+}
