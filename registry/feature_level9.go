@@ -23,3 +23,5 @@ const (
 	// LevelTwinsByAccount takes no payment for the duplicate of one on another bank account.
 	LevelTwinsByAccount = 9
 )
+// LevelRetiredAddresses is the level from which the addresses of a removed node are remembered.
+const LevelRetiredAddresses uint32 = 9

@@ -1,6 +1,8 @@
 package core
 
 import (
+	"net/netip"
+
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -73,7 +75,8 @@ func (r *Context) nodeDeed(c *fsmpb.NodeDeed) (*fsmpb.Result, error) {
 
 // nodeRemove ends a node's membership; from here on its certificate admits it no more.
 func (r *Context) nodeRemove(c *fsmpb.NodeRemove) (*fsmpb.Result, error) {
-	if _, found := r.tx.Node(c.GetNodeId()); !found {
+	node, found := r.tx.Node(c.GetNodeId())
+	if !found {
 		return nil, Refuse(registry.CodeObjectDoesNotExist, "node", c.GetNodeId(), "there is no such member; see: cadastre cluster members")
 	}
 	if len(r.tx.Nodes()) == 1 {
@@ -82,6 +85,13 @@ func (r *Context) nodeRemove(c *fsmpb.NodeRemove) (*fsmpb.Result, error) {
 	r.endRunningRemoval(c.GetNodeId())
 	r.tx.DeleteNode(c.GetNodeId())
 	r.tx.PutRemovedNode(c.GetNodeId(), r.tx.LeaderNow())
+	if r.tx.FeatureLevel() >= registry.LevelRetiredAddresses {
+		for _, text := range []string{node.RaftAddress, node.GRPCAddress} {
+			if address, err := netip.ParseAddrPort(text); err == nil { // else it is a host name
+				r.tx.PutRetiredAddress(address.Addr(), r.tx.LeaderNow())
+			}
+		}
+	}
 	return OK(), nil
 }
 
