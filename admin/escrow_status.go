@@ -19,9 +19,8 @@ const recentDeposits = 7
 
 // EscrowStatus returns the status of the deposits.
 func (s *Service) EscrowStatus(ctx context.Context, req *clusterpb.EscrowStatusRequest) (*clusterpb.EscrowStatusResponse, error) {
-	out := &clusterpb.EscrowStatusResponse{}
+	var out *clusterpb.EscrowStatusResponse
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
-		out.NowMs = cluster.UnixMilli(tx.Now())
 		tlds := tx.TLDs()
 		if req.GetTld() != "" {
 			tld, found := tx.TLD(registry.DomainName(req.GetTld()))
@@ -30,18 +29,24 @@ func (s *Service) EscrowStatus(ctx context.Context, req *clusterpb.EscrowStatusR
 			}
 			tlds = []*registry.TLD{tld}
 		}
-		for _, tld := range tlds {
-			for _, status := range escrow.Statuses(tx, tld) {
-				recipient := &clusterpb.EscrowStanding{Tld: string(tld.Name), To: status.Recipient.To, Type: string(status.Recipient.Type), NextMs: cluster.UnixMilli(status.Next)}
-				for _, d := range depositMessages(tx, tld.Name, &status, req) {
-					recipient.Deposits = append(recipient.Deposits, depositMessage(tx, d))
-				}
-				out.Recipients = append(out.Recipients, recipient)
-			}
-		}
+		out = escrowStatus(tx, tlds, req)
 		return nil
 	})
 	return out, err
+}
+
+func escrowStatus(tx *store.ReadTx, tlds []*registry.TLD, req *clusterpb.EscrowStatusRequest) *clusterpb.EscrowStatusResponse {
+	out := &clusterpb.EscrowStatusResponse{NowMs: cluster.UnixMilli(tx.Now())}
+	for _, tld := range tlds {
+		for _, status := range escrow.Statuses(tx, tld) {
+			recipient := &clusterpb.EscrowStanding{Tld: string(tld.Name), To: status.Recipient.To, Type: string(status.Recipient.Type), NextMs: cluster.UnixMilli(status.Next)}
+			for _, d := range depositMessages(tx, tld.Name, &status, req) {
+				recipient.Deposits = append(recipient.Deposits, depositMessage(tx, d))
+			}
+			out.Recipients = append(out.Recipients, recipient)
+		}
+	}
+	return out
 }
 
 // depositMessages returns those of a recipient that the request is about, by day.

@@ -2,56 +2,119 @@ package admin
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
+	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/zone/dnssec"
 )
 
-// Overview returns the registry's status, from this node's state and the latest replies of the
-// others. It needs no leader.
+// catchUpTimeout is how long a fresh overview waits for the changes that the leader has committed.
+const catchUpTimeout = cluster.DialTimeout + cluster.StatusTimeout
+
+// Overview returns the registry's status and its findings, from this node's state and the latest
+// replies of the others. It needs no leader.
 func (s *Service) Overview(ctx context.Context, req *clusterpb.OverviewRequest) (*clusterpb.OverviewResponse, error) {
+	unread := map[string]error{}
+	if req.GetFresh() {
+		if err := s.catchUp(ctx); err != nil {
+			unread["changes"] = fmt.Errorf("%s cannot catch up with its leader: %w", s.nodeID, err)
+		}
+		s.surveys.outdate()
+	}
 	leaderID, _ := s.raft.Leader()
 	latest, err := s.surveys.current(ctx, leaderID)
 	if err != nil {
 		return nil, err
 	}
-	out := &clusterpb.OverviewResponse{Keys: map[string]*clusterpb.KeyListResponse{}}
-	if req.GetTld() == "" {
-		out.Members, out.Hours = latest.members, slices.Clone(latest.hours)
-		for i, hour := range out.GetHours() {
-			if hour.GetNodeId() == s.nodeID { // what was done a moment ago shows at once
-				own := s.recorder.Hour(time.Now())
-				own.NodeId, own.Figures, own.Heard, own.HeardAtMs = s.nodeID, hour.GetFigures(), hour.GetHeard(), hour.GetHeardAtMs()
-				out.Hours[i] = own
-			}
-		}
-		if s.secondaries != nil {
-			out.Secondaries = s.secondaries()
-		}
+	if time.Since(latest.at) > 2*surveyStale {
+		unread["nodes"] = fmt.Errorf("%s last asked them at %s", s.nodeID, latest.at.UTC().Format(time.RFC3339))
 	}
+	out := &clusterpb.OverviewResponse{Keys: map[string]*clusterpb.KeyListResponse{}}
 	err = s.store.View(func(tx *store.ReadTx) error {
-		leftOut := dnssec.LeftOut(tx)
-		for _, tld := range tx.TLDs() {
-			if req.GetTld() != "" && req.GetTld() != string(tld.Name) {
-				continue
-			}
-			status := zoneStatus(tx, tld, leftOut[tld.Name])
-			out.Zones = append(out.Zones, status)
-			if tld.Policy.Signing.Denial == registry.DenialNone {
-				continue
-			}
-			input, err := dnssec.ReadRolloverInput(tx, tld)
-			if err != nil {
-				return err
-			}
-			out.Keys[status.GetTld()] = keyList(&input, &latest.keys)
-			addKeyProblems(status, &input)
+		err := addZones(out, tx, req.GetTld(), &latest.keys)
+		if req.GetTld() != "" {
+			return err
 		}
+		if err != nil {
+			unread["keys"] = err
+		}
+		out.Members = latest.members
+		out.Hours = s.hoursOf(latest)
+		out.Secondaries = health.SecondariesOf(latest.members, latest.at)
+		out.Escrow = escrowStatus(tx, tx.TLDs(), &clusterpb.EscrowStatusRequest{})
+		reading := health.ReadingOf(out)
+		reading.Retired = retiredServers(tx)
+		reading.Unread = unread
+		reading.Judge(out, time.Now())
 		return nil
 	})
 	return out, err
+}
+
+// catchUp waits for what the leader has committed, if there is one.
+func (s *Service) catchUp(ctx context.Context) error {
+	if leaderID, _ := s.raft.Leader(); leaderID == "" {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
+	defer cancel()
+	return s.forwarder.Linearizable(ctx)
+}
+
+// hoursOf returns the hours of a survey, in which what this node did a moment ago shows at once.
+func (s *Service) hoursOf(latest *survey) []*clusterpb.NodeHour {
+	hours := slices.Clone(latest.hours)
+	for i, hour := range hours {
+		if hour.GetNodeId() == s.nodeID {
+			own := s.recorder.Hour(time.Now())
+			own.NodeId = s.nodeID
+			own.Figures = hour.GetFigures()
+			own.Heard = hour.GetHeard()
+			own.HeardAtMs = hour.GetHeardAtMs()
+			hours[i] = own
+		}
+	}
+	return hours
+}
+
+// addZones adds one zone, or all, with their keys. It goes on after a zone whose keys cannot be read.
+func addZones(out *clusterpb.OverviewResponse, tx *store.ReadTx, only string, where *keyLocations) (failure error) {
+	leftOut := dnssec.LeftOut(tx)
+	for _, tld := range tx.TLDs() {
+		if only != "" && only != string(tld.Name) {
+			continue
+		}
+		status := zoneStatus(tx, tld, leftOut[tld.Name])
+		out.Zones = append(out.Zones, status)
+		if tld.Policy.Signing.Denial == registry.DenialNone {
+			continue
+		}
+		input, err := dnssec.ReadRolloverInput(tx, tld)
+		if err != nil {
+			failure = fmt.Errorf("read the keys of %s: %w", tld.Name, err)
+			continue
+		}
+		out.Keys[status.GetTld()] = keyList(&input, where)
+		addKeyProblems(status, &input)
+	}
+	return failure
+}
+
+func retiredServers(tx *store.ReadTx) (all []health.RetiredServer) {
+	for _, tld := range tx.TLDs() {
+		for _, server := range tld.Policy.ApexServers {
+			for _, address := range server.Addresses {
+				if _, isRetired := tx.AddressRetiredAt(address); isRetired {
+					all = append(all, health.RetiredServer{TLD: string(tld.Name), Name: string(server.Name), Address: address})
+				}
+			}
+		}
+	}
+	return all
 }

@@ -18,9 +18,8 @@ func (s *Server) statusFor(req *clusterpb.StatusRequest) (*clusterpb.StatusRespo
 		Leads: status.GetIsLeader(), FeatureLevel: status.GetFeatureLevel(), MaxFeatureLevel: status.GetMaxFeatureLevel(),
 		TrustedAuthorities: uint32(len(status.GetTrustedSha256())),
 	}
-	if s.watch != nil {
-		status.Health.MailsFindings, status.Health.MailedFindings = s.watch.Mailed()
-		status.Health.Findings, status.Health.ComingFindings = s.watch.Findings(), s.watch.Coming()
+	if s.tellHealth != nil {
+		s.tellHealth(status.Health)
 	}
 	for _, c := range s.creds.ClientExpiries(time.Now()) {
 		status.Health.Clients = append(status.Health.Clients, &clusterpb.ClientCertificate{Kind: string(c.Kind), Name: c.Name, ExpiresAtMs: c.Expires.UnixMilli()})

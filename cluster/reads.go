@@ -129,7 +129,8 @@ func (s *AdminService) StateHash(ctx context.Context, req *clusterpb.StateHashRe
 			return nil, err
 		}
 	}
-	out := &clusterpb.StateHashResponse{}
+	leaderID, _ := s.raft.Leader()
+	out := &clusterpb.StateHashResponse{LacksLeader: leaderID == ""}
 	err := s.store.View(func(tx *store.ReadTx) error {
 		if hash, ok := tx.StateHashAt(req.GetIndex()); ok {
 			out.Index, out.Hash = req.GetIndex(), hash

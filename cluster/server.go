@@ -69,8 +69,8 @@ type ServerConfig struct {
 	Tell func(*clusterpb.StatusResponse)
 	// Recorder has the figures of the last hour; nil: there are none.
 	Recorder *health.Recorder
-	// Watch has what the node finds in its own metrics; nil: nothing.
-	Watch *health.Watch
+	// TellHealth adds what the node has found by itself to its health; nil: nothing.
+	TellHealth func(*clusterpb.NodeHealth)
 	// PublicCertificate returns what the node has from an ACME server. It may be nil.
 	PublicCertificate func(*clusterpb.PublicCertificateRequest) (*clusterpb.PublicCertificateResponse, error)
 	// Activity returns what the node's EPP server remembers of a registrar; nil: nothing.
@@ -110,7 +110,7 @@ type Server struct {
 	requested  *requestedKey
 	replicator *KeyReplicator
 	recorder   *health.Recorder
-	watch      *health.Watch
+	tellHealth func(*clusterpb.NodeHealth)
 	seeds      *seeder
 	refused    *refusedClones
 	told       *AddressOverrides
@@ -169,7 +169,8 @@ func NewServer(cfg ServerConfig) *Server {
 	if s.told = cfg.Told; s.told == nil {
 		s.told = &AddressOverrides{}
 	}
-	s.recorder, s.watch = cmp.Or(cfg.Recorder, &health.Recorder{}), cfg.Watch
+	s.recorder = cmp.Or(cfg.Recorder, &health.Recorder{})
+	s.tellHealth = cfg.TellHealth
 	s.admin, s.onAdminAction = &AdminService{Server: s}, func() {}
 	if s.maxLevel == 0 {
 		s.maxLevel = registry.MaxFeatureLevel

@@ -39,9 +39,10 @@ func clusterRoutes() []route {
 // which a test registry's clock does not follow.
 type clusterState struct {
 	health.Reading
-	hours []*clusterpb.NodeHour
-	now   time.Time
-	zone  timeZone
+	findings []health.Finding
+	hours    []*clusterpb.NodeHour
+	now      time.Time
+	zone     timeZone
 }
 
 func (req *request) readCluster() (*clusterState, error) {
@@ -49,22 +50,10 @@ func (req *request) readCluster() (*clusterState, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &clusterState{hours: reported.GetHours(), now: time.Now(), zone: req.zone, Reading: health.Reading{
-		Members: reported.GetMembers(), Zones: reported.GetZones(), Secondaries: reported.GetSecondaries(), Keys: map[string][]*clusterpb.ZoneKey{},
-	}}
-	for tld, keys := range reported.GetKeys() {
-		c.Keys[tld] = keys.GetKeys()
-	}
-	return c, nil
-}
-
-// readClusterAndEscrow reads all that findings come from.
-func (req *request) readClusterAndEscrow() (*clusterState, error) {
-	c, err := req.readCluster()
-	if err == nil {
-		c.Escrow, c.Unread = req.admin.EscrowStatus(req.ctx, &clusterpb.EscrowStatusRequest{})
-	}
-	return c, err
+	return &clusterState{
+		Reading: *health.ReadingOf(reported), findings: health.FindingsOf(reported),
+		hours: reported.GetHours(), now: time.Now(), zone: req.zone,
+	}, nil
 }
 
 func clusterCrumbs() []link { return []link{{Text: "Cluster", URL: "/cluster"}} }
@@ -82,7 +71,7 @@ type clusterPage struct {
 }
 
 func showCluster(req *request) error {
-	c, err := req.readClusterAndEscrow()
+	c, err := req.readCluster()
 	if err != nil {
 		return err
 	}
@@ -103,9 +92,8 @@ func showCluster(req *request) error {
 	if err != nil {
 		return err
 	}
-	findings := c.Findings(c.now)
-	page.ToDo = slices.Concat(findingTasks(req, findings), waiting, c.keyTasks())
-	return req.render("cluster.html", head{Title: c.headline(findings, req.isReadOnly), Tab: "Cluster", Subtitle: c.summary(), Live: true}, page)
+	page.ToDo = slices.Concat(findingTasks(req, c.findings), waiting, c.keyTasks())
+	return req.render("cluster.html", head{Title: c.headline(c.findings, req.isReadOnly), Tab: "Cluster", Subtitle: c.summary(), Live: true}, page)
 }
 
 // headline states how many more failures the cluster survives, or what has failed.
@@ -232,7 +220,7 @@ func (c *clusterState) secondariesOf(tld string) cell {
 		}
 	}
 	if all == 0 {
-		return cell{Text: "None here", Class: "soft nw"}
+		return cell{Text: "None", Class: "soft nw"}
 	}
 	return cell{Text: fmt.Sprintf("%d of %d follow", follow, all), Class: class}
 }

@@ -75,7 +75,7 @@ func (c *clusterState) memberStats(req *request, hour *clusterpb.NodeHour) []cel
 		certificate = cell{Text: roughSpan(left), Class: "nw"}
 		if left <= 0 {
 			certificate = cell{Text: "Expired", Class: "st stop nw"}
-		} else if health.WholeDays(left) < health.CertificateSoonDays {
+		} else if c.warnsOfCertificate(m.GetId()) {
 			certificate.Class = "st warn nw"
 		}
 	}

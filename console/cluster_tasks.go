@@ -107,3 +107,9 @@ func (c *clusterState) keyTasks() (tasks []task) {
 	}
 	return tasks
 }
+
+func (c *clusterState) warnsOfCertificate(node string) bool {
+	return slices.ContainsFunc(c.findings, func(f health.Finding) bool {
+		return f.Topic == health.TopicCertificate && f.About == node
+	})
+}

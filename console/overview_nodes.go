@@ -47,16 +47,15 @@ func (page *overviewPage) addAnswersOfNodes(req *request, registrars []*registry
 
 func (req *request) clusterTask(ctx context.Context) *task {
 	t := &task{Class: "warn", Link: link{Text: "The nodes have not answered in time", URL: "/cluster"}}
-	c, err := req.server.overview.cluster.get(ctx, 0, clusterMaxAge, detached(req, (*request).readClusterAndEscrow))
+	c, err := req.server.overview.cluster.get(ctx, 0, clusterMaxAge, detached(req, (*request).readCluster))
 	if err != nil {
 		return t
 	}
-	findings := c.Findings(c.now)
 	urgencies := map[string]int{}
-	for _, f := range findings {
+	for _, f := range c.findings {
 		urgencies[f.Urgency]++
 	}
-	switch t.Link.Text = c.headline(findings, req.isReadOnly); {
+	switch t.Link.Text = c.headline(c.findings, req.isReadOnly); {
 	case req.isReadOnly || urgencies[health.Now] > 0:
 		t.Class = "stop"
 	case urgencies[health.Soon] == 0:

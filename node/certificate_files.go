@@ -60,6 +60,13 @@ func (f *certificateFiles) get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	return f.loaded, nil
 }
 
+// validFrom returns the start of the certificate that serves.
+func (f *certificateFiles) validFrom() time.Time {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.loaded.Leaf.NotBefore
+}
+
 // state returns when the certificate that serves expires, and whether the files hold another one that cannot be used.
 func (f *certificateFiles) state() (expires time.Time, isStale bool) {
 	_, _ = f.get(nil) // looks at the files; once there is a certificate, this does not fail

@@ -55,6 +55,7 @@ type Config struct {
 	ACME      ACMEConfig      `toml:"acme,omitempty" doc:"The nodes can get and renew the certificates of RDAP, the site, the console and the API from a public CA. A service with tls_cert keeps its file."`
 	Prober    ProberConfig    `toml:"prober,omitempty" doc:"A node with a prober asks the name servers of registered domains, as far as the policies of their TLDs say under [automation]."`
 	Mail      MailConfig      `toml:"mail,omitempty" doc:"A node can send mail to operators, staff, registrars and registrants."`
+	Monitor   MonitorConfig   `toml:"monitor,omitempty" doc:"A node can call an outside monitor, which raises the alarm when the calls stop."`
 	Metrics   MetricsConfig   `toml:"metrics" doc:"The metrics port serves Prometheus metrics and health checks over plain HTTP, without authentication."`
 	Log       LogConfig       `toml:"log" doc:"The node writes its log to standard error."`
 
@@ -253,7 +254,8 @@ func (c *Config) validate() error {
 	if c.Gossip.Listen != "" && c.Gossip.KeyFile == "" {
 		return errors.New(`key "gossip.key_file" is required while "gossip.listen" is set`)
 	}
-	if err := errors.Join(c.validateMemory(), c.Keys.PKCS11.validate(), c.Prober.validate(), c.Backup.validate(), c.Escrow.validate(), c.TMCH.validate(), c.Mail.validate(), c.Webhooks.validate()); err != nil {
+	if err := errors.Join(c.validateMemory(), c.Keys.PKCS11.validate(), c.Prober.validate(), c.Backup.validate(), c.Escrow.validate(), c.TMCH.validate(), c.Mail.validate(),
+		c.Monitor.validate(), c.Webhooks.validate()); err != nil {
 		return err
 	}
 	for _, a := range []addressKey{{"raft.advertise", c.advertisedRaft()}, {"grpc.advertise", c.advertisedGRPC()}} {

@@ -129,6 +129,7 @@ func (l *exitLog) findings(now time.Time) (findings []*clusterpb.NodeFinding) {
 	for _, e := range l.earlier {
 		if e.reason != reasonStopped && now.Sub(e.at).Abs() < exitsShownFor {
 			findings = append(findings, &clusterpb.NodeFinding{
+				Kind: health.KindExit, Detail: []string{e.at.UTC().Format(time.RFC3339)},
 				Urgency: health.Note, Text: fmt.Sprintf("was down at %s: %s", e.at.UTC().Format(time.RFC3339), e.reason),
 				Command: `see docs/operators/emergencies.md, "A node stops or does not start"`,
 			})

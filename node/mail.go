@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -20,7 +19,7 @@ import (
 	"cadastre/store"
 )
 
-// findingsTimeout bounds each of the two calls by which a node reads the findings.
+// findingsTimeout bounds the call by which a node reads the findings.
 const findingsTimeout = 10 * time.Second
 
 // openMail gives a node with [mail] its mailer.
@@ -75,8 +74,14 @@ func (n *node) startMail(s *stage, service *admin.Service) {
 	keepAt("mail results", sender.KeepRecording)
 	if _, operators, _ := n.cfg.Mail.addresses(); len(operators) > 0 { // openMail has had the error
 		reporter := &mail.Reporter{
-			Mailer: n.mailer, To: operators, Publish: n.watch.SetMailed, File: filepath.Join(n.cfg.DataDir, "mailed-findings.json"),
-			Read: func(ctx context.Context) (*mail.Status, error) { return n.readFindings(ctx, service) },
+			Mailer: n.mailer, To: operators, Publish: n.mailProgress.Store, File: filepath.Join(n.cfg.DataDir, "mailed-findings.json"),
+			Read: func(ctx context.Context) (*mail.Status, error) {
+				overview, err := n.overviewToReport(ctx, service)
+				if err != nil {
+					return nil, err
+				}
+				return mailStatus(overview), nil
+			},
 		}
 		keepAt("mail of findings", reporter.Run)
 	}
@@ -99,8 +104,9 @@ func registrarCertificates(ctx context.Context, service *admin.Service) map[regi
 	return ends
 }
 
-// readFindings returns the findings of "cadastre status" as this node sees them. It needs no leader.
-func (n *node) readFindings(ctx context.Context, service *admin.Service) (*mail.Status, error) {
+// overviewToReport returns the overview for those who tell the outside of it, or an error while nothing
+// may be sent. It needs no leader.
+func (n *node) overviewToReport(ctx context.Context, service *admin.Service) (*clusterpb.OverviewResponse, error) {
 	err := n.store.View(func(tx *store.ReadTx) error {
 		if tx.ClusterID() == "" || tx.Outbox().IsHeld() {
 			return errors.New("nothing may be sent")
@@ -110,74 +116,38 @@ func (n *node) readFindings(ctx context.Context, service *admin.Service) (*mail.
 	if err != nil {
 		return nil, err
 	}
-	asking, cancel := context.WithTimeout(ctx, findingsTimeout)
+	ctx, cancel := context.WithTimeout(ctx, findingsTimeout)
 	defer cancel()
-	overview, err := service.Overview(asking, &clusterpb.OverviewRequest{})
-	if err != nil {
-		return nil, err
+	return service.Overview(ctx, &clusterpb.OverviewRequest{})
+}
+
+// mailStatus puts an overview into the terms of the reporter.
+func mailStatus(overview *clusterpb.OverviewResponse) *mail.Status {
+	status := &mail.Status{
+		Mailed: map[string][]string{},
+		Unsure: func(f *mail.Finding) bool { return health.MayStillHold(overview, f.Key, f.About) },
 	}
-	reading := health.Reading{Members: overview.GetMembers(), Zones: overview.GetZones(), Secondaries: overview.GetSecondaries()}
-	status := &mail.Status{IsPartial: true, Mailed: map[string][]string{}}
-	if reading.Members.GetLeaderId() != "" {
-		asking, cancel := context.WithTimeout(ctx, findingsTimeout)
-		defer cancel()
-		reading.Escrow, err = service.EscrowStatus(asking, &clusterpb.EscrowStatusRequest{})
-		if status.IsPartial = err != nil; status.IsPartial {
-			reading.Escrow = nil
-		}
-	}
-	for _, m := range reading.Members.GetMembers() {
-		if !m.GetReachable() {
-			status.Silent = append(status.Silent, m.GetId())
-		} else if m.GetHealth().GetMailsFindings() && m.GetId() != n.cfg.NodeID {
+	for _, m := range overview.GetMembers().GetMembers() {
+		if m.GetHealth().GetMailsFindings() && m.GetId() != overview.GetMembers().GetAnsweredBy() {
 			status.Mailed[m.GetId()] = m.GetHealth().GetMailedFindings()
 		}
 	}
-	status.Unsure = unsureFindings(reading.Members.GetMembers())
-	for _, f := range reading.Findings(time.Now()) {
-		status.Findings = append(status.Findings, mail.Finding{Subject: subjectOf(&f), Urgency: f.Severity(), About: f.About, Text: f.Text, Command: f.Command})
+	for _, f := range health.FindingsOf(overview) {
+		status.Findings = append(status.Findings, mail.Finding{
+			Key: f.Key, Urgency: f.Severity(), About: f.About, Text: f.Text, Command: f.Command,
+		})
 	}
-	return status, nil
-}
-
-// subjectOf returns what stays the same of a finding while it lasts: not the figures in its text, and
-// not the stage of a certificate's end. The first words tell apart findings with the same alert.
-func subjectOf(f *health.Finding) string {
-	alert, _, _ := strings.Cut(f.Alert, "Expire")
-	words := f.Text
-	for _, end := range []string{" expires", " has expired"} {
-		words, _, _ = strings.Cut(words, end)
-	}
-	if at := strings.IndexAny(words, ":0123456789"); at >= 0 {
-		words = words[:at]
-	}
-	return f.About + " " + alert + " " + words
-}
-
-// unsureFindings returns a mail.Status.Unsure. After a restart, a rule has to be met for its whole time
-// again, and a client's certificate is unknown until the client connects.
-func unsureFindings(members []*clusterpb.Member) func(*mail.Finding) bool {
-	isComing, isKnownClient := map[string]bool{}, map[string]bool{}
-	for _, m := range members {
-		for _, f := range m.GetHealth().GetComingFindings() {
-			isComing[subjectOf(&health.Finding{About: cmp.Or(f.GetAbout(), m.GetId()), Alert: f.GetAlert(), Text: f.GetText()})] = true
-		}
-		for _, c := range m.GetHealth().GetClients() {
-			isKnownClient[c.GetName()] = true
-		}
-	}
-	return func(f *mail.Finding) bool {
-		return isComing[f.Subject] || strings.HasPrefix(f.Subject, f.About+" CadastreClientCertificate") && !isKnownClient[f.About]
-	}
+	return status
 }
 
 // mailDescs describes the numbers about mail. Those of notices come from the state, so that every
 // node tells when no node sends.
-type mailDescs struct{ notices, late, messages, broken *prometheus.Desc }
+type mailDescs struct{ notices, refused, late, messages, broken *prometheus.Desc }
 
 func newMailDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *mailDescs {
 	return &mailDescs{
 		notices:  desc("mail_notices", "Notices that wait to be mailed, or that have failed within the last 45 days.", "state"),
+		refused:  desc("mail_refused_notices", "Notices that the relay does not take for another reason than their address."),
 		late:     desc("mail_late_seconds", "Time for which the oldest notice has been due to be mailed; 0 if none is, or while the outbox is held."),
 		messages: desc("mail_messages_total", "Attempts of this node to send a mail: sent, deferred, or failed for good.", "result"),
 		broken:   desc("mail_broken", "1 if this node's last attempt to send mail failed at the connection, the login or the templates, else 0."),
@@ -202,6 +172,7 @@ func (d *mailDescs) collect(out chan<- prometheus.Metric, n *node) {
 				return false
 			})
 		}
+		gauge(d.refused, float64(mail.CountRefused(tx)))
 		gauge(d.late, late.Seconds())
 		gauge(d.notices, float64(tx.CountNotices(store.OpenNotices)), "waiting")
 		gauge(d.notices, float64(tx.CountNotices(store.FailedNotices)), "failed")

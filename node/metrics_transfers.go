@@ -113,6 +113,7 @@ func secondaryMessages(all []dnsedge.SecondaryStatus) (out []*clusterpb.ZoneSeco
 		out = append(out, &clusterpb.ZoneSecondary{
 			Name: s.Name, Address: s.Address.String(), Zone: s.Zone, Serial: s.Serial, Acknowledged: s.Acknowledged, AcknowledgedAtMs: unixMilli(s.AcknowledgedAt),
 			Held: s.Held, HeldAtMs: unixMilli(s.HeldAt), Attempts: uint32(s.Attempts), Error: s.Error, HeldBackSeconds: uint32(s.HeldBack().Seconds()),
+			StuckSeconds: uint32(s.Stuck().Seconds()),
 		})
 	}
 	return out

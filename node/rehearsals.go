@@ -123,13 +123,16 @@ func (n *node) rehearseWeekly(ctx context.Context, last *weekly) {
 // findings returns those for the next statusDays, except what the status shows by itself.
 func (w *weekly) findings(now time.Time) (findings []*clusterpb.NodeFinding) {
 	if w.Problem != "" {
-		return []*clusterpb.NodeFinding{{Text: "its weekly rehearsal failed: " + w.Problem, Command: "cadastre rehearse"}}
+		return []*clusterpb.NodeFinding{
+			{Detail: []string{"failed"}, Text: "its weekly rehearsal failed: " + w.Problem, Command: "cadastre rehearse"},
+		}
 	}
 	for _, f := range w.Findings {
 		if !f.IsPresent && f.Date <= calendar.Date(now.AddDate(0, 0, statusDays)) {
-			// The kind comes first, because mail tells findings apart by their first words.
 			text := fmt.Sprintf("trouble ahead (%s) on %s, by the rehearsal of %s: %s", f.Kind, f.Date, calendar.Date(w.At), f.Text)
-			findings = append(findings, &clusterpb.NodeFinding{About: f.Object, Text: text, Command: f.Fix})
+			findings = append(findings, &clusterpb.NodeFinding{
+				About: f.Object, Detail: []string{string(f.Kind)}, Text: text, Command: f.Fix,
+			})
 		}
 	}
 	if more := len(findings) - maxRehearsedFindings; more > 0 {

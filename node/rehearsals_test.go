@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"cadastre/admin/calendar"
-	"cadastre/cluster/health"
 )
 
 func TestWeeklyFindings(t *testing.T) {
@@ -20,7 +19,7 @@ func TestWeeklyFindings(t *testing.T) {
 	}}
 	subjects := func() (all []string) {
 		for _, f := range w.findings(now) {
-			all = append(all, subjectOf(&health.Finding{About: f.GetAbout(), Text: f.GetText()}))
+			all = append(all, fmt.Sprint(f.GetAbout(), f.GetDetail()))
 		}
 		return all
 	}

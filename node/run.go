@@ -44,7 +44,7 @@ func (n *node) run(ctx context.Context) error {
 	}
 	n.server = cluster.NewServer(cluster.ServerConfig{
 		NodeID: n.cfg.NodeID, Credentials: n.creds, Raft: n.raft, Store: n.store, Forwarder: n.forwarder, ConsoleURL: n.cfg.Console.baseURL(), Meter: n.meter, Activity: n.registrarActivity,
-		Recorder: &n.recorder, Watch: &n.watch, Peers: n.peers, Hints: n.hints(), Removed: n.markRemoved, Log: n.logger.With("service", "grpc"),
+		Recorder: &n.recorder, TellHealth: n.fillHealth, Peers: n.peers, Hints: n.hints(), Removed: n.markRemoved, Log: n.logger.With("service", "grpc"),
 		Version: BuildVersion(), Tell: n.fillStatus, Gossip: n.gossip, KeyReplicator: n.replicator, Told: &n.told, Probers: n.probers, PublicCertificate: n.publicCertificate,
 		Seed: cluster.SeedConfig{Holder: n.raft, Refuse: n.refuseToSeed, BytesPerSecond: n.cfg.Seed.sendBytes()},
 	})
@@ -67,6 +67,7 @@ func (n *node) run(ctx context.Context) error {
 	lead.start(n.lead)
 	n.startEdges(edges)
 	n.startMail(edges, service)
+	n.startHeartbeat(edges, service)
 	n.startReports(edges, service)
 	if n.dns != nil {
 		dns.start(n.dns.Run)

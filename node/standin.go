@@ -119,6 +119,12 @@ func (*standInService) Members(context.Context, *clusterpb.MembersRequest) (*clu
 	return nil, cluster.Refuse(registry.CodeUnimplementedOption, "", "", "this command asks the nodes, and a rehearsal has none")
 }
 
+// Overview is refused for the same reason.
+func (s *standInService) Overview(ctx context.Context, _ *clusterpb.OverviewRequest) (*clusterpb.OverviewResponse, error) {
+	_, err := s.Members(ctx, &clusterpb.MembersRequest{})
+	return nil, err
+}
+
 // HouseOrder makes the EPP server when it is first needed, since that takes the time of a login.
 func (s *standInService) HouseOrder(ctx context.Context, req *clusterpb.HouseOrderRequest) (*clusterpb.HouseOrderResponse, error) {
 	if err := s.openEPP(); err != nil {

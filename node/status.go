@@ -1,6 +1,9 @@
 package node
 
 import (
+	"slices"
+	"time"
+
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
 )
@@ -16,11 +19,7 @@ func (n *node) fillStatus(status *clusterpb.StatusResponse) {
 	if n.epp != nil {
 		status.EppSessions = uint64(n.epp.Stats().Sessions)
 	}
-	status.Certificates = []*clusterpb.ServiceCertificate{{Service: "node", ExpiresAtMs: n.creds.Certificate().NotAfter.UnixMilli()}}
-	for _, files := range n.certificates {
-		expires, _ := files.state()
-		status.Certificates = append(status.Certificates, &clusterpb.ServiceCertificate{Service: files.service, ExpiresAtMs: expires.UnixMilli()})
-	}
+	status.Certificates = n.certificateMessages()
 	status.TurnClaims = n.turnClaims()
 	status.DiskLowWaterBytes, status.LogRoomBytes = disk.LowWaterBytes, n.raft.LogRoomBytes()
 	status.SendsDeposits = n.cfg.Escrow.PGPKeyFile != ""
@@ -28,5 +27,37 @@ func (n *node) fillStatus(status *clusterpb.StatusResponse) {
 	status.RaftAddress, status.GrpcAddress = n.cfg.advertisedRaft(), n.cfg.advertisedGRPC()
 	if written := health.ReadHistogram(n.raft.Stats().AppendSeconds); written.GetSampleCount() > 0 {
 		status.AppendMicroseconds = uint64(written.GetSampleSum() / float64(written.GetSampleCount()) * 1e6)
+	}
+}
+
+func (n *node) certificateMessages() []*clusterpb.ServiceCertificate {
+	own := n.creds.Certificate()
+	hosts := slices.Clone(own.DNSNames)
+	for _, address := range own.IPAddresses {
+		hosts = append(hosts, address.String())
+	}
+	all := []*clusterpb.ServiceCertificate{
+		{Service: "node", ValidFromMs: own.NotBefore.UnixMilli(), ExpiresAtMs: own.NotAfter.UnixMilli(), Hosts: hosts},
+	}
+	for _, files := range n.certificates {
+		expires, _ := files.state()
+		all = append(all, &clusterpb.ServiceCertificate{
+			Service: files.service, ValidFromMs: files.validFrom().UnixMilli(), ExpiresAtMs: expires.UnixMilli(),
+		})
+	}
+	return all
+}
+
+// fillHealth adds what only this node knows, and any node needs for the list of findings.
+func (n *node) fillHealth(h *clusterpb.NodeHealth) {
+	h.Findings = n.watch.Findings()
+	h.ComingFindings = n.watch.Coming()
+	h.Secondaries = health.SecondariesToTell(n.secondaries(), time.Now())
+	h.TellsSecondaries = true
+	h.HeartbeatProblem = n.heartbeat.problem()
+	h.MailsFindings = len(n.cfg.Mail.Operators) > 0
+	if progress := n.mailProgress.Load(); progress != nil {
+		h.MailedFindings = progress.Mailed
+		h.UndeliveredAlarm = progress.Undelivered
 	}
 }

@@ -137,6 +137,9 @@ type node struct {
 	recorder health.Recorder
 	// watch finds problems in the metrics.
 	watch health.Watch
+	// mailProgress is nil unless the node mails findings.
+	mailProgress atomic.Pointer[mail.Progress]
+	heartbeat    heartbeat
 	// beforeCommand is fsm.Machine.Before.
 	beforeCommand func(*fsmpb.Command)
 	// isTakingOver is set during a restore or a recovery.

@@ -55,7 +55,8 @@ func wellReading() *Reading {
 	for _, id := range []string{"n1", "n2", "n3"} {
 		r.Members.Members = append(r.Members.Members, &clusterpb.Member{
 			Id: id, Votes: true, Reachable: true, AppliedIndex: 20000, Backup: &clusterpb.BackupState{}, SendsDeposits: true,
-			Health: &clusterpb.NodeHealth{Leads: id == "n1", FeatureLevel: 6, MaxFeatureLevel: 6, TrustedAuthorities: 1},
+			Health: &clusterpb.NodeHealth{Leads: id == "n1", FeatureLevel: 6, MaxFeatureLevel: 6, TrustedAuthorities: 1,
+				MailsFindings: true, TellsSecondaries: true},
 		})
 	}
 	return r
@@ -246,7 +247,6 @@ func TestWatchFollowsWindowsAndHolds(t *testing.T) {
 
 func TestNodesAreSummedUp(t *testing.T) {
 	r := wellReading()
-	r.Caller = &CallerCertificate{Name: "ann", ExpiresAt: testNow().Add(20 * day)}
 	for i, m := range r.Members.GetMembers() {
 		m.Health.Findings = []*clusterpb.NodeFinding{{Alert: "Shared", Urgency: Note, About: "cluster"}, {Alert: "Own", Urgency: Note}}
 		m.Health.Clients = []*clusterpb.ClientCertificate{
@@ -256,7 +256,7 @@ func TestNodesAreSummedUp(t *testing.T) {
 		}
 	}
 	var got []string
-	for _, f := range r.Findings(testNow()) {
+	for _, f := range WithCaller(r.Findings(testNow()), "ann", testNow().Add(20*day), testNow()) {
 		got = append(got, f.About)
 	}
 	if want := []string{"bob", "ann", "cluster", "n1", "n2", "n3"}; !slices.Equal(got, want) {

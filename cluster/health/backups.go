@@ -45,26 +45,26 @@ func (r *Reading) backupFindings(now time.Time, on findingAdder) {
 		for _, files := range m.GetBackup().GetUnusable() {
 			if finding, isKnown := unusableBackups[files.GetReason()]; isKnown {
 				text := fmt.Sprintf("%s (%d in all): %s", finding.text, files.GetCount(), files.GetExample())
-				on(TopicBackup, finding.alert)(Soon, m.GetId(), text, finding.advice)
+				on(TopicBackup, "BackupUnusable", finding.alert, files.GetReason())(Soon, m.GetId(), text, finding.advice)
 			}
 		}
 	}
 	if !saves && r.isEveryNodeReachable() {
-		on(TopicBackup, "")(Note, "backups", "no node saves daily backups", backupDirAdvice)
+		on(TopicBackup, "NoBackups", "")(Note, "backups", "no node saves daily backups", backupDirAdvice)
 	}
 }
 
 func lastBackupFindings(now time.Time, node string, state *clusterpb.BackupState, on findingAdder) {
 	savedAt, stateAt := time.UnixMilli(state.GetLastAtMs()).UTC(), time.UnixMilli(state.GetStateAtMs()).UTC()
 	saved := "saved its last backup at " + savedAt.Format(time.RFC3339)
-	switch add := on(TopicBackup, "CadastreBackupMissing"); {
+	switch add := on(TopicBackup, "BackupMissing", "CadastreBackupMissing"); {
 	case state.GetProblem() != "":
 		add(Soon, node, "cannot save its daily backup: "+state.GetProblem(), "")
 	case state.GetLastAtMs() != 0 && now.Sub(savedAt).Abs() > BackupWarning:
 		add(Soon, node, saved, "look at its log and its clock")
 	}
 	if state.GetStateAtMs() != 0 && savedAt.Sub(stateAt).Abs() > StaleBackup {
-		on(TopicBackup, "CadastreBackupStale")(Soon, node, saved+", but the data in it is of "+stateAt.Format(time.RFC3339),
+		on(TopicBackup, "BackupStale", "CadastreBackupStale")(Soon, node, saved+", but the data in it is of "+stateAt.Format(time.RFC3339),
 			"check that the node reaches the leader and that its clock is right; meanwhile run cadastre backup against the leader")
 	}
 }

@@ -43,7 +43,7 @@ func (r *Reading) escrowFindings(on findingAdder) {
 		if !r.isEveryNodeReachable() {
 			advice = "bring back the node that sends them, or " + advice
 		}
-		on(TopicOther, "CadastreEscrowNoSender")(Soon, "cluster", "policies ask for escrow deposits, and no node that answers sends any", advice)
+		on(TopicOther, "EscrowNoSender", "CadastreEscrowNoSender")(Soon, "cluster", "policies ask for escrow deposits, and no node that answers sends any", advice)
 	}
 	for _, recipient := range r.Escrow.GetRecipients() {
 		var found []Finding
@@ -54,7 +54,8 @@ func (r *Reading) escrowFindings(on findingAdder) {
 			}
 		}
 		if Sort(found); len(found) > 0 {
-			on(TopicEscrow, found[0].Alert)(found[0].Urgency, recipient.GetTld(), found[0].Text, "cadastre escrow status "+recipient.GetTld())
+			add := on(TopicEscrow, "Deposit", found[0].Alert, recipient.GetTo())
+			add(found[0].Urgency, recipient.GetTld(), found[0].Text, "cadastre escrow status "+recipient.GetTld())
 		}
 	}
 }

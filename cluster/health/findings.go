@@ -3,8 +3,8 @@ package health
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"cadastre/cluster/clusterpb"
@@ -33,6 +33,9 @@ const (
 
 // Finding is something that a person should know or do.
 type Finding struct {
+	// Key is KIND/ABOUT, with /DETAIL where an object can have several of a kind. It stays the same
+	// while the trouble lasts, whatever the words and the urgency. The probes of doctor have none.
+	Key     string `json:"key,omitempty"`
 	Urgency string `json:"urgency"`
 	About   string `json:"about"`
 	Text    string `json:"text"`
@@ -67,32 +70,30 @@ const (
 // Findings lists what needs a person, the most urgent first.
 func (r *Reading) Findings(now time.Time) []Finding {
 	up, voters := r.Voters()
-	out := []Finding{}
-	on := func(topic Topic, alert string) addFinding {
-		return func(urgency, subject, text, command string) {
-			out = append(out, Finding{urgency, subject, text, command, alert, topic})
-		}
-	}
+	var list findingList
+	on := list.on
 	switch {
 	case !r.HasLeader():
 		advice := `bring voters back; if they are lost permanently, see docs/operators/emergencies.md, "Lost quorum"`
 		for _, m := range r.Members.GetMembers() {
 			if r.explainsNoLeader(m) {
-				on(TopicNode, "")(Now, m.GetId(), m.GetProblem(), "")
+				on(TopicNode, "NodeProblem", "")(Now, m.GetId(), m.GetProblem(), "")
 				advice = "remove the cause above, and leave the nodes running meanwhile; see docs/operators/emergencies.md"
 			}
 		}
-		on(TopicVoters, "CadastreNoLeader")(Now, "cluster", fmt.Sprintf("no leader: nothing can be registered; %d of %d voters are up", up, voters), advice)
+		on(TopicVoters, "NoLeader", "CadastreNoLeader")(Now, "cluster", fmt.Sprintf("no leader: nothing can be registered; %d of %d voters are up", up, voters), advice)
 	case voters > 1 && up <= voters/2+1 && up < voters:
-		on(TopicVoters, "CadastreVoterMissing")(Now, "cluster", "registrations stop if one more voter fails", "bring the missing voter back, or replace it: "+addMemberCommand)
+		on(TopicVoters, "VoterMissing", "CadastreVoterMissing")(Now, "cluster", "registrations stop if one more voter fails", "bring the missing voter back, or replace it: "+addMemberCommand)
 	case voters < 3:
-		on(TopicVoters, "")(Soon, "cluster", "with fewer than three voters, registrations stop if one fails", addMemberCommand)
+		on(TopicVoters, "FewVoters", "")(Soon, "cluster", "with fewer than three voters, registrations stop if one fails", addMemberCommand)
 	}
-	if r.Unread != nil && r.HasLeader() {
-		on(TopicOther, "")(Soon, "cluster", "zones and keys cannot be read: "+r.Unread.Error(), "")
+	for _, part := range slices.Sorted(maps.Keys(r.Unread)) {
+		text := fmt.Sprintf("findings may be missing, because a part of the status cannot be read (%s): %v",
+			part, r.Unread[part])
+		on(TopicOther, kindUnread, "", part)(Soon, "cluster", text, "")
 	}
 	if _, fit := r.disksOfVoters(); r.IsLowOnDisk() {
-		on(TopicVoters, "CadastreDiskLow")(Now, "cluster", fmt.Sprintf("registrations are refused: only %d of %d voters answer and have room on their disks", fit, voters), "make room on a disk, or bring a voter back")
+		on(TopicVoters, "DiskLow", "CadastreDiskLow")(Now, "cluster", fmt.Sprintf("registrations are refused: only %d of %d voters answer and have room on their disks", fit, voters), "make room on a disk, or bring a voter back")
 	}
 	r.nodeFindings(now, on)
 	r.clientFindings(now, on)
@@ -101,8 +102,9 @@ func (r *Reading) Findings(now time.Time) []Finding {
 	r.escrowFindings(on)
 	r.agreementFindings(on)
 	r.watchFindings(on)
-	Sort(out)
-	return out
+	r.nameServerFindings(on)
+	r.alarmFindings(on)
+	return list.sorted()
 }
 
 // explainsNoLeader reports whether there is none while the node answers, but has left Raft.
@@ -157,14 +159,15 @@ func urgencyRank(urgency string) int {
 type addFinding func(urgency, subject, text, command string)
 
 // findingAdder returns what adds findings of a topic. alert is "" for those that no metric shows.
-type findingAdder func(topic Topic, alert string) addFinding
+// The kind and the details go into their keys.
+type findingAdder func(topic Topic, kind, alert string, detail ...string) addFinding
 
 func (r *Reading) nodeFindings(now time.Time, on findingAdder) {
 	newest := r.NewestIndex()
 	var earliest, latest int64
 	for _, m := range r.Members.GetMembers() {
 		if !m.GetReachable() {
-			on(TopicNode, "CadastreNodeDown")(Soon, m.GetId(), "does not answer: "+m.GetProblem(), "look at its log; if it is lost: cadastre cluster remove "+m.GetId())
+			on(TopicNode, "NodeDown", "CadastreNodeDown")(Soon, m.GetId(), "does not answer: "+m.GetProblem(), "look at its log; if it is lost: cadastre cluster remove "+m.GetId())
 			continue
 		}
 		if m.GetProblem() != "" && !r.explainsNoLeader(m) {
@@ -172,10 +175,10 @@ func (r *Reading) nodeFindings(now time.Time, on findingAdder) {
 			if m.GetDiskLow() {
 				urgency, alert = Now, "CadastreDiskLow"
 			}
-			on(TopicNode, alert)(urgency, m.GetId(), m.GetProblem(), "")
+			on(TopicNode, "NodeProblem", alert)(urgency, m.GetId(), m.GetProblem(), "")
 		}
 		if behind := newest - m.GetAppliedIndex(); behind > lagWarning {
-			on(TopicNode, "CadastreNodeLags")(Soon, m.GetId(), fmt.Sprintf("is %d entries behind: its answers over WHOIS, RDAP and DNS are old", behind), "")
+			on(TopicNode, "NodeLags", "CadastreNodeLags")(Soon, m.GetId(), fmt.Sprintf("is %d entries behind: its answers over WHOIS, RDAP and DNS are old", behind), "")
 		}
 		for _, c := range m.GetCertificates() {
 			certificateFinding(now, m.GetId(), c, on)
@@ -188,51 +191,28 @@ func (r *Reading) nodeFindings(now time.Time, on findingAdder) {
 		}
 	}
 	if apart := time.Duration(latest-earliest) * time.Millisecond; apart > clockWarning {
-		on(TopicOther, "")(Soon, "clocks", fmt.Sprintf("the nodes' clocks are %s apart", apart.Round(time.Second)), "let all machines follow the same time servers (chronyc tracking)")
-	}
-}
-
-func certificateFinding(now time.Time, node string, c *clusterpb.ServiceCertificate, on findingAdder) {
-	command := fmt.Sprintf("cadastre ca node %s --dir CA --out %s, with the directories of your CA and of the node's files", node, node)
-	if c.GetService() != "node" {
-		command = "renew the files that the configuration names; they are read again automatically"
-	}
-	if stage, urgency, text := judgeExpiry(now, time.UnixMilli(c.GetExpiresAtMs())); stage != "" {
-		on(TopicCertificate, "CadastreCertificate"+stage)(urgency, node, fmt.Sprintf("the certificate of its service %q %s", c.GetService(), text), command)
+		on(TopicOther, "ClocksDiffer", "")(Soon, "clocks", fmt.Sprintf("the nodes' clocks are %s apart", apart.Round(time.Second)), "let all machines follow the same time servers (chronyc tracking)")
 	}
 }
 
 func (r *Reading) zoneFindings(now time.Time, on findingAdder) {
 	for _, z := range r.Zones {
 		if z.GetLimit() == registry.HeldForRemoval {
-			on(TopicOther, "CadastreZoneHeld")(Note, z.GetTld(), "the TLD is being removed with its names, and its zone stays as it is until then", "cadastre domain count --tld "+z.GetTld())
+			on(TopicOther, "TLDRemoval", "CadastreZoneHeld")(Note, z.GetTld(), "the TLD is being removed with its names, and its zone stays as it is until then", "cadastre domain count --tld "+z.GetTld())
 		} else if z.GetHeldAtMs() != 0 {
-			on(TopicHeld, "CadastreZoneHeld")(Now, z.GetTld(), "zone publication is paused: "+z.GetLimit(), "have the removals undone; if they are intended: cadastre zone release "+z.GetTld())
+			on(TopicHeld, "ZoneHeld", "CadastreZoneHeld")(Now, z.GetTld(), "zone publication is paused: "+z.GetLimit(), "have the removals undone; if they are intended: cadastre zone release "+z.GetTld()+" --reason TEXT")
 		}
 		lossFinding(z, on)
 		for _, problem := range keyProblems(z) {
-			on(TopicKeys, "CadastreZoneKeys")(Now, z.GetTld(), problem.GetText(), problem.GetStep())
+			add := on(TopicKeys, "ZoneKeys", "CadastreZoneKeys", problem.GetId())
+			add(Now, z.GetTld(), problem.GetText(), problem.GetStep())
 		}
 		for _, record := range z.GetLeftOut() {
-			on(TopicOther, "")(Soon, z.GetTld(), record, "")
+			on(TopicOther, "RecordLeftOut", "")(Soon, z.GetTld(), record, "")
 		}
 		if first := time.UnixMilli(z.GetFirstExpiryMs()); z.GetFirstExpiryMs() != 0 && first.Sub(now) < signaturesWarning {
-			on(TopicKeys, "CadastreSignaturesNotRenewed")(Now, z.GetTld(), "signatures start to expire at "+first.UTC().Format(time.RFC3339)+" and are not renewed", "cadastre key list "+z.GetTld())
+			on(TopicKeys, "SignaturesExpire", "CadastreSignaturesNotRenewed")(Now, z.GetTld(), "signatures start to expire at "+first.UTC().Format(time.RFC3339)+" and are not renewed", "cadastre key list "+z.GetTld())
 		}
-		var late []string
-		for _, s := range r.Secondaries {
-			switch {
-			case s.GetZone() != z.GetTld():
-			case s.GetHeldAtMs() != 0 && s.GetAcknowledgedAtMs() != 0 && int32(s.GetHeld()-z.GetSerial()) > 0:
-				on(TopicOther, "CadastreSecondaryBehind")(Now, z.GetTld(),
-					fmt.Sprintf("the secondary %s has serial %d, which is ahead of %d here, so it takes no updates", s.GetName(), s.GetHeld(), z.GetSerial()),
-					fmt.Sprintf("set first_serial = %d in the TLD's policy, and apply it", s.GetHeld()))
-			case IsLate(s, now):
-				late = append(late, s.GetName())
-			}
-		}
-		if len(late) > 0 {
-			on(TopicOther, "CadastreSecondaryBehind")(Soon, z.GetTld(), "these secondaries do not have the present zone: "+strings.Join(late, ", "), "cadastre zone secondaries")
-		}
+		r.secondaryFindings(z, now, on)
 	}
 }

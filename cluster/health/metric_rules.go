@@ -83,6 +83,9 @@ var metricRules = []metricRule{
 		text: "cannot send mail", command: "cadastre mail test ADDRESS, with --addr of that node"},
 	{alert: "CadastreMailLate", urgency: Soon, series: []string{"cadastre_mail_late_seconds"}, op: ">", limit: 3600,
 		about: "cluster", text: "mail is more than an hour late", command: `see docs/operators/mail.md, "Set it up"`},
+	{alert: "CadastreMailRefused", urgency: Soon, series: []string{"cadastre_mail_refused_notices"}, op: ">", limit: 0,
+		about: "cluster", text: "notices that the relay does not take, as when its quota is used up: {value}",
+		command: "see its codes with cadastre mail list; those that have failed after five days need cadastre mail retry --all"},
 	{alert: "CadastreMailFailed", urgency: Note, series: []string{`cadastre_mail_messages_total{result="failed"}`}, measure: increase, window: 6 * time.Hour, op: ">", limit: 0,
 		text: "mails that failed for good in six hours: {value}", command: "cadastre mail list --state failed"},
 
@@ -119,7 +122,7 @@ var metricRules = []metricRule{
 	{alert: "CadastreACMECertificateEnds", urgency: Now, series: []string{"cadastre_acme_lifetime_used_ratio"}, by: []string{"host"}, op: ">", limit: 0.9,
 		text: "its certificate of {host} is in the last tenth of its lifetime, or has expired", command: `see docs/operators/web.md, "An order fails"`},
 	{alert: "CadastreAuthorityRotationUnfinished", urgency: Soon, series: []string{"cadastre_trusted_authorities"}, op: ">", limit: 1, hold: 7 * day,
-		about: "cluster", text: "the replacement of the CA has been unfinished for a week", command: "give everybody a new certificate, then run cadastre ca rotate --finish"},
+		about: "cluster", text: "the replacement of the CA has been unfinished for a week", command: "give everybody a new certificate, then run cadastre ca rotate --dir CA --finish"},
 	{alert: "CadastreGossipRotationUnfinished", urgency: Note, series: []string{"cadastre_gossip_keys"}, op: ">", limit: 1, hold: day,
 		text: "still has an old gossip key", command: "cadastre gossip rotate"},
 	{alert: "CadastreTokenLoginStopped", urgency: Now, series: []string{"cadastre_pkcs11_login_stopped"}, op: "==", limit: 1,

@@ -1,5 +1,5 @@
-// Package health judges what the nodes say of themselves and of the zones, so that the command line
-// and the console find the same.
+// Package health judges what the nodes say of themselves and of the zones. Any node makes one list of
+// findings from that, which the command line, the console and mail show.
 //
 // Start with findings.go.
 package health
@@ -18,19 +18,22 @@ type Reading struct {
 	Keys        map[string][]*clusterpb.ZoneKey // by TLD
 	Secondaries []*clusterpb.ZoneSecondary
 	Escrow      *clusterpb.EscrowStatusResponse
-	// Unread is the reason why zones and keys are unknown: they are read where a majority confirms
-	// them.
-	Unread error
-	// Caller is the certificate with which the command line asked, nil in the console.
-	Caller *CallerCertificate
+	// Retired and Unread are known only to the node that judges. Unread has, by its name, why a part
+	// of the above is missing or old.
+	Retired []RetiredServer
+	Unread  map[string]error
 }
 
-// CallerCertificate is the certificate of whoever asks.
-type CallerCertificate struct {
-	Name      string
-	ExpiresAt time.Time
-	// Renewal is the command that issues a new one.
-	Renewal string
+// ReadingOf returns what an overview reports.
+func ReadingOf(overview *clusterpb.OverviewResponse) *Reading {
+	r := &Reading{
+		Members: overview.GetMembers(), Zones: overview.GetZones(), Keys: map[string][]*clusterpb.ZoneKey{},
+		Secondaries: overview.GetSecondaries(), Escrow: overview.GetEscrow(),
+	}
+	for tld, keys := range overview.GetKeys() {
+		r.Keys[tld] = keys.GetKeys()
+	}
+	return r
 }
 
 // Voters counts those that answer, and all.
@@ -68,18 +71,6 @@ func (r *Reading) NewestIndex() (newest uint64) {
 		newest = max(newest, m.GetAppliedIndex())
 	}
 	return newest
-}
-
-// IsLate reports whether a secondary cannot be reached, or has an older zone a minute after it was
-// told of the present one, or one that is far behind. On a busy registry every secondary is some
-// publications behind.
-func IsLate(s *clusterpb.ZoneSecondary, now time.Time) bool {
-	const farBehind = 1000 // publications, or seconds where serials are times
-	if s.GetError() != "" || s.GetHeldAtMs() == 0 || s.GetHeld() == s.GetSerial() {
-		return s.GetError() != ""
-	}
-	reportedAt := time.UnixMilli(s.GetAcknowledgedAtMs())
-	return s.GetSerial()-s.GetHeld() > farBehind || s.GetAcknowledgedAtMs() != 0 && now.Sub(reportedAt) > time.Minute
 }
 
 // FirstExpiry returns when the first certificate of a node ends, zero if it did not say.

@@ -35,23 +35,6 @@ type Watch struct {
 	rehearsed []*clusterpb.NodeFinding
 	// exits are about the ends of the node's earlier runs.
 	exits []*clusterpb.NodeFinding
-	// mailed are the keys of the findings that this node has mailed; mails is set if it does that.
-	mailed []string
-	mails  bool
-}
-
-// SetMailed has the node tell the others that it mails findings, and which it has mailed.
-func (w *Watch) SetMailed(keys []string) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.mails, w.mailed = true, keys
-}
-
-// Mailed returns what SetMailed was given, which the caller must not change.
-func (w *Watch) Mailed() (mails bool, keys []string) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.mails, w.mailed
 }
 
 // group is what a rule knows of the series with certain labels.
@@ -236,9 +219,16 @@ func (g *group) holds(r *metricRule, value float64, now time.Time) bool {
 
 func (r *metricRule) finding(labels string, value float64) *clusterpb.NodeFinding {
 	pairs, values := []string{"{value}", strconv.FormatFloat(math.Round(value*10)/10, 'f', -1, 64)}, strings.Split(labels, labelSeparator)
+	var detail []string
 	for i, name := range r.by {
 		pairs = append(pairs, "{"+name+"}", values[i])
+		if r.about != "{"+name+"}" {
+			detail = append(detail, values[i])
+		}
 	}
 	fill := strings.NewReplacer(pairs...).Replace
-	return &clusterpb.NodeFinding{Alert: r.alert, Urgency: r.urgency, About: fill(r.about), Text: fill(r.text), Command: fill(r.command)}
+	return &clusterpb.NodeFinding{
+		Alert: r.alert, Detail: detail, Urgency: r.urgency,
+		About: fill(r.about), Text: fill(r.text), Command: fill(r.command),
+	}
 }

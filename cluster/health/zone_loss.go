@@ -25,7 +25,7 @@ func lossFinding(z *clusterpb.ZoneStatus, on findingAdder) {
 	_, advice := explainDeparture(registry.DepartureCause(largest.GetCause()))
 	text := fmt.Sprintf("the zone has lost %d of its %d delegations within %d days, through %s",
 		loss.GetLost(), loss.GetBefore(), policy.LossDays, strings.Join(causes, ", "))
-	on(TopicOther, "CadastreZoneShrinks")(Soon, z.GetTld(), text, advice+"; one of the names is "+largest.GetExample())
+	on(TopicOther, "ZoneShrinks", "CadastreZoneShrinks")(Soon, z.GetTld(), text, advice+"; one of the names is "+largest.GetExample())
 }
 
 func explainDeparture(c registry.DepartureCause) (cause, advice string) {
@@ -35,7 +35,7 @@ func explainDeparture(c registry.DepartureCause) (cause, advice string) {
 	case registry.DepartureDeletion:
 		return "deletion", "unless the deletions are intended, have the names restored within their redemption period"
 	case registry.DepartureVerification:
-		return "missed verification deadlines", "have the registrants verified, or run cadastre contact request-verification ID --withdraw"
+		return "missed verification deadlines", "have the registrants verified, or run cadastre contact request-verification ID --withdraw --reason TEXT"
 	case registry.DepartureServerHold:
 		return "serverHold", "unless the holds are intended, lift them with cadastre domain status, or in the case that set them"
 	case registry.DepartureClientHold:

@@ -614,6 +614,13 @@ groups:
           summary: "Mail is more than an hour late"
           description: "No node has [mail] in its configuration, or the one that sends cannot reach the relay. See docs/operators/mail.md, \"Set it up\"."
 
+      - alert: CadastreMailRefused
+        expr: max by (job) (cadastre_mail_refused_notices) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The relay does not take {{ $value }} notices"
+          description: "Its quota may be used up. `cadastre mail list` shows its codes. See docs/operators/mail.md, \"See what was sent\"."
+
       - alert: CadastreMailFailed
         expr: increase(cadastre_mail_messages_total{result="failed"}[6h]) > 0
         labels: {severity: info}

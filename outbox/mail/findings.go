@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"maps"
 	"os"
@@ -14,6 +15,7 @@ import (
 	"cadastre/internal/durable"
 	"cadastre/internal/pause"
 	"cadastre/query/listing"
+	"cadastre/registry"
 )
 
 const (
@@ -22,34 +24,41 @@ const (
 	// turnIntervals is how many intervals a node leaves to each node before it, and endIntervals for
 	// how many a finding must be gone, so that one that comes and goes makes one mail.
 	turnIntervals, endIntervals = 3, 3
+	// reminderInterval is how often a warning is mailed while it lasts.
+	reminderInterval = 7 * day
 )
 
 // Finding is a finding of "cadastre status".
 type Finding struct {
-	// Subject stays the same while the figures in the text, or the urgency, change.
-	Subject                       string
+	// Key stays the same while the figures in the text, or the urgency, change.
+	Key                           string
 	Urgency, About, Text, Command string
 }
 
-func (f *Finding) key() string { return messageID(f.Subject, f.Urgency)[:16] }
+func (f *Finding) key() string { return messageID(f.Key, f.Urgency)[:16] }
 
 // Status is how the cluster looks from one node.
 type Status struct {
 	Findings []Finding
-	// IsPartial says that findings may be missing, as without a leader.
-	IsPartial bool
-	// Silent are the nodes that do not answer.
-	Silent []string
-	// Unsure reports whether a finding that is missing may still hold, because the nodes have
-	// forgotten in a restart what it rests on. It may be nil.
+	// Unsure reports whether a finding that is missing may only be out of sight. It may be nil.
 	Unsure func(*Finding) bool
 	// Mailed has, for each other node that answers and mails findings, the keys of those that it has mailed.
 	Mailed map[string][]string
 }
 
-// Reporter mails each new finding, and its end, to the operators. It runs on every node and writes
-// nothing to the log. The nodes take turns in the order of their ids: each waits longer than the one
-// before, and then mails what none of those that it reaches has mailed.
+// Progress is what a Reporter tells the other nodes.
+type Progress struct {
+	// Mailed are the keys of the open findings that it has mailed.
+	Mailed []string
+	// Undelivered says why an operator lacks a mail, "" if none does.
+	Undelivered string
+}
+
+// Reporter mails each new finding, a weekly reminder, and its end to the operators. A finding counts as
+// mailed once the relay has taken it for one of them.
+//
+// It runs on every node and writes nothing to the log. The nodes take turns in the order of their ids:
+// each waits longer than the one before, and then mails what none of those that it reaches has mailed.
 type Reporter struct {
 	*Mailer
 	// To are addresses from registry.ParseMailAddress.
@@ -57,7 +66,7 @@ type Reporter struct {
 	// Read returns the status, or an error while nothing may be sent.
 	Read func(context.Context) (*Status, error)
 	// Publish tells the other nodes what this one has mailed.
-	Publish func(keys []string)
+	Publish func(*Progress)
 	// File keeps that over a restart.
 	File string
 
@@ -66,6 +75,10 @@ type Reporter struct {
 	again []*message
 	// recent has the times of the last day's reports.
 	recent []time.Time
+	// failure is why the last attempt left mail waiting.
+	failure string
+	// isRefused has the addresses that the relay refused in their last mail.
+	isRefused map[string]bool
 }
 
 type followed struct {
@@ -73,6 +86,8 @@ type followed struct {
 	Since time.Time
 	// By is the node that has mailed it, "" if none has.
 	By string
+	// MailedAt is when it was last mailed, as far as this node can tell.
+	MailedAt time.Time
 
 	seenAt time.Time
 }
@@ -89,6 +104,7 @@ func (r *Reporter) Run(ctx context.Context) {
 
 func (r *Reporter) load(now time.Time) {
 	r.followed = map[string]*followed{}
+	r.isRefused = map[string]bool{}
 	var kept []followed
 	content, err := os.ReadFile(r.File)
 	if err == nil {
@@ -98,6 +114,9 @@ func (r *Reporter) load(now time.Time) {
 		r.Log.Warn("findings may be mailed again, because the list of those that were cannot be read", "error", err)
 	}
 	for _, f := range kept {
+		if f.Key == "" { // of a release up to 0.5.0: if it still holds, it is mailed again
+			continue
+		}
 		f.seenAt = now
 		r.followed[f.key()] = &f
 	}
@@ -111,7 +130,7 @@ func (r *Reporter) publish() (own []*followed) {
 			keys, own = append(keys, key), append(own, f)
 		}
 	}
-	r.Publish(keys)
+	r.Publish(&Progress{Mailed: keys, Undelivered: r.undelivered()})
 	return own
 }
 
@@ -140,28 +159,33 @@ func (r *Reporter) takeStatus(status *Status, now time.Time) (turn int) {
 			turn++
 		}
 		for _, key := range keys {
-			if f := r.followed[key]; f != nil && f.By != r.NodeID {
-				f.By = node
+			f := r.followed[key]
+			if f == nil || f.By == r.NodeID && r.NodeID < node { // of two that have mailed it, the first goes on
+				continue
+			}
+			f.By = node
+			if now.Sub(f.MailedAt) >= reminderInterval { // the reminder is that node's job
+				f.MailedAt = now
 			}
 		}
 	}
 	return turn
 }
 
-// news returns the findings to mail, new and ended ones, and forgets those whose end needs no mail
+// news returns the findings to mail, open and ended ones, and forgets those whose end needs no mail
 // from this node.
-func (r *Reporter) news(status *Status, now time.Time) (fresh, ended []*followed) {
+func (r *Reporter) news(status *Status, now time.Time) (due, ended []*followed) {
 	turn := r.takeStatus(status, now)
 	for key, f := range r.followed {
-		isReplaced := slices.ContainsFunc(status.Findings, func(other Finding) bool { return other.Subject == f.Subject })
+		isReplaced := slices.ContainsFunc(status.Findings, func(other Finding) bool { return other.Key == f.Key })
 		switch {
 		case f.seenAt.Equal(now):
-			if f.By == "" && now.Sub(f.Since) >= r.Interval*time.Duration(1+turnIntervals*turn) {
-				fresh = append(fresh, f)
+			if f.isDue(now.Add(-r.Interval * time.Duration(1+turnIntervals*turn))) {
+				due = append(due, f)
 			}
 		case f.By == "" || isReplaced:
 			delete(r.followed, key)
-		case status.IsPartial || slices.Contains(status.Silent, f.About) || status.Unsure != nil && status.Unsure(&f.Finding): // it may only be out of sight
+		case status.Unsure != nil && status.Unsure(&f.Finding): // it may only be out of sight
 			f.seenAt = now
 		case now.Sub(f.seenAt) < endIntervals*r.Interval:
 		case f.By == r.NodeID || turn == 0 && !slices.Contains(slices.Collect(maps.Keys(status.Mailed)), f.By):
@@ -170,79 +194,106 @@ func (r *Reporter) news(status *Status, now time.Time) (fresh, ended []*followed
 			delete(r.followed, key)
 		}
 	}
-	for _, list := range [][]*followed{fresh, ended} {
+	for _, list := range [][]*followed{due, ended} {
 		slices.SortFunc(list, func(a, b *followed) int { return strings.Compare(a.order(), b.order()) })
 	}
-	return fresh, ended
+	return due, ended
+}
+
+// isDue reports whether an open finding needed a mail at the time. A note gets no reminder.
+func (f *followed) isDue(at time.Time) bool {
+	if f.By == "" {
+		return !at.Before(f.Since)
+	}
+	return f.Urgency != "info" && at.Sub(f.MailedAt) >= reminderInterval
 }
 
 // order puts the most urgent first.
 func (f *followed) order() string {
-	return map[string]string{"critical": "0", "warning": "1", "info": "2"}[f.Urgency] + f.Subject
+	return map[string]string{"critical": "0", "warning": "1", "info": "2"}[f.Urgency] + f.Key
 }
 
 func (r *Reporter) report(ctx context.Context, status *Status, now time.Time) {
-	fresh, ended := r.news(status, now)
-	r.publish()
-	if r.recent = slices.DeleteFunc(r.recent, func(at time.Time) bool { return now.Sub(at) > day }); len(r.recent) >= maxDailyToOthers &&
-		now.Sub(r.recent[len(r.recent)-1]) < time.Hour { // beyond the bound, an outage must still be reported
-		return
+	due, ended := r.news(status, now)
+	defer r.publish()
+	r.recent = slices.DeleteFunc(r.recent, func(at time.Time) bool { return now.Sub(at) > day })
+	if len(r.recent) >= maxDailyToOthers && now.Sub(r.recent[len(r.recent)-1]) < time.Hour {
+		return // beyond the bound, an outage must still be reported
 	}
-	r.again = slices.DeleteFunc(r.again, func(m *message) bool { return now.Sub(m.date) > day })
-	if len(fresh)+len(ended)+len(r.again) == 0 {
+	r.again = slices.DeleteFunc(r.again, func(m *message) bool { return now.Sub(m.date) > registry.NoticeLifetime })
+	r.failure = ""
+	if len(due)+len(ended)+len(r.again) == 0 {
 		return
 	}
 	relay, err := r.Transport.open(ctx, r.From)
 	if err != nil {
-		_ = r.broken(err) // it is tried again
+		r.failure = r.broken(err).Error() // it is tried again
 		return
 	}
 	defer relay.close()
-	if len(fresh)+len(ended) > 0 {
-		mails := r.mails(fresh, ended)
-		left := r.sendEach(relay, mails)
-		if len(left) == len(mails) {
-			return
-		}
-		for _, f := range fresh {
-			f.By = r.NodeID
-		}
-		for _, f := range ended {
-			delete(r.followed, f.key())
-		}
-		r.save()
-		r.recent = append(r.recent, now)
-		r.again = append(r.sendEach(relay, r.again), left...)
-		r.again = r.again[max(0, len(r.again)-maxDailyToOthers):]
+	r.again, _ = r.sendEach(relay, r.again)
+	if len(due)+len(ended) == 0 {
 		return
 	}
-	r.again = r.sendEach(relay, r.again)
+	left, isTaken := r.sendEach(relay, r.mails(due, ended))
+	if !isTaken {
+		return
+	}
+	for _, f := range due {
+		f.By = r.NodeID
+		f.MailedAt = now
+	}
+	for _, f := range ended {
+		delete(r.followed, f.key())
+	}
+	r.save()
+	r.recent = append(r.recent, now)
+	r.again = append(r.again, left...)
+	r.again = r.again[max(0, len(r.again)-maxDailyToOthers):]
 }
 
-// sendEach returns the mails that are to be tried again.
-func (r *Reporter) sendEach(relay session, mails []*message) (left []*message) {
+// sendEach returns the mails that are to be tried again, and whether the relay has taken any.
+func (r *Reporter) sendEach(relay session, mails []*message) (left []*message, isTaken bool) {
 	for i, mail := range mails {
-		refused, lost := r.deliver(relay, mail)
-		if lost != nil {
-			return append(left, mails[i:]...)
-		}
-		if refused != nil && !refused.isPermanent() {
+		switch refused, lost := r.deliver(relay, mail); {
+		case lost != nil:
+			r.failure = lost.Error()
+			return append(left, mails[i:]...), isTaken
+		case refused == nil:
+			isTaken = true
+			delete(r.isRefused, mail.to.Address)
+		case refused.isOfAddress:
+			r.isRefused[mail.to.Address] = true
+		default:
+			r.failure = fmt.Sprint("the relay answers ", refused.code)
 			left = append(left, mail)
 		}
 	}
-	return left
+	return left, isTaken
+}
+
+// undelivered says why an operator lacks a mail, or is "". It names no address, since all staff read it.
+func (r *Reporter) undelivered() string {
+	for i, address := range r.To {
+		if r.isRefused[address] {
+			return fmt.Sprintf("the relay refuses address number %d of mail.operators", i+1)
+		}
+	}
+	return r.failure
 }
 
 // mails writes one for each operator. If the operator's templates fail, the built-in ones are used.
-func (r *Reporter) mails(fresh, ended []*followed) (mails []*message) {
+func (r *Reporter) mails(due, ended []*followed) (mails []*message) {
 	var items []Item
 	about := []string{r.NodeID}
-	for i, f := range slices.Concat(fresh, ended) {
-		item := Item{Name: listing.WithWrittenNames(f.About), Text: listing.WithWrittenNames(f.Text), Urgency: f.Urgency, Date: f.Since, IsOver: i >= len(fresh)}
+	for i, f := range slices.Concat(due, ended) {
+		item := Item{Name: listing.WithWrittenNames(f.About), Text: listing.WithWrittenNames(f.Text), Urgency: f.Urgency, Date: f.Since, IsOver: i >= len(due)}
+		item.IsReminder = f.By != "" && !item.IsOver
 		if f.Command != "" {
 			item.Lines = []string{f.Command}
 		}
-		items, about = append(items, item), append(about, f.key(), f.Since.UTC().String(), f.By)
+		items = append(items, item)
+		about = append(about, f.key(), f.Since.UTC().String(), f.MailedAt.UTC().String(), fmt.Sprint(item.IsOver))
 	}
 	for _, dir := range []string{r.TemplateDir, ""} {
 		t, err := loadTemplates(dir)

@@ -3,6 +3,7 @@ package mail
 import (
 	"bytes"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,7 +19,7 @@ func TestEachFindingAndItsEndAreMailedOnce(t *testing.T) {
 	nodes, mailed := map[string]*Reporter{}, map[string][]string{}
 	start := func(id string) {
 		nodes[id] = &Reporter{
-			Mailer: newMailer(relay, id, &bytes.Buffer{}), To: []string{"ops@nic.example"}, File: filepath.Join(dir, id), Publish: func(keys []string) { mailed[id] = keys },
+			Mailer: newMailer(relay, id, &bytes.Buffer{}), To: []string{"ops@nic.example"}, File: filepath.Join(dir, id), Publish: func(p *Progress) { mailed[id] = p.Mailed },
 		}
 		nodes[id].load(now)
 	}
@@ -43,8 +44,8 @@ func TestEachFindingAndItsEndAreMailedOnce(t *testing.T) {
 		}
 	}
 	of := func(findings ...Finding) Status { return Status{Findings: findings} }
-	disk, worse := Finding{Subject: "disk", Urgency: "warning", About: "n3", Text: "low"}, Finding{Subject: "disk", Urgency: "critical", About: "n3", Text: "full"}
-	leader := Finding{Subject: "leader", Urgency: "critical", About: "cluster", Text: "no leader"}
+	disk, worse := Finding{Key: "disk", Urgency: "warning", About: "n3", Text: "low"}, Finding{Key: "disk", Urgency: "critical", About: "n3", Text: "full"}
+	leader := Finding{Key: "leader", Urgency: "critical", About: "cluster", Text: "no leader"}
 	start("n1")
 	start("n2")
 	start("n3")
@@ -54,7 +55,7 @@ func TestEachFindingAndItsEndAreMailedOnce(t *testing.T) {
 	pass(of(disk))
 	pass(of(worse), "n1 [critical] n3: full")
 	delete(nodes, "n1")
-	pass(Status{Findings: []Finding{leader}, IsPartial: true}, "n2 [critical] cluster: no leader")
+	pass(Status{Findings: []Finding{leader}, Unsure: func(*Finding) bool { return true }}, "n2 [critical] cluster: no leader")
 	start("n1")
 	pass(of(worse, leader))
 	pass(of(worse), "n2 [ended] cluster: no leader")
@@ -64,4 +65,58 @@ func TestEachFindingAndItsEndAreMailedOnce(t *testing.T) {
 	nodes["n2"].Transport.(*Relay).User = "other"
 	nodes["n3"].To = []string{"ops@nic.example", "later@nic.example"}
 	pass(of(disk), "n3 [warning] n3: low", "n3 [warning] n3: low")
+
+	start("n2")
+	start("n3")
+	note := Finding{Key: "backups", Urgency: "info", About: "backups", Text: "none"}
+	pass(of(disk, note), "n2 [info] backups: none")
+	now = now.Add(6 * day)
+	pass(of(disk, note))
+	now = now.Add(day)
+	pass(of(disk, note), "n3 [warning] n3: low")
+	delete(nodes, "n3")
+	now = now.Add(7 * day)
+	pass(of(disk, note), "n2 [warning] n3: low")
+}
+
+func TestAlarmCountsOnceTheRelayHasIt(t *testing.T) {
+	t.Parallel()
+	relay := smtptest.Start(t)
+	now := time.Now()
+	var progress *Progress
+	r := &Reporter{
+		Mailer: newMailer(relay, "n1", &bytes.Buffer{}), File: filepath.Join(t.TempDir(), "mailed"),
+		Publish: func(p *Progress) { progress = p },
+	}
+	// The findings of 0.5.0 have no key, and must not be mailed as ended.
+	if err := os.WriteFile(r.File, []byte(`[{"Subject": "n3 low", "By": "n1"}]`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	r.load(now)
+	status := &Status{Findings: []Finding{{Key: "disk", Urgency: "warning", About: "n3", Text: "low"}}}
+	r.report(t.Context(), status, now)
+	ids := map[string]bool{}
+	for _, step := range []struct{ to, undelivered, body string }{
+		{to: "spam@nic.example", undelivered: "the relay answers 554"},
+		{to: "unknown@nic.example", undelivered: "the relay refuses address number 1 of mail.operators"},
+		{to: "ops@nic.example", body: "New (warning): n3: low"},
+		{to: "ops@nic.example", body: "Still open (warning): n3: low"},
+		{to: "ops@nic.example unknown2@nic.example", body: "Still open",
+			undelivered: "the relay refuses address number 2 of mail.operators"},
+	} {
+		r.To = strings.Fields(step.to)
+		now = now.Add(8 * day)
+		r.report(t.Context(), status, now)
+		mails := relay.Take()
+		want := min(len(step.body), 1)
+		if len(mails) != want || len(progress.Mailed) != want || progress.Undelivered != step.undelivered {
+			t.Fatalf("%+v: %d mails, and the others are told %+v", step, len(mails), progress)
+		}
+		for _, m := range mails {
+			if !strings.Contains(m.Body, step.body) || strings.Contains(m.Body, "Ended") || ids[m.Header["Message-ID"]] {
+				t.Errorf("%+v: want a mail with an id of its own, got\n%s", step, m.Raw)
+			}
+			ids[m.Header["Message-ID"]] = true
+		}
+	}
 }

@@ -29,6 +29,9 @@ const (
 	codeEndOfSession = 421
 	// codeNeedsLogin is about the session, whichever command gets it (RFC 4954 section 6).
 	codeNeedsLogin = 530
+	// codeBadSyntax and codeNotLocal are about the address, if they answer RCPT.
+	codeBadSyntax = 501
+	codeNotLocal  = 551
 	// firstPermanentCode begins the replies that say not to try again.
 	firstPermanentCode = 500
 )
@@ -53,12 +56,20 @@ type refusal struct {
 	code uint32
 	// text may quote the address, so it is never logged or stored.
 	text string
+	// isOfAddress says that no mail can go to the address. Every other refusal may pass.
+	isOfAddress bool
 }
 
 func (r *refusal) Error() string { return r.text }
 
-func (r *refusal) isPermanent() bool {
-	return r.code >= firstPermanentCode || r.code == registry.MailNeedsUTF8
+// refusesAddress reports whether a reply to RCPT is about the recipient's address itself. Relays also
+// answer 550 there for a quota or a sender, so it takes a status of RFC 3463 or RFC 7505 to tell.
+func refusesAddress(reply *textproto.Error) bool {
+	status, _, _ := strings.Cut(reply.Msg, " ")
+	if reply.Code >= firstPermanentCode && strings.HasPrefix(status, "5.") {
+		return slices.Contains([]string{"5.1.1", "5.1.2", "5.1.3", "5.1.4", "5.1.6", "5.1.10"}, status)
+	}
+	return reply.Code == codeBadSyntax || reply.Code == codeNotLocal
 }
 
 func (r *Relay) String() string { return r.Address }
@@ -203,20 +214,30 @@ func (s *smtpSession) begin(m *message) error {
 
 func (s *smtpSession) send(m *message) error {
 	if !s.canCarry(m) {
-		return &refusal{registry.MailNeedsUTF8, "the address needs SMTPUTF8, which the relay does not offer"}
+		return &refusal{
+			code: registry.MailNeedsUTF8, isOfAddress: true,
+			text: "the address needs SMTPUTF8, which the relay does not offer",
+		}
 	}
 	if err := s.begin(m); err != nil {
 		return err
 	}
 	s.isBegun = false
-	err := s.transfer(m)
+	err := s.client.Rcpt(m.to.Address)
+	isAtRecipient := err != nil
+	if err == nil {
+		err = s.transfer(m)
+	}
 	reply, isReply := errors.AsType[*textproto.Error](err)
 	switch {
 	case isReply && reply.Code == codeNeedsLogin:
 		return errors.New("the relay wants a login, or another one (530); check mail.user")
 	case isReply:
 		_ = s.client.Reset() // if the session is lost, the next mail finds out
-		return &refusal{uint32(reply.Code), fmt.Sprintf("the relay answers %d %s", reply.Code, oneLine(reply.Msg, maxHeaderChars))}
+		return &refusal{
+			code: uint32(reply.Code), isOfAddress: isAtRecipient && refusesAddress(reply),
+			text: fmt.Sprintf("the relay answers %d %s", reply.Code, oneLine(reply.Msg, maxHeaderChars)),
+		}
 	case errors.As(err, new(textproto.ProtocolError)): // its text may quote the address
 		return errors.New("the relay's answer is not SMTP")
 	default:
@@ -225,9 +246,6 @@ func (s *smtpSession) send(m *message) error {
 }
 
 func (s *smtpSession) transfer(m *message) error {
-	if err := s.client.Rcpt(m.to.Address); err != nil {
-		return err
-	}
 	w, err := s.client.Data()
 	if err != nil {
 		return err

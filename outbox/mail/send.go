@@ -221,7 +221,7 @@ func (s *Sender) send(ctx context.Context, relay *connection, g *group, d *draft
 		result.Step, result.DelaySeconds = fsmpb.MailStep_LATER, uint32(retryDelays[min(int(d.attempts), len(retryDelays)-1)]/time.Second)
 	}
 	if refused != nil {
-		if result.Code = refused.code; refused.isPermanent() {
+		if result.Code = refused.code; refused.isOfAddress {
 			result.Step = fsmpb.MailStep_FAILED
 		}
 	}

@@ -142,22 +142,22 @@ func TestFailuresOfSingleMails(t *testing.T) {
 	}
 	w.must(`reg-a "contact_update": {"id": "c-other", "additional_email": {"address": "jürg@mail.test", "primary": true}}`)
 	has(t, w.mails(0, 1)[0], "fine@mail.test")
-	for id, want := range map[string]string{"unknown": "failed 550", "later": "waiting 451", "spam": "failed 554", "other": "failed 2", "a%b": "failed 1"} {
+	for id, want := range map[string]string{"unknown": "failed 550", "later": "waiting 451", "spam": "waiting 554", "other": "failed 2", "a%b": "failed 1"} {
 		w.wantNotices(registry.Recipient("contact:c-"+id), "verification "+want)
 	}
 	w.mails(2*time.Minute, 0)
 	has(t, w.mails(3*time.Minute, 1)[0], "later@mail.test")
-	if got, want := w.sender.Stats(), (Stats{Sent: 2, Deferred: 1, Failed: 4}); got != want {
+	if got, want := w.sender.Stats(), (Stats{Sent: 2, Deferred: 3, Failed: 3}); got != want {
 		t.Errorf("the numbers are %+v, want %+v", got, want)
 	}
-	if n := w.must(`operator "mail_decide": {}`).GetNotices(); n != 4 {
-		t.Errorf("%d notices are tried again, want 4", n)
+	if n := w.must(`operator "mail_decide": {}`).GetNotices(); n != 3 {
+		t.Errorf("%d notices are tried again, want 3", n)
 	}
-	w.wantNotices("contact:c-spam", "verification waiting 0")
+	w.wantNotices("contact:c-unknown", "verification waiting 0")
 	w.must(`operator "mail_decide": {"drop": true}`)
 	w.must(`operator "mail_decide": {"recipient": "contact:c-fine"}`)
 	has(t, w.mails(0, 1)[0], "fine@mail.test", "confirm-email")
-	w.wantNotices("contact:c-spam", "verification dropped 0")
+	w.wantNotices("contact:c-unknown", "verification dropped 0")
 }
 
 func TestMailWaitsForABrokenRelay(t *testing.T) {

@@ -53,6 +53,8 @@ type Item struct {
 	Lines  []string
 	Count  uint64
 	Link   string
+	// IsReminder says that a finding was mailed before, and still holds.
+	IsReminder bool
 	// EndsCode and RejectsTransfer are changes on the site. They are not among the Lines, because a
 	// template of an earlier release takes a line that it does not know for a deletion.
 	EndsCode, RejectsTransfer bool

@@ -100,9 +100,10 @@ type Client struct {
 	conn        *grpc.ClientConn
 	Credentials *identity.Credentials
 	Address     string // of the node that is asked
+	lacksLeader bool   // when it was dialled
 }
 
-// Dial returns a connection to the first node that answers.
+// Dial returns a connection to the first node that has a leader, or else the first that answers.
 func (f *ConnFlags) Dial(ctx context.Context) (*Client, error) {
 	if client, err := f.dialRehearsal(ctx); client != nil || err != nil {
 		return client, err
@@ -121,19 +122,54 @@ func (f *ConnFlags) Dial(ctx context.Context) (*Client, error) {
 // DialFirst is dial with given credentials and addresses. Every call over the connection says whether
 // it is urgent.
 func (f *ConnFlags) DialFirst(ctx context.Context, creds *identity.Credentials, addresses []string) (*Client, error) {
+	client, err := dialBest(ctx, creds, addresses)
+	if err != nil {
+		return nil, blameCertificate(creds, err)
+	}
+	if f.urgent {
+		client.AdminClient = clusterpb.NewAdminClient(urgentConn{client.conn})
+	}
+	return client, nil
+}
+
+// leaderSearch bounds the search for a node with a leader once another has answered, so that dead
+// nodes leave the command most of its time.
+const leaderSearch = AdminTimeout / 3
+
+func dialBest(ctx context.Context, creds *identity.Credentials, addresses []string) (*Client, error) {
 	var errs []error
-	for _, address := range addresses {
+	for i, address := range addresses {
 		client, err := DialAdmin(ctx, creds, address)
 		if err != nil {
 			errs = append(errs, err)
 			continue
 		}
-		if f.urgent {
-			client.AdminClient = clusterpb.NewAdminClient(urgentConn{client.conn})
+		if client.lacksLeader {
+			if better := dialWithLeader(ctx, creds, addresses[i+1:]); better != nil {
+				client.Close()
+				return better, nil
+			}
 		}
 		return client, nil
 	}
-	return nil, blameCertificate(creds, errors.Join(errs...))
+	return nil, errors.Join(errs...)
+}
+
+// dialWithLeader returns nil if none of the nodes has a leader.
+func dialWithLeader(ctx context.Context, creds *identity.Credentials, addresses []string) *Client {
+	ctx, cancel := context.WithTimeout(ctx, leaderSearch)
+	defer cancel()
+	for _, address := range addresses {
+		client, err := DialAdmin(ctx, creds, address)
+		if err != nil {
+			continue
+		}
+		if !client.lacksLeader {
+			return client
+		}
+		client.Close()
+	}
+	return nil
 }
 
 // urgentConn marks calls as urgent. Streams only read.
@@ -157,10 +193,12 @@ func DialNode(ctx context.Context, creds *identity.Credentials, nodeID, address 
 	client := &Client{AdminClient: clusterpb.NewAdminClient(conn), conn: conn, Credentials: creds, Address: address}
 	probe, cancel := context.WithTimeout(ctx, cluster.DialTimeout+cluster.StatusTimeout)
 	defer cancel()
-	if _, err := client.StateHash(probe, &clusterpb.StateHashRequest{}); err != nil {
+	answer, err := client.StateHash(probe, &clusterpb.StateHashRequest{})
+	if err != nil {
 		client.Close()
 		return nil, fmt.Errorf("ask the node at %s: %w", address, UserError(err))
 	}
+	client.lacksLeader = answer.GetLacksLeader()
 	return client, nil
 }
 

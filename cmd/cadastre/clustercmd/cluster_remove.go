@@ -19,7 +19,8 @@ func newClusterRemoveCommand(a *cli.App) *cobra.Command {
 		Use:   "remove NODE-ID",
 		Short: "Remove a node permanently",
 		Long: `Removes a node: it stops serving, and the others refuse its certificate. To bring it back, let it
-join again with an empty data directory. If the command fails half-way, run it again.`,
+join again with an empty data directory. If the command fails half-way, run it again. If the
+node was a name server, change apex_servers in the policy and have the parent zone changed.`,
 		Example: "  cadastre cluster remove n4 --reason 'moved to another site'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -52,7 +52,7 @@ The exit status is the same as for "cadastre status".`,
 				return err
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				found, err := gather(ctx, client)
+				found, findings, err := readOverview(ctx, client)
 				if err != nil {
 					return err
 				}
@@ -61,7 +61,7 @@ The exit status is the same as for "cadastre status".`,
 					return cli.UserError(err)
 				}
 				checks := doctorChecks(found, tlds.GetTlds(), scope)
-				out := examine(ctx, newOverview(found, time.Now()).ToDo, checks)
+				out := examine(ctx, findings, checks)
 				out.LocalOnly = scope.LocalOnly
 				if err := a.PrintResult(out, out.text()); err != nil {
 					return err
@@ -89,8 +89,8 @@ func (d *diagnosis) text() string {
 	if d.LocalOnly {
 		text += "Name servers outside this machine were not asked; --outside asks them.\n"
 	}
-	if len(d.ToDo) == 0 {
-		text += "All is well."
+	if d.Status == "ok" {
+		text += "All is well.\n"
 	}
 	return text + findingsText(d.ToDo)
 }

@@ -3,10 +3,13 @@ package clustercmd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
@@ -33,11 +36,11 @@ node answers.`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				found, err := gather(ctx, client)
+				found, findings, err := readOverview(ctx, client)
 				if err != nil {
 					return err
 				}
-				out := newOverview(found, time.Now())
+				out := newOverview(found, findings, time.Now())
 				if err := a.PrintResult(out, out.text(a)); err != nil {
 					return err
 				}
@@ -49,39 +52,43 @@ node answers.`,
 	return cmd
 }
 
-func gather(ctx context.Context, client *cli.Client) (*health.Reading, error) {
-	members, err := client.Members(ctx, &clusterpb.MembersRequest{})
+// readOverview returns what a node reports of the cluster, and its findings with that of the caller's
+// own certificate.
+func readOverview(ctx context.Context, client *cli.Client) (*health.Reading, []health.Finding, error) {
+	reported, err := client.Overview(ctx, &clusterpb.OverviewRequest{Fresh: true})
+	if status.Code(err) == codes.Unimplemented || err == nil && reported.GetJudgedAtMs() == 0 {
+		reported, err = judgeForEarlierRelease(ctx, client, reported)
+	}
 	if err != nil {
-		return nil, cli.UserError(err)
+		return nil, nil, cli.UserError(err)
 	}
-	found := &health.Reading{Members: members, Keys: make(map[string][]*clusterpb.ZoneKey)}
-	caller := client.Credentials.Identity()
-	found.Caller = &health.CallerCertificate{Name: caller.Name, ExpiresAt: client.Credentials.Certificate().NotAfter, Renewal: caller.IssueCommand()}
-	if !found.HasLeader() { // the calls below would wait for one
-		return found, nil
+	name := client.Credentials.Identity().Name
+	expires := client.Credentials.Certificate().NotAfter
+	return health.ReadingOf(reported), health.WithCaller(health.FindingsOf(reported), name, expires, time.Now()), nil
+}
+
+// judgeForEarlierRelease completes the overview of a node up to 0.5.0, which has no findings, no
+// deposits, and members that may be some seconds old. That of 0.1.0 is nil.
+func judgeForEarlierRelease(
+	ctx context.Context, client *cli.Client, reported *clusterpb.OverviewResponse,
+) (_ *clusterpb.OverviewResponse, err error) {
+	unread := map[string]error{}
+	if reported == nil {
+		reported = &clusterpb.OverviewResponse{}
+		unread["zones"] = errors.New("the node runs 0.1.0; ask it with that program")
 	}
-	if secondaries, err := client.ZoneSecondaries(ctx, &clusterpb.ZoneSecondariesRequest{}); err == nil { // a node without a name server has none
-		found.Secondaries = secondaries.GetSecondaries()
+	if reported.Members, err = client.Members(ctx, &clusterpb.MembersRequest{}); err != nil {
+		return nil, err
 	}
-	zones, err := client.ZoneStatus(ctx, &clusterpb.ZoneStatusRequest{})
-	if err != nil {
-		found.Unread = cli.UserError(err)
-		return found, nil
-	}
-	found.Zones = zones.GetZones()
-	found.Escrow, _ = client.EscrowStatus(ctx, &clusterpb.EscrowStatusRequest{}) // a node of the first release does not know the call
-	for _, z := range found.Zones {
-		if z.GetSignedAs() == "" {
-			continue
+	if len(unread) == 0 && health.ReadingOf(reported).HasLeader() { // the call would wait for one
+		if reported.Escrow, err = client.EscrowStatus(ctx, &clusterpb.EscrowStatusRequest{}); err != nil {
+			unread["escrow"] = cli.UserError(err)
 		}
-		keys, err := client.KeyList(ctx, &clusterpb.KeyListRequest{Tld: z.GetTld()})
-		if err != nil {
-			found.Unread = cli.UserError(err)
-			return found, nil
-		}
-		found.Keys[z.GetTld()] = keys.GetKeys()
 	}
-	return found, nil
+	reading := health.ReadingOf(reported)
+	reading.Unread = unread
+	reading.Judge(reported, time.Now())
+	return reported, nil
 }
 
 // overview is the output of "cadastre status --json".
@@ -135,7 +142,7 @@ type keyOverview struct {
 	Until    string `json:"until,omitempty"`
 }
 
-func newOverview(g *health.Reading, now time.Time) *overview {
+func newOverview(g *health.Reading, findings []health.Finding, now time.Time) *overview {
 	out := &overview{ClusterID: g.Members.GetClusterId(), Leader: g.Members.GetLeaderId(), Nodes: []nodeOverview{}, Zones: []zoneOverview{}}
 	out.votersUp, out.Voters = g.Voters()
 	newest := g.NewestIndex()
@@ -157,7 +164,7 @@ func newOverview(g *health.Reading, now time.Time) *overview {
 	for _, z := range g.Zones {
 		out.Zones = append(out.Zones, newZoneOverview(g, z, now))
 	}
-	out.ToDo = g.Findings(now)
+	out.ToDo = findings
 	out.Status = health.WorstStatus(out.ToDo)
 	return out
 }

@@ -17,9 +17,10 @@ import (
 
 func TestStatusShowsPendingWork(t *testing.T) {
 	members := &clusterpb.MembersResponse{LeaderId: "n1"}
-	idle := newOverview(&health.Reading{Members: members}, time.Now())
+	reading := &health.Reading{Members: members}
+	idle := newOverview(reading, reading.Findings(time.Now()), time.Now())
 	members.PendingWork = []*clusterpb.PendingWork{{Job: "erasures", Title: "erasing personal data"}}
-	busy := newOverview(&health.Reading{Members: members}, time.Now())
+	busy := newOverview(reading, reading.Findings(time.Now()), time.Now())
 	if strings.Contains(idle.text(&cli.App{}), "Still working") || !strings.HasSuffix(busy.text(&cli.App{}), "Still working on:\n  erasing personal data\n") {
 		t.Errorf("without work the text is\n%s\nand with work\n%s", idle.text(&cli.App{}), busy.text(&cli.App{}))
 	}
@@ -53,6 +54,7 @@ func TestFindings(t *testing.T) {
 		want       []string // urgency and about
 		wantStatus string
 		wantLose   int
+		callerAge  time.Duration // of a certificate that lasts 31 days
 	}{
 		{name: "all is well", change: func([]*clusterpb.Member, *health.Reading) {}, wantStatus: "ok", wantLose: 1},
 		{name: "a voter is down", change: func(m []*clusterpb.Member, _ *health.Reading) { m[1].Reachable = false },
@@ -75,12 +77,8 @@ func TestFindings(t *testing.T) {
 		{name: "certificates", change: func(m []*clusterpb.Member, _ *health.Reading) {
 			m[0].Certificates[0].ExpiresAtMs, m[1].Certificates[0].ExpiresAtMs, m[2].Certificates[0].ExpiresAtMs = in(29*day), in(2*day), in(-1)
 		}, want: []string{"now n2", "now n3", "soon n1"}, wantStatus: "urgent", wantLose: 1},
-		{name: "the caller's certificate lasts", change: func(_ []*clusterpb.Member, g *health.Reading) {
-			g.Caller = &health.CallerCertificate{Name: "ann", ExpiresAt: now.Add(31 * day)}
-		}, wantStatus: "ok", wantLose: 1},
-		{name: "the caller's certificate expires", change: func(_ []*clusterpb.Member, g *health.Reading) {
-			g.Caller = &health.CallerCertificate{Name: "ann", ExpiresAt: now.Add(29 * day)}
-		}, want: []string{"soon ann"}, wantStatus: "attention", wantLose: 1},
+		{name: "the caller's certificate expires", change: func([]*clusterpb.Member, *health.Reading) {},
+			callerAge: 2 * day, want: []string{"soon ann"}, wantStatus: "attention", wantLose: 1},
 		{name: "a clock is wrong", change: func(m []*clusterpb.Member, _ *health.Reading) { m[1].ClockMs = in(-7 * time.Second) }, want: []string{"soon clocks"}, wantStatus: "attention", wantLose: 1},
 		{name: "backups", change: func(m []*clusterpb.Member, _ *health.Reading) {
 			m[0].Backup.LastAtMs, m[1].Backup.Problem, m[2].Backup = in(-27*time.Hour), "no space", nil
@@ -100,7 +98,7 @@ func TestFindings(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			g := &health.Reading{Members: proto.CloneOf(well), Zones: []*clusterpb.ZoneStatus{proto.CloneOf(zone)}}
 			c.change(g.Members.GetMembers(), g)
-			out := newOverview(g, now)
+			out := newOverview(g, health.WithCaller(g.Findings(now), "ann", now.Add(31*day-c.callerAge), now), now)
 			var got []string
 			for _, f := range out.ToDo {
 				got = append(got, f.Urgency+" "+f.About)
