@@ -10,6 +10,7 @@ const LevelOutageKeepsDrops = 9
 // LevelKeyEmergencySteps records the parent's part in replacing a lost or stolen key: that it has
 // added the DS record of a standby key, and that it has removed that of the old key.
 const LevelKeyEmergencySteps = 9
+
 // The money of direct customers.
 const (
 	// LevelBankDay judges a customer's payment by the bank's day, whenever it is booked.
@@ -23,5 +24,6 @@ const (
 	// LevelTwinsByAccount takes no payment for the duplicate of one on another bank account.
 	LevelTwinsByAccount = 9
 )
+
 // LevelRetiredAddresses is the level from which the addresses of a removed node are remembered.
 const LevelRetiredAddresses uint32 = 9

@@ -155,7 +155,11 @@ func rollingUpgrade(t *testing.T, before string) {
 	stage("lastold", "n3")
 	o.upgrade("n3")
 	stage("upgraded", "n2")
-	o.operate("n1", "cluster", "raise-level", "--reason", "all nodes are upgraded")
+	if mustRaise {
+		reader := o.readerAt("n1")
+		reader.run(reader.remedy("UpgradeUnfinished/cluster")[0])
+		reader.await("UpgradeUnfinished/cluster", false)
+	}
 	stage("raised", "n3")
 	stage("end", "n1")
 	names := append(load.settle(t), answers.names()...)

@@ -69,9 +69,7 @@ func TestStoryZoneLoss(t *testing.T) {
 	await.True(t, time.Minute, "the status has the finding", func() bool {
 		return strings.Contains(c.CLI("status", "--json").Stdout, found[0].Text)
 	})
-	c.MustCLI("contact", "request-verification", "jd1", "--withdraw", "--reason", "a mistake")
-	await.True(t, time.Minute, "the finding is gone", func() bool {
-		status := c.CLI("status", "--json").Stdout
-		return status != "" && !strings.Contains(status, "CadastreZoneShrinks")
-	})
+	r := statusReader{t: t, cli: c.CLI}
+	r.run(r.remedy("ZoneShrinks/example", "ID", "jd1")[0])
+	r.await("ZoneShrinks/example", false)
 }
