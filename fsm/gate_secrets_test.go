@@ -233,11 +233,13 @@ func TestTransferToTheHouseGetsNoContactWhoseCodeSomebodyKnows(t *testing.T) {
 			"apex_servers": [{"name": "ns.provider.test"}], "soa_mname": "ns.provider.test", "soa_rname": "h.provider.test", "soa_refresh_seconds": 1,
 			"soa_retry_seconds": 1, "soa_expire_seconds": 1, "soa_minimum_seconds": 1, "apex_ttl_seconds": 1, "delegation_ttl_seconds": 3600}, "roid": "TEXAMPLE"}`)
 		r.Must("reg-a "+houseContact("theirs"), `reg-a domain_create {"name": "in.example", "registrant": "theirs"}`,
-			"reg-b "+houseContact("planted"), `reg-b contact_update {"id": "planted", "auth_info": `+houseCode+`}`,
-			`nic contact_transfer_request {"id": "planted", "auth_proof": `+houseCode+`}`, `reg-b contact_transfer_approve {"id": "planted"}`,
-			`nic contact_update {"id": "planted", "auth_info": `+code+`}`, `reg-a domain_update {"name": "in.example", "auth_info": `+houseCode+`}`,
+			`reg-a domain_create {"name": "first.example", "registrant": "theirs"}`,
+			`staff domain_server_transfer {"name": "first.example", "to": "nic"}`)
+		copied := domainIn(r, "first.example").Registrant
+		r.Must(`nic contact_update {"id": "`+string(copied)+`", "auth_info": `+code+`}`,
+			`reg-a domain_update {"name": "in.example", "auth_info": `+houseCode+`}`,
 			`nic domain_transfer_request {"name": "in.example", "auth_proof": `+houseCode+`}`, `reg-a domain_transfer_approve {"name": "in.example"}`)
-		if got := domainIn(r, "in.example").Registrant; (got == "planted") != isReused {
+		if got := domainIn(r, "in.example").Registrant; (got == copied) != isReused {
 			t.Errorf("with the code %s, the registrant is %s", code, got)
 		}
 	}

@@ -352,3 +352,18 @@ func TestUndoRemovesAThiefsServersDespiteNewDS(t *testing.T) {
 	s.runPlan(undo, "n0 partly ds:conflict")
 	s.wantDelegation("n0.example", "[a.host.net b.host.net] []")
 }
+
+func TestUndoOfAHandoverEndsTheTakersRoles(t *testing.T) {
+	s, _ := newUndoScenario(t, 1)
+	s.do(`operator! registrar_update {"id": "reg-a", "house": true}`)
+	s.createStranger("taker")
+	s.do(`reg-a domain_update {"name": "n0.example", "add_contacts": [{"role": "admin", "id": "holder"}]}`)
+	s.do(`as-ben! domain_server_set {"name": "n0.example", "registrant": "taker"}`)
+	s.do(`reg-a domain_update {"name": "n0.example", "add_contacts": [{"role": "tech", "id": "other"}]}`)
+	s.runPlan(s.undoFromNow("ben"), "n0 partly contacts:conflict")
+	links := s.domain("n0.example").Contacts
+	want(s, "the number of roles", len(links), 2)
+	for _, link := range links {
+		want(s, string(link.Role), link.ID, "holder")
+	}
+}

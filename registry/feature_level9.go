@@ -27,3 +27,16 @@ const (
 
 // LevelRetiredAddresses is the level from which the addresses of a removed node are remembered.
 const LevelRetiredAddresses uint32 = 9
+// LevelSeparateCopies lets the copy of a contact serve again only for the contact that it was made from.
+const LevelSeparateCopies uint32 = 9
+
+// LevelOneCustomer makes contacts with the same names and confirmed address one customer, however they
+// come to the house registrar. Neither a correction nor a company's new contact person makes a new one.
+const LevelOneCustomer uint32 = 9
+
+// LevelWholeHandover ends the roles of a name's other contacts when its registrant's contact becomes
+// another customer's, or a change of registrant is undone. Who accepts a name gets the required roles.
+const LevelWholeHandover uint32 = 9
+
+// LevelRequestOfRegistrant takes a name out of its payment requests whenever its registrant changes.
+const LevelRequestOfRegistrant uint32 = 9

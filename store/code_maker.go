@@ -17,6 +17,8 @@ const (
 	TaskSecretsOfContact TaskKind = 232
 	// TaskRestoredCodes ends the transfer codes of a registrar's names after a restore.
 	TaskRestoredCodes TaskKind = 233
+	// TaskFormerRoles replaces the other contacts of the names whose registrant has become somebody else.
+	TaskFormerRoles TaskKind = 234
 )
 
 // CodeMaker is somebody who has made transfer codes. Registrar is empty for staff.

@@ -17,9 +17,6 @@ import (
 // not even read it.
 
 const (
-	// maxEqualContacts bounds the contacts of a name among which one with the same data is looked
-	// for: a holder has one or two.
-	maxEqualContacts = 50
 	// maxTriedIDs is far above how many identifiers of copies somebody can have taken beforehand.
 	maxTriedIDs = 1000
 	// copyStep bounds the domains of a contact that one command rewrites, and copyWindow those of a
@@ -58,37 +55,34 @@ func replaceContacts(d *registry.Domain, other func(registry.ContactID) registry
 }
 
 // ownContactFor returns the contact that stands for the given one at a registrar: itself if it is
-// the registrar's, one with the same data, or a copy.
+// the registrar's, or else an earlier or a new copy.
 func (r *Context) ownContactFor(id registry.ContactID, sponsor registry.RegistrarID) registry.ContactID {
 	contact, found := r.tx.Contact(id)
 	if !found || contact.Sponsor == sponsor {
 		return id
 	}
-	if equal := r.findEqualContact(contact, sponsor); equal != "" {
-		return equal
+	if earlier := r.earlierCopy(contact, sponsor); earlier != "" {
+		return earlier
 	}
 	return r.copyContact(contact, sponsor)
 }
 
-// findEqualContact returns a contact of the registrar that can stand for a copy of the given one,
-// "" if there is none.
-func (r *Context) findEqualContact(c *registry.Contact, sponsor registry.RegistrarID) registry.ContactID {
-	names := c.SearchNames()
-	if len(names) == 0 {
-		return ""
+// earlierCopy returns the registrar's copy of this very contact if it can serve again, and otherwise "".
+// Equal data do not make two contacts one: the registrar may mean to change only one of them later.
+func (r *Context) earlierCopy(c *registry.Contact, sponsor registry.RegistrarID) registry.ContactID {
+	if !r.Has(registry.LevelSeparateCopies) {
+		return r.findEqualContact(c, sponsor)
 	}
-	var equal registry.ContactID
-	examined, isUnconfirmed := 0, r.isEmailUnconfirmedAt(c, sponsor) // another registrar must not choose among the contacts that have rights
-	r.tx.EachContactNamed(store.NamesSponsoredBy(sponsor), names[0].Name+"\x00", "", func(_ string, id registry.ContactID) bool {
-		examined++
-		other, found := r.tx.Contact(id)
-		isEqual := found && other.HasUnconfirmedEmail == isUnconfirmed && hasSameData(c, other)
-		if isEqual && (hasSameChecks(c, other) || !r.Has(registry.LevelCopiesKeepChecks)) && !r.HasCodeAtHouse(other) {
-			equal = other.ID
-		}
-		return equal == "" && examined < r.Bound(maxEqualContacts)
-	})
-	return equal
+	if copied, found := r.tx.LatestCopy(c.ROID, sponsor); found && r.isAsGoodAsCopy(c, copied) {
+		return copied.ID
+	}
+	return ""
+}
+
+// isAsGoodAsCopy reports whether the other contact has what a new copy of c would have, and gives no more rights.
+func (r *Context) isAsGoodAsCopy(c, other *registry.Contact) bool {
+	return other.HasUnconfirmedEmail == r.isEmailUnconfirmedAt(c, other.Sponsor) && hasSameData(c, other) &&
+		(hasSameChecks(c, other) || !r.Has(registry.LevelCopiesKeepChecks)) && !r.HasCodeAtHouse(other)
 }
 
 // copyContact makes a contact with the same data for a registrar. It has no authorisation
@@ -105,6 +99,9 @@ func (r *Context) copyContact(c *registry.Contact, sponsor registry.RegistrarID)
 	created.HasUnconfirmedEmail = r.isEmailUnconfirmedAt(c, sponsor)
 	r.PutContact(nil, &created)
 	r.tx.NoteCopy(c.ROID, roid)
+	if r.Has(registry.LevelSeparateCopies) {
+		r.tx.PutLatestCopy(c.ROID, &created)
+	}
 	return id
 }
 
@@ -169,7 +166,7 @@ func (r *Context) replaceLeftContact(c *registry.Contact) {
 		len(r.tx.ContactUsers(c.ID, 1)) == 0 {
 		return
 	}
-	replacement := r.findEqualContact(c, c.Sponsor)
+	replacement := r.earlierCopy(c, c.Sponsor)
 	if replacement == "" || replacement.Key() == c.ID.Key() {
 		replacement = r.copyContact(c, c.Sponsor)
 	}

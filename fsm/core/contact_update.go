@@ -12,6 +12,9 @@ func (r *Context) contactUpdate(c *fsmpb.ContactUpdate) (*fsmpb.Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	if c.GetIsCorrection() && (!r.isHouse(old.Sponsor) || r.actor.GetContact() != "") {
+		return nil, Refuse(registry.CodeAuthorization, "id", c.GetId(), "only the house registrar corrects a customer")
+	}
 	onlyStatuses := len(c.GetPostal()) == 0 && c.Voice == nil && c.Fax == nil && c.Email == nil && c.AuthInfo == nil && c.Disclose == nil && c.AdditionalEmail == nil &&
 		c.Kind == nil && c.Identity == nil && !changesOrgs(c)
 	if err := r.requireUpdatable(old.Statuses, onlyStatuses, c.GetAddStatuses(), c.GetRemoveStatuses()); err != nil && !onlyReports(c) {
@@ -60,9 +63,14 @@ func (r *Context) contactUpdate(c *fsmpb.ContactUpdate) (*fsmpb.Result, error) {
 	}
 	next.IsCopy = false
 	r.updated(&next.Provenance)
+	r.isCorrection = c.GetIsCorrection()
 	r.PutContact(old, &next, c.GetChecks()...)
+	r.isCorrection = false
 	return OK(), nil
 }
+
+// IsCorrection reports whether the contact that is being written stays the same customer, whatever changes.
+func (r *Context) IsCorrection() bool { return r.isCorrection }
 
 // ownContact returns a contact that the acting registrar sponsors.
 func (r *Context) ownContact(id string) (*registry.Contact, error) {

@@ -47,6 +47,8 @@ type Context struct {
 	isMirroring bool
 	// obeysLocks is set while staff undo changes, which passes no lock.
 	obeysLocks bool
+	// isCorrection is set while a contact is written of which the house registrar says that it is the same customer.
+	isCorrection bool
 	// refusal is the first one of the gate.
 	refusal error
 	// staffEffects are the effects of all that staff has changed.

@@ -2,7 +2,6 @@ package core
 
 import (
 	"bytes"
-	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -38,29 +37,6 @@ func (r *Context) endSecretsOfName(old, next *registry.Domain) {
 			r.EndOffer(offer)
 		}
 	}
-}
-
-// replaceFormerContacts puts the new holder of a name of the house registrar in the place of the contacts that the former one
-// chose, since they have rights on the site. Contacts that come with the same change stay. An import and an undo set all of them.
-func (r *Context) replaceFormerContacts(old, next *registry.Domain) {
-	former, hasFormer := r.tx.Contact(old.Registrant)
-	holder, hasHolder := r.tx.Contact(next.Registrant)
-	if !r.Has(registry.LevelNewHolder) || r.party == ByImport || r.obeysLocks || !hasHolder {
-		return
-	}
-	if hasFormer && r.tx.AddressKey(former) == r.tx.AddressKey(holder) && KeepsName(former, holder) { // an agency gives one address to many
-		return
-	}
-	var links []registry.DomainContact
-	for _, link := range next.Contacts {
-		if slices.Contains(old.Contacts, link) {
-			link.ID = next.Registrant
-		}
-		if !slices.Contains(links, link) {
-			links = append(links, link)
-		}
-	}
-	next.Contacts = links
 }
 
 // endRequestsOfHolder ends what is pending for a name that is about to get another registrant, and
@@ -117,9 +93,7 @@ func (r *Context) continueSecretsOfContact() {
 func (r *Context) endSecretsOfContact(task store.Task) {
 	defer r.As(ByRegistry)()
 	id := registry.ContactID(task.Subject)
-	users := func(after string, _ int, fn func(string, registry.DomainName) bool) {
-		r.tx.EachContactUser(id, after, func(name registry.DomainName) bool { return fn(string(name), name) })
-	}
+	users := r.usersOfContact(id)
 	Walk(r, store.TaskSecretsOfContact, task, r.Bound(SecretStep), users, func(name registry.DomainName) bool {
 		if d, found := r.tx.Domain(name); found && r.isHouse(d.Sponsor) {
 			if r.waitsWithOrderOf(d, id) {

@@ -93,6 +93,10 @@ var tickJobs = []Job{
 		Since: registry.LevelSecretsFollowHolder, Tasks: Tasks(store.TaskSecretsOfContact), Run: Step((*Context).continueSecretsOfContact),
 	},
 	{
+		Name: "former_roles", Title: "replacing the contacts that the former holder of names had chosen",
+		Since: registry.LevelWholeHandover, Tasks: Tasks(store.TaskFormerRoles), Run: Step((*Context).continueFormerRoles),
+	},
+	{
 		Name: "person_codes", Title: "ending the transfer codes of somebody who has lost access",
 		Since: registry.LevelCodeMakers, Tasks: Tasks(store.TaskCodesOfPerson), Run: Step((*Context).continueCodesOfPerson),
 	},

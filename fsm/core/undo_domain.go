@@ -27,6 +27,8 @@ type domainUndo struct {
 	renames []*fsmpb.UndoPart
 	// hasDoubtfulHost is set if one of them keeps a name that its host has given up.
 	hasDoubtfulHost bool
+	// holdersContacts are those that the name had under the registrant who returns.
+	holdersContacts []registry.DomainContact
 }
 
 func (c *itemChange) undoDomain() error {
@@ -40,6 +42,7 @@ func (c *itemChange) undoDomain() error {
 	u.noteReplacedContacts()
 	u.noteGrantedRequest()
 	undoDomains(c.level).takeBack(c, &u.next, u.prepare)
+	u.endRolesOfTaker()
 	u.removeActorsDS()
 	u.useRenamedHosts()
 	if u.hasDoubtfulDS && findPart(c.undone, partNameServers) != nil {
@@ -97,6 +100,7 @@ func (u *domainUndo) prepare(part string, former *registry.Domain, v PartVersion
 			return staysError(registry.LeftConflict) // other servers may lack the key, and the name would not validate
 		}
 	case partRegistrant:
+		u.holdersContacts = former.Contacts
 		return u.prepareRegistrant(former.Registrant, v.First)
 	case partContacts:
 		for _, link := range former.Contacts {

@@ -17434,7 +17434,9 @@ type ContactUpdate struct {
 	// Present and empty: removed.
 	Identity *IdentityNumber `protobuf:"bytes,561,opt,name=identity,proto3" json:"identity,omitempty"`
 	// They are about the values that the contact has after the update.
-	Checks        []*CheckReport `protobuf:"bytes,650,rep,name=checks,proto3" json:"checks,omitempty"`
+	Checks []*CheckReport `protobuf:"bytes,650,rep,name=checks,proto3" json:"checks,omitempty"`
+	// The house registrar says that the contact stays the same customer, whatever changes.
+	IsCorrection  bool `protobuf:"varint,1200,opt,name=is_correction,json=isCorrection,proto3" json:"is_correction,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -17579,6 +17581,13 @@ func (x *ContactUpdate) GetChecks() []*CheckReport {
 		return x.Checks
 	}
 	return nil
+}
+
+func (x *ContactUpdate) GetIsCorrection() bool {
+	if x != nil {
+		return x.IsCorrection
+	}
+	return false
 }
 
 type PostalInfoChange struct {
@@ -27022,7 +27031,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04orgs\x18x \x03(\v2\x18.cadastre.fsm.v1.OrgLinkR\x04orgs\x12\x13\n" +
 	"\x04kind\x18\xb0\x04 \x01(\tR\x04kind\x12<\n" +
 	"\bidentity\x18\xb1\x04 \x01(\v2\x1f.cadastre.fsm.v1.IdentityNumberR\bidentity\x125\n" +
-	"\x06checks\x18\x8a\x05 \x03(\v2\x1c.cadastre.fsm.v1.CheckReportR\x06checks\"\xa2\x06\n" +
+	"\x06checks\x18\x8a\x05 \x03(\v2\x1c.cadastre.fsm.v1.CheckReportR\x06checks\"\xc8\x06\n" +
 	"\rContactUpdate\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12!\n" +
 	"\fadd_statuses\x18\x02 \x03(\tR\vaddStatuses\x12'\n" +
@@ -27041,7 +27050,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"changeOrgs\x12\x18\n" +
 	"\x04kind\x18\xb0\x04 \x01(\tH\x01R\x04kind\x88\x01\x01\x12<\n" +
 	"\bidentity\x18\xb1\x04 \x01(\v2\x1f.cadastre.fsm.v1.IdentityNumberR\bidentity\x125\n" +
-	"\x06checks\x18\x8a\x05 \x03(\v2\x1c.cadastre.fsm.v1.CheckReportR\x06checksB\b\n" +
+	"\x06checks\x18\x8a\x05 \x03(\v2\x1c.cadastre.fsm.v1.CheckReportR\x06checks\x12$\n" +
+	"\ris_correction\x18\xb0\t \x01(\bR\fisCorrectionB\b\n" +
 	"\x06_emailB\a\n" +
 	"\x05_kind\"\xce\x01\n" +
 	"\x10PostalInfoChange\x12\x12\n" +

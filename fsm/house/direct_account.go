@@ -139,8 +139,7 @@ func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing
 // each with the request that is open for it now. It makes one for those that expire soon and have none.
 func eachPresentItem(ctx *core.Context, old *registry.PaymentRequest, fn func(*registry.PaymentRequest, registry.DomainName)) {
 	tx := ctx.Read()
-	var first *registry.Domain
-	var unasked []registry.PaymentItem
+	var unasked unaskedNames
 	for _, item := range old.Items {
 		d, found := tx.Domain(item.Name)
 		if isForSale(tx, old, &item) {
@@ -150,11 +149,11 @@ func eachPresentItem(ctx *core.Context, old *registry.PaymentRequest, fn func(*r
 		} else if open := OpenRequestOf(tx, d); open != nil {
 			fn(open, d.Name)
 		} else if d, next := payableItem(tx, d.Name); d != nil && d.ExpiresAt.Before(policy.AddDays(ctx.Now(), earlyPaymentDays)) {
-			first, unasked = cmp.Or(first, d), append(unasked, next)
+			unasked.add(ctx, d, next)
 		}
 	}
-	if first != nil {
-		p := offer(ctx, first, unasked)
+	for _, group := range unasked {
+		p := offer(ctx, group.first, group.items)
 		for _, item := range p.Items {
 			fn(p, item.Name)
 		}

@@ -189,6 +189,9 @@ func isHolder(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain) 
 		holder, found := tx.Contact(d.Registrant)
 		return found && holder.ROID == p.Customer
 	}
+	if d.Registrant.Key() != p.Contact.Key() && tx.FeatureLevel() >= registry.LevelRequestOfRegistrant {
+		return false
+	}
 	return tx.CustomerOf(d.Registrant) == p.CustomerNumber && !tx.HasLostItsContact(p)
 }
 

@@ -143,12 +143,20 @@ func registerFor(ctx *core.Context, contact registry.ContactID, name registry.Do
 	if paid != nil {
 		create.Fee.AmountMinor = paid.Net.Minor()
 	}
+	create.Contacts = withRequiredRoles(nil, tld, contact)
+	return ctx.Order(&fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: create}}, paid)
+}
+
+// withRequiredRoles gives the holder each role that the TLD requires and the links lack.
+func withRequiredRoles(links []*fsmpb.DomainContact, tld *registry.TLD, id registry.ContactID) []*fsmpb.DomainContact {
+	given := links
 	for _, role := range tld.Policy.RequiredContacts {
-		if role != "registrant" {
-			create.Contacts = append(create.Contacts, &fsmpb.DomainContact{Role: role, Id: string(contact)})
+		hasRole := func(link *fsmpb.DomainContact) bool { return link.GetRole() == role }
+		if role != "registrant" && !slices.ContainsFunc(given, hasRole) {
+			links = append(links, &fsmpb.DomainContact{Role: role, Id: string(id)})
 		}
 	}
-	return ctx.Order(&fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: create}}, paid)
+	return links
 }
 
 // completeApplication tries the registration and drops it again, so that nobody pays for a name
@@ -244,6 +252,9 @@ func acceptHandover(ctx *core.Context, offer *registry.PortalRequest, holder *fs
 		if !slices.ContainsFunc(update.GetAddContacts(), func(added *fsmpb.DomainContact) bool { return added.GetRole() == string(link.Role) }) {
 			update.AddContacts = append(update.AddContacts, &fsmpb.DomainContact{Role: string(link.Role), Id: string(contact)})
 		}
+	}
+	if tld, found := ctx.Tx().TLD(d.TLD); found && ctx.Has(registry.LevelWholeHandover) {
+		update.AddContacts = withRequiredRoles(update.GetAddContacts(), tld, contact)
 	}
 	ctx.Tx().DeletePortalRequest(offer) // before the gate would end it
 	result, err := ctx.Order(&fsmpb.Command{Body: &fsmpb.Command_DomainUpdate{DomainUpdate: update}}, nil)

@@ -24,6 +24,8 @@ type PlannedErasure struct {
 	IsKept, isDone bool
 	// leavesLatest is set if the latest version is not the person's.
 	leavesLatest bool
+	// Own has the versions that are taken for the person's, the oldest first.
+	Own []*registry.Contact
 	// numbers are those of the person's versions. The oldest is 1.
 	numbers []int
 	// otherVersions counts the rest that have personal data.
@@ -209,6 +211,7 @@ func (p *PlannedErasure) count(versions []ContactVersion) {
 	p.versions = len(versions)
 	for i, v := range slices.Backward(versions) {
 		if v.IsOwn {
+			p.Own = append(p.Own, v.Contact)
 			p.numbers = append(p.numbers, len(versions)-i)
 		} else if v.Contact.HasValuesIn(registry.AllFields) {
 			p.otherVersions++

@@ -227,6 +227,8 @@ func (b *books) judge(e *event) {
 	b.noteClosings(e)
 	b.portal(e)
 	b.control(e)
+	b.separateContacts(e)
+	b.followCustomers(e)
 	b.warnings(e)
 	b.onboarding(e)
 	b.drops(e)

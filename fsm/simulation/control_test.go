@@ -20,6 +20,7 @@ type controlBooks struct {
 	ranks, most map[access]int
 	codes       map[registry.ROID]*knownCode
 	offers      map[string]*knownOffer
+	customers   map[registry.ROID]uint64
 	warnings    []warning
 	mayBeErased bool
 }

@@ -118,7 +118,12 @@ func (g *dice) replaceRegistrant(d *registry.Domain) proto.Message {
 }
 
 func (g *dice) replaceMailbox(d *registry.Domain) proto.Message {
-	return &fsmpb.ContactUpdate{Id: g.someContactOf(d), Email: new(g.anyMailbox())}
+	update := &fsmpb.ContactUpdate{Id: g.someContactOf(d), Email: new(g.anyMailbox())}
+	if g.level >= registry.LevelOneCustomer && g.oneIn(2) {
+		update.Postal = []*fsmpb.PostalInfoChange{{Type: "int", Name: new(pick(g, "A", "B", "C"))}}
+		update.IsCorrection = g.oneIn(3)
+	}
+	return update
 }
 
 func customerGenerators() []generator {

@@ -158,6 +158,7 @@ func (s *story) transfer() bool {
 			c = s.adopt(ids[role], gaining, old.version)
 			c.origin = old.origin
 		}
+		s.hold(c.origin == old.origin, "own", "the transfer of %s has merged %v with %v", n.text, old, c)
 		s.hold(c.version == old.version, "own", "the transfer of %s has put %v in the place of %v", n.text, c, old)
 		n.roles[role] = c
 	}
