@@ -23,10 +23,17 @@ func (s *Service) ErasurePlan(ctx context.Context, req *clusterpb.ErasurePlanReq
 		if err != nil {
 			return err
 		}
+		v := s.visibleTo(ctx, tx)
 		for _, p := range plan.Contacts {
+			var who string
+			if req.GetWithPeople() {
+				if who, err = v.WhoIsErased(&p); err != nil {
+					return err
+				}
+			}
 			out.Contacts = append(out.Contacts, &clusterpb.PlannedErasure{
 				Id: string(p.ID), Roid: string(p.ROID), Sponsor: string(p.Sponsor), IsDeleted: p.IsDeleted, Stays: p.Stays,
-				Extent: string(p.Extent), Summary: p.Summary(),
+				Extent: string(p.Extent), Summary: p.Summary(), Person: who, Money: v.MoneyOfErased(&p),
 			})
 		}
 		out.Command, out.LastNumber, out.UnrelatedQuotes = plan.Command, tx.CountErasures(), privacy.CountUnrelatedQuotes(fsm.Rules(), tx, plan.Contacts)

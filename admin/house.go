@@ -26,7 +26,7 @@ func (s *Service) HouseOrder(ctx context.Context, req *clusterpb.HouseOrderReque
 		return nil
 	})
 	if err == nil && len(req.GetFrame()) > 0 {
-		frame, result := s.exchange(ctx, registry.RegistrarID(out.GetRegistrarId()), cluster.Caller(ctx).Name, req.GetReason(), req.GetFrame())
+		frame, result := s.exchange(ctx, registry.RegistrarID(out.GetRegistrarId()), cluster.Caller(ctx).Name, req)
 		out.Frame, out.IsGift = frame, result.GetIsGift()
 	}
 	return out, err

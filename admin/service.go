@@ -38,7 +38,7 @@ type Config struct {
 	// TestMail sends a test mail and returns what took it; nil on a node that sends no mail.
 	TestMail func(ctx context.Context, address, language string) (via string, err error)
 	// Exchange answers an EPP frame that a member of staff sends for the house registrar. The result is nil unless it was a change.
-	Exchange func(ctx context.Context, house registry.RegistrarID, staff, reason string, frame []byte) ([]byte, *fsmpb.Result)
+	Exchange func(ctx context.Context, house registry.RegistrarID, staff string, order *clusterpb.HouseOrderRequest) ([]byte, *fsmpb.Result)
 	// WebhookKey is that of the node's key file for webhooks, if it has one.
 	WebhookKey webhook.Key
 	// Ledger has the node's sums of the ledger; nil gives the service its own.
@@ -63,7 +63,7 @@ type Service struct {
 	escrow      EscrowConfig
 	reports     ReportConfig
 	testMail    func(ctx context.Context, address, language string) (string, error)
-	exchange    func(ctx context.Context, house registry.RegistrarID, staff, reason string, frame []byte) ([]byte, *fsmpb.Result)
+	exchange    func(ctx context.Context, house registry.RegistrarID, staff string, order *clusterpb.HouseOrderRequest) ([]byte, *fsmpb.Result)
 	log         *slog.Logger
 	surveys     *surveys
 	webhookKey  webhook.Key

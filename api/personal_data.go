@@ -78,6 +78,7 @@ type ErasedContact struct {
 	Sponsor string `json:"sponsor"`
 	Erased  string `json:"erased" enum:"all,former,some,none" doc:"A contact loses some or none of its versions if it was or is another person's."`
 	Summary string `json:"summary" doc:"The same in words."`
+	Money   string `json:"money,omitempty" doc:"What its direct customer still has or owes, in words."`
 }
 
 type planErasureInput struct {
@@ -90,7 +91,10 @@ type planErasureInput struct {
 func planErasure(c *call, in *planErasureInput) (*ErasurePlan, error) {
 	plan, err := c.admin().ErasurePlan(c.ctx, &clusterpb.ErasurePlanRequest{Erase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former, Keep: in.Keep}, Take: in.Take})
 	return &ErasurePlan{UnrelatedQuotes: plan.GetUnrelatedQuotes(), Contacts: converted(plan.GetContacts(), func(p *clusterpb.PlannedErasure) ErasedContact {
-		return ErasedContact{ID: p.GetId(), ROID: p.GetRoid(), Sponsor: p.GetSponsor(), Erased: p.GetExtent(), Summary: p.GetSummary()}
+		return ErasedContact{
+			ID: p.GetId(), ROID: p.GetRoid(), Sponsor: p.GetSponsor(),
+			Erased: p.GetExtent(), Summary: p.GetSummary(), Money: p.GetMoney(),
+		}
 	})}, err
 }
 

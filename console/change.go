@@ -64,6 +64,8 @@ type plan struct {
 	// Commands are executed in turn, and then Done is said.
 	Commands []*fsmpb.Command
 	Done     string
+	// Next, if set, is the page that follows in the place of the change's Back.
+	Next string
 	// Do stands in the place of Commands. What it proposes through the visit, one after the other,
 	// is done once however often the form is sent.
 	Do func() (*outcome, error)
@@ -162,7 +164,7 @@ func (req *request) serveChange(describe func(*request) (*change, error)) error 
 	if err != nil {
 		return req.showChange(c, page, err)
 	}
-	done.Next = cmp.Or(done.Next, c.Back, "/")
+	done.Next = cmp.Or(done.Next, page.Plan.Next, c.Back, "/")
 	return req.showOutcome(c.Head.Crumbs, done)
 }
 

@@ -7,12 +7,11 @@ import (
 	"strconv"
 	"strings"
 
-	"cadastre/fsm"
-	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/query/namestate"
 	"cadastre/query/visible"
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 const (
@@ -25,119 +24,215 @@ func customerAddress(number uint64) string {
 	return withQuery(customerPath, "number", fmt.Sprint(number))
 }
 
-// showCustomer has all that the registry has to do with one direct customer. Her name and address are on the pages of her contacts.
+// customerPage has all that the registry has to do with one direct customer.
+type customerPage struct {
+	*request
+	v        *visible.View
+	customer *invoice.Customer
+	// requests and mail are the newest first.
+	requests []invoice.PaymentRequest
+	mail     []*registry.Notice
+	events   []customerEvent
+}
+
 func showCustomer(req *request) error {
-	id := registry.ContactID(req.value("contact"))
-	number, _ := strconv.ParseUint(req.value("number"), 10, 64) // no customer has the number 0
-	h := head{Title: "Customer " + string(id), Crumbs: requestCrumbs()}
-	var tables []table
-	err := req.readVisible(func(v *visible.View) (err error) {
-		c, err := v.Customer(number, id)
-		switch {
-		case err == nil:
-			h.Title, id = fmt.Sprint("Customer ", c.Number), ""
-			h.Actions = req.joinLinks(c)
-		case id == "":
+	var h head
+	var sections []recordSection
+	err := req.readVisible(func(v *visible.View) error {
+		p := &customerPage{request: req, v: v}
+		if err := p.load(); err != nil {
 			return err
-		default: // the contact has no number yet
-			c = &invoice.Customer{Contacts: []string{string(id)}}
 		}
-		tables, err = req.customerTables(v, c, visible.RequestFilter{Customer: c.Number, Contact: id})
+		names, err := p.namesSection()
+		if err != nil {
+			return err
+		}
+		sections = []recordSection{p.toDoSection(), names, p.historySection()}
+		h, err = p.headline()
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	for _, t := range tables {
-		if len(t.Rows) >= maxCustomerRows {
-			h.Subtitle = fmt.Sprintf("At most %d names, requests and mails are shown. The command line lists all.", maxCustomerRows)
-		}
-	}
-	return req.render("customer.html", h, tables)
+	return req.render("sections.html", h, sections)
 }
 
-func (req *request) joinLinks(c *invoice.Customer) []link {
-	into := fmt.Sprint(c.Number)
-	links := []link{{Text: "Join with another customer", URL: withQuery(customerPath+"/join", "into", into)}}
-	for _, earlier := range c.Earlier {
-		links = append(links, link{Text: fmt.Sprint("She was customer ", earlier), URL: withQuery(customerPath+"/join", "from", fmt.Sprint(earlier), "into", into)})
+func (p *customerPage) load() (err error) {
+	id := registry.ContactID(p.value("contact"))
+	number, _ := strconv.ParseUint(p.value("number"), 10, 64) // no customer has the number 0
+	var hers visible.RequestFilter
+	switch p.customer, err = p.v.Customer(number, id); {
+	case err == nil:
+		hers.Customer = p.customer.Number
+	case id == "":
+		return err
+	default: // the contact has no number yet
+		p.customer = &invoice.Customer{Contacts: []string{string(id)}}
+		hers.Contact = id
 	}
-	return req.allowed(links)
+	requests, err := p.v.PaymentRequests(hers)
+	if err != nil {
+		return err
+	}
+	for _, r := range requests {
+		described := p.v.DescribeRequest(r)
+		p.requests = append(p.requests, described)
+		p.events = append(p.events, p.eventsOfRequest(r, &described)...)
+		if len(p.requests) == maxCustomerRows {
+			break
+		}
+	}
+	for _, contact := range p.customer.Contacts {
+		p.mail = append(p.mail, p.v.CustomerMail(registry.ContactID(contact), maxCustomerRows)...)
+	}
+	slices.SortStableFunc(p.mail, func(a, b *registry.Notice) int { return b.At.Compare(a.At) })
+	return nil
 }
 
-func (req *request) customerTables(v *visible.View, c *invoice.Customer, hers visible.RequestFilter) ([]table, error) {
-	contacts, names, mail := table{Label: "Contacts", Columns: []column{{Label: "Contact"}}}, req.customerNames(v, "", nil), customerMail(req.zone, v, "")
-	for _, contact := range c.Contacts {
-		id := registry.ContactID(contact)
-		used, err := v.CustomerNames(id, maxCustomerRows)
-		if err != nil {
-			return nil, err
-		}
-		contacts.Rows = append(contacts.Rows, row{Cells: []cell{{Text: contact, URL: pathTo("contacts", contact), Class: "m"}}})
-		if len(names.Rows) < maxCustomerRows {
-			names.Rows = append(names.Rows, req.customerNames(v, id, used).Rows...)
-		}
-		if len(mail.Rows) < maxCustomerRows {
-			mail.Rows = append(mail.Rows, customerMail(req.zone, v, id).Rows...)
-		}
+// headline says who she is and what she owes.
+func (p *customerPage) headline() (head, error) {
+	c := p.customer
+	if c.Number == 0 {
+		return head{Title: "Customer " + p.value("contact"), Crumbs: requestCrumbs()}, nil
 	}
-	documents, err := req.customerMoney(v, hers)
-	accounts, movements := customerAccounts(c)
-	return slices.Concat([]table{contacts, accounts, names}, documents, []table{movements, mail}), err
-}
-
-func customerAccounts(c *invoice.Customer) (accounts, movements table) {
-	accounts = table{Label: "Money", Columns: []column{{Label: "Credit", Right: true}, {Label: "To be paid back", Right: true}, {Label: "Currency"}}}
+	h := head{Tab: fmt.Sprint("Customer ", c.Number), Crumbs: requestCrumbs()} // a browser keeps the titles of tabs
+	if len(c.Contacts) > 0 {
+		h.Actions = append(h.Actions, correctionLink(c.Contacts[0], false))
+	}
 	for _, a := range c.Accounts {
-		accounts.Rows = append(accounts.Rows, row{Cells: []cell{{Text: a.Credit}, {Text: a.Refund}, {Text: a.Currency}}})
-	}
-	movements = table{Label: "Her account", Columns: []column{{Label: "Day"}, {Label: "What"}, {Label: "Amount", Right: true}, {Label: "Request"}}}
-	for _, m := range c.Movements {
-		movements.Rows = append(movements.Rows, row{Cells: []cell{{Text: m.Day, Class: "nw"}, {Text: keyText(m.Kind)}, {Text: m.Amount + " " + m.Currency}, {Text: m.Request, Class: "m"}}})
-	}
-	return accounts, movements
-}
-
-func joinCustomers(req *request) (*change, error) {
-	back := paymentRequestsPath
-	if into := req.value("into"); into != "" {
-		back = withQuery(customerPath, "number", into)
-	}
-	return &change{
-		Head: head{Title: "Join two customers", Subtitle: "Do this only if they are the same person or company. It cannot be undone.", Crumbs: requestCrumbs()},
-		Back: back,
-		Fields: []field{
-			{Name: "from", Label: "Customer", Hint: "Her number. Her contacts, requests, invoices and money go to the other.", Required: true},
-			{Name: "into", Label: "Is the same as customer", Required: true},
-		},
-		Plan: req.planJoin,
-	}, nil
-}
-
-func (req *request) planJoin() (*plan, error) {
-	p, join := &plan{Button: "Join them", Done: "The customers are joined.", Dangerous: true}, &fsmpb.CustomerJoin{}
-	err := req.readVisible(func(v *visible.View) error {
-		for _, side := range []struct {
-			field  string
-			number *uint64
-		}{{"from", &join.From}, {"into", &join.Into}} {
-			number, _ := strconv.ParseUint(req.value(side.field), 10, 64) // no customer has the number 0
-			c, err := v.Customer(number, "")
-			if err != nil {
-				return invalid(side.field, "There is no customer with the number "+req.value(side.field))
-			}
-			has := "Contacts: " + cmp.Or(strings.Join(c.Contacts, ", "), "none")
-			for _, a := range c.Accounts {
-				has += "\nCredit: " + a.Credit + " " + a.Currency
-			}
-			*side.number = c.Number
-			p.Rows = append(p.Rows, difference{Subject: fmt.Sprint("Customer ", c.Number), Before: has, After: "Customer " + req.value("into")})
+		if isAboveZero(a.Credit, a.Currency) {
+			h.Actions = append(h.Actions, link{Text: "Pay back " + a.Currency, URL: repaymentAddress(a.Request, a.Credit)})
 		}
-		return nil
-	})
-	p.Commands = []*fsmpb.Command{{Body: &fsmpb.Command_CustomerJoin{CustomerJoin: join}}}
-	p.Lines = []string{req.reasoned("billing", "join", fmt.Sprint(join.GetFrom()), fmt.Sprint(join.GetInto()))}
-	return p, cmp.Or(err, fsm.Lookup(p.Commands[0]).Validate())
+	}
+	join := withQuery(joinPath, "into", fmt.Sprint(c.Number))
+	h.Actions = append(h.Actions, link{Text: "Join with another customer", URL: join})
+	who, err := p.v.WhoIs(c, "page of a customer")
+	h.Title = cmp.Or(who, h.Tab)
+	h.Subtitle = h.Tab + " " + p.owedText() + "."
+	if has := p.v.MoneyOfCustomer(c.Number); has != "" {
+		h.Subtitle += " She has " + has + ". Her requests take that into account."
+	}
+	return h, err
+}
+
+func isAboveZero(amount, currency string) bool {
+	minor, _ := registry.ParseAmount(amount, currency) // package invoice wrote it
+	return money.Of(minor).IsPositive()
+}
+
+func repaymentAddress(reference, amount string) string {
+	return withQuery(paymentRequestsPath+"/repay", "request", reference, "amount", amount)
+}
+
+func (p *customerPage) unpaid() []invoice.PaymentRequest {
+	isSettled := func(r invoice.PaymentRequest) bool { return r.State != invoice.RequestUnpaid }
+	return slices.DeleteFunc(slices.Clone(p.requests), isSettled)
+}
+
+// owedText gives no sum of several requests, since they may be for the same name or the same debt.
+func (p *customerPage) owedText() string {
+	switch unpaid := p.unpaid(); len(unpaid) {
+	case 0:
+		return "has nothing to pay"
+	case 1:
+		return "is asked to pay " + unpaid[0].Due + " " + unpaid[0].Currency
+	default:
+		return "has " + formatCount(len(unpaid)) + " unpaid requests"
+	}
+}
+
+func (p *customerPage) toDoSection() recordSection {
+	t := table{Label: "To do", Columns: []column{{Label: "What"}, {Label: "Next step"}}}
+	add := func(text, action, address string) {
+		var step cell
+		if p.may(address) {
+			step = cell{Text: action, URL: address, Class: "nw"}
+		}
+		t.Rows = append(t.Rows, row{Cells: []cell{{Text: text}, step}})
+	}
+	for _, r := range p.requests {
+		for _, held := range r.Held {
+			add(held.Sentence(), "Show the request", requestAddress(r.Reference))
+		}
+		if r.State == invoice.RequestUnpaid {
+			due := strings.TrimSuffix(r.Due+" "+r.Currency+" due by "+longDay(r.PayBy), " due by ")
+			add(itemsText(&r)+": "+due+", with the reference "+r.Reference+".",
+				"Book a payment", withQuery(paymentRequestsPath+"/pay", "request", r.Reference, "amount", r.Due))
+		}
+	}
+	for _, a := range p.customer.Accounts {
+		if isAboveZero(a.Refund, a.Currency) {
+			add(a.Refund+" "+a.Currency+" are to be paid back.", "Record a repayment", repaymentAddress(a.Request, a.Refund))
+		}
+	}
+	if len(p.mail) > 0 && p.mail[0].Problem() != "" {
+		add("The last mail has not reached her. Her names still expire, so reach her in another way.", "", "")
+	}
+	into := fmt.Sprint(p.customer.Number)
+	if equal := len(p.customer.Equal); equal > 0 {
+		add(counted(equal, "other customer has", "other customers have")+" the same name and e-mail address.",
+			"Compare and join", withQuery(joinEqualPath, "into", into))
+	}
+	for _, earlier := range p.customer.Earlier {
+		add(fmt.Sprintf("One of her contacts was customer %d before, who may be somebody else.", earlier),
+			"Compare and join", withQuery(joinPath, "from", fmt.Sprint(earlier), "into", into, "preview", "1"))
+	}
+	return customerSection(t, "Nothing.")
+}
+
+func customerSection(t table, empty string) recordSection {
+	section := recordSection{Title: t.Label}
+	if len(t.Rows) == 0 {
+		section.Text = phrase{{Text: empty}}
+		return section
+	}
+	if len(t.Rows) >= maxCustomerRows {
+		t.Rows = t.Rows[:maxCustomerRows]
+		section.Text = phrase{{Text: fmt.Sprintf("At most %d are shown. The command line lists more.", maxCustomerRows)}}
+	}
+	section.Tables = []table{t}
+	return section
+}
+
+func (p *customerPage) namesSection() (recordSection, error) {
+	t := table{Label: "Names and contacts", Columns: []column{
+		{Label: "Name"}, {Label: "Her contact"}, {Label: "Role"}, {Label: "Expires"}, {Label: "State"}, {Label: "Renewal"},
+	}}
+	for _, id := range p.customer.Contacts {
+		names, err := p.v.CustomerNames(registry.ContactID(id), maxCustomerRows)
+		if err != nil {
+			return recordSection{}, err
+		}
+		contact := cell{Text: id, URL: pathTo("contacts", id), Class: "m"}
+		if len(names) == 0 {
+			t.Rows = append(t.Rows, row{Cells: []cell{{Text: "No name", Class: "soft"}, contact, {}, {}, {}, {}}})
+		}
+		for _, d := range names {
+			t.Rows = append(t.Rows, p.nameRow(d, contact))
+		}
+		if len(t.Rows) >= maxCustomerRows {
+			break
+		}
+	}
+	return customerSection(t, "She has no contact."), nil
+}
+
+func (p *customerPage) nameRow(d *registry.Domain, contact cell) row {
+	state := cell{Text: "Registered", Class: "st"}
+	for _, s := range p.v.States(d, p.zone.get()) {
+		if s.Kind == namestate.Expired || d.Phase != registry.PhaseNone {
+			state = cell{Text: s.ForStaff, Class: stateClasses[s.Kind]}
+		}
+	}
+	role := "Registrant"
+	var ask cell
+	if d.Registrant.Key() != registry.ContactID(contact.Text).Key() {
+		role = "Contact"
+	} else if _, _, err := p.v.RetailRenewal(d.Name, 0); err == nil {
+		ask = linkCell(p.allowedLink("Ask for a payment", withQuery(paymentRequestsPath+"/new", "names", string(d.Name))))
+	}
+	name := cell{Text: displayOrderName(string(d.Name)), URL: pathTo("domains", string(d.Name))}
+	return row{Cells: []cell{name, contact, {Text: role}, {Text: p.zone.day(d.ExpiresAt), Class: "nw"}, state, ask}}
 }
 
 // customerAttributes lead from the page of a billed name to who pays for it.
@@ -152,67 +247,13 @@ func (p *recordPage) customerAttributes() []recordAttribute {
 	}
 	state := ", covered by her money."
 	if open.State == invoice.RequestUnpaid {
-		state = fmt.Sprintf(", %s %s due by %s.", open.Due, open.Currency, open.PayBy)
+		state = fmt.Sprintf(", %s %s due by %s.", open.Due, open.Currency, longDay(open.PayBy))
 	}
 	for _, h := range open.Held {
 		if h.Name == p.r.Key {
 			state += " " + h.Sentence()
 		}
 	}
-	request := p.v.allowedLink(open.Reference, withQuery(paymentRequestsPath, "reference", open.Reference))
+	request := p.v.allowedLink(open.Reference, requestAddress(open.Reference))
 	return append(attrs, recordAttribute{Label: "Payment request", Value: phrase{request, {Text: state}}})
-}
-
-func (req *request) customerNames(v *visible.View, id registry.ContactID, names []*registry.Domain) table {
-	t := table{Label: "Names", Columns: []column{{Label: "Name"}, {Label: "Role"}, {Label: "Expires"}, {Label: "State"}, {Label: "To do"}}}
-	for _, d := range names {
-		role, state, ask := "Registrant", cell{Text: "Registered", Class: "st"}, cell{}
-		for _, s := range v.States(d, req.zone.get()) {
-			if s.Kind == namestate.Expired || d.Phase != registry.PhaseNone {
-				state = cell{Text: s.ForStaff, Class: stateClasses[s.Kind]}
-			}
-		}
-		if _, _, err := v.RetailRenewal(d.Name, 0); d.Registrant.Key() != id.Key() {
-			role = "Contact"
-		} else if err == nil {
-			ask = linkCell(req.allowedLink("Ask for a payment", withQuery(paymentRequestsPath+"/new", "names", string(d.Name))))
-		}
-		t.Rows = append(t.Rows, row{Cells: []cell{{Text: displayOrderName(string(d.Name)), URL: pathTo("domains", string(d.Name))}, {Text: role}, req.zone.minuteCell(d.ExpiresAt), state, ask}})
-	}
-	return t
-}
-
-// customerMoney returns the tables of requests, payments and invoices.
-func (req *request) customerMoney(v *visible.View, hers visible.RequestFilter) ([]table, error) {
-	requests := table{Label: "Payment requests", Columns: requestColumns()}
-	payments := table{Label: "Payments", Columns: []column{{Label: "Day"}, {Label: "Amount", Right: true}, {Label: "Request"}, {Label: "Bank's reference"}, {Label: "Entry"}}}
-	invoices := table{Label: "Invoices", Columns: []column{{Label: "Number"}, {Label: "What"}, {Label: "Date"}, {Label: "Total", Right: true}, {Label: "To do"}}}
-	all, err := v.PaymentRequests(hers)
-	if err != nil {
-		return nil, err
-	}
-	for cursor, p := range all {
-		r := v.DescribeRequest(p)
-		for _, paid := range r.Payments {
-			payments.Rows = append(payments.Rows, row{Cells: []cell{
-				{Text: paid.Day, Class: "nw"}, {Text: paid.Amount + " " + r.Currency}, {Text: r.Reference, Class: "m"}, {Text: paid.Reference, Class: "m"}, {Text: fmt.Sprint(paid.Row)},
-			}})
-		}
-		for _, i := range v.RequestInvoices(p) {
-			cells, s := req.invoiceRow(i, invoice.OpenInvoice{}).Cells, invoice.Summary(i)
-			invoices.Rows = append(invoices.Rows, row{Cells: []cell{cells[0], cells[1], {Text: s.IssuedOn, Class: "nw"}, {Text: s.Total + " " + s.Currency}, cells[len(cells)-1]}})
-		}
-		if requests.Rows = append(requests.Rows, req.requestRow(cursor, &r)); len(requests.Rows) == maxCustomerRows {
-			break
-		}
-	}
-	return []table{requests, payments, invoices}, nil
-}
-
-func customerMail(tz timeZone, v *visible.View, id registry.ContactID) table {
-	t := table{Label: "Recent mail", Columns: []column{{Label: "Time"}, {Label: "Notice"}, {Label: "About"}, {Label: "State"}, {Label: "Problem"}}}
-	for _, n := range v.CustomerMail(id, maxCustomerRows) {
-		t.Rows = append(t.Rows, row{Cells: []cell{tz.minuteCell(n.At), {Text: keyText(n.Kind)}, {Text: n.Subject, Class: "m"}, {Text: keyText(string(n.State))}, {Text: n.Problem()}}})
-	}
-	return t
 }

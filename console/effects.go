@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"cadastre/epp/orders"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
@@ -103,6 +104,9 @@ func effectsOnDomain(tz timeZone, tx *store.ReadTx, d *registry.Domain, body pro
 	case *fsmpb.DomainServerSet:
 		if c.Registrant != nil {
 			add("Registrant", string(d.Registrant), c.GetRegistrant())
+		}
+		if core.GetsNewHolder(tx, d, registry.ContactID(c.GetRegistrant())) {
+			rows = append(rows, replacedContacts(orders.PartsOf(d)[orders.Contacts], c.GetRegistrant())...)
 		}
 		if c.GetNameServers() != nil {
 			add("Name servers", strings.Join(asTexts(d.NameServerNames()), ", "), strings.Join(c.GetNameServers().GetNames(), ", "))

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/privacy"
 	"cadastre/query/person"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -152,7 +154,7 @@ func eraseContact(req *request) (*change, error) {
 					p.Warnings = append(p.Warnings, counted(int(count), "note, reason or case about another object also loses", "notes, reasons and cases about other objects also lose")+
 						" this person's name, address or number. The export of the contact shows them.")
 				}
-				return nil
+				return addErasedContacts(req.visibleIn(tx), p, planned)
 			})
 			return p, err
 		},
@@ -170,7 +172,7 @@ func (req *request) planErasure(erase *fsmpb.ContactErase, planned *person.Erasu
 	for _, taken := range strings.Fields(req.value("take")) {
 		flags = append(flags, "--take="+taken)
 	}
-	p := &plan{
+	return &plan{
 		Button: "Erase for good", Done: "The erasure has begun. The data leaves the files of all nodes within a week.", Dangerous: true,
 		Warnings: []string{"Nobody can undo this, not even by restoring a backup."},
 		Notes: []string{"The values are also removed from the notes, reasons, reports and messages that quote them. Who changed what and when remains.",
@@ -179,14 +181,26 @@ func (req *request) planErasure(erase *fsmpb.ContactErase, planned *person.Erasu
 		Lines:    []string{req.lineAbout([]string{"contact", "erase"}, flags, planned.Command.GetId())},
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactErase{ContactErase: planned.Command}}},
 	}
+}
+
+// addErasedContacts shows whose data goes, and what money she has.
+func addErasedContacts(v *visible.View, p *plan, planned *person.Erasure) error {
 	for _, c := range planned.Contacts {
+		who, err := v.WhoIsErased(&c)
+		if err != nil {
+			return err
+		}
 		change := difference{Subject: fmt.Sprintf("Contact %s (%s)", c.ID, c.ROID), Before: "Deleted, with its history", After: "Erased: " + c.Summary()}
 		if c.IsDeleted || c.Stays {
 			change.Before = "Held by " + string(c.Sponsor)
 		}
+		change.Before = strings.TrimSpace(who + "\n" + change.Before)
 		p.Rows = append(p.Rows, change)
+		if warning := v.MoneyOfErased(&c); warning != "" && !slices.Contains(p.Warnings, warning) {
+			p.Warnings = append(p.Warnings, warning)
+		}
 	}
-	return p
+	return nil
 }
 
 func changeRetention(req *request) (*change, error) {

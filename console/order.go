@@ -110,7 +110,7 @@ func (i *orderItem) unless(statuses ...registry.Status) {
 }
 
 func allOrders() []order {
-	return slices.Concat([]order{customerOrder()}, domainOrders(), domainUpdateOrders(), hostOrders(), contactOrders(), []order{verifyOrder()}, transferOrders())
+	return slices.Concat([]order{customerOrder(), newHolderOrder()}, domainOrders(), domainUpdateOrders(), hostOrders(), contactOrders(), []order{verifyOrder()}, transferOrders())
 }
 
 func (o *order) address() string { return pathTo("do", o.kind.String(), o.verb) }
@@ -178,6 +178,9 @@ func (o *ordering) describe() (*change, error) {
 	o.r.PostForm.Del("name")
 	o.r.Form.Set("name", strings.Join(names, "\n"))
 	c := &change{Head: orderHead(o.title, o.subtitle), Fields: o.nameFields(), Back: pathTo(o.kind.String() + "s"), Plan: o.plan}
+	if o.isCorrection() {
+		c.Head = orderHead(correctionTitle, correctionSubtitle)
+	}
 	switch {
 	case o.isEdit && o.value("name") == "":
 		return nil, o.render("order_which.html", c.Head, field{Name: "name", Label: "Which " + o.kind.String() + "?", Mono: true})

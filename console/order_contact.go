@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -52,7 +53,7 @@ func contactFormFields(c *registry.Contact) (fields []field) {
 			if f.Name = p.Type + f.Name; p.Type == eppxml.PostalInt && len(c.Postal) > 1 {
 				f.Label += ", international"
 			}
-			if f.Name == eppxml.PostalInt+"person" {
+			if f.Name == eppxml.PostalInt+"person" && len(c.Postal) > 1 {
 				f.Hint = "Name and address in Latin letters without accents."
 			}
 			fields = append(fields, f)
@@ -118,30 +119,78 @@ func composeNewContact(o *ordering, i *orderItem) error {
 }
 
 func composeContactUpdate(o *ordering, i *orderItem) error {
-	update, chg := &eppxml.ContactUpdate{ID: i.name}, &eppxml.ContactChg{}
-	for _, f := range contactFormFields(i.contact) {
+	wanted, err := o.enteredContact(i.contact)
+	if err != nil {
+		return err
+	}
+	update := &eppxml.ContactUpdate{ID: i.name, Chg: i.changeContact(wanted)}
+	update.Add, update.Rem = o.changeLocks(i)
+	i.body = update
+	return o.composeIdentity(i, "update", i.contact)
+}
+
+// enteredContact returns the contact with the names, addresses and telephone number of the form.
+func (o *ordering) enteredContact(old *registry.Contact) (*registry.Contact, error) {
+	wanted := *old
+	for _, f := range contactFormFields(old) {
 		input, err := o.contactEntry(&f)
-		if err != nil {
-			return err
+		switch {
+		case err != nil:
+			return nil, err
+		case f.Name == "email":
+			wanted.Email = input
+		case f.Name == "voice":
+			wanted.Voice.Number = input
 		}
+	}
+	wanted.Postal = nil
+	for _, form := range old.Postal {
+		p := o.parsePostal(form.Type)
+		wanted.Postal = append(wanted.Postal, registry.PostalInfo{
+			Type: p.Type, Name: p.Name, Organization: p.Org, Street: p.Addr.Street,
+			City: p.Addr.City, StateProvince: p.Addr.SP, PostalCode: p.Addr.PC, CountryCode: p.Addr.CC,
+		})
+	}
+	return &wanted, nil
+}
+
+// changeContact shows what differs in the wanted version of the item's contact. It returns nil if nothing does.
+func (i *orderItem) changeContact(wanted *registry.Contact) (chg *eppxml.ContactChg) {
+	after := contactFormFields(wanted)
+	for n, f := range contactFormFields(i.contact) {
+		input := after[n].Value
 		if input == f.Value {
 			continue
 		}
 		i.shows(f.Label, f.Value, input)
-		switch update.Chg = chg; f.Name {
+		chg = cmp.Or(chg, &eppxml.ContactChg{})
+		switch f.Name {
 		case "email":
-			chg.Email, i.flags = input, append(i.flags, "--email", input)
+			chg.Email = input
+			i.flags = append(i.flags, "--email", input)
 		case "voice":
-			chg.Voice, i.flags = &eppxml.Phone{Number: input}, append(i.flags, "--voice", input)
+			chg.Voice = &eppxml.Phone{Number: input}
+			i.flags = append(i.flags, "--voice", input)
 		default:
-			chg.PostalInfos, i.hasNoLine = nil, true
-			for _, form := range i.contact.Postal {
-				p := o.parsePostal(form.Type)
-				chg.PostalInfos = append(chg.PostalInfos, eppxml.PostalInfoChg{Type: p.Type, Name: p.Name, Org: &p.Org, Addr: &p.Addr})
-			}
+			chg.PostalInfos = postalChanges(wanted.Postal)
+			i.hasNoLine = true
 		}
 	}
-	update.Add, update.Rem = o.changeLocks(i)
-	i.body = update
-	return o.composeIdentity(i, "update", i.contact)
+	return chg
+}
+
+// postalChanges sets all forms. The international one has only ASCII (RFC 5733 section 2.3), so where
+// it is the only one, a local one takes its place when other letters come in.
+func postalChanges(forms []registry.PostalInfo) (changes []eppxml.PostalInfoChg) {
+	for _, p := range forms {
+		addr := eppxml.PostalAddr{Street: p.Street, City: p.City, SP: p.StateProvince, PC: p.PostalCode, CC: p.CountryCode}
+		change := eppxml.PostalInfoChg{Type: p.Type, Name: p.Name, Org: &p.Organization, Addr: &addr}
+		needed := orders.WithPostalType(eppxml.PostalInfo{Name: p.Name, Org: p.Organization, Addr: addr}).Type
+		if len(forms) == 1 && p.Type == eppxml.PostalInt && needed == eppxml.PostalLoc {
+			change.Type = needed
+			return []eppxml.PostalInfoChg{change, {Type: eppxml.PostalInt}} // an empty one is removed
+		}
+		changes = append(changes, change)
+	}
+	return changes
 }

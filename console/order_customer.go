@@ -9,6 +9,7 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/money"
 )
@@ -49,8 +50,25 @@ func customerFields(o *ordering, i *orderItem) []field {
 	years, known, servers, rest := usual[0], usual[1], usual[2], usual[3:]
 	known.Label, known.Hint = "Or a known registrant", "The id of a contact, in place of the name and address above."
 	rest[0].Hint = "Such as admin:jd1 tech:jd2. The registrant takes the roles that the TLD requires and that you leave out."
-	newID := field{Name: "new_id", Kind: fieldHidden, Value: "c-" + strings.ToLower(rand.Text()[:newContactIDChars])}
-	return slices.Concat([]field{years, servers}, customer, []field{known, newID}, rest)
+	fields := slices.Concat([]field{years, servers}, customer, []field{known, newContactIDField()}, rest)
+	if o.billsTypedName() { // a payment request cannot carry these
+		return slices.DeleteFunc(fields, func(f field) bool {
+			return slices.Contains(laterFields(), f.Name) && o.value(f.Name) == ""
+		})
+	}
+	return fields
+}
+
+// billsTypedName reports whether the form is going to make a payment request, as far as that is known yet.
+func (o *ordering) billsTypedName() bool {
+	typed := &orderItem{name: o.value("name")}
+	o.load(typed)
+	isBilled := typed.tld == nil || core.BillsCustomers(o.tx, typed.tld)
+	return isBilled && len(o.saleFields()) > 0 && o.value("payment") != giftChoice
+}
+
+func newContactIDField() field {
+	return field{Name: "new_id", Kind: fieldHidden, Value: "c-" + strings.ToLower(rand.Text()[:newContactIDChars])}
 }
 
 func composeForCustomer(o *ordering, i *orderItem) error {

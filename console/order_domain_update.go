@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"cadastre/epp/orders"
+	"cadastre/fsm/core"
 	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -165,6 +166,10 @@ func (o *ordering) composeUpdate(i *orderItem, want orders.Parts, holder string)
 	if before := string(i.domain.Registrant); holder != before {
 		i.flags = append(i.flags, "--registrant", holder)
 		i.shows("Registrant", before, holder)
+		if core.GetsNewHolder(o.tx, i.domain, registry.ContactID(holder)) {
+			kept := orders.Missing(added[orders.Contacts], want[orders.Contacts])
+			i.changes = append(i.changes, replacedContacts(kept, holder)...)
+		}
 	}
 	i.body, i.extensions = orders.Update(i.tld, i.domain, &want, holder)
 }

@@ -29,13 +29,22 @@ const (
 
 // exchange sends an EPP command in the viewer's name. A refusal is an error beside its answer.
 func (req *request) exchange(in *fsmpb.RequestID, body eppxml.Body, extensions ...[]byte) (*eppxml.ParsedResponse, error) {
+	return req.exchangeFrom(req.sender(in), body, extensions)
+}
+
+func (req *request) sender(in *fsmpb.RequestID) *EPPSender {
+	from := &EPPSender{Registrar: req.orderer(), Name: req.Name, Reason: req.reason(), Request: in, Seen: req.seen}
+	if req.isStaff() {
+		from.Name = ""
+		from.Staff = req.Name
+	}
+	return from
+}
+
+func (req *request) exchangeFrom(from *EPPSender, body eppxml.Body, extensions [][]byte) (*eppxml.ParsedResponse, error) {
 	frame, err := orders.Frame("console", body, extensions...)
 	if err != nil {
 		return nil, err
-	}
-	from := &EPPSender{Registrar: req.orderer(), Name: req.Name, Reason: req.reason(), Request: in, Seen: req.seen}
-	if req.isStaff() {
-		from.Name, from.Staff = "", req.Name
 	}
 	answer, err := eppxml.ParseResponse(req.server.cfg.EPPService.Exchange(req.ctx, from, frame))
 	if err != nil || answer.OK() {
@@ -78,6 +87,9 @@ func (o *ordering) plan() (*plan, error) {
 	})
 	if err != nil {
 		return nil, err
+	}
+	if o.isCorrection() {
+		return o.planCorrection(items[0])
 	}
 	byCurrency := map[string][]*orderItem{} // an answer has its fees in one currency
 	for _, i := range possibleItems(items) {

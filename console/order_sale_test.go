@@ -16,7 +16,8 @@ func TestStoryClerkSellsNames(t *testing.T) {
 	customer := []string{"person", "Jürg Müller", "city", "Bern", "cc", "ch", "email", "juerg@mail.invalid"}
 
 	form := clerk.get("/do").submit("Check the name", "name", "walk-in.example")
-	form.submit(showChanges, append(customer, "ns", "ns.walk-in.invalid")...).has("add that once the name is paid")
+	form.lacks("Name servers")
+	clerk.get("/do/domain/new?name=walk-in.example&ns=ns.walk-in.invalid").submit(showChanges, customer...).has("add that once the name is paid")
 	listed := form.submit(showChanges, customer...).has("24.20 EUR with tax").submit("Send 1 payment request").has("The customer is asked to pay", "walk-in.example")
 	reference := regexp.MustCompile(`RF\d{18}`).FindString(listed.Body)
 	clerk.get("/do").submit("Check the name", "name", "walk-in.example").has("walk-in.example is available")

@@ -32,7 +32,8 @@ func paymentRequestRoutes() []route {
 		{Path: paymentRequestsPath + "/pay", Access: books, Change: bookingToRequest("pay", "Book a customer's payment")},
 		{Path: paymentRequestsPath + "/repay", Access: books, Change: bookingToRequest("repay", "Record a repayment")},
 		{Path: customerPath, Access: staff, Page: showCustomer},
-		{Path: customerPath + "/join", Access: calls.AccessToSend(&fsmpb.CustomerJoin{}), Change: joinCustomers},
+		{Path: joinEqualPath, Access: calls.AccessToSend(&fsmpb.CustomerJoin{}), Change: joinEqualCustomers},
+		{Path: joinPath, Access: calls.AccessToSend(&fsmpb.CustomerJoin{}), Change: joinCustomers},
 	}
 }
 
@@ -66,7 +67,7 @@ func listPaymentRequests(req *request) (*list, error) {
 	return &list{
 		Head: head{
 			Title: "Payment requests", Subtitle: "What direct customers are asked to pay. A balance is money that has bought nothing.",
-			Crumbs: billingCrumbs(), Actions: actions,
+			Crumbs: billingCrumbs(), Actions: append(actions, link{Text: "Join equal customers", URL: joinEqualPath}),
 		},
 		Filters: []field{{Name: "reference", Label: "Reference"}, {Name: "show", Label: "Show", Kind: fieldSelect, Options: []option{
 			{"", "Open"}, {visible.RequestsOverdue, "Unpaid and expired"}, {visible.RequestsHeld, "Waiting for the books"},
@@ -96,14 +97,8 @@ func listPaymentRequests(req *request) (*list, error) {
 	}, nil
 }
 
-func (req *request) requestRow(cursor string, r *invoice.PaymentRequest) row {
-	customer := cell{Text: r.Contact, URL: withQuery(customerPath, "contact", r.Contact)}
-	if r.Contact == "" {
-		customer = cell{Text: "Applicant " + r.Application, URL: withQuery(portalRequestsPath, "q", r.Application)}
-	}
-	if r.Customer != 0 {
-		customer.URL = customerAddress(r.Customer)
-	}
+// itemsText says what a request is for.
+func itemsText(r *invoice.PaymentRequest) string {
 	var items []string
 	for _, i := range r.Items {
 		text := keyText(i.Operation) + " " + displayOrderName(i.Name)
@@ -112,6 +107,18 @@ func (req *request) requestRow(cursor string, r *invoice.PaymentRequest) row {
 		}
 		items = append(items, text)
 	}
+	return strings.Join(items, ", ")
+}
+
+func (req *request) requestRow(cursor string, r *invoice.PaymentRequest) row {
+	customer := cell{Text: r.Contact, URL: withQuery(customerPath, "contact", r.Contact)}
+	if r.Contact == "" {
+		customer = cell{Text: "Applicant " + r.Application, URL: withQuery(portalRequestsPath, "q", r.Application)}
+	}
+	if r.Customer != 0 {
+		customer.URL = customerAddress(r.Customer)
+	}
+	items := []string{itemsText(r)}
 	for _, h := range r.Held {
 		items = append(items, h.Sentence())
 	}

@@ -146,7 +146,7 @@ func (p *portalStory) staffSeeTheCustomer(t *testing.T) {
 	clerk.click("1 direct renewal is unpaid after expiry")
 	clerk.sees("staff-requests", "Renew bakery.example")
 	clerk.click(contact)
-	clerk.sees("staff-customer", "Expired; can be renewed until 5 Apr 2029", "Unpaid 2029-04-05", "B2028-02-16", "INV-000002", "Receipt")
+	clerk.sees("staff-customer", "Expired; can be renewed until 5 Apr 2029", "due by 5 Apr 2029", "B2028-02-16", "INV-000002", "Receipt")
 	p.as(t, "auditor").get("/registrars/nic/invoices/INV-000002.pdf").is(http.StatusOK)
 	p.run(t, "billing", "invoices", "--out", t.TempDir())
 	wantMatch(t, p.run(t, "disclosure", "log"), `auditor.*INV-000002`)

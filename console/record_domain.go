@@ -229,9 +229,12 @@ func (p *recordPage) offerDomainActions() {
 	own := func(text, verb string) link { return link{Text: text, URL: p.registrarForm(verb)} }
 	first, further := p.staffActions()
 	if p.v.isStaff() && p.offersHouseOrder("") { // the ordinary orders take the place of those that override
-		overrides := func(l link) bool {
-			return slices.Contains([]string{"/set", "/delete", "/renew", "/restore"}, strings.TrimPrefix(l.URL, p.Address)) && (d.Phase != registry.PhasePendingDelete || l.URL != p.Address+"/restore")
+		hasOrder := map[string]bool{
+			"/delete":  !d.Statuses.Has(registry.StatusServerDeleteProhibited),
+			"/renew":   !d.Statuses.Has(registry.StatusServerRenewProhibited),
+			"/restore": d.Phase != registry.PhasePendingDelete,
 		}
+		overrides := func(l link) bool { return hasOrder[strings.TrimPrefix(l.URL, p.Address)] }
 		first, further = slices.DeleteFunc(first, overrides), slices.DeleteFunc(further, overrides)
 	}
 	switch {
@@ -247,6 +250,9 @@ func (p *recordPage) offerDomainActions() {
 		}
 		if !d.Statuses.Has(registry.StatusServerUpdateProhibited) {
 			first, further = append(first, own("Change", "update")), append(further, own("Make a transfer code", "code"))
+			if p.v.isStaff() && d.Registrant != "" {
+				first = append(first, own(newHolderTitle, "give"))
+			}
 		}
 		if !d.Statuses.Has(registry.StatusServerDeleteProhibited) {
 			further = append(further, own("Delete", "delete"))

@@ -22,6 +22,9 @@ func (p *recordPage) describeObject() error {
 	if p.isPresent {
 		own := func(text, verb string) link { return link{Text: text, URL: p.registrarForm(verb)} }
 		p.head.Actions = []link{{Text: "Change locks", URL: p.Address + "/locks"}, own("Change", "update"), own("Delete", "delete")}
+		if isContact && p.v.isStaff() && p.offersHouseOrder("") {
+			p.head.Actions[1] = correctionLink(p.r.Key, p.look.Opens(p.r.Contact()))
+		}
 		switch {
 		case p.r.Kind == registry.KindHost && p.v.isStaff():
 		case p.r.Kind == registry.KindHost:
@@ -130,6 +133,16 @@ func (p *recordPage) disclosing(id string) phrase {
 	return phrase{{Text: "Show it", URL: address}, {Text: ", which is put on record"}}
 }
 
+// correctionLink leads to the form, by way of opening the personal data if those are still hidden.
+func correctionLink(id string, isOpen bool) link {
+	if isOpen {
+		return link{Text: correctionTitle, URL: correctionAddress(id)}
+	}
+	return link{Text: correctionTitle, URL: withQuery(pathTo("contacts", id, "disclose"), "then", "correct")}
+}
+
+func correctionAddress(id string) string { return withQuery("/do/contact/update", "name", id) }
+
 func discloseContact(req *request) (*change, error) {
 	id := req.path("name")
 	back := withQuery(pathTo("contacts", id), "at", req.value("at"))
@@ -141,12 +154,16 @@ func discloseContact(req *request) (*change, error) {
 			if err != nil {
 				return nil, err
 			}
-			return &plan{
+			p := &plan{
 				Button: "Put on record and show", Done: "It is on record that you saw these data.",
 				Rows:     []difference{{Subject: "Personal data of " + id, Before: "Hidden", After: fmt.Sprintf("Open to you for %.0f minutes", history.LookLasts.Minutes())}},
 				Notes:    []string{"Your name, the time and your reason go on record, where all staff can read them."},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactDisclose{ContactDisclose: &fsmpb.ContactDisclose{Id: cmp.Or(former, id)}}}},
-			}, nil
+			}
+			if req.value("then") == "correct" {
+				p.Next = correctionAddress(id)
+			}
+			return p, nil
 		},
 	}, nil
 }

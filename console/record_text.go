@@ -166,6 +166,8 @@ func (w *viewer) doerOf(tx *store.ReadTx, c *store.Cause) string {
 		return "Contact " + string(registry.ParseAgent(c.Person).Contact) + ", for " + sponsorName(tx, id)
 	case c.Person != "":
 		return c.Person + ", " + sponsorName(tx, id)
+	case registry.IsRequestReference(c.Reason):
+		return sponsorName(tx, id) + ", on a customer's payment"
 	default:
 		return sponsorName(tx, id) + overEPP
 	}

@@ -35,6 +35,8 @@ type EPPSender struct {
 	Reason      string
 	Request     *fsmpb.RequestID
 	Seen        *fsmpb.Seen
+	// IsCorrection is as in fsmpb.ContactUpdate.
+	IsCorrection bool
 }
 
 // forTechnicians and forAccountants admit those people of a registrar, and staff with the role, if

@@ -154,7 +154,7 @@ func (p *recordPage) isRefundable(g registry.Grace) bool {
 
 // askRegistrar leads a registrar to its form, and staff to a letter to the registrar.
 func (p *recordPage) askRegistrar(text, verb string) link {
-	if registrar, found := p.tx.Registrar(p.r.Sponsor); found && registrar.Email != "" && p.v.seesEverything() {
+	if registrar, found := p.tx.Registrar(p.r.Sponsor); found && !registrar.House && registrar.Email != "" && p.v.seesEverything() {
 		escape := func(s string) string { return strings.NewReplacer("+", "%20", "%40", "@").Replace(url.QueryEscape(s)) }
 		return link{Text: "Ask " + registrar.Name + " to undo it", URL: "mailto:" + escape(registrar.Email) + "?subject=" + escape(p.r.Key)}
 	}

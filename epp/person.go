@@ -23,6 +23,8 @@ type Person struct {
 	Request *fsmpb.RequestID
 	// Seen, if set, is the version of the object on which the person builds.
 	Seen *fsmpb.Seen
+	// IsCorrection marks the update of a contact as one that keeps its direct customer.
+	IsCorrection bool
 
 	// Result and Refusal are set by Exchange: what the log answered if the command got that far, and
 	// why the command failed if a rule refused it.
@@ -32,6 +34,9 @@ type Person struct {
 
 func (p *Person) sign(command *fsmpb.Command) {
 	command.Actor.Person, command.Actor.Staff, command.Actor.Contact = p.Name, p.Staff, string(p.Contact)
+	if update := command.GetContactUpdate(); update != nil {
+		update.IsCorrection = p.IsCorrection
+	}
 	if command.GetAuthInfoFailure() == nil { // every wrong guess counts, also under the same request
 		command.Reason, command.RequestId, command.Seen = strings.ToValidUTF8(p.Reason, "\uFFFD"), p.Request, p.Seen
 	}

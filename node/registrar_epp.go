@@ -54,7 +54,10 @@ func (n *node) openEPPService() (err error) {
 type consoleEPPService struct{ n *node }
 
 func (d consoleEPPService) Exchange(ctx context.Context, from *console.EPPSender, frame []byte) []byte {
-	return d.n.desk.Exchange(ctx, &epp.Person{Registrar: from.Registrar, Name: from.Name, Staff: from.Staff, Reason: from.Reason, Request: from.Request, Seen: from.Seen}, frame)
+	return d.n.desk.Exchange(ctx, &epp.Person{
+		Registrar: from.Registrar, Name: from.Name, Staff: from.Staff, Reason: from.Reason,
+		Request: from.Request, Seen: from.Seen, IsCorrection: from.IsCorrection,
+	}, frame)
 }
 
 func (d consoleEPPService) Message(tx *store.ReadTx, m *registry.PollMessage) (string, []byte, error) {
@@ -66,9 +69,9 @@ func (d consoleEPPService) Activity(ctx context.Context, id registry.RegistrarID
 }
 
 // houseOrder answers a frame that a member of staff sends for the house registrar.
-func (n *node) houseOrder(ctx context.Context, house registry.RegistrarID, staff, reason string, frame []byte) ([]byte, *fsmpb.Result) {
-	person := &epp.Person{Registrar: house, Staff: staff, Reason: reason}
-	response := n.desk.Exchange(ctx, person, frame)
+func (n *node) houseOrder(ctx context.Context, house registry.RegistrarID, staff string, order *clusterpb.HouseOrderRequest) ([]byte, *fsmpb.Result) {
+	person := &epp.Person{Registrar: house, Staff: staff, Reason: order.GetReason(), IsCorrection: order.GetIsCorrection()}
+	response := n.desk.Exchange(ctx, person, order.GetFrame())
 	return response, person.Result
 }
 

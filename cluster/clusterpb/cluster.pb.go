@@ -3273,7 +3273,9 @@ type ErasurePlanRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Erase *fsmpb.ContactErase    `protobuf:"bytes,1,opt,name=erase,proto3" json:"erase,omitempty"`
 	// The contacts and versions that staff choose, such as "jane-1" or "jane-1:2-3".
-	Take          []string `protobuf:"bytes,2,rep,name=take,proto3" json:"take,omitempty"`
+	Take []string `protobuf:"bytes,2,rep,name=take,proto3" json:"take,omitempty"`
+	// Asks whose each contact is, which is recorded as a look at personal data.
+	WithPeople    bool `protobuf:"varint,3,opt,name=with_people,json=withPeople,proto3" json:"with_people,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3320,6 +3322,13 @@ func (x *ErasurePlanRequest) GetTake() []string {
 		return x.Take
 	}
 	return nil
+}
+
+func (x *ErasurePlanRequest) GetWithPeople() bool {
+	if x != nil {
+		return x.WithPeople
+	}
+	return false
 }
 
 type ErasurePlanResponse struct {
@@ -3406,7 +3415,11 @@ type PlannedErasure struct {
 	// A privacy.ErasureExtent.
 	Extent string `protobuf:"bytes,6,opt,name=extent,proto3" json:"extent,omitempty"`
 	// What happens to the contact, in words.
-	Summary       string `protobuf:"bytes,7,opt,name=summary,proto3" json:"summary,omitempty"`
+	Summary string `protobuf:"bytes,7,opt,name=summary,proto3" json:"summary,omitempty"`
+	// The names and towns that are erased, if they were asked for and the caller may see them.
+	Person string `protobuf:"bytes,8,opt,name=person,proto3" json:"person,omitempty"`
+	// What its direct customer has or owes, in words. Empty if that is nothing.
+	Money         string `protobuf:"bytes,9,opt,name=money,proto3" json:"money,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3486,6 +3499,20 @@ func (x *PlannedErasure) GetExtent() string {
 func (x *PlannedErasure) GetSummary() string {
 	if x != nil {
 		return x.Summary
+	}
+	return ""
+}
+
+func (x *PlannedErasure) GetPerson() string {
+	if x != nil {
+		return x.Person
+	}
+	return ""
+}
+
+func (x *PlannedErasure) GetMoney() string {
+	if x != nil {
+		return x.Money
 	}
 	return ""
 }
@@ -8126,8 +8153,10 @@ func (x *ChecklistItem) GetDetail() string {
 type HouseOrderRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Without a frame, the answer only names the registrar.
-	Frame         []byte `protobuf:"bytes,1,opt,name=frame,proto3" json:"frame,omitempty"`
-	Reason        string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	Frame  []byte `protobuf:"bytes,1,opt,name=frame,proto3" json:"frame,omitempty"`
+	Reason string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	// As in ContactUpdate.
+	IsCorrection  bool `protobuf:"varint,3,opt,name=is_correction,json=isCorrection,proto3" json:"is_correction,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8174,6 +8203,13 @@ func (x *HouseOrderRequest) GetReason() string {
 		return x.Reason
 	}
 	return ""
+}
+
+func (x *HouseOrderRequest) GetIsCorrection() bool {
+	if x != nil {
+		return x.IsCorrection
+	}
+	return false
 }
 
 type HouseOrderResponse struct {
@@ -23221,16 +23257,18 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\blanguage\x18\x02 \x01(\tR\blanguage\"=\n" +
 	"\x10MailTestResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x10\n" +
-	"\x03via\x18\x02 \x01(\tR\x03via\"]\n" +
+	"\x03via\x18\x02 \x01(\tR\x03via\"~\n" +
 	"\x12ErasurePlanRequest\x123\n" +
 	"\x05erase\x18\x01 \x01(\v2\x1d.cadastre.fsm.v1.ContactEraseR\x05erase\x12\x12\n" +
-	"\x04take\x18\x02 \x03(\tR\x04take\"\xdb\x01\n" +
+	"\x04take\x18\x02 \x03(\tR\x04take\x12\x1f\n" +
+	"\vwith_people\x18\x03 \x01(\bR\n" +
+	"withPeople\"\xdb\x01\n" +
 	"\x13ErasurePlanResponse\x12?\n" +
 	"\bcontacts\x18\x01 \x03(\v2#.cadastre.cluster.v1.PlannedErasureR\bcontacts\x12\x1f\n" +
 	"\vlast_number\x18\x02 \x01(\x04R\n" +
 	"lastNumber\x12)\n" +
 	"\x10unrelated_quotes\x18\x03 \x01(\x04R\x0funrelatedQuotes\x127\n" +
-	"\acommand\x18\x04 \x01(\v2\x1d.cadastre.fsm.v1.ContactEraseR\acommand\"\xb5\x01\n" +
+	"\acommand\x18\x04 \x01(\v2\x1d.cadastre.fsm.v1.ContactEraseR\acommand\"\xe3\x01\n" +
 	"\x0ePlannedErasure\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04roid\x18\x02 \x01(\tR\x04roid\x12\x18\n" +
@@ -23239,7 +23277,9 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"is_deleted\x18\x04 \x01(\bR\tisDeleted\x12\x14\n" +
 	"\x05stays\x18\x05 \x01(\bR\x05stays\x12\x16\n" +
 	"\x06extent\x18\x06 \x01(\tR\x06extent\x12\x18\n" +
-	"\asummary\x18\a \x01(\tR\asummary\"'\n" +
+	"\asummary\x18\a \x01(\tR\asummary\x12\x16\n" +
+	"\x06person\x18\b \x01(\tR\x06person\x12\x14\n" +
+	"\x05money\x18\t \x01(\tR\x05money\"'\n" +
 	"\x0fErasuresRequest\x12\x14\n" +
 	"\x05after\x18\x01 \x01(\x04R\x05after\"q\n" +
 	"\x10ErasuresResponse\x12\x1d\n" +
@@ -23592,10 +23632,11 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12\x12\n" +
 	"\x04done\x18\x03 \x01(\bR\x04done\x12\x16\n" +
-	"\x06detail\x18\x04 \x01(\tR\x06detail\"A\n" +
+	"\x06detail\x18\x04 \x01(\tR\x06detail\"f\n" +
 	"\x11HouseOrderRequest\x12\x14\n" +
 	"\x05frame\x18\x01 \x01(\fR\x05frame\x12\x16\n" +
-	"\x06reason\x18\x02 \x01(\tR\x06reason\"f\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\x12#\n" +
+	"\ris_correction\x18\x03 \x01(\bR\fisCorrection\"f\n" +
 	"\x12HouseOrderResponse\x12\x14\n" +
 	"\x05frame\x18\x01 \x01(\fR\x05frame\x12!\n" +
 	"\fregistrar_id\x18\x02 \x01(\tR\vregistrarId\x12\x17\n" +

@@ -137,3 +137,18 @@ func TestHolderRejectsATransfer(t *testing.T) {
 		}
 	})
 }
+
+func TestNewHolderTakesTheRolesThatANameLacks(t *testing.T) {
+	w := newWorld(t)
+	w.Must(`nic domain_create {"name": "bare.example", "registrant": "holder"}`)
+	w.setPolicy(func(p *registry.TLDPolicy) { p.RequiredContacts = []string{"registrant", "admin"} })
+	w.as("holder").post("/names/bare.example/handover", "email", "next@mail.test")
+	w.client().post(w.link("next@mail.test", "/accept"), person()...).is(http.StatusOK, "bare.example is yours")
+	w.as("next").get("/names/bare.example").is(http.StatusOK, "Holder, Administrative contact")
+}
+
+func TestSiteSaysHowToReachTheDesk(t *testing.T) {
+	w := newWorld(t)
+	w.Must(`staff registrar_update {"id": "nic", "email": "desk@nic.test"}`)
+	w.client().get("/login").is(http.StatusOK, "desk@nic.test")
+}

@@ -121,7 +121,7 @@ type frame struct {
 	Menu, Languages   []link
 	IsLoggedIn        bool
 	IsRightToLeft     bool
-	Home              string
+	Home, DeskEmail   string
 	visit             *visit
 }
 
@@ -143,6 +143,7 @@ func (v *visit) render(p *page) {
 	f := &frame{
 		page: p, Language: v.language, Site: cmp.Or(s.cfg.Name, v.text("site.name")), Style: s.assets.url(styleFile), Logo: s.assets.url(s.assets.logo),
 		Menu: v.menu(), Languages: v.languages(), IsLoggedIn: v.session != nil, visit: v, Home: "/", IsRightToLeft: v.locale().IsRightToLeft(),
+		DeskEmail: v.deskEmail,
 	}
 	if v.rdapRoot != "" {
 		v.frameAtRDAP(f)

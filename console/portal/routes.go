@@ -183,6 +183,9 @@ func (v *visit) admit(rt *route) error {
 			return v.fail(http.StatusNotFound, "error.off")
 		}
 		v.tlds = offeredTLDs(tx)
+		if desk, found := tx.HouseRegistrar(); found && v.isOn {
+			v.deskEmail = desk.Email
+		}
 		v.hasPayments = slices.ContainsFunc(tx.TLDs(), func(tld *registry.TLD) bool { return tld.Policy.DirectEnabled }) ||
 			len(tx.PaymentRequests(store.RequestsToCheck, 1)) > 0
 		if key, hasCookie := v.sessionCookie(); hasCookie && house.IsPortalSession(tx, key, v.now) {

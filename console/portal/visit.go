@@ -45,6 +45,8 @@ type visit struct {
 	tlds []*registry.TLD
 	// hasPayments is set if the registry bills direct customers, or has done so.
 	hasPayments bool
+	// deskEmail is the address of the house registrar, for the texts that say "contact us".
+	deskEmail string
 	// session is nil for the public.
 	session *registry.SessionKey
 	// These are set as the route's access says.

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"cadastre/query/invoice"
 )
 
 //go:embed page.html
@@ -49,6 +51,8 @@ func (c *Copy) Sections() []Section {
 		section("Mail from the registry", "None is on record.", []string{"Time", "Notice", "About", "State", "Problem"}, c.Mail,
 			func(m Mail) []string { return []string{minute(m.At), words(m.Kind), m.Subject, m.State, m.Problem} }),
 		section("Requests on the site for registrants", "None is on record.", []string{"Time", "Reference", "Kind", "Name", "State", "Data"}, c.SiteRequests, SiteRequest.cells),
+		section("Payment requests, payments and invoices", "None is on record.",
+			[]string{"Day", "Reference", "For", "State", "Payments", "Invoices"}, c.Payments, paymentCells),
 		section("Requests for your data", "None is on record.", []string{"Received", "From", "About", "Purpose", "State"}, c.Requests,
 			func(r Request) []string { return []string{minute(r.At), r.Requester, r.Subject, r.Purpose, r.State} }),
 		section("Who was shown your data", "Nobody is on record.", []string{"Time", "Who", "About", "How", "Purpose"}, c.Looks,
@@ -57,6 +61,24 @@ func (c *Copy) Sections() []Section {
 			func(b BulkLook) []string {
 				return []string{b.Who, b.Via, fmt.Sprint(b.Count), minute(b.First), minute(b.Last)}
 			}),
+	}
+}
+
+func paymentCells(r invoice.PaymentRequest) []string {
+	var items, payments, invoices []string
+	for _, i := range r.Items {
+		items = append(items, fmt.Sprintf("%s %s: %s %s (%s)", i.Operation, i.Name, i.Price, r.Currency, i.State))
+	}
+	for _, p := range r.Payments {
+		payments = append(payments, strings.TrimSpace(fmt.Sprintf("%s: %s %s %s", p.Day, p.Amount, r.Currency, p.Reference)))
+	}
+	for _, i := range r.Invoices {
+		invoices = append(invoices, fmt.Sprintf("%s: %s %s, %s %s", i.IssuedOn, words(i.Type), i.Number, i.Total, i.Currency))
+	}
+	return []string{
+		r.CreatedOn, r.Reference, strings.Join(items, "\n"),
+		fmt.Sprintf("%s\ndue: %s\nbalance: %s", r.State, r.Due, r.Balance),
+		strings.Join(payments, "\n"), strings.Join(invoices, "\n"),
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/fsm/house"
 	"cadastre/store"
 )
 
@@ -17,6 +18,7 @@ type Customer struct {
 	Number    uint64             `json:"number"`
 	Contacts  []string           `json:"contacts"`
 	Earlier   []uint64           `json:"earlier_customers" doc:"Those to whom her contacts belonged before. Join one with her if it is the same person."`
+	Equal     []uint64           `json:"equal_customers,omitempty" doc:"Those with the same person, organisation and confirmed e-mail address."`
 	Accounts  []CustomerAccount  `json:"accounts" doc:"One for each currency in which she has or owes money."`
 	Movements []CustomerMovement `json:"movements" doc:"The newest 200 rows of her accounts, the newest first."`
 }
@@ -52,6 +54,11 @@ func CustomerOf(tx *store.ReadTx, number uint64) (*Customer, bool) {
 	for _, link := range tx.CustomerLinks(c.Number, maxCustomerItems) {
 		contact, _ := tx.Contact(link.Contact) // a link goes with its contact
 		c.Contacts = append(c.Contacts, string(contact.ID))
+		for equal := range house.EqualCustomers(tx, contact) {
+			if equal != c.Number && !slices.Contains(c.Equal, equal) {
+				c.Equal = append(c.Equal, equal)
+			}
+		}
 		for _, p := range tx.PaymentRequests(store.RequestsOf(contact.ROID), maxCustomerItems) {
 			if p.CustomerNumber != c.Number && !slices.Contains(c.Earlier, p.CustomerNumber) {
 				c.Earlier = append(c.Earlier, p.CustomerNumber)

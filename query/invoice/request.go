@@ -32,6 +32,7 @@ const (
 	WhatRequest  = "request"  // the PaymentRequest whose reference is the number
 	WhatRequests = "requests" // a list of PaymentRequest
 	WhatCustomer = "customer" // the Customer with the number, or that of the contact
+	WhatWho      = "who"      // the names, towns and money of the customer with the number, in words
 	WhatLayout   = "layout"   // the store.BankLayout
 	WhatRevenue  = "pictures" // a ledger.RevenueReport; "revenue" is one of the Exports
 )

@@ -27,6 +27,8 @@ type PastContact struct {
 	IsDeleted bool     `json:"deleted"`
 	Versions  []int    `json:"versions" doc:"The versions that the text finds. The oldest is 1."`
 	Take      []string `json:"take,omitempty" doc:"If the latest version is not among them, it may be another person's. Give this to the erasure then."`
+	// NameAndTown are those of the last version found.
+	NameAndTown string `json:"-"`
 }
 
 // findPastContacts is for staff, who must find all that is held about a person. Each contact is recorded as a look.
@@ -46,6 +48,7 @@ func (q *Query) findPastContacts(ctx context.Context, tx *store.ReadTx, fromID s
 		return wanted.areIn(texts) || number != "" && hasNumber(c, number)
 	}
 	read, lastID := 0, ""
+	lastFound := map[string]*registry.Contact{}
 	tx.EachPastContact(fromID, func(id string, roid registry.ROID, past []*registry.Contact) bool {
 		if id != lastID && (len(r.PastContacts) >= maxContacts || read >= maxScannedHistories) { // an id's contacts stay together
 			r.NextContacts = pastCursor + id
@@ -56,6 +59,7 @@ func (q *Query) findPastContacts(ctx context.Context, tx *store.ReadTx, fromID s
 		for i, c := range past {
 			if matches(c) {
 				found.ID, found.Versions = string(c.ID), append(found.Versions, i+1)
+				lastFound[found.ROID] = c
 			}
 		}
 		if found.ID != "" {
@@ -75,7 +79,11 @@ func (q *Query) findPastContacts(ctx context.Context, tx *store.ReadTx, fromID s
 	var all sync.WaitGroup
 	for i, c := range r.PastContacts {
 		key := history.KeyOfLook(tx, registry.ContactID(c.ID), registry.ROID(c.ROID))
-		all.Go(func() { errs[i] = q.Reader.Record(ctx, registry.KindContact, key, registry.ViaSearch) })
+		all.Go(func() {
+			look, err := q.Reader.OpenAs(ctx, registry.ContactID(c.ID), key, registry.ViaSearch)
+			errs[i] = err
+			r.PastContacts[i].NameAndTown = history.NameAndTown(lastFound[c.ROID], look)
+		})
 	}
 	all.Wait()
 	return cmp.Or(errs...)

@@ -118,7 +118,7 @@ func (v *View) RequestInvoices(p *registry.PaymentRequest) []*store.Invoice {
 // RetailRenewal returns what a direct customer has to buy to keep a name.
 func (v *View) RetailRenewal(name registry.DomainName, years uint32) (item registry.PaymentItem, currency string, err error) {
 	d, found := v.tx.Domain(name)
-	if !found || !v.seesAllTLDs() {
+	if !found || !v.isStaff() || !v.seesAllTLDs() && !slices.Contains(v.person.TLDs, d.TLD) {
 		return item, "", &registry.Error{Code: registry.CodeParameterPolicy, Field: "names", Value: string(name), Reason: "the name is not registered"}
 	}
 	tld, _ := v.tx.TLD(d.TLD) // a name has its TLD

@@ -46,6 +46,10 @@ func customerText(c *invoice.Customer) string {
 	for _, earlier := range c.Earlier {
 		text += fmt.Sprintf("One of them was customer %d before. If that is the same person, run: cadastre billing join %[1]d %d\n", earlier, c.Number)
 	}
+	for _, equal := range c.Equal {
+		text += fmt.Sprintf("Customer %d has the same name and e-mail address. "+
+			"To compare them, run: cadastre billing join %[1]d %d --dry-run\n", equal, c.Number)
+	}
 	for _, account := range c.Accounts {
 		text += fmt.Sprintf("She has %s %s to spend, and %s to be paid back.\n", account.Credit, account.Currency, account.Refund)
 	}
@@ -65,7 +69,8 @@ func newJoinCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Use:   "join FROM INTO",
 		Short: "Make two direct customers one",
 		Long: `Gives the contacts, requests, invoices and money of the first customer to the second. Do this only if they are the
-same person or company, since it cannot be undone. Both are given by their numbers: see "billing customer".`,
+same person or company, since it cannot be undone. Both are given by their numbers: see "billing customer".
+--dry-run shows their names, towns and money, which is recorded as a look at personal data.`,
 		Example: "  cadastre billing join 17 42 --reason 'Same company, confirmed by phone'",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -76,6 +81,9 @@ same person or company, since it cannot be undone. Both are given by their numbe
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
 				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CustomerJoin{CustomerJoin: &fsmpb.CustomerJoin{From: from, Into: into}}})
+				if a.DryRun {
+					return cli.WithFindings(err, whoAre(ctx, client, args))
+				}
 				if err != nil {
 					return err
 				}
@@ -85,4 +93,16 @@ same person or company, since it cannot be undone. Both are given by their numbe
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the audit log; put no customer's name here")
 	return cmd
+}
+
+// whoAre has a sentence about each of the customers.
+func whoAre(ctx context.Context, client *cli.Client, numbers []string) (lines []string) {
+	for _, number := range numbers {
+		who, err := read[string](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatWho, Number: number})
+		if err != nil {
+			who = fmt.Sprintf("Customer %s cannot be shown: %v", number, err)
+		}
+		lines = append(lines, cli.Printable(who)+".")
+	}
+	return lines
 }

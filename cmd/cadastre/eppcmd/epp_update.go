@@ -197,6 +197,9 @@ func newEPPUpdateContactCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 	f.StringSliceVar(&remStatus, "rem-status", nil, "statuses to remove")
 	f.StringVar(&voice, "voice", "", "new telephone, such as +49.301234567")
 	f.StringVar(&email, "email", "", "new e-mail address")
+	if flags.house != nil {
+		f.BoolVar(&flags.house.isCorrection, "correction", false, "keep the contact with its customer, whatever has changed")
+	}
 	f.StringVar(&auth, "auth", "", "new authInfo")
 	return cmd
 }

@@ -14,7 +14,8 @@ import (
 // houseFlags say how staff reach the cluster, to give orders for the house registrar.
 type houseFlags struct {
 	cli.ConnFlags
-	reason string
+	reason       string
+	isCorrection bool
 }
 
 // NewHouseCommand returns the command "house", which has the orders of "epp" for staff.
@@ -50,7 +51,7 @@ func renameInHelp(cmd *cobra.Command) {
 type houseTransport struct {
 	app    *cli.App
 	client *cli.Client
-	reason string
+	flags  *houseFlags
 }
 
 // open fails at once if there is no house registrar, so that no order counts as unanswered.
@@ -59,7 +60,7 @@ func (f *houseFlags) open(ctx context.Context, a *cli.App) (*eppclient.Client, e
 	if err != nil {
 		return nil, err
 	}
-	transport := &houseTransport{a, client, f.reason}
+	transport := &houseTransport{a, client, f}
 	if _, err := transport.Exchange(ctx, nil); err != nil {
 		client.Close()
 		return nil, err
@@ -70,7 +71,9 @@ func (f *houseFlags) open(ctx context.Context, a *cli.App) (*eppclient.Client, e
 func (t *houseTransport) Exchange(ctx context.Context, frame []byte) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, eppAnswerTimeout)
 	defer cancel()
-	response, err := t.client.HouseOrder(ctx, &clusterpb.HouseOrderRequest{Frame: frame, Reason: t.reason})
+	response, err := t.client.HouseOrder(ctx, &clusterpb.HouseOrderRequest{
+		Frame: frame, Reason: t.flags.reason, IsCorrection: t.flags.isCorrection,
+	})
 	if err != nil {
 		return nil, cli.UserError(err)
 	}

@@ -59,9 +59,12 @@ within a week. This cannot be undone, not even by restoring a backup.`,
 				return &cli.UsageError{Reason: "--reason is missing; the history keeps it"}
 			}
 			erase.Id = args[0]
-			plan, err := cli.Call(cmd, flags, (*cli.Client).ErasurePlan, &clusterpb.ErasurePlanRequest{Erase: erase, Take: take})
+			plan, err := cli.Call(cmd, flags, (*cli.Client).ErasurePlan, &clusterpb.ErasurePlanRequest{Erase: erase, Take: take, WithPeople: !yes})
 			if err == nil && !yes {
 				a.Printf("%s\n", erasurePlanText(plan))
+				if lines := peopleAndMoney(plan); len(lines) > 0 && !a.DryRun { // a dry run ends with them
+					a.Printf("%s\n", strings.Join(lines, "\n"))
+				}
 				err = a.Confirm("Erase this for good?")
 			}
 			if err != nil {
@@ -71,7 +74,7 @@ within a week. This cannot be undone, not even by restoring a backup.`,
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
 				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ContactErase{ContactErase: cmp.Or(plan.GetCommand(), erase)}})
 				if err != nil {
-					return err
+					return cli.WithFindings(err, peopleAndMoney(plan))
 				}
 				left, isDone := awaitErasures(ctx, client, plan)
 				return printErasure(a, plan, result.GetIndex(), left, isDone)
@@ -84,6 +87,19 @@ within a week. This cannot be undone, not even by restoring a backup.`,
 	cmd.Flags().StringArrayVar(&take, "take", nil, "id or ROID of a contact that is the person's, alone or with versions, as in jane-1:2-3 (repeatable)")
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	return cmd
+}
+
+// peopleAndMoney says whose the contacts are, if that was asked for, and what money they have left.
+func peopleAndMoney(plan *clusterpb.ErasurePlanResponse) (lines []string) {
+	for _, c := range plan.GetContacts() {
+		if c.GetPerson() != "" {
+			lines = append(lines, cli.Printable(c.GetId()+" is "+c.GetPerson()+"."))
+		}
+		if c.GetMoney() != "" && !slices.Contains(lines, c.GetMoney()) {
+			lines = append(lines, c.GetMoney())
+		}
+	}
+	return lines
 }
 
 func erasurePlanText(plan *clusterpb.ErasurePlanResponse) string {

@@ -1,0 +1,87 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/query/invoice"
+	"cadastre/registry"
+)
+
+// customerEvent is a row of a customer's history.
+type customerEvent struct {
+	// day is in the form of time.DateOnly.
+	day, what, amount string
+	reference, action cell
+}
+
+// historySection has her mail, invoices, payments and requests, the newest day first.
+func (p *customerPage) historySection() recordSection {
+	events := append(p.mailEvents(), p.events...)
+	slices.SortStableFunc(events, func(a, b customerEvent) int { return cmp.Compare(b.day, a.day) })
+	t := table{Label: "History", Columns: []column{
+		{Label: "Day"}, {Label: "What"}, {Label: "Amount", Right: true}, {Label: "Reference"}, {Label: "Correction"},
+	}}
+	for _, e := range events {
+		t.Rows = append(t.Rows, row{Cells: []cell{
+			{Text: longDay(e.day), Class: "nw"}, {Text: e.what}, {Text: e.amount, Class: "nw"}, e.reference, e.action,
+		}})
+	}
+	return customerSection(t, "Nothing has happened yet.")
+}
+
+func (p *customerPage) mailEvents() (events []customerEvent) {
+	for _, n := range p.mail {
+		what := fmt.Sprintf("Mail “%s”: %s. %s", keyText(n.Kind), n.State, n.Problem())
+		events = append(events, customerEvent{
+			day:       p.zone.format(n.At, time.DateOnly),
+			what:      strings.TrimSuffix(what, ". "),
+			reference: cell{Text: n.Subject, Class: "m"},
+		})
+	}
+	return events
+}
+
+// eventsOfRequest returns the latest first.
+func (p *customerPage) eventsOfRequest(stored *registry.PaymentRequest, r *invoice.PaymentRequest) []customerEvent {
+	reference := cell{Text: r.Reference, URL: requestAddress(r.Reference), Class: "m nw"}
+	events := []customerEvent{{day: r.CreatedOn, what: "Request (" + r.State + "): " + itemsText(r), reference: reference}}
+	for _, paid := range r.Payments {
+		what := "Payment"
+		if strings.HasPrefix(paid.Amount, "-") {
+			what = "Paid back or reversed"
+		}
+		what += fmt.Sprint(", entry ", paid.Row)
+		if paid.Reference != "" {
+			what += ", " + paid.Reference
+		}
+		amount := paid.Amount + " " + r.Currency
+		events = append(events, customerEvent{day: paid.Day, what: what, amount: amount, reference: reference})
+	}
+	for _, i := range p.v.RequestInvoices(stored) {
+		cells := p.invoiceRow(i, invoice.OpenInvoice{}).Cells
+		s := invoice.Summary(i)
+		events = append(events, customerEvent{
+			day: s.IssuedOn, what: cells[1].Text, amount: s.Total + " " + s.Currency,
+			reference: cells[0], action: cells[len(cells)-1],
+		})
+	}
+	slices.Reverse(events)
+	return events
+}
+
+func requestAddress(reference string) string {
+	return withQuery(paymentRequestsPath, "reference", reference)
+}
+
+// longDay writes a day of the books as pages write dates.
+func longDay(day string) string {
+	parsed, err := time.Parse(time.DateOnly, day)
+	if err != nil {
+		return day
+	}
+	return parsed.Format(dayLayout)
+}

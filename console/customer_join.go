@@ -1,0 +1,137 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/invoice"
+	"cadastre/query/visible"
+)
+
+const (
+	joinPath      = customerPath + "/join"
+	joinEqualPath = customerPath + "/equal"
+	joinSubtitle  = "Do this only if they are the same person or company. It cannot be undone."
+	// maxJoinsOffered is as many as somebody compares in one sitting.
+	maxJoinsOffered = 50
+)
+
+func (req *request) joinForm(title string, plan func() (*plan, error), fields ...field) *change {
+	back := paymentRequestsPath
+	if into := req.value("into"); into != "" {
+		back = withQuery(customerPath, "number", into)
+	}
+	h := head{Title: title, Subtitle: joinSubtitle, Crumbs: requestCrumbs()}
+	return &change{Head: h, Back: back, Fields: fields, Plan: plan}
+}
+
+func joinCustomers(req *request) (*change, error) {
+	return req.joinForm("Join two customers", req.planJoin,
+		field{Name: "from", Label: "Customer", Hint: "Her number.", Required: true},
+		field{Name: "into", Label: "Is the same as customer", Required: true}), nil
+}
+
+// joinEqualCustomers offers the customers who equal the one in "into", or else all who equal another.
+func joinEqualCustomers(req *request) (*change, error) {
+	return req.joinForm("Join equal customers", req.planEqualJoins), nil
+}
+
+func (req *request) customerIn(v *visible.View, name string) (*invoice.Customer, error) {
+	number, _ := strconv.ParseUint(req.value(name), 10, 64) // no customer has the number 0
+	c, err := v.Customer(number, "")
+	if err != nil {
+		return nil, invalid(name, "There is no customer with the number "+req.value(name))
+	}
+	return c, nil
+}
+
+func newJoinPlan() *plan {
+	return &plan{
+		Button: "Join them", Done: "The customers are joined.", Dangerous: true,
+		Notes: []string{"The contacts, requests, invoices and money of the one go to the other."},
+	}
+}
+
+func (req *request) addJoin(v *visible.View, p *plan, from, into uint64) error {
+	join := &fsmpb.Command{Body: &fsmpb.Command_CustomerJoin{CustomerJoin: &fsmpb.CustomerJoin{From: from, Into: into}}}
+	if err := fsm.Lookup(join).Validate(); err != nil {
+		return err
+	}
+	before, errFrom := v.CustomerToJoin(from)
+	after, errInto := v.CustomerToJoin(into)
+	p.Rows = append(p.Rows, difference{Subject: fmt.Sprintf("Join %d with %d", from, into), Before: before, After: after})
+	p.Commands = append(p.Commands, join)
+	p.Lines = append(p.Lines, req.reasoned("billing", "join", fmt.Sprint(from), fmt.Sprint(into)))
+	return cmp.Or(errFrom, errInto)
+}
+
+func (req *request) planJoin() (*plan, error) {
+	p := newJoinPlan()
+	return p, req.readVisible(func(v *visible.View) error {
+		from, errFrom := req.customerIn(v, "from")
+		into, errInto := req.customerIn(v, "into")
+		if err := cmp.Or(errFrom, errInto); err != nil {
+			return err
+		}
+		if !slices.Contains(into.Equal, from.Number) {
+			p.Warnings = []string{"They differ in name, organisation or confirmed e-mail address."}
+		}
+		return req.addJoin(v, p, from.Number, into.Number)
+	})
+}
+
+// offeredJoins maps customers to those whom they would join.
+func (req *request) offeredJoins(v *visible.View) (map[uint64]uint64, error) {
+	if req.value("into") == "" {
+		return v.EqualCustomers(maxJoinsOffered)
+	}
+	into, err := req.customerIn(v, "into")
+	if err != nil {
+		return nil, err
+	}
+	joins := map[uint64]uint64{}
+	for _, from := range into.Equal[:min(len(into.Equal), maxJoinsOffered)] {
+		joins[from] = into.Number
+	}
+	return joins, nil
+}
+
+func (req *request) planEqualJoins() (*plan, error) {
+	p := newJoinPlan()
+	err := req.readVisible(func(v *visible.View) error {
+		joins, err := req.offeredJoins(v)
+		if err != nil {
+			return err
+		}
+		// The newest come first, so that nobody is to join a customer who has just joined an older one.
+		for _, from := range slices.Backward(slices.Sorted(maps.Keys(joins))) {
+			if err := req.addJoin(v, p, from, joins[from]); err != nil {
+				return err
+			}
+			p.Rows[len(p.Rows)-1].Key = fmt.Sprint(from)
+		}
+		return nil
+	})
+	if len(p.Rows) == 0 {
+		return &plan{Notes: []string{"Nothing: no customers have the same name and confirmed e-mail address."}}, err
+	}
+	p.Notes = append(p.Notes, "Each pair has the same person, organisation and confirmed e-mail address.")
+	if len(p.Rows) == maxJoinsOffered {
+		p.Notes = append(p.Notes, "There may be more. Open this page again afterwards.")
+	}
+	p.Do = func() (*outcome, error) {
+		p.Commands = slices.DeleteFunc(p.Commands, func(c *fsmpb.Command) bool {
+			return !req.isTicked(fmt.Sprint(c.GetCustomerJoin().GetFrom()))
+		})
+		if len(p.Commands) == 0 {
+			return nil, invalid("", "No customer is ticked")
+		}
+		return req.executeAll(p)
+	}
+	return p, err
+}

@@ -1,0 +1,227 @@
+package console
+
+import (
+	"fmt"
+	"strings"
+
+	"cadastre/epp/eppxml"
+	"cadastre/fsm/core"
+	"cadastre/query/person"
+	"cadastre/registry"
+)
+
+// When staff change a contact, they correct the details of a customer, who may have several contacts.
+
+const (
+	correctionTitle    = "Correct her details"
+	correctionSubtitle = "She stays the same customer, with her money and invoices. " +
+		"If a name goes to somebody else, choose “" + newHolderTitle + "” on its page instead."
+	// maxCorrected bounds the contacts, and the names, that the preview of a correction looks at.
+	maxCorrected = maxOrderNames
+	// namesOfContactShown are enough to recognise a contact by.
+	namesOfContactShown = 3
+)
+
+func (o *ordering) isCorrection() bool {
+	return o.isStaff() && o.kind == registry.KindContact && o.verb == "update"
+}
+
+// correction is the change of one contact, and of the customer's others that have the old values.
+type correction struct {
+	*ordering
+	old, wanted *registry.Contact
+	// items begin with the contact of the form.
+	items []*orderItem
+	// isPartial is set if she has more than maxCorrected of anything.
+	isPartial bool
+	// keepsCustomer is false while the feature level knows no corrections.
+	keepsCustomer bool
+}
+
+func (o *ordering) planCorrection(first *orderItem) (p *plan, err error) {
+	c := &correction{ordering: o, old: first.contact, items: []*orderItem{first}}
+	if first.problem != "" {
+		return o.planOf(c.items, true), nil
+	}
+	if c.wanted, err = o.enteredContact(c.old); err != nil {
+		return nil, err
+	}
+	err = o.within(func() error {
+		c.keepsCustomer = o.tx.FeatureLevel() >= registry.LevelOneCustomer
+		if err := c.addOtherContacts(); err != nil {
+			return err
+		}
+		p = c.preview()
+		return nil
+	})
+	return p, err
+}
+
+func (c *correction) addOtherContacts() error {
+	reader := c.visibleIn(c.tx).Reader()
+	reader.Purpose = "preview of a correction"
+	links := c.tx.CustomerLinks(c.tx.CustomerOf(c.old.ID), maxCorrected)
+	c.isPartial = len(links) == maxCorrected
+	for _, link := range links {
+		other, found := c.tx.Contact(link.Contact)
+		if !found || other.ROID == c.old.ROID || other.Sponsor != c.old.Sponsor {
+			continue
+		}
+		i := &orderItem{name: string(other.ID), contact: other, statuses: other.Statuses}
+		i.body = &eppxml.ContactUpdate{ID: i.name, Chg: i.changeContact(person.Corrected(c.tx, other, c.old, c.wanted))}
+		if other.Kind == c.old.Kind && other.Identity == c.old.Identity {
+			if err := c.composeIdentity(i, "update", other); err != nil {
+				return err
+			}
+		}
+		i.unless(registry.StatusClientUpdateProhibited, registry.StatusServerUpdateProhibited)
+		if name, isLocked := c.tx.LockedUser(registry.ObjectLink{Kind: registry.KindContact, ID: other.ID.Key()}); isLocked {
+			i.problem = "The registry has locked " + string(name)
+		}
+		if len(i.changes) == 0 {
+			continue
+		}
+		if _, err := reader.Open(c.ctx, other.ID, registry.ViaStatus); err != nil {
+			return err
+		}
+		c.items = append(c.items, i)
+	}
+	return nil
+}
+
+func (c *correction) preview() *plan {
+	p := &plan{Button: "Change her details", Reason: routineReason, Rows: c.items[0].rows(true), Do: c.send}
+	for _, i := range c.items[1:] {
+		r := i.rows(false)[0]
+		r.Subject = "Also her contact " + c.withNames(i.contact.ID)
+		p.Rows = append(p.Rows, r)
+	}
+	for _, i := range possibleItems(c.items) {
+		line := append([]string{"house", "update", "contact", i.name}, i.flags...)
+		if c.keepsCustomer {
+			line = append(line, "--correction")
+		}
+		if !i.hasNoLine {
+			p.Lines = append(p.Lines, commandLine(line...))
+		}
+	}
+	if others := c.contactsWithRights(); len(others) > 0 {
+		p.Notes = append(p.Notes, "These contacts of her names stay as they are, and keep their rights: "+
+			strings.Join(others, "; ")+".")
+	}
+	if others := c.contactsAtOldMailbox(); len(others) > 0 {
+		p.Warnings = append(p.Warnings, "The old e-mail address keeps the rights of these contacts: "+
+			strings.Join(others, "; ")+". If the mailbox is lost, correct them too.")
+	}
+	if c.wanted.Email != c.old.Email && !core.KeepsName(c.old, c.wanted) {
+		p.Warnings = append(p.Warnings, "Both the name and the e-mail address change. If this is somebody else, cancel: "+
+			"she would get all names, money and invoices of this customer.")
+	}
+	if c.isPartial {
+		p.Warnings = append(p.Warnings, "Only "+formatCount(maxCorrected)+
+			" contacts and names were looked at. Search for the old values afterwards.")
+	}
+	if !c.keepsCustomer {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("Below feature level %d, a contact whose name and e-mail address "+
+			"have both changed becomes a new customer.", registry.LevelOneCustomer))
+	}
+	return p
+}
+
+// withNames returns the id of a contact with the first names that use it.
+func (c *correction) withNames(id registry.ContactID) string {
+	names := asTexts(c.tx.ContactUsers(id, namesOfContactShown+1))
+	if len(names) == 0 {
+		return string(id) + " (used by no name)"
+	}
+	if len(names) > namesOfContactShown {
+		names[namesOfContactShown] = "and more"
+	}
+	return string(id) + " (" + strings.Join(names, ", ") + ")"
+}
+
+func (c *correction) keysOfItems() map[string]bool {
+	keys := map[string]bool{}
+	for _, i := range c.items {
+		keys[i.contact.ID.Key()] = true
+	}
+	return keys
+}
+
+// contactsWithRights lists the other contacts of the names that the corrected ones hold.
+func (c *correction) contactsWithRights() (others []string) {
+	isListed := c.keysOfItems()
+	left := maxCorrected
+	for _, i := range c.items {
+		c.tx.EachContactUser(i.contact.ID, "", func(name registry.DomainName) bool {
+			if d, found := c.tx.Domain(name); found && d.Registrant.Key() == i.contact.ID.Key() {
+				for _, link := range d.Contacts {
+					if !isListed[link.ID.Key()] {
+						isListed[link.ID.Key()] = true
+						others = append(others, c.withNames(link.ID))
+					}
+				}
+			}
+			left--
+			return left > 0
+		})
+	}
+	c.isPartial = c.isPartial || left <= 0
+	return others
+}
+
+// contactsAtOldMailbox lists the contacts, such as another customer's, through which a replaced address still acts.
+func (c *correction) contactsAtOldMailbox() (others []string) {
+	if c.tx.AddressKeyOf(c.wanted.Email) == c.tx.AddressKeyOf(c.old.Email) {
+		return nil
+	}
+	isListed := c.keysOfItems()
+	left := maxCorrected
+	c.tx.EachContactWithAddress(c.tx.AddressKey(c.old), func(other *registry.Contact) bool {
+		isCorrected := isListed[other.ID.Key()] && person.Corrected(c.tx, other, c.old, c.wanted).Email != other.Email
+		if !isCorrected && core.ActsFor(other, c.old.Sponsor) {
+			others = append(others, c.withNames(other.ID))
+		}
+		left--
+		return left > 0
+	})
+	c.isPartial = c.isPartial || left <= 0
+	return others
+}
+
+// send goes on after a refusal: a lock on one name must not leave her others to a lost mailbox.
+func (c *correction) send() (*outcome, error) {
+	if len(c.items) == 1 {
+		if err := c.sendItem(0); err != nil {
+			return nil, err
+		}
+		return &outcome{Message: "Changed " + c.items[0].name + "."}, nil
+	}
+	results := &table{Label: "Results", Columns: []column{{Label: "Contact"}, {Label: "Result"}}}
+	changed := 0
+	for place, i := range c.items {
+		result := cell{Text: "Changed.", Class: "st"}
+		if i.problem != "" {
+			result = cell{Text: "Not changed. " + i.problem + ".", Class: "st stop"}
+		} else if place > 0 && !c.isTicked(i.name) {
+			result = cell{Text: "Left out.", Class: "soft"}
+		} else if err := c.sendItem(place); err != nil {
+			result = cell{Text: c.explain(err), Class: "st stop"}
+		} else {
+			changed++
+		}
+		contact := cell{Text: i.name, URL: pathTo("contacts", i.name), Class: "m"}
+		results.Rows = append(results.Rows, row{Cells: []cell{contact, result}})
+	}
+	return &outcome{Message: fmt.Sprintf("Changed %d of %d contacts", changed, len(c.items)), Results: results}, nil
+}
+
+func (c *correction) sendItem(place int) error {
+	from := c.sender(c.requestID(uint64(place) + 1))
+	from.IsCorrection = c.keepsCustomer
+	if place > 0 {
+		from.Seen = nil // that is the version of the first, which has just been replaced
+	}
+	_, err := c.exchangeFrom(from, c.items[place].body, c.items[place].extensions)
+	return err
+}

@@ -1,0 +1,60 @@
+package console
+
+import (
+	"slices"
+	"strings"
+
+	"cadastre/epp/orders"
+	"cadastre/registry"
+)
+
+const newHolderTitle = "Give to a new holder"
+
+// newHolderOrder makes a contact, and puts it in the place of all that a name has.
+func newHolderOrder() order {
+	return order{
+		kind: registry.KindDomain, verb: "give", title: newHolderTitle,
+		subtitle: "Enter who is to hold the name. She takes the place of the registrant and of all other contacts.",
+		action:   "Hand over", done: "Handed over", line: "update", isEdit: true, isDangerous: true,
+		fields: func(o *ordering, _ *orderItem) []field {
+			return append(o.newCustomerFields(), newContactIDField())
+		},
+		compose: composeNewHolder,
+	}
+}
+
+func composeNewHolder(o *ordering, i *orderItem) error {
+	holder := o.value("new_id")
+	o.newContact = &orderItem{name: holder}
+	if err := composeNewContact(o, o.newContact); err != nil {
+		return err
+	}
+	roles := slices.Clone(i.tld.Policy.RequiredContacts)
+	for _, link := range i.domain.Contacts {
+		roles = append(roles, string(link.Role))
+	}
+	slices.Sort(roles)
+	want := orders.PartsOf(i.domain)
+	want[orders.Contacts] = nil
+	for _, role := range slices.Compact(roles) {
+		if role != "registrant" {
+			want[orders.Contacts] = append(want[orders.Contacts], role+":"+holder)
+		}
+	}
+	o.composeUpdate(i, want, holder)
+	i.changes = append(i.changes, o.newContact.changes...)
+	o.notes = append(o.notes, "The transfer code ends. The name servers stay as they are.")
+	if o.registrar.House {
+		o.notes = append(o.notes, "The former holder keeps her other names, her money and her invoices.")
+	}
+	return nil
+}
+
+// replacedContacts is the row for those contacts, as role:id, that a new holder replaces without being asked to.
+func replacedContacts(contacts []string, holder string) []difference {
+	contacts = slices.DeleteFunc(contacts, func(c string) bool { return strings.HasSuffix(c, ":"+holder) })
+	if len(contacts) == 0 {
+		return nil
+	}
+	return []difference{{Subject: "Contacts that lose their rights", Before: strings.Join(contacts, ", "), After: holder}}
+}

@@ -1,0 +1,211 @@
+package visible
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"cadastre/fsm/core"
+	"cadastre/fsm/house"
+	"cadastre/fsm/privacy"
+	"cadastre/query/history"
+	"cadastre/query/invoice"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Staff see the name and town of whom they act on. Each look is recorded before it is given.
+
+const (
+	// maxNamesShown bounds the different names of one customer or contact that are shown.
+	maxNamesShown = 5
+	// maxRequestsRead bounds the requests of a customer from which her name or her money is taken.
+	maxRequestsRead = 50
+)
+
+// seesNames reports whether the viewer can act on customers, and can be put on record.
+func (v *View) seesNames() bool {
+	hasRole := v.person.Has(registry.SupportRole) || v.person.Has(registry.FinanceRole)
+	return v.seesAllTLDs() && hasRole && !v.viewer.HasNoLeader
+}
+
+func (v *View) recordLook(kind registry.ObjectKind, key, purpose string) error {
+	reader := v.Reader()
+	reader.Purpose = purpose
+	return reader.Record(v.viewer.ctx, kind, key, registry.ViaStatus)
+}
+
+func nameAndTown(p registry.PostalInfo) string {
+	parts := slices.DeleteFunc([]string{p.Organization, p.Name, p.City}, func(part string) bool { return part == "" })
+	return strings.Join(slices.Compact(parts), ", ")
+}
+
+// namesOf returns the different names and towns of contacts, or of versions of one.
+func (v *View) namesOf(contacts []*registry.Contact, purpose string) (string, error) {
+	var names []string
+	isRecorded := map[registry.ROID]bool{}
+	for _, c := range contacts {
+		if len(c.Postal) == 0 || slices.Contains(names, nameAndTown(c.Postal[0])) {
+			continue
+		}
+		if len(names) == maxNamesShown {
+			names = append(names, "and more")
+			break
+		}
+		if !isRecorded[c.ROID] {
+			if err := v.recordLook(registry.KindContact, history.KeyOfLook(v.tx, c.ID, c.ROID), purpose); err != nil {
+				return "", err
+			}
+		}
+		isRecorded[c.ROID] = true
+		names = append(names, nameAndTown(c.Postal[0]))
+	}
+	return strings.Join(names, "; "), nil
+}
+
+// WhoIsErased returns the names and towns in the versions that an erasure takes, the newest first.
+// It returns "" if the viewer may not see them.
+func (v *View) WhoIsErased(p *privacy.PlannedErasure) (string, error) {
+	if !v.seesNames() || p.Extent == privacy.ErasesNone {
+		return "", nil
+	}
+	versions := slices.Clone(p.Own)
+	if len(versions) == 0 { // it goes by no person
+		all, _ := privacy.LatestVersions(v.tx, p.ROID)
+		for _, version := range slices.Backward(all) {
+			versions = append(versions, version.Contact)
+		}
+	}
+	slices.Reverse(versions)
+	return v.namesOf(versions, "preview of an erasure")
+}
+
+// MoneyOfErased warns of the money of those customers whose contact it is or was. It returns "" if they have none.
+func (v *View) MoneyOfErased(p *privacy.PlannedErasure) string {
+	if p.Extent == privacy.ErasesNone {
+		return ""
+	}
+	var numbers []uint64
+	if p.IsDeleted {
+		numbers = append(numbers, v.tx.CustomerOf(p.ID))
+	}
+	for _, request := range v.tx.PaymentRequests(store.RequestsOf(p.ROID), maxRequestsRead) {
+		if !p.Stays || v.tx.HasLostItsContact(request) {
+			numbers = append(numbers, request.CustomerNumber)
+		}
+	}
+	slices.Sort(numbers)
+	var sentences []string
+	for _, number := range slices.Compact(numbers) {
+		if has := v.MoneyOfCustomer(number); has != "" {
+			sentences = append(sentences, fmt.Sprintf("Customer %d has %s. Settle that while you can reach her.", number, has))
+		}
+	}
+	return strings.Join(sentences, " ")
+}
+
+// MoneyOfCustomer puts a customer's accounts into words, such as "4.90 EUR of credit". It returns "" if they are empty.
+func (v *View) MoneyOfCustomer(number uint64) string {
+	if !v.seesAllTLDs() {
+		return ""
+	}
+	var parts []string
+	for _, p := range v.tx.PaymentRequests(store.RequestsWithMoneyOf(number), maxRequestsRead) {
+		has := v.tx.MoneyOf(p)
+		if has.Credit.IsPositive() {
+			parts = append(parts, has.Credit.Format(p.Currency)+" "+p.Currency+" of credit")
+		}
+		if has.Credit.IsNegative() {
+			parts = append(parts, "a debt of "+has.Credit.Neg().Format(p.Currency)+" "+p.Currency)
+		}
+		if has.Refund.IsPositive() {
+			parts = append(parts, has.Refund.Format(p.Currency)+" "+p.Currency+" to be paid back")
+		}
+	}
+	return strings.Join(parts, " and ")
+}
+
+// WhoIs returns the names and towns of a customer, "" if the viewer may not see them or none is stored.
+func (v *View) WhoIs(c *invoice.Customer, purpose string) (string, error) {
+	if !v.seesNames() {
+		return "", nil
+	}
+	var contacts []*registry.Contact
+	for _, id := range c.Contacts {
+		if contact, found := v.tx.Contact(registry.ContactID(id)); found {
+			contacts = append(contacts, contact)
+		}
+	}
+	if len(contacts) > 0 {
+		return v.namesOf(contacts, purpose)
+	}
+	for _, p := range v.tx.PaymentRequests(store.RequestsOfCustomer(c.Number), maxRequestsRead) {
+		if a, found := v.tx.PortalRequest(p.Application); found && a.Holder != nil {
+			if err := v.recordLook(registry.KindDomain, string(a.Name), history.PurposeOfRequest(a.ID)); err != nil {
+				return "", err
+			}
+			return nameAndTown(a.Holder.Postal), nil
+		}
+		if former := v.contactWhenAsked(p); former != nil {
+			return v.namesOf([]*registry.Contact{former}, purpose)
+		}
+	}
+	return "", nil
+}
+
+// contactWhenAsked returns the contact of a request as it was then, since it may be somebody else by now.
+// An applicant's contact is younger than her request. It returns nil if there is none.
+func (v *View) contactWhenAsked(p *registry.PaymentRequest) (then *registry.Contact) {
+	if p.Customer == "" {
+		return nil
+	}
+	versions := 0
+	v.tx.History(p.Customer, func(version *store.Version) bool {
+		if version.Deleted || then != nil && !version.At.Before(p.CreatedAt) {
+			return false
+		}
+		then = version.Contact()
+		versions++
+		return versions < core.MaxLaterVersions
+	})
+	return then
+}
+
+// CustomerToJoin describes a customer by her names, towns and money.
+func (v *View) CustomerToJoin(number uint64) (string, error) {
+	c, err := v.Customer(number, "")
+	if err != nil {
+		return "", err
+	}
+	who, err := v.WhoIs(c, "preview of a join")
+	if err != nil {
+		return "", err
+	}
+	has := cmp.Or(v.MoneyOfCustomer(c.Number), "no money")
+	return fmt.Sprintf("Customer %d: %s, with %s", c.Number, cmp.Or(who, "name not shown"), has), nil
+}
+
+// EqualCustomers maps up to limit customers to an older one with the same person, organisation and confirmed address.
+func (v *View) EqualCustomers(limit int) (map[uint64]uint64, error) {
+	older := map[uint64]uint64{}
+	if !v.seesAllTLDs() {
+		return older, nil
+	}
+	isCompared := map[string]bool{} // a customer may have thousands of equal contacts
+	v.tx.EachCustomerLink(func(link store.CustomerLink) bool {
+		contact, _ := v.tx.Contact(link.Contact) // a link goes with its contact
+		key := fmt.Sprint(link.Customer, contact.MailAddress(), contact.HasUnconfirmedEmail, contact.Postal)
+		if isCompared[key] {
+			return true
+		}
+		isCompared[key] = true
+		for equal := range house.EqualCustomers(v.tx, contact) {
+			if equal < cmp.Or(older[link.Customer], link.Customer) {
+				older[link.Customer] = equal
+			}
+		}
+		return len(older) < limit && v.viewer.ctx.Err() == nil
+	})
+	return older, v.viewer.ctx.Err()
+}
