@@ -20,6 +20,7 @@ const catchUpTimeout = cluster.DialTimeout + cluster.StatusTimeout
 // Overview returns the registry's status and its findings, from this node's state and the latest
 // replies of the others. It needs no leader.
 func (s *Service) Overview(ctx context.Context, req *clusterpb.OverviewRequest) (*clusterpb.OverviewResponse, error) {
+	asked := time.Now()
 	unread := map[string]error{}
 	if req.GetFresh() {
 		if err := s.catchUp(ctx); err != nil {
@@ -31,6 +32,9 @@ func (s *Service) Overview(ctx context.Context, req *clusterpb.OverviewRequest) 
 	latest, err := s.surveys.current(ctx, leaderID)
 	if err != nil {
 		return nil, err
+	}
+	if req.GetFresh() && latest.at.Before(asked) {
+		return nil, cluster.Refuse(registry.CodeUnavailable, "", "", "the node could not ask the others in time")
 	}
 	if time.Since(latest.at) > 2*surveyStale {
 		unread["nodes"] = fmt.Errorf("%s last asked them at %s", s.nodeID, latest.at.UTC().Format(time.RFC3339))

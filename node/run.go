@@ -56,7 +56,7 @@ func (n *node) run(ctx context.Context) error {
 	inbound.start(func(ctx context.Context) error { return n.server.Serve(ctx, n.grpc) })
 	base.start(n.recordStats)
 	base.start(n.runRehearsals)
-	base.start(func(ctx context.Context) error { return service.RunSurveys(ctx, n.console != nil) })
+	monitor.start(func(ctx context.Context) error { return service.RunSurveys(ctx, n.console != nil) })
 	base.start(n.server.FollowGossipKeys)
 	base.start(func(ctx context.Context) error { return cluster.FollowTrust(ctx, n.store, n.creds) })
 	base.start(func(ctx context.Context) error {

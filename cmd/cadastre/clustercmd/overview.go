@@ -3,13 +3,10 @@ package clustercmd
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
@@ -56,8 +53,8 @@ node answers.`,
 // own certificate.
 func readOverview(ctx context.Context, client *cli.Client) (*health.Reading, []health.Finding, error) {
 	reported, err := client.Overview(ctx, &clusterpb.OverviewRequest{Fresh: true})
-	if status.Code(err) == codes.Unimplemented || err == nil && reported.GetJudgedAtMs() == 0 {
-		reported, err = judgeForEarlierRelease(ctx, client, reported)
+	if err != nil || reported.GetJudgedAtMs() == 0 {
+		reported, err = judgeHere(ctx, client, reported, err)
 	}
 	if err != nil {
 		return nil, nil, cli.UserError(err)
@@ -67,20 +64,21 @@ func readOverview(ctx context.Context, client *cli.Client) (*health.Reading, []h
 	return health.ReadingOf(reported), health.WithCaller(health.FindingsOf(reported), name, expires, time.Now()), nil
 }
 
-// judgeForEarlierRelease completes the overview of a node up to 0.5.0, which has no findings, no
-// deposits, and members that may be some seconds old. That of 0.1.0 is nil.
-func judgeForEarlierRelease(
-	ctx context.Context, client *cli.Client, reported *clusterpb.OverviewResponse,
+// judgeHere makes the list if the node has made none. The overview of a release up to 0.5.0 has no
+// findings, no deposits, and members that may be some seconds old. If the overview has failed, as on a
+// hanging disk or with 0.1.0, the members alone still tell what is wrong.
+func judgeHere(
+	ctx context.Context, client *cli.Client, reported *clusterpb.OverviewResponse, failure error,
 ) (_ *clusterpb.OverviewResponse, err error) {
 	unread := map[string]error{}
-	if reported == nil {
+	if failure != nil {
 		reported = &clusterpb.OverviewResponse{}
-		unread["zones"] = errors.New("the node runs 0.1.0; ask it with that program")
+		unread["zones"] = cli.UserError(failure)
 	}
 	if reported.Members, err = client.Members(ctx, &clusterpb.MembersRequest{}); err != nil {
 		return nil, err
 	}
-	if len(unread) == 0 && health.ReadingOf(reported).HasLeader() { // the call would wait for one
+	if failure == nil && health.ReadingOf(reported).HasLeader() { // the call would wait for one
 		if reported.Escrow, err = client.EscrowStatus(ctx, &clusterpb.EscrowStatusRequest{}); err != nil {
 			unread["escrow"] = cli.UserError(err)
 		}
