@@ -28,10 +28,10 @@ func TestStoryPaymentForSeveralCustomers(t *testing.T) {
 	s.run(t, "clock", "advance", "1s")
 	finance.get("/billing/payments").follow("Take back").has("a debt of 12.10 EUR")
 	wantMatch(t, s.run(t, "billing", "unassign", "1", "--dry-run"), "a debt of 12.10 EUR")
-	wantMatch(t, s.run(t, "billing", "assign", "1", "garage.example"), "11.60 to "+references["garage"])
+	wantMatch(t, s.run(t, "billing", "divide", "1", "garage.example=11.60"), "11.60 to "+references["garage"])
 	finance.get("/billing/unassign?key=1").submit(showChanges, "from", references["garage"]).lacks("a debt").
 		submit("Take it back", "reason", "wrong client").has("the rest of 11.60")
-	s.run(t, "billing", "divide", "1", "florist.example=11.60")
+	wantMatch(t, s.run(t, "billing", "assign", "1", "florist.example"), "11.60 to "+references["florist"])
 	finance.get("/billing/requests").follow("Waive").submit("Waive 0.50 EUR", "reason", "fee of the bank")
 
 	s.run(t, "clock", "set", "2028-06-15T10:00:00Z")

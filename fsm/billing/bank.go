@@ -321,6 +321,8 @@ func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (reg
 		return id, store.DoubtFormerPerson
 	case p.Customer != 0 && (im.isReturned[returned{p.Reference, p.Amount}] || im.isReturned[returned{string(named[0].account()), p.Amount}]):
 		return id, store.DoubtReturned // a name cannot be taken back, as a registrar's money can
+	case im.mayBeForMore(p, named[0]):
+		return id, store.DoubtSeveral
 	default:
 		return id, ""
 	}

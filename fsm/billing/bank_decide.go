@@ -83,13 +83,16 @@ func dismiss(ctx *core.Context, p *store.BankPayment) error {
 	return nil
 }
 
-// assign books what is left of a payment to one payer. It leaves what other customers may have paid.
+// assign books what is left of a payment to one payer.
 func assign(ctx *core.Context, customers Customers, p *store.BankPayment, c *fsmpb.BillingDecide) error {
 	to, err := partFor(ctx, customers, p, c.GetRegistrar())
 	if err != nil {
 		return err
 	}
-	to.amount = ownPart(ctx.Read(), p, to.payer)
+	if err := requireOnlyCustomer(ctx.Read(), p, to.payer); err != nil {
+		return err
+	}
+	to.amount = p.Rest()
 	if err := requireNoTwin(ctx, p, c.GetDiffersFromRow(), to); err != nil {
 		return err
 	}

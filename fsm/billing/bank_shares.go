@@ -1,11 +1,14 @@
 package billing
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
 	"cadastre/registry/money"
 	"cadastre/store"
 )
@@ -14,6 +17,9 @@ import (
 
 // maxShares bounds those of one payment: one for each reference that it can quote, and as many again by hand.
 const maxShares = 2 * MaxQuotedReferences
+
+// minMistypedDigits is how many digits after RF show that a payer meant a reference, which has 18.
+const minMistypedDigits = 6
 
 // part is a share that is still to be booked.
 type part struct {
@@ -80,19 +86,42 @@ func (im *bankImport) exactShares(p *store.BankPayment, named []payer) []store.B
 	return nil
 }
 
-// ownPart returns what an assignment gives to a payer. That is all that is left, but only what her request
-// asks for while another customer whom the payment quotes has got nothing.
-func ownPart(tx *store.ReadTx, p *store.BankPayment, id registry.RegistrarID) money.Amount {
+// mayBeForMore reports whether a customer's payment has more money than its references ask for, and a
+// further one in its text that is mistyped.
+func (im *bankImport) mayBeForMore(p *store.BankPayment, from payer) bool {
+	if from.customer() == 0 || im.tx.FeatureLevel() < registry.LevelPaymentShares {
+		return false
+	}
+	requests := RequestsWithoutShare(im.tx, p)
+	if len(requests) == 0 {
+		requests = append(requests, from.request)
+	}
+	text := unicode15.Lower(strings.ReplaceAll(p.Text, " ", ""))
+	rest := p.Amount
+	for _, request := range requests {
+		text = strings.ReplaceAll(text, unicode15.Lower(request.Reference), " ")
+		rest = rest.Minus(LikelyShare(request))
+	}
+	return rest.IsPositive() && slices.ContainsFunc(strings.Split(text, "rf")[1:], func(after string) bool {
+		return len(after) >= minMistypedDigits && core.IsMadeOf(after[:minMistypedDigits], core.DecimalDigits)
+	})
+}
+
+// requireOnlyCustomer refuses to give one customer all that is left of a payment while another whom it
+// quotes has got nothing.
+func requireOnlyCustomer(tx *store.ReadTx, p *store.BankPayment, id registry.RegistrarID) error {
 	own, found := tx.PaymentRequest(string(id))
-	if !found || tx.FeatureLevel() < registry.LevelPaymentShares || !LikelyShare(own).IsPositive() {
-		return p.Rest()
+	if !found || tx.FeatureLevel() < registry.LevelPaymentShares {
+		return nil
 	}
 	for _, other := range RequestsWithoutShare(tx, p) {
-		if other.CustomerNumber != own.CustomerNumber && LikelyShare(other).IsPositive() {
-			return money.Min(p.Rest(), LikelyShare(own))
+		if other.CustomerNumber != own.CustomerNumber {
+			return core.Refuse(registry.CodeParameterPolicy, "payment", fmt.Sprint(p.Number),
+				"it quotes %s of another customer; say how much is for whom: cadastre billing divide %d ID=AMOUNT...",
+				other.Reference, p.Number)
 		}
 	}
-	return p.Rest()
+	return nil
 }
 
 // divide books the shares that staff have given.

@@ -65,7 +65,9 @@ func groupsOfStatement(command core.Command, rules *registry.ApprovalRules) []re
 }
 
 func groupsOfPayment(command core.Command, rules *registry.ApprovalRules) []registry.ApprovalGroup {
-	return core.GroupsIf(core.ReachesThreshold(rules, money.Of(command.GetBillingDecide().GetAmountMinor())), registry.ApproveMoney)
+	c := command.GetBillingDecide()
+	isLarge := core.ReachesThreshold(rules, money.Of(c.GetAmountMinor()))
+	return core.GroupsIf(isLarge || c.GetTakeBack(), registry.ApproveMoney)
 }
 
 // versionOfBooking depends only on who the registrar is.

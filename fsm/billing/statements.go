@@ -100,10 +100,18 @@ func ReachesPast(tx *store.ReadTx, currency string, day time.Time) bool {
 	return len(all) > 0 && all[len(all)-1].Day.After(day) && !slices.ContainsFunc(FindGaps(all), func(g Gap) bool { return !g.Before.Day.After(day) })
 }
 
+// MissingStatement says where the statements of an account break off.
+type MissingStatement struct {
+	// Account is "" if the settings list none.
+	Account string
+	// After is the last day before the break. It is zero if that is not known.
+	After time.Time
+}
+
 // AccountBehind returns the first listed account in a currency whose statements do not reach past a day, or
 // have a gap up to it. One that never had a statement does not count, and a statement that names no account
-// is of the first. The account is "" if the settings list none.
-func AccountBehind(tx *store.ReadTx, currency string, day time.Time) (account string, found bool) {
+// is of the first.
+func AccountBehind(tx *store.ReadTx, currency string, day time.Time) (MissingStatement, bool) {
 	accounts := AccountsIn(tx, currency)
 	if len(accounts) == 0 {
 		accounts = []string{""}
@@ -116,14 +124,35 @@ func AccountBehind(tx *store.ReadTx, currency string, day time.Time) (account st
 			return account == "" || b.Account == "" && n == 0 || IsSameAccount(b.Account, account)
 		}
 		own := slices.DeleteFunc(slices.Clone(all), func(b store.BankBalances) bool { return !isOwn(b) })
-		if len(own) == 0 && !tx.AnyBankBalances(currency, isOwn) {
+		if len(own) == 0 {
+			if tx.AnyBankBalances(currency, isOwn) {
+				return MissingStatement{Account: account}, true
+			}
 			continue
 		}
-		if len(own) == 0 || !own[len(own)-1].Day.After(day) || slices.ContainsFunc(FindGaps(own), mayHidePayment) {
-			return account, true
+		for _, gap := range FindGaps(own) {
+			if mayHidePayment(gap) {
+				return MissingStatement{Account: account, After: gap.Before.Day}, true
+			}
+		}
+		if last := own[len(own)-1].Day; !last.After(day) {
+			return MissingStatement{Account: account, After: last}, true
 		}
 	}
-	return "", false
+	return MissingStatement{}, false
+}
+
+// TakenBack returns the first payment in a currency that waits again, or 0. What it quoted is no longer
+// known, so it may be anybody's.
+func TakenBack(tx *store.ReadTx, currency string) (number uint64) {
+	tx.BankPaymentsAfter(0, true, func(p *store.BankPayment) bool {
+		isBlankTwin := p.Doubt == store.DoubtDuplicate && p.Payer+p.Text == "" && p.PaidFor() == "" // it keeps its doubt
+		if p.Currency == currency && p.Amount.IsPositive() && (p.Doubt == store.DoubtTakenBack || isBlankTwin) {
+			number = p.Number
+		}
+		return number == 0
+	})
+	return number
 }
 
 // WaitingFor returns the first waiting payment that quotes a name, or a reference of a customer. It is 0 if there is none.

@@ -133,7 +133,7 @@ func TestLaterPayerWaitsForTheDecisionOnARivalsPayment(t *testing.T) {
 		if isDismissed {
 			logtest.Check(t, s.decides(`"dismiss": true`))
 		} else {
-			logtest.Check(t, s.decides(`"registrar": %q`, first))
+			logtest.Check(t, s.decides(twoShares, first, 2420, other, 2380))
 		}
 		s.waitUntil("2026-01-20")
 		s.wantName("new", "2027")

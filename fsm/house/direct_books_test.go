@@ -166,7 +166,7 @@ func TestNameWaitsForAPaymentThatMayBeItsOwn(t *testing.T) {
 			continue
 		}
 		s.wantHeld(heldUntil + "Assign or dismiss payment 1.")
-		logtest.Check(t, s.staff("billing_decide", `"number": 1, "amount_minor": 1210, "registrar": "One.example"`))
+		logtest.Check(t, s.decides(`"shares": [{"payer": "One.example", "amount_minor": 1210}]`))
 		s.wantName("one", "2028")
 		s.wantName("theirs", "2028") // as it was registered
 	}

@@ -55,7 +55,8 @@ func TestAssignmentLeavesTheShareOfAnotherCustomer(t *testing.T) {
 	s, one, two := agencyShop(t)
 	s.imports(arrived("2026-12-11", 2500, one, two))
 	s.wantName("one", "2027")
-	logtest.Check(t, s.decides(`"registrar": %q`, one))
+	s.wantIn(fmt.Sprint(s.decides(`"registrar": %q`, one)), "billing divide 1")
+	logtest.Check(t, s.decides(`"shares": [{"payer": %q, "amount_minor": 1210}]`, one))
 	s.wantIn(s.firstPayment().Outcome(), "waits: the rest of 12.90")
 	s.CheckBooks()
 	logtest.Check(t, s.decides(`"registrar": %q`, two))
@@ -87,6 +88,7 @@ func TestReturnOfADividedPaymentIsDivided(t *testing.T) {
 	returned := arrived("2026-12-12", -2420, one, two)
 	returned.IsReversal = true
 	s.imports(returned)
+	s.wantIn(fmt.Sprint(s.staff("billing_decide", `"number": 2, "amount_minor": -2420, "registrar": %q`, one)), "divide")
 	logtest.Check(t, s.staff("billing_decide", `"number": 2, "amount_minor": -2420, `+twoShares, one, 1210, two, 1210))
 	s.wantMoney(one, "-12.10 0.00")
 	s.wantMoney(two, "-12.10 0.00")
@@ -112,6 +114,26 @@ func TestWrongAssignmentIsMadeAgain(t *testing.T) {
 		s.wantMoney(right, "0.90 0.00")
 		s.wantMoney(wrong, "-12.10 0.00")
 	}
+}
+
+func TestPaymentWithMoneyForAMistypedReferenceWaits(t *testing.T) {
+	for minor, want := range map[int64]string{1210: "booked", 2420: "waits: references of several payers"} {
+		s, one, two := agencyShop(t)
+		payment := arrived("2026-12-11", minor, one)
+		payment.Text = one + " " + two[:len(two)-1]
+		s.imports(payment)
+		s.wantIn(s.firstPayment().Outcome(), want)
+	}
+}
+
+func TestRedemptionWaitsForAPaymentThatWasTakenBack(t *testing.T) {
+	s, _, wrong := agencyShop(t)
+	s.imports(arrived("2026-12-11", 1210))
+	logtest.Check(t, s.decides(`"registrar": %q`, wrong))
+	logtest.Check(t, s.decides(`"take_back": true`))
+	s.goTo("2027-01-10", "2027-01-30", "2027-03-01", "2027-03-20")
+	logtest.Check(t, s.decides(`"registrar": "one.example"`))
+	s.wantName("one", "2028")
 }
 
 func TestOneShareIsTakenBack(t *testing.T) {

@@ -30,9 +30,9 @@ type Wait struct {
 	LastDay, Until time.Time
 	// IsFinal is set at the end of redemption, where the name waits beyond Until. IsOverdue is set once it does.
 	IsFinal, IsOverdue bool
-	// NeedsStatement is set while the statements do not reach past LastDay. Account says which, if that is known.
+	// NeedsStatement is set while the statements do not reach past LastDay. Missing says which, if that is known.
 	NeedsStatement bool
-	Account        string
+	Missing        billing.MissingStatement
 	// Payment is the number of a waiting payment that may be for the name, or 0.
 	Payment uint64
 	// Refusal is why the rules refuse the order, although the money is there.
@@ -58,7 +58,8 @@ func waitOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain, la
 		Payment: billing.WaitingFor(tx, p.CustomerNumber, d.Name),
 	}
 	if day := tx.Calendar().Day(lastDay); w.IsFinal {
-		w.Account, w.NeedsStatement = missingStatement(tx, p.Currency, day, item.DaysWaited)
+		w.Missing, w.NeedsStatement = missingStatement(tx, p.Currency, day, item.DaysWaited)
+		w.Payment = cmp.Or(w.Payment, billing.TakenBack(tx, p.Currency))
 	} else {
 		w.NeedsStatement = !billing.ReachesPast(tx, p.Currency, day)
 	}
@@ -69,11 +70,9 @@ func waitOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain, la
 }
 
 // missingStatement is billing.AccountBehind, but gives the very first statement of the main account its time too.
-func missingStatement(tx *store.ReadTx, currency string, day time.Time, daysWaited uint32) (string, bool) {
-	if account, found := billing.AccountBehind(tx, currency, day); found {
-		return account, true
-	}
-	return "", daysWaited < booksDays && !billing.ReachesPast(tx, currency, day)
+func missingStatement(tx *store.ReadTx, currency string, day time.Time, waited uint32) (billing.MissingStatement, bool) {
+	missing, found := billing.AccountBehind(tx, currency, day)
+	return missing, found || waited < booksDays && !billing.ReachesPast(tx, currency, day)
 }
 
 // WaitsOf returns what the names of a request wait for. It is no part of Apply.

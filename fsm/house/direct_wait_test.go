@@ -58,6 +58,8 @@ func TestRedemptionWaitsForEachAccount(t *testing.T) {
 	s.secondStatement("2027-04-01", 500, 500)
 	s.waitUntil("2027-04-03")
 	s.wantRestorable(true)
+	s.wantHeld("one.example stays in redemption until the books are complete, or you release it. Import the bank " +
+		"statements of " + secondAccount + " from 2026-08-01, where they break off, up to a day after 2027-03-01.")
 	s.secondStatement("2027-01-05", 0, 500)
 	s.waitUntil("2027-04-04")
 	s.wantRestorable(false)

@@ -232,6 +232,8 @@ func groupOfCommand(e *event) registry.ApprovalGroup {
 	switch {
 	case e.result.GetWaitingPayment() != 0: // nothing is booked yet
 		return 0
+	case c.GetBillingDecide().GetTakeBack():
+		return registry.ApproveMoney
 	case e.isBilling() && minor == 0 && c.GetBillingImport() == nil, c.GetRegistrarUpdate().GetBilling() != nil:
 		return registry.ApproveMoney
 	case e.does == "registrar_move" && !c.GetRegistrarMove().GetCheck(), e.does == "host_return", e.does == "contact_erase", e.does == "text_erase":

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
 	"cadastre/registry"
@@ -40,14 +41,23 @@ func HeldNamesOf(tx *store.ReadTx, p *registry.PaymentRequest) (held []UnpaidNam
 			h.ToDo = "It is paid, but the rules refuse the order (" + w.Refusal.Error() + "). Remove the cause."
 		case w.Payment != 0:
 			h.ToDo = fmt.Sprintf("Assign or dismiss payment %d.", w.Payment)
-		case w.Account != "":
-			h.ToDo = "Import the bank statements of " + w.Account + " up to a day after " + h.LastDay + ", without a gap."
 		default:
-			h.ToDo = "Import the bank statements up to a day after " + h.LastDay + "."
+			h.ToDo = "Import " + statementsText(w.Missing) + " up to a day after " + h.LastDay + "."
 		}
 		held = append(held, h)
 	}
 	return held
+}
+
+func statementsText(missing billing.MissingStatement) string {
+	text := "the bank statements"
+	if missing.Account != "" {
+		text += " of " + missing.Account
+	}
+	if !missing.After.IsZero() {
+		text += " from " + missing.After.UTC().Format(time.DateOnly) + ", where they break off,"
+	}
+	return text
 }
 
 // HeldNames returns those of the first requests, the most urgent first.
@@ -104,7 +114,7 @@ func NeglectedNames(tx *store.ReadTx) map[string]int {
 			switch {
 			case !w.IsOverdue && (!isUntold || !isUrgent):
 			case w.NeedsStatement:
-				counts["a statement of "+cmp.Or(w.Account, "the main account in "+p.Currency)]++
+				counts["a statement of "+cmp.Or(w.Missing.Account, "the main account in "+p.Currency)]++
 			case w.Payment != 0:
 				counts["a decision on a payment"]++
 			default:

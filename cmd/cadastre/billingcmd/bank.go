@@ -153,7 +153,7 @@ func newAssignCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Long: `Books the whole payment to the registrar's account in its currency. A debit or a reversal is taken from the account.
 A payment that was dismissed can still be assigned. One that may be booked already, by hand or from another file, is refused.
 For a direct customer, give the reference of her payment request, or one of her domain names, as ID. If the payment
-also quotes other customers, she gets what her request asks for, and the rest waits: see "billing divide".`,
+also quotes other customers, use "billing divide".`,
 		Example: "  cadastre billing assign 17 acme --reason 'Confirmed by phone'",
 		Args:    cobra.ExactArgs(2),
 	})
