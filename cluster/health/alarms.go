@@ -7,7 +7,7 @@ func (r *Reading) alarmFindings(on findingAdder) {
 	mayMail := false
 	for _, m := range r.Members.GetMembers() {
 		h := m.GetHealth()
-		mayMail = mayMail || h == nil || h.GetMailsFindings()
+		mayMail = mayMail || h.GetMailsFindings() || m.GetReachable() && h == nil // an early release does not tell
 		if why := h.GetUndeliveredAlarm(); why != "" {
 			add := on(TopicOther, kindAlarmUndelivered, "")
 			add(Soon, m.GetId(), "its mail of findings has not reached every operator: "+why,
@@ -18,9 +18,14 @@ func (r *Reading) alarmFindings(on findingAdder) {
 			add(Note, m.GetId(), "its last call of the outside monitor failed: "+why, "check monitor.heartbeat_url")
 		}
 	}
-	if !mayMail {
+	switch {
+	case mayMail:
+	case r.isEveryNodeReachable():
 		add := on(TopicOther, "NoAlarms", "")
 		add(Note, "cluster", "no node mails findings to an operator", `see docs/operators/mail.md, "Set it up"`)
+	default: // the silent node may be the one that mails
+		add := on(TopicOther, kindAlarmUndelivered, "")
+		add(Soon, "cluster", "no node that answers mails findings to an operator", `see docs/operators/mail.md, "Set it up"`)
 	}
 }
 

@@ -167,7 +167,11 @@ func (r *Reading) nodeFindings(now time.Time, on findingAdder) {
 	var earliest, latest int64
 	for _, m := range r.Members.GetMembers() {
 		if !m.GetReachable() {
-			on(TopicNode, "NodeDown", "CadastreNodeDown")(Soon, m.GetId(), "does not answer: "+m.GetProblem(), "look at its log; if it is lost: cadastre cluster remove "+m.GetId())
+			advice := "look at its log"
+			if r.HasLeader() { // else this node may be the one that is cut off
+				advice += "; if it is lost: cadastre cluster remove " + m.GetId()
+			}
+			on(TopicNode, "NodeDown", "CadastreNodeDown")(Soon, m.GetId(), "does not answer: "+m.GetProblem(), advice)
 			continue
 		}
 		if m.GetProblem() != "" && !r.explainsNoLeader(m) {

@@ -164,3 +164,22 @@ func TestWhatIsOutOfSightHasNotEnded(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyNodeWithMailIsSilent(t *testing.T) {
+	requireKeys(t, "a replica", func(r *Reading, _ *clusterpb.Member) {
+		for _, m := range r.Members.GetMembers() {
+			m.Health.MailsFindings = false
+		}
+		r.Members.Members = append(r.Members.Members, &clusterpb.Member{Id: "n4"})
+	}, "NodeDown/n4", "AlarmUndelivered/cluster")
+}
+
+func TestNodeWithoutLeaderAdvisesNoRemoval(t *testing.T) {
+	found := FindingsOf(overviewWith(func(r *Reading, m *clusterpb.Member) {
+		r.Members.LeaderId = ""
+		m.Reachable = false
+	}))
+	if last := found[len(found)-1]; last.Key != "NodeDown/n2" || strings.Contains(last.Command, "remove") {
+		t.Errorf("the last finding is %+v", last)
+	}
+}

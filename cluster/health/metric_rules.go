@@ -84,8 +84,9 @@ var metricRules = []metricRule{
 	{alert: "CadastreMailLate", urgency: Soon, series: []string{"cadastre_mail_late_seconds"}, op: ">", limit: 3600,
 		about: "cluster", text: "mail is more than an hour late", command: `see docs/operators/mail.md, "Set it up"`},
 	{alert: "CadastreMailRefused", urgency: Soon, series: []string{"cadastre_mail_refused_notices"}, op: ">", limit: 0,
-		about: "cluster", text: "notices that the relay does not take, as when its quota is used up: {value}",
-		command: "see its codes with cadastre mail list; those that have failed after five days need cadastre mail retry --all"},
+		about: "cluster", text: "notices that the relay does not take: {value}",
+		command: "see its codes with cadastre mail list; for a wrong address: cadastre mail drop RECIPIENT; " +
+			"after trouble of the relay that lasted five days: cadastre mail retry --all"},
 	{alert: "CadastreMailFailed", urgency: Note, series: []string{`cadastre_mail_messages_total{result="failed"}`}, measure: increase, window: 6 * time.Hour, op: ">", limit: 0,
 		text: "mails that failed for good in six hours: {value}", command: "cadastre mail list --state failed"},
 

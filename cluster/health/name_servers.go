@@ -127,8 +127,8 @@ func (r *Reading) nameServerFindings(on findingAdder) {
 			continue
 		}
 		text := fmt.Sprintf("its name server %s has the address %s, whose node was removed", server.Name, server.Address)
-		advice := fmt.Sprintf("save the policy with cadastre tld show %s, correct apex_servers in it, "+
-			"run cadastre tld apply -f FILE, and have the parent zone changed too", server.TLD)
+		advice := fmt.Sprintf("save the policy with cadastre tld show %s, replace all addresses of that server in apex_servers, "+
+			"run cadastre tld apply -f FILE, and change the parent zone and registry.toml too", server.TLD)
 		on(TopicOther, "RetiredNameServer", "", server.Name)(Soon, server.TLD, text, advice)
 	}
 }

@@ -26,6 +26,8 @@ const (
 	turnIntervals, endIntervals = 3, 3
 	// reminderInterval is how often a warning is mailed while it lasts.
 	reminderInterval = 7 * day
+	// maxPauseIntervals bounds the pause after a failure. Relays suspend a client that keeps trying.
+	maxPauseIntervals = 15
 )
 
 // Finding is a finding of "cadastre status".
@@ -77,8 +79,10 @@ type Reporter struct {
 	recent []time.Time
 	// failure is why the last attempt left mail waiting.
 	failure string
-	// isRefused has the addresses that the relay refused in their last mail.
-	isRefused map[string]bool
+	// tried are the findings of the last attempt. If it failed, they wait until retryAt.
+	tried          []*followed
+	retryAt        time.Time
+	pauseIntervals int
 }
 
 type followed struct {
@@ -104,7 +108,6 @@ func (r *Reporter) Run(ctx context.Context) {
 
 func (r *Reporter) load(now time.Time) {
 	r.followed = map[string]*followed{}
-	r.isRefused = map[string]bool{}
 	var kept []followed
 	content, err := os.ReadFile(r.File)
 	if err == nil {
@@ -130,7 +133,7 @@ func (r *Reporter) publish() (own []*followed) {
 			keys, own = append(keys, key), append(own, f)
 		}
 	}
-	r.Publish(&Progress{Mailed: keys, Undelivered: r.undelivered()})
+	r.Publish(&Progress{Mailed: keys, Undelivered: r.failure})
 	return own
 }
 
@@ -221,6 +224,9 @@ func (r *Reporter) report(ctx context.Context, status *Status, now time.Time) {
 		return // beyond the bound, an outage must still be reported
 	}
 	r.again = slices.DeleteFunc(r.again, func(m *message) bool { return now.Sub(m.date) > registry.NoticeLifetime })
+	if r.awaitRetry(slices.Concat(due, ended), now) {
+		return
+	}
 	r.failure = ""
 	if len(due)+len(ended)+len(r.again) == 0 {
 		return
@@ -255,31 +261,37 @@ func (r *Reporter) report(ctx context.Context, status *Status, now time.Time) {
 // sendEach returns the mails that are to be tried again, and whether the relay has taken any.
 func (r *Reporter) sendEach(relay session, mails []*message) (left []*message, isTaken bool) {
 	for i, mail := range mails {
+		if slices.ContainsFunc(left, func(m *message) bool { return m.to == mail.to }) { // one refusal is enough
+			left = append(left, mail)
+			continue
+		}
 		switch refused, lost := r.deliver(relay, mail); {
 		case lost != nil:
 			r.failure = lost.Error()
 			return append(left, mails[i:]...), isTaken
-		case refused == nil:
-			isTaken = true
-			delete(r.isRefused, mail.to.Address)
-		case refused.isOfAddress:
-			r.isRefused[mail.to.Address] = true
-		default:
-			r.failure = fmt.Sprint("the relay answers ", refused.code)
+		case refused != nil: // all staff read the failure, so it names no address
+			place := slices.Index(r.To, mail.to.Address) + 1
+			r.failure = fmt.Sprintf("the relay refuses it for address %d of mail.operators (code %d)", place, refused.code)
 			left = append(left, mail)
+		default:
+			isTaken = true
 		}
 	}
 	return left, isTaken
 }
 
-// undelivered says why an operator lacks a mail, or is "". It names no address, since all staff read it.
-func (r *Reporter) undelivered() string {
-	for i, address := range r.To {
-		if r.isRefused[address] {
-			return fmt.Sprintf("the relay refuses address number %d of mail.operators", i+1)
-		}
+// awaitRetry reports whether to leave the relay alone for now, and otherwise plans the attempt after
+// this one. The pause grows while attempts fail, but news never waits for it.
+func (r *Reporter) awaitRetry(news []*followed, now time.Time) bool {
+	if r.failure == "" {
+		r.pauseIntervals = 0
+	} else if now.Before(r.retryAt) && slices.Equal(news, r.tried) {
+		return true
 	}
-	return r.failure
+	r.pauseIntervals = min(r.pauseIntervals+1, maxPauseIntervals)
+	r.retryAt = now.Add(time.Duration(r.pauseIntervals) * r.Interval)
+	r.tried = news
+	return false
 }
 
 // mails writes one for each operator. If the operator's templates fail, the built-in ones are used.
@@ -306,6 +318,7 @@ func (r *Reporter) mails(due, ended []*followed) (mails []*message) {
 		}
 		for _, address := range r.To {
 			mail := *first
+			mail.isAlarm = true
 			mail.to.Address, mail.id = address, messageID(append(about, address)...)
 			mails = append(mails, &mail)
 		}

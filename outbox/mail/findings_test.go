@@ -97,12 +97,12 @@ func TestAlarmCountsOnceTheRelayHasIt(t *testing.T) {
 	r.report(t.Context(), status, now)
 	ids := map[string]bool{}
 	for _, step := range []struct{ to, undelivered, body string }{
-		{to: "spam@nic.example", undelivered: "the relay answers 554"},
-		{to: "unknown@nic.example", undelivered: "the relay refuses address number 1 of mail.operators"},
+		{to: "spam@nic.example", undelivered: "the relay refuses it for address 1 of mail.operators (code 554)"},
+		{to: "unknown@nic.example", undelivered: "the relay refuses it for address 1 of mail.operators (code 550)"},
 		{to: "ops@nic.example", body: "New (warning): n3: low"},
 		{to: "ops@nic.example", body: "Still open (warning): n3: low"},
 		{to: "ops@nic.example unknown2@nic.example", body: "Still open",
-			undelivered: "the relay refuses address number 2 of mail.operators"},
+			undelivered: "the relay refuses it for address 2 of mail.operators (code 550)"},
 	} {
 		r.To = strings.Fields(step.to)
 		now = now.Add(8 * day)
@@ -118,5 +118,38 @@ func TestAlarmCountsOnceTheRelayHasIt(t *testing.T) {
 			}
 			ids[m.Header["Message-ID"]] = true
 		}
+	}
+}
+
+func TestRefusedAlarmIsTriedAgainWithPauses(t *testing.T) {
+	t.Parallel()
+	relay := smtptest.Start(t)
+	now := time.Now()
+	var progress *Progress
+	r := &Reporter{
+		Mailer: newMailer(relay, "n1", &bytes.Buffer{}), File: filepath.Join(t.TempDir(), "mailed"),
+		To: []string{"ops@nic.example", "unknown@nic.example"}, Publish: func(p *Progress) { progress = p },
+	}
+	r.load(now)
+	status := &Status{Findings: []Finding{{Key: "disk", Urgency: "warning"}}}
+	pass := func(intervals int) {
+		for range intervals {
+			now = now.Add(r.Interval)
+			r.report(t.Context(), status, now)
+		}
+	}
+	pass(18) // with attempts in the intervals 2, 3, 5, 8, 12 and 17
+	if got, want := r.Stats(), (Stats{Sent: 1, Deferred: 6}); got != want {
+		t.Errorf("the numbers are %+v, want %+v", got, want)
+	}
+	status.Findings = append(status.Findings, Finding{Key: "leader", Urgency: "critical"})
+	pass(2)
+	if r.Stats().Sent != 2 || progress.Undelivered == "" {
+		t.Errorf("news must not wait for the pause: %+v, %+v", r.Stats(), progress)
+	}
+	r.Transport = Directory(t.TempDir()) // which takes every address
+	pass(maxPauseIntervals)
+	if r.Stats().Sent != 4 || progress.Undelivered != "" {
+		t.Errorf("the second operator must get both mails: %+v, %+v", r.Stats(), progress)
 	}
 }

@@ -104,7 +104,7 @@ func (m *Mailer) deliver(s session, mail *message) (*refusal, error) {
 	case !isRefused:
 		m.deferred.Add(1)
 		return nil, m.broken(err)
-	case refused.isOfAddress:
+	case refused.isOfAddress && !mail.isAlarm:
 		m.failed.Add(1)
 	default:
 		m.deferred.Add(1)

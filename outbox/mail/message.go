@@ -42,6 +42,8 @@ type message struct {
 	language      string
 	subject, body string
 	attachments   []Attachment
+	// isAlarm says that it is tried again after any refusal.
+	isAlarm bool
 }
 
 // messageID derives an id from what a mail is about.
