@@ -159,6 +159,10 @@ func (p *customerPage) toDoSection() recordSection {
 			add(itemsText(&r)+": "+due+", with the reference "+r.Reference+".",
 				"Book a payment", withQuery(paymentRequestsPath+"/pay", "request", r.Reference, "amount", r.Due))
 		}
+		if r.IsPartlyPaid() {
+			add("She has paid a part of "+r.Reference+".",
+				"Waive the rest", withQuery(paymentRequestsPath+"/waive", "request", r.Reference, "preview", "1"))
+		}
 	}
 	for _, a := range p.customer.Accounts {
 		if isAboveZero(a.Refund, a.Currency) {
