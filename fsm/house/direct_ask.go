@@ -51,6 +51,7 @@ func today(ctx *core.Context, occasion string) string {
 
 // offer makes the request whose prices hold for as long as its items can be bought.
 func offer(ctx *core.Context, d *registry.Domain, items []registry.PaymentItem) *registry.PaymentRequest {
+	keepAskedPrices(ctx, d, items)
 	p, _ := requestFor(ctx, d, items)
 	p.EndsAt, p.CheckAt = time.Time{}, cmp.Or(p.CheckAt, ctx.Now().Add(requestCheckInterval))
 	ctx.AddWork(reminderWork + len(p.Items))

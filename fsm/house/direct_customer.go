@@ -154,8 +154,13 @@ func shareName(these []registry.PostalInfo, those ...registry.PostalInfo) bool {
 }
 
 // keepsHolder reports whether a contact still names the same company or, if it is none, the same person.
+// People also write "Private" for their organisation, so a company is known by its kind, or by staying where it is.
 func keepsHolder(old, next *registry.Contact) bool {
-	return shareName(old.Postal, next.Postal...) || shareName(companyOf(old), companyOf(next)...)
+	staysPut := slices.EqualFunc(old.Postal, next.Postal, func(a, b registry.PostalInfo) bool {
+		return a.City == b.City && slices.Equal(a.Street, b.Street)
+	})
+	isCompany := old.Kind == registry.ContactOrganisation || staysPut
+	return shareName(old.Postal, next.Postal...) || isCompany && shareName(companyOf(old), companyOf(next)...)
 }
 
 // companyOf returns the names of a contact's organisation, without its contact person.

@@ -180,3 +180,26 @@ func TestNameLeavesItsRequestWithItsRegistrant(t *testing.T) {
 		s.goTo("2027-10-01")
 	}
 }
+
+func TestNameKeepsItsPriceAmongHerContacts(t *testing.T) {
+	s := newShop(t, "one", "sold")
+	s.createContact("house", "again", janesData())
+	s.customer("buyer")
+	s.goTo("2026-12-11")
+	s.changePolicy(func(p *registry.TLDPolicy) { p.DirectRenewPriceMinor = 1500 })
+	s.Do("house", "domain_update", `"name": "one.example", "registrant": "again"`)
+	s.Do("house", "domain_update", `"name": "sold.example", "registrant": "buyer"`)
+	s.settle()
+	s.wantRequest(s.requestFor("one"), "unpaid due 12.10 left 0.00")
+	s.wantRequest(s.requestFor("sold"), "unpaid due 15.00 left 0.00")
+}
+
+func TestPlaceholderMakesNoCompany(t *testing.T) {
+	s := newShop(t)
+	for _, id := range []string{"sold", "kept"} {
+		s.createContact("house", id, personData("Sam Seller", "Private", "sam@mail.test"))
+	}
+	s.Do("house", "contact_update", `"id": "sold", "email": "bea@mail.test",
+		"postal": [{"type": "loc", "name": "Bea Buyer", "address": {"city": "Chur", "country_code": "CH"}}]`)
+	s.wantOneCustomer("sold", "kept", false)
+}

@@ -3,6 +3,8 @@ package house
 import (
 	"cadastre/fsm/core"
 	"cadastre/registry"
+	"cadastre/registry/money"
+	"cadastre/store"
 )
 
 // unaskedNames sorts a customer's names that need a request by their registrant, since a request goes to one contact.
@@ -21,4 +23,24 @@ func (u *unaskedNames) add(ctx *core.Context, d *registry.Domain, item registry.
 		}
 	}
 	*u = append(*u, &namesOfRegistrant{first: d, items: []registry.PaymentItem{item}})
+}
+
+// keepAskedPrices lets renewals cost no more than another contact of the same customer was asked for them.
+// Her payment may be under way. The items are those of d's registrant.
+func keepAskedPrices(ctx *core.Context, d *registry.Domain, items []registry.PaymentItem) {
+	customer := ctx.Tx().CustomerOf(d.Registrant)
+	for n := range items {
+		item := &items[n]
+		if item.Operation != registry.OperationRenew || !ctx.Has(registry.LevelRequestOfRegistrant) {
+			continue
+		}
+		for _, p := range ctx.Tx().PaymentRequests(store.PastRequestsFor(item.ROID), maxPastRequests) {
+			asked := itemFor(p, item.Name)
+			isHers := p.CustomerNumber == customer && p.Contact.Key() != d.Registrant.Key()
+			isSame := asked.Operation == item.Operation && asked.Years == item.Years && asked.ExpiresAt.Equal(item.ExpiresAt)
+			if isHers && isSame && p.EndsAt.IsZero() && p.Currency == currencyOf(ctx, d) {
+				item.GrossMinor = money.Min(money.Of(item.GrossMinor), money.Of(asked.GrossMinor)).Minor()
+			}
+		}
+	}
 }

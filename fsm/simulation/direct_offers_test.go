@@ -13,8 +13,9 @@ import (
 // retailOffer is an item of a payment request, as it was first seen.
 type retailOffer struct {
 	registry.PaymentItem
-	customer registry.ROID
-	at       time.Time
+	reference string
+	customer  registry.ROID
+	at        time.Time
 }
 
 func (e *event) isBilled(d *registry.Domain) bool {
@@ -66,7 +67,7 @@ func (b *books) newRequests(e *event) {
 				b.require(e, item.GrossMinor == e.retailPrice(sale), prices, "a customer is asked %d for %s, which costs %d", item.GrossMinor, item.Name, e.retailPrice(sale))
 			}
 			if d := e.is.domain(item.Name); !isKnown && d != nil && d.ROID == item.ROID {
-				b.newOffer(e, d, retailOffer{item, p.Customer, p.CreatedAt})
+				b.newOffer(e, d, retailOffer{item, p.Reference, p.Customer, p.CreatedAt})
 				if e.verb == "tick" && slices.ContainsFunc(fsmhouse.RequestsOfName(e.tx, d), func(o *registry.PaymentRequest) bool { return b.requests[o.Reference] }) {
 					b.requests[p.Reference] = true // time repeats an offer of staff for one name
 				}
@@ -90,6 +91,12 @@ func (b *books) newOffer(e *event, d *registry.Domain, o retailOffer) {
 		return old.customer == o.customer && old.ExpiresAt.Equal(o.ExpiresAt) && old.Years == o.Years && old.GrossMinor == o.GrossMinor
 	})
 	isRight := o.GrossMinor == registry.Sum(fee, renewal) || e.verb == "tick" && e.tx.FeatureLevel() < registry.LevelCustomers && (isRepeated || r.hasLapsed && o.GrossMinor == renewal)
+	isKept := slices.ContainsFunc(r.offers, func(old retailOffer) bool { // the name has moved among her contacts
+		p, found := e.tx.PaymentRequest(old.reference)
+		return found && old.customer != o.customer && p.CustomerNumber == e.tx.CustomerOf(d.Registrant) &&
+			old.ExpiresAt.Equal(o.ExpiresAt) && old.Years == o.Years && old.GrossMinor == o.GrossMinor
+	})
+	isRight = isRight || isKept && e.tx.FeatureLevel() >= registry.LevelRequestOfRegistrant
 	b.require(e, isRight, prices, "a customer is asked %d to %s %s, which costs %d", o.GrossMinor, o.Operation, d.Name, registry.Sum(fee, renewal))
 	r.offers = append(r.offers, o)
 }
