@@ -39,6 +39,8 @@ type plan struct {
 	// Button names the action: "Lock 214 names". Without one there is nothing to do.
 	Button string
 	Rows   []difference
+	// StartsUnticked leaves the boxes of the rows empty at first.
+	StartsUnticked bool
 	// Identity stands for what the rows do not show, and must not change before the confirmation either.
 	Identity string
 	// Notes describe who is affected, from when, and what it costs.
@@ -222,11 +224,12 @@ func (req *request) preview(c *change, page *changePage) error {
 		}
 		page.Late = append(page.Late, reason)
 	}
-	if req.value("_entries") == page.Entries {
-		page.Unticked = map[string]bool{}
-		for _, r := range p.Rows {
-			page.Unticked[r.Key] = true
-		}
+	isShownAgain := req.value("_entries") == page.Entries
+	page.Unticked = map[string]bool{}
+	for _, r := range p.Rows {
+		page.Unticked[r.Key] = isShownAgain || p.StartsUnticked
+	}
+	if isShownAgain {
 		for _, key := range req.values("_tick") {
 			delete(page.Unticked, key)
 		}

@@ -50,7 +50,7 @@ func TestStoryClerkLooksAfterACustomer(t *testing.T) {
 		clerk := s.as(t, "support")
 		clerk.get("/domains/her-mill.example").follow("Give to a new holder").
 			submit(showChanges, "person", "Bea Buyer", "city", "Oslo", "cc", "NO", "email", "bea@mail.invalid").
-			submit("Hand over").has("Handed over her-mill.example", "Customer 6")
+			has("taken from Jane Müller, Bergen").submit("Hand over").has("Handed over her-mill.example", "Customer 6")
 		clerk.get("/contacts/hoster").has("Used by no name")
 		s.run(t, "house", "delete", "contact", "mill")
 		clerk.get("/search?q=Jane+Müller").has("): Jane Müller, Bergen")
@@ -65,6 +65,11 @@ func checkCorrection(t *testing.T, s *site) {
 	form := s.as(t, "support").get("/contacts/mill").follow("Correct her details").submit("Put on record", "reason", "a call")
 	preview := form.submit(showChanges, "intperson", "Jane Müller", "email", "new@mail.invalid")
 	preview.has("cakes (her-cakes.example)", "keep their rights: hoster", "rights of these contacts: husband")
+	for _, box := range elements(preview.find("section", "What will change"), "input") {
+		if hasAttribute(box, "checked") {
+			t.Errorf("%s is ticked although this may be somebody else", attribute(box, "value"))
+		}
+	}
 	preview.submit("Change her details", "_tick", "cakes").has("Changed 2 of 4", "has locked her-locked.example")
 	for _, id := range []string{"mill", "cakes"} {
 		holdsAll(t, s.run(t, "contact", "status", id), "Jane Müller", "new@mail.invalid")

@@ -109,13 +109,33 @@ func (c *correction) preview() *plan {
 		p.Notes = append(p.Notes, "These contacts of her names stay as they are, and keep their rights: "+
 			strings.Join(others, "; ")+".")
 	}
+	c.addWarnings(p)
+	return p
+}
+
+func (c *correction) addWarnings(p *plan) {
+	hasNewName := !core.KeepsName(c.old, c.wanted)
+	hasNewMailbox := c.tx.AddressKeyOf(c.wanted.Email) != c.tx.AddressKeyOf(c.old.Email)
 	if others := c.contactsAtOldMailbox(); len(others) > 0 {
 		p.Warnings = append(p.Warnings, "The old e-mail address keeps the rights of these contacts: "+
 			strings.Join(others, "; ")+". If the mailbox is lost, correct them too.")
 	}
-	if c.wanted.Email != c.old.Email && !core.KeepsName(c.old, c.wanted) {
-		p.Warnings = append(p.Warnings, "Both the name and the e-mail address change. If this is somebody else, cancel: "+
-			"she would get all names, money and invoices of this customer.")
+	for _, r := range c.tx.PortalRequestsOf(c.tx.AddressKey(c.old)) {
+		if hasNewMailbox && r.Kind == registry.RequestApplication && r.State == registry.RequestWaiting {
+			p.Warnings = append(p.Warnings, fmt.Sprintf("The application %s would give %s to the old e-mail address. "+
+				"If the mailbox is lost, refuse it under Applications, and register the name under Orders.", r.ID, r.Name))
+		}
+	}
+	if hasNewName && hasNewMailbox {
+		p.StartsUnticked = true
+		p.Warnings = append(p.Warnings, "Both the name and the e-mail address change. Somebody else would get this "+
+			"customer's names, money and invoices: for a buyer, cancel and choose “"+newHolderTitle+"”. "+
+			"If it is the same person, tick any other contacts of hers.")
+	}
+	rules := c.tx.ApprovalRules()
+	if (hasNewName || hasNewMailbox) && rules.Asks(registry.ApproveNames) && c.tx.ContactIsLinked(c.old.ID) {
+		p.Warnings = append(p.Warnings, "This takes a second person, for whom a correction cannot wait. Instead, choose “"+
+			newHolderTitle+"” for each of her names, enter her new details, and then join the two customers.")
 	}
 	if c.isPartial {
 		p.Warnings = append(p.Warnings, "Only "+formatCount(maxCorrected)+
@@ -125,7 +145,6 @@ func (c *correction) preview() *plan {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("Below feature level %d, a contact whose name and e-mail address "+
 			"have both changed becomes a new customer.", registry.LevelOneCustomer))
 	}
-	return p
 }
 
 // withNames returns the id of a contact with the first names that use it.

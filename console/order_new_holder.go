@@ -47,7 +47,29 @@ func composeNewHolder(o *ordering, i *orderItem) error {
 	if o.registrar.House {
 		o.notes = append(o.notes, "The former holder keeps her other names, her money and her invoices.")
 	}
-	return nil
+	return o.noteFormerCustomer(i.domain)
+}
+
+// noteFormerCustomer says who loses a billed name, and what becomes of its request.
+func (o *ordering) noteFormerCustomer(d *registry.Domain) error {
+	v := o.visibleIn(o.tx)
+	number, open := v.CustomerOfName(d)
+	if number == 0 {
+		return nil
+	}
+	customer, err := v.Customer(number, "")
+	if err != nil {
+		return err
+	}
+	who, err := v.WhoIs(customer, "preview of a handover")
+	if who != "" {
+		o.notes = slices.Insert(o.notes, 0, "The name is taken from "+who+".")
+	}
+	if open != nil {
+		o.notes = append(o.notes, "The name leaves the request "+open.Reference+", and the new holder has to pay for it. "+
+			"A payment with that reference stays the former holder's.")
+	}
+	return err
 }
 
 // replacedContacts is the row for those contacts, as role:id, that a new holder replaces without being asked to.

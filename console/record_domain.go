@@ -228,7 +228,7 @@ func (p *recordPage) offerDomainActions() {
 	d := p.r.Domain
 	own := func(text, verb string) link { return link{Text: text, URL: p.registrarForm(verb)} }
 	first, further := p.staffActions()
-	if p.v.isStaff() && p.offersHouseOrder("") { // the ordinary orders take the place of those that override
+	if p.v.isStaff() && p.offersHouseOrder() { // the ordinary orders take the place of those that override
 		hasOrder := map[string]bool{
 			"/delete":  !d.Statuses.Has(registry.StatusServerDeleteProhibited),
 			"/renew":   !d.Statuses.Has(registry.StatusServerRenewProhibited),

@@ -22,8 +22,8 @@ func (p *recordPage) describeObject() error {
 	if p.isPresent {
 		own := func(text, verb string) link { return link{Text: text, URL: p.registrarForm(verb)} }
 		p.head.Actions = []link{{Text: "Change locks", URL: p.Address + "/locks"}, own("Change", "update"), own("Delete", "delete")}
-		if isContact && p.v.isStaff() && p.offersHouseOrder("") {
-			p.head.Actions[1] = correctionLink(p.r.Key, p.look.Opens(p.r.Contact()))
+		if isContact && p.v.isStaff() {
+			p.head.Actions[1].Text = correctionTitle
 		}
 		switch {
 		case p.r.Kind == registry.KindHost && p.v.isStaff():

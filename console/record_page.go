@@ -198,22 +198,17 @@ func (p *recordPage) linkTo(kind registry.ObjectKind, key string) link {
 
 // registrarForm returns the address of the form by which a registrar does something to the object.
 func (p *recordPage) registrarForm(verb string) string {
-	if p.v.isStaff() && !p.offersHouseOrder(verb) {
+	if p.v.isStaff() && !p.offersHouseOrder() {
 		return ""
+	}
+	if p.v.isStaff() && p.r.Kind == registry.KindContact && verb == "update" {
+		return correctionLink(p.r.Key, p.look.Opens(p.r.Contact())).URL
 	}
 	address := withQuery(pathTo("do", p.r.Kind.String(), verb), "name", p.r.Key)
 	if verb == "delete" || verb == "restore" { // nothing is left to fill in
 		address += "&preview=1"
 	}
 	return address
-}
-
-// offersHouseOrder reports whether staff can give the order for the object of the page.
-func (p *recordPage) offersHouseOrder(verb string) bool {
-	if p.r.Sponsor != p.v.house || p.r.Kind != registry.KindDomain && len(p.v.TLDs) > 0 {
-		return false
-	}
-	return p.r.Kind != registry.KindContact || verb != "update" || p.look.Opens(p.r.Contact())
 }
 
 func textAttribute(label, text string) recordAttribute {
@@ -346,4 +341,9 @@ func (p *recordPage) addNotes() {
 		section.Aside = link{Text: "Write a note", URL: p.Address + "/note"}
 	}
 	p.Sections = append(p.Sections, section)
+}
+
+// offersHouseOrder reports whether staff can give orders for the object as the house registrar.
+func (p *recordPage) offersHouseOrder() bool {
+	return p.r.Sponsor == p.v.house && (p.r.Kind == registry.KindDomain || len(p.v.TLDs) == 0)
 }

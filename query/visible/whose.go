@@ -99,7 +99,7 @@ func (v *View) MoneyOfErased(p *privacy.PlannedErasure) string {
 	var sentences []string
 	for _, number := range slices.Compact(numbers) {
 		if has := v.MoneyOfCustomer(number); has != "" {
-			sentences = append(sentences, fmt.Sprintf("Customer %d has %s. Settle that while you can reach her.", number, has))
+			sentences = append(sentences, fmt.Sprintf("Customer %d has %s, which an erasure does not settle.", number, has))
 		}
 	}
 	return strings.Join(sentences, " ")

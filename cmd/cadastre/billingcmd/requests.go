@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -60,6 +61,10 @@ func requestsText(list ...invoice.PaymentRequest) string {
 func requestRows(list []invoice.PaymentRequest) [][]string {
 	rows := [][]string{{"REFERENCE", "STATE", "CUSTOMER", "DUE", "BALANCE", "CURRENCY", "PAY BY", "NAMES"}}
 	for _, r := range list {
+		if r.State == invoice.RequestUnpaid { // the amount is not for the names that have left it
+			isVoid := func(i invoice.RequestItem) bool { return i.State == string(registry.ItemVoid) }
+			r.Items = slices.DeleteFunc(slices.Clone(r.Items), isVoid)
+		}
 		rows = append(rows, []string{r.Reference, r.State, cmp.Or(r.Contact, r.Application), r.Due, r.Balance, r.Currency, r.PayBy, strings.Join(r.Names(), " ")})
 	}
 	return rows

@@ -184,6 +184,10 @@ func newEPPUpdateContactCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 			if voice+email+auth != "" {
 				update.Chg = &eppxml.ContactChg{Voice: optionalPhone(voice), Email: canonicalEmail(email), AuthInfo: optionalAuthInfo(auth)}
 			}
+			if flags.house != nil && email != "" && !flags.house.isCorrection {
+				a.Printf("Without --correction, a contact whose name has changed before becomes a new customer, " +
+					"and replaces the other contacts of its names.\n")
+			}
 			extensions, err := registrant.elements(cmd.Flags(), "update")
 			if err != nil {
 				return err

@@ -154,6 +154,11 @@ func printErasure(a *cli.App, plan *clusterpb.ErasurePlanResponse, index uint64,
 	if !isDone {
 		text = "The erasure has begun and continues by itself. To see when it is done: cadastre contact erasures"
 	}
+	for _, c := range plan.GetContacts() {
+		if !strings.Contains(text, c.GetMoney()) {
+			text = c.GetMoney() + "\n" + text
+		}
+	}
 	document := map[string]any{"contacts": contacts, "unrelated_quotes": plan.GetUnrelatedQuotes(), "done": isDone, "left": left, "raft_index": index}
 	return a.PrintResult(document, erasurePlanText(plan)+"\n"+text)
 }
