@@ -14,6 +14,7 @@ const (
 	activeKey  = "11111111111111111111111111111111"
 	standbyKey = "22222222222222222222222222222222"
 	freshKey   = "33333333333333333333333333333333"
+	spareKey   = "44444444444444444444444444444444"
 )
 
 func keySteps() []string {
@@ -21,6 +22,7 @@ func keySteps() []string {
 		`operator zone_key_add {"tld": "example", "id": "` + activeKey + `", "role": 3, "algorithm": 15, "public_key": "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE=", "rolling": true}`,
 		`system zone_key_step {"tld": "example", "moves": [{"id": "` + activeKey + `", "from": 1, "to": 5}]}`,
 		`operator zone_key_add {"tld": "example", "id": "` + standbyKey + `", "role": 3, "algorithm": 15, "public_key": "AgICAgICAgICAgICAgICAgICAgICAgICAgICAgICAgI=", "rolling": true, "replaces": "` + activeKey + `"}`,
+		`operator zone_key_add {"tld": "example", "id": "` + spareKey + `", "role": 3, "algorithm": 15, "public_key": "BAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQ="}`,
 		`system zone_hold {"tld": "launch", "base_serial": 0, "limit": "too many leave"}`,
 	}
 }
@@ -36,6 +38,7 @@ func keyAttempts() []attempt {
 		{"zone_key_ds_seen", "a key that stands by", rightAutomatic, `{"tld": "example", "id": "` + standbyKey + `"}`},
 		{"zone_ds_missing", "a key that signs", rightSystem, `{"tld": "example", "id": "` + activeKey + `"}`},
 		{"zone_ds_missing", "a zone", rightSystem, `{"tld": "example"}`},
+		{"zone_key_ds_removed", "a spare key", rightOperator, `{"tld": "example", "id": "` + spareKey + `"}`},
 		{"zone_key_retire", "a key that stands by", rightOperator, `{"tld": "example", "id": "` + standbyKey + `"}`},
 		{"zone_hold", "a zone", rightSystem, `{"tld": "example", "base_serial": 0, "limit": "too many leave"}`},
 		{"zone_hold", "a zone at another serial", rightSystem, `{"tld": "example", "base_serial": 7, "limit": "too many leave"}`},

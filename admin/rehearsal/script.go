@@ -242,7 +242,7 @@ func (r *run) commit(c *fsmpb.Command) (*fsmpb.Result, error) {
 			r.startModel(r.addZone(tld))
 		}
 	}
-	if gone := c.GetZoneDsGone(); gone != nil && gone.GetId() == "" && refusal == nil {
+	if gone := c.GetZoneDsGone(); gone != nil && refusal == nil {
 		r.fail(r.steerParent(&Change{Action: actionDSGone, TLD: registry.DomainName(gone.GetTld())}))
 	}
 	for _, work := range []func(){r.tick, r.settle} { // some tasks go on only after a publication

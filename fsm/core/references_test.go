@@ -19,7 +19,7 @@ const subjectFields = `
 	RegistrarCreate.id,roid RegistrarUpdate.id RegistrarMove.id BillingBook.registrar BillingDecide.registrar RecoveredInvoice.registrar
 	PaymentShare.payer BillingWaive.payment_request BillingRelease.names
 	TLDPut.name,roid TLDRemove.tld ImportFinish.tld PremiumLoad.tld PremiumName.label PremiumRemove.tld,labels ReservedLoad.tld,labels ReservedRemove.tld,labels
-	ZoneSerialRaise.tld ZoneKeyImport.tld ImportedKey.id ZoneKeyDSSeen.tld,id ZoneKeyRetire.tld,id ZoneDSGone.tld
+	ZoneSerialRaise.tld ZoneKeyImport.tld ImportedKey.id ZoneKeyDSSeen.tld,id ZoneKeyRetire.tld,id ZoneDSGone.tld ZoneKeyDSRemoved.tld,id
 	LaunchApplicationCreate.application_roid LaunchApplicationUpdate.application_id LaunchApplicationDelete.application_id,name
 	LaunchApplicationDecide.application_id PortalRequest.id,contact
 	DomainCreate.roid DomainUpdate.name DomainDelete.name DomainRenew.name DomainRestoreRequest.name DomainRestoreReport.name KeyrelayCreate.name

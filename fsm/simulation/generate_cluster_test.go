@@ -171,13 +171,11 @@ func zoneGenerators() []generator {
 			k := g.zoneKey()
 			return &fsmpb.ZoneKeyRetire{Tld: string(k.TLD), Id: k.ID}
 		}},
-		{"zone_ds_gone", "keys", 1, keeper, func(g *dice) proto.Message {
-			if g.level >= registry.LevelKeyEmergencySteps && g.number%2 == 0 {
-				k := g.zoneKey()
-				return &fsmpb.ZoneDSGone{Tld: string(k.TLD), Id: k.ID}
-			}
-			return &fsmpb.ZoneDSGone{Tld: g.tld()}
+		{"zone_key_ds_removed", "keys", 1, keeper, func(g *dice) proto.Message {
+			k := g.zoneKey()
+			return &fsmpb.ZoneKeyDSRemoved{Tld: string(k.TLD), Id: k.ID}
 		}},
+		{"zone_ds_gone", "keys", 1, keeper, func(g *dice) proto.Message { return &fsmpb.ZoneDSGone{Tld: g.tld()} }},
 		{"zone_ds_missing", "keys", 1, byCluster(), func(g *dice) proto.Message {
 			k := g.zoneKey()
 			return &fsmpb.ZoneDSMissing{Tld: string(k.TLD), Id: pick(g, "", k.ID)}

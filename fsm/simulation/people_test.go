@@ -248,7 +248,7 @@ func groupOfCommand(e *event) registry.ApprovalGroup {
 		return registry.ApprovePeople
 	case e.does == "person_set", e.does == "person_remove", e.does == "approval_rules":
 		return registry.ApprovePeople
-	case slices.Contains([]string{"zone_key_retire", "zone_key_import", "zone_key_ds_seen", "zone_ds_gone", "zone_serial_raise"}, e.does):
+	case slices.Contains([]string{"zone_key_retire", "zone_key_import", "zone_key_ds_seen", "zone_key_ds_removed", "zone_ds_gone", "zone_serial_raise"}, e.does):
 		return registry.ApproveKeys
 	}
 	return 0

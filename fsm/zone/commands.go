@@ -64,6 +64,15 @@ var commands = map[protoreflect.Name]core.Row{
 		Second:  core.SecondPerson{Request: "Confirm the parent's DS record of", Groups: core.Always(registry.ApproveKeys), Version: versionOfZoneKeys},
 		Handler: core.Handle(checkZoneKeyDSSeen, zoneKeyDSSeen),
 	},
+	"zone_key_ds_removed": {
+		Title: "A key's DS record removed at the parent", Since: 9, From: core.FromOperator,
+		Target: core.About(registry.KindTLD, (*fsmpb.ZoneKeyDSRemoved).GetTld),
+		Second: core.SecondPerson{
+			Request: "Confirm that the parent no longer points to an unused key of",
+			Groups:  core.Always(registry.ApproveKeys), Version: versionOfZoneKeys,
+		},
+		Handler: core.Handle(checkZoneKeyDSRemoved, zoneKeyDSRemoved),
+	},
 	"zone_key_retire": {
 		Title: "Key retired", Since: 4, From: core.FromOperator,
 		Target:  core.About(registry.KindTLD, (*fsmpb.ZoneKeyRetire).GetTld),
@@ -74,7 +83,7 @@ var commands = map[protoreflect.Name]core.Row{
 		Title: "DS record gone from the parent", Since: 4, From: core.FromOperator,
 		Target:  core.About(registry.KindTLD, (*fsmpb.ZoneDSGone).GetTld),
 		Second:  core.SecondPerson{Request: "Confirm that the parent has no DS record of", Groups: core.Always(registry.ApproveKeys), Version: versionOfZoneKeys},
-		Handler: core.Handle(checkZoneDSGone, zoneDSGone),
+		Handler: core.Handle(core.CheckTLD, zoneDSGone),
 	},
 	"zone_ds_missing": {
 		Title: "DS record missing at the parent", Since: 5, From: core.FromCluster, Relay: core.LeaderOnly(),

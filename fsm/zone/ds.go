@@ -20,9 +20,6 @@ func zoneDSGone(ctx *core.Context, c *fsmpb.ZoneDSGone) (*fsmpb.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.GetId() != "" {
-		return oldDSGone(ctx, tld, c.GetId())
-	}
 	guard := ctx.Tx().ZoneGuard(tld.Name)
 	if guard.DSGoneAt.IsZero() {
 		for _, k := range ctx.Tx().ZoneKeys(tld.Name) {

@@ -87,9 +87,6 @@ func useStandby(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey, c *fs
 		return core.OK(), nil
 	}
 	k.Rolling, k.Replaces, k.Emergency = true, c.GetReplaces(), c.GetEmergency()
-	if ctx.Has(registry.LevelKeyEmergencySteps) && !k.Emergency {
-		k.DSSeenAt = time.Time{} // that may have been years ago, and there is time to look again
-	}
 	makeWay(ctx, tld, k)
 	if err := checkReplaces(ctx, ctx.Tx().ZoneKeys(k.TLD), k); err != nil {
 		return nil, err
@@ -467,6 +464,9 @@ func zoneKeyStep(ctx *core.Context, c *fsmpb.ZoneKeyStep) (*fsmpb.Result, error)
 		default:
 			k.State, k.StateAt, k.ObservedAt = to, ctx.Now(), time.Time{}
 			k.SignsAll = k.SignsAll && to != registry.KeyActive
+			if ctx.Has(registry.LevelKeyEmergencySteps) && from == registry.KeyStandby && to != registry.KeyActive {
+				k.DSSeenAt = time.Time{} // the old key still signs, so there is time to look at the parent again
+			}
 			noteActive(ctx, k)
 		}
 		moved = append(moved, k)

@@ -1,6 +1,8 @@
 package zone
 
 import (
+	"time"
+
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -52,15 +54,23 @@ func awaitDSRemovals(ctx *core.Context, moved []*registry.ZoneKey) {
 	}
 }
 
-// oldDSGone notes that the parent has removed the DS record of a key that was replaced.
-func oldDSGone(ctx *core.Context, tld *registry.TLD, id string) (*fsmpb.Result, error) {
+// zoneKeyDSRemoved notes that the parent has no DS record of a key that was replaced or stands by.
+func zoneKeyDSRemoved(ctx *core.Context, c *fsmpb.ZoneKeyDSRemoved) (*fsmpb.Result, error) {
+	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
+	if err != nil {
+		return nil, err
+	}
+	id := c.GetId()
 	k, found := ctx.Tx().ZoneKey(tld.Name, id)
 	switch {
 	case !found:
 		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "id", id, "the zone has no such key")
+	case k.State == registry.KeyStandby && !k.Rolling:
+		k.DSSeenAt = time.Time{}
+		ctx.Tx().PutZoneKey(k)
 	case !k.Role.IsEntryPoint() || k.State <= registry.KeyActive || k.State == registry.KeyRestored:
 		return nil, core.Refuse(registry.CodeStatusProhibits, "id", id,
-			"%s %d is %s: name a KSK or CSK that has been replaced; see: cadastre key list %s",
+			"%s %d is %s: name a KSK or CSK that has been replaced or stands by; see: cadastre key list %s",
 			k.Role, k.Tag, k.State, tld.Name)
 	}
 	noteDSRemoved(ctx, k)

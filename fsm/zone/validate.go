@@ -55,11 +55,9 @@ func checkZoneKeyDSSeen(k *core.Checker, c *fsmpb.ZoneKeyDSSeen) {
 	checkZoneKeyID(k, "id", c.GetId())
 }
 
-func checkZoneDSGone(k *core.Checker, c *fsmpb.ZoneDSGone) {
-	core.CheckTLD(k, c)
-	if c.GetId() != "" {
-		checkZoneKeyID(k, "id", c.GetId())
-	}
+func checkZoneKeyDSRemoved(k *core.Checker, c *fsmpb.ZoneKeyDSRemoved) {
+	k.Name("tld", c.GetTld())
+	checkZoneKeyID(k, "id", c.GetId())
 }
 
 func checkZoneDSMissing(k *core.Checker, c *fsmpb.ZoneDSMissing) {

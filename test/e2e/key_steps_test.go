@@ -145,16 +145,20 @@ func TestStoryStatusLeadsThroughAStolenAndALostKey(t *testing.T) {
 	o.wait(48 * time.Hour)
 	first := fmt.Sprint(o.parent[0])
 	c.MustCLI("key", "ds-seen", "example", first)
-	if result := c.CLI("key", "ds-gone", "example", first); !strings.Contains(result.Stderr, "that has been replaced") {
+	if result := c.CLI("key", "ds-removed", "example", first); !strings.Contains(result.Stderr, "that has been replaced") {
 		t.Errorf("the DS record of the active key is confirmed as removed: %+v", result)
 	}
 
+	c.MustCLI("key", "generate", "example")
+	for _, k := range keyList(t, c).Keys { // the parent has dropped the standby key's record since
+		c.MustCLI("key", "ds-seen", "example", k.ID)
+	}
 	c.MustCLI("key", "roll", "example", "--emergency", "--role", "csk")
-	o.requireReplaced("ds-seen", "ds-gone")
+	o.requireReplaced("ds-seen", "ds-removed")
 
 	keys := filepath.Join(c.Node("n1").Data, "keys")
 	c.Stop()
 	noError(t, os.RemoveAll(keys))
 	c.Run()
-	o.requireReplaced("generate", "ds-seen", "roll", "ds-gone")
+	o.requireReplaced("generate", "ds-seen", "roll", "ds-removed")
 }

@@ -209,7 +209,7 @@ func (s *story) loseActiveKeys() {
 		s.replaceLost(z, lost)
 		s.advance(2*day + propagation) // the old DS record stays while caches may have the old DNSKEY set
 		s.followKeys()
-		s.takeStep(z, "ds-gone", fmt.Sprint(lost[slices.IndexFunc(lost, key.isEntry)].Tag))
+		s.takeStep(z, "ds-removed", fmt.Sprint(lost[slices.IndexFunc(lost, key.isEntry)].Tag))
 	default:
 		s.takeStep(z, "ds-gone")
 		s.advance(rootTTL + propagation)

@@ -2,9 +2,10 @@ package dnssec
 
 import "cadastre/registry"
 
-// stepToAddDSAtLevel8 leaves the wait for caches to the operator, since the state cannot record the DS
-// record of a standby key.
-func (p *planner) stepToAddDSAtLevel8(standby *registry.ZoneKey, roll step) step {
-	return newStep("add-ds", "%s; only when all its servers have had it for %d h: %s",
-		p.addDS(standby), p.dsCacheHours(), roll.text)
+// stepsAtLevel8 gives all remaining steps at once, since the state records neither the DS record of a
+// standby key nor the removal of the old one. The command has the new key take over.
+func (p *planner) stepsAtLevel8(next *registry.ZoneKey, command string) step {
+	return newStep("add-ds", "%s; only when all its servers have had it for %d h: %s; then wait for "+
+		"dnskey_ttl_seconds and propagation_seconds, and have the parent remove the old record "+
+		"(you get no reminder of that)", p.addDS(next), p.dsCacheHours(), command)
 }

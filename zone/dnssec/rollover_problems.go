@@ -51,7 +51,11 @@ func Problems(s *RolloverInput) (problems []Problem) {
 	}
 	p := &planner{RolloverInput: s}
 	if entry := p.activeEntry(); entry != nil && s.isAway(entry) { // no other key can be replaced without it
-		return append(problems, p.missingKeyProblem(entry))
+		problem := p.missingKeyProblem(entry)
+		if CannotSign(s) != "" {
+			problem.Text = "the zone does not change, since no key can sign it, and " + problem.Text
+		}
+		return append(problems, problem)
 	}
 	for i := range s.Keys {
 		if problem, found := p.problemOf(&s.Keys[i]); found {

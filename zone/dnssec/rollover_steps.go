@@ -62,6 +62,8 @@ func (p *planner) stepForLostKey() step {
 	case p.IsSecureAtParent:
 		return newStep("wait-for-parent", "wait for the zone %s to be published without the DS record", p.Parent)
 	default:
+		roll.text = fmt.Sprintf("see that the parent has no DS record (if it has that of key %d, confirm it with "+
+			"ds-seen instead), and run: %s", entry.Tag, roll.text)
 		return p.after(p.dsCached(p.Guard.DSGoneAt), "the DS record to leave caches", roll)
 	}
 }
@@ -86,7 +88,7 @@ func (p *planner) stepToPrepareParent(lost *registry.ZoneKey, roll step) step {
 	case next.Rolling:
 		return newStep("retire", "end the rollover that is under way: cadastre key retire %s %d", p.TLD.Name, next.Tag)
 	case p.Level < registry.LevelKeyEmergencySteps:
-		return p.stepToAddDSAtLevel8(next, roll)
+		return p.stepsAtLevel8(next, roll.text)
 	default:
 		return newStep("add-ds", "%s; when all its servers have it: cadastre key ds-seen %s %d",
 			p.addDS(next), p.TLD.Name, next.Tag)
@@ -129,8 +131,12 @@ func (p *planner) stepForStolenKey(next *registry.ZoneKey) step {
 	if policy.IsNewAlgorithm(p.Keys, next.Algorithm) { // the two DS records cannot stay side by side
 		return p.stepToGiveDS(next)
 	}
-	return newStep("add-ds", "%s; when all its servers have had it for %d h: cadastre key ds-seen %s %d",
-		p.addDS(next), p.dsCacheHours(), p.TLD.Name, next.Tag)
+	confirm := fmt.Sprintf("cadastre key ds-seen %s %d", p.TLD.Name, next.Tag)
+	if p.Level < registry.LevelKeyEmergencySteps {
+		return p.stepsAtLevel8(next, confirm)
+	}
+	return newStep("add-ds", "%s; when all its servers have had it for %d h: %s",
+		p.addDS(next), p.dsCacheHours(), confirm)
 }
 
 // oldDSProblem asks for the last step, once the parent points to the key that has taken over.
@@ -141,7 +147,7 @@ func (p *planner) oldDSProblem(old *registry.ZoneKey) (Problem, bool) {
 	}
 	ttl := time.Duration(policy.DNSKEYTTLSeconds(p.TLD)) * time.Second
 	remove := newStep("remove-ds", "have the parent remove the DS record of key %d; when none of its servers has it: "+
-		"cadastre key ds-gone %s %[1]d", old.Tag, p.TLD.Name)
+		"cadastre key ds-removed %s %[1]d", old.Tag, p.TLD.Name)
 	next := p.after(policy.CachedUntil(p.TLD, entry.StateAt, ttl, p.Guard.KeySetUntil),
 		"the old DNSKEY set to leave caches", remove)
 	if !p.inKeySet(entry) {

@@ -161,7 +161,7 @@ func (w *trial) takeStep(t *testing.T) string {
 		said += alarm.Reason + "\n"
 	}
 	command := regexp.MustCompile(`wait until|cadastre key (roll example --emergency|ds example|generate example|` +
-		`(retire|ds-seen|ds-gone) example \d+)`).FindString(said)
+		`(retire|ds-seen|ds-removed) example \d+)`).FindString(said)
 	words := strings.Fields(command)
 	isNamed := func(k registry.ZoneKey) bool { return fmt.Sprint(k.Tag) == words[4] }
 	switch {
@@ -182,7 +182,7 @@ func (w *trial) takeStep(t *testing.T) string {
 		seen := &fsmpb.ZoneKeyDSSeen{Tld: "example", Id: w.key(t, isNamed).ID}
 		w.parent = append(w.parent, seen.GetId())
 		w.operate(t, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeyDsSeen{ZoneKeyDsSeen: seen}})
-	case words[2] == "ds-gone": // the leader sees that by itself
+	case words[2] == "ds-removed": // the leader sees that by itself
 		w.parent = slices.DeleteFunc(slices.Clone(w.parent), func(id string) bool { return id == w.key(t, isNamed).ID })
 	case words[2] == "roll":
 		w.replace(t, 0, 0, true)

@@ -21,7 +21,7 @@ var triedCommands = []string{
 	"contact erase", "note erase", "disclosure revoke", "disclosure request answer", "maintenance cancel",
 	"case act", "case close", "abuse decide", "abuse dismiss", "abuse erase", "portal approve", "portal dismiss", "portal erase", "portal refuse",
 	"person remove", "secret end", "api token revoke", "webhook remove", "mail drop",
-	"key ds-gone", "key ds-seen", "key retire", "zone release", "epp poll ack",
+	"key ds-gone", "key ds-removed", "key ds-seen", "key retire", "zone release", "epp poll ack",
 	"epp delete contact", "epp delete domain", "epp delete host", "epp delete org", "epp renew domain", "epp update domain",
 	"epp restore request domain", "epp transfer approve contact", "epp transfer approve domain",
 	"house delete contact", "house delete domain", "house delete host", "house delete org", "house renew domain", "house update domain",

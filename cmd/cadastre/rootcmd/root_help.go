@@ -76,7 +76,7 @@ func addConnectionHelp(root *cobra.Command) {
 var urgentCommands = []string{
 	"domain status", "case open", "case act", "operator revoke", "gossip rotate", "ca rotate", "node rebuild",
 	"cluster remove", "cluster promote", "cluster demote", "cluster raise-level",
-	"key generate", "key roll", "key retire", "key ds-seen", "key ds-gone", "key import",
+	"key generate", "key roll", "key retire", "key ds-seen", "key ds-gone", "key ds-removed", "key import",
 }
 
 // unusedFlags lists, by command, the other flags that the command inherits but ignores.

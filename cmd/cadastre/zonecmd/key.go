@@ -31,7 +31,8 @@ apply").`,
 	}
 	flags.AddFlags(cmd)
 	cmd.AddCommand(newKeyListCommand(a, flags), newKeyDSCommand(a, flags), newKeyGenerateCommand(a, flags), newKeyRollCommand(a, flags),
-		newKeyDSSeenCommand(a, flags), newKeyDSGoneCommand(a, flags), newKeyRetireCommand(a, flags), newKeyImportCommand(a, flags), newKeyNewSealCommand(a))
+		newKeyDSSeenCommand(a, flags), newKeyDSRemovedCommand(a, flags), newKeyDSGoneCommand(a, flags),
+		newKeyRetireCommand(a, flags), newKeyImportCommand(a, flags), newKeyNewSealCommand(a))
 	return cmd
 }
 
@@ -169,7 +170,7 @@ automatically.`,
 			d := keyDocumentOf(response.GetKey())
 			text := fmt.Sprintf("Made %s %d (algorithm %d), %s.", d.Role, d.Tag, d.Algorithm, d.ID)
 			if d.DS != "" {
-				text += "\nIts DS record, for when it is ready:\n" + d.DS
+				text += "\nIts DS record, for when it is ready or \"cadastre status\" asks for it:\n" + d.DS
 			}
 			return a.PrintResult(d, text)
 		},
@@ -302,39 +303,52 @@ parent again. For a standby key, it confirms a record that stands beside that of
 func newKeyDSGoneCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
-		Use:   "ds-gone TLD [TAG]",
-		Short: "Confirm that the parent has removed all DS records, or that of an old key",
+		Use:   "ds-gone TLD",
+		Short: "Confirm that the parent has removed all DS records of a zone",
 		Long: `Confirms that no name server of the parent has a DS record for the zone. This is the first step in
 turning DNSSEC off. Once the record has expired from caches (ds_ttl_seconds plus propagation_seconds
 in the policy), you can set "signing.denial" to "none". "cadastre key ds-seen" undoes this
-confirmation.
-
-With a tag, it confirms only that the DS record of that key is gone. This is the last step in
-replacing a lost or stolen key.`,
-		Example: "  cadastre key ds-gone example --reason 'the TLD leaves DNSSEC'\n  cadastre key ds-gone example 12345",
-		Args:    cobra.RangeArgs(1, 2),
+confirmation.`,
+		Example: "  cadastre key ds-gone example --reason 'the TLD leaves DNSSEC'",
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				gone := &fsmpb.ZoneDSGone{Tld: args[0]}
-				text := fmt.Sprintf("Noted that the parent points to no key of %s.", args[0])
-				if len(args) > 1 {
-					k, err := keyOf(ctx, client, args[0], args[1])
-					if err != nil {
-						return err
-					}
-					gone.Id = k.GetId()
-					text = fmt.Sprintf("Noted that the parent no longer points to key %d.", k.GetTag())
-				}
-				_, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ZoneDsGone{ZoneDsGone: gone}})
+				_, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ZoneDsGone{ZoneDsGone: &fsmpb.ZoneDSGone{Tld: args[0]}}})
 				if err != nil {
 					return err
 				}
-				return a.PrintResult(map[string]any{"tld": args[0]}, text)
+				return a.PrintResult(map[string]any{"tld": args[0]}, fmt.Sprintf("Noted that the parent points to no key of %s.", args[0]))
 			})
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the log")
 	return cmd
+}
+
+func newKeyDSRemovedCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	return &cobra.Command{
+		Use:   "ds-removed TLD TAG",
+		Short: "Confirm that the parent has removed the DS record of an unused key",
+		Long: `Confirms that no name server of the parent has the DS record of a key that was replaced. This is the
+last step for a lost or stolen key. For a standby key, the command undoes "cadastre key ds-seen".`,
+		Example: "  cadastre key ds-removed example 12345",
+		Args:    cobra.ExactArgs(2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				k, err := keyOf(ctx, client, args[0], args[1])
+				if err != nil {
+					return err
+				}
+				removed := &fsmpb.ZoneKeyDSRemoved{Tld: args[0], Id: k.GetId()}
+				_, err = client.Commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeyDsRemoved{ZoneKeyDsRemoved: removed}})
+				if err != nil {
+					return err
+				}
+				text := fmt.Sprintf("Noted that the parent no longer points to key %d.", k.GetTag())
+				return a.PrintResult(map[string]any{"id": k.GetId()}, text)
+			})
+		},
+	}
 }
 
 func newKeyRetireCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {

@@ -110,9 +110,9 @@ func (z *zone) add(c *fsmpb.ZoneKeyAdd, role registry.KeyRole, algorithm uint8) 
 func (z *zone) roll(role registry.KeyRole, algorithm uint8, emergency bool) {
 	for _, k := range z.keys() { // the last step of earlier emergencies
 		if k.AwaitsDSRemoval && !z.parent.pointsTo(&k) {
-			gone := &fsmpb.ZoneDSGone{Tld: string(z.name), Id: k.ID}
-			if err := z.w.do(&fsmpb.Command{Body: &fsmpb.Command_ZoneDsGone{ZoneDsGone: gone}}); err != nil {
-				z.w.fail("key ds-gone %d: %v", k.Tag, err)
+			gone := &fsmpb.ZoneKeyDSRemoved{Tld: string(z.name), Id: k.ID}
+			if err := z.w.do(&fsmpb.Command{Body: &fsmpb.Command_ZoneKeyDsRemoved{ZoneKeyDsRemoved: gone}}); err != nil {
+				z.w.fail("key ds-removed %d: %v", k.Tag, err)
 			}
 		}
 	}
