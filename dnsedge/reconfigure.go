@@ -57,7 +57,8 @@ func (p *primary) setAccess(next *transferAccess) {
 func (n *notifier) takeOver(old *notifier) {
 	for i, f := range n.followers {
 		same := func(o *follower) bool {
-			return o.Name == f.Name && o.Address == f.Address && slices.Equal(o.Zones, f.Zones) && o.key.isSame(f.key)
+			return o.Name == f.Name && o.Address == f.Address && slices.Equal(o.Zones, f.Zones) && o.key.isSame(f.key) &&
+				o.Role == f.Role && o.Source == f.Source
 		}
 		if at := slices.IndexFunc(old.followers, same); at >= 0 {
 			n.followers[i] = old.followers[at]

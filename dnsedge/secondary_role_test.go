@@ -1,6 +1,7 @@
 package dnsedge
 
 import (
+	"net/netip"
 	"testing"
 	"time"
 )
@@ -37,5 +38,21 @@ func TestTransferDoesNotMakeAValidatorCurrent(t *testing.T) {
 	f.Role = RoleValidator
 	if n.held("example", f.Address.Addr(), "", 7); z.IsCurrent() {
 		t.Error("it counts as current before it serves the zone")
+	}
+}
+
+func TestAReloadChangesTheRoleAndTheSource(t *testing.T) {
+	for _, want := range []Secondary{{Role: RoleValidator}, {Source: netip.MustParseAddr("192.0.2.9")}} {
+		old, f, _ := acknowledgedFollower(t)
+		want.Name = f.Name
+		want.Address = f.Address
+		next, err := newNotifier([]Secondary{want}, nil, discard(), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		next.takeOver(old)
+		if got := next.followers[0].Secondary; got.Role != want.Role || got.Source != want.Source {
+			t.Errorf("after a reload the secondary is %+v, want %+v", got, want)
+		}
 	}
 }
