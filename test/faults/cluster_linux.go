@@ -44,7 +44,8 @@ type Config struct {
 	MoreSigning string
 	// Clock is the option --clock of `cadastre cluster init`, or "" for the system's.
 	Clock string
-	// MoreSettings are further tables of each node's settings, where IP stands for its address.
+	// MoreSettings are further tables of each node's settings, where IP stands for its address,
+	// and CALLER for CallerAddress.
 	MoreSettings string
 	// ReplicasWait leaves it to the caller to Join the replicas.
 	ReplicasWait bool
@@ -111,6 +112,9 @@ func (c *Cluster) firstNodes() []devcluster.Node {
 
 // Address returns the node's IP address.
 func (c *Cluster) Address(id string) string { return c.net.address(id) }
+
+// CallerAddress returns the IP address at which the nodes reach this process.
+func (c *Cluster) CallerAddress() string { return c.net.subnet + ".254" }
 
 // AddProgram prepares another program in the namespace of a node. StartNode, Kill and the like
 // know it by its name.

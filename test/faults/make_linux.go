@@ -154,7 +154,7 @@ interval = "200ms"
 [disk]
 low_water_mb = 16
 `, c.net.subnet)
-	config = strings.NewReplacer("ID", id, "IP", ip).Replace(config + c.cfg.MoreSettings)
+	config = strings.NewReplacer("ID", id, "IP", ip, "CALLER", c.CallerAddress()).Replace(config + c.cfg.MoreSettings)
 	return os.WriteFile(c.path(id, "node.toml"), []byte(config), 0o600)
 }
 

@@ -38,7 +38,7 @@ func (s *story) chooseFault() fault {
 	return f
 }
 
-// endFault waits until the registry reports the fault, and then ends it.
+// endFault waits until the registry reports the fault, has staff change something, and then ends the fault.
 func (s *story) endFault(f fault) {
 	s.holdSoon(dnsIsTrue, f.node, func() error {
 		if out, _ := s.operate("status"); !strings.Contains(out, "2 of 3 voters") { // its exit status tells of the fault too
@@ -46,8 +46,12 @@ func (s *story) endFault(f fault) {
 		}
 		return nil
 	})
+	if s.isUpgraded() { // the last release's findings have no keys
+		s.awaitFinding(`^Node\w+/` + f.node)
+	}
+	s.changePrices()
 	s.require(f.end())
-	s.failed = ""
+	s.failed = nil
 	s.awaitNodes()
 }
 

@@ -21,21 +21,9 @@ func (s *story) rollKey() {
 	}
 	s.note("rolls a key", tld, algorithm)
 	s.mustOperate(args...)
-	if s.counts["upgrades"] > 0 { // the node that takes commands is upgraded first
-		return
-	}
-	s.holdSoon(changesAreKept, tld, func() error { // 0.4.0 answers before a second voter has the private key
-		if keys := s.listKeys(tld); slices.ContainsFunc(keys, func(k listedKey) bool { return len(k.HeldBy) < 2 }) {
-			return fmt.Errorf("a key is on too few voters: %v", keys)
-		}
-		return nil
-	})
 }
 
-type listedKey struct {
-	State  string
-	HeldBy []string `json:"held_by"`
-}
+type listedKey struct{ State string }
 
 // listKeys returns the keys of a zone that are not removed.
 func (s *story) listKeys(tld string) []listedKey {

@@ -24,7 +24,9 @@ type name struct {
 	createdAt, paidUntil time.Time
 	// deletedAt is the earliest time at which its redemption period can have begun, or zero.
 	deletedAt time.Time
-	// transfersAt is the earliest time at which a pending transfer can end by itself, or zero. reserved is its price.
+	// graceFrom is the time before which a hold lets no grace period after expiry begin.
+	graceFrom time.Time
+	// transfersAt is the time at which a pending transfer ends by itself, or zero. reserved is its price.
 	transfersAt time.Time
 	reserved    amount
 	isStolen    bool
@@ -88,8 +90,36 @@ func (n name) deadline(text string) time.Time {
 		return n.deletedAt.Add(redemption + pendingDelete)
 	case n.renewsByItself(text):
 		return n.paidUntil
+	case n.graceFrom.After(n.paidUntil):
+		return n.graceFrom.Add(expiryGrace)
 	}
 	return n.paidUntil.Add(expiryGrace)
+}
+
+// latestDeadline returns when time must have acted on the name. A direct customer's name waits for the books
+// before its deletion and before its release, each time until the next statement and the step after that.
+func (n name) latestDeadline(text string) time.Time {
+	if n.sponsor == house {
+		return n.deadline(text).Add(4 * longestStep * day)
+	}
+	return n.deadline(text)
+}
+
+// afterHold gives the name's periods back the time of a hold. A term that ends during the hold, or right after it,
+// can be renewed for as long again.
+func (n name) afterHold(from time.Time, length time.Duration) name {
+	if !n.transfersAt.IsZero() {
+		n.transfersAt = n.transfersAt.Add(length)
+	}
+	if !n.deletedAt.IsZero() {
+		n.deletedAt = n.deletedAt.Add(length)
+	}
+	if n.paidUntil.After(from) {
+		n.graceFrom = from.Add(2 * length)
+	} else {
+		n.graceFrom = n.paidUntil.Add(length)
+	}
+	return n
 }
 
 func (s *story) deadlinesBefore(limit time.Time) (deadlines []time.Time) {
@@ -150,10 +180,12 @@ func (s *story) auditName(node, text string, d domain) {
 		d.has("pendingDelete") != n.deletedAt.IsZero() && d.has("pendingTransfer") != n.transfersAt.IsZero() &&
 		(n.holder == 0 || d.Registrant == n.holder.id())
 	s.hold(changesAreKept, isSame, text, "%+v was confirmed, and %s has %+v", n, node, d)
+	latest := n.latestDeadline(text)
+	s.hold(periodsAreKept, !s.now.After(latest), text, "its period ended at %s, and %s still has %+v", latest, node, d)
 }
 
-// auditDNS requires each sound node to serve the confirmed delegations and no others, in a zone that a verifier accepts.
-// It follows auditNames.
+// auditDNS requires each sound node and the secondary to serve the confirmed delegations and no others, in a zone that a
+// verifier accepts. It follows auditNames.
 func (s *story) auditDNS() {
 	delegations := map[string]string{}
 	for text, n := range s.names {
@@ -165,13 +197,13 @@ func (s *story) auditDNS() {
 		}
 	}
 	s.holdSoon(dnsIsTrue, "the zones", func() error {
-		for _, node := range s.soundNodes() {
-			keys, err := s.compareZones(node.DNS, delegations)
+		for server, address := range s.nameServerAddresses() {
+			keys, err := s.compareZones(address, delegations)
 			if err == nil {
-				err = s.resolve(node.DNS, keys, delegations)
+				err = s.resolve(address, keys, delegations)
 			}
 			if err != nil {
-				return fmt.Errorf("%s: %w", node.ID, err)
+				return fmt.Errorf("%s: %w", server, err)
 			}
 		}
 		return nil

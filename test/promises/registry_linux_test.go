@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -21,6 +22,7 @@ import (
 	"cadastre/internal/devcluster"
 	"cadastre/internal/pause"
 	"cadastre/test/faults"
+	"cadastre/test/nameserver"
 )
 
 const (
@@ -37,6 +39,9 @@ const (
 // settings are the services that the cluster has beside EPP, DNS and WHOIS. The story names each visitor of the site as a proxy does.
 const settings = `[[dns.transfer]]
 from = ["10.0.0.0/8"]
+[[dns.secondary]]
+name = "nsd"
+address = "CALLER:5353"
 [whois.rate_limit]
 exempt = ["10.0.0.0/8"]
 [rdap]
@@ -64,18 +69,27 @@ type registry struct {
 	// program is the command line of staff.
 	program string
 	now     time.Time
-	// failed is the node that has a fault, or "".
-	failed string
+	// failed has the nodes that have a fault.
+	failed    []string
+	secondary *nameserver.Process
+	// commands counts those of staff.
+	commands int
 	// clients use the API, and are by registrar or member of staff. That of "" has no certificate.
 	clients map[string]*http.Client
 }
 
-func startRegistry(t *testing.T, program string) *registry {
-	r := &registry{t: t, dir: t.TempDir(), program: program, now: time.Date(2027, 1, 4, 10, 0, 0, 0, time.UTC), clients: map[string]*http.Client{}}
+// startRegistry starts a cluster whose manual clock shows start. With a zero time it has the machine's clock.
+func startRegistry(t *testing.T, program string, start time.Time) *registry {
+	r := &registry{t: t, dir: t.TempDir(), program: program, now: start, clients: map[string]*http.Client{}}
+	clock := start.Format(time.RFC3339)
+	if start.IsZero() {
+		clock = "system"
+		r.now = time.Now()
+	}
 	var err error
 	r.cluster, err = faults.Start(t.Context(), faults.Config{
 		Binary: program, Dir: r.dir, Layout: faults.Layout{Voters: 3}, MoreTLDs: []string{lapsingTLD}, Signed: true,
-		Clock: r.now.Format(time.RFC3339), DiskBytes: 512 << 20, MoreSettings: settings,
+		Clock: clock, DiskBytes: 512 << 20, MoreSettings: settings,
 	})
 	if errors.Is(err, faults.ErrNoMeans) {
 		t.Skipf("SKIPPED: %v", err)
@@ -88,6 +102,7 @@ func startRegistry(t *testing.T, program string) *registry {
 		r.require(r.cluster.Close())
 	})
 	r.addClient(staff, r.path("certs", staff))
+	r.startSecondary()
 	return r
 }
 
@@ -123,7 +138,7 @@ func (r *registry) addClient(who, files string) {
 // soundNodes returns the nodes that have no fault.
 func (r *registry) soundNodes() (nodes []devcluster.Node) {
 	for _, n := range r.cluster.Info().Nodes {
-		if n.ID != r.failed {
+		if !slices.Contains(r.failed, n.ID) {
 			nodes = append(nodes, n)
 		}
 	}
@@ -152,9 +167,24 @@ func (r *registry) run(args ...string) (string, error) {
 	return result.Stdout, err
 }
 
-// operate runs a command of staff on a sound node.
+// isUpgraded reports whether staff have the present command line.
+func (r *registry) isUpgraded() bool { return r.program == os.Getenv(programVariable) }
+
+// operate runs a command of staff. They list all nodes, with those that have failed first and the others in turn.
+// The last release's command line stays with the first node that answers, so it is given only the sound ones.
 func (r *registry) operate(args ...string) (string, error) {
-	return r.run(append(args, "--dev", r.dir, "--node", r.soundNodes()[0].ID)...)
+	var addresses []string
+	for _, n := range r.cluster.Info().Nodes {
+		if r.isUpgraded() && slices.Contains(r.failed, n.ID) {
+			addresses = append(addresses, n.Admin)
+		}
+	}
+	r.commands++
+	sound := r.soundNodes()
+	for i := range sound {
+		addresses = append(addresses, sound[(r.commands+i)%len(sound)].Admin)
+	}
+	return r.run(append(args, "--dev", r.dir, "--addr", strings.Join(addresses, ","))...)
 }
 
 func (r *registry) mustOperate(args ...string) string {

@@ -47,7 +47,11 @@ func (s *story) loseAndRestore() {
 	s.facts, s.bank.importedUntil = confirmed, importedUntil
 	s.holdAsBefore(before, keys, "the restore")
 	s.auditPrivacy()
-	s.setClock(s.now.Add(2 * day))
+	const holdLength = 2 * day
+	for text, n := range s.names {
+		s.names[text] = n.afterHold(s.now, holdLength)
+	}
+	s.setClock(s.now.Add(holdLength))
 	s.holdAsBefore(before, keys, "two days of the hold")
 
 	s.auditDNS()

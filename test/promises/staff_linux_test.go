@@ -106,7 +106,7 @@ func (s *story) addUsers() {
 
 // upgrade gives one more node the present program, and raises the feature level when all have it.
 func (s *story) upgrade() {
-	nodes, program := s.cluster.Info().Nodes, os.Getenv("CADASTRE_TEST_BINARY")
+	nodes, program := s.cluster.Info().Nodes, os.Getenv(programVariable)
 	if done := s.counts["upgrades"]; done < len(nodes) {
 		s.note("upgrades", nodes[done].ID)
 		s.require(s.cluster.Upgrade(nodes[done].ID, program))

@@ -25,9 +25,10 @@ var (
 )
 
 const (
-	// lastRelease is the commit of 0.4.0. If the variable is set, it names a program that was built from it.
-	lastRelease         = "b84304e0"
+	// lastRelease is the commit of 0.5.0. If the variable is set, it names a program that was built from it.
+	lastRelease         = "d0114b55"
 	lastReleaseVariable = "CADASTRE_TEST_LAST_RELEASE"
+	programVariable     = "CADASTRE_TEST_BINARY"
 
 	day = 24 * time.Hour
 	// longestStep is below the 44 days that a customer's name waits for the bank's statement.
@@ -92,19 +93,25 @@ func (f facts) clone() facts {
 
 // TestStoryPromises takes -seed, -seeds and -months. A seed decides what everybody does, but not how the faults meet it.
 func TestStoryPromises(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Skip("SKIPPED: network namespaces and disks need root")
-	}
-	buildPrograms(t)
-	if dnslab.Enter(t, "nsenter", "mkfs.ext4", "fsfreeze", "ldns-verify-zone") == nil {
+	if !enterNetwork(t) {
 		return
 	}
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			newStory(t, seed).play()
+			start := time.Date(2027, 1, 4, 10, 0, 0, 0, time.UTC)
+			newStory(startRegistry(t, os.Getenv(lastReleaseVariable), start), seed).play()
 		})
 	}
+}
+
+// enterNetwork runs the test again in a network namespace of its own, and reports whether this is that run.
+func enterNetwork(t *testing.T) bool {
+	if os.Geteuid() != 0 {
+		t.Skip("SKIPPED: network namespaces and disks need root")
+	}
+	buildPrograms(t)
+	return dnslab.Enter(t, "nsenter", "mkfs.ext4", "fsfreeze", "ldns-verify-zone", "nsd") != nil
 }
 
 // buildPrograms names both programs in the environment, since no module can be fetched inside the namespace.
@@ -122,16 +129,16 @@ func buildPrograms(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for variable, value := range map[string]string{"CADASTRE_TEST_BINARY": program, lastReleaseVariable: release} {
+	for variable, value := range map[string]string{programVariable: program, lastReleaseVariable: release} {
 		if err := os.Setenv(variable, value); err != nil { // t.Setenv forbids parallel subtests
 			t.Fatal(err)
 		}
 	}
 }
 
-func newStory(t *testing.T, seed uint64) *story {
+func newStory(r *registry, seed uint64) *story {
 	s := &story{
-		registry: startRegistry(t, os.Getenv(lastReleaseVariable)), random: rand.New(rand.NewPCG(seed, 0)), seed: seed,
+		registry: r, random: rand.New(rand.NewPCG(seed, 0)), seed: seed,
 		facts:  facts{names: map[string]name{}, charges: map[string][]charge{}, sales: map[string]amount{}},
 		prices: map[string]amount{"create": 10_00, "renew": 9_00, "transfer": 8_00, "restore": 40_00},
 		people: map[person]string{}, isErased: map[person]bool{}, parentDS: map[string]*dns.DS{}, counts: map[string]int{},
@@ -139,11 +146,11 @@ func newStory(t *testing.T, seed uint64) *story {
 	s.openBooks()
 	s.applyPolicies()
 	s.addUsers()
-	s.importNames(lapsingTLD)
 	return s
 }
 
 func (s *story) play() {
+	s.importNames(lapsingTLD)
 	end := s.now.AddDate(0, *months, 0)
 	length := int(end.Sub(s.now) / day)
 	upgradeAt := s.now.Add(s.days(0, length/2))
@@ -168,7 +175,10 @@ func (s *story) play() {
 // missingEvents returns what every story must have, and this one has not had yet.
 func (s *story) missingEvents() []string {
 	once := []string{"restores the registry", "renews by itself", "expires", "becomes free", "sells"}
-	afterUpgrade := []string{"races", "trespasses", "closes a month", "erases", "fault", "undoes", "rolls a key", "takes over", "transfers by itself"}
+	afterUpgrade := []string{
+		"races", "trespasses", "closes a month", "erases", "fault", "undoes", "rolls a key", "takes over", "transfers by itself",
+		"loses the secondary", "loses the quorum",
+	}
 	return slices.Concat(slices.DeleteFunc(once, func(event string) bool { return s.counts[event] > 0 }), slices.DeleteFunc(afterUpgrade, s.hasHadSinceUpgrade))
 }
 
@@ -193,7 +203,9 @@ func (s *story) step() {
 			undo = s.steal()
 		}
 	}
-	s.failed = fault.node
+	if fault.node != "" {
+		s.failed = []string{fault.node}
+	}
 	s.sendOrders(fault.begin, undo, s.closingOrder(), s.statementOrder())
 	if advancesLater {
 		s.advance()
@@ -226,13 +238,16 @@ func (s *story) step() {
 	if s.chance(40) {
 		s.erase()
 	}
+	if s.isUpgraded() {
+		s.auditStatus()
+	}
 }
 
-// advance moves the clock by some weeks, or to the last minute of a period.
+// advance moves the clock by some weeks, or to a minute before or after the end of a period.
 func (s *story) advance() {
 	to := s.now.Add(s.days(10, longestStep))
 	if deadlines := s.deadlinesBefore(to); len(deadlines) > 0 && s.chance(60) {
-		to = pick(s, deadlines...).Add(-time.Minute)
+		to = pick(s, deadlines...).Add(pick(s, -time.Minute, -time.Minute, time.Minute))
 	}
 	s.setClock(to)
 	s.auditNames()
