@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -103,5 +104,12 @@ func openCountry(t *testing.T, dir, form string, m *upgradeManifest) {
 	}
 	must("cluster", "raise-level")
 	answers.compare(t, n, m, afterRaise)
+
+	// The holder had paid in time, so her name returns with its year, for no more than she has paid.
+	must("billing", "assign", "1", "mistyped.xx", "--reason", "she has mistyped her reference")
+	await.True(t, time.Minute, "the deleted name returns", func() bool {
+		shown := must("domain", "show", "mistyped.xx", "--json")
+		return strings.Contains(shown, "2028-02-01") && !strings.Contains(shown, "redemption")
+	})
 	must("check")
 }
