@@ -55,14 +55,21 @@ test-full: test-program ## Run at their full sizes the tests of the packages tha
 # Which stories: a pattern for what follows TestStory in their names. Like PARTS, it is not taken from the environment.
 STORY := .
 
+# The longest stories, and the longest parts of some, run in `make check-all` or when STORY chooses them. Each has a shorter
+# one on its subject. They are patterns of go test without the prefix TestStory.
+LONG_STORIES := Outage$$ LiveThroughAYear CustomersKeepAccessAfterUpgrade KnotHoldsBackABadSignature BuildsWithoutCgo \
+  RollingUpgrade/^(afb50ce|fb4324b|b827c055|b84304e0) UpgradeData/./^(stopped|incremental)
+LONG_PATTERN = $(subst $() ,|,$(addprefix ^TestStory,$(LONG_STORIES)))
+
 # Stories also wait, so four of a package run at once. The packages that take longest begin.
-STORIES = -run '^TestStory.*($(STORY))' -parallel 4 ./test/e2e ./console ./test/promises ./api ./query/check ./test/dnslab ./test/faults ./zone/probe $(call packages-with,TestStory)
+STORY_PACKAGES = -parallel 4 ./test/e2e ./console ./test/promises ./api ./query/check ./test/dnslab ./test/faults ./zone/probe $(call packages-with,TestStory)
+STORIES = -run '^TestStory.*($(STORY))' $(STORY_PACKAGES)
 
 .PHONY: test-stories
 # Nodes that wait for a processor still use it for their timers, so more packages at once would take longer.
-test-stories race-stories: TEST_PACKAGES := $(shell echo $$(($(PROCESSORS) * 3 / 2)))
+test-stories long-stories race-stories: TEST_PACKAGES := $(shell echo $$(($(PROCESSORS) * 3 / 2)))
 test-stories: test-program ## Run the stories: the long tests of whole clusters and of the console. STORY=Backup chooses some.
-	@$(call go-test,$(STORIES))
+	@$(call go-test,$(if $(filter .,$(STORY)),-skip '$(LONG_PATTERN)') $(STORIES))
 
 # MANUAL=1 renews the screenshots of docs/.
 .PHONY: test-console
@@ -143,7 +150,7 @@ generate-check: generators ## Check that the protobuf code is what `make generat
 # The other checks.
 
 # The parts of check-all. Each is also a target. Those with new seeds come first, since they are the most likely to fail.
-PARTS := simulation model promises customers imports undo people zones race race-stories test-escrow test-migration test-night package-test test-container \
+PARTS := simulation model promises customers imports undo people zones long-stories race race-stories test-escrow test-migration test-night package-test test-container \
   dns-diff fuzz-short fuzz-responder zone-years work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
 # The stories that check-all runs under the race detector: parts of their names.
 RACE_STORIES := APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica RaiseLevelAsks \
@@ -173,6 +180,10 @@ check-all: build test-program ## Run all checks that .ci/run leaves out, as root
 	run $(filter $(TIMED_PARTS),$(PARTS)); \
 	echo; cat $(CHECK_LOGS)/summary; echo "$$SECONDS s in all; the output of each part is in $(CHECK_LOGS)"; \
 	[ "$$(grep -c '^ok' $(CHECK_LOGS)/summary)" = $(words $(PARTS)) ]
+
+.PHONY: long-stories
+long-stories: test-program ## Run the stories that `make test-stories` leaves out for their length.
+	@$(call go-test,-run '$(LONG_PATTERN)' $(STORY_PACKAGES))
 
 # race-test is go-test with the race detector, also in the program that the tests run. A test may kill a node, so all reports go to files.
 race-test = $(COMPILE) build -race -buildvcs=false -o $(TEST_PROGRAM) ./cmd/cadastre && rm -rf bin/races && mkdir bin/races || exit; \
@@ -260,7 +271,7 @@ PROMISES_MONTHS ?= 36
 .PHONY: promises
 promises: test-program ## Hold three nodes to the ten promises for three years, for three seeds from the first of the SEEDS on; needs root on Linux.
 	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; \
-	  $(call go-test,-run '^TestStory' -parallel 3 ./test/promises -seeds $(PROMISES_SEEDS) -months $(PROMISES_MONTHS) -seed $$seed)
+	  $(call go-test,-run '^TestStoryPromises' -parallel 3 ./test/promises -seeds $(PROMISES_SEEDS) -months $(PROMISES_MONTHS) -seed $$seed)
 
 .PHONY: customers
 customers: test-program ## Direct customers, a bank and a bookkeeper use a node for three years, for each of five new SEEDS.
