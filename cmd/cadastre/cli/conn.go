@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -101,6 +102,7 @@ type Client struct {
 	Credentials *identity.Credentials
 	Address     string // of the node that is asked
 	lacksLeader bool   // when it was dialled
+	levels      func() (*fsm.Levels, error)
 }
 
 // Dial returns a connection to the first node that has a leader, or else the first that answers.
@@ -198,6 +200,7 @@ func DialNode(ctx context.Context, creds *identity.Credentials, nodeID, address 
 		client.Close()
 		return nil, fmt.Errorf("ask the node at %s: %w", address, UserError(err))
 	}
+	client.levels = sync.OnceValues(fsm.NewLevels)
 	client.lacksLeader = answer.GetLacksLeader()
 	return client, nil
 }
@@ -227,6 +230,9 @@ func (c *Client) Close() {
 // Commit commits an operator's command and returns its result; a refusal is an error. In a dry run
 // it is Try.
 func (c *Client) Commit(ctx context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
+	if err := c.CheckLevel(ctx, command); err != nil {
+		return nil, err
+	}
 	if ctx.Value(dryRunKey{}) != nil {
 		return nil, c.Try(ctx, command)
 	}

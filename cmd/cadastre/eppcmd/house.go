@@ -9,6 +9,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/epp/eppclient"
+	"cadastre/fsm/fsmpb"
 )
 
 // houseFlags say how staff reach the cluster, to give orders for the house registrar.
@@ -71,6 +72,12 @@ func (f *houseFlags) open(ctx context.Context, a *cli.App) (*eppclient.Client, e
 func (t *houseTransport) Exchange(ctx context.Context, frame []byte) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, eppAnswerTimeout)
 	defer cancel()
+	if t.flags.isCorrection {
+		correction := &fsmpb.Command_ContactUpdate{ContactUpdate: &fsmpb.ContactUpdate{IsCorrection: true}}
+		if err := t.client.CheckLevel(ctx, &fsmpb.Command{Body: correction}); err != nil {
+			return nil, err
+		}
+	}
 	response, err := t.client.HouseOrder(ctx, &clusterpb.HouseOrderRequest{
 		Frame: frame, Reason: t.flags.reason, IsCorrection: t.flags.isCorrection,
 	})
