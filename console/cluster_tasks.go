@@ -44,7 +44,7 @@ func findingMessage(f *health.Finding) string {
 		return upperFirst(f.Text) + "."
 	case f.About == "backups" || f.About == "clocks":
 		return upperFirst(f.About) + ": " + f.Text + "."
-	case strings.HasPrefix(f.Text, "does not answer"): // the node's page has the particulars
+	case strings.HasPrefix(f.Key, "NodeDown/"): // the node's page has the particulars
 		return f.About + " does not answer."
 	}
 	return f.About + ": " + f.Text + "."
