@@ -45,6 +45,9 @@ Exits with status 3 if the policy asks for tests and no running node has a probe
 				if err != nil {
 					return err
 				}
+				if a.CSV && !out.Checks { // an empty list would look healthy
+					a.Printf("%s\n", out.text(a))
+				}
 				cli.SortNames(a, out.Failing, func(f jsondoc.FailingDelegation) string { return f.Name })
 				if err := a.PrintList(out, out.rows(), out.text(a)); err != nil || !out.Checks || len(out.Probers) > 0 {
 					return err
