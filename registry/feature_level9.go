@@ -27,6 +27,7 @@ const (
 
 // LevelRetiredAddresses is the level from which the addresses of a removed node are remembered.
 const LevelRetiredAddresses uint32 = 9
+
 // LevelSeparateCopies lets the copy of a contact serve again only for the contact that it was made from.
 const LevelSeparateCopies uint32 = 9
 
