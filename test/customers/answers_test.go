@@ -49,6 +49,9 @@ type request struct {
 	Due, Balance              amount
 	Items                     []item
 	Invoices                  []document
+	Held                      []struct {
+		ToDo string `json:"to_do"`
+	}
 }
 
 type item struct {

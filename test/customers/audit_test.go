@@ -69,6 +69,10 @@ func (s *story) readSale(reference string) {
 		if slices.Contains(s.sold[reference], i) {
 			continue
 		}
+		if paid := p.paidRenewal(i.Name); paid != nil && i.Operation == "restore" {
+			s.hold(i.Price <= paid.Price, "%v had paid %d for %s in time, and is charged %d", p, paid.Price, i.Name, i.Price)
+			s.note("returns without a fee", p, i.Name)
+		}
 		if s.note("sold "+i.Operation, reference, p, i); i.Operation == "create" && s.names[i.Name] == nil {
 			s.names[i.Name] = &name{holder: p, isLost: s.backup != "", firstYear: s.adopt(i.Name, p).CreatedAt.Year()}
 		}
@@ -199,7 +203,13 @@ func (s *story) auditWishes(p *person) {
 				s.counts["wishes fulfilled"]++
 				return true
 			}
-			isLost := n != nil && (n.holder == nil || n.isDeleted && i.Operation == "renew") || s.today().After(w.readOn.Add(120*day))
+			isBooked := w.payment.state == "booked"
+			isDeleted := n != nil && n.isDeleted && i.Operation == "renew"
+			if isDeleted && isBooked && !p.lostMoneyOn.Before(w.readOn) { // the money has gone back to her
+				return true
+			}
+			isOverdue := s.today().After(w.readOn.Add(120*day)) && s.today().After(w.payment.bookedOn.Add(30*day))
+			isLost := n != nil && n.holder != p || isBooked && (isDeleted || isOverdue)
 			s.hold(!isLost, "%v has lost %s, although %s paid what %s asked", p, i.Name, w.payment.id, w.request)
 			return false
 		})
@@ -280,7 +290,7 @@ func (s *story) total(t table, column string, where ...string) amount {
 func (s *story) closeMonth() {
 	first := s.firstOpenMonth()
 	end, month := first.AddDate(0, 1, 0), first.Format("2006-01")
-	if s.bank.importedUntil.Before(end) || slices.ContainsFunc(s.bank.entries, func(e *entry) bool { return !e.isDone() && e.day.Before(end) }) {
+	if s.bank.main.importedUntil.Before(end) || slices.ContainsFunc(s.bank.entries, func(e *entry) bool { return !e.isDone() && e.day.Before(end) }) {
 		return
 	}
 	s.must("POST /billing/months/"+month+"/close", object{"long_ago": true})

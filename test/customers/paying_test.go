@@ -18,8 +18,6 @@ type wish struct {
 	payment *entry
 	// usesCredit is set if less than the price was asked.
 	usesCredit bool
-	// lapsesOn is when an order ends whose payment is still not booked, which then is credit. It is zero for other requests.
-	lapsesOn time.Time
 }
 
 func (s *story) request(reference string) *request {
@@ -83,6 +81,8 @@ func (s *story) decideOn(r *request) {
 	}
 	way, delay := pick(s, p.ways...), map[string]time.Duration{"renew": s.days(0, 44), "restore": s.days(0, 30)}[items[0].Operation]
 	switch operation := items[0].Operation; {
+	case operation == "restore" && p.paidRenewal(items[0].Name) != nil: // she does not pay twice
+		return
 	case len(p.contacts) == 0:
 		way = "exact"
 	case s.chance(map[string]int{"create": 5, "renew": 20, "restore": 50}[operation]):
@@ -91,7 +91,23 @@ func (s *story) decideOn(r *request) {
 		delay = s.days(60, 85)
 	}
 	p.unpaid = append(p.unpaid, r.Reference)
+	if slices.Contains(s.people[:agencyClients], p) {
+		s.later(delay, s.payAsAgency)
+		return
+	}
 	s.later(delay, func() { s.pay(p, r.Reference, way) })
+}
+
+// paidRenewal returns the renewal of a name for which she has paid in time, and still waits. It is nil if there is none.
+func (p *person) paidRenewal(text string) *item {
+	for _, w := range p.wishes {
+		for _, i := range w.items {
+			if i.Name == text && i.Operation == "renew" {
+				return &i
+			}
+		}
+	}
+	return nil
 }
 
 // wishFor returns nil for a request that is gone or asks for nothing.
@@ -108,9 +124,6 @@ func (s *story) wishFor(reference string) (*wish, *request) {
 		}
 	}
 	w.usesCredit = r.Due < priceOf(w.items)
-	if p := s.owners[reference]; p != nil && r.PayBy.Equal(p.orders[reference].Add(60*day)) {
-		w.lapsesOn = r.PayBy.Add(14 * day)
-	}
 	return w, r
 }
 
@@ -176,6 +189,11 @@ func (s *story) payInHerWay(e *entry, way string) bool {
 	case way == "old reference" && old != "" && s.call("GET /payment-requests/"+old, nil).isOK():
 		e.text = old
 		return slices.EqualFunc(s.requests[old].Items, r.Items, func(a, b item) bool { return a.Name == b.Name }) && s.orderedAt(r).IsZero()
+	case way == "mistyped":
+		e.text = e.text[:len(e.text)-1]
+		e.isUnclear = true
+	case way == "old account":
+		e.account = &s.bank.old
 	case way == "no reference":
 		e.text = "domain renewal"
 	case way == "only the name":
@@ -206,10 +224,11 @@ func (s *story) followUp(e *entry, way string) {
 		e.person.unpaid = append(e.person.unpaid, e.request)
 		s.later(s.days(8, 25), func() { s.pay(e.person, e.request, "exact") })
 	}
-	if e.kind == "payment" && len(e.person.contacts) > 0 && s.chance(4) {
+	if e.kind == "payment" && way != "agency" && len(e.person.contacts) > 0 && s.chance(4) {
 		s.later(s.days(2, 40), func() {
 			e.person.wishes = slices.DeleteFunc(e.person.wishes, func(w *wish) bool { return w.payment == e })
-			s.addEntry(&entry{kind: "return", person: e.person, amount: -e.amount, text: e.text, returns: e})
+			e.isUnclear = false // the bank has told whose it was
+			s.addEntry(&entry{kind: "return", account: e.account, person: e.person, amount: -e.amount, text: e.text, returns: e})
 		})
 	}
 }

@@ -62,6 +62,7 @@ func (s *story) newPerson(n int) *person {
 		ways: pick(s,
 			[]string{"exact", "exact", "spaces", "card", "card", "late"},
 			[]string{"together"},
+			[]string{"mistyped", "old account"},
 			[]string{"old reference", "old reference", "old reference", "twice", "late"},
 			[]string{"exact", "late", "twice", "too little", "too much", "too much", "no reference", "only the name", "old reference"}),
 	}
@@ -112,12 +113,15 @@ func (s *story) noteOrder(p *person, reference, how string) {
 	s.note(how, p, reference)
 }
 
-func (s *story) apply() {
-	p := pick(s, s.people...)
+func (s *story) apply() { s.applyFor(pick(s, s.people...), s.newName()) }
+
+func (s *story) applyFor(p *person, text string) (reference string) {
 	b := s.newBrowser(p.from)
-	a := b.post("/apply", s.details(p, url.Values{"name": {s.newName()}, "years": {pick(s, "1", "1", "2")}, "email": {p.email}}))
+	a := b.post("/apply", s.details(p, url.Values{"name": {text}, "years": {pick(s, "1", "1", "2")}, "email": {p.email}}))
 	s.hold(a.status == http.StatusOK, "%v cannot apply: %s", p, a.body)
-	s.noteOrder(p, referenceIn(string(b.post("/confirm", s.mailedLink(p.email, "/confirm")).body)), "applies")
+	reference = referenceIn(string(b.post("/confirm", s.mailedLink(p.email, "/confirm")).body))
+	s.noteOrder(p, reference, "applies")
+	return reference
 }
 
 func (s *story) renewOnSite() {

@@ -67,8 +67,8 @@ func (s *story) applySettings() {
 time_zone = %q
 seller = {name = "Example Registry", street = ["Quay 1"], postal_code = "6811 AA", city = "Arnhem", country = "NL", tax_number = "NL000099998B57", registration_number = "1"}
 tax = {category = "S", rate = "21"}
-bank_account = [{currency = %q, iban = %q}]
-`, s.zone, s.currency.code, iban)
+bank_account = [{currency = %q, iban = %q}, {currency = %[2]q, iban = %[4]q}]
+`, s.zone, s.currency.code, s.bank.main.iban, s.bank.old.iban)
 	for _, rate := range s.rates[1:] {
 		settings += fmt.Sprintf("[[tax_change]]\nfrom = %q\ncategory = \"S\"\nrate = \"%d.%d\"\n", rate.from.Format(time.DateOnly), rate.permille/10, rate.permille%10)
 	}

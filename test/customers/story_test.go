@@ -56,6 +56,8 @@ type story struct {
 	documents map[string]document
 	sold      map[string][]item // by reference
 	closed    []closedMonth
+	// awayUntil is when the bookkeeper is back from her two months' leave.
+	awayUntil time.Time
 	// backup is set during the time that a restore will lose.
 	backup     string
 	backedUpAt time.Time
@@ -95,7 +97,8 @@ func newStory(t *testing.T, program string, seed uint64) *story {
 	}
 	s.prices = map[string]amount{"create": s.currency.worth(2420), "renew": s.currency.worth(1210), "restore": s.currency.worth(6050)}
 	s.node = startNode(t, program, s.policy(false))
-	s.bank.importedUntil = s.today().Add(-day)
+	s.bank.main = account{iban: "NL91ABNA0417164300", importedUntil: s.today().Add(-2 * day)}
+	s.bank.old = account{iban: "NL20INGB0001234567", importedUntil: s.today().Add(-2 * day)}
 	s.applySettings()
 	s.MustCLI("registrar", "create", "house", "--house", "--name", "Front desk", "--email", "desk@nic.example", "--tld", "example")
 	s.applyPrices()
@@ -106,6 +109,10 @@ func newStory(t *testing.T, program string, seed uint64) *story {
 	for n := range 12 {
 		s.people = append(s.people, s.newPerson(n))
 	}
+	s.people[agencyClients].ways = []string{"mistyped", "old account"}
+	s.importHolders()
+	s.importStatement(&s.bank.main)
+	s.importStatement(&s.bank.old)
 	return s
 }
 
@@ -116,7 +123,7 @@ func referenceIn(text string) string {
 func (s *story) play() {
 	firstExpiry, end := s.now.AddDate(1, 0, 0), s.now.AddDate(0, *months, 0)
 	backupAt := firstExpiry.Add(s.days(20, 100))
-	for s.now.Before(end) {
+	for s.now.Before(end) || s.isBookkeeperAway() {
 		if s.now.Before(firstExpiry.Add(-60 * day)) {
 			for range 3 {
 				s.giveNames()
@@ -138,6 +145,9 @@ func (s *story) play() {
 			s.loseAndRestore()
 		case s.counts["backups"] == 0 && s.now.After(backupAt):
 			s.saveBackup()
+		case s.counts["backups"] > 0 && s.awayUntil.IsZero():
+			s.awayUntil = s.now.AddDate(0, 2, 0)
+			s.note("the bookkeeper leaves")
 		}
 	}
 	s.audit()
@@ -157,6 +167,7 @@ func (s *story) happen() {
 	}{
 		{4, s.giveNames}, {5, s.orderAtDesk}, {10, s.apply}, {8, s.handOver}, {5, s.renewOnSite}, {4, s.move}, {4, s.goToRegistrar},
 		{6, s.repaySomebody}, {4, s.issueCreditNote}, {4, s.changePrices}, {2, s.changeTax}, {4, s.chargeBankFee},
+		{8, s.compete}, {25, s.waiveShortfall},
 	} {
 		if s.chance(thing.percent) {
 			thing.do()
@@ -208,7 +219,7 @@ func (s *story) hold(isTrue bool, format string, args ...any) {
 	}
 	message := fmt.Sprintf(format, args...)
 	about := slices.DeleteFunc(slices.Clone(s.history), func(line string) bool {
-		return !strings.Contains(line, "backup") && !slices.ContainsFunc(s.people, func(p *person) bool {
+		return !strings.Contains(line, "backup") && !strings.Contains(line, "bookkeeper") && !slices.ContainsFunc(s.people, func(p *person) bool {
 			return strings.Contains(message, p.name) && strings.Contains(line, p.name)
 		})
 	})

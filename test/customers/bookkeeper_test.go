@@ -1,0 +1,158 @@
+package customers
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+func (s *story) isBookkeeperAway() bool { return s.now.Before(s.awayUntil) }
+
+// keepBooks is a bookkeeper who lets work lie for two weeks, and the old account for ten, unless the
+// registry says that a name waits for her.
+func (s *story) keepBooks() {
+	defer s.advance(time.Second)
+	if s.isBookkeeperAway() {
+		return
+	}
+	var toDo string
+	for _, r := range list[request](s.node, "/payment-requests", "show=held&") {
+		toDo += fmt.Sprint(r.Held)
+	}
+	if toDo != "" {
+		s.note("waits for the books")
+	}
+	isOverdue := func(e *entry) bool {
+		return !e.isDone() && e.account == &s.bank.main && s.today().Sub(e.day) > 14*day
+	}
+	isNeeded := toDo != "" || s.backup != "" || slices.ContainsFunc(s.bank.entries, isOverdue)
+	if isNeeded || s.chance(50) {
+		s.importStatement(&s.bank.main)
+		if strings.Contains(toDo, s.bank.old.iban) || s.today().Sub(s.bank.old.importedUntil) > 70*day {
+			s.importStatement(&s.bank.old)
+		}
+	}
+	s.readPayments()
+	if isNeeded || s.chance(60) {
+		s.decide()
+	}
+}
+
+func (s *story) importStatement(of *account) {
+	statement := s.statement(of, s.today().Add(-day))
+	s.bank.statements = append(s.bank.statements, statement)
+	s.upload(statement)
+	if s.chance(5) {
+		s.upload(pick(s, s.bank.statements...))
+	}
+}
+
+// readPayments requires each reported entry to be listed once, and a booked one to be its payer's.
+func (s *story) readPayments() {
+	listed := map[string][]bankPayment{}
+	for _, p := range list[bankPayment](s.node, "/bank-payments", "all=true&") {
+		listed[p.Reference] = append(listed[p.Reference], p)
+	}
+	for _, e := range s.bank.entries {
+		found := listed[e.id]
+		if e.state == "bank" || e.kind == "card" && e.state == "booked" && len(found) == 0 {
+			continue
+		}
+		s.hold(len(found) == 1 && found[0].Amount == e.total() && found[0].Day.Equal(e.day),
+			"%s of %v over %d is listed as %v", e.id, e.person, e.total(), found)
+		if e.state == "imported" && found[0].State == "waiting" {
+			s.note("waits: "+found[0].Doubt, e.id, e.person)
+		}
+		if e.state != "booked" && found[0].State == "booked" {
+			e.bookedOn = s.today()
+			s.note("booked", e.id, e.person)
+		}
+		e.state = found[0].State
+		e.number = found[0].Number
+		e.bookedTo = found[0].Request
+		if e.state == "booked" && e.bookedTo != "" && len(e.together) == 1 { // auditAccount sees to the shares
+			s.hold(s.ownerOf(e.bookedTo) == e.person, "%s of %v is booked to %v", e.id, e.person, s.ownerOf(e.bookedTo))
+		}
+	}
+	for _, e := range s.bank.entries {
+		delete(listed, e.id)
+	}
+	s.hold(len(listed) == 0, "the bank never had the payments %v", listed)
+}
+
+// decide has the bookkeeper find out what each waiting payment is for.
+func (s *story) decide() {
+	for _, e := range s.bank.entries {
+		e.isUnclear = e.isUnclear && !s.callsAbout(e)
+		switch {
+		case e.state != "waiting" || e.isUnclear:
+		case e.kind == "payout" || e.kind == "fee":
+			s.decideOnPayment(e, "dismiss", object{"reason": "booked by hand"})
+		case len(e.together) > 1:
+			var shares []object
+			for _, part := range e.together {
+				shares = append(shares, object{"to": s.targetOf(part), "amount": s.currency.format(part.amount)})
+			}
+			s.decideOnPayment(e, "divide", object{"shares": shares})
+		default:
+			if s.chance(15) {
+				s.decideOnPayment(e, "assign", object{"registrar": registrar})
+				s.decideOnPayment(e, "unassign", object{"reason": "the wrong line"})
+			}
+			s.decideOnPayment(e, "assign", object{"registrar": s.targetOf(e)})
+		}
+	}
+}
+
+// callsAbout reports whether a payer has noticed that her money bought nothing: her name is deleted,
+// or she has heard nothing for eleven weeks.
+func (s *story) callsAbout(e *entry) bool {
+	isDeleted := func(i item) bool { return s.names[i.Name] != nil && s.names[i.Name].isDeleted }
+	return s.today().Sub(e.day) > 77*day || slices.ContainsFunc(s.requests[e.request].Items, isDeleted)
+}
+
+func (s *story) decideOnPayment(e *entry, verb string, body object) {
+	line := fmt.Sprint("POST /bank-payments/", e.number, "/", verb)
+	a := s.call(line, body)
+	if row := regexp.MustCompile(`--differs-from (\d+)`).FindSubmatch(a.body); !a.isOK() && row != nil {
+		body["differs_from"], _ = strconv.Atoi(string(row[1]))
+		a = s.call(line, body)
+	}
+	s.hold(a.isOK(), "nobody can %s %s of %v: %s", verb, e.id, e.person, a.body)
+	s.note(verb, e.id, e.person, body)
+	s.readPayments() // its return may be the next
+}
+
+// targetOf returns the request that a payment is for, or a name if the payment quotes that or a restore
+// has lost the request.
+func (s *story) targetOf(e *entry) string {
+	switch {
+	case e.kind == "registrar":
+		return registrar
+	case e.kind == "return":
+		return cmp.Or(e.returns.bookedTo, s.targetOf(e.returns))
+	}
+	w, _ := s.wishFor(e.request)
+	if w == nil {
+		return s.requests[e.request].Items[0].Name
+	} else if slices.ContainsFunc(w.items, func(i item) bool { return i.Name == e.text }) {
+		return e.text
+	}
+	return e.request
+}
+
+// waiveShortfall lets a customer off who lacks about a euro.
+func (s *story) waiveShortfall() {
+	s.advance(time.Second) // a tick spends what has just come by card
+	for _, r := range list[*request](s.node, "/payment-requests", "") {
+		if r.Due > 0 && r.Due <= s.currency.worth(110) && r.Due < priceOf(r.itemsThatAre("open")) {
+			s.must("POST /payment-requests/"+r.Reference+"/waive", object{"amount": s.currency.format(r.Due), "reason": "Fee"})
+			s.note("waivers", s.ownerOf(r.Reference), r.Reference)
+			return
+		}
+	}
+}
