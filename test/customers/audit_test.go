@@ -240,7 +240,8 @@ func (s *story) auditRegistrar() {
 		Amount amount
 	}
 	for _, r := range list[row](s.node, "/registrars/"+registrar+"/ledger", "") {
-		if r.Kind != "deposit" && r.Kind != "tax" && (!r.At.Before(s.firstOpenMonth()) || slices.Contains([]string{"reservation", "reserve", "release"}, r.Kind)) {
+		isPayment := r.Kind == "deposit" || r.Kind == "reversal"
+		if !isPayment && r.Kind != "tax" && (!r.At.Before(s.firstOpenMonth()) || slices.Contains([]string{"reservation", "reserve", "release"}, r.Kind)) {
 			want += r.Amount
 		}
 	}
