@@ -82,7 +82,7 @@ func (req *request) planUnpaidRelease() (*plan, error) {
 				}
 				row := difference{Key: h.Name, Subject: displayOrderName(h.Name), Before: h.ToDo, After: "Leaves redemption"}
 				p.Rows = append(p.Rows, row)
-				if req.isTicked(h.Name) {
+				if !req.isConfirmed() || req.isTicked(h.Name) {
 					names = append(names, h.Name)
 				}
 			}
@@ -92,8 +92,11 @@ func (req *request) planUnpaidRelease() (*plan, error) {
 	if len(p.Rows) == 0 {
 		p.Notes = []string{"No name waits at the end of its redemption period."}
 	}
-	if err != nil || len(names) == 0 {
+	if err != nil || len(p.Rows) == 0 {
 		return p, err
+	}
+	if len(names) == 0 {
+		return nil, invalid("", "No name is ticked")
 	}
 	command, err := invoice.Release(names)
 	p.Button = "Release " + counted(len(names), "name", "names")
