@@ -52,13 +52,20 @@ func (s *story) awaitFinding(pattern string) {
 	})
 }
 
-// awaitCleanStatus requires that the status calls for nobody.
+// awaitCleanStatus requires that the status warns of nothing present. It rightly still counts the elections,
+// stalled disks and copies of the state of the last hour, into which the story packs the faults of years.
 func (s *story) awaitCleanStatus() {
+	ofThePast := regexp.MustCompile(`^(Elections|DiskStalls|RepeatedInstalls)/`)
+	isWarning := func(f finding) bool { return f.Urgency != "note" }
+	isPresent := func(f finding) bool { return isWarning(f) && !ofThePast.MatchString(f.Key) }
 	s.t.Helper()
 	s.holdSoon(othersCarryOn, "the status", func() error {
 		all, needsPerson, err := s.findings()
-		if needsPerson {
+		if slices.ContainsFunc(all, isPresent) {
 			return fmt.Errorf("no fault is left, and it lists %+v", all)
+		}
+		if needsPerson != slices.ContainsFunc(all, isWarning) {
+			return fmt.Errorf("its exit status does not fit %+v", all)
 		}
 		return err
 	})

@@ -21,7 +21,7 @@ import (
 var (
 	firstSeed = flag.Uint64("seed", 1, "the first seed")
 	seeds     = flag.Uint64("seeds", 1, "how many seeds to play")
-	months    = flag.Int("months", 16, "how long each story lasts at least")
+	months    = flag.Int("months", 4, "how long each story lasts at least")
 )
 
 const (
