@@ -22,10 +22,10 @@ func TestStoryBankByAPI(t *testing.T) {
 	staff.call("POST /v1/bank-statements", file("97")).is(200, `{"status": "done", "payments": {"booked": 1, "waiting": 2, "known": 0}}`)
 	staff.call("POST /v1/bank-statements", file("97")).is(200, `{"payments": {"booked": 0, "waiting": 0, "known": 3}}`)
 	staff.call("GET /v1/bank-payments", "").is(200, `{"items": [{"number": 2, "payer": "Holding", "reference": "B2"}, {"number": 3, "amount": "-3.00"}]}`)
-	// The registrar began with 1000000.00, and has registered one name for 10.00.
 	staff.call("POST /v1/bank-payments/2/divide", `{"shares": [{"to": "registrar-b", "amount": "5"}]}`).is(200)
-	staff.call("GET /v1/bank-payments/2", "").is(200, `{"state": "waiting", "rest": "15.00", "shares": [{"amount": "5.00"}]}`)
+	staff.call("GET /v1/bank-payments/2", "").is(200, `{"state": "waiting", "rest": "25.00", "shares": [{"amount": "5.00"}]}`)
 	staff.call("POST /v1/bank-payments/2/unassign", `{}`).is(200)
+	// The registrar began with 1000000.00, and has registered one name for 10.00.
 	staff.call("POST /v1/bank-payments/2/assign", `{"registrar": "registrar-b"}`).is(200, `{"balance": "1000020.00", "currency": "EUR"}`)
 	staff.call("POST /v1/bank-payments/2/assign", `{"registrar": "registrar-a"}`).is(409)
 	const byHand = `{"amount": "70.00", "currency": "EUR", "reference": "R-1", "booked_on": "2027-03-02"`
