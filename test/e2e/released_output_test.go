@@ -73,6 +73,7 @@ key ds example
 key roll example --dry-run
 key ds-seen example $key
 key generate example => standby tag
+key ds-removed example $standby
 key retire example $standby
 import zone $dir/import.zone --registrar registrar-b
 domain list
