@@ -112,7 +112,8 @@ func (p *primary) serve(ctx context.Context, q *slowQuery, send func([]byte) err
 	if session.failure != 0 {
 		p.stats.badSignatures.Add(1)
 		r := new(dns.Msg).SetRcode(m, dns.RcodeNotAuth)
-		p.logRefusal(ctx, q.client, "a signature does not hold", "key", display(session.stub.Hdr.Name), "error", dns.RcodeToString[int(session.failure)])
+		p.log.Log(ctx, p.refusalLevel(q.client), "a signature does not hold",
+			"key", display(session.stub.Hdr.Name), "error", dns.RcodeToString[int(session.failure)], "client", q.client)
 		return p.reply(session, m, r, q, send)
 	}
 	qtype := m.Question[0].Qtype
@@ -234,7 +235,8 @@ func (p *primary) transfer(ctx context.Context, session *tsigSession, m *dns.Msg
 		admitted = admitted || allow[i].admits(zone, q.client.Addr(), session.keyName(), q.encrypted)
 	}
 	if !admitted {
-		p.logRefusal(ctx, q.client, "transfer refused: no rule admits it", "zone", zone, "key", display(session.keyName()))
+		p.log.Log(ctx, p.refusalLevel(q.client), "transfer refused: no rule admits it",
+			"zone", zone, "key", display(session.keyName()), "client", q.client)
 		return refuse(dns.RcodeRefused, &p.stats.refused)
 	}
 	if q.transport == UDP && qtype == dns.TypeAXFR { // RFC 5936 section 4.2

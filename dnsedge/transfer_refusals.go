@@ -1,7 +1,6 @@
 package dnsedge
 
 import (
-	"context"
 	"log/slog"
 	"net/netip"
 	"sync"
@@ -33,11 +32,10 @@ func (r *refusalLog) admit(client netip.Addr, now time.Time) bool {
 	return true
 }
 
-// logRefusal tells the operator which address and key a refused secondary has used.
-func (p *primary) logRefusal(ctx context.Context, client netip.AddrPort, message string, args ...any) {
-	level := slog.LevelDebug
+// refusalLevel returns the level at which to log which address and key a refused secondary has used.
+func (p *primary) refusalLevel(client netip.AddrPort) slog.Level {
 	if p.refusals.admit(client.Addr(), time.Now()) {
-		level = slog.LevelInfo
+		return slog.LevelInfo
 	}
-	p.log.Log(ctx, level, message, append(args, "client", client)...)
+	return slog.LevelDebug
 }

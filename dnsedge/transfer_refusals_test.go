@@ -16,7 +16,7 @@ func TestRefusalsAreLoggedWithinABound(t *testing.T) {
 		for minute := 1; minute <= 2; minute++ {
 			for i := range byte(100) {
 				client := netip.AddrPortFrom(netip.AddrFrom4([4]byte{192, 0, 2, i / 2}), 53)
-				p.logRefusal(t.Context(), client, "refused")
+				p.log.Log(t.Context(), p.refusalLevel(client), "refused", "client", client)
 			}
 			lines := strings.Count(log.String(), "\n")
 			ofFirst := strings.Count(log.String(), "client=192.0.2.0:53")
