@@ -105,6 +105,9 @@ func (z *zoneCheck) requirePublished(tld *registry.TLD, owner registry.DomainNam
 }
 
 func (z *zoneCheck) compare(tld *registry.TLD, owner registry.DomainName, published []byte) {
+	if z.tx.IsBeingRemoved(tld.Name) { // its zone stays as it was while its objects go
+		return
+	}
 	if z.awaitsPublication(tld.Name, owner) || z.awaitsParking(tld, owner) {
 		return
 	}
