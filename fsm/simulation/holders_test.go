@@ -125,11 +125,29 @@ func (b *books) changed(e *event, t *touch) {
 	case t.effects.has(sponsor) && !own.has(code|clientHold): // its contacts follow the policy or the decision; organisations stay behind
 	case e.verb == "tick" && !own.has(code|clientHold) && isThinned(old, d) && e.is.isThin(d.Name, d.Sponsor):
 	case e.verb == "tick" && own == settings && len(d.Orgs) < len(old.Orgs) && len(b.moves) > 0:
+	case own == settings && e.givesRolesToNewHolder(d):
 	default:
 		b.require(e, e.does == "domain_update" && e.by == old.Sponsor, holders, "%q changed %s of %s: %v", e.by, d.Name, old.Sponsor, own)
 	}
 	isSameSecurity := sameElements(old.DS, d.DS) && sameElements(old.Keys, d.Keys)
 	b.require(e, isSameSecurity || e.isAutomatic() || e.by == old.Sponsor || e.staff != "", holders, "%q changed the DS records of %s of %s", e.by, d.Name, old.Sponsor)
+}
+
+// givesRolesToNewHolder reports whether the registrant has taken all roles of a name of the house registrar,
+// with an update of her contact that is no correction, or in a tick that finishes such an update.
+func (e *event) givesRolesToNewHolder(d *registry.Domain) bool {
+	houseRegistrar, found := e.tx.HouseRegistrar()
+	if !found || houseRegistrar.ID != d.Sponsor || e.tx.FeatureLevel() < registry.LevelWholeHandover {
+		return false
+	}
+	for _, link := range d.Contacts {
+		if link.ID.Key() != d.Registrant.Key() {
+			return false
+		}
+	}
+	update := e.executed.GetContactUpdate()
+	isRewritten := registry.ContactID(update.GetId()).Key() == d.Registrant.Key() && !update.GetIsCorrection()
+	return len(d.Contacts) > 0 && (isRewritten && e.by == d.Sponsor || e.verb == "tick")
 }
 
 // isThinned reports whether the name has lost its contacts, but for a registrant who has a deadline
