@@ -16,8 +16,8 @@ const (
 	// maxToldSecondaries bounds the zones on secondaries of which a node tells the others, so that the
 	// answers of all members fit one message.
 	maxToldSecondaries = 200
-	// secondaryPatience is how long a secondary may take for an update.
-	secondaryPatience = time.Minute
+	// maxSecondaryDelay is how long a secondary may take for an update.
+	maxSecondaryDelay = time.Minute
 	// farBehind is in publications, or in seconds where serials are times.
 	farBehind = 1000
 )
@@ -25,7 +25,7 @@ const (
 // IsLate reports whether a secondary cannot be reached, has taken no update for a minute although
 // there is one, or is far behind. On a busy registry every secondary is some publications behind.
 func IsLate(s *clusterpb.ZoneSecondary, now time.Time) bool {
-	if s.GetError() != "" || time.Duration(s.GetStuckSeconds())*time.Second >= secondaryPatience {
+	if s.GetError() != "" || time.Duration(s.GetStuckSeconds())*time.Second >= maxSecondaryDelay {
 		return true
 	}
 	behind := int32(s.GetSerial() - s.GetHeld())
@@ -33,7 +33,7 @@ func IsLate(s *clusterpb.ZoneSecondary, now time.Time) bool {
 		return false
 	}
 	toldAt := time.UnixMilli(s.GetAcknowledgedAtMs())
-	return behind > farBehind || s.GetAcknowledgedAtMs() != 0 && now.Sub(toldAt) > secondaryPatience
+	return behind > farBehind || s.GetAcknowledgedAtMs() != 0 && now.Sub(toldAt) > maxSecondaryDelay
 }
 
 func isAhead(s *clusterpb.ZoneSecondary, serial uint32) bool {
