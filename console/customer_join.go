@@ -103,6 +103,7 @@ func (req *request) offeredJoins(v *visible.View) (map[uint64]uint64, error) {
 
 func (req *request) planEqualJoins() (*plan, error) {
 	p := newJoinPlan()
+	p.StartsUnticked = true // a join cannot be undone
 	err := req.readVisible(func(v *visible.View) error {
 		joins, err := req.offeredJoins(v)
 		if err != nil {

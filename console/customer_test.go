@@ -43,6 +43,11 @@ func TestStoryClerkLooksAfterACustomer(t *testing.T) {
 		holdsAll(t, s.run(t, "billing", "join", "4", "1", "--dry-run"), "Hal Hoster, Bergen", "7.90 EUR of credit")
 		preview := s.as(t, "finance").get("/billing/requests").follow("Join equal customers")
 		preview.has("Customer 4: Hal Hoster, Bergen", "Customer 5: Hal Hoster").lacks("Muller")
+		for _, box := range elements(preview.find("section", "What will change"), "input") {
+			if hasAttribute(box, "checked") {
+				t.Errorf("%s is ticked although a join cannot be undone", attribute(box, "value"))
+			}
+		}
 		preview.submit("Join them", "_tick", "5", "reason", "one person")
 		holdsAll(t, s.run(t, "billing", "customer", "2"), "contacts: hal-5, hoster.", "Customer 4 has the same name")
 	})
