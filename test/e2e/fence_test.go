@@ -182,11 +182,11 @@ func TestStoryALeaderWithAnotherStateFencesItself(t *testing.T) {
 		_, err := os.Stat(note)
 		return err
 	})
+	waitGone(t, c, "n1") // until then the note may still be empty
 	text, err := os.ReadFile(note)
 	if err != nil || !strings.Contains(string(text), "differs from that of 2 of 3 voters") {
 		t.Errorf("the note (%v): %s", err, text)
 	}
-	waitGone(t, c, "n1")
 	c.MustCLI("cluster", "token", "--node", "n2") // the others go on
 	if out := c.MustCLI("registrar", "list", "--node", "n3"); strings.Contains(out, "(altered)") {
 		t.Errorf("the wrong state has spread: %s", out)
