@@ -35,6 +35,8 @@ type APIToken struct {
 	CreatedBy            string
 	IsByStaff            bool
 	CreatedAt, ExpiresAt time.Time
+	// UsedAt is up to a day before its last use. It is recorded from LevelEndReminders on.
+	UsedAt time.Time
 }
 
 // ID returns the name under which the token is listed and revoked.

@@ -25,6 +25,12 @@ const (
 	LevelTwinsByAccount = 9
 )
 
+// LevelStaffInvitations lets staff be invited to the console by mail.
+const LevelStaffInvitations = 9
+
+// LevelEndReminders records when API tokens are used, and when pinned certificates of the cluster's CA end.
+const LevelEndReminders = 9
+
 // LevelRetiredAddresses is the level from which the addresses of a removed node are remembered.
 const LevelRetiredAddresses uint32 = 9
 

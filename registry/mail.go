@@ -26,6 +26,14 @@ func RegistrarRecipient(id RegistrarID) Recipient { return Recipient(ToRegistrar
 // StaffRecipient returns the recipient for a member of staff.
 func StaffRecipient(name string) Recipient { return Recipient(ToStaff + ":" + name) }
 
+// Recipient returns who gets the mail about these logins: the member of staff, or the person's registrar.
+func (l *Logins) Recipient() Recipient {
+	if l.Registrar == "" {
+		return StaffRecipient(l.Name)
+	}
+	return RegistrarRecipient(l.Registrar)
+}
+
 // maxRecipientBytes is above the longest id or name with its kind.
 const maxRecipientBytes = 100
 

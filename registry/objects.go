@@ -400,6 +400,8 @@ type Registrar struct {
 	BarredCertificates [][]byte
 	// OwnCertificates describes those of its certificates that the cluster's CA did not issue.
 	OwnCertificates []PinnedCertificate
+	// IssuedCertificates describes the others, if they were pinned at feature level 9 or later.
+	IssuedCertificates []PinnedCertificate
 	// House marks the registry's own registrar. Staff and registrants give its orders, its credit has
 	// no limit, and it gets no invoices.
 	House bool

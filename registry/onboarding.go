@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// PinnedCertificate describes a certificate that the cluster's CA did not issue. Its fingerprint is
-// also in Registrar.CertificateSHA256. Only the EPP ports accept it.
+// PinnedCertificate describes a certificate whose fingerprint is in Registrar.CertificateSHA256.
+// Only the EPP ports accept one that the cluster's CA did not issue.
 type PinnedCertificate struct {
 	SHA256    []byte
 	Subject   string
@@ -74,7 +74,7 @@ const InvitationLifetime = 7 * 24 * time.Hour
 // NoticeInvitation is the kind of the notice that brings an invitation's link.
 const NoticeInvitation = "invitation"
 
-// Invitation lets one of a registrar's people log in to the console once, to add a passkey. Its
+// Invitation lets a person log in to the console once, to add a passkey. Its
 // link is either mailed or given to whoever invited.
 type Invitation struct {
 	// Email is where the link is mailed, and NoticeKey the key of that notice, which has the link's hash.

@@ -125,6 +125,7 @@ func apiTokenFields(f *fields, t *registry.APIToken) {
 	f.time(7, &t.CreatedAt)
 	f.time(8, &t.ExpiresAt)
 	f.flag(9, &t.IsByStaff)
+	f.time(10, &t.UsedAt)
 }
 
 func sessionFields(f *fields, s *registry.Session) {

@@ -76,6 +76,7 @@ func registrarFields(f *fields, r *registry.Registrar) {
 	message(f, 170, &r.Public, !r.Public.IsZero(), registrarPublicFields)
 	f.flag(950, &r.House)
 	messages(f, 951, &r.OwnCertificates, pinnedCertificateFields)
+	messages(f, 1840, &r.IssuedCertificates, pinnedCertificateFields)
 	messages(f, 952, &r.PassedTests, passedTestFields)
 }
 

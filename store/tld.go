@@ -188,6 +188,7 @@ func policyNamesFields(f *fields, p *registry.TLDPolicy) {
 	number(f, 131, &p.PurgeTimeSeconds)
 	text(f, 132, &p.SacrificialDomain)
 	number(f, 133, &p.ExpiryGraceDays)
+	f.flag(1840, &p.RenewalRestores)
 	number(f, 134, &p.ContactsAtTransfer)
 	f.flag(136, &p.NoSacrificialDomain)
 	numbers(f, 137, &p.Approval.NeededFor)
