@@ -84,6 +84,8 @@ type Config struct {
 	// CheckPeer is asked about each inbound connection before a byte of it is decoded, and
 	// again while it stands; an error closes it. nil admits whom ServerTLS admits.
 	CheckPeer func(tls.ConnectionState) error
+	// CheckServer is asked as often about each outbound connection that stands. It may be nil.
+	CheckServer func(tls.ConnectionState) error
 	// ClientTLS returns the configuration to dial a node with. The handshake made with it
 	// must fail unless the peer's certificate is of this cluster and names peerNodeID.
 	ClientTLS func(peerNodeID string) *tls.Config

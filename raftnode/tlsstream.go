@@ -41,13 +41,14 @@ const (
 // tlsStream is raft's stream layer: every connection is mutually authenticated before it is
 // handed over, so that no byte from a stranger is ever decoded.
 type tlsStream struct {
-	listener  net.Listener
-	advertise raftAddr
-	serverTLS *tls.Config
-	checkPeer func(tls.ConnectionState) error
-	clientTLS func(peerNodeID string) *tls.Config
-	heardAt   func(nodeID string) string
-	logger    *slog.Logger
+	listener    net.Listener
+	advertise   raftAddr
+	serverTLS   *tls.Config
+	checkPeer   func(tls.ConnectionState) error
+	checkServer func(tls.ConnectionState) error
+	clientTLS   func(peerNodeID string) *tls.Config
+	heardAt     func(nodeID string) string
+	logger      *slog.Logger
 
 	accepted   chan net.Conn
 	handshakes chan struct{}
@@ -83,20 +84,21 @@ func listenTLS(cfg *Config) (*tlsStream, error) {
 	}
 	closing, cancel := context.WithCancel(context.Background())
 	return &tlsStream{
-		listener:   listener,
-		advertise:  raftAddr(advertise),
-		serverTLS:  cfg.ServerTLS,
-		checkPeer:  cfg.CheckPeer,
-		clientTLS:  cfg.ClientTLS,
-		heardAt:    cfg.HeardAt,
-		logger:     cfg.Logger,
-		accepted:   make(chan net.Conn),
-		handshakes: make(chan struct{}, maxHandshakes),
-		closing:    closing,
-		close:      cancel,
-		conns:      make(map[*trackedConn]struct{}),
-		moved:      make(map[string]bool),
-		shaking:    make(map[string]int),
+		listener:    listener,
+		advertise:   raftAddr(advertise),
+		serverTLS:   cfg.ServerTLS,
+		checkPeer:   cfg.CheckPeer,
+		checkServer: cfg.CheckServer,
+		clientTLS:   cfg.ClientTLS,
+		heardAt:     cfg.HeardAt,
+		logger:      cfg.Logger,
+		accepted:    make(chan net.Conn),
+		handshakes:  make(chan struct{}, maxHandshakes),
+		closing:     closing,
+		close:       cancel,
+		conns:       make(map[*trackedConn]struct{}),
+		moved:       make(map[string]bool),
+		shaking:     make(map[string]int),
 	}, nil
 }
 
@@ -197,12 +199,9 @@ func (s *tlsStream) admit(raw net.Conn, source string) {
 	}
 }
 
-// recheck closes inbound connections whose peers may not speak to this node any more,
+// recheck closes connections whose peers may not speak to this node any more,
 // until Close.
 func (s *tlsStream) recheck() {
-	if s.checkPeer == nil {
-		return
-	}
 	ticker := time.NewTicker(recheckInterval)
 	defer ticker.Stop()
 	for {
@@ -220,7 +219,11 @@ func (s *tlsStream) recheck() {
 		}
 		s.mu.Unlock()
 		for c, peer := range standing {
-			if err := s.checkPeer(peer); err != nil {
+			check := s.checkServer
+			if c.inbound {
+				check = s.checkPeer
+			}
+			if err := check(peer); err != nil {
 				s.logger.Warn("closing a raft connection", "remote_address", c.RemoteAddr().String(), "error", err)
 				_ = c.Close() // refused, nothing to lose
 			}
@@ -281,6 +284,12 @@ func (s *tlsStream) dialAt(id, address string, patience, timeout time.Duration) 
 		_ = conn.Close() // the handshake's error says it all
 		return nil, fmt.Errorf("authenticate node %s at %s: %w", id, address, err)
 	}
+	if s.checkServer != nil {
+		state := conn.ConnectionState()
+		s.mu.Lock()
+		tracked.peer = &state
+		s.mu.Unlock()
+	}
 	return &exchangeConn{Conn: conn, timeout: patience}, nil
 }
 
@@ -323,7 +332,7 @@ type trackedConn struct {
 	stream  *tlsStream
 	inbound bool
 	once    sync.Once
-	// peer is what the handshake established, of an inbound connection; guarded by the
+	// peer is what the handshake established, if it is checked again; guarded by the
 	// stream's mu.
 	peer *tls.ConnectionState
 }

@@ -34,6 +34,9 @@ const LevelEndReminders = 9
 // LevelRetiredAddresses is the level from which the addresses of a removed node are remembered.
 const LevelRetiredAddresses uint32 = 9
 
+// LevelNodeRevocation lets the removal of a node revoke the earlier certificates of its name.
+const LevelNodeRevocation uint32 = 9
+
 // LevelSeparateCopies lets the copy of a contact serve again only for the contact that it was made from.
 const LevelSeparateCopies uint32 = 9
 

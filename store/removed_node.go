@@ -5,7 +5,10 @@ import (
 	"time"
 )
 
-const tableRetiredAddress table = 0x4f // IP address → when a node that had it was last removed
+const (
+	tableRetiredAddress table = 0x4f // IP address → when a node that had it was last removed
+	tableRevokedNode    table = 0x49 // node id → before when its certificates are revoked
+)
 
 // NodeRemovedAt returns when the node was removed, unless it has joined again since.
 func (tx *ReadTx) NodeRemovedAt(id string) (time.Time, bool) {
@@ -28,4 +31,22 @@ func (tx *ReadTx) AddressRetiredAt(address netip.Addr) (time.Time, bool) {
 // PutRetiredAddress remembers that a node with the address was removed.
 func (tx *Tx) PutRetiredAddress(address netip.Addr, at time.Time) {
 	tx.set(tableRetiredAddress.key().tail(address.String()), uintRow(uint64(at.UnixMilli())))
+}
+
+// NodeRevokedBefore returns the time before which a certificate of the node must not have been issued.
+// It outlasts the return of a node of that name.
+func (tx *ReadTx) NodeRevokedBefore(id string) (time.Time, bool) {
+	return tx.getTime(tableRevokedNode.key().tail(id), "revoked node")
+}
+
+// RevokeNode revokes the node's certificates from before the second of at. They tell no finer time.
+func (tx *Tx) RevokeNode(id string, at time.Time) {
+	tx.set(tableRevokedNode.key().tail(id), uintRow(uint64(at.Truncate(time.Second).UnixMilli())))
+}
+
+// NodeLeftUnrevoked reports whether the node is a former member whose last removal revoked nothing.
+func (tx *ReadTx) NodeLeftUnrevoked(id string) bool {
+	removedAt, isRemoved := tx.NodeRemovedAt(id)
+	before, isRevoked := tx.NodeRevokedBefore(id)
+	return isRemoved && (!isRevoked || before.Before(removedAt.Truncate(time.Second)))
 }

@@ -1536,10 +1536,11 @@ type RemoveMemberRequest struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	NodeId string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
 	// The operator who asks, established by the node that accepted the call, and why.
-	Actor         *fsmpb.Actor `protobuf:"bytes,2,opt,name=actor,proto3" json:"actor,omitempty"`
-	Reason        string       `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Actor           *fsmpb.Actor `protobuf:"bytes,2,opt,name=actor,proto3" json:"actor,omitempty"`
+	Reason          string       `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	KeepCertificate bool         `protobuf:"varint,4,opt,name=keep_certificate,json=keepCertificate,proto3" json:"keep_certificate,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *RemoveMemberRequest) Reset() {
@@ -1591,6 +1592,13 @@ func (x *RemoveMemberRequest) GetReason() string {
 		return x.Reason
 	}
 	return ""
+}
+
+func (x *RemoveMemberRequest) GetKeepCertificate() bool {
+	if x != nil {
+		return x.KeepCertificate
+	}
+	return false
 }
 
 type RemoveMemberResponse struct {
@@ -2738,10 +2746,12 @@ type ServiceCertificate struct {
 	Service     string                 `protobuf:"bytes,1,opt,name=service,proto3" json:"service,omitempty"`
 	ExpiresAtMs int64                  `protobuf:"varint,2,opt,name=expires_at_ms,json=expiresAtMs,proto3" json:"expires_at_ms,omitempty"`
 	// Releases up to 0.5.0 tell neither. Only the certificate of the node itself has its hosts.
-	ValidFromMs   int64    `protobuf:"varint,1400,opt,name=valid_from_ms,json=validFromMs,proto3" json:"valid_from_ms,omitempty"`
-	Hosts         []string `protobuf:"bytes,1401,rep,name=hosts,proto3" json:"hosts,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	ValidFromMs int64    `protobuf:"varint,1400,opt,name=valid_from_ms,json=validFromMs,proto3" json:"valid_from_ms,omitempty"`
+	Hosts       []string `protobuf:"bytes,1401,rep,name=hosts,proto3" json:"hosts,omitempty"`
+	// Of the node's own certificate: when the CA that issued it ends.
+	AuthorityExpiresAtMs int64 `protobuf:"varint,1402,opt,name=authority_expires_at_ms,json=authorityExpiresAtMs,proto3" json:"authority_expires_at_ms,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *ServiceCertificate) Reset() {
@@ -2800,6 +2810,13 @@ func (x *ServiceCertificate) GetHosts() []string {
 		return x.Hosts
 	}
 	return nil
+}
+
+func (x *ServiceCertificate) GetAuthorityExpiresAtMs() int64 {
+	if x != nil {
+		return x.AuthorityExpiresAtMs
+	}
+	return 0
 }
 
 type MailNoticesRequest struct {
@@ -10673,11 +10690,13 @@ func (*TransferLeaderResponse) Descriptor() ([]byte, []int) {
 }
 
 type RemoveRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	NodeId        string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
-	Reason        string                 `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	NodeId string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	Reason string                 `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	// The node is being rebuilt, and joins again with the certificate that it has.
+	KeepCertificate bool `protobuf:"varint,3,opt,name=keep_certificate,json=keepCertificate,proto3" json:"keep_certificate,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *RemoveRequest) Reset() {
@@ -10724,10 +10743,19 @@ func (x *RemoveRequest) GetReason() string {
 	return ""
 }
 
+func (x *RemoveRequest) GetKeepCertificate() bool {
+	if x != nil {
+		return x.KeepCertificate
+	}
+	return false
+}
+
 type RemoveResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The node could not be told; it finds out when it is refused.
-	Unnotified    bool `protobuf:"varint,1,opt,name=unnotified,proto3" json:"unnotified,omitempty"`
+	Unnotified bool `protobuf:"varint,1,opt,name=unnotified,proto3" json:"unnotified,omitempty"`
+	// Its certificates stay refused when another node takes its name.
+	Revoked       bool `protobuf:"varint,2,opt,name=revoked,proto3" json:"revoked,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10765,6 +10793,13 @@ func (*RemoveResponse) Descriptor() ([]byte, []int) {
 func (x *RemoveResponse) GetUnnotified() bool {
 	if x != nil {
 		return x.Unnotified
+	}
+	return false
+}
+
+func (x *RemoveResponse) GetRevoked() bool {
+	if x != nil {
+		return x.Revoked
 	}
 	return false
 }
@@ -23086,11 +23121,12 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x06sha256\x18\x05 \x01(\fR\x06sha256\"+\n" +
 	"\x10AddMemberRequest\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\"\x13\n" +
-	"\x11AddMemberResponse\"t\n" +
+	"\x11AddMemberResponse\"\x9f\x01\n" +
 	"\x13RemoveMemberRequest\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12,\n" +
 	"\x05actor\x18\x02 \x01(\v2\x16.cadastre.fsm.v1.ActorR\x05actor\x12\x16\n" +
-	"\x06reason\x18\x03 \x01(\tR\x06reason\"6\n" +
+	"\x06reason\x18\x03 \x01(\tR\x06reason\x12)\n" +
+	"\x10keep_certificate\x18\x04 \x01(\bR\x0fkeepCertificate\"6\n" +
 	"\x14RemoveMemberResponse\x12\x1e\n" +
 	"\n" +
 	"unnotified\x18\x01 \x01(\bR\n" +
@@ -23213,14 +23249,16 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1c\n" +
 	"\n" +
-	"last_at_ms\x18\x03 \x01(\x03R\blastAtMs\"\x8e\x01\n" +
+	"last_at_ms\x18\x03 \x01(\x03R\blastAtMs\"\xc6\x01\n" +
 	"\x12ServiceCertificate\x12\x18\n" +
 	"\aservice\x18\x01 \x01(\tR\aservice\x12\"\n" +
 	"\rexpires_at_ms\x18\x02 \x01(\x03R\vexpiresAtMs\x12#\n" +
 	"\rvalid_from_ms\x18\xf8\n" +
 	" \x01(\x03R\vvalidFromMs\x12\x15\n" +
 	"\x05hosts\x18\xf9\n" +
-	" \x03(\tR\x05hosts\"^\n" +
+	" \x03(\tR\x05hosts\x126\n" +
+	"\x17authority_expires_at_ms\x18\xfa\n" +
+	" \x01(\x03R\x14authorityExpiresAtMs\"^\n" +
 	"\x12MailNoticesRequest\x12\x1c\n" +
 	"\trecipient\x18\x01 \x01(\tR\trecipient\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12\x14\n" +
@@ -23834,14 +23872,16 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\n" +
 	"to_node_id\x18\x01 \x01(\tR\btoNodeId\x12\x17\n" +
 	"\x06reason\x18\xe8\x02 \x01(\tR\x06reason\"\x18\n" +
-	"\x16TransferLeaderResponse\"@\n" +
+	"\x16TransferLeaderResponse\"k\n" +
 	"\rRemoveRequest\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x16\n" +
-	"\x06reason\x18\x02 \x01(\tR\x06reason\"0\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\x12)\n" +
+	"\x10keep_certificate\x18\x03 \x01(\bR\x0fkeepCertificate\"J\n" +
 	"\x0eRemoveResponse\x12\x1e\n" +
 	"\n" +
 	"unnotified\x18\x01 \x01(\bR\n" +
-	"unnotified\"\x11\n" +
+	"unnotified\x12\x18\n" +
+	"\arevoked\x18\x02 \x01(\bR\arevoked\"\x11\n" +
 	"\x0fClockGetRequest\"?\n" +
 	"\x10ClockGetResponse\x12\x12\n" +
 	"\x04mode\x18\x01 \x01(\rR\x04mode\x12\x17\n" +

@@ -73,8 +73,14 @@ func (r *Context) nodeDeed(c *fsmpb.NodeDeed) (*fsmpb.Result, error) {
 	return OK(), nil
 }
 
-// nodeRemove ends a node's membership; from here on its certificate admits it no more.
+// nodeRemove ends a node's membership; from here on its certificate admits it no more. A revocation
+// makes that last when the name returns. It can also follow later, as for a node that a restore dropped.
 func (r *Context) nodeRemove(c *fsmpb.NodeRemove) (*fsmpb.Result, error) {
+	revokes := c.GetRevoke() && r.Has(registry.LevelNodeRevocation)
+	if revokes && r.tx.NodeLeftUnrevoked(c.GetNodeId()) {
+		r.tx.RevokeNode(c.GetNodeId(), r.tx.LeaderNow())
+		return OK(), nil
+	}
 	node, found := r.tx.Node(c.GetNodeId())
 	if !found {
 		return nil, Refuse(registry.CodeObjectDoesNotExist, "node", c.GetNodeId(), "there is no such member; see: cadastre cluster members")
@@ -85,6 +91,9 @@ func (r *Context) nodeRemove(c *fsmpb.NodeRemove) (*fsmpb.Result, error) {
 	r.endRunningRemoval(c.GetNodeId())
 	r.tx.DeleteNode(c.GetNodeId())
 	r.tx.PutRemovedNode(c.GetNodeId(), r.tx.LeaderNow())
+	if revokes {
+		r.tx.RevokeNode(c.GetNodeId(), r.tx.LeaderNow())
+	}
 	if r.tx.FeatureLevel() >= registry.LevelRetiredAddresses {
 		for _, text := range []string{node.RaftAddress, node.GRPCAddress} {
 			if address, err := netip.ParseAddrPort(text); err == nil { // else it is a host name
