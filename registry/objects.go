@@ -548,7 +548,12 @@ type Node struct {
 	RaftAddress string // host:port
 	GRPCAddress string // host:port
 	JoinedAt    time.Time
+	// DNSAddresses are the other addresses at which resolvers reach the node.
+	DNSAddresses []netip.Addr
 }
+
+// MaxNodeDNSAddresses bounds Node.DNSAddresses. It is enough for both families of dozens of TLDs.
+const MaxNodeDNSAddresses = 128
 
 // ClockMode says where registry time comes from. Stored.
 type ClockMode uint8

@@ -39,6 +39,7 @@ func nodeFields(f *fields, n *registry.Node) {
 	text(f, 3, &n.RaftAddress)
 	text(f, 4, &n.GRPCAddress)
 	f.time(5, &n.JoinedAt)
+	f.addresses(6, &n.DNSAddresses)
 }
 
 // JoinToken admits one node to the cluster, once, before ExpiresAt (leaders' time).

@@ -14956,9 +14956,11 @@ func (x *SetRoleRequest) GetReason() string {
 }
 
 type AnnounceRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	RaftAddress   string                 `protobuf:"bytes,1,opt,name=raft_address,json=raftAddress,proto3" json:"raft_address,omitempty"`
-	GrpcAddress   string                 `protobuf:"bytes,2,opt,name=grpc_address,json=grpcAddress,proto3" json:"grpc_address,omitempty"`
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	RaftAddress string                 `protobuf:"bytes,1,opt,name=raft_address,json=raftAddress,proto3" json:"raft_address,omitempty"`
+	GrpcAddress string                 `protobuf:"bytes,2,opt,name=grpc_address,json=grpcAddress,proto3" json:"grpc_address,omitempty"`
+	// The other IP addresses at which resolvers reach the node; from feature level 9.
+	DnsAddresses  []string `protobuf:"bytes,3,rep,name=dns_addresses,json=dnsAddresses,proto3" json:"dns_addresses,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -15005,6 +15007,13 @@ func (x *AnnounceRequest) GetGrpcAddress() string {
 		return x.GrpcAddress
 	}
 	return ""
+}
+
+func (x *AnnounceRequest) GetDnsAddresses() []string {
+	if x != nil {
+		return x.DnsAddresses
+	}
+	return nil
 }
 
 type AnnounceResponse struct {
@@ -24205,10 +24214,11 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x0eSetRoleRequest\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\rR\x04role\x12\x16\n" +
-	"\x06reason\x18\x03 \x01(\tR\x06reason\"W\n" +
+	"\x06reason\x18\x03 \x01(\tR\x06reason\"|\n" +
 	"\x0fAnnounceRequest\x12!\n" +
 	"\fraft_address\x18\x01 \x01(\tR\vraftAddress\x12!\n" +
-	"\fgrpc_address\x18\x02 \x01(\tR\vgrpcAddress\"\x12\n" +
+	"\fgrpc_address\x18\x02 \x01(\tR\vgrpcAddress\x12#\n" +
+	"\rdns_addresses\x18\x03 \x03(\tR\fdnsAddresses\"\x12\n" +
 	"\x10AnnounceResponse\"[\n" +
 	"\x15RevokeOperatorRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +

@@ -60,6 +60,11 @@ func (r *Context) nodeUpdate(c *fsmpb.NodeUpdate) (*fsmpb.Result, error) {
 		}
 	}
 	node.RaftAddress, node.GRPCAddress = c.GetRaftAddress(), c.GetGrpcAddress()
+	node.DNSAddresses = nil
+	for _, text := range c.GetDnsAddresses() {
+		address, _ := netip.ParseAddr(text) // the Checker has tried it
+		node.DNSAddresses = append(node.DNSAddresses, address)
+	}
 	r.tx.PutNode(node)
 	return OK(), nil
 }
@@ -95,6 +100,9 @@ func (r *Context) nodeRemove(c *fsmpb.NodeRemove) (*fsmpb.Result, error) {
 		r.tx.RevokeNode(c.GetNodeId(), r.tx.LeaderNow())
 	}
 	if r.tx.FeatureLevel() >= registry.LevelRetiredAddresses {
+		for _, address := range node.DNSAddresses {
+			r.tx.PutRetiredAddress(address, r.tx.LeaderNow())
+		}
 		for _, text := range []string{node.RaftAddress, node.GRPCAddress} {
 			if address, err := netip.ParseAddrPort(text); err == nil { // else it is a host name
 				r.tx.PutRetiredAddress(address.Addr(), r.tx.LeaderNow())

@@ -3,6 +3,7 @@ package core
 import (
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -162,6 +163,11 @@ func (k *Checker) nodeJoin(c *fsmpb.NodeJoin) {
 
 func (k *Checker) nodeUpdate(c *fsmpb.NodeUpdate) {
 	k.node(&fsmpb.Node{Id: c.GetNodeId(), RaftAddress: c.GetRaftAddress(), GrpcAddress: c.GetGrpcAddress()})
+	k.Count("dns_addresses", len(c.GetDnsAddresses()), registry.MaxNodeDNSAddresses)
+	for _, text := range c.GetDnsAddresses() {
+		address, err := netip.ParseAddr(text)
+		k.Require(err == nil && address.Zone() == "", "dns_addresses", text, "want an IP address")
+	}
 }
 
 func (k *Checker) nodeRole(c *fsmpb.NodeRole) {

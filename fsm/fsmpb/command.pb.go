@@ -7826,10 +7826,12 @@ func (x *NodeRemove) GetRevoke() bool {
 
 // NodeUpdate changes the addresses of a member.
 type NodeUpdate struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	NodeId        string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
-	RaftAddress   string                 `protobuf:"bytes,2,opt,name=raft_address,json=raftAddress,proto3" json:"raft_address,omitempty"`
-	GrpcAddress   string                 `protobuf:"bytes,3,opt,name=grpc_address,json=grpcAddress,proto3" json:"grpc_address,omitempty"`
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	NodeId      string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	RaftAddress string                 `protobuf:"bytes,2,opt,name=raft_address,json=raftAddress,proto3" json:"raft_address,omitempty"`
+	GrpcAddress string                 `protobuf:"bytes,3,opt,name=grpc_address,json=grpcAddress,proto3" json:"grpc_address,omitempty"`
+	// The other IP addresses at which resolvers reach the node.
+	DnsAddresses  []string `protobuf:"bytes,4,rep,name=dns_addresses,json=dnsAddresses,proto3" json:"dns_addresses,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7883,6 +7885,13 @@ func (x *NodeUpdate) GetGrpcAddress() string {
 		return x.GrpcAddress
 	}
 	return ""
+}
+
+func (x *NodeUpdate) GetDnsAddresses() []string {
+	if x != nil {
+		return x.DnsAddresses
+	}
+	return nil
 }
 
 // NodeRole changes whether a member is to vote.
@@ -26244,12 +26253,13 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\n" +
 	"NodeRemove\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x16\n" +
-	"\x06revoke\x18\x02 \x01(\bR\x06revoke\"k\n" +
+	"\x06revoke\x18\x02 \x01(\bR\x06revoke\"\x90\x01\n" +
 	"\n" +
 	"NodeUpdate\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12!\n" +
 	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\x12!\n" +
-	"\fgrpc_address\x18\x03 \x01(\tR\vgrpcAddress\"7\n" +
+	"\fgrpc_address\x18\x03 \x01(\tR\vgrpcAddress\x12#\n" +
+	"\rdns_addresses\x18\x04 \x03(\tR\fdnsAddresses\"7\n" +
 	"\bNodeRole\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\rR\x04role\"\x1a\n" +

@@ -28,7 +28,11 @@ func clusterGenerators() []generator {
 		}},
 		{"node_join", "nodes", 1, byCluster(), func(g *dice) proto.Message { return &fsmpb.NodeJoin{TokenSha256: g.sum(1), Node: node(g.nodeID())} }},
 		{"node_update", "nodes", 1, byCluster(), func(g *dice) proto.Message {
-			return &fsmpb.NodeUpdate{NodeId: g.nodeID(), RaftAddress: g.unique("node.test:")}
+			update := &fsmpb.NodeUpdate{NodeId: g.nodeID(), RaftAddress: g.unique("node.test:")}
+			if g.level >= registry.LevelRetiredAddresses {
+				update.DnsAddresses = []string{"192.0.2.53", "2001:db8::53"}
+			}
+			return update
 		}},
 		{"node_remove", "nodes", 1, keeper, func(g *dice) proto.Message { return &fsmpb.NodeRemove{NodeId: g.nodeID()} }},
 		{"node_role", "nodes", 1, keeper, func(g *dice) proto.Message { return &fsmpb.NodeRole{NodeId: g.nodeID(), Role: g.nodeRole()} }},
