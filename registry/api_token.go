@@ -111,6 +111,20 @@ func (t *APIToken) State(now time.Time) string {
 	}
 }
 
+// apiTokenUseLasts is how long a token counts as in use, which covers a monthly job.
+const apiTokenUseLasts = 35 * 24 * time.Hour
+
+// IsInUse reports whether the token has not expired, and was used lately.
+func (t *APIToken) IsInUse(now time.Time) bool {
+	return now.Before(t.ExpiresAt) && now.Sub(t.UsedAt) < apiTokenUseLasts
+}
+
+// NeedsSuccessor reports whether a token in use is in the last third of its life. Before that, one that
+// was made for a few days is no reason for a reminder.
+func (t *APIToken) NeedsSuccessor(now time.Time) bool {
+	return t.IsInUse(now) && t.ExpiresAt.Sub(now) <= t.ExpiresAt.Sub(t.CreatedAt)/3
+}
+
 // ParseAPITokenNetworks reads networks as people write them; an address stands for itself alone.
 func ParseAPITokenNetworks(texts []string) (networks []string, err error) {
 	for _, text := range texts {

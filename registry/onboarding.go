@@ -25,6 +25,11 @@ func (r *Registrar) OwnCertificate(fingerprint []byte) *PinnedCertificate {
 	return nil
 }
 
+// DatedCertificates returns the pinned certificates whose ends are known.
+func (r *Registrar) DatedCertificates() []PinnedCertificate {
+	return slices.Concat(r.OwnCertificates, r.IssuedCertificates)
+}
+
 // TestOperation is an EPP operation of a registrar's technical test. Stored.
 type TestOperation string
 
