@@ -31,6 +31,10 @@ const LevelStaffInvitations = 9
 // LevelEndReminders records when API tokens are used, and when pinned certificates of the cluster's CA end.
 const LevelEndReminders = 9
 
+// LevelSourceLimits lets a zone file delete only what zone files alone have brought, and keeps a source
+// without registrars from ending a pending transfer.
+const LevelSourceLimits uint32 = 9
+
 // LevelRetiredAddresses is the level from which the addresses of a removed node are remembered.
 const LevelRetiredAddresses uint32 = 9
 

@@ -8,6 +8,9 @@ const tableMirrored table = 0xa3 // TLD, kind, name or id in the source → Foll
 // kindOtherID marks a second row, under its id here, for a contact that has another id in the source.
 const kindOtherID registry.ObjectKind = 'o'
 
+// kindZoneOnly marks the row of a domain or host that only zone files have had.
+const kindZoneOnly registry.ObjectKind = 'z'
+
 // Mirrored connects an object of the source of a following TLD with the one that stands for it here.
 type Mirrored struct {
 	ROID registry.ROID
@@ -90,6 +93,25 @@ func (tx *Tx) DeleteMirrored(tld registry.DomainName, kind registry.ObjectKind, 
 	if o.OtherID != "" {
 		tx.del(mirroredKey(tld, kindOtherID, string(o.OtherID)))
 	}
+}
+
+func zoneOnlyKey(tld registry.DomainName, kind registry.ObjectKind, name string) key {
+	return mirroredKey(tld, kindZoneOnly, string(rune(kind))+name)
+}
+
+// IsZoneOnly reports whether a zone file brought the domain or host, and no other source has had it since.
+func (tx *ReadTx) IsZoneOnly(tld registry.DomainName, kind registry.ObjectKind, name string) bool {
+	_, found := getValue(tx, zoneOnlyKey(tld, kind, name), "followed object", mirroredFields)
+	return found
+}
+
+// SetZoneOnly sets what IsZoneOnly reports.
+func (tx *Tx) SetZoneOnly(tld registry.DomainName, kind registry.ObjectKind, name string, isZoneOnly bool) {
+	if isZoneOnly {
+		tx.set(zoneOnlyKey(tld, kind, name), writeRow(&Mirrored{}, mirroredFields))
+		return
+	}
+	tx.del(zoneOnlyKey(tld, kind, name))
 }
 
 // ForgetMirrored deletes up to limit rows of a TLD after the cursor. It returns the next cursor, ""

@@ -18934,9 +18934,11 @@ type ListFollowedRequest struct {
 	// A followed.List.
 	List string `protobuf:"bytes,2,opt,name=list,proto3" json:"list,omitempty"`
 	// The cursor from the page before.
-	After         string `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"`
-	AsOfMs        int64  `protobuf:"varint,4,opt,name=as_of_ms,json=asOfMs,proto3" json:"as_of_ms,omitempty"`
-	Roid          string `protobuf:"bytes,5,opt,name=roid,proto3" json:"roid,omitempty"`
+	After  string `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"`
+	AsOfMs int64  `protobuf:"varint,4,opt,name=as_of_ms,json=asOfMs,proto3" json:"as_of_ms,omitempty"`
+	Roid   string `protobuf:"bytes,5,opt,name=roid,proto3" json:"roid,omitempty"`
+	// Leaves out the names and addresses about which a zone file says nothing.
+	ForZoneFile   bool `protobuf:"varint,6,opt,name=for_zone_file,json=forZoneFile,proto3" json:"for_zone_file,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -19004,6 +19006,13 @@ func (x *ListFollowedRequest) GetRoid() string {
 		return x.Roid
 	}
 	return ""
+}
+
+func (x *ListFollowedRequest) GetForZoneFile() bool {
+	if x != nil {
+		return x.ForZoneFile
+	}
+	return false
 }
 
 type ListFollowedResponse struct {
@@ -24544,13 +24553,14 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x06serial\x18\x01 \x01(\rR\x06serial\x12\x10\n" +
 	"\x03rrs\x18\x02 \x01(\fR\x03rrs\x12\x12\n" +
 	"\x04done\x18\x03 \x01(\bR\x04done\x12\x16\n" +
-	"\x06owners\x18\x04 \x01(\x04R\x06owners\"\x7f\n" +
+	"\x06owners\x18\x04 \x01(\x04R\x06owners\"\xa3\x01\n" +
 	"\x13ListFollowedRequest\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x12\n" +
 	"\x04list\x18\x02 \x01(\tR\x04list\x12\x14\n" +
 	"\x05after\x18\x03 \x01(\tR\x05after\x12\x18\n" +
 	"\bas_of_ms\x18\x04 \x01(\x03R\x06asOfMs\x12\x12\n" +
-	"\x04roid\x18\x05 \x01(\tR\x04roid\"V\n" +
+	"\x04roid\x18\x05 \x01(\tR\x04roid\x12\"\n" +
+	"\rfor_zone_file\x18\x06 \x01(\bR\vforZoneFile\"V\n" +
 	"\x14ListFollowedResponse\x12\x14\n" +
 	"\x05items\x18\x01 \x03(\tR\x05items\x12\x12\n" +
 	"\x04next\x18\x02 \x01(\tR\x04next\x12\x14\n" +
