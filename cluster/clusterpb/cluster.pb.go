@@ -279,9 +279,11 @@ func (x *NotLeader) GetLeaderAddress() string {
 }
 
 type ReachRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	RaftAddress   string                 `protobuf:"bytes,1,opt,name=raft_address,json=raftAddress,proto3" json:"raft_address,omitempty"`
-	GrpcAddress   string                 `protobuf:"bytes,2,opt,name=grpc_address,json=grpcAddress,proto3" json:"grpc_address,omitempty"`
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	RaftAddress string                 `protobuf:"bytes,1,opt,name=raft_address,json=raftAddress,proto3" json:"raft_address,omitempty"`
+	GrpcAddress string                 `protobuf:"bytes,2,opt,name=grpc_address,json=grpcAddress,proto3" json:"grpc_address,omitempty"`
+	// Empty: not to be tried.
+	GossipAddress string `protobuf:"bytes,3,opt,name=gossip_address,json=gossipAddress,proto3" json:"gossip_address,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -330,10 +332,18 @@ func (x *ReachRequest) GetGrpcAddress() string {
 	return ""
 }
 
+func (x *ReachRequest) GetGossipAddress() string {
+	if x != nil {
+		return x.GossipAddress
+	}
+	return ""
+}
+
 type ReachResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Why the caller is not there; "" if it is.
 	Problem       string `protobuf:"bytes,1,opt,name=problem,proto3" json:"problem,omitempty"`
+	GossipProblem string `protobuf:"bytes,2,opt,name=gossip_problem,json=gossipProblem,proto3" json:"gossip_problem,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -371,6 +381,13 @@ func (*ReachResponse) Descriptor() ([]byte, []int) {
 func (x *ReachResponse) GetProblem() string {
 	if x != nil {
 		return x.Problem
+	}
+	return ""
+}
+
+func (x *ReachResponse) GetGossipProblem() string {
+	if x != nil {
+		return x.GossipProblem
 	}
 	return ""
 }
@@ -23071,12 +23088,14 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x06reason\x18\x04 \x01(\tR\x06reason\"O\n" +
 	"\tNotLeader\x12\x1b\n" +
 	"\tleader_id\x18\x01 \x01(\tR\bleaderId\x12%\n" +
-	"\x0eleader_address\x18\x02 \x01(\tR\rleaderAddress\"T\n" +
+	"\x0eleader_address\x18\x02 \x01(\tR\rleaderAddress\"{\n" +
 	"\fReachRequest\x12!\n" +
 	"\fraft_address\x18\x01 \x01(\tR\vraftAddress\x12!\n" +
-	"\fgrpc_address\x18\x02 \x01(\tR\vgrpcAddress\")\n" +
+	"\fgrpc_address\x18\x02 \x01(\tR\vgrpcAddress\x12%\n" +
+	"\x0egossip_address\x18\x03 \x01(\tR\rgossipAddress\"P\n" +
 	"\rReachResponse\x12\x18\n" +
-	"\aproblem\x18\x01 \x01(\tR\aproblem\"3\n" +
+	"\aproblem\x18\x01 \x01(\tR\aproblem\x12%\n" +
+	"\x0egossip_problem\x18\x02 \x01(\tR\rgossipProblem\"3\n" +
 	"\x0eHasCopyRequest\x12!\n" +
 	"\fgrpc_address\x18\x01 \x01(\tR\vgrpcAddress\"\x11\n" +
 	"\x0fHasCopyResponse\"l\n" +
