@@ -117,6 +117,17 @@ func (s *AdminService) Remove(ctx context.Context, req *clusterpb.RemoveRequest)
 	return &clusterpb.RemoveResponse{Unnotified: resp.GetUnnotified()}, nil
 }
 
+// RecordDrill tells this node that a recovery file has passed a drill.
+func (s *AdminService) RecordDrill(_ context.Context, req *clusterpb.RecordDrillRequest) (*clusterpb.RecordDrillResponse, error) {
+	if s.drilled == nil {
+		return nil, Refuse(registry.CodeParameterPolicy, "", "", "this node has no backup.destination")
+	}
+	if err := s.drilled(req.GetFingerprint()); err != nil {
+		return nil, Refuse(registry.CodeParameterPolicy, "", "", err.Error())
+	}
+	return &clusterpb.RecordDrillResponse{}, nil
+}
+
 // Backup sends a checkpoint of this node's state.
 func (s *AdminService) Backup(_ *clusterpb.BackupRequest, stream grpc.ServerStreamingServer[clusterpb.CheckpointChunk]) error {
 	return s.sendCheckpoint(stream.Context(), stream)

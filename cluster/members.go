@@ -166,6 +166,7 @@ func (s *Server) QueryMember(ctx context.Context, m *clusterpb.Member) *clusterp
 	m.AppendMicroseconds, m.OldClients = status.GetAppendMicroseconds(), status.GetOldClients()
 	m.SendsDeposits, m.Health, m.Location = status.GetSendsDeposits(), status.GetHealth(), status.GetLocation()
 	m.Certificates, m.Backup, m.Unready = status.GetCertificates(), status.GetBackup(), status.GetUnready()
+	m.Offsite = status.GetOffsite()
 	m.RaftSilent = status.GetFailed() || status.GetStalled()
 	if len(m.Unready) > 0 {
 		m.Problem = strings.Join(m.Unready, "; ")

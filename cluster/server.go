@@ -67,6 +67,8 @@ type ServerConfig struct {
 	ConsoleURL string
 	// Tell adds what the node knows of itself to its status: disk, certificates, backups; nil: nothing.
 	Tell func(*clusterpb.StatusResponse)
+	// Drilled notes that the recovery file with this fingerprint has passed a drill. It may be nil.
+	Drilled func(fingerprint string) error
 	// Recorder has the figures of the last hour; nil: there are none.
 	Recorder *health.Recorder
 	// TellHealth adds what the node has found by itself to its health; nil: nothing.
@@ -103,6 +105,7 @@ type Server struct {
 	gossip     *gossip.Gossip
 	version    string
 	tell       func(*clusterpb.StatusResponse)
+	drilled    func(fingerprint string) error
 	maxLevel   uint32
 	gate       *gatekeeper
 	calls      *callStats
@@ -135,20 +138,20 @@ type Server struct {
 // NewServer returns a server that does not serve yet.
 func NewServer(cfg ServerConfig) *Server {
 	s := &Server{
-		nodeID:      cfg.NodeID,
-		placement:   &placement{},
-		creds:       cfg.Credentials,
-		raft:        cfg.Raft,
-		store:       cfg.Store,
-		forwarder:   cfg.Forwarder,
-		peers:       cfg.Peers,
-		probers:     cfg.Probers,
-		hints:       cfg.Hints,
-		onRemoved:   cfg.Removed,
-		log:         cfg.Log,
-		gossip:      cfg.Gossip,
-		version:     cfg.Version,
-		tell:        cfg.Tell,
+		nodeID:    cfg.NodeID,
+		placement: &placement{},
+		creds:     cfg.Credentials,
+		raft:      cfg.Raft,
+		store:     cfg.Store,
+		forwarder: cfg.Forwarder,
+		peers:     cfg.Peers,
+		probers:   cfg.Probers,
+		hints:     cfg.Hints,
+		onRemoved: cfg.Removed,
+		log:       cfg.Log,
+		gossip:    cfg.Gossip,
+		version:   cfg.Version,
+		tell:      cfg.Tell, drilled: cfg.Drilled,
 		maxLevel:    cfg.MaxFeatureLevel,
 		requested:   &requestedKey{},
 		refused:     &refusedClones{},

@@ -10,7 +10,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"cadastre/cluster/seed"
+	"cadastre/backup"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -78,7 +78,7 @@ func TestRestoreRepeatsEveryErasure(t *testing.T) {
 				w.repeatErasuresOf(lost)
 				w.requireNoRowWith("secretword")
 				w.requireSound()
-				if missing := seed.MissingErasures(w.erasures(), lost.savedErasures()); len(missing) > 0 {
+				if missing := backup.MissingErasures(w.erasures(), lost.savedErasures()); len(missing) > 0 {
 					t.Errorf("the next restore would repeat %+v again", missing)
 				}
 			}
@@ -97,11 +97,11 @@ func (w *world) erasures() (all []registry.Erasure) {
 // savedErasures returns the erasures as a restore reads them from the list.
 func (w *world) savedErasures() []registry.Erasure {
 	w.t.Helper()
-	path, err := seed.SaveErasureList(w.t.TempDir(), "one", w.erasures())
+	path, err := backup.SaveErasureList(w.t.TempDir(), "one", w.erasures())
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	listed, err := seed.ReadErasureList(path, "one")
+	listed, err := backup.ReadErasureList(path, "one")
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"cadastre/backup"
 	"cadastre/cluster/health"
-	"cadastre/cluster/seed"
 	"cadastre/internal/pause"
 	"cadastre/raftnode"
 	"cadastre/store"
@@ -160,7 +160,7 @@ func (b *backups) tidy() (*backupListing, error) {
 		}
 	}
 	b.recordListing(found)
-	if err := seed.RemoveInterrupted(b.cfg.Folder, b.nodeID); err != nil {
+	if err := backup.RemoveInterrupted(b.cfg.Folder, b.nodeID); err != nil {
 		return found, errors.Join(removeErr, fmt.Errorf("remove what an interrupted backup left: %w", err))
 	}
 	return found, removeErr
@@ -222,12 +222,12 @@ func (b *backups) save(ctx context.Context, found *backupListing) (err error) {
 	if err := b.requireDiskSpace(); err != nil {
 		return err
 	}
-	checker := &seed.Checker{}
+	checker := &backup.Checker{}
 	if err := b.checkEarlier(ctx, checker, found.own); err != nil {
 		return err
 	}
 	at := b.now().UTC().Truncate(time.Second)
-	var info *seed.BackupInfo
+	var info *backup.Info
 	if b.cfg.Incremental {
 		info, err = b.saveIncrement(ctx, at, checker, cmp.Or(newestBackup(found.own), newestBackup(found.renamed)))
 	} else {
@@ -244,8 +244,8 @@ func (b *backups) save(ctx context.Context, found *backupListing) (err error) {
 	return nil
 }
 
-func (b *backups) saveIncrement(ctx context.Context, at time.Time, checker *seed.Checker, previous *backupFile) (info *seed.BackupInfo, err error) {
-	cfg := seed.SaveIncrementConfig{Path: b.pathAt(at), ProgramVersion: BuildVersion(), Node: b.nodeID, TakenAt: at}
+func (b *backups) saveIncrement(ctx context.Context, at time.Time, checker *backup.Checker, previous *backupFile) (info *backup.Info, err error) {
+	cfg := backup.SaveIncrementConfig{Path: b.pathAt(at), ProgramVersion: BuildVersion(), Node: b.nodeID, TakenAt: at}
 	cfg.Unusable = func(err error) {
 		b.log.Warn("the last backup cannot be built on, so all rows are written", "error", err)
 	}
@@ -253,11 +253,11 @@ func (b *backups) saveIncrement(ctx context.Context, at time.Time, checker *seed
 		cfg.Previous = previous.path
 	}
 	// One of the backups that are kept has always been read in full.
-	cfg.MaxQuick, cfg.Changes, cfg.Checker = min(seed.MaxQuickBackups, cmp.Or(b.cfg.Keep, defaultKeptBackups)-1), b.changes, checker
+	cfg.MaxQuick, cfg.Changes, cfg.Checker = min(backup.MaxQuickBackups, cmp.Or(b.cfg.Keep, defaultKeptBackups)-1), b.changes, checker
 	cfg.ChangesUnknown = func(err error) { b.log.Info("the backup reads all rows", "reason", err) }
 	warnOfChangeLog(b.log, b.changes.Begin())
 	err = b.inspect(func(tx *store.ReadTx) (err error) {
-		info, err = seed.SaveIncrement(ctx, tx, cfg)
+		info, err = backup.SaveIncrement(ctx, tx, cfg)
 		return err
 	})
 	if err == nil {
@@ -266,7 +266,7 @@ func (b *backups) saveIncrement(ctx context.Context, at time.Time, checker *seed
 	return info, err
 }
 
-func (b *backups) saveWhole(ctx context.Context, at time.Time) (*seed.BackupInfo, error) {
+func (b *backups) saveWhole(ctx context.Context, at time.Time) (*backup.Info, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	archive, from := io.Pipe()
@@ -275,7 +275,7 @@ func (b *backups) saveWhole(ctx context.Context, at time.Time) (*seed.BackupInfo
 		defer close(written)
 		_ = from.CloseWithError(b.writeTo(ctx, from)) // it never fails
 	}()
-	info, err := seed.SaveBackup(ctx, seed.SaveBackupConfig{
+	info, err := backup.Save(ctx, backup.SaveConfig{
 		Archive: archive, Path: b.pathAt(at), ProgramVersion: BuildVersion(), Node: b.nodeID, TakenAt: at,
 	})
 	cancel()

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"cadastre/cluster/seed"
+	"cadastre/backup"
 	"cadastre/internal/durable"
 )
 
@@ -24,14 +24,14 @@ const (
 
 // checkEarlier compares the last backup and that of a week ago with their checksums. Once one backup is
 // damaged it compares all, since they share a disk and perhaps parts. It updates own.
-func (b *backups) checkEarlier(ctx context.Context, checker *seed.Checker, own []backupFile) error {
+func (b *backups) checkEarlier(ctx context.Context, checker *backup.Checker, own []backupFile) error {
 	damage, isChecked := map[string]string{}, map[int]bool{}
 	check := func(i int) {
 		if i < 0 || isChecked[i] {
 			return
 		}
 		isChecked[i] = true
-		err := checker.Check(ctx, own[i].path, own[i].BackupInfo)
+		err := checker.Check(ctx, own[i].path, own[i].Info)
 		if own[i].isDamaged = err != nil; own[i].isDamaged {
 			damage[filepath.Base(own[i].path)] = err.Error()
 		}

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/backup"
 	"cadastre/cluster/health"
-	"cadastre/cluster/seed"
 )
 
 // The directory of backups belongs to the operator, and other nodes and clusters may write there too.
@@ -27,7 +27,7 @@ const (
 
 // backupFile is a backup whose manifest could be read.
 type backupFile struct {
-	*seed.BackupInfo
+	*backup.Info
 	path      string
 	isDamaged bool
 }
@@ -99,7 +99,7 @@ func (b *backups) list() (*backupListing, error) {
 			found.report(health.BackupDamaged, "%s seems to be left from an interrupted backup of an earlier release", path)
 		}
 	}
-	_, err = seed.ReadErasureList(seed.ErasureListPath(b.cfg.Folder, b.clusterID), b.clusterID)
+	_, err = backup.ReadErasureList(backup.ErasureListPath(b.cfg.Folder, b.clusterID), b.clusterID)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) { // saveErasures reports the latter
 		found.report(health.BackupDamaged, "%v", err)
 	}
@@ -109,10 +109,10 @@ func (b *backups) list() (*backupListing, error) {
 
 // classify adds a file to the listing, unless it is none of this node's business.
 func (b *backups) classify(path string, to *backupListing) {
-	info, err := seed.ReadBackupInfo(path)
-	switch f := (backupFile{BackupInfo: info, path: path}); {
+	info, err := backup.ReadInfo(path)
+	switch f := (backupFile{Info: info, path: path}); {
 	case err != nil:
-		if b.hasDailyName(path, "") && !seed.IsRemoved(path) {
+		if b.hasDailyName(path, "") && !backup.IsRemoved(path) {
 			to.report(health.BackupDamaged, "%v", err)
 		}
 	case f.ClusterID != b.clusterID:
@@ -125,7 +125,7 @@ func (b *backups) classify(path string, to *backupListing) {
 		to.report(health.BackupFuture, "%s is dated %s", path, f.TakenAt.Format(time.RFC3339))
 	default:
 		damage := b.damage[filepath.Base(path)]
-		if err := seed.CheckSizes(path, info); err != nil {
+		if err := backup.CheckSizes(path, info); err != nil {
 			damage = err.Error()
 		}
 		if f.isDamaged = damage != ""; f.isDamaged {
@@ -143,7 +143,7 @@ func (b *backups) removeOld(own []backupFile) (removed bool, err error) {
 		if newest != nil && old.path == newest.path {
 			continue
 		}
-		if failed := seed.RemoveBackup(old.path, old.BackupInfo); failed != nil {
+		if failed := backup.Remove(old.path, old.Info); failed != nil {
 			err = cmp.Or(err, fmt.Errorf("remove an old backup: %w", failed))
 			continue
 		}

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cluster/seed"
+	"cadastre/backup"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -206,7 +206,7 @@ func TestBackupsWithADamagedSharedPart(t *testing.T) {
 	s.flipBit(s.pathOf(2, "part-01.zst"))
 	s.days(4)
 	s.expect("1 2 3 4 damaged=2")
-	_, err := seed.UnpackBackup(s.pathOf(4), filepath.Join(t.TempDir(), "state"))
+	_, err := backup.Unpack(s.pathOf(4), filepath.Join(t.TempDir(), "state"))
 	s.must(err)
 
 	s.damage = nil // a restart
@@ -216,7 +216,7 @@ func TestBackupsWithADamagedSharedPart(t *testing.T) {
 	s.flipBit(s.pathOf(2, "part-01.zst")) // repaired
 	s.days(5)
 	s.expect("1 2 3 4 5")
-	s.must(os.WriteFile(seed.ErasureListPath(s.cfg.Folder, "ours"), []byte("{"), 0o600))
+	s.must(os.WriteFile(backup.ErasureListPath(s.cfg.Folder, "ours"), []byte("{"), 0o600))
 	s.days(5)
 	s.expect("1 2 3 4 5 damaged=1")
 }
@@ -225,7 +225,7 @@ func TestBackupsWithADamagedSharedPart(t *testing.T) {
 func TestBackupsOfEarlierReleases(t *testing.T) {
 	archive, info := testArchive(t)
 	s := newBackupSite(t, info.ClusterID, "n1", t.TempDir())
-	_, err := seed.SaveBackup(t.Context(), seed.SaveBackupConfig{
+	_, err := backup.Save(t.Context(), backup.SaveConfig{
 		Archive: bytes.NewReader(archive), Path: s.pathOf(1), TakenAt: januaryAtThree(1),
 	})
 	s.must(err)

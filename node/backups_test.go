@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/backup"
 	"cadastre/cluster/seed"
 	"cadastre/store"
 )
@@ -69,7 +70,7 @@ func TestDailyBackups(t *testing.T) {
 		t.Errorf("operators are told %v", state)
 	}
 	path := filepath.Join(b.cfg.Folder, "cadastre-n1-20251222T033000Z.backup")
-	if _, err := seed.UnpackBackup(path, filepath.Join(t.TempDir(), "state")); err != nil {
+	if _, err := backup.Unpack(path, filepath.Join(t.TempDir(), "state")); err != nil {
 		t.Error(err)
 	}
 	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 {
@@ -84,7 +85,7 @@ func TestDailyBackups(t *testing.T) {
 // TestIncrementalDailyBackups begins with a backup of one file, in the format of the first release.
 func TestIncrementalDailyBackups(t *testing.T) {
 	released, stateDir := filepath.Join("..", "testdata", "upgrade", "afb50ce", "registry.backup"), filepath.Join(t.TempDir(), "state")
-	want, err := seed.UnpackBackup(released, stateDir)
+	want, err := backup.Unpack(released, stateDir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -123,10 +124,10 @@ func TestIncrementalDailyBackups(t *testing.T) {
 }
 
 // testArchive is a state as nodes send it: that of a backup which a release made.
-func testArchive(t *testing.T) ([]byte, *seed.BackupInfo) {
+func testArchive(t *testing.T) ([]byte, *backup.Info) {
 	t.Helper()
 	path := filepath.Join("..", "testdata", "upgrade", "afb50ce", "registry.backup")
-	info, err := seed.ReadBackupInfo(path)
+	info, err := backup.ReadInfo(path)
 	if err != nil {
 		t.Fatal(err)
 	}

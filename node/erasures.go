@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"cadastre/cluster/seed"
+	"cadastre/backup"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/privacy"
 	"cadastre/internal/pause"
@@ -55,7 +55,7 @@ func (b *backups) saveErasures(erasures []registry.Erasure) error {
 	b.mu.Lock()
 	b.listBegan = b.now()
 	b.mu.Unlock()
-	_, err := seed.SaveErasureList(b.cfg.Folder, b.clusterID, erasures)
+	_, err := backup.SaveErasureList(b.cfg.Folder, b.clusterID, erasures)
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.listBegan, b.listError = time.Time{}, ""
@@ -77,7 +77,7 @@ func readErasureLists(clusterID, named string, dirs ...string) (lists erasureLis
 	paths := []string{named}
 	for _, dir := range dirs {
 		if dir != "" {
-			paths = append(paths, seed.ErasureListPath(dir, clusterID))
+			paths = append(paths, backup.ErasureListPath(dir, clusterID))
 		}
 	}
 	seen := map[string]bool{"": true}
@@ -86,7 +86,7 @@ func readErasureLists(clusterID, named string, dirs ...string) (lists erasureLis
 			continue
 		}
 		seen[path] = true
-		erasures, err := seed.ReadErasureList(path, clusterID)
+		erasures, err := backup.ReadErasureList(path, clusterID)
 		if errors.Is(err, fs.ErrNotExist) && path != named {
 			continue
 		}
@@ -102,7 +102,7 @@ func readErasureLists(clusterID, named string, dirs ...string) (lists erasureLis
 func (t *takeover) repeatErasures(ctx context.Context, report *RecoveryReport) (err error) {
 	var missing []registry.Erasure
 	err = t.store.View(func(tx *store.ReadTx) error {
-		missing = seed.MissingErasures(tx.Erasures(), t.erasures.erasures)
+		missing = backup.MissingErasures(tx.Erasures(), t.erasures.erasures)
 		for _, e := range missing {
 			if e.Kind == registry.ErasureOfContact && tx.SubjectOf(&e) == nil && !slices.Contains(report.UnknownErased, string(e.ROID)) {
 				report.UnknownErased = append(report.UnknownErased, string(e.ROID))

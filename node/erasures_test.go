@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cluster/seed"
+	"cadastre/backup"
 )
 
 func TestStatusShowsTroubleWithTheErasureList(t *testing.T) {
@@ -23,7 +23,7 @@ func TestStatusShowsTroubleWithTheErasureList(t *testing.T) {
 	if err := b.saveErasures(nil); err != nil || b.state().GetProblem() != "" {
 		t.Errorf("with it: %v, %v", err, b.state())
 	}
-	if info, err := os.Stat(seed.ErasureListPath(b.cfg.Folder, "ours")); err != nil || info.Mode().Perm() != 0o644 {
+	if info, err := os.Stat(backup.ErasureListPath(b.cfg.Folder, "ours")); err != nil || info.Mode().Perm() != 0o644 {
 		t.Errorf("a node of another user cannot read the list: %v, %v", info, err)
 	}
 	if b.listBegan = time.Now().Add(-time.Minute); !strings.Contains(b.state().GetProblem(), "has not answered") {

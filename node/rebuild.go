@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"cadastre/backup"
 	"cadastre/cluster"
 	"cadastre/cluster/identity"
 	"cadastre/cluster/seed"
@@ -112,7 +113,7 @@ func (s *Stopped) Verify() error {
 	if err != nil {
 		return fmt.Errorf("the state that was fetched cannot be read back from this disk: %w", err)
 	}
-	state, err := seed.VerifyOpenState(st)
+	state, err := backup.VerifyOpenState(st)
 	if err = errors.Join(err, st.Close()); err != nil {
 		return fmt.Errorf("the state that was fetched cannot be read back from this disk: %w", err)
 	}

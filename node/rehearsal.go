@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"cadastre/backup"
 	"cadastre/cluster/seed"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/tempdir"
@@ -61,7 +62,7 @@ func proposeTo(rehearsal *raftnode.Rehearsal) proposeFunc {
 
 // VerifiedBackup is a backup whose checksums and state hash are right.
 type VerifiedBackup struct {
-	*seed.BackupInfo
+	*backup.Info
 	// RestoreTried reports whether the steps of a restore were tried, and succeeded.
 	RestoreTried    bool   `json:"restore_tried"`
 	NotTriedBecause string `json:"not_tried_because,omitempty"`
@@ -75,7 +76,7 @@ func VerifyBackup(ctx context.Context, path, tempDir string) (*VerifiedBackup, e
 
 func verifyBackup(ctx context.Context, path, tempDir string, freeBytes func(string) (uint64, error)) (_ *VerifiedBackup, err error) {
 	const advice = "free some space, or name another directory with --temp-dir"
-	info, err := seed.ReadBackupInfo(path)
+	info, err := backup.ReadInfo(path)
 	if err != nil {
 		return nil, err
 	}
@@ -92,20 +93,20 @@ func verifyBackup(ctx context.Context, path, tempDir string, freeBytes func(stri
 		return nil, fmt.Errorf("%s was not checked: unpacking it takes %d MiB, and %s has %d MiB free: %s", path, info.UnpackedBytes()>>20+1, tempDir, free>>20, advice)
 	}
 	stateDir := filepath.Join(dir, "backup")
-	if info, err = seed.UnpackBackup(path, stateDir); err != nil {
+	if info, err = backup.Unpack(path, stateDir); err != nil {
 		return nil, err
 	}
 	if free, err = freeBytes(dir); err != nil {
 		return nil, err
 	}
 	if free < minOfflineFreeBytes {
-		return &VerifiedBackup{BackupInfo: info, NotTriedBecause: fmt.Sprintf("they need %d MiB beside the state, and %s has %d MiB left: %s",
+		return &VerifiedBackup{Info: info, NotTriedBecause: fmt.Sprintf("they need %d MiB beside the state, and %s has %d MiB left: %s",
 			minOfflineFreeBytes>>20, tempDir, free>>20, advice)}, nil
 	}
 	if err := rehearseRestore(ctx, stateDir); err != nil {
 		return nil, fmt.Errorf("%s is whole, but this program could not restore it: %w", path, err)
 	}
-	return &VerifiedBackup{BackupInfo: info, RestoreTried: true}, nil
+	return &VerifiedBackup{Info: info, RestoreTried: true}, nil
 }
 
 // rehearseRestore takes the longest way that a restore can take: to a node that the state does not

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"cadastre/cluster/seed"
+	"cadastre/backup"
 	"cadastre/internal/durable"
 )
 
@@ -25,7 +25,7 @@ const restoreReason = "the cluster was restored from a backup"
 // place when it is complete, the state last: without a state nothing starts. So a half-made node
 // can never meet what is left of the old cluster. erasureList may name a list of erasures besides
 // those beside the backup and in the directory of backups.
-func Restore(ctx context.Context, cfg *Config, from, erasureList string, log io.Writer) (info *seed.BackupInfo, report *RecoveryReport, err error) {
+func Restore(ctx context.Context, cfg *Config, from, erasureList string, log io.Writer) (info *backup.Info, report *RecoveryReport, err error) {
 	logger, err := newLogger(&cfg.Log, log)
 	if err != nil {
 		return nil, nil, err
@@ -36,7 +36,7 @@ func Restore(ctx context.Context, cfg *Config, from, erasureList string, log io.
 	if err := n.loadIdentity(); err != nil {
 		return nil, nil, err
 	}
-	info, err = seed.ReadBackupInfo(from)
+	info, err = backup.ReadInfo(from)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -44,7 +44,7 @@ func Restore(ctx context.Context, cfg *Config, from, erasureList string, log io.
 		return nil, nil, fmt.Errorf("%s is a backup of cluster %s, but this node's certificate is of cluster %s: use certificates of the CA that the backup's cluster had",
 			from, info.ClusterID, n.creds.ClusterID())
 	}
-	if n.erasures, err = readErasureLists(info.ClusterID, erasureList, seed.BesideBackup(from), cfg.Backup.Folder); err != nil {
+	if n.erasures, err = readErasureLists(info.ClusterID, erasureList, backup.Beside(from), cfg.Backup.Folder); err != nil {
 		return nil, nil, err
 	}
 	if err := clearForRestore(cfg); err != nil {
@@ -53,7 +53,7 @@ func Restore(ctx context.Context, cfg *Config, from, erasureList string, log io.
 	if err := makeDataDir(making.DataDir); err != nil {
 		return nil, nil, err
 	}
-	info, err = seed.UnpackBackup(from, making.storeDir())
+	info, err = backup.Unpack(from, making.storeDir())
 	if err == nil {
 		report, err = n.restoreAlone(ctx, cfg)
 	}

@@ -6,14 +6,14 @@ import (
 	"fmt"
 	"io"
 
-	"cadastre/cluster/seed"
+	"cadastre/backup"
 	"cadastre/raftnode"
 )
 
 // Held describes the data of a stopped node.
 type Held struct {
 	// State is the result of reading every row, and Log the Raft log's own summary.
-	State *seed.VerifiedState
+	State *backup.VerifiedState
 	Log   raftnode.LocalState
 }
 
@@ -45,7 +45,7 @@ func Inspect(cfg *Config, log io.Writer) (*Held, error) {
 
 func (n *node) inspect() (stored *Held, err error) {
 	stored = &Held{}
-	if stored.State, err = seed.VerifyOpenState(n.store); err != nil {
+	if stored.State, err = backup.VerifyOpenState(n.store); err != nil {
 		return nil, err
 	}
 	stored.Log, err = raftnode.InspectLocal(n.cfg.raftDir(), n.store)

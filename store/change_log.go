@@ -23,9 +23,10 @@ import (
 // records in the order of compareChanges: the length of the key, the key, and the numbers of a keyChange,
 // all as varints.
 const (
-	changeLogName      = "changed-keys"
-	olderChangeLogName = "changed-keys.older" // until a backup has what it lists
-	runHeaderBytes     = 8
+	changeLogName  = "changed-keys"
+	unsentLogName  = "unsent-keys"
+	olderLogSuffix = ".older" // until a backup has what it lists
+	runHeaderBytes = 8
 	// changesPerRun is how many records are sorted in memory.
 	changesPerRun = 16384
 	// maxChangeLogBytes bounds a file. With more changes, reading all rows is about as fast.
@@ -48,6 +49,7 @@ func compareChanges(a, b keyChange) int {
 // ChangeLog records which rows change, from Begin until Discard, also across restarts.
 type ChangeLog struct {
 	dir  string
+	name string
 	isOn atomic.Bool
 
 	mu      sync.Mutex
@@ -60,9 +62,17 @@ type ChangeLog struct {
 // ChangeLog returns the store's log of changed keys.
 func (s *Store) ChangeLog() *ChangeLog { return s.changes }
 
-func openChangeLog(dir string) *ChangeLog {
-	l := &ChangeLog{dir: dir}
-	_, err := os.Stat(l.path(changeLogName))
+// UnsentLog returns a second such log, for backups that are sent away. They trim it every few minutes,
+// whereas a local backup needs a whole day.
+func (s *Store) UnsentLog() *ChangeLog { return s.unsent }
+
+func (s *Store) discardChangeLogs() error {
+	return errors.Join(s.changes.Discard(), s.unsent.Discard())
+}
+
+func openChangeLog(dir, name string) *ChangeLog {
+	l := &ChangeLog{dir: dir, name: name}
+	_, err := os.Stat(l.path(l.name))
 	l.isOn.Store(err == nil)
 	return l
 }
@@ -92,7 +102,7 @@ func (l *ChangeLog) startRun() {
 		return
 	}
 	l.writer.Go(func() {
-		if appendRun(l.path(changeLogName), l.writing) != nil {
+		if appendRun(l.path(l.name), l.writing) != nil {
 			l.isOn.Store(false) // the next backup notices the gap, says so and reads all rows
 		}
 		clear(l.writing)
@@ -139,14 +149,14 @@ func appendRun(path string, changes []keyChange) (err error) {
 // Begin turns the log on. Call it before taking the view for a backup, and Trim when that is saved.
 func (l *ChangeLog) Begin() error {
 	return l.flushThen(func() error {
-		hasOlder, err := exists(l.path(olderChangeLogName))
+		hasOlder, err := exists(l.path(l.name + olderLogSuffix))
 		if err == nil && !hasOlder {
-			err = os.Rename(l.path(changeLogName), l.path(olderChangeLogName))
+			err = os.Rename(l.path(l.name), l.path(l.name+olderLogSuffix))
 		}
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		f, err := os.OpenFile(l.path(changeLogName), os.O_WRONLY|os.O_CREATE, 0o600)
+		f, err := os.OpenFile(l.path(l.name), os.O_WRONLY|os.O_CREATE, 0o600)
 		if err != nil {
 			return err
 		}
@@ -160,13 +170,13 @@ func (l *ChangeLog) Trim() error {
 	if l.dir == InMemory {
 		return nil
 	}
-	return os.RemoveAll(l.path(olderChangeLogName))
+	return os.RemoveAll(l.path(l.name + olderLogSuffix))
 }
 
 // Discard turns the log off and removes it. Keys can hold personal data, so a scrub does that too.
 func (l *ChangeLog) Discard() error {
 	l.isOn.Store(false)
 	return l.flushThen(func() error {
-		return errors.Join(l.Trim(), os.RemoveAll(l.path(changeLogName)), durable.SyncDir(l.dir))
+		return errors.Join(l.Trim(), os.RemoveAll(l.path(l.name)), durable.SyncDir(l.dir))
 	})
 }

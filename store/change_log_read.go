@@ -73,7 +73,7 @@ func (l *ChangeLog) each(fn func(keyChange) bool) error {
 		}
 	}()
 	err := l.flushThen(func() error {
-		for _, name := range []string{olderChangeLogName, changeLogName} {
+		for _, name := range []string{l.name + olderLogSuffix, l.name} {
 			f, err := os.Open(l.path(name))
 			if err == nil {
 				sizes[f], err = f.Seek(0, io.SeekEnd)

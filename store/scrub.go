@@ -101,7 +101,7 @@ func (s *Store) Scrub(ctx context.Context, spareBytes func() (uint64, error)) (i
 	s.isScrubbing.Store(true)
 	defer s.isScrubbing.Store(false)
 	rewrite := func(ctx context.Context) error { return s.rewriteTables(ctx, spareBytes) }
-	discard := func(context.Context) error { return s.changes.Discard() }
+	discard := func(context.Context) error { return s.discardChangeLogs() }
 	for _, step := range []func(context.Context) error{s.awaitOlderViews, rewrite, s.replaceLogs, discard} {
 		if err := step(ctx); err != nil {
 			return false, fmt.Errorf("scrub the database's files: %w", err)

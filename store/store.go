@@ -99,6 +99,7 @@ type Store struct {
 	faults  faultReporter
 	work    workCounters
 	changes *ChangeLog
+	unsent  *ChangeLog
 
 	// dbMu is held for reading by everyone who uses db and for writing while Restore
 	// replaces it.
@@ -155,7 +156,10 @@ func OpenSized(baseDir string, sizes Sizes) (*Store, error) {
 }
 
 func newStore(baseDir string, sizes Sizes) *Store {
-	return &Store{baseDir: baseDir, sizes: sizes, rows: newRowCache(sizes.Rows), changes: openChangeLog(baseDir)}
+	return &Store{
+		baseDir: baseDir, sizes: sizes, rows: newRowCache(sizes.Rows),
+		changes: openChangeLog(baseDir, changeLogName), unsent: openChangeLog(baseDir, unsentLogName),
+	}
 }
 
 func (s *Store) openDB() error { return s.openDBIn(filepath.Join(s.baseDir, stateDirName), false) }
@@ -259,6 +263,7 @@ func (s *Store) Close() error {
 	s.snapshots.pass()
 	s.rows.reset()
 	s.changes.flush()
+	s.unsent.flush()
 	err := s.db.Close()
 	s.db = nil
 	return err
@@ -309,6 +314,7 @@ func (s *Store) Update(fn func(tx *Tx) error) error {
 	}
 	tx := newTx(s.db, s.hash, s.txCache, s.requests)
 	tx.passed, tx.changeLog = s.passed, s.changes
+	tx.unsentLog = s.unsent
 	if err := fn(tx); err != nil {
 		base := newReadTx(s.db)
 		_, entries := loadDirty(base)

@@ -20,7 +20,7 @@ func (s *Store) Restore(dir string) error {
 	defer s.merger.pause()()
 	s.dbMu.Lock()
 	defer s.dbMu.Unlock()
-	if err := s.changes.Discard(); err != nil {
+	if err := s.discardChangeLogs(); err != nil {
 		return fmt.Errorf("remove the list of changed rows: %w", err)
 	}
 	if err := os.Rename(dir, filepath.Join(s.baseDir, stateNewDirName)); err != nil {

@@ -272,8 +272,8 @@ type Tx struct {
 	resultsAt time.Time
 	// leftContacts are those that the present command took out of domains.
 	leftContacts []registry.ContactID
-	// changeLog is nil in a trial.
-	changeLog *ChangeLog
+	// changeLog and unsentLog are nil in a trial.
+	changeLog, unsentLog *ChangeLog
 }
 
 func newTx(db source, hash StateHash, m *txCache, requests *requestIndex) *Tx {
@@ -342,6 +342,7 @@ func (tx *Tx) foldHash() {
 			tx.hash.remove(row.key, row.before)
 		}
 		tx.changeLog.record(row, tx.at.Index, withOld-tx.hash[0])
+		tx.unsentLog.record(row, tx.at.Index, withOld-tx.hash[0])
 		row.hashed = !row.deleted
 		if row.hashed {
 			tx.hash.add(row.key, row.value)

@@ -49,6 +49,7 @@ var rows = map[string]Row{
 	clusterpb.Admin_DryRunCall_FullMethodName:     {staff: keeper},
 	clusterpb.Admin_FindPeers_FullMethodName:      {staff: keeper},
 	clusterpb.Admin_Backup_FullMethodName:         {staff: keeper},
+	clusterpb.Admin_RecordDrill_FullMethodName:    {staff: keeper},
 	clusterpb.Admin_Check_FullMethodName:          {staff: keeper},
 	clusterpb.Admin_HeldPeriods_FullMethodName:    {staff: viewer, InParts: true},
 	clusterpb.Admin_Overview_FullMethodName: {

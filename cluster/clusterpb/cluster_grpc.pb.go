@@ -1369,6 +1369,7 @@ const (
 	Admin_WaitSettled_FullMethodName        = "/cadastre.cluster.v1.Admin/WaitSettled"
 	Admin_StateHash_FullMethodName          = "/cadastre.cluster.v1.Admin/StateHash"
 	Admin_Backup_FullMethodName             = "/cadastre.cluster.v1.Admin/Backup"
+	Admin_RecordDrill_FullMethodName        = "/cadastre.cluster.v1.Admin/RecordDrill"
 	Admin_Ledger_FullMethodName             = "/cadastre.cluster.v1.Admin/Ledger"
 	Admin_ReportShow_FullMethodName         = "/cadastre.cluster.v1.Admin/ReportShow"
 	Admin_ReportSend_FullMethodName         = "/cadastre.cluster.v1.Admin/ReportSend"
@@ -1497,6 +1498,8 @@ type AdminClient interface {
 	StateHash(ctx context.Context, in *StateHashRequest, opts ...grpc.CallOption) (*StateHashResponse, error)
 	// Backup sends a checkpoint of this node's state.
 	Backup(ctx context.Context, in *BackupRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[CheckpointChunk], error)
+	// RecordDrill tells this node that a recovery file has passed a drill.
+	RecordDrill(ctx context.Context, in *RecordDrillRequest, opts ...grpc.CallOption) (*RecordDrillResponse, error)
 	// Ledger sends the statement of a registrar's account, oldest row first.
 	Ledger(ctx context.Context, in *LedgerRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[LedgerChunk], error)
 	// ReportShow sends a monthly report as CSV.
@@ -1895,6 +1898,16 @@ func (c *adminClient) Backup(ctx context.Context, in *BackupRequest, opts ...grp
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Admin_BackupClient = grpc.ServerStreamingClient[CheckpointChunk]
+
+func (c *adminClient) RecordDrill(ctx context.Context, in *RecordDrillRequest, opts ...grpc.CallOption) (*RecordDrillResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(RecordDrillResponse)
+	err := c.cc.Invoke(ctx, Admin_RecordDrill_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
 
 func (c *adminClient) Ledger(ctx context.Context, in *LedgerRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[LedgerChunk], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
@@ -2805,6 +2818,8 @@ type AdminServer interface {
 	StateHash(context.Context, *StateHashRequest) (*StateHashResponse, error)
 	// Backup sends a checkpoint of this node's state.
 	Backup(*BackupRequest, grpc.ServerStreamingServer[CheckpointChunk]) error
+	// RecordDrill tells this node that a recovery file has passed a drill.
+	RecordDrill(context.Context, *RecordDrillRequest) (*RecordDrillResponse, error)
 	// Ledger sends the statement of a registrar's account, oldest row first.
 	Ledger(*LedgerRequest, grpc.ServerStreamingServer[LedgerChunk]) error
 	// ReportShow sends a monthly report as CSV.
@@ -3033,6 +3048,9 @@ func (UnimplementedAdminServer) StateHash(context.Context, *StateHashRequest) (*
 }
 func (UnimplementedAdminServer) Backup(*BackupRequest, grpc.ServerStreamingServer[CheckpointChunk]) error {
 	return status.Error(codes.Unimplemented, "method Backup not implemented")
+}
+func (UnimplementedAdminServer) RecordDrill(context.Context, *RecordDrillRequest) (*RecordDrillResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method RecordDrill not implemented")
 }
 func (UnimplementedAdminServer) Ledger(*LedgerRequest, grpc.ServerStreamingServer[LedgerChunk]) error {
 	return status.Error(codes.Unimplemented, "method Ledger not implemented")
@@ -3686,6 +3704,24 @@ func _Admin_Backup_Handler(srv interface{}, stream grpc.ServerStream) error {
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Admin_BackupServer = grpc.ServerStreamingServer[CheckpointChunk]
+
+func _Admin_RecordDrill_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(RecordDrillRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).RecordDrill(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_RecordDrill_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).RecordDrill(ctx, req.(*RecordDrillRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
 
 func _Admin_Ledger_Handler(srv interface{}, stream grpc.ServerStream) error {
 	m := new(LedgerRequest)
@@ -5047,6 +5083,10 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "StateHash",
 			Handler:    _Admin_StateHash_Handler,
+		},
+		{
+			MethodName: "RecordDrill",
+			Handler:    _Admin_RecordDrill_Handler,
 		},
 		{
 			MethodName: "ReportSend",

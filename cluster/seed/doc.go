@@ -1,4 +1,4 @@
-// Package seed copies a state, from other nodes or out of a backup, and checks it against its hash.
+// Package seed copies a state from other nodes, and checks it against its hash.
 //
 // Start with pull.go.
 package seed

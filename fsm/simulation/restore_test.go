@@ -3,7 +3,7 @@ package simulation_test
 import (
 	"slices"
 
-	"cadastre/cluster/seed"
+	"cadastre/backup"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/privacy"
@@ -32,7 +32,7 @@ func (w *world) checkRestore() {
 	w.view(func(tx *store.ReadTx) { listed = tx.Erasures() })
 	restored.view(func(tx *store.ReadTx) { have, restored.now = tx.Erasures(), tx.LeaderNow() })
 	offline := &fsmpb.Actor{Kind: byOffline().kind, Id: "offline"}
-	for _, e := range seed.MissingErasures(have, listed) {
+	for _, e := range backup.MissingErasures(have, listed) {
 		if result := restored.send(command(offline, &fsmpb.ErasureRepeat{Erasure: privacy.ErasureToProto(&e)}, "erasure_repeat")); !succeeded(result) {
 			w.books.fail(erased+" after a restore", "", "an erasure is not repeated: %v", result.GetErrors())
 		}

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"cadastre/admin/jsondoc"
-	"cadastre/cluster/seed"
+	"cadastre/backup"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/nodecmd"
 	"cadastre/epp/eppxml"
@@ -277,7 +277,7 @@ func TestStoryBackupUnderLoadAndRestore(t *testing.T) {
 	if r := c.CLI("backup", "--out", file); r.Code != cli.ExitError || !strings.Contains(r.Stderr, "file exists") {
 		t.Errorf("a backup over another: %d %s", r.Code, r.Stderr)
 	}
-	info, err := seed.ReadBackupInfo(file)
+	info, err := backup.ReadInfo(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -322,7 +322,7 @@ func damagedBackups(t *testing.T, file string) {
 		if err := os.WriteFile(path, content, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := seed.UnpackBackup(path, filepath.Join(dir, "state")); !errors.Is(err, seed.ErrBadBackup) {
+		if _, err := backup.Unpack(path, filepath.Join(dir, "state")); !errors.Is(err, backup.ErrBad) {
 			t.Errorf("%s: %v", what, err)
 		}
 		if _, err := os.Stat(filepath.Join(dir, "state")); err == nil {

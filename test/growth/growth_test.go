@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cluster/seed"
+	"cadastre/backup"
 	"cadastre/escrow"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/check"
@@ -189,9 +189,9 @@ func (w *world) backUpTwoDays() {
 	save := func(name string) (written int64) {
 		w.now = w.now.Add(day)
 		w.settle()
-		cfg := seed.SaveIncrementConfig{Path: filepath.Join(dir, name), Previous: previous, Unusable: func(err error) { w.Error(err) }}
+		cfg := backup.SaveIncrementConfig{Path: filepath.Join(dir, name), Previous: previous, Unusable: func(err error) { w.Error(err) }}
 		w.view(func(tx *store.ReadTx) {
-			info, err := seed.SaveIncrement(w.Context(), tx, cfg)
+			info, err := backup.SaveIncrement(w.Context(), tx, cfg)
 			if err != nil {
 				w.Fatal(err)
 			}

@@ -3,8 +3,8 @@ package cli
 import (
 	"context"
 
+	"cadastre/backup"
 	"cadastre/cluster/clusterpb"
-	"cadastre/cluster/seed"
 	"cadastre/fsm/privacy"
 	"cadastre/registry"
 )
@@ -23,5 +23,5 @@ func SaveErasureList(ctx context.Context, client *Client, dir string) (path stri
 	for _, record := range listed.GetErasures() {
 		erasures = append(erasures, *privacy.ErasureFromProto(record.GetErasure()))
 	}
-	return seed.SaveErasureList(dir, listed.GetClusterId(), erasures)
+	return backup.SaveErasureList(dir, listed.GetClusterId(), erasures)
 }

@@ -11,8 +11,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"cadastre/backup"
 	"cadastre/cluster/clusterpb"
-	"cadastre/cluster/seed"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/internal/tempdir"
 	"cadastre/query/check"
@@ -105,16 +105,16 @@ func checkBackup(ctx context.Context, file, temp string, printer *checkPrinter) 
 
 // viewBackup unpacks a backup into a temporary directory and reads its state.
 func viewBackup(file, temp string, read func(*store.ReadTx) error) (err error) {
-	if _, err := seed.ReadBackupInfo(file); err != nil {
+	if _, err := backup.ReadInfo(file); err != nil {
 		return err
 	}
-	dir, remove, err := tempdir.Make(cmp.Or(temp, seed.BesideBackup(file)), "cadastre-check-")
+	dir, remove, err := tempdir.Make(cmp.Or(temp, backup.Beside(file)), "cadastre-check-")
 	if err != nil {
 		return fmt.Errorf("create a temporary directory (see --temp-dir): %w", err)
 	}
 	defer func() { err = errors.Join(err, remove()) }()
 	state := filepath.Join(dir, "backup")
-	if _, err := seed.UnpackBackup(file, state); err != nil {
+	if _, err := backup.Unpack(file, state); err != nil {
 		return err
 	}
 	st, err := store.Open(state)

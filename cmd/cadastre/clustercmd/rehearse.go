@@ -15,7 +15,7 @@ import (
 
 	"cadastre/admin/calendar"
 	"cadastre/admin/rehearsal"
-	"cadastre/cluster/seed"
+	"cadastre/backup"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/internal/tempdir"
 	"cadastre/internal/textfile"
@@ -198,7 +198,7 @@ func (f *rehearseFlags) rehearse(ctx context.Context, a *cli.App) (_ *calendar.R
 		return nil, err
 	}
 	if f.backup != "" {
-		f.temp = cmp.Or(f.temp, seed.BesideBackup(f.backup))
+		f.temp = cmp.Or(f.temp, backup.Beside(f.backup))
 	}
 	// A script's commands run in another working directory.
 	if f.temp, err = filepath.Abs(cmp.Or(f.temp, os.TempDir())); err != nil {

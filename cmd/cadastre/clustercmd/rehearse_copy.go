@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"cadastre/admin/rehearsal"
+	"cadastre/backup"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
 	"cadastre/cluster/seed"
@@ -53,7 +54,7 @@ func (f *rehearseFlags) copyState(ctx context.Context, a *cli.App, job *rehearsa
 
 func unpackBackup(file string, job *rehearsal.Job) error {
 	job.Source = "the backup " + file
-	_, err := seed.UnpackBackup(file, job.Dir)
+	_, err := backup.Unpack(file, job.Dir)
 	return err
 }
 
@@ -217,7 +218,7 @@ func (f *rehearseFlags) chooseBackup(cfg *node.Config, clusterID string) (file s
 	defer func() { err = errors.Join(err, log.Close()) }()
 	// indexOf returns the index of a backup that fits the log.
 	indexOf := func(file string) (uint64, error) {
-		info, err := seed.ReadBackupInfo(file)
+		info, err := backup.ReadInfo(file)
 		switch {
 		case err != nil:
 			return 0, err

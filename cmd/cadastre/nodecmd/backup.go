@@ -13,8 +13,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"cadastre/backup"
 	"cadastre/cluster/health"
-	"cadastre/cluster/seed"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/node"
 )
@@ -60,7 +60,7 @@ would a private key. The list of erasures is saved in the same directory: keep i
 	return cmd
 }
 
-func saveBackup(ctx context.Context, a *cli.App, flags *cli.ConnFlags, out string) (*seed.BackupInfo, error) {
+func saveBackup(ctx context.Context, a *cli.App, flags *cli.ConnFlags, out string) (*backup.Info, error) {
 	ctx, cancel := context.WithTimeout(ctx, maxBackupDuration)
 	defer cancel()
 	client, err := flags.Dial(ctx)
@@ -70,9 +70,9 @@ func saveBackup(ctx context.Context, a *cli.App, flags *cli.ConnFlags, out strin
 	defer client.Close()
 	bar := a.NewProgressBar()
 	defer bar.End()
-	var info *seed.BackupInfo
+	var info *backup.Info
 	err = client.ReadState(ctx, func(archive io.Reader) (err error) {
-		info, err = seed.SaveBackup(ctx, seed.SaveBackupConfig{
+		info, err = backup.Save(ctx, backup.SaveConfig{
 			Archive: archive, Path: out, ProgramVersion: node.BuildVersion(), TakenAt: time.Now(),
 			Progress:  func(done, total int64) { bar.Show("receiving", done, total) },
 			Verifying: func() { bar.Println("received; reading it back") },
@@ -101,11 +101,11 @@ not tried. The directory is beside the file unless --temp-dir names another.`,
 		Example: "  cadastre backup verify monday.backup\n  cadastre backup verify /mnt/archive/monday.backup --temp-dir /var/tmp",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			found, err := node.VerifyBackup(cmd.Context(), args[0], cmp.Or(temp, seed.BesideBackup(args[0])))
+			found, err := node.VerifyBackup(cmd.Context(), args[0], cmp.Or(temp, backup.Beside(args[0])))
 			if err != nil {
 				return err
 			}
-			text := backupText(found.BackupInfo) + "\nThe backup is whole: all checksums are right and its rows give its state hash.\n"
+			text := backupText(found.Info) + "\nThe backup is whole: all checksums are right and its rows give its state hash.\n"
 			if !found.RestoreTried {
 				return a.PrintResult(found, text+"The steps of a restore were NOT tried: "+found.NotTriedBecause+".")
 			}
@@ -124,7 +124,7 @@ func newBackupInspectCommand(a *cli.App) *cobra.Command {
 		Example: "  cadastre backup inspect monday.backup --json",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			info, err := seed.ReadBackupInfo(args[0])
+			info, err := backup.ReadInfo(args[0])
 			if err != nil {
 				return err
 			}
@@ -133,7 +133,7 @@ func newBackupInspectCommand(a *cli.App) *cobra.Command {
 	}
 }
 
-func backupText(info *seed.BackupInfo) string {
+func backupText(info *backup.Info) string {
 	stateAt := `not in the manifest of this older backup; "cadastre backup verify" shows it`
 	if !info.StateAt.IsZero() {
 		stateAt = info.StateAt.Format(time.RFC3339)
@@ -158,7 +158,7 @@ func backupText(info *seed.BackupInfo) string {
 }
 
 // staleText returns a line that warns of a backup whose data is much older than its file, or "".
-func staleText(info *seed.BackupInfo) string {
+func staleText(info *backup.Info) string {
 	if info.StateAt.IsZero() || info.TakenAt.Sub(info.StateAt) <= health.StaleBackup {
 		return ""
 	}

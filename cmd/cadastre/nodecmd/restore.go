@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"cadastre/cluster/seed"
+	"cadastre/backup"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/node"
 )
@@ -65,11 +65,11 @@ newer than the backup, the zones are signed with those before the command ends.`
 
 // unknownErasuresText warns that a restore may not know what was erased after its backup. A list
 // that was copied with the backup is no newer than it.
-func unknownErasuresText(backup, clusterID string, report *node.RecoveryReport) string {
+func unknownErasuresText(from, clusterID string, report *node.RecoveryReport) string {
 	if len(report.ErasureLists) > 0 {
 		return fmt.Sprintf("Erasures that came after %s was saved are not repeated. If there is a newer list, restore again with --erasures.\n",
 			strings.Join(report.ErasureLists, " or "))
 	}
 	return fmt.Sprintf("There is no list of erasures (%s). If personal data was erased after the backup, it is back: restore again with --erasures, or repeat those erasures.\n",
-		seed.ErasureListPath(seed.BesideBackup(backup), clusterID))
+		backup.ErasureListPath(backup.Beside(from), clusterID))
 }

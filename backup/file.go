@@ -1,4 +1,4 @@
-package seed
+package backup
 
 import (
 	"bytes"
@@ -16,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"cadastre/cluster/seed"
 	"cadastre/internal/durable"
 	"cadastre/internal/evenwrite"
 	"cadastre/internal/tempdir"
@@ -27,7 +28,7 @@ import (
 // backup's manifest after it, which is known only when the state has been read:
 //
 //	checkpoint stream   with the SHA-256 of every file in it
-//	manifest            JSON: a BackupInfo
+//	manifest            JSON: a Info
 //	32 octets           SHA-256 of the manifest
 //	4 octets            length of the manifest, big endian
 //	8 octets            magic
@@ -44,12 +45,12 @@ const (
 	maxBackupManifestBytes = 64 << 20
 )
 
-// ErrBadBackup is matched by errors about a backup file that is damaged, cut short or no
+// ErrBad is matched by errors about a backup file that is damaged, cut short or no
 // backup at all.
-var ErrBadBackup = errors.New("bad backup file")
+var ErrBad = errors.New("bad backup file")
 
-// BackupInfo describes a backup.
-type BackupInfo struct {
+// Info describes a backup.
+type Info struct {
 	FormatVersion  int       `json:"format_version"`
 	ClusterID      string    `json:"cluster_id"`
 	TakenAt        time.Time `json:"taken_at"`
@@ -57,7 +58,7 @@ type BackupInfo struct {
 	AppliedIndex   uint64    `json:"applied_index"`
 	AppliedTerm    uint64    `json:"applied_term"`
 	// StateAt is the leader's time of the last entry in the state, whereas TakenAt is when the copy was
-	// made. Manifests up to release 0.3.0 lack it; UnpackBackup then reads it from the state.
+	// made. Manifests up to release 0.3.0 lack it; Unpack then reads it from the state.
 	StateAt time.Time `json:"state_at,omitzero"`
 	// Node is the node whose daily backup this is. It is "" for one that an operator made, and up to
 	// release 0.3.0.
@@ -70,8 +71,8 @@ type BackupInfo struct {
 	Increment *Increment `json:"increment,omitempty"`
 }
 
-// SaveBackupConfig says what to save and where.
-type SaveBackupConfig struct {
+// SaveConfig says what to save and where.
+type SaveConfig struct {
 	// Archive is a checkpoint stream; its end of file means that it is whole.
 	Archive io.Reader
 	Path    string
@@ -85,10 +86,10 @@ type SaveBackupConfig struct {
 	Verifying func()
 }
 
-// SaveBackup writes a backup, reads it back and checks it. The file gets its name only when
+// Save writes a backup, reads it back and checks it. The file gets its name only when
 // all of that went well; an existing file is an error and stays as it is. Beside the file
 // there must be room for the state once more while it is checked.
-func SaveBackup(ctx context.Context, cfg SaveBackupConfig) (_ *BackupInfo, err error) {
+func Save(ctx context.Context, cfg SaveConfig) (_ *Info, err error) {
 	if _, err := os.Lstat(cfg.Path); err == nil {
 		return nil, fmt.Errorf("make the backup file %s: %w", cfg.Path, syscall.EEXIST)
 	}
@@ -115,7 +116,7 @@ func SaveBackup(ctx context.Context, cfg SaveBackupConfig) (_ *BackupInfo, err e
 }
 
 // writeArchive writes what arrives to a new file, durably.
-func writeArchive(cfg SaveBackupConfig, partial string) (err error) {
+func writeArchive(cfg SaveConfig, partial string) (err error) {
 	f, err := os.OpenFile(partial, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
@@ -150,7 +151,7 @@ func (w *progressWriter) Write(p []byte) (int, error) {
 
 // completeBackup reads the written archive back as a state, and adds the manifest that says
 // what it holds.
-func completeBackup(ctx context.Context, cfg SaveBackupConfig, partial string) (info *BackupInfo, err error) {
+func completeBackup(ctx context.Context, cfg SaveConfig, partial string) (info *Info, err error) {
 	f, err := os.OpenFile(partial, os.O_RDWR, 0)
 	if err != nil {
 		return nil, fmt.Errorf("read the backup back: %w", err)
@@ -188,9 +189,9 @@ func appendFooter(manifest []byte) []byte {
 	return append(out, backupMagic...)
 }
 
-// ReadBackupInfo reads what the backup says about itself. It checks the manifest, not what
-// that speaks of; see UnpackBackup.
-func ReadBackupInfo(path string) (*BackupInfo, error) {
+// ReadInfo reads what the backup says about itself. It checks the manifest, not what
+// that speaks of; see Unpack.
+func ReadInfo(path string) (*Info, error) {
 	if isDirectory(path) {
 		info, err := readIncrementInfo(path)
 		if err != nil {
@@ -210,7 +211,7 @@ func ReadBackupInfo(path string) (*BackupInfo, error) {
 	return info, nil
 }
 
-func readBackupFile(f *os.File) (*BackupInfo, error) {
+func readBackupFile(f *os.File) (*Info, error) {
 	size, err := f.Seek(0, io.SeekEnd)
 	if err != nil {
 		return nil, err
@@ -219,57 +220,57 @@ func readBackupFile(f *os.File) (*BackupInfo, error) {
 }
 
 // readBackup reads the manifest of a backup file of the size.
-func readBackup(f io.ReaderAt, size int64) (*BackupInfo, error) {
+func readBackup(f io.ReaderAt, size int64) (*Info, error) {
 	info, at, err := readManifest(f, size, backupFormat)
 	if err != nil {
 		return nil, err
 	}
 	if info.ArchiveBytes != at {
-		return nil, fmt.Errorf("%w: its archive has %d bytes, the manifest says %d", ErrBadBackup, at, info.ArchiveBytes)
+		return nil, fmt.Errorf("%w: its archive has %d bytes, the manifest says %d", ErrBad, at, info.ArchiveBytes)
 	}
 	return info, nil
 }
 
 // readManifest reads the manifest at the end of a file of the size, and returns where it begins.
-func readManifest(f io.ReaderAt, size int64, format int) (*BackupInfo, int64, error) {
+func readManifest(f io.ReaderAt, size int64, format int) (*Info, int64, error) {
 	footer := make([]byte, backupFooterBytes)
 	if size < backupFooterBytes {
-		return nil, 0, fmt.Errorf("%w: it has only %d bytes", ErrBadBackup, size)
+		return nil, 0, fmt.Errorf("%w: it has only %d bytes", ErrBad, size)
 	}
 	if _, err := f.ReadAt(footer, size-backupFooterBytes); err != nil {
 		return nil, 0, err
 	}
 	if string(footer[sha256.Size+4:]) != backupMagic {
-		return nil, 0, fmt.Errorf("%w: it does not end as a backup does; it is cut short or something else", ErrBadBackup)
+		return nil, 0, fmt.Errorf("%w: it does not end as a backup does; it is cut short or something else", ErrBad)
 	}
 	length := int64(binary.BigEndian.Uint32(footer[sha256.Size:]))
 	if length > min(maxBackupManifestBytes, size-backupFooterBytes) {
-		return nil, 0, fmt.Errorf("%w: its manifest cannot have %d bytes", ErrBadBackup, length)
+		return nil, 0, fmt.Errorf("%w: its manifest cannot have %d bytes", ErrBad, length)
 	}
 	body := make([]byte, length)
 	if _, err := f.ReadAt(body, size-backupFooterBytes-length); err != nil {
 		return nil, 0, err
 	}
 	if sum := sha256.Sum256(body); !bytes.Equal(sum[:], footer[:sha256.Size]) {
-		return nil, 0, fmt.Errorf("%w: its manifest does not match its SHA-256", ErrBadBackup)
+		return nil, 0, fmt.Errorf("%w: its manifest does not match its SHA-256", ErrBad)
 	}
-	var info BackupInfo
+	var info Info
 	if err := json.Unmarshal(body, &info); err != nil {
-		return nil, 0, fmt.Errorf("%w: its manifest: %w", ErrBadBackup, err)
+		return nil, 0, fmt.Errorf("%w: its manifest: %w", ErrBad, err)
 	}
 	if info.FormatVersion == incrementalFormat && format != incrementalFormat {
-		return nil, 0, fmt.Errorf("%w: it is the manifest of an incremental backup: give its directory", ErrBadBackup)
+		return nil, 0, fmt.Errorf("%w: it is the manifest of an incremental backup: give its directory", ErrBad)
 	}
 	if info.FormatVersion != format {
-		return nil, 0, fmt.Errorf("%w: it has format version %d, this program reads version %d", ErrBadBackup, info.FormatVersion, format)
+		return nil, 0, fmt.Errorf("%w: it has format version %d, this program reads version %d", ErrBad, info.FormatVersion, format)
 	}
 	return &info, size - backupFooterBytes - length, nil
 }
 
-// UnpackBackup checks a backup completely and leaves its state in dir, which must not
+// Unpack checks a backup completely and leaves its state in dir, which must not
 // exist, as store.Open wants it: every checksum, the position, and the state hash computed
 // anew from all rows. On an error dir does not exist after.
-func UnpackBackup(path, dir string) (*BackupInfo, error) {
+func Unpack(path, dir string) (*Info, error) {
 	info, err := unpackBackup(context.Background(), path, dir)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
@@ -277,7 +278,7 @@ func UnpackBackup(path, dir string) (*BackupInfo, error) {
 	return info, nil
 }
 
-func unpackBackup(ctx context.Context, path, dir string) (*BackupInfo, error) {
+func unpackBackup(ctx context.Context, path, dir string) (*Info, error) {
 	if isDirectory(path) {
 		return unpackIncrement(ctx, path, dir)
 	}
@@ -302,29 +303,29 @@ func unpackBackup(ctx context.Context, path, dir string) (*BackupInfo, error) {
 }
 
 // compare says where the manifest and what was found differ.
-func (b *BackupInfo) compare(found *BackupInfo) error {
+func (b *Info) compare(found *Info) error {
 	switch {
 	case b.ClusterID != found.ClusterID:
-		return fmt.Errorf("%w: the manifest is of cluster %q, the state of cluster %q", ErrBadBackup, b.ClusterID, found.ClusterID)
+		return fmt.Errorf("%w: the manifest is of cluster %q, the state of cluster %q", ErrBad, b.ClusterID, found.ClusterID)
 	case b.AppliedIndex != found.AppliedIndex || b.AppliedTerm != found.AppliedTerm:
 		return fmt.Errorf("%w: the manifest says index %d of term %d, the state is at index %d of term %d",
-			ErrBadBackup, b.AppliedIndex, b.AppliedTerm, found.AppliedIndex, found.AppliedTerm)
+			ErrBad, b.AppliedIndex, b.AppliedTerm, found.AppliedIndex, found.AppliedTerm)
 	case b.StateHash != found.StateHash:
-		return fmt.Errorf("%w: the manifest has state hash %s, the state %s", ErrBadBackup, b.StateHash, found.StateHash)
+		return fmt.Errorf("%w: the manifest has state hash %s, the state %s", ErrBad, b.StateHash, found.StateHash)
 	case !b.StateAt.IsZero() && !b.StateAt.Equal(found.StateAt):
-		return fmt.Errorf("%w: the manifest says that the state is of %s, but it is of %s", ErrBadBackup, b.StateAt, found.StateAt)
+		return fmt.Errorf("%w: the manifest says that the state is of %s, but it is of %s", ErrBad, b.StateAt, found.StateAt)
 	case !slices.Equal(b.Files, found.Files):
-		return fmt.Errorf("%w: the manifest names other files than the archive", ErrBadBackup)
+		return fmt.Errorf("%w: the manifest names other files than the archive", ErrBad)
 	}
 	return nil
 }
 
 // unpackArchive unpacks a checkpoint stream into dir and returns what is in it, after
 // checking it against itself.
-func unpackArchive(ctx context.Context, archive *io.SectionReader, dir string) (_ *BackupInfo, err error) {
+func unpackArchive(ctx context.Context, archive *io.SectionReader, dir string) (_ *Info, err error) {
 	head, err := raftnode.ReadCheckpointInfo(archive)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrBadBackup, err)
+		return nil, fmt.Errorf("%w: %w", ErrBad, err)
 	}
 	if _, err := archive.Seek(0, io.SeekStart); err != nil {
 		return nil, err
@@ -337,9 +338,9 @@ func unpackArchive(ctx context.Context, archive *io.SectionReader, dir string) (
 			err = errors.Join(err, os.RemoveAll(dir))
 		}
 	}()
-	err = raftnode.UnpackCheckpoint(&contextReader{ctx: ctx, from: archive}, filepath.Join(dir, StateFolder))
+	err = raftnode.UnpackCheckpoint(&contextReader{ctx: ctx, from: archive}, filepath.Join(dir, seed.StateFolder))
 	if errors.Is(err, raftnode.ErrBadCheckpoint) {
-		return nil, fmt.Errorf("%w: %w", ErrBadBackup, err)
+		return nil, fmt.Errorf("%w: %w", ErrBad, err)
 	}
 	if err != nil {
 		return nil, err
@@ -350,7 +351,7 @@ func unpackArchive(ctx context.Context, archive *io.SectionReader, dir string) (
 	}
 	if found.AppliedIndex != head.Index || found.AppliedTerm != head.Term {
 		return nil, fmt.Errorf("%w: the archive is labelled index %d of term %d, the state in it is at index %d of term %d",
-			ErrBadBackup, head.Index, head.Term, found.AppliedIndex, found.AppliedTerm)
+			ErrBad, head.Index, head.Term, found.AppliedIndex, found.AppliedTerm)
 	}
 	found.ArchiveBytes, found.Files = head.StreamBytes, head.Files
 	return found, nil
@@ -366,8 +367,8 @@ type VerifiedState struct {
 
 // verifyUnpacked verifies the state in dir and describes it. It opens the state read-only: a database
 // that is opened for writing on a full disk retries until the process ends, and this runs in nodes too.
-func verifyUnpacked(ctx context.Context, dir string) (found *BackupInfo, err error) {
-	err = store.InspectCheckpoint(filepath.Join(dir, StateFolder), func(tx *store.ReadTx) error {
+func verifyUnpacked(ctx context.Context, dir string) (found *Info, err error) {
+	err = store.InspectCheckpoint(filepath.Join(dir, seed.StateFolder), func(tx *store.ReadTx) error {
 		found = describeState(tx)
 		var hash store.StateHash
 		tx.EachStoredRow(func(key, value []byte) bool {
@@ -383,8 +384,8 @@ func verifyUnpacked(ctx context.Context, dir string) (found *BackupInfo, err err
 }
 
 // describeState returns the fields of a manifest that come from the state.
-func describeState(tx *store.ReadTx) *BackupInfo {
-	info := &BackupInfo{ClusterID: tx.ClusterID(), StateAt: tx.LeaderNow(), StateHash: hex.EncodeToString(tx.StateHash())}
+func describeState(tx *store.ReadTx) *Info {
+	info := &Info{ClusterID: tx.ClusterID(), StateAt: tx.LeaderNow(), StateHash: hex.EncodeToString(tx.StateHash())}
 	info.AppliedIndex, info.AppliedTerm = tx.Applied()
 	return info
 }

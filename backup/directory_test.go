@@ -1,4 +1,4 @@
-package seed
+package backup
 
 import (
 	"bytes"
@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/cluster/seed"
 	"cadastre/test/await"
 )
 
@@ -20,7 +21,7 @@ const releasedBackup = "../../testdata/upgrade/afb50ce/registry.backup"
 
 func releasedArchive(t *testing.T) *bytes.Reader {
 	t.Helper()
-	info, infoErr := ReadBackupInfo(releasedBackup)
+	info, infoErr := ReadInfo(releasedBackup)
 	content, err := os.ReadFile(releasedBackup)
 	if err = errors.Join(infoErr, err); err != nil {
 		t.Fatal(err)
@@ -41,15 +42,15 @@ func namesIn(t *testing.T, dir string) (names []string) {
 }
 
 func TestBackupHasTheTimeOfItsState(t *testing.T) {
-	old, err := UnpackBackup(releasedBackup, filepath.Join(t.TempDir(), "state"))
+	old, err := Unpack(releasedBackup, filepath.Join(t.TempDir(), "state"))
 	if err != nil || old.StateAt.After(old.TakenAt) || old.TakenAt.Sub(old.StateAt) > time.Minute {
 		t.Fatalf("the released backup is %+v: %v", old, err)
 	}
-	cfg := SaveBackupConfig{Archive: releasedArchive(t), Path: filepath.Join(t.TempDir(), "late"), TakenAt: old.TakenAt.AddDate(0, 0, 7)}
-	if _, err := SaveBackup(t.Context(), cfg); err != nil {
+	cfg := SaveConfig{Archive: releasedArchive(t), Path: filepath.Join(t.TempDir(), "late"), TakenAt: old.TakenAt.AddDate(0, 0, 7)}
+	if _, err := Save(t.Context(), cfg); err != nil {
 		t.Fatal(err)
 	}
-	if late, err := ReadBackupInfo(cfg.Path); err != nil || !late.StateAt.Equal(old.StateAt) {
+	if late, err := ReadInfo(cfg.Path); err != nil || !late.StateAt.Equal(old.StateAt) {
 		t.Errorf("saved a week later it is %+v, want the state of %s: %v", late, old.StateAt, err)
 	}
 }
@@ -57,7 +58,7 @@ func TestBackupHasTheTimeOfItsState(t *testing.T) {
 // TestVerifyingWritesNothing guards against opening the copy for writing, which never ends on a full disk.
 func TestVerifyingWritesNothing(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "state")
-	info, err := UnpackBackup(releasedBackup, dir)
+	info, err := Unpack(releasedBackup, dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,14 +67,14 @@ func TestVerifyingWritesNothing(t *testing.T) {
 		want = append(want, f.Name)
 	}
 	slices.Sort(want)
-	if got := namesIn(t, filepath.Join(dir, StateFolder)); !slices.Equal(got, want) {
+	if got := namesIn(t, filepath.Join(dir, seed.StateFolder)); !slices.Equal(got, want) {
 		t.Errorf("the verified state has the files %v, want %v", got, want)
 	}
 }
 
 func TestBackupKeepsAFileThatAppearsMeanwhile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "monday.backup")
-	_, err := SaveBackup(t.Context(), SaveBackupConfig{Archive: releasedArchive(t), Path: path, Verifying: func() {
+	_, err := Save(t.Context(), SaveConfig{Archive: releasedArchive(t), Path: path, Verifying: func() {
 		_ = os.WriteFile(path, []byte("precious"), 0o600) // checked below
 	}})
 	if content, _ := os.ReadFile(path); !errors.Is(err, os.ErrExist) || string(content) != "precious" {
@@ -85,7 +86,7 @@ func TestReadingBackEndsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	dir := t.TempDir()
-	_, err := SaveBackup(ctx, SaveBackupConfig{Archive: releasedArchive(t), Path: filepath.Join(dir, "monday.backup"), Verifying: cancel})
+	_, err := Save(ctx, SaveConfig{Archive: releasedArchive(t), Path: filepath.Join(dir, "monday.backup"), Verifying: cancel})
 	if left := namesIn(t, dir); !errors.Is(err, context.Canceled) || left != nil {
 		t.Errorf("left are %v: %v", left, err)
 	}
@@ -95,7 +96,7 @@ func TestKilledBackupLeavesNothing(t *testing.T) {
 	const variable = "CADASTRE_TEST_KILLED_BACKUP"
 	if path := os.Getenv(variable); path != "" {
 		die := func() { _ = syscall.Kill(os.Getpid(), syscall.SIGKILL) }
-		t.Fatal(SaveBackup(t.Context(), SaveBackupConfig{Archive: releasedArchive(t), Path: path, Verifying: die}))
+		t.Fatal(Save(t.Context(), SaveConfig{Archive: releasedArchive(t), Path: path, Verifying: die}))
 	}
 	dir := t.TempDir()
 	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")

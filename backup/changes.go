@@ -1,4 +1,4 @@
-package seed
+package backup
 
 import (
 	"context"
@@ -15,10 +15,10 @@ const MaxQuickBackups = 6
 
 // addChanges is addPart from the change log, with the reading back. The older parts are only compared
 // with their checksums, at the same time.
-func addChanges(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfig, dir string, previous, info *BackupInfo) error {
+func addChanges(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfig, dir string, previous, info *Info) error {
 	hash, err := hex.DecodeString(previous.StateHash)
 	if err != nil {
-		return fmt.Errorf("%w: its state hash: %w", ErrBadBackup, err)
+		return fmt.Errorf("%w: its state hash: %w", ErrBad, err)
 	}
 	checked := make(chan error, 1)
 	go func() { checked <- cfg.Checker.Check(ctx, dir, previous) }()
@@ -48,7 +48,7 @@ func (d *partDigest) add(key, value []byte, isDeleted bool) {
 	}
 }
 
-func readBackLastPart(ctx context.Context, dir string, info *BackupInfo, written partDigest) error {
+func readBackLastPart(ctx context.Context, dir string, info *Info, written partDigest) error {
 	part, err := openPart(dir, info.Files[len(info.Files)-1])
 	if err != nil {
 		return err
@@ -61,5 +61,5 @@ func readBackLastPart(ctx context.Context, dir string, info *BackupInfo, written
 	if err := errors.Join(part.err, ctx.Err()); err != nil || found == written {
 		return err
 	}
-	return fmt.Errorf("%w: part %s does not have the rows that were written", ErrBadBackup, part.want.Name)
+	return fmt.Errorf("%w: part %s does not have the rows that were written", ErrBad, part.want.Name)
 }

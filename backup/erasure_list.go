@@ -1,4 +1,4 @@
-package seed
+package backup
 
 import (
 	"bytes"

@@ -1,4 +1,4 @@
-package seed
+package backup
 
 import (
 	"bytes"
@@ -48,15 +48,15 @@ type Increment struct {
 }
 
 // UnpackedBytes returns about how much room the state takes at most when it is unpacked.
-func (b *BackupInfo) UnpackedBytes() int64 {
+func (b *Info) UnpackedBytes() int64 {
 	if b.Increment != nil {
 		return b.Increment.RowBytes
 	}
 	return b.ArchiveBytes
 }
 
-// BesideBackup returns the directory in which a backup lies, also if its name ends with a slash.
-func BesideBackup(path string) string { return filepath.Join(path, "..") }
+// Beside returns the directory in which a backup lies, also if its name ends with a slash.
+func Beside(path string) string { return filepath.Join(path, "..") }
 
 // SaveIncrementConfig says where to save an incremental backup.
 type SaveIncrementConfig struct {
@@ -79,13 +79,13 @@ type SaveIncrementConfig struct {
 
 // SaveIncrement writes an incremental backup of a view, reads it back and checks it. The
 // directory gets its name only when that went well.
-func SaveIncrement(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfig) (*BackupInfo, error) {
+func SaveIncrement(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfig) (*Info, error) {
 	if cfg.Previous != "" {
 		previous, err := readIncrementInfo(cfg.Previous)
 		if err == nil && !canBuildOn(tx, previous) {
 			return saveIncrement(ctx, tx, cfg, nil)
 		}
-		var info *BackupInfo
+		var info *Info
 		if err == nil {
 			info, err = saveIncrement(ctx, tx, cfg, previous)
 		}
@@ -105,7 +105,7 @@ func SaveIncrement(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfi
 // canBuildOn reports whether the parts of a backup are to be taken over. They hold all that the state
 // held since the first was written, so they are given up when the files of the database must have been
 // scrubbed. After a restore the state does not know what was erased in the time that it lost.
-func canBuildOn(tx *store.ReadTx, previous *BackupInfo) bool {
+func canBuildOn(tx *store.ReadTx, previous *Info) bool {
 	index, _ := tx.Applied()
 	isSamePast := previous.ClusterID == tx.ClusterID() && previous.AppliedIndex <= index && previous.Increment.RestoreIndex == lastRestore(tx)
 	isWorthIt := len(previous.Files) < maxParts && previous.ArchiveBytes < 2*previous.Files[0].Bytes
@@ -122,7 +122,7 @@ func lastRestore(tx *store.ReadTx) (index uint64) {
 func partName(number int) string { return fmt.Sprintf("part-%02d.zst", number) }
 
 // saveIncrement writes all rows if previous is nil.
-func saveIncrement(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfig, previous *BackupInfo) (_ *BackupInfo, err error) {
+func saveIncrement(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfig, previous *Info) (_ *Info, err error) {
 	info := describeState(tx)
 	info.FormatVersion, info.TakenAt, info.ProgramVersion, info.Node = incrementalFormat, cfg.TakenAt.UTC(), cfg.ProgramVersion, cfg.Node
 	info.Increment = &Increment{ScrubbedIndex: tx.ScrubNeed(0).Through, RestoreIndex: lastRestore(tx)}
@@ -130,7 +130,7 @@ func saveIncrement(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfi
 		info.Files, info.ArchiveBytes, info.Increment.ScrubbedIndex = slices.Clone(previous.Files), previous.ArchiveBytes, previous.Increment.ScrubbedIndex
 		info.Increment.Rows, info.Increment.RowBytes = previous.Increment.Rows, previous.Increment.RowBytes
 	}
-	work, remove, err := tempdir.Make(BesideBackup(cfg.Path), workPattern(cfg.Node))
+	work, remove, err := tempdir.Make(Beside(cfg.Path), workPattern(cfg.Node))
 	if err != nil {
 		return nil, fmt.Errorf("make the backup's directory: %w", err)
 	}
@@ -170,14 +170,14 @@ func saveIncrement(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfi
 	if err = errors.Join(ctx.Err(), err); err != nil {
 		return nil, fmt.Errorf("read the backup back: %w", err)
 	}
-	if err := errors.Join(os.Rename(partial, cfg.Path), durable.SyncDir(BesideBackup(cfg.Path))); err != nil {
+	if err := errors.Join(os.Rename(partial, cfg.Path), durable.SyncDir(Beside(cfg.Path))); err != nil {
 		return nil, fmt.Errorf("name the finished backup: %w", err)
 	}
 	return info, nil
 }
 
 // addPart writes a further part, with the rows that find puts into it. old has the parts so far.
-func addPart(ctx context.Context, dir string, info *BackupInfo, find func(old *layer, put func(store.ChangedRow) bool) error) error {
+func addPart(ctx context.Context, dir string, info *Info, find func(old *layer, put func(store.ChangedRow) bool) error) error {
 	old, err := openLayers(dir, info.Files)
 	if err != nil {
 		return err
@@ -233,10 +233,10 @@ func compareRows(tx *store.ReadTx, old *layer, isWanted func(key []byte) bool, p
 }
 
 // readIncrementInfo reads the manifest of an incremental backup.
-func readIncrementInfo(dir string) (*BackupInfo, error) {
+func readIncrementInfo(dir string) (*Info, error) {
 	content, err := os.ReadFile(filepath.Join(dir, manifestName))
 	if err != nil {
-		return nil, fmt.Errorf("%w: it is a directory, but not that of an incremental backup: %w", ErrBadBackup, err)
+		return nil, fmt.Errorf("%w: it is a directory, but not that of an incremental backup: %w", ErrBad, err)
 	}
 	info, _, err := readManifest(bytes.NewReader(content), int64(len(content)), incrementalFormat)
 	if err != nil {
@@ -247,14 +247,14 @@ func readIncrementInfo(dir string) (*BackupInfo, error) {
 		isNamedRight = isNamedRight && part.Name == partName(number)
 	}
 	if !isNamedRight || info.Increment == nil {
-		return nil, fmt.Errorf("%w: its manifest is not that of an incremental backup", ErrBadBackup)
+		return nil, fmt.Errorf("%w: its manifest is not that of an incremental backup", ErrBad)
 	}
 	return info, nil
 }
 
 // eachRowOfIncrement calls fn for the rows of the state, and compares them with the manifest. It is
 // an error if fn stops it.
-func eachRowOfIncrement(dir string, info *BackupInfo, fn func(key, value []byte) bool) error {
+func eachRowOfIncrement(dir string, info *Info, fn func(key, value []byte) bool) error {
 	rows, err := openLayers(dir, info.Files)
 	if err != nil {
 		return err
@@ -269,13 +269,13 @@ func eachRowOfIncrement(dir string, info *BackupInfo, fn func(key, value []byte)
 		return err
 	}
 	if found := hex.EncodeToString(hash.Bytes()); found != info.StateHash || count != info.Increment.Rows || size != info.Increment.RowBytes {
-		return fmt.Errorf("%w: the manifest has %d rows with state hash %s, the parts %d with %s", ErrBadBackup, info.Increment.Rows, info.StateHash, count, found)
+		return fmt.Errorf("%w: the manifest has %d rows with state hash %s, the parts %d with %s", ErrBad, info.Increment.Rows, info.StateHash, count, found)
 	}
 	return nil
 }
 
-// unpackIncrement is UnpackBackup for an incremental backup.
-func unpackIncrement(ctx context.Context, path, dir string) (_ *BackupInfo, err error) {
+// unpackIncrement is Unpack for an incremental backup.
+func unpackIncrement(ctx context.Context, path, dir string) (_ *Info, err error) {
 	info, err := readIncrementInfo(path)
 	if err != nil {
 		return nil, err

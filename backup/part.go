@@ -1,4 +1,4 @@
-package seed
+package backup
 
 import (
 	"bufio"
@@ -92,7 +92,7 @@ type partReader struct {
 func openPart(dir string, want raftnode.CheckpointFile) (*partReader, error) {
 	file, err := os.Open(filepath.Join(dir, want.Name))
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrBadBackup, err)
+		return nil, fmt.Errorf("%w: %w", ErrBad, err)
 	}
 	r := &partReader{want: want, file: file, sum: sha256.New()}
 	r.decoder, err = zstd.NewReader(bufio.NewReaderSize(io.TeeReader(file, r.sum), copyBytes), zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(partWindowBytes))
@@ -119,7 +119,7 @@ func (r *partReader) next() {
 		err = r.readRow(length)
 	}
 	if err != nil {
-		r.key, r.err = nil, fmt.Errorf("%w: part %s: %w", ErrBadBackup, r.want.Name, err)
+		r.key, r.err = nil, fmt.Errorf("%w: part %s: %w", ErrBad, r.want.Name, err)
 	}
 }
 

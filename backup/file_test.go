@@ -1,4 +1,4 @@
-package seed
+package backup
 
 import (
 	"bytes"
@@ -21,15 +21,15 @@ func TestSaveBackupLeavesNothingBehind(t *testing.T) {
 	lost := errors.New("the connection is lost")
 	for _, tt := range []struct {
 		name    string
-		archive SaveBackupConfig
+		archive SaveConfig
 		want    error
 	}{
-		{"the stream breaks", SaveBackupConfig{Archive: iotest.ErrReader(lost)}, lost},
-		{"something else arrives", SaveBackupConfig{Archive: strings.NewReader(strings.Repeat("what is this", 100))}, raftnode.ErrBadCheckpoint},
-		{"nothing arrives", SaveBackupConfig{Archive: strings.NewReader("")}, raftnode.ErrBadCheckpoint},
+		{"the stream breaks", SaveConfig{Archive: iotest.ErrReader(lost)}, lost},
+		{"something else arrives", SaveConfig{Archive: strings.NewReader(strings.Repeat("what is this", 100))}, raftnode.ErrBadCheckpoint},
+		{"nothing arrives", SaveConfig{Archive: strings.NewReader("")}, raftnode.ErrBadCheckpoint},
 	} {
 		tt.archive.Path, tt.archive.TakenAt = path, time.Unix(0, 0)
-		if _, err := SaveBackup(t.Context(), tt.archive); !errors.Is(err, tt.want) {
+		if _, err := Save(t.Context(), tt.archive); !errors.Is(err, tt.want) {
 			t.Errorf("%s: %v, want %v", tt.name, err, tt.want)
 		}
 		if left, err := os.ReadDir(dir); err != nil || len(left) != 0 {
@@ -39,7 +39,7 @@ func TestSaveBackupLeavesNothingBehind(t *testing.T) {
 	if err := os.WriteFile(path, []byte("precious"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := SaveBackup(t.Context(), SaveBackupConfig{Archive: strings.NewReader(""), Path: path}); !errors.Is(err, os.ErrExist) {
+	if _, err := Save(t.Context(), SaveConfig{Archive: strings.NewReader(""), Path: path}); !errors.Is(err, os.ErrExist) {
 		t.Errorf("over an existing file: %v", err)
 	}
 	if content, err := os.ReadFile(path); err != nil || string(content) != "precious" {
@@ -58,8 +58,8 @@ func FuzzReadBackup(f *testing.F) {
 	f.Fuzz(func(t *testing.T, content []byte) {
 		info, err := readBackup(bytes.NewReader(content), int64(len(content)))
 		if err != nil {
-			if !errors.Is(err, ErrBadBackup) {
-				t.Errorf("%v is no ErrBadBackup", err)
+			if !errors.Is(err, ErrBad) {
+				t.Errorf("%v is no ErrBad", err)
 			}
 			return
 		}

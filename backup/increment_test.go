@@ -1,4 +1,4 @@
-package seed
+package backup
 
 import (
 	"errors"
@@ -95,7 +95,7 @@ func rowsOf(t *testing.T, st *store.Store) map[string]string {
 }
 
 // nextDay changes one name in two hundred, and saves a backup.
-func (b *backedUp) nextDay() (info *BackupInfo) {
+func (b *backedUp) nextDay() (info *Info) {
 	b.Helper()
 	b.now = b.now.AddDate(0, 0, 1)
 	b.write(func(tx *store.Tx) { b.change(tx, backedUpNames/200) })
@@ -122,7 +122,7 @@ func (b *backedUp) nextDay() (info *BackupInfo) {
 func (b *backedUp) expectRestore(path string, want map[string]string) {
 	b.Helper()
 	dir := filepath.Join(b.TempDir(), "state")
-	if _, err := UnpackBackup(path, dir); err != nil {
+	if _, err := Unpack(path, dir); err != nil {
 		b.Fatal(err)
 	}
 	st, err := store.Open(dir)
@@ -203,16 +203,16 @@ func TestDamagedIncrement(t *testing.T) {
 		if err != nil || os.WriteFile(path, tt.damage(content), 0o600) != nil {
 			t.Fatal(path, err)
 		}
-		if _, err := UnpackBackup(b.last, state); !errors.Is(err, ErrBadBackup) || isDirectory(state) {
+		if _, err := Unpack(b.last, state); !errors.Is(err, ErrBad) || isDirectory(state) {
 			t.Errorf("with %s damaged: %v", tt.file, err)
 		}
 		b.unusable = nil
-		if info := b.nextDay(); len(info.Files) != 1 || len(b.unusable) != 1 || !errors.Is(b.unusable[0], ErrBadBackup) {
+		if info := b.nextDay(); len(info.Files) != 1 || len(b.unusable) != 1 || !errors.Is(b.unusable[0], ErrBad) {
 			t.Errorf("after %s was damaged the next backup has %d parts: %v", tt.file, len(info.Files), b.unusable)
 		}
 	}
 	b.expectRestore(b.last, rowsOf(t, b.store))
-	if _, err := ReadBackupInfo(filepath.Join(b.last, manifestName)); !errors.Is(err, ErrBadBackup) {
+	if _, err := ReadInfo(filepath.Join(b.last, manifestName)); !errors.Is(err, ErrBad) {
 		t.Errorf("the manifest alone: %v", err)
 	}
 }
@@ -249,9 +249,9 @@ func FuzzPart(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		info := &BackupInfo{Increment: &Increment{}}
+		info := &Info{Increment: &Increment{}}
 		info.Files = append(info.Files, part, part)
-		if err := eachRowOfIncrement(dir, info, func(_, _ []byte) bool { return true }); !errors.Is(err, ErrBadBackup) {
+		if err := eachRowOfIncrement(dir, info, func(_, _ []byte) bool { return true }); !errors.Is(err, ErrBad) {
 			t.Errorf("rows without their state hash: %v", err)
 		}
 	})

@@ -1,4 +1,4 @@
-package seed
+package backup
 
 import (
 	"context"
@@ -48,9 +48,9 @@ func nameFile(from, to string) error {
 	return nil
 }
 
-// RemoveBackup removes the backup that info describes. Files that others have put into the directory
+// Remove removes the backup that info describes. Files that others have put into the directory
 // of an incremental backup stay, and so does the directory then.
-func RemoveBackup(path string, info *BackupInfo) error {
+func Remove(path string, info *Info) error {
 	if info.Increment == nil {
 		return os.Remove(path)
 	}
@@ -69,7 +69,7 @@ func RemoveBackup(path string, info *BackupInfo) error {
 	return nil
 }
 
-// IsRemoved reports whether nothing of a backup is left at the path, as after RemoveBackup.
+// IsRemoved reports whether nothing of a backup is left at the path, as after Remove.
 func IsRemoved(path string) bool {
 	entries, err := os.ReadDir(path)
 	if err != nil {
@@ -79,18 +79,18 @@ func IsRemoved(path string) bool {
 }
 
 // CheckSizes returns an error if a part of an incremental backup is missing or has the wrong size.
-// ReadBackupInfo has done that for a backup of one file.
-func CheckSizes(path string, info *BackupInfo) error {
+// ReadInfo has done that for a backup of one file.
+func CheckSizes(path string, info *Info) error {
 	if info.Increment == nil {
 		return nil
 	}
 	for _, part := range info.Files {
 		found, err := os.Stat(filepath.Join(path, part.Name))
 		if err != nil {
-			return fmt.Errorf("%w: %w", ErrBadBackup, err)
+			return fmt.Errorf("%w: %w", ErrBad, err)
 		}
 		if found.Size() != part.Bytes {
-			return fmt.Errorf("%w: part %s has %d bytes, the manifest says %d", ErrBadBackup, part.Name, found.Size(), part.Bytes)
+			return fmt.Errorf("%w: part %s has %d bytes, the manifest says %d", ErrBad, part.Name, found.Size(), part.Bytes)
 		}
 	}
 	return nil
@@ -107,7 +107,7 @@ type checkedPart struct {
 }
 
 // Check returns an error if the backup that info describes is damaged or cannot be read.
-func (c *Checker) Check(ctx context.Context, path string, info *BackupInfo) error {
+func (c *Checker) Check(ctx context.Context, path string, info *Info) error {
 	if info.Increment == nil {
 		return checkArchive(ctx, path, info)
 	}
@@ -122,7 +122,7 @@ func (c *Checker) Check(ctx context.Context, path string, info *BackupInfo) erro
 func (c *Checker) checkPart(ctx context.Context, dir string, want raftnode.CheckpointFile) error {
 	f, err := os.Open(filepath.Join(dir, want.Name))
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrBadBackup, err)
+		return fmt.Errorf("%w: %w", ErrBad, err)
 	}
 	defer func() { _ = f.Close() }() // only read
 	file, err := f.Stat()
@@ -139,14 +139,14 @@ func (c *Checker) checkPart(ctx context.Context, dir string, want raftnode.Check
 	return err
 }
 
-func checkArchive(ctx context.Context, path string, info *BackupInfo) error {
+func checkArchive(ctx context.Context, path string, info *Info) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }() // only read
 	if _, err := raftnode.ReadCheckpointInfo(f); err != nil {
-		return fmt.Errorf("%w: %w", ErrBadBackup, err)
+		return fmt.Errorf("%w: %w", ErrBad, err)
 	}
 	for _, want := range info.Files {
 		if err := checkSum(ctx, io.LimitReader(f, want.Bytes), want); err != nil {
@@ -162,7 +162,7 @@ func checkSum(ctx context.Context, content io.Reader, want raftnode.CheckpointFi
 		return err
 	}
 	if hex.EncodeToString(sum.Sum(nil)) != want.SHA256 {
-		return fmt.Errorf("%w: part %s does not match its SHA-256", ErrBadBackup, want.Name)
+		return fmt.Errorf("%w: part %s does not match its SHA-256", ErrBad, want.Name)
 	}
 	return nil
 }
