@@ -17,7 +17,7 @@ import (
 )
 
 // releasedBackup was made by the first release, from a node that had just been written to.
-const releasedBackup = "../../testdata/upgrade/afb50ce/registry.backup"
+const releasedBackup = "../testdata/upgrade/afb50ce/registry.backup"
 
 func releasedArchive(t *testing.T) *bytes.Reader {
 	t.Helper()
