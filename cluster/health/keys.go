@@ -21,7 +21,12 @@ func KeysForParent(keys []*clusterpb.ZoneKey) []*clusterpb.ZoneKey {
 		return state == registry.KeyReady || state == registry.KeyPublished && k.GetDsSeenAtMs() != 0
 	})
 	if len(successors) > 0 {
-		return successors
+		next := successors[0]
+		// An urgent successor has not waited for caches, so resolvers may know only the old key.
+		staying := among(func(k *clusterpb.ZoneKey, _ registry.KeyState) bool {
+			return next.GetEmergency() && next.GetReplaces() == k.GetId() && next.GetAlgorithm() == k.GetAlgorithm()
+		})
+		return append(successors, staying...)
 	}
 	return among(func(k *clusterpb.ZoneKey, state registry.KeyState) bool {
 		return state == registry.KeyActive || k.GetAwaitsConfirmation()

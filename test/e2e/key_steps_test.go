@@ -14,6 +14,7 @@ import (
 	"github.com/miekg/dns"
 
 	"cadastre/cluster/health"
+	"cadastre/cmd/cadastre/devcmd"
 	"cadastre/test/await"
 	"cadastre/test/devtest"
 )
@@ -154,6 +155,18 @@ func TestStoryStatusLeadsThroughAStolenAndALostKey(t *testing.T) {
 		c.MustCLI("key", "ds-seen", "example", k.ID)
 	}
 	c.MustCLI("key", "roll", "example", "--emergency", "--role", "csk")
+	o.wait(time.Minute)
+	c.Eventually(catchUpTime, "the old and the new DS record are offered to the parent", func() error {
+		cds, err := devcmd.QueryDNS(t.Context(), c.Node("n1").DNS, "example", dns.TypeCDS)
+		if err != nil {
+			return err
+		}
+		printed := c.MustCLI("key", "ds", "example")
+		if strings.Count(printed, "\tDS\t") != 2 || strings.Count(fmt.Sprint(cds.Answer), "\tCDS\t") != 2 {
+			return fmt.Errorf("key ds prints %q, and the zone has %v", printed, cds.Answer)
+		}
+		return nil
+	})
 	o.requireReplaced("ds-seen", "ds-removed")
 
 	keys := filepath.Join(c.Node("n1").Data, "keys")

@@ -65,7 +65,7 @@ func Assemble(tld *registry.TLD, keys []registry.ZoneKey, signer func(*registry.
 		if signsZone(keys, k) || hasSigned && key.isLost() { // resolvers may not know its successor yet
 			out.Zone = append(out.Zone, key)
 		}
-		if announced(keys, k) && !key.isLost() {
+		if (announced(keys, k) || staysAtParent(keys, k)) && !key.isLost() {
 			out.Parent = append(out.Parent, parentRecords(tld, k)...)
 		}
 	}
@@ -120,6 +120,17 @@ func announced(keys []registry.ZoneKey, k *registry.ZoneKey) bool {
 	}
 	return k.Role.IsEntryPoint() && k.DSSeenAt.IsZero() && (k.State == registry.KeyReady || k.State == registry.KeyActive && k.IsAnnounced()) &&
 		!slices.ContainsFunc(keys, isSettled)
+}
+
+// staysAtParent reports whether the parent must keep the key's DS record beside that of an urgent
+// successor. That one has not waited for caches, so resolvers may know only the old key.
+func staysAtParent(keys []registry.ZoneKey, k *registry.ZoneKey) bool {
+	if k.State != registry.KeyActive || k.DSSeenAt.IsZero() {
+		return false
+	}
+	return slices.ContainsFunc(keys, func(next registry.ZoneKey) bool {
+		return next.Emergency && next.Replaces == k.ID && next.Algorithm == k.Algorithm && announced(keys, &next)
+	})
 }
 
 func parentRecords(tld *registry.TLD, k *registry.ZoneKey) []dns.RR {

@@ -102,8 +102,8 @@ func newKeyDSCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Use:   "ds TLD",
 		Short: "Print the DS records that the parent should have",
 		Long: `Prints the DS records (SHA-256) that the parent zone should publish now: that of the new key once it
-is ready, otherwise that of the active key. A comment marks a record that the parent should not
-publish yet.`,
+is ready, otherwise that of the active key. In an emergency rollover it prints both. A comment marks a
+record that the parent should not publish yet.`,
 		Example: "  cadastre key ds example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
