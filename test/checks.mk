@@ -57,7 +57,8 @@ STORY := .
 
 # The longest stories, and the longest parts of some, run in `make check-all` or when STORY chooses them. Each has a shorter
 # one on its subject. They are patterns of go test without the prefix TestStory.
-LONG_STORIES := Outage$$ LiveThroughAYear CustomersKeepAccessAfterUpgrade KnotHoldsBackABadSignature BuildsWithoutCgo \
+LONG_STORIES := CSKRollsBehindKnot RemedyOfEvenVoters \
+  Outage$$ LiveThroughAYear CustomersKeepAccessAfterUpgrade KnotHoldsBackABadSignature BuildsWithoutCgo \
   RollingUpgrade/^(afb50ce|fb4324b|b827c055|b84304e0) UpgradeData/./^(stopped|incremental) StatesOfReleases/_log-[2-9] \
   InputLimits ErasureAfterUpgrade EventsOutlastLeaders TheftIsNoticedAndUndone WeeklyTestsSurviveKills APISchemathesis \
   EveryPage/^hides_what Portal$$ NationalRegistry RehearsalBesideAPreview RegistrarFromInvitation

@@ -33,8 +33,6 @@ var untriedRemedies = map[string][]string{
 	},
 	"it takes a further machine, as in the stories of setup":        {"FewVoters", "VoterMissing"},
 	"the nodes pass through it too briefly, unless one is at fault": {"AuthoritiesDiffer"},
-	"it takes a cluster of five that loses one":                     {"EvenVoters"},
-	"it takes a program with a bug, as in skip_entry_test.go":       {"EntrySkipped"},
 	"only the data of 0.2.0 can have such a record":                 {"RecordLeftOut"},
 	"TestStoryStatusLeadsThroughAStolenAndALostKey runs its steps":  {"ZoneKeys"},
 }

@@ -189,6 +189,20 @@ func TestStoryRemediesOfNodes(t *testing.T) {
 	o.register("n1", "after", 1)
 }
 
+func TestStoryRemedyOfEvenVoters(t *testing.T) {
+	t.Parallel()
+	c := devtest.Start(t, program(t), "--nodes", "5")
+	r := statusReader{t: t, cli: c.CLI}
+	c.MustCLI("cluster", "transfer-leader", "n1")
+	c.KillNode("n5")
+	r.run(r.remedy("NodeDown/n5")[0])
+	r.run(r.remedy("EvenVoters/cluster", "NODE", "n4")[0])
+	r.await("EvenVoters/cluster", false)
+	c.MustCLI("epp", "create", "host", "ns1.hoster.invalid")
+	registerSigned(c, "after.example")
+	awaitDSAt(t, c.Node("n4").DNS, "after.example")
+}
+
 // TestStoryRemediesOfHolds ends what a restore, a mass removal and a drain hold back.
 func TestStoryRemediesOfHolds(t *testing.T) {
 	t.Parallel()

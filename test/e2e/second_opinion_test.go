@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -149,8 +150,17 @@ func TestStoryKnotPassesARollover(t *testing.T) {
 	knot.start()
 	c.MustCLI("key", "roll", "example", "--role", "ksk")
 	c.MustCLI("key", "roll", "example", "--role", "zsk")
+	finishRollovers(t, c, knot)
+	c.MustCLI("epp", "create", "host", "ns1.hoster.invalid")
+	registerSigned(c, "after.example")
+	awaitDSAt(t, public.address, "after.example")
+}
+
+// finishRollovers plays the parent and moves the clock, until only keys that have replaced others are left.
+func finishRollovers(t *testing.T, c *devtest.Cluster, knot *secondary) {
+	t.Helper()
 	pace := time.Tick(time.Second / 2) // each step waits until Knot has been asked for its serial
-	c.Eventually(3*catchUpTime, "the end of both rollovers", func() error {
+	c.Eventually(3*catchUpTime, "the end of the rollovers", func() error {
 		<-pace
 		waits := ""
 		for _, k := range keyList(t, c).Keys {
@@ -169,7 +179,40 @@ func TestStoryKnotPassesARollover(t *testing.T) {
 		}
 		return fmt.Errorf("%s\n%s", waits, knot.process.Log())
 	})
+}
+
+// TestStoryCSKRollsBehindKnot follows "Roll a CSK behind a validator" in the manual.
+func TestStoryCSKRollsBehindKnot(t *testing.T) {
+	t.Parallel()
+	requireTool(t, "nsd", "nsd")
+	requireTool(t, "knotd", "knot")
+	start := time.Now().UTC().AddDate(0, 0, -10)
+	c := devtest.Start(t, program(t), "--nodes", "1", "--clock", start.Format(time.RFC3339))
+	knot, public := startKnotBetween(t, c, "validator")
 	c.MustCLI("epp", "create", "host", "ns1.hoster.invalid")
+	validating := knot.config.Text
+	settings, err := os.ReadFile(c.Node("n1").Config)
+	noError(t, err)
+	configure := func(ofKnot, ofNode string, wantsRefusal bool) {
+		knot.kill()
+		knot.config.Text = ofKnot
+		knot.start()
+		noError(t, os.WriteFile(c.Node("n1").Config, []byte(ofNode), 0o600))
+		noError(t, syscall.Kill(c.Node("n1").PID, syscall.SIGHUP))
+		await.True(t, catchUpTime, fmt.Sprint("the rollover is refused: ", wantsRefusal), func() bool {
+			return strings.Contains(c.CLI("key", "roll", "example", "--dry-run").Stderr, "two CSKs") == wantsRefusal
+		})
+	}
+
+	configure(strings.Replace(validating, "dnssec-validation: on", "dnssec-validation: off", 1),
+		strings.Replace(string(settings), `role = "validator"`, "", 1), false)
+	c.MustCLI("key", "roll", "example")
+	c.MustCLI("clock", "advance", "1m")
+	registerSigned(c, "during.example")
+	awaitDSAt(t, public.address, "during.example")
+	finishRollovers(t, c, knot)
+
+	configure(validating, string(settings), true)
 	registerSigned(c, "after.example")
 	awaitDSAt(t, public.address, "after.example")
 }

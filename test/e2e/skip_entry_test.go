@@ -102,7 +102,11 @@ func TestStorySkippedEntryEndsAnOutage(t *testing.T) {
 	if create("after.example") == nil || !strings.Contains(c.MustCLI("periods", "status"), "Stopped registrars: registrar-a.") {
 		t.Error("the registrar that sent the command is not stopped")
 	}
-	c.MustCLI("periods", "resume", "--reason", "it has promised not to send that again")
+	reader := o.readerAt("n2")
+	for _, command := range reader.remedy("EntrySkipped/cluster", "TEXT", "it has promised not to send that again") {
+		reader.run(command)
+	}
+	reader.await("EntrySkipped/cluster", false)
 	c.Eventually(30*time.Second, "a registration after the outage", func() error { return create("after.example") })
 	requireSameState(t, c, 3)
 	if r := c.CLI("epp", "info", "domain", faultyDomain); r.Code == cli.ExitOK {

@@ -21,7 +21,8 @@ func LeftOut(tx *store.ReadTx) map[registry.DomainName][]string {
 	sentences := make(map[registry.DomainName][]string)
 	eachUnreadableRedirect(tx, func(id string, name registry.DomainName, why error) {
 		list := sentences[name.Parent()]
-		sentence := fmt.Sprintf("a DS record of case %s is left out of the zone because other name servers cannot read it (%v); give the right one with: cadastre case act %s redirect", id, why, id)
+		sentence := fmt.Sprintf("a DS record of case %s is left out of the zone because other name servers cannot read it (%v); "+
+			"give the right one with: cadastre case act %s redirect --ns SERVERS --ds RECORD --reason TEXT", id, why, id)
 		if !slices.Contains(list, sentence) {
 			sentences[name.Parent()] = append(list, sentence)
 		}
