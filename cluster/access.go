@@ -94,6 +94,8 @@ type gatekeeper struct {
 	isMember func(ctx context.Context, nodeID string) (bool, error)
 	// isRevoked says whether an operator's certificate was revoked; nil: none is.
 	isRevoked func(name string, cert *x509.Certificate) (bool, error)
+	// checkNode refuses the revoked certificate of a node; nil: none is revoked.
+	checkNode func(cert *x509.Certificate) error
 	// staff returns what the state has of an operator, nil if that one may do everything; nil: everybody may.
 	staff func(name string) (*registry.Person, error)
 	// personWith returns who of a registrar's people has the certificate, nil for nobody.
@@ -125,6 +127,11 @@ func (g *gatekeeper) admitHolder(ctx context.Context, cert *x509.Certificate, me
 		}
 		if revoked {
 			return nil, Refuse(registry.CodeAuthentication, "operator", id.Name, "the certificate was revoked")
+		}
+	}
+	if id.Kind == identity.KindNode && g.checkNode != nil {
+		if err := g.checkNode(cert); err != nil {
+			return nil, err
 		}
 	}
 	return g.admitAs(ctx, id, method, func() (*registry.Person, error) { return g.personWith(cert) })

@@ -25,7 +25,7 @@ func (s *Server) Identify(ctx context.Context, cert *x509.Certificate) (*fsmpb.S
 	}
 	open := &fsmpb.SessionOpen{
 		Name: Caller(ctx).Name, Way: uint32(registry.LoginByCertificate),
-		Proof: identity.Fingerprint(cert), ProofAtMs: cert.NotBefore.Add(identity.ClockSkewAllowance).UnixMilli(),
+		Proof: identity.Fingerprint(cert), ProofAtMs: identity.IssuedAt(cert).UnixMilli(),
 	}
 	if person := CallerPerson(ctx); person != nil {
 		open.Registrar, open.Name = string(person.Registrar), person.Name

@@ -105,8 +105,16 @@ func (s *AdminService) Remove(ctx context.Context, req *clusterpb.RemoveRequest)
 	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
+	plan, err := s.planRevocation(req.GetNodeId(), req.GetKeepCertificate())
+	if err == nil && plan.revokes {
+		err = awaitNextSecond(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
 	resp, err := s.removeMember(ctx, &clusterpb.RemoveMemberRequest{
 		NodeId: req.GetNodeId(), Actor: CallerActor(ctx), Reason: req.GetReason(),
+		KeepCertificate: req.GetKeepCertificate(),
 	})
 	if err != nil {
 		return nil, err
@@ -114,7 +122,7 @@ func (s *AdminService) Remove(ctx context.Context, req *clusterpb.RemoveRequest)
 	if req.GetNodeId() != s.nodeID { // a removed node hears no more from the leader
 		noteMemberChange(ctx)
 	}
-	return &clusterpb.RemoveResponse{Unnotified: resp.GetUnnotified()}, nil
+	return &clusterpb.RemoveResponse{Unnotified: resp.GetUnnotified(), Revoked: plan.revokes}, nil
 }
 
 // RecordDrill tells this node that a recovery file has passed a drill.

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"fmt"
@@ -15,6 +16,8 @@ import (
 // dialFailure keeps why a connection cannot be made: gRPC itself tells its state only.
 type dialFailure struct {
 	last atomic.Pointer[string]
+	// handshake is the latest that succeeded.
+	handshake atomic.Pointer[tls.ConnectionState]
 	// answered, unless nil, is told how long the host took to accept or refuse a TCP connection.
 	answered func(took time.Duration)
 }
@@ -49,6 +52,9 @@ type recordingCredentials struct {
 func (c *recordingCredentials) ClientHandshake(ctx context.Context, authority string, raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
 	conn, info, err := c.TransportCredentials.ClientHandshake(ctx, authority, raw)
 	c.failure.record(err)
+	if secured, ok := info.(credentials.TLSInfo); ok {
+		c.failure.handshake.Store(&secured.State)
+	}
 	return conn, info, err
 }
 

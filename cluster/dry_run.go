@@ -26,9 +26,7 @@ func (s *AdminService) DryRunCall(ctx context.Context, req *clusterpb.DryRunCall
 	switch call := req.GetCall().(type) {
 	case *clusterpb.DryRunCallRequest_Remove:
 		method, request = clusterpb.Admin_Remove_FullMethodName, call.Remove
-		if err = CheckReason(call.Remove.GetReason()); err == nil {
-			_, _, err = s.checkRemoval(ctx, call.Remove.GetNodeId())
-		}
+		err = s.tryRemoval(ctx, call.Remove)
 	case *clusterpb.DryRunCallRequest_RaiseLevel:
 		method, request = clusterpb.Admin_RaiseLevel_FullMethodName, call.RaiseLevel
 		out.Levels, command, err = s.prepareRaise(ctx, call.RaiseLevel)
@@ -58,4 +56,16 @@ func (s *AdminService) DryRunCall(ctx context.Context, req *clusterpb.DryRunCall
 	}
 	out.NeedsApproval = true
 	return out, s.requireNoLockout(ctx, request)
+}
+
+func (s *Server) tryRemoval(ctx context.Context, req *clusterpb.RemoveRequest) error {
+	if err := CheckReason(req.GetReason()); err != nil {
+		return err
+	}
+	plan, err := s.planRevocation(req.GetNodeId(), req.GetKeepCertificate())
+	if err != nil {
+		return err
+	}
+	_, _, err = s.checkRemoval(ctx, req.GetNodeId(), plan)
+	return err
 }

@@ -90,17 +90,24 @@ func (s *Server) removeMemberHere(ctx context.Context, req *clusterpb.RemoveMemb
 	if err := s.requireLeader(ctx); err != nil {
 		return nil, err
 	}
-	node, isInRaft, err := s.checkRemoval(ctx, nodeID)
+	plan, err := s.planRevocation(nodeID, req.GetKeepCertificate())
+	if err != nil {
+		return nil, err
+	}
+	node, isInRaft, err := s.checkRemoval(ctx, nodeID, plan)
 	if err != nil {
 		return nil, err
 	}
 	if nodeID == s.nodeID {
 		return nil, s.stepAside(ctx)
 	}
-	// The address is needed after the state has forgotten it.
-	client, dialErr := s.peers.Client(ctx, nodeID)
-	if node != nil {
-		if err := s.forgetNode(ctx, req); err != nil {
+	// The notice has its own connection, since the shared one is closed with the revocation.
+	notice := s.peers.detach(ctx, nodeID)
+	if notice != nil {
+		defer func() { _ = notice.Close() }() // nothing depends on it any more
+	}
+	if node != nil || plan.isBelated {
+		if err := s.forgetNode(ctx, req, plan.revokes); err != nil {
 			return nil, err
 		}
 	}
@@ -110,24 +117,27 @@ func (s *Server) removeMemberHere(ctx context.Context, req *clusterpb.RemoveMemb
 		}
 	}
 	s.log.Info("node removed", "node", nodeID, "operator", req.GetActor().GetId(), "reason", req.GetReason())
-	resp := &clusterpb.RemoveMemberResponse{Unnotified: dialErr != nil}
-	if dialErr == nil {
+	resp := &clusterpb.RemoveMemberResponse{Unnotified: notice == nil}
+	if notice != nil {
 		ctx, cancel := s.peers.withTimeout(ctx, noticeTimeout, nodeID)
 		defer cancel()
-		_, err := client.Removed(ctx, &clusterpb.RemovedRequest{NodeId: nodeID, Reason: req.GetReason()})
+		removed := &clusterpb.RemovedRequest{NodeId: nodeID, Reason: req.GetReason()}
+		_, err := clusterpb.NewPeerClient(notice).Removed(ctx, removed)
 		resp.Unnotified = err != nil
 	}
 	return resp, nil
 }
 
-// checkRemoval refuses to remove a node that the cluster needs. The node is nil if only Raft knows it.
-func (s *Server) checkRemoval(ctx context.Context, nodeID string) (_ *registry.Node, isInRaft bool, _ error) {
+// checkRemoval refuses to remove a node that the cluster needs. The node is nil if the state lacks it.
+func (s *Server) checkRemoval(
+	ctx context.Context, nodeID string, plan revocationPlan,
+) (_ *registry.Node, isInRaft bool, _ error) {
 	node, servers, err := s.lookUp(nodeID)
 	if err != nil {
 		return nil, false, err
 	}
 	at := slices.IndexFunc(servers, func(sv raftnode.Server) bool { return sv.ID == nodeID })
-	if node == nil && at < 0 {
+	if node == nil && at < 0 && !plan.isBelated {
 		return nil, false, Refuse(registry.CodeObjectDoesNotExist, "node", nodeID, "the cluster has no such node")
 	}
 	if at >= 0 && votes(servers[at]) && countVoters(servers) == 1 {
@@ -168,10 +178,10 @@ func (s *Server) handOver(ctx context.Context, toID string) error {
 	}
 }
 
-func (s *Server) forgetNode(ctx context.Context, req *clusterpb.RemoveMemberRequest) error {
+func (s *Server) forgetNode(ctx context.Context, req *clusterpb.RemoveMemberRequest, revoke bool) error {
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
 		Actor: req.GetActor(), Reason: req.GetReason(),
-		Body: &fsmpb.Command_NodeRemove{NodeRemove: &fsmpb.NodeRemove{NodeId: req.GetNodeId()}},
+		Body: &fsmpb.Command_NodeRemove{NodeRemove: &fsmpb.NodeRemove{NodeId: req.GetNodeId(), Revoke: revoke}},
 	})
 	if err != nil {
 		return err

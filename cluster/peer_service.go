@@ -100,6 +100,9 @@ func (s *peerService) Join(ctx context.Context, req *clusterpb.JoinRequest) (*cl
 	if len(req.GetToken()) == 0 || len(req.GetToken()) > maxTokenChars {
 		return nil, Refuse(registry.CodeParameterSyntax, "token", "", "want a join token")
 	}
+	if err := s.checkJoiner(ctx); err != nil {
+		return nil, err
+	}
 	sum := sha256.Sum256([]byte(req.GetToken()))
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
 		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: systemCluster},

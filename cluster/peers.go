@@ -163,7 +163,26 @@ func (p *Peers) Client(ctx context.Context, nodeID string) (clusterpb.PeerClient
 		}
 		return nil, failure
 	}
+	if err := p.creds.CheckServer(*c.trouble.handshake.Load()); err != nil {
+		return nil, p.giveUp(c, &notConnectedError{nodeID: nodeID, address: c.address, reason: err.Error()})
+	}
 	return clusterpb.NewPeerClient(c.conn), nil
+}
+
+// detach takes the connection to a node out of the cache, and leaves closing it to the caller. It
+// returns nil if there is none to be had.
+func (p *Peers) detach(ctx context.Context, nodeID string) *grpc.ClientConn {
+	if _, err := p.Client(ctx, nodeID); err != nil {
+		return nil
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	c, ok := p.conns[nodeID]
+	if !ok {
+		return nil
+	}
+	delete(p.conns, nodeID)
+	return c.conn
 }
 
 func (p *Peers) cached(nodeID string) (*peerConn, error) {

@@ -70,13 +70,16 @@ func (a *RaftAdmission) admitRemoved(nodeID string) error {
 	return Refuse(registry.CodeAuthorization, "node", nodeID, "the node was removed from the cluster")
 }
 
-// Check is Admit for a connection that stands.
+// Check is Admit for a connection that stands. It also refuses a revoked certificate.
 func (a *RaftAdmission) Check(state tls.ConnectionState) error {
 	if len(state.PeerCertificates) == 0 {
 		return errors.New("the connection carries no certificate")
 	}
 	id, err := identity.ParseIdentity(state.PeerCertificates[0])
 	if err != nil {
+		return err
+	}
+	if err := NodeCertificateCheck(a.Store)(state.PeerCertificates[0]); err != nil {
 		return err
 	}
 	return a.Admit(id)

@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 
-	"cadastre/cluster/identity"
 	"cadastre/internal/recheck"
 	"cadastre/registry"
 )
@@ -19,11 +18,8 @@ func (s *Server) readmit(ctx context.Context, method string) (err error) {
 }
 
 // whileAdmitted makes a call that only reads. It fails if its caller loses a right before it has
-// answered. Nodes have no roles, and their calls are left alone.
+// answered.
 func (s *Server) whileAdmitted(ctx context.Context, method string, call func(context.Context) error) error {
-	if Caller(ctx).Kind == identity.KindNode {
-		return call(ctx)
-	}
 	check := func() error { return s.readmit(ctx, method) }
 	if err := recheck.Run(ctx, check, call); err != nil {
 		return err

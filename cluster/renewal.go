@@ -12,8 +12,9 @@ import (
 	"cadastre/registry"
 )
 
-// maxRenewalBytes bounds a certificate or a request in PEM; one with a hundred hosts fits.
-const maxRenewalBytes = 32 << 10
+// maxRenewalBytes bounds a certificate or a request in PEM; one with the most hosts fits, with its
+// series for browsers.
+const maxRenewalBytes = 96 << 10
 
 // RenewCertificate returns the request of any member, or gives it the certificate that the
 // authority made of that.
@@ -56,7 +57,7 @@ func (s *peerService) RenewCertificate(ctx context.Context, req *clusterpb.Renew
 		request, err := s.creds.RenewalRequest()
 		return &clusterpb.RenewCertificateResponse{Request: request}, err
 	case size > maxRenewalBytes:
-		return nil, Refuse(registry.CodeParameterRange, "certificate", "", "a certificate has at most 32 KiB")
+		return nil, Refuse(registry.CodeParameterRange, "certificate", "", "a certificate has at most 96 KiB")
 	}
 	if err := s.creds.Renew(req.GetCertificate()); err != nil {
 		return nil, &registry.Error{Code: registry.CodeParameterPolicy, Field: "certificate", Reason: err.Error(), Err: err}

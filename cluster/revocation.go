@@ -18,8 +18,7 @@ func (s *Server) isRevoked(name string, cert *x509.Certificate) (revoked bool, e
 	err = s.store.View(func(tx *store.ReadTx) error {
 		revoked = tx.CertificateRevoked(name, identity.Fingerprint(cert))
 		if at, all := tx.OperatorRevokedAt(name); all {
-			// Certificates are back-dated by the allowance.
-			revoked = revoked || !cert.NotBefore.Add(identity.ClockSkewAllowance).After(at)
+			revoked = revoked || !identity.IssuedAt(cert).After(at)
 		}
 		return nil
 	})

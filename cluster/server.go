@@ -185,6 +185,7 @@ func NewServer(cfg ServerConfig) *Server {
 		s.hints = func() []gossip.Hint { return nil }
 	}
 	s.gate = &gatekeeper{clusterID: cfg.Credentials.ClusterID(), methods: methodAccess(), isMember: s.isMember, isRevoked: s.isRevoked, staff: s.staff, personWith: s.personWith}
+	s.gate.checkNode = NodeCertificateCheck(cfg.Store)
 	s.calls = newCallStats(s.gate.methods)
 	s.panics = panics.New(cfg.Log)
 	return s

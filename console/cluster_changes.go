@@ -106,12 +106,14 @@ func renewNodeCertificate(req *request) (*change, error) {
 	signed := field{Name: "certificate", Label: "The signed certificate", Hint: "Paste all of signed/" + id + ".crt and press Enter.", Mono: true, Required: true, Late: true}
 	return &change{Head: h, Back: "/cluster", Fields: []field{signed}, Plan: func() (*plan, error) {
 		return &plan{
-			Button: "Install it on " + id, Rows: []difference{{Subject: "Valid until", Before: ends, After: "The end of the signed certificate, which must be later"}},
+			Button: "Install it on " + id, Rows: []difference{{Subject: "Valid until", Before: ends, After: "The end of the signed certificate, which must not be earlier"}},
 			Notes: []string{"The node uses it from its next connection on, without a restart. Copying it over the file tls.cert on the node does the same."}, Reason: "Regular renewal",
 			Template: "renewal steps", Data: link{Text: commandLine("ca", "node", id, "--dir", "CA", "--out", "signed", "--request", id+".csr"), URL: pathTo("cluster", "nodes", id, "request")},
 			Do: func() (*outcome, error) {
 				// A field of one line has lost the line ends that PEM needs.
-				text := strings.NewReplacer("CERTIFICATE-----", "CERTIFICATE-----\n", "-----END", "\n-----END").Replace(req.value("certificate"))
+				text := strings.NewReplacer(
+					"CERTIFICATE-----", "CERTIFICATE-----\n", "-----BEGIN", "\n-----BEGIN", "-----END", "\n-----END",
+				).Replace(req.value("certificate"))
 				_, err := req.admin.RenewCertificate(req.ctx, &clusterpb.RenewCertificateRequest{NodeId: id, Certificate: []byte(text), Reason: req.reason()})
 				return &outcome{Message: id + " has its new certificate."}, err
 			},

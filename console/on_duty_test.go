@@ -30,6 +30,11 @@ func TestStoryTasksOfTheOperatorOnDuty(t *testing.T) {
 	c, b := s.as(t, "operator"), s.browser(t, "keeper")
 	awaitCluster(t, c, "can lose one voter", "read back and whole", "delivered", "All is well")
 	b.task("does the cluster work", 0, func() { b.has("The registry works and can lose one voter") })
+	_, err := s.Run(t.Context(), "ca", "node", "n1", "--dir", filepath.Join(s.Dir(), "ca"),
+		"--out", filepath.Join(s.Dir(), "n1", "tls"), "--lifetime", "8760h") // so that there is one to renew
+	if err != nil {
+		t.Fatal(err)
+	}
 	b.home = "/cluster"
 	b.task("is all well", 0, func() { b.has("The registry works and can lose one voter", "All is well") })
 	b.task("who leads, who lags", 0, func() { b.has("Voter, leads Up to date", "Changes behind") })

@@ -124,7 +124,8 @@ func refuseDataDir(cfg *Config) error {
 	return err
 }
 
-// checkCluster compares the cluster of the state with that of the certificate.
+// checkCluster compares the cluster of the state with that of the certificate, and refuses a
+// member whose certificate is revoked.
 func (n *node) checkCluster() error {
 	return n.store.View(func(tx *store.ReadTx) error {
 		id := tx.ClusterID()
@@ -132,7 +133,10 @@ func (n *node) checkCluster() error {
 			return fmt.Errorf("%s is a data directory of another cluster: its state is of cluster %s, this node's certificate is of cluster %s",
 				n.cfg.DataDir, id, n.creds.ClusterID())
 		}
-		return nil
+		if _, isMember := tx.Node(n.cfg.NodeID); !isMember { // it will note its removal, and stop
+			return nil
+		}
+		return cluster.CheckNodeCertificate(tx, n.creds.Certificate())
 	})
 }
 
@@ -142,7 +146,7 @@ func emptyDirError(cfg *Config) error {
 
 func removedError(cfg *Config) error {
 	reason, _ := os.ReadFile(cfg.RemovedFile()) // its presence is what counts
-	return &StayDownError{fmt.Errorf("node %s was removed from its cluster (%s): to join again, use `cadastre node rebuild --role voter|replica`, or empty the data directory %s and join with a new token", cfg.NodeID, reason, cfg.DataDir)}
+	return &StayDownError{fmt.Errorf("node %s was removed from its cluster (%s): to join again, give it a new certificate (`cadastre ca node`), and use `cadastre node rebuild --role voter|replica`, or empty the data directory %s and join with a new token", cfg.NodeID, reason, cfg.DataDir)}
 }
 
 // markRemoved leaves a note in the data directory, so that the node is not started again by
@@ -191,6 +195,7 @@ func (n *node) openRaft(confirmTerm func(ctx context.Context, nodeID string, ter
 		NodeID: n.cfg.NodeID, Dir: n.cfg.raftDir(), BindAddress: n.cfg.Raft.Listen, AdvertiseAddress: n.cfg.advertisedRaft(),
 		ServerTLS:   n.creds.PeerServerTLS(admission.Admit),
 		CheckPeer:   admission.Check,
+		CheckServer: n.creds.CheckServer,
 		ClientTLS:   n.creds.PeerClientTLS,
 		HeardAt:     func(id string) string { return n.heard(id).RaftAddress },
 		ConfirmTerm: confirmTerm,

@@ -70,6 +70,14 @@ func (j *RebuildJournal) SetAside(cfg *Config) error {
 	return errors.Join(durable.SyncDir(aside), durable.SyncDir(cfg.DataDir))
 }
 
+// CheckCertificate fails if the peer says that the node's certificate is revoked.
+func (s *Stopped) CheckCertificate(ctx context.Context, peer string) error {
+	if err := cluster.AskIfRevoked(ctx, s.creds, peer); err != nil {
+		return fmt.Errorf("%w (%s and %s), and run this again", err, s.cfg.TLS.Cert, s.cfg.TLS.Key)
+	}
+	return nil
+}
+
 // Rejoin joins with the token and fetches the state.
 func (s *Stopped) Rejoin(ctx context.Context, peer, token string, progress func(seed.Progress)) error {
 	if err := dropUnsound(s.cfg); err != nil {

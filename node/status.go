@@ -1,11 +1,11 @@
 package node
 
 import (
-	"slices"
 	"time"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
+	"cadastre/cluster/identity"
 )
 
 // fillStatus adds what this node knows of itself to what it tells operators and other nodes.
@@ -32,12 +32,12 @@ func (n *node) fillStatus(status *clusterpb.StatusResponse) {
 
 func (n *node) certificateMessages() []*clusterpb.ServiceCertificate {
 	own := n.creds.Certificate()
-	hosts := slices.Clone(own.DNSNames)
-	for _, address := range own.IPAddresses {
-		hosts = append(hosts, address.String())
-	}
-	all := []*clusterpb.ServiceCertificate{
-		{Service: "node", ValidFromMs: own.NotBefore.UnixMilli(), ExpiresAtMs: own.NotAfter.UnixMilli(), Hosts: hosts},
+	all := []*clusterpb.ServiceCertificate{{
+		Service: "node", ValidFromMs: own.NotBefore.UnixMilli(), ExpiresAtMs: own.NotAfter.UnixMilli(),
+		Hosts: identity.Hosts(own),
+	}}
+	if _, issuer := n.creds.Authorities(); issuer != nil {
+		all[0].AuthorityExpiresAtMs = issuer.NotAfter.UnixMilli()
 	}
 	for _, files := range n.certificates {
 		expires, _ := files.state()

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/identity"
 	"cadastre/internal/shellword"
 )
 
@@ -15,10 +15,13 @@ import (
 func certificateFinding(now time.Time, node string, c *clusterpb.ServiceCertificate, on findingAdder) {
 	expires := time.UnixMilli(c.GetExpiresAtMs())
 	stage, urgency, text := judgeExpiry(now, expires)
-	if stage == "" {
+	if stage == "" || c.GetExpiresAtMs() == c.GetAuthorityExpiresAtMs() { // authorityFindings has that end
 		return
 	}
-	advice := nodeRenewal(node, c)
+	advice := renewCommand
+	if stage == stageExpired {
+		advice = nodeRenewal(node, c)
+	}
 	if c.GetService() != "node" {
 		// Tools renew a public certificate when a third of its life is left, however short that is.
 		if life := expires.Sub(time.UnixMilli(c.GetValidFromMs())); expires.Sub(now) > life/4 {
@@ -30,16 +33,12 @@ func certificateFinding(now time.Time, node string, c *clusterpb.ServiceCertific
 	add(urgency, node, fmt.Sprintf("the certificate of its service %q %s", c.GetService(), text), advice)
 }
 
-// nodeRenewal names the hosts of the present certificate, since registrars refuse one without them.
+// nodeRenewal is the advice for a node whose certificate has expired, so that no command reaches it.
 func nodeRenewal(node string, c *clusterpb.ServiceCertificate) string {
 	if c.GetValidFromMs() == 0 { // an earlier release does not tell them
 		return `see docs/operators/certificates.md, "Renew a node's certificate"`
 	}
-	command := fmt.Sprintf("cadastre ca node %s --dir CA --out %[1]s", node)
-	if len(c.GetHosts()) > 0 {
-		command += " --host " + shellword.Quote(strings.Join(c.GetHosts(), ","))
-	}
-	return fmt.Sprintf("%s, then copy %s.crt and %[2]s.key over the node's files", command, node)
+	return identity.NodeIssueAdvice(node, c.GetHosts())
 }
 
 // clientFindings warns of the certificates of staff, registrars and requesters. A client may have

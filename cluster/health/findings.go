@@ -96,6 +96,7 @@ func (r *Reading) Findings(now time.Time) []Finding {
 		on(TopicVoters, "DiskLow", "CadastreDiskLow")(Now, "cluster", fmt.Sprintf("registrations are refused: only %d of %d voters answer and have room on their disks", fit, voters), "make room on a disk, or bring a voter back")
 	}
 	r.nodeFindings(now, on)
+	r.authorityFindings(now, on)
 	r.clientFindings(now, on)
 	r.backupFindings(now, on)
 	r.zoneFindings(now, on)

@@ -123,7 +123,7 @@ var metricRules = []metricRule{
 	{alert: "CadastreACMECertificateEnds", urgency: Now, series: []string{"cadastre_acme_lifetime_used_ratio"}, by: []string{"host"}, op: ">", limit: 0.9,
 		text: "its certificate of {host} is in the last tenth of its lifetime, or has expired", command: `see docs/operators/web.md, "An order fails"`},
 	{alert: "CadastreAuthorityRotationUnfinished", urgency: Soon, series: []string{"cadastre_trusted_authorities"}, op: ">", limit: 1, hold: 7 * day,
-		about: "cluster", text: "the replacement of the CA has been unfinished for a week", command: "give everybody a new certificate, then run cadastre ca rotate --dir CA --finish"},
+		about: "cluster", text: "the replacement of the CA has been unfinished for a week", command: finishRotationCommand},
 	{alert: "CadastreGossipRotationUnfinished", urgency: Note, series: []string{"cadastre_gossip_keys"}, op: ">", limit: 1, hold: day,
 		text: "still has an old gossip key", command: "cadastre gossip rotate"},
 	{alert: "CadastreTokenLoginStopped", urgency: Now, series: []string{"cadastre_pkcs11_login_stopped"}, op: "==", limit: 1,

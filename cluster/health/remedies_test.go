@@ -29,12 +29,11 @@ var untriedRemedies = map[string][]string{
 	},
 	"the command is a stopgap, and the finding stays": {"NoBackups", "BackupStale", "TokenOutOfReach"},
 	"the command is due only after hours or days of the machine's clock": {
-		"AuthorityRotationUnfinished", "GossipRotationUnfinished", "MonthlyReportsUnsent", "MailRefused",
+		"GossipRotationUnfinished", "MonthlyReportsUnsent", "MailRefused",
 	},
-	"it takes a further machine, as in the stories of setup":        {"FewVoters", "VoterMissing"},
-	"the nodes pass through it too briefly, unless one is at fault": {"AuthoritiesDiffer"},
-	"only the data of 0.2.0 can have such a record":                 {"RecordLeftOut"},
-	"TestStoryStatusLeadsThroughAStolenAndALostKey runs its steps":  {"ZoneKeys"},
+	"it takes a further machine, as in the stories of setup":       {"FewVoters", "VoterMissing"},
+	"only the data of 0.2.0 can have such a record":                {"RecordLeftOut"},
+	"TestStoryStatusLeadsThroughAStolenAndALostKey runs its steps": {"ZoneKeys"},
 }
 
 // namedIn returns the first group of each match in the files.

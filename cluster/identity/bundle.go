@@ -2,6 +2,7 @@ package identity
 
 import (
 	"crypto/ecdsa"
+	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
@@ -48,6 +49,29 @@ func (b *Bundle) Files() []durable.File {
 		files = append(files, durable.File{Name: GossipKeyFile, Content: b.gossipKey, Mode: 0o600})
 	}
 	return files
+}
+
+// CertificatePEM returns the content of NAME.crt.
+func (b *Bundle) CertificatePEM() []byte { return b.certPEM }
+
+// Credentials returns those of a bundle with a key, before it is written. They follow no files.
+func (b *Bundle) Credentials() (*Credentials, error) {
+	pair, err := tls.X509KeyPair(b.certPEM, b.keyPEM)
+	if err != nil {
+		return nil, err
+	}
+	m := &material{certificate: pair, roots: x509.NewCertPool()}
+	m.roots.AppendCertsFromPEM(b.caPEM)
+	m.authorities, err = decodeCertificates(b.caPEM)
+	return &Credentials{identity: b.Identity, current: m}, err
+}
+
+// ReplaceFiles writes a bundle with a key over its holder's files, whatever their names are.
+func (b *Bundle) ReplaceFiles(paths Paths) error {
+	if err := os.MkdirAll(filepath.Dir(paths.Key), 0o700); err != nil {
+		return err
+	}
+	return replaceFiles(paths, b.caPEM, b.certPEM, b.keyPEM, nil)
 }
 
 // PathsIn returns where Write puts the files of a holder of the name in dir.

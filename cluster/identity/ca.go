@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"cadastre/internal/durable"
@@ -26,11 +27,13 @@ const (
 	GossipKeyFile = "gossip.key"
 )
 
-// Lifetimes. Nodes and operators renew from the CA's folder at any time; the files are
-// picked up without a restart.
+// Lifetimes. A certificate ends with its CA at the latest.
 const (
-	CALifetime              = 10 * 365 * 24 * time.Hour
-	DefaultNodeLifetime     = 397 * 24 * time.Hour
+	CALifetime          = 10 * 365 * 24 * time.Hour
+	DefaultNodeLifetime = CALifetime
+	// YearlyNodeLifetime is the default for a cluster whose feature level cannot revoke a node's
+	// certificate, as it was in the releases up to 0.5.0.
+	YearlyNodeLifetime      = 397 * 24 * time.Hour
 	DefaultClientLifetime   = 397 * 24 * time.Hour
 	DefaultOperatorLifetime = 90 * 24 * time.Hour
 	// ClockSkewAllowance back-dates certificates, for nodes whose clocks lag a little.
@@ -207,15 +210,47 @@ func (ca *CA) sign(id Identity, hosts []string, lifetime time.Duration, publicKe
 	if err != nil {
 		return nil, fmt.Errorf("read back certificate of %s: %w", id, err)
 	}
-	return &Bundle{Identity: id, Certificate: cert, caPEM: ca.certPEM, certPEM: encodeCertificate(der)}, nil
+	forBrowsers, err := ca.signForBrowsers(cert)
+	if err != nil {
+		return nil, fmt.Errorf("sign the browser certificates of %s: %w", id, err)
+	}
+	certPEM := append(encodeCertificate(der), forBrowsers...)
+	return &Bundle{Identity: id, Certificate: cert, caPEM: ca.certPEM, certPEM: certPEM}, nil
+}
+
+// CheckLifetime refuses a lifetime that a certificate would not get in full.
+func (ca *CA) CheckLifetime(lifetime time.Duration) error {
+	if lifetime <= 0 {
+		return fmt.Errorf("certificate lifetime %s: want more than 0", lifetime)
+	}
+	if time.Now().Add(lifetime).After(ca.cert.NotAfter) {
+		return fmt.Errorf("certificate lifetime %s: it would outlive the CA, which ends %s",
+			lifetime, ca.cert.NotAfter.UTC().Format(time.DateOnly))
+	}
+	return nil
+}
+
+// IssuedAt returns the second in which a certificate was issued, by the clock of the CA's machine.
+func IssuedAt(cert *x509.Certificate) time.Time { return cert.NotBefore.Add(ClockSkewAllowance) }
+
+// Hosts returns the host names and addresses of a certificate.
+func Hosts(cert *x509.Certificate) []string {
+	hosts := slices.Clone(cert.DNSNames)
+	for _, ip := range cert.IPAddresses {
+		hosts = append(hosts, ip.String())
+	}
+	return hosts
 }
 
 func (ca *CA) template(id Identity, hosts []string, lifetime time.Duration) (*x509.Certificate, error) {
 	now := time.Now()
+	if now.After(ca.cert.NotAfter) {
+		return nil, fmt.Errorf("the CA ended on %s: see docs/reference/expiry.md, \"After the CA has ended\"",
+			ca.cert.NotAfter.UTC().Format(time.DateOnly))
+	}
 	notAfter := now.Add(lifetime)
 	if notAfter.After(ca.cert.NotAfter) {
-		return nil, fmt.Errorf("certificate lifetime %s: it would outlive the CA, which ends %s",
-			lifetime, ca.cert.NotAfter.UTC().Format(time.DateOnly))
+		notAfter = ca.cert.NotAfter
 	}
 	t := &x509.Certificate{
 		SerialNumber: newSerial(),

@@ -178,13 +178,9 @@ func (ca *CA) SignRequest(request []byte, nodeID string, lifetime time.Duration)
 	for _, ip := range csr.IPAddresses {
 		hosts = append(hosts, ip.String())
 	}
-	template, err := ca.template(id, hosts, lifetime)
+	bundle, err := ca.sign(id, hosts, lifetime, key)
 	if err != nil {
 		return nil, err
 	}
-	der, err := x509.CreateCertificate(rand.Reader, template, ca.cert, key, ca.key)
-	if err != nil {
-		return nil, fmt.Errorf("sign certificate of %s: %w", id, err)
-	}
-	return encodeCertificate(der), nil
+	return bundle.certPEM, nil
 }

@@ -142,7 +142,6 @@ func TestIssueRefuses(t *testing.T) {
 		{"hosts of an operator", KindOperator, "alice", []string{"127.0.0.1"}, time.Hour},
 		{"bad host", KindNode, "n1", []string{"no host"}, time.Hour},
 		{"no lifetime", KindNode, "n1", nil, 0},
-		{"longer than the CA", KindNode, "n1", nil, 2 * CALifetime},
 	}
 	for _, tt := range tests {
 		if _, err := ca.Issue(tt.kind, tt.name, tt.hosts, tt.lifetime); err == nil {

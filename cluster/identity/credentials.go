@@ -39,6 +39,8 @@ type Credentials struct {
 	stamp     [3]fileStamp
 	// trusted, if not nil, is what the cluster says, in the place of the CA file.
 	trusted *trustSet
+	// checkServer, if not nil, can refuse the valid certificate of a node that is called.
+	checkServer func(*x509.Certificate) error
 
 	seen seenClients
 }
@@ -109,9 +111,10 @@ func (c *Credentials) IssuedBy(ca *x509.Certificate) bool {
 
 // material is one consistent reading of the files; immutable.
 type material struct {
-	certificate tls.Certificate
-	roots       *x509.CertPool
-	authorities []*x509.Certificate
+	certificate   tls.Certificate
+	browserSeries []*tls.Certificate
+	roots         *x509.CertPool
+	authorities   []*x509.Certificate
 }
 
 type fileStamp struct {
@@ -160,7 +163,7 @@ func (c *Credentials) material() *material {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := time.Now()
-	if now.Sub(c.checkedAt) < reloadCheckInterval {
+	if c.paths == (Paths{}) || now.Sub(c.checkedAt) < reloadCheckInterval {
 		return c.current
 	}
 	c.checkedAt = now
@@ -221,6 +224,7 @@ func (c *Credentials) read() (*material, Identity, error) {
 	if err != nil {
 		return nil, Identity{}, fmt.Errorf("read %s and %s: %w", c.paths.Certificate, c.paths.Key, err)
 	}
+	m.separateBrowserSeries()
 	id, err := ParseIdentity(m.certificate.Leaf)
 	if err != nil {
 		return nil, Identity{}, fmt.Errorf("read %s: %w", c.paths.Certificate, err)

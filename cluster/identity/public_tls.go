@@ -3,6 +3,7 @@ package identity
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"time"
 )
 
 // PublicServerTLS returns the configuration of a server for the whole world (RDAP): TLS 1.2 or newer with the cipher
@@ -29,6 +30,9 @@ func (c *Credentials) webServerTLS(getCertificate func(*tls.ClientHelloInfo) (*t
 	cfg.ClientAuth = clientAuth
 	cfg.NextProtos = []string{http2Protocol, "http/1.1"}
 	cfg.DynamicRecordSizingDisabled = true // answers are short and of no use before they are whole
+	cfg.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+		return c.material().forBrowsers(time.Now()), nil
+	}
 	if getCertificate != nil {
 		cfg.GetCertificate = getCertificate
 	}

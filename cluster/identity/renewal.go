@@ -8,7 +8,10 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
+
+	"cadastre/internal/shellword"
 )
 
 // A renewal keeps the node's key. So nothing waits in the node while its request travels to the
@@ -53,7 +56,11 @@ func (c *Credentials) Renew(certificatePEM []byte) error {
 	for _, ca := range trusted {
 		authorities = append(authorities, encodeCertificate(ca.Raw)...)
 	}
-	return c.Replace(authorities, encodeCertificate(certs[0].Raw), key)
+	var file []byte // without what a paste has added
+	for _, cert := range certs {
+		file = append(file, encodeCertificate(cert.Raw)...)
+	}
+	return c.Replace(authorities, file, key)
 }
 
 // RenewNode issues the next certificate of a node from its RenewalRequest. Without hosts it keeps
@@ -65,10 +72,7 @@ func (ca *CA) RenewNode(nodeID string, request []byte, hosts []string, lifetime 
 		return nil, fmt.Errorf("the request for node %s: %w", nodeID, err)
 	}
 	if len(hosts) == 0 {
-		hosts = present.DNSNames
-		for _, ip := range present.IPAddresses {
-			hosts = append(hosts, ip.String())
-		}
+		hosts = Hosts(present)
 	}
 	return ca.sign(id, hosts, lifetime, present.PublicKey)
 }
@@ -95,4 +99,14 @@ func (ca *CA) vouching(request []byte, id Identity) (*x509.Certificate, error) {
 		return nil, errors.New("it is not signed by the key of the node")
 	}
 	return present, nil
+}
+
+// NodeIssueAdvice says how a node that cannot be reached gets a new key and certificate. It names the
+// hosts, since registrars refuse a certificate without them.
+func NodeIssueAdvice(nodeID string, hosts []string) string {
+	command := fmt.Sprintf("cadastre ca node %s --dir CA --out %[1]s", nodeID)
+	if len(hosts) > 0 {
+		command += " --host " + shellword.Quote(strings.Join(hosts, ","))
+	}
+	return fmt.Sprintf("%s, then copy %s.crt and %[2]s.key over the node's files", command, nodeID)
 }

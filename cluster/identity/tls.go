@@ -105,9 +105,30 @@ func (c *Credentials) PeerClientTLS(nodeID string) *tls.Config {
 		// chain and the identity instead.
 		InsecureSkipVerify: true,
 		VerifyConnection: func(cs tls.ConnectionState) error {
-			return c.checkPeer(cs, x509.ExtKeyUsageServerAuth, admitNode(nodeID))
+			if err := c.checkPeer(cs, x509.ExtKeyUsageServerAuth, admitNode(nodeID)); err != nil {
+				return err
+			}
+			return c.CheckServer(cs)
 		},
 	}
+}
+
+// SetServerCheck adds a check of the certificates of the nodes that these credentials call.
+func (c *Credentials) SetServerCheck(check func(*x509.Certificate) error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.checkServer = check
+}
+
+// CheckServer makes that check. Handshakes do so by themselves; this is for a connection that stands.
+func (c *Credentials) CheckServer(cs tls.ConnectionState) error {
+	c.mu.Lock()
+	check := c.checkServer
+	c.mu.Unlock()
+	if check == nil {
+		return nil
+	}
+	return check(cs.PeerCertificates[0])
 }
 
 // checkPeer is the one gate of all TLS connections, in both directions: chain to this

@@ -248,21 +248,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the certificate of {{ $labels.instance }} ({{ $labels.service }}) expires in {{ $value | humanizeDuration }}"
-          description: "Renew a node's certificate with `cadastre ca node`. Renew a public certificate of EPP, RDAP, DNS or the console with its issuer. No restart is needed. See docs/operators/certificates.md."
+          description: "Renew the nodes' certificates with `cadastre ca renew`, or replace the CA if they end with it. Renew a public certificate of EPP, RDAP, DNS or the console with its issuer. No restart is needed. See docs/operators/certificates.md."
 
       - alert: CadastreCertificateExpiresInAMonth
         expr: cadastre_certificate_expiry_seconds - time() < 30 * 86400 and cadastre_certificate_expiry_seconds - time() >= 14 * 86400
         labels: {severity: info}
         annotations:
           summary: "the certificate of {{ $labels.instance }} ({{ $labels.service }}) expires in {{ $value | humanizeDuration }}"
-          description: "Renew a node's certificate with `cadastre ca node`. Renew a public certificate of EPP, RDAP, DNS or the console with its issuer. No restart is needed. See docs/operators/certificates.md."
+          description: "Renew the nodes' certificates with `cadastre ca renew`, or replace the CA if they end with it. Renew a public certificate of EPP, RDAP, DNS or the console with its issuer. No restart is needed. See docs/operators/certificates.md."
 
       - alert: CadastreCertificateExpiresNow
         expr: cadastre_certificate_expiry_seconds - time() < 3 * 86400 and cadastre_certificate_expiry_seconds - time() > 0
         labels: {severity: critical}
         annotations:
           summary: "the certificate of {{ $labels.instance }} ({{ $labels.service }}) expires in {{ $value | humanizeDuration }}"
-          description: "Once it has expired, other nodes and clients refuse it. Renew a node's certificate with `cadastre ca node`. Renew a public certificate of EPP, RDAP, DNS or the console with its issuer. No restart is needed. See docs/operators/certificates.md."
+          description: "Once it has expired, other nodes and clients refuse it. Renew the nodes' certificates with `cadastre ca renew`, or replace the CA if they end with it. Renew a public certificate of EPP, RDAP, DNS or the console with its issuer. No restart is needed. See docs/operators/certificates.md."
 
       - alert: CadastreCertificateExpired
         expr: cadastre_certificate_expiry_seconds - time() <= 0

@@ -34,7 +34,10 @@ func clusterGenerators() []generator {
 			}
 			return update
 		}},
-		{"node_remove", "nodes", 1, keeper, func(g *dice) proto.Message { return &fsmpb.NodeRemove{NodeId: g.nodeID()} }},
+		{"node_remove", "nodes", 1, keeper, func(g *dice) proto.Message {
+			id := g.nodeID()
+			return &fsmpb.NodeRemove{NodeId: id, Revoke: id == "n1"}
+		}},
 		{"node_role", "nodes", 1, keeper, func(g *dice) proto.Message { return &fsmpb.NodeRole{NodeId: g.nodeID(), Role: g.nodeRole()} }},
 		{"leader_transfer", "nodes", 1, keeper, func(g *dice) proto.Message { return &fsmpb.NodeDeed{Id: g.nodeID()} }},
 		{"node_certificate", "nodes", 1, keeper, func(g *dice) proto.Message { return &fsmpb.NodeDeed{Id: g.nodeID()} }},

@@ -117,7 +117,7 @@ func rules() []rule {
 		{"cluster/identity", types, "certificates need neither the state nor a connection"},
 		{"cluster/acme", []string{"cluster/clusterpb"}, "the keys of public certificates can reach neither the state nor the log"},
 		{"cluster/gossip", []string{"registry", "cluster/clusterpb"}, "gossip carries hints and decides nothing"},
-		{"cluster/health", with(services, "cluster/clusterpb"), "the command line and the console judge alike what nodes say"},
+		{"cluster/health", with(services, "cluster/clusterpb", "cluster/identity"), "the command line and the console judge alike what nodes say"},
 		{"cluster/seed", with(machine, "raftnode", "cluster/clusterpb"), "a copy of the state is made without the server"},
 		{
 			"cluster",

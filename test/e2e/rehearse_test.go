@@ -216,6 +216,8 @@ func TestStoryRehearsalOnDailyBackups(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	files := filepath.Join(filepath.Dir(n.Config), "tls")
+	o.must("ca", "node", "n1", "--dir", filepath.Join(c.Dir, "ca"), "--out", files, "--lifetime", "8760h")
 	o.start("n1")
 	var daily []string
 	await.True(t, 2*time.Minute, "the daily backup", func() bool {

@@ -121,6 +121,7 @@ clock get
 gossip rotate
 operator revoke bob
 operator revoked
+ca renew
 backup --out $dir/backup
 backup verify $dir/backup
 backup inspect $dir/backup

@@ -116,12 +116,15 @@ func TestStoryRemediesOfCertificates(t *testing.T) {
 	install(aged)
 	o.start("n1")
 	o.waitServing("n1")
-	command := r.remedy("Certificate/n1/node", "CA", ca)[0]
-	command[slices.Index(command, "--out")+1] = renewed // not into the source tree
-	o.must(command...)
-	install(renewed)
+	r.run(r.remedy("Certificate/n1/node")[0])
 	r.await("Certificate/n1/node", false)
 	o.register("n1", "node", 1)
+
+	o.must("ca", "node", "n1", "--dir", ca, "--out", aged, "--lifetime", "9528h", "--host", "127.0.0.1,localhost")
+	install(aged)
+	r.run(r.remedy("YearlyCertificates/cluster")[0])
+	r.await("YearlyCertificates/cluster", false)
+	o.register("n1", "yearly", 1)
 
 	o.must("ca", "registrar", "registrar-a", "--dir", ca, "--out", aged, "--lifetime", "240h")
 	o.info.Registrars[0].Files = filesOf(aged, "registrar-a")

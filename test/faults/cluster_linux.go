@@ -328,9 +328,12 @@ func (c *Cluster) RenewDisk(id string) (err error) {
 }
 
 // Rebuild does with a node that has ended what the operators' manual says of a broken one: it
-// is removed, gets an empty disk, and joins again through the peer.
+// is removed, gets a new certificate and an empty disk, and joins again through the peer.
 func (c *Cluster) Rebuild(ctx context.Context, id, peer string) error {
 	if _, err := c.Run(ctx, "cluster", "remove", id, "--dev", c.cfg.Dir, "--node", peer); err != nil {
+		return err
+	}
+	if _, err := c.Run(ctx, "ca", "node", id, "--dir", c.path("ca"), "--out", c.path(id)); err != nil {
 		return err
 	}
 	if err := c.RenewDisk(id); err != nil {

@@ -119,6 +119,10 @@ func (s *story) upgrade() {
 		_, err := s.operate("cluster", "raise-level", "--yes")
 		return err
 	})
+	s.holdSoon(othersCarryOn, "the renewal that the changelog asks for", func() error {
+		_, err := s.operate("ca", "renew")
+		return err
+	})
 }
 
 // checkData runs the checks that the page names for the whole register.

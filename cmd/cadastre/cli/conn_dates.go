@@ -20,7 +20,7 @@ func CheckDates(own *x509.Certificate) error {
 	}
 	advice := "ask the registry for a new one"
 	if id, err := identity.ParseIdentity(own); err == nil && id.Kind == identity.KindOperator {
-		advice = "issue a new one on the machine that has the CA: " + id.IssueCommand()
+		advice = "if this machine has the CA, run cadastre ca renew; otherwise have a new one issued: " + id.IssueCommand()
 	}
 	return fmt.Errorf("your certificate expired on %s; %s", own.NotAfter.UTC().Format(layout), advice)
 }

@@ -24,7 +24,7 @@ machine that is not a node: anybody who has it can issue a certificate for any n
 staff user.`,
 		Example: "  cadastre ca init --dir ca\n  cadastre ca node n1 --dir ca --out n1 --host 192.0.2.10 --host n1.nic.example",
 	}
-	cmd.AddCommand(newCAInitCommand(a), newCARotateCommand(a))
+	cmd.AddCommand(newCAInitCommand(a), newCARenewCommand(a), newCARotateCommand(a))
 	for _, k := range []issueKind{
 		{identity.KindNode, "NODE-ID", identity.DefaultNodeLifetime, "n1"},
 		{identity.KindRegistrar, "REGISTRAR-ID", identity.DefaultClientLifetime, "registrar-a"},
@@ -90,12 +90,15 @@ func newCAIssueCommand(a *cli.App, k issueKind) *cobra.Command {
 certificate beside them. Files of the same name there are replaced. %s`, who, again),
 		Example: fmt.Sprintf("  cadastre ca %s %s --dir ca --out %s", k.kind, k.example, k.example),
 		Args:    cobra.ExactArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(cmd *cobra.Command, args []string) error {
 			if dir == "" || out == "" {
 				return &cli.UsageError{Reason: "--dir CA and --out DIR are required"}
 			}
 			ca, err := identity.LoadCA(dir)
 			if err != nil {
+				return err
+			}
+			if err := checkLifetimeFlag(cmd, ca, lifetime); err != nil {
 				return err
 			}
 			if k.kind == identity.KindNode && len(hosts) == 0 && request == "" {
@@ -113,7 +116,8 @@ certificate beside them. Files of the same name there are replaced. %s`, who, ag
 	}
 	cmd.Flags().StringVar(&dir, "dir", "", "directory of the CA")
 	cmd.Flags().StringVar(&out, "out", "", "directory to write to")
-	cmd.Flags().DurationVar(&lifetime, "lifetime", k.lifetime, fmt.Sprintf("how long the certificate is valid, in hours; the default is %d days", k.lifetime/(24*time.Hour)))
+	cmd.Flags().DurationVar(&lifetime, "lifetime", k.lifetime, fmt.Sprintf(
+		"how long the certificate is valid, in hours; the default is %d days, or until the CA ends", k.lifetime/(24*time.Hour)))
 	if k.kind != identity.KindNode {
 		cmd.Flags().StringVar(&request, "request", "", "certificate request (PKCS #10), if the owner has created the key and keeps it")
 	} else {
@@ -123,16 +127,21 @@ certificate beside them. Files of the same name there are replaced. %s`, who, ag
 	return cmd
 }
 
+// checkLifetimeFlag refuses a --lifetime that the CA cannot give. A default is shortened to fit.
+func checkLifetimeFlag(cmd *cobra.Command, ca *identity.CA, lifetime time.Duration) error {
+	if !cmd.Flags().Changed("lifetime") {
+		return nil
+	}
+	return ca.CheckLifetime(lifetime)
+}
+
 // hostsSoFar returns the hosts of the certificate that is renewed. Clients of a node's services compare them with its address.
 func hostsSoFar(a *cli.App, path string) (hosts []string) {
 	content, err := os.ReadFile(path)
 	if err == nil {
 		if block, _ := pem.Decode(content); block != nil {
 			if old, err := x509.ParseCertificate(block.Bytes); err == nil {
-				hosts = old.DNSNames
-				for _, ip := range old.IPAddresses {
-					hosts = append(hosts, ip.String())
-				}
+				hosts = identity.Hosts(old)
 			}
 		}
 	}

@@ -79,7 +79,7 @@ own key. From then on, certificates from the old CA are refused.`,
 	cmd.Flags().StringVar(&dir, "dir", "", "directory of the CA")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	cmd.Flags().BoolVar(&finish, "finish", false, "drop the old CA; its certificates are refused from then on")
-	cmd.Flags().DurationVar(&lifetime, "lifetime", identity.DefaultNodeLifetime, "how long the nodes' new certificates are valid")
+	cmd.Flags().DurationVar(&lifetime, "lifetime", 0, nodeLifetimeHelp)
 	return cmd
 }
 
@@ -173,6 +173,9 @@ func (r *rotation) finish(ctx context.Context) error {
 	}
 	if !r.client.Credentials.IssuedBy(present.Certificate()) {
 		return fmt.Errorf("the certificate that you use is from the old CA and would lock you out: issue a new one with `cadastre ca operator --dir %s`", shellword.Quote(r.dir))
+	}
+	if r.lifetime, err = nodeLifetime(ctx, r.app, r.client, present, r.lifetime); err != nil {
+		return err
 	}
 	status, err := r.status(ctx)
 	if err != nil {

@@ -26,7 +26,6 @@ import (
 )
 
 // certificateNoticeDays is how soon a certificate that is renewed by hand must end to need attention.
-// Those of nodes last 397 days, so each of them ends in a rehearsal of the usual length.
 const certificateNoticeDays = 90
 
 // copyState puts the copy into the job's directory. done releases what an upgrade's rehearsal uses.
@@ -96,7 +95,10 @@ func describeMembers(members *clusterpb.MembersResponse, job *rehearsal.Job) {
 		for _, c := range m.GetCertificates() {
 			certificate := rehearsal.Certificate{
 				Object: "node " + m.GetId(), ExpiresAt: time.UnixMilli(c.GetExpiresAtMs()), NoticeDays: certificateNoticeDays,
-				Fix: "issue a new one before that day: cadastre ca node " + m.GetId(),
+				Fix: "renew it before that day: cadastre ca renew",
+			}
+			if c.GetExpiresAtMs() == c.GetAuthorityExpiresAtMs() {
+				certificate.Fix = "replace the CA before that day: cadastre ca rotate"
 			}
 			if c.GetService() != "node" {
 				certificate.Object, certificate.NoticeDays = c.GetService()+" of node "+m.GetId(), health.CertificateSoonDays

@@ -26,7 +26,8 @@ func newNodeRebuildCommand(a *cli.App) *cobra.Command {
 		Short: "Rebuild a stopped node from the other nodes",
 		Long: `Rebuilds a node whose disk failed, whose data is damaged, or that stopped because its data differs
 from the others' (it is "fenced"). Run it on that node's machine, with a staff certificate and the
-address of any other node. The node keeps its id, certificate, addresses and role.
+address of any other node. The node keeps its id, certificate, addresses and role. Only after
+"cadastre cluster remove" does it need a new certificate, and the command then says how to issue it.
 
 The command removes the node from the cluster, moves its database and log aside, joins again, copies
 the database from the nearest node and verifies every row. Only then does it delete the old data, so
@@ -105,6 +106,10 @@ func PrepareRebuild(ctx context.Context, a *cli.App, cfg *node.Config, o *Rebuil
 	done = func() {
 		client.Close()
 		stopped.Release()
+	}
+	if err := stopped.CheckCertificate(ctx, client.Address); err != nil {
+		done()
+		return nil, nil, err
 	}
 	r := &rebuild{cfg: cfg, node: stopped, client: client, peer: client.Address, reason: o.reason, progress: a.SeedProgress()}
 	if r.reason == "" {

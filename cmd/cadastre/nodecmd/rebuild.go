@@ -165,7 +165,7 @@ func (r *rebuild) removeMember(ctx context.Context) error {
 	if !found.member { // a second person's approval has removed it, and asking again would be another proposal
 		return nil
 	}
-	_, err = r.client.Remove(ctx, &clusterpb.RemoveRequest{NodeId: r.cfg.NodeID, Reason: r.reason})
+	_, err = r.client.Remove(ctx, &clusterpb.RemoveRequest{NodeId: r.cfg.NodeID, Reason: r.reason, KeepCertificate: true})
 	if err == nil {
 		return nil
 	}

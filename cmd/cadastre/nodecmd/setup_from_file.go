@@ -248,6 +248,14 @@ func (s *setup) rejoin(ctx context.Context, cfg *node.Config) error {
 	if cfg.HasStarted() {
 		return nil
 	}
+	paths := map[string]string{s.node + ".crt": cfg.TLS.Cert, s.node + ".key": cfg.TLS.Key}
+	for _, file := range s.file.Credentials { // the node's removal has revoked its earlier certificate
+		if path := paths[file.Name]; path != "" {
+			if err := errors.Join(durable.WriteFile(path, file.Content, file.Mode), s.chown(path)); err != nil {
+				return err
+			}
+		}
+	}
 	s.join = &setupJoin{clusterID: s.file.ClusterID, token: s.file.Token, peer: s.file.Peers[0]}
 	return s.runSteps(ctx, setupStep{"join the cluster", s.joinCluster})
 }
