@@ -2,7 +2,7 @@
 # test/archtest/checks_test.go fails if a test or a target belongs to neither.
 
 # Tests with these names are left out of `make test`. Each has another target.
-OTHER_TESTS := ^Test(Story|Escrow|Migration|Bench|Make|(Accessibility|Package|Installed|Zonemaster|ICANNsTool)$$)
+OTHER_TESTS := ^Test(Story|Escrow|Migration|Bench|Make|(Accessibility|Package|Installed|Unattended|Zonemaster|ICANNsTool)$$)
 
 # The time limit for the tests of one package, on a busy machine.
 TEST_TIMEOUT := 60m
@@ -153,14 +153,14 @@ generate-check: generators ## Check that the protobuf code is what `make generat
 # The other checks.
 
 # The parts of check-all. Each is also a target. Those with new seeds come first, since they are the most likely to fail.
-PARTS := simulation model promises customers imports undo people zones long-stories race race-stories test-escrow test-migration test-night package-test test-container \
+PARTS := simulation model promises customers imports undo people zones unattended long-stories race race-stories test-escrow test-migration test-night package-test test-container \
   dns-diff fuzz-short fuzz-responder zone-years work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
 # The stories that check-all runs under the race detector: parts of their names.
 RACE_STORIES := APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica RaiseLevelAsks \
   Operate DevJoin DevManualClock BadInputIs Hangup ForeignClients PagesOfOperations Filter ChainsChange NoListHas
 # The sizes with which check-all runs the parts that would take hours. For other sizes, run a part as a target.
 SHORT_SIZES := SIMULATION_COMMANDS=50000 MODEL_COMMANDS=2000 FUZZ_TIME=5s MUTATIONS=5000000 YEARS_SEEDS=4 YEARS_EACH=10 WORK_OBJECTS=20000 \
-  API_EXAMPLES=10 SOAK_TIME=45s STORY='$(subst $() ,|,$(RACE_STORIES))'
+  API_EXAMPLES=10 UNATTENDED_YEARS=5 SOAK_TIME=45s STORY='$(subst $() ,|,$(RACE_STORIES))'
 
 # These parts run beside the others, because most parts leave a processor idle much of the time.
 SECOND_LANE := race race-stories simulation model fuzz-short fuzz-responder zone-years work
@@ -295,6 +295,13 @@ people: test-program ## People come, change and are erased, and everybody reads 
 .PHONY: zones
 zones: test-program ## Registrars and an operator work on two signed zones, for three seeds from the first of the SEEDS on.
 	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/zones -seeds 3 -steps 50 -seed $$seed)
+
+UNATTENDED_YEARS ?= 11
+
+.PHONY: unattended
+unattended: TEST_TIMEOUT := 180m
+unattended: test-program ## Leave three nodes alone for UNATTENDED_YEARS of a shifted wall clock, and replace the CA in its last year; on Linux.
+	@$(call go-test,-count 1 -run '^TestUnattended$$' ./test/e2e -unattended-years $(UNATTENDED_YEARS))
 
 WORK_OBJECTS ?= 100000
 
