@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"fmt"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -111,10 +112,16 @@ func addZones(out *clusterpb.OverviewResponse, tx *store.ReadTx, only string, wh
 }
 
 func retiredServers(tx *store.ReadTx) (all []health.RetiredServer) {
+	isServed := map[netip.Addr]bool{}
+	for _, n := range tx.Nodes() {
+		for _, address := range n.DNSAddresses {
+			isServed[address] = true
+		}
+	}
 	for _, tld := range tx.TLDs() {
 		for _, server := range tld.Policy.ApexServers {
 			for _, address := range server.Addresses {
-				if _, isRetired := tx.AddressRetiredAt(address); isRetired {
+				if _, isRetired := tx.AddressRetiredAt(address); isRetired && !isServed[address] {
 					all = append(all, health.RetiredServer{TLD: string(tld.Name), Name: string(server.Name), Address: address})
 				}
 			}

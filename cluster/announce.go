@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
+	"slices"
 	"time"
 
 	"cadastre/cluster/clusterpb"
@@ -71,11 +73,12 @@ func (s *Server) updateAddressesHere(ctx context.Context, nodeID string, req *cl
 	if unreached != nil {
 		grpcAddress = node.GRPCAddress // and Raft's may still be right
 	}
-	if node.RaftAddress != req.GetRaftAddress() || node.GRPCAddress != grpcAddress {
+	if node.RaftAddress != req.GetRaftAddress() || node.GRPCAddress != grpcAddress || !hasDNSAddresses(node, req) {
 		result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
 			Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: systemCluster},
 			Body: &fsmpb.Command_NodeUpdate{NodeUpdate: &fsmpb.NodeUpdate{
 				NodeId: nodeID, RaftAddress: req.GetRaftAddress(), GrpcAddress: grpcAddress,
+				DnsAddresses: req.GetDnsAddresses(),
 			}},
 		})
 		if err != nil {
@@ -127,6 +130,8 @@ func (s *peerService) Reach(ctx context.Context, req *clusterpb.ReachRequest) (*
 	out := &clusterpb.ReachResponse{}
 	if err != nil {
 		out.Problem = err.Error()
+	} else if err := TryPort(ctx, req.GetGossipAddress()); err != nil {
+		out.GossipProblem = err.Error()
 	}
 	return out, nil
 }
@@ -146,15 +151,20 @@ func (s *Server) unreachedAt(ctx context.Context, node *registry.Node, address s
 // AnnounceAddresses tells the leader where this node is reached, if that is not what the
 // state says, and returns when the state does. A node that was moved knows no leader,
 // because nobody reaches it: it asks the others who leads.
-func (s *Server) AnnounceAddresses(ctx context.Context, raftAddress, grpcAddress string) error {
-	req := &clusterpb.AnnounceRequest{RaftAddress: raftAddress, GrpcAddress: grpcAddress}
+func (s *Server) AnnounceAddresses(ctx context.Context, own *clusterpb.AnnounceRequest) error {
 	for told := ""; ctx.Err() == nil; {
+		req := s.storablePart(own)
 		if s.isKnownAt(req) {
-			return nil
+			if len(req.GetDnsAddresses()) == len(own.GetDnsAddresses()) {
+				return nil
+			}
+			_ = pause.For(ctx, announceInterval) // until the feature level is raised
+			continue
 		}
 		err := s.announce(ctx, req)
 		if err == nil {
-			s.log.Info("the cluster has been told this node's addresses", "raft_address", raftAddress, "grpc_address", grpcAddress)
+			s.log.Info("the cluster has been told this node's addresses",
+				"raft_address", req.GetRaftAddress(), "grpc_address", req.GetGrpcAddress())
 		} else if err.Error() != told && ctx.Err() == nil {
 			told = err.Error()
 			s.log.Warn("the cluster could not be told this node's addresses yet; trying again", "error", err)
@@ -164,13 +174,32 @@ func (s *Server) AnnounceAddresses(ctx context.Context, raftAddress, grpcAddress
 	return nil
 }
 
+// storablePart leaves out the addresses that the cluster's feature level does not keep.
+func (s *Server) storablePart(own *clusterpb.AnnounceRequest) *clusterpb.AnnounceRequest {
+	part := &clusterpb.AnnounceRequest{RaftAddress: own.GetRaftAddress(), GrpcAddress: own.GetGrpcAddress()}
+	_ = s.store.View(func(tx *store.ReadTx) error { // a failure ends the node elsewhere
+		if tx.FeatureLevel() >= registry.LevelRetiredAddresses {
+			part.DnsAddresses = own.GetDnsAddresses()
+		}
+		return nil
+	})
+	return part
+}
+
+func hasDNSAddresses(node *registry.Node, req *clusterpb.AnnounceRequest) bool {
+	return slices.EqualFunc(node.DNSAddresses, req.GetDnsAddresses(), func(address netip.Addr, text string) bool {
+		return address.String() == text
+	})
+}
+
 // isKnownAt says whether the state has this node at the addresses, or does not have it at
 // all, which is for others to find out.
 func (s *Server) isKnownAt(req *clusterpb.AnnounceRequest) (known bool) {
 	inState := true
 	err := s.store.View(func(tx *store.ReadTx) error {
 		node, found := tx.Node(s.nodeID)
-		inState = !found || node.RaftAddress == req.GetRaftAddress() && node.GRPCAddress == req.GetGrpcAddress()
+		inState = !found || node.RaftAddress == req.GetRaftAddress() && node.GRPCAddress == req.GetGrpcAddress() &&
+			hasDNSAddresses(node, req)
 		return nil
 	})
 	if err != nil || !inState {

@@ -3,7 +3,6 @@ package node
 import (
 	"crypto/x509"
 	"fmt"
-	"log/slog"
 	"net"
 	"os"
 	"path/filepath"
@@ -12,7 +11,6 @@ import (
 
 	"cadastre/outbox/mail"
 	"cadastre/query/texts"
-	"cadastre/raftnode"
 	"cadastre/registry"
 	"cadastre/zone/keystore"
 )
@@ -33,7 +31,7 @@ type Checked struct {
 // data directory alone, so that it can be asked beside a running node.
 func Check(cfg *Config) *Checked {
 	c := &Checked{Errors: []string{}, Odd: []string{}}
-	n := &node{cfg: cfg, logger: slog.New(slog.DiscardHandler), published: &raftnode.Subscription{Published: make(chan struct{})}}
+	n := nodeToCheck(cfg)
 	if err := n.loadIdentity(); err != nil {
 		c.fail(err)
 	} else {
@@ -43,6 +41,12 @@ func Check(cfg *Config) *Checked {
 		c.checkState(&node{cfg: cfg, creds: n.creds})
 	}
 	c.checkKeys(cfg)
+	c.checkSettings(n)
+	return c
+}
+
+func (c *Checked) checkSettings(n *node) {
+	cfg := n.cfg
 	c.checkMail(cfg)
 	if err := cfg.Escrow.checkKeys(); err != nil {
 		c.note("table %q: no deposit can be sent: %v", "escrow", err)
@@ -50,7 +54,6 @@ func Check(cfg *Config) *Checked {
 	c.checkServices(n)
 	c.checkPorts(cfg, findUnit(cfg.file))
 	c.checkAddresses(cfg)
-	return c
 }
 
 // CheckElsewhere is the part of Check that another machine can do: the node's own ports, and the site's look

@@ -162,6 +162,7 @@ func (c *EPPConfig) validate() error {
 // DNSConfig is about the authoritative name server.
 type DNSConfig struct {
 	Listen                []string          `toml:"listen" is:"address" doc:"The node answers DNS queries at these addresses, over UDP and TCP. An empty list turns the name server off."`
+	Advertise             []netip.Addr      `toml:"advertise,omitempty" omitted:"the specific addresses of listen" doc:"Resolvers reach the node at these public IP addresses. Once the node is removed, status reports the name servers that still have them."`
 	Workers               int               `toml:"workers" omitted:"one per processor" range:"at least 0" doc:"The node opens this many UDP sockets for each address."`
 	PinWorkers            bool              `toml:"pin_workers,omitempty" doc:"If true, each UDP worker stays on its own processor. This helps only on machines that do little besides DNS."`
 	ListenTLS             []string          `toml:"tls_listen,omitempty" is:"address" doc:"The node serves DNS over TLS at these addresses. This needs tls_cert and tls_key."`

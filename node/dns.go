@@ -45,6 +45,11 @@ type SecondaryConfig struct {
 }
 
 func (c *DNSConfig) validate() error {
+	for _, address := range c.Advertise {
+		if !address.IsValid() || address.IsUnspecified() {
+			return errors.New(`key "dns.advertise": give the IP addresses at which resolvers reach the node`)
+		}
+	}
 	if c.Workers < 0 {
 		return errors.New(`key "dns.workers" must not be negative`)
 	}

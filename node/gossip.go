@@ -40,17 +40,13 @@ func (n *node) buildGossip(role string, appliedIndex func() uint64) error {
 	if err != nil {
 		return err
 	}
-	dns := ""
-	if len(n.cfg.DNS.Listen) > 0 {
-		dns = n.cfg.DNS.Listen[0]
-	}
 	n.gossip, err = gossip.New(gossip.Config{
 		NodeID: n.cfg.NodeID, ClusterID: n.creds.ClusterID(), Keys: keys, KeyFile: n.cfg.Gossip.KeyFile,
 		Bind: bind, Advertise: advertised, Seeds: n.cfg.Gossip.Seeds,
 		Members: n.memberIDs, AskAddress: n.askGossipAddress, PeersFile: filepath.Join(n.cfg.DataDir, gossipPeersFile),
 		Self: gossip.Hint{
 			Role: role, RaftAddress: n.cfg.advertisedRaft(), GRPCAddress: n.cfg.advertisedGRPC(),
-			EPPAddress: n.cfg.EPP.Listen, DNSAddress: dns,
+			EPPAddress: n.cfg.EPP.Listen, DNSAddress: n.cfg.DNS.hint(),
 		},
 		AppliedIndex: appliedIndex, Log: n.logger.With("service", "gossip"),
 	})

@@ -60,7 +60,7 @@ func (n *node) run(ctx context.Context) error {
 	base.start(n.server.FollowGossipKeys)
 	base.start(func(ctx context.Context) error { return cluster.FollowTrust(ctx, n.store, n.creds) })
 	base.start(func(ctx context.Context) error {
-		err := n.server.AnnounceAddresses(ctx, n.cfg.advertisedRaft(), n.cfg.advertisedGRPC())
+		err := n.server.AnnounceAddresses(ctx, n.cfg.announcement())
 		<-ctx.Done() // a part lasts as long as its stage
 		return err
 	})

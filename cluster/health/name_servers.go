@@ -118,14 +118,17 @@ func (r *Reading) nameServerFindings(on findingAdder) {
 	for _, s := range r.Secondaries {
 		inUse = append(inUse, s.GetAddress())
 	}
+	isReported := map[[2]string]bool{}
 	for _, server := range r.Retired {
 		isTakenOver := slices.ContainsFunc(inUse, func(text string) bool {
 			address, err := netip.ParseAddrPort(text)
 			return err == nil && address.Addr() == server.Address
 		})
-		if isTakenOver {
+		which := [2]string{server.TLD, server.Name}
+		if isTakenOver || isReported[which] {
 			continue
 		}
+		isReported[which] = true
 		text := fmt.Sprintf("its name server %s has the address %s, whose node was removed", server.Name, server.Address)
 		advice := fmt.Sprintf("save the policy with cadastre tld show %s, replace all addresses of that server in apex_servers, "+
 			"run cadastre tld apply -f FILE, and change the parent zone and registry.toml too", server.TLD)

@@ -31,7 +31,7 @@ var untriedRemedies = map[string][]string{
 	"the command is due only after hours or days of the machine's clock": {
 		"GossipRotationUnfinished", "MonthlyReportsUnsent", "MailRefused",
 	},
-	"it takes a further machine, as in the stories of setup":       {"FewVoters", "VoterMissing"},
+	"TestUnderSystemd follows it, with a further machine":          {"FewVoters", "VoterMissing"},
 	"only the data of 0.2.0 can have such a record":                {"RecordLeftOut"},
 	"TestStoryStatusLeadsThroughAStolenAndALostKey runs its steps": {"ZoneKeys"},
 }

@@ -165,9 +165,13 @@ func TestStoryRemediesOfNodes(t *testing.T) {
 	})
 	o.start("n1")
 	o.start("n2")
+	o.editSettings("n3", func(text string) string { // a public address, which Raft does not use
+		return strings.Replace(text, "[dns]\n", "[dns]\nadvertise = ['127.0.0.4']\n", 1)
+	})
 	raftAt(own)
 	o.waitVoters("n1", 3)
 	policy := strings.Replace(o.operate("n1", "tld", "show", "example"), "192.0.2.3", "127.0.0.3", 1)
+	policy = strings.Replace(policy, "192.0.2.2", "127.0.0.4", 1)
 	o.operate("n1", "tld", "apply", "--yes", "-f", clitest.TempFile(t, "before.toml", policy))
 	o.waitVoters("n1", 3)
 	shown := strings.Fields(r.await("SecondaryBehind/example/far", true).Command)[1:]
@@ -184,6 +188,7 @@ func TestStoryRemediesOfNodes(t *testing.T) {
 	o.stop("n3")
 	r.run(r.remedy("NodeDown/n3")[0])
 	r.await("NodeDown/n3", false)
+	r.await("RetiredNameServer/example/b.nic.example", true)
 	file := filepath.Join(t.TempDir(), "after.toml")
 	commands := r.remedy("RetiredNameServer/example/c.nic.example", "FILE", file)
 	noError(t, os.WriteFile(file, []byte(strings.Replace(r.run(commands[0]), "127.0.0.3", "192.0.2.4", 1)), 0o600))
