@@ -31,6 +31,7 @@ node was a name server, change apex_servers in the policy and have the parent zo
 				if a.DryRun {
 					return client.TryCall(ctx, &clusterpb.DryRunCallRequest{Call: &clusterpb.DryRunCallRequest_Remove{Remove: request}})
 				}
+				note := nameServerNote(ctx, client, args[0])
 				response, err := client.Remove(ctx, request)
 				if err != nil {
 					return cli.UserError(err)
@@ -47,7 +48,7 @@ node was a name server, change apex_servers in the policy and have the parent zo
 				}
 				return a.PrintResult(map[string]any{
 					"removed": args[0], "unnotified": response.GetUnnotified(), "revoked": response.GetRevoked(),
-				}, text)
+				}, text+note)
 			})
 		},
 	}

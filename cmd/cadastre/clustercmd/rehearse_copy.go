@@ -33,20 +33,24 @@ func (f *rehearseFlags) copyState(ctx context.Context, a *cli.App, job *rehearsa
 	if f.backup != "" && !f.isUpgrade {
 		return func() {}, unpackBackup(f.backup, job)
 	}
-	client, err := f.conn.Dial(ctx)
-	if err != nil {
-		return nil, err
-	}
 	if !f.isUpgrade {
+		client, err := f.conn.Dial(ctx)
+		if err != nil {
+			return nil, err
+		}
 		defer client.Close()
 		return func() {}, CopyNode(ctx, client, job)
 	}
-	if err := f.prepareUpgrade(ctx, a, client, job); err != nil {
-		client.Close()
+	running, err := f.dialRunningNode(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := f.prepareUpgrade(ctx, a, running, job); err != nil {
+		running.close()
 		return nil, err
 	}
 	return func() {
-		client.Close()
+		running.close()
 		_ = job.Upgrade.Log.Close() // only read
 	}, nil
 }
@@ -138,11 +142,8 @@ func readCertificates(files []string) (certificates []rehearsal.Certificate, err
 }
 
 // prepareUpgrade gives the job an earlier state of the node on this machine, and the log since then.
-func (f *rehearseFlags) prepareUpgrade(ctx context.Context, a *cli.App, client *cli.Client, job *rehearsal.Job) error {
-	members, err := askMembers(ctx, client)
-	if err != nil {
-		return err
-	}
+func (f *rehearseFlags) prepareUpgrade(ctx context.Context, a *cli.App, running *runningNode, job *rehearsal.Job) error {
+	members := running.members
 	cfg, err := f.nodeConfig(members.GetAnsweredBy())
 	if err != nil {
 		return err
@@ -154,7 +155,7 @@ func (f *rehearseFlags) prepareUpgrade(ctx context.Context, a *cli.App, client *
 	if backup != "" {
 		describeMembers(members, job)
 		err = unpackBackup(backup, job)
-	} else if err = CopyNode(ctx, client, job); err == nil {
+	} else if err = running.copyState(ctx, job); err == nil {
 		a.Printf("The log reaches back to no backup of the node, so only what happens in the next %s is replayed. See --backup and --follow.\n", f.follow)
 		err = pause.For(ctx, f.follow)
 	}
@@ -164,7 +165,7 @@ func (f *rehearseFlags) prepareUpgrade(ctx context.Context, a *cli.App, client *
 	hashAt := func(ctx context.Context, index uint64) (*clusterpb.StateHashResponse, error) {
 		ctx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
 		defer cancel()
-		answer, err := client.StateHash(ctx, &clusterpb.StateHashRequest{Index: index})
+		answer, err := running.stateHash(ctx, index)
 		if err != nil {
 			return nil, cli.UserError(err)
 		}

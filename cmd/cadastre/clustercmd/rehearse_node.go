@@ -1,0 +1,77 @@
+package clustercmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	"cadastre/admin/rehearsal"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/node"
+)
+
+// runningNode is the node on this machine, whose upgrade is rehearsed.
+type runningNode struct {
+	members   *clusterpb.MembersResponse
+	copyState func(ctx context.Context, job *rehearsal.Job) error
+	// stateHash returns the hash at an index, or for 0 the newest.
+	stateHash func(ctx context.Context, index uint64) (*clusterpb.StateHashResponse, error)
+	close     func()
+}
+
+// dialRunningNode connects as staff if the machine has such a login, and otherwise as the node itself.
+func (f *rehearseFlags) dialRunningNode(ctx context.Context) (*runningNode, error) {
+	client, err := f.conn.Dial(ctx)
+	_, lacksLogin := errors.AsType[*cli.UsageError](err)
+	if lacksLogin && f.conn == (cli.ConnFlags{Addr: f.conn.Addr}) {
+		return f.dialAsNode(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	members, err := askMembers(ctx, client)
+	if err != nil {
+		client.Close()
+		return nil, err
+	}
+	return &runningNode{
+		members:   members,
+		copyState: func(ctx context.Context, job *rehearsal.Job) error { return CopyNode(ctx, client, job) },
+		stateHash: func(ctx context.Context, index uint64) (*clusterpb.StateHashResponse, error) {
+			return client.StateHash(ctx, &clusterpb.StateHashRequest{Index: index})
+		},
+		close: client.Close,
+	}, nil
+}
+
+func (f *rehearseFlags) dialAsNode(ctx context.Context) (*runningNode, error) {
+	cfg, err := node.LoadConfig(f.config)
+	if err != nil {
+		return nil, err
+	}
+	self, err := node.DialSelf(cfg)
+	if err != nil {
+		return nil, fmt.Errorf("%w; run this as root or as the node's user", err)
+	}
+	status, err := self.Status(ctx)
+	if err != nil {
+		self.Close()
+		return nil, fmt.Errorf("ask node %s, which must be running: %w", cfg.NodeID, cli.UserError(err))
+	}
+	members := &clusterpb.MembersResponse{ClusterId: self.ClusterID, AnsweredBy: cfg.NodeID}
+	members.Members = []*clusterpb.Member{{
+		Id: cfg.NodeID, Certificates: status.GetCertificates(), DiskFreeBytes: status.GetDiskFreeBytes(),
+		DiskLowWaterBytes: status.GetDiskLowWaterBytes(), LogRoomBytes: status.GetLogRoomBytes(),
+	}}
+	copyState := func(ctx context.Context, job *rehearsal.Job) error {
+		job.Source = "a copy of node " + cfg.NodeID
+		describeMembers(members, job)
+		if err := os.Mkdir(job.Dir, 0o700); err != nil {
+			return err
+		}
+		return self.CopyState(ctx, job.Dir, status.GetAppliedIndex())
+	}
+	return &runningNode{members: members, copyState: copyState, stateHash: self.StateHash, close: self.Close}, nil
+}
