@@ -81,6 +81,11 @@ func TestStorySetupByFlags(t *testing.T) {
 	runOnMachines(t, t.TempDir(), []productionStep{scriptStep(t, "by_flags.sh", "1")})
 }
 
+func TestStorySetupAppliesTheFile(t *testing.T) {
+	t.Parallel()
+	runOnMachines(t, t.TempDir(), []productionStep{scriptStep(t, "apply.sh", workstation)})
+}
+
 // runOnMachines runs the steps on the machines. Each is a network and mount namespace with its own
 // /etc, /var/lib and /root. testdata/production builds them and stands in for apt, systemctl, ssh and scp.
 func runOnMachines(t *testing.T, dir string, steps []productionStep) {

@@ -14,8 +14,8 @@ import (
 // NewServerCommand returns the command "server".
 func NewServerCommand(a *cli.App) *cobra.Command {
 	var (
-		config, testDir string
-		check           bool
+		config, testDir      string
+		check, checkSettings bool
 	)
 	cmd := &cobra.Command{
 		Use:   "server --config FILE",
@@ -40,6 +40,9 @@ cluster, it is being rebuilt, or it stopped because its data differs from the ot
 			if check {
 				return runNodeCheck(a, config)
 			}
+			if checkSettings {
+				return runSettingsCheck(a, config)
+			}
 			cfg, err := LoadConfig(config)
 			if err != nil {
 				return err
@@ -55,6 +58,8 @@ cluster, it is being rebuilt, or it stopped because its data differs from the ot
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
 	cmd.Flags().BoolVar(&check, "check", false, "only check the configuration, and print errors and warnings")
+	cmd.Flags().BoolVar(&checkSettings, "check-settings", false,
+		"like --check, but without the data and the seal key; \"systemctl reload\" runs this")
 	cmd.Flags().StringVar(&testDir, node.TestRegistryFlag, "", "run the test registry in this directory; for internal use by nodes")
 	cmd.Flags().Lookup(node.TestRegistryFlag).Hidden = true
 	return cmd

@@ -38,3 +38,16 @@ func runNodeCheck(a *cli.App, config string) error {
 	}
 	return nil
 }
+
+// runSettingsCheck fails if a setting, or a file that it names, is wrong.
+func runSettingsCheck(a *cli.App, config string) error {
+	cfg, err := LoadConfig(config)
+	if err != nil {
+		return err
+	}
+	checked := node.CheckSettings(cfg)
+	if len(checked.Errors) > 0 {
+		return fmt.Errorf("%s: %s", config, strings.Join(checked.Errors, "; "))
+	}
+	return a.PrintResult(checked, fmt.Sprintf("The settings in %s have no errors.", config))
+}

@@ -34,7 +34,8 @@ type setupOptions struct {
 	tld, tldFile, dir, data, node, address, user string
 	join, from, consoleURL, backupDir            string
 	model, file                                  string
-	start                                        bool
+	start, apply                                 bool
+	choices                                      applyChoices
 }
 
 // NewSetupCommand returns the command "setup".
@@ -46,10 +47,12 @@ func NewSetupCommand(a *cli.App) *cobra.Command {
 		Long: `With -f, runs on your workstation and reads the file that "cadastre init" wrote. The first run creates
 the CA and your context in ~/.config/cadastre, and writes a secret file for each node into the working
 directory. A later run creates what the cluster lacks, such as the file of a new node, reports what
-differs, and changes nothing that exists.
+differs, and changes nothing that the cluster has. It renews your login, also on a new workstation.
 
 With --from and such a file, sets up that node on this machine. With --start it also starts the node
 and waits until it is ready. If the node exists, it reports how its settings differ from the file.
+With --apply it checks and writes them, keeps what was edited by hand, and reloads the node. It never
+restarts one.
 
 Without a file, --tld sets up the first node of a registry with example prices, and keeps the CA on
 that node. --join sets up a further one from a directory that holds the files of "cadastre ca node"
@@ -58,6 +61,7 @@ and, in a file named token, a join token from "cadastre cluster token".
 If setup is interrupted, run it again with the same options and it continues.`,
 		Example: `  cadastre setup -f registry.toml
   cadastre setup --from n1.node --start
+  cadastre setup --from n1.node --apply
   cadastre setup --tld example --policy city
   cadastre setup --join 192.0.2.1 --from n2 --backup-dir /var/lib/cadastre/backups`,
 		Args: cobra.NoArgs,
@@ -66,6 +70,9 @@ If setup is interrupted, run it again with the same options and it continues.`,
 	f := cmd.Flags()
 	f.StringVarP(&o.file, "file", "f", "", "the file that describes the registry; - reads standard input")
 	f.BoolVar(&o.start, "start", false, "with --from FILE: start the node, and wait until it is ready")
+	f.BoolVar(&o.apply, "apply", false, "with --from FILE: bring the settings of an existing node into line with the file")
+	f.StringSliceVar(&o.choices.overwrite, "overwrite", nil, "with --apply: replace these settings or files even if they were edited by hand")
+	f.StringSliceVar(&o.choices.keep, "keep", nil, "with --apply: leave these settings or files as the node has them")
 	f.StringVar(&o.tld, "tld", "", "the TLD of the new registry")
 	f.StringVar(&o.model, "policy", "", "with --tld: the model policy to start from: "+strings.Join(document.ModelNames(), ", "))
 	f.StringVar(&o.tldFile, "tld-file", "", "policy file of the TLD, instead of --tld")
@@ -83,6 +90,10 @@ If setup is interrupted, run it again with the same options and it continues.`,
 
 func (o *setupOptions) run(cmd *cobra.Command, a *cli.App) error {
 	switch isSet := cmd.Flags().Changed; {
+	case !o.apply && (isSet("overwrite") || isSet("keep")):
+		return &cli.UsageError{Reason: "--overwrite and --keep go with --apply"}
+	case slices.ContainsFunc(o.choices.keep, func(name string) bool { return slices.Contains(o.choices.overwrite, name) }):
+		return &cli.UsageError{Reason: "give each setting to either --overwrite or --keep"}
 	case o.file != "":
 		if !isSet("dir") {
 			o.dir = ""
@@ -99,11 +110,16 @@ func (o *setupOptions) run(cmd *cobra.Command, a *cli.App) error {
 		if s.file, err = readNodeFile(a, o.from); err != nil {
 			return err
 		}
-		if err := allowOnly(cmd, "--from FILE", "from", "start", "dir", "data", "user"); err != nil {
+		if err := allowOnly(cmd, "--from FILE", "from", "start", "apply", "overwrite", "keep", "dir", "data", "user"); err != nil {
 			return err
 		}
 		s.app = a
+		if o.apply {
+			s.apply = &o.choices
+		}
 		return s.runFromFile(cmd.Context(), o.start)
+	case o.apply:
+		return &cli.UsageError{Reason: "--apply goes with --from FILE"}
 	case o.start:
 		return &cli.UsageError{Reason: "--start goes with --from FILE"}
 	default:

@@ -11,10 +11,12 @@ import (
 	"log/slog"
 	"maps"
 	"net"
+	"net/netip"
 	"os"
+	"os/user"
 	"path/filepath"
-	"reflect"
 	"slices"
+	"syscall"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -24,7 +26,6 @@ import (
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/durable"
-	"cadastre/internal/textfile"
 	"cadastre/internal/tomlfile"
 	"cadastre/node"
 	"cadastre/registry"
@@ -33,37 +34,44 @@ import (
 // replaceAdvice is a format whose first argument is the node.
 const replaceAdvice = "run \"cadastre cluster remove %[1]s\" and \"cadastre setup -f\" on the workstation, and use the new file"
 
+const newFileAdvice = "run \"cadastre setup -f\" on the workstation again"
+
 // runFromFile sets up the node of s.file, or compares the file with the node that this machine has.
 func (s *setup) runFromFile(ctx context.Context, start bool) error {
 	f := s.file
-	s.node, s.address, s.backupDir = f.Node, f.Address, filepath.Join(s.data, "backups")
+	s.node = f.Node
+	s.address = f.Address
 	if start && !isService(UnitDirs(), s.path(setupConfigFile)) {
 		return &cli.UsageError{Reason: "--start needs the systemd unit of the package, and the directory " + SetupConfigDir}
 	}
-	settings, err := s.fileSettings()
-	if err != nil {
-		return err
-	}
-	var differences []string
-	if _, err = os.Lstat(s.path(setupConfigFile)); err == nil {
-		differences, err = s.completeNode(ctx, settings)
+	// Sudo hands on the caller's mask, which could shut the node's user out of new directories.
+	defer syscall.Umask(syscall.Umask(0o022))
+	var result comparison
+	_, err := os.Lstat(s.path(setupConfigFile))
+	if err == nil {
+		result, err = s.completeNode(ctx)
 	} else {
-		err = s.createNode(ctx, settings)
+		err = s.createNode(ctx)
+	}
+	if errors.Is(err, fs.ErrPermission) && os.Geteuid() != 0 {
+		return fmt.Errorf("%w; run the command with sudo", err)
 	}
 	if err != nil {
 		return err
 	}
-	return s.finishFromFile(ctx, start, differences)
+	return s.finishFromFile(ctx, start, result)
 }
 
-// fileSettings returns the whole configuration that the file asks for.
-func (s *setup) fileSettings() (tomlfile.Settings, error) {
+// fileSettings returns the whole configuration that the file asks for on this machine.
+func (s *setup) fileSettings(ctx context.Context) (tomlfile.Settings, error) {
+	s.backupDir = filepath.Join(s.data, "backups")
 	usual, err := tomlfile.ParseSettings(s.usualConfig(nil))
 	if err != nil {
 		return nil, err
 	}
 	given, err := tomlfile.ParseSettings(s.file.Settings)
 	settings := usual.With(given)
+	listenBehindNAT(settings, func(public netip.Addr) netip.Addr { return s.privateAddressFor(ctx, public) })
 	s.backupDir, _ = settings["backup.folder"].(string)
 	if s.backupDir != "" && !filepath.IsAbs(s.backupDir) {
 		s.backupDir = s.path(s.backupDir)
@@ -71,10 +79,17 @@ func (s *setup) fileSettings() (tomlfile.Settings, error) {
 	return settings, err
 }
 
-func (s *setup) createNode(ctx context.Context, settings tomlfile.Settings) error {
+func (s *setup) createNode(ctx context.Context) error {
 	f := s.file
+	settings, err := s.fileSettings(ctx)
+	if err != nil {
+		return err
+	}
 	if err := s.checkFile(ctx, settings); err != nil {
 		return fmt.Errorf("%w; nothing was changed", err)
+	}
+	if private := s.privateAddressFor(ctx, f.Address); private != f.Address {
+		s.app.Printf("This machine does not have %s, so the node listens at %s and expects NAT.\n", f.Address, private)
 	}
 	text, err := settings.TOML()
 	if err != nil {
@@ -94,17 +109,20 @@ func (s *setup) createNode(ctx context.Context, settings tomlfile.Settings) erro
 	if err != nil {
 		return err
 	}
+	if err := s.writeRecord(s.recordOf(settings)); err != nil {
+		return err
+	}
 	return os.Rename(s.path(setupUnfinished), s.path(setupConfigFile))
 }
 
 // checkFile returns an error if the file must not set up a node on this machine.
 func (s *setup) checkFile(ctx context.Context, settings tomlfile.Settings) error {
 	f := s.file
-	switch {
-	case len(f.Credentials) == 0:
+	if len(f.Credentials) == 0 {
 		return fmt.Errorf("%[1]s is a member of the cluster, so its file sets up no node. To replace its machine, "+replaceAdvice, f.Node)
-	case time.Now().After(f.Expires):
-		return fmt.Errorf("the file expired at %s: run \"cadastre setup -f\" on the workstation again", f.Expires.Format(time.RFC3339))
+	}
+	if err := f.checkExpiry(); err != nil {
+		return err
 	}
 	cfg, err := node.ConfigOf(settings)
 	if err != nil {
@@ -114,18 +132,36 @@ func (s *setup) checkFile(ctx context.Context, settings tomlfile.Settings) error
 		host, _, _ := net.SplitHostPort(address) // ConfigOf has checked it
 		listener, err := new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(host, "0"))
 		if err != nil {
-			return fmt.Errorf("the file is for node %s, whose address %s this machine does not have", f.Node, host)
+			return fmt.Errorf("the file is for node %s, whose address %s this machine does not have, "+
+				"neither itself nor through NAT: use that node's machine, or correct nodes.%[1]s", f.Node, host)
 		}
 		_ = listener.Close() // nothing was accepted
 	}
 	if !f.isFounding() {
-		return nil
+		return checkPeerPort(ctx, f.Peers)
 	}
 	peer, err := answeringPeer(ctx, f)
 	if peer != "" {
 		return fmt.Errorf("the registry exists already, as the node at %[2]s shows, and this file would found a second one. To bring %[1]s back, "+replaceAdvice, f.Node, peer)
 	}
 	return err
+}
+
+func (f *nodeFile) checkExpiry() error {
+	if time.Now().After(f.Expires) {
+		return fmt.Errorf("the file expired at %s: %s", f.Expires.Format(time.RFC3339), newFileAdvice)
+	}
+	return nil
+}
+
+func checkPeerPort(ctx context.Context, peers []string) error {
+	if len(peers) == 0 {
+		return errors.New("the file names no node to join: " + newFileAdvice)
+	}
+	if err := cluster.TryPort(ctx, peers[0]); err != nil {
+		return fmt.Errorf("the node to join does not answer (%w): start it first, and %s", err, firewallAdvice)
+	}
+	return nil
 }
 
 // answeringPeer returns the address of a peer that shows a certificate of the file's cluster, or "".
@@ -181,60 +217,122 @@ func (s *setup) writeAttachments(context.Context) error {
 		present, err := os.ReadFile(path)
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
-			if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), durable.WriteFile(path, content, 0o600), s.chown(path)); err != nil {
+			if err := s.addAttachment(name); err != nil {
 				return err
 			}
 			s.app.Printf("Wrote %s.\n", path)
 		case err != nil:
 			return err
 		case !bytes.Equal(present, content):
-			s.app.Printf("Warning: %s differs from the workstation's, and stays as it is.\n", path)
+			s.app.Printf("Warning: %s differs from the workstation's, and stays as it is without --apply.\n", path)
 		}
 	}
 	return nil
 }
 
-// completeNode gives the node on this machine the files and the data that it lacks, and returns how it differs from the file.
-func (s *setup) completeNode(ctx context.Context, wanted tomlfile.Settings) (differences []string, err error) {
-	path := s.path(setupConfigFile)
-	cfg, err := node.LoadConfig(path)
+// addAttachment records the new file, lest --apply take it for an edit by hand.
+func (s *setup) addAttachment(name string) error {
+	if err := s.putAttachment(s.dir, name); err != nil || s.record == nil {
+		return err
+	}
+	s.record.Files[name] = contentHash(s.file.Attachments[name])
+	return s.writeRecord(s.record)
+}
+
+// completeNode gives the node on this machine the files and the data that it lacks, and with --apply its settings.
+func (s *setup) completeNode(ctx context.Context) (result comparison, err error) {
+	cfg, err := s.openNode()
+	if err != nil {
+		return result, err
+	}
+	wanted, err := s.fileSettings(ctx)
+	if err != nil {
+		return result, err
+	}
+	if s.apply != nil {
+		result, err = s.applyFile(ctx, cfg, wanted)
+	} else {
+		result, err = s.compareFile(ctx, wanted)
+	}
+	if err != nil {
+		return result, err
+	}
+	if err := s.rejoin(ctx, cfg); err != nil {
+		return result, err
+	}
+	creds, err := nodeCredentials(cfg)
+	if err != nil {
+		return result, err
+	}
+	for _, host := range s.file.Hosts {
+		if creds.Certificate().VerifyHostname(host) != nil {
+			result.differences = append(result.differences,
+				fmt.Sprintf("the node's certificate lacks %s; to renew it, see docs/operators/certificates.md", host))
+		}
+	}
+	return result, nil
+}
+
+func nodeCredentials(cfg *node.Config) (*identity.Credentials, error) {
+	paths := identity.Paths{CA: cfg.TLS.CA, Certificate: cfg.TLS.Cert, Key: cfg.TLS.Key}
+	return identity.LoadCredentials(paths, slog.New(slog.DiscardHandler))
+}
+
+// openNode makes sure that this machine's node is that of the file, and recalls how it was set up.
+func (s *setup) openNode() (*node.Config, error) {
+	cfg, err := node.LoadConfig(s.path(setupConfigFile))
 	if err != nil {
 		return nil, err
 	}
-	creds, err := identity.LoadCredentials(identity.Paths{CA: cfg.TLS.CA, Certificate: cfg.TLS.Cert, Key: cfg.TLS.Key}, slog.New(slog.DiscardHandler))
+	creds, err := nodeCredentials(cfg)
 	if err != nil {
 		return nil, err
 	}
 	if creds.ClusterID() != s.file.ClusterID || cfg.NodeID != s.node {
-		return nil, fmt.Errorf("this machine has node %s of cluster %s, but the file is for node %s of cluster %s; nothing was changed", cfg.NodeID, creds.ClusterID(), s.node, s.file.ClusterID)
+		return nil, fmt.Errorf("this machine has node %s of cluster %s, but the file is for node %s of cluster %s; "+
+			"nothing was changed", cfg.NodeID, creds.ClusterID(), s.node, s.file.ClusterID)
 	}
-	if err := errors.Join(s.writeAttachments(ctx), s.rejoin(ctx, cfg)); err != nil {
+	s.record, err = s.readRecord()
+	if err != nil {
 		return nil, err
 	}
-	for _, host := range s.file.Hosts {
-		if creds.Certificate().VerifyHostname(host) != nil {
-			differences = append(differences, fmt.Sprintf("the node's certificate lacks %s; to renew it, see docs/operators/certificates.md", host))
+	if filepath.Join(s.record.Data, "state") == cfg.DataDir {
+		s.data = s.record.Data
+	}
+	if s.record.User != "" {
+		s.owner, err = user.Lookup(s.record.User)
+	}
+	return cfg, err
+}
+
+func (s *setup) compareFile(ctx context.Context, wanted tomlfile.Settings) (result comparison, err error) {
+	present, err := readSettings(s.path(setupConfigFile))
+	if err != nil {
+		return result, err
+	}
+	for _, d := range findDifferences(s.record.Settings, formatSettings(present), formatSettings(wanted), false) {
+		if d.wanted != "" || d.recorded != "" {
+			result.differences = append(result.differences, d.String())
 		}
 	}
-	text, err := textfile.ReadFile(path)
-	if err != nil {
-		return nil, err
+	return result, s.writeAttachments(ctx)
+}
+
+// replaceCertificate installs that of the file, because the node's removal has revoked its earlier ones.
+func (s *setup) replaceCertificate(cfg *node.Config) error {
+	if err := s.file.checkExpiry(); err != nil {
+		return err
 	}
-	present, err := tomlfile.ParseSettings(text)
-	if err != nil {
-		return nil, err
-	}
-	for _, key := range wanted.Keys() {
-		if key == "gossip.seeds" || reflect.DeepEqual(wanted[key], present[key]) { // any one seed is enough
+	paths := map[string]string{identity.CACertFile: cfg.TLS.CA, s.node + ".crt": cfg.TLS.Cert, s.node + ".key": cfg.TLS.Key}
+	for _, file := range s.file.Credentials {
+		if paths[file.Name] == "" {
 			continue
 		}
-		value := "not set"
-		if present[key] != nil {
-			value = tomlfile.Format(present[key])
+		if err := replaceFile(paths[file.Name], file.Content, file.Mode, s.chown); err != nil {
+			return err
 		}
-		differences = append(differences, fmt.Sprintf("%s: %s in the file, %s on this node", key, tomlfile.Format(wanted[key]), value))
 	}
-	return differences, nil
+	return nil
 }
 
 // rejoin copies the database to a node whose data directory is gone, as after a restore of the cluster.
@@ -248,13 +346,8 @@ func (s *setup) rejoin(ctx context.Context, cfg *node.Config) error {
 	if cfg.HasStarted() {
 		return nil
 	}
-	paths := map[string]string{s.node + ".crt": cfg.TLS.Cert, s.node + ".key": cfg.TLS.Key}
-	for _, file := range s.file.Credentials { // the node's removal has revoked its earlier certificate
-		if path := paths[file.Name]; path != "" {
-			if err := errors.Join(durable.WriteFile(path, file.Content, file.Mode), s.chown(path)); err != nil {
-				return err
-			}
-		}
+	if err := s.replaceCertificate(cfg); err != nil {
+		return err
 	}
 	s.join = &setupJoin{clusterID: s.file.ClusterID, token: s.file.Token, peer: s.file.Peers[0]}
 	return s.runSteps(ctx, setupStep{"join the cluster", s.joinCluster})

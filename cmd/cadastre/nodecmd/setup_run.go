@@ -68,6 +68,9 @@ type setup struct {
 	join *setupJoin
 	// file is set if the node comes from a workstation's file and not from flags.
 	file *nodeFile
+	// record is set if that node exists already, and apply if its settings are to change.
+	record *setupRecord
+	apply  *applyChoices
 }
 
 func (s *setup) path(name string) string { return filepath.Join(s.dir, name) }
@@ -314,12 +317,8 @@ func (s *setup) operatorFlags() *cli.ConnFlags {
 // chownData makes the node's user the owner of its data. The seal key stays root's: the service
 // manager hands it over.
 func (s *setup) chownData(context.Context) error {
-	_, err := os.Stat(s.backupDir)
-	isNewBackupDir := s.backupDir != "" && errors.Is(err, fs.ErrNotExist)
-	if isNewBackupDir { // one that existed may hold other people's files
-		if err := errors.Join(os.MkdirAll(filepath.Dir(s.backupDir), 0o755), os.Mkdir(s.backupDir, 0o700), s.chown(s.backupDir)); err != nil {
-			return err
-		}
+	if err := s.makeBackupDir(); err != nil {
+		return err
 	}
 	return filepath.WalkDir(s.data, func(path string, _ fs.DirEntry, err error) error {
 		if err != nil {
@@ -327,6 +326,15 @@ func (s *setup) chownData(context.Context) error {
 		}
 		return s.chown(path)
 	})
+}
+
+// makeBackupDir leaves a directory that exists alone, since it may hold other people's files.
+func (s *setup) makeBackupDir() error {
+	_, err := os.Stat(s.backupDir)
+	if s.backupDir == "" || !errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return errors.Join(os.MkdirAll(filepath.Dir(s.backupDir), 0o755), os.Mkdir(s.backupDir, 0o700), s.chown(s.backupDir))
 }
 
 // chown makes the node's user the owner of one file.

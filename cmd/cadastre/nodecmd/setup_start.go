@@ -19,18 +19,17 @@ import (
 // maxReadinessBytes bounds the reasons that are read of a node that is not ready.
 const maxReadinessBytes = 4096
 
+const firewallAdvice = "open 7946/tcp, 7947/tcp, 7948/tcp and 7948/udp between all nodes, " +
+	"also in the provider's firewall"
+
 // finishFromFile starts the node if it is to, and says what is left to do.
-func (s *setup) finishFromFile(ctx context.Context, start bool, differences []string) error {
+func (s *setup) finishFromFile(ctx context.Context, start bool, result comparison) error {
 	cfg, err := node.LoadConfig(s.path(setupConfigFile))
 	if err != nil {
 		return err
 	}
-	text, records := "", []string{}
-	if len(differences) > 0 {
-		text = fmt.Sprintf("The node keeps its own settings. To change one, edit %s and restart the node:\n  %s\n\n", s.path(setupConfigFile), strings.Join(differences, "\n  "))
-	} else if s.join == nil {
-		text = "This machine has the node already, with the values that the file sets.\n"
-	}
+	text := s.describe(result)
+	var records []string
 	if start {
 		if records, err = s.startNode(ctx, cfg); err != nil {
 			return err
@@ -48,18 +47,19 @@ func (s *setup) finishFromFile(ctx context.Context, start bool, differences []st
 			cfg.Keys.SealFile, cfg.KeysDir(), s.backupDir)
 	}
 	return s.app.PrintVerbatim(map[string]any{
-		"cluster_id": s.file.ClusterID, "node": s.node, "config": s.path(setupConfigFile), "differences": cli.NonNil(differences), "ds": cli.NonNil(records),
+		"cluster_id": s.file.ClusterID, "node": s.node, "config": s.path(setupConfigFile), "differences": cli.NonNil(result.differences), "ds": cli.NonNil(records),
+		"changed": cli.NonNil(result.changed), "needs_restart": cli.NonNil(result.needsRestart),
 	}, strings.TrimSpace(text))
 }
 
 // startNode starts the unit and waits until the node is ready. For a new registry, it returns the DS records.
 func (s *setup) startNode(ctx context.Context, cfg *node.Config) (records []string, err error) {
-	words := strings.Fields(startService)
-	command := exec.CommandContext(ctx, words[0], words[1:]...)
-	command.Stdout, command.Stderr = s.app.Stderr, s.app.Stderr
-	if err = command.Run(); err == nil {
+	if err = s.runCommand(ctx, startService); err == nil {
 		waiting, cancel := context.WithTimeout(ctx, setupTimeout)
 		defer cancel()
+		if err := s.checkLinks(waiting, cfg); err != nil {
+			return nil, err
+		}
 		err = retry(waiting, func() (err error) {
 			if err = checkReady(waiting, cfg.Metrics.Listen); err == nil && s.file.isFounding() && s.file.IsSigned && len(cfg.DNS.Listen) > 0 {
 				records, err = servedDS(waiting, cfg.DNS.Listen[0], s.file.TLD)
@@ -74,6 +74,40 @@ func (s *setup) startNode(ctx context.Context, cfg *node.Config) (records []stri
 		return nil, fmt.Errorf("the node is set up, but not ready: %w; see \"journalctl -u cadastre\", then run the same command again%s", err, strings.TrimSuffix(s.backupNote(), "\n"))
 	}
 	return records, nil
+}
+
+func (s *setup) runCommand(ctx context.Context, line string) error {
+	words := strings.Fields(line)
+	command := exec.CommandContext(ctx, words[0], words[1:]...)
+	command.Stdout = s.app.Stderr
+	command.Stderr = s.app.Stderr
+	return command.Run()
+}
+
+// checkLinks finds closed ports, behind which the node would only wait for a leader.
+func (s *setup) checkLinks(ctx context.Context, cfg *node.Config) error {
+	self, err := node.DialSelf(cfg)
+	if err != nil {
+		return err
+	}
+	defer self.Close()
+	problems, err := self.CheckLinks(ctx)
+	if err != nil {
+		s.app.Printf("Warning: the ports between the nodes were not tried: %s.\n", cli.UserError(err))
+	}
+	var blocked []string
+	for _, problem := range problems {
+		if problem.IsBlocked {
+			blocked = append(blocked, problem.Text)
+		} else {
+			s.app.Printf("Warning: %s. If both run, %s.\n", problem.Text, firewallAdvice)
+		}
+	}
+	if len(blocked) == 0 {
+		return nil
+	}
+	return fmt.Errorf("the node runs, but %s; make sure that %s leads to this machine, %s, and run the same command again",
+		strings.Join(blocked, "; "), s.address, firewallAdvice)
 }
 
 // checkReady asks the health check of the node, if it has one.

@@ -158,12 +158,8 @@ func (w *workstation) writeNodeFile(n registryfile.Node, f *nodeFile) (err error
 
 // complete is every later run. It creates what the cluster lacks, and reports what differs.
 func (w *workstation) complete(ctx context.Context) error {
-	paths := identity.PathsIn(w.path(setupOperatorDir), registryfile.Operator)
-	flags := &cli.ConnFlags{Addr: strings.Join(w.file.AdminAddresses(), ","), CA: paths.CA, Cert: paths.Certificate, Key: paths.Key}
-	client, err := flags.Dial(ctx)
+	client, err := w.logIn(ctx)
 	if err != nil {
-		w.app.Printf("%s has the CA of cluster %s, so this run needs one of its nodes. Start one.\n"+
-			"Only if no node was ever set up with it, delete %s, %s and %s there to begin again.\n", w.dir, w.ca.ClusterID(), setupCADir, setupOperatorDir, cli.ContextsFileName)
 		return err
 	}
 	defer client.Close()
@@ -192,7 +188,14 @@ func (w *workstation) complete(ctx context.Context) error {
 			return err
 		}
 	}
-	return w.printComparison(missing, differences)
+	if err := w.completeContext(); err != nil {
+		return err
+	}
+	advice, err := w.file.NameServerAdvice(ctx, client)
+	if err != nil {
+		return err
+	}
+	return w.printComparison(missing, differences, advice)
 }
 
 func (w *workstation) memberDifferences(members []*clusterpb.Member) (differences []string) {
@@ -207,7 +210,7 @@ func (w *workstation) memberDifferences(members []*clusterpb.Member) (difference
 	return differences
 }
 
-func (w *workstation) printComparison(missing []registryfile.Node, differences []string) error {
+func (w *workstation) printComparison(missing []registryfile.Node, differences []string, advice string) error {
 	text := "The values that the file sets are in force.\n"
 	if len(differences) > 0 {
 		text = "The cluster differs from the file, and keeps its own values:\n"
@@ -215,12 +218,17 @@ func (w *workstation) printComparison(missing []registryfile.Node, differences [
 	for _, difference := range differences {
 		text += "  " + cli.Printable(difference) + "\n"
 	}
-	text += "Omitted keys and the model are not compared. For [node] and epp_host, give a node its new file NAME" + nodeFileSuffix + " with \"cadastre setup --from\"."
-	if len(missing) > 0 {
-		text += "\n\nSome nodes are no members yet. " + nodeCommands(missing) +
-			"\nAdd a new node to apex_servers in the policy if it is to be a name server, and to addr in " + w.path(cli.ContextsFileName) + "."
+	text += "Omitted keys and the model are not compared. If you have changed [node] or a file that it names,\n" +
+		"run these commands. In any case delete the nodes' files afterwards, as they may hold passwords.\n"
+	for _, n := range w.file.Nodes {
+		if !slices.ContainsFunc(missing, func(other registryfile.Node) bool { return other.ID == n.ID }) {
+			text += "\n" + nodeCommand(n, "--apply")
+		}
 	}
-	return w.print(missing, differences, text)
+	if len(missing) > 0 {
+		text += "\n\nSome nodes are no members yet. " + strings.TrimSpace(nodeCommands(missing))
+	}
+	return w.print(missing, differences, text+advice)
 }
 
 func (w *workstation) print(missing []registryfile.Node, differences []string, text string) error {
@@ -236,7 +244,11 @@ func (w *workstation) print(missing []registryfile.Node, differences []string, t
 func nodeCommands(nodes []registryfile.Node) string {
 	text := "These files are secret, and expire. Set up the nodes in this order, then delete the files:\n\n"
 	for _, n := range nodes {
-		text += fmt.Sprintf("  ssh root@%s cadastre setup --from - --start < %s%s\n", n.Addresses[0], n.ID, nodeFileSuffix)
+		text += nodeCommand(n, "--start") + "\n"
 	}
 	return text
+}
+
+func nodeCommand(n registryfile.Node, flag string) string {
+	return fmt.Sprintf("  ssh %s sudo cadastre setup --from - %s < %s%s", n.Addresses[0], flag, n.ID, nodeFileSuffix)
 }

@@ -76,14 +76,7 @@ func (f *File) policyDifferences(current *registry.TLD) (differences []string) {
 				wanted.Key, cmp.Or(wanted.Value, "empty"), cmp.Or(inForce[i].Value, "empty"), current.Name, shellword.Quote(wanted.Key+"="+wanted.Value)))
 		}
 	}
-	for _, derived := range f.TLD.Policy.ApexServers {
-		for _, server := range current.Policy.ApexServers {
-			if f.settings["tld.apex_servers"] == nil && server.Name == derived.Name && !slices.Equal(server.Addresses, derived.Addresses) {
-				differences = append(differences, fmt.Sprintf("name server %s: %s by the file's nodes, %s in force under apex_servers", server.Name, derived.Addresses, server.Addresses))
-			}
-		}
-	}
-	return differences
+	return append(differences, f.nameServerDifferences(current)...)
 }
 
 func (f *File) completeBilling(ctx context.Context, client *cli.Client, create createFunc) ([]string, error) {

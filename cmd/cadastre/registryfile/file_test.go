@@ -163,6 +163,10 @@ func TestOnlyGivenKeysAreCompared(t *testing.T) {
 	if got := moved.policyDifferences(f.TLD); len(got) != 1 || !strings.HasPrefix(got[0], "name server c.nic.example: [192.0.2.3 2001:db8::33]") {
 		t.Errorf("with another address, the policy differs in %q", got)
 	}
+	shorter := mustParse(t, strings.Replace(manualsFile(t), "nodes.n1", "# nodes.n1", 1))
+	if got := shorter.policyDifferences(f.TLD); len(got) > 0 {
+		t.Errorf("without the first node, the other name servers differ in %q", got)
+	}
 	billing := f.billing.BillingSettings
 	billing.BankAccounts = []invoice.BillingBankAccount{{Currency: "EUR", IBAN: "NL91ABNA0417164300"}}
 	billing.CloseOnDay, billing.Seller.City = 3, "Utrecht"

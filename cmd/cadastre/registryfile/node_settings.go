@@ -26,7 +26,7 @@ func ownSettings() tomlfile.Settings {
 	return tomlfile.Settings{
 		"node_id": "n1", "data_dir": "/", "tls.ca": "/", "tls.cert": "/", "tls.key": "/", "gossip.key_file": "/", "keys.seal_file": "/",
 		"raft.listen": ":7946", "raft.advertise": "192.0.2.1:7946", "grpc.listen": ":7947", "grpc.advertise": "192.0.2.1:7947",
-		"gossip.advertise": "192.0.2.1:7948", "gossip.seeds": []any{},
+		"gossip.advertise": "192.0.2.1:7948", "gossip.seeds": []any{}, "dns.advertise": []any{},
 	}
 }
 
@@ -123,6 +123,9 @@ func (f *File) NodeSettings(n Node) tomlfile.Settings {
 		}
 	}
 	own := tomlfile.Settings{"dns.listen": dns, "gossip.seeds": seeds, "gossip.advertise": n.at(gossipPort)}
+	if f.settings["node.dns.listen"] != nil {
+		own["dns.advertise"] = n.Addresses
+	}
 	return own.With(f.withServices(f.settings.Table("node")))
 }
 

@@ -8,7 +8,7 @@ until [ -e "$repository/go.mod" ]; do repository=$(dirname "$repository"); done
 
 # /run is private from here on, and shared by the machines.
 mount -t tmpfs -o mode=755 none /run
-install -D -t /run/bin "$here/apt" "$here/systemctl" "$here/scp" "$here/ssh"
+install -D -t /run/bin "$here/apt" "$here/systemctl" "$here/scp" "$here/ssh" "$here/sudo"
 install "$binary" /run/bin/cadastre
 [ ! -e "$dir/pebble" ] || install "$dir/pebble" /run/bin/pebble
 install -D -t /run/package "$repository/deploy/package/prepare.sh" "$repository/deploy/systemd/cadastre.service" \

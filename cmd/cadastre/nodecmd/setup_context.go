@@ -1,0 +1,75 @@
+package nodecmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"cadastre/cluster"
+	"cadastre/cluster/identity"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/internal/shellword"
+	"cadastre/internal/textfile"
+	"cadastre/internal/tomlfile"
+)
+
+// logIn renews the certificate of the first staff user, which may have expired or be missing.
+func (w *workstation) logIn(ctx context.Context) (*cli.Client, error) {
+	addresses := w.file.AdminAddresses()
+	paths := identity.PathsIn(w.path(setupOperatorDir), setupOperatorName)
+	flags := &cli.ConnFlags{Addr: strings.Join(addresses, ","), CA: paths.CA, Cert: paths.Certificate, Key: paths.Key}
+	client, notRenewed := flags.DialRenewed(ctx, w.path(setupCADir))
+	if notRenewed == nil {
+		w.app.Printf("Renewed the login of %s.\n", setupOperatorName)
+		return client, nil
+	}
+	if !slices.ContainsFunc(addresses, func(address string) bool { return cluster.TryPort(ctx, address) == nil }) {
+		w.app.Printf("%s has the CA of cluster %s, so this run needs one of its nodes.\n"+
+			"Start one, and open its port 7947/tcp to this machine.\n"+
+			"Only if no node was ever set up with it, delete %s, %s and %s there to begin again.\n",
+			w.dir, w.ca.ClusterID(), setupCADir, setupOperatorDir, cli.ContextsFileName)
+		return nil, notRenewed
+	}
+	client, err := flags.Dial(ctx)
+	if err != nil {
+		return nil, notRenewed
+	}
+	w.app.Printf("Warning: the login of %s was not renewed: %s.\n", setupOperatorName, cli.OneLine(notRenewed))
+	return client, nil
+}
+
+// completeContext gives a new workstation its context, and adds new nodes to the one that setup wrote.
+func (w *workstation) completeContext() error {
+	path := w.path(cli.ContextsFileName)
+	addresses := w.file.AdminAddresses()
+	text, err := textfile.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		w.app.Printf("Created your context. If commands do not find it: export %s=%s\n",
+			cli.ContextsVariable, shellword.Quote(path))
+		return cli.WriteAtomic(path, contextsText("registry", tomlfile.Format(addresses)), 0o644)
+	}
+	if err != nil {
+		return err
+	}
+	settings, _ := tomlfile.ParseSettings(text) // every other command reports its mistakes
+	known, _ := settings["context.registry.addr"].([]any)
+	for _, address := range known {
+		if !slices.Contains(addresses, fmt.Sprint(address)) {
+			addresses = append(addresses, fmt.Sprint(address))
+		}
+	}
+	if len(addresses) == len(known) || len(known) == 0 {
+		return nil
+	}
+	const start = "[context.registry]\naddr = "
+	changed := strings.Replace(text, start+tomlfile.Format(known), start+tomlfile.Format(addresses), 1)
+	if changed == text {
+		w.app.Printf("Your context in %s lacks a node. Set addr = %s there.\n", path, tomlfile.Format(addresses))
+		return nil
+	}
+	w.app.Printf("Added the new addresses to your context in %s.\n", path)
+	return cli.WriteAtomic(path, changed, 0o644)
+}

@@ -1,0 +1,87 @@
+package nodecmd
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"time"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/internal/tomlfile"
+)
+
+// setupRecordFile lies beside the configuration.
+const setupRecordFile = "setup.json"
+
+// setupRecord is what the last applied file asked for. Whatever differs from it was edited by hand.
+type setupRecord struct {
+	// Written is when the workstation wrote that file.
+	Written time.Time `json:"written"`
+	// Data and User are the flags of the first run.
+	Data string `json:"data"`
+	User string `json:"user,omitempty"`
+	// Settings are in TOML, by key. Files are the hashes of the attachments, by name.
+	Settings map[string]string `json:"settings"`
+	Files    map[string]string `json:"files"`
+	// NeedsRestart has the keys that are not in force while the node runs with BootEpoch.
+	NeedsRestart []string `json:"needs_restart,omitempty"`
+	BootEpoch    uint64   `json:"boot_epoch,omitempty"`
+}
+
+// recordOf returns the record of s.file.
+func (s *setup) recordOf(settings tomlfile.Settings) *setupRecord {
+	record := &setupRecord{
+		Written: s.file.Expires.Add(-nodeFileLifetime), Data: s.data,
+		Settings: formatSettings(settings), Files: map[string]string{},
+	}
+	if s.file.isFounding() {
+		record.Written = s.file.Expires.Add(-foundingLifetime)
+	}
+	if s.owner != nil {
+		record.User = s.owner.Username
+	}
+	for name, content := range s.file.Attachments {
+		record.Files[name] = contentHash(content)
+	}
+	return record
+}
+
+// formatSettings leaves out the seeds: a member finds the others without them.
+func formatSettings(settings tomlfile.Settings) map[string]string {
+	texts := map[string]string{}
+	for key, value := range settings {
+		texts[key] = tomlfile.Format(value)
+	}
+	delete(texts, "gossip.seeds")
+	return texts
+}
+
+func contentHash(content []byte) string { return fmt.Sprintf("%x", sha256.Sum256(content)) }
+
+// readRecord returns an empty record for a node that was set up by flags or by an earlier release.
+func (s *setup) readRecord() (*setupRecord, error) {
+	record := &setupRecord{Files: map[string]string{}}
+	content, err := os.ReadFile(s.path(setupRecordFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return record, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	if json.Unmarshal(content, record) != nil || record.Files == nil {
+		return nil, fmt.Errorf("%s is damaged: delete it, and run the same command again", s.path(setupRecordFile))
+	}
+	return record, nil
+}
+
+// writeRecord keeps the record secret, because a password can be guessed from its hash.
+func (s *setup) writeRecord(record *setupRecord) error {
+	content, err := json.MarshalIndent(record, "", "  ")
+	if err != nil {
+		return err
+	}
+	return cli.WriteAtomic(s.path(setupRecordFile), string(content)+"\n", 0o600)
+}

@@ -1,0 +1,77 @@
+# The file changes the settings of a running node, keeps edits by hand, and refuses what is wrong or old.
+set -x
+node() { ssh 10.53.0.1 "$@"; }
+has() { node cat "/etc/cadastre/$1" | grep -- "$2"; }
+sums() { node 'find /etc/cadastre -type f | sort | xargs sha256sum'; }
+describe() {
+	printf '%s\n' "nodes.n1 = ['10.53.0.1']" "tld.name = 'example'" '[node]' "$@" > registry.toml
+	cadastre setup -f registry.toml > /dev/null
+}
+apply() { node cadastre setup --from - --apply "$@" < n1.node > report 2>&1 || { cat report; false; }; }
+refused() {
+	sums > before
+	if apply; then return 1; fi
+	grep -- "$1.*nothing was changed" report
+	sums | cmp - before
+}
+key="dns.tsig = [{ name = 'k', secret_file = 'secrets/tsig' }]"
+rule="dns.transfer = [{ key = 'k' }]"
+transfers() { until dig @10.53.0.1 -y "hmac-sha256:k:$(cat secrets/tsig)" example AXFR | grep 'XFR size'; do sleep 0.2; done; }
+new_secret() { head -c 32 /dev/urandom | base64 > secrets/tsig; }
+
+describe "site = 'Arnhem'" "dns.nsid = 'one'"
+node apt install
+node cadastre setup --from - --start < n1.node
+node "sed -i s/Arnhem/Breda/ /etc/cadastre/node.toml"
+
+mkdir secrets
+echo 'not a secret!' > secrets/tsig
+describe "site = 'Arnhem'" "$key" "$rule"
+refused 'secrets/tsig does not hold base64'
+new_secret
+describe "site = 'Arnhem'" "$key" "$rule"
+apply
+grep "site: 'Arnhem' in the file, 'Breda' on this node (edited by hand)" report
+[ "$(sed '1,/need a restart/d' report | xargs)" = dns.nsid ]
+has node.toml Breda
+has node.toml.previous nsid
+(! has node.toml nsid)
+transfers
+
+# Both sides have changed.
+new_secret
+describe "site = 'Delft'" "$key" "$rule"
+refused '--overwrite site'
+apply --keep site
+transfers
+apply
+has node.toml Breda
+grep -A1 'need a restart' report | grep dns.nsid
+apply --overwrite site
+has node.toml Delft
+
+expires() { sed -i "s/\"expires\": \"[^\"]*/\"expires\": \"$(date -u -d "$1" +%FT%TZ)/" n1.node; }
+expires '2 hours'
+refused 'the file is older'
+expires yesterday
+refused 'the file expired'
+cp secrets/tsig seal.key
+describe "${key/secrets\/tsig/seal.key}"
+refused "seal.key is one of the node's own files"
+
+# A secret goes with the last setting that names it, and the node's identity never changes.
+node "sed -i s/10.53.0.1:7946/n1.test:7946/ /etc/cadastre/node.toml"
+describe
+apply --keep dns.tsig --overwrite raft.advertise
+has node.toml n1.test:7946
+has secrets/tsig =
+describe "$key"
+apply
+describe
+apply
+node '[ ! -e /etc/cadastre/secrets/tsig ]'
+
+# A new workstation has only the CA.
+rm -r ~/.config/cadastre/{operator,contexts.toml}
+describe
+cadastre tld show example > /dev/null
