@@ -2,7 +2,7 @@
 # test/archtest/checks_test.go fails if a test or a target belongs to neither.
 
 # Tests with these names are left out of `make test`. Each has another target.
-OTHER_TESTS := ^Test(Story|Escrow|Migration|Bench|Make|(Accessibility|Package|Installed|Unattended|Zonemaster|ICANNsTool)$$)
+OTHER_TESTS := ^Test(Story|Escrow|Migration|Bench|Make|(Accessibility|Package|Installed|Unattended|UnderSystemd|Zonemaster|ICANNsTool)$$)
 
 # The time limit for the tests of one package, on a busy machine.
 TEST_TIMEOUT := 60m
@@ -153,7 +153,7 @@ generate-check: generators ## Check that the protobuf code is what `make generat
 # The other checks.
 
 # The parts of check-all. Each is also a target. Those with new seeds come first, since they are the most likely to fail.
-PARTS := simulation model promises customers imports undo people zones unattended long-stories race race-stories test-escrow test-migration test-night package-test test-container \
+PARTS := simulation model promises customers imports undo people zones unattended long-stories race race-stories test-escrow test-migration test-night package-test test-systemd test-container \
   dns-diff fuzz-short fuzz-responder zone-years work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
 # The stories that check-all runs under the race detector: parts of their names.
 RACE_STORIES := APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica RaiseLevelAsks \

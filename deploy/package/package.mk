@@ -99,9 +99,12 @@ package-files:
 DEBIAN_ROOT := bin/debian-12.tar
 # The same with the tools that Go's container image has beside Go.
 BUILDER_ROOT := bin/debian-12-builder.tar
+# The same as a rented machine has it.
+SYSTEMD_ROOT := bin/debian-12-systemd.tar
 
+$(SYSTEMD_ROOT): DEBIAN_EXTRA := ,systemd-sysv,systemd-resolved,dbus,openssh-server,sudo,iproute2,ca-certificates,bind9-dnsutils
 $(BUILDER_ROOT): DEBIAN_EXTRA := ,gcc,libc6-dev,make,git
-$(DEBIAN_ROOT) $(BUILDER_ROOT):
+$(DEBIAN_ROOT) $(BUILDER_ROOT) $(SYSTEMD_ROOT):
 	@command -v mmdebstrap >/dev/null || { echo "mmdebstrap is missing (Debian: mmdebstrap)"; exit 1; }
 	mkdir -p $(@D)
 	mmdebstrap --variant=apt --include=passwd$(DEBIAN_EXTRA) --hook-dir=/usr/share/mmdebstrap/hooks/merged-usr --dpkgopt=force-unsafe-io bookworm $@ || { rm -f $@; exit 1; }
@@ -125,6 +128,10 @@ package-test: $(DEBIAN_ROOT) ## Type the manual's first commands into a clean De
 run-package-tests: test-program
 	@$(call go-test,-count 1 -run '^Test(Package|Installed)$$' ./test/e2e,CADASTRE_PACKAGE_ROOT="$(CURDIR)/$(DEBIAN_ROOT)" \
 	  CADASTRE_PACKAGE_FILE="$$(ls "$(CURDIR)"/$(DIST)/*.deb)" CADASTRE_PACKAGE_INSTALLED="$(CURDIR)/bin/installed/.")
+
+.PHONY: test-systemd
+test-systemd: $(SYSTEMD_ROOT) test-program package-tools ## Follow the guides under real systemd and sshd, also behind NAT: set-up, settings, a new machine and an upgrade; as root.
+	@$(call go-test,-count 1 -run '^TestUnderSystemd$$' ./test/systemd,CADASTRE_TEST_DEBIAN="$(CURDIR)/$(SYSTEMD_ROOT)" PATH="$(TOOLS):$$PATH")
 
 .PHONY: test-container
 test-container: $(DEBIAN_ROOT) $(BUILDER_ROOT) ## Build the container image on base images made here, and run the demo and a node in it; as root.

@@ -1,0 +1,50 @@
+# Ann upgrades three nodes that the last release has set up, and then changes their settings by the file.
+. ./machines.sh
+mkdir $lab/sources
+git -C "$repository" archive "$OLD_COMMIT" | tar -x -C $lab/sources
+pack $lab/sources "$OLD_PROGRAM" old
+pack "$repository" "$PROGRAM" new
+sed -i 's/, umask=0077//' $lab/debian/etc/sudoers.d/ann # that release needs the usual mask
+for n in 9 1 2 3; do rent $n old; done
+describe_registry
+desk "$(guide getting-started/production 'Prepare the cluster')"
+desk "$(guide getting-started/production 'Set up the nodes')"
+eventually is_whole
+desk 'cadastre tld set example renew_price=14.00 --yes; cadastre backup --out before.backup'
+
+for n in 9 1 2 3; do bring $n new; done
+on 1 "$(guide operators/upgrade 'Before you begin')"
+on 2 'sudo sh -c "rm -rf /var/lib/cadastre/backups/*.backup"'
+on 2 "$(guide operators/upgrade 'Before you begin') --follow 3s"
+shows 'a copy of node n2'
+
+desk 'cadastre cluster members'
+leader=$(sed -n 's/.*leader: n\([123]\).*/\1/p' $lab/output)
+for n in $(seq 3 | grep -v "$leader") "$leader"; do
+	on "$n" "$(guide operators/upgrade 'Replace the program')"
+	eventually is_whole
+	serves "192.0.2.$n"
+done
+desk "$(guide operators/upgrade 'Replace the program' | grep apt)"
+desk "$(guide operators/upgrade 'Raise the feature level' 1)"
+shows 'feature level 8'
+shows 'no problems'
+desk "$(guide operators/upgrade 'Raise the feature level' 2)"
+eventually desk 'cadastre cluster features | grep "feature level 9"'
+eventually status_has YearlyCertificates
+desk 'cadastre ca renew'
+eventually desk '! cadastre status --json | grep YearlyCertificates'
+desk 'cadastre check; cadastre tld show example | grep "^renew_price.*14.00"'
+
+# These nodes have no record of what setup wrote, so replacing a value takes her word.
+desk 'echo second-password > mail-password'
+refused add_secondary
+shows 'add --overwrite mail-password'
+desk "$(guide operators/nodes "Change a node's settings" | sed 's/--apply/& --overwrite mail-password/')"
+lacks 'need a restart|Kept as'
+for n in 1 2 3; do eventually transfers $n; done
+
+# They have told the cluster their other addresses since the level was raised.
+desk "$(guide operators/nodes 'Remove a node')"
+eventually desk 'cadastre tld show example | sed s/192.0.2.3/192.0.2.4/ > policy.toml; cadastre tld apply -f policy.toml --yes'
+eventually status_has 'has the address 2001:db8::3'
