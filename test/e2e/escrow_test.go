@@ -65,7 +65,7 @@ func depositsOfTwoNodes(t *testing.T, c *devtest.Cluster) {
 	requireLines(t, "verify of a folder", devtest.Run(t, program(t), "escrow", "verify", dir, "--pgp-key", key).Stdout, file, packed, "No signature was checked")
 	requireLines(t, "verify with another key", devtest.Run(t, program(t), "escrow", "verify", packed, "--pgp-key", newPGPKey(t)).Stdout,
 		"no deposit could be read", "the recipient's private key")
-	requireLines(t, "show", c.CLI("show", "later.test").Stderr, "--at is required")
+	requireLines(t, "show", c.MustCLI("show", "demo-1.test"), "demo-1.test", "expires")
 	if err := os.WriteFile(file, bytes.Replace(first, []byte("demo-1.test"), []byte("demo-2.test"), 1), 0o600); err != nil {
 		t.Fatal(err)
 	}

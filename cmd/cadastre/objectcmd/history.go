@@ -54,22 +54,31 @@ func NewShowCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	var at string
 	cmd := &cobra.Command{
-		Use:   "show NAME --at TIME",
+		Use:   "show NAME [--at TIME]",
 		Short: "Show a domain, host, contact, registrar, TLD or other object as it was at a time",
 		Long:  "Shows what the objects of a name were like at an instant, from the history. NAME is as for \"cadastre history\".",
 		Example: "  cadastre show example.example --at 2027-03-01T12:00:00Z\n" +
 			"  cadastre show example.example --at 2027-03-01 --json",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if at == "" {
-				return &cli.UsageError{Reason: "--at is required: a time or a date, such as 2027-03-01; all versions are in: cadastre history " + shellword.Quote(args[0])}
-			}
-			instant, err := timetext.Parse(at)
-			if err != nil {
-				return &cli.UsageError{Reason: fmt.Sprintf("--at: %v", err)}
+			var atMs int64
+			if cmd.Flags().Changed("at") {
+				instant, err := timetext.Parse(at)
+				if err != nil {
+					return &cli.UsageError{Reason: fmt.Sprintf("--at: %v", err)}
+				}
+				atMs = instant.UnixMilli()
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				versions, err := readHistory(ctx, client, &clusterpb.HistoryRequest{Name: args[0], AtMs: instant.UnixMilli()})
+				if at == "" {
+					clock, err := client.ClockGet(ctx, &clusterpb.ClockGetRequest{})
+					if err != nil {
+						return cli.UserError(err)
+					}
+					atMs = clock.GetTimeMs()
+					at = cli.FormatTime(atMs)
+				}
+				versions, err := readHistory(ctx, client, &clusterpb.HistoryRequest{Name: args[0], AtMs: atMs})
 				if err != nil {
 					return err
 				}
@@ -81,7 +90,7 @@ func NewShowCommand(a *cli.App) *cobra.Command {
 		},
 	}
 	flags.AddFlags(cmd)
-	cmd.Flags().StringVar(&at, "at", "", "the time, such as 2027-03-01T12:00:00Z or a date")
+	cmd.Flags().StringVar(&at, "at", "", "the time, such as 2027-03-01T12:00:00Z or a date (default: now)")
 	return cmd
 }
 
