@@ -49,7 +49,7 @@ func (s *Service) ListFollowed(ctx context.Context, req *clusterpb.ListFollowedR
 	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		page, err := followed.Read(tx, &followed.Request{
 			TLD: registry.DomainName(req.GetTld()), List: followed.List(req.GetList()), After: req.GetAfter(),
-			AsOf: time.UnixMilli(req.GetAsOfMs()), ROID: registry.ROID(req.GetRoid()),
+			AsOf: time.UnixMilli(req.GetAsOfMs()), ROID: registry.ROID(req.GetRoid()), ForZoneFile: req.GetForZoneFile(),
 		})
 		if err == nil {
 			out = &clusterpb.ListFollowedResponse{Items: page.Items, Next: page.Next, Names: page.Names}

@@ -136,10 +136,10 @@ func TestWhatOthersHaveChangedOrLockedIsNotCorrected(t *testing.T) {
 	w.do("acme", "contact_update", `"id": "two", "email": "new@b.test"`)
 	before := w.objects()
 	w.take(files(2028, "Town", "192.0.2.1"), migration.Options{})
-	s := w.take(files(2029, "City", "192.0.2.2"), migration.Options{}, "used.example\tit has been changed here since it was imported, and differs from the files in: statuses and periods, expiry; the files have values",
+	s := w.take(files(2029, "City", "192.0.2.2"), migration.Options{}, "used.example\tit is here already with other data (expiry), which stays: it has been changed here",
 		"locked.example\tit is here already with other data (expiry), which stays: the name is under registry lock",
-		"locked.example uses the contact and is locked", "locked.example uses the host and is locked", "contact two\tit has been changed here")
-	want(t, "map[other_data:3]", s.Losses)
+		"locked.example uses the contact and is locked", "locked.example uses the host and is locked", "contact two\tit is here already with other data (postal address)")
+	want(t, "map[other_data:5]", s.Losses)
 	sameLines(t, "the objects", before, w.objects())
 }
 

@@ -39,7 +39,7 @@ func (m *importer) recordListedContact(r *record) {
 }
 
 func (m *importer) recordLocalContact(r *record, outcome core.ImportOutcome) {
-	if m.mirror != nil {
+	if m.mirror != nil && !m.DryRun {
 		return
 	}
 	local := r.GetKey()
@@ -85,6 +85,10 @@ func (m *importer) amendLinks() error {
 			}
 			if m.mirror == nil { // otherwise the registry knows what became of the source's contacts
 				local = arrived[local]
+			} else if m.DryRun && arrived[local] == "" {
+				missing := (&record{}).sibling(registry.KindContact, local, roleMissing)
+				m.keep(m.domains.add(rest, missing))
+				m.keep(m.absent.add(missing.group(), missing))
 			}
 			if local == id {
 				break

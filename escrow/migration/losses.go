@@ -24,6 +24,7 @@ const (
 	lossPartial     core.ImportLoss = "partial"
 	lossPhone       core.ImportLoss = "phone"
 	lossPostal      core.ImportLoss = "postal"
+	lossRecords     core.ImportLoss = "records"
 	lossRedirect    core.ImportLoss = "redirect"
 )
 
@@ -33,6 +34,7 @@ func LossNames() (names []string) {
 		core.LossAddresses, core.LossContactID, core.LossContacts, core.LossDeletion, core.LossDS, core.LossDueTransfer, core.LossExpired, core.LossNameServers,
 		core.LossOtherData, core.LossPolicy, core.LossPremium, core.LossRenewal, core.LossROID, core.LossStatuses, core.LossTransfer, core.LossTTLs,
 		lossDates, core.LossDisclosure, lossElements, lossEmail, lossHostSponsor, lossMirrored, lossOrphan, lossPartial, lossPhone, lossPostal, lossRedirect,
+		lossRecords,
 	} {
 		names = append(names, string(loss))
 	}

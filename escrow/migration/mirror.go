@@ -78,6 +78,7 @@ func (m *importer) continueLast(chain []*deposit) []*deposit {
 func (m *importer) findMirror() error {
 	maps.Copy(m.parents, m.tlds)
 	names := slices.Sorted(maps.Keys(m.parents))
+	slices.SortStableFunc(names, func(a, b registry.DomainName) int { return a.Labels() - b.Labels() })
 	for _, name := range names {
 		if until := m.TLDs[name].FollowedUntil; !until.IsZero() && !m.AfterFinish {
 			m.obstruct(".%s has been live since %s: stop the daily import, or pass --after-finish to correct live names", name, until.Format(time.RFC3339))
@@ -90,8 +91,9 @@ func (m *importer) findMirror() error {
 		return nil
 	case at < 0:
 		return nil
-	case len(names) > 1:
-		m.obstruct(".%s follows another registry, and the files have names of other TLDs too: import it from files of its own", names[at])
+	case len(names) > 1 && !m.followTogether(names):
+		m.obstruct(".%s follows another registry, and the files have names of other TLDs too: "+
+			"import it from files of its own, or choose its part of a zone file with --tld", names[at])
 	case m.isPartial:
 		m.obstruct(".%s follows another registry, and would lose the names of all other registrars: take a whole deposit", names[at])
 	case m.asOf.After(m.Now.Add(maxAhead)):
@@ -100,23 +102,37 @@ func (m *importer) findMirror() error {
 	if m.mirror == nil {
 		m.mirror = &mirror{tld: m.TLDs[names[at]]}
 	}
-	m.tlds[names[at]], m.mirror.isPattern, m.mirror.inSource = true, map[string]bool{}, map[followed.List]uint64{}
+	m.mirror.isPattern = map[string]bool{}
+	m.mirrors = []*mirror{m.mirror}
+	if m.followTogether(names) {
+		for _, name := range names[1:] {
+			m.mirrors = append(m.mirrors, &mirror{tld: m.TLDs[name]})
+		}
+	}
 	m.summary.Following = &FollowingSummary{TLD: names[at], AsOf: m.asOf}
 	for _, pattern := range m.patterns {
 		m.mirror.isPattern[pattern.GetKey()] = true
 	}
-	return m.listStored()
+	for _, f := range m.mirrors {
+		m.tlds[f.tld.Name] = true
+		f.inSource = map[followed.List]uint64{}
+		if err := m.listStored(f); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // eachPage calls fn for the pages of one of the TLD's lists.
-func (m *importer) eachPage(request followed.Request, fn func(items []string)) error {
-	request.TLD, request.AsOf = m.mirror.tld.Name, m.asOf
+func (m *importer) eachPage(f *mirror, request followed.Request, fn func(items []string)) error {
+	request.TLD, request.AsOf = f.tld.Name, m.asOf
+	request.ForZoneFile = m.isLimitedToZone()
 	for {
 		page, err := m.Follower.List(m.ctx, &request)
 		if err != nil {
 			return err
 		}
-		m.mirror.names = page.Names
+		f.names = page.Names
 		fn(page.Items)
 		if request.After = page.Next; page.Next == "" || m.failed() != nil {
 			return m.failed()
@@ -126,7 +142,7 @@ func (m *importer) eachPage(request followed.Request, fn func(items []string)) e
 
 // storedHostName returns the name of a host that a differential deposit gives only by its ROID, or "".
 func (m *importer) storedHostName(roid string) (name string) {
-	m.keep(m.eachPage(followed.Request{List: followed.HostName, ROID: registry.ROID(roid)}, func(names []string) {
+	m.keep(m.eachPage(m.mirror, followed.Request{List: followed.HostName, ROID: registry.ROID(roid)}, func(names []string) {
 		if len(names) > 0 {
 			name = names[0]
 		}
@@ -165,13 +181,13 @@ func (m *importer) leaveStoredName(records []*record, name string) {
 
 // beginRun asks about what looks like the wrong files, and then tells the registry that they come.
 func (m *importer) beginRun() error {
-	f := m.mirror
-	if f == nil {
-		return nil
-	}
-	doubts, err := m.doubts()
-	if err != nil {
-		return err
+	var doubts []string
+	for _, f := range m.mirrors {
+		more, err := m.doubts(f)
+		if err != nil {
+			return err
+		}
+		doubts = append(doubts, more...)
 	}
 	for _, doubt := range doubts {
 		if m.note(nil, "%s", doubt); m.DryRun {
@@ -184,15 +200,26 @@ func (m *importer) beginRun() error {
 	if m.DryRun {
 		return nil
 	}
-	f.run = f.tld.Following.Run + 1
-	return m.Follower.Record(m.ctx, &fsmpb.ImportRun{Tld: string(f.tld.Name), Run: f.run, AsOfMs: m.asOf.UnixMilli(), Continues: f.continues})
+	for _, f := range m.mirrors {
+		f.run = f.tld.Following.Run + 1
+		begin := &fsmpb.ImportRun{Tld: string(f.tld.Name), Run: f.run, AsOfMs: m.asOf.UnixMilli(), Continues: f.continues}
+		if err := m.Follower.Record(m.ctx, begin); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (m *importer) endRun() error {
-	f := m.mirror
-	if f == nil {
-		return nil
+	for _, f := range m.mirrors {
+		if err := m.endRunOf(f); err != nil {
+			return err
+		}
 	}
+	return nil
+}
+
+func (m *importer) endRunOf(f *mirror) error {
 	m.summary.countPolicyDifferences()
 	end := &fsmpb.ImportRun{Tld: string(f.tld.Name), Run: f.run, AsOfMs: m.asOf.UnixMilli(), Ends: true, Deposit: m.depositID, Resend: m.resend}
 	if m.DryRun {

@@ -2,6 +2,7 @@ package migration
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"cadastre/fsm/core"
@@ -10,14 +11,18 @@ import (
 )
 
 // doubts returns a sentence for each sign that the files are wrong or incomplete.
-func (m *importer) doubts() ([]string, error) {
-	f := m.mirror
+func (m *importer) doubts(f *mirror) ([]string, error) {
 	var doubts []string
 	if last := f.tld.Following.AsOf; m.asOf.Before(last) {
 		doubts = append(doubts, fmt.Sprintf("The files are of %s, and would take .%s back from %s.", m.asOf.Format(time.RFC3339), f.tld.Name, last.Format(time.RFC3339)))
 	}
 	if f.removals > f.usualRemovals() {
-		doubts = append(doubts, fmt.Sprintf("This would delete %d of the %d names of .%s; more than %d is unusual.", f.removals, f.names, f.tld.Name, f.usualRemovals()))
+		effect := "delete"
+		if m.isLimitedToZone() {
+			effect = "delete or take out of the zone"
+		}
+		doubts = append(doubts, fmt.Sprintf("This would %s %d of the %d names of .%s; more than %d is unusual.",
+			effect, f.removals, f.names, f.tld.Name, f.usualRemovals()))
 	}
 	if m.isDifferential() {
 		return doubts, nil
@@ -27,8 +32,12 @@ func (m *importer) doubts() ([]string, error) {
 			doubts = append(doubts, fmt.Sprintf("The header counts %d %ss, and the deposit has only %d.", m.counted[kind], kindName(kind), found))
 		}
 	}
-	drops, err := m.unusualDrops()
-	return append(doubts, drops...), err
+	drops, err := m.unusualDrops(f)
+	if err != nil {
+		return nil, err
+	}
+	deletions, err := m.zoneDeletionsAtLevel8(f)
+	return slices.Concat(doubts, drops, deletions), err
 }
 
 func (f *mirror) countInSource(r *record) {
@@ -49,8 +58,7 @@ func (f *mirror) countInSource(r *record) {
 }
 
 // unusualDrops finds what an empty table or column would take away from the names that stay.
-func (m *importer) unusualDrops() (doubts []string, _ error) {
-	f := m.mirror
+func (m *importer) unusualDrops(f *mirror) (doubts []string, _ error) {
 	for _, c := range []struct {
 		list followed.List
 		kind registry.ObjectKind
@@ -68,7 +76,7 @@ func (m *importer) unusualDrops() (doubts []string, _ error) {
 			continue
 		}
 		var held uint64
-		if err := m.eachPage(followed.Request{List: c.list}, func(keys []string) { held += uint64(len(keys)) }); err != nil {
+		if err := m.eachPage(f, followed.Request{List: c.list}, func(keys []string) { held += uint64(len(keys)) }); err != nil {
 			return nil, err
 		}
 		if held > f.inSource[c.list]+c.explained+max(fewRemovals, held/removalShare) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
 	"cadastre/query/followed"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -38,8 +39,8 @@ func (m *importer) isUncertain(kind registry.ObjectKind) bool {
 
 // listStored adds a record for each object that the source ought to have. For a differential deposit
 // those are the names that time would have changed here.
-func (m *importer) listStored() error {
-	at, isWhole := m.place("."+string(m.mirror.tld.Name), 0), !m.isDifferential()
+func (m *importer) listStored(f *mirror) error {
+	at, isWhole := m.place("."+string(f.tld.Name), 0), !m.isDifferential()
 	for _, held := range []struct {
 		list     followed.List
 		kind     registry.ObjectKind
@@ -60,7 +61,7 @@ func (m *importer) listStored() error {
 			m.note(nil, "no %s is deleted, because it is not certain what the damaged rows are about", kindName(held.kind))
 			continue
 		}
-		err := m.eachPage(followed.Request{List: held.list}, func(keys []string) {
+		err := m.eachPage(f, followed.Request{List: held.list}, func(keys []string) {
 			for _, key := range keys {
 				r := at.sibling(held.kind, key, roleHeld)
 				m.keep(m.byName.add(r.group(), r))
@@ -95,7 +96,7 @@ func (m *importer) resolveAbsent(records []*record) {
 		if records[at].role == roleHeld && m.isDifferential() {
 			r.IsRemoved, r.IsUnchanged = false, true
 		} else {
-			m.mirror.removals++
+			m.mirrorOf(r).removals++
 			m.keep(m.domains.add(r.GetKey(), r.sibling(r.kind(), r.GetKey(), roleHeld))) // for parentCheck
 		}
 		m.keep(m.absentDomains.add(r.GetKey(), r))
@@ -110,7 +111,7 @@ func (m *importer) withoutStored(records []*record) []*record {
 		return records
 	}
 	if r := records[last]; last == 0 {
-		if !m.complete[registry.KindHost] {
+		if !m.complete[registry.KindHost] || m.isLimitedToZone() && !m.delegations.isUsed[r.GetKey()] {
 			r.Untold = uint32(core.FactAddresses)
 		}
 		m.keep(m.absent.add(r.group(), r))
@@ -122,7 +123,7 @@ func (m *importer) withoutStored(records []*record) []*record {
 func (m *importer) sendAbsent() error {
 	for _, p := range []*pile{&m.absentDomains, &m.absent} {
 		out := &outbox{importer: m}
-		if err := m.eachGroup(p, func(records []*record) error { return out.add(records[0]) }, nil); err != nil {
+		if err := m.eachGroup(p, out.addAbsent, nil); err != nil {
 			return err
 		}
 		if err := out.flush(); err != nil {
@@ -130,4 +131,18 @@ func (m *importer) sendAbsent() error {
 		}
 	}
 	return nil
+}
+
+// addAbsent takes the records of an object that the source lacks.
+func (o *outbox) addAbsent(records []*record) error {
+	at := slices.IndexFunc(records, func(r *record) bool { return r.role != roleMissing })
+	if at < 0 {
+		return nil
+	}
+	r := records[at]
+	if o.DryRun {
+		isInUse := slices.ContainsFunc(records, func(r *record) bool { return r.role == roleMissing })
+		r.DryRun = &fsmpb.ImportDryRun{IsInUse: isInUse}
+	}
+	return o.add(r)
 }

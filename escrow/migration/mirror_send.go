@@ -11,8 +11,8 @@ import (
 
 // sendMirror asks the registry about the objects, and then sends only those that differ, so that no
 // others enter the log. It returns results as if all had been sent. Several may run at once.
-func (m *importer) sendMirror(commands []*fsmpb.ObjectImport) ([]*fsmpb.Result, error) {
-	results, err := m.call(commands, m.followedSource(), Check)
+func (m *importer) sendMirror(f *mirror, commands []*fsmpb.ObjectImport) ([]*fsmpb.Result, error) {
+	results, err := m.call(commands, m.followedSource(f), Check)
 	if err != nil || m.DryRun {
 		return results, err
 	}
@@ -32,19 +32,26 @@ func (m *importer) sendMirror(commands []*fsmpb.ObjectImport) ([]*fsmpb.Result, 
 	if len(writes) == 0 {
 		return results, nil
 	}
-	written, err := m.call(writes, m.followedSource(), Write)
+	written, err := m.call(writes, m.followedSource(f), Write)
 	for i := range written {
 		mergeResult(checks[i], written[i])
 	}
 	return results, err
 }
 
-// followedSource returns nil unless the TLD follows.
-func (m *importer) followedSource() *fsmpb.FollowedSource {
-	if m.mirror == nil {
+// followedSource returns nil for a live TLD, which has no mirror.
+func (m *importer) followedSource(f *mirror) *fsmpb.FollowedSource {
+	if f == nil {
 		return nil
 	}
-	return &fsmpb.FollowedSource{Tld: string(m.mirror.tld.Name), Run: m.mirror.run, AsOfMs: m.asOf.UnixMilli()}
+	return &fsmpb.FollowedSource{
+		Tld: string(f.tld.Name), Run: f.run, AsOfMs: m.asOf.UnixMilli(), IsZoneFile: m.isLimitedToZone(),
+	}
+}
+
+// isLimitedToZone reports whether the source is a zone file, and the registry keeps what that cannot show.
+func (m *importer) isLimitedToZone() bool {
+	return m.delegations.isWholeSource() && m.has(registry.LevelSourceLimits)
 }
 
 // mergeResult replaces what a check said about the changed objects with what became of them. Only

@@ -1,11 +1,13 @@
 package migration
 
 import (
+	"net/netip"
 	"slices"
 
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // recordGlue sorts the addresses of an imported host in with the domain above it.
@@ -63,12 +65,26 @@ func (p *parentCheck) settle(hosts []*record, areOrphans bool) {
 	const text = "%s is not registered, so the zone has no glue for the host, and whoever registers that name controls it: import or reserve the name"
 	for _, host := range hosts {
 		switch above := p.superordinate(host.GetKey()); {
+		case p.isPublishedByPolicy(host):
+		case policy.OwnRecordUnder(&p.TLDs[p.levelOf(above)].Policy, registry.DomainName(above)) != "":
+			p.predictNoGlue(host.GetKey())
+			p.loseNamed(lossOrphan, host, "%s is the registry's own name: add the host's addresses to the policy's [[records]]", above)
 		case !areOrphans:
-			p.noteGlue(host.GetKey(), host.GetHost().GetAddresses())
 		case p.isOwnDeposit && !p.tlds[registry.DomainName(above).Parent()]: // the name is in the deposit of its own TLD
+			p.predictNoGlue(host.GetKey())
 			p.note(host, text, above)
 		default:
+			p.predictNoGlue(host.GetKey())
 			p.loseNamed(lossOrphan, host, text, above)
 		}
 	}
+}
+
+// isPublishedByPolicy reports whether the zone has all addresses of a host among its own records.
+func (m *importer) isPublishedByPolicy(host *record) bool {
+	own := core.PolicyAddresses(m.TLDs[m.levelOf(host.GetKey())], registry.DomainName(host.GetKey()))
+	return !slices.ContainsFunc(host.GetHost().GetAddresses(), func(raw []byte) bool {
+		address, _ := netip.AddrFromSlice(raw)
+		return !slices.Contains(own, address)
+	})
 }

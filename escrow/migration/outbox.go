@@ -39,6 +39,7 @@ func (o *outbox) add(r *record) error {
 		*id = o.localID(*id)
 	}
 	o.prepareCorrection(r)
+	o.prepareDryRun(r)
 	if err := core.ValidateImported(r.ImportedObject); err != nil {
 		o.refuse(r, err.Error())
 		return nil
@@ -82,37 +83,72 @@ func (o *outbox) prepareCorrection(r *record) {
 // flush returns when all that was added has been answered.
 func (o *outbox) flush() error { return o.send(0) }
 
-// call is one to the registry; results and err are set when ended is closed.
+// call is one to the registry; answers and err are set when ended is closed.
 type call struct {
-	parts   [][]*record
+	records []*record
 	ended   chan struct{}
-	results []*fsmpb.Result
+	answers []answer
 	err     error
 }
 
 func (o *outbox) begin(records []*record) *call {
-	c, mode := &call{parts: slices.Collect(slices.Chunk(records, core.MaxImportedObjects)), ended: make(chan struct{})}, Check
+	c := &call{records: records, ended: make(chan struct{})}
+	mode := Check
 	if o.isReadBack {
 		mode = ReadBack
 	} else if o.isWriting {
 		mode = Write
 	}
-	commands := make([]*fsmpb.ObjectImport, len(c.parts))
-	for i, part := range c.parts {
-		commands[i] = &fsmpb.ObjectImport{}
-		for _, r := range part {
-			commands[i].Objects = append(commands[i].Objects, r.ImportedObject)
-		}
-	}
 	o.callers.Go(func() {
 		defer close(c.ended)
-		if o.mirror != nil && !o.isReadBack {
-			c.results, c.err = o.sendMirror(commands)
+		if o.mirror != nil {
+			c.answers, c.err = o.askMirrors(records, mode)
 			return
 		}
-		c.results, c.err = o.call(commands, o.followedSource(), mode)
+		c.answers, c.err = o.ask(nil, records, mode)
 	})
 	return c
+}
+
+// ask hands records to a following TLD, or to the live ones if f is nil.
+func (m *importer) ask(f *mirror, records []*record, mode Mode) (answers []answer, err error) {
+	var commands []*fsmpb.ObjectImport
+	for part := range slices.Chunk(records, core.MaxImportedObjects) {
+		c := &fsmpb.ObjectImport{}
+		for _, r := range part {
+			c.Objects = append(c.Objects, r.ImportedObject)
+		}
+		commands = append(commands, c)
+	}
+	var results []*fsmpb.Result
+	switch {
+	case len(commands) == 0:
+	case f != nil && mode != ReadBack:
+		results, err = m.sendMirror(f, commands)
+	default:
+		results, err = m.call(commands, m.followedSource(f), mode)
+	}
+	for i, result := range results {
+		answers = append(answers, splitResult(commands[i], result)...)
+	}
+	return answers, err
+}
+
+func splitResult(c *fsmpb.ObjectImport, result *fsmpb.Result) []answer {
+	answers := make([]answer, len(c.GetObjects()))
+	forecasts := result.GetForecasts()
+	for i, o := range c.GetObjects() {
+		answers[i].outcome = core.ImportOutcome(result.GetImported()[i])
+		if o.GetDryRun() != nil && len(forecasts) > 0 { // a node of 0.5.0 sends none
+			answers[i].forecast = forecasts[0]
+			forecasts = forecasts[1:]
+		}
+	}
+	for _, remark := range result.GetErrors() {
+		a := &answers[remark.GetObject()]
+		a.remarks = append(a.remarks, remark)
+	}
+	return answers
 }
 
 // send hands over what waits, and settles calls until so many are left. It only asks as long as
@@ -122,7 +158,7 @@ func (o *outbox) send(left int) error {
 		c := o.begin(o.waiting)
 		if !o.isWriting && !o.DryRun && !o.isReadBack && o.mirror == nil {
 			<-c.ended
-			if o.isWriting = slices.ContainsFunc(c.results, hasNew); o.isWriting {
+			if o.isWriting = slices.ContainsFunc(c.answers, answer.isChange); o.isWriting {
 				c = o.begin(o.waiting)
 			}
 		}
@@ -133,8 +169,8 @@ func (o *outbox) send(left int) error {
 		if <-c.ended; c.err != nil {
 			return c.err
 		}
-		for i, part := range c.parts {
-			o.settle(part, c.results[i])
+		for i, r := range c.records {
+			o.settle(r, c.answers[i])
 		}
 	}
 	if s := &o.summary; o.Progress != nil && !o.isReadBack {
@@ -143,8 +179,6 @@ func (o *outbox) send(left int) error {
 	}
 	return nil
 }
-
-func hasNew(result *fsmpb.Result) bool { return slices.ContainsFunc(result.GetImported(), isChange) }
 
 func isChange(b byte) bool {
 	outcome := core.ImportOutcome(b) &^ core.ImportOtherID
@@ -171,27 +205,23 @@ func (m *importer) call(commands []*fsmpb.ObjectImport, source *fsmpb.FollowedSo
 	return results, nil
 }
 
-// settle takes the answers to a command.
-func (o *outbox) settle(records []*record, result *fsmpb.Result) {
-	remarks := result.GetErrors()
-	for i, r := range records {
-		a, n := answer{outcome: core.ImportOutcome(result.GetImported()[i])}, 0
-		for n < len(remarks) && int(remarks[n].GetObject()) == i {
-			n++
-		}
-		if a.remarks, remarks = remarks[:n], remarks[n:]; o.isReadBack {
-			o.reportDifferences(r, a)
-			continue
-		}
-		o.done++
-		o.reportWork(r, a)
-		if kind := a.outcome &^ core.ImportOtherID; o.after != nil && (kind == core.ImportCreated || kind == core.ImportPresent || kind == core.ImportCorrected) {
-			o.after(r, a.outcome)
-		}
-		if o.DryRun {
-			o.reportDifferences(r, a)
-		} else {
-			o.keepForReadBack(r, a)
-		}
+// settle takes the answer about an object.
+func (o *outbox) settle(r *record, a answer) {
+	if o.isReadBack {
+		o.reportDifferences(r, a)
+		return
+	}
+	o.done++
+	o.reportWork(r, a)
+	if !a.hasArrived() {
+		o.recordMissingHost(r)
+	} else if o.after != nil {
+		o.after(r, a.outcome)
+	}
+	o.predict(r, a)
+	if o.DryRun {
+		o.reportDifferences(r, a)
+	} else {
+		o.keepForReadBack(r, a)
 	}
 }

@@ -21,6 +21,16 @@ import (
 type answer struct {
 	outcome core.ImportOutcome
 	remarks []*fsmpb.FieldError
+	// forecast is what a dry run would leave of the object, as fsmpb.Result has it.
+	forecast *fsmpb.ImportedObject
+}
+
+func (a answer) isChange() bool { return isChange(byte(a.outcome)) }
+
+// hasArrived reports whether the object is in the registry, or would be.
+func (a answer) hasArrived() bool {
+	outcome := a.outcome &^ core.ImportOtherID
+	return outcome == core.ImportCreated || outcome == core.ImportPresent || outcome == core.ImportCorrected
 }
 
 // lastRemark is the reason of a refusal, or what a correction changes.
@@ -104,7 +114,7 @@ func (m *importer) readBack() error {
 
 // reportDifferences reports how an object is not here as the source has it.
 func (m *importer) reportDifferences(r *record, a answer) {
-	differs := !m.DryRun && isChange(byte(a.outcome))
+	differs := !m.DryRun && a.isChange()
 	switch {
 	case a.outcome == core.ImportRefused:
 		m.refuse(r, a.lastRemark())
@@ -129,7 +139,7 @@ func (m *importer) reportDifferences(r *record, a answer) {
 	repeated := map[core.ImportLoss]bool{}
 	for _, remark := range a.remarks {
 		if loss := core.ImportLoss(remark.GetField()); remark.GetIsLoss() && !isForecast(loss) && m.counts(r, loss) {
-			m.loseNamed(loss, r, "%s", remark.GetReason())
+			m.reportLoss(r, loss, remark.GetReason())
 			repeated[loss] = true
 		}
 	}
@@ -140,6 +150,17 @@ func (m *importer) reportDifferences(r *record, a answer) {
 	}
 }
 
+// reportLoss leaves a host without addresses to the comparison of zones, which knows whether it had glue.
+func (m *importer) reportLoss(r *record, loss core.ImportLoss, text string) {
+	isOnlyNamed := r.role == roleMention || r.GetIsRemoved()
+	if loss == core.LossAddresses && isOnlyNamed && m.isCompared(registry.DomainName(r.GetKey())) &&
+		m.summary.Zone.hadDelegations(m.levelOf(r.GetKey())) {
+		m.note(r, "names use it, and the files have no addresses for it, so the zone has no glue for it")
+		return
+	}
+	m.loseNamed(loss, r, "%s", text)
+}
+
 // counts is false for the missing addresses of a host below another TLD, unless the files had some.
 func (m *importer) counts(r *record, loss core.ImportLoss) bool {
 	return loss != core.LossAddresses || r.role == roleForeign || !m.isForeignHost(r)
@@ -147,21 +168,26 @@ func (m *importer) counts(r *record, loss core.ImportLoss) bool {
 
 // readPublished waits for the zones of the source, and reads those that are compared.
 func (m *importer) readPublished() error {
-	if m.predictsZone() {
+	if m.IsRehearsed {
 		return nil
+	}
+	take := func(r *zone.Record) { m.noteZoneRecord(r, inNewZone) }
+	if m.DryRun {
+		take = m.recordPublished
 	}
 	compared := m.summary.Zone
 	for _, tld := range slices.Sorted(maps.Keys(m.TLDs)) {
 		isCompared := compared != nil && compared.hadDelegations(tld)
-		if !isCompared && !m.tlds[tld] {
-			continue
+		var whyNot string
+		var err error
+		if isCompared || m.tlds[tld] {
+			whyNot, err = m.Registry.AwaitZone(m.ctx, tld)
 		}
-		whyNot, err := m.Registry.AwaitZone(m.ctx, tld)
 		if whyNot != "" {
 			m.report(findingZone, nil, "", fmt.Sprintf("the zone of .%s does not have all changes: %s", tld, whyNot))
 		}
-		if err == nil && isCompared {
-			err = m.Registry.EachPublished(m.ctx, tld, func(r *zone.Record) { m.noteZoneRecord(r, inNewZone) })
+		if err == nil && (isCompared || compared != nil && m.DryRun) { // names of any TLD may need glue
+			err = m.Registry.EachPublished(m.ctx, tld, take)
 		}
 		if err != nil {
 			return fmt.Errorf("read the zone of .%s back: %w", tld, err)

@@ -40,6 +40,7 @@ const (
 	rolePart           // a row that adds to it
 	roleZone           // what a zone file has at and below the domain
 	roleRelink         // a contact of the domain, in Key, has another id here, in Roid, or is not here
+	roleMissing        // in a dry run, domains name the host or contact, and the source does not bring it
 	roleAttribute      // a host that a domain has as an attribute with addresses
 	roleBelow          // a host below the domain, with its registrar
 	roleGlue           // a host below the domain that was imported with addresses
@@ -63,7 +64,9 @@ type record struct {
 func (r *record) kind() registry.ObjectKind { return registry.ObjectKind(r.GetKind()) }
 
 // group returns the key that the records of one object share.
-func (r *record) group() string { return string(rune(r.GetKind())) + r.GetKey() }
+func (r *record) group() string { return groupKey(r.kind(), r.GetKey()) }
+
+func groupKey(kind registry.ObjectKind, key string) string { return string(rune(kind)) + key }
 
 // sibling returns an empty record from the same place.
 func (r *record) sibling(kind registry.ObjectKind, key string, as role) *record {

@@ -73,7 +73,7 @@ func (m *importer) latest(records []*record) (wholes []*record) {
 }
 
 // onlyOne returns the first of the records of an object, or nil. If there are others, it has a problem:
-// nobody can tell which is right. Only the holder of several names may be repeated as it was.
+// nobody can tell which is right.
 func (m *importer) onlyOne(wholes []*record) *record {
 	if len(wholes) == 0 {
 		return nil
@@ -82,9 +82,9 @@ func (m *importer) onlyOne(wholes []*record) *record {
 	for _, r := range wholes[1:] {
 		if !m.hasHolders || r.kind() != registry.KindContact {
 			first.addProblem(fmt.Sprintf("it is there twice, also in line %d, and neither is taken: remove the wrong one", r.line))
-		} else if !proto.Equal(r.ImportedObject, first.ImportedObject) || r.problem != first.problem {
+		} else {
 			first.addProblem(fmt.Sprintf("line %d seems to have the same holder with other data, and neither is taken: "+
-				"make them equal, or give two people different ids in a column registrant", r.line))
+				"make them equal, or give two people different ids in the column registrant", r.line))
 		}
 	}
 	return first
@@ -146,8 +146,10 @@ func (m *importer) resolve() error {
 		} else if r.kind() == registry.KindDomain {
 			m.tlds[tld], fits = true, true
 		}
-		if m.mirror != nil {
-			m.mirror.countInSource(r)
+		for _, f := range m.mirrors {
+			if m.concerns(f, r) {
+				f.countInSource(r)
+			}
 		}
 		m.prepare(r)
 		return nil
@@ -156,7 +158,7 @@ func (m *importer) resolve() error {
 		return err
 	}
 	if !fits && foreign != "" {
-		m.obstruct(".%s is no TLD of this registry: make it first, with its policy (cadastre tld apply)", foreign)
+		m.obstruct(".%s is no TLD of this registry: make it first, with its policy (cadastre tld apply --help)", foreign)
 	}
 	for _, kind := range kinds {
 		if want, isCounted := m.counted[kind]; isCounted && !m.isDifferential() && want != m.summary.count(kind).Found {

@@ -112,7 +112,9 @@ type importer struct {
 	parents  map[registry.DomainName]bool
 	// damaged has the kinds with a row of which it is not certain which object it is about.
 	damaged map[registry.ObjectKind]bool
-	// mirror is set for a following TLD. absentDomains and absent have what it holds and the source lacks.
+	// mirrors has the following TLDs of the source, such as xx and co.xx, and mirror is the first or nil.
+	// absentDomains and absent have what they hold and the source lacks.
+	mirrors               []*mirror
 	mirror                *mirror
 	absentDomains, absent pile
 	// delegations is set if a zone file gives the name servers, glue and DS records.
@@ -121,6 +123,11 @@ type importer struct {
 	sent pile
 	// hasHolders is set if the table of domains has their registrants too, and lacksMap if a heading is unknown.
 	hasHolders, lacksMap bool
+	// holders has those registrants, once for each row.
+	holders pile
+	// In a dry run, missingHosts has those that would not arrive, and published the records that the zone has now.
+	missingHosts map[string]bool
+	published    linesort.Sorter
 	// byROID and byName have what was read, named the contacts and hosts that count, domains the
 	// domains with their amendments.
 	byROID, byName, named, domains pile
@@ -157,18 +164,21 @@ func Run(ctx context.Context, source Source, options *Options) (*Summary, error)
 		renamed: map[string][]renaming{}, recentHosts: map[string]bool{}, registrarIDs: map[string]string{}, registrars: map[string]*record{},
 		tlds: map[registry.DomainName]bool{}, omitted: map[registry.ObjectKind]core.ImportFacts{}, omittedColumns: map[registry.ObjectKind]core.ImportColumns{},
 		damaged: map[registry.ObjectKind]bool{}, complete: map[registry.ObjectKind]bool{}, parents: map[registry.DomainName]bool{},
+		missingHosts: map[string]bool{},
 	}
 	defer m.callers.Wait()
 	defer cancel()
 	for _, sorter := range []*linesort.Sorter{
 		&m.byROID.Sorter, &m.byName.Sorter, &m.named.Sorter, &m.domains.Sorter, &m.absentDomains.Sorter, &m.absent.Sorter, &m.sent.Sorter, &m.links, &m.zone,
+		&m.holders.Sorter, &m.published,
 	} {
 		sorter.Dir, sorter.Run = options.Dir, sortBytes
 		defer sorter.Remove()
 	}
 	for _, step := range []func() error{
 		func() error { return source.read(m) }, m.findMirror, m.nameHosts, m.refuseRenamings, m.resolve, m.readZone, m.matchRegistrars, m.requireNoBlocker,
-		m.beginRun, m.sendRegistrars, m.sendNamed, m.amendLinks, m.sendDomains, m.sendAbsent, m.readBack, m.readPublished, m.compareZone, m.endRun,
+		m.beginRun, m.sendRegistrars, m.sendNamed, m.amendLinks, m.sendDomains, m.sendAbsent, m.readBack, m.readPublished,
+		m.predictUnchanged, m.compareZone, m.endRun,
 	} {
 		if err := step(); err != nil || m.failed() != nil {
 			return nil, cmp.Or(err, m.failed())

@@ -57,6 +57,9 @@ func (m *importer) sendNamed() error {
 			return nil
 		}
 		isThere = true
+		if m.DryRun && m.mirror != nil {
+			m.keep(m.absent.add(host.group(), host.sibling(registry.KindHost, host.GetKey(), roleMissing)))
+		}
 		return out.add(host)
 	})
 	if err == nil {
@@ -194,7 +197,13 @@ func (m *importer) sendClass(tld registry.DomainName, records []*record, class r
 }
 
 func (m *importer) sendDomains() error {
-	out := &outbox{importer: m, after: func(r *record, _ core.ImportOutcome) { m.noteDelegation(r) }}
+	out := &outbox{importer: m, after: func(r *record, outcome core.ImportOutcome) {
+		// A new name without a status is published as it came, and a large import need not sort those.
+		mayDiffer := outcome != core.ImportCreated || !m.DryRun && len(r.GetStatuses()) > 0
+		if name := registry.DomainName(r.GetKey()); mayDiffer && m.isCompared(name) {
+			m.noteRecord(name, "", isStored)
+		}
+	}}
 	parents := &parentCheck{importer: m}
 	err := m.eachGroup(&m.domains, func(records []*record) error {
 		if err := parents.add(records); err != nil {
@@ -209,6 +218,8 @@ func (m *importer) sendDomains() error {
 				!slices.Contains(domain.GetStatuses(), string(registry.StatusPendingCreate)): // that gets its hosts when it is granted
 				m.loseNamed(lossHostSponsor, r, "its registrar is %s in the files, and here it is %s, which has %s (RFC 5732 section 2)",
 					m.localID(r.GetSponsor()), m.localID(domain.GetSponsor()), domain.GetKey())
+			case r.role == roleMissing:
+				domain.DryRun = &fsmpb.ImportDryRun{MissingContacts: append(domain.GetDryRun().GetMissingContacts(), r.GetKey())}
 			case r.role == roleUnread:
 				domain.UntoldColumns |= uint32(core.ColumnGlue)
 			case r.role != roleAttribute:

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
 	"cadastre/escrow/migration"
@@ -29,9 +31,44 @@ func TestASheetAndAZoneFileGiveWholeNames(t *testing.T) {
 		one.Registrant == w.domain("held.example").Registrant, one.ExpiresAt)
 }
 
-func TestAHolderWithTwoAddressesIsADoubt(t *testing.T) {
+func TestRowsOfOneHolderNeedNoEditing(t *testing.T) {
+	rows := []string{
+		"a.example,2029-06-01,ADA GROSS,ADA@mail.test,GIESSEN,DE",
+		"b.example,2029-06-01,Ada Gross,ada@mail.test,Gießen,DE",
+		"c.example,2029-06-01,Ada Gross,ada@mail.test,Gießen,de",
+		"d.example,2029-06-01,Ada Gross,ada@mail.test,Bonn,DE",
+	}
 	w := worldOfAcme(t, false)
-	s := w.take(sheetOf(t, sheetHead+"one.example,2029-06-01,Ada,ada@mail.test,Oslo,NO\ntwo.example,2029-06-01,Ada,ada@mail.test,Bergen,NO\n", ""),
+	for _, created := range []string{"2", "0"} {
+		s := w.take(sheetOf(t, sheetHead+strings.Join(rows, "\n"), ""), migration.Options{})
+		want(t, created+" 0 0", s.Contacts.Created, s.Contacts.Corrected, s.Domains.Corrected)
+		slices.Reverse(rows)
+	}
+	want(t, "Gießen", w.contact(w.domain("a.example").Registrant).Postal[0].City)
+	want(t, "Bonn", w.contact(w.domain("d.example").Registrant).Postal[0].City)
+}
+
+func TestAProposedMapLeavesDoubtfulColumnsOpen(t *testing.T) {
+	w := worldOfAcme(t, false)
+	options := migration.Options{Dir: t.TempDir()}
+	source := sheetOf(t, "Domain,Admin Email,Last Renewal,Expiry Date\none.example,a@b.test,2026-05-01,2029-05-01\n", "")
+	_, _, err := w.try(source, options)
+	wantAll(t, fmt.Sprint(err), "a map is proposed")
+	source.Map = filepath.Join(options.Dir, "names.csv.map.toml")
+	text := string(must(os.ReadFile(source.Map)))
+	wantAll(t, text, `# expires_at = "Last Renewal"`, `# expires_at = "Expiry Date"`, `# registrant_email = "Admin Email"`)
+	_, _, err = w.try(source, options)
+	wantAll(t, fmt.Sprint(err), "has no column expires_at")
+
+	writeFile(t, source.Map, strings.NewReplacer(`# expires_at = "Ex`, `expires_at = "Ex`, "# ignore", "ignore").Replace(text))
+	w.take(source, options)
+	want(t, "2029-05-01 00:00:00", w.domain("one.example").ExpiresAt)
+}
+
+func TestOneIDWithTwoAddressesIsADoubt(t *testing.T) {
+	w := worldOfAcme(t, false)
+	s := w.take(sheetOf(t, "registrant,"+sheetHead+"ada,one.example,2029-06-01,Ada,ada@mail.test,Oslo,NO\n"+
+		"ada,two.example,2029-06-01,Ada,ada@mail.test,Bergen,NO\n", ""),
 		migration.Options{}, "line 3 seems to have the same holder with other data", "without its registrant")
 	want(t, "0 1", s.Contacts.Created, s.Contacts.Refused)
 	w.take(sheetOf(t, "registrant,"+sheetHead+"ada-1,one.example,2029-06-01,Ada,ada@mail.test,Oslo,NO\nada-2,two.example,2029-06-01,Ada,ada@mail.test,Bergen,NO\n"+

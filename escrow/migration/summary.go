@@ -2,6 +2,7 @@ package migration
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"unicode"
@@ -89,11 +90,11 @@ func (s *Summary) count(kind registry.ObjectKind) *Count {
 }
 
 var neverHeld = []string{
-	"certificates and passwords of registrars: those that were made stay disabled until you have set them (cadastre registrar open)",
+	"certificates and passwords of registrars: those that were made stay disabled until you have set them (cadastre registrar open --help)",
 	"authInfo: none is set; a registrar sets one before a transfer",
 	"balances: nothing was charged, and a deletion in a grace period that came along refunds nothing",
 	"prices: those of the policy here hold; a name on the list of premium names renews at the usual price unless it came with a class, or with --premium",
-	"keys of the zone: take them over, or go on with those made here (cadastre key list)",
+	"keys of the zone: take them over, or go on with those made here (cadastre key --help)",
 	"the DS at the parent: it must match a key here before resolvers are sent to this registry",
 	"history, messages, organisations, launch applications, contacts' rights to skip manual review, and cases; statuses that a case had set are plain server statuses now, and names that it kept from being registered are blocked",
 }
@@ -132,7 +133,8 @@ func (s *Summary) FindingsText(report string) string {
 		fmt.Fprintf(&b, "\nWhat does not fit: %d. Notes: %d. All are in %s.\n%s%s", s.Misfits, s.Notes, report, s.misfitCauses.text(), s.noteCauses.text())
 	}
 	if len(s.Losses) > 0 {
-		fmt.Fprintf(&b, "\nLosses by name: %s. Correct the files, or accept a loss with --accept NAME.\n", countsText(s.Losses))
+		fmt.Fprintf(&b, "\nLosses by name: %s. Correct the files, or accept those that you can live with: --accept %s\n",
+			countsText(s.Losses), strings.Join(slices.Sorted(maps.Keys(s.Losses)), ","))
 	}
 	if len(s.Accepted) > 0 {
 		fmt.Fprintf(&b, "\nAccepted losses: %s.\n", countsText(s.Accepted))
@@ -185,6 +187,7 @@ func (m *importer) lose(of *record, format string, args ...any) {
 
 func (m *importer) refuse(r *record, reasons ...string) {
 	m.summary.count(r.kind()).Refused++
+	m.recordMissingHost(r)
 	m.report(findingRefused, r, "", reasons...)
 }
 

@@ -122,52 +122,101 @@ func (p *proposal) addTable(file string, kind registry.ObjectKind, mapping *tabl
 		return err
 	}
 	known := mapping.columnFields(kind, headings)
-	taken, guessed := slices.Concat(known...), map[string][]string{}
+	guesses := p.guessColumns(kind, headings, columns, known)
+	candidates := map[string][]string{}
 	var fields, unknown []string
-	for i, heading := range headings {
-		if len(known[i]) > 0 || len(columns[i]) == 0 {
-			continue
+	for i, field := range guesses {
+		switch {
+		case field != "":
+			if candidates[field] == nil {
+				fields = append(fields, field)
+			}
+			candidates[field] = append(candidates[field], printable(headings[i]))
+			p.noteDates(field, columns[i])
+		case len(known[i]) == 0 && len(columns[i]) > 0:
+			unknown = append(unknown, printable(headings[i]))
 		}
-		field := p.guess(kind, heading, columns[i], taken)
-		if field == "" {
-			unknown = append(unknown, fmt.Sprintf("%q", printable(heading)))
-			continue
-		}
-		if guessed[field] == nil {
-			fields = append(fields, field)
-		}
-		taken, guessed[field] = append(taken, field), append(guessed[field], fmt.Sprintf("%q", printable(heading)))
-		p.noteDates(field, columns[i])
 	}
 	fmt.Fprintf(&p.sections, "\n[%ss]\n", kind)
 	for _, field := range fields {
-		value := strings.Join(guessed[field], ", ")
-		if len(guessed[field]) > 1 {
-			value = "[" + value + "]"
+		switch names := candidates[field]; {
+		case isDoubtful(field, names):
+			fmt.Fprintf(&p.sections, "# It is not clear which column, if any, is %s. Remove the # before the right one:\n", field)
+			for _, name := range names {
+				fmt.Fprintf(&p.sections, "# %s = %q\n", field, name)
+			}
+			unknown = append(unknown, names...)
+		case len(names) == 1:
+			fmt.Fprintf(&p.sections, "%s = %q\n", field, names[0])
+		default:
+			fmt.Fprintf(&p.sections, "%s = %s\n", field, quotedList(names))
 		}
-		fmt.Fprintf(&p.sections, "%s = %s\n", field, value)
 	}
 	if len(unknown) > 0 {
-		fmt.Fprintf(&p.sections, "# Give each of these columns a field, or remove the # to leave them out:\n# %s = [%s]\n", ignoreKey, strings.Join(unknown, ", "))
+		fmt.Fprintf(&p.sections, "# Give each of these columns a field, or remove the # to leave out those that have none:\n# %s = %s\n",
+			ignoreKey, quotedList(unknown))
 	}
 	return nil
 }
 
-// guess returns the field of a column, or "". Headings count before values.
-func (p *proposal) guess(kind registry.ObjectKind, heading string, values, taken []string) string {
-	for _, fits := range []func(clue) bool{
-		func(c clue) bool { return regexp.MustCompile(c.heading).MatchString(normalizeWord(heading)) },
-		func(c clue) bool { return allMatch(c.values, values) },
+func quotedList(names []string) string {
+	var quoted []string
+	for _, name := range names {
+		quoted = append(quoted, fmt.Sprintf("%q", name))
+	}
+	return "[" + strings.Join(quoted, ", ") + "]"
+}
+
+// misleading matches the headings that may be about another time or person than their clue suggests.
+var misleading = regexp.MustCompile(`renewal|last|previous|former|admin|tech|billing|abuse|security|reseller`)
+
+// isDoubtful reports whether a person must choose. Several columns are one list only if they are
+// name servers or addresses of hosts, or are numbered.
+func isDoubtful(field string, headings []string) bool {
+	stem := func(heading string) string { return strings.TrimRight(normalizeWord(heading), "0123456789") }
+	for _, heading := range headings {
+		isUnlike := field != "name_servers" && field != "addresses" && stem(heading) != stem(headings[0])
+		if isUnlike || misleading.MatchString(stem(heading)) {
+			return true
+		}
+	}
+	return len(headings) > 1 && !isList(field)
+}
+
+// guessColumns returns a field or "" for each column. Values count only for the fields that no heading suggests.
+func (p *proposal) guessColumns(kind registry.ObjectKind, headings []string, columns, known [][]string) []string {
+	guesses := make([]string, len(headings))
+	for _, fits := range []func(clue, int) bool{
+		func(c clue, i int) bool { return regexp.MustCompile(c.heading).MatchString(normalizeWord(headings[i])) },
+		func(c clue, i int) bool { return allMatch(c.values, columns[i]) },
 	} {
-		for _, c := range clues(kind) {
-			if c.field == holderPrefix+"name" && p.hasContacts {
-				c.field = "registrant"
+		taken := append(slices.Concat(known...), guesses...)
+		for i := range headings {
+			if guesses[i] != "" || len(known[i]) > 0 || len(columns[i]) == 0 {
+				continue
 			}
-			isWanted := hasField(kind, c.field) && (c.field != "name_servers" || !p.hasZone) && (!strings.HasPrefix(c.field, holderPrefix) || !p.hasContacts)
-			if isWanted && fits(c) && (isList(c.field) || !slices.Contains(taken, c.field)) {
-				return c.field
+			field := p.guess(kind, func(c clue) bool { return fits(c, i) })
+			if isList(field) || !slices.Contains(taken, field) {
+				guesses[i] = field
 			}
 		}
+	}
+	return guesses
+}
+
+// guess returns the field of the first clue that fits, or "" if there is none or another file has that field.
+func (p *proposal) guess(kind registry.ObjectKind, fits func(clue) bool) string {
+	for _, c := range clues(kind) {
+		if c.field == holderPrefix+"name" && p.hasContacts {
+			c.field = "registrant"
+		}
+		if !hasField(kind, c.field) || !fits(c) {
+			continue
+		}
+		if c.field == "name_servers" && p.hasZone || strings.HasPrefix(c.field, holderPrefix) && p.hasContacts {
+			return ""
+		}
+		return c.field
 	}
 	return ""
 }

@@ -69,6 +69,9 @@ func (s *Tables) read(m *importer) error {
 	if m.hasHolders && s.Contacts != "" {
 		m.obstruct("%s has columns for the holders, and %s has contacts too: leave one out", s.Domains, s.Contacts)
 	}
+	if err := m.eachGroup(&m.holders, m.joinHolders, nil); err != nil {
+		return err
+	}
 	return s.readZone(m)
 }
 

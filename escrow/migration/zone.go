@@ -6,8 +6,6 @@ import (
 	"io"
 	"net/netip"
 	"os"
-	"slices"
-	"strings"
 
 	"cadastre/fsm/core"
 	"cadastre/internal/textfile"
@@ -38,6 +36,12 @@ const (
 	// answers for its addresses.
 	isExplained = "explained"
 	ofHost      = "host"
+	// wasServer marks an owner to which the old zone delegates names, and hasNoGlue one whose addresses
+	// will not be published although delegations may point to it.
+	wasServer = "server"
+	hasNoGlue = "no glue"
+	// isStored marks a domain of the source that the registry has, so that commands can show it.
+	isStored = "stored"
 	// acceptedLossOf is followed by a type of record that the owner may lack.
 	acceptedLossOf = "accepted "
 )
@@ -50,7 +54,7 @@ func (m *importer) isCompared(owner registry.DomainName) bool {
 	return m.summary.Zone != nil && owner.IsBelow(m.summary.Zone.TLD)
 }
 
-// predictsZone reports whether the new zone is worked out from the files, because none will be published.
+// predictsZone reports whether the new zone is worked out, because none will be published.
 func (m *importer) predictsZone() bool { return m.DryRun || m.IsRehearsed }
 
 // explain notes that the findings about an object cover its records in a zone file that is imported.
@@ -124,20 +128,33 @@ func (m *importer) readZone() error {
 }
 
 func (m *importer) noteZoneRecord(r *zone.Record, where string) {
+	if text := recordText(r); text != "" {
+		m.noteRecord(r.Owner, text, where)
+	}
+	switch {
+	case r.Server == "":
+	case r.Owner == m.summary.Zone.TLD:
+		m.noteRecord(r.Server, "", ofApex)
+	case where == inOldZone && m.TLDs[r.Owner] == nil && m.isCompared(r.Server):
+		m.noteRecord(r.Server, "", wasServer)
+	}
+}
+
+// recordText returns the type and data of a record, or "" for one that is not compared.
+func recordText(r *zone.Record) string {
 	switch {
 	case r.Server != "":
-		m.noteRecord(r.Owner, "NS "+string(r.Server), where)
-		if r.Owner == m.summary.Zone.TLD {
-			m.noteRecord(r.Server, "", ofApex)
-		}
+		return "NS " + string(r.Server)
 	case r.Address.IsValid():
-		m.noteRecord(r.Owner, addressText(r.Address), where)
+		return addressText(r.Address)
 	case len(r.DS.Digest) > 0:
-		m.noteRecord(r.Owner, signerText(&r.DS), where)
+		return signerText(&r.DS)
 	case r.Data != "":
-		m.noteRecord(r.Owner, r.TypeName()+" "+r.Data, where)
+		return r.TypeName() + " " + r.Data
 	case !r.IsOfSigner() && r.Type < firstPrivateType:
-		m.noteRecord(r.Owner, r.TypeName(), where)
+		return r.TypeName()
+	default:
+		return ""
 	}
 }
 
@@ -183,117 +200,4 @@ func addressText(addr netip.Addr) string {
 
 func signerText(ds *registry.DelegationSigner) string {
 	return fmt.Sprintf("DS %d %d %d %X", ds.KeyTag, ds.Algorithm, ds.DigestType, ds.Digest)
-}
-
-// noteGlue and noteDelegation predict the zone.
-func (m *importer) noteGlue(host string, addresses [][]byte) {
-	for _, raw := range addresses {
-		if addr, ok := netip.AddrFromSlice(raw); ok && m.predictsZone() && m.isCompared(registry.DomainName(host)) {
-			m.noteRecord(registry.DomainName(host), addressText(addr), asGlue)
-		}
-	}
-}
-
-func (m *importer) noteDelegation(r *record) {
-	if m.summary.Zone == nil || !m.predictsZone() {
-		return
-	}
-	for _, glue := range r.GetDomain().GetHostAttributes() {
-		m.noteGlue(glue.GetName(), glue.GetAddresses())
-	}
-	tld := m.TLDs[registry.DomainName(r.GetKey()).Parent()]
-	d := core.ImportedDelegation(tld, r.ImportedObject)
-	if m.summary.Zone.hadDelegations(tld.Name) && d.IsParkable() {
-		for _, addr := range tld.Policy.Parking.Addresses {
-			m.noteRecord(d.Name, addressText(addr), inNewZone)
-			m.noteRecord(registry.ParkedWWW(d.Name), addressText(addr), inNewZone)
-		}
-	}
-	if !d.IsDelegated() {
-		return
-	}
-	for _, server := range d.NameServerNames() {
-		if m.isCompared(server) {
-			m.noteRecord(server, "", asGlue)
-		}
-	}
-	if !m.summary.Zone.hadDelegations(tld.Name) {
-		return
-	}
-	for _, server := range d.NameServerNames() {
-		m.noteRecord(d.Name, "NS "+string(server), inNewZone)
-	}
-	for _, ds := range zone.DelegationSigners(d) {
-		m.noteRecord(d.Name, signerText(&ds), inNewZone)
-	}
-}
-
-// ownerRecords is what the two zones have for one owner.
-type ownerRecords struct {
-	name string
-	// texts has each record once, and places where it is. The empty text has the marks.
-	texts  []string
-	places [][]string
-}
-
-func (o *ownerRecords) add(text, where string) {
-	if last := len(o.texts) - 1; last < 0 || o.texts[last] != text {
-		o.texts, o.places = append(o.texts, text), append(o.places, nil)
-	}
-	if places := &o.places[len(o.places)-1]; !slices.Contains(*places, where) {
-		*places = append(*places, where)
-	}
-}
-
-func (o *ownerRecords) hasMark(mark string) bool {
-	return o.texts[0] == "" && slices.Contains(o.places[0], mark)
-}
-
-// compareZone names each record that only one of the zones has.
-func (m *importer) compareZone() error {
-	var owner ownerRecords
-	err := m.zone.Each(func(key []byte, where string) error {
-		name, text, _ := strings.Cut(string(key), "\x00")
-		if name != owner.name {
-			m.compareOwner(&owner)
-			owner = ownerRecords{name, owner.texts[:0], owner.places[:0]}
-		}
-		owner.add(text, where)
-		return m.failed()
-	})
-	m.compareOwner(&owner)
-	return err
-}
-
-// compareOwner counts every difference if the zones are to be equal. A file that is only imported may
-// be a part of the zone, and what the read-back of objects covers does not count twice.
-func (m *importer) compareOwner(o *ownerRecords) {
-	isStrict := m.Zone != "" || m.mirror != nil
-	if !isStrict && !slices.ContainsFunc(o.places, func(places []string) bool { return slices.Contains(places, inOldZone) }) {
-		return
-	}
-	for i, text := range o.texts {
-		isOld := slices.Contains(o.places[i], inOldZone)
-		isNew := slices.Contains(o.places[i], inNewZone) || slices.Contains(o.places[i], asGlue) && o.hasMark(asGlue)
-		if text == "" || isOld == isNew {
-			continue
-		}
-		finding, where := findingNote, "is in the zone file, and not published here"
-		if isNew {
-			where = "is published here, and not in the zone file"
-		}
-		switch kind, _, _ := strings.Cut(text, " "); {
-		case o.hasMark(ofApex) && (isNew || kind == "NS" || kind == "DS" || isAddress(kind) && m.TLDs[registry.DomainName(o.name)] == nil):
-			where += "; the TLD's own records follow from its policy"
-		case m.Zone == "" && (o.hasMark(isExplained) || o.hasMark(ofHost) && isAddress(kind)), isOld && o.hasMark(acceptedLossOf+kind):
-		default:
-			if finding = findingZone; kind == "NS" {
-				where += "; cadastre show NAME has its statuses and name servers"
-			} else if isOld && kind != "DS" && !o.hasMark(ofHost) {
-				where += "; if it is no glue, publish it by the policy's [[records]] or [parking], or remove it from the file"
-			}
-			m.summary.Zone.Differences++
-		}
-		m.report(finding, nil, where, o.name+" "+text+" "+where)
-	}
 }

@@ -1,9 +1,11 @@
 package migration
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -18,7 +20,7 @@ import (
 // that is here already keeps its own.
 type ZoneFile struct {
 	File string
-	// TLD is that of the file; "" for the owner of its SOA record.
+	// TLD is that of the file, or one below it to import only that part; "" for the owner of its SOA record.
 	TLD                   registry.DomainName
 	Registrar, Registrant string
 	// Years is the term from now, for which the registrar pays if Charged is set.
@@ -36,6 +38,8 @@ type delegations struct {
 	source *ZoneFile
 	// isUsed has the name servers inside the zone, and isParent the names with delegations below them.
 	isUsed, isParent map[string]bool
+	// hasNames has the TLDs with delegations.
+	hasNames map[registry.DomainName]bool
 	// current collects the records of a domain while they follow each other.
 	current *record
 }
@@ -50,7 +54,8 @@ func (s *ZoneFile) read(m *importer) error {
 	if err := m.readDelegations(s.File, s.TLD, s); err != nil {
 		return err
 	}
-	tld := m.TLDs[m.delegations.TLD]
+	m.chooseLevels()
+	tld := m.TLDs[cmp.Or(s.TLD, m.delegations.TLD)]
 	if p := &tld.Policy; s.Years < p.MinPeriodYears || s.Years > p.MaxPeriodYears {
 		m.obstruct("--period is %d, and names of .%s are registered for %d to %d years", s.Years, tld.Name, p.MinPeriodYears, p.MaxPeriodYears)
 	}
@@ -60,7 +65,7 @@ func (s *ZoneFile) read(m *importer) error {
 	case s.Charged && !m.has(registry.LevelOneImport):
 		m.obstruct("--charged needs feature level %d: see cadastre cluster raise-level", registry.LevelOneImport)
 	case s.Charged && registrar != nil && !slices.Contains(registrar.TLDs, tld.Name):
-		m.obstruct("%s is not accredited for .%s, and cannot be charged for its names: see cadastre registrar set --add-tld", s.Registrar, tld.Name)
+		m.obstruct("%s is not accredited for .%s, and cannot be charged for its names: run cadastre registrar set %[1]s --add-tld %[2]s", s.Registrar, tld.Name)
 	}
 	return nil
 }
@@ -75,6 +80,7 @@ func (m *importer) requireRegistrar(id string) {
 // left to the comparison of the zones.
 func (m *importer) readDelegations(file string, origin registry.DomainName, source *ZoneFile) error {
 	d, at := &delegations{source: source, isUsed: map[string]bool{}, isParent: map[string]bool{}}, m.place(file, 0)
+	d.hasNames = map[registry.DomainName]bool{}
 	m.delegations, m.summary.ZoneFile, m.complete[registry.KindHost] = d, &d.ZoneComparison, true
 	m.omitted[registry.KindDomain] &^= delegationFacts
 	m.omittedColumns[registry.KindDomain] &^= core.ColumnDS | core.ColumnKey
@@ -83,6 +89,10 @@ func (m *importer) readDelegations(file string, origin registry.DomainName, sour
 			if err := m.beginDelegations(r, origin); err != nil {
 				return err
 			}
+		}
+		if !isWithin(r.Owner, d.TLD) && r.Address.IsValid() {
+			m.note(nil, "%s:%d: the address of %s is left out, because it lies outside the zone", file, r.Line, r.Owner)
+			return nil
 		}
 		if !isWithin(r.Owner, d.TLD) {
 			return &zone.SyntaxError{Line: r.Line, Reason: fmt.Sprintf("the name %s does not lie in .%s", r.Owner, d.TLD)}
@@ -105,7 +115,7 @@ func (m *importer) readDelegations(file string, origin registry.DomainName, sour
 
 func (m *importer) beginDelegations(first *zone.Record, origin registry.DomainName) error {
 	d := m.delegations
-	if d.TLD = origin; first.IsSOA() && (origin == "" || d.source == nil) {
+	if d.TLD = origin; first.IsSOA() && (origin == "" || d.source == nil || m.TLDs[origin] != nil && origin.IsBelow(first.Owner)) {
 		d.TLD = first.Owner
 	}
 	if d.Serial = first.Serial; d.TLD == "" {
@@ -126,12 +136,14 @@ func (m *importer) takeZoneRecord(at *record, r *zone.Record) {
 	case r.IsSOA() && r.Owner == d.TLD:
 		d.Serial = r.Serial
 		return
-	case m.TLDs[r.Owner] != nil, r.Server == "" && !r.Address.IsValid() && len(r.DS.Digest) == 0:
+	case m.TLDs[r.Owner] != nil, isSpecialOwner(name), r.Server == "" && !r.Address.IsValid() && len(r.DS.Digest) == 0:
 		return
 	case r.Address.IsValid():
 		name = m.superordinate(name)
 	case m.TLDs[r.Owner.Parent()] == nil:
 		d.isParent[m.superordinate(name)] = true
+	default:
+		d.hasNames[r.Owner.Parent()] = true
 	}
 	if r.Server.IsBelow(d.TLD) {
 		d.isUsed[string(r.Server)] = true
@@ -172,17 +184,25 @@ func (m *importer) withDelegation(row *record, records []*record) *record {
 	if inZone == nil {
 		inZone = row.sibling(registry.KindDomain, row.GetKey(), roleZone)
 	}
+	level := m.levelOf(inZone.GetKey())
+	if row == nil && (m.isLeftOut(level) || !m.parents[level] && level == registry.DomainName(inZone.GetKey()).Parent()) {
+		return nil
+	}
 	isRegistered := m.trimDelegation(inZone)
 	if row == nil && !isRegistered {
 		return nil
 	}
+	advice := ""
 	if row == nil {
 		row = m.nameFromZone(inZone)
+		advice = ownNameAdvice(inZone)
 	}
-	if len(inZone.GetStatuses()) > 0 {
-		m.note(row, "the zone file has only its hosts, which others use: if it is new, it gets them as name servers, and clientHold until a file delegates it or its registrar lifts that")
+	if row.problem != "" {
+		row.problem += advice
+	} else if len(inZone.GetStatuses()) > 0 {
+		m.note(row, "the zone file has only its hosts, which others use: if it is new, it gets them as name servers, and clientHold until a file delegates it or its registrar lifts that%s", advice)
 	} else if len(inZone.GetDomain().GetNameServers()) == 0 {
-		m.note(row, "the zone file does not delegate it: if it is new, it is registered and stays out of the zone")
+		m.note(row, "the zone file does not delegate it: if it is new, it is registered and stays out of the zone%s", advice)
 	}
 	row.Untold, row.Statuses = row.GetUntold()|inZone.GetUntold(), append(row.Statuses, inZone.GetStatuses()...)
 	proto.Merge(row.GetDomain(), inZone.GetDomain())
@@ -197,6 +217,9 @@ func (m *importer) trimDelegation(r *record) (isRegistered bool) {
 		return len(c.GetNameServers()) > 0 // it is refused with advice
 	}
 	isDelegated := len(c.GetNameServers()) > 0
+	if !isDelegated && policy.OwnRecordUnder(&tld.Policy, registry.DomainName(r.GetKey())) != "" {
+		c.HostAttributes = nil // it is the registry's own name, whose addresses come from the policy
+	}
 	isParked := len(c.GetHostAttributes()) > 0 && !slices.ContainsFunc(c.GetHostAttributes(), func(a *fsmpb.HostAttribute) bool { return !isParking(tld, r.GetKey(), a) })
 	c.HostAttributes = slices.DeleteFunc(c.HostAttributes, func(a *fsmpb.HostAttribute) bool {
 		isOwn := slices.ContainsFunc(tld.Policy.ApexServers, func(s registry.ApexServer) bool { return string(s.Name) == a.GetName() })
@@ -239,4 +262,19 @@ func (m *importer) nameFromZone(inZone *record) *record {
 		r.ChargedYears = s.Years
 	}
 	return r
+}
+
+// ownNameAdvice ends a finding about a name of which the zone file has only hosts. It is "" for any other.
+func ownNameAdvice(inZone *record) string {
+	var records []string
+	for _, a := range inZone.GetDomain().GetHostAttributes() {
+		address, _ := netip.AddrFromSlice(a.GetAddresses()[0])
+		records = append(records, a.GetName()+" "+addressText(address))
+	}
+	isDelegated := len(inZone.GetDomain().GetNameServers()) > 0 && len(inZone.GetStatuses()) == 0
+	if isDelegated || len(records) == 0 {
+		return ""
+	}
+	const text = "; if it is the registry's own name, reserve it and add %q to the policy's [[records]] instead"
+	return fmt.Sprintf(text, strings.Join(records, ", "))
 }

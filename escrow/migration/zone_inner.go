@@ -1,6 +1,7 @@
 package migration
 
 import (
+	"maps"
 	"slices"
 
 	"cadastre/registry"
@@ -46,4 +47,36 @@ func (m *importer) commonTLD() (top registry.DomainName) {
 		}
 	}
 	return top
+}
+
+// levelOf returns the innermost TLD that is or has the name, "" if there is none.
+func (m *importer) levelOf(name string) registry.DomainName {
+	if m.TLDs[registry.DomainName(name)] != nil {
+		return registry.DomainName(name)
+	}
+	return registry.DomainName(m.superordinate(name)).Parent()
+}
+
+// isLeftOut reports whether ZoneFile.TLD chooses another part of the file. No run is for both a
+// following TLD and a live one.
+func (m *importer) isLeftOut(level registry.DomainName) bool {
+	if !m.delegations.isWholeSource() || m.TLDs[level] == nil {
+		return false
+	}
+	chosen := m.TLDs[m.delegations.source.TLD]
+	return chosen != nil && (!isWithin(level, chosen.Name) || m.TLDs[level].IsFollowing() != chosen.IsFollowing())
+}
+
+// chooseLevels keeps the TLDs for which a zone file speaks. Glue alone does not make it the source of one.
+func (m *importer) chooseLevels() {
+	d := m.delegations
+	for _, level := range slices.Sorted(maps.Keys(m.parents)) {
+		hasOnlyGlue := level != d.TLD && !d.hasNames[level] && m.TLDs[level].IsFollowing()
+		if m.isLeftOut(level) {
+			m.note(nil, "the records of .%s are neither imported nor compared: that takes a run with --tld %[1]s", level)
+		}
+		if m.isLeftOut(level) || hasOnlyGlue || !d.hadDelegations(level) {
+			delete(m.parents, level)
+		}
+	}
 }

@@ -19,6 +19,8 @@ type mirror struct {
 	asOf time.Time
 	// isDryRun is set if what the import would have written before is not there.
 	isDryRun bool
+	// isZoneFile is set if the source is a zone file alone.
+	isZoneFile bool
 	// trial is where a check rehearses names. It is made when the first one needs it.
 	trial *store.Tx
 }
@@ -33,6 +35,7 @@ func (m *importer) beginMirror(source *fsmpb.FollowedSource) error {
 		return err
 	}
 	m.mirror = &mirror{importer: m, tld: tld, asOf: importedTime(source.GetAsOfMs()), isDryRun: m.writer == nil && source.GetRun() == 0}
+	m.mirror.isZoneFile = source.GetIsZoneFile() && m.has(registry.LevelSourceLimits)
 	if !m.mirror.isDryRun && (source.GetRun() != tld.Following.Run || tld.Following.RunAsOf.IsZero()) {
 		return errOtherRun(tld)
 	}

@@ -177,7 +177,7 @@ func (m *mirror) removeContact(o *fsmpb.ImportedObject) ImportOutcome {
 	case !isHere:
 	case !m.isOnlyOurs(c):
 		m.remark("the source no longer has it, and it stays for another TLD")
-	case !m.isDryRun && m.tx.ContactIsLinked(c.ID):
+	case m.dryRun.GetIsInUse(), !m.isDryRun && m.tx.ContactIsLinked(c.ID):
 		m.lose(LossOtherData, "the source no longer has it, and it stays because it is still in use")
 		return ImportPresent
 	case m.writer != nil:

@@ -15,6 +15,8 @@ func (m *mirror) takeDomain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	switch {
 	case isOnlyName(o) && !found:
 		return ImportPresent, nil
+	case o.GetIsRemoved() && m.isOfFullerSource(o):
+		return m.undelegate(have)
 	case o.GetIsRemoved():
 		m.comparePolicy(o, have, nil)
 		m.removeDomain(have)
@@ -39,9 +41,12 @@ func (m *mirror) takeDomain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	case isSuccessor(o, told.ROID, &have.Provenance):
 		m.comparePolicy(o, have, nil)
 		m.removeDomain(have)
+	case m.isOfFullerSource(o) && isEquallyUndelegated(have, told):
+		return ImportPresent, nil
 	default:
 		return m.updateDomain(o, have, told)
 	}
+	m.planned.domain = told
 	m.comparePolicy(o, nil, told)
 	m.reportOverdue(told)
 	m.linkVariants(o, told)
@@ -59,10 +64,11 @@ func (m *mirror) updateDomain(o *fsmpb.ImportedObject, have, told *registry.Doma
 	if told.PriceClass != "" {
 		untold &^= FactPrices
 	}
-	if have.Transfer.IsPending() && have.Sponsor != told.Sponsor {
+	if m.endsTransfer(o, have) {
 		untold &^= FactState
 	}
 	next, changed := mirrored(m.domainFacts(), have, completedDomain(o, have, told), untold)
+	m.planned.domain = next
 	m.comparePolicy(o, have, next)
 	m.reportOverdue(next)
 	m.reportUnpriced(m.tld, o, next)
@@ -146,7 +152,7 @@ func (m *mirror) contactOf(domain registry.DomainName, id string) registry.Conta
 	switch {
 	case isHere && contact.ROID == known.ROID:
 		return contact.ID
-	case m.isDryRun && !found:
+	case m.isDryRun && !found && !slices.Contains(m.dryRun.GetMissingContacts(), id):
 		return registry.ContactID(id)
 	}
 	m.lose(LossContacts, "without its contact %s, which is not here", id)

@@ -105,6 +105,7 @@ func (m *mirror) addHost(o *fsmpb.ImportedObject, host *registry.Host) ImportOut
 	}
 	r := m.writer
 	if r == nil {
+		m.planned.host = host
 		return outcome
 	}
 	m.putHost(former, host)
@@ -124,7 +125,7 @@ func (m *mirror) addHost(o *fsmpb.ImportedObject, host *registry.Host) ImportOut
 
 func (m *mirror) removeHost(o *fsmpb.ImportedObject) ImportOutcome {
 	known, isKnown := m.mirrored(o)
-	if !isKnown {
+	if !isKnown || m.isOfFullerSource(o) && omittedFacts(o)&FactAddresses != 0 {
 		return ImportPresent
 	}
 	have, found := m.tx.Host(registry.DomainName(o.GetKey()))
@@ -132,7 +133,7 @@ func (m *mirror) removeHost(o *fsmpb.ImportedObject) ImportOutcome {
 		return m.forget(o)
 	}
 	isShared := len(m.tx.Followers(registry.KindHost, o.GetKey(), have.ROID)) > 1
-	if len(m.tx.HostUsers(have.Name, 1)) > 0 || isShared && len(have.Addresses) > 0 {
+	if m.staysInUse(have) || isShared && len(have.Addresses) > 0 {
 		return m.keepUsedHost(o, have)
 	}
 	if r := m.writer; r != nil && !isShared {
@@ -142,6 +143,14 @@ func (m *mirror) removeHost(o *fsmpb.ImportedObject) ImportOutcome {
 		}
 	}
 	return m.forget(o)
+}
+
+// staysInUse reports whether names use a host once the import has written the domains.
+func (m *mirror) staysInUse(h *registry.Host) bool {
+	if m.dryRun != nil {
+		return m.dryRun.GetIsInUse() || mayHaveLiveUser(m.tx, hostLink(h))
+	}
+	return len(m.tx.HostUsers(h.Name, 1)) > 0
 }
 
 // keepUsedHost keeps a host that domains name although the source has no such object. It loses its
@@ -154,7 +163,7 @@ func (m *mirror) keepUsedHost(o *fsmpb.ImportedObject, have *registry.Host) Impo
 	next.Addresses, next.TTLs = nil, nil
 	m.putHost(have, &next)
 	const text = "the source no longer has it; it stays without addresses for as long as names use it"
-	if m.isDryRun { // the import may take it from all its users first
+	if m.isDryRun && m.dryRun == nil { // the import may take it from all its users first
 		m.remark(text)
 	} else {
 		m.lose(LossAddresses, text)

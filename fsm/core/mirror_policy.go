@@ -19,7 +19,7 @@ const maxRehearsedSteps = 100
 // comparePolicy reports a name whose expiry or phase does not follow from its previous state. have
 // is nil for a new name, and told for one that is gone.
 func (m *mirror) comparePolicy(o *fsmpb.ImportedObject, have, told *registry.Domain) {
-	if m.isReadBack {
+	if m.isReadBack || m.isZoneFile || m.isZoneOnly(o) { // a zone file has no dates
 		return
 	}
 	if m.writer != nil || m.tld.Following.AsOf.IsZero() || !m.asOf.After(m.tld.Following.AsOf) || waitsForSomebody(have) || waitsForSomebody(told) {

@@ -58,6 +58,9 @@ type importer struct {
 	result     *fsmpb.Result
 	// mirror is set for a following TLD.
 	mirror *mirror
+	// dryRun and planned are about the current object. dryRun is nil outside a dry run.
+	dryRun  *fsmpb.ImportDryRun
+	planned plannedObject
 }
 
 func (r *Context) objectImport(c *fsmpb.ObjectImport) (*fsmpb.Result, error) {
@@ -91,12 +94,19 @@ func (m *importer) run(c *fsmpb.ObjectImport) (*fsmpb.Result, error) {
 	m.result = OK()
 	for _, o := range c.GetObjects() {
 		remarks := len(m.result.GetErrors())
+		m.planned = plannedObject{}
+		if m.writer == nil {
+			m.dryRun = o.GetDryRun()
+		}
 		outcome, err := m.object(o)
 		if err != nil {
 			outcome, m.result.Errors = ImportRefused, m.result.GetErrors()[:remarks]
 			m.lose("", "%s", errorRule(err))
 		}
 		m.result.Imported = append(m.result.Imported, byte(outcome))
+		if m.dryRun != nil {
+			m.result.Forecasts = append(m.result.Forecasts, m.forecast(o, outcome))
+		}
 	}
 	return m.result, nil
 }
@@ -112,7 +122,11 @@ func (m *importer) object(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	}
 	m.reportMissingGlue(o)
 	if m.mirror != nil {
-		return m.mirror.take(o)
+		outcome, err := m.mirror.take(o)
+		if err != nil || !m.has(registry.LevelSourceLimits) {
+			return outcome, err
+		}
+		return m.mirror.recordSource(o, outcome), nil
 	}
 	switch registry.ObjectKind(o.GetKind()) {
 	case registry.KindRegistrar:

@@ -77,17 +77,55 @@ func (m *importer) stays(changed ImportFacts, why string) ImportOutcome {
 	return ImportPresent
 }
 
-// changedHere is the outcome for an object that something else than an import has changed. wasAsTold
-// says that an import once made it as the source has it now.
-func (m *importer) changedHere(roid registry.ROID, changed ImportFacts, wasAsTold bool) ImportOutcome {
+// versionComparison returns the facts in which a version of an object differs from the source.
+type versionComparison func(*store.Version) ImportFacts
+
+// untakenFacts returns those of the facts in which the source differs from every version of the object.
+// No change made here explains them. Only checks ask, since theirs are the findings that count.
+func (m *importer) untakenFacts(roid registry.ROID, facts ImportFacts, differing versionComparison) ImportFacts {
+	if m.writer != nil {
+		return 0
+	}
+	m.tx.History(roid, func(v *store.Version) bool {
+		if !v.Deleted {
+			facts &= differing(v)
+		}
+		if v.IsErased { // nothing shows what it had
+			facts &= FactTerm | FactRegistrant
+		}
+		return facts != 0
+	})
+	return facts
+}
+
+// endsTransfer reports whether the source has another registrar than the one that a pending transfer leaves.
+func (m *importer) endsTransfer(o *fsmpb.ImportedObject, have *registry.Domain) bool {
+	if omittedFacts(o)&FactSponsor != 0 && m.has(registry.LevelSourceLimits) {
+		return false
+	}
+	return have.Transfer.IsPending() && string(have.Sponsor) != o.GetSponsor()
+}
+
+// changedHere is the outcome for an object that something else than an import has changed. The values
+// of the source that it never had are a loss.
+func (m *importer) changedHere(roid registry.ROID, changed ImportFacts, differing versionComparison) ImportOutcome {
+	wasAsTold := false
+	m.tx.History(roid, func(v *store.Version) bool {
+		wasAsTold = m.wrote(v) && differing(v) == 0
+		return !wasAsTold && m.wrote(v)
+	})
 	if !m.has(registry.LevelOneImport) {
 		return m.changedHereAtLevel7(changed, wasAsTold)
 	}
 	if !m.isImportedObject(roid) {
 		return m.stays(changed, "it was made here, and not by an import")
 	}
+	if untaken := m.untakenFacts(roid, changed, differing); untaken != 0 {
+		return m.stays(untaken, "it has been changed here since it was imported, so it does not get these values "+
+			"from the files; have its registrar or staff set them")
+	}
 	text := "it has been changed here since it was imported, and differs from the files in: %s"
-	if !wasAsTold {
+	if !wasAsTold && m.writer != nil { // stored results keep their words
 		text += "; the files have values that it never had, and those are not taken either"
 	}
 	m.remark(text, changed).Field = RemarkChangedHere
@@ -116,7 +154,7 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 	if told.PriceClass != "" {
 		untold &^= FactPrices
 	}
-	if have.Transfer.IsPending() && have.Sponsor != told.Sponsor { // the transfer was away from another registrar
+	if m.endsTransfer(o, have) {
 		untold &^= FactState
 	}
 	next, changed := corrected(facts, have, completedDomain(o, have, told), untold)
@@ -130,13 +168,14 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 		}
 		return ImportPresent, nil
 	}
-	isAsTold := func(d *registry.Domain) bool {
+	differing := func(v *store.Version) ImportFacts {
+		d := v.Domain()
 		_, changed := corrected(facts, d, completedDomain(o, d, told), untold)
-		return changed == 0
+		return changed
 	}
 	switch protection := checkImportMayChange(m.tx, have); {
 	case !m.isUntouched(have.ROID):
-		return m.changedHere(have.ROID, changed, wasImportedAs(m, have.ROID, isAsTold, (*store.Version).Domain)), nil
+		return m.changedHere(have.ROID, changed, differing), nil
 	case changed&FactRegistrant != 0 && m.wasChangedHere(have.Registrant):
 		return m.stays(changed, "its registrant has been changed here since it was imported"), nil
 	case have.Pending != nil || IsUngranted(next):
@@ -152,6 +191,7 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 	}
 	m.reportUnpriced(tld, o, next)
 	m.beginOverdue(tld, next)
+	m.planned.domain = next
 	m.linkVariants(o, have)
 	if m.writer != nil {
 		return m.wasCorrected(changed), m.writer.putImportedDomain(tld, have, next)
@@ -219,15 +259,16 @@ func (m *importer) correctContact(o *fsmpb.ImportedObject, have, told *registry.
 		untold &^= FactState
 	}
 	next, changed := corrected(facts, have, completedContact(o, have, told), untold)
-	isAsTold := func(c *registry.Contact) bool {
+	differing := func(v *store.Version) ImportFacts {
+		c := v.Contact()
 		_, changed := corrected(facts, c, completedContact(o, c, told), untold)
-		return changed == 0
+		return changed
 	}
 	switch {
 	case changed == 0:
 		return ImportPresent
 	case !m.isUntouched(have.ROID):
-		return m.changedHere(have.ROID, changed, wasImportedAs(m, have.ROID, isAsTold, (*store.Version).Contact))
+		return m.changedHere(have.ROID, changed, differing)
 	case m.hasErasedVersion(have.ROID):
 		return m.stays(changed, "former values of it have been erased, and the file may have those")
 	}

@@ -28,10 +28,14 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	case found && m.has(registry.LevelImportCorrection) && (have.ROID == roid || m.isImportedObject(have.ROID)):
 		return m.correctDomain(tld, o, have, d)
 	case first != nil && !found && m.has(registry.LevelRecreatedTLDLoss) && m.predatesTLD(first, tld.Name):
-		m.lose(LossOtherData, "it was here before its TLD was removed, and comes back only into a following TLD: see cadastre import follow")
+		help := " --help"
+		if m.writer != nil { // stored results keep their words
+			help = ""
+		}
+		m.lose(LossOtherData, "it was here before its TLD was removed, and comes back only into a following TLD: see cadastre import follow%s", help)
 		return ImportDeleted, nil
 	case first != nil && (!found || have.ROID != roid):
-		return m.deletedDomain(roid), nil
+		return m.deletedDomain(o, d), nil
 	case first != nil:
 		return m.domainAgainAtLevel5(first, have, d), nil
 	case !found && m.wasImportedAndDeleted(o):
@@ -45,6 +49,7 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	}
 	m.reportUnpriced(tld, o, d)
 	m.beginOverdue(tld, d)
+	m.planned.domain = d
 	m.linkVariants(o, d)
 	if m.writer != nil {
 		return ImportCreated, m.writer.putImportedDomain(tld, nil, d)
@@ -89,8 +94,16 @@ func (m *importer) chargeCreate(tld *registry.TLD, o *fsmpb.ImportedObject, d *r
 
 // deletedDomain is the outcome for a name that has been here. If an import deleted it, its files
 // contradict these, and nobody here has decided which are right.
-func (m *importer) deletedDomain(roid registry.ROID) ImportOutcome {
-	if last := m.tx.LastVersionOf(roid); last == nil || !last.Deleted || !isImported(last) {
+func (m *importer) deletedDomain(o *fsmpb.ImportedObject, told *registry.Domain) ImportOutcome {
+	if last := m.tx.LastVersionOf(told.ROID); last == nil || !last.Deleted || !isImported(last) {
+		untaken := m.untakenFacts(told.ROID, FactTerm|FactRegistrant, func(v *store.Version) ImportFacts {
+			_, differing := corrected(m.domainFacts(), v.Domain(), told, omittedFacts(o))
+			return differing
+		})
+		if untaken != 0 {
+			m.lose(LossOtherData, "it has been deleted here, and never had these values of the files: %s; "+
+				"if they are right, have its registrar create it", untaken)
+		}
 		return m.deleted()
 	}
 	m.lose(LossOtherData, "an import deleted it while its TLD was following, and it is not imported again: if these files are right, have its registrar create it")

@@ -102,7 +102,12 @@ func (m *importer) host(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	case found && m.isCorrectionOf(have, host):
 		return m.correctHost(o, have, host), nil
 	case found && m.wasReaddressedHere(have, host):
-		return m.changedHere(have.ROID, FactAddresses, true), nil
+		return m.changedHere(have.ROID, FactAddresses, func(v *store.Version) ImportFacts {
+			if m.writer != nil || slices.Equal(v.Host().Addresses, host.Addresses) { // only checks compare
+				return 0
+			}
+			return FactAddresses
+		}), nil
 	case first != nil && slices.Equal(first.Host().Addresses, host.Addresses):
 		return ImportPresent, nil
 	case found:
@@ -139,11 +144,32 @@ func (m *importer) reportMissingGlue(o *fsmpb.ImportedObject) {
 	if !isInside || tld.Policy.HostAttributes || slices.ContainsFunc(tld.Policy.ApexServers, func(s registry.ApexServer) bool { return s.Name == name }) {
 		return
 	}
+	if len(PolicyAddresses(tld, name)) > 0 {
+		return
+	}
 	have, found := m.tx.Host(name)
 	if found && len(have.Addresses) > 0 || o.GetIsRemoved() && (!found || !mayHaveLiveUser(m.tx, hostLink(have))) {
 		return
 	}
 	m.lose(LossAddresses, "it has no addresses here, so the zone has no glue for it: import them with the domains of .%s", tld.Name)
+}
+
+// PolicyAddresses returns the addresses that the policy of a TLD publishes for a name.
+func PolicyAddresses(tld *registry.TLD, name registry.DomainName) (addresses []netip.Addr) {
+	for _, server := range tld.Policy.ApexServers {
+		if server.Name == name {
+			return server.Addresses
+		}
+	}
+	for _, r := range tld.Policy.Records {
+		if r.Name != name {
+			continue
+		}
+		if data, err := policy.ParseRecordData(r.Type, r.Data); err == nil && data.Address.IsValid() {
+			addresses = append(addresses, data.Address)
+		}
+	}
+	return addresses
 }
 
 // identifier is importer.identify, or a function like it.
@@ -219,6 +245,7 @@ func (m *importer) yieldToDomain(host *registry.Host) {
 func (m *importer) putHost(old, host *registry.Host) {
 	r := m.writer
 	if r == nil {
+		m.planned.host = host
 		return
 	}
 	r.tx.AvoidROID(host.ROID)
@@ -283,14 +310,17 @@ func (m *importer) linkContacts(tld *registry.TLD, d *registry.Domain, c *fsmpb.
 	}
 }
 
-// mayHaveLeftLinks reports, in a read-back, whether a live name has been changed or deleted here. Its
-// former hosts and contacts may be gone since, which is no loss of the import.
+// mayHaveLeftLinks reports, in a read-back or dry run, whether a live name has been changed or deleted
+// here. Its former hosts and contacts may be gone since, which is no loss of the import.
 func (m *importer) mayHaveLeftLinks(name registry.DomainName) bool {
-	if !m.isReadBack || m.mirror != nil {
+	if !m.isReadBack && m.dryRun == nil || m.mirror != nil {
 		return false
 	}
 	have, found := m.tx.Domain(name)
-	return !found || !m.isUntouched(have.ROID)
+	if !found {
+		return m.isReadBack || len(m.tx.ROIDsOf(registry.KindDomain, string(name))) > 0
+	}
+	return !m.isUntouched(have.ROID)
 }
 
 // linkServers gives a domain its name servers, in the form that the TLD has.
@@ -306,7 +336,8 @@ func (m *importer) linkServers(tld *registry.TLD, d *registry.Domain, c *fsmpb.D
 				}
 			}
 			d.HostAttributes = append(d.HostAttributes, attribute)
-		case m.assumesLinks() || m.tx.HasHost(name) || m.mayHaveLeftLinks(d.Name):
+		case m.assumesLinks() && !slices.Contains(m.dryRun.GetMissingHosts(), input),
+			m.tx.HasHost(name), m.mayHaveLeftLinks(d.Name):
 			d.NameServers = append(d.NameServers, name)
 		default:
 			m.lose(LossNameServers, "without its name server %s, which is not here", name)

@@ -52,6 +52,8 @@ type Request struct {
 	After string
 	AsOf  time.Time
 	ROID  registry.ROID
+	// ForZoneFile leaves out the names and addresses about which a zone file says nothing.
+	ForZoneFile bool
 }
 
 // Page is a part of a list. It may be empty without being the last.
@@ -96,7 +98,10 @@ func Read(tx *store.ReadTx, req *Request) (*Page, error) {
 	}
 	switch req.List {
 	case Domains:
-		tx.EachDomainFrom("", req.After, domain)
+		tx.EachDomainFrom("", req.After, func(name registry.DomainName) bool {
+			p.addIf(name.Parent() == tld.Name && (!req.ForZoneFile || dependsOnZoneFile(tx, name)), string(name))
+			return p.hasRoomAfter(string(name))
+		})
 	case Contacts:
 		tx.EachMirrored(tld.Name, registry.KindContact, req.After, object)
 	case Hosts:
@@ -110,13 +115,14 @@ func Read(tx *store.ReadTx, req *Request) (*Page, error) {
 	case WithServers, WithDS:
 		tx.EachDomainAfter(req.After, func(d *registry.Domain) bool {
 			has := req.List == WithServers && len(d.NameServerNames()) > 0 || req.List == WithDS && len(d.DS)+len(d.Keys) > 0
-			p.addIf(has && d.TLD == tld.Name, string(d.Name))
+			p.addIf(has && d.TLD == tld.Name && (!req.ForZoneFile || d.IsDelegated()), string(d.Name))
 			return p.hasRoomAfter(string(d.Name))
 		})
 	case WithAddresses:
 		tx.EachHostFrom("", req.After, func(name registry.DomainName) bool {
 			h, found := tx.Host(name)
-			p.addIf(found && h.Superordinate.Parent() == tld.Name && len(h.Addresses) > 0, string(name))
+			has := found && h.Superordinate.Parent() == tld.Name && len(h.Addresses) > 0
+			p.addIf(has && (!req.ForZoneFile || len(zone.Content(tx, tld, name, 0)) > 0), string(name))
 			return p.hasRoomAfter(string(name))
 		})
 	case HostName:
@@ -138,6 +144,12 @@ func Read(tx *store.ReadTx, req *Request) (*Page, error) {
 		return nil, &registry.Error{Code: registry.CodeParameterSyntax, Field: "list", Value: string(req.List), Reason: "there is no such list"}
 	}
 	return p, nil
+}
+
+// dependsOnZoneFile reports whether a name changes if a zone file lacks it.
+func dependsOnZoneFile(tx *store.ReadTx, name registry.DomainName) bool {
+	d, found := tx.Domain(name)
+	return found && d.IsDelegated() || tx.IsZoneOnly(name.Parent(), registry.KindDomain, string(name))
 }
 
 func (p *Page) readDue(tx *store.ReadTx, req *Request) error {

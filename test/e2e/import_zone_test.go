@@ -65,15 +65,15 @@ func TestStoryImportLosesNoName(t *testing.T) {
 	}
 	write(movedZone)
 	dry := c.CLI("import", "zone", file, "--registrar", "registrar-a", "--dry-run", "--yes")
-	if dry.Code != cli.ExitError || !strings.Contains(dry.Stdout, "ns1.dark.example") || strings.Contains(c.MustCLI("domain", "list"), "half.example") {
+	if dry.Code != cli.ExitOK || !strings.Contains(dry.Stdout, "ns1.dark.example") || strings.Contains(c.MustCLI("domain", "list"), "half.example") {
 		t.Errorf("the dry run must report and import nothing; exit status %d: %s%s", dry.Code, dry.Stdout, dry.Stderr)
 	}
-	s, report := load(cli.ExitError)
-	if s.Delegations != 6 || s.Refused != 0 || s.Incomplete != 2 || s.NotImported != 0 {
+	s, report := load(cli.ExitOK)
+	if s.Delegations != 6 || s.Refused != 0 || s.Incomplete != 0 || s.NotImported != 0 {
 		t.Errorf("%+v", s)
 	}
 	for _, want := range []string{
-		"host ns1.half.example\tit has no addresses here", "host ns1.dark.example\tit has no addresses here", "weak.example\ttaken over although",
+		"host ns1.half.example\tnames use it, and the files have no addresses", "host ns1.dark.example\tnames use it, and the files have no addresses", "weak.example\ttaken over although",
 		"held.example\tthe zone file does not delegate it",
 	} {
 		if !strings.Contains(report, want) {

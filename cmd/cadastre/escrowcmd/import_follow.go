@@ -164,6 +164,7 @@ func (o *objectImport) List(ctx context.Context, r *followed.Request) (*followed
 	defer cancel()
 	page, err := o.client.ListFollowed(ctx, &clusterpb.ListFollowedRequest{
 		Tld: string(r.TLD), List: string(r.List), After: r.After, AsOfMs: r.AsOf.UnixMilli(), Roid: string(r.ROID),
+		ForZoneFile: r.ForZoneFile,
 	})
 	if err != nil {
 		return nil, cli.UserError(err)

@@ -15,7 +15,8 @@ import (
 const importZoneHelp = `Registers every delegation of a zone file for one registrar, with its name servers, their addresses
 and its DS records. The file may be any master file without $INCLUDE. If you also have the holders and
 dates, use "cadastre import csv --zone". --registrar, --registrant, --period and --charged apply to new
-names only. All names are renewed at the usual prices, unless --premium is given.
+names only. All names are renewed at the usual prices, unless --premium is given. A zone file
+never deletes a name that tables or a deposit have had.
 
 `
 
@@ -44,7 +45,7 @@ func newImportZoneCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&source.Registrar, "registrar", "", "the registrar that gets the registrations")
 	f.StringVar(&source.Registrant, "registrant", "", "a contact of that registrar, who holds them")
-	f.StringVar(&tld, "tld", "", "the TLD (default: the owner of the file's SOA)")
+	f.StringVar(&tld, "tld", "", "the TLD to import, with those below it (default: the owner of the file's SOA)")
 	f.Uint32Var(&source.Years, "period", 1, "years from now until the registrations expire")
 	f.BoolVar(&source.Charged, "charged", false, "charge the registrar as for creates")
 	f.String("state", "", "has no effect: an import asks the registry how far it is")
@@ -60,6 +61,8 @@ type ImportSummary struct {
 	Created int `json:"created"`
 	Present int `json:"present"`
 	Refused int `json:"refused"`
+	// Deleted counts the domains that a following TLD loses.
+	Deleted int `json:"deleted"`
 	// Incomplete counts what names lack that are here, and NotImported the other records that differ.
 	Incomplete  int    `json:"incomplete"`
 	NotImported int    `json:"not_imported"`
@@ -74,14 +77,19 @@ func (o *objectImport) printZoneSummary(all *migration.Summary) error {
 	for _, c := range []migration.Count{all.Domains, all.Hosts} {
 		s.Created, s.Present, s.Refused = s.Created+c.Created, s.Present+c.Present+c.Corrected, s.Refused+c.Refused
 	}
+	deleted := ""
+	if f := all.Following; f != nil {
+		s.Deleted = f.Deleted.Domains
+		deleted = fmt.Sprintf(" %d names and %d hosts were deleted.", f.Deleted.Domains, f.Deleted.Hosts)
+	}
 	if all.Zone != nil {
 		s.NotImported = all.Zone.Differences
 	}
 	if s.Incomplete = all.Misfits - s.Refused - s.NotImported; all.Misfits+all.Notes > 0 {
 		s.Report = o.report
 	}
-	text := fmt.Sprintf("Imported %s: %d delegations in %d records. %d objects were created, %d were there or completed, %d were refused, %d are incomplete; %d other records differ.\n",
-		s.TLD, s.Delegations, s.Records, s.Created, s.Present, s.Refused, s.Incomplete, s.NotImported) + all.FindingsText(o.report)
+	text := fmt.Sprintf("Imported %s: %d delegations in %d records. %d objects were created, %d were there or completed, %d were refused, %d are incomplete; %d other records differ.%s\n",
+		s.TLD, s.Delegations, s.Records, s.Created, s.Present, s.Refused, s.Incomplete, s.NotImported, deleted) + all.FindingsText(o.report)
 	if s.DryRun {
 		report, err := os.ReadFile(o.report)
 		if err != nil {
