@@ -23,12 +23,16 @@ import (
 )
 
 var (
-	firstSeed = flag.Uint64("seed", 1, "the first seed; its last digit chooses the way in")
-	seeds     = flag.Uint64("seeds", 2, "how many seeds to play")
+	firstSeed  = flag.Uint64("seed", 1, "the first seed; seeds take the ways in one after another")
+	onlyInTurn = flag.Bool("in-turn", false, "take only the ways in which zone files and tables come in turn")
+	seeds      = flag.Uint64("seeds", 2, "how many seeds to play")
 )
 
 // The forms of a source.
 const tables, deposits, zoneFile, sheet = "tables", "deposits", "a zone file", "a zone file and a sheet"
+
+// inTurn stands for zone files on some days, and tables on the others.
+const inTurn = "zone files and tables in turn"
 
 // way is one way into the registry.
 type way struct {
@@ -37,10 +41,17 @@ type way struct {
 }
 
 func ways() []way {
-	return []way{
+	mixed := []way{
+		{form: inTurn, isFollowed: true, hasROIDs: true},
+		{form: inTurn, isFollowed: true, hasAttributes: true},
+	}
+	if *onlyInTurn {
+		return mixed
+	}
+	return append([]way{
 		{tables, true, false, true}, {deposits, true, false, true}, {sheet, true, false, false}, {tables, true, false, false}, {tables, true, true, true},
 		{deposits, true, true, true}, {tables, false, false, true}, {tables, false, false, false}, {zoneFile, false, false, false}, {zoneFile, false, true, false},
-	}
+	}, mixed...)
 }
 
 // story is one migration. Of three rounds through the ways, one has messy files, and one has three nodes and interruptions.
@@ -52,6 +63,9 @@ type story struct {
 	isMessy, isInterrupted bool
 	old                    *old
 	counts                 map[string]int
+	// takesTurns is set if form changes from day to day. ofTables is what was stored after the last tables.
+	takesTurns bool
+	ofTables   state
 }
 
 // TestStoryMoveARegistry takes -seed and -seeds.
@@ -69,7 +83,9 @@ func TestStoryMoveARegistry(t *testing.T) {
 }
 
 func newStory(t *testing.T, program string, seed uint64) *story {
-	s := &story{way: ways()[seed%10], t: t, program: program, dir: t.TempDir(), isMessy: seed/10%3 == 1, isInterrupted: seed/10%3 == 2, counts: map[string]int{}}
+	n := uint64(len(ways()))
+	s := &story{way: ways()[seed%n], t: t, program: program, dir: t.TempDir(), isMessy: seed/n%3 == 1, isInterrupted: seed/n%3 == 2, counts: map[string]int{}}
+	s.takesTurns = s.form == inTurn
 	start, nodes := time.Date(2027, 3, 1, 2, 0, 0, 0, time.UTC), "1"
 	if s.isInterrupted {
 		nodes = "3"
@@ -113,6 +129,9 @@ func (s *story) play() {
 			s.old.passDay()
 			s.MustCLI("clock", "advance", "24h")
 		}
+		if s.takesTurns {
+			s.chooseForm(today)
+		}
 		if s.form == tables && s.isFollowed && today == 2 {
 			s.importBadExport(before)
 		}
@@ -120,7 +139,7 @@ func (s *story) play() {
 		if s.isInterrupted && today < 2 {
 			s.interrupt(args, today == 0)
 		}
-		status, report := s.run(args)
+		status, report := s.runAsForecast(today, args)
 		stored := s.judge(today, status, report)
 		if again, _ := s.run(args); again != status {
 			s.t.Errorf("day %d: the same files give the exit status %d, and then %d", today, status, again)
@@ -218,11 +237,17 @@ func (s *story) judge(today, status int, report string) (stored state) {
 		}
 	}
 	isClean := !s.isMessy || s.form != tables
+	if s.takesTurns && s.form == zoneFile {
+		isClean = !s.hasRestoredName()
+	}
 	if (status == 0) != (misfits.Len() == 0) || status != 0 && isClean && (s.isFollowed || today == 0) {
 		s.t.Errorf("day %d: exit status %d with the findings:\n%s", today, status, &misfits)
 	}
 	if stored = s.stored(); s.form != zoneFile {
 		s.judgeObjects(today, stored, misfits.String())
+	}
+	if s.takesTurns {
+		s.judgeTurn(today, stored)
 	}
 	s.judgeZone(today, report)
 	s.counts[fmt.Sprint("exit status ", status)]++
@@ -270,7 +295,7 @@ func (s *story) judgeZone(today int, report string) {
 		served, all := s.served(), maps.Clone(wanted)
 		maps.Copy(all, served)
 		differing := slices.DeleteFunc(keys(all), func(r string) bool {
-			return wanted[r] == served[r] || s.form == zoneFile && !owners[strings.Fields(r)[0]]
+			return wanted[r] == served[r] || s.form == zoneFile && !s.isFollowed && !owners[strings.Fields(r)[0]]
 		})
 		if !slices.Equal(listed, differing) {
 			return fmt.Errorf("the report lists %q, and the zones differ in %q", listed, differing)
