@@ -41,7 +41,7 @@ func bankRoutes() []route {
 type bankStatementInput struct {
 	File      string   `json:"file" max:"250000" example:"ZGF0ZSxhbW91bnQsY3VycmVuY3ksdGV4dCxiYWxhbmNlCjIwMjctMDMtMDEsNS4wMCxFVVIseCw1LjAwCg==" doc:"The camt.053 or CSV file, in base64."`
 	Encoding  string   `json:"encoding,omitempty" doc:"The encoding of a file that is not in UTF-8 or UTF-16, such as windows-1252."`
-	Columns   []string `json:"columns,omitempty" doc:"For CSV: FIELD=HEADING for each column whose heading is not the name of its field. The default is those of the last import."`
+	Columns   []string `json:"columns,omitempty" doc:"For CSV: FIELD=HEADING for each column whose heading is not the name of its field, or FIELD=NUMBER in a file without headings. The default is those of the last import."`
 	Currency  string   `json:"currency,omitempty" doc:"For CSV: the currency, if no column has it."`
 	DateOrder string   `json:"date_order,omitempty" enum:"dmy,mdy" doc:"For CSV: the order of dates such as 03/04/2027."`
 	Opening   string   `json:"opening,omitempty" example:"0.00" doc:"For CSV: the balance before the first payment."`

@@ -103,7 +103,7 @@ func importStatement(req *request) (*change, error) {
 		Back: paymentsPath,
 		Fields: []field{
 			{Name: "file", Label: "Statement", Hint: "camt.053 or CSV.", Kind: fieldFile, Required: true},
-			{Name: "columns", Label: "Columns of a CSV file", Hint: "A line FIELD=HEADING for each, or nothing for those of the last import. The fields are " + strings.Join(bankfile.Fields(), ", ") + ".", Kind: fieldLines, Mono: true},
+			{Name: "columns", Label: "Columns of a CSV file", Hint: "A line FIELD=HEADING for each, FIELD=NUMBER if the file has no headings, or nothing for those of the last import. The fields are " + strings.Join(bankfile.Fields(), ", ") + ".", Kind: fieldLines, Mono: true},
 			{Name: "currency", Label: "Currency", Hint: "If no column has it."},
 			{Name: "date-order", Label: "Order of dates", Kind: fieldSelect, Options: []option{{"", "2027-03-31 or 31.03.2027"}, {"dmy", "Day first: 31/03/2027"}, {"mdy", "Month first: 03/31/2027"}}},
 			{Name: "decimal-mark", Label: "Decimal mark", Kind: fieldSelect, Options: []option{

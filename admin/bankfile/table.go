@@ -113,8 +113,12 @@ func openTable(text string, o Options) (*table, error) {
 		}
 		return -1
 	})
+	if areNumbers(columns.named) && (err != nil || !areNumbers(rows.Headings)) {
+		rows, err = columns.openNumbered(text)
+	}
 	if errors.Is(err, rowfile.ErrNoHeadings) {
-		return nil, fmt.Errorf("the file is no XML, and as a table it lacks %s: name the columns as FIELD=HEADING", strings.Join(lacking, ", "))
+		return nil, fmt.Errorf("the file is no XML, and as a table it lacks %s: name the columns as FIELD=HEADING, "+
+			"or all as FIELD=NUMBER if it has no headings", strings.Join(lacking, ", "))
 	}
 	if err != nil {
 		return nil, err
