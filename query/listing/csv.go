@@ -3,6 +3,7 @@ package listing
 import (
 	"encoding/csv"
 	"io"
+	"regexp"
 	"strings"
 )
 
@@ -33,9 +34,15 @@ func (c *CSV) Flush() error {
 	return c.out.Error()
 }
 
+var innerFormula = regexp.MustCompile(`([;\t\r\n])("*[=+@-])`)
+
 // Inert puts an apostrophe before a cell that a spreadsheet would take for a formula, which has it
 // shown as it is. A negative number stays one, or sums would leave it out.
+// One that splits at semicolons or tabs does not see the quotes around a cell, so each part is guarded too.
 func Inert(cell string) string {
+	if strings.ContainsAny(cell, ";\t\r\n") {
+		cell = innerFormula.ReplaceAllString(cell, "$1'$2")
+	}
 	if cell != "" && strings.IndexByte("=+-@\t\r\n", cell[0]) >= 0 && !isNegativeNumber(cell) {
 		return "'" + cell
 	}

@@ -207,7 +207,7 @@ func TestCellsAreNoFormulas(t *testing.T) {
 	if err := rows.Flush(); err != nil {
 		t.Fatal(err)
 	}
-	if want := "'=1+1,'+1,'-1+1,'@SUM(A1),'\t=1\n-1,-20.00,'-,'-1.2.3,'-1e9\na=b,\"a,b\",\"say \"\"x\"\"\",,ä\n"; out.String() != want {
+	if want := "'=1+1,'+1,'-1+1,'@SUM(A1),'\t'=1\n-1,-20.00,'-,'-1.2.3,'-1e9\na=b,\"a,b\",\"say \"\"x\"\"\",,ä\n"; out.String() != want {
 		t.Errorf("the rows are %q, want %q", out.String(), want)
 	}
 }

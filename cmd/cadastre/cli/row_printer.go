@@ -49,7 +49,13 @@ func (a *App) PrintList(value any, rows [][]string, text string) error {
 		return err
 	}
 	for _, row := range rows[1:] {
-		if err := printer.Row(row); err != nil {
+		cells := make([]string, len(row))
+		for i, cell := range row {
+			if cell != "-" { // which stands for nothing in a table for people
+				cells[i] = cell
+			}
+		}
+		if err := printer.Row(cells); err != nil {
 			return err
 		}
 	}

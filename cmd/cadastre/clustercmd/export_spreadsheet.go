@@ -1,12 +1,14 @@
 package clustercmd
 
 import (
+	"bufio"
 	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"cadastre/query/export"
 	"cadastre/query/listing"
@@ -38,23 +40,40 @@ func rewriteTable(path string) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(copyRows(listing.NewCSV(to), csv.NewReader(from)), to.Sync(), to.Close()); err != nil {
+	if err := errors.Join(copyRows(bufio.NewWriter(to), csv.NewReader(from)), to.Sync(), to.Close()); err != nil {
 		return fmt.Errorf("rewrite %s: %w", filepath.Base(path), err)
 	}
 	return os.Rename(to.Name(), path)
 }
 
-func copyRows(to *listing.CSV, from *csv.Reader) error {
+func copyRows(to *bufio.Writer, from *csv.Reader) error {
 	for {
 		row, err := from.Read()
 		if errors.Is(err, io.EOF) {
 			return to.Flush()
 		}
 		if err == nil {
-			err = to.Write(row)
+			_, err = to.WriteString(spreadsheetLine(row))
 		}
 		if err != nil {
 			return err
 		}
 	}
+}
+
+// spreadsheetLine also quotes semicolons and tabs, which encoding/csv cannot be made to do. Where commas
+// separate nothing, the line is one cell, so it must not begin with a minus even if that is a number's.
+func spreadsheetLine(row []string) string {
+	cells := make([]string, len(row))
+	for i, cell := range row {
+		cell = listing.Inert(cell)
+		if i == 0 && strings.HasPrefix(cell, "-") {
+			cell = "'" + cell
+		}
+		if strings.ContainsAny(cell, ",;\"\t\r\n") || strings.HasPrefix(cell, " ") {
+			cell = `"` + strings.ReplaceAll(cell, `"`, `""`) + `"`
+		}
+		cells[i] = cell
+	}
+	return strings.Join(cells, ",") + "\n"
 }

@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"cadastre/cmd/cadastre/cli"
@@ -22,5 +23,17 @@ func TestAnExportForSpreadsheetsHasNoFormulas(t *testing.T) {
 		if _, noScript := os.Stat(filepath.Join(dir, "schema.sql")); err != nil || string(got) != want || (noScript != nil) != isForSheets {
 			t.Errorf("for spreadsheets: %t: %q, want %q; the script: %v; %v", isForSheets, got, want, noScript, err)
 		}
+	}
+}
+
+func TestAnExportForSpreadsheetsHasNoFormulasBetweenSemicolons(t *testing.T) {
+	line := spreadsheetLine([]string{"-12", "a;=1+1;@b", `c;"+1`, "d\n-e", "f\t=1", "plain; text"})
+	for _, cell := range strings.FieldsFunc(line, func(c rune) bool { return strings.ContainsRune(";\t\n", c) }) {
+		if strings.IndexAny(strings.TrimLeft(cell, `"`), "=+-@") == 0 {
+			t.Errorf("%q has the formula %q", line, cell)
+		}
+	}
+	if !strings.HasSuffix(line, `,"plain; text"`+"\n") {
+		t.Errorf("a spreadsheet that splits at both would divide the last cell of %q", line)
 	}
 }
