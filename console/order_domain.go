@@ -9,6 +9,7 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -108,12 +109,15 @@ func (o *ordering) composeCreate(i *orderItem, holder string, parts orders.Parts
 
 func composeRenewal(o *ordering, i *orderItem) error {
 	expires := i.domain.ExpiresAt
-	i.unless(registry.StatusClientRenewProhibited, registry.StatusServerRenewProhibited, registry.StatusPendingDelete, registry.StatusPendingTransfer)
+	i.unless(core.RenewalForbiddenBy(o.tx, i.domain))
 	if known := i.listed.ExpiresAt; !known.IsZero() && known.UTC().Format(time.DateOnly) != expires.UTC().Format(time.DateOnly) {
 		i.problem = "It is paid until " + o.zone.day(expires) + " by now"
 	}
 	i.body, i.flags = &eppxml.DomainRenew{Name: i.name, CurExpDate: expires, Period: orders.Period(o.years)}, []string{"--expires", expires.UTC().Format(time.DateOnly)}
 	i.shows("Paid until", o.zone.day(expires), o.paidUntil(i, expires))
+	if core.RenewalRestores(o.tx, i.domain) {
+		i.shows("State", "Deleted", "Restored")
+	}
 	return nil
 }
 

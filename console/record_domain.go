@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"cadastre/admin/diagnose"
+	"cadastre/fsm/core"
 	"cadastre/query/namestate"
 	"cadastre/registry"
 )
@@ -218,8 +219,11 @@ func (p *recordPage) staffActions() (first, further []link) {
 	default:
 		further = append(further, hold)
 	}
+	if d.Phase == registry.PhaseNone || core.RenewalRestores(p.tx, d) {
+		further = append(further, link{Text: "Renew for its registrar", URL: p.Address + "/renew"})
+	}
 	if d.Phase == registry.PhaseNone {
-		return first, append(further, link{Text: "Renew for its registrar", URL: p.Address + "/renew"})
+		return first, further
 	}
 	return slices.Insert(first, 0, link{Text: "Restore for its registrar", URL: p.Address + "/restore"}), further
 }
@@ -238,6 +242,8 @@ func (p *recordPage) offerDomainActions() {
 		first, further = slices.DeleteFunc(first, overrides), slices.DeleteFunc(further, overrides)
 	}
 	switch {
+	case d.Phase == registry.PhaseRedemption && core.RenewalForbiddenBy(p.tx, d) == "":
+		first = append(first, own("Renew", "renew"))
 	case d.Phase == registry.PhaseRedemption:
 		first = append(first, own("Restore", "restore"))
 	case d.Phase == registry.PhasePendingRestore:

@@ -67,9 +67,13 @@ func graceDays(tld *registry.TLD, kind registry.GraceKind) uint32 {
 
 // renew charges the sponsor for further years and returns the new version of the domain.
 func (r *Context) renew(tld *registry.TLD, d *registry.Domain, until time.Time, years uint32, price money.Amount, paid *Paid) *registry.Domain {
-	next := *d
 	row := r.charge(tld, d.Sponsor, store.LedgerRenew, d, years, price, paid)
-	r.extendTerm(tld, &next, extension{until: until, years: years, row: row, grace: registry.GraceRenew, at: r.now, paid: paid})
+	term := extension{until: until, years: years, row: row, grace: registry.GraceRenew, at: r.now, paid: paid}
+	if RenewalRestores(&r.tx.ReadTx, d) {
+		return r.restored(tld, d, &term)
+	}
+	next := *d
+	r.extendTerm(tld, &next, term)
 	return &next
 }
 

@@ -1,11 +1,13 @@
 package core
 
 import (
+	"cmp"
 	"time"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
+	"cadastre/store"
 )
 
 // domainRenew extends a registration. The expiry date that the registrar believes in must
@@ -19,8 +21,7 @@ func (r *Context) domainRenew(c *fsmpb.DomainRenew, paid *Paid) (*fsmpb.Result, 
 	if err != nil {
 		return nil, err
 	}
-	if forbidding := FirstOf(domain.Statuses, registry.StatusClientRenewProhibited, registry.StatusServerRenewProhibited,
-		registry.StatusPendingDelete, registry.StatusPendingTransfer, registry.StatusPendingCreate); forbidding != "" {
+	if forbidding := RenewalForbiddenBy(&r.tx.ReadTx, domain); forbidding != "" {
 		return nil, Refuse(registry.CodeStatusProhibits, "status", string(forbidding), "the status forbids renewal")
 	}
 	if current := domain.ExpiresAt.Format(time.DateOnly); current != c.GetCurrentExpiryDate() {
@@ -46,4 +47,18 @@ func (r *Context) domainRenew(c *fsmpb.DomainRenew, paid *Paid) (*fsmpb.Result, 
 	result.ExpiresAtMs, result.IsGift = next.ExpiresAt.UnixMilli(), r.isGift(tld, next, paid)
 	r.settled(result, tld, price, years)
 	return result, nil
+}
+
+// RenewalForbiddenBy returns the status that keeps its registrar from renewing a name, "" if none does.
+// A renewal that restores has to pass the statuses of both.
+func RenewalForbiddenBy(tx *store.ReadTx, d *registry.Domain) registry.Status {
+	status := cmp.Or(
+		FirstOf(d.Statuses, registry.StatusClientRenewProhibited, registry.StatusServerRenewProhibited),
+		deletionBar(tx, d),
+		FirstOf(d.Statuses, registry.StatusPendingTransfer, registry.StatusPendingCreate),
+	)
+	if status == "" && d.Phase == registry.PhaseRedemption {
+		return FirstOf(d.Statuses, registry.StatusServerUpdateProhibited)
+	}
+	return status
 }

@@ -113,7 +113,8 @@ func (r *Context) domainServerRenew(c *fsmpb.DomainServerRenew) (*fsmpb.Result, 
 	if err := cmp.Or(r.requireCase(c.GetCase()), r.requireDecided(old)); err != nil {
 		return nil, err
 	}
-	if forbidding := FirstOf(old.Statuses, registry.StatusPendingDelete, registry.StatusPendingTransfer); forbidding != "" {
+	forbidding := cmp.Or(deletionBar(&r.tx.ReadTx, old), FirstOf(old.Statuses, registry.StatusPendingTransfer))
+	if forbidding != "" {
 		return nil, Refuse(registry.CodeStatusProhibits, "status", string(forbidding), "the status forbids renewal: restore a deleted name first, and let a transfer end")
 	}
 	years, err := policy.PeriodYears(tld, c.GetPeriodYears())

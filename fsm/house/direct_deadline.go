@@ -112,7 +112,7 @@ func putOff(ctx *core.Context, p *registry.PaymentRequest, d *registry.Domain, l
 	item := itemFor(p, d.Name)
 	item.LastDay, item.DaysWaited = lastDay, daysWaited
 	if isFinal(ctx.Read(), d) && item.MissedAt.IsZero() { // a long wait buries it in the history
-		item.MissedAt = missedDeadline(ctx.Read(), d)
+		item.MissedAt = core.MissedDeadline(ctx.Read(), d)
 	}
 	ctx.Tx().PutPaymentRequest(p)
 	ctx.MoveDeadline(d, to)

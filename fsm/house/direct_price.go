@@ -2,11 +2,8 @@ package house
 
 import (
 	"cmp"
-	"math"
-	"time"
 
 	"cadastre/fsm/core"
-	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/money"
 	"cadastre/registry/policy"
@@ -41,7 +38,7 @@ func RenewalItem(tx *store.ReadTx, d *registry.Domain, years uint32) (registry.P
 // OwnRenewalItem is RenewalItem for what the registrant can buy without staff.
 func OwnRenewalItem(tx *store.ReadTx, d *registry.Domain, years uint32) (registry.PaymentItem, error) {
 	item, err := RenewalItem(tx, d, years)
-	if err == nil && item.Operation == registry.OperationRestore && missedDeadline(tx, d).IsZero() {
+	if err == nil && item.Operation == registry.OperationRestore && core.MissedDeadline(tx, d).IsZero() {
 		err = core.Refuse(registry.CodeStatusProhibits, "name", string(d.Name), "the name was not deleted for lack of payment; ask the registry's staff to restore it")
 	}
 	return item, err
@@ -69,7 +66,10 @@ func pricedItem(tx *store.ReadTx, d *registry.Domain, years uint32) (item regist
 	forbidding := core.FirstOf(d.Statuses, registry.StatusPendingCreate)
 	if d.Phase == registry.PhaseRedemption {
 		item.Operation, item.Years = registry.OperationRestore, yearsOfRestore(tx, d)
-		item.FeeMinor = policy.RetailPrice(tx, tld, policy.Sale{Operation: item.Operation, Domain: d, Registrar: d.Sponsor, At: tx.Now()}, tax).Minor()
+		if !core.RenewalRestores(tx, d) {
+			restore := policy.Sale{Operation: item.Operation, Domain: d, Registrar: d.Sponsor, At: tx.Now()}
+			item.FeeMinor = policy.RetailPrice(tx, tld, restore, tax).Minor()
+		}
 	} else {
 		item.Years, err = policy.PeriodYears(tld, years)
 		err = cmp.Or(err, policy.CheckTerm(tx.Now(), policy.AddYears(d.ExpiresAt, item.Years)))
@@ -110,33 +110,10 @@ func payableItem(tx *store.ReadTx, name registry.DomainName) (*registry.Domain, 
 		return nil, registry.PaymentItem{}
 	}
 	item, err := pricedItem(tx, d, 0) // a name with a RenewalBar needs the warning too
-	if err != nil || d.Phase == registry.PhaseRedemption && missedDeadline(tx, d).IsZero() {
+	if err != nil || d.Phase == registry.PhaseRedemption && core.MissedDeadline(tx, d).IsZero() {
 		return nil, registry.PaymentItem{}
 	}
 	return d, item
-}
-
-// missedDeadline returns by when a name had to be paid that expiry has deleted. It is zero for any other name.
-func missedDeadline(tx *store.ReadTx, d *registry.Domain) (deadline time.Time) {
-	var deletion *store.Version
-	seen := 0
-	tx.VersionsBack(d.ROID, math.MaxUint64, 0, func(v *store.Version) bool {
-		before := v.Domain()
-		if seen++; before.Phase != registry.PhaseNone {
-			deletion = v
-			return seen < core.MaxLaterVersions
-		}
-		if deletion == nil || deletion.ActorKind != uint32(fsmpb.ActorKind_ACTOR_KIND_SYSTEM) || core.IsUngranted(before) {
-			return false
-		}
-		hadPassed := func(at time.Time) bool { return !at.IsZero() && !at.After(deletion.Domain().UpdatedAt) }
-		isUnverified := before.Verification != nil && hadPassed(before.Verification.DeleteAt)
-		if end := cmp.Or(before.ExpiryGraceEndsAt, before.ExpiresAt); hadPassed(end) && !isUnverified {
-			deadline = end
-		}
-		return false
-	})
-	return deadline
 }
 
 func errNotBilled(name registry.DomainName) error {

@@ -97,7 +97,7 @@ func (t *timelyRestore) add(asked *registry.PaymentItem) bool {
 		return false
 	}
 	t.ctx.AddWork(1)
-	deadline := missedDeadline(tx, d)
+	deadline := core.MissedDeadline(tx, d)
 	item, err := OwnRenewalItem(tx, d, 0)
 	if err != nil || !isForSale(tx, t.paid, &item) || !timelyAmount(tx, deadline, t.paid).IsPositive() || t.isOrdered(d) {
 		return false
@@ -150,7 +150,7 @@ func priceAt(ctx *core.Context, deadline time.Time, d *registry.Domain, restore 
 // withoutFeeIfTimely returns the restore of a name for the price of its renewal if the customer has that much
 // unspent money which came before expiry deleted it. Otherwise it returns the item as it is.
 func withoutFeeIfTimely(ctx *core.Context, d *registry.Domain, item registry.PaymentItem) registry.PaymentItem {
-	deadline := missedDeadline(ctx.Read(), d)
+	deadline := core.MissedDeadline(ctx.Read(), d)
 	if deadline.IsZero() {
 		return item
 	}

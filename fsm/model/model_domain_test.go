@@ -216,7 +216,8 @@ func (m *Model) domainRenew(actor string, c *fsmpb.DomainRenew) registry.Code {
 		return registry.CodeObjectDoesNotExist
 	case d.Sponsor != actor, !m.Registrars[actor].Accredited:
 		return registry.CodeAuthorization
-	case hasAny(d.Statuses, "clientRenewProhibited", "serverRenewProhibited", "pendingDelete", "pendingTransfer"):
+	case hasAny(d.Statuses, "clientRenewProhibited", "serverRenewProhibited", "pendingTransfer"),
+		d.Phase != "" && !m.isSavedByRenewal(d):
 		return registry.CodeStatusProhibits
 	case d.ExpiresAt.Format(time.DateOnly) != c.GetCurrentExpiryDate():
 		return registry.CodeParameterPolicy
@@ -233,6 +234,9 @@ func (m *Model) domainRenew(actor string, c *fsmpb.DomainRenew) registry.Code {
 	if code := m.pay(actor, m.PricesOf(d), c.GetFee(), price); code != registry.CodeOK {
 		return code
 	}
+	d.Phase = ""
+	d.PhaseEndsAt = time.Time{}
+	d.Statuses = without(d.Statuses, "pendingDelete")
 	before := d.ExpiresAt
 	d.ExpiresAt, d.ExpiryGraceEndsAt = expiry, time.Time{}
 	d.Graces = append(m.running(d.Graces, m.Now), Grace{Kind: "renew", Before: before, After: expiry, EndsAt: m.days(m.Policy.RenewGraceDays), Charge: m.charge("renew", actor, d.Name, int(years), price)})

@@ -22,6 +22,10 @@ func (m *Model) restorable(actor string, d *Domain, phase string) registry.Code 
 	}
 }
 
+func (m *Model) isSavedByRenewal(d *Domain) bool {
+	return m.Policy.RenewalRestores && d.DeletedByExpiry && m.restorable(d.Sponsor, d, "redemption") == registry.CodeOK
+}
+
 // restoreRequest is RFC 3915 section 4.2.5; the renewal of an expired name must be payable.
 func (m *Model) restoreRequest(actor string, c *fsmpb.DomainRestoreRequest) registry.Code {
 	d := m.Domains[c.GetName()]

@@ -20,6 +20,7 @@ type Policy struct {
 	TransferGraceDays, TransferPendingDays      uint32
 	RedemptionDays, PendingDeleteDays           uint32
 	RestoreReportDays                           uint32
+	RenewalRestores                             bool
 	ExpiryGraceDays                             uint32        // of an expired name that is not renewed by itself
 	PurgeTime                                   time.Duration // after midnight; 0: at any time
 	MaxDS                                       int
@@ -110,6 +111,7 @@ type Domain struct {
 	RestoreRenews                   bool          // it had expired by then
 	RestoredExpiredAt               time.Time     // the grace period of its automatic renewal begins then
 	RestoreRenewMinor               int64         // what a renewal cost then
+	DeletedByExpiry                 bool
 	DeletedByCommand                bool
 }
 

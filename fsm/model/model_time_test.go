@@ -150,6 +150,7 @@ func (m *Model) expire(d *Domain, at time.Time) {
 		return
 	}
 	m.redeem(d, at)
+	d.DeletedByExpiry = true
 	m.tell(d.Sponsor, "redemption", d.Name, fmt.Sprintf("expires %s act %s", day(d.ExpiresAt), day(d.PhaseEndsAt)))
 }
 

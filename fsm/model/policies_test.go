@@ -23,10 +23,12 @@ func varieties() []variety {
 		{name: "lets expire and keeps hosts", newest: true, change: func(p *registry.TLDPolicy) { p.AutoRenew, p.SacrificialDomain = false, "kept.example" }},
 		{name: "expires late and purges at two", newest: true, change: func(p *registry.TLDPolicy) {
 			p.AutoRenew, p.ExpiryGraceDays, p.PurgeTimeSeconds = false, 20, 50400
+			p.RenewalRestores = true
 			p.DataModel, p.IDNTables, p.IDNVariantsForRegistrar = registry.DataModelPerRegistrar, []string{"und-Latn", "ru"}, true
 		}},
 		{name: "launches, thin with host attributes", newest: true, launch: true, change: func(p *registry.TLDPolicy) {
 			p.AutoRenew, p.HostAttributes, p.DataModel, p.RegistrantRequired = false, true, registry.DataModelThin, false
+			p.RenewalRestores = true
 		}},
 		{name: "launches", newest: true, launch: true, change: func(p *registry.TLDPolicy) {
 			p.SacrificialDomain, p.IDNTables = "kept.example", []string{"und-Latn", "ru"}
@@ -56,6 +58,7 @@ func modelPolicy(p *registry.TLDPolicy) model.Policy {
 		TLD: "example", CreatePriceMinor: p.CreatePriceMinor, RenewPriceMinor: p.RenewPriceMinor, TransferPriceMinor: p.TransferPriceMinor, RestorePriceMinor: p.RestorePriceMinor,
 		MinYears: p.MinPeriodYears, MaxYears: p.MaxPeriodYears, AutoRenew: p.AutoRenew, AddGraceDays: p.AddGraceDays, RenewGraceDays: p.RenewGraceDays, AutoGraceDays: p.AutoRenewGraceDays,
 		TransferGraceDays: p.TransferGraceDays, TransferPendingDays: p.TransferPendingDays, RedemptionDays: p.RedemptionDays, PendingDeleteDays: p.PendingDeleteDays, RestoreReportDays: p.RestoreReportDays,
+		RenewalRestores: p.RenewalRestores,
 		ExpiryGraceDays: p.ExpiryGraceDays, PurgeTime: time.Duration(p.PurgeTimeSeconds) * time.Second, MaxDS: int(p.MaxDelegationSigners),
 		MinNameServers: int(p.MinNameServers), MaxNameServers: int(p.MaxNameServers), MaxContacts: int(p.MaxContacts), RegistrantRequired: p.RegistrantRequired, Reserved: p.ReservedLabels,
 		DataModel: p.DataModel.String(), Phases: modelPhases(p.LaunchPhases), HostAttributes: p.HostAttributes, Sacrificial: string(p.SacrificialDomain), Premium: map[string]model.Prices{},

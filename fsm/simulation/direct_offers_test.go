@@ -84,7 +84,8 @@ func (b *books) newOffer(e *event, d *registry.Domain, o retailOffer) {
 	if o.Years > 0 {
 		renewal = b.retailDue(e, d, "renew", o.Years, o.at)
 	}
-	if o.Operation == registry.OperationRestore {
+	isSavedByRenewal := r.hasLapsed && e.is.policyOf(d.Name).RenewalRestores
+	if o.Operation == registry.OperationRestore && !isSavedByRenewal {
 		fee = b.retailDue(e, d, "restore", 0, o.at)
 	}
 	isRepeated := slices.ContainsFunc(r.offers, func(old retailOffer) bool {

@@ -269,7 +269,9 @@ func withPrefix(all registry.Statuses, prefix string) (out []registry.Status) {
 }
 
 func (g *dice) domainRenew() proto.Message {
-	d := g.own(isLiving)
+	d := g.own(func(d *registry.Domain) bool {
+		return isLiving(d) || d.Phase == registry.PhaseRedemption && g.policyOf(d.Name).RenewalRestores
+	})
 	return about(d, func(name string) proto.Message {
 		years := g.policyOf(d.Name).MinPeriodYears + uint32(g.IntN(4)/3)
 		return &fsmpb.DomainRenew{

@@ -46,6 +46,9 @@ func (b *books) holders(e *event, t *touch) {
 	}
 	if t.effects.has(returns) {
 		isRestored := e.does == "domain_restore_report" && e.by == old.Sponsor || e.does == "domain_server_restore"
+		if e.does == "domain_renew" && e.by == old.Sponsor || e.does == "domain_server_renew" {
+			isRestored = r.hasLapsed && old.Phase == registry.PhaseRedemption && e.was.policyOf(d.Name).RenewalRestores
+		}
 		if sold := e.saleOf(d.Name); sold != nil {
 			isRestored = r.hasLapsed || b.requests[sold.Request]
 		}

@@ -1,0 +1,68 @@
+package core
+
+import (
+	"cmp"
+	"math"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// RenewalRestores reports whether the name is deleted, and its TLD lets a plain renewal bring it back.
+func RenewalRestores(tx *store.ReadTx, d *registry.Domain) bool {
+	return d.Phase == registry.PhaseRedemption && hasRestoringRenewals(tx, d.TLD) && !MissedDeadline(tx, d).IsZero()
+}
+
+func hasRestoringRenewals(tx *store.ReadTx, name registry.DomainName) bool {
+	tld, found := tx.TLD(name)
+	return found && tld.Policy.RenewalRestores
+}
+
+// deletionBar returns the status by which a deletion forbids a renewal, "" if there is none.
+func deletionBar(tx *store.ReadTx, d *registry.Domain) registry.Status {
+	if RenewalRestores(tx, d) {
+		return ""
+	}
+	return FirstOf(d.Statuses, registry.StatusPendingDelete)
+}
+
+// MissedDeadline returns by when a name had to be renewed that expiry has deleted. It is zero for any
+// other name. An import does not say why a name was deleted. Where renewals restore, one counts that
+// had expired when it arrived.
+func MissedDeadline(tx *store.ReadTx, d *registry.Domain) time.Time {
+	before, deletion := lastDeletion(tx, d)
+	if deletion == nil {
+		return time.Time{}
+	}
+	if isImported(deletion) && hasRestoringRenewals(tx, d.TLD) && !d.ExpiresAt.After(deletion.At) {
+		return d.ExpiresAt
+	}
+	if before == nil || deletion.ActorKind != uint32(fsmpb.ActorKind_ACTOR_KIND_SYSTEM) || IsUngranted(before) {
+		return time.Time{}
+	}
+	hadPassed := func(at time.Time) bool { return !at.IsZero() && !at.After(deletion.Domain().UpdatedAt) }
+	isUnverified := before.Verification != nil && hadPassed(before.Verification.DeleteAt)
+	end := cmp.Or(before.ExpiryGraceEndsAt, before.ExpiresAt)
+	if !hadPassed(end) || isUnverified {
+		return time.Time{}
+	}
+	return end
+}
+
+// lastDeletion returns the version since which a name is deleted, and the name as it was before. That is
+// nil if it arrived deleted, or lies more than MaxLaterVersions back.
+func lastDeletion(tx *store.ReadTx, d *registry.Domain) (before *registry.Domain, deletion *store.Version) {
+	seen := 0
+	tx.VersionsBack(d.ROID, math.MaxUint64, 0, func(v *store.Version) bool {
+		if then := v.Domain(); then.Phase == registry.PhaseNone {
+			before = then
+			return false
+		}
+		deletion = v
+		seen++
+		return seen < MaxLaterVersions
+	})
+	return before, deletion
+}
