@@ -10,7 +10,7 @@ import (
 
 // storageDescs describes the numbers about the disk, the log and what is turned away.
 type storageDescs struct {
-	free, lowWater, isLow, refused                      *prometheus.Desc
+	free, used, lowWater, isLow, refused                *prometheus.Desc
 	logFirst, logEntryBytes, logFileBytes, logOldestAge *prometheus.Desc
 	level, levelSupported, scrubOverdue                 *prometheus.Desc
 }
@@ -18,6 +18,7 @@ type storageDescs struct {
 func newStorageDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *storageDescs {
 	return &storageDescs{
 		free:          desc("disk_free_bytes", "Free space on the file system of the data directory."),
+		used:          desc("disk_used_ratio", "Part of the file system of the data directory that is in use, from 0 to 1."),
 		lowWater:      desc("disk_low_water_bytes", "Free space below which this node accepts no changes as leader."),
 		isLow:         desc("disk_low", "1 while this node accepts no changes because its disk is nearly full, else 0."),
 		refused:       desc("proposals_refused_total", "Commands that this node refused as leader before they entered the log.", "reason"),
@@ -38,6 +39,7 @@ func (d *storageDescs) collect(out chan<- prometheus.Metric, n *node) {
 	}
 	disk := n.raft.Disk()
 	gauge(d.free, float64(disk.FreeBytes))
+	gauge(d.used, float64(disk.UsedPercent)/100)
 	gauge(d.lowWater, float64(disk.LowWaterBytes))
 	gauge(d.isLow, boolValue(disk.IsLow))
 	for reason, count := range n.raft.Refusals() {

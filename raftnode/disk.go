@@ -47,6 +47,8 @@ type diskSpace struct {
 	free  atomic.Uint64
 	low   atomic.Uint64 // the mark in force
 	level atomic.Int32
+
+	usedPercent atomic.Uint64
 }
 
 // DiskStatus is the room for a node's data.
@@ -54,6 +56,8 @@ type DiskStatus struct {
 	SizeBytes     uint64
 	FreeBytes     uint64
 	LowWaterBytes uint64
+	// UsedPercent is as df has it, which leaves out the blocks that are reserved.
+	UsedPercent uint64
 	// IsLow says whether this node takes no new commands for want of space.
 	IsLow bool
 	// IsShort says that it is about to be so, or is.
@@ -64,7 +68,10 @@ type DiskStatus struct {
 func (n *Node) Disk() DiskStatus {
 	d := n.disk
 	free, mark, isLow := d.free.Load(), d.low.Load(), diskLevel(d.level.Load()) != diskAmple
-	return DiskStatus{SizeBytes: d.size.Load(), FreeBytes: free, LowWaterBytes: mark, IsLow: isLow, IsShort: isLow || free < mark/highWaterDenominator*highWaterNumerator}
+	return DiskStatus{
+		SizeBytes: d.size.Load(), FreeBytes: free, LowWaterBytes: mark, UsedPercent: d.usedPercent.Load(),
+		IsLow: isLow, IsShort: isLow || free < mark/highWaterDenominator*highWaterNumerator,
+	}
 }
 
 // HasRoom measures the free space now, and reports whether it is above the low-water mark. It is for a
@@ -92,6 +99,16 @@ func measureDisk(dir string) (free, size uint64, err error) {
 	return uint64(fs.Bavail) * block, fs.Blocks * block, nil //nolint:unconvert // Bavail is signed on some systems
 }
 
+// usedPercent is 0 for a file system that cannot be measured.
+func usedPercent(dir string, free uint64) uint64 {
+	var fs unix.Statfs_t
+	if unix.Statfs(dir, &fs) != nil {
+		return 0
+	}
+	used := (fs.Blocks - fs.Bfree) * uint64(fs.Bsize)
+	return 100 * used / max(1, used+free)
+}
+
 // sample measures and reports a change of level. An unmeasurable file system changes
 // nothing: that it cannot be asked says nothing about its room.
 func (d *diskSpace) sample() {
@@ -105,6 +122,7 @@ func (d *diskSpace) sample() {
 		mark = max(minLowWaterBytes, min(defaultLowWaterBytes, size/defaultLowWaterPart))
 	}
 	d.size.Store(size)
+	d.usedPercent.Store(usedPercent(d.dir, free))
 	d.free.Store(free)
 	d.low.Store(mark)
 	was := diskLevel(d.level.Load())

@@ -54,6 +54,8 @@ var metricRules = []metricRule{
 		text: "copied the whole database {value} times in an hour", command: `restart it; if that does not help, see docs/operators/nodes.md, "Rebuild a node"`},
 	{alert: "CadastreNodeFailed", urgency: Now, series: []string{"cadastre_node_failed"}, op: "==", limit: 1,
 		text: "has failed, and answers only DNS until it is restarted", command: `see docs/operators/emergencies.md, "A disk hangs or fails"`},
+	{alert: "CadastreDiskFilling", urgency: Soon, series: []string{"cadastre_disk_used_ratio"}, op: ">", limit: 0.79,
+		hold: time.Hour, text: "its disk is at least 80% full", command: "free some space, or enlarge the disk"},
 	{alert: "CadastreDiskHangs", urgency: Now, series: []string{"cadastre_disk_stalled"}, op: "==", limit: 1, hold: time.Minute,
 		text: "has waited for its disk for more than a minute", command: `see docs/operators/emergencies.md, "A disk hangs or fails"`},
 	{alert: "CadastreDiskStalls", urgency: Soon, series: []string{"cadastre_disk_stalls_total"}, measure: increase, window: time.Hour, op: ">", limit: 0,

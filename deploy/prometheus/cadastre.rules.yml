@@ -76,6 +76,14 @@ groups:
           summary: "{{ $labels.instance }} copies the whole database repeatedly"
           description: "A healthy node copies the database once and then follows the log. Restart the node. If that does not help, see docs/operators/nodes.md, \"Rebuild a node\"."
 
+      - alert: CadastreDiskFilling
+        expr: cadastre_disk_used_ratio > 0.79
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "the disk of {{ $labels.instance }} is at least 80% full"
+          description: "Free some space on the file system of the data directory, or enlarge it, before registrations are refused."
+
       - alert: CadastreDiskLow
         expr: cadastre_disk_low == 1
         labels: {severity: critical}
