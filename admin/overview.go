@@ -55,6 +55,7 @@ func (s *Service) Overview(ctx context.Context, req *clusterpb.OverviewRequest) 
 		out.Escrow = escrowStatus(tx, tx.TLDs(), &clusterpb.EscrowStatusRequest{})
 		reading := health.ReadingOf(out)
 		reading.Retired = retiredServers(tx)
+		reading.Ends = readEnds(tx, asked)
 		reading.Unread = unread
 		reading.Judge(out, time.Now())
 		return nil

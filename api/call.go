@@ -59,6 +59,7 @@ func (c *call) serve() (err error) {
 	if err := c.authorize(); err != nil {
 		return err
 	}
+	c.noteTokenUse()
 	body, err := c.readBody()
 	if err != nil {
 		return err

@@ -37,7 +37,8 @@ type Cluster interface {
 	CatchUp(context.Context) error
 	// Identify returns the owner of a certificate that TLS has verified.
 	Identify(context.Context, *x509.Certificate) (*fsmpb.SessionOpen, error)
-	// Propose commits the record that somebody reads personal data, or an answer to keep. All else goes through Admin.
+	// Propose commits the record that somebody reads personal data or uses a token, or an answer to keep.
+	// All else goes through Admin.
 	Propose(context.Context, *fsmpb.Command) (*fsmpb.Result, error)
 }
 

@@ -74,7 +74,7 @@ type plan struct {
 }
 
 // harmfulVerbs begin the buttons of changes that take something away from somebody.
-var harmfulVerbs = []string{"Delete", "Drop", "Empty", "Erase", "Hold", "Redirect", "Reject", "Remove", "Retire", "Revoke", "Suspend"}
+var harmfulVerbs = []string{"Delete", "Drop", "Empty", "Erase", "Hold", "Redirect", "Reject", "Remove", "Retire", "Revoke", "Shut", "Suspend"}
 
 // IsHarmful reports whether the preview is shown in the colour of a warning.
 func (p *plan) IsHarmful() bool {

@@ -93,7 +93,11 @@ func invitationPage(req *request) error {
 	}
 	h := head{Title: "Your invitation"}
 	err = req.view(func(tx *store.ReadTx) error {
-		h.Subtitle = open.GetName() + ", you are invited to work for " + sponsorName(tx, registry.RegistrarID(open.GetRegistrar())) + " in the registry's console."
+		employer := ""
+		if id := registry.RegistrarID(open.GetRegistrar()); id != "" {
+			employer = " for " + sponsorName(tx, id)
+		}
+		h.Subtitle = open.GetName() + ", you are invited to work" + employer + " in the registry's console."
 		return nil
 	})
 	if err != nil {

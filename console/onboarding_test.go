@@ -92,21 +92,9 @@ func TestStoryRegistrarFromInvitationToItsFirstName(t *testing.T) {
 	s.sendMailTo(t, relay)
 	staff := s.browser(t, "operator")
 	password := addAndInvite(staff)
-	var link string
-	eventually(t, "the invitation is mailed", func() bool {
-		for _, m := range relay.Take() {
-			if slices.Contains(m.To, "maria@acme.test") {
-				link = httpsLink.FindString(m.Body)
-			}
-		}
-		return link != ""
-	})
+	link := mailedInvitation(t, relay, "maria@acme.test")
 
-	b := s.browser(t, "")
-	b.call("WebAuthn.enable", params{})
-	b.call("WebAuthn.addVirtualAuthenticator", params{"options": params{
-		"protocol": "ctap2", "transport": "internal", "hasResidentKey": true, "hasUserVerification": true, "isUserVerified": true,
-	}})
+	b := s.newDevice(t)
 	b.open(link)
 	b.has("maria, you are invited to work for Acme Ltd")
 	b.inspect("invitation")

@@ -8,6 +8,7 @@ import (
 	"encoding/pem"
 	"slices"
 	"strings"
+	"time"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/textfile"
@@ -30,6 +31,8 @@ func peopleRoutes() []route {
 		{Path: "/people/end", Access: keepers, Change: endOthersLogin},
 		{Path: "/people/set", Access: keepers, Change: setPerson},
 		{Path: "/people/remove", Access: keepers, Change: removePerson},
+		{Path: "/people/invite", Access: access{Staff: registry.KeeperRole}, Change: inviteStaff},
+		{Path: "/people/shut-out", Access: access{Staff: registry.KeeperRole}, Change: shutOutStaff},
 	}
 }
 
@@ -66,8 +69,9 @@ func (req *request) peopleTabs() []link {
 
 func peopleList(req *request) (*list, error) {
 	add := link{Text: "Add a person", URL: "/people/set"}
+	invite := link{Text: "Invite a colleague", URL: "/people/invite"}
 	l := &list{
-		Head: head{Title: "People", Actions: []link{add}}, Tabs: req.peopleTabs(), Empty: "Nobody is found.", First: add,
+		Head: head{Title: "People", Actions: []link{invite, add}}, Tabs: req.peopleTabs(), Empty: "Nobody is found.", First: add,
 		Filters: []field{{Name: "q", Label: "Name or role"}},
 		Columns: []column{{Name: "name", Label: "Name"}, {Name: "registrar", Label: "Works for"}, {Name: "roles", Label: "Roles"}, {Name: "tlds", Label: "TLDs"}, {Name: "logins", Label: "Logs in by"}},
 	}
@@ -103,6 +107,9 @@ func personRow(p *registry.Person, logins *registry.Logins) row {
 	}
 	if len(logins.Passkeys) > 0 {
 		ways = append(ways, "passkey")
+	}
+	if logins.Invitation.IsOpen(time.Now()) {
+		ways = append(ways, "open invitation")
 	}
 	return row{Cells: []cell{
 		{Text: personName(p), URL: personURL("/people/show", p)},
@@ -347,6 +354,6 @@ func warnOfRolesLeft(tx *store.ReadTx, p *registry.Person, removal *plan) {
 		removal.Warnings = []string{"Everybody with a staff certificate who is not listed then has all roles."}
 		return
 	}
-	removal.Warnings = []string{"With a staff certificate, " + p.Name + " can still log in, and then has " + roles + ". To prevent that, also run: " +
-		commandLine("operator", "revoke", p.Name)}
+	removal.Warnings = []string{"With a staff certificate, " + p.Name + " can still log in, and then has " + roles +
+		". To prevent that, choose “Shut out” instead."}
 }

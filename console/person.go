@@ -76,6 +76,9 @@ func (req *request) showPerson(p *registry.Person) error {
 	} else if !page.IsOwn {
 		h.Actions = append(h.Actions, link{Text: "Remove this person", URL: personURL("/people/remove", p)})
 	}
+	if p.Registrar == "" && p.Name != registry.Others && !page.IsOwn {
+		h.Actions = append(h.Actions, staffAccessLinks(p)...)
+	}
 	if logins.IsRevoked {
 		h.Subtitle += " The certificates were revoked, so OpenID is refused too, until that identity is removed or replaced."
 	}

@@ -9,6 +9,7 @@ import (
 	"cadastre/epp/orders"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/visible"
 	"cadastre/registry"
 )
 
@@ -74,7 +75,12 @@ func (req *request) planPin(r *registry.Registrar) (*plan, error) {
 		p.Rows = append(p.Rows, difference{Subject: "All other certificates", Before: "Admitted", After: "Refused"})
 		p.Warnings = []string{"None is pinned so far. Pin the one that your programs use now first, or their sessions end."}
 	}
-	return p, nil
+	return p, req.readVisible(func(v *visible.View) error {
+		if !isOwn && v.KeepsReminders() {
+			update.IssuedCertificates = []*fsmpb.PinnedCertificate{core.CertificateToProto(cert)}
+		}
+		return nil
+	})
 }
 
 func unpinCertificate(req *request, r *registry.Registrar) (*change, error) {

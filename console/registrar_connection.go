@@ -113,8 +113,8 @@ func admittingCertificates(r *registry.Registrar, nodes nodeActivities) []regist
 	for _, sum := range r.CertificateSHA256 {
 		known[string(sum)] = registrarCertificate{SHA256: hex.EncodeToString(sum), IsPinned: true}
 	}
-	for _, own := range r.OwnCertificates {
-		known[string(own.SHA256)] = registrarCertificate{SHA256: hex.EncodeToString(own.SHA256), IsPinned: true, ExpiresAt: own.ExpiresAt}
+	for _, c := range r.DatedCertificates() {
+		known[string(c.SHA256)] = registrarCertificate{SHA256: hex.EncodeToString(c.SHA256), IsPinned: true, ExpiresAt: c.ExpiresAt}
 	}
 	for _, n := range nodes {
 		for _, used := range n.GetCertificates() {

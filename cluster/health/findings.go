@@ -101,6 +101,7 @@ func (r *Reading) Findings(now time.Time) []Finding {
 	r.backupFindings(now, on)
 	r.zoneFindings(now, on)
 	r.escrowFindings(on)
+	r.endFindings(now, on)
 	r.agreementFindings(on)
 	r.watchFindings(on)
 	r.nameServerFindings(on)

@@ -22,6 +22,8 @@ type Reading struct {
 	// of the above is missing or old.
 	Retired []RetiredServer
 	Unread  map[string]error
+	// Ends too is known only to that node.
+	Ends Ends
 }
 
 // ReadingOf returns what an overview reports.

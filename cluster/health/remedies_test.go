@@ -18,7 +18,7 @@ const printsNoCommand = "it prints no command"
 var untriedRemedies = map[string][]string{
 	printsNoCommand: {
 		"NoLeader", "NodeProblem", "NodeLags", "DiskLow", "ClocksDiffer", "TwoLeaders", "Unread", "BackupMissing",
-		"EscrowNoSender", "SecondaryAhead", "HeartbeatFails", "NoAlarms",
+		"EscrowNoSender", "SecondaryAhead", "HeartbeatFails", "NoAlarms", "PinnedCertificate", "APIToken", "EscrowKey",
 	},
 	"the command only shows the cause, which a person has to remove": {
 		"LeaderSilent", "CommitSlow", "MailBroken", "MailFailed", "AlarmUndelivered", "TrademarkListStale",

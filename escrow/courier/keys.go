@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/crypto/ssh"
 
@@ -62,4 +63,22 @@ func CheckRecipients(old, next []registry.EscrowRecipient) error {
 		}
 	}
 	return nil
+}
+
+// KeyEnd returns the first of the next days on which no deposit can be encrypted to a recipient's keys,
+// and zero if there is none. It asks as the encryption does, which chooses among the subkeys.
+func KeyEnd(pgpKey string, now time.Time, days int) time.Time {
+	keys, err := sealed.ParseRecipient([]byte(pgpKey), "pgp_key")
+	if err != nil {
+		return now
+	}
+	for day := 1; day <= days; day++ {
+		at := now.AddDate(0, 0, day)
+		for _, key := range keys {
+			if _, can := key.EncryptionKey(at); !can {
+				return at
+			}
+		}
+	}
+	return time.Time{}
 }

@@ -88,6 +88,9 @@ func (rules *Rules) requireRoleToDecide(tx *store.ReadTx, operator string, p *re
 	if p.Group == registry.ApproveRegistration {
 		return requireRoleOf(tx, operator, command, ForSupport)
 	}
+	if invitesStaff(command.GetPersonSet()) && operator != p.Author && mayApproveInvitation(tx, operator) {
+		return nil
+	}
 	return requireRoleOf(tx, operator, command, command.row.From)
 }
 

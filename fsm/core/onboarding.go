@@ -31,7 +31,7 @@ func (k *Checker) registrarTestPass(c *fsmpb.RegistrarTestPass) {
 	k.Require(slices.Contains(registry.TestOperations(), registry.TestOperation(c.GetOperation())), "operation", "", "the technical test has no such operation")
 }
 
-// CertificateToProto returns a registrar's own certificate as commands have it.
+// CertificateToProto returns a pinned certificate as commands have it.
 func CertificateToProto(c *registry.PinnedCertificate) *fsmpb.PinnedCertificate {
 	return &fsmpb.PinnedCertificate{Sha256: c.SHA256, Subject: c.Subject, ExpiresAtMs: c.ExpiresAt.UnixMilli()}
 }
@@ -72,7 +72,23 @@ func (r *Context) describeOwnCertificates(registrar *registry.Registrar, added [
 	return nil
 }
 
-func (k *Checker) ownCertificates(list []*fsmpb.PinnedCertificate, others int) {
+// describeIssuedCertificates keeps the ends of the pinned certificates that the cluster's CA has issued.
+func describeIssuedCertificates(registrar *registry.Registrar, added []*fsmpb.PinnedCertificate) {
+	known := slices.Clone(registrar.IssuedCertificates)
+	for _, c := range added {
+		end := time.UnixMilli(c.GetExpiresAtMs()).UTC()
+		known = append(known, registry.PinnedCertificate{SHA256: c.GetSha256(), ExpiresAt: end})
+	}
+	registrar.IssuedCertificates = nil
+	for _, pinned := range registrar.CertificateSHA256 {
+		at := slices.IndexFunc(known, func(c registry.PinnedCertificate) bool { return bytes.Equal(c.SHA256, pinned) })
+		if at >= 0 {
+			registrar.IssuedCertificates = append(registrar.IssuedCertificates, known[at])
+		}
+	}
+}
+
+func (k *Checker) pinnedCertificates(list []*fsmpb.PinnedCertificate, others int) {
 	if len(list) > 0 {
 		k.Count("certificate", len(list)+others, maxRegistrarCertificates)
 	}
@@ -94,7 +110,7 @@ func (r *Context) invite(person *registry.Person, c *fsmpb.Invitation) {
 	if c.GetEmail() != "" {
 		logins.Invitation.NoticeKey = person.Name + "/" + strconv.FormatUint(at.Index, 10) + "." + strconv.FormatUint(uint64(at.InEntry), 10)
 		r.QueueNotice(&registry.Notice{
-			Recipient: registry.RegistrarRecipient(person.Registrar), Kind: registry.NoticeInvitation, Key: logins.Invitation.NoticeKey, Subject: person.Name,
+			Recipient: logins.Recipient(), Kind: registry.NoticeInvitation, Key: logins.Invitation.NoticeKey, Subject: person.Name,
 		}, r.tx.LeaderNow())
 	}
 	r.tx.PutLogins(logins)
@@ -109,7 +125,7 @@ func IsInvitedBy(tx *store.ReadTx, logins *registry.Logins, linkSHA256 []byte, n
 	if i.NoticeKey == "" {
 		return bytes.Equal(i.LinkSHA256, linkSHA256)
 	}
-	n, found := tx.Notice(registry.RegistrarRecipient(logins.Registrar), registry.NoticeInvitation, i.NoticeKey)
+	n, found := tx.Notice(logins.Recipient(), registry.NoticeInvitation, i.NoticeKey)
 	return found && hasFingerprint(n.Links, linkSHA256)
 }
 
@@ -123,7 +139,9 @@ func (k *Checker) invitation(c *fsmpb.PersonSet) {
 	if i == nil {
 		return
 	}
-	k.Require(c.GetRegistrar() != "", "invitation", "", "invitations are for a registrar's people; staff log in with their certificate or OpenID")
+	if invitesStaff(c) {
+		k.staffInvitation(c)
+	}
 	k.Require((i.GetEmail() == "") != (len(i.GetLinkSha256()) == 0), "invitation", "", "an invitation has either an e-mail address or a link")
 	if i.GetEmail() == "" {
 		k.SHA256("link", i.GetLinkSha256())

@@ -49,6 +49,7 @@ func (r *Context) registrarCreate(c *fsmpb.RegistrarCreate) (*fsmpb.Result, erro
 	if c.GetTesting() {
 		registrar.State = registry.RegistrarTesting
 	}
+	describeIssuedCertificates(registrar, c.GetIssuedCertificates())
 	if err := cmp.Or(r.requireOnlyHouse(registrar), r.describeOwnCertificates(registrar, c.GetOwnCertificates())); err != nil {
 		return nil, err
 	}

@@ -79,7 +79,8 @@ func maySetOwn(p *registry.Person, c *fsmpb.RegistrarUpdate) bool {
 	c.ProtoReflect().Range(func(field protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
 		switch field.Name() {
 		case "id":
-		case "add_certificate_sha256", "add_own_certificates", "remove_certificate_sha256", "add_sources", "remove_sources", "no_automation":
+		case "add_certificate_sha256", "add_own_certificates", "issued_certificates", "remove_certificate_sha256",
+			"add_sources", "remove_sources", "no_automation":
 			may = keepsNames(p)
 		case "low_balance_minor", "account_currency":
 			may = p.Has(registry.BillingRole) || p.Has(registry.ManagerRole)

@@ -46,6 +46,7 @@ func (r *Context) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 		return nil, err
 	}
 	setIf(&next.House, c.House)
+	describeIssuedCertificates(&next, c.GetIssuedCertificates())
 	if err := cmp.Or(r.requireOnlyHouse(&next), r.registrarChanging(old, &next), r.describeOwnCertificates(&next, c.GetAddOwnCertificates())); err != nil {
 		return nil, err
 	}

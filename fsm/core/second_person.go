@@ -34,6 +34,9 @@ func (r *Context) runOrPropose(command Command, rules *registry.ApprovalRules) (
 	}
 	effects := r.staffEffects | later
 	request := slices.DeleteFunc(append(groupsOfEffects(effects), groups...), func(g registry.ApprovalGroup) bool { return !rules.Asks(g) })
+	if invitesStaff(command.GetPersonSet()) {
+		request = []registry.ApprovalGroup{registry.ApprovePeople}
+	}
 	if len(request) == 0 || result.GetWaitingPayment() != 0 { // its assignment is what needs approval
 		return result, nil
 	}

@@ -56,6 +56,9 @@ func (r *Context) takeProof(c *fsmpb.SessionOpen, person *registry.Person, login
 		return ticket != nil && ticket.IsTicket && dropSession(logins, c.GetProof())
 	case registry.LoginByInvitation:
 		isInvited := IsInvitedBy(&r.tx.ReadTx, logins, c.GetProof(), r.tx.LeaderNow())
+		if isInvited && person.Registrar == "" {
+			r.acceptStaffInvitation(logins)
+		}
 		logins.Invitation = nil
 		return isInvited
 	case registry.LoginByPasskey:
@@ -76,9 +79,12 @@ func dropSession(logins *registry.Logins, tokenSHA256 []byte) (found bool) {
 	return len(logins.Sessions) < before
 }
 
-// sessionUse notes that somebody is still at work, or has logged out.
+// sessionUse notes that somebody is still at work or has logged out, or that an API token is in use.
 func (r *Context) sessionUse(c *fsmpb.SessionUse) (*fsmpb.Result, error) {
 	logins := r.tx.LoginsOf(registry.RegistrarID(c.GetRegistrar()), c.GetName())
+	if token := logins.APIToken(c.GetTokenSha256()); token != nil && r.Has(registry.LevelEndReminders) {
+		token.UsedAt = r.tx.LeaderNow()
+	}
 	if session := logins.Session(c.GetTokenSha256(), r.tx.LeaderNow()); session != nil && !c.GetIsLast() {
 		session.UsedAt = r.tx.LeaderNow()
 	} else {

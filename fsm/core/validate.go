@@ -215,7 +215,8 @@ func (k *Checker) registrarCreate(c *fsmpb.RegistrarCreate) {
 	k.Require(c.GetCreditLimitMinor() >= 0, "credit_limit", "", "a credit limit is not negative")
 	k.Require(c.GetLowBalanceMinor() >= 0, "low_balance", "", "a threshold of a low balance is not negative")
 	k.registrarPublic(c.GetPublic())
-	k.ownCertificates(c.GetOwnCertificates(), len(c.GetCertificateSha256()))
+	k.pinnedCertificates(c.GetOwnCertificates(), len(c.GetCertificateSha256()))
+	k.pinnedCertificates(c.GetIssuedCertificates(), 0)
 	k.registrarAccess(c.GetSources(), nil, c.GetThinTlds(), c.GetQueryRate(), c.GetTransformRate())
 }
 
@@ -235,7 +236,8 @@ func (k *Checker) registrarUpdate(c *fsmpb.RegistrarUpdate) {
 	k.registrarAccess(c.GetAddSources(), c.GetRemoveSources(), slices.Concat(c.GetAddThinTlds(), c.GetRemoveThinTlds()), c.GetQueryRate(), c.GetTransformRate())
 	k.registrarAccounts(c)
 	state := registry.RegistrarState(c.GetState())
-	k.ownCertificates(c.GetAddOwnCertificates(), 0)
+	k.pinnedCertificates(c.GetAddOwnCertificates(), 0)
+	k.pinnedCertificates(c.GetIssuedCertificates(), 0)
 	isTesting := state == registry.RegistrarTesting && k.Level >= registry.LevelOnboarding
 	k.Require(c.State == nil || isTesting || state == registry.RegistrarActive || state == registry.RegistrarSuspended, "state", fmt.Sprint(c.GetState()), "a registrar is active or suspended")
 	k.Require(c.State == nil || !c.GetDisable(), "state", fmt.Sprint(c.GetState()), "a registrar that is disabled is in no other state")

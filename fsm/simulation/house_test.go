@@ -35,10 +35,17 @@ func (g *dice) onboardingStep() proto.Message {
 		g.planned = append(g.planned, command(cluster(), pass, "registrar_test_pass"))
 	case 2:
 		update(&fsmpb.RegistrarUpdate{AddOwnCertificates: []*fsmpb.PinnedCertificate{{Sha256: g.sum(4), Subject: "CN=epp", ExpiresAtMs: g.inDays(90)}}})
+		if g.level >= registry.LevelEndReminders {
+			issued := []*fsmpb.PinnedCertificate{{Sha256: g.sum(4), ExpiresAtMs: g.inDays(90)}}
+			update(&fsmpb.RegistrarUpdate{AddCertificateSha256: [][]byte{g.sum(4)}, IssuedCertificates: issued})
+		}
 	case 3:
 		name, link := pick(g, registrarPeople()...), g.sum(4)
 		set := &fsmpb.PersonSet{Name: name, Registrar: id, Roles: numbers([]registry.PersonRole{registry.ManagerRole}), CertificateSha256: fingerprint(id, name)}
 		set.Invitation = pick(g, &fsmpb.Invitation{LinkSha256: link}, &fsmpb.Invitation{Email: "noc@registrar.example"})
+		if g.level >= registry.LevelStaffInvitations && g.oneIn(3) {
+			set = &fsmpb.PersonSet{Name: "clerk", Roles: []uint32{uint32(registry.ViewerRole)}, Invitation: set.GetInvitation()}
+		}
 		open := &fsmpb.SessionOpen{Name: name, Registrar: id, TokenSha256: g.sum(4), Way: uint32(registry.LoginByInvitation), Proof: link}
 		g.planned = append(g.planned, command(operator(root), set, "person_set"), command(cluster(), open, "session_open"))
 	default:

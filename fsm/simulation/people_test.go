@@ -38,8 +38,12 @@ func (b *books) rights(e *event) {
 		if name == "" {
 			continue
 		}
+		set := e.executed.GetPersonSet()
+		isSecondOfARule := name == e.approver && set.GetInvitation() != nil && set.GetRegistrar() == "" &&
+			!e.was.rules.Asks(registry.ApprovePeople) &&
+			slices.ContainsFunc(e.was.rules.Groups, func(g registry.ApprovalGroup) bool { return e.was.hasRole(name, g.Role(), "") })
 		for _, role := range rolesFor(e, from) {
-			b.require(e, e.was.hasRole(name, role, ""), rights, "%s does not have the role %v", name, role)
+			b.require(e, isSecondOfARule || e.was.hasRole(name, role, ""), rights, "%s does not have the role %v", name, role)
 		}
 		for _, t := range e.touched {
 			b.require(e, e.was.hasRole(name, 0, t.domain().TLD) || t.effects&^glue == 0, rights, "%s has no role where %s is", name, t.domain().Name)

@@ -46,6 +46,7 @@ func kinds() []kind {
 		{name: registry.NoticeLowBalance, find: findLowBalances, describe: describeBalance},
 		{name: "invoice", isAlone: true, find: findInvoices, describe: describeInvoice},
 		{name: "certificate", find: findCertificates, describe: describeCertificate},
+		{name: "token", find: findTokens, describe: describeToken},
 		{name: registry.NoticeInvitation, isAlone: true, isUrgent: true, describe: describeInvitation},
 		{name: "digest", isAlone: true, find: findDigests, describe: describeDigest},
 		{name: "approval", causedBy: sideOfProposal, find: findApprovals, describe: describeApproval},

@@ -1,7 +1,6 @@
 package mail
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -12,9 +11,6 @@ import (
 
 // maxDigestLines bounds the messages that a digest lists.
 const maxDigestLines = 200
-
-// certificateDays are how many days before its end a certificate is mailed about, the fewest first.
-var certificateDays = []int{3, 14, 30}
 
 // mailedRegistrars returns those that have an address and may log in.
 func mailedRegistrars(tx *store.ReadTx) []*registry.Registrar {
@@ -44,25 +40,6 @@ func describeBalance(_ *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 	account, _ := r.Account(n.Subject) // one that is closed has no warning level
 	b, isLow := tx.LowBalance(r, account)
 	return Item{Name: id, Amount: money.Of(b.BalanceMinor).Minus(money.Of(b.TaxMinor)).FormatWithCurrency(b.Currency), Limit: registry.FormatMoney(b.ThresholdMinor, b.Currency)}, isLow
-}
-
-func findCertificates(s *Sender, tx *store.ReadTx) (found []occasion) {
-	for _, r := range mailedRegistrars(tx) {
-		ends := s.certificates[r.ID]
-		stage := slices.IndexFunc(certificateDays, func(days int) bool { return ends.Before(s.now().Add(time.Duration(days) * day)) })
-		if stage >= 0 && ends.After(s.now()) {
-			date := ends.UTC().Format(time.RFC3339)
-			found = append(found, occasion{registry.RegistrarRecipient(r.ID), fmt.Sprint(date, "/", certificateDays[stage]), date})
-		}
-	}
-	return found
-}
-
-func describeCertificate(s *Sender, _ *store.ReadTx, n *registry.Notice) (Item, bool) {
-	_, id := n.Recipient.Parts()
-	ends, err := time.Parse(time.RFC3339, n.Subject)
-	isRenewed := s.certificates[registry.RegistrarID(id)].Truncate(time.Second).After(ends)
-	return Item{Name: id, Date: ends}, err == nil && !isRenewed
 }
 
 func findDigests(_ *Sender, tx *store.ReadTx) (found []occasion) {

@@ -17,6 +17,11 @@ func (o *objectCheck) registrarRecords() {
 			}
 			house = r.ID
 		}
+		for _, c := range r.IssuedCertificates {
+			if len(r.CertificateSHA256) == 0 || !r.HasCertificate(c.SHA256) {
+				o.problem(MissingReference, object, "it has the end of the certificate %x, which is not pinned", c.SHA256)
+			}
+		}
 		for _, c := range r.OwnCertificates {
 			if other := owners[string(c.SHA256)]; other != "" {
 				o.problem(WrongIndex, object, "its own certificate %x is also that of %s", c.SHA256, other)

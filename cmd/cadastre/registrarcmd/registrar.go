@@ -61,11 +61,6 @@ func newRegistrarListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	}
 }
 
-// readRegistrarFingerprints is ReadFingerprints for what the registrar is to log in with.
-func readRegistrarFingerprints(files []string, registrarID string) ([][]byte, error) {
-	return cli.ReadFingerprints(files, identity.AdmitRegistrar(registrarID))
-}
-
 // readOwnCertificates reads files with certificates that the registry did not issue.
 func readOwnCertificates(files []string) (list []*fsmpb.PinnedCertificate, err error) {
 	for _, file := range files {

@@ -96,7 +96,7 @@ certificate, password or deposit.`,
 
 // CreateRegistrar makes the registrar.
 func CreateRegistrar(ctx context.Context, client *cli.Client, spec *RegistrarSpec) (*fsmpb.Result, error) {
-	fingerprints, err := readRegistrarFingerprints(spec.Certificates, spec.ID)
+	fingerprints, ends, err := readIssuedCertificates(spec.Certificates, spec.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -137,5 +137,6 @@ func CreateRegistrar(ctx context.Context, client *cli.Client, spec *RegistrarSpe
 		PasswordHash: hash, CertificateSha256: fingerprints, OwnCertificates: own, House: spec.isHouse, Testing: spec.isTesting, Tlds: spec.TLDs,
 		Currency: spec.Currency, CreditLimitMinor: credit, OpeningDepositMinor: deposit, LowBalanceMinor: lowBalance, Roid: cli.RandomID(),
 		Sources: spec.sources, ThinTlds: spec.thinTLDs, QueryRate: spec.queryRate, TransformRate: spec.transformRate, Public: spec.publicMessage,
+		IssuedCertificates: endsToSend(ctx, client, ends),
 	}}})
 }

@@ -67,6 +67,8 @@ func (o *opening) apply(ctx context.Context, client *cli.Client, isDryRun bool) 
 	if isDryRun {
 		return "would be opened", nil
 	}
+	update := o.command.GetRegistrarUpdate()
+	update.IssuedCertificates = endsToSend(ctx, client, update.GetIssuedCertificates())
 	if _, err := client.Commit(ctx, o.command); err != nil {
 		return "not confirmed", err
 	}

@@ -222,11 +222,14 @@ func (p *openingPlan) addCertificates(r *clusterpb.Registrar, update *fsmpb.Regi
 	for _, file := range files {
 		own, err := readOwnCertificates([]string{p.path(file)})
 		if errors.Is(err, identity.ErrIssuedByRegistry) {
-			issued, err := readRegistrarFingerprints([]string{p.path(file)}, r.GetId())
+			issued, ends, err := readIssuedCertificates([]string{p.path(file)}, r.GetId())
 			if err != nil {
 				return err
 			}
-			update.AddCertificateSha256 = append(update.AddCertificateSha256, slices.DeleteFunc(issued, has)...)
+			if !has(issued[0]) {
+				update.AddCertificateSha256 = append(update.AddCertificateSha256, issued...)
+				update.IssuedCertificates = append(update.IssuedCertificates, ends...)
+			}
 			continue
 		}
 		if err != nil {

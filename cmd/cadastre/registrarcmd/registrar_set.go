@@ -62,6 +62,7 @@ func newRegistrarSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				if err := confirmOpenAccount(ctx, a, client, update); err != nil {
 					return err
 				}
+				update.IssuedCertificates = endsToSend(ctx, client, update.GetIssuedCertificates())
 				result, err := client.Commit(ctx, &fsmpb.Command{
 					Reason: change.changeReason, Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: update},
 				})
@@ -217,7 +218,8 @@ func (c *registrarChange) readAmounts(ctx context.Context, client *cli.Client, g
 
 // readCertificates adds the certificates that the flags pin and remove.
 func (c *registrarChange) readCertificates(update *fsmpb.RegistrarUpdate) (err error) {
-	if update.AddCertificateSha256, err = readRegistrarFingerprints(c.addCerts, update.GetId()); err != nil {
+	update.AddCertificateSha256, update.IssuedCertificates, err = readIssuedCertificates(c.addCerts, update.GetId())
+	if err != nil {
 		return err
 	}
 	if update.AddOwnCertificates, err = readOwnCertificates(c.addOwnCerts); err != nil {

@@ -48,7 +48,7 @@ func TestCertificatesThatNoRegistrarCouldUse(t *testing.T) {
 		"an operator's":        {issued(identity.KindOperator, "acme"), "of the operator acme"},
 		"one of another world": {clitest.TempFile(t, "own.crt", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))), "was not issued by the cluster's authority"},
 	} {
-		fingerprints, err := readRegistrarFingerprints([]string{test.file}, "acme")
+		fingerprints, _, err := readIssuedCertificates([]string{test.file}, "acme")
 		switch {
 		case test.want == "" && (err != nil || len(fingerprints) != 1):
 			t.Errorf("%s: %v", name, err)

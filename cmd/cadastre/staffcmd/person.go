@@ -35,6 +35,7 @@ A person can have several. People of a registrar are technical (names and messag
 		Example: "  cadastre person set ann --role keeper\n  cadastre person set --others --role viewer",
 	}
 	flags.AddFlags(cmd)
+	cmd.AddCommand(newPersonInviteCommand(a, flags))
 	cmd.AddCommand(newPersonSetCommand(a, flags), newPersonListCommand(a, flags), newPersonRemoveCommand(a, flags))
 	return cmd
 }

@@ -1,0 +1,44 @@
+package registrarcmd
+
+import (
+	"context"
+	"fmt"
+	"os"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/identity"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// readIssuedCertificates reads files with certificates that the cluster's CA has issued to the registrar.
+func readIssuedCertificates(files []string, id string) (sums [][]byte, ends []*fsmpb.PinnedCertificate, _ error) {
+	for _, file := range files {
+		content, err := os.ReadFile(file)
+		if err != nil {
+			return nil, nil, fmt.Errorf("read the certificate: %w", err)
+		}
+		cert, err := identity.ReadClientCertificate(file, content, identity.AdmitRegistrar(id))
+		if err != nil {
+			return nil, nil, err
+		}
+		sum := identity.Fingerprint(cert)
+		sums = append(sums, sum)
+		ends = append(ends, &fsmpb.PinnedCertificate{Sha256: sum, ExpiresAtMs: cert.NotAfter.UnixMilli()})
+	}
+	return sums, ends, nil
+}
+
+// endsToSend leaves the ends of certificates out unless the cluster is known to keep them. Pinning works
+// without them, also for a registrar's people, who may not ask for the feature level.
+func endsToSend(ctx context.Context, client *cli.Client, ends []*fsmpb.PinnedCertificate) []*fsmpb.PinnedCertificate {
+	if len(ends) == 0 {
+		return nil
+	}
+	features, err := client.Features(ctx, &clusterpb.FeaturesRequest{})
+	if err != nil || features.GetLevel() < registry.LevelEndReminders {
+		return nil
+	}
+	return ends
+}

@@ -1,0 +1,55 @@
+package core
+
+import (
+	"regexp"
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// An invitation makes a member of staff without the CA's key. So that nobody invents their own second
+// person, the inviter never sees the link, and under any two-person rule a colleague checks the address.
+
+// staffName matches the names that certificates can have, which are those that can be revoked.
+var staffName = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]{0,62}$`)
+
+func invitesStaff(c *fsmpb.PersonSet) bool { return c.GetInvitation() != nil && c.GetRegistrar() == "" }
+
+func (k *Checker) staffInvitation(c *fsmpb.PersonSet) {
+	k.Require(k.Level >= registry.LevelStaffInvitations, "invitation", "",
+		"inviting staff needs feature level %d; see: cadastre cluster raise-level", registry.LevelStaffInvitations)
+	if k.Level < registry.LevelStaffInvitations {
+		return
+	}
+	k.Require(staffName.MatchString(c.GetName()), "name", c.GetName(),
+		"the name of a member of staff has lower-case letters, digits, hyphens and full stops, such as ann.lee")
+	k.Require(c.GetInvitation().GetEmail() != "", "email", "", "staff are invited only by mail: give an address")
+	k.Require(!slices.Contains(c.GetRoles(), uint32(registry.KeeperRole)), "role", registry.KeeperRole.String(),
+		"an administrator needs a certificate, because passkeys end with the CA; see: cadastre ca operator")
+}
+
+// mayApproveInvitation lets the second person of any rule approve an invitation of staff. Without the
+// rule "people" there may be only one administrator.
+func mayApproveInvitation(tx *store.ReadTx, operator string) bool {
+	rules := tx.ApprovalRules()
+	person, found := tx.StaffPerson(operator)
+	if !found || len(person.TLDs) > 0 || rules.Asks(registry.ApprovePeople) {
+		return false
+	}
+	return slices.ContainsFunc(rules.Groups, func(g registry.ApprovalGroup) bool { return person.Has(g.Role()) })
+}
+
+// acceptStaffInvitation ends what a lost device could still use. The address has now proved to work, and
+// gets the person's mail unless another does.
+func (r *Context) acceptStaffInvitation(logins *registry.Logins) {
+	logins.Passkeys = nil
+	logins.Sessions = nil
+	settings := r.tx.MailSettings(logins.Recipient())
+	if settings.Address == "" {
+		settings.Recipient = logins.Recipient()
+		settings.Address = logins.Invitation.Email
+		r.tx.PutMailSettings(settings)
+	}
+}

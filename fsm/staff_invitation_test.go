@@ -1,0 +1,53 @@
+package fsm_test
+
+import (
+	"errors"
+	"testing"
+
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/test/logtest"
+)
+
+const annsInvitation = `"name": "ann", "roles": [2], "invitation": {"email": "ann@nic.example"}`
+
+func TestStaffInvitationsThatAreRefused(t *testing.T) {
+	const link = `{"link_sha256": "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="}`
+	for _, c := range []struct {
+		level         uint32
+		fields, field string
+	}{
+		{level: 8, field: "invitation", fields: annsInvitation},
+		{level: 9, field: "email", fields: `"name": "ann", "roles": [2], "invitation": ` + link},
+		{level: 9, field: "role", fields: `"name": "ann", "roles": [5], "invitation": {"email": "a@nic.example"}`},
+		{level: 9, field: "name", fields: `"name": "Ann Lee", "roles": [2], "invitation": {"email": "a@nic.example"}`},
+		{level: 9, field: "name", fields: `"roles": [2], "invitation": {"email": "a@nic.example"}`},
+	} {
+		err := logtest.New(t, logtest.Level(c.level)).Send("staff", "person_set", "%s", c.fields)
+		if refusal, is := errors.AsType[*registry.Error](err); !is || refusal.Field != c.field {
+			t.Errorf("level %d, %s: got %v, want a refusal of %s", c.level, c.fields, err, c.field)
+		}
+	}
+}
+
+func TestStaffInvitationWaitsUnderEveryRule(t *testing.T) {
+	for _, rule := range registry.ApprovalGroups() {
+		r := logtest.New(t)
+		r.Do("staff", "person_set", `"name": "second", "roles": [%d]`, rule.Role())
+		r.Do("staff", "person_set", `"name": "reader", "roles": [1]`)
+		r.Do("staff", "approval_rules", `"groups": [%d]`, rule)
+		invitation := r.Build("staff", "person_set", annsInvitation)
+		invitation.Urgent = true
+		number := r.Apply(invitation)[0].GetProposal()
+		for _, approver := range []string{"staff", "reader", "second"} {
+			approval := r.Build("staff", "approval_decide", `"number": %d, "approve": true`, number)
+			approval.Actor.Id = approver
+			r.Apply(approval)
+			r.View(func(tx *store.ReadTx) {
+				if isInvited := tx.LoginsOf("", "ann").Invitation != nil; isInvited != (approver == "second") {
+					t.Errorf("rule %s, approved by %s: invited is %t", rule, approver, isInvited)
+				}
+			})
+		}
+	}
+}
