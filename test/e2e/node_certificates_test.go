@@ -1,12 +1,14 @@
 package e2e
 
 import (
+	"crypto/tls"
 	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
@@ -108,6 +110,16 @@ func TestStoryRenewal(t *testing.T) {
 	r.await("Certificate/n2/node", false)
 	o.register("n2", "renewed", 1)
 
+	requireFailure(t, o.try("n1", "ca", "renew", "--lifetime", "4800h"), "cannot shorten") // that of n1
+	r.await("NodeDown/n2", false)
+	o.operate("n1", "ca", "renew")
+	paths := identity.PathsIn(files, "n2")
+	pair, err := tls.LoadX509KeyPair(paths.Certificate, paths.Key)
+	noError(t, err)
+	if lifetime := pair.Leaf.NotAfter.Sub(identity.IssuedAt(pair.Leaf)); lifetime != 4800*time.Hour {
+		t.Errorf("the chosen lifetime of n2 has become %s", lifetime)
+	}
+
 	o.operate("n1", "operator", "revoke", "ann")
 	// Within the second of the revocation, the node refuses the new certificate as well.
 	await.True(t, catchUpTime, "the renewal is refused", func() bool {
@@ -118,7 +130,7 @@ func TestStoryRenewal(t *testing.T) {
 	requireOutcome(t, cli.ExitError, "revoked", asAnn("tld", "list")...)
 
 	// A replacement was interrupted, and only n2 was given the file with both CAs.
-	_, _, err := identity.NextCA(ca)
+	_, _, err = identity.NextCA(ca)
 	noError(t, err)
 	both, err := os.ReadFile(filepath.Join(ca, "next", identity.CACertFile))
 	noError(t, err)

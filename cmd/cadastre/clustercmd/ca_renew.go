@@ -13,10 +13,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/registry"
 )
-
-const nodeLifetimeHelp = "how long the nodes' new certificates are valid, in hours (default: until the CA ends)"
 
 // renewal is one run of `ca renew`.
 type renewal struct {
@@ -41,8 +38,11 @@ connect, also if they have expired, but not if they were revoked.
 Then it renews the certificate of every node, unless that lasts as long already. A node keeps its key
 and its host names, and needs no restart. If one does not answer, the others are renewed and the
 command fails: run it again later. While the CA is being replaced, the nodes are left to
-"cadastre ca rotate --finish".`,
-		Example: "  cadastre ca renew\n  cadastre ca renew --dir ca --lifetime 8760h",
+"cadastre ca rotate --finish".
+
+A certificate whose lifetime was chosen gets that lifetime again, but at least 90 days. Otherwise a
+node's lasts until the CA ends.`,
+		Example: "  cadastre ca renew\n  cadastre ca renew --dir ca",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			ctx, cancel := context.WithTimeout(cmd.Context(), rotateTimeout)
@@ -101,7 +101,8 @@ func (r *renewal) run(ctx context.Context) (err error) {
 }
 
 func (r *renewal) renewNodes(ctx context.Context) (nodes []map[string]string, err error) {
-	if r.lifetime, err = nodeLifetime(ctx, r.app, r.client, r.ca, r.lifetime); err != nil {
+	lifetimes, err := nodeLifetimes(ctx, r.app, r.client, r.ca, r.lifetime)
+	if err != nil {
 		return nil, err
 	}
 	members, err := askMembers(ctx, r.client)
@@ -110,7 +111,7 @@ func (r *renewal) renewNodes(ctx context.Context) (nodes []map[string]string, er
 	}
 	var failures []error
 	for _, m := range members.GetMembers() {
-		end, err := r.renewNode(ctx, m)
+		end, err := r.renewNode(ctx, m, lifetimes[m.GetId()])
 		if err != nil {
 			failures = append(failures, fmt.Errorf("node %s was not renewed: %w", m.GetId(), err))
 			continue
@@ -121,13 +122,16 @@ func (r *renewal) renewNodes(ctx context.Context) (nodes []map[string]string, er
 }
 
 // renewNode returns when the node's certificate ends afterwards.
-func (r *renewal) renewNode(ctx context.Context, m *clusterpb.Member) (time.Time, error) {
+func (r *renewal) renewNode(ctx context.Context, m *clusterpb.Member, lifetime time.Duration) (time.Time, error) {
 	request := &clusterpb.RenewCertificateRequest{NodeId: m.GetId(), Reason: r.reason}
 	response, err := r.client.RenewCertificate(ctx, request)
 	if err != nil {
 		return time.Time{}, cli.UserError(err)
 	}
-	bundle, err := r.ca.RenewNode(m.GetId(), response.GetRequest(), nil, r.lifetime)
+	if lifetime == 0 {
+		return time.Time{}, errors.New("it did not answer in time; run this again")
+	}
+	bundle, err := r.ca.RenewNode(m.GetId(), response.GetRequest(), nil, lifetime)
 	if err != nil {
 		return time.Time{}, err
 	}
@@ -137,11 +141,12 @@ func (r *renewal) renewNode(ctx context.Context, m *clusterpb.Member) (time.Time
 			continue
 		}
 		end = time.UnixMilli(present.GetExpiresAtMs()).UTC()
+		if r.lifetime != 0 && end.After(bundle.Certificate.NotAfter) {
+			return end, fmt.Errorf("its key is certified until %s, and a renewal cannot shorten that; "+
+				"give --lifetime to cadastre ca node, or to cadastre ca rotate --finish", end.Format(time.DateOnly))
+		}
 		r.app.Printf("Node %s keeps its certificate, which lasts until %s.\n",
 			m.GetId(), end.Format(time.DateOnly))
-		if end.After(bundle.Certificate.NotAfter) {
-			r.app.Printf("A shorter one needs a new key: cadastre ca node --lifetime.\n")
-		}
 		return end, nil
 	}
 	request.Certificate = bundle.CertificatePEM()
@@ -150,23 +155,4 @@ func (r *renewal) renewNode(ctx context.Context, m *clusterpb.Member) (time.Time
 	}
 	r.app.Printf("Node %s has a new certificate, which lasts until %s.\n", m.GetId(), end.Format(time.DateOnly))
 	return end, nil
-}
-
-// nodeLifetime returns the chosen lifetime of nodes' certificates or, for 0, the cluster's default.
-func nodeLifetime(
-	ctx context.Context, a *cli.App, client *cli.Client, ca *identity.CA, chosen time.Duration,
-) (time.Duration, error) {
-	if chosen != 0 {
-		return chosen, ca.CheckLifetime(chosen)
-	}
-	features, err := client.Features(ctx, &clusterpb.FeaturesRequest{})
-	if err != nil {
-		return 0, cli.UserError(err)
-	}
-	if features.GetLevel() >= registry.LevelNodeRevocation {
-		return identity.DefaultNodeLifetime, nil
-	}
-	a.Printf("Below feature level %d, nodes get certificates for 397 days. Run \"cadastre ca renew\" once it is raised.\n",
-		registry.LevelNodeRevocation)
-	return identity.YearlyNodeLifetime, nil
 }

@@ -110,6 +110,7 @@ type rotation struct {
 	client      *cli.Client
 	dir, reason string
 	lifetime    time.Duration
+	lifetimes   map[string]time.Duration // by node
 	steps       []string
 }
 
@@ -174,7 +175,7 @@ func (r *rotation) finish(ctx context.Context) error {
 	if !r.client.Credentials.IssuedBy(present.Certificate()) {
 		return fmt.Errorf("the certificate that you use is from the old CA and would lock you out: issue a new one with `cadastre ca operator --dir %s`", shellword.Quote(r.dir))
 	}
-	if r.lifetime, err = nodeLifetime(ctx, r.app, r.client, present, r.lifetime); err != nil {
+	if r.lifetimes, err = nodeLifetimes(ctx, r.app, r.client, present, r.lifetime); err != nil {
 		return err
 	}
 	status, err := r.status(ctx)
@@ -303,6 +304,9 @@ func (r *rotation) reissue(ctx context.Context, next *identity.CA) error {
 }
 
 func (r *rotation) reissueNode(ctx context.Context, next *identity.CA, m *clusterpb.MemberTrust) error {
+	if r.lifetimes[m.GetNodeId()] == 0 {
+		return errors.New("it did not answer in time; run this again")
+	}
 	node, err := cli.DialNode(ctx, r.client.Credentials, m.GetNodeId(), m.GetGrpcAddress())
 	if err != nil {
 		return err
@@ -312,7 +316,7 @@ func (r *rotation) reissueNode(ctx context.Context, next *identity.CA, m *cluste
 	if err != nil {
 		return cli.UserError(err)
 	}
-	certificate, err := next.SignRequest(requested.GetRequest(), m.GetNodeId(), r.lifetime)
+	certificate, err := next.SignRequest(requested.GetRequest(), m.GetNodeId(), r.lifetimes[m.GetNodeId()])
 	if err != nil {
 		return err
 	}
