@@ -20,26 +20,50 @@ const fieldRevoked = "certificate"
 // CheckNodeCertificate refuses a certificate that the removal of its node has revoked. A revocation is
 // never taken back, so a state that lags refuses nobody wrongly.
 func CheckNodeCertificate(tx *store.ReadTx, cert *x509.Certificate) error {
-	id, err := identity.ParseIdentity(cert)
-	if err != nil {
-		return err
-	}
-	before, found := tx.NodeRevokedBefore(id.Name)
-	issued := identity.IssuedAt(cert)
-	if !found || !issued.Before(before) {
-		return nil
-	}
-	return Refuse(registry.CodeAuthorization, fieldRevoked, id.Name, fmt.Sprintf(
-		"it was issued at %s, and revoked when the node was removed at %s; issue a new one where the CA is: %s",
-		issued.UTC().Format(time.RFC3339), before.UTC().Format(time.RFC3339),
-		identity.NodeIssueAdvice(id.Name, identity.Hosts(cert))))
+	before, _ := tx.NodeRevokedBefore(cert.Subject.CommonName)
+	return refuseIssuedBefore(cert, before)
 }
 
-// NodeCertificateCheck returns CheckNodeCertificate for the state as it is at each call.
-func NodeCertificateCheck(st *store.Store) func(*x509.Certificate) error {
-	return func(cert *x509.Certificate) error {
-		return st.View(func(tx *store.ReadTx) error { return CheckNodeCertificate(tx, cert) })
+func checkNodeInState(st *store.Store, cert *x509.Certificate) error {
+	return st.View(func(tx *store.ReadTx) error { return CheckNodeCertificate(tx, cert) })
+}
+
+func refuseIssuedBefore(cert *x509.Certificate, before time.Time) error {
+	issued := identity.IssuedAt(cert)
+	if !issued.Before(before) {
+		return nil
 	}
+	name := cert.Subject.CommonName // the CA makes it that of the identity
+	return Refuse(registry.CodeAuthorization, fieldRevoked, name, fmt.Sprintf(
+		"the certificate of node %s, issued at %s, was revoked by the node's removal at %s; "+
+			"issue a new one where the CA is: %s",
+		name, issued.UTC().Format(time.RFC3339), before.UTC().Format(time.RFC3339),
+		identity.NodeIssueAdvice(name, identity.Hosts(cert))))
+}
+
+// ApplyRevocations gives the credentials a copy of the revocations, so that no call between nodes waits
+// for the disk to learn of them. It covers the members and the names of the previous copy, which may be
+// nil. Other names are refused as no members.
+func ApplyRevocations(
+	st *store.Store, creds *identity.Credentials, previous map[string]time.Time,
+) (map[string]time.Time, error) {
+	before := map[string]time.Time{}
+	err := st.View(func(tx *store.ReadTx) error {
+		for name := range previous {
+			before[name], _ = tx.NodeRevokedBefore(name)
+		}
+		for _, node := range tx.Nodes() {
+			before[node.ID], _ = tx.NodeRevokedBefore(node.ID)
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	creds.SetNodeCheck(func(cert *x509.Certificate) error {
+		return refuseIssuedBefore(cert, before[cert.Subject.CommonName])
+	})
+	return before, nil
 }
 
 // AskIfRevoked returns the refusal of the node at the address if it knows that the certificate of creds
@@ -60,17 +84,13 @@ func AskIfRevoked(ctx context.Context, creds *identity.Credentials, address stri
 	return nil
 }
 
-// checkJoiner asks the newest state about the caller's certificate, since the name of a node that was
-// removed a moment ago must not be taken with it.
-func (s *Server) checkJoiner(ctx context.Context) error {
+// checkNonMember asks the state itself about the certificate of a calling node that is no member.
+func (s *Server) checkNonMember(ctx context.Context) error {
 	cert, err := callerCertificate(ctx)
 	if err != nil {
 		return err
 	}
-	if err := s.forwarder.Linearizable(ctx); err != nil {
-		return err
-	}
-	return NodeCertificateCheck(s.store)(cert)
+	return checkNodeInState(s.store, cert)
 }
 
 // revocationPlan says what a removal does to the certificates of a name.

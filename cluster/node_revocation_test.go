@@ -18,7 +18,6 @@ func TestRevokedNodeIsRefusedOnEveryConnection(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1", "n2")
 	n1 := c.nodes["n1"]
 	n2 := c.nodes["n2"]
-	n1.creds.SetServerCheck(NodeCertificateCheck(n1.store))
 	ctx := clustertest.Context(t)
 	ofN2 := tls.ConnectionState{PeerCertificates: []*x509.Certificate{n2.creds.Certificate()}}
 	ways := map[string]func() error{
@@ -43,6 +42,9 @@ func TestRevokedNodeIsRefusedOnEveryConnection(t *testing.T) {
 			tx.Keep()
 			return nil
 		})
+		if err == nil {
+			_, err = ApplyRevocations(n1.store, n1.creds, nil)
+		}
 		if err != nil {
 			t.Fatal(err)
 		}

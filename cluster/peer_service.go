@@ -100,7 +100,10 @@ func (s *peerService) Join(ctx context.Context, req *clusterpb.JoinRequest) (*cl
 	if len(req.GetToken()) == 0 || len(req.GetToken()) > maxTokenChars {
 		return nil, Refuse(registry.CodeParameterSyntax, "token", "", "want a join token")
 	}
-	if err := s.checkJoiner(ctx); err != nil {
+	if err := s.forwarder.Linearizable(ctx); err != nil { // it may have been removed a moment ago
+		return nil, err
+	}
+	if err := s.checkNonMember(ctx); err != nil {
 		return nil, err
 	}
 	sum := sha256.Sum256([]byte(req.GetToken()))

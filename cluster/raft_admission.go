@@ -79,7 +79,7 @@ func (a *RaftAdmission) Check(state tls.ConnectionState) error {
 	if err != nil {
 		return err
 	}
-	if err := NodeCertificateCheck(a.Store)(state.PeerCertificates[0]); err != nil {
+	if err := checkNodeInState(a.Store, state.PeerCertificates[0]); err != nil {
 		return err
 	}
 	return a.Admit(id)

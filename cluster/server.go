@@ -185,7 +185,7 @@ func NewServer(cfg ServerConfig) *Server {
 		s.hints = func() []gossip.Hint { return nil }
 	}
 	s.gate = &gatekeeper{clusterID: cfg.Credentials.ClusterID(), methods: methodAccess(), isMember: s.isMember, isRevoked: s.isRevoked, staff: s.staff, personWith: s.personWith}
-	s.gate.checkNode = NodeCertificateCheck(cfg.Store)
+	s.gate.checkNode = cfg.Credentials.CheckNode
 	s.calls = newCallStats(s.gate.methods)
 	s.panics = panics.New(cfg.Log)
 	return s
@@ -316,6 +316,9 @@ func (s *Server) isMember(ctx context.Context, nodeID string) (bool, error) {
 	if err := s.forwarder.Linearizable(ctx); err != nil {
 		return false, &registry.Error{Code: registry.CodeUnavailable, Field: "node", Value: nodeID,
 			Reason: "whether the node is a member cannot be told without a leader", Err: err}
+	}
+	if err := s.checkNonMember(ctx); err != nil {
+		return false, err
 	}
 	return s.knowsNode(nodeID)
 }

@@ -23,15 +23,19 @@ import (
 // trustInterval is how often a node looks whether the state trusts other authorities.
 const trustInterval = 250 * time.Millisecond
 
-// FollowTrust makes the credentials trust what the state says, until ctx ends. While the
+// FollowTrust makes the credentials trust and refuse what the state says, until ctx ends. While the
 // state says nothing, the CA file counts.
 func FollowTrust(ctx context.Context, st *store.Store, creds *identity.Credentials) error {
+	var revoked map[string]time.Time
 	for followed := uint64(0); pause.For(ctx, trustInterval) == nil; {
 		version, err := ApplyTrust(st, creds, followed)
 		if err != nil {
 			return err
 		}
 		followed = version
+		if revoked, err = ApplyRevocations(st, creds, revoked); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -241,7 +241,9 @@ func (n *node) openAll(ctx context.Context) error {
 		}
 		return n.gossip.Peers()
 	}
-	n.creds.SetServerCheck(cluster.NodeCertificateCheck(n.store))
+	if _, err := cluster.ApplyRevocations(n.store, n.creds, nil); err != nil {
+		return err
+	}
 	n.peers = cluster.NewPeers(n.creds, cluster.StateAddresses(n.store, hints))
 	n.peers.HeardAt = func(id string) string { return n.heard(id).GRPCAddress }
 	n.turns = turns.Queue{Node: n.cfg.NodeID, Ask: n.askForClaims, Log: n.logger.With("part", "turns")}

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -39,8 +40,9 @@ type Credentials struct {
 	stamp     [3]fileStamp
 	// trusted, if not nil, is what the cluster says, in the place of the CA file.
 	trusted *trustSet
-	// checkServer, if not nil, can refuse the valid certificate of a node that is called.
-	checkServer func(*x509.Certificate) error
+
+	// checkNode, if set, can refuse the valid certificate of a node.
+	checkNode atomic.Pointer[func(*x509.Certificate) error]
 
 	seen seenClients
 }

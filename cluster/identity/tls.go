@@ -113,22 +113,20 @@ func (c *Credentials) PeerClientTLS(nodeID string) *tls.Config {
 	}
 }
 
-// SetServerCheck adds a check of the certificates of the nodes that these credentials call.
-func (c *Credentials) SetServerCheck(check func(*x509.Certificate) error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.checkServer = check
+// SetNodeCheck sets a further check of other nodes' certificates. It must not wait for anything.
+func (c *Credentials) SetNodeCheck(check func(*x509.Certificate) error) { c.checkNode.Store(&check) }
+
+// CheckNode makes that check.
+func (c *Credentials) CheckNode(cert *x509.Certificate) error {
+	if check := c.checkNode.Load(); check != nil {
+		return (*check)(cert)
+	}
+	return nil
 }
 
-// CheckServer makes that check. Handshakes do so by themselves; this is for a connection that stands.
+// CheckServer is CheckNode for a connection to a node. Its handshake has done it once.
 func (c *Credentials) CheckServer(cs tls.ConnectionState) error {
-	c.mu.Lock()
-	check := c.checkServer
-	c.mu.Unlock()
-	if check == nil {
-		return nil
-	}
-	return check(cs.PeerCertificates[0])
+	return c.CheckNode(cs.PeerCertificates[0])
 }
 
 // checkPeer is the one gate of all TLS connections, in both directions: chain to this
