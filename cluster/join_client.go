@@ -76,6 +76,12 @@ func JoinCluster(ctx context.Context, cfg JoinConfig) (*Joined, error) {
 // ErrAlreadyJoined is returned by JoinCluster if an earlier join has filled the data directory.
 var ErrAlreadyJoined = errors.New("already holds a state of this cluster; start the node instead")
 
+// IsRevoked reports whether a join was refused because a removal has revoked the certificate.
+func IsRevoked(err error) bool {
+	refusal, isRefused := errors.AsType[*registry.Error](err)
+	return isRefused && refusal.Field == fieldRevoked
+}
+
 // openEmptyStore refuses a folder that is in use, and says by which cluster.
 func openEmptyStore(cfg JoinConfig) (*store.Store, error) {
 	if err := requireEmptyDir(cfg.RaftDir); err != nil {

@@ -319,9 +319,17 @@ func (s *setup) compareFile(ctx context.Context, wanted tomlfile.Settings) (resu
 }
 
 // replaceCertificate installs that of the file, because the node's removal has revoked its earlier ones.
+// It keeps one that is newer than the file.
 func (s *setup) replaceCertificate(cfg *node.Config) error {
 	if err := s.file.checkExpiry(); err != nil {
 		return err
+	}
+	present, err := nodeCredentials(cfg)
+	if err != nil {
+		return err
+	}
+	if identity.IssuedAt(present.Certificate()).After(s.file.written()) {
+		return nil
 	}
 	paths := map[string]string{identity.CACertFile: cfg.TLS.CA, s.node + ".crt": cfg.TLS.Cert, s.node + ".key": cfg.TLS.Key}
 	for _, file := range s.file.Credentials {
@@ -345,6 +353,10 @@ func (s *setup) rejoin(ctx context.Context, cfg *node.Config) error {
 	}
 	if cfg.HasStarted() {
 		return nil
+	}
+	if _, err := os.Stat(cfg.RemovedFile()); err == nil {
+		return fmt.Errorf("node %s was removed, and still has its data: move %s away, and run the same command again",
+			s.node, cfg.DataDir)
 	}
 	if err := s.replaceCertificate(cfg); err != nil {
 		return err

@@ -31,14 +31,19 @@ type setupRecord struct {
 	BootEpoch    uint64   `json:"boot_epoch,omitempty"`
 }
 
+// written returns when the workstation wrote the file.
+func (f *nodeFile) written() time.Time {
+	if f.isFounding() {
+		return f.Expires.Add(-foundingLifetime)
+	}
+	return f.Expires.Add(-nodeFileLifetime)
+}
+
 // recordOf returns the record of s.file.
 func (s *setup) recordOf(settings tomlfile.Settings) *setupRecord {
 	record := &setupRecord{
-		Written: s.file.Expires.Add(-nodeFileLifetime), Data: s.data,
+		Written: s.file.written(), Data: s.data,
 		Settings: formatSettings(settings), Files: map[string]string{},
-	}
-	if s.file.isFounding() {
-		record.Written = s.file.Expires.Add(-foundingLifetime)
 	}
 	if s.owner != nil {
 		record.User = s.owner.Username

@@ -119,6 +119,8 @@ func (f *File) readTop(d *tomlfile.Draft) (model string) {
 				d.Report(key, "key %q: give the host name to which registrars connect, such as 'epp.nic.example'", key)
 			}
 			f.eppHost = string(name)
+		case isNodeSetting(key, d.Settings[key]):
+			d.Report(key, "key %q is a setting of the nodes: write \"node.\" before it, or before the name of its table", key)
 		case !isInTable || !slices.Contains([]string{"nodes", "tld", "billing", "node"}, table):
 			d.Report(key, "unknown key %q: the file has model, epp_host, nodes.NAME, and the tables [tld], [billing] and [node]", key)
 		}

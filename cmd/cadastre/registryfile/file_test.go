@@ -89,6 +89,7 @@ func TestMissingSettings(t *testing.T) {
 	requireMistakes(t, without(`bank_account|mail.(relay|user|password|from|operators)|portal.base_url`),
 		"r.toml:20: the site needs portal.base_url.*", "r.toml:21: .*need a bank_account.*", "r.toml:38: .*need mail.*")
 	requireMistakes(t, strings.Replace(manualsFile(t), "[{ currency = 'EUR'", "[{ currency = 'USD'", 1), "r.toml:28: .*bank_account in EUR")
+	requireMistakes(t, manualsFile(t)+"[[dns.transfer]]\nkey = 'k'\n", `r.toml:.*"dns.transfer" is a setting of the nodes: write "node.".*`)
 	requireMistakes(t, "", "r.toml: there is no node.*", "r.toml: .*name of the TLD.*")
 	requireMistakes(t, "nodes.n1 = ['192.0.2.1'\n[tld]\nname = 'li'\n", "r.toml:2: .*")
 }

@@ -50,23 +50,26 @@ func (f *File) NameServerAdvice(ctx context.Context, client *cli.Client) (string
 		return "", cli.UserError(err)
 	}
 	var lines []string
-	for _, finding := range overview.GetFindings() {
-		if strings.HasPrefix(finding.GetKey(), "RetiredNameServer/"+string(f.TLD.Name)+"/") {
-			lines = append(lines, finding.GetText())
-		}
-	}
+	hasNode := map[string]bool{}
 	for _, n := range f.Nodes {
 		_, isWanted := serverOf(n, f.TLD)
-		_, isServer := serverOf(n, current.TLD())
+		server, isServer := serverOf(n, current.TLD())
+		hasNode[string(server.Name)] = isServer
 		if isWanted && !isServer {
 			lines = append(lines, fmt.Sprintf("no name server has the addresses of node %s, %s", n.ID, n.Addresses))
+		}
+	}
+	for _, finding := range overview.GetFindings() {
+		server, isRetired := strings.CutPrefix(finding.GetKey(), "RetiredNameServer/"+string(f.TLD.Name)+"/")
+		if isRetired && !hasNode[server] {
+			lines = append(lines, finding.GetText())
 		}
 	}
 	if len(lines) == 0 {
 		return "", nil
 	}
 	return fmt.Sprintf("\n\nThe name servers of %[1]s are not its nodes:\n  %[2]s\n"+
-		"Once all nodes run, correct apex_servers in the output of \"cadastre tld show %[1]s\" if that is still so,\n"+
+		"Once all nodes run, correct apex_servers in the output of \"cadastre tld show %[1]s\",\n"+
 		"and give it to \"cadastre tld apply -f\". Then have the parent zone change its NS records and glue.",
 		f.TLD.Name, strings.Join(lines, "\n  ")), nil
 }

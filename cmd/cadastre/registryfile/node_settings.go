@@ -36,6 +36,10 @@ func nodeStandIns() tomlfile.Settings {
 	}
 }
 
+func isNodeSetting(key string, value any) bool {
+	return tomlfile.Settings{key: value}.Decode(&node.Config{}) == nil
+}
+
 // withServices switches on each web service that has a base_url, at that URL's port.
 func (f *File) withServices(given tomlfile.Settings) tomlfile.Settings {
 	derived := tomlfile.Settings{"rdap.listen": ":443"}

@@ -80,6 +80,8 @@ shows glue
 eventually status_has FewVoters/cluster
 shows '"add a node to registry.toml, then cadastre setup -f registry.toml'
 eventually status_has RetiredNameServer/example/c.nic.example
+desk 'cadastre setup -f registry.toml'
+lacks 'are not its nodes' # while the file gives those addresses to a new n3
 rent 4 new nat
 desk "sed -i '/^nodes.n3/s/3/4/g' registry.toml"
 desk "$(guide operators/nodes 'Add a node')"

@@ -16,6 +16,8 @@ ssh root@10.53.0.3 grep ops@registry.test /etc/cadastre/node.toml
 # A node that keeps its configuration but not its data, as after a restore, joins by the same commands.
 ssh root@10.53.0.4 'pid=$(cat $MACHINE/node.pid); kill $pid; tail --pid $pid -s 0.05 -f /dev/null; rm $MACHINE/node.pid; mv /var/lib/cadastre/state{,.old}'
 cadastre cluster remove n4
+(! ssh root@10.53.0.4 cadastre setup --from - < n4.node 2> reason)
+grep "from before the node's removal: run \"cadastre setup -f\"" reason
 cadastre setup -f registry.toml
 ssh root@10.53.0.4 cadastre setup --from - --start < n4.node | grep 'Node n4 .* is running'
 dig @10.53.0.4 bakker.example NS +norecurse +noall +authority | grep ns2.hoster.test
