@@ -29,8 +29,9 @@ func (n *node) openMail() error {
 		return nil
 	}
 	from, _, err := c.addresses()
+	n.mailTransport.Set(c.transport())
 	n.mailer = &mail.Mailer{
-		NodeID: n.cfg.NodeID, Transport: c.transport(), From: from, Language: cmp.Or(c.Language, "en"), TemplateDir: c.TemplateDir,
+		NodeID: n.cfg.NodeID, Transport: &n.mailTransport, From: from, Language: cmp.Or(c.Language, "en"), TemplateDir: c.TemplateDir,
 		Console: n.cfg.Console.baseURL(), Portal: n.cfg.Portal.BaseURL, Interval: c.interval(), Log: n.logger.With("part", "mail"),
 		Texts: n.usableTexts(), TimeZone: n.cfg.Portal.look().TimeZone,
 	}

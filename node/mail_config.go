@@ -15,12 +15,12 @@ import (
 
 // MailConfig is about the mail that a node sends.
 type MailConfig struct {
-	Relay        string   `toml:"relay,omitempty" is:"address" doc:"The node hands all mail to the SMTP server at this address. If this and dir are empty, the node sends no mail."`
-	TLS          string   `toml:"tls,omitempty" range:"starttls, implicit, none" omitted:"starttls" doc:"This says how TLS begins: starttls is usual on port 587, and implicit on port 465. Only a relay on a loopback address can have none."`
-	CAFile       string   `toml:"ca_file,omitempty" is:"file" omitted:"the system's authorities" doc:"This PEM file has the authorities that may have issued the relay's certificate."`
-	User         string   `toml:"user,omitempty" doc:"The node logs in at the relay with this name. Leave it out for a relay that needs no login."`
-	PasswordFile string   `toml:"password_file,omitempty" is:"file" doc:"This file has the password of that user. It is required with user, and read for each connection."`
-	Dir          string   `toml:"dir,omitempty" is:"file" doc:"In the place of a relay, the node writes each mail as a file into this directory. This is for trials."`
+	Relay        string   `toml:"relay,omitempty" reload:"yes" is:"address" doc:"The node hands all mail to the SMTP server at this address. If this and dir are empty, the node sends no mail."`
+	TLS          string   `toml:"tls,omitempty" reload:"yes" range:"starttls, implicit, none" omitted:"starttls" doc:"This says how TLS begins: starttls is usual on port 587, and implicit on port 465. Only a relay on a loopback address can have none."`
+	CAFile       string   `toml:"ca_file,omitempty" reload:"yes" is:"file" omitted:"the system's authorities" doc:"This PEM file has the authorities that may have issued the relay's certificate."`
+	User         string   `toml:"user,omitempty" reload:"yes" doc:"The node logs in at the relay with this name. Leave it out for a relay that needs no login."`
+	PasswordFile string   `toml:"password_file,omitempty" reload:"yes" is:"file" doc:"This file has the password of that user. It is required with user, and read for each connection."`
+	Dir          string   `toml:"dir,omitempty" reload:"yes" is:"file" doc:"In the place of a relay, the node writes each mail as a file into this directory. This is for trials."`
 	From         string   `toml:"from,omitempty" doc:"This is the sender of all mail, with the registry's name, such as \"Example Registry <notices@nic.example>\". Answers and bounces go there."`
 	Operators    []string `toml:"operators,omitempty" doc:"These addresses get each new finding of \"cadastre status\", a weekly reminder, and its end."`
 	Language     string   `toml:"language,omitempty" omitted:"en" doc:"Mail is in this language unless its recipient or TLD has another. The program has templates for en and de."`

@@ -64,6 +64,9 @@ func (n *node) prepare(next *Config) (apply func(), err error) {
 		if n.rdap != nil {
 			n.rdap.SetLimit(next.RDAP.RateLimit.limit())
 		}
+		if next.Mail.isOn() { // switching mail on or off changes mail.from too, which needs a restart
+			n.mailTransport.Set(next.Mail.transport())
+		}
 		applyDNS()
 	}, nil
 }

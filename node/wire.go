@@ -132,7 +132,8 @@ type node struct {
 	// ledger has the sums that the console and the Admin service share.
 	ledger ledger.Ledger
 	// mailer is nil unless the node sends mail.
-	mailer *mail.Mailer
+	mailer        *mail.Mailer
+	mailTransport mail.Switch
 	// recorder has the figures and events of the last hour.
 	recorder health.Recorder
 	// watch finds problems in the metrics.

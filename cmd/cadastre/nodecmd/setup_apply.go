@@ -64,6 +64,7 @@ func (s *setup) applyFile(ctx context.Context, cfg *node.Config, wanted tomlfile
 	} else {
 		c.needsRestart = nil
 	}
+	c.spareFilesInUse(record)
 	if err := c.write(record); err != nil {
 		return comparison{}, fmt.Errorf("%w; run the same command again to continue", err)
 	}
@@ -269,6 +270,23 @@ func replaceFile(path string, content []byte, mode fs.FileMode, chown func(path 
 		return err
 	}
 	return durable.SyncDir(filepath.Dir(path))
+}
+
+// spareFilesInUse leaves the files of earlier settings to a run after the restart that ends those.
+func (c *settingsChange) spareFilesInUse(record *setupRecord) {
+	if len(c.needsRestart) == 0 {
+		return
+	}
+	for _, name := range slices.Clone(c.files) {
+		if record.Files[name] != "" || len(c.keysNaming(c.settings, name)) > 0 {
+			continue
+		}
+		record.Files[name] = c.record.Files[name]
+		isSpared := func(other string) bool { return other == name }
+		c.files = slices.DeleteFunc(c.files, isSpared)
+		c.changed = slices.DeleteFunc(c.changed, isSpared)
+		c.differences = append(c.differences, name+": the first --apply after the restart deletes this file")
+	}
 }
 
 func (c *settingsChange) write(record *setupRecord) error {

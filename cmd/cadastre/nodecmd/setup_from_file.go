@@ -290,7 +290,8 @@ func (s *setup) openNode() (*node.Config, error) {
 	}
 	if creds.ClusterID() != s.file.ClusterID || cfg.NodeID != s.node {
 		return nil, fmt.Errorf("this machine has node %s of cluster %s, but the file is for node %s of cluster %s; "+
-			"nothing was changed", cfg.NodeID, creds.ClusterID(), s.node, s.file.ClusterID)
+			"nothing was changed. If its node was set up here by mistake, see docs/reference/registry-file.md, "+
+			"\"Rented machines\"", cfg.NodeID, creds.ClusterID(), s.node, s.file.ClusterID)
 	}
 	s.record, err = s.readRecord()
 	if err != nil {

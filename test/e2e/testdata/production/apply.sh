@@ -3,8 +3,9 @@ set -x
 node() { ssh 10.53.0.1 "$@"; }
 has() { node cat "/etc/cadastre/$1" | grep -- "$2"; }
 sums() { node 'find /etc/cadastre -type f | sort | xargs sha256sum'; }
+way=/var/lib/cadastre/first
 describe() {
-	printf '%s\n' "nodes.n1 = ['10.53.0.1']" "tld.name = 'example'" '[node]' "$@" > registry.toml
+	printf '%s\n' "nodes.n1 = ['10.53.0.1']" "tld.name = 'example'" '[node]' "mail = { dir = '$way', from = 'a@registry.test' }" "$@" > registry.toml
 	cadastre setup -f registry.toml > /dev/null
 }
 apply() { node cadastre setup --from - --apply "$@" < n1.node > report 2>&1 || { cat report; false; }; }
@@ -69,9 +70,19 @@ describe "$key"
 apply
 describe
 apply
-node '[ ! -e /etc/cadastre/secrets/tsig ]'
+has secrets/tsig = # since a restart is due
+
+# Mail takes another way without a restart.
+way=/var/lib/cadastre/second
+describe
+apply
+until cadastre mail test ops@registry.test | grep $way; do sleep 0.2; done
 
 # A new workstation has only the CA.
 rm -r ~/.config/cadastre/{operator,contexts.toml}
 describe
 cadastre tld show example > /dev/null
+
+node 'pid=$(cat $MACHINE/node.pid); kill $pid; tail --pid $pid -s 0.05 -f /dev/null'
+apply
+node '[ ! -e /etc/cadastre/secrets/tsig ]'
