@@ -3,6 +3,7 @@ package backup
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
@@ -30,31 +31,25 @@ const (
 	maxRowBytes = 256 << 20
 )
 
-// partWriter writes a part. Its first error stays, and close returns it.
-type partWriter struct {
-	file    *os.File
-	sum     hash.Hash
+// partEncoder encodes rows. Its first error stays, and end returns it.
+type partEncoder struct {
 	encoder *zstd.Encoder
 	out     *bufio.Writer
 	err     error
 }
 
-func createPart(path string) (*partWriter, error) {
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+func newPartEncoder(to io.Writer) (*partEncoder, error) {
+	encoder, err := zstd.NewWriter(to,
+		zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(partWindowBytes))
 	if err != nil {
 		return nil, err
 	}
-	w := &partWriter{file: file, sum: sha256.New()}
-	w.encoder, err = zstd.NewWriter(io.MultiWriter(evenwrite.New(file, 0), w.sum),
-		zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(partWindowBytes))
-	if err != nil {
-		return nil, errors.Join(err, file.Close())
-	}
-	w.out = bufio.NewWriterSize(w.encoder, copyBytes)
-	return w, nil
+	return &partEncoder{encoder: encoder, out: bufio.NewWriterSize(encoder, copyBytes)}, nil
 }
 
-func (w *partWriter) put(key, value []byte, isDeleted bool) {
+func (w *partEncoder) end() error { return cmp.Or(w.out.Flush(), w.encoder.Close()) }
+
+func (w *partEncoder) put(key, value []byte, isDeleted bool) {
 	length := uint64(len(value)) + 1
 	if isDeleted {
 		length = 0
@@ -64,9 +59,28 @@ func (w *partWriter) put(key, value []byte, isDeleted bool) {
 	_, w.err = w.out.Write(value)
 }
 
+// partWriter writes a part into a file.
+type partWriter struct {
+	*partEncoder
+	file *os.File
+	sum  hash.Hash
+}
+
+func createPart(path string) (*partWriter, error) {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	w := &partWriter{file: file, sum: sha256.New()}
+	if w.partEncoder, err = newPartEncoder(io.MultiWriter(evenwrite.New(file, 0), w.sum)); err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return w, nil
+}
+
 // close makes the part durable.
 func (w *partWriter) close() (raftnode.CheckpointFile, error) {
-	err := errors.Join(w.out.Flush(), w.encoder.Close(), w.file.Sync())
+	err := errors.Join(w.end(), w.file.Sync())
 	size, seekErr := w.file.Seek(0, io.SeekEnd)
 	written := raftnode.CheckpointFile{Name: filepath.Base(w.file.Name()), Bytes: size, SHA256: hex.EncodeToString(w.sum.Sum(nil))}
 	return written, errors.Join(err, seekErr, w.file.Close())

@@ -1,7 +1,6 @@
 package courier
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"cadastre/escrow/sealed"
+	"cadastre/internal/sftplogin"
 	"cadastre/internal/textfile"
 	"cadastre/registry"
 )
@@ -27,25 +27,6 @@ func ReadSSHKey(file string) (ssh.Signer, error) {
 	return signer, nil
 }
 
-// parseHostKeys reads lines of a .pub file, of known_hosts or of ssh-keyscan. There are two while a
-// server changes its key.
-func parseHostKeys(text string) (keys []ssh.PublicKey, _ error) {
-	for line := range strings.Lines(text) {
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
-			continue
-		}
-		key, _, _, _, err := ssh.ParseAuthorizedKey([]byte(line)) // a host before the key reads as an option
-		if err != nil {
-			return nil, fmt.Errorf("host_key is not a whole public key such as 'ssh-ed25519 AAAA...': %w", err)
-		}
-		keys = append(keys, key)
-	}
-	if len(keys) == 0 {
-		return nil, errors.New("host_key has no key")
-	}
-	return keys, nil
-}
-
 // CheckRecipients finds keys that cannot be used when a policy is given, rather than at midnight.
 // The state machine cannot: it has no clock. What the policy had before passes, so that an expired
 // key blocks no other change.
@@ -56,7 +37,7 @@ func CheckRecipients(old, next []registry.EscrowRecipient) error {
 		}
 		_, err := sealed.ParseRecipient([]byte(r.PGPKey), "pgp_key")
 		if err == nil && strings.HasPrefix(r.To, "sftp:") {
-			_, err = parseHostKeys(r.HostKey)
+			_, err = sftplogin.ParseHostKeys(r.HostKey)
 		}
 		if err != nil {
 			return &registry.Error{Code: registry.CodeParameterPolicy, Field: "escrow", Reason: fmt.Sprintf("recipient %d: %v", i+1, err)}

@@ -1,21 +1,19 @@
 package courier
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"net"
 	"os"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/pkg/sftp"
 	"golang.org/x/crypto/ssh"
 
+	"cadastre/internal/sftplogin"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 )
@@ -36,8 +34,8 @@ func dialSFTP(ctx context.Context, address policy.EscrowAddress, hostKeys, keyFi
 	if err != nil {
 		return nil, failed(registry.ProblemOwnKey, err)
 	}
-	config := &ssh.ClientConfig{User: address.User, Auth: []ssh.AuthMethod{ssh.PublicKeys(signer)}}
-	if err := pinHostKeys(config, hostKeys); err != nil {
+	known, err := sftplogin.ParseHostKeys(hostKeys)
+	if err != nil {
 		return nil, failed(registry.ProblemHostKey, err)
 	}
 	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", address.HostPort)
@@ -45,18 +43,18 @@ func dialSFTP(ctx context.Context, address policy.EscrowAddress, hostKeys, keyFi
 		return nil, failed(registry.ProblemConnect, err)
 	}
 	context.AfterFunc(ctx, func() { _ = conn.Close() }) // what matters was acknowledged
-	session, channels, requests, err := ssh.NewClientConn(boundedConn{conn, io.LimitReader(conn, maxReceivedBytes)}, address.HostPort, config)
+	bounded := boundedConn{conn, io.LimitReader(conn, maxReceivedBytes)}
+	client, err := sftplogin.Begin(bounded, address.HostPort, address.User, signer, known)
 	if err != nil {
-		return nil, failed(handshakeProblem(err), fmt.Errorf("log in to %s as %s: %w", address.HostPort, address.User, err))
-	}
-	client, err := sftp.NewClient(ssh.NewClient(session, channels, requests))
-	if err != nil {
-		return nil, failed(registry.ProblemConnect, fmt.Errorf("begin SFTP with %s: %w", address.HostPort, err))
+		return nil, failed(handshakeProblem(err), err)
 	}
 	return &remoteDir{client: client, dir: address.Dir}, nil
 }
 
 func handshakeProblem(err error) registry.DepositProblem {
+	if _, is := errors.AsType[*sftplogin.HostKeyError](err); is {
+		return registry.ProblemHostKey
+	}
 	if mismatch, is := errors.AsType[*ssh.AlgorithmNegotiationError](err); is && mismatch.What == "host key" {
 		return registry.ProblemHostKey
 	}
@@ -64,24 +62,6 @@ func handshakeProblem(err error) registry.DepositProblem {
 		return registry.ProblemLogin
 	}
 	return registry.ProblemConnect
-}
-
-// pinHostKeys has the server show one of the keys, of all that it may have.
-func pinHostKeys(config *ssh.ClientConfig, text string) error {
-	keys, err := parseHostKeys(text)
-	for _, key := range keys {
-		if key.Type() == ssh.KeyAlgoRSA {
-			config.HostKeyAlgorithms = append(config.HostKeyAlgorithms, ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSASHA256)
-		}
-		config.HostKeyAlgorithms = append(config.HostKeyAlgorithms, key.Type())
-	}
-	config.HostKeyCallback = func(_ string, _ net.Addr, presented ssh.PublicKey) error {
-		if slices.ContainsFunc(keys, func(key ssh.PublicKey) bool { return bytes.Equal(key.Marshal(), presented.Marshal()) }) {
-			return nil
-		}
-		return failed(registry.ProblemHostKey, fmt.Errorf("the server has the key %s, which is not the policy's host_key", ssh.FingerprintSHA256(presented)))
-	}
-	return err
 }
 
 // boundedConn reads through a limit.

@@ -1,0 +1,224 @@
+package offsite
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/miekg/dns"
+
+	"cadastre/backup"
+	"cadastre/cluster/identity"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func (w *world) edit(name string, change func([]byte) []byte) {
+	content, err := os.ReadFile(filepath.Join(w.dir, name))
+	w.must(err)
+	w.must(os.WriteFile(filepath.Join(w.dir, name), change(content), 0o600))
+}
+
+func flipLastBit(content []byte) []byte {
+	content[len(content)-1] ^= 1
+	return content
+}
+
+func TestABadPartNamesTheNewestWholeState(t *testing.T) {
+	t.Parallel()
+	for want, harm := range map[string]func(*world, *Sender){
+		"001-rows-0.age is missing": func(w *world, s *Sender) {
+			w.send(s)
+			w.send(s)
+			w.must(os.Remove(filepath.Join(w.dir, s.chain.name, "001-rows-0.age")))
+		},
+		"001-rows-0.age: it is damaged": func(w *world, s *Sender) {
+			w.send(s)
+			w.edit(s.chain.name+"/001-rows-0.age", flipLastBit)
+		},
+		"manifest: it is damaged": func(w *world, s *Sender) { w.edit(w.send(s).Name, flipLastBit) },
+		"encrypted for another recovery file": func(w *world, s *Sender) {
+			other, err := NewRecoveryFile(w.caDir)
+			w.must(err)
+			s.cfg.Recipient = other.Recipient()
+			w.send(s)
+		},
+		"is no node of this cluster": func(w *world, s *Sender) {
+			s.cfg.Credentials = w.credentials(w.caDir, identity.KindRegistrar, "node-1")
+			w.send(s)
+		},
+		"that this recovery file does not have": func(w *world, s *Sender) {
+			dir := w.TempDir()
+			_, err := identity.InitCA(dir, w.file.ClusterID)
+			w.must(err)
+			s.cfg.Credentials = w.credentials(dir, identity.KindNode, "node-1")
+			w.send(s)
+		},
+		"signed for another place": func(w *world, s *Sender) {
+			older, err := os.ReadFile(filepath.Join(w.dir, s.chain.last.Name))
+			w.must(err)
+			w.edit(w.send(s).Name, func([]byte) []byte { return older })
+		},
+		"its signature is wrong": func(w *world, s *Sender) {
+			sent := w.send(s)
+			signed, err := s.cfg.Credentials.SignDocument([]byte("something else"))
+			w.must(err)
+			signed.Document, err = json.Marshal(sent)
+			w.must(err)
+			plain, err := json.Marshal(signed)
+			w.must(err)
+			sealed, err := encrypt(w.file.Recipient(), plain)
+			w.must(err)
+			w.edit(sent.Name, func([]byte) []byte { return sealed })
+		},
+	} {
+		t.Run(want, func(t *testing.T) {
+			w := newWorld(t)
+			s := w.start("node-1")
+			whole := w.send(s)
+			harm(w, s)
+			w.requireRefused(Choice{}, want, "--copy "+whole.CopyName())
+			w.requireRestores(Choice{Copy: whole.CopyName()}, whole)
+		})
+	}
+}
+
+func TestCompetingHistoriesWaitForAPerson(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.requireRefused(Choice{}, "has no complete copy")
+	w.send(w.start("n1"))
+	w.restoredAt = w.now.Add(time.Second)
+	restored := w.send(w.start("spare"))
+	w.requireRestores(Choice{}, restored)
+
+	w.restoredAt = time.Time{}
+	original := w.send(w.start("n1"))
+	w.requireRefused(Choice{}, "side by side", restored.CopyName(), original.CopyName())
+	w.restoredAt = restored.RestoredAt
+	w.send(w.start("spare"))
+	w.requireRefused(Choice{}, "side by side", original.CopyName())
+	found, err := Find(t.Context(), w.file, Choice{Copy: original.CopyName()})
+	w.must(err)
+	if found.Newest.Name != original.Name {
+		t.Errorf("keys and erasures come from %s, which is of the other history", found.Newest.Name)
+	}
+	w.requireRestores(Choice{Excluded: []string{"spare"}}, original)
+	w.requireRefused(Choice{Excluded: []string{"sparre"}}, "check its name")
+}
+
+func TestACopyFromAWrongClockIsNotTheNewest(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	s := w.start("n1")
+	w.now = w.now.AddDate(1, 0, 0)
+	w.send(s)
+	w.now = w.now.AddDate(-1, 0, -1)
+	newest := w.send(s)
+	w.requireRefused(Choice{}, "dated in the future", "--before")
+	found, err := Find(t.Context(), w.file, Choice{Before: time.Now()})
+	w.must(err)
+	if found.Copy.Name != newest.Name || found.Newest.Name != newest.Name {
+		t.Errorf("rows from %s and keys from %s, want both from %s", found.Copy.Name, found.Newest.Name, newest.Name)
+	}
+}
+
+func TestAnEarlierStateGetsTheNewestKeysAndErasures(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	s := w.start("n1")
+	early := w.send(s)
+	key, err := w.keys.Generate("example", registry.KeyKSK, dns.ECDSAP256SHA256)
+	w.must(err)
+	key.State = registry.KeyActive
+	w.write(func(tx *store.Tx) {
+		tx.PutZoneKey(key)
+		tx.BeginErasure(&registry.Erasure{Kind: registry.ErasureOfContact, ROID: "C1-EXAMPLE"}, "admin")
+	})
+	w.send(s)
+	newcomer := w.start("n2")
+	newcomer.cfg.Keys = w.newKeys() // it has fetched none yet
+	w.send(newcomer)
+
+	found, err := Find(t.Context(), w.file, Choice{Copy: early.CopyName()})
+	w.must(err)
+	private, err := w.keys.Private(key)
+	w.must(err)
+	if len(found.LaterKeys) != 1 || len(found.LaterErasures) != 1 || !bytes.Equal(found.Keys[0].Private, private) {
+		t.Errorf("later keys %v, later erasures %v, or the private key is wrong", found.LaterKeys, found.LaterErasures)
+	}
+	forNode, err := json.Marshal(found.Plan)
+	w.must(err)
+	if bytes.Contains(forNode, []byte(w.file.Secret)) || len(found.FileKeys) != 2 {
+		t.Errorf("the node gets the secret, or %d keys for its two pieces", len(found.FileKeys))
+	}
+	var plan Plan
+	w.must(json.Unmarshal(forNode, &plan))
+	dir := t.TempDir()
+	_, err = plan.Fetch(t.Context(), dir)
+	w.must(err)
+	erasures, err := backup.ReadErasureList(backup.ErasureListPath(dir, w.file.ClusterID), w.file.ClusterID)
+	if err != nil || len(erasures) != 1 || erasures[0].ROID != "C1-EXAMPLE" {
+		t.Errorf("the list beside the backup has %v: %v", erasures, err)
+	}
+}
+
+func TestAReplacedCACountsOnlyForItsTime(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	underOld := w.start("n1")
+	before := w.send(underOld)
+	next, _, err := identity.NextCA(w.caDir)
+	w.must(err)
+	w.must(identity.PromoteNext(w.caDir))
+	w.must(next.DropOld(w.caDir))
+	after := w.send(w.start("n2"))
+	sum := checksum(next.Certificate().Raw)
+	w.requireRefused(Choice{}, "--trust-ca "+sum)
+	w.requireRestores(Choice{TrustedCA: sum}, after)
+
+	stale := w.file.Fingerprint()
+	w.must(w.file.TakeCA(w.caDir))
+	if w.file.Fingerprint() == stale {
+		t.Error("a drill with the old file would count for the new one")
+	}
+	w.requireRestores(Choice{}, after)
+	w.requireRestores(Choice{Copy: before.CopyName()}, before)
+	w.now = time.Now().Add(time.Hour)
+	w.send(underOld)
+	w.requireRefused(Choice{}, "the CA that was replaced", after.CopyName())
+}
+
+// FuzzRecoveryFile: whatever is accepted has the content that was written.
+func FuzzRecoveryFile(f *testing.F) {
+	dir := f.TempDir()
+	if _, err := identity.InitCA(dir, ""); err != nil {
+		f.Fatal(err)
+	}
+	file, err := NewRecoveryFile(dir)
+	if err != nil {
+		f.Fatal(err)
+	}
+	file.Registry = "model = 'open'"
+	if err := file.WriteCA(dir); err != nil {
+		f.Fatal(err)
+	}
+	whole, err := os.ReadFile(filepath.Join(dir, RecoveryFileName))
+	if err != nil {
+		f.Fatal(err)
+	}
+	if _, err := decodeRecoveryFile(bytes.NewReader(bytes.ReplaceAll(whole, []byte("\n"), []byte("\r\n")))); err != nil {
+		f.Fatalf("with the line ends of Windows: %v", err)
+	}
+	f.Add(whole)
+	f.Add(whole[:len(whole)/2])
+	f.Add(bytes.Replace(whole, []byte("'open'"), []byte("'city'"), 1))
+	f.Fuzz(func(t *testing.T, content []byte) {
+		if read, err := decodeRecoveryFile(bytes.NewReader(content)); err == nil && read.Registry != file.Registry {
+			t.Errorf("a changed file is accepted: %q", read.Registry)
+		}
+	})
+}

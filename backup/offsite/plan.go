@@ -1,0 +1,167 @@
+package offsite
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"cadastre/backup"
+	"cadastre/backup/storage"
+	"cadastre/registry"
+)
+
+// Plan lets a node fetch one copy. It opens no other, but has the storage's login and the DNSSEC keys.
+type Plan struct {
+	Storage storage.Config `json:"storage"`
+	// Copy gives the rows. Newest gives the erasures, keys and settings, since neither an erased person
+	// nor the parent's DS record goes back in time.
+	Copy     *Manifest `json:"copy"`
+	Newest   *Manifest `json:"newest"`
+	Keys     []Key     `json:"keys"`
+	FileKeys fileKeys  `json:"file_keys"`
+}
+
+// Found is a plan, with what a person should see before it is carried out.
+type Found struct {
+	Plan
+	Settings Settings
+	// LaterErasures and LaterKeys are what the newest copy has beyond the chosen one.
+	LaterErasures []registry.Erasure
+	LaterKeys     []Key
+	// Skipped says why an even newer copy gave no erasures and keys. It is nil if there is none.
+	Skipped error
+}
+
+// complete adds the newest erasures, keys and settings to a copy that is whole.
+func (f *finder) complete(ctx context.Context, chosen *Manifest) (*Found, error) {
+	found := &Found{Plan: Plan{Storage: f.file.Storage, Copy: chosen, Newest: chosen, FileKeys: fileKeys{}}}
+	heads := f.heads(ctx, f.names)
+	hasRivals := len(competing(heads)) > 0
+	follows := func(m *Manifest) bool {
+		if m.RestoredAt.Equal(chosen.RestoredAt) {
+			return m.Info.AppliedIndex > chosen.Info.AppliedIndex
+		}
+		return !hasRivals
+	}
+	for _, name := range f.names[:slices.Index(f.names, chosen.Name)] {
+		m, err := f.manifest(ctx, name)
+		if err == nil && !follows(m) {
+			continue
+		}
+		if err == nil {
+			err = f.checkPieces(ctx, m.chain(), m.kit())
+		}
+		if err == nil {
+			found.Newest = m
+			break
+		}
+		if found.Skipped == nil {
+			found.Skipped = err
+		}
+	}
+	if err := f.readKit(ctx, found); err != nil {
+		return nil, err
+	}
+	f.borrowKeys(ctx, found.Keys, heads)
+	grant := func(m *Manifest, pieces Blob) {
+		for _, piece := range pieces {
+			name := path.Join(m.chain(), piece.Name)
+			found.FileKeys[name] = f.keys[name]
+		}
+	}
+	grant(chosen, slices.Concat(chosen.Parts...))
+	grant(found.Newest, found.Newest.Erasures)
+	return found, nil
+}
+
+func (f *finder) readKit(ctx context.Context, found *Found) error {
+	var oldErasures, newErasures []registry.Erasure
+	var oldKeys []Key
+	err := errors.Join(
+		f.readJSON(ctx, found.Copy, found.Copy.Erasures, f.keys, &oldErasures),
+		f.readJSON(ctx, found.Copy, found.Copy.Keys, f.keys, &oldKeys),
+		f.readJSON(ctx, found.Newest, found.Newest.Erasures, f.keys, &newErasures),
+		f.readJSON(ctx, found.Newest, found.Newest.Keys, f.keys, &found.Keys),
+		f.readJSON(ctx, found.Newest, found.Newest.Settings, f.keys, &found.Settings),
+	)
+	found.LaterErasures = backup.MissingErasures(oldErasures, newErasures)
+	for _, key := range found.Keys {
+		if !filepath.IsLocal(string(key.TLD)) || !filepath.IsLocal(key.ID) { // they become a file's name
+			return fmt.Errorf("%s has a key with the id %q in zone %q", found.Newest.Name, key.ID, key.TLD)
+		}
+		if !slices.ContainsFunc(oldKeys, func(old Key) bool { return old.ID == key.ID }) {
+			found.LaterKeys = append(found.LaterKeys, key)
+		}
+	}
+	return err
+}
+
+// IsMissing reports whether the private key is neither here nor in an HSM.
+func (k Key) IsMissing() bool { return len(k.Private) == 0 && !k.InHSM }
+
+// borrowKeys looks in other chains for private keys that the sender lacked, as a new voter does.
+func (f *finder) borrowKeys(ctx context.Context, keys []Key, heads []*Manifest) {
+	for _, m := range heads {
+		if !slices.ContainsFunc(keys, Key.IsMissing) {
+			return
+		}
+		var others []Key
+		if f.checkPieces(ctx, m.chain(), m.Keys) != nil || f.readJSON(ctx, m, m.Keys, f.keys, &others) != nil {
+			continue
+		}
+		for _, other := range others {
+			if i := slices.IndexFunc(keys, func(k Key) bool { return k.ID == other.ID && k.IsMissing() }); i >= 0 {
+				keys[i].Private = other.Private
+				keys[i].InHSM = other.InHSM
+			}
+		}
+	}
+}
+
+func (s *shelf) readJSON(ctx context.Context, m *Manifest, blob Blob, keys fileKeys, into any) error {
+	var content bytes.Buffer
+	if err := s.readBlob(ctx, m.chain(), blob, keys, &content); err != nil {
+		return err
+	}
+	return json.Unmarshal(content.Bytes(), into)
+}
+
+// Bytes returns the size of the copy in the storage.
+func (p *Plan) Bytes() (total int64) {
+	for _, piece := range p.Copy.pieces() {
+		total += piece.Bytes
+	}
+	return total
+}
+
+// Fetch writes an ordinary backup into dir, with the list of erasures beside it, and returns its path.
+func (p *Plan) Fetch(ctx context.Context, dir string) (string, error) {
+	from, err := p.Storage.Open(ctx)
+	if err != nil {
+		return "", fmt.Errorf("open %s: %w", p.Storage.Destination, err)
+	}
+	defer from.Close()
+	stored, err := openShelf(ctx, from, p.Copy.Info.ClusterID, storage.AllVersions)
+	if err != nil {
+		return "", err
+	}
+	var erasures []registry.Erasure
+	if err := stored.readJSON(ctx, p.Newest, p.Newest.Erasures, p.FileKeys, &erasures); err != nil {
+		return "", err
+	}
+	if _, err := backup.SaveErasureList(dir, p.Copy.Info.ClusterID, erasures); err != nil {
+		return "", err
+	}
+	var parts []backup.PartSource
+	for _, blob := range p.Copy.Parts {
+		parts = append(parts, func(to io.Writer) error { return stored.readBlob(ctx, p.Copy.chain(), blob, p.FileKeys, to) })
+	}
+	fetched := filepath.Join(dir, "registry.backup")
+	return fetched, backup.Assemble(fetched, p.Copy.Info, parts)
+}

@@ -1,0 +1,203 @@
+package offsite
+
+import (
+	"bytes"
+	"crypto/x509"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"filippo.io/age"
+
+	"cadastre/backup/storage"
+	"cadastre/cluster/identity"
+	"cadastre/internal/durable"
+	"cadastre/internal/textfile"
+)
+
+const (
+	// RecoveryFileName is the usual name of a recovery file.
+	RecoveryFileName = "registry.recovery"
+	recoveryFormat   = 1
+	// maxRecoveryFileBytes leaves room for the files that the settings name, in base64.
+	maxRecoveryFileBytes = 64 << 20
+)
+
+// RecoveryFile is all that brings a registry back from its storage. No node has its secrets.
+type RecoveryFile struct {
+	Format    int    `json:"cadastre_recovery_file"`
+	ClusterID string `json:"cluster_id"`
+	// Secret is the private key of age.
+	Secret  string         `json:"secret"`
+	Storage storage.Config `json:"storage"`
+	// CA has the files of the CA's directory.
+	CA map[string]string `json:"ca"`
+	// Authorities are the CAs that the cluster has had, the present one last.
+	Authorities []Authority `json:"authorities"`
+	// Registry is the text of registry.toml, and Attachments are the files that it names.
+	Registry    string            `json:"registry"`
+	Attachments map[string][]byte `json:"attachments,omitempty"`
+	// SHA256 is the checksum of all other members.
+	SHA256 string `json:"sha256"`
+
+	key *age.X25519Identity
+}
+
+// Authority is a CA whose nodes may sign copies.
+type Authority struct {
+	Certificate []byte `json:"certificate"`
+	// Until is when it was replaced. Whoever has stolen it can sign no later copy.
+	Until time.Time `json:"until,omitzero"`
+}
+
+// caFiles has the certificate last, because a directory without it is no CA yet.
+var caFiles = []string{identity.CAKeyFile, identity.GossipKeyFile, identity.CACertFile}
+
+// NewRecoveryFile returns one with a new secret, for the CA in a directory.
+func NewRecoveryFile(caDir string) (*RecoveryFile, error) {
+	key, err := age.GenerateX25519Identity()
+	if err != nil {
+		return nil, err
+	}
+	f := &RecoveryFile{Format: recoveryFormat, Secret: key.String(), key: key}
+	return f, f.TakeCA(caDir)
+}
+
+// TakeCA puts the CA of a directory into the file. Copies from the time of an earlier CA stay good.
+func (f *RecoveryFile) TakeCA(dir string) error {
+	ca, err := identity.LoadCA(dir)
+	if err != nil {
+		return err
+	}
+	if f.ClusterID != "" && f.ClusterID != ca.ClusterID() {
+		return fmt.Errorf("it is of cluster %s, but the CA is of cluster %s", f.ClusterID, ca.ClusterID())
+	}
+	f.ClusterID = ca.ClusterID()
+	f.CA = map[string]string{}
+	for _, name := range caFiles {
+		content, err := os.ReadFile(filepath.Join(dir, name))
+		if err != nil {
+			return err
+		}
+		f.CA[name] = string(content)
+	}
+	trusted, err := ca.Trusted() // two during a rotation, the newer first
+	if err != nil {
+		return err
+	}
+	for _, certificate := range slices.Backward(trusted) {
+		if _, isKnown := f.authority(certificate); !isKnown {
+			f.Authorities = append(f.Authorities, Authority{Certificate: certificate.Raw})
+		}
+	}
+	if !bytes.Equal(f.Authorities[len(f.Authorities)-1].Certificate, ca.Certificate().Raw) {
+		return fmt.Errorf("it has a newer CA than %s", dir)
+	}
+	for i := range len(f.Authorities) - len(trusted) {
+		if f.Authorities[i].Until.IsZero() {
+			f.Authorities[i].Until = time.Now().Add(identity.ClockSkewAllowance).UTC()
+		}
+	}
+	return nil
+}
+
+func (f *RecoveryFile) authority(ca *x509.Certificate) (Authority, bool) {
+	for _, known := range f.Authorities {
+		if bytes.Equal(known.Certificate, ca.Raw) {
+			return known, true
+		}
+	}
+	return Authority{}, false
+}
+
+// WriteCA makes a CA's directory, which also keeps the recovery file. One that is there already
+// stays, since it may have a newer secret.
+func (f *RecoveryFile) WriteCA(dir string) error {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	kept := filepath.Join(dir, RecoveryFileName)
+	if _, err := ReadRecoveryFile(kept); err != nil {
+		if err := f.Write(kept); err != nil {
+			return err
+		}
+	}
+	var files []durable.File
+	for _, name := range caFiles {
+		files = append(files, durable.File{Name: name, Content: []byte(f.CA[name]), Mode: 0o600})
+	}
+	return durable.WriteFiles(dir, files)
+}
+
+// Recipient returns the public key for which nodes encrypt.
+func (f *RecoveryFile) Recipient() string { return f.key.Recipient().String() }
+
+// Fingerprint changes whenever the kept copies of the file have to be replaced.
+func (f *RecoveryFile) Fingerprint() string {
+	var trusted [][]byte
+	for _, ca := range f.Authorities {
+		if ca.Until.IsZero() {
+			trusted = append(trusted, ca.Certificate)
+		}
+	}
+	return Fingerprint(trusted, f.Recipient(), f.Storage)
+}
+
+// Fingerprint returns that of the recovery file which fits a node with these CAs and settings.
+func Fingerprint(trusted [][]byte, recipient string, s storage.Config) string {
+	trusted = slices.SortedFunc(slices.Values(trusted), bytes.Compare)
+	login := strings.Fields(s.Login) // whatever ends its lines
+	return checksum(fmt.Appendf(nil, "%x %q %q %q %q", trusted, recipient, s.Destination, login, s.HostKey))
+}
+
+func (f *RecoveryFile) checksum() string {
+	rest := *f
+	rest.SHA256 = ""
+	content, _ := json.Marshal(rest) // its types always encode
+	return checksum(content)
+}
+
+// Write saves the file so that only its owner can read it.
+func (f *RecoveryFile) Write(path string) error {
+	f.SHA256 = f.checksum()
+	content, err := json.MarshalIndent(f, "", "  ")
+	if err != nil {
+		return err
+	}
+	return durable.WriteFile(path, append(content, '\n'), 0o600)
+}
+
+// ReadRecoveryFile reads and checks a file. The error matches fs.ErrNotExist if there is none.
+func ReadRecoveryFile(path string) (*RecoveryFile, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, fmt.Errorf("read the recovery file: %w", err)
+	}
+	defer func() { _ = file.Close() }() // only read
+	f, err := decodeRecoveryFile(file)
+	if err != nil {
+		return nil, fmt.Errorf("%s is no whole recovery file (%w): use your other copy of %s", path, err, RecoveryFileName)
+	}
+	return f, nil
+}
+
+func decodeRecoveryFile(from io.Reader) (f *RecoveryFile, err error) {
+	f = &RecoveryFile{}
+	if err := json.NewDecoder(textfile.Reader(textfile.Limit(from, maxRecoveryFileBytes))).Decode(f); err != nil {
+		return nil, err
+	}
+	if f.Format != recoveryFormat {
+		return nil, fmt.Errorf("it has format %d, and this release reads format %d", f.Format, recoveryFormat)
+	}
+	if f.SHA256 != f.checksum() || len(f.Authorities) == 0 {
+		return nil, errors.New("it does not match its checksum")
+	}
+	f.key, err = age.ParseX25519Identity(f.Secret)
+	return f, err
+}

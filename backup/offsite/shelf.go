@@ -1,0 +1,113 @@
+package offsite
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+
+	"filippo.io/age"
+
+	"cadastre/backup/storage"
+)
+
+// maxFailedReads is after how many failures in a row the storage counts as gone, rather than single
+// objects as unreadable.
+const maxFailedReads = 5
+
+// shelf is a storage with a listing of what nodes have put into one of its directories.
+type shelf struct {
+	storage storage.Storage
+	// versions has those of each name, the oldest first.
+	versions    map[string][]storage.Object
+	failedReads int
+	// outage is set once reading is given up.
+	outage error
+}
+
+func openShelf(ctx context.Context, from storage.Storage, dir string, scope storage.Scope) (*shelf, error) {
+	objects, err := from.List(ctx, dir, scope)
+	if err != nil {
+		return nil, fmt.Errorf("list the storage: %w", err)
+	}
+	slices.SortStableFunc(objects, func(a, b storage.Object) int { return a.StoredAt.Compare(b.StoredAt) })
+	s := &shelf{storage: from, versions: map[string][]storage.Object{}}
+	for _, object := range objects {
+		if isOurs(object.Name) {
+			s.versions[object.Name] = append(s.versions[object.Name], object)
+		}
+	}
+	return s, nil
+}
+
+// checkSizes returns an error unless the listing has each piece of a copy.
+func (s *shelf) checkSizes(m *Manifest) error {
+	for _, piece := range m.pieces() {
+		name := path.Join(m.chain(), piece.Name)
+		if !slices.ContainsFunc(s.versions[name], func(o storage.Object) bool { return o.Bytes == piece.Bytes }) {
+			return fmt.Errorf("%s is missing or has the wrong size", name)
+		}
+	}
+	return nil
+}
+
+// read returns the first version of an object that passes the check. So it finds a locked object that
+// an intruder has deleted or overwritten.
+func (s *shelf) read(ctx context.Context, name string, check func([]byte) error) ([]byte, error) {
+	problem := errors.New("it is missing")
+	for _, version := range s.versions[name] {
+		if ctx.Err() != nil {
+			s.outage = ctx.Err()
+		}
+		if s.outage != nil {
+			return nil, s.outage
+		}
+		if version.IsDeletion {
+			continue
+		}
+		content, err := s.storage.Get(ctx, version)
+		if err != nil {
+			problem = fmt.Errorf("it cannot be read: %w", err)
+			s.failedReads++
+			if s.failedReads == maxFailedReads {
+				s.outage = fmt.Errorf("read from the storage: %w", err)
+			}
+			continue
+		}
+		s.failedReads = 0
+		if problem = check(content); problem == nil {
+			return content, nil
+		}
+	}
+	return nil, fmt.Errorf("%s: %w", name, problem)
+}
+
+// readPiece returns a piece as it is stored.
+func (s *shelf) readPiece(ctx context.Context, chain string, piece Piece) ([]byte, error) {
+	return s.read(ctx, path.Join(chain, piece.Name), func(content []byte) error {
+		if checksum(content) != piece.SHA256 {
+			return errors.New("it is damaged: its SHA-256 is not the one that the node signed")
+		}
+		return nil
+	})
+}
+
+// fileKeys has the keys that each open one piece, by its name in the storage.
+type fileKeys map[string][]byte
+
+// readBlob writes the decrypted content.
+func (s *shelf) readBlob(ctx context.Context, chain string, blob Blob, keys fileKeys, to io.Writer) error {
+	for _, piece := range blob {
+		sealed, err := s.readPiece(ctx, chain, piece)
+		if err != nil {
+			return err
+		}
+		name := path.Join(chain, piece.Name)
+		if err := decrypt(age.NewInjectedFileKeyIdentity(keys[name]), sealed, to); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	return nil
+}

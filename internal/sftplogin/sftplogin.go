@@ -1,0 +1,72 @@
+// Package sftplogin logs in to an SFTP server with a key, if the server shows a known host key.
+package sftplogin
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+
+	"github.com/pkg/sftp"
+	"golang.org/x/crypto/ssh"
+)
+
+// HostKeyError says that the server has shown another key than those expected.
+type HostKeyError struct{ Fingerprint string }
+
+func (e *HostKeyError) Error() string {
+	return fmt.Sprintf("the server has the key %s, which is not the host_key", e.Fingerprint)
+}
+
+// ParseHostKeys reads lines of a .pub file, of known_hosts or of ssh-keyscan. There are two while a
+// server changes its key.
+func ParseHostKeys(text string) (keys []ssh.PublicKey, _ error) {
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+			continue
+		}
+		key, _, _, _, err := ssh.ParseAuthorizedKey([]byte(line)) // a host before the key reads as an option
+		if err != nil {
+			return nil, fmt.Errorf("host_key is not a whole public key such as 'ssh-ed25519 AAAA...': %w", err)
+		}
+		keys = append(keys, key)
+	}
+	if len(keys) == 0 {
+		return nil, errors.New("host_key has no key")
+	}
+	return keys, nil
+}
+
+// Begin starts SFTP on a connection. Closing the connection ends the client.
+func Begin(conn net.Conn, hostPort, user string, own ssh.Signer, hostKeys []ssh.PublicKey) (*sftp.Client, error) {
+	config := &ssh.ClientConfig{User: user, Auth: []ssh.AuthMethod{ssh.PublicKeys(own)}}
+	pinHostKeys(config, hostKeys)
+	session, channels, requests, err := ssh.NewClientConn(conn, hostPort, config)
+	if err != nil {
+		return nil, fmt.Errorf("log in to %s as %s: %w", hostPort, user, err)
+	}
+	client, err := sftp.NewClient(ssh.NewClient(session, channels, requests))
+	if err != nil {
+		return nil, fmt.Errorf("begin SFTP with %s: %w", hostPort, err)
+	}
+	return client, nil
+}
+
+// pinHostKeys has the server show one of the keys, of all that it may have.
+func pinHostKeys(config *ssh.ClientConfig, keys []ssh.PublicKey) {
+	for _, key := range keys {
+		if key.Type() == ssh.KeyAlgoRSA {
+			config.HostKeyAlgorithms = append(config.HostKeyAlgorithms, ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSASHA256)
+		}
+		config.HostKeyAlgorithms = append(config.HostKeyAlgorithms, key.Type())
+	}
+	config.HostKeyCallback = func(_ string, _ net.Addr, presented ssh.PublicKey) error {
+		isPresented := func(key ssh.PublicKey) bool { return bytes.Equal(key.Marshal(), presented.Marshal()) }
+		if slices.ContainsFunc(keys, isPresented) {
+			return nil
+		}
+		return &HostKeyError{Fingerprint: ssh.FingerprintSHA256(presented)}
+	}
+}
