@@ -94,8 +94,27 @@ func listJobs(req *request) (l *list, err error) {
 	})
 }
 
+func (c *clusterState) offsiteJob(node string, state *clusterpb.OffsiteState) job {
+	result := cell{Text: "The first one is being sent", Class: "st wait"}
+	switch at := timeOfMs(state.GetStateAtMs()); {
+	case state.GetIsHeld():
+		result = cell{Text: "Held since the restore", Class: "st warn"}
+	case state.GetProblem() != "":
+		result = cell{Text: upperFirst(state.GetProblem()), Class: "st warn"}
+	case at.IsZero():
+	case c.now.Sub(at) > health.StaleOffsite:
+		result = cell{Text: "None since " + c.zone.minute(at), Class: "st warn"}
+	default:
+		result = cell{Text: "Complete up to " + c.zone.minute(at), Class: "st"}
+	}
+	return job{name: "Backup sent away", of: node, file: cell{Text: state.GetDestination(), Class: "m brk"}, result: result}
+}
+
 func (c *clusterState) backupJobs() (all []job) {
 	for _, hour := range c.hours {
+		if sent := hour.GetHeard().GetOffsite(); sent != nil {
+			all = append(all, c.offsiteJob(hour.GetNodeId(), sent))
+		}
 		state := hour.GetHeard().GetBackup()
 		if state == nil {
 			continue

@@ -39,13 +39,20 @@ const (
 	backupCatchUp, backupCatchUpPoll = 10 * time.Minute, 5 * time.Second
 )
 
-// BackupConfig is about copies of the registry that this node saves once a day.
+// BackupConfig is about copies of the registry that this node saves once a day, or sends away.
 type BackupConfig struct {
 	Folder string `toml:"folder" is:"file" doc:"The node saves its backups in this directory, ideally on another machine's disk. The directory must exist and have free space for twice the database. If it is empty, the node saves no backups."`
 	Hour   int    `toml:"hour" range:"0 to 23" doc:"The daily backup starts at this hour, in UTC."`
 	Keep   int    `toml:"keep" zero:"14" doc:"The node keeps this many backups and deletes older ones."`
 
 	Incremental bool `toml:"incremental" doc:"Each backup is a directory that shares what has not changed with the one before, by hard links. Otherwise each is one file with the whole database."`
+
+	Destination string   `toml:"destination,omitempty" doc:"A voter sends encrypted backups here: https://HOST/BUCKET/PREFIX for S3, sftp://USER@HOST/DIRECTORY, or the absolute path of a directory. The bucket or directory must exist. If it is empty, nothing is sent."`
+	LoginFile   string   `toml:"login_file,omitempty" is:"file" doc:"This file has the login for the destination: ACCESS-KEY:SECRET-KEY for S3, or a private SSH key without a passphrase for SFTP. It is read for each copy."`
+	HostKey     string   `toml:"host_key,omitempty" doc:"This is the public key of the SFTP server, as ssh-keyscan prints it. It may have several lines."`
+	Recipient   string   `toml:"recipient,omitempty" doc:"Backups that are sent are encrypted for this public key of the recovery file. \"cadastre setup\" sets it."`
+	Interval    Duration `toml:"interval,omitempty" zero:"5m" range:"100ms to 15m" doc:"A voter sends its changes at this interval."`
+	Retain      Duration `toml:"retain,omitempty" zero:"336h" range:"at least ten intervals" doc:"Copies stay in the destination for at least this long, and so does erased data. It must not be shorter than the storage's lock."`
 }
 
 func (c *BackupConfig) validate() error {
@@ -55,7 +62,7 @@ func (c *BackupConfig) validate() error {
 	if c.Keep < 0 {
 		return fmt.Errorf(`key "backup.keep": %d is below 0`, c.Keep)
 	}
-	return nil
+	return c.validateDestination()
 }
 
 // backups saves the registry once a day, and catches up what was missed.
@@ -284,10 +291,9 @@ func (b *backups) saveWhole(ctx context.Context, at time.Time) (*backup.Info, er
 	return info, err
 }
 
-// requireDiskSpace refuses a backup that would fill the disk: it may be that of the state.
-func (b *backups) requireDiskSpace() error {
-	var size uint64
-	err := filepath.WalkDir(b.stateDir, func(_ string, entry fs.DirEntry, err error) error {
+// stateBytes returns the size of the files of a state.
+func stateBytes(dir string) (size uint64, _ error) {
+	err := filepath.WalkDir(dir, func(_ string, entry fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil // the store replaces its files
 		}
@@ -300,7 +306,16 @@ func (b *backups) requireDiskSpace() error {
 		return nil
 	})
 	if err != nil {
-		return fmt.Errorf("measure the state: %w", err)
+		return 0, fmt.Errorf("measure the state: %w", err)
+	}
+	return size, nil
+}
+
+// requireDiskSpace refuses a backup that would fill the disk: it may be that of the state.
+func (b *backups) requireDiskSpace() error {
+	size, err := stateBytes(b.stateDir)
+	if err != nil {
+		return err
 	}
 	free, err := raftnode.FreeBytes(b.cfg.Folder)
 	if err != nil {

@@ -62,7 +62,10 @@ func (b *backups) state() *clusterpb.BackupState {
 }
 
 // backupDescs describes the numbers about daily backups, which only nodes that make some have.
-type backupDescs struct{ last, state, failed, unusable *prometheus.Desc }
+type backupDescs struct {
+	last, state, failed, unusable *prometheus.Desc
+	offsite                       offsiteDescs
+}
 
 func newBackupDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *backupDescs {
 	return &backupDescs{
@@ -71,10 +74,12 @@ func newBackupDescs(desc func(name, help string, labels ...string) *prometheus.D
 		failed: desc("backup_failed", "1 while the daily backup that is due cannot be saved, else 0."),
 		unusable: desc("backup_unusable_files",
 			"Files in the backup directory that are damaged, dated in the future, or foreign (of another cluster).", "reason"),
+		offsite: newOffsiteDescs(desc),
 	}
 }
 
 func (d *backupDescs) collect(out chan<- prometheus.Metric, n *node) {
+	d.offsite.collect(out, n.offsite.state())
 	state := n.backups.state()
 	if state == nil {
 		return

@@ -48,6 +48,9 @@ func Check(cfg *Config) *Checked {
 func (c *Checked) checkSettings(n *node) {
 	cfg := n.cfg
 	c.checkMail(cfg)
+	if _, err := cfg.Backup.storage(); err != nil {
+		c.note("no backup can be sent: %v", err)
+	}
 	if err := cfg.Escrow.checkKeys(); err != nil {
 		c.note("table %q: no deposit can be sent: %v", "escrow", err)
 	}

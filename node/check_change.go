@@ -74,5 +74,5 @@ func (c *Config) NeedsRestart(next *Config, newFiles []string) []string {
 // isReadAgain reports whether the file of a key is read at each use or reload.
 func isReadAgain(key string) bool {
 	return strings.HasSuffix(key, ".tls_cert") || strings.HasSuffix(key, ".tls_key") ||
-		slices.Contains([]string{"dns.tsig.secret_file", "mail.password_file", "mail.template_dir"}, key)
+		slices.Contains([]string{"dns.tsig.secret_file", "mail.password_file", "mail.template_dir", "backup.login_file"}, key)
 }

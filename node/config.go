@@ -37,7 +37,7 @@ type Config struct {
 	Gossip    GossipConfig    `toml:"gossip" doc:"Nodes use gossip to tell each other their addresses and health."`
 	Disk      DiskConfig      `toml:"disk" reload:"yes" doc:"These settings protect the file system of the data directory."`
 	Seed      SeedConfig      `toml:"seed" reload:"yes" doc:"A node that joins or has fallen far behind copies the database from other nodes."`
-	Backup    BackupConfig    `toml:"backup,omitempty" doc:"A node can save a backup of the registry once a day."`
+	Backup    BackupConfig    `toml:"backup,omitempty" doc:"A node can save a backup of the registry once a day. A voter can also send encrypted backups to a storage every few minutes."`
 	Rehearsal RehearsalConfig `toml:"rehearsal,omitempty" doc:"A node can run a copy of the registry forward, to find trouble before its day."`
 	Escrow    EscrowConfig    `toml:"escrow,omitempty" doc:"A node needs these secrets to send escrow deposits and ICANN reports. A node without them sends none."`
 	TMCH      TMCHConfig      `toml:"tmch,omitempty" doc:"One node at a time fetches the lists of the Trademark Clearinghouse and reports registrations to it. A node without these settings never contacts it."`
@@ -231,7 +231,7 @@ func LoadConfig(path string) (*Config, error) {
 	}
 	cfg.resolvePaths(filepath.Dir(path))
 	cfg.convertHosts()
-	if err := cfg.validate(); err != nil {
+	if err := cmp.Or(cfg.validate(), cfg.Backup.validateRecipient()); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	cfg.file = path

@@ -103,7 +103,7 @@ func verifyBackup(ctx context.Context, path, tempDir string, freeBytes func(stri
 		return &VerifiedBackup{Info: info, NotTriedBecause: fmt.Sprintf("they need %d MiB beside the state, and %s has %d MiB left: %s",
 			minOfflineFreeBytes>>20, tempDir, free>>20, advice)}, nil
 	}
-	if err := rehearseRestore(ctx, stateDir); err != nil {
+	if err := rehearseRestore(ctx, stateDir, erasureLists{}); err != nil {
 		return nil, fmt.Errorf("%s is whole, but this program could not restore it: %w", path, err)
 	}
 	return &VerifiedBackup{Info: info, RestoreTried: true}, nil
@@ -111,7 +111,7 @@ func verifyBackup(ctx context.Context, path, tempDir string, freeBytes func(stri
 
 // rehearseRestore takes the longest way that a restore can take: to a node that the state does not
 // have, with certificate authorities that have to be put in again.
-func rehearseRestore(ctx context.Context, stateDir string) (err error) {
+func rehearseRestore(ctx context.Context, stateDir string, erasures erasureLists) (err error) {
 	scratch, err := store.Open(stateDir)
 	if err != nil {
 		return err
@@ -119,7 +119,7 @@ func rehearseRestore(ctx context.Context, stateDir string) (err error) {
 	defer func() { err = errors.Join(err, scratch.Close()) }()
 	t := &takeover{
 		store: scratch, propose: proposeTo(raftnode.NewRehearsal(scratch)), reason: restoreReason,
-		fittingTrust: func(trusted [][]byte) [][]byte { return trusted }, caFile: "the backup",
+		fittingTrust: func(trusted [][]byte) [][]byte { return trusted }, caFile: "the backup", erasures: erasures,
 	}
 	nodes, err := members(scratch)
 	if err != nil {

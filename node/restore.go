@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"cadastre/backup"
+	"cadastre/fsm/fsmpb"
 	"cadastre/internal/durable"
 )
 
@@ -24,15 +25,16 @@ const restoreReason = "the cluster was restored from a backup"
 // Restore makes the node in a directory of its own within the data directory and moves it into
 // place when it is complete, the state last: without a state nothing starts. So a half-made node
 // can never meet what is left of the old cluster. erasureList may name a list of erasures besides
-// those beside the backup and in the directory of backups.
-func Restore(ctx context.Context, cfg *Config, from, erasureList string, log io.Writer) (info *backup.Info, report *RecoveryReport, err error) {
+// those beside the backup and in the directory of backups. The commands follow those of the restore.
+func Restore(ctx context.Context, cfg *Config, from, erasureList string, log io.Writer, commands ...*fsmpb.Command,
+) (info *backup.Info, report *RecoveryReport, err error) {
 	logger, err := newLogger(&cfg.Log, log)
 	if err != nil {
 		return nil, nil, err
 	}
 	making := *cfg
 	making.DataDir = filepath.Join(cfg.DataDir, restoringDirName)
-	n := &node{cfg: &making, logger: logger, fatal: make(chan error, 1)}
+	n := &node{cfg: &making, logger: logger, fatal: make(chan error, 1), afterTakeover: commands}
 	if err := n.loadIdentity(); err != nil {
 		return nil, nil, err
 	}
@@ -84,8 +86,8 @@ func clearForRestore(cfg *Config) error {
 	}
 	var names []string
 	for _, e := range entries {
-		// Keys of zones may be back already; a file system of its own has the other.
-		if e.Name() != filepath.Base(cfg.KeysDir()) && e.Name() != "lost+found" {
+		// Keys of zones and the backup may be here already; a file system of its own has the last.
+		if e.Name() != filepath.Base(cfg.KeysDir()) && e.Name() != fetchedDirName && e.Name() != "lost+found" {
 			names = append(names, e.Name())
 		}
 	}

@@ -34,6 +34,7 @@ func (n *node) run(ctx context.Context) error {
 	dns, monitor := newStage("dns", dnsFailed), newStage("monitoring", failed)
 
 	n.backups = n.newBackups()
+	n.offsite = n.newOffsite()
 	raft.start(n.raft.Run)
 	base.start(n.forwarder.Run)
 	n.startUpkeep(base)
@@ -46,7 +47,8 @@ func (n *node) run(ctx context.Context) error {
 		NodeID: n.cfg.NodeID, Credentials: n.creds, Raft: n.raft, Store: n.store, Forwarder: n.forwarder, ConsoleURL: n.cfg.Console.baseURL(), Meter: n.meter, Activity: n.registrarActivity,
 		Recorder: &n.recorder, TellHealth: n.fillHealth, Peers: n.peers, Hints: n.hints(), Removed: n.markRemoved, Log: n.logger.With("service", "grpc"),
 		Version: BuildVersion(), Tell: n.fillStatus, Gossip: n.gossip, KeyReplicator: n.replicator, Told: &n.told, Probers: n.probers, PublicCertificate: n.publicCertificate,
-		Seed: cluster.SeedConfig{Holder: n.raft, Refuse: n.refuseToSeed, BytesPerSecond: n.cfg.Seed.sendBytes()},
+		Drilled: n.offsite.recordDrill,
+		Seed:    cluster.SeedConfig{Holder: n.raft, Refuse: n.refuseToSeed, BytesPerSecond: n.cfg.Seed.sendBytes()},
 	})
 	service := n.newAdminService()
 	n.server.SetAdmin(service, service.InvalidateSurvey)
@@ -73,10 +75,7 @@ func (n *node) run(ctx context.Context) error {
 		dns.start(n.dns.Run)
 	}
 	n.startMonitoring(monitor)
-	if n.backups != nil {
-		base.start(abandonAfter(backupStopTimeout, n.backups.log, n.backups.Run))
-		base.start(abandonAfter(backupStopTimeout, n.backups.log, n.keepErasureList))
-	}
+	n.startBackups(base)
 	n.logger.Info(StartedMessage, "cluster", n.creds.ClusterID(), "applied_index", n.raft.AppliedIndex(), "version", BuildVersion())
 
 	end := n.waitForEnd(ctx, failed, dnsFailed)

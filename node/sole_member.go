@@ -78,6 +78,11 @@ func (n *node) takeOver(ctx context.Context, reason string, keysOf *Config) (*Re
 	if err != nil {
 		return report, err
 	}
+	for _, command := range n.afterTakeover {
+		if err := t.commit(limited, command); err != nil {
+			return report, err
+		}
+	}
 	report.StoppedPlans = running
 	adopter := &keyAdopter{takeover: t, logger: n.logger, stateAt: stateAt, report: report}
 	files, err := keystore.Open(keysOf.KeysDir(), keysOf.sealFile())

@@ -24,6 +24,7 @@ func (n *node) fillStatus(status *clusterpb.StatusResponse) {
 	status.DiskLowWaterBytes, status.LogRoomBytes = disk.LowWaterBytes, n.raft.LogRoomBytes()
 	status.SendsDeposits = n.cfg.Escrow.PGPKeyFile != ""
 	status.Backup, status.BootEpoch = n.backups.state(), n.bootEpoch
+	status.Offsite = n.offsite.state()
 	status.RaftAddress, status.GrpcAddress = n.cfg.advertisedRaft(), n.cfg.advertisedGRPC()
 	if written := health.ReadHistogram(n.raft.Stats().AppendSeconds); written.GetSampleCount() > 0 {
 		status.AppendMicroseconds = uint64(written.GetSampleSum() / float64(written.GetSampleCount()) * 1e6)

@@ -16,6 +16,9 @@ import (
 // ownTokenSeconds is how long the token lives with which this node joins itself.
 const ownTokenSeconds = 60
 
+// standInNode is a member for as long as the only one takes to come back at other addresses.
+const standInNode = "stand-in-of-a-restore"
+
 // proposeFunc has a command applied and returns its result.
 type proposeFunc func(context.Context, *fsmpb.Command) (*fsmpb.Result, error)
 
@@ -146,7 +149,12 @@ func (t *takeover) reduceMembers(ctx context.Context) (removed []string, err err
 		return nil, errors.New("the state has no members: `cadastre cluster init` has not finished on it")
 	}
 	keeper, ok := t.keeper(nodes)
-	if !ok {
+	if !ok && t.reason == restoreReason { // it works on a copy, so no interruption can leave the stand-in behind
+		keeper = registry.Node{ID: standInNode, RaftAddress: "restored.invalid:1", GRPCAddress: "restored.invalid:2"}
+		if err := t.join(ctx, keeper); err != nil {
+			return nil, err
+		}
+	} else if !ok {
 		m := nodes[0]
 		return nil, fmt.Errorf("the state has node %s with the addresses %s (raft) and %s (grpc) as its only member: keep these addresses, or use another node id with another Raft address",
 			m.ID, m.RaftAddress, m.GRPCAddress)
@@ -165,10 +173,13 @@ func (t *takeover) reduceMembers(ctx context.Context) (removed []string, err err
 	if keeper.ID == t.self.ID {
 		return removed, nil
 	}
-	if err := t.joinItself(ctx); err != nil {
+	if err := t.join(ctx, t.self); err != nil {
 		return nil, err
 	}
-	return append(removed, keeper.ID), t.removeMember(ctx, keeper.ID)
+	if ok {
+		removed = append(removed, keeper.ID)
+	}
+	return removed, t.removeMember(ctx, keeper.ID)
 }
 
 func (t *takeover) removeMember(ctx context.Context, id string) error {
@@ -181,8 +192,8 @@ func (t *takeover) removeMember(ctx context.Context, id string) error {
 	return nil
 }
 
-// joinItself makes this node a member as any other becomes one, by a token.
-func (t *takeover) joinItself(ctx context.Context) error {
+// join makes a node a member as any other becomes one, by a token.
+func (t *takeover) join(ctx context.Context, member registry.Node) error {
 	secret := make([]byte, sha256.Size)
 	_, _ = rand.Read(secret) // never fails: crypto/rand ends the process instead
 	sum := sha256.Sum256(secret)
@@ -193,15 +204,15 @@ func (t *takeover) joinItself(ctx context.Context) error {
 	})
 	if err == nil {
 		err = t.commit(ctx, &fsmpb.Command{
-			Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: t.self.ID},
+			Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: member.ID},
 			Body: &fsmpb.Command_NodeJoin{NodeJoin: &fsmpb.NodeJoin{
 				TokenSha256: sum[:],
-				Node:        &fsmpb.Node{Id: t.self.ID, RaftAddress: t.self.RaftAddress, GrpcAddress: t.self.GRPCAddress, MaxFeatureLevel: registry.MaxFeatureLevel},
+				Node:        &fsmpb.Node{Id: member.ID, RaftAddress: member.RaftAddress, GrpcAddress: member.GRPCAddress, MaxFeatureLevel: registry.MaxFeatureLevel},
 			}},
 		})
 	}
 	if err != nil {
-		return fmt.Errorf("make node %s a member: %w", t.self.ID, err)
+		return fmt.Errorf("make node %s a member: %w", member.ID, err)
 	}
 	return nil
 }

@@ -125,6 +125,8 @@ type node struct {
 	certificates []*certificateFiles
 	// backups is nil unless the node saves some by itself.
 	backups *backups
+	// offsite is nil unless the node has a destination for backups.
+	offsite *offsiteBackups
 	// turns orders the heavy local work of the voters.
 	turns turns.Queue
 	// rehearsals run on copies of the state.
@@ -147,6 +149,8 @@ type node struct {
 	isTakingOver bool
 	// erasures are those that a restore or a recovery repeats.
 	erasures erasureLists
+	// afterTakeover are commands that end a restore.
+	afterTakeover []*fsmpb.Command
 	// fenced is set once the state is known to be wrong.
 	fenced atomic.Bool
 	// tickMeter tells the ticker what its ticks cost, and whether registrars wait behind them.

@@ -110,6 +110,12 @@ func troubles() map[string]trouble {
 			}
 		},
 	}
+	all["CadastreOffsiteStale"] = func(_ *Reading, m *clusterpb.Member) {
+		m.Offsite = &clusterpb.OffsiteState{StateAtMs: in(-31 * time.Minute), DrilledAtMs: in(0)}
+	}
+	all["CadastreOffsiteFails"] = func(_ *Reading, m *clusterpb.Member) {
+		m.Offsite = &clusterpb.OffsiteState{SinceMs: in(0), Problem: "no space"}
+	}
 	all["CadastreBackupStale"] = func(_ *Reading, m *clusterpb.Member) { m.Backup.LastAtMs, m.Backup.StateAtMs = in(0), in(-2*time.Hour) }
 	for name, reason := range map[string]string{"Damaged": "damaged", "FromFuture": "future", "OfOtherCluster": "foreign"} {
 		all["CadastreBackup"+name] = func(_ *Reading, m *clusterpb.Member) {

@@ -35,7 +35,8 @@ var unusableBackups = map[string]struct{ alert, text, advice string }{
 }
 
 func (r *Reading) backupFindings(now time.Time, on findingAdder) {
-	saves := false
+	r.offsiteFindings(now, on)
+	saves := r.Offsite() != nil
 	for _, m := range r.Members.GetMembers() {
 		if m.GetBackup() == nil {
 			continue

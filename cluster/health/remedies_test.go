@@ -19,6 +19,7 @@ var untriedRemedies = map[string][]string{
 	printsNoCommand: {
 		"NoLeader", "NodeProblem", "NodeLags", "DiskLow", "ClocksDiffer", "TwoLeaders", "Unread", "BackupMissing",
 		"EscrowNoSender", "SecondaryAhead", "HeartbeatFails", "NoAlarms", "PinnedCertificate", "APIToken", "EscrowKey",
+		"OffsiteFails", "OffsiteStale",
 	},
 	"the command only shows the cause, which a person has to remove": {
 		"LeaderSilent", "CommitSlow", "MailBroken", "MailFailed", "AlarmUndelivered", "TrademarkListStale",
@@ -32,6 +33,7 @@ var untriedRemedies = map[string][]string{
 		"GossipRotationUnfinished", "MonthlyReportsUnsent", "MailRefused",
 	},
 	"TestUnderSystemd follows it, with a further machine":          {"FewVoters", "VoterMissing"},
+	"TestStoryRecoveryOverSFTP runs its command":                   {"DrillDue", "OffsiteHeld"},
 	"only the data of 0.2.0 can have such a record":                {"RecordLeftOut"},
 	"TestStoryStatusLeadsThroughAStolenAndALostKey runs its steps": {"ZoneKeys"},
 }

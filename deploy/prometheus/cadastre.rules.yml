@@ -315,6 +315,22 @@ groups:
           summary: "{{ $labels.instance }} has saved no backup for more than a day"
           description: "Run `cadastre status` to see why. Check that the backup directory exists, is writable and has space. See docs/operators/backup.md."
 
+      - alert: CadastreOffsiteStale
+        expr: time() - max without (instance) (cadastre_backup_offsite_state_seconds) > 30 * 60
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "No voter has sent a complete backup for half an hour"
+          description: "Run `cadastre status` to see why. Check the storage, and the speed of the link to it. See docs/operators/backup.md."
+
+      - alert: CadastreOffsiteFails
+        expr: cadastre_backup_offsite_failed == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot send its backups, or cannot remove old ones"
+          description: "Run `cadastre status` to see why. Check that the storage answers, accepts the login and has space. See docs/operators/backup.md."
+
       - alert: CadastreBackupStale
         expr: abs(cadastre_backup_last_seconds - (cadastre_backup_state_seconds > 0)) > 3600
         for: 15m

@@ -1,0 +1,52 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"cadastre/backup/offsite"
+	"cadastre/fsm/fsmpb"
+	"cadastre/zone/keystore"
+)
+
+// fetchedDirName is the directory in the data directory that has a copy until it is restored.
+const fetchedDirName = "fetched"
+
+// RestoreCopy is Restore for a copy in the storage, with its DNSSEC keys and erasures. The commands
+// follow those of the restore.
+func RestoreCopy(ctx context.Context, cfg *Config, plan *offsite.Plan, log io.Writer, commands ...*fsmpb.Command,
+) (report *RecoveryReport, err error) {
+	if err := clearForRestore(cfg); err != nil {
+		return nil, err
+	}
+	dir := filepath.Join(cfg.DataDir, fetchedDirName)
+	if err := errors.Join(os.RemoveAll(dir), makeDataDir(dir)); err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	keys, err := keystore.Open(cfg.KeysDir(), cfg.sealFile())
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range plan.Keys {
+		if len(key.Private) == 0 {
+			continue // the report names it, unless the HSM has it
+		}
+		if err := keys.Put(key.ZoneKey(), key.Private); err != nil {
+			return nil, err
+		}
+	}
+	fetched, err := plan.Fetch(ctx, dir)
+	if err != nil {
+		return nil, fmt.Errorf("fetch the copy: %w", err)
+	}
+	if _, report, err = Restore(ctx, cfg, fetched, "", log, commands...); err != nil {
+		return nil, err
+	}
+	report.ErasureLists[0] = plan.Storage.Destination // the fetched list is about to go
+	return report, nil
+}

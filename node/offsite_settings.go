@@ -1,0 +1,109 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+
+	"cadastre/backup/offsite"
+	"cadastre/internal/textfile"
+	"cadastre/internal/tomlfile"
+)
+
+// maxSettingsBytes bounds the files that go with the settings. Setup copies as much to a node.
+const maxSettingsBytes = 16 << 20
+
+// unsentFiles are the keys and tables whose files stay on the node: its own secrets, and what it writes.
+var unsentFiles = []string{
+	"data_dir", "tls", "gossip", "keys", "backup.folder", "escrow.dir", "mail.dir", "dns.dnstap_socket",
+}
+
+// settingsReader reads a node's configuration, with the files that it names, for its backups.
+type settingsReader struct {
+	file string
+	last offsite.Settings
+}
+
+func newSettingsReader(file string) *settingsReader {
+	r := &settingsReader{file: file}
+	r.read()
+	return r
+}
+
+// read returns the last good settings while the file has a mistake.
+func (r *settingsReader) read() offsite.Settings {
+	text, err := textfile.ReadFile(r.file)
+	if err != nil {
+		return r.last
+	}
+	settings, err := tomlfile.ParseSettings(text)
+	if err != nil {
+		return r.last
+	}
+	cfg, err := ConfigOf(settings)
+	if err != nil {
+		return r.last
+	}
+	r.last = offsite.Settings{TOML: text, Files: map[string][]byte{}}
+	room := int64(maxSettingsBytes)
+	eachText(reflect.ValueOf(cfg).Elem(), "", func(key string, tag reflect.StructTag, name *string) {
+		table, _, _ := strings.Cut(key, ".")
+		if tag.Get("is") != "file" || *name == "" || slices.Contains(unsentFiles, key) || slices.Contains(unsentFiles, table) {
+			return
+		}
+		if err := r.add(cfg, filepath.Clean(*name), &room); err != nil {
+			r.last.LeftOut = append(r.last.LeftOut, fmt.Sprintf("%s: %v", key, err))
+		}
+	})
+	return r.last
+}
+
+func (r *settingsReader) path(name string) string {
+	if filepath.IsAbs(name) {
+		return name
+	}
+	return filepath.Join(filepath.Dir(r.file), name)
+}
+
+// add adds a file, or all files below a directory.
+func (r *settingsReader) add(cfg *Config, name string, room *int64) error {
+	info, err := os.Stat(r.path(name))
+	if err != nil {
+		return err
+	}
+	if r.isOwnSecret(cfg, info) {
+		return fmt.Errorf("%s is a secret of the node itself", name)
+	}
+	size := info.Size() + int64(len(name)) // so that a loop of links ends too
+	if size > *room {
+		return fmt.Errorf("only %d MiB of files are sent", maxSettingsBytes>>20)
+	}
+	*room -= size
+	if info.Mode().IsRegular() {
+		content, err := os.ReadFile(r.path(name))
+		if err == nil {
+			r.last.Files[name] = content
+		}
+		return err
+	}
+	entries, err := os.ReadDir(r.path(name))
+	for _, entry := range entries {
+		if !strings.HasPrefix(entry.Name(), ".") {
+			err = errors.Join(err, r.add(cfg, filepath.Join(name, entry.Name()), room))
+		}
+	}
+	return err
+}
+
+// isOwnSecret recognises these files also where another key names them.
+func (r *settingsReader) isOwnSecret(cfg *Config, file fs.FileInfo) bool {
+	return slices.ContainsFunc([]string{cfg.TLS.Key, cfg.Keys.SealFile, cfg.Keys.PKCS11.PINFile}, func(name string) bool {
+		secret, err := os.Stat(r.path(name))
+		return name != "" && err == nil && os.SameFile(secret, file)
+	})
+}
