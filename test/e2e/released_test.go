@@ -186,6 +186,8 @@ func printingFiles() map[string]string {
 		"clustercmd/doctor.go":                  "doctor",
 		"clustercmd/location.go":                "status",
 		"clustercmd/overview.go":                "status",
+		"clustercmd/overview_offsite.go":        "status",
+		"nodecmd/drill.go":                      "backup verify",
 		"devcmd/demo.go":                        "demo",
 		"devcmd/dev.go":                         "dev",
 		"registrarcmd/registrar_open.go":        "registrar open",

@@ -17,6 +17,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/nodecmd"
 	"cadastre/internal/pause"
 	"cadastre/internal/shellword"
 	"cadastre/registry"
@@ -120,6 +121,9 @@ func (r *rotation) step(format string, args ...any) {
 }
 
 func (r *rotation) result(text string) error {
+	if err := nodecmd.RenewRecoveryFile(r.app, r.dir); err != nil {
+		return fmt.Errorf("this run is done, but the recovery file is out of date: %w; then run \"cadastre setup -f\"", err)
+	}
 	return r.app.PrintResult(map[string]any{"steps": cli.NonNil(r.steps)}, text)
 }
 

@@ -101,6 +101,7 @@ type overview struct {
 	Nodes   []nodeOverview   `json:"nodes"`
 	Zones   []zoneOverview   `json:"zones"`
 	Escrow  string           `json:"escrow,omitempty"`
+	Offsite *offsiteOverview `json:"offsite,omitempty"`
 	// WorkingOn needs no attention, and so does not count for Status.
 	WorkingOn []jsondoc.PendingWork `json:"working_on"`
 
@@ -162,6 +163,7 @@ func newOverview(g *health.Reading, findings []health.Finding, now time.Time) *o
 	for _, z := range g.Zones {
 		out.Zones = append(out.Zones, newZoneOverview(g, z, now))
 	}
+	out.Offsite = newOffsiteOverview(g.Offsite(), now)
 	out.ToDo = findings
 	out.Status = health.WorstStatus(out.ToDo)
 	return out
@@ -240,6 +242,7 @@ func (o *overview) text(a *cli.App) string {
 	if len(keys) > 1 {
 		text += "\n" + a.FormatNameTable(keys)
 	}
+	text += o.Offsite.text()
 	if o.Escrow != "" {
 		text += "\nEscrow: " + o.Escrow + ".\n"
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"strconv"
 	"time"
@@ -51,7 +52,7 @@ would a private key. The list of erasures is saved in the same directory: keep i
 				out, info.ClusterID, info.AppliedIndex, info.StateHash, staleText(info)))
 		},
 	}
-	// Only this verb talks to a node; those below it work on files.
+	// The verbs below this one do not inherit its connection.
 	connection := &cobra.Command{}
 	flags.AddFlags(connection)
 	cmd.Flags().AddFlagSet(connection.PersistentFlags())
@@ -90,17 +91,37 @@ func saveBackup(ctx context.Context, a *cli.App, flags *cli.ConnFlags, out strin
 }
 
 func newBackupVerifyCommand(a *cli.App) *cobra.Command {
-	var temp string
+	var (
+		temp  string
+		from  recoverFlags
+		flags cli.ConnFlags
+	)
 	cmd := &cobra.Command{
-		Use:   "verify FILE",
+		Use:   "verify {FILE | --recover FILE}",
 		Short: "Check a backup completely, without a cluster",
 		Long: `Checks every checksum, unpacks the state into a temporary directory, computes its hash from all
 rows and compares it with the stored one. Then it tries the steps that "cadastre restore" would
 take on that copy. If there is room for the state but not for these steps, it says that they were
-not tried. The directory is beside the file unless --temp-dir names another.`,
-		Example: "  cadastre backup verify monday.backup\n  cadastre backup verify /mnt/archive/monday.backup --temp-dir /var/tmp",
-		Args:    cobra.ExactArgs(1),
+not tried. The directory is beside the file unless --temp-dir names another.
+
+With --recover it is a drill: it fetches the newest copy from the storage of the recovery file, does the
+same with it, checks its data, and signs with each DNSSEC key. It starts no node and writes nothing to
+the storage. If it reaches the cluster, it tells the voters, so that "cadastre status" counts the drill.`,
+		Example: "  cadastre backup verify monday.backup\n  cadastre backup verify /mnt/archive/monday.backup --temp-dir /var/tmp\n" +
+			"  cadastre backup verify --recover registry.recovery",
+		Args: func(cmd *cobra.Command, args []string) error {
+			if from.file != "" {
+				return cobra.NoArgs(cmd, args)
+			}
+			return cobra.ExactArgs(1)(cmd, args)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := from.check(cmd, "dev", "node", "context", "addr", "ca", "cert", "key", "urgent"); err != nil {
+				return err
+			}
+			if from.file != "" {
+				return runDrill(cmd.Context(), a, &from, &flags, cmp.Or(temp, os.TempDir()))
+			}
 			found, err := node.VerifyBackup(cmd.Context(), args[0], cmp.Or(temp, backup.Beside(args[0])))
 			if err != nil {
 				return err
@@ -112,7 +133,9 @@ not tried. The directory is beside the file unless --temp-dir names another.`,
 			return a.PrintResult(found, text+"It can be restored: the steps of a restore succeeded on a copy.")
 		},
 	}
-	cmd.Flags().StringVar(&temp, "temp-dir", "", "where to unpack (default: beside the file)")
+	cmd.Flags().StringVar(&temp, "temp-dir", "", "where to unpack (default: beside the file; with --recover, the system's)")
+	from.add(cmd, "do a drill with it")
+	flags.AddFlags(cmd)
 	return cmd
 }
 

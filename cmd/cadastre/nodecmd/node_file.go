@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"cadastre/backup/offsite"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/registryfile"
 	"cadastre/internal/durable"
@@ -47,9 +48,12 @@ type nodeFile struct {
 	Peers    []string `json:"peers,omitempty"`
 	Token    string   `json:"token,omitempty"`
 	Commands [][]byte `json:"commands,omitempty"`
+	// IsRecovery marks the files of "setup --recover". The first has the copy to restore before the Commands.
+	IsRecovery bool          `json:"recovery,omitempty"`
+	Restore    *offsite.Plan `json:"restore,omitempty"`
 }
 
-func (f *nodeFile) isFounding() bool { return len(f.Commands) > 0 }
+func (f *nodeFile) isFounding() bool { return len(f.Commands) > 0 || f.Restore != nil }
 
 // write saves it in the working directory.
 func (f *nodeFile) write() error {

@@ -16,9 +16,10 @@ func NewRestoreCommand(a *cli.App) *cobra.Command {
 	var (
 		config, from, erasures string
 		newCluster             bool
+		stored                 recoverFlags
 	)
 	cmd := &cobra.Command{
-		Use:   "restore --new-cluster --from FILE --config FILE",
+		Use:   "restore --new-cluster {--from FILE | --recover FILE} --config FILE",
 		Short: "Restore a cluster from a backup, with this node as its only member",
 		Long: `Checks a backup completely and fills this node's empty data directory from it. The node is then the
 only voter and the only member; the others empty their data directories and join it with new tokens.
@@ -31,12 +32,24 @@ Periods stand still while registrars repeat their lost changes. The command list
 protects, and all else that is held back.
 
 Put your newest copy of the directory "keys" into the data directory first. If it has keys that are
-newer than the backup, the zones are signed with those before the command ends.`,
+newer than the backup, the zones are signed with those before the command ends.
+
+With --recover, the backup, the keys and the erasures come from the storage of a recovery file.
+"cadastre setup --recover" does that too, and also sets up the machines.`,
 		Example: "  cadastre restore --new-cluster --from monday.backup --config n1.toml",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if !newCluster {
 				return &cli.UsageError{Reason: "--new-cluster is required: it confirms that the old cluster is gone. To rebuild one node of a cluster that works, use: cadastre node rebuild"}
+			}
+			if err := stored.check(cmd); err != nil {
+				return err
+			}
+			if stored.file != "" && from+erasures != "" {
+				return &cli.UsageError{Reason: "--from and --erasures do not go with --recover"}
+			}
+			if stored.file != "" {
+				return restoreFromStorage(cmd.Context(), a, &stored, config)
 			}
 			if from == "" {
 				return &cli.UsageError{Reason: "--from FILE is required"}
@@ -60,6 +73,7 @@ newer than the backup, the zones are signed with those before the command ends.`
 	cmd.Flags().StringVar(&from, "from", "", "the backup: a file, or the directory of an incremental one")
 	cmd.Flags().StringVar(&erasures, "erasures", "", "list of erasures to repeat, besides the one beside the backup")
 	cmd.Flags().BoolVar(&newCluster, "new-cluster", false, "confirm that no node of the old cluster runs or will run on its old data")
+	stored.add(cmd, "restore from its storage")
 	return cmd
 }
 

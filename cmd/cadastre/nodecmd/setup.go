@@ -36,13 +36,14 @@ type setupOptions struct {
 	model, file                                  string
 	start, apply                                 bool
 	choices                                      applyChoices
+	recovery                                     recoverOptions
 }
 
 // NewSetupCommand returns the command "setup".
 func NewSetupCommand(a *cli.App) *cobra.Command {
 	var o setupOptions
 	cmd := &cobra.Command{
-		Use:   "setup {-f FILE | --from FILE | --tld TLD | --join ADDR --from DIR}",
+		Use:   "setup {-f FILE | --from FILE | --recover FILE | --tld TLD | --join ADDR --from DIR}",
 		Short: "Set up a registry, or a node on this machine",
 		Long: `With -f, runs on your workstation and reads the file that "cadastre init" wrote. The first run creates
 the CA and your context in ~/.config/cadastre, and writes a secret file for each node into the working
@@ -54,6 +55,10 @@ and waits until it is ready. If the node exists, it reports how its settings dif
 With --apply it checks and writes them, keeps what was edited by hand, and reloads the node. It never
 restarts one.
 
+With --recover and the file registry.recovery, which -f writes if backups have a destination, brings a
+lost registry back. It runs on a workstation, shows what the storage has, asks, and writes the CA, your
+context, registry.toml and a file for each node.
+
 Without a file, --tld sets up the first node of a registry with example prices, and keeps the CA on
 that node. --join sets up a further one from a directory that holds the files of "cadastre ca node"
 and, in a file named token, a join token from "cadastre cluster token".
@@ -62,6 +67,7 @@ If setup is interrupted, run it again with the same options and it continues.`,
 		Example: `  cadastre setup -f registry.toml
   cadastre setup --from n1.node --start
   cadastre setup --from n1.node --apply
+  cadastre setup --recover registry.recovery
   cadastre setup --tld example --policy city
   cadastre setup --join 192.0.2.1 --from n2 --backup-dir /var/lib/cadastre/backups`,
 		Args: cobra.NoArgs,
@@ -85,11 +91,17 @@ If setup is interrupted, run it again with the same options and it continues.`,
 	f.StringVar(&o.node, "node", "n1", "name of the node, which cannot be changed later; with --join, the name in the certificate")
 	f.StringVar(&o.address, "address", "", "IP address at which other nodes and resolvers reach this machine (default: its only one; with --join, the one in the certificate)")
 	f.StringVar(&o.user, "user", "", "user that runs the node (default: cadastre if that user exists and you are root, otherwise you)")
+	o.recovery.add(cmd)
 	return cmd
 }
 
 func (o *setupOptions) run(cmd *cobra.Command, a *cli.App) error {
+	if err := o.recovery.check(cmd, recoverOptionNames...); err != nil {
+		return err
+	}
 	switch isSet := cmd.Flags().Changed; {
+	case o.recovery.file != "":
+		return o.recovery.run(cmd, a, o.dir)
 	case !o.apply && (isSet("overwrite") || isSet("keep")):
 		return &cli.UsageError{Reason: "--overwrite and --keep go with --apply"}
 	case slices.ContainsFunc(o.choices.keep, func(name string) bool { return slices.Contains(o.choices.overwrite, name) }):

@@ -44,6 +44,9 @@ func (s *setup) runFromFile(ctx context.Context, start bool) error {
 	if start && !isService(UnitDirs(), s.path(setupConfigFile)) {
 		return &cli.UsageError{Reason: "--start needs the systemd unit of the package, and the directory " + SetupConfigDir}
 	}
+	if err := s.refuseOldNodes(ctx); err != nil {
+		return fmt.Errorf("%w; nothing was changed", err)
+	}
 	// Sudo hands on the caller's mask, which could shut the node's user out of new directories.
 	defer syscall.Umask(syscall.Umask(0o022))
 	var result comparison
@@ -97,6 +100,10 @@ func (s *setup) createNode(ctx context.Context) error {
 	}
 	s.join = &setupJoin{clusterID: f.ClusterID, files: f.Credentials, token: f.Token}
 	origin, create := "founded", setupStep{"found the registry", s.foundCluster}
+	if f.Restore != nil {
+		origin = "restored"
+		create.what = "restore the registry"
+	}
 	if !f.isFounding() {
 		s.join.peer, origin, create = f.Peers[0], "joined", setupStep{"join the cluster, whose first node must be running", s.joinCluster}
 	}
@@ -200,6 +207,9 @@ func (s *setup) foundCluster(ctx context.Context) error {
 	}
 	if err := os.RemoveAll(s.stateDir()); err != nil {
 		return err
+	}
+	if s.file.Restore != nil {
+		return s.restoreCluster(ctx, commands)
 	}
 	return s.withLog(func(cfg *node.Config, log io.Writer) error {
 		_, err := node.Init(ctx, cfg, node.Clock{Mode: registry.ClockSystem, Start: time.Now()}, log, commands...)

@@ -42,8 +42,8 @@ func (s *setup) finishFromFile(ctx context.Context, start bool, result compariso
 		text += fmt.Sprintf("\nThe DS record of %s is:\n\n  %s\n\n\"cadastre key ds %[1]s\" says when the parent may publish it. If the TLD is signed elsewhere today,\n"+
 			"move its keys instead: docs/migration/keys.md.\n", s.file.TLD, strings.Join(records, "\n  "))
 	}
-	if s.file.isFounding() {
-		text += fmt.Sprintf("\nCopy these away from the nodes, each to another place, as docs/operators/backup.md explains:\n\n  %s\n  %s\n  %s\n",
+	if s.join != nil && cfg.Backup.Destination == "" { // each machine has a seal key of its own
+		text += fmt.Sprintf("\nNo backup leaves this node. Set that up as docs/operators/backup.md explains, or copy these away, each to another place:\n\n  %s\n  %s\n  %s\n",
 			cfg.Keys.SealFile, cfg.KeysDir(), s.backupDir)
 	}
 	return s.app.PrintVerbatim(map[string]any{
@@ -61,7 +61,7 @@ func (s *setup) startNode(ctx context.Context, cfg *node.Config) (records []stri
 			return nil, err
 		}
 		err = retry(waiting, func() (err error) {
-			if err = checkReady(waiting, cfg.Metrics.Listen); err == nil && s.file.isFounding() && s.file.IsSigned && len(cfg.DNS.Listen) > 0 {
+			if err = checkReady(waiting, cfg.Metrics.Listen); err == nil && s.file.isFounding() && !s.file.IsRecovery && s.file.IsSigned && len(cfg.DNS.Listen) > 0 {
 				records, err = servedDS(waiting, cfg.DNS.Listen[0], s.file.TLD)
 			}
 			return err

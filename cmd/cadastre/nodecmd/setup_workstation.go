@@ -14,6 +14,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"cadastre/backup/offsite"
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
@@ -34,22 +35,30 @@ type workstation struct {
 	file *registryfile.File
 	dir  string // has the CA, the certificate of the first staff user and the context
 	ca   *identity.CA
+	// recipient is the public key of the recovery file, if there is one.
+	recipient string
 }
 
-// setUpCluster is "setup -f". An empty dir stands for the directory in which commands look for the user's contexts.
-func setUpCluster(ctx context.Context, a *cli.App, path, dir string) (err error) {
-	w := &workstation{app: a, dir: dir}
-	if w.file, err = registryfile.Read(a, path, registryfile.ForSetup); err != nil {
-		return err
-	}
+// newWorkstation takes an empty dir for the directory in which commands look for the user's contexts.
+func newWorkstation(a *cli.App, dir string) (*workstation, error) {
 	if dir == "" {
 		config, err := os.UserConfigDir()
 		if err != nil {
-			return fmt.Errorf("%w; give the directory for the CA with --dir", err)
+			return nil, fmt.Errorf("%w; give the directory for the CA with --dir", err)
 		}
-		w.dir = filepath.Join(config, "cadastre")
+		dir = filepath.Join(config, "cadastre")
 	}
-	if w.dir, err = filepath.Abs(w.dir); err != nil { // the printed paths must hold in other directories too
+	dir, err := filepath.Abs(dir) // the printed paths must hold in other directories too
+	return &workstation{app: a, dir: dir}, err
+}
+
+// setUpCluster is "setup -f".
+func setUpCluster(ctx context.Context, a *cli.App, path, dir string) error {
+	w, err := newWorkstation(a, dir)
+	if err != nil {
+		return err
+	}
+	if w.file, err = registryfile.Read(a, path, registryfile.ForSetup); err != nil {
 		return err
 	}
 	if _, err := os.Lstat(w.path(setupCADir)); errors.Is(err, fs.ErrNotExist) {
@@ -80,14 +89,25 @@ func (w *workstation) found(isOwnDir bool) (err error) {
 	if w.ca, err = identity.InitCA(w.path(unfinishedCADir), ""); err != nil {
 		return err
 	}
-	if err := errors.Join(w.writeContext(), w.writeFoundingFiles()); err != nil {
+	commands, err := w.file.Commands()
+	if err != nil {
+		return err
+	}
+	if err := w.keepRecoveryFile(w.path(unfinishedCADir)); err != nil {
+		return err
+	}
+	if err := errors.Join(w.writeLogin(), w.writeContext(), w.writeFirstFiles(commands, nil)); err != nil {
 		return err
 	}
 	if err := os.Rename(w.path(unfinishedCADir), w.path(setupCADir)); err != nil {
 		return err
 	}
-	text := fmt.Sprintf("Created the CA of cluster %s in %s. Whoever has it can act as any user.\nKeep a copy of it in a safe place, and none on a node.\n\n%s",
-		w.ca.ClusterID(), w.path(setupCADir), nodeCommands(w.file.Nodes))
+	text := fmt.Sprintf("Created the CA of cluster %s in %s. Whoever has it can act as any user.\n", w.ca.ClusterID(), w.path(setupCADir))
+	if w.recipient == "" {
+		text += "Keep a copy of it in a safe place, and none on a node.\n" +
+			"There is no backup.destination, so no backup leaves the nodes: see docs/operators/backup.md.\n"
+	}
+	text += "\n" + nodeCommands(w.file.Nodes)
 	if isOwnDir {
 		text += fmt.Sprintf("\nCommands find the cluster after: export %s=%s\n", cli.ContextsVariable, shellword.Quote(w.path(cli.ContextsFileName)))
 	}
@@ -95,23 +115,21 @@ func (w *workstation) found(isOwnDir bool) (err error) {
 	return w.print(w.file.Nodes, nil, text)
 }
 
-func (w *workstation) writeContext() error {
+func (w *workstation) writeLogin() error {
 	bundle, err := w.ca.Issue(identity.KindOperator, registryfile.Operator, nil, identity.DefaultOperatorLifetime)
 	if err != nil {
 		return err
 	}
-	if err := bundle.Write(w.path(setupOperatorDir)); err != nil {
-		return err
-	}
+	return bundle.Write(w.path(setupOperatorDir))
+}
+
+func (w *workstation) writeContext() error {
 	return cli.WriteAtomic(w.path(cli.ContextsFileName), contextsText("registry", tomlfile.Format(w.file.AdminAddresses())), 0o644)
 }
 
-// writeFoundingFiles gives the first node the registry and the hashes of the others' tokens.
-func (w *workstation) writeFoundingFiles() error {
-	commands, err := w.file.Commands()
-	if err != nil {
-		return err
-	}
+// writeFirstFiles gives the first node the hashes of the others' tokens, and the registry: either the
+// commands that found it, or a copy to restore.
+func (w *workstation) writeFirstFiles(commands []*fsmpb.Command, restore *offsite.Plan) error {
 	addresses := w.file.AdminAddresses()
 	for _, n := range w.file.Nodes[1:] {
 		token := cluster.NewJoinToken()
@@ -119,11 +137,11 @@ func (w *workstation) writeFoundingFiles() error {
 		commands = append(commands, registryfile.ByOperator(&fsmpb.Command{Body: &fsmpb.Command_JoinTokenCreate{JoinTokenCreate: &fsmpb.JoinTokenCreate{
 			TokenSha256: sum[:], Role: uint32(registry.RoleVoter), LifetimeSeconds: int64(nodeFileLifetime / time.Second),
 		}}}))
-		if err := w.writeNodeFile(n, &nodeFile{Token: token, Peers: addresses[:1]}); err != nil {
+		if err := w.writeNodeFile(n, &nodeFile{Token: token, Peers: addresses[:1], IsRecovery: restore != nil}); err != nil {
 			return err
 		}
 	}
-	first := &nodeFile{Peers: addresses[1:]}
+	first := &nodeFile{Peers: addresses[1:], IsRecovery: restore != nil, Restore: restore}
 	for _, command := range commands {
 		encoded, err := proto.Marshal(command)
 		if err != nil {
@@ -143,7 +161,11 @@ func (w *workstation) writeNodeFile(n registryfile.Node, f *nodeFile) (err error
 	f.ClusterID, f.Node, f.Address, f.Hosts = w.ca.ClusterID(), n.ID, n.Addresses[0], w.file.Hosts(n)
 	f.Expires = time.Now().Add(lifetime).UTC().Truncate(time.Second)
 	f.TLD, f.IsSigned, f.Attachments = string(w.file.TLD.Name), w.file.TLD.Policy.Signing.Denial != registry.DenialNone, w.file.Attachments
-	if f.Settings, err = w.file.NodeSettings(n).TOML(); err != nil {
+	settings := w.file.NodeSettings(n)
+	if w.recipient != "" {
+		settings["backup.recipient"] = w.recipient
+	}
+	if f.Settings, err = settings.TOML(); err != nil {
 		return err
 	}
 	if f.isFounding() || f.Token != "" {
@@ -163,6 +185,9 @@ func (w *workstation) complete(ctx context.Context) error {
 		return err
 	}
 	defer client.Close()
+	if err := w.keepRecoveryFile(w.path(setupCADir)); err != nil {
+		return err
+	}
 	differences, err := w.file.Complete(ctx, w.app, client)
 	if err != nil {
 		return err

@@ -28,7 +28,9 @@ const maxNameServers = 13
 
 // File is a registry.toml without mistakes.
 type File struct {
-	TLD *registry.TLD
+	// Text is the file as it was written.
+	Text string
+	TLD  *registry.TLD
 	// Nodes are in the order of the file. The first founds the cluster.
 	Nodes []Node
 	// Shared has what the settings of all nodes have in common. The names of its files are as written.
@@ -88,7 +90,7 @@ func parse(path, text string, purpose Purpose) (*File, []string) {
 	if d.Settings == nil {
 		return nil, d.Mistakes()
 	}
-	f := &File{settings: d.Settings, Dir: filepath.Dir(path), Attachments: map[string][]byte{}}
+	f := &File{Text: text, settings: d.Settings, Dir: filepath.Dir(path), Attachments: map[string][]byte{}}
 	model := f.readTop(d)
 	f.readNodes(d)
 	d.Check("tld", tomlfile.Settings{"name": "example", "expiry_notices": []any{30}}, func(s tomlfile.Settings) error { return f.readTLD(model, s) })

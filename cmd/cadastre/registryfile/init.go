@@ -22,6 +22,7 @@ type answers struct {
 	name, address, email, registrationNumber               string
 	taxRate, taxNumber, iban, price, directPrice           string
 	nodes, domain, relay, acme                             string
+	backup, backupHostKey                                  string
 }
 
 // A question fills one answer.
@@ -66,6 +67,10 @@ func (w *answers) questions() []question {
 		}},
 		{"relay", "mail relay, as user@host:port, or as host:port if it needs no login", &w.relay, suggest("")},
 		{"acme", "yes to get certificates from Let's Encrypt and accept its terms, or no", &w.acme, suggest("")},
+		{"backup", "storage for backups, as https://HOST/BUCKET for S3, sftp://USER@HOST/DIRECTORY or a directory, or none", &w.backup, suggest(none)},
+		{"backup-host-key", "public key of that SFTP server, as one line of ssh-keyscan", &w.backupHostKey, func() (string, bool) {
+			return "", !strings.HasPrefix(w.backup, "sftp:")
+		}},
 	}
 }
 
@@ -163,6 +168,11 @@ func (w *answers) write(a *cli.App, path string) error {
 	next := fmt.Sprintf("Nodes in it: %d. Read it, and change what does not suit you.", len(f.Nodes))
 	if password := f.Shared.Mail.PasswordFile; password != "" {
 		next += " Save the relay's password beside it, in a file named " + password + "."
+	}
+	if backup := &f.Shared.Backup; backup.HostKey != "" {
+		next += " Save the private SSH key for the storage beside it, in a file named " + backup.LoginFile + "."
+	} else if backup.LoginFile != "" {
+		next += " Save the storage's ACCESS-KEY:SECRET-KEY beside it, in a file named " + backup.LoginFile + "."
 	}
 	file := shellword.Quote(path)
 	return a.PrintResult(map[string]string{"file": path}, fmt.Sprintf("%s\n\n  cadastre dev --dir trial -f %s   # try it on this machine\n  cadastre setup -f %[2]s             # set it up", next, file))

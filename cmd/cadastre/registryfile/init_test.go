@@ -19,7 +19,7 @@ func TestInitAsks(t *testing.T) {
 	)
 	typed := []string{
 		".is", "Lén, Example's Registry", "Quay 1, 101, Reykjavík", "desk@nic.test", "123", "24", "45678", "IS14 0159 2600 7654 5510 7303 39", "", "5000", "7000",
-		"192.0.2.1 2001:db8::1, 192.0.2.2, 192.0.2.3", "", "desk@nic.test@smtp.nic.test:465", "yes",
+		"192.0.2.1 2001:db8::1, 192.0.2.2, 192.0.2.3", "", "desk@nic.test@smtp.nic.test:465", "yes", "https://s3.test/nic",
 	}
 	if err := w.complete(&cli.App{Stdin: strings.NewReader(strings.Join(typed, "\n")), Stderr: &prompts}, true); err != nil {
 		t.Fatal(err, prompts.String())
@@ -31,6 +31,9 @@ func TestInitAsks(t *testing.T) {
 		seller.Name != "Lén, Example's Registry" || seller.PostalCode != "101" || seller.City != "Reykjavík" || seller.Country != "IS" ||
 		len(f.Nodes) != 3 || len(f.Nodes[0].Addresses) != 2 || mail.User != "desk@nic.test" || mail.TLS != "implicit" || f.eppHost != "epp.nic.test" {
 		t.Errorf("the file is\n%s", w.text())
+	}
+	if backup := f.Shared.Backup; backup.Destination != "https://s3.test/nic" || backup.LoginFile != "backup-login" {
+		t.Errorf("the backups are set up as %+v", backup)
 	}
 	if p.Signing.Layout != registry.LayoutSplit || p.Signing.Denial != registry.DenialNSEC3 {
 		t.Errorf("the zone is signed as %+v, want NSEC3 with a KSK and a ZSK", p.Signing)

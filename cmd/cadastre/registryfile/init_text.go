@@ -121,6 +121,7 @@ func (w *answers) writeNode(p *page) {
 	if answer := strings.ToLower(w.acme); answer != "no" && answer != "n" { // any other answer than yes shows up as a mistake
 		p.set("acme = { directory = 'https://acme-v02.api.letsencrypt.org/directory', agree_to_terms = %v }", answer == "yes" || answer == "y")
 	}
+	w.writeBackup(p)
 	p.line("\n[node.mail]")
 	at := strings.LastIndexByte(w.relay, '@') // a user's name may have one too
 	p.set("relay = %s", w.relay[at+1:])
@@ -132,4 +133,15 @@ func (w *answers) writeNode(p *page) {
 	}
 	p.set("from = %s", `"`+strings.NewReplacer(`"`, `\"`, `\`, `\\`).Replace(w.name)+`" <`+w.email+">")
 	p.set("operators = %s", []string{w.email})
+}
+
+func (w *answers) writeBackup(p *page) {
+	switch {
+	case w.backupHostKey != "":
+		p.set("backup = { destination = %s, login_file = 'backup-login', host_key = %s }", w.backup, w.backupHostKey)
+	case strings.HasPrefix(w.backup, "/"):
+		p.set("backup.destination = %s", w.backup)
+	case w.backup != none:
+		p.set("backup = { destination = %s, login_file = 'backup-login' }", w.backup)
+	}
 }

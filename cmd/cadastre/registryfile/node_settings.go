@@ -24,7 +24,8 @@ const adminPort, gossipPort = 7947, 7948
 // ownSettings returns the keys that setup decides on each node, with values that only serve to check the others.
 func ownSettings() tomlfile.Settings {
 	return tomlfile.Settings{
-		"node_id": "n1", "data_dir": "/", "tls.ca": "/", "tls.cert": "/", "tls.key": "/", "gossip.key_file": "/", "keys.seal_file": "/",
+		"backup.recipient": "",
+		"node_id":          "n1", "data_dir": "/", "tls.ca": "/", "tls.cert": "/", "tls.key": "/", "gossip.key_file": "/", "keys.seal_file": "/",
 		"raft.listen": ":7946", "raft.advertise": "192.0.2.1:7946", "grpc.listen": ":7947", "grpc.advertise": "192.0.2.1:7947",
 		"gossip.advertise": "192.0.2.1:7948", "gossip.seeds": []any{}, "dns.advertise": []any{},
 	}
@@ -87,7 +88,8 @@ func (f *File) readAttachments() error {
 			}
 		}
 	}
-	return nil
+	_, err := f.Storage()
+	return err
 }
 
 // attach reads a file, or all files below a directory.

@@ -1,0 +1,99 @@
+package nodecmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"cadastre/backup/offsite"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/node"
+	"cadastre/registry"
+)
+
+// runDrill is "backup verify --recover".
+func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.ConnFlags, tempDir string) error {
+	file, err := offsite.ReadRecoveryFile(from.file)
+	if err != nil {
+		return err
+	}
+	found, err := from.find(ctx, a, *file)
+	if err == nil {
+		err = node.Drill(ctx, &found.Plan, tempDir)
+	}
+	if err != nil {
+		return fmt.Errorf("the drill has failed: %w", err)
+	}
+	signed := keyNames(slices.DeleteFunc(slices.Clone(found.Keys), func(k offsite.Key) bool { return k.InHSM }))
+	inHSM := keyNames(slices.DeleteFunc(slices.Clone(found.Keys), func(k offsite.Key) bool { return !k.InHSM }))
+	text := "The drill has passed: the copy is whole, its data is consistent, and it restores.\n" +
+		"Keys that have signed: " + listText(signed) + ".\n"
+	if len(inHSM) > 0 {
+		text += "Keys in an HSM, which were NOT tried: " + listText(inHSM) + ".\n"
+	}
+	told, err := recordDrill(ctx, conn, file)
+	switch {
+	case errors.Is(err, registry.CodeParameterPolicy):
+		return fmt.Errorf("this copy restores, but later ones may not: %w. Use the %s in the directory of the CA, "+
+			"and bring the nodes into line with \"cadastre setup -f\"", err, offsite.RecoveryFileName)
+	case len(told) == 0:
+		text += fmt.Sprintf("No node could be told (%s), so \"cadastre status\" does not count this drill.", cli.OneLine(err))
+	default:
+		text += "\"cadastre status\" will ask for the next drill in a year."
+	}
+	info := &found.Copy.Info
+	return a.PrintResult(map[string]any{
+		"cluster_id": info.ClusterID, "copy": found.Copy.CopyName(), "node": info.Node, "state_at": info.StateAt,
+		"applied_index": info.AppliedIndex, "state_hash": info.StateHash, "restore_tried": true,
+		"signed_with": signed, "keys_in_hsm": inHSM, "recorded_by": cli.NonNil(told),
+	}, text)
+}
+
+// recordDrill tells each voter that sends backups. It returns an error if it has told none, or not all.
+func recordDrill(ctx context.Context, conn *cli.ConnFlags, file *offsite.RecoveryFile) (told []string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
+	defer cancel()
+	client, err := conn.Dial(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer client.Close()
+	if client.Credentials.ClusterID() != file.ClusterID {
+		return nil, errors.New("your context is that of another cluster")
+	}
+	members, err := client.Members(ctx, &clusterpb.MembersRequest{})
+	if err != nil {
+		return nil, cli.UserError(err)
+	}
+	for _, m := range members.GetMembers() {
+		if m.GetOffsite() == nil {
+			continue
+		}
+		if failure := tellOfDrill(ctx, client, m, file); failure != nil {
+			err = errors.Join(err, fmt.Errorf("node %s: %w", m.GetId(), failure))
+		} else {
+			told = append(told, m.GetId())
+		}
+	}
+	if len(told) == 0 && err == nil {
+		err = errors.New("no voter sends backups")
+	}
+	return told, err
+}
+
+func tellOfDrill(ctx context.Context, client *cli.Client, m *clusterpb.Member, file *offsite.RecoveryFile) error {
+	member, err := cli.DialNode(ctx, client.Credentials, m.GetId(), m.GetGrpcAddress())
+	if err != nil { // the workstation may reach only one node, as through a tunnel
+		member, err = cli.DialNode(ctx, client.Credentials, m.GetId(), client.Address)
+	}
+	if err != nil {
+		return err
+	}
+	defer member.Close()
+	if _, err := member.RecordDrill(ctx, &clusterpb.RecordDrillRequest{Fingerprint: file.Fingerprint()}); err != nil {
+		return cli.UserError(err)
+	}
+	return nil
+}

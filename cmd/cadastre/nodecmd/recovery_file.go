@@ -1,0 +1,82 @@
+package nodecmd
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+
+	"cadastre/backup/offsite"
+	"cadastre/cmd/cadastre/cli"
+)
+
+// keepRecoveryFile brings the recovery file in line with the registry's file, if that has a destination.
+func (w *workstation) keepRecoveryFile(caDir string) error {
+	if w.file.Shared.Backup.Destination == "" {
+		return nil
+	}
+	f, err := offsite.ReadRecoveryFile(filepath.Join(caDir, offsite.RecoveryFileName))
+	if errors.Is(err, fs.ErrNotExist) { // the CA may be a copy from before there was one
+		f, err = readOwnRecoveryFile(w.ca.ClusterID())
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		f, err = offsite.NewRecoveryFile(caDir)
+	}
+	if err != nil {
+		return err
+	}
+	before := f.Fingerprint()
+	if f.Storage, err = w.file.Storage(); err != nil {
+		return err
+	}
+	f.Registry = w.file.Text
+	f.Attachments = w.file.Attachments
+	w.recipient = f.Recipient()
+	return saveRecoveryFile(w.app, f, caDir, before)
+}
+
+// RenewRecoveryFile puts the CA of a directory into its recovery file, if it has one.
+func RenewRecoveryFile(a *cli.App, caDir string) error {
+	f, err := offsite.ReadRecoveryFile(filepath.Join(caDir, offsite.RecoveryFileName))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return saveRecoveryFile(a, f, caDir, f.Fingerprint())
+}
+
+// saveRecoveryFile writes the file beside the CA, where later runs find its secret. The operator gets
+// it in the working directory only if her copies, with the fingerprint before, no longer do.
+func saveRecoveryFile(a *cli.App, f *offsite.RecoveryFile, caDir, before string) error {
+	if err := f.TakeCA(caDir); err != nil {
+		return fmt.Errorf("update %s: %w", offsite.RecoveryFileName, err)
+	}
+	if f.Fingerprint() != before {
+		present, err := readOwnRecoveryFile(f.ClusterID)
+		if err == nil && present.Recipient() != f.Recipient() {
+			err = fmt.Errorf("%s here has another key than the one in %s: move it away", offsite.RecoveryFileName, caDir)
+		}
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		if err := f.Write(offsite.RecoveryFileName); err != nil {
+			return err
+		}
+		a.Printf("Wrote %s. Keep it offline in two places, instead of any earlier one, and on no node.\n"+
+			"Without it, no backup in the storage can be read. Whoever has it can read all data, sign your zones and act as any user.\n",
+			offsite.RecoveryFileName)
+	}
+	return f.Write(filepath.Join(caDir, offsite.RecoveryFileName))
+}
+
+// readOwnRecoveryFile reads the one in the working directory.
+func readOwnRecoveryFile(clusterID string) (*offsite.RecoveryFile, error) {
+	f, err := offsite.ReadRecoveryFile(offsite.RecoveryFileName)
+	if err == nil && f.ClusterID != clusterID {
+		return nil, fmt.Errorf("%s here is of another registry, cluster %s: move it away, "+
+			"or bring that registry back with \"cadastre setup --recover %[1]s\"", offsite.RecoveryFileName, f.ClusterID)
+	}
+	return f, err
+}
