@@ -2,7 +2,7 @@
 # test/archtest/checks_test.go fails if a test or a target belongs to neither.
 
 # Tests with these names are left out of `make test`. Each has another target.
-OTHER_TESTS := ^Test(Story|Escrow|Migration|Bench|Make|(Accessibility|Package|Installed|Unattended|UnderSystemd|Zonemaster|ICANNsTool)$$)
+OTHER_TESTS := ^Test(Story|Escrow|Migration|Bench|Make|(Accessibility|Package|Installed|Unattended|UnderSystemd|RecoveryFromS3|Zonemaster|ICANNsTool)$$)
 
 # The time limit for the tests of one package, on a busy machine.
 TEST_TIMEOUT := 60m
@@ -154,7 +154,7 @@ generate-check: generators ## Check that the protobuf code is what `make generat
 
 # The parts of check-all. Each is also a target. Those with new seeds come first, since they are the most likely to fail.
 PARTS := simulation model promises customers imports undo people zones unattended long-stories race race-stories test-escrow test-migration test-night package-test test-systemd test-container \
-  dns-diff fuzz-short fuzz-responder zone-years work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
+  test-recovery dns-diff fuzz-short fuzz-responder zone-years work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
 # The stories that check-all runs under the race detector: parts of their names.
 RACE_STORIES := APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica RaiseLevelAsks \
   Operate DevJoin DevManualClock BadInputIs Hangup ForeignClients PagesOfOperations Filter ChainsChange NoListHas
@@ -207,6 +207,16 @@ race-stories: ## The same for the stories, which takes hours. STORY=Backup choos
 .PHONY: test-escrow
 test-escrow: test-program ## Deposits from real nodes that are killed at each step, to a server that fails, fills and hangs.
 	@$(call go-test,-count 1 -run '^TestEscrow' $(call packages-with,TestEscrow),CADASTRE_TEST_ESCROW=1)
+
+# A real S3 server with Object Lock.
+S3_SERVER := seaweedfs=4.18
+
+bin/s3-server/bin/weed:
+	micromamba create --yes --quiet --prefix "$(CURDIR)/bin/s3-server" --channel conda-forge $(S3_SERVER)
+
+.PHONY: test-recovery
+test-recovery: test-program bin/s3-server/bin/weed ## Lose all machines, and come back from S3 with the recovery file; needs root on Linux, and micromamba to install SeaweedFS.
+	@$(call go-test,-count 1 -run '^TestRecoveryFromS3$$' ./test/e2e)
 
 # How many domains go round in `make test-migration`.
 MIGRATION_DOMAINS ?= 100000

@@ -90,6 +90,11 @@ func TestStorySetupAppliesTheFile(t *testing.T) {
 // /etc, /var/lib and /root. testdata/production builds them and stands in for apt, systemctl, ssh and scp.
 func runOnMachines(t *testing.T, dir string, steps []productionStep) {
 	t.Helper()
+	runOnMachinesWithin(t, productionTimeout, dir, steps)
+}
+
+func runOnMachinesWithin(t *testing.T, limit time.Duration, dir string, steps []productionStep) {
+	t.Helper()
 	if os.Geteuid() != 0 {
 		t.Skip("SKIPPED: namespaces need root")
 	}
@@ -107,7 +112,7 @@ func runOnMachines(t *testing.T, dir string, steps []productionStep) {
 			script += fmt.Sprintf("step %s %d\n", machine, i)
 		}
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), productionTimeout)
+	ctx, cancel := context.WithTimeout(t.Context(), limit)
 	defer cancel()
 	command := exec.CommandContext(ctx, "unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child",
 		"bash", "testdata/production/machines.sh", program(t), dir, script)

@@ -304,7 +304,7 @@ func (y *yearStory) awaitLeader(other string) (leader string) {
 	return leader
 }
 
-// restore loses the data of all nodes, and takes the first four steps of docs/operators/restore.md.
+// restore loses the data of all nodes, and takes the four steps of docs/reference/restore-by-hand.md.
 func (y *yearStory) restore() {
 	y.requireExpected()
 	for _, n := range y.info.Nodes {

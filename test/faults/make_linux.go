@@ -239,7 +239,28 @@ func (c *Cluster) Restore(ctx context.Context, backup string) error {
 	if err := errors.Join(os.Mkdir(first.Data, 0o700), tool("cp", "-aT", c.path("keys"), keys)); err != nil {
 		return err
 	}
-	if _, err := c.RunAt(ctx, first.ID, "restore", "--new-cluster", "--from", backup, "--config", first.Config); err != nil {
+	return c.restoreAndJoin(ctx, "--from", backup)
+}
+
+// RestoreFromStorage loses every node with its disk and its seal key, and makes the cluster again from a
+// recovery file, as it was before a time.
+func (c *Cluster) RestoreFromStorage(ctx context.Context, recoveryFile, before string) error {
+	for _, n := range c.info.Nodes {
+		seal := c.path(n.ID, "seal.key")
+		if err := errors.Join(c.Kill(n.ID), c.RenewDisk(n.ID), os.Remove(seal)); err != nil {
+			return err
+		}
+		if _, err := c.Run(ctx, "key", "new-seal", seal); err != nil {
+			return err
+		}
+	}
+	return c.restoreAndJoin(ctx, "--recover", recoveryFile, "--before", before)
+}
+
+func (c *Cluster) restoreAndJoin(ctx context.Context, source ...string) error {
+	first := c.info.Nodes[0]
+	restore := append([]string{"restore", "--new-cluster", "--config", first.Config}, source...)
+	if _, err := c.RunAt(ctx, first.ID, restore...); err != nil {
 		return err
 	}
 	if err := errors.Join(c.StartNode(first.ID), c.WaitReady(ctx, first.ID)); err != nil {

@@ -14,6 +14,7 @@ import (
 )
 
 // loseAndRestore takes a backup, loses all nodes after some more work, and follows the manual.
+// Even seeds restore from the storage, and odd ones by hand.
 func (s *story) loseAndRestore() {
 	s.advance()
 	s.auditDNS()
@@ -21,11 +22,12 @@ func (s *story) loseAndRestore() {
 	s.hold(othersCarryOn, s.call(registrarA, "POST /contacts", unused.contact()).isOK(), unused.id(), "her contact is refused")
 	s.formerHolders = append(s.formerHolders, unused)
 	dir := s.t.TempDir()
-	backup := filepath.Join(dir, "registry.backup")
 	s.note("takes a backup")
-	s.mustOperate("backup", "--out", backup)
-	_, err := s.run("backup", "verify", backup)
-	s.hold(backupIsWhole, err == nil, "the backup", "%v", err)
+	backUp := s.backUpByHand
+	if s.seed%2 == 0 {
+		backUp = s.backUpToStorage
+	}
+	kept := backUp(s.t.TempDir())
 	before, keys, confirmed, importedUntil := s.describe(), s.servedKeys(), s.clone(), s.bank.importedUntil
 
 	s.importStatement()
@@ -33,7 +35,7 @@ func (s *story) loseAndRestore() {
 	s.updateParent()
 	s.rollKey()
 	s.erase()
-	s.mustOperate("contact", "erasures", "--save", dir)
+	kept.catchUp()
 	s.mustOperate("billing", "invoices", "--out", dir)
 	lastInvoice := ""
 	for _, d := range list[document](s, "/invoices?") {
@@ -41,7 +43,7 @@ func (s *story) loseAndRestore() {
 	}
 
 	s.note("restores the registry")
-	err = s.cluster.Restore(s.t.Context(), backup)
+	err := kept.restore()
 	s.hold(backupIsWhole, err == nil, "the backup", "%v", err)
 	s.awaitNodes()
 	s.facts, s.bank.importedUntil = confirmed, importedUntil

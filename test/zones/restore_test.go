@@ -105,7 +105,7 @@ func lacksOnlyAnAlgorithm(f caches.Fault) bool {
 	})
 }
 
-// replaceData follows docs/operators/restore.md: the first node keeps its keys, and the others join it.
+// replaceData follows docs/reference/restore-by-hand.md: the first node keeps its keys, and the others join it.
 func (s *story) replaceData(file string) {
 	run := func(args ...string) {
 		if r := devtest.Run(s.t, s.program, args...); r.Code != 0 {

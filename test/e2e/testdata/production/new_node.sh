@@ -5,7 +5,9 @@ cadastre setup -f registry.toml > report
 grep 'billing.terms_days: 30 in the file, 14 in force' report
 grep 'no name server has the addresses of node n4' report
 ssh root@10.53.0.4 apt install
-eval "$(grep '^  ssh .* --start ' report)" | grep 'Node n4 .* is running'
+eval "$(grep '^  ssh .* --start ' report)" > joined
+grep 'Node n4 .* is running' joined
+grep /etc/cadastre/seal.key joined # its own, which a restore by hand needs
 cadastre cluster members | grep n4
 dig @10.53.0.4 bakker.example NS +norecurse +noall +authority | grep ns2.hoster.test
 ssh root@10.53.0.3 cadastre setup --from - < n3.node > report

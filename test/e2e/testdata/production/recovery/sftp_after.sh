@@ -1,0 +1,45 @@
+soon status_lacks 'backup verify'
+before=$(date -u +%FT%T.%NZ)
+refused 'is not the host_key' cadastre backup verify --recover registry.recovery --storage-host-key "$(cat backup-login.pub)"
+register 1 mistake.example
+cadastre contact erase jane --reason 'her request' --yes
+ssh 10.53.0.1 "openssl rand -hex 32 | install -o cadastre -m 600 /dev/stdin /etc/hook.key
+	printf '[webhooks]\nkey_file = \"/etc/hook.key\"\n' >> /etc/cadastre/node.toml"
+await_copy
+
+# The workstation alone comes back beside the running node.
+new_workstation
+refused 'node n1 still answers' cadastre setup --recover registry.recovery --yes
+cadastre setup --recover registry.recovery --workstation-only
+cadastre setup -f registry.toml
+cadastre cluster members
+
+stop 1
+new_workstation
+stored=$(ls -lR --full-time /run/storage/backups | sha256sum)
+cadastre backup verify --recover registry.recovery | grep 'No node could be told'
+refused 'Bring the registry back?' cadastre setup --recover registry.recovery <<< n
+cadastre setup --recover registry.recovery --yes --dry-run
+[ "$(ls -A)" = registry.recovery ]
+cadastre setup --recover registry.recovery --before $before --nodes '10.53.0.2 10.53.0.1' <<< y
+grep -c AGE-SECRET-KEY n1.node | grep -x 0
+ssh 10.53.0.2 apt install
+set_up n1 2
+set_up n1 2 # as after an interruption
+refused 'needs an empty machine' set_up n2 1
+wipe 1
+set_up n2 1
+
+soon epp 2 info domain kept.example
+refused 2303 epp 2 info domain mistake.example
+require_erased
+signs_anew 2
+ssh 10.53.0.1 cmp /etc/hook.key /etc/cadastre/node-files/etc/hook.key
+
+# Neither the drill nor the restored registry has touched the storage.
+soon status_has 'none are sent away after a restore'
+[ "$(ls -lR --full-time /run/storage/backups | sha256sum)" = "$stored" ]
+cadastre outbox resume
+await_copy
+soon status_lacks 'none are sent away'
+cadastre backup verify --recover /run/safe/registry.recovery | grep 'next drill in a year'

@@ -1,0 +1,27 @@
+# Starts OpenSSH's server and a registry of one node that sends its backups there.
+ssh-keygen -q -t ed25519 -N '' -f /run/storage/host
+ssh-keygen -q -t ed25519 -N '' -f backup-login
+cp backup-login.pub /run/storage/authorized
+useradd --system --password '*' --home-dir /run/storage depot
+install -d -o depot /run/storage/backups
+mkdir -m 755 /run/sshd
+/usr/sbin/sshd -f /dev/null -h /run/storage/host -o ListenAddress=10.53.0.9 -o StrictModes=no -o PasswordAuthentication=no \
+	-o AuthorizedKeysFile=/run/storage/authorized -o 'Subsystem=sftp internal-sftp' -o ForceCommand=internal-sftp
+soon test -s /run/sshd.pid
+
+describe_registry 10.53.0.1 --backup 'sftp://depot@10.53.0.9/~/backups' --backup-host-key "$(cat /run/storage/host.pub)"
+cadastre setup -f registry.toml
+cp registry.recovery /run/safe
+refused 'has no complete copy' cadastre backup verify --recover registry.recovery
+ssh 10.53.0.1 apt install
+set_up n1 1
+ssh 10.53.0.1 '! grep -r AGE-SECRET-KEY /etc/cadastre /var/lib/cadastre'
+
+# Storage that hangs holds up no command.
+kill -STOP $(cat /run/sshd.pid)
+add_registrar
+register 1 kept.example
+kill -CONT $(cat /run/sshd.pid)
+soon tell_parent
+await_copy
+soon status_has 'cadastre backup verify --recover registry.recovery$'
