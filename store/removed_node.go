@@ -39,6 +39,16 @@ func (tx *ReadTx) NodeRevokedBefore(id string) (time.Time, bool) {
 	return tx.getTime(tableRevokedNode.key().tail(id), "revoked node")
 }
 
+// RevokedNodes returns NodeRevokedBefore for every node that has such a time.
+func (tx *ReadTx) RevokedNodes() map[string]time.Time {
+	revoked := map[string]time.Time{}
+	tx.scan(tableRevokedNode.key(), nil, func(id, value []byte) bool {
+		revoked[string(id)] = time.UnixMilli(int64(decodeUint("revoked node", value))).UTC()
+		return true
+	})
+	return revoked
+}
+
 // RevokeNode revokes the node's certificates from before the second of at. They tell no finer time.
 func (tx *Tx) RevokeNode(id string, at time.Time) {
 	tx.set(tableRevokedNode.key().tail(id), uintRow(uint64(at.Truncate(time.Second).UnixMilli())))
