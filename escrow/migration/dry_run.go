@@ -2,6 +2,7 @@ package migration
 
 import (
 	"cmp"
+	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
@@ -36,6 +37,28 @@ func (m *importer) prepareDryRun(r *record) {
 			r.DryRun.MissingHosts = append(r.DryRun.MissingHosts, server)
 		}
 	}
+}
+
+// recordOtherUsers keeps a dry run from deleting the hosts that following TLDs outside the source use.
+func (m *importer) recordOtherUsers() error {
+	if !m.DryRun || m.mirror == nil || m.IsRehearsed {
+		return nil
+	}
+	for name, tld := range m.TLDs {
+		if !tld.IsFollowing() || m.tlds[name] {
+			continue
+		}
+		err := m.Registry.EachPublished(m.ctx, name, func(r *zone.Record) {
+			if r.Server != "" && m.TLDs[r.Owner] == nil {
+				host := (&record{}).sibling(registry.KindHost, string(r.Server), roleMissing)
+				m.keep(m.absent.add(host.group(), host))
+			}
+		})
+		if err != nil {
+			return fmt.Errorf("read the zone of .%s: %w", name, err)
+		}
+	}
+	return nil
 }
 
 // predict notes the records that a domain or host would have.

@@ -15,6 +15,8 @@ type FollowingSummary struct {
 	// PolicyDifferences counts what the policy here would have decided otherwise.
 	PolicyDifferences int     `json:"policy_differences"`
 	Deleted           Deleted `json:"deleted"`
+	// Undelegated counts the names that a zone file lacks, and that leave the zone but stay registered.
+	Undelegated int `json:"-"`
 }
 
 // Deleted counts what the source no longer has.

@@ -63,7 +63,11 @@ func (m *importer) reportWork(r *record, a answer) {
 	case core.ImportCreated:
 		count.Created++
 	case core.ImportCorrected:
-		count.Corrected++
+		if r.GetIsRemoved() && r.kind() == registry.KindDomain {
+			m.summary.Following.Undelegated++
+		} else {
+			count.Corrected++
+		}
 	case core.ImportPresent:
 		if !r.GetIsRemoved() && !r.GetIsUnchanged() {
 			count.Present++

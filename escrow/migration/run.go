@@ -177,8 +177,8 @@ func Run(ctx context.Context, source Source, options *Options) (*Summary, error)
 	}
 	for _, step := range []func() error{
 		func() error { return source.read(m) }, m.findMirror, m.nameHosts, m.refuseRenamings, m.resolve, m.readZone, m.matchRegistrars, m.requireNoBlocker,
-		m.beginRun, m.sendRegistrars, m.sendNamed, m.amendLinks, m.sendDomains, m.sendAbsent, m.readBack, m.readPublished,
-		m.predictUnchanged, m.compareZone, m.endRun,
+		m.beginRun, m.sendRegistrars, m.sendNamed, m.amendLinks, m.sendDomains, m.recordOtherUsers,
+		m.sendAbsent, m.readBack, m.readPublished, m.predictUnchanged, m.compareZone, m.endRun,
 	} {
 		if err := step(); err != nil || m.failed() != nil {
 			return nil, cmp.Or(err, m.failed())
@@ -206,5 +206,5 @@ func (m *importer) requireNoBlocker() error {
 	if m.DryRun || len(m.blockers) == 0 {
 		return nil
 	}
-	return errors.New("nothing was imported:\n  " + strings.Join(m.blockers, "\n  "))
+	return errors.New("nothing was imported: " + strings.Join(m.blockers, "\n"))
 }

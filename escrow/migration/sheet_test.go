@@ -44,19 +44,30 @@ func TestRowsOfOneHolderNeedNoEditing(t *testing.T) {
 		want(t, created+" 0 0", s.Contacts.Created, s.Contacts.Corrected, s.Domains.Corrected)
 		slices.Reverse(rows)
 	}
+	w.take(sheetOf(t, sheetHead+"late.example,2029-06-01,Ada Gross,ada@mail.test,Ulm,DE\n", ""), migration.Options{})
 	want(t, "Gießen", w.contact(w.domain("a.example").Registrant).Postal[0].City)
 	want(t, "Bonn", w.contact(w.domain("d.example").Registrant).Postal[0].City)
+}
+
+func TestCapitalsOfOtherAlphabetsMakeNoSecondHolder(t *testing.T) {
+	text := sheetHead
+	for i, name := range []string{"Jan Groß", "JAN GROSS", "Işık Ali", "IŞIK ALİ", "Νίκος", "ΝΊΚΟΣ"} {
+		text += fmt.Sprintf("name%d.example,2029-06-01,%s,post@mail.test,Oslo,NO\n", i, name)
+	}
+	want(t, "3", worldOfAcme(t, false).take(sheetOf(t, text, ""), migration.Options{}).Contacts.Created)
 }
 
 func TestAProposedMapLeavesDoubtfulColumnsOpen(t *testing.T) {
 	w := worldOfAcme(t, false)
 	options := migration.Options{Dir: t.TempDir()}
-	source := sheetOf(t, "Domain,Admin Email,Last Renewal,Expiry Date\none.example,a@b.test,2026-05-01,2029-05-01\n", "")
+	source := sheetOf(t, "Domain,Admin Email,Last Renewal,Expiry Date,IP address,Customer since,Registrar email\n"+
+		"one.example,a@b.test,2026-05-01,2029-05-01,192.0.2.1,2001-01-01,c@d.test\n", "")
 	_, _, err := w.try(source, options)
 	wantAll(t, fmt.Sprint(err), "a map is proposed")
 	source.Map = filepath.Join(options.Dir, "names.csv.map.toml")
 	text := string(must(os.ReadFile(source.Map)))
-	wantAll(t, text, `# expires_at = "Last Renewal"`, `# expires_at = "Expiry Date"`, `# registrant_email = "Admin Email"`)
+	wantAll(t, text, `# expires_at = "Last Renewal"`, `# expires_at = "Expiry Date"`, `# registrant_email = "Admin Email"`,
+		"# registrant_street =", "# created_at =", "# sponsor =")
 	_, _, err = w.try(source, options)
 	wantAll(t, fmt.Sprint(err), "has no column expires_at")
 
@@ -126,4 +137,9 @@ func TestTwoSheetsThatNumberTheirHoldersAlikeMergeNobody(t *testing.T) {
 func TestHoldersWithoutAnAddressAreNotOnePerson(t *testing.T) {
 	w, source := worldOfAcme(t, false), sheetOf(t, sheetHead+"one.example,2029-06-01,Jo,,Oslo,NO\ntwo.example,2029-06-01,Jo,,Oslo,NO\n", "")
 	want(t, "2", w.take(withMap(t, source, standInMap), migration.Options{}).Contacts.Created)
+}
+
+func TestAMissingHolderAndAMissingLevelAreNamed(t *testing.T) {
+	worldOfAcme(t, false).take(sheetOf(t, sheetHead+"one.example,2029-06-01,,,,\n", "x.edu NS ns.a.test.\n"),
+		migration.Options{}, "one.example\tits row has no holder", "create edu.example as a TLD first")
 }

@@ -46,8 +46,9 @@ func TestAZoneFileDeletesOnlyWhatZoneFilesBrought(t *testing.T) {
 		"held.example,2030-01-01,ns2.held.example,clientHold\nbare.example,2030-01-01,,\nleft.example,2028-03-01,ns.a.test,\n")
 	source.Hosts = writeFile(t, "hosts.csv", "name,addresses\nns.held.example,192.0.2.1\nns2.held.example,192.0.2.2\n")
 	w.takeAsForecast(source, migration.Options{})
-	w.takeAsForecast(zoneOf(t, shop+"brief NS ns.b.test.\n"), migration.Options{}, "left.example\tthe zone file no longer delegates it")
-	s := w.takeAsForecast(zoneOf(t, shop), migration.Options{}, "brief.example\tdeleted")
+	s := w.takeAsForecast(zoneOf(t, shop+"brief NS ns.b.test.\n"), migration.Options{}, "left.example\tthe zone file no longer delegates it")
+	want(t, "1", s.Following.Undelegated)
+	s = w.takeAsForecast(zoneOf(t, shop), migration.Options{}, "brief.example\tdeleted")
 
 	want(t, "1 1", s.Following.Deleted.Domains, s.Following.Deleted.Hosts)
 	want(t, "true true false", w.hasDomain("left.example"), w.hasDomain("bare.example"), w.hasDomain("brief.example"))
@@ -155,4 +156,18 @@ func TestThePolicyIsNotComparedWithTheDatesOfAZoneFile(t *testing.T) {
 	}
 	s := w.take(domainRows(t, "name,roid,expires_at\nshop.example,D1-OLD,2030-01-01\n"), migration.Options{})
 	want(t, "0", s.Following.PolicyDifferences)
+}
+
+func TestAcceptingRecordsSetsNoNameFree(t *testing.T) {
+	w := followerOfAcme(t)
+	source := zoneOf(t, "web A 192.0.2.7\nalias CNAME a.test.\n*.wild MX 1 a.test.\nwww CNAME a.test.\nwhois.nic CNAME a.test.\n")
+	s := w.takeAsForecast(source, migration.Options{Accept: []string{"records"}}, "web.example is registered without it")
+	want(t, "3 true true true", s.Domains.Created, w.hasDomain("web.example"), w.hasDomain("alias.example"), w.hasDomain("wild.example"))
+}
+
+func TestADryRunKeepsTheHostsOfAnotherFollowingTLD(t *testing.T) {
+	w := followerWithTwoLevels(t)
+	w.take(zoneOf(t, "one NS ns.a.test.\nshop.co NS ns.a.test.\n"), migration.Options{})
+	s := w.takeAsForecast(zoneOf(t, "one NS ns.b.test.\nco NS a.nic.test.\n"), migration.Options{})
+	want(t, "0", s.Following.Deleted.Hosts)
 }

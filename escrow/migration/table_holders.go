@@ -41,20 +41,25 @@ func (m *importer) foundHolder(holder *table, domain *record, values []string) {
 		isDescribed = isDescribed || len(holder.fields[i]) > 0 && isFilled(value)
 	}
 	if !isDescribed {
+		if domain.GetDomain().GetRegistrant() == "" {
+			m.note(domain, "its row has no holder")
+		}
 		return
 	}
 	c := holder.row(domain.sibling(registry.KindContact, "", roleObject), values)
 	c.Sponsor = cmp.Or(c.GetSponsor(), domain.GetSponsor())
-	c.Key = cmp.Or(domain.GetDomain().GetRegistrant(), holderID(c, domain.GetKey()))
-	if domain.GetDomain().GetRegistrant() == "" {
-		c.Domain = &fsmpb.DomainCreate{Name: domain.GetKey()} // joinHolders may give it another id
+	c.Key = domain.GetDomain().GetRegistrant()
+	if c.GetKey() != "" {
+		m.keep(m.holders.add("given "+c.GetKey(), c))
+		return
 	}
-	domain.Domain.Registrant = c.GetKey()
-	m.keep(m.holders.add(c.GetKey(), c))
+	c.Domain = &fsmpb.DomainCreate{Name: domain.GetKey()} // joinHolders gives it its registrant
+	m.keep(m.holders.add(hashedID(foldSpelling(holderKey(c, domain.GetKey()))), c))
 }
 
-// joinHolders makes one contact of the rows with one id that differ only in capitals and spaces, in their
-// most frequent spelling. Rows with other data get a contact of their own, unless the table gave the id.
+// joinHolders takes the rows with one id or holderKey. It makes one contact of those that differ only in
+// capitals and spaces, in their most frequent spelling. If that leaves several, the key does not tell them
+// apart, and their ids come from all their data.
 func (m *importer) joinHolders(rows []*record) error {
 	domains := map[*record]string{}
 	spellings := map[*record]string{}
@@ -68,26 +73,35 @@ func (m *importer) joinHolders(rows []*record) error {
 		spellings[r] = string(data) + r.problem
 	}
 	spelling := func(r *record) string { return spellings[r] }
-	folded := func(r *record) string { return foldSpelling(spellings[r]) }
-	for i, same := range groupByFrequency(rows, folded) {
+	folded := func(r *record) string { // two mailboxes may differ by a letter that has no capital
+		return foldSpelling(spellings[r]) + unicode15.Lower(r.GetContact().GetEmail())
+	}
+	holders := groupByFrequency(rows, folded)
+	for _, same := range holders {
 		contact := groupByFrequency(same, spelling)[0][0]
-		if i > 0 && domains[contact] != "" {
-			contact.Key = hashedID(folded(contact))
-			for _, r := range same {
+		switch key := holderKey(contact, domains[contact]); {
+		case contact.GetKey() != "":
+		case len(holders) == 1:
+			contact.Key = hashedID(unicode15.Lower(key))
+		default:
+			contact.Key = hashedID(foldSpelling(key) + folded(contact))
+			m.note(contact, "other rows have its name and e-mail address with other data, so it is a contact of its own")
+		}
+		m.found(contact)
+		for _, r := range same {
+			if domains[r] != "" {
 				link := r.sibling(registry.KindDomain, domains[r], rolePart)
 				link.Domain.Registrant = contact.GetKey()
 				m.found(link)
 			}
-			m.note(contact, "other rows have its name and e-mail address with other data, so it is a contact of its own")
 		}
-		m.found(contact)
 	}
 	return nil
 }
 
 // foldSpelling goes through capitals, so that the letters which lose their form there count as equal too.
 func foldSpelling(text string) string {
-	text = unicode15.Lower(unicode15.Upper(unicode15.NFC(text)))
+	text = strings.ToLower(strings.ToUpper(unicode15.NFC(text)))
 	return strings.ReplaceAll(strings.Join(strings.Fields(text), " "), "ß", "ss")
 }
 
@@ -104,14 +118,14 @@ func groupByFrequency(rows []*record, key func(*record) string) [][]*record {
 	})
 }
 
-// holderID is the same in every row and every run for one registrar, name, organisation and e-mail address.
+// holderKey is the same in every row and every run for one registrar, name, organisation and e-mail address.
 // Without an address nothing shows that two rows have one holder, so the domain stands in for it.
-func holderID(c *record, domain string) string {
+func holderKey(c *record, domain string) string {
 	key := []string{c.GetSponsor(), cmp.Or(c.GetContact().GetEmail(), domain)}
 	for _, p := range c.GetContact().GetPostal() {
 		key = append(key, p.GetName(), p.GetOrganization())
 	}
-	return hashedID(unicode15.Lower(strings.Join(key, "\x00")))
+	return strings.Join(key, "\x00")
 }
 
 func hashedID(text string) string {

@@ -140,7 +140,7 @@ func (p *proposal) addTable(file string, kind registry.ObjectKind, mapping *tabl
 	fmt.Fprintf(&p.sections, "\n[%ss]\n", kind)
 	for _, field := range fields {
 		switch names := candidates[field]; {
-		case isDoubtful(field, names):
+		case isDoubtful(kind, field, names):
 			fmt.Fprintf(&p.sections, "# It is not clear which column, if any, is %s. Remove the # before the right one:\n", field)
 			for _, name := range names {
 				fmt.Fprintf(&p.sections, "# %s = %q\n", field, name)
@@ -170,13 +170,31 @@ func quotedList(names []string) string {
 // misleading matches the headings that may be about another time or person than their clue suggests.
 var misleading = regexp.MustCompile(`renewal|last|previous|former|admin|tech|billing|abuse|security|reseller`)
 
+// isPlainHeading reports whether a heading has only words that belong to the field. One in another
+// language, whose values gave the clue, is plain too.
+func isPlainHeading(kind registry.ObjectKind, field, heading string) bool {
+	others := "domain|holder|owner|registrant|customer|contact|name|id|no|number|code|line|postal|address|e|s|es|ing|v"
+	if strings.HasSuffix(field, "_at") {
+		others = "domain|date|time|of|on|at|y|es|ed|ion|ation"
+	}
+	var words []string
+	for _, c := range clues(kind) {
+		if c.field == field || field == "registrant" && c.field == holderPrefix+"name" {
+			words = append(words, c.heading)
+		}
+	}
+	own := strings.Join(words, "|")
+	isForeign := !regexp.MustCompile(own).MatchString(heading)
+	return !misleading.MatchString(heading) && (isForeign || allMatch("("+own+"|"+others+")+", []string{heading}))
+}
+
 // isDoubtful reports whether a person must choose. Several columns are one list only if they are
 // name servers or addresses of hosts, or are numbered.
-func isDoubtful(field string, headings []string) bool {
+func isDoubtful(kind registry.ObjectKind, field string, headings []string) bool {
 	stem := func(heading string) string { return strings.TrimRight(normalizeWord(heading), "0123456789") }
 	for _, heading := range headings {
 		isUnlike := field != "name_servers" && field != "addresses" && stem(heading) != stem(headings[0])
-		if isUnlike || misleading.MatchString(stem(heading)) {
+		if isUnlike || !isPlainHeading(kind, field, stem(heading)) {
 			return true
 		}
 	}

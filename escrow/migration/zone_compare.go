@@ -147,6 +147,9 @@ func (m *importer) loseRecord(owner, kind, text string) {
 		m.summary.Zone.Differences++
 	}
 	advice := m.howToKeep(owner, kind)
+	if above := m.superordinate(owner); m.TLDs[registry.DomainName(owner)] == nil && m.mayBeCustomers(above) {
+		advice += "; with this loss accepted, " + above + " is registered without it"
+	}
 	m.report(finding, nil, causeOf("", advice), owner+" "+text+" "+onlyInOld+"; "+advice+" ["+name+"]")
 }
 

@@ -136,7 +136,12 @@ func (m *importer) takeZoneRecord(at *record, r *zone.Record) {
 	case r.IsSOA() && r.Owner == d.TLD:
 		d.Serial = r.Serial
 		return
-	case m.TLDs[r.Owner] != nil, isSpecialOwner(name), r.Server == "" && !r.Address.IsValid() && len(r.DS.Digest) == 0:
+	case m.TLDs[r.Owner] != nil:
+		return
+	case isSpecialOwner(name), r.Server == "" && !r.Address.IsValid() && len(r.DS.Digest) == 0:
+		if recordText(r) != "" && m.outlivesRecords(m.superordinate(name)) {
+			m.found(at.sibling(registry.KindDomain, m.superordinate(name), roleZone))
+		}
 		return
 	case r.Address.IsValid():
 		name = m.superordinate(name)
@@ -210,7 +215,7 @@ func (m *importer) withDelegation(row *record, records []*record) *record {
 }
 
 // trimDelegation keeps the records of a domain that it can have here, and reports whether they show that
-// it is registered: it is delegated or parked, or other names use its hosts.
+// it is registered: it is delegated or parked, other names use its hosts, or it has records of its own.
 func (m *importer) trimDelegation(r *record) (isRegistered bool) {
 	d, c, tld := m.delegations, r.GetDomain(), m.TLDs[registry.DomainName(r.GetKey()).Parent()]
 	if tld == nil {
@@ -242,7 +247,25 @@ func (m *importer) trimDelegation(r *record) (isRegistered bool) {
 		}
 		r.Statuses = []string{string(registry.StatusClientHold)}
 	}
-	return (isParked || len(c.GetHostAttributes()) > 0) && !d.isParent[r.GetKey()] // or it could not become a TLD
+	isRegistered = isParked || len(c.GetHostAttributes()) > 0 || m.outlivesRecords(r.GetKey())
+	return isRegistered && !d.isParent[r.GetKey()] // or it could not become a TLD
+}
+
+// outlivesRecords reports whether a name is registered for records that are not served. Accepting their
+// loss must not set it free. Until then the import fails, and the records can still go into the policy.
+func (m *importer) outlivesRecords(name string) bool {
+	return slices.Contains(m.accepted, string(lossRecords)) && m.mayBeCustomers(name)
+}
+
+// mayBeCustomers reports whether neither a table nor the policy says whose a name of the zone file is.
+func (m *importer) mayBeCustomers(text string) bool {
+	name, err := registry.ParseDomainName(text)
+	if err != nil || !m.delegations.isWholeSource() {
+		return false
+	}
+	p := &m.TLDs[name.Parent()].Policy
+	return !slices.Contains(p.ReservedLabels, name.FirstLabel()) && name != p.SacrificialDomain &&
+		policy.OwnName(p, name) == "" && policy.OwnRecordUnder(p, name) == ""
 }
 
 func isParking(tld *registry.TLD, domain string, a *fsmpb.HostAttribute) bool {
@@ -255,6 +278,9 @@ func (m *importer) nameFromZone(inZone *record) *record {
 	r, s := inZone.sibling(registry.KindDomain, inZone.GetKey(), roleObject), m.delegations.source
 	if s == nil {
 		r.problem = "the zone file has it, and the table of domains does not: add its row"
+		if level := registry.DomainName(r.GetKey()).Parent(); m.TLDs[level] == nil {
+			r.problem += ", and create " + string(level) + " as a TLD first"
+		}
 		return r
 	}
 	r.Sponsor, r.Domain.Registrant, r.ExpiresAtMs = s.Registrar, s.Registrant, policy.AddYears(m.Now, s.Years).UnixMilli()
@@ -275,6 +301,7 @@ func ownNameAdvice(inZone *record) string {
 	if isDelegated || len(records) == 0 {
 		return ""
 	}
-	const text = "; if it is the registry's own name, reserve it and add %q to the policy's [[records]] instead"
+	const text = "; if it is the registry's own name, reserve it and add %q to the policy's [[records]] " +
+		"before it is imported; once it is registered, keep it renewed"
 	return fmt.Sprintf(text, strings.Join(records, ", "))
 }

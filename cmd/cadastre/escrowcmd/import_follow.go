@@ -47,7 +47,7 @@ purged, charged, mailed, probed or deposited until "cadastre import finish".`,
 				return err
 			}
 			command := &fsmpb.Command{Reason: f.reason, Body: &fsmpb.Command_ImportFollow{ImportFollow: &fsmpb.ImportFollow{Tld: name}}}
-			return flags.CommitAndPrint(a, cmd, command, map[string]any{"tld": name}, fmt.Sprintf(".%s follows another registry. Import a full deposit or tables next.", name))
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"tld": name}, fmt.Sprintf(".%s follows another registry. Import a full deposit, tables or a zone file next.", name))
 		},
 	}
 	f.register(cmd)

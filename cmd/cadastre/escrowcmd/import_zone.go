@@ -1,6 +1,7 @@
 package escrowcmd
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"strings"
@@ -37,7 +38,9 @@ func newImportZoneCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 					return err
 				}
 			}
-			source.File, source.TLD, o.print = args[0], registry.DomainName(tld), o.printZoneSummary
+			source.File = args[0]
+			source.TLD = registry.DomainName(tld)
+			o.print = func(s *migration.Summary) error { return o.printZoneSummary(s, cmp.Or(source.TLD, s.ZoneFile.TLD)) }
 			return o.run(cmd.Context(), a, flags, source, source.File)
 		},
 	}
@@ -61,8 +64,9 @@ type ImportSummary struct {
 	Created int `json:"created"`
 	Present int `json:"present"`
 	Refused int `json:"refused"`
-	// Deleted counts the domains that a following TLD loses.
-	Deleted int `json:"deleted"`
+	// Deleted counts the domains that a following TLD loses, and Undelegated those that only leave its zone.
+	Deleted     int `json:"deleted"`
+	Undelegated int `json:"undelegated"`
 	// Incomplete counts what names lack that are here, and NotImported the other records that differ.
 	Incomplete  int    `json:"incomplete"`
 	NotImported int    `json:"not_imported"`
@@ -72,15 +76,17 @@ type ImportSummary struct {
 	Findings []string `json:"findings,omitempty"`
 }
 
-func (o *objectImport) printZoneSummary(all *migration.Summary) error {
-	s := &ImportSummary{TLD: string(all.ZoneFile.TLD), Records: all.ZoneFile.Records, Delegations: all.ZoneFile.Delegations, DryRun: all.DryRun}
+func (o *objectImport) printZoneSummary(all *migration.Summary, tld registry.DomainName) error {
+	s := &ImportSummary{TLD: string(tld), Records: all.ZoneFile.Records, Delegations: all.ZoneFile.Delegations, DryRun: all.DryRun}
 	for _, c := range []migration.Count{all.Domains, all.Hosts} {
 		s.Created, s.Present, s.Refused = s.Created+c.Created, s.Present+c.Present+c.Corrected, s.Refused+c.Refused
 	}
 	deleted := ""
 	if f := all.Following; f != nil {
 		s.Deleted = f.Deleted.Domains
-		deleted = fmt.Sprintf(" %d names and %d hosts were deleted.", f.Deleted.Domains, f.Deleted.Hosts)
+		s.Undelegated = f.Undelegated
+		deleted = fmt.Sprintf(" %d names and %d hosts were deleted, and %d more names left the zone.",
+			s.Deleted, f.Deleted.Hosts, s.Undelegated)
 	}
 	if all.Zone != nil {
 		s.NotImported = all.Zone.Differences
