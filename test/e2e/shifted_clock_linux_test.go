@@ -72,6 +72,8 @@ func buildShifted(t *testing.T) string {
 		// So do the time between ticks, and that for which a rule of the status has been met.
 		{"../../zone/publisher/ticker.go", "compared = t.now()", "compared = t.now().Round(0)"},
 		{"../../node/watch.go", "Sample(time.Now()", "Sample(time.Now().Round(0)"},
+		// An election during a step leaves the new leader wrong by that step, which the voters must be able to correct.
+		{"../../raftnode/clock.go", "maxUnconfirmedLeap = 3 *", "maxUnconfirmedLeap = 30 *"},
 	} {
 		path, err := filepath.Abs(edit.file)
 		noError(t, err)

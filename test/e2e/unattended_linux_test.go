@@ -63,6 +63,7 @@ func TestUnattended(t *testing.T) {
 	u.waitVoters("n1", 3)
 	u.equipRegistrar()
 	u.epp(u.node("n1"), "create", "host", "ns.host.invalid")
+	u.work(u.node("n1"))
 	if *unattendedYears >= 10 {
 		u.liveUntil(9*365 - stepDays)
 		u.replaceCA()
@@ -121,11 +122,11 @@ func (u *unattended) replaceCA() {
 
 func (u *unattended) liveUntil(day int) {
 	for u.day < day {
+		noError(u.t, u.clock.advance(unattendedStep))
+		u.day += stepDays
 		for _, n := range u.info.Nodes {
 			u.eventually(n, "has a zone that lasts until the next step", u.verifyZone)
 		}
-		noError(u.t, u.clock.advance(unattendedStep))
-		u.day += stepDays
 		if u.day%rebootDays != 0 {
 			continue
 		}
