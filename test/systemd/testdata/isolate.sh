@@ -10,9 +10,9 @@ while IFS=: read -r _ name own; do
 	name=systemd) tree=/sys/fs/cgroup/systemd ;;
 	*) continue ;;
 	esac
-	CONTROL_GROUPS+=" $(mktemp -d "$tree${own%/}/cadastre-test-XXXXXX")"
+	CONTROL_GROUPS+=" $tree${own%/}/cadastre-test-$$" # one name, as nspawn copies it between the trees
 done < /proc/self/cgroup
 trap 'for group in $CONTROL_GROUPS; do find "$group" -depth -type d -delete; done' EXIT
-chmod 755 $CONTROL_GROUPS
+mkdir $CONTROL_GROUPS
 
 timeout --foreground --signal KILL 20m unshare --net --mount --pid --fork --mount-proc --kill-child bash "$1"
