@@ -75,6 +75,9 @@ func (s *Sender) beginChain(ctx context.Context, tx *store.ReadTx) error {
 
 // extend adds a copy of the view to c, which becomes the sender's chain if all goes well.
 func (s *Sender) extend(ctx context.Context, tx *store.ReadTx, c chain) (err error) {
+	if tx.Outbox().IsHeldByRestore() { // the state was replaced while this waited for its turn
+		return errors.New("the registry has been restored")
+	}
 	number := len(c.last.Parts)
 	if c.unsent, err = newSpool(&s.cfg, number); err != nil {
 		return err
@@ -99,6 +102,7 @@ func (s *Sender) extend(ctx context.Context, tx *store.ReadTx, c chain) (err err
 		Name:       fmt.Sprintf("%s/%s-%03d%s", c.name, info.StateAt.UTC().Format(timeLayout), number, manifestSuffix),
 		Info:       info,
 		RestoredAt: s.cfg.RestoredAt(tx),
+		Revoked:    tx.RevokedNodes(),
 		Parts:      append(slices.Clip(c.last.Parts), rows),
 	}
 	for _, n := range tx.Nodes() {

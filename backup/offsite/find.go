@@ -20,6 +20,12 @@ import (
 // a wrong clock would otherwise pass for the newest.
 const maxAhead = 10 * time.Minute
 
+// maxBadHeads is how many of a chain's newest manifests may fail before only its first is tried.
+const maxBadHeads = 3
+
+// ErrNoStorage is matched by the error that the storage cannot be opened or listed.
+var ErrNoStorage = errors.New("no access to the storage")
+
 // Choice says which copy is wanted. The zero value asks for the newest.
 type Choice struct {
 	// Before asks for the newest copy whose data is older than this.
@@ -52,6 +58,8 @@ type finder struct {
 	choice Choice
 	// names are those of the manifests, the newest data first.
 	names []string
+	// witnesses are the newest manifests of all chains.
+	witnesses []*Manifest
 	// keys has the pieces that were found whole, and faults the objects that were not.
 	keys   fileKeys
 	faults map[string]error
@@ -62,12 +70,12 @@ type finder struct {
 func Find(ctx context.Context, file *RecoveryFile, choice Choice) (*Found, error) {
 	from, err := file.Storage.Open(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("open %s: %w", file.Storage.Destination, err)
+		return nil, fmt.Errorf("%w %s: %w", ErrNoStorage, file.Storage.Destination, err)
 	}
 	defer from.Close()
 	f := &finder{file: file, choice: choice, keys: fileKeys{}, faults: map[string]error{}}
 	if f.shelf, err = openShelf(ctx, from, file.ClusterID, storage.AllVersions); err != nil {
-		return nil, fmt.Errorf("%s: %w", file.Storage.Destination, err)
+		return nil, fmt.Errorf("%w %s: %w", ErrNoStorage, file.Storage.Destination, err)
 	}
 	found, err := f.find(ctx)
 	if err := cmp.Or(f.outage, err); err != nil {
@@ -84,6 +92,7 @@ func (f *finder) find(ctx context.Context) (*Found, error) {
 	if err != nil {
 		return nil, err
 	}
+	f.witnesses = f.heads(ctx, f.names)
 	chosen, fault := f.wholeCopy(ctx, candidates[0])
 	if fault != nil && f.choice.Searching != nil {
 		f.choice.Searching(fault)
@@ -93,9 +102,10 @@ func (f *finder) find(ctx context.Context) (*Found, error) {
 			return nil, competitionError(rivals)
 		}
 	}
-	if fault == nil && f.choice.Copy == "" && time.Until(chosen.Info.StateAt) > maxAhead {
-		return nil, fmt.Errorf("the copy of %s is dated in the future: check this machine's clock. "+
-			"If that is right, a node's was wrong: add --before %s", chosen.offer(), time.Now().UTC().Format(time.RFC3339))
+	if fault == nil && f.choice.Copy == "" {
+		if err := f.checkIsNewest(chosen); err != nil {
+			return nil, err
+		}
 	}
 	if fault == nil {
 		return f.complete(ctx, chosen)
@@ -106,6 +116,21 @@ func (f *finder) find(ctx context.Context) (*Found, error) {
 		}
 	}
 	return nil, fmt.Errorf("the copy cannot be used: %w. No earlier one is whole", fault)
+}
+
+// checkIsNewest returns an error if the copy may only seem to be the newest.
+func (f *finder) checkIsNewest(m *Manifest) error {
+	if time.Until(m.Info.StateAt) > maxAhead {
+		return fmt.Errorf("the copy of %s is dated in the future: check this machine's clock. "+
+			"If that is right, a node's was wrong: add --before %s", m.offer(), time.Now().UTC().Format(time.RFC3339))
+	}
+	// An interrupted upload leaves the rows of one further copy, but never of two.
+	afterNext := path.Join(m.chain(), piecePrefix(len(m.Parts)+1, "rows")+"0"+pieceSuffix)
+	if f.choice.Before.IsZero() && len(f.versions[afterNext]) > 0 {
+		return fmt.Errorf("the manifests of later copies are missing from %s. The newest whole state is that of %s",
+			m.chain(), m.offer())
+	}
+	return nil
 }
 
 func (f *finder) listManifests() error {
@@ -120,7 +145,8 @@ func (f *finder) listManifests() error {
 		}
 	}
 	if len(f.names) == 0 {
-		return fmt.Errorf("%s has no complete copy of cluster %s", f.file.Storage.Destination, f.file.ClusterID)
+		return fmt.Errorf("%s has no complete copy of cluster %s; if that runs, \"cadastre status\" shows when it has one",
+			f.file.Storage.Destination, f.file.ClusterID)
 	}
 	for _, node := range f.choice.Excluded {
 		if !senders[node] {
@@ -154,11 +180,16 @@ func (f *finder) candidates() ([]string, error) {
 }
 
 func (f *finder) manifest(ctx context.Context, name string) (m *Manifest, err error) {
-	if f.faults[name] == nil {
+	if i := slices.IndexFunc(f.witnesses, func(w *Manifest) bool { return w.Name == name }); i >= 0 {
+		m = f.witnesses[i]
+	} else if f.faults[name] == nil {
 		_, f.faults[name] = f.read(ctx, name, func(sealed []byte) error {
 			m, err = f.file.openManifest(name, sealed, f.choice.TrustedCA)
 			return err
 		})
+	}
+	if f.faults[name] == nil && m.CopyName() != f.choice.Copy {
+		f.faults[name] = checkRevocation(m, f.witnesses)
 	}
 	return m, f.faults[name]
 }
@@ -166,8 +197,11 @@ func (f *finder) manifest(ctx context.Context, name string) (m *Manifest, err er
 // heads returns the first good manifest of each chain among the names, in their order.
 func (f *finder) heads(ctx context.Context, names []string) (heads []*Manifest) {
 	seen := map[string]bool{}
+	tries := map[string]int{}
 	for _, name := range names {
-		if seen[path.Dir(name)] {
+		chain := path.Dir(name)
+		tries[chain]++
+		if seen[chain] || tries[chain] > maxBadHeads && !strings.HasSuffix(name, "-000"+manifestSuffix) {
 			continue
 		}
 		if m, err := f.manifest(ctx, name); err == nil {
@@ -247,5 +281,5 @@ func (f *finder) keyOf(ctx context.Context, chain string, piece Piece) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
-	return age.DecryptHeader(header, f.file.key)
+	return age.DecryptHeader(header, f.file.keys...)
 }

@@ -39,6 +39,10 @@ func TestABadPartNamesTheNewestWholeState(t *testing.T) {
 			w.send(s)
 			w.edit(s.chain.name+"/001-rows-0.age", flipLastBit)
 		},
+		"the manifests of later copies are missing": func(w *world, s *Sender) {
+			w.must(os.Remove(filepath.Join(w.dir, w.send(s).Name)))
+			w.must(os.Remove(filepath.Join(w.dir, w.send(s).Name)))
+		},
 		"manifest: it is damaged": func(w *world, s *Sender) { w.edit(w.send(s).Name, flipLastBit) },
 		"encrypted for another recovery file": func(w *world, s *Sender) {
 			other, err := NewRecoveryFile(w.caDir)
@@ -152,7 +156,7 @@ func TestAnEarlierStateGetsTheNewestKeysAndErasures(t *testing.T) {
 	}
 	forNode, err := json.Marshal(found.Plan)
 	w.must(err)
-	if bytes.Contains(forNode, []byte(w.file.Secret)) || len(found.FileKeys) != 2 {
+	if bytes.Contains(forNode, []byte(w.file.Secrets[0])) || len(found.FileKeys) != 2 {
 		t.Errorf("the node gets the secret, or %d keys for its two pieces", len(found.FileKeys))
 	}
 	var plan Plan
@@ -164,6 +168,60 @@ func TestAnEarlierStateGetsTheNewestKeysAndErasures(t *testing.T) {
 	if err != nil || len(erasures) != 1 || erasures[0].ROID != "C1-EXAMPLE" {
 		t.Errorf("the list beside the backup has %v: %v", erasures, err)
 	}
+}
+
+func TestAnEarlierStateKeepsItsOwnKeys(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	s := w.start("n1")
+	key, err := w.keys.Generate("example", registry.KeyKSK, dns.ECDSAP256SHA256)
+	w.must(err)
+	key.State = registry.KeyActive
+	w.write(func(tx *store.Tx) { tx.PutZoneKey(key) })
+	early := w.send(s)
+	key.State = registry.KeyRemoved
+	w.write(func(tx *store.Tx) { tx.PutZoneKey(key) })
+	w.send(s)
+	found, err := Find(t.Context(), w.file, Choice{Copy: early.CopyName()})
+	w.must(err)
+	if len(found.EndedKeys) != 1 || len(found.Keys) != 1 || found.Keys[0].IsMissing() {
+		t.Errorf("the keys are %v, of which %v have ended", found.Keys, found.EndedKeys)
+	}
+}
+
+func TestARemovedNodeCountsOnlyForItsTime(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	removed := w.start("n3")
+	before := w.send(removed)
+	w.now = time.Now()
+	w.write(func(tx *store.Tx) { tx.RevokeNode("n3", w.now) })
+	honest := w.send(w.start("n1"))
+	w.restoredAt = w.now.Add(time.Second)
+	w.send(removed)
+	w.requireRefused(Choice{}, "its signer was removed", "--copy "+honest.CopyName())
+	found, err := Find(t.Context(), w.file, Choice{Before: honest.Info.StateAt})
+	w.must(err)
+	if found.Copy.Name != before.Name || found.Newest.Name != honest.Name {
+		t.Errorf("rows from %s and keys from %s", found.Copy.Name, found.Newest.Name)
+	}
+}
+
+func TestANewSecretLosesNoCopy(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	older := w.send(w.start("n1"))
+	stolen := *w.file
+	w.must(w.file.NewSecret())
+	w.must(w.file.WriteCA(w.caDir))
+	w.must(stolen.WriteCA(w.caDir))
+	kept, err := ReadRecoveryFile(filepath.Join(w.caDir, RecoveryFileName))
+	w.must(err)
+	w.file = kept
+	w.requireRestores(Choice{}, w.send(w.start("n1")))
+	w.requireRestores(Choice{Copy: older.CopyName()}, older)
+	w.file = &stolen
+	w.requireRefused(Choice{}, "encrypted for another recovery file")
 }
 
 func TestAReplacedCACountsOnlyForItsTime(t *testing.T) {

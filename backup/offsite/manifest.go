@@ -36,12 +36,17 @@ type Manifest struct {
 	// RestoredAt is the time of the state's last restore, zero if it had none. It tells histories apart.
 	RestoredAt time.Time `json:"restored_at,omitzero"`
 	Members    []Member  `json:"members"`
+	// Revoked says, by node, before when its certificates are revoked.
+	Revoked map[string]time.Time `json:"revoked,omitempty"`
 	// Parts has all rows, and then the changes in their order.
 	Parts []Blob `json:"parts"`
 	// These hold JSON: a list of registry.Erasure, a list of Key, and Settings.
 	Erasures Blob `json:"erasures"`
 	Keys     Blob `json:"keys"`
 	Settings Blob `json:"settings"`
+
+	// signerIssuedAt is when the certificate of its signer was issued.
+	signerIssuedAt time.Time
 }
 
 // Member is a node of the cluster, with the address of its admin port.
@@ -94,6 +99,9 @@ func (m *Manifest) chain() string { return path.Dir(m.Name) }
 func (m *Manifest) kit() Blob     { return slices.Concat(m.Erasures, m.Keys, m.Settings) }
 func (m *Manifest) pieces() Blob  { return append(m.kit(), slices.Concat(m.Parts...)...) }
 
+// piecePrefix begins the names of the pieces that a copy adds to its chain.
+func piecePrefix(number int, content string) string { return fmt.Sprintf("%03d-%s-", number, content) }
+
 // timeInName returns the time with which the last element of a name begins.
 func timeInName(name string) (time.Time, bool) {
 	text, _, _ := strings.Cut(path.Base(name), "-")
@@ -145,8 +153,8 @@ func encrypt(recipient string, plain []byte) ([]byte, error) {
 	return sealed.Bytes(), err
 }
 
-func decrypt(key age.Identity, sealed []byte, to io.Writer) error {
-	plain, err := age.Decrypt(bytes.NewReader(sealed), key)
+func decrypt(sealed []byte, to io.Writer, keys ...age.Identity) error {
+	plain, err := age.Decrypt(bytes.NewReader(sealed), keys...)
 	if err != nil {
 		return err
 	}

@@ -20,7 +20,7 @@ import (
 type Plan struct {
 	Storage storage.Config `json:"storage"`
 	// Copy gives the rows. Newest gives the erasures, keys and settings, since neither an erased person
-	// nor the parent's DS record goes back in time.
+	// nor the parent's DS record goes back in time. Keys has those of both, since the parent may point to either.
 	Copy     *Manifest `json:"copy"`
 	Newest   *Manifest `json:"newest"`
 	Keys     []Key     `json:"keys"`
@@ -34,6 +34,8 @@ type Found struct {
 	// LaterErasures and LaterKeys are what the newest copy has beyond the chosen one.
 	LaterErasures []registry.Erasure
 	LaterKeys     []Key
+	// EndedKeys are those of the chosen copy that the newest no longer has.
+	EndedKeys []Key
 	// Skipped says why an even newer copy gave no erasures and keys. It is nil if there is none.
 	Skipped error
 }
@@ -91,6 +93,12 @@ func (f *finder) readKit(ctx context.Context, found *Found) error {
 		f.readJSON(ctx, found.Newest, found.Newest.Settings, f.keys, &found.Settings),
 	)
 	found.LaterErasures = backup.MissingErasures(oldErasures, newErasures)
+	for _, old := range oldKeys {
+		if !slices.ContainsFunc(found.Keys, func(key Key) bool { return key.ID == old.ID }) {
+			found.EndedKeys = append(found.EndedKeys, old)
+		}
+	}
+	found.Keys = slices.Concat(found.EndedKeys, found.Keys)
 	for _, key := range found.Keys {
 		if !filepath.IsLocal(string(key.TLD)) || !filepath.IsLocal(key.ID) { // they become a file's name
 			return fmt.Errorf("%s has a key with the id %q in zone %q", found.Newest.Name, key.ID, key.TLD)

@@ -33,8 +33,8 @@ const (
 type RecoveryFile struct {
 	Format    int    `json:"cadastre_recovery_file"`
 	ClusterID string `json:"cluster_id"`
-	// Secret is the private key of age.
-	Secret  string         `json:"secret"`
+	// Secrets are private keys of age. Nodes encrypt for the last, and the others open older copies.
+	Secrets []string       `json:"secrets"`
 	Storage storage.Config `json:"storage"`
 	// CA has the files of the CA's directory.
 	CA map[string]string `json:"ca"`
@@ -46,7 +46,8 @@ type RecoveryFile struct {
 	// SHA256 is the checksum of all other members.
 	SHA256 string `json:"sha256"`
 
-	key *age.X25519Identity
+	keys      []age.Identity
+	recipient string
 }
 
 // Authority is a CA whose nodes may sign copies.
@@ -61,12 +62,35 @@ var caFiles = []string{identity.CAKeyFile, identity.GossipKeyFile, identity.CACe
 
 // NewRecoveryFile returns one with a new secret, for the CA in a directory.
 func NewRecoveryFile(caDir string) (*RecoveryFile, error) {
+	f := &RecoveryFile{Format: recoveryFormat}
+	return f, errors.Join(f.NewSecret(), f.TakeCA(caDir))
+}
+
+// NewSecret adds a secret for the copies to come.
+func (f *RecoveryFile) NewSecret() error {
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
-		return nil, err
+		return err
 	}
-	f := &RecoveryFile{Format: recoveryFormat, Secret: key.String(), key: key}
-	return f, f.TakeCA(caDir)
+	f.Secrets = append(f.Secrets, key.String())
+	f.useKey(key)
+	return nil
+}
+
+func (f *RecoveryFile) useKey(key *age.X25519Identity) {
+	f.keys = append(f.keys, key)
+	f.recipient = key.Recipient().String()
+}
+
+// CanReplace reports whether the file opens all copies that the other does.
+func (f *RecoveryFile) CanReplace(other *RecoveryFile) bool {
+	return !slices.ContainsFunc(other.Secrets, func(secret string) bool { return !slices.Contains(f.Secrets, secret) })
+}
+
+// HasReplaced reports whether the file has a later CA than this one.
+func (f *RecoveryFile) HasReplaced(ca *identity.CA) bool {
+	_, isKnown := f.authority(ca.Certificate())
+	return isKnown && !bytes.Equal(f.Authorities[len(f.Authorities)-1].Certificate, ca.Certificate().Raw)
 }
 
 // TakeCA puts the CA of a directory into the file. Copies from the time of an earlier CA stay good.
@@ -77,6 +101,9 @@ func (f *RecoveryFile) TakeCA(dir string) error {
 	}
 	if f.ClusterID != "" && f.ClusterID != ca.ClusterID() {
 		return fmt.Errorf("it is of cluster %s, but the CA is of cluster %s", f.ClusterID, ca.ClusterID())
+	}
+	if f.HasReplaced(ca) {
+		return fmt.Errorf("it has a newer CA than %s", dir)
 	}
 	f.ClusterID = ca.ClusterID()
 	f.CA = map[string]string{}
@@ -96,9 +123,6 @@ func (f *RecoveryFile) TakeCA(dir string) error {
 			f.Authorities = append(f.Authorities, Authority{Certificate: certificate.Raw})
 		}
 	}
-	if !bytes.Equal(f.Authorities[len(f.Authorities)-1].Certificate, ca.Certificate().Raw) {
-		return fmt.Errorf("it has a newer CA than %s", dir)
-	}
 	for i := range len(f.Authorities) - len(trusted) {
 		if f.Authorities[i].Until.IsZero() {
 			f.Authorities[i].Until = time.Now().Add(identity.ClockSkewAllowance).UTC()
@@ -117,13 +141,13 @@ func (f *RecoveryFile) authority(ca *x509.Certificate) (Authority, bool) {
 }
 
 // WriteCA makes a CA's directory, which also keeps the recovery file. One that is there already
-// stays, since it may have a newer secret.
+// stays if it has a newer secret.
 func (f *RecoveryFile) WriteCA(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
 	kept := filepath.Join(dir, RecoveryFileName)
-	if _, err := ReadRecoveryFile(kept); err != nil {
+	if present, err := ReadRecoveryFile(kept); err != nil || f.CanReplace(present) {
 		if err := f.Write(kept); err != nil {
 			return err
 		}
@@ -136,7 +160,7 @@ func (f *RecoveryFile) WriteCA(dir string) error {
 }
 
 // Recipient returns the public key for which nodes encrypt.
-func (f *RecoveryFile) Recipient() string { return f.key.Recipient().String() }
+func (f *RecoveryFile) Recipient() string { return f.recipient }
 
 // Fingerprint changes whenever the kept copies of the file have to be replaced.
 func (f *RecoveryFile) Fingerprint() string {
@@ -198,6 +222,12 @@ func decodeRecoveryFile(from io.Reader) (f *RecoveryFile, err error) {
 	if f.SHA256 != f.checksum() || len(f.Authorities) == 0 {
 		return nil, errors.New("it does not match its checksum")
 	}
-	f.key, err = age.ParseX25519Identity(f.Secret)
-	return f, err
+	for _, secret := range f.Secrets {
+		key, err := age.ParseX25519Identity(secret)
+		if err != nil {
+			return nil, err
+		}
+		f.useKey(key)
+	}
+	return f, nil
 }

@@ -105,7 +105,7 @@ func (s *shelf) readBlob(ctx context.Context, chain string, blob Blob, keys file
 			return err
 		}
 		name := path.Join(chain, piece.Name)
-		if err := decrypt(age.NewInjectedFileKeyIdentity(keys[name]), sealed, to); err != nil {
+		if err := decrypt(sealed, to, age.NewInjectedFileKeyIdentity(keys[name])); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}

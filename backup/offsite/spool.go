@@ -29,7 +29,7 @@ func newSpool(cfg *SenderConfig, number int) (*spool, error) {
 
 // add spools what write writes.
 func (s *spool) add(name string, write func(io.Writer) error) (Blob, error) {
-	w := &blobWriter{cfg: s.cfg, prefix: fmt.Sprintf("%03d-%s-", s.number, name)}
+	w := &blobWriter{cfg: s.cfg, prefix: piecePrefix(s.number, name)}
 	if err := write(w); err != nil {
 		return nil, err
 	}

@@ -17,7 +17,7 @@ import (
 // there. alsoTrusted may be the SHA-256 of a CA that the file does not have.
 func (f *RecoveryFile) openManifest(name string, sealed []byte, alsoTrusted string) (*Manifest, error) {
 	var plain bytes.Buffer
-	err := decrypt(f.key, sealed, &plain)
+	err := decrypt(sealed, &plain, f.keys...)
 	if _, isForeign := errors.AsType[*age.NoIdentityMatchError](err); isForeign {
 		return nil, errors.New("it is encrypted for another recovery file")
 	}
@@ -33,7 +33,7 @@ func (f *RecoveryFile) openManifest(name string, sealed []byte, alsoTrusted stri
 	if err != nil || signer.Kind != identity.KindNode || signer.ClusterID != f.ClusterID {
 		return nil, fmt.Errorf("its signer %q is no node of this cluster", certificate.Subject.CommonName)
 	}
-	m := &Manifest{}
+	m := &Manifest{signerIssuedAt: identity.IssuedAt(certificate)}
 	if err := json.Unmarshal(signed.Document, m); err != nil || m.Format != manifestFormat {
 		return nil, errors.New("this release does not read its format")
 	}
@@ -65,6 +65,19 @@ func (f *RecoveryFile) checkIssuer(issuer *x509.Certificate, m *Manifest) error 
 	}
 	if !known.Until.IsZero() && m.Info.StateAt.After(known.Until) {
 		return fmt.Errorf("it is signed under the CA that was replaced on %s", known.Until.Format(time.DateOnly))
+	}
+	return nil
+}
+
+// checkRevocation returns an error if one of the witnesses says that the signer of a copy had been removed
+// by the time of its data. A discarded disk has both a node's key and the storage's login.
+func checkRevocation(m *Manifest, witnesses []*Manifest) error {
+	for _, witness := range witnesses {
+		at, isRevoked := witness.Revoked[m.Info.Node]
+		if isRevoked && m.signerIssuedAt.Before(at) && m.Info.StateAt.Truncate(time.Second).After(at) {
+			return fmt.Errorf("%s: its signer was removed from the cluster at %s, says node %s",
+				m.Name, at.UTC().Format(time.RFC3339), witness.Info.Node)
+		}
 	}
 	return nil
 }

@@ -57,7 +57,8 @@ func (r *Reading) offsiteFindings(now time.Time, on findingAdder) {
 	for _, m := range r.Members.GetMembers() {
 		if state := m.GetOffsite(); state.GetProblem() != "" {
 			on(TopicBackup, "OffsiteFails", "CadastreOffsiteFails")(Soon, m.GetId(),
-				"has trouble with its backups in "+state.GetDestination()+": "+state.GetProblem(), "")
+				"has trouble with its backups in "+state.GetDestination()+": "+state.GetProblem(),
+				"check that the storage answers, takes the login and has room; meanwhile erased data does not leave it")
 		}
 	}
 	const advice = "check the storage, and the speed of the link to it"

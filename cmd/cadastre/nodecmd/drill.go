@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"cadastre/backup/offsite"
 	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/node"
 	"cadastre/registry"
@@ -19,12 +21,13 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 	if err != nil {
 		return err
 	}
+	began := time.Now()
 	found, err := from.find(ctx, a, *file)
 	if err == nil {
 		err = node.Drill(ctx, &found.Plan, tempDir)
 	}
 	if err != nil {
-		return fmt.Errorf("the drill has failed: %w", err)
+		return fmt.Errorf("the drill has failed: %w. See docs/reference/recovery.md, \"A drill\"", err)
 	}
 	signed := keyNames(slices.DeleteFunc(slices.Clone(found.Keys), func(k offsite.Key) bool { return k.InHSM }))
 	inHSM := keyNames(slices.DeleteFunc(slices.Clone(found.Keys), func(k offsite.Key) bool { return !k.InHSM }))
@@ -33,13 +36,21 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 	if len(inHSM) > 0 {
 		text += "Keys in an HSM, which were NOT tried: " + listText(inHSM) + ".\n"
 	}
-	told, err := recordDrill(ctx, conn, file)
+	var told []string
+	switch {
+	case !from.isPlain():
+		err = errors.New("flags have chosen the copy or the storage")
+	case began.Sub(found.Copy.Info.StateAt) > health.StaleOffsite:
+		err = errors.New("the copy is too old")
+	default:
+		told, err = recordDrill(ctx, conn, file)
+	}
 	switch {
 	case errors.Is(err, registry.CodeParameterPolicy):
 		return fmt.Errorf("this copy restores, but later ones may not: %w. Use the %s in the directory of the CA, "+
 			"and bring the nodes into line with \"cadastre setup -f\"", err, offsite.RecoveryFileName)
 	case len(told) == 0:
-		text += fmt.Sprintf("No node could be told (%s), so \"cadastre status\" does not count this drill.", cli.OneLine(err))
+		text += fmt.Sprintf("No node was told (%s), so \"cadastre status\" does not count this drill.", cli.OneLine(err))
 	default:
 		text += "\"cadastre status\" will ask for the next drill in a year."
 	}
@@ -68,7 +79,7 @@ func recordDrill(ctx context.Context, conn *cli.ConnFlags, file *offsite.Recover
 		return nil, cli.UserError(err)
 	}
 	for _, m := range members.GetMembers() {
-		if m.GetOffsite() == nil {
+		if m.GetOffsite() == nil || m.GetOffsite().GetIsHeld() {
 			continue
 		}
 		if failure := tellOfDrill(ctx, client, m, file); failure != nil {

@@ -87,13 +87,25 @@ func (r *recoverFlags) find(ctx context.Context, a *cli.App, file offsite.Recove
 	found, err := offsite.Find(ctx, &file, r.choice)
 	bar.End()
 	if err != nil {
-		return nil, errors.New(cli.Printable(err.Error())) // it may quote the storage
+		return nil, printableError{err}
 	}
 	a.Printf("%s\n", cli.FormatTable(foundRows(found)))
 	for _, warning := range foundWarnings(found) {
 		a.Printf("Warning: %s.\n", cli.Printable(warning))
 	}
 	return found, nil
+}
+
+// printableError has no control characters, although it may quote the storage.
+type printableError struct{ cause error }
+
+func (e printableError) Error() string { return cli.Printable(e.cause.Error()) }
+func (e printableError) Unwrap() error { return e.cause }
+
+// isPlain reports whether the file is used as it is, for the newest copy.
+func (r *recoverFlags) isPlain() bool {
+	others := r.before + r.destination + r.loginFile + r.hostKey + r.choice.Copy + r.choice.TrustedCA
+	return others == "" && len(r.choice.Excluded) == 0
 }
 
 func foundRows(found *offsite.Found) [][]string {
@@ -107,6 +119,9 @@ func foundRows(found *offsite.Found) [][]string {
 		{"program", info.ProgramVersion},
 		{"size", sizeText(float64(found.Bytes()))},
 		{"DNSSEC keys", listText(keyNames(found.Keys))},
+	}
+	if at := found.Copy.RestoredAt; !at.IsZero() {
+		rows = append(rows, []string{"last restored", ageText(at)})
 	}
 	if found.Newest == found.Copy {
 		return rows
@@ -134,6 +149,9 @@ func foundWarnings(found *offsite.Found) (warnings []string) {
 	if found.Skipped != nil {
 		warnings = append(warnings, fmt.Sprintf("erasures and keys from after %s are not known, because of %v",
 			found.Newest.Info.StateAt.UTC().Format(time.RFC3339), found.Skipped))
+	}
+	for _, key := range found.EndedKeys {
+		warnings = append(warnings, fmt.Sprintf("the key %s was removed later and comes back: if it was stolen, replace it again", key))
 	}
 	for _, key := range found.Keys {
 		if key.InHSM {

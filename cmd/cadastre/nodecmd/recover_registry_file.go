@@ -1,6 +1,7 @@
 package nodecmd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,6 +13,7 @@ import (
 	"strings"
 
 	"cadastre/backup/offsite"
+	"cadastre/backup/storage"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/registryfile"
 	"cadastre/internal/durable"
@@ -121,6 +123,29 @@ func withAttachmentNames(value any, files map[string][]byte) any {
 	return value
 }
 
+// keepStorage has the new nodes send to the storage of the recovery file, whatever an older registry's
+// file or a node says.
+func (r *recoveredFile) keepStorage(to storage.Config) error {
+	const loginKey, hostKey = "node.backup.login_file", "node.backup.host_key"
+	name, _ := r.settings[loginKey].(string)
+	name = cmp.Or(name, "backup-login")
+	delete(r.settings, loginKey)
+	delete(r.settings, hostKey)
+	r.settings["node.backup.destination"] = to.Destination
+	if to.HostKey != "" {
+		r.settings[hostKey] = to.HostKey
+	}
+	if to.Login == "" {
+		return nil
+	}
+	r.settings[loginKey] = name
+	r.attachments[filepath.Clean(name)] = []byte(to.Login)
+	if present, err := textfile.ReadFile(name); err == nil && present != to.Login {
+		return fmt.Errorf("%s here has another login than the recovery file: move it away, or name it with --storage-login", name)
+	}
+	return nil
+}
+
 // changes lists how the settings differ from the file as it was found.
 func (r *recoveredFile) changes() (lines []string) {
 	for _, key := range r.before.With(r.settings).Keys() {
@@ -156,6 +181,9 @@ func (r *recoveredFile) print(a *cli.App) {
 	nodes := r.settings.Table("nodes")
 	for _, id := range nodes.Keys() {
 		a.Printf("  %s\n", cli.Printable("node "+id+" at "+tomlfile.Format(nodes[id])))
+	}
+	if len(nodes) < 3 {
+		a.Printf("Warning: with fewer than three nodes, registrations stop if one fails. --nodes takes more addresses.\n")
 	}
 }
 

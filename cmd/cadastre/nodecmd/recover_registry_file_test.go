@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"cadastre/backup/offsite"
+	"cadastre/backup/storage"
 )
 
 func TestAnOldRecoveryFileGetsTheNewestSettings(t *testing.T) {
@@ -29,6 +30,7 @@ mail = { relay = 'old.test:587', user = 'me', password_file = 'password' }
 	found.Settings.TOML = `
 node_id = 'n4'
 site = 'Vaduz'
+backup.retain = '1h'
 epp.listen = '192.0.2.4:700'
 whois.listen = ':43'
 console = { base_url = 'https://console.test/', listen = ':443' }
@@ -59,5 +61,26 @@ dns.tsig = [{ secret_file = '/etc/tsig' }]
 	found.Settings.TOML = "mail.relay = 'other.test:587'"
 	if again, err := recoverRegistryFile(file, found); err != nil || len(again.changes()) > 0 {
 		t.Errorf("the file in the working directory is not taken as it is: %v", err)
+	}
+}
+
+func TestARecoveryKeepsTheStorageOfItsFile(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile(registryFileName, []byte("model = 'open'"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	file := &offsite.RecoveryFile{Storage: storage.Config{Destination: "https://s3.test/nic", Login: "new:login"}}
+	found := &offsite.Found{Settings: offsite.Settings{Files: map[string][]byte{"backup-login": []byte("old:login")}}}
+	found.Storage = file.Storage
+	recovered, err := new(recoverOptions).registryFile(file, found)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []string{"node.backup.destination = 'https://s3.test/nic'", "node.backup.login_file = 'backup-login'"}
+	if diff := cmp.Diff(want, recovered.changes()); diff != "" {
+		t.Error(diff)
+	}
+	if login := string(recovered.attachments["backup-login"]); login != "new:login" {
+		t.Errorf("the nodes get the login %q", login)
 	}
 }

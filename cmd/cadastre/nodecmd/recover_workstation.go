@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net"
 	"os"
 	"slices"
 	"time"
@@ -56,24 +57,18 @@ func (o *recoverOptions) run(cmd *cobra.Command, a *cli.App, dir string) error {
 		return fmt.Errorf("%w; nothing was changed", err)
 	}
 	found, err := o.find(cmd.Context(), a, *file)
-	if err != nil && !o.workstationOnly {
-		return err
-	}
-	if err != nil {
+	if o.workstationOnly && errors.Is(err, offsite.ErrNoStorage) {
 		a.Printf("Warning: the nodes' newest settings are not known: %v.\n", err)
-	}
-	recovered, err := recoverRegistryFile(file, found)
-	if err != nil {
+	} else if err != nil {
 		return err
 	}
-	if o.nodes != "" {
-		if err := registryfile.MoveNodes(recovered.settings, o.nodes); err != nil {
-			return &cli.UsageError{Reason: "--nodes: " + err.Error()}
-		}
+	recovered, err := o.registryFile(file, found)
+	if err != nil {
+		return err
 	}
 	recovered.print(a)
 	if !o.workstationOnly {
-		if err := o.confirm(cmd.Context(), a, &found.Plan); err != nil {
+		if err := o.confirm(cmd.Context(), a, &found.Plan, recovered); err != nil {
 			return err
 		}
 	}
@@ -93,14 +88,34 @@ func (o *recoverOptions) run(cmd *cobra.Command, a *cli.App, dir string) error {
 	return w.writeRecovery(cmd.Context(), &found.Plan)
 }
 
-// checkRoomFor refuses a directory that serves another registry. A CA of the same one stays, since it
-// may be newer than the file's.
+// registryFile applies the flags to the registry's file. found may be nil.
+func (o *recoverOptions) registryFile(file *offsite.RecoveryFile, found *offsite.Found) (*recoveredFile, error) {
+	recovered, err := recoverRegistryFile(file, found)
+	if err != nil {
+		return nil, err
+	}
+	if o.nodes != "" {
+		if err := registryfile.MoveNodes(recovered.settings, o.nodes); err != nil {
+			return nil, &cli.UsageError{Reason: "--nodes: " + err.Error()}
+		}
+	}
+	if found != nil && found.Storage.Destination == file.Storage.Destination {
+		return recovered, recovered.keepStorage(found.Storage) // with the login that has just worked
+	}
+	return recovered, recovered.keepStorage(file.Storage)
+}
+
+// checkRoomFor refuses a directory that serves another registry. Of two CAs of the same one, the file
+// gets the newer.
 func (w *workstation) checkRoomFor(file *offsite.RecoveryFile) error {
-	_, err := identity.LoadCA(w.path(setupCADir))
+	present, err := identity.LoadCA(w.path(setupCADir))
 	if errors.Is(err, fs.ErrNotExist) {
 		if _, err := os.Lstat(w.path(cli.ContextsFileName)); err == nil {
 			return fmt.Errorf("%s exists without a CA: move it away, or choose another --dir", w.path(cli.ContextsFileName))
 		}
+		return nil
+	}
+	if err == nil && file.HasReplaced(present) {
 		return nil
 	}
 	if err := file.TakeCA(w.path(setupCADir)); err != nil {
@@ -109,8 +124,12 @@ func (w *workstation) checkRoomFor(file *offsite.RecoveryFile) error {
 	return nil
 }
 
-func (o *recoverOptions) confirm(ctx context.Context, a *cli.App, plan *offsite.Plan) error {
-	if err := refuseWhileAlive(ctx, plan.Copy.Info.ClusterID, oldAddresses(plan)); err != nil {
+func (o *recoverOptions) confirm(ctx context.Context, a *cli.App, plan *offsite.Plan, recovered *recoveredFile) error {
+	addresses := oldAddresses(plan)
+	if host, isSet := recovered.settings["epp_host"].(string); isSet { // a colleague's restore has sent no copy yet
+		addresses = append(addresses, net.JoinHostPort(host, "7947"))
+	}
+	if err := refuseWhileAlive(ctx, plan.Copy.Info.ClusterID, addresses); err != nil {
 		return fmt.Errorf("%w. If only the workstation is lost, add --workstation-only", err)
 	}
 	if o.yes || o.dryRun {
@@ -130,14 +149,15 @@ func (w *workstation) writeRecovery(ctx context.Context, plan *offsite.Plan) (er
 	if err := refuseWhileAlive(ctx, w.ca.ClusterID(), moved); err != nil {
 		return err
 	}
-	if err := w.keepRecoveryFile(w.path(setupCADir)); err != nil {
+	if err := w.keepRecoveryFile(w.path(setupCADir), false); err != nil {
 		return err
 	}
 	if err := errors.Join(w.writeLogin(), w.completeContext(), w.writeFirstFiles(nil, plan)); err != nil {
 		return err
 	}
 	text := nodeCommands(w.file.Nodes) +
-		"\nThe first file works for one hour. Then follow \"After a restore\" in docs/operators/restore.md."
+		"\nThe first file works for one hour. Then follow \"After a restore\" in docs/operators/restore.md.\n" +
+		"No backup is sent until you resume the outbox."
 	if len(moved) > 0 {
 		text += "\nThe addresses are new, so the TLD's name servers and their glue at the parent must follow. " +
 			"Once the nodes run, \"cadastre setup -f " + registryFileName + "\" says how."

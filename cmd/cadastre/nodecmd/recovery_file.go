@@ -11,28 +11,48 @@ import (
 )
 
 // keepRecoveryFile brings the recovery file in line with the registry's file, if that has a destination.
-func (w *workstation) keepRecoveryFile(caDir string) error {
+// isInUse says that nodes send backups already, so that a recovery file exists somewhere.
+func (w *workstation) keepRecoveryFile(caDir string, isInUse bool) error {
 	if w.file.Shared.Backup.Destination == "" {
+		if w.wantsNewSecret {
+			return &cli.UsageError{Reason: "--new-recovery-key needs a backup.destination in the file"}
+		}
 		return nil
 	}
 	f, err := offsite.ReadRecoveryFile(filepath.Join(caDir, offsite.RecoveryFileName))
 	if errors.Is(err, fs.ErrNotExist) { // the CA may be a copy from before there was one
 		f, err = readOwnRecoveryFile(w.ca.ClusterID())
 	}
-	if errors.Is(err, fs.ErrNotExist) {
+	isNew := errors.Is(err, fs.ErrNotExist)
+	if isNew && isInUse && !w.wantsNewSecret {
+		return fmt.Errorf("the nodes send backups, but %s has no %s: put your copy into the working directory. "+
+			"Only if every copy is lost, add --new-recovery-key", caDir, offsite.RecoveryFileName)
+	}
+	if isNew {
 		f, err = offsite.NewRecoveryFile(caDir)
 	}
 	if err != nil {
 		return err
 	}
 	before := f.Fingerprint()
+	if w.wantsNewSecret && !isNew {
+		if err := f.NewSecret(); err != nil {
+			return err
+		}
+	}
 	if f.Storage, err = w.file.Storage(); err != nil {
 		return err
 	}
 	f.Registry = w.file.Text
 	f.Attachments = w.file.Attachments
 	w.recipient = f.Recipient()
-	return saveRecoveryFile(w.app, f, caDir, before)
+	if err := saveRecoveryFile(w.app, f, caDir, before); err != nil {
+		return err
+	}
+	if isInUse && f.Fingerprint() != before {
+		w.app.Printf("The nodes do not fit it yet. Apply their files, and do a drill before you discard an earlier one.\n")
+	}
+	return nil
 }
 
 // RenewRecoveryFile puts the CA of a directory into its recovery file, if it has one.
@@ -55,8 +75,8 @@ func saveRecoveryFile(a *cli.App, f *offsite.RecoveryFile, caDir, before string)
 	}
 	if f.Fingerprint() != before {
 		present, err := readOwnRecoveryFile(f.ClusterID)
-		if err == nil && present.Recipient() != f.Recipient() {
-			err = fmt.Errorf("%s here has another key than the one in %s: move it away", offsite.RecoveryFileName, caDir)
+		if err == nil && !f.CanReplace(present) {
+			err = fmt.Errorf("%s here has a key that the one in %s lacks: put the newer of the two in both places", offsite.RecoveryFileName, caDir)
 		}
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err

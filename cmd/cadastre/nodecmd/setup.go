@@ -34,7 +34,7 @@ type setupOptions struct {
 	tld, tldFile, dir, data, node, address, user string
 	join, from, consoleURL, backupDir            string
 	model, file                                  string
-	start, apply                                 bool
+	start, apply, newRecoveryKey                 bool
 	choices                                      applyChoices
 	recovery                                     recoverOptions
 }
@@ -91,6 +91,7 @@ If setup is interrupted, run it again with the same options and it continues.`,
 	f.StringVar(&o.node, "node", "n1", "name of the node, which cannot be changed later; with --join, the name in the certificate")
 	f.StringVar(&o.address, "address", "", "IP address at which other nodes and resolvers reach this machine (default: its only one; with --join, the one in the certificate)")
 	f.StringVar(&o.user, "user", "", "user that runs the node (default: cadastre if that user exists and you are root, otherwise you)")
+	f.BoolVar(&o.newRecoveryKey, "new-recovery-key", false, "with -f: encrypt backups for a new key, because the recovery file is stolen or lost")
 	o.recovery.add(cmd)
 	return cmd
 }
@@ -110,10 +111,12 @@ func (o *setupOptions) run(cmd *cobra.Command, a *cli.App) error {
 		if !isSet("dir") {
 			o.dir = ""
 		}
-		if err := allowOnly(cmd, "-f", "file", "dir"); err != nil {
+		if err := allowOnly(cmd, "-f", "file", "dir", "new-recovery-key"); err != nil {
 			return err
 		}
-		return setUpCluster(cmd.Context(), a, o.file, o.dir)
+		return setUpCluster(cmd.Context(), a, o.file, o.dir, o.newRecoveryKey)
+	case o.newRecoveryKey:
+		return &cli.UsageError{Reason: "--new-recovery-key goes with -f FILE"}
 	case o.from != "" && o.join+o.tld+o.tldFile == "":
 		s, err := o.planMachine(isSet)
 		if err != nil {

@@ -36,7 +36,8 @@ type workstation struct {
 	dir  string // has the CA, the certificate of the first staff user and the context
 	ca   *identity.CA
 	// recipient is the public key of the recovery file, if there is one.
-	recipient string
+	recipient      string
+	wantsNewSecret bool
 }
 
 // newWorkstation takes an empty dir for the directory in which commands look for the user's contexts.
@@ -53,11 +54,12 @@ func newWorkstation(a *cli.App, dir string) (*workstation, error) {
 }
 
 // setUpCluster is "setup -f".
-func setUpCluster(ctx context.Context, a *cli.App, path, dir string) error {
+func setUpCluster(ctx context.Context, a *cli.App, path, dir string, wantsNewSecret bool) error {
 	w, err := newWorkstation(a, dir)
 	if err != nil {
 		return err
 	}
+	w.wantsNewSecret = wantsNewSecret
 	if w.file, err = registryfile.Read(a, path, registryfile.ForSetup); err != nil {
 		return err
 	}
@@ -93,7 +95,7 @@ func (w *workstation) found(isOwnDir bool) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := w.keepRecoveryFile(w.path(unfinishedCADir)); err != nil {
+	if err := w.keepRecoveryFile(w.path(unfinishedCADir), false); err != nil {
 		return err
 	}
 	if err := errors.Join(w.writeLogin(), w.writeContext(), w.writeFirstFiles(commands, nil)); err != nil {
@@ -185,9 +187,6 @@ func (w *workstation) complete(ctx context.Context) error {
 		return err
 	}
 	defer client.Close()
-	if err := w.keepRecoveryFile(w.path(setupCADir)); err != nil {
-		return err
-	}
 	differences, err := w.file.Complete(ctx, w.app, client)
 	if err != nil {
 		return err
@@ -195,6 +194,10 @@ func (w *workstation) complete(ctx context.Context) error {
 	members, err := client.Members(ctx, &clusterpb.MembersRequest{})
 	if err != nil {
 		return cli.UserError(err)
+	}
+	sends := func(m *clusterpb.Member) bool { return m.GetOffsite() != nil }
+	if err := w.keepRecoveryFile(w.path(setupCADir), slices.ContainsFunc(members.GetMembers(), sends)); err != nil {
+		return err
 	}
 	differences = append(differences, w.memberDifferences(members.GetMembers())...)
 	var missing []registryfile.Node

@@ -40,11 +40,13 @@ func (f *File) Storage() (storage.Config, error) {
 }
 
 // machineKeys describe one machine, beside those of ownSettings.
-var machineKeys = []string{"site", "memory_mb", "backup.folder", "dns.listen", "dns.nsid", "gossip.listen"}
+var machineKeys = []string{"site", "memory_mb", "dns.listen", "dns.nsid", "gossip.listen"}
 
-// isOfMachine reports whether a node's setting must not be handed on to other machines.
+// isOfMachine reports whether a node's setting must not be handed on to other machines. No node
+// decides where the backups of others go.
 func isOfMachine(key string, value any) bool {
-	if ownSettings()[key] != nil || slices.Contains(machineKeys, key) || strings.HasPrefix(key, "leader.") {
+	table, _, _ := strings.Cut(key, ".")
+	if ownSettings()[key] != nil || slices.Contains(machineKeys, key) || table == "leader" || table == "backup" {
 		return true
 	}
 	addresses, isList := value.([]any)

@@ -28,7 +28,7 @@ describe_registry() {
 	cadastre init --tld example --country NL --name Registry --address 'Quay 1, 6811 AA, Arnhem' --email desk@registry.test \
 		--registration-number 1 --tax-rate none --iban NL91ABNA0417164300 --price 1.00 --direct-price none --acme no \
 		--relay 127.0.0.1:587 --nodes "$@"
-	sed -i -e '/^\[node.mail/,$d; /^portal\.\|^console\.\|^mail\./d' -e "/^backup = /s/ }/, interval = '1s' }/" registry.toml
+	sed -i -e '/^\[node.mail/,$d; /^epp_host\|^portal\.\|^console\.\|^mail\./d' -e "/^backup = /s/ }/, interval = '1s' }/" registry.toml
 	echo "autopilot.stable_for = '1s'" >> registry.toml
 }
 

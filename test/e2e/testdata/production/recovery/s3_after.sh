@@ -38,4 +38,4 @@ s3 DELETE versioned/$old
 restart_with ''
 is_pruned() { manifests && s3 GET 'versioned?versions=' | (! grep "$(dirname $old)/[0-9]"); }
 soon is_pruned
-refused 'this copy restores, but' cadastre backup verify --recover registry.recovery --storage https://10.53.0.9/versioned/registry
+cadastre backup verify --recover registry.recovery --storage https://10.53.0.9/versioned/registry

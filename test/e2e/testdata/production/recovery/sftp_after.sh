@@ -1,6 +1,7 @@
 soon status_lacks 'backup verify'
 before=$(date -u +%FT%T.%NZ)
 refused 'is not the host_key' cadastre backup verify --recover registry.recovery --storage-host-key "$(cat backup-login.pub)"
+cadastre backup verify --recover registry.recovery --before $before | grep 'does not count this drill'
 register 1 mistake.example
 cadastre contact erase jane --reason 'her request' --yes
 ssh 10.53.0.1 "openssl rand -hex 32 | install -o cadastre -m 600 /dev/stdin /etc/hook.key
@@ -13,11 +14,13 @@ refused 'node n1 still answers' cadastre setup --recover registry.recovery --yes
 cadastre setup --recover registry.recovery --workstation-only
 cadastre setup -f registry.toml
 cadastre cluster members
+rm registry.recovery ~/.config/cadastre/ca/registry.recovery
+refused 'put your copy into the working directory' cadastre setup -f registry.toml
 
 stop 1
 new_workstation
 stored=$(ls -lR --full-time /run/storage/backups | sha256sum)
-cadastre backup verify --recover registry.recovery | grep 'No node could be told'
+cadastre backup verify --recover registry.recovery | grep 'No node was told'
 refused 'Bring the registry back?' cadastre setup --recover registry.recovery <<< n
 cadastre setup --recover registry.recovery --yes --dry-run
 [ "$(ls -A)" = registry.recovery ]
@@ -39,7 +42,12 @@ ssh 10.53.0.1 cmp /etc/hook.key /etc/cadastre/node-files/etc/hook.key
 # Neither the drill nor the restored registry has touched the storage.
 soon status_has 'none are sent away after a restore'
 [ "$(ls -lR --full-time /run/storage/backups | sha256sum)" = "$stored" ]
+cadastre backup verify --recover registry.recovery | grep 'does not count this drill'
+cmp registry.recovery /run/safe/registry.recovery
 cadastre outbox resume
 await_copy
 soon status_lacks 'none are sent away'
 cadastre backup verify --recover /run/safe/registry.recovery | grep 'next drill in a year'
+
+cadastre setup -f registry.toml --new-recovery-key
+refused 'this copy restores, but later ones may not' cadastre backup verify --recover registry.recovery
