@@ -333,7 +333,7 @@ func (c *Cluster) Rebuild(ctx context.Context, id, peer string) error {
 	if _, err := c.Run(ctx, "cluster", "remove", id, "--dev", c.cfg.Dir, "--node", peer); err != nil {
 		return err
 	}
-	if _, err := c.Run(ctx, "ca", "node", id, "--dir", c.path("ca"), "--out", c.path(id)); err != nil {
+	if _, err := c.RunAt(ctx, id, "ca", "node", id, "--dir", c.path("ca"), "--out", c.path(id)); err != nil {
 		return err
 	}
 	if err := c.RenewDisk(id); err != nil {

@@ -123,7 +123,7 @@ func (n *Night) expired(ctx context.Context) (string, error) {
 	}
 	id := c.Others(leader, true)[0]
 	issue := func(lifetime string) error {
-		_, err := c.Run(ctx, "ca", "node", id, "--dir", c.path("ca"), "--out", c.path(id), "--lifetime", lifetime)
+		_, err := c.RunAt(ctx, id, "ca", "node", id, "--dir", c.path("ca"), "--out", c.path(id), "--lifetime", lifetime)
 		return err
 	}
 	if _, err := n.stop(id); err != nil {
