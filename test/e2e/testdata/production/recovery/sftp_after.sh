@@ -18,6 +18,7 @@ rm registry.recovery ~/.config/cadastre/ca/registry.recovery
 refused 'put your copy into the working directory' cadastre setup -f registry.toml
 
 stop 1
+soon bash -c '! pgrep -u depot' # the server has finished the node's last request
 new_workstation
 stored=$(ls -lR --full-time /run/storage/backups | sha256sum)
 cadastre backup verify --recover registry.recovery | grep 'No node was told'
