@@ -148,7 +148,9 @@ func (f *File) readWithLayout(text string, o Options) error {
 	if _, err := openTable(text, o); err != nil && len(o.Columns) == 0 && o.Last != nil {
 		last, tried := o.Last(), o
 		tried.Columns, tried.DateOrder, tried.DecimalMark = last.Columns, cmp.Or(o.DateOrder, last.DateOrder), cmp.Or(o.DecimalMark, last.DecimalMark)
-		if _, err := openTable(text, tried); err == nil {
+		// Numbers fit any table, so only its balances show that they are the right ones.
+		mayFit := !areNumbered(last.Columns) || o.Opening != "" && o.Closing != ""
+		if _, err := openTable(text, tried); err == nil && mayFit {
 			o = tried
 			f.note("The columns are those of the last import: %s.", strings.Join(o.Columns, ", "))
 		}

@@ -17,6 +17,11 @@ func areNumbers(headings []string) bool {
 	})
 }
 
+func areNumbered(pairs []string) bool {
+	columns, err := parseColumns(pairs)
+	return err == nil && areNumbers(columns.named)
+}
+
 // numberedCell returns what a row has in a field's column, "" if there is no such column.
 func (m *columnMap) numberedCell(cells []string, field string) string {
 	number, _ := strconv.Atoi(m.headings[field][0]) // 0 for a field that is not named

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"cadastre/admin/bankfile"
+	"cadastre/store"
 )
 
 const bareRows = "01.03.2027;12,50;rent, water, gas, light;\n02.03.2027;-3,00;fee;Bank\n"
@@ -48,5 +49,17 @@ func TestColumnsByNumberPassOverNoPayment(t *testing.T) {
 		if _, err := readBare(c.text, c.columns); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q with %s: got %v, want %q", c.text, c.columns, err, c.want)
 		}
+	}
+}
+
+func TestColumnsByNumberAreRememberedOnlyWithBalances(t *testing.T) {
+	last := func() store.BankLayout { return store.BankLayout{Columns: []string{"date=1", "amount=2", "text=3"}} }
+	const otherBank = "Booked,Left,Ref,Sum\n2027-01-06,5000.00,z,5.00\n"
+	if _, err := bankfile.Read([]byte(otherBank), bankfile.Options{Currency: "EUR", Unchecked: true, Last: last}); err == nil {
+		t.Error("a balance was read as a payment")
+	}
+	checked := bankfile.Options{Currency: "EUR", Opening: "0", Closing: "9.50", Last: last}
+	if _, err := bankfile.Read([]byte(bareRows), checked); err != nil {
+		t.Error(err)
 	}
 }
