@@ -34,7 +34,7 @@ func (c *CSV) Flush() error {
 	return c.out.Error()
 }
 
-var innerFormula = regexp.MustCompile(`([;\t\r\n])("*[=+@-])`)
+var innerFormula = regexp.MustCompile(`([;\t\r\n])("*[+@-]|[" ]*=)`)
 
 // Inert puts an apostrophe before a cell that a spreadsheet would take for a formula, which has it
 // shown as it is. A negative number stays one, or sums would leave it out.
