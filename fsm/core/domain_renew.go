@@ -22,6 +22,10 @@ func (r *Context) domainRenew(c *fsmpb.DomainRenew, paid *Paid) (*fsmpb.Result, 
 		return nil, err
 	}
 	if forbidding := RenewalForbiddenBy(&r.tx.ReadTx, domain); forbidding != "" {
+		if forbidding == registry.StatusClientRenewProhibited && RenewalRestores(&r.tx.ReadTx, domain) {
+			return nil, Refuse(registry.CodeStatusProhibits, "status", string(forbidding),
+				"the status forbids renewal, and stays on a deleted domain: request a restore, or ask the registry to renew it")
+		}
 		return nil, Refuse(registry.CodeStatusProhibits, "status", string(forbidding), "the status forbids renewal")
 	}
 	if current := domain.ExpiresAt.Format(time.DateOnly); current != c.GetCurrentExpiryDate() {

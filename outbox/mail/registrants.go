@@ -79,10 +79,11 @@ func describeExpiry(tx *store.ReadTx, d *registry.Domain, item *Item) bool {
 	return d.Phase == registry.PhaseNone && d.ExpiresAt.After(tx.Now()) && len(days) > 0 && !d.ExpiresAt.After(policy.AddDays(tx.Now(), days[0]+1))
 }
 
-func describeExpired(_ *store.ReadTx, d *registry.Domain, item *Item) bool {
+func describeExpired(tx *store.ReadTx, d *registry.Domain, item *Item) bool {
 	item.Date, item.Until, item.IsOver = d.ExpiresAt, d.ExpiryGraceEndsAt, d.Phase == registry.PhaseRedemption
 	if item.IsOver {
 		item.Until = d.PhaseEndsAt
+		item.IsRenewable = core.RenewalRestores(tx, d)
 	}
 	return item.IsOver || d.Phase == registry.PhaseNone && !d.ExpiryGraceEndsAt.IsZero()
 }

@@ -53,6 +53,8 @@ type Item struct {
 	Lines  []string
 	Count  uint64
 	Link   string
+	// IsRenewable says that a plain renewal brings a deleted name back.
+	IsRenewable bool
 	// IsReminder says that a finding was mailed before, and still holds.
 	IsReminder bool
 	// EndsCode and RejectsTransfer are changes on the site. They are not among the Lines, because a
