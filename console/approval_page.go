@@ -180,7 +180,8 @@ func ruleText(group registry.ApprovalGroup) string {
 	return "A second person approves " + cmp.Or(map[registry.ApprovalGroup]string{
 		registry.ApproveUnlock: "lifting a lock", registry.ApproveHold: "taking a name out of the DNS", registry.ApproveNames: "decisions about names",
 		registry.ApproveTLD: "changes of a policy", registry.ApproveLists: "long lists of names", registry.ApproveMoney: "large amounts",
-		registry.ApprovePeople: "changes of people and of these rules", registry.ApproveKeys: "work on keys", registry.ApproveNodes: "work on nodes and certificates",
+		registry.ApprovePeople: "changes of people and of these rules, and under any rule invitations of staff",
+		registry.ApproveKeys:   "work on keys", registry.ApproveNodes: "work on nodes and certificates",
 	}[group], group.String())
 }
 

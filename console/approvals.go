@@ -149,6 +149,9 @@ func proposalTitle(method, verb string, body proto.Message) string {
 	if method != "" {
 		return cmp.Or(calls.Of(method).Title(body), keyText(verb))
 	}
+	if set, _ := body.(*fsmpb.PersonSet); set.GetInvitation().GetEmail() != "" {
+		return "Invite " + set.GetName() + " at " + set.GetInvitation().GetEmail()
+	}
 	if addsHold(body) {
 		return "Take " + subjectIn(body) + " out of the DNS"
 	}

@@ -78,14 +78,14 @@ func peopleList(req *request) (*list, error) {
 	return l, req.view(func(tx *store.ReadTx) error {
 		for _, p := range tx.People() {
 			if req.seesRegistrar(p.Registrar) {
-				l.Rows = append(l.Rows, personRow(p, tx.LoginsOf(p.Registrar, p.Name)))
+				l.Rows = append(l.Rows, req.personRow(tx, p, tx.LoginsOf(p.Registrar, p.Name)))
 			}
 		}
 		l.Head.Subtitle = counted(len(l.Rows), "person has", "people have") + " roles."
 		tx.EachLogins(func(logins *registry.Logins) { // operators without roles of their own
 			if _, isListed := tx.Person(logins.Registrar, logins.Name); !isListed && req.isStaff() {
 				if p, found := tx.ConsolePerson(logins.Registrar, logins.Name); found {
-					l.Rows = append(l.Rows, personRow(p, logins))
+					l.Rows = append(l.Rows, req.personRow(tx, p, logins))
 				}
 			}
 		})
@@ -97,12 +97,14 @@ func peopleList(req *request) (*list, error) {
 	})
 }
 
-func personRow(p *registry.Person, logins *registry.Logins) row {
+func (req *request) personRow(tx *store.ReadTx, p *registry.Person, logins *registry.Logins) row {
 	var ways []string
-	if p.Registrar == "" || len(p.CertificateSHA256) > 0 {
+	if at, isRevoked := tx.OperatorRevokedAt(p.Name); isRevoked && p.Registrar == "" {
+		ways = append(ways, "new certificate (shut out on "+req.zone.day(at)+")")
+	} else if p.Registrar == "" || len(p.CertificateSHA256) > 0 {
 		ways = append(ways, "certificate")
 	}
-	if p.OpenID.Subject != "" {
+	if p.OpenID.Subject != "" && !logins.IsRevoked {
 		ways = append(ways, "OpenID")
 	}
 	if len(logins.Passkeys) > 0 {
@@ -317,6 +319,9 @@ func personPlan(old, next *registry.Person) *plan {
 		notes = []string{"This holds for every staff user without roles of their own, and so perhaps for you."}
 	} else if len(old.CertificateSHA256) > 0 || old.OpenID.Subject != "" {
 		notes = append(notes, "Replacing a certificate or an OpenID identity ends the person's sessions and removes the passkeys.")
+	}
+	if next.Has(registry.KeeperRole) && !old.Has(registry.KeeperRole) {
+		notes = append(notes, "An administrator needs a staff certificate, because passkeys end with the CA.")
 	}
 	var warnings []string
 	if next.Registrar != "" && len(next.CertificateSHA256) == 0 && next.OpenID.Subject == "" {

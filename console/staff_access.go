@@ -35,6 +35,9 @@ func inviteStaff(req *request) (*change, error) {
 	fields[0].Options = slices.DeleteFunc(fields[0].Options, func(o option) bool {
 		return slices.Contains([]string{"keeper", "zone", "auction"}, o.Value)
 	})
+	if len(old.Roles) > 0 { // they stay as they are
+		fields = nil
+	}
 	fields = slices.Insert(fields, 0, field{Name: "email", Label: "E-mail", Required: true})
 	if old.Name == "" {
 		name := field{Name: "name", Label: "Name", Hint: "In lower case, such as ann.lee.", Required: true}
@@ -59,7 +62,11 @@ func (req *request) planStaffInvitation(old *registry.Person) (*plan, error) {
 	if err := req.readPerson(next); err != nil {
 		return nil, err
 	}
-	next.OpenID = old.OpenID
+	flags := []string{"--role", strings.Join(personRoles(next), ","), "--tld", strings.Join(personTLDs(next), ",")}
+	if len(old.Roles) > 0 {
+		next = old
+		flags = nil
+	}
 	email, err := registry.ParseTypedMailAddress(req.value("email"))
 	if err != nil {
 		return nil, invalid("email", "An e-mail address is written as name@example.com")
@@ -70,10 +77,14 @@ func (req *request) planStaffInvitation(old *registry.Person) (*plan, error) {
 	p.Done = "The link is being mailed to " + email + "."
 	p.Rows = append(p.Rows, difference{Subject: "Invitation", After: "Mailed to " + email})
 	p.Notes = []string{"Whoever reads that mail can log in as " + next.Name + ". That ends any earlier passkeys."}
-	p.Lines = personLine("invite", next, nil,
-		"--email", email, "--role", strings.Join(personRoles(next), ","), "--tld", strings.Join(personTLDs(next), ","))
+	p.Lines = personLine("invite", next, nil, append(flags, "--email", email)...)
 	if !req.server.hasPasskeys() {
 		p.Warnings = []string{"Passkeys need a host name, and this console is at an IP address."}
+	}
+	outbox, err := req.admin.OutboxStatus(req.ctx, &clusterpb.OutboxStatusRequest{})
+	sendsMail := func(l *fsmpb.OutboxLease) bool { return l.GetJob() == "mail" }
+	if err == nil && !slices.ContainsFunc(outbox.GetSenders(), sendsMail) {
+		p.Warnings = append(p.Warnings, "No node sends mail at the moment, and the invitation waits until one does.")
 	}
 	return p, nil
 }
@@ -107,6 +118,11 @@ func shutOutStaff(req *request) (*change, error) {
 // shutOut revokes first: a certificate whose person is only removed has the roles of all others.
 func (req *request) shutOut(p *registry.Person) (*outcome, error) {
 	_, err := req.admin.RevokeOperator(req.ctx, &clusterpb.RevokeOperatorRequest{Name: p.Name, Reason: req.reason()})
+	if number, waits := proposalFromError(err); waits {
+		waiting := awaitingSecond([]string{number})
+		waiting.Message += " Once it is approved, remove " + p.Name + " from this list."
+		return waiting, nil
+	}
 	done := &outcome{Message: p.Name + " is shut out."}
 	if err != nil || len(p.Roles) == 0 {
 		return done, err

@@ -85,14 +85,23 @@ func TestStoryClerkFromInvitationToLeaving(t *testing.T) {
 	if !strings.Contains(fmt.Sprint(out, err), "approval approve 1") {
 		t.Fatalf("the invitation does not wait: %s, %v", out, err)
 	}
-	if shown := s.run(t, "approval", "show", "1"); !strings.Contains(shown, "lee@nic.test") {
+	if shown := s.run(t, "approval", "list"); !strings.Contains(shown, "invite ann at lee@nic.test") {
 		t.Errorf("the approver is not shown the address:\n%s", shown)
 	}
 	petra := s.as(t, "petra")
-	petra.get("/approvals/1").has("lee@nic.test").follow("Approve").submit("Approve", "reason", "known")
+	petra.get("/approvals/1").has("Invite ann at lee@nic.test").follow("Approve").submit("Approve", "reason", "known")
 	b := s.newDevice(t)
 	b.acceptInvitation(mailedInvitation(t, relay, "lee@nic.test"))
 	lost.isShutOut()
+	if shown := s.run(t, "mail", "show", "staff:ann"); !strings.Contains(shown, "lee@nic.test") {
+		t.Errorf("her notices do not follow her:\n%s", shown)
+	}
+	_, err = s.Run(t.Context(), "person", "invite", "ann", "--email", "b@nic.test", "--role", "finance", "--dev", s.Dir())
+	if !strings.Contains(fmt.Sprint(err), "on the staff already") {
+		t.Errorf("a second Ann got %v", err)
+	}
+	admin.get("/people/show?person=ann").follow("Send an invitation").
+		submit(showChanges, "email", "lee@nic.test").has("Mailed to lee@nic.test").lacks("--role")
 	b.open("/login?next=/me")
 	b.click("Log in with a passkey")
 	b.has("Works for the registry as support")

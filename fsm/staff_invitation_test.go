@@ -51,3 +51,20 @@ func TestStaffInvitationWaitsUnderEveryRule(t *testing.T) {
 		}
 	}
 }
+
+func TestStaffInvitationAndMailEndWithARevocation(t *testing.T) {
+	r := logtest.New(t)
+	r.Do("staff", "person_set", annsInvitation)
+	r.Do("staff", "mail_set", `"recipient": "staff:ann", "address": "ann@nic.example"`)
+	r.Do("staff", "approval_rules", `"groups": [%d]`, registry.ApproveHold)
+	number := r.Apply(r.Build("staff", "person_set", annsInvitation))[0].GetProposal()
+	r.Do("staff", "operator_revoke", `"name": "ann"`)
+	r.View(func(tx *store.ReadTx) {
+		if p, _ := tx.Proposal(number); p.State != registry.ProposalVoid {
+			t.Errorf("the waiting invitation is %s", p.State)
+		}
+		if tx.LoginsOf("", "ann").Invitation != nil || tx.MailSettings("staff:ann").Address != "" {
+			t.Error("the open invitation or the address is left")
+		}
+	})
+}

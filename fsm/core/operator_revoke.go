@@ -13,5 +13,8 @@ func (r *Context) operatorRevoke(c *fsmpb.OperatorRevoke) (*fsmpb.Result, error)
 		r.tx.RecordClusterChange(c.GetName())
 	}
 	r.voidProposalsOf(c.GetName())
+	if len(c.GetSha256()) == 0 && r.Has(registry.LevelStaffInvitations) {
+		r.endMailTo(c.GetName())
+	}
 	return OK(), nil
 }

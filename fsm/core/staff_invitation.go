@@ -42,14 +42,27 @@ func mayApproveInvitation(tx *store.ReadTx, operator string) bool {
 }
 
 // acceptStaffInvitation ends what a lost device could still use. The address has now proved to work, and
-// gets the person's mail unless another does.
+// gets the person's mail.
 func (r *Context) acceptStaffInvitation(logins *registry.Logins) {
 	logins.Passkeys = nil
 	logins.Sessions = nil
 	settings := r.tx.MailSettings(logins.Recipient())
-	if settings.Address == "" {
-		settings.Recipient = logins.Recipient()
-		settings.Address = logins.Invitation.Email
-		r.tx.PutMailSettings(settings)
-	}
+	settings.Recipient = logins.Recipient()
+	settings.Address = logins.Invitation.Email
+	r.tx.PutMailSettings(settings)
+}
+
+// endMailTo keeps notices and waiting invitations from a member of staff who is shut out. Removing the
+// person may have to wait, or be refused for want of a successor.
+func (r *Context) endMailTo(name string) {
+	r.tx.PutMailSettings(registry.MailSettings{Recipient: registry.StaffRecipient(name)})
+	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
+		if p.Method != "" {
+			return true
+		}
+		if set := ProposedCommand(p).GetPersonSet(); invitesStaff(set) && set.GetName() == name {
+			r.endUndecided(p, registry.ProposalVoid, registry.CodeConflict)
+		}
+		return true
+	})
 }

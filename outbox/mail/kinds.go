@@ -47,7 +47,7 @@ func kinds() []kind {
 		{name: "invoice", isAlone: true, find: findInvoices, describe: describeInvoice},
 		{name: "certificate", find: findCertificates, describe: describeCertificate},
 		{name: "token", find: findTokens, describe: describeToken},
-		{name: registry.NoticeInvitation, isAlone: true, isUrgent: true, describe: describeInvitation},
+		{name: registry.NoticeInvitation, isAlone: true, isPrompt: true, describe: describeInvitation},
 		{name: "digest", isAlone: true, find: findDigests, describe: describeDigest},
 		{name: "approval", causedBy: sideOfProposal, find: findApprovals, describe: describeApproval},
 		{name: "surge", isAlone: true, isPrompt: true, find: findSurgesForStaff, describe: describeSurge},

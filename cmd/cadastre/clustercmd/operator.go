@@ -36,7 +36,7 @@ func newOperatorRevokeCommand(a *cli.App) *cobra.Command {
 		Short: "Revoke a staff user's certificates",
 		Long: `Revokes all certificates that were issued for the staff user so far, or the one with the SHA-256
 fingerprint given. Every node refuses calls with them from then on, even on open connections. A
-certificate issued afterwards is accepted.`,
+certificate issued afterwards is accepted. Revoking all also removes the address for the person's notices.`,
 		Example: "  cadastre operator revoke bob --reason 'left the company'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -27,6 +27,11 @@ func proposalText(verb, details string) string {
 	if start := (&fsmpb.PlanStart{}); (verb == "undo" || verb == "plan_start") && protojson.Unmarshal([]byte(details), start) == nil {
 		return fmt.Sprintf("plan %d: %s; objects: %d", start.GetPlan(), plans.ActionText(start.GetAction()), start.GetObjects())
 	}
+	set := &fsmpb.PersonSet{}
+	isPerson := verb == "person_set" && protojson.Unmarshal([]byte(details), set) == nil
+	if isPerson && set.GetRegistrar() == "" && set.GetInvitation() != nil {
+		return invitationText(set)
+	}
 	text := strings.ReplaceAll(verb, "_", " ")
 	var fields map[string]any
 	decoder := json.NewDecoder(strings.NewReader(details))
