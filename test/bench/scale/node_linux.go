@@ -60,6 +60,11 @@ func (n *node) create(ctx context.Context) error {
 // start starts the node with its memory_mb, and does not wait.
 func (n *node) start() error { return n.startWith("") }
 
+// sizedConfig is the configuration with which the node was last started.
+func (n *node) sizedConfig() string {
+	return filepath.Join(filepath.Dir(n.Info.Nodes[0].Config), "sized.toml")
+}
+
 // startWith is start with further tables of the configuration.
 func (n *node) startWith(tables string) error {
 	own := n.Info.Nodes[0]
@@ -67,7 +72,7 @@ func (n *node) startWith(tables string) error {
 	if err != nil {
 		return err
 	}
-	sized := filepath.Join(filepath.Dir(own.Config), "sized.toml")
+	sized := n.sizedConfig()
 	if err := os.WriteFile(sized, fmt.Appendf(nil, "memory_mb = %d\n%s\n%s", n.memoryMB, config, tables), 0o600); err != nil { //nolint:gosec // in the directory that was given
 		return err
 	}

@@ -44,10 +44,13 @@ func (c *caller) info(ctx context.Context) error {
 	return c.do(ctx, &eppxml.DomainInfo{Name: c.anyName()})
 }
 
-// create registers a name that lies anywhere among the others.
+// newName returns a free name that lies anywhere among the others.
+func (n *node) newName() string {
+	return fmt.Sprintf("bulk-%07d-%x.%s", rand.IntN(n.names), rand.Uint64(), n.Info.TLDs[0])
+}
+
 func (c *caller) create(ctx context.Context) error {
-	name := fmt.Sprintf("bulk-%07d-%x.%s", rand.IntN(c.node.names), rand.Uint64(), c.node.Info.TLDs[0])
-	_, err := c.session.Create(ctx, name, load.HostName)
+	_, err := c.session.Create(ctx, c.node.newName(), load.HostName)
 	return err
 }
 

@@ -28,6 +28,7 @@ type options struct {
 	turns                                int
 	turn                                 time.Duration
 	check, backups, dns, fillOnly        bool
+	onlyRecovery                         bool
 }
 
 // cost is what a piece of work took.
@@ -63,6 +64,7 @@ func Run(ctx context.Context, args []string) (err error) {
 	flags.BoolVar(&o.check, "check", true, `run "cadastre check" on each node`)
 	flags.BoolVar(&o.backups, "backups", true, "have each node save a first backup, and another after a day's changes")
 	flags.BoolVar(&o.dns, "dns", true, "compare the name server with NSD and Knot at each size")
+	flags.BoolVar(&o.onlyRecovery, "recovery", false, "measure only the sending of backups, and a restore from them")
 	flags.BoolVar(&o.fillOnly, "fill-only", false, "fill the nodes and leave all else to the next run, which may be of another build")
 	if err := load.ParseFlags(flags, args); err != nil {
 		return err
@@ -86,7 +88,7 @@ func Run(ctx context.Context, args []string) (err error) {
 			return fmt.Errorf("%d names: %w", names, err)
 		}
 	}
-	if o.fillOnly {
+	if o.fillOnly || o.onlyRecovery {
 		return nil
 	}
 	if err := errors.Join(measure(ctx, &o, nodes), stopAll(nodes)); err != nil {
@@ -160,6 +162,9 @@ func (n *node) prepare(ctx context.Context) error {
 		}
 	}
 	n.say("first publication", "%s", n.Publication)
+	if n.onlyRecovery {
+		return n.measureRecovery(ctx)
+	}
 	start, err := n.watch(ctx, n.start, func() error {
 		_, err := load.WaitServed(ctx, n.Info.Nodes[0].DNS, n.name(0), time.Now())
 		return err
