@@ -30,6 +30,7 @@ type bench struct {
 	month   registry.Month
 	session *load.Session
 	created int
+	took    time.Duration
 }
 
 // TestBenchClosing measures how long three nodes take to close a large month, and how much that
@@ -45,9 +46,10 @@ func TestBenchClosing(t *testing.T) {
 	}
 }
 
-func measureClosing(ctx context.Context, args []string) (err error) {
+func measureClosing(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("closing", flag.ExitOnError)
 	bin := flags.String("bin", "bin/cadastre", "the program")
+	release := flags.String("release", "", "another program, which closes such a month first")
 	b := &bench{}
 	flags.IntVar(&b.registrars, "registrars", 2000, "how many registrars get an invoice")
 	flags.IntVar(&b.rows, "rows", 1_000_000, "how many ledger rows the month has")
@@ -59,7 +61,28 @@ func measureClosing(ctx context.Context, args []string) (err error) {
 	if b.registrars < 1 || b.rows < 20*b.registrars {
 		return errors.New("give at least one registrar and 20 rows for each, so that all of them have charges")
 	}
-	cfg := devcluster.Config{Binary: *bin, Args: []string{"--clock", "manual"}}
+	other := *b
+	if *release != "" {
+		if err := other.measure(ctx, *release); err != nil {
+			return err
+		}
+	}
+	if err := b.measure(ctx, *bin); err != nil {
+		return err
+	}
+	if *release != "" {
+		fmt.Printf("time ÷ that of the release: %.2f\n", b.took.Seconds()/other.took.Seconds())
+	}
+	if b.took > maxDuration {
+		return fmt.Errorf("the closing took more than %s", maxDuration)
+	}
+	return nil
+}
+
+// measure has a new cluster of the program close a month.
+func (b *bench) measure(ctx context.Context, bin string) (err error) {
+	fmt.Println(bin)
+	cfg := devcluster.Config{Binary: bin, Args: []string{"--clock", "manual"}}
 	if cfg.Dir, err = os.MkdirTemp("", "cadastre-bench-"); err != nil {
 		return err
 	}
@@ -108,7 +131,6 @@ func (b *bench) run(ctx context.Context) error {
 		return err
 	}
 	rest := func(ctx context.Context) error { load.Pause(ctx, b.window); return nil }
-	var took time.Duration
 	var medians [3]time.Duration
 	for i, phase := range []struct {
 		name string
@@ -120,17 +142,13 @@ func (b *bench) run(ctx context.Context) error {
 			return err
 		}
 		if medians[i] = creates.Quantile(0.5); i == 1 {
-			took = time.Since(began)
+			b.took = time.Since(began)
 		}
 		fmt.Printf("creates %s the closing: %v\n", phase.name, creates)
 	}
-	fmt.Printf("closed %s with %d invoices in %.1f s\n", b.month, b.registrars, took.Seconds())
+	fmt.Printf("closed %s with %d invoices in %.1f s\n", b.month, b.registrars, b.took.Seconds())
 	fmt.Printf("median create during the closing ÷ at rest: %.1f\n", 2*float64(medians[1])/float64(medians[0]+medians[2]))
-	var slow error
-	if took > maxDuration {
-		slow = fmt.Errorf("the closing took more than %s", maxDuration)
-	}
-	return errors.Join(slow, load.EqualHashes(ctx, b.c, len(b.info.Nodes)))
+	return load.EqualHashes(ctx, b.c, len(b.info.Nodes))
 }
 
 // closeMonth returns when the month is closed.
