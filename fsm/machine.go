@@ -73,6 +73,7 @@ func (m *Machine) ApplyUntil(entries []Entry, isEnough func(pendingBytes int) bo
 				break
 			}
 		}
+		effects.LeaderNow = tx.LeaderNow()
 		return nil
 	})
 	if err != nil { // the function above returns none

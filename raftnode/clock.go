@@ -38,8 +38,9 @@ type leaderClock struct {
 	excess time.Duration
 	// isSure says that the time is that of a leader which was followed, or of a majority's clocks.
 	isSure bool
-	// stampedAt is when the latest stamp of the leader that this node follows was applied, 0 if
-	// none was.
+	// followed is the latest stamp of a leader that this node followed, and stampedAt when it was
+	// applied, 0 if none was.
+	followed  time.Time
 	stampedAt time.Duration
 
 	isWrong bool          // as it was last reported
@@ -94,18 +95,21 @@ func (c *leaderClock) report(step time.Duration) {
 		"ahead_seconds", step.Seconds())
 }
 
-// recordStamp is called when a stamp of the leader that this node follows is applied.
-func (c *leaderClock) noteStamp() {
+// noteStamp is called when a stamp of the leader that this node follows is applied.
+func (c *leaderClock) noteStamp(stamp time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.followed = stamp
 	c.stampedAt = max(1, c.elapsed())
 }
 
-// sinceStamp returns how long ago that was; ok is false if it never was.
-func (c *leaderClock) sinceStamp() (age time.Duration, ok bool) {
+// sinceStamp returns the age of the latest stamp; ok is false if none was ever noted. A node that was
+// cut off may have caught up with stamps that are days newer than the one it noted.
+func (c *leaderClock) sinceStamp(latest time.Time) (age time.Duration, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.elapsed() - c.stampedAt, c.stampedAt != 0
+	now := c.followed.Add(c.elapsed() - c.stampedAt)
+	return max(0, now.Sub(latest)), c.stampedAt != 0
 }
 
 // begin is called before this node leads, with the latest stamp of the leader before it and

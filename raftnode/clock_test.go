@@ -51,6 +51,25 @@ func TestLeaderClock(t *testing.T) {
 	expect("right when it begins to lead", begun.Add(time.Hour+141*time.Second), 0)
 }
 
+func TestTimeAwayIsCountedOnce(t *testing.T) {
+	begun := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+	f := &fakeClocks{wall: begun, elapsed: time.Hour}
+	c := newLeaderClock(func() time.Time { return f.wall }, slog.New(slog.DiscardHandler))
+	c.elapsed = func() time.Duration { return f.elapsed }
+	c.noteStamp(begun)
+	f.pass(72 * time.Hour)
+	for what, latest := range map[string]time.Time{
+		"nobody led meanwhile": begun,
+		"the others went on":   f.wall.Add(-time.Second),
+	} {
+		age, _ := c.sinceStamp(latest)
+		c.begin(latest, age)
+		if got := c.stamp(); !got.Equal(f.wall) {
+			t.Errorf("%s: stamped %s at %s", what, got, f.wall)
+		}
+	}
+}
+
 // TestClockJumpsAreBounded has the clock of a leader jump ten years ahead, and then a node
 // lead whose clock was ten years behind from the start: the cluster's time follows neither.
 func TestClockJumpsAreBounded(t *testing.T) {

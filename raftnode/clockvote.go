@@ -31,9 +31,9 @@ const (
 
 // recordStamp is called when a stamp of the term is in the state. One of an earlier term tells
 // nothing about the time: it is applied late, by a node that was away.
-func (n *Node) recordStamp(term uint64) {
+func (n *Node) recordStamp(term uint64, stamp time.Time) {
 	if r := n.raft.Load(); r != nil && r.CurrentTerm() == term {
-		n.clock.noteStamp()
+		n.clock.noteStamp(stamp)
 	}
 }
 
@@ -48,7 +48,7 @@ func (n *Node) beginClock(r *raft.Raft) {
 	if err != nil || latest.Unix() <= 0 { // a state that cannot be read ends the node elsewhere
 		return // a new registry begins with the clock of its first leader
 	}
-	age, followed := n.clock.sinceStamp()
+	age, followed := n.clock.sinceStamp(latest)
 	if followed && r.CommitIndex() <= n.applied.get()+agreedLagEntries {
 		n.clock.begin(latest, age)
 	} else {

@@ -49,7 +49,7 @@ type stateAdapter struct {
 	stopping <-chan struct{}
 	stats    *nodeStats
 	// stamped is called after a command of the term was applied.
-	stamped func(term uint64)
+	stamped func(term uint64, stamp time.Time)
 
 	mu sync.Mutex
 }
@@ -121,7 +121,7 @@ func (a *stateAdapter) applyFirst(batch []*raft.Log) ([][]*fsmpb.Result, error) 
 		all = append(all, results...)
 		last = batch[len(all)-1]
 		if last.Type == raft.LogCommand {
-			a.stamped(last.Term)
+			a.stamped(last.Term, effects.LeaderNow)
 		}
 		a.applied.advance(last.Index)
 		a.signals.notify(effects)

@@ -186,6 +186,8 @@ type Effects struct {
 	// HashComparedIndex is the index at which the state hash was last found equal to the
 	// leader's, 0 if no entry compared them.
 	HashComparedIndex uint64
+	// LeaderNow is the latest stamp in the state afterwards.
+	LeaderNow time.Time
 	// Job is the job of a tick that is running, so that a panic can name it.
 	Job string
 }
