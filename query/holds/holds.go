@@ -42,7 +42,7 @@ var table = []struct {
 		Advice: "revoke again those that were revoked in the lost time", Command: "cadastre api token resume",
 	}, hasSuspendedTokens},
 	{Hold{
-		Name: Outbox, Effect: "no webhooks and no mail are sent, nor reports or escrow deposits",
+		Name: Outbox, Effect: "no webhooks, mail, reports, escrow deposits or backups are sent",
 		Advice: "make sure that this registry is not a drill", Command: "cadastre outbox resume",
 	}, func(tx *store.ReadTx) bool { return tx.Outbox().IsHeldByRestore() }},
 	{Hold{
