@@ -159,7 +159,7 @@ func TestInvitationWorksOnceAndExpires(t *testing.T) {
 	expect(t, r,
 		granted, invite("a"), granted, invite("b"), invalid, accept("a"), granted, accept("b"), invalid, accept("b"),
 		granted, invite("c"), granted, `offline numbers_raise {"floor": 1000}`, invalid, accept("c"),
-		registry.CodeParameterSyntax, `staff person_set {"name": "ann", "roles": [1], "invitation": {"email": "ann@nic.example"}}`,
+		registry.CodeParameterSyntax, fmt.Sprintf(`staff person_set {"name": "ann", "roles": [1], "invitation": {"link_sha256": %q}}`, fakeSum("e")),
 		granted, invite("d"),
 	)
 	r.Pass(registry.InvitationLifetime + time.Second)
