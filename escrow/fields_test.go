@@ -25,6 +25,8 @@ func fieldsLeftOut() map[string]string {
 		"Registrar.AwaitsActivation": "every imported registrar has to be activated",
 		"Registrar.PassedTests":      "staff activate imported registrars without tests",
 		"Registrar.PinsCertificates": "staff set the credentials again, which are counted",
+
+		"Registrar.IssuedCertificates": "it only dates certificates of the old registry's CA, which are counted",
 	}
 }
 
