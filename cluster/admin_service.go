@@ -125,12 +125,12 @@ func (s *AdminService) Remove(ctx context.Context, req *clusterpb.RemoveRequest)
 	return &clusterpb.RemoveResponse{Unnotified: resp.GetUnnotified(), Revoked: plan.revokes}, nil
 }
 
-// RecordDrill tells this node that a recovery file has passed a drill.
+// RecordDrill tells this node how a drill with a recovery file has ended.
 func (s *AdminService) RecordDrill(_ context.Context, req *clusterpb.RecordDrillRequest) (*clusterpb.RecordDrillResponse, error) {
 	if s.drilled == nil {
 		return nil, Refuse(registry.CodeParameterPolicy, "", "", "this node has no backup.destination")
 	}
-	if err := s.drilled(req.GetFingerprint()); err != nil {
+	if err := s.drilled(req); err != nil {
 		return nil, Refuse(registry.CodeParameterPolicy, "", "", err.Error())
 	}
 	return &clusterpb.RecordDrillResponse{}, nil

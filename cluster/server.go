@@ -67,8 +67,8 @@ type ServerConfig struct {
 	ConsoleURL string
 	// Tell adds what the node knows of itself to its status: disk, certificates, backups; nil: nothing.
 	Tell func(*clusterpb.StatusResponse)
-	// Drilled notes that the recovery file with this fingerprint has passed a drill. It may be nil.
-	Drilled func(fingerprint string) error
+	// Drilled notes how a drill has ended. It may be nil.
+	Drilled func(*clusterpb.RecordDrillRequest) error
 	// Recorder has the figures of the last hour; nil: there are none.
 	Recorder *health.Recorder
 	// TellHealth adds what the node has found by itself to its health; nil: nothing.
@@ -105,7 +105,7 @@ type Server struct {
 	gossip     *gossip.Gossip
 	version    string
 	tell       func(*clusterpb.StatusResponse)
-	drilled    func(fingerprint string) error
+	drilled    func(*clusterpb.RecordDrillRequest) error
 	maxLevel   uint32
 	gate       *gatekeeper
 	calls      *callStats

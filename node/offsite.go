@@ -146,18 +146,21 @@ func (o *offsiteBackups) fingerprint() string {
 }
 
 // recordDrill may be called on nil.
-func (o *offsiteBackups) recordDrill(fingerprint string) error {
+func (o *offsiteBackups) recordDrill(drill *clusterpb.RecordDrillRequest) error {
 	if o == nil {
 		return errors.New("this node has no backup.destination")
 	}
 	_, err := o.readLogin()
 	o.mu.Lock()
-	fits := fingerprint == o.fingerprint()
+	fits := drill.GetFingerprint() == o.fingerprint()
 	o.mu.Unlock()
 	if !fits {
 		return cmp.Or(err, errors.New("the recovery file has another CA, key, storage or login than this node"))
 	}
-	record := drillRecord{Fingerprint: fingerprint, At: time.Now().UTC()}
+	var record drillRecord
+	if !drill.GetFailed() {
+		record = drillRecord{Fingerprint: drill.GetFingerprint(), At: time.Now().UTC()}
+	}
 	content, err := json.Marshal(record)
 	if err == nil {
 		err = durable.WriteFile(o.drillFile, content, 0o600)

@@ -4071,7 +4071,9 @@ func (x *OffsiteState) GetSentCopies() uint64 {
 type RecordDrillRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Stands for the recovery file's CA, public key, storage and login.
-	Fingerprint   string `protobuf:"bytes,1,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"`
+	Fingerprint string `protobuf:"bytes,1,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"`
+	// The drill has failed, so earlier ones no longer count.
+	Failed        bool `protobuf:"varint,2,opt,name=failed,proto3" json:"failed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4111,6 +4113,13 @@ func (x *RecordDrillRequest) GetFingerprint() string {
 		return x.Fingerprint
 	}
 	return ""
+}
+
+func (x *RecordDrillRequest) GetFailed() bool {
+	if x != nil {
+		return x.Failed
+	}
+	return false
 }
 
 type RecordDrillResponse struct {
@@ -23611,9 +23620,10 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\n" +
 	"sent_bytes\x18\b \x01(\x04R\tsentBytes\x12\x1f\n" +
 	"\vsent_copies\x18\t \x01(\x04R\n" +
-	"sentCopies\"6\n" +
+	"sentCopies\"N\n" +
 	"\x12RecordDrillRequest\x12 \n" +
-	"\vfingerprint\x18\x01 \x01(\tR\vfingerprint\"\x15\n" +
+	"\vfingerprint\x18\x01 \x01(\tR\vfingerprint\x12\x16\n" +
+	"\x06failed\x18\x02 \x01(\bR\x06failed\"\x15\n" +
 	"\x13RecordDrillResponse\"Y\n" +
 	"\x0fUnusableBackups\x12\x16\n" +
 	"\x06reason\x18\x01 \x01(\tR\x06reason\x12\x14\n" +

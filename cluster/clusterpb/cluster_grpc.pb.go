@@ -1498,7 +1498,7 @@ type AdminClient interface {
 	StateHash(ctx context.Context, in *StateHashRequest, opts ...grpc.CallOption) (*StateHashResponse, error)
 	// Backup sends a checkpoint of this node's state.
 	Backup(ctx context.Context, in *BackupRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[CheckpointChunk], error)
-	// RecordDrill tells this node that a recovery file has passed a drill.
+	// RecordDrill tells this node how a drill with a recovery file has ended.
 	RecordDrill(ctx context.Context, in *RecordDrillRequest, opts ...grpc.CallOption) (*RecordDrillResponse, error)
 	// Ledger sends the statement of a registrar's account, oldest row first.
 	Ledger(ctx context.Context, in *LedgerRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[LedgerChunk], error)
@@ -2818,7 +2818,7 @@ type AdminServer interface {
 	StateHash(context.Context, *StateHashRequest) (*StateHashResponse, error)
 	// Backup sends a checkpoint of this node's state.
 	Backup(*BackupRequest, grpc.ServerStreamingServer[CheckpointChunk]) error
-	// RecordDrill tells this node that a recovery file has passed a drill.
+	// RecordDrill tells this node how a drill with a recovery file has ended.
 	RecordDrill(context.Context, *RecordDrillRequest) (*RecordDrillResponse, error)
 	// Ledger sends the statement of a registrar's account, oldest row first.
 	Ledger(*LedgerRequest, grpc.ServerStreamingServer[LedgerChunk]) error

@@ -74,7 +74,8 @@ func (r *Reading) offsiteFindings(now time.Time, on findingAdder) {
 	}
 	drill := on(TopicBackup, "DrillDue", "")
 	if sum.DrilledAtMs == 0 {
-		drill(Soon, "backups", "the present recovery file has passed no drill: try the copy that you keep", drillCommand)
+		drill(Soon, "backups", "the present recovery file has had no drill, or failed its last: try the copy that you keep",
+			drillCommand)
 	} else if at := time.UnixMilli(sum.DrilledAtMs).UTC(); now.Sub(at) > drillInterval {
 		drill(Soon, "backups", "the yearly drill is due, since the last was on "+at.Format(time.DateOnly), drillCommand)
 	}

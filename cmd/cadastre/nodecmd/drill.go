@@ -27,6 +27,9 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 		err = node.Drill(ctx, &found.Plan, tempDir)
 	}
 	if err != nil {
+		if from.isPlain() {
+			_, _ = recordDrill(ctx, conn, file, true) // there may be no node left to tell
+		}
 		return fmt.Errorf("the drill has failed: %w. See docs/reference/recovery.md, \"A drill\"", err)
 	}
 	signed := keyNames(slices.DeleteFunc(slices.Clone(found.Keys), func(k offsite.Key) bool { return k.InHSM }))
@@ -43,7 +46,7 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 	case began.Sub(found.Copy.Info.StateAt) > health.StaleOffsite:
 		err = errors.New("the copy is too old")
 	default:
-		told, err = recordDrill(ctx, conn, file)
+		told, err = recordDrill(ctx, conn, file, false)
 	}
 	switch {
 	case errors.Is(err, registry.CodeParameterPolicy):
@@ -63,7 +66,9 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 }
 
 // recordDrill tells each voter that sends backups. It returns an error if it has told none, or not all.
-func recordDrill(ctx context.Context, conn *cli.ConnFlags, file *offsite.RecoveryFile) (told []string, err error) {
+func recordDrill(
+	ctx context.Context, conn *cli.ConnFlags, file *offsite.RecoveryFile, failed bool,
+) (told []string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
 	client, err := conn.Dial(ctx)
@@ -78,11 +83,12 @@ func recordDrill(ctx context.Context, conn *cli.ConnFlags, file *offsite.Recover
 	if err != nil {
 		return nil, cli.UserError(err)
 	}
+	drill := &clusterpb.RecordDrillRequest{Fingerprint: file.Fingerprint(), Failed: failed}
 	for _, m := range members.GetMembers() {
 		if m.GetOffsite() == nil || m.GetOffsite().GetIsHeld() {
 			continue
 		}
-		if failure := tellOfDrill(ctx, client, m, file); failure != nil {
+		if failure := tellOfDrill(ctx, client, m, drill); failure != nil {
 			err = errors.Join(err, fmt.Errorf("node %s: %w", m.GetId(), failure))
 		} else {
 			told = append(told, m.GetId())
@@ -94,7 +100,7 @@ func recordDrill(ctx context.Context, conn *cli.ConnFlags, file *offsite.Recover
 	return told, err
 }
 
-func tellOfDrill(ctx context.Context, client *cli.Client, m *clusterpb.Member, file *offsite.RecoveryFile) error {
+func tellOfDrill(ctx context.Context, client *cli.Client, m *clusterpb.Member, drill *clusterpb.RecordDrillRequest) error {
 	member, err := cli.DialNode(ctx, client.Credentials, m.GetId(), m.GetGrpcAddress())
 	if err != nil { // the workstation may reach only one node, as through a tunnel
 		member, err = cli.DialNode(ctx, client.Credentials, m.GetId(), client.Address)
@@ -103,7 +109,7 @@ func tellOfDrill(ctx context.Context, client *cli.Client, m *clusterpb.Member, f
 		return err
 	}
 	defer member.Close()
-	if _, err := member.RecordDrill(ctx, &clusterpb.RecordDrillRequest{Fingerprint: file.Fingerprint()}); err != nil {
+	if _, err := member.RecordDrill(ctx, drill); err != nil {
 		return cli.UserError(err)
 	}
 	return nil

@@ -1,4 +1,6 @@
 soon status_lacks 'backup verify'
+refused 'the drill has failed' cadastre backup verify --recover registry.recovery --temp-dir /dev/null
+soon status_has 'failed its last'
 before=$(date -u +%FT%T.%NZ)
 refused 'is not the host_key' cadastre backup verify --recover registry.recovery --storage-host-key "$(cat backup-login.pub)"
 cadastre backup verify --recover registry.recovery --before $before | grep 'does not count this drill'
