@@ -52,6 +52,9 @@ func TestStoryDeployedMetricsExist(t *testing.T) {
 	for _, name := range []string{"open_deposits", "failed_attempts", "time_left_seconds", "last_watermark_seconds", "last_deposit_bytes", "last_deposit_names", "last_deposit_omitted_names"} {
 		exported["cadastre_escrow_"+name] = true // with recipients: TestEscrowAlarms
 	}
+	for _, name := range []string{"state_seconds", "failed"} {
+		exported["cadastre_backup_offsite_"+name] = true // with a destination: TestStoryRecoveryOverSFTP
+	}
 	for _, name := range requiredMetrics() {
 		if !exported["cadastre_"+name] {
 			t.Errorf("no node exports cadastre_%s", name)

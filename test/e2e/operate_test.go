@@ -218,8 +218,8 @@ func operateHistory(t *testing.T, c *devtest.Cluster) {
 	if r := c.CLI("show", "past.example", "--at", "2000-01-01"); r.Code != cli.ExitError || !strings.Contains(r.Stderr, "there was no domain") {
 		t.Errorf("show before it was made: %d %s", r.Code, r.Stderr)
 	}
-	if r := c.CLI("show", "past.example"); r.Code != cli.ExitUsage {
-		t.Errorf("show without a time: %d %s", r.Code, r.Stderr)
+	if out := c.MustCLI("show", "past.example"); !strings.Contains(out, versions[2].ROID) {
+		t.Errorf("show without a time is not of the present registration: %s", out)
 	}
 	audited := c.MustCLI("audit", "--object", "past.example", "--since", "2000-01-01")
 	if made, gone := strings.Index(audited, "domain_create"), strings.Index(audited, "past.example (deleted)"); made < 0 || gone < made {

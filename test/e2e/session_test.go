@@ -166,6 +166,9 @@ func decodeDocuments(text string) (documents []any, _ error) {
 
 // withCluster says to verbs that talk to a cluster to which, unless the arguments name another way.
 func withCluster(args []string, cluster string) []string {
+	if verbOf(args) == "backup verify" && !slices.Contains(args, "--recover") { // it only reads a file
+		return slices.Clone(args)
+	}
 	verb, _, err := rootcmd.New(&cli.App{}).Find(args)
 	if err == nil && verb.Flag("dev") != nil && !slices.Contains(args, "--addr") && !slices.Contains(args, "--backup") {
 		return append(slices.Clone(args), "--dev", cluster)

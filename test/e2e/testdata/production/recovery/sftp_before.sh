@@ -24,4 +24,7 @@ register 1 kept.example
 kill -CONT $(cat /run/sshd.pid)
 soon tell_parent
 await_copy
+exports() { ssh 10.53.0.1 curl -sS --max-time 20 http://127.0.0.1:9153/metrics | grep "^cadastre_backup_offsite_$1"; }
+soon exports 'state_seconds [1-9]'
+soon exports 'failed 0'
 soon status_has 'cadastre backup verify --recover registry.recovery$'
