@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/maphash"
-	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -18,13 +17,10 @@ const (
 	rowStripes = 1 << 12
 )
 
-// cachedTables are those whose rows are asked for one by one, in no order: objects by whoever looks up a
-// name, and billing lines by a closing, for each row of the ledger.
-var cachedTables = [...]table{tableContact, tableHost, tableDomain, tableBillingLine}
+// cachedTables are those whose rows are asked for one by one, in no order, by whoever looks up a name.
+var cachedTables = [...]table{tableContact, tableHost, tableDomain}
 
-func isCached(t table) bool { return isObjectTable(t) || t == tableBillingLine }
-
-func isObjectTable(t table) bool { return t == tableContact || t == tableHost || t == tableDomain }
+func isCached(t table) bool { return t == tableContact || t == tableHost || t == tableDomain }
 
 // rowCache keeps rows of objects in memory. Finding a block of a table file, and a row in it, costs ten times
 // as much, even if the block is in memory; a create among many names takes about an eighth less processor time with it.
@@ -87,24 +83,16 @@ func (c *rowCache) keep(k, value []byte, version uint64) {
 func (c *rowCache) stripe(k []byte) uint64 { return maphash.Bytes(c.seed, k) % rowStripes }
 
 // commit runs the commit of a transaction. What it changes is no longer kept; new rows never were, and come when
-// somebody asks for them. Billing lines are kept at once, since each read of one is followed by a change.
+// somebody asks for them.
 func (c *rowCache) commit(m *txCache, commit func() error) error {
-	if !slices.ContainsFunc(cachedTables[:], func(t table) bool { return len(m.byTable[t]) > 0 }) {
+	if len(m.byTable[tableContact])+len(m.byTable[tableHost])+len(m.byTable[tableDomain]) == 0 {
 		return commit()
 	}
 	next := c.version.Load() + 2
 	c.version.Store(next - 1)
 	defer c.version.Store(next)
 	c.forget(m, next)
-	if err := commit(); err != nil {
-		return err
-	}
-	for _, at := range m.byTable[tableBillingLine] {
-		if row := &m.rows[at]; !row.deleted {
-			c.keep([]byte(row.key), row.value, next)
-		}
-	}
-	return nil
+	return commit()
 }
 
 // forget removes the rows that the transaction changes to those of the version.
