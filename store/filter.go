@@ -75,6 +75,7 @@ func newFilterPart(keys int) *filterPart {
 func isFiltered(t table) bool {
 	switch t {
 	case tableAppliedFor, tableDomain, tableHost, tableContact, tableContactName, tableContactAddress,
+		tableAddress, tableOfRegistrar, tableSubordinate, tableBillingLine,
 		tableZone, tableZoneChain, tableResignOf, tableBacklog, tableTask, tableReserved, tableTrademarkEntry:
 		return true
 	}
@@ -263,7 +264,7 @@ func (s *Store) fillFilter(ctx context.Context) (replaced <-chan struct{}, err e
 // stay in the kernel's cache.
 func fillOrder() (tables []table) {
 	for t := tableMeta; t <= lastTable; t++ {
-		if !isCached(t) {
+		if !isObjectTable(t) {
 			tables = append(tables, t)
 		}
 	}
@@ -273,7 +274,7 @@ func fillOrder() (tables []table) {
 // addKeys adds a piece of the table's keys from the given one on to the filter, and the rows of objects to those
 // in memory, and returns where the next piece begins, nil at the end.
 func (tx *ReadTx) addKeys(t table, from key) (next key) {
-	rows, isKept := 0, isCached(t) && tx.rows != nil
+	rows, isKept := 0, isObjectTable(t) && tx.rows != nil
 	groupBytes, _ := groupShape(t)
 	k := t.key()
 	tx.scanStored(t.key(), from, prefixEnd(t.key()), func(rest, value []byte) bool {

@@ -5,7 +5,7 @@ const defaultMemoryBytes = 4 << 30
 
 // Sizes are those of the store's parts in memory, in bytes. Each is taken as it fills.
 type Sizes struct {
-	// Rows holds domains, hosts and contacts as they are stored. A million domains take 320 MB.
+	// Rows holds those of cachedTables as they are stored. A million domains take 320 MB.
 	Rows int64
 	// Blocks is the least that holds blocks of the database's files, and MemTable is each of its write buffers.
 	Blocks, MemTable int64

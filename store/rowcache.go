@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/maphash"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -17,12 +18,19 @@ const (
 	rowStripes = 1 << 12
 )
 
-// cachedTables are those whose rows are asked for one by one, in no order, by whoever looks up a name.
-var cachedTables = [...]table{tableContact, tableHost, tableDomain}
+// cachedTables are those whose rows are asked for one by one, in no order: objects by whoever looks up a
+// name, and revisitedTables.
+var cachedTables = [...]table{tableContact, tableHost, tableDomain, tableBillingLine, tableBacklog}
 
-func isCached(t table) bool { return t == tableContact || t == tableHost || t == tableDomain }
+// revisitedTables have rows that Apply reads soon after it wrote them: a closing reads a billing line
+// for each row of the ledger, and a publication takes names out of the backlog in the order of their hashes.
+var revisitedTables = [...]table{tableBillingLine, tableBacklog}
 
-// rowCache keeps rows of objects in memory. Finding a block of a table file, and a row in it, costs ten times
+func isCached(t table) bool { return slices.Contains(cachedTables[:], t) }
+
+func isObjectTable(t table) bool { return t == tableContact || t == tableHost || t == tableDomain }
+
+// rowCache keeps rows of cachedTables in memory. Finding a block of a table file, and a row in it, costs ten times
 // as much, even if the block is in memory; a create among many names takes about an eighth less processor time with it.
 //
 // Every commit that changes such rows has a version. A row is kept with that of a state which has it, and is removed
@@ -83,16 +91,28 @@ func (c *rowCache) keep(k, value []byte, version uint64) {
 func (c *rowCache) stripe(k []byte) uint64 { return maphash.Bytes(c.seed, k) % rowStripes }
 
 // commit runs the commit of a transaction. What it changes is no longer kept; new rows never were, and come when
-// somebody asks for them.
+// somebody asks for them. Only those of revisitedTables are kept at once.
 func (c *rowCache) commit(m *txCache, commit func() error) error {
-	if len(m.byTable[tableContact])+len(m.byTable[tableHost])+len(m.byTable[tableDomain]) == 0 {
+	if !slices.ContainsFunc(cachedTables[:], func(t table) bool { return len(m.byTable[t]) > 0 }) {
 		return commit()
 	}
 	next := c.version.Load() + 2
 	c.version.Store(next - 1)
 	defer c.version.Store(next)
 	c.forget(m, next)
-	return commit()
+	err := commit()
+	if err != nil {
+		return err
+	}
+	for _, t := range revisitedTables {
+		for _, at := range m.byTable[t] {
+			row := &m.rows[at]
+			if !row.deleted {
+				c.keep([]byte(row.key), row.value, next)
+			}
+		}
+	}
+	return nil
 }
 
 // forget removes the rows that the transaction changes to those of the version.

@@ -107,6 +107,39 @@ func writeSome(t *testing.T, s *Store, random *rand.Rand, n uint64, names int, c
 	}
 }
 
+func TestCachedBillingLinesAreThoseOfTheView(t *testing.T) {
+	s, err := Open(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = s.Close() })
+	line := BillingLine{Product: Product{Registrar: "reg-a", Currency: "EUR"}, Quantity: 1}
+	add := func(index uint64) error {
+		return s.Update(func(tx *Tx) error {
+			tx.BeginEntry(index, 1)
+			tx.AddBillingLine(line)
+			tx.Keep()
+			tx.EndEntry()
+			return nil
+		})
+	}
+	quantity := func(row []byte) int64 { return readValue("billing line", row, billingLineFields).Quantity }
+	err = errors.Join(add(1), s.View(func(earlier *ReadTx) error {
+		err := errors.Join(add(2), add(3))
+		row, _ := earlier.get(line.key())
+		if got := quantity(row); got != 1 {
+			t.Errorf("a view from before two additions has the quantity %d, want 1", got)
+		}
+		return err
+	}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := quantity(s.rows.get(line.key(), s.rows.version.Load())); got != 3 {
+		t.Errorf("the line in memory has the quantity %d, want 3", got)
+	}
+}
+
 func TestRowsThatDoNotFitAreNotKept(t *testing.T) {
 	c := newRowCache(32 << 20)
 	defer c.reset()
