@@ -36,7 +36,7 @@ type backlog struct {
 	// ahead counts the names that the walk has seen beyond the range. Those that have come before it
 	// meanwhile wait for the next round: if they counted too, the ranges would shrink without end.
 	ahead uint64
-	// places has for each name the first four bytes of its hash, then its offset in names, where it follows its length.
+	// places has for each name its chainPlace, then its offset in names, where it follows its length.
 	places []uint64
 	names  []byte
 }
@@ -112,7 +112,8 @@ func (b *backlog) gather(c *computation, maxNames int) {
 			b.next, isEnd = registry.DomainName(name), false
 			return false
 		}
-		switch hash := uint64(binary.BigEndian.Uint32(zone.NSEC3Hash(registry.DomainName(name)))); {
+		hash := chainPlace(c.tld.Name, registry.DomainName(name))
+		switch {
 		case hash >= b.high:
 			b.ahead++
 		case hash >= b.low && len(b.places) < maxNames:
@@ -125,6 +126,15 @@ func (b *backlog) gather(c *computation, maxNames int) {
 		b.phase, b.places = publishRange, slices.Clone(b.places) // the original of this copy shares them
 		slices.Sort(b.places)
 	}
+}
+
+// chainPlace returns the first four bytes of the hash of the owner's domain. A name server takes the
+// place of the domain above it, because publishing its glue publishes that domain too.
+func chainPlace(tld, owner registry.DomainName) uint64 {
+	if owner.Parent().IsBelow(tld) {
+		owner = owner.AncestorWithLabels(tld.Labels() + 1)
+	}
+	return uint64(binary.BigEndian.Uint32(zone.NSEC3Hash(owner)))
 }
 
 // pass goes on behind the first of the peeked names that are taken, and begins the next range, or the

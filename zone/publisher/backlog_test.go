@@ -71,6 +71,42 @@ func TestBacklogIsPublishedInTheOrderOfTheChain(t *testing.T) {
 	}
 }
 
+// Glue brings its domain into the chain. Out of turn, that has a neighbour signed twice.
+func TestBacklogPublishesGlueWithItsDomain(t *testing.T) {
+	const names = 600
+	n := newSigningNode(t, registry.SigningPolicy{Denial: registry.DenialNSEC3})
+	n.raiseLevel(t)
+	n.settle(t)
+	n.withBacklog(t, names)
+	for i := range names {
+		domain := fmt.Sprintf("n%d.example", i)
+		host := &fsmpb.HostCreate{Name: "ns." + domain, Roid: fmt.Sprintf("H%d", i), Addresses: [][]byte{{93, 184, 216, 34}}}
+		n.asRegistrar(t, &fsmpb.Command{Body: &fsmpb.Command_HostCreate{HostCreate: host}})
+		update := &fsmpb.DomainUpdate{Name: domain, AddNameServers: []string{host.GetName()}}
+		n.asRegistrar(t, &fsmpb.Command{Body: &fsmpb.Command_DomainUpdate{DomainUpdate: update}})
+	}
+	signed, cleaned, publications := 0, 0, 0
+	for range 20 {
+		p, _ := n.computeBacklog(t)
+		if p == nil {
+			continue
+		}
+		publications++
+		cleaned += len(p.GetCleaned())
+		for _, change := range p.GetChanges() {
+			if change.GetNsec3() {
+				signed++
+			}
+		}
+		n.proposePublication(t, p)
+	}
+	// Each publication also changes the record before its first name, and may pass that of the apex.
+	if cleaned != 2*names || signed > names+2*publications {
+		t.Errorf("%d publications of %d owners signed %d NSEC3 records for %d names", publications, cleaned, signed, names)
+	}
+	n.validate(t)
+}
+
 // TestBacklogRoundEndsWhileNamesWaitBehindIt loses the first publications of a round, which leaves names
 // behind its place as a running import does. Each range costs a walk through the whole backlog, so none may be for nothing.
 func TestBacklogRoundEndsWhileNamesWaitBehindIt(t *testing.T) {
