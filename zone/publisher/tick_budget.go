@@ -21,12 +21,11 @@ import (
 const (
 	// registrarsQuietAfter is how long after a registrar's last change ticks go at full speed again.
 	registrarsQuietAfter = time.Second
-	// minTickBudget is a few times what an entry costs by itself. With 1 ms, closing a month took
-	// several times as long.
-	minTickBudget = 4 * time.Millisecond
-	// restPerWork leaves the log to others for twice as long as a tick has held it. Most commands then
-	// meet no tick, and background work keeps up to a third of the time.
-	restPerWork = 2
+	// minTickBudget is several times what an entry costs by itself, so that dividing a tick adds little work.
+	minTickBudget = 8 * time.Millisecond
+	// restPerWork leaves the log to others for three times as long as a tick's jobs have run. Hashing and
+	// storing their rows is not measured, and can take as long as the jobs. Most commands then meet no tick.
+	restPerWork = 3
 	// maxTickRest keeps one stalled entry from delaying what falls due after it.
 	maxTickRest = tickCheckInterval
 )

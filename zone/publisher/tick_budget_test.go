@@ -46,10 +46,10 @@ func TestTicksYieldToRegistrars(t *testing.T) {
 		least, most        time.Duration // for each step
 	}{
 		"idle":           {registry.LevelTickParts, ms, 0, false, 9 * ms, 9 * ms},
-		"busy":           {registry.LevelTickParts, ms, time.Hour, true, 25 * ms, 28 * ms},
+		"busy":           {registry.LevelTickParts, ms, time.Hour, true, 33 * ms, 34 * ms},
 		"idle again":     {registry.LevelTickParts, ms, ms, false, 10 * ms, 11 * ms},
-		"distant voters": {registry.LevelTickParts, 100 * ms, time.Hour, false, 123 * ms, 124 * ms},
-		"earlier level":  {registry.LevelTickParts - 1, ms, time.Hour, false, 24 * ms, 25 * ms},
+		"distant voters": {registry.LevelTickParts, 100 * ms, time.Hour, false, 131 * ms, 132 * ms},
+		"earlier level":  {registry.LevelTickParts - 1, ms, time.Hour, false, 32 * ms, 33 * ms},
 	} {
 		t.Run(name, func(t *testing.T) {
 			state := newNode(t)
