@@ -11,6 +11,7 @@ import (
 
 	"github.com/miekg/dns"
 
+	"cadastre/internal/dnswire"
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
 	"cadastre/registry/policy"
@@ -150,6 +151,30 @@ func reasonOf(err error) string {
 		reason += "; relative names need an origin: write $ORIGIN into the file, or say which TLD it is of"
 	}
 	return reason
+}
+
+// EachWithoutProofs calls fn for packed records, except RRSIG and NSEC3, which are most of a signed zone's bytes.
+func EachWithoutProofs(rrs []byte, fn func(*Record)) error {
+	for len(rrs) > 0 {
+		packed, rest, err := dnswire.CutRecord(rrs)
+		if err != nil {
+			return fmt.Errorf("read a published record: %w", err)
+		}
+		rrs = rest
+		if packed.Type == dns.TypeRRSIG || packed.Type == dns.TypeNSEC3 {
+			continue
+		}
+		rr, _, err := dns.UnpackRR(packed.Octets, 0)
+		if err != nil {
+			return fmt.Errorf("unpack a published record: %w", err)
+		}
+		record, err := RecordOf(rr)
+		if err != nil {
+			return err
+		}
+		fn(record)
+	}
+	return nil
 }
 
 // RecordOf returns a record as a Scanner gives it, without a line.

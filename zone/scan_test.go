@@ -171,3 +171,35 @@ func TestScannerRefusesAnUnfinishedRecord(t *testing.T) {
 		}
 	}
 }
+
+func TestEachWithoutProofs(t *testing.T) {
+	var packed []byte
+	for _, text := range []string{
+		"one.example. NS ns.one.example.",
+		"one.example. DS 1 13 2 00",
+		"one.example. RRSIG DS 13 2 3600 20270201000000 20270101000000 1 example. AAAA",
+		"a.example. NSEC3 1 1 0 - 2t7b4g4vsa5smi47k61mv5bv1a22bojr NS",
+		"ns.one.example. A 192.0.2.1",
+	} {
+		rr, err := dns.NewRR(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		buffer := make([]byte, dns.MinMsgSize)
+		length, err := dns.PackRR(rr, buffer, 0, nil, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		packed = append(packed, buffer[:length]...)
+	}
+	var types []string
+	add := func(r *zone.Record) { types = append(types, r.TypeName()) }
+	err := zone.EachWithoutProofs(packed, add)
+	if err != nil || strings.Join(types, " ") != "NS DS A" {
+		t.Errorf("got %v and %v, want NS, DS and A", types, err)
+	}
+	err = zone.EachWithoutProofs(packed[:len(packed)-1], add)
+	if err == nil {
+		t.Error("a record that is cut short was accepted")
+	}
+}

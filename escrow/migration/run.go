@@ -44,7 +44,7 @@ type Registry interface {
 	Import(ctx context.Context, commands []*fsmpb.ObjectImport, mode Mode) ([]*fsmpb.Result, error)
 	// AwaitZone returns "" once the changes so far are published, or else why they are not.
 	AwaitZone(ctx context.Context, tld registry.DomainName) (whyNot string, err error)
-	// EachPublished calls fn for the records of a zone.
+	// EachPublished calls fn for the records of a zone. It may leave out those of the signer.
 	EachPublished(ctx context.Context, tld registry.DomainName, fn func(*zone.Record)) error
 	// Reserve puts labels on the list of a TLD. A *registry.Error is a refusal.
 	Reserve(ctx context.Context, tld registry.DomainName, labels []string, class registry.ReservedClass) error

@@ -3,12 +3,9 @@ package migration
 import (
 	"errors"
 	"fmt"
-	"io"
 	"net/netip"
-	"os"
 
 	"cadastre/fsm/core"
-	"cadastre/internal/textfile"
 	"cadastre/registry"
 	"cadastre/zone"
 )
@@ -75,29 +72,6 @@ func (m *importer) acceptMissingRecords(r *record, loss core.ImportLoss) {
 }
 
 func isAddress(kind string) bool { return kind == "A" || kind == "AAAA" }
-
-// scanZone calls fn for each record of a file.
-func (m *importer) scanZone(file string, origin registry.DomainName, fn func(*zone.Record) error) error {
-	f, err := os.Open(file)
-	if err != nil {
-		return fmt.Errorf("read the zone file: %w", err)
-	}
-	defer func() { _ = f.Close() }() // only read
-	scanner := zone.NewScanner(textfile.Reader(f), origin)
-	for m.failed() == nil {
-		record, err := scanner.Next()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err == nil {
-			err = fn(record)
-		}
-		if err != nil {
-			return fmt.Errorf("%s: %w", file, err)
-		}
-	}
-	return m.failed()
-}
 
 // readZone reads the file that is only compared.
 func (m *importer) readZone() error {

@@ -195,6 +195,19 @@ func TestAZoneFileThatCannotBeImported(t *testing.T) {
 	wantAll(t, fmt.Sprint(err), `there is no registrar "typo"`, "--period is 11", "--charged needs feature level 8")
 }
 
+// The parser runs ahead, and is either waiting or at a later mistake when the first one is found.
+func TestALongZoneFileStopsAtItsFirstMistake(t *testing.T) {
+	w := worldOfAcme(t, false)
+	const good, foreign, unreadable = "one NS ns.a.test.\n", "b. NS a.net.\n", "two A x\n"
+	for _, rest := range []string{foreign + strings.Repeat(good, 50_000), foreign + unreadable, unreadable + foreign} {
+		_, _, err := w.try(zoneOf(t, strings.Repeat(good, 1999)+rest), migration.Options{})
+		wantAll(t, fmt.Sprint(err), "line 2002:")
+	}
+	if w.published() != "" {
+		t.Errorf("the files have published %s", w.published())
+	}
+}
+
 func TestTheRegistrantOfAZoneFileIsAContactOfItsRegistrar(t *testing.T) {
 	w, source := worldOfAcme(t, false), zoneOf(t, "one NS ns.a.test.\n")
 	w.take(tables(t, "", "ours,acme,a@b.test,Jo,Town,US\ntheirs,beta,b@b.test,Al,Town,US\n", ""), migration.Options{})

@@ -108,16 +108,9 @@ func (o *objectImport) EachPublished(ctx context.Context, tld registry.DomainNam
 		if err != nil {
 			return err
 		}
-		rrs, err := zone.Unpack(chunk.GetRrs())
+		err = zone.EachWithoutProofs(chunk.GetRrs(), fn)
 		if err != nil {
 			return err
-		}
-		for _, rr := range rrs {
-			record, err := zone.RecordOf(rr)
-			if err != nil {
-				return err
-			}
-			fn(record)
 		}
 		done = chunk.GetDone()
 	}

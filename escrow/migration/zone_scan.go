@@ -1,0 +1,81 @@
+package migration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"cadastre/internal/textfile"
+	"cadastre/registry"
+	"cadastre/zone"
+)
+
+// The parser of a zone file runs beside the sorting of its records, and up to so many batches ahead.
+const (
+	zoneBatchRecords = 1000
+	zoneBatchesAhead = 32
+)
+
+// zoneBatch has some records of a file, and the error that follows them. That is io.EOF after the last.
+type zoneBatch struct {
+	records []*zone.Record
+	err     error
+}
+
+// scanZone calls fn for each record of a file.
+func (m *importer) scanZone(file string, origin registry.DomainName, fn func(*zone.Record) error) error {
+	f, err := os.Open(file)
+	if err != nil {
+		return fmt.Errorf("read the zone file: %w", err)
+	}
+	defer func() { _ = f.Close() }() // only read
+	ctx, cancel := context.WithCancel(m.ctx)
+	defer cancel()
+	batches := make(chan zoneBatch, zoneBatchesAhead)
+	m.callers.Go(func() { parseZone(ctx, zone.NewScanner(textfile.Reader(f), origin), batches) })
+	for batch := range batches {
+		for _, record := range batch.records {
+			err := fn(record)
+			if err != nil {
+				return fmt.Errorf("%s: %w", file, err)
+			}
+		}
+		if m.failed() != nil || errors.Is(batch.err, io.EOF) {
+			break
+		}
+		if batch.err != nil {
+			return fmt.Errorf("%s: %w", file, batch.err)
+		}
+	}
+	return m.failed()
+}
+
+// parseZone sends batches until one has an error or ctx is done, and then closes the channel.
+func parseZone(ctx context.Context, scanner *zone.Scanner, batches chan<- zoneBatch) {
+	defer close(batches)
+	for {
+		batch := nextZoneBatch(scanner)
+		select {
+		case batches <- batch:
+		case <-ctx.Done():
+			return
+		}
+		if batch.err != nil {
+			return
+		}
+	}
+}
+
+func nextZoneBatch(scanner *zone.Scanner) zoneBatch {
+	records := make([]*zone.Record, 0, zoneBatchRecords)
+	for len(records) < zoneBatchRecords {
+		record, err := scanner.Next()
+		if err != nil {
+			return zoneBatch{records: records, err: err}
+		}
+		records = append(records, record)
+	}
+	return zoneBatch{records: records}
+}
