@@ -14,6 +14,7 @@ type Names interface {
 	Releases
 	Clock
 	Domain(name registry.DomainName) (*registry.Domain, bool)
+	HasDomain(name registry.DomainName) bool
 	TLD(name registry.DomainName) (*registry.TLD, bool)
 	TLDs() []*registry.TLD
 	// RegisteredVariants returns up to limit other names with the same key.
@@ -126,7 +127,7 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 	if err := checkOwnName(names, req); err != nil {
 		return hinder(UnavailableReserved, err)
 	}
-	if _, found := names.Domain(req.Name); found && !req.IsAfterDrop && !req.IsTaken {
+	if names.HasDomain(req.Name) && !req.IsAfterDrop && !req.IsTaken {
 		return hinder(UnavailableRegistered, &registry.Error{Code: registry.CodeObjectExists, Field: "name", Value: string(req.Name), Reason: "the name is registered"})
 	}
 	if err := checkNotInCase(names, req); err != nil && !req.IsTaken {
