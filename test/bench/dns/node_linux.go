@@ -27,6 +27,8 @@ type Node struct {
 	bin, dir string
 	zone     Zone
 	info     *devcluster.Info
+	// bytesRead and bytesWritten are those of the import, in files and sockets.
+	bytesRead, bytesWritten int64
 }
 
 // Import makes a node in a new directory, has it import and publish the zone, and stops it. The
@@ -60,7 +62,16 @@ func Import(ctx context.Context, bin, dir string, basePort int, zone Zone) (n *N
 		return err
 	})
 	rate = zone.rate(time.Since(began), used, highestKB)
-	return n, rate, errors.Join(err, os.Remove(file))
+	return n, rate, errors.Join(err, n.countBytes(pid), os.Remove(file))
+}
+
+func (n *Node) countBytes(pid int) error {
+	counts, err := os.ReadFile(fmt.Sprintf("/proc/%d/io", pid))
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Sscanf(string(counts), "rchar: %d\nwchar: %d", &n.bytesRead, &n.bytesWritten)
+	return err
 }
 
 // keptNode returns the node that an earlier run has left in the directory, or else makes it.

@@ -41,12 +41,14 @@ func RunSigner(ctx context.Context, args []string) (err error) {
 	bin := flags.String("bin", "bin/cadastre", "the program")
 	flags.IntVar(&zone.Delegations, "delegations", 300_000, "delegations in the zone")
 	flags.IntVar(&zone.SignedPercent, "signed", 60, "percent of them that have a DS record")
+	release := flags.String("release", "", "another program, which takes turns too")
+	large := flags.Int("large", 0, "delegations of a further zone, which is imported once; 0: none")
 	runs := flags.Int("runs", 3, "turns of each program")
 	if err := load.ParseFlags(flags, args); err != nil {
 		return err
 	}
-	if *runs < 1 || zone.Delegations < 1 || zone.SignedPercent < 0 || zone.SignedPercent > 100 {
-		return errors.New("want at least 1 for -runs and -delegations, and -signed from 0 to 100")
+	if *runs < 1 || *large < 0 || zone.Delegations < 1 || zone.SignedPercent < 0 || zone.SignedPercent > 100 {
+		return errors.New("want at least 1 for -runs and -delegations, no negative -large, and -signed from 0 to 100")
 	}
 	if _, err := exec.LookPath("kzonesign"); err != nil {
 		return fmt.Errorf("install knot-dnssecutils: %w", err)
@@ -55,18 +57,42 @@ func RunSigner(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	rates, err := load.Alternate(ctx, *runs,
-		inNewDirectory(func(ctx context.Context, dir string) (load.Rate, error) {
-			_, rate, err := Import(ctx, *bin, dir, basePort, zone)
-			return rate, err
-		}),
-		inNewDirectory(zone.signWithKnot))
+	names := []string{nodeName, "kzonesign"}
+	turns := []load.Turn{zone.importTurn(*bin, basePort), inNewDirectory(zone.signWithKnot)}
+	if *release != "" {
+		names = append(names, "release")
+		turns = append(turns, zone.importTurn(*release, basePort))
+	}
+	rates, err := load.Alternate(ctx, *runs, turns...)
 	if err != nil {
 		return err
 	}
-	report("names", []string{nodeName, "kzonesign"}, rates)
+	report("names", names, rates)
 	fmt.Println("The latency is the time until the node serves the zone, or until Knot has signed and validated its file.")
+	if *large == 0 {
+		return nil
+	}
+	rate, err := Zone{Delegations: *large, SignedPercent: zone.SignedPercent}.importTurn(*bin, basePort)(ctx)
+	if err != nil {
+		return err
+	}
+	fmt.Printf("time for each name at %d ÷ at %d: %.2f by the clock, %.2f by the node's processor time\n",
+		*large, zone.Delegations, rates[0].ByClock().Median/rate.PerSecond, rates[0].ByCPU().Median/rate.PerCPUSecond)
 	return nil
+}
+
+// importTurn has a new node of the program import the zone, and prints what that took.
+func (z Zone) importTurn(bin string, basePort int) load.Turn {
+	return inNewDirectory(func(ctx context.Context, dir string) (load.Rate, error) {
+		n, rate, err := Import(ctx, bin, dir, basePort, z)
+		if err != nil {
+			return rate, err
+		}
+		names := int64(z.Delegations)
+		fmt.Printf("%s: %d names in %.0f s and %.0f MB; for each, the node read %d bytes and wrote %d\n",
+			bin, names, rate.LatencyMicros/1e6, rate.MemoryMB, n.bytesRead/names, n.bytesWritten/names)
+		return rate, nil
+	})
 }
 
 func inNewDirectory(turn func(ctx context.Context, dir string) (load.Rate, error)) load.Turn {
