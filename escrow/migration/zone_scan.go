@@ -35,14 +35,19 @@ func (m *importer) scanZone(file string, origin registry.DomainName, fn func(*zo
 	defer cancel()
 	batches := make(chan zoneBatch, zoneBatchesAhead)
 	m.callers.Go(func() { parseZone(ctx, zone.NewScanner(textfile.Reader(f), origin), batches) })
-	for batch := range batches {
+	for m.failed() == nil {
+		var batch zoneBatch
+		select {
+		case batch = <-batches:
+		case <-ctx.Done(): // the parser may be waiting for a pipe, until that is closed
+		}
 		for _, record := range batch.records {
 			err := fn(record)
 			if err != nil {
 				return fmt.Errorf("%s: %w", file, err)
 			}
 		}
-		if m.failed() != nil || errors.Is(batch.err, io.EOF) {
+		if errors.Is(batch.err, io.EOF) {
 			break
 		}
 		if batch.err != nil {
@@ -52,9 +57,8 @@ func (m *importer) scanZone(file string, origin registry.DomainName, fn func(*zo
 	return m.failed()
 }
 
-// parseZone sends batches until one has an error or ctx is done, and then closes the channel.
+// parseZone sends batches until one has an error or ctx is done.
 func parseZone(ctx context.Context, scanner *zone.Scanner, batches chan<- zoneBatch) {
-	defer close(batches)
 	for {
 		batch := nextZoneBatch(scanner)
 		select {
