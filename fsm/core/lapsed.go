@@ -51,10 +51,23 @@ func MissedDeadline(tx *store.ReadTx, d *registry.Domain) time.Time {
 	return end
 }
 
+// maxWaitingVersions covers over 15 years in which a deleted name waits for the bank's statements.
+// Each look at it adds a version.
+const maxWaitingVersions = 1000
+
+// maxVersionsSinceDeletion returns how far back the deletion of a name is looked for.
+func maxVersionsSinceDeletion(tx *store.ReadTx) int {
+	if tx.FeatureLevel() < registry.LevelRedemptionAwaitsBooks {
+		return MaxLaterVersions
+	}
+	return maxWaitingVersions
+}
+
 // lastDeletion returns the version since which a name is deleted, and the name as it was before. That is
-// nil if it arrived deleted, or lies more than MaxLaterVersions back.
+// nil if it arrived deleted, or lies more than maxVersionsSinceDeletion back.
 func lastDeletion(tx *store.ReadTx, d *registry.Domain) (before *registry.Domain, deletion *store.Version) {
 	seen := 0
+	limit := maxVersionsSinceDeletion(tx)
 	tx.VersionsBack(d.ROID, math.MaxUint64, 0, func(v *store.Version) bool {
 		if then := v.Domain(); then.Phase == registry.PhaseNone {
 			before = then
@@ -62,7 +75,7 @@ func lastDeletion(tx *store.ReadTx, d *registry.Domain) (before *registry.Domain
 		}
 		deletion = v
 		seen++
-		return seen < MaxLaterVersions
+		return seen < limit
 	})
 	return before, deletion
 }

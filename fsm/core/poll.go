@@ -39,22 +39,23 @@ func (r *Context) notifyPurge(d *registry.Domain, action registry.Action, at tim
 	r.notifyDomain(d.Sponsor, d, registry.PollMessage{Kind: registry.PollPurge, ExpiresAt: d.ExpiresAt, ActAt: at, Action: action})
 }
 
-// MaxLaterVersions is far above how often an object is changed after its deletion, which only the registry can do.
+// MaxLaterVersions bounds a search through an object's latest versions.
 const MaxLaterVersions = 100
 
 // deletionOf returns the version with which the deletion of a domain began, nil if it is not found.
 func (r *Context) deletionOf(d *registry.Domain) *store.Version {
 	seen := 0
+	limit := maxVersionsSinceDeletion(&r.tx.ReadTx)
 	var deletion *store.Version
 	r.tx.HistoryBack(d.ROID, func(v *store.Version) bool {
 		seen++
-		if v.Domain().Phase == registry.PhaseNone || seen == MaxLaterVersions {
+		if v.Domain().Phase == registry.PhaseNone || seen == limit {
 			return false
 		}
 		deletion = v
 		return true
 	})
-	if seen == MaxLaterVersions || deletion != nil && isImported(deletion) { // it was deleted in another registry
+	if seen == limit || deletion != nil && isImported(deletion) { // it was deleted in another registry
 		return nil
 	}
 	return deletion

@@ -39,7 +39,7 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 			continue
 		}
 		d, _ := tx.Domain(l.Name) // it is for sale
-		missedAt := cmp.Or(l.MissedAt, core.MissedDeadline(tx, d))
+		missedAt := core.MissedDeadline(tx, d)
 		price := askedForRenewal(tx, l)
 		if missedAt.IsZero() || RenewalBar(d) != "" || !price.Less(l.price()) || free.Less(price) {
 			continue

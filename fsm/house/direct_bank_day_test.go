@@ -63,6 +63,13 @@ func TestPaymentThatIsAssignedAfterTheDeletionBringsTheNameBack(t *testing.T) {
 	s.wantMoney(request, "0.00 0.00")
 }
 
+func TestTimelyPaymentCountsAfterAYearWithoutStatements(t *testing.T) {
+	s, request := deletedShop(t, "one")
+	s.waitUntil("2028-01-05")
+	s.paidOn("2027-01-20", 1210, request)
+	s.wantName("one", "2028")
+}
+
 func TestTimelyMoneyCountsOnce(t *testing.T) {
 	s, request := deletedShop(t, "one", "two")
 	s.imports(arrived("2027-01-20", 1210, s.requestFor("one")), arrived("2027-02-10", 1210, request))

@@ -111,9 +111,6 @@ func countLateHolders(tx *store.ReadTx, d *registry.Domain, item *registry.Payme
 func putOff(ctx *core.Context, p *registry.PaymentRequest, d *registry.Domain, lastDay time.Time, daysWaited uint32, to time.Time) {
 	item := itemFor(p, d.Name)
 	item.LastDay, item.DaysWaited = lastDay, daysWaited
-	if isFinal(ctx.Read(), d) && item.MissedAt.IsZero() { // a long wait buries it in the history
-		item.MissedAt = core.MissedDeadline(ctx.Read(), d)
-	}
 	ctx.Tx().PutPaymentRequest(p)
 	ctx.MoveDeadline(d, to)
 }

@@ -104,3 +104,13 @@ func TestRenewalRestoresWhatWasImportedAfterItsExpiry(t *testing.T) {
 	s.pays(1210, s.asks("hers"))
 	s.wantName("hers", "2028")
 }
+
+func TestRenewalRestoresAfterAYearWithoutStatements(t *testing.T) {
+	s := lenientShop(t)
+	s.goTo("2027-01-31")
+	s.waitUntil("2028-01-05")
+	s.wantName("one", "deleted")
+	s.wantRequest(s.asks("one"), "unpaid due 12.10 left 0.00")
+	logtest.Check(t, s.staff("domain_server_renew", `"name": "one.example", "period_years": 2`))
+	s.wantName("one", "2029")
+}
