@@ -44,6 +44,9 @@ func MissedDeadline(tx *store.ReadTx, d *registry.Domain) time.Time {
 	}
 	hadPassed := func(at time.Time) bool { return !at.IsZero() && !at.After(deletion.Domain().UpdatedAt) }
 	isUnverified := before.Verification != nil && hadPassed(before.Verification.DeleteAt)
+	if isUnverified && tx.FeatureLevel() >= registry.LevelBankDay {
+		isUnverified = !before.Verification.DeletionWaits // a lock stops that deletion, but not expiry
+	}
 	end := cmp.Or(before.ExpiryGraceEndsAt, before.ExpiresAt)
 	if !hadPassed(end) || isUnverified {
 		return time.Time{}

@@ -114,3 +114,22 @@ func TestRenewalRestoresAfterAYearWithoutStatements(t *testing.T) {
 	logtest.Check(t, s.staff("domain_server_renew", `"name": "one.example", "period_years": 2`))
 	s.wantName("one", "2029")
 }
+
+func TestRenewalRestoresWhatExpiredWhileALockKeptItFromAnotherDeletion(t *testing.T) {
+	const one = `"name": "one.example"`
+	s := lenientShop(t)
+	s.changePolicy(func(p *registry.TLDPolicy) { p.VerifyDeleteAfterDays = 15 })
+	logtest.Check(t, s.staff("domain_lock", one))
+	logtest.Check(t, s.staff("contact_verification_request", `"id": "jane", "fields": ["name"]`))
+	s.goTo("2027-01-24", "2027-01-25", "2027-01-29")
+	s.View(func(tx *store.ReadTx) {
+		d, _ := tx.Domain("one.example")
+		if d.Phase != registry.PhaseNone || !d.Verification.DeletionWaits {
+			t.Fatalf("the deletion does not wait: %+v", d.Verification)
+		}
+	})
+	s.goTo("2027-01-31")
+	s.wantName("one", "deleted")
+	logtest.Check(t, s.staff("domain_unlock", one))
+	s.wantRequest(s.asks("one"), "unpaid due 12.10 left 0.00")
+}
