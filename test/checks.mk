@@ -185,7 +185,7 @@ check-all: build test-program ## Run all checks that .ci/run leaves out, as root
 	[ "$$(grep -c '^ok' $(CHECK_LOGS)/summary)" = $(words $(PARTS)) ]
 
 .PHONY: long-stories
-long-stories: test-program ## Run the stories that `make test-stories` leaves out for their length.
+long-stories: test-program api-tools ## Run the stories that `make test-stories` leaves out for their length.
 	@$(call go-test,-run '$(LONG_PATTERN)' $(STORY_PACKAGES))
 
 # race-test is go-test with the race detector, also in the program that the tests run. A test may kill a node, so all reports go to files.
