@@ -65,17 +65,25 @@ func (p *Publisher) GuardWith(guard *panics.Guard) { p.panics = guard }
 func (p *Publisher) PaceAt(bytesPerSecond int64) { p.bytesPerSecond = bytesPerSecond }
 
 // Settle publishes until nothing is left to publish, one zone after the other. It is for a caller
-// that has the node to itself.
+// that has the node to itself. An error of one zone does not stop the others.
 func (p *Publisher) Settle(ctx context.Context) error {
-	return p.settle(ctx, func(registry.DomainName) bool { return true })
+	var names []registry.DomainName
+	err := p.viewer.View(func(tx *store.ReadTx) error {
+		p.alarms.forgetRemoved(tx)
+		for _, tld := range tx.TLDs() {
+			names = append(names, tld.Name)
+		}
+		return nil
+	})
+	for _, name := range names {
+		err = errors.Join(err, p.SettleZone(ctx, name))
+	}
+	return err
 }
 
 // SettleZone is Settle for one zone.
 func (p *Publisher) SettleZone(ctx context.Context, tld registry.DomainName) error {
-	return p.settle(ctx, func(name registry.DomainName) bool { return name == tld })
-}
-
-func (p *Publisher) settle(ctx context.Context, picks func(registry.DomainName) bool) error {
+	picks := func(name registry.DomainName) bool { return name == tld }
 	for {
 		var steps []*step
 		err := p.prepare(ctx, picks, func(s *step) { steps = append(steps, s) })
