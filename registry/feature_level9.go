@@ -17,6 +17,8 @@ const (
 	LevelBankDay = 9
 	// LevelRedemptionAwaitsBooks ends no billed name's redemption period while the books may lack its payment.
 	LevelRedemptionAwaitsBooks = 9
+	// LevelLockedNameLapses counts a name as deleted by its expiry if a lock had stopped its deletion as unverified.
+	LevelLockedNameLapses = 9
 	// LevelCreditAtExpiry spends credit on a name when that expires.
 	LevelCreditAtExpiry = 9
 	// LevelPaymentShares divides a payment among several payers, and lets staff assign one again.

@@ -44,7 +44,7 @@ func MissedDeadline(tx *store.ReadTx, d *registry.Domain) time.Time {
 	}
 	hadPassed := func(at time.Time) bool { return !at.IsZero() && !at.After(deletion.Domain().UpdatedAt) }
 	isUnverified := before.Verification != nil && hadPassed(before.Verification.DeleteAt)
-	if isUnverified && tx.FeatureLevel() >= registry.LevelBankDay {
+	if isUnverified && tx.FeatureLevel() >= registry.LevelLockedNameLapses {
 		isUnverified = !before.Verification.DeletionWaits // a lock stops that deletion, but not expiry
 	}
 	end := cmp.Or(before.ExpiryGraceEndsAt, before.ExpiresAt)
