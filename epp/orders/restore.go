@@ -5,12 +5,10 @@ import (
 	"strings"
 
 	"cadastre/epp/eppxml"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
-
-// maxRestoreVersions is the number of versions searched for the deletion of a restored name.
-const maxRestoreVersions = 100
 
 // Restore returns the request for a restore or, with a report, that report (RFC 3915).
 func Restore(name string, report *eppxml.RGPReport) (body eppxml.Body, extension []byte) {
@@ -41,7 +39,7 @@ func RestoreReport(tx *store.ReadTx, d *registry.Domain, cause string) *eppxml.R
 		if version.At.Before(r.DelTime) {
 			r.PreData, r.DelTime = data(version.Domain()), version.At
 		}
-		return read < maxRestoreVersions
+		return read < core.MaxWaitingVersions
 	})
 	return r
 }

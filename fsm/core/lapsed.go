@@ -54,16 +54,16 @@ func MissedDeadline(tx *store.ReadTx, d *registry.Domain) time.Time {
 	return end
 }
 
-// maxWaitingVersions covers over 15 years in which a deleted name waits for the bank's statements.
+// MaxWaitingVersions covers over 15 years in which a deleted name waits for the bank's statements.
 // Each look at it adds a version.
-const maxWaitingVersions = 1000
+const MaxWaitingVersions = 1000
 
 // maxVersionsSinceDeletion returns how far back the deletion of a name is looked for.
 func maxVersionsSinceDeletion(tx *store.ReadTx) int {
 	if tx.FeatureLevel() < registry.LevelRedemptionAwaitsBooks {
 		return MaxLaterVersions
 	}
-	return maxWaitingVersions
+	return MaxWaitingVersions
 }
 
 // lastDeletion returns the version since which a name is deleted, and the name as it was before. That is
