@@ -151,7 +151,8 @@ func (r *run) assumptions() []string {
 	lines := []string{
 		"Registrars do nothing: they register, renew, delete and pay nothing. What the registry does by itself happens, such as automatic renewals.",
 		"Staff do nothing, except that they release a held zone at once and confirm the parent's DS records. A freeze stays. Changes need no second person.",
-		"No bank statement arrives, so a direct customer's unpaid name waits for one as long as it may. With statements it can go up to four weeks earlier.",
+		"No bank statement arrives, so a direct customer's unpaid name waits for one as long as it may. " +
+			"It is deleted up to two weeks late, and may stay in redemption until the end.",
 		fmt.Sprintf("The parent of a signed zone changes its DS records %s after it should.", formatSpan(r.job.ParentDelay)),
 		"All nodes run and have all private keys. Stand-in keys of the same kind sign, and publishing takes no time.",
 		fmt.Sprintf("Routine re-signing is computed for the apex and a sample of each zone, which are validated against resolvers' caches. For the rest it is counted: about %d signatures. "+

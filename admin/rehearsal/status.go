@@ -34,10 +34,11 @@ type Node interface {
 // NewNode makes the stand-in node of a copy.
 type NewNode func(Copy) Node
 
-// falseAlerts would fire only because a rehearsal sends and fetches nothing, and its registrars read
-// no messages.
+// falseAlerts would fire only because a rehearsal sends and fetches nothing, its registrars read
+// no messages, and its staff import no bank statements.
 var falseAlerts = []string{
 	"CadastreWebhooksNotSent", "CadastreTrademarkListStale", "CadastreTrademarkReportsLate", "CadastrePollQueueUnread",
+	"CadastreNamesWaitForBooks",
 }
 
 // kindOf returns the kind under which a report lists a finding of the status.

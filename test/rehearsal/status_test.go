@@ -64,6 +64,31 @@ func TestFindingOfAMetric(t *testing.T) {
 	}
 }
 
+func TestStoryMissingStatementsAreNoFinding(t *testing.T) {
+	t.Parallel()
+	const settings = `number_prefix = "INV-"
+seller = {name = "Registry", country = "NL", tax_number = "NL000099998B57", registration_number = "1"}
+tax = {category = "S", rate = "21"}
+bank_account = [{currency = "EUR", iban = "NL91 ABNA 0417 1643 00"}]
+`
+	file := filepath.Join(t.TempDir(), "settings")
+	must(t, os.WriteFile(file, []byte(settings), 0o600))
+	script := houseScript + "+0d billing settings -f " + file + `
++0d tld apply -f p.toml
++0d registrar move acme --to nic
++1d house update domain name-00.example --registrant jd1`
+	report := newWorld(t, setup{names: 1}).rehearse(rehearsal.Job{Days: 35}, script, func(p *registry.TLDPolicy) {
+		p.AutoRenew = false
+		p.DirectEnabled = true
+		p.DirectRenewPriceMinor = 1210
+		p.ExpiryNoticeDays = []uint32{30, 7}
+		p.ExpiryGraceDays = 5
+	})
+	requireFindings(t, report)
+	// The name expires on 11 March, has five days of grace, and waits 14 more for a statement.
+	requireEvents(t, report.Events, "2027-03-30 removal from the zone of name-00.example")
+}
+
 func TestStoryRenewalRate(t *testing.T) {
 	t.Parallel()
 	noRenewal := func(p *registry.TLDPolicy) { p.AutoRenew, p.RedemptionDays, p.PendingDeleteDays = false, 1, 1 }
