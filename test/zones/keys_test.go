@@ -170,6 +170,12 @@ func (s *story) keyFiles(data string, z *zone, k key) []string {
 	return files
 }
 
+// hasPrivateKey reports whether the first node has the key. A node that is killed while it deletes one leaves only its note.
+func (s *story) hasPrivateKey(z *zone, k key) bool {
+	files := s.keyFiles(s.nodes[0].Data, z, k)
+	return slices.ContainsFunc(files, func(file string) bool { return filepath.Ext(file) == ".key" })
+}
+
 // loseNewKey loses a key before it has taken over. No resolver may notice.
 func (s *story) loseNewKey() {
 	z := pick(s, s.zones...)

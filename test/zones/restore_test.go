@@ -84,7 +84,7 @@ func (s *story) restoreFrom(b backup) {
 		saved, at := b.zones[i], s.now
 		z.policy, z.pause, z.served = saved.policy, saved.pause.copy(), saved.served
 		z.isUnconfirmed = true
-		found[z], z.kept = slices.DeleteFunc(slices.Clone(z.known), func(k key) bool { return len(s.keyFiles(s.nodes[0].Data, z, k)) == 0 }), nil
+		found[z], z.kept = slices.DeleteFunc(slices.Clone(z.known), func(k key) bool { return !s.hasPrivateKey(z, k) }), nil
 		z.excuses = append(z.excuses, func(f caches.Fault) bool {
 			return lacksOnlyAnAlgorithm(f) && (wasServedBy(f.Set, at) || wasServedBy(f.KeySet, at))
 		})
@@ -162,7 +162,7 @@ func (s *story) confirmParents() {
 	for _, z := range s.zones {
 		keys := slices.DeleteFunc(s.keys(z), func(k key) bool { return !slices.Contains(keyTags(z.ds), k.Tag) })
 		keys = slices.DeleteFunc(keys, func(k key) bool {
-			isGone := k.State == "restored" && len(s.keyFiles(s.nodes[0].Data, z, k)) == 0
+			isGone := k.State == "restored" && !s.hasPrivateKey(z, k)
 			if isGone && s.CLI("key", "ds-seen", z.name, fmt.Sprint(k.Tag)).Code == 0 {
 				s.t.Fatalf("key %d was confirmed, which cannot sign", k.Tag)
 			}
