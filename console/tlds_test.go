@@ -27,7 +27,7 @@ func (s *site) setPolicyTables(t testing.TB, tld, key, tables string) {
 
 // applyForShop has both registrars apply for shop.test.
 func (s *site) applyForShop(t testing.TB) {
-	s.setPolicyTables(t, "test", "launch_phases", "type = 'landrush'\napplications = true\nends_at = 2027-06-01T00:00:00Z")
+	s.setPolicyTables(t, "test", "launch_phases", "type = 'landrush'\napplications = true\nends_at = 2055-06-01T00:00:00Z")
 	s.epp(t, "registrar-a", "create", "domain", "shop.test", "--phase", "landrush")
 	s.epp(t, "registrar-b", "create", "domain", "shop.test", "--phase", "landrush")
 }
@@ -57,6 +57,8 @@ func TestStoryLoneNodeIsTheHeadline(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1, "--clock", time.Now().UTC().Format(time.RFC3339))
 	s.as(t, "auditor").get("/cluster").is(200).has("This node is alone", "Still working on")
+	s.as(t, "operator").get("/").has("This node is alone")
+	s.as(t, "scoped").get("/").is(200).lacks("This node")
 }
 
 // testCheckPage checks what the tests before it have made.
@@ -142,7 +144,7 @@ func testLaunchPages(t *testing.T, s *site) {
 	c, scoped := s.as(t, "policy"), s.as(t, "scoped")
 	c.get("/launch").has("No phase takes applications now")
 	s.applyForShop(t)
-	all := c.get("/launch?q=sh").has("landrush of .test until 1 Jun 2027", "registrar-a", "registrar-b")
+	all := c.get("/launch?q=sh").has("landrush of .test until 1 Jun 2055", "registrar-a", "registrar-b")
 	one := firstKey(all)
 	other := firstKey(c.get("/launch?after=" + one).lacks(`value="` + one))
 	scoped.get("/launch?status=all").is(200).lacks("shop.test", "landrush")

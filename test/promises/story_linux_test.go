@@ -99,7 +99,8 @@ func TestStoryPromises(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			start := time.Date(2027, 1, 4, 10, 0, 0, 0, time.UTC)
+			// The status judges signatures by the machine's clock, so the story lies far ahead of it.
+			start := time.Date(2055, 1, 4, 10, 0, 0, 0, time.UTC)
 			newStory(startRegistry(t, os.Getenv(lastReleaseVariable), start), seed).play()
 		})
 	}
