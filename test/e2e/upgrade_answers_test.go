@@ -155,6 +155,7 @@ func (k keptAnswers) compare(t *testing.T, n *keptNode, m *upgradeManifest, r ro
 		if strings.HasPrefix(kept.Question, "TOKEN ") && strings.Contains(fmt.Sprint(got), "the token expired at") {
 			continue // a token lasts five years at most, and this says that it is still known
 		}
+		got = k.acceptExpiry(t, kept.Question, want[0].([]any), got.([]any))
 		if n.backup != "" && strings.HasPrefix(kept.Question, "zone export ") {
 			acceptLaterSerial(want[0].([]any), got.([]any))
 		}
