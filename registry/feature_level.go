@@ -11,7 +11,7 @@ import "fmt"
 //	level 6  the third release
 //	level 7  the fourth release
 //	level 8  the fifth release
-//	level 9  not released; each of its rules gets a constant in feature_level9.go
+//	level 9  the sixth release; each of its rules has a constant in feature_level9.go
 const (
 	// MinFeatureLevel is the lowest level of a cluster that this program can take part in.
 	MinFeatureLevel uint32 = 4

@@ -1,6 +1,6 @@
 package registry
 
-// This file has the rules of feature level 9, which is not released. Each gets a constant: the level
+// This file has the rules of feature level 9, that of the sixth release. Each has a constant: the level
 // from which it holds.
 
 // LevelOutageKeepsDrops tells outages from holds. An outage then moves the purge of a name in
