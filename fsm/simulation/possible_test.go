@@ -32,7 +32,8 @@ func (w *world) checkEnding() {
 	if w.closeCases() {
 		w.checkErased(w.findMentions(), w.is, " and all cases closed")
 	}
-	if !w.clearTheWay() {
+	cleared := map[string]bool{}
+	if !w.clearTheWay(cleared) {
 		return
 	}
 	for _, step := range []struct {
@@ -40,6 +41,7 @@ func (w *world) checkEnding() {
 		try  func(*registry.Domain) *fsmpb.Result
 	}{{"renewed", w.tryRenewal}, {"transferred", w.tryTransfer}, {"corrected", w.tryCorrection}} {
 		for _, name := range w.is.domains.keys {
+			w.clearRestoredNames(cleared)
 			d := w.is.domains.get(name)
 			if d == nil || !isLiving(d) || d.Statuses.Has(registry.StatusPendingCreate) {
 				continue
@@ -78,7 +80,8 @@ func (w *world) insist(actor *fsmpb.Actor, body proto.Message, verb string) *fsm
 
 // clearTheWay lifts rules, freezes, locks and statuses, ends what waits, and gives registrars their
 // rights and money. It reports false if nobody is left who could approve that.
-func (w *world) clearTheWay() bool {
+// It adds the living names to cleared.
+func (w *world) clearTheWay(cleared map[string]bool) bool {
 	staff := func(body proto.Message, verb string) { w.insist(operator(root), body, verb) }
 	if staff(&fsmpb.ApprovalRules{}, "approval_rules"); len(w.is.rules.Groups) > 0 {
 		return false
@@ -100,6 +103,7 @@ func (w *world) clearTheWay() bool {
 		staff(&fsmpb.RegistrarUpdate{Id: string(r.ID), DepositMinor: new(int64(plenty))}, "registrar_update")
 	}
 	for _, name := range w.is.domains.keys {
+		cleared[name] = w.hasLivingName(name)
 		w.clearName(name)
 	}
 	for _, c := range w.is.contacts.rows {
@@ -114,6 +118,22 @@ func (w *world) clearTheWay() bool {
 		}
 	}
 	return true
+}
+
+// clearRestoredNames clears the names that a waiting payment has restored since clearTheWay: a registrar
+// cannot lift the statuses of a deleted name. No living name is cleared twice, which could hide a wrong status.
+func (w *world) clearRestoredNames(cleared map[string]bool) {
+	for _, name := range w.is.domains.keys {
+		if !cleared[name] && w.hasLivingName(name) {
+			cleared[name] = true
+			w.clearName(name)
+		}
+	}
+}
+
+func (w *world) hasLivingName(name string) bool {
+	d := w.is.domains.get(name)
+	return d != nil && isLiving(d)
 }
 
 func (w *world) clearName(name string) {
