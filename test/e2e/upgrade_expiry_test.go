@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"cadastre/registry"
 )
 
 // keptProposalLifetime is the lapse_days of the kept approval rules.
@@ -38,6 +40,7 @@ func (k keptAnswers) acceptExpiry(t *testing.T, question string, kept, got []any
 	return got
 }
 
+// removeExpiredInvitations leaves nil in their place, so that the comparison requires their absence.
 func removeExpiredInvitations(t *testing.T, people []any) {
 	t.Helper()
 	for _, item := range people {
@@ -49,13 +52,13 @@ func removeExpiredInvitations(t *testing.T, people []any) {
 		until, err := time.Parse(time.RFC3339, text)
 		noError(t, err)
 		if until.Before(time.Now()) {
-			delete(person, "invited_by")
-			delete(person, "invited_until")
+			person["invited_by"] = nil
+			person["invited_until"] = nil
 		}
 	}
 }
 
-// overdueProposals returns the numbers of the kept proposals that are old enough to lapse.
+// overdueProposals returns the numbers of the waiting proposals of staff that are old enough to lapse.
 func (k keptAnswers) overdueProposals(t *testing.T) map[string]bool {
 	t.Helper()
 	overdue := map[string]bool{}
@@ -65,11 +68,14 @@ func (k keptAnswers) overdueProposals(t *testing.T) map[string]bool {
 		}
 		var proposals []struct {
 			Number json.Number
+			Group  registry.ApprovalGroup
+			State  registry.ProposalState
 			At     time.Time
 		}
 		noError(t, json.Unmarshal(kept.Answers[keptStopped], &proposals))
 		for _, p := range proposals {
-			overdue[p.Number.String()] = time.Since(p.At) >= keptProposalLifetime
+			canLapse := p.State == registry.ProposalWaits && p.Group != registry.ApproveRegistration
+			overdue[p.Number.String()] = canLapse && time.Since(p.At) >= keptProposalLifetime
 		}
 	}
 	return overdue
