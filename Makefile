@@ -98,9 +98,9 @@ freeze-level: ## Keep the log's language as that of feature level LEVEL, before 
 RECORDED_TESTS = ./fsm ./fsm/model ./fsm/house ./fsm/billing ./query/invoice ./admin/bankfile ./escrow/migration
 
 .PHONY: upgrade-data
-upgrade-data: ## Keep data of release RELEASE, which the present sources must be: folders, backups, answers, and the logs of the tests.
+upgrade-data: ## Keep data of release RELEASE, which the present sources must be: folders, backups, a recovery file, answers, and the logs of the tests; as root.
 	@test -n "$(RELEASE)" || { echo "say which: make upgrade-data RELEASE=COMMIT [PROGRAM=/path/to/its/cadastre]"; exit 2; }
-	CADASTRE_UPGRADE_DATA=$(CURDIR)/testdata/upgrade/$(RELEASE) CADASTRE_UPGRADE_PROGRAM=$(PROGRAM) $(GO) test ./test/e2e -run '^TestMakeUpgradeData$$' -count 1 -v -timeout $(TEST_TIMEOUT)
+	CADASTRE_UPGRADE_DATA=$(CURDIR)/testdata/upgrade/$(RELEASE) CADASTRE_TEST_BINARY=$(PROGRAM) $(GO) test ./test/e2e -run '^TestMakeUpgrade' -count 1 -v -timeout $(TEST_TIMEOUT)
 	@if [ -z "$(PROGRAM)" ]; then set -e; rm -f testdata/upgrade/$(RELEASE)/*.jsonl.gz; \
 	  logs=$$(mktemp -d); trap 'rm -r $$logs' EXIT; mkdir $$logs/log $$logs/simulation; \
 	  CADASTRE_KEEP_LOG=$$logs/log $(GO) test $(RECORDED_TESTS) -skip '^Test(KeptLogs$$|Make|StoryBooksOfReleases|StoryUBL|StoryFollowSixtyDays|Migration|TaxOfSales)' -count 1 -timeout $(TEST_TIMEOUT); \

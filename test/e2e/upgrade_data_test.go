@@ -27,9 +27,8 @@ const (
 	upgradeDir = "../../testdata/upgrade"
 	// maxUpgradeDataBytes keeps the folders of all releases small beside the sources.
 	maxUpgradeDataBytes = 1 << 20
-	// makeUpgradeVariable and upgradeProgramVariable are set by `make upgrade-data`.
-	makeUpgradeVariable    = "CADASTRE_UPGRADE_DATA"
-	upgradeProgramVariable = "CADASTRE_UPGRADE_PROGRAM"
+	// makeUpgradeVariable is set by `make upgrade-data`.
+	makeUpgradeVariable = "CADASTRE_UPGRADE_DATA"
 )
 
 // The kept data of a release: the data folder of a node that was stopped and of one that was killed, and a
@@ -87,19 +86,21 @@ const (
 	keptPremiumClass = "tier 1"
 )
 
-// TestMakeUpgradeData keeps data of a release; `make upgrade-data` runs it.
-func TestMakeUpgradeData(t *testing.T) {
+// newReleaseDir returns the directory that `make upgrade-data` is filling.
+func newReleaseDir(t *testing.T) string {
+	t.Helper()
 	out := os.Getenv(makeUpgradeVariable)
 	if out == "" {
 		t.Skipf("SKIPPED: only for `make upgrade-data` (%s is not set)", makeUpgradeVariable)
 	}
-	binary := os.Getenv(upgradeProgramVariable)
-	if binary == "" {
-		binary = program(t)
-	}
-	if err := os.MkdirAll(out, 0o755); err != nil {
-		t.Fatal(err)
-	}
+	noError(t, os.MkdirAll(out, 0o755))
+	return out
+}
+
+// TestMakeUpgradeData keeps data of a release; `make upgrade-data` runs it.
+func TestMakeUpgradeData(t *testing.T) {
+	out := newReleaseDir(t)
+	binary := program(t)
 	s := useEveryFeature(t, binary)
 	c, folder := s.c, t.TempDir()
 	m := upgradeManifest{Held: map[string]heldAnswer{}, HasStaff: true, HasFeatures: true, HasInterrupted: true, HasCountry: true, APIToken: s.values["api_token"]}

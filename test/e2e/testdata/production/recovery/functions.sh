@@ -23,6 +23,23 @@ copied_until() { date -d "$(cadastre status --json | grep -oP '"state_at": ?"\K[
 is_copied() { (($(copied_until) > $1)); }
 await_copy() { soon is_copied "$(date +%s%3N)"; }
 
+make_sftp_keys() {
+	ssh-keygen -q -t ed25519 -N '' -C storage -f /run/storage/host
+	ssh-keygen -q -t ed25519 -N '' -C registry -f backup-login
+	cp backup-login.pub /run/storage/authorized
+}
+
+# start_sftp has OpenSSH serve /run/storage/backups at sftp://depot@10.53.0.9/~/backups.
+start_sftp() {
+	useradd --system --password '*' --home-dir /run/storage depot
+	mkdir -p /run/storage/backups
+	chown -R depot /run/storage/backups
+	mkdir -m 755 /run/sshd
+	/usr/sbin/sshd -f /dev/null -h /run/storage/host -o ListenAddress=10.53.0.9 -o StrictModes=no -o PasswordAuthentication=no \
+		-o AuthorizedKeysFile=/run/storage/authorized -o 'Subsystem=sftp internal-sftp' -o ForceCommand=internal-sftp
+	soon test -s /run/sshd.pid
+}
+
 # describe_registry NODES FLAGS... writes registry.toml, without the services that need other servers.
 describe_registry() {
 	cadastre init --tld example --country NL --name Registry --address 'Quay 1, 6811 AA, Arnhem' --email desk@registry.test \

@@ -1,13 +1,6 @@
 # Starts OpenSSH's server and a registry of one node that sends its backups there.
-ssh-keygen -q -t ed25519 -N '' -f /run/storage/host
-ssh-keygen -q -t ed25519 -N '' -f backup-login
-cp backup-login.pub /run/storage/authorized
-useradd --system --password '*' --home-dir /run/storage depot
-install -d -o depot /run/storage/backups
-mkdir -m 755 /run/sshd
-/usr/sbin/sshd -f /dev/null -h /run/storage/host -o ListenAddress=10.53.0.9 -o StrictModes=no -o PasswordAuthentication=no \
-	-o AuthorizedKeysFile=/run/storage/authorized -o 'Subsystem=sftp internal-sftp' -o ForceCommand=internal-sftp
-soon test -s /run/sshd.pid
+make_sftp_keys
+start_sftp
 
 describe_registry 10.53.0.1 --backup 'sftp://depot@10.53.0.9/~/backups' --backup-host-key "$(cat /run/storage/host.pub)"
 cadastre setup -f registry.toml
