@@ -11,6 +11,20 @@ DEMO_DIR ?= dev-data
 FILL_DIR ?= fill-data
 FILL_DOMAINS ?= 1000000
 
+# The newest Go with which the tests have passed. A library of Pebble does not compile with a Go that it does not know, so a
+# newer release is replaced by this one, which the go command downloads. GOTOOLCHAIN in the environment overrides that.
+TESTED_GO := go1.27.3
+# go-minor turns a version such as go1.27.3 or go1.28rc1 into the number of its release, 27 or 28.
+go-minor = $(shell sed -n 's/^[^0-9]*1\.\([0-9]*\).*/\1/p' <<<'$(1)')
+INSTALLED_GO := $(shell GOTOOLCHAIN=local $(GO) env GOVERSION 2>/dev/null)
+ifeq ($(filter-out auto,$(GOTOOLCHAIN)),)
+ifneq ($(shell [ 0$(call go-minor,$(INSTALLED_GO)) -gt $(call go-minor,$(TESTED_GO)) ] && echo newer),)
+override GOTOOLCHAIN := $(TESTED_GO)
+export GOTOOLCHAIN
+$(warning Using $(TESTED_GO), because the installed $(INSTALLED_GO) is not tested; GOTOOLCHAIN=local overrides this.)
+endif
+endif
+
 # All targets compile with the same flags, so that they share the build cache, also between clones. The tag leaves out a C library
 # of Pebble that the store does not use. Debug information is left out: stack traces and profiles need none, and `go build` adds it.
 BUILD_FLAGS := -trimpath -tags=pebblegozstd -gcflags=all=-dwarf=false -ldflags=-w

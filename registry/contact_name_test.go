@@ -5,6 +5,7 @@ import (
 	"unicode"
 
 	"golang.org/x/text/unicode/norm"
+	"golang.org/x/text/unicode/rangetable"
 
 	"cadastre/registry"
 )
@@ -38,13 +39,14 @@ func TestNamesAreFoundWhateverTheKeyboard(t *testing.T) {
 
 // TestFoldingIsThatOfUnicode compares with the tables of Go, for all letters of Unicode 15.
 func TestFoldingIsThatOfUnicode(t *testing.T) {
+	frozen := rangetable.Assigned("15.0.0") // the toolchain may know later letters
 	n := 0
 	for r := rune('A'); r < 0x20000; r++ {
-		if !unicode.Is(unicode.L, r) || !norm.NFC.IsNormalString(string(r)) {
+		if !unicode.Is(frozen, r) || !unicode.Is(unicode.L, r) || !norm.NFC.IsNormalString(string(r)) {
 			continue
 		}
 		other := unicode.SimpleFold(r)
-		if other == r || unicode.Is(unicode.M, other) {
+		if other == r || !unicode.Is(frozen, other) || unicode.Is(unicode.M, other) {
 			continue
 		}
 		n++

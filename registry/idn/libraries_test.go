@@ -9,6 +9,7 @@ import (
 	"golang.org/x/net/idna"
 	"golang.org/x/text/secure/bidirule"
 	"golang.org/x/text/unicode/norm"
+	"golang.org/x/text/unicode/rangetable"
 
 	"cadastre/registry/idn"
 )
@@ -35,17 +36,21 @@ func randomLabel(random *rand.Rand) string {
 }
 
 // TestAgainstLibraries: what the tables of Unicode 15 say of joiners, directions and Punycode is
-// what the libraries of that version say.
+// what the libraries say of the characters of that version.
 func TestAgainstLibraries(t *testing.T) {
-	if unicode.Version != "15.0.0" || idna.UnicodeVersion != "15.0.0" {
-		t.Skipf("SKIPPED: this toolchain has Unicode %s; labels are judged by 15.0.0 and compared with one that has it", unicode.Version)
-	}
+	frozen := rangetable.Assigned("15.0.0")
 	random := rand.New(rand.NewPCG(5891, 0))
 	joiners := idna.New(idna.ValidateLabels(true), idna.CheckJoiners(true))
 	accepted, joined := 0, 0
 	for range 60000 {
 		u := randomLabel(random)
 		got := idn.CheckULabel(u)
+		if strings.ContainsFunc(u, func(r rune) bool { return !unicode.Is(frozen, r) }) {
+			if got == nil {
+				t.Fatalf("%+q is taken, although Unicode 15 lacks one of its characters", u)
+			}
+			continue
+		}
 		text := ""
 		if got != nil {
 			text = got.Error()

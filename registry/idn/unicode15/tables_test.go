@@ -2,7 +2,9 @@ package unicode15_test
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"flag"
+	"fmt"
 	"maps"
 	"os"
 	"slices"
@@ -25,18 +27,33 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// requireVersion skips a test that compares with libraries of another version.
-func requireVersion(t *testing.T) {
-	t.Helper()
-	if unicode.Version != "15.0.0" || norm.Version != "15.0.0" || bidi.UnicodeVersion != "15.0.0" || idna.UnicodeVersion != "15.0.0" {
-		t.Skipf("SKIPPED: this toolchain has Unicode %s; the tables are of 15.0.0 and compared with one that has it", unicode.Version)
+const frozenVersion = "15.0.0"
+
+// TestTables wants the tables to stay as they were released. A toolchain that has the frozen version
+// of Unicode also makes them anew, which no later one can.
+func TestTables(t *testing.T) {
+	released := map[string]string{
+		"compositions.bin":   "668ef9284e09d09cad56f811f6ebfa094e537a909e95c912ec4c11a467d09b8a",
+		"decompositions.bin": "996474ab2e4b2a716a23f7b709ca011aded137b36391d8b8a7715312ae413915",
+		"lower.bin":          "3f8630d75c7e80f11e54a376587efc6455214907aa150a51660a1873da350cda",
+		"properties.bin":     "eeb1a59f7a4c2ccf887eeeee7952efa682e2f59d10f056a82040033f16441dd3",
+		"scripts.txt":        "a20f53e0fd667fbee28c1cd59f0d171428e470e979ba9fbc399dfefa9574025c",
+	}
+	for file, want := range released {
+		content, err := os.ReadFile(file)
+		if got := fmt.Sprintf("%x", sha256.Sum256(content)); err != nil || got != want {
+			t.Errorf("%s has changed, so this program would judge names differently from earlier releases: %v", file, err)
+		}
+	}
+	versions := []string{unicode.Version, norm.Version, bidi.UnicodeVersion, idna.UnicodeVersion}
+	if slices.Equal(slices.Compact(versions), []string{frozenVersion}) {
+		compareWithToolchain(t)
 	}
 }
 
-// TestTables makes the tables from the toolchain and the libraries, and compares them with the ones
-// that are kept.
-func TestTables(t *testing.T) {
-	requireVersion(t)
+// compareWithToolchain makes the tables from the toolchain and the libraries, and compares them with
+// the ones that are kept.
+func compareWithToolchain(t *testing.T) {
 	scripts := slices.Sorted(maps.Keys(unicode.Scripts))
 	made := map[string][]byte{
 		"scripts.txt":    []byte(strings.Join(scripts, "\n") + "\n"),

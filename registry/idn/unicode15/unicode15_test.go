@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"golang.org/x/text/unicode/norm"
+	"golang.org/x/text/unicode/rangetable"
 
 	"cadastre/registry/idn/unicode15"
 )
@@ -29,14 +30,25 @@ func text(random *rand.Rand) string {
 	return b.String()
 }
 
-// TestAgainstLibraries compares what is computed from the tables with libraries of the same
-// version.
+// withoutLaterCharacters leaves out the characters that only the toolchain's version of Unicode has.
+func withoutLaterCharacters(s string) string {
+	frozen := rangetable.Assigned(frozenVersion)
+	present := rangetable.Assigned(norm.Version)
+	return strings.Map(func(r rune) rune {
+		if unicode.Is(present, r) && !unicode.Is(frozen, r) {
+			return -1
+		}
+		return r
+	}, s)
+}
+
+// TestAgainstLibraries compares what is computed from the tables with the libraries. Later versions of
+// Unicode normalise the earlier characters in the same way.
 func TestAgainstLibraries(t *testing.T) {
-	requireVersion(t)
 	random := rand.New(rand.NewPCG(15, 0))
 	normal := 0
 	for range 40000 {
-		s := text(random)
+		s := withoutLaterCharacters(text(random))
 		if random.IntN(2) == 0 {
 			s = norm.NFC.String(s)
 		}
@@ -61,7 +73,6 @@ func TestAgainstLibraries(t *testing.T) {
 }
 
 func TestSpaces(t *testing.T) {
-	requireVersion(t)
 	for r := rune(0); r <= unicode.MaxRune; r++ {
 		if got, want := unicode15.IsSpace(r), unicode.IsSpace(r); got != want {
 			t.Errorf("%U is white space: %v, want %v", r, got, want)
