@@ -9,8 +9,11 @@ TEST_TIMEOUT := 60m
 # How many packages are tested at once: more than there are processors, since clusters wait most of the time.
 PROCESSORS := $(shell getconf _NPROCESSORS_ONLN)
 TEST_PACKAGES := $(shell echo $$(($(PROCESSORS) * 2)))
+# Within `make later`, the tests are linked with its clock, and those that it names are left out.
+LATER_LINK_FLAG := $(if $(CADASTRE_TEST_DAYS_AHEAD), -X=time.daysAhead=$(CADASTRE_TEST_DAYS_AHEAD))
+LATER_SKIP = $(if $(CADASTRE_TEST_DAYS_AHEAD),|$(LATER_PATTERN))
 # Linking a hundred test programs is a third of `make test`. On Linux, Go's linker can do that without the C compiler, which is faster.
-TEST_LINK_FLAGS := $(if $(filter Linux,$(shell uname -s)),-ldflags='-w -linkmode=internal')
+TEST_LINK_FLAGS := $(if $(filter Linux,$(shell uname -s)),-ldflags='-w -linkmode=internal$(LATER_LINK_FLAG)')
 # The program that tests run. Its version names no commit, as in the manual's examples.
 TEST_PROGRAM := bin/test/cadastre
 
@@ -38,7 +41,7 @@ check: ## What .ci/run runs, without installing programs, and with skips allowed
 	$(MAKE) --no-print-directory --keep-going test test-full test-stories lint python-types tidy-check generate-check
 
 # The slowest packages are named first, so that none of them is left to run alone, and those that wait alternate with those that compute.
-SHORT_TESTS = -short -parallel 6 -run '.' -skip '$(OTHER_TESTS)' \
+SHORT_TESTS = -short -parallel 6 -run '.' -skip '$(OTHER_TESTS)$(LATER_SKIP)' \
   ./raftnode ./fsm ./zone/publisher ./node ./store ./dnsedge ./epp ./cluster/... ./test/... ./outbox/... ./escrow/... ./zone/... ./...
 
 .PHONY: test
@@ -59,7 +62,7 @@ STORY := .
 # one on its subject. They are patterns of go test without the prefix TestStory.
 LONG_STORIES := CSKRollsBehindKnot RemedyOfEvenVoters \
   Outage$$ LiveThroughAYear CustomersKeepAccessAfterUpgrade KnotHoldsBackABadSignature BuildsWithoutCgo \
-  RollingUpgrade/^(afb50ce|fb4324b|b827c055|b84304e0) UpgradeData/./^(stopped|incremental) StatesOfReleases/_log-[2-9] \
+  RollingUpgrade/^(afb50ce|fb4324b|b827c055|b84304e0|d0114b55) UpgradeData/./^(stopped|incremental) StatesOfReleases/_log-[2-9] \
   InputLimits ErasureAfterUpgrade EventsOutlastLeaders TheftIsNoticedAndUndone WeeklyTestsSurviveKills APISchemathesis \
   EveryPage/^hides_what Portal$$ NationalRegistry RehearsalBesideAPreview RegistrarFromInvitation
 LONG_PATTERN = $(subst $() ,|,$(addprefix ^TestStory,$(LONG_STORIES)))
@@ -72,7 +75,7 @@ STORIES = -run '^TestStory.*($(STORY))' $(STORY_PACKAGES)
 # Nodes that wait for a processor still use it for their timers, so more packages at once would take longer.
 test-stories long-stories race-stories: TEST_PACKAGES := $(shell echo $$(($(PROCESSORS) * 3 / 2)))
 test-stories: test-program ## Run the stories: the long tests of whole clusters and of the console. STORY=Backup chooses some.
-	@$(call go-test,$(if $(filter .,$(STORY)),-skip '$(LONG_PATTERN)') $(STORIES))
+	@$(call go-test,$(if $(filter .,$(STORY)),-skip '$(LONG_PATTERN)$(LATER_SKIP)') $(STORIES))
 
 # MANUAL=1 renews the screenshots of docs/.
 .PHONY: test-console
@@ -127,7 +130,7 @@ OWN_CGO_ENTRY = -gcflags=cadastre/cmd/cadastre=-D=$(firstword $(shell pwd | cksu
 
 .PHONY: lint
 lint: linter ## Check format and the size of files, and run the linters on all code, tests included.
-	@unformatted=$$(gofmt -s -l $$(git ls-files '*.go')); if [ -n "$$unformatted" ]; then echo "not gofmt-ed: $$unformatted"; exit 1; fi
+	@unformatted=$$($$($(GO) env GOROOT)/bin/gofmt -s -l $$(git ls-files '*.go')); if [ -n "$$unformatted" ]; then echo "not gofmt-ed: $$unformatted"; exit 1; fi
 	@large=$$(git ls-files -z | xargs -0 -r du -k | awk '$$1 > 1024'); if [ -n "$$large" ]; then echo "above 1 MB, no source: $$large"; exit 1; fi
 	GOFLAGS="$$GOFLAGS $(OWN_CGO_ENTRY)" $(LINTER) run ./...
 	@$(MAKE) --no-print-directory deadcode
@@ -153,14 +156,14 @@ generate-check: generators ## Check that the protobuf code is what `make generat
 # The other checks.
 
 # The parts of check-all. Each is also a target. Those with new seeds come first, since they are the most likely to fail.
-PARTS := simulation model promises customers imports undo people zones unattended long-stories race race-stories test-escrow test-migration test-night package-test test-systemd test-container \
+PARTS := simulation model promises customers imports undo people zones unattended later long-stories race race-stories test-escrow test-migration test-night package-test test-systemd test-container \
   test-recovery dns-diff fuzz-short fuzz-responder zone-years work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
 # The stories that check-all runs under the race detector: parts of their names.
 RACE_STORIES := APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica RaiseLevelAsks \
   Operate DevJoin DevManualClock BadInputIs Hangup ForeignClients PagesOfOperations Filter ChainsChange NoListHas
 # The sizes with which check-all runs the parts that would take hours. For other sizes, run a part as a target.
 SHORT_SIZES := SIMULATION_COMMANDS=50000 MODEL_COMMANDS=2000 FUZZ_TIME=5s MUTATIONS=5000000 YEARS_SEEDS=4 YEARS_EACH=10 WORK_OBJECTS=20000 \
-  API_EXAMPLES=10 UNATTENDED_YEARS=5 SOAK_TIME=45s STORY='$(subst $() ,|,$(RACE_STORIES))'
+  API_EXAMPLES=10 UNATTENDED_YEARS=5 LATER_YEARS=5 SOAK_TIME=45s STORY='$(subst $() ,|,$(RACE_STORIES))'
 
 # These parts run beside the others, because most parts leave a processor idle much of the time.
 SECOND_LANE := race race-stories simulation model fuzz-short fuzz-responder zone-years work
@@ -312,6 +315,26 @@ UNATTENDED_YEARS ?= 11
 unattended: TEST_TIMEOUT := 180m
 unattended: test-program ## Leave three nodes alone for UNATTENDED_YEARS of a shifted wall clock, and replace the CA in its last year; on Linux.
 	@$(call go-test,-count 1 -run '^TestUnattended$$' ./test/e2e -unattended-years $(UNATTENDED_YEARS))
+
+# `make later` runs the tests once for each of these numbers of years ahead.
+LATER_YEARS ?= 1 5
+LATER_DIR := bin/later
+# It leaves out the tests that depend on the clock of a program that is not built from this module, such as a resolver or a TLS client,
+OTHER_CLOCK_TESTS := None
+# and those that depend on the dates that the kernel gives to files. All are whole names without the prefix Test.
+FILE_DATE_TESTS := None
+LATER_PATTERN = $(subst $() ,|,$(patsubst %,^Test%$$,$(OTHER_CLOCK_TESTS) $(FILE_DATE_TESTS)))
+
+.PHONY: later
+later: api-tools ubl-rules ## Run the tests and stories with the wall clock ahead by each of the LATER_YEARS; on Linux.
+	@echo "Left out for another program's clock: $(OTHER_CLOCK_TESTS)"
+	@echo "Left out for the dates of files: $(FILE_DATE_TESTS)"
+	@rm -rf $(LATER_DIR) && mkdir -p $(LATER_DIR) && $(GO) run ./test/wallclock/overlay $(LATER_DIR) >$(LATER_DIR)/environment
+	@. $(LATER_DIR)/environment; status=0; for years in $(LATER_YEARS); do days=$$((years * 365)); echo "$$days days ahead"; \
+	  GOFLAGS="$$GOFLAGS -ldflags=-X=time.daysAhead=$$days" CADASTRE_TEST_DAYS_AHEAD=$$days \
+	    $(MAKE) --no-print-directory --keep-going $(LATER_TARGETS) TEST_PROGRAM=$(LATER_DIR)/cadastre STORY=. || status=1; \
+	done; exit $$status
+LATER_TARGETS := test test-stories
 
 WORK_OBJECTS ?= 100000
 

@@ -2,35 +2,14 @@ package e2e
 
 import (
 	"encoding/binary"
-	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
-	"cadastre/test/clitest"
+	"cadastre/test/wallclock"
 )
-
-// offsetSource is added to package time. Processes share the offset through a mapped file.
-const offsetSource = `
-var testOffset = mapTestOffset()
-
-func mapTestOffset() *int64 {
-	name, _ := syscall.Getenv("CADASTRE_TEST_CLOCK")
-	file, err := syscall.Open(name, syscall.O_RDONLY, 0)
-	if err != nil {
-		return new(int64) // a child with an environment of its own
-	}
-	defer syscall.Close(file)
-	page, err := syscall.Mmap(file, 0, 8, syscall.PROT_READ, syscall.MAP_SHARED)
-	if err != nil {
-		panic(err)
-	}
-	return (*int64)(unsafe.Pointer(unsafe.SliceData(page)))
-}
-`
 
 // shiftedClock is the wall clock of a specially built program. Its timers run as usual.
 type shiftedClock struct {
@@ -43,7 +22,7 @@ func newShiftedClock(t *testing.T) *shiftedClock {
 	file, err := os.Create(filepath.Join(t.TempDir(), "clock"))
 	noError(t, err)
 	t.Cleanup(func() { noError(t, file.Close()) })
-	t.Setenv("CADASTRE_TEST_CLOCK", file.Name())
+	t.Setenv(wallclock.Variable, file.Name())
 	c := &shiftedClock{file: file}
 	noError(t, c.advance(0))
 	return c
@@ -60,35 +39,21 @@ func (c *shiftedClock) advance(d time.Duration) error {
 // buildShifted builds the program that follows a shiftedClock. This compiles every package anew.
 func buildShifted(t *testing.T) string {
 	t.Helper()
-	root, err := exec.CommandContext(t.Context(), "go", "env", "GOROOT").Output()
-	noError(t, err)
-	timeDir := filepath.Join(strings.TrimSpace(string(root)), "src", "time")
-	const head = "package time\nimport (\"syscall\"; \"unsafe\")\n"
-	files := map[string]string{filepath.Join(timeDir, "offset.go"): clitest.TempFile(t, "offset.go", head+offsetSource)}
-	for _, edit := range []struct{ file, from, to string }{
-		{filepath.Join(timeDir, "time.go"), "mono := runtimeNow()", "mono := runtimeNow(); sec += *testOffset"},
+	edits := []wallclock.Edit{
 		// Time since boot passes too, or else the leader would take the wall clock for wrong.
-		{"../../raftnode/clock_linux.go", "now.Nano()", "time.Now().UnixNano()"},
+		{File: "../../raftnode/clock_linux.go", From: "now.Nano()", To: "time.Now().UnixNano()"},
 		// So do the time between ticks, and that for which a rule of the status has been met.
-		{"../../zone/publisher/ticker.go", "compared = t.now()", "compared = t.now().Round(0)"},
-		{"../../node/watch.go", "Sample(time.Now()", "Sample(time.Now().Round(0)"},
+		{File: "../../zone/publisher/ticker.go", From: "compared = t.now()", To: "compared = t.now().Round(0)"},
+		{File: "../../node/watch.go", From: "Sample(time.Now()", To: "Sample(time.Now().Round(0)"},
 		// An election during a step leaves the new leader wrong by that step, which the voters must be able to correct.
-		{"../../raftnode/clock.go", "maxUnconfirmedLeap = 3 *", "maxUnconfirmedLeap = 30 *"},
-	} {
-		path, err := filepath.Abs(edit.file)
-		noError(t, err)
-		source, err := os.ReadFile(path)
-		noError(t, err)
-		if strings.Count(string(source), edit.from) != 1 {
-			t.Fatalf("%s no longer has %q once", path, edit.from)
-		}
-		files[path] = clitest.TempFile(t, "edited.go", strings.Replace(string(source), edit.from, edit.to, 1))
+		{File: "../../raftnode/clock.go", From: "maxUnconfirmedLeap = 3 *", To: "maxUnconfirmedLeap = 30 *"},
 	}
-	overlay, err := json.Marshal(map[string]any{"Replace": files})
+	overlay, err := wallclock.WriteOverlay(t.Context(), t.TempDir(), edits...)
 	noError(t, err)
 	built := filepath.Join(t.TempDir(), "cadastre")
-	build := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", built,
-		"-overlay", clitest.TempFile(t, "overlay.json", string(overlay)), "cadastre/cmd/cadastre")
+	build := exec.CommandContext(t.Context(), filepath.Join(overlay.GOROOT, "bin", "go"),
+		"build", "-buildvcs=false", "-o", built, "-overlay", overlay.File, "cadastre/cmd/cadastre")
+	build.Env = append(os.Environ(), "GOROOT="+overlay.GOROOT)
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
