@@ -24,5 +24,5 @@ func LevelsWithout(fields map[string]string) (*Levels, error) {
 	if err != nil {
 		return nil, err
 	}
-	return readLevels(first, level5, level6, level7, level8)
+	return readLevels(first, level5, level6, level7, level8, level9)
 }

@@ -43,6 +43,11 @@ var level7 []byte
 //go:embed levels/level8.binpb
 var level8 []byte
 
+// level9 is the same for feature level 9, of the sixth release.
+//
+//go:embed levels/level9.binpb
+var level9 []byte
+
 // Levels tells which feature level a command needs. What is in none of the frozen
 // languages needs the level of this program.
 type Levels struct {
@@ -50,7 +55,7 @@ type Levels struct {
 }
 
 // NewLevels reads the languages of the levels before the present one.
-func NewLevels() (*Levels, error) { return readLevels(level4, level5, level6, level7, level8) }
+func NewLevels() (*Levels, error) { return readLevels(level4, level5, level6, level7, level8, level9) }
 
 func readLevels(languages ...[]byte) (*Levels, error) {
 	levels := &Levels{}

@@ -11,12 +11,13 @@ import "fmt"
 //	level 6  the third release
 //	level 7  the fourth release
 //	level 8  the fifth release
-//	level 9  the sixth release; each of its rules has a constant in feature_level9.go
+//	level 9  the sixth release
+//	level 10 not released; each of its rules gets a constant in feature_level10.go
 const (
 	// MinFeatureLevel is the lowest level of a cluster that this program can take part in.
 	MinFeatureLevel uint32 = 4
 	// MaxFeatureLevel is the highest, and that of a new cluster.
-	MaxFeatureLevel uint32 = 9
+	MaxFeatureLevel uint32 = 10
 	// Level5 is that from which on the rules hold that were corrected or added since the first release.
 	Level5 uint32 = 5
 	// Level6 is that of the third release.

@@ -64,7 +64,7 @@ LONG_STORIES := CSKRollsBehindKnot RemedyOfEvenVoters \
   Outage$$ LiveThroughAYear CustomersKeepAccessAfterUpgrade KnotHoldsBackABadSignature BuildsWithoutCgo \
   RollingUpgrade/^(afb50ce|fb4324b|b827c055|b84304e0|d0114b55) UpgradeData/./^(stopped|incremental) StatesOfReleases/_log-[2-9] \
   InputLimits ErasureAfterUpgrade EventsOutlastLeaders TheftIsNoticedAndUndone WeeklyTestsSurviveKills APISchemathesis \
-  EveryPage/^hides_what Portal$$ NationalRegistry RehearsalBesideAPreview RegistrarFromInvitation
+  EveryPage/^hides_what Portal$$ NationalRegistry RehearsalBesideAPreview RegistrarFromInvitation NewFieldsDoNotReachOldNodes
 LONG_PATTERN = $(subst $() ,|,$(addprefix ^TestStory,$(LONG_STORIES)))
 
 # Stories also wait, so four of a package run at once. The packages that take longest begin.

@@ -46,9 +46,7 @@ func (s *story) endFault(f fault) {
 		}
 		return nil
 	})
-	if s.isUpgraded() { // the last release's findings have no keys
-		s.awaitFinding(`^Node\w+/` + f.node)
-	}
+	s.awaitFinding(`^Node\w+/` + f.node)
 	s.changePrices()
 	s.require(f.end())
 	s.failed = nil

@@ -167,15 +167,11 @@ func (r *registry) run(args ...string) (string, error) {
 	return result.Stdout, err
 }
 
-// isUpgraded reports whether staff have the present command line.
-func (r *registry) isUpgraded() bool { return r.program == os.Getenv(programVariable) }
-
 // operate runs a command of staff. They list all nodes, with those that have failed first and the others in turn.
-// The last release's command line stays with the first node that answers, so it is given only the sound ones.
 func (r *registry) operate(args ...string) (string, error) {
 	var addresses []string
 	for _, n := range r.cluster.Info().Nodes {
-		if r.isUpgraded() && slices.Contains(r.failed, n.ID) {
+		if slices.Contains(r.failed, n.ID) {
 			addresses = append(addresses, n.Admin)
 		}
 	}

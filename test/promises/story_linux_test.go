@@ -25,8 +25,8 @@ var (
 )
 
 const (
-	// lastRelease is the commit of 0.5.0. If the variable is set, it names a program that was built from it.
-	lastRelease         = "d0114b55"
+	// lastRelease is the commit of 0.6.0. If the variable is set, it names a program that was built from it.
+	lastRelease         = "50136766"
 	lastReleaseVariable = "CADASTRE_TEST_LAST_RELEASE"
 	programVariable     = "CADASTRE_TEST_BINARY"
 
@@ -239,9 +239,7 @@ func (s *story) step() {
 	if s.chance(40) {
 		s.erase()
 	}
-	if s.isUpgraded() {
-		s.auditStatus()
-	}
+	s.auditStatus()
 }
 
 // advance moves the clock by some weeks, or to a minute before or after the end of a period.

@@ -1,4 +1,4 @@
-# Ann upgrades three nodes that the last release has set up, and then changes their settings by the file.
+# Ann upgrades three nodes that an earlier release has set up, and then changes their settings by the file.
 . ./machines.sh
 mkdir $lab/sources
 git -C "$repository" archive "$OLD_COMMIT" | tar -x -C $lab/sources
@@ -30,7 +30,7 @@ desk "$(guide operators/upgrade 'Raise the feature level' 1)"
 shows 'feature level 8'
 shows 'no problems'
 desk "$(guide operators/upgrade 'Raise the feature level' 2)"
-eventually desk 'cadastre cluster features | grep "feature level 9"'
+eventually desk 'cadastre cluster features | grep "feature level 10"'
 eventually status_has YearlyCertificates
 desk 'cadastre ca renew'
 eventually desk '! cadastre status --json | grep YearlyCertificates'
