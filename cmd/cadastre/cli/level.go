@@ -8,14 +8,14 @@ import (
 	"cadastre/registry"
 )
 
-// CheckLevel refuses a command that is new in this release unless the cluster is at its feature level. A node
+// CheckLevel refuses a command that is newer than feature level 8 unless the cluster is at its level. A node
 // of an earlier release would ignore the new fields and log them all the same, and upgraded nodes would obey them.
 func (c *Client) CheckLevel(ctx context.Context, command *fsmpb.Command) error {
 	if c.levels == nil { // a rehearsal has no other program
 		return nil
 	}
 	levels, err := c.levels()
-	if err != nil || levels.Required(command) < registry.MaxFeatureLevel {
+	if err != nil || levels.Required(command) <= registry.Level8 {
 		return err
 	}
 	features, err := c.Features(ctx, &clusterpb.FeaturesRequest{})
