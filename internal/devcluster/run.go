@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 )
@@ -71,7 +72,13 @@ func BuildCommit(ctx context.Context, dir, commit string) (string, error) {
 	if err := unpack(ctx, top, hash, source); err != nil {
 		return "", fmt.Errorf("unpack commit %s: %w", commit, err)
 	}
-	if out, err := exec.CommandContext(ctx, "go", "-C", source, "build", "-buildvcs=false", "-o", binary, "./cmd/cadastre").CombinedOutput(); err != nil {
+	toolchain, err := toolchainFor(source, runtime.Version(), os.Getenv("GOTOOLCHAIN"))
+	if err != nil {
+		return "", fmt.Errorf("choose a Go for commit %s: %w", commit, err)
+	}
+	build := exec.CommandContext(ctx, "go", "-C", source, "build", "-buildvcs=false", "-o", binary, "./cmd/cadastre")
+	build.Env = append(os.Environ(), "GOTOOLCHAIN="+toolchain)
+	if out, err := build.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build commit %s: %w: %s", commit, err, out)
 	}
 	return binary, nil
