@@ -27,7 +27,7 @@ const (
 	timeLayout = "20060102T150405.000Z"
 )
 
-// Manifest describes one complete copy.
+// Manifest describes one complete copy. Its JSON and that of its blobs are released formats.
 type Manifest struct {
 	Format int `json:"format"`
 	// Name is where it is stored. It is signed too, so that no copy can pass for another.

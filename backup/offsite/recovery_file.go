@@ -29,7 +29,12 @@ const (
 	maxRecoveryFileBytes = 64 << 20
 )
 
+var errLaterRelease = errors.New("a later release has written this recovery file, so use the newest program")
+
 // RecoveryFile is all that brings a registry back from its storage. No node has its secrets.
+//
+// It is a released format that operators keep for years. A member keeps its name and its meaning, and
+// the zero value of a new member must mean what held before.
 type RecoveryFile struct {
 	Format    int    `json:"cadastre_recovery_file"`
 	ClusterID string `json:"cluster_id"`
@@ -43,7 +48,7 @@ type RecoveryFile struct {
 	// Registry is the text of registry.toml, and Attachments are the files that it names.
 	Registry    string            `json:"registry"`
 	Attachments map[string][]byte `json:"attachments,omitempty"`
-	// SHA256 is the checksum of all other members.
+	// SHA256 is the checksum of the stored JSON, without its white space and with this member empty.
 	SHA256 string `json:"sha256"`
 
 	keys      []age.Identity
@@ -180,16 +185,14 @@ func Fingerprint(trusted [][]byte, recipient string, s storage.Config) string {
 	return checksum(fmt.Appendf(nil, "%x %q %q %q %q", trusted, recipient, s.Destination, login, s.HostKey))
 }
 
-func (f *RecoveryFile) checksum() string {
-	rest := *f
-	rest.SHA256 = ""
-	content, _ := json.Marshal(rest) // its types always encode
-	return checksum(content)
-}
-
 // Write saves the file so that only its owner can read it.
 func (f *RecoveryFile) Write(path string) error {
-	f.SHA256 = f.checksum()
+	f.SHA256 = ""
+	compact, err := json.Marshal(f)
+	if err != nil {
+		return err
+	}
+	f.SHA256 = checksum(compact)
 	content, err := json.MarshalIndent(f, "", "  ")
 	if err != nil {
 		return err
@@ -205,22 +208,67 @@ func ReadRecoveryFile(path string) (*RecoveryFile, error) {
 	}
 	defer func() { _ = file.Close() }() // only read
 	f, err := decodeRecoveryFile(file)
+	if errors.Is(err, errLaterRelease) {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
 	if err != nil {
-		return nil, fmt.Errorf("%s is no whole recovery file (%w): use your other copy of %s", path, err, RecoveryFileName)
+		return nil, fmt.Errorf("%s is not a valid recovery file (%w): use your other copy of %s", path, err, RecoveryFileName)
 	}
 	return f, nil
 }
 
-func decodeRecoveryFile(from io.Reader) (f *RecoveryFile, err error) {
-	f = &RecoveryFile{}
-	if err := json.NewDecoder(textfile.Reader(textfile.Limit(from, maxRecoveryFileBytes))).Decode(f); err != nil {
+// matchesChecksum reports whether the stored JSON has the sum that its member sha256 states.
+func matchesChecksum(stored []byte, sum string) bool {
+	var compact bytes.Buffer
+	if err := json.Compact(&compact, stored); err != nil {
+		return false
+	}
+	withoutSum := bytes.Replace(compact.Bytes(), []byte(`"sha256":"`+sum+`"`), []byte(`"sha256":""`), 1)
+	return checksum(withoutSum) == sum
+}
+
+// readVerified returns the JSON of a recovery file that is not damaged.
+func readVerified(from io.Reader) ([]byte, error) {
+	var stored json.RawMessage
+	if err := json.NewDecoder(textfile.Reader(textfile.Limit(from, maxRecoveryFileBytes))).Decode(&stored); err != nil {
 		return nil, err
 	}
-	if f.Format != recoveryFormat {
-		return nil, fmt.Errorf("it has format %d, and this release reads format %d", f.Format, recoveryFormat)
+	var head struct {
+		Format int    `json:"cadastre_recovery_file"`
+		SHA256 string `json:"sha256"`
 	}
-	if f.SHA256 != f.checksum() || len(f.Authorities) == 0 {
+	if err := json.Unmarshal(stored, &head); err != nil {
+		return nil, err
+	}
+	if head.Format > recoveryFormat {
+		return nil, fmt.Errorf("%w: it has format %d, and this release reads format %d", errLaterRelease, head.Format, recoveryFormat)
+	}
+	if head.Format != recoveryFormat {
+		return nil, errors.New("it lacks the member cadastre_recovery_file")
+	}
+	if matchesChecksum(stored, head.SHA256) {
+		return stored, nil
+	}
+	original, err := asLevel9Wrote(stored)
+	if err != nil || !matchesChecksum(original, head.SHA256) {
 		return nil, errors.New("it does not match its checksum")
+	}
+	return original, nil
+}
+
+func decodeRecoveryFile(from io.Reader) (*RecoveryFile, error) {
+	stored, err := readVerified(from)
+	if err != nil {
+		return nil, err
+	}
+	f := &RecoveryFile{}
+	decoder := json.NewDecoder(bytes.NewReader(stored))
+	decoder.DisallowUnknownFields() // the next Write would lose them
+	if err := decoder.Decode(f); err != nil {
+		return nil, fmt.Errorf("%w: %w", errLaterRelease, err)
+	}
+	if len(f.Authorities) == 0 {
+		return nil, errors.New("it has no CA")
 	}
 	for _, secret := range f.Secrets {
 		key, err := age.ParseX25519Identity(secret)

@@ -24,7 +24,7 @@ const (
 	maxListed = 1_000_000
 )
 
-// Config names a storage and how to log in to it.
+// Config names a storage and how to log in to it. Recovery files have it, so its JSON is a released format.
 type Config struct {
 	// Destination is https://HOST/BUCKET/PREFIX, sftp://USER@HOST/DIRECTORY or an absolute path.
 	Destination string `json:"destination"`
