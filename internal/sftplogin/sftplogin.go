@@ -21,17 +21,26 @@ func (e *HostKeyError) Error() string {
 }
 
 // ParseHostKeys reads lines of a .pub file, of known_hosts or of ssh-keyscan. There are two while a
-// server changes its key.
+// server changes its key. A DSA key, which the library cannot read, is passed over, so that a list
+// of all the keys of an old server is still of use.
 func ParseHostKeys(text string) (keys []ssh.PublicKey, _ error) {
+	hasDSA := false
 	for line := range strings.Lines(text) {
 		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
 			continue
 		}
 		key, _, _, _, err := ssh.ParseAuthorizedKey([]byte(line)) // a host before the key reads as an option
+		if err != nil && slices.Contains(strings.Fields(line), "ssh-dss") {
+			hasDSA = true
+			continue
+		}
 		if err != nil {
 			return nil, fmt.Errorf("host_key is not a whole public key such as 'ssh-ed25519 AAAA...': %w", err)
 		}
 		keys = append(keys, key)
+	}
+	if len(keys) == 0 && hasDSA {
+		return nil, errors.New("host_key has only a DSA key, which is not supported: give the server's Ed25519, ECDSA or RSA key")
 	}
 	if len(keys) == 0 {
 		return nil, errors.New("host_key has no key")
