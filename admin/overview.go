@@ -57,6 +57,9 @@ func (s *Service) Overview(ctx context.Context, req *clusterpb.OverviewRequest) 
 		reading.Retired = retiredServers(tx)
 		reading.Ends = readEnds(tx, asked)
 		reading.Unread = unread
+		if tx.ClockMode() == registry.ClockManual {
+			reading.ManualNow = tx.Now()
+		}
 		reading.Judge(out, time.Now())
 		return nil
 	})

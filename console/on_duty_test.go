@@ -22,10 +22,10 @@ import (
 )
 
 // TestStoryTasksOfTheOperatorOnDuty does each in the steps that it may take, on three nodes, and then
-// loses them. Its date lies far ahead, because the page judges signatures by the machine's clock.
+// loses them.
 func TestStoryTasksOfTheOperatorOnDuty(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, 3, "--clock", "2055-03-16T09:41:07Z")
+	s := newSite(t, 3)
 	s.takeOnJobs(t)
 	c, b := s.as(t, "operator"), s.browser(t, "keeper")
 	awaitCluster(t, c, "can lose one voter", "read back and whole", "delivered", "All is well")
@@ -63,10 +63,10 @@ func TestStoryTasksOfTheOperatorOnDuty(t *testing.T) {
 	})
 	b.task("announce maintenance", 4, func() {
 		b.click("Announce maintenance")
-		b.fill("From", "2055-03-27 02:00")
-		b.enter("Until", "2055-03-27 04:00")
+		b.fill("From", "2027-03-27 02:00")
+		b.enter("Until", "2027-03-27 04:00")
 		b.click("Tell 2 registrars")
-		b.has("until 27 Mar 2055, 04:00 UTC")
+		b.has("until 27 Mar 2027, 04:00 UTC")
 	})
 	s.holdZone(t, c)
 	b.task("release a held zone", 3, func() {

@@ -202,6 +202,7 @@ func (r *Reading) nodeFindings(now time.Time, on findingAdder) {
 }
 
 func (r *Reading) zoneFindings(now time.Time, on findingAdder) {
+	signingNow := cmp.Or(r.ManualNow, now)
 	for _, z := range r.Zones {
 		if z.GetLimit() == registry.HeldForRemoval {
 			on(TopicOther, "TLDRemoval", "CadastreZoneHeld")(Note, z.GetTld(), "the TLD is being removed with its names, and its zone stays as it is until then", "cadastre domain count --tld "+z.GetTld())
@@ -216,7 +217,7 @@ func (r *Reading) zoneFindings(now time.Time, on findingAdder) {
 		for _, record := range z.GetLeftOut() {
 			on(TopicOther, "RecordLeftOut", "")(Soon, z.GetTld(), record, "")
 		}
-		if first := time.UnixMilli(z.GetFirstExpiryMs()); z.GetFirstExpiryMs() != 0 && first.Sub(now) < signaturesWarning {
+		if first := time.UnixMilli(z.GetFirstExpiryMs()); z.GetFirstExpiryMs() != 0 && first.Sub(signingNow) < signaturesWarning {
 			on(TopicKeys, "SignaturesExpire", "CadastreSignaturesNotRenewed")(Now, z.GetTld(), "signatures start to expire at "+first.UTC().Format(time.RFC3339)+" and are not renewed", "cadastre key list "+z.GetTld())
 		}
 		r.secondaryFindings(z, now, on)

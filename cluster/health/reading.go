@@ -24,6 +24,9 @@ type Reading struct {
 	Unread  map[string]error
 	// Ends too is known only to that node.
 	Ends Ends
+	// ManualNow is the time of a trial cluster's manual clock, by which its zones are signed. It is
+	// zero in any other cluster, and known only to the node that judges.
+	ManualNow time.Time
 }
 
 // ReadingOf returns what an overview reports.

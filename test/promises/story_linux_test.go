@@ -99,7 +99,7 @@ func TestStoryPromises(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			// The status judges signatures by the machine's clock, so the story lies far ahead of it.
+			// The status of 0.6.0 judges signatures by the machine's clock, so the story lies far ahead of it.
 			start := time.Date(2055, 1, 4, 10, 0, 0, 0, time.UTC)
 			newStory(startRegistry(t, os.Getenv(lastReleaseVariable), start), seed).play()
 		})
