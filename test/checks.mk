@@ -318,7 +318,8 @@ unattended: test-program ## Leave three nodes alone for UNATTENDED_YEARS of a sh
 
 # `make later` runs the tests once for each of these numbers of years ahead.
 LATER_YEARS ?= 1 5
-LATER_DIR := bin/later
+# The underscore hides the link to GOROOT in this directory from the pattern ./...
+LATER_DIR := bin/_later
 # It leaves out the tests that depend on the clock of a program that is not built from this module, such as a resolver or a TLS client,
 OTHER_CLOCK_TESTS := None
 # and those that depend on the dates that the kernel gives to files. All are whole names without the prefix Test.

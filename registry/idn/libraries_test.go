@@ -108,7 +108,8 @@ func TestPunycodeAtRandom(t *testing.T) {
 		}
 		_, got := idn.ULabel(string(b))
 		u, err := idna.Punycode.ToUnicode(string(b))
-		isNone := err != nil || u == string(b)
+		// The library returns what it cannot decode as it is. It also refuses some labels that it has decoded.
+		isNone := !strings.ContainsFunc(u, func(r rune) bool { return r > unicode.MaxASCII })
 		if saysNone := got != nil && strings.Contains(got.Error(), "RFC 3492"); saysNone != isNone {
 			t.Fatalf("%s: %v, the library says %+q, %v", b, got, u, err)
 		}

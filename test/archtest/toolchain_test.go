@@ -16,7 +16,7 @@ build*) echo "built with ${GOTOOLCHAIN:-the installed Go}" ;;
 esac
 `
 
-func TestMakeSelectsATestedGo(t *testing.T) {
+func TestUntestedGoIsReplaced(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "go.sh")
 	if err := os.WriteFile(program, []byte(fakeGo), 0o600); err != nil {
 		t.Fatal(err)

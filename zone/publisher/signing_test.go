@@ -1,6 +1,7 @@
 package publisher_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -146,9 +147,10 @@ func (n *signingNode) validateRecords(t *testing.T, rrs []dns.RR) {
 	if !slices.ContainsFunc(rrs, func(rr dns.RR) bool { k, ok := rr.(*dns.DNSKEY); return ok && k.Flags == dnssec.FlagsZoneKey }) {
 		verify = append(verify, "-z") // the keys are CSKs
 	}
-	commands := [][]string{append(verify, "-o", "example.", file), {"ldns-verify-zone", "-V1", file}}
+	at := cmp.Or(n.at, time.Now()).UTC().Format("20060102150405")
+	commands := [][]string{append(verify, "-o", "example.", file), {"ldns-verify-zone", "-V1", "-t", at, file}}
 	if !n.at.IsZero() { // which only one of them can be told
-		commands = [][]string{{"ldns-verify-zone", "-V1", "-t", n.at.UTC().Format("20060102150405"), file}}
+		commands = commands[1:]
 	}
 	for _, command := range size.Of(commands[len(commands)-1:], commands) {
 		if _, err := exec.LookPath(command[0]); err != nil {
