@@ -152,7 +152,11 @@ func (f *RecoveryFile) WriteCA(dir string) error {
 		return err
 	}
 	kept := filepath.Join(dir, RecoveryFileName)
-	if present, err := ReadRecoveryFile(kept); err != nil || f.CanReplace(present) {
+	present, err := ReadRecoveryFile(kept)
+	if errors.Is(err, errLaterRelease) {
+		return err
+	}
+	if err != nil || f.CanReplace(present) {
 		if err := f.Write(kept); err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@ package offsite
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -117,27 +118,60 @@ func TestDamagedRecoveryFileIsRefused(t *testing.T) {
 	}
 }
 
+// TestKeptRecoveryFilesAreRewrittenUnchanged keeps a way back to the release that wrote them.
+func TestKeptRecoveryFilesAreRewrittenUnchanged(t *testing.T) {
+	for path, text := range keptRecoveryFiles(t) {
+		file, err := ReadRecoveryFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		again := filepath.Join(t.TempDir(), RecoveryFileName)
+		if err := file.Write(again); err != nil {
+			t.Fatal(err)
+		}
+		if content, err := os.ReadFile(again); err != nil || string(content) != text {
+			t.Errorf("%s is written differently, so a new member needs omitempty: %v", path, err)
+		}
+	}
+}
+
+// sealedFile writes a recovery file with the members and their checksum into a new directory.
+func sealedFile(t *testing.T, members string) (path string) {
+	t.Helper()
+	const form = `{%s,"authorities":[{"until":"2028-01-01T00:00:00Z"},{}],"sha256":"%s"}`
+	sum := checksum(fmt.Appendf(nil, form, members, ""))
+	var stored bytes.Buffer
+	if err := json.Indent(&stored, fmt.Appendf(nil, form, members, sum), "", "\t"); err != nil {
+		t.Fatal(err)
+	}
+	path = filepath.Join(t.TempDir(), RecoveryFileName)
+	if err := os.WriteFile(path, stored.Bytes(), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
 // TestChecksumIsThatOfTheStoredText uses files that no encoding of the struct gives.
 func TestChecksumIsThatOfTheStoredText(t *testing.T) {
-	for _, test := range []struct{ members, wantError string }{
-		{`"cadastre_recovery_file":1`, ""},
-		{`"cadastre_recovery_file":1,"of_a_later_release":true`, "use the newest program"},
-		{`"cadastre_recovery_file":2`, "use the newest program"},
-		{`"cluster_id":"none"`, "is not a valid recovery file"},
-	} {
-		const form = `{%s,"authorities":[{}],"sha256":"%s"}`
-		sum := checksum(fmt.Appendf(nil, form, test.members, ""))
-		var stored bytes.Buffer
-		if err := json.Indent(&stored, fmt.Appendf(nil, form, test.members, sum), "", "\t"); err != nil {
-			t.Fatal(err)
+	file, err := ReadRecoveryFile(sealedFile(t, `"registry":"<&ü>","cadastre_recovery_file":1`))
+	if err != nil || file.Registry != "<&ü>" || file.Authorities[0].Until.Year() != 2028 {
+		t.Errorf("got %+v, %v", file, err)
+	}
+	_, err = ReadRecoveryFile(sealedFile(t, `"cluster_id":"without a format"`))
+	if err == nil || !strings.Contains(err.Error(), "is not a valid recovery file") {
+		t.Errorf("without a format: %v", err)
+	}
+}
+
+func TestFileOfALaterReleaseIsNeitherReadNorReplaced(t *testing.T) {
+	for _, members := range []string{`"cadastre_recovery_file":1,"new_member":true`, `"cadastre_recovery_file":2`} {
+		path := sealedFile(t, members)
+		if _, err := ReadRecoveryFile(path); !errors.Is(err, errLaterRelease) {
+			t.Errorf("read with %s: %v", members, err)
 		}
-		path := filepath.Join(t.TempDir(), RecoveryFileName)
-		if err := os.WriteFile(path, stored.Bytes(), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		_, err := ReadRecoveryFile(path)
-		if (err == nil) != (test.wantError == "") || !strings.Contains(fmt.Sprint(err), test.wantError) {
-			t.Errorf("with %s: %v, want %q", test.members, err, test.wantError)
+		older := &RecoveryFile{Format: recoveryFormat}
+		if err := older.WriteCA(filepath.Dir(path)); !errors.Is(err, errLaterRelease) {
+			t.Errorf("write over %s: %v", members, err)
 		}
 	}
 }
