@@ -192,7 +192,7 @@ func (g *dice) days(choice ...uint32) uint32 { return pick(g, choice...) }
 
 func changeExpiry(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
 	p.AutoRenew, p.ExpiryGraceDays, p.ExpiryNoticeDays = g.oneIn(3), 0, nil
-	p.RenewalRestores = g.level == registry.MaxFeatureLevel && !g.oneIn(3)
+	p.RenewalRestores = g.level > registry.Level8 && !g.oneIn(3)
 	if !p.AutoRenew {
 		p.ExpiryGraceDays = g.days(0, 10, 30)
 	}
