@@ -21,7 +21,7 @@ ifeq ($(filter-out auto,$(GOTOOLCHAIN)),)
 ifneq ($(shell [ 0$(call go-minor,$(INSTALLED_GO)) -gt $(call go-minor,$(TESTED_GO)) ] && echo newer),)
 override GOTOOLCHAIN := $(TESTED_GO)
 export GOTOOLCHAIN
-$(warning Using $(TESTED_GO), because the installed $(INSTALLED_GO) is not tested; GOTOOLCHAIN=local overrides this.)
+$(warning Using $(TESTED_GO), because the installed $(INSTALLED_GO) is not tested; GOTOOLCHAIN in the environment overrides this.)
 endif
 endif
 

@@ -321,15 +321,19 @@ LATER_YEARS ?= 1 5
 # The underscore hides the link to GOROOT in this directory from the pattern ./...
 LATER_DIR := bin/_later
 # It leaves out the tests that depend on the clock of a program that is not built from this module, such as a resolver or a TLS client,
-OTHER_CLOCK_TESTS := None
+OTHER_CLOCK_TESTS := GnuPG MessageWithoutIntegrityPacket ToolsAgree $(addprefix Story, \
+  APIGeneratedClient BeforeAChange BehindNginx CertificateInBrowser ForeignClientRestoresADomain ForeignClients ImportZone \
+  KnotPassesARollover KnotSigns Parking PortalTakesPastedValues ProductionPage RealChildren RecoveryOverSFTP SecondariesFollow \
+  SecondariesFollowAMovedZone SecondariesFollowARestoredZone SetupAppliesTheFile SetupByFlags UnboundValidates ZonemasterAgrees)
 # and those that depend on the dates that the kernel gives to files. All are whole names without the prefix Test.
-FILE_DATE_TESTS := None
-LATER_PATTERN = $(subst $() ,|,$(patsubst %,^Test%$$,$(OTHER_CLOCK_TESTS) $(FILE_DATE_TESTS)))
+FILE_DATE_TESTS := KeysThatAreNotAdopted
+LATER_PATTERN = $(subst $() ,|,$(patsubst %,^Test%$$,$(strip $(OTHER_CLOCK_TESTS) $(FILE_DATE_TESTS))))
 
 .PHONY: later
 later: api-tools ubl-rules ## Run the tests and stories with the wall clock ahead by each of the LATER_YEARS; on Linux.
 	@echo "Left out for another program's clock: $(OTHER_CLOCK_TESTS)"
 	@echo "Left out for the dates of files: $(FILE_DATE_TESTS)"
+	@echo 'Left out for their length, as in make test-stories: $(LONG_STORIES)'
 	@rm -rf $(LATER_DIR) && mkdir -p $(LATER_DIR) && $(GO) run ./test/wallclock/overlay $(LATER_DIR) >$(LATER_DIR)/environment
 	@. $(LATER_DIR)/environment; status=0; for years in $(LATER_YEARS); do days=$$((years * 365)); echo "$$days days ahead"; \
 	  GOFLAGS="$$GOFLAGS -ldflags=-X=time.daysAhead=$$days" CADASTRE_TEST_DAYS_AHEAD=$$days \

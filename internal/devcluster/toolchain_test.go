@@ -14,6 +14,7 @@ func TestToolchainOfACommit(t *testing.T) {
 		{early, "go1.28rc1", "", "go1.27.3"},
 		{early, "go1.29.1 X:nodwarf5", "go1.29.1", "go1.27.3"},
 		{early, "go1.28.0", "local", "local"},
+		{early, "go1.28.0", "path", "path"},
 		{later, "go1.29.5", "auto", "auto"},
 		{later, "go1.100.0", "auto", "go1.29.1"},
 	} {

@@ -22,6 +22,7 @@ func main() {
 		os.Exit(1)
 	}
 	root := shellword.Quote(overlay.GOROOT)
-	fmt.Printf("export GOROOT=%s PATH=%[1]s/bin:\"$PATH\"\n", root)
+	// Another toolchain would build without the overlay.
+	fmt.Printf("export GOROOT=%s PATH=%[1]s/bin:\"$PATH\" GOTOOLCHAIN=local\n", root)
 	fmt.Printf("export GOFLAGS=\"$GOFLAGS \"%s\n", shellword.Quote(`"-overlay=`+overlay.File+`"`))
 }
