@@ -63,6 +63,7 @@ STORY := .
 LONG_STORIES := CSKRollsBehindKnot RemedyOfEvenVoters \
   Outage$$ LiveThroughAYear CustomersKeepAccessAfterUpgrade KnotHoldsBackABadSignature BuildsWithoutCgo \
   RollingUpgrade/^(afb50ce|fb4324b|b827c055|b84304e0|d0114b55) UpgradeData/./^(stopped|incremental) StatesOfReleases/_log-[2-9] \
+  UpgradeData/^(b827c055|b84304e0) StatesOfReleases/^(fb4324b|b827c055|b84304e0) \
   InputLimits ErasureAfterUpgrade EventsOutlastLeaders TheftIsNoticedAndUndone WeeklyTestsSurviveKills APISchemathesis \
   EveryPage/^hides_what Portal$$ NationalRegistry RehearsalBesideAPreview RegistrarFromInvitation NewFieldsDoNotReachOldNodes
 LONG_PATTERN = $(subst $() ,|,$(addprefix ^TestStory,$(LONG_STORIES)))
