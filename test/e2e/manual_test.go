@@ -13,6 +13,7 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -100,14 +101,14 @@ func runManual(t *testing.T, run manualRun) string {
 	var script strings.Builder
 	before := maps.Clone(run.before)
 	for _, example := range examples {
-		script.WriteString(before[example.file] + "\n" + onOneMachine(example.commands) + "echo '" + exampleEnd + "'\n")
+		script.WriteString(before[example.file] + "\n" + onOneMachine(keepAhead(example.commands)) + "echo '" + exampleEnd + "'\n")
 		delete(before, example.file)
 	}
 	out, err := runOnOwnPorts(t, script.String())
 	printed := strings.Split(out, exampleEnd+"\n")
 	for i, example := range examples[:min(len(examples), len(printed)-1)] {
 		t.Logf("%s:\n%s%s", example.file, example.commands, printed[i])
-		if !run.skipOutput && !showsLinesOf(example.shown, printed[i]) {
+		if !run.skipOutput && !showsLinesOf(keepAhead(example.shown), printed[i]) {
 			example.reportOutput(t, printed[i])
 		}
 	}
@@ -116,6 +117,16 @@ func runManual(t *testing.T, run manualRun) string {
 		t.Fatalf("%s: %v\n%s%s", failed.file, err, failed.commands, printed[len(printed)-1])
 	}
 	return strings.Join(printed, "")
+}
+
+// keepAhead moves the years from 2030 to 2040 in an example as far ahead of today as they were in 2027.
+// An expiry must lie in the future, but a name can be registered for only ten years.
+func keepAhead(example string) string {
+	const writtenIn = 2027
+	return regexp.MustCompile(`\b20(3\d|40)\b`).ReplaceAllStringFunc(example, func(digits string) string {
+		year, _ := strconv.Atoi(digits) // the pattern has only digits
+		return strconv.Itoa(year + time.Now().Year() - writtenIn)
+	})
 }
 
 // onOneMachine turns commands for a production cluster into those for the test's. An example for one

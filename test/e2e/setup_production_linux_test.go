@@ -143,7 +143,7 @@ type productionStep struct {
 func productionSteps(t *testing.T, page string) (steps []productionStep) {
 	t.Helper()
 	// Like a reader, use addresses of one's own: doctor reports those that are for documentation.
-	page = strings.NewReplacer("192.0.2.", "10.53.0.", "2001:db8::", "fd53::").Replace(page)
+	page = strings.NewReplacer("192.0.2.", "10.53.0.", "2001:db8::", "fd53::").Replace(keepAhead(page))
 	for _, block := range regexp.MustCompile("(?s)```([\\w ]*)\n(.*?)```").FindAllStringSubmatch(page, -1) {
 		first, _, _ := strings.Cut(block[2], "\n")
 		switch machines := regexp.MustCompile(`[1-9]`).FindAllString(strings.Replace(first, "workstation", workstation, 1), -1); {
