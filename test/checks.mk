@@ -337,7 +337,7 @@ later: api-tools ubl-rules ## Run the tests and stories with the wall clock ahea
 	@echo "Left out for the dates of files: $(FILE_DATE_TESTS)"
 	@echo 'Left out for their length, as in make test-stories: $(LONG_STORIES)'
 	@rm -rf $(LATER_DIR) && mkdir -p $(LATER_DIR) && $(GO) run ./test/wallclock/overlay $(LATER_DIR) >$(LATER_DIR)/environment
-	@. $(LATER_DIR)/environment; status=0; for years in $(LATER_YEARS); do days=$$((years * 365)); echo "$$days days ahead"; \
+	@. $(LATER_DIR)/environment || exit; status=0; for years in $(LATER_YEARS); do days=$$((years * 365)); echo "$$days days ahead"; \
 	  GOFLAGS="$$GOFLAGS -ldflags=-X=time.daysAhead=$$days" CADASTRE_TEST_DAYS_AHEAD=$$days \
 	    $(MAKE) --no-print-directory --keep-going $(LATER_TARGETS) TEST_PROGRAM=$(LATER_DIR)/cadastre STORY=. || status=1; \
 	done; exit $$status
