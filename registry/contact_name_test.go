@@ -49,6 +49,10 @@ func TestFoldingIsThatOfUnicode(t *testing.T) {
 		if other == r || !unicode.Is(frozen, other) || unicode.Is(unicode.M, other) {
 			continue
 		}
+		// Unicode 15.1 began to fold some ligatures of which neither has another case.
+		if !hasOtherCase(r) && !hasOtherCase(other) {
+			continue
+		}
 		n++
 		if a, b := registry.FoldName(string(r)), registry.FoldName(string(other)); a != b {
 			t.Errorf("%q (U+%04[1]X) and %q (U+%04[2]X) are compared as %q and %q", r, other, a, b)
@@ -58,6 +62,8 @@ func TestFoldingIsThatOfUnicode(t *testing.T) {
 		t.Errorf("only %d letters have another case", n)
 	}
 }
+
+func hasOtherCase(r rune) bool { return unicode.ToUpper(r) != r || unicode.ToLower(r) != r }
 
 // TestComposedNamesAreLeftAlone: whatever two characters follow each other, the result is composed.
 func TestComposedNamesAreLeftAlone(t *testing.T) {
