@@ -2,11 +2,15 @@ package invoice_test
 
 import (
 	"bytes"
+	"compress/zlib"
 	"crypto/sha256"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -28,7 +32,7 @@ import (
 const releasedBooks = "books.txt"
 
 // TestStoryBooksOfReleases wants the invoices, exports and statements of closed months to stay as a
-// release wrote them, byte for byte, also after the feature level was raised.
+// release wrote them, byte for byte, also after the feature level was raised. PDFs are compared unpacked.
 func TestStoryBooksOfReleases(t *testing.T) {
 	lists, err := filepath.Glob(filepath.Join("..", "..", "testdata", "upgrade", "*", releasedBooks))
 	if logtest.Check(t, err); len(lists) == 0 {
@@ -136,11 +140,36 @@ func digests(w *billingtest.World, history string, exports []string, printer *pd
 			if !bytes.ContainsFunc(d.UBL(), func(r rune) bool { return r > 0x7f }) { // other letters may come from the machine's fonts
 				drawn, _, err := printer.Print(d)
 				logtest.Check(w.T, err)
-				add(i.Number+".pdf", drawn)
+				add(i.Number+".pdf", withoutCompression(w.T, drawn))
 			}
 			return true
 		})
 		return nil
 	})
 	return lines
+}
+
+// withoutCompression returns a PDF with its streams unpacked, and without their lengths and the table of
+// offsets. Each release of Go may pack the same content into other bytes.
+func withoutCompression(t testing.TB, document []byte) (plain []byte) {
+	t.Helper()
+	streamHead := regexp.MustCompile(`/Length (\d+)([^>]*>>\s*stream\n)`)
+	for {
+		at := streamHead.FindSubmatchIndex(document)
+		if at == nil {
+			break
+		}
+		length, err := strconv.Atoi(string(document[at[2]:at[3]]))
+		logtest.Check(t, err)
+		content := document[at[1] : at[1]+length]
+		unpacker, err := zlib.NewReader(bytes.NewReader(content))
+		if err == nil { // any other stream is not packed
+			content, err = io.ReadAll(unpacker)
+			logtest.Check(t, err)
+		}
+		plain = slices.Concat(plain, document[:at[0]], document[at[4]:at[5]], content)
+		document = document[at[1]+length:]
+	}
+	offsets := regexp.MustCompile(`(?m)^(\d{10} \d{5} [nf] |startxref\n\d+)$`)
+	return append(plain, offsets.ReplaceAll(document, nil)...)
 }
