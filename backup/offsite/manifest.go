@@ -131,6 +131,7 @@ func checksum(content []byte) string {
 
 // CheckRecipient returns an error unless the text is a public key of age.
 func CheckRecipient(text string) error {
+	//nolint:staticcheck // the nodes' settings have X25519 keys, which were released
 	if _, err := age.ParseX25519Recipient(text); err != nil { // which would quote a secret key
 		return errors.New("it is no public key of the form age1…")
 	}
@@ -138,7 +139,7 @@ func CheckRecipient(text string) error {
 }
 
 func encrypt(recipient string, plain []byte) ([]byte, error) {
-	key, err := age.ParseX25519Recipient(recipient)
+	key, err := age.ParseX25519Recipient(recipient) //nolint:staticcheck // as in CheckRecipient
 	if err != nil {
 		return nil, err
 	}
