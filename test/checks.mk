@@ -113,7 +113,7 @@ LINTER_VERSION := 2.15.0
 LINTER = $(or $(shell $(GO) env GOBIN),$(shell $(GO) env GOPATH)/bin)/golangci-lint
 
 # It finds functions that no program reaches.
-DEADCODE_VERSION := 0.40.0
+DEADCODE_VERSION := 0.53.0
 DEADCODE = $(dir $(LINTER))deadcode
 
 .PHONY: linter
@@ -122,8 +122,10 @@ linter: ## Install the linters unless they are there; some minutes, once on a ma
 	*"version $(LINTER_VERSION) built with $$($(GO) env GOVERSION) "*) ;; \
 	*) echo "installing golangci-lint $(LINTER_VERSION)"; $(COMPILE) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$(LINTER_VERSION) ;; \
 	esac
-	@$(GO) version -m $(DEADCODE) 2>/dev/null | grep -q "golang.org/x/tools	v$(DEADCODE_VERSION)	" || \
-	{ echo "installing deadcode $(DEADCODE_VERSION)"; $(COMPILE) install golang.org/x/tools/cmd/deadcode@v$(DEADCODE_VERSION); }
+	@case "$$($(GO) version -m $(DEADCODE) 2>/dev/null)" in \
+	*": $$($(GO) env GOVERSION)"[[:space:]]*"golang.org/x/tools	v$(DEADCODE_VERSION)	"*) ;; \
+	*) echo "installing deadcode $(DEADCODE_VERSION)"; $(COMPILE) install golang.org/x/tools/cmd/deadcode@v$(DEADCODE_VERSION) ;; \
+	esac
 
 # The build cache names a cgo file by its path in the clone that first compiled it, and the linter opens that path.
 # A flag without effect gives each clone its own entry for the one package that has such a file.
