@@ -139,9 +139,10 @@ lint: linter ## Check format and the size of files, and run the linters on all c
 	@$(MAKE) --no-print-directory deadcode
 
 # Packages that only tests use beside the benchmarks, such as devcluster, may have more than those need. Fewer collections save a fifth of the time.
+# deadcode takes the version of the language from the first go on the PATH, whatever GOTOOLCHAIN says.
 .PHONY: deadcode
 deadcode: linter ## List functions that only tests reach, or nobody; forty seconds of a processor.
-	@all=$$(GOGC=400 $(DEADCODE) ./cmd/cadastre ./test/bench/...) || exit 1; \
+	@all=$$(PATH="$$($(GO) env GOROOT)/bin:$$PATH" GOGC=400 $(DEADCODE) ./cmd/cadastre ./test/bench/...) || exit 1; \
 	dead=$$(grep -v '^\(internal/devcluster\|test/nameserver\|test/faults\)/' <<<"$$all"); \
 	if [ -n "$$dead" ]; then echo "only tests reach these, or nobody: move them to the tests, or remove them"; echo "$$dead"; exit 1; fi
 
