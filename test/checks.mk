@@ -342,9 +342,8 @@ later: api-tools ubl-rules ## Run the tests and stories with the wall clock ahea
 	@rm -rf $(LATER_DIR) && mkdir -p $(LATER_DIR) && $(GO) run ./test/wallclock/overlay $(LATER_DIR) >$(LATER_DIR)/environment
 	@. $(LATER_DIR)/environment || exit; status=0; for years in $(LATER_YEARS); do days=$$((years * 365)); echo "$$days days ahead"; \
 	  GOFLAGS="$$GOFLAGS -ldflags=-X=time.daysAhead=$$days" CADASTRE_TEST_DAYS_AHEAD=$$days \
-	    $(MAKE) --no-print-directory --keep-going $(LATER_TARGETS) TEST_PROGRAM=$(LATER_DIR)/cadastre STORY=. || status=1; \
+	    $(MAKE) --no-print-directory --keep-going test test-stories TEST_PROGRAM=$(LATER_DIR)/cadastre STORY=. || status=1; \
 	done; exit $$status
-LATER_TARGETS := test test-stories
 
 WORK_OBJECTS ?= 100000
 
