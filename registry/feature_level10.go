@@ -2,3 +2,32 @@ package registry
 
 // This file has the rules of feature level 10, which is not released. Each gets a constant: the level
 // from which it holds.
+
+// What keeps a name from expiry.
+const (
+	// LevelOwnNamesRenew lets a name on which a zone of the registry depends renew itself, also
+	// without auto_renew.
+	LevelOwnNamesRenew uint32 = 10
+	// LevelWeekAfterTransfer leaves a week to renew after the first transfer that fails past a name's
+	// last day.
+	LevelWeekAfterTransfer uint32 = 10
+	// LevelNoHolderWaits keeps an expired name of the house registrar that has no holder to ask.
+	LevelNoHolderWaits uint32 = 10
+)
+
+// The money of direct customers.
+const (
+	// LevelPaidNameReturns restores a name as soon as new money covers that, and lets a timely payment
+	// lower the price whatever the name's status.
+	LevelPaidNameReturns uint32 = 10
+	// LevelYearsOwed asks for as many years as take a name into the future.
+	LevelYearsOwed uint32 = 10
+	// LevelMistakenDebt keeps the debt from an assignment that was taken back apart from the money for
+	// other names.
+	LevelMistakenDebt uint32 = 10
+	// LevelStatementAccount keeps each bank statement with its account.
+	LevelStatementAccount uint32 = 10
+)
+
+// LevelCopyForEachName gives a transferred name copies of its contacts that no other name shares.
+const LevelCopyForEachName uint32 = 10

@@ -12288,6 +12288,8 @@ type TLDPolicy struct {
 	Automation            *Automation `protobuf:"bytes,680,opt,name=automation,proto3" json:"automation,omitempty"`
 	// What becomes of contacts at a transfer, a registry.ContactsAtTransfer; 0: what holds already.
 	ContactsAtTransfer uint32 `protobuf:"varint,241,opt,name=contacts_at_transfer,json=contactsAtTransfer,proto3" json:"contacts_at_transfer,omitempty"`
+	// Whose codes open a name, a registry.TransferCodes; 0: what holds already.
+	TransferCodes uint32 `protobuf:"varint,5917,opt,name=transfer_codes,json=transferCodes,proto3" json:"transfer_codes,omitempty"`
 	// How many days before a name expires its registrar is told.
 	ExpiryNoticeDays []uint32 `protobuf:"varint,242,rep,packed,name=expiry_notice_days,json=expiryNoticeDays,proto3" json:"expiry_notice_days,omitempty"`
 	// Without it an empty sacrificial_domain leaves what holds, and gives a new TLD one.
@@ -12829,6 +12831,13 @@ func (x *TLDPolicy) GetAutomation() *Automation {
 func (x *TLDPolicy) GetContactsAtTransfer() uint32 {
 	if x != nil {
 		return x.ContactsAtTransfer
+	}
+	return 0
+}
+
+func (x *TLDPolicy) GetTransferCodes() uint32 {
+	if x != nil {
+		return x.TransferCodes
 	}
 	return 0
 }
@@ -26737,7 +26746,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x0fVerifiedDeposit\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12!\n" +
 	"\fwatermark_ms\x18\x02 \x01(\x03R\vwatermarkMs\x12\x18\n" +
-	"\adomains\x18\x03 \x01(\x04R\adomains\"\xc0&\n" +
+	"\adomains\x18\x03 \x01(\x04R\adomains\"\xe8&\n" +
 	"\tTLDPolicy\x12\x1f\n" +
 	"\vroid_suffix\x18\x01 \x01(\tR\n" +
 	"roidSuffix\x12\x1a\n" +
@@ -26815,7 +26824,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\n" +
 	"automation\x18\xa8\x05 \x01(\v2\x1b.cadastre.fsm.v1.AutomationR\n" +
 	"automation\x121\n" +
-	"\x14contacts_at_transfer\x18\xf1\x01 \x01(\rR\x12contactsAtTransfer\x12-\n" +
+	"\x14contacts_at_transfer\x18\xf1\x01 \x01(\rR\x12contactsAtTransfer\x12&\n" +
+	"\x0etransfer_codes\x18\x9d. \x01(\rR\rtransferCodes\x12-\n" +
 	"\x12expiry_notice_days\x18\xf2\x01 \x03(\rR\x10expiryNoticeDays\x123\n" +
 	"\x15no_sacrificial_domain\x18\xf3\x01 \x01(\bR\x13noSacrificialDomain\x12;\n" +
 	"\bapproval\x18\xf4\x01 \x01(\v2\x1e.cadastre.fsm.v1.StaffApprovalR\bapproval\x129\n" +
