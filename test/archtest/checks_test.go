@@ -32,7 +32,7 @@ func runMake(t *testing.T, args ...string) string {
 	command := exec.Command("make", args...)
 	command.Dir = repository
 	command.Env = slices.DeleteFunc(command.Environ(), func(variable string) bool {
-		return strings.HasPrefix(variable, "MAKE")
+		return strings.HasPrefix(variable, "MAKE") || strings.HasPrefix(variable, "CADASTRE_TEST_DAYS_AHEAD=")
 	})
 	out, err := command.Output()
 	if err != nil {
