@@ -31,6 +31,7 @@ func paymentRequestRoutes() []route {
 		},
 		{Path: paymentRequestsPath + "/pay", Access: books, Change: bookingToRequest("pay", "Book a customer's payment")},
 		{Path: paymentRequestsPath + "/repay", Access: books, Change: bookingToRequest("repay", "Record a repayment")},
+		{Path: noHolderPath, Access: staff, List: listNamesWithoutHolder},
 		{Path: customerPath, Access: staff, Page: showCustomer},
 		{Path: joinEqualPath, Access: calls.AccessToSend(&fsmpb.CustomerJoin{}), Change: joinEqualCustomers},
 		{Path: joinPath, Access: calls.AccessToSend(&fsmpb.CustomerJoin{}), Change: joinCustomers},

@@ -70,7 +70,7 @@ func (f *forecast) addDomain(d *registry.Domain) {
 			f.add(c.ReviewAt, c.OpenedBy+" looks at "+caseTitle(c)+" again.")
 		}
 	}
-	if !d.PausedAt.IsZero() && (d.Phase != registry.PhaseNone || !core.RenewsItself(f.tx, tld, d)) {
+	if !d.PausedAt.IsZero() && (d.Phase != registry.PhaseNone || core.ExpiryOf(f.tx, tld, d).Action != core.ExpiryRenews) {
 		return // nothing ends while the lock lasts
 	}
 	if slices.ContainsFunc(namestate.Of(f.tx, d), func(s namestate.State) bool { return s.IsLate }) {
@@ -91,29 +91,32 @@ func (f *forecast) addDomain(d *registry.Domain) {
 }
 
 func (f *forecast) addExpiry(tld *registry.TLD, d *registry.Domain) {
-	expiresAt, payer := d.ExpiresAt, d.Sponsor
-	if d.Transfer.IsPending() && d.Transfer.ActAt.Before(expiresAt) {
-		expiresAt, payer = d.Transfer.ExpiresAt, d.Transfer.Requester
+	then := *d
+	if d.Transfer.IsPending() && d.Transfer.ActAt.Before(d.ExpiresAt) {
+		then.ExpiresAt = d.Transfer.ExpiresAt
+		then.Sponsor = d.Transfer.Requester
 	}
-	deletedAt := d.ExpiryGraceEndsAt
+	expiry := core.ExpiryOf(f.tx, tld, &then)
 	switch {
-	case !deletedAt.IsZero():
-	case core.RenewsItself(f.tx, tld, d):
-		sale := policy.Renewal(d, 1, expiresAt)
-		sale.Registrar = payer
-		f.addCharge(expiresAt, fmt.Sprintf("Renews automatically. %s pays %s.", sponsorName(f.tx, payer),
-			formatMoney(policy.Price(f.tx, tld, sale).Amount, tld.Policy.Currency)))
+	case expiry.IsFree:
+		f.add(expiry.At, "Renews automatically and free of charge, because a zone of the registry depends on it.")
 		return
-	default:
-		if deletedAt = policy.AddDays(expiresAt, tld.Policy.ExpiryGraceDays); deletedAt.After(expiresAt) {
-			f.add(expiresAt, "Expires, and can still be renewed.")
-		}
+	case expiry.Action == core.ExpiryRenews:
+		price := expiry.RenewalPrice(f.tx, tld, policy.Renewal(&then, 1, expiry.At))
+		f.addCharge(expiry.At, fmt.Sprintf("Renews automatically. %s pays %s.",
+			sponsorName(f.tx, then.Sponsor), formatMoney(price, tld.Policy.Currency)))
+		return
+	case expiry.Action == core.ExpiryAwaitsStaff:
+		f.add(then.ExpiresAt, "Expires, and waits for staff, because it has no holder to ask for payment.")
+		return
+	case expiry.At.After(then.ExpiresAt) && d.ExpiryGraceEndsAt.IsZero():
+		f.add(then.ExpiresAt, "Expires, and can still be renewed.")
 	}
-	if d.Transfer.IsPending() && !d.Transfer.ActAt.Before(deletedAt) {
+	if d.Transfer.IsPending() && !d.Transfer.ActAt.Before(expiry.At) {
 		return // the end of the transfer decides
 	}
-	f.add(deletedAt, "Is deleted and leaves the DNS, unless it is renewed.")
-	f.addRelease(tld, &registry.Domain{Phase: registry.PhaseRedemption, PhaseEndsAt: policy.AddDays(deletedAt, tld.Policy.RedemptionDays)})
+	f.add(expiry.At, "Is deleted and leaves the DNS, unless it is renewed.")
+	f.addRelease(tld, &registry.Domain{Phase: registry.PhaseRedemption, PhaseEndsAt: policy.AddDays(expiry.At, tld.Policy.RedemptionDays)})
 }
 
 func (f *forecast) addRelease(tld *registry.TLD, d *registry.Domain) {

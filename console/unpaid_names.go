@@ -73,7 +73,7 @@ func (req *request) planUnpaidRelease() (*plan, error) {
 		}
 		for _, request := range requests {
 			for _, h := range v.DescribeRequest(request).Held {
-				if !h.InRedemption {
+				if !h.InRedemption || h.IsPaid {
 					continue
 				}
 				if len(p.Rows) == house.MaxReleased {

@@ -30,6 +30,8 @@ var queues = []queue{
 	{URL: abusePath, One: "abuse report waits for a decision", Many: "abuse reports wait for a decision", Class: "warn", count: countAbuseReports},
 	{URL: "/approvals", One: "proposal waits for your decision", Many: "proposals wait for your decision", count: countProposals},
 	{URL: portalRequestsPath, One: "application waits for a decision", Many: "applications wait for a decision", count: countPortalRequests},
+	{URL: noHolderPath, One: "name is due and has no holder to ask", Many: "names are due and have no holder to ask", Class: "warn",
+		count: countWithoutHolder, most: maxWithoutHolder},
 	{URL: paymentRequestsPath + "?show=held", One: "payment request has a name that waits for the books", Many: "payment requests have names that wait for the books",
 		Class: "warn", count: countHeldRequests, most: maxCountedRequests},
 	{URL: paymentRequestsPath + "?show=credit", One: "customer has money and no contact", Many: "customers have money and no contact", Class: "warn",

@@ -19,6 +19,7 @@ func fieldsLeftOut() map[string]string {
 		"Domain.PhaseEndsAt":         "it is written as the end of a grace period",
 		"Domain.OwnUnderCase":        "those statuses are written with the others",
 		"Domain.ExpiryWaits":         "the import sees from the dates that the term has ended",
+		"Domain.WeekGivenFor":        "the week itself is written; without the mark, one more failed transfer may leave one",
 		"Domain.PeriodsAsOf":         "it dates the freezes of the old registry",
 		"Domain.EndedUngranted":      "the name is written as pendingDelete, and is purged",
 		"Domain.AutomaticDSAt":       "it only shortens a TTL for two days, as docs/reference/delegations.md says",

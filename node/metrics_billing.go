@@ -7,13 +7,17 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"cadastre/fsm/house"
 	"cadastre/query/holds"
 	"cadastre/query/invoice"
 	"cadastre/store"
 )
 
+// maxCountedWithoutHolder keeps a scrape to milliseconds after an import without holders.
+const maxCountedWithoutHolder = 1000
+
 type billingDescs struct {
-	waits, held, waitingNames, restoreHolds, stoppedPlans, skippedEntry, outages *prometheus.Desc
+	waits, held, waitingNames, withoutHolder, restoreHolds, stoppedPlans, skippedEntry, outages *prometheus.Desc
 }
 
 func newBillingDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *billingDescs {
@@ -22,6 +26,8 @@ func newBillingDescs(desc func(name, help string, labels ...string) *prometheus.
 		held:  desc("billing_invoices_held", "1 from a restore until staff have resumed billing, if it is set up; else 0."),
 		waitingNames: desc("billing_names_waiting",
 			"Names of direct customers that have waited too long for the books, among the first 100 requests.", "needs"),
+		withoutHolder: desc("billing_names_without_holder",
+			"Names of the house registrar that are due and have no holder to ask for payment, up to 1000."),
 		restoreHolds: desc("restore_held", "1 while a restore or a recovery holds back tokens, outbox, periods or billing, else 0.", "what"),
 		stoppedPlans: desc("restore_stopped_plan", "1 for each plan that a restore or a recovery of the last seven days has stopped.", "plan"),
 		outages:      desc("outage_seconds", "Length of each of the five latest outages of the last seven days.", "from"),
@@ -47,6 +53,7 @@ func (d *billingDescs) collect(out chan<- prometheus.Metric, n *node) {
 		for needs, count := range invoice.NeglectedNames(tx) {
 			gauges(out)(d.waitingNames, float64(count), needs)
 		}
+		gauges(out)(d.withoutHolder, float64(len(house.NamesWithoutHolder(tx, maxCountedWithoutHolder))))
 		hold, _ := tx.PeriodHold()
 		gauges(out)(d.skippedEntry, float64(hold.SkippedEntry))
 		return nil

@@ -152,6 +152,8 @@ type Domain struct {
 	// ExpiryWaits says that the term, or the grace after it, ended while a transfer was pending
 	// or a case locked the domain. The end of that decides what becomes of the domain.
 	ExpiryWaits bool
+	// WeekGivenFor is the expiry after which a failed transfer has left a week to renew. A term gets that once.
+	WeekGivenFor time.Time
 	// EndedUngranted marks a request for the name that has ended, while the hosts below it are being removed.
 	// It is then pendingDelete, which cannot stand beside pendingCreate.
 	EndedUngranted bool

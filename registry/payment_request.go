@@ -88,6 +88,8 @@ type PaymentItem struct {
 	WaivedMinor int64
 	// IsReleased is set once staff have let the name leave redemption ahead of the books.
 	IsReleased bool
+	// RefusedAt is when the rules first refused a restore that was paid.
+	RefusedAt time.Time
 }
 
 // AwaitsInvoice reports whether the item is sold, and on no invoice yet.
@@ -118,6 +120,9 @@ type PaymentRequest struct {
 	// ShowsAccount is set on the one request with which her balance is listed: the last that had a
 	// payment or a credit note. ShowsDebt is set if that is all it asks for.
 	ShowsAccount, ShowsDebt bool
+	// DebtMinor is what was bought with a payment that staff had assigned to it and have taken back. It is
+	// no part of her balance, and no other request asks for it.
+	DebtMinor int64
 	// The next four sums are 0 once it has a CustomerNumber.
 	//
 	// PaidMinor is the sum of its payments, less repayments. MovedMinor is the credit that it took from

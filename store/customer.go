@@ -18,6 +18,9 @@ const (
 // TaskDueNames has a payment request made for each name that is due and has none.
 const TaskDueNames TaskKind = 239
 
+// TaskNoHolder notes a name that waits for staff because it has no holder to ask.
+const TaskNoHolder TaskKind = 240
+
 // DirectCustomer is somebody who buys from the house registrar.
 type DirectCustomer struct {
 	Number uint64
@@ -129,9 +132,17 @@ func RefundAccount(customer uint64) Account {
 	return Account("refund:" + strconv.FormatUint(customer, 10))
 }
 
-// IsOfCustomer reports whether the account is one of those two.
+// DebtAccount is the negative sum of the debts that her requests have of their own.
+func DebtAccount(customer uint64) Account {
+	return Account("debt:" + strconv.FormatUint(customer, 10))
+}
+
+// IsDebt reports whether the account is a DebtAccount.
+func (a Account) IsDebt() bool { return strings.HasPrefix(string(a), "debt:") }
+
+// IsOfCustomer reports whether the account is one of those three.
 func (a Account) IsOfCustomer() bool {
-	return strings.HasPrefix(string(a), "customer:") || strings.HasPrefix(string(a), "refund:")
+	return strings.HasPrefix(string(a), "customer:") || strings.HasPrefix(string(a), "refund:") || a.IsDebt()
 }
 
 // CustomerMoney is what a customer has in one currency.
@@ -139,6 +150,11 @@ type CustomerMoney struct{ Credit, Refund money.Amount }
 
 // Total is the sum of both.
 func (m CustomerMoney) Total() money.Amount { return m.Credit.Plus(m.Refund) }
+
+// BalanceOf returns all the money of a request's customer, less the debt of that request.
+func (tx *ReadTx) BalanceOf(p *registry.PaymentRequest) money.Amount {
+	return tx.MoneyOf(p).Total().Minus(money.Of(p.DebtMinor))
+}
 
 // MoneyOf returns that of a request's customer, in its currency.
 func (tx *ReadTx) MoneyOf(p *registry.PaymentRequest) CustomerMoney {

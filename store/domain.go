@@ -152,6 +152,7 @@ func domainFields(f *fields, d *registry.Domain) {
 	})
 	f.time(131, &d.ExpiryGraceEndsAt)
 	f.flag(230, &d.ExpiryWaits)
+	f.time(231, &d.WeekGivenFor)
 	f.flag(1270, &d.EndedUngranted)
 	text(f, 100, &d.IDN.Table)
 	text(f, 101, &d.IDN.Key)

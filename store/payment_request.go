@@ -23,11 +23,11 @@ type RequestList string
 const (
 	// OpenRequests have open items, and are ordered by the earliest expiry of those. Those with a debt come first.
 	OpenRequests RequestList = "o"
-	// RequestsWithMoney show a balance.
+	// RequestsWithMoney show a balance, or have a debt of their own.
 	RequestsWithMoney RequestList = "m"
 	// RequestsToInvoice have sales that are on no invoice yet.
 	RequestsToInvoice RequestList = "i"
-	// HeldRequests have a name that has outlasted its deadline, and are ordered by that.
+	// HeldRequests have a name that has outlasted its deadline or whose restore was refused, and are ordered by that.
 	HeldRequests RequestList = "w"
 	// RequestsToCheck are all, by CheckAt.
 	RequestsToCheck RequestList = "t"
@@ -44,6 +44,9 @@ func OpenRequestsOfCustomer(number uint64) RequestList { return customerList("b"
 
 // RequestsWithMoneyOf lists those that show her balances, one for each currency.
 func RequestsWithMoneyOf(number uint64) RequestList { return customerList("e", number) }
+
+// OwnDebtsOf lists those that have a debt of their own, the oldest first.
+func OwnDebtsOf(number uint64) RequestList { return customerList("f", number) }
 
 func customerList(letter string, number uint64) RequestList {
 	return RequestList(letter + strconv.FormatUint(number, 10) + "\x00")
@@ -77,7 +80,7 @@ func paymentRequestKeys(p *registry.PaymentRequest) (keys []key) {
 			if add(true, RequestsFor(item.ROID), created); first.IsZero() || item.ExpiresAt.Before(first) {
 				first = item.ExpiresAt
 			}
-			held = cmp.Or(held, item.LastDay)
+			held = cmp.Or(held, item.LastDay, item.RefusedAt)
 		}
 	}
 	add(true, RequestsToCheck, p.CheckAt.UnixMilli())
@@ -90,10 +93,11 @@ func paymentRequestKeys(p *registry.PaymentRequest) (keys []key) {
 	for _, item := range p.Items {
 		add(item.State == registry.ItemOpen && item.ROID == "", RequestsForNew(item.Name), created)
 	}
-	add(p.ShowsDebt, OpenRequests, 0)
+	add(p.ShowsDebt || p.DebtMinor > 0 && !isOpen, OpenRequests, 0)
+	add(p.DebtMinor > 0, OwnDebtsOf(p.CustomerNumber), created)
 	add(isOpen, OpenRequests, first.UnixMilli()) // the zero time of a new name sorts last
 	add(!held.IsZero(), HeldRequests, held.UnixMilli())
-	add(p.ShowsAccount, RequestsWithMoney, created)
+	add(p.ShowsAccount || p.DebtMinor > 0, RequestsWithMoney, created)
 	add(p.ShowsAccount, RequestsWithMoneyOf(p.CustomerNumber), created)
 	add(true, RequestsOfCustomer(p.CustomerNumber), -created)
 	add(isOpen, OpenRequestsOfCustomer(p.CustomerNumber), created)
@@ -206,6 +210,7 @@ func paymentRequestFields(f *fields, p *registry.PaymentRequest) {
 	f.time(21, &p.AskedAt)
 	f.flag(22, &p.ShowsAccount)
 	f.flag(23, &p.ShowsDebt)
+	f.signed(24, &p.DebtMinor)
 }
 
 func paymentItemFields(f *fields, i *registry.PaymentItem) {
@@ -228,6 +233,7 @@ func paymentItemFields(f *fields, i *registry.PaymentItem) {
 	f.time(21, &i.MissedAt)
 	f.signed(22, &i.WaivedMinor)
 	f.flag(23, &i.IsReleased)
+	f.time(24, &i.RefusedAt)
 }
 
 func policyDirectFields(f *fields, p *registry.TLDPolicy) {

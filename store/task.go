@@ -74,11 +74,18 @@ func (tx *ReadTx) FirstTask(kind TaskKind) (first Task, found bool) {
 // Tasks returns up to limit tasks of the kind, by subject.
 func (tx *ReadTx) Tasks(kind TaskKind, limit int) []Task {
 	var tasks []Task
-	tx.scan(taskKey(kind, ""), nil, func(rest, value []byte) bool {
-		tasks = append(tasks, Task{Subject: string(rest), Cursor: string(value)})
+	tx.EachTask(kind, func(task Task) bool {
+		tasks = append(tasks, task)
 		return len(tasks) < limit
 	})
 	return tasks
+}
+
+// EachTask calls fn for the tasks of the kind, by subject, until it returns false.
+func (tx *ReadTx) EachTask(kind TaskKind, fn func(Task) bool) {
+	tx.scan(taskKey(kind, ""), nil, func(rest, value []byte) bool {
+		return fn(Task{Subject: string(rest), Cursor: string(value)})
+	})
 }
 
 // PutTask begins a task or notes how far it has come.

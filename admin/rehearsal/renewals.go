@@ -50,7 +50,7 @@ func (r *run) renew(due []dueName) {
 		r.view(func(tx *store.ReadTx) {
 			tld, _ = tx.TLD(d.name.Parent())
 			domain, found := tx.Domain(d.name)
-			renewsItself = found && core.RenewsItself(tx, tld, domain)
+			renewsItself = found && core.ExpiryOf(tx, tld, domain).Action == core.ExpiryRenews
 		})
 		if !r.goesOn() || renewsItself || !d.willExpire || !d.isRenewedAt(r.job.RenewalPercent) {
 			continue

@@ -106,6 +106,8 @@ var metricRules = []metricRule{
 	{alert: "CadastreNamesWaitForBooks", urgency: Soon, series: []string{"cadastre_billing_names_waiting"},
 		by: []string{"needs"}, op: ">", limit: 0, about: "cluster",
 		text: "names of direct customers that wait for {needs}: {value}", command: "cadastre billing requests --show held"},
+	{alert: "CadastreNamesWithoutHolder", urgency: Soon, series: []string{"cadastre_billing_names_without_holder"}, op: ">", limit: 0,
+		about: "cluster", text: "names that are due and have no holder to ask for payment: {value}", command: "cadastre billing status"},
 	{alert: "CadastreClosingWaits", urgency: Soon, series: []string{"cadastre_billing_closing_waits"}, op: "==", limit: 1,
 		about: "cluster", text: "the closing of a month waits for the billing details of a registrar", command: "cadastre billing status"},
 	{alert: "CadastreInvoicesHeld", urgency: Soon, series: []string{"cadastre_billing_invoices_held"}, op: "==", limit: 1,

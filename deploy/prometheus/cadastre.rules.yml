@@ -571,7 +571,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "names of direct customers wait for {{ $labels.needs }}"
-          description: "Their holders may have paid. Run `cadastre billing requests --show held` to see what the bookkeeper has to do. See docs/staff/direct-customers.md, \"When names wait for the books\"."
+          description: "Their holders may have paid. Run `cadastre billing requests --show held` to see what the bookkeeper has to do. See docs/staff/direct-customers.md, \"When names wait for you\"."
+
+      - alert: CadastreNamesWithoutHolder
+        expr: max by (job) (cadastre_billing_names_without_holder) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} names are due and have no holder to ask for payment"
+          description: "They are kept, unpaid, until staff act. Run `cadastre billing status` to see which. See docs/staff/direct-customers.md, \"When names wait for you\"."
 
       - alert: CadastreClosingWaits
         expr: max by (job) (cadastre_billing_closing_waits) == 1

@@ -167,6 +167,7 @@ func takeBack(ctx *core.Context, customers Customers, p *store.BankPayment, id r
 			Amount: share.Amount, Currency: p.Currency, Request: from.reference(), Undoes: share.Row, At: ctx.Now(),
 		}
 		datePayment(ctx, &row, p.Day)
+		from.quoted.IsMistake = true
 		postPayment(ctx, from, signed(row), false)
 	}
 	dropBookings(p, isMeant)

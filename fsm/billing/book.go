@@ -76,7 +76,7 @@ func billingBook(ctx *core.Context, customers Customers, c *fsmpb.BillingBook) (
 	}
 	result.LedgerRow, result.Invoice, result.Account = row.Number, row.Invoice, ctx.AccountState(registrar, row.Currency)
 	if p, found := ctx.Tx().PaymentRequest(from.reference()); found {
-		if result.Account.BalanceMinor = ctx.Tx().MoneyOf(p).Total().Minor(); p.CustomerNumber == 0 {
+		if result.Account.BalanceMinor = ctx.Tx().BalanceOf(p).Minor(); p.CustomerNumber == 0 {
 			result.Account.BalanceMinor = p.BalanceMinor()
 		}
 	}

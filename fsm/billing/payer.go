@@ -15,7 +15,8 @@ type Customers interface {
 	// CountPayment adds a payment that is about to be posted to the account of its request's customer.
 	// isUndoing is set if it undoes another.
 	CountPayment(ctx *core.Context, row *store.LedgerRow, quoted Quoted, isUndoing bool)
-	// RequestFor returns the reference of an open request for a name, which may be a new one.
+	// RequestFor returns the reference of the request that money for a name goes to: one with a debt for it,
+	// or else an open one, which may be new.
 	RequestFor(ctx *core.Context, name registry.DomainName) (string, error)
 	// Credit completes and issues the credit note for a customer's invoice, and the row that books it.
 	Credit(ctx *core.Context, books *store.Books, invoice, note *store.Invoice, row *store.LedgerRow) error
@@ -29,6 +30,8 @@ type Quoted struct {
 	References []string
 	// Name is set if staff have assigned it to one name.
 	Name registry.DomainName
+	// IsMistake is set if it takes back an assignment, so that it says nothing about the customer.
+	IsMistake bool
 }
 
 // payer is whose money a payment is: a registrar's, or that of a direct customer on the house

@@ -1,10 +1,7 @@
 package core
 
 import (
-	"slices"
-
 	"cadastre/registry"
-	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
@@ -16,17 +13,12 @@ func BillsCustomers(tx *store.ReadTx, tld *registry.TLD) bool {
 // IsBilledDirectly reports whether the name is renewed only if its registrant pays. One on which the
 // TLD's own zone depends never is.
 func IsBilledDirectly(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain) bool {
-	if !tld.Policy.DirectEnabled || d.Registrant == "" {
-		return false
-	}
-	house, found := tx.HouseRegistrar()
-	isOwn := func(other *registry.TLD) bool { return policy.OwnName(&other.Policy, d.Name) != "" }
-	return found && d.Sponsor == house.ID && BillsCustomers(tx, tld) && !slices.ContainsFunc(tx.TLDs(), isOwn)
+	return d.Registrant != "" && BillsCustomers(tx, tld) && isOfHouse(tx, d) && !isOwnName(tx, d.Name)
 }
 
-// RenewsItself reports whether the name is renewed at its registrar's cost when it expires.
-func RenewsItself(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain) bool {
-	return tld.Policy.AutoRenew && !IsBilledDirectly(tx, tld, d)
+func isOfHouse(tx *store.ReadTx, d *registry.Domain) bool {
+	house, found := tx.HouseRegistrar()
+	return found && d.Sponsor == house.ID
 }
 
 // isGift reports whether an order gives a billed name time for which its registrant has not paid.

@@ -45,7 +45,7 @@ func (r *Context) extendTerm(tld *registry.TLD, next *registry.Domain, by extens
 
 // giveTimeToRenew is for a name that is back, or with a new registrar, although its term has ended.
 func (r *Context) giveTimeToRenew(tld *registry.TLD, next *registry.Domain, at time.Time) {
-	if RenewsItself(&r.tx.ReadTx, tld, next) {
+	if ExpiryOf(&r.tx.ReadTx, tld, next).Action == ExpiryRenews {
 		next.PeriodsAsOf = at // the grace period of the next tick's renewal begins then
 		return
 	}
@@ -110,7 +110,7 @@ type ending struct {
 // minor units, and whether the name is free already.
 func (r *Context) endName(tld *registry.TLD, d *registry.Domain, how ending) (refunded money.Amount, isGone bool) {
 	if d.Transfer.IsPending() {
-		d = r.FailDomainTransfer(d, registry.TransferServerCancelled, how.at)
+		d = r.failTransfer(d, registry.TransferServerCancelled, how.at, false)
 	}
 	if d.Pending != nil && r.Has(registry.LevelRequestLife) {
 		d = r.closeRequest(d, registry.ProposalVoid, registry.CodeObjectDoesNotExist)

@@ -31,7 +31,7 @@ func (r *Context) domainRenew(c *fsmpb.DomainRenew, paid *Paid) (*fsmpb.Result, 
 	if current := domain.ExpiresAt.Format(time.DateOnly); current != c.GetCurrentExpiryDate() {
 		return nil, Refuse(registry.CodeParameterPolicy, "curExpDate", c.GetCurrentExpiryDate(), "the registration expires on another date (RFC 5731 section 3.2.3)")
 	}
-	years, err := policy.PeriodYears(tld, c.GetPeriodYears())
+	years, err := r.renewalYears(tld, domain, c, paid)
 	if err != nil {
 		return nil, err
 	}
@@ -51,6 +51,15 @@ func (r *Context) domainRenew(c *fsmpb.DomainRenew, paid *Paid) (*fsmpb.Result, 
 	result.ExpiresAtMs, result.IsGift = next.ExpiresAt.UnixMilli(), r.isGift(tld, next, paid)
 	r.settled(result, tld, price, years)
 	return result, nil
+}
+
+// renewalYears returns the period of a renewal. The years that a direct customer owes for an expired name
+// may be more than the TLD sells at once.
+func (r *Context) renewalYears(tld *registry.TLD, d *registry.Domain, c *fsmpb.DomainRenew, paid *Paid) (uint32, error) {
+	if paid != nil && !d.ExpiresAt.After(r.now) && r.Has(registry.LevelYearsOwed) {
+		return paid.Years, nil
+	}
+	return policy.PeriodYears(tld, c.GetPeriodYears())
 }
 
 // RenewalForbiddenBy returns the status that keeps its registrar from renewing a name, "" if none does.

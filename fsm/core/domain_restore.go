@@ -10,8 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// RestoreRenewYears is by how much a restored registration is extended if it has expired
-// meanwhile; once is enough, because no redemption period lasts a year.
+// RestoreRenewYears is by how much a registrar's restore extends a registration that has expired
+// meanwhile. A direct customer gets the years that she has paid for.
 const RestoreRenewYears = 1
 
 // domainRestoreRequest calls a domain back from its redemption period: it is published again
@@ -113,8 +113,12 @@ func (r *Context) domainRestoreReport(c *fsmpb.DomainRestoreReport, paid *Paid) 
 	var renewal *extension
 	if isRenewedByRestore(domain, expiredBy, paid) {
 		price = r.restoreRenewalPrice(tld, domain, domain.RestoreRequestedAt, paid)
-		r.charge(tld, domain.Sponsor, store.LedgerRenew, domain, RestoreRenewYears, price, paid)
-		renewal = &extension{until: policy.AddYears(domain.ExpiresAt, RestoreRenewYears)}
+		years := uint32(RestoreRenewYears)
+		if paid != nil {
+			years = paid.Years
+		}
+		r.charge(tld, domain.Sponsor, store.LedgerRenew, domain, years, price, paid)
+		renewal = &extension{until: policy.AddYears(domain.ExpiresAt, years)}
 	}
 	next := r.restored(tld, domain, renewal)
 	r.updated(&next.Provenance)

@@ -51,20 +51,33 @@ func (r *Context) completeDomainTransfer(tld *registry.TLD, d *registry.Domain, 
 
 // FailDomainTransfer ends a transfer that leaves the domain where it is.
 func (r *Context) FailDomainTransfer(d *registry.Domain, status registry.TransferStatus, at time.Time) *registry.Domain {
+	return r.failTransfer(d, status, at, r.earnsWeekToRenew(d, at))
+}
+
+// failTransfer is FailDomainTransfer for a caller who knows whether the name gets a week to renew.
+// One that is being deleted does not.
+func (r *Context) failTransfer(d *registry.Domain, status registry.TransferStatus, at time.Time, givesWeek bool) *registry.Domain {
 	r.releaseReserved(d.Transfer)
 	next := *d
 	next.Transfer = ended(d.Transfer, status, at, time.Time{})
 	next.Pending, next.Statuses = nil, d.Statuses.Without(registry.StatusPendingTransfer)
-	if d.ExpiryWaits {
-		next.ExpiryGraceEndsAt, next.ExpiryWaits = at, false
-		if r.StandsStill(AllPeriods, d) { // its registrar has had no time to renew it
-			next.ExpiryGraceEndsAt = at.Add(timeToRenew)
-		}
+	next.ExpiryWaits = false
+	switch {
+	case givesWeek:
+		next.ExpiryGraceEndsAt = at.Add(timeToRenew)
+		next.WeekGivenFor = d.ExpiresAt
+	case d.ExpiryWaits && r.StandsStill(AllPeriods, d): // its registrar cannot renew it even now
+		next.ExpiryGraceEndsAt = at.Add(timeToRenew)
+	case d.ExpiryWaits:
+		next.ExpiryGraceEndsAt = at
 	}
 	r.touched(&next.Provenance, at)
 	r.putDomain(d, &next)
 	r.notifyDomainTransfer(&next)
 	r.giveMissedNotice(&next, d.Transfer.RequestedAt)
+	if givesWeek {
+		r.tellOfExpiry(&next)
+	}
 	return &next
 }
 

@@ -160,8 +160,9 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 	next, changed := corrected(facts, have, completedDomain(o, have, told), untold)
 	if changed == 0 {
 		m.reportUnpriced(tld, o, have)
+		m.reportMissingHolder(tld, have)
 		if !have.ExpiryGraceEndsAt.IsZero() && !have.ExpiryGraceEndsAt.Equal(told.ExpiryGraceEndsAt) && told.PausedAt.IsZero() && m.isUntouched(have.ROID) {
-			m.reportExpired(have.ExpiresAt, have.ExpiryGraceEndsAt) // as the first run did, whose report this one replaces
+			m.reportExpired(tld, have, have.ExpiryGraceEndsAt) // as the first run did, whose report this one replaces
 		}
 		if o.GetVariantOrigin() != "" && m.isUntouched(have.ROID) && checkImportMayChange(m.tx, have) == nil && m.linkVariants(o, have) {
 			return m.wasCorrected(FactIDN), nil

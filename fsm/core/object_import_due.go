@@ -31,6 +31,8 @@ func (m *importer) beginOverdue(tld *registry.TLD, d *registry.Domain) {
 	paused := m.now.Sub(cmp.Or(d.PausedAt, m.now))
 	isOver := func(end time.Time) bool { return !end.IsZero() && m.isOverdue(end.Add(paused)) }
 	until := m.now.Add(timeToRenew)
+	expiry := ExpiryOf(m.tx, tld, d)
+	m.reportMissingHolder(tld, d)
 	switch {
 	case d.Phase != registry.PhaseNone:
 		if !isOver(d.PhaseEndsAt) {
@@ -42,9 +44,9 @@ func (m *importer) beginOverdue(tld *registry.TLD, d *registry.Domain) {
 		m.lose(LossDeletion, "its %s ended at %s: it goes on until %s, so that nothing is purged by being imported",
 			d.RGPPeriods(m.now)[0].Status, FormatTime(d.PhaseEndsAt), FormatTime(until))
 		d.PhaseEndsAt = until.Add(-paused)
-	case isOver(d.ExpiryGraceEndsAt), d.ExpiryGraceEndsAt.IsZero() && m.isOverdue(d.ExpiresAt) && (!RenewsItself(m.tx, tld, d) || IsUngranted(d)):
+	case isOver(d.ExpiryGraceEndsAt), d.ExpiryGraceEndsAt.IsZero() && m.isOverdue(d.ExpiresAt) && (expiry.Action != ExpiryRenews || IsUngranted(d)):
 		until = Later(until, policy.AddDays(m.now, tld.Policy.ExpiryGraceDays))
-		m.reportExpired(d.ExpiresAt, until)
+		m.reportExpired(tld, d, until)
 		d.ExpiryGraceEndsAt = until.Add(-paused)
 	case d.ExpiryGraceEndsAt.IsZero() && m.isOverdue(d.ExpiresAt):
 		d.PeriodsAsOf = m.now // a deletion takes the renewals back for a whole grace period
@@ -88,17 +90,33 @@ func (m *importer) beginOverdueCheck(d *registry.Domain) {
 
 func FormatTime(at time.Time) string { return at.Format(time.RFC3339) }
 
-func (m *importer) reportExpired(expiry, until time.Time) {
-	m.lose(LossExpired, "its term ended at %s: unless it is renewed by %s, it is deleted then and leaves the zone", FormatTime(expiry), FormatTime(until))
+func (m *importer) reportMissingHolder(tld *registry.TLD, d *registry.Domain) {
+	if d.Phase == registry.PhaseNone && ExpiryOf(m.tx, tld, d).Action == ExpiryAwaitsStaff {
+		m.remark("it has no holder to ask for payment: it is kept past its expiry, until staff give it a holder, renew it or delete it")
+	}
+}
+
+// reportExpired warns if expiry deletes a name at the end of the time that it gets.
+func (m *importer) reportExpired(tld *registry.TLD, d *registry.Domain, until time.Time) {
+	expired := *d
+	expired.ExpiryGraceEndsAt = until
+	if ExpiryOf(m.tx, tld, &expired).Action == ExpiryDeletes {
+		m.lose(LossExpired, "its term ended at %s: unless it is renewed by %s, it is deleted then and leaves the zone", FormatTime(d.ExpiresAt), FormatTime(until))
+	}
 }
 
 // reportRenewals says what the next ticks charge. The value of the finding is the amount in
 // hundredths, a space and the currency.
 func (m *importer) reportRenewals(tld *registry.TLD, d *registry.Domain) {
 	var amount money.Amount
+	expiry := ExpiryOf(m.tx, tld, d)
 	until := d.ExpiresAt
 	for ; m.isOverdue(until); until = policy.AddYears(until, autoRenewYears) {
-		amount = amount.Plus(policy.Price(m.tx, tld, policy.Renewal(d, autoRenewYears, until)).Amount)
+		amount = amount.Plus(expiry.RenewalPrice(m.tx, tld, policy.Renewal(d, autoRenewYears, until)))
+	}
+	if expiry.IsFree {
+		m.remark("its term ended at %s: it is renewed at once until %s, free of charge", FormatTime(d.ExpiresAt), FormatTime(until))
+		return
 	}
 	m.lose(LossRenewal, "its term ended at %s: it is renewed at once until %s, for which %s is charged %s %s",
 		FormatTime(d.ExpiresAt), FormatTime(until), d.Sponsor, amount.Format(tld.Policy.Currency), tld.Policy.Currency,

@@ -159,7 +159,7 @@ func (r *Context) resume(d *registry.Domain) {
 	isOverdue := !d.ExpiryGraceEndsAt.IsZero() && !d.ExpiryGraceEndsAt.After(r.now) // and no tick has seen it yet
 	if (d.ExpiryWaits || isOverdue) && !d.Transfer.IsPending() {
 		d.ExpiryGraceEndsAt, d.ExpiryWaits = r.now.Add(timeToRenew), false
-		r.notifyDomain(d.Sponsor, d, registry.PollMessage{Kind: registry.PollExpired, ExpiresAt: d.ExpiresAt, ActAt: d.ExpiryGraceEndsAt})
+		r.tellOfExpiry(d)
 	}
 }
 

@@ -106,14 +106,8 @@ func (r *Context) takeDueStep(tld *registry.TLD, d *registry.Domain, due store.D
 		r.endRedemption(tld, d, at)
 	case d.Phase == registry.PhasePendingDelete:
 		r.endPendingDelete(tld, d, due.At)
-	case !d.ExpiryGraceEndsAt.IsZero(): // what the registrar was told holds, whatever the policy is by now
-		r.expire(tld, d, at)
-	case RenewsItself(&r.tx.ReadTx, tld, d):
-		r.AutoRenew(tld, d, due.At)
-	case tld.Policy.ExpiryGraceDays > 0 || r.RenewableUntil(d.TLD, due.At).After(due.At):
-		r.beginExpiryGrace(tld, d, Later(at, r.RenewableUntil(d.TLD, due.At)))
 	default:
-		r.expire(tld, d, at)
+		r.endTerm(tld, d, due.At, at)
 	}
 }
 
@@ -128,44 +122,6 @@ func (r *Context) endRedemption(tld *registry.TLD, d *registry.Domain, at time.T
 	next.PhaseEndsAt = policy.PurgeAt(tld, policy.AddDays(at, tld.Policy.PendingDeleteDays))
 	r.touched(&next.Provenance, at)
 	r.putDomain(d, &next)
-}
-
-// AutoRenew extends an expired registration. The charge is always made: the registrar has
-// the auto-renew grace period to delete the domain and get it back.
-func (r *Context) AutoRenew(tld *registry.TLD, d *registry.Domain, at time.Time) {
-	next := *d
-	row := r.charge(tld, d.Sponsor, store.LedgerAutoRen, d, autoRenewYears, policy.Price(r.tx, tld, policy.Renewal(d, autoRenewYears, at)).Amount, nil)
-	r.extendTerm(tld, &next, extension{
-		until: policy.AddYears(d.ExpiresAt, autoRenewYears), years: autoRenewYears, row: row, grace: registry.GraceAutoRenew, at: Later(at, d.PeriodsAsOf),
-	})
-	r.touched(&next.Provenance, at)
-	r.putDomain(d, &next)
-	r.notifyDomain(d.Sponsor, &next, registry.PollMessage{Kind: registry.PollAutoRenew, ExpiresAt: next.ExpiresAt, ActAt: at})
-}
-
-// beginExpiryGrace leaves an expired domain as it is for a while, in which it can be renewed.
-func (r *Context) beginExpiryGrace(tld *registry.TLD, d *registry.Domain, at time.Time) {
-	next := *d
-	next.ExpiryGraceEndsAt = policy.AddDays(at, tld.Policy.ExpiryGraceDays)
-	r.putDomain(d, &next)
-	r.notifyDomain(d.Sponsor, &next, registry.PollMessage{Kind: registry.PollExpired, ExpiresAt: next.ExpiresAt, ActAt: next.ExpiryGraceEndsAt})
-}
-
-// expire deletes a domain whose TLD does not renew by itself, unless a transfer is pending or a case locks it. Below
-// registry.LevelExpiryAwaitsTransfer the transfer ends: it has nothing left to transfer.
-func (r *Context) expire(tld *registry.TLD, d *registry.Domain, at time.Time) {
-	if d.Transfer.IsPending() && r.Has(registry.LevelExpiryAwaitsTransfer) || r.StandsStill(gracePeriods, d) {
-		r.deferExpiry(d)
-		return
-	}
-	if keep := r.keepName(tld, d); keep != nil {
-		keep()
-		return
-	}
-	r.endName(tld, d, ending{at: at})
-	r.notifyDomain(d.Sponsor, d, registry.PollMessage{
-		Kind: registry.PollRedemption, ExpiresAt: d.ExpiresAt, ActAt: policy.AddDays(at, tld.Policy.RedemptionDays),
-	})
 }
 
 // MoveDeadline gives a name that has expired, or that is in its redemption period, more time.

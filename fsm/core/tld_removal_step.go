@@ -86,7 +86,7 @@ func (r *Context) removeDomain(name registry.DomainName) bool {
 		return false
 	}
 	if d.Transfer.IsPending() {
-		d = r.FailDomainTransfer(d, registry.TransferServerCancelled, r.now)
+		d = r.failTransfer(d, registry.TransferServerCancelled, r.now, false)
 	}
 	if d.Pending != nil {
 		d = r.closeRequest(d, registry.ProposalVoid, registry.CodeObjectDoesNotExist)

@@ -64,6 +64,7 @@ func addRefund(ctx *core.Context, p *registry.PaymentRequest, amount money.Amoun
 		p.AddCreditNote(amount.Minor())
 	} else if !amount.IsZero() {
 		book(ctx, p, store.LedgerCustomerRefund, store.CustomerMoney{Refund: amount})
+		cancelDebts(ctx, p)
 	}
 }
 
@@ -79,9 +80,18 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted bi
 	}
 	amount, change := billing.PaidIn(row), store.CustomerMoney{}
 	switch {
+	case quoted.IsMistake && amount.IsNegative() && ctx.Has(registry.LevelMistakenDebt):
+		takeBackAssignment(ctx, p, row)
+		checkSoon(ctx, p)
+		return
 	case isUndoing:
 	case amount.IsPositive():
-		markWanted(ctx, p, quoted, row)
+		amount = payDebts(ctx, p, quoted, amount)
+		if amount.IsPositive() {
+			rest := *row
+			rest.Amount = amount
+			markWanted(ctx, p, quoted, &rest)
+		}
 		p, _ = ctx.Tx().PaymentRequest(row.Request)
 	default: // a repayment
 		change.Refund = money.Max(amount, ctx.Tx().MoneyOf(p).Refund.Neg())
@@ -160,7 +170,7 @@ func eachPresentItem(ctx *core.Context, old *registry.PaymentRequest, fn func(*r
 	}
 }
 
-// DebtDueAt returns by when a payment that the bank took back is to be made again.
+// DebtDueAt returns by when a payment that was taken back is to be made again.
 func DebtDueAt(tx *store.ReadTx, p *registry.PaymentRequest) time.Time {
 	since := p.CreatedAt
 	for _, row := range tx.RequestPayments(p.Reference) {

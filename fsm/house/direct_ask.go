@@ -88,6 +88,9 @@ func onDomainChanged(ctx *core.Context, old, next *registry.Domain, on core.Occa
 		return
 	}
 	house, found := ctx.Tx().HouseRegistrar()
+	if found {
+		noteMissingHolder(ctx, old, next)
+	}
 	if found && old != nil && old.Sponsor == house.ID {
 		if next != nil && old.Phase != registry.PhaseNone && next.Phase == registry.PhaseNone && on != core.OnPaidRestore {
 			withdrawRestores(ctx, next)
@@ -107,6 +110,7 @@ func onDomainChanged(ctx *core.Context, old, next *registry.Domain, on core.Occa
 		Customers{}.Remind(ctx, next.Name)
 	}
 	spendAtExpiry(ctx, next)
+	restoreIfPaid(ctx, next)
 }
 
 // lookForDueNames has ticks go through the house registrar's names now. They do so again each day.
@@ -149,6 +153,8 @@ func continueDueNamesScan(ctx *core.Context) (more bool) {
 		if lacksRequest(ctx, d) {
 			Customers{}.Remind(ctx, name)
 		}
+		noteMissingHolder(ctx, nil, d)
+		restoreIfPaid(ctx, d)
 		if ctx.AddWork(1); ctx.HasWorked(most) {
 			putDueNamesScan(ctx, ctx.Now(), places[n])
 			return true
@@ -174,7 +180,7 @@ func updateRequests(ctx *core.Context, s *spending, requests []*registry.Payment
 		updateShown(ctx.Read(), p)
 		syncApplication(ctx, p, isToBePaidBack(ctx.Read(), p))
 		due := s.standing(ctx.Read(), p).Due
-		isStillOwed := p.ShowsDebt && !p.CheckAt.After(ctx.Now()) && ctx.Now().Before(DebtDueAt(ctx.Read(), p))
+		isStillOwed := (p.ShowsDebt || p.DebtMinor > 0) && !p.CheckAt.After(ctx.Now()) && ctx.Now().Before(DebtDueAt(ctx.Read(), p))
 		if isNews := noteAsked(ctx, p, due); due.IsPositive() && (isNews || p.HasNewPayment || isStillOwed) {
 			tellCustomer(ctx, p, registry.NoticePayment, p.Reference, commandPlace(ctx))
 		}
@@ -209,7 +215,7 @@ func scheduleCheck(ctx *core.Context, p *registry.PaymentRequest, isHeldUp bool)
 		next = ctx.Now().Add(saleRetryInterval)
 	case p.Has(registry.ItemOpen) && canLapse(ctx.Read(), p):
 		next = core.Earlier(next, lapseOf(p))
-	case p.Has(registry.ItemOpen), p.ShowsAccount, p.Has(registry.ItemInReview), p.AwaitsInvoice(), found && application.State == registry.RequestRefundDue:
+	case p.Has(registry.ItemOpen), p.ShowsAccount, p.DebtMinor > 0, p.Has(registry.ItemInReview), p.AwaitsInvoice(), found && application.State == registry.RequestRefundDue:
 	case p.KeepUntil.After(ctx.Now()):
 		next = p.KeepUntil
 	default:

@@ -40,8 +40,8 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 		}
 		d, _ := tx.Domain(l.Name) // it is for sale
 		missedAt := core.MissedDeadline(tx, d)
-		price := askedForRenewal(tx, l)
-		if missedAt.IsZero() || RenewalBar(d) != "" || !price.Less(l.price()) || free.Less(price) {
+		price, years := askedForRenewal(tx, l)
+		if missedAt.IsZero() || isBarredAtLevel9(tx, d) || !price.Less(l.price()) || free.Less(price) {
 			continue
 		}
 		lastDay := tx.Calendar().Day(missedAt)
@@ -54,6 +54,7 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 		if timely.Less(price) {
 			continue
 		}
+		l.Years = years
 		l.GrossMinor = price.Minor()
 		l.FeeMinor = 0
 		l.MissedAt = missedAt
@@ -83,9 +84,11 @@ func isPaidBy(tx *store.ReadTx, item *registry.PaymentItem, day time.Time) bool 
 }
 
 // askedForRenewal returns the lowest price at which the customer was offered the years of a restore
-// before the deletion. If she never was, that is the restore's own price without the fee.
-func askedForRenewal(tx *store.ReadTx, restore *line) money.Amount {
-	price := restore.price().Minus(money.Of(restore.FeeMinor))
+// before the deletion, or fewer if no more were owed then. If she never was, that is the restore's own
+// price without the fee.
+func askedForRenewal(tx *store.ReadTx, restore *line) (price money.Amount, years uint32) {
+	price = restore.price().Minus(money.Of(restore.FeeMinor))
+	years = restore.Years
 	wasAsked := false
 	for _, p := range tx.PaymentRequests(store.PastRequestsFor(restore.ROID), maxPastRequests) {
 		item := itemFor(p, restore.Name)
@@ -93,13 +96,14 @@ func askedForRenewal(tx *store.ReadTx, restore *line) money.Amount {
 		if !isSameTerm || p.CustomerNumber != restore.request.CustomerNumber || p.Currency != restore.request.Currency {
 			continue
 		}
-		asked := money.Of(registry.UnitOf(p.Currency).Share(item.GrossMinor, int64(restore.Years), int64(item.Years)))
+		askedYears := min(restore.Years, item.Years)
+		asked := money.Of(registry.UnitOf(p.Currency).Share(item.GrossMinor, int64(askedYears), int64(item.Years)))
 		if !wasAsked || asked.Less(price) {
-			price = asked
+			price, years = asked, askedYears
 		}
 		wasAsked = true
 	}
-	return price
+	return price, years
 }
 
 // unspentAfter returns how much of the credit behind a request reached the bank after a day. In the

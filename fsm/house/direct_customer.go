@@ -10,6 +10,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -270,7 +271,11 @@ func join(ctx *core.Context, from, into uint64) error {
 		if hasMoney {
 			book(ctx, p, store.LedgerCustomerMove, store.CustomerMoney{Credit: had.Credit.Neg(), Refund: had.Refund.Neg()})
 		}
-		if p.CustomerNumber = into; hasMoney {
+		debt := money.Of(p.DebtMinor)
+		addDebt(ctx, p, store.LedgerCustomerMove, debt.Neg())
+		p.CustomerNumber = into
+		addDebt(ctx, p, store.LedgerCustomerMove, debt)
+		if hasMoney {
 			book(ctx, p, store.LedgerCustomerMove, had)
 		}
 		if hasMoney || p.Has(registry.ItemOpen) {

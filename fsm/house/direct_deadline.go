@@ -68,7 +68,7 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 			checkSoon(ctx, paid.request)
 			ctx.MoveDeadline(d, tomorrow)
 		}
-	case d.Phase == registry.PhaseNone && core.RenewsItself(tx, tld, d): // billing was switched off after it had expired
+	case d.Phase == registry.PhaseNone && isNoLongerBilled(tx, tld, d):
 		return func() { ctx.AutoRenew(tld, d, ctx.Now()) }
 	case countLateHolders(tx, d, item) > maxLateHolders:
 		if !isFinal(tx, d) {
@@ -126,6 +126,8 @@ func (s *spending) affordable(name registry.DomainName) (cheapest *line) {
 			return l
 		case l.isWanted(registry.WantQuoted):
 			available = s.left
+		case l.lacksFee(s.spare):
+			continue
 		}
 		if cheapest == nil || l.price().Less(cheapest.price()) {
 			cheapest = l

@@ -30,9 +30,13 @@ func ApplicantPrice(tx *store.ReadTx, tld *registry.TLD, house registry.Registra
 func RenewalItem(tx *store.ReadTx, d *registry.Domain, years uint32) (registry.PaymentItem, error) {
 	item, err := pricedItem(tx, d, years)
 	if status := RenewalBar(d); err == nil && status != "" {
-		err = core.Refuse(registry.CodeStatusProhibits, "status", string(status), "the status forbids renewing or restoring %s", d.Name)
+		err = errBarred(d, status)
 	}
 	return item, err
+}
+
+func errBarred(d *registry.Domain, status registry.Status) error {
+	return core.Refuse(registry.CodeStatusProhibits, "status", string(status), "the status forbids renewing or restoring %s", d.Name)
 }
 
 // OwnRenewalItem is RenewalItem for what the registrant can buy without staff.
@@ -72,11 +76,14 @@ func pricedItem(tx *store.ReadTx, d *registry.Domain, years uint32) (item regist
 		}
 	} else {
 		item.Years, err = policy.PeriodYears(tld, years)
+		if err == nil {
+			item.Years = max(item.Years, yearsOwed(tx, d))
+		}
 		err = cmp.Or(err, policy.CheckTerm(tx.Now(), policy.AddYears(d.ExpiresAt, item.Years)))
 		forbidding = cmp.Or(forbidding, core.FirstOf(d.Statuses, registry.StatusPendingDelete))
 	}
 	if forbidding != "" {
-		return item, core.Refuse(registry.CodeStatusProhibits, "status", string(forbidding), "the status forbids renewing or restoring %s", d.Name)
+		return item, errBarred(d, forbidding)
 	}
 	if item.GrossMinor = item.FeeMinor; item.Years > 0 {
 		item.GrossMinor = money.Of(item.GrossMinor).Plus(policy.RetailPrice(tx, tld, policy.Renewal(d, item.Years, tx.Now()), tax)).Minor()
@@ -84,12 +91,31 @@ func pricedItem(tx *store.ReadTx, d *registry.Domain, years uint32) (item regist
 	return item, err
 }
 
-// yearsOfRestore includes a year if the name may have expired by the time the restore is paid.
+// yearsOfRestore includes years if the name may have expired by the time the restore is paid.
 func yearsOfRestore(tx *store.ReadTx, d *registry.Domain) uint32 {
 	if d.ExpiresAt.After(core.Later(tx.Now(), d.PhaseEndsAt)) {
 		return 0
 	}
-	return core.RestoreRenewYears
+	return max(core.RestoreRenewYears, yearsOwed(tx, d))
+}
+
+// yearsOwed returns how many years take an expired name beyond today, and beyond the day by which it has to be paid.
+func yearsOwed(tx *store.ReadTx, d *registry.Domain) (years uint32) {
+	if tx.FeatureLevel() < registry.LevelYearsOwed || d.ExpiresAt.After(tx.Now()) {
+		return 0
+	}
+	lastDay := core.Later(tx.Now(), LastDay(tx, d))
+	for !policy.AddYears(d.ExpiresAt, years).After(lastDay) {
+		years++
+	}
+	return years
+}
+
+// isOutdated reports whether an item has waited for so long that its years would all lie in the past.
+// One that is paid still buys them.
+func isOutdated(tx *store.ReadTx, item *registry.PaymentItem) bool {
+	isPaid := item.Want == registry.WantPaid || !item.MissedAt.IsZero() || !item.RefusedAt.IsZero()
+	return !isPaid && !policy.AddYears(item.ExpiresAt, item.Years).After(tx.Now()) && tx.FeatureLevel() >= registry.LevelYearsOwed
 }
 
 func currencyOf(ctx *core.Context, d *registry.Domain) string {

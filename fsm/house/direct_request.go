@@ -164,8 +164,8 @@ func (Customers) RequestFor(ctx *core.Context, name registry.DomainName) (string
 		}
 		return "", core.Refuse(registry.CodeObjectDoesNotExist, "name", string(name), "the name is not registered, and no request or more than one offers it; give the reference, see: cadastre billing requests")
 	}
-	if open := OpenRequestOf(ctx.Read(), d); open != nil {
-		return open.Reference, nil
+	if p := cmp.Or(requestOwedFor(ctx.Read(), d), OpenRequestOf(ctx.Read(), d)); p != nil {
+		return p.Reference, nil
 	}
 	result, err := requestRenewal(ctx, &fsmpb.BillingRequest{Names: []string{string(name)}}, "")
 	return result.GetPaymentRequest(), err
@@ -238,7 +238,7 @@ func requestRenewal(ctx *core.Context, c *fsmpb.BillingRequest, language string)
 		if err != nil {
 			return nil, err
 		}
-		if item.Operation == registry.OperationRestore && c.GetYears() > core.RestoreRenewYears {
+		if item.Operation == registry.OperationRestore && c.GetYears() > max(item.Years, core.RestoreRenewYears) {
 			return nil, core.Refuse(registry.CodeParameterRange, "period", fmt.Sprint(c.GetYears()), "%s is deleted: have it restored first, and renewed for further years afterwards", name)
 		}
 		items = append(items, item)

@@ -1,6 +1,7 @@
 package house
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -140,6 +141,25 @@ func spendAtExpiry(ctx *core.Context, d *registry.Domain) {
 	}
 }
 
+// restoreIfPaid has the next tick restore a name whose money is older than its request, or than
+// registry.LevelPaidNameReturns.
+func restoreIfPaid(ctx *core.Context, d *registry.Domain) {
+	if d == nil || d.Phase != registry.PhaseRedemption || !ctx.Has(registry.LevelPaidNameReturns) {
+		return
+	}
+	tx := ctx.Read()
+	p := standingRequest(ctx, d)
+	if p == nil || !tx.MoneyOf(p).Credit.IsPositive() {
+		return
+	}
+	s := spendingFor(tx, p)
+	isBought := slices.ContainsFunc(s.of[p.Reference], func(l *line) bool { return l.isBought })
+	if isBought || len(repriceTimely(tx, s)) > 0 {
+		stored, _ := tx.PaymentRequest(p.Reference) // repriceTimely has changed p
+		checkSoon(ctx, stored)
+	}
+}
+
 // sellAll buys lines of one request from its customer's account, and puts them on one invoice. A renewal
 // or restore that the rules refuse stays open, and is tried again when its name changes.
 func sellAll(ctx *core.Context, p *registry.PaymentRequest, lines []*line) (hasSold bool) {
@@ -201,6 +221,9 @@ func sell(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentI
 	ctx.Tx().SetCause(cause)
 	if err != nil {
 		item.Refusal = registry.Code(core.Refusal(err).GetCode())
+		if item.Operation == registry.OperationRestore && ctx.Has(registry.LevelPaidNameReturns) {
+			item.RefusedAt = cmp.Or(item.RefusedAt, ctx.Now())
+		}
 		return false
 	}
 	d, _ := ctx.Tx().Domain(item.Name)
@@ -241,6 +264,9 @@ func orderItem(ctx *core.Context, p *registry.PaymentRequest, item *registry.Pay
 		return err
 	}
 	deleted, _ := ctx.Tx().Domain(item.Name)
+	if status := RenewalBar(deleted); status != "" && item.Years > 0 && ctx.Has(registry.LevelPaidNameReturns) {
+		return errBarred(deleted, status)
+	}
 	if _, err := ctx.Order(&fsmpb.Command{Body: &fsmpb.Command_DomainRestoreRequest{DomainRestoreRequest: &fsmpb.DomainRestoreRequest{Name: name, Fee: fee}}}, paid); err != nil {
 		return err
 	}

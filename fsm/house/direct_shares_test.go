@@ -112,7 +112,7 @@ func TestWrongAssignmentIsMadeAgain(t *testing.T) {
 		logtest.Check(t, s.decides(`"registrar": %q`, right))
 		s.wantName("two", "2028")
 		s.wantMoney(right, "0.90 0.00")
-		s.wantMoney(wrong, "-12.10 0.00")
+		s.wantRequest(wrong, "unpaid due 12.10 left -12.10, 10.00+2.10")
 	}
 }
 
@@ -141,7 +141,7 @@ func TestOneShareIsTakenBack(t *testing.T) {
 	s.imports(arrived("2026-12-11", 2420, one, two))
 	s.wantIn(fmt.Sprint(s.decides(`"take_back": true, "registrar": "house"`)), "give one of these")
 	logtest.Check(t, s.decides(`"take_back": true, "registrar": %q`, one))
-	s.wantMoney(one, "-12.10 0.00")
+	s.wantRequest(one, "unpaid due 12.10 left -12.10, 10.00+2.10")
 	s.wantMoney(two, "0.00 0.00")
 	s.wantIn(s.firstPayment().Outcome(), "waits: the rest of 12.10")
 }

@@ -19,12 +19,26 @@ type line struct {
 	// share is the part of its price that her money covers, and isBought is set if it is to be bought now.
 	share    money.Amount
 	isBought bool
+	// olderCredit is, for a restore that nobody has asked for, her credit from before its offer.
+	olderCredit money.Amount
 }
 
 func (l *line) price() money.Amount { return money.Of(l.GrossMinor) }
 
 // isWanted is false while the rules refuse the item, so that its money is free for others.
 func (l *line) isWanted(least registry.Want) bool { return l.Want >= least && l.Refusal == 0 }
+
+// lacksFee reports whether a sum could pay the fee of a restore only with older credit.
+func (l *line) lacksFee(sum money.Amount) bool { return l.missingFee(sum).IsPositive() }
+
+// missingFee returns the part of the fee that is asked for although she has older credit.
+func (l *line) missingFee(sum money.Amount) money.Amount {
+	if l.olderCredit.IsZero() {
+		return money.Amount{}
+	}
+	newer := sum.Minus(l.olderCredit).AtLeastZero()
+	return money.Of(l.FeeMinor).Minus(newer).AtLeastZero()
+}
 
 // spending is what becomes of the money in one account.
 type spending struct {
@@ -36,8 +50,8 @@ type spending struct {
 
 // spend is the one function that decides what an account buys. First come the names that were paid in
 // full. The other wanted names of a request are bought once the money covers them all, beside the quoted
-// names of her other requests. What is left counts against the quoted names and then against the oldest
-// requests, and buys a name only at its expiry or its deadline.
+// names of her other requests. What the quoted names leave restores the deleted names that it covers. The
+// rest counts against the oldest requests, and buys a name only at its expiry or its deadline.
 // It changes nothing. The requests are those of one account, the oldest first.
 func spend(tx *store.ReadTx, requests []*registry.PaymentRequest) *spending {
 	s := &spending{of: map[string][]*line{}, left: tx.MoneyOf(requests[0]).Credit.AtLeastZero()}
@@ -69,17 +83,45 @@ func spend(tx *store.ReadTx, requests []*registry.PaymentRequest) *spending {
 			}
 		}
 	}
-	rest := s.left
-	for _, isQuoted := range []bool{true, false} {
-		s.spare = rest
-		for _, l := range s.lines {
-			if !isTaken[l.Name] && l.isWanted(registry.WantQuoted) == isQuoted {
-				l.share, isTaken[l.Name] = money.Min(rest, l.price()), true
-				rest = rest.Minus(l.share)
-			}
+	s.spare = s.shareOut(s.left, isTaken, true)
+	s.buyRestores(tx, isTaken)
+	s.shareOut(s.spare, isTaken, false)
+	return s
+}
+
+// shareOut counts money against the names that are quoted, or against the others, and returns the rest.
+func (s *spending) shareOut(rest money.Amount, isTaken map[registry.DomainName]bool, isQuoted bool) money.Amount {
+	for _, l := range s.lines {
+		if !isTaken[l.Name] && l.isWanted(registry.WantQuoted) == isQuoted {
+			l.share = money.Min(rest, l.price().Minus(l.missingFee(rest)))
+			isTaken[l.Name] = true
+			rest = rest.Minus(l.share)
 		}
 	}
-	return s
+	return rest
+}
+
+// buyRestores spends spare money on the deleted names that it covers, since each day out of the DNS harms
+// their holder. Only money that came after a restore was offered pays its fee unasked.
+func (s *spending) buyRestores(tx *store.ReadTx, isTaken map[registry.DomainName]bool) {
+	if tx.FeatureLevel() < registry.LevelPaidNameReturns {
+		return
+	}
+	for _, l := range s.lines {
+		if !s.spare.IsPositive() || isTaken[l.Name] || l.Operation != registry.OperationRestore || l.Want != registry.WantUnknown {
+			continue
+		}
+		dayBefore := tx.Calendar().Day(l.request.CreatedAt).AddDate(0, 0, -1)
+		l.olderCredit = tx.MoneyOf(l.request).Credit.Minus(unspentAfter(tx, l.request, dayBefore)).AtLeastZero()
+		if l.Refusal != 0 || s.spare.Less(l.price()) || l.lacksFee(s.spare) {
+			continue
+		}
+		l.share = l.price()
+		l.isBought = true
+		isTaken[l.Name] = true
+		s.left = s.left.Minus(l.share)
+		s.spare = s.spare.Minus(l.share)
+	}
 }
 
 func haveNameInCommon(these, those []*line) bool {
@@ -117,9 +159,10 @@ type Standing struct {
 	Items []registry.PaymentItem
 	Price money.Amount
 	// Due is the part of the price that the customer's money does not cover, and her debt.
-	// Every open request asks for that, since no name is sold until it is settled.
+	// Every open request asks for that, since no name is sold until it is settled. A request that
+	// has nothing left to sell also asks for its own debt.
 	Due money.Amount
-	// Balance is all her money if the request shows it, and otherwise zero.
+	// Balance is all her money if the request shows it, less the request's own debt.
 	Balance money.Amount
 }
 
@@ -145,6 +188,10 @@ func (s *spending) standing(tx *store.ReadTx, p *registry.PaymentRequest) (stand
 	}
 	if standing.Price = priceOf(s.of[p.Reference]); p.ShowsAccount || len(s.of[p.Reference]) > 0 {
 		standing.Due = balance.Neg().AtLeastZero()
+	}
+	standing.Balance = standing.Balance.Minus(money.Of(p.DebtMinor))
+	if len(s.of[p.Reference]) == 0 {
+		standing.Due = standing.Due.Plus(money.Of(p.DebtMinor))
 	}
 	for _, l := range s.of[p.Reference] {
 		standing.Items, standing.Due = append(standing.Items, *l.PaymentItem), standing.Due.Plus(l.price()).Minus(l.share)
@@ -175,6 +222,8 @@ func isForSale(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.Paym
 	case item.Operation == registry.OperationCreate:
 		return !isRegistered && !tx.HasLostItsContact(p)
 	case !isRegistered || d.ROID != item.ROID || d.Sponsor != p.Registrar || !d.ExpiresAt.Equal(item.ExpiresAt) || !isHolder(tx, p, d):
+		return false
+	case isOutdated(tx, item):
 		return false
 	case item.Operation == registry.OperationRestore:
 		return d.Phase == registry.PhaseRedemption

@@ -23,7 +23,7 @@ const (
 	applicationBooksDays = 180
 )
 
-// Wait says why a name has outlasted its deadline.
+// Wait says why a name has outlasted its deadline, or is not restored although it is paid.
 type Wait struct {
 	Name registry.DomainName
 	// LastDay was the last day for payment, and Until is when the name goes whatever the books say.
@@ -75,17 +75,40 @@ func missingStatement(tx *store.ReadTx, currency string, day time.Time, waited u
 	return missing, found || waited < booksDays && !billing.ReachesPast(tx, currency, day)
 }
 
+// waitOfRefused is that of a paid restore which the rules refuse. Staff are told at once, because the name
+// is out of the DNS, and a lock keeps its deadline from ever coming.
+func waitOfRefused(tx *store.ReadTx, d *registry.Domain, l, paid *line) Wait {
+	if l.RefusedAt.IsZero() || l.IsReleased || paid == nil {
+		return Wait{}
+	}
+	return Wait{
+		Name: d.Name, LastDay: Deadline(d), Until: l.RefusedAt, Refusal: paid.Refusal,
+		IsFinal: true, IsOverdue: tx.Now().After(policy.AddDays(l.RefusedAt, booksDays)),
+	}
+}
+
+// isHeld reports whether an item has had to wait for staff.
+func isHeld(item registry.PaymentItem) bool {
+	return !item.LastDay.IsZero() || !item.RefusedAt.IsZero()
+}
+
 // WaitsOf returns what the names of a request wait for. It is no part of Apply.
 func WaitsOf(tx *store.ReadTx, p *registry.PaymentRequest) (waits []Wait) {
-	if !slices.ContainsFunc(p.Items, func(i registry.PaymentItem) bool { return !i.LastDay.IsZero() }) {
+	if !slices.ContainsFunc(p.Items, isHeld) {
 		return nil
 	}
 	s := spendingFor(tx, p)
 	for _, l := range s.of[p.Reference] {
-		if d, found := tx.Domain(l.Name); found && !l.LastDay.IsZero() {
-			if w := waitOf(tx, p, d, l.LastDay, s.affordable(l.Name)); w.HasReason() {
-				waits = append(waits, w)
-			}
+		d, found := tx.Domain(l.Name)
+		if !found || !isHeld(*l.PaymentItem) {
+			continue
+		}
+		w := waitOfRefused(tx, d, l, s.affordable(l.Name))
+		if !w.HasReason() && !l.LastDay.IsZero() {
+			w = waitOf(tx, p, d, l.LastDay, s.affordable(l.Name))
+		}
+		if w.HasReason() {
+			waits = append(waits, w)
 		}
 	}
 	return waits
@@ -134,7 +157,7 @@ func billingRelease(ctx *core.Context, c *fsmpb.BillingRelease) (*fsmpb.Result, 
 		if found && isFinal(ctx.Read(), d) {
 			p = OpenRequestOf(ctx.Read(), d)
 		}
-		if p == nil || itemFor(p, d.Name).LastDay.IsZero() {
+		if p == nil || !isHeld(*itemFor(p, d.Name)) {
 			return nil, core.Refuse(registry.CodeStatusProhibits, "name", name,
 				"it does not wait for the books at the end of its redemption period; no name was released; "+
 					"see: cadastre billing requests --show held")

@@ -9,11 +9,13 @@
 //   - A request lists names and prices (direct_request.go), and each name that is due has one
 //     (direct_ask.go).
 //   - A payment goes to her account and marks names as wanted (direct_account.go). One function
-//     decides what the account buys (direct_spend.go).
+//     decides what the account buys (direct_spend.go). What a wrong assignment has bought is a debt
+//     of its request alone (direct_debt.go).
 //   - A job orders that, in batches and before anything else falls due (direct_sale.go), so a crash
 //     or a restore after a payment loses nothing. The invoice follows (direct_invoice.go).
 //   - An unpaid name goes only when the books show that it is unpaid (direct_deadline.go,
 //     direct_wait.go), and a payment that is booked late counts from the bank's day (direct_bank_day.go).
+//   - A name without a holder waits for staff (direct_no_holder.go).
 //
 // It uses most hooks, which subject.go lists with its jobs. KeepName decides at a name's deadline,
 // and ContactOrder what a contact may do. TLDChanging and RegistrarChanging refuse what would leave

@@ -25,7 +25,7 @@ func keepByRequests(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 	if d.Phase != registry.PhaseNone {
 		return nil
 	}
-	if len(open) > 0 && core.RenewsItself(ctx.Read(), tld, d) { // billing was switched off after it had expired
+	if len(open) > 0 && isNoLongerBilled(ctx.Read(), tld, d) {
 		return func() { ctx.AutoRenew(tld, d, ctx.Now()) }
 	}
 	if _, err := pricedItem(ctx.Read(), d, 0); err != nil {

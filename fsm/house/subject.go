@@ -50,7 +50,7 @@ func Subject() core.Subject {
 			RegistrarChanging: requireDirectSalesClosed,
 			DomainChanged:     onDomainChanged,
 			ContactWritten:    linkContact,
-			LevelRaised:       beginCarryOver,
+			LevelRaised:       onLevelRaised,
 			ReviewEnded:       endReview,
 			OfferEnded:        tellOfVoidOffer,
 			Restored:          endAccess,
@@ -70,6 +70,13 @@ func checkTLDChange(ctx *core.Context, old, next *registry.TLD) error {
 func onTLDChanged(ctx *core.Context, old, next *registry.TLD) {
 	if beginDetailsReminders(ctx, old, next); ctx.Has(registry.LevelCustomers) && next != nil && next.Policy.DirectEnabled {
 		lookForDueNames(ctx)
+	}
+}
+
+func onLevelRaised(ctx *core.Context, formerLevel uint32) {
+	beginCarryOver(ctx, formerLevel)
+	if formerLevel < registry.LevelNoHolderWaits && ctx.Has(registry.LevelNoHolderWaits) {
+		lookForDueNames(ctx) // which finds the names without a holder, and the deleted ones that are paid
 	}
 }
 

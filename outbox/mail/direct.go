@@ -18,8 +18,10 @@ type Payment struct {
 	// Covered is the part of the price that earlier payments and credit cover, "" if there is none.
 	Covered string
 	// Owed is what is asked beyond the price, because the bank took back an earlier payment.
-	Owed  string
-	Names []BilledName
+	Owed string
+	// IsMistake is set if the names are owed because staff had assigned a wrong payment to them.
+	IsMistake bool
+	Names     []BilledName
 }
 
 // BilledName is one name of a Payment.
@@ -80,7 +82,7 @@ func describePayment(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 func (s *Sender) withBill(tx *store.ReadTx, p *registry.PaymentRequest, item Item) (Item, bool) {
 	b := invoice.BillOf(tx, p)
 	item.Reference, item.Amount, item.Until, item.Text = p.Reference, b.Due.FormatWithCurrency(p.Currency), b.PayBy, b.Note
-	if item.Payment = (Payment{Payee: b.Payee, IBAN: b.IBAN, BIC: b.BIC, Link: b.Link}); b.Due.Less(b.Price) {
+	if item.Payment = (Payment{Payee: b.Payee, IBAN: b.IBAN, BIC: b.BIC, Link: b.Link, IsMistake: b.IsMistake}); b.Due.Less(b.Price) {
 		item.Payment.Covered = b.Price.Minus(b.Due).FormatWithCurrency(p.Currency)
 	} else if b.Due.Greater(b.Price) {
 		item.Payment.Owed = b.Due.Minus(b.Price).FormatWithCurrency(p.Currency)
@@ -88,7 +90,7 @@ func (s *Sender) withBill(tx *store.ReadTx, p *registry.PaymentRequest, item Ite
 	for _, sold := range b.Items {
 		name := BilledName{Name: string(sold.Name), Price: registry.FormatMoney(sold.GrossMinor, p.Currency), Years: sold.Years, State: "new", Until: b.PayBy}
 		if d, found := tx.Domain(sold.Name); b.IsDebt {
-			name.State, item.IsOver = "owed", true
+			name.State, item.IsOver = "owed", !b.IsMistake
 		} else if found {
 			name.IsBarred = house.RenewalBar(d) != ""
 			switch name.State, name.Until = "expires", house.LastDayOf(tx, p, d); {

@@ -108,6 +108,24 @@ func TestDirectCustomerIsAskedForAReturnedPayment(t *testing.T) {
 	has(t, w.mails(0, 1)[0], "Please pay 12.10 EUR", "The bank has taken back")
 }
 
+func TestDirectCustomerIsToldOfAClerksMistake(t *testing.T) {
+	w := newWorld(t, billedDirectly)
+	w.billCustomers()
+	w.holder("jane", "Jane", "jane@mail.test", "one.example")
+	w.mails(340*day, 1)
+	w.must(`operator "billing_import": {"payments": [{"id": "AAAAAAAAAAAAAAAAAAAAAA==", "day": %q, "currency": "EUR", "amount_minor": 1210}]}`,
+		w.Now.Format(time.DateOnly))
+	const decision = `operator "reason": "test", "billing_decide": {"number": 1, "amount_minor": 1210, %s}`
+	w.must(decision, `"registrar": "one.example"`)
+	w.mails(0, 1)
+	w.must(decision, `"take_back": true`)
+	sent := w.mails(0, 1)[0]
+	has(t, sent, "Payment for one.example", "our mistake", "we cancel its invoice", "please pay 12.10 EUR")
+	if strings.Contains(sent.Body, "bank has") {
+		t.Errorf("the bank is blamed:\n%s", sent.Body)
+	}
+}
+
 func TestDirectMailDoesNotGoToTheNextPerson(t *testing.T) {
 	w := newWorld(t, billedDirectly)
 	w.billCustomers()

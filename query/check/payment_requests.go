@@ -11,6 +11,7 @@ import (
 // paymentRequests checks that each sale has its invoice, and that the money of customers is where staff see it.
 func (c *checker) paymentRequests() {
 	shown := map[balanceKey]bool{}
+	debts := map[balanceKey]money.Amount{}
 	c.tx.EachPaymentRequest(store.RequestsToCheck, func(p *registry.PaymentRequest) bool {
 		object := "payment request " + p.Reference
 		if customer, found := c.tx.Customer(p.CustomerNumber); p.CustomerNumber == 0 {
@@ -25,6 +26,13 @@ func (c *checker) paymentRequests() {
 				shown[k] = true
 			}
 		}
+		if p.DebtMinor != 0 {
+			k := balanceKey{store.DebtAccount(p.CustomerNumber), p.Currency}
+			debts[k] = debts[k].Plus(money.Of(p.DebtMinor))
+			if !c.tx.AccountBalance(k.account, p.Currency).IsNegative() {
+				c.problem(WrongLedger, object, "its debt is not on the account %s", k.account)
+			}
+		}
 		for _, item := range p.Items {
 			isSame := func(line registry.PaymentItem) bool {
 				return line.Name == item.Name && line.GrossMinor == item.GrossMinor
@@ -37,7 +45,9 @@ func (c *checker) paymentRequests() {
 		return c.next()
 	})
 	c.tx.EachBalance(func(account store.Account, currency string, amount money.Amount) {
-		if account.IsOfCustomer() && !amount.IsZero() && !shown[balanceKey{account, currency}] && c.err == nil {
+		k := balanceKey{account, currency}
+		isShown := shown[k] || account.IsDebt() && debts[k] == amount.Neg()
+		if account.IsOfCustomer() && !amount.IsZero() && !isShown && c.err == nil {
 			c.problem(WrongLedger, "account "+string(account), "it has %s, which no payment request shows", amount.FormatWithCurrency(currency))
 		}
 	})

@@ -86,13 +86,11 @@ func actionBy(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain, end time.
 	if d.Phase != registry.PhaseNone {
 		return action, at
 	}
-	switch {
-	case d.Transfer.IsPending():
+	if d.Transfer.IsPending() {
 		consider(d.Pending == nil, "transfer", d.Transfer.ActAt)
-	case !d.ExpiryGraceEndsAt.IsZero():
-		consider(runs, "delete", d.ExpiryGraceEndsAt)
-	case !core.RenewsItself(tx, tld, d):
-		consider(runs, "delete", policy.AddDays(d.ExpiresAt, tld.Policy.ExpiryGraceDays))
+	} else {
+		expiry := core.ExpiryOf(tx, tld, d)
+		consider(runs && expiry.Action == core.ExpiryDeletes, "delete", expiry.At)
 	}
 	if v := d.Verification; !v.DueAt().IsZero() {
 		consider(!d.IsLocked(), "delete", v.DeleteAt)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cadastre/fsm/house"
+	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -20,6 +21,7 @@ type Customer struct {
 	Earlier   []uint64           `json:"earlier_customers" doc:"Those to whom her contacts belonged before. Join one with her if it is the same person."`
 	Equal     []uint64           `json:"equal_customers,omitempty" doc:"Those with the same person, organisation and confirmed e-mail address."`
 	Accounts  []CustomerAccount  `json:"accounts" doc:"One for each currency in which she has or owes money."`
+	Debts     []CustomerDebt     `json:"debts,omitempty" doc:"What was bought with payments that staff had assigned to her and have taken back. Her accounts do not include it."`
 	Movements []CustomerMovement `json:"movements" doc:"The newest 200 rows of her accounts, the newest first."`
 }
 
@@ -29,6 +31,13 @@ type CustomerAccount struct {
 	Credit   string `json:"credit" doc:"What she can spend. It is negative if she owes money."`
 	Refund   string `json:"refund" doc:"What is to be paid back to her, and buys nothing."`
 	Request  string `json:"payment_request" doc:"The request that shows it, and on which to record a repayment."`
+}
+
+// CustomerDebt is what a customer owes for one request.
+type CustomerDebt struct {
+	Currency string `json:"currency"`
+	Amount   string `json:"amount"`
+	Request  string `json:"payment_request" doc:"A payment for it, or a credit note for its invoice, settles the debt."`
 }
 
 // CustomerMovement is a ledger row of a customer's account.
@@ -69,7 +78,10 @@ func CustomerOf(tx *store.ReadTx, number uint64) (*Customer, bool) {
 		has := tx.MoneyOf(p)
 		c.Accounts = append(c.Accounts, CustomerAccount{p.Currency, has.Credit.Format(p.Currency), has.Refund.Format(p.Currency), p.Reference})
 	}
-	for _, account := range []store.Account{store.CreditAccount(c.Number), store.RefundAccount(c.Number)} {
+	for _, p := range tx.PaymentRequests(store.OwnDebtsOf(c.Number), maxCustomerItems) {
+		c.Debts = append(c.Debts, CustomerDebt{p.Currency, registry.FormatAmount(p.DebtMinor, p.Currency), p.Reference})
+	}
+	for _, account := range []store.Account{store.CreditAccount(c.Number), store.RefundAccount(c.Number), store.DebtAccount(c.Number)} {
 		c.Movements = append(c.Movements, movementsOf(tx, account)...)
 	}
 	slices.SortFunc(c.Movements, func(a, b CustomerMovement) int { return cmp.Compare(b.Row, a.Row) })

@@ -28,6 +28,7 @@ type UnpaidName struct {
 	ToDo    string `json:"to_do" doc:"What staff have to do, in a sentence."`
 
 	InRedemption bool `json:"in_redemption,omitempty" doc:"It waits until staff have done that, or release it."`
+	IsPaid       bool `json:"paid,omitempty" doc:"The money is there, but the rules refuse the order."`
 }
 
 // HeldNamesOf returns those of a request.
@@ -36,6 +37,7 @@ func HeldNamesOf(tx *store.ReadTx, p *registry.PaymentRequest) (held []UnpaidNam
 	for _, w := range house.WaitsOf(tx, p) {
 		h := UnpaidName{Name: string(w.Name), Request: p.Reference, LastDay: day(w.LastDay), Until: day(w.Until), Payment: w.Payment}
 		h.InRedemption = w.IsFinal
+		h.IsPaid = w.Refusal != 0
 		switch {
 		case w.Refusal != 0:
 			h.ToDo = "It is paid, but the rules refuse the order (" + w.Refusal.Error() + "). Remove the cause."
@@ -73,6 +75,9 @@ func HeldNames(tx *store.ReadTx) []UnpaidName {
 
 // Sentence says what waits, until when, and what to do.
 func (h UnpaidName) Sentence() string {
+	if h.InRedemption && h.IsPaid {
+		return idn.Display(h.Name) + " is out of the DNS, and stays in redemption. " + h.ToDo
+	}
 	if h.InRedemption {
 		return idn.Display(h.Name) + " stays in redemption until the books are complete, or you release it. " + h.ToDo
 	}
@@ -113,12 +118,12 @@ func NeglectedNames(tx *store.ReadTx) map[string]int {
 			isUrgent := IsUrgent(tx, tx.Calendar().Day(w.Until).Format(time.DateOnly))
 			switch {
 			case !w.IsOverdue && (!isUntold || !isUrgent):
+			case w.Refusal != 0:
+				counts["a paid order that is refused"]++
 			case w.NeedsStatement:
 				counts["a statement of "+cmp.Or(w.Missing.Account, "the main account in "+p.Currency)]++
-			case w.Payment != 0:
-				counts["a decision on a payment"]++
 			default:
-				counts["a paid order that is refused"]++
+				counts["a decision on a payment"]++
 			}
 		}
 	}
@@ -144,6 +149,24 @@ func IsStranded(tx *store.ReadTx, p *registry.PaymentRequest) bool {
 	return p.ShowsAccount && !p.Has(registry.ItemOpen) && tx.MoneyOf(p).Total().IsPositive() && len(tx.CustomerLinks(p.CustomerNumber, 1)) == 0
 }
 
+// NoHolderAdvice says what staff can do about a name that has no holder to ask.
+const NoHolderAdvice = "Give each a holder, renew it as a gift, or delete it."
+
+// noHolderWarnings names the first names that are due and have no holder.
+func noHolderWarnings(tx *store.ReadTx) []string {
+	var names []string
+	for _, d := range house.NamesWithoutHolder(tx, maxListedInStatus+1) {
+		names = append(names, idn.Display(string(d.Name)))
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	if len(names) > maxListedInStatus {
+		names[maxListedInStatus] = "and more"
+	}
+	return []string{"These names are due, and have no holder to ask for payment: " + strings.Join(names, ", ") + ". " + NoHolderAdvice}
+}
+
 // customerWarnings names what waits for staff among the direct customers.
 func customerWarnings(tx *store.ReadTx) (all []string) {
 	held := HeldNames(tx)
@@ -161,5 +184,5 @@ func customerWarnings(tx *store.ReadTx) (all []string) {
 		all = append(all, "These customers have money and no contact: "+strings.Join(numbers, ", ")+
 			". Pay it back, or join each with the customer who she is; see: cadastre billing customer NUMBER")
 	}
-	return all
+	return append(all, noHolderWarnings(tx)...)
 }

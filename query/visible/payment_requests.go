@@ -61,7 +61,7 @@ func (v *View) PaymentRequests(f RequestFilter) (iter.Seq2[string, *registry.Pay
 	}
 	return func(yield func(string, *registry.PaymentRequest) bool) {
 		v.tx.PaymentRequestsAfter(list, f.After, func(cursor string, p *registry.PaymentRequest) bool {
-			isDebt := p.ShowsDebt || p.CustomerNumber == 0 && p.BalanceMinor() < 0
+			isDebt := p.ShowsDebt || p.DebtMinor > 0 && !p.Has(registry.ItemOpen) || p.CustomerNumber == 0 && p.BalanceMinor() < 0
 			switch {
 			case !v.seesAllTLDs() || v.viewer.ctx.Err() != nil || f.Show == RequestsOverdue && !isDebt && !slices.ContainsFunc(p.Items, hasExpired):
 				return false
@@ -184,6 +184,14 @@ func (v *View) RetailRegistration(name registry.DomainName, years uint32) (price
 		return price, false
 	}
 	return house.ApplicantPrice(v.tx, tld, seller.ID, name, cmp.Or(years, tld.Policy.MinPeriodYears)), true
+}
+
+// NamesWithoutHolder returns up to limit names that wait for staff because nobody can be asked to pay for them.
+func (v *View) NamesWithoutHolder(limit int) []*registry.Domain {
+	if !v.seesAllTLDs() {
+		return nil
+	}
+	return house.NamesWithoutHolder(v.tx, limit)
 }
 
 // CountStranded counts, up to limit, the customers who have money and no contact.

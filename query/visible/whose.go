@@ -123,6 +123,9 @@ func (v *View) MoneyOfCustomer(number uint64) string {
 			parts = append(parts, has.Refund.Format(p.Currency)+" "+p.Currency+" to be paid back")
 		}
 	}
+	for _, p := range v.tx.PaymentRequests(store.OwnDebtsOf(number), maxRequestsRead) {
+		parts = append(parts, "a debt of "+registry.FormatMoney(p.DebtMinor, p.Currency))
+	}
 	return strings.Join(parts, " and ")
 }
 

@@ -11,6 +11,7 @@ import (
 var mereNotes = map[string]string{
 	"TaskHostsWait":    "hosts lie below a name that is not registered",
 	"TaskHostsRenamed": "how many domains renames of hosts have rewritten just now",
+	"TaskNoHolder":     "a name of the house registrar has no holder to ask",
 	"TaskUnreleased":   "a ledger row that the repair has yet to match",
 	"taskKeptHistory":  "a case keeps the old versions of a contact, at which the retention job looks each day",
 	"taskRemovedTLD":   "the ROID of a TLD that is gone",

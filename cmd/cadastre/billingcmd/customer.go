@@ -53,6 +53,9 @@ func customerText(c *invoice.Customer) string {
 	for _, account := range c.Accounts {
 		text += fmt.Sprintf("She has %s %s to spend, and %s to be paid back.\n", account.Credit, account.Currency, account.Refund)
 	}
+	for _, debt := range c.Debts {
+		text += fmt.Sprintf("She owes %s %s for %s, whose payment was not hers.\n", debt.Amount, debt.Currency, debt.Request)
+	}
 	if len(c.Movements) == 0 {
 		return text + "She has paid nothing yet."
 	}

@@ -1,0 +1,136 @@
+package house_test
+
+import (
+	"testing"
+
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/test/logtest"
+)
+
+// mistakenShop is on 11 December 2026. Jane is asked for drop.example and keep.example by a request each, and
+// payment 1, which is a stranger's, waits.
+func mistakenShop(t *testing.T, minor int64) (s shop, drop, keep string) {
+	s = newShop(t, "drop")
+	s.createContact("house", "second", personData("Jane Müller", "", "other@mail.test"))
+	s.Do("house", "domain_create", `"name": "keep.example", "roid": "D", "registrant": "second", "fee": {"amount_minor": 9999}`)
+	s.goTo("2026-12-11")
+	logtest.Check(t, s.staff("customer_join", `"from": %d, "into": %d`, s.customerOf("second"), s.customerOf("jane")))
+	s.imports(arrived("2026-11-20", minor))
+	return s, s.requestFor("drop"), s.requestFor("keep")
+}
+
+func (s shop) assignsAndTakesBack(to string, meanwhile func()) {
+	logtest.Check(s.T, s.decides(`"registrar": %q`, to))
+	meanwhile()
+	logtest.Check(s.T, s.decides(`"take_back": true`))
+}
+
+func (s shop) creditsInvoiceOf(reference string) {
+	var number string
+	s.View(func(tx *store.ReadTx) { number = tx.RequestInvoices(reference)[0].Number })
+	logtest.Check(s.T, s.staff("billing_book", `"registrar": %q, "kind": "credit", "invoice": %q, "text": "Ours"`, reference, number))
+}
+
+const (
+	renewalIsOwed = "unpaid due 12.10 left -12.10, 10.00+2.10"
+	renewalIsDone = "done due 0.00 left 0.00, 10.00+2.10"
+)
+
+func TestMistakeTakesNoLaterPaymentForAnotherName(t *testing.T) {
+	s, drop, keep := mistakenShop(t, 1210)
+	s.assignsAndTakesBack("drop.example", func() {})
+	s.wantRequest(keep, "unpaid due 12.10 left 0.00")
+	s.pays(1210, keep)
+	s.wantRequest(keep, renewalIsDone)
+	s.wantRequest(drop, renewalIsOwed)
+	s.goTo("2027-06-01")
+	s.wantRequest(drop, renewalIsOwed)
+}
+
+func TestMistakeTakesNoEarlierPaymentForAnotherName(t *testing.T) {
+	for _, minor := range []int64{1210, 3000, 500} { // it renews the name, leaves credit too, or buys nothing
+		s, drop, keep := mistakenShop(t, minor)
+		s.pays(600, keep)
+		s.assignsAndTakesBack(drop, func() {})
+		if minor == 3000 { // its rest has completed her payment, so she owes 12.10 and 6.10
+			s.wantRequest(drop, "unpaid due 18.20 left -18.20, 10.00+2.10")
+		} else {
+			s.pays(610, keep)
+		}
+		s.wantRequest(keep, renewalIsDone)
+		s.wantMoney(keep, "0.00 0.00")
+	}
+}
+
+func TestMistakeLeavesHerOwnCredit(t *testing.T) {
+	s, drop, keep := mistakenShop(t, 1210)
+	s.assignsAndTakesBack(drop, func() { s.pays(2420, keep) })
+	s.wantMoney(keep, "12.10 0.00")
+	s.wantRequest(drop, "unpaid due 12.10 left 0.00, 10.00+2.10")
+}
+
+func TestMistakeLeavesNoDebtIfSheHasPaidToo(t *testing.T) {
+	s, drop, _ := mistakenShop(t, 1210)
+	s.assignsAndTakesBack(drop, func() { s.paidOn("2026-12-01", 1300, drop) })
+	s.wantRequest(drop, "done due 0.00 left 0.90, 10.00+2.10")
+}
+
+func TestDebtOfAMistakeIsSettled(t *testing.T) {
+	const credited = renewalIsDone + ", -10.00+-2.10"
+	for name, c := range map[string]struct {
+		settle func(s shop, drop, keep string)
+		want   string
+	}{
+		"by her payment":     {func(s shop, drop, _ string) { s.paidOn("2026-12-01", 1210, drop) }, renewalIsDone},
+		"by a share by name": {func(s shop, _, _ string) { logtest.Check(s.T, s.decides(`"registrar": "drop.example"`)) }, renewalIsDone},
+		"by a credit note":   {func(s shop, drop, _ string) { s.creditsInvoiceOf(drop) }, credited},
+		"beside an open one": {func(s shop, drop, keep string) { s.imports(arrived("2026-12-11", 2420, keep, drop)) }, renewalIsDone},
+		"after the open one": {func(s shop, drop, keep string) { s.imports(arrived("2026-12-11", 1210, drop, keep)) }, renewalIsOwed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, drop, keep := mistakenShop(t, 1210)
+			s.assignsAndTakesBack(drop, func() {})
+			c.settle(s, drop, keep)
+			s.wantRequest(drop, c.want)
+			s.wantName("drop", "2028")
+			s.wantMoney(drop, "0.00 0.00")
+			if order := s.requestFor("drop"); order != "" {
+				t.Errorf("%s asks for another year", order)
+			}
+		})
+	}
+}
+
+func TestCreditNoteBeforeTakingBackCancelsTheDebt(t *testing.T) {
+	s, drop, _ := mistakenShop(t, 1210)
+	s.assignsAndTakesBack(drop, func() { s.creditsInvoiceOf(drop) })
+	s.wantRequest(drop, renewalIsDone+", -10.00+-2.10")
+	s.wantMoney(drop, "0.00 0.00")
+}
+
+func TestDebtOfAMistakeMovesWithAJoin(t *testing.T) {
+	s, wrong, other := agencyShop(t)
+	s.imports(arrived("2026-11-20", 1210))
+	s.assignsAndTakesBack(wrong, func() {})
+	logtest.Check(t, s.staff("customer_join", `"from": %d, "into": %d`, s.customerOf("jane"), s.customerOf("other")))
+	s.pays(1210, other)
+	s.wantName("two", "2028")
+	s.wantRequest(wrong, renewalIsOwed)
+}
+
+// Such a debt is part of her balance, like one that the bank has caused.
+func TestShareByNameGoesToADebtOfLevel9(t *testing.T) {
+	s := newShopAt(t, registry.LevelPaymentShares, "one")
+	s.goTo("2026-12-11")
+	request := s.requestFor("one")
+	s.imports(arrived("2026-11-20", 1210))
+	s.assignsAndTakesBack(request, func() {})
+	s.wantMoney(request, "-12.10 0.00")
+	s.Do("operator", "feature_level_raise", `"level": %d`, registry.LevelMistakenDebt)
+	logtest.Check(t, s.decides(`"registrar": "one.example"`))
+	s.wantRequest(request, renewalIsDone)
+	if order := s.requestFor("one"); order != "" {
+		t.Errorf("%s asks for another year", order)
+	}
+}

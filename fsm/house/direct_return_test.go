@@ -1,0 +1,139 @@
+package house_test
+
+import (
+	"testing"
+
+	"cadastre/registry"
+	"cadastre/test/logtest"
+)
+
+// In deletedShop, a restore costs 75.50: a fee of 60.50 and a year for 15.00.
+
+func TestOneReferencePaysForTwoRestores(t *testing.T) {
+	for minor, want := range map[int64]string{15100: "2028", 15099: "deleted"} {
+		s, _ := deletedShop(t, "one", "two")
+		s.pays(minor, s.requestFor("one"))
+		s.wantName("one", "2028")
+		s.wantName("two", want)
+	}
+}
+
+func TestRestoreLeavesTheMoneyOfAQuotedName(t *testing.T) {
+	s, _ := deletedShop(t, "one")
+	order := s.Do("operator", "billing_request", `"names": ["new.example"], "registrant": "jane", "years": 4`).GetPaymentRequest()
+	s.pays(9000, order) // of 96.80
+	s.wantName("one", "deleted")
+	s.pays(680+7550, order)
+	s.wantName("new", "2031")
+	s.wantName("one", "2028")
+}
+
+// The new holder's money came after the deletion, and before she was offered the restore.
+func TestOlderCreditPaysNoFeeUnasked(t *testing.T) {
+	for name, asks := range map[string]func(shop){
+		"": nil, "she pays the fee": func(s shop) { s.pays(6050, s.requestFor("one")) }, "she orders it": func(s shop) { s.asks("one") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, _ := deletedShop(t, "one")
+			s.customer("rich", "other")
+			s.pays(1500+10000, s.asks("other"))
+			s.goTo("2027-02-25")
+			logtest.Check(t, s.staff("domain_server_set", `"name": "one.example", "registrant": "rich"`))
+			s.wantRequest(s.requestFor("one"), "unpaid due 60.50 left 0.00")
+			if asks == nil {
+				s.goTo("2027-03-04", "2027-03-10", "2027-04-10")
+				s.wantName("one", "free")
+				return
+			}
+			asks(s)
+			s.wantName("one", "2028")
+		})
+	}
+}
+
+func TestNameThatWasPaidAtLevel9ReturnsWithTheLevel(t *testing.T) {
+	s := newShopAt(t, registry.LevelBankDay, "one", "two")
+	s.goTo("2026-12-11", "2027-01-10", "2027-01-30", "2027-02-10")
+	s.pays(2*7260, s.requestFor("one"))
+	s.wantName("two", "deleted")
+	s.Do("operator", "feature_level_raise", `"level": %d`, registry.LevelPaidNameReturns)
+	s.settle()
+	s.wantName("two", "2028")
+}
+
+func TestTimelyPaymentWaitsForAStatusToGo(t *testing.T) {
+	const one = `"name": "one.example"`
+	for name, verbs := range map[string][4]string{
+		"registry lock": {"domain_lock", one, "domain_unlock", one},
+		"no update": {
+			"domain_server_update", one + `, "add_statuses": ["serverUpdateProhibited"]`,
+			"domain_server_update", one + `, "remove_statuses": ["serverUpdateProhibited"]`,
+		},
+		"no renewal": {
+			"domain_server_update", one + `, "add_statuses": ["serverRenewProhibited"]`,
+			"domain_server_update", one + `, "remove_statuses": ["serverRenewProhibited"]`,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, request := expiredShop(t, "one")
+			logtest.Check(t, s.staff(verbs[0], "%s", verbs[1]))
+			s.goTo("2027-01-30", "2027-02-20")
+			s.paidOn(inTime, 1210, request)
+			restore := s.requestFor("one")
+			s.wantRequest(restore, "paid due 0.00 left 0.00")
+			s.wantHeld("one.example is out of the DNS, and stays in redemption. " +
+				"It is paid, but the rules refuse the order (" + registry.CodeStatusProhibits.Error() + "). Remove the cause.")
+			s.goTo("2027-03-02", "2027-04-01", "2027-06-01")
+			s.wantRestorable(true)
+			s.wantNeglected(map[string]int{"a paid order that is refused": 1})
+			logtest.Check(t, s.staff(verbs[2], "%s", verbs[3]))
+			s.wantName("one", "2028")
+			s.wantRequest(restore, renewalIsDone)
+		})
+	}
+}
+
+func TestStaffReleaseAPaidNameThatMustNotReturn(t *testing.T) {
+	s, request := deletedShop(t, "one")
+	logtest.Check(t, s.staff("domain_server_update", `"name": "one.example", "add_statuses": ["serverRenewProhibited"]`))
+	s.paidOn(inTime, 1210, request)
+	logtest.Check(t, s.staff("billing_release", `"names": ["one.example"]`))
+	s.wantHeld("")
+	s.goTo("2027-03-02")
+	s.wantRestorable(false)
+	s.wantMoney(request, "12.10 0.00")
+}
+
+// A court keeps the name from 11 January 2027 to 1 March 2029, and the TLD sells one year at a time.
+func TestRequestAsksForTheYearsThatAreOwed(t *testing.T) {
+	s, first := expiredShop(t, "one")
+	s.changePolicy(func(p *registry.TLDPolicy) { p.MaxPeriodYears = 1 })
+	logtest.Check(t, s.staff("case_open", `"id": "c", "type": "court", "names": ["one.example"]`))
+	logtest.Check(t, s.staff("case_act", `"id": "c", "lock": true`))
+	s.goTo("2028-01-01", "2029-03-01")
+	logtest.Check(t, s.staff("case_close", `"id": "c"`))
+	s.wantRequest(first, "void due 0.00 left 0.00")
+	owed := s.requestFor("one")
+	s.wantRequest(owed, "unpaid due 36.30 left 0.00")
+	s.pays(3630, owed)
+	s.wantName("one", "2030")
+}
+
+func TestRestoreAfterALongWait(t *testing.T) {
+	for day, c := range map[string]struct {
+		minor int64
+		want  string
+	}{
+		"2028-02-01": {6050 + 2*1500, "2029"},
+		inTime:       {1210, "2028"}, // that was all she was asked for
+	} {
+		s, request := deletedShop(t, "one")
+		logtest.Check(t, s.staff("domain_lock", `"name": "one.example"`))
+		s.goTo("2028-02-01")
+		logtest.Check(t, s.staff("domain_unlock", `"name": "one.example"`))
+		s.wantRequest(s.requestFor("one"), "unpaid due 90.50 left 0.00")
+		s.paidOn(day, c.minor, request)
+		s.wantName("one", c.want)
+		s.wantMoney(request, "0.00 0.00")
+	}
+}
