@@ -90,6 +90,8 @@ type books struct {
 	lastSale        sale
 	// requests has the references of the payment requests so far, and whether staff asked for each.
 	requests map[string]bool
+	// askedRestores has those that a person has ordered, or a payment has quoted.
+	askedRestores map[string]bool
 
 	// When, by the entries of the log, objects last changed, proposals were made, operators
 	// revoked.
@@ -130,6 +132,8 @@ type registration struct {
 	// offers are what its holders were asked to pay, and hasLapsed is set if its last deletion was by expiry.
 	offers         []retailOffer
 	hasLapsed      bool
+	lapsedAt       time.Time
+	failed         failedTransfer
 	isPurgeOrdered bool
 	isOnlyImported bool
 	servers        []power
@@ -149,8 +153,8 @@ type move struct {
 
 func newBooks() *books {
 	b := &books{
-		requests: map[string]bool{},
-		names:    map[registry.ROID]*registration{}, applied: map[string]*registration{}, charges: map[uint64]*charge{}, returns: map[registry.ROID]registry.ROID{},
+		requests: map[string]bool{}, askedRestores: map[string]bool{},
+		names: map[registry.ROID]*registration{}, applied: map[string]*registration{}, charges: map[uint64]*charge{}, returns: map[registry.ROID]registry.ROID{},
 		changes: map[registry.RegistrarID][]counted{}, secret: map[string]bool{}, senders: map[string]sender{},
 		changedAt: map[object]uint64{}, proposedAt: map[uint64]uint64{}, revokedAt: map[string]uint64{},
 		proposedFor: map[uint64]*state{}, toldOfFailing: map[registry.ROID]time.Time{},
@@ -234,8 +238,11 @@ func (b *books) judge(e *event) {
 	b.drops(e)
 	b.money(e)
 	b.directSales(e)
+	b.noteAskedRestores(e)
+	b.paidNames(e)
 	b.secrets(e)
 	for _, t := range e.touched {
+		b.expiry(e, &t)
 		b.terms(e, &t)
 		if t.next == nil {
 			delete(b.names, t.old.ROID)

@@ -39,7 +39,8 @@ func (b *books) freezes(e *event, t *touch) {
 		slices.ContainsFunc(b.moves, func(m move) bool { return m.from == d.Sponsor && (m.tld == "" || m.tld == d.TLD) })
 	if e.verb == "tick" && !allowed("move ends a waiting registration", isMoving) &&
 		!allowed("ordered purge in a freeze", b.names[d.ROID].isPurgeOrdered) {
-		renewal := when(e.was.isOut && allowed("renewal after an outage", t.effects.has(term) && e.is.policyOf(d.Name).AutoRenew), term)
+		renewsItself := e.is.policyOf(d.Name).AutoRenew || e.isRenewedFree(d.Name)
+		renewal := when(e.was.isOut && allowed("renewal after an outage", t.effects.has(term) && renewsItself), term)
 		isWaiting := t.next != nil && t.next.Statuses.Has(registry.StatusPendingCreate)
 		provisional := when(allowed("provisional expiry", e.was.isOut && isWaiting), term)
 		b.require(e, !t.effects.has((ends|term)&^(renewal|provisional)) && t.old.Phase == t.next.Phase, freezes, "%s is frozen and something fell due: %v", d.Name, t.effects)

@@ -86,7 +86,9 @@ func (b *books) importedPeriods(e *event, t *touch) {
 	case d.Phase != registry.PhaseNone:
 	case !d.ExpiryGraceEndsAt.IsZero():
 		end = d.ExpiryGraceEndsAt
-	case e.is.policyOf(d.Name).AutoRenew && !e.isBilled(d):
+	case e.isRenewedFree(d.Name):
+		return
+	case e.is.policyOf(d.Name).AutoRenew && !e.isBilled(d) && !e.hasNobodyToAsk(d):
 		isTold := slices.ContainsFunc(e.result.GetErrors(), func(f *fsmpb.FieldError) bool { return f.GetField() == string(core.LossRenewal) })
 		b.require(e, isTold || d.ExpiresAt.After(e.is.now), imports, "%s will be charged at once, and the import does not say so", d.Name)
 		return

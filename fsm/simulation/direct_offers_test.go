@@ -99,6 +99,8 @@ func (b *books) newOffer(e *event, d *registry.Domain, o retailOffer) {
 	})
 	isRight = isRight || isKept && e.tx.FeatureLevel() >= registry.LevelRequestOfRegistrant
 	b.require(e, isRight, prices, "a customer is asked %d to %s %s, which costs %d", o.GrossMinor, o.Operation, d.Name, registry.Sum(fee, renewal))
+	b.require(e, !e.keepsNames() || d.ExpiresAt.AddDate(int(o.Years), 0, 1).After(o.at), paidNames,
+		"a customer is asked to pay for years of %s that are all over", d.Name)
 	r.offers = append(r.offers, o)
 }
 

@@ -1,6 +1,7 @@
 package simulation_test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"testing"
@@ -189,6 +190,7 @@ func (b *books) directSales(e *event) {
 			}
 			b.require(e, left >= 0 || row.Amount.IsZero(), directSales, "%s was sold, and %d are missing", d.Name, -left)
 			b.require(e, isHers && d.Sponsor == p.Registrar, directSales, "%s has paid for %s of %s", p.Contact, d.Name, d.Registrant)
+			b.restoreSold(e, &row)
 			b.lastSale = sale{e.result.GetIndex(), p.Reference, d.Name}
 		}
 	}
@@ -199,6 +201,7 @@ func (b *books) directSales(e *event) {
 		}
 		r := b.names[t.old.ROID]
 		if r.hasLapsed = e.verb == "tick" && !isDeletedUnverified(e, t.old) && !t.old.Statuses.Has(registry.StatusPendingCreate); r.hasLapsed {
+			r.lapsedAt = cmp.Or(t.old.ExpiryGraceEndsAt, t.old.ExpiresAt)
 			b.lapsed(e, t.old)
 		}
 	}

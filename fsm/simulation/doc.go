@@ -35,6 +35,9 @@
 // TestHostileParties has worlds of its own, in which a registrar and a clerk try to get the names of
 // registrants who use the site (hostile_test.go, control_test.go, warnings_test.go).
 //
+// TestLastDays has worlds in which transfers, statuses and payments meet the ends of names
+// (last_days_test.go). expiry_test.go has the checks, which hold in all worlds.
+//
 // In every second world, contacts are persons whose values have a marker, and free text quotes them.
 // The bytes of the store are searched for the markers before and after erasures (persons_test.go).
 // In half of the worlds, the bounds on the work of one command or tick are lowered to 2 or 3.

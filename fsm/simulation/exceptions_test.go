@@ -299,6 +299,11 @@ var exceptions = []exception{
 		page:   "reference/direct-sales", section: "Deadlines",
 	},
 	{
+		name:   "name waits for a holder",
+		reason: "Nobody can be asked to pay for it, so staff decide.",
+		page:   "staff/direct-customers", section: "When names wait for you",
+	},
+	{
 		name:   "redemption waits for the books",
 		reason: "Its end cannot be undone, so a billed name waits without a limit.",
 		page:   "reference/direct-sales", section: "Deadlines",

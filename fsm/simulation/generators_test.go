@@ -101,6 +101,9 @@ func registrarPeople() []string { return []string{"tom", "una", "val"} }
 
 // dice makes the steps of one world.
 type dice struct {
+	// nextStop, if set, chooses how far time passes.
+	nextStop func() time.Time
+
 	*rand.Rand
 	*state
 	w      *world
@@ -226,6 +229,9 @@ func (g *dice) nextTime() time.Time {
 	now := g.w.now
 	if len(g.planned)+len(g.following) > 0 || !g.oneIn(g.calm) {
 		return now
+	}
+	if g.nextStop != nil {
+		return g.nextStop()
 	}
 	switch g.IntN(10) {
 	case 0, 1:

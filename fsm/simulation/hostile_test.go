@@ -219,7 +219,7 @@ func hostileClerkGenerators() []generator {
 // TestHostileParties plays hostile worlds. With -seed, it plays others.
 func TestHostileParties(t *testing.T) {
 	r := newRun(flagOf[uint64]("seed"), registry.MaxFeatureLevel)
-	r.isHostile = true
+	r.prepare = (*dice).makeHostile
 	for number := uint64(0); number < sized[uint64](hostileWorlds, 1) && !t.Failed(); number++ {
 		played, breaches := r.world(number, hostileSteps, nil)
 		if len(breaches) > 0 {
@@ -239,7 +239,7 @@ func TestHostileParties(t *testing.T) {
 // TestHostilePartiesWinAtLevel6 shows that these worlds and the invariant find what the earlier rules allowed.
 func TestHostilePartiesWinAtLevel6(t *testing.T) {
 	r := newRun(1, registry.Level6)
-	r.isHostile, r.goesOn = true, true
+	r.prepare, r.goesOn = (*dice).makeHostile, true
 	missing := []string{
 		`^control by domain_transfer_approve: .* has gained control`, `^control by .* offer of .* has outlived its holder`,
 		`^control by .* code of .* has outlived its holder`, `^control by .* code of .* has outlived its maker`,

@@ -189,6 +189,8 @@ func (b *books) paid(e *event, row *store.LedgerRow) {
 		owes(d.Sponsor, 0)
 	case kind == store.LedgerRenew:
 		owes(d.Sponsor, b.due(e.is, d, "renew", payer, row.Years, e.is.now))
+	case kind == store.LedgerAutoRen && e.isRenewedFree(name):
+		owes(payer, 0)
 	case kind == store.LedgerAutoRen && payer != e.was.domain(name).Sponsor && b.goesAlong(e, e.was.domain(name), d):
 		owes(d.Sponsor, b.due(e.is, d, "renew", payer, 1, d.TransferredAt))
 	case kind == store.LedgerAutoRen: // as of the end of the term, even if it had to wait

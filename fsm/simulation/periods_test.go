@@ -59,6 +59,9 @@ func (b *books) runPeriods(e *event) {
 			if !isPaused && !e.isPaidAndHeldUp(d) { // time stops wherever something falls due, so that it is late only if it was before
 				waits := allowed("period waits for staff", d.Pending != nil) ||
 					allowed("expiry waits for a transfer", d.ExpiryWaits)
+				if kind == toRenew && allowed("name waits for a holder", e.hasNobodyToAsk(d)) {
+					p.most = d.ExpiryGraceEndsAt.Sub(e.was.now)
+				}
 				if kind == toRestore && p.most < 0 && allowed("redemption waits for the books", e.waitingRestore(d) != nil) {
 					p.most = 0
 				}
@@ -95,7 +98,8 @@ func (b *books) periods(e *event, t *touch) {
 		r.periods[toRenew].runs = false
 	}
 	standsStill := e.is.isCaseLocked(d.Name) || e.is.isTimeStopped(d.TLD)
-	if allowed("standstill after a waiting expiry", t.old != nil && t.old.ExpiryWaits && !d.ExpiryWaits && standsStill) ||
+	isFirstFailure := e.keepsNames() && t.old != nil && isAskedFor(t.old) && !isAskedFor(d) && !r.failed.term.Equal(d.ExpiresAt)
+	if allowed("standstill after a waiting expiry", t.old != nil && t.old.ExpiryWaits && !d.ExpiryWaits && standsStill) || isFirstFailure ||
 		allowed("renewed name is billed anew", t.effects.has(term) && e.is.isHouse(d.Sponsor) && policy.DirectEnabled) {
 		r.periods[toRenew].most = max(0, r.periods[toRenew].most)
 	}

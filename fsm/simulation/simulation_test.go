@@ -89,9 +89,9 @@ type run struct {
 	goesOn bool
 	// isEnough, if set, ends a world at once when it has shown these breaches.
 	isEnough func([]breach) bool
-	// isHostile gives the worlds the parties of hostile_test.go.
-	isHostile bool
-	ended     outcomes
+	// prepare, if set, replaces the beginning and the commands of each world.
+	prepare func(*dice)
+	ended   outcomes
 	// fromChanges counts the differential deposits that were made from changes, and compared.
 	fromChanges int
 	// ending uses a world up after its last step.
@@ -110,8 +110,8 @@ func (r *run) world(number uint64, steps int, kept *keptlog.History) (script, []
 	defer w.close()
 	w.ended, w.checksAlways, w.kept = r.ended, r.thorough, kept
 	g := newDice(w, r.level, r.levels, r.seed, number)
-	if r.isHostile {
-		g.makeHostile()
+	if r.prepare != nil {
+		r.prepare(g)
 	}
 	if r.sales != nil {
 		g.favourCustomers(r.sales)

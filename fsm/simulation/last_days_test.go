@@ -1,0 +1,170 @@
+package simulation_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm/billing"
+	"cadastre/fsm/fsmpb"
+	fsmhouse "cadastre/fsm/house"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// In a world of last days, nothing renews by itself and few pay in time. Other worlds seldom have a
+// transfer, a lock or a payment just when a name ends.
+
+const lastDaysWorlds, lastDaysSteps = 8, 400
+
+// makeLastDays replaces the beginning and the commands of a world.
+func (g *dice) makeLastDays() {
+	g.features, g.calm, g.urn = map[string]bool{"transfers": true}, 3, nil
+	g.planned = g.planned[:1]
+	g.nextStop = g.nearALastDay
+	add := func(actor *fsmpb.Actor, verb string, body proto.Message) {
+		g.planned = append(g.planned, command(actor, body, verb))
+	}
+	p := plainPolicy("one")
+	p.MinNameServers, p.ExpiryNoticeDays, p.ExpiryGraceDays = 0, []uint32{30, 7}, 10
+	p.DirectEnabled, p.DirectRenewPriceMinor, p.DirectRestorePriceMinor, p.RenewalRestores = true, 1500, 3000, g.oneIn(4)
+	add(operator(root), "tld_put", putPolicy("one", p))
+	for _, id := range registrarIDs() {
+		r := g.newRegistrar(id, []string{"one"})
+		r.House, r.OpeningDepositMinor = id == house, 10_000_000
+		add(operator(root), "registrar_create", r)
+	}
+	add(operator(root), "billing_settings", &fsmpb.BillingSettings{
+		Seller: &fsmpb.BillingParty{Name: "Registry", Country: "NL", TaxNumber: "NL000099998B57", RegistrationNumber: "1"},
+		Tax:    &fsmpb.BillingTax{Category: "S", Rate: 2100}, NumberPrefix: "A-",
+	})
+	for n := range 2 {
+		c := g.newContact()
+		c.Id, c.Roid, c.Email = fmt.Sprint("con-", n), "X", fmt.Sprintf("holder%d@mail.example", n)
+		add(actorOf(house), "contact_create", c)
+	}
+	add(actorOf(hostileRegistrar), "domain_create", &fsmpb.DomainCreate{Name: "bank.one", Roid: "X"})
+	add(operator(root), "domain_server_update", &fsmpb.DomainServerUpdate{Name: "bank.one", AddStatuses: []string{"serverUpdateProhibited"}})
+	p.ApexServers = apexServers("ns.bank.one")
+	add(operator(root), "tld_put", putPolicy("one", p))
+	for _, row := range lastDaysGenerators() {
+		g.urn = append(g.urn, slices.Repeat([]*generator{&row}, row.weight)...)
+	}
+}
+
+// nearALastDay moves on by some days, or else to shortly before the next name loses something.
+func (g *dice) nearALastDay() time.Time {
+	soon := g.w.now.Add(time.Duration(1+g.IntN(4*24)) * time.Hour)
+	var next time.Time
+	for _, d := range g.w.is.domains.rows {
+		before := fsmhouse.Deadline(d).Add(-2 * day)
+		if before.After(soon) && (next.IsZero() || before.Before(next)) {
+			next = before
+		}
+	}
+	if next.IsZero() || !g.oneIn(4) {
+		return soon
+	}
+	return next
+}
+
+// aboutAnyName makes a generator for a command about a name that fits, which may be deleted.
+func aboutAnyName(verb string, weight int, from sender, fits func(*registry.Domain) bool, body func(*dice, *registry.Domain) proto.Message) generator {
+	return generator{verb, "", weight, from, func(g *dice) proto.Message {
+		d := find(g, g.domains.rows, func(d *registry.Domain) bool { return d.Name != "bank.one" && fits(d) })
+		if d == nil {
+			return nil
+		}
+		g.by = d.Sponsor
+		return body(g, d)
+	}}
+}
+
+func lastDaysGenerators() []generator {
+	r, support, finance := byRegistrar(), byStaff(registry.SupportRole), byStaff(registry.FinanceRole)
+	asRoot := func(body func(*dice, *registry.Domain) proto.Message) func(*dice, *registry.Domain) proto.Message {
+		return func(g *dice, d *registry.Domain) proto.Message {
+			g.actor = operator(root)
+			return body(g, d)
+		}
+	}
+	isDeletedAtHouse := func(d *registry.Domain) bool { return isAtHouse(d) && d.Phase == registry.PhaseRedemption }
+	hasExpiredElsewhere := func(d *registry.Domain) bool { return isElsewhere(d) && !d.ExpiryGraceEndsAt.IsZero() }
+	const bar = registry.StatusServerUpdateProhibited
+	return []generator{
+		{"domain_create", "", 6, r, (*dice).nameToLose},
+		aboutAnyName("domain_update", 8, r, func(d *registry.Domain) bool { return hasExpiredElsewhere(d) && !d.AuthInfo.IsSet(d.ExpiresAt) }, (*dice).newCode),
+		aboutAnyName("domain_transfer_request", 8, r, hasExpiredElsewhere, func(g *dice, d *registry.Domain) proto.Message {
+			g.by = house
+			return &fsmpb.DomainTransferRequest{Name: string(d.Name), AuthProof: g.proof(d.AuthInfo)}
+		}),
+		aboutAnyName("domain_transfer_reject", 20, r, func(d *registry.Domain) bool { return isAskedFor(d) && d.ExpiryWaits },
+			func(_ *dice, d *registry.Domain) proto.Message {
+				return &fsmpb.DomainTransferReject{Name: string(d.Name)}
+			}),
+		aboutAnyName("domain_server_update", 3, support, isDeletedAtHouse, asRoot(func(_ *dice, d *registry.Domain) proto.Message {
+			if d.Statuses.Has(bar) {
+				return &fsmpb.DomainServerUpdate{Name: string(d.Name), RemoveStatuses: []string{string(bar)}}
+			}
+			return &fsmpb.DomainServerUpdate{Name: string(d.Name), AddStatuses: []string{string(bar)}}
+		})),
+		aboutAnyName("domain_server_set", 2, support, isDeletedAtHouse, asRoot(func(g *dice, d *registry.Domain) proto.Message {
+			return &fsmpb.DomainServerSet{Name: string(d.Name), Registrant: new(g.contactOf(house))}
+		})),
+		aboutAnyName("billing_book", 3, finance, isDeletedAtHouse, asRoot((*dice).paymentNear)),
+		{"billing_import", "", 6, finance, func(g *dice) proto.Message {
+			g.actor = operator(root)
+			return &fsmpb.BillingImport{Days: []*fsmpb.BankDay{{Currency: g.currency, Day: g.now.AddDate(0, 0, 1).Format(time.DateOnly)}}}
+		}},
+	}
+}
+
+// nameToLose registers a free name, now and then one without a holder.
+func (g *dice) nameToLose() proto.Message {
+	c := &fsmpb.DomainCreate{Name: fmt.Sprintf("name%d.one", g.IntN(12)), Roid: "X"}
+	g.by = pick(g, house, house, hostileRegistrar)
+	switch {
+	case g.domain(registry.DomainName(c.GetName())) != nil:
+		return nil
+	case g.by == house && !g.oneIn(6):
+		c.Registrant = g.contactOf(house)
+	}
+	return c
+}
+
+// paymentNear pays for a deleted name: its renewal in time, or today the price of one or two restores.
+func (g *dice) paymentNear(d *registry.Domain) proto.Message {
+	var p *registry.PaymentRequest
+	g.w.view(func(tx *store.ReadTx) { p = fsmhouse.OpenRequestOf(tx, d) })
+	if p == nil {
+		return nil
+	}
+	price := p.Items[0].GrossMinor
+	c := &fsmpb.BillingBook{Registrar: p.Reference, Kind: billing.BookPayment, Reference: g.unique("card-")}
+	c.AmountMinor = pick(g, price, registry.Times(price, 2), 100)
+	if g.oneIn(2) {
+		c.AmountMinor, c.BookedOn = 1500, d.ExpiresAt.Format(time.DateOnly)
+	}
+	return c
+}
+
+// TestLastDays plays worlds of last days. With -seed, it plays others.
+func TestLastDays(t *testing.T) {
+	r := newRun(flagOf[uint64]("seed"), registry.MaxFeatureLevel)
+	r.prepare = (*dice).makeLastDays
+	for number := uint64(0); number < sized[uint64](lastDaysWorlds, 1) && !t.Failed(); number++ {
+		played, breaches := r.world(number, lastDaysSteps, nil)
+		if len(breaches) > 0 {
+			t.Errorf("world %d: %v\n%s", number, breaches, played.shrink(breaches[0]).tell(breaches[0]))
+		}
+	}
+	verbs := []string{"domain_create", "billing_book", "domain_transfer_reject", "domain_server_update", "domain_server_set"}
+	for _, verb := range sized(verbs, verbs[:2]) {
+		if o := r.ended[verb]; !t.Failed() && (o == nil || o.done == 0) {
+			t.Errorf("%s never succeeded", verb)
+		}
+	}
+}
