@@ -11,7 +11,7 @@ const tableBankBalances table = 0xd2 // currency, day, page, account, opening, c
 // BankBalances are the balances of a bank account before and after the entries that one statement,
 // or one page of it, has of a day.
 type BankBalances struct {
-	// Account is empty if the file did not say.
+	// Account is empty if neither the file nor the billing settings said.
 	Account, Currency string
 	Day               time.Time
 	Page              uint32
@@ -34,6 +34,9 @@ func (b *BankBalances) key() key {
 
 // PutBankBalances writes them. Statements that say the same of a day share a row.
 func (tx *Tx) PutBankBalances(b BankBalances) { tx.set(b.key(), writeRow(&b, bankBalancesFields)) }
+
+// DeleteBankBalances removes them.
+func (tx *Tx) DeleteBankBalances(b BankBalances) { tx.del(b.key()) }
 
 // HasBankBalances reports whether an earlier statement said the same.
 func (tx *ReadTx) HasBankBalances(b BankBalances) bool { return tx.has(b.key()) }

@@ -2,6 +2,7 @@ package billing
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"time"
@@ -39,7 +40,12 @@ const (
 // PlanImport returns what an import does with each payment of a valid command. Those that were
 // imported before are returned as they are stored; the others have no number yet.
 func PlanImport(tx *store.ReadTx, customers Customers, c *fsmpb.BillingImport) ([]store.BankPayment, error) {
+	balances, err := PlanBalances(tx, c)
+	if err != nil {
+		return nil, err
+	}
 	im := newBankImport(tx, customers)
+	im.tableAccounts = balances.accountsOfPayments()
 	plan, waiting := make([]store.BankPayment, len(c.GetPayments())), 0
 	for i, given := range c.GetPayments() {
 		if !im.currencies[given.GetCurrency()] {
@@ -120,6 +126,8 @@ type bankImport struct {
 	currencies  map[string]bool
 	calendar    registry.Calendar
 	accounts    map[string][]string // by currency
+	// tableAccounts has the account of a CSV file with balances, and then any that its statement is taken from.
+	tableAccounts []string
 	// isListed has the earlier payments that each statement has too. A new payment may be any other
 	// under a new id, as when a day comes once as camt.053 and once as CSV.
 	isListed   map[listing]bool
@@ -175,6 +183,32 @@ func (im *bankImport) recognise(given *fsmpb.BankPayment) store.BankPayment {
 	if found {
 		return *byShortID
 	}
+	return im.recogniseRow(p, given)
+}
+
+// recogniseRow finds a row of a CSV file whether or not staff name its account each time. A new one gets
+// an id that is the same either way, and differs from that of an equal row of another account.
+func (im *bankImport) recogniseRow(p store.BankPayment, given *fsmpb.BankPayment) store.BankPayment {
+	unnamed := given.GetUnnamedId()
+	if len(unnamed) == 0 && !given.GetIsIdShared() {
+		unnamed = given.GetFullId()
+	}
+	if len(im.tableAccounts) == 0 || given.GetAccount() != "" || len(unnamed) == 0 {
+		return p
+	}
+	var ids [][]byte
+	for _, account := range im.tableAccounts {
+		sum := sha256.Sum256(slices.Concat(unnamed, []byte(account)))
+		ids = append(ids, sum[:BankPaymentIDBytes])
+	}
+	for _, id := range append(ids, unnamed) { // the last is that of a row whose account was not known
+		p.ID = id
+		stored, isKnown := im.stored(&p)
+		if isKnown {
+			return *stored
+		}
+	}
+	p.ID = ids[0]
 	return p
 }
 
@@ -337,6 +371,10 @@ func billingImport(ctx *core.Context, customers Customers, c *fsmpb.BillingImpor
 	if err != nil {
 		return nil, err
 	}
+	balances, err := PlanBalances(ctx.Read(), c)
+	if err != nil {
+		return nil, err
+	}
 	result, last := core.OK(), lastPaymentNumber(ctx.Read())
 	for _, p := range plan {
 		switch {
@@ -355,9 +393,7 @@ func billingImport(ctx *core.Context, customers Customers, c *fsmpb.BillingImpor
 		p.Number = last
 		ctx.Tx().PutBankPayment(p)
 	}
-	for _, day := range c.GetDays() {
-		ctx.Tx().PutBankBalances(BalancesOf(day))
-	}
+	balances.write(ctx)
 	if layout := c.GetLayout(); layout != nil {
 		ctx.Tx().PutBankLayout(store.BankLayout{Columns: layout.GetColumns(), DateOrder: layout.GetDateOrder(), DecimalMark: layout.GetDecimalMark()})
 	}

@@ -38,6 +38,10 @@ func checkBillingImport(k *core.Checker, c *fsmpb.BillingImport) {
 			k.Require(len(id) == BankPaymentIDBytes && !seen[id], "full_id", "", "each payment has an id of its own, of %d bytes", BankPaymentIDBytes)
 			seen[id] = true
 		}
+		if id := string(p.GetUnnamedId()); id != "" {
+			k.Require(len(id) == BankPaymentIDBytes && !seen[id], "unnamed_id", "", "each payment has an id of its own, of %d bytes", BankPaymentIDBytes)
+			seen[id] = true
+		}
 		k.Count("other_references", len(p.GetOtherReferences()), maxOtherReferences)
 		for _, reference := range p.GetOtherReferences() {
 			k.Require(reference != "", "other_references", "", "a reference is not empty")
@@ -58,6 +62,12 @@ func checkBillingImport(k *core.Checker, c *fsmpb.BillingImport) {
 		k.Require(err == nil && d.GetDay() >= "1971", "day", d.GetDay(), "want the day of the balances, such as 2027-03-31")
 		k.Require(len(d.GetCurrency()) == 3 && core.IsLine(d.GetCurrency()), "currency", d.GetCurrency(), "want a code of three letters, such as EUR")
 		checkStatementAccount(k, d.GetAccount())
+		if k.Level >= registry.LevelStatementAccount {
+			first := c.GetDays()[0]
+			areNamed := d.GetAccount() != "" && first.GetAccount() != ""
+			isOneTable := d.GetAccount() == first.GetAccount() && d.GetCurrency() == first.GetCurrency()
+			k.Require(areNamed || isOneTable, "account", "", "either all balances name their account, or none does and they have one currency")
+		}
 	}
 }
 

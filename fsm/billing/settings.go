@@ -65,6 +65,7 @@ func billingSettings(ctx *core.Context, c *fsmpb.BillingSettings) (*fsmpb.Result
 	books.SettingsRevision, books.IssuesInvoices, books.CloseOnDay = next.Revision, !next.NoInvoices, next.CloseOnDay
 	ctx.Tx().PutBillingSettings(next)
 	ctx.Tx().PutBooks(&books)
+	giveBalancesAnAccount(ctx)
 	return core.OK(), nil
 }
 

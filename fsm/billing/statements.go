@@ -109,8 +109,7 @@ type MissingStatement struct {
 }
 
 // AccountBehind returns the first listed account in a currency whose statements do not reach past a day, or
-// have a gap up to it. One that never had a statement does not count, and a statement that names no account
-// is of the first.
+// have a gap up to it. One that never had a statement does not count.
 func AccountBehind(tx *store.ReadTx, currency string, day time.Time) (MissingStatement, bool) {
 	accounts := AccountsIn(tx, currency)
 	if len(accounts) == 0 {
@@ -121,7 +120,7 @@ func AccountBehind(tx *store.ReadTx, currency string, day time.Time) (MissingSta
 	all := tx.BankBalancesFrom(currency, since.AddDate(-1, 0, 0)) // a quiet account has one statement a year
 	for n, account := range accounts {
 		isOwn := func(b store.BankBalances) bool {
-			return account == "" || b.Account == "" && n == 0 || IsSameAccount(b.Account, account)
+			return account == "" || isOfFirstAtLevel9(b, n) || IsSameAccount(b.Account, account)
 		}
 		own := slices.DeleteFunc(slices.Clone(all), func(b store.BankBalances) bool { return !isOwn(b) })
 		if len(own) == 0 {

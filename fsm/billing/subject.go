@@ -16,6 +16,11 @@ func Subject(customers Customers) core.Subject {
 				After: "deadline_index", Since: registry.LevelBilling, Pending: (*store.ReadTx).IsClosingDue, InEveryPart: true, Run: core.Batch(continueClosing),
 			},
 		},
-		Hooks: core.Hooks{RegistrarChanged: updateAccount, Restored: stopInvoices, LevelRaised: beginAccruedTax},
+		Hooks: core.Hooks{RegistrarChanged: updateAccount, Restored: stopInvoices, LevelRaised: levelRaised},
 	}
+}
+
+func levelRaised(ctx *core.Context, formerLevel uint32) {
+	beginAccruedTax(ctx, formerLevel)
+	giveBalancesAnAccount(ctx)
 }

@@ -5550,7 +5550,9 @@ type BankPayment struct {
 	// A payment on another page or of another account can have the same id, though not the same full_id.
 	IsIdShared bool `protobuf:"varint,17,opt,name=is_id_shared,json=isIdShared,proto3" json:"is_id_shared,omitempty"`
 	// The instant of the booking, if the file has one. The registry's time zone then decides the day.
-	BookedAtMs    int64 `protobuf:"varint,18,opt,name=booked_at_ms,json=bookedAtMs,proto3" json:"booked_at_ms,omitempty"`
+	BookedAtMs int64 `protobuf:"varint,18,opt,name=booked_at_ms,json=bookedAtMs,proto3" json:"booked_at_ms,omitempty"`
+	// The full_id that a row of a CSV file with balances would have if staff had not named its account.
+	UnnamedId     []byte `protobuf:"bytes,19,opt,name=unnamed_id,json=unnamedId,proto3" json:"unnamed_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5702,6 +5704,13 @@ func (x *BankPayment) GetBookedAtMs() int64 {
 		return x.BookedAtMs
 	}
 	return 0
+}
+
+func (x *BankPayment) GetUnnamedId() []byte {
+	if x != nil {
+		return x.UnnamedId
+	}
+	return nil
 }
 
 // BillingDecide assigns an imported payment to a registrar, divides it, dismisses it, or takes it back.
@@ -26155,7 +26164,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x03day\x18\x03 \x01(\tR\x03day\x12\x12\n" +
 	"\x04page\x18\x04 \x01(\rR\x04page\x12#\n" +
 	"\ropening_minor\x18\x05 \x01(\x03R\fopeningMinor\x12#\n" +
-	"\rclosing_minor\x18\x06 \x01(\x03R\fclosingMinor\"\x84\x04\n" +
+	"\rclosing_minor\x18\x06 \x01(\x03R\fclosingMinor\"\xa3\x04\n" +
 	"\vBankPayment\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x10\n" +
 	"\x03day\x18\x02 \x01(\tR\x03day\x12\x1a\n" +
@@ -26178,7 +26187,9 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\fis_id_shared\x18\x11 \x01(\bR\n" +
 	"isIdShared\x12 \n" +
 	"\fbooked_at_ms\x18\x12 \x01(\x03R\n" +
-	"bookedAtMs\"\x80\x02\n" +
+	"bookedAtMs\x12\x1d\n" +
+	"\n" +
+	"unnamed_id\x18\x13 \x01(\fR\tunnamedId\"\x80\x02\n" +
 	"\rBillingDecide\x12\x1c\n" +
 	"\tregistrar\x18\x01 \x01(\tR\tregistrar\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12!\n" +

@@ -16,6 +16,9 @@ import (
 // bankPayments: a payment on a statement is booked at most once, and its payer is kept only while it waits.
 const bankPayments invariant = "bank payments"
 
+// bankAccount is the one that the settings list at times.
+const bankAccount = "NL91ABNA0417164300"
+
 func bankGenerators() []generator {
 	finance := byStaff(registry.FinanceRole)
 	return []generator{
@@ -55,7 +58,23 @@ func (g *dice) billingImport() proto.Message {
 		}
 		c.Payments = append(c.Payments, p)
 	}
+	if isDetailed && format == "csv" && first%2 == 1 && g.w.hasLevel(registry.LevelStatementAccount) {
+		nameAccount(c)
+	}
 	return c
+}
+
+// nameAccount turns an import into that of the same file with --account.
+func nameAccount(c *fsmpb.BillingImport) {
+	c.AcceptedAccount = bankAccount
+	for _, day := range c.GetDays() {
+		day.Account = bankAccount
+	}
+	for _, p := range c.GetPayments() {
+		p.UnnamedId = p.GetFullId()
+		p.FullId = append([]byte("name"), p.GetFullId()[len("full"):]...)
+		p.IsIdShared = true
+	}
 }
 
 // bankMinor is the amount by which the rule for money judges an import or a decision.

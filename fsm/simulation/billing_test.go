@@ -27,6 +27,9 @@ func billingGenerators() []generator {
 				NumberPrefix: pick(g, "A-", "{year}-"), FirstNumber: 7, CloseOnDay: pick[uint32](g, 0, 0, 1, 5), NoInvoices: g.oneIn(10), TermsDays: 14,
 				TaxChanges: g.taxChanges(), RemovesOmitted: g.w.hasLevel(registry.LevelKeptTaxSettings) && g.now.Day()%4 != 0,
 			}
+			if g.now.Day()%3 != 0 {
+				settings.BankAccounts = []*fsmpb.BillingBankAccount{{Currency: g.currency, Iban: bankAccount}}
+			}
 			if g.oneIn(2) {
 				settings.TimeZone, settings.Offsets = "Some/Zone", []*fsmpb.BillingOffset{{FromMs: g.now.UnixMilli(), Seconds: pick[int32](g, -12, 1, 14) * 3600}}
 				settings.Language, settings.Texts = "de", []*fsmpb.BillingText{{Key: "invoice.net", Text: "Ohne Steuer"}}

@@ -2,8 +2,10 @@ package check
 
 import (
 	"fmt"
+	"time"
 
 	"cadastre/fsm/billing"
+	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -46,4 +48,16 @@ func (c *checker) isBookedAs(p *store.BankPayment, share store.BankShare) bool {
 	row, found := c.tx.LedgerRow(share.Row)
 	return found && row.IsPayment() && row.Payer() == share.PaidFor &&
 		billing.PaidIn(row) == share.Amount && row.Currency == p.Currency
+}
+
+// bankBalances checks that each statement is stored with its account, if the settings list any.
+func (c *checker) bankBalances() {
+	if c.tx.FeatureLevel() < registry.LevelStatementAccount {
+		return
+	}
+	for _, b := range c.tx.AllBankBalances() {
+		if b.Account == "" && len(billing.AccountsIn(c.tx, b.Currency)) > 0 {
+			c.problem(WrongLedger, "bank balances of "+b.Day.UTC().Format(time.DateOnly), "they are of none of the accounts in %s", b.Currency)
+		}
+	}
 }

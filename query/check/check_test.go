@@ -169,6 +169,22 @@ func TestDamageIsFound(t *testing.T) {
 	}
 }
 
+func TestBalancesWithoutTheirAccountAreFound(t *testing.T) {
+	w := newSoundWorld(t)
+	w.do("operator", "billing_settings", `{"no_invoices": true, "bank_accounts": [{"currency": "EUR", "iban": "NL91ABNA0417164300"}]}`)
+	err := w.Store.Update(func(tx *store.Tx) error {
+		for _, currency := range []string{"EUR", "CHF"} { // the settings have no account in francs
+			tx.PutBankBalances(store.BankBalances{Currency: currency, Day: time.Date(2026, 1, 5, 0, 0, 0, 0, time.UTC)})
+		}
+		tx.Keep()
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.expect("wrong-ledger: bank balances of 2026-01-05")
+}
+
 func TestLostPostingsAreFound(t *testing.T) {
 	w := newSoundWorld(t)
 	err := w.Store.Update(func(tx *store.Tx) error { // without the end of an entry only the balances are written

@@ -114,5 +114,6 @@ func (c *checker) ledger() {
 	c.closedMonths()
 	c.invoices()
 	c.bankPayments()
+	c.bankBalances()
 	c.paymentRequests()
 }
