@@ -9,6 +9,8 @@
 //     customer's doubtful payment wait.
 //   - bank.go: the import of a statement, and the payments that wait for a person. bank_twins.go
 //     finds a payment that may be booked already, and statements.go how far the statements reach.
+//     statement_account.go finds the account of a statement, and mistyped.go the reference that a
+//     payer may have meant.
 //     bank_decide.go has what a person does with a payment, and bank_shares.go divides one.
 //   - close.go: the closing of a month, which is this package's job. tax.go works out its tax.
 //   - invoice.go: numbers, credit notes, and the documents that a restore has lost.
