@@ -47,6 +47,8 @@ func (s *Service) writeBilling(ctx context.Context, req *clusterpb.BillingReques
 	case invoice.WhatWho:
 		number, _ := strconv.ParseUint(r.Number, 10, 64) // no customer has the number 0
 		answer = func(tx *store.ReadTx) (any, error) { return s.visibleTo(ctx, tx).CustomerToJoin(number) }
+	case invoice.WhatPayee:
+		answer = func(tx *store.ReadTx) (any, error) { return s.visibleTo(ctx, tx).Payee(r.Number) }
 	case invoice.WhatLayout:
 		answer = func(tx *store.ReadTx) (any, error) { return tx.BankLayout(), nil }
 	case invoice.WhatRevenue:

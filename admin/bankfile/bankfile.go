@@ -53,6 +53,8 @@ type Options struct {
 	Last func() store.BankLayout
 	// Opening and Closing are the balances before and after the file.
 	Opening, Closing string
+	// ClosingDay is the day of Closing. Without it a table reaches to the day of its last row.
+	ClosingDay string
 	// Unchecked accepts a table without Opening and Closing.
 	Unchecked bool
 }
@@ -76,6 +78,8 @@ type payment struct {
 	account, reference, transaction string
 	// namedAccount is the account that staff gave for a table, which names none itself.
 	namedAccount string
+	// isBetweenBalances says that it is a row of a table whose balances are known.
+	isBetweenBalances bool
 	// statement counts those of the file from 0, and isPaged says that it is one of several pages.
 	statement uint32
 	isPaged   bool
@@ -125,13 +129,15 @@ func (f *File) read(content []byte, o Options) error {
 	switch start := strings.TrimSpace(text); {
 	case err != nil:
 		return err
-	case start == "":
+	case start == "" && o.ClosingDay == "":
 		return errors.New("the file is empty")
 	case o.Account != "" && compact(o.Account) == "":
 		return fmt.Errorf("the account %.40q is no IBAN or account number", o.Account)
+	case start == "": // a bank that writes no headings has nothing to write for a quiet account
+		err = f.checkBalances(&table{options: o, currency: strings.ToUpper(o.Currency)}, nil)
 	case !strings.HasPrefix(start, "<"):
 		err = f.readWithLayout(text, o)
-	case len(o.Columns) > 0 || o.Currency+o.DateOrder+o.DecimalMark+o.Opening+o.Closing != "" || o.Unchecked:
+	case len(o.Columns) > 0 || o.Currency+o.DateOrder+o.DecimalMark+o.Opening+o.Closing+o.ClosingDay != "" || o.Unchecked:
 		return errors.New("columns, currency, order of dates, decimal mark and balances are for CSV files, and this is XML: leave them out")
 	default:
 		err = f.readCamt(start)

@@ -53,6 +53,11 @@ func identify(payments []payment) (all []*fsmpb.BankPayment) {
 			IsReversal:         p.isReversal, IsBatch: p.isBatch, Payer: oneLine(p.payer, billing.MaxBankTextBytes), Text: oneLine(p.text+" "+p.documents, billing.MaxBankTextBytes),
 			Statement: p.statement, IsIdShared: p.isPaged || p.namedAccount != "", BookedAtMs: p.atMs,
 		}
+		if p.namedAccount != "" && p.isBetweenBalances { // only balances tell equal rows of two accounts apart
+			unnamed := *p
+			unnamed.namedAccount = ""
+			out.UnnamedId = ids.fullID(&unnamed)
+		}
 		out.Reference = fmt.Sprintf("bank-%x", out.GetFullId()[:8])
 		if references := ids.references(p); len(references) > 0 {
 			out.Reference, out.OtherReferences = references[0], references[1:]

@@ -207,7 +207,7 @@ func TestAccountsOfAFile(t *testing.T) {
 
 func TestMissingStatement(t *testing.T) {
 	const want = "A statement of " + ownIBAN + " is missing: the balance was 1.00 on 2027-01-04, and the next statement begins with 3.00 on 2027-01-08. " +
-		"Import the one between them."
+		"Import the one between them. If one of the two is of another account, import it again with --account."
 	first, last := statementOf(0, paying(monday, "B-1", 100, regA)), statementOf(300, paying(friday, "B-3", 400, regA))
 	for _, files := range [][2]string{{first, last}, {last, first}} {
 		w := newBooks(t, registry.MaxFeatureLevel)

@@ -263,6 +263,10 @@ func (t *table) debit(milli int64) (int64, error) {
 // that has lost rows at either end agrees with itself, so only the two balances given show that it is whole.
 func (f *File) checkBalances(t *table, movements []movement) error {
 	o := t.options
+	closingDay, err := f.closingDay(t)
+	if err != nil {
+		return err
+	}
 	var ends [2]movement
 	for i, text := range []string{o.Opening, o.Closing} {
 		if text != "" {
@@ -297,14 +301,43 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 		f.note("The balances were not checked.")
 		return nil
 	}
-	before := f.addDays(&fsmpb.BankDay{Account: compact(o.Account), Currency: t.currency}, opening, f.payments)
+	before := f.addDays(&fsmpb.BankDay{Account: compact(o.Account), Currency: t.currency}, opening, slices.Concat(f.payments, closingDay))
 	for i := range f.payments {
+		f.payments[i].isBetweenBalances = true
 		// The balance before its day tells a row from an equal one in another part of that day.
 		if p := &f.payments[i]; !p.hasBalance {
 			p.part = fmt.Sprint(before[p.day.Format(time.DateOnly)])
 		}
 	}
 	return nil
+}
+
+// closingDay returns a payment of nothing on the day of the closing balance, if that is given. The
+// table then reaches to that day, with or without rows.
+func (f *File) closingDay(t *table) ([]payment, error) {
+	o := t.options
+	hasBalances := o.Opening != "" && o.Closing != ""
+	switch {
+	case o.ClosingDay == "" && hasBalances && len(f.payments) == 0:
+		return nil, errors.New("the table has no payments, so nothing tells the day of its balances: give it with --closing-day")
+	case o.ClosingDay == "":
+		return nil, nil
+	case !hasBalances:
+		return nil, errors.New("a closing day needs both the opening and the closing balance")
+	case t.currency == "":
+		return nil, errors.New("the table has no row that tells its currency: give it with --currency")
+	}
+	day, err := parseDay(strings.TrimSpace(o.ClosingDay), o.DateOrder)
+	if err != nil {
+		return nil, fmt.Errorf("the closing day: %w", err)
+	}
+	for i := range f.payments {
+		if f.payments[i].day.After(day) {
+			return nil, fmt.Errorf("the closing day is %s, but the table has a row of %s: give the last day of the statement",
+				day.Format(time.DateOnly), f.payments[i].day.Format(time.DateOnly))
+		}
+	}
+	return []payment{{day: day}}, nil
 }
 
 // balancesAround returns the balances before and after the movements, if all of them agree.

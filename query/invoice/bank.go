@@ -43,6 +43,8 @@ type BankPayment struct {
 	Shares   []PaymentShare `json:"shares,omitempty" doc:"What is booked of it. Lists have this only if it is divided."`
 	Rest     string         `json:"rest,omitempty" doc:"What is not booked of a divided payment. The state is that of this."`
 	Proposed []PaymentShare `json:"proposed_shares,omitempty" doc:"What its references ask for, if it is for several customers."`
+
+	Suggested []PaymentShare `json:"suggested_requests,omitempty" doc:"The open requests whose references are one character away from one in its text, each with what it asks for."`
 }
 
 // PaymentOf describes a payment.
@@ -126,6 +128,7 @@ func (p *BankPayment) Outcome() string {
 	} else if p.Name != "" {
 		why += ", but it names " + p.Name
 	}
+	why += p.suggestionText()
 	if len(p.Proposed) > 0 {
 		why += "; divide it"
 	}
@@ -180,17 +183,28 @@ type ImportPlan struct {
 	Detailed     bool             `json:"detailed,omitempty" doc:"The cluster keeps balances, batches and all references. It does once its upgrade is complete."`
 	HasCustomers bool             `json:"has_customers,omitempty" doc:"It also takes many references in one payment, and remembers the columns of a CSV file."`
 	LastDay      string           `json:"last_day,omitempty" doc:"The latest day that a statement can have by now."`
+
+	KeepsAccounts bool     `json:"keeps_accounts,omitempty" doc:"It also stores each statement with its account."`
+	Account       string   `json:"account,omitempty" doc:"The account that was found for a CSV file which names none, unless the billing settings have just that one."`
+	Moves         []string `json:"moves,omitempty" doc:"The statements that were stored with another account, and go to the one that was named."`
+	DaysToCome    []string `json:"days_to_come,omitempty" doc:"The days of closing balances that are not recorded, because they are after last_day."`
 }
 
 // HasNews reports whether the import would change anything.
-func (p *ImportPlan) HasNews() bool { return p.Booked+p.Waiting+p.NewDays > 0 }
+func (p *ImportPlan) HasNews() bool { return p.Booked+p.Waiting+p.NewDays > 0 || len(p.Moves) > 0 }
 
 // Warnings are what staff must know besides the payments.
 func (p *ImportPlan) Warnings() (all []string) {
 	for _, a := range p.LeftOut {
 		all = append(all, fmt.Sprintf("The account %s in %s is left out: %s.", a.Account, a.Currency, a.Reason))
 	}
-	return append(all, p.Gaps...)
+	if p.Account != "" {
+		all = append(all, "The file names no account. Its balances are those of "+p.Account+".")
+	}
+	for _, day := range p.DaysToCome {
+		all = append(all, "The closing balance is not recorded for "+day+", since that day is still to come.")
+	}
+	return slices.Concat(all, p.Moves, p.Gaps)
 }
 
 // PlanImport changes nothing.
@@ -202,15 +216,23 @@ func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) (*ImportPlan, error) {
 		Payments: []BankPayment{}, Detailed: tx.FeatureLevel() >= registry.LevelPaymentIdentity, HasCustomers: tx.FeatureLevel() >= registry.LevelCustomers,
 		LastDay: tx.Calendar().Day(tx.Now()).AddDate(0, 0, 1).Format(time.DateOnly),
 	}
+	plan.KeepsAccounts = tx.FeatureLevel() >= registry.LevelStatementAccount
 	var err error
 	if plan.LeftOut, err = leftOutAccounts(tx, c); err != nil {
 		return nil, err
+	}
+	for _, day := range c.GetDays() {
+		if plan.isAhead(day) {
+			plan.DaysToCome = append(plan.DaysToCome, day.GetDay())
+		}
 	}
 	c = plan.accepted(c)
 	if err := billing.RequirePastDays(tx, c, tx.Now()); err != nil {
 		return nil, err
 	}
-	plan.NewDays, plan.Gaps = gapsAround(tx, c.GetDays())
+	if err := plan.addBalances(tx, c); err != nil {
+		return nil, err
+	}
 	payments, err := billing.PlanImport(tx, house.Customers{}, c)
 	for i := range payments {
 		switch p := &payments[i]; {
@@ -226,6 +248,11 @@ func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) (*ImportPlan, error) {
 	return plan, err
 }
 
+// isAhead reports whether a day without entries is still to come. Some banks date the closing balance so.
+func (p *ImportPlan) isAhead(day *fsmpb.BankDay) bool {
+	return p.LastDay != "" && day.GetDay() > p.LastDay && day.GetOpeningMinor() == day.GetClosingMinor()
+}
+
 // accepted returns a copy of the import without the accounts that are left out, and without what the
 // cluster does not understand yet.
 func (p *ImportPlan) accepted(file *fsmpb.BillingImport) *fsmpb.BillingImport {
@@ -235,9 +262,13 @@ func (p *ImportPlan) accepted(file *fsmpb.BillingImport) *fsmpb.BillingImport {
 	c := proto.CloneOf(file)
 	c.Payments = slices.DeleteFunc(c.Payments, func(payment *fsmpb.BankPayment) bool { return isLeftOut(payment.GetAccount(), payment.GetCurrency()) })
 	c.Days = slices.DeleteFunc(c.Days, func(day *fsmpb.BankDay) bool {
-		isAhead := p.LastDay != "" && day.GetDay() > p.LastDay && day.GetOpeningMinor() == day.GetClosingMinor() // some banks date the closing balance so
-		return isAhead || isLeftOut(day.GetAccount(), day.GetCurrency())
+		return p.isAhead(day) || isLeftOut(day.GetAccount(), day.GetCurrency())
 	})
+	if !p.KeepsAccounts {
+		for _, payment := range c.GetPayments() {
+			payment.UnnamedId = nil
+		}
+	}
 	if !p.HasCustomers {
 		c.Layout = nil
 		for _, payment := range c.GetPayments() {

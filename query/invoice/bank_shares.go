@@ -20,6 +20,8 @@ type PaymentShare struct {
 	Names    []string `json:"names,omitempty" doc:"Those of the request."`
 	Customer uint64   `json:"customer,omitempty" doc:"The number of the request's customer."`
 	Balance  string   `json:"balance,omitempty" doc:"What the payer has now. Taking back more leaves a debt."`
+
+	Purchases []Purchase `json:"purchases,omitempty" doc:"The invoices that a direct customer has got since. A credit note for one cancels such a debt."`
 }
 
 func sharesOf(stored []store.BankShare, currency string) (shares []PaymentShare) {
@@ -52,6 +54,7 @@ func BookedShares(tx *store.ReadTx, p *store.BankPayment) []PaymentShare {
 		balance := tx.AccountBalance(store.RegistrarAccount(registry.RegistrarID(share.To)), p.Currency)
 		if request, found := tx.PaymentRequest(share.To); found {
 			share.describe(request)
+			share.Purchases = purchasesSince(tx, request, share.Row)
 			balance = tx.MoneyOf(request).Total()
 		}
 		if _, isReversed := tx.ReversalOf(share.Row); !isReversed {
@@ -93,7 +96,7 @@ func (p *BankPayment) outcomeOfShares() string {
 	booked := "booked " + strings.Join(parts, ", ")
 	switch store.BankState(p.State) {
 	case store.BankWaiting:
-		return "waits: the rest of " + p.Rest + "; " + booked
+		return "waits: the rest of " + p.Rest + p.suggestionText() + "; " + booked
 	case store.BankDismissed:
 		return booked + "; the rest is dismissed"
 	default:
@@ -139,10 +142,12 @@ func (p *BankPayment) TakingBack(payer string) *fsmpb.Command {
 	}}}
 }
 
-// DebtsWithout says in sentences who is in debt after TakingBack.
+// DebtsWithout says in sentences who is in debt after TakingBack, and which credit notes cancel that.
 func (p *BankPayment) DebtsWithout(payer string) (sentences []string) {
 	var owners []string
 	left := map[string]money.Amount{}
+	taken := map[string]money.Amount{}
+	purchases := map[string][]Purchase{}
 	for _, share := range p.Shares {
 		if share.Balance == "" || payer != "" && share.To != TypedPayer(payer) {
 			continue
@@ -156,11 +161,15 @@ func (p *BankPayment) DebtsWithout(payer string) (sentences []string) {
 			left[owner] = writtenAmount(share.Balance, p.Currency)
 		}
 		left[owner] = left[owner].Minus(writtenAmount(share.Amount, p.Currency))
+		taken[owner] = taken[owner].Plus(writtenAmount(share.Amount, p.Currency))
+		purchases[owner] = append(purchases[owner], share.Purchases...)
 	}
 	for _, owner := range owners {
 		if left[owner].IsNegative() {
 			debt := left[owner].Neg().FormatWithCurrency(p.Currency)
 			sentences = append(sentences, owner+" keeps what the money has bought, and is left with a debt of "+debt+".")
+			newDebt := money.Min(left[owner].Neg(), taken[owner])
+			sentences = append(sentences, creditNotesFor(newDebt, p.Currency, purchases[owner])...)
 		}
 	}
 	return sentences

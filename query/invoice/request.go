@@ -33,6 +33,7 @@ const (
 	WhatRequests = "requests" // a list of PaymentRequest
 	WhatCustomer = "customer" // the Customer with the number, or that of the contact
 	WhatWho      = "who"      // the names, towns and money of the customer with the number, in words
+	WhatPayee    = "payee"    // whose the reference or name in the number is, and what she was asked for, in words
 	WhatLayout   = "layout"   // the store.BankLayout
 	WhatRevenue  = "pictures" // a ledger.RevenueReport; "revenue" is one of the Exports
 )

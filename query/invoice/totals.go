@@ -85,7 +85,7 @@ func bankWarnings(tx *store.ReadTx, month registry.Month) []string {
 	all, waiting := []string{}, 0
 	for _, g := range billing.FindGaps(tx.AllBankBalances()) {
 		if registry.MonthOf(g.Before.Day) <= month && month <= registry.MonthOf(g.After.Day) {
-			all = append(all, gapText(g))
+			all = append(all, gapText(tx, g))
 		}
 	}
 	tx.BankPaymentsAfter(0, true, func(p *store.BankPayment) bool {

@@ -43,6 +43,7 @@ func (v *View) describePayment(twins *billing.Twins, stored *store.BankPayment) 
 	p := invoice.JudgedPaymentOf(twins, stored)
 	if stored.State == store.BankWaiting && stored.Amount.IsPositive() && v.tx.FeatureLevel() >= registry.LevelCustomers {
 		p.Name = invoice.BilledNameOf(v.tx, stored)
+		p.Suggested = invoice.SuggestedRequests(v.tx, stored)
 	}
 	p.Proposed = invoice.ProposedShares(v.tx, stored)
 	return p
