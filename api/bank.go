@@ -49,7 +49,8 @@ type bankStatementInput struct {
 	Unchecked bool     `json:"unchecked,omitempty" doc:"For CSV: accept a file without opening and closing."`
 
 	DecimalMark string `json:"decimal_mark,omitempty" enum:"point,comma" doc:"For CSV: the mark before the decimals, for amounts such as 1.000."`
-	Account     string `json:"account,omitempty" doc:"The bank account of a CSV file, or one in a camt.053 file that the billing settings lack."`
+	Account     string `json:"account,omitempty" doc:"The bank account of a CSV file, or one in a camt.053 file that the billing settings lack. With several accounts in its currency, a CSV file needs this unless it continues the balance of just one."`
+	ClosingDay  string `json:"closing_day,omitempty" example:"2027-03-01" doc:"For CSV: the day of the closing balance. The default is that of the last row."`
 }
 
 // BankStatementPlan is what a statement would book.
@@ -69,7 +70,7 @@ func (in *bankStatementInput) plan(c *call) (file *bankfile.File, plan *invoice.
 	}
 	file, err = bankfile.Read(content, bankfile.Options{
 		Encoding: in.Encoding, Columns: in.Columns, Currency: in.Currency, DateOrder: in.DateOrder, Opening: in.Opening, Closing: in.Closing, Unchecked: in.Unchecked,
-		DecimalMark: in.DecimalMark, Account: in.Account, Last: func() store.BankLayout { return last },
+		DecimalMark: in.DecimalMark, Account: in.Account, ClosingDay: in.ClosingDay, Last: func() store.BankLayout { return last },
 	})
 	if err == nil {
 		err = c.view(func(tx *store.ReadTx) (err error) { plan, err = invoice.PlanImport(tx, file.Import); return err })

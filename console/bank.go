@@ -74,7 +74,7 @@ func paymentRow(p *invoice.BankPayment, mayDecide bool) row {
 	}}
 	if mayDecide && p.State != string(store.BankBooked) {
 		r.Key, r.Cells[len(r.Cells)-1] = key, cell{Text: "Assign", URL: withQuery("/billing/assign", "key", key, "to", p.Registrar)}
-		if to := cmp.Or(p.Name, p.Request); to != "" { // nothing is left to fill in
+		if to := cmp.Or(p.Name, p.Request, onlySuggestion(p)); to != "" { // nothing is left to fill in
 			r.Cells[len(r.Cells)-1].URL = withQuery("/billing/assign", "key", key, "request", to, "preview", "1")
 		}
 		if p.Name != "" {
@@ -97,6 +97,23 @@ func paymentRow(p *invoice.BankPayment, mayDecide bool) row {
 	return r
 }
 
+// onlySuggestion returns the request that a mistyped reference is close to, "" if there are several.
+func onlySuggestion(p *invoice.BankPayment) string {
+	if len(p.Suggested) != 1 || p.Registrar != "" {
+		return ""
+	}
+	return p.Suggested[0].To
+}
+
+// notePayee says whose a reference or a name is, and what she was asked for.
+func (p *plan) notePayee(v *visible.View, payee string) error {
+	sentence, err := v.Payee(payee)
+	if sentence != "" {
+		p.Notes = append(p.Notes, sentence)
+	}
+	return err
+}
+
 func importStatement(req *request) (*change, error) {
 	return &change{
 		Head: head{Title: "Import a bank statement", Subtitle: "Nothing is booked twice, also from files that overlap. A camt.053 file needs none of the other entries.", Crumbs: paymentCrumbs()},
@@ -109,8 +126,9 @@ func importStatement(req *request) (*change, error) {
 			{Name: "decimal-mark", Label: "Decimal mark", Kind: fieldSelect, Options: []option{
 				{"", "As the amounts show"}, {"point", "Point: 1,000.50"}, {"comma", "Comma: 1.000,50"},
 			}},
-			{Name: "account", Label: "Bank account", Hint: "That of a CSV file, or one in a camt.053 file that the billing settings lack."},
+			{Name: "account", Label: "Bank account", Hint: "That of a CSV file, if its balances do not tell, or one in a camt.053 file that the billing settings lack."},
 			{Name: "opening", Label: "Opening balance", Hint: "For CSV, from the bank's statement. The two balances show that no row is missing."}, {Name: "closing", Label: "Closing balance"},
+			{Name: "closing-day", Label: "Day of the closing balance", Hint: "Such as 2027-03-31. Empty means the day of the last row."},
 			{Name: "unchecked", Label: "Without balances", Kind: fieldTicks, Options: []option{{"yes", "Accept the file unchecked"}}},
 			encodingField(),
 		},
@@ -122,7 +140,7 @@ func (req *request) planStatement() (*plan, error) {
 	o := bankfile.Options{
 		Encoding: req.value("encoding"), Decode: textfile.ChosenReader, Currency: req.value("currency"), DateOrder: req.value("date-order"),
 		Opening: req.value("opening"), Closing: req.value("closing"), Unchecked: req.value("unchecked") != "",
-		DecimalMark: req.value("decimal-mark"), Account: req.value("account"),
+		DecimalMark: req.value("decimal-mark"), Account: req.value("account"), ClosingDay: req.value("closing-day"),
 	}
 	line := []string{"billing", "import", "FILE"}
 	for column := range strings.Lines(req.value("columns")) {
@@ -130,7 +148,7 @@ func (req *request) planStatement() (*plan, error) {
 			o.Columns, line = append(o.Columns, column), append(line, "--column", column)
 		}
 	}
-	for _, name := range []string{"currency", "date-order", "decimal-mark", "account", "opening", "closing", "encoding"} {
+	for _, name := range []string{"currency", "date-order", "decimal-mark", "account", "opening", "closing", "closing-day", "encoding"} {
 		if req.value(name) != "" {
 			line = append(line, "--"+name+"="+req.value(name))
 		}
@@ -298,6 +316,6 @@ func (req *request) planDecisions(verb, registrar string) (*plan, error) {
 			}
 			p.Rows = append(p.Rows, d)
 		}
-		return nil
+		return p.notePayee(v, registrar)
 	})
 }

@@ -76,6 +76,11 @@ func (req *request) planDivision(payment *invoice.BankPayment) (*plan, error) {
 	}
 	return p, req.readVisible(func(v *visible.View) error {
 		p.Rows = divisionDifferences(v, payment, shares)
+		for _, share := range shares {
+			if err := p.notePayee(v, share.GetPayer()); err != nil {
+				return err
+			}
+		}
 		return nil
 	})
 }
@@ -124,8 +129,9 @@ func unassignPayment(req *request) (*change, error) {
 				return &plan{Notes: []string{"Nothing is booked that could be taken back."}}, nil
 			}
 			line := append([]string{"billing", "unassign", fmt.Sprint(p.Number)}, strings.Fields(from)...)
+			done := append([]string{"The payment waits again."}, p.DebtsWithout(from)...)
 			return &plan{
-				Button: "Take it back", Done: "The payment waits again.", Dangerous: true, Rows: rows,
+				Button: "Take it back", Done: strings.Join(done, " "), Dangerous: true, Rows: rows,
 				Commands: []*fsmpb.Command{p.TakingBack(from)}, Lines: []string{req.reasoned(line...)},
 			}, nil
 		}

@@ -2,6 +2,7 @@ package console_test
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 )
 
@@ -39,5 +40,51 @@ func TestStoryPaymentForSeveralCustomers(t *testing.T) {
 	finance = s.as(t, "finance")
 	finance.get("/billing/requests?show=held").has("garage.example stays in redemption", "NL91ABNA0417164300").
 		follow("Release names").submit("Release 1 name", "reason", "nothing came").lacks("garage.example")
+	s.run(t, "check")
+}
+
+// TestStoryClerkAssignsWrongly has a florist drop a digit, and a clerk give her payment to the baker.
+func TestStoryClerkAssignsWrongly(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, 1, "--clock", "2027-03-10T10:00:00Z")
+	s.run(t, "registrar", "create", "house", "--house", "--tld", "example")
+	s.billCustomers(t)
+	references := map[string]string{}
+	for id, name := range map[string]string{"baker": "Bea Brot", "florist": "Flo Rose"} {
+		s.run(t, "house", "create", "contact", id, "--name", name, "--city", "Bern", "--cc", "CH", "--email", id+"@mail.test")
+		s.run(t, "house", "create", "domain", id+".example", "--registrant", id)
+		references[id] = regexp.MustCompile(`RF\d{18}`).FindString(s.run(t, "billing", "request", id+".example"))
+	}
+	table := "date,amount,currency,payer,text\n2027-03-09,12.10,EUR,F. Rose," + references["florist"][:19] + "\n"
+	s.run(t, "billing", "import", fileWith(t, "bank.csv", table), "--opening", "0", "--closing", "12.10")
+
+	finance := s.as(t, "finance")
+	suggestion := "it may mean " + references["florist"] + " for florist.example"
+	wantMatch(t, s.run(t, "billing", "payments"), suggestion)
+	finance.get("/billing/payments").has(suggestion).follow("Assign").
+		has("Flo Rose, Bern", references["florist"]+" asks for 12.10 EUR: renew florist.example")
+	finance.get("/billing/divide?key=1").submit(showChanges, "shares", "baker.example = 5").has("baker.example is held by Bea Brot, Bern")
+	wantMatch(t, s.run(t, "billing", "assign", "1", "baker.example", "--dry-run"), `(?s)from F. Rose.*held by Bea Brot, Bern.*asks for 12.10 EUR`)
+	wantMatch(t, s.run(t, "billing", "divide", "1", references["baker"]+"=5", "--dry-run"), `It is for Bea Brot, Bern`)
+
+	s.run(t, "billing", "assign", "1", "baker.example")
+	s.run(t, "clock", "advance", "1s")
+	command := regexp.MustCompile(`cadastre (billing credit ` + references["baker"] + ` --invoice \S+) --reason`)
+	named := command.FindStringSubmatch(s.run(t, "billing", "unassign", "1", "--dry-run"))
+	if named == nil {
+		t.Fatal("the preview names no credit note")
+	}
+	finance.get("/billing/unassign?key=1").has(named[0]).submit("Take it back", "reason", "wrong name").has(named[0])
+	wantMatch(t, s.run(t, "billing", "assign", "1", references["baker"], "--dry-run"), "with a debt of 12.10 EUR")
+	wantMatch(t, s.run(t, append(strings.Fields(named[1]), "--reason", "error")...), "the balance is 0.00 EUR")
+
+	s.run(t, "billing", "assign", "1", "florist.example")
+	s.run(t, "clock", "advance", "1s")
+	wantMatch(t, s.run(t, "billing", "unassign", "1", "--yes"), "cadastre billing credit "+references["florist"])
+	wantMatch(t, s.run(t, "billing", "assign", "1", references["florist"], "--dry-run"), "with a debt of 12.10 EUR")
+
+	finance.get("/billing/import").
+		submit(showChanges, "file", "date,amount,text\n", "currency", "EUR", "opening", "12.10", "closing", "12.10", "closing-day", "2027-03-10").
+		has("--closing-day=2027-03-10").submit("Record the balances")
 	s.run(t, "check")
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/registry"
 	"cadastre/test/await"
 	"cadastre/test/clitest"
 	"cadastre/test/devtest"
@@ -111,5 +112,22 @@ func openCountry(t *testing.T, dir, form string, m *upgradeManifest) {
 		shown := must("domain", "show", "mistyped.xx", "--json")
 		return strings.Contains(shown, "2028-02-01") && !strings.Contains(shown, "redemption")
 	})
+	if m.Level >= registry.LevelRedemptionAwaitsBooks { // the data of earlier releases has no savings.csv
+		closeGapOfSavings(t, must)
+	}
 	must("check")
+}
+
+// closeGapOfSavings moves the statement that the release has stored with the first account.
+func closeGapOfSavings(t *testing.T, must func(...string) string) {
+	const gap = "the next statement begins with 900.00"
+	if status := must("billing", "status"); !strings.Contains(status, gap) {
+		t.Errorf("the kept data has no gap:\n%s", status)
+	}
+	file := clitest.TempFile(t, "savings.csv", "date,payer,text,amount\n2027-03-18,The bank,Charges for savings,-1.50\n")
+	said := must("billing", "import", file, "--currency", "EUR", "--opening", "900.00", "--closing", "898.50", "--account", "NL02ABNA0123456789")
+	status := must("billing", "status")
+	if !strings.Contains(said, "0 waiting for a person, 1 imported before") || strings.Contains(status, "is missing") {
+		t.Errorf("the import says:\n%s\nand the status:\n%s", said, status)
+	}
 }

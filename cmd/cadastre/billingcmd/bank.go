@@ -27,6 +27,9 @@ reference, or that of a payment request, are booked. All others wait for a perso
 overlaps with it, books nothing twice. A file that is damaged books nothing at all. Accounts that the billing settings
 do not have are left out, and a statement that is missing between two others is reported.
 
+With several accounts in a currency, a CSV file goes to the one whose balance it continues, and otherwise needs --account.
+A statement that has made a gap in the wrong account moves when you import it again with --account.
+
 The fields of --column are ` + strings.Join(bankfile.Fields(), ", ") + `.
 Later files with the same headings need no --column, --date-order or --decimal-mark.`,
 		Example: "  cadastre billing import march.xml --dry-run\n  cadastre billing import march.csv --currency EUR --column date=Booked --column text=Purpose --opening 5000.00 --closing 6237.50",
@@ -64,6 +67,7 @@ Later files with the same headings need no --column, --date-order or --decimal-m
 	f.StringVar(&o.Account, "account", "", "the bank account of a CSV file, or one in a camt.053 file that the billing settings lack")
 	f.StringVar(&o.Opening, "opening", "", "CSV: the balance before the first payment")
 	f.StringVar(&o.Closing, "closing", "", "CSV: the balance after the last payment")
+	f.StringVar(&o.ClosingDay, "closing-day", "", "CSV: the day of the closing balance, such as 2027-03-31 (default: that of the last row)")
 	f.BoolVar(&o.Unchecked, "unchecked", false, "CSV: accept a file without --opening and --closing")
 	f.StringVar(&reason, "reason", "", "reason, recorded in the audit log")
 	a.AddEncodingFlag(f)
@@ -153,7 +157,8 @@ func newAssignCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Long: `Books the whole payment to the registrar's account in its currency. A debit or a reversal is taken from the account.
 A payment that was dismissed can still be assigned. One that may be booked already, by hand or from another file, is refused.
 For a direct customer, give the reference of her payment request, or one of her domain names, as ID. If the payment
-also quotes other customers, use "billing divide".`,
+also quotes other customers, use "billing divide". --dry-run shows who she is and what she was asked for, which is recorded
+as a look at personal data.`,
 		Example: "  cadastre billing assign 17 acme --reason 'Confirmed by phone'",
 		Args:    cobra.ExactArgs(2),
 	})
@@ -185,7 +190,7 @@ func withDecision(a *cli.App, flags *cli.ConnFlags, differsFrom *uint64, cmd *co
 			command.Reason = reason
 			result, err := client.Commit(ctx, command)
 			if err != nil {
-				return err
+				return cli.WithFindings(err, payeesOf(ctx, a, client, p, command))
 			}
 			text := fmt.Sprintf("Dismissed payment %d of %s %s.", p.Number, p.Amount, p.Currency)
 			if registrar != "" {

@@ -1,8 +1,10 @@
 package billingcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -40,6 +42,32 @@ func outcomeText(p *invoice.BankPayment) string {
 	return fmt.Sprintf("Payment %d of %s %s: %s.", p.Number, p.Amount, p.Currency, p.Outcome())
 }
 
+// payeesOf sets a payment beside the direct customers who would get it. Only a dry run looks at them.
+func payeesOf(ctx context.Context, a *cli.App, client *cli.Client, p *invoice.BankPayment, c *fsmpb.Command) (lines []string) {
+	decide := c.GetBillingDecide()
+	if !a.DryRun || decide.GetDismiss() {
+		return nil
+	}
+	payees := []string{decide.GetRegistrar()}
+	for _, share := range decide.GetShares() {
+		payees = append(payees, share.GetPayer())
+	}
+	for _, payee := range slices.DeleteFunc(payees, func(payee string) bool { return payee == "" }) {
+		line, err := read[string](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatPayee, Number: payee})
+		if err != nil {
+			line = fmt.Sprintf("The customer behind %s cannot be shown: %v", payee, err)
+		}
+		if line != "" {
+			lines = append(lines, cli.Printable(line))
+		}
+	}
+	if len(lines) == 0 {
+		return nil
+	}
+	payment := fmt.Sprintf("Payment %d is of %s %s, from %s.", p.Number, p.Amount, p.Currency, cmp.Or(p.Payer, "a payer whose name is not kept"))
+	return append([]string{cli.Printable(payment)}, lines...)
+}
+
 // commitDecision prints the payment as the decision leaves it, and the notes.
 func commitDecision(ctx context.Context, a *cli.App, client *cli.Client, c *fsmpb.Command, notes ...string) error {
 	if _, err := client.Commit(ctx, c); err != nil {
@@ -49,7 +77,11 @@ func commitDecision(ctx context.Context, a *cli.App, client *cli.Client, c *fsmp
 	if err != nil {
 		return fmt.Errorf("it is done, but the payment cannot be shown: %w", err)
 	}
-	return a.PrintResult(p, strings.Join(append([]string{outcomeText(p)}, notes...), "\n"))
+	result := struct {
+		*invoice.BankPayment
+		Notes []string `json:"notes,omitempty"`
+	}{p, notes}
+	return a.PrintResult(result, strings.Join(append([]string{outcomeText(p)}, notes...), "\n"))
 }
 
 func newDivideCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -59,7 +91,8 @@ func newDivideCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Use:   "divide NUMBER ID=AMOUNT...",
 		Short: "Book a waiting bank payment to several payers",
 		Long: `Books each amount to the reference of a payment request, a direct customer's domain name, or a registrar.
-Each share keeps the bank's day, and the rest of the payment waits. Give the shares of a debit without a minus sign.`,
+Each share keeps the bank's day, and the rest of the payment waits. Give the shares of a debit without a minus sign.
+--dry-run shows who each customer is and what she was asked for, which is recorded as a look at personal data.`,
 		Example: "  cadastre billing divide 17 bakery.example=24.20 florist.example=12.10 --reason 'List of the agency'",
 		Args:    cobra.MinimumNArgs(2),
 	}
@@ -70,7 +103,7 @@ Each share keeps the bank's day, and the rest of the payment waits. Give the sha
 				return err
 			}
 			command.Reason = reason
-			return commitDecision(ctx, a, client, command)
+			return commitDecision(ctx, a, client, command, payeesOf(ctx, a, client, p, command)...)
 		})
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", paymentReasonHelp)
@@ -84,8 +117,8 @@ func newUnassignCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Use:   "unassign NUMBER [ID]",
 		Short: "Take back a bank payment that was booked to the wrong payer",
 		Long: `Reverses the booking, and lets the payment wait again. With a reference or a registrar as ID, only that share
-is taken back. What the money has bought stays, so this can leave a debt: --dry-run shows it.
-Find the number with "billing payments --all".`,
+is taken back. What the money has bought stays, so this can leave a debt. --dry-run shows it, with the credit note that
+would cancel it; this command issues none. Find the number with "billing payments --all".`,
 		Example: "  cadastre billing unassign 17 --reason 'It was for another customer'",
 		Args:    cobra.RangeArgs(1, 2),
 	}
