@@ -25,7 +25,8 @@ func addDebt(ctx *core.Context, p *registry.PaymentRequest, kind store.LedgerKin
 func takeBackAssignment(ctx *core.Context, p *registry.PaymentRequest, reversal *store.LedgerRow) {
 	tx := ctx.Read()
 	amount := reversal.Amount
-	left := money.Min(unspentOf(tx, p, reversal), creditBesideOtherNames(tx, p))
+	payment, _ := tx.LedgerRow(reversal.Undoes) // a share has its row
+	left := leftOf(tx, p, payment)
 	addDebt(ctx, p, store.LedgerCustomerPayment, amount.Minus(left))
 	book(ctx, p, store.LedgerCustomerPayment, store.CustomerMoney{Credit: left.Neg()})
 	cancelDebts(ctx, p)
@@ -39,11 +40,20 @@ func takeBackAssignment(ctx *core.Context, p *registry.PaymentRequest, reversal 
 	}
 }
 
-// unspentOf returns how much of a reversed payment its request has not spent, or has got again from others.
-func unspentOf(tx *store.ReadTx, p *registry.PaymentRequest, reversal *store.LedgerRow) money.Amount {
-	payment, _ := tx.LedgerRow(reversal.Undoes) // a share has its row
+// DebtWithout returns the debt that it leaves to take back a payment to a request. It is no part of Apply.
+func DebtWithout(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
+	return payment.Amount.Minus(leftOf(tx, p, payment)).Minus(tx.MoneyOf(p).Refund).AtLeastZero()
+}
+
+// leftOf returns how much of a payment can be taken from the customer's credit again.
+func leftOf(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
+	return money.Min(unspentOf(tx, p, payment), creditBesideOtherNames(tx, p))
+}
+
+// unspentOf returns how much of a payment its request has not spent, or has got again from others.
+func unspentOf(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
 	account := store.CreditAccount(p.CustomerNumber)
-	unspent := reversal.Amount
+	unspent := payment.Amount
 	for _, row := range tx.AccountRowsSince(account, payment.At) {
 		switch {
 		case row.Request != p.Reference || row.Number < payment.Number:
@@ -53,7 +63,7 @@ func unspentOf(tx *store.ReadTx, p *registry.PaymentRequest, reversal *store.Led
 			unspent = unspent.Minus(row.Amount)
 		}
 	}
-	return money.Min(unspent, reversal.Amount).AtLeastZero()
+	return money.Min(unspent, payment.Amount).AtLeastZero()
 }
 
 // creditBesideOtherNames returns the customer's credit without what she has paid towards names that the

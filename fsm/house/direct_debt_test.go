@@ -23,6 +23,13 @@ func mistakenShop(t *testing.T, minor int64) (s shop, drop, keep string) {
 func (s shop) assignsAndTakesBack(to string, meanwhile func()) {
 	logtest.Check(s.T, s.decides(`"registrar": %q`, to))
 	meanwhile()
+	foreseen := s.firstPayment().Shares[0]
+	defer s.View(func(tx *store.ReadTx) {
+		p, _ := tx.PaymentRequest(foreseen.To)
+		if debt := registry.FormatAmount(p.DebtMinor, "EUR"); foreseen.Debt != "" && debt != foreseen.Debt {
+			s.T.Errorf("the debt is %s, and the preview had %s", debt, foreseen.Debt)
+		}
+	})
 	logtest.Check(s.T, s.decides(`"take_back": true`))
 }
 

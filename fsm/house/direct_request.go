@@ -155,6 +155,12 @@ func billingRequest(ctx *core.Context, c *fsmpb.BillingRequest) (*fsmpb.Result, 
 	return requestRenewal(ctx, c, "")
 }
 
+// RequestPaidByName returns the request that gets money which staff assign to a name: first one with a debt
+// for it. It is nil if the money would order a year.
+func RequestPaidByName(tx *store.ReadTx, d *registry.Domain) *registry.PaymentRequest {
+	return cmp.Or(requestOwedFor(tx, d), OpenRequestOf(tx, d))
+}
+
 // RequestFor implements billing.Customers.
 func (Customers) RequestFor(ctx *core.Context, name registry.DomainName) (string, error) {
 	d, isRegistered := ctx.Tx().Domain(name)
@@ -164,7 +170,7 @@ func (Customers) RequestFor(ctx *core.Context, name registry.DomainName) (string
 		}
 		return "", core.Refuse(registry.CodeObjectDoesNotExist, "name", string(name), "the name is not registered, and no request or more than one offers it; give the reference, see: cadastre billing requests")
 	}
-	if p := cmp.Or(requestOwedFor(ctx.Read(), d), OpenRequestOf(ctx.Read(), d)); p != nil {
+	if p := RequestPaidByName(ctx.Read(), d); p != nil {
 		return p.Reference, nil
 	}
 	result, err := requestRenewal(ctx, &fsmpb.BillingRequest{Names: []string{string(name)}}, "")

@@ -99,8 +99,8 @@ func (s shop) goTo(days ...string) {
 
 // balances imports a statement of one day that has no payments of interest.
 func (s shop) balances(day time.Time, openingMinor, closingMinor int64) {
-	s.Do("operator", "billing_import", `"days": [{"currency": "EUR", "day": %q, "opening_minor": %d, "closing_minor": %d}]`,
-		day.Format(time.DateOnly), openingMinor, closingMinor)
+	s.Do("operator", "billing_import", `"days": [{"account": %q, "currency": "EUR", "day": %q, "opening_minor": %d, "closing_minor": %d}]`,
+		mainAccount, day.Format(time.DateOnly), openingMinor, closingMinor)
 }
 
 // waitUntil lets the days pass one by one, without any statement.

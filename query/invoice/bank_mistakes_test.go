@@ -167,7 +167,7 @@ func TestCreditNotesCancelTheDebtOfAWrongAssignment(t *testing.T) {
 		}
 		d.View(func(tx *store.ReadTx) {
 			p, _ := tx.PaymentRequest(reference)
-			left := tx.MoneyOf(p).Total().Format("EUR")
+			left := tx.BalanceOf(p).Format("EUR")
 			if !slices.Equal(nets, test.wantNets) || left != test.wantLeftWithNotes {
 				t.Errorf("the money has bought %s: she is left with %s after %q", test.what, left, sentences)
 			}

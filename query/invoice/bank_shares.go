@@ -1,12 +1,14 @@
 package invoice
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/registry/money"
 	"cadastre/store"
@@ -21,6 +23,7 @@ type PaymentShare struct {
 	Customer uint64   `json:"customer,omitempty" doc:"The number of the request's customer."`
 	Balance  string   `json:"balance,omitempty" doc:"What the payer has now. Taking back more leaves a debt."`
 
+	Debt      string     `json:"debt,omitempty" doc:"The debt that taking it back leaves a direct customer. What she has paid for other names does not lower it."`
 	Purchases []Purchase `json:"purchases,omitempty" doc:"The invoices that a direct customer has got since. A credit note for one cancels such a debt."`
 }
 
@@ -46,6 +49,15 @@ func (s *PaymentShare) Label() string {
 	return s.To + " for " + strings.Join(s.Names, ", ")
 }
 
+// debtWithout is "" unless the row is money that came in, and the request would get a debt of its own for it.
+func debtWithout(tx *store.ReadTx, request *registry.PaymentRequest, row uint64) string {
+	payment, found := tx.LedgerRow(row)
+	if !found || payment.From != store.AccountBank || request.CustomerNumber == 0 || tx.FeatureLevel() < registry.LevelMistakenDebt {
+		return ""
+	}
+	return house.DebtWithout(tx, request, payment).Format(request.Currency)
+}
+
 // BookedShares returns what is booked of a payment. Those that are not reversed have their payer's balance.
 func BookedShares(tx *store.ReadTx, p *store.BankPayment) []PaymentShare {
 	shares := sharesOf(p.Bookings(), p.Currency)
@@ -55,7 +67,8 @@ func BookedShares(tx *store.ReadTx, p *store.BankPayment) []PaymentShare {
 		if request, found := tx.PaymentRequest(share.To); found {
 			share.describe(request)
 			share.Purchases = purchasesSince(tx, request, share.Row)
-			balance = tx.MoneyOf(request).Total()
+			share.Debt = debtWithout(tx, request, share.Row)
+			balance = tx.BalanceOf(request)
 		}
 		if _, isReversed := tx.ReversalOf(share.Row); !isReversed {
 			share.Balance = balance.Format(p.Currency)
@@ -158,9 +171,11 @@ func (p *BankPayment) DebtsWithout(payer string) (sentences []string) {
 		}
 		if !slices.Contains(owners, owner) {
 			owners = append(owners, owner)
-			left[owner] = writtenAmount(share.Balance, p.Currency)
+			if share.Debt == "" {
+				left[owner] = writtenAmount(share.Balance, p.Currency)
+			}
 		}
-		left[owner] = left[owner].Minus(writtenAmount(share.Amount, p.Currency))
+		left[owner] = left[owner].Minus(writtenAmount(cmp.Or(share.Debt, share.Amount), p.Currency))
 		taken[owner] = taken[owner].Plus(writtenAmount(share.Amount, p.Currency))
 		purchases[owner] = append(purchases[owner], share.Purchases...)
 	}

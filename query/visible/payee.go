@@ -64,7 +64,7 @@ func (v *View) payeeOfName(d *registry.Domain) (string, error) {
 		}
 	}
 	asked := "She has not been asked to pay for it."
-	open := house.OpenRequestOf(v.tx, d)
+	open := house.RequestPaidByName(v.tx, d)
 	if open != nil {
 		described := invoice.RequestOf(v.tx, open)
 		asked = described.Asked()
