@@ -82,7 +82,7 @@ func (c *call) contactTransferQuery(ctx context.Context, q *eppxml.ContactTransf
 		if !found {
 			return refuse(registry.CodeObjectDoesNotExist, "id", q.ID, "there is no such contact")
 		}
-		if q.AuthInfo != nil {
+		if q.AuthInfo != nil && !c.isPartyTo(contact.Transfer) {
 			if err := c.checkContactAuthInfo(tx, contact, q.AuthInfo); err != nil {
 				return err
 			}

@@ -125,7 +125,7 @@ func (c *call) domainTransferQuery(ctx context.Context, name string, q *eppxml.D
 		if !found {
 			return refuse(registry.CodeObjectDoesNotExist, "name", q.Name, "the name is not registered")
 		}
-		if q.AuthInfo != nil {
+		if q.AuthInfo != nil && !c.isPartyTo(domain.Transfer) {
 			if err := c.checkDomainAuthInfo(tx, domain, q.AuthInfo); err != nil {
 				return err
 			}

@@ -33,12 +33,17 @@ func (c *call) proveAuthInfo(tx *store.ReadTx, target *authTarget, given *eppxml
 	return &fsmpb.AuthProof{Roid: given.ROID, Salt: salt, Hash: hashAuthInfo(salt, given.Password)}, nil
 }
 
+// isPartyTo reports whether the registrar gains or loses by the transfer. The code in its query is
+// ignored, since the code with which it asked ends with the transfer.
+func (c *call) isPartyTo(t *registry.Transfer) bool {
+	return t != nil && (t.Requester == c.registrar || t.Losing == c.registrar)
+}
+
 // requireTransferReader says whether a registrar may see how the transfer of an object of the
 // sponsor stands: the parties may, and whoever gave the right authorisation information.
 func (c *call) requireTransferReader(sponsor registry.RegistrarID, t *registry.Transfer, authorized bool, field, value string) error {
-	isParty := t != nil && (t.Requester == c.registrar || t.Losing == c.registrar)
 	switch {
-	case !authorized && !isParty && sponsor != c.registrar:
+	case !authorized && !c.isPartyTo(t) && sponsor != c.registrar:
 		return refuse(registry.CodeAuthorization, field, value, "the object belongs to another registrar; send its transfer code (authInfo)")
 	case t == nil:
 		return refuse(registry.CodeNotPendingTransfer, field, value, "no transfer of the object was ever requested")

@@ -48,6 +48,27 @@ func TestContactsPasswordTransfersTheDomain(t *testing.T) {
 	a.want(codeInvalidAuthInfo, transferFrame(eppxml.TransferRequest, "contact-pw-1", roidOf("con-1")))
 }
 
+func TestQueryOfAPartyIgnoresTheCode(t *testing.T) {
+	h := newHarness(t, Limits{}, io.Discard)
+	a := h.login(t, registrarA, passwordA)
+	b := h.login(t, registrarB, passwordB)
+	code := &eppxml.AuthInfo{Password: "shared-pw-1"}
+	a.want(codeOK, contactFrame("con-1", code.Password))
+	a.want(codeOK, frameOf(&eppxml.DomainCreate{Name: "alpha.example", Registrant: "con-1", AuthInfo: code}))
+	ofDomain := func(op eppxml.TransferOp) []byte { return transferFrame(op, code.Password, "") }
+	ofContact := func(op eppxml.TransferOp) []byte {
+		return frameOf(&eppxml.ContactTransfer{Op: op, ID: "con-1", AuthInfo: code})
+	}
+	for _, frame := range []func(eppxml.TransferOp) []byte{ofDomain, ofContact} {
+		b.want(codeOKPending, frame(eppxml.TransferRequest))
+		a.want(codeOK, frame(eppxml.TransferApprove)) // which ends the code
+		a.want(codeOK, frame(eppxml.TransferQuery))
+		b.want(codeOK, frame(eppxml.TransferQuery))
+	}
+}
+
+func frameOf(body eppxml.Body) []byte { return eppxml.AppendCommand(nil, &eppxml.Command{Body: body}) }
+
 // TestLoginTellsOfMessages: also the answer to a login says how many messages wait, but not
 // to who has not proved who it is.
 func TestLoginTellsOfMessages(t *testing.T) {
