@@ -18,8 +18,17 @@ const (
 	tableReasonOf    table = 0x75 // subject in lower case, entry whose row in tableChanges has a reason
 )
 
-// MaxRelatedContacts is far above how often a holder changes registrars.
-const MaxRelatedContacts = 200
+// maxRelatedContacts has room for a large portfolio, each of whose transfers makes a copy. One command
+// orders the erasure of them all, and the log should wait for that no more than a second or two.
+const maxRelatedContacts = 2000
+
+// MaxRelatedContacts returns how many copies and originals of a contact are followed at a feature level.
+func MaxRelatedContacts(level uint32) int {
+	if level < registry.LevelCopyForEachName {
+		return maxRelatedContactsAtLevel9
+	}
+	return maxRelatedContacts
+}
 
 // FormerUse is a domain, organisation or application that named a contact id.
 type FormerUse struct {
@@ -171,12 +180,18 @@ func (tx *Tx) NoteCopy(original, copied registry.ROID) {
 // first. It reports false if there are more than it returns.
 func (tx *ReadTx) RelatedContacts(roid registry.ROID) (related []registry.ROID, isComplete bool) {
 	all, isComplete := []registry.ROID{roid}, true
+	isListed := map[registry.ROID]bool{roid: true}
+	most := MaxRelatedContacts(tx.FeatureLevel())
 	for i := 0; i < len(all) && isComplete; i++ {
 		tx.scan(tableContactCopy.key().str(string(all[i])), nil, func(rest, _ []byte) bool {
-			if other := registry.ROID(rest); !slices.Contains(all, other) {
-				if isComplete = len(all) <= MaxRelatedContacts; isComplete {
-					all = append(all, other)
-				}
+			other := registry.ROID(rest)
+			if isListed[other] {
+				return true
+			}
+			isComplete = len(all) <= most
+			if isComplete {
+				isListed[other] = true
+				all = append(all, other)
 			}
 			return isComplete
 		})

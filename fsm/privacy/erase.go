@@ -88,11 +88,11 @@ func contactErase(ctx *core.Context, site SiteRequests, c *fsmpb.ContactErase) (
 
 func checkContactErase(k *core.Checker, c *fsmpb.ContactErase) {
 	k.Require(c.GetId() != "" && len(c.GetId()) <= core.MaxTextChars && core.IsLine(c.GetId()), "id", c.GetId(), "name a contact by its id or its ROID")
-	k.Count("keep", len(c.GetKeep()), store.MaxRelatedContacts)
+	k.Count("keep", len(c.GetKeep()), store.MaxRelatedContacts(k.Level))
 	for _, kept := range c.GetKeep() {
 		k.Require(len(kept) <= core.MaxTextChars && core.IsLine(kept), "keep", kept, "name a contact by its id or its ROID")
 	}
-	k.Count("contacts", len(c.GetContacts()), 1+store.MaxRelatedContacts)
+	k.Count("contacts", len(c.GetContacts()), 1+store.MaxRelatedContacts(k.Level))
 	k.Require(len(c.GetContacts()) == 0 || len(c.GetKeep()) == 0, "keep", "", "an order that lists its contacts leaves none out")
 	for _, confirmed := range c.GetContacts() {
 		k.Require(len(confirmed.GetRoid()) <= core.MaxTextChars && core.IsLine(confirmed.GetRoid()), "contacts", confirmed.GetRoid(), "name a contact by its ROID")

@@ -74,6 +74,7 @@ var choice = regexp.MustCompile(`^(.+):(\d{1,9})(?:-(\d{1,9}))?$`)
 func candidatesOf(tx *store.ReadTx, named registry.ROID, keep, take []string) (all []*candidate, err error) {
 	var roids []registry.ROID
 	hasAllCopies := true
+	most := store.MaxRelatedContacts(tx.FeatureLevel())
 	add := func(roid registry.ROID) *candidate {
 		related, isComplete := tx.RelatedContacts(roid)
 		hasAllCopies = hasAllCopies && isComplete
@@ -99,13 +100,13 @@ func candidatesOf(tx *store.ReadTx, named registry.ROID, keep, take []string) (a
 		if err != nil {
 			return nil, err
 		}
-		if len(all) > 1+store.MaxRelatedContacts {
+		if len(all) > 1+most {
 			break
 		}
 	}
-	if len(all) > 1+store.MaxRelatedContacts || !hasAllCopies {
+	if len(all) > 1+most || !hasAllCopies {
 		return nil, core.Refuse(registry.CodeParameterPolicy, "id", string(named),
-			"the contact has more than %d copies and further contacts, which is more than one erasure covers: set a retention period instead", store.MaxRelatedContacts)
+			"the contact has more than %d copies and further contacts, which is more than one erasure covers: set a retention period instead", most)
 	}
 	related, _ := tx.RelatedContacts(named) // an erased one may be left out, too
 	kept, err := privacy.ContactsToKeep(tx, slices.Concat(roids[1:], related), keep)
@@ -196,6 +197,9 @@ func recognise(tx *store.ReadTx, all []*candidate, onlyFormer bool) *Person {
 // recognise reports whether it has marked further versions. One whose name is erased has only values
 // that the next one has too, so it goes with that.
 func (c *candidate) recognise(person *Person) (hasMarked bool) {
+	if !slices.ContainsFunc(c.versions, func(v privacy.ContactVersion) bool { return !v.IsOwn }) {
+		return false // or each of thousands of copies would compare all those before it again
+	}
 	namesake := &Person{}
 	for _, v := range c.versions {
 		if l := person.Compare(v.Contact); !v.IsOwn && l.Sign != "" && l.HasOtherNumber {
