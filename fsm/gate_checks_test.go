@@ -49,8 +49,10 @@ func TestTransferTakesNoContactWithOtherChecks(t *testing.T) {
 	first, second := w.transferToB("shop.example"), w.transferToB("shed.example")
 	w.wantDeadline("shop.example", "free")
 	w.wantChecks(registry.ContactID(first), "email:verified")
-	if first != second {
-		t.Errorf("the second name got the contact %s, want the copy %s", second, first)
+	w.wantDeadline("shed.example", "free")
+	w.wantChecks(registry.ContactID(second), "email:verified")
+	if first == second {
+		t.Errorf("the second name got the contact %s of the first", second)
 	}
 }
 

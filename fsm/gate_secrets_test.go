@@ -239,8 +239,13 @@ func TestTransferToTheHouseGetsNoContactWhoseCodeSomebodyKnows(t *testing.T) {
 		r.Must(`nic contact_update {"id": "`+string(copied)+`", "auth_info": `+code+`}`,
 			`reg-a domain_update {"name": "in.example", "auth_info": `+houseCode+`}`,
 			`nic domain_transfer_request {"name": "in.example", "auth_proof": `+houseCode+`}`, `reg-a domain_transfer_approve {"name": "in.example"}`)
-		if got := domainIn(r, "in.example").Registrant; (got == copied) != isReused {
-			t.Errorf("with the code %s, the registrant is %s", code, got)
+		if got := domainIn(r, "in.example").Registrant; got == copied {
+			t.Errorf("with the code %s, the registrant after a transfer is %s", code, got)
+		}
+		r.Must(`reg-a domain_create {"name": "moved.example", "registrant": "theirs"}`,
+			`staff domain_server_transfer {"name": "moved.example", "to": "nic"}`)
+		if got := domainIn(r, "moved.example").Registrant; (got == copied) != isReused {
+			t.Errorf("with the code %s, the registrant after a move is %s", code, got)
 		}
 	}
 }

@@ -10,11 +10,11 @@ func latestCopyKey(original registry.ROID, sponsor registry.RegistrarID) key {
 }
 
 // PutLatestCopy records a new copy of a contact, of which NoteCopy has been told.
-func (tx *Tx) PutLatestCopy(original registry.ROID, copied *registry.Contact) {
-	tx.set(latestCopyKey(original, copied.Sponsor), []byte(copied.ID))
+func (tx *Tx) PutLatestCopy(original registry.ROID, sponsor registry.RegistrarID, copied registry.ContactID) {
+	tx.set(latestCopyKey(original, sponsor), []byte(copied))
 }
 
-// LatestCopy returns the last copy of a contact that was made for a registrar, if the registrar still has it.
+// LatestCopy returns the last copy of a contact that PutLatestCopy recorded for a registrar, if the registrar still has it.
 func (tx *ReadTx) LatestCopy(original registry.ROID, sponsor registry.RegistrarID) (*registry.Contact, bool) {
 	id, found := tx.get(latestCopyKey(original, sponsor))
 	if !found {

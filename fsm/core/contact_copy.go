@@ -24,10 +24,13 @@ const (
 	copyStep, copyWindow = 100, 1000
 )
 
+// copier returns the contact that is to stand for the given one at a registrar.
+type copier func(registry.ContactID, registry.RegistrarID) registry.ContactID
+
 // takeContacts gives a domain that has a new sponsor the contacts that it is to have there: none
 // where that registrar keeps them itself, its own where the TLD has them copied, else those that it
 // had.
-func (r *Context) takeContacts(tld *registry.TLD, d *registry.Domain) {
+func (r *Context) takeContacts(tld *registry.TLD, d *registry.Domain, own copier) {
 	if sponsor, found := r.tx.Registrar(d.Sponsor); found && policy.IsThin(tld, sponsor) {
 		if d.Contacts = nil; !r.awaitsRegistrant(d) {
 			d.Registrant = ""
@@ -35,7 +38,26 @@ func (r *Context) takeContacts(tld *registry.TLD, d *registry.Domain) {
 		return
 	}
 	if tld.Policy.ContactsAtTransfer == registry.ContactsCopied {
-		replaceContacts(d, func(id registry.ContactID) registry.ContactID { return r.ownContactFor(id, d.Sponsor) })
+		replaceContacts(d, func(id registry.ContactID) registry.ContactID { return own(id, d.Sponsor) })
+	}
+}
+
+// copierForTransfer serves one transfer, of a name and its variants. It copies each contact once, and
+// nothing else uses those copies: names that share a contact, such as a privacy service, may be strangers'.
+func (r *Context) copierForTransfer() copier {
+	if !r.Has(registry.LevelCopyForEachName) {
+		return r.ownContactFor
+	}
+	copies := map[registry.ROID]registry.ContactID{}
+	return func(id registry.ContactID, sponsor registry.RegistrarID) registry.ContactID {
+		contact, found := r.tx.Contact(id)
+		if !found || contact.Sponsor == sponsor {
+			return id
+		}
+		if copies[contact.ROID] == "" {
+			copies[contact.ROID] = r.copyContact(contact, sponsor)
+		}
+		return copies[contact.ROID]
 	}
 }
 
@@ -64,7 +86,7 @@ func (r *Context) ownContactFor(id registry.ContactID, sponsor registry.Registra
 	if earlier := r.earlierCopy(contact, sponsor); earlier != "" {
 		return earlier
 	}
-	return r.copyContact(contact, sponsor)
+	return r.copyForReuse(contact, sponsor)
 }
 
 // earlierCopy returns the registrar's copy of this very contact if it can serve again, and otherwise "".
@@ -99,8 +121,14 @@ func (r *Context) copyContact(c *registry.Contact, sponsor registry.RegistrarID)
 	created.HasUnconfirmedEmail = r.isEmailUnconfirmedAt(c, sponsor)
 	r.PutContact(nil, &created)
 	r.tx.NoteCopy(c.ROID, roid)
-	if r.Has(registry.LevelSeparateCopies) {
-		r.tx.PutLatestCopy(c.ROID, &created)
+	return id
+}
+
+// copyForReuse makes a copy that earlierCopy finds.
+func (r *Context) copyForReuse(c *registry.Contact, sponsor registry.RegistrarID) registry.ContactID {
+	id := r.copyContact(c, sponsor)
+	if id != c.ID && r.Has(registry.LevelSeparateCopies) {
+		r.tx.PutLatestCopy(c.ROID, sponsor, id)
 	}
 	return id
 }
@@ -168,7 +196,7 @@ func (r *Context) replaceLeftContact(c *registry.Contact) {
 	}
 	replacement := r.earlierCopy(c, c.Sponsor)
 	if replacement == "" || replacement.Key() == c.ID.Key() {
-		replacement = r.copyContact(c, c.Sponsor)
+		replacement = r.copyForReuse(c, c.Sponsor)
 	}
 	r.replaceInUsers(c.ID, c.Sponsor, replacement, "")
 }
@@ -252,7 +280,7 @@ func (r *Context) continueContactCopies() {
 // the sponsor.
 func (r *Context) repairContacts(tld *registry.TLD, d *registry.Domain) bool {
 	next := *d
-	r.takeContacts(tld, &next)
+	r.takeContacts(tld, &next, r.ownContactFor)
 	if next.Registrant == d.Registrant && slices.Equal(next.Contacts, d.Contacts) {
 		return false
 	}

@@ -364,7 +364,7 @@ func (r *Context) decideTransfer(tld *registry.TLD, d *registry.Domain, to regis
 	next := r.changeSponsor(d, to, r.now, func(next *registry.Domain) {
 		next.Transfer, next.Orgs = transfer, nil
 		if registrant == "" {
-			r.takeContacts(tld, next)
+			r.takeContacts(tld, next, r.ownContactFor)
 			return
 		}
 		replaceContacts(next, func(registry.ContactID) registry.ContactID { return registrant })

@@ -37,15 +37,16 @@ func (r *Context) completeDomainTransfer(tld *registry.TLD, d *registry.Domain, 
 		Kind: store.LedgerTransfer, From: store.RegistrarAccount(d.Transfer.Requester), To: store.AccountRevenue,
 		Amount: reserved.Amount, Currency: cmp.Or(reserved.Currency, tld.Policy.Currency), Object: string(d.Name), Years: d.Transfer.PeriodYears, At: r.now,
 	})
+	own := r.copierForTransfer()
 	moved := r.changeSponsor(d, d.Transfer.Requester, at, func(next *registry.Domain) {
 		next.Transfer, next.Orgs = ended(d.Transfer, status, at, expiresAt), nil
 		next.Pending, next.Statuses = nil, d.Statuses.Without(registry.StatusPendingTransfer)
-		r.takeContacts(tld, next)
+		r.takeContacts(tld, next, own)
 		next.ExpiresAt, next.Graces = before, nil
 		r.extendTerm(tld, next, extension{until: expiresAt, years: d.Transfer.PeriodYears, row: row, grace: registry.GraceTransfer, at: at})
 	})
 	r.notifyDomainTransfer(moved)
-	r.takeVariantsAlong(tld, moved, variants, at)
+	r.takeVariantsAlong(tld, moved, variants, own, at)
 	return moved
 }
 

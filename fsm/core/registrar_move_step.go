@@ -156,7 +156,7 @@ func (r *Context) moveDomain(move *store.RegistrarMove, d *registry.Domain) bool
 		}
 		next.Orgs = r.orgsOf(d.Orgs, move.To)
 		replaceContacts(next, func(id registry.ContactID) registry.ContactID { return r.movedContact(move, id) })
-		r.takeContacts(tld, next)
+		r.takeContacts(tld, next, r.ownContactFor)
 	})
 	r.notifyTransfer(next, transfer)
 	if next.Transfer.IsPending() {

@@ -110,7 +110,7 @@ func (r *Context) requireVariantsUnlocked(tld *registry.TLD, d *registry.Domain)
 }
 
 // takeVariantsAlong gives the variants to the registrar and the registrant of a transferred domain.
-func (r *Context) takeVariantsAlong(tld *registry.TLD, moved *registry.Domain, variants []*registry.Domain, at time.Time) {
+func (r *Context) takeVariantsAlong(tld *registry.TLD, moved *registry.Domain, variants []*registry.Domain, own copier, at time.Time) {
 	for _, variant := range variants {
 		if variant = r.WithStoppedTime(variant); r.endsUngranted(tld, variant) {
 			continue
@@ -125,7 +125,7 @@ func (r *Context) takeVariantsAlong(tld *registry.TLD, moved *registry.Domain, v
 			if moved.Registrant != "" { // the same copy, where contacts are copied
 				next.Registrant = moved.Registrant
 			}
-			r.takeContacts(tld, next)
+			r.takeContacts(tld, next, own)
 			r.takeAutoRenewals(tld, next, at)
 		}), transfer)
 	}

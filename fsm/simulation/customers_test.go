@@ -7,7 +7,8 @@ import (
 	"cadastre/store"
 )
 
-// separateContacts sees that a name which takes its contacts to another registrar has as many there.
+// separateContacts sees that a name which takes its contacts to another registrar has as many there,
+// and that its copies are new.
 func (b *books) separateContacts(e *event) {
 	if e.tx.FeatureLevel() < registry.LevelSeparateCopies || e.does != "domain_transfer_approve" {
 		return
@@ -18,6 +19,13 @@ func (b *books) separateContacts(e *event) {
 	for _, t := range e.touched {
 		if t.old != nil && t.next != nil && len(t.next.Contacts) > 0 {
 			b.require(e, count(t.next) == count(t.old), control, "a transfer has merged contacts of %s", t.next.Name)
+		}
+		if t.old == nil || t.next == nil || e.tx.FeatureLevel() < registry.LevelCopyForEachName {
+			continue
+		}
+		for _, link := range t.next.Contacts {
+			isOld := e.was.contact(link.ID) != nil && link.ID.Key() != t.next.Registrant.Key()
+			b.require(e, !isOld || namesContact(t.old, link.ID), control, "a transfer has given %s another name's contact", t.next.Name)
 		}
 	}
 }
