@@ -33,3 +33,30 @@ func TestStoryAPIHouseOrders(t *testing.T) {
 	staff.call("POST /v1/registrars", `{"id": "newcomer", "name": "New", "currency": "EUR", "testing": true}`).is(201)
 	staff.call("GET /v1/registrars/newcomer", "").is(200, `{"state": "testing", "house": false}`)
 }
+
+func TestStoryOldMailboxIsNamed(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, 1)
+	staff := s.as("operator")
+	s.run("registrar create nic --house --name Registry --tld example")
+	for _, id := range []string{"holder", "helper", "payer"} {
+		s.run("house create contact " + id + " --name Jane --city Oslo --cc NO --email jane@old.invalid")
+	}
+	s.run("epp create contact foreign --name Jane --city Oslo --cc NO --email jane@old.invalid")
+	s.run("house create domain bakery.example --registrant holder --contact tech:helper")
+
+	said := s.run("house update contact holder --email jane@new.invalid --correction")
+	const named = "the old e-mail address keeps the rights of the contact "
+	if strings.Count(said, named) != 2 ||
+		!strings.Contains(said, named+"helper (bakery.example)") || !strings.Contains(said, named+"payer (used by no name)") {
+		t.Errorf("want the two other contacts of the house registrar:\n%s", said)
+	}
+	same := staff.call("PATCH /v1/contacts/helper", `{"email": "jane@old.invalid", "voice": "+47.22334455"}`).is(200)
+	staff.call("PATCH /v1/contacts/helper", `{"email": "jane@new.invalid"}`).is(200, `{"contacts_at_old_email": ["payer"]}`)
+	last := staff.call("PATCH /v1/contacts/payer", `{"email": "jane@new.invalid"}`).is(200)
+	for _, a := range []*answer{same, last} {
+		if strings.Contains(string(a.raw), "contacts_at_old_email") {
+			t.Errorf("%s: want no other contacts, got %s", a.request, a.raw)
+		}
+	}
+}

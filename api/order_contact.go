@@ -6,6 +6,7 @@ import (
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
 	"cadastre/query/history"
+	"cadastre/query/person"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -98,6 +99,7 @@ func updateContact(c *call, in *updateContactInput) (*Outcome, error) {
 		return nil, invalid("postal", "a contact needs an address")
 	}
 	update, firstType := &eppxml.ContactUpdate{ID: string(in.ID)}, eppxml.PostalInt
+	var atOldMailbox []*registry.Contact
 	err := c.view(func(tx *store.ReadTx) error {
 		contact, found := tx.Contact(in.ID)
 		if !found {
@@ -105,6 +107,9 @@ func updateContact(c *call, in *updateContactInput) (*Outcome, error) {
 		}
 		if own := history.PersonalDataOf(contact, history.SponsorLook(c.ordersFor)); own != nil && len(own.Addresses) > 0 {
 			firstType = own.Addresses[0].Type
+		}
+		if c.isStaff() && in.Email != "" {
+			atOldMailbox = person.AtOldMailbox(tx, contact, in.Email)
 		}
 		update.Add, update.Rem = changedStatuses(registry.KindContact, contact.Statuses, in.ClientStatuses)
 		return c.own(tx, registry.KindContact, string(in.ID), &contact.Provenance)
@@ -119,7 +124,14 @@ func updateContact(c *call, in *updateContactInput) (*Outcome, error) {
 	if err != nil || update.Chg == nil && len(update.Add)+len(update.Rem)+len(extensions) == 0 {
 		return unchanged(), err
 	}
-	return c.order(in.ordered, update, extensions...)
+	outcome, err := c.order(in.ordered, update, extensions...)
+	if err != nil {
+		return nil, err
+	}
+	for _, other := range atOldMailbox {
+		outcome.ContactsAtOldEmail = append(outcome.ContactsAtOldEmail, string(other.ID))
+	}
+	return outcome, nil
 }
 
 func deleteContact(c *call, in *struct {

@@ -61,6 +61,8 @@ type Outcome struct {
 	AbuseReport    string            `json:"abuse_report,omitempty" doc:"The reference of a new abuse report."`
 	Plan           uint64            `json:"plan,omitempty" doc:"The number of a plan. Its changes follow within seconds or minutes."`
 	LeftOut        []jsondoc.LeftOut `json:"left_out,omitempty" doc:"The names that did not go into a case."`
+
+	ContactsAtOldEmail []string `json:"contacts_at_old_email,omitempty" doc:"If staff changed a contact's e-mail address, these are up to 1000 other contacts whose rights the old one keeps. If that mailbox is lost, change them too."`
 }
 
 // hasOutcome is an Outcome, or an answer that embeds one.

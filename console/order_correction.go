@@ -18,8 +18,6 @@ const (
 		"If a name goes to somebody else, choose “" + newHolderTitle + "” on its page instead."
 	// maxCorrected bounds the contacts, and the names, that the preview of a correction looks at.
 	maxCorrected = maxOrderNames
-	// namesOfContactShown are enough to recognise a contact by.
-	namesOfContactShown = 3
 )
 
 func (o *ordering) isCorrection() bool {
@@ -93,7 +91,7 @@ func (c *correction) preview() *plan {
 	p := &plan{Button: "Change her details", Reason: routineReason, Rows: c.items[0].rows(true), Do: c.send}
 	for _, i := range c.items[1:] {
 		r := i.rows(false)[0]
-		r.Subject = "Also her contact " + c.withNames(i.contact.ID)
+		r.Subject = "Also her contact " + person.WithNames(c.tx, i.contact.ID)
 		p.Rows = append(p.Rows, r)
 	}
 	for _, i := range possibleItems(c.items) {
@@ -147,18 +145,6 @@ func (c *correction) addWarnings(p *plan) {
 	}
 }
 
-// withNames returns the id of a contact with the first names that use it.
-func (c *correction) withNames(id registry.ContactID) string {
-	names := asTexts(c.tx.ContactUsers(id, namesOfContactShown+1))
-	if len(names) == 0 {
-		return string(id) + " (used by no name)"
-	}
-	if len(names) > namesOfContactShown {
-		names[namesOfContactShown] = "and more"
-	}
-	return string(id) + " (" + strings.Join(names, ", ") + ")"
-}
-
 func (c *correction) keysOfItems() map[string]bool {
 	keys := map[string]bool{}
 	for _, i := range c.items {
@@ -177,7 +163,7 @@ func (c *correction) contactsWithRights() (others []string) {
 				for _, link := range d.Contacts {
 					if !isListed[link.ID.Key()] {
 						isListed[link.ID.Key()] = true
-						others = append(others, c.withNames(link.ID))
+						others = append(others, person.WithNames(c.tx, link.ID))
 					}
 				}
 			}
@@ -191,20 +177,15 @@ func (c *correction) contactsWithRights() (others []string) {
 
 // contactsAtOldMailbox lists the contacts, such as another customer's, through which a replaced address still acts.
 func (c *correction) contactsAtOldMailbox() (others []string) {
-	if c.tx.AddressKeyOf(c.wanted.Email) == c.tx.AddressKeyOf(c.old.Email) {
-		return nil
-	}
 	isListed := c.keysOfItems()
-	left := maxCorrected
-	c.tx.EachContactWithAddress(c.tx.AddressKey(c.old), func(other *registry.Contact) bool {
+	all := person.AtOldMailbox(c.tx, c.old, c.wanted.Email)
+	for _, other := range all {
 		isCorrected := isListed[other.ID.Key()] && person.Corrected(c.tx, other, c.old, c.wanted).Email != other.Email
-		if !isCorrected && core.ActsFor(other, c.old.Sponsor) {
-			others = append(others, c.withNames(other.ID))
+		if !isCorrected {
+			others = append(others, person.WithNames(c.tx, other.ID))
 		}
-		left--
-		return left > 0
-	})
-	c.isPartial = c.isPartial || left <= 0
+	}
+	c.isPartial = c.isPartial || len(all) == person.MaxAtOldMailbox
 	return others
 }
 
