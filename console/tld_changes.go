@@ -98,6 +98,16 @@ func readPolicyDocument(text []byte) (*registry.TLD, error) {
 // planPolicy puts next in the place of old, which is nil for a new TLD.
 func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 	policy.FillLeftOut(old, next)
+	var warnings []string
+	err := req.view(func(tx *store.ReadTx) error {
+		if old == nil {
+			warnings = policy.FitNewTLD(next, tx.FeatureLevel())
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
 	name, before := string(next.Name), cmp.Or(old, &registry.TLD{Name: next.Name})
 	put := &fsmpb.TLDPut{Name: name, Roid: randomROIDPart(), Policy: core.PolicyToProto(&next.Policy)}
 	p := &plan{Rows: policyDifferences(req.zone, document.Entries(before), document.Entries(next)), Done: "The policy of " + name + " is in force.", Dangerous: true,
@@ -106,7 +116,7 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 		return &plan{Notes: []string{"This is the policy that is in force."}}, nil
 	}
 	next.ReservedPatterns = before.ReservedPatterns
-	for _, warning := range policy.Warnings(next) {
+	for _, warning := range append(warnings, policy.Warnings(next)...) {
 		p.Warnings = append(p.Warnings, "Warning: "+warning+".")
 	}
 	if err := req.offerRehearsal(p, next); err != nil {

@@ -125,7 +125,7 @@ func policyParts(tz timeZone, tld *registry.TLD) []policyPart {
 		{"Names that become free", "drop_", "auction_"},
 		{"Rules for labels", "_label_length", "refuse_digits_only", "reserved_labels"},
 		{"Who may hold a name", "registrant", "required_", "local_contact", "require_ds"},
-		{"Transfer codes", "auth_info"},
+		{"Transfer codes", "auth_info", "transfer_codes"},
 		{"Internationalised names", "idn_"},
 		{"Launch", "launch_", "keep_"},
 		{"Manual review", "approval."},
@@ -180,7 +180,7 @@ func (s policySetting) choices() []option {
 	}
 	values := map[string][]string{
 		"data_model": {"thick", "thin", "per-registrar"}, "contacts_at_transfer": {"stay", "copy"}, "signing.denial": {"none", "nsec3", "nsec"}, "signing.layout": {"csk", "ksk-zsk"},
-		"automation.before": {"off", "warn", "refuse"},
+		"automation.before": {"off", "warn", "refuse"}, "transfer_codes": {"own", "contacts"},
 	}[s.Key]
 	var options []option
 	if values != nil && !slices.Contains(values, s.Value) {

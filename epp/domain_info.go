@@ -73,7 +73,10 @@ func (c *call) domainInfo(ctx context.Context, q *eppxml.DomainInfo) (*commandRe
 // checkDomainAuthInfo checks the domain's authorisation information or, where it carries an
 // object identifier, that of a contact of the domain (RFC 5731 section 3.1.2).
 func (c *call) checkDomainAuthInfo(tx *store.ReadTx, domain *registry.Domain, given *eppxml.AuthInfo) error {
-	target := targetBehind(tx, domain, given)
+	target, err := targetBehind(tx, domain, given)
+	if err != nil {
+		return err
+	}
 	isOwn := given.ROID == "" || registry.ROID(given.ROID) == domain.ROID
 	if !isOwn && !target.stored.IsSet(tx.ValidityTime()) {
 		return refuse(registry.CodeInvalidAuthInfo, "authInfo", "", "the transfer code (authInfo) does not belong to a contact of the domain")

@@ -7,6 +7,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
@@ -81,7 +82,11 @@ func (c *call) domainTransferRequest(ctx context.Context, name string, q *eppxml
 		if domain.Sponsor == c.registrar {
 			return nil // refused when it is applied, whatever was presented
 		}
-		request.AuthProof, err = c.proveAuthInfo(tx, targetBehind(tx, domain, q.AuthInfo), q.AuthInfo)
+		target, err := targetBehind(tx, domain, q.AuthInfo)
+		if err != nil {
+			return err
+		}
+		request.AuthProof, err = c.proveAuthInfo(tx, target, q.AuthInfo)
 		return err
 	})
 	if err != nil {
@@ -96,23 +101,26 @@ func (c *call) domainTransferRequest(ctx context.Context, name string, q *eppxml
 }
 
 // targetBehind returns what the presented information is to be compared with: the domain's
-// or, where it carries an object identifier, that of a contact of the domain with the same
-// sponsor.
-func targetBehind(tx *store.ReadTx, domain *registry.Domain, given *eppxml.AuthInfo) *authTarget {
+// or, where it carries an object identifier and the TLD allows that, that of a contact of the
+// domain with the same sponsor.
+func targetBehind(tx *store.ReadTx, domain *registry.Domain, given *eppxml.AuthInfo) (*authTarget, error) {
 	target := &authTarget{object: domain.ROID, sponsor: domain.Sponsor}
 	if given.ROID == "" || registry.ROID(given.ROID) == domain.ROID {
 		target.stored = domain.AuthInfo
-		return target
+		return target, nil
+	}
+	if err := policy.CheckContactCode(tx, domain); err != nil {
+		return nil, err
 	}
 	kind, key, found := tx.ROID(registry.ROID(given.ROID))
 	if !found || kind != registry.KindContact {
-		return target
+		return target, nil
 	}
 	contact, found := tx.Contact(registry.ContactID(key))
 	if !found || contact.Sponsor != domain.Sponsor || !isContactOf(domain, contact.ID) {
-		return target
+		return target, nil
 	}
-	return contactTarget(contact)
+	return contactTarget(contact), nil
 }
 
 // domainTransferQuery tells how the latest transfer of a domain stands or ended (RFC 5731

@@ -32,7 +32,11 @@ func (c *call) keyrelayCreate(ctx context.Context, q *eppxml.KeyrelayCreate) (*c
 		if domain.Sponsor == c.registrar {
 			return nil // refused when it is applied, whatever was presented
 		}
-		command.AuthProof, err = c.proveAuthInfo(tx, targetBehind(tx, domain, q.AuthInfo), q.AuthInfo)
+		target, err := targetBehind(tx, domain, q.AuthInfo)
+		if err != nil {
+			return err
+		}
+		command.AuthProof, err = c.proveAuthInfo(tx, target, q.AuthInfo)
 		return err
 	})
 	if err != nil {

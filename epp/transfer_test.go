@@ -48,6 +48,26 @@ func TestContactsPasswordTransfersTheDomain(t *testing.T) {
 	a.want(codeInvalidAuthInfo, transferFrame(eppxml.TransferRequest, "contact-pw-1", roidOf("con-1")))
 }
 
+func TestOnlyItsOwnCodeOpensTheDomain(t *testing.T) {
+	h := newHarness(t, Limits{}, io.Discard)
+	p := testPolicy("example")
+	p.TransferCodes = uint32(registry.OwnCodeOnly)
+	h.registry.operator(t, &fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "T1", Policy: p}}})
+	a := h.login(t, registrarA, passwordA)
+	b := h.login(t, registrarB, passwordB)
+	a.want(codeOK, contactFrame("con-1", "contact-pw-1"))
+	a.want(codeOK, frameOf(&eppxml.DomainCreate{
+		Name: "alpha.example", Registrant: "con-1", AuthInfo: &eppxml.AuthInfo{Password: "domain-pw"},
+	}))
+	contact := a.want(codeOK, frameOf(&eppxml.ContactInfo{ID: "con-1"})).Data(eppxml.NSContact, "infData")
+	code := &eppxml.AuthInfo{Password: "contact-pw-1", ROID: contact.Child("roid").Text}
+	b.want(codeInvalidAuthInfo, frameOf(&eppxml.DomainInfo{Name: "alpha.example", Hosts: eppxml.HostsAll, AuthInfo: code}))
+	b.want(codeInvalidAuthInfo, transferFrame(eppxml.TransferQuery, code.Password, code.ROID))
+	b.want(codeInvalidAuthInfo, transferFrame(eppxml.TransferRequest, code.Password, code.ROID))
+	b.want(codeOK, frameOf(&eppxml.ContactInfo{ID: "con-1", AuthInfo: &eppxml.AuthInfo{Password: code.Password}}))
+	b.want(codeOKPending, transferFrame(eppxml.TransferRequest, "domain-pw", ""))
+}
+
 func TestQueryOfAPartyIgnoresTheCode(t *testing.T) {
 	h := newHarness(t, Limits{}, io.Discard)
 	a := h.login(t, registrarA, passwordA)

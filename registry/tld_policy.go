@@ -59,6 +59,9 @@ type TLDPolicy struct {
 	RequireDS                bool     `toml:"require_ds" label:"Delegations need DNSSEC" doc:"If true, a domain that has name servers must also have a DS record or a key."`
 	OfferRegistrantExtension bool     `toml:"offer_registrant_extension" label:"Offer the registrant extension" doc:"If true, the EPP greeting offers Cadastre's own extension for the kind and identity number of contacts. It also does if a rule of any TLD uses them. ICANN's tests allow only standard extensions."`
 
+	// TransferCodes is, where a policy does not say it, what it was.
+	TransferCodes TransferCodes `toml:"transfer_codes" range:"own, contacts" omitted:"unchanged; contacts for a new TLD" label:"Codes that open a name" doc:"With own (recommended), only a domain's own transfer code opens it. With contacts, so does the code of any of its contacts (RFC 5731), and one code can take all names of that contact. An empty value keeps the current setting."`
+
 	AllowWeakAuthInfo    bool     `toml:"allow_weak_auth_info" label:"Allow weak transfer codes" doc:"If true, registrars may set transfer codes (authInfo) that are easy to guess, contrary to RFC 9154 section 4.1."`
 	AuthInfoCharacters   uint32   `toml:"auth_info_characters" zero:"8" range:"8 to 64" label:"Minimum length of a transfer code" doc:"A transfer code (authInfo) must have at least this many characters. Clients that use RFC 9154 always need at least 20."`
 	AuthInfoDays         uint32   `toml:"auth_info_days" zero:"30" range:"1 to 3660" label:"Lifetime of a transfer code" doc:"A transfer code (authInfo) expires this many days after it was set (RFC 9154 section 4.2)."`

@@ -190,6 +190,7 @@ func policyNamesFields(f *fields, p *registry.TLDPolicy) {
 	number(f, 133, &p.ExpiryGraceDays)
 	f.flag(1840, &p.RenewalRestores)
 	number(f, 134, &p.ContactsAtTransfer)
+	number(f, 5917, &p.TransferCodes)
 	f.flag(136, &p.NoSacrificialDomain)
 	numbers(f, 137, &p.Approval.NeededFor)
 	number(f, 138, &p.Approval.People)

@@ -114,6 +114,17 @@ func TestHolderEndsTheCode(t *testing.T) {
 	w.mail("holder@mail.test", "The transfer code was ended.")
 }
 
+func TestContactsCodeIsShownOnlyWhereItOpensTheName(t *testing.T) {
+	w := newWorld(t)
+	d := w.domain("shop.example")
+	const code = `{"salt": "c2FsdC1vbmU=", "hash": "BwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwc="}`
+	w.Must(fmt.Sprintf(`%s contact_update {"id": %q, "auth_info": %s}`, d.Sponsor, d.Registrant, code))
+	holder := w.as("holder")
+	holder.get(shop+"/code").is(http.StatusOK, "End the code")
+	w.setPolicy(func(p *registry.TLDPolicy) { p.TransferCodes = registry.OwnCodeOnly })
+	holder.get(shop + "/code").is(http.StatusOK).lacks("End the code")
+}
+
 func TestHolderRejectsATransfer(t *testing.T) {
 	w := newWorld(t)
 	const request = `reg-a domain_transfer_request {"name": "shop.example", "auth_proof": ` + someCode + `}`

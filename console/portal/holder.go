@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
@@ -35,7 +36,9 @@ func showCode(v *visit) (*page, error) {
 	p := v.namePage("code.title", section{Warning: v.transferWarning(), Text: v.texts("code.about"), Form: &form{Button: v.text("code.make")}})
 	return p, v.view(func(tx *store.ReadTx) error {
 		v.tellOfVariants(tx, &p.Sections[0], v.domain.Name)
-		opens := func(c *registry.Contact) bool { return c.AuthInfo.IsSet(tx.ValidityTime()) }
+		opens := func(c *registry.Contact) bool {
+			return c.AuthInfo.IsSet(tx.ValidityTime()) && policy.CheckContactCode(tx, v.domain) == nil
+		}
 		if v.domain.AuthInfo.IsSet(tx.ValidityTime()) || slices.ContainsFunc(tx.ContactsWithCode(v.domain), opens) {
 			p.Sections = append(p.Sections, section{Text: v.texts("code.open"), Form: &form{Button: v.text("code.end"), Fields: []field{hidden("end", "yes")}}})
 		}

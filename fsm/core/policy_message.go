@@ -21,6 +21,7 @@ func PolicyFromProto(p *fsmpb.TLDPolicy) registry.TLDPolicy {
 	copyMatchingFields(&out, p)
 	out.DataModel = registry.DataModel(min(p.GetDataModel(), math.MaxUint8))
 	out.ContactsAtTransfer = registry.ContactsAtTransfer(min(p.GetContactsAtTransfer(), math.MaxUint8))
+	out.TransferCodes = registry.TransferCodes(min(p.GetTransferCodes(), math.MaxUint8))
 	out.Approval = staffApprovalFromProto(p.GetApproval())
 	out.Promotions = promotionsFromProto(p.GetPromotions())
 	out.DropFees = dropFeesFromProto(p.GetDropFees())

@@ -7,6 +7,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // matchesProof says in constant time whether the proof is the stored information under its
@@ -28,6 +29,9 @@ func errAuthInfo() error {
 func (r *Context) requireDomainProof(domain *registry.Domain, proof *fsmpb.AuthProof) error {
 	object, stored := domain.ROID, domain.AuthInfo
 	if roid := registry.ROID(proof.GetRoid()); roid != "" && roid != domain.ROID {
+		if err := policy.CheckContactCode(r.tx, domain); err != nil {
+			return err
+		}
 		stored = registry.AuthInfo{}
 		if kind, id, found := r.tx.ROID(roid); found && kind == registry.KindContact && namesContact(domain, registry.ContactID(id)) {
 			if contact, found := r.tx.Contact(registry.ContactID(id)); found && contact.Sponsor == domain.Sponsor {

@@ -20,6 +20,7 @@ type Policy struct {
 	TransferGraceDays, TransferPendingDays      uint32
 	RedemptionDays, PendingDeleteDays           uint32
 	RestoreReportDays                           uint32
+	OwnCodeOnly                                 bool
 	RenewalRestores                             bool
 	ExpiryGraceDays                             uint32        // of an expired name that is not renewed by itself
 	PurgeTime                                   time.Duration // after midnight; 0: at any time

@@ -55,6 +55,9 @@ func (m *Model) opens(actor string, d *Domain, proof *fsmpb.AuthProof) bool {
 	if roid == "" || roid == d.ROID {
 		return m.proves(actor, d.ROID, d.Secret, proof)
 	}
+	if m.Policy.OwnCodeOnly {
+		return false
+	}
 	for key, c := range m.Contacts {
 		if c.ROID == roid && m.links(d, key) && c.Sponsor == d.Sponsor {
 			return m.proves(actor, c.ROID, c.Secret, proof)

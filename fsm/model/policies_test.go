@@ -24,6 +24,7 @@ func varieties() []variety {
 		{name: "expires late and purges at two", newest: true, change: func(p *registry.TLDPolicy) {
 			p.AutoRenew, p.ExpiryGraceDays, p.PurgeTimeSeconds = false, 20, 50400
 			p.RenewalRestores = true
+			p.TransferCodes = registry.OwnCodeOnly
 			p.DataModel, p.IDNTables, p.IDNVariantsForRegistrar = registry.DataModelPerRegistrar, []string{"und-Latn", "ru"}, true
 		}},
 		{name: "launches, thin with host attributes", newest: true, launch: true, change: func(p *registry.TLDPolicy) {
@@ -58,7 +59,7 @@ func modelPolicy(p *registry.TLDPolicy) model.Policy {
 		TLD: "example", CreatePriceMinor: p.CreatePriceMinor, RenewPriceMinor: p.RenewPriceMinor, TransferPriceMinor: p.TransferPriceMinor, RestorePriceMinor: p.RestorePriceMinor,
 		MinYears: p.MinPeriodYears, MaxYears: p.MaxPeriodYears, AutoRenew: p.AutoRenew, AddGraceDays: p.AddGraceDays, RenewGraceDays: p.RenewGraceDays, AutoGraceDays: p.AutoRenewGraceDays,
 		TransferGraceDays: p.TransferGraceDays, TransferPendingDays: p.TransferPendingDays, RedemptionDays: p.RedemptionDays, PendingDeleteDays: p.PendingDeleteDays, RestoreReportDays: p.RestoreReportDays,
-		RenewalRestores: p.RenewalRestores,
+		RenewalRestores: p.RenewalRestores, OwnCodeOnly: p.TransferCodes == registry.OwnCodeOnly,
 		ExpiryGraceDays: p.ExpiryGraceDays, PurgeTime: time.Duration(p.PurgeTimeSeconds) * time.Second, MaxDS: int(p.MaxDelegationSigners),
 		MinNameServers: int(p.MinNameServers), MaxNameServers: int(p.MaxNameServers), MaxContacts: int(p.MaxContacts), RegistrantRequired: p.RegistrantRequired, Reserved: p.ReservedLabels,
 		DataModel: p.DataModel.String(), Phases: modelPhases(p.LaunchPhases), HostAttributes: p.HostAttributes, Sacrificial: string(p.SacrificialDomain), Premium: map[string]model.Prices{},

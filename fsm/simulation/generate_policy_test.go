@@ -238,6 +238,9 @@ func changeContacts(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
 	p.DataModel = pick(g, registry.DataModelThick, registry.DataModelThick, registry.DataModelThick, registry.DataModelPerRegistrar, registry.DataModelThin)
 	p.RegistrantRequired, p.MaxContacts = p.DataModel != registry.DataModelThin && g.oneIn(2), pick[uint32](g, 1, 3)
 	p.ContactsAtTransfer = pick(g, registry.ContactsStay, registry.ContactsCopied)
+	if g.level >= registry.LevelTransferCodes {
+		p.TransferCodes = pick(g, 0, registry.CodesOfContacts, registry.OwnCodeOnly)
+	}
 }
 
 func changeSacrificialDomain(g *dice, tld registry.DomainName, p *registry.TLDPolicy) {

@@ -166,8 +166,9 @@ func isProven(stored registry.AuthInfo, proof *fsmpb.AuthProof, now time.Time) b
 // askedFor writes down that a registrar asked for a name, if it could.
 func (b *books) askedFor(e *event, old, d *registry.Domain) {
 	proof, stored := e.executed.GetDomainTransferRequest().GetAuthProof(), old.AuthInfo
+	contactsOpen := e.was.tlds.get(string(old.TLD)).Policy.TransferCodes != registry.OwnCodeOnly
 	for _, c := range e.was.contacts.rows {
-		if string(c.ROID) == proof.GetRoid() && namesContact(old, c.ID) && c.Sponsor == old.Sponsor {
+		if contactsOpen && string(c.ROID) == proof.GetRoid() && namesContact(old, c.ID) && c.Sponsor == old.Sponsor {
 			stored = c.AuthInfo
 		}
 	}

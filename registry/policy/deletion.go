@@ -15,6 +15,8 @@ func checkDeletionPolicy(name registry.DomainName, p *registry.TLDPolicy) error 
 		return bad("expiry_notices", string(name), "notices are given at most 10 times, 1 to 365 days before a name expires, the earliest first")
 	case p.ContactsAtTransfer > registry.ContactsCopied:
 		return bad("contacts_at_transfer", string(name), "at a transfer contacts stay or are copied")
+	case p.TransferCodes > registry.OwnCodeOnly:
+		return bad("transfer_codes", string(name), "a name is opened by its own code, or also by those of its contacts")
 	case p.PurgeTimeSeconds > daySeconds:
 		return bad("purge_time_seconds", string(name), "a time of day is 1 to 86400 seconds after midnight")
 	case p.ExpiryGraceDays > 0 && p.AutoRenew && !p.DirectEnabled:

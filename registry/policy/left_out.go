@@ -7,12 +7,15 @@ import "cadastre/registry"
 const defaultSacrificialLabel = "sacrificial"
 
 // FillLeftOut keeps what a policy does not mention where forgetting it would hurt people:
-// registrars' delegations that a purge would take away, and holders' contacts. A new TLD, for which
-// old is nil, gets a sacrificial domain.
+// registrars' delegations that a purge would take away, and holders' contacts and names. A new
+// TLD, for which old is nil, gets a sacrificial domain.
 func FillLeftOut(old, next *registry.TLD) {
 	p := &next.Policy
 	if p.ContactsAtTransfer == 0 && old != nil {
 		p.ContactsAtTransfer = old.Policy.ContactsAtTransfer
+	}
+	if p.TransferCodes == 0 && old != nil {
+		p.TransferCodes = old.Policy.TransferCodes
 	}
 	if old != nil && p.Approval.IsZero() {
 		p.Approval = old.Policy.Approval

@@ -37,7 +37,7 @@ price_changes already override them. It warns about settings that are allowed bu
 that do not meet them. Those names stay, and can be renewed.
 
 The file replaces the whole policy: a key that it leaves out gets its default. Only
-sacrificial_domain, contacts_at_transfer and [approval] keep their current values.`,
+sacrificial_domain, contacts_at_transfer, transfer_codes and [approval] keep their current values.`,
 		Example: "  cadastre tld apply -f example.toml\n  cadastre tld apply -f example.toml --dry-run",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -95,8 +95,10 @@ func reviewAndApplyPolicy(
 			return err
 		}
 	}
-	policy.FillLeftOut(current.tld, tld)
-	warnings := policy.Warnings(tld)
+	warnings, err := current.complete(reading, client, tld)
+	if err != nil {
+		return err
+	}
 	for _, warning := range warnings {
 		a.Printf("Warning: %s.\n", warning)
 	}
@@ -191,6 +193,20 @@ func ReadCurrentPolicy(ctx context.Context, client *cli.Client, name registry.Do
 	tld := tldOfProto(current)
 	text, err := document.TOML(tld)
 	return CurrentPolicy{Document: text, tld: tld, revision: current.Revision}, err
+}
+
+// complete makes tld the policy that is to follow p, and returns the warnings about it.
+func (p *CurrentPolicy) complete(ctx context.Context, client *cli.Client, tld *registry.TLD) ([]string, error) {
+	policy.FillLeftOut(p.tld, tld)
+	warnings := policy.Warnings(tld)
+	if p.tld != nil {
+		return warnings, nil
+	}
+	tlds, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
+	if err != nil {
+		return nil, cli.UserError(err)
+	}
+	return append(warnings, policy.FitNewTLD(tld, tlds.GetFeatureLevel())...), nil
 }
 
 // difference returns the lines by which the policy in force and the new one differ.

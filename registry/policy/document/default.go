@@ -14,6 +14,7 @@ func Default(name registry.DomainName, servers []registry.ApexServer) *registry.
 		AddGraceDays: 5, RenewGraceDays: 5, AutoRenewGraceDays: 45, TransferGraceDays: 5,
 		RedemptionDays: 30, PendingDeleteDays: 5,
 		MinNameServers: 2, MaxNameServers: 13, MaxContacts: 12, ContactsAtTransfer: registry.ContactsCopied,
+		TransferCodes:     registry.OwnCodeOnly,
 		ReservedLabels:    []string{"nic", "rdap", "whois", "www"},
 		SOARefreshSeconds: 1800, SOARetrySeconds: 900, SOAExpireSeconds: 1209600, SOAMinimumSeconds: 3600,
 		ApexTTLSeconds: 86400, DelegationTTLSeconds: 3600,

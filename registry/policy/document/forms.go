@@ -27,6 +27,7 @@ func formsUnder(tld registry.DomainName, currency string) map[reflect.Type]form 
 		return registry.ParseDataModel(cmp.Or(text, registry.DataModelThick.String()))
 	}))
 	add(forms, registry.ContactsAtTransfer.String, keyed(registry.ParseContactsAtTransfer))
+	add(forms, registry.TransferCodes.String, keyed(registry.ParseTransferCodes))
 	add(forms, registry.HoldDelay.Days, keyed(registry.HoldDelayOf))
 	add(forms, staffNeeds, keyed(parseStaffNeeds))
 	add(forms, registry.BeforeChange.String, keyed(registry.ParseBeforeChange))
