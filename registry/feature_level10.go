@@ -31,3 +31,6 @@ const (
 
 // LevelCopyForEachName gives a transferred name copies of its contacts that no other name shares.
 const LevelCopyForEachName uint32 = 10
+
+// LevelTransferCodes lets a policy say whose codes open a name.
+const LevelTransferCodes uint32 = 10

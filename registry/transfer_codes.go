@@ -1,8 +1,5 @@
 package registry
 
-// LevelTransferCodes is the feature level from which a policy can say whose codes open a name.
-const LevelTransferCodes uint32 = 10
-
 // TransferCodes says whose transfer codes open a domain. Stored.
 type TransferCodes uint8
 
