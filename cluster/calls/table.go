@@ -40,10 +40,13 @@ var rows = map[string]Row{
 		staff: viewer, scoped: true,
 		within: within{tlds: byHandler("the time is the same for all TLDs")},
 	},
+	clusterpb.Admin_Features_FullMethodName: { // the command line asks before it sends a command of a new level
+		staff: viewer, scoped: true,
+		within: within{tlds: byHandler("the feature level is the same for all TLDs")},
+	},
 
 	// The cluster and its nodes.
 	clusterpb.Admin_Members_FullMethodName:        {staff: viewer},
-	clusterpb.Admin_Features_FullMethodName:       {staff: viewer},
 	clusterpb.Admin_CreateToken_FullMethodName:    {staff: keeper},
 	clusterpb.Admin_TransferLeader_FullMethodName: {staff: keeper},
 	clusterpb.Admin_DryRunCall_FullMethodName:     {staff: keeper},
