@@ -200,7 +200,7 @@ func closeItems(p *registry.PaymentRequest, lines []*line) (wasQuoted bool) {
 		case item.State != registry.ItemOpen:
 		case at < 0:
 			item.State, wasQuoted = registry.ItemVoid, wasQuoted || item.Want >= registry.WantQuoted
-		case !lines[at].isBought: // or it would take a later payment for another name
+		case !lines[at].isBought && !lines[at].isSetAside: // or it would take a later payment for another name
 			item.Want = min(item.Want, registry.WantQuoted)
 		}
 	}

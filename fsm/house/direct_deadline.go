@@ -122,7 +122,7 @@ func (s *spending) affordable(name registry.DomainName) (cheapest *line) {
 		switch {
 		case l.Name != name:
 			continue
-		case l.isBought:
+		case l.isBought, l.isSetAside:
 			return l
 		case l.isWanted(registry.WantQuoted):
 			available = s.left

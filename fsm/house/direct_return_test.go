@@ -93,6 +93,26 @@ func TestTimelyPaymentWaitsForAStatusToGo(t *testing.T) {
 	}
 }
 
+// Her other name expires on 1 April, and she lets it go.
+func TestRefusedOrderKeepsItsMoney(t *testing.T) {
+	const bar = `"name": "one.example", %q: ["serverRenewProhibited"]`
+	for day, minor := range map[string]int64{"2027-01-20": 1210, "2027-02-20": 7260} { // a renewal, and a restore
+		s := newShop(t, "one")
+		s.goTo("2026-04-01")
+		s.registers("drop", 1)
+		s.goTo("2026-12-11", "2027-01-10")
+		logtest.Check(t, s.staff("domain_server_update", bar, "add_statuses"))
+		s.goTo(day)
+		s.pays(minor, s.requestFor("one"))
+		s.waitUntil("2027-03-10")
+		s.wantRequest(s.requestFor("drop"), "unpaid due 12.10 left 0.00")
+		s.goTo("2027-04-01", "2027-04-22", "2027-06-01")
+		s.wantName("drop", "free")
+		logtest.Check(t, s.staff("domain_server_update", bar, "remove_statuses"))
+		s.wantName("one", "2028")
+	}
+}
+
 func TestStaffReleaseAPaidNameThatMustNotReturn(t *testing.T) {
 	s, request := deletedShop(t, "one")
 	logtest.Check(t, s.staff("domain_server_update", `"name": "one.example", "add_statuses": ["serverRenewProhibited"]`))

@@ -223,6 +223,7 @@ func sell(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentI
 		item.Refusal = registry.Code(core.Refusal(err).GetCode())
 		if item.Operation == registry.OperationRestore && ctx.Has(registry.LevelPaidNameReturns) {
 			item.RefusedAt = cmp.Or(item.RefusedAt, ctx.Now())
+			item.Want = registry.WantPaid // also if spare money has paid it
 		}
 		return false
 	}

@@ -19,14 +19,27 @@ type line struct {
 	// share is the part of its price that her money covers, and isBought is set if it is to be bought now.
 	share    money.Amount
 	isBought bool
+	// isSetAside is set if it would be bought now, but the rules refuse it.
+	isSetAside bool
+	// givesUpMoney is set while a refusal frees its money for other lines.
+	givesUpMoney bool
 	// olderCredit is, for a restore that nobody has asked for, her credit from before its offer.
 	olderCredit money.Amount
 }
 
 func (l *line) price() money.Amount { return money.Of(l.GrossMinor) }
 
-// isWanted is false while the rules refuse the item, so that its money is free for others.
-func (l *line) isWanted(least registry.Want) bool { return l.Want >= least && l.Refusal == 0 }
+func (l *line) isWanted(least registry.Want) bool { return l.Want >= least && !l.givesUpMoney }
+
+// keepsMoney reports whether an item has a claim to its money although the rules may refuse it. A status can be
+// lifted, and a deleted name has no other way back. Any other order may have to give way to a shorter one.
+func keepsMoney(tx *store.ReadTx, item *registry.PaymentItem) bool {
+	if item.Refusal == 0 {
+		return true
+	}
+	mayPass := item.Refusal == registry.CodeStatusProhibits || item.Operation == registry.OperationRestore
+	return mayPass && !item.IsReleased && tx.FeatureLevel() >= registry.LevelPaidNameReturns
+}
 
 // lacksFee reports whether a sum could pay the fee of a restore only with older credit.
 func (l *line) lacksFee(sum money.Amount) bool { return l.missingFee(sum).IsPositive() }
@@ -58,6 +71,7 @@ func spend(tx *store.ReadTx, requests []*registry.PaymentRequest) *spending {
 	for _, p := range requests {
 		for n := range p.Items {
 			if l := (&line{request: p, PaymentItem: &p.Items[n]}); isForSale(tx, p, l.PaymentItem) {
+				l.givesUpMoney = !keepsMoney(tx, l.PaymentItem)
 				s.lines, s.of[p.Reference] = append(s.lines, l), append(s.of[p.Reference], l)
 			}
 		}
@@ -79,7 +93,8 @@ func spend(tx *store.ReadTx, requests []*registry.PaymentRequest) *spending {
 				continue
 			}
 			for _, l := range wanted {
-				s.left, l.share, l.isBought, isTaken[l.Name] = s.left.Minus(l.price()), l.price(), true, true
+				s.left, l.share, isTaken[l.Name] = s.left.Minus(l.price()), l.price(), true
+				l.isBought, l.isSetAside = l.Refusal == 0, l.Refusal != 0
 			}
 		}
 	}
