@@ -27,6 +27,9 @@ type currency struct {
 func (c currency) worth(cents amount) amount { return (cents*c.perEuro + 50) / 100 }
 
 func (c currency) format(a amount) string {
+	if a < 0 {
+		return "-" + c.format(-a)
+	}
 	if c.digits == 0 {
 		return fmt.Sprint(a)
 	}
@@ -49,9 +52,45 @@ type request struct {
 	Due, Balance              amount
 	Items                     []item
 	Invoices                  []document
-	Held                      []struct {
-		ToDo string `json:"to_do"`
+	CreatedOn                 date `json:"created_on"`
+	Held                      []heldName
+}
+
+// heldName is one that waits for staff.
+type heldName struct {
+	Name    string
+	ToDo    string `json:"to_do"`
+	LastDay date   `json:"last_day"`
+	IsPaid  bool   `json:"paid"`
+}
+
+type customer struct {
+	Accounts []customerAccount
+	Debts    []debt
+}
+
+type customerAccount struct {
+	Credit, Refund amount
+	Request        string `json:"payment_request"`
+}
+
+// debt is what an assignment that was taken back has left on a request.
+type debt struct {
+	Amount  amount
+	Request string `json:"payment_request"`
+}
+
+func (c customer) money() amount {
+	return sum(c.Accounts, func(a customerAccount) amount { return a.Credit + a.Refund })
+}
+
+func (c customer) debtOf(reference string) amount {
+	for _, d := range c.Debts {
+		if d.Request == reference {
+			return d.Amount
+		}
 	}
+	return 0
 }
 
 type item struct {

@@ -25,7 +25,7 @@ func (s *story) audit() {
 	}
 	s.auditNames()
 	for _, p := range s.people {
-		s.auditWishes(p)
+		s.auditWishes(p, open)
 	}
 	unspent := sum(withMoney, func(r *request) amount { return r.Balance })
 	s.hold(s.balanceOf("house") == unspent-s.gifts, "the house registrar's balance is not the %d unspent less the %d of gifts", unspent, s.gifts)
@@ -102,9 +102,51 @@ func (s *story) forgetLostTime() {
 
 // auditAccount requires that a person's money is all there, is shown once, and is promised once.
 func (s *story) auditAccount(p *person, withMoney, open []*request) {
-	var paid, returned amount
+	paid, returned := s.readMovements(p)
+	debts := s.auditDebts(p)
+	var bought, balance, owed, takenOff, reserved amount
+	for _, d := range s.documents {
+		if d.Request != "" && s.ownerOf(d.Request) == p {
+			bought += d.Total
+		}
+	}
+	for _, r := range withMoney {
+		if s.ownerOf(r.Reference) != p {
+			continue
+		}
+		owed += debts[r.Reference]
+		money := r.Balance + debts[r.Reference] // its own debt is taken off its balance
+		s.hold(balance == 0 || money == 0, "the money of %v is shown twice", p)
+		balance += money
+	}
+	for _, r := range open {
+		if s.ownerOf(r.Reference) != p {
+			continue
+		}
+		price := priceOf(r.itemsThatAre("open"))
+		if price == 0 { // while it has names to sell, the money that quotes it is for those
+			price = debts[r.Reference]
+		}
+		covered := price - r.Due
+		s.hold(covered >= min(0, balance), "%s asks %v for %d, which is more than its names or its own debt", r.Reference, p, r.Due)
+		takenOff += max(0, covered)
+		if s.hasPaidTowards(p, r) || slices.ContainsFunc(r.Held, func(h heldName) bool { return h.IsPaid }) {
+			reserved += max(0, covered)
+		}
+	}
+	s.hold(paid == bought+balance-owed, "%v has paid %d, with documents of %d, a balance of %d and debts of %d", p, paid, bought, balance, owed)
+	s.hold(-balance <= returned, "%v owes %d, and the bank took back %d", p, -balance, returned)
+	s.hold(takenOff <= max(0, balance), "the requests of %v take off %d, and she has %d", p, takenOff, balance)
+	if balance < 0 {
+		p.lostMoneyOn = s.today()
+	}
+	p.spare = [2]amount{p.spare[1], balance - reserved}
+}
+
+// readMovements returns what the books must have for a person and what the bank has taken back, and notes when that changed.
+func (s *story) readMovements(p *person) (paid, returned amount) {
 	for _, e := range s.bank.entries {
-		if e.person == p && (e.kind == "payout" || e.state == "booked") {
+		if e.bookedFor() == p && (e.kind == "payout" || e.state == "booked" || e.state == "misassigned") {
 			paid += e.amount
 		}
 		if e.person == p && e.kind == "return" {
@@ -116,33 +158,7 @@ func (s *story) auditAccount(p *person, withMoney, open []*request) {
 			p.newAmountOn, e.isAudited = s.today(), true
 		}
 	}
-	var bought, balance, takenOff, reserved amount
-	for _, d := range s.documents {
-		if d.Request != "" && s.ownerOf(d.Request) == p {
-			bought += d.Total
-		}
-	}
-	for _, r := range withMoney {
-		if s.ownerOf(r.Reference) == p {
-			s.hold(balance == 0, "the money of %v is shown twice", p)
-			balance = r.Balance
-		}
-	}
-	for _, r := range open {
-		if s.ownerOf(r.Reference) == p {
-			covered := max(0, priceOf(r.itemsThatAre("open"))-r.Due)
-			if takenOff += covered; s.hasPaidTowards(p, r) {
-				reserved += covered
-			}
-		}
-	}
-	s.hold(paid == bought+balance, "%v has paid %d, with documents of %d and a balance of %d", p, paid, bought, balance)
-	s.hold(-balance <= returned, "%v owes %d, and the bank took back %d", p, -balance, returned)
-	s.hold(takenOff <= max(0, balance), "the requests of %v take off %d, and she has %d", p, takenOff, balance)
-	if balance < 0 {
-		p.lostMoneyOn = s.today()
-	}
-	p.spare = [2]amount{p.spare[1], balance - reserved}
+	return paid, returned
 }
 
 // auditNames requires that each name has the years that were sold, and is deleted neither early nor late, nor while its holder has the money.
@@ -175,6 +191,10 @@ func (s *story) auditNames() {
 		s.hold(n.expires.Year() == n.firstYear+years[text], "%s of %v expires in %d, and is paid until %d", text, n.holder, n.expires.Year(), n.firstYear+years[text])
 		if d.isDeleted() && !n.isDeleted {
 			s.note("deletions", text, n.holder)
+			n.deletedOn = s.today()
+			if n.lock != nil {
+				s.counts["deletions under a lock"]++
+			}
 			s.hold(!s.today().Before(graceEnds), "%s of %v is deleted during its grace period", text, n.holder)
 			spare := min(n.holder.spare[0], n.holder.spare[1])
 			s.hold(spare < slices.Max(s.offered["renew"]), "%s is deleted while %v has %d", text, n.holder, spare)
@@ -185,36 +205,58 @@ func (s *story) auditNames() {
 	}
 }
 
-// hasPaidTowards reports whether a person has lately sent money for a name of a request, which is then kept for that.
+// hasPaidTowards reports whether a person has lately sent money for a name of a request, or been given another's, which is then kept for that.
 // An application lapses by the machine's clock, and so never in this story.
 func (s *story) hasPaidTowards(p *person, r *request) bool {
-	isInside := func(a item) bool { return slices.ContainsFunc(r.Items, func(b item) bool { return a.Name == b.Name }) }
+	if slices.ContainsFunc(p.mistakes, func(m *mistake) bool { return !m.isTakenBack && m.request == r.Reference }) {
+		return true
+	}
 	return slices.ContainsFunc(s.bank.entries, func(e *entry) bool {
-		return e.person == p && e.request != "" && (s.today().Sub(e.day) < 180*day || r.Items[0].Operation == "create") && slices.ContainsFunc(s.requests[e.request].Items, isInside)
+		return e.person == p && e.request != "" && (s.today().Sub(e.day) < 180*day || r.Items[0].Operation == "create") && shareName(s.requests[e.request].Items, r.Items)
 	})
 }
 
 // auditWishes is the promise: who has paid in time all that was asked has her name.
-func (s *story) auditWishes(p *person) {
+func (s *story) auditWishes(p *person, open []*request) {
 	for _, w := range p.wishes {
-		w.items = slices.DeleteFunc(w.items, func(i item) bool {
-			n := s.names[i.Name]
-			if n != nil && n.holder == p && !n.isDeleted && (i.Operation != "renew" || n.expires.After(w.expiry[i.Name])) {
-				s.counts["wishes fulfilled"]++
-				return true
-			}
-			isBooked := w.payment.state == "booked"
-			isDeleted := n != nil && n.isDeleted && i.Operation == "renew"
-			if isDeleted && isBooked && !p.lostMoneyOn.Before(w.readOn) { // the money has gone back to her
-				return true
-			}
-			isOverdue := s.today().After(w.readOn.Add(120*day)) && s.today().After(w.payment.bookedOn.Add(30*day))
-			isLost := n != nil && n.holder != p || isBooked && (isDeleted || isOverdue)
-			s.hold(!isLost, "%v has lost %s, although %s paid what %s asked", p, i.Name, w.payment.id, w.request)
-			return false
-		})
+		w.items = slices.DeleteFunc(w.items, func(i item) bool { return s.auditWish(p, w, i, open) })
 	}
 	p.wishes = slices.DeleteFunc(p.wishes, func(w *wish) bool { return len(w.items) == 0 })
+}
+
+// auditWish requires that one name of a wish is not lost, and reports whether she no longer waits for it.
+func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver bool) {
+	n := s.names[i.Name]
+	if n != nil && n.holder == p && !n.isDeleted && (i.Operation != "renew" || n.expires.After(w.expiry[i.Name])) {
+		s.counts["wishes fulfilled"]++
+		if w.isUnquoted {
+			s.counts["wishes fulfilled without their reference"]++
+		}
+		return true
+	}
+	isBooked := w.payment.state == "booked"
+	isDeleted := n != nil && n.isDeleted
+	hasMoneyBack := !p.lostMoneyOn.Before(w.readOn)
+	if isDeleted && isBooked && i.Operation == "renew" && hasMoneyBack {
+		return true
+	}
+	if isDeleted && isBooked && s.isCreditElsewhere(p, w, open) {
+		s.note("unquoted money that went to another name", p, i.Name)
+		return true
+	}
+	s.hold(n == nil || n.holder == p, "%v has lost %s, although %s paid what %s asked", p, i.Name, w.payment.id, w.request)
+	if !isBooked {
+		return false
+	}
+	mayLackMoney := i.Operation == "restore" && (w.usesCredit || hasMoneyBack) // she is then asked for the rest
+	if isDeleted && n.lock != nil {
+		s.hold(mayLackMoney || isHeldAsPaid(s.heldNames(), i.Name), "%v has paid for %s with %s, and staff are not told of its lock", p, i.Name, w.payment.id)
+		return false
+	}
+	s.hold(!isDeleted || mayLackMoney, "%s of %v stays deleted, although %s paid what %s asked", i.Name, p, w.payment.id, w.request)
+	isOverdue := s.today().After(w.readOn.Add(120*day)) && s.today().After(w.payment.bookedOn.Add(30*day))
+	s.hold(!isOverdue, "%v has not got %s, although %s paid what %s asked", p, i.Name, w.payment.id, w.request)
+	return false
 }
 
 func (s *story) balanceOf(id string) amount {

@@ -2,7 +2,6 @@ package customers
 
 import (
 	"cmp"
-	"encoding/base64"
 	"fmt"
 	"net/http"
 	"slices"
@@ -12,8 +11,8 @@ import (
 
 // account is one of the registry's at the bank.
 type account struct {
-	iban    string
-	balance amount
+	name, iban string
+	balance    amount
 	// importedUntil is the last day of its last statement.
 	importedUntil time.Time
 }
@@ -21,7 +20,7 @@ type account struct {
 // bank has all money that came and went, with the card provider's.
 type bank struct {
 	entries    []*entry
-	statements []string
+	statements []statement
 	// beforeBackup counts the statements that the backup has.
 	beforeBackup int
 	// Requests name the main account. Some customers still pay into the old one.
@@ -40,7 +39,7 @@ type entry struct {
 	person *person
 	// request is the one for which the payer means it.
 	request string
-	// state is "bank" until it is reported, and then as the registry has it.
+	// state is "bank" until it is reported, and then as the registry has it. It is "misassigned" while another customer has the money.
 	state    string
 	number   int
 	bookedTo string
@@ -58,6 +57,8 @@ type entry struct {
 	isUnclear bool
 	// bookedOn is when it was first seen booked.
 	bookedOn time.Time
+	// mistake is set once the bookkeeper has assigned it to the wrong customer.
+	mistake *mistake
 }
 
 // total is the amount of its transfer.
@@ -65,7 +66,18 @@ func (e *entry) total() amount {
 	return sum(e.together, func(part *entry) amount { return part.amount })
 }
 
-func (e *entry) isDone() bool { return e.state == "booked" || e.state == "dismissed" }
+// isDone reports whether the bookkeeper believes that she has dealt with it.
+func (e *entry) isDone() bool {
+	return e.state == "booked" || e.state == "misassigned" || e.state == "dismissed"
+}
+
+// bookedFor returns the person who has its money in the books once it is booked.
+func (e *entry) bookedFor() *person {
+	if e.state == "misassigned" {
+		return e.mistake.holder
+	}
+	return e.person
+}
 
 func (s *story) onBankDay(on time.Time, do func()) {
 	s.bank.day = slices.MaxFunc([]time.Time{on, s.bank.main.importedUntil.Add(day)}, time.Time.Compare)
@@ -99,16 +111,8 @@ func (s *story) reportCard(e *entry) {
 	}
 }
 
-// statement returns a camt.053 file with the entries up to a day.
-func (s *story) statement(of *account, until time.Time) string {
-	money := func(a amount) string {
-		return fmt.Sprintf(`<Amt Ccy=%q>%s</Amt><CdtDbtInd>%s</CdtDbtInd>`, s.currency.code, s.currency.format(max(a, -a)), map[bool]string{true: "DBIT", false: "CRDT"}[a < 0])
-	}
-	balance := func(kind string, on time.Time) string {
-		return fmt.Sprintf(`<Bal><Tp><CdOrPrtry><Cd>%s</Cd></CdOrPrtry></Tp>%s<Dt><Dt>%s</Dt></Dt></Bal>`, kind, money(of.balance), on.Format(time.DateOnly))
-	}
-	opening := balance("OPBD", of.importedUntil.Add(day))
-	var rows strings.Builder
+// report moves an account on to the end of a day, and returns its new transfers in the order of their days.
+func (s *story) report(of *account, until time.Time) (transfers []*entry) {
 	for _, e := range slices.SortedStableFunc(slices.Values(s.bank.entries), func(a, b *entry) int { return a.day.Compare(b.day) }) {
 		if e.state != "bank" || e.account != of || e.day.After(until) {
 			continue
@@ -117,18 +121,31 @@ func (s *story) statement(of *account, until time.Time) string {
 		e.isLost = s.backup != ""
 		of.balance += e.amount
 		if e == e.together[0] {
-			fmt.Fprintf(&rows, `<Ntry>%s<RvslInd>%t</RvslInd><Sts>BOOK</Sts><BookgDt><Dt>%s</Dt></BookgDt><AcctSvcrRef>%s</AcctSvcrRef><BkTxCd/>`+
-				`<NtryDtls><TxDtls><RltdPties><Dbtr><Nm>%v</Nm></Dbtr></RltdPties><RmtInf><Ustrd>%s</Ustrd></RmtInf></TxDtls></NtryDtls></Ntry>`,
-				money(e.total()), e.kind == "return", e.day.Format(time.DateOnly), e.id, e.person, e.text)
+			transfers = append(transfers, e)
 		}
 	}
 	of.importedUntil = until
-	return fmt.Sprintf(`<?xml version="1.0" encoding="UTF-8"?><Document xmlns="urn:iso:std:iso:20022:tech:xsd:camt.053.001.02"><BkToCstmrStmt>`+
-		`<GrpHdr><MsgId>M%[1]d</MsgId><CreDtTm>%[2]sT20:00:00</CreDtTm></GrpHdr><Stmt><Id>S%[1]d</Id><CreDtTm>%[2]sT20:00:00</CreDtTm>`+
-		`<Acct><Id><IBAN>%[3]s</IBAN></Id><Ccy>%[4]s</Ccy></Acct>%[5]s%[6]s%[7]s</Stmt></BkToCstmrStmt></Document>`,
-		len(s.bank.statements), until.Format(time.DateOnly), of.iban, s.currency.code, opening, balance("CLBD", until), rows.String())
+	return transfers
 }
 
-func (s *story) upload(statement string) {
-	s.must("POST /bank-statements", object{"file": base64.StdEncoding.EncodeToString([]byte(statement))})
+// camt returns a camt.053 file with the transfers between two states of an account.
+func (s *story) camt(before, after account, transfers []*entry) string {
+	money := func(a amount) string {
+		return fmt.Sprintf(`<Amt Ccy=%q>%s</Amt><CdtDbtInd>%s</CdtDbtInd>`, s.currency.code, s.currency.format(max(a, -a)), map[bool]string{true: "DBIT", false: "CRDT"}[a < 0])
+	}
+	balance := func(kind string, a amount, on time.Time) string {
+		return fmt.Sprintf(`<Bal><Tp><CdOrPrtry><Cd>%s</Cd></CdOrPrtry></Tp>%s<Dt><Dt>%s</Dt></Dt></Bal>`, kind, money(a), on.Format(time.DateOnly))
+	}
+	opening := balance("OPBD", before.balance, before.importedUntil.Add(day))
+	closing := balance("CLBD", after.balance, after.importedUntil)
+	var rows strings.Builder
+	for _, e := range transfers {
+		fmt.Fprintf(&rows, `<Ntry>%s<RvslInd>%t</RvslInd><Sts>BOOK</Sts><BookgDt><Dt>%s</Dt></BookgDt><AcctSvcrRef>%s</AcctSvcrRef><BkTxCd/>`+
+			`<NtryDtls><TxDtls><RltdPties><Dbtr><Nm>%v</Nm></Dbtr></RltdPties><RmtInf><Ustrd>%s</Ustrd></RmtInf></TxDtls></NtryDtls></Ntry>`,
+			money(e.total()), e.kind == "return", e.day.Format(time.DateOnly), e.id, e.person, e.text)
+	}
+	return fmt.Sprintf(`<?xml version="1.0" encoding="UTF-8"?><Document xmlns="urn:iso:std:iso:20022:tech:xsd:camt.053.001.02"><BkToCstmrStmt>`+
+		`<GrpHdr><MsgId>%[1]s-%[2]s</MsgId><CreDtTm>%[2]sT20:00:00</CreDtTm></GrpHdr><Stmt><Id>%[1]s-%[2]s</Id><CreDtTm>%[2]sT20:00:00</CreDtTm>`+
+		`<Acct><Id><IBAN>%[3]s</IBAN></Id><Ccy>%[4]s</Ccy></Acct>%[5]s%[6]s%[7]s</Stmt></BkToCstmrStmt></Document>`,
+		after.name, after.importedUntil.Format(time.DateOnly), after.iban, s.currency.code, opening, closing, rows.String())
 }

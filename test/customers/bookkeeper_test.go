@@ -20,8 +20,10 @@ func (s *story) keepBooks() {
 		return
 	}
 	var toDo string
-	for _, r := range list[request](s.node, "/payment-requests", "show=held&") {
-		toDo += fmt.Sprint(r.Held)
+	for _, h := range s.heldNames() {
+		if !h.IsPaid { // those are for tendLocks
+			toDo += h.ToDo
+		}
 	}
 	if toDo != "" {
 		s.note("waits for the books")
@@ -30,6 +32,10 @@ func (s *story) keepBooks() {
 		return !e.isDone() && e.account == &s.bank.main && s.today().Sub(e.day) > 14*day
 	}
 	isNeeded := toDo != "" || s.backup != "" || slices.ContainsFunc(s.bank.entries, isOverdue)
+	if s.backup == "" {
+		hasTaken := s.takeBackMistakes()
+		isNeeded = isNeeded || hasTaken
+	}
 	if isNeeded || s.chance(50) {
 		s.importStatement(&s.bank.main)
 		if strings.Contains(toDo, s.bank.old.iban) || s.today().Sub(s.bank.old.importedUntil) > 70*day {
@@ -37,17 +43,11 @@ func (s *story) keepBooks() {
 		}
 	}
 	s.readPayments()
+	if s.backup == "" {
+		s.assignWrongly()
+	}
 	if isNeeded || s.chance(60) {
 		s.decide()
-	}
-}
-
-func (s *story) importStatement(of *account) {
-	statement := s.statement(of, s.today().Add(-day))
-	s.bank.statements = append(s.bank.statements, statement)
-	s.upload(statement)
-	if s.chance(5) {
-		s.upload(pick(s, s.bank.statements...))
 	}
 }
 
@@ -67,15 +67,19 @@ func (s *story) readPayments() {
 		if e.state == "imported" && found[0].State == "waiting" {
 			s.note("waits: "+found[0].Doubt, e.id, e.person)
 		}
-		if e.state != "booked" && found[0].State == "booked" {
+		state := found[0].State
+		if state == "booked" && e.mistake != nil && !e.mistake.isTakenBack {
+			state = "misassigned"
+		}
+		if e.state != "booked" && state == "booked" {
 			e.bookedOn = s.today()
 			s.note("booked", e.id, e.person)
 		}
-		e.state = found[0].State
+		e.state = state
 		e.number = found[0].Number
 		e.bookedTo = found[0].Request
-		if e.state == "booked" && e.bookedTo != "" && len(e.together) == 1 { // auditAccount sees to the shares
-			s.hold(s.ownerOf(e.bookedTo) == e.person, "%s of %v is booked to %v", e.id, e.person, s.ownerOf(e.bookedTo))
+		if e.isDone() && e.bookedTo != "" && len(e.together) == 1 { // auditAccount sees to the shares
+			s.hold(s.ownerOf(e.bookedTo) == e.bookedFor(), "%s of %v is booked to %v", e.id, e.person, s.ownerOf(e.bookedTo))
 		}
 	}
 	for _, e := range s.bank.entries {
@@ -90,6 +94,7 @@ func (s *story) decide() {
 		e.isUnclear = e.isUnclear && !s.callsAbout(e)
 		switch {
 		case e.state != "waiting" || e.isUnclear:
+		case e.kind == "return" && e.returns.state == "misassigned": // that is taken back first
 		case e.kind == "payout" || e.kind == "fee":
 			s.decideOnPayment(e, "dismiss", object{"reason": "booked by hand"})
 		case len(e.together) > 1:

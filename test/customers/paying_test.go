@@ -18,7 +18,11 @@ type wish struct {
 	payment *entry
 	// usesCredit is set if less than the price was asked.
 	usesCredit bool
+	// isUnquoted is set if her payment has only the reference of another request.
+	isUnquoted bool
 }
+
+const textWithoutReference = "domain renewal"
 
 func (s *story) request(reference string) *request {
 	s.t.Helper()
@@ -59,6 +63,7 @@ func (s *story) readMailOfCustomers() {
 			if w.payment == nil || at < 0 || open[at].Due == 0 || len(open[at].itemsThatAre("open")) == 0 {
 				continue
 			}
+			w.usesCredit = w.usesCredit || s.isCreditElsewhere(p, w, open) || s.hasPaidEarlierYear(p, w)
 			s.hold(w.usesCredit || !p.lostMoneyOn.Before(w.readOn), "%v has paid the price of %s with %s, and is asked for %d more", p, w.request, w.payment.id, open[at].Due)
 			s.onBankDay(time.Time{}, func() { // the mail came during the step
 				w.payment = s.addEntry(&entry{kind: "payment", person: p, amount: open[at].Due, text: w.request, request: w.request})
@@ -80,12 +85,16 @@ func (s *story) decideOn(r *request) {
 		return
 	}
 	way, delay := pick(s, p.ways...), map[string]time.Duration{"renew": s.days(0, 44), "restore": s.days(0, 30)}[items[0].Operation]
+	ignores := map[string]int{"create": 5, "renew": 20, "restore": 50}
+	if way == "one reference" { // she acts when her names stop working
+		ignores = map[string]int{"create": 5, "renew": 60, "restore": 10}
+	}
 	switch operation := items[0].Operation; {
 	case operation == "restore" && p.paidRenewal(items[0].Name) != nil: // she does not pay twice
 		return
 	case len(p.contacts) == 0:
 		way = "exact"
-	case s.chance(map[string]int{"create": 5, "renew": 20, "restore": 50}[operation]):
+	case s.chance(ignores[operation]):
 		return
 	case way == "late" && operation == "renew":
 		delay = s.days(60, 85)
@@ -129,12 +138,10 @@ func (s *story) wishFor(reference string) (*wish, *request) {
 
 // pay has a customer pay what the latest mail asks for, in one of her ways.
 func (s *story) pay(p *person, reference, way string) {
-	references := []string{reference}
 	if !slices.Contains(p.unpaid, reference) {
 		return
-	} else if way == "together" {
-		references = slices.Clone(p.unpaid[:min(len(p.unpaid), 6)])
 	}
+	references := p.paidAtOnce(reference, way)
 	p.unpaid = slices.DeleteFunc(p.unpaid, func(r string) bool { return slices.Contains(references, r) })
 	e := &entry{kind: "payment", person: p, text: strings.Join(references, " "), request: references[0]}
 	var wishes []*wish
@@ -144,6 +151,7 @@ func (s *story) pay(p *person, reference, way string) {
 		if w == nil {
 			return
 		}
+		w.isUnquoted = way == "one reference" && each != e.request
 		if e.amount += r.Due; len(w.items) == 0 && len(references) == 1 { // she has not noticed that it is over
 			e.amount = s.requests[each].Due
 		} else if len(w.items) > 0 {
@@ -164,7 +172,25 @@ func (s *story) pay(p *person, reference, way string) {
 			p.wishes = append(p.wishes, w)
 		}
 	}
+	if isWhole && way != "old reference" {
+		s.notePurchases(e, wishes)
+	}
+	if way == "one reference" {
+		s.countSum(wishes)
+	}
 	s.followUp(e, way)
+}
+
+// paidAtOnce returns the requests that she pays in one transfer when she gets round to one of them.
+func (p *person) paidAtOnce(reference, way string) []string {
+	if way == "together" {
+		return slices.Clone(p.unpaid[:min(len(p.unpaid), 6)])
+	}
+	other := slices.IndexFunc(p.unpaid, func(r string) bool { return r != reference })
+	if way == "one reference" && other >= 0 {
+		return []string{reference, p.unpaid[other]}
+	}
+	return []string{reference}
 }
 
 // lastDay returns the day by which the bank must have the money for all names of a request.
@@ -192,10 +218,12 @@ func (s *story) payInHerWay(e *entry, way string) bool {
 	case way == "mistyped":
 		e.text = e.text[:len(e.text)-1]
 		e.isUnclear = true
+	case way == "one reference":
+		e.text = e.request
 	case way == "old account":
 		e.account = &s.bank.old
 	case way == "no reference":
-		e.text = "domain renewal"
+		e.text = textWithoutReference
 	case way == "only the name":
 		e.text = r.Items[0].Name
 	case way == "spaces":

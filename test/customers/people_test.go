@@ -18,8 +18,11 @@ type person struct {
 	customer uint64
 	contacts []string
 	// unpaid has the requests that she means to pay, and wishes those that she has paid in full and in time.
-	unpaid []string
-	wishes []*wish
+	unpaid    []string
+	wishes    []*wish
+	purchases []purchase
+	// mistakes are those that gave her somebody else's money.
+	mistakes []*mistake
 	// orders has when she or staff made a request, and lastPaid the request that she last paid for a name.
 	orders   map[string]time.Time
 	lastPaid map[string]string
@@ -48,6 +51,9 @@ type name struct {
 	firstYear int
 	expires   time.Time
 	isDeleted bool
+	// deletedOn is when its last deletion was seen.
+	deletedOn time.Time
+	lock      *lock
 	// movedOn is when its holder last changed, or a transfer was requested.
 	movedOn time.Time
 	// isLost is set if it was registered after the backup.
@@ -61,7 +67,7 @@ func (s *story) newPerson(n int) *person {
 		orders: map[string]time.Time{}, lastPaid: map[string]string{},
 		ways: pick(s,
 			[]string{"exact", "exact", "spaces", "card", "card", "late"},
-			[]string{"together"},
+			[]string{"together", "together", "one reference"},
 			[]string{"mistyped", "old account"},
 			[]string{"old reference", "old reference", "old reference", "twice", "late"},
 			[]string{"exact", "late", "twice", "too little", "too much", "too much", "no reference", "only the name", "old reference"}),
@@ -173,6 +179,7 @@ func (s *story) move() {
 		s.note("new street", p)
 		return
 	}
+	s.unlockNamesOf(p)
 	p.email = "x" + p.email
 	for _, contact := range p.contacts {
 		s.call("PATCH /contacts/"+contact, object{"email": p.email}) // one without names may be gone

@@ -64,7 +64,7 @@ func (s *story) compete() {
 	for _, p := range s.people {
 		hasMoney := slices.ContainsFunc(withMoney, func(r *request) bool { return s.ownerOf(r.Reference) == p })
 		isPaying := slices.ContainsFunc(s.bank.entries, func(e *entry) bool {
-			return e.person == p && (!e.isDone() || s.today().Sub(e.day) <= 40*day)
+			return e.person == p && (!e.isDone() || e.state == "misassigned" || s.today().Sub(e.day) <= 40*day)
 		})
 		if len(p.contacts) > 0 && len(p.unpaid) == 0 && !hasMoney && !isPaying {
 			idle = append(idle, p)

@@ -112,10 +112,14 @@ func (s *story) orderAtDesk() {
 
 // repay gives a customer all her money back.
 func (s *story) repay(r *request) {
-	e := &entry{kind: "payout", person: s.ownerOf(r.Reference), amount: -r.Balance, text: "Repayment " + r.Reference}
-	s.must("POST /payment-requests/"+r.Reference+"/repayments", object{"amount": s.currency.format(r.Balance), "currency": s.currency.code, "reference": fmt.Sprint("out-", len(s.bank.entries))})
+	s.payOut(r.Reference, r.Balance)
+	s.ownerOf(r.Reference).lostMoneyOn = s.today()
+}
+
+func (s *story) payOut(reference string, money amount) {
+	e := &entry{kind: "payout", person: s.ownerOf(reference), amount: -money, text: "Repayment " + reference}
+	s.must("POST /payment-requests/"+reference+"/repayments", object{"amount": s.currency.format(money), "currency": s.currency.code, "reference": fmt.Sprint("out-", len(s.bank.entries))})
 	s.addEntry(e)
-	e.person.lostMoneyOn = s.today()
 }
 
 func (s *story) repaySomebody() {

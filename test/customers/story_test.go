@@ -16,10 +16,25 @@ import (
 	"cadastre/internal/devcluster"
 )
 
+const (
+	defaultSeed   = 1
+	defaultMonths = 18
+)
+
 var (
-	firstSeed = flag.Uint64("seed", 1, "the first seed, which also chooses the currency and the time zone")
+	eventsOfEachStory = []string{"sold renew", "deletions", "waits for the books", "restores from a backup", "months closed"}
+	// eventsOfDefaultStory are those that some other seeds lack.
+	eventsOfDefaultStory = []string{
+		"returns after " + registryLock, "returns after " + updateStatus, "timely payments booked under a lock", "locked names kept past their purge",
+		"CSV files of the main account", "empty CSV files of the old account", "files that found their account", "files refused without their account",
+		"wrong assignments", "debts left", "debts cancelled", "sums with one reference", "restores paid without their reference",
+	}
+)
+
+var (
+	firstSeed = flag.Uint64("seed", defaultSeed, "the first seed, which also chooses the currency and the time zone")
 	seeds     = flag.Uint64("seeds", 1, "how many seeds to play")
-	months    = flag.Int("months", 18, "how long each story lasts; the first names expire after twelve")
+	months    = flag.Int("months", defaultMonths, "how long each story lasts; the first names expire after twelve")
 	isTraced  = flag.Bool("story", false, "print the whole story")
 )
 
@@ -83,7 +98,11 @@ func TestStoryDirectCustomers(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			newStory(t, program, seed).play()
+			s := newStory(t, program, seed)
+			s.play()
+			if seed == defaultSeed && *months == defaultMonths {
+				s.requireEvents(eventsOfDefaultStory)
+			}
 		})
 	}
 }
@@ -97,8 +116,8 @@ func newStory(t *testing.T, program string, seed uint64) *story {
 	}
 	s.prices = map[string]amount{"create": s.currency.worth(2420), "renew": s.currency.worth(1210), "restore": s.currency.worth(6050)}
 	s.node = startNode(t, program, s.policy(false))
-	s.bank.main = account{iban: "NL91ABNA0417164300", importedUntil: s.today().Add(-2 * day)}
-	s.bank.old = account{iban: "NL20INGB0001234567", importedUntil: s.today().Add(-2 * day)}
+	s.bank.main = account{name: "main", iban: "NL91ABNA0417164300", balance: s.currency.worth(500000), importedUntil: s.today().Add(-2 * day)}
+	s.bank.old = account{name: "old", iban: "NL20INGB0001234567", balance: s.currency.worth(30000), importedUntil: s.today().Add(-2 * day)}
 	s.applySettings()
 	s.MustCLI("registrar", "create", "house", "--house", "--name", "Front desk", "--email", "desk@nic.example", "--tld", "example")
 	s.applyPrices()
@@ -110,6 +129,7 @@ func newStory(t *testing.T, program string, seed uint64) *story {
 		s.people = append(s.people, s.newPerson(n))
 	}
 	s.people[agencyClients].ways = []string{"mistyped", "old account"}
+	s.people[agencyClients+1].ways = []string{"one reference"}
 	s.importHolders()
 	s.importStatement(&s.bank.main)
 	s.importStatement(&s.bank.old)
@@ -138,6 +158,7 @@ func (s *story) play() {
 		if s.backup == "" {
 			s.closeMonth()
 			s.happen()
+			s.tendLocks()
 		}
 		s.keepBooks()
 		switch {
@@ -153,10 +174,14 @@ func (s *story) play() {
 	s.audit()
 	s.auditRegistrar()
 	s.MustCLI("check")
-	for _, needed := range []string{"sold renew", "deletions", "waits for the books", "restores from a backup", "months closed"} {
+	s.t.Log(s.currency.code, s.counts)
+	s.requireEvents(eventsOfEachStory)
+}
+
+func (s *story) requireEvents(events []string) {
+	for _, needed := range events {
 		s.hold(s.counts[needed] > 0, "the story had no %s", needed)
 	}
-	s.t.Log(s.currency.code, s.counts)
 }
 
 // happen has each of the rarer things happen with its chance.

@@ -1,0 +1,199 @@
+package customers
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Payments that the bookkeeper assigns to the wrong customer, and takes back when their money has been spent.
+
+type mistake struct {
+	payment *entry
+	// holder got the money, for that request.
+	holder  *person
+	request string
+	madeOn  time.Time
+	// noticedOn is when the bookkeeper sees it, unless the payer or the bank tells her sooner.
+	noticedOn   time.Time
+	isTakenBack bool
+}
+
+// assignWrongly has the bookkeeper guess whose name an unclear payment for a renewal is for.
+func (s *story) assignWrongly() {
+	for _, e := range s.bank.entries {
+		isGuessed := e.state == "waiting" && e.mistake == nil && (e.isUnclear || e.text == textWithoutReference)
+		if !isGuessed || e.kind != "payment" || s.requests[e.request].Items[0].Operation != "renew" {
+			continue
+		}
+		if s.callsAbout(e) || s.isReturned(e) || !s.chance(50) {
+			continue
+		}
+		text := s.nameOfAnother(e.person)
+		m := &mistake{payment: e, holder: s.names[text].holder, madeOn: s.today(), noticedOn: s.today().Add(s.days(2, 50))}
+		e.mistake = m
+		s.decideOnPayment(e, "assign", object{"registrar": text})
+		m.request = e.bookedTo
+		m.holder.mistakes = append(m.holder.mistakes, m)
+		m.holder.newAmountOn = s.today()
+		r := s.request(m.request)
+		if s.requests[m.request] == nil && r.CreatedOn.Equal(s.today()) {
+			m.holder.orders[m.request] = s.today()
+		}
+		s.note("wrong assignments", e.id, e.amount, "of", e.person, "to", m.holder, text, m.request, r.Items)
+	}
+}
+
+// nameOfAnother returns a name of somebody else, mostly one that is due.
+func (s *story) nameOfAnother(payer *person) string {
+	var all, due []string
+	for _, text := range sortedKeys(s.names) {
+		n := s.names[text]
+		if n.holder == nil || n.holder == payer || n.isDeleted || s.mayBeInTransfer(n) {
+			continue
+		}
+		all = append(all, text)
+		if n.expires.Before(s.today().Add(45 * day)) {
+			due = append(due, text)
+		}
+	}
+	if len(due) > 0 && s.chance(70) {
+		return pick(s, due...)
+	}
+	return pick(s, all...)
+}
+
+func (s *story) isReturned(payment *entry) bool {
+	return slices.ContainsFunc(s.bank.entries, func(e *entry) bool { return e.returns == payment })
+}
+
+// takeBackMistakes lets the payments wait again whose mistake has come to light.
+func (s *story) takeBackMistakes() (hasTaken bool) {
+	for _, e := range s.bank.entries {
+		if e.state != "misassigned" {
+			continue
+		}
+		if s.today().Before(e.mistake.noticedOn) && !s.callsAbout(e) && !s.isReturned(e) {
+			continue
+		}
+		s.takeBack(e.mistake)
+		hasTaken = true
+	}
+	return hasTaken
+}
+
+func (s *story) takeBack(m *mistake) {
+	s.advance(time.Second) // a tick spends what has just come by card
+	preview := s.MustCLI("billing", "unassign", fmt.Sprint(m.payment.number), "--reason", "The wrong name", "--dry-run")
+	before := s.customer(m.holder)
+	unspent := s.unspentOn(m)
+	m.isTakenBack = true
+	m.payment.isUnclear = false
+	m.holder.newAmountOn = s.today()
+	s.decideOnPayment(m.payment, "unassign", object{"reason": "The wrong name"})
+	after := s.customer(m.holder)
+	debt := after.debtOf(m.request) - before.debtOf(m.request)
+	s.note("assignments taken back", m.payment.id, m.holder, m.request, "leaves a debt of", debt)
+	taken := before.money() - after.money()
+	s.hold(taken <= unspent, "taking %s back costs %v %d, and only %d of it were unspent", m.payment.id, m.holder, taken, unspent)
+	if debt == 0 {
+		return
+	}
+	s.counts["debts"]++
+	if s.counts["debts"]%2 == 0 {
+		s.cancelDebt(m, preview, before.debtOf(m.request))
+		return
+	}
+	s.note("debts left", m.holder, m.request)
+	if s.chance(30) {
+		s.later(s.days(1, 30), func() { s.payDebt(m) })
+	}
+}
+
+// unspentOn returns how much more has come for the request of a mistake than that has bought.
+func (s *story) unspentOn(m *mistake) amount {
+	var paid amount
+	for _, e := range s.bank.entries {
+		isHers := e.person == m.holder && e.state == "booked" && e.amount > 0
+		if isHers && (e.bookedTo == m.request || e.request == m.request || strings.Contains(e.text, m.request)) {
+			paid += e.amount
+		}
+		if e.state == "misassigned" && e.mistake.request == m.request {
+			paid += e.amount
+		}
+	}
+	return max(0, paid-priceOf(s.request(m.request).itemsThatAre("done")))
+}
+
+// cancelDebt issues the credit notes that the preview has named, which must leave only the debt that was there before.
+func (s *story) cancelDebt(m *mistake, preview string, earlierDebt amount) {
+	commands := regexp.MustCompile(`cadastre (billing credit .*) --reason`).FindAllStringSubmatch(preview, -1)
+	for _, command := range commands {
+		s.MustCLI(append(strings.Fields(command[1]), "--reason", "Payment assigned in error")...)
+	}
+	c := s.customer(m.holder)
+	s.hold(c.debtOf(m.request) <= earlierDebt, "%v still owes %d for %s after the advice of the preview:\n%s", m.holder, c.debtOf(m.request), m.request, preview)
+	s.note("debts cancelled", m.holder, m.request)
+	for _, a := range c.Accounts {
+		if a.Refund > 0 {
+			s.payOut(a.Request, a.Refund)
+		}
+	}
+}
+
+// payDebt has the wrong holder pay for the year that she has got.
+func (s *story) payDebt(m *mistake) {
+	r := s.request(m.request)
+	if r.Due == 0 || len(r.itemsThatAre("open")) > 0 {
+		return
+	}
+	if s.requests[m.request] == nil {
+		s.requests[m.request] = r
+	}
+	s.addEntry(&entry{kind: "payment", person: m.holder, amount: r.Due, text: m.request, request: m.request})
+	s.note("debts paid", m.holder, m.request)
+}
+
+func (s *story) customer(p *person) customer {
+	return get[customer](s.node, fmt.Sprint("/customers/", p.customer))
+}
+
+// auditDebts returns a person's debts by request. Each must come from an assignment that was taken back, and
+// together they must be for something that she has got and not paid for.
+func (s *story) auditDebts(p *person) map[string]amount {
+	if len(p.mistakes) == 0 {
+		return nil
+	}
+	debts := map[string]amount{}
+	var owed amount
+	for _, d := range s.customer(p).Debts {
+		var takenBack amount
+		for _, m := range p.mistakes {
+			if m.isTakenBack && m.request == d.Request {
+				takenBack += m.payment.amount
+			}
+		}
+		s.hold(d.Amount <= takenBack, "%v owes %d for %s, from which staff took back %d", p, d.Amount, d.Request, takenBack)
+		debts[d.Request] = d.Amount
+		owed += d.Amount
+	}
+	since := p.mistakes[0].madeOn
+	got := priceOf(s.unpaidSales(p, since))
+	for _, e := range s.bank.entries {
+		if e.person == p && e.amount < 0 && (!e.day.Before(since) || !e.bookedOn.Before(since)) {
+			got -= e.amount
+		}
+	}
+	s.hold(owed <= got, "%v is asked for %v, and has paid in full for all but %d of what she has got", p, debts, got)
+	return debts
+}
+
+// hasPaidEarlierYear reports whether the payment of a wish went to the debt for an earlier year of the same name,
+// as it does if it has only that name or the reference of that year.
+func (s *story) hasPaidEarlierYear(p *person, w *wish) bool {
+	earlier := w.payment.bookedTo
+	hadDebt := slices.ContainsFunc(p.mistakes, func(m *mistake) bool { return m.isTakenBack && m.request == earlier })
+	return hadDebt && earlier != w.request && shareName(s.sold[earlier], w.items)
+}
