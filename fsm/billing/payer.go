@@ -15,8 +15,8 @@ type Customers interface {
 	// CountPayment adds a payment that is about to be posted to the account of its request's customer.
 	// isUndoing is set if it undoes another.
 	CountPayment(ctx *core.Context, row *store.LedgerRow, quoted Quoted, isUndoing bool)
-	// RequestFor returns the reference of the request that money for a name goes to: one with a debt for it,
-	// or else an open one, which may be new.
+	// RequestFor returns the reference of the request that money for a name goes to: its open one, or
+	// one with a debt for it, or else a new one.
 	RequestFor(ctx *core.Context, name registry.DomainName) (string, error)
 	// Credit completes and issues the credit note for a customer's invoice, and the row that books it.
 	Credit(ctx *core.Context, books *store.Books, invoice, note *store.Invoice, row *store.LedgerRow) error

@@ -86,12 +86,8 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted bi
 		return
 	case isUndoing:
 	case amount.IsPositive():
-		amount = payDebts(ctx, p, quoted, amount)
-		if amount.IsPositive() {
-			rest := *row
-			rest.Amount = amount
-			markWanted(ctx, p, quoted, &rest)
-		}
+		asked := markWanted(ctx, p, quoted, row)
+		amount = amount.Minus(payDebts(ctx, p, quoted, amount.Minus(asked)))
 		p, _ = ctx.Tx().PaymentRequest(row.Request)
 	default: // a repayment
 		change.Refund = money.Max(amount, ctx.Tx().MoneyOf(p).Refund.Neg())
@@ -102,12 +98,13 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted bi
 }
 
 // markWanted marks the names of a paid request, and of the others of its account that the payment quotes.
-// A part of the amount that staff have assigned to one name marks only that.
-func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, payment *store.LedgerRow) {
+// A part of the amount that staff have assigned to one name marks only that, as does money for a name's debt.
+// It returns what was asked for those names.
+func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, payment *store.LedgerRow) (asked money.Amount) {
 	amount := billing.PaidIn(payment)
+	isForOneName := quoted.Name != "" && (amount.Less(money.Of(paid.AskedMinor)) || paid.DebtMinor > 0 && isSoldBy(paid, quoted.Name))
 	var requests []*registry.PaymentRequest
 	var wanted []*registry.PaymentItem
-	var asked money.Amount
 	prices := map[string]money.Amount{}
 	for _, reference := range append([]string{paid.Reference}, quoted.References...) {
 		old, found := ctx.Tx().PaymentRequest(reference)
@@ -116,7 +113,7 @@ func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing
 		}
 		reopenOrder(ctx, old, payment)
 		eachPresentItem(ctx, old, func(p *registry.PaymentRequest, name registry.DomainName) {
-			if quoted.Name != "" && quoted.Name != name && amount.Less(money.Of(paid.AskedMinor)) {
+			if isForOneName && quoted.Name != name {
 				return
 			}
 			at := slices.IndexFunc(requests, func(known *registry.PaymentRequest) bool { return known.Reference == p.Reference })
@@ -143,6 +140,7 @@ func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing
 		p.HasNewPayment = true
 		ctx.Tx().PutPaymentRequest(p)
 	}
+	return asked
 }
 
 // eachPresentItem calls fn for those names of a request of any year that are still its customer's,

@@ -11,8 +11,8 @@ import (
 )
 
 // When staff take back an assignment whose money is spent, the holder has got something that she never
-// paid for. That debt stays with the request, apart from her credit. Only money for that request or a
-// credit note settles it, so the mistake cannot cost her another name.
+// paid for. That debt stays with the request, apart from her credit. Only a credit note settles it, or money
+// for that request which no open name needs, so the mistake cannot cost her another name.
 
 // addDebt changes the debt of a request. The caller writes the request.
 func addDebt(ctx *core.Context, p *registry.PaymentRequest, kind store.LedgerKind, amount money.Amount) {
@@ -24,18 +24,12 @@ func addDebt(ctx *core.Context, p *registry.PaymentRequest, kind store.LedgerKin
 // makes the rest a debt. The reversal is about to be posted. The caller writes the request.
 func takeBackAssignment(ctx *core.Context, p *registry.PaymentRequest, reversal *store.LedgerRow) {
 	tx := ctx.Read()
-	amount := reversal.Amount
 	payment, _ := tx.LedgerRow(reversal.Undoes) // a share has its row
 	left := leftOf(tx, p, payment)
-	addDebt(ctx, p, store.LedgerCustomerPayment, amount.Minus(left))
+	addDebt(ctx, p, store.LedgerCustomerPayment, payment.Amount.Minus(left))
 	book(ctx, p, store.LedgerCustomerPayment, store.CustomerMoney{Credit: left.Neg()})
 	cancelDebts(ctx, p)
-
-	ownMoney := amount.Neg()
-	for _, row := range tx.RequestPayments(p.Reference) {
-		ownMoney = ownMoney.Plus(billing.PaidIn(row))
-	}
-	if !ownMoney.IsPositive() {
+	if !paidBeside(tx, p, payment).IsPositive() {
 		forgetQuotes(p)
 	}
 }
@@ -45,38 +39,52 @@ func DebtWithout(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.Le
 	return payment.Amount.Minus(leftOf(tx, p, payment)).Minus(tx.MoneyOf(p).Refund).AtLeastZero()
 }
 
-// leftOf returns how much of a payment can be taken from the customer's credit again.
+// leftOf returns how much of a payment can be taken from the customer's credit again: what nothing can have
+// spent, or else what its request still has beside her own money for open names.
 func leftOf(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
-	return money.Min(unspentOf(tx, p, payment), creditBesideOtherNames(tx, p))
-}
-
-// unspentOf returns how much of a payment its request has not spent, or has got again from others.
-func unspentOf(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
 	account := store.CreditAccount(p.CustomerNumber)
-	unspent := payment.Amount
+	untouched, withRequest := payment.Amount, payment.Amount
 	for _, row := range tx.AccountRowsSince(account, payment.At) {
-		switch {
-		case row.Request != p.Reference || row.Number < payment.Number:
-		case row.To == account:
-			unspent = unspent.Plus(row.Amount)
-		default:
-			unspent = unspent.Minus(row.Amount)
+		if row.Number < payment.Number || row.Currency != p.Currency {
+			continue
+		}
+		change := row.Amount
+		if row.From == account {
+			change = change.Neg()
+			untouched = untouched.Plus(change)
+		}
+		if row.Request == p.Reference {
+			withRequest = withRequest.Plus(change)
 		}
 	}
-	return money.Min(unspent, payment.Amount).AtLeastZero()
+	credit := tx.MoneyOf(p).Credit
+	free := credit.Minus(paidTowardsOpenNames(tx, p, payment))
+	left := money.Max(money.Min(untouched, credit), money.Min(withRequest, free))
+	return money.Min(left, payment.Amount).AtLeastZero()
 }
 
-// creditBesideOtherNames returns the customer's credit without what she has paid towards names that the
-// request does not have.
-func creditBesideOtherNames(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount {
-	credit := tx.MoneyOf(p).Credit
+// paidTowardsOpenNames returns the credit that waits for quoted names, and that a payment to p has not brought.
+func paidTowardsOpenNames(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
+	var inside, outside money.Amount
 	for _, l := range spendingFor(tx, p).lines {
-		isOther := !slices.ContainsFunc(p.Items, func(item registry.PaymentItem) bool { return item.Name == l.Name })
-		if isOther && l.Want >= registry.WantQuoted {
-			credit = credit.Minus(l.share)
+		switch {
+		case l.Want < registry.WantQuoted:
+		case l.request.Reference == p.Reference:
+			inside = inside.Plus(l.share)
+		default:
+			outside = outside.Plus(l.share)
 		}
 	}
-	return credit.AtLeastZero()
+	return outside.Plus(money.Min(inside, paidBeside(tx, p, payment)).AtLeastZero())
+}
+
+// paidBeside returns the sum of a request's other payments.
+func paidBeside(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
+	sum := payment.Amount.Neg()
+	for _, row := range tx.RequestPayments(p.Reference) {
+		sum = sum.Plus(billing.PaidIn(row))
+	}
+	return sum
 }
 
 // forgetQuotes makes the open names of a request as wanted as they were before any payment.
@@ -92,40 +100,22 @@ func forgetQuotes(p *registry.PaymentRequest) {
 	}
 }
 
-// payDebts gives a payment to the debts of the requests that it quotes, as far as the open names of
-// those do not need it. It writes the requests, and returns what is left of the payment.
-func payDebts(ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, amount money.Amount) money.Amount {
-	tx := ctx.Read()
-	var debtors, open []*registry.PaymentRequest
-	references := append([]string{paid.Reference}, quoted.References...)
-	for n, reference := range references {
-		p, found := tx.PaymentRequest(reference)
-		if !found || p.CustomerNumber != paid.CustomerNumber || p.Currency != paid.Currency || slices.Contains(references[:n], reference) {
+// payDebts gives the debts of the requests that a payment quotes the part of it that no open name needs.
+// It writes those requests, and returns how much it has used.
+func payDebts(ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, spare money.Amount) (used money.Amount) {
+	for _, reference := range append([]string{paid.Reference}, quoted.References...) {
+		p, found := ctx.Tx().PaymentRequest(reference)
+		if !found || p.CustomerNumber != paid.CustomerNumber || p.Currency != paid.Currency {
 			continue
 		}
-		if p.DebtMinor > 0 {
-			debtors = append(debtors, p)
-		}
-		if p.Has(registry.ItemOpen) && !isSoldBy(p, quoted.Name) {
-			open = append(open, p)
-		}
-	}
-	if len(debtors) == 0 {
-		return amount
-	}
-	var needed money.Amount
-	for _, p := range open {
-		if standing := StandingOf(tx, p); len(standing.Items) > 0 {
-			needed = needed.Plus(standing.Due)
+		part := money.Min(money.Of(p.DebtMinor), spare.Minus(used))
+		if part.IsPositive() {
+			addDebt(ctx, p, store.LedgerCustomerPayment, part.Neg())
+			used = used.Plus(part)
+			checkSoon(ctx, p)
 		}
 	}
-	for _, p := range debtors {
-		part := money.Min(money.Of(p.DebtMinor), amount.Minus(needed).AtLeastZero())
-		addDebt(ctx, p, store.LedgerCustomerPayment, part.Neg())
-		amount = amount.Minus(part)
-		checkSoon(ctx, p)
-	}
-	return amount
+	return used
 }
 
 // cancelDebts settles debts with what is to be paid back, first that of p. The caller writes p.
@@ -157,9 +147,6 @@ func requestOwedFor(tx *store.ReadTx, d *registry.Domain) *registry.PaymentReque
 		if isSoldBy(p, d.Name) {
 			return p
 		}
-	}
-	if OpenRequestOf(tx, d) != nil { // what the bank has taken back is paid first by any request
-		return nil
 	}
 	for _, p := range tx.PaymentRequests(store.RequestsWithMoneyOf(customer), maxOpenRequests) {
 		if isSoldBy(p, d.Name) && tx.MoneyOf(p).Credit.IsNegative() {

@@ -141,3 +141,73 @@ func TestShareByNameGoesToADebtOfLevel9(t *testing.T) {
 		t.Errorf("%s asks for another year", order)
 	}
 }
+
+// sharedShop has drop.example and keep.example in one request, and payment 1 has wrongly renewed the first.
+func sharedShop(t *testing.T) (s shop, request string) {
+	s = newShop(t, "drop", "keep")
+	s.goTo("2026-12-11")
+	s.imports(arrived("2026-11-20", 1210))
+	request = s.requestFor("keep")
+	logtest.Check(t, s.decides(`"registrar": "drop.example"`))
+	s.wantName("drop", "2028")
+	return s, request
+}
+
+func TestMistakeTakesNoMoneyForAnotherNameOfItsRequest(t *testing.T) {
+	const bar = `"name": "keep.example", %q: ["serverRenewProhibited"]`
+	for name, play := range map[string]func(s shop, request string, takeBack func()){
+		"she pays afterwards": func(s shop, request string, takeBack func()) {
+			takeBack()
+			s.pays(1210, request)
+		},
+		"she has paid a part": func(s shop, request string, takeBack func()) {
+			s.pays(1100, request)
+			takeBack()
+			s.pays(110, request)
+		},
+		"a status holds her order": func(s shop, request string, takeBack func()) {
+			logtest.Check(s.T, s.staff("domain_server_update", bar, "add_statuses"))
+			s.pays(1210, request)
+			takeBack()
+			logtest.Check(s.T, s.staff("domain_server_update", bar, "remove_statuses"))
+		},
+		"it is booked after the deletion": func(s shop, request string, takeBack func()) {
+			takeBack()
+			s.goTo("2027-01-10", "2027-01-30", "2027-02-10")
+			s.wantName("keep", "deleted")
+			s.paidOn(inTime, 1210, request)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, request := sharedShop(t)
+			play(s, request, func() { logtest.Check(t, s.decides(`"take_back": true`)) })
+			s.wantName("keep", "2028")
+			s.View(func(tx *store.ReadTx) {
+				p, _ := tx.PaymentRequest(request)
+				if p.DebtMinor != 1210 {
+					t.Errorf("the debt is %d, want 1210", p.DebtMinor)
+				}
+			})
+		})
+	}
+}
+
+func TestShareByNameGoesToTheRenewalThatIsDue(t *testing.T) {
+	for _, day := range []string{"2027-09-01", "2027-12-15"} { // before and after she is asked
+		s, request := sharedShop(t)
+		logtest.Check(t, s.decides(`"take_back": true`))
+		s.pays(1210, request)
+		s.goTo(day)
+		s.imports(arrived(day, 1210))
+		logtest.Check(t, s.staff("billing_decide", `"number": 3, "amount_minor": 1210, "registrar": "keep.example"`))
+		s.wantName("keep", "2029")
+	}
+}
+
+func TestShareByNamePaysItsDebtBesideAnOpenName(t *testing.T) {
+	s, request := sharedShop(t)
+	logtest.Check(t, s.decides(`"take_back": true`))
+	logtest.Check(t, s.decides(`"registrar": "drop.example"`))
+	s.wantName("keep", "2027")
+	s.wantRequest(request, "unpaid due 12.10 left 0.00, 10.00+2.10")
+}

@@ -21,7 +21,8 @@ func noteOf(d *registry.Domain) string {
 	return d.ExpiresAt.UTC().Format(time.DateOnly) + " " + string(d.Name)
 }
 
-func awaitsHolder(tx *store.ReadTx, d *registry.Domain) bool {
+// AwaitsHolder reports whether a name, which may be nil, waits for staff once it has expired.
+func AwaitsHolder(tx *store.ReadTx, d *registry.Domain) bool {
 	if d == nil || d.Registrant != "" || d.Phase != registry.PhaseNone {
 		return false
 	}
@@ -37,7 +38,7 @@ func noteMissingHolder(ctx *core.Context, old, next *registry.Domain) {
 			ctx.Tx().EndTask(store.TaskNoHolder, noteOf(old))
 		}
 	}
-	if awaitsHolder(ctx.Read(), next) {
+	if AwaitsHolder(ctx.Read(), next) {
 		ctx.Tx().PutTask(store.TaskNoHolder, noteOf(next), "")
 	}
 }
@@ -52,7 +53,7 @@ func NamesWithoutHolder(tx *store.ReadTx, limit int) (names []*registry.Domain) 
 			return false
 		}
 		d, found := tx.Domain(registry.DomainName(name))
-		if found && noteOf(d) == note.Subject && awaitsHolder(tx, d) { // the policy may have changed since
+		if found && noteOf(d) == note.Subject && AwaitsHolder(tx, d) { // the policy may have changed since
 			names = append(names, d)
 		}
 		return len(names) < limit

@@ -155,10 +155,10 @@ func billingRequest(ctx *core.Context, c *fsmpb.BillingRequest) (*fsmpb.Result, 
 	return requestRenewal(ctx, c, "")
 }
 
-// RequestPaidByName returns the request that gets money which staff assign to a name: first one with a debt
-// for it. It is nil if the money would order a year.
+// RequestPaidByName returns the request that gets money which staff assign to a name: its open one, or else
+// one with a debt for it. It is nil if the money would order a year.
 func RequestPaidByName(tx *store.ReadTx, d *registry.Domain) *registry.PaymentRequest {
-	return cmp.Or(requestOwedFor(tx, d), OpenRequestOf(tx, d))
+	return cmp.Or(OpenRequestOf(tx, d), requestOwedFor(tx, d))
 }
 
 // RequestFor implements billing.Customers.

@@ -63,15 +63,15 @@ func TestNameThatWasPaidAtLevel9ReturnsWithTheLevel(t *testing.T) {
 
 func TestTimelyPaymentWaitsForAStatusToGo(t *testing.T) {
 	const one = `"name": "one.example"`
-	for name, verbs := range map[string][4]string{
-		"registry lock": {"domain_lock", one, "domain_unlock", one},
+	for name, verbs := range map[string][5]string{
+		"registry lock": {"domain_lock", one, "domain_unlock", one, "serverUpdateProhibited"},
 		"no update": {
 			"domain_server_update", one + `, "add_statuses": ["serverUpdateProhibited"]`,
-			"domain_server_update", one + `, "remove_statuses": ["serverUpdateProhibited"]`,
+			"domain_server_update", one + `, "remove_statuses": ["serverUpdateProhibited"]`, "serverUpdateProhibited",
 		},
 		"no renewal": {
 			"domain_server_update", one + `, "add_statuses": ["serverRenewProhibited"]`,
-			"domain_server_update", one + `, "remove_statuses": ["serverRenewProhibited"]`,
+			"domain_server_update", one + `, "remove_statuses": ["serverRenewProhibited"]`, "serverRenewProhibited",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -82,7 +82,7 @@ func TestTimelyPaymentWaitsForAStatusToGo(t *testing.T) {
 			restore := s.requestFor("one")
 			s.wantRequest(restore, "paid due 0.00 left 0.00")
 			s.wantHeld("one.example is out of the DNS, and stays in redemption. " +
-				"It is paid, but the rules refuse the order (" + registry.CodeStatusProhibits.Error() + "). Remove the cause.")
+				"It is paid, but the rules refuse the order while it has " + verbs[4] + ". Lift that status, or the lock that sets it.")
 			s.goTo("2027-03-02", "2027-04-01", "2027-06-01")
 			s.wantRestorable(true)
 			s.wantNeglected(map[string]int{"a paid order that is refused": 1})

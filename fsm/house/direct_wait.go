@@ -37,6 +37,8 @@ type Wait struct {
 	Payment uint64
 	// Refusal is why the rules refuse the order, although the money is there.
 	Refusal registry.Code
+	// Bar is the status that forbids the order, if one does.
+	Bar registry.Status
 }
 
 // HasReason reports whether anything is left to wait for.
@@ -107,6 +109,7 @@ func WaitsOf(tx *store.ReadTx, p *registry.PaymentRequest) (waits []Wait) {
 		if !w.HasReason() && !l.LastDay.IsZero() {
 			w = waitOf(tx, p, d, l.LastDay, s.affordable(l.Name))
 		}
+		w.Bar = RenewalBar(d)
 		if w.HasReason() {
 			waits = append(waits, w)
 		}

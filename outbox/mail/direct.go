@@ -19,7 +19,7 @@ type Payment struct {
 	Covered string
 	// Owed is what is asked beyond the price, because the bank took back an earlier payment.
 	Owed string
-	// IsMistake is set if the names are owed because staff had assigned a wrong payment to them.
+	// IsMistake is set while the request has a debt because staff had assigned a wrong payment to it.
 	IsMistake bool
 	Names     []BilledName
 }

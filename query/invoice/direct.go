@@ -28,8 +28,10 @@ type Bill struct {
 	Payee, IBAN, BIC string
 	// Link leads to the payment provider, and Note is the TLD's own line about paying. Each may be empty.
 	Link, Note string
-	// IsDebt is set if what was paid for the items was taken back: by staff if IsMistake is set, or else by the bank.
-	IsDebt, IsMistake bool
+	// IsDebt is set if what was paid for the items was taken back.
+	IsDebt bool
+	// IsMistake is set while the request has a debt because staff had assigned a wrong payment to it.
+	IsMistake bool
 	// Calendar is that of the books, which gives the days of its PDF.
 	Calendar registry.Calendar
 }
@@ -46,8 +48,8 @@ func BillOf(tx *store.ReadTx, p *registry.PaymentRequest) *Bill {
 	if application, found := tx.PortalRequest(p.Application); found {
 		b.PayBy = cmp.Or(p.Items[0].LastDay, application.EndsAt) // waiting for the books gives her no more time
 	}
+	b.IsMistake = p.DebtMinor > 0
 	if b.IsDebt = len(b.Items) == 0 && b.Due.IsPositive(); b.IsDebt {
-		b.IsMistake = p.DebtMinor > 0
 		b.PayBy, b.Price = house.DebtDueAt(tx, p), money.Max(b.Due, money.Of(p.SumMinor(registry.ItemDone)))
 		b.Items = slices.DeleteFunc(slices.Clone(p.Items), func(i registry.PaymentItem) bool { return i.State != registry.ItemDone && p.Has(registry.ItemDone) })
 	}

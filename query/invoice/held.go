@@ -39,6 +39,8 @@ func HeldNamesOf(tx *store.ReadTx, p *registry.PaymentRequest) (held []UnpaidNam
 		h.InRedemption = w.IsFinal
 		h.IsPaid = w.Refusal != 0
 		switch {
+		case w.Refusal != 0 && w.Bar != "":
+			h.ToDo = "It is paid, but the rules refuse the order while it has " + string(w.Bar) + ". Lift that status, or the lock that sets it."
 		case w.Refusal != 0:
 			h.ToDo = "It is paid, but the rules refuse the order (" + w.Refusal.Error() + "). Remove the cause."
 		case w.Payment != 0:
