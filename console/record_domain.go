@@ -10,6 +10,7 @@ import (
 
 	"cadastre/admin/diagnose"
 	"cadastre/fsm/core"
+	"cadastre/fsm/house"
 	"cadastre/query/namestate"
 	"cadastre/registry"
 )
@@ -256,7 +257,7 @@ func (p *recordPage) offerDomainActions() {
 		}
 		if !d.Statuses.Has(registry.StatusServerUpdateProhibited) {
 			first, further = append(first, own("Change", "update")), append(further, own("Make a transfer code", "code"))
-			if p.v.isStaff() && d.Registrant != "" {
+			if p.v.isStaff() && (d.Registrant != "" || house.AwaitsHolder(p.tx, d)) {
 				first = append(first, own(newHolderTitle, "give"))
 			}
 		}

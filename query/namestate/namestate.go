@@ -70,6 +70,8 @@ func InZone(tx *store.ReadTx, d *registry.Domain, zone *time.Location) (all []St
 		add(Transfer, TransferText(tx, d.Transfer, zone))
 	}
 	switch {
+	case IsExpired(d) && house.AwaitsHolder(tx, d):
+		add(Expired, "Expired; kept until staff give it a holder, renew it or delete it")
 	case IsExpired(d):
 		all = append(all, withLastDay(tx, d, zone, State{Kind: Expired, ForStaff: "Expired"}, "renewed"))
 	case !d.HasNameServers():
