@@ -326,8 +326,9 @@ LATER_YEARS ?= 1 5
 LATER_DIR := bin/_later
 # It leaves out the tests that depend on the clock of a program that is not built from this module, such as a resolver or a TLS client,
 OTHER_CLOCK_TESTS := GnuPG MessageWithoutIntegrityPacket ToolsAgree $(addprefix Story, \
-  APIGeneratedClient BeforeAChange BehindNginx CertificateInBrowser ForeignClientRestoresADomain ForeignClients ImportZone \
-  KnotPassesARollover KnotRollsByItself KnotSigns OfTheSenderThatWasDownAtMidnight OperationsDocument/staff Parking \
+  APIGeneratedClient BeforeAChange BehindNginx CertificateInBrowser ChainsChangeUnderSignatures \
+  ForeignClientRestoresADomain ForeignClients ImportZone KnotPassesARollover KnotRollsByItself KnotSigns \
+  OfTheSenderThatWasDownAtMidnight OperationsDocument/staff Parking \
   PortalTakesPastedValues ProductionPage RealChildren RecoveryOverSFTP RollbackAndNewServers SecondariesFollow \
   SecondariesFollowAMovedZone SecondariesFollowARestoredZone SetupAppliesTheFile SetupByFlags UnboundValidates ZonemasterAgrees)
 # and those that depend on the dates that the kernel gives to files. All are whole names without the prefix Test.
