@@ -130,10 +130,13 @@ type registration struct {
 	restoreFee, restoreRenewal int64
 	request                    *request
 	// offers are what its holders were asked to pay, and hasLapsed is set if its last deletion was by expiry.
-	offers         []retailOffer
-	hasLapsed      bool
-	lapsedAt       time.Time
-	failed         failedTransfer
+	offers    []retailOffer
+	hasLapsed bool
+	lapsedAt  time.Time
+	failed    failedTransfer
+	// paidRestore is the request whose restore was paid in full when a person last acted.
+	paidRestore string
+
 	isPurgeOrdered bool
 	isOnlyImported bool
 	servers        []power
@@ -238,7 +241,7 @@ func (b *books) judge(e *event) {
 	b.drops(e)
 	b.money(e)
 	b.directSales(e)
-	b.noteAskedRestores(e)
+	b.notePeoplesChoices(e)
 	b.paidNames(e)
 	b.secrets(e)
 	for _, t := range e.touched {

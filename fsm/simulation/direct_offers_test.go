@@ -173,9 +173,10 @@ func (b *books) lapsedAfterWaiting(e *event, d *registry.Domain) {
 		return
 	}
 	b.require(e, isWarned, directSales, "%s was deleted, and its holder was not asked a week before", d.Name)
-	over := -b.names[d.ROID].periods[toRenew].left
+	renewal := b.names[d.ROID].periods[toRenew]
+	over := -renewal.left
 	isKnown := slices.ContainsFunc(e.tx.AllBankBalances(), func(day store.BankBalances) bool {
-		return day.Currency == currency && day.Day.After(e.tx.Calendar().Day(e.is.now.Add(-over)))
+		return day.Currency == currency && day.Day.After(e.tx.Calendar().Day(renewal.endsAt))
 	})
 	b.require(e, isKnown || over >= 14*day, directSales, "%s was deleted %v after its deadline, and no statement reaches past that", d.Name, over)
 }

@@ -82,14 +82,16 @@ func (b *books) noteFailedTransfer(e *event, r *registration, t *touch) {
 type restoreOffer struct {
 	request *registry.PaymentRequest
 	item    registry.PaymentItem
-	// free is her credit that no other quoted name needs. lastPaidOn is the bank's day of her last payment.
-	free       money.Amount
+	// free is the part of her credit that no other quoted name needs.
+	credit, free money.Amount
+	// lastPaidOn is the bank's day of her last payment.
 	lastPaidOn time.Time
 }
 
 func (e *event) restoreOfferFor(d *registry.Domain) (offer restoreOffer, found bool) {
 	customer, currency := e.tx.CustomerOf(d.Registrant), e.is.policyOf(d.Name).Currency
-	offer.free = e.tx.AccountBalance(store.CreditAccount(customer), currency)
+	offer.credit = e.tx.AccountBalance(store.CreditAccount(customer), currency)
+	offer.free = offer.credit
 	for _, p := range e.tx.PaymentRequests(store.RequestsOfCustomer(customer), math.MaxInt) {
 		for _, item := range p.Items {
 			switch {
@@ -144,10 +146,12 @@ func (b *books) paidNames(e *event) {
 			continue
 		}
 		offer, found := e.restoreOfferFor(d)
+		price, fee := money.Of(offer.item.GrossMinor), money.Of(offer.item.FeeMinor)
+		hasLostMoney := found && r.paidRestore == offer.request.Reference && offer.credit.Less(price)
+		b.require(e, !hasLostMoney, paidNames, "time has spent the money for %s on other names", d.Name)
 		if !found || !offer.free.IsPositive() {
 			continue
 		}
-		price, fee := money.Of(offer.item.GrossMinor), money.Of(offer.item.FeeMinor)
 		isTimely := offer.lastPaidOn.Before(e.tx.Calendar().Day(r.lapsedAt)) && !offer.free.Less(r.dearestRenewal(d, price.Minus(fee)))
 		b.require(e, !isTimely || fee.IsZero(), paidNames, "%s was paid in time, and its holder is asked for a fee", d.Name)
 
@@ -182,10 +186,23 @@ func (b *books) restoreSold(e *event, row *store.LedgerRow) {
 	b.require(e, !arrived.Less(row.Amount), paidNames, "older credit has paid the fee for %s unasked", row.Object)
 }
 
-// noteAskedRestores remembers the requests that a person has ordered, or that a payment has quoted.
-func (b *books) noteAskedRestores(e *event) {
-	if e.verb == "tick" {
+// notePeoplesChoices remembers the requests that a person has ordered, or that a payment has quoted, and
+// the restores that are paid in full.
+func (b *books) notePeoplesChoices(e *event) {
+	if e.verb == "tick" || e.verb == "clock_set" {
 		return
+	}
+	for _, d := range e.is.domains.rows {
+		r := b.names[d.ROID]
+		r.paidRestore = ""
+		if d.Phase != registry.PhaseRedemption || !e.keepsNames() {
+			continue
+		}
+		offer, found := e.restoreOfferFor(d)
+		isPaid := offer.item.Want == registry.WantPaid && !offer.free.Less(money.Of(offer.item.GrossMinor))
+		if found && isPaid && !offer.item.IsReleased {
+			r.paidRestore = offer.request.Reference
+		}
 	}
 	e.tx.EachPaymentRequest(store.OpenRequests, func(p *registry.PaymentRequest) bool {
 		if slices.ContainsFunc(p.Items, func(item registry.PaymentItem) bool { return item.Want != registry.WantUnknown }) {

@@ -12,6 +12,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	fsmhouse "cadastre/fsm/house"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -41,7 +42,7 @@ func (g *dice) makeLastDays() {
 		Seller: &fsmpb.BillingParty{Name: "Registry", Country: "NL", TaxNumber: "NL000099998B57", RegistrationNumber: "1"},
 		Tax:    &fsmpb.BillingTax{Category: "S", Rate: 2100}, NumberPrefix: "A-",
 	})
-	for n := range 2 {
+	for n := range 3 {
 		c := g.newContact()
 		c.Id, c.Roid, c.Email = fmt.Sprint("con-", n), "X", fmt.Sprintf("holder%d@mail.example", n)
 		add(actorOf(house), "contact_create", c)
@@ -105,15 +106,17 @@ func lastDaysGenerators() []generator {
 			func(_ *dice, d *registry.Domain) proto.Message {
 				return &fsmpb.DomainTransferReject{Name: string(d.Name)}
 			}),
-		aboutAnyName("domain_server_update", 3, support, isDeletedAtHouse, asRoot(func(_ *dice, d *registry.Domain) proto.Message {
-			if d.Statuses.Has(bar) {
+		aboutAnyName("domain_server_update", 3, support, isDeletedAtHouse, asRoot(func(g *dice, d *registry.Domain) proto.Message {
+			if d.Statuses.Has(bar) && g.oneIn(6) {
 				return &fsmpb.DomainServerUpdate{Name: string(d.Name), RemoveStatuses: []string{string(bar)}}
+			}
+			if payment := g.paymentNear(d); payment != nil && !d.Statuses.Has(bar) {
+				g.planned = append(g.planned, command(operator(root), payment, "billing_book"))
 			}
 			return &fsmpb.DomainServerUpdate{Name: string(d.Name), AddStatuses: []string{string(bar)}}
 		})),
-		aboutAnyName("domain_server_set", 2, support, isDeletedAtHouse, asRoot(func(g *dice, d *registry.Domain) proto.Message {
-			return &fsmpb.DomainServerSet{Name: string(d.Name), Registrant: new(g.contactOf(house))}
-		})),
+		aboutAnyName("domain_server_set", 8, support, isDeletedAtHouse, asRoot((*dice).giveToHolderWithCredit)),
+		{"object_import", "", 1, byStaff(registry.KeeperRole), (*dice).importInArrears},
 		aboutAnyName("billing_book", 3, finance, isDeletedAtHouse, asRoot((*dice).paymentNear)),
 		{"billing_import", "", 6, finance, func(g *dice) proto.Message {
 			g.actor = operator(root)
@@ -135,7 +138,34 @@ func (g *dice) nameToLose() proto.Message {
 	return c
 }
 
-// paymentNear pays for a deleted name: its renewal in time, or today the price of one or two restores.
+// importInArrears brings a name that its former registry has kept for over a year without payment.
+func (g *dice) importInArrears() proto.Message {
+	g.actor = operator(root)
+	const name = "old.one"
+	if g.domain(name) != nil {
+		return nil
+	}
+	return &fsmpb.ObjectImport{Objects: []*fsmpb.ImportedObject{{
+		Kind: uint32(registry.KindDomain), Key: name, Roid: fmt.Sprintf("D%d-OLD", g.number), Sponsor: string(house),
+		Domain:      &fsmpb.DomainCreate{Registrant: g.contactOf(house)},
+		CreatedAtMs: g.now.AddDate(-3, 0, 0).UnixMilli(), ExpiresAtMs: g.now.AddDate(0, -19, 0).UnixMilli(),
+	}}}
+}
+
+// giveToHolderWithCredit chooses one who had paid before today, so that her money is older than the new offer.
+func (g *dice) giveToHolderWithCredit(d *registry.Domain) (command proto.Message) {
+	g.w.view(func(tx *store.ReadTx) {
+		for _, p := range tx.PaymentRequests(store.RequestsWithMoney, 10) {
+			hasEnough := tx.MoneyOf(p).Credit.Greater(money.Of(5000))
+			if hasEnough && p.Contact != d.Registrant && p.AskedAt.Before(g.now.Add(-day)) {
+				command = &fsmpb.DomainServerSet{Name: string(d.Name), Registrant: new(string(p.Contact))}
+			}
+		}
+	})
+	return command
+}
+
+// paymentNear pays for a deleted name: its renewal in time, or today the price of some restores.
 func (g *dice) paymentNear(d *registry.Domain) proto.Message {
 	var p *registry.PaymentRequest
 	g.w.view(func(tx *store.ReadTx) { p = fsmhouse.OpenRequestOf(tx, d) })
@@ -144,7 +174,7 @@ func (g *dice) paymentNear(d *registry.Domain) proto.Message {
 	}
 	price := p.Items[0].GrossMinor
 	c := &fsmpb.BillingBook{Registrar: p.Reference, Kind: billing.BookPayment, Reference: g.unique("card-")}
-	c.AmountMinor = pick(g, price, registry.Times(price, 2), 100)
+	c.AmountMinor = pick(g, price, registry.Times(price, 2), registry.Times(price, 8), 100)
 	if g.oneIn(2) {
 		c.AmountMinor, c.BookedOn = 1500, d.ExpiresAt.Format(time.DateOnly)
 	}

@@ -30,6 +30,8 @@ type period struct {
 	left, most time.Duration
 	// askedAt is when the holder was last asked to pay for the name, if she is a direct customer.
 	askedAt time.Time
+	// endsAt is when left reaches zero, or did. An outage after that does not move it.
+	endsAt time.Time
 }
 
 // mostOverdue is by how much a period may be longer than it has to be: it gets up to a week after a
@@ -54,6 +56,9 @@ func (b *books) runPeriods(e *event) {
 			}
 			isPaused := e.was.isCaseLocked(d.Name) || kind >= toRestore && e.was.isLocked(d)
 			if !isPaused || kind == toRenew {
+				if p.left > 0 {
+					p.endsAt = e.was.now.Add(p.left)
+				}
 				p.left -= passed
 			}
 			if !isPaused && !e.isPaidAndHeldUp(d) { // time stops wherever something falls due, so that it is late only if it was before
@@ -126,6 +131,7 @@ func (b *books) follow(e *event, t *touch, kind periodKind, runs, hasRunOut bool
 		until, days := told()
 		p.left = max(0, until.Sub(e.is.now))
 		p.most = p.left
+		p.endsAt = e.is.now.Add(p.left)
 		b.require(e, p.left >= time.Duration(days)*day || e.isImport(), periods, "%s has %v to %v, not %d days", t.next.Name, p.left, kind, days)
 	case !runs && p.runs && hasRunOut:
 		b.require(e, p.left <= 0, periods, "the time to %v for %s has ended, though its registrar could not use %v of it", kind, t.next.Name, p.left)
