@@ -24,15 +24,18 @@ func (s *story) audit() {
 		s.auditAccount(p, withMoney, open)
 	}
 	s.auditNames()
+	s.auditLostTerms()
 	for _, p := range s.people {
 		s.auditWishes(p, open)
 	}
 	unspent := sum(withMoney, func(r *request) amount { return r.Balance })
-	s.hold(s.balanceOf("house") == unspent-s.gifts, "the house registrar's balance is not the %d unspent less the %d of gifts", unspent, s.gifts)
+	costs := s.gifts + s.taxWithoutSale()
+	s.hold(s.balanceOf("house") == unspent-costs, "the house registrar's balance is not the %d unspent less its own costs of %d", unspent, costs)
 }
 
 // readDocuments requires numbers without gaps, documents that never change, the tax of their day, and each sale on one invoice.
 func (s *story) readDocuments() {
+	s.readLostSales()
 	listed := list[document](s.node, "/invoices", "")
 	slices.Reverse(listed)
 	for n, d := range listed {
@@ -54,8 +57,14 @@ func (s *story) readDocuments() {
 		}
 		off := d.Tax*(1000+rate) - d.Total*rate
 		s.hold(max(off, -off) <= 1000+rate, "%s has %d of tax in %d, and the rate is %d per mille", d.Number, d.Tax, d.Total, rate)
-		s.hold(s.call("GET /payment-requests/"+d.Request, nil).isOK(), "the sale of %s to %v was not repeated after the restore", d.Number, s.owners[d.Request])
+		if s.lacksSale(d.Number) {
+			s.note("invoices left without a sale", d.Number, s.owners[d.Request])
+			continue
+		}
+		sale := s.call("GET /payment-requests/"+d.Request, nil)
+		s.hold(sale.isOK(), "%s of %v has no sale, and staff are not told", d.Number, s.owners[d.Request])
 		s.readSale(d.Request)
+		s.auditNewInvoice(d)
 	}
 }
 
@@ -63,7 +72,8 @@ func (s *story) readSale(reference string) {
 	r := s.request(reference)
 	s.learn(r)
 	p, done := s.owners[reference], r.itemsThatAre("done")
-	invoiced := sum(r.Invoices, func(d document) amount { return max(0, d.Total) })
+	invoices := slices.DeleteFunc(r.Invoices, func(d document) bool { return s.lacksSale(d.Number) })
+	invoiced := sum(invoices, func(d document) amount { return max(0, d.Total) })
 	s.hold(invoiced == priceOf(done), "%s of %v has sales of %d and invoices of %d", reference, p, priceOf(done), invoiced)
 	for _, i := range done {
 		if slices.Contains(s.sold[reference], i) {
@@ -106,7 +116,7 @@ func (s *story) auditAccount(p *person, withMoney, open []*request) {
 	debts := s.auditDebts(p)
 	var bought, balance, owed, takenOff, reserved amount
 	for _, d := range s.documents {
-		if d.Request != "" && s.ownerOf(d.Request) == p {
+		if d.Request != "" && !s.lacksSale(d.Number) && s.ownerOf(d.Request) == p {
 			bought += d.Total
 		}
 	}
@@ -290,12 +300,6 @@ func (s *story) auditRegistrar() {
 	s.hold(s.balanceOf(registrar) == want, "the registrar has %d and not %d", s.balanceOf(registrar), want)
 }
 
-// repeatedSale is a document that keeps its month, while its charge is booked in the month in which it is repeated.
-type repeatedSale struct {
-	lastMonth string
-	uncharged amount
-}
-
 // closedMonth has the closing balances by registrar.
 type closedMonth map[string]amount
 
@@ -355,9 +359,9 @@ func (s *story) closeMonth() {
 	for _, number := range sortedKeys(s.documents) {
 		d := s.documents[number]
 		charged := s.total(charges, "charged", "invoice", number)
-		if sale := s.repeated[number]; sale != nil {
-			sale.uncharged -= charged
-			s.hold(month < sale.lastMonth || sale.uncharged == 0, "%s: the rows of %s lack %d after the restore", month, number, sale.uncharged)
+		lost := s.lostInvoices[number]
+		if lost != nil {
+			s.auditLostCharge(lost, month, charged)
 		} else if d.Month == month {
 			same(number+" and its rows", d.Net, charged)
 		}

@@ -32,6 +32,9 @@ func (s *story) assignWrongly() {
 			continue
 		}
 		text := s.nameOfAnother(e.person)
+		if text == "" {
+			continue
+		}
 		m := &mistake{payment: e, holder: s.names[text].holder, madeOn: s.today(), noticedOn: s.today().Add(s.days(2, 50))}
 		e.mistake = m
 		s.decideOnPayment(e, "assign", object{"registrar": text})
@@ -46,7 +49,7 @@ func (s *story) assignWrongly() {
 	}
 }
 
-// nameOfAnother returns a name of somebody else, mostly one that is due.
+// nameOfAnother returns a name of somebody else, mostly one that is due, or "" if there is none.
 func (s *story) nameOfAnother(payer *person) string {
 	var all, due []string
 	for _, text := range sortedKeys(s.names) {
@@ -58,6 +61,9 @@ func (s *story) nameOfAnother(payer *person) string {
 		if n.expires.Before(s.today().Add(45 * day)) {
 			due = append(due, text)
 		}
+	}
+	if len(all) == 0 {
+		return ""
 	}
 	if len(due) > 0 && s.chance(70) {
 		return pick(s, due...)

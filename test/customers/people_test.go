@@ -145,6 +145,7 @@ func (s *story) renewOnSite() {
 // giveUp ends the holder's wishes for a name that she passes on.
 func (s *story) giveUp(text string, n *name) {
 	n.movedOn = s.today()
+	s.lostTerms = slices.DeleteFunc(s.lostTerms, func(term lostTerm) bool { return term.name == text })
 	for _, w := range n.holder.wishes {
 		w.items = slices.DeleteFunc(w.items, func(i item) bool { return i.Name == text })
 	}

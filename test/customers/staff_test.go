@@ -2,7 +2,6 @@ package customers
 
 import (
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -153,6 +152,12 @@ func (s *story) issueCreditNote() {
 
 func (s *story) saveBackup() {
 	s.backup = filepath.Join(s.t.TempDir(), "registry.backup")
+	s.soldInBackup = map[string][]item{}
+	for _, d := range list[document](s.node, "/invoices", "") {
+		if d.Request != "" {
+			s.soldInBackup[d.Request] = s.request(d.Request).itemsThatAre("done")
+		}
+	}
 	s.MustCLI("backup", "--out", s.backup)
 	s.backedUpAt, s.bank.beforeBackup = s.now, len(s.bank.statements)
 	s.note("backups")
@@ -164,10 +169,7 @@ func (s *story) loseAndRestore() {
 	invoices := s.t.TempDir()
 	s.MustCLI("billing", "invoices", "--out", invoices)
 	s.restore(s.backup)
-	lost := maps.Clone(s.documents)
-	for _, d := range list[document](s.node, "/invoices", "") {
-		delete(lost, d.Number)
-	}
+	s.noteLostSales(list[document](s.node, "/invoices", ""))
 	s.require(os.Remove(s.backup))
 	s.backup = ""
 	s.note("restores from a backup")
@@ -191,9 +193,6 @@ func (s *story) loseAndRestore() {
 	s.advance(time.Second)
 	s.MustCLI("periods", "resume", "--reason", "all payments are booked again")
 	s.advance(s.now.Sub(s.backedUpAt)) // the periods stood still for so long, and what credit bought at a deadline is bought again
-	for number, d := range lost {
-		s.repeated[number] = &repeatedSale{lastMonth: s.today().Format("2006-01"), uncharged: d.Net}
-	}
 	s.forgetLostTime()
 	s.readMailOfCustomers()
 	s.runErrands()

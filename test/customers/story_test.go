@@ -76,8 +76,10 @@ type story struct {
 	// backup is set during the time that a restore will lose.
 	backup     string
 	backedUpAt time.Time
-	// repeated has the documents that a restore lost, by number.
-	repeated map[string]*repeatedSale
+	// soldInBackup is what each request had sold by then.
+	soldInBackup map[string][]item
+	lostInvoices map[string]*lostInvoice // by number
+	lostTerms    []lostTerm
 }
 
 // errand is something that somebody will do on a later day.
@@ -112,7 +114,7 @@ func newStory(t *testing.T, program string, seed uint64) *story {
 		random: rand.New(rand.NewPCG(seed, 0)), currency: []currency{{"EUR", 2, 100}, {"KWD", 3, 333}, {"JPY", 0, 157}}[seed%3], zone: []string{"UTC", "Europe/Amsterdam"}[seed%2],
 		counts: map[string]int{}, offered: map[string][]amount{}, rates: []taxRate{{permille: 210}},
 		contacts: map[string]*person{}, owners: map[string]*person{}, customers: map[uint64]*person{}, requests: map[string]*request{},
-		names: map[string]*name{}, documents: map[string]document{}, sold: map[string][]item{}, repeated: map[string]*repeatedSale{},
+		names: map[string]*name{}, documents: map[string]document{}, sold: map[string][]item{}, lostInvoices: map[string]*lostInvoice{},
 	}
 	s.prices = map[string]amount{"create": s.currency.worth(2420), "renew": s.currency.worth(1210), "restore": s.currency.worth(6050)}
 	s.node = startNode(t, program, s.policy(false))
