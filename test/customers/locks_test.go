@@ -12,6 +12,9 @@ const (
 	updateStatus = "serverUpdateProhibited"
 )
 
+// purgeTime is how long a deleted name lasts if nothing keeps it.
+const purgeTime = (30 + 5) * day
+
 type lock struct {
 	kind  string
 	until time.Time
@@ -49,9 +52,36 @@ func (s *story) tendLocks() {
 			s.auditReturn(text, kind)
 		}
 	}
+	s.lockPaidNames()
 	if s.chance(70) {
 		s.lockName()
 	}
+}
+
+// lockPaidNames brings about what chance seldom does: a deleted name is locked just before its payment is booked,
+// and stays so beyond the day of its purge. It does so with each kind of lock, for a timely payment and for a late one.
+func (s *story) lockPaidNames() {
+	kinds := []string{registryLock, updateStatus}
+	for _, text := range sortedKeys(s.names) {
+		n := s.names[text]
+		if n.holder == nil || n.lock != nil || !n.isDeleted || !n.holder.awaitsBooking(text) {
+			continue
+		}
+		event := "locks before a late payment is booked"
+		if n.holder.paidRenewal(text) != nil {
+			event = "locks before a timely payment is booked"
+		}
+		turn := s.counts[event]
+		if turn < len(kinds) {
+			s.counts[event]++
+			s.setLock(text, &lock{kind: kinds[turn], until: n.deletedOn.Add(purgeTime + 5*day), mustStay: true})
+		}
+	}
+}
+
+// awaitsBooking reports whether she has paid for a name, and the books do not have that yet.
+func (p *person) awaitsBooking(text string) bool {
+	return slices.ContainsFunc(p.wishes, func(w *wish) bool { return w.payment.state != "booked" && hasName(w.items, text) })
 }
 
 // lockName chooses among the names near their end, and prefers one whose payment is not booked yet.
@@ -74,7 +104,10 @@ func (s *story) lockName() {
 		return
 	}
 	text := pick(s, near...)
-	l := &lock{kind: pick(s, registryLock, updateStatus), until: s.today().Add(s.days(20, 130)), mustStay: s.chance(50)}
+	s.setLock(text, &lock{kind: pick(s, registryLock, updateStatus), until: s.today().Add(s.days(20, 130)), mustStay: s.chance(50)})
+}
+
+func (s *story) setLock(text string, l *lock) {
 	if l.kind == registryLock {
 		s.must("POST /domains/"+text+"/lock", object{"reason": "Contract"})
 	} else {
@@ -117,7 +150,7 @@ func (s *story) auditReturn(text, kind string) {
 	if n.holder.paidRenewal(text) != nil {
 		s.counts["timely payments booked under a lock"]++
 	}
-	if s.today().Sub(n.deletedOn) > 35*day {
+	if s.today().Sub(n.deletedOn) > purgeTime {
 		s.counts["locked names kept past their purge"]++
 	}
 }

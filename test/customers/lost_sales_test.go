@@ -3,6 +3,7 @@ package customers
 import (
 	"regexp"
 	"slices"
+	"time"
 )
 
 // Sales between the backup and the restore. The same payments may buy the names in another way afterwards:
@@ -26,6 +27,17 @@ type lostTerm struct {
 	holder  *person
 	name    string
 	endYear int
+}
+
+// isTimeForBackup waits up to a month for a payment that is on its way, so that the restore has a sale to lose.
+func (s *story) isTimeForBackup(earliest time.Time) bool {
+	isOnItsWay := func(e *entry) bool {
+		return e.kind == "payment" && e.state == "bank" && e.account == &s.bank.main && !e.isUnclear
+	}
+	if slices.ContainsFunc(s.bank.entries, isOnItsWay) {
+		return s.now.After(earliest)
+	}
+	return s.now.After(earliest.Add(30 * day))
 }
 
 // noteLostSales takes the documents that the restored registry still has.

@@ -28,6 +28,7 @@ var (
 		"returns after " + registryLock, "returns after " + updateStatus, "timely payments booked under a lock", "locked names kept past their purge",
 		"CSV files of the main account", "empty CSV files of the old account", "files that found their account", "files refused without their account",
 		"wrong assignments", "debts left", "debts cancelled", "sums with one reference", "restores paid without their reference",
+		"lost sales repeated",
 	}
 )
 
@@ -166,7 +167,7 @@ func (s *story) play() {
 		switch {
 		case s.backup != "":
 			s.loseAndRestore()
-		case s.counts["backups"] == 0 && s.now.After(backupAt):
+		case s.counts["backups"] == 0 && s.isTimeForBackup(backupAt):
 			s.saveBackup()
 		case s.counts["backups"] > 0 && s.awayUntil.IsZero():
 			s.awayUntil = s.now.AddDate(0, 2, 0)
