@@ -133,20 +133,38 @@ func (s *story) unspentOn(m *mistake) amount {
 	return max(0, paid-priceOf(s.request(m.request).itemsThatAre("done")))
 }
 
-// cancelDebt issues the credit notes that the preview has named, which must leave only the debt that was there before.
+// cancelDebt issues the credit notes that the preview has named, which must leave only the debt that was there before,
+// and what she has had of the money in cash.
 func (s *story) cancelDebt(m *mistake, preview string, earlierDebt amount) {
 	commands := regexp.MustCompile(`cadastre (billing credit .*) --reason`).FindAllStringSubmatch(preview, -1)
 	for _, command := range commands {
 		s.MustCLI(append(strings.Fields(command[1]), "--reason", "Payment assigned in error")...)
 	}
 	c := s.customer(m.holder)
-	s.hold(c.debtOf(m.request) <= earlierDebt, "%v still owes %d for %s after the advice of the preview:\n%s", m.holder, c.debtOf(m.request), m.request, preview)
-	s.note("debts cancelled", m.holder, m.request)
+	left := c.debtOf(m.request) - earlierDebt
+	if left > 0 {
+		uncredited := sum(s.request(m.request).Invoices, func(d document) amount { return d.Total })
+		isCash := uncredited == 0 && left <= s.paidOutOn(m)
+		s.hold(isCash, "%v still owes %d for %s after the advice of the preview:\n%s", m.holder, c.debtOf(m.request), m.request, preview)
+		s.note("debts for money paid out", m.holder, m.request)
+	} else {
+		s.note("debts cancelled", m.holder, m.request)
+	}
 	for _, a := range c.Accounts {
 		if a.Refund > 0 {
 			s.payOut(a.Request, a.Refund)
 		}
 	}
+}
+
+// paidOutOn returns what staff have paid back for the request of a mistake since it was made.
+func (s *story) paidOutOn(m *mistake) (paid amount) {
+	for _, e := range s.bank.entries {
+		if e.kind == "payout" && strings.Contains(e.text, m.request) && !e.day.Before(m.madeOn) {
+			paid -= e.amount
+		}
+	}
+	return paid
 }
 
 // payDebt has the wrong holder pay for the year that she has got.
