@@ -11,7 +11,7 @@ import (
 )
 
 // When staff take back an assignment whose money is spent, the holder has got something that she never
-// paid for. That debt stays with the request, apart from her credit. Only a credit note settles it, or money
+// paid for. That debt stays with the request that sold it, apart from her credit. Only a credit note settles it, or money
 // for that request which no open name needs, so the mistake cannot cost her another name.
 
 // addDebt changes the debt of a request. The caller writes the request.
@@ -26,12 +26,54 @@ func takeBackAssignment(ctx *core.Context, p *registry.PaymentRequest, reversal 
 	tx := ctx.Read()
 	payment, _ := tx.LedgerRow(reversal.Undoes) // a share has its row
 	left := leftOf(tx, p, payment)
-	addDebt(ctx, p, store.LedgerCustomerPayment, payment.Amount.Minus(left))
+	shareOutDebt(ctx, p, payment, payment.Amount.Minus(left))
 	book(ctx, p, store.LedgerCustomerPayment, store.CustomerMoney{Credit: left.Neg()})
 	cancelDebts(ctx, p)
 	if !paidBeside(tx, p, payment).IsPositive() {
 		forgetQuotes(p)
 	}
+}
+
+// shareOutDebt gives a debt to the requests that have spent a payment, first to p, which also gets any rest.
+// The caller writes p.
+func shareOutDebt(ctx *core.Context, p *registry.PaymentRequest, payment *store.LedgerRow, debt money.Amount) {
+	account := store.CreditAccount(p.CustomerNumber)
+	spent := map[string]money.Amount{}
+	var others []string
+	for _, row := range slices.Backward(creditRowsAfter(ctx.Read(), p, payment)) {
+		spent[row.Request] = spent[row.Request].Minus(changeOf(account, row))
+		if row.Kind == store.LedgerCustomerSale && row.Request != p.Reference && !slices.Contains(others, row.Request) {
+			others = append(others, row.Request)
+		}
+	}
+	own := money.Min(debt, spent[p.Reference].AtLeastZero())
+	rest := debt.Minus(own)
+	for _, reference := range others {
+		other, found := ctx.Tx().PaymentRequest(reference)
+		part := money.Min(rest, spent[reference])
+		if found && part.IsPositive() {
+			addDebt(ctx, other, store.LedgerCustomerPayment, part)
+			checkSoon(ctx, other)
+			rest = rest.Minus(part)
+		}
+	}
+	addDebt(ctx, p, store.LedgerCustomerPayment, own.Plus(rest))
+}
+
+// creditRowsAfter returns the rows of the credit behind a request that follow a payment, the newest first.
+func creditRowsAfter(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) []*store.LedgerRow {
+	rows := tx.AccountRowsSince(store.CreditAccount(p.CustomerNumber), payment.At)
+	return slices.DeleteFunc(rows, func(row *store.LedgerRow) bool {
+		return row.Number < payment.Number || row.Currency != p.Currency
+	})
+}
+
+// changeOf returns what a row adds to an account.
+func changeOf(account store.Account, row *store.LedgerRow) money.Amount {
+	if row.From == account {
+		return row.Amount.Neg()
+	}
+	return row.Amount
 }
 
 // DebtWithout returns the debt that it leaves to take back a payment to a request. It is no part of Apply.
@@ -44,19 +86,18 @@ func DebtWithout(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.Le
 func leftOf(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
 	account := store.CreditAccount(p.CustomerNumber)
 	untouched, withRequest := payment.Amount, payment.Amount
-	for _, row := range tx.AccountRowsSince(account, payment.At) {
-		if row.Number < payment.Number || row.Currency != p.Currency {
-			continue
-		}
-		change := row.Amount
-		if row.From == account {
-			change = change.Neg()
+	for _, row := range creditRowsAfter(tx, p, payment) {
+		change := changeOf(account, row)
+		if change.IsNegative() {
 			untouched = untouched.Plus(change)
 		}
 		if row.Request == p.Reference {
 			withRequest = withRequest.Plus(change)
 		}
 	}
+	paidFor := money.Of(p.SumMinor(registry.ItemDone)).Minus(money.Of(p.DebtMinor))
+	overpaid := paidBeside(tx, p, payment).Plus(payment.Amount).Minus(paidFor) // her own payment may have come first
+	withRequest = money.Max(withRequest, overpaid)
 	credit := tx.MoneyOf(p).Credit
 	free := credit.Minus(paidTowardsOpenNames(tx, p, payment))
 	left := money.Max(money.Min(untouched, credit), money.Min(withRequest, free))

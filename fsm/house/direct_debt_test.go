@@ -26,7 +26,8 @@ func (s shop) assignsAndTakesBack(to string, meanwhile func()) {
 	foreseen := s.firstPayment().Shares[0]
 	defer s.View(func(tx *store.ReadTx) {
 		p, _ := tx.PaymentRequest(foreseen.To)
-		if debt := registry.FormatAmount(p.DebtMinor, "EUR"); foreseen.Debt != "" && debt != foreseen.Debt {
+		debt := tx.AccountBalance(store.DebtAccount(p.CustomerNumber), "EUR").Neg().Format("EUR")
+		if foreseen.Debt != "" && debt != foreseen.Debt {
 			s.T.Errorf("the debt is %s, and the preview had %s", debt, foreseen.Debt)
 		}
 	})
@@ -61,10 +62,10 @@ func TestMistakeTakesNoEarlierPaymentForAnotherName(t *testing.T) {
 		s.pays(600, keep)
 		s.assignsAndTakesBack(drop, func() {})
 		if minor == 3000 { // its rest has completed her payment, so she owes 12.10 and 6.10
-			s.wantRequest(drop, "unpaid due 18.20 left -18.20, 10.00+2.10")
-		} else {
-			s.pays(610, keep)
+			s.wantRequest(drop, renewalIsOwed)
+			s.wantRequest(keep, "unpaid due 6.10 left -6.10, 10.00+2.10")
 		}
+		s.pays(610, keep)
 		s.wantRequest(keep, renewalIsDone)
 		s.wantMoney(keep, "0.00 0.00")
 	}
@@ -81,6 +82,13 @@ func TestMistakeLeavesNoDebtIfSheHasPaidToo(t *testing.T) {
 	s, drop, _ := mistakenShop(t, 1210)
 	s.assignsAndTakesBack(drop, func() { s.paidOn("2026-12-01", 1300, drop) })
 	s.wantRequest(drop, "done due 0.00 left 0.90, 10.00+2.10")
+}
+
+func TestHerEarlierPartCountsAgainstTheDebt(t *testing.T) {
+	s, drop, _ := mistakenShop(t, 1210)
+	s.paidOn("2026-12-01", 1000, drop)
+	s.assignsAndTakesBack(drop, func() {})
+	s.wantRequest(drop, "unpaid due 2.10 left -2.10, 10.00+2.10")
 }
 
 func TestDebtOfAMistakeIsSettled(t *testing.T) {
