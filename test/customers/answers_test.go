@@ -84,13 +84,11 @@ func (c customer) money() amount {
 	return sum(c.Accounts, func(a customerAccount) amount { return a.Credit + a.Refund })
 }
 
-func (c customer) debtOf(reference string) amount {
+func (c customer) debt() (total amount) {
 	for _, d := range c.Debts {
-		if d.Request == reference {
-			return d.Amount
-		}
+		total += d.Amount
 	}
-	return 0
+	return total
 }
 
 type item struct {

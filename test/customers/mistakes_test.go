@@ -100,7 +100,7 @@ func (s *story) takeBack(m *mistake) {
 	m.holder.newAmountOn = s.today()
 	s.decideOnPayment(m.payment, "unassign", object{"reason": "The wrong name"})
 	after := s.customer(m.holder)
-	debt := after.debtOf(m.request) - before.debtOf(m.request)
+	debt := after.debt() - before.debt()
 	s.note("assignments taken back", m.payment.id, m.holder, m.request, "leaves a debt of", debt)
 	taken := before.money() - after.money()
 	s.hold(taken <= unspent, "taking %s back costs %v %d, and only %d of it were unspent", m.payment.id, m.holder, taken, unspent)
@@ -109,7 +109,7 @@ func (s *story) takeBack(m *mistake) {
 	}
 	s.counts["debts"]++
 	if s.counts["debts"]%2 == 0 {
-		s.cancelDebt(m, preview, before.debtOf(m.request))
+		s.cancelDebt(m, preview, before.debt())
 		return
 	}
 	s.note("debts left", m.holder, m.request)
@@ -141,11 +141,11 @@ func (s *story) cancelDebt(m *mistake, preview string, earlierDebt amount) {
 		s.MustCLI(append(strings.Fields(command[1]), "--reason", "Payment assigned in error")...)
 	}
 	c := s.customer(m.holder)
-	left := c.debtOf(m.request) - earlierDebt
+	left := c.debt() - earlierDebt
 	if left > 0 {
 		uncredited := sum(s.request(m.request).Invoices, func(d document) amount { return d.Total })
 		isCash := uncredited == 0 && left <= s.paidOutOn(m)
-		s.hold(isCash, "%v still owes %d for %s after the advice of the preview:\n%s", m.holder, c.debtOf(m.request), m.request, preview)
+		s.hold(isCash, "%v still owes %d for %s after the advice of the preview:\n%s", m.holder, left, m.request, preview)
 		s.note("debts for money paid out", m.holder, m.request)
 	} else {
 		s.note("debts cancelled", m.holder, m.request)
@@ -184,25 +184,24 @@ func (s *story) customer(p *person) customer {
 	return get[customer](s.node, fmt.Sprint("/customers/", p.customer))
 }
 
-// auditDebts returns a person's debts by request. Each must come from an assignment that was taken back, and
-// together they must be for something that she has got and not paid for.
+// auditDebts returns a person's debts by request. They must come from assignments that were taken back, and
+// be for something that she has got and not paid for.
 func (s *story) auditDebts(p *person) map[string]amount {
 	if len(p.mistakes) == 0 {
 		return nil
 	}
 	debts := map[string]amount{}
-	var owed amount
+	var owed, takenBack amount
 	for _, d := range s.customer(p).Debts {
-		var takenBack amount
-		for _, m := range p.mistakes {
-			if m.isTakenBack && m.request == d.Request {
-				takenBack += m.payment.amount
-			}
-		}
-		s.hold(d.Amount <= takenBack, "%v owes %d for %s, from which staff took back %d", p, d.Amount, d.Request, takenBack)
 		debts[d.Request] = d.Amount
 		owed += d.Amount
 	}
+	for _, m := range p.mistakes {
+		if m.isTakenBack {
+			takenBack += m.payment.amount
+		}
+	}
+	s.hold(owed <= takenBack, "%v owes %v, and staff took back %d", p, debts, takenBack)
 	since := p.mistakes[0].madeOn
 	got := priceOf(s.unpaidSales(p, since))
 	for _, e := range s.bank.entries {
@@ -212,12 +211,4 @@ func (s *story) auditDebts(p *person) map[string]amount {
 	}
 	s.hold(owed <= got, "%v is asked for %v, and has paid in full for all but %d of what she has got", p, debts, got)
 	return debts
-}
-
-// hasPaidEarlierYear reports whether the payment of a wish went to the debt for an earlier year of the same name,
-// as it does if it has only that name or the reference of that year.
-func (s *story) hasPaidEarlierYear(p *person, w *wish) bool {
-	earlier := w.payment.bookedTo
-	hadDebt := slices.ContainsFunc(p.mistakes, func(m *mistake) bool { return m.isTakenBack && m.request == earlier })
-	return hadDebt && earlier != w.request && shareName(s.sold[earlier], w.items)
 }

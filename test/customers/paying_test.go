@@ -63,7 +63,7 @@ func (s *story) readMailOfCustomers() {
 			if w.payment == nil || at < 0 || open[at].Due == 0 || len(open[at].itemsThatAre("open")) == 0 {
 				continue
 			}
-			w.usesCredit = w.usesCredit || s.isCreditElsewhere(p, w, open) || s.hasPaidEarlierYear(p, w)
+			w.usesCredit = w.usesCredit || s.isCreditElsewhere(p, w, open)
 			s.hold(w.usesCredit || !p.lostMoneyOn.Before(w.readOn), "%v has paid the price of %s with %s, and is asked for %d more", p, w.request, w.payment.id, open[at].Due)
 			s.onBankDay(time.Time{}, func() { // the mail came during the step
 				w.payment = s.addEntry(&entry{kind: "payment", person: p, amount: open[at].Due, text: w.request, request: w.request})
