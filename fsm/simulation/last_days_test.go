@@ -95,6 +95,7 @@ func lastDaysGenerators() []generator {
 	isDeletedAtHouse := func(d *registry.Domain) bool { return isAtHouse(d) && d.Phase == registry.PhaseRedemption }
 	hasExpiredElsewhere := func(d *registry.Domain) bool { return isElsewhere(d) && !d.ExpiryGraceEndsAt.IsZero() }
 	const bar = registry.StatusServerUpdateProhibited
+	isRestorable := func(d *registry.Domain) bool { return isDeletedAtHouse(d) && !d.Statuses.Has(bar) }
 	return []generator{
 		{"domain_create", "", 6, r, (*dice).nameToLose},
 		aboutAnyName("domain_update", 8, r, func(d *registry.Domain) bool { return hasExpiredElsewhere(d) && !d.AuthInfo.IsSet(d.ExpiresAt) }, (*dice).newCode),
@@ -106,7 +107,7 @@ func lastDaysGenerators() []generator {
 			func(_ *dice, d *registry.Domain) proto.Message {
 				return &fsmpb.DomainTransferReject{Name: string(d.Name)}
 			}),
-		aboutAnyName("domain_server_update", 3, support, isDeletedAtHouse, asRoot(func(g *dice, d *registry.Domain) proto.Message {
+		aboutAnyName("domain_server_update", 1, support, isDeletedAtHouse, asRoot(func(g *dice, d *registry.Domain) proto.Message {
 			if d.Statuses.Has(bar) && g.oneIn(6) {
 				return &fsmpb.DomainServerUpdate{Name: string(d.Name), RemoveStatuses: []string{string(bar)}}
 			}
@@ -115,7 +116,7 @@ func lastDaysGenerators() []generator {
 			}
 			return &fsmpb.DomainServerUpdate{Name: string(d.Name), AddStatuses: []string{string(bar)}}
 		})),
-		aboutAnyName("domain_server_set", 8, support, isDeletedAtHouse, asRoot((*dice).giveToHolderWithCredit)),
+		aboutAnyName("domain_server_set", 8, support, isRestorable, asRoot((*dice).giveToHolderWithCredit)),
 		{"object_import", "", 1, byStaff(registry.KeeperRole), (*dice).importInArrears},
 		aboutAnyName("billing_book", 3, finance, isDeletedAtHouse, asRoot((*dice).paymentNear)),
 		{"billing_import", "", 6, finance, func(g *dice) proto.Message {
