@@ -2,8 +2,7 @@ package console
 
 import (
 	"cadastre/query/invoice"
-	"cadastre/query/namestate"
-	"cadastre/store"
+	"cadastre/query/visible"
 )
 
 const (
@@ -12,10 +11,6 @@ const (
 	maxWithoutHolder = 1000
 )
 
-func countWithoutHolder(req *request, tx *store.ReadTx) int {
-	return len(req.visibleIn(tx).NamesWithoutHolder(maxWithoutHolder))
-}
-
 func listNamesWithoutHolder(req *request) (*list, error) {
 	l := &list{
 		Head: head{
@@ -23,15 +18,14 @@ func listNamesWithoutHolder(req *request) (*list, error) {
 			Subtitle: "Nobody can be asked to pay for these names, so they are kept past their expiry. " + invoice.NoHolderAdvice,
 		},
 		Empty:   "No name without a holder expires soon.",
-		Columns: []column{{Name: "name", Label: "Name"}, {Name: "expires_at", Label: "Expires"}, {Name: "state", Label: "State"}},
+		Columns: []column{{Name: "name", Label: "Name"}, {Name: "expires_at", Label: "Expires"}},
 	}
-	return l, req.view(func(tx *store.ReadTx) error {
-		for _, d := range req.visibleIn(tx).NamesWithoutHolder(maxWithoutHolder) {
+	return l, req.readVisible(func(v *visible.View) error {
+		for _, d := range v.NamesWithoutHolder(maxWithoutHolder) {
 			name := string(d.Name)
 			l.Rows = append(l.Rows, row{Cells: []cell{
 				{Text: displayOrderName(name), Value: name, URL: pathTo("domains", name)},
 				req.zone.minuteCell(d.ExpiresAt),
-				{Text: namestate.Of(tx, d)[0].ForStaff},
 			}})
 		}
 		return nil

@@ -17,7 +17,7 @@ func TestStoryNameWithoutAHolder(t *testing.T) {
 
 	s.run(t, "clock", "set", "2028-07-01T10:00:00Z")
 	s.run(t, "clock", "advance", "1s")
-	s.as(t, "support").get("/").follow(waiting).has("nobody.example", "Expired; kept until staff give it a holder")
+	s.as(t, "support").get("/").follow(waiting).follow("nobody.example").has("Expired; kept until staff give it a holder")
 	s.run(t, "house", "renew", "domain", "nobody.example")
 	s.as(t, "support").get("/").lacks(waiting)
 	s.run(t, "check")

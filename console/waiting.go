@@ -94,6 +94,10 @@ func countHeldRequests(req *request, tx *store.ReadTx) int {
 	return countRequests(req.visibleIn(tx), visible.RequestsHeld)
 }
 
+func countWithoutHolder(req *request, tx *store.ReadTx) int {
+	return len(req.visibleIn(tx).NamesWithoutHolder(maxWithoutHolder))
+}
+
 func countStranded(req *request, tx *store.ReadTx) int {
 	return req.visibleIn(tx).CountStranded(maxCountedRequests)
 }

@@ -393,7 +393,7 @@ func billingImport(ctx *core.Context, customers Customers, c *fsmpb.BillingImpor
 		p.Number = last
 		ctx.Tx().PutBankPayment(p)
 	}
-	balances.write(ctx)
+	balances.put(ctx)
 	if layout := c.GetLayout(); layout != nil {
 		ctx.Tx().PutBankLayout(store.BankLayout{Columns: layout.GetColumns(), DateOrder: layout.GetDateOrder(), DecimalMark: layout.GetDecimalMark()})
 	}

@@ -67,7 +67,7 @@ func (b *Balances) accountsOfPayments() []string {
 	return slices.Compact(accounts)
 }
 
-func (b *Balances) write(ctx *core.Context) {
+func (b *Balances) put(ctx *core.Context) {
 	for _, day := range b.Misplaced {
 		ctx.Tx().DeleteBankBalances(day)
 	}

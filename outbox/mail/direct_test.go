@@ -113,8 +113,8 @@ func TestDirectCustomerIsToldOfAClerksMistake(t *testing.T) {
 	w.billCustomers()
 	w.holder("jane", "Jane", "jane@mail.test", "one.example")
 	w.mails(340*day, 1)
-	w.must(`operator "billing_import": {"payments": [{"id": "AAAAAAAAAAAAAAAAAAAAAA==", "day": %q, "currency": "EUR", "amount_minor": 1210}]}`,
-		w.Now.Format(time.DateOnly))
+	w.must(`operator "billing_import": {"payments": [{"id": "AAAAAAAAAAAAAAAAAAAAAA==", "day": %q, "currency": "EUR", "amount_minor": 1210,
+		"reference": "B1"}]}`, w.Now.Format(time.DateOnly))
 	const decision = `operator "reason": "test", "billing_decide": {"number": 1, "amount_minor": 1210, %s}`
 	w.must(decision, `"registrar": "one.example"`)
 	w.mails(0, 1)

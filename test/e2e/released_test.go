@@ -175,6 +175,7 @@ func printingFiles() map[string]string {
 	return map[string]string{
 		"billingcmd/bank.go":                    "billing import",
 		"billingcmd/close.go":                   "billing close",
+		"billingcmd/shares.go":                  "billing divide, billing unassign",
 		"billingcmd/unpaid.go":                  "billing release",
 		"cli/dry_run.go":                        "domain delete",
 		"clustercmd/ca_rotate.go":               "ca rotate",
