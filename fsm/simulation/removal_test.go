@@ -14,6 +14,9 @@ import (
 	"cadastre/store"
 )
 
+// mostEmptyWorlds is how many worlds a short test plays, at most, to find one in which it has something to do.
+const mostEmptyWorlds = 8
+
 // TestRemovalWithNames ends random histories with the removal of their TLDs. The state must be
 // consistent after each tick, and other TLDs and the revenue must not notice.
 func TestRemovalWithNames(t *testing.T) {
@@ -30,7 +33,8 @@ func TestRemovalWithNames(t *testing.T) {
 		s.tickUntilIdle(t, func() {})
 		w.runCheck()
 	}
-	for number := range uint64(sized(flagOf[int]("commands")/4000, 1)) {
+	worlds := uint64(sized(flagOf[int]("commands")/4000, 1))
+	for number := uint64(0); number < worlds || removed == 0 && number < mostEmptyWorlds; number++ {
 		_, breaches := r.world(number, sized(stepsOfWorld/2, checkEvery), nil)
 		for _, b := range breaches {
 			t.Errorf("world %d: %v", number, b)
