@@ -85,9 +85,12 @@ func DebtWithout(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.Le
 // spent, or else what its request still has beside her own money for open names.
 func leftOf(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
 	account := store.CreditAccount(p.CustomerNumber)
-	untouched, withRequest := payment.Amount, payment.Amount
+	unsold, untouched, withRequest := payment.Amount, payment.Amount, payment.Amount
 	for _, row := range creditRowsAfter(tx, p, payment) {
 		change := changeOf(account, row)
+		if row.Kind == store.LedgerCustomerSale {
+			unsold = unsold.Plus(change)
+		}
 		if change.IsNegative() {
 			untouched = untouched.Plus(change)
 		}
@@ -95,10 +98,13 @@ func leftOf(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerR
 			withRequest = withRequest.Plus(change)
 		}
 	}
+	credit := tx.MoneyOf(p).Credit
+	if credit.IsNegative() { // what it has not bought has only lowered what she owes for a returned payment
+		return unsold.AtLeastZero()
+	}
 	paidFor := money.Of(p.SumMinor(registry.ItemDone)).Minus(money.Of(p.DebtMinor))
 	overpaid := paidBeside(tx, p, payment).Plus(payment.Amount).Minus(paidFor) // her own payment may have come first
 	withRequest = money.Max(withRequest, overpaid)
-	credit := tx.MoneyOf(p).Credit
 	free := credit.Minus(paidTowardsOpenNames(tx, p, payment))
 	left := money.Max(money.Min(untouched, credit), money.Min(withRequest, free))
 	return money.Min(left, payment.Amount).AtLeastZero()

@@ -91,6 +91,13 @@ func TestHerEarlierPartCountsAgainstTheDebt(t *testing.T) {
 	s.wantRequest(drop, "unpaid due 2.10 left -2.10, 10.00+2.10")
 }
 
+func TestMistakeThatBoughtNothingLeavesTheBanksDebtAsItWas(t *testing.T) {
+	s, drop, keep := mistakenShop(t, 500)
+	s.reverses(keep, s.paidOn("2026-12-01", 1210, keep))
+	s.assignsAndTakesBack(drop, func() {})
+	s.wantMoney(drop, "-12.10 0.00")
+}
+
 func TestDebtOfAMistakeIsSettled(t *testing.T) {
 	const credited = renewalIsDone + ", -10.00+-2.10"
 	for name, c := range map[string]struct {
