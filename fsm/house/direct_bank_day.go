@@ -32,7 +32,7 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 	restores := slices.DeleteFunc(slices.Clone(s.lines), func(l *line) bool {
 		return l.Operation != registry.OperationRestore
 	})
-	slices.SortStableFunc(restores, func(a, b *line) int { return cmp.Compare(b.Want, a.Want) })
+	slices.SortStableFunc(restores, func(a, b *line) int { return cmp.Compare(claimOf(tx, b), claimOf(tx, a)) })
 	for _, l := range restores {
 		free := credit.Minus(s.keptForOthers(l))
 		if !free.IsPositive() {
@@ -62,6 +62,14 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 		repriced = append(repriced, l)
 	}
 	return repriced
+}
+
+// claimOf ranks the restores for timely money. One that is quoted goes before one whose fee she has paid as well.
+func claimOf(tx *store.ReadTx, l *line) registry.Want {
+	if l.Want == registry.WantQuoted && tx.FeatureLevel() >= registry.LevelPaidNameReturns {
+		return registry.WantPaid + 1
+	}
+	return l.Want
 }
 
 // keptForOthers returns the price of the other names that she has paid for more clearly than for this one.

@@ -104,10 +104,27 @@ func leftOf(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerR
 	}
 	paidFor := money.Of(p.SumMinor(registry.ItemDone)).Minus(money.Of(p.DebtMinor))
 	overpaid := paidBeside(tx, p, payment).Plus(payment.Amount).Minus(paidFor) // her own payment may have come first
-	withRequest = money.Max(withRequest, overpaid)
+	withRequest = money.Max(withRequest, overpaid.Plus(quotedWithOthers(tx, p)))
 	free := credit.Minus(paidTowardsOpenNames(tx, p, payment))
 	left := money.Max(money.Min(untouched, credit), money.Min(withRequest, free))
 	return money.Min(left, payment.Amount).AtLeastZero()
+}
+
+// quotedWithOthers returns the sum of the payments that quote a request, and are booked to another of its customer.
+func quotedWithOthers(tx *store.ReadTx, p *registry.PaymentRequest) (sum money.Amount) {
+	account := store.CreditAccount(p.CustomerNumber)
+	for _, row := range tx.AccountRowsSince(account, p.CreatedAt) {
+		if row.Kind != store.LedgerCustomerPayment || row.To != account || row.Request == p.Reference {
+			continue
+		}
+		quotesBoth := func(payment *store.BankPayment) bool {
+			return payment.Request == row.Request && slices.Contains(payment.Quoted, p.Reference)
+		}
+		if slices.ContainsFunc(tx.BankPaymentsOn(p.Currency, arrivalOf(tx, row)), quotesBoth) {
+			sum = sum.Plus(row.Amount)
+		}
+	}
+	return sum
 }
 
 // paidTowardsOpenNames returns the credit that waits for quoted names, and that a payment to p has not brought.

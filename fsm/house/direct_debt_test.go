@@ -98,6 +98,13 @@ func TestMistakeThatBoughtNothingLeavesTheBanksDebtAsItWas(t *testing.T) {
 	s.wantMoney(drop, "-12.10 0.00")
 }
 
+func TestHerPaymentWithTwoReferencesLeavesNoDebt(t *testing.T) {
+	s, drop, keep := mistakenShop(t, 1210)
+	s.assignsAndTakesBack(drop, func() { s.imports(arrived("2026-12-11", 2420, keep, drop)) })
+	s.wantRequest(drop, renewalIsDone)
+	s.wantMoney(drop, "0.00 0.00")
+}
+
 func TestDebtOfAMistakeIsSettled(t *testing.T) {
 	const credited = renewalIsDone + ", -10.00+-2.10"
 	for name, c := range map[string]struct {

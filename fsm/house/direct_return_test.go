@@ -18,6 +18,19 @@ func TestOneReferencePaysForTwoRestores(t *testing.T) {
 	}
 }
 
+// She has paid the renewal of two.example in time, and later the restore of one.example. Both are booked at once.
+func TestTimelyMoneyGoesToTheNameThatItQuotes(t *testing.T) {
+	s := newShop(t, "one")
+	s.goTo("2026-01-20")
+	s.registers("two", 1)
+	s.goTo("2026-12-11", "2027-01-10", "2027-01-30")
+	s.changePolicy(func(p *registry.TLDPolicy) { p.DirectRestorePriceMinor = 9000 })
+	s.goTo("2027-02-09", "2027-02-20")
+	s.imports(arrived(inTime, 1210, s.requestFor("two")), arrived("2027-02-20", 7260, s.requestFor("one")))
+	s.wantName("one", "2028")
+	s.wantName("two", "2028")
+}
+
 func TestRestoreLeavesTheMoneyOfAQuotedName(t *testing.T) {
 	s, _ := deletedShop(t, "one")
 	order := s.Do("operator", "billing_request", `"names": ["new.example"], "registrant": "jane", "years": 4`).GetPaymentRequest()
