@@ -233,11 +233,17 @@ func (m *Model) keepDomain(d *Domain, status string, at time.Time) {
 	m.undo("release", d.Transfer.Reserved)
 	t := *d.Transfer
 	t.ExpiresAt = time.Time{}
-	if d.ExpiryWaits {
-		d.ExpiryGraceEndsAt, d.ExpiryWaits = at, false
-	}
 	d.Statuses = without(d.Statuses, "pendingTransfer")
 	d.Transfer = m.ended(&t, status, at, d.Name)
+	if !d.ExpiryWaits {
+		return
+	}
+	d.ExpiryGraceEndsAt, d.ExpiryWaits = at, false
+	if !d.WeekGivenFor.Equal(d.ExpiresAt) { // the first failure after its last day leaves a week
+		d.WeekGivenFor = d.ExpiresAt
+		d.ExpiryGraceEndsAt = at.Add(7 * 24 * time.Hour)
+		m.tell(d.Sponsor, "expired", d.Name, fmt.Sprintf("expires %s act %s", day(d.ExpiresAt), day(d.ExpiryGraceEndsAt)))
+	}
 }
 
 // ended tells whoever did not end the transfer.
