@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -98,13 +99,27 @@ func openCountry(t *testing.T, dir, form string, m *upgradeManifest) {
 	}
 	answers.compare(t, n, m, beforeStart)
 	must := serveKept(t, n)
+	hasPaidName := m.Level == registry.LevelPaidNameReturns-1
+	atLevel10 := answers
+	if hasPaidName {
+		atLevel10.all = slices.DeleteFunc(slices.Clone(answers.all), isChangedByRestore)
+	}
+	if n.backup != "" { // a new cluster has the newest level
+		answers = atLevel10
+	}
 	answers.compare(t, n, m, beforeRaise)
 	must("check")
 	if n.backup == "" { // a restore has dropped the other members
 		must("cluster", "remove", "n9", "--reason", "a silent member keeps the level down")
 	}
 	must("cluster", "raise-level")
-	answers.compare(t, n, m, afterRaise)
+	atLevel10.compare(t, n, m, afterRaise)
+	if hasPaidName { // 0.6.0 had left it deleted, although its holder has paid for both her names
+		await.True(t, time.Minute, "the paid name returns", func() bool {
+			shown := must("domain", "show", "pair-2.xx", "--json")
+			return strings.Contains(shown, "2028-02-01") && !strings.Contains(shown, "redemption")
+		})
+	}
 
 	// The holder had paid in time, so her name returns with its year, for no more than she has paid.
 	must("billing", "assign", "1", "mistyped.xx", "--reason", "she has mistyped her reference")
@@ -116,6 +131,14 @@ func openCountry(t *testing.T, dir, form string, m *upgradeManifest) {
 		closeGapOfSavings(t, must)
 	}
 	must("check")
+}
+
+// isChangedByRestore reports whether an answer shows pair-2.xx, or its sale and invoice.
+func isChangedByRestore(kept keptAnswer) bool {
+	return slices.Contains([]string{
+		"GET /v1/domains/pair-2.xx", "billing requests --contact pair --json", "billing status --json => -summary -warnings",
+		"registrar ledger house --json", "registrar show house --json => -checklist",
+	}, kept.Question)
 }
 
 // closeGapOfSavings moves the statement that the release has stored with the first account.
