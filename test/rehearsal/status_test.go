@@ -84,7 +84,13 @@ bank_account = [{currency = "EUR", iban = "NL91 ABNA 0417 1643 00"}]
 		p.ExpiryNoticeDays = []uint32{30, 7}
 		p.ExpiryGraceDays = 5
 	})
-	requireFindings(t, report)
+	// The name has no holder on its first day at the house registrar, and that is all.
+	requireFindings(t, report, "2027-03-01 status cluster")
+	for _, finding := range report.Findings {
+		if finding.Alert != "CadastreNamesWithoutHolder" {
+			t.Errorf("unexpected finding %+v", finding)
+		}
+	}
 	// The name expires on 11 March, has five days of grace, and waits 14 more for a statement.
 	requireEvents(t, report.Events, "2027-03-30 removal from the zone of name-00.example")
 }
