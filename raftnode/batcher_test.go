@@ -16,6 +16,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // countingMachine counts the entries and commands that reach the state machine.
@@ -306,7 +307,12 @@ func TestSubmitManyAndWait(t *testing.T) {
 	}
 	canceled, cancel := context.WithCancel(context.Background())
 	cancel()
-	if _, err := n.node.Submit(registrarCreate(100))(canceled); !errors.Is(err, context.Canceled) {
+	// Nothing is applied while the store is held, so the command cannot have its result yet.
+	err := n.store.Update(func(*store.Tx) error {
+		_, err := n.node.Submit(registrarCreate(100))(canceled)
+		return err
+	})
+	if !errors.Is(err, context.Canceled) {
 		t.Errorf("a caller who does not wait: %v", err)
 	}
 }
