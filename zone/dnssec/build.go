@@ -41,6 +41,8 @@ type Request struct {
 	Keys   *KeySet
 	Serial uint32
 	Now    time.Time
+	// SignedAt is the time by which signatures must have begun, if that is before Now. Zero stands for Now.
+	SignedAt time.Time
 	// Owners are looked at anew: their records, their place in the chain, their signatures.
 	Owners []registry.DomainName
 	// ChainKeys are rows of the denial chains whose records are looked at anew, or go if the zone has no such chain any more.
@@ -249,7 +251,7 @@ func (b *builder) header(owner registry.DomainName, rrtype uint16, ttlSeconds ui
 
 // finish signs what changed and lists it, the apex last.
 func (b *builder) finish(ctx context.Context) ([]Change, error) {
-	signing := newSigner(b.req.TLD, b.req.Keys, b.req.Now)
+	signing := newSigner(b.req)
 	apex := b.nodes[b.req.TLD.Name]
 	others := b.others()
 	for _, n := range others {

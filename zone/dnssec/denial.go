@@ -241,7 +241,7 @@ func (r *Request) KeepsNSEC3(key, row, next []byte) bool {
 	if !ok || record.Flags != r.nsec3Flags() || record.Hdr.Ttl != policy.DenialTTLSeconds(r.TLD) || record.NextDomain != zone.NSEC3NextDomain(next[1:]) {
 		return false
 	}
-	sigs, signing := len(n.sets[0].sigs), newSigner(r.TLD, r.Keys, r.Now)
+	sigs, signing := len(n.sets[0].sigs), newSigner(r)
 	signing.plan(n)
 	return len(signing.jobs) == 0 && len(n.sets[0].sigs) == sigs
 }

@@ -1,6 +1,7 @@
 package dnssec
 
 import (
+	"cmp"
 	"context"
 	"crypto"
 	"crypto/ecdsa"
@@ -19,8 +20,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// inceptionMargin lets signatures begin in the past, for validators whose clocks are slow.
-const inceptionMargin = time.Hour
+// InceptionMargin lets signatures begin in the past, for validators whose clocks are slow.
+const InceptionMargin = time.Hour
 
 // expirationStep has signatures end on whole minutes, so that renewals are published once a minute
 // and not name by name, which would fill the journal that secondaries follow.
@@ -39,15 +40,17 @@ type signer struct {
 	tld      *registry.TLD
 	keys     *KeySet
 	now      time.Time
+	signedAt time.Time
 	validity time.Duration
 	refresh  time.Duration
 	jobs     []job
 	tags     map[*dns.DNSKEY]uint16
 }
 
-func newSigner(tld *registry.TLD, keys *KeySet, now time.Time) *signer {
+func newSigner(req *Request) *signer {
 	return &signer{
-		tld: tld, keys: keys, now: now, validity: policy.SignatureValidity(tld), refresh: policy.SignatureRefresh(tld),
+		tld: req.TLD, keys: req.Keys, now: req.Now, signedAt: cmp.Or(req.SignedAt, req.Now),
+		validity: policy.SignatureValidity(req.TLD), refresh: policy.SignatureRefresh(req.TLD),
 		tags: make(map[*dns.DNSKEY]uint16),
 	}
 }
@@ -131,11 +134,27 @@ func (s *signer) reusable(set *set, key *Key) *dns.RRSIG {
 		if s.keys.keepsToEnd(sig) {
 			refresh = 0
 		}
-		if sigTime(sig.Expiration, s.now).Sub(s.now) > refresh && !sigTime(sig.Inception, s.now).After(s.now) {
+		begunBy := s.signedAt
+		if key.isLost() { // it cannot be made again, and the machine's clock may be what is wrong
+			begunBy = s.now
+		}
+		if sigTime(sig.Expiration, s.now).Sub(s.now) > refresh && !sigTime(sig.Inception, s.now).After(begunBy) {
 			return sig
 		}
 	}
 	return nil
+}
+
+// BeginsAfter reports whether published records have a signature that is not valid yet at a time.
+func BeginsAfter(rrs []byte, now time.Time) bool {
+	records, _ := parseWire(rrs) // they were checked before they were published
+	return slices.ContainsFunc(records, func(r wireRecord) bool {
+		if r.rrtype != wireRRSIG {
+			return false
+		}
+		sig, err := parseSignature(r.rdata)
+		return err == nil && sigTime(sig.inception, now).After(now)
+	})
 }
 
 // expiration spreads the ends of signatures over a quarter of their validity, by owner, so that
@@ -182,7 +201,7 @@ func (s *signer) signature(j *job) (*dns.RRSIG, error) {
 	sig := &dns.RRSIG{
 		Hdr:       dns.RR_Header{Name: j.set.rrs[0].Header().Name, Rrtype: dns.TypeRRSIG, Class: dns.ClassINET, Ttl: j.set.rrs[0].Header().Ttl},
 		Algorithm: j.key.Record.Algorithm, KeyTag: j.tag, SignerName: string(s.tld.Name) + ".",
-		Inception: uint32(s.now.Add(-inceptionMargin).Unix()), Expiration: uint32(s.expiration(j.owner).Unix()),
+		Inception: uint32(s.signedAt.Add(-InceptionMargin).Unix()), Expiration: uint32(s.expiration(j.owner).Unix()),
 	}
 	private := j.key.Signer
 	if key, ok := private.(*ecdsa.PrivateKey); ok {

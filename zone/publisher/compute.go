@@ -58,11 +58,13 @@ func compute(ctx context.Context, tx *store.ReadTx, tld *registry.TLD, keys *dns
 	}
 	c.request = dnssec.Request{TLD: tld, Keys: keys, Serial: c.command.GetSerial(), Now: tx.Now(), Announce: isWhole(current.SignedAs), KeepContent: keepContent}
 	c.request.Tables = &sweeps.tables
+	c.request.SignedAt = signingTime(tx, sweeps.machineClock)
 	if !keepContent {
 		c.dirty(sweeps)
 		c.repair(sweeps)
 	}
 	c.request.Apex = c.request.Apex || current.Beyond != 0 && current.Publications > 0
+	future := sweeps.future[tld.Name].advance(c, &sweeps.bounds)
 	c.resign(sweeps)
 	if publication, err = c.build(ctx, sweeps.budget); err != nil {
 		return nil, false, err
@@ -70,7 +72,8 @@ func compute(ctx context.Context, tx *store.ReadTx, tld *registry.TLD, keys *dns
 	if c.backlog != nil {
 		sweeps.backlogs[tld.Name] = *c.backlog
 	}
-	return publication, sweeps.of[tld.Name] != nil && !c.waits || c.backlog != nil, nil
+	sweeps.future[tld.Name] = future
+	return publication, sweeps.of[tld.Name] != nil && !c.waits || c.backlog != nil || future.isOpen, nil
 }
 
 // build signs and checks what is requested, and returns nil if that changes nothing.

@@ -64,6 +64,9 @@ func (p *Publisher) GuardWith(guard *panics.Guard) { p.panics = guard }
 // PaceAt gives Run another budget than DefaultBudget. Settle has none.
 func (p *Publisher) PaceAt(bytesPerSecond int64) { p.bytesPerSecond = bytesPerSecond }
 
+// SignBy has signatures begin by the machine's clock where registry time is ahead of it.
+func (p *Publisher) SignBy(machineClock func() time.Time) { p.sweeps.machineClock = machineClock }
+
 // Settle publishes until nothing is left to publish, one zone after the other. It is for a caller
 // that has the node to itself. An error of one zone does not stop the others.
 func (p *Publisher) Settle(ctx context.Context) error {
@@ -249,6 +252,7 @@ func (p *Publisher) propose(ctx context.Context, s *step) {
 func (p *Publisher) conclude(s *step) error {
 	if s.isLost {
 		delete(p.sweeps.of, s.tld) // the sweep has passed names that may not be signed: begin anew
+		delete(p.sweeps.future, s.tld)
 	}
 	return s.err
 }

@@ -3,6 +3,7 @@ package publisher
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"cadastre/registry"
 	"cadastre/store"
@@ -21,6 +22,9 @@ type sweeps struct {
 	// backlogs are those that are published in the order of the chain.
 	backlogs map[registry.DomainName]backlog
 	tables   dnssec.Tables
+	// future has the searches for signatures that begin after machineClock, which is nil where registry time is the only one.
+	future       map[registry.DomainName]futureSearch
+	machineClock func() time.Time
 }
 
 // sweepBounds bound the steps of a sweep.
@@ -40,6 +44,7 @@ type sweepBounds struct {
 func newSweeps() *sweeps {
 	return &sweeps{
 		of: make(map[registry.DomainName]*sweep), repaired: make(map[registry.DomainName]bool), backlogs: make(map[registry.DomainName]backlog),
+		future: make(map[registry.DomainName]futureSearch),
 		bounds: sweepBounds{owners: 250, rows: 50_000, links: 5000, waiting: 250_000, ordered: maxOrdered},
 	}
 }
