@@ -10,6 +10,7 @@ import (
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
+	"cadastre/cluster/observe"
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/zone/dnssec"
@@ -56,6 +57,7 @@ func (s *Service) Overview(ctx context.Context, req *clusterpb.OverviewRequest) 
 		reading := health.ReadingOf(out)
 		reading.Retired = retiredServers(tx)
 		reading.Ends = readEnds(tx, asked)
+		reading.Unwatched = observe.Unwatched(tx)
 		reading.Unread = unread
 		if tx.ClockMode() == registry.ClockManual {
 			reading.ManualNow = tx.Now()

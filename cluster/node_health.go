@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"time"
 
 	"cadastre/cluster/clusterpb"
 )
@@ -21,9 +20,7 @@ func (s *Server) statusFor(req *clusterpb.StatusRequest) (*clusterpb.StatusRespo
 	if s.tellHealth != nil {
 		s.tellHealth(status.Health)
 	}
-	for _, c := range s.creds.ClientExpiries(time.Now()) {
-		status.Health.Clients = append(status.Health.Clients, &clusterpb.ClientCertificate{Kind: string(c.Kind), Name: c.Name, ExpiresAtMs: c.Expires.UnixMilli()})
-	}
+	s.tellClients(status)
 	return status, nil
 }
 

@@ -189,9 +189,6 @@ func (s *Server) statusAbout(nodeID string) (*clusterpb.StatusResponse, error) {
 	if resp.GetIsLeader() {
 		resp.RefusedClones, resp.Succession = s.refused.list(), s.raft.Succession()
 	}
-	for _, c := range s.creds.OldClients() {
-		resp.OldClients = append(resp.OldClients, &clusterpb.SeenClient{Kind: string(c.Kind), Name: c.Name, LastAtMs: c.Last.UnixMilli()})
-	}
 	trusted, issuer := s.creds.Authorities()
 	for _, ca := range trusted {
 		resp.TrustedSha256 = append(resp.TrustedSha256, identity.Fingerprint(ca))

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/x509"
+	"time"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
@@ -16,13 +17,15 @@ import (
 // isRevoked looks into the local state, on each call.
 func (s *Server) isRevoked(name string, cert *x509.Certificate) (revoked bool, err error) {
 	err = s.store.View(func(tx *store.ReadTx) error {
-		revoked = tx.CertificateRevoked(name, identity.Fingerprint(cert))
-		if at, all := tx.OperatorRevokedAt(name); all {
-			revoked = revoked || !identity.IssuedAt(cert).After(at)
-		}
+		revoked = isOperatorRevoked(tx, name, identity.Fingerprint(cert), identity.IssuedAt(cert))
 		return nil
 	})
 	return revoked, err
+}
+
+func isOperatorRevoked(tx *store.ReadTx, name string, fingerprint []byte, issuedAt time.Time) bool {
+	revokedAt, areAllRevoked := tx.OperatorRevokedAt(name)
+	return tx.CertificateRevoked(name, fingerprint) || areAllRevoked && !issuedAt.After(revokedAt)
 }
 
 // RevokeOperator makes certificates of an operator worthless. An operator cannot lock

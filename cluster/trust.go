@@ -60,6 +60,9 @@ func (s *AdminService) Trust(ctx context.Context, _ *clusterpb.TrustRequest) (*c
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		resp.Version, resp.Authorities = tx.Trust()
 		nodes = tx.Nodes()
+		if len(resp.GetAuthorities()) > 1 {
+			resp.Dependents = dependentsOfAuthority(tx)
+		}
 		return nil
 	})
 	if err != nil {

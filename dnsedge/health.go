@@ -30,6 +30,13 @@ func (s *Server) HasZones() bool {
 	return !s.IsLoading() && view != nil && len(view.zones) > 0
 }
 
+// Answerer returns a function that answers queries as over TCP, from the zones as they are served now. Those
+// answers are neither limited nor counted.
+func (s *Server) Answerer() func(query []byte) []byte {
+	view := s.view.Load()
+	return func(query []byte) []byte { return s.responder.Respond(nil, query, view, Client{Transport: TCP}) }
+}
+
 // Unfit lists why resolvers should be led to another server, nothing if they need not: what steers anycast asks this. The
 // server answers all the same.
 func (s *Server) Unfit(now time.Time) []string {

@@ -53,6 +53,8 @@ type BackupConfig struct {
 	Recipient   string   `toml:"recipient,omitempty" doc:"Backups that are sent are encrypted for this public key of the recovery file. \"cadastre setup\" sets it."`
 	Interval    Duration `toml:"interval,omitempty" zero:"5m" range:"100ms to 15m" doc:"A voter sends its changes at this interval."`
 	Retain      Duration `toml:"retain,omitempty" zero:"336h" range:"at least ten intervals" doc:"Copies stay in the destination for at least this long, and so does erased data. It must not be shorter than the storage's lock."`
+
+	DestinationRemoved bool `toml:"destination_removed,omitempty" reload:"yes" doc:"If true, you have removed the destination on purpose. Otherwise status warns while no voter of a registry that had one sends backups."`
 }
 
 func (c *BackupConfig) validate() error {

@@ -13,6 +13,7 @@ import (
 
 	"cadastre/internal/tomlfile"
 	"cadastre/raftnode"
+	"cadastre/registry"
 )
 
 // Config is the configuration of one node. Whatever decides behaviour cluster-wide, such as the
@@ -148,6 +149,7 @@ type AutopilotConfig struct {
 // EPPConfig is about the registrars' protocol.
 type EPPConfig struct {
 	Listen  string `toml:"listen" is:"address" doc:"The node accepts EPP connections at this address. An empty value turns EPP off."`
+	Host    string `toml:"host,omitempty" reload:"yes" doc:"Registrars connect to this host name. Status warns if the certificate lacks it, or if it is missing from one of the registry's zones. \"cadastre setup\" sets it to epp_host."`
 	TLSCert string `toml:"tls_cert,omitempty" is:"file" doc:"This PEM file has the certificate chain that registrars see. If it is empty, they see the node's own certificate. A renewed file is used from the next connection on."`
 	TLSKey  string `toml:"tls_key,omitempty" is:"file" doc:"This PEM file has the private key for tls_cert. Set both or neither."`
 }
@@ -156,6 +158,14 @@ func (c *EPPConfig) validate() error {
 	if (c.TLSCert == "") != (c.TLSKey == "") {
 		return errors.New(`keys "epp.tls_cert" and "epp.tls_key" must be set together`)
 	}
+	if c.Host == "" {
+		return nil
+	}
+	name, err := registry.ParseTypedName(c.Host)
+	if err != nil {
+		return fmt.Errorf(`key "epp.host": %w`, err)
+	}
+	c.Host = string(name)
 	return nil
 }
 

@@ -25,7 +25,7 @@ const (
 
 // MonitorConfig is about the service that notices when the registry cannot call for help.
 type MonitorConfig struct {
-	HeartbeatURL string `toml:"heartbeat_url,omitempty" doc:"The node sends a GET request without data to this URL every five minutes, while it has a leader, no finding is critical, no mail of findings is undelivered, and the outbox is not held."`
+	HeartbeatURL string `toml:"heartbeat_url,omitempty" reload:"yes" doc:"The node sends a GET request without data to this URL every five minutes, while it has a leader, no finding is critical, no mail of findings is undelivered, and the outbox is not held."`
 }
 
 // validate does not quote the URL, which is usually a secret.
@@ -41,15 +41,15 @@ func (c *MonitorConfig) validate() error {
 }
 
 func (n *node) startHeartbeat(s *stage, service *admin.Service) {
-	address := n.cfg.Monitor.HeartbeatURL
-	if address == "" {
-		return
-	}
+	address := func() string { return n.reloadedConfig().Monitor.HeartbeatURL }
 	isWell := func(ctx context.Context) bool {
+		if address() == "" {
+			return false
+		}
 		overview, err := n.overviewToReport(ctx, service)
 		return err == nil && !health.NeedsOutsideAlarm(overview)
 	}
-	call := func(ctx context.Context) error { return callMonitor(ctx, address) }
+	call := func(ctx context.Context) error { return callMonitor(ctx, address()) }
 	s.start(func(ctx context.Context) error {
 		n.keepAt(ctx, "heartbeat", func(ctx context.Context) { n.heartbeat.run(ctx, isWell, call) })
 		return nil
@@ -57,12 +57,34 @@ func (n *node) startHeartbeat(s *stage, service *admin.Service) {
 }
 
 // heartbeat calls the outside monitor while the registry is well. The zero value is ready.
-type heartbeat struct{ lastResult atomic.Pointer[error] }
+type heartbeat struct {
+	lastResult atomic.Pointer[error]
+	// newURL ends the wait for the next call.
+	newURL chan struct{}
+}
+
+// callSoon lets an operator who has changed the URL see at once whether it works.
+func (h *heartbeat) callSoon() {
+	select {
+	case h.newURL <- struct{}{}:
+	default:
+	}
+}
 
 func (h *heartbeat) run(ctx context.Context, isWell func(context.Context) bool, call func(context.Context) error) {
-	for wait := firstHeartbeat; pause.For(ctx, wait) == nil; wait = heartbeatInterval {
+	if pause.For(ctx, firstHeartbeat) != nil {
+		return
+	}
+	for {
 		if isWell(ctx) {
 			h.lastResult.Store(new(call(ctx)))
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-h.newURL:
+			h.lastResult.Store(nil)
+		case <-time.After(heartbeatInterval):
 		}
 	}
 }

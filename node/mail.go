@@ -73,19 +73,21 @@ func (n *node) startMail(s *stage, service *admin.Service) {
 	}
 	n.startOutboxJob(s, job)
 	keepAt("mail results", sender.KeepRecording)
-	if _, operators, _ := n.cfg.Mail.addresses(); len(operators) > 0 { // openMail has had the error
-		reporter := &mail.Reporter{
-			Mailer: n.mailer, To: operators, Publish: n.mailProgress.Store, File: filepath.Join(n.cfg.DataDir, "mailed-findings.json"),
-			Read: func(ctx context.Context) (*mail.Status, error) {
-				overview, err := n.overviewToReport(ctx, service)
-				if err != nil {
-					return nil, err
-				}
-				return mailStatus(overview), nil
-			},
-		}
-		keepAt("mail of findings", reporter.Run)
+	reporter := &mail.Reporter{
+		Mailer: n.mailer, Publish: n.mailProgress.Store, File: filepath.Join(n.cfg.DataDir, "mailed-findings.json"),
+		Operators: func() []string {
+			_, operators, _ := n.reloadedConfig().Mail.addresses() // the configuration was checked
+			return operators
+		},
+		Read: func(ctx context.Context) (*mail.Status, error) {
+			overview, err := n.overviewToReport(ctx, service)
+			if err != nil {
+				return nil, err
+			}
+			return mailStatus(overview), nil
+		},
 	}
+	keepAt("mail of findings", reporter.Run)
 }
 
 // registrarCertificates returns the latest end of the certificates that each registrar has shown to

@@ -22,7 +22,7 @@ type MailConfig struct {
 	PasswordFile string   `toml:"password_file,omitempty" reload:"yes" is:"file" doc:"This file has the password of that user. It is required with user, and read for each connection."`
 	Dir          string   `toml:"dir,omitempty" reload:"yes" is:"file" doc:"In the place of a relay, the node writes each mail as a file into this directory. This is for trials."`
 	From         string   `toml:"from,omitempty" doc:"This is the sender of all mail, with the registry's name, such as \"Example Registry <notices@nic.example>\". Answers and bounces go there."`
-	Operators    []string `toml:"operators,omitempty" doc:"These addresses get each new finding of \"cadastre status\", a weekly reminder, and its end."`
+	Operators    []string `toml:"operators,omitempty" reload:"yes" doc:"These addresses get each new finding of \"cadastre status\", a weekly reminder, and its end."`
 	Language     string   `toml:"language,omitempty" omitted:"en" doc:"Mail is in this language unless its recipient or TLD has another. The program has templates for en and de."`
 	TemplateDir  string   `toml:"template_dir,omitempty" is:"file" doc:"Files LANGUAGE/KIND.txt in this directory replace the built-in templates or add languages. Changes need no restart."`
 	Interval     Duration `toml:"interval,omitempty" zero:"1m" range:"100ms to 1h" doc:"The node looks for mail to send at this interval. A notice or finding waits this long for others that can share its mail."`

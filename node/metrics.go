@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"cadastre/cluster"
 	"cadastre/dnsedge"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -73,6 +74,7 @@ type nodeCollector struct {
 	contactSeconds, dnsTCPRejected, certExpirySecond              *prometheus.Desc
 	unconfirmed, held, overdueRequests                            *prometheus.Desc
 	zoneBlocked, zoneKeys, zoneHeld, zoneDelegations, zoneRenewal *prometheus.Desc
+	observed                                                      *prometheus.Desc
 	dnsOverflow, dnsRateLimited, certStale, clientExpirySecond    *prometheus.Desc
 	zoneLost                                                      *prometheus.Desc
 	whoisLimited, whoisAvailability, crawlers, panics             *prometheus.Desc
@@ -128,6 +130,7 @@ func newNodeCollector(n *node) *nodeCollector {
 		zoneRenewal:        desc("zone_signature_renewal_seconds", "Unix time at which the zone's next signatures are due for renewal. A time in the past means that renewal is late.", "tld"),
 		zoneBlocked:        desc("zone_publish_blocked_since_seconds", "Unix time since which the leader has been unable to update the zone, or 0.", "tld"),
 		zoneKeys:           desc("zone_key_trouble_since_seconds", "Unix time since which the zone's keys or its DS record at the parent have needed attention, or 0.", "tld"),
+		observed:           desc("observed_findings", "Findings from this node's checks of what resolvers and registrars see. Only the leader checks the parents.", "kind"),
 		dnsNames:           desc("dns_zone_names", "Names in the zone as served.", "tld"),
 		dnsRefreshFailures: desc("dns_refresh_failures_total", "Failed attempts of the name server to load zone updates."),
 		dnsOverflow:        desc("dns_udp_overflow_total", "DNS datagrams dropped because a socket's queue in the kernel was full."),
@@ -139,7 +142,7 @@ func newNodeCollector(n *node) *nodeCollector {
 		whoisAvailability:  desc("whois_availability_queries_total", "WHOIS queries for a one-line answer about availability."),
 		panics:             desc("panics_total", "Queries, calls and background tasks that failed because of a bug. The log has the stack trace.", "service"),
 		certExpirySecond:   desc("certificate_expiry_seconds", "Unix time at which the node's certificate, or a service's own certificate, expires.", "service"),
-		clientExpirySecond: desc("client_certificate_expiry_seconds", "Unix time at which a client certificate expires, for clients that connected since this node started.", "kind", "name"),
+		clientExpirySecond: desc("client_certificate_expiry_seconds", "Unix time at which a client certificate expires, for clients that connected since this node started and are not shut out.", "kind", "name"),
 		certStale:          desc("certificate_renewal_failed", "1 if a service's certificate files are unusable, so that it still uses an older certificate, else 0.", "service"),
 	}
 }
@@ -153,6 +156,7 @@ func (c *nodeCollector) Collect(out chan<- prometheus.Metric) {
 	c.collectPart(out, "raft", c.collectRaft)
 	c.collectPart(out, "certificates", c.collectCertificates)
 	c.collectPart(out, "zones", c.collectZones)
+	c.collectPart(out, "observed", func(out chan<- prometheus.Metric) { collectObserved(out, c.observed, n.watch.Findings()) })
 	c.collectPart(out, "proposals", c.collectProposals)
 	c.collectPart(out, "storage", func(out chan<- prometheus.Metric) { c.storage.collect(out, n) })
 	c.collectPart(out, "backup", func(out chan<- prometheus.Metric) { c.backup.collect(out, n) })
@@ -200,7 +204,7 @@ func (c *nodeCollector) collectCertificates(out chan<- prometheus.Metric) {
 		gauge(c.certExpirySecond, float64(expires.Unix()), files.service)
 		gauge(c.certStale, boolValue(isStale), files.service)
 	}
-	for _, client := range c.node.creds.ClientExpiries(time.Now()) {
+	for _, client := range cluster.AdmittedClients(c.node.creds, c.node.store).Expiries(time.Now()) {
 		gauge(c.clientExpirySecond, float64(client.Expires.Unix()), string(client.Kind), client.Name)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"sync"
@@ -22,7 +23,8 @@ import (
 	"cadastre/store"
 )
 
-// In the data directory, unsentDirName has the copy that is being sent, and drillFileName the last drill.
+// In the data directory, unsentDirName has the copy that is being sent, and drillFileName the last drill. Each node
+// that has ever had a destination has that file.
 const (
 	unsentDirName = "unsent"
 	drillFileName = "drill.json"
@@ -53,13 +55,20 @@ func (n *node) newOffsite() *offsiteBackups {
 	if err := errors.Join(n.store.UnsentLog().Discard(), os.RemoveAll(spoolDir)); err != nil {
 		n.logger.Warn("an unsent backup could not be removed", "error", err)
 	}
+	drillFile := filepath.Join(n.cfg.DataDir, drillFileName)
+	content, err := os.ReadFile(drillFile)
+	isNew := errors.Is(err, fs.ErrNotExist)
+	n.hasHadDestination = !isNew || n.cfg.Backup.Destination != ""
 	if n.cfg.Backup.Destination == "" {
 		return nil
 	}
-	o := &offsiteBackups{cfg: n.cfg.Backup, creds: n.creds, drillFile: filepath.Join(n.cfg.DataDir, drillFileName)}
-	o.storage, _ = o.cfg.storage() // each attempt to send reports the error
-	if content, err := os.ReadFile(o.drillFile); err == nil {
-		_ = json.Unmarshal(content, &o.drill) // a damaged record counts as none
+	o := &offsiteBackups{cfg: n.cfg.Backup, creds: n.creds, drillFile: drillFile}
+	o.storage, _ = o.cfg.storage()        // each attempt to send reports the error
+	_ = json.Unmarshal(content, &o.drill) // a damaged record counts as none
+	if isNew {
+		if err := o.saveDrill(drillRecord{}); err != nil {
+			n.logger.Warn("status may not notice if backups stop", "error", err)
+		}
 	}
 	o.Sender = offsite.NewSender(offsite.SenderConfig{
 		Credentials: n.creds, ProgramVersion: BuildVersion(), Log: n.logger.With("part", "backup"),
@@ -145,10 +154,13 @@ func (o *offsiteBackups) fingerprint() string {
 	return offsite.Fingerprint(authorities, o.cfg.Recipient, o.storage)
 }
 
-// recordDrill may be called on nil.
+// recordDrill may be called on nil. A failure counts with any file, since that is the one which the operator keeps.
 func (o *offsiteBackups) recordDrill(drill *clusterpb.RecordDrillRequest) error {
 	if o == nil {
 		return errors.New("this node has no backup.destination")
+	}
+	if drill.GetFailed() {
+		return o.saveDrill(drillRecord{})
 	}
 	_, err := o.readLogin()
 	o.mu.Lock()
@@ -157,10 +169,10 @@ func (o *offsiteBackups) recordDrill(drill *clusterpb.RecordDrillRequest) error 
 	if !fits {
 		return cmp.Or(err, errors.New("the recovery file has another CA, key, storage or login than this node"))
 	}
-	var record drillRecord
-	if !drill.GetFailed() {
-		record = drillRecord{Fingerprint: drill.GetFingerprint(), At: time.Now().UTC()}
-	}
+	return o.saveDrill(drillRecord{Fingerprint: drill.GetFingerprint(), At: time.Now().UTC()})
+}
+
+func (o *offsiteBackups) saveDrill(record drillRecord) error {
 	content, err := json.Marshal(record)
 	if err == nil {
 		err = durable.WriteFile(o.drillFile, content, 0o600)

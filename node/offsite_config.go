@@ -38,6 +38,8 @@ func (c *BackupConfig) validateDestination() error {
 	}
 	kind, err := storage.KindOf(c.Destination)
 	switch {
+	case c.DestinationRemoved:
+		return errors.New(`keys "backup.destination" and "backup.destination_removed": set only one of them`)
 	case err != nil:
 		return fmt.Errorf(`key "backup.destination": %w`, err)
 	case (kind == storage.Directory) != (c.LoginFile == ""):

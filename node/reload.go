@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"reflect"
 	"strings"
 )
@@ -68,8 +69,16 @@ func (n *node) prepare(next *Config) (apply func(), err error) {
 			n.mailTransport.Set(next.Mail.transport())
 		}
 		applyDNS()
+		hasNewMonitor := next.Monitor != n.reloadedConfig().Monitor
+		n.reloaded.Store(next)
+		if hasNewMonitor {
+			n.heartbeat.callSoon()
+		}
 	}, nil
 }
+
+// reloadedConfig returns the configuration that the node has read last. Only the keys with the tag reload are in force.
+func (n *node) reloadedConfig() *Config { return cmp.Or(n.reloaded.Load(), n.cfg) }
 
 // takeOver copies the changed values that a running node can take over, and names them and the
 // others that differ. inPlace says that it can take over the whole table.

@@ -105,6 +105,7 @@ func (n *node) startUpkeep(base *stage) {
 // startMonitoring starts what tells others how the node is.
 func (n *node) startMonitoring(monitor *stage) {
 	monitor.start(n.watchMetrics)
+	n.startObserving(monitor)
 	monitor.start(n.showExits)
 	monitor.start(n.serveSystemd)
 	if n.metrics != nil {
@@ -245,10 +246,12 @@ func (n *node) lead(ctx context.Context) error {
 			p := publisher.New(n.raft, n.store, publisher.NewKeyring(n.keys), n.logger.With("part", "publisher"))
 			p.ReportTo(&n.alarms)
 			p.GuardWith(n.panics)
+			p.SignBy(time.Now)
 			p.PaceAt(int64(n.cfg.Keys.ResignKBPerSecond) << 10)
 			_ = p.Run(ctx, signals.Dirty) // ends with ctx only
 		})
 		keepAt("keys", func(ctx context.Context) { _ = n.newKeeper().Run(ctx) }) // ends with ctx only
+		keepAt("parents", n.observeParents)
 		keepAt("disks", func(ctx context.Context) {
 			watch := cluster.DiskWatch{NodeID: n.cfg.NodeID, Raft: n.raft, Peers: n.peers, Log: n.logger}
 			watch.Run(ctx, n.raft.SetOthersLow)

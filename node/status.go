@@ -56,7 +56,8 @@ func (n *node) fillHealth(h *clusterpb.NodeHealth) {
 	h.Secondaries = health.SecondariesToTell(n.secondaries(), time.Now())
 	h.TellsSecondaries = true
 	h.HeartbeatProblem = n.heartbeat.problem()
-	h.MailsFindings = len(n.cfg.Mail.Operators) > 0
+	h.MailsFindings = n.mailer != nil && len(n.reloadedConfig().Mail.Operators) > 0
+	h.ExpectsOffsite = n.hasHadDestination && !n.reloadedConfig().Backup.DestinationRemoved
 	if progress := n.mailProgress.Load(); progress != nil {
 		h.MailedFindings = progress.Mailed
 		h.UndeliveredAlarm = progress.Undelivered

@@ -127,6 +127,10 @@ type node struct {
 	backups *backups
 	// offsite is nil unless the node has a destination for backups.
 	offsite *offsiteBackups
+	// hasHadDestination is set if it has one, or ever had.
+	hasHadDestination bool
+	// reloaded is the configuration as of the last reload, nil before the first.
+	reloaded atomic.Pointer[Config]
 	// turns orders the heavy local work of the voters.
 	turns turns.Queue
 	// rehearsals run on copies of the state.
@@ -173,7 +177,7 @@ func Run(ctx context.Context, cfg *Config, log io.Writer, before func(*fsmpb.Com
 	n := &node{
 		cfg: cfg, bootEpoch: uint64(time.Now().UnixNano()), beforeCommand: before,
 		fatal: make(chan error, 1), removed: make(chan string, 1), hangups: make(chan os.Signal, 1),
-		ledger: ledger.Ledger{File: cfg.ledgerSumsFile()},
+		ledger: ledger.Ledger{File: cfg.ledgerSumsFile()}, heartbeat: heartbeat{newURL: make(chan struct{}, 1)},
 	}
 	signal.Notify(n.hangups, syscall.SIGHUP)
 	defer signal.Stop(n.hangups)

@@ -7,10 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
-
-	"github.com/miekg/dns"
 
 	"cadastre/cluster"
 	"cadastre/registry"
@@ -25,8 +22,6 @@ const (
 	sealCredential = "cadastre-seal-key"
 	// refusedPINName is the file among the keys that says which PIN the token refused.
 	refusedPINName = "refused-pin"
-	// parentTimeout bounds one question to the parent.
-	parentTimeout = 5 * time.Second
 )
 
 // sealFile returns the path of the seal key, or "" if the node has none. What the service manager
@@ -113,37 +108,9 @@ func (n *node) newKeeper() *publisher.Keeper {
 // parentKeys asks the server for the zone's DS set and returns the ids of those keys that it points
 // to, and "" if it points to others.
 func parentKeys(ctx context.Context, server string, tld *registry.TLD, keys []registry.ZoneKey) ([]string, error) {
-	query := new(dns.Msg).SetQuestion(string(tld.Name)+".", dns.TypeDS)
-	query.RecursionDesired = true
-	reply, err := probe.Exchange(ctx, "tcp", server, query, parentTimeout)
-	if err != nil {
-		return nil, err
-	}
-	records, err := parentRecords(reply, query.Question[0].Name)
+	records, err := probe.AskParentDS(ctx, server, tld.Name)
 	if err != nil {
 		return nil, err
 	}
 	return dnssec.PointedTo(tld, keys, records), nil
-}
-
-// parentRecords returns the DS records of a zone in a reply. Keys are deleted once the parent has none, so an empty
-// reply counts only with the SOA record of a zone above (RFC 2308 section 2.2).
-func parentRecords(reply *dns.Msg, apex string) ([]dns.RR, error) {
-	const advice = "set signing.parent_server to a name server of the parent or to a resolver"
-	records, _ := probe.Records(reply, apex, dns.TypeDS)
-	isFromAbove := slices.ContainsFunc(reply.Ns, func(rr dns.RR) bool {
-		head := rr.Header()
-		return head.Rrtype == dns.TypeSOA && dns.IsSubDomain(head.Name, apex) && dns.CountLabel(head.Name) < dns.CountLabel(apex)
-	})
-	switch {
-	case reply.Rcode != dns.RcodeSuccess:
-		return nil, fmt.Errorf("the answer is %s", dns.RcodeToString[reply.Rcode])
-	case reply.Truncated:
-		return nil, errors.New("the answer is truncated")
-	case !reply.Authoritative && !reply.RecursionAvailable:
-		return nil, errors.New("the answer is neither authoritative nor from a resolver: " + advice)
-	case len(records) == 0 && (!isFromAbove || len(reply.Answer) > 0):
-		return nil, errors.New("the answer has no DS record, but does not show that the parent has none: " + advice)
-	}
-	return records, nil
 }

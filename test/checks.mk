@@ -2,7 +2,7 @@
 # test/archtest/checks_test.go fails if a test or a target belongs to neither.
 
 # Tests with these names are left out of `make test`. Each has another target.
-OTHER_TESTS := ^Test(Story|Escrow|Migration|Bench|Make|(Accessibility|Package|Installed|Unattended|UnderSystemd|RecoveryFromS3|Zonemaster|ICANNsTool)$$)
+OTHER_TESTS := ^Test(Story|Escrow|Migration|Bench|Make|Observers|(Accessibility|Package|Installed|Unattended|UnderSystemd|RecoveryFromS3|Zonemaster|ICANNsTool)$$)
 
 # The time limit for the tests of one package, on a busy machine.
 TEST_TIMEOUT := 60m
@@ -160,7 +160,7 @@ generate-check: generators ## Check that the protobuf code is what `make generat
 # The other checks.
 
 # The parts of check-all. Each is also a target. Those with new seeds come first, since they are the most likely to fail.
-PARTS := simulation model promises customers imports undo people zones unattended later long-stories race race-stories test-escrow test-migration test-night package-test test-systemd test-container \
+PARTS := simulation model promises customers imports undo people zones observers unattended later long-stories race race-stories test-escrow test-migration test-night package-test test-systemd test-container \
   test-recovery dns-diff fuzz-short fuzz-responder zone-years work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
 # The stories that check-all runs under the race detector: parts of their names.
 RACE_STORIES := APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica RaiseLevelAsks \
@@ -312,6 +312,10 @@ people: test-program ## People come, change and are erased, and everybody reads 
 .PHONY: zones
 zones: test-program ## Registrars and an operator work on two signed zones, for three seeds from the first of the SEEDS on.
 	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/zones -seeds 3 -steps 50 -seed $$seed)
+
+.PHONY: observers
+observers: test-program ## Status must explain what Unbound and a registrar see of random faults, for the first of the SEEDS; then 400 days with a monitor; needs root on Linux.
+	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-count 1 -run '^TestObservers' ./test/e2e -observer-seed $$seed)
 
 UNATTENDED_YEARS ?= 11
 

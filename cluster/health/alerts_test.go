@@ -110,6 +110,15 @@ func troubles() map[string]trouble {
 			}
 		},
 	}
+	for kind, urgency := range map[string]string{
+		"ZoneInvalid": Now, "ParentDSWrong": Now, "ParentServersWrong": Soon, "ParentSilent": Soon, "HostNotInCertificate": Soon, "HostNotInZone": Soon,
+	} {
+		all["Cadastre"+kind] = func(_ *Reading, m *clusterpb.Member) {
+			var w Watch
+			w.SetObserved("check", []*clusterpb.NodeFinding{{Kind: kind, Urgency: urgency}})
+			m.Health.Findings = w.Findings()
+		}
+	}
 	all["CadastreOffsiteStale"] = func(_ *Reading, m *clusterpb.Member) {
 		m.Offsite = &clusterpb.OffsiteState{StateAtMs: in(-31 * time.Minute), DrilledAtMs: in(0)}
 	}

@@ -42,7 +42,8 @@ func nodeRenewal(node string, c *clusterpb.ServiceCertificate) string {
 }
 
 // clientFindings warns of the certificates of staff, registrars and requesters. A client may have
-// shown a renewed certificate to one node only, so the latest expiry counts.
+// shown a renewed certificate to one node only, so the latest expiry counts. None is urgent, since the
+// registry works for everybody else.
 func (r *Reading) clientFindings(now time.Time, on findingAdder) {
 	expires := map[[2]string]int64{}
 	for _, m := range r.Members.GetMembers() {
@@ -55,13 +56,12 @@ func (r *Reading) clientFindings(now time.Time, on findingAdder) {
 	for _, client := range clients {
 		kind := client[0]
 		name := client[1]
-		stage, urgency, text := judgeExpiry(now, time.UnixMilli(expires[client]))
-		switch stage {
-		case "":
+		stage, _, text := judgeExpiry(now, time.UnixMilli(expires[client]))
+		if stage == "" {
 			continue
-		case stageExpired: // its owner may have left
-			urgency = Soon
-		case stageMonth:
+		}
+		urgency := Soon
+		if stage == stageMonth {
 			urgency = Note
 		}
 		add := on(TopicOther, kindClientCertificate, "CadastreClientCertificate"+stage, kind)
@@ -87,10 +87,10 @@ func WithCaller(findings []Finding, name string, expires, now time.Time) []Findi
 	list := findingList{all: slices.DeleteFunc(slices.Clone(findings), func(f Finding) bool {
 		return f.Key == keyOf(kindClientCertificate, name, "operator")
 	})}
-	if stage, urgency, text := judgeExpiry(now, expires); stage != "" {
+	if stage, _, text := judgeExpiry(now, expires); stage != "" {
 		add := list.on(TopicOther, kindClientCertificate, "CadastreClientCertificate"+stage, "operator")
 		command := fmt.Sprintf("cadastre ca operator %s --dir CA --out DIR", shellword.Quote(name))
-		add(urgency, name, "your certificate "+text, command)
+		add(Soon, name, "your certificate "+text, command)
 	}
 	return list.sorted()
 }

@@ -54,3 +54,14 @@ func TestEndsInTheStateAreFound(t *testing.T) {
 		}
 	}
 }
+
+func TestNoClientCertificateIsUrgent(t *testing.T) {
+	for _, left := range []time.Duration{-day, time.Hour, 10 * day} {
+		r := wellReading()
+		r.Members.Members[0].Health.Clients = []*clusterpb.ClientCertificate{{Kind: "registrar", Name: "acme", ExpiresAtMs: in(left)}}
+		found := WithCaller(r.Findings(testNow()), "ann", testNow().Add(left), testNow())
+		if len(found) != 2 || WorstStatus(found) != "attention" {
+			t.Errorf("with %s left: %+v", left, found)
+		}
+	}
+}

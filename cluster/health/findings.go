@@ -106,6 +106,7 @@ func (r *Reading) Findings(now time.Time) []Finding {
 	r.watchFindings(on)
 	r.nameServerFindings(on)
 	r.alarmFindings(on)
+	r.unwatchedFinding(on)
 	return list.sorted()
 }
 

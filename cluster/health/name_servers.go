@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -97,6 +98,21 @@ func (r *Reading) secondaryFindings(z *clusterpb.ZoneStatus, now time.Time, on f
 			on(TopicOther, kindSecondaryBehind, alert, s.GetName())(Soon, z.GetTld(), text, command)
 		}
 	}
+}
+
+// maxNamedZones bounds the zones that one finding names.
+const maxNamedZones = 20
+
+func (r *Reading) unwatchedFinding(on findingAdder) {
+	if len(r.Unwatched) == 0 {
+		return
+	}
+	zones := strings.Join(r.Unwatched[:min(len(r.Unwatched), maxNamedZones)], ", ")
+	if len(r.Unwatched) > maxNamedZones {
+		zones += fmt.Sprintf(" and %d more", len(r.Unwatched)-maxNamedZones)
+	}
+	add := on(TopicOther, "ParentUnwatched", "")
+	add(Note, "cluster", "nobody checks what the parent zone says of "+zones, `see docs/operators/dnssec.md, "Watch the parent"`)
 }
 
 // RetiredServer is a name server of a TLD with the address of a node that was removed.

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"slices"
 	"time"
 
 	"cadastre/cluster/clusterpb"
@@ -47,6 +48,7 @@ func (r *Reading) Offsite() (sum *Offsite) {
 func (r *Reading) offsiteFindings(now time.Time, on findingAdder) {
 	sum := r.Offsite()
 	if sum == nil {
+		r.stoppedOffsiteFinding(on)
 		return
 	}
 	if sum.Newest.GetIsHeld() {
@@ -78,5 +80,16 @@ func (r *Reading) offsiteFindings(now time.Time, on findingAdder) {
 			drillCommand)
 	} else if at := time.UnixMilli(sum.DrilledAtMs).UTC(); now.Sub(at) > drillInterval {
 		drill(Soon, "backups", "the yearly drill is due, since the last was on "+at.Format(time.DateOnly), drillCommand)
+	}
+}
+
+// stoppedOffsiteFinding is for a registry in which no voter that answers sends backups away.
+func (r *Reading) stoppedOffsiteFinding(on findingAdder) {
+	members := r.Members.GetMembers()
+	isExpected := slices.ContainsFunc(members, func(m *clusterpb.Member) bool { return m.GetHealth().GetExpectsOffsite() })
+	if isExpected {
+		add := on(TopicBackup, "OffsiteStopped", "")
+		add(Soon, "backups", "they were sent away, and now no voter that answers has a destination",
+			"set backup.destination under [node] in registry.toml again, or backup.destination_removed = true if you mean it; then apply the file")
 	}
 }

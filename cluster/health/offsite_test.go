@@ -39,3 +39,15 @@ func TestOffsiteFindings(t *testing.T) {
 		}
 	}
 }
+
+func TestBackupsThatHaveStoppedAreAWarning(t *testing.T) {
+	r := wellReading()
+	r.Members.Members[2].Health.ExpectsOffsite = true
+	if found := r.Findings(testNow()); len(found) != 1 || found[0].Key != "OffsiteStopped/backups" || found[0].Urgency != Soon {
+		t.Errorf("without a sender: %+v", found)
+	}
+	r.Members.Members[0].Offsite = &clusterpb.OffsiteState{StateAtMs: in(0), DrilledAtMs: in(0)}
+	if found := r.Findings(testNow()); len(found) > 0 {
+		t.Errorf("with a sender: %+v", found)
+	}
+}

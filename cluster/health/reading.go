@@ -22,8 +22,9 @@ type Reading struct {
 	// of the above is missing or old.
 	Retired []RetiredServer
 	Unread  map[string]error
-	// Ends too is known only to that node.
-	Ends Ends
+	// Ends and Unwatched too are known only to that node. Unwatched are the zones whose parent nobody asks.
+	Ends      Ends
+	Unwatched []string
 	// ManualNow is the time of a trial cluster's manual clock, by which its zones are signed. It is
 	// zero in any other cluster, and known only to the node that judges.
 	ManualNow time.Time

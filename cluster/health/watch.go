@@ -10,6 +10,7 @@ import (
 	"time"
 
 	dto "github.com/prometheus/client_model/go"
+	"google.golang.org/protobuf/proto"
 
 	"cadastre/cluster/clusterpb"
 )
@@ -35,6 +36,8 @@ type Watch struct {
 	rehearsed []*clusterpb.NodeFinding
 	// exits are about the ends of the node's earlier runs.
 	exits []*clusterpb.NodeFinding
+	// observed has the findings of each check of package observe.
+	observed map[string][]*clusterpb.NodeFinding
 }
 
 // group is what a rule knows of the series with certain labels.
@@ -96,6 +99,24 @@ func (w *Watch) SetExits(findings []*clusterpb.NodeFinding) {
 	w.exits = findings
 }
 
+// SetObserved replaces the findings of a check. Those that need a person get the alert of their kind.
+func (w *Watch) SetObserved(check string, findings []*clusterpb.NodeFinding) {
+	var kept []*clusterpb.NodeFinding
+	for _, f := range findings {
+		f = proto.CloneOf(f)
+		if f.GetUrgency() != Note {
+			f.Alert = "Cadastre" + f.GetKind()
+		}
+		kept = append(kept, f)
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.observed == nil {
+		w.observed = map[string][]*clusterpb.NodeFinding{}
+	}
+	w.observed[check] = kept
+}
+
 // CountRehearsed returns how many findings SetRehearsed was given.
 func (w *Watch) CountRehearsed() int {
 	w.mu.Lock()
@@ -103,11 +124,15 @@ func (w *Watch) CountRehearsed() int {
 	return len(w.rehearsed)
 }
 
-// Findings returns those of the last sample and rehearsal, which the caller must not change.
+// Findings returns those of the last sample, rehearsal and checks, which the caller must not change.
 func (w *Watch) Findings() []*clusterpb.NodeFinding {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return slices.Concat(w.findings, w.rehearsed, w.exits)
+	all := slices.Concat(w.findings, w.rehearsed, w.exits)
+	for _, check := range slices.Sorted(maps.Keys(w.observed)) {
+		all = append(all, w.observed[check]...)
+	}
+	return all
 }
 
 // Coming returns the findings whose rule the last sample met, but that have not lasted long enough.

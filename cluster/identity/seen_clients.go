@@ -1,9 +1,10 @@
 package identity
 
 import (
-	"bytes"
 	"cmp"
+	"crypto/sha256"
 	"crypto/x509"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -21,103 +22,78 @@ const (
 // seenClients remembers who connected with which certificate.
 type seenClients struct {
 	mu   sync.Mutex
-	last map[seenClient]time.Time
+	last map[[sha256.Size]byte]SeenCertificate
 }
 
-type seenClient struct {
-	kind      Kind
-	name      string
-	authority string // its key identifier, as the client's certificate has it
-	expires   int64  // Unix time
+// SeenCertificate is a certificate with which a client has connected.
+type SeenCertificate struct {
+	Kind              Kind
+	Name              string
+	SHA256            [sha256.Size]byte
+	IssuedAt, Expires time.Time
+	// Last is the time of its latest connection.
+	Last time.Time
+	// authority is the key identifier of its issuer, as the certificate has it.
+	authority string
 }
 
 func (s *seenClients) record(id Identity, leaf *x509.Certificate, now time.Time) {
-	client := seenClient{kind: id.Kind, name: id.Name, authority: string(leaf.AuthorityKeyId), expires: leaf.NotAfter.Unix()}
+	if id.Kind == KindNode { // the cluster knows of its nodes by their own word
+		return
+	}
+	seen := SeenCertificate{
+		Kind: id.Kind, Name: id.Name, SHA256: sha256.Sum256(leaf.Raw), IssuedAt: IssuedAt(leaf), Expires: leaf.NotAfter,
+		Last: now, authority: string(leaf.AuthorityKeyId),
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.last == nil {
-		s.last = map[seenClient]time.Time{}
+		s.last = map[[sha256.Size]byte]SeenCertificate{}
 	}
-	if _, known := s.last[client]; !known && len(s.last) >= maxSeenClients {
-		oldest, at := client, now
-		for other, seen := range s.last {
-			if seen.Before(at) {
-				oldest, at = other, seen
+	if _, known := s.last[seen.SHA256]; !known && len(s.last) >= maxSeenClients {
+		oldest := seen
+		for _, other := range s.last {
+			if other.Last.Before(oldest.Last) {
+				oldest = other
 			}
 		}
-		delete(s.last, oldest)
+		delete(s.last, oldest.SHA256)
 	}
-	s.last[client] = now
+	s.last[seen.SHA256] = seen
 }
 
-// SeenClient is a client and the time of its latest connection.
-type SeenClient struct {
-	Kind Kind
-	Name string
-	Last time.Time
-}
+// SeenCertificates are sorted by their owners, and those of one owner begin with the one that was used last.
+type SeenCertificates []SeenCertificate
 
-// OldClients lists the clients that came with a certificate of another authority than the first of
-// those trusted, which is the one that issues. Nodes are not among them: the cluster knows of its
-// nodes by their own word.
-func (c *Credentials) OldClients() (list []SeenClient) {
-	trusted, _ := c.Authorities()
-	if len(trusted) < 2 {
-		return nil
-	}
-	s := &c.seen
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, old := range trusted[1:] {
-		for client, at := range s.last {
-			if client.kind != KindNode && client.authority == string(old.SubjectKeyId) && !bytes.Equal(old.SubjectKeyId, trusted[0].SubjectKeyId) {
-				list = append(list, SeenClient{Kind: client.kind, Name: client.name, Last: at})
-			}
-		}
-	}
-	slices.SortFunc(list, func(a, b SeenClient) int {
+// SeenCertificates returns those of all clients but nodes that have connected since the start.
+func (c *Credentials) SeenCertificates() SeenCertificates {
+	c.seen.mu.Lock()
+	defer c.seen.mu.Unlock()
+	return slices.SortedFunc(maps.Values(c.seen.last), func(a, b SeenCertificate) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name), b.Last.Compare(a.Last))
 	})
-	return slices.CompactFunc(list, func(a, b SeenClient) bool { return a.Kind == b.Kind && a.Name == b.Name }) // it may have several certificates
 }
 
-// ClientExpiry is a client and the expiry time of its certificate.
-type ClientExpiry struct {
-	Kind    Kind
-	Name    string
-	Expires time.Time
+func haveSameOwner(a, b SeenCertificate) bool { return a.Kind == b.Kind && a.Name == b.Name }
+
+// LatestFrom returns, for each client, the certificate of an authority that it has used last.
+func (all SeenCertificates) LatestFrom(authority *x509.Certificate) SeenCertificates {
+	issued := slices.DeleteFunc(slices.Clone(all), func(c SeenCertificate) bool { return c.authority != string(authority.SubjectKeyId) })
+	return slices.CompactFunc(issued, haveSameOwner)
 }
 
-// ClientExpiries returns, for each client that is not a node, the expiry time of the certificate
-// that it uses: of several in use the first to expire, otherwise the one that it last presented.
-func (c *Credentials) ClientExpiries(now time.Time) (list []ClientExpiry) {
-	type client struct {
-		kind Kind
-		name string
-	}
-	type used struct{ expires, at time.Time }
-	best := map[client]used{}
-	s := &c.seen
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for certificate, at := range s.last {
-		if certificate.kind == KindNode {
-			continue
-		}
-		holder, other := client{certificate.kind, certificate.name}, used{time.Unix(certificate.expires, 0), at}
-		present, known := best[holder]
-		isInUse := func(u used) bool { return u.expires.After(now) && now.Sub(u.at) < inUseFor }
+// Expiries returns, for each client, the certificate whose end matters: of several in use the first to
+// expire, otherwise the one that it last presented.
+func (all SeenCertificates) Expiries(now time.Time) (list SeenCertificates) {
+	isInUse := func(c SeenCertificate) bool { return c.Expires.After(now) && now.Sub(c.Last) < inUseFor }
+	for _, c := range all {
+		last := len(list) - 1
 		switch {
-		case !known, isInUse(other) && !isInUse(present), isInUse(other) && other.expires.Before(present.expires),
-			!isInUse(other) && !isInUse(present) && other.at.After(present.at):
-			best[holder] = other
+		case last < 0 || !haveSameOwner(list[last], c):
+			list = append(list, c)
+		case isInUse(c) && (!isInUse(list[last]) || c.Expires.Before(list[last].Expires)):
+			list[last] = c
 		}
 	}
-	for holder, certificate := range best {
-		list = append(list, ClientExpiry{Kind: holder.kind, Name: holder.name, Expires: certificate.expires})
-	}
-	slices.SortFunc(list, func(a, b ClientExpiry) int {
-		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
-	})
 	return list
 }

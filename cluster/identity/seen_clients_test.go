@@ -23,11 +23,11 @@ func TestClientExpiries(t *testing.T) {
 		"expired and not renewed":                    {[]visit{{2 * day, -day}}, -day},
 	} {
 		creds := &Credentials{}
-		for _, v := range tt.visits {
-			creds.seen.record(Identity{Kind: KindRegistrar, Name: "acme"}, &x509.Certificate{NotAfter: now.Add(v.expiresIn)}, now.Add(-v.ago))
+		for i, v := range tt.visits {
+			creds.seen.record(Identity{Kind: KindRegistrar, Name: "acme"}, &x509.Certificate{Raw: []byte{byte(i)}, NotAfter: now.Add(v.expiresIn)}, now.Add(-v.ago))
 			creds.seen.record(Identity{Kind: KindNode, Name: "n1"}, &x509.Certificate{NotAfter: now}, now)
 		}
-		list := creds.ClientExpiries(now)
+		list := creds.SeenCertificates().Expiries(now)
 		if len(list) != 1 || list[0].Name != "acme" || !list[0].Expires.Equal(now.Add(tt.want)) {
 			t.Errorf("%s: %+v, want the registrar's at %s", name, list, now.Add(tt.want))
 		}

@@ -186,6 +186,48 @@ groups:
           summary: "a key of the zone {{ $labels.tld }} is unavailable, or the parent lacks its DS record, for {{ $value | humanizeDuration }}"
           description: "Validating resolvers may fail for the whole zone, now or soon. Run `cadastre zone status`, which shows the problem and the command that fixes it."
 
+      - alert: CadastreZoneInvalid
+        expr: cadastre_observed_findings{kind="ZoneInvalid"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "validating resolvers reject a zone as {{ $labels.instance }} serves it"
+          description: "Run `cadastre status`, which names the zone and the record. See docs/operators/emergencies.md."
+
+      - alert: CadastreParentDSWrong
+        expr: cadastre_observed_findings{kind="ParentDSWrong"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "a parent's DS records point to no key in use"
+          description: "Validating resolvers fail for the whole zone. Run `cadastre status`, and give the parent the record of `cadastre key ds`."
+
+      - alert: CadastreParentServersWrong
+        expr: cadastre_observed_findings{kind="ParentServersWrong"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "a parent lists other name servers or addresses than the TLD's policy"
+          description: "Run `cadastre status`, which lists the differences. Have the parent change its records, or correct apex_servers."
+
+      - alert: CadastreParentSilent
+        expr: cadastre_observed_findings{kind="ParentSilent"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "a parent's server has given no usable answer for a day"
+          description: "Nobody would notice a wrong DS record. Check signing.parent_server, and that the voters can reach it over TCP."
+
+      - alert: CadastreHostNotInCertificate
+        expr: cadastre_observed_findings{kind="HostNotInCertificate"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "a certificate of {{ $labels.instance }} lacks the host name of its service"
+          description: "Clients refuse it. Run `cadastre status`, which says how to get another."
+
+      - alert: CadastreHostNotInZone
+        expr: cadastre_observed_findings{kind="HostNotInZone"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "one of the registry's host names has no address in its own zone"
+          description: "Run `cadastre status`, which names it. See docs/operators/dns.md."
+
       - alert: CadastreZoneHeld
         expr: max by (job, tld) (cadastre_zone_held_since_seconds) > 0
         labels: {severity: critical}
@@ -231,7 +273,7 @@ groups:
 
       - alert: CadastreTokenLoginStopped
         expr: cadastre_pkcs11_login_stopped == 1
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has stopped logging in to its HSM"
           description: "The HSM refused the PIN, is locked, or would lock after one more wrong PIN. The node's log says which. By default, signatures stay valid for at least a week. See docs/operators/dnssec.md, \"The HSM refuses the login\"."
@@ -295,7 +337,7 @@ groups:
 
       - alert: CadastreClientCertificateExpiresNow
         expr: max by (job, kind, name) (cadastre_client_certificate_expiry_seconds) - time() < 3 * 86400 and max by (job, kind, name) (cadastre_client_certificate_expiry_seconds) - time() > 0
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "the certificate of {{ $labels.kind }} {{ $labels.name }} expires in {{ $value | humanizeDuration }}"
           description: "Once it has expired, its owner cannot log in. Issue a new certificate with `cadastre ca operator`, `cadastre ca registrar` or `cadastre ca requester`. Pin a registrar's new certificate beside the old one before you hand it over. See docs/operators/certificates.md."
@@ -603,7 +645,7 @@ groups:
 
       - alert: CadastreTrademarkReportsRejected
         expr: max by (job) (cadastre_tmch_rejected_reports) > 0
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "the reports of {{ $value }} registrations to the Trademark Clearinghouse are rejected"
           description: "Run `cadastre tmch status` to see the lines at fault. See docs/operators/icann.md, \"A report is rejected\"."
@@ -721,7 +763,7 @@ groups:
 
       - alert: CadastreClockWrong
         expr: cadastre_clock_step_seconds != 0
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "the clock of {{ $labels.instance }} is {{ $value }} s ahead of the cluster's time"
           description: "This node is the leader and ignores its own clock, so that nothing expires by mistake. Correct the clock. See docs/operators/emergencies.md, \"The time is wrong\"."

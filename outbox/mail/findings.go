@@ -63,8 +63,8 @@ type Progress struct {
 // each waits longer than the one before, and then mails what none of those that it reaches has mailed.
 type Reporter struct {
 	*Mailer
-	// To are addresses from registry.ParseMailAddress.
-	To []string
+	// Operators returns addresses from registry.ParseMailAddress. They may change while it runs.
+	Operators func() []string
 	// Read returns the status, or an error while nothing may be sent.
 	Read func(context.Context) (*Status, error)
 	// Publish tells the other nodes what this one has mailed.
@@ -72,6 +72,8 @@ type Reporter struct {
 	// File keeps that over a restart.
 	File string
 
+	// to is what Operators returned last.
+	to       []string
 	followed map[string]*followed
 	// again are mails that some operators have got and that the relay wants later for others.
 	again []*message
@@ -100,13 +102,36 @@ type followed struct {
 func (r *Reporter) Run(ctx context.Context) {
 	r.load(time.Now())
 	for pause.For(ctx, r.Interval) == nil {
+		r.readOperators()
+		if len(r.to) == 0 {
+			continue
+		}
 		if status, err := r.Read(ctx); err == nil {
 			r.report(ctx, status, time.Now())
 		}
 	}
 }
 
+// readOperators takes in a change of the addresses. If there is a new one, the open findings are mailed again.
+func (r *Reporter) readOperators() {
+	next := r.Operators()
+	if slices.Equal(next, r.to) {
+		return
+	}
+	hasNew := slices.ContainsFunc(next, func(address string) bool { return !slices.Contains(r.to, address) })
+	for _, f := range r.followed {
+		if hasNew && f.By == r.NodeID {
+			f.By = ""
+		}
+	}
+	r.to = next
+	r.again = slices.DeleteFunc(r.again, func(m *message) bool { return !slices.Contains(next, m.to.Address) })
+	r.failure = ""
+	r.publish()
+}
+
 func (r *Reporter) load(now time.Time) {
+	r.to = r.Operators()
 	r.followed = map[string]*followed{}
 	var kept []followed
 	content, err := os.ReadFile(r.File)
@@ -270,7 +295,7 @@ func (r *Reporter) sendEach(relay session, mails []*message) (left []*message, i
 			r.failure = lost.Error()
 			return append(left, mails[i:]...), isTaken
 		case refused != nil: // all staff read the failure, so it names no address
-			place := slices.Index(r.To, mail.to.Address) + 1
+			place := slices.Index(r.to, mail.to.Address) + 1
 			r.failure = fmt.Sprintf("the relay refuses it for address %d of mail.operators (code %d)", place, refused.code)
 			left = append(left, mail)
 		default:
@@ -316,7 +341,7 @@ func (r *Reporter) mails(due, ended []*followed) (mails []*message) {
 		if err != nil {
 			continue
 		}
-		for _, address := range r.To {
+		for _, address := range r.to {
 			mail := *first
 			mail.isAlarm = true
 			mail.to.Address, mail.id = address, messageID(append(about, address)...)

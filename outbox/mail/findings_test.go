@@ -19,7 +19,7 @@ func TestEachFindingAndItsEndAreMailedOnce(t *testing.T) {
 	nodes, mailed := map[string]*Reporter{}, map[string][]string{}
 	start := func(id string) {
 		nodes[id] = &Reporter{
-			Mailer: newMailer(relay, id, &bytes.Buffer{}), To: []string{"ops@nic.example"}, File: filepath.Join(dir, id), Publish: func(p *Progress) { mailed[id] = p.Mailed },
+			Mailer: newMailer(relay, id, &bytes.Buffer{}), Operators: func() []string { return []string{"ops@nic.example"} }, File: filepath.Join(dir, id), Publish: func(p *Progress) { mailed[id] = p.Mailed },
 		}
 		nodes[id].load(now)
 	}
@@ -63,7 +63,7 @@ func TestEachFindingAndItsEndAreMailedOnce(t *testing.T) {
 	pass(of(), "n2 [ended] n3: full")
 
 	nodes["n2"].Transport.(*Relay).User = "other"
-	nodes["n3"].To = []string{"ops@nic.example", "later@nic.example"}
+	nodes["n3"].to = []string{"ops@nic.example", "later@nic.example"}
 	pass(of(disk), "n3 [warning] n3: low", "n3 [warning] n3: low")
 
 	start("n2")
@@ -104,7 +104,7 @@ func TestAlarmCountsOnceTheRelayHasIt(t *testing.T) {
 		{to: "ops@nic.example unknown2@nic.example", body: "Still open",
 			undelivered: "the relay refuses it for address 2 of mail.operators (code 550)"},
 	} {
-		r.To = strings.Fields(step.to)
+		r.to = strings.Fields(step.to)
 		now = now.Add(8 * day)
 		r.report(t.Context(), status, now)
 		mails := relay.Take()
@@ -128,7 +128,7 @@ func TestRefusedAlarmIsTriedAgainWithPauses(t *testing.T) {
 	var progress *Progress
 	r := &Reporter{
 		Mailer: newMailer(relay, "n1", &bytes.Buffer{}), File: filepath.Join(t.TempDir(), "mailed"),
-		To: []string{"ops@nic.example", "unknown@nic.example"}, Publish: func(p *Progress) { progress = p },
+		Operators: func() []string { return []string{"ops@nic.example", "unknown@nic.example"} }, Publish: func(p *Progress) { progress = p },
 	}
 	r.load(now)
 	status := &Status{Findings: []Finding{{Key: "disk", Urgency: "warning"}}}
@@ -151,5 +151,28 @@ func TestRefusedAlarmIsTriedAgainWithPauses(t *testing.T) {
 	pass(maxPauseIntervals)
 	if r.Stats().Sent != 4 || progress.Undelivered != "" {
 		t.Errorf("the second operator must get both mails: %+v, %+v", r.Stats(), progress)
+	}
+}
+
+func TestNewOperatorGetsTheOpenFindings(t *testing.T) {
+	t.Parallel()
+	relay := smtptest.Start(t)
+	now := time.Now()
+	operators := []string{"former@nic.example"}
+	r := &Reporter{
+		Mailer: newMailer(relay, "n1", &bytes.Buffer{}), File: filepath.Join(t.TempDir(), "mailed"),
+		Operators: func() []string { return operators }, Publish: func(*Progress) {},
+	}
+	r.load(now)
+	for _, address := range []string{"former@nic.example", "successor@nic.example"} {
+		operators = []string{address}
+		for range 4 {
+			now = now.Add(r.Interval)
+			r.readOperators()
+			r.report(t.Context(), &Status{Findings: []Finding{{Key: "disk", Urgency: "warning"}}}, now)
+		}
+		if mails := relay.Take(); len(mails) != 1 || !strings.Contains(mails[0].Header["To"], address) {
+			t.Errorf("want one mail to %s, got %+v", address, mails)
+		}
 	}
 }

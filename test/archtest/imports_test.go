@@ -118,6 +118,7 @@ func rules() []rule {
 		{"cluster/acme", []string{"cluster/clusterpb"}, "the keys of public certificates can reach neither the state nor the log"},
 		{"cluster/gossip", []string{"registry", "cluster/clusterpb"}, "gossip carries hints and decides nothing"},
 		{"cluster/health", with(services, "cluster/clusterpb", "cluster/identity"), "the command line and the console judge alike what nodes say"},
+		{"cluster/observe", with(state, "zone", "zone/dnssec", "zone/probe", "cluster/clusterpb", "cluster/health"), "the checks know results, and neither the signer nor the name server"},
 		{"cluster/seed", with(machine, "raftnode", "cluster/clusterpb"), "a copy of the state is made without the server"},
 		{
 			"cluster",
@@ -143,7 +144,7 @@ func rules() []rule {
 		{"admin/bankfile", machine, "a bank statement means the same wherever it is handed in"},
 		{"admin/idnfile", types, "a table is compiled from its file alone"},
 		{"admin/labellist", with(state, "registry/policy/document", "fsm/fsmpb"), "a file of labels means the same wherever it is handed in"},
-		{"admin", with(operators, "cluster", "escrow/courier", "outbox/webhook"), "the operators' API reaches Raft through cluster and knows no other service"},
+		{"admin", with(operators, "cluster", "cluster/observe", "escrow/courier", "outbox/webhook"), "the operators' API reaches Raft through cluster and knows no other service"},
 		{"api", with(operators, "admin/jsondoc", "epp/eppxml", "epp/orders"), "of the cluster and of other services the API knows only the messages"},
 		{"console", with(operators, "admin/jsondoc", "epp/orders", "epp/eppxml", "admin/calendar"), "of the cluster and of other services the console knows only the messages"},
 		{"console/portal", with(services, "epp/orders", "epp/eppxml"), "the site for registrants can reach neither the operators' calls nor the console"},
@@ -244,7 +245,7 @@ func TestOnlyOwnersImportLibraries(t *testing.T) {
 		{"filippo.io/age", []string{"backup/offsite"}, "the encryption of backups stays behind one package"},
 		{"github.com/ProtonMail/go-crypto", []string{"escrow/sealed", "test/tmchtest"}, "OpenPGP stays behind one package"},
 		{"github.com/russellhaering/goxmldsig", []string{"epp/smd", "test/tmchtest"}, "XML signatures are for signed marks alone"},
-		{"github.com/miekg/dns", []string{"zone", "dnsedge", "node", "cmd", "test"}, "DNS records are made in zone"},
+		{"github.com/miekg/dns", []string{"zone", "dnsedge", "cluster/observe", "node", "cmd", "test"}, "DNS records are made in zone"},
 	}
 	for _, s := range sources(t) {
 		if s.test {

@@ -46,7 +46,16 @@ type Root struct {
 	// Hints is the path of a file of root hints.
 	Hints   string
 	unbound *nameserver.Process
+	server  *Server
+	key     *Key
 }
+
+func rootZone(key *Key, records []string) Zone {
+	return key.Sign(NewZone(".", 1, "root-server/"+RootAddress).With(records...))
+}
+
+// Publish replaces the further records of the root.
+func (r *Root) Publish(records ...string) { r.server.Restart(rootZone(r.key, records)) }
 
 // Log returns the end of unbound's log, which has a line for each failed validation.
 func (r *Root) Log() string { return r.unbound.Log() }
@@ -56,9 +65,9 @@ func (r *Root) Log() string { return r.unbound.Log() }
 func (l *Lab) StartResolver(records ...string) *Root {
 	l.t.Helper()
 	key := l.NewKey(".", "ECDSAP256SHA256")
-	l.Serve(Server{Software: NSD, Address: RootAddress, Zones: []Zone{key.Sign(NewZone(".", 1, "root-server/"+RootAddress).With(records...))}})
+	server := l.Serve(Server{Software: NSD, Address: RootAddress, Zones: []Zone{rootZone(key, records)}})
 	dir := l.t.TempDir()
-	r := &Root{Hints: filepath.Join(dir, "hints")}
+	r := &Root{Hints: filepath.Join(dir, "hints"), server: server, key: key}
 	l.must(os.WriteFile(r.Hints, []byte(". 3600 NS root-server.\nroot-server. 3600 A "+RootAddress+"\n"), 0o600))
 	date := 0
 	if l.IgnoresDates {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -144,6 +145,25 @@ func TestStoryRemediesOfCertificates(t *testing.T) {
 	o.info.Operator = filesOf(aged, "ann")
 	o.must(r.remedy("ClientCertificate/ann/operator", "CA", ca, "DIR", aged)[0]...)
 	r.await("ClientCertificate/ann/operator", false)
+
+	// Nobody is asked to renew the certificate of a leaver, or of a registrar that is disabled.
+	ann := o.info.Operator
+	o.must("ca", "operator", "leaver", "--dir", ca, "--out", aged, "--lifetime", "48h")
+	o.info.Operator = filesOf(aged, "leaver")
+	o.operate("n1", "registrar", "list")
+	o.info.Operator = ann
+	o.info.Registrars[0].Files = filesOf(aged, "registrar-a")
+	o.register("n1", "again", 1)
+	for key, command := range map[string][]string{
+		"ClientCertificate/leaver/operator":       {"operator", "revoke", "leaver", "--reason", "left"},
+		"ClientCertificate/registrar-a/registrar": {"registrar", "set", "registrar-a", "--state", "disabled", "--reason", "closed", "--yes"},
+	} {
+		if found := r.await(key, true); found.Urgency != health.Soon {
+			t.Errorf("a client's certificate is %s: %+v", found.Severity(), found)
+		}
+		r.run(command)
+		r.await(key, false)
+	}
 }
 
 // TestStoryRemediesOfNodes has n3 lose touch, die and be removed, while a secondary of n2 is dead.
@@ -256,9 +276,11 @@ func TestStoryRemediesOfHolds(t *testing.T) {
 func TestStoryHeartbeat(t *testing.T) {
 	t.Parallel()
 	var calls atomic.Int32
-	monitor := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	monitor := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		calls.Add(1)
-		w.WriteHeader(http.StatusGone)
+		if r.URL.Path != "/new" {
+			w.WriteHeader(http.StatusGone)
+		}
 	}))
 	defer monitor.Close()
 	o := killAll(t, devtest.Start(t, program(t), "--nodes", "1"))
@@ -266,4 +288,9 @@ func TestStoryHeartbeat(t *testing.T) {
 	o.start("n1")
 	await.True(t, time.Minute, "the first call", func() bool { return calls.Load() == 1 })
 	requireLines(t, "the finding", o.readerAt("n1").await("HeartbeatFails/n1", true).Text, "status 410")
+
+	o.editSettings("n1", func(text string) string { return strings.Replace(text, monitor.URL, monitor.URL+"/new", 1) })
+	noError(t, o.servers["n1"].Process.Signal(syscall.SIGHUP))
+	await.True(t, time.Minute, "a call after the reload", func() bool { return calls.Load() == 2 })
+	o.readerAt("n1").await("HeartbeatFails/n1", false)
 }

@@ -36,7 +36,7 @@ func (c *shiftedClock) advance(d time.Duration) error {
 	return err
 }
 
-// buildShifted builds the program that follows a shiftedClock. This compiles every package anew.
+// buildShifted builds a program for which time passes when a shiftedClock moves.
 func buildShifted(t *testing.T) string {
 	t.Helper()
 	edits := []wallclock.Edit{
@@ -48,6 +48,12 @@ func buildShifted(t *testing.T) string {
 		// An election during a step leaves the new leader wrong by that step, which the voters must be able to correct.
 		{File: "../../raftnode/clock.go", From: "maxUnconfirmedLeap = 3 *", To: "maxUnconfirmedLeap = 30 *"},
 	}
+	return buildWithShiftedClock(t, edits...)
+}
+
+// buildWithShiftedClock builds a program whose wall clock is a shiftedClock. This compiles every package anew.
+func buildWithShiftedClock(t *testing.T, edits ...wallclock.Edit) string {
+	t.Helper()
 	overlay, err := wallclock.WriteOverlay(t.Context(), t.TempDir(), edits...)
 	noError(t, err)
 	built := filepath.Join(t.TempDir(), "cadastre")

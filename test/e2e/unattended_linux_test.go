@@ -30,6 +30,8 @@ const (
 	stepDays       = 5
 	unattendedStep = stepDays * 24 * time.Hour
 	rebootDays     = 50
+	// registrarLifetime is nine and a half years.
+	registrarLifetime = 83220 * time.Hour
 	// stepTimeout bounds each wait, on a busy machine.
 	stepTimeout = 3 * time.Minute
 )
@@ -61,7 +63,7 @@ func TestUnattended(t *testing.T) {
 		u.startWith(u.binary, n.ID)
 	}
 	u.waitVoters("n1", 3)
-	u.equipRegistrar()
+	u.equipRegistrar(registrarLifetime)
 	u.epp(u.node("n1"), "create", "host", "ns.host.invalid")
 	u.work(u.node("n1"))
 	if *unattendedYears >= 10 {
@@ -80,11 +82,11 @@ func (u *unattended) operator() statusReader {
 	}}
 }
 
-// equipRegistrar gives the registrar a certificate for nine and a half years, and the present ca.crt.
-func (u *unattended) equipRegistrar() {
+// equipRegistrar gives the registrar a certificate, and the present ca.crt.
+func (u *unattended) equipRegistrar(lifetime time.Duration) {
 	id := u.info.Registrars[0].ID
 	dir := u.t.TempDir()
-	r := devtest.Run(u.t, u.binary, "ca", "registrar", id, "--dir", u.ca, "--out", dir, "--lifetime", "83220h")
+	r := devtest.Run(u.t, u.binary, "ca", "registrar", id, "--dir", u.ca, "--out", dir, "--lifetime", lifetime.String())
 	if r.Code != cli.ExitOK {
 		u.t.Fatal(r.Stderr)
 	}
@@ -112,7 +114,7 @@ func (u *unattended) replaceCA() {
 	})
 	finish := r.remedy("AuthorityRotationUnfinished/cluster", "CA", u.ca)[0]
 	r.run([]string{"ca", "renew"})
-	u.equipRegistrar()
+	u.equipRegistrar(registrarLifetime)
 	r.run(finish)
 	r.await("AuthorityRotationUnfinished/cluster", false)
 	r.await("AuthorityEnds/cluster", false)

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// parentInterval spaces questions to the parent about a zone for which its DS set matters now.
+	// parentInterval spaces questions to the parent about a zone for which its DS set matters now, or after a failure.
 	parentInterval = 10 * time.Minute
 	// parentRoutine spaces them otherwise: parents lose DS records too.
 	parentRoutine = 24 * time.Hour
@@ -81,14 +81,14 @@ func (k *Keeper) askParent(ctx context.Context, zone *dnssec.RolloverInput, plan
 		}
 		return k.recordParent(ctx, zone, answer.ids)
 	}
+	last := k.parents[zone.TLD.Name]
 	interval := parentRoutine
-	if len(plan.AskParent) > 0 || !zone.Guard.DSGoneAt.IsZero() {
+	if len(plan.AskParent) > 0 || !zone.Guard.DSGoneAt.IsZero() || !last.known {
 		interval = parentInterval
 	}
 	if plan.Confirm {
 		interval = parentFresh
 	}
-	last := k.parents[zone.TLD.Name]
 	if !last.isOlder(interval, zone.Now) {
 		return false, nil
 	}

@@ -48,11 +48,12 @@ issues all certificates from then on. Nodes keep their certificates, so clients 
 can still connect.
 
 Next, issue a new certificate for every staff user, registrar and holder of a personal certificate,
-and give them the new ca.crt, which has both CAs. Repeat the first run to list who still uses an old
-certificate.
+and give them the new ca.crt, which has both CAs. --finish --dry-run lists whom the second run will
+or may lock out.
 
 The second run, with --finish, gives every node a certificate from the new CA. Each node creates its
-own key. From then on, certificates from the old CA are refused.`,
+own key. From then on, certificates from the old CA are refused. The staff's passkeys end, and so do
+the API tokens that staff have made.`,
 		Example: "  cadastre ca rotate --dir ca\n  cadastre ca rotate --dir ca --finish",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -141,7 +142,7 @@ func (r *rotation) begin(ctx context.Context) error {
 		return err
 	}
 	if len(trusted) > 1 && !identity.IsRotating(r.dir) {
-		if err := r.listOldClients(ctx); err != nil {
+		if err := r.listLockouts(ctx); err != nil {
 			return err
 		}
 		return errors.New("a rotation is under way and the new CA is already in use: issue new certificates for staff users and registrars, then run this with --finish")
@@ -162,9 +163,9 @@ func (r *rotation) begin(ctx context.Context) error {
 	}
 	r.step("the new CA issues from %s", r.dir)
 	return r.result(`Every node trusts both CAs. Now issue a new certificate for every staff user, registrar and RDAP user
-(cadastre ca operator|registrar|requester) and give them their new ca.crt. Run this again to see who still comes with an old
-certificate. When nobody does, finish with:
-cadastre ca rotate --finish`)
+(cadastre ca operator|registrar|requester). Give the new ca.crt to them, and to registrars with their own certificates.
+With --dry-run, the last step lists whom it will or may lock out. Finish with:
+cadastre ca rotate --dir ` + shellword.Quote(r.dir) + " --finish")
 }
 
 // finish makes the new authority the only one.
@@ -191,7 +192,7 @@ func (r *rotation) finish(ctx context.Context) error {
 			return fmt.Errorf("node %s does not answer, so nothing was changed: %s", m.GetNodeId(), m.GetProblem())
 		}
 	}
-	if err := r.listOldClients(ctx); err != nil {
+	if err := r.listLockouts(ctx); err != nil {
 		return err
 	}
 	if r.app.DryRun {
@@ -249,16 +250,18 @@ func (r *rotation) trust(ctx context.Context, authorities []*x509.Certificate) e
 	}
 }
 
-// listOldClients names those who came with certificates of the old authority.
-func (r *rotation) listOldClients(ctx context.Context) error {
+// listLockouts names those who lose their access, or may, with the old authority.
+func (r *rotation) listLockouts(ctx context.Context) error {
 	members, err := r.client.Members(ctx, &clusterpb.MembersRequest{})
 	if err != nil {
 		return cli.UserError(err)
 	}
-	for _, m := range members.GetMembers() {
-		for _, c := range m.GetOldClients() {
-			r.step("%s %s came to node %s with a certificate of the old CA, last at %s", c.GetKind(), c.GetName(), m.GetId(), time.UnixMilli(c.GetLastAtMs()).UTC().Format(time.RFC3339))
-		}
+	status, err := r.status(ctx)
+	if err != nil {
+		return err
+	}
+	for _, line := range lockouts(members.GetMembers(), status.GetDependents()) {
+		r.step("%s", line)
 	}
 	return nil
 }

@@ -100,6 +100,7 @@ that does not support the level can neither start on the data nor join.`,
 				text := fmt.Sprintf("The feature level is %d, raised from %d.", response.GetLevel(), response.GetFromLevel())
 				if response.GetLevel() == response.GetFromLevel() {
 					text = fmt.Sprintf("The feature level is %d already.", response.GetLevel())
+					text += outdatedNodes(ctx, client)
 				}
 				return a.PrintResult(map[string]any{"from_level": response.GetFromLevel(), "level": response.GetLevel()}, text)
 			})
@@ -109,4 +110,20 @@ that does not support the level can neither start on the data nor join.`,
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	cmd.Flags().Uint32Var(&to, "to", 0, "the level (default: the highest that the connected node supports)")
 	return cmd
+}
+
+// outdatedNodes names the nodes that support a lower level than another. Such a node, when it is the one
+// that is asked, knows of no higher level.
+func outdatedNodes(ctx context.Context, client *cli.Client) (text string) {
+	features, _ := client.Features(ctx, &clusterpb.FeaturesRequest{}) // the level is known without it
+	var highest uint32
+	for _, m := range features.GetMembers() {
+		highest = max(highest, m.GetMaxLevel())
+	}
+	for _, m := range features.GetMembers() {
+		if m.GetReachable() && m.GetMaxLevel() < highest {
+			text += fmt.Sprintf("\nFor level %d, upgrade node %s, which supports only %d.", highest, m.GetNodeId(), m.GetMaxLevel())
+		}
+	}
+	return text
 }

@@ -1,7 +1,6 @@
 package clustercmd
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -18,7 +17,7 @@ import (
 	"cadastre/cluster/health"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
-	"cadastre/registry"
+	"cadastre/internal/pause"
 	"cadastre/zone/probe"
 )
 
@@ -27,6 +26,9 @@ const (
 	slowDisk = 50 * time.Millisecond
 	// maxDoctorChecks bounds how many probes are under way at once.
 	maxDoctorChecks = 32
+	// serialPatience is how long a server with an old serial is given to move on, and serialPoll how often it is asked meanwhile.
+	serialPatience = 10 * time.Second
+	serialPoll     = time.Second
 )
 
 // NewDoctorCommand returns the command "doctor".
@@ -37,8 +39,9 @@ func NewDoctorCommand(a *cli.App) *cobra.Command {
 		Use:   "doctor",
 		Short: "Check ports, name servers and the parent zone from outside",
 		Long: `Reports what "cadastre status" finds, and then runs checks from this machine. It connects to the
-ports of all nodes, queries each name server of each TLD over UDP and TCP, and asks a resolver for
-the delegation and DS records at the parent. Each finding says how to fix it.
+ports of all nodes, queries each name server of each TLD over UDP and TCP, and compares its serial.
+It finds the parent's own name servers through a resolver, and asks them for the delegation, the
+glue and the DS records. Each finding says how to fix it.
 
 With --dev it asks no resolver and no name server outside this machine, unless you give --resolver
 or --outside.
@@ -95,13 +98,13 @@ func (d *diagnosis) text() string {
 	return text + findingsText(d.ToDo)
 }
 
-// doctorCheck is one check of doctor; it returns nil if it finds no problem.
-type doctorCheck func(ctx context.Context) *health.Finding
+// doctorCheck is one check of doctor. It returns the problems that it finds.
+type doctorCheck func(ctx context.Context) []health.Finding
 
 // examine does all checkups beside each other and puts their findings behind those that are known,
 // by urgency.
 func examine(ctx context.Context, known []health.Finding, checks []doctorCheck) *diagnosis {
-	results := make([]*health.Finding, len(checks))
+	results := make([][]health.Finding, len(checks))
 	semaphore := make(chan struct{}, maxDoctorChecks)
 	var trying sync.WaitGroup
 	for i, check := range checks {
@@ -113,9 +116,12 @@ func examine(ctx context.Context, known []health.Finding, checks []doctorCheck) 
 	}
 	trying.Wait()
 	out := &diagnosis{Checks: len(checks), ToDo: slices.Clone(known)}
-	for _, f := range results {
-		if f != nil {
-			out.ToDo = append(out.ToDo, *f)
+	for _, f := range slices.Concat(results...) {
+		isKnown := slices.ContainsFunc(out.ToDo, func(other health.Finding) bool {
+			return other.About == f.About && other.Text == f.Text && other.Urgency == f.Urgency
+		})
+		if !isKnown {
+			out.ToDo = append(out.ToDo, f)
 		}
 	}
 	health.Sort(out.ToDo)
@@ -133,10 +139,10 @@ func doctorChecks(g *health.Reading, tlds []*clusterpb.TLD, scope cli.DNSScope) 
 	}
 	for _, tld := range tlds {
 		for _, server := range tld.GetPolicy().GetApexServers() {
-			checks = append(checks, serverChecks(tld.GetName(), server, scope)...)
+			checks = append(checks, serverChecks(servedZoneOf(tld, g.Zones), server, scope)...)
 		}
 		if scope.Resolver != "" {
-			checks = append(checks, checkDelegation(tld, scope), checkParentDS(tld, g.Keys[tld.GetName()], scope))
+			checks = append(checks, newParentCheck(tld, g.Keys[tld.GetName()], scope).run)
 		}
 	}
 	return checks
@@ -156,7 +162,7 @@ func besides(known, listen string) string {
 }
 
 func checkPort(node, what, address, key string) doctorCheck {
-	return func(ctx context.Context) *health.Finding {
+	return func(ctx context.Context) []health.Finding {
 		conn, err := (&net.Dialer{Timeout: cli.ProbeTimeout}).DialContext(ctx, "tcp", address)
 		if err != nil {
 			return finding(health.Soon, node, fmt.Sprintf("its %s port does not answer at %s from here: %v", what, address, err), "look at "+key+" in its configuration, and at firewalls")
@@ -167,7 +173,7 @@ func checkPort(node, what, address, key string) doctorCheck {
 }
 
 func checkDisk(m *clusterpb.Member) doctorCheck {
-	return func(context.Context) *health.Finding {
+	return func(context.Context) []health.Finding {
 		took := time.Duration(m.GetAppendMicroseconds()) * time.Microsecond
 		if took < slowDisk {
 			return nil
@@ -177,7 +183,7 @@ func checkDisk(m *clusterpb.Member) doctorCheck {
 }
 
 func checkGossip(m *clusterpb.Member) doctorCheck {
-	return func(context.Context) *health.Finding {
+	return func(context.Context) []health.Finding {
 		if m.GetGossip() != "" || !m.GetReachable() {
 			return nil
 		}
@@ -185,43 +191,69 @@ func checkGossip(m *clusterpb.Member) doctorCheck {
 	}
 }
 
+// servedZone is what a TLD's name servers should have.
+type servedZone struct {
+	name     string
+	isSigned bool
+	// serial is nil if it is unknown, or while the servers are those of the registry that the TLD follows.
+	serial *uint32
+}
+
+func servedZoneOf(tld *clusterpb.TLD, zones []*clusterpb.ZoneStatus) servedZone {
+	zone := servedZone{name: tld.GetName()}
+	for _, z := range zones {
+		if z.GetTld() == zone.name && z.GetPublications() > 0 && tld.GetFollowing() == nil {
+			zone.serial = new(z.GetSerial())
+			zone.isSigned = z.GetSignedAs() != ""
+		}
+	}
+	return zone
+}
+
 // serverChecks asks each address of a TLD's name server over both transports.
-func serverChecks(tld string, server *fsmpb.ApexServer, scope cli.DNSScope) (checks []doctorCheck) {
+func serverChecks(zone servedZone, server *fsmpb.ApexServer, scope cli.DNSScope) (checks []doctorCheck) {
+	tld := zone.name
 	for _, raw := range server.GetAddresses() {
 		ip, ok := netip.AddrFromSlice(raw)
 		switch {
 		case !ok:
 		case cli.IsDocumentationAddress(ip):
-			checks = append(checks, func(context.Context) *health.Finding {
+			checks = append(checks, func(context.Context) []health.Finding {
 				return finding(health.Soon, tld, fmt.Sprintf("its name server %s has the address %s, which is for documentation only", server.GetName(), ip), "give it its own address (cadastre tld apply)")
 			})
 		case scope.Allows(ip):
 			for _, network := range []string{"udp", "tcp"} {
-				checks = append(checks, checkServer(tld, server.GetName(), net.JoinHostPort(ip.String(), cli.DNSPort), network))
+				checks = append(checks, checkServer(zone, server.GetName(), net.JoinHostPort(ip.String(), cli.DNSPort), network))
 			}
 		}
 	}
 	if len(server.GetAddresses()) > 0 || scope.Resolver == "" {
 		return checks
 	}
-	return []doctorCheck{func(ctx context.Context) *health.Finding {
-		for _, rrtype := range []uint16{dns.TypeA, dns.TypeAAAA} {
-			if answer, err := scope.Ask(ctx, server.GetName(), rrtype); err == nil && len(answer.Answer) > 0 {
-				return nil
-			}
+	return []doctorCheck{func(ctx context.Context) []health.Finding {
+		addresses, err := scope.LookupHost(ctx, server.GetName())
+		if err != nil {
+			return finding(health.Now, tld, "its name server "+server.GetName()+" has no address", "add an A or AAAA record in its own zone, or give the TLD another name server (cadastre tld apply)")
 		}
-		return finding(health.Now, tld, "its name server "+server.GetName()+" has no address", "add an A or AAAA record in its own zone, or give the TLD another name server (cadastre tld apply)")
+		ip, err := netip.ParseAddr(addresses[0])
+		if err != nil || !scope.Allows(ip) {
+			return nil
+		}
+		return checkServer(zone, server.GetName(), net.JoinHostPort(ip.String(), cli.DNSPort), "udp")(ctx)
 	}}
 }
 
-func checkServer(tld, name, address, network string) doctorCheck {
-	return func(ctx context.Context) *health.Finding {
+func checkServer(zone servedZone, name, address, network string) doctorCheck {
+	tld := zone.name
+	return func(ctx context.Context) []health.Finding {
 		answer, err := probe.Exchange(ctx, network, address, probe.NewQuery(tld, dns.TypeSOA), cli.ProbeTimeout)
 		var problem string
 		if err != nil {
 			problem = err.Error()
 		} else if why := probe.WhyNotServed(answer, tld, dns.TypeSOA); why != "" {
 			problem = "it does not serve the zone (" + why + ")"
+		} else if network == "udp" {
+			return zone.checkSerial(ctx, name, address, answer)
 		} else {
 			return nil
 		}
@@ -229,64 +261,39 @@ func checkServer(tld, name, address, network string) doctorCheck {
 	}
 }
 
-// checkDelegation compares the name servers at the parent with those of the policy.
-func checkDelegation(tld *clusterpb.TLD, scope cli.DNSScope) doctorCheck {
-	return func(ctx context.Context) *health.Finding {
-		answer, err := scope.Ask(ctx, tld.GetName(), dns.TypeNS)
-		if err != nil {
-			return finding(health.Note, tld.GetName(), fmt.Sprintf("the resolver %s does not return its name servers: %v", scope.Resolver, err), "choose another resolver with --resolver")
-		}
-		var have, want []string
-		for _, rr := range answer.Answer {
-			if ns, ok := rr.(*dns.NS); ok {
-				have = append(have, strings.ToLower(strings.TrimSuffix(ns.Ns, ".")))
-			}
-		}
-		for _, server := range tld.GetPolicy().GetApexServers() {
-			want = append(want, server.GetName())
-		}
-		slices.Sort(have)
-		slices.Sort(want)
-		if slices.Equal(have, want) {
+// checkSerial reports a server whose answer has an old serial, and that does not move on. A signer between
+// the nodes and the server has serials of its own.
+func (z servedZone) checkSerial(ctx context.Context, name, address string, answer *dns.Msg) []health.Finding {
+	held, isSigned := serialOf(answer, z.name)
+	if z.serial == nil || isSigned && !z.isSigned || int32(held-*z.serial) >= 0 { // RFC 1982
+		return nil
+	}
+	for range serialPatience / serialPoll {
+		if pause.For(ctx, serialPoll) != nil {
 			return nil
 		}
-		return finding(health.Soon, tld.GetName(), fmt.Sprintf("the resolver returns the name servers %s, but the policy lists %s", cmp.Or(strings.Join(have, ", "), "none"), strings.Join(want, ", ")), "ask the parent to delegate to the servers in the policy, or correct apex_servers (cadastre tld apply)")
-	}
-}
-
-// checkParentDS sees that the parent points to a key that signs the DNSKEY set.
-func checkParentDS(tld *clusterpb.TLD, keys []*clusterpb.ZoneKey, scope cli.DNSScope) doctorCheck {
-	return func(ctx context.Context) *health.Finding {
-		answer, err := scope.Ask(ctx, tld.GetName(), dns.TypeDS)
+		answer, err := probe.Exchange(ctx, "udp", address, probe.NewQuery(z.name, dns.TypeSOA), serialPoll)
 		if err != nil {
-			return nil // checkDelegation says it
+			continue
 		}
-		var tags []string
-		for _, rr := range answer.Answer {
-			ds, ok := rr.(*dns.DS)
-			if !ok {
-				continue
-			}
-			tags = append(tags, fmt.Sprint(ds.KeyTag))
-			for _, k := range keys {
-				state := registry.KeyState(k.GetState())
-				isSigning := state == registry.KeyActive || len(k.GetHeldBy()) > 0 && (&registry.ZoneKey{State: state}).InDNSKEYSet() // each such key signs the DNSKEY set
-				if isSigning && strings.Contains(strings.ToUpper(strings.ReplaceAll(k.GetDs(), " ", "")), strings.ToUpper(ds.Digest)) {
-					return nil
-				}
-			}
-		}
-		switch {
-		case len(tags) == 0 && len(keys) == 0:
+		if serial, _ := serialOf(answer, z.name); int32(serial-held) > 0 {
 			return nil
-		case len(tags) == 0:
-			return finding(health.Soon, tld.GetName(), "the zone is signed, but the parent has no DS record: nobody validates it", "cadastre key ds "+tld.GetName())
-		default:
-			return finding(health.Now, tld.GetName(), "the parent's DS records ("+strings.Join(tags, ", ")+") point to no key in use: validating resolvers answer SERVFAIL", "cadastre key ds "+tld.GetName())
 		}
 	}
+	text := fmt.Sprintf("its name server %s stays at serial %d at %s, while the nodes have %d", name, held, address, *z.serial)
+	return finding(health.Soon, z.name, text, "check that the nodes feed it: cadastre zone secondaries")
 }
 
-func finding(urgency, subject, text, command string) *health.Finding {
-	return &health.Finding{Urgency: urgency, About: subject, Text: text, Command: command}
+func serialOf(answer *dns.Msg, zone string) (serial uint32, isSigned bool) {
+	records, signatures := probe.Records(answer, zone, dns.TypeSOA)
+	for _, rr := range records {
+		if soa, ok := rr.(*dns.SOA); ok {
+			serial = soa.Serial
+		}
+	}
+	return serial, len(signatures) > 0
+}
+
+func finding(urgency, subject, text, command string) []health.Finding {
+	return []health.Finding{{Urgency: urgency, About: subject, Text: text, Command: command}}
 }

@@ -3,6 +3,7 @@ package clustercmd
 import (
 	"context"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/miekg/dns"
@@ -11,55 +12,8 @@ import (
 	"cadastre/cluster/health"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
-	"cadastre/registry"
 	"cadastre/test/clitest"
 )
-
-// TestParentIsAsked: what a resolver tells of the delegation and the DS records is compared with
-// the policy and the keys.
-func TestParentIsAsked(t *testing.T) {
-	const digest = "2BB183AF5F22588179A53B0A98631FAD1A292118"
-	record := func(text string) dns.RR {
-		rr, err := dns.NewRR(text)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return rr
-	}
-	tld := &clusterpb.TLD{Name: "example", Policy: &fsmpb.TLDPolicy{ApexServers: []*fsmpb.ApexServer{{Name: "a.nic.example"}, {Name: "b.nic.example"}}}}
-	keys := []*clusterpb.ZoneKey{{State: uint32(registry.KeyActive), Ds: "example. 3600 IN DS 60485 5 1 2BB183AF5F22588179A53B0A 98631FAD1A292118"}}
-	good := []dns.RR{record("example. 60 IN NS A.nic.example."), record("example. 60 IN NS b.nic.example."), record("example. 60 IN DS 60485 5 1 " + digest)}
-	for _, c := range []struct {
-		name    string
-		records []dns.RR
-		keys    []*clusterpb.ZoneKey
-		want    []string
-	}{
-		{"all is well", good, keys, nil},
-		{"a server is missing", good[1:], keys, []string{"soon example"}},
-		{"no DS record", good[:2], keys, []string{"soon example"}},
-		{"a foreign DS record", append(good[:2:2], record("example. 60 IN DS 1 5 1 00"+digest[2:])), keys, []string{"now example"}},
-		{"an unsigned zone", good[:2], nil, nil},
-		{"a DS record for an unsigned zone", good, nil, []string{"now example"}},
-	} {
-		resolver := clitest.ServeDNS(t, func(question uint16, m *dns.Msg) {
-			for _, rr := range c.records {
-				if rr.Header().Rrtype == question {
-					m.Answer = append(m.Answer, rr)
-				}
-			}
-		})
-		scope := cli.DNSScope{Resolver: resolver}
-		out := examine(t.Context(), nil, []doctorCheck{checkDelegation(tld, scope), checkParentDS(tld, c.keys, scope)})
-		var got []string
-		for _, f := range out.ToDo {
-			got = append(got, f.Urgency+" "+f.About)
-		}
-		if strings.Join(got, "; ") != strings.Join(c.want, "; ") {
-			t.Errorf("%s: %+v, want %v", c.name, out.ToDo, c.want)
-		}
-	}
-}
 
 // TestCheckupsOfNodesAndServers: a port that is closed, a server that does not serve the zone, a
 // slow disk.
@@ -72,9 +26,9 @@ func TestCheckupsOfNodesAndServers(t *testing.T) {
 		check doctorCheck
 		want  string // part of the text, "" for no finding
 	}{
-		"a server that serves":         {checkServer("example", "a.nic.example", serves, "udp"), ""},
-		"one that refuses":             {checkServer("example", "a.nic.example", refuses, "udp"), "REFUSED"},
-		"one without TCP":              {checkServer("example", "a.nic.example", serves, "tcp"), "over TCP"},
+		"a server that serves":         {checkServer(servedZone{name: "example"}, "a.nic.example", serves, "udp"), ""},
+		"one that refuses":             {checkServer(servedZone{name: "example"}, "a.nic.example", refuses, "udp"), "REFUSED"},
+		"one without TCP":              {checkServer(servedZone{name: "example"}, "a.nic.example", serves, "tcp"), "over TCP"},
 		"a closed port":                {checkPort("n1", "Raft", serves, "raft.advertise"), "does not answer"},
 		"a slow disk":                  {checkDisk(&clusterpb.Member{Id: "n1", AppendMicroseconds: 80000}), "80ms"},
 		"a quick disk":                 {checkDisk(&clusterpb.Member{Id: "n1", AppendMicroseconds: 8000}), ""},
@@ -82,7 +36,7 @@ func TestCheckupsOfNodesAndServers(t *testing.T) {
 		"a node that is down, besides": {checkGossip(&clusterpb.Member{Id: "n1"}), ""},
 	} {
 		got := c.check(context.Background())
-		if (got == nil) != (c.want == "") || got != nil && !strings.Contains(got.Text, c.want) {
+		if (got == nil) != (c.want == "") || got != nil && !strings.Contains(got[0].Text, c.want) {
 			t.Errorf("%s: %+v, want %q", name, got, c.want)
 		}
 	}
@@ -99,10 +53,32 @@ func TestDoctorStaysOnTheMachine(t *testing.T) {
 	for scope, want := range map[cli.DNSScope]int{
 		{LocalOnly: true}: 2, // UDP and TCP of the loopback address
 		{}:                4,
-		{LocalOnly: true, Resolver: "127.0.0.1:1"}: 5, // and the other server's address, NS and DS
+		{LocalOnly: true, Resolver: "127.0.0.1:1"}: 4, // and the other server, and the parent
 	} {
 		if got := len(doctorChecks(&health.Reading{}, tlds, scope)); got != want {
 			t.Errorf("%+v: %d checks, want %d", scope, got, want)
 		}
+	}
+}
+
+func TestStoryDoctorFindsASerialThatStaysBehind(t *testing.T) {
+	t.Parallel()
+	serving := func(first, step uint32, isSigned bool) doctorCheck {
+		var questions atomic.Uint32
+		address := clitest.ServeDNS(t, func(_ uint16, m *dns.Msg) {
+			head := dns.RR_Header{Name: "example.", Rrtype: dns.TypeSOA, Class: dns.ClassINET}
+			m.Authoritative = true
+			m.Answer = []dns.RR{&dns.SOA{Hdr: head, Ns: ".", Mbox: ".", Serial: first + step*questions.Add(1)}}
+			if isSigned {
+				head.Rrtype = dns.TypeRRSIG
+				m.Answer = append(m.Answer, &dns.RRSIG{Hdr: head, TypeCovered: dns.TypeSOA, SignerName: "example."})
+			}
+		})
+		return checkServer(servedZone{name: "example", serial: new(uint32(100))}, "a.nic.example", address, "udp")
+	}
+	current, catchingUp, behindASigner, stuck := serving(100, 0, false), serving(50, 1, false), serving(7, 0, true), serving(99, 0, false)
+	out := examine(t.Context(), nil, []doctorCheck{current, catchingUp, behindASigner, stuck})
+	if len(out.ToDo) != 1 || !strings.Contains(out.ToDo[0].Text, "stays at serial 99") {
+		t.Errorf("the findings are %+v", out.ToDo)
 	}
 }

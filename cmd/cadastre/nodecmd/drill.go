@@ -65,7 +65,7 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 	}, text)
 }
 
-// recordDrill tells each voter that sends backups. It returns an error if it has told none, or not all.
+// recordDrill tells the cluster of the caller's context, as tellVoters does.
 func recordDrill(
 	ctx context.Context, conn *cli.ConnFlags, file *offsite.RecoveryFile, failed bool,
 ) (told []string, err error) {
@@ -83,8 +83,14 @@ func recordDrill(
 	if err != nil {
 		return nil, cli.UserError(err)
 	}
-	drill := &clusterpb.RecordDrillRequest{Fingerprint: file.Fingerprint(), Failed: failed}
-	for _, m := range members.GetMembers() {
+	return tellVoters(ctx, client, members.GetMembers(), &clusterpb.RecordDrillRequest{Fingerprint: file.Fingerprint(), Failed: failed})
+}
+
+// tellVoters tells each voter that sends backups of a drill. It returns an error if it has told none, or not all.
+func tellVoters(
+	ctx context.Context, client *cli.Client, members []*clusterpb.Member, drill *clusterpb.RecordDrillRequest,
+) (told []string, err error) {
+	for _, m := range members {
 		if m.GetOffsite() == nil || m.GetOffsite().GetIsHeld() {
 			continue
 		}

@@ -149,7 +149,7 @@ func (w *workstation) writeRecovery(ctx context.Context, plan *offsite.Plan) (er
 	if err := refuseWhileAlive(ctx, w.ca.ClusterID(), moved); err != nil {
 		return err
 	}
-	if err := w.keepRecoveryFile(w.path(setupCADir), false); err != nil {
+	if _, err := w.keepRecoveryFile(w.path(setupCADir)); err != nil {
 		return err
 	}
 	if err := errors.Join(w.writeLogin(), w.completeContext(), w.writeFirstFiles(nil, plan)); err != nil {

@@ -1,58 +1,77 @@
 package nodecmd
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"slices"
 
 	"cadastre/backup/offsite"
+	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 )
 
+// updateRecoveryFile is keepRecoveryFile for a running cluster. If its nodes send backups, a recovery file
+// exists somewhere, and its drill stops counting once the operator is told to replace it.
+func (w *workstation) updateRecoveryFile(ctx context.Context, client *cli.Client, members []*clusterpb.Member) error {
+	w.isSending = slices.ContainsFunc(members, func(m *clusterpb.Member) bool { return m.GetOffsite() != nil })
+	backup := &w.file.Shared.Backup
+	if w.isSending && backup.Destination == "" && !backup.DestinationRemoved {
+		w.app.Printf("Warning: the nodes send backups away, but this file has no backup.destination. They stop if you apply it.\n")
+	}
+	replaced, err := w.keepRecoveryFile(w.path(setupCADir))
+	if err != nil || replaced == "" || !w.isSending {
+		return err
+	}
+	w.app.Printf("The nodes do not fit it yet. Apply their files, and do a drill before you discard an earlier one.\n")
+	if _, err := tellVoters(ctx, client, members, &clusterpb.RecordDrillRequest{Fingerprint: replaced, Failed: true}); err != nil {
+		w.app.Printf("Warning: \"cadastre status\" may not ask for that drill: %s.\n", cli.OneLine(err))
+	}
+	return nil
+}
+
 // keepRecoveryFile brings the recovery file in line with the registry's file, if that has a destination.
-// isInUse says that nodes send backups already, so that a recovery file exists somewhere.
-func (w *workstation) keepRecoveryFile(caDir string, isInUse bool) error {
+// If the earlier one no longer does, it returns that one's fingerprint.
+func (w *workstation) keepRecoveryFile(caDir string) (replaced string, err error) {
 	if w.file.Shared.Backup.Destination == "" {
 		if w.wantsNewSecret {
-			return &cli.UsageError{Reason: "--new-recovery-key needs a backup.destination in the file"}
+			return "", &cli.UsageError{Reason: "--new-recovery-key needs a backup.destination in the file"}
 		}
-		return nil
+		return "", nil
 	}
 	f, err := offsite.ReadRecoveryFile(filepath.Join(caDir, offsite.RecoveryFileName))
 	if errors.Is(err, fs.ErrNotExist) { // the CA may be a copy from before there was one
 		f, err = readOwnRecoveryFile(w.ca.ClusterID())
 	}
 	isNew := errors.Is(err, fs.ErrNotExist)
-	if isNew && isInUse && !w.wantsNewSecret {
-		return fmt.Errorf("the nodes send backups, but %s has no %s: put your copy into the working directory. "+
+	if isNew && w.isSending && !w.wantsNewSecret {
+		return "", fmt.Errorf("the nodes send backups, but %s has no %s: put your copy into the working directory. "+
 			"Only if every copy is lost, add --new-recovery-key", caDir, offsite.RecoveryFileName)
 	}
 	if isNew {
 		f, err = offsite.NewRecoveryFile(caDir)
 	}
 	if err != nil {
-		return err
+		return "", err
 	}
 	before := f.Fingerprint()
 	if w.wantsNewSecret && !isNew {
 		if err := f.NewSecret(); err != nil {
-			return err
+			return "", err
 		}
 	}
 	if f.Storage, err = w.file.Storage(); err != nil {
-		return err
+		return "", err
 	}
 	f.Registry = w.file.Text
 	f.Attachments = w.file.Attachments
 	w.recipient = f.Recipient()
-	if err := saveRecoveryFile(w.app, f, caDir, before); err != nil {
-		return err
+	if err := saveRecoveryFile(w.app, f, caDir, before); err != nil || f.Fingerprint() == before {
+		return "", err
 	}
-	if isInUse && f.Fingerprint() != before {
-		w.app.Printf("The nodes do not fit it yet. Apply their files, and do a drill before you discard an earlier one.\n")
-	}
-	return nil
+	return before, nil
 }
 
 // RenewRecoveryFile puts the CA of a directory into its recovery file, if it has one.

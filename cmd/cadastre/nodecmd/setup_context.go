@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"slices"
 	"strings"
 
@@ -16,14 +17,26 @@ import (
 	"cadastre/internal/tomlfile"
 )
 
-// logIn renews the certificate of the first staff user, which may have expired or be missing.
+// ownLogin returns the caller's certificate if it is for this cluster, and otherwise that of the first staff user.
+func (w *workstation) ownLogin() (name string, paths identity.Paths) {
+	flags := &cli.ConnFlags{Addr: strings.Join(w.file.AdminAddresses(), ",")}
+	if _, paths, err := flags.Resolve(); err == nil {
+		creds, err := identity.LoadCredentials(paths, slog.New(slog.DiscardHandler))
+		if err == nil && creds.ClusterID() == w.ca.ClusterID() && creds.Identity().Kind == identity.KindOperator {
+			return creds.Identity().Name, paths
+		}
+	}
+	return setupOperatorName, identity.PathsIn(w.path(setupOperatorDir), setupOperatorName)
+}
+
+// logIn renews the caller's certificate, which may have expired or be missing.
 func (w *workstation) logIn(ctx context.Context) (*cli.Client, error) {
 	addresses := w.file.AdminAddresses()
-	paths := identity.PathsIn(w.path(setupOperatorDir), setupOperatorName)
+	name, paths := w.ownLogin()
 	flags := &cli.ConnFlags{Addr: strings.Join(addresses, ","), CA: paths.CA, Cert: paths.Certificate, Key: paths.Key}
 	client, notRenewed := flags.DialRenewed(ctx, w.path(setupCADir))
 	if notRenewed == nil {
-		w.app.Printf("Renewed the login of %s.\n", setupOperatorName)
+		w.app.Printf("Renewed the login of %s.\n", name)
 		return client, nil
 	}
 	if !slices.ContainsFunc(addresses, func(address string) bool { return cluster.TryPort(ctx, address) == nil }) {
@@ -37,7 +50,7 @@ func (w *workstation) logIn(ctx context.Context) (*cli.Client, error) {
 	if err != nil {
 		return nil, notRenewed
 	}
-	w.app.Printf("Warning: the login of %s was not renewed: %s.\n", setupOperatorName, cli.OneLine(notRenewed))
+	w.app.Printf("Warning: the login of %s was not renewed: %s.\n", name, cli.OneLine(notRenewed))
 	return client, nil
 }
 
@@ -47,6 +60,9 @@ func (w *workstation) completeContext() error {
 	addresses := w.file.AdminAddresses()
 	text, err := textfile.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
+		if _, paths := w.ownLogin(); paths != identity.PathsIn(w.path(setupOperatorDir), setupOperatorName) {
+			return nil // the caller has a connection from elsewhere
+		}
 		w.app.Printf("Created your context. If commands do not find it: export %s=%s\n",
 			cli.ContextsVariable, shellword.Quote(path))
 		return cli.WriteAtomic(path, contextsText("registry", tomlfile.Format(addresses)), 0o644)

@@ -38,6 +38,8 @@ type workstation struct {
 	// recipient is the public key of the recovery file, if there is one.
 	recipient      string
 	wantsNewSecret bool
+	// isSending is set if nodes send backups already.
+	isSending bool
 }
 
 // newWorkstation takes an empty dir for the directory in which commands look for the user's contexts.
@@ -95,7 +97,7 @@ func (w *workstation) found(isOwnDir bool) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := w.keepRecoveryFile(w.path(unfinishedCADir), false); err != nil {
+	if _, err := w.keepRecoveryFile(w.path(unfinishedCADir)); err != nil {
 		return err
 	}
 	if err := errors.Join(w.writeLogin(), w.writeContext(), w.writeFirstFiles(commands, nil)); err != nil {
@@ -195,8 +197,7 @@ func (w *workstation) complete(ctx context.Context) error {
 	if err != nil {
 		return cli.UserError(err)
 	}
-	sends := func(m *clusterpb.Member) bool { return m.GetOffsite() != nil }
-	if err := w.keepRecoveryFile(w.path(setupCADir), slices.ContainsFunc(members.GetMembers(), sends)); err != nil {
+	if err := w.updateRecoveryFile(ctx, client, members.GetMembers()); err != nil {
 		return err
 	}
 	differences = append(differences, w.memberDifferences(members.GetMembers())...)

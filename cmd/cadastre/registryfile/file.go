@@ -40,7 +40,6 @@ type File struct {
 	// Attachments are the files that the node settings name by a relative path, by that path.
 	Attachments map[string][]byte
 
-	eppHost  string
 	billing  *billingcmd.SettingsFile // nil if the file has none
 	settings tomlfile.Settings
 }
@@ -116,11 +115,9 @@ func (f *File) readTop(d *tomlfile.Draft) (model string) {
 		case key == "model":
 			d.Report(key, "key %q: the models are %s", key, strings.Join(document.ModelNames(), ", "))
 		case key == "epp_host":
-			name, err := registry.ParseTypedName(text)
-			if err != nil {
+			if _, err := registry.ParseTypedName(text); err != nil {
 				d.Report(key, "key %q: give the host name to which registrars connect, such as 'epp.nic.example'", key)
 			}
-			f.eppHost = string(name)
 		case isNodeSetting(key, d.Settings[key]):
 			d.Report(key, "key %q is a setting of the nodes: write \"node.\" before it, or before the name of its table", key)
 		case !isInTable || !slices.Contains([]string{"nodes", "tld", "billing", "node"}, table):
@@ -258,7 +255,7 @@ func (f *File) warnings() []string {
 	if lacksIPv6 {
 		warnings = append(warnings, "no name server has an IPv6 address, so resolvers with only IPv6 cannot reach the TLD (RFC 3901)")
 	}
-	if f.eppHost == "" {
+	if f.Shared.EPP.Host == "" {
 		warnings = append(warnings, "there is no epp_host, so the nodes' certificates fit only registrars that connect to an IP address")
 	}
 	for _, entry := range document.Entries(f.TLD) {

@@ -22,7 +22,7 @@ type answers struct {
 	name, address, email, registrationNumber               string
 	taxRate, taxNumber, iban, price, directPrice           string
 	nodes, domain, relay, acme                             string
-	backup, backupHostKey                                  string
+	backup, backupHostKey, parentServer                    string
 }
 
 // A question fills one answer.
@@ -74,6 +74,15 @@ func (w *answers) questions() []question {
 	}
 }
 
+// optionalQuestions follow the others. Where the input has ended, each takes its proposal.
+func (w *answers) optionalQuestions() []question {
+	proposeNone := func() (string, bool) { return none, false }
+	return []question{
+		{"parent-server", "server of the parent zone, such as k.root-servers.net, that the nodes ask every ten minutes to check " +
+			"the delegation and to confirm DS records for you, or none", &w.parentServer, proposeNone},
+	}
+}
+
 // countryOfTLD returns "" for a TLD that is no country's code.
 func (w *answers) countryOfTLD() string {
 	name, err := registry.ParseTypedName(strings.TrimPrefix(w.tld, "."))
@@ -107,7 +116,7 @@ code and the letters of names. It connects to nothing, and overwrites no file.`,
 			return w.write(a, out)
 		},
 	}
-	for _, q := range w.questions() {
+	for _, q := range append(w.questions(), w.optionalQuestions()...) {
 		cmd.Flags().StringVar(q.answer, q.flag, "", q.text)
 	}
 	cmd.Flags().StringVar(&out, "out", "registry.toml", "the file to write")
@@ -136,6 +145,13 @@ func (w *answers) complete(a *cli.App, canAsk bool) error {
 	}
 	if len(missing) > 0 {
 		return &cli.UsageError{Reason: "without a terminal, give " + strings.Join(missing, ", ")}
+	}
+	for _, q := range w.optionalQuestions() {
+		proposal, _ := q.propose()
+		if canAsk && ask(a, input, q, proposal) != nil {
+			a.Printf("%s\n", proposal)
+		}
+		*q.answer = cmp.Or(*q.answer, proposal)
 	}
 	return nil
 }

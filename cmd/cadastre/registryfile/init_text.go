@@ -3,8 +3,10 @@ package registryfile
 import (
 	"cmp"
 	"fmt"
+	"net"
 	"strings"
 
+	"cadastre/cmd/cadastre/cli"
 	"cadastre/internal/tomlfile"
 	"cadastre/registry/idn"
 )
@@ -62,6 +64,9 @@ func (w *answers) writeTLD(p *page) {
 		p.set(kind+"_price = %s", w.price)
 	}
 	p.line("signing.layout = 'ksk-zsk'")
+	if w.parentServer != "" && w.parentServer != none {
+		p.set("signing.parent_server = %s", withDNSPort(w.parentServer))
+	}
 	if w.directPrice == none {
 		p.line("mail.registrants = ['transfer']\nportal.enabled = true")
 	} else {
@@ -79,6 +84,13 @@ func (w *answers) writeTLD(p *page) {
 		}
 		p.line("idn_custom_tables = ['''\n" + idnTable(tag, w.letters) + "''']")
 	}
+}
+
+func withDNSPort(server string) string {
+	if _, _, err := net.SplitHostPort(server); err == nil {
+		return server
+	}
+	return net.JoinHostPort(server, cli.DNSPort)
 }
 
 func (w *answers) writeBilling(p *page) {

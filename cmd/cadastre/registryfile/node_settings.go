@@ -13,6 +13,7 @@ import (
 
 	"cadastre/internal/tomlfile"
 	"cadastre/node"
+	"cadastre/registry"
 )
 
 // MaxAttachmentBytes bounds all attachments together. Logos and the texts of many languages fit well.
@@ -55,6 +56,10 @@ func (f *File) withServices(given tomlfile.Settings) tomlfile.Settings {
 	}
 	if name, isText := f.settings["billing.seller.name"].(string); isText {
 		derived["portal.name"] = name
+	}
+	host, _ := f.settings["epp_host"].(string)
+	if name, err := registry.ParseTypedName(host); err == nil { // readTop reports a wrong one
+		derived["epp.host"] = string(name)
 	}
 	return derived.With(given)
 }
@@ -153,7 +158,7 @@ func (f *File) CopyLook(cfg *node.Config) (err error) {
 
 // Hosts returns the addresses and host names of a node's certificate.
 func (f *File) Hosts(n Node) []string {
-	hosts := append([]string{"127.0.0.1", "localhost", cmp.Or(f.eppHost, "localhost")}, f.Shared.WebHosts()...)
+	hosts := append([]string{"127.0.0.1", "localhost", cmp.Or(f.Shared.EPP.Host, "localhost")}, f.Shared.WebHosts()...)
 	for _, address := range n.Addresses {
 		hosts = append(hosts, address.String())
 	}

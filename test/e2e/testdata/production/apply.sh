@@ -78,10 +78,26 @@ describe
 apply
 until cadastre mail test ops@registry.test | grep $way; do sleep 0.2; done
 
+# The node learns the host name of EPP, which its certificate lacks, and whom to tell, without a restart.
+describe
+sed -i "1i epp_host = 'epp.registry.test'" registry.toml
+sed -i "s/from = /operators = ['ops@registry.test'], &/" registry.toml
+cadastre setup -f registry.toml > /dev/null
+apply
+[ "$(sed '1,/need a restart/d' report | grep -c 'epp.host\|mail.operators')" = 0 ]
+until { cadastre status || true; } | grep -A1 'lacks the name epp.registry.test' | grep -- '--host .*epp.registry.test'; do sleep 1; done
+{ cadastre status || true; } | (! grep 'no node mails')
+
 # A new workstation has only the CA.
 rm -r ~/.config/cadastre/{operator,contexts.toml}
 describe
 cadastre tld show example > /dev/null
+
+# A successor needs nothing of the first administrator.
+cadastre ca operator bob --dir ~/.config/cadastre/ca --out ~/.config/cadastre/operator
+sed -i s/admin/bob/ ~/.config/cadastre/contexts.toml
+cadastre operator revoke admin --reason left
+cadastre setup -f registry.toml 2>&1 | grep 'Renewed the login of bob'
 
 node 'pid=$(cat $MACHINE/node.pid); kill $pid; tail --pid $pid -s 0.05 -f /dev/null'
 apply

@@ -54,3 +54,19 @@ cadastre backup verify --recover /run/safe/registry.recovery | grep 'next drill 
 
 cadastre setup -f registry.toml --new-recovery-key
 refused 'this copy restores, but later ones may not' cadastre backup verify --recover registry.recovery
+status_has 'has had no drill'
+
+# Backups stop silently only if the file says that this is meant.
+sed -i -E '/^(node\.)?backup[ .]|^\[node.backup\]/d; /^(destination|login_file|host_key|interval) = /d' registry.toml
+cadastre setup -f registry.toml | grep 'They stop if you apply it'
+for machine in 2 1; do
+	ssh 10.53.0.$machine cadastre setup --from - --apply < n$((3 - machine)).node
+	stop $machine
+	ssh 10.53.0.$machine systemctl enable --now cadastre
+done
+soon status_has 'now no voter that answers has a destination'
+for machine in 2 1; do
+	ssh 10.53.0.$machine "sed -i '/^\[backup\]/a destination_removed = true' /etc/cadastre/node.toml; systemctl reload cadastre"
+done
+is_quiet() { cadastre status > /run/world/status || true; grep '2 of 2 voters\|1 of 1 voters' /run/world/status && ! grep 'has a destination' /run/world/status; }
+soon is_quiet

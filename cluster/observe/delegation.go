@@ -1,0 +1,141 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/miekg/dns"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
+	"cadastre/registry"
+	"cadastre/zone/probe"
+)
+
+// Child is one of the registry's zones, as its parent should know it.
+type Child struct {
+	Name    registry.DomainName
+	Servers []registry.ApexServer
+	// Keys are those that sign its DNSKEY set. An unsigned zone has none.
+	Keys []*dns.DNSKEY
+	// IsFollowing is set while another registry still runs the TLD.
+	IsFollowing bool
+}
+
+// Delegation is what a parent says of a zone.
+type Delegation struct {
+	DS []dns.RR
+	// Servers are the NS records with their glue. They count only if HasServers is set, which needs a referral.
+	Servers    []registry.ApexServer
+	HasServers bool
+}
+
+// AskParent asks a name server of a zone's parent, or a resolver.
+func AskParent(ctx context.Context, server string, zone registry.DomainName) (*Delegation, error) {
+	ds, err := probe.AskParentDS(ctx, server, zone)
+	if errors.Is(err, probe.ErrNotDelegated) {
+		return &Delegation{HasServers: true}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	servers, err := probe.AskParentServers(ctx, server, zone)
+	if err != nil {
+		return nil, err
+	}
+	return &Delegation{DS: ds, Servers: servers, HasServers: len(servers) > 0}, nil
+}
+
+// Compare returns the findings about a delegation. While resolvers are meant to ask other servers, they are notes.
+func (c *Child) Compare(d *Delegation) (findings []*clusterpb.NodeFinding) {
+	add := func(kind, urgency, text, command string) {
+		if c.IsFollowing {
+			urgency = health.Note
+		}
+		findings = append(findings, &clusterpb.NodeFinding{
+			Kind: kind, Urgency: urgency, About: string(c.Name), Text: text, Command: command,
+		})
+	}
+	const serversAdvice = "have the parent change its records, or correct apex_servers in the TLD's policy"
+	if d.HasServers && !slices.ContainsFunc(d.Servers, c.isServedBy) {
+		add(KindParentServers, health.Note, "the parent lists none of its name servers", serversAdvice)
+		return findings
+	}
+	if len(d.DS) > 0 && !slices.ContainsFunc(d.DS, c.hasKeyFor) {
+		var tags []string
+		for _, ds := range recordsOfType[*dns.DS](d.DS) {
+			tags = append(tags, strconv.Itoa(int(ds.KeyTag)))
+		}
+		slices.Sort(tags)
+		advice := "give the parent the record of cadastre key ds " + string(c.Name)
+		if len(c.Keys) == 0 {
+			advice = "have the parent remove them, since the zone is not signed"
+		}
+		add(KindParentDS, health.Now, "the parent's DS records ("+strings.Join(slices.Compact(tags), ", ")+
+			") point to no key in use, so validating resolvers reject these nodes' answers", advice)
+	}
+	if differences := c.serverDifferences(d.Servers); d.HasServers && len(differences) > 0 {
+		add(KindParentServers, health.Soon, "the parent "+strings.Join(differences, ", and "), serversAdvice)
+	}
+	return findings
+}
+
+func (c *Child) hasKeyFor(rr dns.RR) bool {
+	ds, ok := rr.(*dns.DS)
+	return ok && slices.ContainsFunc(c.Keys, func(key *dns.DNSKEY) bool {
+		own := key.ToDS(ds.DigestType)
+		return own != nil && own.KeyTag == ds.KeyTag && own.Algorithm == ds.Algorithm && strings.EqualFold(own.Digest, ds.Digest)
+	})
+}
+
+// isServedBy reports whether a server that the parent lists leads to one of the zone's. Where both have
+// addresses, those decide.
+func (c *Child) isServedBy(listed registry.ApexServer) bool {
+	return slices.ContainsFunc(c.Servers, func(own registry.ApexServer) bool {
+		if len(own.Addresses) == 0 || len(listed.Addresses) == 0 {
+			return own.Name == listed.Name
+		}
+		return slices.ContainsFunc(own.Addresses, func(a netip.Addr) bool { return slices.Contains(listed.Addresses, a) })
+	})
+}
+
+// serverDifferences says what a parent has wrong. It needs glue only for servers within the zone.
+func (c *Child) serverDifferences(listed []registry.ApexServer) (differences []string) {
+	glue := map[registry.DomainName]string{}
+	for _, server := range listed {
+		glue[server.Name] = addressesText(server.Addresses)
+	}
+	for _, own := range c.Servers {
+		addresses, isListed := glue[own.Name]
+		delete(glue, own.Name)
+		wanted := addressesText(own.Addresses)
+		switch {
+		case !isListed:
+			differences = append(differences, fmt.Sprintf("lacks the name server %s", own.Name))
+		case wanted == "" || addresses == wanted:
+		case addresses != "":
+			differences = append(differences, fmt.Sprintf("has %s for %s instead of %s", addresses, own.Name, wanted))
+		case own.Name.IsBelow(c.Name):
+			differences = append(differences, fmt.Sprintf("has no address for %s", own.Name))
+		}
+	}
+	for name := range glue {
+		differences = append(differences, fmt.Sprintf("lists the unknown name server %s", name))
+	}
+	slices.Sort(differences)
+	return differences
+}
+
+func addressesText(addresses []netip.Addr) string {
+	var texts []string
+	for _, address := range addresses {
+		texts = append(texts, address.String())
+	}
+	slices.Sort(texts)
+	return strings.Join(slices.Compact(texts), " ")
+}

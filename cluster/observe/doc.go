@@ -1,0 +1,36 @@
+// Package observe looks at the registry as resolvers and registrars do. It checks results and knows
+// no causes: whether the served zones validate, whether their parents lead to them, and whether the
+// registry's host names work. Each check returns findings for package health.
+//
+// Start with zones.go.
+package observe
+
+import (
+	"time"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// The kinds of findings. Each has the alert of that name, with "Cadastre" before it.
+const (
+	KindZoneInvalid     = "ZoneInvalid"
+	KindParentDS        = "ParentDSWrong"
+	KindParentServers   = "ParentServersWrong"
+	KindParentSilent    = "ParentSilent"
+	KindHostUncertified = "HostNotInCertificate"
+	KindHostMissing     = "HostNotInZone"
+)
+
+// Kinds lists them.
+func Kinds() []string {
+	return []string{KindZoneInvalid, KindParentDS, KindParentServers, KindParentSilent, KindHostUncertified, KindHostMissing}
+}
+
+// worldTime returns the machine's time, unless a trial cluster's manual clock stands for it.
+func worldTime(tx *store.ReadTx, machineNow time.Time) time.Time {
+	if tx.ClockMode() == registry.ClockManual {
+		return tx.Now()
+	}
+	return machineNow
+}
