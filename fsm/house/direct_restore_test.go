@@ -122,3 +122,20 @@ func TestRestoreInvoicesADeletedCustomer(t *testing.T) {
 	logtest.Check(t, s.staff("billing_resume", ""))
 	s.wantIn(string(s.document("INV-000001").UBL()), "Jane Müller", "Seeweg 3")
 }
+
+func TestTaxOfALostSaleStaysOnTheHouseAccount(t *testing.T) {
+	lost := newShop(t, "one", "other")
+	lost.pays(1210, lost.asks("one"))
+	lost.pays(1210, lost.asks("other"))
+	s := newShop(t, "older")
+	balance := func() (minor int64) {
+		s.View(func(tx *store.ReadTx) { minor = tx.AccountBalance(store.RegistrarAccount("house"), "EUR").Minor() })
+		return minor
+	}
+	before := balance()
+	s.Do("offline", "numbers_raise", `"floor": 1000`)
+	s.resumes(lost)
+	if change := balance() - before; change != -2*210 {
+		t.Errorf("the house account has changed by %d, want the tax of two sales", change)
+	}
+}

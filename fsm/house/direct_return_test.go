@@ -170,3 +170,16 @@ func TestRestoreAfterALongWait(t *testing.T) {
 		s.wantMoney(request, "0.00 0.00")
 	}
 }
+
+func TestCreditRenewsANameThatStaffHaveSaved(t *testing.T) {
+	s, request := deletedShop(t, "one")
+	s.goTo("2027-03-02")
+	if phase := s.registration("one").Phase; phase != registry.PhasePendingDelete {
+		t.Fatalf("the name is in phase %v", phase)
+	}
+	s.pays(1500, request)
+	logtest.Check(t, s.staff("domain_server_restore", `"name": "one.example"`))
+	s.goTo("2027-03-03")
+	s.wantName("one", "2028")
+	s.wantMoney(request, "0.00 0.00")
+}

@@ -199,3 +199,47 @@ func TestLastDays(t *testing.T) {
 		}
 	}
 }
+
+// TestOlderCreditAtTheLastDays plays a world in which deleted names often go to holders whose credit is a day older than that.
+func TestOlderCreditAtTheLastDays(t *testing.T) {
+	isDeleted := func(d *registry.Domain) bool { return isAtHouse(d) && d.Phase == registry.PhaseRedemption }
+	row := aboutAnyName("billing_book", 12, byStaff(registry.FinanceRole), isDeleted, (*dice).payTooMuchAndTakeOver)
+	r := newRun(flagOf[uint64]("seed"), registry.MaxFeatureLevel)
+	r.prepare = func(g *dice) {
+		g.makeLastDays()
+		for _, planned := range g.planned {
+			if policy := planned.GetTldPut().GetPolicy(); policy != nil {
+				policy.RenewalRestores = false // so that a restore has a fee
+			}
+		}
+		g.urn = slices.DeleteFunc(g.urn, func(other *generator) bool { return other.verb != "domain_create" && other.verb != "billing_import" })
+		g.urn = append(g.urn, slices.Repeat([]*generator{&row}, row.weight)...)
+		g.calm = 1
+		g.nextStop = func() time.Time { return g.w.now.Add(5 * day) }
+	}
+	played, breaches := r.world(0, sized(lastDaysSteps/2, 1), nil)
+	if len(breaches) > 0 {
+		t.Errorf("%v\n%s", breaches, played.shrink(breaches[0]).tell(breaches[0]))
+	}
+}
+
+// payTooMuchAndTakeOver has another customer pay a restore too much, yesterday, and then get the name.
+func (g *dice) payTooMuchAndTakeOver(d *registry.Domain) (payment proto.Message) {
+	if d.UpdatedAt.After(g.now.Add(-3 * day)) { // yesterday's money would be in time
+		return nil
+	}
+	g.actor = operator(root)
+	g.w.view(func(tx *store.ReadTx) {
+		for _, p := range tx.PaymentRequests(store.OpenRequests, 10) {
+			if p.Contact != d.Registrant && payment == nil {
+				payment = &fsmpb.BillingBook{
+					Registrar: p.Reference, Kind: billing.BookPayment, Reference: g.unique("card-"),
+					AmountMinor: 20000, BookedOn: g.now.Add(-day).Format(time.DateOnly),
+				}
+				takeOver := &fsmpb.DomainServerSet{Name: string(d.Name), Registrant: new(string(p.Contact))}
+				g.planned = append(g.planned, command(operator(root), takeOver, "domain_server_set"))
+			}
+		}
+	})
+	return payment
+}
