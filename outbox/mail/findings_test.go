@@ -86,7 +86,8 @@ func TestAlarmCountsOnceTheRelayHasIt(t *testing.T) {
 	var progress *Progress
 	r := &Reporter{
 		Mailer: newMailer(relay, "n1", &bytes.Buffer{}), File: filepath.Join(t.TempDir(), "mailed"),
-		Publish: func(p *Progress) { progress = p },
+		Operators: func() []string { return nil },
+		Publish:   func(p *Progress) { progress = p },
 	}
 	// The findings of 0.5.0 have no key, and must not be mailed as ended.
 	if err := os.WriteFile(r.File, []byte(`[{"Subject": "n3 low", "By": "n1"}]`), 0o600); err != nil {

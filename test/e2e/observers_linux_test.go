@@ -173,7 +173,7 @@ func (o *observed) editPolicy(old, next string) {
 
 // setClocksAhead begins with the leader's.
 func (o *observed) setClocksAhead(count int) (repair func()) {
-	ahead := time.Duration(2+o.random.IntN(47)) * time.Hour
+	ahead := time.Duration(30+o.random.IntN(40)) * time.Hour // Unbound forgives a day
 	wrong := []string{o.leaderSeenBy("n1", ""), o.followers()[o.random.IntN(2)]}[:count]
 	move := func(by time.Duration) {
 		for _, id := range wrong {
@@ -193,7 +193,7 @@ func (o *observed) replaceKey() (repair func()) {
 		if tag == old {
 			return errors.New("it is not ready")
 		}
-		if r := o.try("n1", "key", "ds-seen", "example", tag, "--yes", "--reason", "a mistake"); r.Code != cli.ExitOK {
+		if r := o.try("n1", "key", "ds-seen", "example", tag); r.Code != cli.ExitOK {
 			return errors.New(r.Stderr)
 		}
 		return nil
@@ -230,8 +230,11 @@ func (o *observed) resolve() error {
 // connect looks the host name up, and awaits the greeting of each node as a registrar's client does.
 func (o *observed) connect() error {
 	answer, err := dnslab.Ask(dnslab.Resolver, observedHost, dns.TypeA)
-	if err != nil || len(answer.Answer) == 0 {
-		return fmt.Errorf("%s has no address: %w", observedHost, err)
+	if err != nil {
+		return err
+	}
+	if len(answer.Answer) == 0 {
+		return errors.New(observedHost + " has no address")
 	}
 	own, err := tls.LoadX509KeyPair(o.info.Registrars[0].Cert, o.info.Registrars[0].Key)
 	noError(o.t, err)

@@ -156,7 +156,7 @@ func TestStoryRemediesOfCertificates(t *testing.T) {
 	o.register("n1", "again", 1)
 	for key, command := range map[string][]string{
 		"ClientCertificate/leaver/operator":       {"operator", "revoke", "leaver", "--reason", "left"},
-		"ClientCertificate/registrar-a/registrar": {"registrar", "set", "registrar-a", "--state", "disabled", "--reason", "closed", "--yes"},
+		"ClientCertificate/registrar-a/registrar": {"registrar", "set", "registrar-a", "--state", "disabled", "--reason", "closed"},
 	} {
 		if found := r.await(key, true); found.Urgency != health.Soon {
 			t.Errorf("a client's certificate is %s: %+v", found.Severity(), found)

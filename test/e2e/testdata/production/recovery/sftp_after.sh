@@ -58,7 +58,7 @@ status_has 'has had no drill'
 
 # Backups stop silently only if the file says that this is meant.
 sed -i -E '/^(node\.)?backup[ .]|^\[node.backup\]/d; /^(destination|login_file|host_key|interval) = /d' registry.toml
-cadastre setup -f registry.toml | grep 'They stop if you apply it'
+cadastre setup -f registry.toml 2>&1 | grep 'They stop if you apply it'
 for machine in 2 1; do
 	ssh 10.53.0.$machine cadastre setup --from - --apply < n$((3 - machine)).node
 	stop $machine
