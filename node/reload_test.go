@@ -16,11 +16,12 @@ func TestKeysOfARunningNode(t *testing.T) {
 	var running, next Config
 	filled.Fill(&next)
 	changed, waiting := takeOver(reflect.ValueOf(&running).Elem(), reflect.ValueOf(&next).Elem(), "", false)
-	want := strings.Fields(`site disk.low_water_mb seed.send_mb_per_second seed.receive_mb_per_second leader.priority leader.move_after leader.stay
+	want := strings.Fields(`site disk.low_water_mb seed.send_mb_per_second seed.receive_mb_per_second backup.destination_removed
+		leader.priority leader.move_after leader.stay epp.host
 		dns.rate_limit.per_second dns.rate_limit.burst dns.rate_limit.slip dns.rate_limit.exempt dns.tsig dns.transfer dns.secondary
 		dns.max_transfers dns.max_transfers_per_client whois.rate_limit.per_second whois.rate_limit.burst whois.rate_limit.exempt
 		rdap.rate_limit.per_second rdap.rate_limit.burst rdap.rate_limit.exempt
-		mail.relay mail.tls mail.ca_file mail.user mail.password_file mail.dir log.level`)
+		mail.relay mail.tls mail.ca_file mail.user mail.password_file mail.dir mail.operators monitor.heartbeat_url log.level`)
 	if !slices.Equal(changed, want) {
 		t.Errorf("taken over: %q\nwant %q", changed, want)
 	}

@@ -29,7 +29,7 @@ func TestInitAsks(t *testing.T) {
 	if p.Currency != "ISK" || registry.FormatAmount(p.RenewPriceMinor, "ISK") != "5000" || registry.FormatAmount(p.DirectRenewPriceMinor, "ISK") != "7000" ||
 		f.billing.TimeZone != "Atlantic/Reykjavik" || f.Shared.Portal.CallingCode != "+354" ||
 		seller.Name != "Lén, Example's Registry" || seller.PostalCode != "101" || seller.City != "Reykjavík" || seller.Country != "IS" ||
-		len(f.Nodes) != 3 || len(f.Nodes[0].Addresses) != 2 || mail.User != "desk@nic.test" || mail.TLS != "implicit" || f.eppHost != "epp.nic.test" {
+		len(f.Nodes) != 3 || len(f.Nodes[0].Addresses) != 2 || mail.User != "desk@nic.test" || mail.TLS != "implicit" || f.Shared.EPP.Host != "epp.nic.test" {
 		t.Errorf("the file is\n%s", w.text())
 	}
 	if backup := f.Shared.Backup; backup.Destination != "https://s3.test/nic" || backup.LoginFile != "backup-login" {
