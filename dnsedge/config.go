@@ -56,7 +56,8 @@ type Config struct {
 	TCPIOTimeout time.Duration
 	// MaxTCPConns bounds open connections per server; default 1000.
 	MaxTCPConns int
-	// MaxTCPConnsPerClient bounds open connections per IPv4 address or IPv6 /64; default 32.
+	// MaxTCPConnsPerClient bounds open connections per IPv4 address or IPv6 /64; default 32. A /24 or /48 may have
+	// eight times as many, and this machine any number.
 	MaxTCPConnsPerClient int
 }
 

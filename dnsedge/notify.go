@@ -77,6 +77,10 @@ type notifier struct {
 	followers []*follower
 }
 
+func (n *notifier) hasSecondaryAt(address netip.Addr) bool {
+	return slices.ContainsFunc(n.followers, func(f *follower) bool { return f.Address.Addr().Unmap() == address })
+}
+
 // follower is one secondary with the state of its zones.
 type follower struct {
 	Secondary

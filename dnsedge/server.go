@@ -53,11 +53,11 @@ type Server struct {
 	numbers    zoneNumbers
 
 	// Set by Listen, before Run.
-	addrs []netip.AddrPort
-	tcp   []*tcpListener
-	udp   []*udpWorker
-	slots *connSlots
-	slow  *slowPath // nil: the hot path answers everything
+	addrs  []netip.AddrPort
+	tcp    []*tcpListener
+	udp    []*udpWorker
+	places *tcpPlaces
+	slow   *slowPath // nil: the hot path answers everything
 	// primary serves transfers, if it is not nil.
 	primary  *primary
 	addrsTLS []netip.AddrPort
@@ -99,7 +99,7 @@ func New(cfg Config) (*Server, error) {
 		requested:    addrs,
 		requestedTLS: addrsTLS,
 		log:          cfg.Logger,
-		slots:        newConnSlots(cfg.MaxTCPConns, cfg.MaxTCPConnsPerClient),
+		places:       newTCPPlaces(cfg.MaxTCPConns, cfg.MaxTCPConnsPerClient),
 		loaded:       make(chan struct{}),
 		panics:       panics.New(cfg.Logger),
 	}
@@ -317,7 +317,7 @@ func (s *Server) followSource(ctx context.Context, retry time.Duration) {
 
 // Stats sums up the counters. It may be called at any time after Listen.
 func (s *Server) Stats() Stats {
-	st := Stats{RefreshFailures: s.refreshFailures.Load(), TCPConns: s.slots.open(), TCPRejected: s.slots.rejected.Load(), Panics: s.panics.Count()}
+	st := Stats{RefreshFailures: s.refreshFailures.Load(), TCPConns: s.places.count(), TCPRejected: s.places.rejected.Load(), Panics: s.panics.Count()}
 	if s.primary != nil {
 		st.Transfers = s.primary.snapshot()
 	}

@@ -471,30 +471,29 @@ func TestTCPClosesClientThatDoesNotRead(t *testing.T) {
 }
 
 func TestTCPBounds(t *testing.T) {
-	for _, c := range []struct{ total, client int }{{3, 10}, {10, 3}} {
-		s := serve(t, exampleSource(t), func(cfg *Config) {
-			cfg.MaxTCPConns, cfg.MaxTCPConnsPerClient, cfg.TCPIdleTimeout = c.total, c.client, time.Hour // none may end by itself
-		})
-		var open []net.Conn
-		for range 3 {
-			// A connection counts for its client only once its own goroutine runs, which an answer proves.
-			conn := dialTCP(t, s)
-			if _, _, err := (&dns.Client{Timeout: testDeadline}).ExchangeWithConn(newQuery("a.example", dns.TypeA), &dns.Conn{Conn: conn}); err != nil {
-				t.Fatal(err)
-			}
-			open = append(open, conn)
+	s := serve(t, exampleSource(t), func(cfg *Config) {
+		cfg.MaxTCPConns, cfg.TCPIdleTimeout = 3, time.Hour // none may end by itself
+	})
+	ask := func(conn net.Conn) net.Conn {
+		t.Helper()
+		if _, _, err := (&dns.Client{Timeout: testDeadline}).ExchangeWithConn(newQuery("a.example", dns.TypeA), &dns.Conn{Conn: conn}); err != nil {
+			t.Fatal(err)
 		}
-		if n := s.Stats().TCPConns; n != 3 {
-			t.Errorf("%d connections, want 3", n)
-		}
-		readToEnd(t, dialTCP(t, s))
-		if st := s.Stats(); st.TCPRejected != 1 {
-			t.Errorf("%d rejected, want 1", st.TCPRejected)
-		}
-		open[0].Close()
-		eventually(t, "a free slot", func() bool { return s.Stats().TCPConns == 2 })
-		exchange(t, s, "tcp", newQuery("a.example", dns.TypeA))
+		return conn
 	}
+	first := ask(dialTCP(t, s))
+	second := ask(dialTCP(t, s))
+	third := ask(dialTCP(t, s))
+	ask(first)
+	ask(dialTCP(t, s))
+	readToEnd(t, second) // it was the idlest
+	ask(first)
+	ask(third)
+	if st := s.Stats(); st.TCPConns != 3 || st.TCPRejected != 1 {
+		t.Errorf("%d connections and %d rejected, want 3 and 1", st.TCPConns, st.TCPRejected)
+	}
+	first.Close()
+	eventually(t, "a free slot", func() bool { return s.Stats().TCPConns == 2 })
 }
 
 // Half-open connections do not hold up the end.

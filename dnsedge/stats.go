@@ -106,7 +106,7 @@ type Stats struct {
 	UDP, TCP        TransportStats // TCP with TLS
 	Volumes         []VolumeStats
 	TCPConns        int    // open now
-	TCPRejected     uint64 // connections closed at once because a bound was reached
+	TCPRejected     uint64 // connections that were refused or gave way because a bound was reached
 	UDPOverflow     uint64 // datagrams that the kernel dropped because a socket's queue was full
 	RateLimited     uint64 // replies over UDP that were dropped or truncated by the rate limit
 	Panics          uint64 // messages, and attempts to follow the source, that a fault of the program ended

@@ -8,7 +8,6 @@ import (
 	"net"
 	"net/netip"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"cadastre/internal/pause"
@@ -64,20 +63,37 @@ func (t *tcpListener) serve(ctx context.Context) error {
 			_ = pause.For(ctx, acceptPause) // the loop sees the end of ctx
 			continue
 		}
-		if !t.server.slots.enter() {
+		place := &tcpPlace{conn: conn}
+		if !t.admit(place, streamAddr(conn).Addr()) {
+			t.server.places.leave(place)
 			_ = conn.Close()
 			continue
 		}
 		conns.Go(func() {
-			defer t.server.slots.leave()
+			defer t.server.places.leave(place)
 			defer t.server.panics.Catch(nil)
-			t.serveConn(ctx, conn)
+			t.serveConn(ctx, conn, place)
 		})
 	}
 }
 
+// admit looks at the client's share first, so that a client beyond it pushes nobody out. The client
+// behind a proxy is known only later, from the header.
+func (t *tcpListener) admit(place *tcpPlace, from netip.Addr) bool {
+	if !t.server.proxies.trust(from) && !t.server.claim(place, from) {
+		return false
+	}
+	return t.server.places.enter(place)
+}
+
+// claim counts a connection for its client.
+func (s *Server) claim(place *tcpPlace, client netip.Addr) bool {
+	isSecondary := s.primary != nil && s.primary.access.Load().notifier.hasSecondaryAt(client)
+	return s.places.claim(place, client, isSecondary)
+}
+
 func (t *tcpListener) idleTimeout() time.Duration {
-	if t.server.slots.crowded() {
+	if t.server.places.isCrowded() {
 		return t.server.cfg.TCPIdleTimeout / crowdedIdleDivisor
 	}
 	return t.server.cfg.TCPIdleTimeout
@@ -89,87 +105,3 @@ func (t *tcpListener) noteSource(addr netip.Addr) {
 	defer t.sourcesMu.Unlock()
 	t.sources.note(t.server.sourceSeed, addr.WithZone(""), uint32(time.Now().Unix()))
 }
-
-// connSlots bounds the connections of all listeners together and per client.
-type connSlots struct {
-	max, maxPerClient int
-	rejected          atomic.Uint64
-
-	mu        sync.Mutex
-	total     int
-	perClient map[netip.Addr]int
-}
-
-func newConnSlots(limit, perClient int) *connSlots {
-	return &connSlots{max: limit, maxPerClient: perClient, perClient: make(map[netip.Addr]int)}
-}
-
-// bound changes the bounds. What is open above them stays.
-func (s *connSlots) bound(limit, perClient int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.max, s.maxPerClient = limit, perClient
-}
-
-// take is enter and claim in one.
-func (s *connSlots) take(client netip.Addr) bool {
-	if !s.enter() {
-		return false
-	}
-	if !s.claim(client) {
-		s.leave()
-		return false
-	}
-	return true
-}
-
-func (s *connSlots) release(client netip.Addr) {
-	s.disclaim(client)
-	s.leave()
-}
-
-// enter counts one more in all, if there is room.
-func (s *connSlots) enter() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.total >= s.max {
-		s.rejected.Add(1)
-		return false
-	}
-	s.total++
-	return true
-}
-
-func (s *connSlots) leave() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.total--
-}
-
-// claim counts one more for a client, if there is room.
-func (s *connSlots) claim(client netip.Addr) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.perClient[client] >= s.maxPerClient {
-		s.rejected.Add(1)
-		return false
-	}
-	s.perClient[client]++
-	return true
-}
-
-func (s *connSlots) disclaim(client netip.Addr) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.perClient[client]--; s.perClient[client] == 0 {
-		delete(s.perClient, client)
-	}
-}
-
-func (s *connSlots) open() int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.total
-}
-
-func (s *connSlots) crowded() bool { return s.open() > s.max/2 }

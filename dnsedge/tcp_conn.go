@@ -10,8 +10,6 @@ import (
 	"os"
 	"sync"
 	"time"
-
-	"cadastre/internal/prefixlimit"
 )
 
 // maxSlowPerConn bounds the queries of one connection that the slow path answers at a time. While all are taken, further
@@ -25,6 +23,7 @@ const maxSlowPerConn = 8
 type tcpConn struct {
 	conn       net.Conn // raw, or TLS over it
 	raw        *net.TCPConn
+	place      *tcpPlace
 	client     netip.AddrPort // behind a proxy, whom that speaks for
 	from       Client
 	in         []byte
@@ -40,7 +39,7 @@ type tcpConn struct {
 }
 
 // serveConn answers queries until the client closes, stalls, or sends what is no query.
-func (t *tcpListener) serveConn(ctx context.Context, raw *net.TCPConn) {
+func (t *tcpListener) serveConn(ctx context.Context, raw *net.TCPConn, place *tcpPlace) {
 	defer func() { _ = raw.Close() }()
 	ctx, cancel := context.WithCancel(ctx)
 	// A read in progress ends at once; a write has its own short deadline.
@@ -53,14 +52,12 @@ func (t *tcpListener) serveConn(ctx context.Context, raw *net.TCPConn) {
 		if client, ok = t.server.proxies.acceptStream(raw, client, t.server.cfg.TCPIOTimeout); !ok {
 			return
 		}
+		if !t.server.claim(place, client.Addr()) {
+			return
+		}
 	}
-	counted := prefixlimit.Client(client.Addr())
-	if !t.server.slots.claim(counted) {
-		return
-	}
-	defer t.server.slots.disclaim(counted)
 	t.noteSource(client.Addr())
-	c := &tcpConn{conn: raw, raw: raw, client: client, in: make([]byte, tcpPrefix+maxTCPQueryOctets), free: make(chan struct{}, maxSlowPerConn)}
+	c := &tcpConn{conn: raw, raw: raw, place: place, client: client, in: make([]byte, tcpPrefix+maxTCPQueryOctets), free: make(chan struct{}, maxSlowPerConn)}
 	c.from = Client{Transport: TCP, Addr: client.Addr().WithZone("")}
 	if t.tls != nil {
 		secured := secure(ctx, raw, t.tls)
@@ -151,7 +148,9 @@ func (t *tcpListener) fill(ctx context.Context, c *tcpConn) (ended, ok bool) {
 func (t *tcpListener) answerBuffered(ctx context.Context, c *tcpConn) (goesOn bool) {
 	defer t.server.panics.Catch(nil, "client", c.client)
 	view := t.server.view.Load()
-	c.from.Now = uint32(time.Now().Unix())
+	now := time.Now()
+	c.place.usedAt.Store(now.UnixNano())
+	c.from.Now = uint32(now.Unix())
 	c.from.KeepaliveDeciseconds = uint16(min(t.idleTimeout()/(100*time.Millisecond), math.MaxUint16))
 	c.out = c.out[:0]
 	if c.reply == nil {
