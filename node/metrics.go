@@ -76,7 +76,7 @@ type nodeCollector struct {
 	zoneBlocked, zoneKeys, zoneHeld, zoneDelegations, zoneRenewal *prometheus.Desc
 	observed                                                      *prometheus.Desc
 	dnsOverflow, dnsRateLimited, certStale, clientExpirySecond    *prometheus.Desc
-	zoneLost                                                      *prometheus.Desc
+	zoneLost, logDropped                                          *prometheus.Desc
 	whoisLimited, whoisAvailability, crawlers, panics             *prometheus.Desc
 }
 
@@ -118,7 +118,7 @@ func newNodeCollector(n *node) *nodeCollector {
 		dnsTruncated:       desc("dns_truncated_total", "DNS replies with TC set.", "transport"),
 		dnsRcodes:          desc("dns_rcodes_total", "DNS replies by response code.", "transport", "rcode"),
 		dnsTCPConns:        desc("dns_tcp_connections", "Open DNS connections over TCP."),
-		dnsTCPRejected:     desc("dns_tcp_rejected_total", "DNS connections closed immediately because a limit was reached."),
+		dnsTCPRejected:     desc("dns_tcp_rejected_total", "DNS connections that were refused, or closed to make room, because a limit was reached."),
 		dnsSerial:          desc("dns_zone_serial", "SOA serial served.", "tld"),
 		dnsBehind:          desc("dns_zone_behind", "1 while the name server serves an older serial than this node's database has, else 0.", "tld"),
 		held:               desc("registrar_changes_held", "Changes that wait for manual review, from registrars that have an hourly change limit."),
@@ -140,6 +140,7 @@ func newNodeCollector(n *node) *nodeCollector {
 		whoisLimited:       desc("whois_limited_total", "WHOIS queries refused by the rate limit."),
 		crawlers:           desc("crawlers_total", "Networks that hit the rate limit. Each counts once in ten minutes, for up to 256 networks.", "service"),
 		whoisAvailability:  desc("whois_availability_queries_total", "WHOIS queries for a one-line answer about availability."),
+		logDropped:         desc("log_lines_dropped_total", "Lines of the log that were lost because its reader was gone or too slow."),
 		panics:             desc("panics_total", "Queries, calls and background tasks that failed because of a bug. The log has the stack trace.", "service"),
 		certExpirySecond:   desc("certificate_expiry_seconds", "Unix time at which the node's certificate, or a service's own certificate, expires.", "service"),
 		clientExpirySecond: desc("client_certificate_expiry_seconds", "Unix time at which a client certificate expires, for clients that connected since this node started and are not shut out.", "kind", "name"),
@@ -174,6 +175,7 @@ func (c *nodeCollector) Collect(out chan<- prometheus.Metric) {
 	c.collectPart(out, "grpc", func(out chan<- prometheus.Metric) { c.grpc.collect(out, n) })
 	c.collectPart(out, "token", func(out chan<- prometheus.Metric) { c.token.collect(out, n) })
 	c.collectPart(out, "panics", func(out chan<- prometheus.Metric) { collectPanics(counters(out), c.panics, n) })
+	c.collectPart(out, "log", func(out chan<- prometheus.Metric) { counters(out)(c.logDropped, n.logQueue.Dropped()) })
 	c.collectPart(out, "api", func(out chan<- prometheus.Metric) { c.api.collect(out, n) })
 	c.collectPart(out, "rdap", c.collectRDAP)
 	c.collectPart(out, "whois", c.collectWHOIS)

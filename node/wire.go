@@ -29,6 +29,7 @@ import (
 	"cadastre/epp/sandbox"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/logqueue"
 	"cadastre/internal/panics"
 	"cadastre/internal/webserver"
 	"cadastre/outbox/mail"
@@ -52,6 +53,7 @@ const openingTimeout = 3 * time.Second
 type node struct {
 	cfg         *Config
 	logger      *slog.Logger
+	logQueue    *logqueue.Queue // nil if the log is written directly
 	level       slog.LevelVar
 	hangups     chan os.Signal // SIGHUP: read the configuration again; caught from the begin, because it would end the process
 	bootEpoch   uint64
@@ -181,6 +183,7 @@ func Run(ctx context.Context, cfg *Config, log io.Writer, before func(*fsmpb.Com
 	}
 	signal.Notify(n.hangups, syscall.SIGHUP)
 	defer signal.Stop(n.hangups)
+	n.logQueue, _ = log.(*logqueue.Queue)
 	n.level.Set(level)
 	// After a final error parts are left running, and the line that says why the node ends is to be its last.
 	defer n.level.Set(slog.LevelError + 1)

@@ -114,6 +114,9 @@ var metricRules = []metricRule{
 		about: "cluster", text: holds.Named(holds.Billing).Effect + " since a restore", command: holds.Named(holds.Billing).Step()},
 
 	// The program and its secrets.
+	{alert: "CadastreLogLinesLost", urgency: Soon, series: []string{"cadastre_log_lines_dropped_total"}, measure: increase, window: time.Hour, op: ">", limit: 0,
+		text:    "lines of its log that were lost in the last hour, because their reader was gone or too slow: {value}",
+		command: "repair what collects its log, such as journald; if that was stopped, restart the node too"},
 	{alert: "CadastreProgramFaults", urgency: Soon, series: []string{"cadastre_panics_total"}, by: []string{"service"}, measure: increase, window: 10 * time.Minute, op: ">", limit: 0,
 		text: "hit a bug in {service} within the last ten minutes", command: "please report the stack trace from its log"},
 	{alert: "CadastreScrubOverdue", urgency: Soon, series: []string{"cadastre_scrub_overdue"}, op: "==", limit: 1, hold: time.Hour,

@@ -113,6 +113,13 @@ groups:
           summary: "{{ $labels.instance }} cannot load zone updates"
           description: "The node's name server may be serving old data. Read its log for the cause, and restart the node if the failures continue."
 
+      - alert: CadastreLogLinesLost
+        expr: increase(cadastre_log_lines_dropped_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} loses lines of its log"
+          description: "The reader of the log is gone or too slow. The node keeps running. Repair what collects the log, and restart the node if that was stopped."
+
       - alert: CadastreProgramFaults
         expr: increase(cadastre_panics_total[10m]) > 0
         labels: {severity: warning}
@@ -219,7 +226,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "a certificate of {{ $labels.instance }} lacks the host name of its service"
-          description: "Clients refuse it. Run `cadastre status`, which says how to get another."
+          description: "Clients refuse the certificate. Run `cadastre status`, which says how to get another."
 
       - alert: CadastreHostNotInZone
         expr: cadastre_observed_findings{kind="HostNotInZone"} > 0

@@ -1,13 +1,19 @@
 package nodecmd
 
 import (
+	"context"
 	"errors"
+	"fmt"
+	"os"
+	"os/signal"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/epp/sandbox"
 	"cadastre/internal/gcpace"
+	"cadastre/internal/logqueue"
 	"cadastre/node"
 )
 
@@ -47,13 +53,7 @@ cluster, it is being rebuilt, or it stopped because its data differs from the ot
 			if err != nil {
 				return err
 			}
-			defer gcpace.Start(cfg.HeapBytes())()
-			err = node.Run(cmd.Context(), cfg, a.Stderr, a.BeforeCommand)
-			if _, staysDown := errors.AsType[*node.StayDownError](err); staysDown {
-				a.Printf("cadastre: %s\n", cli.OneLine(err))
-				return &cli.ExitStatusError{Status: cli.ExitNoRestart}
-			}
-			return err
+			return runNode(cmd.Context(), a, cfg)
 		},
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
@@ -63,6 +63,26 @@ cluster, it is being rebuilt, or it stopped because its data differs from the ot
 	cmd.Flags().StringVar(&testDir, node.TestRegistryFlag, "", "run the test registry in this directory; for internal use by nodes")
 	cmd.Flags().Lookup(node.TestRegistryFlag).Hidden = true
 	return cmd
+}
+
+// runNode prints its error itself, since that line must not wait for the log's reader either.
+func runNode(ctx context.Context, a *cli.App, cfg *node.Config) error {
+	pipe := make(chan os.Signal, 1)
+	signal.Notify(pipe, syscall.SIGPIPE) // otherwise the program ends when that reader goes away
+	defer signal.Stop(pipe)
+	log := logqueue.New(a.Stderr)
+	defer log.Close()
+	defer gcpace.Start(cfg.HeapBytes())()
+
+	err := node.Run(ctx, cfg, log, a.BeforeCommand)
+	if err == nil {
+		return nil
+	}
+	_, _ = fmt.Fprintf(log, "cadastre: %s\n", cli.OneLine(err)) // a queue does not fail
+	if _, staysDown := errors.AsType[*node.StayDownError](err); staysDown {
+		return &cli.ExitStatusError{Status: cli.ExitNoRestart}
+	}
+	return &cli.ExitStatusError{Status: cli.ExitError}
 }
 
 // LoadConfig reads the configuration that --config names.
