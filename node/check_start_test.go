@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"cadastre/raftnode"
 )
 
 func withForeignCertificate(t *testing.T, file string) *Config {
@@ -130,5 +132,20 @@ func TestCheckRefusesAFileThatTheNodeCannotWrite(t *testing.T) {
 		if err := checkFileRights(dir); errors.Is(err, fs.ErrPermission) != (name == "LOCK") {
 			t.Errorf("with %s: %v", name, err)
 		}
+	}
+}
+
+// The node could not use a file that root has made.
+func TestLookingAtAStoppedNodeWritesNothing(t *testing.T) {
+	cfg := mustLoad(t, lonelyNode(t)(nil))
+	before := listFiles(t, cfg.DataDir)
+	if _, err := Inspect(cfg, io.Discard); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := SkipEntry(cfg, raftnode.Skip{Index: 1000}); err == nil || !strings.Contains(err.Error(), "does not have entry 1000") {
+		t.Errorf("an entry beyond the log: %v", err)
+	}
+	if after := listFiles(t, cfg.DataDir); !slices.Equal(before, after) {
+		t.Errorf("%q became %q", before, after)
 	}
 }

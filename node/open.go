@@ -67,7 +67,10 @@ func openStore(cfg *Config) (*store.Store, error) {
 	return openStoreWith(store.OpenSized, cfg)
 }
 
-func openStoreWith(open func(string, store.Sizes) (*store.Store, error), cfg *Config) (*store.Store, error) {
+// storeOpener is store.OpenSized or store.OpenReadOnly.
+type storeOpener func(string, store.Sizes) (*store.Store, error)
+
+func openStoreWith(open storeOpener, cfg *Config) (*store.Store, error) {
 	st, err := open(cfg.storeDir(), store.SizesFor(cfg.memoryBytes()))
 	if store.IsDamage(err) {
 		return nil, fmt.Errorf("the state in the data directory %s is damaged: %w: rebuild the node from its peers with `cadastre node rebuild`", cfg.DataDir, err)
@@ -83,11 +86,13 @@ func openStoreWith(open func(string, store.Sizes) (*store.Store, error), cfg *Co
 
 // openState opens the state of a node that is to run, and refuses directories that hold none, or
 // one of another cluster.
-func (n *node) openState() error {
+func (n *node) openState() error { return n.openStateWith(store.OpenSized) }
+
+func (n *node) openStateWith(open storeOpener) error {
 	if err := refuseDataDir(n.cfg); err != nil {
 		return err
 	}
-	st, err := openStore(n.cfg)
+	st, err := openStoreWith(open, n.cfg)
 	if err != nil {
 		return err
 	}

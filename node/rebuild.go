@@ -31,7 +31,7 @@ type Stopped struct {
 
 // HoldStopped keeps a node from starting, whose data directory may be damaged or empty. It fails if
 // the node runs.
-func HoldStopped(ctx context.Context, cfg *Config, log io.Writer) (*Stopped, error) {
+func HoldStopped(ctx context.Context, cfg *Config, log io.Writer, isDryRun bool) (*Stopped, error) {
 	logger, err := newLogger(&cfg.Log, log)
 	if err != nil {
 		return nil, err
@@ -40,8 +40,10 @@ func HoldStopped(ctx context.Context, cfg *Config, log io.Writer) (*Stopped, err
 	if err != nil {
 		return nil, err
 	}
-	if err := makeDataDir(cfg.DataDir); err != nil {
-		return nil, err
+	if !isDryRun {
+		if err := makeDataDir(cfg.DataDir); err != nil {
+			return nil, err
+		}
 	}
 	unlock, err := lockDataDir(cfg)
 	if err != nil {

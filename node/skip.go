@@ -64,7 +64,7 @@ func SkipEntry(cfg *Config, skip raftnode.Skip) (*EntryToSkip, error) {
 
 // requireNotApplied refuses if the effects of the entry are in the node's state.
 func requireNotApplied(cfg *Config, index uint64) (isSkipped bool, err error) {
-	st, err := openStore(cfg)
+	st, err := openStoreWith(store.OpenReadOnly, cfg)
 	if err != nil {
 		return false, err
 	}

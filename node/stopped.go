@@ -8,6 +8,7 @@ import (
 
 	"cadastre/backup"
 	"cadastre/raftnode"
+	"cadastre/store"
 )
 
 // Held describes the data of a stopped node.
@@ -18,7 +19,7 @@ type Held struct {
 }
 
 // openStopped opens the data of a node that does not run.
-func openStopped(cfg *Config, log io.Writer) (*node, error) {
+func openStopped(open storeOpener, cfg *Config, log io.Writer) (*node, error) {
 	logger, err := newLogger(&cfg.Log, log)
 	if err != nil {
 		return nil, err
@@ -27,12 +28,17 @@ func openStopped(cfg *Config, log io.Writer) (*node, error) {
 	if err := n.loadIdentity(); err != nil {
 		return nil, err
 	}
-	return n, n.openState()
+	return n, n.openStateWith(open)
 }
 
-// Inspect verifies the data of a stopped node.
+// Inspect verifies the data of a stopped node. It writes no file, because the node could not use one of root's.
 func Inspect(cfg *Config, log io.Writer) (*Held, error) {
-	n, err := openStopped(cfg, log)
+	unlock, err := lockDataDir(cfg)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
+	n, err := openStopped(store.OpenReadOnly, cfg, log)
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +68,7 @@ const recoverReason = "the cluster was recovered after the loss of its majority"
 
 // Recover makes a stopped node the only member of its cluster and returns what it holds then.
 func Recover(ctx context.Context, cfg *Config, log io.Writer) (stored *Held, report *RecoveryReport, err error) {
-	n, err := openStopped(cfg, log)
+	n, err := openStopped(store.OpenSized, cfg, log)
 	if err != nil {
 		return nil, nil, err
 	}

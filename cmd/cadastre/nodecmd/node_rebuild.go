@@ -94,7 +94,7 @@ func rebuildNode(ctx context.Context, a *cli.App, cfg *node.Config, o *RebuildOp
 // PrepareRebuild connects, locks the folder, and finds what an earlier attempt left or
 // whether a new one may begin.
 func PrepareRebuild(ctx context.Context, a *cli.App, cfg *node.Config, o *RebuildOptions) (_ *rebuild, done func(), err error) {
-	stopped, err := node.HoldStopped(ctx, cfg, a.Stderr)
+	stopped, err := node.HoldStopped(ctx, cfg, a.Stderr, o.dryRun)
 	if err != nil {
 		return nil, nil, err
 	}
