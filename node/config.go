@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"syscall"
 	"time"
 
 	"cadastre/internal/tomlfile"
@@ -171,7 +172,7 @@ func (c *EPPConfig) validate() error {
 
 // DNSConfig is about the authoritative name server.
 type DNSConfig struct {
-	Listen                []string          `toml:"listen" is:"address" doc:"The node answers DNS queries at these addresses, over UDP and TCP. An empty list turns the name server off."`
+	Listen                []string          `toml:"listen" is:"address" doc:"The node answers DNS queries at these addresses, over UDP and TCP. An empty list turns the name server off. On a kernel without IPv6, the default has only the first address."`
 	Advertise             []netip.Addr      `toml:"advertise,omitempty" omitted:"the specific addresses of listen" doc:"Resolvers reach the node at these public IP addresses. Once the node is removed, status reports the name servers that still have them."`
 	Workers               int               `toml:"workers" omitted:"one per processor" range:"at least 0" doc:"The node opens this many UDP sockets for each address."`
 	PinWorkers            bool              `toml:"pin_workers,omitempty" doc:"If true, each UDP worker stays on its own processor. This helps only on machines that do little besides DNS."`
@@ -228,6 +229,18 @@ func defaultConfig() Config {
 	}
 }
 
+// defaultsHere returns the defaults without an address that this machine's kernel cannot have.
+func defaultsHere() Config {
+	cfg := defaultConfig()
+	socket, err := syscall.Socket(syscall.AF_INET6, syscall.SOCK_DGRAM, 0)
+	if err == nil {
+		_ = syscall.Close(socket) // it was only a question
+	} else if errors.Is(err, syscall.EAFNOSUPPORT) {
+		cfg.DNS.Listen = []string{"0.0.0.0:53"}
+	}
+	return cfg
+}
+
 // LoadConfig reads and checks a configuration file. Its errors name the file and the key.
 func LoadConfig(path string) (*Config, error) {
 	f, err := os.Open(path)
@@ -235,7 +248,7 @@ func LoadConfig(path string) (*Config, error) {
 		return nil, fmt.Errorf("read the configuration: %w", err)
 	}
 	defer func() { _ = f.Close() }() // only read
-	cfg := defaultConfig()
+	cfg := defaultsHere()
 	if err := tomlfile.Decode(f, path, &cfg); err != nil {
 		return nil, err
 	}
@@ -250,7 +263,7 @@ func LoadConfig(path string) (*Config, error) {
 
 // ConfigOf checks settings as LoadConfig checks a file, and leaves the names of files as they are.
 func ConfigOf(settings tomlfile.Settings) (*Config, error) {
-	cfg := defaultConfig()
+	cfg := defaultsHere()
 	if err := settings.Decode(&cfg); err != nil {
 		return nil, err
 	}

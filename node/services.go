@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"net"
 	"strings"
 
@@ -71,7 +72,11 @@ func (n *node) openEdges(ctx context.Context) (err error) {
 	}
 	if n.dns != nil {
 		if err := n.dns.Listen(ctx); err != nil {
-			return portError("dns", "dns.listen", strings.Join(n.cfg.DNS.Listen, " or "), err)
+			address := strings.Join(n.cfg.DNS.Listen, " or ")
+			if failure, ok := errors.AsType[*net.OpError](err); ok && failure.Addr != nil {
+				address = failure.Addr.String()
+			}
+			return portError("dns", "dns.listen", address, err)
 		}
 	}
 	n.metrics, err = n.listen("metrics.listen", n.cfg.Metrics.Listen)
