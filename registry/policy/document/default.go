@@ -2,7 +2,12 @@ package document
 
 import (
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
+
+// defaultSOAExpireSeconds has a secondary that is cut off stop answering before a signature of its copy ends
+// (RFC 6781 section 4.4.1).
+const defaultSOAExpireSeconds = policy.DefaultSignatureRefreshDays * 24 * 60 * 60
 
 // Default returns a TLD with the rules of generic ones and a signed zone, on at least one name
 // server.
@@ -16,7 +21,7 @@ func Default(name registry.DomainName, servers []registry.ApexServer) *registry.
 		MinNameServers: 2, MaxNameServers: 13, MaxContacts: 12, ContactsAtTransfer: registry.ContactsCopied,
 		TransferCodes:     registry.OwnCodeOnly,
 		ReservedLabels:    []string{"nic", "rdap", "whois", "www"},
-		SOARefreshSeconds: 1800, SOARetrySeconds: 900, SOAExpireSeconds: 1209600, SOAMinimumSeconds: 3600,
+		SOARefreshSeconds: 1800, SOARetrySeconds: 900, SOAExpireSeconds: defaultSOAExpireSeconds, SOAMinimumSeconds: 3600,
 		ApexTTLSeconds: 86400, DelegationTTLSeconds: 3600,
 		Signing:     registry.SigningPolicy{Denial: registry.DenialNSEC3, OptOut: true},
 		ApexServers: servers, SOAMName: servers[0].Name, SOARName: "hostmaster.nic." + name,
