@@ -48,7 +48,7 @@ func openBucket(address *url.URL, login string) (Storage, error) {
 	client, err := minio.New(address.Host, &minio.Options{
 		Creds:      credentials.NewStaticV4(keys[0], keys[1], ""),
 		Secure:     isSecure,
-		Transport:  transport,
+		Transport:  listingFilter{transport},
 		Region:     address.Query().Get("region"),
 		MaxRetries: s3Attempts,
 	})

@@ -82,6 +82,15 @@ func KindOf(destination string) (Kind, error) {
 	return kind, err
 }
 
+// Host returns the host in a destination, or "" if it has none.
+func Host(destination string) string {
+	_, address, err := parse(destination)
+	if err != nil || address == nil {
+		return ""
+	}
+	return address.Hostname()
+}
+
 // parse never quotes the destination, into which somebody may have put a password.
 func parse(destination string) (Kind, *url.URL, error) {
 	if filepath.IsAbs(destination) {
