@@ -51,6 +51,15 @@ func Warnings(tld *registry.TLD) []string {
 	return all
 }
 
+// SecondLevelWarnings names what a new zone below the parent has probably overlooked.
+func SecondLevelWarnings(parent, tld *registry.TLD) []string {
+	if !parent.Policy.DirectEnabled || tld.Policy.DirectEnabled {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s bills its direct customers, but direct.enabled is off for %s: "+
+		"its customers are never asked to pay", parent.Name, tld.Name)}
+}
+
 // IDNWarnings names the patterns that keep a TLD from giving out any name of its IDN tables. Patterns
 // apply to the ASCII form, which always begins with xn--.
 func IDNWarnings(tld *registry.TLD) (all []string) {

@@ -26,7 +26,7 @@ settings, or apply a whole policy file. docs/reference/tld-policy.md describes e
 		Example: "  cadastre tld set example renew_price=14.00\n  cadastre tld show example > example.toml\n  cadastre tld apply -f example.toml",
 	}
 	flags.AddFlags(cmd)
-	cmd.AddCommand(newTLDApplyCommand(a, flags), newTLDSetCommand(a, flags),
+	cmd.AddCommand(newTLDApplyCommand(a, flags), newTLDSetCommand(a, flags), newTLDAddCommand(a, flags),
 		newTLDListCommand(a, flags), newTLDShowCommand(a, flags), newTLDModelCommand(a), newTLDTablesCommand(a, flags), newTLDRemoveCommand(a, flags))
 	return cmd
 }

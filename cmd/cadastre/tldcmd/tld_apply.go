@@ -23,6 +23,8 @@ import (
 type tldApplication struct {
 	file, reason          string
 	yes, dryRun, isStrict bool
+	// parent is set for a new second level that starts as a copy of it.
+	parent CurrentPolicy
 }
 
 func newTLDApplyCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -67,6 +69,21 @@ func (how *tldApplication) addFlags(cmd *cobra.Command) {
 	f.StringVar(&how.reason, "reason", "", "reason, recorded in the history")
 }
 
+// baseline returns the policy with which the next one is compared.
+func (how *tldApplication) baseline(current *CurrentPolicy) *CurrentPolicy {
+	if how.parent.tld != nil {
+		return &how.parent
+	}
+	return current
+}
+
+func (how *tldApplication) apply(ctx context.Context, a *cli.App, client *cli.Client, current *CurrentPolicy, tld *registry.TLD) (*fsmpb.Result, error) {
+	if how.parent.tld != nil {
+		return AddSecondLevel(ctx, a, client, tld, how.reason)
+	}
+	return current.replace(ctx, client, tld, how.reason)
+}
+
 // reviewAndApplyPolicy applies what next makes of the policy in force, which is nil for a new TLD. It has one timeout
 // for reading and one for applying. Counting names and the user's answer, which come between them, may take longer.
 func reviewAndApplyPolicy(
@@ -105,7 +122,7 @@ func reviewAndApplyPolicy(
 	if how.isStrict && len(warnings) > 0 {
 		return fmt.Errorf("the policy has %d warnings and --strict is given; nothing was changed", len(warnings))
 	}
-	diff, err := current.difference(tld)
+	diff, err := how.baseline(&current).difference(tld)
 	if err != nil {
 		return err
 	}
@@ -132,7 +149,7 @@ func reviewAndApplyPolicy(
 	}
 	applying, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
 	defer cancel()
-	result, err := current.replace(applying, client, tld, how.reason)
+	result, err := how.apply(applying, a, client, &current, tld)
 	if err != nil {
 		return err
 	}
@@ -205,6 +222,11 @@ func (p *CurrentPolicy) complete(ctx context.Context, client *cli.Client, tld *r
 	tlds, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
 	if err != nil {
 		return nil, cli.UserError(err)
+	}
+	for _, other := range tlds.GetTlds() {
+		if other.GetName() == string(tld.Name.Parent()) {
+			warnings = append(warnings, policy.SecondLevelWarnings(tldOfProto(other), tld)...)
+		}
 	}
 	return append(warnings, policy.FitNewTLD(tld, tlds.GetFeatureLevel())...), nil
 }

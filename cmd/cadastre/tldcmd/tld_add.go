@@ -1,0 +1,112 @@
+package tldcmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/shellword"
+	"cadastre/registry"
+	"cadastre/registry/policy/document"
+)
+
+func newTLDAddCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var how tldApplication
+	cmd := &cobra.Command{
+		Use:   "add ZONE [KEY=VALUE...]",
+		Short: "Add a second level, such as co.example, with its parent's rules",
+		Long: `Creates a zone directly under one of your TLDs, with a copy of that TLD's policy and the settings that
+you name, as for "cadastre tld set". It shows the differences and what it leaves out, and asks first.
+Later changes of the parent do not reach the copy. The parent's house registrar gets the zone too.`,
+		Example: "  cadastre tld add co.example\n  cadastre tld add org.example create_price=6.00 renew_price=6.00",
+		Args:    cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			name, err := registry.ParseTypedName(strings.TrimPrefix(args[0], "."))
+			if err != nil {
+				return err
+			}
+			values, err := parseSettings(name, args[1:])
+			if err != nil {
+				return err
+			}
+			how.parent, err = readParent(cmd, flags, name)
+			if err != nil {
+				return err
+			}
+			return reviewAndApplyPolicy(cmd.Context(), a, flags, name, &how, func(current *registry.TLD) (*registry.TLD, error) {
+				if current != nil {
+					return nil, fmt.Errorf("%s exists already; to change it: cadastre tld set %[1]s KEY=VALUE", name)
+				}
+				tld, leftOut, err := document.SecondLevel(how.parent.tld, name, nil)
+				if err != nil {
+					return nil, err
+				}
+				PrintLeftOut(a, name, slices.DeleteFunc(leftOut, func(key string) bool { return values[key] != "" }))
+				return document.WithEntries(tld, values)
+			})
+		},
+	}
+	how.addFlags(cmd)
+	return cmd
+}
+
+func readParent(cmd *cobra.Command, flags *cli.ConnFlags, name registry.DomainName) (parent CurrentPolicy, err error) {
+	if name.Labels() < 2 {
+		return parent, &cli.UsageError{Reason: fmt.Sprintf("%s is no second level: give its whole name, or start a TLD with \"cadastre tld model\"", name)}
+	}
+	err = flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) (err error) {
+		parent, err = ReadCurrentPolicy(ctx, client, name.Parent())
+		return err
+	})
+	if err == nil && parent.tld == nil {
+		err = fmt.Errorf("there is no TLD %s to start from; see: cadastre tld list", name.Parent())
+	}
+	return parent, err
+}
+
+// PrintLeftOut names the parent's settings that a second level has not got.
+func PrintLeftOut(a *cli.App, name registry.DomainName, keys []string) {
+	if len(keys) > 0 {
+		a.Printf("%s has the policy of %s, without %s.\n", name, name.Parent(), strings.Join(keys, ", "))
+	}
+}
+
+// AddSecondLevel creates a zone below a TLD of the cluster, and gives it to that TLD's house registrar.
+func AddSecondLevel(ctx context.Context, a *cli.App, client *cli.Client, tld *registry.TLD, reason string) (*fsmpb.Result, error) {
+	list, err := client.ListRegistrars(ctx, &clusterpb.ListRegistrarsRequest{})
+	if err != nil {
+		return nil, cli.UserError(err)
+	}
+	var houses []string
+	for _, r := range list.GetRegistrars() {
+		if r.GetHouse() && slices.Contains(r.GetTlds(), string(tld.Name.Parent())) {
+			houses = append(houses, r.GetId())
+		}
+	}
+	remedy := func(registrar string) string {
+		return fmt.Sprintf("cadastre registrar set %s --add-tld %s", shellword.Quote(registrar), tld.Name)
+	}
+	result, err := new(CurrentPolicy).replace(ctx, client, tld, reason)
+	if err != nil && len(houses) > 0 {
+		return nil, fmt.Errorf("%w; once %s exists, its direct customers need: %s", err, tld.Name, remedy(houses[0]))
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, house := range houses {
+		update := &fsmpb.RegistrarUpdate{Id: house, AddTlds: []string{string(tld.Name)}}
+		_, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: update}})
+		if err != nil {
+			return nil, fmt.Errorf("%s was created, but the house registrar lacks it: %w; to add it: %s", tld.Name, err, remedy(house))
+		}
+		a.Printf("The house registrar %s has %s too.\n", house, tld.Name)
+	}
+	a.Printf("To let another registrar sell it: %s\n", remedy("ID"))
+	return result, nil
+}
