@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 
 	"github.com/pelletier/go-toml/v2"
@@ -48,6 +49,9 @@ func describe(err error) (line, column int, problem string) {
 	problem = strings.TrimPrefix(bad.Error(), "toml: ")
 	if strings.Contains(problem, "cannot decode TOML") && strings.HasSuffix(problem, "of type string") {
 		problem = "the value is a text: write it in quotes"
+	}
+	if strings.Contains(problem, "cannot decode TOML string") && regexp.MustCompile(`of type u?int\d*$`).MatchString(problem) {
+		problem = "the value is a whole number: write it in digits, without quotes"
 	}
 	// The library names the first byte of a character as if that were the character.
 	problem = strings.Replace(problem, "U+00C2 'Â'", "(perhaps a no-break space from a web page)", 1)

@@ -18,7 +18,7 @@ func TestDecodeErrors(t *testing.T) {
 		Parts []part `toml:"parts"`
 	}
 	for text, want := range map[string]string{
-		"[part]\ndays = 'ten'\n":    `a.toml:2:8: key "part.days": cannot decode TOML string into uint32`,
+		"[part]\ndays = 'ten'\n":    `a.toml:2:8: key "part.days": the value is a whole number: write it in digits, without quotes`,
 		"[part]\nprice = 10.00\n":   `a.toml:2:9: key "part.price": the value is a text: write it in quotes`,
 		"part = 10\n":               `a.toml:1:8: key "part": cannot decode TOML integer into table`,
 		"parts = 10\n":              `a.toml:1:9: key "parts": cannot decode TOML integer into array of tables`,

@@ -40,7 +40,7 @@ says where everything is. Started again on the same directory it resumes the clu
 1) has the ports BASE+100*I for EPP, then +1 DNS, +2 WHOIS, +3 RDAP, +4 admin, +5 metrics, +6 Raft,
 +7 gossip, +8 console, +9 console with a certificate, +12 HTTP API, +13 site for registrants.
 
-With -f, the cluster has the policy, the billing settings and the house registrar of a file from
+With -f, the cluster has the policies, the billing settings and the house registrar of a file from
 "cadastre init", and its site has that look. It keeps its own ports and saves mail in DIR/mail. It
 reads no secrets, sends no deposits and connects to nothing outside.
 

@@ -99,8 +99,11 @@ func makeDev(ctx context.Context, o *devOptions, progress io.Writer) (*devCluste
 // policies returns the TLDs to serve.
 func (o *devOptions) policies() ([]*registry.TLD, error) {
 	if o.registry != nil {
-		o.registry.TLD.Policy.Escrow = nil
-		return []*registry.TLD{o.registry.TLD}, nil
+		for _, tld := range o.registry.TLDs() { // a trial connects to nothing outside
+			tld.Policy.Escrow = nil
+			tld.Policy.Signing.ParentServer = ""
+		}
+		return o.registry.TLDs(), nil
 	}
 	if o.tldFile != "" {
 		f, err := os.Open(o.tldFile)

@@ -1,9 +1,12 @@
 package registryfile
 
 import (
+	"slices"
+
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
 )
 
 const (
@@ -11,11 +14,16 @@ const (
 	Operator = "admin"
 	// houseID is the id of the house registrar.
 	houseID = "house"
+	// setupReason is what the history says of a setup.
+	setupReason = "cadastre setup"
 )
 
 // Commands returns what makes the registry out of an empty cluster.
 func (f *File) Commands() ([]*fsmpb.Command, error) {
-	commands := []*fsmpb.Command{f.tldCommand()}
+	var commands []*fsmpb.Command
+	for _, tld := range f.TLDs() {
+		commands = append(commands, tldCommand(tld))
+	}
 	if f.billing != nil {
 		command, err := f.billingCommand()
 		if err != nil {
@@ -31,13 +39,13 @@ func (f *File) Commands() ([]*fsmpb.Command, error) {
 
 // ByOperator gives a command the actor and the reason of a setup. A running cluster takes the actor from the certificate instead.
 func ByOperator(command *fsmpb.Command) *fsmpb.Command {
-	command.Actor, command.Reason = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: Operator}, "cadastre setup"
+	command.Actor, command.Reason = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: Operator}, setupReason
 	return command
 }
 
-func (f *File) tldCommand() *fsmpb.Command {
+func tldCommand(tld *registry.TLD) *fsmpb.Command {
 	return ByOperator(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{
-		Name: string(f.TLD.Name), Roid: cli.RandomID(), Policy: core.PolicyToProto(&f.TLD.Policy),
+		Name: string(tld.Name), Roid: cli.RandomID(), Policy: core.PolicyToProto(&tld.Policy),
 	}}})
 }
 
@@ -50,11 +58,19 @@ func (f *File) billingCommand() (*fsmpb.Command, error) {
 }
 
 // hasHouse reports whether the registry has customers of its own.
-func (f *File) hasHouse() bool { return f.TLD.Policy.DirectEnabled || f.TLD.Policy.PortalApplications }
+func (f *File) hasHouse() bool { return slices.ContainsFunc(f.TLDs(), needsHouse) }
+
+func needsHouse(tld *registry.TLD) bool {
+	return tld.Policy.DirectEnabled || tld.Policy.PortalApplications
+}
 
 func (f *File) houseCommand() *fsmpb.Command {
+	var names []string
+	for _, tld := range f.TLDs() {
+		names = append(names, string(tld.Name))
+	}
 	return ByOperator(&fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: &fsmpb.RegistrarCreate{
 		Id: houseID, Roid: cli.RandomID(), House: true, Name: f.billing.Seller.Name, Email: f.billing.Seller.Email,
-		Tlds: []string{string(f.TLD.Name)}, Currency: f.TLD.Policy.Currency,
+		Tlds: names, Currency: f.TLD.Policy.Currency,
 	}}})
 }

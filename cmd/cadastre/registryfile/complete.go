@@ -33,8 +33,13 @@ func (f *File) Complete(ctx context.Context, a *cli.App, client *cli.Client) (di
 		a.Printf("Created %s.\n", what)
 		return nil
 	}
-	for _, part := range []func(context.Context, *cli.Client, createFunc) ([]string, error){f.completeTLD, f.completeBilling, f.completeHouse} {
-		found, err := part(ctx, client, create)
+	for _, part := range []func() ([]string, error){
+		func() ([]string, error) { return f.completeTLD(ctx, client, create) },
+		func() ([]string, error) { return f.completeSecondLevels(ctx, a, client) },
+		func() ([]string, error) { return f.completeBilling(ctx, client, create) },
+		func() ([]string, error) { return f.completeHouse(ctx, client, create) },
+	} {
+		found, err := part()
 		if err != nil {
 			return nil, err
 		}
@@ -59,16 +64,21 @@ func (f *File) completeTLD(ctx context.Context, client *cli.Client, create creat
 			return nil, fmt.Errorf("the file is for the TLD %s, but the cluster has %s; nothing was changed. Correct the name, or add a TLD with \"cadastre tld apply\"",
 				f.TLD.Name, strings.Join(slices.Sorted(maps.Keys(served)), ", "))
 		}
-		return nil, create("the TLD "+string(f.TLD.Name), f.tldCommand())
+		return nil, create("the TLD "+string(f.TLD.Name), tldCommand(f.TLD))
 	}
 	return f.policyDifferences(current.TLD()), nil
 }
 
-func (f *File) policyDifferences(current *registry.TLD) (differences []string) {
+func (f *File) policyDifferences(current *registry.TLD) []string {
+	return append(keyDifferences(f.TLD, f.settings.Table("tld"), current), f.nameServerDifferences(current)...)
+}
+
+// keyDifferences compares the keys that the file gives.
+func keyDifferences(tld *registry.TLD, given tomlfile.Settings, current *registry.TLD) (differences []string) {
 	inForce := document.Entries(current)
-	for i, wanted := range document.Entries(f.TLD) {
+	for i, wanted := range document.Entries(tld) {
 		switch {
-		case f.settings["tld."+wanted.Key] == nil || wanted.Value == inForce[i].Value:
+		case given[wanted.Key] == nil || wanted.Value == inForce[i].Value:
 		case wanted.IsNested:
 			differences = append(differences, fmt.Sprintf("%s differs; to change it, edit the output of \"cadastre tld show %s\" and apply that", wanted.Key, current.Name))
 		default:
@@ -76,7 +86,7 @@ func (f *File) policyDifferences(current *registry.TLD) (differences []string) {
 				wanted.Key, cmp.Or(wanted.Value, "empty"), cmp.Or(inForce[i].Value, "empty"), current.Name, shellword.Quote(wanted.Key+"="+wanted.Value)))
 		}
 	}
-	return append(differences, f.nameServerDifferences(current)...)
+	return differences
 }
 
 func (f *File) completeBilling(ctx context.Context, client *cli.Client, create createFunc) ([]string, error) {
@@ -137,17 +147,21 @@ func (f *File) completeHouse(ctx context.Context, client *cli.Client, create cre
 	if err != nil {
 		return nil, cli.UserError(err)
 	}
-	var houses []string
+	var houses, served, differences []string
 	for _, r := range list.GetRegistrars() {
-		if r.GetHouse() && slices.Contains(r.GetTlds(), string(f.TLD.Name)) {
-			return nil, nil
-		} else if r.GetHouse() {
+		if r.GetHouse() {
 			houses = append(houses, r.GetId())
+			served = append(served, r.GetTlds()...)
 		}
 	}
 	if len(houses) == 0 {
 		return nil, create("the house registrar", f.houseCommand())
 	}
-	return []string{fmt.Sprintf("the house registrar %s lacks the TLD; to add it: cadastre registrar set %s --add-tld %s",
-		strings.Join(houses, " or "), shellword.Quote(houses[0]), f.TLD.Name)}, nil
+	for _, tld := range f.TLDs() {
+		if needsHouse(tld) && !slices.Contains(served, string(tld.Name)) {
+			differences = append(differences, fmt.Sprintf("the house registrar %s lacks the TLD; to add it: cadastre registrar set %s --add-tld %s",
+				strings.Join(houses, " or "), shellword.Quote(houses[0]), tld.Name))
+		}
+	}
+	return differences, nil
 }

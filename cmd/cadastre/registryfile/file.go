@@ -10,9 +10,11 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/backup/storage"
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/billingcmd"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/tldcmd"
 	"cadastre/escrow/courier"
 	"cadastre/internal/textfile"
 	"cadastre/internal/tomlfile"
@@ -40,8 +42,9 @@ type File struct {
 	// Attachments are the files that the node settings name by a relative path, by that path.
 	Attachments map[string][]byte
 
-	billing  *billingcmd.SettingsFile // nil if the file has none
-	settings tomlfile.Settings
+	secondLevels []secondLevel
+	billing      *billingcmd.SettingsFile // nil if the file has none
+	settings     tomlfile.Settings
 }
 
 // Node is a machine of the cluster. The other nodes reach it at its first address.
@@ -78,6 +81,9 @@ func Read(a *cli.App, path string, purpose Purpose) (*File, error) {
 	if len(mistakes) > 0 {
 		return nil, fmt.Errorf("correct the mistakes in %s; nothing was set up", path)
 	}
+	for _, level := range f.secondLevels {
+		tldcmd.PrintLeftOut(a, level.tld.Name, level.leftOut)
+	}
 	for _, warning := range f.warnings() {
 		a.Printf("Warning: %s.\n", warning)
 	}
@@ -93,11 +99,14 @@ func parse(path, text string, purpose Purpose) (*File, []string) {
 	model := f.readTop(d)
 	f.readNodes(d)
 	d.Check("tld", tomlfile.Settings{"name": "example", "expiry_notices": []any{30}}, func(s tomlfile.Settings) error { return f.readTLD(model, s) })
+	if len(d.Mistakes()) == 0 {
+		f.readSecondLevels(d)
+	}
 	if d.Line("billing") > 0 {
 		d.Check("billing", billingStandIns(), f.readBilling)
 	}
 	d.Check("node", nodeStandIns(), func(s tomlfile.Settings) error { return f.readShared(s, purpose) })
-	checkNeeds(d)
+	f.checkNeeds(d)
 	if len(d.Mistakes()) == 0 {
 		f.checkTogether(d)
 	}
@@ -118,10 +127,14 @@ func (f *File) readTop(d *tomlfile.Draft) (model string) {
 			if _, err := registry.ParseTypedName(text); err != nil {
 				d.Report(key, "key %q: give the host name to which registrars connect, such as 'epp.nic.example'", key)
 			}
+		case table == secondLevelKey:
+			if _, isList := d.Settings[secondLevelKey].([]any); !isList {
+				d.Report(key, "key %q: begin each second level with the line [[%s]], in double brackets", key, secondLevelKey)
+			}
 		case isNodeSetting(key, d.Settings[key]):
 			d.Report(key, "key %q is a setting of the nodes: write \"node.\" before it, or before the name of its table", key)
 		case !isInTable || !slices.Contains([]string{"nodes", "tld", "billing", "node"}, table):
-			d.Report(key, "unknown key %q: the file has model, epp_host, nodes.NAME, and the tables [tld], [billing] and [node]", key)
+			d.Report(key, "unknown key %q: the file has model, epp_host, nodes.NAME, and the tables [tld], [[second_level]], [billing] and [node]", key)
 		}
 	}
 	return model
@@ -182,7 +195,7 @@ func (f *File) readTLD(model string, settings tomlfile.Settings) error {
 		return err
 	}
 	policy.FillLeftOut(nil, f.TLD)
-	return cmp.Or(courier.CheckRecipients(nil, f.TLD.Policy.Escrow), node.TryInit(f.tldCommand()))
+	return cmp.Or(courier.CheckRecipients(nil, f.TLD.Policy.Escrow), node.TryInit(tldCommand(f.TLD)))
 }
 
 func billingStandIns() tomlfile.Settings {
@@ -212,8 +225,11 @@ func (f *File) decodeBilling(settings tomlfile.Settings) (*billingcmd.SettingsFi
 }
 
 // checkNeeds reports the keys that the TLD's customers need in the other tables.
-func checkNeeds(d *tomlfile.Draft) {
-	isOn := func(key string) bool { return d.Settings[key] == true }
+func (f *File) checkNeeds(d *tomlfile.Draft) {
+	isOn := func(key string) bool {
+		isOnInLevel := func(level secondLevel) bool { return level.settings[strings.TrimPrefix(key, "tld.")] == true }
+		return d.Settings[key] == true || slices.ContainsFunc(f.secondLevels, isOnInLevel)
+	}
 	if isOn("tld.direct.enabled") && !d.Has("billing.bank_account") {
 		d.Report("tld.direct.enabled", "direct customers need a bank_account under [billing]")
 	}
@@ -230,8 +246,14 @@ func checkNeeds(d *tomlfile.Draft) {
 
 // checkTogether tries tables that are right by themselves as one registry.
 func (f *File) checkTogether(d *tomlfile.Draft) {
-	if p := &f.TLD.Policy; p.DirectEnabled && (f.billing.NoInvoices || !slices.ContainsFunc(f.billing.BankAccounts, f.takesPrices)) {
-		d.Report("billing.bank_account", "direct customers need invoices, and a bank_account in %s", p.Currency)
+	for _, tld := range f.TLDs() {
+		takesPrices := func(account invoice.BillingBankAccount) bool {
+			return strings.EqualFold(account.Currency, tld.Policy.Currency)
+		}
+		if tld.Policy.DirectEnabled && (f.billing.NoInvoices || !slices.ContainsFunc(f.billing.BankAccounts, takesPrices)) {
+			d.Report("billing.bank_account", "direct customers need invoices, and a bank_account in %s", tld.Policy.Currency)
+			break
+		}
 	}
 	commands, err := f.Commands()
 	if err == nil {
@@ -242,13 +264,8 @@ func (f *File) checkTogether(d *tomlfile.Draft) {
 	}
 }
 
-// takesPrices reports whether the account is in the TLD's currency.
-func (f *File) takesPrices(account invoice.BillingBankAccount) bool {
-	return strings.EqualFold(account.Currency, f.TLD.Policy.Currency)
-}
-
 func (f *File) warnings() []string {
-	warnings := policy.Warnings(f.TLD)
+	warnings := append(policy.Warnings(f.TLD), f.secondLevelWarnings()...)
 	lacksIPv6 := !slices.ContainsFunc(f.TLD.Policy.ApexServers, func(s registry.ApexServer) bool {
 		return len(s.Addresses) == 0 || slices.ContainsFunc(s.Addresses, netip.Addr.Is6) // the addresses of a server elsewhere are not known
 	})
@@ -257,6 +274,11 @@ func (f *File) warnings() []string {
 	}
 	if f.Shared.EPP.Host == "" {
 		warnings = append(warnings, "there is no epp_host, so the nodes' certificates fit only registrars that connect to an IP address")
+	}
+	host, err := registry.ParseTypedName(storage.Host(f.Shared.Backup.Destination))
+	if err == nil && (host == f.TLD.Name || host.IsBelow(f.TLD.Name)) {
+		warnings = append(warnings, fmt.Sprintf("the host %s of backup.destination may not resolve while this registry is down, "+
+			"when a restore needs it: use a name under another TLD", host))
 	}
 	for _, entry := range document.Entries(f.TLD) {
 		isMoney := slices.Contains([]string{"currency", "create_price", "renew_price", "transfer_price", "restore_price"}, entry.Key)

@@ -23,6 +23,7 @@ type answers struct {
 	taxRate, taxNumber, iban, price, directPrice           string
 	nodes, domain, relay, acme                             string
 	backup, backupHostKey, parentServer                    string
+	secondLevels, atExpiry, nameServers                    string
 }
 
 // A question fills one answer.
@@ -35,6 +36,12 @@ type question struct {
 
 // none is the answer that leaves something out.
 const none = "none"
+
+// The answers to what happens at expiry.
+const (
+	renews  = "renew"
+	expires = "expire"
+)
 
 func (w *answers) questions() []question {
 	settled := func(value func(country) string, otherwise string) func() (string, bool) {
@@ -59,14 +66,14 @@ func (w *answers) questions() []question {
 		{"tax-number", "its tax number", &w.taxNumber, func() (string, bool) { return "", w.taxRate == none }},
 		{"iban", "its IBAN or account number", &w.iban, suggest("")},
 		{"price", "price of a name for a year, for registrars and without tax, such as 12.50 or 1500", &w.price, suggest("")},
-		{"direct-price", "the same for direct customers and with tax, or none if you have no such customers", &w.directPrice, suggest("")},
+		{"direct-price", "price of a name for a year, for customers who buy from you directly and with tax, or none if you sell only through registrars", &w.directPrice, suggest("")},
 		{"nodes", "IPv4 address of each node, each followed by its IPv6 address if it has one", &w.nodes, suggest("")},
 		{"domain", "domain under which epp, console, my and rdap are the host names of the services", &w.domain, func() (string, bool) {
 			_, domain, _ := strings.Cut(w.email, "@")
 			return domain, false
 		}},
 		{"relay", "mail relay, as user@host:port, or as host:port if it needs no login", &w.relay, suggest("")},
-		{"acme", "yes to get certificates from Let's Encrypt and accept its terms, or no", &w.acme, suggest("")},
+		{"acme", "whether the nodes get their web certificates from Let's Encrypt, whose terms you then accept (yes or no)", &w.acme, suggest("")},
 		{"backup", "storage for backups, as https://HOST/BUCKET for S3, sftp://USER@HOST/DIRECTORY or a directory, or none", &w.backup, suggest(none)},
 		{"backup-host-key", "public key of that SFTP server, as one line of ssh-keyscan", &w.backupHostKey, func() (string, bool) {
 			return "", !strings.HasPrefix(w.backup, "sftp:")
@@ -80,8 +87,15 @@ func (w *answers) optionalQuestions() []question {
 	return []question{
 		{"parent-server", "server of the parent zone, such as k.root-servers.net, that the nodes ask every ten minutes to check " +
 			"the delegation and to confirm DS records for you, or none", &w.parentServer, proposeNone},
+		{"second-levels", "second levels under which you register names too, such as \"co org\", or none", &w.secondLevels, proposeNone},
+		{"at-expiry", "what a registrar's name does if it is not renewed in time: renew at the registrar's cost, or expire",
+			&w.atExpiry, func() (string, bool) { return renews, false }},
+		{"name-servers", "present name servers of the TLD if they are to stay, each as HOST or HOST=ADDRESS,ADDRESS, " +
+			"or none if the nodes replace them", &w.nameServers, proposeNone},
 	}
 }
+
+func (w *answers) allQuestions() []question { return append(w.questions(), w.optionalQuestions()...) }
 
 // countryOfTLD returns "" for a TLD that is no country's code.
 func (w *answers) countryOfTLD() string {
@@ -102,7 +116,7 @@ func NewInitCommand(a *cli.App) *cobra.Command {
 		Use:   "init",
 		Short: "Write the file that describes a new registry",
 		Long: `Asks about your registry and writes registry.toml, which "cadastre setup -f" and "cadastre dev -f" read.
-A flag answers its question. From the country, it proposes the currency, the time zone, the calling
+A flag answers its question. At a terminal, it asks again if an answer does not work. From the country, it proposes the currency, the time zone, the calling
 code and the letters of names. It connects to nothing, and overwrites no file.`,
 		Example: "  cadastre init\n  cadastre init --tld li --price 12.00 --direct-price none",
 		Args:    cobra.NoArgs,
@@ -116,7 +130,7 @@ code and the letters of names. It connects to nothing, and overwrites no file.`,
 			return w.write(a, out)
 		},
 	}
-	for _, q := range append(w.questions(), w.optionalQuestions()...) {
+	for _, q := range w.allQuestions() {
 		cmd.Flags().StringVar(q.answer, q.flag, "", q.text)
 	}
 	cmd.Flags().StringVar(&out, "out", "registry.toml", "the file to write")
@@ -130,15 +144,15 @@ func (w *answers) complete(a *cli.App, canAsk bool) error {
 	for _, q := range w.questions() {
 		proposal, isSettled := q.propose()
 		switch {
-		case *q.answer != "":
-		case isSettled || !canAsk && proposal != "":
+		case *q.answer != "" && !canAsk:
+		case *q.answer == "" && (isSettled || !canAsk && proposal != ""):
 			if *q.answer = proposal; proposal != "" {
 				a.Printf("Proposed %s: %s (to be changed in the file, or with --%s)\n", strings.ReplaceAll(q.flag, "-", " "), proposal, q.flag)
 			}
 		case !canAsk:
 			missing = append(missing, "--"+q.flag)
 		default:
-			if err := ask(a, input, q, proposal); err != nil {
+			if err := w.ask(a, input, q, proposal); err != nil {
 				return err
 			}
 		}
@@ -148,7 +162,7 @@ func (w *answers) complete(a *cli.App, canAsk bool) error {
 	}
 	for _, q := range w.optionalQuestions() {
 		proposal, _ := q.propose()
-		if canAsk && ask(a, input, q, proposal) != nil {
+		if canAsk && w.ask(a, input, q, proposal) != nil {
 			a.Printf("%s\n", proposal)
 		}
 		*q.answer = cmp.Or(*q.answer, proposal)
@@ -156,23 +170,34 @@ func (w *answers) complete(a *cli.App, canAsk bool) error {
 	return nil
 }
 
-func ask(a *cli.App, input *bufio.Scanner, q question, proposal string) error {
+// ask repeats a question until its answer works. It also checks one that a flag has given.
+func (w *answers) ask(a *cli.App, input *bufio.Scanner, q question, proposal string) error {
 	prompt := strings.ToUpper(q.text[:1]) + q.text[1:]
 	if proposal != "" {
 		prompt += " [" + proposal + "]"
 	}
-	for *q.answer == "" {
+	for {
+		if *q.answer != "" {
+			mistake := w.mistakeIn(q.flag)
+			if mistake == "" {
+				return nil
+			}
+			a.Printf("%s does not work: %s\n", cli.Printable(*q.answer), cli.Printable(mistake))
+			*q.answer = ""
+		}
 		a.Printf("%s: ", prompt)
 		if !input.Scan() {
 			return cmp.Or(input.Err(), errors.New("the answers ended, so nothing was written"))
 		}
 		*q.answer = cmp.Or(strings.TrimSpace(input.Text()), proposal)
 	}
-	return nil
 }
 
 // write keeps a file with mistakes too, so that nobody has to answer again.
 func (w *answers) write(a *cli.App, path string) error {
+	if w.atExpiry != renews && w.atExpiry != expires {
+		return &cli.UsageError{Reason: "--at-expiry: " + w.mistakeIn("at-expiry")}
+	}
 	if err := cli.WriteAtomic(path, w.text(), 0o644); err != nil {
 		return err
 	}
@@ -189,6 +214,9 @@ func (w *answers) write(a *cli.App, path string) error {
 		next += " Save the private SSH key for the storage beside it, in a file named " + backup.LoginFile + "."
 	} else if backup.LoginFile != "" {
 		next += " Save the storage's ACCESS-KEY:SECRET-KEY beside it, in a file named " + backup.LoginFile + "."
+	}
+	if w.nameServers != none {
+		next += " Your name servers must copy the zone from the nodes: see docs/operators/dns.md."
 	}
 	file := shellword.Quote(path)
 	return a.PrintResult(map[string]string{"file": path}, fmt.Sprintf("%s\n\n  cadastre dev --dir trial -f %s   # try it on this machine\n  cadastre setup -f %[2]s             # set it up", next, file))

@@ -2,7 +2,9 @@ package registryfile
 
 import (
 	"cmp"
+	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 
@@ -42,6 +44,39 @@ func TestInitAsks(t *testing.T) {
 		if !strings.Contains(p.IDNCustomTables[0], want) {
 			t.Errorf("the table lacks %s:\n%s", want, p.IDNCustomTables[0])
 		}
+	}
+}
+
+func TestInitAsksAgainAtOnce(t *testing.T) {
+	// Each question gets a wrong answer first, where there is one.
+	typed := [][]string{
+		{"no name", "xx"}, {"Holland", "NL"}, {"Registry"}, {"Arnhem", "Quay 1, 6811 AA, Arnhem"}, {"desk", "desk@nic.test"}, {"123"},
+		{"a fifth", "21"}, {"NL000099998B57"}, {"NL19ABNA0417164300", "NL91ABNA0417164300"}, {"20,000", "20000"}, {"free", "24.20"},
+		{"192.0.2", "192.0.2.1"}, {"no domain", "nic.xx"}, {"smtp.nic.test", "smtp.nic.test:587"}, {"perhaps", "no"},
+		{"s3", "sftp://depot@storage.test/backups"}, {"a key", standInHostKey}, {"no host", none},
+		{"co.yy", "co, .org.xx"}, {"never", "expire"}, {"ns.nic.xx", "ns.nic.xx=192.0.2.9,2001:db8::9 ns.provider.test"},
+	}
+	var (
+		w       answers
+		prompts strings.Builder
+	)
+	input := strings.NewReader(strings.Join(slices.Concat(typed...), "\n"))
+	if err := w.complete(&cli.App{Stdin: input, Stderr: &prompts}, true); err != nil {
+		t.Fatal(err, prompts.String())
+	}
+	for _, tries := range typed {
+		if isRefused := strings.Contains(prompts.String(), ": "+tries[0]+" does not work: "); isRefused != (len(tries) == 2) {
+			t.Errorf("%q is refused: %t\n%s", tries[0], isRefused, prompts.String())
+		}
+	}
+	var got []string
+	for _, tld := range mustParse(t, w.text()).TLDs() {
+		p := &tld.Policy
+		got = append(got, fmt.Sprint(tld.Name, " ", p.AutoRenew, p.RenewPriceMinor, p.DirectEnabled, " ", p.ApexServers[1].Name))
+	}
+	const same = " false 2000000 true ns.provider.test"
+	if want := []string{"xx" + same, "co.xx" + same, "org.xx" + same}; !slices.Equal(got, want) {
+		t.Errorf("the zones are %q, want %q", got, want)
 	}
 }
 

@@ -37,6 +37,7 @@ func (w *answers) text() string {
 		p.set("nodes.n%v = %s", i+1, addresses)
 	}
 	w.writeTLD(p)
+	w.writeSecondLevels(p)
 	w.writeBilling(p)
 	w.writeNode(p)
 	return p.String()
@@ -64,6 +65,10 @@ func (w *answers) writeTLD(p *page) {
 		p.set(kind+"_price = %s", w.price)
 	}
 	p.line("signing.layout = 'ksk-zsk'")
+	if w.atExpiry == expires {
+		p.line("auto_renew = false")
+	}
+	w.writeNameServers(p)
 	if w.parentServer != "" && w.parentServer != none {
 		p.set("signing.parent_server = %s", withDNSPort(w.parentServer))
 	}
@@ -83,6 +88,36 @@ func (w *answers) writeTLD(p *page) {
 			tag = cmp.Or(proposed.language, tag)
 		}
 		p.line("idn_custom_tables = ['''\n" + idnTable(tag, w.letters) + "''']")
+	}
+}
+
+func (w *answers) writeNameServers(p *page) {
+	if w.nameServers == "" || w.nameServers == none {
+		return
+	}
+	p.line("apex_servers = [")
+	for _, word := range strings.Fields(w.nameServers) {
+		host, addresses, hasAddresses := strings.Cut(strings.TrimRight(word, ","), "=")
+		if hasAddresses {
+			p.set("  { name = %s, addresses = %s },", host, strings.Split(addresses, ","))
+		} else {
+			p.set("  { name = %s },", host)
+		}
+	}
+	p.line("]")
+}
+
+func (w *answers) writeSecondLevels(p *page) {
+	if w.secondLevels == none {
+		return
+	}
+	for _, word := range strings.Fields(strings.ReplaceAll(w.secondLevels, ",", " ")) {
+		name := strings.Trim(word, ".")
+		if !strings.Contains(name, ".") {
+			name += "." + strings.TrimPrefix(w.tld, ".")
+		}
+		p.line("\n[[second_level]] # a copy of [tld]: add the keys in which it differs")
+		p.set("name = %s", name)
 	}
 }
 

@@ -39,41 +39,37 @@ func (f *File) Storage() (storage.Config, error) {
 	return to, nil
 }
 
-// machineKeys describe one machine, beside those of ownSettings.
-var machineKeys = []string{"site", "memory_mb", "dns.listen", "dns.nsid", "gossip.listen"}
+// ErrMistakes is matched by the error that Check has found some.
+var ErrMistakes = errors.New("a restore would refuse the settings")
 
-// isOfMachine reports whether a node's setting must not be handed on to other machines. No node
-// decides where the backups of others go.
-func isOfMachine(key string, value any) bool {
-	table, _, _ := strings.Cut(key, ".")
-	if ownSettings()[key] != nil || slices.Contains(machineKeys, key) || table == "leader" || table == "backup" {
-		return true
+// Check is Read for a file that a restore would write. It prints nothing.
+func Check(path string) error {
+	text, err := textfile.ReadFile(path)
+	if err != nil {
+		return err
 	}
-	addresses, isList := value.([]any)
-	if !isList {
-		addresses = []any{value}
+	_, mistakes := parse(path, text, ForSetup)
+	if len(mistakes) == 0 {
+		return nil
 	}
-	return strings.HasSuffix(key, "listen") && slices.ContainsFunc(addresses, func(text any) bool {
-		address, err := netip.ParseAddrPort(fmt.Sprint(text))
-		return err == nil && address.Addr().IsGlobalUnicast()
-	})
+	return fmt.Errorf("%w: %s", ErrMistakes, strings.ReplaceAll(strings.Join(mistakes, "; "), filepath.Dir(path)+"/", ""))
 }
 
-// AdoptNodeSettings changes [node] in the settings of a registry's file, so that new nodes get what a
-// node last ran with. usual is what they get without being told.
-func AdoptNodeSettings(file, ran, usual tomlfile.Settings) {
-	given := file.Table("node")
-	for key := range given {
-		if ran[key] == nil && !isOfMachine(key, nil) {
-			delete(file, "node."+key)
+// NodeIn returns a node from the settings of a registry's file, unless it has no valid address there.
+func NodeIn(file tomlfile.Settings, id string) (n Node, isListed bool) {
+	n.ID = id
+	texts, _ := file["nodes."+id].([]any)
+	for _, text := range texts {
+		if address, err := netip.ParseAddr(fmt.Sprint(text)); err == nil {
+			n.Addresses = append(n.Addresses, address)
 		}
 	}
-	implied := usual.With((&File{settings: file}).withServices(file.Table("node")))
-	for key, value := range ran {
-		if !isOfMachine(key, value) && (implied[key] == nil || tomlfile.Format(value) != tomlfile.Format(implied[key])) {
-			file["node."+key] = value
-		}
-	}
+	return n, len(n.Addresses) > 0
+}
+
+// SettingsFor is NodeSettings, without the seeds, for the settings of a registry's file that is not checked yet.
+func SettingsFor(file tomlfile.Settings, n Node) tomlfile.Settings {
+	return (&File{settings: file}).NodeSettings(n)
 }
 
 // AdoptMembers makes the voters of a cluster the nodes in the settings of a registry's file.
