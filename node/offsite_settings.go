@@ -1,6 +1,7 @@
 package node
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -17,6 +18,9 @@ import (
 
 // maxSettingsBytes bounds the files that go with the settings. Setup copies as much to a node.
 const maxSettingsBytes = 16 << 20
+
+// SetupRecordFile lies beside the configuration. It has what setup last asked of the node.
+const SetupRecordFile = "setup.json"
 
 // unsentFiles are the keys and tables whose files stay on the node: its own secrets, and what it writes.
 var unsentFiles = []string{
@@ -49,7 +53,7 @@ func (r *settingsReader) read() offsite.Settings {
 	if err != nil {
 		return r.last
 	}
-	r.last = offsite.Settings{TOML: text, Files: map[string][]byte{}}
+	r.last = offsite.Settings{TOML: text, Files: map[string][]byte{}, Applied: r.readApplied()}
 	room := int64(maxSettingsBytes)
 	eachText(reflect.ValueOf(cfg).Elem(), "", func(key string, tag reflect.StructTag, name *string) {
 		table, _, _ := strings.Cut(key, ".")
@@ -61,6 +65,19 @@ func (r *settingsReader) read() offsite.Settings {
 		}
 	})
 	return r.last
+}
+
+// readApplied returns nil unless setup has recorded the registry's file.
+func (r *settingsReader) readApplied() *offsite.Applied {
+	content, err := os.ReadFile(r.path(SetupRecordFile))
+	if err != nil {
+		return nil
+	}
+	applied := &offsite.Applied{}
+	if json.Unmarshal(content, applied) != nil || applied.Registry == "" {
+		return nil
+	}
+	return applied
 }
 
 func (r *settingsReader) path(name string) string {

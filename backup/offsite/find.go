@@ -68,7 +68,7 @@ type finder struct {
 // Find chooses a copy, and reads all of it to see that it is whole. It never takes another copy than
 // the one asked for: its error names the newest that is whole. It writes nothing.
 func Find(ctx context.Context, file *RecoveryFile, choice Choice) (*Found, error) {
-	from, err := file.Storage.Open(ctx)
+	from, err := file.Storage.OpenForRestore(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("%w %s: %w", ErrNoStorage, file.Storage.Destination, err)
 	}
@@ -115,7 +115,7 @@ func (f *finder) find(ctx context.Context) (*Found, error) {
 			return nil, fmt.Errorf("the copy cannot be used: %w. The newest whole state is that of %s", fault, whole.offer())
 		}
 	}
-	return nil, fmt.Errorf("the copy cannot be used: %w. No earlier one is whole", fault)
+	return nil, fmt.Errorf("the copy cannot be used: %w. No earlier one is whole. If you have a snapshot of the storage, name it with --storage", fault)
 }
 
 // checkIsNewest returns an error if the copy may only seem to be the newest.
@@ -145,7 +145,8 @@ func (f *finder) listManifests() error {
 		}
 	}
 	if len(f.names) == 0 {
-		return fmt.Errorf("%s has no complete copy of cluster %s; if that runs, \"cadastre status\" shows when it has one",
+		return fmt.Errorf("%s has no complete copy of cluster %s. If it has sent its copies elsewhere, add --storage. "+
+			"If it is new, \"cadastre status\" shows when it has one",
 			f.file.Storage.Destination, f.file.ClusterID)
 	}
 	for _, node := range f.choice.Excluded {

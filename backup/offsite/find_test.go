@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -87,6 +88,33 @@ func TestABadPartNamesTheNewestWholeState(t *testing.T) {
 			w.requireRefused(Choice{}, want, "--copy "+whole.CopyName())
 			w.requireRestores(Choice{Copy: whole.CopyName()}, whole)
 		})
+	}
+}
+
+func TestEachVoterGivesItsOwnNewestSettings(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.write(func(tx *store.Tx) {
+		for _, id := range []string{"n1", "n2", "n3", "n4"} {
+			tx.PutNode(&registry.Node{ID: id, Role: registry.RoleVoter})
+		}
+	})
+	w.send(w.start("n1"))
+	restarted := w.start("n1")
+	restarted.cfg.Settings = func() Settings { return Settings{TOML: "edited"} }
+	w.send(restarted)
+	w.send(w.start("n2"))
+	w.send(w.start("n3"))
+	found, err := Find(w.Context(), w.file, Choice{Excluded: []string{"n3"}})
+	w.must(err)
+	var got []string
+	for _, sender := range found.Senders {
+		got = append(got, sender.Node+": "+sender.TOML)
+	}
+	got = append(got, found.Unknown...)
+	want := []string{"n2: site = 'n2'", "n1: edited", "n3: it is excluded", "n4: the storage has no copy from it"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -93,6 +93,18 @@ type Settings struct {
 	Files map[string][]byte `json:"files"`
 	// LeftOut says which files could not be taken along, and why.
 	LeftOut []string `json:"left_out,omitempty"`
+	// Applied is nil if no file of this release or a later one was applied to the node.
+	Applied *Applied `json:"applied,omitempty"`
+}
+
+// Applied is what setup last asked of a node. Whatever differs from it was edited by hand.
+type Applied struct {
+	// Written is when the workstation wrote the node's file, from the registry.toml whose text is Registry.
+	Written  time.Time `json:"written"`
+	Registry string    `json:"registry,omitempty"`
+	// Settings are in TOML, by key. Files are the hashes of the attachments, by name.
+	Settings map[string]string `json:"settings"`
+	Files    map[string]string `json:"files"`
 }
 
 func (m *Manifest) chain() string { return path.Dir(m.Name) }

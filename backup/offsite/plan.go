@@ -30,7 +30,10 @@ type Plan struct {
 // Found is a plan, with what a person should see before it is carried out.
 type Found struct {
 	Plan
-	Settings Settings
+	// Senders have the newest settings of each voter, first those of the newest copy's sender.
+	// Unknown says of each other voter why they are missing.
+	Senders []SenderSettings
+	Unknown []string
 	// LaterErasures and LaterKeys are what the newest copy has beyond the chosen one.
 	LaterErasures []registry.Erasure
 	LaterKeys     []Key
@@ -38,6 +41,12 @@ type Found struct {
 	EndedKeys []Key
 	// Skipped says why an even newer copy gave no erasures and keys. It is nil if there is none.
 	Skipped error
+}
+
+// SenderSettings are the settings that one node has sent.
+type SenderSettings struct {
+	Node string
+	Settings
 }
 
 // complete adds the newest erasures, keys and settings to a copy that is whole.
@@ -71,6 +80,7 @@ func (f *finder) complete(ctx context.Context, chosen *Manifest) (*Found, error)
 		return nil, err
 	}
 	f.borrowKeys(ctx, found.Keys, heads)
+	f.readOtherSettings(ctx, found, heads)
 	grant := func(m *Manifest, pieces Blob) {
 		for _, piece := range pieces {
 			name := path.Join(m.chain(), piece.Name)
@@ -85,13 +95,15 @@ func (f *finder) complete(ctx context.Context, chosen *Manifest) (*Found, error)
 func (f *finder) readKit(ctx context.Context, found *Found) error {
 	var oldErasures, newErasures []registry.Erasure
 	var oldKeys []Key
+	sender := SenderSettings{Node: found.Newest.Info.Node}
 	err := errors.Join(
 		f.readJSON(ctx, found.Copy, found.Copy.Erasures, f.keys, &oldErasures),
 		f.readJSON(ctx, found.Copy, found.Copy.Keys, f.keys, &oldKeys),
 		f.readJSON(ctx, found.Newest, found.Newest.Erasures, f.keys, &newErasures),
 		f.readJSON(ctx, found.Newest, found.Newest.Keys, f.keys, &found.Keys),
-		f.readJSON(ctx, found.Newest, found.Newest.Settings, f.keys, &found.Settings),
+		f.readJSON(ctx, found.Newest, found.Newest.Settings, f.keys, &sender.Settings),
 	)
+	found.Senders = []SenderSettings{sender}
 	found.LaterErasures = backup.MissingErasures(oldErasures, newErasures)
 	for _, old := range oldKeys {
 		if !slices.ContainsFunc(found.Keys, func(key Key) bool { return key.ID == old.ID }) {
@@ -108,6 +120,39 @@ func (f *finder) readKit(ctx context.Context, found *Found) error {
 		}
 	}
 	return err
+}
+
+// readOtherSettings adds those of the voters that have not sent the newest copy.
+func (f *finder) readOtherSettings(ctx context.Context, found *Found, heads []*Manifest) {
+	for _, member := range found.Newest.Members {
+		if !member.IsVoter || member.ID == found.Newest.Info.Node {
+			continue
+		}
+		settings, err := f.newestSettings(ctx, member.ID, found.Newest, heads)
+		if err != nil {
+			found.Unknown = append(found.Unknown, fmt.Sprintf("%s: %v", member.ID, err))
+			continue
+		}
+		found.Senders = append(found.Senders, SenderSettings{Node: member.ID, Settings: settings})
+	}
+}
+
+// newestSettings returns the last that a node has sent in the history of the newest copy.
+func (f *finder) newestSettings(ctx context.Context, node string, newest *Manifest, heads []*Manifest) (settings Settings, err error) {
+	if slices.Contains(f.choice.Excluded, node) {
+		return settings, errors.New("it is excluded")
+	}
+	for _, m := range heads {
+		if m.Info.Node != node || !m.RestoredAt.Equal(newest.RestoredAt) {
+			continue
+		}
+		if err := f.checkPieces(ctx, m.chain(), m.Settings); err != nil {
+			return settings, err
+		}
+		err = f.readJSON(ctx, m, m.Settings, f.keys, &settings)
+		return settings, err
+	}
+	return settings, errors.New("the storage has no copy from it")
 }
 
 // IsMissing reports whether the private key is neither here nor in an HSM.
@@ -150,7 +195,7 @@ func (p *Plan) Bytes() (total int64) {
 
 // Fetch writes an ordinary backup into dir, with the list of erasures beside it, and returns its path.
 func (p *Plan) Fetch(ctx context.Context, dir string) (string, error) {
-	from, err := p.Storage.Open(ctx)
+	from, err := p.Storage.OpenForRestore(ctx)
 	if err != nil {
 		return "", fmt.Errorf("open %s: %w", p.Storage.Destination, err)
 	}

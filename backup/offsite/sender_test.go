@@ -151,8 +151,8 @@ func TestLargeContentIsCutIntoPieces(t *testing.T) {
 	sent := w.send(s)
 	found, err := Find(t.Context(), w.file, Choice{})
 	w.must(err)
-	if len(sent.Settings) != 2 || !bytes.Equal(found.Settings.Files["logo"], logo) {
-		t.Errorf("%d pieces gave %d other bytes", len(sent.Settings), len(found.Settings.Files["logo"]))
+	if len(sent.Settings) != 2 || !bytes.Equal(found.Senders[0].Files["logo"], logo) {
+		t.Errorf("%d pieces gave %d other bytes", len(sent.Settings), len(found.Senders[0].Files["logo"]))
 	}
 }
 

@@ -72,7 +72,7 @@ func (s *shelf) read(ctx context.Context, name string, check func([]byte) error)
 			problem = fmt.Errorf("it cannot be read: %w", err)
 			s.failedReads++
 			if s.failedReads == maxFailedReads {
-				s.outage = fmt.Errorf("read from the storage: %w", err)
+				s.outage = fmt.Errorf("%w: %w", ErrNoStorage, err)
 			}
 			continue
 		}

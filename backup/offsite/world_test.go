@@ -139,7 +139,7 @@ func (w *world) start(node string) *Sender {
 	return NewSender(SenderConfig{
 		Credentials: w.credentials(w.caDir, identity.KindNode, node), Log: slog.New(slog.DiscardHandler),
 		Open: w.file.Storage.Open, Recipient: w.file.Recipient(), Interval: time.Minute, Retain: 14 * day,
-		Store: w.store, Keys: w.keys, Settings: func() Settings { return Settings{TOML: "site = 'Vaduz'"} },
+		Store: w.store, Keys: w.keys, Settings: func() Settings { return Settings{TOML: "site = '" + node + "'"} },
 		RestoredAt: func(*store.ReadTx) time.Time { return w.restoredAt },
 		ReadAll: func(ctx context.Context, fn func(context.Context, *store.ReadTx) error) error {
 			return w.store.View(func(tx *store.ReadTx) error { return fn(ctx, tx) })

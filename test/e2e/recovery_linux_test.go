@@ -41,6 +41,16 @@ func TestStoryRecoveryOverSFTP(t *testing.T) {
 	})
 }
 
+// TestStoryRecoveryOfSettings compares each voter's settings before and after a restore, and has NSD follow the restored zone.
+func TestStoryRecoveryOfSettings(t *testing.T) {
+	t.Parallel()
+	requireTool(t, "/usr/sbin/sshd", "openssh-server")
+	requireTool(t, "/usr/sbin/nsd", "nsd")
+	requireTool(t, "/usr/bin/python3", "python3-venv")
+	requireTool(t, "delv", "bind9-dnsutils")
+	runOnMachines(t, t.TempDir(), []productionStep{recoveryStep(t, "settings.sh")})
+}
+
 // TestRecoveryFromS3 lets a recovery file grow old, destroys all machines under load, and follows the
 // manual. The storage is SeaweedFS with Object Lock, on a loopback address behind nginx.
 func TestRecoveryFromS3(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/registryfile"
 	"cadastre/node"
 	"cadastre/registry"
 )
@@ -23,6 +24,9 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 	}
 	began := time.Now()
 	found, err := from.find(ctx, a, *file)
+	if err == nil {
+		err = drillSettings(a, tempDir, file, found)
+	}
 	if err == nil {
 		err = node.Drill(ctx, &found.Plan, tempDir)
 	}
@@ -63,6 +67,28 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 		"applied_index": info.AppliedIndex, "state_hash": info.StateHash, "restore_tried": true,
 		"signed_with": signed, "keys_in_hsm": inHSM, "recorded_by": cli.NonNil(told),
 	}, text)
+}
+
+// drillSettings builds and checks the files with which the nodes would come back.
+func drillSettings(a *cli.App, tempDir string, file *offsite.RecoveryFile, found *offsite.Found) error {
+	const advice = "Correct that in " + registryFileName + " or on the node, and apply the files of \"cadastre setup -f\" to all nodes"
+	recovered, err := tryRecoveredFile(tempDir, file, found, "")
+	if recovered != nil {
+		recovered.print(a)
+		recovered.printVoters(a)
+	}
+	if errors.Is(err, registryfile.ErrMistakes) {
+		return fmt.Errorf("%w. %s", err, advice)
+	}
+	if err != nil {
+		return err
+	}
+	for _, voter := range recovered.voters {
+		if voter.mistake != nil {
+			return fmt.Errorf("a restore would leave out the edits of node %s: %w. %s", voter.id, voter.mistake, advice)
+		}
+	}
+	return nil
 }
 
 // recordDrill tells the cluster of the caller's context, as tellVoters does.

@@ -4,9 +4,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"cadastre/backup/offsite"
@@ -24,8 +26,8 @@ const (
 	// foundingLifetime is that of the file that founds a registry. Peers that are down cannot tell
 	// that the registry exists, so the file must be dead before anybody depends on it.
 	foundingLifetime = time.Hour
-	// maxNodeFileBytes leaves room for the attachments in base64, and for the policy.
-	maxNodeFileBytes = 2 * registryfile.MaxAttachmentBytes
+	// maxNodeFileBytes leaves room for the attachments and the node's own files in base64, and for the policy.
+	maxNodeFileBytes = 4 * registryfile.MaxAttachmentBytes
 )
 
 // nodeFile takes all that a node needs from the workstation to its machine. It has Commands for
@@ -40,6 +42,8 @@ type nodeFile struct {
 	// Settings, in TOML, are laid over the configuration of a node that is set up by flags.
 	Settings    string            `json:"settings"`
 	Attachments map[string][]byte `json:"attachments,omitempty"`
+	// Registry is the text of the registry's file, for the node's backups.
+	Registry string `json:"registry,omitempty"`
 	// Hosts are the names and addresses that the node's certificate should have.
 	Hosts []string `json:"hosts"`
 	// Credentials are the files of "cadastre ca node".
@@ -51,6 +55,8 @@ type nodeFile struct {
 	// IsRecovery marks the files of "setup --recover". The first has the copy to restore before the Commands.
 	IsRecovery bool          `json:"recovery,omitempty"`
 	Restore    *offsite.Plan `json:"restore,omitempty"`
+	// Edits are what the node had of its own before the recovery.
+	Edits *ownEdits `json:"edits,omitempty"`
 }
 
 func (f *nodeFile) isFounding() bool { return len(f.Commands) > 0 || f.Restore != nil }
@@ -79,7 +85,11 @@ func readNodeFile(a *cli.App, path string) (*nodeFile, error) {
 	if err = decoder.Decode(f); err == nil && (f.ClusterID == "" || f.Node == "" || !f.Address.IsValid() || f.Token != "" && len(f.Peers) == 0) {
 		err = errors.New("a part is missing")
 	}
-	for name := range f.Attachments {
+	names := slices.Collect(maps.Keys(f.Attachments))
+	if f.Edits != nil {
+		names = slices.AppendSeq(names, maps.Keys(f.Edits.Files))
+	}
+	for _, name := range names {
 		if !filepath.IsLocal(name) {
 			err = fmt.Errorf("%q is outside the directory of the configuration", name)
 		}

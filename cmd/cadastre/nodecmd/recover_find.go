@@ -86,6 +86,10 @@ func (r *recoverFlags) find(ctx context.Context, a *cli.App, file offsite.Recove
 	r.choice.Searching = func(fault error) { bar.Println(cli.Printable(fault.Error()) + "\nLooking for a whole copy.") }
 	found, err := offsite.Find(ctx, &file, r.choice)
 	bar.End()
+	if errors.Is(err, offsite.ErrNoStorage) {
+		err = fmt.Errorf("%w. Try again; or if its login, address or host key has changed, "+
+			"add --storage-login FILE, --storage DESTINATION or --storage-host-key KEY", err)
+	}
 	if err != nil {
 		return nil, printableError{err}
 	}
@@ -160,8 +164,13 @@ func foundWarnings(found *offsite.Found) (warnings []string) {
 			warnings = append(warnings, fmt.Sprintf("no copy has the private key of %s", key))
 		}
 	}
-	for _, reason := range found.Settings.LeftOut {
-		warnings = append(warnings, "the copy lacks a file of the setting "+reason)
+	for _, sender := range found.Senders {
+		for _, reason := range sender.LeftOut {
+			warnings = append(warnings, fmt.Sprintf("the copy from %s lacks a file of the setting %s", sender.Node, reason))
+		}
+	}
+	for _, reason := range found.Unknown {
+		warnings = append(warnings, "no edits by hand come back from node "+reason)
 	}
 	return warnings
 }

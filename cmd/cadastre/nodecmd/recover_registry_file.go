@@ -6,17 +6,18 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"cadastre/backup/offsite"
 	"cadastre/backup/storage"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/registryfile"
 	"cadastre/internal/durable"
+	"cadastre/internal/tempdir"
 	"cadastre/internal/textfile"
 	"cadastre/internal/tomlfile"
 )
@@ -32,67 +33,172 @@ const (
 
 // recoveredFile is the registry's file with which a registry comes back.
 type recoveredFile struct {
-	// text and before are the file as it was found, and isLocal says that this was in the working directory.
-	text    string
-	before  tomlfile.Settings
-	isLocal bool
+	dir string
+	// text and before are the file as it was found, and origin says where. isLocal is set if that was in dir.
+	text, origin string
+	before       tomlfile.Settings
+	isLocal      bool
 
 	settings    tomlfile.Settings
 	attachments map[string][]byte
+	// copied are the settings that the registry had. They differ from the others only if the file is local.
+	copied tomlfile.Settings
+	voters []*formerVoter
+	notes  []string
 }
 
-// recoverRegistryFile takes the file of the working directory as it is. Without one it takes that of the
-// recovery file, which may be years old, with the nodes and settings of the newest copy. found may be nil.
-func recoverRegistryFile(file *offsite.RecoveryFile, found *offsite.Found) (*recoveredFile, error) {
-	r := &recoveredFile{text: file.Registry, attachments: map[string][]byte{}}
-	local, err := textfile.ReadFile(registryFileName)
-	if err == nil {
-		r.text = local
-		r.isLocal = true
-	} else if !errors.Is(err, fs.ErrNotExist) {
+// recoverRegistryFile plans the files of a restore in dir. A registry's file that is there already wins
+// over the copies. found may be nil, and nodes is the value of --nodes.
+func recoverRegistryFile(dir string, file *offsite.RecoveryFile, found *offsite.Found, nodes string) (*recoveredFile, error) {
+	r := &recoveredFile{dir: dir, text: file.Registry, origin: "in the recovery file", attachments: map[string][]byte{}}
+	maps.Copy(r.attachments, file.Attachments)
+	if err := r.takeCopies(found); err != nil {
 		return nil, err
 	}
-	if r.before, err = tomlfile.ParseSettings(r.text); err != nil {
-		return nil, fmt.Errorf("%s: %w", registryFileName, err)
+	if err := r.takeLocal(); err != nil {
+		return nil, err
+	}
+	if nodes != "" {
+		if err := registryfile.MoveNodes(r.settings, nodes); err != nil {
+			return nil, &cli.UsageError{Reason: "--nodes: " + err.Error()}
+		}
+	}
+	for _, voter := range r.voters {
+		r.planEdits(voter)
+	}
+	if found != nil && found.Storage.Destination == file.Storage.Destination {
+		return r, r.keepStorage(found.Storage) // with the login that has just worked
+	}
+	return r, r.keepStorage(file.Storage)
+}
+
+// tryRecoveredFile writes and checks the files of a restore in a temporary directory below tempDir.
+func tryRecoveredFile(tempDir string, file *offsite.RecoveryFile, found *offsite.Found, nodes string) (r *recoveredFile, err error) {
+	dir, remove, err := tempdir.Make(tempDir, "cadastre-verify-")
+	if err != nil {
+		return nil, fmt.Errorf("make a temporary directory: %w", err)
+	}
+	defer func() { err = errors.Join(err, remove()) }()
+	r, err = recoverRegistryFile(dir, file, found, nodes)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.write(); err != nil {
+		return nil, err
+	}
+	return r, registryfile.Check(r.path(registryFileName))
+}
+
+func (r *recoveredFile) path(name string) string { return filepath.Join(r.dir, name) }
+
+// takeCopies takes the file that was applied last, with the voters of the newest copy.
+func (r *recoveredFile) takeCopies(found *offsite.Found) (err error) {
+	if found != nil {
+		r.voters, err = formerVoters(found)
+	}
+	if err != nil {
+		return err
+	}
+	applied := lastApplied(r.voters)
+	if applied != nil {
+		r.text = applied.Registry
+		r.origin = "of " + applied.Written.UTC().Format(time.RFC3339) + ", the last that was applied"
+		r.takeAppliedFiles(applied)
+	}
+	r.before, err = tomlfile.ParseSettings(r.text)
+	if err != nil {
+		return fmt.Errorf("%s %s: %w", registryFileName, r.origin, err)
 	}
 	r.settings = maps.Clone(r.before)
-	maps.Copy(r.attachments, file.Attachments)
+	// The restored data has what these files held.
+	delete(r.settings, "billing.logo")
+	delete(r.settings, "billing.text_dir")
 	if found != nil {
-		for name, content := range found.Settings.Files {
-			// A node must not be able to plant something like .ssh/config on the workstation.
-			if name = attachmentName(name); filepath.IsLocal(name) && !strings.Contains("/"+name, "/.") {
+		registryfile.AdoptMembers(r.settings, found.Newest.Members)
+	}
+	if err := r.inferRecords(applied == nil); err != nil {
+		return err
+	}
+	r.takeAbsoluteFiles()
+	r.copied = maps.Clone(r.settings)
+	return nil
+}
+
+// lastApplied returns nil if no voter has a record.
+func lastApplied(voters []*formerVoter) (last *offsite.Applied) {
+	for _, voter := range voters {
+		if voter.applied != nil && (last == nil || voter.applied.Written.After(last.Written)) {
+			last = voter.applied
+		}
+	}
+	return last
+}
+
+// takeAppliedFiles takes each attachment from a voter that has not edited it. Failing that, the one in the
+// recovery file stays, or an edited one is taken.
+func (r *recoveredFile) takeAppliedFiles(applied *offsite.Applied) {
+	maps.DeleteFunc(r.attachments, func(name string, _ []byte) bool { return applied.Files[name] == "" })
+	for name, hash := range applied.Files {
+		for _, voter := range r.voters {
+			content, hasFile := voter.files[name]
+			_, isTaken := r.attachments[name]
+			if hasFile && (!isTaken || contentHash(content) == hash) {
 				r.attachments[name] = content
 			}
 		}
 	}
-	if r.isLocal {
-		return r, nil
-	}
-	// The restored data has what these files held.
-	delete(r.settings, "billing.logo")
-	delete(r.settings, "billing.text_dir")
-	if found == nil {
-		return r, nil
-	}
-	return r, r.adopt(found)
 }
 
-func (r *recoveredFile) adopt(found *offsite.Found) error {
-	registryfile.AdoptMembers(r.settings, found.Newest.Members)
-	ran, err := tomlfile.ParseSettings(found.Settings.TOML)
-	if err != nil || len(ran) == 0 {
-		return err
+// takeAbsoluteFiles makes attachments of the files that the old machines had, since new ones lack them.
+func (r *recoveredFile) takeAbsoluteFiles() {
+	for _, voter := range r.voters {
+		for key, value := range r.settings.Table("node") {
+			renamed, names := withAttachmentNames(value, voter.files)
+			r.settings["node."+key] = renamed
+			for _, name := range names {
+				if filepath.IsAbs(name) {
+					r.attachments[attachmentName(name)] = voter.files[name]
+				}
+			}
+		}
 	}
-	for key, value := range ran {
-		ran[key] = withAttachmentNames(value, found.Settings.Files)
+}
+
+func (r *recoveredFile) takeLocal() error {
+	text, err := textfile.ReadFile(r.path(registryFileName))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
 	}
-	anyNode := &setup{address: netip.IPv4Unspecified(), backupDir: "backups"}
-	usual, err := tomlfile.ParseSettings(anyNode.usualConfig(nil))
 	if err != nil {
 		return err
 	}
-	registryfile.AdoptNodeSettings(r.settings, ran, usual)
+	r.text = text
+	r.origin = "in this directory"
+	r.isLocal = true
+	r.before, err = tomlfile.ParseSettings(text)
+	if err != nil {
+		return fmt.Errorf("%s: %w", registryFileName, err)
+	}
+	r.settings = maps.Clone(r.before)
+	for _, key := range r.copied.With(r.settings).Keys() {
+		if (key == "epp_host" || strings.HasPrefix(key, "node.")) && r.overrides(key) {
+			r.notes = append(r.notes, fmt.Sprintf("the registry had %s, which this file changes", settingText(key, r.copied[key])))
+		}
+	}
 	return nil
+}
+
+// overrides reports whether the local file has another value for a key than the registry had.
+func (r *recoveredFile) overrides(key string) bool {
+	return settingText(key, r.settings[key]) != settingText(key, r.copied[key])
+}
+
+// settingText takes nil for a key that is not set.
+func settingText(key string, value any) string {
+	if value == nil {
+		return "no " + key
+	}
+	return key + " = " + tomlfile.Format(value)
 }
 
 func attachmentName(path string) string {
@@ -102,25 +208,38 @@ func attachmentName(path string) string {
 	return path
 }
 
-// withAttachmentNames replaces the absolute paths of the files, and of their directories, in a value.
-func withAttachmentNames(value any, files map[string][]byte) any {
+// withAttachmentNames returns a copy of a value in which the absolute paths of the files, and of their
+// directories, are replaced. It also returns the files that the value names.
+func withAttachmentNames(value any, files map[string][]byte) (renamed any, names []string) {
+	rename := func(inner any) any {
+		inner, found := withAttachmentNames(inner, files)
+		names = append(names, found...)
+		return inner
+	}
 	switch value := value.(type) {
 	case []any:
+		list := make([]any, len(value))
 		for i := range value {
-			value[i] = withAttachmentNames(value[i], files)
+			list[i] = rename(value[i])
 		}
+		return list, names
 	case map[string]any:
+		table := map[string]any{}
 		for key := range value {
-			value[key] = withAttachmentNames(value[key], files)
+			table[key] = rename(value[key])
 		}
+		return table, names
 	case string:
 		for name := range files {
-			if strings.HasPrefix(name+"/", filepath.Clean(value)+"/") {
-				return attachmentName(value)
+			if isWithin(name, value) {
+				names = append(names, name)
 			}
 		}
+		if len(names) > 0 {
+			return attachmentName(value), names
+		}
 	}
-	return value
+	return value, nil
 }
 
 // keepStorage has the new nodes send to the storage of the recovery file, whatever an older registry's
@@ -140,7 +259,7 @@ func (r *recoveredFile) keepStorage(to storage.Config) error {
 	}
 	r.settings[loginKey] = name
 	r.attachments[filepath.Clean(name)] = []byte(to.Login)
-	if present, err := textfile.ReadFile(name); err == nil && present != to.Login {
+	if present, err := textfile.ReadFile(r.path(name)); err == nil && present != to.Login {
 		return fmt.Errorf("%s here has another login than the recovery file: move it away, or name it with --storage-login", name)
 	}
 	return nil
@@ -161,17 +280,16 @@ func (r *recoveredFile) changes() (lines []string) {
 // missingAttachments returns those that the working directory lacks. No other is written.
 func (r *recoveredFile) missingAttachments() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.attachments)), func(name string) bool {
-		_, err := os.Lstat(name)
+		_, err := os.Lstat(r.path(name))
 		return err == nil
 	})
 }
 
 func (r *recoveredFile) print(a *cli.App) {
-	origin := "the recovery file"
-	if r.isLocal {
-		origin = "this directory"
+	a.Printf("The settings are those of %s %s.\n", registryFileName, r.origin)
+	for _, note := range r.notes {
+		a.Printf("  %s\n", cli.Printable(note))
 	}
-	a.Printf("The settings are those of %s in %s.\n", registryFileName, origin)
 	for _, change := range r.changes() {
 		a.Printf("  changed: %s\n", cli.Printable(change))
 	}
@@ -182,17 +300,14 @@ func (r *recoveredFile) print(a *cli.App) {
 	for _, id := range nodes.Keys() {
 		a.Printf("  %s\n", cli.Printable("node "+id+" at "+tomlfile.Format(nodes[id])))
 	}
-	if len(nodes) < 3 {
-		a.Printf("Warning: with fewer than three nodes, registrations stop if one fails. --nodes takes more addresses.\n")
-	}
 }
 
 func (r *recoveredFile) write() error {
 	for _, name := range r.missingAttachments() {
-		if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
+		if err := os.MkdirAll(filepath.Dir(r.path(name)), 0o700); err != nil {
 			return err
 		}
-		if err := durable.WriteFile(name, r.attachments[name], 0o600); err != nil {
+		if err := durable.WriteFile(r.path(name), r.attachments[name], 0o600); err != nil {
 			return err
 		}
 	}
@@ -200,10 +315,10 @@ func (r *recoveredFile) write() error {
 		if r.isLocal {
 			return nil
 		}
-		return cli.WriteAtomic(registryFileName, r.text, 0o644)
+		return cli.WriteAtomic(r.path(registryFileName), r.text, 0o644)
 	}
-	if _, err := os.Lstat(registryFileName + formerSuffix); err != nil {
-		if err := cli.WriteAtomic(registryFileName+formerSuffix, r.text, 0o644); err != nil {
+	if _, err := os.Lstat(r.path(registryFileName + formerSuffix)); err != nil {
+		if err := cli.WriteAtomic(r.path(registryFileName+formerSuffix), r.text, 0o644); err != nil {
 			return err
 		}
 	}
@@ -211,5 +326,5 @@ func (r *recoveredFile) write() error {
 	if err != nil {
 		return err
 	}
-	return cli.WriteAtomic(registryFileName, text, 0o644)
+	return cli.WriteAtomic(r.path(registryFileName), text, 0o644)
 }

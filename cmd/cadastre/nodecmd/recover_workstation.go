@@ -62,14 +62,23 @@ func (o *recoverOptions) run(cmd *cobra.Command, a *cli.App, dir string) error {
 	} else if err != nil {
 		return err
 	}
-	recovered, err := o.registryFile(file, found)
+	recovered, err := recoverRegistryFile(".", file, found, o.nodes)
 	if err != nil {
 		return err
 	}
 	recovered.print(a)
+	if len(recovered.settings.Table("nodes")) < 3 {
+		a.Printf("Warning: with fewer than three nodes, registrations stop if one fails. --nodes takes more addresses.\n")
+	}
 	if !o.workstationOnly {
+		recovered.printVoters(a)
 		if err := o.confirm(cmd.Context(), a, &found.Plan, recovered); err != nil {
 			return err
+		}
+	}
+	if o.dryRun && !recovered.isLocal {
+		if _, err := tryRecoveredFile(os.TempDir(), file, found, o.nodes); err != nil {
+			return fmt.Errorf("%w. Without --dry-run, the command writes %s for you to correct", err, registryFileName)
 		}
 	}
 	if o.dryRun {
@@ -85,24 +94,8 @@ func (o *recoverOptions) run(cmd *cobra.Command, a *cli.App, dir string) error {
 		return w.print(nil, nil, fmt.Sprintf("Wrote the CA to %s. Check %s. \"cadastre setup -f %[2]s\" then gives you a login.",
 			w.path(setupCADir), registryFileName))
 	}
+	w.voters = recovered.voters
 	return w.writeRecovery(cmd.Context(), &found.Plan)
-}
-
-// registryFile applies the flags to the registry's file. found may be nil.
-func (o *recoverOptions) registryFile(file *offsite.RecoveryFile, found *offsite.Found) (*recoveredFile, error) {
-	recovered, err := recoverRegistryFile(file, found)
-	if err != nil {
-		return nil, err
-	}
-	if o.nodes != "" {
-		if err := registryfile.MoveNodes(recovered.settings, o.nodes); err != nil {
-			return nil, &cli.UsageError{Reason: "--nodes: " + err.Error()}
-		}
-	}
-	if found != nil && found.Storage.Destination == file.Storage.Destination {
-		return recovered, recovered.keepStorage(found.Storage) // with the login that has just worked
-	}
-	return recovered, recovered.keepStorage(file.Storage)
 }
 
 // checkRoomFor refuses a directory that serves another registry. Of two CAs of the same one, the file
@@ -142,7 +135,7 @@ func (o *recoverOptions) confirm(ctx context.Context, a *cli.App, plan *offsite.
 // writeRecovery writes the login and the nodes' files, of which the first restores the copy.
 func (w *workstation) writeRecovery(ctx context.Context, plan *offsite.Plan) (err error) {
 	if w.file, err = registryfile.Read(w.app, registryFileName, registryfile.ForSetup); err != nil {
-		return err
+		return fmt.Errorf("%w. Then run the same command again", err)
 	}
 	old := oldAddresses(plan)
 	moved := slices.DeleteFunc(w.file.AdminAddresses(), func(address string) bool { return slices.Contains(old, address) })

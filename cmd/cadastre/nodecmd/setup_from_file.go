@@ -75,19 +75,28 @@ func (s *setup) fileSettings(ctx context.Context) (tomlfile.Settings, error) {
 	given, err := tomlfile.ParseSettings(s.file.Settings)
 	settings := usual.With(given)
 	listenBehindNAT(settings, func(public netip.Addr) netip.Addr { return s.privateAddressFor(ctx, public) })
+	s.noteBackupDir(settings)
+	return settings, err
+}
+
+func (s *setup) noteBackupDir(settings tomlfile.Settings) {
 	s.backupDir, _ = settings["backup.folder"].(string)
 	if s.backupDir != "" && !filepath.IsAbs(s.backupDir) {
 		s.backupDir = s.path(s.backupDir)
 	}
-	return settings, err
 }
 
 func (s *setup) createNode(ctx context.Context) error {
 	f := s.file
-	settings, err := s.fileSettings(ctx)
+	wanted, err := s.fileSettings(ctx)
 	if err != nil {
 		return err
 	}
+	settings, err := s.withEdits(ctx, wanted)
+	if err != nil {
+		return err
+	}
+	s.noteBackupDir(settings)
 	if err := s.checkFile(ctx, settings); err != nil {
 		return fmt.Errorf("%w; nothing was changed", err)
 	}
@@ -112,11 +121,15 @@ func (s *setup) createNode(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	err = s.runSteps(ctx, setupStep{"install the node's certificate", s.installCertificate}, setupStep{"write the files that the settings name", s.writeAttachments}, create)
+	err = s.runSteps(ctx,
+		setupStep{"install the node's certificate", s.installCertificate},
+		setupStep{"write the files that the settings name", s.writeAttachments},
+		setupStep{"write the node's own files", s.writeOwnFiles},
+		create)
 	if err != nil {
 		return err
 	}
-	if err := s.writeRecord(s.recordOf(settings)); err != nil {
+	if err := s.writeRecord(s.recordOf(wanted)); err != nil {
 		return err
 	}
 	return os.Rename(s.path(setupUnfinished), s.path(setupConfigFile))
@@ -137,12 +150,10 @@ func (s *setup) checkFile(ctx context.Context, settings tomlfile.Settings) error
 	}
 	for _, address := range append([]string{cfg.Gossip.Listen}, cfg.DNS.Listen...) {
 		host, _, _ := net.SplitHostPort(address) // ConfigOf has checked it
-		listener, err := new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(host, "0"))
-		if err != nil {
+		if !canListenAt(ctx, host) {
 			return fmt.Errorf("the file is for node %s, whose address %s this machine does not have, "+
-				"neither itself nor through NAT: use that node's machine, or correct nodes.%[1]s", f.Node, host)
+				"neither itself nor through NAT: use that node's machine, or correct nodes.%[1]s and %[3]s", f.Node, host, f.renewalAdvice())
 		}
-		_ = listener.Close() // nothing was accepted
 	}
 	if !f.isFounding() {
 		return checkPeerPort(ctx, f.Peers)
@@ -154,9 +165,30 @@ func (s *setup) checkFile(ctx context.Context, settings tomlfile.Settings) error
 	return err
 }
 
+func canListenAt(ctx context.Context, host string) bool {
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(host, "0"))
+	if err == nil {
+		_ = listener.Close() // nothing was accepted
+	}
+	return err == nil
+}
+
+// renewalAdvice says how to get another file. "setup -f" needs a running cluster, which a recovery may lack.
+func (f *nodeFile) renewalAdvice() string {
+	const repeat = "repeat \"cadastre setup --recover\" on the workstation, and use its new files for all nodes"
+	switch {
+	case f.Restore != nil:
+		return repeat
+	case f.IsRecovery:
+		return newFileAdvice + " if the first node runs; otherwise " + repeat
+	default:
+		return newFileAdvice
+	}
+}
+
 func (f *nodeFile) checkExpiry() error {
 	if time.Now().After(f.Expires) {
-		return fmt.Errorf("the file expired at %s: %s", f.Expires.Format(time.RFC3339), newFileAdvice)
+		return fmt.Errorf("the file expired at %s: %s", f.Expires.Format(time.RFC3339), f.renewalAdvice())
 	}
 	return nil
 }

@@ -7,25 +7,23 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"strconv"
 	"time"
 
-	"cadastre/cmd/cadastre/cli"
+	"cadastre/backup/offsite"
+	"cadastre/internal/durable"
 	"cadastre/internal/tomlfile"
+	"cadastre/node"
 )
 
-// setupRecordFile lies beside the configuration.
-const setupRecordFile = "setup.json"
+const setupRecordFile = node.SetupRecordFile
 
-// setupRecord is what the last applied file asked for. Whatever differs from it was edited by hand.
+// setupRecord is what the last applied file asked for. The node sends it with its backups.
 type setupRecord struct {
-	// Written is when the workstation wrote that file.
-	Written time.Time `json:"written"`
+	offsite.Applied
 	// Data and User are the flags of the first run.
 	Data string `json:"data"`
 	User string `json:"user,omitempty"`
-	// Settings are in TOML, by key. Files are the hashes of the attachments, by name.
-	Settings map[string]string `json:"settings"`
-	Files    map[string]string `json:"files"`
 	// NeedsRestart has the keys that are not in force while the node runs with BootEpoch.
 	NeedsRestart []string `json:"needs_restart,omitempty"`
 	BootEpoch    uint64   `json:"boot_epoch,omitempty"`
@@ -41,10 +39,10 @@ func (f *nodeFile) written() time.Time {
 
 // recordOf returns the record of s.file.
 func (s *setup) recordOf(settings tomlfile.Settings) *setupRecord {
-	record := &setupRecord{
-		Written: s.file.written(), Data: s.data,
+	record := &setupRecord{Data: s.data, Applied: offsite.Applied{
+		Written: s.file.written(), Registry: s.file.Registry,
 		Settings: formatSettings(settings), Files: map[string]string{},
-	}
+	}}
 	if s.owner != nil {
 		record.User = s.owner.Username
 	}
@@ -68,7 +66,7 @@ func contentHash(content []byte) string { return fmt.Sprintf("%x", sha256.Sum256
 
 // readRecord returns an empty record for a node that was set up by flags or by an earlier release.
 func (s *setup) readRecord() (*setupRecord, error) {
-	record := &setupRecord{Files: map[string]string{}}
+	record := &setupRecord{Applied: offsite.Applied{Files: map[string]string{}}}
 	content, err := os.ReadFile(s.path(setupRecordFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return record, nil
@@ -82,11 +80,20 @@ func (s *setup) readRecord() (*setupRecord, error) {
 	return record, nil
 }
 
-// writeRecord keeps the record secret, because a password can be guessed from its hash.
+// writeRecord lets only the node's user read the record, because a password can be guessed from its hash.
+// That user must not change it, since root acts on it.
 func (s *setup) writeRecord(record *setupRecord) error {
 	content, err := json.MarshalIndent(record, "", "  ")
 	if err != nil {
 		return err
 	}
-	return cli.WriteAtomic(s.path(setupRecordFile), string(content)+"\n", 0o600)
+	content = append(content, '\n')
+	if s.owner == nil {
+		return durable.WriteFile(s.path(setupRecordFile), content, 0o600)
+	}
+	group, err := strconv.Atoi(s.owner.Gid)
+	if err != nil {
+		return fmt.Errorf("user %s: %w", s.owner.Username, err)
+	}
+	return replaceFile(s.path(setupRecordFile), content, 0o640, func(path string) error { return os.Chown(path, -1, group) })
 }

@@ -40,6 +40,8 @@ type workstation struct {
 	wantsNewSecret bool
 	// isSending is set if nodes send backups already.
 	isSending bool
+	// voters is set in a recovery. It has the edits with which each node comes back.
+	voters []*formerVoter
 }
 
 // newWorkstation takes an empty dir for the directory in which commands look for the user's contexts.
@@ -165,6 +167,10 @@ func (w *workstation) writeNodeFile(n registryfile.Node, f *nodeFile) (err error
 	f.ClusterID, f.Node, f.Address, f.Hosts = w.ca.ClusterID(), n.ID, n.Addresses[0], w.file.Hosts(n)
 	f.Expires = time.Now().Add(lifetime).UTC().Truncate(time.Second)
 	f.TLD, f.IsSigned, f.Attachments = string(w.file.TLD.Name), w.file.TLD.Policy.Signing.Denial != registry.DenialNone, w.file.Attachments
+	f.Registry = w.file.Text
+	if err := w.addEdits(f); err != nil {
+		return err
+	}
 	settings := w.file.NodeSettings(n)
 	if w.recipient != "" {
 		settings["backup.recipient"] = w.recipient
@@ -247,8 +253,8 @@ func (w *workstation) printComparison(missing []registryfile.Node, differences [
 	for _, difference := range differences {
 		text += "  " + cli.Printable(difference) + "\n"
 	}
-	text += "Omitted keys and the model are not compared. If you have changed [node] or a file that it names,\n" +
-		"run these commands. In any case delete the nodes' files afterwards, as they may hold passwords.\n"
+	text += "Omitted keys and the model are not compared. If you have changed epp_host, [node] or a file that it\n" +
+		"names, run these commands. In any case delete the nodes' files afterwards, as they may hold passwords.\n"
 	for _, n := range w.file.Nodes {
 		if !slices.ContainsFunc(missing, func(other registryfile.Node) bool { return other.ID == n.ID }) {
 			text += "\n" + nodeCommand(n, "--apply")

@@ -13,7 +13,9 @@ if $ca_has_ended; then
 	cadastre ca init --dir ~/.config/cadastre/ca --cluster-id "$(grep -oP '"cluster_id": "\K[^"]+' registry.recovery)"
 fi
 
-cadastre setup --recover registry.recovery --nodes 10.53.0.4 --yes
+cadastre setup --recover registry.recovery --nodes 10.53.0.4 --yes 2> /run/world/said
+grep -A1 'edits of node n2 do not come back' /run/world/said | grep "site = 'Vaduz'"
+(! grep 'edits of node n[13]\|comes back with its own' /run/world/said)
 ssh 10.53.0.4 apt install
 set_up n1 4
 ssh 10.53.0.4 cat /etc/cadastre/hook.key | cmp hook.key

@@ -7,7 +7,7 @@ cadastre backup verify --recover registry.recovery --before $before | grep 'does
 register 1 mistake.example
 cadastre contact erase jane --reason 'her request' --yes
 ssh 10.53.0.1 "openssl rand -hex 32 | install -o cadastre -m 600 /dev/stdin /etc/hook.key
-	printf '[webhooks]\nkey_file = \"/etc/hook.key\"\n' >> /etc/cadastre/node.toml"
+	printf '[webhooks]\nkey_file = \"/etc/hook.key\"\n' >> /etc/cadastre/node.toml; cat /etc/hook.key" > /run/world/hook.key
 await_copy
 
 # The workstation alone comes back beside the running node.
@@ -40,7 +40,8 @@ soon epp 2 info domain kept.example
 refused 2303 epp 2 info domain mistake.example
 require_erased
 signs_anew 2
-ssh 10.53.0.1 cmp /etc/hook.key /etc/cadastre/node-files/etc/hook.key
+ssh 10.53.0.2 cat /etc/cadastre/node-files/etc/hook.key | cmp - /run/world/hook.key
+ssh 10.53.0.1 '! grep hook.key /etc/cadastre/node.toml' # the edit was that of n1 alone
 
 # Neither the drill nor the restored registry has touched the storage.
 soon status_has 'none are sent away after a restore'

@@ -1,0 +1,199 @@
+package nodecmd
+
+import (
+	"fmt"
+	"maps"
+	"net"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"cadastre/backup/offsite"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/registryfile"
+	"cadastre/internal/tomlfile"
+	"cadastre/node"
+)
+
+// formerVoter is a voter of the registry that is being restored.
+type formerVoter struct {
+	id      string
+	address netip.Addr
+	// ran and files are what it last ran with, and applied is what setup had asked of it.
+	ran     tomlfile.Settings
+	files   map[string][]byte
+	applied *offsite.Applied
+
+	// It comes back with edits, where nil stands for a key that was removed, and with ownFiles.
+	edits    tomlfile.Settings
+	ownFiles map[string][]byte
+	// hosts are the names that its certificate needs.
+	hosts []string
+	// leftOut says what does not come back, and why. With a mistake, that is every edit.
+	leftOut []string
+	mistake error
+}
+
+func formerVoters(found *offsite.Found) (voters []*formerVoter, err error) {
+	for _, sender := range found.Senders {
+		voter := &formerVoter{id: sender.Node, applied: sender.Applied, files: map[string][]byte{}}
+		voter.ran, err = tomlfile.ParseSettings(sender.TOML)
+		if err != nil {
+			return nil, fmt.Errorf("the settings of node %s: %w; add --exclude-node %[1]s", sender.Node, err)
+		}
+		for _, member := range found.Newest.Members {
+			if member.ID == sender.Node {
+				host, _, _ := net.SplitHostPort(member.Address) // with a host name, the node counts as moved
+				voter.address, _ = netip.ParseAddr(host)
+			}
+		}
+		for name, content := range sender.Files {
+			// A node must not be able to plant something like .ssh/config on the workstation.
+			target := attachmentName(name)
+			if filepath.IsLocal(target) && !strings.Contains("/"+target, "/.") {
+				voter.files[name] = content
+			}
+		}
+		if len(voter.ran) > 0 {
+			voters = append(voters, voter)
+		}
+	}
+	return voters, nil
+}
+
+// editedSettings returns where the voter differs from what setup had asked of it.
+func (v *formerVoter) editedSettings() tomlfile.Settings {
+	edited := tomlfile.Settings{}
+	for _, d := range findDifferences(nil, formatSettings(v.ran), v.applied.Settings, false) {
+		edited[d.name] = v.ran[d.name]
+	}
+	return edited
+}
+
+// isDecidedAnew reports whether a restore sets a key for the new machine. No node decides where the backups go.
+func isDecidedAnew(key string) bool {
+	if strings.HasPrefix(key, "keys.pkcs11.") {
+		return false
+	}
+	return isFixed(key) || slices.Contains([]string{"backup.destination", "backup.login_file", "backup.host_key", "backup.recipient"}, key)
+}
+
+// planEdits decides with which of its edits a voter comes back.
+func (r *recoveredFile) planEdits(v *formerVoter) {
+	n, comesBack := registryfile.NodeIn(r.settings, v.id)
+	isGone := func(address netip.Addr) bool {
+		return n.Addresses[0] != v.address && !slices.Contains(n.Addresses, address)
+	}
+	v.edits = tomlfile.Settings{}
+	v.ownFiles = map[string][]byte{}
+	edited := v.editedSettings()
+	for _, key := range edited.Keys() {
+		text := settingText(key, edited[key])
+		switch {
+		case !comesBack:
+			v.leaveOut(text, "the node is not restored")
+		case isDecidedAnew(key):
+			v.leaveOut(text, "a restore decides this")
+		case r.overrides("node." + key):
+			v.leaveOut(text, registryFileName+" here changes this")
+		default:
+			v.keepEdit(key, edited[key], isGone)
+		}
+	}
+	if comesBack {
+		r.keepEditedFiles(v)
+		r.checkEdits(v, n)
+	}
+}
+
+func (v *formerVoter) leaveOut(what, why string) { v.leftOut = append(v.leftOut, what+", since "+why) }
+
+// keepEdit keeps a value with the files that it names.
+func (v *formerVoter) keepEdit(key string, value any, isGone func(netip.Addr) bool) {
+	kept, dropped := withoutAddresses(key, value, isGone)
+	if dropped != "" {
+		v.leaveOut(dropped, "it has an address of the old machine")
+		if kept == nil {
+			return
+		}
+	}
+	kept, names := withAttachmentNames(kept, v.files)
+	v.edits[key] = kept
+	for _, name := range names {
+		v.ownFiles[attachmentName(name)] = v.files[name]
+	}
+}
+
+// keepEditedFiles keeps the voter's own versions of the attachments.
+func (r *recoveredFile) keepEditedFiles(v *formerVoter) {
+	login, _ := v.ran["backup.login_file"].(string)
+	for _, name := range slices.Sorted(maps.Keys(v.files)) {
+		target := attachmentName(name)
+		shared, isAttachment := r.attachments[target]
+		hash := contentHash(v.files[name])
+		if !isAttachment || hash == contentHash(shared) || hash == v.applied.Files[name] || name == filepath.Clean(login) {
+			continue
+		}
+		local, err := os.ReadFile(r.path(target))
+		if err == nil && !slices.Equal(local, shared) {
+			v.leaveOut("the file "+target, "this directory has another")
+			delete(v.ownFiles, target)
+			continue
+		}
+		v.ownFiles[target] = v.files[name]
+	}
+}
+
+// checkEdits leaves out all edits of a voter that would not start with them.
+func (r *recoveredFile) checkEdits(v *formerVoter, n registryfile.Node) {
+	wanted, err := settingsOfSetup(r.settings, n, SetupDataDir)
+	if err == nil {
+		_, err = node.ConfigOf(wanted)
+	}
+	if err != nil {
+		return // reading the registry's file reports it
+	}
+	cfg, err := node.ConfigOf(applyEdits(wanted, v.edits))
+	if err == nil {
+		v.hosts = cfg.WebHosts()
+		if cfg.EPP.Host != "" {
+			v.hosts = append(v.hosts, cfg.EPP.Host)
+		}
+		return
+	}
+	v.mistake = err
+	for _, key := range v.edits.Keys() {
+		v.leaveOut(settingText(key, v.edits[key]), "the edits do not work together with this release and file ("+cli.OneLine(err)+")")
+	}
+	clear(v.edits)
+}
+
+// settingsOfSetup returns the configuration that setup gives a node whose data is in dataDir.
+func settingsOfSetup(file tomlfile.Settings, n registryfile.Node, dataDir string) (tomlfile.Settings, error) {
+	s := &setup{node: n.ID, address: n.Addresses[0], dir: SetupConfigDir, data: dataDir, backupDir: filepath.Join(dataDir, "backups")}
+	usual, err := tomlfile.ParseSettings(s.usualConfig(nil))
+	return usual.With(registryfile.SettingsFor(file, n)), err
+}
+
+func (r *recoveredFile) printVoters(a *cli.App) {
+	voters := slices.SortedFunc(slices.Values(r.voters), func(a, b *formerVoter) int { return strings.Compare(a.id, b.id) })
+	for _, v := range voters {
+		if len(v.edits)+len(v.ownFiles) > 0 {
+			a.Printf("Node %s comes back with its own edits:\n", v.id)
+		}
+		for _, key := range v.edits.Keys() {
+			a.Printf("  %s\n", cli.Printable(settingText(key, v.edits[key])))
+		}
+		for _, name := range slices.Sorted(maps.Keys(v.ownFiles)) {
+			a.Printf("  the file %s\n", cli.Printable(name))
+		}
+		if len(v.leftOut) > 0 {
+			a.Printf("Warning: these edits of node %s do not come back:\n", v.id)
+		}
+		for _, line := range v.leftOut {
+			a.Printf("  %s\n", cli.Printable(line))
+		}
+	}
+}
