@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"encoding/hex"
 	"fmt"
+	"net"
+	"net/url"
 	"strings"
 
 	"cadastre/epp/orders"
@@ -24,7 +26,44 @@ func registrarAccess(req *request) error {
 	}
 	h := accountHead(r, "Access", page.Connection.Message+". Certificates and networks hold for EPP, not for this console.",
 		link{Text: "New EPP password", URL: accountPath(r, "password")})
-	return req.render("registrar_access.html", h, page)
+	return req.render("registrar_access.html", h, &accessView{accountView: page, EPP: req.eppEndpoint()})
+}
+
+// accessView is the data for registrar_access.html.
+type accessView struct {
+	*accountView
+	EPP EPPEndpoint
+}
+
+// EPPEndpoint is where registrars' programs connect.
+type EPPEndpoint struct {
+	// Host is empty if the node does not know its name, and Port if the node has no EPP service.
+	Host, Port string
+	// CA has the certificates of the registry's CAs in PEM. It is nil if the service has a certificate from elsewhere.
+	CA []byte
+}
+
+// Address returns the host with the port.
+func (e EPPEndpoint) Address() string { return net.JoinHostPort(e.Host, e.Port) }
+
+func (req *request) eppEndpoint() (endpoint EPPEndpoint) {
+	if req.server.cfg.EPPEndpoint != nil {
+		endpoint = req.server.cfg.EPPEndpoint()
+	}
+	endpoint.Host = cmp.Or(endpoint.Host, (&url.URL{Host: req.r.Host}).Hostname())
+	return endpoint
+}
+
+func downloadCA(req *request) error {
+	if _, err := req.pathRegistrar(); err != nil {
+		return err
+	}
+	ca := req.eppEndpoint().CA
+	if ca == nil {
+		return notFound("The certificate of the EPP service is not from the registry's own CA")
+	}
+	_, err := req.download("ca.crt", "application/x-pem-file").Write(ca)
+	return err
 }
 
 // registrarPlan is the plan of one update of a registrar; flags are those of "cadastre registrar

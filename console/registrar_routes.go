@@ -94,6 +94,7 @@ func registrarRoutes() []route {
 		{Path: one + "/messages/{number}", Access: queue, Page: registrarMessage, Post: acknowledgeMessage},
 		{Path: one + "/commands", Access: names, List: ofRegistrar(registrarRefusals)},
 		{Path: one + "/access", Access: names, Page: registrarAccess},
+		{Path: one + "/access/ca.crt", Access: names, Page: downloadCA},
 		{Path: one + "/access/certificate", Access: forTechnicians(registry.PolicyRole), Change: ofRegistrar(pinCertificate)},
 		{Path: one + "/access/unpin", Access: forTechnicians(registry.PolicyRole), Change: ofRegistrar(unpinCertificate)},
 		{Path: one + "/access/automation", Access: forTechnicians(registry.PolicyRole), Change: ofRegistrar(registrarAutomation)},

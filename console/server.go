@@ -63,6 +63,8 @@ type Caller struct {
 
 // Config holds the dependencies and settings of a Server.
 type Config struct {
+	// EPPEndpoint says where registrars connect. It may be nil.
+	EPPEndpoint func() EPPEndpoint
 	// EPPService is for the commands of registrars; Tests is nil on a node without test registries;
 	// PayIn says how registrars pay.
 	EPPService EPPService

@@ -50,6 +50,7 @@ type testView struct {
 	ID          registry.RegistrarID
 	Node, Line  string
 	Address     string
+	AccessPath  string
 	Past, Names table
 	MayStart    bool
 	// Elsewhere is this page on the node that has the test registries.
@@ -97,6 +98,7 @@ func testRegistryPage(req *request) error {
 		h.Subtitle = "The clock stands still until you move it. You have " + formatAmount(money.Of(t.BalanceMinor), t.Currency) + " of play money."
 		page.Address = net.JoinHostPort((&url.URL{Host: req.r.Host}).Hostname(), strconv.Itoa(t.Port))
 		page.Line = commandLine("epp", "--addr", page.Address, "--id", string(req.Registrar), "--ca", "CA", "--cert", "CERT", "--key", "KEY", "poll")
+		page.AccessPath = pathTo("registrars", string(req.Registrar), "access")
 		page.Past, page.Names = testEvents(req.zone, t, req.Registrar), testNames(req.zone, t)
 	}
 	return req.render("test_registry.html", h, page)

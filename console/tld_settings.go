@@ -16,7 +16,7 @@ import (
 type policyPart struct {
 	Title    string
 	Settings []policySetting
-	// Changed and Unchanged divide Settings by whether they differ from the default policy.
+	// Unchanged are the Settings that are folded away, because they are as in the default policy.
 	Changed, Unchanged []policySetting
 }
 
@@ -146,13 +146,19 @@ func policyParts(tz timeZone, tld *registry.TLD) []policyPart {
 			}
 		}
 		parts[at].Title, parts[at].Settings = topics[at][0], append(parts[at].Settings, policySetting{e, tz})
-		if e.Value == defaults[n].Value {
+		if e.Value == defaults[n].Value && !isAlwaysShown(e.Key) {
 			parts[at].Unchanged = append(parts[at].Unchanged, policySetting{e, tz})
 		} else {
 			parts[at].Changed = append(parts[at].Changed, policySetting{e, tz})
 		}
 	}
 	return slices.DeleteFunc(parts, func(p policyPart) bool { return p.Title == "" })
+}
+
+// isAlwaysShown reports whether a setting decides what happens to a name and when, which staff need even at its default.
+func isAlwaysShown(key string) bool {
+	return strings.HasSuffix(key, "_grace_days") || strings.HasSuffix(key, "_period_years") ||
+		slices.Contains([]string{"auto_renew", "redemption_days", "pending_delete_days", "transfer_pending_days"}, key)
 }
 
 func (p *policyPart) fields() (fields []field) {

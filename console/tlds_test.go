@@ -43,7 +43,7 @@ func TestStoryPagesOfOperations(t *testing.T) {
 		name string
 		test func(*testing.T, *site)
 	}{
-		{"rights", testOperationRights}, {"policy", testPolicyPages}, {"new TLD", testNewTLD}, {"labels", testLabelPages}, {"launch", testLaunchPages},
+		{"first hour", testFirstHour}, {"rights", testOperationRights}, {"policy", testPolicyPages}, {"new TLD", testNewTLD}, {"labels", testLabelPages}, {"launch", testLaunchPages},
 		{"tokens", testTokenPages}, {"maintenance", testMaintenancePages}, {"keys", testKeyPages}, {"reports", testReportPages}, {"parking", testParkingPages},
 		{"second person", testRulesWait}, {"check", testCheckPage},
 	} {

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"crypto/x509"
+	"encoding/pem"
 	"net"
 
 	"cadastre/cluster"
@@ -36,11 +37,24 @@ func (n *node) openConsole() error {
 	}
 	_, certificatePort, _ := net.SplitHostPort(c.CertListen) // "" without one
 	n.console, err = console.New(console.Config{
-		EPPService: consoleEPPService{n}, Tests: tests, TestURL: c.TestURL, PayIn: c.PayIn, Rehearsals: &n.rehearsals,
+		EPPService: consoleEPPService{n}, EPPEndpoint: n.eppEndpoint, Tests: tests, TestURL: c.TestURL, PayIn: c.PayIn, Rehearsals: &n.rehearsals,
 		NodeID: n.cfg.NodeID, BaseURL: c.baseURL(), CertificatePort: certificatePort, OpenID: providers, State: n.store, Cluster: consoleCluster{n},
 		Logger: n.logger.With("service", "console"), Panics: n.panics, Ledger: &n.ledger, Texts: n.usableTexts(), Language: n.cfg.Portal.look().UsualLanguage(),
 	})
 	return err
+}
+
+func (n *node) eppEndpoint() console.EPPEndpoint {
+	endpoint := console.EPPEndpoint{Host: n.reloadedConfig().EPP.Host}
+	_, endpoint.Port, _ = net.SplitHostPort(n.cfg.EPP.Listen) // "" if the service is off
+	if n.cfg.EPP.TLSCert != "" {
+		return endpoint
+	}
+	trusted, _ := n.creds.Authorities()
+	for _, ca := range trusted {
+		endpoint.CA = append(endpoint.CA, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: ca.Raw})...)
+	}
+	return endpoint
 }
 
 // listenConsole takes the ports of the console that cannot be shared.

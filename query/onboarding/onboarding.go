@@ -56,9 +56,9 @@ func details(r *registry.Registrar) Item {
 		}
 	}
 	if len(missing) > 0 {
-		return Item{Details, "Details", false, "It still needs " + strings.Join(missing, ", ") + "."}
+		return Item{Details, "Details", false, "The registry's staff still have to enter " + strings.Join(missing, ", ") + "."}
 	}
-	return Item{Details, "Details", true, "Its TLDs, its addresses and its contact for abuse are set."}
+	return Item{Details, "Details", true, "The registrar's TLDs, addresses and contact for abuse are set."}
 }
 
 func deposit(tx *store.ReadTx, r *registry.Registrar) Item {
@@ -69,9 +69,9 @@ func deposit(tx *store.ReadTx, r *registry.Registrar) Item {
 		}
 	}
 	if len(amounts) == 0 {
-		return Item{Deposit, "Deposit", false, "It has neither money nor credit. Its payment reference is " + registry.PaymentReference(r.ID) + "."}
+		return Item{Deposit, "Deposit", false, "The account has neither money nor credit. The payment reference is " + registry.PaymentReference(r.ID) + "."}
 	}
-	return Item{Deposit, "Deposit", true, "It can spend " + strings.Join(amounts, " and ") + "."}
+	return Item{Deposit, "Deposit", true, "The registrar can spend " + strings.Join(amounts, " and ") + "."}
 }
 
 func certificate(r *registry.Registrar, now time.Time) Item {
@@ -86,7 +86,7 @@ func certificate(r *registry.Registrar, now time.Time) Item {
 	case len(r.CertificateSHA256) == 0:
 		item.Detail = "No certificate is pinned. It can be one from a public CA, a self-signed one, or one that the registry issues."
 	case valid == 0:
-		item.Detail = "Its pinned certificates have expired."
+		item.Detail = "The pinned certificates have expired."
 	case valid == 1:
 		item.IsDone, item.Detail = true, "One certificate is pinned for EPP."
 	default:

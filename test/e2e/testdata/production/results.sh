@@ -15,7 +15,7 @@ done
 (cd ~/.config/cadastre/operator && curl -sSf --cert admin.crt --key admin.key https://console.registry.test:8444/domains.json | grep bakker.example)
 [ "$(cadastre registrar list | tail -n +2 | cut -d ' ' -f 1 | xargs)" = 'bravo house' ]
 cadastre billing status | (! grep 'would lack')
-cadastre registrar show bravo | (! grep 'It still needs')
+cadastre registrar show bravo | (! grep 'still have to enter')
 cadastre epp check domain free.example --addr epp.registry.test:700 --ca ~/.config/cadastre/ca/ca.crt \
 	--cert bravo.crt --key bravo.key --id bravo --password-file bravo.password
 grep -l ops@registry.test relay/*.json
