@@ -90,7 +90,8 @@ func (f *ConnFlags) resolveCluster() (addresses []string, paths identity.Paths, 
 		return nil, paths, err
 	}
 	if addresses = addressList(addr); len(addresses) == 0 || ca == "" || cert == "" || key == "" {
-		return nil, paths, &UsageError{"give --dev DIR, or all of --addr, --ca, --cert and --key, or --context NAME"}
+		return nil, paths, &UsageError{"give --dev DIR, or all of --addr, --ca, --cert and --key, or --context NAME. " +
+			"If you have no registry yet, \"cadastre dev\" runs a trial and \"cadastre init\" begins a real one"}
 	}
 	return addresses, identity.Paths{CA: ca, Certificate: cert, Key: key}, nil
 }

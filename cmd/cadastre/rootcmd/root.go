@@ -88,8 +88,8 @@ Daily work:
   cadastre console login            open the web console
   cadastre search TEXT              find a name or a person
   cadastre domain show NAME         see a name; "domain why" says why it does not resolve
-  cadastre application list         see the applications that wait
-  cadastre invoice list             see the invoices
+  cadastre portal list              see the applications that wait
+  cadastre billing invoices         see the invoices
   cadastre tld set TLD KEY=VALUE    change a price or a rule`,
 		Example: `  cadastre dev --dir /tmp/cadastre   # try a whole cluster on this machine
   cadastre init                      # describe a real registry in one file`,
