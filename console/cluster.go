@@ -63,6 +63,8 @@ type clusterPage struct {
 	Unconfirmed, ToDo        []task
 	Nodes, Zones, Duties     table
 	NodeActions, DutyActions []link
+	// IsWell is set if ToDo has nothing but notes.
+	IsWell bool
 	// HasOwnClock is set if the registry's time is not that of the machines.
 	HasOwnClock bool
 	Plots       []hourPlot
@@ -92,7 +94,9 @@ func showCluster(req *request) error {
 	if err != nil {
 		return err
 	}
-	page.ToDo = slices.Concat(findingTasks(req, c.findings), waiting, c.keyTasks())
+	waiting = append(waiting, c.keyTasks()...)
+	page.ToDo = slices.Concat(findingTasks(req, c.findings), waiting)
+	page.IsWell = len(waiting) == 0 && !slices.ContainsFunc(c.findings, func(f health.Finding) bool { return f.Urgency != health.Note })
 	return req.render("cluster.html", head{Title: c.headline(c.findings, req.isReadOnly), Tab: "Cluster", Subtitle: c.summary(), Live: true}, page)
 }
 
