@@ -33,7 +33,7 @@ func bankRoutes() []route {
 			calls.AccessToSend(&fsmpb.BillingDecide{}), divideBankPayment).explained("The rest of it waits."),
 		handle("POST /v1/bank-payments/{number}/unassign", "unassignBankPayment", "Let a booked bank payment wait again",
 			calls.AccessToSend(&fsmpb.BillingDecide{}), unassignBankPayment).
-			explained("What the money has bought stays, so a payer whose balance is less than her share is left in debt."),
+			explained("What the money has bought stays, so a payer whose balance is less than their share is left in debt."),
 		handle("GET /v1/revenue", "getRevenue", "Show revenue by month, TLD and operation, and the renewal rate", staff, getRevenue),
 	}
 }
@@ -151,7 +151,7 @@ type dismissBankPaymentInput struct {
 
 type assignBankPaymentInput struct {
 	dismissBankPaymentInput
-	Registrar   string `json:"registrar" example:"registrar-a" doc:"Its id, or the reference of a direct customer's payment request, or one of her domain names."`
+	Registrar   string `json:"registrar" example:"registrar-a" doc:"Its id, or the reference of a direct customer's payment request, or one of their domain names."`
 	DiffersFrom uint64 `json:"differs_from,omitempty" doc:"The last of the ledger rows that look like this payment, if none of them is it."`
 }
 

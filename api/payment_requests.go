@@ -25,9 +25,9 @@ func paymentRequestRoutes() []route {
 			calls.AccessToSend(&fsmpb.BillingWaive{}), waiveShortfall),
 		handle("POST /v1/billing/release", "releaseUnpaidNames", "Let names leave redemption although the books are behind",
 			calls.AccessToSend(&fsmpb.BillingRelease{}), releaseUnpaidNames).explained("This cannot be undone."),
-		handle("GET /v1/customers/{number}", "getCustomer", "Show a direct customer with her contacts and her account", staff, getCustomer),
+		handle("GET /v1/customers/{number}", "getCustomer", "Show a direct customer with their contacts and account", staff, getCustomer),
 		handle("POST /v1/customers/{number}/join", "joinCustomer", "Make a direct customer a part of another", calls.AccessToSend(&fsmpb.CustomerJoin{}), joinCustomer).
-			explained("Her contacts, requests, invoices and money go to the other. This cannot be undone."),
+			explained("The customer's contacts, requests, invoices and money go to the other. This cannot be undone."),
 	}
 }
 
@@ -113,7 +113,7 @@ func repayRequest(c *call, in *requestPaymentInput) (*Outcome, error) { return i
 type waiveShortfallInput struct {
 	paymentRequestPath
 	Amount string `json:"amount" example:"0.50" doc:"What the request still asks for."`
-	Reason string `json:"reason" example:"Fee of her bank"`
+	Reason string `json:"reason" example:"Fee of the bank"`
 }
 
 func waiveShortfall(c *call, in *waiveShortfallInput) (*Outcome, error) {
@@ -142,7 +142,7 @@ func releaseUnpaidNames(c *call, in *releaseUnpaidNamesInput) (*Outcome, error) 
 }
 
 type customerPath struct {
-	Number uint64 `path:"number" example:"1" doc:"The number of the customer, which her payment requests have."`
+	Number uint64 `path:"number" example:"1" doc:"The number of the customer, which their payment requests have."`
 }
 
 func getCustomer(c *call, in *customerPath) (customer *invoice.Customer, err error) {
@@ -152,7 +152,7 @@ func getCustomer(c *call, in *customerPath) (customer *invoice.Customer, err err
 
 type joinCustomerInput struct {
 	customerPath
-	Into   uint64 `json:"into" example:"2" doc:"The number of the customer who she is."`
+	Into   uint64 `json:"into" example:"2" doc:"The number of the customer into whom this one is joined."`
 	Reason string `json:"reason,omitempty"`
 }
 

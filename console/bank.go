@@ -257,7 +257,7 @@ func assignPayments(req *request) (*change, error) {
 		Head: head{Title: "Assign payments", Subtitle: "A debit or a reversal is taken from the registrar's account.", Crumbs: paymentCrumbs()}, Back: paymentsPath,
 		Fields: []field{
 			{Name: "key", Kind: fieldHidden}, {Name: "to", Label: "Registrar", Kind: fieldSelect, Options: choices},
-			{Name: "request", Label: "Or a direct customer", Hint: "The reference that she should have quoted, or her domain name.", Mono: true},
+			{Name: "request", Label: "Or a direct customer", Hint: "The reference that they should have quoted, or their domain name.", Mono: true},
 			{Name: "differs", Label: "Possible duplicates", Kind: fieldTicks, Options: []option{{"yes", "I have checked that they are other payments"}}},
 		},
 		Plan: func() (*plan, error) {

@@ -60,17 +60,17 @@ func showCustomer(req *request) error {
 func (p *customerPage) load() (err error) {
 	id := registry.ContactID(p.value("contact"))
 	number, _ := strconv.ParseUint(p.value("number"), 10, 64) // no customer has the number 0
-	var hers visible.RequestFilter
+	var filter visible.RequestFilter
 	switch p.customer, err = p.v.Customer(number, id); {
 	case err == nil:
-		hers.Customer = p.customer.Number
+		filter.Customer = p.customer.Number
 	case id == "":
 		return err
 	default: // the contact has no number yet
 		p.customer = &invoice.Customer{Contacts: []string{string(id)}}
-		hers.Contact = id
+		filter.Contact = id
 	}
-	requests, err := p.v.PaymentRequests(hers)
+	requests, err := p.v.PaymentRequests(filter)
 	if err != nil {
 		return err
 	}
@@ -110,7 +110,7 @@ func (p *customerPage) headline() (head, error) {
 	h.Title = cmp.Or(who, h.Tab)
 	h.Subtitle = h.Tab + " " + p.owedText() + "."
 	if has := p.v.MoneyOfCustomer(c.Number); has != "" {
-		h.Subtitle += " She has " + has + ". Her requests take that into account."
+		h.Subtitle += " The customer has " + has + ". Payment requests take that into account."
 	}
 	return h, err
 }
@@ -160,7 +160,7 @@ func (p *customerPage) toDoSection() recordSection {
 				"Book a payment", withQuery(paymentRequestsPath+"/pay", "request", r.Reference, "amount", r.Due))
 		}
 		if r.IsPartlyPaid() {
-			add("She has paid a part of "+r.Reference+".",
+			add("The customer has paid a part of "+r.Reference+".",
 				"Waive the rest", withQuery(paymentRequestsPath+"/waive", "request", r.Reference, "preview", "1"))
 		}
 	}
@@ -170,7 +170,7 @@ func (p *customerPage) toDoSection() recordSection {
 		}
 	}
 	if len(p.mail) > 0 && p.mail[0].Problem() != "" {
-		add("The last mail has not reached her. Her names still expire, so reach her in another way.", "", "")
+		add("The last mail has not reached the customer. Their names still expire, so reach them in another way.", "", "")
 	}
 	into := fmt.Sprint(p.customer.Number)
 	if equal := len(p.customer.Equal); equal > 0 {
@@ -178,7 +178,7 @@ func (p *customerPage) toDoSection() recordSection {
 			"Compare and join", withQuery(joinEqualPath, "into", into))
 	}
 	for _, earlier := range p.customer.Earlier {
-		add(fmt.Sprintf("One of her contacts was customer %d before, who may be somebody else.", earlier),
+		add(fmt.Sprintf("One of these contacts was customer %d before, who may be somebody else.", earlier),
 			"Compare and join", withQuery(joinPath, "from", fmt.Sprint(earlier), "into", into, "preview", "1"))
 	}
 	return customerSection(t, "Nothing.")
@@ -200,7 +200,7 @@ func customerSection(t table, empty string) recordSection {
 
 func (p *customerPage) namesSection() (recordSection, error) {
 	t := table{Label: "Names and contacts", Columns: []column{
-		{Label: "Name"}, {Label: "Her contact"}, {Label: "Role"}, {Label: "Expires"}, {Label: "State"}, {Label: "Renewal"},
+		{Label: "Name"}, {Label: "Contact"}, {Label: "Role"}, {Label: "Expires"}, {Label: "State"}, {Label: "Renewal"},
 	}}
 	for _, id := range p.customer.Contacts {
 		names, err := p.v.CustomerNames(registry.ContactID(id), maxCustomerRows)
@@ -218,7 +218,7 @@ func (p *customerPage) namesSection() (recordSection, error) {
 			break
 		}
 	}
-	return customerSection(t, "She has no contact."), nil
+	return customerSection(t, "The customer has no contact."), nil
 }
 
 func (p *customerPage) nameRow(d *registry.Domain, contact cell) row {
@@ -249,7 +249,7 @@ func (p *recordPage) customerAttributes() []recordAttribute {
 	if open == nil {
 		return attrs
 	}
-	state := ", covered by her money."
+	state := ", covered by their money."
 	if open.State == invoice.RequestUnpaid {
 		state = fmt.Sprintf(", %s %s due by %s.", open.Due, open.Currency, longDay(open.PayBy))
 	}

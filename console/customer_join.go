@@ -32,7 +32,7 @@ func (req *request) joinForm(title string, plan func() (*plan, error), fields ..
 
 func joinCustomers(req *request) (*change, error) {
 	return req.joinForm("Join two customers", req.planJoin,
-		field{Name: "from", Label: "Customer", Hint: "Her number.", Required: true},
+		field{Name: "from", Label: "Customer", Hint: "The customer's number.", Required: true},
 		field{Name: "into", Label: "Is the same as customer", Required: true}), nil
 }
 

@@ -67,7 +67,7 @@ func TestStoryClerkLooksAfterACustomer(t *testing.T) {
 }
 
 func checkCorrection(t *testing.T, s *site) {
-	form := s.as(t, "support").get("/contacts/mill").follow("Correct her details").submit("Put on record", "reason", "a call")
+	form := s.as(t, "support").get("/contacts/mill").follow("Correct details").submit("Put on record", "reason", "a call")
 	preview := form.submit(showChanges, "intperson", "Jane Müller", "email", "new@mail.invalid")
 	preview.has("cakes (her-cakes.example)", "keep their rights: hoster", "rights of these contacts: husband")
 	for _, box := range elements(preview.find("section", "What will change"), "input") {
@@ -75,7 +75,7 @@ func checkCorrection(t *testing.T, s *site) {
 			t.Errorf("%s is ticked although this may be somebody else", attribute(box, "value"))
 		}
 	}
-	preview.submit("Change her details", "_tick", "cakes").has("Changed 2 of 4", "has locked her-locked.example")
+	preview.submit("Change the details", "_tick", "cakes").has("Changed 2 of 4", "has locked her-locked.example")
 	for _, id := range []string{"mill", "cakes"} {
 		holdsAll(t, s.run(t, "contact", "status", id), "Jane Müller", "new@mail.invalid")
 	}

@@ -13,8 +13,8 @@ import (
 // When staff change a contact, they correct the details of a customer, who may have several contacts.
 
 const (
-	correctionTitle    = "Correct her details"
-	correctionSubtitle = "She stays the same customer, with her money and invoices. " +
+	correctionTitle    = "Correct details"
+	correctionSubtitle = "The customer stays the same, with their money and invoices. " +
 		"If a name goes to somebody else, choose “" + newHolderTitle + "” on its page instead."
 	// maxCorrected bounds the contacts, and the names, that the preview of a correction looks at.
 	maxCorrected = maxOrderNames
@@ -88,10 +88,10 @@ func (c *correction) addOtherContacts() error {
 }
 
 func (c *correction) preview() *plan {
-	p := &plan{Button: "Change her details", Reason: routineReason, Rows: c.items[0].rows(true), Do: c.send}
+	p := &plan{Button: "Change the details", Reason: routineReason, Rows: c.items[0].rows(true), Do: c.send}
 	for _, i := range c.items[1:] {
 		r := i.rows(false)[0]
-		r.Subject = "Also her contact " + person.WithNames(c.tx, i.contact.ID)
+		r.Subject = "Also the contact " + person.WithNames(c.tx, i.contact.ID)
 		p.Rows = append(p.Rows, r)
 	}
 	for _, i := range possibleItems(c.items) {
@@ -104,7 +104,7 @@ func (c *correction) preview() *plan {
 		}
 	}
 	if others := c.contactsWithRights(); len(others) > 0 {
-		p.Notes = append(p.Notes, "These contacts of her names stay as they are, and keep their rights: "+
+		p.Notes = append(p.Notes, "These contacts of the customer's names stay as they are, and keep their rights: "+
 			strings.Join(others, "; ")+".")
 	}
 	c.addWarnings(p)
@@ -128,12 +128,12 @@ func (c *correction) addWarnings(p *plan) {
 		p.StartsUnticked = true
 		p.Warnings = append(p.Warnings, "Both the name and the e-mail address change. Somebody else would get this "+
 			"customer's names, money and invoices: for a buyer, cancel and choose “"+newHolderTitle+"”. "+
-			"If it is the same person, tick any other contacts of hers.")
+			"If it is the same person, tick their other contacts.")
 	}
 	rules := c.tx.ApprovalRules()
 	if (hasNewName || hasNewMailbox) && rules.Asks(registry.ApproveNames) && c.tx.ContactIsLinked(c.old.ID) {
 		p.Warnings = append(p.Warnings, "This takes a second person, for whom a correction cannot wait. Instead, choose “"+
-			newHolderTitle+"” for each of her names, enter her new details, and then join the two customers.")
+			newHolderTitle+"” for each of their names, enter the new details, and then join the two customers.")
 	}
 	if c.isPartial {
 		p.Warnings = append(p.Warnings, "Only "+formatCount(maxCorrected)+

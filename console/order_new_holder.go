@@ -14,7 +14,7 @@ const newHolderTitle = "Give to a new holder"
 func newHolderOrder() order {
 	return order{
 		kind: registry.KindDomain, verb: "give", title: newHolderTitle,
-		subtitle: "Enter who is to hold the name. She takes the place of the registrant and of all other contacts.",
+		subtitle: "Enter who is to hold the name. They take the place of the registrant and of all other contacts.",
 		action:   "Hand over", done: "Handed over", line: "update", isEdit: true, isDangerous: true,
 		fields: func(o *ordering, _ *orderItem) []field {
 			return append(o.newCustomerFields(), newContactIDField())
@@ -45,7 +45,7 @@ func composeNewHolder(o *ordering, i *orderItem) error {
 	i.changes = append(i.changes, o.newContact.changes...)
 	o.notes = append(o.notes, "The transfer code ends. The name servers stay as they are.")
 	if o.registrar.House {
-		o.notes = append(o.notes, "The former holder keeps her other names, her money and her invoices.")
+		o.notes = append(o.notes, "The former holder keeps their other names, money and invoices.")
 	}
 	return o.noteFormerCustomer(i.domain)
 }

@@ -29,7 +29,7 @@ func (o *ordering) saleFields() []field {
 		return nil
 	}
 	return []field{{Name: "payment", Label: "Payment", Kind: fieldSelect, Options: []option{
-		{"", "Ask the customer to pay; it is done when she has"}, {giftChoice, "A gift: do it now, without payment or invoice"},
+		{"", "Ask the customer to pay; it is done once they have paid"}, {giftChoice, "A gift: do it now, without payment or invoice"},
 	}}}
 }
 
@@ -81,7 +81,7 @@ func laterFields() []string {
 
 // planRequests makes as few requests as the holders and currencies allow.
 func (o *ordering) planRequests(items []*orderItem) *plan {
-	p := &plan{NoReason: true, Next: paymentRequestsPath, Notes: append(o.listNotes, "The customer is mailed a payment request. Once she has paid, this is done and she gets an invoice. If her credit covers it, that happens at once.")}
+	p := &plan{NoReason: true, Next: paymentRequestsPath, Notes: append(o.listNotes, "The customer is mailed a payment request. Once they have paid, this is done and they get an invoice. If their credit covers it, that happens at once.")}
 	var requests []*fsmpb.BillingRequest
 	filling := map[[2]string]*fsmpb.BillingRequest{}
 	for _, i := range items {
@@ -104,13 +104,13 @@ func (o *ordering) planRequests(items []*orderItem) *plan {
 		p.Rows, p.Lines = append(p.Rows, c.changes...), []string{commandLine(append([]string{"house", "create", "contact", c.name}, c.flags...)...)}
 	}
 	if !o.may(paymentRequestsPath + "/new") {
-		p.Notes = []string{"Asking for the payment needs the support role for all TLDs, since her account serves them all."}
+		p.Notes = []string{"Asking for the payment needs the support role for all TLDs, since the customer's account serves them all."}
 		return p
 	}
 	for _, r := range requests {
 		p.Lines = append(p.Lines, commandLine(slices.Concat([]string{"billing", "request", fmt.Sprint("--years=", o.years)}, flagEach("--registrant", strings.Fields(r.GetRegistrant())), r.GetNames())...))
 		p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_BillingRequest{BillingRequest: r}})
-		p.Button, p.Done = "Send "+counted(len(requests), "payment request", "payment requests"), "The customer is asked to pay what her credit does not cover."
+		p.Button, p.Done = "Send "+counted(len(requests), "payment request", "payment requests"), "The customer is asked to pay what their credit does not cover."
 	}
 	if p.Do = func() (*outcome, error) { return o.executeAll(p) }; o.newContact != nil {
 		p.Do = func() (*outcome, error) {

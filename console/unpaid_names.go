@@ -14,7 +14,7 @@ func waiveShortfall(req *request) (*change, error) {
 	return &change{
 		Head: head{
 			Title: "Waive a shortfall", Crumbs: requestCrumbs(),
-			Subtitle: "The customer gets her names for what she has paid, and the invoice has that price.",
+			Subtitle: "The customer gets the names for what they have paid, and the invoice has that price.",
 		},
 		Back:   paymentRequestsPath,
 		Fields: []field{{Name: "request", Label: "Payment request", Mono: true, Required: true}},
@@ -100,7 +100,7 @@ func (req *request) planUnpaidRelease() (*plan, error) {
 	}
 	command, err := invoice.Release(names)
 	p.Button = "Release " + counted(len(names), "name", "names")
-	p.Warnings = []string{"A holder whose payment turns up later has lost her name for good."}
+	p.Warnings = []string{"A holder whose payment turns up later has lost the name for good."}
 	p.Commands = []*fsmpb.Command{command}
 	p.Lines = []string{req.reasoned(append([]string{"billing", "release"}, names...)...)}
 	return p, err

@@ -23,7 +23,7 @@ type PaymentShare struct {
 	Customer uint64   `json:"customer,omitempty" doc:"The number of the request's customer."`
 	Balance  string   `json:"balance,omitempty" doc:"What the payer has now. Taking back more leaves a debt."`
 
-	Debt      string     `json:"debt,omitempty" doc:"The debt that taking it back leaves a direct customer. What she has paid for other names does not lower it."`
+	Debt      string     `json:"debt,omitempty" doc:"The debt that taking it back leaves a direct customer. What they have paid for other names does not lower it."`
 	Purchases []Purchase `json:"purchases,omitempty" doc:"The invoices that a direct customer has got since. A credit note for one cancels such a debt."`
 }
 

@@ -18,18 +18,18 @@ const maxCustomerItems = 200
 type Customer struct {
 	Number    uint64             `json:"number"`
 	Contacts  []string           `json:"contacts"`
-	Earlier   []uint64           `json:"earlier_customers" doc:"Those to whom her contacts belonged before. Join one with her if it is the same person."`
+	Earlier   []uint64           `json:"earlier_customers" doc:"The customers to whom these contacts belonged before. Join two if they are the same person."`
 	Equal     []uint64           `json:"equal_customers,omitempty" doc:"Those with the same person, organisation and confirmed e-mail address."`
-	Accounts  []CustomerAccount  `json:"accounts" doc:"One for each currency in which she has or owes money."`
-	Debts     []CustomerDebt     `json:"debts,omitempty" doc:"What was bought with payments that staff had assigned to her and have taken back. Her accounts do not include it."`
-	Movements []CustomerMovement `json:"movements" doc:"The newest 200 rows of her accounts, the newest first."`
+	Accounts  []CustomerAccount  `json:"accounts" doc:"One for each currency in which the customer has or owes money."`
+	Debts     []CustomerDebt     `json:"debts,omitempty" doc:"What was bought with payments that staff had assigned to the customer and have taken back. The accounts do not include it."`
+	Movements []CustomerMovement `json:"movements" doc:"The newest 200 rows of the accounts, the newest first."`
 }
 
 // CustomerAccount is what a customer has in one currency.
 type CustomerAccount struct {
 	Currency string `json:"currency"`
-	Credit   string `json:"credit" doc:"What she can spend. It is negative if she owes money."`
-	Refund   string `json:"refund" doc:"What is to be paid back to her, and buys nothing."`
+	Credit   string `json:"credit" doc:"What the customer can spend. It is negative if they owe money."`
+	Refund   string `json:"refund" doc:"What is to be paid back to the customer, and buys nothing."`
 	Request  string `json:"payment_request" doc:"The request that shows it, and on which to record a repayment."`
 }
 
@@ -45,7 +45,7 @@ type CustomerMovement struct {
 	Row      uint64 `json:"row"`
 	Day      string `json:"day"`
 	Kind     string `json:"kind" enum:"payment,sale,refund,move" doc:"A refund sets money aside to be paid back. A move comes from an upgrade, a joining or a cancelled debt."`
-	Amount   string `json:"amount" doc:"What it added to her money, with tax."`
+	Amount   string `json:"amount" doc:"What it added to the customer's money, with tax."`
 	Currency string `json:"currency"`
 	Request  string `json:"payment_request"`
 }

@@ -184,7 +184,7 @@ func customerWarnings(tx *store.ReadTx) (all []string) {
 	}
 	if len(numbers) > 0 {
 		all = append(all, "These customers have money and no contact: "+strings.Join(numbers, ", ")+
-			". Pay it back, or join each with the customer who she is; see: cadastre billing customer NUMBER")
+			". Pay it back, or join each with the right customer; see: cadastre billing customer NUMBER")
 	}
 	return append(all, noHolderWarnings(tx)...)
 }

@@ -32,7 +32,7 @@ type PaymentRequest struct {
 	PayBy       string           `json:"pay_by,omitempty" doc:"The next day on which a name expires or is lost, or the request lapses."`
 	Currency    string           `json:"currency"`
 	Due         string           `json:"due" doc:"What is still to be paid, with tax and less the customer's credit."`
-	Balance     string           `json:"balance" doc:"The customer's money that has bought nothing, shown with her request that was paid last. It is negative if a payment was taken back after its sale."`
+	Balance     string           `json:"balance" doc:"The customer's money that has bought nothing, shown with their request that was paid last. It is negative if a payment was taken back after its sale."`
 	Items       []RequestItem    `json:"items"`
 	Payments    []RequestPayment `json:"payments"`
 	Invoices    []Invoice        `json:"invoices"`

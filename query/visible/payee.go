@@ -63,7 +63,7 @@ func (v *View) payeeOfName(d *registry.Domain) (string, error) {
 			return "", err
 		}
 	}
-	asked := "She has not been asked to pay for it."
+	asked := "The customer has not been asked to pay for it."
 	open := house.RequestPaidByName(v.tx, d)
 	if open != nil {
 		described := invoice.RequestOf(v.tx, open)

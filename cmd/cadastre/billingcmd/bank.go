@@ -156,8 +156,8 @@ func newAssignCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Short: "Book a waiting bank payment to a registrar",
 		Long: `Books the whole payment to the registrar's account in its currency. A debit or a reversal is taken from the account.
 A payment that was dismissed can still be assigned. One that may be booked already, by hand or from another file, is refused.
-For a direct customer, give the reference of her payment request, or one of her domain names, as ID. If the payment
-also quotes other customers, use "billing divide". --dry-run shows who she is and what she was asked for, which is recorded
+For a direct customer, give the reference of their payment request, or one of their domain names, as ID. If the payment
+also quotes other customers, use "billing divide". --dry-run shows who the customer is and what they were asked for, which is recorded
 as a look at personal data.`,
 		Example: "  cadastre billing assign 17 acme --reason 'Confirmed by phone'",
 		Args:    cobra.ExactArgs(2),

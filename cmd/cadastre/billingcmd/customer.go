@@ -19,8 +19,8 @@ func newCustomerCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	request := &clusterpb.BillingRequest{What: invoice.WhatCustomer}
 	cmd := &cobra.Command{
 		Use:     "customer [NUMBER]",
-		Short:   "Show a direct customer with her contacts and her account",
-		Long:    "Shows what a customer has and owes, and the newest movements of her money. Give her number, or one of her contacts.",
+		Short:   "Show a direct customer with their contacts and account",
+		Long:    "Shows what a customer has and owes, and the newest movements of their money. Give their number, or one of their contacts.",
 		Example: "  cadastre billing customer 17\n  cadastre billing customer --contact mueller-1",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -51,13 +51,13 @@ func customerText(c *invoice.Customer) string {
 			"To compare them, run: cadastre billing join %[1]d %d --dry-run\n", equal, c.Number)
 	}
 	for _, account := range c.Accounts {
-		text += fmt.Sprintf("She has %s %s to spend, and %s to be paid back.\n", account.Credit, account.Currency, account.Refund)
+		text += fmt.Sprintf("The customer has %s %s to spend, and %s to be paid back.\n", account.Credit, account.Currency, account.Refund)
 	}
 	for _, debt := range c.Debts {
-		text += fmt.Sprintf("She owes %s %s for %s, whose payment was not hers.\n", debt.Amount, debt.Currency, debt.Request)
+		text += fmt.Sprintf("The customer owes %s %s for %s, whose payment was somebody else's.\n", debt.Amount, debt.Currency, debt.Request)
 	}
 	if len(c.Movements) == 0 {
-		return text + "She has paid nothing yet."
+		return text + "The customer has paid nothing yet."
 	}
 	rows := [][]string{{"ROW", "DAY", "WHAT", "AMOUNT", "REQUEST"}}
 	for _, m := range c.Movements {

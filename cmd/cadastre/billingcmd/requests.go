@@ -129,7 +129,7 @@ func newPayCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Use:   "pay REFERENCE",
 		Short: "Book a direct customer's payment by hand",
 		Long: `Books money to the account of a request's customer. Once that covers the request's names, they are registered, renewed or
-restored, and she gets an invoice. A payment that may be booked already, or whose customer is unclear, waits: see "billing payments".`,
+restored, and the customer gets an invoice. A payment that may be booked already, or whose customer is unclear, waits: see "billing payments".`,
 		Example: "  cadastre billing pay RF112762441082704374 --amount 24.20 --reference CASH-17",
 	})
 }

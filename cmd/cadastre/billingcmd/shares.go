@@ -92,7 +92,7 @@ func newDivideCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Short: "Book a waiting bank payment to several payers",
 		Long: `Books each amount to the reference of a payment request, a direct customer's domain name, or a registrar.
 Each share keeps the bank's day, and the rest of the payment waits. Give the shares of a debit without a minus sign.
---dry-run shows who each customer is and what she was asked for, which is recorded as a look at personal data.`,
+--dry-run shows who each customer is and what they were asked for, which is recorded as a look at personal data.`,
 		Example: "  cadastre billing divide 17 bakery.example=24.20 florist.example=12.10 --reason 'List of the agency'",
 		Args:    cobra.MinimumNArgs(2),
 	}

@@ -15,9 +15,9 @@ func newWaiveCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "waive REFERENCE",
 		Short: "Let a direct customer off the rest of a payment request",
-		Long: `Sells the names of a request for what its customer has paid, as when her bank has taken a fee.
+		Long: `Sells the names of a request for what its customer has paid, as when their bank has taken a fee.
 The invoice has the lower price. The amount must be what the request still asks for.`,
-		Example: "  cadastre billing waive RF112762441082704374 --amount 0.50 --reason 'Fee of her bank'",
+		Example: "  cadastre billing waive RF112762441082704374 --amount 0.50 --reason 'Fee of the bank'",
 		Args:    cobra.ExactArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
