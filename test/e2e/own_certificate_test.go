@@ -42,7 +42,7 @@ func TestStoryOwnCertificateExpires(t *testing.T) {
 	// Certificates count whole seconds, so one that lasts a nanosecond has expired when it is used.
 	node := c.Node("n1")
 	requireLines(t, "status", runAs(identity.KindOperator, "ann", 48*time.Hour, "status", "--addr", node.Admin),
-		"critical ann: your certificate expires within 2 days cadastre ca operator ann")
+		"warning ann: your certificate expires within 2 days cadastre ca operator ann")
 	requireLines(t, "status", runAs(identity.KindOperator, "ann", time.Nanosecond, "status", "--addr", node.Admin),
 		"cadastre: your certificate expired on", "cadastre ca operator ann")
 	requireLines(t, "epp", runAs(identity.KindRegistrar, "registrar-a", time.Nanosecond, "epp", "check", "domain", "a.example",
@@ -50,7 +50,7 @@ func TestStoryOwnCertificateExpires(t *testing.T) {
 		"your certificate expired on", "ask the registry for a new one")
 	requireLines(t, "status", runAs(identity.KindRegistrar, "registrar-a", 99*24*time.Hour, "status", "--addr", node.Admin),
 		"your certificate is that of the registrar registrar-a, but this command needs a staff certificate")
-	requireLines(t, "status of another operator", c.CLI("status").Stdout, "critical ann: the certificate of this operator expires within 2 days")
+	requireLines(t, "status of another operator", c.CLI("status").Stdout, "warning ann: the certificate of this operator expires within 2 days")
 	eppArgs := []string{"epp", "check", "domain", "a.example", "--addr", node.EPP, "--id", "registrar-a", "--password-file", clitest.TempFile(t, "password", "not-reached")}
 	requireLines(t, "epp", runAs(identity.KindOperator, "bob", 99*24*time.Hour, eppArgs...), "is that of the operator bob, but EPP needs a registrar's certificate")
 	c.CLI("operator", "revoke", "ann", "--reason", "left")
