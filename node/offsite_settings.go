@@ -27,6 +27,12 @@ var unsentFiles = []string{
 	"data_dir", "tls", "gossip", "keys", "backup.folder", "escrow.dir", "mail.dir", "dns.dnstap_socket",
 }
 
+// KeepsFilesOf reports whether the files that a key names stay out of the backups.
+func KeepsFilesOf(key string) bool {
+	table, _, _ := strings.Cut(key, ".")
+	return slices.Contains(unsentFiles, key) || slices.Contains(unsentFiles, table)
+}
+
 // settingsReader reads a node's configuration, with the files that it names, for its backups.
 type settingsReader struct {
 	file string
@@ -56,8 +62,7 @@ func (r *settingsReader) read() offsite.Settings {
 	r.last = offsite.Settings{TOML: text, Files: map[string][]byte{}, Applied: r.readApplied()}
 	room := int64(maxSettingsBytes)
 	eachText(reflect.ValueOf(cfg).Elem(), "", func(key string, tag reflect.StructTag, name *string) {
-		table, _, _ := strings.Cut(key, ".")
-		if tag.Get("is") != "file" || *name == "" || slices.Contains(unsentFiles, key) || slices.Contains(unsentFiles, table) {
+		if tag.Get("is") != "file" || *name == "" || KeepsFilesOf(key) {
 			return
 		}
 		if err := r.add(cfg, filepath.Clean(*name), &room); err != nil {

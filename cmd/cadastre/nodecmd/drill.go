@@ -72,7 +72,7 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 // drillSettings builds and checks the files with which the nodes would come back.
 func drillSettings(a *cli.App, tempDir string, file *offsite.RecoveryFile, found *offsite.Found) error {
 	const advice = "Correct that in " + registryFileName + " or on the node, and apply the files of \"cadastre setup -f\" to all nodes"
-	recovered, err := tryRecoveredFile(tempDir, file, found, "")
+	recovered, err := tryRecoveredFile(tempDir, file, found, recoveryTarget{})
 	if recovered != nil {
 		recovered.print(a)
 		recovered.printVoters(a)

@@ -71,8 +71,8 @@ func (r *recoveredFile) takeAgreedSettings() {
 			r.settings["node."+key] = value
 		}
 	}
-	for _, value := range r.settings.Table("node") {
-		_, names := withAttachmentNames(value, newest.files)
+	for key, value := range r.settings.Table("node") {
+		_, names := withAttachmentNames(key, value, newest.files)
 		for _, name := range names {
 			r.attachments[attachmentName(name)] = newest.files[name]
 		}

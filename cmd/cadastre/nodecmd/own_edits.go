@@ -12,6 +12,7 @@ import (
 
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/internal/tomlfile"
+	"cadastre/node"
 )
 
 // ownEdits take what was edited on a node by hand to the machine that replaces it. They stay out of
@@ -21,24 +22,53 @@ type ownEdits struct {
 	Settings string            `json:"settings"`
 	Removed  []string          `json:"removed,omitempty"`
 	Files    map[string][]byte `json:"files,omitempty"`
+	// Hosts are the names that the node's certificate needs with the edits.
+	Hosts []string `json:"hosts,omitempty"`
 }
 
-// addEdits gives a node's file the edits with which the node comes back.
+// addEdits gives a node's file the edits with which the node comes back. A later file for a node that has
+// not joined yet takes them over from the file that it replaces.
 func (w *workstation) addEdits(f *nodeFile) (err error) {
 	at := slices.IndexFunc(w.voters, func(v *formerVoter) bool { return v.id == f.Node })
-	if at < 0 {
-		return nil
+	if at >= 0 {
+		f.Edits, err = w.voters[at].ownEdits()
+	} else if f.Token != "" && !f.IsRecovery {
+		f.Edits = w.editsInEarlierFile(f)
 	}
-	voter := w.voters[at]
-	f.Hosts = slices.Compact(slices.Sorted(slices.Values(slices.Concat(f.Hosts, voter.hosts))))
-	f.Edits = &ownEdits{Files: voter.ownFiles}
-	for _, key := range voter.edits.Keys() {
-		if voter.edits[key] == nil {
-			f.Edits.Removed = append(f.Edits.Removed, key)
+	if f.Edits != nil {
+		f.Hosts = slices.Compact(slices.Sorted(slices.Values(slices.Concat(f.Hosts, f.Edits.Hosts))))
+	}
+	return err
+}
+
+func (v *formerVoter) ownEdits() (edits *ownEdits, err error) {
+	if len(v.edits)+len(v.ownFiles) == 0 {
+		return nil, nil
+	}
+	edits = &ownEdits{Files: v.ownFiles, Hosts: v.hosts}
+	for _, key := range v.edits.Keys() {
+		if v.edits[key] == nil {
+			edits.Removed = append(edits.Removed, key)
 		}
 	}
-	f.Edits.Settings, err = applyEdits(nil, voter.edits).TOML()
-	return err
+	edits.Settings, err = applyEdits(nil, v.edits).TOML()
+	return edits, err
+}
+
+func (w *workstation) editsInEarlierFile(f *nodeFile) *ownEdits {
+	earlier, err := readNodeFile(w.app, f.Node+nodeFileSuffix)
+	if err != nil || earlier.ClusterID != f.ClusterID || earlier.Edits == nil {
+		return nil
+	}
+	w.app.Printf("%s%s keeps the edits that the restore has given it.\n", f.Node, nodeFileSuffix)
+	return earlier.Edits
+}
+
+// warnIfUnfit says what keeps a restored node from starting on this machine.
+func (s *setup) warnIfUnfit(cfg *node.Config) {
+	for _, problem := range node.CheckSettings(cfg).Errors {
+		s.app.Printf("Warning: the node does not start until you correct this in %s: %s.\n", s.path(setupConfigFile), cli.Printable(problem))
+	}
 }
 
 // applyEdits returns a copy of the settings with the edits, where nil removes a key.

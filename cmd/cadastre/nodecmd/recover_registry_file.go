@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,6 +21,7 @@ import (
 	"cadastre/internal/tempdir"
 	"cadastre/internal/textfile"
 	"cadastre/internal/tomlfile"
+	"cadastre/node"
 )
 
 const (
@@ -33,7 +35,8 @@ const (
 
 // recoveredFile is the registry's file with which a registry comes back.
 type recoveredFile struct {
-	dir string
+	dir    string
+	target recoveryTarget
 	// text and before are the file as it was found, and origin says where. isLocal is set if that was in dir.
 	text, origin string
 	before       tomlfile.Settings
@@ -47,10 +50,18 @@ type recoveredFile struct {
 	notes  []string
 }
 
+// recoveryTarget says on which machines a registry is to run.
+type recoveryTarget struct {
+	// nodes is the value of --nodes.
+	nodes string
+	// workstationOnly is set if the nodes still run.
+	workstationOnly bool
+}
+
 // recoverRegistryFile plans the files of a restore in dir. A registry's file that is there already wins
-// over the copies. found may be nil, and nodes is the value of --nodes.
-func recoverRegistryFile(dir string, file *offsite.RecoveryFile, found *offsite.Found, nodes string) (*recoveredFile, error) {
-	r := &recoveredFile{dir: dir, text: file.Registry, origin: "in the recovery file", attachments: map[string][]byte{}}
+// over the copies. found may be nil.
+func recoverRegistryFile(dir string, file *offsite.RecoveryFile, found *offsite.Found, target recoveryTarget) (*recoveredFile, error) {
+	r := &recoveredFile{dir: dir, target: target, text: file.Registry, origin: "in the recovery file", attachments: map[string][]byte{}}
 	maps.Copy(r.attachments, file.Attachments)
 	if err := r.takeCopies(found); err != nil {
 		return nil, err
@@ -58,10 +69,9 @@ func recoverRegistryFile(dir string, file *offsite.RecoveryFile, found *offsite.
 	if err := r.takeLocal(); err != nil {
 		return nil, err
 	}
-	if nodes != "" {
-		if err := registryfile.MoveNodes(r.settings, nodes); err != nil {
-			return nil, &cli.UsageError{Reason: "--nodes: " + err.Error()}
-		}
+	r.refuseHiddenFiles(file.Attachments)
+	if err := r.moveNodes(); err != nil {
+		return nil, &cli.UsageError{Reason: "--nodes: " + err.Error()}
 	}
 	for _, voter := range r.voters {
 		r.planEdits(voter)
@@ -73,13 +83,13 @@ func recoverRegistryFile(dir string, file *offsite.RecoveryFile, found *offsite.
 }
 
 // tryRecoveredFile writes and checks the files of a restore in a temporary directory below tempDir.
-func tryRecoveredFile(tempDir string, file *offsite.RecoveryFile, found *offsite.Found, nodes string) (r *recoveredFile, err error) {
+func tryRecoveredFile(tempDir string, file *offsite.RecoveryFile, found *offsite.Found, target recoveryTarget) (r *recoveredFile, err error) {
 	dir, remove, err := tempdir.Make(tempDir, "cadastre-verify-")
 	if err != nil {
 		return nil, fmt.Errorf("make a temporary directory: %w", err)
 	}
 	defer func() { err = errors.Join(err, remove()) }()
-	r, err = recoverRegistryFile(dir, file, found, nodes)
+	r, err = recoverRegistryFile(dir, file, found, target)
 	if err != nil {
 		return nil, err
 	}
@@ -151,9 +161,12 @@ func (r *recoveredFile) takeAppliedFiles(applied *offsite.Applied) {
 
 // takeAbsoluteFiles makes attachments of the files that the old machines had, since new ones lack them.
 func (r *recoveredFile) takeAbsoluteFiles() {
+	if r.target.workstationOnly {
+		return
+	}
 	for _, voter := range r.voters {
 		for key, value := range r.settings.Table("node") {
-			renamed, names := withAttachmentNames(value, voter.files)
+			renamed, names := withAttachmentNames(key, value, voter.files)
 			r.settings["node."+key] = renamed
 			for _, name := range names {
 				if filepath.IsAbs(name) {
@@ -180,6 +193,7 @@ func (r *recoveredFile) takeLocal() error {
 		return fmt.Errorf("%s: %w", registryFileName, err)
 	}
 	r.settings = maps.Clone(r.before)
+	r.takeAbsoluteFiles()
 	for _, key := range r.copied.With(r.settings).Keys() {
 		if (key == "epp_host" || strings.HasPrefix(key, "node.")) && r.overrides(key) {
 			r.notes = append(r.notes, fmt.Sprintf("the registry had %s, which this file changes", settingText(key, r.copied[key])))
@@ -188,9 +202,49 @@ func (r *recoveredFile) takeLocal() error {
 	return nil
 }
 
+// refuseHiddenFiles keeps a node from planting something like .ssh/config on the workstation.
+func (r *recoveredFile) refuseHiddenFiles(ofRecoveryFile map[string][]byte) {
+	for _, name := range slices.Sorted(maps.Keys(r.attachments)) {
+		_, isKnown := ofRecoveryFile[name]
+		if !isKnown && !isWithin(name, absoluteFilesDir) && strings.Contains("/"+name, "/.") {
+			delete(r.attachments, name)
+			r.notes = append(r.notes, "the file "+name+" is not written, since a node may not choose a name that begins with a dot")
+		}
+	}
+}
+
+// moveNodes applies --nodes, and takes the addresses that the nodes lose out of [node].
+func (r *recoveredFile) moveNodes() error {
+	if r.target.nodes == "" {
+		return nil
+	}
+	before := registryfile.AddressesIn(r.settings)
+	if err := registryfile.MoveNodes(r.settings, r.target.nodes); err != nil {
+		return err
+	}
+	after := registryfile.AddressesIn(r.settings)
+	isGone := func(address netip.Addr) bool {
+		return slices.Contains(before, address) && !slices.Contains(after, address)
+	}
+	for key, value := range r.settings.Table("node") {
+		kept, dropped := withoutAddresses(key, value, isGone)
+		if dropped != "" {
+			r.settings = applyEdits(r.settings, tomlfile.Settings{"node." + key: kept})
+			r.copied = applyEdits(r.copied, tomlfile.Settings{"node." + key: kept})
+		}
+	}
+	return nil
+}
+
 // overrides reports whether the local file has another value for a key than the registry had.
 func (r *recoveredFile) overrides(key string) bool {
 	return settingText(key, r.settings[key]) != settingText(key, r.copied[key])
+}
+
+// overridesFile reports whether the directory has an attachment with other content than the registry had.
+func (r *recoveredFile) overridesFile(name string) bool {
+	local, err := os.ReadFile(r.path(name))
+	return err == nil && !slices.Equal(local, r.attachments[name])
 }
 
 // settingText takes nil for a key that is not set.
@@ -210,9 +264,12 @@ func attachmentName(path string) string {
 
 // withAttachmentNames returns a copy of a value in which the absolute paths of the files, and of their
 // directories, are replaced. It also returns the files that the value names.
-func withAttachmentNames(value any, files map[string][]byte) (renamed any, names []string) {
+func withAttachmentNames(key string, value any, files map[string][]byte) (renamed any, names []string) {
+	if node.KeepsFilesOf(key) {
+		return value, nil
+	}
 	rename := func(inner any) any {
-		inner, found := withAttachmentNames(inner, files)
+		inner, found := withAttachmentNames(key, inner, files)
 		names = append(names, found...)
 		return inner
 	}
@@ -225,8 +282,8 @@ func withAttachmentNames(value any, files map[string][]byte) (renamed any, names
 		return list, names
 	case map[string]any:
 		table := map[string]any{}
-		for key := range value {
-			table[key] = rename(value[key])
+		for inner := range value {
+			table[inner] = rename(value[inner])
 		}
 		return table, names
 	case string:
@@ -295,6 +352,11 @@ func (r *recoveredFile) print(a *cli.App) {
 	}
 	for _, name := range r.missingAttachments() {
 		a.Printf("  with the file %s\n", cli.Printable(name))
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.attachments)) {
+		if r.overridesFile(name) {
+			a.Printf("  Warning: %s here is used, although the registry had another\n", cli.Printable(name))
+		}
 	}
 	nodes := r.settings.Table("nodes")
 	for _, id := range nodes.Keys() {

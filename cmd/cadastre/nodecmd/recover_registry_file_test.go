@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -102,16 +103,20 @@ epp.listen = '192.0.2.2:700'
 dns.tsig = [{ name = 'k', secret_file = '/etc/tsig' }]
 dns.secondary = [{ name = 'public', address = '198.51.100.1:53', source = '192.0.2.2' }]`)
 	maps.Copy(feeding.Files, map[string][]byte{"/etc/tsig": []byte("secret"), ".ssh/config": nil, "../up": nil})
+	feeding.Applied.Files[".ssh/config"] = contentHash(nil)
 	file, found := copiesOf(behind, feeding)
 	dir := t.TempDir()
-	r, err := recoverRegistryFile(dir, file, found, "")
+	r, err := recoverRegistryFile(dir, file, found, recoveryTarget{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	const ofN1 = `Node n1 comes back with its own edits:
   site = 'Vaduz'
-Warning: these edits of node n1 do not come back:
+Warning: these settings of node n1 do not come back:
   backup.destination = '/elsewhere', since a restore decides this
+  epp_host = 'old.test', since a newer registry.toml was applied to another node
+  no backup.retain, since a newer registry.toml was applied to another node
+  no webhooks.key_file, since a newer registry.toml was applied to another node
 `
 	const inPlace = ofN1 + `Node n2 comes back with its own edits:
   dns.secondary = [{address = '198.51.100.1:53', name = 'public', source = '192.0.2.2'}]
@@ -131,7 +136,7 @@ Warning: these edits of node n1 do not come back:
 	}
 
 	// A second run finds that file, as when the machines took more than an hour.
-	r, err = recoverRegistryFile(dir, file, found, "")
+	r, err = recoverRegistryFile(dir, file, found, recoveryTarget{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -140,13 +145,13 @@ Warning: these edits of node n1 do not come back:
 	if err := os.WriteFile(filepath.Join(dir, registryFileName), []byte(lastAppliedText+"dns.tsig = []\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	r, err = recoverRegistryFile(dir, file, found, "192.0.2.1 192.0.2.8")
+	r, err = recoverRegistryFile(dir, file, found, recoveryTarget{nodes: "192.0.2.1 192.0.2.8"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	requireVoters(t, r, ofN1+`Node n2 comes back with its own edits:
   dns.secondary = [{address = '198.51.100.1:53', name = 'public'}]
-Warning: these edits of node n2 do not come back:
+Warning: these settings of node n2 do not come back:
   source = '192.0.2.2' of the secondary public, since it has an address of the old machine
   dns.tsig = [{name = 'k', secret_file = '/etc/tsig'}], since registry.toml here changes this
   epp.listen = '192.0.2.2:700', since it has an address of the old machine
@@ -157,7 +162,7 @@ func TestAnEditedFileStaysWithItsVoter(t *testing.T) {
 	edited := sentBy(t, "n1", lastAppliedText, 2, "")
 	edited.Files["hook.key"] = []byte("own")
 	file, found := copiesOf(edited, sentBy(t, "n2", lastAppliedText, 2, "site = 'Vaduz'"))
-	r, err := recoverRegistryFile(t.TempDir(), file, found, "192.0.2.1")
+	r, err := recoverRegistryFile(t.TempDir(), file, found, recoveryTarget{nodes: "192.0.2.1"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -166,9 +171,64 @@ func TestAnEditedFileStaysWithItsVoter(t *testing.T) {
 	}
 	requireVoters(t, r, `Node n1 comes back with its own edits:
   the file hook.key
-Warning: these edits of node n2 do not come back:
+Warning: these settings of node n2 do not come back:
   site = 'Vaduz', since the node is not restored
 `)
+}
+
+func TestSharedSettingsLoseWhatTheOldMachinesHad(t *testing.T) {
+	const shared = firstDay + `epp.listen = '192.0.2.1:700'
+backup.folder = '/srv'
+webhooks.ca_file = '/srv/.certs/ca.pem'
+mail.template_dir = 'templates'
+`
+	sent := sentBy(t, "n1", shared, 1, "")
+	sent.Files = map[string][]byte{"/srv/.certs/ca.pem": []byte("ca"), "templates/en/added.txt": []byte("own")}
+	file, found := copiesOf(sent)
+	for _, isKept := range []bool{false, true} {
+		dir := t.TempDir()
+		if isKept {
+			if err := os.WriteFile(filepath.Join(dir, registryFileName), []byte(shared), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		r, err := recoverRegistryFile(dir, file, found, recoveryTarget{nodes: "192.0.2.7 192.0.2.2"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := []string{"node.epp.listen is left out", "node.webhooks.ca_file = 'node-files/srv/.certs/ca.pem'", "nodes.n1 = ['192.0.2.7']"}
+		if diff := cmp.Diff(want, slices.Concat(r.notes, r.changes())); diff != "" {
+			t.Error(diff)
+		}
+		if diff := cmp.Diff([]string{"node-files/srv/.certs/ca.pem"}, r.missingAttachments()); diff != "" {
+			t.Error(diff)
+		}
+		requireVoters(t, r, "Node n1 comes back with its own edits:\n  the file templates/en/added.txt\n")
+	}
+	r, err := recoverRegistryFile(t.TempDir(), file, found, recoveryTarget{workstationOnly: true})
+	if err != nil || len(r.changes()) > 0 {
+		t.Errorf("beside running nodes, the file is changed: %v", err)
+	}
+}
+
+func TestANewFileKeepsTheEditsOfANodeThatHasNotJoined(t *testing.T) {
+	t.Chdir(t.TempDir())
+	earlier := &nodeFile{
+		ClusterID: "c", Node: "n3", Address: netip.MustParseAddr("192.0.2.3"), Edits: &ownEdits{Settings: "site = 'Vaduz'", Hosts: []string{"own.test"}},
+	}
+	if err := earlier.write(); err != nil {
+		t.Fatal(err)
+	}
+	w := &workstation{app: &cli.App{Stderr: io.Discard}}
+	for _, f := range []*nodeFile{{ClusterID: "c", Token: "t"}, {ClusterID: "other", Token: "t"}, {ClusterID: "c"}} {
+		f.Node = "n3"
+		if err := w.addEdits(f); err != nil {
+			t.Fatal(err)
+		}
+		if isKept := f.Edits != nil && slices.Contains(f.Hosts, "own.test"); isKept != (f.ClusterID == "c" && f.Token != "") {
+			t.Errorf("%+v", f)
+		}
+	}
 }
 
 func TestCopiesOfLevel9GiveTheFileWhatTheVotersAgreeOn(t *testing.T) {
@@ -180,7 +240,7 @@ func TestCopiesOfLevel9GiveTheFileWhatTheVotersAgreeOn(t *testing.T) {
 	file, found := copiesOf(first, second)
 	file.Registry += "log.level = 'debug'\n"
 	file.Attachments = map[string][]byte{"hook.key": []byte("old")}
-	r, err := recoverRegistryFile(t.TempDir(), file, found, "")
+	r, err := recoverRegistryFile(t.TempDir(), file, found, recoveryTarget{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -204,7 +264,7 @@ func TestTheVotersOfTheNewestCopyAreTheNodes(t *testing.T) {
 	file.Registry = "nodes.n1 = ['192.0.2.1', '2001:db8::1']\nnodes.n2 = ['192.0.2.2']\nbilling.logo = 'logo.png'\nnode.backup.destination = '/mnt/backups'"
 	found.Newest.Members[1] = offsite.Member{ID: "n4", Address: "192.0.2.4:7947", IsVoter: true}
 	found.Newest.Members = append(found.Newest.Members, offsite.Member{ID: "edge", Address: "192.0.2.5:7947"})
-	r, err := recoverRegistryFile(t.TempDir(), file, found, "")
+	r, err := recoverRegistryFile(t.TempDir(), file, found, recoveryTarget{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -258,7 +318,7 @@ func TestARecoveryKeepsTheStorageOfItsFile(t *testing.T) {
 	file.Attachments = map[string][]byte{"backup-login": []byte("new:login")}
 	file.Storage = storage.Config{Destination: "https://s3.test/nic", Login: "new:login"}
 	found.Storage = file.Storage
-	recovered, err := recoverRegistryFile(dir, file, found, "")
+	recovered, err := recoverRegistryFile(dir, file, found, recoveryTarget{})
 	if err != nil {
 		t.Fatal(err)
 	}

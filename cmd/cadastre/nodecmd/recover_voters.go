@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net"
 	"net/netip"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -50,9 +49,8 @@ func formerVoters(found *offsite.Found) (voters []*formerVoter, err error) {
 			}
 		}
 		for name, content := range sender.Files {
-			// A node must not be able to plant something like .ssh/config on the workstation.
-			target := attachmentName(name)
-			if filepath.IsLocal(target) && !strings.Contains("/"+target, "/.") {
+			isIssuedAnew := name == voter.ran["tls.cert"] || name == voter.ran["tls.ca"]
+			if filepath.IsLocal(attachmentName(name)) && !isIssuedAnew {
 				voter.files[name] = content
 			}
 		}
@@ -103,8 +101,25 @@ func (r *recoveredFile) planEdits(v *formerVoter) {
 		}
 	}
 	if comesBack {
+		r.noteOlderFile(v)
 		r.keepEditedFiles(v)
 		r.checkEdits(v, n)
+	}
+}
+
+// noteOlderFile lists what a voter had from an older file than the last that was applied to another.
+func (r *recoveredFile) noteOlderFile(v *formerVoter) {
+	own, ownErr := tomlfile.ParseSettings(v.applied.Registry)
+	last, lastErr := tomlfile.ParseSettings(lastApplied(r.voters).Registry)
+	if v.applied.Registry == "" || ownErr != nil || lastErr != nil {
+		return
+	}
+	for _, key := range own.With(last).Keys() {
+		inner, isOfNodes := strings.CutPrefix(key, "node.")
+		_, isEdited := v.edits[inner]
+		if (isOfNodes || key == "epp_host") && !isEdited && settingText(key, own[key]) != settingText(key, last[key]) {
+			v.leaveOut(settingText(inner, own[key]), "a newer "+registryFileName+" was applied to another node")
+		}
 	}
 }
 
@@ -119,25 +134,33 @@ func (v *formerVoter) keepEdit(key string, value any, isGone func(netip.Addr) bo
 			return
 		}
 	}
-	kept, names := withAttachmentNames(kept, v.files)
+	kept, names := withAttachmentNames(key, kept, v.files)
 	v.edits[key] = kept
 	for _, name := range names {
 		v.ownFiles[attachmentName(name)] = v.files[name]
 	}
 }
 
-// keepEditedFiles keeps the voter's own versions of the attachments.
+// keepEditedFiles keeps the voter's own versions of the attachments, and what it has added to their directories.
 func (r *recoveredFile) keepEditedFiles(v *formerVoter) {
 	login, _ := v.ran["backup.login_file"].(string)
-	for _, name := range slices.Sorted(maps.Keys(v.files)) {
+	var names []string
+	for key := range r.settings.Table("node") {
+		_, named := withAttachmentNames(key, v.ran[key], v.files)
+		if !r.overrides("node." + key) {
+			names = append(names, named...)
+		}
+	}
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
 		target := attachmentName(name)
 		shared, isAttachment := r.attachments[target]
 		hash := contentHash(v.files[name])
-		if !isAttachment || hash == contentHash(shared) || hash == v.applied.Files[name] || name == filepath.Clean(login) {
+		isEdited := hash != v.applied.Files[name] && (!isAttachment || hash != contentHash(shared))
+		if !isEdited || name == filepath.Clean(login) {
 			continue
 		}
-		local, err := os.ReadFile(r.path(target))
-		if err == nil && !slices.Equal(local, shared) {
+		if isAttachment && r.overridesFile(target) {
 			v.leaveOut("the file "+target, "this directory has another")
 			delete(v.ownFiles, target)
 			continue
@@ -190,7 +213,7 @@ func (r *recoveredFile) printVoters(a *cli.App) {
 			a.Printf("  the file %s\n", cli.Printable(name))
 		}
 		if len(v.leftOut) > 0 {
-			a.Printf("Warning: these edits of node %s do not come back:\n", v.id)
+			a.Printf("Warning: these settings of node %s do not come back:\n", v.id)
 		}
 		for _, line := range v.leftOut {
 			a.Printf("  %s\n", cli.Printable(line))

@@ -24,8 +24,8 @@ var recoverOptionNames = []string{"nodes", "workstation-only", "yes", "dry-run"}
 // recoverOptions are the flags of "setup --recover".
 type recoverOptions struct {
 	recoverFlags
-	nodes                        string
-	workstationOnly, yes, dryRun bool
+	recoveryTarget
+	yes, dryRun bool
 }
 
 func (o *recoverOptions) add(cmd *cobra.Command) {
@@ -62,7 +62,7 @@ func (o *recoverOptions) run(cmd *cobra.Command, a *cli.App, dir string) error {
 	} else if err != nil {
 		return err
 	}
-	recovered, err := recoverRegistryFile(".", file, found, o.nodes)
+	recovered, err := recoverRegistryFile(".", file, found, o.recoveryTarget)
 	if err != nil {
 		return err
 	}
@@ -76,12 +76,10 @@ func (o *recoverOptions) run(cmd *cobra.Command, a *cli.App, dir string) error {
 			return err
 		}
 	}
-	if o.dryRun && !recovered.isLocal {
-		if _, err := tryRecoveredFile(os.TempDir(), file, found, o.nodes); err != nil {
-			return fmt.Errorf("%w. Without --dry-run, the command writes %s for you to correct", err, registryFileName)
-		}
-	}
 	if o.dryRun {
+		if err := o.tryFile(recovered, file, found); err != nil {
+			return err
+		}
 		return a.PrintResult(map[string]any{"cluster_id": file.ClusterID, "dry_run": true}, "This was a dry run: nothing was changed.")
 	}
 	if err := errors.Join(file.WriteCA(w.path(setupCADir)), recovered.write()); err != nil {
@@ -96,6 +94,21 @@ func (o *recoverOptions) run(cmd *cobra.Command, a *cli.App, dir string) error {
 	}
 	w.voters = recovered.voters
 	return w.writeRecovery(cmd.Context(), &found.Plan)
+}
+
+// tryFile checks the registry's file for a dry run. One in the working directory can be checked only
+// if the files that it names are there too.
+func (o *recoverOptions) tryFile(recovered *recoveredFile, file *offsite.RecoveryFile, found *offsite.Found) error {
+	if recovered.isLocal && len(recovered.missingAttachments()) > 0 {
+		return nil
+	}
+	if recovered.isLocal {
+		return registryfile.Check(registryFileName)
+	}
+	if _, err := tryRecoveredFile(os.TempDir(), file, found, o.recoveryTarget); err != nil {
+		return fmt.Errorf("%w. Without --dry-run, the command writes %s for you to correct", err, registryFileName)
+	}
+	return nil
 }
 
 // checkRoomFor refuses a directory that serves another registry. Of two CAs of the same one, the file

@@ -28,6 +28,9 @@ func (s *setup) finishFromFile(ctx context.Context, start bool, result compariso
 	if err != nil {
 		return err
 	}
+	if s.file.IsRecovery || s.file.Edits != nil {
+		s.warnIfUnfit(cfg)
+	}
 	text := s.describe(result)
 	var records []string
 	if start {

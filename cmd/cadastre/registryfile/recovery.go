@@ -52,7 +52,7 @@ func Check(path string) error {
 	if len(mistakes) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%w: %s", ErrMistakes, strings.ReplaceAll(strings.Join(mistakes, "; "), filepath.Dir(path)+"/", ""))
+	return fmt.Errorf("%w: %s", ErrMistakes, strings.ReplaceAll(strings.Join(mistakes, "; "), path, filepath.Base(path)))
 }
 
 // NodeIn returns a node from the settings of a registry's file, unless it has no valid address there.
@@ -65,6 +65,15 @@ func NodeIn(file tomlfile.Settings, id string) (n Node, isListed bool) {
 		}
 	}
 	return n, len(n.Addresses) > 0
+}
+
+// AddressesIn returns those of all nodes in the settings of a registry's file.
+func AddressesIn(file tomlfile.Settings) (addresses []netip.Addr) {
+	for _, id := range file.Table("nodes").Keys() {
+		n, _ := NodeIn(file, id)
+		addresses = append(addresses, n.Addresses...)
+	}
+	return addresses
 }
 
 // SettingsFor is NodeSettings, without the seeds, for the settings of a registry's file that is not checked yet.

@@ -14,8 +14,8 @@ if $ca_has_ended; then
 fi
 
 cadastre setup --recover registry.recovery --nodes 10.53.0.4 --yes 2> /run/world/said
-grep -A1 'edits of node n2 do not come back' /run/world/said | grep "site = 'Vaduz'"
-(! grep 'edits of node n[13]\|comes back with its own' /run/world/said)
+grep -A1 'settings of node n2 do not come back' /run/world/said | grep "site = 'Vaduz'"
+(! grep 'settings of node n[13]\|comes back with its own' /run/world/said)
 ssh 10.53.0.4 apt install
 set_up n1 4
 ssh 10.53.0.4 cat /etc/cadastre/hook.key | cmp hook.key
