@@ -58,7 +58,7 @@ func TestTreeOfTheArchitecture(t *testing.T) {
 // TestFilesOfTheArchitecture checks the paths in the pages for developers, and the functions on the
 // path of a create.
 func TestFilesOfTheArchitecture(t *testing.T) {
-	for _, page := range []string{"ARCHITECTURE.md", "CONTRIBUTING.md"} {
+	for _, page := range []string{"ARCHITECTURE.md", "CONTRIBUTING.md", "test/README.md"} {
 		paths := regexp.MustCompile("`(\\w+/[\\w./-]*)`").FindAllStringSubmatch(readPage(t, page), -1)
 		for _, path := range paths {
 			if !exists(path[1]) {

@@ -108,7 +108,7 @@ func TestContentsReachEveryPage(t *testing.T) {
 // TestLinksOfTheManual: every link from a page to a file or section here leads to it.
 func TestLinksOfTheManual(t *testing.T) {
 	pages := manualPages(t)
-	for _, name := range []string{"README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md", "test/bench/README.md"} {
+	for _, name := range []string{"README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md", "test/README.md", "test/bench/README.md"} {
 		pages = append(pages, filepath.Join(repository, name))
 	}
 	links, headings := 0, map[string]map[string]string{} // headings by page
