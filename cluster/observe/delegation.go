@@ -25,6 +25,8 @@ type Child struct {
 	Keys []*dns.DNSKEY
 	// IsFollowing is set while another registry still runs the TLD.
 	IsFollowing bool
+	// WasDelegated is set if the parent was seen with the DS record of one of its keys.
+	WasDelegated bool
 }
 
 // Delegation is what a parent says of a zone.
@@ -56,12 +58,17 @@ func (c *Child) Compare(d *Delegation) (findings []*clusterpb.NodeFinding) {
 	add := func(kind, urgency, text, command string) {
 		if c.IsFollowing {
 			urgency = health.Note
+			command = "this is expected until the move; change the parent's records only as docs/migration/runbook.md says"
 		}
 		findings = append(findings, &clusterpb.NodeFinding{
 			Kind: kind, Urgency: urgency, About: string(c.Name), Text: text, Command: command,
 		})
 	}
 	const serversAdvice = "have the parent change its records, or correct apex_servers in the TLD's policy"
+	if d.HasServers && len(d.Servers) == 0 && c.WasDelegated {
+		add(KindParentServers, health.Soon, "the parent no longer delegates it, so none of its names resolve", "contact the parent's operator")
+		return findings
+	}
 	if d.HasServers && !slices.ContainsFunc(d.Servers, c.isServedBy) {
 		add(KindParentServers, health.Note, "the parent lists none of its name servers", serversAdvice)
 		return findings
@@ -74,7 +81,8 @@ func (c *Child) Compare(d *Delegation) (findings []*clusterpb.NodeFinding) {
 		slices.Sort(tags)
 		advice := "give the parent the record of cadastre key ds " + string(c.Name)
 		if len(c.Keys) == 0 {
-			advice = "have the parent remove them, since the zone is not signed"
+			advice = "these nodes do not sign the zone. If a signer of yours does, keep the records and leave signing.parent_server empty; " +
+				"otherwise have the parent remove them"
 		}
 		add(KindParentDS, health.Now, "the parent's DS records ("+strings.Join(slices.Compact(tags), ", ")+
 			") point to no key in use, so validating resolvers reject these nodes' answers", advice)

@@ -32,6 +32,15 @@ func newKey(t *testing.T) *dns.DNSKEY {
 	return key
 }
 
+func TestOnlyAZoneThatWasDelegatedIsMissed(t *testing.T) {
+	for wasDelegated, want := range map[bool]string{false: "note ParentServersWrong", true: "soon ParentServersWrong"} {
+		child := observe.Child{Name: "example", Servers: servers("ns.provider.test"), WasDelegated: wasDelegated}
+		if got := summary(child.Compare(&observe.Delegation{HasServers: true})); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestDelegationIsCompared(t *testing.T) {
 	const all = "a.nic.example/192.0.2.1/2001:db8::1 b.nic.example/192.0.2.2 ns.provider.test"
 	key := newKey(t)
@@ -51,7 +60,7 @@ func TestDelegationIsCompared(t *testing.T) {
 		"another's DS record":        {ds: []dns.RR{foreign}, servers: all, want: "now ParentDSWrong", text: "key ds example"},
 		"the same, from a resolver":  {ds: []dns.RR{foreign}, want: "now ParentDSWrong"},
 		"DS of an unsigned zone":     {ds: []dns.RR{own}, servers: all, isUnsigned: true, want: "now ParentDSWrong", text: "remove them"},
-		"a TLD that follows":         {ds: []dns.RR{foreign}, servers: "ns.provider.test", isFollowing: true, want: "note ParentDSWrong, note ParentServersWrong"},
+		"a TLD that follows":         {ds: []dns.RR{foreign}, servers: "ns.provider.test", isFollowing: true, want: "note ParentDSWrong, note ParentServersWrong", text: "runbook.md"},
 		"another operator's servers": {ds: []dns.RR{foreign}, servers: "ns.old.test a.nic.example/198.51.100.1", want: "note ParentServersWrong"},
 		"a server too many":          {servers: all + " c.nic.example/192.0.2.3", want: "soon ParentServersWrong", text: "unknown name server c.nic.example"},
 		"a server is missing":        {servers: strings.TrimSuffix(all, "ns.provider.test"), want: "soon ParentServersWrong", text: "lacks the name server ns.provider.test"},

@@ -19,6 +19,8 @@ import (
 const (
 	// parentInterval is how often a parent is asked about a zone that has not changed.
 	parentInterval = 10 * time.Minute
+	// repairInterval is how often it is asked while its answer is urgent, so that a repair shows soon.
+	repairInterval = time.Minute
 	// maxParentSilence is how long a parent may give no answer before that is a warning.
 	maxParentSilence = 24 * time.Hour
 )
@@ -73,7 +75,7 @@ func (p *Parents) Check(ctx context.Context) (findings []*clusterpb.NodeFinding,
 	p.watched = map[registry.DomainName]*watchedZone{}
 	for _, w := range watched {
 		p.watched[w.child.Name] = w
-		if time.Since(w.askedAt) >= parentInterval || now.Sub(w.askedAtWorld) >= parentInterval {
+		if max(time.Since(w.askedAt), now.Sub(w.askedAtWorld)) >= w.interval() {
 			delegation, err := p.Ask(ctx, w.server, w.child.Name)
 			w.note(delegation, err, now)
 		}
@@ -87,6 +89,7 @@ func readChild(tx *store.ReadTx, tld *registry.TLD) (child Child, isPublished bo
 	packed, isPublished := tx.Published(tld.Name, tld.Name)
 	apex, _ := zone.Unpack(packed) // they were checked before they were published
 	child = Child{Name: tld.Name, Servers: tld.Policy.ApexServers, IsFollowing: tld.IsFollowing()}
+	child.WasDelegated = slices.ContainsFunc(tx.ZoneKeys(tld.Name), func(k registry.ZoneKey) bool { return !k.DSSeenAt.IsZero() })
 	for _, key := range recordsOfType[*dns.DNSKEY](apex) {
 		signsKeys := func(sig *dns.RRSIG) bool {
 			return sig.TypeCovered == dns.TypeDNSKEY && sig.Algorithm == key.Algorithm && sig.KeyTag == key.KeyTag()
@@ -98,7 +101,8 @@ func readChild(tx *store.ReadTx, tld *registry.TLD) (child Child, isPublished bo
 	return child, isPublished && !tx.IsBeingRemoved(tld.Name)
 }
 
-// compareNested needs only the DS records of a parent in this cluster, whose NS records come from the child's policy.
+// compareNested compares a zone with a parent in this cluster. The NS records come from the child's policy,
+// but the addresses of servers in the parent's zone do not.
 func compareNested(tx *store.ReadTx, parent *registry.TLD, child *Child) []*clusterpb.NodeFinding {
 	isAboutToChange := tx.IsDirty(parent.Name, child.Name) || tx.IsDirty(child.Name, child.Name)
 	if isAboutToChange {
@@ -107,7 +111,18 @@ func compareNested(tx *store.ReadTx, parent *registry.TLD, child *Child) []*clus
 	packed, _ := tx.Published(parent.Name, child.Name)
 	records, _ := zone.Unpack(packed) // they were checked before they were published
 	ds := slices.DeleteFunc(records, func(rr dns.RR) bool { return rr.Header().Rrtype != dns.TypeDS })
-	return child.Compare(&Delegation{DS: ds})
+	findings := child.Compare(&Delegation{DS: ds})
+	for _, server := range child.Servers {
+		isInParent := server.Name.IsBelow(parent.Name) && !server.Name.IsBelow(child.Name)
+		if isInParent && !parent.IsFollowing() && isMissing(tx, parent.Name, server.Name) {
+			return append(findings, &clusterpb.NodeFinding{
+				Kind: KindParentServers, Urgency: health.Soon, About: string(child.Name),
+				Text:    fmt.Sprintf("its name server %s has no address in the zone of %s", server.Name, parent.Name),
+				Command: "correct apex_servers in the policy of " + string(child.Name),
+			})
+		}
+	}
+	return findings
 }
 
 // watch returns what is known of a zone. After a change of the zone, an earlier answer proves nothing.
@@ -122,6 +137,14 @@ func (p *Parents) watch(child Child, server string) *watchedZone {
 		w.findings = nil
 	}
 	return w
+}
+
+func (w *watchedZone) interval() time.Duration {
+	isUrgent := func(f *clusterpb.NodeFinding) bool { return f.GetUrgency() == health.Now }
+	if w.failure == nil && slices.ContainsFunc(w.findings, isUrgent) {
+		return repairInterval
+	}
+	return parentInterval
 }
 
 func (w *watchedZone) note(delegation *Delegation, err error, now time.Time) {

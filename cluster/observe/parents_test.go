@@ -75,8 +75,10 @@ func TestParentIsAskedEveryTenMinutes(t *testing.T) {
 		above.ds = []dns.RR{newKey(t).ToDS(dns.SHA256)}
 		after(9*time.Minute, 0, "note ParentSilent")
 		after(time.Minute, 1, "now ParentDSWrong")
+		after(time.Minute, 1, "now ParentDSWrong")
 		above.isSilent = true
 		after(10*time.Minute, 1, "now ParentDSWrong")
+		after(9*time.Minute, 0, "now ParentDSWrong")
 		after(23*time.Hour, 1, "now ParentDSWrong")
 		after(time.Hour, 1, "now ParentDSWrong, soon ParentSilent")
 		above.isSilent = false

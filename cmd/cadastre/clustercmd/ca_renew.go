@@ -57,7 +57,7 @@ node's lasts until the CA ends.`,
 		},
 	}
 	r.flags.AddFlags(cmd)
-	cmd.Flags().StringVar(&r.dir, "dir", "", "directory of the CA (default: ca, beside your certificate's directory)")
+	cmd.Flags().StringVar(&r.dir, "dir", "", "directory of the CA (default: ca, beside your certificate or its directory)")
 	cmd.Flags().StringVar(&r.reason, "reason", "", "reason, recorded in the history")
 	cmd.Flags().DurationVar(&r.lifetime, "lifetime", 0, nodeLifetimeHelp)
 	return cmd
@@ -72,7 +72,10 @@ func (r *renewal) loadCA() error {
 		return fmt.Errorf("there is no certificate to renew: %w; issue one with cadastre ca operator", err)
 	}
 	if r.dir == "" {
-		r.dir = filepath.Join(filepath.Dir(paths.Certificate), "..", "ca")
+		r.dir = filepath.Join(filepath.Dir(paths.Certificate), "ca")
+		if _, err := os.Stat(r.dir); err != nil {
+			r.dir = filepath.Join(filepath.Dir(paths.Certificate), "..", "ca")
+		}
 	}
 	r.ca, err = identity.LoadCA(r.dir)
 	if errors.Is(err, os.ErrNotExist) {

@@ -263,6 +263,7 @@ func (r *rotation) listLockouts(ctx context.Context) error {
 	for _, line := range lockouts(members.GetMembers(), status.GetDependents()) {
 		r.step("%s", line)
 	}
+	r.step("no node can see which ca.crt a client has: whoever has kept the old one will refuse the nodes")
 	return nil
 }
 
