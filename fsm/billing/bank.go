@@ -22,12 +22,12 @@ const (
 	BankPaymentIDBytes = 16
 	// MaxBankTextBytes bounds a payer's name and a payment's text, as SEPA does.
 	MaxBankTextBytes = core.MaxReferenceBytes
-	// MaxQuotedReferences bounds the creditor references that are taken from one payment. They stand
-	// for ten thousand names.
+	// MaxQuotedReferences bounds the creditor references that are taken from one payment. So many
+	// references stand for ten thousand names.
 	MaxQuotedReferences = 200
 	// creditorReferenceBytes is the most that ISO 11649 allows.
 	creditorReferenceBytes = 25
-	// maxOtherReferences allows that of the transaction and that of its batch.
+	// maxOtherReferences allows the reference of the transaction and the reference of its batch.
 	maxOtherReferences = 2
 	// maxAccountBytes is the most that ISO 20022 allows for an IBAN or another account number.
 	maxAccountBytes = 34
@@ -37,8 +37,8 @@ const (
 	maxWaitingPayments = 10_000
 )
 
-// PlanImport returns what an import does with each payment of a valid command. Those that were
-// imported before are returned as they are stored; the others have no number yet.
+// PlanImport returns what an import does with each payment of a valid command. A payment that was
+// imported before is returned as it is stored. A new payment has no number yet.
 func PlanImport(tx *store.ReadTx, customers Customers, c *fsmpb.BillingImport) ([]store.BankPayment, error) {
 	balances, err := PlanBalances(tx, c)
 	if err != nil {
@@ -46,10 +46,12 @@ func PlanImport(tx *store.ReadTx, customers Customers, c *fsmpb.BillingImport) (
 	}
 	im := newBankImport(tx, customers)
 	im.tableAccounts = balances.accountsOfPayments()
-	plan, waiting := make([]store.BankPayment, len(c.GetPayments())), 0
+
+	plan := make([]store.BankPayment, len(c.GetPayments()))
 	for i, given := range c.GetPayments() {
 		if !im.currencies[given.GetCurrency()] {
-			return nil, core.Refuse(registry.CodeParameterPolicy, "currency", given.GetCurrency(), "the statement is in a currency in which no registrar has an account; nothing was booked")
+			return nil, core.Refuse(registry.CodeParameterPolicy, "currency", given.GetCurrency(),
+				"the statement is in a currency in which no registrar has an account; nothing was booked")
 		}
 		plan[i] = im.recognise(given)
 		im.isListed[listing{given.GetStatement(), plan[i].Number}] = true
@@ -57,15 +59,21 @@ func PlanImport(tx *store.ReadTx, customers Customers, c *fsmpb.BillingImport) (
 			im.noteReturn(&plan[i], given)
 		}
 	}
+
+	// Matching needs a second pass, because it depends on all known payments and returns of the file.
+	waiting := 0
 	for i := range plan {
-		if p := &plan[i]; p.Number == 0 {
-			p.State = store.BankBooked
-			if p.Registrar, p.Doubt = im.match(p, c.GetPayments()[i]); p.Doubt != "" {
-				p.State = store.BankWaiting
-				waiting++
-			}
-			im.current = append(im.current, p)
+		p := &plan[i]
+		if p.Number != 0 {
+			continue
 		}
+		p.State = store.BankBooked
+		p.Registrar, p.Doubt = im.match(p, c.GetPayments()[i])
+		if p.Doubt != "" {
+			p.State = store.BankWaiting
+			waiting++
+		}
+		im.current = append(im.current, p)
 	}
 	if err := requireRoomInQueue(tx, waiting); err != nil {
 		return nil, err
@@ -73,15 +81,18 @@ func PlanImport(tx *store.ReadTx, customers Customers, c *fsmpb.BillingImport) (
 	return plan, nil
 }
 
+// requireRoomInQueue refuses further waiting payments if the queue would grow beyond its limit.
 func requireRoomInQueue(tx *store.ReadTx, waiting int) error {
 	if waiting == 0 || waiting+tx.CountWaitingPayments() <= maxWaitingPayments {
 		return nil
 	}
 	return core.Refuse(registry.CodeParameterPolicy, "payments", fmt.Sprint(waiting),
-		"more than %d payments would wait for a person; nothing was booked: assign or dismiss some first, see: cadastre billing payments", maxWaitingPayments)
+		"more than %d payments would wait for a person; nothing was booked: assign or dismiss some first, see: cadastre billing payments",
+		maxWaitingPayments)
 }
 
-// lastPaymentNumber skips those that staff may have seen before a restore.
+// lastPaymentNumber returns the number after which new payments are counted. It skips the numbers
+// that staff may have seen before a restore.
 func lastPaymentNumber(tx *store.ReadTx) uint64 {
 	return max(tx.LastBankPayment(), tx.NumberFloor().Floor)
 }
@@ -105,14 +116,15 @@ func RequirePastDays(tx *store.ReadTx, c *fsmpb.BillingImport, now time.Time) er
 		today.Format(time.DateOnly))
 }
 
-// listing is an earlier payment in one of the statements of a file.
+// listing records that a statement of the file lists a payment which was imported before.
 type listing struct {
 	statement uint32
 	number    uint64
 }
 
-// returned is an amount that the bank takes back, with the bank's reference or the account that it quotes.
+// returned is an amount that the bank takes back.
 type returned struct {
+	// of is the bank's reference of the return, or the account of a payer whom the return quotes.
 	of     string
 	amount money.Amount
 }
@@ -126,24 +138,35 @@ type bankImport struct {
 	currencies  map[string]bool
 	calendar    registry.Calendar
 	accounts    map[string][]string // by currency
-	// tableAccounts has the account of a CSV file with balances, and then any that its statement is taken from.
+	// tableAccounts has the account of a CSV file with balances, followed by the accounts under which
+	// its statement was stored by mistake.
 	tableAccounts []string
-	// isListed has the earlier payments that each statement has too. A new payment may be any other
-	// under a new id, as when a day comes once as camt.053 and once as CSV.
-	isListed   map[listing]bool
+	// isListed has the stored payments that each statement lists. A new payment may be a copy of any
+	// other stored payment under a new id, as when a day comes once as camt.053 and once as CSV.
+	isListed map[listing]bool
+	// references has the bank's references of the new payments that have been matched so far.
 	references map[string]bool
 	// isReturned has what the new returns of the file take back.
 	isReturned map[returned]bool
-	// before has the new payments of the statements that are done, and current those of this one.
-	before, current []*store.BankPayment
-	statement       uint32
+	// before has the new payments of the statements that are done.
+	before []*store.BankPayment
+	// current has the new payments of the statement that is being matched, and statement is its number.
+	current   []*store.BankPayment
+	statement uint32
 }
 
 func newBankImport(tx *store.ReadTx, customers Customers) *bankImport {
 	im := &bankImport{
-		tx: tx, customers: customers, twins: NewTwins(tx), byReference: map[string]*registry.Registrar{}, currencies: map[string]bool{},
-		calendar: tx.Calendar(), isListed: map[listing]bool{}, references: map[string]bool{}, isReturned: map[returned]bool{},
-		accounts: map[string][]string{},
+		tx:          tx,
+		customers:   customers,
+		twins:       NewTwins(tx),
+		byReference: map[string]*registry.Registrar{},
+		currencies:  map[string]bool{},
+		calendar:    tx.Calendar(),
+		accounts:    map[string][]string{},
+		isListed:    map[listing]bool{},
+		references:  map[string]bool{},
+		isReturned:  map[returned]bool{},
 	}
 	for _, registrar := range tx.Registrars() {
 		im.byReference[registry.PaymentReference(registrar.ID)] = registrar
@@ -161,8 +184,15 @@ func newBankImport(tx *store.ReadTx, customers Customers) *bankImport {
 func (im *bankImport) recognise(given *fsmpb.BankPayment) store.BankPayment {
 	day, _ := time.Parse(time.DateOnly, given.GetDay()) // the command is valid
 	p := store.BankPayment{
-		ID: given.GetId(), Day: day, Currency: given.GetCurrency(), Amount: money.Of(given.GetAmountMinor()), Batch: money.Of(given.GetBatchMinor()),
-		Reference: given.GetReference(), OtherReferences: given.GetOtherReferences(), Payer: given.GetPayer(), Text: given.GetText(),
+		ID:              given.GetId(),
+		Day:             day,
+		Currency:        given.GetCurrency(),
+		Amount:          money.Of(given.GetAmountMinor()),
+		Batch:           money.Of(given.GetBatchMinor()),
+		Reference:       given.GetReference(),
+		OtherReferences: given.GetOtherReferences(),
+		Payer:           given.GetPayer(),
+		Text:            given.GetText(),
 	}
 	if im.tx.FeatureLevel() >= registry.LevelTwinsByAccount {
 		p.Account = im.listedAccount(given)
@@ -175,7 +205,10 @@ func (im *bankImport) recognise(given *fsmpb.BankPayment) store.BankPayment {
 	if len(given.GetFullId()) > 0 {
 		p.ID = given.GetFullId()
 		id, _ := im.quoted(given)
-		found = found && mayHaveQuoted(byShortID, id) && (!given.GetIsIdShared() || byShortID.Reference == p.Reference)
+		if found {
+			hasOtherReference := given.GetIsIdShared() && byShortID.Reference != p.Reference
+			found = mayHaveQuoted(byShortID, id) && !hasOtherReference
+		}
 	}
 	if stored, isKnown := im.stored(&p); isKnown {
 		return *stored
@@ -186,8 +219,8 @@ func (im *bankImport) recognise(given *fsmpb.BankPayment) store.BankPayment {
 	return im.recogniseRow(p, given)
 }
 
-// recogniseRow finds a row of a CSV file whether or not staff name its account each time. A new one gets
-// an id that is the same either way, and differs from that of an equal row of another account.
+// recogniseRow finds a row of a CSV file whether or not staff name its account each time. A new row gets
+// an id that is the same either way, and that differs from the id of an equal row of another account.
 func (im *bankImport) recogniseRow(p store.BankPayment, given *fsmpb.BankPayment) store.BankPayment {
 	unnamed := given.GetUnnamedId()
 	if len(unnamed) == 0 && !given.GetIsIdShared() {
@@ -201,7 +234,7 @@ func (im *bankImport) recogniseRow(p store.BankPayment, given *fsmpb.BankPayment
 		sum := sha256.Sum256(slices.Concat(unnamed, []byte(account)))
 		ids = append(ids, sum[:BankPaymentIDBytes])
 	}
-	for _, id := range append(ids, unnamed) { // the last is that of a row whose account was not known
+	for _, id := range append(ids, unnamed) { // the last id is for a row whose account was not known
 		p.ID = id
 		stored, isKnown := im.stored(&p)
 		if isKnown {
@@ -212,7 +245,7 @@ func (im *bankImport) recogniseRow(p store.BankPayment, given *fsmpb.BankPayment
 	return p
 }
 
-// listedAccount returns the account of a payment as the settings write it, "" if they do not have it.
+// listedAccount returns the account of a payment as the settings write it, or "" if they do not list it.
 func (im *bankImport) listedAccount(given *fsmpb.BankPayment) string {
 	for _, account := range im.accounts[given.GetCurrency()] {
 		if IsSameAccount(account, given.GetAccount()) {
@@ -222,42 +255,53 @@ func (im *bankImport) listedAccount(given *fsmpb.BankPayment) string {
 	return ""
 }
 
+// stored returns the payment that was imported earlier under the identity of p.
 func (im *bankImport) stored(p *store.BankPayment) (*store.BankPayment, bool) {
 	number, _ := im.tx.ImportedAs(p)
 	return im.tx.BankPayment(number)
 }
 
-// adjust gives a payment its day in the registry's time zone, and cuts off a fraction that its
+// adjust gives a payment its day in the registry's time zone. It also cuts off a fraction that the
 // currency does not have, but never down to nothing.
+//
+// For example, 1000.50 JPY become 1000 JPY, and Exact keeps the bank's amount.
 func (im *bankImport) adjust(p *store.BankPayment, given *fsmpb.BankPayment) {
 	if given.GetBookedAtMs() != 0 {
-		if day := im.calendar.Day(time.UnixMilli(given.GetBookedAtMs())); !day.Equal(p.Day) {
-			p.Day, p.WrittenDay = day, p.Day
+		day := im.calendar.Day(time.UnixMilli(given.GetBookedAtMs()))
+		if !day.Equal(p.Day) {
+			p.WrittenDay = p.Day
+			p.Day = day
 		}
 	}
-	if unit := registry.UnitAt(im.tx.FeatureLevel(), p.Currency); !p.Amount.Fits(unit) {
-		least := int64(p.Amount.Sign())
-		if unit == registry.WholeAmounts {
-			least *= 100
-		}
-		p.Exact, p.Amount = p.Amount, cmp.Or(p.Amount.Cut(unit), money.Of(least))
+	unit := registry.UnitAt(im.tx.FeatureLevel(), p.Currency)
+	if p.Amount.Fits(unit) {
+		return
 	}
+	least := int64(p.Amount.Sign())
+	if unit == registry.WholeAmounts {
+		least *= 100
+	}
+	p.Exact = p.Amount
+	p.Amount = cmp.Or(p.Amount.Cut(unit), money.Of(least))
 }
 
-// hasTwin reports whether another file, or another statement of this one, had a payment that is alike.
-// All that are alike wait, since nothing tells which of them is the earlier one.
+// hasTwin reports whether another file, or another statement of this file, had a payment that looks like p.
+// All new payments that look alike have to wait, since nothing tells which of them is the copy.
 func (im *bankImport) hasTwin(p *store.BankPayment, statement uint32) bool {
 	if statement != im.statement {
-		im.before, im.current, im.statement = append(im.before, im.current...), nil, statement
+		im.before = append(im.before, im.current...)
+		im.current = nil
+		im.statement = statement
 	}
-	isStored := slices.ContainsFunc(im.twins.near(p), func(other *store.BankPayment) bool {
-		return im.twins.areAlike(p, other) && !im.isListed[listing{statement, other.Number}]
+	isAlike := func(other *store.BankPayment) bool { return im.twins.areAlike(p, other) }
+	hasStoredTwin := slices.ContainsFunc(im.twins.near(p), func(other *store.BankPayment) bool {
+		return isAlike(other) && !im.isListed[listing{statement, other.Number}]
 	})
-	return isStored || slices.ContainsFunc(im.before, func(other *store.BankPayment) bool { return im.twins.areAlike(p, other) })
+	return hasStoredTwin || slices.ContainsFunc(im.before, isAlike)
 }
 
-// mayHaveQuoted compares what else is known of a payment that was stored without a full id. The id
-// that it has can be that of another payment too, on another page of its statement.
+// mayHaveQuoted reports whether a payment that was stored without a full id may have quoted the payer id.
+// The short id alone proves nothing, because a payment on another page of the statement can have it too.
 func mayHaveQuoted(stored *store.BankPayment, id registry.RegistrarID) bool {
 	switch {
 	case stored.Doubt == store.DoubtTakenBack: // what it quoted is no longer known
@@ -271,7 +315,8 @@ func mayHaveQuoted(stored *store.BankPayment, id registry.RegistrarID) bool {
 	}
 }
 
-// quoted returns a payer for each account whose references a payment quotes, and the name if that is just one.
+// quoted returns a payer for each account whose references a payment quotes. If there is exactly one
+// such payer, id is that payer's name.
 func (im *bankImport) quoted(given *fsmpb.BankPayment) (id registry.RegistrarID, named []payer) {
 	for _, reference := range given.GetCreditorReferences() {
 		from := payer{Registrar: im.byReference[reference]}
@@ -281,10 +326,11 @@ func (im *bankImport) quoted(given *fsmpb.BankPayment) (id registry.RegistrarID,
 		if from.Registrar == nil {
 			continue
 		}
-		if at := slices.IndexFunc(named, func(other payer) bool { return other.account() == from.account() }); at < 0 {
+		at := slices.IndexFunc(named, func(other payer) bool { return other.account() == from.account() })
+		if at < 0 {
 			named = append(named, from)
 		} else if from.customer() != 0 && named[at].request.Currency != given.GetCurrency() {
-			named[at] = from
+			named[at] = from // the customer's earlier request cannot take this currency
 		}
 	}
 	if len(named) == 1 {
@@ -293,7 +339,8 @@ func (im *bankImport) quoted(given *fsmpb.BankPayment) (id registry.RegistrarID,
 	return id, named
 }
 
-// quotedRequests returns the references of the requests that a payment quotes, if those are several.
+// quotedRequests returns the references of the customers' requests that a payment quotes. It returns
+// nil if there are fewer than two.
 func (im *bankImport) quotedRequests(given *fsmpb.BankPayment) []string {
 	known := slices.DeleteFunc(slices.Clone(given.GetCreditorReferences()), func(reference string) bool {
 		p, found := im.tx.PaymentRequest(reference)
@@ -305,6 +352,7 @@ func (im *bankImport) quotedRequests(given *fsmpb.BankPayment) []string {
 	return known
 }
 
+// noteReturn remembers what a return takes back, so that a customer's payment in the same file buys nothing.
 func (im *bankImport) noteReturn(p *store.BankPayment, given *fsmpb.BankPayment) {
 	im.isReturned[returned{p.Reference, p.Amount.Neg()}] = true
 	_, named := im.quoted(given)
@@ -313,11 +361,20 @@ func (im *bankImport) noteReturn(p *store.BankPayment, given *fsmpb.BankPayment)
 	}
 }
 
-// match returns the registrar that a new payment names, and why it must wait, if it must.
+// isReturnedInFile reports whether the same file takes back the amount of a payment, under the bank's
+// reference or from the payer's account.
+func (im *bankImport) isReturnedInFile(p *store.BankPayment, from payer) bool {
+	return im.isReturned[returned{p.Reference, p.Amount}] || im.isReturned[returned{string(from.account()), p.Amount}]
+}
+
+// match returns the registrar that a new payment names, and the reason why the payment has to wait.
+// The reason is "" if the payment can be booked. match also notes in p whom the payment is for.
 func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (registry.RegistrarID, store.BankDoubt) {
 	_, named := im.quoted(given)
 	if len(named) == 1 {
-		p.Registrar, p.Request, p.Customer = named[0].ID, named[0].reference(), named[0].customer()
+		p.Registrar = named[0].ID
+		p.Request = named[0].reference()
+		p.Customer = named[0].customer()
 	}
 	id := p.Registrar
 	if len(given.GetCreditorReferences()) > 1 {
@@ -328,37 +385,47 @@ func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (reg
 		return found
 	})
 	hasTwin := im.hasTwin(p, given.GetStatement())
-	isDoubled := isBooked || hasTwin || im.references[p.Reference] || len(im.twins.byHand(p, p.PaidFor())) > 0
+	mayBeDuplicate := isBooked || hasTwin || im.references[p.Reference] || len(im.twins.byHand(p, p.PaidFor())) > 0
 	im.references[p.Reference] = true
 	switch {
 	case given.GetIsReversal() && !hasTwin: // it may have the reference of what it reverses
 		return id, store.DoubtReversal
-	case isDoubled:
+	case mayBeDuplicate:
 		return id, store.DoubtDuplicate
 	case p.Amount.IsNegative():
 		return id, store.DoubtDebit
 	case given.GetIsBatch():
-		p.Request, p.Customer = "", 0
+		p.Request = ""
+		p.Customer = 0
 		return "", store.DoubtBatch
 	case len(named) == 0:
 		return "", store.DoubtNoReference
 	case len(named) > 1:
-		if p.Shares = im.exactShares(p, named); len(p.Shares) > 0 {
+		p.Shares = im.exactShares(p, named)
+		if len(p.Shares) > 0 {
 			return "", ""
 		}
 		return "", store.DoubtSeveral
-	case !named[0].HasAccount(p.Currency), p.Request != "" && named[0].request.Currency != p.Currency:
-		return id, store.DoubtCurrency
-	case !p.Exact.IsZero():
-		return id, store.DoubtFraction
-	case named[0].isFormer(im.tx) || named[0].joinsFormerMoney(im.tx, p.Amount):
-		return id, store.DoubtFormerPerson
-	case p.Customer != 0 && (im.isReturned[returned{p.Reference, p.Amount}] || im.isReturned[returned{string(named[0].account()), p.Amount}]):
-		return id, store.DoubtReturned // a name cannot be taken back, as a registrar's money can
-	case im.mayBeForMore(p, named[0]):
-		return id, store.DoubtSeveral
 	default:
-		return id, ""
+		return id, im.doubtAboutPayer(p, named[0])
+	}
+}
+
+// doubtAboutPayer returns why a new payment that names exactly one payer has to wait, or "".
+func (im *bankImport) doubtAboutPayer(p *store.BankPayment, from payer) store.BankDoubt {
+	switch {
+	case !from.HasAccount(p.Currency), p.Request != "" && from.request.Currency != p.Currency:
+		return store.DoubtCurrency
+	case !p.Exact.IsZero():
+		return store.DoubtFraction
+	case from.isFormer(im.tx) || from.joinsFormerMoney(im.tx, p.Amount):
+		return store.DoubtFormerPerson
+	case p.Customer != 0 && im.isReturnedInFile(p, from):
+		return store.DoubtReturned // a name cannot be taken back, as a registrar's money can
+	case im.mayBeForMore(p, from):
+		return store.DoubtSeveral
+	default:
+		return ""
 	}
 }
 
@@ -375,7 +442,8 @@ func billingImport(ctx *core.Context, customers Customers, c *fsmpb.BillingImpor
 	if err != nil {
 		return nil, err
 	}
-	result, last := core.OK(), lastPaymentNumber(ctx.Read())
+	result := core.OK()
+	last := lastPaymentNumber(ctx.Read())
 	for _, p := range plan {
 		switch {
 		case p.Number != 0:
@@ -395,16 +463,25 @@ func billingImport(ctx *core.Context, customers Customers, c *fsmpb.BillingImpor
 	}
 	balances.put(ctx)
 	if layout := c.GetLayout(); layout != nil {
-		ctx.Tx().PutBankLayout(store.BankLayout{Columns: layout.GetColumns(), DateOrder: layout.GetDateOrder(), DecimalMark: layout.GetDecimalMark()})
+		ctx.Tx().PutBankLayout(store.BankLayout{
+			Columns:     layout.GetColumns(),
+			DateOrder:   layout.GetDateOrder(),
+			DecimalMark: layout.GetDecimalMark(),
+		})
 	}
 	return result, nil
 }
 
-// BalancesOf converts a day of a valid command.
+// BalancesOf returns the stored form of a day's balances in a valid command.
 func BalancesOf(d *fsmpb.BankDay) store.BankBalances {
 	day, _ := time.Parse(time.DateOnly, d.GetDay()) // the command is valid
 	return store.BankBalances{
-		Account: d.GetAccount(), Currency: d.GetCurrency(), Day: day, Page: d.GetPage(), Opening: money.Of(d.GetOpeningMinor()), Closing: money.Of(d.GetClosingMinor()),
+		Account:  d.GetAccount(),
+		Currency: d.GetCurrency(),
+		Day:      day,
+		Page:     d.GetPage(),
+		Opening:  money.Of(d.GetOpeningMinor()),
+		Closing:  money.Of(d.GetClosingMinor()),
 	}
 }
 
@@ -412,7 +489,7 @@ func BalancesOf(d *fsmpb.BankDay) store.BankBalances {
 func bookPlanned(ctx *core.Context, customers Customers, p *store.BankPayment) error {
 	planned := p.Shares
 	if len(planned) == 0 {
-		return bookBankPayment(ctx, customers, p, p.PaidFor(), "")
+		return bookBankPayment(ctx, customers, p, part{payer: p.PaidFor()})
 	}
 	p.Shares = nil
 	for _, share := range planned {
@@ -423,16 +500,18 @@ func bookPlanned(ctx *core.Context, customers Customers, p *store.BankPayment) e
 	return nil
 }
 
-// bookBankPayment books a whole payment to one payer.
-func bookBankPayment(ctx *core.Context, customers Customers, p *store.BankPayment, id registry.RegistrarID, name registry.DomainName) (err error) {
-	from, err := payerNamed(ctx.Read(), customers, string(id))
+// bookBankPayment books the whole amount of a payment to one payer. It ignores to.amount.
+func bookBankPayment(ctx *core.Context, customers Customers, p *store.BankPayment, to part) error {
+	from, err := payerNamed(ctx.Read(), customers, string(to.payer))
 	if err != nil {
 		return err
 	}
-	if quoted, found := ctx.Tx().PaymentRequest(p.Request); found && from.request == nil && from.ID == quoted.Registrar && p.Currency == quoted.Currency {
-		return errQuotesRequest(p, id)
+	quoted, found := ctx.Tx().PaymentRequest(p.Request)
+	bypassesRequest := found && from.request == nil && from.ID == quoted.Registrar && p.Currency == quoted.Currency
+	if bypassesRequest {
+		return errQuotesRequest(p, to.payer)
 	}
-	if p.Doubt != "" && !p.IsReversal { // an import has judged the others
+	if p.Doubt != "" && !p.IsReversal { // the import has already judged a payment without a doubt
 		if err := from.requireRoomForPayment(ctx.Read(), p.Amount); err != nil {
 			return err
 		}
@@ -441,18 +520,31 @@ func bookBankPayment(ctx *core.Context, customers Customers, p *store.BankPaymen
 	if _, isTaken := ctx.Tx().BookedReference(reference); isTaken { // a person has said that this is another payment
 		reference = ""
 	}
-	if from.quoted = (Quoted{References: p.Quoted, Name: name}); p.Request != "" && p.Request != from.reference() {
+	from.quoted = Quoted{References: p.Quoted, Name: to.name}
+	if p.Request != "" && p.Request != from.reference() {
 		from.quoted.References = append(slices.Clone(p.Quoted), p.Request)
 	}
-	p.State, p.Registrar, p.Request, p.Customer = store.BankBooked, from.ID, from.reference(), from.customer()
-	p.Row, err = bookPayment(ctx, from, payment{currency: p.Currency, amount: p.Amount, reference: reference, day: p.Day, isReturn: p.IsReversal})
-	if err == nil && p.IsByHand {
+	p.State = store.BankBooked
+	p.Registrar = from.ID
+	p.Request = from.reference()
+	p.Customer = from.customer()
+	p.Row, err = bookPayment(ctx, from, payment{
+		currency:  p.Currency,
+		amount:    p.Amount,
+		reference: reference,
+		day:       p.Day,
+		isReturn:  p.IsReversal,
+	})
+	if err != nil {
+		return err
+	}
+	if p.IsByHand {
 		putHandPayment(ctx, from, handPaymentOf(p), p.Row)
 	}
-	return err
+	return nil
 }
 
-// importedAmount is the most that an import can book by itself.
+// importedAmount returns the most that an import can book without a person's decision.
 func importedAmount(c *fsmpb.BillingImport) (sum money.Amount) {
 	for _, p := range c.GetPayments() {
 		if p.GetAmountMinor() > 0 && len(p.GetCreditorReferences()) > 0 {
@@ -465,6 +557,7 @@ func importedAmount(c *fsmpb.BillingImport) (sum money.Amount) {
 // forgetPayers takes names and texts out of a proposed import.
 func forgetPayers(command *fsmpb.Command) {
 	for _, payment := range command.GetBillingImport().GetPayments() {
-		payment.Payer, payment.Text = "", ""
+		payment.Payer = ""
+		payment.Text = ""
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"cadastre/store"
 )
 
-// billingDecide does with a payment what a person has decided.
+// billingDecide carries out a person's decision on a payment: to assign, divide, dismiss or take it back.
 func billingDecide(ctx *core.Context, customers Customers, c *fsmpb.BillingDecide) (*fsmpb.Result, error) {
 	value := fmt.Sprint(c.GetNumber())
 	p, found := ctx.Tx().BankPayment(c.GetNumber())
@@ -24,7 +24,9 @@ func billingDecide(ctx *core.Context, customers Customers, c *fsmpb.BillingDecid
 		return nil, core.Refuse(registry.CodeConflict, "amount", registry.FormatAmount(c.GetAmountMinor(), p.Currency),
 			"payment %s is of %s", value, p.Amount.FormatWithCurrency(p.Currency))
 	}
-	if ctx.Has(registry.LevelPaymentShares) && p.State == store.BankBooked && !c.GetTakeBack() && !c.GetDismiss() {
+	isBooking := !c.GetTakeBack() && !c.GetDismiss()
+	if ctx.Has(registry.LevelPaymentShares) && p.State == store.BankBooked && isBooking {
+		// What staff have reversed by hand can be assigned again.
 		dropBookings(p, func(share store.BankShare) bool { return isReversed(ctx.Read(), share) })
 	}
 	var err error
@@ -45,7 +47,7 @@ func billingDecide(ctx *core.Context, customers Customers, c *fsmpb.BillingDecid
 	}
 	ctx.Tx().PutBankPayment(*p)
 	result := core.OK()
-	if booked := p.Bookings(); len(booked) > 0 && !c.GetTakeBack() && !c.GetDismiss() {
+	if booked := p.Bookings(); len(booked) > 0 && isBooking {
 		last := booked[len(booked)-1]
 		result.LedgerRow = last.Row
 		if registrar, found := ctx.Tx().Registrar(p.Registrar); found && len(p.Shares) == 0 {
@@ -63,6 +65,7 @@ func errBooked(ctx *core.Context, p *store.BankPayment) error {
 		"it is already booked to %s; to undo that, run: cadastre billing unassign %d", payersOf(p), p.Number)
 }
 
+// payersOf lists, for a message, the payers to whom a payment is booked.
 func payersOf(p *store.BankPayment) string {
 	var payers []string
 	for _, share := range p.Bookings() {
@@ -71,6 +74,7 @@ func payersOf(p *store.BankPayment) string {
 	return strings.Join(payers, ", ")
 }
 
+// dismiss takes a payment out of the queue without booking it.
 func dismiss(ctx *core.Context, p *store.BankPayment) error {
 	if p.State == store.BankDismissed {
 		return core.Refuse(registry.CodeObjectExists, "payment", fmt.Sprint(p.Number), "it is already dismissed")
@@ -99,10 +103,10 @@ func assign(ctx *core.Context, customers Customers, p *store.BankPayment, c *fsm
 	if to.amount != p.Amount {
 		return bookShare(ctx, customers, p, to)
 	}
-	return bookBankPayment(ctx, customers, p, to.payer, to.name)
+	return bookBankPayment(ctx, customers, p, to)
 }
 
-// partFor finds whom staff mean by the id of a registrar, the reference of a request, or a name.
+// partFor finds the payer whom staff mean by the id of a registrar, the reference of a request, or a domain name.
 func partFor(ctx *core.Context, customers Customers, p *store.BankPayment, text string) (part, error) {
 	id := registry.RegistrarID(text)
 	if registrar, found := ctx.Tx().Registrar(id); found {
@@ -143,7 +147,11 @@ func errQuotesRequest(p *store.BankPayment, house registry.RegistrarID) error {
 		p.Request)
 }
 
-// takeBack reverses what is booked of a payment to one payer, or to all if that is "", and lets it wait again.
+// takeBack reverses what is booked of a payment to one payer, or to all payers if id is "". The amount
+// then waits again.
+//
+// For example, 24.20 were divided between two customers and renewed a name of each. If staff take back
+// one share, that customer owes 12.10, and 12.10 of the payment wait.
 func takeBack(ctx *core.Context, customers Customers, p *store.BankPayment, id registry.RegistrarID) error {
 	isMeant := func(share store.BankShare) bool { return id == "" || share.PaidFor == id }
 	switch {
@@ -163,8 +171,14 @@ func takeBack(ctx *core.Context, customers Customers, p *store.BankPayment, id r
 			return err
 		}
 		row := store.LedgerRow{
-			Kind: store.LedgerReversal, From: store.RegistrarAccount(from.ID), To: store.AccountBank,
-			Amount: share.Amount, Currency: p.Currency, Request: from.reference(), Undoes: share.Row, At: ctx.Now(),
+			Kind:     store.LedgerReversal,
+			From:     store.RegistrarAccount(from.ID),
+			To:       store.AccountBank,
+			Amount:   share.Amount,
+			Currency: p.Currency,
+			Request:  from.reference(),
+			Undoes:   share.Row,
+			At:       ctx.Now(),
 		}
 		datePayment(ctx, &row, p.Day)
 		from.quoted.IsMistake = true
@@ -179,7 +193,7 @@ func isReversed(tx *store.ReadTx, share store.BankShare) bool {
 	return found
 }
 
-// dropBookings lets the parts of a payment wait again whose rows are reversed.
+// dropBookings removes the bookings that isDropped selects from a payment, so that their amounts wait again.
 func dropBookings(p *store.BankPayment, isDropped func(store.BankShare) bool) {
 	if !slices.ContainsFunc(p.Bookings(), isDropped) {
 		return
@@ -188,7 +202,7 @@ func dropBookings(p *store.BankPayment, isDropped func(store.BankShare) bool) {
 	p.Registrar = ""
 	p.Request = ""
 	p.Customer = 0
-	if p.Doubt != store.DoubtDuplicate { // its twin is found by that
+	if p.Doubt != store.DoubtDuplicate { // the payment's twin is found by this doubt
 		p.Doubt = store.DoubtTakenBack
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 // One payment can be for several payers. Each share is a row of the ledger, with the payment's day.
 
-// maxShares bounds those of one payment: one for each reference that it can quote, and as many again by hand.
+// maxShares bounds the shares of a payment: one for each reference that it can quote, and as many again by hand.
 const maxShares = 2 * MaxQuotedReferences
 
 // minMistypedDigits is how many digits after RF show that a payer meant a reference, which has 18.
@@ -29,7 +29,8 @@ type part struct {
 	amount money.Amount
 }
 
-// unsoldPrice is what a request asked for before credit was taken off, or time ended its items.
+// unsoldPrice returns the price of a request's open and void items. The request asked for this amount
+// before credit was taken off, and before time ended its items.
 func unsoldPrice(p *registry.PaymentRequest) money.Amount {
 	return money.Of(p.SumMinor(registry.ItemOpen)).Plus(money.Of(p.SumMinor(registry.ItemVoid)))
 }
@@ -42,7 +43,8 @@ func LikelyShare(p *registry.PaymentRequest) money.Amount {
 	return unsoldPrice(p)
 }
 
-// RequestsWithoutShare returns the requests in its currency that a payment quotes, and that have got nothing of it.
+// RequestsWithoutShare returns the requests that a payment quotes, that are in its currency, and that
+// have no share of it yet.
 func RequestsWithoutShare(tx *store.ReadTx, p *store.BankPayment) (requests []*registry.PaymentRequest) {
 	isSeen := map[string]bool{}
 	for _, share := range p.Bookings() {
@@ -58,11 +60,14 @@ func RequestsWithoutShare(tx *store.ReadTx, p *store.BankPayment) (requests []*r
 	return requests
 }
 
-// exactShares divides a new payment that equals the sum of its references. It returns nil if a person has to.
+// exactShares divides a new payment whose amount is exactly the sum of the requests that it quotes. It
+// returns nil if a person has to divide the payment.
+//
+// For example, two customers are each asked for 12.10. A payment of 24.20 that quotes both requests is
+// divided between them. A payment of 25.00 waits.
 func (im *bankImport) exactShares(p *store.BankPayment, named []payer) []store.BankShare {
 	isDoubtful := func(from payer) bool {
-		return from.customer() == 0 || !from.HasAccount(p.Currency) ||
-			im.isReturned[returned{string(from.account()), p.Amount}] || im.isReturned[returned{p.Reference, p.Amount}]
+		return from.customer() == 0 || !from.HasAccount(p.Currency) || im.isReturnedInFile(p, from)
 	}
 	if im.tx.FeatureLevel() < registry.LevelPaymentShares || !p.Exact.IsZero() || slices.ContainsFunc(named, isDoubtful) {
 		return nil
@@ -86,8 +91,11 @@ func (im *bankImport) exactShares(p *store.BankPayment, named []payer) []store.B
 	return nil
 }
 
-// mayBeForMore reports whether a customer's payment has more money than its references ask for, and a
-// further one in its text that is mistyped.
+// mayBeForMore reports whether a customer's payment brings more money than its requests ask for, while
+// its text has a further reference that is mistyped.
+//
+// For example, a payment quotes a request for 12.10, and a second reference that lacks its last digit.
+// If the payment is of 12.10, it is booked. If it is of 24.20, it waits.
 func (im *bankImport) mayBeForMore(p *store.BankPayment, from payer) bool {
 	if from.customer() == 0 || im.tx.FeatureLevel() < registry.LevelPaymentShares {
 		return false
@@ -102,13 +110,21 @@ func (im *bankImport) mayBeForMore(p *store.BankPayment, from payer) bool {
 		text = strings.ReplaceAll(text, unicode15.Lower(request.Reference), " ")
 		rest = rest.Minus(LikelyShare(request))
 	}
-	return rest.IsPositive() && slices.ContainsFunc(strings.Split(text, "rf")[1:], func(after string) bool {
+	return rest.IsPositive() && hasBegunReference(text)
+}
+
+// hasBegunReference reports whether a text in lower case has the letters and the first digits of a reference.
+func hasBegunReference(text string) bool {
+	return slices.ContainsFunc(strings.Split(text, "rf")[1:], func(after string) bool {
 		return len(after) >= minMistypedDigits && core.IsMadeOf(after[:minMistypedDigits], core.DecimalDigits)
 	})
 }
 
-// requireOnlyCustomer refuses to give one customer all that is left of a payment while another whom it
-// quotes has got nothing.
+// requireOnlyCustomer refuses to give one customer all that is left of a payment while the payment also
+// quotes another customer, who has no share yet.
+//
+// For example, 25.00 quote two customers' requests for 12.10 each. Staff must first give one customer
+// a share, such as 12.10. Then they can assign the remaining 12.90 to the other customer.
 func requireOnlyCustomer(tx *store.ReadTx, p *store.BankPayment, id registry.RegistrarID) error {
 	own, found := tx.PaymentRequest(string(id))
 	if !found || tx.FeatureLevel() < registry.LevelPaymentShares {
@@ -124,7 +140,10 @@ func requireOnlyCustomer(tx *store.ReadTx, p *store.BankPayment, id registry.Reg
 	return nil
 }
 
-// divide books the shares that staff have given.
+// divide books the shares that staff have given. They may add up to less than the payment, but not to more.
+//
+// For example, two shares of 12.10 from a payment of 30.00 leave 5.80 waiting. Shares of 12.10 and 17.91
+// are refused.
 func divide(ctx *core.Context, customers Customers, p *store.BankPayment, c *fsmpb.BillingDecide) error {
 	var parts []part
 	var sum money.Amount
@@ -159,6 +178,7 @@ func divide(ctx *core.Context, customers Customers, p *store.BankPayment, c *fsm
 	return nil
 }
 
+// bookShare books a part of a payment to one payer, and records the share in the payment.
 func bookShare(ctx *core.Context, customers Customers, p *store.BankPayment, to part) error {
 	if len(p.Shares) >= maxShares {
 		return core.Refuse(registry.CodeDataPolicy, "shares", string(to.payer),

@@ -20,8 +20,8 @@ const (
 	maxTwinRows = 8
 )
 
-// Twins finds what may be the same transfer as a bank payment: in other files, where it can have
-// another id, reference and form, and among the payments that staff booked by hand.
+// Twins finds what may be the same transfer as a bank payment. It looks in other files, where the transfer
+// can have another id, reference and form, and among the payments that staff booked by hand.
 type Twins struct {
 	tx   *store.ReadTx
 	days map[bankDay]*nearPayments
@@ -31,12 +31,14 @@ type Twins struct {
 	hasFiveDays bool
 }
 
-// nearPayments are the imported payments of one day, and those of the other days within handDays by their payers.
+// nearPayments are the imported payments around one day.
 type nearPayments struct {
 	sameDay []*store.BankPayment
-	others  map[registry.RegistrarID][]*store.BankPayment
+	// others has the payments of the other days within handDays, by their payers.
+	others map[registry.RegistrarID][]*store.BankPayment
 }
 
+// bankDay is the key under which Twins keeps the payments that it has read.
 type bankDay struct {
 	currency        string
 	day, writtenDay int64
@@ -45,31 +47,45 @@ type bankDay struct {
 // NewTwins returns a finder that is good until the state changes.
 func NewTwins(tx *store.ReadTx) *Twins {
 	level := tx.FeatureLevel()
-	return &Twins{tx: tx, days: map[bankDay]*nearPayments{}, isStrict: level >= registry.LevelPaymentIdentity, hasFiveDays: level >= registry.LevelFiveDayTwins}
+	return &Twins{
+		tx:          tx,
+		days:        map[bankDay]*nearPayments{},
+		isStrict:    level >= registry.LevelPaymentIdentity,
+		hasFiveDays: level >= registry.LevelFiveDayTwins,
+	}
 }
 
-// near returns the imported payments of p's day and currency, and those of its payer within handDays.
+// near returns the imported payments in p's currency that are of p's day, or of p's payer and within handDays.
 func (t *Twins) near(p *store.BankPayment) []*store.BankPayment {
-	day := bankDay{p.Currency, p.Day.Unix(), p.WrittenDay.Unix()}
+	day := bankDay{currency: p.Currency, day: p.Day.Unix(), writtenDay: p.WrittenDay.Unix()}
 	found := t.days[day]
 	if found == nil {
-		found = &nearPayments{others: map[registry.RegistrarID][]*store.BankPayment{}}
+		found = t.readNear(p)
 		t.days[day] = found
-		for offset := -handDays; offset <= handDays; offset++ {
-			for _, other := range t.tx.BankPaymentsOn(p.Currency, p.Day.AddDate(0, 0, offset)) {
-				switch payer := other.PaidFor(); {
-				case other.IsByHand:
-				case shareDay(p, other):
-					found.sameDay = append(found.sameDay, other)
-				case t.hasFiveDays && payer != "":
-					found.others[payer] = append(found.others[payer], other)
-				}
-			}
-		}
 	}
 	return append(slices.Clip(found.sameDay), found.others[p.PaidFor()]...)
 }
 
+// readNear reads the imported payments in p's currency that are within handDays of p's day.
+func (t *Twins) readNear(p *store.BankPayment) *nearPayments {
+	found := &nearPayments{others: map[registry.RegistrarID][]*store.BankPayment{}}
+	for offset := -handDays; offset <= handDays; offset++ {
+		for _, other := range t.tx.BankPaymentsOn(p.Currency, p.Day.AddDate(0, 0, offset)) {
+			if other.IsByHand {
+				continue
+			}
+			payer := other.PaidFor()
+			if shareDay(p, other) {
+				found.sameDay = append(found.sameDay, other)
+			} else if t.hasFiveDays && payer != "" {
+				found.others[payer] = append(found.others[payer], other)
+			}
+		}
+	}
+	return found
+}
+
+// areNear reports whether two days are at most handDays apart.
 func areNear(a, b time.Time) bool { return a.Sub(b).Abs() <= handDays*core.Day }
 
 // shareDay reports whether two payments are in one currency and of one day, in the registry's time zone or in the bank's.
@@ -78,8 +94,9 @@ func shareDay(a, b *store.BankPayment) bool {
 	return a.Currency == b.Currency && (isOn(a.Day) || !a.WrittenDay.IsZero() && isOn(a.WrittenDay))
 }
 
-// areAlike reports whether payments of two statements may be the same, or one a part of the other. They
-// have one payer within handDays, or one day. Two that quote different requests differ, since many customers pay one price.
+// areAlike reports whether payments of two statements may be the same transfer, or a batch and a part of it.
+// Such payments are of the same day, or of the same payer and within handDays. Payments that quote
+// different requests are never alike, since many customers pay the same price.
 func (t *Twins) areAlike(a, b *store.BankPayment) bool {
 	if a.Request != "" && b.Request != "" && a.Request != b.Request {
 		return false
@@ -87,25 +104,35 @@ func (t *Twins) areAlike(a, b *store.BankPayment) bool {
 	if a.Account != "" && b.Account != "" && a.Account != b.Account {
 		return false
 	}
-	isOfOnePayer := t.hasFiveDays && a.PaidFor() != "" && a.PaidFor() == b.PaidFor() && a.Currency == b.Currency && areNear(a.Day, b.Day)
-	return (isOfOnePayer || shareDay(a, b)) && (a.Amount == b.Amount || t.isStrict && (isPartOfBatch(a, b) || isPartOfBatch(b, a)))
+	haveSamePayer := a.PaidFor() != "" && a.PaidFor() == b.PaidFor()
+	areNearForPayer := t.hasFiveDays && haveSamePayer && a.Currency == b.Currency && areNear(a.Day, b.Day)
+	if !areNearForPayer && !shareDay(a, b) {
+		return false
+	}
+	if a.Amount == b.Amount {
+		return true
+	}
+	return t.isStrict && (isPartOfBatch(a, b) || isPartOfBatch(b, a))
 }
 
-// isPartOfBatch also knows a part that was stored without the sum of its batch, by its reference.
+// isPartOfBatch reports whether part belongs to a batch that another statement shows as one payment.
+// A part that was stored without the sum of its batch is recognised by its reference.
 func isPartOfBatch(part, whole *store.BankPayment) bool {
-	position, hasPrefix := strings.CutPrefix(part.Reference, whole.Reference)
-	return whole.Batch.IsZero() && (part.Batch == whole.Amount || hasPrefix && strings.HasPrefix(position, "/"))
+	extendsReference := strings.HasPrefix(part.Reference, whole.Reference+"/")
+	return whole.Batch.IsZero() && (part.Batch == whole.Amount || extendsReference)
 }
 
+// bankReferences returns all references that the bank has given a payment.
 func bankReferences(p *store.BankPayment) []string {
 	return append([]string{p.Reference}, p.OtherReferences...)
 }
 
-// byHand returns the rows in which staff have booked the payment's amount, or that of its batch, to
-// the payer's account. Only the newest are returned. One that is reversed counts too, since the bank may
-// have returned that payment, and its reversal then holds the return back.
+// byHand returns the newest rows in which staff have booked the amount of a payment, or of its batch, to
+// the payer's account. A reversed row counts too: the bank may have returned that payment, and the row of
+// the reversal then keeps the return from being booked as well.
 func (t *Twins) byHand(p *store.BankPayment, id registry.RegistrarID) (rows []uint64) {
-	first, reversalsFrom := p.Day.AddDate(0, 0, -handDays), p.Day.AddDate(0, 0, -returnDays)
+	paymentsFrom := p.Day.AddDate(0, 0, -handDays)
+	reversalsFrom := p.Day.AddDate(0, 0, -returnDays)
 	ids := []registry.RegistrarID{id}
 	if request, found := t.tx.PaymentRequest(string(id)); found && request.CustomerNumber != 0 {
 		ids = append(ids, payer{request: request}.account())
@@ -117,11 +144,13 @@ func (t *Twins) byHand(p *store.BankPayment, id registry.RegistrarID) (rows []ui
 				if row.At.Before(reversalsFrom) {
 					return false
 				}
-				if read++; read > maxHandRows && !t.hasFiveDays {
+				read++
+				if read > maxHandRows && !t.hasFiveDays {
 					rows = append(rows, row.Number)
 					return false
 				}
-				if row.Kind == store.LedgerReversal || hasReference(bankReferences(p), row.Reference) || !row.At.Before(first) && mayBeOfDay(row, p.Day) {
+				isNear := !row.At.Before(paymentsFrom) && mayBeOfDay(row, p.Day)
+				if row.Kind == store.LedgerReversal || hasReference(bankReferences(p), row.Reference) || isNear {
 					rows = append(rows, row.Number)
 				}
 				return len(rows) < maxTwinRows
@@ -131,12 +160,12 @@ func (t *Twins) byHand(p *store.BankPayment, id registry.RegistrarID) (rows []ui
 	return rows
 }
 
-// mayBeOfDay reports whether a payment that staff booked may be one of that day at the bank.
+// mayBeOfDay reports whether a payment that staff booked may have reached the bank on the given day.
 func mayBeOfDay(row *store.LedgerRow, day time.Time) bool {
 	return row.BookedOn.IsZero() || areNear(row.BookedOn, day)
 }
 
-// PaidIn returns what a row of a payment brought to the registrar. That is negative if it took money away.
+// PaidIn returns what the row of a payment brought to the registrar. The amount is negative if the row took money away.
 func PaidIn(row *store.LedgerRow) money.Amount {
 	if row.To == store.AccountBank {
 		return row.Amount.Neg()
@@ -144,8 +173,8 @@ func PaidIn(row *store.LedgerRow) money.Amount {
 	return row.Amount
 }
 
-// parts returns the first rows that may be a dismissed payment or its parts: those that staff
-// booked by hand, to any registrar, in the days after they dismissed it.
+// parts returns the first rows that may be a dismissed payment or its parts. These are the rows that
+// staff booked by hand, to any registrar, in the days after they dismissed the payment.
 func (t *Twins) parts(p *store.BankPayment) (rows []uint64) {
 	if p.State != store.BankDismissed || p.DismissedAt.IsZero() {
 		return nil
@@ -165,57 +194,80 @@ func (t *Twins) parts(p *store.BankPayment) (rows []uint64) {
 	return rows
 }
 
+// stands reports whether a ledger row has not been reversed.
 func (t *Twins) stands(row uint64) bool {
 	_, isReversed := t.tx.ReversalOf(row)
 	return !isReversed
 }
 
-// BookedRows returns, in order, the newest ledger rows that may already be a payment that waits or
-// was dismissed, if it is for that registrar.
+// BookedRows returns, in order, the newest ledger rows in which a waiting or dismissed payment may be
+// booked already, supposing that the payment is for the payer id.
 func (t *Twins) BookedRows(p *store.BankPayment, id registry.RegistrarID) []uint64 {
 	if !t.isStrict || p.State == store.BankBooked {
 		return nil
 	}
-	rows, near := append(t.byHand(p, id), t.parts(p)...), t.near(p)
-	if from, err := payerNamed(t.tx, nil, string(id)); p.IsByHand {
-		if rows, near = t.parts(p), nil; err == nil {
+	rows := append(t.byHand(p, id), t.parts(p)...)
+	near := t.near(p)
+	from, err := payerNamed(t.tx, nil, string(id))
+	if p.IsByHand { // such a payment is compared as it was when it was reported
+		rows = t.parts(p)
+		near = nil
+		if err == nil {
 			rows = append(rows, handPaymentOf(p).twins(t.tx, from)...)
 		}
 	}
+
 	var sameBatch []uint64
 	for _, other := range near {
-		later := p
-		if other.Number > p.Number {
-			later = other
+		isTwin := t.areTwins(p, other)
+		if other.Row == 0 {
+			if isTwin {
+				rows = append(rows, t.parts(other)...)
+			}
+			continue
 		}
-		isTwin := other.Number != p.Number && later.Doubt == store.DoubtDuplicate && t.areAlike(p, other) // or else one statement had both
-		switch {
-		case isTwin && other.Row == 0:
-			rows = append(rows, t.parts(other)...)
-		case other.Row == 0:
-		case isTwin && (other.PaidFor() == id || t.stands(other.Row)): // one that the bank returned is not paid again
+		// A reversed twin of the same payer counts too: a payment that the bank returned is not paid again.
+		if isTwin && (other.PaidFor() == id || t.stands(other.Row)) {
 			rows = append(rows, other.Row)
-		case !p.Batch.IsZero() && other.Batch == p.Batch:
+		} else if !p.Batch.IsZero() && other.Batch == p.Batch {
 			sameBatch = append(sameBatch, other.Row)
 		}
 	}
+
 	for _, reference := range bankReferences(p) {
 		number, isBooked := t.tx.BookedReference(reference)
 		if !isBooked || slices.Contains(sameBatch, number) || !t.stands(number) {
 			continue
 		}
+		row, found := t.tx.LedgerRow(number)
+		if !found || !row.IsPayment() {
+			continue
+		}
 		// A returned payment may have the reference of the original, and goes the other way.
-		if row, found := t.tx.LedgerRow(number); found && row.IsPayment() && (row.From == store.AccountBank) == (p.Amount.IsPositive()) {
+		isIncoming := row.From == store.AccountBank
+		if isIncoming == p.Amount.IsPositive() {
 			rows = append(rows, number)
 		}
 	}
+
 	for _, own := range p.Shares {
 		rows = slices.DeleteFunc(rows, func(row uint64) bool { return row == own.Row })
 	}
 	return newestRows(rows)
 }
 
-// RowsLikeShares is BookedRows for a payment that is to be booked in these shares.
+// areTwins reports whether two stored payments are alike, and the import took the later payment for a
+// duplicate. Without that doubt, one statement listed both, so they are two transfers.
+func (t *Twins) areTwins(p, other *store.BankPayment) bool {
+	later := p
+	if other.Number > p.Number {
+		later = other
+	}
+	return other.Number != p.Number && later.Doubt == store.DoubtDuplicate && t.areAlike(p, other)
+}
+
+// RowsLikeShares returns, in order, the newest ledger rows in which a payment, or any of the given shares
+// of it, may be booked already.
 func (t *Twins) RowsLikeShares(p *store.BankPayment, shares []store.BankShare) (rows []uint64) {
 	for _, share := range shares {
 		rows = append(rows, t.BookedRows(p, share.PaidFor)...)
@@ -226,6 +278,7 @@ func (t *Twins) RowsLikeShares(p *store.BankPayment, shares []store.BankShare) (
 	return newestRows(rows)
 }
 
+// shareByHand returns the newest rows in which staff have booked the amount of a share to its payer.
 func (t *Twins) shareByHand(p *store.BankPayment, share store.BankShare) []uint64 {
 	alone := *p
 	alone.Amount = share.Amount
@@ -245,8 +298,9 @@ func LedgerRowsText(rows []uint64) string {
 	return "ledger row " + numbers
 }
 
-// requireNoTwin judges a payment again when it is assigned. A person who has compared it with the
-// ledger names the newest row that looks like it, so that a later one stops the assignment again.
+// requireNoTwin refuses to assign a payment that may be booked already. A person who has compared the
+// payment with the ledger names the newest similar row in differsFrom, so a still newer row stops the
+// assignment again.
 func requireNoTwin(ctx *core.Context, p *store.BankPayment, differsFrom uint64, parts ...part) error {
 	var shares []store.BankShare
 	for _, to := range parts {
@@ -257,5 +311,6 @@ func requireNoTwin(ctx *core.Context, p *store.BankPayment, differsFrom uint64, 
 		return nil
 	}
 	return core.Refuse(registry.CodeObjectExists, "payment", fmt.Sprint(p.Number),
-		"it may be booked already, as %s; if so, dismiss it; if it is another payment, assign it with --differs-from %d", LedgerRowsText(rows), rows[len(rows)-1])
+		"it may be booked already, as %s; if so, dismiss it; if it is another payment, assign it with --differs-from %d",
+		LedgerRowsText(rows), rows[len(rows)-1])
 }

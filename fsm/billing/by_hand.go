@@ -18,7 +18,7 @@ import (
 // returnDays is how far apart the reversal of a payment and its return in a statement may be.
 const returnDays = 60
 
-// bookByHand is bookPayment for a payment that a statement may have brought already.
+// bookByHand books a payment that is reported by hand, unless it may be in the books already.
 func bookByHand(ctx *core.Context, from payer, h payment) (uint64, error) {
 	account, found := from.Account(h.currency)
 	if !found || h.amount.IsZero() || !ctx.Has(registry.LevelPaymentIdentity) {
@@ -28,14 +28,19 @@ func bookByHand(ctx *core.Context, from payer, h payment) (uint64, error) {
 	if h.day.IsZero() && ctx.ProposedOn().Before(ctx.Tx().Calendar().Day(ctx.Now())) {
 		h.day = ctx.ProposedOn()
 	}
-	if err := cmp.Or(requireNewReference(ctx, h.reference), h.requireNoneOf(h.twins(ctx.Read(), from))); err != nil {
+	err := cmp.Or(
+		requireNewReference(ctx, h.reference),
+		h.requireNoneOf(h.twins(ctx.Read(), from)),
+	)
+	if err != nil {
 		return 0, err
 	}
 	row, err := bookPayment(ctx, from, h)
-	if err == nil {
-		putHandPayment(ctx, from, h, row)
+	if err != nil {
+		return 0, err
 	}
-	return row, err
+	putHandPayment(ctx, from, h, row)
+	return row, nil
 }
 
 // putHandPayment lets later payments find a row, by its request and by its customer.
@@ -45,9 +50,12 @@ func putHandPayment(ctx *core.Context, from payer, h payment, row uint64) {
 	}
 }
 
-// twins returns, in order, the newest rows that may be a payment which is reported by hand: those of its
-// account and amount within five days, and those with its reference in another case. Staff know what they
-// have booked for a registrar themselves, and a customer pays two requests with two payments.
+// twins returns, in order, the newest rows that may be the same transfer as a payment which is reported by hand.
+// All of them have its amount. They are imported payments to the payer's account within handDays, payments
+// by hand with the same reference in any case, and payments by hand for the same request within handDays.
+//
+// Other payments by hand do not count. Staff know what they have booked for a registrar themselves, and
+// a customer pays two requests with two payments.
 func (h payment) twins(tx *store.ReadTx, from payer) []uint64 {
 	day := cmp.Or(h.day, tx.Calendar().Day(tx.Now()))
 	rows := importedLike(tx, from, h, day.AddDate(0, 0, -handDays), day.AddDate(0, 0, handDays))
@@ -58,7 +66,8 @@ func (h payment) twins(tx *store.ReadTx, from payer) []uint64 {
 		return rows
 	}
 	tx.HandPaymentsBack(from.name(), h.currency, h.amount, func(row *store.LedgerRow) bool {
-		isNear := from.request != nil && row.Undoes == 0 && areNear(cmp.Or(row.BookedOn, tx.Calendar().Day(row.At)), day)
+		isPaymentOfRequest := from.request != nil && row.Undoes == 0
+		isNear := isPaymentOfRequest && areNear(cmp.Or(row.BookedOn, tx.Calendar().Day(row.At)), day)
 		if isNear || hasReference([]string{row.Reference}, h.reference) {
 			rows = append(rows, row.Number)
 		}
@@ -67,23 +76,28 @@ func (h payment) twins(tx *store.ReadTx, from payer) []uint64 {
 	return newestRows(rows)
 }
 
-// importedLike returns, in order, the newest rows in which statements of some days have brought an amount to the payer's account.
-// One that is reversed counts too: a payment that the bank returned is not paid again.
+// importedLike returns, in order, the newest rows in which statements of the days from first to last have
+// brought the amount of h to the payer's account. A reversed row counts too: a payment that the bank
+// returned is not paid again.
 func importedLike(tx *store.ReadTx, from payer, h payment, first, last time.Time) (rows []uint64) {
 	if tx.FeatureLevel() < registry.LevelFiveDayTwins {
 		return importedByReference(tx, from.name(), h, first, last)
 	}
 	if from.request != nil && !hasPaidSince(tx, from, first) {
-		return nil // which spares most card payments the reading of all statements of those days
+		return nil // this spares most card payments the reading of several days' statements
 	}
 	for day := first; !day.After(last); day = day.AddDate(0, 0, 1) {
 		for _, p := range tx.BankPaymentsOn(h.currency, day) {
-			isHers := p.PaidFor() == from.name() || p.Customer != 0 && p.Customer == from.customer()
-			if p.Row != 0 && !p.IsByHand && isHers && (p.Amount == h.amount || p.Batch == h.amount) {
+			if p.IsByHand {
+				continue
+			}
+			isOfPayer := p.PaidFor() == from.name() || p.Customer != 0 && p.Customer == from.customer()
+			hasAmount := p.Amount == h.amount || p.Batch == h.amount
+			if p.Row != 0 && isOfPayer && hasAmount {
 				rows = append(rows, p.Row)
 			}
 			for _, share := range p.Shares {
-				if !p.IsByHand && share.PaidFor == from.name() && (share.Amount == h.amount || p.Amount == h.amount) {
+				if share.PaidFor == from.name() && (share.Amount == h.amount || p.Amount == h.amount) {
 					rows = append(rows, share.Row)
 				}
 			}
@@ -92,7 +106,7 @@ func importedLike(tx *store.ReadTx, from payer, h payment, first, last time.Time
 	return newestRows(rows)
 }
 
-// hasPaidSince reports false only if a customer can have no payment of that day or a later one.
+// hasPaidSince reports whether a customer may have paid on the given day or later. Only the answer false is certain.
 func hasPaidSince(tx *store.ReadTx, from payer, day time.Time) (has bool) {
 	tx.AccountRowsBefore(store.CreditAccount(from.customer()), tx.LedgerLength()+1, func(newest *store.LedgerRow) bool {
 		has = newest.At.After(day.AddDate(0, 0, -handDays))
@@ -101,17 +115,23 @@ func hasPaidSince(tx *store.ReadTx, from payer, day time.Time) (has bool) {
 	return has || len(tx.RequestPayments(from.reference())) > 0
 }
 
-// reversePayment books the row that undoes a payment, unless a statement has brought its return.
-// Without a day, it counts on that of the payment.
+// reversePayment books the row that undoes a payment, unless a statement has already brought its return.
+// If staff give no day, the reversal counts on the day of the payment.
+//
+// For example, 7.77 are booked on 30 January and reversed on 2 February, while January is still open.
+// Both rows count in January.
 func reversePayment(ctx *core.Context, from payer, row, undone *store.LedgerRow, day time.Time, differsFrom uint64) error {
 	if request, found := ctx.Tx().PaymentRequest(row.Request); found || row.Request != "" {
 		from.request = cmp.Or(request, &registry.PaymentRequest{Reference: row.Request})
 	}
 	h := payment{currency: row.Currency, amount: PaidIn(row), differsFrom: differsFrom}
 	calendar := ctx.Tx().Calendar()
+	today := calendar.Day(ctx.Now())
+	days := slices.CompactFunc([]time.Time{cmp.Or(day, today), today}, time.Time.Equal)
 	var rows []uint64
-	for _, around := range slices.CompactFunc([]time.Time{cmp.Or(day, calendar.Day(ctx.Now())), calendar.Day(ctx.Now())}, time.Time.Equal) {
-		rows = newestRows(append(rows, importedLike(ctx.Read(), from, h, around.AddDate(0, 0, -returnDays), around.AddDate(0, 0, handDays))...))
+	for _, around := range days {
+		returns := importedLike(ctx.Read(), from, h, around.AddDate(0, 0, -returnDays), around.AddDate(0, 0, handDays))
+		rows = newestRows(append(rows, returns...))
 	}
 	if h.amount.IsPositive() { // what came in before a payout or a return is not its return
 		rows = slices.DeleteFunc(rows, func(number uint64) bool { return number < undone.Number })
@@ -125,12 +145,15 @@ func reversePayment(ctx *core.Context, from payer, row, undone *store.LedgerRow,
 	return nil
 }
 
-// hasReference ignores case, as people do when they type a reference.
+// hasReference reports whether a list has the reference. It ignores case, as people do when they type a reference.
 func hasReference(all []string, reference string) bool {
-	return reference != "" && slices.ContainsFunc(all, func(other string) bool { return unicode15.Lower(other) == unicode15.Lower(reference) })
+	if reference == "" {
+		return false
+	}
+	return slices.ContainsFunc(all, func(other string) bool { return unicode15.Lower(other) == unicode15.Lower(reference) })
 }
 
-// requireNoneOf refuses the payment if rows look like it, unless staff have named the newest.
+// requireNoneOf refuses the payment if there are rows that look like it, unless staff have named the newest of them.
 func (h payment) requireNoneOf(rows []uint64) error {
 	if len(rows) == 0 || rows[len(rows)-1] == h.differsFrom {
 		return nil
@@ -140,7 +163,7 @@ func (h payment) requireNoneOf(rows []uint64) error {
 		LedgerRowsText(rows), rows[len(rows)-1])
 }
 
-// updateAccount lets a closing see a registrar's new details, and books the payment that comes with them, if there is one.
+// updateAccount lets a waiting closing see a registrar's new details, and books any deposit that comes with the details.
 func updateAccount(ctx *core.Context, registrar *registry.Registrar, c *fsmpb.RegistrarUpdate) error {
 	retryClosing(ctx, registrar.ID)
 	bookedOn, err := givenDay(ctx, c.GetDepositBookedOn())
@@ -148,8 +171,11 @@ func updateAccount(ctx *core.Context, registrar *registry.Registrar, c *fsmpb.Re
 		return err
 	}
 	_, err = bookByHand(ctx, payer{Registrar: registrar}, payment{
-		currency: c.GetAccountCurrency(), amount: money.Of(c.GetDepositMinor()), reference: c.GetDepositReference(),
-		day: bookedOn, differsFrom: c.GetDepositDiffersFromRow(),
+		currency:    c.GetAccountCurrency(),
+		amount:      money.Of(c.GetDepositMinor()),
+		reference:   c.GetDepositReference(),
+		day:         bookedOn,
+		differsFrom: c.GetDepositDiffersFromRow(),
 	})
 	return err
 }

@@ -12,7 +12,7 @@ import (
 
 // A month is closed by ticks. They first add its ledger rows up into lines, and then go through the
 // accounts: each gets its balances recorded and its invoice issued in one step. All progress is in
-// the state, so another leader goes on where the last one stopped.
+// the state, so a new leader goes on where the former leader stopped.
 
 const (
 	// closeStepWork bounds one tick's share of a closing to a few milliseconds. Reading a ledger row
@@ -24,7 +24,7 @@ const (
 	closePaymentWork = 4
 	// closeAccountWork is for the rows that closing an account reads and writes.
 	closeAccountWork = 20
-	// longAgoMonths is how many whole months must have passed since a first month for it to need a confirmation.
+	// longAgoMonths is the age, in whole months, from which the first month to be closed needs a confirmation.
 	longAgoMonths = 3
 )
 
@@ -51,7 +51,8 @@ func billingClose(ctx *core.Context, c *fsmpb.BillingClose) (*fsmpb.Result, erro
 	case books.Closed != 0 && month != books.Closed.Add(1):
 		return wrong(registry.CodeParameterRange, "months are closed in order, and the next one is %s", books.Closed.Add(1))
 	case books.Closed == 0 && books.FirstRecovered != 0 && month > books.FirstRecovered:
-		return wrong(registry.CodeParameterRange, "invoices were issued for %s before the restore; close that month first", books.FirstRecovered)
+		return wrong(registry.CodeParameterRange,
+			"invoices were issued for %s before the restore; close that month first", books.FirstRecovered)
 	}
 	if err := requireLikelyFirstMonth(ctx, &books, month, c.GetLongAgo()); err != nil {
 		return nil, err
@@ -61,18 +62,21 @@ func billingClose(ctx *core.Context, c *fsmpb.BillingClose) (*fsmpb.Result, erro
 	return core.OK(), nil
 }
 
-// requireLikelyFirstMonth refuses a first month that is probably mistyped, since all later ones would
-// have to be closed after it. The month that the status names as the next one is always right.
+// requireLikelyFirstMonth refuses a first month that is probably mistyped, since all later months would
+// have to be closed after it. The month that the status proposes is always accepted.
 func requireLikelyFirstMonth(ctx *core.Context, books *store.Books, month registry.Month, isConfirmed bool) error {
 	if books.Closed != 0 || !ctx.Has(registry.LevelFirstClosing) || month == ctx.Tx().NextMonth(books) {
 		return nil
 	}
 	if first := ctx.Tx().FirstLedgerMonth(); month < first {
-		return core.Refuse(registry.CodeParameterRange, "month", month.String(), "the ledger begins in %s, and no earlier month can be closed", first)
+		return core.Refuse(registry.CodeParameterRange, "month", month.String(),
+			"the ledger begins in %s, and no earlier month can be closed", first)
 	}
-	if later := int(ctx.Tx().Calendar().MonthOf(ctx.Now())-month) - 1; later >= longAgoMonths && !isConfirmed {
+	monthsSince := int(ctx.Tx().Calendar().MonthOf(ctx.Now())-month) - 1
+	if monthsSince >= longAgoMonths && !isConfirmed {
 		return core.Refuse(registry.CodeParameterPolicy, "long_ago", month.String(),
-			"this would be the first closed month, and the %d months since must then be closed and billed too; if that is meant, confirm it (--long-ago)", later)
+			"this would be the first closed month, and the %d months since must then be closed and billed too; if that is meant, confirm it (--long-ago)",
+			monthsSince)
 	}
 	return nil
 }
@@ -82,17 +86,26 @@ func checkBillingClose(k *core.Checker, c *fsmpb.BillingClose) {
 	k.Require(err == nil, "month", c.GetMonth(), "a month is written as 2027-03")
 }
 
+// beginClosing notes in the books that a month is being closed. The caller writes the books.
 func beginClosing(ctx *core.Context, books *store.Books, month registry.Month, by string) {
 	books.Closing = &store.Closing{
-		ClosedMonth: store.ClosedMonth{Month: month, AfterRow: books.LastRow, LastRow: books.LastRow, By: by, HasUnits: ctx.Has(registry.LevelCurrencyUnits)},
-		BegunIndex:  ctx.Tx().At().Index, IsBySale: ctx.Has(registry.LevelTaxOfSale),
+		ClosedMonth: store.ClosedMonth{
+			Month:    month,
+			AfterRow: books.LastRow,
+			LastRow:  books.LastRow,
+			By:       by,
+			HasUnits: ctx.Has(registry.LevelCurrencyUnits),
+		},
+		BegunIndex: ctx.Tx().At().Index,
+		IsBySale:   ctx.Has(registry.LevelTaxOfSale),
 	}
 }
 
-// continueClosing takes one step of closing a month, and reports whether another can follow at once.
+// continueClosing takes one step of closing a month, and reports whether another step can follow at once.
 func continueClosing(ctx *core.Context) (more bool) {
 	books := ctx.Tx().Books()
-	switch month := ctx.Tx().MonthToClose(&books); {
+	month := ctx.Tx().MonthToClose(&books)
+	switch {
 	case month != 0:
 		beginClosing(ctx, &books, month, "")
 	case !books.CanContinue():
@@ -109,12 +122,14 @@ func continueClosing(ctx *core.Context) (more bool) {
 }
 
 // sumLedger adds the next ledger rows to the lines of the month. Registry time never goes back, so
-// the month's rows end at the first one of a later month.
+// the month's rows end at the first row of a later month.
 func sumLedger(ctx *core.Context, c *store.Closing) {
 	var lines []store.BillingLine
-	places, work := map[store.Product]int{}, 0
-	begin, end := ctx.Tx().Calendar().Begin(c.Month), ctx.Tx().Calendar().End(c.Month)
-	soldFrom := soldFrom(ctx, c.Month)
+	places := map[store.Product]int{} // the index of each product in lines
+	work := 0
+	begin := ctx.Tx().Calendar().Begin(c.Month)
+	end := ctx.Tx().Calendar().End(c.Month)
+	soldFromOf := soldFrom(ctx, c.Month)
 	c.IsSummed = true
 	ctx.Tx().LedgerAfter(c.LastRow, func(row *store.LedgerRow) bool {
 		if !row.At.Before(end) {
@@ -124,20 +139,24 @@ func sumLedger(ctx *core.Context, c *store.Closing) {
 			c.IsSummed = false
 			return false
 		}
-		if c.LastRow = row.Number; row.At.Before(begin) {
+		c.LastRow = row.Number
+		if row.At.Before(begin) {
 			c.AfterRow = row.Number
 		}
-		if work++; row.Undoes != 0 {
+		work++
+		if row.Undoes != 0 {
 			work += closeUndoingWork
 		}
 		line, counts := ctx.Tx().LineOf(row, c.Month)
 		if c.IsBySale && line.Group == store.LinesCharges {
-			line.SoldFrom = soldFrom(&line)
+			line.SoldFrom = soldFromOf(&line)
 		}
 		if at, isKnown := places[line.Product]; isKnown {
-			lines[at].Quantity, lines[at].Sum = lines[at].Quantity+line.Quantity, lines[at].Sum.Plus(line.Sum)
+			lines[at].Quantity += line.Quantity
+			lines[at].Sum = lines[at].Sum.Plus(line.Sum)
 		} else if counts {
-			places[line.Product], lines = len(lines), append(lines, line)
+			places[line.Product] = len(lines)
+			lines = append(lines, line)
 		}
 		return true
 	})
@@ -146,49 +165,78 @@ func sumLedger(ctx *core.Context, c *store.Closing) {
 	}
 }
 
-// closeAccounts closes the next accounts, and after the last one the month.
+// closeAccounts closes as many accounts as one step allows. After the last account it closes the month.
 func closeAccounts(ctx *core.Context, books *store.Books) {
-	c, work := books.Closing, 0
+	c := books.Closing
+	account := &c.Account
 	settings, _ := ctx.Tx().BillingSettings(books.SettingsRevision)
+	work := 0
 	if c.IsBySale && !settings.NoInvoices {
 		work = countLaterPayments(ctx, c)
 	}
-	for a := &c.Account; work < ctx.Share(closeStepWork); work += closeAccountWork {
-		if len(c.Line) == 0 {
-			id, currency, found := ctx.Tx().AccountAfter(a.Registrar, a.Currency)
+	for work < ctx.Share(closeStepWork) {
+		if len(c.Line) == 0 { // no line has been read, so go on to the next account
+			id, currency, found := ctx.Tx().AccountAfter(account.Registrar, account.Currency)
 			if !found {
-				c.ClosedAt = ctx.Now()
-				ctx.Tx().PutClosedMonth(&c.ClosedMonth)
-				books.Closed, books.LastRow, books.Closing = c.Month, c.LastRow, nil
+				finishClosing(ctx, books)
 				return
 			}
 			before, _ := ctx.Tx().AccountMonth(id, currency, c.Month.Add(-1))
-			*a = store.AccountMonth{
-				Month: c.Month, Registrar: id, Currency: currency, Opening: before.Closing, Closing: before.Closing, Paid: before.Paid,
+			*account = store.AccountMonth{
+				Month:     c.Month,
+				Registrar: id,
+				Currency:  currency,
+				Opening:   before.Closing,
+				Closing:   before.Closing,
+				Paid:      before.Paid,
 			}
 		}
-		a.Customer = customerOf(ctx, a.Registrar, c.Month, settings)
-		ctx.Tx().AccountLinesAfter(c.Month, a.Registrar, a.Currency, c.Line, func(cursor []byte, line *store.BillingLine) bool {
+		account.Customer = customerOf(ctx, account.Registrar, c.Month, settings)
+		addLine := func(cursor []byte, line *store.BillingLine) bool {
 			c.Add(line)
-			c.Line, work = cursor, work+1
+			c.Line = cursor
+			work++
 			return work < ctx.Share(closeStepWork)
-		})
-		if work >= ctx.Share(closeStepWork) || !closeAccount(ctx, books, settings) {
+		}
+		ctx.Tx().AccountLinesAfter(c.Month, account.Registrar, account.Currency, c.Line, addLine)
+		if work >= ctx.Share(closeStepWork) {
 			return
 		}
-		ctx.Tx().EndUntaxed(a.Registrar, a.Currency, c.Month)
-		c.Line, c.Sales, c.Recovered = nil, nil, nil
+		isClosed := closeAccount(ctx, books, settings)
+		if !isClosed {
+			return
+		}
+		ctx.Tx().EndUntaxed(account.Registrar, account.Currency, c.Month)
+		c.Line = nil
+		c.Sales = nil
+		c.Recovered = nil
+		work += closeAccountWork
 	}
 }
 
-// closeAccount records the account that is under way, takes its tax and issues its documents. It
-// reports false, and writes nothing, if one of them lacks something.
+// finishClosing records the month as closed. The caller writes the books.
+func finishClosing(ctx *core.Context, books *store.Books) {
+	c := books.Closing
+	c.ClosedAt = ctx.Now()
+	ctx.Tx().PutClosedMonth(&c.ClosedMonth)
+	books.Closed = c.Month
+	books.LastRow = c.LastRow
+	books.Closing = nil
+}
+
+// closeAccount records the account that is under way, takes its tax and issues its documents. If a
+// document lacks a detail, closeAccount writes nothing and reports false.
+//
+// An invoice asks only for money that has not arrived. For example, a registrar has paid in 121.00 and is
+// charged 200.00, which are 242.00 with tax. Another 29.00 arrive between the end of the month and the
+// closing, so 92.00 are due.
 func closeAccount(ctx *core.Context, books *store.Books, settings *registry.BillingSettings) bool {
-	c, a := books.Closing, &books.Closing.Account
+	c := books.Closing
+	account := &c.Account
 	if !c.IsBySale {
 		return closeAccountAtOneRate(ctx, books, settings)
 	}
-	registrar, found := ctx.Tx().Registrar(a.Registrar)
+	registrar, found := ctx.Tx().Registrar(account.Registrar)
 	isCustomer := found && !registrar.House
 	var inForce []registry.TaxChange
 	if isCustomer && (!settings.NoInvoices || books.CountsTaxIn(settings, c.Month)) {
@@ -199,27 +247,36 @@ func closeAccount(ctx *core.Context, books *store.Books, settings *registry.Bill
 	if isCustomer && !settings.NoInvoices {
 		documents = taxes.documents()
 	}
-	if slices.ContainsFunc(documents, func(doc *store.Invoice) bool { return !addressDocument(ctx, settings, registrar, doc) }) {
-		c.WaitsFor = a.Registrar
-		return false
+	for _, doc := range documents {
+		isComplete := addressDocument(ctx, settings, registrar, doc)
+		if !isComplete {
+			c.WaitsFor = account.Registrar
+			return false
+		}
 	}
+
+	// What is on no document is billed and taxed first.
 	net, tax := taxes.sums.Total()
 	for _, doc := range documents {
-		net, tax = net.Minus(doc.Net), tax.Minus(doc.TaxAmount)
+		net = net.Minus(doc.Net)
+		tax = tax.Minus(doc.TaxAmount)
 	}
-	ctx.Tx().AddBilled(a.Registrar, a.Currency, a.EarlierCharges.Plus(net).Plus(tax)) // what is on no document
-	postTax(ctx, a.Registrar, a.Currency, tax, "")
-	a.Invoice = a.Recovered
+	ctx.Tx().AddBilled(account.Registrar, account.Currency, account.EarlierCharges.Plus(net).Plus(tax))
+	postTax(ctx, account.Registrar, account.Currency, tax, "")
+
+	account.Invoice = account.Recovered
 	for _, doc := range documents {
-		owed := ctx.Tx().Billed(a.Registrar, a.Currency).Plus(doc.Gross()).Minus(a.Paid).Minus(taxes.months[0].PaidLater)
+		billed := ctx.Tx().Billed(account.Registrar, account.Currency).Plus(doc.Gross())
+		owed := billed.Minus(account.Paid).Minus(taxes.months[0].PaidLater)
 		doc.Due = money.Min(doc.Gross(), owed).AtLeastZero()
-		if Issue(ctx, books, settings, doc); doc.Undoes == "" || a.Invoice == 0 {
-			a.Invoice = doc.Sequence
+		Issue(ctx, books, settings, doc)
+		if doc.Undoes == "" || account.Invoice == 0 {
+			account.Invoice = doc.Sequence
 		}
 		c.Invoices++
 	}
 	taxes.record(documents)
-	ctx.Tx().PutAccountMonth(a)
+	ctx.Tx().PutAccountMonth(account)
 	c.Accounts++
 	return true
 }
@@ -228,34 +285,45 @@ func closeAccount(ctx *core.Context, books *store.Books, settings *registry.Bill
 // then has all that it needs.
 func addressDocument(ctx *core.Context, settings *registry.BillingSettings, registrar *registry.Registrar, doc *store.Invoice) bool {
 	if undone, found := ctx.Tx().Invoice(doc.Undoes); found {
-		return addressLike(undone, settings, registrar, doc) == ""
+		missing := addressLike(undone, settings, registrar, doc)
+		return missing == ""
 	}
 	doc.Details, _ = settings.DetailsOf(registrar)
-	doc.Details.Tax, doc.Details.TaxChanges = doc.Sums[0].Tax, nil
-	if slices.ContainsFunc(doc.Sums, func(s store.TaxedSum) bool { return !s.TaxAmount.IsZero() }) {
+	doc.Details.Tax = doc.Sums[0].Tax
+	doc.Details.TaxChanges = nil
+	hasTax := slices.ContainsFunc(doc.Sums, func(s store.TaxedSum) bool { return !s.TaxAmount.IsZero() })
+	if hasTax {
 		rate, isMissing := settings.ExchangeRateOf(doc.Currency, doc.Month)
 		if isMissing {
 			return false
 		}
 		if rate != "" {
-			doc.TaxCurrency, doc.ExchangeRate = settings.TaxCurrency, rate
+			doc.TaxCurrency = settings.TaxCurrency
+			doc.ExchangeRate = rate
 		}
 	}
-	return !slices.ContainsFunc(doc.Sums, func(s store.TaxedSum) bool { return settings.Lacks(&doc.Details.Party, s.Tax) != "" })
+	for _, s := range doc.Sums {
+		if settings.Lacks(&doc.Details.Party, s.Tax) != "" {
+			return false
+		}
+	}
+	return true
 }
 
 // countLaterPayments adds up what was paid since the end of the month, so that no invoice asks for it.
-// It returns the work that it has done, which is all that a step may do if some payments are left.
+// It returns the work that it has done. If payments are left to count, that is all the work of the step.
 func countLaterPayments(ctx *core.Context, c *store.Closing) (work int) {
 	var payments []store.LedgerRow
 	ctx.Tx().AccountRowsAfter(store.AccountBank, max(c.LastRow, c.PaidRow), func(row *store.LedgerRow) bool {
-		payments, work = append(payments, *row), work+closePaymentWork
+		payments = append(payments, *row)
+		work += closePaymentWork
 		return work < ctx.Share(closeStepWork)
 	})
 	for _, row := range payments {
 		id, _ := row.Registrar()
 		m := ctx.Tx().TaxedMonth(id, row.Currency, c.Month)
-		if c.PaidRow = row.Number; row.From != store.AccountBank {
+		c.PaidRow = row.Number
+		if row.From != store.AccountBank {
 			row.Amount = row.Amount.Neg()
 		}
 		m.PaidLater = m.PaidLater.Plus(row.Amount)

@@ -24,37 +24,47 @@ func commands(customers Customers) map[protoreflect.Name]core.Row {
 		"billing_settings": {
 			Title: "Billing settings changed", Since: 6, From: core.FromOperator | core.ForFinance,
 			Target:  core.NoTarget(),
-			Second:  core.SecondPerson{Request: "Change the billing settings", Groups: core.Always(registry.ApproveMoney), Version: core.Whole(versionOfBooks)},
+			Second:  secondForBooks("Change the billing settings"),
 			Handler: core.Handle(checkBillingSettings, billingSettings),
 		},
 		"billing_close": {
 			Title: "Month closed", Since: 6, From: core.FromOperator | core.ForFinance,
 			Target:  core.Named((*fsmpb.BillingClose).GetMonth),
-			Second:  core.SecondPerson{Request: "Close the month", Groups: core.Always(registry.ApproveMoney), Version: core.Whole(versionOfBooks)},
+			Second:  secondForBooks("Close the month"),
 			Handler: core.Handle(checkBillingClose, billingClose),
 		},
 		"billing_resume": {
 			Title: "Invoices resumed after a restore", Since: 6, From: core.FromOperator | core.ForFinance,
 			Target:  core.NoTarget(),
-			Second:  core.SecondPerson{Request: "Resume invoices after a restore", Groups: core.Always(registry.ApproveMoney), Version: core.Whole(versionOfBooks)},
+			Second:  secondForBooks("Resume invoices after a restore"),
 			Handler: core.Handle(checkBillingResume, core.Using(customers, billingResume)),
 		},
 		"billing_import": {
 			Title: "Bank statement imported", Since: 6, From: core.FromOperator | core.ForFinance,
-			Target:  core.NoTarget(),
-			Second:  core.SecondPerson{Request: "Import a bank statement", Groups: groupsOfStatement, Version: versionOfStatement, Forget: forgetPayers},
+			Target: core.NoTarget(),
+			Second: core.SecondPerson{
+				Request: "Import a bank statement", Groups: groupsOfStatement, Version: versionOfStatement, Forget: forgetPayers,
+			},
 			Handler: core.Handle(checkBillingImport, core.Using(customers, billingImport)),
 		},
 		"billing_decide": {
 			Title: "Bank payment assigned or dismissed", Since: 6, From: core.FromOperator | core.ForFinance,
-			Target:  core.Named((*fsmpb.BillingDecide).GetRegistrar),
-			Second:  core.SecondPerson{Request: "Assign or dismiss a bank payment", Groups: groupsOfPayment, Version: versionOfPayment},
+			Target: core.Named((*fsmpb.BillingDecide).GetRegistrar),
+			Second: core.SecondPerson{
+				Request: "Assign or dismiss a bank payment", Groups: groupsOfPayment, Version: versionOfPayment,
+			},
 			Handler: core.Handle(checkBillingDecide, core.Using(customers, billingDecide)),
 		},
 	}
 }
 
-// groupsOfBooking puts a booking that names no amount under the rule for money, whatever its threshold is.
+// secondForBooks puts a command that concerns the books as a whole under the two-person rule for money.
+func secondForBooks(request string) core.SecondPerson {
+	return core.SecondPerson{Request: request, Groups: core.Always(registry.ApproveMoney), Version: core.Whole(versionOfBooks)}
+}
+
+// groupsOfBooking puts a large booking under the two-person rule for money. A booking that names no
+// amount falls under the rule whatever the threshold is.
 func groupsOfBooking(command core.Command, rules *registry.ApprovalRules) []registry.ApprovalGroup {
 	amount := money.Of(command.GetBillingBook().GetAmountMinor())
 	return core.GroupsIf(amount.IsZero() || core.ReachesThreshold(rules, amount), registry.ApproveMoney)

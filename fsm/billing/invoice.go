@@ -14,10 +14,10 @@ import (
 	"cadastre/store"
 )
 
-// MaxRecoveredInvoices bounds one BillingResume; more take several.
+// MaxRecoveredInvoices bounds the documents in one BillingResume. More documents take several commands.
 const MaxRecoveredInvoices = 2000
 
-// maxRecoveredSums is a tax for each day of a month.
+// maxRecoveredSums allows a recovered document a different tax for each day of a month.
 const maxRecoveredSums = 31
 
 // InvoicingSettings is what a credit note needs of the settings.
@@ -39,67 +39,87 @@ func nextInvoice(books *store.Books, settings *registry.BillingSettings) uint64 
 // Issue gives a document its number and its tax, and books the tax. The caller writes the books.
 func Issue(ctx *core.Context, books *store.Books, settings *registry.BillingSettings, invoice *store.Invoice) {
 	invoice.SetIssued(ctx.Now(), ctx.Tx().Calendar())
-	invoice.Sequence, invoice.SettingsRevision, invoice.Unit = nextInvoice(books, settings), settings.Revision, ctx.Unit(invoice.Currency)
+	invoice.Sequence = nextInvoice(books, settings)
+	invoice.SettingsRevision = settings.Revision
+	invoice.Unit = ctx.Unit(invoice.Currency)
 	invoice.Number = settings.InvoiceNumber(invoice.Sequence, invoice.Day())
-	if _, invoice.TaxAmount = invoice.Sums.Total(); len(invoice.Sums) == 0 {
+	_, invoice.TaxAmount = invoice.Sums.Total()
+	if len(invoice.Sums) == 0 {
 		invoice.TaxAmount = invoice.Net.Tax(invoice.Details.Tax, invoice.Unit)
 	}
 	AddInvoice(ctx, books, invoice)
 }
 
-// AddInvoice is the only place where a number is taken.
+// AddInvoice stores a document and books its tax. It is the only place where a number is taken.
 func AddInvoice(ctx *core.Context, books *store.Books, invoice *store.Invoice) {
 	books.LastInvoice = invoice.Sequence
 	ctx.Tx().AddInvoice(invoice)
 	postTax(ctx, invoice.Registrar, invoice.Currency, invoice.TaxAmount, invoice.Number)
 }
 
-// postTax takes tax from an account, or gives it back. number is that of its document, if it has one.
+// postTax takes tax from an account, or gives it back. number names the document of the tax, and is "" if there is none.
 func postTax(ctx *core.Context, id registry.RegistrarID, currency string, tax money.Amount, number string) {
-	if !tax.IsZero() {
-		PostSigned(ctx, store.LedgerRow{
-			Kind: store.LedgerTax, From: store.RegistrarAccount(id), To: store.AccountTax, Amount: tax, Currency: currency, Invoice: number, At: ctx.Now(),
-		})
+	if tax.IsZero() {
+		return
 	}
+	PostSigned(ctx, store.LedgerRow{
+		Kind:     store.LedgerTax,
+		From:     store.RegistrarAccount(id),
+		To:       store.AccountTax,
+		Amount:   tax,
+		Currency: currency,
+		Invoice:  number,
+		At:       ctx.Now(),
+	})
 }
 
-// addressLike gives a document the buyer and the exchange rate of the invoice that it names, and
-// returns what it lacks with those.
-func addressLike(invoice *store.Invoice, settings *registry.BillingSettings, registrar *registry.Registrar, doc *store.Invoice) (missing string) {
+// addressLike gives a document the buyer and the exchange rate of the invoice that it names. It returns
+// what the document still lacks, or "" if it is complete.
+func addressLike(
+	invoice *store.Invoice, settings *registry.BillingSettings, registrar *registry.Registrar, doc *store.Invoice,
+) string {
 	today, missing := settings.DetailsOf(registrar)
-	doc.Details, doc.TaxCurrency, doc.ExchangeRate = invoice.Details, invoice.TaxCurrency, invoice.ExchangeRate
+	doc.Details = invoice.Details
+	doc.TaxCurrency = invoice.TaxCurrency
+	doc.ExchangeRate = invoice.ExchangeRate
 	doc.Details.Party.Email = today.Party.Email
 	if invoice.IsRecovered { // its address was lost
-		doc.Details.Party, doc.Details.BuyerReference = today.Party, today.BuyerReference
+		doc.Details.Party = today.Party
+		doc.Details.BuyerReference = today.BuyerReference
 	}
 	if len(doc.Sums) > 0 {
-		doc.Details.Tax, missing = doc.Sums[0].Tax, ""
+		doc.Details.Tax = doc.Sums[0].Tax
+		missing = ""
 	}
 	for _, s := range doc.Sums {
 		missing = cmp.Or(missing, settings.Lacks(&doc.Details.Party, s.Tax))
 	}
-	if !invoice.IsRecovered && (settings.Seller.TaxNumber != "" || doc.Details.Tax.Category == registry.TaxOutside) {
-		return "" // its buyer passed the rules of its time
-	}
-	if settings.Seller.TaxNumber == "" && doc.Details.Tax.Category != registry.TaxOutside {
+	sellerLacksTaxNumber := settings.Seller.TaxNumber == "" && doc.Details.Tax.Category != registry.TaxOutside
+	if sellerLacksTaxNumber {
 		return cmp.Or(missing, InvoicingSettings)
+	}
+	if !invoice.IsRecovered {
+		return "" // the invoice's buyer passed the rules of its time
 	}
 	return missing
 }
 
-// issueCreditNote corrects an invoice at that invoice's tax rates, and completes the row that books it.
+// issueCreditNote corrects an invoice at that invoice's tax rates, and completes the row that books the credit.
 func issueCreditNote(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *store.LedgerRow) error {
-	registrar, books := from.Registrar, ctx.Tx().Books()
+	registrar := from.Registrar
+	books := ctx.Tx().Books()
 	if books.IsStopped {
 		return errAwaitsResume()
 	}
 	invoice, found := ctx.Tx().Invoice(c.GetInvoice())
-	if !found || invoice.Registrar != registrar.ID || row.Request != "" && (invoice.Direct == nil || invoice.Direct.Request != row.Request) {
-		return core.Refuse(registry.CodeObjectDoesNotExist, "invoice", c.GetInvoice(), "the registrar has no such invoice; see: cadastre billing invoices --registrar %s", shellword.Quote(registrar.ID))
+	if !found || invoice.Registrar != registrar.ID || isOfOtherRequest(invoice, row.Request) {
+		return core.Refuse(registry.CodeObjectDoesNotExist, "invoice", c.GetInvoice(),
+			"the registrar has no such invoice; see: cadastre billing invoices --registrar %s", shellword.Quote(registrar.ID))
 	}
 	left := ctx.Tx().Returnable(invoice)
 	amount := cmp.Or(money.Of(c.GetAmountMinor()), left)
-	if !left.IsPositive() || amount.Greater(left) || cmp.Or(c.GetCurrency(), invoice.Currency) != invoice.Currency {
+	hasOtherCurrency := c.GetCurrency() != "" && c.GetCurrency() != invoice.Currency
+	if !left.IsPositive() || amount.Greater(left) || hasOtherCurrency {
 		return core.Refuse(registry.CodeParameterRange, "amount", amount.Format(invoice.Currency),
 			"at most %s %s of this invoice can still be credited, without tax; earlier credit notes and reversals of its fees count against it",
 			left.Format(invoice.Currency), invoice.Currency)
@@ -107,10 +127,15 @@ func issueCreditNote(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *s
 	if err := requireNotRecovered(ctx, invoice, c); err != nil {
 		return err
 	}
+
 	settings, _ := ctx.Tx().BillingSettings(0) // there is an invoice, so there are settings
 	note := &store.Invoice{
-		Registrar: registrar.ID, Currency: invoice.Currency, Month: ctx.Tx().Calendar().MonthOf(ctx.Now()),
-		Net: amount.Neg(), Corrects: invoice.Number, Text: c.GetText(),
+		Registrar: registrar.ID,
+		Currency:  invoice.Currency,
+		Month:     ctx.Tx().Calendar().MonthOf(ctx.Now()),
+		Net:       amount.Neg(),
+		Corrects:  invoice.Number,
+		Text:      c.GetText(),
 	}
 	if invoice.Direct != nil {
 		return from.customers.Credit(ctx, &books, invoice, note, row)
@@ -118,8 +143,10 @@ func issueCreditNote(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *s
 	if ctx.Has(registry.LevelTaxOfSale) {
 		note.Sums = splitCredit(ctx, invoice, amount)
 	}
-	if missing := addressLike(invoice, settings, registrar, note); missing != "" || settings.NoInvoices {
-		return core.Refuse(registry.CodeStatusProhibits, "invoice", invoice.Number, "no valid credit note can be issued without %s", cmp.Or(missing, InvoicingSettings))
+	missing := addressLike(invoice, settings, registrar, note)
+	if missing != "" || settings.NoInvoices {
+		return core.Refuse(registry.CodeStatusProhibits, "invoice", invoice.Number,
+			"no valid credit note can be issued without %s", cmp.Or(missing, InvoicingSettings))
 	}
 	recordCredit(ctx, invoice, note)
 	Issue(ctx, &books, settings, note)
@@ -128,8 +155,14 @@ func issueCreditNote(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *s
 	return nil
 }
 
-// requireNotRecovered refuses the amount of a recovered credit note, unless the reason names the newest such note.
-// Its file lacks the reference that would have kept it from being booked twice.
+// isOfOtherRequest reports whether staff have named a request that the invoice does not belong to.
+func isOfOtherRequest(invoice *store.Invoice, reference string) bool {
+	return reference != "" && (invoice.Direct == nil || invoice.Direct.Request != reference)
+}
+
+// requireNotRecovered refuses a credit with the amount of a recovered credit note, unless the reason names
+// the newest such note. The file of a recovered note lacks the reference that would have kept the credit
+// from being booked twice.
 func requireNotRecovered(ctx *core.Context, invoice *store.Invoice, c *fsmpb.BillingBook) error {
 	if !ctx.Has(registry.LevelCreditNoteOnce) {
 		return nil
@@ -152,36 +185,47 @@ func requireNotRecovered(ctx *core.Context, invoice *store.Invoice, c *fsmpb.Bil
 		return nil
 	}
 	return core.Refuse(registry.CodeObjectExists, "amount", registry.FormatAmount(c.GetAmountMinor(), invoice.Currency),
-		"the credit note %s of this amount was booked again after a restore; nothing was booked now; if this is another one, write \"in addition to %[1]s\" in the reason", number)
+		"the credit note %s of this amount was booked again after a restore; nothing was booked now; if this is another one, write \"in addition to %[1]s\" in the reason",
+		number)
 }
 
+// BookCreditNote completes and posts the row that credits the net amount of a credit note.
 func BookCreditNote(ctx *core.Context, note *store.Invoice, row *store.LedgerRow) {
-	row.Kind, row.From, row.To, row.At = store.LedgerCredit, store.AccountRevenue, store.RegistrarAccount(note.Registrar), ctx.Now()
-	row.Amount, row.Currency, row.Invoice, row.Text = note.Net.Neg(), note.Currency, note.Number, note.Text
-	if note.Direct != nil { // it may name the buyer, and goes with her name
+	row.Kind = store.LedgerCredit
+	row.From = store.AccountRevenue
+	row.To = store.RegistrarAccount(note.Registrar)
+	row.At = ctx.Now()
+	row.Amount = note.Net.Neg()
+	row.Currency = note.Currency
+	row.Invoice = note.Number
+	row.Text = note.Text
+	if note.Direct != nil { // the text may name the customer, and is erased with their name
 		row.Text = ""
 	}
 	row.Number = ctx.Post(*row)
 }
 
-// stopInvoices keeps a restored registry from issuing documents: the lost part of the log may have
-// given out their numbers. It also closes no month, which may have been exported with other figures.
+// stopInvoices keeps a restored registry from issuing documents, because the lost part of the log may have
+// given out their numbers. It also stops the closing of months, which may have been exported with other figures.
 func stopInvoices(ctx *core.Context) {
 	books := ctx.Tx().Books()
-	books.IsStopped, books.StopsMonths = true, ctx.Has(registry.LevelRestoreHolds)
+	books.IsStopped = true
+	books.StopsMonths = ctx.Has(registry.LevelRestoreHolds)
 	ctx.Tx().PutBooks(&books)
 }
 
-// billingResume takes in the documents that were issued after the backup, and lets the numbers go on
-// once all up to the last one are there.
+// billingResume takes in the documents that were issued after the backup. Once all documents up to the
+// last number are there, new documents can be issued again.
 func billingResume(ctx *core.Context, customers Customers, c *fsmpb.BillingResume) (*fsmpb.Result, error) {
 	books := ctx.Tx().Books()
 	settings, found := ctx.Tx().BillingSettings(0)
 	switch {
 	case !books.IsStopped:
-		return nil, core.Refuse(registry.CodeStatusProhibits, "invoices", "", "invoices are not on hold; this is needed only after a restore")
+		return nil, core.Refuse(registry.CodeStatusProhibits, "invoices", "",
+			"invoices are not on hold; this is needed only after a restore")
 	case !found:
-		return nil, core.Refuse(registry.CodeStatusProhibits, "settings", "", "set the registry's details for invoices first: cadastre billing settings -f FILE")
+		return nil, core.Refuse(registry.CodeStatusProhibits, "settings", "",
+			"set the registry's details for invoices first: cadastre billing settings -f FILE")
 	}
 	for _, lost := range c.GetInvoices() {
 		if next := nextInvoice(&books, settings); registry.InvoiceSequence(lost.GetNumber()) != next {
@@ -191,11 +235,14 @@ func billingResume(ctx *core.Context, customers Customers, c *fsmpb.BillingResum
 			return nil, err
 		}
 	}
-	switch next := nextInvoice(&books, settings); {
+	next := nextInvoice(&books, settings)
+	switch {
 	case c.GetLastNumber() < books.LastInvoice:
-		return nil, core.Refuse(registry.CodeParameterRange, "last", fmt.Sprint(c.GetLastNumber()), "the registry knows documents up to number %d", books.LastInvoice)
+		return nil, core.Refuse(registry.CodeParameterRange, "last", fmt.Sprint(c.GetLastNumber()),
+			"the registry knows documents up to number %d", books.LastInvoice)
 	case c.GetLastNumber() < next:
-		books.IsStopped, books.StopsMonths = false, false
+		books.IsStopped = false
+		books.StopsMonths = false
 	case len(c.GetInvoices()) < MaxRecoveredInvoices:
 		return nil, errInvoiceMissing(next)
 	}
@@ -208,29 +255,45 @@ func errInvoiceMissing(sequence uint64) error {
 		"this is the next number, and the restore lost it; supply its UBL file, or declare it void if nobody has the document")
 }
 
-// recoverInvoice enters a lost document again, with its tax. A month's invoice is taken off the one
-// that closing the month again would issue, so that nothing is billed twice.
-func recoverInvoice(ctx *core.Context, customers Customers, books *store.Books, settings *registry.BillingSettings, c *fsmpb.RecoveredInvoice) error {
-	invoice := &store.Invoice{Sequence: registry.InvoiceSequence(c.GetNumber()), Number: c.GetNumber(), Month: ctx.Tx().Calendar().MonthOf(ctx.Now()), IsRecovered: true}
-	if c.GetRegistrar() == "" {
+// recoverInvoice enters a lost document again, with its tax. A month's recovered invoice is taken off the
+// invoice that closing the month again would issue, so that nothing is billed twice.
+func recoverInvoice(
+	ctx *core.Context, customers Customers, books *store.Books, settings *registry.BillingSettings, c *fsmpb.RecoveredInvoice,
+) error {
+	invoice := &store.Invoice{
+		Sequence:    registry.InvoiceSequence(c.GetNumber()),
+		Number:      c.GetNumber(),
+		Month:       ctx.Tx().Calendar().MonthOf(ctx.Now()),
+		IsRecovered: true,
+	}
+	if c.GetRegistrar() == "" { // staff have declared the number void
 		invoice.SetIssued(ctx.Now(), ctx.Tx().Calendar())
 		AddInvoice(ctx, books, invoice)
 		return nil
 	}
 	registrar, found := ctx.Tx().Registrar(registry.RegistrarID(c.GetRegistrar()))
 	if !found || !registrar.HasAccount(c.GetCurrency()) {
-		return core.Refuse(registry.CodeObjectDoesNotExist, "invoice", c.GetNumber(), "it is to %s in %s, and there is no such account; create it again first", c.GetRegistrar(), c.GetCurrency())
+		return core.Refuse(registry.CodeObjectDoesNotExist, "invoice", c.GetNumber(),
+			"it is to %s in %s, and there is no such account; create it again first", c.GetRegistrar(), c.GetCurrency())
 	}
-	invoice.Registrar, invoice.Currency, invoice.IssuedAt, invoice.SettingsRevision = registrar.ID, c.GetCurrency(), time.UnixMilli(c.GetIssuedAtMs()).UTC(), settings.Revision
-	invoice.Net, invoice.TaxAmount, invoice.Due, invoice.Corrects, invoice.Text = money.Of(c.GetNetMinor()), money.Of(c.GetTaxMinor()), money.Of(c.GetDueMinor()), c.GetCorrects(), c.GetText()
+	invoice.Registrar = registrar.ID
+	invoice.Currency = c.GetCurrency()
+	invoice.IssuedAt = time.UnixMilli(c.GetIssuedAtMs()).UTC()
+	invoice.SettingsRevision = settings.Revision
+	invoice.Net = money.Of(c.GetNetMinor())
+	invoice.TaxAmount = money.Of(c.GetTaxMinor())
+	invoice.Due = money.Of(c.GetDueMinor())
+	invoice.Corrects = c.GetCorrects()
+	invoice.Text = c.GetText()
 	invoice.Details = registry.BillingDetails{Tax: core.TaxFromProto(c.GetTax()), TermsDays: c.GetTermsDays()}
 	invoice.Unit = recoveredUnit(ctx.Level(), c)
+
 	if c.GetPaymentRequest() != "" {
 		customers.Recover(ctx, books, invoice, c)
 		return nil
 	}
 	if invoice.Corrects != "" {
-		if ctx.Has(registry.LevelTaxOfSale) { // its tax was declared for the month of its date, which is given as a day
+		if ctx.Has(registry.LevelTaxOfSale) { // the note's tax was declared for the month of its date, which is given as a day
 			invoice.Month = min(invoice.Month, max(registry.MonthOf(invoice.IssuedAt), books.Closed.Add(1)))
 		}
 		recoverSums(ctx, invoice, c)
@@ -248,27 +311,37 @@ func recoverInvoice(ctx *core.Context, customers Customers, books *store.Books, 
 	return nil
 }
 
-// recoverSums gives a recovered document its parts, which are of the sales on the invoice that it names.
+// recoverSums gives a recovered document its sum for each tax. If the document names an invoice, the sums
+// belong to the month of that invoice's sales.
 func recoverSums(ctx *core.Context, invoice *store.Invoice, c *fsmpb.RecoveredInvoice) {
 	if !ctx.Has(registry.LevelTaxOfSale) {
 		return
 	}
-	invoice.Undoes, invoice.TaxCurrency, invoice.ExchangeRate = c.GetUndoes(), c.GetTaxCurrency(), c.GetExchangeRate()
+	invoice.Undoes = c.GetUndoes()
+	invoice.TaxCurrency = c.GetTaxCurrency()
+	invoice.ExchangeRate = c.GetExchangeRate()
 	soldIn := invoice.Month
 	named, found := ctx.Tx().Invoice(invoice.Named())
-	if found = found && named.Registrar == invoice.Registrar && named.Currency == invoice.Currency; found {
+	namesOwnInvoice := found && named.Registrar == invoice.Registrar && named.Currency == invoice.Currency
+	if namesOwnInvoice {
 		soldIn = named.TaxedSums()[0].SoldIn
-	} else if invoice.Undoes != "" { // that one is void, and most refunds are of the month before
+	} else if invoice.Undoes != "" { // the undone invoice is void, and most refunds are of the month before
 		soldIn = soldIn.Add(-1)
 	}
 	for _, s := range recoveredSums(c) {
-		invoice.Sums.Add(store.TaxedSum{SoldIn: soldIn, Tax: core.TaxFromProto(s.GetTax()), Net: money.Of(s.GetNetMinor()), TaxAmount: money.Of(s.GetTaxMinor())})
+		invoice.Sums.Add(store.TaxedSum{
+			SoldIn:    soldIn,
+			Tax:       core.TaxFromProto(s.GetTax()),
+			Net:       money.Of(s.GetNetMinor()),
+			TaxAmount: money.Of(s.GetTaxMinor()),
+		})
 	}
-	if found && invoice.Corrects != "" { // closing their month takes in the other documents
+	if namesOwnInvoice && invoice.Corrects != "" { // other documents are recorded when their month is closed
 		recordCredit(ctx, named, invoice)
 	}
 }
 
+// recoveredSums returns the sums of a lost document. A document that lists none has one sum, its totals.
 func recoveredSums(c *fsmpb.RecoveredInvoice) []*fsmpb.RecoveredSum {
 	if len(c.GetSums()) > 0 {
 		return c.GetSums()
@@ -288,20 +361,25 @@ func checkRecoveredTax(k *core.Checker, lost *fsmpb.RecoveredInvoice) bool {
 		checkTaxCurrency(k, "tax_currency", lost.GetTaxCurrency())
 		checkExchangeRate(k, lost.GetExchangeRate())
 	}
-	net, tax := money.Of(lost.GetNetMinor()), money.Of(lost.GetTaxMinor())
+	net := money.Of(lost.GetNetMinor())
+	tax := money.Of(lost.GetTaxMinor())
 	for _, s := range recoveredSums(lost) {
 		checkIssuedTax(k, s.GetTax())
 		isInRange := isBookable(money.Of(s.GetNetMinor()))
-		if !isInRange || k.Err != nil || s.GetTax().GetCategory() == "" || !core.TaxFromProto(s.GetTax()).Allows(s.GetNetMinor(), s.GetTaxMinor()) {
+		if !isInRange || k.Err != nil || s.GetTax().GetCategory() == "" {
 			return false
 		}
-		net, tax = net.Minus(money.Of(s.GetNetMinor())), tax.Minus(money.Of(s.GetTaxMinor()))
+		if !core.TaxFromProto(s.GetTax()).Allows(s.GetNetMinor(), s.GetTaxMinor()) {
+			return false
+		}
+		net = net.Minus(money.Of(s.GetNetMinor()))
+		tax = tax.Minus(money.Of(s.GetTaxMinor()))
 	}
 	return net.IsZero() && tax.IsZero()
 }
 
-// recoveredUnit returns the unit that a lost document was issued in: that of its currency, unless its
-// tax shows that it is from the time when all currencies had hundredths.
+// recoveredUnit returns the unit that a lost document was issued in. This is the unit of its currency,
+// unless its tax shows that the document is from the time when all currencies had hundredths.
 func recoveredUnit(level uint32, c *fsmpb.RecoveredInvoice) registry.Unit {
 	if unit := registry.UnitAt(level, c.GetCurrency()); unit.Holds(c.GetTaxMinor()) {
 		return unit
@@ -309,25 +387,35 @@ func recoveredUnit(level uint32, c *fsmpb.RecoveredInvoice) registry.Unit {
 	return registry.Hundredths
 }
 
-// deductRecovered gives a recovered invoice a line in its month, or in the next one that its account
-// still has to close.
+// deductRecovered adds a line that takes a recovered invoice off the charges of its month. If the account
+// has already closed that month, the line goes to the next month that the account has to close.
 func deductRecovered(ctx *core.Context, books *store.Books, invoice *store.Invoice) {
 	month := max(invoice.Month, books.Closed.Add(1))
 	if c := books.Closing; c != nil {
 		month = max(month, c.Month)
 		// For the account that is under way, the new line comes after all that was read.
 		order := cmp.Or(cmp.Compare(invoice.Registrar, c.Account.Registrar), cmp.Compare(invoice.Currency, c.Account.Currency))
-		if month == c.Month && (order < 0 || order == 0 && len(c.Line) == 0) {
+		isAccountClosed := order < 0 || order == 0 && len(c.Line) == 0
+		if month == c.Month && isAccountClosed {
 			month = month.Add(1)
 		}
 		c.WaitsFor = ""
 	}
 	books.FirstRecovered = min(month, cmp.Or(books.FirstRecovered, month))
 	ctx.Tx().OpenBalance(invoice.Registrar, invoice.Currency)
-	line := store.BillingLine{Quantity: -1, Sum: invoice.Net.Neg(), Product: store.Product{
-		Month: month, Registrar: invoice.Registrar, Currency: invoice.Currency, Group: store.LinesRecovered,
-		UnitPrice: invoice.Net.Abs(), Row: invoice.Sequence, Invoice: invoice.Number,
-	}}
+	line := store.BillingLine{
+		Quantity: -1,
+		Sum:      invoice.Net.Neg(),
+		Product: store.Product{
+			Month:     month,
+			Registrar: invoice.Registrar,
+			Currency:  invoice.Currency,
+			Group:     store.LinesRecovered,
+			UnitPrice: invoice.Net.Abs(),
+			Row:       invoice.Sequence,
+			Invoice:   invoice.Number,
+		},
+	}
 	if invoice.Net.IsNegative() {
 		line.Quantity = 1
 	}
@@ -337,21 +425,34 @@ func deductRecovered(ctx *core.Context, books *store.Books, invoice *store.Invoi
 func checkBillingResume(k *core.Checker, c *fsmpb.BillingResume) {
 	k.Count("invoices", len(c.GetInvoices()), MaxRecoveredInvoices)
 	for _, lost := range c.GetInvoices() {
-		number, net, gross := lost.GetNumber(), money.Of(lost.GetNetMinor()), money.Of(lost.GetNetMinor()).Plus(money.Of(lost.GetTaxMinor()))
-		k.Require(isNumberText(number) && registry.InvoiceSequence(number) != 0, "invoice", number, "this is no number of an invoice")
-		if lost.GetRegistrar() == "" {
-			continue
-		}
-		_, notMonth := registry.ParseMonth(lost.GetMonth())
-		k.Require(lost.GetCorrects() == "" && notMonth == nil || isNumberText(lost.GetCorrects()) && net.IsNegative(), "invoice", number, "it neither covers a month nor credits an invoice")
-		k.Require(lost.GetPaymentRequest() == "" || registry.IsRequestReference(lost.GetPaymentRequest()) && len(lost.GetSums()) == 0 && lost.GetDueMinor() == 0,
-			"invoice", number, "that of a direct customer has the reference of its payment request, one tax and nothing due")
-		checkIssuedTax(k, lost.GetTax())
-		k.Require(len(lost.GetCurrency()) == 3 && lost.GetTax().GetCategory() != "", "invoice", number, "it lacks a currency or a tax category")
-		k.Require(isBookable(net) && checkRecoveredTax(k, lost) &&
-			money.Of(lost.GetDueMinor()).IsBetween(money.Amount{}, gross.AtLeastZero()), "invoice", number, "its totals do not add up")
-		k.TermsDays(lost.GetTermsDays())
-		k.OptionalLine("text", lost.GetText())
-		k.TimeInRange("issued", lost.GetIssuedAtMs())
+		checkRecoveredInvoice(k, lost)
 	}
+}
+
+func checkRecoveredInvoice(k *core.Checker, lost *fsmpb.RecoveredInvoice) {
+	number := lost.GetNumber()
+	net := money.Of(lost.GetNetMinor())
+	gross := net.Plus(money.Of(lost.GetTaxMinor()))
+	k.Require(isNumberText(number) && registry.InvoiceSequence(number) != 0, "invoice", number, "this is no number of an invoice")
+	if lost.GetRegistrar() == "" { // a void number has nothing else
+		return
+	}
+	_, monthErr := registry.ParseMonth(lost.GetMonth())
+	coversMonth := lost.GetCorrects() == "" && monthErr == nil
+	creditsInvoice := isNumberText(lost.GetCorrects()) && net.IsNegative()
+	k.Require(coversMonth || creditsInvoice, "invoice", number, "it neither covers a month nor credits an invoice")
+	if request := lost.GetPaymentRequest(); request != "" {
+		isValid := registry.IsRequestReference(request) && len(lost.GetSums()) == 0 && lost.GetDueMinor() == 0
+		k.Require(isValid, "invoice", number,
+			"that of a direct customer has the reference of its payment request, one tax and nothing due")
+	}
+	checkIssuedTax(k, lost.GetTax())
+	k.Require(len(lost.GetCurrency()) == 3 && lost.GetTax().GetCategory() != "", "invoice", number,
+		"it lacks a currency or a tax category")
+	taxAddsUp := isBookable(net) && checkRecoveredTax(k, lost)
+	addsUp := taxAddsUp && money.Of(lost.GetDueMinor()).IsBetween(money.Amount{}, gross.AtLeastZero())
+	k.Require(addsUp, "invoice", number, "its totals do not add up")
+	k.TermsDays(lost.GetTermsDays())
+	k.OptionalLine("text", lost.GetText())
+	k.TimeInRange("issued", lost.GetIssuedAtMs())
 }

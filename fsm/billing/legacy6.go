@@ -8,11 +8,13 @@ import (
 	"cadastre/store"
 )
 
-// closeAccountAtOneRate is closeAccount for a closing that began before registry.LevelTaxOfSale: one
+// closeAccountAtOneRate closes an account in a closing that began before registry.LevelTaxOfSale. One
 // invoice has the whole month, at the tax of the day of the closing.
 func closeAccountAtOneRate(ctx *core.Context, books *store.Books, settings *registry.BillingSettings) bool {
-	c, a := books.Closing, &books.Closing.Account
-	net, unbilled := a.Charges.Minus(a.RecoveredAmount), a.EarlierCharges
+	c := books.Closing
+	a := &c.Account
+	net := a.Charges.Minus(a.RecoveredAmount)
+	unbilled := a.EarlierCharges
 	registrar, found := ctx.Tx().Registrar(a.Registrar)
 	switch {
 	case settings.NoInvoices || !found || registrar.House:
@@ -27,7 +29,14 @@ func closeAccountAtOneRate(ctx *core.Context, books *store.Books, settings *regi
 		}
 		gross := net.Plus(net.Tax(details.Tax, ctx.Unit(a.Currency)))
 		owed := ctx.Tx().Billed(a.Registrar, a.Currency).Plus(unbilled).Plus(gross).Minus(a.Paid)
-		invoice := &store.Invoice{Registrar: a.Registrar, Currency: a.Currency, Month: c.Month, Details: details, Net: net, Due: money.Min(gross, owed).AtLeastZero()}
+		invoice := &store.Invoice{
+			Registrar: a.Registrar,
+			Currency:  a.Currency,
+			Month:     c.Month,
+			Details:   details,
+			Net:       net,
+			Due:       money.Min(gross, owed).AtLeastZero(),
+		}
 		Issue(ctx, books, settings, invoice)
 		a.Invoice = invoice.Sequence
 		c.Invoices++
@@ -38,16 +47,20 @@ func closeAccountAtOneRate(ctx *core.Context, books *store.Books, settings *regi
 	return true
 }
 
-// hasOneRate is checkRecoveredTax below registry.LevelTaxOfSale.
+// hasOneRate reports whether the tax of a lost document follows from its net amount at a single rate.
+// This is the rule below registry.LevelTaxOfSale.
 func hasOneRate(lost *fsmpb.RecoveredInvoice) bool {
-	return money.Of(lost.GetTaxMinor()) == money.Of(lost.GetNetMinor()).Tax(core.TaxFromProto(lost.GetTax()), registry.Hundredths)
+	want := money.Of(lost.GetNetMinor()).Tax(core.TaxFromProto(lost.GetTax()), registry.Hundredths)
+	return money.Of(lost.GetTaxMinor()) == want
 }
 
-// beginAccruedTax leaves it to the staff of a registry that has a ledger when tax begins to count.
+// beginAccruedTax marks the books of a registry that reaches registry.LevelAccruedTax with rows in its
+// ledger. The staff of such a registry choose when tax begins to count.
 func beginAccruedTax(ctx *core.Context, formerLevel uint32) {
 	if formerLevel < registry.LevelAccruedTax && ctx.Has(registry.LevelAccruedTax) && ctx.Tx().LedgerLength() > 0 {
 		books := ctx.Tx().Books()
-		books.PredatesAccruedTax, books.UncountedRows = true, ctx.Tx().LedgerLength()
+		books.PredatesAccruedTax = true
+		books.UncountedRows = ctx.Tx().LedgerLength()
 		ctx.Tx().PutBooks(&books)
 	}
 }

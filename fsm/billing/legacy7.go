@@ -24,7 +24,7 @@ func (p payer) joinsFormerMoney(tx *store.ReadTx, amount money.Amount) bool {
 	return p.request != nil && p.customers.JoinsFormerMoney(tx, p.request, amount)
 }
 
-// requireRoomForPayment refuses a new payment by joinsFormerMoney.
+// requireRoomForPayment refuses a new payment that would lie on a request beside money of a former person.
 func (p payer) requireRoomForPayment(tx *store.ReadTx, amount money.Amount) error {
 	if amount.IsNegative() || !p.joinsFormerMoney(tx, amount) {
 		return nil
@@ -40,17 +40,18 @@ const (
 	// MaxQuotedAtLevel7 bounds the creditor references that are taken from one payment.
 	MaxQuotedAtLevel7 = 8
 	// maxHandRows bounds the rows of one payer and amount that a bank payment is compared with. The
-	// next one counts as a twin, so that a person compares the rest.
+	// next row counts as a twin, so that a person compares the rest.
 	maxHandRows = 200
 	// maxRespelledRows bounds the newest payments of one payer and amount whose references are compared.
 	maxRespelledRows = returnDays
 )
 
-// importedByReference is importedLike below registry.LevelFiveDayTwins. It returns, in order, the newest rows in which statements of some days have brought such a payment.
-// One that is reversed counts too: a payment that the bank returned is not paid again.
+// importedByReference returns, in order, the newest rows in which statements of the given days have brought
+// a payment like h. This is the rule below registry.LevelFiveDayTwins. A reversed row counts too: a payment
+// that the bank returned is not paid again.
 func importedByReference(tx *store.ReadTx, id registry.RegistrarID, h payment, from, to time.Time) (rows []uint64) {
 	if registry.IsRequestReference(string(id)) && len(tx.RequestPayments(string(id))) == 0 {
-		return nil // which spares most card payments the reading of all statements of those days
+		return nil // this spares most card payments the reading of several days' statements
 	}
 	var payments []*store.BankPayment
 	for day := from; !day.After(to); day = day.AddDate(0, 0, 1) {
@@ -70,8 +71,8 @@ func importedByReference(tx *store.ReadTx, id registry.RegistrarID, h payment, f
 	return newestRows(rows)
 }
 
-// isOtherReference reports whether a reference that is not booked yet shows that it is of another
-// payment than p. It does if it has the form of the bank's: one of staff's own numbers shows nothing.
+// isOtherReference reports whether a reference that is not booked yet belongs to another payment than p.
+// Only a reference in the form of the bank's references shows this. A number of staff's own shows nothing.
 func isOtherReference(reference string, p *store.BankPayment) bool {
 	form := func(text string) string {
 		return strings.Map(func(c rune) rune {
@@ -81,7 +82,10 @@ func isOtherReference(reference string, p *store.BankPayment) bool {
 			return c
 		}, text)
 	}
-	return !hasReference(bankReferences(p), reference) && slices.ContainsFunc(bankReferences(p), func(own string) bool { return form(own) == form(reference) })
+	if hasReference(bankReferences(p), reference) {
+		return false
+	}
+	return slices.ContainsFunc(bankReferences(p), func(own string) bool { return form(own) == form(reference) })
 }
 
 // respelled returns the rows in which staff have lately booked the payment with its reference in another case.

@@ -10,12 +10,12 @@ import (
 	"cadastre/store"
 )
 
-// referenceDigits is how many follow the letters RF in the reference of a request.
+// referenceDigits is how many digits follow the letters RF in the reference of a request.
 const referenceDigits = registry.RequestReferenceLength - len("RF")
 
 // NearReferences returns the references that a waiting payment's text would have with one character
 // added, dropped or changed, or with two neighbours swapped. They have the right check digits, but
-// need not be of any request. Those that the payment is known to quote are left out.
+// need not be of any request. References that the payment is known to quote are left out.
 func NearReferences(p *store.BankPayment) (near []string) {
 	text := strings.Map(func(c rune) rune {
 		if c >= '0' && c <= '9' || c >= 'a' && c <= 'z' {
@@ -35,8 +35,9 @@ func NearReferences(p *store.BankPayment) (near []string) {
 	return near
 }
 
-// digitsMeantAt returns what may be meant as the digits of a reference that begin at a place. Behind
-// the letters RF the slip is among the digits, and anywhere else it is in those letters.
+// digitsMeantAt returns what a payer may have meant by the digits of a reference that begin at a place
+// in the text. If the letters RF come before that place, the mistake is among the digits. Otherwise
+// the mistake is in the letters.
 func digitsMeantAt(text string, at int) (meant []string) {
 	add := func(edited string) {
 		if len(edited) >= referenceDigits {
@@ -60,16 +61,16 @@ func digitsMeantAt(text string, at int) (meant []string) {
 	for i := 0; i <= len(rest) && i < referenceDigits; i++ {
 		before, after := rest[:i], rest[i:]
 		for _, digit := range core.DecimalDigits {
-			add(before + string(digit) + after)
+			add(before + string(digit) + after) // a digit is missing
 			if after != "" {
-				add(before + string(digit) + after[1:])
+				add(before + string(digit) + after[1:]) // a digit is wrong
 			}
 		}
 		if after != "" {
-			add(before + after[1:])
+			add(before + after[1:]) // a character is too many
 		}
 		if len(after) > 1 {
-			add(before + after[1:2] + after[:1] + after[2:])
+			add(before + after[1:2] + after[:1] + after[2:]) // two neighbours are swapped
 		}
 	}
 	return meant

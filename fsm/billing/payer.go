@@ -13,10 +13,10 @@ import (
 type Customers interface {
 	moneyOnRequests
 	// CountPayment adds a payment that is about to be posted to the account of its request's customer.
-	// isUndoing is set if it undoes another.
+	// isUndoing is set if the payment undoes another payment.
 	CountPayment(ctx *core.Context, row *store.LedgerRow, quoted Quoted, isUndoing bool)
-	// RequestFor returns the reference of the request that money for a name goes to: its open one, or
-	// one with a debt for it, or else a new one.
+	// RequestFor returns the reference of the request that money for a name goes to: the name's open
+	// request, or a request with a debt for the name, or else a new request.
 	RequestFor(ctx *core.Context, name registry.DomainName) (string, error)
 	// Credit completes and issues the credit note for a customer's invoice, and the row that books it.
 	Credit(ctx *core.Context, books *store.Books, invoice, note *store.Invoice, row *store.LedgerRow) error
@@ -26,16 +26,16 @@ type Customers interface {
 
 // Quoted is what a customer's payment says beyond the request to which it is booked.
 type Quoted struct {
-	// References are those of all requests that it quotes, if those are several.
+	// References has the references of all requests that the payment quotes, if it quotes several.
 	References []string
-	// Name is set if staff have assigned it to one name.
+	// Name is set if staff have assigned the payment to one domain name.
 	Name registry.DomainName
-	// IsMistake is set if it takes back an assignment, so that it says nothing about the customer.
+	// IsMistake is set if the row takes back an assignment, so that it says nothing about the customer.
 	IsMistake bool
 }
 
-// payer is whose money a payment is: a registrar's, or that of a direct customer on the house
-// registrar's account.
+// payer is the owner of a payment's money. This is a registrar, or a direct customer whose money is on
+// the house registrar's account.
 type payer struct {
 	*registry.Registrar
 	// request is nil for a registrar's own money.
@@ -57,12 +57,14 @@ func payerNamed(tx *store.ReadTx, customers Customers, name string) (payer, erro
 		return payer{Registrar: registrar, request: request, customers: customers}, nil
 	}
 	if registry.IsRequestReference(name) {
-		return payer{}, core.Refuse(registry.CodeObjectDoesNotExist, "reference", name, "there is no such payment request; see: cadastre billing requests")
+		return payer{}, core.Refuse(registry.CodeObjectDoesNotExist, "reference", name,
+			"there is no such payment request; see: cadastre billing requests")
 	}
-	return payer{}, core.Refuse(registry.CodeObjectDoesNotExist, "registrar", name, "there is no such registrar; see: cadastre registrar list")
+	return payer{}, core.Refuse(registry.CodeObjectDoesNotExist, "registrar", name,
+		"there is no such registrar; see: cadastre registrar list")
 }
 
-// reference is that of the request, "" for a registrar.
+// reference returns the reference of the payer's request, or "" for a registrar.
 func (p payer) reference() string {
 	if p.request == nil {
 		return ""
@@ -70,7 +72,7 @@ func (p payer) reference() string {
 	return p.request.Reference
 }
 
-// name is the inverse of payerNamed.
+// name returns the text by which payerNamed finds the payer.
 func (p payer) name() registry.RegistrarID {
 	if p.request == nil {
 		return p.ID
@@ -78,7 +80,7 @@ func (p payer) name() registry.RegistrarID {
 	return registry.RegistrarID(p.request.Reference)
 }
 
-// customer is the number of the request's customer, 0 if there is none.
+// customer returns the number of the request's customer, or 0 if there is none.
 func (p payer) customer() uint64 {
 	if p.request == nil {
 		return 0
@@ -86,7 +88,7 @@ func (p payer) customer() uint64 {
 	return p.request.CustomerNumber
 }
 
-// account is the same for all requests of a customer.
+// account returns a name for the payer's account that is the same for all requests of a customer.
 func (p payer) account() registry.RegistrarID {
 	if p.customer() == 0 {
 		return p.name()
@@ -94,10 +96,14 @@ func (p payer) account() registry.RegistrarID {
 	return registry.RegistrarID(store.CreditAccount(p.customer()))
 }
 
-// isFormer reports whether nobody is left for whom the request was made, so that only a person can tell whose its payment is.
+// isFormer reports whether the person for whom the request was made is gone. Only staff can then tell
+// whose money a payment for the request is.
 func (p payer) isFormer(tx *store.ReadTx) bool {
-	if p.customer() == 0 || p.request.Contact != "" {
-		return p.customer() != 0 && tx.HasLostItsContact(p.request)
+	if p.customer() == 0 {
+		return false
+	}
+	if p.request.Contact != "" {
+		return tx.HasLostItsContact(p.request)
 	}
 	_, isKnown := tx.PortalRequest(p.request.Application)
 	return !isKnown
@@ -111,24 +117,29 @@ func (p payer) repayable(tx *store.ReadTx) money.Amount {
 	return tx.MoneyOf(p.request).Total()
 }
 
-// requireAccount returns the account that takes the payer's money in a currency, which may be left
-// out.
+// requireAccount returns the account that takes the payer's money in a currency. The currency may be "".
 func (p payer) requireAccount(currency string) (registry.Account, error) {
 	if p.request == nil {
 		return p.RequireAccount(currency)
 	}
 	if currency != "" && currency != p.request.Currency {
-		return registry.Account{}, core.Refuse(registry.CodeBilling, "currency", currency, "the payment request is in %s", p.request.Currency)
+		return registry.Account{}, core.Refuse(registry.CodeBilling, "currency", currency,
+			"the payment request is in %s", p.request.Currency)
 	}
 	return p.RequireAccount(p.request.Currency)
 }
 
-// requireBookable refuses what staff cannot book for a request.
-func (p payer) requireBookable(tx *store.ReadTx, kind, invoice string, amount money.Amount) error {
+// requireBookable refuses what staff cannot book for a customer's request.
+func (p payer) requireBookable(tx *store.ReadTx, c *fsmpb.BillingBook) error {
+	if p.request == nil {
+		return nil
+	}
+	kind := c.GetKind()
+	amount := money.Of(c.GetAmountMinor())
 	switch {
-	case p.request == nil:
-	case kind == BookFee, kind == BookCredit && invoice == "":
-		return core.Refuse(registry.CodeParameterPolicy, "kind", kind, "a payment request takes payments, repayments, their reversals, and credit notes for its invoices")
+	case kind == BookFee, kind == BookCredit && c.GetInvoice() == "":
+		return core.Refuse(registry.CodeParameterPolicy, "kind", kind,
+			"a payment request takes payments, repayments, their reversals, and credit notes for its invoices")
 	case kind == BookPayment && amount.IsNegative() && amount.Neg().Greater(p.repayable(tx)):
 		return core.Refuse(registry.CodeParameterRange, "amount", amount.Format(p.request.Currency),
 			"only %s of this customer's money has bought nothing and can be paid back; to give back more, credit its invoice first",

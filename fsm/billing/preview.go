@@ -7,8 +7,8 @@ import (
 )
 
 // PreviewClosing closes a month on trial, by the same steps as the ticks. It returns the state
-// afterwards, which is good for as long as tx is. The closing is unfinished there if it would wait.
-// An error of stopped ends the trial.
+// afterwards, which is valid for as long as tx is. If the real closing would have to wait, the closing in
+// that state is unfinished. The trial ends early when stopped returns an error.
 func PreviewClosing(rules *core.Rules, tx *store.ReadTx, c *fsmpb.BillingClose, stopped func() error) (*store.ReadTx, error) {
 	trial := tx.Trial()
 	step := func() *core.Context {

@@ -12,20 +12,21 @@ import (
 	"cadastre/store"
 )
 
-// Which account a statement is of. Its balances are stored with that account, unless the settings
-// list none in its currency.
+// This file finds the bank account that a statement belongs to. The statement's balances are stored with
+// that account, unless the settings list no account in its currency.
 
 // Balances are what an import does to the stored balances.
 type Balances struct {
-	// Days are those of the file.
+	// Days are the balances in the file.
 	Days []store.BankBalances
-	// Account is the one that staff have named, or that was found for a file which names none.
+	// Account is the account that staff have named, or that was found for a file which names none.
 	Account string
-	// Misplaced are stored with another account, and go to Account.
+	// Misplaced are balances that are stored with another account, and that move to Account.
 	Misplaced []store.BankBalances
 }
 
-// PlanBalances changes nothing. It refuses a valid import whose account cannot be told.
+// PlanBalances returns what a valid import does to the stored balances, and changes nothing. It refuses
+// an import whose account cannot be told.
 func PlanBalances(tx *store.ReadTx, c *fsmpb.BillingImport) (*Balances, error) {
 	plan := &Balances{}
 	for _, day := range c.GetDays() {
@@ -55,7 +56,7 @@ func (b *Balances) Written() []store.BankBalances {
 	return append(withAccount(b.Misplaced, b.Account), b.Days...)
 }
 
-// accountsOfPayments returns Account, and then those under which the file's payments may have been imported.
+// accountsOfPayments returns Account, followed by the accounts under which the file's payments may have been imported.
 func (b *Balances) accountsOfPayments() []string {
 	if b.Account == "" {
 		return nil
@@ -67,6 +68,7 @@ func (b *Balances) accountsOfPayments() []string {
 	return slices.Compact(accounts)
 }
 
+// put moves the misplaced balances and stores the balances of the file.
 func (b *Balances) put(ctx *core.Context) {
 	for _, day := range b.Misplaced {
 		ctx.Tx().DeleteBankBalances(day)
@@ -76,8 +78,8 @@ func (b *Balances) put(ctx *core.Context) {
 	}
 }
 
-// giveBalancesAnAccount stores those that have none with the first account of their currency, where
-// they stay when the list changes.
+// giveBalancesAnAccount stores all balances that have no account with the first account of their currency.
+// They stay there when the list of accounts changes.
 func giveBalancesAnAccount(ctx *core.Context) {
 	if !ctx.Has(registry.LevelStatementAccount) {
 		return
@@ -97,7 +99,7 @@ func giveBalancesAnAccount(ctx *core.Context) {
 	}
 }
 
-// firstAccount is "" if the settings list none.
+// firstAccount returns the first account that the settings list in a currency, or "" if they list none.
 func firstAccount(tx *store.ReadTx, currency string) string {
 	listed := AccountsIn(tx, currency)
 	if len(listed) == 0 {
@@ -137,7 +139,7 @@ func withAccount(all []store.BankBalances, account string) []store.BankBalances 
 	return all
 }
 
-// hasEqual reports whether any of the balances says the same as b, of whichever account.
+// hasEqual reports whether any of the balances says the same as b, whatever its account is.
 func hasEqual(all []store.BankBalances, b store.BankBalances) bool {
 	return slices.ContainsFunc(all, func(other store.BankBalances) bool {
 		isSamePlace := other.Day.Equal(b.Day) && other.Currency == b.Currency && other.Page == b.Page
@@ -147,8 +149,8 @@ func hasEqual(all []store.BankBalances, b store.BankBalances) bool {
 
 func countGaps(all []store.BankBalances) int { return len(FindGaps(slices.Clone(all))) }
 
-// findAccount returns the account of a file that names none: the one that has the file already, the
-// only one, or the one whose balances it continues.
+// findAccount returns the account of a file that names none. It tries, in this order, the account that has
+// the file already, the only listed account, and the account whose balances the file continues.
 func findAccount(tx *store.ReadTx, file []store.BankBalances) (string, error) {
 	currency := file[0].Currency
 	stored := inCurrency(tx.AllBankBalances(), currency)
@@ -189,8 +191,8 @@ func endText(account string, own []store.BankBalances) string {
 	return fmt.Sprintf("%s had %s on %s", account, last.Closing.Format(last.Currency), last.Day.UTC().Format(time.DateOnly))
 }
 
-// accountsWith returns those that have every day on which the file's balance changes. A file without
-// such a day fits any quiet account, so it has none.
+// accountsWith returns the accounts that have every day on which the file's balance changes. A file without
+// such a day fits any quiet account, so no account is returned for it.
 func accountsWith(stored, file []store.BankBalances) (accounts []string) {
 	changes := slices.DeleteFunc(slices.Clone(file), func(b store.BankBalances) bool { return b.Opening == b.Closing })
 	for _, account := range accountsWithAny(stored, changes) {
@@ -203,7 +205,7 @@ func accountsWith(stored, file []store.BankBalances) (accounts []string) {
 	return accounts
 }
 
-// accountsWithAny returns those that have any day of the file, each once.
+// accountsWithAny returns the accounts that have any day of the file, each once.
 func accountsWithAny(stored, file []store.BankBalances) (accounts []string) {
 	for _, b := range stored {
 		isKnown := slices.ContainsFunc(accounts, func(account string) bool { return IsSameAccount(account, b.Account) })
@@ -214,8 +216,9 @@ func accountsWithAny(stored, file []store.BankBalances) (accounts []string) {
 	return accounts
 }
 
-// findMisplaced returns what another account has of a file whose account staff have named, if it makes
-// a gap there. Without that sign both accounts keep it, since two can have equal balances.
+// findMisplaced returns the balances of a file that are stored with another account than staff have now
+// named, if they make a gap in that other account. Without a gap both accounts keep the balances, since two
+// accounts can have equal balances.
 func findMisplaced(stored, file []store.BankBalances) (misplaced []store.BankBalances) {
 	if len(file) == 0 {
 		return nil
@@ -229,8 +232,9 @@ func findMisplaced(stored, file []store.BankBalances) (misplaced []store.BankBal
 	return misplaced
 }
 
-// misplacedIn returns the days of the file if an account has fewer gaps without them. If it does not,
-// the same is tried with all statements that are joined to them, as those of a former bank are.
+// misplacedIn returns an account's copies of the file's days if the account has fewer gaps without them.
+// Otherwise it tries the same with all statements that are joined to these days, as the statements of a
+// former bank are.
 func misplacedIn(own, file []store.BankBalances) []store.BankBalances {
 	equal := slices.DeleteFunc(slices.Clone(own), func(b store.BankBalances) bool { return !hasEqual(file, b) })
 	for _, taken := range [][]store.BankBalances{equal, joinedTo(own, equal)} {
@@ -242,8 +246,8 @@ func misplacedIn(own, file []store.BankBalances) []store.BankBalances {
 	return nil
 }
 
-// joinedTo returns those balances of an account that lead to a file's or follow from them, directly or
-// through others. own is sorted by day.
+// joinedTo returns the balances of an account that lead to the file's balances or follow from them,
+// directly or through other balances. own must be sorted by day.
 func joinedTo(own, file []store.BankBalances) (joined []store.BankBalances) {
 	isTaken := make([]bool, len(own))
 	queue := slices.Clone(file)
@@ -264,7 +268,7 @@ func joinedTo(own, file []store.BankBalances) (joined []store.BankBalances) {
 	return joined
 }
 
-// around returns the range of the sorted balances that are of a day, or of the nearest one on either side.
+// around returns the range of the sorted balances that are of the given day, or of the nearest day on either side.
 func around(all []store.BankBalances, day time.Time) (from, to int) {
 	firstFrom := func(day time.Time) int {
 		at, _ := slices.BinarySearchFunc(all, day, func(b store.BankBalances, day time.Time) int { return b.Day.Compare(day) })
@@ -281,7 +285,7 @@ func around(all []store.BankBalances, day time.Time) (from, to int) {
 	return from, to
 }
 
-// areJoined reports whether one ends where the other begins, or both are cuts of the same day.
+// areJoined reports whether one statement ends where the other begins, or both are cuts of the same day.
 func areJoined(a, b store.BankBalances) bool {
 	switch {
 	case a.Day.Before(b.Day):

@@ -12,25 +12,38 @@ import (
 	"cadastre/store"
 )
 
-// How far the imported statements tell what has been paid.
+// This file finds out up to which day the imported statements tell what has been paid.
 
 const (
-	// minAccountDigits is the least of a national account number that is looked for within an IBAN.
+	// minAccountDigits is the length of the shortest national account number that is looked for within an IBAN.
 	minAccountDigits = 6
-	// gapDays is how long before a deadline a missing statement may have had the payment. A request is mailed up to 105 days before it by default.
+	// gapDays is how long before a deadline a missing statement may have had the payment.
+	// By default, a request is mailed up to 105 days before the deadline.
 	gapDays = 120
-	// finalGapDays is the same for the end of redemption, which comes two months later.
+	// finalGapDays takes the place of gapDays for the end of redemption, which comes two months later.
 	finalGapDays = gapDays + 60
 )
 
-// IsSameAccount also finds an account number within its IBAN, since a bank may write either.
+// IsSameAccount reports whether two texts name the same bank account. It also finds an account number
+// within its IBAN, since a bank may write either.
 func IsSameAccount(a, b string) bool {
-	a, b = strings.ReplaceAll(a, "-", ""), strings.ReplaceAll(b, "-", "")
-	if len(a) > len(b) {
-		a, b = b, a
+	short := strings.ReplaceAll(a, "-", "")
+	long := strings.ReplaceAll(b, "-", "")
+	if short == long {
+		return true
 	}
-	number := strings.TrimLeft(a, "0")
-	return a == b || len(number) >= minAccountDigits && (strings.HasSuffix(b, number) || registry.Mod97(b) == 1 && strings.Contains(b, number))
+	if len(short) > len(long) {
+		short, long = long, short
+	}
+	number := strings.TrimLeft(short, "0")
+	if len(number) < minAccountDigits {
+		return false
+	}
+	if strings.HasSuffix(long, number) {
+		return true
+	}
+	isIBAN := registry.Mod97(long) == 1
+	return isIBAN && strings.Contains(long, number)
 }
 
 // AccountsIn returns the registry's bank accounts in a currency.
@@ -48,7 +61,8 @@ func AccountsIn(tx *store.ReadTx, currency string) (accounts []string) {
 // Gap is a place where the balance of an account jumps between two statements.
 type Gap struct{ Before, After store.BankBalances }
 
-// FindGaps does not depend on the order in which statements came. One that names no account can be of any.
+// FindGaps sorts the balances in place and returns their gaps, whatever the order in which the statements
+// came. A statement that names no account can be of any account.
 func FindGaps(all []store.BankBalances) (gaps []Gap) {
 	slices.SortStableFunc(all, func(a, b store.BankBalances) int {
 		return cmp.Or(cmp.Compare(a.Currency, b.Currency), a.Day.Compare(b.Day), cmp.Compare(a.Page, b.Page))
@@ -61,10 +75,11 @@ func FindGaps(all []store.BankBalances) (gaps []Gap) {
 	return gaps
 }
 
-// gapBefore looks among the sorted balances for those that lead to the ones at an index: on the same
-// day, or on the last day before it that has any.
+// gapBefore looks for the balances that lead up to all[at]: on the same day, or on the last earlier day
+// that has any. If they do not fit, it returns the balances before the gap. all must be sorted.
 func gapBefore(all []store.BankBalances, at int) (before store.BankBalances, isMissing bool) {
-	b, end := all[at], at
+	b := all[at]
+	end := at
 	for end+1 < len(all) && all[end+1].Currency == b.Currency && all[end+1].Day.Equal(b.Day) {
 		end++
 	}
@@ -75,13 +90,17 @@ func gapBefore(all []store.BankBalances, at int) (before store.BankBalances, isM
 			continue
 		}
 		isSameDay := other.Day.Equal(b.Day)
+		hasSameBeginning := isSameDay && other.Opening == b.Opening
+		hasSameEnd := isSameDay && other.Closing == b.Closing && other.Page == 0
+		isEarlier := !isSameDay || other.Page != 0 && other.Page < b.Page
 		switch {
-		case isSameDay && other.Opening == b.Opening: // it is the same beginning
+		case hasSameBeginning:
 			continue
-		case other.Closing == b.Opening, isSameDay && other.Closing == b.Closing && other.Page == 0:
+		case other.Closing == b.Opening, hasSameEnd:
 			return before, false
-		case !isMissing && (!isSameDay || other.Page != 0 && other.Page < b.Page):
-			before, isMissing = other, true
+		case isEarlier && !isMissing:
+			before = other
+			isMissing = true
 		}
 		if !isSameDay && (other.Account != "" || b.Account == "") {
 			dayBefore = other.Day
@@ -90,26 +109,29 @@ func gapBefore(all []store.BankBalances, at int) (before store.BankBalances, isM
 	return before, isMissing
 }
 
-// ReachesPast reports whether the statements of the account that customers pay into have a later day
-// than the given one, and none is missing up to it.
+// ReachesPast reports whether the statements of the account that customers pay into go beyond the given
+// day, and no statement is missing up to that day.
 func ReachesPast(tx *store.ReadTx, currency string, day time.Time) bool {
 	account := cmp.Or(AccountsIn(tx, currency)...)
 	all := slices.DeleteFunc(tx.BankBalancesFrom(currency, day.AddDate(0, 0, -gapDays)), func(b store.BankBalances) bool {
 		return b.Account != "" && account != "" && !IsSameAccount(b.Account, account)
 	})
-	return len(all) > 0 && all[len(all)-1].Day.After(day) && !slices.ContainsFunc(FindGaps(all), func(g Gap) bool { return !g.Before.Day.After(day) })
+	if len(all) == 0 || !all[len(all)-1].Day.After(day) {
+		return false
+	}
+	return !slices.ContainsFunc(FindGaps(all), func(g Gap) bool { return !g.Before.Day.After(day) })
 }
 
 // MissingStatement says where the statements of an account break off.
 type MissingStatement struct {
 	// Account is "" if the settings list none.
 	Account string
-	// After is the last day before the break. It is zero if that is not known.
+	// After is the last day before the break. It is zero if the day is not known.
 	After time.Time
 }
 
 // AccountBehind returns the first listed account in a currency whose statements do not reach past a day, or
-// have a gap up to it. One that never had a statement does not count.
+// have a gap up to that day. An account that never had a statement does not count.
 func AccountBehind(tx *store.ReadTx, currency string, day time.Time) (MissingStatement, bool) {
 	accounts := AccountsIn(tx, currency)
 	if len(accounts) == 0 {
@@ -141,11 +163,12 @@ func AccountBehind(tx *store.ReadTx, currency string, day time.Time) (MissingSta
 	return MissingStatement{}, false
 }
 
-// TakenBack returns the first payment in a currency that waits again, or 0. What it quoted is no longer
-// known, so it may be anybody's.
+// TakenBack returns the number of the first payment in a currency that was taken back and waits again, or 0.
+// What such a payment quoted is no longer known, so it may be anybody's.
 func TakenBack(tx *store.ReadTx, currency string) (number uint64) {
 	tx.BankPaymentsAfter(0, true, func(p *store.BankPayment) bool {
-		isBlankTwin := p.Doubt == store.DoubtDuplicate && p.Payer+p.Text == "" && p.PaidFor() == "" // it keeps its doubt
+		// A duplicate keeps its doubt when it is taken back, but has lost its payer and its text.
+		isBlankTwin := p.Doubt == store.DoubtDuplicate && p.Payer+p.Text == "" && p.PaidFor() == ""
 		if p.Currency == currency && p.Amount.IsPositive() && (p.Doubt == store.DoubtTakenBack || isBlankTwin) {
 			number = p.Number
 		}
@@ -154,16 +177,20 @@ func TakenBack(tx *store.ReadTx, currency string) (number uint64) {
 	return number
 }
 
-// WaitingFor returns the first waiting payment that quotes a name, or a reference of a customer. It is 0 if there is none.
+// WaitingFor returns the number of the first waiting payment that quotes the domain name or a request of
+// the customer. It returns 0 if there is no such payment.
 func WaitingFor(tx *store.ReadTx, customer uint64, name registry.DomainName) (number uint64) {
 	// Banks change capitals, drop dots and break lines.
 	plain := func(text string) string {
 		return unicode15.Lower(strings.NewReplacer(" ", "", ".", "", "-", "").Replace(text))
 	}
-	forms := []string{plain(string(name)), plain(idn.Display(string(name)))}
-	isHers := func(reference string) bool { return isRequestOf(tx, reference, customer, name) }
+	asciiName := plain(string(name))
+	unicodeName := plain(idn.Display(string(name)))
+	isTheirs := func(reference string) bool { return isRequestOf(tx, reference, customer, name) }
 	tx.BankPaymentsAfter(0, true, func(p *store.BankPayment) bool {
-		if text := plain(p.Text); strings.Contains(text, forms[0]) || strings.Contains(text, forms[1]) || isHers(p.Request) || slices.ContainsFunc(p.Quoted, isHers) {
+		text := plain(p.Text)
+		quotesName := strings.Contains(text, asciiName) || strings.Contains(text, unicodeName)
+		if quotesName || isTheirs(p.Request) || slices.ContainsFunc(p.Quoted, isTheirs) {
 			number = p.Number
 		}
 		return number == 0
@@ -174,5 +201,9 @@ func WaitingFor(tx *store.ReadTx, customer uint64, name registry.DomainName) (nu
 // isRequestOf reports whether a request is to the customer or lists the name.
 func isRequestOf(tx *store.ReadTx, reference string, customer uint64, name registry.DomainName) bool {
 	p, found := tx.PaymentRequest(reference)
-	return found && (p.CustomerNumber == customer || slices.ContainsFunc(p.Items, func(i registry.PaymentItem) bool { return i.Name == name }))
+	if !found {
+		return false
+	}
+	listsName := slices.ContainsFunc(p.Items, func(i registry.PaymentItem) bool { return i.Name == name })
+	return p.CustomerNumber == customer || listsName
 }

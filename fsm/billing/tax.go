@@ -11,8 +11,11 @@ import (
 	"cadastre/store"
 )
 
-// Tax belongs to the sale. A closing taxes the month's sales by their days, and records that. What
+// Tax belongs to the sale. A closing taxes each sale at the rate of its day, and records the result. What
 // undoes the sale of an earlier month takes its tax from that record, on a document of its own.
+//
+// For example, a name is invoiced in January at 90.09 with 18.92 of tax. The registrar then changes to
+// reverse charge, and deletes the name in February. The credit note still gives back 18.92 of tax.
 
 // accountMonth names a month of an account.
 type accountMonth struct {
@@ -21,13 +24,15 @@ type accountMonth struct {
 	month    registry.Month
 }
 
-// soldFrom returns the function that gives a line of the month that is being closed its Product.SoldFrom.
+// soldFrom returns a function that works out Product.SoldFrom for a line of the month that is being closed.
+// That is the day from which the tax of the line's sale held, or else the first day of the sale's month.
 func soldFrom(ctx *core.Context, closing registry.Month) func(*store.BillingLine) time.Time {
 	settings, _ := ctx.Tx().BillingSettings(0)
-	calendar, known := ctx.Tx().Calendar(), map[accountMonth][]registry.TaxChange{}
+	calendar := ctx.Tx().Calendar()
+	known := map[accountMonth][]registry.TaxChange{}
 	return func(line *store.BillingLine) time.Time {
 		day := calendar.Day(line.SoldAt)
-		k := accountMonth{line.Registrar, line.Currency, registry.MonthOf(day)}
+		k := accountMonth{id: line.Registrar, currency: line.Currency, month: registry.MonthOf(day)}
 		taxes, isKnown := known[k]
 		if !isKnown {
 			if k.month != closing {
@@ -43,9 +48,14 @@ func soldFrom(ctx *core.Context, closing registry.Month) func(*store.BillingLine
 }
 
 // taxOn returns the tax on a change of what is left of a month's sales. It is the difference between
-// the rounded tax before and after, so that when all is taken back, in whatever parts, so is all the tax.
+// the rounded tax before and after the change. So when all sales are taken back, in whatever parts, all
+// the tax comes back too.
+//
+// For example, three sales of 10.01 at 21 percent are invoiced with 6.31 of tax. Undoing them one at a time
+// gives back 2.11, 2.10 and 2.10. Rounding each part by itself would give back only 6.30.
 func taxOn(m *store.TaxedMonth, tax registry.Tax, net money.Amount) money.Amount {
-	left, unit := m.Left.Of(m.Month, tax), registry.UnitOf(m.Currency)
+	left := m.Left.Of(m.Month, tax)
+	unit := registry.UnitOf(m.Currency)
 	taxAmount := left.Net.Plus(net).Tax(tax, unit).Minus(left.TaxAmount)
 	// An old invoice has its tax in hundredths, and that rounding must not outweigh a credit of a few thousandths.
 	isOutweighed := unit == registry.Thousandths && net.IsNegative() && taxAmount.IsPositive() && !left.TaxAmount.IsNegative()
@@ -58,15 +68,16 @@ func taxOn(m *store.TaxedMonth, tax registry.Tax, net money.Amount) money.Amount
 // accountTaxes works out the tax of the account that a closing has under way. It writes nothing.
 type accountTaxes struct {
 	tx *store.Tx
-	// months has the month that is being closed, and then those whose sales it undoes.
+	// months has the month that is being closed, followed by the months whose sales it undoes.
 	months []*store.TaxedMonth
 	// sums is what is to be booked, less what recovered documents have billed.
 	sums store.TaxedSums
-	// recovered is what those have billed.
+	// recovered is what recovered documents have billed.
 	recovered store.TaxedSums
 }
 
-// taxesOfAccount takes the taxes of the month's own sales, which are none if those are not taxed.
+// taxesOfAccount works out the sums and their tax for the account that is under way. taxes are the rates
+// for the month's own sales, and are empty if these sales are not taxed.
 func taxesOfAccount(ctx *core.Context, c *store.Closing, taxes []registry.TaxChange) *accountTaxes {
 	own := ctx.Tx().TaxedMonth(c.Account.Registrar, c.Account.Currency, c.Month)
 	t := &accountTaxes{tx: ctx.Tx(), months: []*store.TaxedMonth{own}}
@@ -78,9 +89,10 @@ func taxesOfAccount(ctx *core.Context, c *store.Closing, taxes []registry.TaxCha
 		}
 	}
 	own.Taxes = taxes
-	seen := slices.DeleteFunc(slices.Clone(t.recovered), func(s store.TaxedSum) bool { return s.SoldIn != c.Month })
-	if len(seen) == 1 && len(taxes) <= 1 { // the restore may have lost the details that it was issued with
-		own.Taxes = []registry.TaxChange{{From: c.Month.Begin(), Tax: seen[0].Tax}}
+	ownRecovered := slices.DeleteFunc(slices.Clone(t.recovered), func(s store.TaxedSum) bool { return s.SoldIn != c.Month })
+	if len(ownRecovered) == 1 && len(taxes) <= 1 {
+		// The restore may have lost the details that the recovered invoice was issued with, so its tax holds.
+		own.Taxes = []registry.TaxChange{{From: c.Month.Begin(), Tax: ownRecovered[0].Tax}}
 	}
 	for _, sales := range c.Sales {
 		m := t.month(registry.MonthOf(sales.Day))
@@ -91,7 +103,7 @@ func taxesOfAccount(ctx *core.Context, c *store.Closing, taxes []registry.TaxCha
 		t.sums.Add(store.TaxedSum{SoldIn: s.SoldIn, Tax: s.Tax, Net: s.Net.Neg()})
 	}
 	for _, m := range t.months {
-		if m != own || len(seen) > 0 {
+		if m != own || len(ownRecovered) > 0 {
 			t.limitToLeft(m)
 		}
 	}
@@ -102,9 +114,13 @@ func taxesOfAccount(ctx *core.Context, c *store.Closing, taxes []registry.TaxCha
 	return t
 }
 
-// limitToLeft keeps the undoing of invoiced sales from giving back the tax that a credit note
-// of staff has given back. Such a note names no line, so what it has not left at the rate of a sale
-// comes off the month's other rates, and the rest has no tax. What is charged again makes up for that rest first.
+// limitToLeft keeps the undoing of invoiced sales from giving back tax that a credit note of staff has
+// already given back. Such a note names no line. If too little is left at the rate of an undone sale, the
+// excess comes off the month's other rates, and any rest has no tax. A sale that is charged again makes
+// up for this untaxed rest first.
+//
+// For example, a name is invoiced at 10.01 with 2.10 of tax, and staff credit 4.00 with 0.84 of tax. When
+// the name is then deleted, the registrar gets 10.01 back, but only the 1.26 of tax on the remaining 6.01.
 func (t *accountTaxes) limitToLeft(m *store.TaxedMonth) {
 	if !t.tx.IsMonthCorrected(m) {
 		return
@@ -112,22 +128,28 @@ func (t *accountTaxes) limitToLeft(m *store.TaxedMonth) {
 	untaxed := m.Left.Of(m.Month, registry.Tax{})
 	excess := untaxed.Net.Neg()
 	for n, s := range t.sums {
-		if least := m.Left.Of(m.Month, s.Tax).Net.AtLeastZero().Neg(); s.SoldIn == m.Month && s.Tax.Category != "" && s.Net.Less(least) {
-			t.sums[n].Net, excess = least, excess.Plus(least).Minus(s.Net)
+		least := m.Left.Of(m.Month, s.Tax).Net.AtLeastZero().Neg()
+		if s.SoldIn == m.Month && s.Tax.Category != "" && s.Net.Less(least) {
+			t.sums[n].Net = least
+			excess = excess.Plus(least).Minus(s.Net)
 		}
 	}
 	for _, left := range m.Left {
-		if part := money.Min(excess, left.Net.Plus(t.sums.Of(m.Month, left.Tax).Net)); part.IsPositive() && left.Tax.Category != "" {
-			t.sums.Add(store.TaxedSum{SoldIn: m.Month, Tax: left.Tax, Net: part.Neg()})
-			excess = excess.Minus(part)
+		available := left.Net.Plus(t.sums.Of(m.Month, left.Tax).Net)
+		taken := money.Min(excess, available)
+		if taken.IsPositive() && left.Tax.Category != "" {
+			t.sums.Add(store.TaxedSum{SoldIn: m.Month, Tax: left.Tax, Net: taken.Neg()})
+			excess = excess.Minus(taken)
 		}
 	}
-	if untaxed.Net = excess.Neg().Minus(untaxed.Net); !untaxed.Net.IsZero() {
+	untaxed.Net = excess.Neg().Minus(untaxed.Net)
+	if !untaxed.Net.IsZero() {
 		t.sums.Add(untaxed)
 		m.Left.Add(untaxed)
 	}
 }
 
+// month returns the account's record of a month, which it reads only once.
 func (t *accountTaxes) month(month registry.Month) *store.TaxedMonth {
 	if at := slices.IndexFunc(t.months, func(m *store.TaxedMonth) bool { return m.Month == month }); at >= 0 {
 		return t.months[at]
@@ -137,26 +159,30 @@ func (t *accountTaxes) month(month registry.Month) *store.TaxedMonth {
 	return m
 }
 
-// documents returns what is to be issued, without parties and totals. The month's own sales need a
-// second one only if some are outside the scope of VAT, which EN 16931 mixes with nothing. Those that
-// give the most back come first, so that the others do not ask for it.
+// documents returns the documents to issue, still without parties and numbers. The month's own sales need a
+// second invoice only if some of them are outside the scope of VAT, which EN 16931 mixes with nothing. The
+// documents that give the most back come first, so that the other documents do not ask for that money.
 func (t *accountTaxes) documents() (all []*store.Invoice) {
 	own := t.months[0]
+	isOutside := func(s store.TaxedSum) bool { return s.Tax.Category == registry.TaxOutside }
 	for _, s := range t.sums {
 		doc := &store.Invoice{Registrar: own.Registrar, Currency: own.Currency, Month: own.Month}
 		isLost := s.Net.IsNegative() && t.recovered.Of(s.SoldIn, s.Tax).Net.IsPositive() // invoiced, but missing since a restore
-		if s.SoldIn != own.Month || isLost || s.Tax.Category == "" && len(t.recovered) > 0 {
-			undone, found := t.tx.InvoiceAt(t.month(s.SoldIn).Left.Of(s.SoldIn, s.Tax).Invoice)
+		isUntaxedRest := s.Tax.Category == "" && len(t.recovered) > 0
+		if s.SoldIn != own.Month || isLost || isUntaxedRest {
+			sold := t.month(s.SoldIn).Left.Of(s.SoldIn, s.Tax)
+			undone, found := t.tx.InvoiceAt(sold.Invoice)
 			if !found {
 				continue
 			}
 			doc.Undoes = undone.Number
 		}
 		at := slices.IndexFunc(all, func(other *store.Invoice) bool {
-			return other.Undoes == doc.Undoes && (other.Sums[0].Tax.Category == registry.TaxOutside) == (s.Tax.Category == registry.TaxOutside)
+			return other.Undoes == doc.Undoes && isOutside(other.Sums[0]) == isOutside(s)
 		})
 		if at < 0 {
-			at, all = len(all), append(all, doc)
+			at = len(all)
+			all = append(all, doc)
 		}
 		all[at].Sums.Add(s)
 	}
@@ -195,8 +221,11 @@ func (t *accountTaxes) record(issued []*store.Invoice) {
 	}
 }
 
-// splitCredit returns the parts of a credit note of a net amount. A part of an invoice with several
-// rates is spread over them in proportion to what is left of each.
+// splitCredit returns the sums of a credit note for a net amount. A partial credit for an invoice with
+// several rates is spread over the rates in proportion to what is left at each rate.
+//
+// For example, an invoice has 10.01 at 21 percent and 30.03 at zero percent. A credit of 4.00 takes 1.00
+// from the first sum and 3.00 from the second, and so gives back 0.21 of tax.
 func splitCredit(ctx *core.Context, invoice *store.Invoice, amount money.Amount) (parts store.TaxedSums) {
 	left := ctx.Tx().UncreditedSums(invoice)
 	rest, _ := left.Total()
@@ -213,15 +242,21 @@ func splitCredit(ctx *core.Context, invoice *store.Invoice, amount money.Amount)
 				share = money.Min(amount, s.Net, amount.Prorate(s.Net, rest, ctx.Unit(invoice.Currency)))
 			}
 		}
-		amount, rest = amount.Minus(share), rest.Minus(s.Net)
+		amount = amount.Minus(share)
+		rest = rest.Minus(s.Net)
 		if !share.IsZero() {
-			parts = append(parts, store.TaxedSum{SoldIn: s.SoldIn, Tax: s.Tax, Net: share.Neg(), TaxAmount: taxOn(m, s.Tax, share.Neg())})
+			parts = append(parts, store.TaxedSum{
+				SoldIn:    s.SoldIn,
+				Tax:       s.Tax,
+				Net:       share.Neg(),
+				TaxAmount: taxOn(m, s.Tax, share.Neg()),
+			})
 		}
 	}
 	return parts
 }
 
-// recordCredit takes a credit note off what is left of the sales on its invoice. It comes before the
+// recordCredit takes a credit note off what is left of the sales on its invoice. Call it before the
 // note is stored.
 func recordCredit(ctx *core.Context, invoice, note *store.Invoice) {
 	if len(note.Sums) == 0 { // before registry.LevelTaxOfSale

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// maxExchangeRates is a year's worth for all currencies. Invoices keep their own, so old ones can go.
+	// maxExchangeRates is a year's worth for all currencies. Invoices keep their own, so old rates can go.
 	maxExchangeRates = 12 * core.MaxAccounts
 	// maxRateDigits bounds both sides of the decimal point of an exchange rate.
 	maxRateDigits = 10
@@ -35,7 +35,8 @@ func checkTaxSettings(k *core.Checker, c *fsmpb.BillingSettings) {
 		name := e.GetCurrency() + " " + e.GetMonth()
 		k.Require(err == nil, "exchange_rate", e.GetMonth(), "a rate is for a month, written as 2027-03")
 		checkTaxCurrency(k, "exchange_rate", e.GetCurrency())
-		k.Require(!isGiven[name] && e.GetCurrency() != c.GetTaxCurrency(), "exchange_rate", name, "give one rate for each month and each currency but tax_currency")
+		k.Require(!isGiven[name] && e.GetCurrency() != c.GetTaxCurrency(), "exchange_rate", name,
+			"give one rate for each month and each currency but tax_currency")
 		checkExchangeRate(k, e.GetRate())
 		isGiven[name] = true
 	}
@@ -47,12 +48,16 @@ func checkTaxCurrency(k *core.Checker, field, code string) {
 
 func checkExchangeRate(k *core.Checker, rate string) {
 	whole, fraction, hasPoint := strings.Cut(rate, ".")
-	isNumber := whole != "" && hasPoint == (fraction != "") && core.IsMadeOf(whole+fraction, core.DecimalDigits) && max(len(whole), len(fraction)) <= maxRateDigits
-	k.Require(isNumber && !core.IsMadeOf(rate, "0."), "exchange_rate", rate, "want what one unit is worth in tax_currency, above 0, such as 0.9213")
+	isDecimal := whole != "" && hasPoint == (fraction != "") && core.IsMadeOf(whole+fraction, core.DecimalDigits)
+	isShort := max(len(whole), len(fraction)) <= maxRateDigits
+	isZero := core.IsMadeOf(rate, "0.")
+	k.Require(isDecimal && isShort && !isZero, "exchange_rate", rate,
+		"want what one unit is worth in tax_currency, above 0, such as 0.9213")
 }
 
 func taxSettingsFromProto(s *registry.BillingSettings, c *fsmpb.BillingSettings) {
-	s.TaxChanges, s.TaxCurrency = core.TaxChangesFromProto(c.GetTaxChanges()), c.GetTaxCurrency()
+	s.TaxChanges = core.TaxChangesFromProto(c.GetTaxChanges())
+	s.TaxCurrency = c.GetTaxCurrency()
 	s.CountTaxFrom, _ = registry.ParseMonth(c.GetCountTaxFrom())
 	for _, e := range c.GetExchangeRates() {
 		month, _ := registry.ParseMonth(e.GetMonth())
