@@ -9,7 +9,7 @@ import (
 	"cadastre/store"
 )
 
-// maxReleasesRead bounds the work for one page of auctions. The records of past ones stay for as long
+// maxReleasesRead bounds the work for one page of auctions. The records of past auctions stay for as long
 // as a drop fee follows from them.
 const maxReleasesRead = 50_000
 
@@ -26,20 +26,25 @@ type Auction struct {
 	Name             registry.DomainName
 	State            string
 	OpenedAt, FreeAt time.Time
-	// TokenID is that of the latest winner's token, "" if there is none.
+	// TokenID is the id of the latest winner's token, or "" if there is none.
 	TokenID string
 }
 
-// Auctions returns up to limit auctions of the TLDs, or of all if none is given, by TLD and name. They
-// begin after a name, and next is that name for the following page, "" if there is none.
-func Auctions(tx *store.ReadTx, tlds []registry.DomainName, after registry.DomainName, limit int) (page []Auction, next registry.DomainName) {
+// Auctions returns a page of up to limit auctions, sorted by TLD and name. An empty tlds means all TLDs.
+// The page begins behind the name after. next is the value of after for the following page, or "" if
+// this page is the last.
+func Auctions(
+	tx *store.ReadTx, tlds []registry.DomainName, after registry.DomainName, limit int,
+) (page []Auction, next registry.DomainName) {
 	var firstTLD registry.DomainName
 	if after != "" {
 		firstTLD = after.Parent()
 	}
-	last, read := after, 0
+	last := after
+	read := 0
 	for _, tld := range tx.TLDs() {
-		if tld.Name < firstTLD || len(tlds) > 0 && !slices.Contains(tlds, tld.Name) || !tx.HadAuction(tld.Name) {
+		isWanted := len(tlds) == 0 || slices.Contains(tlds, tld.Name)
+		if tld.Name < firstTLD || !isWanted || !tx.HadAuction(tld.Name) {
 			continue
 		}
 		if tld.Name != firstTLD {
@@ -47,11 +52,14 @@ func Auctions(tx *store.ReadTx, tlds []registry.DomainName, after registry.Domai
 		}
 		tx.EachReleasedName(tld.Name, after, func(n *registry.ReleasedName) bool {
 			until, isHeld := policy.AuctionUntil(tx, n)
-			if read++; read > maxReleasesRead || isHeld && len(page) == limit {
+			read++
+			isBeyondPage := isHeld && len(page) == limit
+			if read > maxReleasesRead || isBeyondPage {
 				next = last
 				return false
 			}
-			if last = n.Name; isHeld {
+			last = n.Name
+			if isHeld {
 				page = append(page, auctionOf(tx, tld, n, until))
 			}
 			return true
@@ -67,7 +75,9 @@ func auctionOf(tx *store.ReadTx, tld *registry.TLD, n *registry.ReleasedName, un
 	a := Auction{Name: n.Name, State: AuctionOpen, OpenedAt: n.PurgedAt, FreeAt: until}
 	if len(n.WinnerSHA256) > 0 {
 		a.TokenID = policy.TokenID(n.WinnerSHA256)
-		if t, found := tx.AllocationToken(n.WinnerSHA256); found && t.RevokedAt.IsZero() && !t.IsSpent() && !tx.HasTokenExpired(t) {
+		token, found := tx.AllocationToken(n.WinnerSHA256)
+		isUsable := found && token.RevokedAt.IsZero() && !token.IsSpent() && !tx.HasTokenExpired(token)
+		if isUsable {
 			a.State = AuctionAwarded
 		}
 	}

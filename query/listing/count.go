@@ -10,8 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// AnyStatus stands in the place of a status for all domains of a registrar in a TLD: one may have
-// several statuses.
+// AnyStatus is the status under which all domains of a registrar in a TLD are counted. The counts of the
+// real statuses do not add up to that total, because a domain may have several statuses.
 const AnyStatus = "any"
 
 // Count is the number of a registrar's domains in a TLD that have a status.
@@ -22,12 +22,15 @@ type Count struct {
 	Domains uint64
 }
 
-// Count counts the domains that pass by TLD, registrar and status. Those with any status come
-// first. It reads the domains, because counters would slow down every create, and a grace period
+// Count counts the domains that pass the filter, by TLD, registrar and status. The count for AnyStatus comes
+// first. Count reads the domains, because counters would slow down every create, and a grace period
 // ends without a write.
 func (f *Filter) Count(ctx context.Context, tx *store.ReadTx) ([]Count, error) {
 	if f.kind != registry.KindDomain {
-		return nil, &registry.Error{Code: registry.CodeParameterPolicy, Field: "kind", Value: f.kind.String(), Reason: "only domains are counted"}
+		return nil, &registry.Error{
+			Code: registry.CodeParameterPolicy, Field: "kind", Value: f.kind.String(),
+			Reason: "only domains are counted",
+		}
 	}
 	if err := f.checkNamed(tx); err != nil {
 		return nil, err
@@ -51,7 +54,12 @@ func (f *Filter) Count(ctx context.Context, tx *store.ReadTx) ([]Count, error) {
 		return 1
 	}
 	keys := slices.SortedFunc(maps.Keys(counted), func(a, b Count) int {
-		return cmp.Or(cmp.Compare(a.TLD, b.TLD), cmp.Compare(a.Sponsor, b.Sponsor), cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Status, b.Status))
+		return cmp.Or(
+			cmp.Compare(a.TLD, b.TLD),
+			cmp.Compare(a.Sponsor, b.Sponsor),
+			cmp.Compare(rank(a), rank(b)),
+			cmp.Compare(a.Status, b.Status),
+		)
 	})
 	for i := range keys {
 		keys[i].Domains = counted[keys[i]]

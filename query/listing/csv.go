@@ -19,7 +19,7 @@ func NewCSV(w io.Writer) *CSV {
 	return &CSV{out: csv.NewWriter(w)}
 }
 
-// Write writes a row, which may still be in memory.
+// Write writes a row. The row may stay in memory until Flush is called.
 func (c *CSV) Write(cells []string) error {
 	c.row = c.row[:0]
 	for _, cell := range cells {
@@ -28,22 +28,24 @@ func (c *CSV) Write(cells []string) error {
 	return c.out.Write(c.row)
 }
 
-// Flush sends on what is in memory.
+// Flush writes out the rows that are still in memory.
 func (c *CSV) Flush() error {
 	c.out.Flush()
 	return c.out.Error()
 }
 
+// innerFormula matches the beginning of a formula behind a separator within a cell.
 var innerFormula = regexp.MustCompile(`([;\t\r\n])("*[+@-]|[" ]*=)`)
 
-// Inert puts an apostrophe before a cell that a spreadsheet would take for a formula, which has it
-// shown as it is. A negative number stays one, or sums would leave it out.
-// One that splits at semicolons or tabs does not see the quotes around a cell, so each part is guarded too.
+// Inert puts an apostrophe before a cell that a spreadsheet would take for a formula, so that the cell is
+// shown as it is. A negative number is left alone, or sums would leave it out. A spreadsheet that splits
+// at semicolons or tabs does not see the quotes around a cell, so each part of the cell is guarded too.
 func Inert(cell string) string {
 	if strings.ContainsAny(cell, ";\t\r\n") {
 		cell = innerFormula.ReplaceAllString(cell, "$1'$2")
 	}
-	if cell != "" && strings.IndexByte("=+-@\t\r\n", cell[0]) >= 0 && !isNegativeNumber(cell) {
+	beginsLikeFormula := cell != "" && strings.IndexByte("=+-@\t\r\n", cell[0]) >= 0
+	if beginsLikeFormula && !isNegativeNumber(cell) {
 		return "'" + cell
 	}
 	return cell

@@ -17,7 +17,10 @@ type Parameter struct{ Name, Meaning string }
 func Parameters(kind registry.ObjectKind) []Parameter {
 	registrar := Parameter{"registrar", "only those of the registrar with this id"}
 	if kind == registry.KindContact {
-		return []Parameter{registrar, {"verification", "only contacts with an open request for verification (due), or with a failed check (failed); adds columns"}}
+		return []Parameter{
+			registrar,
+			{"verification", "only contacts with an open request for verification (due), or with a failed check (failed); adds columns"},
+		}
 	}
 	if kind != registry.KindDomain {
 		return []Parameter{registrar}
@@ -38,19 +41,28 @@ func Parameters(kind registry.ObjectKind) []Parameter {
 
 // Filter selects the objects of a kind to list.
 type Filter struct {
-	kind                                      registry.ObjectKind
-	tld, nameServer                           registry.DomainName
-	registrar                                 registry.RegistrarID
-	status, verification                      string
-	contact                                   registry.ContactID
-	namePart                                  *NamePart
-	expiresBefore, createdSince, changedSince time.Time
+	kind registry.ObjectKind
+
+	// Each field below is the value of a parameter. A zero value lets all objects pass.
+	tld           registry.DomainName
+	registrar     registry.RegistrarID
+	namePart      *NamePart
+	status        string
+	nameServer    registry.DomainName
+	contact       registry.ContactID
+	expiresBefore time.Time
+	createdSince  time.Time
+	changedSince  time.Time
+	verification  string
 }
 
-// NewFilter returns the filter of all objects of the kind.
+// NewFilter returns a filter that all objects of the kind pass.
 func NewFilter(kind registry.ObjectKind) (*Filter, error) {
 	if Columns(kind) == nil {
-		return nil, &registry.Error{Code: registry.CodeParameterPolicy, Field: "kind", Value: kind.String(), Reason: "want domains, hosts, contacts or organisations"}
+		return nil, &registry.Error{
+			Code: registry.CodeParameterPolicy, Field: "kind", Value: kind.String(),
+			Reason: "want domains, hosts, contacts or organisations",
+		}
 	}
 	return &Filter{kind: kind}, nil
 }
@@ -82,15 +94,18 @@ func (f *Filter) Set(name, value string) (err error) {
 		f.contact, err = registry.ParseContactID(value)
 	case "contains":
 		var isValid bool
-		if f.namePart, isValid = ParseNamePart(value); !isValid {
+		f.namePart, isValid = ParseNamePart(value)
+		if !isValid {
 			return bad(registry.CodeParameterSyntax, "a part of a name has only letters, digits, hyphens and dots")
 		}
 	case "status":
-		if f.status = value; !slices.Contains(domainStatuses(), value) {
+		f.status = value
+		if !slices.Contains(domainStatuses(), value) {
 			return bad(registry.CodeParameterRange, "a domain has no such status; want one of "+strings.Join(domainStatuses(), ", "))
 		}
 	case "verification":
-		if f.verification = value; !slices.Contains(verificationStates(f.kind), value) {
+		f.verification = value
+		if !slices.Contains(verificationStates(f.kind), value) {
 			return bad(registry.CodeParameterRange, "want "+strings.Join(verificationStates(f.kind), " or "))
 		}
 	case "expires_before":
@@ -108,36 +123,56 @@ func (f *Filter) Set(name, value string) (err error) {
 
 // domainStatuses lists the statuses that a domain can have, as disclose.DomainStatuses shows them.
 func domainStatuses() []string {
-	all := []string{
-		string(registry.StatusOK), string(registry.StatusInactive), string(registry.StatusPendingCreate), string(registry.StatusPendingTransfer), string(registry.StatusPendingDelete),
+	return []string{
+		string(registry.StatusOK),
+		string(registry.StatusInactive),
+		string(registry.StatusPendingCreate),
+		string(registry.StatusPendingTransfer),
+		string(registry.StatusPendingDelete),
 		string(registry.StatusPendingUpdate),
-		string(registry.RGPAddPeriod), string(registry.RGPRenewPeriod), string(registry.RGPAutoRenewPeriod), string(registry.RGPTransferPeriod),
-		string(registry.RGPRedemptionPeriod), string(registry.RGPPendingRestore),
+
+		string(registry.RGPAddPeriod),
+		string(registry.RGPRenewPeriod),
+		string(registry.RGPAutoRenewPeriod),
+		string(registry.RGPTransferPeriod),
+		string(registry.RGPRedemptionPeriod),
+		string(registry.RGPPendingRestore),
+
+		string(registry.StatusClientDeleteProhibited),
+		string(registry.StatusClientHold),
+		string(registry.StatusClientRenewProhibited),
+		string(registry.StatusClientTransferProhibited),
+		string(registry.StatusClientUpdateProhibited),
+
+		string(registry.StatusServerDeleteProhibited),
+		string(registry.StatusServerHold),
+		string(registry.StatusServerRenewProhibited),
+		string(registry.StatusServerTransferProhibited),
+		string(registry.StatusServerUpdateProhibited),
 	}
-	for _, s := range []registry.Status{
-		registry.StatusClientDeleteProhibited, registry.StatusClientHold, registry.StatusClientRenewProhibited, registry.StatusClientTransferProhibited, registry.StatusClientUpdateProhibited,
-		registry.StatusServerDeleteProhibited, registry.StatusServerHold, registry.StatusServerRenewProhibited, registry.StatusServerTransferProhibited, registry.StatusServerUpdateProhibited,
-	} {
-		all = append(all, string(s))
-	}
-	return all
 }
 
-// passes reports whether an object passes what all kinds are filtered by.
+// passes reports whether an object passes the filter by registrar, which all kinds of objects have.
 func (f *Filter) passes(p *registry.Provenance) bool {
 	return f.registrar == "" || p.Sponsor == f.registrar
 }
 
-// passesDomain reports whether a domain passes but for its status.
+// passesDomain reports whether a domain passes all parameters except the status.
 func (f *Filter) passesDomain(d *registry.Domain) bool {
 	switch {
-	case !f.passes(&d.Provenance), f.tld != "" && d.TLD != f.tld, !f.passesDeadline(d.Verification), !f.namePart.isIn(d.Name):
+	case !f.passes(&d.Provenance):
 		return false
-	case !f.expiresBefore.IsZero() && (d.ExpiresAt.IsZero() || !d.ExpiresAt.Before(f.expiresBefore)):
+	case f.tld != "" && d.TLD != f.tld:
+		return false
+	case !f.passesDeadline(d.Verification):
+		return false
+	case !f.namePart.isIn(d.Name):
+		return false
+	case !f.expiresBefore.IsZero() && !expiresBefore(d, f.expiresBefore):
 		return false
 	case !f.createdSince.IsZero() && d.CreatedAt.Before(f.createdSince):
 		return false
-	case !f.changedSince.IsZero() && d.CreatedAt.Before(f.changedSince) && d.UpdatedAt.Before(f.changedSince) && d.TransferredAt.Before(f.changedSince):
+	case !f.changedSince.IsZero() && !hasChangedSince(d, f.changedSince):
 		return false
 	case f.nameServer != "" && !slices.Contains(d.NameServerNames(), f.nameServer):
 		return false
@@ -148,6 +183,19 @@ func (f *Filter) passesDomain(d *registry.Domain) bool {
 	}
 }
 
+func expiresBefore(d *registry.Domain, at time.Time) bool {
+	return !d.ExpiresAt.IsZero() && d.ExpiresAt.Before(at)
+}
+
+// hasChangedSince reports whether a domain was created, updated or transferred at the given time or later.
+func hasChangedSince(d *registry.Domain, at time.Time) bool {
+	return !d.CreatedAt.Before(at) || !d.UpdatedAt.Before(at) || !d.TransferredAt.Before(at)
+}
+
+// hasContact reports whether a domain has the contact in any role.
 func hasContact(d *registry.Domain, id registry.ContactID) bool {
-	return d.Registrant.Key() == id.Key() || slices.ContainsFunc(d.Contacts, func(c registry.DomainContact) bool { return c.ID.Key() == id.Key() })
+	if d.Registrant.Key() == id.Key() {
+		return true
+	}
+	return slices.ContainsFunc(d.Contacts, func(c registry.DomainContact) bool { return c.ID.Key() == id.Key() })
 }

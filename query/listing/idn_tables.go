@@ -15,19 +15,24 @@ import (
 // IDNFinding is a registered name that the tables of its TLD would not give out, or whose variants change.
 type IDNFinding struct {
 	Name registry.DomainName
-	// Reason is set if no table allows the name, and VariantOf if it becomes the variant of another.
-	Reason    string
+	// Reason is set if no table allows the name.
+	Reason string
+	// VariantOf is set if the name becomes a variant of another name.
 	VariantOf registry.DomainName
-	// LosesVariants is set if some of its variants end, and PartedFrom if one of those is registered.
+	// LosesVariants is set if some variants of the name stop being its variants.
 	LosesVariants bool
-	PartedFrom    registry.DomainName
+	// PartedFrom is set if such a lost variant is registered.
+	PartedFrom registry.DomainName
 }
 
 // WithIDNTable returns the TLD as it would be if its policy named a compiled table after its other
-// ones, and no longer had those of the replaced tags.
+// tables, and no longer had the tables with the replaced tags.
 func WithIDNTable(tld *registry.TLD, tag, compiled string, replaced []string) *registry.TLD {
 	isReplaced := func(other string) bool {
-		return strings.EqualFold(other, tag) || slices.ContainsFunc(replaced, func(r string) bool { return strings.EqualFold(r, other) })
+		if strings.EqualFold(other, tag) {
+			return true
+		}
+		return slices.ContainsFunc(replaced, func(r string) bool { return strings.EqualFold(r, other) })
 	}
 	next := *tld
 	next.Policy.IDNTables = append(slices.DeleteFunc(slices.Clone(tld.Policy.IDNTables), isReplaced), tag)
@@ -35,7 +40,8 @@ func WithIDNTable(tld *registry.TLD, tag, compiled string, replaced []string) *r
 		custom, err := idn.LoadTable(text)
 		return err == nil && isReplaced(custom.Tag)
 	})
-	next.Rules, next.LoadedTables = &registry.WorkedOut{}, map[string]string{tag: compiled}
+	next.Rules = &registry.WorkedOut{}
+	next.LoadedTables = map[string]string{tag: compiled}
 	for other, data := range tld.LoadedTables {
 		if other != tag {
 			next.LoadedTables[other] = data
@@ -44,12 +50,16 @@ func WithIDNTable(tld *registry.TLD, tag, compiled string, replaced []string) *r
 	return &next
 }
 
-// EachIDNFinding judges the registered names of a TLD by all its next tables together.
+// EachIDNFinding judges the registered names of a TLD by all its next tables together, and calls fn for each finding.
 func EachIDNFinding(ctx context.Context, tx *store.ReadTx, present, next *registry.TLD, fn func(IDNFinding)) error {
 	after, err := policy.IDNSet(next)
 	if err != nil {
-		return &registry.Error{Code: registry.CodeParameterPolicy, Field: "idn_tables", Value: string(next.Name), Reason: err.Error()}
+		return &registry.Error{
+			Code: registry.CodeParameterPolicy, Field: "idn_tables", Value: string(next.Name),
+			Reason: err.Error(),
+		}
 	}
+	// A name passes if any table allows it, so the names are judged as if no table had to be named.
 	deducing := *next
 	deducing.Policy.IDNTableRequired = false
 	firstOfKey := map[string]registry.DomainName{}

@@ -1,6 +1,6 @@
 // Package listing finds the objects of the register that pass a filter and makes a row of each: for
 // the command line, the reports that registrars fetch, and whatever else shows lists. Rows come by
-// name, as they are read; nothing is gathered.
+// name, and are passed on as they are read.
 //
 // Start with listing.go.
 package listing
@@ -14,8 +14,8 @@ import (
 	"cadastre/store"
 )
 
-// Columns returns the names of the cells of a row, which are those of the facts of an object. They
-// are a promise: further ones come last.
+// Columns returns the names of the cells of a row, which are also the names of an object's facts.
+// Programs rely on their order, so new columns come last.
 func Columns(kind registry.ObjectKind) []string {
 	common := []string{"name", "sponsor", "statuses", "created_at", "updated_at"}
 	switch kind {
@@ -23,7 +23,7 @@ func Columns(kind registry.ObjectKind) []string {
 		return append(common, "expires_at", "free_at", "registrant", "name_servers")
 	case registry.KindHost:
 		return append(common, "superordinate", "addresses")
-	case registry.KindContact: // what it says of people is shown one by one
+	case registry.KindContact: // personal data is shown only for one contact at a time
 		return append(common, "transferred_at")
 	case registry.KindOrg:
 		return append(common, "role", "parent", "name_int", "name_loc")
@@ -32,37 +32,37 @@ func Columns(kind registry.ObjectKind) []string {
 	}
 }
 
-// Each calls fn with the cells of each object that passes, by name, until it returns false. It ends
-// with ctx, and refuses a filter that names what is not there.
+// Each calls fn with the cells of each object that passes the filter, by name, until fn returns false or
+// ctx ends. It refuses a filter that names a TLD, registrar or contact which does not exist.
 func (f *Filter) Each(ctx context.Context, tx *store.ReadTx, fn func(cells []string) bool) error {
 	_, err := f.EachIn(ctx, tx, &Part{}, func(r *Row) bool { return fn(r.Cells) })
 	return err
 }
 
-// checkNamed refuses a TLD, registrar or contact that does not exist: an empty list would hide a
-// slip of the pen.
+// checkNamed refuses a TLD, registrar or contact that does not exist, because an empty list would hide a
+// typing mistake.
 func (f *Filter) checkNamed(tx *store.ReadTx) error {
-	absent := func(field, value, what string) error {
-		return &registry.Error{Code: registry.CodeObjectDoesNotExist, Field: field, Value: value, Reason: "there is no such " + what}
-	}
+	const code = registry.CodeObjectDoesNotExist
 	if f.tld != "" {
 		if _, found := tx.TLD(f.tld); !found {
-			return absent("tld", string(f.tld), "TLD here")
+			return &registry.Error{Code: code, Field: "tld", Value: string(f.tld), Reason: "there is no such TLD here"}
 		}
 	}
 	if f.registrar != "" {
 		if _, found := tx.Registrar(f.registrar); !found {
-			return absent("registrar", string(f.registrar), "registrar")
+			return &registry.Error{Code: code, Field: "registrar", Value: string(f.registrar), Reason: "there is no such registrar"}
 		}
 	}
 	if f.contact != "" && !tx.HasContact(f.contact) {
-		return absent("contact", string(f.contact), "contact")
+		return &registry.Error{Code: code, Field: "contact", Value: string(f.contact), Reason: "there is no such contact"}
 	}
 	return nil
 }
 
+// commonCells returns the cells that all kinds of objects have, with room for so many further cells.
 func commonCells(p *registry.Provenance, name string, statuses []string, further int) []string {
-	return append(make([]string, 0, 5+further), name, string(p.Sponsor), strings.Join(statuses, " "), formatTime(p.CreatedAt), formatTime(p.UpdatedAt))
+	cells := make([]string, 0, 5+further)
+	return append(cells, name, string(p.Sponsor), strings.Join(statuses, " "), formatTime(p.CreatedAt), formatTime(p.UpdatedAt))
 }
 
 // formatTime formats a time as an object's attributes have it, and the zero time as "".

@@ -3,6 +3,7 @@ package listing
 import (
 	"bytes"
 	"strings"
+	"unicode/utf8"
 
 	"cadastre/registry"
 	"cadastre/registry/idn"
@@ -15,24 +16,33 @@ const namesPerRow = 10
 // NamePart is a text that domain names may contain.
 type NamePart struct {
 	text []byte
-	// hasDot has it looked for in the whole name. Otherwise it is looked for in the first label,
-	// since every name contains its TLD.
+	// hasDot is set if the text has a dot, and is therefore looked for in the whole name. Any other text
+	// is looked for in the first label only, since every name contains its TLD.
 	hasDot bool
-	// isPlain is set for ASCII without a dot. A label has that only if its A-label has it too.
+	// isPlain is set for ASCII without a dot. A label contains such a text only if its A-label does too.
 	isPlain bool
 }
 
-// ParseNamePart reads a part of a name as people type it, and reports whether a name can have it.
+// ParseNamePart reads a part of a name as people type it, and reports whether any name can contain it.
 func ParseNamePart(typed string) (*NamePart, bool) {
 	text := strings.TrimSuffix(idn.MapTyped(strings.TrimSpace(typed)), ".")
-	isOdd := func(r rune) bool {
-		return r < 0x80 && (r < 'a' || r > 'z') && (r < '0' || r > '9') && r != '-' && r != '.'
+	part := &NamePart{
+		text:    []byte(text),
+		hasDot:  strings.Contains(text, "."),
+		isPlain: !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf || r == '.' }),
 	}
-	isPlain := !strings.ContainsFunc(text, func(r rune) bool { return r >= 0x80 || r == '.' })
-	return &NamePart{text: []byte(text), hasDot: strings.Contains(text, "."), isPlain: isPlain}, text != "" && !strings.ContainsFunc(text, isOdd)
+	isValid := text != "" && !strings.ContainsFunc(text, isForbiddenInNames)
+	return part, isValid
 }
 
-// Index returns where the part is in a stored name, or in its Unicode form, and otherwise -1.
+// isForbiddenInNames reports whether r is an ASCII character that no stored name has.
+func isForbiddenInNames(r rune) bool {
+	isLetter := r >= 'a' && r <= 'z'
+	isDigit := r >= '0' && r <= '9'
+	return r < utf8.RuneSelf && !isLetter && !isDigit && r != '-' && r != '.'
+}
+
+// Index returns the position of the part in a stored name or in its Unicode form, or -1 if it is not there.
 func (p *NamePart) Index(name []byte) int {
 	if dot := bytes.IndexByte(name, '.'); dot >= 0 && !p.hasDot {
 		name = name[:dot]
@@ -47,18 +57,22 @@ func (p *NamePart) Index(name []byte) int {
 	return bytes.Index(name, p.text)
 }
 
-// isIn reports whether the name has the part. Every name has the nil part.
+// isIn reports whether the name contains the part. Every name contains the nil part.
 func (p *NamePart) isIn(name registry.DomainName) bool { return p == nil || p.Index([]byte(name)) >= 0 }
 
-// eachName calls fn for the names that have the part and the walk's prefix, in order. It decodes no
-// domain, so that one page gets ten times as far as with other filters.
+// eachName calls fn, in order, for the names that contain the part and have the walk's prefix. It decodes
+// no domain, so one page gets ten times as far as with other filters.
 func (p *NamePart) eachName(tx *store.ReadTx, w *walk, fn func(registry.DomainName) bool) {
-	passed := 0
+	skipped := 0
 	tx.EachDomainName(w.start(), func(name []byte) bool {
-		if (p == nil || p.Index(name) >= 0) && (w.Prefix.isEmpty() || w.Prefix.Matches(string(name))) {
+		hasPart := p == nil || p.Index(name) >= 0
+		if hasPart && (w.Prefix.isEmpty() || w.Prefix.Matches(string(name))) {
 			return fn(registry.DomainName(name))
 		}
-		passed++
-		return passed%namesPerRow != 0 || w.comesToName(string(name))
+		skipped++
+		if skipped%namesPerRow != 0 { // only every few skipped names count as a row that was read
+			return true
+		}
+		return w.advanceToName(string(name))
 	})
 }

@@ -8,7 +8,7 @@ import (
 	"cadastre/registry/idn"
 )
 
-// Prefix is a typed beginning of names or ids. The zero value matches all.
+// Prefix is a typed beginning of names or ids. The zero value matches everything.
 type Prefix struct {
 	// written is the beginning of the Unicode form; it is empty if the ranges hold only matches.
 	written string
@@ -46,7 +46,8 @@ func NamePrefix(typed string) Prefix {
 		}
 		return r
 	}, begun)
-	plain, encoded := Range(whole+begun), Range(whole+idn.Prefix+basic)
+	plain := Range(whole + begun)
+	encoded := Range(whole + idn.Prefix + basic)
 	p := Prefix{written: writtenForm(whole) + begun}
 	switch {
 	case basic != begun:
@@ -67,7 +68,7 @@ func (p Prefix) Ranges() []Range {
 	return p.ranges
 }
 
-// Matches reports whether a stored name or id has the beginning.
+// Matches reports whether a stored name or id begins with the prefix.
 func (p Prefix) Matches(name string) bool {
 	isInRange := p.isEmpty() || slices.ContainsFunc(p.ranges, func(r Range) bool { return r.Has(name) })
 	return isInRange && (p.written == "" || strings.HasPrefix(writtenForm(name), p.written))
@@ -83,7 +84,7 @@ func (r Range) hasEncodedNames() bool {
 	return strings.Contains(string(r), idn.Prefix)
 }
 
-// Start returns after which name to read the range, in a list that has been read up to after.
+// Start returns the name after which the range is to be read, if the list has already been read up to after.
 func (r Range) Start(after string) string {
 	if after >= string(r) {
 		return after

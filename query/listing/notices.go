@@ -9,45 +9,86 @@ import (
 	"cadastre/store"
 )
 
-// A list has usualNotices unless more are asked for. MaxNotices keeps an answer within one message.
-const usualNotices, MaxNotices = 100, 1000
+const (
+	// usualNotices is the length of a list for which no limit is given.
+	usualNotices = 100
+	// MaxNotices keeps an answer within one message.
+	MaxNotices = 1000
+)
 
-// Notices returns the latest notices, and whether there are more. recipient and state may be empty
-// for all; the state "done" stands for sent and dropped notices.
+// Notices returns the latest notices, and whether there are more. An empty recipient or state means all
+// recipients or states. The state "done" stands for sent and dropped notices.
 func Notices(tx *store.ReadTx, recipient, state string, limit int) (notices []*registry.Notice, hasMore bool, err error) {
-	queues, isKnown := map[string][]store.NoticeQueue{
-		"": {store.OpenNotices, store.FailedNotices, store.DoneNotices}, "waiting": {store.OpenNotices}, "failed": {store.FailedNotices}, "done": {store.DoneNotices},
-	}[state]
-	if !isKnown {
-		return nil, false, &registry.Error{Code: registry.CodeParameterSyntax, Field: "state", Value: state, Reason: "want waiting, failed or done"}
+	queues, err := noticeQueues(state)
+	if err != nil {
+		return nil, false, err
 	}
-	if limit = cmp.Or(limit, usualNotices); limit > MaxNotices {
-		return nil, false, &registry.Error{Code: registry.CodeParameterRange, Field: "limit", Value: fmt.Sprint(limit), Reason: fmt.Sprintf("want at most %d", MaxNotices)}
+	limit = cmp.Or(limit, usualNotices)
+	if limit > MaxNotices {
+		return nil, false, &registry.Error{
+			Code: registry.CodeParameterRange, Field: "limit", Value: fmt.Sprint(limit),
+			Reason: fmt.Sprintf("want at most %d", MaxNotices),
+		}
 	}
 	if recipient == "" {
-		for _, queue := range queues {
-			end := len(notices) + limit + 1
-			tx.EachNoticeBack(queue, func(n *registry.Notice) bool {
-				notices = append(notices, n)
-				return len(notices) < end
-			})
-		}
+		notices = latestNotices(tx, queues, limit+1) // a notice beyond the limit shows that there are more
 	} else {
-		to, err := registry.ParseRecipient(recipient)
+		notices, err = noticesTo(tx, recipient, queues)
 		if err != nil {
 			return nil, false, err
-		}
-		add := func(n *registry.Notice) bool {
-			if slices.Contains(queues, store.QueueOfNotice(n)) {
-				notices = append(notices, n)
-			}
-			return true
-		}
-		tx.EachNoticeOf(to, add)
-		if kind, id := to.Parts(); kind == registry.ToContact {
-			tx.EachLoginNoticeOf(registry.ContactID(id), add)
 		}
 	}
 	slices.SortStableFunc(notices, func(a, b *registry.Notice) int { return b.At.Compare(a.At) })
 	return notices[:min(len(notices), limit)], len(notices) > limit, nil
+}
+
+// noticeQueues returns the queues that hold the notices in a state.
+func noticeQueues(state string) ([]store.NoticeQueue, error) {
+	switch state {
+	case "":
+		return []store.NoticeQueue{store.OpenNotices, store.FailedNotices, store.DoneNotices}, nil
+	case "waiting":
+		return []store.NoticeQueue{store.OpenNotices}, nil
+	case "failed":
+		return []store.NoticeQueue{store.FailedNotices}, nil
+	case "done":
+		return []store.NoticeQueue{store.DoneNotices}, nil
+	default:
+		return nil, &registry.Error{
+			Code: registry.CodeParameterSyntax, Field: "state", Value: state,
+			Reason: "want waiting, failed or done",
+		}
+	}
+}
+
+// latestNotices returns up to perQueue of the latest notices of each queue.
+func latestNotices(tx *store.ReadTx, queues []store.NoticeQueue, perQueue int) (notices []*registry.Notice) {
+	for _, queue := range queues {
+		end := len(notices) + perQueue
+		tx.EachNoticeBack(queue, func(n *registry.Notice) bool {
+			notices = append(notices, n)
+			return len(notices) < end
+		})
+	}
+	return notices
+}
+
+// noticesTo returns all notices to a recipient that are in the queues.
+func noticesTo(tx *store.ReadTx, recipient string, queues []store.NoticeQueue) ([]*registry.Notice, error) {
+	to, err := registry.ParseRecipient(recipient)
+	if err != nil {
+		return nil, err
+	}
+	var notices []*registry.Notice
+	add := func(n *registry.Notice) bool {
+		if slices.Contains(queues, store.QueueOfNotice(n)) {
+			notices = append(notices, n)
+		}
+		return true
+	}
+	tx.EachNoticeOf(to, add)
+	if kind, id := to.Parts(); kind == registry.ToContact {
+		tx.EachLoginNoticeOf(registry.ContactID(id), add)
+	}
+	return notices, nil
 }

@@ -8,7 +8,8 @@ import (
 	"cadastre/store"
 )
 
-// eachHost calls fn for at least the hosts that pass and come after a name, until it returns false.
+// eachHost calls fn for the hosts that come after a name, until fn returns false. It leaves out the hosts of
+// other registrars only if there is an index for this, so the caller must still apply the filter.
 func (f *Filter) eachHost(tx *store.ReadTx, after string, fn func(*registry.Host) bool) {
 	if f.registrar == "" || !tx.FindsByRegistrar("") {
 		tx.EachHostAfter(after, fn)
@@ -23,11 +24,14 @@ func hostCells(tx *store.ReadTx, h *registry.Host) []string {
 		addresses = append(addresses, addr.String())
 	}
 	statuses := disclose.ObjectStatuses(h.Statuses, len(tx.HostUsers(h.Name, 1)) > 0)
-	return append(commonCells(&h.Provenance, string(h.Name), statuses, 2), string(h.Superordinate), strings.Join(addresses, " "))
+	cells := commonCells(&h.Provenance, string(h.Name), statuses, 2)
+	return append(cells, string(h.Superordinate), strings.Join(addresses, " "))
 }
 
 func contactCells(tx *store.ReadTx, c *registry.Contact) []string {
-	return append(commonCells(&c.Provenance, string(c.ID), disclose.ObjectStatuses(c.Statuses, tx.ContactIsLinked(c.ID)), 1), formatTime(c.TransferredAt))
+	statuses := disclose.ObjectStatuses(c.Statuses, tx.ContactIsLinked(c.ID))
+	cells := commonCells(&c.Provenance, string(c.ID), statuses, 1)
+	return append(cells, formatTime(c.TransferredAt))
 }
 
 func orgCells(tx *store.ReadTx, o *registry.Org) []string {
@@ -40,5 +44,6 @@ func orgCells(tx *store.ReadTx, o *registry.Org) []string {
 		names[p.Type] = p.Name
 	}
 	statuses := disclose.ObjectStatuses(o.Statuses, tx.OrgIsLinked(o.ID))
-	return append(commonCells(&o.Provenance, string(o.ID), statuses, 4), strings.Join(roles, " "), string(o.Parent), names["int"], names["loc"])
+	cells := commonCells(&o.Provenance, string(o.ID), statuses, 4)
+	return append(cells, strings.Join(roles, " "), string(o.Parent), names["int"], names["loc"])
 }

@@ -17,46 +17,51 @@ const (
 	lookUpRows = 9
 )
 
-// Part selects a part of the objects that pass a filter; the zero value is all of them.
+// Part selects some of the objects that pass a filter, such as one page. The zero value selects all of them.
 type Part struct {
-	// Prefix is the beginning of their names or ids.
+	// Prefix is the beginning of the objects' names or ids.
 	Prefix Prefix
-	// After is the place of a row, or where a walk stopped.
+	// After is the place after which the part begins: the place of a row, or where an earlier walk stopped.
 	After string
-	// TLDs confine it to the domains and hosts in them; none: it is not confined.
+	// TLDs confines the part to the domains and hosts in these TLDs, unless it is empty.
 	TLDs []registry.DomainName
 	// CreationOrder asks for a registrar's domains in the order of their creation, which needs no
 	// scan.
 	CreationOrder bool
-	// Keeps is a further condition for domains.
+	// Keeps is a further condition for domains. It may be nil.
 	Keeps func(*registry.Domain) bool
-	// MaxRead is after how many rows the walk stops; 0: never.
+	// MaxRead is the number of rows after which the walk stops. Zero means no limit.
 	MaxRead int
 }
 
 // Row is an object in a list.
 type Row struct {
+	// Place is the row's position in the list, for use in Part.After.
 	Place string
 	Cells []string
 	// Domain is the object, in a list of domains.
 	Domain *registry.Domain
 }
 
-// EachIn is Each for a part. Where it has read as much as it may, it returns the place after which
-// to go on.
+// EachIn calls fn for each object of a part that passes the filter, until fn returns false. If EachIn
+// stops because it has read part.MaxRead rows, it returns the place after which to go on.
 func (f *Filter) EachIn(ctx context.Context, tx *store.ReadTx, part *Part, fn func(*Row) bool) (stoppedAt string, err error) {
 	if err := f.checkNamed(tx); err != nil {
 		return "", err
 	}
-	w, row := &walk{ctx: ctx, Part: part}, &Row{}
+	w := &walk{ctx: ctx, Part: part}
+	row := &Row{}
 	wantsMore := true
 	emit := func(cells []string) bool {
-		row.Place, row.Cells = w.place, cells
+		row.Place = w.place
+		row.Cells = cells
 		wantsMore = fn(row)
 		return wantsMore
 	}
-	for _, w.names = range part.Prefix.Ranges() {
-		if f.eachInRange(tx, w, row, emit); !wantsMore || w.isStopped || w.err != nil {
+	for _, names := range part.Prefix.Ranges() {
+		w.names = names
+		f.eachInRange(tx, w, row, emit)
+		if !wantsMore || w.isStopped || w.err != nil {
 			break
 		}
 	}
@@ -66,11 +71,8 @@ func (f *Filter) EachIn(ctx context.Context, tx *store.ReadTx, part *Part, fn fu
 	return max(row.Place, w.vaguePlace(f.IsCreationOrder(tx, part))), w.err
 }
 
-// eachInRange emits the cells of the objects in the walk's present range.
+// eachInRange emits the cells of each object in the walk's present range that passes the filter.
 func (f *Filter) eachInRange(tx *store.ReadTx, w *walk, row *Row, emit func(cells []string) bool) {
-	emitContact := func(c *registry.Contact) bool {
-		return !f.passesChecks(c.Checks) || emit(append(contactCells(tx, c), f.checkCells(c.Checks)...))
-	}
 	switch {
 	case f.kind == registry.KindDomain:
 		f.eachDomain(tx, w, func(d *registry.Domain, statuses []string) bool {
@@ -78,62 +80,120 @@ func (f *Filter) eachInRange(tx *store.ReadTx, w *walk, row *Row, emit func(cell
 			return emit(append(domainCells(tx, d, statuses), f.deadlineCells(d.Verification)...))
 		})
 	case f.kind == registry.KindHost:
-		f.eachHost(tx, w.start(), func(h *registry.Host) bool {
-			isWanted := f.passes(&h.Provenance) && w.isWithin(h.Superordinate.Parent()) && w.Prefix.Matches(string(h.Name))
-			return w.comesToName(string(h.Name)) && (!isWanted || emit(hostCells(tx, h)))
-		})
-	case len(w.TLDs) > 0: // the others are in no TLD
-	case f.kind == registry.KindContact && f.registrar != "":
-		tx.EachContactNamed(store.IDsSponsoredBy(f.registrar), "", w.start(), func(place string, id registry.ContactID) bool {
-			c, found := tx.Contact(id)
-			return w.comesToName(place) && (!found || emitContact(c))
-		})
+		f.emitHosts(tx, w, emit)
+	case len(w.TLDs) > 0: // contacts and organisations are in no TLD
 	case f.kind == registry.KindContact:
-		tx.EachContactFrom("", w.start(), func(c *registry.Contact) bool { return w.comesToName(c.ID.Key()) && emitContact(c) })
+		f.emitContacts(tx, w, emit)
 	default:
-		tx.EachOrgAfter(w.start(), func(o *registry.Org) bool {
-			return w.comesToName(o.ID.Key()) && (!f.passes(&o.Provenance) || emit(orgCells(tx, o)))
-		})
+		f.emitOrgs(tx, w, emit)
 	}
 }
 
-// walk is a way through many objects that ends with its context, or when it has read enough.
+func (f *Filter) emitHosts(tx *store.ReadTx, w *walk, emit func(cells []string) bool) {
+	f.eachHost(tx, w.start(), func(h *registry.Host) bool {
+		isWanted := f.passes(&h.Provenance) && w.isWithin(h.Superordinate.Parent()) && w.Prefix.Matches(string(h.Name))
+		if !w.advanceToName(string(h.Name)) {
+			return false
+		}
+		if !isWanted {
+			return true
+		}
+		return emit(hostCells(tx, h))
+	})
+}
+
+func (f *Filter) emitContacts(tx *store.ReadTx, w *walk, emit func(cells []string) bool) {
+	visit := func(c *registry.Contact) bool {
+		if !f.passesChecks(c.Checks) {
+			return true
+		}
+		return emit(append(contactCells(tx, c), f.checkCells(c.Checks)...))
+	}
+	if f.registrar == "" {
+		tx.EachContactFrom("", w.start(), func(c *registry.Contact) bool {
+			if !w.advanceToName(c.ID.Key()) {
+				return false
+			}
+			return visit(c)
+		})
+		return
+	}
+	tx.EachContactNamed(store.IDsSponsoredBy(f.registrar), "", w.start(), func(place string, id registry.ContactID) bool {
+		c, found := tx.Contact(id)
+		if !w.advanceToName(place) {
+			return false
+		}
+		if !found {
+			return true
+		}
+		return visit(c)
+	})
+}
+
+func (f *Filter) emitOrgs(tx *store.ReadTx, w *walk, emit func(cells []string) bool) {
+	tx.EachOrgAfter(w.start(), func(o *registry.Org) bool {
+		if !w.advanceToName(o.ID.Key()) {
+			return false
+		}
+		if !f.passes(&o.Provenance) {
+			return true
+		}
+		return emit(orgCells(tx, o))
+	})
+}
+
+// walk tracks a pass over many objects. The pass ends with its context, or when it has read MaxRead rows.
 type walk struct {
 	*Part
-	ctx            context.Context
-	examined, read int
+	ctx context.Context
+	// examined counts the places that the walk has come to.
+	examined int
+	// read is the work so far, in rows. Looking up an object counts as lookUpRows rows.
+	read int
 	// names is the range of the prefix that is being read.
 	names Range
-	// place is the current position, and halfway the position after half of the read limit.
-	place, halfway string
-	isStopped      bool
-	err            error
+	// place is the current position.
+	place string
+	// halfway is the position after half of MaxRead.
+	halfway string
+	// isStopped is set if the walk ended because of MaxRead.
+	isStopped bool
+	err       error
 }
 
+// start returns the name after which the present range is read.
 func (w *walk) start() string { return w.names.Start(w.After) }
 
-func (w *walk) comesToName(name string) bool {
-	return w.names.Has(name) && w.comesTo(name)
+// advanceToName moves the walk to a name, and reports whether the walk goes on. It does not go on beyond
+// the present range.
+func (w *walk) advanceToName(name string) bool {
+	if !w.names.Has(name) {
+		return false
+	}
+	return w.advanceTo(name)
 }
 
-// comesTo reports whether the walk goes on to the place.
-func (w *walk) comesTo(place string) bool {
-	if w.isStopped = w.MaxRead > 0 && w.read >= w.MaxRead; w.isStopped {
+// advanceTo moves the walk to a place, and reports whether the walk goes on.
+func (w *walk) advanceTo(place string) bool {
+	w.isStopped = w.MaxRead > 0 && w.read >= w.MaxRead
+	if w.isStopped {
 		return false
 	}
 	if w.read <= w.MaxRead/2 {
 		w.halfway = place
 	}
-	w.place, w.read = place, w.read+1
-	if w.examined++; w.examined%contextInterval == 1 {
+	w.place = place
+	w.read++
+	w.examined++
+	if w.examined%contextInterval == 1 {
 		w.err = w.ctx.Err()
 	}
 	return w.err == nil
 }
 
-// vaguePlace returns as little of where the walk is as takes it beyond halfway: the name there may
-// be one that the reader is not to learn of. A place in the order of creation is of use only with
-// all that comes before the name.
+// vaguePlace returns the shortest beginning of the current place that lies beyond halfway. The whole place
+// could give away a name that the reader must not learn. In the order of creation, a place begins with
+// digits before the name, and these are always kept.
 func (w *walk) vaguePlace(isCreationOrder bool) string {
 	length := 1
 	if isCreationOrder {
@@ -145,6 +205,7 @@ func (w *walk) vaguePlace(isCreationOrder bool) string {
 	return w.place[:length]
 }
 
+// isWithin reports whether the part includes the TLD.
 func (w *walk) isWithin(tld registry.DomainName) bool {
 	return len(w.TLDs) == 0 || slices.Contains(w.TLDs, tld)
 }

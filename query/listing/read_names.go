@@ -18,19 +18,21 @@ type NamedDomain struct {
 	AuthInfo  string
 }
 
-// ReadNames reads at most so many names, one a line or in the column "name" of a CSV, which may
-// have their expiry. It also returns notes for the user. Errors and notes begin with file.
+// ReadNames reads up to limit names, given one a line or in the column "name" of a CSV file. A CSV file may
+// also have the expiry of each name. ReadNames also returns notes for the user. Errors and notes begin with file.
 func ReadNames(in io.Reader, file string, limit int) ([]NamedDomain, []string, error) {
-	return readNames(in, file, limit, rowfile.Column{Name: "expiresat", IsOptional: true}, func(d *NamedDomain, text string) error {
-		var ok bool
-		if d.ExpiresAt, ok = timetext.ParseCell(text, "", time.UTC); !ok {
+	column := rowfile.Column{Name: "expiresat", IsOptional: true}
+	return readNames(in, file, limit, column, func(d *NamedDomain, text string) error {
+		at, ok := timetext.ParseCell(text, "", time.UTC)
+		if !ok {
 			return fmt.Errorf("expires_at: %q: want a time such as 2027-01-31T00:00:00Z or a date such as 2027-01-31", text)
 		}
+		d.ExpiresAt = at
 		return nil
 	})
 }
 
-// ReadTransfers is ReadNames for names that may have their authorisation information beside them.
+// ReadTransfers reads names as ReadNames does, but each name may have its authorisation information beside it.
 func ReadTransfers(in io.Reader, file string, limit int) ([]NamedDomain, []string, error) {
 	column := rowfile.Column{Name: "auth", Others: []string{"authinfo", "authcode", "code", "transfercode"}, IsOptional: true}
 	return readNames(in, file, limit, column, func(d *NamedDomain, text string) error {
@@ -39,7 +41,11 @@ func ReadTransfers(in io.Reader, file string, limit int) ([]NamedDomain, []strin
 	})
 }
 
-func readNames(in io.Reader, file string, limit int, second rowfile.Column, take func(*NamedDomain, string) error) ([]NamedDomain, []string, error) {
+// readNames reads a file with names and a second column. It calls take for each cell of the second column
+// that is not empty.
+func readNames(
+	in io.Reader, file string, limit int, second rowfile.Column, take func(*NamedDomain, string) error,
+) ([]NamedDomain, []string, error) {
 	rows, err := rowfile.NewReader(in, []rowfile.Column{{Name: "name", Others: []string{"domain", "domainname"}}, second})
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", file, err)
@@ -55,7 +61,8 @@ func readNames(in io.Reader, file string, limit int, second rowfile.Column, take
 			return nil, nil, fmt.Errorf("%s: %w", file, err)
 		}
 		var d NamedDomain
-		if d.Name, err = registry.ParseTypedName(row[0]); err == nil && row[1] != "" {
+		d.Name, err = registry.ParseTypedName(row[0])
+		if err == nil && row[1] != "" {
 			err = take(&d, row[1])
 		}
 		if err != nil {
@@ -67,7 +74,8 @@ func readNames(in io.Reader, file string, limit int, second rowfile.Column, take
 		if len(names) == limit {
 			return nil, nil, fmt.Errorf("%s: more than %d names; divide the file", file, limit)
 		}
-		lines[d.Name], names = line, append(names, d)
+		lines[d.Name] = line
+		names = append(names, d)
 	}
 	if len(names) == 0 {
 		return nil, nil, fmt.Errorf("%s names no domain", file)

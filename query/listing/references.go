@@ -13,7 +13,7 @@ import (
 const maxReferences = 10_000
 
 // ReadReferences reads the references of abuse reports or applications, one a line or in the column
-// "id" of a CSV. It returns each once, in capital letters, and refuses a list without any.
+// "id" of a CSV. It returns each reference once, in capital letters, and refuses an empty list.
 func ReadReferences(in io.Reader) (ids []string, err error) {
 	rows, err := rowfile.NewReader(in, []rowfile.Column{{Name: "id", Others: []string{"reference"}}})
 	if err != nil {
@@ -35,7 +35,8 @@ func ReadReferences(in io.Reader) (ids []string, err error) {
 			return nil, fmt.Errorf("there are more than %d references; divide the list", maxReferences)
 		}
 		if id := strings.ToUpper(row[0]); !isListed[id] {
-			isListed[id], ids = true, append(ids, id)
+			isListed[id] = true
+			ids = append(ids, id)
 		}
 	}
 }

@@ -14,8 +14,8 @@ func verificationStates(kind registry.ObjectKind) []string {
 	return []string{"due", "failed"}
 }
 
-// Columns is the function Columns with what a filter by verification adds: the fields that are
-// wanted and the dates.
+// Columns returns the columns of the filter's kind of object. A filter by verification adds columns for the
+// fields that are to be verified and for the dates.
 func (f *Filter) Columns() []string {
 	switch {
 	case f.verification == "":
@@ -27,16 +27,29 @@ func (f *Filter) Columns() []string {
 	}
 }
 
+// passesDeadline reports whether a domain with this deadline passes the filter by verification.
 func (f *Filter) passesDeadline(v *registry.VerificationDeadline) bool {
-	return f.verification == "" || v != nil && (f.verification == "due" || v.IsHeld)
+	if f.verification == "" {
+		return true
+	}
+	return v != nil && (f.verification == "due" || v.IsHeld)
 }
 
+// passesChecks reports whether a contact with these checks passes the filter by verification.
 func (f *Filter) passesChecks(checks registry.ContactChecks) bool {
-	return f.verification == "" || slices.ContainsFunc(checks, func(c registry.ContactCheck) bool {
-		return f.verification == "due" && c.IsOpen() || f.verification == "failed" && c.State == registry.CheckFailed
-	})
+	switch f.verification {
+	case "":
+		return true
+	case "due":
+		return slices.ContainsFunc(checks, func(c registry.ContactCheck) bool { return c.IsOpen() })
+	case "failed":
+		return slices.ContainsFunc(checks, func(c registry.ContactCheck) bool { return c.State == registry.CheckFailed })
+	default:
+		return false
+	}
 }
 
+// deadlineCells returns the cells that a filter by verification adds to a domain.
 func (f *Filter) deadlineCells(v *registry.VerificationDeadline) []string {
 	if f.verification == "" {
 		return nil
@@ -44,6 +57,7 @@ func (f *Filter) deadlineCells(v *registry.VerificationDeadline) []string {
 	return []string{joined(v.Fields), formatTime(v.HoldAt), formatTime(v.DeleteAt)}
 }
 
+// checkCells returns the cells that a filter by verification adds to a contact.
 func (f *Filter) checkCells(checks registry.ContactChecks) []string {
 	if f.verification == "" {
 		return nil

@@ -33,8 +33,11 @@ func WithWrittenNames(text string) string {
 			continue
 		}
 		words := strings.Split(line, " ")
-		for i := 0; i < len(words) && !beginsCommand(words[i]); i++ {
-			items := strings.Split(words[i], ",")
+		for i, word := range words {
+			if beginsCommand(word) {
+				break
+			}
+			items := strings.Split(word, ",")
 			for j, item := range items {
 				items[j] = inBothForms(item)
 			}
@@ -45,7 +48,8 @@ func WithWrittenNames(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// inBothForms returns a word as it is, unless it is an internationalised name, perhaps with punctuation behind it.
+// inBothForms returns an internationalised name in both forms, and keeps any punctuation behind it. Any
+// other word is returned as it is.
 func inBothForms(word string) string {
 	name := strings.TrimRight(word, ".:;?")
 	if _, err := registry.ParseDomainName(strings.TrimPrefix(name, ".")); err != nil {
@@ -61,20 +65,24 @@ func beginsCommand(word string) bool {
 	return slices.Contains([]string{"cadastre", "dig", "delv", "whois"}, strings.TrimLeft(word, "`\"("))
 }
 
-// isRecord reports whether a line has a name with a final dot, perhaps a TTL, and then the class IN or the type DS.
+// isRecord reports whether a line looks like a DNS record: a name with a final dot, perhaps a TTL, and then
+// the class IN or the type DS.
 func isRecord(line string) bool {
 	words := slices.DeleteFunc(strings.Fields(line), func(word string) bool { return strings.Trim(word, "0123456789") == "" })
 	at := slices.IndexFunc(words, func(word string) bool { return word == "IN" || word == "DS" })
-	return at > 0 && strings.HasSuffix(words[at-1], ".") || strings.Contains(line, " IN DS ")
+	followsName := at > 0 && strings.HasSuffix(words[at-1], ".")
+	return followsName || strings.Contains(line, " IN DS ")
 }
 
-// RefusalWithWrittenNames is WithWrittenNames for the text of an error, which has the name at fault in quotes.
+// RefusalWithWrittenNames gives the internationalised names in the text of an error in both forms. Unlike
+// WithWrittenNames it also does so for a name in quotes, since an error quotes the name at fault.
 func RefusalWithWrittenNames(text string) string {
 	parts := strings.Split(WithWrittenNames(text), `"`)
 	for i := 1; i+1 < len(parts); i += 2 {
 		name := parts[i]
 		if _, err := registry.ParseDomainName(name); err == nil && idn.Display(name) != name {
-			parts[i], parts[i+1] = idn.Display(name), " ("+name+")"+parts[i+1]
+			parts[i] = idn.Display(name)
+			parts[i+1] = " (" + name + ")" + parts[i+1]
 		}
 	}
 	return strings.Join(parts, `"`)
@@ -86,7 +94,7 @@ type Alphabet struct {
 	buffer   collate.Buffer
 }
 
-// NewAlphabet returns the alphabet of a language such as "sv". For an empty or unknown one, it has
+// NewAlphabet returns the alphabet of a language such as "sv". An empty or unknown language gets
 // Unicode's default order.
 func NewAlphabet(tag string) *Alphabet {
 	return &Alphabet{collator: collate.New(language.Make(tag))}
@@ -98,13 +106,14 @@ func (a *Alphabet) Key(text string) string {
 	return string(a.collator.KeyFromString(&a.buffer, writtenForm(text))) + "\x00\x00" + text
 }
 
-// SortAsWritten sorts items by their names. Those of one name keep their order.
+// SortAsWritten sorts items by the written forms of their names. Items with the same name keep their order.
 func SortAsWritten[T any](a *Alphabet, items []T, name func(T) string) {
 	type keyed struct {
 		key   string
 		place int
 	}
-	keys, unsorted := make([]keyed, len(items)), slices.Clone(items)
+	unsorted := slices.Clone(items)
+	keys := make([]keyed, len(items))
 	for i, item := range items {
 		keys[i] = keyed{a.Key(name(item)), i}
 	}
