@@ -7,24 +7,31 @@ import (
 	"strings"
 )
 
-// watchFindings adds what the nodes have found in their own metrics. What is about the cluster or a
-// TLD is added once, however many nodes say it.
-func (r *Reading) watchFindings(on findingAdder) {
-	reporter := map[string]string{}
+// watchFindings adds what the nodes have found in their own metrics. A finding about the cluster or a
+// TLD is added once, however many nodes report it.
+func (r *Reading) watchFindings(list *findingList) {
+	firstReporter := map[string]string{} // by the finding's key
 	for _, m := range r.Members.GetMembers() {
 		for _, f := range m.GetHealth().GetFindings() {
-			about := cmp.Or(f.GetAbout(), m.GetId())
 			key := keyOfNodeFinding(m.GetId(), f)
-			if reporter[key] = cmp.Or(reporter[key], m.GetId()); reporter[key] == m.GetId() {
-				add := on(TopicOther, kindOf(f), f.GetAlert(), f.GetDetail()...)
-				add(f.GetUrgency(), about, f.GetText(), f.GetCommand())
+			if firstReporter[key] == "" {
+				firstReporter[key] = m.GetId()
 			}
+			if firstReporter[key] != m.GetId() {
+				continue
+			}
+			list.add(draft{
+				topic: TopicOther, kind: kindOf(f), detail: f.GetDetail(), alert: f.GetAlert(),
+				urgency: f.GetUrgency(), about: cmp.Or(f.GetAbout(), m.GetId()),
+				text:    f.GetText(),
+				command: f.GetCommand(),
+			})
 		}
 	}
 }
 
-// agreementFindings adds what shows only when the nodes are compared.
-func (r *Reading) agreementFindings(on findingAdder) {
+// agreementFindings adds the problems that show only when the nodes are compared.
+func (r *Reading) agreementFindings(list *findingList) {
 	var (
 		leaders                        []string
 		levels, supported, authorities []uint32
@@ -37,23 +44,46 @@ func (r *Reading) agreementFindings(on findingAdder) {
 		if h.GetLeads() {
 			leaders = append(leaders, m.GetId())
 		}
-		levels, supported, authorities = append(levels, h.GetFeatureLevel()), append(supported, h.GetMaxFeatureLevel()), append(authorities, h.GetTrustedAuthorities())
+		levels = append(levels, h.GetFeatureLevel())
+		supported = append(supported, h.GetMaxFeatureLevel())
+		authorities = append(authorities, h.GetTrustedAuthorities())
 	}
 	if len(levels) == 0 {
 		return
 	}
 	if len(leaders) > 1 {
-		on(TopicOther, "TwoLeaders", "CadastreTwoLeaders")(Now, "cluster", strings.Join(leaders, " and ")+" each claim to be the leader",
-			"this is normal for a moment after an election; if it lasts, stop the nodes of the cluster from before a restore or recovery")
+		list.add(draft{
+			topic: TopicOther, kind: "TwoLeaders", alert: "CadastreTwoLeaders",
+			urgency: Now, about: "cluster",
+			text:    strings.Join(leaders, " and ") + " each claim to be the leader",
+			command: "this is normal for a moment after an election; if it lasts, stop the nodes of the cluster from before a restore or recovery",
+		})
 	}
 	if slices.Min(authorities) != slices.Max(authorities) {
-		on(TopicOther, "AuthoritiesDiffer", "CadastreAuthoritiesDiffer")(Soon, "cluster", "the nodes trust different CAs", "cadastre ca rotate --dir CA")
+		list.add(draft{
+			topic: TopicOther, kind: "AuthoritiesDiffer", alert: "CadastreAuthoritiesDiffer",
+			urgency: Soon, about: "cluster",
+			text:    "the nodes trust different CAs",
+			command: "cadastre ca rotate --dir CA",
+		})
 	}
-	if len(levels) == len(r.Members.GetMembers()) && slices.Min(supported) > slices.Max(levels) {
-		on(TopicOther, "UpgradeUnfinished", "CadastreUpgradeUnfinished")(Note, "cluster", fmt.Sprintf("every node supports feature level %d, but the cluster is at %d", slices.Min(supported), slices.Max(levels)),
-			"when you no longer need a way back: cadastre cluster raise-level")
+	haveAllAnswered := len(levels) == len(r.Members.GetMembers())
+	possibleLevel := slices.Min(supported)
+	presentLevel := slices.Max(levels)
+	if haveAllAnswered && possibleLevel > presentLevel {
+		list.add(draft{
+			topic: TopicOther, kind: "UpgradeUnfinished", alert: "CadastreUpgradeUnfinished",
+			urgency: Note, about: "cluster",
+			text:    fmt.Sprintf("every node supports feature level %d, but the cluster is at %d", possibleLevel, presentLevel),
+			command: "when you no longer need a way back: cadastre cluster raise-level",
+		})
 	}
 	if _, voters := r.Voters(); voters > 2 && voters%2 == 0 {
-		on(TopicVoters, "EvenVoters", "CadastreEvenVoters")(Note, "cluster", fmt.Sprintf("%d voters survive no more failures than %d", voters, voters-1), "add a voter, or: cadastre cluster demote NODE")
+		list.add(draft{
+			topic: TopicVoters, kind: "EvenVoters", alert: "CadastreEvenVoters",
+			urgency: Note, about: "cluster",
+			text:    fmt.Sprintf("%d voters survive no more failures than %d", voters, voters-1),
+			command: "add a voter, or: cadastre cluster demote NODE",
+		})
 	}
 }

@@ -3,30 +3,51 @@ package health
 import "cadastre/cluster/clusterpb"
 
 // alarmFindings reports what keeps the other findings from reaching a person.
-func (r *Reading) alarmFindings(on findingAdder) {
+func (r *Reading) alarmFindings(list *findingList) {
 	mayMail := false
 	for _, m := range r.Members.GetMembers() {
 		h := m.GetHealth()
-		mayMail = mayMail || h.GetMailsFindings() || m.GetReachable() && h == nil // an early release does not tell
+		isEarlyRelease := m.GetReachable() && h == nil // such a node does not tell whether it mails
+		if h.GetMailsFindings() || isEarlyRelease {
+			mayMail = true
+		}
 		if why := h.GetUndeliveredAlarm(); why != "" {
-			add := on(TopicOther, kindAlarmUndelivered, "")
-			add(Soon, m.GetId(), "its mail of findings has not reached every operator: "+why,
-				"check the relay and mail.operators with: cadastre mail test ADDRESS --addr "+m.GetGrpcAddress())
+			list.add(draft{
+				topic: TopicOther, kind: kindAlarmUndelivered,
+				urgency: Soon, about: m.GetId(),
+				text:    "its mail of findings has not reached every operator: " + why,
+				command: "check the relay and mail.operators with: cadastre mail test ADDRESS --addr " + m.GetGrpcAddress(),
+			})
 		}
-		if why := h.GetHeartbeatProblem(); why != "" { // a note, since the monitor raises the alarm
-			add := on(TopicOther, "HeartbeatFails", "")
-			add(Note, m.GetId(), "its last call of the outside monitor failed: "+why, "check monitor.heartbeat_url")
+		if why := h.GetHeartbeatProblem(); why != "" { // a note is enough, since the monitor raises the alarm
+			list.add(draft{
+				topic: TopicOther, kind: "HeartbeatFails",
+				urgency: Note, about: m.GetId(),
+				text:    "its last call of the outside monitor failed: " + why,
+				command: "check monitor.heartbeat_url",
+			})
 		}
 	}
-	switch {
-	case mayMail:
-	case r.isEveryNodeReachable():
-		add := on(TopicOther, "NoAlarms", "")
-		add(Note, "cluster", "no node mails findings to an operator", `see docs/operators/mail.md, "Set it up"`)
-	default: // the silent node may be the one that mails
-		add := on(TopicOther, kindAlarmUndelivered, "")
-		add(Soon, "cluster", "no node that answers mails findings to an operator", `see docs/operators/mail.md, "Set it up"`)
+	if mayMail {
+		return
 	}
+	const advice = `see docs/operators/mail.md, "Set it up"`
+	if r.isEveryNodeReachable() {
+		list.add(draft{
+			topic: TopicOther, kind: "NoAlarms",
+			urgency: Note, about: "cluster",
+			text:    "no node mails findings to an operator",
+			command: advice,
+		})
+		return
+	}
+	// A silent node may be the only node that mails.
+	list.add(draft{
+		topic: TopicOther, kind: kindAlarmUndelivered,
+		urgency: Soon, about: "cluster",
+		text:    "no node that answers mails findings to an operator",
+		command: advice,
+	})
 }
 
 // NeedsOutsideAlarm reports whether an outside monitor is to call a person: something is urgent, as

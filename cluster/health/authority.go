@@ -17,7 +17,7 @@ const (
 )
 
 // authorityFindings warns of the dates on which all nodes would stop at once.
-func (r *Reading) authorityFindings(now time.Time, on findingAdder) {
+func (r *Reading) authorityFindings(now time.Time, list *findingList) {
 	var (
 		end    time.Time
 		yearly []string
@@ -41,7 +41,12 @@ func (r *Reading) authorityFindings(now time.Time, on findingAdder) {
 	if len(yearly) > 0 {
 		text := "the certificates of " + strings.Join(yearly, ", ") +
 			" still end after 397 days, which stops those nodes; one renewal makes them last as long as the CA"
-		on(TopicOther, "YearlyCertificates", "")(Soon, "cluster", text, renewCommand)
+		list.add(draft{
+			topic: TopicOther, kind: "YearlyCertificates",
+			urgency: Soon, about: "cluster",
+			text:    text,
+			command: renewCommand,
+		})
 	}
 	if end.IsZero() || end.Sub(now) >= authorityWarning {
 		return
@@ -50,11 +55,16 @@ func (r *Reading) authorityFindings(now time.Time, on findingAdder) {
 	if WholeDays(end.Sub(now)) < CertificateSoonDays {
 		urgency = Now
 	}
-	text := "the CA ends on " + end.UTC().Format(time.DateOnly) + ", and all nodes and logins stop working then"
-	on(TopicOther, "AuthorityEnds", "")(urgency, "cluster", text, advice)
+	list.add(draft{
+		topic: TopicOther, kind: "AuthorityEnds",
+		urgency: urgency, about: "cluster",
+		text:    "the CA ends on " + end.UTC().Format(time.DateOnly) + ", and all nodes and logins stop working then",
+		command: advice,
+	})
 }
 
-// isYearly reports whether a node's certificate has the earlier default lifetime. Any other was chosen.
+// isYearly reports whether a node's certificate has the default lifetime of earlier releases. Any other
+// lifetime was chosen by an operator.
 func isYearly(c *clusterpb.ServiceCertificate) bool {
 	lifetime := time.Duration(c.GetExpiresAtMs()-c.GetValidFromMs()) * time.Millisecond
 	return lifetime == identity.YearlyNodeLifetime+identity.ClockSkewAllowance

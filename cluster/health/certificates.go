@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,10 +13,10 @@ import (
 )
 
 // certificateFinding warns of the end of a certificate that a node shows.
-func certificateFinding(now time.Time, node string, c *clusterpb.ServiceCertificate, on findingAdder) {
+func certificateFinding(now time.Time, node string, c *clusterpb.ServiceCertificate, list *findingList) {
 	expires := time.UnixMilli(c.GetExpiresAtMs())
 	stage, urgency, text := judgeExpiry(now, expires)
-	if stage == "" || c.GetExpiresAtMs() == c.GetAuthorityExpiresAtMs() { // authorityFindings has that end
+	if stage == "" || c.GetExpiresAtMs() == c.GetAuthorityExpiresAtMs() { // authorityFindings reports the end of the CA
 		return
 	}
 	advice := renewCommand
@@ -23,39 +24,43 @@ func certificateFinding(now time.Time, node string, c *clusterpb.ServiceCertific
 		advice = nodeRenewal(node, c)
 	}
 	if c.GetService() != "node" {
-		// Tools renew a public certificate when a third of its life is left, however short that is.
+		// Tools renew a public certificate when a third of its life is left, however short its life is.
 		if life := expires.Sub(time.UnixMilli(c.GetValidFromMs())); expires.Sub(now) > life/4 {
 			return
 		}
 		advice = "renew the files that the configuration names; they are read again automatically"
 	}
-	add := on(TopicCertificate, "Certificate", "CadastreCertificate"+stage, c.GetService())
-	add(urgency, node, fmt.Sprintf("the certificate of its service %q %s", c.GetService(), text), advice)
+	list.add(draft{
+		topic: TopicCertificate, kind: "Certificate", detail: []string{c.GetService()}, alert: "CadastreCertificate" + stage,
+		urgency: urgency, about: node,
+		text:    fmt.Sprintf("the certificate of its service %q %s", c.GetService(), text),
+		command: advice,
+	})
 }
 
 // nodeRenewal is the advice for a node whose certificate has expired, so that no command reaches it.
 func nodeRenewal(node string, c *clusterpb.ServiceCertificate) string {
-	if c.GetValidFromMs() == 0 { // an earlier release does not tell them
+	if c.GetValidFromMs() == 0 { // an earlier release does not tell the certificate's hosts
 		return `see docs/operators/certificates.md, "Renew a node's certificate"`
 	}
 	return identity.NodeIssueAdvice(node, c.GetHosts())
 }
 
 // clientFindings warns of the certificates of staff, registrars and requesters. A client may have
-// shown a renewed certificate to one node only, so the latest expiry counts. None is urgent, since the
-// registry works for everybody else.
-func (r *Reading) clientFindings(now time.Time, on findingAdder) {
-	expires := map[[2]string]int64{}
+// shown a renewed certificate to one node only, so the latest expiry counts. These findings are never
+// urgent, since the registry works for everybody else.
+func (r *Reading) clientFindings(now time.Time, list *findingList) {
+	expires := map[certificateHolder]int64{}
 	for _, m := range r.Members.GetMembers() {
 		for _, c := range m.GetHealth().GetClients() {
-			client := [2]string{c.GetKind(), c.GetName()}
+			client := certificateHolder{kind: c.GetKind(), name: c.GetName()}
 			expires[client] = max(expires[client], c.GetExpiresAtMs())
 		}
 	}
-	clients := slices.SortedFunc(maps.Keys(expires), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) })
+	clients := slices.SortedFunc(maps.Keys(expires), func(a, b certificateHolder) int {
+		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.name, b.name))
+	})
 	for _, client := range clients {
-		kind := client[0]
-		name := client[1]
 		stage, _, text := judgeExpiry(now, time.UnixMilli(expires[client]))
 		if stage == "" {
 			continue
@@ -64,15 +69,24 @@ func (r *Reading) clientFindings(now time.Time, on findingAdder) {
 		if stage == stageMonth {
 			urgency = Note
 		}
-		add := on(TopicOther, kindClientCertificate, "CadastreClientCertificate"+stage, kind)
-		add(urgency, name, "the certificate of this "+kind+" "+text, clientRenewal(kind, name))
+		list.add(draft{
+			topic: TopicOther, kind: kindClientCertificate, detail: []string{client.kind},
+			alert:   "CadastreClientCertificate" + stage,
+			urgency: urgency, about: client.name,
+			text:    "the certificate of this " + client.kind + " " + text,
+			command: clientRenewal(client),
+		})
 	}
 }
 
-func clientRenewal(kind, name string) string {
-	name = shellword.Quote(name)
-	advice := fmt.Sprintf("cadastre ca %s %s --dir CA --out DIR", kind, name)
-	switch kind {
+// certificateHolder is a client that logs in with a certificate. Its kind is "operator", "registrar" or "requester".
+type certificateHolder struct{ kind, name string }
+
+// clientRenewal returns the advice for giving a client a new certificate.
+func clientRenewal(client certificateHolder) string {
+	name := shellword.Quote(client.name)
+	advice := fmt.Sprintf("cadastre ca %s %s --dir CA --out DIR", client.kind, name)
+	switch client.kind {
 	case "registrar":
 		advice += fmt.Sprintf(", then cadastre registrar set %s --add-epp-cert DIR/%[1]s.crt", name)
 	case "requester":
@@ -81,21 +95,25 @@ func clientRenewal(kind, name string) string {
 	return advice + ", and hand the files over; this ends at most a day after the old one was last used"
 }
 
-// WithCaller returns the list with the certificate that a member of staff asks with, in the place of
-// those that the nodes have seen of that person.
+// WithCaller returns the findings as a member of staff is to see them. The certificate that this person
+// calls with is judged in place of the certificates that the nodes have seen of them.
 func WithCaller(findings []Finding, name string, expires, now time.Time) []Finding {
-	list := findingList{all: slices.DeleteFunc(slices.Clone(findings), func(f Finding) bool {
-		return f.Key == keyOf(kindClientCertificate, name, "operator")
-	})}
+	ownKey := keyOf(kindClientCertificate, name, "operator")
+	others := slices.DeleteFunc(slices.Clone(findings), func(f Finding) bool { return f.Key == ownKey })
+	list := findingList{all: others}
 	if stage, _, text := judgeExpiry(now, expires); stage != "" {
-		add := list.on(TopicOther, kindClientCertificate, "CadastreClientCertificate"+stage, "operator")
-		command := fmt.Sprintf("cadastre ca operator %s --dir CA --out DIR", shellword.Quote(name))
-		add(Soon, name, "your certificate "+text, command)
+		list.add(draft{
+			topic: TopicOther, kind: kindClientCertificate, detail: []string{"operator"},
+			alert:   "CadastreClientCertificate" + stage,
+			urgency: Soon, about: name,
+			text:    "your certificate " + text,
+			command: fmt.Sprintf("cadastre ca operator %s --dir CA --out DIR", shellword.Quote(name)),
+		})
 	}
 	return list.sorted()
 }
 
-// The stages of a certificate's end, as the names of the alerts end.
+// These are the stages of a certificate's expiry. The name of each stage's alert ends with its value.
 const (
 	stageMonth   = "ExpiresInAMonth"
 	stageSoon    = "Expires"
@@ -103,7 +121,8 @@ const (
 	stageExpired = "Expired"
 )
 
-// judgeExpiry returns the stage of a certificate, "" while its end is far.
+// judgeExpiry returns the stage of a certificate's expiry, with its urgency and the words for it. All
+// three are "" while the expiry is far away.
 func judgeExpiry(now, expires time.Time) (stage, urgency, text string) {
 	days := WholeDays(expires.Sub(now))
 	text = fmt.Sprintf("expires within %d days", days+1)

@@ -22,28 +22,32 @@ type EscrowKey struct {
 	EndsAt  time.Time
 }
 
-// endFindings are never urgent: the registry runs on, and a deposit that fails has its own finding.
-func (r *Reading) endFindings(now time.Time, on findingAdder) {
+// endFindings warns of pinned certificates, API tokens and escrow keys that expire. These findings are
+// never urgent: the registry runs on, and a deposit that fails has its own finding.
+func (r *Reading) endFindings(now time.Time, list *findingList) {
 	for _, registrar := range r.Ends.Registrars {
 		if registrar.State != registry.RegistrarDisabled {
-			r.pinnedFindings(now, registrar, on)
+			r.pinnedFindings(now, registrar, list)
 		}
 	}
 	for _, owner := range r.Ends.Logins {
-		tokenFindings(now, owner, on)
+		tokenFindings(now, owner, list)
 	}
 	for _, key := range r.Ends.EscrowKeys {
 		if stage, _, text := judgeExpiry(now, key.EndsAt); stage != "" {
-			add := on(TopicEscrow, "EscrowKey", "", key.To)
-			add(Soon, key.TLD, "the key of the escrow recipient "+key.To+" "+text,
-				"ask the recipient for its new key, and put that into pgp_key of the TLD's policy")
+			list.add(draft{
+				topic: TopicEscrow, kind: "EscrowKey", detail: []string{key.To},
+				urgency: Soon, about: key.TLD,
+				text:    "the key of the escrow recipient " + key.To + " " + text,
+				command: "ask the recipient for its new key, and put that into pgp_key of the TLD's policy",
+			})
 		}
 	}
 }
 
-// pinnedFindings covers the certificates that clientFindings does not see. One that has a successor is
-// only noted, until its end.
-func (r *Reading) pinnedFindings(now time.Time, registrar *registry.Registrar, on findingAdder) {
+// pinnedFindings warns of a registrar's pinned certificates that clientFindings does not see. A certificate
+// that has a successor gets only a note, and no finding once it has expired.
+func (r *Reading) pinnedFindings(now time.Time, registrar *registry.Registrar, list *findingList) {
 	pinned := registrar.DatedCertificates()
 	usedMs := r.endInUse(registrar.ID)
 	lastMs := usedMs
@@ -53,7 +57,9 @@ func (r *Reading) pinnedFindings(now time.Time, registrar *registry.Registrar, o
 	for _, c := range pinned {
 		stage, _, text := judgeExpiry(now, c.ExpiresAt)
 		hasSuccessor := c.ExpiresAt.UnixMilli() < lastMs
-		if stage == "" || stage == stageExpired && hasSuccessor || c.ExpiresAt.UnixMilli() == usedMs {
+		isReplaced := stage == stageExpired && hasSuccessor
+		isInUse := c.ExpiresAt.UnixMilli() == usedMs
+		if stage == "" || isReplaced || isInUse {
 			continue
 		}
 		urgency := Soon
@@ -61,9 +67,12 @@ func (r *Reading) pinnedFindings(now time.Time, registrar *registry.Registrar, o
 			urgency = Note
 		}
 		sum := hex.EncodeToString(c.SHA256)
-		add := on(TopicOther, "PinnedCertificate", "", sum)
-		add(urgency, string(registrar.ID), "its pinned certificate "+sum+" "+text,
-			"have the registrar pin a new one in the console, and remove this one")
+		list.add(draft{
+			topic: TopicOther, kind: "PinnedCertificate", detail: []string{sum},
+			urgency: urgency, about: string(registrar.ID),
+			text:    "its pinned certificate " + sum + " " + text,
+			command: "have the registrar pin a new one in the console, and remove this one",
+		})
 	}
 }
 
@@ -79,8 +88,9 @@ func (r *Reading) endInUse(id registry.RegistrarID) (atMs int64) {
 	return atMs
 }
 
-// tokenFindings only notes the tokens of a registrar, which is told by mail and replaces them itself.
-func tokenFindings(now time.Time, owner *registry.Logins, on findingAdder) {
+// tokenFindings warns of API tokens that are in use and expire. A registrar's token gets only a note,
+// because the registrar is told by mail and replaces the token itself.
+func tokenFindings(now time.Time, owner *registry.Logins, list *findingList) {
 	for _, t := range owner.APITokens {
 		stage, _, text := judgeExpiry(now, t.ExpiresAt)
 		if stage == "" || !t.NeedsSuccessor(now) {
@@ -90,9 +100,11 @@ func tokenFindings(now time.Time, owner *registry.Logins, on findingAdder) {
 		if stage == stageMonth || owner.Registrar != "" {
 			urgency = Note
 		}
-		add := on(TopicOther, "APIToken", "", t.ID())
-		add(urgency, cmp.Or(string(owner.Registrar), owner.Name),
-			fmt.Sprintf("the API token %s (%q) is in use and %s", t.ID(), t.Label, text),
-			"give its program a new token, and revoke this one; see docs/api.md")
+		list.add(draft{
+			topic: TopicOther, kind: "APIToken", detail: []string{t.ID()},
+			urgency: urgency, about: cmp.Or(string(owner.Registrar), owner.Name),
+			text:    fmt.Sprintf("the API token %s (%q) is in use and %s", t.ID(), t.Label, text),
+			command: "give its program a new token, and revoke this one; see docs/api.md",
+		})
 	}
 }

@@ -8,19 +8,20 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-// Times before the deadline of an open deposit, which has a day. The alerts have the same.
+// A deposit has a day to arrive. It becomes a finding at these times before its deadline, as in the alerts.
 const (
 	depositSoon = 18 * time.Hour
 	depositNow  = 8 * time.Hour
 )
 
-// EscrowLine sums the deposits up; "" where no TLD has a recipient.
+// EscrowLine sums the deposits up in one line. It returns "" if no TLD has a recipient.
 func (r *Reading) EscrowLine() string {
 	recipients := r.Escrow.GetRecipients()
 	if len(recipients) == 0 {
 		return ""
 	}
-	open, last := 0, int64(0)
+	open := 0
+	var last int64
 	for _, recipient := range recipients {
 		for _, d := range recipient.GetDeposits() {
 			last = max(last, d.GetArrivedAtMs())
@@ -36,35 +37,54 @@ func (r *Reading) EscrowLine() string {
 	return fmt.Sprintf("recipients %d, open deposits %d, last arrival %s", len(recipients), open, arrival)
 }
 
-// escrowFindings go by registry time, as deadlines do.
-func (r *Reading) escrowFindings(on findingAdder) {
-	if len(r.Escrow.GetRecipients()) > 0 && !slices.ContainsFunc(r.Members.GetMembers(), (*clusterpb.Member).GetSendsDeposits) {
+// escrowFindings reports a cluster that sends no deposits, and the worst deposit of each recipient. It goes
+// by registry time, as the deadlines do.
+func (r *Reading) escrowFindings(list *findingList) {
+	hasSender := slices.ContainsFunc(r.Members.GetMembers(), (*clusterpb.Member).GetSendsDeposits)
+	if len(r.Escrow.GetRecipients()) > 0 && !hasSender {
 		advice := `set [escrow] in a node's configuration; see docs/operators/icann.md`
 		if !r.isEveryNodeReachable() {
 			advice = "bring back the node that sends them, or " + advice
 		}
-		on(TopicOther, "EscrowNoSender", "CadastreEscrowNoSender")(Soon, "cluster", "policies ask for escrow deposits, and no node that answers sends any", advice)
+		list.add(draft{
+			topic: TopicOther, kind: "EscrowNoSender", alert: "CadastreEscrowNoSender",
+			urgency: Soon, about: "cluster",
+			text:    "policies ask for escrow deposits, and no node that answers sends any",
+			command: advice,
+		})
 	}
 	for _, recipient := range r.Escrow.GetRecipients() {
 		var found []Finding
 		for _, d := range recipient.GetDeposits() {
-			if urgency, alert, text := judgeDeposit(d, time.UnixMilli(r.Escrow.GetNowMs())); urgency != "" {
-				day := time.UnixMilli(d.GetDayMs()).UTC().Format(time.DateOnly)
-				found = append(found, Finding{Urgency: urgency, Alert: alert, Text: fmt.Sprintf("the escrow deposit of %s for %s %s", day, recipient.GetTo(), text)})
+			urgency, alert, text := judgeDeposit(d, time.UnixMilli(r.Escrow.GetNowMs()))
+			if urgency == "" {
+				continue
 			}
+			day := time.UnixMilli(d.GetDayMs()).UTC().Format(time.DateOnly)
+			text = fmt.Sprintf("the escrow deposit of %s for %s %s", day, recipient.GetTo(), text)
+			found = append(found, Finding{Urgency: urgency, Alert: alert, Text: text})
 		}
-		if Sort(found); len(found) > 0 {
-			add := on(TopicEscrow, "Deposit", found[0].Alert, recipient.GetTo())
-			add(found[0].Urgency, recipient.GetTld(), found[0].Text, "cadastre escrow status "+recipient.GetTld())
+		if len(found) == 0 {
+			continue
 		}
+		Sort(found)
+		worst := found[0]
+		list.add(draft{
+			topic: TopicEscrow, kind: "Deposit", detail: []string{recipient.GetTo()}, alert: worst.Alert,
+			urgency: worst.Urgency, about: recipient.GetTld(),
+			text:    worst.Text,
+			command: "cadastre escrow status " + recipient.GetTld(),
+		})
 	}
 }
 
+// judgeDeposit says what is wrong with a deposit. All results are "" if nothing is.
 func judgeDeposit(d *clusterpb.EscrowDeposit, now time.Time) (urgency, alert, text string) {
 	if !d.GetOpen() {
 		if d.GetOmitted() > 0 {
-			return Soon, "CadastreEscrowLacksNames", fmt.Sprintf(
-				"lacks %d of %d names: their registrars have no IANA number, and all_registrars is not set", d.GetOmitted(), d.GetOmitted()+d.GetDomains())
+			text = fmt.Sprintf("lacks %d of %d names: their registrars have no IANA number, and all_registrars is not set",
+				d.GetOmitted(), d.GetOmitted()+d.GetDomains())
+			return Soon, "CadastreEscrowLacksNames", text
 		}
 		return "", "", ""
 	}

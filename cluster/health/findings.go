@@ -11,22 +11,22 @@ import (
 	"cadastre/registry"
 )
 
-// Urgencies of findings, the first comes first.
+// These are the urgencies of findings, the most urgent first.
 const (
 	Now  = "now"
 	Soon = "soon"
 	Note = "note" // no trouble yet
 )
 
-// From where on something is a finding.
+// These are the thresholds from which something is a finding, and advice that several findings share.
 const (
 	lagWarning          = 10000           // entries; a registry writes some hundred a second at most
 	clockWarning        = 5 * time.Second // between nodes that were asked within two seconds
-	BackupWarning       = 26 * time.Hour  // since the last daily one
+	BackupWarning       = 26 * time.Hour  // since the last daily backup
 	CertificateSoonDays = 30              // days
 	certificateWeeks    = 14              // days
 	certificateNow      = 3               // days
-	signaturesWarning   = 48 * time.Hour  // before the first ends; they are renewed days earlier
+	signaturesWarning   = 48 * time.Hour  // before the first signature ends; signatures are renewed days earlier
 	addMemberCommand    = "add a node to registry.toml, then cadastre setup -f registry.toml"
 	backupDirAdvice     = "set backup.folder in a node's configuration, or run cadastre backup daily"
 )
@@ -39,7 +39,7 @@ type Finding struct {
 	Urgency string `json:"urgency"`
 	About   string `json:"about"`
 	Text    string `json:"text"`
-	// Command fixes it or tells more, "" if there is none.
+	// Command fixes the problem or tells more about it. It may be empty.
 	Command string `json:"command,omitempty"`
 	// Alert is the alert of Prometheus for the same problem, "" if no metric shows it.
 	Alert string `json:"alert,omitempty"`
@@ -69,58 +69,99 @@ const (
 
 // Findings lists what needs a person, the most urgent first.
 func (r *Reading) Findings(now time.Time) []Finding {
+	list := &findingList{}
+	r.quorumFindings(list)
+	r.unreadFindings(list)
+	r.diskFinding(list)
+	r.nodeFindings(now, list)
+	r.authorityFindings(now, list)
+	r.clientFindings(now, list)
+	r.backupFindings(now, list)
+	r.zoneFindings(now, list)
+	r.escrowFindings(list)
+	r.endFindings(now, list)
+	r.agreementFindings(list)
+	r.watchFindings(list)
+	r.nameServerFindings(list)
+	r.alarmFindings(list)
+	r.unwatchedFinding(list)
+	return list.sorted()
+}
+
+// quorumFindings reports a cluster that has no leader, or that one more failure would stop.
+func (r *Reading) quorumFindings(list *findingList) {
 	up, voters := r.Voters()
-	var list findingList
-	on := list.on
+	majority := voters/2 + 1
 	switch {
 	case !r.HasLeader():
 		advice := `bring voters back; if they are lost permanently, see docs/operators/emergencies.md, "Lost quorum"`
 		for _, m := range r.Members.GetMembers() {
 			if r.explainsNoLeader(m) {
-				on(TopicNode, "NodeProblem", "")(Now, m.GetId(), m.GetProblem(), "")
+				list.add(draft{topic: TopicNode, kind: "NodeProblem", urgency: Now, about: m.GetId(), text: m.GetProblem()})
 				advice = "remove the cause above, and leave the nodes running meanwhile; see docs/operators/emergencies.md"
 			}
 		}
-		on(TopicVoters, "NoLeader", "CadastreNoLeader")(Now, "cluster", fmt.Sprintf("no leader: nothing can be registered; %d of %d voters are up", up, voters), advice)
-	case voters > 1 && up <= voters/2+1 && up < voters:
-		on(TopicVoters, "VoterMissing", "CadastreVoterMissing")(Now, "cluster", "registrations stop if one more voter fails", "bring the missing voter back, or replace it: "+addMemberCommand)
+		list.add(draft{
+			topic: TopicVoters, kind: "NoLeader", alert: "CadastreNoLeader",
+			urgency: Now, about: "cluster",
+			text:    fmt.Sprintf("no leader: nothing can be registered; %d of %d voters are up", up, voters),
+			command: advice,
+		})
+	case voters > 1 && up <= majority && up < voters:
+		list.add(draft{
+			topic: TopicVoters, kind: "VoterMissing", alert: "CadastreVoterMissing",
+			urgency: Now, about: "cluster",
+			text:    "registrations stop if one more voter fails",
+			command: "bring the missing voter back, or replace it: " + addMemberCommand,
+		})
 	case voters < 3:
-		on(TopicVoters, "FewVoters", "")(Soon, "cluster", "with fewer than three voters, registrations stop if one fails", addMemberCommand)
+		list.add(draft{
+			topic: TopicVoters, kind: "FewVoters",
+			urgency: Soon, about: "cluster",
+			text:    "with fewer than three voters, registrations stop if one fails",
+			command: addMemberCommand,
+		})
 	}
-	for _, part := range slices.Sorted(maps.Keys(r.Unread)) {
-		text := fmt.Sprintf("findings may be missing, because a part of the status cannot be read (%s): %v",
-			part, r.Unread[part])
-		on(TopicOther, kindUnread, "", part)(Soon, "cluster", text, "")
-	}
-	if _, fit := r.disksOfVoters(); r.IsLowOnDisk() {
-		on(TopicVoters, "DiskLow", "CadastreDiskLow")(Now, "cluster", fmt.Sprintf("registrations are refused: only %d of %d voters answer and have room on their disks", fit, voters), "make room on a disk, or bring a voter back")
-	}
-	r.nodeFindings(now, on)
-	r.authorityFindings(now, on)
-	r.clientFindings(now, on)
-	r.backupFindings(now, on)
-	r.zoneFindings(now, on)
-	r.escrowFindings(on)
-	r.endFindings(now, on)
-	r.agreementFindings(on)
-	r.watchFindings(on)
-	r.nameServerFindings(on)
-	r.alarmFindings(on)
-	r.unwatchedFinding(on)
-	return list.sorted()
 }
 
-// explainsNoLeader reports whether there is none while the node answers, but has left Raft.
+// unreadFindings reports each part of the status that could not be read.
+func (r *Reading) unreadFindings(list *findingList) {
+	for _, part := range slices.Sorted(maps.Keys(r.Unread)) {
+		list.add(draft{
+			topic: TopicOther, kind: kindUnread, detail: []string{part},
+			urgency: Soon, about: "cluster",
+			text: fmt.Sprintf("findings may be missing, because a part of the status cannot be read (%s): %v",
+				part, r.Unread[part]),
+		})
+	}
+}
+
+// diskFinding reports that registrations are refused for lack of disk space.
+func (r *Reading) diskFinding(list *findingList) {
+	if !r.IsLowOnDisk() {
+		return
+	}
+	_, voters := r.Voters()
+	_, fit := r.disksOfVoters()
+	list.add(draft{
+		topic: TopicVoters, kind: "DiskLow", alert: "CadastreDiskLow",
+		urgency: Now, about: "cluster",
+		text:    fmt.Sprintf("registrations are refused: only %d of %d voters answer and have room on their disks", fit, voters),
+		command: "make room on a disk, or bring a voter back",
+	})
+}
+
+// explainsNoLeader reports whether the cluster has no leader while this voter answers but has left Raft.
 func (r *Reading) explainsNoLeader(m *clusterpb.Member) bool {
 	return m.GetVotes() && m.GetReachable() && m.GetRaftSilent() && !r.HasLeader()
 }
 
-// Sort puts the most urgent first.
+// Sort puts the most urgent findings first.
 func Sort(list []Finding) {
 	slices.SortStableFunc(list, func(a, b Finding) int { return cmp.Compare(urgencyRank(a.Urgency), urgencyRank(b.Urgency)) })
 }
 
-// WorstStatus sums findings up for programs.
+// WorstStatus sums findings up for programs, as "ok", "attention" or "urgent".
 func WorstStatus(list []Finding) string {
 	status := "ok"
 	for _, f := range list {
@@ -141,7 +182,7 @@ func (r *Reading) IsLowOnDisk() bool {
 	return low > 0 && fit < voters/2+1
 }
 
-// disksOfVoters counts the voters that are short of disk, and those that answer and are not.
+// disksOfVoters counts, among the voters that answer, how many are short of disk space and how many are not.
 func (r *Reading) disksOfVoters() (low, fit int) {
 	for _, m := range r.Members.GetMembers() {
 		switch {
@@ -159,68 +200,109 @@ func urgencyRank(urgency string) int {
 	return slices.Index([]string{Now, Soon, Note}, urgency)
 }
 
-type addFinding func(urgency, subject, text, command string)
-
-// findingAdder returns what adds findings of a topic. alert is "" for those that no metric shows.
-// The kind and the details go into their keys.
-type findingAdder func(topic Topic, kind, alert string, detail ...string) addFinding
-
-func (r *Reading) nodeFindings(now time.Time, on findingAdder) {
+// nodeFindings reports the problems of single nodes, and then clocks that differ.
+func (r *Reading) nodeFindings(now time.Time, list *findingList) {
 	newest := r.NewestIndex()
-	var earliest, latest int64
 	for _, m := range r.Members.GetMembers() {
 		if !m.GetReachable() {
 			advice := "look at its log"
-			if r.HasLeader() { // else this node may be the one that is cut off
+			if r.HasLeader() { // without a leader, the node that judges may be the node that is cut off
 				advice += "; if it is lost: cadastre cluster remove " + m.GetId()
 			}
-			on(TopicNode, "NodeDown", "CadastreNodeDown")(Soon, m.GetId(), "does not answer: "+m.GetProblem(), advice)
+			list.add(draft{
+				topic: TopicNode, kind: "NodeDown", alert: "CadastreNodeDown",
+				urgency: Soon, about: m.GetId(),
+				text:    "does not answer: " + m.GetProblem(),
+				command: advice,
+			})
 			continue
 		}
 		if m.GetProblem() != "" && !r.explainsNoLeader(m) {
-			urgency, alert := Soon, ""
+			problem := draft{topic: TopicNode, kind: "NodeProblem", urgency: Soon, about: m.GetId(), text: m.GetProblem()}
 			if m.GetDiskLow() {
-				urgency, alert = Now, "CadastreDiskLow"
+				problem.urgency = Now
+				problem.alert = "CadastreDiskLow"
 			}
-			on(TopicNode, "NodeProblem", alert)(urgency, m.GetId(), m.GetProblem(), "")
+			list.add(problem)
 		}
 		if behind := newest - m.GetAppliedIndex(); behind > lagWarning {
-			on(TopicNode, "NodeLags", "CadastreNodeLags")(Soon, m.GetId(), fmt.Sprintf("is %d entries behind: its answers over WHOIS, RDAP and DNS are old", behind), "")
+			list.add(draft{
+				topic: TopicNode, kind: "NodeLags", alert: "CadastreNodeLags",
+				urgency: Soon, about: m.GetId(),
+				text: fmt.Sprintf("is %d entries behind: its answers over WHOIS, RDAP and DNS are old", behind),
+			})
 		}
 		for _, c := range m.GetCertificates() {
-			certificateFinding(now, m.GetId(), c, on)
-		}
-		if at := m.GetClockMs(); at != 0 {
-			if earliest == 0 || at < earliest {
-				earliest = at
-			}
-			latest = max(latest, at)
+			certificateFinding(now, m.GetId(), c, list)
 		}
 	}
-	if apart := time.Duration(latest-earliest) * time.Millisecond; apart > clockWarning {
-		on(TopicOther, "ClocksDiffer", "")(Soon, "clocks", fmt.Sprintf("the nodes' clocks are %s apart", apart.Round(time.Second)), "let all machines follow the same time servers (chronyc tracking)")
+	if apart := r.clocksApart(); apart > clockWarning {
+		list.add(draft{
+			topic: TopicOther, kind: "ClocksDiffer",
+			urgency: Soon, about: "clocks",
+			text:    fmt.Sprintf("the nodes' clocks are %s apart", apart.Round(time.Second)),
+			command: "let all machines follow the same time servers (chronyc tracking)",
+		})
 	}
 }
 
-func (r *Reading) zoneFindings(now time.Time, on findingAdder) {
+// clocksApart returns the largest difference between the clocks of the nodes that answer.
+func (r *Reading) clocksApart() time.Duration {
+	var earliest, latest int64
+	for _, m := range r.Members.GetMembers() {
+		at := m.GetClockMs()
+		if !m.GetReachable() || at == 0 {
+			continue
+		}
+		if earliest == 0 || at < earliest {
+			earliest = at
+		}
+		latest = max(latest, at)
+	}
+	return time.Duration(latest-earliest) * time.Millisecond
+}
+
+// zoneFindings reports the problems of each zone with its publication, its keys and its secondaries.
+func (r *Reading) zoneFindings(now time.Time, list *findingList) {
 	signingNow := cmp.Or(r.ManualNow, now)
 	for _, z := range r.Zones {
+		tld := z.GetTld()
 		if z.GetLimit() == registry.HeldForRemoval {
-			on(TopicOther, "TLDRemoval", "CadastreZoneHeld")(Note, z.GetTld(), "the TLD is being removed with its names, and its zone stays as it is until then", "cadastre domain count --tld "+z.GetTld())
+			list.add(draft{
+				topic: TopicOther, kind: "TLDRemoval", alert: "CadastreZoneHeld",
+				urgency: Note, about: tld,
+				text:    "the TLD is being removed with its names, and its zone stays as it is until then",
+				command: "cadastre domain count --tld " + tld,
+			})
 		} else if z.GetHeldAtMs() != 0 {
-			on(TopicHeld, "ZoneHeld", "CadastreZoneHeld")(Now, z.GetTld(), "zone publication is paused: "+z.GetLimit(), "have the removals undone; if they are intended: cadastre zone release "+z.GetTld()+" --reason TEXT")
+			list.add(draft{
+				topic: TopicHeld, kind: "ZoneHeld", alert: "CadastreZoneHeld",
+				urgency: Now, about: tld,
+				text:    "zone publication is paused: " + z.GetLimit(),
+				command: "have the removals undone; if they are intended: cadastre zone release " + tld + " --reason TEXT",
+			})
 		}
-		lossFinding(z, on)
+		lossFinding(z, list)
 		for _, problem := range keyProblems(z) {
-			add := on(TopicKeys, "ZoneKeys", "CadastreZoneKeys", problem.GetId())
-			add(Now, z.GetTld(), problem.GetText(), problem.GetStep())
+			list.add(draft{
+				topic: TopicKeys, kind: "ZoneKeys", detail: []string{problem.GetId()}, alert: "CadastreZoneKeys",
+				urgency: Now, about: tld,
+				text:    problem.GetText(),
+				command: problem.GetStep(),
+			})
 		}
 		for _, record := range z.GetLeftOut() {
-			on(TopicOther, "RecordLeftOut", "")(Soon, z.GetTld(), record, "")
+			list.add(draft{topic: TopicOther, kind: "RecordLeftOut", urgency: Soon, about: tld, text: record})
 		}
-		if first := time.UnixMilli(z.GetFirstExpiryMs()); z.GetFirstExpiryMs() != 0 && first.Sub(signingNow) < signaturesWarning {
-			on(TopicKeys, "SignaturesExpire", "CadastreSignaturesNotRenewed")(Now, z.GetTld(), "signatures start to expire at "+first.UTC().Format(time.RFC3339)+" and are not renewed", "cadastre key list "+z.GetTld())
+		firstExpiry := time.UnixMilli(z.GetFirstExpiryMs())
+		if z.GetFirstExpiryMs() != 0 && firstExpiry.Sub(signingNow) < signaturesWarning {
+			list.add(draft{
+				topic: TopicKeys, kind: "SignaturesExpire", alert: "CadastreSignaturesNotRenewed",
+				urgency: Now, about: tld,
+				text:    "signatures start to expire at " + firstExpiry.UTC().Format(time.RFC3339) + " and are not renewed",
+				command: "cadastre key list " + tld,
+			})
 		}
-		r.secondaryFindings(z, now, on)
+		r.secondaryFindings(z, now, list)
 	}
 }

@@ -13,20 +13,25 @@ import (
 // The zero value is ready.
 type Forecast struct{ watch Watch }
 
-// Findings returns those that follow from the zones and the metrics of a moment, which is given by the
-// machines' and by the registry's clock. Moments are up to a day apart, so a rule that must hold for
-// less than that counts at once.
+// Findings returns the findings that follow from the zones and the metrics of a moment. now gives the moment
+// by the machines' clock, and registryNow by the registry's clock. Moments are up to a day apart, so a rule
+// that must hold for less than a day counts at once.
 func (f *Forecast) Findings(now, registryNow time.Time, zones []*clusterpb.ZoneStatus, metrics []*dto.MetricFamily) []Finding {
 	node := &clusterpb.Member{Id: "cluster", Reachable: true, Health: &clusterpb.NodeHealth{}}
 	reading := Reading{Members: &clusterpb.MembersResponse{LeaderId: node.GetId(), Members: []*clusterpb.Member{node}}}
 	withoutState := reading.Findings(registryNow) // such as that there are too few voters
 
 	f.watch.Sample(now, registryNow, metrics)
-	reading.Zones, node.Health.Findings = zones, f.watch.Findings()
+	reading.Zones = zones
+	node.Health.Findings = f.watch.Findings()
 	for _, coming := range f.watch.Coming() {
-		if slices.ContainsFunc(metricRules, func(r metricRule) bool { return r.alert == coming.GetAlert() && r.hold < day }) {
+		countsAtOnce := slices.ContainsFunc(metricRules, func(r metricRule) bool {
+			return r.alert == coming.GetAlert() && r.hold < day
+		})
+		if countsAtOnce {
 			node.Health.Findings = append(node.Health.Findings, coming)
 		}
 	}
-	return slices.DeleteFunc(reading.Findings(registryNow), func(found Finding) bool { return slices.Contains(withoutState, found) })
+	withState := reading.Findings(registryNow)
+	return slices.DeleteFunc(withState, func(found Finding) bool { return slices.Contains(withoutState, found) })
 }

@@ -9,15 +9,17 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-// maxEventText bounds the names in an event: that of a domain is the longest.
+// maxEventText bounds the names in an event. The name of a domain is the longest.
 const maxEventText = 255
 
-// Bounded cuts what another node told to what an honest one can have kept, and leaves out what only
-// the node itself is asked.
+// Bounded cuts the hour that a node reported down to what an honest node can have kept. Only the figures
+// and the events remain.
 func Bounded(reported *clusterpb.NodeHour) *clusterpb.NodeHour {
-	hour := &clusterpb.NodeHour{Figures: slices.Clone(reported.GetFigures()[:min(len(reported.GetFigures()), Steps)])}
+	figures := reported.GetFigures()
+	hour := &clusterpb.NodeHour{Figures: slices.Clone(figures[:min(len(figures), Steps)])}
 	for _, e := range reported.GetEvents() {
-		if len(hour.GetEvents()) < MaxEvents && max(len(e.GetAbout()), len(e.GetOther()), len(e.GetVerb())) <= maxEventText {
+		longestText := max(len(e.GetAbout()), len(e.GetOther()), len(e.GetVerb()))
+		if len(hour.GetEvents()) < MaxEvents && longestText <= maxEventText {
 			hour.Events = append(hour.Events, e)
 		}
 	}
@@ -37,7 +39,9 @@ func Points(hours []*clusterpb.NodeHour, now time.Time) []Point {
 	var steps [Steps][]*clusterpb.Figures
 	for _, hour := range hours {
 		for _, f := range hour.GetFigures() {
-			if since := f.GetBeginMs() - first.UnixMilli(); since >= 0 && since < Steps*Step.Milliseconds() && f.GetCoveredMs() > 0 {
+			since := f.GetBeginMs() - first.UnixMilli()
+			isInHour := since >= 0 && since < Steps*Step.Milliseconds()
+			if isInHour && f.GetCoveredMs() > 0 {
 				i := since / Step.Milliseconds()
 				steps[i] = append(steps[i], f)
 			}
@@ -51,12 +55,15 @@ func Points(hours []*clusterpb.NodeHour, now time.Time) []Point {
 	return points
 }
 
-// newPoint adds up what each node does by itself. Every node sees every registration, so the one
-// that watched longest tells them; a name resolves when the slowest node has it.
+// newPoint adds up what the nodes have counted in one step. Every node sees every registration, so
+// registrations are taken from the node that watched longest. A name resolves when the slowest node has it.
 func newPoint(nodes []*clusterpb.Figures) (p Point) {
 	none := math.NaN()
 	if len(nodes) == 0 {
-		return Point{time.Time{}, none, none, none, none, none, none, none}
+		return Point{
+			CommandsPerSecond: none, DNSPerSecond: none, RateLimitedPerSecond: none,
+			RegisteredPerMinute: none, CommitMs: none, CommitP99Ms: none, ResolveMs: none,
+		}
 	}
 	var longest, commits, probes float64
 	for _, f := range nodes {
@@ -65,17 +72,22 @@ func newPoint(nodes []*clusterpb.Figures) (p Point) {
 		p.DNSPerSecond += float64(f.GetDnsAnswers()) / seconds
 		p.RateLimitedPerSecond += float64(f.GetHeldBack()) / seconds
 		if seconds > longest {
-			longest, p.RegisteredPerMinute = seconds, float64(f.GetRegistered())*60/seconds
+			longest = seconds
+			p.RegisteredPerMinute = float64(f.GetRegistered()) * 60 / seconds
 		}
 		commits += float64(f.GetCommits())
 		p.CommitMs += float64(f.GetCommitMicroseconds()) / 1e3
 		p.CommitP99Ms = max(p.CommitP99Ms, float64(f.GetCommitP99Microseconds())/1e3)
 		if n := float64(f.GetProbes()); n > 0 {
-			probes, p.ResolveMs = probes+n, max(p.ResolveMs, float64(f.GetProbeMicroseconds())/1e3/n)
+			probes += n
+			p.ResolveMs = max(p.ResolveMs, float64(f.GetProbeMicroseconds())/1e3/n)
 		}
 	}
-	if p.CommitMs /= commits; commits == 0 {
-		p.CommitMs, p.CommitP99Ms = none, none
+	if commits == 0 {
+		p.CommitMs = none
+		p.CommitP99Ms = none
+	} else {
+		p.CommitMs /= commits
 	}
 	if probes == 0 {
 		p.ResolveMs = none
@@ -83,13 +95,15 @@ func newPoint(nodes []*clusterpb.Figures) (p Point) {
 	return p
 }
 
-// Events returns what the nodes remember up to now, the latest first; what several noticed is there
-// once.
+// Events returns the events that the nodes remember up to now, the latest first. An event that several
+// nodes noticed is listed once.
 func Events(hours []*clusterpb.NodeHour, now time.Time) (events []*clusterpb.Event) {
 	for _, hour := range hours {
-		others := events
+		ofOtherNodes := events
 		for _, e := range hour.GetEvents() {
-			if e.GetAtMs() < now.Add(time.Minute).UnixMilli() && !slices.ContainsFunc(others, func(o *clusterpb.Event) bool { return isSame(o, e) }) {
+			isInFuture := e.GetAtMs() >= now.Add(time.Minute).UnixMilli()
+			isListed := slices.ContainsFunc(ofOtherNodes, func(o *clusterpb.Event) bool { return isSame(o, e) })
+			if !isInFuture && !isListed {
 				events = append(events, e)
 			}
 		}

@@ -8,28 +8,34 @@ import (
 	"cadastre/registry"
 )
 
-// KeysForParent returns the keys that the parent is to point to now: a new one once it is ready or
-// confirmed, else the active ones. After a restore it may be any that is published, until an operator has
-// said which. Of an active key that waits for something the parent is not to have the record yet.
+// KeysForParent returns the keys that the parent zone is to point to now. This is a new key once it is
+// ready or confirmed, and otherwise the active keys. After a restore it may be any published key, until an
+// operator has said which. A key without a DS record, or that no node holds, is left out.
 func KeysForParent(keys []*clusterpb.ZoneKey) []*clusterpb.ZoneKey {
-	among := func(fits func(*clusterpb.ZoneKey, registry.KeyState) bool) []*clusterpb.ZoneKey {
-		return slices.DeleteFunc(slices.Clone(keys), func(k *clusterpb.ZoneKey) bool {
-			return !fits(k, registry.KeyState(k.GetState())) || k.GetDs() == "" || len(k.GetHeldBy()) == 0 // one that is lost is no use to the parent
-		})
-	}
-	successors := among(func(k *clusterpb.ZoneKey, state registry.KeyState) bool {
-		return state == registry.KeyReady || state == registry.KeyPublished && k.GetDsSeenAtMs() != 0
+	successors := usableKeys(keys, func(k *clusterpb.ZoneKey) bool {
+		state := registry.KeyState(k.GetState())
+		isConfirmed := state == registry.KeyPublished && k.GetDsSeenAtMs() != 0
+		return state == registry.KeyReady || isConfirmed
 	})
 	if len(successors) > 0 {
 		next := successors[0]
 		// An urgent successor has not waited for caches, so resolvers may know only the old key.
-		staying := among(func(k *clusterpb.ZoneKey, _ registry.KeyState) bool {
+		staying := usableKeys(keys, func(k *clusterpb.ZoneKey) bool {
 			return next.GetEmergency() && next.GetReplaces() == k.GetId() && next.GetAlgorithm() == k.GetAlgorithm()
 		})
 		return append(successors, staying...)
 	}
-	return among(func(k *clusterpb.ZoneKey, state registry.KeyState) bool {
-		return state == registry.KeyActive || k.GetAwaitsConfirmation()
+	return usableKeys(keys, func(k *clusterpb.ZoneKey) bool {
+		return registry.KeyState(k.GetState()) == registry.KeyActive || k.GetAwaitsConfirmation()
+	})
+}
+
+// usableKeys returns the keys that fit a condition and that the parent can point to. The parent needs a
+// key's DS record, and a lost key is of no use to it.
+func usableKeys(keys []*clusterpb.ZoneKey, fits func(*clusterpb.ZoneKey) bool) []*clusterpb.ZoneKey {
+	return slices.DeleteFunc(slices.Clone(keys), func(k *clusterpb.ZoneKey) bool {
+		isLost := len(k.GetHeldBy()) == 0
+		return !fits(k) || k.GetDs() == "" || isLost
 	})
 }
 

@@ -10,7 +10,7 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-// The kinds of findings that other rules ask for.
+// These kinds of findings have constants, because other rules look for them.
 const (
 	kindUnread            = "Unread"
 	kindClientCertificate = "ClientCertificate"
@@ -19,6 +19,7 @@ const (
 	kindAlarmUndelivered  = "AlarmUndelivered"
 )
 
+// keyOf returns the key of a finding, as Finding.Key describes it.
 func keyOf(kind, about string, detail ...string) string {
 	return strings.Join(append([]string{kind, about}, detail...), "/")
 }
@@ -28,8 +29,8 @@ func kindOfKey(key string) string {
 	return kind
 }
 
-// kindOf returns the kind of what a node has found. Earlier releases tell none, and their only
-// findings without an alert are exits.
+// kindOf returns the kind of a node's finding. Earlier releases send no kind, so it is taken from the alert.
+// Their only findings without an alert are exits.
 func kindOf(f *clusterpb.NodeFinding) string {
 	return cmp.Or(f.GetKind(), strings.TrimPrefix(f.GetAlert(), "Cadastre"), KindExit)
 }
@@ -43,28 +44,47 @@ func keyOfNodeFinding(node string, f *clusterpb.NodeFinding) string {
 
 // findingList collects findings and gives each a key of its own. The zero value is ready.
 type findingList struct {
-	all  []Finding
+	all []Finding
+	// uses counts how often each key has been given out.
 	uses map[string]int
 }
 
-// on is a findingAdder. Findings that no detail tells apart are numbered from the second on.
-func (l *findingList) on(topic Topic, kind, alert string, detail ...string) addFinding {
+// draft is a finding that has no key yet. The key is made of kind, about and detail. The other fields mean
+// the same as in Finding.
+type draft struct {
+	topic Topic
+	kind  string
+	// detail tells apart the findings of one kind that are about the same object.
+	detail  []string
+	alert   string
+	urgency string
+	about   string
+	text    string
+	command string
+}
+
+// add appends a finding. Findings that would have the same key are numbered, starting with the second.
+func (l *findingList) add(d draft) {
 	if l.uses == nil {
 		l.uses = map[string]int{}
 	}
-	return func(urgency, about, text, command string) {
-		key := keyOf(kind, about, detail...)
-		l.uses[key]++
-		if l.uses[key] > 1 {
-			key = fmt.Sprintf("%s/%d", key, l.uses[key])
-		}
-		l.all = append(l.all, Finding{
-			Key: key, Urgency: urgency, About: about, Text: text, Command: command, Alert: alert, Topic: topic,
-		})
+	key := keyOf(d.kind, d.about, d.detail...)
+	l.uses[key]++
+	if l.uses[key] > 1 {
+		key = fmt.Sprintf("%s/%d", key, l.uses[key])
 	}
+	l.all = append(l.all, Finding{
+		Key:     key,
+		Urgency: d.urgency,
+		About:   d.about,
+		Text:    d.text,
+		Command: d.command,
+		Alert:   d.alert,
+		Topic:   d.topic,
+	})
 }
 
-// sorted never returns nil, so that JSON has a list.
+// sorted returns the findings, the most urgent first. It never returns nil, so that JSON has a list.
 func (l *findingList) sorted() []Finding {
 	Sort(l.all)
 	return append([]Finding{}, l.all...)
@@ -81,7 +101,7 @@ func (r *Reading) Judge(overview *clusterpb.OverviewResponse, now time.Time) {
 	}
 }
 
-// FindingsOf returns the list of an overview.
+// FindingsOf returns the findings that Judge has put into an overview.
 func FindingsOf(overview *clusterpb.OverviewResponse) (list []Finding) {
 	for _, f := range overview.GetFindings() {
 		list = append(list, Finding{

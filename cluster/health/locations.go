@@ -8,21 +8,23 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-// Locations holds what nodes say of where they are, by node id.
+// Locations holds what each node says about where it is, by node id.
 type Locations map[string]*clusterpb.Location
 
 // RoundTrip returns the round trip between two nodes, or 0 if neither has measured it. The shorter
 // of their two measurements counts, so that a busy node does not look distant.
 func (l Locations) RoundTrip(a, b string) time.Duration {
-	there, back := l[a].GetRoundTripMicroseconds()[b], l[b].GetRoundTripMicroseconds()[a]
+	there := l[a].GetRoundTripMicroseconds()[b]
+	back := l[b].GetRoundTripMicroseconds()[a]
 	if there == 0 || back != 0 && back < there {
 		there = back
 	}
 	return time.Duration(there) * time.Microsecond
 }
 
-// ToMajority returns how long a voter would wait for a majority of so many voters if it led and only
-// those named answered. It is 0 if that is not known, or if the voter is a majority by itself.
+// ToMajority returns how long the voter id would wait for a majority if it led a cluster of so many voters,
+// and only the answering nodes replied. It returns 0 if the time is not known, or if the voter is a majority
+// by itself.
 func (l Locations) ToMajority(id string, answering []string, voters int) time.Duration {
 	var trips []time.Duration
 	for _, other := range answering {

@@ -7,11 +7,11 @@ import (
 )
 
 // metricRule is an alert that a node can evaluate from its own metrics. Its fields repeat the rule
-// of that name in deploy/prometheus/cadastre.rules.yml, and a test compares the two.
+// of the same name in deploy/prometheus/cadastre.rules.yml, and a test compares the two.
 type metricRule struct {
 	alert, urgency string
-	// series are selectors as PromQL writes them, whose values are added. One that begins with a
-	// minus sign is subtracted.
+	// series are selectors as PromQL writes them, whose values are added. A selector that begins
+	// with a minus sign is subtracted.
 	series []string
 	// by are the labels for whose values the rule is evaluated separately.
 	by []string

@@ -25,7 +25,7 @@ type Offsite struct {
 	sinceMs int64
 }
 
-// Offsite returns nil if no voter that answers has a destination.
+// Offsite sums up the voters' off-site backups. It returns nil if no voter that answers has a destination.
 func (r *Reading) Offsite() (sum *Offsite) {
 	for _, m := range r.Members.GetMembers() {
 		state := m.GetOffsite()
@@ -45,51 +45,73 @@ func (r *Reading) Offsite() (sum *Offsite) {
 	return sum
 }
 
-func (r *Reading) offsiteFindings(now time.Time, on findingAdder) {
+// offsiteFindings reports off-site backups that are stopped, held, failing or old, and a drill that is due.
+func (r *Reading) offsiteFindings(now time.Time, list *findingList) {
 	sum := r.Offsite()
 	if sum == nil {
-		r.stoppedOffsiteFinding(on)
+		r.stoppedOffsiteFinding(list)
 		return
 	}
 	if sum.Newest.GetIsHeld() {
-		on(TopicBackup, "OffsiteHeld", "")(Soon, "backups",
-			"none are sent away after a restore, until the outbox is resumed", "cadastre outbox resume")
+		list.add(draft{
+			topic: TopicBackup, kind: "OffsiteHeld",
+			urgency: Soon, about: "backups",
+			text:    "none are sent away after a restore, until the outbox is resumed",
+			command: "cadastre outbox resume",
+		})
 		return
 	}
 	for _, m := range r.Members.GetMembers() {
 		if state := m.GetOffsite(); state.GetProblem() != "" {
-			on(TopicBackup, "OffsiteFails", "CadastreOffsiteFails")(Soon, m.GetId(),
-				"has trouble with its backups in "+state.GetDestination()+": "+state.GetProblem(),
-				"check that the storage answers, takes the login and has room; meanwhile erased data does not leave it")
+			list.add(draft{
+				topic: TopicBackup, kind: "OffsiteFails", alert: "CadastreOffsiteFails",
+				urgency: Soon, about: m.GetId(),
+				text:    "has trouble with its backups in " + state.GetDestination() + ": " + state.GetProblem(),
+				command: "check that the storage answers, takes the login and has room; meanwhile erased data does not leave it",
+			})
 		}
 	}
-	const advice = "check the storage, and the speed of the link to it"
-	stale := on(TopicBackup, "OffsiteStale", "CadastreOffsiteStale")
+
+	stale := draft{
+		topic: TopicBackup, kind: "OffsiteStale", alert: "CadastreOffsiteStale",
+		urgency: Soon, about: "backups",
+		command: "check the storage, and the speed of the link to it",
+	}
 	if sum.Newest.GetStateAtMs() == 0 {
 		if since := time.UnixMilli(sum.sinceMs).UTC(); now.Sub(since) > StaleOffsite {
-			stale(Soon, "backups", "no voter has sent a complete copy since "+since.Format(time.RFC3339), advice)
+			stale.text = "no voter has sent a complete copy since " + since.Format(time.RFC3339)
+			list.add(stale)
 		}
 		return
 	}
 	if stateAt := time.UnixMilli(sum.Newest.GetStateAtMs()).UTC(); now.Sub(stateAt).Abs() > StaleOffsite {
-		stale(Soon, "backups", "the newest complete copy in the storage is of "+stateAt.Format(time.RFC3339), advice)
+		stale.text = "the newest complete copy in the storage is of " + stateAt.Format(time.RFC3339)
+		list.add(stale)
 	}
-	drill := on(TopicBackup, "DrillDue", "")
-	if sum.DrilledAtMs == 0 {
-		drill(Soon, "backups", "the present recovery file has had no drill, or failed its last: try the copy that you keep",
-			drillCommand)
-	} else if at := time.UnixMilli(sum.DrilledAtMs).UTC(); now.Sub(at) > drillInterval {
-		drill(Soon, "backups", "the yearly drill is due, since the last was on "+at.Format(time.DateOnly), drillCommand)
+
+	drill := draft{topic: TopicBackup, kind: "DrillDue", urgency: Soon, about: "backups", command: drillCommand}
+	drilledAt := time.UnixMilli(sum.DrilledAtMs).UTC()
+	switch {
+	case sum.DrilledAtMs == 0:
+		drill.text = "the present recovery file has had no drill, or failed its last: try the copy that you keep"
+		list.add(drill)
+	case now.Sub(drilledAt) > drillInterval:
+		drill.text = "the yearly drill is due, since the last was on " + drilledAt.Format(time.DateOnly)
+		list.add(drill)
 	}
 }
 
-// stoppedOffsiteFinding is for a registry in which no voter that answers sends backups away.
-func (r *Reading) stoppedOffsiteFinding(on findingAdder) {
+// stoppedOffsiteFinding reports a registry that used to send backups away. It is called only if no voter
+// that answers has a destination.
+func (r *Reading) stoppedOffsiteFinding(list *findingList) {
 	members := r.Members.GetMembers()
 	isExpected := slices.ContainsFunc(members, func(m *clusterpb.Member) bool { return m.GetHealth().GetExpectsOffsite() })
 	if isExpected {
-		add := on(TopicBackup, "OffsiteStopped", "")
-		add(Soon, "backups", "they were sent away, and now no voter that answers has a destination",
-			"set backup.destination under [node] in registry.toml again, or backup.destination_removed = true if you mean it; then apply the file")
+		list.add(draft{
+			topic: TopicBackup, kind: "OffsiteStopped",
+			urgency: Soon, about: "backups",
+			text:    "they were sent away, and now no voter that answers has a destination",
+			command: "set backup.destination under [node] in registry.toml again, or backup.destination_removed = true if you mean it; then apply the file",
+		})
 	}
 }

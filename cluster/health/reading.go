@@ -1,5 +1,5 @@
 // Package health judges what the nodes say of themselves and of the zones. Any node makes one list of
-// findings from that, which the command line, the console and mail show.
+// findings from these reports, which the command line, the console and mail show.
 //
 // Start with findings.go.
 package health
@@ -18,15 +18,17 @@ type Reading struct {
 	Keys        map[string][]*clusterpb.ZoneKey // by TLD
 	Secondaries []*clusterpb.ZoneSecondary
 	Escrow      *clusterpb.EscrowStatusResponse
-	// Retired and Unread are known only to the node that judges. Unread has, by its name, why a part
-	// of the above is missing or old.
+
+	// The fields below are known only to the node that judges.
+
 	Retired []RetiredServer
-	Unread  map[string]error
-	// Ends and Unwatched too are known only to that node. Unwatched are the zones whose parent nobody asks.
-	Ends      Ends
+	// Unread says why a part of the reading is missing or old, by the name of the part.
+	Unread map[string]error
+	Ends   Ends
+	// Unwatched are the zones whose parent nobody asks.
 	Unwatched []string
 	// ManualNow is the time of a trial cluster's manual clock, by which its zones are signed. It is
-	// zero in any other cluster, and known only to the node that judges.
+	// zero in any other cluster.
 	ManualNow time.Time
 }
 
@@ -42,7 +44,7 @@ func ReadingOf(overview *clusterpb.OverviewResponse) *Reading {
 	return r
 }
 
-// Voters counts those that answer, and all.
+// Voters counts the voters that answer and take part in Raft, and all voters.
 func (r *Reading) Voters() (up, all int) {
 	for _, m := range r.Members.GetMembers() {
 		if m.GetVotes() {
@@ -57,10 +59,12 @@ func (r *Reading) Voters() (up, all int) {
 
 // HasLeader reports whether a leader is known that has not left Raft itself.
 func (r *Reading) HasLeader() bool {
-	return r.Members.GetLeaderId() != "" && !slices.ContainsFunc(r.Members.GetMembers(), func(m *clusterpb.Member) bool { return m.GetIsLeader() && m.GetRaftSilent() })
+	isSilentLeader := func(m *clusterpb.Member) bool { return m.GetIsLeader() && m.GetRaftSilent() }
+	return r.Members.GetLeaderId() != "" && !slices.ContainsFunc(r.Members.GetMembers(), isSilentLeader)
 }
 
-// isEveryNodeReachable reports whether what no member tells of is really not there.
+// isEveryNodeReachable reports whether all members answer. Only then is it certain that something which no
+// member reports does not exist.
 func (r *Reading) isEveryNodeReachable() bool {
 	return !slices.ContainsFunc(r.Members.GetMembers(), func(m *clusterpb.Member) bool { return !m.GetReachable() })
 }
@@ -79,7 +83,7 @@ func (r *Reading) NewestIndex() (newest uint64) {
 	return newest
 }
 
-// FirstExpiry returns when the first certificate of a node ends, zero if it did not say.
+// FirstExpiry returns when the first certificate of a node ends, or the zero time if the node reported none.
 func FirstExpiry(m *clusterpb.Member) (first time.Time) {
 	for _, c := range m.GetCertificates() {
 		if at := time.UnixMilli(c.GetExpiresAtMs()); first.IsZero() || at.Before(first) {

@@ -13,18 +13,19 @@ import (
 )
 
 const (
-	// Step is the time that one point of a plot covers, and Steps of them are kept: an hour.
-	Step  = 30 * time.Second
+	// Step is the time that one point of a plot covers.
+	Step = 30 * time.Second
+	// Steps is the number of steps that are kept, which make an hour.
 	Steps = 120
 	// MaxEvents is the number of events that a node keeps; the oldest are dropped.
 	MaxEvents = 100
 	// sameEvent is the time within which the batches of a list, or what several nodes noticed, are
 	// one event.
 	sameEvent = 15 * time.Second
-	// floodPerSecond is how many queries must be held back for an event, and floodPause how long it
-	// must be quiet before the next.
+	// floodPerSecond is the rate of held-back queries from which a flood is recorded as an event.
 	floodPerSecond = 10
-	floodPause     = 5 * time.Minute
+	// floodPause is how long it must be quiet before the next flood is recorded.
+	floodPause = 5 * time.Minute
 )
 
 // Totals holds a node's counters since its start.
@@ -40,19 +41,20 @@ type Recorder struct {
 	mu        sync.Mutex
 	ring      [Steps]*clusterpb.Figures
 	events    []*clusterpb.Event
-	published map[string]int64 // by TLD: when last
+	published map[string]int64 // the time of the last publication, by TLD
 
 	last      Totals
 	lastAt    time.Time
 	stepBase  *dto.Histogram // commits before the present step
-	leader    string         // the last one known
+	leader    string         // the last known leader
 	floodedAt time.Time
 	// probe is the one new name whose way into the zone is being timed.
 	probe   string
 	probeAt time.Time
 }
 
-// step returns the figures of the time, in the place of those of another hour.
+// step returns the figures of the step that a time falls into. They replace the figures of another hour
+// that had their place in the ring.
 func (r *Recorder) step(at time.Time) *clusterpb.Figures {
 	begin := at.Truncate(Step).UnixMilli()
 	place := &r.ring[uint64(begin/Step.Milliseconds())%Steps]
@@ -62,26 +64,24 @@ func (r *Recorder) step(at time.Time) *clusterpb.Figures {
 	return *place
 }
 
-// Sample adds what was counted since the sample before. It is to be called about once a second.
+// Sample adds what was counted since the previous sample. Call it about once a second.
 func (r *Recorder) Sample(now time.Time, totals *Totals) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	last, lastAt := r.last, r.lastAt
-	r.last, r.lastAt = *totals, now
-	switch {
-	case totals.Leader == last.Leader:
-	case totals.Leader == "":
-		r.record(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: clusterpb.Event_NO_LEADER, About: r.leader})
-	default:
-		if r.leader != "" {
-			r.record(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: clusterpb.Event_LEADS, About: totals.Leader, Other: r.leader})
-		}
-		r.leader = totals.Leader
+	last := r.last
+	lastAt := r.lastAt
+	r.last = *totals
+	r.lastAt = now
+	if totals.Leader != last.Leader {
+		r.leaderChanged(now, totals.Leader)
 	}
 	if lastAt.IsZero() || !now.After(lastAt) {
 		return
 	}
-	f, passed, limited := r.step(now), now.Sub(lastAt), grown(last.RateLimited, totals.RateLimited)
+
+	f := r.step(now)
+	passed := now.Sub(lastAt)
+	limited := grown(last.RateLimited, totals.RateLimited)
 	if f.GetCoveredMs() == 0 {
 		r.stepBase = last.CommitSeconds
 	}
@@ -100,7 +100,20 @@ func (r *Recorder) Sample(now time.Time, totals *Totals) {
 	}
 }
 
-// grown is by how much a counter grew; one that started over, as after a reload, did not.
+// leaderChanged records that the cluster has a new leader, or none if leader is "". The first leader that a
+// node learns of is no event.
+func (r *Recorder) leaderChanged(now time.Time, leader string) {
+	if leader == "" {
+		r.record(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: clusterpb.Event_NO_LEADER, About: r.leader})
+		return
+	}
+	if r.leader != "" {
+		r.record(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: clusterpb.Event_LEADS, About: leader, Other: r.leader})
+	}
+	r.leader = leader
+}
+
+// grown returns by how much a counter grew. It returns 0 for a counter that started over, as after a reload.
 func grown(from, to uint64) uint64 { return to - min(from, to) }
 
 // Record remembers an event.
@@ -121,9 +134,12 @@ func (r *Recorder) record(e *clusterpb.Event) {
 	r.events = append(r.events, e)
 }
 
+// isSame reports whether two events say the same and are so close in time that they count as one event.
 func isSame(a, b *clusterpb.Event) bool {
 	apart := a.GetAtMs() - b.GetAtMs()
-	return a.GetKind() == b.GetKind() && max(apart, -apart) < sameEvent.Milliseconds() && a.GetAbout() == b.GetAbout() && a.GetOther() == b.GetOther() && a.GetVerb() == b.GetVerb()
+	areClose := max(apart, -apart) < sameEvent.Milliseconds()
+	haveSameWords := a.GetAbout() == b.GetAbout() && a.GetOther() == b.GetOther() && a.GetVerb() == b.GetVerb()
+	return a.GetKind() == b.GetKind() && areClose && haveSameWords
 }
 
 // Hour returns a copy of what is kept, the earliest first.

@@ -56,7 +56,7 @@ func namedIn(t *testing.T, files, pattern string) map[string]bool {
 }
 
 func TestEveryRemedyIsTried(t *testing.T) {
-	kinds := namedIn(t, "*.go", `\bon\(Topic\w+, (?:"|kind)(\w+)"?,`)
+	kinds := namedIn(t, "*.go", `\btopic:\s+Topic\w+,\s+kind:\s+(?:"|kind)(\w+)"?,`)
 	for _, rule := range metricRules {
 		if strings.Contains(rule.text+rule.command, "cadastre ") {
 			kinds[kindOf(&clusterpb.NodeFinding{Alert: rule.alert})] = true

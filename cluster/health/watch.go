@@ -60,10 +60,13 @@ func (w *Watch) Sample(now, registryNow time.Time, metrics []*dto.MetricFamily) 
 	if w.groups == nil {
 		w.groups = make([]map[string]*group, len(metricRules))
 	}
-	w.findings, w.coming = nil, nil
-	for i, row := range metricRules {
-		rule, found, coming := &row, 0, 0
-		points, groups := rule.read(now, metrics), map[string]*group{}
+	w.findings = nil
+	w.coming = nil
+	for i := range metricRules {
+		rule := &metricRules[i]
+		points := rule.read(now, metrics)
+		groups := map[string]*group{}
+		var found, coming int
 		for _, labels := range slices.Sorted(maps.Keys(points)) {
 			g := w.groups[i][labels]
 			if g == nil {
@@ -71,11 +74,15 @@ func (w *Watch) Sample(now, registryNow time.Time, metrics []*dto.MetricFamily) 
 			}
 			groups[labels] = g
 			value := g.measure(rule, points[labels], registryNow)
-			switch holds := g.holds(rule, value, now); {
+			holds := g.holds(rule, value, now)
+			isComing := !holds && !g.metSince.IsZero()
+			switch {
 			case holds && found < maxFindingsOfRule:
-				w.findings, found = append(w.findings, rule.finding(labels, value)), found+1
-			case !holds && !g.metSince.IsZero() && coming < maxFindingsOfRule:
-				w.coming, coming = append(w.coming, rule.finding(labels, value)), coming+1
+				w.findings = append(w.findings, rule.finding(labels, value))
+				found++
+			case isComing && coming < maxFindingsOfRule:
+				w.coming = append(w.coming, rule.finding(labels, value))
+				coming++
 			}
 		}
 		w.groups[i] = groups
@@ -85,7 +92,8 @@ func (w *Watch) Sample(now, registryNow time.Time, metrics []*dto.MetricFamily) 
 // SetRehearsed replaces the findings of the weekly rehearsal, and gives them its alert and urgency.
 func (w *Watch) SetRehearsed(findings []*clusterpb.NodeFinding) {
 	for _, f := range findings {
-		f.Alert, f.Urgency = "CadastreTroubleAhead", Soon
+		f.Alert = "CadastreTroubleAhead"
+		f.Urgency = Soon
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -99,7 +107,7 @@ func (w *Watch) SetExits(findings []*clusterpb.NodeFinding) {
 	w.exits = findings
 }
 
-// SetObserved replaces the findings of a check. Those that need a person get the alert of their kind.
+// SetObserved replaces the findings of a check. A finding that needs a person gets the alert of its kind.
 func (w *Watch) SetObserved(check string, findings []*clusterpb.NodeFinding) {
 	var kept []*clusterpb.NodeFinding
 	for _, f := range findings {
@@ -124,7 +132,8 @@ func (w *Watch) CountRehearsed() int {
 	return len(w.rehearsed)
 }
 
-// Findings returns those of the last sample, rehearsal and checks, which the caller must not change.
+// Findings returns the findings of the last sample, the rehearsal, earlier exits and the checks. The caller
+// must not change them.
 func (w *Watch) Findings() []*clusterpb.NodeFinding {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -164,7 +173,8 @@ func (r *metricRule) read(now time.Time, metrics []*dto.MetricFamily) map[string
 				labels = append(labels, labelOf(m, name))
 			}
 			key := strings.Join(labels, labelSeparator)
-			points[key] = point{now, points[key].value + s.sign*(m.GetGauge().GetValue()+m.GetCounter().GetValue()), m.GetHistogram()}
+			value := m.GetGauge().GetValue() + m.GetCounter().GetValue()
+			points[key] = point{at: now, value: points[key].value + s.sign*value, histogram: m.GetHistogram()}
 		}
 	}
 	return points
@@ -177,10 +187,13 @@ type selector struct {
 	sign        float64
 }
 
+// parseSelector reads a selector of the form name, name{label="a"} or name{label=~"a|b"}, which may have a
+// minus sign in front.
 func parseSelector(text string) selector {
 	s := selector{sign: 1}
 	if rest, isNegative := strings.CutPrefix(text, "-"); isNegative {
-		text, s.sign = rest, -1
+		text = rest
+		s.sign = -1
 	}
 	s.name, text, _ = strings.Cut(text, "{")
 	s.label, text, _ = strings.Cut(text, "=")
@@ -206,7 +219,7 @@ func (g *group) measure(r *metricRule, p point, registryNow time.Time) float64 {
 	for len(g.past) > 1 && !g.past[1].at.After(p.at.Add(-r.window)) {
 		g.past = g.past[1:]
 	}
-	grown, changed := 0.0, 0.0
+	var grown, changed float64
 	for i, next := range g.past[1:] {
 		grown += max(0, next.value-g.past[i].value)
 		if next.value != g.past[i].value {
@@ -231,19 +244,39 @@ func (g *group) measure(r *metricRule, p point, registryNow time.Time) float64 {
 	}
 }
 
-// holds reports whether the rule has been met for long enough.
+// holds notes since when the rule has been met, and reports whether it has been met for long enough.
 func (g *group) holds(r *metricRule, value float64, now time.Time) bool {
-	isMet := r.op == ">" && value > r.limit || r.op == "<" && value < r.limit || r.op == "==" && value == r.limit || r.op == "!=" && value != r.limit
-	if !isMet {
+	if !r.isMetBy(value) {
 		g.metSince = time.Time{}
-	} else if g.metSince.IsZero() {
+		return false
+	}
+	if g.metSince.IsZero() {
 		g.metSince = now
 	}
-	return isMet && now.Sub(g.metSince) >= r.hold
+	return now.Sub(g.metSince) >= r.hold
 }
 
+// isMetBy compares a value with the rule's limit.
+func (r *metricRule) isMetBy(value float64) bool {
+	switch r.op {
+	case ">":
+		return value > r.limit
+	case "<":
+		return value < r.limit
+	case "==":
+		return value == r.limit
+	case "!=":
+		return value != r.limit
+	default:
+		return false
+	}
+}
+
+// finding fills the rule's texts with the value and the labels of a group.
 func (r *metricRule) finding(labels string, value float64) *clusterpb.NodeFinding {
-	pairs, values := []string{"{value}", strconv.FormatFloat(math.Round(value*10)/10, 'f', -1, 64)}, strings.Split(labels, labelSeparator)
+	rounded := strconv.FormatFloat(math.Round(value*10)/10, 'f', -1, 64)
+	pairs := []string{"{value}", rounded}
+	values := strings.Split(labels, labelSeparator)
 	var detail []string
 	for i, name := range r.by {
 		pairs = append(pairs, "{"+name+"}", values[i])

@@ -11,7 +11,7 @@ import (
 
 // lossFinding reports a zone that has lost a large part of its delegations. The advice is for the
 // largest cause.
-func lossFinding(z *clusterpb.ZoneStatus, on findingAdder) {
+func lossFinding(z *clusterpb.ZoneStatus, list *findingList) {
 	loss := z.GetLoss()
 	if len(loss.GetCauses()) == 0 {
 		return
@@ -25,9 +25,15 @@ func lossFinding(z *clusterpb.ZoneStatus, on findingAdder) {
 	_, advice := explainDeparture(registry.DepartureCause(largest.GetCause()))
 	text := fmt.Sprintf("the zone has lost %d of its %d delegations within %d days, through %s",
 		loss.GetLost(), loss.GetBefore(), policy.LossDays, strings.Join(causes, ", "))
-	on(TopicOther, "ZoneShrinks", "CadastreZoneShrinks")(Soon, z.GetTld(), text, advice+"; one of the names is "+largest.GetExample())
+	list.add(draft{
+		topic: TopicOther, kind: "ZoneShrinks", alert: "CadastreZoneShrinks",
+		urgency: Soon, about: z.GetTld(),
+		text:    text,
+		command: advice + "; one of the names is " + largest.GetExample(),
+	})
 }
 
+// explainDeparture returns the words for a cause by which names leave the zone, and the advice for it.
 func explainDeparture(c registry.DepartureCause) (cause, advice string) {
 	switch c {
 	case registry.DepartureExpiry:
@@ -35,7 +41,8 @@ func explainDeparture(c registry.DepartureCause) (cause, advice string) {
 	case registry.DepartureDeletion:
 		return "deletion", "unless the deletions are intended, have the names restored within their redemption period"
 	case registry.DepartureVerification:
-		return "missed verification deadlines", "have the registrants verified, or run cadastre contact request-verification ID --withdraw --reason TEXT"
+		return "missed verification deadlines",
+			"have the registrants verified, or run cadastre contact request-verification ID --withdraw --reason TEXT"
 	case registry.DepartureServerHold:
 		return "serverHold", "unless the holds are intended, lift them with cadastre domain status, or in the case that set them"
 	case registry.DepartureClientHold:
