@@ -10,7 +10,7 @@ import (
 	"cadastre/registry"
 )
 
-// commands are the commands about the site for registrants.
+// commands are the commands of the site for registrants and of direct sales.
 var commands = map[protoreflect.Name]core.Row{
 	"portal_link": {
 		Title: "Login link asked for", Since: 6, From: core.FromCluster, Relay: core.AnyNode(),
@@ -86,8 +86,12 @@ var commands = map[protoreflect.Name]core.Row{
 	},
 	"customer_join": {
 		Title: "Customers joined", Since: 8, From: core.FromOperator | core.ForFinance,
-		Target:  core.Named(targetOfJoin),
-		Second:  core.SecondPerson{Request: "Give another customer all that belongs to", Groups: core.Always(registry.ApproveMoney), Version: versionOfJoin},
+		Target: core.Named(targetOfJoin),
+		Second: core.SecondPerson{
+			Request: "Give another customer all that belongs to",
+			Groups:  core.Always(registry.ApproveMoney),
+			Version: versionOfJoin,
+		},
 		Handler: core.Handle(checkCustomerJoin, customerJoin),
 	},
 }

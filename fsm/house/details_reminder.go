@@ -10,8 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// At the start of each month, ticks go through the house registrar's names, and remind the holders
-// whose contact was made in that month of an earlier year.
+// Holders are asked once a year to check their details. At the start of each month, ticks go through the house
+// registrar's names, and remind the holders whose contact was made in the same month of an earlier year.
 
 // detailsStep bounds the names that one tick looks at.
 const detailsStep = 200
@@ -32,13 +32,16 @@ func putReminderScan(ctx *core.Context, month time.Time, place string) {
 	ctx.Tx().PutTask(store.TaskDetailsReminders, "", month.Format(reminderMonthLayout)+" "+place)
 }
 
+// monthAfter returns the start of the month that follows t, in UTC.
 func monthAfter(t time.Time) time.Time {
 	year, month, _ := t.UTC().Date()
 	return time.Date(year, month+1, 1, 0, 0, 0, 0, time.UTC)
 }
 
-func beginDetailsReminders(ctx *core.Context, _, tld *registry.TLD) {
-	if _, _, found := reminderScan(ctx.Read()); !found && tld != nil && remindsOfDetails(tld) {
+// beginDetailsReminders schedules the first reminders for next month, when the first TLD switches them on.
+func beginDetailsReminders(ctx *core.Context, tld *registry.TLD) {
+	_, _, hasBegun := reminderScan(ctx.Read())
+	if !hasBegun && tld != nil && remindsOfDetails(tld) {
 		putReminderScan(ctx, monthAfter(ctx.Now()), "")
 	}
 }
@@ -48,6 +51,7 @@ func areDetailsRemindersDue(tx *store.ReadTx) bool {
 	return found && !month.After(tx.Now())
 }
 
+// continueDetailsReminders reminds the holders of the next batch of names. It ends the task if no TLD wants reminders.
 func continueDetailsReminders(ctx *core.Context) {
 	if !areDetailsRemindersDue(ctx.Read()) {
 		return
@@ -61,7 +65,8 @@ func continueDetailsReminders(ctx *core.Context) {
 	most := ctx.Bound(detailsStep)
 	if house, found := ctx.Tx().HouseRegistrar(); found {
 		ctx.Tx().EachNameOf(house.ID, place, func(at string, name registry.DomainName) bool {
-			names, place = append(names, name), at
+			names = append(names, name)
+			place = at
 			return len(names) < most
 		})
 	}
@@ -69,23 +74,33 @@ func continueDetailsReminders(ctx *core.Context) {
 		remindOfDetails(ctx, name, month)
 	}
 	if len(names) < most {
-		month, place = monthAfter(month), ""
+		month = monthAfter(month)
+		place = ""
 	}
 	putReminderScan(ctx, month, place)
 }
 
-// remindOfDetails queues one notice for a holder, however many names she has.
+// remindOfDetails reminds the holder of a name if this is their month. A holder with many names gets one notice.
 func remindOfDetails(ctx *core.Context, name registry.DomainName, month time.Time) {
 	d, found := ctx.Tx().Domain(name)
 	if !found || d.Phase != registry.PhaseNone {
 		return
 	}
 	tld, hasTLD := ctx.Tx().TLD(d.TLD)
-	c, found := ctx.Tx().Contact(d.Registrant)
-	if !hasTLD || !remindsOfDetails(tld) || !found || !core.ActsFor(c, d.Sponsor) || c.CreatedAt.UTC().Month() != month.Month() || !c.CreatedAt.Before(month) {
+	holder, hasHolder := ctx.Tx().Contact(d.Registrant)
+	if !hasTLD || !remindsOfDetails(tld) || !hasHolder || !core.ActsFor(holder, d.Sponsor) {
 		return
 	}
-	n := &registry.Notice{Recipient: registry.ContactRecipient(c.ID), Kind: registry.NoticeDetails, Key: month.Format(reminderMonthLayout), Subject: string(name)}
+	isAnniversary := holder.CreatedAt.UTC().Month() == month.Month() && holder.CreatedAt.Before(month)
+	if !isAnniversary {
+		return
+	}
+	n := &registry.Notice{
+		Recipient: registry.ContactRecipient(holder.ID),
+		Kind:      registry.NoticeDetails,
+		Key:       month.Format(reminderMonthLayout),
+		Subject:   string(name),
+	}
 	if _, isQueued := ctx.Tx().Notice(n.Recipient, n.Kind, n.Key); !isQueued {
 		ctx.QueueNotice(n, ctx.Tx().LeaderNow())
 	}

@@ -22,38 +22,50 @@ func AddressesOf(tx *store.ReadTx, roid registry.ROID) (addresses []registry.Add
 	return addresses
 }
 
-// RequestsOf returns the requests at one of a contact's addresses that are that contact's. Others may use the
-// same address, and an application has no contact until it is approved.
-func RequestsOf(tx *store.ReadTx, id registry.ContactID, roid registry.ROID, address registry.AddressKey) []*registry.PortalRequest {
+// RequestsOf returns a contact's own requests at one of its addresses. Other people may use the same address, and
+// an application has no contact until it is approved.
+func RequestsOf(
+	tx *store.ReadTx, id registry.ContactID, roid registry.ROID, address registry.AddressKey,
+) []*registry.PortalRequest {
 	return slices.DeleteFunc(tx.PortalRequestsOf(address), func(r *registry.PortalRequest) bool {
-		isOffer := r.Kind == registry.RequestHandover && r.State != registry.RequestApproved // its address is the other person's
-		return r.Contact.Key() != id.Key() || r.ContactROID != "" && r.ContactROID != roid || isOffer
+		// The address of an offer is that of the person who is offered the name.
+		isOffer := r.Kind == registry.RequestHandover && r.State != registry.RequestApproved
+		hasOtherROID := r.ContactROID != "" && r.ContactROID != roid
+		return r.Contact.Key() != id.Key() || hasOtherROID || isOffer
 	})
 }
 
-func requestsToErase(ctx *core.Context, id registry.ContactID, roid registry.ROID, address registry.AddressKey) []*registry.PortalRequest {
+// requestsToErase returns the requests at an address that the erasure of a contact covers. Below
+// registry.LevelConfirmedErasure, these are all requests at the address.
+func requestsToErase(
+	ctx *core.Context, id registry.ContactID, roid registry.ROID, address registry.AddressKey,
+) []*registry.PortalRequest {
 	if !ctx.Has(registry.LevelConfirmedErasure) {
 		return ctx.Tx().PortalRequestsOf(address)
 	}
 	return RequestsOf(ctx.Read(), id, roid, address)
 }
 
-// EraseOrigin implements privacy.SiteRequests.
+// EraseOrigin implements privacy.SiteRequests. If the site has made a contact that is erased entirely, and the
+// request that made the contact is gone, it calls erase with a stand-in for that request.
 func (Customers) EraseOrigin(ctx *core.Context, planned *privacy.PlannedErasure, erase func(*registry.PortalRequest)) {
 	id, hasPrefix := strings.CutPrefix(planned.ID.Key(), siteContactPrefix)
-	if id = unicode15.Upper(id); !hasPrefix || !registry.IsRequestID(id) || planned.Extent != privacy.ErasesAll || !ctx.Has(registry.LevelListedErasures) {
+	id = unicode15.Upper(id)
+	isFromSite := hasPrefix && registry.IsRequestID(id)
+	if !isFromSite || planned.Extent != privacy.ErasesAll || !ctx.Has(registry.LevelListedErasures) {
 		return
 	}
 	house, hasHouse := ctx.Tx().HouseRegistrar()
 	first := ctx.Tx().FirstVersionOf(planned.ROID)
-	if _, exists := ctx.Tx().PortalRequest(id); !exists && hasHouse && first != nil && first.Contact().Sponsor == house.ID {
+	_, exists := ctx.Tx().PortalRequest(id)
+	if !exists && hasHouse && first != nil && first.Contact().Sponsor == house.ID {
 		erase(&registry.PortalRequest{ID: id, CreatedAt: ctx.Tx().LeaderNow()})
 	}
 }
 
-// EraseOfContact deletes its requests with an address that an erasure of the contact removes. If
-// the contact keeps its address, its request for erasure is answered instead. All else that waits
-// for staff stays: an application may have been paid for, and other requests must still be answered.
+// EraseOfContact erases a contact's requests at the addresses that the erasure of the contact removes. If the contact
+// keeps its address, its request for erasure is answered instead. All other requests that wait for staff stay: an
+// application may have been paid for, and other requests must still be answered.
 func (Customers) EraseOfContact(ctx *core.Context, roid registry.ROID, erase func(*registry.PortalRequest)) {
 	last := ctx.Tx().LastVersionOf(roid)
 	if last == nil || !ctx.Has(registry.LevelPortal) {
@@ -65,8 +77,11 @@ func (Customers) EraseOfContact(ctx *core.Context, roid registry.ROID, erase fun
 		isKept := stays && present.ROID == roid && ctx.Tx().AddressKey(present) == address
 		for _, request := range requestsToErase(ctx, id, roid, address) {
 			asksForErasure := request.AsksToErase(id, roid)
+			needsAnswer := request.WaitsForStaff() && !asksForErasure
+			if needsAnswer || isUnderReview(ctx, request) {
+				continue
+			}
 			switch {
-			case request.WaitsForStaff() && !asksForErasure, isUnderReview(ctx, request):
 			case !isKept:
 				erase(request)
 			case asksForErasure:
@@ -76,22 +91,26 @@ func (Customers) EraseOfContact(ctx *core.Context, roid registry.ROID, erase fun
 	}
 }
 
-// EraseOfVersions is EraseOfContact for a contact that has been other people's too. Their
-// requests stay, and so does all that waits for staff, since it may be theirs, except the request for this erasure.
+// EraseOfVersions is EraseOfContact for a contact that other people have had too. The requests of these people stay.
+// So do all requests that wait for staff, since they may be the other people's, except the request for this erasure.
 func (Customers) EraseOfVersions(ctx *core.Context, e *registry.Erasure, erase func(*registry.PortalRequest)) {
 	var erased, kept []registry.AddressKey
-	versions, _ := privacy.LatestVersions(ctx.Read(), e.ROID) // the plan covers no others
+	versions, _ := privacy.LatestVersions(ctx.Read(), e.ROID) // the plan covers no older versions
 	for _, v := range versions {
-		if address := ctx.Tx().AddressKey(v.Contact); ctx.Tx().AddressKey(v.Contact.Without(e.FieldsAt(v.Place)...)) == address {
+		address := ctx.Tx().AddressKey(v.Contact)
+		afterErasure := v.Contact.Without(e.FieldsAt(v.Place)...)
+		if ctx.Tx().AddressKey(afterErasure) == address {
 			kept = append(kept, address)
 		} else if !slices.Contains(erased, address) {
 			erased = append(erased, address)
 		}
 	}
 	for _, address := range erased {
-		for _, request := range requestsToErase(ctx, versions[0].Contact.ID, e.ROID, address) {
-			asksForErasure := request.Kind == registry.RequestErasure && request.Contact.Key() == versions[0].Contact.ID.Key()
-			if (!request.WaitsForStaff() || asksForErasure) && !isUnderReview(ctx, request) && !slices.Contains(kept, address) {
+		id := versions[0].Contact.ID
+		for _, request := range requestsToErase(ctx, id, e.ROID, address) {
+			asksForErasure := request.Kind == registry.RequestErasure && request.Contact.Key() == id.Key()
+			needsAnswer := request.WaitsForStaff() && !asksForErasure
+			if !needsAnswer && !isUnderReview(ctx, request) && !slices.Contains(kept, address) {
 				erase(request)
 			}
 		}

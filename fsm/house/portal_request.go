@@ -13,28 +13,37 @@ import (
 	"cadastre/store"
 )
 
-const (
-	// maxRefusalBytes is what one value in a mail may have.
-	maxRefusalBytes = 1000
-)
+// maxRefusalBytes bounds the reason for a refusal, which has to fit into one value of a mail.
+const maxRefusalBytes = 1000
 
-// portalRequest records a request. One that needs a link gets its mail.
+// portalRequest records an application, an offer of a name, or a request for erasure. An application and an offer
+// also get a mail with the link that confirms them.
 func portalRequest(ctx *core.Context, c *fsmpb.PortalRequest) (*fsmpb.Result, error) {
 	if _, found := ctx.Tx().PortalRequest(c.GetId()); found {
 		return nil, core.Refuse(registry.CodeObjectExists, "id", c.GetId(), "there is a request with this reference")
 	}
 	request := &registry.PortalRequest{
-		ID: c.GetId(), Kind: registry.RequestKind(c.GetKind()), State: registry.RequestUnconfirmed, Name: registry.DomainName(c.GetName()),
-		Address: c.GetAddress(), Language: c.GetLanguage(), CreatedAt: ctx.Tx().LeaderNow(),
+		ID:        c.GetId(),
+		Kind:      registry.RequestKind(c.GetKind()),
+		State:     registry.RequestUnconfirmed,
+		Name:      registry.DomainName(c.GetName()),
+		Address:   c.GetAddress(),
+		Language:  c.GetLanguage(),
+		CreatedAt: ctx.Tx().LeaderNow(),
 	}
-	complete, notice := completeErasure, ""
+	var notice string
+	var err error
 	switch request.Kind {
 	case registry.RequestApplication:
-		complete, notice = completeApplication, registry.NoticeApply
+		notice = registry.NoticeApply
+		err = completeApplication(ctx, request, c)
 	case registry.RequestHandover:
-		complete, notice = completeHandover, registry.NoticeHandover
+		notice = registry.NoticeHandover
+		err = completeHandover(ctx, request, c)
+	default:
+		err = completeErasure(ctx, request, c)
 	}
-	if err := complete(ctx, request, c); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	if err := findRoomFor(ctx, request); err != nil {
@@ -47,11 +56,13 @@ func portalRequest(ctx *core.Context, c *fsmpb.PortalRequest) (*fsmpb.Result, er
 	return core.OK(), nil
 }
 
+// tellOfRequest queues a notice of the given kind to the address of a request.
 func tellOfRequest(ctx *core.Context, request *registry.PortalRequest, kind string) {
 	queuePrompt(ctx, &registry.Notice{Recipient: request.Recipient(), Kind: kind, Subject: string(request.Name)})
 }
 
-// completeErasure has a request wait for staff. It never lapses, since it must be answered.
+// completeErasure fills in a new request for erasure, which waits for staff. Such a request never lapses, since it
+// must be answered.
 func completeErasure(ctx *core.Context, request *registry.PortalRequest, c *fsmpb.PortalRequest) error {
 	contact, err := contactOfSession(ctx, c.GetSession(), registry.ContactID(c.GetContact()))
 	if err != nil {
@@ -60,14 +71,16 @@ func completeErasure(ctx *core.Context, request *registry.PortalRequest, c *fsmp
 	if ErasureRequestOf(ctx.Read(), contact) != nil {
 		return core.Refuse(registry.CodeObjectExists, "contact", c.GetContact(), "erasure has been asked for already")
 	}
-	request.State, request.Contact, request.Address = registry.RequestWaiting, contact.ID, contact.MailAddress()
+	request.State = registry.RequestWaiting
+	request.Contact = contact.ID
+	request.Address = contact.MailAddress()
 	if ctx.Has(registry.LevelErasureOfROID) {
 		request.ContactROID = contact.ROID
 	}
 	return nil
 }
 
-// ErasureRequestOf returns the contact's request for erasure that waits, nil if there is none.
+// ErasureRequestOf returns the contact's waiting request for erasure, or nil if there is none.
 func ErasureRequestOf(tx *store.ReadTx, c *registry.Contact) *registry.PortalRequest {
 	for _, request := range tx.PortalRequestsOf(tx.AddressKey(c)) {
 		if request.AsksToErase(c.ID, c.ROID) {
@@ -77,7 +90,7 @@ func ErasureRequestOf(tx *store.ReadTx, c *registry.Contact) *registry.PortalReq
 	return nil
 }
 
-// RequestWithLink returns the request that a link can confirm, nil if there is none.
+// RequestWithLink returns the request that a link can confirm, or nil if there is none.
 func RequestWithLink(tx *store.ReadTx, id, secret string, now time.Time) *registry.PortalRequest {
 	request, found := tx.PortalRequest(id)
 	if !found || request.State != registry.RequestUnconfirmed || !now.Before(request.EndsAt) || !IsOnPortal(tx, request.Name) {
@@ -85,9 +98,10 @@ func RequestWithLink(tx *store.ReadTx, id, secret string, now time.Time) *regist
 	}
 	kind := registry.NoticeApply
 	if request.Kind == registry.RequestHandover {
-		if kind = registry.NoticeHandover; !IsHandoverValid(tx, request) {
+		if !IsHandoverValid(tx, request) {
 			return nil
 		}
+		kind = registry.NoticeHandover
 	}
 	if n, found := tx.Notice(request.Recipient(), kind, ""); !found || !mail.HasLink(n, secret, request.Address) {
 		return nil
@@ -107,11 +121,12 @@ func portalConfirm(ctx *core.Context, c *fsmpb.PortalConfirm) (*fsmpb.Result, er
 	if err := requireRoomIn(ctx, old.Queue, registry.RequestWaiting); err != nil {
 		return nil, err
 	}
-	if ctx.Tx().HasDomain(old.Name) { // so that nobody is asked to pay for it
+	if ctx.Tx().HasDomain(old.Name) { // nobody must be asked to pay for a name that is taken
 		return nil, core.Refuse(registry.CodeObjectExists, "name", string(old.Name), "the name has been registered meanwhile")
 	}
 	next := *old
-	next.State, next.EndsAt = registry.RequestWaiting, ctx.Tx().LeaderNow().Add(registry.PaymentTime)
+	next.State = registry.RequestWaiting
+	next.EndsAt = ctx.Tx().LeaderNow().Add(registry.PaymentTime)
 	requestForApplication(ctx, &next)
 	ctx.Tx().PutPortalRequest(old, &next)
 	tellOfRequest(ctx, &next, registry.NoticeApplied)
@@ -129,7 +144,8 @@ func portalWithdraw(ctx *core.Context, c *fsmpb.PortalWithdraw) (*fsmpb.Result, 
 		return nil, err
 	}
 	if request.Kind == registry.RequestErasure && !request.AsksToErase(contact.ID, contact.ROID) {
-		return nil, core.Refuse(registry.CodeAuthorization, "id", c.GetId(), "the request is that of an earlier contact with this id")
+		return nil, core.Refuse(registry.CodeAuthorization, "id", c.GetId(),
+			"the request is that of an earlier contact with this id")
 	}
 	ctx.Tx().DeletePortalRequest(request)
 	return core.OK(), nil
@@ -140,19 +156,23 @@ func portalDecide(ctx *core.Context, c *fsmpb.PortalDecide) (*fsmpb.Result, erro
 	request, found := ctx.Tx().PortalRequest(c.GetId())
 	switch {
 	case !found:
-		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "there is no such request; see: cadastre portal list --all")
+		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(),
+			"there is no such request; see: cadastre portal list --all")
 	case c.GetDecision() == fsmpb.PortalDecide_ERASE:
 		privacy.EraseRequest(ctx, request)
 		return core.OK(), nil
 	case !request.WaitsForStaff():
-		return nil, core.Refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the request is %s, and does not wait for staff", request.State)
+		return nil, core.Refuse(registry.CodeStatusProhibits, "id", c.GetId(),
+			"the request is %s, and does not wait for staff", request.State)
 	case c.GetDecision() == fsmpb.PortalDecide_REFUSE:
 		endPortalRequest(ctx, request, registry.RequestRefused, request.Contact)
 		return core.OK(), nil
 	case request.State == registry.RequestRefundDue:
-		return nil, core.Refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the registration has not passed its review: pay the money back, and then refuse the request")
+		return nil, core.Refuse(registry.CodeStatusProhibits, "id", c.GetId(),
+			"the registration has not passed its review: pay the money back, and then refuse the request")
 	case request.Kind == registry.RequestErasure:
-		return nil, core.Refuse(registry.CodeParameterPolicy, "id", c.GetId(), "erasing the contact answers this request; see: cadastre contact erase --help")
+		return nil, core.Refuse(registry.CodeParameterPolicy, "id", c.GetId(),
+			"erasing the contact answers this request; see: cadastre contact erase --help")
 	}
 	contact, result, err := registerApplied(ctx, request, registry.Agent{Staff: ctx.Actor().GetId()}, nil)
 	if err != nil {
@@ -162,10 +182,14 @@ func portalDecide(ctx *core.Context, c *fsmpb.PortalDecide) (*fsmpb.Result, erro
 	return result, nil
 }
 
-// endPortalRequest keeps of a request only what its last mail and the list need.
+// endPortalRequest gives a request its final state, and mails the decision. It keeps only the data that this mail
+// and the list of requests need.
 func endPortalRequest(ctx *core.Context, old *registry.PortalRequest, state registry.RequestState, contact registry.ContactID) {
 	next := *old
-	next.State, next.Contact, next.Holder, next.EndsAt = state, contact, nil, ctx.Tx().LeaderNow().Add(registry.RequestMemory)
+	next.State = state
+	next.Contact = contact
+	next.Holder = nil
+	next.EndsAt = ctx.Tx().LeaderNow().Add(registry.RequestMemory)
 	if state != registry.RequestLapsed {
 		next.DecidedBy = ctx.Actor().GetId()
 	}
@@ -183,7 +207,8 @@ func endPortalRequest(ctx *core.Context, old *registry.PortalRequest, state regi
 }
 
 func checkRequestID(k *core.Checker, id string) {
-	k.Require(registry.IsRequestID(id), "id", id, "a request's reference has %d capital letters and digits; see: cadastre portal list", registry.RequestIDLength)
+	k.Require(registry.IsRequestID(id), "id", id,
+		"a request's reference has %d capital letters and digits; see: cadastre portal list", registry.RequestIDLength)
 }
 
 func checkPortalRequest(k *core.Checker, c *fsmpb.PortalRequest) {
@@ -198,7 +223,8 @@ func checkPortalRequest(k *core.Checker, c *fsmpb.PortalRequest) {
 		k.Require(c.GetName() == "", "name", "", "a request for erasure is about no name")
 		return
 	}
-	k.Require(kind == registry.RequestApplication || kind == registry.RequestHandover, "kind", "", "a request is an application, a handover or an erasure")
+	isKnown := kind == registry.RequestApplication || kind == registry.RequestHandover
+	k.Require(isKnown, "kind", "", "a request is an application, a handover or an erasure")
 	k.Name("name", c.GetName())
 	address, err := registry.ParseMailAddress(c.GetAddress())
 	k.Require(err == nil && address == c.GetAddress(), "email", "", "want one e-mail address, such as info@nic.example")
@@ -207,15 +233,19 @@ func checkPortalRequest(k *core.Checker, c *fsmpb.PortalRequest) {
 	}
 }
 
-// checkHolder checks what the schema of EPP would. The creation of the contact checks the rest.
+// checkHolder checks the data of a holder as the schema of EPP would. The creation of the contact checks the rest.
 func checkHolder(k *core.Checker, h *fsmpb.PortalHolder) {
 	p := h.GetPostal()
 	isOdd := func(r rune) bool { return registry.IsDeceptive(r) || r == 0xFFFE || r == 0xFFFF }
-	for _, text := range append([]string{p.GetName(), p.GetOrganization(), p.GetCity(), p.GetStateProvince(), p.GetPostalCode()}, p.GetStreet()...) {
-		k.Require(!strings.ContainsFunc(text, isOdd) && utf8.RuneCountInString(text) <= core.MaxTextChars, "postalInfo", "", "each part of an address is one line of at most %d characters", core.MaxTextChars)
+	parts := []string{p.GetName(), p.GetOrganization(), p.GetCity(), p.GetStateProvince(), p.GetPostalCode()}
+	for _, text := range append(parts, p.GetStreet()...) {
+		isLine := !strings.ContainsFunc(text, isOdd) && utf8.RuneCountInString(text) <= core.MaxTextChars
+		k.Require(isLine, "postalInfo", "", "each part of an address is one line of at most %d characters", core.MaxTextChars)
 	}
-	k.Require(utf8.RuneCountInString(p.GetPostalCode()) <= core.MaxPostalCodeChars, "pc", "", "a postal code has at most %d characters", core.MaxPostalCodeChars)
-	k.Require(registry.IsContactCountry(p.GetCountryCode()) && k.KnowsCountry(p.GetCountryCode()), "cc", "", "want the code of a country, such as DE")
+	k.Require(utf8.RuneCountInString(p.GetPostalCode()) <= core.MaxPostalCodeChars, "pc", "",
+		"a postal code has at most %d characters", core.MaxPostalCodeChars)
+	isCountry := registry.IsContactCountry(p.GetCountryCode()) && k.KnowsCountry(p.GetCountryCode())
+	k.Require(isCountry, "cc", "", "want the code of a country, such as DE")
 }
 
 func checkPortalConfirm(k *core.Checker, c *fsmpb.PortalConfirm) {
@@ -233,15 +263,24 @@ func checkPortalWithdraw(k *core.Checker, c *fsmpb.PortalWithdraw) {
 
 func checkPortalDecide(k *core.Checker, c *fsmpb.PortalDecide) {
 	checkRequestID(k, c.GetId())
-	k.Require(c.GetDecision() >= fsmpb.PortalDecide_APPROVE && c.GetDecision() <= fsmpb.PortalDecide_ERASE, "decision", "", "approve, refuse or erase the request")
-	k.Require(c.GetDecision() != fsmpb.PortalDecide_REFUSE || core.IsLine(k.Reason) && len(k.Reason) <= maxRefusalBytes,
-		"reason", "", "say in one line why the request is refused; it is mailed to who asked")
+	isKnown := c.GetDecision() >= fsmpb.PortalDecide_APPROVE && c.GetDecision() <= fsmpb.PortalDecide_ERASE
+	k.Require(isKnown, "decision", "", "approve, refuse or erase the request")
+	if c.GetDecision() == fsmpb.PortalDecide_REFUSE {
+		k.Require(isMailableReason(k.Reason), "reason", "", "say in one line why the request is refused; it is mailed to who asked")
+	}
 }
 
-// applicationsDismiss sends no mail to an address that nobody has confirmed, which may be a stranger's.
+// isMailableReason reports whether the reason for a refusal is one line that fits into a mail.
+func isMailableReason(reason string) bool {
+	return core.IsLine(reason) && len(reason) <= maxRefusalBytes
+}
+
+// applicationsDismiss refuses the applications that wait for staff, and deletes the unconfirmed applications. It
+// sends no mail to an unconfirmed address, which may be a stranger's.
 func applicationsDismiss(ctx *core.Context, c *fsmpb.ApplicationsDismiss) (*fsmpb.Result, error) {
 	return core.DismissEach(c.GetIds(), func(id string) string {
-		switch request, found := ctx.Tx().PortalRequest(id); {
+		request, found := ctx.Tx().PortalRequest(id)
+		switch {
 		case !found || request.Kind != registry.RequestApplication:
 			return "there is no such application"
 		case request.State == registry.RequestUnconfirmed:
@@ -257,6 +296,6 @@ func applicationsDismiss(ctx *core.Context, c *fsmpb.ApplicationsDismiss) (*fsmp
 
 func checkApplicationsDismiss(k *core.Checker, c *fsmpb.ApplicationsDismiss) {
 	k.Dismissed(c.GetIds())
-	k.Require(core.IsLine(k.Reason) && len(k.Reason) <= maxRefusalBytes,
-		"reason", "", "say in one line why the applications are dismissed; it is mailed to those who have confirmed theirs")
+	k.Require(isMailableReason(k.Reason), "reason", "",
+		"say in one line why the applications are dismissed; it is mailed to those who have confirmed theirs")
 }

@@ -8,37 +8,48 @@ import (
 	"cadastre/registry"
 )
 
-// Anybody can apply for a name, and any registrar can make contacts that ask for erasure. So each
-// of them fills a queue of its own. Offers need none, because a name has at most one.
+// Anybody can apply for a name, and any registrar can make contacts that ask for erasure. So applications
+// have a queue of their own, and each registrar has a queue for the requests for erasure. Offers need no queue,
+// because a name has at most one offer.
 
 const (
-	// MaxOpenRequests bounds the applications that wait for their link, and those that wait for staff.
+	// MaxOpenRequests bounds the applications that wait for their link, and the applications that wait for staff.
 	MaxOpenRequests = 5000
-	// maxErasureRequests bounds those that wait from the contacts of one registrar. It is more than
-	// staff can answer in the month that they have.
+	// maxErasureRequests bounds the waiting requests for erasure from the contacts of one registrar. It is more
+	// than staff can answer in the month that they have.
 	maxErasureRequests = 1000
 	// maxUnconfirmedOfAddress bounds the mail that strangers, or one registrant, can have sent to one address.
 	maxUnconfirmedOfAddress = 5
-	// maxRequestsOfAddress is more than a customer makes by hand in the three months that they are kept.
+	// maxRequestsOfAddress bounds the requests with one address. It is more than a customer makes by hand in the
+	// three months for which requests are kept.
 	maxRequestsOfAddress = 200
-	// leastConfirmationTime is what an applicant has even during a flood. It allows for mail that is greylisted.
+	// leastConfirmationTime is the time that an applicant has to follow the link even during a flood. It allows for
+	// mail that is greylisted.
 	leastConfirmationTime = time.Hour
 )
 
-// findRoomFor puts a new request into its queue, unless that or its address has too many.
+// findRoomFor assigns a new request to its queue. It refuses if the queue or the request's address has too many requests.
 func findRoomFor(ctx *core.Context, request *registry.PortalRequest) error {
 	others := ctx.Tx().PortalRequestsOf(ctx.Tx().AddressKeyOf(request.Address))
 	if ctx.Has(registry.LevelRequestQueues) {
 		others = slices.DeleteFunc(others, func(o *registry.PortalRequest) bool {
-			return o.Kind != request.Kind || o.Kind == registry.RequestHandover && o.Contact.Key() != request.Contact.Key()
+			isOfferOfOther := o.Kind == registry.RequestHandover && o.Contact.Key() != request.Contact.Key()
+			return o.Kind != request.Kind || isOfferOfOther
 		})
 	}
-	unconfirmed := slices.DeleteFunc(slices.Clone(others), func(o *registry.PortalRequest) bool { return o.State != registry.RequestUnconfirmed })
-	if len(others) >= maxRequestsOfAddress || request.State == registry.RequestUnconfirmed && len(unconfirmed) >= maxUnconfirmedOfAddress {
-		return core.Refuse(registry.CodeParameterPolicy, "limit", "", "too many requests are open for this address: follow the links in their mail first")
+	unconfirmed := 0
+	for _, o := range others {
+		if o.State == registry.RequestUnconfirmed {
+			unconfirmed++
+		}
+	}
+	hasTooManyLinks := request.State == registry.RequestUnconfirmed && unconfirmed >= maxUnconfirmedOfAddress
+	if len(others) >= maxRequestsOfAddress || hasTooManyLinks {
+		return core.Refuse(registry.CodeParameterPolicy, "limit", "",
+			"too many requests are open for this address: follow the links in their mail first")
 	}
 	switch {
-	case !ctx.Has(registry.LevelRequestQueues):
+	case !ctx.Has(registry.LevelRequestQueues): // all requests share the queue ""
 	case request.Kind == registry.RequestHandover:
 		return nil
 	case request.Kind == registry.RequestErasure:
@@ -53,7 +64,8 @@ func findRoomFor(ctx *core.Context, request *registry.PortalRequest) error {
 // requireRoomIn refuses a further request if its queue is full. An old application that nobody has
 // confirmed makes room instead, so that a flood ends when its sender stops.
 func requireRoomIn(ctx *core.Context, queue string, state registry.RequestState) error {
-	most, count := MaxOpenRequests, 0
+	most := MaxOpenRequests
+	var count int
 	switch queue {
 	case "": // the request is from before LevelRequestQueues
 		count = ctx.Tx().CountPortalRequests(state, most)
@@ -67,9 +79,11 @@ func requireRoomIn(ctx *core.Context, queue string, state registry.RequestState)
 		return nil
 	}
 	oldest := ctx.Tx().OldestQueuedRequest(queue, registry.RequestUnconfirmed)
-	if state == registry.RequestUnconfirmed && oldest != nil && ctx.Tx().LeaderNow().Sub(oldest.CreatedAt) >= leastConfirmationTime {
+	canMakeRoom := state == registry.RequestUnconfirmed && oldest != nil
+	if canMakeRoom && ctx.Tx().LeaderNow().Sub(oldest.CreatedAt) >= leastConfirmationTime {
 		ctx.Tx().DeletePortalRequest(oldest)
 		return nil
 	}
-	return core.Refuse(registry.CodeParameterPolicy, "limit", "", "%d requests are %s, which is the most: try again later", most, state)
+	return core.Refuse(registry.CodeParameterPolicy, "limit", "",
+		"%d requests are %s, which is the most: try again later", most, state)
 }

@@ -18,9 +18,9 @@ import (
 
 const (
 	// maxLoginLinks bounds the unused links of an address, and so the mail that a stranger can cause.
-	// Whoever is refused another has one in the mailbox that still works.
+	// Whoever is refused a further link has a link in the mailbox that still works.
 	maxLoginLinks = 3
-	// maxSessionsOfAddress is more than one person has devices.
+	// maxSessionsOfAddress bounds the sessions of an address. It is more than the number of one person's devices.
 	maxSessionsOfAddress = 10
 	// maxUsersLookedAt bounds the names of a contact that decide whether the site serves it.
 	maxUsersLookedAt = 1000
@@ -30,7 +30,8 @@ const (
 
 // HasPortal reports whether any TLD has the site for registrants.
 func HasPortal(tx *store.ReadTx) bool {
-	return tx.FeatureLevel() >= registry.LevelPortal && slices.ContainsFunc(tx.TLDs(), func(tld *registry.TLD) bool { return tld.Policy.PortalEnabled })
+	hasSite := func(tld *registry.TLD) bool { return tld.Policy.PortalEnabled }
+	return tx.FeatureLevel() >= registry.LevelPortal && slices.ContainsFunc(tx.TLDs(), hasSite)
 }
 
 // IsOnPortal reports whether the name's TLD has the site.
@@ -39,26 +40,33 @@ func IsOnPortal(tx *store.ReadTx, name registry.DomainName) bool {
 	return found && tld.Policy.PortalEnabled && !tld.IsFollowing()
 }
 
-// PortalServes reports whether the site is for the contact: a name of a TLD with the site uses it,
-// or no name does, so that former holders can ask for erasure. So it is for one with too many names
-// to tell, who then sees only those of such TLDs. It is not for one whose address is wrong.
+// PortalServes reports whether a contact may use the site. It may if a name of a TLD with the site uses the contact.
+// It also may if no name uses the contact, so that former holders can ask for erasure, or if the contact has too
+// many names to look at. A contact whose address is wrong may never use the site.
 func PortalServes(tx *store.ReadTx, c *registry.Contact) (isServed bool) {
 	if core.HasWrongEmail(tx, c) {
 		return false
 	}
-	users, most := 0, tx.Bound(maxUsersLookedAt)
+	users := 0
+	most := tx.Bound(maxUsersLookedAt)
 	tx.EachContactUser(c.ID, "", func(name registry.DomainName) bool {
-		users, isServed = users+1, IsOnPortal(tx, name)
+		users++
+		isServed = IsOnPortal(tx, name)
 		return !isServed && users < most
 	})
 	isUnknown := users == most && tx.FeatureLevel() >= registry.LevelLargeHolders
-	return isServed || (users == 0 || isUnknown) && HasPortal(tx)
+	if isServed {
+		return true
+	}
+	return (users == 0 || isUnknown) && HasPortal(tx)
 }
 
 // loginNotices returns the recipient's notices with a login link that works, or that is about to be sent.
 func loginNotices(tx *store.ReadTx, to registry.Recipient, now time.Time) (live []*registry.Notice) {
 	tx.EachNoticeOf(to, func(n *registry.Notice) bool {
-		if n.Kind == registry.NoticeLogin && now.Sub(n.QueuedAt) < registry.LoginLinkLife && (n.State == registry.NoticeWaiting || len(n.Links) > 0) {
+		isRecent := now.Sub(n.QueuedAt) < registry.LoginLinkLife
+		isUnused := n.State == registry.NoticeWaiting || len(n.Links) > 0
+		if n.Kind == registry.NoticeLogin && isRecent && isUnused {
 			live = append(live, n)
 		}
 		return true
@@ -67,10 +75,11 @@ func loginNotices(tx *store.ReadTx, to registry.Recipient, now time.Time) (live 
 }
 
 // LoginLinkFor returns the command that mails a link to the address of a contact that the site
-// serves, nil if the address has enough links.
+// serves. It returns nil if the address has enough links.
 func LoginLinkFor(tx *store.ReadTx, c *registry.Contact, language string, now time.Time) *fsmpb.PortalLink {
 	link := &fsmpb.PortalLink{Contact: string(c.ID), Language: language}
-	if address := tx.AddressKey(c); tx.FeatureLevel() >= registry.LevelAddressLogins {
+	address := tx.AddressKey(c)
+	if tx.FeatureLevel() >= registry.LevelAddressLogins {
 		link.Address = address[:]
 	}
 	if len(loginNotices(tx, recipientOfLink(link), now)) >= maxLoginLinks {
@@ -79,7 +88,7 @@ func LoginLinkFor(tx *store.ReadTx, c *registry.Contact, language string, now ti
 	return link
 }
 
-// recipientOfLink is a contact only below LevelAddressLogins.
+// recipientOfLink returns who gets a login link: an address or, below LevelAddressLogins, a contact.
 func recipientOfLink(c *fsmpb.PortalLink) registry.Recipient {
 	if len(c.GetAddress()) > 0 {
 		return registry.AddressRecipient(registry.AddressKey(c.GetAddress()))
@@ -89,18 +98,22 @@ func recipientOfLink(c *fsmpb.PortalLink) registry.Recipient {
 
 // IsLoginLink reports whether the secret is that of a link by which the contact can log in.
 func IsLoginLink(tx *store.ReadTx, c *registry.Contact, secret string, now time.Time) bool {
-	return (isLinkOfAddress(tx, tx.AddressKey(c), secret, now) || isLinkOfContact(tx, c, secret, now)) && PortalServes(tx, c)
+	isLink := isLinkOfAddress(tx, tx.AddressKey(c), secret, now) || isLinkOfContact(tx, c, secret, now)
+	return isLink && PortalServes(tx, c)
 }
 
+// isLinkOfAddress reports whether the secret is that of a working login link which was sent to the address.
 func isLinkOfAddress(tx *store.ReadTx, address registry.AddressKey, secret string, now time.Time) bool {
 	to := registry.AddressRecipient(address)
-	return slices.ContainsFunc(loginNotices(tx, to, now), func(n *registry.Notice) bool { return mail.HasLink(n, secret, to.LinkedTo("")) })
+	hasSecret := func(n *registry.Notice) bool { return mail.HasLink(n, secret, to.LinkedTo("")) }
+	return slices.ContainsFunc(loginNotices(tx, to, now), hasSecret)
 }
 
-// isLinkOfContact is about the links from before LevelAddressLogins.
+// isLinkOfContact reports whether the secret is that of a working login link which was sent to the contact. Only
+// links from before LevelAddressLogins belong to a contact.
 func isLinkOfContact(tx *store.ReadTx, c *registry.Contact, secret string, now time.Time) bool {
-	hasIt := func(n *registry.Notice) bool { return mail.HasLink(n, secret, c.MailAddress()) }
-	return slices.ContainsFunc(loginNotices(tx, registry.ContactRecipient(c.ID), now), hasIt)
+	hasSecret := func(n *registry.Notice) bool { return mail.HasLink(n, secret, c.MailAddress()) }
+	return slices.ContainsFunc(loginNotices(tx, registry.ContactRecipient(c.ID), now), hasSecret)
 }
 
 // IsPortalSession reports whether the session is open.
@@ -109,7 +122,7 @@ func IsPortalSession(tx *store.ReadTx, key registry.SessionKey, now time.Time) b
 	return found && now.Before(s.EndsAt)
 }
 
-// commandPlace tells the present command from all others.
+// commandPlace returns the position of the present command in the log, which no other command shares.
 func commandPlace(ctx *core.Context) string {
 	return fmt.Sprintf("%d.%d", ctx.Tx().At().Index, ctx.Tx().At().InEntry)
 }
@@ -120,26 +133,30 @@ func queuePrompt(ctx *core.Context, n *registry.Notice) {
 	ctx.Tx().SetPromptMailAt(ctx.Tx().LeaderNow())
 }
 
-// portalLink queues a link. For one of an address, the contact only tells staff whose address it is:
-// its registrar may have changed it since the node looked.
+// portalLink queues a login link. If the link is for an address, the command's contact only tells staff whose
+// address it is, because the registrar may have changed the contact since the node looked.
 func portalLink(ctx *core.Context, c *fsmpb.PortalLink) (*fsmpb.Result, error) {
 	n := &registry.Notice{Recipient: recipientOfLink(c), Kind: registry.NoticeLogin, Key: commandPlace(ctx) + "/" + c.GetLanguage()}
 	contact, mayLogIn := ctx.Tx().Contact(registry.ContactID(c.GetContact()))
 	if len(c.GetAddress()) > 0 {
-		n.Subject, mayLogIn = c.GetContact(), mail.RecipientExists(ctx.Read(), n.Recipient)
+		n.Subject = c.GetContact()
+		mayLogIn = mail.RecipientExists(ctx.Read(), n.Recipient)
 	} else {
 		mayLogIn = mayLogIn && PortalServes(ctx.Read(), contact)
 	}
 	if !mayLogIn || len(loginNotices(ctx.Read(), n.Recipient, ctx.Tx().LeaderNow())) >= maxLoginLinks {
-		return nil, core.Refuse(registry.CodeParameterPolicy, "contact", c.GetContact(), "the contact cannot log in, or has enough links")
+		return nil, core.Refuse(registry.CodeParameterPolicy, "contact", c.GetContact(),
+			"the contact cannot log in, or has enough links")
 	}
 	queuePrompt(ctx, n)
 	return core.OK(), nil
 }
 
-// portalLogin spends all login links of the address.
+// portalLogin opens a session, and spends all login links of its address. If the address has too many sessions,
+// the oldest session ends.
 func portalLogin(ctx *core.Context, c *fsmpb.PortalLogin) (*fsmpb.Result, error) {
-	now, key := ctx.Tx().LeaderNow(), registry.SessionKey(c.GetSession())
+	now := ctx.Tx().LeaderNow()
+	key := registry.SessionKey(c.GetSession())
 	links := loginNotices(ctx.Read(), registry.AddressRecipient(key.Address()), now)
 	if !isLinkOfAddress(ctx.Read(), key.Address(), c.GetSecret(), now) {
 		contact, found := ctx.Tx().Contact(registry.ContactID(c.GetContact()))
@@ -156,7 +173,8 @@ func portalLogin(ctx *core.Context, c *fsmpb.PortalLogin) (*fsmpb.Result, error)
 		ctx.Tx().PutNotice(n)
 	}
 	if others := ctx.Tx().PortalSessionsOf(key.Address()); len(others) >= maxSessionsOfAddress {
-		ctx.Tx().DeletePortalSession(slices.MinFunc(others, func(a, b store.PortalSession) int { return a.EndsAt.Compare(b.EndsAt) }))
+		oldest := slices.MinFunc(others, func(a, b store.PortalSession) int { return a.EndsAt.Compare(b.EndsAt) })
+		ctx.Tx().DeletePortalSession(oldest)
 	}
 	ctx.Tx().PutPortalSession(store.PortalSession{Key: key, EndsAt: now.Add(registry.PortalSessionLife)})
 	return core.OK(), nil
@@ -169,20 +187,24 @@ func portalLogout(ctx *core.Context, c *fsmpb.PortalLogout) (*fsmpb.Result, erro
 	return core.OK(), nil
 }
 
-// contactOfSession returns the contact if the session reaches it.
+// contactOfSession returns a contact if the session is open and has the contact's address. Otherwise it refuses.
 func contactOfSession(ctx *core.Context, session []byte, id registry.ContactID) (*registry.Contact, error) {
 	key := registry.SessionKey(session)
 	c, found := ctx.Tx().Contact(id)
-	if !found || !IsPortalSession(ctx.Read(), key, ctx.Tx().LeaderNow()) || ctx.Tx().AddressKey(c) != key.Address() || !PortalServes(ctx.Read(), c) {
+	isLoggedIn := found && IsPortalSession(ctx.Read(), key, ctx.Tx().LeaderNow()) && ctx.Tx().AddressKey(c) == key.Address()
+	if !isLoggedIn || !PortalServes(ctx.Read(), c) {
 		return nil, core.Refuse(registry.CodeAuthorization, "session", "", "the session is over, or is not that of this contact")
 	}
 	return c, nil
 }
 
-// MayConfirmAddress reports whether the contact's address is not verified, and could be on the site.
+// MayConfirmAddress reports whether the contact's address still needs to be verified, and the site can verify it.
 func MayConfirmAddress(tx *store.ReadTx, c *registry.Contact) bool {
 	check := c.Checks.Of(registry.CheckedEmail)
-	return core.MayConfirmByLink(tx, c) || check.State != registry.CheckVerified && !core.FailedByStaff(tx, check)
+	if core.MayConfirmByLink(tx, c) {
+		return true
+	}
+	return check.State != registry.CheckVerified && !core.FailedByStaff(tx, check)
 }
 
 // portalVerify records what the login has shown: that the contact gets mail at its address.
@@ -192,23 +214,25 @@ func portalVerify(ctx *core.Context, c *fsmpb.PortalVerify) (*fsmpb.Result, erro
 		return nil, err
 	}
 	if !MayConfirmAddress(ctx.Read(), old) {
-		return nil, core.Refuse(registry.CodeStatusProhibits, "contact", c.GetContact(), "the address is verified already, or only staff can verify it")
+		return nil, core.Refuse(registry.CodeStatusProhibits, "contact", c.GetContact(),
+			"the address is verified already, or only staff can verify it")
 	}
 	return mail.ConfirmAddress(ctx, old, "to log in")
 }
 
 // expirePortal ends the sessions and requests whose time is over, and reports whether there are more.
 func expirePortal(ctx *core.Context) bool {
-	if ctx.Tx().PromptMailAt().IsZero() { // the site was never used
+	if !wasSiteUsed(ctx) {
 		return false
 	}
 	now := ctx.Tx().LeaderNow()
 	ended := ctx.Tx().EndedPortalRequests(now, tickPortalLimit)
 	for _, request := range ended {
-		switch extra := postponement(ctx, request); {
+		extra := postponement(ctx, request)
+		switch {
 		case extra != 0:
 			next := *request
-			next.EndsAt = now.Add(extra) // it goes by the leader's clock, and freezes by registry time
+			next.EndsAt = now.Add(extra) // requests go by the leader's clock, while freezes go by registry time
 			ctx.Tx().PutPortalRequest(request, &next)
 		case request.State == registry.RequestWaiting:
 			lapseRequest(ctx, request)
@@ -219,11 +243,13 @@ func expirePortal(ctx *core.Context) bool {
 			ctx.Tx().DeletePortalRequest(request)
 		}
 	}
-	return ctx.Tx().PurgePortalSessions(now, tickPortalLimit) == tickPortalLimit || len(ended) == tickPortalLimit
+	purged := ctx.Tx().PurgePortalSessions(now, tickPortalLimit)
+	return purged == tickPortalLimit || len(ended) == tickPortalLimit
 }
 
-// endPortalAccess ends all sessions, login links and offers of names, because a lost part of the log
-// may have ended some. The link of an application stays: it gives no right, and its use may be lost.
+// endPortalAccess ends all sessions, login links and offers of names after the restore of a backup, because the lost
+// part of the log may have ended some of them. The link of an application stays: it gives no right, and the
+// applicant may have to follow it again.
 func endPortalAccess(ctx *core.Context) {
 	if !ctx.Has(registry.LevelPortal) {
 		return
@@ -256,7 +282,8 @@ func endPortalAccess(ctx *core.Context) {
 }
 
 func checkSessionKey(k *core.Checker, session []byte) {
-	k.Require(len(session) == len(registry.SessionKey{}), "session", "", "a session's key has %d bytes", len(registry.SessionKey{}))
+	const size = len(registry.SessionKey{})
+	k.Require(len(session) == size, "session", "", "a session's key has %d bytes", size)
 }
 
 func checkLanguage(k *core.Checker, tag string) {
@@ -266,7 +293,8 @@ func checkLanguage(k *core.Checker, tag string) {
 func checkPortalLink(k *core.Checker, c *fsmpb.PortalLink) {
 	k.ContactID("contact", c.GetContact())
 	checkLanguage(k, c.GetLanguage())
-	k.Require(len(c.GetAddress()) == 0 || len(c.GetAddress()) == len(registry.AddressKey{}), "address", "", "the key of an address has %d bytes", len(registry.AddressKey{}))
+	const size = len(registry.AddressKey{})
+	k.Require(len(c.GetAddress()) == 0 || len(c.GetAddress()) == size, "address", "", "the key of an address has %d bytes", size)
 }
 
 func checkPortalLogin(k *core.Checker, c *fsmpb.PortalLogin) {
@@ -282,12 +310,13 @@ func checkPortalVerify(k *core.Checker, c *fsmpb.PortalVerify) {
 	checkSessionKey(k, c.GetSession())
 }
 
-// postponement returns how much longer an application or an offer lasts whose time is over: while nobody
-// can register or change its name, and for as long afterwards as a name could be renewed. An applicant
-// can follow the link at any time.
+// postponement returns how much longer a confirmed application or an offer lasts after its time is over. It lasts
+// while nobody can register or change its name, and afterwards for as long as a name could be renewed. An unconfirmed
+// application gets no more time, since the applicant can follow the link at any time.
 func postponement(ctx *core.Context, request *registry.PortalRequest) time.Duration {
-	needsRegistrar := request.Kind == registry.RequestApplication && request.State == registry.RequestWaiting ||
-		request.Kind == registry.RequestHandover && request.IsOpen()
+	isWaitingApplication := request.Kind == registry.RequestApplication && request.State == registry.RequestWaiting
+	isOpenOffer := request.Kind == registry.RequestHandover && request.IsOpen()
+	needsRegistrar := isWaitingApplication || isOpenOffer
 	if !needsRegistrar || !ctx.Has(registry.LevelSiteRequestsWait) {
 		return 0
 	}

@@ -24,16 +24,24 @@ var siteOrders = map[string]siteOrder{
 
 // siteOrder says who may give a command on the site, and who is told of it.
 type siteOrder struct {
+	// may reports whether the contact's roles allow the command.
 	may func(siteUser, core.Command) bool
 	// changes returns the names whose registrants are told of the order, and the parts that it changes.
 	changes func(*store.ReadTx, core.Command) (names []registry.DomainName, parts []string)
 }
 
-// siteOrderOf returns nil if the roles of a contact of the house registrar do not allow a command.
-// Otherwise it returns what tells the registrants of the names that the command changes.
-func siteOrderOf(ctx *core.Context, house *registry.Registrar, by registry.ContactID, command core.Command) (tell func(*fsmpb.Result)) {
-	tx, order := ctx.Read(), siteOrders[command.Verb()]
-	if c, found := tx.Contact(by); !found || !core.ActsFor(c, house.ID) || order.may == nil || !order.may(siteUser{tx: tx, house: house.ID, id: by}, command) {
+// siteOrderOf returns nil if the roles of a contact of the house registrar do not allow a command. Otherwise it
+// returns a function that, given the command's result, tells the registrants of the changed names.
+func siteOrderOf(
+	ctx *core.Context, house *registry.Registrar, by registry.ContactID, command core.Command,
+) (tell func(*fsmpb.Result)) {
+	tx := ctx.Read()
+	order := siteOrders[command.Verb()]
+	if c, found := tx.Contact(by); !found || !core.ActsFor(c, house.ID) {
+		return nil
+	}
+	user := siteUser{tx: tx, house: house.ID, id: by}
+	if order.may == nil || !order.may(user, command) {
 		return nil
 	}
 	if order.changes == nil {
@@ -61,6 +69,7 @@ type siteUser struct {
 	id    registry.ContactID
 }
 
+// has reports whether a name is the house registrar's, and the user has at least the given rank for the name.
 func (u siteUser) has(rank contactRank, name registry.DomainName) bool {
 	d, found := u.tx.Domain(name)
 	return found && d.Sponsor == u.house && rankOf(d, u.id) >= rank
@@ -90,25 +99,33 @@ func contactMayCreateHost(u siteUser, command core.Command) bool {
 func contactMayChangeHost(u siteUser, command core.Command) bool {
 	update := command.GetHostUpdate()
 	above, isInside := core.NameAbove(u.tx, targetName(command))
-	return isInside && u.has(rankTechnical, above) && update.GetNewName() == "" && len(update.GetAddStatuses())+len(update.GetRemoveStatuses()) == 0
+	changesStatuses := len(update.GetAddStatuses())+len(update.GetRemoveStatuses()) > 0
+	return isInside && u.has(rankTechnical, above) && update.GetNewName() == "" && !changesStatuses
 }
 
 func contactMayCreateContact(_ siteUser, command core.Command) bool {
 	return len(command.GetContactCreate().GetChecks()) == 0
 }
 
+// contactMayUpdateContact lets a contact change its own details, but not its statuses or its checks.
 func contactMayUpdateContact(u siteUser, command core.Command) bool {
 	c := command.GetContactUpdate()
-	if (c.Email != nil || c.AdditionalEmail != nil || c.AuthInfo != nil) && u.tx.FeatureLevel() >= registry.LevelConfirmedEmail {
-		return false // each of these opens the contact's names
+	// An e-mail address and a transfer code each give access to the contact's names.
+	changesAccess := c.Email != nil || c.AdditionalEmail != nil || c.AuthInfo != nil
+	if changesAccess && u.tx.FeatureLevel() >= registry.LevelConfirmedEmail {
+		return false
 	}
-	return registry.ContactID(c.GetId()).Key() == u.id.Key() && len(c.GetAddStatuses())+len(c.GetRemoveStatuses())+len(c.GetChecks()) == 0
+	isOwn := registry.ContactID(c.GetId()).Key() == u.id.Key()
+	changesStatuses := len(c.GetAddStatuses())+len(c.GetRemoveStatuses()) > 0
+	return isOwn && !changesStatuses && len(c.GetChecks()) == 0
 }
 
 func changesOfDomainUpdate(tx *store.ReadTx, command core.Command) (names []registry.DomainName, parts []string) {
 	c := command.GetDomainUpdate()
 	parts = updatedParts(c)
-	if at := slices.Index(parts, "code"); at >= 0 && len(c.GetAuthInfo().GetHash()) == 0 && tx.FeatureLevel() >= registry.LevelHolderStopsTransfer {
+	at := slices.Index(parts, "code")
+	endsCode := at >= 0 && len(c.GetAuthInfo().GetHash()) == 0
+	if endsCode && tx.FeatureLevel() >= registry.LevelHolderStopsTransfer {
 		parts[at] = registry.ChangeCodeEnded
 	}
 	return []registry.DomainName{targetName(command)}, parts

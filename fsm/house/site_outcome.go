@@ -9,30 +9,38 @@ import (
 )
 
 // What is asked for on the site may end much later: an offer lapses, and an order or a registration
-// waits for review. The house registrar gets a poll message, which nobody on the site reads. So those
-// who asked get a mail.
+// waits for review. The house registrar gets a poll message, which nobody on the site reads. So the
+// people who asked get a mail.
 
-// tellSiteOfReview passes on the end of the request that waited with d, if it came from the site.
+// tellSiteOfReview mails the result of the review that d has waited for, if the order came from the site.
 func tellSiteOfReview(ctx *core.Context, d *registry.Domain) {
-	if !ctx.Has(registry.LevelToldEnds) || ctx.Tx().PromptMailAt().IsZero() { // the site was never used
+	if !ctx.Has(registry.LevelToldEnds) || !wasSiteUsed(ctx) {
 		return
 	}
 	p, found := ctx.Tx().Proposal(d.Pending.Proposal)
 	if !found {
 		return
 	}
-	command, end := core.ProposedCommand(p), outcomeOf(p.State)
+	command := core.ProposedCommand(p)
+	end := outcomeOf(p.State)
 	if create := command.GetDomainCreate(); create != nil {
 		// registerApplied gives the reference of the application as the ROID.
-		if request, found := ctx.Tx().PortalRequest(create.GetRoid()); found && request.Name == d.Name && request.State == registry.RequestApproved {
+		request, found := ctx.Tx().PortalRequest(create.GetRoid())
+		if found && request.Name == d.Name && request.State == registry.RequestApproved {
 			endReviewedApplication(ctx, request, end)
 		}
 		return
 	}
-	if update, by := command.GetDomainUpdate(), registry.ContactID(command.GetActor().GetContact()); update != nil && by != "" {
-		tellOfOutcome(ctx, d.Name, registry.SiteChange{Parts: updatedParts(update), By: by, Outcome: end}, by, d.Registrant, registry.ContactID(update.GetRegistrant()))
+	update := command.GetDomainUpdate()
+	by := registry.ContactID(command.GetActor().GetContact())
+	if update != nil && by != "" {
+		change := registry.SiteChange{Parts: updatedParts(update), By: by, Outcome: end}
+		tellOfOutcome(ctx, d.Name, change, by, d.Registrant, registry.ContactID(update.GetRegistrant()))
 	}
 }
+
+// wasSiteUsed reports whether anybody has ever used the site. Every use begins with a mail that somebody waits for.
+func wasSiteUsed(ctx *core.Context) bool { return !ctx.Tx().PromptMailAt().IsZero() }
 
 func outcomeOf(state registry.ProposalState) registry.Outcome {
 	switch state {
@@ -49,29 +57,34 @@ func outcomeOf(state registry.ProposalState) registry.Outcome {
 
 // isUnderReview reports whether an application that is being approved must be kept until its registration is reviewed.
 func isUnderReview(ctx *core.Context, request *registry.PortalRequest) bool {
-	if !ctx.Has(registry.LevelToldEnds) || request.Kind != registry.RequestApplication || request.State != registry.RequestApproved {
+	isApproved := request.Kind == registry.RequestApplication && request.State == registry.RequestApproved
+	if !ctx.Has(registry.LevelToldEnds) || !isApproved {
 		return false
 	}
 	d, found := ctx.Tx().Domain(request.Name)
 	return found && core.IsUngranted(d)
 }
 
-// endReviewedApplication records what became of an application that staff approved, and so took for
-// paid. If the name was not registered, the request stays until staff have settled it.
+// endReviewedApplication records the result of the review for an approved application, which counts as paid. If the
+// name was not registered, the application stays until staff have paid the money back.
 func endReviewedApplication(ctx *core.Context, old *registry.PortalRequest, end registry.Outcome) {
-	next, kind := *old, registry.NoticeDecided
+	next := *old
+	kind := registry.NoticeDecided
 	next.EndsAt = ctx.Tx().LeaderNow().Add(registry.RequestMemory)
 	if end != registry.OutcomeApproved {
-		next.State, next.EndsAt, kind = registry.RequestRefundDue, time.Time{}, registry.NoticeOutcome
+		next.State = registry.RequestRefundDue
+		next.EndsAt = time.Time{}
+		kind = registry.NoticeOutcome
 	}
 	ctx.Tx().PutPortalRequest(old, &next)
 	tellOfRequest(ctx, &next, kind)
 }
 
-// tellOfEndedOffer tells who made an offer that it has ended without being accepted or withdrawn.
+// tellOfEndedOffer tells the contact who made an offer that the offer has ended without being accepted or withdrawn.
 func tellOfEndedOffer(ctx *core.Context, offer *registry.PortalRequest, end registry.Outcome) {
 	if ctx.Has(registry.LevelToldEnds) {
-		tellOfOutcome(ctx, offer.Name, registry.SiteChange{Parts: []string{"offer"}, By: offer.Contact, Outcome: end}, offer.Contact)
+		change := registry.SiteChange{Parts: []string{"offer"}, By: offer.Contact, Outcome: end}
+		tellOfOutcome(ctx, offer.Name, change, offer.Contact)
 	}
 }
 
@@ -79,10 +92,12 @@ func tellOfVoidOffer(ctx *core.Context, offer *registry.PortalRequest) {
 	tellOfEndedOffer(ctx, offer, registry.OutcomeVoid)
 }
 
-// tellOfCancelledTransfer tells a customer of the house registrar that a restore has cancelled a transfer.
+// tellOfCancelledTransfer tells a customer of the house registrar that the restore of a backup has cancelled a transfer.
 func tellOfCancelledTransfer(ctx *core.Context, d *registry.Domain) {
-	if holder, found := ctx.Tx().Contact(d.Registrant); found && core.ActsFor(holder, d.Sponsor) && !ctx.Tx().PromptMailAt().IsZero() { // the site is in use
-		tellOfOutcome(ctx, d.Name, registry.SiteChange{Parts: []string{"transfer"}, By: holder.ID, Outcome: registry.OutcomeVoid}, holder.ID)
+	holder, found := ctx.Tx().Contact(d.Registrant)
+	if found && core.ActsFor(holder, d.Sponsor) && wasSiteUsed(ctx) {
+		change := registry.SiteChange{Parts: []string{"transfer"}, By: holder.ID, Outcome: registry.OutcomeVoid}
+		tellOfOutcome(ctx, d.Name, change, holder.ID)
 	}
 }
 
@@ -94,9 +109,16 @@ func tellOfOutcome(ctx *core.Context, name registry.DomainName, change registry.
 	change.Place = commandPlace(ctx) + "." + string(name)
 	var told []registry.AddressKey
 	for _, id := range contacts {
-		if c, found := ctx.Tx().Contact(id); found && !slices.Contains(told, ctx.Tx().AddressKey(c)) {
-			told = append(told, ctx.Tx().AddressKey(c))
-			ctx.QueueNotice(&registry.Notice{Recipient: registry.ContactRecipient(id), Kind: registry.NoticeOutcome, Key: change.NoticeKey(), Subject: string(name)}, ctx.Tx().LeaderNow())
+		c, found := ctx.Tx().Contact(id)
+		if !found || slices.Contains(told, ctx.Tx().AddressKey(c)) {
+			continue
 		}
+		told = append(told, ctx.Tx().AddressKey(c))
+		ctx.QueueNotice(&registry.Notice{
+			Recipient: registry.ContactRecipient(id),
+			Kind:      registry.NoticeOutcome,
+			Key:       change.NoticeKey(),
+			Subject:   string(name),
+		}, ctx.Tx().LeaderNow())
 	}
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // contactRank is how much a contact may do with a name of the house registrar. Each rank includes
-// those below it.
+// the ranks below it.
 type contactRank uint8
 
 const (
@@ -16,20 +16,23 @@ const (
 	rankTechnical
 	rankAdministrative
 	rankRegistrant
-	// rankStaff is above that of any contact.
+	// rankStaff is above the rank of any contact.
 	rankStaff
 )
 
+// rankOf returns the highest rank that a contact's roles give it for a name.
 func rankOf(d *registry.Domain, id registry.ContactID) (rank contactRank) {
 	if d.Registrant != "" && d.Registrant.Key() == id.Key() {
 		return rankRegistrant
 	}
 	for _, c := range d.Contacts {
-		switch {
-		case c.ID.Key() != id.Key():
-		case c.Role == "admin":
+		if c.ID.Key() != id.Key() {
+			continue
+		}
+		switch c.Role {
+		case "admin":
 			rank = rankAdministrative
-		case c.Role == "tech":
+		case "tech":
 			rank = max(rank, rankTechnical)
 		}
 	}
@@ -43,6 +46,7 @@ func rankForUpdate(c *fsmpb.DomainUpdate) contactRank {
 		switch field.Name() {
 		case "name", "add_name_servers", "remove_name_servers", "add_host_attributes", "remove_host_attributes",
 			"remove_all_ds", "remove_ds", "remove_keys", "add_ds", "add_keys":
+			// A technical contact may change these fields.
 		case "add_contacts", "remove_contacts":
 			rank = max(rank, rankAdministrative)
 		case "registrant", "auth_info":
