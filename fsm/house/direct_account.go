@@ -14,20 +14,29 @@ import (
 )
 
 // earlyPaymentDays is how long before its expiry a name is renewed by a payment with an old
-// reference. An earlier payment is more likely the last one made twice, and stays credit.
+// reference. An earlier payment is more likely a repetition of the last payment, and stays credit.
 const earlyPaymentDays = 183
 
-// post adds to one of the accounts of a request's customer.
-func post(ctx *core.Context, p *registry.PaymentRequest, kind store.LedgerKind, account func(uint64) store.Account, amount money.Amount) {
-	if !amount.IsZero() {
-		billing.PostSigned(ctx, store.LedgerRow{
-			Kind: kind, From: store.AccountCustomers, To: account(p.CustomerNumber), Amount: amount, Currency: p.Currency, At: ctx.Now(), Request: p.Reference,
-		})
+// post writes a ledger row that adds an amount to an account of the request's customer. It writes none for zero.
+func post(
+	ctx *core.Context, p *registry.PaymentRequest, kind store.LedgerKind, account func(uint64) store.Account, amount money.Amount,
+) {
+	if amount.IsZero() {
+		return
 	}
+	billing.PostSigned(ctx, store.LedgerRow{
+		Kind:     kind,
+		From:     store.AccountCustomers,
+		To:       account(p.CustomerNumber),
+		Amount:   amount,
+		Currency: p.Currency,
+		At:       ctx.Now(),
+		Request:  p.Reference,
+	})
 }
 
-// book adds to the money of a request's customer, and lists her balance with that request. What is to be
-// paid back cancels a debt first. The caller writes the request.
+// book changes the money of a request's customer, and makes p the request that shows the customer's balance.
+// Money that is to be paid back first cancels a negative credit. The caller writes the request.
 func book(ctx *core.Context, p *registry.PaymentRequest, kind store.LedgerKind, change store.CustomerMoney) {
 	post(ctx, p, kind, store.CreditAccount, change.Credit)
 	post(ctx, p, kind, store.RefundAccount, change.Refund)
@@ -36,22 +45,35 @@ func book(ctx *core.Context, p *registry.PaymentRequest, kind store.LedgerKind, 
 	post(ctx, p, store.LedgerCustomerMove, store.RefundAccount, cancelled.Neg())
 	post(ctx, p, store.LedgerCustomerMove, store.CreditAccount, cancelled)
 	if other := requestWithBalance(ctx.Read(), p); other != nil && other.Reference != p.Reference {
-		other.ShowsAccount, other.ShowsDebt = false, false
+		other.ShowsAccount = false
+		other.ShowsDebt = false
 		ctx.Tx().PutPaymentRequest(other)
 	}
 	p.ShowsAccount = true
 	updateShown(ctx.Read(), p)
 }
 
-// requestWithBalance returns the request that shows the account from which p is paid, nil if that is empty.
+// requestWithBalance returns the request that shows the account from which p is paid, or nil if the account is empty.
 func requestWithBalance(tx *store.ReadTx, p *registry.PaymentRequest) *registry.PaymentRequest {
 	return cmp.Or(tx.PaymentRequestsIf(store.RequestsWithMoneyOf(p.CustomerNumber), 1, inCurrencyOf(p))...)
 }
 
+// shareAccount reports whether two requests are paid from one account. A customer has an account for each currency.
+func shareAccount(a, b *registry.PaymentRequest) bool {
+	return a.CustomerNumber == b.CustomerNumber && a.Currency == b.Currency
+}
+
+// hasReference returns a filter for the request with the given reference.
+func hasReference(reference string) func(*registry.PaymentRequest) bool {
+	return func(p *registry.PaymentRequest) bool { return p.Reference == reference }
+}
+
+// inCurrencyOf returns a filter for the requests that have the currency of p.
 func inCurrencyOf(p *registry.PaymentRequest) func(*registry.PaymentRequest) bool {
 	return func(other *registry.PaymentRequest) bool { return other.Currency == p.Currency }
 }
 
+// updateShown stops a request from showing an empty account, and notes whether all that the request shows is a debt.
 func updateShown(tx *store.ReadTx, p *registry.PaymentRequest) {
 	balance := tx.MoneyOf(p).Total()
 	p.ShowsAccount = p.ShowsAccount && !balance.IsZero()
@@ -68,7 +90,8 @@ func addRefund(ctx *core.Context, p *registry.PaymentRequest, amount money.Amoun
 	}
 }
 
-// CountPayment implements billing.Customers. The next tick spends the money.
+// CountPayment implements billing.Customers. It books a payment, a repayment or a reversal to the account of
+// the request's customer. The next tick spends the money.
 func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted billing.Quoted, isUndoing bool) {
 	p, found := ctx.Tx().PaymentRequest(row.Request)
 	if !found {
@@ -78,61 +101,77 @@ func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, quoted bi
 		countOnRequest(ctx, p, row, isUndoing)
 		return
 	}
-	amount, change := billing.PaidIn(row), store.CustomerMoney{}
+	amount := billing.PaidIn(row)
+	var change store.CustomerMoney
 	switch {
 	case quoted.IsMistake && amount.IsNegative() && ctx.Has(registry.LevelMistakenDebt):
 		takeBackAssignment(ctx, p, row)
 		checkSoon(ctx, p)
 		return
-	case isUndoing:
+	case isUndoing: // a reversal changes the credit alone
 	case amount.IsPositive():
 		asked := markWanted(ctx, p, quoted, row)
-		amount = amount.Minus(payDebts(ctx, p, quoted, amount.Minus(asked)))
-		p, _ = ctx.Tx().PaymentRequest(row.Request)
-	default: // a repayment
+		usedForDebts := payDebts(ctx, p, quoted, amount.Minus(asked))
+		amount = amount.Minus(usedForDebts)
+		p, _ = ctx.Tx().PaymentRequest(row.Request) // markWanted and payDebts may have written it
+	default: // a repayment comes first out of the money that was set aside for it
 		change.Refund = money.Max(amount, ctx.Tx().MoneyOf(p).Refund.Neg())
 	}
-	change.Credit, p.HasNewPayment = amount.Minus(change.Refund), p.HasNewPayment || amount.IsPositive()
+	change.Credit = amount.Minus(change.Refund)
+	p.HasNewPayment = p.HasNewPayment || amount.IsPositive()
 	book(ctx, p, store.LedgerCustomerPayment, change)
 	checkSoon(ctx, p)
 }
 
-// markWanted marks the names of a paid request, and of the others of its account that the payment quotes.
-// A part of the amount that staff have assigned to one name marks only that, as does money for a name's debt.
-// It returns what was asked for those names.
-func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, payment *store.LedgerRow) (asked money.Amount) {
+// markWanted marks the names that a payment is for, and returns the amount that was asked for these names.
+// They are the names of the paid request, and of the other requests of its account that the payment quotes.
+// If staff have assigned the payment to one name, and it is less than the request asked for or the request
+// has a debt for that name, then only that name is marked.
+func markWanted(
+	ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, payment *store.LedgerRow,
+) (asked money.Amount) {
 	amount := billing.PaidIn(payment)
-	isForOneName := quoted.Name != "" && (amount.Less(money.Of(paid.AskedMinor)) || paid.DebtMinor > 0 && isSoldBy(paid, quoted.Name))
+	isPart := amount.Less(money.Of(paid.AskedMinor))
+	isForDebt := paid.DebtMinor > 0 && isSoldBy(paid, quoted.Name)
+	isForOneName := quoted.Name != "" && (isPart || isForDebt)
+
 	var requests []*registry.PaymentRequest
 	var wanted []*registry.PaymentItem
-	prices := map[string]money.Amount{}
+	prices := map[string]money.Amount{} // of the wanted items, by reference
+	collect := func(p *registry.PaymentRequest, name registry.DomainName) {
+		if isForOneName && quoted.Name != name {
+			return
+		}
+		at := slices.IndexFunc(requests, hasReference(p.Reference))
+		if at < 0 {
+			at = len(requests)
+			requests = append(requests, p)
+		}
+		if item := itemFor(requests[at], name); !slices.Contains(wanted, item) {
+			wanted = append(wanted, item)
+			prices[p.Reference] = prices[p.Reference].Plus(money.Of(item.GrossMinor))
+		}
+	}
 	for _, reference := range append([]string{paid.Reference}, quoted.References...) {
 		old, found := ctx.Tx().PaymentRequest(reference)
-		if !found || old.CustomerNumber != paid.CustomerNumber || old.Currency != paid.Currency {
+		if !found || !shareAccount(old, paid) {
 			continue
 		}
 		reopenOrder(ctx, old, payment)
-		eachPresentItem(ctx, old, func(p *registry.PaymentRequest, name registry.DomainName) {
-			if isForOneName && quoted.Name != name {
-				return
-			}
-			at := slices.IndexFunc(requests, func(known *registry.PaymentRequest) bool { return known.Reference == p.Reference })
-			if at < 0 {
-				at, requests = len(requests), append(requests, p)
-			}
-			if item := itemFor(requests[at], name); !slices.Contains(wanted, item) {
-				wanted, prices[p.Reference] = append(wanted, item), prices[p.Reference].Plus(money.Of(item.GrossMinor))
-			}
-		})
+		eachPresentItem(ctx, old, collect)
 	}
+
 	for _, p := range requests {
 		asked = asked.Plus(money.Min(money.Of(p.AskedMinor), prices[p.Reference]))
 	}
+	isInFull := !amount.Less(asked)
 	for _, item := range wanted {
 		if ctx.Has(registry.LevelBankDay) {
-			notePaidOn(item, bankDayOf(ctx.Read(), payment), !amount.Less(asked))
+			notePaidOn(item, bankDayOf(ctx.Read(), payment), isInFull)
 		}
-		if item.Want, item.Refusal = max(item.Want, registry.WantQuoted), 0; !amount.Less(asked) {
+		item.Refusal = 0
+		item.Want = max(item.Want, registry.WantQuoted)
+		if isInFull {
 			item.Want = registry.WantPaid
 		}
 	}
@@ -143,8 +182,9 @@ func markWanted(ctx *core.Context, paid *registry.PaymentRequest, quoted billing
 	return asked
 }
 
-// eachPresentItem calls fn for those names of a request of any year that are still its customer's,
-// each with the request that is open for it now. It makes one for those that expire soon and have none.
+// eachPresentItem calls fn for each name of a request that its customer still holds, together with the request
+// that is open for the name now. The given request may be years old. Names that expire soon and have no open
+// request get a new request.
 func eachPresentItem(ctx *core.Context, old *registry.PaymentRequest, fn func(*registry.PaymentRequest, registry.DomainName)) {
 	tx := ctx.Read()
 	var unasked unaskedNames
@@ -152,12 +192,19 @@ func eachPresentItem(ctx *core.Context, old *registry.PaymentRequest, fn func(*r
 		d, found := tx.Domain(item.Name)
 		if isForSale(tx, old, &item) {
 			fn(old, item.Name)
-		} else if !found || tx.CustomerOf(d.Registrant) != old.CustomerNumber || currencyOf(ctx, d) != old.Currency {
 			continue
-		} else if open := OpenRequestOf(tx, d); open != nil {
+		}
+		isOfAccount := found && tx.CustomerOf(d.Registrant) == old.CustomerNumber && currencyOf(ctx, d) == old.Currency
+		if !isOfAccount {
+			continue
+		}
+		if open := OpenRequestOf(tx, d); open != nil {
 			fn(open, d.Name)
-		} else if d, next := payableItem(tx, d.Name); d != nil && d.ExpiresAt.Before(policy.AddDays(ctx.Now(), earlyPaymentDays)) {
-			unasked.add(ctx, d, next)
+			continue
+		}
+		payable, next := payableItem(tx, d.Name)
+		if payable != nil && payable.ExpiresAt.Before(policy.AddDays(ctx.Now(), earlyPaymentDays)) {
+			unasked.add(ctx, payable, next)
 		}
 	}
 	for _, group := range unasked {

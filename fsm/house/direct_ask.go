@@ -12,111 +12,144 @@ import (
 	"cadastre/store"
 )
 
-// A name that is due has an open request, and the customer is mailed whenever its amount changes.
+// A name that is due has an open request, and the customer is mailed whenever the request's amount changes.
 
 const (
 	// dueNamesStep bounds the names at which one tick looks.
 	dueNamesStep = 500
-	// maxNoticesCompared bounds the notices of a customer among which one is looked for that a new one replaces.
+	// maxNoticesCompared bounds the search among a customer's notices for an unsent notice that a new notice replaces.
 	maxNoticesCompared = 50
 	// reminderWork is how many plain notices take as long as making and queuing one request.
 	reminderWork = 6
 )
 
-// IsPayable implements mail.Payers.
+// IsPayable implements mail.Payers. It reports whether the holder can pay to keep the name.
 func (Customers) IsPayable(tx *store.ReadTx, name registry.DomainName) bool {
 	d, _ := payableItem(tx, name)
 	return d != nil
 }
 
-// Remind implements mail.Payers.
+// Remind implements mail.Payers. It mails the standing request for a name, and makes that request if there is none.
 func (Customers) Remind(ctx *core.Context, name registry.DomainName) {
 	d, item := payableItem(ctx.Read(), name)
-	switch {
-	case !ctx.Has(registry.LevelCustomers):
+	if !ctx.Has(registry.LevelCustomers) {
 		remindContact(ctx, name)
-	case d == nil:
-	default:
-		if p := standingRequest(ctx, d); p != nil {
-			tellCustomer(ctx, p, registry.NoticePayment, p.Reference, today(ctx, "reminder"))
-		} else {
-			offer(ctx, d, withOtherDueNames(ctx, d, item))
-		}
+		return
 	}
+	if d == nil {
+		return
+	}
+	if p := standingRequest(ctx, d); p != nil {
+		tellToPay(ctx, p, today(ctx, "reminder"))
+		return
+	}
+	offer(ctx, d, withOtherDueNames(ctx, d, item))
 }
 
+// today adds the date to the occasion of a notice, so that the notice is sent at most once a day.
 func today(ctx *core.Context, occasion string) string {
 	return occasion + "/" + ctx.Now().UTC().Format(time.DateOnly)
 }
 
-// offer makes the request whose prices hold for as long as its items can be bought.
+// offer writes and mails a standing request, whose prices hold for as long as its items can be bought.
 func offer(ctx *core.Context, d *registry.Domain, items []registry.PaymentItem) *registry.PaymentRequest {
 	keepAskedPrices(ctx, d, items)
 	p, _ := requestFor(ctx, d, items)
-	p.EndsAt, p.CheckAt = time.Time{}, cmp.Or(p.CheckAt, ctx.Now().Add(requestCheckInterval))
+	p.EndsAt = time.Time{}
+	p.CheckAt = cmp.Or(p.CheckAt, ctx.Now().Add(requestCheckInterval))
 	ctx.AddWork(reminderWork + len(p.Items))
 	noteAsked(ctx, p, StandingOf(ctx.Read(), p).Due)
 	ctx.Tx().PutPaymentRequest(p)
-	tellCustomer(ctx, p, registry.NoticePayment, p.Reference, today(ctx, "reminder"))
+	tellToPay(ctx, p, today(ctx, "reminder"))
 	return p
 }
 
-// noteAsked records what a request asks for now, and reports whether that is news.
+// noteAsked records the amount that a request asks for now, and reports whether the amount has changed.
 func noteAsked(ctx *core.Context, p *registry.PaymentRequest, due money.Amount) bool {
 	before := money.Of(p.AskedMinor)
-	if p.AskedMinor = due.Minor(); due.Greater(before) || p.AskedAt.IsZero() {
+	p.AskedMinor = due.Minor()
+	if due.Greater(before) || p.AskedAt.IsZero() {
 		p.AskedAt = ctx.Now()
 	}
 	if p.Has(registry.ItemOpen) || p.HasNewPayment || p.KeepUntil.IsZero() {
-		p.KeepUntil = core.Later(p.KeepUntil, ctx.Now().AddDate(requestMemoryYears, 0, 0))
+		rememberRequest(ctx, p)
 	}
 	return due != before
 }
 
-// lacksRequest reports whether a name has come to its first notice, can be paid for, and has no
-// request that holds until it is lost.
-func lacksRequest(ctx *core.Context, d *registry.Domain) bool {
-	tld, found := ctx.Tx().TLD(d.TLD)
-	return found && tld.Policy.DirectEnabled && !d.ExpiresAt.After(policy.AddDays(ctx.Now(), tld.Policy.ExpiryNoticeDays[0])) &&
-		standingRequest(ctx, d) == nil && Customers{}.IsPayable(ctx.Read(), d.Name)
+// rememberRequest keeps a request for at least requestMemoryYears from now. The caller writes the request.
+func rememberRequest(ctx *core.Context, p *registry.PaymentRequest) {
+	p.KeepUntil = core.Later(p.KeepUntil, ctx.Now().AddDate(requestMemoryYears, 0, 0))
 }
 
-// onDomainChanged has the requests for a name follow its state.
+// lacksRequest reports whether a name has come to its first expiry notice, can be paid for, and has no standing request.
+func lacksRequest(ctx *core.Context, d *registry.Domain) bool {
+	tld, found := ctx.Tx().TLD(d.TLD)
+	if !found || !tld.Policy.DirectEnabled || !hasReachedFirstNotice(ctx, tld, d) {
+		return false
+	}
+	return standingRequest(ctx, d) == nil && Customers{}.IsPayable(ctx.Read(), d.Name)
+}
+
+// hasReachedFirstNotice reports whether the time of a name's first expiry notice has come. The TLD must have such notices.
+func hasReachedFirstNotice(ctx *core.Context, tld *registry.TLD, d *registry.Domain) bool {
+	return !d.ExpiresAt.After(policy.AddDays(ctx.Now(), tld.Policy.ExpiryNoticeDays[0]))
+}
+
+// onDomainChanged brings the requests for a name into line with the name's new state. Either version may be nil.
 func onDomainChanged(ctx *core.Context, old, next *registry.Domain, on core.Occasion) {
 	if !ctx.Has(registry.LevelCustomers) {
 		askOnOccasion(ctx, old, next, on)
 		return
 	}
-	house, found := ctx.Tx().HouseRegistrar()
-	if found {
+	house, hasHouse := ctx.Tx().HouseRegistrar()
+	if hasHouse {
 		noteMissingHolder(ctx, old, next)
 	}
-	if found && old != nil && old.Sponsor == house.ID {
-		if next != nil && old.Phase != registry.PhaseNone && next.Phase == registry.PhaseNone && on != core.OnPaidRestore {
+	wasAtHouse := hasHouse && old != nil && old.Sponsor == house.ID
+	if wasAtHouse {
+		isRestored := next != nil && old.Phase != registry.PhaseNone && next.Phase == registry.PhaseNone
+		if isRestored && on != core.OnPaidRestore {
 			withdrawRestores(ctx, next)
 		}
-		for _, p := range ctx.Tx().PaymentRequests(store.RequestsFor(old.ROID), maxPastRequests) {
-			if item := itemFor(p, old.Name); item.Refusal != 0 || p.CheckAt.After(ctx.Now()) && !isForSale(ctx.Read(), p, item) {
-				item.Refusal = 0
-				checkSoon(ctx, p)
-			}
-		}
+		recheckRequests(ctx, old)
 	}
-	switch {
-	case !found || next == nil || next.Sponsor != house.ID || !ctx.Tx().HasContact(next.Registrant) || !lacksRequest(ctx, next):
-	case ctx.Party() == core.ByImport || ctx.Tx().Cause().SecretCase != "":
-		lookForDueNames(ctx)
-	default:
-		Customers{}.Remind(ctx, next.Name)
+	isAtHouse := hasHouse && next != nil && next.Sponsor == house.ID
+	if isAtHouse && ctx.Tx().HasContact(next.Registrant) && lacksRequest(ctx, next) {
+		if isQuietChange(ctx) {
+			lookForDueNames(ctx)
+		} else {
+			Customers{}.Remind(ctx, next.Name)
+		}
 	}
 	spendAtExpiry(ctx, next)
 	restoreIfPaid(ctx, next)
 }
 
-// lookForDueNames has ticks go through the house registrar's names now. They do so again each day.
+// recheckRequests has the next tick look at the requests that a change of a name may affect: the requests whose
+// order the rules had refused, and the requests that can no longer sell the name.
+func recheckRequests(ctx *core.Context, d *registry.Domain) {
+	for _, p := range ctx.Tx().PaymentRequests(store.RequestsFor(d.ROID), maxPastRequests) {
+		item := itemFor(p, d.Name)
+		wasRefused := item.Refusal != 0
+		isCheckedLater := p.CheckAt.After(ctx.Now())
+		if wasRefused || (isCheckedLater && !isForSale(ctx.Read(), p, item)) {
+			item.Refusal = 0
+			checkSoon(ctx, p)
+		}
+	}
+}
+
+// isQuietChange reports whether the present change comes from an import or a secret case. Such a change does not
+// itself ask the holder to pay.
+func isQuietChange(ctx *core.Context) bool {
+	return ctx.Party() == core.ByImport || ctx.Tx().Cause().SecretCase != ""
+}
+
+// lookForDueNames starts the daily scan of the house registrar's names now.
 func lookForDueNames(ctx *core.Context) { putDueNamesScan(ctx, ctx.Now(), "") }
 
-// putDueNamesScan ends the task if no TLD bills its customers.
+// putDueNamesScan records on which day and after which name the scan goes on. It ends the scan if no TLD bills its customers.
 func putDueNamesScan(ctx *core.Context, at time.Time, place string) {
 	if slices.ContainsFunc(ctx.Tx().TLDs(), func(tld *registry.TLD) bool { return tld.Policy.DirectEnabled }) {
 		ctx.Tx().PutTask(store.TaskDueNames, "", at.UTC().Format(time.DateOnly)+place)
@@ -130,6 +163,8 @@ func isDueNamesScanDue(tx *store.ReadTx) bool {
 	return found && cursor[:len(time.DateOnly)] <= tx.Now().UTC().Format(time.DateOnly)
 }
 
+// continueDueNamesScan does for the next batch of the house registrar's names whatever no change has done yet: it
+// asks for due names, notes missing holders, and restores paid names. It reports whether today's scan has more to do.
 func continueDueNamesScan(ctx *core.Context) (more bool) {
 	if !isDueNamesScanDue(ctx.Read()) {
 		return false
@@ -140,22 +175,24 @@ func continueDueNamesScan(ctx *core.Context) (more bool) {
 	most := ctx.Bound(dueNamesStep)
 	if house, found := ctx.Tx().HouseRegistrar(); found {
 		ctx.Tx().EachNameOf(house.ID, cursor[len(time.DateOnly):], func(place string, name registry.DomainName) bool {
-			places, names = append(places, place), append(names, name)
+			places = append(places, place)
+			names = append(names, name)
 			return len(names) < most
 		})
 	}
 	defer ctx.EndStep()
 	for n, name := range names {
-		d, _ := ctx.Tx().Domain(name) // the index has it
+		d, _ := ctx.Tx().Domain(name) // the name comes from the index
 		if holder, found := ctx.Tx().Contact(d.Registrant); found {
-			customerOf(ctx, holder) // it may be older than the house registrar, or than the level
+			customerOf(ctx, holder) // a contact that is older than the house registrar or the level has no customer yet
 		}
 		if lacksRequest(ctx, d) {
 			Customers{}.Remind(ctx, name)
 		}
 		noteMissingHolder(ctx, nil, d)
 		restoreIfPaid(ctx, d)
-		if ctx.AddWork(1); ctx.HasWorked(most) {
+		ctx.AddWork(1)
+		if ctx.HasWorked(most) {
 			putDueNamesScan(ctx, ctx.Now(), places[n])
 			return true
 		}
@@ -164,58 +201,77 @@ func continueDueNamesScan(ctx *core.Context) (more bool) {
 	return false
 }
 
-// updateRequests closes what can no longer be bought, and tells the customer how she stands. Nothing of s can be sold now.
+// updateRequests closes the items that can no longer be bought, and tells the customer what is due and what is
+// left. It is called once no line of s can be sold now.
 func updateRequests(ctx *core.Context, s *spending, requests []*registry.PaymentRequest) {
 	shown := requestWithBalance(ctx.Read(), requests[0])
-	if shown != nil && !slices.ContainsFunc(requests, func(p *registry.PaymentRequest) bool { return p.Reference == shown.Reference }) {
+	if shown != nil && !slices.ContainsFunc(requests, hasReference(shown.Reference)) {
 		requests = append(requests, shown)
 	}
 	hasNewCredit := shown != nil && shown.HasNewPayment
-	hasPaid := slices.ContainsFunc(requests, func(p *registry.PaymentRequest) bool { return p.HasNewPayment })
+	hasPaid := slices.ContainsFunc(requests, hasNewPayment)
 	for _, p := range requests {
-		if hasPaid { // the requests share her money, so whatever is due now is new to her
+		if hasPaid { // the requests share the money, so whatever is due now is new to the customer
 			p.AskedAt = ctx.Now()
 		}
-		hasNewCredit = closeItems(p, s.of[p.Reference]) || hasNewCredit
+		if closeItems(p, s.of[p.Reference]) {
+			hasNewCredit = true
+		}
 		updateShown(ctx.Read(), p)
 		syncApplication(ctx, p, isToBePaidBack(ctx.Read(), p))
 		due := s.standing(ctx.Read(), p).Due
-		isStillOwed := (p.ShowsDebt || p.DebtMinor > 0) && !p.CheckAt.After(ctx.Now()) && ctx.Now().Before(DebtDueAt(ctx.Read(), p))
-		if isNews := noteAsked(ctx, p, due); due.IsPositive() && (isNews || p.HasNewPayment || isStillOwed) {
-			tellCustomer(ctx, p, registry.NoticePayment, p.Reference, commandPlace(ctx))
+		hasDebt := p.ShowsDebt || p.DebtMinor > 0
+		isStillOwed := hasDebt && !p.CheckAt.After(ctx.Now()) && ctx.Now().Before(DebtDueAt(ctx.Read(), p))
+		hasChanged := noteAsked(ctx, p, due)
+		if due.IsPositive() && (hasChanged || p.HasNewPayment || isStillOwed) {
+			tellToPay(ctx, p, commandPlace(ctx))
 		}
 		p.HasNewPayment = false
-		scheduleCheck(ctx, p, slices.ContainsFunc(s.of[p.Reference], func(l *line) bool { return l.isBought }))
+		isHeldUp := s.buysAnyOf(p)
+		scheduleCheck(ctx, p, isHeldUp)
 	}
 	if hasNewCredit && shown != nil && s.spare.IsPositive() {
-		tellCustomer(ctx, shown, registry.NoticeCredit, shown.Reference, commandPlace(ctx))
+		tellOfCredit(ctx, shown)
 	}
 }
 
-// closeItems makes the open items void that are not among the lines, and reports whether she had paid towards any.
+func hasNewPayment(p *registry.PaymentRequest) bool { return p.HasNewPayment }
+
+// closeItems voids the open items of a request that are not among the lines. It reports whether the customer
+// had paid towards any of the voided items.
 func closeItems(p *registry.PaymentRequest, lines []*line) (wasQuoted bool) {
 	for n := range p.Items {
 		item := &p.Items[n]
-		switch at := slices.IndexFunc(lines, func(l *line) bool { return l.PaymentItem == item }); {
-		case item.State != registry.ItemOpen:
+		if item.State != registry.ItemOpen {
+			continue
+		}
+		at := slices.IndexFunc(lines, func(l *line) bool { return l.PaymentItem == item })
+		switch {
 		case at < 0:
-			item.State, wasQuoted = registry.ItemVoid, wasQuoted || item.Want >= registry.WantQuoted
-		case !lines[at].isBought && !lines[at].isSetAside: // or it would take a later payment for another name
+			item.State = registry.ItemVoid
+			wasQuoted = wasQuoted || item.Want >= registry.WantQuoted
+		case !lines[at].isBought && !lines[at].isSetAside:
+			// If the item still counted as paid, it would take a later payment that is meant for another name.
 			item.Want = min(item.Want, registry.WantQuoted)
 		}
 	}
 	return wasQuoted
 }
 
-// scheduleCheck writes a request with the time of its next check, or forgets one that is done with.
+// scheduleCheck writes a request with the time of its next check, or deletes the request if it is no longer needed.
+// isHeldUp says that the request has a paid item whose sale has to wait.
 func scheduleCheck(ctx *core.Context, p *registry.PaymentRequest, isHeldUp bool) {
 	next := ctx.Now().Add(requestCheckInterval)
-	switch application, found := ctx.Tx().PortalRequest(p.Application); {
+	application, found := ctx.Tx().PortalRequest(p.Application)
+	awaitsRefund := found && application.State == registry.RequestRefundDue
+	hasMoneyOrDebt := p.ShowsAccount || p.DebtMinor > 0
+	switch {
 	case isHeldUp:
 		next = ctx.Now().Add(saleRetryInterval)
 	case p.Has(registry.ItemOpen) && canLapse(ctx.Read(), p):
 		next = core.Earlier(next, lapseOf(p))
-	case p.Has(registry.ItemOpen), p.ShowsAccount, p.DebtMinor > 0, p.Has(registry.ItemInReview), p.AwaitsInvoice(), found && application.State == registry.RequestRefundDue:
+	case p.Has(registry.ItemOpen), hasMoneyOrDebt, hasUnfinishedSale(p), awaitsRefund:
+		// The usual interval applies.
 	case p.KeepUntil.After(ctx.Now()):
 		next = p.KeepUntil
 	default:
@@ -228,9 +284,39 @@ func scheduleCheck(ctx *core.Context, p *registry.PaymentRequest, isHeldUp bool)
 	ctx.Tx().PutPaymentRequest(p)
 }
 
-// tellCustomer queues a notice, unless the customer has had it on this occasion or is gone.
-func tellCustomer(ctx *core.Context, p *registry.PaymentRequest, kind, subject, occasion string) {
-	n := &registry.Notice{Recipient: registry.ContactRecipient(p.Contact), Kind: kind, Key: subject + "/" + occasion, Subject: subject}
+// customerNotice describes a mail to the customer of a request.
+type customerNotice struct {
+	kind string
+	// subject is the reference of the request, or the number of an invoice or a credit note.
+	subject string
+	// occasion tells apart the notices about one subject. Each is queued only once.
+	occasion string
+}
+
+// tellToPay mails the customer what a request asks for.
+func tellToPay(ctx *core.Context, p *registry.PaymentRequest, occasion string) {
+	tellCustomer(ctx, p, customerNotice{kind: registry.NoticePayment, subject: p.Reference, occasion: occasion})
+}
+
+// tellOfCredit mails the customer that money is left over.
+func tellOfCredit(ctx *core.Context, p *registry.PaymentRequest) {
+	tellCustomer(ctx, p, customerNotice{kind: registry.NoticeCredit, subject: p.Reference, occasion: commandPlace(ctx)})
+}
+
+// tellOfInvoice mails the customer an invoice or a credit note.
+func tellOfInvoice(ctx *core.Context, p *registry.PaymentRequest, invoice *store.Invoice) {
+	tellCustomer(ctx, p, customerNotice{kind: registry.NoticeReceipt, subject: invoice.Number})
+}
+
+// tellCustomer queues a notice for the contact or the applicant of a request, unless they have had the notice
+// on this occasion or are gone.
+func tellCustomer(ctx *core.Context, p *registry.PaymentRequest, notice customerNotice) {
+	n := &registry.Notice{
+		Recipient: registry.ContactRecipient(p.Contact),
+		Kind:      notice.kind,
+		Key:       notice.subject + "/" + notice.occasion,
+		Subject:   notice.subject,
+	}
 	if c, found := ctx.Tx().Contact(p.Contact); !found || c.ROID != p.Customer {
 		application, found := ctx.Tx().PortalRequest(p.Application)
 		if !found {
@@ -241,10 +327,12 @@ func tellCustomer(ctx *core.Context, p *registry.PaymentRequest, kind, subject, 
 	if _, isTold := ctx.Tx().Notice(n.Recipient, n.Kind, n.Key); isTold {
 		return
 	}
-	var unsent *registry.Notice // its mail would be the same, since that tells how the request stands when it is sent
+	// A mail tells how the request stands when the mail is sent, so an unsent notice would only repeat the new notice.
+	var unsent *registry.Notice
 	seen := 0
 	ctx.Tx().EachNoticeOf(n.Recipient, func(old *registry.Notice) bool {
-		if seen++; old.Kind == kind && old.Subject == subject && old.State == registry.NoticeWaiting {
+		seen++
+		if old.Kind == n.Kind && old.Subject == n.Subject && old.State == registry.NoticeWaiting {
 			unsent = old
 		}
 		return unsent == nil && seen < maxNoticesCompared
@@ -255,12 +343,13 @@ func tellCustomer(ctx *core.Context, p *registry.PaymentRequest, kind, subject, 
 	ctx.QueueNotice(n, ctx.Tx().LeaderNow())
 }
 
-// withdrawRestores keeps the requests for one deletion from undoing the next.
+// withdrawRestores voids the offers to restore a name that is back, so that they cannot undo a later deletion.
 func withdrawRestores(ctx *core.Context, d *registry.Domain) {
 	isRestore := func(i registry.PaymentItem) bool { return i.ROID == d.ROID && i.Operation == registry.OperationRestore }
 	for _, p := range ctx.Tx().PaymentRequests(store.RequestsFor(d.ROID), maxPastRequests) {
 		if at := slices.IndexFunc(p.Items, isRestore); at >= 0 {
-			p.Items[at].State, p.KeepUntil = registry.ItemVoid, core.Later(p.KeepUntil, ctx.Now().AddDate(requestMemoryYears, 0, 0))
+			p.Items[at].State = registry.ItemVoid
+			rememberRequest(ctx, p)
 			checkSoon(ctx, p)
 		}
 	}

@@ -13,17 +13,26 @@ import (
 	"cadastre/store"
 )
 
-// The bank's day decides what a payment buys, however late it is booked.
+// The day on which a payment reached the bank decides what the payment buys, however late staff book it.
+// Money is timely for a deleted name if the bank had it by the day of the deletion, and late otherwise.
+//
+// The examples in this file come from the tests. A renewal costs 12.10, and a new name 24.20. An unpaid name
+// expires on 10 January 2027, and is deleted on 30 January. Its restore then costs 75.50: a fee of 60.50, and a
+// year at the new price of 15.00.
 
 // maxPaidRivals bounds the paid requests for one free name that are compared.
 const maxPaidRivals = 100
 
+// bankDayOf returns the day on which a payment reached the bank. If the row lacks that day, the day of the booking counts.
 func bankDayOf(tx *store.ReadTx, payment *store.LedgerRow) time.Time {
 	return cmp.Or(payment.BookedOn, tx.Calendar().Day(payment.At))
 }
 
-// repriceTimely lets the deleted names of an account cost what their renewal did, as far as the money for
-// that had arrived before their deletion. It changes those lines and returns them, and writes nothing.
+// repriceTimely lowers the price of each restore in an account to the price of the missed renewal, if timely
+// money covers that renewal. It changes the lines and returns the changed lines, but writes nothing.
+//
+// For example, staff book a payment of 12.10 on 20 February. If the bank had the payment on 30 January, the name
+// is restored for 12.10. If the bank had it on 31 January, the restore still costs 75.50, of which 63.40 are due.
 func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 	if tx.FeatureLevel() < registry.LevelBankDay || len(s.lines) == 0 {
 		return nil
@@ -38,16 +47,20 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 		if !free.IsPositive() {
 			continue
 		}
-		d, _ := tx.Domain(l.Name) // it is for sale
+		d, _ := tx.Domain(l.Name) // a line's name exists, since the line is for sale
 		missedAt := core.MissedDeadline(tx, d)
 		price, years := askedForRenewal(tx, l)
-		if missedAt.IsZero() || isBarredAtLevel9(tx, d) || !price.Less(l.price()) || free.Less(price) {
+		if missedAt.IsZero() || isBarredAtLevel9(tx, d) {
+			continue
+		}
+		isCheaper := price.Less(l.price())
+		if !isCheaper || free.Less(price) {
 			continue
 		}
 		lastDay := tx.Calendar().Day(missedAt)
-		timely := credit.Minus(unspentAfter(tx, l.request, lastDay))
+		timely := credit.Minus(lateCredit(tx, l.request, lastDay))
 		for _, other := range restores {
-			if isPaidBy(tx, other.PaymentItem, lastDay) {
+			if hasTakenTimelyMoney(tx, other.PaymentItem, lastDay) {
 				timely = timely.Minus(other.price())
 			}
 		}
@@ -64,7 +77,11 @@ func repriceTimely(tx *store.ReadTx, s *spending) (repriced []*line) {
 	return repriced
 }
 
-// claimOf ranks the restores for timely money. One that is quoted goes before one whose fee she has paid as well.
+// claimOf ranks the restores that compete for timely money, and the highest rank is served first. A restore
+// that a payment has only quoted ranks above a restore that is paid in full, with its fee.
+//
+// For example, the bank had 12.10 for two.example on 20 January, and the full price of the restore of
+// one.example on 20 February. Staff book both at once. The timely 12.10 go to two.example, and both names return.
 func claimOf(tx *store.ReadTx, l *line) registry.Want {
 	if l.Want == registry.WantQuoted && tx.FeatureLevel() >= registry.LevelPaidNameReturns {
 		return registry.WantPaid + 1
@@ -72,11 +89,16 @@ func claimOf(tx *store.ReadTx, l *line) registry.Want {
 	return l.Want
 }
 
-// keptForOthers returns the price of the other names that she has paid for more clearly than for this one.
+// keptForOthers returns the credit that the restore l must leave alone. That is the price of the other names
+// that are paid in full, or that a payment has quoted while no payment has quoted l.
+//
+// For example, the bank had 24.20 on 20 January, with the reference of an order for new.example. The money
+// registers new.example. The deleted name stays deleted, although the money was timely for it.
 func (s *spending) keptForOthers(l *line) (kept money.Amount) {
 	isCounted := map[registry.DomainName]bool{l.Name: true}
 	for _, other := range s.lines {
-		comesFirst := other.isWanted(registry.WantPaid) || other.isWanted(registry.WantQuoted) && other.Want > l.Want
+		isWantedMore := other.isWanted(registry.WantQuoted) && other.Want > l.Want
+		comesFirst := other.isWanted(registry.WantPaid) || isWantedMore
 		if comesFirst && !isCounted[other.Name] {
 			kept = kept.Plus(other.price())
 			isCounted[other.Name] = true
@@ -85,15 +107,23 @@ func (s *spending) keptForOthers(l *line) (kept money.Amount) {
 	return kept
 }
 
-// isPaidBy reports whether an item is a restore that has taken money which had arrived by a day.
-func isPaidBy(tx *store.ReadTx, item *registry.PaymentItem, day time.Time) bool {
-	return item.FeeMinor == 0 && item.Want == registry.WantPaid &&
-		!item.MissedAt.IsZero() && !tx.Calendar().Day(item.MissedAt).After(day)
+// hasTakenTimelyMoney reports whether an item is a restore that repriceTimely has given money which the bank
+// had by the given day. Such money counts only once.
+//
+// For example, two names are deleted, and the bank had 12.10 on 20 January and 12.10 on 10 February. The first
+// payment restores one name. The second payment is too late for the other name, and stays credit.
+func hasTakenTimelyMoney(tx *store.ReadTx, item *registry.PaymentItem, day time.Time) bool {
+	isRepriced := item.FeeMinor == 0 && item.Want == registry.WantPaid && !item.MissedAt.IsZero()
+	return isRepriced && !tx.Calendar().Day(item.MissedAt).After(day)
 }
 
-// askedForRenewal returns the lowest price at which the customer was offered the years of a restore
-// before the deletion, or fewer if no more were owed then. If she never was, that is the restore's own
-// price without the fee.
+// askedForRenewal returns the lowest price at which the customer was offered the renewal that a restore
+// replaces, and the years that this price buys. These are the years of the restore, or fewer if the offer had
+// fewer. Without an earlier offer, the price is that of the restore less its fee.
+//
+// For example, a lock keeps a deleted name in redemption until 1 February 2028, when its restore costs 90.50 and
+// has two years. Staff then book 12.10 that the bank had on 20 January 2027. The customer had been asked for
+// one year at 12.10, so the payment restores the name with one year.
 func askedForRenewal(tx *store.ReadTx, restore *line) (price money.Amount, years uint32) {
 	price = restore.price().Minus(money.Of(restore.FeeMinor))
 	years = restore.Years
@@ -101,27 +131,36 @@ func askedForRenewal(tx *store.ReadTx, restore *line) (price money.Amount, years
 	for _, p := range tx.PaymentRequests(store.PastRequestsFor(restore.ROID), maxPastRequests) {
 		item := itemFor(p, restore.Name)
 		isSameTerm := item.Operation == registry.OperationRenew && item.ExpiresAt.Equal(restore.ExpiresAt)
-		if !isSameTerm || p.CustomerNumber != restore.request.CustomerNumber || p.Currency != restore.request.Currency {
+		if !isSameTerm || !shareAccount(p, restore.request) {
 			continue
 		}
 		askedYears := min(restore.Years, item.Years)
 		asked := money.Of(registry.UnitOf(p.Currency).Share(item.GrossMinor, int64(askedYears), int64(item.Years)))
 		if !wasAsked || asked.Less(price) {
-			price, years = asked, askedYears
+			price = asked
+			years = askedYears
 		}
 		wasAsked = true
 	}
 	return price, years
 }
 
-// unspentAfter returns how much of the credit behind a request reached the bank after a day. In the
-// customer's favour, what left her account was such late money if she had any.
-func unspentAfter(tx *store.ReadTx, p *registry.PaymentRequest, day time.Time) (late money.Amount) {
+// lateCredit returns how much of the credit in a request's account reached the bank after the given day. In
+// the customer's favour, money that has left the account counts as late money if the account had any at the time.
+//
+// For example, the bank had 10.00 on 10 February and 2.10 on 20 January. Of the credit of 12.10, 10.00 are late
+// for 30 January, so the name stays deleted. Staff then book 10.00 that the bank had on 21 January. Now 12.10 are
+// timely and restore the name, and the late 10.00 stay credit.
+func lateCredit(tx *store.ReadTx, p *registry.PaymentRequest, day time.Time) (late money.Amount) {
 	account := store.CreditAccount(p.CustomerNumber)
+	since := day.Add(-core.Day) // a bank further east is a day ahead
+	// The rows come newest first. With the largest running sum, spending uses up only money that was booked before it.
 	var sum money.Amount
-	for _, row := range tx.AccountRowsSince(account, day.Add(-core.Day)) { // a bank further east is a day ahead
+	for _, row := range tx.AccountRowsSince(account, since) {
+		if row.Currency != p.Currency {
+			continue
+		}
 		switch {
-		case row.Currency != p.Currency:
 		case row.To == account && arrivalOf(tx, row).After(day):
 			sum = sum.Plus(row.Amount)
 		case row.From == account && !isTimelySale(tx, row, day):
@@ -132,8 +171,9 @@ func unspentAfter(tx *store.ReadTx, p *registry.PaymentRequest, day time.Time) (
 	return late
 }
 
-// arrivalOf returns the bank's day of a row that adds to a customer's credit. The row of a payment is
-// posted just before the payment itself, and credit that a join has moved has the day of its last payment.
+// arrivalOf returns the bank's day for a row that adds to a customer's credit. The credit of a payment is
+// posted just before the payment itself, so the request's next payment has the day. Credit that was moved from
+// another customer has the day of the request's last payment before the move.
 func arrivalOf(tx *store.ReadTx, row *store.LedgerRow) time.Time {
 	day := tx.Calendar().Day(row.At)
 	for _, payment := range tx.RequestPayments(row.Request) {
@@ -147,22 +187,31 @@ func arrivalOf(tx *store.ReadTx, row *store.LedgerRow) time.Time {
 	return day
 }
 
+// isTimelySale reports whether a row pays for a restore with money that the bank had by the given day.
 func isTimelySale(tx *store.ReadTx, row *store.LedgerRow, day time.Time) bool {
 	p, found := tx.PaymentRequest(row.Request)
-	return found && row.Kind == store.LedgerCustomerSale && isPaidBy(tx, &p.Items[0], day)
+	return found && row.Kind == store.LedgerCustomerSale && hasTakenTimelyMoney(tx, &p.Items[0], day)
 }
 
-// reopenOrder offers again what a lapsed order had, for a payment of all that which had arrived by its last day.
+// reopenOrder opens the items of a lapsed order again, if the bank had the payment by the order's last day, and
+// the payment and the credit together cover all items that can still be bought.
+//
+// For example, an order for new.example has to be paid by 11 March 2026, and staff book its 24.20 on 1 June. If
+// the bank had the payment on 11 March, the name is registered. If the bank had it on 12 March, the name stays free.
 func reopenOrder(ctx *core.Context, p *registry.PaymentRequest, payment *store.LedgerRow) {
 	tx := ctx.Read()
 	hasLapsed := !p.EndsAt.IsZero() && !lapseOf(p).After(ctx.Now())
-	if !ctx.Has(registry.LevelBankDay) || !hasLapsed || bankDayOf(tx, payment).After(tx.Calendar().Day(p.EndsAt)) {
+	if !ctx.Has(registry.LevelBankDay) || !hasLapsed {
+		return
+	}
+	isLate := bankDayOf(tx, payment).After(tx.Calendar().Day(p.EndsAt))
+	if isLate {
 		return
 	}
 	items := slices.Clone(p.Items)
 	var price money.Amount
 	for n, item := range items {
-		// A restore does not lapse while its name waits, so a void one was for an earlier deletion.
+		// A restore does not lapse while its name waits, so a void restore was for an earlier deletion.
 		if item.State == registry.ItemVoid && item.Operation != registry.OperationRestore {
 			item.State = registry.ItemOpen
 		}
@@ -172,24 +221,36 @@ func reopenOrder(ctx *core.Context, p *registry.PaymentRequest, payment *store.L
 			price = price.Plus(money.Of(item.GrossMinor))
 		}
 	}
-	if !tx.MoneyOf(p).Credit.Plus(billing.PaidIn(payment)).Less(price) {
+	available := tx.MoneyOf(p).Credit.Plus(billing.PaidIn(payment))
+	if !available.Less(price) {
 		p.Items = items
 		checkSoon(ctx, p)
 	}
 }
 
-// notePaidOn records a payment towards a new name, before that changes how much it is wanted.
+// notePaidOn records the bank's day on which the price of a new name was complete. It has to be called before
+// the payment raises the item's Want.
+//
+// For example, the bank had 4.20 on 11 January 2026 and 20.00 on 15 January. The name counts as paid on 15 January.
 func notePaidOn(item *registry.PaymentItem, day time.Time, isInFull bool) {
+	if item.Operation != registry.OperationCreate {
+		return
+	}
+	wasPaid := item.Want == registry.WantPaid && !item.PaidOn.IsZero()
 	switch {
-	case item.Operation != registry.OperationCreate:
-	case item.Want != registry.WantPaid || item.PaidOn.IsZero():
+	case !wasPaid:
 		item.PaidOn = core.Later(item.PaidOn, day)
-	case isInFull: // she has paid twice
+	case isInFull: // the customer has paid twice, and the earlier payment counts
 		item.PaidOn = core.Earlier(item.PaidOn, day)
 	}
 }
 
-// earlierRival returns the line of another customer who was the first to pay for one of these names, or nil.
+// earlierRival returns the line of another customer who was the first to pay in full for one of the new names
+// among the lines. It returns nil if there is no such customer.
+//
+// For example, two customers apply for new.example. The bank had 4.20 from the first on 11 January 2026, 24.20 from
+// the second on 13 January, and the remaining 20.00 from the first on 15 January. Staff book all three payments on
+// 19 January. The second customer gets the name, and the first keeps the 24.20.
 func earlierRival(ctx *core.Context, lines []*line) *line {
 	tx := ctx.Read()
 	for _, own := range lines {
@@ -214,10 +275,18 @@ func earlierRival(ctx *core.Context, lines []*line) *line {
 	return nil
 }
 
-// awaitsRivalsPayment reports whether staff have yet to decide on an earlier payment of another customer's
-// request for the same new name.
+// awaitsRivalsPayment reports whether the sale of a new name has to wait, because staff have yet to decide on an
+// earlier payment that may pay another customer's request for the same name.
+//
+// For example, the bank had 48.00 on 12 January 2026 from one applicant for new.example. The payment quotes two
+// requests of 24.20, and waits for staff. A second applicant has paid 24.20 on 15 January, but the name stays
+// free. The second applicant gets it if staff dismiss the earlier payment, and the first if they assign 24.20 to it.
 func awaitsRivalsPayment(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.PaymentItem) (awaits bool) {
-	if tx.FeatureLevel() < registry.LevelBankDay || len(tx.PaymentRequests(store.RequestsForNew(item.Name), 2)) < 2 {
+	if tx.FeatureLevel() < registry.LevelBankDay {
+		return false
+	}
+	hasRival := len(tx.PaymentRequests(store.RequestsForNew(item.Name), 2)) >= 2
+	if !hasRival {
 		return false
 	}
 	tx.BankPaymentsAfter(0, true, func(waiting *store.BankPayment) bool {
@@ -237,7 +306,11 @@ func awaitsRivalsPayment(tx *store.ReadTx, p *registry.PaymentRequest, item *reg
 	return awaits
 }
 
-// wasPaidBefore goes by the bank's days, and within a day by the order of the bookings.
+// wasPaidBefore reports whether line a was paid before line b. The bank's days decide, and within one day the
+// order of the bookings decides.
+//
+// For example, the bank had the completing payments of two applicants on 15 January 2026. The applicant whose
+// payment comes first in the statement gets the name.
 func wasPaidBefore(tx *store.ReadTx, a, b *line) bool {
 	lastRow := func(l *line) uint64 {
 		if rows := tx.RequestPayments(l.request.Reference); len(rows) > 0 {

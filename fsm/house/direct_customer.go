@@ -17,15 +17,16 @@ import (
 // Which customer a contact belongs to is decided when the contact is written, and stored.
 
 const (
-	// maxContactsCompared bounds the contacts among which a customer's are looked for.
+	// maxContactsCompared bounds the search for the other contacts of a customer.
 	maxContactsCompared = 1000
-	// maxContactsOfMailbox is how many contacts share an address before it is quicker to go by the name.
+	// maxContactsOfMailbox is how many contacts may share an address before a search by name is quicker.
 	maxContactsOfMailbox = 20
 	// maxJoined bounds the requests, and the contacts, that joining two customers rewrites.
 	maxJoined = 2000
 )
 
-// customerOf returns the customer of a contact, and gives one to a contact that has none yet.
+// customerOf returns the number of a contact's customer. A contact without a customer is first linked to the
+// customer of an equal contact, or to a new customer.
 func customerOf(ctx *core.Context, c *registry.Contact) uint64 {
 	tx := ctx.Tx()
 	number := tx.CustomerOf(c.ID)
@@ -44,15 +45,16 @@ func customerOf(ctx *core.Context, c *registry.Contact) uint64 {
 	return number
 }
 
-// hasConfirmedAddress reports whether the house registrar has the contact, and a mailbox that is known to be its own.
+// hasConfirmedAddress reports whether a contact is the house registrar's, and has an e-mail address that is
+// known to be its own.
 func hasConfirmedAddress(tx *store.ReadTx, c *registry.Contact) bool {
 	house, found := tx.HouseRegistrar()
 	return found && core.ActsFor(c, house.ID) && c.MailAddress() != "" && c.MailAddress() != registry.ErasedEmail
 }
 
-// equalContacts is the rule that makes a customer. It yields the contacts that have this person and
-// organisation, and this address as a confirmed one. The address alone shows nothing, since agencies
-// give theirs to many holders. A contact may come twice.
+// equalContacts yields the contacts that have the given person and organisation, and the given address as their
+// confirmed address. Such contacts are one customer. The address alone proves nothing, since agencies give
+// their address to many holders. A contact may be yielded twice.
 func equalContacts(tx *store.ReadTx, key registry.AddressKey, names []registry.PostalInfo) iter.Seq[*registry.Contact] {
 	return func(yield func(*registry.Contact) bool) {
 		seen := 0
@@ -67,6 +69,7 @@ func equalContacts(tx *store.ReadTx, key registry.AddressKey, names []registry.P
 			compare(c)
 			return goesOn && seen < maxContactsOfMailbox
 		})
+		// If many contacts share the address, the search goes on by name.
 		house, hasHouse := tx.HouseRegistrar()
 		for _, form := range names {
 			if !hasHouse || !goesOn || seen < maxContactsOfMailbox {
@@ -83,7 +86,7 @@ func equalContacts(tx *store.ReadTx, key registry.AddressKey, names []registry.P
 	}
 }
 
-// isComparable reports whether a contact says who it is. An import can bring one without a name or a mailbox.
+// isComparable reports whether a contact has a name and a confirmed address that works. An imported contact may lack both.
 func isComparable(tx *store.ReadTx, c *registry.Contact) bool {
 	isNamed := func(p registry.PostalInfo) bool { return p.Name != "" || p.Organization != "" }
 	return hasConfirmedAddress(tx, c) && !core.HasWrongEmail(tx, c) && slices.ContainsFunc(c.Postal, isNamed)
@@ -95,18 +98,23 @@ func EqualCustomers(tx *store.ReadTx, c *registry.Contact) iter.Seq[uint64] {
 		if !isComparable(tx, c) {
 			return
 		}
-		if number := waitingApplicant(tx, tx.AddressKey(c), c.Postal); number != 0 && !yield(number) {
+		applicant := waitingApplicant(tx, tx.AddressKey(c), c.Postal)
+		if applicant != 0 && !yield(applicant) {
 			return
 		}
 		for other := range equalContacts(tx, tx.AddressKey(c), c.Postal) {
-			if number := tx.CustomerOf(other.ID); other.ROID != c.ROID && number != 0 && !yield(number) {
+			number := tx.CustomerOf(other.ID)
+			if other.ROID == c.ROID || number == 0 {
+				continue
+			}
+			if !yield(number) {
 				return
 			}
 		}
 	}
 }
 
-// equalCustomer returns the first of the EqualCustomers, 0 if there is none.
+// equalCustomer returns the first of the EqualCustomers, or 0 if there is none.
 func equalCustomer(tx *store.ReadTx, c *registry.Contact) uint64 {
 	for number := range EqualCustomers(tx, c) {
 		return number
@@ -114,7 +122,7 @@ func equalCustomer(tx *store.ReadTx, c *registry.Contact) uint64 {
 	return 0
 }
 
-// waitingApplicant returns the customer of an unpaid application with this address and name, 0 if there is none.
+// waitingApplicant returns the customer of an unpaid application with this address and name, or 0 if there is none.
 func waitingApplicant(tx *store.ReadTx, key registry.AddressKey, names []registry.PostalInfo) uint64 {
 	for _, application := range tx.PortalRequestsOf(key) {
 		p, found := tx.PaymentRequest(application.Payment)
@@ -125,7 +133,8 @@ func waitingApplicant(tx *store.ReadTx, key registry.AddressKey, names []registr
 	return 0
 }
 
-// customerOfApplicant takes nil for an application that is erased.
+// customerOfApplicant returns the customer who equals an applicant, or else a new customer. The application is
+// nil if it was erased.
 func customerOfApplicant(ctx *core.Context, application *registry.PortalRequest) uint64 {
 	if application == nil || application.Holder == nil {
 		return ctx.Tx().AddCustomer()
@@ -144,7 +153,7 @@ func customerOfApplicant(ctx *core.Context, application *registry.PortalRequest)
 	return ctx.Tx().AddCustomer()
 }
 
-// shareName compares the person and the organisation, without regard to case and spacing.
+// shareName reports whether two lists of postal data have a person and organisation in common. It ignores case and spaces.
 func shareName(these []registry.PostalInfo, those ...registry.PostalInfo) bool {
 	plain := func(p registry.PostalInfo) string {
 		return unicode15.Lower(strings.ReplaceAll(p.Name+"\x00"+p.Organization, " ", ""))
@@ -154,14 +163,18 @@ func shareName(these []registry.PostalInfo, those ...registry.PostalInfo) bool {
 	})
 }
 
-// keepsHolder reports whether a contact still names the same company or, if it is none, the same person.
-// People also write "Private" for their organisation, so a company is known by its kind, or by staying where it is.
+// keepsHolder reports whether a changed contact still names the same person, or the same company. People also
+// write "Private" as their organisation. So a contact counts as a company only if its kind says so, or if its
+// street and city stay the same.
 func keepsHolder(old, next *registry.Contact) bool {
 	staysPut := slices.EqualFunc(old.Postal, next.Postal, func(a, b registry.PostalInfo) bool {
 		return a.City == b.City && slices.Equal(a.Street, b.Street)
 	})
 	isCompany := old.Kind == registry.ContactOrganisation || staysPut
-	return shareName(old.Postal, next.Postal...) || isCompany && shareName(companyOf(old), companyOf(next)...)
+	if shareName(old.Postal, next.Postal...) {
+		return true
+	}
+	return isCompany && shareName(companyOf(old), companyOf(next)...)
 }
 
 // companyOf returns the names of a contact's organisation, without its contact person.
@@ -174,11 +187,14 @@ func companyOf(c *registry.Contact) (names []registry.PostalInfo) {
 	return names
 }
 
-// linkContact keeps the customer of a contact up to date.
+// linkContact keeps the link from a contact to its customer up to date when the contact is written or deleted.
 func linkContact(ctx *core.Context, old, next *registry.Contact) {
 	tx := ctx.Tx()
-	switch house, hasHouse := tx.HouseRegistrar(); {
-	case !ctx.Has(registry.LevelCustomers):
+	house, hasHouse := tx.HouseRegistrar()
+	if !ctx.Has(registry.LevelCustomers) {
+		return
+	}
+	switch {
 	case next == nil:
 		closeRequestsOf(ctx, old)
 		tx.PutCustomerLink(store.CustomerLink{Contact: old.ID})
@@ -192,8 +208,8 @@ func linkContact(ctx *core.Context, old, next *registry.Contact) {
 	}
 }
 
-// followChanges takes a contact for somebody else's once both its holder and its address have changed,
-// at once or in turn. Corrections do not count.
+// followChanges moves a contact to another customer once both its holder and its e-mail address have changed,
+// together or one after the other. A correction does not count as a change.
 func followChanges(ctx *core.Context, old, next *registry.Contact) {
 	if ctx.IsCorrection() {
 		return
@@ -219,7 +235,8 @@ func followChanges(ctx *core.Context, old, next *registry.Contact) {
 	}
 }
 
-// joinOnceConfirmed applies the rule to a contact that was a customer by itself for want of a confirmed address.
+// joinOnceConfirmed joins a contact's customer to an equal customer, if the contact was a customer by itself
+// only because its address was not confirmed.
 func joinOnceConfirmed(ctx *core.Context, old, next *registry.Contact) {
 	tx := ctx.Read()
 	if hasConfirmedAddress(tx, old) {
@@ -228,46 +245,53 @@ func joinOnceConfirmed(ctx *core.Context, old, next *registry.Contact) {
 	from := tx.CustomerOf(next.ID)
 	into := equalCustomer(tx, next)
 	if into != 0 && into != from && len(tx.CustomerLinks(from, 2)) == 1 {
-		_ = join(ctx, from, into) // one who has too many requests stays as she is, and is offered to staff
+		_ = join(ctx, from, into) // a customer with too many requests stays separate, and is suggested to staff
 	}
 }
 
 // closeRequestsOf has the next tick close the requests to a contact that leaves its customer.
 func closeRequestsOf(ctx *core.Context, c *registry.Contact) {
 	for _, p := range ctx.Tx().PaymentRequests(store.OpenRequestsOfCustomer(ctx.Tx().CustomerOf(c.ID)), maxPastRequests) {
-		checkSoon(ctx, p) // which looks at all requests of its account
+		checkSoon(ctx, p) // the check covers all requests of the account
 	}
 }
 
-// customerJoin gives all that one customer has to another.
+// customerJoin handles the command by which staff give all that one customer has to another customer.
 func customerJoin(ctx *core.Context, c *fsmpb.CustomerJoin) (*fsmpb.Result, error) {
-	tx, from, into := ctx.Tx(), c.GetFrom(), c.GetInto()
-	for _, number := range []uint64{from, into} {
-		if customer, found := tx.Customer(number); !found {
-			return nil, core.Refuse(registry.CodeObjectDoesNotExist, "customer", fmt.Sprint(number), "there is no such customer; see: cadastre billing customer --contact ID")
-		} else if customer.JoinedInto != 0 {
-			return nil, core.Refuse(registry.CodeStatusProhibits, "customer", fmt.Sprint(number), "she is customer %d by now; give that number", customer.JoinedInto)
+	for _, number := range []uint64{c.GetFrom(), c.GetInto()} {
+		customer, found := ctx.Tx().Customer(number)
+		if !found {
+			return nil, core.Refuse(registry.CodeObjectDoesNotExist, "customer", fmt.Sprint(number),
+				"there is no such customer; see: cadastre billing customer --contact ID")
+		}
+		if customer.JoinedInto != 0 {
+			return nil, core.Refuse(registry.CodeStatusProhibits, "customer", fmt.Sprint(number),
+				"she is customer %d by now; give that number", customer.JoinedInto)
 		}
 	}
-	if err := join(ctx, from, into); err != nil {
+	if err := join(ctx, c.GetFrom(), c.GetInto()); err != nil {
 		return nil, err
 	}
 	return core.OK(), nil
 }
 
-// join writes nothing if it refuses.
+// join moves the contacts, requests, money and debts of one customer to another. It writes nothing if it refuses.
 func join(ctx *core.Context, from, into uint64) error {
 	tx := ctx.Tx()
-	requests, links := tx.PaymentRequests(store.RequestsOfCustomer(from), maxJoined+1), tx.CustomerLinks(from, maxJoined+1)
+	requests := tx.PaymentRequests(store.RequestsOfCustomer(from), maxJoined+1)
+	links := tx.CustomerLinks(from, maxJoined+1)
 	if max(len(requests), len(links)) > maxJoined {
-		return core.Refuse(registry.CodeDataPolicy, "customer", fmt.Sprint(from), "she has more than %d requests or contacts; join the other customer into her instead", maxJoined)
+		return core.Refuse(registry.CodeDataPolicy, "customer", fmt.Sprint(from),
+			"she has more than %d requests or contacts; join the other customer into her instead", maxJoined)
 	}
 	for _, link := range links {
 		link.Customer = into
 		tx.PutCustomerLink(link)
 	}
 	for _, p := range requests {
-		had, hasMoney := tx.MoneyOf(p), p.ShowsAccount
+		// The money and the debt leave the old accounts before the request changes its customer, and then enter the new accounts.
+		had := tx.MoneyOf(p)
+		hasMoney := p.ShowsAccount
 		if hasMoney {
 			book(ctx, p, store.LedgerCustomerMove, store.CustomerMoney{Credit: had.Credit.Neg(), Refund: had.Refund.Neg()})
 		}
@@ -289,10 +313,11 @@ func join(ctx *core.Context, from, into uint64) error {
 }
 
 func checkCustomerJoin(k *core.Checker, c *fsmpb.CustomerJoin) {
-	k.Require(c.GetFrom() != 0 && c.GetInto() != 0 && c.GetFrom() != c.GetInto(), "customer", fmt.Sprint(c.GetFrom()), "give the numbers of two different customers")
+	areTwo := c.GetFrom() != 0 && c.GetInto() != 0 && c.GetFrom() != c.GetInto()
+	k.Require(areTwo, "customer", fmt.Sprint(c.GetFrom()), "give the numbers of two different customers")
 }
 
-// IsOfItsContact reports whether whoever is behind the contact of a request now may learn of it.
+// IsOfItsContact reports whether the person who is now behind a request's contact may learn of the request.
 func IsOfItsContact(tx *store.ReadTx, p *registry.PaymentRequest) bool {
 	if p.CustomerNumber == 0 {
 		return !IsOfFormerPerson(tx, p)
@@ -307,5 +332,5 @@ func targetOfJoin(c *fsmpb.CustomerJoin) string {
 	return fmt.Sprint("customer ", c.GetFrom())
 }
 
-// versionOfJoin never changes, since a customer's number is never given to another.
+// versionOfJoin returns a constant, since a customer's number is never given to another customer.
 func versionOfJoin(*store.ReadTx, core.Command) string { return "customers" }

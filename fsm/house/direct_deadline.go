@@ -12,9 +12,10 @@ import (
 )
 
 const (
-	// warningTime is how long a holder has known an amount, at least, before her name is lost. A transfer arrives within it.
+	// warningTime is the least time that a holder gets to pay a new amount before the name is lost. It is
+	// enough for a bank transfer.
 	warningTime = 7 * core.Day
-	// maxWarnings is how often a name outlasts its deadline for a new amount, so that paying cents does not keep it.
+	// maxWarnings bounds how often a new amount moves a name's deadline, so that paying cents does not keep the name.
 	maxWarnings = 4
 	// booksDays is how long a name waits for the books before its deletion. It covers a holiday of the bookkeeper.
 	booksDays = 14
@@ -22,44 +23,56 @@ const (
 	// each look adds a version to its history.
 	dailyLookDays = 70
 	rareLookDays  = 7
-	// maxLateHolders is how many new holders of an expired name get time to pay, so that handing it on does not keep it.
+	// maxLateHolders bounds the new holders of an expired name who get time to pay, so that handing the name on
+	// does not keep it.
 	maxLateHolders = 3
 	// maxPastRequests bounds the requests for a name that are looked at.
 	maxPastRequests = 50
 )
 
-// keepBilledName is asked before time deletes a name or ends its redemption period. It returns nil if
-// the name is to go. That takes a holder who was asked in time, an account that does not cover the
-// name, and books that show this or have had their time.
+// keepBilledName is called before time deletes a name or ends its redemption period. It returns a function that
+// keeps the name for now, or nil if the name is to go. A billed name goes only if its holder was asked in time,
+// the holder's account does not cover it, and the books either show this or have had their time.
+//
+// For example, the last day to pay 12.10 is 30 January 2027, and the imported statements reach only to 11 January.
+// The name is kept from day to day, and is deleted on 13 February at the latest. If staff book on 12 February a
+// payment that the bank had on 30 January, the name is renewed.
 func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (keep func()) {
 	tx := ctx.Read()
-	switch house, found := tx.HouseRegistrar(); {
-	case !found || house.ID != d.Sponsor || !ctx.Has(registry.LevelDirectSales):
+	house, hasHouse := tx.HouseRegistrar()
+	switch {
+	case !hasHouse || house.ID != d.Sponsor || !ctx.Has(registry.LevelDirectSales):
 		return nil
 	case !ctx.Has(registry.LevelCustomers):
 		return keepByRequests(ctx, tld, d)
 	case lacksRequest(ctx, d):
-		return func() { ctx.MoveDeadline(d, ctx.Now().Add(warningTime)) } // which has her asked
+		// Moving the deadline changes the name, so onDomainChanged asks the holder to pay.
+		return func() { ctx.MoveDeadline(d, ctx.Now().Add(warningTime)) }
 	}
 	open := RequestsOfName(tx, d)
 	if len(open) == 0 {
 		return nil
 	}
+	tomorrow := ctx.Now().Add(core.Day)
 	s := spendingFor(tx, open...)
 	ctx.AddWork(len(s.lines) / reminderWork)
-	if isFinal(tx, d) && len(repriceTimely(tx, s)) > 0 { // its payment was booked before registry.LevelBankDay
+	if isFinal(tx, d) && len(repriceTimely(tx, s)) > 0 {
+		// A timely payment was booked before registry.LevelBankDay, and has not lowered the price yet.
 		return func() {
 			p, _ := tx.PaymentRequest(open[0].Reference)
 			checkSoon(ctx, p)
-			ctx.MoveDeadline(d, ctx.Now().Add(core.Day))
+			ctx.MoveDeadline(d, tomorrow)
 		}
 	}
-	paid, p := s.affordable(d.Name), cmp.Or(standingOne(open), open[0])
-	item, tomorrow := itemFor(p, d.Name), ctx.Now().Add(core.Day)
+
+	paid := s.affordable(d.Name)
+	p := cmp.Or(firstStanding(open), open[0])
+	item := itemFor(p, d.Name)
 	switch {
 	case paid != nil && paid.Refusal == 0:
 		return func() {
-			isCovered := s.standing(tx, paid.request).IsCovered() // then its names get one invoice
+			// If the money covers the whole request, all its names are bought together and get one invoice.
+			isCovered := s.standing(tx, paid.request).IsCovered()
 			for _, l := range s.of[paid.request.Reference] {
 				if l == paid || isCovered {
 					l.Want = registry.WantPaid
@@ -71,28 +84,33 @@ func keepBilledName(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 	case d.Phase == registry.PhaseNone && isNoLongerBilled(tx, tld, d):
 		return func() { ctx.AutoRenew(tld, d, ctx.Now()) }
 	case countLateHolders(tx, d, item) > maxLateHolders:
+		// The holder gets no more time, but the end of redemption still waits for the books.
 		if !isFinal(tx, d) {
 			return nil
 		}
 	case warnedUntil(p, item).After(ctx.Now()):
 		return func() {
 			item.Warnings++
-			putOff(ctx, p, d, time.Time{}, 0, p.AskedAt.Add(warningTime))
+			putOff(ctx, p, d, delay{until: p.AskedAt.Add(warningTime)})
 		}
 	}
+
 	lastDay := cmp.Or(item.LastDay, Deadline(d))
-	if wait := waitOf(tx, p, d, lastDay, paid); item.DaysWaited >= booksDays && !wait.IsFinal || !wait.HasReason() {
+	wait := waitOf(tx, p, d, lastDay, paid)
+	hasWaitedEnough := item.DaysWaited >= booksDays && !wait.IsFinal
+	if hasWaitedEnough || !wait.HasReason() {
 		return nil
 	}
 	if item.DaysWaited >= dailyLookDays {
 		return func() {
-			putOff(ctx, p, d, lastDay, item.DaysWaited+rareLookDays, policy.AddDays(ctx.Now(), rareLookDays))
+			nextLook := policy.AddDays(ctx.Now(), rareLookDays)
+			putOff(ctx, p, d, delay{until: nextLook, lastDay: lastDay, daysWaited: item.DaysWaited + rareLookDays})
 		}
 	}
-	return func() { putOff(ctx, p, d, lastDay, item.DaysWaited+1, tomorrow) }
+	return func() { putOff(ctx, p, d, delay{until: tomorrow, lastDay: lastDay, daysWaited: item.DaysWaited + 1}) }
 }
 
-// warnedUntil returns when the customer has had her time for the latest amount. It is zero if the name gets no such time.
+// warnedUntil returns the end of the customer's time to pay the latest amount, or zero if the name gets no such time.
 func warnedUntil(p *registry.PaymentRequest, item *registry.PaymentItem) time.Time {
 	if !p.EndsAt.IsZero() || item.Warnings >= maxWarnings {
 		return time.Time{}
@@ -101,18 +119,33 @@ func warnedUntil(p *registry.PaymentRequest, item *registry.PaymentItem) time.Ti
 }
 
 // countLateHolders counts the standing requests for an item that were made after its name had expired.
+// It counts no further than maxLateHolders+1.
 func countLateHolders(tx *store.ReadTx, d *registry.Domain, item *registry.PaymentItem) int {
-	return len(tx.PaymentRequestsIf(store.PastRequestsFor(d.ROID), maxLateHolders+1, func(p *registry.PaymentRequest) bool {
+	isLate := func(p *registry.PaymentRequest) bool {
 		other := itemFor(p, d.Name)
-		return p.EndsAt.IsZero() && p.CreatedAt.After(d.ExpiresAt) && other.Operation == item.Operation && other.ExpiresAt.Equal(item.ExpiresAt)
-	}))
+		isSameTerm := other.Operation == item.Operation && other.ExpiresAt.Equal(item.ExpiresAt)
+		return isSameTerm && p.EndsAt.IsZero() && p.CreatedAt.After(d.ExpiresAt)
+	}
+	return len(tx.PaymentRequestsIf(store.PastRequestsFor(d.ROID), maxLateHolders+1, isLate))
 }
 
-func putOff(ctx *core.Context, p *registry.PaymentRequest, d *registry.Domain, lastDay time.Time, daysWaited uint32, to time.Time) {
+// delay describes a move of a name's deadline.
+type delay struct {
+	// until is the new deadline.
+	until time.Time
+	// lastDay is the last day for payment, and daysWaited is how long the name has waited for the books since.
+	// Both are zero if the delay gives the customer more time to pay.
+	lastDay    time.Time
+	daysWaited uint32
+}
+
+// putOff moves the deadline of a name, and records the delay in the name's request.
+func putOff(ctx *core.Context, p *registry.PaymentRequest, d *registry.Domain, by delay) {
 	item := itemFor(p, d.Name)
-	item.LastDay, item.DaysWaited = lastDay, daysWaited
+	item.LastDay = by.lastDay
+	item.DaysWaited = by.daysWaited
 	ctx.Tx().PutPaymentRequest(p)
-	ctx.MoveDeadline(d, to)
+	ctx.MoveDeadline(d, by.until)
 }
 
 // affordable returns the cheapest line for a name that the account can buy at the name's deadline, or nil.
@@ -141,14 +174,16 @@ func (s *spending) affordable(name registry.DomainName) (cheapest *line) {
 
 // canLapse reports whether a request has a last day of its own, and no name that waits in redemption.
 func canLapse(tx *store.ReadTx, p *registry.PaymentRequest) bool {
+	if p.EndsAt.IsZero() {
+		return false
+	}
 	waits := func(i registry.PaymentItem) bool {
 		return i.State == registry.ItemOpen && i.Operation == registry.OperationRestore && !i.LastDay.IsZero()
 	}
-	return !p.EndsAt.IsZero() &&
-		(tx.FeatureLevel() < registry.LevelRedemptionAwaitsBooks || !slices.ContainsFunc(p.Items, waits))
+	return tx.FeatureLevel() < registry.LevelRedemptionAwaitsBooks || !slices.ContainsFunc(p.Items, waits)
 }
 
-// lapseOf returns when a request ends that has a last day of its own. It too waits for the books.
+// lapseOf returns when a request with a last day of its own lapses. Like a name, the request first waits for the books.
 func lapseOf(p *registry.PaymentRequest) time.Time { return policy.AddDays(p.EndsAt, booksDays) }
 
 // Deadline returns when an unpaid name next loses something: it expires, is deleted, or can no longer be restored.
@@ -156,8 +191,8 @@ func Deadline(d *registry.Domain) time.Time {
 	return cmp.Or(d.PhaseEndsAt, d.ExpiryGraceEndsAt, d.ExpiresAt)
 }
 
-// LastDayOf returns by when the bank must have the money for a name of a request. All its requests have the same day,
-// and waiting for the books does not move it.
+// LastDayOf returns by when the bank must have the money for a name of a request. All requests for the name have
+// the same day, and waiting for the books does not move that day.
 func LastDayOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain) time.Time {
 	if !p.EndsAt.IsZero() { // a standing request can be long, and need not be read again for each name
 		p = cmp.Or(OpenRequestOf(tx, d), p)

@@ -19,19 +19,29 @@ import (
 	"cadastre/store"
 )
 
-// A sale never waits for its invoice. After a restore, the invoice follows once staff have said which
-// numbers are taken.
+// A sale never waits for its invoice. After a backup is restored, the invoice follows once staff have said
+// which invoice numbers are taken.
 
 func canIssue(tx *store.ReadTx) bool {
 	books := tx.Books()
 	return books.IssuesInvoices && !books.IsStopped
 }
 
-func hasInvoiceWork(tx *store.ReadTx) bool {
-	return len(tx.PaymentRequests(store.RequestsToInvoice, 1)) > 0 && canIssue(tx) || len(tx.InvoicesPastKeeping(1)) > 0
+// hasUnfinishedSale reports whether a request has sold an item that waits for its review or its invoice.
+func hasUnfinishedSale(p *registry.PaymentRequest) bool {
+	return p.AwaitsInvoice() || p.Has(registry.ItemInReview)
 }
 
-// continueDirectInvoices issues the invoices that had to wait, and removes the buyers from old ones. It
+// hasInvoiceWork reports whether an invoice can be issued now, or an old invoice has to lose its buyer.
+func hasInvoiceWork(tx *store.ReadTx) bool {
+	isAwaited := len(tx.PaymentRequests(store.RequestsToInvoice, 1)) > 0
+	if isAwaited && canIssue(tx) {
+		return true
+	}
+	return len(tx.InvoicesPastKeeping(1)) > 0
+}
+
+// continueDirectInvoices issues the invoices that had to wait, and removes the buyers from old invoices. It
 // reports whether there is more to do.
 func continueDirectInvoices(ctx *core.Context) bool {
 	for _, i := range ctx.Tx().InvoicesPastKeeping(ctx.Bound(tickSalesLimit)) {
@@ -39,8 +49,9 @@ func continueDirectInvoices(ctx *core.Context) bool {
 	}
 	if canIssue(ctx.Read()) {
 		for _, listed := range ctx.Tx().PaymentRequests(store.RequestsToInvoice, ctx.Bound(tickSalesLimit)) {
-			p, _ := ctx.Tx().PaymentRequest(listed.Reference) // the one before may have settled its debt
-			if invoiceRequest(ctx, p); p.CustomerNumber == 0 {
+			p, _ := ctx.Tx().PaymentRequest(listed.Reference) // an earlier request of the batch may have settled its debt
+			invoiceRequest(ctx, p)
+			if p.CustomerNumber == 0 {
 				settleDebts(ctx, p) // a recovered invoice may bring credit notes
 			}
 			ctx.Tx().PutPaymentRequest(p)
@@ -49,31 +60,47 @@ func continueDirectInvoices(ctx *core.Context) bool {
 	return hasInvoiceWork(ctx.Read())
 }
 
-// invoiceRequest puts what is sold on an invoice, and has that mailed. The caller writes the request.
+// invoiceRequest puts the sold items of a request on an invoice, and has the invoice mailed. The caller writes the request.
 func invoiceRequest(ctx *core.Context, p *registry.PaymentRequest) {
 	if !p.AwaitsInvoice() || !canIssue(ctx.Read()) {
 		return
 	}
-	books, settings, month := ctx.Tx().Books(), ctx.Tx().SettingsInForce(), ctx.Tx().Calendar().MonthOf(ctx.Now())
-	sale := &store.DirectSale{Request: p.Reference, Contact: p.Contact, Customer: p.Customer, Buyer: BuyerOf(ctx.Read(), p), KeepUntil: keepInvoiceUntil(ctx, p)}
+	books := ctx.Tx().Books()
+	settings := ctx.Tx().SettingsInForce()
+	month := ctx.Tx().Calendar().MonthOf(ctx.Now())
+	sale := &store.DirectSale{
+		Request:   p.Reference,
+		Contact:   p.Contact,
+		Customer:  p.Customer,
+		Buyer:     BuyerOf(ctx.Read(), p),
+		KeepUntil: keepInvoiceUntil(ctx, p),
+	}
 	sum := store.TaxedSum{SoldIn: month, Tax: p.Tax}
 	for _, item := range p.Items {
 		if item.AwaitsInvoice() {
-			sale.Items, sum.Net, sum.TaxAmount = append(sale.Items, item), sum.Net.Plus(money.Of(item.NetMinor)), sum.TaxAmount.Plus(money.Of(item.GrossMinor)).Minus(money.Of(item.NetMinor))
+			sale.Items = append(sale.Items, item)
+			sum.Net = sum.Net.Plus(money.Of(item.NetMinor))
+			sum.TaxAmount = sum.TaxAmount.Plus(money.Of(item.GrossMinor)).Minus(money.Of(item.NetMinor))
 		}
 	}
 	invoice := adoptRecovered(ctx, p, sale)
 	if invoice == nil {
 		invoice = &store.Invoice{
-			Registrar: p.Registrar, Currency: p.Currency, Month: month, Net: sum.Net, Sums: store.TaxedSums{sum}, Direct: sale,
-			Details: registry.BillingDetails{Tax: p.Tax, BuyerReference: p.Reference},
+			Registrar: p.Registrar,
+			Currency:  p.Currency,
+			Month:     month,
+			Net:       sum.Net,
+			Sums:      store.TaxedSums{sum},
+			Direct:    sale,
+			Details:   registry.BillingDetails{Tax: p.Tax, BuyerReference: p.Reference},
 		}
 		if rate := latestExchangeRate(settings, p.Currency, month); rate != "" && !sum.TaxAmount.IsZero() {
-			invoice.TaxCurrency, invoice.ExchangeRate = settings.TaxCurrency, rate
+			invoice.TaxCurrency = settings.TaxCurrency
+			invoice.ExchangeRate = rate
 		}
 		billing.Issue(ctx, &books, settings, invoice)
 		ctx.Tx().PutBooks(&books)
-		tellCustomer(ctx, p, registry.NoticeReceipt, invoice.Number, "")
+		tellOfInvoice(ctx, p, invoice)
 	}
 	for n := range p.Items {
 		if p.Items[n].AwaitsInvoice() {
@@ -83,7 +110,8 @@ func invoiceRequest(ctx *core.Context, p *registry.PaymentRequest) {
 	p.KeepUntil = core.Later(p.KeepUntil, sale.KeepUntil)
 }
 
-// latestExchangeRate falls back on an earlier month, because these invoices cannot wait for the end of theirs.
+// latestExchangeRate returns the rate of the month, or else of the latest earlier month that has a rate. The
+// invoice of a direct sale cannot wait for the end of its month.
 func latestExchangeRate(settings *registry.BillingSettings, currency string, month registry.Month) string {
 	var latest registry.Month
 	for _, e := range settings.ExchangeRates {
@@ -95,7 +123,8 @@ func latestExchangeRate(settings *registry.BillingSettings, currency string, mon
 	return rate
 }
 
-// keepInvoiceUntil counts from the end of the present year, as tax laws do.
+// keepInvoiceUntil returns until when an invoice keeps its buyer. The years count from the end of the present
+// year, as they do in tax laws.
 func keepInvoiceUntil(ctx *core.Context, p *registry.PaymentRequest) time.Time {
 	years := 0
 	for _, item := range p.Items {
@@ -105,21 +134,28 @@ func keepInvoiceUntil(ctx *core.Context, p *registry.PaymentRequest) time.Time {
 	return time.Date(ctx.Tx().Calendar().Day(ctx.Now()).Year()+1+years, time.January, 1, 0, 0, 0, 0, time.UTC)
 }
 
-// BuyerOf returns the present name and address of a request's customer. Without a contact or an application, only an id is left.
+// BuyerOf returns the present name and address of a request's customer. If both the contact and the application
+// are gone, an id stands in for the name.
 func BuyerOf(tx *store.ReadTx, p *registry.PaymentRequest) registry.Party {
 	var postal registry.PostalInfo
 	if c := contactOf(tx, p); c != nil && len(c.Postal) > 0 {
-		postal = c.Postal[max(0, slices.IndexFunc(c.Postal, func(info registry.PostalInfo) bool { return info.Type == "loc" }))]
+		local := slices.IndexFunc(c.Postal, func(info registry.PostalInfo) bool { return info.Type == "loc" })
+		postal = c.Postal[max(0, local)] // the first form, if there is no local form
 	} else if application, found := tx.PortalRequest(p.Application); found && application.Holder != nil {
 		postal = application.Holder.Postal
 	}
 	return registry.Party{
-		Name: cmp.Or(postal.Organization, postal.Name, string(p.Contact), p.Application), Street: postal.Street, PostalCode: postal.PostalCode, City: postal.City,
-		Region: postal.StateProvince, Country: cmp.Or(postal.CountryCode, tx.SettingsInForce().Seller.Country),
+		Name:       cmp.Or(postal.Organization, postal.Name, string(p.Contact), p.Application),
+		Street:     postal.Street,
+		PostalCode: postal.PostalCode,
+		City:       postal.City,
+		Region:     postal.StateProvince,
+		Country:    cmp.Or(postal.CountryCode, tx.SettingsInForce().Seller.Country),
 	}
 }
 
-// contactOf returns the contact of a request, or nil. While a sale waits for its invoice, the last version of a deleted one counts too.
+// contactOf returns the contact of a request, or nil. If the contact was deleted while a sale waits for its
+// invoice, contactOf returns the contact's last version.
 func contactOf(tx *store.ReadTx, p *registry.PaymentRequest) (last *registry.Contact) {
 	if c, found := tx.Contact(p.Contact); found && c.ROID == p.Customer {
 		return c
@@ -135,8 +171,8 @@ func contactOf(tx *store.ReadTx, p *registry.PaymentRequest) (last *registry.Con
 	return last
 }
 
-// adoptRecovered gives a sale that is repeated after a restore the invoice that it had before, with the
-// credit notes for that. It returns nil if there is none.
+// adoptRecovered gives a sale that is repeated after the restore of a backup the invoice that the sale had
+// before, together with that invoice's credit notes. It returns the invoice, or nil if there is none.
 func adoptRecovered(ctx *core.Context, p *registry.PaymentRequest, sale *store.DirectSale) *store.Invoice {
 	i := recoveredInvoiceOf(ctx.Read(), p, nil)
 	if i == nil {
@@ -153,21 +189,24 @@ func adoptRecovered(ctx *core.Context, p *registry.PaymentRequest, sale *store.D
 	return i
 }
 
-// recoveredInvoiceOf returns the recovered invoice for those items of a request that await one, or nil.
-// It passes over the numbers in isTaken.
+// recoveredInvoiceOf returns the recovered invoice that fits the uninvoiced sales of a request, or nil.
+// It passes over the invoice numbers in isTaken.
 func recoveredInvoiceOf(tx *store.ReadTx, p *registry.PaymentRequest, isTaken map[string]bool) *store.Invoice {
 	var names []string
 	var gross money.Amount
 	for _, item := range p.Items {
 		if item.AwaitsInvoice() {
-			names, gross = append(names, string(item.Name)), gross.Plus(money.Of(item.GrossMinor))
+			names = append(names, string(item.Name))
+			gross = gross.Plus(money.Of(item.GrossMinor))
 		}
 	}
-	alike := slices.DeleteFunc(tx.InvoicesAwaiting(SaleDigest(BuyerOf(tx, p).Name, names)), func(i *store.Invoice) bool {
+	digest := SaleDigest(BuyerOf(tx, p).Name, names)
+	alike := slices.DeleteFunc(tx.InvoicesAwaiting(digest), func(i *store.Invoice) bool {
 		return i.Registrar != p.Registrar || i.Currency != p.Currency || !MayBeRepeatedAt(i, p.CreatedAt)
 	})
 	for _, i := range append(tx.RequestInvoices(p.Reference), alike...) {
-		if i.IsRecovered && i.Corrects == "" && len(i.Direct.Items) == 0 && i.Gross() == gross && !isTaken[i.Number] {
+		awaitsSale := i.IsRecovered && i.Corrects == "" && len(i.Direct.Items) == 0
+		if awaitsSale && i.Gross() == gross && !isTaken[i.Number] {
 			return i
 		}
 	}
@@ -187,13 +226,15 @@ func RepeatedSales(tx *store.ReadTx) map[string]bool {
 	return numbers
 }
 
-// SaleDigest recognises a sale whose request got another reference after a restore. It is never 0.
+// SaleDigest returns a number that identifies a sale even if its request got another reference after the restore
+// of a backup. The number is never 0.
 func SaleDigest(buyer string, names []string) uint32 {
 	sum := sha256.Sum256([]byte(unicode15.Lower(buyer) + "\n" + strings.Join(slices.Sorted(slices.Values(names)), " ")))
 	return max(1, binary.BigEndian.Uint32(sum[:]))
 }
 
-// repeatedSaleDays ends well before the next year's renewal, which has the same digest.
+// repeatedSaleDays is how long after its invoice a sale may be repeated. The time ends well before the next
+// year's renewal, which has the same digest.
 const repeatedSaleDays = 180
 
 // MayBeRepeatedAt reports whether a new request made at that time can be for the sale of a recovered invoice.
@@ -201,25 +242,34 @@ func MayBeRepeatedAt(i *store.Invoice, at time.Time) bool {
 	return at.Before(i.IssuedAt.AddDate(0, 0, repeatedSaleDays))
 }
 
-// Recover enters a lost document of a direct customer again, with its tax.
+// Recover enters a lost invoice or credit note of a direct customer again, with its tax.
 func (Customers) Recover(ctx *core.Context, books *store.Books, invoice *store.Invoice, c *fsmpb.RecoveredInvoice) {
 	invoice.Month = min(invoice.Month, max(registry.MonthOf(invoice.IssuedAt), books.Closed.Add(1)))
-	invoice.Direct, invoice.TaxCurrency, invoice.ExchangeRate = &store.DirectSale{Request: c.GetPaymentRequest()}, c.GetTaxCurrency(), c.GetExchangeRate()
-	invoice.Sums = store.TaxedSums{{SoldIn: invoice.Month, Tax: invoice.Details.Tax, Net: invoice.Net, TaxAmount: invoice.TaxAmount}}
+	invoice.Direct = &store.DirectSale{Request: c.GetPaymentRequest()}
+	invoice.TaxCurrency = c.GetTaxCurrency()
+	invoice.ExchangeRate = c.GetExchangeRate()
+	invoice.Sums = store.TaxedSums{
+		{SoldIn: invoice.Month, Tax: invoice.Details.Tax, Net: invoice.Net, TaxAmount: invoice.TaxAmount},
+	}
 	corrected, isCorrection := ctx.Tx().Invoice(invoice.Corrects)
 	if isCorrection {
 		invoice.Sums[0].SoldIn = ctx.Tx().SoldIn(corrected)
 	}
 	if invoice.Corrects == "" {
 		invoice.Direct.AwaitedDigest = c.GetSaleDigest()
-	} else if isCorrection && corrected.Direct != nil { // the invoice may have moved to another request between the two
-		invoice.Direct.Request = corrected.Direct.Request
-	}
-	if billing.AddInvoice(ctx, books, invoice); invoice.Corrects == "" {
+		billing.AddInvoice(ctx, books, invoice)
 		return
 	}
+
+	correctsDirectSale := isCorrection && corrected.Direct != nil
+	if correctsDirectSale {
+		// The corrected invoice may have moved to another request before its credit note is recovered.
+		invoice.Direct.Request = corrected.Direct.Request
+	}
+	billing.AddInvoice(ctx, books, invoice)
 	billing.BookCreditNote(ctx, invoice, &store.LedgerRow{Request: invoice.Direct.Request})
-	if p, found := ctx.Tx().PaymentRequest(invoice.Direct.Request); found && isCorrection && corrected.Direct != nil && len(corrected.Direct.Items) > 0 {
+	p, found := ctx.Tx().PaymentRequest(invoice.Direct.Request)
+	if found && correctsDirectSale && len(corrected.Direct.Items) > 0 {
 		addRefund(ctx, p, invoice.Gross().Neg())
 		checkSoon(ctx, p)
 	}
@@ -229,17 +279,25 @@ func (Customers) Recover(ctx *core.Context, books *store.Books, invoice *store.I
 func (Customers) Credit(ctx *core.Context, books *store.Books, invoice, note *store.Invoice, row *store.LedgerRow) error {
 	p, found := ctx.Tx().PaymentRequest(invoice.Direct.Request)
 	if !found || invoice.Direct.Customer == "" || !books.IssuesInvoices {
-		return core.Refuse(registry.CodeStatusProhibits, "invoice", invoice.Number, "no valid credit note can be issued without the buyer of the invoice and %s", billing.InvoicingSettings)
+		return core.Refuse(registry.CodeStatusProhibits, "invoice", invoice.Number,
+			"no valid credit note can be issued without the buyer of the invoice and %s", billing.InvoicingSettings)
 	}
 	net, tax := ctx.Tx().UncreditedDirect(invoice)
 	sum := store.TaxedSum{SoldIn: ctx.Tx().SoldIn(invoice), Tax: invoice.Details.Tax, Net: note.Net}
-	if sum.TaxAmount = tax.Neg().Prorate(note.Net.Neg(), net, invoice.Unit); !sum.Tax.Allows(sum.Net.Minor(), sum.TaxAmount.Minor()) {
+	sum.TaxAmount = tax.Neg().Prorate(note.Net.Neg(), net, invoice.Unit)
+	if !sum.Tax.Allows(sum.Net.Minor(), sum.TaxAmount.Minor()) {
 		sum.TaxAmount = money.Max(tax.Neg(), sum.Net.Tax(sum.Tax, invoice.Unit))
 	}
 	sale := *invoice.Direct
-	sale.Items, sale.KeepUntil = nil, keepInvoiceUntil(ctx, p)
-	note.Direct, note.Details, note.Sums, note.TaxCurrency, note.ExchangeRate = &sale, invoice.Details, store.TaxedSums{sum}, invoice.TaxCurrency, invoice.ExchangeRate
-	note.Details.BuyerReference, row.Request = p.Reference, p.Reference
+	sale.Items = nil
+	sale.KeepUntil = keepInvoiceUntil(ctx, p)
+	note.Direct = &sale
+	note.Details = invoice.Details
+	note.Details.BuyerReference = p.Reference
+	note.Sums = store.TaxedSums{sum}
+	note.TaxCurrency = invoice.TaxCurrency
+	note.ExchangeRate = invoice.ExchangeRate
+	row.Request = p.Reference
 	billing.Issue(ctx, books, ctx.Tx().SettingsInForce(), note)
 	ctx.Tx().PutBooks(books)
 	billing.BookCreditNote(ctx, note, row)
@@ -247,34 +305,37 @@ func (Customers) Credit(ctx *core.Context, books *store.Books, invoice, note *st
 	p.KeepUntil = core.Later(p.KeepUntil, sale.KeepUntil)
 	checkSoon(ctx, p)
 	if IsOfItsContact(ctx.Read(), p) {
-		tellCustomer(ctx, p, registry.NoticeReceipt, note.Number, "")
+		tellOfInvoice(ctx, p, note)
 	}
 	return nil
 }
 
-// requireDirectSalesClosed refuses to make the house registrar an ordinary one while a closing would
-// then invoice it for what its customers have bought.
+// requireDirectSalesClosed refuses to make the house registrar an ordinary registrar while closing a month would
+// then invoice the registrar for what its customers have bought.
 func requireDirectSalesClosed(ctx *core.Context, old, next *registry.Registrar) (err error) {
 	if !old.House || next.House || !ctx.Has(registry.LevelDirectSales) {
 		return nil
 	}
 	books := ctx.Tx().Books()
 	first := ctx.Tx().FirstLedgerMonth()
-	for month := ctx.Tx().Calendar().MonthOf(ctx.Now()); err == nil && month >= first && month > books.Closed; month = month.Add(-1) {
+	present := ctx.Tx().Calendar().MonthOf(ctx.Now())
+	for month := present; err == nil && month >= first && month > books.Closed; month = month.Add(-1) {
 		ctx.Tx().InvoicesOf(month, func(i *store.Invoice) bool {
 			if i.Direct != nil && i.Registrar == old.ID && i.Corrects == "" {
 				err = core.Refuse(registry.CodeStatusProhibits, "house", string(old.ID),
-					"its direct sales of %s would be invoiced a second time; switch off direct.enabled and close that month first", month)
+					"its direct sales of %s would be invoiced a second time; switch off direct.enabled and close that month first",
+					month)
 			}
 			return err == nil
 		})
 	}
 	ctx.Tx().EachPaymentRequest(store.RequestsToCheck, func(p *registry.PaymentRequest) bool {
-		if err == nil && p.Registrar == old.ID && (p.AwaitsInvoice() || p.Has(registry.ItemInReview)) {
+		if err == nil && p.Registrar == old.ID && hasUnfinishedSale(p) {
 			err = core.Refuse(registry.CodeStatusProhibits, "house", string(old.ID),
 				"the direct sale %s waits for its review or its invoice; finish it and close its month first", p.Reference)
 		}
-		return err == nil && !p.CheckAt.After(ctx.Now().Add(requestCheckInterval)) // later ones are done with
+		// A request with unfinished business is checked within the usual interval, so the later requests do not matter.
+		return err == nil && !p.CheckAt.After(ctx.Now().Add(requestCheckInterval))
 	})
 	return err
 }

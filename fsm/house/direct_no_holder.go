@@ -9,14 +9,14 @@ import (
 	"cadastre/store"
 )
 
-// A name without a holder cannot be billed, so it waits for staff (core.ExpiryAwaitsStaff). Each has a note,
-// by which staff are shown those that expire soon without a walk over all names.
+// A name without a holder cannot be billed, so it waits for staff (core.ExpiryAwaitsStaff). Each such name
+// has a note, so that staff can be shown the names that expire soon without a walk over all names.
 
-// noHolderNoticeDays is how long before its expiry staff are told of such a name. Its new holder then
-// still gets the usual first notice.
+// noHolderNoticeDays is how long before its expiry staff are told of a name without a holder. A new holder
+// then still gets the usual first notice.
 const noHolderNoticeDays = 60
 
-// noteOf sorts by the day of the expiry.
+// noteOf returns the key of a name's note. The keys sort by the day of the expiry.
 func noteOf(d *registry.Domain) string {
 	return d.ExpiresAt.UTC().Format(time.DateOnly) + " " + string(d.Name)
 }
@@ -30,7 +30,7 @@ func AwaitsHolder(tx *store.ReadTx, d *registry.Domain) bool {
 	return found && tld.Policy.DirectEnabled && core.ExpiryOf(tx, tld, d).Action == core.ExpiryAwaitsStaff
 }
 
-// noteMissingHolder has the note follow a change of a name. Either version may be nil.
+// noteMissingHolder adds, moves or removes the note of a name that has changed. Either version may be nil.
 func noteMissingHolder(ctx *core.Context, old, next *registry.Domain) {
 	if old != nil && old.Registrant == "" {
 		_, isNoted := ctx.Tx().Task(store.TaskNoHolder, noteOf(old))

@@ -17,38 +17,45 @@ func retailTax(tx *store.ReadTx, house registry.RegistrarID) registry.Tax {
 }
 
 // ApplicantPrice returns what an applicant pays for a new name now. It includes tax if the TLD bills its customers.
-func ApplicantPrice(tx *store.ReadTx, tld *registry.TLD, house registry.RegistrarID, name registry.DomainName, years uint32) money.Amount {
+func ApplicantPrice(
+	tx *store.ReadTx, tld *registry.TLD, house registry.RegistrarID, name registry.DomainName, years uint32,
+) money.Amount {
 	if !core.BillsCustomers(tx, tld) {
 		return HousePrice(tx, tld, house, name, years)
 	}
-	tax, fee := retailTax(tx, house), policy.DropFee(tx, tld, name)
+	tax := retailTax(tx, house)
+	fee := policy.DropFee(tx, tld, name)
 	sale := policy.Sale{Operation: registry.OperationCreate, Name: name, Registrar: house, Years: years, At: tx.Now()}
-	return policy.RetailPrice(tx, tld, sale, tax).Plus(fee).Plus(fee.Tax(tax, registry.UnitOf(tld.Policy.Currency)))
+	taxOnFee := fee.Tax(tax, registry.UnitOf(tld.Policy.Currency))
+	return policy.RetailPrice(tx, tld, sale, tax).Plus(fee).Plus(taxOnFee)
 }
 
-// RenewalItem returns what the registrant has to buy to keep a name: a renewal or, if it is deleted, its restore.
+// RenewalItem returns what the registrant has to buy to keep a name: a renewal, or a restore if the name is deleted.
 func RenewalItem(tx *store.ReadTx, d *registry.Domain, years uint32) (registry.PaymentItem, error) {
 	item, err := pricedItem(tx, d, years)
-	if status := RenewalBar(d); err == nil && status != "" {
+	status := RenewalBar(d)
+	if err == nil && status != "" {
 		err = errBarred(d, status)
 	}
 	return item, err
 }
 
 func errBarred(d *registry.Domain, status registry.Status) error {
-	return core.Refuse(registry.CodeStatusProhibits, "status", string(status), "the status forbids renewing or restoring %s", d.Name)
+	return core.Refuse(registry.CodeStatusProhibits, "status", string(status),
+		"the status forbids renewing or restoring %s", d.Name)
 }
 
 // OwnRenewalItem is RenewalItem for what the registrant can buy without staff.
 func OwnRenewalItem(tx *store.ReadTx, d *registry.Domain, years uint32) (registry.PaymentItem, error) {
 	item, err := RenewalItem(tx, d, years)
 	if err == nil && item.Operation == registry.OperationRestore && core.MissedDeadline(tx, d).IsZero() {
-		err = core.Refuse(registry.CodeStatusProhibits, "name", string(d.Name), "the name was not deleted for lack of payment; ask the registry's staff to restore it")
+		err = core.Refuse(registry.CodeStatusProhibits, "name", string(d.Name),
+			"the name was not deleted for lack of payment; ask the registry's staff to restore it")
 	}
 	return item, err
 }
 
-// RenewalBar returns the status that has to be lifted before the name can be renewed or restored, "" if there is none.
+// RenewalBar returns the status that has to be lifted before the name can be renewed or restored, or "" if there is none.
 func RenewalBar(d *registry.Domain) registry.Status {
 	if d.Phase == registry.PhaseRedemption { // a client's status can no longer be lifted
 		return core.FirstOf(d.Statuses, registry.StatusServerRenewProhibited, registry.StatusServerUpdateProhibited)
@@ -65,11 +72,18 @@ func pricedItem(tx *store.ReadTx, d *registry.Domain, years uint32) (item regist
 	if !found || !core.IsBilledDirectly(tx, tld, d) {
 		return item, errNotBilled(d.Name)
 	}
-	item = registry.PaymentItem{Operation: registry.OperationRenew, Name: d.Name, ROID: d.ROID, ExpiresAt: d.ExpiresAt, State: registry.ItemOpen}
+	item = registry.PaymentItem{
+		Operation: registry.OperationRenew,
+		Name:      d.Name,
+		ROID:      d.ROID,
+		ExpiresAt: d.ExpiresAt,
+		State:     registry.ItemOpen,
+	}
 	tax := retailTax(tx, d.Sponsor)
 	forbidding := core.FirstOf(d.Statuses, registry.StatusPendingCreate)
 	if d.Phase == registry.PhaseRedemption {
-		item.Operation, item.Years = registry.OperationRestore, yearsOfRestore(tx, d)
+		item.Operation = registry.OperationRestore
+		item.Years = yearsOfRestore(tx, d)
 		if !core.RenewalRestores(tx, d) {
 			restore := policy.Sale{Operation: item.Operation, Domain: d, Registrar: d.Sponsor, At: tx.Now()}
 			item.FeeMinor = policy.RetailPrice(tx, tld, restore, tax).Minor()
@@ -85,13 +99,16 @@ func pricedItem(tx *store.ReadTx, d *registry.Domain, years uint32) (item regist
 	if forbidding != "" {
 		return item, errBarred(d, forbidding)
 	}
-	if item.GrossMinor = item.FeeMinor; item.Years > 0 {
-		item.GrossMinor = money.Of(item.GrossMinor).Plus(policy.RetailPrice(tx, tld, policy.Renewal(d, item.Years, tx.Now()), tax)).Minor()
+	item.GrossMinor = item.FeeMinor
+	if item.Years > 0 {
+		renewal := policy.RetailPrice(tx, tld, policy.Renewal(d, item.Years, tx.Now()), tax)
+		item.GrossMinor = money.Of(item.FeeMinor).Plus(renewal).Minor()
 	}
 	return item, err
 }
 
-// yearsOfRestore includes years if the name may have expired by the time the restore is paid.
+// yearsOfRestore returns the years that are sold with a restore. There are none if the name cannot have expired
+// by the time the restore is paid.
 func yearsOfRestore(tx *store.ReadTx, d *registry.Domain) uint32 {
 	if d.ExpiresAt.After(core.Later(tx.Now(), d.PhaseEndsAt)) {
 		return 0
@@ -111,11 +128,15 @@ func yearsOwed(tx *store.ReadTx, d *registry.Domain) (years uint32) {
 	return years
 }
 
-// isOutdated reports whether an item has waited for so long that its years would all lie in the past.
-// One that is paid still buys them.
+// isOutdated reports whether an unpaid item has waited for so long that all its years would lie in the past.
+// A paid item is never outdated, and still buys its years.
 func isOutdated(tx *store.ReadTx, item *registry.PaymentItem) bool {
 	isPaid := item.Want == registry.WantPaid || !item.MissedAt.IsZero() || !item.RefusedAt.IsZero()
-	return !isPaid && !policy.AddYears(item.ExpiresAt, item.Years).After(tx.Now()) && tx.FeatureLevel() >= registry.LevelYearsOwed
+	if isPaid {
+		return false
+	}
+	endOfTerm := policy.AddYears(item.ExpiresAt, item.Years)
+	return !endOfTerm.After(tx.Now()) && tx.FeatureLevel() >= registry.LevelYearsOwed
 }
 
 func currencyOf(ctx *core.Context, d *registry.Domain) string {
@@ -125,8 +146,8 @@ func currencyOf(ctx *core.Context, d *registry.Domain) string {
 	return ""
 }
 
-// payableItem returns what the holder can buy to keep a name that expires soon, has expired or is deleted. The name is
-// nil if she can buy nothing.
+// payableItem returns a name, and the renewal or restore that its holder can buy to keep it. The returned name is
+// nil if the holder can buy nothing.
 func payableItem(tx *store.ReadTx, name registry.DomainName) (*registry.Domain, registry.PaymentItem) {
 	if tld, found := tx.TLDOf(name); !found || !tld.Policy.DirectEnabled {
 		return nil, registry.PaymentItem{}
@@ -136,12 +157,17 @@ func payableItem(tx *store.ReadTx, name registry.DomainName) (*registry.Domain, 
 		return nil, registry.PaymentItem{}
 	}
 	item, err := pricedItem(tx, d, 0) // a name with a RenewalBar needs the warning too
-	if err != nil || d.Phase == registry.PhaseRedemption && core.MissedDeadline(tx, d).IsZero() {
+	if err != nil {
+		return nil, registry.PaymentItem{}
+	}
+	isDeletedOnPurpose := d.Phase == registry.PhaseRedemption && core.MissedDeadline(tx, d).IsZero()
+	if isDeletedOnPurpose {
 		return nil, registry.PaymentItem{}
 	}
 	return d, item
 }
 
 func errNotBilled(name registry.DomainName) error {
-	return core.Refuse(registry.CodeParameterPolicy, "name", string(name), "only names of the house registrar are billed, in a TLD with direct.enabled")
+	return core.Refuse(registry.CodeParameterPolicy, "name", string(name),
+		"only names of the house registrar are billed, in a TLD with direct.enabled")
 }

@@ -14,15 +14,15 @@ import (
 
 const (
 	// tickSalesLimit bounds the items of payment requests that one tick looks at. A sale with its invoice is several
-	// times the work of an expiry. A request is never divided, so the last one may go beyond the limit.
+	// times the work of an expiry. A request is never divided, so the last request may exceed the limit.
 	tickSalesLimit = 50
-	// saleRetryInterval is how often a paid item is tried that a freeze or a transfer holds up.
+	// saleRetryInterval is how often the sale of a paid item is tried again while a freeze or a transfer holds it up.
 	saleRetryInterval = 10 * time.Minute
 	// requestCheckInterval is how often an unpaid request is cleared of what can no longer be bought.
 	requestCheckInterval = 30 * core.Day
 )
 
-// requestToCheck returns the first request whose time has come, nil if there is none.
+// requestToCheck returns the first request whose check is due, or nil if there is none.
 func requestToCheck(tx *store.ReadTx) *registry.PaymentRequest {
 	if first := tx.PaymentRequests(store.RequestsToCheck, 1); len(first) > 0 && !first[0].CheckAt.After(tx.Now()) {
 		return first[0]
@@ -32,8 +32,9 @@ func requestToCheck(tx *store.ReadTx) *registry.PaymentRequest {
 
 func hasRequestToCheck(tx *store.ReadTx) bool { return requestToCheck(tx) != nil }
 
-// runSales acts on a batch of payment requests. If that changes names or leaves some for later, it ends
-// the tick: nothing may expire before all payments are used, and a command makes one version of a name.
+// runSales checks a batch of payment requests. It ends the tick if it has changed names, because a command makes
+// only one version of a name. It also ends the tick if requests are left for later, because no name may expire
+// before all payments are used.
 func runSales(ctx *core.Context) (endsTick bool) {
 	var due []string
 	ctx.Tx().EachPaymentRequest(store.RequestsToCheck, func(p *registry.PaymentRequest) bool {
@@ -51,8 +52,11 @@ func runSales(ctx *core.Context) (endsTick bool) {
 		if ctx.HasWorked(ctx.Share(ctx.Bound(tickSalesLimit))) {
 			break
 		}
-		switch p, found := ctx.Tx().PaymentRequest(reference); { // the one before may have changed it
-		case !found:
+		p, found := ctx.Tx().PaymentRequest(reference) // an earlier request of the batch may have changed it
+		if !found {
+			continue
+		}
+		switch {
 		case p.CustomerNumber == 0:
 			hasSold = checkWithOwnMoney(ctx, p) || hasSold
 		case !p.CheckAt.After(ctx.Now()):
@@ -70,8 +74,8 @@ func checkSoon(ctx *core.Context, p *registry.PaymentRequest) {
 	ctx.Tx().PutPaymentRequest(p)
 }
 
-// settle buys what the account of a request pays for, and then brings its requests up to date. If
-// that is too much for one tick, the request stays due. It reports whether it has sold anything.
+// settle buys what the account of a request pays for, and then brings the account's requests up to date. If the
+// work is too much for one tick, the request stays due. settle reports whether it has sold anything.
 func settle(ctx *core.Context, reference string) (hasSold bool) {
 	for !ctx.HasWorked(ctx.Share(ctx.Bound(tickSalesLimit))) {
 		p, _ := ctx.Tx().PaymentRequest(reference)
@@ -84,7 +88,9 @@ func settle(ctx *core.Context, reference string) (hasSold bool) {
 			updateRequests(ctx, s, requests)
 			break
 		}
-		ready := slices.DeleteFunc(s.of[s.lines[at].request.Reference], func(l *line) bool { return !isReady(l) })
+		// Each round sells the ready lines of one request, which then share an invoice.
+		ofRequest := s.of[s.lines[at].request.Reference]
+		ready := slices.DeleteFunc(ofRequest, func(l *line) bool { return !isReady(l) })
 		if rival := earlierRival(ctx, ready); rival != nil {
 			ready = []*line{rival}
 		}
@@ -93,8 +99,8 @@ func settle(ctx *core.Context, reference string) (hasSold bool) {
 	return hasSold
 }
 
-// spendWithDates is spend once the dates have had their effect on the requests: the bank's day on the
-// price of a deleted name, and its expiry on a name that credit covers.
+// spendWithDates is like spend, but first applies two rules about dates and writes the requests that they change.
+// Timely money lowers the price of a restore, and a request with an expired name counts as paid if credit covers it.
 func spendWithDates(ctx *core.Context, requests []*registry.PaymentRequest) *spending {
 	tx := ctx.Read()
 	s := spend(tx, requests)
@@ -120,16 +126,18 @@ func spendWithDates(ctx *core.Context, requests []*registry.PaymentRequest) *spe
 	return s
 }
 
-// coversExpired reports whether credit covers a whole request, of which a name has expired and is not yet bought.
+// coversExpired reports whether credit covers a whole request that has an expired name which is not bought yet.
 func (s *spending) coversExpired(tx *store.ReadTx, p *registry.PaymentRequest) bool {
+	if tx.FeatureLevel() < registry.LevelCreditAtExpiry {
+		return false
+	}
 	hasExpired := func(l *line) bool {
 		return l.Operation == registry.OperationRenew && !l.ExpiresAt.After(tx.Now()) && !l.isBought && l.Refusal == 0
 	}
-	return tx.FeatureLevel() >= registry.LevelCreditAtExpiry &&
-		slices.ContainsFunc(s.of[p.Reference], hasExpired) && s.standing(tx, p).IsCovered()
+	return slices.ContainsFunc(s.of[p.Reference], hasExpired) && s.standing(tx, p).IsCovered()
 }
 
-// spendAtExpiry has the next tick renew an expired name whose holder is asked for nothing.
+// spendAtExpiry has the next tick renew an expired name if the holder's credit covers its request. The name may be nil.
 func spendAtExpiry(ctx *core.Context, d *registry.Domain) {
 	if d == nil || d.ExpiryGraceEndsAt.IsZero() || !ctx.Has(registry.LevelCreditAtExpiry) {
 		return
@@ -141,8 +149,8 @@ func spendAtExpiry(ctx *core.Context, d *registry.Domain) {
 	}
 }
 
-// restoreIfPaid has the next tick restore a name whose money is older than its request, or than
-// registry.LevelPaidNameReturns.
+// restoreIfPaid has the next tick restore a deleted name if the holder's credit pays for the restore. No payment
+// starts that sale if the money came before the request, or before registry.LevelPaidNameReturns. The name may be nil.
 func restoreIfPaid(ctx *core.Context, d *registry.Domain) {
 	if d == nil || d.Phase != registry.PhaseRedemption || !ctx.Has(registry.LevelPaidNameReturns) {
 		return
@@ -153,8 +161,7 @@ func restoreIfPaid(ctx *core.Context, d *registry.Domain) {
 		return
 	}
 	s := spendingFor(tx, p)
-	isBought := slices.ContainsFunc(s.of[p.Reference], func(l *line) bool { return l.isBought })
-	if isBought || len(repriceTimely(tx, s)) > 0 {
+	if s.buysAnyOf(p) || len(repriceTimely(tx, s)) > 0 {
 		stored, _ := tx.PaymentRequest(p.Reference) // repriceTimely has changed p
 		checkSoon(ctx, stored)
 	}
@@ -163,13 +170,14 @@ func restoreIfPaid(ctx *core.Context, d *registry.Domain) {
 // sellAll buys lines of one request from its customer's account, and puts them on one invoice. A renewal
 // or restore that the rules refuse stays open, and is tried again when its name changes.
 func sellAll(ctx *core.Context, p *registry.PaymentRequest, lines []*line) (hasSold bool) {
-	if !p.AwaitsInvoice() && !p.Has(registry.ItemInReview) {
-		p.Tax = registry.Tax{}
+	if !hasUnfinishedSale(p) {
+		p.Tax = registry.Tax{} // so that sell takes today's tax
 	}
 	var spent money.Amount
 	for _, l := range lines {
 		if sell(ctx, p, l.PaymentItem) {
-			spent, hasSold = spent.Plus(l.price()), true
+			spent = spent.Plus(l.price())
+			hasSold = true
 		} else if l.Operation == registry.OperationCreate {
 			l.State = registry.ItemVoid
 		}
@@ -181,38 +189,52 @@ func sellAll(ctx *core.Context, p *registry.PaymentRequest, lines []*line) (hasS
 	return hasSold
 }
 
-// isToBePaidBack reports whether a request's customer has money that she cannot spend.
+// isToBePaidBack reports whether a request's customer has money that they cannot spend: a refund, or the credit
+// of a customer without any contact.
 func isToBePaidBack(tx *store.ReadTx, p *registry.PaymentRequest) bool {
 	has := tx.MoneyOf(p)
-	return has.Refund.IsPositive() || has.Credit.IsPositive() && len(tx.CustomerLinks(p.CustomerNumber, 1)) == 0
+	if has.Refund.IsPositive() {
+		return true
+	}
+	return has.Credit.IsPositive() && len(tx.CustomerLinks(p.CustomerNumber, 1)) == 0
 }
 
-// isSaleDelayed reports whether a paid item has to wait for something that ends without the customer.
+// isSaleDelayed reports whether a paid item has to wait for an obstacle that ends without the customer's help.
 func isSaleDelayed(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
 	house, _ := ctx.Tx().Registrar(p.Registrar) // isForSale has found it
 	d, isRegistered := ctx.Tx().Domain(item.Name)
-	return house.State != registry.RegistrarActive || ctx.Tx().IsFrozen(item.Name.Parent()) ||
-		isRegistered && (d.Transfer.IsPending() || ctx.HasVersion(d.ROID)) || awaitsRivalsPayment(ctx.Read(), p, item)
+	if house.State != registry.RegistrarActive || ctx.Tx().IsFrozen(item.Name.Parent()) {
+		return true
+	}
+	isNameBusy := isRegistered && (d.Transfer.IsPending() || ctx.HasVersion(d.ROID))
+	return isNameBusy || awaitsRivalsPayment(ctx.Read(), p, item)
 }
 
-// sell has the house registrar order an item at the price that was paid, under all rules for
-// registrars. It reports whether they allowed it; if not, nothing has changed but its Refusal.
+// sell has the house registrar order an item at the price that was paid, under all rules for registrars. It
+// reports whether the rules allowed the order. If they did not, the name is unchanged and the item records the refusal.
 func sell(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
 	if p.Tax.Category == "" {
 		p.Tax = retailTax(ctx.Read(), p.Registrar)
 	}
-	// The tax is rounded once for the whole invoice.
-	unit, gross, net := ctx.Unit(p.Currency), money.Of(item.GrossMinor), money.Amount{}
+	// The tax is rounded once for the whole invoice. So the item's net price is the net total of the invoice with
+	// the item, less the net prices of the items that were sold before.
+	unit := ctx.Unit(p.Currency)
+	gross := money.Of(item.GrossMinor)
+	var netBefore money.Amount
 	for _, sold := range p.Items {
 		if sold.AwaitsInvoice() {
-			gross, net = gross.Plus(money.Of(sold.GrossMinor)), net.Plus(money.Of(sold.NetMinor))
+			gross = gross.Plus(money.Of(sold.GrossMinor))
+			netBefore = netBefore.Plus(money.Of(sold.NetMinor))
 		}
 	}
-	net = gross.WithoutTax(p.Tax, unit).Minus(net)
+	net := gross.WithoutTax(p.Tax, unit).Minus(netBefore)
 	paid := &core.Paid{Reference: p.Reference, Years: item.Years, Net: net}
 	if item.Operation == registry.OperationRestore {
-		paid.Fee = net.Minus(money.Of(item.GrossMinor).Minus(money.Of(item.FeeMinor)).WithoutTax(p.Tax, unit)).AtLeastZero()
+		netOfYears := money.Of(item.GrossMinor).Minus(money.Of(item.FeeMinor)).WithoutTax(p.Tax, unit)
+		paid.Fee = net.Minus(netOfYears).AtLeastZero()
 	}
+
+	// The history gives the request's reference as the reason for the order.
 	cause := ctx.Tx().Cause()
 	ordered := cause
 	ordered.Reason = p.Reference
@@ -223,25 +245,29 @@ func sell(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentI
 		item.Refusal = registry.Code(core.Refusal(err).GetCode())
 		if item.Operation == registry.OperationRestore && ctx.Has(registry.LevelPaidNameReturns) {
 			item.RefusedAt = cmp.Or(item.RefusedAt, ctx.Now())
-			item.Want = registry.WantPaid // also if spare money has paid it
+			item.Want = registry.WantPaid // the item keeps its money, even if that was spare credit
 		}
 		return false
 	}
 	d, _ := ctx.Tx().Domain(item.Name)
-	if item.State, item.NetMinor = registry.ItemDone, net.Minor(); core.IsUngranted(d) {
+	item.NetMinor = net.Minor()
+	item.State = registry.ItemDone
+	if core.IsUngranted(d) {
 		item.State = registry.ItemInReview
 	}
 	beginTerm(ctx, item)
 	return true
 }
 
-// beginTerm gives a registration that has just been granted the start of its term. Its invoice may be issued later.
+// beginTerm records the start of the term of a registration that has just been granted, since the invoice may be
+// issued on a later day.
 func beginTerm(ctx *core.Context, item *registry.PaymentItem) {
 	if item.Operation == registry.OperationCreate && item.State == registry.ItemDone && ctx.Has(registry.LevelRegistrationTerm) {
 		item.ExpiresAt = ctx.Now()
 	}
 }
 
+// orderItem has the house registrar register, renew or restore the name of an item.
 func orderItem(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentItem, paid *core.Paid) error {
 	if p.Application != "" {
 		application, _ := ctx.Tx().PortalRequest(p.Application) // isForSale has found it
@@ -253,57 +279,90 @@ func orderItem(ctx *core.Context, p *registry.PaymentRequest, item *registry.Pay
 	}
 	house, _ := ctx.Tx().Registrar(p.Registrar)
 	defer ctx.ActForHouse(house, registry.Agent{})()
-	if item.Operation == registry.OperationCreate {
-		_, err := registerFor(ctx, p.Contact, item.Name, item.Years, "", paid)
+	switch item.Operation {
+	case registry.OperationCreate:
+		_, err := register(ctx, registration{name: item.Name, holder: p.Contact, years: item.Years, paid: paid})
 		return err
+	case registry.OperationRenew:
+		return orderRenewal(ctx, item, paid)
+	default:
+		return orderRestore(ctx, p, item, paid)
 	}
-	name, fee := string(item.Name), &fsmpb.Fee{AmountMinor: paid.Net.Minor()}
-	if item.Operation == registry.OperationRenew {
-		_, err := ctx.Order(&fsmpb.Command{Body: &fsmpb.Command_DomainRenew{DomainRenew: &fsmpb.DomainRenew{
-			Name: name, CurrentExpiryDate: item.ExpiresAt.Format(time.DateOnly), PeriodYears: item.Years, Fee: fee,
-		}}}, paid)
-		return err
+}
+
+// orderRenewal has the acting registrar renew the name of an item.
+func orderRenewal(ctx *core.Context, item *registry.PaymentItem, paid *core.Paid) error {
+	renew := &fsmpb.DomainRenew{
+		Name:              string(item.Name),
+		CurrentExpiryDate: item.ExpiresAt.Format(time.DateOnly),
+		PeriodYears:       item.Years,
+		Fee:               &fsmpb.Fee{AmountMinor: paid.Net.Minor()},
 	}
+	_, err := ctx.Order(&fsmpb.Command{Body: &fsmpb.Command_DomainRenew{DomainRenew: renew}}, paid)
+	return err
+}
+
+// orderRestore has the acting registrar request the restore of an item's name, and send the report at once.
+func orderRestore(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentItem, paid *core.Paid) error {
 	deleted, _ := ctx.Tx().Domain(item.Name)
 	if status := RenewalBar(deleted); status != "" && item.Years > 0 && ctx.Has(registry.LevelPaidNameReturns) {
 		return errBarred(deleted, status)
 	}
-	if _, err := ctx.Order(&fsmpb.Command{Body: &fsmpb.Command_DomainRestoreRequest{DomainRestoreRequest: &fsmpb.DomainRestoreRequest{Name: name, Fee: fee}}}, paid); err != nil {
+	name := string(item.Name)
+	request := &fsmpb.DomainRestoreRequest{Name: name, Fee: &fsmpb.Fee{AmountMinor: paid.Net.Minor()}}
+	_, err := ctx.Order(&fsmpb.Command{Body: &fsmpb.Command_DomainRestoreRequest{DomainRestoreRequest: request}}, paid)
+	if err != nil {
 		return err
 	}
-	// The registry reports to itself, so the reference says it all.
-	_, err := ctx.Order(&fsmpb.Command{Body: &fsmpb.Command_DomainRestoreReport{DomainRestoreReport: &fsmpb.DomainRestoreReport{
-		Name: name, PreData: name, PostData: name, Reason: p.Reference, Statements: []string{p.Reference, p.Reference},
-		DeletedAtMs: core.Earlier(core.Later(deleted.UpdatedAt, deleted.CreatedAt), ctx.Now()).UnixMilli(), RestoredAtMs: ctx.Now().UnixMilli(),
-	}}}, paid)
+	// The registry reports to itself, so the name and the reference are all that the report needs to say.
+	deletedAt := core.Earlier(core.Later(deleted.UpdatedAt, deleted.CreatedAt), ctx.Now())
+	report := &fsmpb.DomainRestoreReport{
+		Name:         name,
+		PreData:      name,
+		PostData:     name,
+		Reason:       p.Reference,
+		Statements:   []string{p.Reference, p.Reference},
+		DeletedAtMs:  deletedAt.UnixMilli(),
+		RestoredAtMs: ctx.Now().UnixMilli(),
+	}
+	_, err = ctx.Order(&fsmpb.Command{Body: &fsmpb.Command_DomainRestoreReport{DomainRestoreReport: report}}, paid)
 	return err
 }
 
-// syncApplication keeps an application and its request in step. An approved one gives the request
-// its contact. One that was paid in vain waits for staff, so that the applicant's address is kept until the money is back.
+// syncApplication keeps an application in step with its payment request, once the request has no open item. An
+// approved application gives the request its contact. An application that was paid in vain waits for staff, so
+// that the applicant's address is kept until the money is paid back.
 func syncApplication(ctx *core.Context, p *registry.PaymentRequest, hasMoney bool) {
 	application, found := ctx.Tx().PortalRequest(p.Application)
 	if !found || application.Payment != p.Reference || p.Has(registry.ItemOpen) {
 		return
 	}
-	switch state := application.State; {
-	case state == registry.RequestApproved:
+	awaitsRefund := application.State == registry.RequestRefundDue
+	switch {
+	case application.State == registry.RequestApproved:
 		if c, found := ctx.Tx().Contact(application.Contact); found && p.Customer == "" {
-			p.Contact, p.Customer = c.ID, c.ROID
+			p.Contact = c.ID
+			p.Customer = c.ROID
 		}
-	case hasMoney != (state == registry.RequestRefundDue):
+	case hasMoney && !awaitsRefund:
 		next := *application
-		next.State, next.Holder, next.EndsAt = registry.RequestRefundDue, nil, time.Time{}
-		if !hasMoney {
-			next.State, next.EndsAt = registry.RequestLapsed, ctx.Tx().LeaderNow().Add(registry.RequestMemory)
-		}
+		next.State = registry.RequestRefundDue
+		next.Holder = nil
+		next.EndsAt = time.Time{}
 		ctx.Tx().PutPortalRequest(application, &next)
-	case state == registry.RequestWaiting:
+	case !hasMoney && awaitsRefund:
+		next := *application
+		next.State = registry.RequestLapsed
+		next.Holder = nil
+		next.EndsAt = ctx.Tx().LeaderNow().Add(registry.RequestMemory)
+		ctx.Tx().PutPortalRequest(application, &next)
+	case application.State == registry.RequestWaiting:
 		endPortalRequest(ctx, application, registry.RequestLapsed, application.Contact)
 	}
 }
 
-// endReviewOfSale records what became of a registration that a customer has paid for.
+// endReviewOfSale records the result of the review of a registration that a customer has paid for. The price of a
+// refused registration is set aside to be paid back.
 func endReviewOfSale(ctx *core.Context, d *registry.Domain, isGranted bool) {
 	if !ctx.Has(registry.LevelDirectSales) || d.Pending.Need != registry.NeedCreate {
 		return
@@ -316,33 +375,53 @@ func endReviewOfSale(ctx *core.Context, d *registry.Domain, isGranted bool) {
 	if !found {
 		return
 	}
-	if at := slices.IndexFunc(p.Items, func(i registry.PaymentItem) bool { return i.State == registry.ItemInReview && i.Name == d.Name }); at >= 0 {
-		if p.Items[at].State = registry.ItemDone; !isGranted {
-			p.Items[at].State, p.Items[at].NetMinor = registry.ItemVoid, 0
-			if p.CustomerNumber == 0 {
-				p.RefundMinor = max(0, p.BalanceMinor())
-			} else {
-				addRefund(ctx, p, money.Of(p.Items[at].GrossMinor))
-			}
-		}
-		beginTerm(ctx, &p.Items[at])
-		checkSoon(ctx, p)
+	at := slices.IndexFunc(p.Items, func(i registry.PaymentItem) bool {
+		return i.State == registry.ItemInReview && i.Name == d.Name
+	})
+	if at < 0 {
+		return
 	}
+	item := &p.Items[at]
+	if isGranted {
+		item.State = registry.ItemDone
+	} else {
+		item.State = registry.ItemVoid
+		item.NetMinor = 0
+		if p.CustomerNumber == 0 {
+			p.RefundMinor = max(0, p.BalanceMinor())
+		} else {
+			addRefund(ctx, p, money.Of(item.GrossMinor))
+		}
+	}
+	beginTerm(ctx, item)
+	checkSoon(ctx, p)
 }
 
-// requireNothingPaidFor refuses while the freeze holds up a sale to a direct customer, which the deposit lacks.
+// requireNothingPaidFor refuses to remove a TLD while its freeze holds up a sale that a direct customer has paid
+// for, because the TLD's last deposit lacks that sale.
 func requireNothingPaidFor(ctx *core.Context, tld *registry.TLD) error {
-	isInside := func(item registry.PaymentItem) bool { return item.Name.Parent() == tld.Name }
 	for _, p := range ctx.Tx().PaymentRequests(store.RequestsWithMoney, core.MaxAffected) {
-		var paid []*line
-		if p.CustomerNumber != 0 {
-			paid = slices.DeleteFunc(spendingFor(ctx.Read(), p).lines, func(l *line) bool { return !l.isBought || !isInside(*l.PaymentItem) })
-		} else if s := StandingOf(ctx.Read(), p); s.IsCovered() && slices.ContainsFunc(s.Items, isInside) {
-			paid = []*line{{request: p}}
-		}
-		if len(paid) > 0 {
+		if paid := paidRequestIn(ctx.Read(), tld, p); paid != nil {
 			return core.Refuse(registry.CodeAssociationForbids, "tld", string(tld.Name),
-				"the payment request %s is paid and not carried out: end the freeze until it is, then write a new deposit", paid[0].request.Reference)
+				"the payment request %s is paid and not carried out: end the freeze until it is, then write a new deposit",
+				paid.Reference)
+		}
+	}
+	return nil
+}
+
+// paidRequestIn returns the first request for which the money behind p buys a name of the TLD, or nil.
+func paidRequestIn(tx *store.ReadTx, tld *registry.TLD, p *registry.PaymentRequest) *registry.PaymentRequest {
+	isInside := func(item registry.PaymentItem) bool { return item.Name.Parent() == tld.Name }
+	if p.CustomerNumber == 0 {
+		if standing := StandingOf(tx, p); standing.IsCovered() && slices.ContainsFunc(standing.Items, isInside) {
+			return p
+		}
+		return nil
+	}
+	for _, l := range spendingFor(tx, p).lines {
+		if l.isBought && isInside(*l.PaymentItem) {
+			return l.request
 		}
 	}
 	return nil

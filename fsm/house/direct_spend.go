@@ -8,31 +8,35 @@ import (
 	"cadastre/store"
 )
 
-// maxOpenRequests bounds the oldest open requests of a customer among which her money is shared out.
-// They hold 50 000 names that are due together.
+// maxOpenRequests bounds the open requests, the oldest first, among which a customer's money is shared out.
+// So many requests hold 50 000 names that are due together.
 const maxOpenRequests = 1000
 
-// line is an item that can be bought, with what the customer's money does for it.
+// line is an item that can be bought, with what the customer's money does for the item.
 type line struct {
 	request *registry.PaymentRequest
 	*registry.PaymentItem
-	// share is the part of its price that her money covers, and isBought is set if it is to be bought now.
-	share    money.Amount
+	// share is the part of the price that the customer's money covers.
+	share money.Amount
+	// isBought is set if the item is to be bought now.
 	isBought bool
-	// isSetAside is set if it would be bought now, but the rules refuse it.
+	// isSetAside is set if the item would be bought now, but the rules refuse it.
 	isSetAside bool
-	// givesUpMoney is set while a refusal frees its money for other lines.
+	// givesUpMoney is set while a refusal frees the item's money for other lines.
 	givesUpMoney bool
-	// olderCredit is, for a restore that nobody has asked for, her credit from before its offer.
+	// olderCredit is the credit that the customer had before a restore was offered. It is set only for a
+	// restore that nobody has asked for.
 	olderCredit money.Amount
 }
 
 func (l *line) price() money.Amount { return money.Of(l.GrossMinor) }
 
+// isWanted reports whether a line is wanted at least to the given degree, and has not given up its money.
 func (l *line) isWanted(least registry.Want) bool { return l.Want >= least && !l.givesUpMoney }
 
-// keepsMoney reports whether an item has a claim to its money although the rules may refuse it. A status can be
-// lifted, and a deleted name has no other way back. Any other order may have to give way to a shorter one.
+// keepsMoney reports whether an item has a claim to its money. A refused item keeps its claim if a status is the
+// cause, since a status can be lifted, or if it is a restore, since a deleted name has no other way back. Any other
+// refused order may have to give way to an order for fewer years.
 func keepsMoney(tx *store.ReadTx, item *registry.PaymentItem) bool {
 	if item.Refusal == 0 {
 		return true
@@ -44,7 +48,8 @@ func keepsMoney(tx *store.ReadTx, item *registry.PaymentItem) bool {
 // lacksFee reports whether a sum could pay the fee of a restore only with older credit.
 func (l *line) lacksFee(sum money.Amount) bool { return l.missingFee(sum).IsPositive() }
 
-// missingFee returns the part of the fee that is asked for although she has older credit.
+// missingFee returns the part of a restore's fee that a sum leaves unpaid, because older credit does not pay fees.
+// It is zero if the line has no older credit.
 func (l *line) missingFee(sum money.Amount) money.Amount {
 	if l.olderCredit.IsZero() {
 		return money.Amount{}
@@ -55,59 +60,111 @@ func (l *line) missingFee(sum money.Amount) money.Amount {
 
 // spending is what becomes of the money in one account.
 type spending struct {
+	// lines are all items that can be bought, in the order of their requests.
 	lines []*line
-	of    map[string][]*line // by reference
-	// left is what is not spent now, and spare the part of that which no quoted name needs.
-	left, spare money.Amount
+	// of has the lines of each request, by the request's reference.
+	of map[string][]*line
+	// left is the money that is not spent now.
+	left money.Amount
+	// spare is the part of left that no quoted name needs.
+	spare money.Amount
 }
 
-// spend is the one function that decides what an account buys. First come the names that were paid in
-// full. The other wanted names of a request are bought once the money covers them all, beside the quoted
-// names of her other requests. What the quoted names leave restores the deleted names that it covers. The
-// rest counts against the oldest requests, and buys a name only at its expiry or its deadline.
-// It changes nothing. The requests are those of one account, the oldest first.
+// buysAnyOf reports whether any item of a request is to be bought now.
+func (s *spending) buysAnyOf(p *registry.PaymentRequest) bool {
+	return slices.ContainsFunc(s.of[p.Reference], func(l *line) bool { return l.isBought })
+}
+
+// spend is the one function that decides what an account buys. It changes nothing. The requests are those of one
+// account, the oldest first. The money is used in this order:
+//
+//  1. It buys the names that were paid in full.
+//  2. It buys the other wanted names of a request, if it covers them all as well as the quoted names of the
+//     customer's other requests.
+//  3. It is kept for the remaining names that a payment has quoted.
+//  4. It restores the deleted names that it covers.
+//  5. The rest counts against the oldest requests, but buys a name only at the name's expiry or deadline.
 func spend(tx *store.ReadTx, requests []*registry.PaymentRequest) *spending {
 	s := &spending{of: map[string][]*line{}, left: tx.MoneyOf(requests[0]).Credit.AtLeastZero()}
 	for _, p := range requests {
 		for n := range p.Items {
-			if l := (&line{request: p, PaymentItem: &p.Items[n]}); isForSale(tx, p, l.PaymentItem) {
-				l.givesUpMoney = !keepsMoney(tx, l.PaymentItem)
-				s.lines, s.of[p.Reference] = append(s.lines, l), append(s.of[p.Reference], l)
-			}
-		}
-	}
-	isTaken := map[registry.DomainName]bool{}
-	wantedOf := func(p *registry.PaymentRequest, least registry.Want) []*line {
-		return slices.DeleteFunc(slices.Clone(s.of[p.Reference]), func(l *line) bool { return isTaken[l.Name] || !l.isWanted(least) })
-	}
-	for _, least := range []registry.Want{registry.WantPaid, registry.WantOrdered} {
-		for _, p := range requests {
-			wanted := wantedOf(p, least)
-			needed := priceOf(wanted)
-			for n := 0; least != registry.WantPaid && len(wanted) > 0 && n < len(requests) && !s.left.Less(needed); n++ {
-				if quoted := wantedOf(requests[n], registry.WantQuoted); !haveNameInCommon(quoted, wanted) { // or else she has chosen among them
-					needed = needed.Plus(priceOf(quoted))
-				}
-			}
-			if s.left.Less(needed) {
+			item := &p.Items[n]
+			if !isForSale(tx, p, item) {
 				continue
 			}
-			for _, l := range wanted {
-				s.left, l.share, isTaken[l.Name] = s.left.Minus(l.price()), l.price(), true
-				l.isBought, l.isSetAside = l.Refusal == 0, l.Refusal != 0
-			}
+			l := &line{request: p, PaymentItem: item, givesUpMoney: !keepsMoney(tx, item)}
+			s.lines = append(s.lines, l)
+			s.of[p.Reference] = append(s.of[p.Reference], l)
 		}
 	}
-	s.spare = s.shareOut(s.left, isTaken, true)
+
+	// A name can be on several requests. It is taken once one of its lines has had its turn.
+	isTaken := map[registry.DomainName]bool{}
+	s.buyPaid(requests, isTaken)
+	s.buyOrdered(requests, isTaken)
+	s.spare = s.shareOut(s.left, isTaken, func(l *line) bool { return l.isWanted(registry.WantQuoted) })
 	s.buyRestores(tx, isTaken)
-	s.shareOut(s.spare, isTaken, false)
+	s.shareOut(s.spare, isTaken, func(l *line) bool { return !l.isWanted(registry.WantQuoted) })
 	return s
 }
 
-// shareOut counts money against the names that are quoted, or against the others, and returns the rest.
-func (s *spending) shareOut(rest money.Amount, isTaken map[registry.DomainName]bool, isQuoted bool) money.Amount {
+// wantedOf returns the lines of a request that are wanted at least to the given degree, and whose names are not taken.
+func (s *spending) wantedOf(p *registry.PaymentRequest, least registry.Want, isTaken map[registry.DomainName]bool) []*line {
+	return slices.DeleteFunc(slices.Clone(s.of[p.Reference]), func(l *line) bool {
+		return isTaken[l.Name] || !l.isWanted(least)
+	})
+}
+
+// buyPaid buys the names of each request that were paid in full, if the money covers all of them.
+func (s *spending) buyPaid(requests []*registry.PaymentRequest, isTaken map[registry.DomainName]bool) {
+	for _, p := range requests {
+		paid := s.wantedOf(p, registry.WantPaid, isTaken)
+		if !s.left.Less(priceOf(paid)) {
+			s.buy(paid, isTaken)
+		}
+	}
+}
+
+// buyOrdered buys the wanted names of each request, if the money covers all of them and also the quoted names
+// of the other requests.
+func (s *spending) buyOrdered(requests []*registry.PaymentRequest, isTaken map[registry.DomainName]bool) {
+	for _, p := range requests {
+		wanted := s.wantedOf(p, registry.WantOrdered, isTaken)
+		if len(wanted) == 0 {
+			continue
+		}
+		needed := priceOf(wanted)
+		for _, other := range requests {
+			if s.left.Less(needed) {
+				break
+			}
+			// Requests with a name in common are alternatives among which the customer has chosen.
+			quoted := s.wantedOf(other, registry.WantQuoted, isTaken)
+			if !haveNameInCommon(quoted, wanted) {
+				needed = needed.Plus(priceOf(quoted))
+			}
+		}
+		if !s.left.Less(needed) {
+			s.buy(wanted, isTaken)
+		}
+	}
+}
+
+// buy gives each line its full price. The money of a line that the rules refuse is only set aside.
+func (s *spending) buy(lines []*line, isTaken map[registry.DomainName]bool) {
+	for _, l := range lines {
+		s.left = s.left.Minus(l.price())
+		l.share = l.price()
+		l.isBought = l.Refusal == 0
+		l.isSetAside = l.Refusal != 0
+		isTaken[l.Name] = true
+	}
+}
+
+// shareOut counts money against the chosen lines whose names are not taken, and returns the rest. It buys nothing.
+func (s *spending) shareOut(rest money.Amount, isTaken map[registry.DomainName]bool, isChosen func(*line) bool) money.Amount {
 	for _, l := range s.lines {
-		if !isTaken[l.Name] && l.isWanted(registry.WantQuoted) == isQuoted {
+		if !isTaken[l.Name] && isChosen(l) {
 			l.share = money.Min(rest, l.price().Minus(l.missingFee(rest)))
 			isTaken[l.Name] = true
 			rest = rest.Minus(l.share)
@@ -116,18 +173,23 @@ func (s *spending) shareOut(rest money.Amount, isTaken map[registry.DomainName]b
 	return rest
 }
 
-// buyRestores spends spare money on the deleted names that it covers, since each day out of the DNS harms
-// their holder. Only money that came after a restore was offered pays its fee unasked.
+// buyRestores spends spare money on the deleted names that it covers, since each day out of the DNS harms their
+// holder. Unless the customer asks for a restore, only money that came after its offer pays its fee.
+//
+// For example, a customer has a credit of 100.00 from 20 February 2027, and on 25 February becomes the holder of a
+// deleted name. The restore costs a fee of 60.50 and a year at 15.00. The credit counts only for the year, so the
+// request asks for 60.50. The name returns once the customer pays that fee or orders the restore.
 func (s *spending) buyRestores(tx *store.ReadTx, isTaken map[registry.DomainName]bool) {
 	if tx.FeatureLevel() < registry.LevelPaidNameReturns {
 		return
 	}
 	for _, l := range s.lines {
-		if !s.spare.IsPositive() || isTaken[l.Name] || l.Operation != registry.OperationRestore || l.Want != registry.WantUnknown {
+		isUnaskedRestore := l.Operation == registry.OperationRestore && l.Want == registry.WantUnknown
+		if !s.spare.IsPositive() || isTaken[l.Name] || !isUnaskedRestore {
 			continue
 		}
 		dayBefore := tx.Calendar().Day(l.request.CreatedAt).AddDate(0, 0, -1)
-		l.olderCredit = tx.MoneyOf(l.request).Credit.Minus(unspentAfter(tx, l.request, dayBefore)).AtLeastZero()
+		l.olderCredit = tx.MoneyOf(l.request).Credit.Minus(lateCredit(tx, l.request, dayBefore)).AtLeastZero()
 		if l.Refusal != 0 || s.spare.Less(l.price()) || l.lacksFee(s.spare) {
 			continue
 		}
@@ -140,7 +202,9 @@ func (s *spending) buyRestores(tx *store.ReadTx, isTaken map[registry.DomainName
 }
 
 func haveNameInCommon(these, those []*line) bool {
-	return slices.ContainsFunc(these, func(a *line) bool { return slices.ContainsFunc(those, func(b *line) bool { return a.Name == b.Name }) })
+	return slices.ContainsFunc(these, func(a *line) bool {
+		return slices.ContainsFunc(those, func(b *line) bool { return a.Name == b.Name })
+	})
 }
 
 func priceOf(lines []*line) (sum money.Amount) {
@@ -150,17 +214,19 @@ func priceOf(lines []*line) (sum money.Amount) {
 	return sum
 }
 
-// requestsOfAccount returns the open requests of the account from which p is paid, and p.
+// requestsOfAccount returns the open requests of the account from which p is paid. The result always has p itself,
+// instead of a stored copy.
 func requestsOfAccount(tx *store.ReadTx, p *registry.PaymentRequest) []*registry.PaymentRequest {
 	all := tx.PaymentRequestsIf(store.OpenRequestsOfCustomer(p.CustomerNumber), maxOpenRequests, inCurrencyOf(p))
-	if at := slices.IndexFunc(all, func(other *registry.PaymentRequest) bool { return other.Reference == p.Reference }); at >= 0 {
+	if at := slices.IndexFunc(all, hasReference(p.Reference)); at >= 0 {
 		all[at] = p
 		return all
 	}
 	return append(all, p)
 }
 
-// spendingFor is spend for a look at some requests of one account. Without money, the others do not matter.
+// spendingFor returns the spending of the account that some requests belong to. If the account has no credit, its
+// other requests do not matter and are not read.
 func spendingFor(tx *store.ReadTx, some ...*registry.PaymentRequest) *spending {
 	if !tx.MoneyOf(some[0]).Credit.IsPositive() {
 		return spend(tx, some)
@@ -170,14 +236,14 @@ func spendingFor(tx *store.ReadTx, some ...*registry.PaymentRequest) *spending {
 
 // Standing is what a payment request asks for at this moment.
 type Standing struct {
-	// Items are those that can still be bought, and Price is their sum.
+	// Items are the items that can still be bought, and Price is the sum of their prices.
 	Items []registry.PaymentItem
 	Price money.Amount
-	// Due is the part of the price that the customer's money does not cover, and her debt.
-	// Every open request asks for that, since no name is sold until it is settled. A request that
-	// has nothing left to sell also asks for its own debt.
+	// Due is the part of the price that the customer's money does not cover, plus any negative balance of the
+	// account. Every open request asks for the negative balance, since no name is sold until the balance is
+	// settled. A request that has nothing left to sell also asks for its own debt.
 	Due money.Amount
-	// Balance is all her money if the request shows it, less the request's own debt.
+	// Balance is all the customer's money if the request shows the account, less the request's own debt.
 	Balance money.Amount
 }
 
@@ -196,20 +262,27 @@ func StandingOf(tx *store.ReadTx, p *registry.PaymentRequest) Standing {
 	}
 }
 
+// standing returns what a request asks for, given this spending of its account.
 func (s *spending) standing(tx *store.ReadTx, p *registry.PaymentRequest) (standing Standing) {
+	lines := s.of[p.Reference]
 	balance := tx.MoneyOf(p).Total()
+	debt := money.Of(p.DebtMinor)
+	standing.Price = priceOf(lines)
+
 	if p.ShowsAccount {
 		standing.Balance = balance
 	}
-	if standing.Price = priceOf(s.of[p.Reference]); p.ShowsAccount || len(s.of[p.Reference]) > 0 {
+	standing.Balance = standing.Balance.Minus(debt)
+
+	if p.ShowsAccount || len(lines) > 0 {
 		standing.Due = balance.Neg().AtLeastZero()
 	}
-	standing.Balance = standing.Balance.Minus(money.Of(p.DebtMinor))
-	if len(s.of[p.Reference]) == 0 {
-		standing.Due = standing.Due.Plus(money.Of(p.DebtMinor))
+	if len(lines) == 0 {
+		standing.Due = standing.Due.Plus(debt)
 	}
-	for _, l := range s.of[p.Reference] {
-		standing.Items, standing.Due = append(standing.Items, *l.PaymentItem), standing.Due.Plus(l.price()).Minus(l.share)
+	for _, l := range lines {
+		standing.Items = append(standing.Items, *l.PaymentItem)
+		standing.Due = standing.Due.Plus(l.price()).Minus(l.share)
 	}
 	return standing
 }
@@ -227,27 +300,31 @@ func isForSale(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.Paym
 	house, hasHouse := tx.HouseRegistrar()
 	tld, hasTLD := tx.TLDOf(item.Name)
 	hasLapsed := p.CustomerNumber != 0 && canLapse(tx, p) && !lapseOf(p).After(tx.Now()) && item.Want != registry.WantPaid
-	if item.State != registry.ItemOpen || hasLapsed || !hasHouse || house.ID != p.Registrar || !hasTLD || tld.Policy.Currency != p.Currency {
+	hasSameSeller := hasHouse && house.ID == p.Registrar
+	hasSameCurrency := hasTLD && tld.Policy.Currency == p.Currency
+	if item.State != registry.ItemOpen || hasLapsed || !hasSameSeller || !hasSameCurrency {
 		return false
 	}
-	switch d, isRegistered := tx.Domain(item.Name); {
-	case p.Application != "":
+	d, isRegistered := tx.Domain(item.Name)
+	if p.Application != "" {
 		application, found := tx.PortalRequest(p.Application)
-		return found && application.State == registry.RequestWaiting && application.Payment == p.Reference && !isRegistered
-	case item.Operation == registry.OperationCreate:
-		return !isRegistered && !tx.HasLostItsContact(p)
-	case !isRegistered || d.ROID != item.ROID || d.Sponsor != p.Registrar || !d.ExpiresAt.Equal(item.ExpiresAt) || !isHolder(tx, p, d):
-		return false
-	case isOutdated(tx, item):
-		return false
-	case item.Operation == registry.OperationRestore:
-		return d.Phase == registry.PhaseRedemption
-	default:
-		return d.Phase == registry.PhaseNone
+		isWaiting := found && application.State == registry.RequestWaiting && application.Payment == p.Reference
+		return isWaiting && !isRegistered
 	}
+	if item.Operation == registry.OperationCreate {
+		return !isRegistered && !tx.HasLostItsContact(p)
+	}
+	isUnchanged := isRegistered && d.ROID == item.ROID && d.Sponsor == p.Registrar && d.ExpiresAt.Equal(item.ExpiresAt)
+	if !isUnchanged || !isHolder(tx, p, d) || isOutdated(tx, item) {
+		return false
+	}
+	if item.Operation == registry.OperationRestore {
+		return d.Phase == registry.PhaseRedemption
+	}
+	return d.Phase == registry.PhaseNone
 }
 
-// isHolder reports whether a request is to the customer who holds the name, and can still reach her.
+// isHolder reports whether a request is to the customer who holds the name, and can still reach that customer.
 func isHolder(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain) bool {
 	if p.CustomerNumber == 0 {
 		holder, found := tx.Contact(d.Registrant)
@@ -259,7 +336,7 @@ func isHolder(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain) 
 	return tx.CustomerOf(d.Registrant) == p.CustomerNumber && !tx.HasLostItsContact(p)
 }
 
-// itemFor returns the item of a request for a name that it has.
+// itemFor returns a request's item for a name. The request must have such an item.
 func itemFor(p *registry.PaymentRequest, name registry.DomainName) *registry.PaymentItem {
 	return &p.Items[slices.IndexFunc(p.Items, func(i registry.PaymentItem) bool { return i.Name == name })]
 }

@@ -7,7 +7,7 @@ import (
 	"cadastre/store"
 )
 
-// unaskedNames sorts a customer's names that need a request by their registrant, since a request goes to one contact.
+// unaskedNames groups a customer's names that need a request by their registrant, since a request goes to one contact.
 type unaskedNames []*namesOfRegistrant
 
 type namesOfRegistrant struct {
@@ -15,6 +15,8 @@ type namesOfRegistrant struct {
 	items []registry.PaymentItem
 }
 
+// add puts the item for a name into the group of the name's registrant. Below registry.LevelRequestOfRegistrant
+// there is only one group.
 func (u *unaskedNames) add(ctx *core.Context, d *registry.Domain, item registry.PaymentItem) {
 	for _, group := range *u {
 		if group.first.Registrant.Key() == d.Registrant.Key() || !ctx.Has(registry.LevelRequestOfRegistrant) {
@@ -25,8 +27,8 @@ func (u *unaskedNames) add(ctx *core.Context, d *registry.Domain, item registry.
 	*u = append(*u, &namesOfRegistrant{first: d, items: []registry.PaymentItem{item}})
 }
 
-// keepAskedPrices lets renewals cost no more than another contact of the same customer was asked for them.
-// Her payment may be under way. The items are those of d's registrant.
+// keepAskedPrices lowers the price of each renewal to what another contact of the same customer was asked for it,
+// since the customer's payment may be under way. The items are for names of d's registrant.
 func keepAskedPrices(ctx *core.Context, d *registry.Domain, items []registry.PaymentItem) {
 	customer := ctx.Tx().CustomerOf(d.Registrant)
 	for n := range items {
@@ -36,9 +38,9 @@ func keepAskedPrices(ctx *core.Context, d *registry.Domain, items []registry.Pay
 		}
 		for _, p := range ctx.Tx().PaymentRequests(store.PastRequestsFor(item.ROID), maxPastRequests) {
 			asked := itemFor(p, item.Name)
-			isHers := p.CustomerNumber == customer && p.Contact.Key() != d.Registrant.Key()
+			isToOtherContact := p.CustomerNumber == customer && p.Contact.Key() != d.Registrant.Key()
 			isSame := asked.Operation == item.Operation && asked.Years == item.Years && asked.ExpiresAt.Equal(item.ExpiresAt)
-			if isHers && isSame && p.EndsAt.IsZero() && p.Currency == currencyOf(ctx, d) {
+			if isToOtherContact && isSame && p.EndsAt.IsZero() && p.Currency == currencyOf(ctx, d) {
 				item.GrossMinor = money.Min(money.Of(item.GrossMinor), money.Of(asked.GrossMinor)).Minor()
 			}
 		}

@@ -14,7 +14,8 @@ import (
 	"cadastre/store"
 )
 
-// What a name or an application waits for after its last day, and how staff end that.
+// After its last day for payment, a name or an application waits while the books may still lack its payment.
+// Staff can end the wait of a name in redemption.
 
 const (
 	// MaxReleased bounds the names of one release: a month's unpaid names of a large registry.
@@ -28,16 +29,18 @@ type Wait struct {
 	Name registry.DomainName
 	// LastDay was the last day for payment, and Until is when the name goes whatever the books say.
 	LastDay, Until time.Time
-	// IsFinal is set at the end of redemption, where the name waits beyond Until. IsOverdue is set once it does.
+	// IsFinal is set at the end of redemption, where the name waits beyond Until. IsOverdue is set once
+	// the name has waited beyond Until.
 	IsFinal, IsOverdue bool
-	// NeedsStatement is set while the statements do not reach past LastDay. Missing says which, if that is known.
+	// NeedsStatement is set while the statements do not reach past LastDay. Missing names the lacking
+	// statement, if it is known.
 	NeedsStatement bool
 	Missing        billing.MissingStatement
 	// Payment is the number of a waiting payment that may be for the name, or 0.
 	Payment uint64
 	// Refusal is why the rules refuse the order, although the money is there.
 	Refusal registry.Code
-	// Bar is the status that forbids the order, if one does.
+	// Bar is the status that forbids the order, or "".
 	Bar registry.Status
 }
 
@@ -49,17 +52,28 @@ func isFinal(tx *store.ReadTx, d *registry.Domain) bool {
 	return d.Phase == registry.PhaseRedemption && tx.FeatureLevel() >= registry.LevelRedemptionAwaitsBooks
 }
 
+// waitOf returns what a name waits for after its last day for payment. paid is the line that the account could buy
+// for the name, or nil.
+//
+// For example, a name's redemption period ends on 1 March 2027. A payment of 12.10 from 20 January mentions the name,
+// but has no reference and waits for staff. The name stays in redemption, and returns when staff assign the payment
+// to it on 31 December.
 func waitOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain, lastDay time.Time, paid *line) Wait {
 	item := itemFor(p, d.Name)
 	if item.IsReleased {
 		return Wait{}
 	}
+	daysLeft := booksDays - min(booksDays, item.DaysWaited)
 	w := Wait{
-		Name: d.Name, LastDay: lastDay, Until: policy.AddDays(Deadline(d), booksDays-min(booksDays, item.DaysWaited)),
-		IsFinal: isFinal(tx, d), IsOverdue: item.DaysWaited > booksDays,
-		Payment: billing.WaitingFor(tx, p.CustomerNumber, d.Name),
+		Name:      d.Name,
+		LastDay:   lastDay,
+		Until:     policy.AddDays(Deadline(d), daysLeft),
+		IsFinal:   isFinal(tx, d),
+		IsOverdue: item.DaysWaited > booksDays,
+		Payment:   billing.WaitingFor(tx, p.CustomerNumber, d.Name),
 	}
-	if day := tx.Calendar().Day(lastDay); w.IsFinal {
+	day := tx.Calendar().Day(lastDay)
+	if w.IsFinal {
 		w.Missing, w.NeedsStatement = missingStatement(tx, p.Currency, day, item.DaysWaited)
 		w.Payment = cmp.Or(w.Payment, billing.TakenBack(tx, p.Currency))
 	} else {
@@ -71,21 +85,29 @@ func waitOf(tx *store.ReadTx, p *registry.PaymentRequest, d *registry.Domain, la
 	return w
 }
 
-// missingStatement is billing.AccountBehind, but gives the very first statement of the main account its time too.
+// missingStatement returns a bank statement that the books lack up to a day, and whether they lack any. Unlike
+// billing.AccountBehind, it also waits for the very first statement of the main account, for up to booksDays.
 func missingStatement(tx *store.ReadTx, currency string, day time.Time, waited uint32) (billing.MissingStatement, bool) {
 	missing, found := billing.AccountBehind(tx, currency, day)
-	return missing, found || waited < booksDays && !billing.ReachesPast(tx, currency, day)
+	if found {
+		return missing, true
+	}
+	return missing, waited < booksDays && !billing.ReachesPast(tx, currency, day)
 }
 
-// waitOfRefused is that of a paid restore which the rules refuse. Staff are told at once, because the name
-// is out of the DNS, and a lock keeps its deadline from ever coming.
+// waitOfRefused returns the wait of a paid restore that the rules refuse. Staff are told at once, because the name
+// is out of the DNS, and a lock keeps the name's deadline from ever coming.
 func waitOfRefused(tx *store.ReadTx, d *registry.Domain, l, paid *line) Wait {
 	if l.RefusedAt.IsZero() || l.IsReleased || paid == nil {
 		return Wait{}
 	}
 	return Wait{
-		Name: d.Name, LastDay: Deadline(d), Until: l.RefusedAt, Refusal: paid.Refusal,
-		IsFinal: true, IsOverdue: tx.Now().After(policy.AddDays(l.RefusedAt, booksDays)),
+		Name:      d.Name,
+		LastDay:   Deadline(d),
+		Until:     l.RefusedAt,
+		Refusal:   paid.Refusal,
+		IsFinal:   true,
+		IsOverdue: tx.Now().After(policy.AddDays(l.RefusedAt, booksDays)),
 	}
 }
 
@@ -118,7 +140,10 @@ func WaitsOf(tx *store.ReadTx, p *registry.PaymentRequest) (waits []Wait) {
 }
 
 // lapseRequest ends a request of the site whose time is over. An application gets another day instead
-// while the books may lack its payment, because its end deletes the applicant's data.
+// while the books may lack its payment, because ending the application deletes the applicant's data.
+//
+// For example, an application has to be paid with 24.20 by 11 March 2026. On 10 April staff import a payment of 24.20
+// that the bank had on 11 March, without a reference. They assign it on 12 April, and the name is registered.
 func lapseRequest(ctx *core.Context, request *registry.PortalRequest) {
 	p, found := ctx.Tx().PaymentRequest(request.Payment)
 	if found && ctx.Has(registry.LevelBankDay) {
@@ -136,11 +161,13 @@ func lapseRequest(ctx *core.Context, request *registry.PortalRequest) {
 	endPortalRequest(ctx, request, registry.RequestLapsed, request.Contact)
 }
 
-// mayBePaid also counts a stranger's payment of the right amount, since a waiting application keeps nobody from its name.
+// mayBePaid reports whether the books may lack the payment for an application. Any waiting payment of the right
+// amount and time counts, whoever has sent it, since a waiting application keeps nobody else from the name.
 func mayBePaid(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
 	firstDay := tx.Calendar().Day(p.CreatedAt)
 	lastDay := tx.Calendar().Day(item.LastDay)
-	if _, isMissing := missingStatement(tx, p.Currency, lastDay, item.DaysWaited); isMissing || item.Want == registry.WantPaid {
+	_, isMissing := missingStatement(tx, p.Currency, lastDay, item.DaysWaited)
+	if isMissing || item.Want == registry.WantPaid {
 		return true
 	}
 	fits := false
@@ -152,7 +179,7 @@ func mayBePaid(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.Paym
 	return fits || billing.WaitingFor(tx, p.CustomerNumber, item.Name) != 0
 }
 
-// billingRelease lets names leave redemption when they are next looked at.
+// billingRelease ends the wait of names at the end of their redemption period. They go when they are next looked at.
 func billingRelease(ctx *core.Context, c *fsmpb.BillingRelease) (*fsmpb.Result, error) {
 	for _, name := range c.GetNames() {
 		var p *registry.PaymentRequest
@@ -180,5 +207,5 @@ func checkBillingRelease(k *core.Checker, c *fsmpb.BillingRelease) {
 	k.Require(k.Reason != "", "reason", "", "say why the names need not wait for the books")
 }
 
-// versionOfRelease never changes, since each name is judged again when the release takes effect.
+// versionOfRelease returns a constant, since each name is judged again when the release takes effect.
 func versionOfRelease(*store.ReadTx, core.Command) string { return "waiting names" }

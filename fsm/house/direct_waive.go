@@ -8,8 +8,8 @@ import (
 	"cadastre/store"
 )
 
-// billingWaive lowers the prices of a request to what its customer has paid. The next tick sells its
-// names, so the invoice and its tax are those of the money that came.
+// billingWaive lowers the prices of a request to what its customer has paid. The next tick sells the names, so
+// the invoice and its tax are for the money that was received.
 func billingWaive(ctx *core.Context, c *fsmpb.BillingWaive) (*fsmpb.Result, error) {
 	reference := c.GetPaymentRequest()
 	p, found := ctx.Tx().PaymentRequest(reference)
@@ -18,7 +18,8 @@ func billingWaive(ctx *core.Context, c *fsmpb.BillingWaive) (*fsmpb.Result, erro
 			"there is no such payment request; see: cadastre billing requests")
 	}
 	s := spendingFor(ctx.Read(), p)
-	switch standing := s.standing(ctx.Read(), p); {
+	standing := s.standing(ctx.Read(), p)
+	switch {
 	case standing.Due.IsZero():
 		return nil, core.Refuse(registry.CodeStatusProhibits, "reference", reference,
 			"the request asks for nothing; a name that is deleted has a new one, see: cadastre billing requests")
@@ -47,10 +48,11 @@ func checkBillingWaive(k *core.Checker, c *fsmpb.BillingWaive) {
 	k.Require(k.Reason != "", "reason", "", "say why the customer need not pay the rest")
 }
 
+// groupsOfWaiver requires a second person for a waiver whose amount reaches the threshold for money.
 func groupsOfWaiver(command core.Command, rules *registry.ApprovalRules) []registry.ApprovalGroup {
 	amount := money.Of(command.GetBillingWaive().GetAmountMinor())
 	return core.GroupsIf(core.ReachesThreshold(rules, amount), registry.ApproveMoney)
 }
 
-// versionOfWaiver never changes, since the amount is compared again when the waiver takes effect.
+// versionOfWaiver returns a constant, since the amount is compared again when the waiver takes effect.
 func versionOfWaiver(*store.ReadTx, core.Command) string { return "shortfall" }

@@ -13,61 +13,75 @@ import (
 // checkWithOwnMoney is settle for a request without a customer's number.
 func checkWithOwnMoney(ctx *core.Context, p *registry.PaymentRequest) (hasSold bool) {
 	ctx.AddWork(len(p.Items))
-	return !restorePaidInTime(ctx, p) && checkRequest(ctx, p) // with more to restore, it stays due
+	if hasMore := restorePaidInTime(ctx, p); hasMore {
+		return false // the request stays due, and gets another turn
+	}
+	return checkRequest(ctx, p)
 }
 
 // checkRequest sells what is paid, closes what can no longer be bought, and tells the customer what
 // became of a payment. It reports whether it has sold anything.
 func checkRequest(ctx *core.Context, p *registry.PaymentRequest) (hasSold bool) {
-	wasOpen, isCovered := p.Has(registry.ItemOpen), StandingOf(ctx.Read(), p).IsCovered()
+	wasOpen := p.Has(registry.ItemOpen)
+	isCovered := StandingOf(ctx.Read(), p).IsCovered()
 	hasLapsed := !isCovered && !p.EndsAt.IsZero() && !p.EndsAt.After(ctx.Now())
 	for n := range p.Items {
-		switch item := &p.Items[n]; {
-		case item.State != registry.ItemOpen:
+		item := &p.Items[n]
+		if item.State != registry.ItemOpen {
+			continue
+		}
+		switch {
 		case hasLapsed || !isForSale(ctx.Read(), p, item):
 			item.State = registry.ItemVoid
 		case isCovered && !isSaleDelayed(ctx, p, item) && !givesWay(ctx, p, item):
 			hasSold = sellFromRequest(ctx, p, item) || hasSold
 		}
 	}
-	if lacking := money.Of(p.SpendableMinor()).Neg(); lacking.IsPositive() && (hasSold || !IsOfFormerPerson(ctx.Read(), p)) {
+	lacking := money.Of(p.SpendableMinor()).Neg()
+	if lacking.IsPositive() && (hasSold || !IsOfFormerPerson(ctx.Read(), p)) {
 		moveMoney(ctx, p, lacking, creditFor(ctx.Read(), p))
 	}
 	syncApplication(ctx, p, p.BalanceMinor() > 0)
 	invoiceRequest(ctx, p)
 	settleDebts(ctx, p)
-	isOpen, isPaid := p.Has(registry.ItemOpen), p.HasNewPayment
+
+	isOpen := p.Has(registry.ItemOpen)
+	isPaid := p.HasNewPayment
 	if wasOpen || isPaid {
-		p.KeepUntil = core.Later(p.KeepUntil, ctx.Now().AddDate(requestMemoryYears, 0, 0))
+		rememberRequest(ctx, p)
 	}
 	p.HasNewPayment = isPaid && isOpen && isCovered
-	if p.CheckAt = nextCheck(ctx, p, isCovered); !p.CheckAt.After(ctx.Now()) {
+	p.CheckAt = nextCheck(ctx, p, isCovered)
+	if !p.CheckAt.After(ctx.Now()) {
 		ctx.Tx().DeletePaymentRequest(p.Reference)
 		return hasSold
 	}
 	ctx.Tx().PutPaymentRequest(p)
+
 	switch {
-	case isOpen && isPaid && !isCovered:
-		tellCustomer(ctx, p, registry.NoticePayment, p.Reference, commandPlace(ctx))
+	case isOpen && isPaid && !isCovered: // the payment was too small
+		tellToPay(ctx, p, commandPlace(ctx))
 	case p.BalanceMinor() < 0 && ctx.Now().Before(DebtDueAt(ctx.Read(), p)) && !IsOfFormerPerson(ctx.Read(), p):
-		tellCustomer(ctx, p, registry.NoticePayment, p.Reference, commandPlace(ctx))
+		tellToPay(ctx, p, commandPlace(ctx))
 	case !isOpen && p.SpendableMinor() > 0:
-		if isUsed := offerCredit(ctx, p); !isUsed && (isPaid || wasOpen) {
-			tellCustomer(ctx, p, registry.NoticeCredit, p.Reference, commandPlace(ctx))
+		isUsed := offerCredit(ctx, p)
+		if !isUsed && (isPaid || wasOpen) {
+			tellOfCredit(ctx, p)
 			offerRestores(ctx, p)
 		}
 	}
 	return hasSold
 }
 
-// nextCheck returns when a request needs another look. One for which that is not in the future is done with.
+// nextCheck returns when a request needs another check. If that time is not in the future, the request can be deleted.
 func nextCheck(ctx *core.Context, p *registry.PaymentRequest, isCovered bool) time.Time {
-	switch isOpen := p.Has(registry.ItemOpen); {
+	isOpen := p.Has(registry.ItemOpen)
+	switch {
 	case isOpen && isCovered:
 		return ctx.Now().Add(saleRetryInterval)
 	case isOpen && !p.EndsAt.IsZero():
 		return core.Earlier(p.EndsAt, ctx.Now().Add(requestCheckInterval))
-	case isOpen, p.BalanceMinor() != 0, p.Has(registry.ItemInReview), p.AwaitsInvoice():
+	case isOpen, p.BalanceMinor() != 0, hasUnfinishedSale(p):
 		return ctx.Now().Add(requestCheckInterval)
 	default:
 		return p.KeepUntil
@@ -85,22 +99,34 @@ func offerRestores(ctx *core.Context, p *registry.PaymentRequest) {
 	}
 }
 
-// givesWay reports whether an item is left to another request for its name: one that has its own money while p
-// needs credit, or that has it for the same at a lower price. A restore also leaves a new payment the time to order that.
+// givesWay reports whether an item is left to another request for the same name. The other request must have its own
+// money, and either p needs credit or the other request sells the same years for less. A restore that needs credit
+// also waits while a new payment may still order the restore without its fee.
 func givesWay(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
 	needsCredit := !hasOwnMoney(p)
-	isNew := func(source *registry.PaymentRequest) bool { return source.HasNewPayment }
-	if needsCredit && item.Operation == registry.OperationRestore && slices.ContainsFunc(creditFor(ctx.Read(), p), isNew) {
+	isRestore := item.Operation == registry.OperationRestore
+	if needsCredit && isRestore && slices.ContainsFunc(creditFor(ctx.Read(), p), hasNewPayment) {
 		return true
 	}
-	return slices.ContainsFunc(ctx.Tx().PaymentRequests(store.RequestsFor(item.ROID), maxPastRequests), func(other *registry.PaymentRequest) bool {
-		return other.Reference != p.Reference && hasOwnMoney(other) && slices.ContainsFunc(other.Items, func(i registry.PaymentItem) bool {
-			return i.ROID == item.ROID && isForSale(ctx.Read(), other, &i) && (needsCredit || i.Years == item.Years && money.Of(i.GrossMinor).Less(money.Of(item.GrossMinor)))
-		})
-	})
+	for _, other := range ctx.Tx().PaymentRequests(store.RequestsFor(item.ROID), maxPastRequests) {
+		if other.Reference == p.Reference || !hasOwnMoney(other) {
+			continue
+		}
+		for _, i := range other.Items {
+			if i.ROID != item.ROID || !isForSale(ctx.Read(), other, &i) {
+				continue
+			}
+			isCheaper := i.Years == item.Years && money.Of(i.GrossMinor).Less(money.Of(item.GrossMinor))
+			if needsCredit || isCheaper {
+				return true
+			}
+		}
+	}
+	return false
 }
 
-// sellFromRequest makes an item void that the rules refuse, and has the other requests for a sold name checked.
+// sellFromRequest sells an item, and has the next tick check the other requests for the same name. If the rules
+// refuse the sale, it voids the item and returns false.
 func sellFromRequest(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
 	if !sell(ctx, p, item) {
 		item.State = registry.ItemVoid
@@ -112,7 +138,8 @@ func sellFromRequest(ctx *core.Context, p *registry.PaymentRequest, item *regist
 			checkSoon(ctx, other)
 		}
 	}
-	if d, _ := ctx.Tx().Domain(item.Name); item.Operation == registry.OperationRestore && !d.ExpiresAt.After(ctx.Now()) {
+	d, _ := ctx.Tx().Domain(item.Name)
+	if item.Operation == registry.OperationRestore && !d.ExpiresAt.After(ctx.Now()) {
 		remindContact(ctx, d.Name)
 	}
 	return true
@@ -128,10 +155,10 @@ func askToPay(ctx *core.Context, p *registry.PaymentRequest, occasion string) {
 		return
 	}
 	ctx.Tx().PutPaymentRequest(p)
-	tellCustomer(ctx, p, registry.NoticePayment, p.Reference, occasion+"/"+ctx.Now().UTC().Format(time.DateOnly))
+	tellToPay(ctx, p, today(ctx, occasion))
 }
 
-// remindContact asks the registrant to pay for a name, if she can.
+// remindContact asks the registrant to pay for a name, if the name can be paid for.
 func remindContact(ctx *core.Context, name registry.DomainName) {
 	d, item := payableItem(ctx.Read(), name)
 	if d == nil {
@@ -141,7 +168,7 @@ func remindContact(ctx *core.Context, name registry.DomainName) {
 	if p == nil {
 		for _, earlier := range ctx.Tx().PaymentRequests(store.RequestsFor(d.ROID), maxRequestsOfName) {
 			ctx.AddWork(len(earlier.Items))
-			checkSoon(ctx, earlier) // what was paid on one that is over becomes credit
+			checkSoon(ctx, earlier) // what was paid on a request that is over becomes credit
 		}
 		p, _ = requestFor(ctx, d, withOtherDueNames(ctx, d, item))
 		p.EndsAt = time.Time{}
@@ -150,8 +177,8 @@ func remindContact(ctx *core.Context, name registry.DomainName) {
 	askToPay(ctx, p, "reminder")
 }
 
-// askWithPartPayments gives a request that was just asked for what has been paid on others for its
-// names, if that is enough: now it is known which names it was for.
+// askWithPartPayments is askToPay for a request that was just ordered. The order shows which names the customer's
+// part payments were for. So the request first takes the money from the other requests for its names, if that is enough.
 func askWithPartPayments(ctx *core.Context, p *registry.PaymentRequest) {
 	var sharing []store.RequestList
 	for _, item := range p.Items {
