@@ -10,9 +10,10 @@ import (
 	"cadastre/store"
 )
 
-// When staff take back an assignment whose money is spent, the holder has got something that she never
-// paid for. That debt stays with the request that sold it, apart from her credit. Only a credit note settles it, or money
-// for that request which no open name needs, so the mistake cannot cost her another name.
+// Staff can assign a payment to the wrong customer, and take the assignment back later. If the money is spent by
+// then, the customer has got something without paying for it. This debt stays with the request that made the sale,
+// apart from the customer's credit. It is settled only by a credit note, or by money for that request which no
+// open name needs. So the mistake cannot cost the customer another name.
 
 // addDebt changes the debt of a request. The caller writes the request.
 func addDebt(ctx *core.Context, p *registry.PaymentRequest, kind store.LedgerKind, amount money.Amount) {
@@ -20,11 +21,11 @@ func addDebt(ctx *core.Context, p *registry.PaymentRequest, kind store.LedgerKin
 	post(ctx, p, kind, store.DebtAccount, amount.Neg())
 }
 
-// takeBackAssignment removes from a customer's credit what is left of a payment that was not hers, and
-// makes the rest a debt. The reversal is about to be posted. The caller writes the request.
+// takeBackAssignment removes from a customer's credit what is left of a wrongly assigned payment, and makes the
+// rest of the payment a debt. The reversal is about to be posted. The caller writes the request.
 func takeBackAssignment(ctx *core.Context, p *registry.PaymentRequest, reversal *store.LedgerRow) {
 	tx := ctx.Read()
-	payment, _ := tx.LedgerRow(reversal.Undoes) // a share has its row
+	payment, _ := tx.LedgerRow(reversal.Undoes) // every assigned share has a row
 	left := leftOf(tx, p, payment)
 	shareOutDebt(ctx, p, payment, payment.Amount.Minus(left))
 	book(ctx, p, store.LedgerCustomerPayment, store.CustomerMoney{Credit: left.Neg()})
@@ -34,8 +35,12 @@ func takeBackAssignment(ctx *core.Context, p *registry.PaymentRequest, reversal 
 	}
 }
 
-// shareOutDebt gives a debt to the requests that have spent a payment, first to p, which also gets any rest.
-// The caller writes p.
+// shareOutDebt divides a debt among the requests that have spent a payment. The request p takes its part first,
+// and also takes whatever the other requests leave. The caller writes p.
+//
+// For example, a customer has paid 6.00 of 12.10 for keep.example. Staff wrongly assign 30.00 to the request for
+// drop.example, and both names are renewed. When staff take the 30.00 back, the request for drop.example owes
+// 12.10, and the request for keep.example owes 6.10.
 func shareOutDebt(ctx *core.Context, p *registry.PaymentRequest, payment *store.LedgerRow, debt money.Amount) {
 	account := store.CreditAccount(p.CustomerNumber)
 	spent := map[string]money.Amount{}
@@ -60,7 +65,7 @@ func shareOutDebt(ctx *core.Context, p *registry.PaymentRequest, payment *store.
 	addDebt(ctx, p, store.LedgerCustomerPayment, own.Plus(rest))
 }
 
-// creditRowsAfter returns the rows of the credit behind a request that follow a payment, the newest first.
+// creditRowsAfter returns the rows that have changed the credit in a request's account since a payment, the newest first.
 func creditRowsAfter(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) []*store.LedgerRow {
 	rows := tx.AccountRowsSince(store.CreditAccount(p.CustomerNumber), payment.At)
 	return slices.DeleteFunc(rows, func(row *store.LedgerRow) bool {
@@ -76,16 +81,28 @@ func changeOf(account store.Account, row *store.LedgerRow) money.Amount {
 	return row.Amount
 }
 
-// DebtWithout returns the debt that it leaves to take back a payment to a request. It is no part of Apply.
+// DebtWithout returns the debt that would remain if a payment to a request were taken back. It is no part of Apply.
 func DebtWithout(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
 	return payment.Amount.Minus(leftOf(tx, p, payment)).Minus(tx.MoneyOf(p).Refund).AtLeastZero()
 }
 
-// leftOf returns how much of a payment can be taken from the customer's credit again: what nothing can have
-// spent, or else what its request still has beside her own money for open names.
+// leftOf returns how much of a wrongly assigned payment can be taken out of the customer's credit again. That is
+// the larger of two amounts: the part of the payment that nothing can have spent, and the money that the request
+// still has beyond the customer's own money for open names.
+//
+// For example, on 11 December 2026 staff assign a stranger's 12.10 to the request for drop.example, which renews
+// the name. What is left when they take the payment back depends on what the customer has paid:
+//
+//   - The customer has paid nothing. Nothing is left, and the debt is 12.10.
+//   - The customer had paid 10.00 for drop.example on 1 December. These 10.00 are left, and the debt is 2.10.
+//   - The customer has paid 13.00 for drop.example. All 12.10 are left, there is no debt, and 0.90 stay credit.
+//   - The customer has paid 24.20 for keep.example, which costs 12.10. Nothing is left, since that money was for
+//     another request. The debt is 12.10, and the customer keeps a credit of 12.10.
 func leftOf(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
 	account := store.CreditAccount(p.CustomerNumber)
-	unsold, untouched, withRequest := payment.Amount, payment.Amount, payment.Amount
+	unsold := payment.Amount      // the payment less the sales since
+	untouched := payment.Amount   // the payment less all that has left the account since
+	withRequest := payment.Amount // the payment and all that its own request has brought or spent since
 	for _, row := range creditRowsAfter(tx, p, payment) {
 		change := changeOf(account, row)
 		if row.Kind == store.LedgerCustomerSale {
@@ -99,18 +116,24 @@ func leftOf(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerR
 		}
 	}
 	credit := tx.MoneyOf(p).Credit
-	if credit.IsNegative() { // what it has not bought has only lowered what she owes for a returned payment
+	if credit.IsNegative() {
+		// The customer owes a payment that the bank has returned. The unsold part has only lowered what they owe.
 		return unsold.AtLeastZero()
 	}
+
+	// The customer's own payment may have come before the wrong payment, so all payments to the request count.
 	paidFor := money.Of(p.SumMinor(registry.ItemDone)).Minus(money.Of(p.DebtMinor))
-	overpaid := paidBeside(tx, p, payment).Plus(payment.Amount).Minus(paidFor) // her own payment may have come first
+	overpaid := paidBeside(tx, p, payment).Plus(payment.Amount).Minus(paidFor)
 	withRequest = money.Max(withRequest, overpaid.Plus(quotedWithOthers(tx, p)))
+
 	free := credit.Minus(paidTowardsOpenNames(tx, p, payment))
-	left := money.Max(money.Min(untouched, credit), money.Min(withRequest, free))
+	leftUnspent := money.Min(untouched, credit)
+	leftWithRequest := money.Min(withRequest, free)
+	left := money.Max(leftUnspent, leftWithRequest)
 	return money.Min(left, payment.Amount).AtLeastZero()
 }
 
-// quotedWithOthers returns the sum of the payments that quote a request, and are booked to another of its customer.
+// quotedWithOthers returns the sum of the payments that quote p, but are booked to another request of the same customer.
 func quotedWithOthers(tx *store.ReadTx, p *registry.PaymentRequest) (sum money.Amount) {
 	account := store.CreditAccount(p.CustomerNumber)
 	for _, row := range tx.AccountRowsSince(account, p.CreatedAt) {
@@ -127,22 +150,24 @@ func quotedWithOthers(tx *store.ReadTx, p *registry.PaymentRequest) (sum money.A
 	return sum
 }
 
-// paidTowardsOpenNames returns the credit that waits for quoted names, and that a payment to p has not brought.
+// paidTowardsOpenNames returns the credit that waits for quoted names, without the part that the given payment
+// to p has brought.
 func paidTowardsOpenNames(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
-	var inside, outside money.Amount
+	var ofRequest, ofOthers money.Amount
 	for _, l := range spendingFor(tx, p).lines {
-		switch {
-		case l.Want < registry.WantQuoted:
-		case l.request.Reference == p.Reference:
-			inside = inside.Plus(l.share)
-		default:
-			outside = outside.Plus(l.share)
+		if l.Want < registry.WantQuoted {
+			continue
+		}
+		if l.request.Reference == p.Reference {
+			ofRequest = ofRequest.Plus(l.share)
+		} else {
+			ofOthers = ofOthers.Plus(l.share)
 		}
 	}
-	return outside.Plus(money.Min(inside, paidBeside(tx, p, payment)).AtLeastZero())
+	return ofOthers.Plus(money.Min(ofRequest, paidBeside(tx, p, payment)).AtLeastZero())
 }
 
-// paidBeside returns the sum of a request's other payments.
+// paidBeside returns the sum of a request's payments without the given payment.
 func paidBeside(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
 	sum := payment.Amount.Neg()
 	for _, row := range tx.RequestPayments(p.Reference) {
@@ -164,12 +189,12 @@ func forgetQuotes(p *registry.PaymentRequest) {
 	}
 }
 
-// payDebts gives the debts of the requests that a payment quotes the part of it that no open name needs.
-// It writes those requests, and returns how much it has used.
+// payDebts pays the debts of the requests that a payment quotes. It uses only spare, the part of the payment that
+// no open name needs. It writes the requests whose debt it lowers, and returns how much it has used.
 func payDebts(ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Quoted, spare money.Amount) (used money.Amount) {
 	for _, reference := range append([]string{paid.Reference}, quoted.References...) {
 		p, found := ctx.Tx().PaymentRequest(reference)
-		if !found || p.CustomerNumber != paid.CustomerNumber || p.Currency != paid.Currency {
+		if !found || !shareAccount(p, paid) {
 			continue
 		}
 		part := money.Min(money.Of(p.DebtMinor), spare.Minus(used))
@@ -182,7 +207,8 @@ func payDebts(ctx *core.Context, paid *registry.PaymentRequest, quoted billing.Q
 	return used
 }
 
-// cancelDebts settles debts with what is to be paid back, first that of p. The caller writes p.
+// cancelDebts settles a customer's debts with the money that is to be paid back, starting with the debt of p.
+// The caller writes p.
 func cancelDebts(ctx *core.Context, p *registry.PaymentRequest) {
 	cancel := func(debtor *registry.PaymentRequest) (hasCancelled bool) {
 		part := money.Min(money.Of(debtor.DebtMinor), ctx.Tx().MoneyOf(p).Refund)
@@ -201,7 +227,7 @@ func cancelDebts(ctx *core.Context, p *registry.PaymentRequest) {
 	}
 }
 
-// requestOwedFor returns the request that has sold a name to its holder and is not paid after all, or nil.
+// requestOwedFor returns the request that has sold a name to its holder and has turned out to be unpaid, or nil.
 func requestOwedFor(tx *store.ReadTx, d *registry.Domain) *registry.PaymentRequest {
 	if tx.FeatureLevel() < registry.LevelMistakenDebt {
 		return nil
