@@ -8,7 +8,8 @@ import (
 	"cadastre/store"
 )
 
-// handoverBasis changes with the name, its registrar, its registrant and that one's address.
+// handoverBasis returns a hash that changes with the name, its registrar, its registrant and the registrant's
+// address. Below registry.LevelBindings, an offer of the name is valid while this hash stays the same.
 func handoverBasis(tx *store.ReadTx, name registry.DomainName) []byte {
 	d, found := tx.Domain(name)
 	if !found || d.Phase != registry.PhaseNone {
@@ -18,6 +19,7 @@ func handoverBasis(tx *store.ReadTx, name registry.DomainName) []byte {
 	if !found {
 		return nil
 	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s\x00%s\x00%s\x00%x", d.ROID, d.Sponsor, c.ROID, registry.AddressKeyAsWritten(c.MailAddress())))
+	address := registry.AddressKeyAsWritten(c.MailAddress())
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s\x00%s\x00%s\x00%x", d.ROID, d.Sponsor, c.ROID, address))
 	return sum[:]
 }

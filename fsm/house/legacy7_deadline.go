@@ -4,15 +4,14 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/money"
-	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
-// maxRefusedSales is how often a paid renewal is refused before the name is given up. The cause may pass.
+// maxRefusedSales is how often a paid renewal is tried before the name is given up, since the cause of a refusal may pass.
 const maxRefusedSales = 7
 
 // keepByRequests is keepBilledName below registry.LevelCustomers. It judges by the unspent money on the
-// holder's requests and the lowest price that is open to her.
+// holder's requests and the lowest price that is open to the holder.
 func keepByRequests(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (keep func()) {
 	open := RequestsOfName(ctx.Read(), d)
 	if p, sources := paidRequest(ctx, d, open); p != nil {
@@ -49,9 +48,9 @@ func keepByRequests(ctx *core.Context, tld *registry.TLD, d *registry.Domain) (k
 	}
 }
 
-// eachItemOfTerm calls fn for what the holder was lately asked to pay for the name's next term, whatever became of it.
+// eachItemOfTerm calls fn for each item, open or not, by which the holder was lately asked to pay the name's next term.
 func eachItemOfTerm(ctx *core.Context, d *registry.Domain, fn func(*registry.PaymentRequest, *registry.PaymentItem)) {
-	holder, _ := ctx.Tx().Contact(d.Registrant) // a billed name has one
+	holder, _ := ctx.Tx().Contact(d.Registrant) // a billed name has a holder
 	for _, p := range ctx.Tx().PaymentRequests(store.PastRequestsFor(d.ROID), maxPastRequests) {
 		ctx.AddWork(1)
 		for _, item := range p.Items {
@@ -62,11 +61,14 @@ func eachItemOfTerm(ctx *core.Context, d *registry.Domain, fn func(*registry.Pay
 	}
 }
 
-// paidRequest returns a covered request for a name at its deadline, nil if there can be none. That is one
-// of its open requests, or else one for this name alone, to be paid with the unspent money of the sources.
-func paidRequest(ctx *core.Context, d *registry.Domain, open []*registry.PaymentRequest) (_ *registry.PaymentRequest, sources []*registry.PaymentRequest) {
+// paidRequest returns a request that can pay for a name at its deadline, or nil if there is none. The request is
+// either an open request that is covered, or a request for this name alone. In the second case, sources are the
+// requests whose unspent money will pay for it.
+func paidRequest(
+	ctx *core.Context, d *registry.Domain, open []*registry.PaymentRequest,
+) (_ *registry.PaymentRequest, sources []*registry.PaymentRequest) {
 	cheapest, err := OwnRenewalItem(ctx.Read(), d, 0)
-	if len(open) > 0 { // staff may have offered what she cannot buy by herself
+	if len(open) > 0 { // staff may have offered what the customer cannot order on the site
 		cheapest, err = RenewalItem(ctx.Read(), d, 0)
 	}
 	for _, p := range open {
@@ -102,26 +104,31 @@ func paidRequest(ctx *core.Context, d *registry.Domain, open []*registry.Payment
 	return p, sources
 }
 
-// askForChangedName asks for a name that is due as soon as it has a new holder, is back, or may be renewed again.
+// askForChangedName asks for the payment of a due name as soon as the name has a new holder, is restored, or may
+// be renewed again.
 func askForChangedName(ctx *core.Context, old, next *registry.Domain) {
 	if !ctx.Has(registry.LevelDirectSales) || old == nil || next == nil || next.Phase != registry.PhaseNone {
 		return
 	}
-	if old.Phase != registry.PhaseNone {
-		withdrawRestores(ctx, next)
-	} else if old.Registrant == next.Registrant && (RenewalBar(old) == "" || RenewalBar(next) != "") {
+	isRestored := old.Phase != registry.PhaseNone
+	hasNewHolder := old.Registrant != next.Registrant
+	isBarLifted := RenewalBar(old) != "" && RenewalBar(next) == ""
+	if !isRestored && !hasNewHolder && !isBarLifted {
 		return
+	}
+	if isRestored {
+		withdrawRestores(ctx, next)
 	}
 	tld, found := ctx.Tx().TLD(next.TLD)
-	if !found || !tld.Policy.DirectEnabled || ctx.Party() == core.ByImport || ctx.Tx().Cause().SecretCase != "" || !ctx.Tx().HasContact(next.Registrant) {
+	if !found || !tld.Policy.DirectEnabled || isQuietChange(ctx) || !ctx.Tx().HasContact(next.Registrant) {
 		return
 	}
-	if !next.ExpiresAt.After(policy.AddDays(ctx.Now(), tld.Policy.ExpiryNoticeDays[0])) {
+	if hasReachedFirstNotice(ctx, tld, next) {
 		remindContact(ctx, next.Name)
 	}
 }
 
-// checkRequestsOfName makes credit of what was paid in part for a name that is gone.
+// checkRequestsOfName has the next tick check the requests for a name that is gone, so that part payments become credit.
 func checkRequestsOfName(ctx *core.Context, d *registry.Domain) {
 	for _, p := range ctx.Tx().PaymentRequests(store.RequestsFor(d.ROID), maxRequestsOfName) {
 		checkSoon(ctx, p)

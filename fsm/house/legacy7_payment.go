@@ -10,9 +10,9 @@ import (
 	"cadastre/store"
 )
 
-// Below registry.LevelCustomers, money lies on payment requests, and moves between those of a contact.
+// Below registry.LevelCustomers, money lies on payment requests, and moves between the requests of a contact.
 
-// maxCreditSources bounds the requests whose credit one sale uses, and the open ones that new credit is tried on.
+// maxCreditSources bounds the requests whose credit one sale uses, and the open requests that new credit is tried on.
 const maxCreditSources = 20
 
 // standingByOwnMoney is StandingOf for a request without a customer's number.
@@ -20,7 +20,8 @@ func standingByOwnMoney(tx *store.ReadTx, p *registry.PaymentRequest) (s Standin
 	s.Balance = money.Of(p.BalanceMinor())
 	for _, item := range p.Items {
 		if isForSale(tx, p, &item) {
-			s.Items, s.Price = append(s.Items, item), s.Price.Plus(money.Of(item.GrossMinor))
+			s.Items = append(s.Items, item)
+			s.Price = s.Price.Plus(money.Of(item.GrossMinor))
 		}
 	}
 	if len(s.Items) == 0 {
@@ -39,10 +40,12 @@ func hasOwnMoney(p *registry.PaymentRequest) bool {
 	return !money.Of(p.SpendableMinor()).Less(money.Of(p.SumMinor(registry.ItemOpen)))
 }
 
+// creditFor returns the other requests of the same contact whose credit p may use.
 func creditFor(tx *store.ReadTx, p *registry.PaymentRequest) []*registry.PaymentRequest {
-	return tx.PaymentRequestsIf(store.CreditOf(p.Customer, p.Currency), maxCreditSources, func(source *registry.PaymentRequest) bool {
+	isUsable := func(source *registry.PaymentRequest) bool {
 		return source.Reference != p.Reference && !hasFormerMoney(tx, source)
-	})
+	}
+	return tx.PaymentRequestsIf(store.CreditOf(p.Customer, p.Currency), maxCreditSources, isUsable)
 }
 
 // countOnRequest is CountPayment for a request without a customer's number.
@@ -56,10 +59,17 @@ func countOnRequest(ctx *core.Context, p *registry.PaymentRequest, row *store.Le
 func moveMoney(ctx *core.Context, p *registry.PaymentRequest, amount money.Amount, sources []*registry.PaymentRequest) {
 	for _, source := range sources {
 		if moved := money.Min(money.Of(source.SpendableMinor()), amount); moved.IsPositive() {
-			source.MovedMinor, p.MovedMinor, amount = money.Of(source.MovedMinor).Minus(moved).Minor(), money.Of(p.MovedMinor).Plus(moved).Minor(), amount.Minus(moved)
+			shiftBalance(source, p, moved)
+			amount = amount.Minus(moved)
 			ctx.Tx().PutPaymentRequest(source)
 		}
 	}
+}
+
+// shiftBalance moves an amount from the balance of one request to the balance of another. The caller writes both.
+func shiftBalance(from, to *registry.PaymentRequest, amount money.Amount) {
+	from.MovedMinor = money.Of(from.MovedMinor).Minus(amount).Minor()
+	to.MovedMinor = money.Of(to.MovedMinor).Plus(amount).Minor()
 }
 
 func spendableOf(requests []*registry.PaymentRequest) (amount money.Amount) {
@@ -69,13 +79,16 @@ func spendableOf(requests []*registry.PaymentRequest) (amount money.Amount) {
 	return amount
 }
 
-// partPaymentsFor returns the customer's credit and her payments on the listed requests, which are too
-// small to buy anything there. It reports whether they add up to what p lacks.
-func partPaymentsFor(ctx *core.Context, p *registry.PaymentRequest, lists ...store.RequestList) (sources []*registry.PaymentRequest, isEnough bool) {
+// partPaymentsFor returns the requests that hold the customer's credit, and the listed requests whose payments are
+// too small to buy anything there. It reports whether all this money adds up to what p lacks.
+func partPaymentsFor(
+	ctx *core.Context, p *registry.PaymentRequest, lists ...store.RequestList,
+) (sources []*registry.PaymentRequest, isEnough bool) {
 	sources = unspentFor(ctx, p, lists...)
 	return sources, !spendableOf(sources).Less(lackingAmount(p))
 }
 
+// lackingAmount returns the price of a request's open items, less the money that lies on the request.
 func lackingAmount(p *registry.PaymentRequest) money.Amount {
 	return money.Of(p.SumMinor(registry.ItemOpen)).Minus(money.Of(p.SpendableMinor()))
 }
@@ -85,25 +98,28 @@ func cover(ctx *core.Context, p *registry.PaymentRequest, sources []*registry.Pa
 	moveMoney(ctx, p, lackingAmount(p), sources)
 }
 
-// unspentFor returns the other requests whose money p can have: the listed ones with a part payment, and those with credit.
+// unspentFor returns the other requests whose money p can use: the listed requests with a part payment, and the
+// requests with credit.
 func unspentFor(ctx *core.Context, p *registry.PaymentRequest, lists ...store.RequestList) []*registry.PaymentRequest {
-	var sources []*registry.PaymentRequest
 	isSeen := map[string]bool{p.Reference: true}
+	hasPartPayment := func(other *registry.PaymentRequest) bool {
+		hasSamePayer := other.Customer == p.Customer && other.Currency == p.Currency
+		if isSeen[other.Reference] || !hasSamePayer || other.SpendableMinor() <= 0 {
+			return false
+		}
+		isSeen[other.Reference] = true
+		ctx.AddWork(len(other.Items))
+		return !StandingOf(ctx.Read(), other).IsCovered() && !wasLastPaidByFormerPerson(ctx.Read(), other)
+	}
+	var sources []*registry.PaymentRequest
 	for _, list := range lists {
-		sources = append(sources, ctx.Tx().PaymentRequestsIf(list, maxCreditSources, func(other *registry.PaymentRequest) bool {
-			if isSeen[other.Reference] || other.Customer != p.Customer || other.Currency != p.Currency || other.SpendableMinor() <= 0 {
-				return false
-			}
-			isSeen[other.Reference] = true
-			ctx.AddWork(len(other.Items))
-			return !StandingOf(ctx.Read(), other).IsCovered() && !wasLastPaidByFormerPerson(ctx.Read(), other)
-		})...)
+		sources = append(sources, ctx.Tx().PaymentRequestsIf(list, maxCreditSources, hasPartPayment)...)
 	}
 	return append(sources, creditFor(ctx.Read(), p)...)
 }
 
-// settleDebts sets the credit notes and the credit of p against what its customer owes, before they are paid back
-// or buy anything else, and her credit notes against a debt of p. The caller writes p.
+// settleDebts sets the customer's credit notes against a debt of p. It then sets the credit notes and the credit of p
+// against the customer's other debts, before that money is paid back or buys anything else. The caller writes p.
 func settleDebts(ctx *core.Context, p *registry.PaymentRequest) {
 	tx := ctx.Read()
 	if p.BalanceMinor() < 0 {
@@ -123,10 +139,10 @@ func settleDebts(ctx *core.Context, p *registry.PaymentRequest) {
 	if p.Has(registry.ItemOpen) || p.SpendableMinor() <= 0 || hasFormerMoney(tx, p) {
 		return
 	}
-	isHers := func(debt *registry.PaymentRequest) bool {
+	isOfPresentPerson := func(debt *registry.PaymentRequest) bool {
 		return debt.Reference != p.Reference && !IsOfFormerPerson(tx, debt)
 	}
-	for _, debt := range tx.PaymentRequestsIf(store.DebtsOf(p.Customer, p.Currency), maxCreditSources, isHers) {
+	for _, debt := range tx.PaymentRequestsIf(store.DebtsOf(p.Customer, p.Currency), maxCreditSources, isOfPresentPerson) {
 		if p.SpendableMinor() > 0 {
 			moveMoney(ctx, debt, money.Of(debt.BalanceMinor()).Neg(), []*registry.PaymentRequest{p})
 			checkSoon(ctx, debt)
@@ -134,14 +150,18 @@ func settleDebts(ctx *core.Context, p *registry.PaymentRequest) {
 	}
 }
 
-// offerCredit has the customer's open requests sold that the credit of p now covers. It reports whether there is any.
+// offerCredit has the next tick sell the customer's open requests that the credit of p now covers. It reports
+// whether any of these requests will use the credit.
 func offerCredit(ctx *core.Context, p *registry.PaymentRequest) (isUsed bool) {
 	for _, other := range ctx.Tx().PaymentRequests(store.OpenRequestsOf(p.Customer), maxCreditSources) {
 		ctx.AddWork(len(other.Items))
-		if standing := StandingOf(ctx.Read(), other); other.Currency == p.Currency && standing.IsCovered() {
-			checkSoon(ctx, other)
-			isUsed = isUsed || slices.ContainsFunc(standing.Items, func(i registry.PaymentItem) bool { return !givesWay(ctx, other, &i) })
+		standing := StandingOf(ctx.Read(), other)
+		if other.Currency != p.Currency || !standing.IsCovered() {
+			continue
 		}
+		checkSoon(ctx, other)
+		willBeSold := func(i registry.PaymentItem) bool { return !givesWay(ctx, other, &i) }
+		isUsed = isUsed || slices.ContainsFunc(standing.Items, willBeSold)
 	}
 	return isUsed
 }

@@ -8,11 +8,13 @@ import (
 
 // Below registry.LevelOneCustomer, a contact that is imported, transferred or rewritten is a customer by itself.
 
+// linkContactAtLevel8 is linkContact below registry.LevelOneCustomer, for a contact that is created or changed.
 func linkContactAtLevel8(ctx *core.Context, old, next *registry.Contact) {
-	switch house, hasHouse := ctx.Tx().HouseRegistrar(); {
+	house, hasHouse := ctx.Tx().HouseRegistrar()
+	switch {
 	case old != nil:
 		followChangesAtLevel8(ctx, old, next)
-	case !hasHouse || next.Sponsor != house.ID:
+	case !hasHouse || next.Sponsor != house.ID: // only the house registrar's contacts have customers
 	case ctx.Party() == core.ByImport || next.HasUnconfirmedEmail:
 		customerOf(ctx, next)
 	default:
@@ -21,6 +23,7 @@ func linkContactAtLevel8(ctx *core.Context, old, next *registry.Contact) {
 	}
 }
 
+// followChangesAtLevel8 gives a contact a new customer once both its name and its e-mail address have changed.
 func followChangesAtLevel8(ctx *core.Context, old, next *registry.Contact) {
 	tx := ctx.Tx()
 	was := tx.CustomerLink(next.ID)
@@ -40,7 +43,8 @@ func followChangesAtLevel8(ctx *core.Context, old, next *registry.Contact) {
 	}
 }
 
-// customerAt returns the customer who has both this confirmed address and this name, or else a new one.
+// customerAt returns the customer who has both this confirmed address and this name, or else a new customer.
+// It passes over the contact except.
 func customerAt(ctx *core.Context, address string, names []registry.PostalInfo, except registry.ContactID) uint64 {
 	tx := ctx.Read()
 	key := tx.AddressKeyOf(address)
