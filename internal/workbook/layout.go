@@ -1,0 +1,179 @@
+package workbook
+
+import (
+	"cmp"
+	"context"
+	"encoding/xml"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/xuri/excelize/v2"
+)
+
+const (
+	// maxColumns is several times the number of fields that a table can have. Every row is filled
+	// up to the last column with a value, so a stray one far out would multiply the work.
+	maxColumns = 256
+	// maxMergedRanges allows four for each pair of rows in a full sheet.
+	maxMergedRanges = 2_000_000
+)
+
+// layout is what has to be known of a sheet before its first row is read.
+type layout struct {
+	// width is the last column that has a value.
+	width int
+	// merged is sorted by the first row.
+	merged []cellRange
+	// hiddenRows are those of the hidden rows that have values.
+	hiddenRows []int
+}
+
+// cellRange includes its last row and column. All count from 1.
+type cellRange struct{ top, left, bottom, right int }
+
+// layoutReader takes the tokens of a sheet.
+type layoutReader struct {
+	layout
+	// texts is the number of texts that cells can refer to.
+	texts       int
+	row, column int
+	isHidden    bool
+	cell        cell
+	// element is the name of the innermost one that is open, or "" once that has ended.
+	element string
+}
+
+// cell is what has been read of the current one.
+type cell struct {
+	// kind is "s" for the number of a text, and "str" for a text that a formula gave.
+	kind                            string
+	hasFormula, hasResult, isFilled bool
+	textNumber                      string
+}
+
+func (p parts) readLayout(ctx context.Context, sheetPath string) (*layout, error) {
+	texts, err := p.countTexts(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r := &layoutReader{texts: texts}
+	err = p.eachToken(ctx, sheetPath, r.take)
+	if err != nil {
+		return nil, err
+	}
+	slices.SortFunc(r.merged, func(a, b cellRange) int { return a.top - b.top })
+	return &r.layout, nil
+}
+
+func (r *layoutReader) take(token xml.Token) error {
+	switch token := token.(type) {
+	case xml.StartElement:
+		r.element = token.Name.Local
+		return r.begin(token)
+	case xml.CharData:
+		r.cell.isFilled = r.cell.isFilled || r.element == "v" || r.element == "t"
+		if r.element == "v" && r.cell.kind == "s" {
+			r.cell.textNumber += string(token)
+		}
+	case xml.EndElement:
+		r.element = ""
+		if token.Name.Local == "c" {
+			return r.endCell()
+		}
+	}
+	return nil
+}
+
+func (r *layoutReader) begin(element xml.StartElement) error {
+	switch element.Name.Local {
+	case "row":
+		return r.beginRow(element)
+	case "c":
+		return r.beginCell(element)
+	case "f":
+		r.cell.hasFormula = true
+	case "v":
+		r.cell.hasResult = r.cell.kind == "str" // only a text can be an empty result
+	case "mergeCell":
+		return r.addMerged(attribute(element, "ref"))
+	}
+	return nil
+}
+
+// beginRow and beginCell insist on the order in which programs write them. Excelize would put the
+// values of any other into the wrong places.
+func (r *layoutReader) beginRow(element xml.StartElement) error {
+	number := cmp.Or(attribute(element, "r"), strconv.Itoa(r.row+1))
+	row, err := strconv.Atoi(number)
+	if err != nil || row <= r.row || row > excelize.TotalRows {
+		return damaged(fmt.Errorf("row %.20q follows row %d", number, r.row))
+	}
+	hidden := attribute(element, "hidden")
+	r.row, r.column = row, 0
+	r.isHidden = hidden == "1" || hidden == "true"
+	return nil
+}
+
+func (r *layoutReader) beginCell(element xml.StartElement) error {
+	r.cell = cell{kind: attribute(element, "t")}
+	name := attribute(element, "r")
+	if name == "" {
+		r.column++
+		return nil
+	}
+	column, _, err := excelize.CellNameToCoordinates(name)
+	if err != nil || column <= r.column {
+		return damaged(fmt.Errorf("cell %.20q is out of place in row %d", name, r.row))
+	}
+	r.column = column
+	return nil
+}
+
+func (r *layoutReader) endCell() error {
+	c := r.cell
+	switch {
+	case c.hasFormula && !c.isFilled && !c.hasResult:
+		return fmt.Errorf("cell %s has a formula without a stored result: open the workbook in a spreadsheet program, and save it again", r.cellName())
+	case !c.isFilled:
+		return nil
+	case r.column > maxColumns:
+		return fmt.Errorf("cell %s has a value, and a table has at most %d columns: clear the cell", r.cellName(), maxColumns)
+	case c.kind == "s" && !r.hasText(c.textNumber):
+		return damaged(fmt.Errorf("the text of cell %s is missing", r.cellName()))
+	}
+	r.width = max(r.width, r.column)
+	if r.isHidden {
+		r.hiddenRows = append(r.hiddenRows, r.row)
+		r.isHidden = false // so that the row counts once
+	}
+	return nil
+}
+
+func (r *layoutReader) hasText(number string) bool {
+	index, err := strconv.Atoi(strings.TrimSpace(number))
+	return err == nil && index >= 0 && index < r.texts
+}
+
+func (r *layoutReader) cellName() string {
+	name, err := excelize.CoordinatesToCellName(r.column, r.row)
+	if err != nil {
+		return fmt.Sprintf("%d of row %d", r.column, r.row)
+	}
+	return name
+}
+
+func (r *layoutReader) addMerged(reference string) error {
+	if len(r.merged) == maxMergedRanges {
+		return fmt.Errorf("more than %d ranges are merged, which is the limit: fill their cells, and save the sheet as CSV", maxMergedRanges)
+	}
+	first, last, _ := strings.Cut(reference, ":")
+	left, top, firstErr := excelize.CellNameToCoordinates(first)
+	right, bottom, lastErr := excelize.CellNameToCoordinates(cmp.Or(last, first))
+	if firstErr != nil || lastErr != nil || right < left || bottom < top {
+		return damaged(fmt.Errorf("%.40q is merged, and is no range of cells", reference))
+	}
+	r.merged = append(r.merged, cellRange{top, left, bottom, right})
+	return nil
+}
