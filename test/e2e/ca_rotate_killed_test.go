@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -54,7 +55,8 @@ func TestStoryAuthorityRotationIsKilled(t *testing.T) {
 	})
 	t.Logf("the first run was killed %d times", kills)
 	second := operatorOf(t, c, "olga", filepath.Join(dir, "new"), "n2")
-	for _, operator := range [][]string{append(first, "--ca", filepath.Join(dir, "new", "ca.crt")), second} {
+	first[slices.Index(first, "--ca")+1] = filepath.Join(dir, "new", "ca.crt")
+	for _, operator := range [][]string{first, second} {
 		if r := devtest.Run(t, program(t), append([]string{"cluster", "members"}, operator...)...); r.Code != cli.ExitOK {
 			t.Errorf("between the runs: %s", r.Stderr)
 		}

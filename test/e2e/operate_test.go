@@ -108,10 +108,12 @@ func operateRegistrar(t *testing.T, c *devtest.Cluster) {
 	if r := epp("info", "domain", "acme.example", "--xml"); r.Code != cli.ExitOK || !strings.Contains(r.Stdout, "<domain:name>acme.example</domain:name>") {
 		t.Errorf("info while suspended: %s%s", r.Stdout, r.Stderr)
 	}
-	wrong := clitest.TempFile(t, "wrong", "another-pw\n")
-	if r := epp("info", "domain", "acme.example", "--password-file", wrong); r.Code != cli.ExitError || !strings.Contains(r.Stderr, "login as acme: 2200") {
+	right := password
+	password = clitest.TempFile(t, "wrong", "another-pw\n")
+	if r := epp("info", "domain", "acme.example"); r.Code != cli.ExitError || !strings.Contains(r.Stderr, "login as acme: 2200") {
 		t.Errorf("a wrong password: %d %s%s", r.Code, r.Stdout, r.Stderr)
 	}
+	password = right
 	raw := clitest.TempFile(t, "raw.xml", `<?xml version="1.0"?><epp xmlns="urn:ietf:params:xml:ns:epp-1.0"><hello/></epp>`)
 	if r := epp("--raw", raw, "--no-login"); r.Code != cli.ExitOK || !strings.Contains(r.Stdout, "<greeting>") {
 		t.Errorf("raw hello: %d %s%s", r.Code, r.Stdout, r.Stderr)

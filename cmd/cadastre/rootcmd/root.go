@@ -106,6 +106,7 @@ Daily work:
 	offerDryRuns(a, root)
 	offerCSV(a, root)
 	prepare(a, root)
+	refuseSecondFiles(root)
 	groupCommands(root)
 	hideUnusedFlags(root)
 	root.SetFlagErrorFunc(blameCommandFirst)

@@ -1,0 +1,58 @@
+package rootcmd
+
+import (
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/pflag"
+
+	"cadastre/cmd/cadastre/cli"
+)
+
+func TestASecondInputFileIsRefused(t *testing.T) {
+	for _, line := range []string{
+		"import csv --domains a --domains b",
+		"import zone z --compare-zone a --compare-zone b",
+		"tld apply -f a --file b",
+		"status --cert a --cert b",
+		"domain delete --names a --names b",
+		"restore --from a --from b",
+	} {
+		var out strings.Builder
+		status := Run(withoutCluster(t), strings.Fields(line), strings.NewReader(""), io.Discard, &out)
+		if status != cli.ExitUsage || !strings.Contains(out.String(), `it takes one file, and already has "a"`) {
+			t.Errorf("%s: exit status %d: %s", line, status, &out)
+		}
+	}
+}
+
+func TestRepeatedFlagsThatDropNoFileAreTaken(t *testing.T) {
+	for path, flags := range map[string]string{
+		"import csv":       "--map a --map a --reason one --reason two --zone a --zone b",
+		"registrar ledger": "--from 2027-01-01 --from 2027-02-01",
+	} {
+		err := commandsByPath()[path].ParseFlags(strings.Fields(flags))
+		if err != nil {
+			t.Errorf("%s %s: %v", path, flags, err)
+		}
+	}
+}
+
+func TestEveryFlagForAFileIsKnown(t *testing.T) {
+	mentionsFile := regexp.MustCompile(`\b(file|PEM)\b`)
+	// These write a file, take several, or only speak of one.
+	others := strings.Fields("account html names out output report results start storage stuck tag temp-dir tld trust-ca reference zone")
+	for path, cmd := range commandsByPath() {
+		check := func(flag *pflag.Flag) {
+			_, isGuarded := flag.Value.(*oneFile)
+			if !isGuarded && flag.Value.Type() == "string" && mentionsFile.MatchString(flag.Usage) && !slices.Contains(others, flag.Name) {
+				t.Errorf("%s --%s: add it to inputFlags if it names a file to read, and otherwise to this test", path, flag.Name)
+			}
+		}
+		cmd.LocalFlags().VisitAll(check)
+		cmd.InheritedFlags().VisitAll(check)
+	}
+}
