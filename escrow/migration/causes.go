@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// maxCauses bounds the causes of misfits on the screen, and likewise those of notes.
+// maxCauses bounds the causes on the screen that need a decision, and likewise the others.
 const maxCauses = 200
 
 // particulars matches what differs between findings of one cause: quoted values, and words with a
@@ -51,6 +51,23 @@ func (l *causeList) add(key, example string) {
 	if match := untranslated.FindStringSubmatch(example); match != nil && len(l.values[key]) < maxValuesOfCause && !slices.Contains(l.values[key], match[1]) {
 		l.values[key] = append(l.values[key], match[1])
 	}
+}
+
+// countsText has one line for each cause, the most frequent first.
+func (l *causeList) countsText() string {
+	order := make([]int, len(l.keys))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return l.counts[l.keys[b]] - l.counts[l.keys[a]] })
+	var b strings.Builder
+	for _, i := range order {
+		fmt.Fprintf(&b, "%9d %s\n", l.counts[l.keys[i]], l.examples[i])
+	}
+	if l.unlisted > 0 {
+		fmt.Fprintf(&b, "%9d of other kinds\n", l.unlisted)
+	}
+	return b.String()
 }
 
 func (l *causeList) text() string {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -109,8 +110,15 @@ func ensure[T any](part **T) *T {
 	return *part
 }
 
+// dayNumber matches what a spreadsheet stores for the dates from 1927 to 2173.
+var dayNumber = regexp.MustCompile(`^\d{5}(\.\d+)?$`)
+
 func (r *record) millis(field, value string) int64 {
 	at, ok := timetext.ParseLayout(value, time.DateOnly, time.UTC)
+	if !ok && dayNumber.MatchString(value) {
+		r.fail(field, value, "a date, and this is how a spreadsheet counts days: give the cells the format of a date")
+		return 0
+	}
 	if !ok {
 		r.fail(field, value, "a time such as 2027-03-01T12:00:00Z; for tables the map can give a date_format")
 		return 0

@@ -190,7 +190,8 @@ func (m *importer) beginRun() error {
 		doubts = append(doubts, more...)
 	}
 	for _, doubt := range doubts {
-		if m.note(nil, "%s", doubt); m.DryRun {
+		m.askToDecide(nil, "%s", doubt)
+		if m.DryRun {
 			continue
 		}
 		if err := m.Follower.Confirm(doubt + " Go on?"); err != nil {

@@ -101,13 +101,20 @@ func (o *outbox) begin(records []*record) *call {
 	}
 	o.callers.Go(func() {
 		defer close(c.ended)
-		if o.mirror != nil {
-			c.answers, c.err = o.askMirrors(records, mode)
-			return
+		c.answers, c.err = o.askRegistry(records, mode)
+		if c.err == nil {
+			c.err = o.askWithDatesInUTC(records, c.answers, mode)
 		}
-		c.answers, c.err = o.ask(nil, records, mode)
 	})
 	return c
+}
+
+// askRegistry returns one answer for each record.
+func (m *importer) askRegistry(records []*record, mode Mode) ([]answer, error) {
+	if m.mirror != nil {
+		return m.askMirrors(records, mode)
+	}
+	return m.ask(nil, records, mode)
 }
 
 // ask hands records to a following TLD, or to the live ones if f is nil.

@@ -63,6 +63,7 @@ func (m *importer) prepareDomain(r *record) {
 	}
 	m.preparePeriods(r, tld)
 	m.prepareServers(r, tld)
+	m.checkOwnServers(r)
 	if d := r.GetDomain(); len(d.GetDs()) > 0 && len(d.GetKeys()) > 0 {
 		m.note(r, "it has DS records and keys; the DS records are kept (RFC 5910 section 4)")
 		d.Keys = nil
@@ -76,6 +77,27 @@ func (m *importer) prepareDomain(r *record) {
 		m.recordContacts(r)
 	}
 	m.keep(m.domains.add(r.GetKey(), r))
+}
+
+// checkOwnServers tells of a delegation above a name server of the registry. Resolvers then ask the
+// servers of that domain for its address.
+func (m *importer) checkOwnServers(r *record) {
+	if len(r.GetDomain().GetNameServers()) == 0 {
+		return
+	}
+	var own []string
+	for _, tld := range m.TLDs {
+		for _, server := range tld.Policy.ApexServers {
+			if isWithin(server.Name, registry.DomainName(r.GetKey())) {
+				own = append(own, string(server.Name))
+			}
+		}
+	}
+	if len(own) > 0 {
+		slices.Sort(own)
+		m.askToDecide(r, "it is delegated, and the registry's own name servers lie under it: see that its zone has the addresses of %s, "+
+			"or give them other names", strings.Join(slices.Compact(own), ", "))
+	}
 }
 
 // mayRemoveGlue reports whether a host attribute loses its addresses if the files have none for it. That

@@ -12,7 +12,11 @@ const lastYear = 9000
 func (m *importer) prepareDates(r *record) {
 	latest := max(m.asOf.UnixMilli(), m.Now.UnixMilli())
 	for _, field := range []string{"created_at", "updated_at", "transferred_at"} {
-		if ms := r.timeField(field); *ms > latest {
+		ms := r.timeField(field)
+		if *ms > latest { // the day may have begun only in UTC
+			*ms = m.days.inUTC(*ms)
+		}
+		if *ms > latest {
 			m.loseNamed(lossDates, r, "without its %s, %s, which lies in the future; check date_format and time_zone in the map",
 				field, time.UnixMilli(*ms).UTC().Format(time.RFC3339))
 			*ms = 0
@@ -28,6 +32,7 @@ func (m *importer) prepareExpiry(r *record) bool {
 			return false
 		}
 		r.set("expires_at", text)
+		r.ExpiresAtMs = m.days.instant(text, time.UnixMilli(r.GetExpiresAtMs())).UnixMilli()
 	}
 	if time.UnixMilli(r.GetExpiresAtMs()).UTC().Year() > lastYear {
 		r.ExpiresAtMs = time.Date(lastYear, time.January, 1, 0, 0, 0, 0, time.UTC).UnixMilli()

@@ -23,8 +23,13 @@ type renaming struct {
 // found takes what a reader has read. Hosts are first sorted by ROID, by which deposits rename and
 // delete them.
 func (m *importer) found(r *record) {
-	if tld := registry.DomainName(r.GetKey()).Parent(); r.kind() == registry.KindDomain && m.TLDs[tld] != nil {
+	tld := registry.DomainName(r.GetKey()).Parent()
+	switch {
+	case r.kind() != registry.KindDomain:
+	case m.TLDs[tld] != nil:
 		m.parents[tld] = true
+	case r.role == roleObject && m.TLDs[tld.Parent()] != nil:
+		m.missingLevels[tld] = true
 	}
 	if r.role == roleObject && !m.hasUsableKey(r) {
 		m.damaged[r.kind()] = true

@@ -78,7 +78,7 @@ type Options struct {
 	Zone string
 	// Dir is the directory for temporary files.
 	Dir string
-	// Report gets a line for each finding.
+	// Report gets a line for each finding, first for those that need a decision.
 	Report io.Writer
 	// Progress, if set, is told how many objects have been handed over.
 	Progress func(done, all int)
@@ -110,6 +110,13 @@ type importer struct {
 	// complete has the kinds of objects that the source lists, and parents the TLDs of its domains.
 	complete map[registry.ObjectKind]bool
 	parents  map[registry.DomainName]bool
+	// missingLevels has the names such as co.xx that have domains below them, and are no TLDs.
+	missingLevels map[registry.DomainName]bool
+	// days is set for tables whose map names no time zone.
+	days days
+	// laterNotes has the lines with which the report ends, and laterCount their number.
+	laterNotes linesort.Sorter
+	laterCount uint64
 	// damaged has the kinds with a row of which it is not certain which object it is about.
 	damaged map[registry.ObjectKind]bool
 	// mirrors has the following TLDs of the source, such as xx and co.xx, and mirror is the first or nil.
@@ -164,27 +171,36 @@ func Run(ctx context.Context, source Source, options *Options) (*Summary, error)
 		renamed: map[string][]renaming{}, recentHosts: map[string]bool{}, registrarIDs: map[string]string{}, registrars: map[string]*record{},
 		tlds: map[registry.DomainName]bool{}, omitted: map[registry.ObjectKind]core.ImportFacts{}, omittedColumns: map[registry.ObjectKind]core.ImportColumns{},
 		damaged: map[registry.ObjectKind]bool{}, complete: map[registry.ObjectKind]bool{}, parents: map[registry.DomainName]bool{},
-		missingHosts: map[string]bool{},
+		missingHosts: map[string]bool{}, missingLevels: map[registry.DomainName]bool{},
 	}
 	defer m.callers.Wait()
 	defer cancel()
 	for _, sorter := range []*linesort.Sorter{
 		&m.byROID.Sorter, &m.byName.Sorter, &m.named.Sorter, &m.domains.Sorter, &m.absentDomains.Sorter, &m.absent.Sorter, &m.sent.Sorter, &m.links, &m.zone,
-		&m.holders.Sorter, &m.published,
+		&m.holders.Sorter, &m.published, &m.laterNotes,
 	} {
 		sorter.Dir, sorter.Run = options.Dir, sortBytes
 		defer sorter.Remove()
 	}
+	err := m.takeSteps(source)
+	err = cmp.Or(err, m.writeLaterNotes())
+	if err != nil {
+		return nil, err
+	}
+	return &m.summary, nil
+}
+
+func (m *importer) takeSteps(source Source) error {
 	for _, step := range []func() error{
 		func() error { return source.read(m) }, m.findMirror, m.nameHosts, m.refuseRenamings, m.resolve, m.readZone, m.matchRegistrars, m.requireNoBlocker,
 		m.beginRun, m.sendRegistrars, m.sendNamed, m.amendLinks, m.sendDomains, m.recordOtherUsers,
 		m.sendAbsent, m.readBack, m.readPublished, m.predictUnchanged, m.compareZone, m.endRun,
 	} {
 		if err := step(); err != nil || m.failed() != nil {
-			return nil, cmp.Or(err, m.failed())
+			return cmp.Or(err, m.failed())
 		}
 	}
-	return &m.summary, nil
+	return nil
 }
 
 func (m *importer) has(level uint32) bool { return m.Level >= level }

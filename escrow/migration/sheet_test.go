@@ -14,7 +14,7 @@ import (
 const sheetHead = "name,expires_at,registrant_name,registrant_email,registrant_city,registrant_country_code\n"
 
 func sheetOf(t testing.TB, text, records string) *migration.Tables {
-	return &migration.Tables{Registrar: "acme", Domains: writeFile(t, "names.csv", text), Zone: zoneOf(t, records).File}
+	return &migration.Tables{Registrar: "acme", Domains: writeFile(t, "names.csv", text), Zones: []string{zoneOf(t, records).File}}
 }
 
 func TestASheetAndAZoneFileGiveWholeNames(t *testing.T) {
@@ -100,9 +100,10 @@ func TestAMapIsProposedAndNotUsed(t *testing.T) {
 	_, _, err := w.try(source, migration.Options{Dir: dir})
 	wantAll(t, fmt.Sprint(err), "a map is proposed in "+proposed)
 	text := string(must(os.ReadFile(proposed)))
-	wantAll(t, text, `date_format = "DD/MM/YYYY"`, `name = "Adresse web"`, `registrant_email = "Courriel"`, `# ignore = ["Remark"]`)
+	wantAll(t, text, `date_format = "DD/MM/YYYY"`, `# name = "Adresse web"`, `# registrant_email = "Courriel"`,
+		`# ignore = ["Adresse web", "Courriel", "Pays", "Remark"]`)
 
-	writeFile(t, proposed, text+`ignore = ["Remark"]`)
+	writeFile(t, proposed, strings.NewReplacer("# name =", "name =", "# registrant_", "registrant_", "# ignore", "ignore").Replace(text))
 	_, _, err = w.try(source, migration.Options{Dir: dir}) // which keeps the corrected file
 	want(t, "true 0", err != nil, w.objectsSent)
 	source.Map = proposed

@@ -1,7 +1,9 @@
 package migration
 
 import (
+	"encoding/binary"
 	"fmt"
+	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -22,6 +24,8 @@ const (
 	findingAccepted = "accepted"
 	findingZone     = "zone"
 	findingNote     = "note"
+	// findingChoice is a note that needs a decision. The report calls it a note too.
+	findingChoice = "choice"
 )
 
 // Count counts the outcomes for the objects of a kind, also in a dry run. Hosts and registrars that
@@ -63,8 +67,9 @@ type Summary struct {
 	Due      Due            `json:"due"`
 
 	// transient counts the misfits that each import judges anew.
-	transient                int
-	misfitCauses, noteCauses causeList
+	transient int
+	// decisions has the misfits and the notes that need a decision, and otherNotes the rest.
+	decisions, otherNotes causeList
 }
 
 func newSummary(isDryRun bool) Summary {
@@ -105,6 +110,10 @@ func (s *Summary) Text(report string) string {
 	if s.DryRun {
 		b.WriteString("A dry run: nothing was changed.\n")
 	}
+	decisions := s.decisionsText(report)
+	if decisions != "" {
+		b.WriteString(strings.TrimPrefix(decisions, "\n") + "\n")
+	}
 	for _, deposit := range s.Deposits {
 		fmt.Fprintf(&b, "Deposit %s\n", deposit)
 	}
@@ -115,9 +124,13 @@ func (s *Summary) Text(report string) string {
 	}
 	b.WriteString(s.followingText())
 	if s.Zone != nil {
-		fmt.Fprintf(&b, "Differences to the zone of %s with serial %d: %d\n", s.Zone.TLD, s.Zone.Serial, s.Zone.Differences)
+		var zones []string
+		for _, z := range s.Zone.Zones {
+			zones = append(zones, fmt.Sprintf("%s with serial %d", z.TLD, z.Serial))
+		}
+		fmt.Fprintf(&b, "Differences to the zone of %s: %d\n", strings.Join(zones, ", of "), s.Zone.Differences)
 	}
-	b.WriteString(s.FindingsText(report))
+	b.WriteString(s.notesText(report))
 	if len(s.NotHeld) > 0 {
 		fmt.Fprintf(&b, "\nWhat the old registry had, and its deposit says that it lacks:\n  %s\n", strings.Join(s.NotHeld, "\n  "))
 	}
@@ -127,14 +140,29 @@ func (s *Summary) Text(report string) string {
 
 // FindingsText is the part of Text that has each cause of findings once.
 func (s *Summary) FindingsText(report string) string {
+	return s.decisionsText(report) + s.notesText(report)
+}
+
+func (s *Summary) decisionsText(report string) string {
 	var b strings.Builder
+	if len(s.decisions.keys) > 0 {
+		fmt.Fprintf(&b, "\nThese need a decision. What does not fit: %d. All findings are in %s.\n%s", s.Misfits, report, s.decisions.text())
+	}
 	b.WriteString(s.Due.text())
-	if len(s.First) > 0 {
-		fmt.Fprintf(&b, "\nWhat does not fit: %d. Notes: %d. All are in %s.\n%s%s", s.Misfits, s.Notes, report, s.misfitCauses.text(), s.noteCauses.text())
+	if s.Following != nil && s.Due.Expired+s.Due.Renewed > 0 {
+		b.WriteString("While the old registry keeps such names as they are, later runs also report the loss policy for them.\n")
 	}
 	if len(s.Losses) > 0 {
 		fmt.Fprintf(&b, "\nLosses by name: %s. Correct the files, or accept those that you can live with: --accept %s\n",
 			countsText(s.Losses), strings.Join(slices.Sorted(maps.Keys(s.Losses)), ","))
+	}
+	return b.String()
+}
+
+func (s *Summary) notesText(report string) string {
+	var b strings.Builder
+	if len(s.otherNotes.keys) > 0 {
+		fmt.Fprintf(&b, "\nNotes by kind, each with its count and an example. All are in %s.\n%s", report, s.otherNotes.countsText())
 	}
 	if len(s.Accepted) > 0 {
 		fmt.Fprintf(&b, "\nAccepted losses: %s.\n", countsText(s.Accepted))
@@ -145,6 +173,11 @@ func (s *Summary) FindingsText(report string) string {
 // report writes a finding: its kind, file and line, the object, and the text, with tabs between. of
 // may be nil. The screen groups the texts by cause; if that is "", each text tells its own.
 func (m *importer) report(finding string, of *record, cause string, texts ...string) {
+	isChoice := finding == findingChoice
+	if isChoice {
+		finding = findingNote
+	}
+	isNote := finding == findingNote || finding == findingAccepted
 	place, object, group := "-", "-", finding
 	text := printable(strings.Join(texts, ". Also: "))
 	shown, writtenName := finding+": ", ""
@@ -156,12 +189,18 @@ func (m *importer) report(finding string, of *record, cause string, texts ...str
 			writtenName = printable(name) + ": "
 		}
 	}
-	_, err := fmt.Fprintf(m.Report, "%s\t%s\t%s\t%s\n", finding, place, object, writtenName+text)
-	m.keep(err)
-	s, at, causes := &m.summary, len(m.summary.First), &m.summary.misfitCauses
-	if finding == findingNote || finding == findingAccepted {
+	s, at, causes := &m.summary, len(m.summary.First), &m.summary.decisions
+	line := fmt.Sprintf("%s\t%s\t%s\t%s\n", finding, place, object, writtenName+text)
+	if isNote && !isChoice {
+		causes = &s.otherNotes
+		m.laterCount++
+		m.keep(m.laterNotes.Add(binary.BigEndian.AppendUint64(nil, m.laterCount), line))
+	} else {
+		_, err := io.WriteString(m.Report, line)
+		m.keep(err)
+	}
+	if isNote {
 		s.Notes++
-		causes = &s.noteCauses
 	} else {
 		at = min(at, s.Misfits)
 		s.Misfits++
@@ -179,6 +218,19 @@ func (m *importer) report(finding string, of *record, cause string, texts ...str
 
 func (m *importer) note(of *record, format string, args ...any) {
 	m.report(findingNote, of, "", fmt.Sprintf(format, args...))
+}
+
+// askToDecide is note for what a person should look at before the import counts as done.
+func (m *importer) askToDecide(of *record, format string, args ...any) {
+	m.report(findingChoice, of, "", fmt.Sprintf(format, args...))
+}
+
+// writeLaterNotes ends the report with the notes that need no decision.
+func (m *importer) writeLaterNotes() error {
+	return m.laterNotes.Each(func(_ []byte, line string) error {
+		_, err := io.WriteString(m.Report, line)
+		return err
+	})
 }
 
 func (m *importer) lose(of *record, format string, args ...any) {

@@ -67,6 +67,9 @@ func (t *table) omittedColumns() (untold core.ImportColumns) {
 // value that EPP requires.
 func (w *tableMap) takeDefault(field, value string) error {
 	probe := (&record{}).sibling(registry.KindDomain, "", roleObject)
+	if printable(value) == "" && field != "trunk_prefix" {
+		return errors.New("an empty value stands in for nothing: give one, or remove the line")
+	}
 	switch field {
 	case "name", "city", "email":
 	case "country_code":

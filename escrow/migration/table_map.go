@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"maps"
 	"os"
 	"slices"
@@ -33,7 +34,9 @@ type tableMap struct {
 	statusNames, registrarIDs map[string]string
 	dateLayout, encoding      string
 	backslashes               string
-	place                     *time.Location
+	// place is the zone of times that name none. days is set if the map does not name that either.
+	place *time.Location
+	days  days
 	// accepted has names of losses, and defaults the stand-ins for missing values.
 	accepted []string
 	defaults map[string]string
@@ -48,7 +51,7 @@ type mappedColumn struct {
 }
 
 func readTableMap(file string) (*tableMap, error) {
-	w := &tableMap{statusNames: map[string]string{}, registrarIDs: map[string]string{}, defaults: map[string]string{}, place: time.UTC}
+	w := &tableMap{statusNames: map[string]string{}, registrarIDs: map[string]string{}, defaults: map[string]string{}}
 	w.values = map[string]map[string]string{}
 	if file == "" {
 		return w, nil
@@ -83,6 +86,10 @@ func readTableMap(file string) (*tableMap, error) {
 	if d := w.defaults; d["country_code"] == "" && d["calling_code"]+d["identity_type"]+d["organisation_identity_type"] != "" {
 		return nil, fmt.Errorf("%s: a calling code or a type of identity number belongs to a country: add country_code under [defaults]", file)
 	}
+	_, hasTrunk := w.defaults["trunk_prefix"]
+	if w.defaults["calling_code"] == "" && (hasTrunk || w.defaults["phone_digits"] != "") {
+		return nil, fmt.Errorf("%s: trunk_prefix and phone_digits apply only to numbers that get a calling code: add calling_code under [defaults], or remove them", file)
+	}
 	return w, nil
 }
 
@@ -93,6 +100,12 @@ func (w *tableMap) takeAll(section, key string, value any) error {
 	list, isList := value.([]any)
 	if !isList {
 		list = []any{value}
+	}
+	if len(list) == 0 && key != ignoreKey && key != "accept" && section != "status_names" {
+		return errors.New("the list is empty, so the key does nothing: give it a value, or remove it")
+	}
+	if len(list) > 1 && takesOneValue(section, key) {
+		return errors.New("it takes one value, and not a list: keep one")
 	}
 	for _, item := range list {
 		text, isText := item.(string)
@@ -106,11 +119,18 @@ func (w *tableMap) takeAll(section, key string, value any) error {
 	return nil
 }
 
+func takesOneValue(section, key string) bool {
+	isSetting := section == "" && slices.Contains([]string{"date_format", "time_zone", "encoding", "backslashes"}, key)
+	return isSetting || section == "defaults" || section == "registrar_ids"
+}
+
 func (w *tableMap) take(section, key, value string) (err error) {
 	kind, isOfFile := map[string]registry.ObjectKind{
 		"": 0, "domains": registry.KindDomain, "hosts": registry.KindHost, "contacts": registry.KindContact, "registrars": registry.KindRegistrar,
 	}[section]
 	switch {
+	case section == "status_names" && strings.ContainsAny(key, statusDividers):
+		return errors.New("a cell is divided at commas, semicolons and bars before it is translated: give each status a line of its own")
 	case section == "status_names":
 		w.statusNames[normalizeWord(key)] += " " + value
 	case section == "registrar_ids":
@@ -132,7 +152,7 @@ func (w *tableMap) take(section, key, value string) (err error) {
 		if w.backslashes = value; value != backslashEscapes && value != backslashText {
 			return fmt.Errorf("want %q or %q", backslashEscapes, backslashText)
 		}
-	case key == ignoreKey, slices.ContainsFunc(kinds, func(k registry.ObjectKind) bool { return (kind == 0 || k == kind) && hasField(k, key) }):
+	case key == ignoreKey, canMap(kind, key):
 		w.columns = append(w.columns, &mappedColumn{kind: kind, field: key, heading: value})
 	default:
 		return errors.New("there is no such fact; see: cadastre import csv --help")
@@ -160,9 +180,24 @@ func (w *tableMap) timestamp(value string) string {
 		return ""
 	}
 	if at, ok := timetext.ParseCell(value, w.dateLayout, w.place); ok {
-		return at.Format(time.RFC3339Nano)
+		return w.days.instant(value, at).Format(time.RFC3339Nano)
 	}
 	return value
+}
+
+func (w *tableMap) isDate(value string) bool {
+	_, isRead := timetext.ParseCell(value, w.dateLayout, w.place)
+	return isRead
+}
+
+// period returns a value such as "auto-renew until 2027-03-01" with the time that its date stands for.
+func (w *tableMap) period(value string) string {
+	name, end, _ := strings.Cut(strings.TrimSpace(value), " until ")
+	day, err := time.Parse(time.DateOnly, end)
+	if err != nil {
+		return value
+	}
+	return name + " until " + w.days.instant(end, day).Format(time.RFC3339)
 }
 
 // ignores reports whether the map leaves the column out.
@@ -182,6 +217,27 @@ func hasField(kind registry.ObjectKind, field string) bool {
 		return own != "id" && hasField(registry.KindContact, own)
 	}
 	return (&record{}).sibling(kind, "", roleObject).set(field, "any")
+}
+
+// canMap reports whether a table of the kind, or of any kind for 0, can make use of a field.
+// hasField alone takes every date for every kind.
+func canMap(kind registry.ObjectKind, field string) bool {
+	if kind == 0 {
+		return slices.ContainsFunc(tableKinds, func(k registry.ObjectKind) bool { return canMap(k, field) })
+	}
+	own, isOfHolder := strings.CutPrefix(field, holderPrefix)
+	switch {
+	case !hasField(kind, field):
+		return false
+	case isOfHolder:
+		return canMap(registry.KindContact, own)
+	case kind == registry.KindDomain, !strings.HasSuffix(field, "_at"), field == "created_at", field == "updated_at":
+		return true
+	case field == "transferred_at":
+		return kind != registry.KindRegistrar
+	default:
+		return kind == registry.KindContact && strings.HasPrefix(field, "transfer_")
+	}
 }
 
 // columnFields returns what each column gives: what the map says, or else the fact of its name
@@ -207,11 +263,18 @@ func (w *tableMap) columnFields(kind registry.ObjectKind, headings []string) [][
 	return fields
 }
 
+// statusDividers stand between the statuses in a cell.
+const statusDividers = "\n,;|"
+
+func statusPhrases(cell string) iter.Seq[string] {
+	return strings.FieldsFuncSeq(cell, func(c rune) bool { return strings.ContainsRune(statusDividers, c) })
+}
+
 // translate returns the statuses of a cell in the words of EPP. Theirs may have spaces, as those of
 // RDAP have.
 func (w *tableMap) translate(cell string) string {
 	var words []string
-	for phrase := range strings.FieldsFuncSeq(cell, func(c rune) bool { return strings.ContainsRune("\n,;|", c) }) {
+	for phrase := range statusPhrases(cell) {
 		parts := items(phrase)
 		if len(parts) > 1 {
 			object := (&record{}).sibling(registry.KindDomain, "", roleObject)

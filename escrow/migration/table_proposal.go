@@ -6,254 +6,215 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+	"time"
 
-	"cadastre/internal/rowfile"
-	"cadastre/internal/textfile"
-	"cadastre/registry"
+	"cadastre/internal/timetext"
 )
 
-// A proposed map is only written, never used: a person reads it first.
+// Nothing is imported by a proposed map unless a person passes it.
 
-// sampleRows are looked at for a proposal.
-const sampleRows = 200
-
-// clue is a sign that a column has a field: its heading or all its values match. Either may be "".
-type clue struct{ field, heading, values string }
-
-// clues returns those for a kind of table. The first that fits counts.
-func clues(kind registry.ObjectKind) []clue {
-	const host = `[\pL\d-]+(\.[\pL\d-]+)*\.\pL[\pL\d-]+\.?`
-	common := []clue{{"sponsor", "registrar|sponsor|clid", ""}, {"expires_at", "expir|validuntil|paiduntil|renewal", ""}, {"created_at", "creat|registered|registrationdate|regdate|since", ""}, {"statuses", "status", ""}}
-	person := []clue{
-		{"email", "mail", `\S+@\S+`}, {"fax", "fax", ""}, {"voice", "phone|^tel|mobile", `\+\d[\d .()/-]{6,}`}, {"organization", "organi[sz]ation|company", ""},
-		{"postal_code", "zip|postcode|postalcode", ""}, {"city", "city|town", ""}, {"country_code", "country", `[A-Z]{2}`}, {"street", "street|address", ""},
-		{"name", "name|holder|owner|registrant|customer", ""},
-	}
-	switch kind {
-	case registry.KindDomain:
-		for i := range person {
-			person[i].field = holderPrefix + person[i].field
-		}
-		return slices.Concat([]clue{{"name_servers", `^ns\d*$|nameserver|^dns\d*$`, ""}, {"name", "^domain(name)?$", host}, {"registrant", "(holder|owner|registrant|customer)(id|no|number|handle)", ""}}, common, person)
-	case registry.KindHost:
-		return append([]clue{{"name", "host|server", host}, {"addresses", "^ip|address", ""}}, common...)
-	default:
-		return slices.Concat([]clue{{"id", "id$|handle", ""}}, common, person)
-	}
+// MapProposedError is returned for tables that cannot be read without a map, and by a dry run for
+// all that need one. A map has been written.
+type MapProposedError struct {
+	// Map is its file.
+	Map   string
+	cause error
 }
 
-// proposeMap writes a map for the tables, and returns what to do next.
-func (s *Tables) proposeMap(m *importer, mapping *tableMap) string {
+func (e *MapProposedError) Error() string { return fmt.Sprintf("%v\n%s", e.cause, e.Advice()) }
+
+// Advice says what to do next.
+func (e *MapProposedError) Advice() string { return mapAdvice(e.Map) }
+
+func (e *MapProposedError) Unwrap() error { return e.cause }
+
+func mapAdvice(path string) string {
+	return fmt.Sprintf("a map is proposed in %s: read it, correct it, and pass it with --map", path)
+}
+
+// proposeMap writes a map for tables with unknown headings, and says so. cause is the error with
+// which their reading ended, if any.
+func (s *Tables) proposeMap(m *importer, mapping *tableMap, cause error) error {
 	path := filepath.Join(m.Dir, filepath.Base(cmp.Or(s.Domains, s.Contacts, s.Hosts, s.Registrars))+".map.toml")
-	advice := fmt.Sprintf("a map is proposed in %s: read it, correct it, and pass it with --map", path)
-	p := &proposal{hasContacts: s.Contacts != "", hasZone: s.Zone != ""}
-	var err error
-	for i, file := range s.files() {
-		if file != "" && err == nil {
-			err = p.addTable(file, kinds[i], mapping)
-		}
-	}
-	var f *os.File
-	if err == nil {
-		f, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // an earlier one may have been corrected
-	}
-	if err == nil {
-		_, err = fmt.Fprintf(f, "# These are guesses. The fields are listed by: cadastre import csv --help\n%s%s", p.dateFormat, p.sections.String())
-		err = errors.Join(err, f.Close())
-	}
-	if err != nil && !errors.Is(err, os.ErrExist) {
-		return fmt.Sprintf("no map could be proposed: %v", err)
-	}
-	return advice
-}
-
-type proposal struct {
-	hasContacts, hasZone bool
-	dateFormat           string
-	sections             strings.Builder
-}
-
-// sample returns the headings of a table, and some values of each column.
-func sample(file, encoding string) (headings []string, columns [][]string, _ error) {
-	f, err := os.Open(file)
-	if err != nil {
-		return nil, nil, err
-	}
-	defer func() { _ = f.Close() }() // only read
-	text, err := textfile.NamedReader(f, encoding)
-	if err != nil {
-		return nil, nil, err
-	}
-	rows, err := rowfile.NewTable(text, func(cells []string) int { // a title has one cell
-		if len(cells) < 2 || !isFilled(cells[1]) {
-			return -1
-		}
-		return 0
-	})
-	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", file, err)
-	}
-	columns = make([][]string, len(rows.Headings))
-	for range sampleRows {
-		values, _, err := rows.Next()
-		if err != nil { // the import reports it
-			break
-		}
-		for i, value := range values {
-			if isFilled(value) {
-				columns[i] = append(columns[i], printable(value))
-			}
-		}
-	}
-	return rows.Headings, columns, nil
-}
-
-func allMatch(pattern string, values []string) bool {
-	whole := regexp.MustCompile("^(" + pattern + ")$")
-	return pattern != "" && len(values) > 0 && !slices.ContainsFunc(values, func(value string) bool { return !whole.MatchString(value) })
-}
-
-func (p *proposal) addTable(file string, kind registry.ObjectKind, mapping *tableMap) error {
-	headings, columns, err := sample(file, mapping.encoding)
-	if err != nil {
-		return err
-	}
-	known := mapping.columnFields(kind, headings)
-	guesses := p.guessColumns(kind, headings, columns, known)
-	candidates := map[string][]string{}
-	var fields, unknown []string
-	for i, field := range guesses {
-		switch {
-		case field != "":
-			if candidates[field] == nil {
-				fields = append(fields, field)
-			}
-			candidates[field] = append(candidates[field], printable(headings[i]))
-			p.noteDates(field, columns[i])
-		case len(known[i]) == 0 && len(columns[i]) > 0:
-			unknown = append(unknown, printable(headings[i]))
-		}
-	}
-	fmt.Fprintf(&p.sections, "\n[%ss]\n", kind)
-	for _, field := range fields {
-		switch names := candidates[field]; {
-		case isDoubtful(kind, field, names):
-			fmt.Fprintf(&p.sections, "# It is not clear which column, if any, is %s. Remove the # before the right one:\n", field)
-			for _, name := range names {
-				fmt.Fprintf(&p.sections, "# %s = %q\n", field, name)
-			}
-			unknown = append(unknown, names...)
-		case len(names) == 1:
-			fmt.Fprintf(&p.sections, "%s = %q\n", field, names[0])
-		default:
-			fmt.Fprintf(&p.sections, "%s = %s\n", field, quotedList(names))
-		}
-	}
-	if len(unknown) > 0 {
-		fmt.Fprintf(&p.sections, "# Give each of these columns a field, or remove the # to leave out those that have none:\n# %s = %s\n",
-			ignoreKey, quotedList(unknown))
+	err := s.writeProposal(m, mapping, path)
+	switch {
+	case err != nil && cause != nil:
+		return fmt.Errorf("%w\nno map could be proposed: %w", cause, err)
+	case err != nil:
+		m.obstruct("no map could be proposed: %v", err)
+	case cause != nil || m.DryRun:
+		return &MapProposedError{Map: path, cause: cmp.Or(cause, errors.New("some headings are not known"))}
+	default:
+		m.obstruct("%s", mapAdvice(path))
 	}
 	return nil
 }
 
-func quotedList(names []string) string {
-	var quoted []string
-	for _, name := range names {
-		quoted = append(quoted, fmt.Sprintf("%q", name))
+// writeProposal keeps an earlier one, which may have been corrected.
+func (s *Tables) writeProposal(m *importer, mapping *tableMap, path string) error {
+	_, err := os.Stat(path)
+	if err == nil {
+		return nil
 	}
-	return "[" + strings.Join(quoted, ", ") + "]"
+	p := &proposal{country: s.Country, now: m.Now}
+	for _, kind := range s.kinds() {
+		t, err := s.readSample(m, kind, mapping.encoding)
+		if err != nil {
+			return fmt.Errorf("%s: %w", s.file(kind), err)
+		}
+		s.guessColumns(t, mapping)
+		p.tables = append(p.tables, t)
+	}
+	p.line("# These are guesses. The fields are listed by: cadastre import csv --help")
+	p.writeDateFormat()
+	for _, t := range p.tables {
+		p.writeColumns(t)
+	}
+	p.writeDefaults()
+	p.writeStatuses()
+	p.writeCountries()
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteString(p.text.String())
+	return errors.Join(err, f.Close())
 }
 
-// misleading matches the headings that may be about another time or person than their clue suggests.
-var misleading = regexp.MustCompile(`renewal|last|previous|former|admin|tech|billing|abuse|security|reseller`)
-
-// isPlainHeading reports whether a heading has only words that belong to the field. One in another
-// language, whose values gave the clue, is plain too.
-func isPlainHeading(kind registry.ObjectKind, field, heading string) bool {
-	others := "domain|holder|owner|registrant|customer|contact|name|id|no|number|code|line|postal|address|e|s|es|ing|v"
-	if strings.HasSuffix(field, "_at") {
-		others = "domain|date|time|of|on|at|y|es|ed|ion|ation"
-	}
-	var words []string
-	for _, c := range clues(kind) {
-		if c.field == field || field == "registrant" && c.field == holderPrefix+"name" {
-			words = append(words, c.heading)
-		}
-	}
-	own := strings.Join(words, "|")
-	isForeign := !regexp.MustCompile(own).MatchString(heading)
-	return !misleading.MatchString(heading) && (isForeign || allMatch("("+own+"|"+others+")+", []string{heading}))
+// proposal is a map while it is written.
+type proposal struct {
+	tables []*sample
+	// country and now are the registry's.
+	country string
+	now     time.Time
+	text    strings.Builder
 }
 
-// isDoubtful reports whether a person must choose. Several columns are one list only if they are
-// name servers or addresses of hosts, or are numbered.
-func isDoubtful(kind registry.ObjectKind, field string, headings []string) bool {
-	stem := func(heading string) string { return strings.TrimRight(normalizeWord(heading), "0123456789") }
-	for _, heading := range headings {
-		isUnlike := field != "name_servers" && field != "addresses" && stem(heading) != stem(headings[0])
-		if isUnlike || !isPlainHeading(kind, field, stem(heading)) {
-			return true
+func (p *proposal) line(format string, args ...any) { fmt.Fprintf(&p.text, format+"\n", args...) }
+
+// valuesFor returns the different values in all columns that give such a field, or may give it.
+func (p *proposal) valuesFor(isWanted func(field string) bool) (values []string) {
+	for _, t := range p.tables {
+		for _, c := range t.columnsFor(isWanted) {
+			values = append(values, c.values...)
 		}
 	}
-	return len(headings) > 1 && !isList(field)
+	slices.Sort(values)
+	return slices.Compact(values)
 }
 
-// guessColumns returns a field or "" for each column. Values count only for the fields that no heading suggests.
-func (p *proposal) guessColumns(kind registry.ObjectKind, headings []string, columns, known [][]string) []string {
-	guesses := make([]string, len(headings))
-	for _, fits := range []func(clue, int) bool{
-		func(c clue, i int) bool { return regexp.MustCompile(c.heading).MatchString(normalizeWord(headings[i])) },
-		func(c clue, i int) bool { return allMatch(c.values, columns[i]) },
-	} {
-		taken := append(slices.Concat(known...), guesses...)
-		for i := range headings {
-			if guesses[i] != "" || len(known[i]) > 0 || len(columns[i]) == 0 {
-				continue
-			}
-			field := p.guess(kind, func(c clue) bool { return fits(c, i) })
-			if isList(field) || !slices.Contains(taken, field) {
-				guesses[i] = field
-			}
-		}
-	}
-	return guesses
-}
-
-// guess returns the field of the first clue that fits, or "" if there is none or another file has that field.
-func (p *proposal) guess(kind registry.ObjectKind, fits func(clue) bool) string {
-	for _, c := range clues(kind) {
-		if c.field == holderPrefix+"name" && p.hasContacts {
-			c.field = "registrant"
-		}
-		if !hasField(kind, c.field) || !fits(c) {
-			continue
-		}
-		if c.field == "name_servers" && p.hasZone || strings.HasPrefix(c.field, holderPrefix) && p.hasContacts {
-			return ""
-		}
-		return c.field
-	}
-	return ""
-}
-
-// noteDates proposes the order of day and month. It is left to a person if the values allow both.
-func (p *proposal) noteDates(field string, values []string) {
-	const day, month, rest = `([0-2]?\d|3[01])`, `(0?\d|1[0-2])`, `\d{4}( .*)?`
-	for _, divider := range []string{".", "/", "-"} {
-		d := regexp.QuoteMeta(divider)
-		isDayFirst, isMonthFirst := allMatch(day+d+month+d+rest, values), allMatch(month+d+day+d+rest, values)
-		dayFirst, monthFirst := "DD"+divider+"MM"+divider+"YYYY", "MM"+divider+"DD"+divider+"YYYY"
+// writeColumns names every column of a table.
+func (p *proposal) writeColumns(t *sample) {
+	p.line("\n[%s]", tableName(t.kind))
+	var written, open, empty []string
+	for _, c := range t.columns {
+		field := cmp.Or(strings.Join(c.fields, ""), c.guess)
 		switch {
-		case !strings.HasSuffix(field, "_at"), strings.HasPrefix(p.dateFormat, "date_format"):
-		case isDayFirst && (!isMonthFirst || divider == "."):
-			p.dateFormat = fmt.Sprintf("date_format = %q\n", dayFirst)
-		case isDayFirst:
-			p.dateFormat = fmt.Sprintf("# The dates can be read both ways. Remove the # before the right one:\n# date_format = %q\n# date_format = %q\n", dayFirst, monthFirst)
-		case isMonthFirst:
-			p.dateFormat = fmt.Sprintf("date_format = %q\n", monthFirst)
+		case field == "" && c.filled == 0 && c.heading != "":
+			empty = append(empty, c.heading)
+		case field == "" && c.filled > 0, c.isDoubtful:
+			open = append(open, c.heading)
 		}
+		if field != "" && !slices.Contains(written, field) {
+			written = append(written, field)
+			p.writeField(field, t.columnsFor(func(other string) bool { return other == field }))
+		}
+	}
+	if len(empty) > 0 {
+		p.line("# These columns have no values: %s", quotedList(empty))
+	}
+	if len(open) > 0 {
+		p.line("# Give each of these columns a field, or remove the # to leave out those that have none:")
+		p.line("# %s = %s", ignoreKey, quotedList(open))
+	}
+}
+
+func (p *proposal) writeField(field string, columns []*column) {
+	var certain, doubtful []string
+	for _, c := range columns {
+		if c.isDoubtful {
+			doubtful = append(doubtful, c.heading)
+		} else {
+			certain = append(certain, c.heading)
+		}
+	}
+	switch {
+	case len(certain) == 1:
+		p.line("%s = %s", field, quoted(certain[0]))
+	case len(certain) > 1:
+		p.line("%s = %s", field, quotedList(certain))
+	}
+	if len(doubtful) > 0 {
+		p.line("# It is not clear which column, if any, is %s. Remove the # before the right one:", field)
+	}
+	for _, heading := range doubtful {
+		p.line("# %s = %s", field, quoted(heading))
+	}
+}
+
+// quoted returns a string of TOML for a text without control characters.
+func quoted(text string) string {
+	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(text) + `"`
+}
+
+func quotedList(texts []string) string {
+	var list []string
+	for _, text := range texts {
+		list = append(list, quoted(text))
+	}
+	return "[" + strings.Join(list, ", ") + "]"
+}
+
+// dateFormats returns those that a proposal tries.
+func dateFormats() []string {
+	formats := []string{"YYYY.MM.DD", "MMM DD, YY"}
+	for _, divider := range []string{".", "/", "-", " "} {
+		for _, order := range []string{"DD MM YYYY", "MM DD YYYY", "DD MM YY", "MM DD YY", "YY MM DD", "DD MMM YYYY", "DD MMM YY"} {
+			if divider != "." || strings.HasPrefix(order, "DD") { // those who write dots begin with the day
+				formats = append(formats, strings.ReplaceAll(order, " ", divider))
+			}
+		}
+	}
+	return formats
+}
+
+// writeDateFormat proposes one for the dates that cannot be read without. It is left to a person
+// unless just one format reads all that any can read.
+func (p *proposal) writeDateFormat() {
+	dates := p.valuesFor(func(field string) bool { return strings.HasSuffix(field, "_at") })
+	dates = slices.DeleteFunc(dates, (&tableMap{place: time.UTC}).isDate)
+	readable := map[string]bool{}
+	counts := map[string]int{}
+	for _, format := range dateFormats() {
+		layout, _ := dateLayout(format) // all of these are valid
+		for _, date := range dates {
+			_, isRead := timetext.ParseLayout(date, layout, time.UTC)
+			if isRead {
+				readable[date] = true
+				counts[format]++
+			}
+		}
+	}
+	some := slices.DeleteFunc(dateFormats(), func(format string) bool { return counts[format] == 0 })
+	all := slices.DeleteFunc(slices.Clone(some), func(format string) bool { return counts[format] < len(readable) })
+	switch {
+	case len(all) == 1:
+		p.line("date_format = %q", all[0])
+	case len(all) > 1:
+		p.writeDateChoice("The dates can be read in several ways.", all)
+	case len(some) > 0:
+		p.writeDateChoice("The dates have several forms, and a map takes one.", some)
+	case len(dates) > 0:
+		p.line("# No format was found for dates such as %s. Give one, or translate them under [values.FIELD]:", quoted(dates[0]))
+		p.line(`# date_format = "DD.MM.YYYY"`)
+	}
+}
+
+func (p *proposal) writeDateChoice(reason string, formats []string) {
+	p.line("# %s Remove the # before the right one:", reason)
+	for _, format := range formats {
+		p.line("# date_format = %q", format)
 	}
 }

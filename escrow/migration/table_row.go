@@ -67,7 +67,8 @@ func (t *table) row(r *record, values []string) *record {
 			continue
 		}
 		for _, field := range t.fields[i] {
-			if ours := t.mapping.translateValue(field, t.unescaped(r, field, value)); field == "identity" {
+			ours := t.cellText(r, field, value)
+			if field == "identity" {
 				identity = printable(ours)
 			} else {
 				t.cell(r, field, ours)
@@ -95,6 +96,9 @@ func (t *table) cell(r *record, field, value string) {
 		dividers = "\n"
 	}
 	for part := range strings.FieldsFuncSeq(value, func(c rune) bool { return strings.ContainsRune(dividers, c) }) {
+		if field == "grace" {
+			part = t.mapping.period(part)
+		}
 		r.set(field, part)
 	}
 }

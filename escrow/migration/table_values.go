@@ -23,7 +23,7 @@ func foldValue(value string) string {
 // takeValues takes the section [values.FIELD] of the map.
 func (w *tableMap) takeValues(field string, section any) error {
 	pairs, isSection := section.(map[string]any)
-	if !isSection || !slices.ContainsFunc(kinds, func(k registry.ObjectKind) bool { return hasField(k, field) }) {
+	if !isSection || !canMap(0, field) {
 		return errors.New("want a section that is named after a field, such as [values.kind]; see: cadastre import csv --help")
 	}
 	w.values[field] = map[string]string{}
@@ -40,14 +40,29 @@ func (w *tableMap) takeValues(field string, section any) error {
 	return nil
 }
 
-// translateValue returns what the map gives for a whole cell, or else the cell.
-func (w *tableMap) translateValue(field, cell string) string {
-	if pairs := w.values[field]; pairs != nil {
-		if ours, found := pairs[foldValue(cell)]; found {
+// translateValue returns what the map gives for a whole cell, or else the cell. The section that is
+// named as the column's field, such as registrant_city_loc, comes before the more general ones,
+// down to city.
+func (w *tableMap) translateValue(prefix, field, cell string) string {
+	if len(w.values) == 0 {
+		return cell
+	}
+	anyForm := withoutPostalForm(field)
+	for _, section := range []string{prefix + field, prefix + anyForm, field, anyForm} {
+		if w.values[section] == nil {
+			continue
+		}
+		ours, found := w.values[section][foldValue(cell)]
+		if found {
 			return ours
 		}
 	}
 	return cell
+}
+
+// withoutPostalForm returns the field city for city_int and city_loc.
+func withoutPostalForm(field string) string {
+	return strings.TrimSuffix(strings.TrimSuffix(field, "_int"), "_loc")
 }
 
 // isDomestic reports whether no address of a contact or registrar is outside the default country.

@@ -5,23 +5,23 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"slices"
 	"strings"
 	"time"
 
-	"cadastre/fsm/core"
 	"cadastre/internal/rowfile"
-	"cadastre/internal/textfile"
 	"cadastre/registry"
 )
 
-// Tables are CSV files with a row for each object, under headings. Each may be "".
+// Tables are CSV files or workbooks with a row for each object, under headings. Each may be "".
 type Tables struct {
 	Domains, Contacts, Hosts, Registrars string
-	// Zone is a zone file that has the name servers, glue and DS records of the domains.
-	Zone string
+	// Sheets has the chosen sheets of workbooks, by the name of the table, such as "domains".
+	Sheets map[string]string
+	// Zones are the zone files that have the name servers, glue and DS records of the domains, each
+	// as FILE or TLD=FILE.
+	Zones []string
 	// Registrar is that of the objects for which the tables give none.
 	Registrar string
 	// Map is the TOML that maps the names in the files.
@@ -30,7 +30,13 @@ type Tables struct {
 	Encoding string
 	// AsOf is when the tables were exported; zero for now.
 	AsOf time.Time
+	// TimeZone and Country are the registry's, if it has any.
+	TimeZone *time.Location
+	Country  string
 }
+
+// tableKinds are the kinds of objects that tables have, in the order in which they are read.
+var tableKinds = []registry.ObjectKind{registry.KindRegistrar, registry.KindContact, registry.KindHost, registry.KindDomain}
 
 // table is one of the files while it is read.
 type table struct {
@@ -39,6 +45,9 @@ type table struct {
 	// fields has those that each column gives.
 	fields  [][]string
 	hasTabs bool
+	isSheet bool
+	// fieldPrefix is what the map writes before these fields.
+	fieldPrefix string
 	// holder has the columns of a table of domains that describe their registrants, if there are any.
 	holder *table
 }
@@ -49,6 +58,10 @@ func (s *Tables) read(m *importer) error {
 		return err
 	}
 	mapping.encoding = cmp.Or(s.Encoding, mapping.encoding)
+	if mapping.place == nil {
+		mapping.place, mapping.days = time.UTC, days{s.TimeZone}
+	}
+	m.days = mapping.days
 	m.asOf = cmp.Or(s.AsOf, m.asOf)
 	m.ranks, m.registrarIDs = []int{1}, mapping.registrarIDs
 	m.accepted, m.defaults = slices.Concat(m.accepted, mapping.accepted), mapping.defaults
@@ -57,11 +70,7 @@ func (s *Tables) read(m *importer) error {
 	}
 	err = s.readFiles(m, mapping)
 	if m.lacksMap && s.Map == "" {
-		advice := s.proposeMap(m, mapping)
-		if err != nil {
-			return fmt.Errorf("%w\n%s", err, advice)
-		}
-		m.obstruct("%s", advice)
+		err = s.proposeMap(m, mapping, err)
 	}
 	if err != nil {
 		return err
@@ -72,87 +81,89 @@ func (s *Tables) read(m *importer) error {
 	if err := m.eachGroup(&m.holders, m.joinHolders, nil); err != nil {
 		return err
 	}
-	return s.readZone(m)
+	return s.readZones(m)
 }
 
-func (s *Tables) readZone(m *importer) error {
-	hasOwn := m.omitted[registry.KindDomain]&delegationFacts != delegationFacts
-	switch {
-	case s.Zone == "" && s.Domains != "" && m.omitted[registry.KindDomain]&core.FactNameServers != 0:
-		m.note(nil, "%s has no column name_servers, and there is no --zone: new domains will not be in the zone", s.Domains)
-		return nil
-	case s.Zone == "":
-		return nil
-	case hasOwn || s.Hosts != "":
-		m.obstruct("%s gives the name servers, glue and DS records, and the tables have some too: leave out --hosts and list such columns under ignore, "+
-			"or pass the file as --compare-zone", s.Zone)
-	}
-	if err := m.readDelegations(s.Zone, m.commonTLD(), nil); err != nil {
-		return err
-	}
-	for _, tld := range slices.Sorted(maps.Keys(m.parents)) {
-		if !m.delegations.hadDelegations(tld) {
-			m.obstruct("%s has names of .%s, and %s is not their zone: import them apart", s.Domains, tld, s.Zone)
-		}
-	}
-	return nil
+// file returns that of a kind, or "".
+func (s *Tables) file(kind registry.ObjectKind) string {
+	return []string{s.Registrars, s.Contacts, s.Hosts, s.Domains}[slices.Index(tableKinds, kind)]
 }
 
-func (s *Tables) files() []string { return []string{s.Registrars, s.Contacts, s.Hosts, s.Domains} }
+// kinds returns those that have a file.
+func (s *Tables) kinds() []registry.ObjectKind {
+	return slices.DeleteFunc(slices.Clone(tableKinds), func(kind registry.ObjectKind) bool { return s.file(kind) == "" })
+}
 
 func (s *Tables) readFiles(m *importer, mapping *tableMap) error {
-	for i, file := range s.files() {
-		if file == "" {
-			continue
+	for _, kind := range s.kinds() {
+		if kind != registry.KindRegistrar {
+			m.complete[kind] = true
 		}
-		if kinds[i] != registry.KindRegistrar {
-			m.complete[kinds[i]] = true
-		}
-		if err := m.readTable(file, &table{kind: kinds[i], mapping: mapping}); err != nil {
-			return fmt.Errorf("%s: %w", file, err)
+		err := s.readTable(m, &table{kind: kind, mapping: mapping})
+		if err != nil {
+			return fmt.Errorf("%s: %w", s.file(kind), err)
 		}
 	}
 	for _, c := range mapping.columns {
-		if !c.isFound && c.field != ignoreKey && (c.kind == 0 || s.files()[slices.Index(kinds, c.kind)] != "") {
+		if !c.isFound && c.field != ignoreKey && (c.kind == 0 || s.file(c.kind) != "") {
 			m.obstruct("%s gives %q for %s, and there is no such column", s.Map, c.heading, c.field)
 		}
 	}
 	return nil
 }
 
-func (m *importer) readTable(file string, t *table) error {
-	f, err := os.Open(file)
+func (s *Tables) readTable(m *importer, t *table) error {
+	file := s.file(t.kind)
+	f, err := s.open(m, t.kind, t.mapping.encoding)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }() // only read
-	text, err := textfile.NamedReader(f, t.mapping.encoding)
-	if err != nil {
-		return err
-	}
-	rows, err := rowfile.NewTable(text, t.keyColumn)
+	rows, err := f.rows(t.keyColumn)
 	if errors.Is(err, rowfile.ErrNoHeadings) {
-		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() && info.Size() == 0 {
-			return errors.New("the file is empty: export it again, or leave it out if there are no such objects")
-		}
-		m.lacksMap = true
-		return fmt.Errorf("none of the first lines has the heading %q; the map says what the column is called: %s = 'Theirs' under [%ss]", t.key(), t.key(), t.kind)
+		return m.missingHeadings(file, t)
 	}
 	if err != nil {
 		return err
 	}
-	if t.nameColumns(rows.Headings); t.columnsOf(t.key()) == 0 { // it is a list of old and new ids
-		if _, err := f.Seek(0, io.SeekStart); err != nil {
-			return err
-		}
-		if text, err = textfile.NamedReader(f, t.mapping.encoding); err != nil {
-			return err
-		}
-		return m.readIDs(file, text)
+	m.reportHiddenRows(file, f)
+	t.nameColumns(rows.Headings)
+	if t.columnsOf(t.key()) == 0 {
+		return s.readTableOfIDs(m, t.mapping.encoding)
 	}
-	if t.hasTabs = rows.HasTabs(); t.hasTabs && t.mapping.backslashes == backslashEscapes {
+	t.isSheet = f.sheet != nil
+	t.hasTabs = rows.HasTabs()
+	if t.hasTabs && t.mapping.backslashes == backslashEscapes {
 		rows.DisableQuoting() // what writes escapes writes no quotes
 	}
+	return m.readObjects(file, t, rows)
+}
+
+// missingHeadings returns the error for a file without the heading of its key.
+func (m *importer) missingHeadings(file string, t *table) error {
+	info, err := os.Stat(file)
+	if err == nil && info.Mode().IsRegular() && info.Size() == 0 {
+		return errors.New("the file is empty: export it again, or leave it out if there are no such objects")
+	}
+	m.lacksMap = true
+	return fmt.Errorf("none of the first lines has the heading %q; the map says what the column is called: %s = 'Theirs' under [%ss]", t.key(), t.key(), t.kind)
+}
+
+// readTableOfIDs reads the table of registrars again, as a list of their old and new ids.
+func (s *Tables) readTableOfIDs(m *importer, encoding string) error {
+	info, err := os.Stat(s.Registrars)
+	if err == nil && !info.Mode().IsRegular() {
+		return errors.New("a list of old and new ids is read twice, so it cannot come from a pipe: save it as a file")
+	}
+	f, err := s.open(m, registry.KindRegistrar, encoding)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = f.Close() }() // only read
+	return m.readIDs(s.Registrars, f)
+}
+
+func (m *importer) readObjects(file string, t *table, rows *rowfile.Table) error {
 	m.checkColumns(file, t, rows.Headings)
 	if t.holder = t.holderColumns(); t.holder != nil {
 		m.hasHolders, m.complete[registry.KindContact] = true, true
@@ -184,7 +195,10 @@ func (m *importer) readRows(file string, t *table, rows *rowfile.Table) ([]int, 
 			return filledCells, nil
 		case err != nil:
 			return filledCells, err
-		case slices.ContainsFunc(values, isFilled):
+		case !slices.ContainsFunc(values, isFilled):
+		case t.isTotal(values):
+			m.note(nil, "%s:%d: the row has neither a name nor an expiry, and is left out as a total or a caption", file, line)
+		default:
 			for i, value := range values {
 				if isFilled(value) {
 					filledCells[i]++

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 
 	"cadastre/fsm/core"
 	"cadastre/registry"
@@ -13,13 +14,30 @@ import (
 // ZoneComparison lists the differences between the zone that results from the import and the other
 // registry's last one.
 type ZoneComparison struct {
+	// TLD and Serial are those of the first of the Zones. The differences are those of all.
 	TLD         registry.DomainName `json:"tld"`
 	Serial      uint32              `json:"serial"`
 	Differences int                 `json:"differences"`
-	// Records and Delegations count those of a zone file that is imported.
+	Zones       []*OldZone          `json:"zones"`
+	// Records and Delegations count those of the zone files that are imported.
 	Records, Delegations int `json:"-"`
+}
+
+// OldZone is what one zone file is of.
+type OldZone struct {
+	TLD    registry.DomainName `json:"tld"`
+	Serial uint32              `json:"serial"`
 	// delegated are the TLDs of this registry for which the zone has NS records.
 	delegated []registry.DomainName
+}
+
+func (c *ZoneComparison) add(z *OldZone) {
+	c.Zones = append(c.Zones, z)
+	c.TLD, c.Serial = c.Zones[0].TLD, c.Zones[0].Serial
+}
+
+func (c *ZoneComparison) hasZone(tld registry.DomainName) bool {
+	return slices.ContainsFunc(c.Zones, func(z *OldZone) bool { return z.TLD == tld })
 }
 
 // The records of both zones are sorted by owner and text, each with where it is.
@@ -48,7 +66,7 @@ func (m *importer) noteRecord(owner registry.DomainName, text, where string) {
 }
 
 func (m *importer) isCompared(owner registry.DomainName) bool {
-	return m.summary.Zone != nil && owner.IsBelow(m.summary.Zone.TLD)
+	return m.summary.Zone != nil && slices.ContainsFunc(m.summary.Zone.Zones, func(z *OldZone) bool { return owner.IsBelow(z.TLD) })
 }
 
 // predictsZone reports whether the new zone is worked out, because none will be published.
@@ -88,10 +106,12 @@ func (m *importer) readZone() error {
 			if !r.IsSOA() || !m.coversImported(r.Owner) {
 				return errOtherZone
 			}
-			m.beginComparison(&ZoneComparison{TLD: r.Owner, Serial: r.Serial})
+			m.summary.Zone = &ZoneComparison{}
+			m.summary.Zone.add(&OldZone{TLD: r.Owner, Serial: r.Serial})
+			m.beginComparison(r.Owner)
 		}
 		m.noteZoneRecord(r, inOldZone)
-		m.summary.Zone.noteCut(r, m.TLDs)
+		m.summary.Zone.Zones[0].noteCut(r, m.TLDs)
 		return nil
 	})
 	if m.summary.Zone == nil && (err == nil || errors.Is(err, errOtherZone)) {
@@ -107,9 +127,9 @@ func (m *importer) noteZoneRecord(r *zone.Record, where string) {
 	}
 	switch {
 	case r.Server == "":
-	case r.Owner == m.summary.Zone.TLD:
+	case m.summary.Zone.hasZone(r.Owner):
 		m.noteRecord(r.Server, "", ofApex)
-	case where == inOldZone && m.TLDs[r.Owner] == nil && m.isCompared(r.Server):
+	case where == inOldZone && m.TLDs[r.Owner] == nil && m.levelOf(string(r.Server)) != "": // its zone may be read later
 		m.noteRecord(r.Server, "", wasServer)
 	}
 }
@@ -140,15 +160,14 @@ const firstPrivateType = 65280
 const ofApex = "apex"
 
 // beginComparison notes what a zone has by the policies of its TLD and of those below it.
-func (m *importer) beginComparison(c *ZoneComparison) {
-	m.summary.Zone = c
+func (m *importer) beginComparison(apex registry.DomainName) {
 	expect := func(owner registry.DomainName, text string) {
-		if m.predictsZone() && isWithin(owner, c.TLD) {
+		if m.predictsZone() && isWithin(owner, apex) {
 			m.noteRecord(owner, text, inNewZone)
 		}
 	}
 	for _, tld := range m.TLDs {
-		if !isWithin(tld.Name, c.TLD) {
+		if !isWithin(tld.Name, apex) {
 			continue
 		}
 		for _, r := range tld.Policy.Records {

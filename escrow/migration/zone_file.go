@@ -31,7 +31,7 @@ type ZoneFile struct {
 // delegationFacts are those that a zone file tells.
 const delegationFacts = core.FactNameServers | core.FactSecurity | core.FactHold
 
-// delegations is what is known of a zone file that is imported, beside its records in the pile.
+// delegations is what is known of the zone files that are imported, beside their records in the pile.
 type delegations struct {
 	ZoneComparison
 	// source is nil if tables have the rest.
@@ -51,7 +51,9 @@ func (s *ZoneFile) read(m *importer) error {
 	m.omitted[registry.KindDomain], m.omittedColumns[registry.KindDomain] = core.AllFacts, core.ColumnMaxSigLife
 	m.accepted = append(slices.Clone(m.accepted), string(core.LossPremium)) // the usual prices are what is asked for
 	m.requireRegistrar(s.Registrar)
-	if err := m.readDelegations(s.File, s.TLD, s); err != nil {
+	m.beginDelegations(s)
+	_, err := m.readDelegations(s.File, s.TLD)
+	if err != nil {
 		return err
 	}
 	m.chooseLevels()
@@ -76,65 +78,84 @@ func (m *importer) requireRegistrar(id string) {
 	}
 }
 
-// readDelegations sorts the records of a zone file in with their domains. Those that belong to none are
-// left to the comparison of the zones.
-func (m *importer) readDelegations(file string, origin registry.DomainName, source *ZoneFile) error {
-	d, at := &delegations{source: source, isUsed: map[string]bool{}, isParent: map[string]bool{}}, m.place(file, 0)
-	d.hasNames = map[registry.DomainName]bool{}
+// beginDelegations makes zone files the source of name servers, glue and DS records.
+func (m *importer) beginDelegations(source *ZoneFile) {
+	d := &delegations{source: source, isUsed: map[string]bool{}, isParent: map[string]bool{}, hasNames: map[registry.DomainName]bool{}}
 	m.delegations, m.summary.ZoneFile, m.complete[registry.KindHost] = d, &d.ZoneComparison, true
 	m.omitted[registry.KindDomain] &^= delegationFacts
 	m.omittedColumns[registry.KindDomain] &^= core.ColumnDS | core.ColumnKey
-	err := m.scanZone(file, origin, func(r *zone.Record) error {
-		if d.Records++; d.Records == 1 {
-			if err := m.beginDelegations(r, origin); err != nil {
-				return err
-			}
+}
+
+// readDelegations sorts the records of a zone file in with their domains. Those that belong to none are
+// left to the comparison of the zones.
+func (m *importer) readDelegations(file string, origin registry.DomainName) (*OldZone, error) {
+	d, at := m.delegations, m.place(file, 0)
+	var z *OldZone
+	err := m.scanZone(file, origin, func(r *zone.Record) (err error) {
+		d.Records++
+		if z == nil {
+			z, err = m.beginZone(r, origin)
 		}
-		if !isWithin(r.Owner, d.TLD) && r.Address.IsValid() {
-			m.note(nil, "%s:%d: the address of %s is left out, because it lies outside the zone", file, r.Line, r.Owner)
-			return nil
-		}
-		if !isWithin(r.Owner, d.TLD) {
-			return &zone.SyntaxError{Line: r.Line, Reason: fmt.Sprintf("the name %s does not lie in .%s", r.Owner, d.TLD)}
-		}
-		if d.noteCut(r, m.TLDs); m.Zone == "" {
-			m.noteZoneRecord(r, inOldZone)
+		if err != nil {
+			return err
 		}
 		at.line = r.Line
-		m.takeZoneRecord(at, r)
-		return nil
+		return m.readZoneRecord(z, at, r)
 	})
-	if err == nil && d.Records == 0 {
-		return fmt.Errorf("%s: the file has no records", file)
+	if err == nil && z == nil {
+		return nil, fmt.Errorf("%s: the file has no records", file)
 	}
 	if d.current != nil {
 		m.found(d.current)
+		d.current = nil
 	}
-	return err
+	return z, err
 }
 
-func (m *importer) beginDelegations(first *zone.Record, origin registry.DomainName) error {
-	d := m.delegations
-	if d.TLD = origin; first.IsSOA() && (origin == "" || d.source == nil || m.TLDs[origin] != nil && origin.IsBelow(first.Owner)) {
-		d.TLD = first.Owner
+// beginZone takes the first record of a file.
+func (m *importer) beginZone(first *zone.Record, origin registry.DomainName) (*OldZone, error) {
+	d, z := m.delegations, &OldZone{TLD: origin, Serial: first.Serial}
+	if first.IsSOA() && (origin == "" || d.source == nil || m.TLDs[origin] != nil && origin.IsBelow(first.Owner)) {
+		z.TLD = first.Owner
 	}
-	if d.Serial = first.Serial; d.TLD == "" {
-		return &zone.SyntaxError{Line: first.Line, Reason: "the first record is no SOA: say which TLD the file is of"}
+	switch {
+	case z.TLD == "":
+		return nil, &zone.SyntaxError{Line: first.Line, Reason: "the first record is no SOA: say which TLD the file is of"}
+	case m.TLDs[z.TLD] == nil:
+		return nil, fmt.Errorf("the file is of .%s, which is no TLD of this registry", z.TLD)
+	case d.hasZone(z.TLD):
+		return nil, fmt.Errorf("an earlier file is the zone of .%s too: give one file for each level", z.TLD)
 	}
-	if m.TLDs[d.TLD] == nil {
-		return fmt.Errorf("the file is of .%s, which is no TLD of this registry", d.TLD)
-	}
+	d.add(z)
 	if m.Zone == "" {
-		m.beginComparison(&d.ZoneComparison)
+		m.summary.Zone = &d.ZoneComparison
+		m.beginComparison(z.TLD)
 	}
+	return z, nil
+}
+
+func (m *importer) readZoneRecord(z *OldZone, at *record, r *zone.Record) error {
+	if !isWithin(r.Owner, z.TLD) && r.Address.IsValid() {
+		m.note(nil, "%s:%d: the address of %s is left out, because it lies outside the zone", m.files[at.file], r.Line, r.Owner)
+		return nil
+	}
+	if !isWithin(r.Owner, z.TLD) {
+		return &zone.SyntaxError{Line: r.Line, Reason: fmt.Sprintf("the name %s does not lie in .%s", r.Owner, z.TLD)}
+	}
+	z.noteCut(r, m.TLDs)
+	if m.Zone == "" {
+		m.noteZoneRecord(r, inOldZone)
+	}
+	m.takeZoneRecord(z, at, r)
 	return nil
 }
 
-func (m *importer) takeZoneRecord(at *record, r *zone.Record) {
+func (m *importer) takeZoneRecord(z *OldZone, at *record, r *zone.Record) {
 	d, name := m.delegations, string(r.Owner)
 	switch {
-	case r.IsSOA() && r.Owner == d.TLD:
-		d.Serial = r.Serial
+	case r.IsSOA() && r.Owner == z.TLD:
+		z.Serial = r.Serial
+		d.Serial = d.Zones[0].Serial
 		return
 	case m.TLDs[r.Owner] != nil:
 		return
@@ -150,7 +171,7 @@ func (m *importer) takeZoneRecord(at *record, r *zone.Record) {
 	default:
 		d.hasNames[r.Owner.Parent()] = true
 	}
-	if r.Server.IsBelow(d.TLD) {
+	if r.Server.IsBelow(z.TLD) || d.source == nil && m.levelOf(string(r.Server)) != "" { // another file may have its address
 		d.isUsed[string(r.Server)] = true
 	}
 	if tld := registry.DomainName(name).Parent(); d.source == nil && m.TLDs[tld] != nil && !m.parents[tld] {
@@ -277,6 +298,10 @@ func isParking(tld *registry.TLD, domain string, a *fsmpb.HostAttribute) bool {
 func (m *importer) nameFromZone(inZone *record) *record {
 	r, s := inZone.sibling(registry.KindDomain, inZone.GetKey(), roleObject), m.delegations.source
 	if s == nil {
+		if m.missingLevels[registry.DomainName(r.GetKey())] {
+			r.problem = "the table of domains has names below it: create " + r.GetKey() + " as a TLD first"
+			return r
+		}
 		r.problem = "the zone file has it, and the table of domains does not: add its row"
 		if level := registry.DomainName(r.GetKey()).Parent(); m.TLDs[level] == nil {
 			r.problem += ", and create " + string(level) + " as a TLD first"

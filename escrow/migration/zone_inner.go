@@ -12,15 +12,17 @@ import (
 
 func isWithin(name, zone registry.DomainName) bool { return name == zone || name.IsBelow(zone) }
 
-// hadDelegations reports whether the old zone had the delegations of the TLD's names.
+// hadDelegations reports whether one of the old zones had the delegations of the TLD's names.
 func (c *ZoneComparison) hadDelegations(tld registry.DomainName) bool {
-	return isWithin(tld, c.TLD) && !slices.ContainsFunc(c.delegated, func(cut registry.DomainName) bool { return isWithin(tld, cut) })
+	return slices.ContainsFunc(c.Zones, func(z *OldZone) bool {
+		return isWithin(tld, z.TLD) && !slices.ContainsFunc(z.delegated, func(cut registry.DomainName) bool { return isWithin(tld, cut) })
+	})
 }
 
 // noteCut notes whether the old zone delegates a TLD of this registry.
-func (c *ZoneComparison) noteCut(r *zone.Record, tlds map[registry.DomainName]*registry.TLD) {
-	if r.Server != "" && r.Owner != c.TLD && tlds[r.Owner] != nil {
-		c.delegated = append(c.delegated, r.Owner)
+func (z *OldZone) noteCut(r *zone.Record, tlds map[registry.DomainName]*registry.TLD) {
+	if r.Server != "" && r.Owner != z.TLD && tlds[r.Owner] != nil {
+		z.delegated = append(z.delegated, r.Owner)
 	}
 }
 

@@ -204,7 +204,7 @@ func (t *Table) Next() (cells []string, line int, err error) {
 		}
 		t.text.skip(r.lines)
 		values := withoutPadding(r.cells)
-		isRepeat := len(t.Headings) > 1 && slices.EqualFunc(values, t.Headings, strings.EqualFold) // files were joined
+		isRepeat := len(t.Headings) > 1 && slices.EqualFunc(values, withoutPadding(t.Headings), strings.EqualFold) // files were joined
 		switch {
 		case r.problem == "" && (len(values) == 0 || isRepeat):
 		case problem != "":

@@ -12,7 +12,7 @@ func NewImportCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "import",
 		Short:   "Import registrations from another system",
-		Long:    "Imports registrations from a zone file, from escrow deposits or from CSV files.",
+		Long:    "Imports registrations from a zone file, from escrow deposits, or from CSV files and workbooks.",
 		Example: "  cadastre import zone example.zone --registrar registrar-a",
 	}
 	flags.AddFlags(cmd)

@@ -2,16 +2,25 @@ package escrowcmd
 
 import (
 	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/escrow/migration"
+	"cadastre/query/invoice"
+	"cadastre/registry"
 )
 
-const importCSVHelp = `Takes over a registry from tables with a row for each object, divided by commas, semicolons or tabs.
-The headings are the names of facts in "cadastre show --json"; * marks those that are needed:
+const importCSVHelp = `Takes over a registry from tables with a row for each object: .xlsx workbooks, or text divided by commas,
+semicolons or tabs. The headings are the names of facts in "cadastre show --json"; * marks the needed ones:
 
   domains     name* expires_at* registrant contact_admin contact_tech contact_billing name_servers
               host_attributes ("ns1.a.example 192.0.2.1") ds ("7 13 2 AB12...") key idn ttl_ns ttl_ds
@@ -29,13 +38,15 @@ The headings are the names of facts in "cadastre show --json"; * marks those tha
 
 One sheet is enough: the table of domains can describe their holders in columns such as registrant_name,
 registrant_email and registrant_city, and --zone takes the name servers, glue and DS records from a zone file.
+Repeat --zone for each second level that has a zone of its own.
 
 Several values stand in one cell with ";" between them, or in several columns. The map (TOML) gives
-the other registry's words. Without one, a map is proposed for headings that are not known:
+the other registry's words. Without one, a map is proposed for headings that are not known, and a dry run
+goes on with it:
 
   created_at = 'Reg. Date'       # in every file that has this column
-  date_format = 'DD.MM.YYYY'     # needed where day and month could be confused
-  time_zone = 'Europe/Berlin'    # of times that name none; default UTC
+  date_format = 'DD.MM.YYYY'     # where day and month could be confused; 'DD-MMM-YY' for 04-Mar-27
+  time_zone = 'Europe/Berlin'    # of all dates; without it, times are in UTC, and days the registry's
   encoding = 'windows-1252'      # default UTF-8 or UTF-16; --encoding overrules it
   backslashes = 'escapes'        # \n, \t and \\ as COPY and mysql write them; or 'text'
   accept = ['phone']             # losses that do not make the exit status 1, as with --accept
@@ -46,6 +57,7 @@ the other registry's words. Without one, a map is proposed for headings that are
   city = 'unknown'
   [status_names]
   blocked = 'serverHold'
+  expired = 'ok'                 # no status: the date says so
   [values.kind]
   Firma = 'organisation'
   [registrar_ids]
@@ -54,12 +66,15 @@ the other registry's words. Without one, a map is proposed for headings that are
 `
 
 func newImportCSVCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	o, source := &objectImport{}, &migration.Tables{}
+	o := &tableImport{}
+	o.prepare = o.readSettings
+	source := &o.source
 	cmd := &cobra.Command{
 		Use:   "csv",
-		Short: "Import a registry from CSV files",
+		Short: "Import a registry from CSV files or workbooks",
 		Long:  importCSVHelp + objectImportHelp,
 		Example: "  cadastre import csv --domains names.csv --zone xx.zone --registrar house\n" +
+			"  cadastre import csv --domains register.xlsx --sheet Names --zone xx.zone --zone co.xx.zone --registrar house --dry-run\n" +
 			"  cadastre import csv --domains domains.csv --contacts contacts.csv --hosts hosts.csv --registrars registrars.csv --map map.toml --dry-run",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -67,11 +82,15 @@ func newImportCSVCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if first == "" {
 				return &cli.UsageError{Reason: "--domains FILE is required, or one of --contacts, --hosts and --registrars"}
 			}
-			if source.Zone != "" && source.Domains == "" {
+			if len(source.Zones) > 0 && source.Domains == "" {
 				return &cli.UsageError{Reason: "--zone needs --domains; a zone file alone is for: cadastre import zone"}
 			}
+			err := o.chooseSheets()
+			if err != nil {
+				return err
+			}
 			source.Encoding = a.Encoding
-			return o.run(cmd.Context(), a, flags, source, first)
+			return o.runOrPropose(cmd.Context(), a, flags, first)
 		},
 	}
 	o.register(cmd)
@@ -80,10 +99,116 @@ func newImportCSVCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	f.StringVar(&source.Contacts, "contacts", "", "the table of contacts, with all that the domains name")
 	f.StringVar(&source.Hosts, "hosts", "", "the table of hosts")
 	f.StringVar(&source.Registrars, "registrars", "", "the table of registrars, or their ids under the headings old,new")
-	f.StringVar(&source.Zone, "zone", "", "a zone file that has the name servers, glue and DS records of the domains")
+	f.StringArrayVar(&o.sheets, "sheet", nil, "the sheet of a workbook that has several, as NAME, or as in contacts=NAME for each of several tables (repeatable)")
+	f.Var((*fileList)(&source.Zones), "zone", "a zone file with the name servers, glue and DS records of the domains, as FILE or TLD=FILE (repeatable)")
 	f.StringVar(&source.Registrar, "registrar", "", "the registrar of all rows that have no sponsor")
 	f.StringVar(&source.Map, "map", "", "TOML file that maps the tables' headings and values to Cadastre's")
 	f.TimeVar(&source.AsOf, "as-of", time.Time{}, []string{time.RFC3339}, "when the tables were exported, such as 2027-03-01T02:00:00Z (default: now)")
 	a.AddEncodingFlag(f)
 	return cmd
+}
+
+// fileList is a flag that keeps all its values. Its type is that of a flag with one, as it was released.
+type fileList []string
+
+func (l *fileList) String() string { return strings.Join(*l, " ") }
+
+func (l *fileList) Type() string { return "string" }
+
+func (l *fileList) Set(file string) error {
+	if file != "" && !slices.Contains(*l, file) {
+		*l = append(*l, file)
+	}
+	return nil
+}
+
+// tableImport is an import of tables.
+type tableImport struct {
+	objectImport
+	source migration.Tables
+	// sheets has the values of --sheet.
+	sheets []string
+}
+
+// chooseSheets gives each value of --sheet to its table.
+func (o *tableImport) chooseSheets() error {
+	s := &o.source
+	files := map[string]string{"domains": s.Domains, "contacts": s.Contacts, "hosts": s.Hosts, "registrars": s.Registrars}
+	var given []string
+	for table, file := range files {
+		if file != "" {
+			given = append(given, table)
+		}
+	}
+	s.Sheets = map[string]string{}
+	for _, value := range o.sheets {
+		table, name, hasTable := strings.Cut(value, "=")
+		_, isTable := files[table]
+		if !hasTable || !isTable {
+			if len(given) > 1 {
+				return &cli.UsageError{Reason: fmt.Sprintf("--sheet %q: there are several tables, so say whose sheet it is, as in domains=NAME", value)}
+			}
+			table, name = given[0], value
+		}
+		switch {
+		case files[table] == "":
+			return &cli.UsageError{Reason: fmt.Sprintf("--sheet %q needs --%s FILE", value, table)}
+		case s.Sheets[table] != "":
+			return &cli.UsageError{Reason: fmt.Sprintf("--sheet %q: the %s are in one sheet, and that is %q already: leave one out, or join them", value, table, s.Sheets[table])}
+		}
+		s.Sheets[table] = name
+	}
+	return nil
+}
+
+// runOrPropose lets a dry run go on with a map that it has proposed, so that it shows what the rows lack too.
+func (o *tableImport) runOrPropose(ctx context.Context, a *cli.App, flags *cli.ConnFlags, first string) error {
+	err := o.run(ctx, a, flags, &o.source, first)
+	proposed, isProposed := errors.AsType[*migration.MapProposedError](err)
+	if !isProposed || !o.dryRun {
+		return err
+	}
+	a.Printf("The headings need a map, so the dry run goes on with %s.\n", proposed.Map)
+	o.source.Map = proposed.Map
+	err = o.run(ctx, a, flags, &o.source, first)
+	_, isSummarised := errors.AsType[*cli.ExitStatusError](err)
+	if err != nil && !isSummarised {
+		return fmt.Errorf("%w\n%s", err, proposed.Advice())
+	}
+	return errors.New(proposed.Advice())
+}
+
+// readSettings takes the registry's time zone and country from its billing settings, if it has any.
+func (o *tableImport) readSettings(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
+	defer cancel()
+	settings, err := o.billingSettings(ctx)
+	if errors.Is(err, registry.CodeObjectDoesNotExist) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("read the registry's time zone: %w", err)
+	}
+	o.source.Country = settings.Seller.Country
+	o.source.TimeZone, err = invoice.LoadTimeZone(settings.TimeZone)
+	return err
+}
+
+func (o *tableImport) billingSettings(ctx context.Context) (*invoice.BillingSettings, error) {
+	stream, err := o.client.Billing(ctx, &clusterpb.BillingRequest{What: invoice.WhatSettings})
+	if err != nil {
+		return nil, cli.UserError(err)
+	}
+	var content []byte
+	for {
+		chunk, err := cli.NextChunk(stream)
+		if err != nil {
+			return nil, err
+		}
+		content = append(content, chunk.GetData()...)
+		if chunk.GetSummary() != nil {
+			settings := &invoice.BillingSettings{}
+			return settings, json.Unmarshal(content, settings)
+		}
+	}
 }

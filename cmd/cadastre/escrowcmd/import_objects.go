@@ -47,6 +47,8 @@ type objectImport struct {
 	isRehearsed          bool
 	accept               []string
 	zone, reason, report string
+	// prepare, if set, is called once the cluster has answered, before the files are read.
+	prepare func(context.Context) error
 	// print, if set, replaces the usual summary.
 	print func(*migration.Summary) error
 }
@@ -123,6 +125,9 @@ func (o *objectImport) run(ctx context.Context, a *cli.App, flags *cli.ConnFlags
 	}
 	defer o.client.Close()
 	options, err := o.options(ctx)
+	if err == nil && o.prepare != nil {
+		err = o.prepare(ctx)
+	}
 	if err != nil {
 		return err
 	}
@@ -138,17 +143,31 @@ func (o *objectImport) run(ctx context.Context, a *cli.App, flags *cli.ConnFlags
 	if err := errors.Join(err, report.Flush(), f.Close()); err != nil {
 		return err
 	}
-	if z := summary.Zone; z != nil && z.Serial != 0 && !o.dryRun { // secondaries that hold that serial would not copy an older one
-		raise := &fsmpb.ZoneSerialRaise{Tld: string(z.TLD), Beyond: z.Serial}
-		if _, err = o.client.Commit(ctx, &fsmpb.Command{Reason: o.reason, Body: &fsmpb.Command_ZoneSerialRaise{ZoneSerialRaise: raise}}); err != nil {
-			err = fmt.Errorf("raise the serial of %s above %d: %w", z.TLD, z.Serial, err)
-		}
-	}
+	err = o.raiseSerials(ctx, summary.Zone)
 	if err := errors.Join(err, o.printSummary(summary)); err != nil || summary.Misfits == 0 {
 		return err
 	}
 	a.Printf("Not everything fits: see %s.\n", o.report) // the summary ends as it does when all is well
 	return &cli.ExitStatusError{Status: cli.ExitError}
+}
+
+// raiseSerials continues above those of the old zones: secondaries that hold one would not copy an older one.
+func (o *objectImport) raiseSerials(ctx context.Context, compared *migration.ZoneComparison) error {
+	if compared == nil || o.dryRun {
+		return nil
+	}
+	var failures []error
+	for _, z := range compared.Zones {
+		if z.Serial == 0 {
+			continue
+		}
+		raise := &fsmpb.ZoneSerialRaise{Tld: string(z.TLD), Beyond: z.Serial}
+		_, err := o.client.Commit(ctx, &fsmpb.Command{Reason: o.reason, Body: &fsmpb.Command_ZoneSerialRaise{ZoneSerialRaise: raise}})
+		if err != nil {
+			failures = append(failures, fmt.Errorf("raise the serial of %s above %d: %w", z.TLD, z.Serial, err))
+		}
+	}
+	return errors.Join(failures...)
 }
 
 func (o *objectImport) printSummary(summary *migration.Summary) error {

@@ -1,0 +1,159 @@
+package migration
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"cadastre/registry"
+)
+
+// The values by which columns are recognised.
+const (
+	hostPattern = `[\pL\d-]+(\.[\pL\d-]+)*\.\pL[\pL\d-]+\.?`
+	datePattern = `\d{1,4}[./ -](\d\d?|\pL{3,9})[./ -]\d{2,4}([ T]\d\d?:.*)?`
+)
+
+// clue is a sign that a column has a field: its heading or most of its values match. values may be "".
+type clue struct{ field, heading, values string }
+
+// clues returns those for a kind of table. The first that fits counts.
+func clues(kind registry.ObjectKind) []clue {
+	common := []clue{
+		{"sponsor", "registrar|sponsor|clid", ""},
+		{"created_at", "creat|registered|registrationdate|dateofregistration|regdate|since", ""},
+		{"statuses", "status", ""},
+	}
+	person := []clue{
+		{"email", "mail", `\S+@\S+`},
+		{"fax", "fax", ""},
+		{"voice", "phone|^tel|mobile", `\+\d[\d .()/-]{6,}`},
+		{"organization", "organi[sz]ation|company", ""},
+		{"postal_code", "zip|postcode|postalcode", ""},
+		{"city", "city|town", ""},
+		{"country_code", "country", `[A-Z]{2}`},
+		{"street", "street|address", ""},
+		{"name", "name|holder|owner|registrant|customer", ""},
+	}
+	switch kind {
+	case registry.KindDomain:
+		for i := range person {
+			person[i].field = holderPrefix + person[i].field
+		}
+		own := []clue{
+			{"name_servers", `^ns\d*$|nameserver|^dns\d*$`, ""},
+			{"name", "^domain(name)?$", hostPattern},
+			{"registrant", "(holder|owner|registrant|customer)(id|no|number|handle)", ""},
+			{"expires_at", "expir|validuntil|paiduntil|renewal", datePattern},
+		}
+		return slices.Concat(own, common, person)
+	case registry.KindHost:
+		return append([]clue{{"name", "host|server", hostPattern}, {"addresses", "^ip|address", ""}}, common...)
+	default:
+		return slices.Concat([]clue{{"id", "id$|handle", ""}}, common, person)
+	}
+}
+
+// guessColumns gives the columns of a table their fields. Values count only for the fields that no
+// heading suggests.
+func (s *Tables) guessColumns(t *sample, mapping *tableMap) {
+	var headings []string
+	for _, c := range t.columns {
+		headings = append(headings, c.heading)
+	}
+	named := &table{kind: t.kind, mapping: mapping}
+	named.nameColumns(headings)
+	for i, c := range t.columns {
+		isHoldersName := t.kind == registry.KindDomain && slices.Contains(named.fields[i], "name") &&
+			c.filled > 0 && !c.mostMatch(`.*\..*`)
+		if !isHoldersName {
+			c.fields = named.fields[i]
+		}
+	}
+	s.guessBy(t, func(sign clue, c *column) bool {
+		return regexp.MustCompile(sign.heading).MatchString(normalizeWord(c.heading))
+	})
+	s.guessBy(t, func(sign clue, c *column) bool { return sign.values != "" && c.mostMatch(sign.values) })
+	for _, c := range t.columns {
+		if c.guess != "" {
+			c.isDoubtful = isDoubtful(t.kind, c.guess, t.guessedAs(c.guess))
+		}
+	}
+}
+
+// guessBy gives each column that has values and no field that of the first clue that fits.
+func (s *Tables) guessBy(t *sample, fits func(clue, *column) bool) {
+	var taken []string
+	for _, c := range t.columns {
+		taken = append(append(taken, c.guess), c.fields...)
+	}
+	for _, c := range t.columns {
+		if c.guess != "" || len(c.fields) > 0 || c.filled == 0 {
+			continue
+		}
+		field := s.guess(t.kind, func(sign clue) bool { return fits(sign, c) })
+		if isList(field) || !slices.Contains(taken, field) {
+			c.guess = field
+		}
+	}
+}
+
+// guess returns the field of the first clue that fits, or "" if there is none or another file has that field.
+func (s *Tables) guess(kind registry.ObjectKind, fits func(clue) bool) string {
+	for _, c := range clues(kind) {
+		if c.field == holderPrefix+"name" && s.Contacts != "" {
+			c.field = "registrant"
+		}
+		if !hasField(kind, c.field) || !fits(c) {
+			continue
+		}
+		if c.field == "name_servers" && len(s.Zones) > 0 || strings.HasPrefix(c.field, holderPrefix) && s.Contacts != "" {
+			return ""
+		}
+		return c.field
+	}
+	return ""
+}
+
+// guessedAs returns the headings of the columns with that guess.
+func (s *sample) guessedAs(field string) (headings []string) {
+	for _, c := range s.columns {
+		if c.guess == field {
+			headings = append(headings, c.heading)
+		}
+	}
+	return headings
+}
+
+// misleading matches the headings that may be about another time or person than their clue suggests.
+var misleading = regexp.MustCompile(`renewal|last|previous|former|admin|tech|billing|abuse|security|reseller`)
+
+// isPlainHeading reports whether a heading names the field, and has only words that belong to it.
+func isPlainHeading(kind registry.ObjectKind, field, heading string) bool {
+	others := "domain|holder|owner|registrant|customer|contact|name|id|no|number|code|line|postal|address|of|e|s|es|ing|v"
+	if strings.HasSuffix(field, "_at") {
+		others = "domain|date|time|of|on|at|y|es|ed|ion|ation"
+	}
+	var words []string
+	for _, c := range clues(kind) {
+		if c.field == field || field == "registrant" && c.field == holderPrefix+"name" {
+			words = append(words, c.heading)
+		}
+	}
+	own := strings.Join(words, "|")
+	hasOnlyItsWords := regexp.MustCompile("^(" + own + "|" + others + ")+$").MatchString(heading)
+	return regexp.MustCompile(own).MatchString(heading) && hasOnlyItsWords && !misleading.MatchString(heading)
+}
+
+// isDoubtful reports whether a person must choose. Several columns are one list only if they are
+// name servers or addresses of hosts, or are numbered.
+func isDoubtful(kind registry.ObjectKind, field string, headings []string) bool {
+	stem := func(heading string) string { return strings.TrimRight(normalizeWord(heading), "0123456789") }
+	for _, heading := range headings {
+		isUnlike := field != "name_servers" && field != "addresses" && stem(heading) != stem(headings[0])
+		if isUnlike || !isPlainHeading(kind, field, stem(heading)) {
+			return true
+		}
+	}
+	return len(headings) > 1 && !isList(field)
+}

@@ -1,0 +1,77 @@
+package migration_test
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"cadastre/escrow/migration"
+)
+
+// propose returns the map for a table of domains in a Norwegian registry, and gives it to the source.
+func (w *world) propose(table string) (*migration.Tables, string) {
+	w.T.Helper()
+	source := domainRows(w.T, table)
+	source.Country = "NO"
+	_, _, err := w.try(source, migration.Options{DryRun: true})
+	proposed, isProposed := errors.AsType[*migration.MapProposedError](err)
+	if !isProposed {
+		w.T.Fatalf("no map is proposed: %v", err)
+	}
+	source.Map = proposed.Map
+	return source, contentOf(proposed.Map)
+}
+
+func TestAProposalFindsTheHeadingsBelowATitle(t *testing.T) {
+	const table = "Domain,Owner,Expiry Date\nshop.example,Shop Ltd,2030-01-01\n"
+	w := worldOfAcme(t, false)
+	_, plain := w.propose(table)
+	_, titled := w.propose("Register,,\nLast updated,2027-02-18,\n" + table)
+	want(t, strings.TrimSpace(plain), titled)
+	_, fullerRows := w.propose("Domain,,Expiry Date\nshop.example,paid,2030-01-01\n")
+	wantAll(t, fullerRows, "\nname = \"Domain\"", `# ignore = [""]`)
+}
+
+func TestAProposalListsEveryColumnAndTrustsNoValues(t *testing.T) {
+	table := "Domain,Name,sponsor,State,Fax,Department\n"
+	for i := range 1200 {
+		table += fmt.Sprintf("name%d.example,Office %[1]d,acme,CA,,\n", i)
+	}
+	_, text := worldOfAcme(t, false).propose(table + "last.example,Office,acme,DE,,Roads\n")
+	wantAll(t, text, "\nname = \"Domain\"", "\nregistrant_name = \"Name\"", "\nsponsor = \"sponsor\"", "\n# registrant_country_code = \"State\"",
+		`have no values: ["Fax"]`, `# ignore = ["State", "Department"]`, "\n# country_code = \"NO\"", "\n# expires_at = \"2028-03-01\"", "\n# email = ")
+}
+
+func TestAProposalHasTheFormatOfTheDates(t *testing.T) {
+	w := worldOfAcme(t, false)
+	for dates, lines := range map[string]string{
+		"04-Mar-27 2029-01-01 never": "\ndate_format = \"DD-MMM-YY\"",
+		"04.03.27":                   "\ndate_format = \"DD.MM.YY\"",
+		"4/3/2027 12/31/2027":        "\ndate_format = \"MM/DD/YYYY\"",
+		"4/3/2027":                   "\n# date_format = \"DD/MM/YYYY\"\n# date_format = \"MM/DD/YYYY\"",
+		"31/12/2027 12/31/2027":      "several forms",
+		"4.mars.2027":                "No format was found",
+	} {
+		table := "Domain,Expiry\n"
+		for _, day := range strings.Fields(dates) {
+			table += "a.example," + day + "\n"
+		}
+		_, text := w.propose(table)
+		wantAll(t, text, lines)
+	}
+}
+
+func TestAProposalHasTheDefaultsAndWordsThatAreNeeded(t *testing.T) {
+	w := worldOfAcme(t, false)
+	source, text := w.propose("Domain,Owner,E-mail,Country,Expires,Status\n" +
+		"one.example,Ada,ada@mail.test,Malawi,04-Mar-29,Active\ntwo.example,Bo,bo@mail.test,,05-Mar-29,On ice\nTotal,2,,,,\n")
+	for _, needless := range []string{"\nname = \"unknown\"", "# email =", "# expires_at =", `"Active"`} {
+		want(t, "false", strings.Contains(text, needless))
+	}
+	writeFile(t, source.Map, strings.Replace(text, `# "On ice" = "ok"`, `"On ice" = "serverHold"`, 1))
+	w.take(source, migration.Options{})
+	one, two := w.domain("one.example"), w.domain("two.example")
+	first, second := w.contact(one.Registrant).Postal[0], w.contact(two.Registrant).Postal[0]
+	want(t, "MW unknown NO [serverHold] 2029-03-04 00:00:00", first.CountryCode, first.City, second.CountryCode, two.Statuses, one.ExpiresAt)
+}

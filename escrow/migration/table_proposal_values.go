@@ -1,0 +1,173 @@
+package migration
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/text/language"
+	"golang.org/x/text/language/display"
+
+	"cadastre/escrow"
+	"cadastre/registry"
+)
+
+// maxProposedWords bounds the statuses and countries that a proposal lists. A column with more
+// different values has something else.
+const maxProposedWords = 300
+
+// contactField returns the field of a contact that a column gives in a table of the kind, or "".
+func contactField(kind registry.ObjectKind, field string) string {
+	own, isOfHolder := strings.CutPrefix(field, holderPrefix)
+	if kind != registry.KindContact && !isOfHolder {
+		return ""
+	}
+	return withoutPostalForm(own)
+}
+
+// gap says how many rows of a table lack a value that each needs.
+type gap struct {
+	missing, rows int
+	// isDoubtful is set if they lack it only while a doubtful column is left out.
+	isDoubtful bool
+}
+
+// gapIn returns the rows that even the fullest of the columns leaves without a value.
+func (s *sample) gapIn(columns []*column) gap {
+	certain, possible := 0, 0
+	for _, c := range columns {
+		possible = max(possible, c.filled)
+		if !c.isDoubtful {
+			certain = max(certain, c.filled)
+		}
+	}
+	return gap{missing: s.rows - certain, rows: s.rows, isDoubtful: possible == s.rows}
+}
+
+// contactGap returns the gap among contacts or holders that any of the fields would fill.
+func (p *proposal) contactGap(fields ...string) gap {
+	for _, t := range p.tables {
+		hasContacts := len(t.columnsFor(func(field string) bool { return contactField(t.kind, field) != "" })) > 0
+		if hasContacts {
+			return t.gapIn(t.columnsFor(func(field string) bool { return slices.Contains(fields, contactField(t.kind, field)) }))
+		}
+	}
+	return gap{}
+}
+
+func (p *proposal) expiryGap() gap {
+	for _, t := range p.tables {
+		if t.kind == registry.KindDomain {
+			return t.gapIn(t.columnsFor(func(field string) bool { return field == "expires_at" }))
+		}
+	}
+	return gap{}
+}
+
+// writeDefaults proposes stand-ins for what rows lack. Those that only a person can choose are
+// commented out.
+func (p *proposal) writeDefaults() {
+	var lines []string
+	add := func(field, value string, isSettled bool, lack gap) {
+		if lack.missing == 0 {
+			return
+		}
+		line := fmt.Sprintf("%s = %q    # %d of %d rows have none", field, value, lack.missing, lack.rows)
+		if lack.isDoubtful {
+			line += ", unless a column above has it"
+		}
+		if !isSettled || lack.isDoubtful {
+			line = "# " + line
+		}
+		lines = append(lines, line)
+	}
+	add("expires_at", p.now.AddDate(1, 0, 0).Format(time.DateOnly), false, p.expiryGap())
+	add("name", "unknown", true, p.contactGap("name", "organization"))
+	add("city", "unknown", true, p.contactGap("city", "address"))
+	add("email", "", false, p.contactGap("email"))
+	countryGap := p.contactGap("country_code", "address")
+	add("country_code", p.country, p.country != "", countryGap)
+	if p.hasNationalNumbers() {
+		lines = append(lines, "# Telephone numbers without a calling code are left out, unless you complete these lines and remove their #:")
+		if countryGap.missing == 0 {
+			lines = append(lines, fmt.Sprintf("# country_code = %q", p.country))
+		}
+		lines = append(lines, `# calling_code = "+"`, `# trunk_prefix = "0"`)
+	}
+	if len(lines) > 0 {
+		p.line("\n[defaults]\n# A row that lacks one of these values is refused, unless it gets a stand-in here.")
+		p.line("%s", strings.Join(lines, "\n"))
+	}
+}
+
+func (p *proposal) hasNationalNumbers() bool {
+	numbers := p.valuesFor(func(field string) bool {
+		return slices.Contains([]string{"voice", "fax", "phone"}, strings.TrimPrefix(field, holderPrefix))
+	})
+	return slices.ContainsFunc(numbers, func(number string) bool {
+		_, err := registry.ParsePhoneNumber(number)
+		return err != nil && !strings.HasPrefix(number, "+")
+	})
+}
+
+// writeStatuses lists those that EPP does not have.
+func (p *proposal) writeStatuses() {
+	var unknown []string
+	isListed := map[string]bool{}
+	for _, cell := range p.valuesFor(func(field string) bool { return field == "statuses" }) {
+		for phrase := range statusPhrases(cell) {
+			probe := (&record{}).sibling(registry.KindDomain, "", roleObject)
+			probe.set("statuses", (&tableMap{}).translate(phrase))
+			if probe.problem != "" && !isListed[normalizeWord(phrase)] {
+				isListed[normalizeWord(phrase)] = true
+				unknown = append(unknown, strings.TrimSpace(phrase))
+			}
+		}
+	}
+	if len(unknown) == 0 {
+		return
+	}
+	p.line("\n[status_names]")
+	p.line(`# Give each a status of EPP, and remove its #. "serverHold" keeps a name out of the zone, and "ok" is`)
+	p.line(`# no status. A name that has only expired is "ok" too, since its date says so.`)
+	for _, status := range unknown[:min(len(unknown), maxProposedWords)] {
+		p.line(`# %s = "ok"`, quoted(status))
+	}
+}
+
+// writeCountries translates the English names of countries, and lists other words in their columns.
+func (p *proposal) writeCountries() {
+	names := p.valuesFor(func(field string) bool {
+		return strings.HasPrefix(strings.TrimPrefix(field, holderPrefix), "country_code")
+	})
+	names = slices.DeleteFunc(names, func(name string) bool { return len(name) <= 2 })
+	if len(names) == 0 {
+		return
+	}
+	p.line("\n[values.country_code]")
+	codes := countryCodes()
+	for _, name := range names[:min(len(names), maxProposedWords)] {
+		code := codes[foldValue(name)]
+		if code == "" {
+			p.line(`# %s = ""    # give it its code of two letters, and remove the #`, quoted(name))
+		} else {
+			p.line("%s = %q", quoted(name), code)
+		}
+	}
+}
+
+// countryCodes returns those of ISO 3166-1 by the folded English names of the countries.
+func countryCodes() map[string]string {
+	codes := map[string]string{}
+	for first := 'A'; first <= 'Z'; first++ {
+		for second := 'A'; second <= 'Z'; second++ {
+			code := string([]rune{first, second})
+			region, err := language.ParseRegion(code)
+			if err == nil && escrow.IsCountry(code) {
+				codes[foldValue(display.English.Regions().Name(region))] = code
+			}
+		}
+	}
+	return codes
+}

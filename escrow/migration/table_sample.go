@@ -1,0 +1,149 @@
+package migration
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"math"
+	"regexp"
+	"slices"
+
+	"cadastre/internal/rowfile"
+	"cadastre/registry"
+)
+
+// maxSampleValues bounds the different values that are kept of a column. So many dates show the
+// order of day and month.
+const maxSampleValues = 1000
+
+// mailAddress matches one within a cell.
+var mailAddress = regexp.MustCompile(`\S@\S+\.\S`)
+
+// column is what a proposal knows of one.
+type column struct {
+	heading string
+	// values are different ones, and filled counts the rows that have any.
+	values []string
+	filled int
+	// fields are those that the heading names. Otherwise guess may have one, which is doubtful if
+	// a person must confirm it.
+	fields     []string
+	guess      string
+	isDoubtful bool
+}
+
+// sample is what a proposal knows of a table.
+type sample struct {
+	kind    registry.ObjectKind
+	columns []*column
+	rows    int
+}
+
+// readSample reads a whole table, since a column may have its first value in the last row.
+func (s *Tables) readSample(m *importer, kind registry.ObjectKind, encoding string) (*sample, error) {
+	f, err := s.open(m, kind, encoding)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = f.Close() }() // only read
+	rows, err := m.findHeadings(f)
+	if err != nil {
+		return nil, err
+	}
+	found := &sample{kind: kind}
+	for _, heading := range rows.Headings {
+		found.columns = append(found.columns, &column{heading: printable(heading)})
+	}
+	for m.failed() == nil {
+		values, _, err := rows.Next()
+		_, isBroken := errors.AsType[*rowfile.RowError](err)
+		switch {
+		case isBroken: // the import reports it
+		case errors.Is(err, io.EOF):
+			return found, nil
+		case err != nil:
+			return nil, err
+		case kind != registry.KindDomain || slices.ContainsFunc(values, nameEnding.MatchString): // not a total
+			found.add(values)
+		}
+	}
+	return nil, m.failed()
+}
+
+// findHeadings takes the fullest of the first lines that is no row. The beginning is read twice.
+func (m *importer) findHeadings(f *tableFile) (*rowfile.Table, error) {
+	var beginning bytes.Buffer
+	var fullest []string
+	_, err := rowfile.NewTable(io.TeeReader(f.Reader, &beginning), func(cells []string) int {
+		if countFilled(cells) > countFilled(fullest) && !slices.ContainsFunc(cells, m.isOfRow) {
+			fullest = slices.Clone(cells)
+		}
+		return -1
+	})
+	if !errors.Is(err, rowfile.ErrNoHeadings) {
+		return nil, err
+	}
+	f.Reader = io.MultiReader(&beginning, f.Reader)
+	return f.rows(func(cells []string) int {
+		if len(cells) == 0 || !slices.Equal(cells, fullest) {
+			return -1
+		}
+		return math.MaxInt // no column is known to be the key, so nothing above counts as a row
+	})
+}
+
+// isOfRow reports whether a cell has what no heading has: an e-mail address, or a name of this registry.
+func (m *importer) isOfRow(cell string) bool {
+	isName := func(word string) bool { return m.superordinate(canonicalName(word)) != "" }
+	return mailAddress.MatchString(cell) || slices.ContainsFunc(items(cell), isName)
+}
+
+func countFilled(cells []string) (count int) {
+	for _, cell := range cells {
+		if isFilled(cell) {
+			count++
+		}
+	}
+	return count
+}
+
+func (s *sample) add(values []string) {
+	s.rows++
+	for i, value := range values {
+		if !isFilled(value) {
+			continue
+		}
+		c := s.columns[i]
+		c.filled++
+		if len(c.values) == maxSampleValues {
+			continue
+		}
+		value = printable(value)
+		at, isKnown := slices.BinarySearch(c.values, value)
+		if !isKnown {
+			c.values = slices.Insert(c.values, at, value)
+		}
+	}
+}
+
+// columnsFor returns the columns that give a field, or may give it.
+func (s *sample) columnsFor(isWanted func(field string) bool) (found []*column) {
+	for _, c := range s.columns {
+		if isWanted(c.guess) || slices.ContainsFunc(c.fields, isWanted) {
+			found = append(found, c)
+		}
+	}
+	return found
+}
+
+// mostMatch reports whether a pattern matches more than half of a column's values as a whole.
+func (c *column) mostMatch(pattern string) bool {
+	whole := regexp.MustCompile("^(" + pattern + ")$")
+	matching := 0
+	for _, value := range c.values {
+		if whole.MatchString(value) {
+			matching++
+		}
+	}
+	return 2*matching > len(c.values)
+}
