@@ -298,8 +298,8 @@ customers: test-program ## Direct customers, a bank and a bookkeeper use a node 
 	@for seed in $(SEEDS); do echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/customers -months 36 -seed $$seed) || exit; done
 
 .PHONY: imports
-imports: test-program ## Move a changing registry in by each of the twelve ways, from the first of the SEEDS on.
-	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/imports -seeds 12 -seed $$seed)
+imports: test-program ## Move a changing registry in by each of the fifteen ways, from the first of the SEEDS on.
+	@seed=$(firstword $(SEEDS)); echo "seed $$seed"; $(call go-test,-run '^TestStory' ./test/imports -seeds 15 -seed $$seed)
 
 .PHONY: undo
 undo: test-program ## Undo a mistaken plan and a theft among honest changes on three nodes, for ten seeds from the first of the SEEDS on.

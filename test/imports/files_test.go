@@ -66,28 +66,42 @@ func (s *story) writeTables(o *old) []string {
 	}
 }
 
-// writeSheet has each name with its holder, and leaves the rest to the zone file.
-func (s *story) writeSheet(zone string) []string {
+const sheetHeadings = "name,sponsor,expires_at,registrant_name,registrant_email,registrant_city,registrant_country_code"
+
+// writeSheet has each name with its holder, and leaves the rest to the zone files.
+func (s *story) writeSheet() string {
 	var rows []string
 	for _, name := range keys(s.old.domains) {
 		d := s.old.domains[name]
 		c := s.old.contacts[d.registrant]
 		rows = append(rows, strings.Join([]string{s.typed(name), d.sponsor, stamp(d.expires), c.name, c.email, "Oslo", "NO"}, ","))
 	}
-	const headings = "name,sponsor,expires_at,registrant_name,registrant_email,registrant_city,registrant_country_code"
-	return []string{"csv", "--as-of", stamp(s.old.now), "--domains", s.table("sheet.csv", headings, rows), "--zone", zone}
+	return s.table("sheet.csv", sheetHeadings, rows)
 }
 
-func (s *story) writeZone() string {
-	var lines []string
+// writeZones returns a file for each level. That of the TLD delegates the others, and repeats the
+// addresses that its own names need from them.
+func (s *story) writeZones() (files []string) {
+	lines := map[string][]string{}
+	for _, level := range s.old.levels[1:] {
+		lines["xx"] = append(lines["xx"], level+". 3600 IN NS a.nic.test.")
+	}
+	isInTLD := func(name string) bool { return levelOf(name) == "xx" }
 	for _, record := range keys(s.old.zone()) {
 		owner, rest, _ := strings.Cut(record, " ")
 		if strings.HasPrefix(rest, "NS ") {
 			rest += "."
 		}
-		lines = append(lines, s.typed(owner)+". 3600 IN "+rest)
+		line := s.typed(owner) + ". 3600 IN " + rest
+		lines[levelOf(owner)] = append(lines[levelOf(owner)], line)
+		if !isInTLD(owner) && slices.ContainsFunc(s.old.users(owner), isInTLD) {
+			lines["xx"] = append(lines["xx"], line)
+		}
 	}
-	return s.table("old.zone", "xx. 3600 IN SOA a.nic.test. h.nic.test. 1 1800 900 604800 300", lines)
+	for _, level := range s.old.levels {
+		files = append(files, s.table(level+".zone", level+". 3600 IN SOA a.nic.test. h.nic.test. 1 1800 900 604800 300", lines[level]))
+	}
+	return files
 }
 
 // elements writes pairs of a name and a text, and leaves out those without a text.

@@ -40,17 +40,19 @@ type old struct {
 	random *rand.Rand
 	// hasAttributes limits hosts inside the TLD to the name servers of the domain above them.
 	hasAttributes bool
-	now           time.Time
-	serial        int
-	domains       map[string]domain
-	hosts         map[string]host
-	contacts      map[string]contact
+	// levels are the TLDs in which it has names.
+	levels   []string
+	now      time.Time
+	serial   int
+	domains  map[string]domain
+	hosts    map[string]host
+	contacts map[string]contact
 	// freedNames and freedIDs are given out again.
 	freedNames, freedIDs []string
 }
 
-func newOld(random *rand.Rand, hasAttributes bool, names int, now time.Time) *old {
-	o := &old{random: random, hasAttributes: hasAttributes, now: now.Add(-100 * day), domains: map[string]domain{}, hosts: map[string]host{}, contacts: map[string]contact{}}
+func newOld(random *rand.Rand, hasAttributes bool, levels []string, names int, now time.Time) *old {
+	o := &old{random: random, hasAttributes: hasAttributes, levels: levels, now: now.Add(-100 * day), domains: map[string]domain{}, hosts: map[string]host{}, contacts: map[string]contact{}}
 	for i := range 6 {
 		o.addHost(fmt.Sprintf("ns%d.provider.test", i), o.registrar())
 	}
@@ -88,12 +90,27 @@ func (o *old) newOrigin(kind, sponsor string) origin {
 	return origin{fmt.Sprint(kind, o.next(), "-OLD"), sponsor, o.now}
 }
 
-// above returns the domain of a host inside the TLD, and "" for any other.
-func above(name string) string {
-	if labels := strings.Split(name, "."); labels[len(labels)-1] == "xx" {
-		return strings.Join(labels[max(0, len(labels)-2):], ".")
+// allLevels are the TLD and its second levels.
+var allLevels = []string{"xx", "co.xx", "org.xx"}
+
+// levelOf returns the innermost level above a name, and "" for a name outside the TLD.
+func levelOf(name string) string {
+	for _, level := range slices.Backward(allLevels) {
+		if strings.HasSuffix(name, "."+level) {
+			return level
+		}
 	}
 	return ""
+}
+
+// above returns the domain of a host inside the TLD, and "" for any other.
+func above(name string) string {
+	level := levelOf(name)
+	if level == "" {
+		return ""
+	}
+	labels := strings.Split(strings.TrimSuffix(name, "."+level), ".")
+	return labels[len(labels)-1] + "." + level
 }
 
 func (o *old) addressFor(name string) string {
@@ -149,7 +166,8 @@ func (o *old) signers() (ds []string) {
 }
 
 func (o *old) create() {
-	name, sponsor := o.reuse(&o.freedNames, fmt.Sprintf("name%d.xx", o.next())), o.registrar()
+	number := o.next()
+	name, sponsor := o.reuse(&o.freedNames, fmt.Sprintf("name%d.%s", number, o.levels[number%len(o.levels)])), o.registrar()
 	o.domains[name] = domain{origin: o.newOrigin("D", sponsor), expires: o.now.AddDate(2, 0, 0), registrant: o.holderFor(sponsor), servers: o.serversFor(name, sponsor), ds: o.signers()}
 }
 

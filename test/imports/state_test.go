@@ -123,19 +123,25 @@ func (s *story) stored() state {
 	return st
 }
 
-// served transfers the zone, and returns the records that old.zone would have.
+// served transfers the zones, and returns the records that old.zone would have.
 func (s *story) served() map[string]bool {
-	envelopes, err := new(dns.Transfer).In(new(dns.Msg).SetAxfr("xx."), s.Node("n1").DNS)
-	s.require(err)
 	records := map[string]bool{}
+	for _, level := range s.old.levels {
+		s.transfer(level, records)
+	}
+	return records
+}
+
+func (s *story) transfer(level string, records map[string]bool) {
+	envelopes, err := new(dns.Transfer).In(new(dns.Msg).SetAxfr(level+"."), s.Node("n1").DNS)
+	s.require(err)
 	for envelope := range envelopes {
 		s.require(envelope.Error)
 		for _, rr := range envelope.RR {
 			owner, kind := strings.TrimSuffix(rr.Header().Name, "."), dns.TypeToString[rr.Header().Rrtype]
-			if owner != "xx" && slices.Contains([]string{"NS", "DS", "A", "AAAA"}, kind) {
+			if !slices.Contains(allLevels, owner) && slices.Contains([]string{"NS", "DS", "A", "AAAA"}, kind) {
 				records[fmt.Sprint(owner, " ", kind, " ", strings.TrimSuffix(strings.TrimPrefix(rr.String(), rr.Header().String()), "."))] = true
 			}
 		}
 	}
-	return records
 }

@@ -25,7 +25,7 @@ import (
 var (
 	firstSeed  = flag.Uint64("seed", 1, "the first seed; seeds take the ways in one after another")
 	onlyInTurn = flag.Bool("in-turn", false, "take only the ways in which zone files and tables come in turn")
-	seeds      = flag.Uint64("seeds", 2, "how many seeds to play")
+	seeds      = flag.Uint64("seeds", 3, "how many seeds to play")
 )
 
 // The forms of a source.
@@ -34,10 +34,15 @@ const tables, deposits, zoneFile, sheet = "tables", "deposits", "a zone file", "
 // inTurn stands for zone files on some days, and tables on the others.
 const inTurn = "zone files and tables in turn"
 
+// firstDay is that of the first import.
+var firstDay = time.Date(2027, 3, 1, 2, 0, 0, 0, time.UTC)
+
 // way is one way into the registry.
 type way struct {
 	form                                string
 	isFollowed, hasAttributes, hasROIDs bool
+	// These are for a sheet.
+	hasSecondLevels, isWorkbook bool
 }
 
 func ways() []way {
@@ -49,8 +54,19 @@ func ways() []way {
 		return mixed
 	}
 	return append([]way{
-		{tables, true, false, true}, {deposits, true, false, true}, {sheet, true, false, false}, {tables, true, false, false}, {tables, true, true, true},
-		{deposits, true, true, true}, {tables, false, false, true}, {tables, false, false, false}, {zoneFile, false, false, false}, {zoneFile, false, true, false},
+		{form: tables, isFollowed: true, hasROIDs: true},
+		{form: deposits, isFollowed: true, hasROIDs: true},
+		{form: sheet, isFollowed: true},
+		{form: sheet, isFollowed: true, hasSecondLevels: true, isWorkbook: true},
+		{form: tables, isFollowed: true},
+		{form: tables, isFollowed: true, hasAttributes: true, hasROIDs: true},
+		{form: deposits, isFollowed: true, hasAttributes: true, hasROIDs: true},
+		{form: tables, hasROIDs: true},
+		{form: tables},
+		{form: zoneFile},
+		{form: zoneFile, hasAttributes: true},
+		{form: sheet, hasSecondLevels: true, isWorkbook: true},
+		{form: sheet, isFollowed: true, hasAttributes: true, hasSecondLevels: true},
 	}, mixed...)
 }
 
@@ -86,13 +102,24 @@ func newStory(t *testing.T, program string, seed uint64) *story {
 	n := uint64(len(ways()))
 	s := &story{way: ways()[seed%n], t: t, program: program, dir: t.TempDir(), isMessy: seed/n%3 == 1, isInterrupted: seed/n%3 == 2, counts: map[string]int{}}
 	s.takesTurns = s.form == inTurn
-	start, nodes := time.Date(2027, 3, 1, 2, 0, 0, 0, time.UTC), "1"
+	nodes, levels := "1", allLevels[:1]
 	if s.isInterrupted {
 		nodes = "3"
 	}
-	s.old = newOld(rand.New(rand.NewPCG(seed, 0)), s.hasAttributes, 200, start)
-	policy := fmt.Sprintf(`name = "xx"
-roid_suffix = "XX"
+	if s.hasSecondLevels {
+		levels = allLevels
+	}
+	s.old = newOld(rand.New(rand.NewPCG(seed, 0)), s.hasAttributes, levels, 200, firstDay)
+	s.Cluster = devtest.Start(t, program, "--nodes", nodes, "--clock", stamp(firstDay.Add(10*time.Minute)), "--tld-file", s.writePolicy("xx"))
+	for _, level := range levels[1:] {
+		s.MustCLI("tld", "apply", "-f", s.writePolicy(level), "--yes")
+	}
+	return s
+}
+
+func (s *story) writePolicy(level string) string {
+	return s.write(level+".toml", fmt.Sprintf(`name = %q
+roid_suffix = %q
 currency = "EUR"
 min_period_years = 1
 max_period_years = 10
@@ -104,9 +131,7 @@ apex_ttl_seconds = 3600
 delegation_ttl_seconds = 3600
 soa = {mname = "a.nic.test", rname = "h.nic.test", refresh_seconds = 1800, retry_seconds = 900, expire_seconds = 604800, minimum_seconds = 300}
 apex_servers = [{name = "a.nic.test"}]
-`, s.hasAttributes)
-	s.Cluster = devtest.Start(t, program, "--nodes", nodes, "--clock", stamp(start.Add(10*time.Minute)), "--tld-file", s.write("xx.toml", policy))
-	return s
+`, level, strings.ToUpper(strings.ReplaceAll(level, ".", "")), s.hasAttributes))
 }
 
 func (s *story) require(err error) {
@@ -119,7 +144,9 @@ func (s *story) require(err error) {
 func (s *story) play() {
 	days := 2
 	if s.isFollowed {
-		s.MustCLI("import", "follow", "--tld", "xx")
+		for _, level := range s.old.levels {
+			s.MustCLI("import", "follow", "--tld", level)
+		}
 		days = 4
 	}
 	var before *old
@@ -148,7 +175,9 @@ func (s *story) play() {
 	}
 	if s.isFollowed {
 		stored := s.stored()
-		s.MustCLI("import", "finish", "--tld", "xx", "--yes")
+		for _, level := range s.old.levels {
+			s.MustCLI("import", "finish", "--tld", level, "--yes")
+		}
 		s.MustCLI("clock", "advance", "1m")
 		s.requireUnchanged(stored, "going live")
 	}
@@ -157,14 +186,23 @@ func (s *story) play() {
 }
 
 func (s *story) writeSource(before *old, today int) []string {
-	zone := s.writeZone()
+	zones := s.writeZones()
+	zone := zones[0]
 	switch s.form {
 	case tables:
 		return append(s.writeTables(s.old), "--compare-zone", zone)
 	case deposits:
 		return []string{"escrow", s.writeDeposit(before, today+1), "--compare-zone", zone}
 	case sheet:
-		return s.writeSheet(zone)
+		write := s.writeSheet
+		if s.isWorkbook {
+			write = s.writeWorkbook
+		}
+		args := []string{"csv", "--as-of", stamp(s.old.now), "--domains", write()}
+		for _, file := range zones {
+			args = append(args, "--zone", file)
+		}
+		return args
 	default:
 		return []string{"zone", zone, "--registrar", "registrar-a"}
 	}
@@ -283,7 +321,9 @@ func (s *story) lastTable(kind string) string {
 func (s *story) judgeZone(today int, report string) {
 	var listed []string
 	for _, match := range regexp.MustCompile(`(?m)^(?:zone|note)\t-\t-\t(\S+\.xx [A-Z]+ .*?) is (?:in the zone file|published)`).FindAllStringSubmatch(report, -1) {
-		listed = append(listed, match[1])
+		if !slices.Contains(allLevels, strings.Fields(match[1])[0]) {
+			listed = append(listed, match[1])
+		}
 	}
 	slices.Sort(listed)
 	wanted, owners := s.old.zone(), map[string]bool{}
@@ -295,7 +335,7 @@ func (s *story) judgeZone(today int, report string) {
 		served, all := s.served(), maps.Clone(wanted)
 		maps.Copy(all, served)
 		differing := slices.DeleteFunc(keys(all), func(r string) bool {
-			return wanted[r] == served[r] || s.form == zoneFile && !s.isFollowed && !owners[strings.Fields(r)[0]]
+			return wanted[r] == served[r] || (s.form == zoneFile || s.form == sheet) && !s.isFollowed && !owners[strings.Fields(r)[0]]
 		})
 		if !slices.Equal(listed, differing) {
 			return fmt.Errorf("the report lists %q, and the zones differ in %q", listed, differing)
