@@ -266,7 +266,7 @@ func customerJoin(ctx *core.Context, c *fsmpb.CustomerJoin) (*fsmpb.Result, erro
 		}
 		if customer.JoinedInto != 0 {
 			return nil, core.Refuse(registry.CodeStatusProhibits, "customer", fmt.Sprint(number),
-				"she is customer %d by now; give that number", customer.JoinedInto)
+				"this customer was joined into customer %d; give that number", customer.JoinedInto)
 		}
 	}
 	if err := join(ctx, c.GetFrom(), c.GetInto()); err != nil {
@@ -282,7 +282,7 @@ func join(ctx *core.Context, from, into uint64) error {
 	links := tx.CustomerLinks(from, maxJoined+1)
 	if max(len(requests), len(links)) > maxJoined {
 		return core.Refuse(registry.CodeDataPolicy, "customer", fmt.Sprint(from),
-			"she has more than %d requests or contacts; join the other customer into her instead", maxJoined)
+			"this customer has more than %d requests or contacts; join the other customer into this one instead", maxJoined)
 	}
 	for _, link := range links {
 		link.Customer = into

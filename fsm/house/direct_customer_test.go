@@ -86,7 +86,7 @@ func TestStaffSayThatACustomerIsTheSame(t *testing.T) {
 	logtest.Check(t, s.staff("customer_join", `"from": %d, "into": %d`, was, is))
 	s.wantRequest(request, "unpaid due 7.20 left 0.00")
 	s.wantMoney(old, "4.90 0.00")
-	s.wantIn(fmt.Sprint(s.staff("customer_join", `"from": %d, "into": %d`, is, was)), fmt.Sprintf("she is customer %d by now", is))
+	s.wantIn(fmt.Sprint(s.staff("customer_join", `"from": %d, "into": %d`, is, was)), fmt.Sprintf("this customer was joined into customer %d", is))
 	s.wantIn(fmt.Sprint(s.staff("customer_join", `"from": 99, "into": %d`, is)), "no such customer")
 }
 

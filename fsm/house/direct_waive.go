@@ -25,7 +25,7 @@ func billingWaive(ctx *core.Context, c *fsmpb.BillingWaive) (*fsmpb.Result, erro
 			"the request asks for nothing; a name that is deleted has a new one, see: cadastre billing requests")
 	case !standing.Due.Less(standing.Price):
 		return nil, core.Refuse(registry.CodeStatusProhibits, "reference", reference,
-			"nothing is paid towards it; book her payment first; a debt is cancelled by a credit note")
+			"nothing is paid towards it; book the payment first; a debt is cancelled by a credit note")
 	case standing.Due != money.Of(c.GetAmountMinor()):
 		return nil, core.Refuse(registry.CodeConflict, "amount", registry.FormatAmount(c.GetAmountMinor(), p.Currency),
 			"the request lacks %s; give that amount to waive it", standing.Due.FormatWithCurrency(p.Currency))
