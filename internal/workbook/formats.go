@@ -2,14 +2,18 @@ package workbook
 
 import (
 	"regexp"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/xuri/excelize/v2"
 )
 
 const (
-	// dateFormat replaces every format of dates.
-	dateFormat = "yyyy-mm-dd hh:mm:ss"
+	// dateFormat replaces every format of dates. It gives the number of the day behind dateMark, a
+	// character for private use. Excelize takes longer to write a date than to read a whole row.
+	dateFormat = `"` + dateMark + `"0.0000000`
+	dateMark   = "\ue000"
 	// unusedFormatID is an id that no workbook defines: Excelize shows the plain value for it.
 	unusedFormatID = -1
 )
@@ -21,8 +25,6 @@ var (
 	dateCodes = regexp.MustCompile(`(?i)[dy]|mmm`)
 	// digitTemplate matches a format that adds zeros or signs to whole numbers, as 00000 does.
 	digitTemplate = regexp.MustCompile(`^[#0 ()+/-]*0[#0 ()+/-]*$`)
-	// dateAtMidnight matches what dateFormat makes of a date without a time.
-	dateAtMidnight = regexp.MustCompile(`^\d{4}-\d\d-\d\d 00:00:00$`)
 	// errorValue matches what a formula gives when it fails.
 	errorValue = regexp.MustCompile(`^#(N/A|NAME\?|[A-Z/0]+!)$`)
 )
@@ -81,11 +83,20 @@ func isBuiltInDate(id int) bool {
 	return false
 }
 
-// withoutMidnight makes a date of a time at 00:00, since a cell does not tell the two apart.
-func withoutMidnight(cell string) string {
-	date, isMidnight := strings.CutSuffix(cell, " 00:00:00")
-	if isMidnight && dateAtMidnight.MatchString(cell) {
-		return date
+// withDate writes the date that dateFormat has marked, and leaves any other cell as it is. A time
+// at 00:00 becomes a date, since a cell does not tell the two apart.
+func withDate(cell string, countsFrom1904 bool) string {
+	number, isDate := strings.CutPrefix(cell, dateMark)
+	if !isDate {
+		return cell
 	}
-	return cell
+	days, err := strconv.ParseFloat(number, 64)
+	if err != nil || days < 1 { // it is no day, so its number shows best what is wrong
+		return number
+	}
+	at, err := excelize.ExcelDateToTime(days, countsFrom1904)
+	if err != nil {
+		return number
+	}
+	return strings.TrimSuffix(at.Format(time.DateTime), " 00:00:00")
 }

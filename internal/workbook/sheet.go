@@ -19,6 +19,8 @@ type Sheet struct {
 	file   *excelize.File
 	rows   *excelize.Rows
 	layout *layout
+	// countsFrom1904 is set for the dates of old Macs.
+	countsFrom1904 bool
 	// row is the number of the last one that was read, and text what is left of it.
 	row  int
 	text bytes.Buffer
@@ -116,7 +118,7 @@ func (s *Sheet) write(cells []string) {
 			s.text.WriteByte(',')
 		}
 		s.text.WriteByte('"')
-		s.text.WriteString(escapeCell.Replace(withoutMidnight(cell)))
+		s.text.WriteString(escapeCell.Replace(withDate(cell, s.countsFrom1904)))
 		s.text.WriteByte('"')
 	}
 	s.text.WriteByte('\n')

@@ -126,7 +126,10 @@ func openSheet(path, name string, found *layout, tempDir string) (*Sheet, error)
 		}
 		return nil, damaged(err)
 	}
-	err = showValues(file)
+	properties, err := file.GetWorkbookProps()
+	if err == nil {
+		err = showValues(file)
+	}
 	if err != nil {
 		return nil, errors.Join(damaged(err), file.Close())
 	}
@@ -134,7 +137,8 @@ func openSheet(path, name string, found *layout, tempDir string) (*Sheet, error)
 	if err != nil {
 		return nil, errors.Join(damaged(err), file.Close())
 	}
-	return &Sheet{file: file, rows: rows, layout: found}, nil
+	countsFrom1904 := properties.Date1904 != nil && *properties.Date1904
+	return &Sheet{file: file, rows: rows, layout: found, countsFrom1904: countsFrom1904}, nil
 }
 
 func damaged(err error) error {
