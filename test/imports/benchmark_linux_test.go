@@ -70,12 +70,12 @@ func writeBothForms(dir string, names int) (text, book string, _ error) {
 		return "", "", errors.Join(err, f.Close())
 	}
 	lines := bufio.NewWriter(f)
-	fmt.Fprintln(lines, sheetHeadings)
+	writeTo(lines, "%s\n", sheetHeadings)
 	w.addHeadings(firstDay)
 	for i := range names {
 		name, holder, email := fmt.Sprintf("name%d.xx", i), fmt.Sprint("Person ", i), fmt.Sprintf("p%d@mail.test", i)
 		expiry := firstDay.Truncate(day).AddDate(1, 0, i%365)
-		fmt.Fprintf(lines, "%s,registrar-a,%s,%s,%s,Oslo,NO\n", name, expiry.Format(time.DateOnly), holder, email)
+		writeTo(lines, "%s,registrar-a,%s,%s,%s,Oslo,NO\n", name, expiry.Format(time.DateOnly), holder, email)
 		w.add(false, name, "registrar-a", expiry, holder, email, "Oslo", "NO")
 	}
 	book, err = w.save()

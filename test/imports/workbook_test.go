@@ -45,23 +45,27 @@ func newSheetWriter(dir string) (*sheetWriter, error) {
 	return w, errors.Join(rowsErr, textsErr)
 }
 
+func writeTo(w *bufio.Writer, format string, args ...any) {
+	_, _ = fmt.Fprintf(w, format, args...) // Flush returns the error
+}
+
 // add writes a row of texts, times, formulas and nils.
 func (w *sheetWriter) add(isHidden bool, cells ...any) {
 	w.row++
-	fmt.Fprintf(w.rows, `<row r="%d" customFormat="false" ht="12.8" hidden="%t" customHeight="false" outlineLevel="0" collapsed="false">`, w.row, isHidden)
+	writeTo(w.rows, `<row r="%d" customFormat="false" ht="12.8" hidden="%t" customHeight="false" outlineLevel="0" collapsed="false">`, w.row, isHidden)
 	for i, cell := range cells {
 		name := fmt.Sprintf("%c%d", 'A'+i, w.row)
 		switch cell := cell.(type) {
 		case string:
-			fmt.Fprintf(w.rows, `<c r="%s" s="0" t="s"><v>%d</v></c>`, name, w.textNumber(cell))
+			writeTo(w.rows, `<c r="%s" s="0" t="s"><v>%d</v></c>`, name, w.textNumber(cell))
 		case time.Time:
 			days := cell.Sub(time.Date(1899, 12, 30, 0, 0, 0, 0, time.UTC)).Hours() / 24
-			fmt.Fprintf(w.rows, `<c r="%s" s="1" t="n"><v>%.15g</v></c>`, name, days)
+			writeTo(w.rows, `<c r="%s" s="1" t="n"><v>%.15g</v></c>`, name, days)
 		case formula:
-			fmt.Fprintf(w.rows, `<c r="%s" s="0" t="n"><f aca="false">%s</f><v>%d</v></c>`, name, cell.text, cell.result)
+			writeTo(w.rows, `<c r="%s" s="0" t="n"><f aca="false">%s</f><v>%d</v></c>`, name, cell.text, cell.result)
 		}
 	}
-	fmt.Fprint(w.rows, "</row>")
+	writeTo(w.rows, "</row>")
 }
 
 func (w *sheetWriter) textNumber(text string) int {
@@ -72,7 +76,7 @@ func (w *sheetWriter) textNumber(text string) int {
 	if len(w.known) < maxKnownTexts {
 		w.known[text] = w.count
 	}
-	fmt.Fprintf(w.texts, `<si><t xml:space="preserve">%s</t></si>`, text)
+	writeTo(w.texts, `<si><t xml:space="preserve">%s</t></si>`, text)
 	w.count++
 	return w.count - 1
 }
