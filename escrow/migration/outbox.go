@@ -101,10 +101,7 @@ func (o *outbox) begin(records []*record) *call {
 	}
 	o.callers.Go(func() {
 		defer close(c.ended)
-		c.answers, c.err = o.askRegistry(records, mode)
-		if c.err == nil {
-			c.err = o.askWithDatesInUTC(records, c.answers, mode)
-		}
+		c.answers, c.err = o.askAboutBothDates(records, mode)
 	})
 	return c
 }

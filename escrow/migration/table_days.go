@@ -75,6 +75,21 @@ func (a answer) isConflict() bool {
 	return a.outcome == core.ImportRefused || !a.isChange() && slices.ContainsFunc(a.remarks, isOtherData)
 }
 
+// askAboutBothDates is askRegistry for objects that an earlier release may have imported.
+func (m *importer) askAboutBothDates(records []*record, mode Mode) ([]answer, error) {
+	if m.mirror != nil && mode != ReadBack {
+		err := m.keepCreationsInUTC(records)
+		if err != nil {
+			return nil, err
+		}
+	}
+	answers, err := m.askRegistry(records, mode)
+	if err != nil {
+		return nil, err
+	}
+	return answers, m.askWithDatesInUTC(records, answers, mode)
+}
+
 // askWithDatesInUTC asks again about the objects that have a conflict, with the dates that an
 // earlier release gave them. Where that ends the conflict, the record keeps those dates and the new answer.
 func (m *importer) askWithDatesInUTC(records []*record, answers []answer, mode Mode) error {
@@ -103,3 +118,39 @@ func (m *importer) askWithDatesInUTC(records []*record, answers []answer, mode M
 	}
 	return nil
 }
+
+// keepCreationsInUTC gives the records the dates of creation that an earlier release gave their
+// objects. A following TLD would take an object with a later one for a new one, and replace its own.
+func (m *importer) keepCreationsInUTC(records []*record) error {
+	var moved []*record
+	for _, r := range records {
+		if r.GetRoid() == "" && m.days.inUTC(r.GetCreatedAtMs()) != r.GetCreatedAtMs() {
+			moved = append(moved, r)
+		}
+	}
+	answers, err := m.askRegistry(moved, ReadBack) // which writes nothing
+	if err != nil {
+		return err
+	}
+	var unknown, earlier []*record
+	for i, r := range moved {
+		if answers[i].isNew() {
+			inUTC := *r
+			inUTC.ImportedObject = proto.CloneOf(r.ImportedObject)
+			inUTC.CreatedAtMs = m.days.inUTC(r.GetCreatedAtMs())
+			unknown, earlier = append(unknown, r), append(earlier, &inUTC)
+		}
+	}
+	answers, err = m.askRegistry(earlier, ReadBack)
+	if err != nil {
+		return err
+	}
+	for i, r := range unknown {
+		if answers[i].hasArrived() && !answers[i].isNew() {
+			r.CreatedAtMs = earlier[i].GetCreatedAtMs()
+		}
+	}
+	return nil
+}
+
+func (a answer) isNew() bool { return a.outcome&^core.ImportOtherID == core.ImportCreated }

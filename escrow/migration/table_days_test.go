@@ -55,3 +55,25 @@ func TestRepeatingAnImportWithDatesInUTCLosesNothing(t *testing.T) {
 	other := domainRows(t, "name,created_at,expires_at\nchanged.example,2020-05-01,2029-06-02\n")
 	w.take(inZone(other, "America/Guyana"), migration.Options{}, "[other_data]")
 }
+
+func TestContactsAndRenewedNamesWithDatesInUTCAreRecognised(t *testing.T) {
+	for _, w := range []*world{worldOfAcme(t, false), followerOfAcme(t)} {
+		source := domainRows(t, "name,created_at,expires_at,registrant\none.example,2020-05-01,2027-03-20,ada\n")
+		source.Contacts = writeFile(t, "contacts.csv", "id,created_at,name,email,city,country_code\nada,2020-05-01,Ada,ada@mail.test,Oslo,NO\n")
+		w.take(source, migration.Options{})
+		w.pass(date("2027-03-10"))
+		w.Apply(command("acme", "contact_update", `"id": "ada", "email": "new@mail.test"`)) // a following TLD refuses both
+		w.Apply(command("acme", "domain_renew", `"name": "one.example", "current_expiry_date": "2027-03-20", "period_years": 1`))
+		s := w.takeAsForecast(inZone(source, "America/Guyana"), migration.Options{})
+		want(t, "0 0 0 ada", s.Misfits, s.Domains.Created, s.Contacts.Created, w.domain("one.example").Registrant)
+	}
+}
+
+func TestAFollowingTLDKeepsTheDaysOfItsNewNames(t *testing.T) {
+	w := followerOfAcme(t)
+	source := inZone(domainRows(t, "name,created_at,expires_at\none.example,2020-05-01,2029-06-01\n"), "America/Guyana")
+	for _, created := range []string{"1", "0"} {
+		s := w.takeAsForecast(source, migration.Options{})
+		want(t, created+" 0 2020-05-01 04:00:00", s.Domains.Created, s.Domains.Corrected, w.domain("one.example").CreatedAt)
+	}
+}

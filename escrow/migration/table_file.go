@@ -62,7 +62,7 @@ func (f *tableFile) rows(key func(headings []string) int) (*rowfile.Table, error
 	if err != nil || f.sheet == nil {
 		return rows, err
 	}
-	rows.Headings = append(rows.Headings, make([]string, f.sheet.Width()-len(rows.Headings))...)
+	rows.Headings = append(rows.Headings, make([]string, max(0, f.sheet.Width()-len(rows.Headings)))...)
 	return rows, nil
 }
 
