@@ -25,7 +25,8 @@ func (s *Service) AbuseReports(ctx context.Context, req *clusterpb.AbuseReportsR
 			return nil
 		}
 		for r := range v.AbuseReports(req.GetDecided(), req.GetAfter()) {
-			if out.More = len(out.GetReports()) == maxAbusePage; out.GetMore() {
+			out.More = len(out.GetReports()) == maxAbusePage
+			if out.GetMore() {
 				break
 			}
 			out.Reports = append(out.Reports, abuseReportMessage(v, r))

@@ -32,7 +32,8 @@ func (s *Service) Audit(ctx context.Context, req *clusterpb.AuditRequest) (*clus
 		v := s.visibleTo(ctx, tx)
 		out.Incomplete = !tx.IsAuditComplete()
 		_, err := auditQuery(req).Each(ctx, tx, func(c *store.Change, _ history.Place) bool {
-			if out.More = len(out.GetChanges()) == limit; !out.GetMore() {
+			out.More = len(out.GetChanges()) == limit
+			if !out.GetMore() {
 				out.Changes = append(out.Changes, auditedChange(c, v.Read(v.ReasonOfChange(c))))
 			}
 			return !out.GetMore()

@@ -26,7 +26,8 @@ func (s *Service) ListCases(ctx context.Context, req *clusterpb.ListCasesRequest
 			return nil
 		}
 		for c := range v.Cases(visible.CaseFilter{After: req.GetAfter(), OnlyOpen: req.GetOpenOnly()}) {
-			if out.Cases = append(out.Cases, caseMessage(v, c)); len(out.GetCases()) == int(req.GetLimit()) {
+			out.Cases = append(out.Cases, caseMessage(v, c))
+			if len(out.GetCases()) == int(req.GetLimit()) {
 				break
 			}
 		}

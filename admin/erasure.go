@@ -75,7 +75,8 @@ func (s *Service) Retention(ctx context.Context, req *clusterpb.RetentionRequest
 	out := &clusterpb.RetentionResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		periods, err := privacy.ChangedRetention(tx.Retention(), req.GetDryRun())
-		if out.Periods = privacy.RetentionToProto(periods); err != nil || req.GetDryRun() == nil {
+		out.Periods = privacy.RetentionToProto(periods)
+		if err != nil || req.GetDryRun() == nil {
 			return err
 		}
 		if err := requireAllTLDs(ctx); err != nil {

@@ -40,7 +40,8 @@ func addChecklist(tx *store.ReadTx, r *registry.Registrar, out *clusterpb.Regist
 		}
 		return list
 	}
-	if out.Checklist = convert(onboarding.Checklist(tx, r, time.Now())); !r.House {
+	out.Checklist = convert(onboarding.Checklist(tx, r, time.Now()))
+	if !r.House {
 		out.Tests = convert(onboarding.Tests(tx, r))
 	}
 }

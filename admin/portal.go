@@ -42,7 +42,8 @@ func (s *Service) PortalRequestShow(ctx context.Context, req *clusterpb.PortalRe
 			return err
 		}
 		out = portalRequest(r)
-		if out.Address, out.Reason = r.Address, r.Reason; r.Holder != nil {
+		out.Address, out.Reason = r.Address, r.Reason
+		if r.Holder != nil {
 			out.Holder = house.HolderToProto(r.Holder)
 		}
 		return nil

@@ -65,7 +65,8 @@ func (v *surveys) current(ctx context.Context, leaderID string) (*survey, error)
 	v.mu.Unlock()
 	timeout := 2*cluster.StatusTimeout + 2*cluster.DialTimeout // one may be under way
 	if last != nil && last.at.After(outdatedAt) && last.members.GetLeaderId() == leaderID && time.Since(last.at) < surveyStale {
-		if timeout = surveyWait; time.Since(last.at) < surveyMaxAge {
+		timeout = surveyWait
+		if time.Since(last.at) < surveyMaxAge {
 			return last, nil
 		}
 	}

@@ -33,7 +33,8 @@ func (c *call) answer(output any) error {
 		return file.Write(recheck.Writer(c.ctx, c.w))
 	}
 	if has, is := output.(hasOutcome); is && has.outcome().Status != statusDone {
-		if status = http.StatusAccepted; has.outcome().Proposal != 0 {
+		status = http.StatusAccepted
+		if has.outcome().Proposal != 0 {
 			header.Set("Location", fmt.Sprint("/v1/approvals/", has.outcome().Proposal))
 		}
 	}

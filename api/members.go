@@ -117,7 +117,8 @@ const amountPattern = `^-?[0-9]{1,15}(\.[0-9]{1,3})?$`
 
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (a *amount) UnmarshalText(text []byte) error {
-	if a.text = string(text); !regexp.MustCompile(amountPattern).Match(text) {
+	a.text = string(text)
+	if !regexp.MustCompile(amountPattern).Match(text) {
 		return refuse(registry.CodeParameterSyntax, "amount", a.text, "an amount is digits with at most as many decimals as its currency has")
 	}
 	return nil

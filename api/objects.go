@@ -195,7 +195,8 @@ func (c *call) readObject(kind registry.ObjectKind, key string, find func(*store
 		if found == nil || !c.isStaff() && found.Sponsor != string(c.person.Registrar) {
 			return notFound(kind.String(), key)
 		}
-		if c.version = versionOf(tx, registry.ROID(found.ROID)); !c.isStaff() {
+		c.version = versionOf(tx, registry.ROID(found.ROID))
+		if !c.isStaff() {
 			return nil
 		}
 		_, _, facts, err := v.Present(kind, key, look)

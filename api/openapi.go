@@ -134,7 +134,8 @@ func (s *schemas) responses(r *route) object {
 		return responses
 	}
 	answer := response("Success.", jsonType, s.of(r.output, rules{}, false))
-	if responses[success] = answer; !r.isWrite() {
+	responses[success] = answer
+	if !r.isWrite() {
 		answer["headers"] = object{"ETag": object{"schema": object{"type": "string"}}}
 		responses["304"] = object{"description": "The answer would match If-None-Match."}
 		return responses

@@ -55,7 +55,8 @@ func forOrders() access {
 
 // findRegistrar sets the registrar for which the caller gives orders.
 func (c *call) findRegistrar() error {
-	if c.ordersFor = c.person.Registrar; !c.isStaff() || !c.route.access.House {
+	c.ordersFor = c.person.Registrar
+	if !c.isStaff() || !c.route.access.House {
 		return nil
 	}
 	return c.view(func(tx *store.ReadTx) error {
@@ -92,7 +93,8 @@ func (c *call) exchange(from *Sender, body eppxml.Body, extensions ...[]byte) (*
 	if err != nil {
 		return nil, nil, err
 	}
-	if from.Registrar, from.Name = c.ordersFor, c.person.Name; c.isStaff() {
+	from.Registrar, from.Name = c.ordersFor, c.person.Name
+	if c.isStaff() {
 		from.Name, from.Staff = "", c.person.Name
 	}
 	response, result, refusal := c.server.cfg.EPP.Exchange(c.ctx, from, frame)

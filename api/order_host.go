@@ -44,7 +44,8 @@ func updateHost(c *call, in *updateHostInput) (*Outcome, error) {
 		if !found {
 			return notFound("host", string(in.Name))
 		}
-		if have, want := texts(h.Addresses), texts(in.Addresses); in.Addresses != nil {
+		have, want := texts(h.Addresses), texts(in.Addresses)
+		if in.Addresses != nil {
 			add.Addrs, remove.Addrs = orders.Addresses(orders.Missing(have, want)), orders.Addresses(orders.Missing(want, have))
 		}
 		add.Statuses, remove.Statuses = changedStatuses(registry.KindHost, h.Statuses, in.ClientStatuses)

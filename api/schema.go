@@ -43,7 +43,8 @@ func (s *schemas) of(t reflect.Type, r rules, isInput bool) object {
 	case t.Kind() == reflect.Slice:
 		schema := object{"type": "array", "items": s.of(t.Elem(), r.ofItems(), isInput)}
 		if isInput {
-			if schema["maxItems"] = cmp.Or(r.limit, defaultMaxItems); r.needsValue {
+			schema["maxItems"] = cmp.Or(r.limit, defaultMaxItems)
+			if r.needsValue {
 				schema["minItems"] = 1
 			}
 		}
@@ -76,7 +77,8 @@ func textSchema(t reflect.Type, r rules, isInput bool) object {
 		schema["pattern"] = r.pattern
 	}
 	if isInput {
-		if schema["maxLength"] = cmp.Or(r.limit, defaultMaxChars); r.needsValue {
+		schema["maxLength"] = cmp.Or(r.limit, defaultMaxChars)
+		if r.needsValue {
 			schema["minLength"] = 1
 		}
 	}
@@ -109,7 +111,8 @@ func (s *schemas) reference(name string, t reflect.Type, isInput bool) object {
 func (s *schemas) ofStruct(t reflect.Type, isInput bool) object {
 	properties, required := object{}, []string{}
 	for _, m := range membersIn(t, inBody) {
-		if properties[m.name] = s.ofMember(&m, isInput); m.isRequired {
+		properties[m.name] = s.ofMember(&m, isInput)
+		if m.isRequired {
 			required = append(required, m.name)
 		}
 	}

@@ -134,7 +134,8 @@ func checkDomain(c *call, in *checkDomainInput) (*Availability, error) {
 		}
 		_, obstacle := policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: in.Name, PeriodYears: out.Years, OnlyAsks: true})
 		_, closed := policy.OpenPhase(tld, tx.Now())
-		if out.Prices = pricesOf(tld, prices, out.Years); obstacle != nil || closed != nil {
+		out.Prices = pricesOf(tld, prices, out.Years)
+		if obstacle != nil || closed != nil {
 			out.Reason = problemOf(cmp.Or(obstacle, closed)).Detail
 		}
 		out.Prices.Create = prices.CreatePrice(out.Years).Plus(policy.DropFee(tx, tld, in.Name)).Format(tld.Policy.Currency)

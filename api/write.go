@@ -83,7 +83,8 @@ func (c *call) outcomeOf(result *fsmpb.Result) (*Outcome, error) {
 		out.Charged = registry.FormatAmount(result.GetChargedMinor(), out.Currency)
 	}
 	out.CreditNote, out.AbuseReport = result.GetInvoice(), result.GetAbuseReport()
-	if out.PaymentRequest, out.WaitingPayment = result.GetPaymentRequest(), result.GetWaitingPayment(); result.GetIsGift() {
+	out.PaymentRequest, out.WaitingPayment = result.GetPaymentRequest(), result.GetWaitingPayment()
+	if result.GetIsGift() {
 		out.Note = core.GiftNote
 	}
 	if out.LedgerRow = result.GetLedgerRow(); out.LedgerRow != 0 {

@@ -218,7 +218,8 @@ func compareRows(tx *store.ReadTx, old *layer, isWanted func(key []byte) bool, p
 		}
 	}
 	tx.EachStoredRow(func(key, value []byte) bool {
-		switch deleteBefore(key); {
+		deleteBefore(key)
+		switch {
 		case !goesOn || !isWanted(key):
 			return false
 		case hasOld && bytes.Equal(old.key, key):

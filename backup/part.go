@@ -126,7 +126,8 @@ func (r *partReader) next() {
 	length, err := binary.ReadUvarint(r.in)
 	switch {
 	case errors.Is(err, io.EOF):
-		if r.key, err = nil, nil; hex.EncodeToString(r.sum.Sum(nil)) != r.want.SHA256 {
+		r.key, err = nil, nil
+		if hex.EncodeToString(r.sum.Sum(nil)) != r.want.SHA256 {
 			err = errors.New("it does not match its SHA-256")
 		}
 	case err == nil:
@@ -208,7 +209,8 @@ func (l *layer) advance() {
 	default:
 		l.order = bytes.Compare(l.part.key, l.newer.key)
 	}
-	if l.partRow = l.part.partRow; l.order >= 0 {
+	l.partRow = l.part.partRow
+	if l.order >= 0 {
 		l.partRow = l.newer.partRow
 	}
 }

@@ -141,7 +141,8 @@ func (p *partReceiver) RecvMsg(answer any) error {
 		if err != nil {
 			return err
 		}
-		if data = append(data, part.GetData()...); part.GetLast() {
+		data = append(data, part.GetData()...)
+		if part.GetLast() {
 			return proto.Unmarshal(data, answer.(proto.Message))
 		}
 	}

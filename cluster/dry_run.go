@@ -42,7 +42,8 @@ func (s *AdminService) DryRunCall(ctx context.Context, req *clusterpb.DryRunCall
 	asks := false
 	err = s.store.View(func(tx *store.ReadTx) error {
 		rules := tx.ApprovalRules()
-		if asks = rules.Asks(calls.Of(method).Group(request)); command == nil {
+		asks = rules.Asks(calls.Of(method).Group(request))
+		if command == nil {
 			return nil
 		}
 		results, err := fsm.DryRun(tx, []*fsmpb.Command{command}, ctx.Err)

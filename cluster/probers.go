@@ -124,7 +124,8 @@ func (p *Probers) onAny(ctx context.Context, do func(nodeID string) error) error
 		return false
 	})
 	p.mu.Lock()
-	if p.nearest = nearest; nearest == "" && ctx.Err() == nil {
+	p.nearest = nearest
+	if nearest == "" && ctx.Err() == nil {
 		p.noneAt = time.Now()
 	}
 	p.mu.Unlock()

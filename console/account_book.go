@@ -174,7 +174,8 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 				what, _ := ledgerKindNames(row.Kind)
 				book := &fsmpb.BillingBook{Registrar: string(r.ID), Kind: billing.BookReversal, Undoes: number, AmountMinor: row.Amount.Minor(), Currency: row.Currency, Text: req.value("text")}
 				line := []string{"billing", "reverse", string(r.ID), fmt.Sprint(number)}
-				if book.BookedOn = req.value("booked-on"); book.GetBookedOn() != "" {
+				book.BookedOn = req.value("booked-on")
+				if book.GetBookedOn() != "" {
 					line = append(line, "--booked-on", book.GetBookedOn())
 				}
 				differsFrom, more, err := req.differsFrom()

@@ -199,7 +199,8 @@ type kindSum struct {
 func sumsOfMonth(r *registry.Registrar, m ledger.Month, now registry.Month) monthSums {
 	sums := monthSums{Month: m, IsOpen: m.Month >= now, Currency: r.Currency}
 	for i, sum := range m.ByKind {
-		if kind := store.LedgerKind(i); sum.Count > 0 {
+		kind := store.LedgerKind(i)
+		if sum.Count > 0 {
 			_, text := ledgerKindNames(kind)
 			address := withQuery(accountPath(r, "ledger"), "kind", kind.String(), "month", m.String(), "currency", otherCurrency(r))
 			sums.Kinds = append(sums.Kinds, kindSum{text, address, signedAmount(sum.Amount, r.Currency), sum.Count})

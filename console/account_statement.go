@@ -112,7 +112,8 @@ func (page *statementView) readEntries(req *request, a *ledger.Account, currency
 	}
 	rows, last := []row{balance(first, m.Closing)}, balance("Closing balance", m.Closing)
 	err := req.eachEntryOf(a, m, req.value("after"), func(e *report.Entry) bool {
-		switch before := e.Balance.Minus(e.Change); len(rows) - 1 {
+		before := e.Balance.Minus(e.Change)
+		switch len(rows) - 1 {
 		case 0:
 			rows[0] = balance(first, before)
 		case statementRows:

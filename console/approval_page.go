@@ -113,7 +113,8 @@ func (p *proposalView) resubmitURL() string {
 	case *fsmpb.DomainServerDelete:
 		form, query["now"] = "/delete", []string{fmt.Sprint(c.GetNow())}
 	case *fsmpb.DomainServerSet:
-		if form = "/set"; c.Registrant != nil {
+		form = "/set"
+		if c.Registrant != nil {
 			query.Set("registrant", c.GetRegistrant())
 		}
 		if c.GetNameServers() != nil {

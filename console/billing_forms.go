@@ -44,7 +44,8 @@ func (req *request) wholeNumbers(names ...string) ([]uint32, error) {
 	numbers := make([]uint32, len(names))
 	for i, name := range names {
 		number, err := strconv.ParseUint(cmp.Or(req.value(name), "0"), 10, 32)
-		if numbers[i] = uint32(number); err != nil {
+		numbers[i] = uint32(number)
+		if err != nil {
 			return nil, invalid(name, "This is a whole number")
 		}
 	}

@@ -106,7 +106,8 @@ func (req *request) planCase(button, id string, names []string, locks bool) (*pl
 		p.Commands, p.Lines = []*fsmpb.Command{{Body: &fsmpb.Command_CaseOpen{CaseOpen: open}}}, []string{req.lineAbout([]string{"case", "open"}, flags, cmp.Or(id, "NUMBER"))}
 		if locks && !c.Locks {
 			act := &fsmpb.CaseAct{Id: id, Lock: true}
-			if c.Locks = true; found {
+			c.Locks = true
+			if found {
 				p.Rows = commandEffects(req.zone, tx, v, act)
 			}
 			p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_CaseAct{CaseAct: act}})
@@ -175,7 +176,8 @@ func actInCase(req *request, c *visible.Case) *change {
 				if err = cmp.Or(serversErr, err); err != nil {
 					return nil, err
 				}
-				if act.Redirect, act.Ds, flags = servers, signers.GetRecords(), req.flagForEachLine("ns"); len(act.GetDs()) > 0 {
+				act.Redirect, act.Ds, flags = servers, signers.GetRecords(), req.flagForEachLine("ns")
+				if len(act.GetDs()) > 0 {
 					flags = append(flags, req.flagForEachLine("ds")...)
 				}
 			}

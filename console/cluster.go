@@ -217,7 +217,8 @@ func (c *clusterState) secondariesOf(tld string) cell {
 		if s.GetZone() != tld {
 			continue
 		}
-		if all++; health.IsLate(s, c.now) {
+		all++
+		if health.IsLate(s, c.now) {
 			class = "st warn nw"
 		} else {
 			follow++

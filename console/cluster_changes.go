@@ -48,7 +48,8 @@ func admitNode(req *request) (*change, error) {
 	}
 	counts, peer := map[string]int{}, ""
 	for _, n := range nodes {
-		if counts[n.Role.String()]++; n.ID == req.server.cfg.NodeID {
+		counts[n.Role.String()]++
+		if n.ID == req.server.cfg.NodeID {
 			peer = n.GRPCAddress
 		}
 	}

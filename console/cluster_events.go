@@ -59,7 +59,8 @@ func sidebarEvents(events []clusterEvent) (rail []clusterEvent) {
 }
 
 func eventMessage(e *clusterpb.Event) string {
-	switch subject := e.GetAbout(); e.GetKind() {
+	subject := e.GetAbout()
+	switch e.GetKind() {
 	case clusterpb.Event_STARTED:
 		return subject + " started."
 	case clusterpb.Event_SILENT:

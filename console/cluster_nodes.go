@@ -19,7 +19,8 @@ func (c *clusterState) nodeTable(req *request) table {
 	for i, m := range c.Members.GetMembers() {
 		r := row{Cells: []cell{{Text: m.GetId(), URL: pathTo("cluster", "nodes", m.GetId())}, {Text: memberRole(m), Class: "nw"}, c.memberState(i),
 			{Text: cmp.Or(c.hours[i].GetHeard().GetLocation().GetSite(), "–")}, {Text: cmp.Or(health.FormatRoundTrip(health.DistanceOf(c.Members, m).ToLeader), "–"), Class: "nw"}}}
-		if r.Cells = append(r.Cells, c.memberStats(req, c.hours[i])...); !m.GetReachable() {
+		r.Cells = append(r.Cells, c.memberStats(req, c.hours[i])...)
+		if !m.GetReachable() {
 			r.Class = "old"
 		}
 		t.Rows = append(t.Rows, r)

@@ -41,7 +41,8 @@ var allHourSeries = []hourSeries{
 func (f *hourSeries) series(points []health.Point) (values []float64, peak float64) {
 	for i := range points {
 		value := f.of(&points[i])
-		if values = append(values, value); value > peak {
+		values = append(values, value)
+		if value > peak {
 			peak = value
 		}
 	}
@@ -146,7 +147,8 @@ func listStats(req *request) (*list, error) {
 	nodes := field{Name: "node", Label: "Node", Kind: fieldSelect, Options: []option{{Label: "All together"}}}
 	var hours []*clusterpb.NodeHour
 	for _, hour := range c.hours {
-		if nodes.Options = append(nodes.Options, option{Value: hour.GetNodeId()}); cmp.Or(req.value("node"), hour.GetNodeId()) == hour.GetNodeId() {
+		nodes.Options = append(nodes.Options, option{Value: hour.GetNodeId()})
+		if cmp.Or(req.value("node"), hour.GetNodeId()) == hour.GetNodeId() {
 			hours = append(hours, hour)
 		}
 	}

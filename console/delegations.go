@@ -50,7 +50,8 @@ func failingDelegations(req *request) (*list, error) {
 		}
 		return nil
 	})
-	if l.Filters = append(l.Filters, tlds); len(tested) == 0 {
+	l.Filters = append(l.Filters, tlds)
+	if len(tested) == 0 {
 		l.Head.Subtitle = "The registry does not test names every week, because no TLD's policy asks for that. You can still test a name yourself."
 	}
 	sponsor := req.Registrar

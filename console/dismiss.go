@@ -83,7 +83,8 @@ func (req *request) planDismissal(d *dismissal) (*plan, error) {
 	err = req.readVisible(func(v *visible.View) error {
 		for _, id := range given {
 			r := d.Preview(v, id)
-			if p.Rows = append(p.Rows, r); r.Problem == "" {
+			p.Rows = append(p.Rows, r)
+			if r.Problem == "" {
 				open = append(open, id)
 			}
 		}

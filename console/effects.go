@@ -58,7 +58,8 @@ func commandEffects(tz timeZone, tx *store.ReadTx, v *visible.View, body proto.M
 		var before history.Facts
 		next := &registry.TLD{Name: registry.DomainName(c.GetName()), Policy: core.PolicyFromProto(c.GetPolicy())}
 		old, found := tx.TLD(next.Name)
-		if policy.FillLeftOut(old, next); found {
+		policy.FillLeftOut(old, next)
+		if found {
 			before = history.PolicyFacts(&old.Policy)
 		}
 		return factDifferences(before, history.PolicyFacts(&next.Policy))
@@ -81,16 +82,19 @@ func effectsOnDomain(tz timeZone, tx *store.ReadTx, d *registry.Domain, body pro
 	case *fsmpb.DomainLock:
 		add("Registry lock", lock, "In force")
 	case *fsmpb.DomainUnlock:
-		if add("Registry lock", lock, "Lifted permanently"); c.GetSeconds() > 0 {
+		add("Registry lock", lock, "Lifted permanently")
+		if c.GetSeconds() > 0 {
 			rows[0].After = fmt.Sprintf("Lifted for %.3g hours", float64(c.GetSeconds())/time.Hour.Seconds())
 		}
 	case *fsmpb.DomainServerTransfer:
-		if add("Registrar", sponsorName(tx, d.Sponsor), sponsorName(tx, registry.RegistrarID(c.GetTo()))); c.GetRegistrant() != "" {
+		add("Registrar", sponsorName(tx, d.Sponsor), sponsorName(tx, registry.RegistrarID(c.GetTo())))
+		if c.GetRegistrant() != "" {
 			add("Registrant", string(d.Registrant), c.GetRegistrant())
 		}
 	case *fsmpb.DomainServerDelete:
 		isNew := slices.ContainsFunc(d.RGPPeriods(tx.Now()), func(p registry.RGPPeriod) bool { return p.Status == registry.RGPAddPeriod })
-		if add("Registration", "Paid until "+tz.day(d.ExpiresAt), "Deleted; its registrar can restore it for a while"); c.GetNow() || isNew {
+		add("Registration", "Paid until "+tz.day(d.ExpiresAt), "Deleted; its registrar can restore it for a while")
+		if c.GetNow() || isNew {
 			rows[0].After = "Deleted and free; nobody can restore it"
 		}
 	case *fsmpb.DomainServerRestore:
@@ -216,7 +220,8 @@ func presentFields(tx *store.ReadTx, body proto.Message) map[string]string {
 	case *fsmpb.RegistrarUpdate:
 		if r, found := tx.Registrar(registry.RegistrarID(c.GetId())); found {
 			account, _ := r.Account(c.GetAccountCurrency())
-			if present[accountInUse] = account.Currency; c.CreditLimitMinor != nil {
+			present[accountInUse] = account.Currency
+			if c.CreditLimitMinor != nil {
 				present["credit_limit_minor"] = registry.HundredthsText(account.CreditLimitMinor)
 			}
 		}

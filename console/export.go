@@ -35,7 +35,8 @@ func (req *request) export(l *list, ending string) error {
 		return err
 	}
 	var out rowWriter
-	if name := strings.TrimPrefix(req.r.URL.Path, "/"); ending == ".csv" {
+	name := strings.TrimPrefix(req.r.URL.Path, "/")
+	if ending == ".csv" {
 		out = listing.NewCSV(req.download(name, "text/csv; charset=utf-8"))
 	} else {
 		out = &jsonRows{out: bufio.NewWriter(req.download(name, "application/json"))}

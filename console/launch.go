@@ -65,7 +65,8 @@ func launchMessage(tz timeZone, tlds []*registry.TLD, now time.Time) string {
 	next, nextAt := "", time.Time{}
 	for _, tld := range tlds {
 		for _, p := range tld.Policy.LaunchPhases {
-			switch name := p.String() + " of ." + string(tld.Name); {
+			name := p.String() + " of ." + string(tld.Name)
+			switch {
 			case !p.Applications:
 			case p.StartsAt.After(now):
 				if next == "" || p.StartsAt.Before(nextAt) {
@@ -173,7 +174,8 @@ func showCompetitors(req *request) error {
 				break
 			}
 		}
-		if h.Subtitle = counted(len(competitors), "application asks", "applications ask") + " for this name. Staff with the policy role decide who gets it."; tx.HasDomain(name) {
+		h.Subtitle = counted(len(competitors), "application asks", "applications ask") + " for this name. Staff with the policy role decide who gets it."
+		if tx.HasDomain(name) {
 			h.Subtitle, h.Actions = allocatedBy(tx, name), []link{{Text: "Show the record", URL: pathTo("domains", string(name))}}
 		}
 		return nil

@@ -315,7 +315,8 @@ func (req *request) linkPages(page *listPage, next string) {
 	if next != "" {
 		page.Next.URL = at(page.Path, append(trail, next))
 	}
-	if query.Del("sort"); page.downloadSort != "" {
+	query.Del("sort")
+	if page.downloadSort != "" {
 		query.Set("sort", page.downloadSort)
 	}
 	page.CSV, page.JSON = at(page.Path+".csv", nil), at(page.Path+".json", nil)

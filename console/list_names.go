@@ -62,7 +62,8 @@ func (req *request) readToSort(l *list) (rows []row, err error) {
 	defer cancel()
 	for b := (batch{}); len(rows) < maxSortedRows && ctx.Err() == nil; {
 		b, err = l.read(b.next, rowsPerBatch)
-		if rows = append(rows, b.rows...); err != nil || b.next == "" {
+		rows = append(rows, b.rows...)
+		if err != nil || b.next == "" {
 			return rows, err
 		}
 	}
@@ -78,7 +79,8 @@ func (req *request) setSortedRows(l *list, rows []row, o listOrder) error {
 	if at := slices.IndexFunc(l.Columns, func(c column) bool { return c.Name == o.column }); at > 0 {
 		slices.SortStableFunc(rows, func(a, b row) int { return strings.Compare(a.Cells[at].exported(), b.Cells[at].exported()) })
 	}
-	if l.downloadSort = o.column; o.isDescending {
+	l.downloadSort = o.column
+	if o.isDescending {
 		l.downloadSort = "-" + o.column
 		slices.Reverse(rows)
 	}

@@ -48,7 +48,8 @@ func (req *request) sortHeadings(l *list, o listOrder) []sortHeading {
 		if !slices.Contains(l.Sortable, c.Name) {
 			continue
 		}
-		switch query.Set("sort", c.Name); {
+		query.Set("sort", c.Name)
+		switch {
 		case c.Name == o.column && o.isDescending:
 			headings[i].State = "descending"
 		case c.Name == o.column:

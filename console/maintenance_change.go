@@ -74,7 +74,8 @@ func (req *request) maintenanceForm(title string, old *registry.Maintenance) (*c
 	return c, req.view(func(tx *store.ReadTx) error {
 		tlds := field{Name: "tld", Label: "Only these TLDs", Kind: fieldTicks}
 		for _, tld := range tx.TLDs() {
-			if tlds.Options = append(tlds.Options, option{Value: string(tld.Name)}); slices.Contains(old.TLDs, tld.Name) {
+			tlds.Options = append(tlds.Options, option{Value: string(tld.Name)})
+			if slices.Contains(old.TLDs, tld.Name) {
 				tlds.Values = append(tlds.Values, string(tld.Name))
 			}
 		}

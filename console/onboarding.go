@@ -40,7 +40,8 @@ func onboardingPage(req *request) error {
 	page := &onboardingView{}
 	var steps []onboarding.Item
 	err = req.view(func(tx *store.ReadTx) error {
-		if steps = onboarding.Checklist(tx, r, time.Now()); !r.House {
+		steps = onboarding.Checklist(tx, r, time.Now())
+		if !r.House {
 			page.Tests = onboarding.Tests(tx, r)
 		}
 		return nil

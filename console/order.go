@@ -191,7 +191,8 @@ func (o *ordering) describe() (*change, error) {
 	}
 	return c, o.within(func() error {
 		one := &orderItem{name: o.value("name")}
-		if o.load(one); one.roid != "" {
+		o.load(one)
+		if one.roid != "" {
 			c.Back = pathTo(o.kind.String()+"s", one.name)
 		}
 		if o.isEdit {
@@ -247,7 +248,8 @@ func (o *ordering) nameFields() []field {
 func (o *ordering) load(i *orderItem) {
 	if o.kind == registry.KindContact {
 		if c, found := o.tx.Contact(registry.ContactID(i.name)); found && len(o.TLDs) == 0 {
-			if i.transfer = c.Transfer; c.Sponsor == o.registrar.ID {
+			i.transfer = c.Transfer
+			if c.Sponsor == o.registrar.ID {
 				i.contact, i.roid, i.statuses = c, c.ROID, c.Statuses
 			}
 		}
@@ -267,7 +269,8 @@ func (o *ordering) load(i *orderItem) {
 			i.host, i.roid, i.statuses = h, h.ROID, h.Statuses
 		}
 	} else if d, found := o.tx.Domain(name); found {
-		if i.transfer = d.Transfer; d.Sponsor == o.registrar.ID {
+		i.transfer = d.Transfer
+		if d.Sponsor == o.registrar.ID {
 			i.domain, i.roid, i.statuses = d, d.ROID, d.Statuses
 		}
 	}

@@ -50,7 +50,8 @@ func contactFormFields(c *registry.Contact) (fields []field) {
 			{Name: "city", Label: "City", Value: p.City, Required: true}, {Name: "sp", Label: "State or province", Value: p.StateProvince},
 			{Name: "cc", Label: "Country code", Hint: "Two letters, such as DE.", Value: p.CountryCode, Required: true},
 		} {
-			if f.Name = p.Type + f.Name; p.Type == eppxml.PostalInt && len(c.Postal) > 1 {
+			f.Name = p.Type + f.Name
+			if p.Type == eppxml.PostalInt && len(c.Postal) > 1 {
 				f.Label += ", international"
 			}
 			if f.Name == eppxml.PostalInt+"person" && len(c.Postal) > 1 {

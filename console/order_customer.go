@@ -113,7 +113,8 @@ func composeForCustomer(o *ordering, i *orderItem) error {
 func (o *ordering) offerText() string {
 	i, retail := &orderItem{name: o.value("name")}, money.Amount{}
 	err := o.within(func() error {
-		if o.load(i); i.problem == "" {
+		o.load(i)
+		if i.problem == "" {
 			o.checkOrderable(i)
 			retail, i.isBilled = o.visibleIn(o.tx).RetailRegistration(registry.DomainName(i.name), 0)
 		}

@@ -95,13 +95,15 @@ func (o *ordering) composeCreate(i *orderItem, holder string, parts orders.Parts
 	o.foretell(i, parts[orders.Servers], holder)
 	o.noteNewHosts(i, parts[orders.Servers])
 	registration := &orders.Registration{Name: i.name, Registrant: holder, Years: o.years, Parts: parts, Token: o.entry("token"), Phase: o.entry("phase"), IDNTable: o.entry("table")}
-	if i.body, i.extensions = registration.Command(i.tld); registration.Phase != "" {
+	i.body, i.extensions = registration.Command(i.tld)
+	if registration.Phase != "" {
 		o.next = "/domains"
 	}
 	i.addFlags(parts, "--")
 	i.flags = slices.Concat(i.flags, flagEach("--registrant", []string{holder}), flagEach("--phase", o.values("phase")), flagEach("--token", o.values("token")))
 	i.shows("Paid until", "", o.paidUntil(i, o.now))
-	if i.shows("Registrant", "", holder); holder == "" && i.tld.Policy.RegistrantRequired && i.tld.Policy.DataModel == registry.DataModelThick {
+	i.shows("Registrant", "", holder)
+	if holder == "" && i.tld.Policy.RegistrantRequired && i.tld.Policy.DataModel == registry.DataModelThick {
 		o.notes = []string{"It needs a registrant: name one under “Change the entries”."}
 	}
 	i.showParts(orders.Parts{}, parts)

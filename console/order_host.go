@@ -38,7 +38,8 @@ func hostOrders() []order {
 func (o *ordering) composeRemoval(i *orderItem, body eppxml.Body, users []registry.DomainName) {
 	i.body, o.next = body, pathTo(o.kind.String()+"s")
 	i.shows(stateRow, "Exists as "+string(i.roid), "Deleted")
-	if i.unless(registry.StatusClientDeleteProhibited, registry.StatusServerDeleteProhibited); len(users) > 0 {
+	i.unless(registry.StatusClientDeleteProhibited, registry.StatusServerDeleteProhibited)
+	if len(users) > 0 {
 		i.problem = "A name still uses it: its page says which"
 	}
 }
@@ -85,7 +86,8 @@ func composeHostUpdate(o *ordering, i *orderItem) error {
 	added, removed := i.showsList("Addresses", asTexts(i.host.Addresses), want)
 	update := &eppxml.HostUpdate{Name: i.name, Add: &eppxml.HostAddRem{Addrs: orders.Addresses(added)}, Rem: &eppxml.HostAddRem{Addrs: orders.Addresses(removed)}}
 	i.body, i.flags = update, append(flagEach("--add-addr", added), flagEach("--rem-addr", removed)...)
-	if update.Add.Statuses, update.Rem.Statuses = o.changeLocks(i); name != i.host.Name {
+	update.Add.Statuses, update.Rem.Statuses = o.changeLocks(i)
+	if name != i.host.Name {
 		update.NewName, i.flags, o.next = string(name), append(i.flags, "--new-name", string(name)), pathTo("hosts", string(name))
 		i.shows("Host name", i.name, string(name))
 	}

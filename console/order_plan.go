@@ -135,7 +135,8 @@ func possibleItems(items []*orderItem) []*orderItem {
 }
 
 func (o *ordering) prepare(i *orderItem) error {
-	if o.load(i); i.problem == "" {
+	o.load(i)
+	if i.problem == "" {
 		o.checkOrderable(i)
 	}
 	if i.problem != "" {
@@ -201,7 +202,8 @@ func (o *ordering) agree(i *orderItem, quote orders.Quote) {
 	}
 	i.shows("Price", "", price)
 	i.extensions = append(i.extensions, orders.Agreement(o.fee, amount, currency))
-	if i.flags = append(i.flags, "--fee", amount); o.years > 0 {
+	i.flags = append(i.flags, "--fee", amount)
+	if o.years > 0 {
 		i.flags = append(i.flags, "--period", fmt.Sprint(o.years, "y"))
 	}
 }
@@ -220,7 +222,8 @@ func (i *orderItem) rows(isAlone bool) []difference {
 	}
 	var before, after []string
 	for _, c := range i.changes {
-		if after = append(after, c.Subject+": "+cmp.Or(c.After, "none")); c.Before != "" {
+		after = append(after, c.Subject+": "+cmp.Or(c.After, "none"))
+		if c.Before != "" {
 			before = append(before, c.Subject+": "+c.Before)
 		}
 	}
@@ -256,7 +259,8 @@ func (o *ordering) planOf(items []*orderItem, isCovered bool) *plan {
 		p.Lines = append(p.Lines, commandLine(slices.Concat([]string{program}, strings.Fields(o.line), []string{o.kind.String(), i.name}, i.flags)...))
 	}
 	p.Button = o.action + " " + counted(len(possible), "name", "names")
-	if p.Do = func() (*outcome, error) { return o.sendMany(items) }; len(items) == 1 {
+	p.Do = func() (*outcome, error) { return o.sendMany(items) }
+	if len(items) == 1 {
 		p.Button, p.Do = o.action+" "+displayOrderName(items[0].name), func() (*outcome, error) { return o.sendOne(items[0]) }
 	}
 	if o.newContact != nil {
@@ -281,7 +285,8 @@ func (o *ordering) addPrices(p *plan, items []*orderItem, isCovered bool) {
 		p.Button, p.Warnings = p.Button+" as a gift", append(p.Warnings, core.GiftNote+" The house registrar is charged "+strings.Join(amounts, " and ")+".")
 		return
 	}
-	if p.Button += " for " + strings.Join(amounts, " and "); !isCovered && !o.registrar.House {
+	p.Button += " for " + strings.Join(amounts, " and ")
+	if !isCovered && !o.registrar.House {
 		p.Warnings = append(p.Warnings, "The account does not cover this. What cannot be paid will be refused.")
 	}
 }

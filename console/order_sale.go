@@ -92,7 +92,8 @@ func (o *ordering) planRequests(items []*orderItem) *plan {
 		}
 		payer := [2]string{registry.ContactID(o.holderOf(i)).Key(), i.tld.Policy.Currency}
 		if r := filling[payer]; r == nil || len(r.GetNames()) == house.MaxRequestItems {
-			if filling[payer] = (&fsmpb.BillingRequest{Years: o.years}); o.fee == eppxml.FeeCreate {
+			filling[payer] = (&fsmpb.BillingRequest{Years: o.years})
+			if o.fee == eppxml.FeeCreate {
 				filling[payer].Registrant = o.holderOf(i)
 			}
 			requests = append(requests, filling[payer])
@@ -112,7 +113,8 @@ func (o *ordering) planRequests(items []*orderItem) *plan {
 		p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_BillingRequest{BillingRequest: r}})
 		p.Button, p.Done = "Send "+counted(len(requests), "payment request", "payment requests"), "The customer is asked to pay what their credit does not cover."
 	}
-	if p.Do = func() (*outcome, error) { return o.executeAll(p) }; o.newContact != nil {
+	p.Do = func() (*outcome, error) { return o.executeAll(p) }
+	if o.newContact != nil {
 		p.Do = func() (*outcome, error) {
 			return o.sendWithContact(func() (*outcome, error) { return o.executeAll(p) })
 		}
@@ -122,7 +124,8 @@ func (o *ordering) planRequests(items []*orderItem) *plan {
 
 // retailPrice gives the item a problem if it has none.
 func (o *ordering) retailPrice(i *orderItem) money.Amount {
-	switch v, name := o.visibleIn(o.tx), registry.DomainName(i.name); {
+	v, name := o.visibleIn(o.tx), registry.DomainName(i.name)
+	switch {
 	case i.problem != "":
 	case !i.isBilled:
 		i.problem = "Nobody is billed for it, so order it by itself"

@@ -55,7 +55,8 @@ func (req *request) clusterTask(ctx context.Context) *task {
 	for _, f := range c.findings {
 		urgencies[f.Urgency]++
 	}
-	switch t.Link.Text = c.headline(c.findings, req.isReadOnly); {
+	t.Link.Text = c.headline(c.findings, req.isReadOnly)
+	switch {
 	case req.isReadOnly || urgencies[health.Now] > 0:
 		t.Class = "stop"
 	case urgencies[health.Soon] == 0:

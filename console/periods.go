@@ -77,7 +77,8 @@ func listHeldNames(req *request) (*list, error) {
 	}
 	return l, req.view(func(tx *store.ReadTx) error {
 		periods := holds.ReadPeriods(tx, req.Registrar)
-		if l.Head.Subtitle = periods.Summary(); periods.Held {
+		l.Head.Subtitle = periods.Summary()
+		if periods.Held {
 			l.Head.Actions = []link{{Text: "End or extend the hold", URL: "/periods/resume"}}
 		}
 		for _, n := range periods.Names {

@@ -74,7 +74,8 @@ func planDifferences(r *clusterpb.PlanRow, hasTick bool) (rows []difference) {
 			}
 			before, after = append(before, part+from), append(after, part+to)
 		}
-		if rows = []difference{{Subject: name, Before: strings.Join(before, "; "), After: strings.Join(after, "; ")}}; hasTick {
+		rows = []difference{{Subject: name, Before: strings.Join(before, "; "), After: strings.Join(after, "; ")}}
+		if hasTick {
 			rows[0].Key = name
 		}
 	}

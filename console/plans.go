@@ -53,7 +53,8 @@ func (req *request) eachOfPlans(ask *clusterpb.PlansRequest, rowsOf func(*cluste
 					return nil
 				}
 			}
-			if ask.From = page.GetNext(); ask.GetFrom() == 0 {
+			ask.From = page.GetNext()
+			if ask.GetFrom() == 0 {
 				return nil
 			}
 		}

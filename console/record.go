@@ -151,7 +151,8 @@ func (w *viewer) findRecord(tx *store.ReadTx, kind registry.ObjectKind, key stri
 		if !w.seesRecord(r) {
 			continue
 		}
-		if r.End = end; end == nil {
+		r.End = end
+		if end == nil {
 			return r
 		}
 		last = cmp.Or(last, r)

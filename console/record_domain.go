@@ -114,7 +114,8 @@ func (p *recordPage) domainAttributes() (attrs []recordAttribute) {
 	if days := int(d.ExpiresAt.Sub(p.v.now).Hours() / 24); p.isPresent && days > 0 {
 		paid += ", " + counted(days, "day", "days") + " from now"
 	}
-	if attrs = append(attrs, textAttribute(paidUntilLabel, paid)); p.isPresent {
+	attrs = append(attrs, textAttribute(paidUntilLabel, paid))
+	if p.isPresent {
 		attrs = append(attrs, p.customerAttributes()...)
 	}
 	var contacts phrase
@@ -199,7 +200,8 @@ func (p *recordPage) served(server registry.DomainName) cell {
 		names++
 		return names <= maxCountedUsers
 	})
-	if c.Text = counted(min(names, maxCountedUsers), "name", "names"); names > maxCountedUsers {
+	c.Text = counted(min(names, maxCountedUsers), "name", "names")
+	if names > maxCountedUsers {
 		c.Text = "over " + c.Text
 	}
 	return c
@@ -212,7 +214,8 @@ func (p *recordPage) staffActions() (first, further []link) {
 	further = []link{
 		{Text: "Replace registrant or name servers", URL: p.Address + "/set"}, {Text: "Give to another registrar", URL: p.Address + "/transfer"}, {Text: "Delete", URL: p.Address + "/delete"},
 	}
-	switch hold := (link{Text: "Take out of the DNS", URL: p.Address + "/status?add=serverHold"}); {
+	hold := (link{Text: "Take out of the DNS", URL: p.Address + "/status?add=serverHold"})
+	switch {
 	case d.OwnStatuses().Has(registry.StatusServerHold):
 		first = slices.Insert(first, 0, link{Text: "Put back into the DNS", URL: p.Address + "/status?remove=serverHold"})
 	case d.IsDelegated():

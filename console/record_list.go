@@ -218,7 +218,8 @@ func (k recordKind) rowOf(req *request, tx *store.ReadTx, found *listing.Row) ro
 	isVisible, names := req.r.URL.Path == k.Path, listing.Columns(k.Kind)
 	r := row{Cursor: found.Place, Key: found.Cells[0], Cells: make([]cell, len(names))}
 	for i, value := range found.Cells[:len(names)] {
-		if r.Cells[i].Text = value; isVisible { // an export has no use for words
+		r.Cells[i].Text = value
+		if isVisible { // an export has no use for words
 			r.Cells[i] = k.cellOf(req.zone, tx, found, names[i], value)
 		}
 	}

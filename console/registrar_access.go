@@ -110,7 +110,8 @@ func (req *request) planPin(r *registry.Registrar) (*plan, error) {
 	if isOwn {
 		p.Notes = []string{"The registry did not issue it, so it is accepted for EPP and for nothing else."}
 	}
-	if p.Dangerous = true; isFirst && r.State != registry.RegistrarTesting {
+	p.Dangerous = true
+	if isFirst && r.State != registry.RegistrarTesting {
 		p.Rows = append(p.Rows, difference{Subject: "All other certificates", Before: "Admitted", After: "Refused"})
 		p.Warnings = []string{"None is pinned so far. Pin the one that your programs use now first, or their sessions end."}
 	}
@@ -134,7 +135,8 @@ func unpinCertificate(req *request, r *registry.Registrar) (*change, error) {
 			}
 			update := &fsmpb.RegistrarUpdate{RemoveCertificateSha256: [][]byte{sum}}
 			p := registrarPlan(r, update, "Remove the certificate", "The certificate is removed.", []difference{{Subject: "Certificate", Before: text}}, "--remove-epp-cert", text)
-			if p.Dangerous = true; len(r.CertificateSHA256) == 1 {
+			p.Dangerous = true
+			if len(r.CertificateSHA256) == 1 {
 				p.Warnings = []string{"It is the last one: no program can log in until another is pinned."}
 			}
 			return p, nil

@@ -281,7 +281,8 @@ func registrarCreation(req *request) (*change, error) {
 		}
 		command, next := &fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: create}}, pathTo("registrars", create.GetId(), "onboarding")
 		p := &plan{Button: "Add " + create.GetName(), Do: req.withNewPassword(command, &create.PasswordHash, next)}
-		if p.Dangerous = create.GetHouse(); create.GetHouse() {
+		p.Dangerous = create.GetHouse()
+		if create.GetHouse() {
 			p.Do = func() (*outcome, error) {
 				_, err := req.execute(command)
 				return &outcome{Message: "Staff with the role support can now register names, under Orders.", Next: next}, err
@@ -298,7 +299,8 @@ func registrarCreation(req *request) (*change, error) {
 				arguments = append(arguments, flagEach("--"+f.Name, values)...)
 			}
 		}
-		if p.Rows = append(p.Rows, difference{Subject: "Kind", After: kinds[kind].Label}); kinds[kind].Value != "active" {
+		p.Rows = append(p.Rows, difference{Subject: "Kind", After: kinds[kind].Label})
+		if kinds[kind].Value != "active" {
 			arguments = append(arguments, "--"+kinds[kind].Value)
 		}
 		p.Lines = []string{commandLine(arguments...)}

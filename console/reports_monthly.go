@@ -42,7 +42,8 @@ func monthlyJob(tz timeZone, tx *store.ReadTx, tld *registry.TLD) job {
 		month := report.MonthOf(tx.Now()).Add(-1 - back)
 		if at, next := monthSentAt(tx, tld, month), month.Add(1); !at.IsZero() {
 			d.result, d.size = cell{Text: month.Begin().Format("January") + " sent on " + tz.format(at, "2 January"), Class: "st"}, "2 files"
-			if d.next = next.Begin().Format("January") + " due by " + next.DueAt().Add(-time.Second).Format("2 January"); tx.Now().After(next.DueAt()) {
+			d.next = next.Begin().Format("January") + " due by " + next.DueAt().Add(-time.Second).Format("2 January")
+			if tx.Now().After(next.DueAt()) {
 				d.result.Text, d.result.Class = d.result.Text+"; the next is overdue", "st stop"
 			}
 			break

@@ -102,7 +102,8 @@ func (page *revenuePage) addRevenue(report *ledger.RevenueReport, wanted string,
 		return []option{{"", "None"}}, "Nothing was charged in these twelve months."
 	}
 	for _, currency := range largestFirst(totals) {
-		if currencies = append(currencies, option{currency, currency}); page.Currency == "" || currency == wanted {
+		currencies = append(currencies, option{currency, currency})
+		if page.Currency == "" || currency == wanted {
 			page.Currency = currency
 		}
 	}

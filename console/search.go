@@ -48,14 +48,16 @@ func searchAll(req *request) (*list, error) {
 	}
 	f, target := &finder{request: req, text: text}, ""
 	err := req.view(func(tx *store.ReadTx) error {
-		if f.tx = tx; text == "" {
+		f.tx = tx
+		if text == "" {
 			return nil
 		}
 		if req.value("next") != "" {
 			return f.findParts()
 		}
 		mayOpen := !wantsList && req.r.URL.Path == "/search"
-		if f.findExactly(); len(f.hits) == 1 && mayOpen {
+		f.findExactly()
+		if len(f.hits) == 1 && mayOpen {
 			target = f.hits[0].Cells[0].URL
 			return nil
 		}
@@ -198,7 +200,8 @@ func (f *finder) findBeginnings() error {
 	}
 	limit := len(f.hits) + hitsPerKind
 	for c := range f.visibleIn(f.tx).Cases(visible.CaseFilter{Prefix: f.text}) {
-		if f.addOther(registry.KindCase, c.ID, "", caseMeasures(f.zone, c)); len(f.hits) >= limit {
+		f.addOther(registry.KindCase, c.ID, "", caseMeasures(f.zone, c))
+		if len(f.hits) >= limit {
 			break
 		}
 	}
@@ -239,7 +242,8 @@ func (f *finder) findParts() error {
 	for _, reference := range found.SiteRequests {
 		f.hits = append(f.hits, row{Cells: []cell{{Text: reference, URL: portalRequestsPath + "/" + reference + "/show"}, {}, {}, {Text: "request on the site", Class: "soft"}}})
 	}
-	if all := withQuery("/domains", "contains", f.text); found.IsCountPartial {
+	all := withQuery("/domains", "contains", f.text)
+	if found.IsCountPartial {
 		f.further = append(f.further, link{Text: "Look through all names", URL: all})
 	} else if found.DomainCount > len(found.Domains) {
 		f.further = append(f.further, link{Text: "All " + formatCount(found.DomainCount) + " names that contain it", URL: all})

@@ -82,7 +82,8 @@ func (z timeZone) span(text string) (first, last time.Time, isLocal bool) {
 		time.DateOnly: 24 * time.Hour, minuteInField: time.Minute, minuteLayout: time.Minute, time.DateTime: time.Second,
 	} {
 		if wall, err := time.Parse(layout, strings.Replace(text, "T", " ", 1)); err == nil {
-			if first = z.instant(wall); length < time.Hour {
+			first = z.instant(wall)
+			if length < time.Hour {
 				return first, first.Add(length - time.Millisecond), true
 			}
 			return first, z.instant(wall.Add(length)).Add(-time.Millisecond), true

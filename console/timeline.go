@@ -60,7 +60,8 @@ func (p *recordPage) addTimeline() error {
 		t.Today, t.Coming = "Today, "+p.v.zone.format(p.v.now, "2 January 2006"), slices.DeleteFunc(p.future(), func(m moment) bool { return !m.fits(chosen) })
 	} else if p.r.End != nil {
 		end := p.momentOf(p.r.End, "Removed from the register under this name.")
-		if p.addMoney(&end, p.r.End); end.fits(chosen) {
+		p.addMoney(&end, p.r.End)
+		if end.fits(chosen) {
 			t.Past = append(t.Past, end)
 		}
 	}

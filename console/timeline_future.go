@@ -26,7 +26,8 @@ func (f *forecast) add(at time.Time, message string) {
 }
 
 func (f *forecast) addCharge(at time.Time, message string) {
-	if f.add(at, message); !at.Before(f.v.now) {
+	f.add(at, message)
+	if !at.Before(f.v.now) {
 		f.moments[len(f.moments)-1].hasMoney = true
 	}
 }

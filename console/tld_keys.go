@@ -36,13 +36,15 @@ func signedCell(tx *store.ReadTx, tld *registry.TLD) cell {
 		return c
 	}
 	for _, k := range tx.ZoneKeys(tld.Name) {
-		switch days := tld.Policy.Signing.ZSKLifetimeDays; {
+		days := tld.Policy.Signing.ZSKLifetimeDays
+		switch {
 		case k.State == registry.KeyReady && k.DSSeenAt.IsZero():
 			next = ", DS wanted at the parent"
 		case k.IsSuccessor():
 			next = ", rolling"
 		case k.State == registry.KeyActive && k.Role.SignsZone():
-			if c.Text = fmt.Sprint("Key ", k.Tag); k.Role == registry.KeyZSK && days > 0 {
+			c.Text = fmt.Sprint("Key ", k.Tag)
+			if k.Role == registry.KeyZSK && days > 0 {
 				next = cmp.Or(next, ", next rollover in "+roughSpan(policy.AddDays(k.StateAt, days).Sub(tx.Now())))
 			}
 		}

@@ -127,12 +127,14 @@ func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmp
 			after = formatPrices(e.GetClass(), money.Of(e.GetCreatePriceMinor()), money.Of(e.GetRenewPriceMinor()), money.Of(e.GetRestorePriceMinor()), tld.Policy.Currency)
 		} else {
 			listed := tx.ReservedClass(tld.Name, e.GetLabel())
-			if after = describeClass(cmp.Or(class, listed, registry.ClassReserved)); listed != registry.NotReserved {
+			after = describeClass(cmp.Or(class, listed, registry.ClassReserved))
+			if listed != registry.NotReserved {
 				before = describeClass(listed)
 			}
 		}
 		if k.isListed(tx, tld, e.GetLabel()) {
-			if kind = "changed"; before == after {
+			kind = "changed"
+			if before == after {
 				continue
 			}
 		}

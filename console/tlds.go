@@ -93,7 +93,8 @@ func listTLDs(req *request) (*list, error) {
 		var all uint64
 		for _, tld := range req.ownTLDs(tx) {
 			guard, prices, state := tx.ZoneGuard(tld.Name), policy.UsualPrices(tld, req.now), cell{Text: "Published", Class: "st"}
-			if all += guard.Delegations; !guard.HeldAt.IsZero() {
+			all += guard.Delegations
+			if !guard.HeldAt.IsZero() {
 				state = cell{Text: "Paused", Class: "st stop"}
 			} else if tx.ZoneState(tld.Name).Publications == 0 {
 				state = cell{Text: "Not published yet", Class: "st wait"}

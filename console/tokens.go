@@ -141,7 +141,8 @@ func (req *request) parseToken() (t *registry.AllocationToken, err error) {
 		return nil, invalid("name", err.Error())
 	}
 	percent, err := strconv.ParseUint(cmp.Or(req.value("discount"), "0"), 10, 32)
-	if t.DiscountPercent = uint32(percent); err != nil || percent > 100 || percent > 0 && t.HasPrice {
+	t.DiscountPercent = uint32(percent)
+	if err != nil || percent > 100 || percent > 0 && t.HasPrice {
 		return nil, invalid("discount", "A discount is a whole number up to 100, in the place of a price")
 	}
 	if t.ValidFrom, err = req.typedZone.parse("from", req.value("from")); err != nil {
@@ -167,7 +168,8 @@ func (req *request) planToken(t *registry.AllocationToken, currency string) *pla
 	if t.TLD != "" {
 		what, line[2], line[3] = "Any name under "+string(t.TLD), "--tld", string(t.TLD)
 	}
-	if line = append(line, req.asFlags("registrar", "price", "discount")...); t.HasPrice {
+	line = append(line, req.asFlags("registrar", "price", "discount")...)
+	if t.HasPrice {
 		create.PriceMinor = &t.PriceMinor
 	}
 	if !t.ValidFrom.IsZero() {

@@ -214,7 +214,8 @@ func (l *tableLoad) buildGroup(group, groups int) error {
 			}
 			items = append(items, it)
 		}
-		if start = end; len(items) > 0 {
+		start = end
+		if len(items) > 0 {
 			at := group + i*groups
 			l.table.dirs[at/pagesPerDir][at%pagesPerDir] = appendPage(b.room(pageSize(items)), items)
 		}

@@ -100,7 +100,8 @@ func (c *delegationChange) runTest(ctx context.Context, p prober) {
 	if c.test, c.err = p.Test(ctx, c.next); c.err != nil {
 		return
 	}
-	if c.failures = c.test.Failures(); c.before == registry.BeforeRefuse {
+	c.failures = c.test.Failures()
+	if c.before == registry.BeforeRefuse {
 		c.refusing = c.caused(c.test)
 	}
 }

@@ -49,7 +49,8 @@ func (c *call) countActivity(request *eppxml.Request, err error) {
 
 // countTime counts how long an answer took, in the classes of commands for which ICANN has limits.
 func (c *call) countTime(verb eppxml.Verb, took time.Duration) {
-	switch meter := c.server.cfg.Meter; {
+	meter := c.server.cfg.Meter
+	switch {
 	case verb == eppxml.VerbLogin || verb == eppxml.VerbLogout:
 		meter.Time(registry.TimingEPPSession, took)
 	case c.changes:

@@ -118,7 +118,8 @@ func (c *call) orgInfo(ctx context.Context, q *eppxml.OrgInfo) (*commandResult, 
 		if !found {
 			return refuse(registry.CodeObjectDoesNotExist, "id", q.ID, "there is no such organisation")
 		}
-		if info = publicOrg(tx, org); org.Sponsor == c.registrar {
+		info = publicOrg(tx, org)
+		if org.Sponsor == c.registrar {
 			addFullOrg(info, org)
 		}
 		return nil

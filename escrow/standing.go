@@ -34,7 +34,8 @@ func Statuses(tx *store.ReadTx, tld *registry.TLD) (all []Status) {
 			}
 		}
 		tx.DepositsBack(s.Recipient.Key(tld.Name, today), func(d *registry.Deposit) bool {
-			if scanned++; !d.ArrivedAt.IsZero() {
+			scanned++
+			if !d.ArrivedAt.IsZero() {
 				s.Last = d
 			}
 			return s.Last == nil && scanned < maxLookBack

@@ -194,7 +194,8 @@ func newPart(types map[string]string, name, of string) part {
 		if of[at] != '+' {
 			p.min = 0
 		}
-		if bound, _ := strconv.Atoi(of[at+1:]); of[at] != '?' {
+		bound, _ := strconv.Atoi(of[at+1:])
+		if of[at] != '?' {
 			p.max = cmp.Or(bound, maxObjectElements)
 		}
 		of = of[:at]

@@ -16,7 +16,8 @@ func DryRun(tx *store.ReadTx, commands []*fsmpb.Command, stopped func() error) (
 			return nil, err
 		}
 		result := new(Machine).applyOnce(trial, command, trial.Now(), &core.Effects{})
-		if results = append(results, result); !registry.Code(result.GetCode()).IsSuccess() {
+		results = append(results, result)
+		if !registry.Code(result.GetCode()).IsSuccess() {
 			break
 		}
 		trial.BeginEntry(trial.At().Index+1, trial.At().Term)

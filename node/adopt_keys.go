@@ -125,7 +125,8 @@ func (a *keyAdopter) adopt(ctx context.Context, zone restoredZone, newer []regis
 		case a.keys.Exists(&k):
 			hasOthers = hasOthers || k.State != registry.KeyActive
 		default:
-			if command.Missing = append(command.Missing, k.ID); k.State == registry.KeyActive {
+			command.Missing = append(command.Missing, k.ID)
+			if k.State == registry.KeyActive {
 				lost = append(lost, k.Role)
 			}
 		}

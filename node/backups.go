@@ -129,7 +129,8 @@ func (b *backups) Run(ctx context.Context) error {
 	wait := time.Duration(0)
 	for pause.For(ctx, wait) == nil {
 		var err error
-		if wait, err = b.runOnce(ctx); ctx.Err() == nil {
+		wait, err = b.runOnce(ctx)
+		if ctx.Err() == nil {
 			b.recordResult(err)
 		}
 	}

@@ -15,8 +15,10 @@ func (n *node) usableLook() portal.Look {
 	}
 	if err := look.Check(); err != nil {
 		n.logger.Warn("the lookup page uses the built-in texts", "error", err)
-		if look.TextDir = ""; look.Check() != nil {
-			if look.Language = texts.English; len(look.Languages) > 0 {
+		look.TextDir = ""
+		if look.Check() != nil {
+			look.Language = texts.English
+			if len(look.Languages) > 0 {
 				look.Languages = []string{texts.English}
 			}
 		}

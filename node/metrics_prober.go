@@ -28,7 +28,8 @@ func (d *proberDescs) collect(out chan<- prometheus.Metric, n *node) {
 	counter(d.commands, n.delegations.Warned.Load(), "warned")
 	counter(d.commands, n.delegations.Refused.Load(), "refused")
 	counter(d.commands, n.delegations.Untested.Load(), "untested")
-	if gauge(d.has, boolValue(n.prober != nil)); n.prober == nil {
+	gauge(d.has, boolValue(n.prober != nil))
+	if n.prober == nil {
 		return
 	}
 	stats := n.prober.Stats()

@@ -94,7 +94,8 @@ func (n *node) rehearseWeekly(ctx context.Context, last *weekly) {
 		return
 	}
 	findings, days := last.findings(now), weekDays
-	if n.watch.SetRehearsed(findings); len(findings) > 0 {
+	n.watch.SetRehearsed(findings)
+	if len(findings) > 0 {
 		days = 1
 	}
 	leader, _ := n.raft.Leader()
@@ -106,7 +107,8 @@ func (n *node) rehearseWeekly(ctx context.Context, last *weekly) {
 	if ctx.Err() != nil {
 		return
 	}
-	if *last = (weekly{At: now}); err != nil {
+	*last = (weekly{At: now})
+	if err != nil {
 		last.Problem = err.Error()
 	} else {
 		last.Findings = report.Findings
@@ -237,7 +239,8 @@ func (r *rehearsals) Start(by, policy string) error {
 // Stop ends the rehearsal that runs.
 func (r *rehearsals) Stop(by string) {
 	r.update(func() {
-		if stopped := fmt.Errorf("%s stopped it", by); r.ordered != nil {
+		stopped := fmt.Errorf("%s stopped it", by)
+		if r.ordered != nil {
 			r.ordered, r.latest.IsRunning, r.latest.Problem = nil, false, stopped.Error()
 		} else if r.stop != nil {
 			r.stop(stopped)

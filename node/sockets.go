@@ -89,7 +89,8 @@ func (l listener) try() error {
 	}
 	network := l.network
 	if len(wanted) == 1 {
-		if network += "6"; wanted[0].address.Addr().Is4() {
+		network += "6"
+		if wanted[0].address.Addr().Is4() {
 			network = l.network + "4"
 		}
 	}

@@ -85,7 +85,8 @@ func (d *tmchDescs) collect(out chan<- prometheus.Metric, n *node) {
 		var waitedMs int64
 		var rejected uint64
 		for _, s := range status.GetReports() {
-			if rejected += s.GetRejected(); s.GetOldestAtMs() != 0 {
+			rejected += s.GetRejected()
+			if s.GetOldestAtMs() != 0 {
 				waitedMs = max(waitedMs, status.GetNowMs()-s.GetOldestAtMs())
 			}
 		}

@@ -72,7 +72,8 @@ func (q *logQueue) run() {
 		q.mu.Unlock()
 		err := write(batch)
 		q.mu.Lock()
-		if q.err = err; err == nil {
+		q.err = err
+		if err == nil {
 			q.bytes -= entryBytes(batch)
 			q.entries = slices.Delete(q.entries, 0, len(batch))
 		}

@@ -97,7 +97,8 @@ func (s *Server) dropFile(ctx context.Context, name registry.DomainName, format 
 		if err != nil {
 			return err
 		}
-		if file.index = index; len(drops) > shortDropList {
+		file.index = index
+		if len(drops) > shortDropList {
 			file.reuseUntil = began.Add(dropListReuse * time.Since(began))
 		}
 		if s.drops.files == nil {

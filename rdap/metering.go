@@ -10,7 +10,8 @@ import (
 // countActivity counts a question that is answered for the monthly reports; path is one that was
 // routed.
 func (s *Server) countActivity(r *http.Request, path []string) {
-	switch meter := s.cfg.Meter; path[0] {
+	meter := s.cfg.Meter
+	switch path[0] {
 	case "domain":
 		meter.Count(registry.ActivityRDAP, "", path[1])
 	case "nameserver":

@@ -103,7 +103,8 @@ func (checks ContactChecks) Open() (fields []CheckedField, since time.Time) {
 		if !c.IsOpen() {
 			continue
 		}
-		if fields = append(fields, c.Field); since.IsZero() || c.RequestedAt.Before(since) {
+		fields = append(fields, c.Field)
+		if since.IsZero() || c.RequestedAt.Before(since) {
 			since = c.RequestedAt
 		}
 	}

@@ -101,7 +101,8 @@ func (tx *Tx) changeArchived(k string, value []byte, isDeleted bool) bool {
 		return false
 	}
 	tx.del(blockKey(rows[len(rows)-1].key))
-	if rows[at].value = value; isDeleted {
+	rows[at].value = value
+	if isDeleted {
 		rows = slices.Delete(rows, at, at+1)
 	}
 	tx.putBlocks(rows)

@@ -178,7 +178,8 @@ func expand(block []byte) (text []byte, ok bool) {
 		if literal, block, ok = cutCounted(block); !ok || len(literal) > cap(text)-len(text) {
 			return nil, false
 		}
-		if text = append(text, literal...); len(block) == 0 {
+		text = append(text, literal...)
+		if len(block) == 0 {
 			return text, uint64(len(text)) == size
 		}
 		length, n := binary.Uvarint(block)

@@ -91,7 +91,8 @@ func (tx *Tx) archiveRows(pass *archivePass, budget *int) (next string) {
 			next = string(row.key)
 			return false
 		}
-		if left -= row.size() + archiveRowBytes; pass.takes(row.key) {
+		left -= row.size() + archiveRowBytes
+		if pass.takes(row.key) {
 			rows = append(rows, row)
 			return true
 		}

@@ -222,7 +222,8 @@ func (tx *ReadTx) laterChanges(index uint64, row entryRow) []Change {
 	changes := changesOfRow(row)
 	for i := range changes {
 		c := &changes[i]
-		if c.Index = index; c.ROID == "" {
+		c.Index = index
+		if c.ROID == "" {
 			continue
 		}
 		v := tx.versionOfChange(index, c)
@@ -285,7 +286,8 @@ func (e *entriesBack) fill() {
 
 // index returns the latest entry that is left, 0 if there is none.
 func (e *entriesBack) index() uint64 {
-	if e.fill(); len(e.rows) == 0 {
+	e.fill()
+	if len(e.rows) == 0 {
 		return 0
 	}
 	return e.rows[0].index

@@ -170,10 +170,14 @@ func (p *BankPayment) dayKey() key {
 
 // PutBankPayment writes a payment. It drops the payer and the text of one that does not wait.
 func (tx *Tx) PutBankPayment(p BankPayment) {
-	if waiting := tableBankWaiting.key().uint(p.Number); p.State == BankWaiting {
+	waiting := tableBankWaiting.key().uint(p.Number)
+	if p.State == BankWaiting {
 		tx.set(waiting, uintRow(p.Number))
-	} else if p.Payer, p.Text = "", ""; tx.has(waiting) {
-		tx.del(waiting)
+	} else {
+		p.Payer, p.Text = "", ""
+		if tx.has(waiting) {
+			tx.del(waiting)
+		}
 	}
 	tx.set(tableBankPayment.key().uint(p.Number), writeRow(&p, bankPaymentFields))
 	tx.set(p.dayKey().bytes(p.ID), uintRow(p.Number))

@@ -65,7 +65,8 @@ func (p *Past) LabelsInCases(tld registry.DomainName) []string {
 		if string(label) == last || int64(decodeUint("name in a case", day)) < p.before.UnixMilli() {
 			return true
 		}
-		if last = string(label); bytes.Equal(value, []byte{1}) {
+		last = string(label)
+		if bytes.Equal(value, []byte{1}) {
 			labels[last] = true
 		} else {
 			delete(labels, last)

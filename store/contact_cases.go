@@ -64,7 +64,8 @@ func (s *search) wasContactDuring(name string, from, until time.Time) bool {
 	wasRegistered := false
 	for _, registration := range slices.Backward(s.tx.ROIDsOf(registry.KindDomain, name)) {
 		s.tx.VersionsBack(registration, math.MaxUint64, 0, func(v *Version) bool {
-			if seen++; !v.Deleted && !v.At.After(until) {
+			seen++
+			if !v.Deleted && !v.At.After(until) {
 				isOurs := !v.At.Before(s.since) && (contactUntil.IsZero() || !v.At.After(contactUntil))
 				isNamed = isOurs && missingContacts([]registry.ContactID{s.id}, contactsOfDomain(v.Domain())) == nil
 				wasRegistered, isPast = true, v.At.Before(from)

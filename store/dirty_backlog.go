@@ -38,7 +38,8 @@ func (tx *ReadTx) CountBacklog(tld registry.DomainName) uint64 {
 func (tx *ReadTx) HasBacklog(tld registry.DomainName) bool { return tx.CountBacklog(tld) > 0 }
 
 func (tx *Tx) setBacklogCount(tld registry.DomainName, count uint64) {
-	if k := tableBacklogCount.key().tail(string(tld)); count == 0 {
+	k := tableBacklogCount.key().tail(string(tld))
+	if count == 0 {
 		tx.del(k)
 	} else {
 		tx.set(k, uintRow(count))

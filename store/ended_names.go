@@ -39,7 +39,8 @@ func (p *Past) endedNames(kind registry.ObjectKind) (ended []holder, isKnown boo
 		return nil, false
 	}
 	p.tx.scan(tableEndedName.key(), tableEndedName.key().uint(p.sure+1), func(rest, _ []byte) bool {
-		if name, roid := cutKey("ended name", skipBytes(rest, 8+1)); registry.ObjectKind(rest[8]) == kind {
+		name, roid := cutKey("ended name", skipBytes(rest, 8+1))
+		if registry.ObjectKind(rest[8]) == kind {
 			ended = append(ended, holder{name: name, roid: registry.ROID(roid)})
 		}
 		return len(ended) <= maxEndedNames

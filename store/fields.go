@@ -153,7 +153,8 @@ func (f *fields) signed(num protowire.Number, v *int64) {
 
 func (f *fields) amount(num protowire.Number, v *money.Amount) {
 	minor := v.Minor()
-	if f.signed(num, &minor); f.in != nil {
+	f.signed(num, &minor)
+	if f.in != nil {
 		*v = money.Of(minor)
 	}
 }

@@ -209,7 +209,8 @@ func (tx *ReadTx) Unreturned(id registry.RegistrarID, currency string, month reg
 		case row.To == account:
 			change = row.Amount
 		}
-		if left = left.Plus(change); found && !change.IsZero() {
+		left = left.Plus(change)
+		if found && !change.IsZero() {
 			if _, isClosed := tx.AccountMonth(id, currency, calendar.MonthOf(reversal.At)); !isClosed {
 				recordedAmount = recordedAmount.Plus(change)
 			}

@@ -17,7 +17,8 @@ func (tx *ReadTx) NamesOf(tld registry.DomainName, registrar registry.RegistrarI
 func (tx *ReadTx) ShareOfNames(id registry.RegistrarID) (own, all uint64) {
 	tx.scan(tableNameCount.key(), nil, func(rest, value []byte) bool {
 		count := decodeUint("count of names", value)
-		if all += count; string(afterSeparator(rest)) == string(id) {
+		all += count
+		if string(afterSeparator(rest)) == string(id) {
 			own += count
 		}
 		return true

@@ -135,7 +135,8 @@ func (p *Past) EachDomain(fn func(*registry.Domain) bool) {
 		}
 	}
 	p.tx.EachDomain(func(d *registry.Domain) bool {
-		if until(d.Name); !keepGoing || d.ROID == emitted {
+		until(d.Name)
+		if !keepGoing || d.ROID == emitted {
 			return keepGoing
 		}
 		if p.isUnchanged(d.ROID) {

@@ -77,7 +77,8 @@ func paymentRequestKeys(p *registry.PaymentRequest) (keys []key) {
 	for _, item := range p.Items {
 		add(item.ROID != "", PastRequestsFor(item.ROID), -created)
 		if item.State == registry.ItemOpen && item.ROID != "" {
-			if add(true, RequestsFor(item.ROID), created); first.IsZero() || item.ExpiresAt.Before(first) {
+			add(true, RequestsFor(item.ROID), created)
+			if first.IsZero() || item.ExpiresAt.Before(first) {
 				first = item.ExpiresAt
 			}
 			held = cmp.Or(held, item.LastDay, item.RefusedAt)

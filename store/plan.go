@@ -85,7 +85,8 @@ func (tx *ReadTx) Plan(number uint64) (*Plan, bool) {
 // PutPlan writes a plan.
 func (tx *Tx) PutPlan(p *Plan) {
 	tx.set(tablePlan.key().uint(p.Number), writeRow(p, planFields))
-	if k := tableRunningPlan.key().uint(p.Number); p.State == registry.PlanRunning {
+	k := tableRunningPlan.key().uint(p.Number)
+	if p.State == registry.PlanRunning {
 		tx.set(k, nil)
 	} else {
 		tx.del(k)

@@ -369,7 +369,8 @@ func (s *search) takes(r *Redaction, q Quote, isAbout func() bool) bool {
 		if q.cause != nil {
 			q.Case = cmp.Or(q.cause.SecretCase, q.Case)
 		}
-		if q.Texts, q.isRelated = r.texts, isRelated; *s.budget > 0 && !s.report(&q) {
+		q.Texts, q.isRelated = r.texts, isRelated
+		if *s.budget > 0 && !s.report(&q) {
 			*s.budget = 0
 		}
 		return false

@@ -157,7 +157,8 @@ func (s *search) reasons(index uint64) {
 		if r.HasLevel(registry.LevelAllTexts) {
 			r.Whole(&c.CLTRID)
 		}
-		if r.Words(&c.Reason); len(r.texts) == 0 {
+		r.Words(&c.Reason)
+		if len(r.texts) == 0 {
 			continue
 		}
 		subject := s.subjectOf(&c, entry.changes)
@@ -228,7 +229,8 @@ func (s *search) version(roid registry.ROID, v *Version, isRelated func() bool) 
 		kind, v.row = QuoteCase, writeRow(file, caseFields)
 	case v.Kind == registry.KindDomain:
 		if d := v.Domain(); d.Pending != nil || len(d.ClaimsNotices) > 0 {
-			if r.notices(d); d.Pending != nil {
+			r.notices(d)
+			if d.Pending != nil {
 				r.Whole(&d.Pending.Action.CLTRID)
 			}
 			v.row = encodeDomain(d)
@@ -246,7 +248,8 @@ func (s *search) version(roid registry.ROID, v *Version, isRelated func() bool) 
 // those of hosts that followed a domain, for example.
 func (s *search) replaceReason(index uint64, reason, redacted string) {
 	replace := func(roid registry.ROID, v *Version) bool {
-		if *s.budget--; v.Reason == reason {
+		*s.budget--
+		if v.Reason == reason {
 			v.Index, v.Reason = index, redacted
 			*s.budget -= costWrite + s.write.rewriteVersion(roid, v)/bytesPerCost
 		}

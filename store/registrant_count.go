@@ -125,7 +125,8 @@ func (c *counterCheck) registrantSumsAgree() bool {
 	})
 	c.tx.eachStoredRowIn(tableNamesOfContact.key(), (tableNamesOfIdentity + 1).key(), func(k, value []byte) bool {
 		names := decodeUint("count", value)
-		if sum -= names * maphash.Bytes(seed, k); table(k[0]) == tableNamesOfContact {
+		sum -= names * maphash.Bytes(seed, k)
+		if table(k[0]) == tableNamesOfContact {
 			tld, id := cutKey("count", k[1:])
 			if contact, found := c.tx.Contact(registry.ContactID(id)); found && !contact.Identity.IsZero() {
 				sum += names * maphash.Bytes(seed, identityCountKey(registry.DomainName(tld), contact.Identity))

@@ -193,7 +193,8 @@ func (tx *ReadTx) oldVersion(roid registry.ROID, period registry.RetentionPeriod
 // eraseOldVersions reports false if the contact has to be looked at again.
 func (tx *Tx) eraseOldVersions(roid registry.ROID, period registry.RetentionPeriod, budget *int) (isDone bool) {
 	old, seen := tx.oldVersion(roid, period, tx.Now())
-	if *budget -= 1 + costScan + seen; old == nil {
+	*budget -= 1 + costScan + seen
+	if old == nil {
 		tx.noteKeptHistory(roid, seen > 0)
 		return true
 	}

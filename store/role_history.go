@@ -65,7 +65,8 @@ func (tx *ReadTx) RolesAt(at time.Time) []RoleChange {
 	var all []RoleChange
 	tx.scan(tableRoleChange.key(), nil, func(_, value []byte) bool {
 		var c RoleChange
-		if readRow("roles", value, &c, roleChangeFields); c.At.After(at) {
+		readRow("roles", value, &c, roleChangeFields)
+		if c.At.After(at) {
 			return true
 		}
 		if last := len(all) - 1; last >= 0 && all[last].Registrar == c.Registrar && all[last].Name == c.Name {

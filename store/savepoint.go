@@ -11,7 +11,8 @@ func (tx *Tx) Try(part func() error) error {
 	s.isTrying = true
 	err := part()
 	replaced := s.replaced
-	if s.isTrying, s.replaced = false, nil; err == nil {
+	s.isTrying, s.replaced = false, nil
+	if err == nil {
 		return nil
 	}
 	for _, w := range slices.Backward(replaced) {
@@ -20,7 +21,8 @@ func (tx *Tx) Try(part func() error) error {
 	for _, w := range s.writes[writes:] {
 		delete(s.places, w.key)
 	}
-	if s.writes = s.writes[:writes]; writes <= searchedRows {
+	s.writes = s.writes[:writes]
+	if writes <= searchedRows {
 		clear(s.places)
 	}
 	p.stagedVersions, p.stagedChanges, p.stagedLedger, tx.leftContacts = versions, changes, p.stagedLedger[:rows], left

@@ -112,7 +112,8 @@ func (tx *ReadTx) EachOpenCaseFile(fn func(*CaseFile)) {
 	left := tx.OpenCases()
 	withIterator(tx, tableCase.key(), "", func(cases *pebble.Iterator) {
 		for valid := left > 0 && cases.First(); valid; valid = left > 0 && cases.Next() {
-			if tx.recordRead(); !isClosedCase(cases.Value()) {
+			tx.recordRead()
+			if !isClosedCase(cases.Value()) {
 				left--
 				fn(decodeCase(string(cases.Key()[1:]), bytes.Clone(cases.Value())))
 			}

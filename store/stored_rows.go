@@ -98,7 +98,8 @@ func (b *builder) endFile() error {
 		return nil
 	}
 	err := b.file.Close()
-	if b.file = nil; err != nil {
+	b.file = nil
+	if err != nil {
 		return err
 	}
 	return b.db.Ingest(context.Background(), []string{b.path})

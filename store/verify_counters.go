@@ -99,7 +99,8 @@ func (c *counterCheck) names() {
 		return c.next()
 	})
 	c.tx.EachApplication(func(a *registry.Application) bool {
-		if d := &a.Domain; !a.Status.IsFinal() {
+		d := &a.Domain
+		if !a.Status.IsFinal() {
 			actual[string(nameCountKey(d.TLD, d.Sponsor))]++
 			actual[string(tableAppliedFor.key().str(string(d.TLD)).tail(cmp.Or(d.IDN.Key, d.Name.FirstLabel())))]++
 			if d.IDN.Key != "" {
@@ -124,7 +125,8 @@ func (c *counterCheck) pollQueues() {
 		queue := c.tx.PollQueue(registrar.ID)
 		all, reachable, next := uint64(0), uint64(0), queue.Head
 		c.tx.scan(tablePollMessage.key().str(string(registrar.ID)), nil, func(rest, _ []byte) bool {
-			if all++; decodeUint("poll message", rest) == next {
+			all++
+			if decodeUint("poll message", rest) == next {
 				reachable, next = reachable+1, c.tx.PollSequenceAfter(registrar.ID, next)
 			}
 			return c.next()

@@ -70,7 +70,8 @@ func (r *ReferenceCheck) subtract(tx *ReadTx, index, objects table, next func() 
 		if string(object) != name {
 			name, found = string(object), tx.has(objects.key().bytes(object))
 		}
-		if target := r.target(objects, name); found {
+		target := r.target(objects, name)
+		if found {
 			r.sums[target%referenceGroups] -= r.reference(target, maphash.Bytes(r.seed, bytes.TrimPrefix(domain, []byte(idleMark))))
 		}
 		return next()

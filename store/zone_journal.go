@@ -69,7 +69,8 @@ func (tx *Tx) appendJournal(tld registry.DomainName, number uint64, row []byte) 
 			break
 		}
 		oldest, found := tx.get(journalKey(tld, span.first))
-		if span.firstAt = publicationTime(oldest); found && keeps() {
+		span.firstAt = publicationTime(oldest)
+		if found && keeps() {
 			break
 		}
 		if span.first >= span.counted {

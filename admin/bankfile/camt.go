@@ -114,7 +114,8 @@ func (f *File) readCamt(text string) error {
 			return errors.New("something follows the end of the XML document: import each file by itself")
 		}
 	}
-	if enclosed := slices.Concat(document.Enclosed, document.InDoc); document.XMLName.Local == "BizMsgEnvlp" {
+	enclosed := slices.Concat(document.Enclosed, document.InDoc)
+	if document.XMLName.Local == "BizMsgEnvlp" {
 		if len(enclosed) != 1 {
 			return fmt.Errorf("the envelope has %d documents: import each statement in a file of its own", len(enclosed))
 		}

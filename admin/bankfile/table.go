@@ -192,7 +192,8 @@ func (f *File) readRow(t *table, cells []string) (*movement, error) {
 		}
 	}
 	currency := cmp.Or(strings.ToUpper(t.value(cells, "currency")), t.currency)
-	if t.currency = cmp.Or(t.currency, currency); currency == "" {
+	t.currency = cmp.Or(t.currency, currency)
+	if currency == "" {
 		return nil, errors.New("the currency is not known: give it, or name its column")
 	}
 	if currency != t.currency {

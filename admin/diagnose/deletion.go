@@ -47,13 +47,16 @@ func readDeletion(tx *store.ReadTx, roid registry.ROID, out *clusterpb.DomainDel
 	tx.VersionsBack(roid, math.MaxUint64, 0, func(v *store.Version) bool {
 		if v.Deleted {
 			out.FreeAtMs = v.At.UnixMilli()
-		} else if d := v.Domain(); next != nil {
-			if d.Phase == registry.PhaseNone {
-				setCause(out, d, next)
-				return false
-			}
-			if d.Phase == registry.PhaseRedemption && !out.Restorable && out.RestorableUntilMs == 0 {
-				out.RestorableUntilMs = next.At.UnixMilli()
+		} else {
+			d := v.Domain()
+			if next != nil {
+				if d.Phase == registry.PhaseNone {
+					setCause(out, d, next)
+					return false
+				}
+				if d.Phase == registry.PhaseRedemption && !out.Restorable && out.RestorableUntilMs == 0 {
+					out.RestorableUntilMs = next.At.UnixMilli()
+				}
 			}
 		}
 		next, read = v, read+1
@@ -74,7 +77,8 @@ func setCause(out *clusterpb.DomainDeletion, before *registry.Domain, deletion *
 
 // deletionText says who deleted a domain and when. It follows the domain's name or "It".
 func deletionText(d *clusterpb.DomainDeletion) string {
-	switch at := timeText(d.GetDeletedAtMs()); {
+	at := timeText(d.GetDeletedAtMs())
+	switch {
 	case d.GetDeletedAtMs() == 0:
 		return "was deleted."
 	case d.GetExpiredAtMs() != 0:

@@ -126,7 +126,8 @@ func (r *TestResult) Scope() string {
 func (r *TestResult) Text() string {
 	lines := []string{r.Sentence}
 	for _, f := range r.Findings {
-		if lines = append(lines, fmt.Sprintf("%s [%s] %s", f.Severity, f.Code, f.Sentence)); f.Evidence != "" {
+		lines = append(lines, fmt.Sprintf("%s [%s] %s", f.Severity, f.Code, f.Sentence))
+		if f.Evidence != "" {
 			lines = append(lines, "  "+f.Evidence)
 		}
 	}

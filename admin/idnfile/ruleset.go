@@ -129,7 +129,8 @@ func (c *compiler) condition(e *element, attribute string) (idn.Condition, error
 
 func (c *compiler) variantTypes(e *element, attribute string) (types idn.Types, err error) {
 	for name := range strings.FieldsSeq(e.attribute(attribute)) {
-		if count := len(c.types); c.types[name] == 0 {
+		count := len(c.types)
+		if c.types[name] == 0 {
 			if count == idn.MaxVariantTypes {
 				return 0, e.errorf("a table has at most %d types of variants", idn.MaxVariantTypes)
 			}

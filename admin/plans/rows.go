@@ -60,7 +60,8 @@ func undoneChange(tx *store.ReadTx, item *fsmpb.PlanItem, part *fsmpb.UndoPart) 
 		return changeOf(name, "pending", "cancelled")
 	default:
 		from, isShown := valueIn(v.Last, name)
-		if to, _ := valueIn(v.Before, name); isShown {
+		to, _ := valueIn(v.Before, name)
+		if isShown {
 			return changeOf(name, from, to)
 		}
 	}

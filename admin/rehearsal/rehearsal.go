@@ -87,7 +87,8 @@ func Run(ctx context.Context, job *Job, newNode NewNode) (_ *calendar.Report, er
 	r := newRun(ctx, job, scratch, newNode)
 	r.checkRenewalRate()
 	if job.Upgrade != nil {
-		if r.upgrade(); r.err != nil || job.Days == 0 || !r.report.Upgrade.IsSame {
+		r.upgrade()
+		if r.err != nil || job.Days == 0 || !r.report.Upgrade.IsSame {
 			r.report.Days = 0
 			return r.finish()
 		}
@@ -104,7 +105,8 @@ func Run(ctx context.Context, job *Job, newNode NewNode) (_ *calendar.Report, er
 		return nil, err
 	}
 	r.daysAfter = job.Days
-	if r.live(); r.err != nil {
+	r.live()
+	if r.err != nil {
 		return nil, r.err
 	}
 	without, err := runWithout(ctx, *job, second, newNode)

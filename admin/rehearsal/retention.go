@@ -39,7 +39,8 @@ func (r *run) listRetention() {
 		line.count += deleted.count
 		r.retention[key] = line
 		event := &r.report.Events[line.event]
-		if event.Text = fmt.Sprint("deletion of ", deleted.prefix, counted(line.count, deleted.noun)); found {
+		event.Text = fmt.Sprint("deletion of ", deleted.prefix, counted(line.count, deleted.noun))
+		if found {
 			event.Text += ", from this day to " + date
 		}
 	}

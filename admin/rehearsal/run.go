@@ -199,7 +199,8 @@ func (r *run) settle() {
 		for _, z := range r.zones {
 			moved = r.tend(z) || moved
 		}
-		if r.fail(r.ctx.Err()); r.err != nil {
+		r.fail(r.ctx.Err())
+		if r.err != nil {
 			return
 		}
 		if !moved && r.logBytes == before {

@@ -238,7 +238,8 @@ func (r *run) commit(c *fsmpb.Command) (*fsmpb.Result, error) {
 	result, refusal := r.apply(c)
 	if put := c.GetTldPut(); put != nil {
 		tld := registry.DomainName(put.GetName())
-		if r.changes[0].TLD = tld; refusal == nil && r.zone(tld) == nil {
+		r.changes[0].TLD = tld
+		if refusal == nil && r.zone(tld) == nil {
 			r.startModel(r.addZone(tld))
 		}
 	}
@@ -247,7 +248,8 @@ func (r *run) commit(c *fsmpb.Command) (*fsmpb.Result, error) {
 	}
 	for _, work := range []func(){r.tick, r.settle} { // some tasks go on only after a publication
 		isDue := false
-		if r.view(func(tx *store.ReadTx) { isDue = fsm.Rules().HasWork(tx) }); isDue {
+		r.view(func(tx *store.ReadTx) { isDue = fsm.Rules().HasWork(tx) })
+		if isDue {
 			work()
 		}
 	}

@@ -76,7 +76,8 @@ func (r *run) readStatus() {
 		}
 		subject := f.Alert + "\x00" + f.About + "\x00" + words
 		isNew := r.now.Sub(before[subject]) > quietTime || kindOf(&f) == calendar.KindHold
-		if r.lastSeen[subject] = r.now; isNew && !slices.Contains(falseAlerts, f.Alert) {
+		r.lastSeen[subject] = r.now
+		if isNew && !slices.Contains(falseAlerts, f.Alert) {
 			r.reportStatus(&f)
 		}
 	}

@@ -78,7 +78,8 @@ func (r *run) replay(outcome *calendar.Upgrade) {
 	var suspects []suspect
 	for index := r.report.Index + 1; index <= u.Until && r.goesOn(); index++ {
 		entry, isApplied, err := u.Log.Entry(index)
-		if r.fail(err); !isApplied {
+		r.fail(err)
+		if !isApplied {
 			continue
 		}
 		s := describeEntry(&entry)
@@ -110,7 +111,8 @@ func describeEntry(entry *fsm.Entry) suspect {
 	_ = proto.Unmarshal(entry.Data, &envelope) // applying it reports what is wrong
 	s := suspect{index: entry.Index, at: time.UnixMilli(envelope.GetLeaderTimeMs())}
 	for _, c := range envelope.GetCommands() {
-		if s.verbs = append(s.verbs, core.Verb(c)); c.GetTick() != nil {
+		s.verbs = append(s.verbs, core.Verb(c))
+		if c.GetTick() != nil {
 			s.ticks++
 		}
 	}
@@ -153,7 +155,8 @@ func (r *run) findDifference(suspects []suspect) {
 	var verbs []string
 	for i, s := range suspects {
 		verbs = append(verbs, s.verbs...)
-		if object = fmt.Sprint("entry ", s.index); i > 0 {
+		object = fmt.Sprint("entry ", s.index)
+		if i > 0 {
 			object = fmt.Sprintf("entries %d to %d", suspects[0].index, s.index)
 		}
 		if len(s.verbs) > 0 {

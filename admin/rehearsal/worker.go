@@ -66,7 +66,8 @@ func RunInProcess(ctx context.Context, job *Job, program string, args ...string)
 	var report *calendar.Report
 	for lines := json.NewDecoder(out); err == nil && report == nil; {
 		var line message
-		if err = lines.Decode(&line); line.Progress != nil && job.Progress != nil {
+		err = lines.Decode(&line)
+		if line.Progress != nil && job.Progress != nil {
 			job.Progress(*line.Progress)
 		}
 		report = line.Report

@@ -201,7 +201,8 @@ func (r *run) survey(tx *store.ReadTx, z *zoneWatch) {
 			if logsSignaturesOnly {
 				size = len(dnswire.Signatures(rrs))
 			}
-			if z.signedBytes += int64(size + changeBytes); !hasKey {
+			z.signedBytes += int64(size + changeBytes)
+			if !hasKey {
 				orphans++
 			}
 		}

@@ -25,7 +25,8 @@ func (e *exchange) RoundTrip(request *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if e.retryAt = (time.Time{}); response.StatusCode >= http.StatusBadRequest {
+	e.retryAt = (time.Time{})
+	if response.StatusCode >= http.StatusBadRequest {
 		e.retryAt = retryTime(response.Header.Get("Retry-After"), time.Now().UTC())
 	}
 	if response.StatusCode == http.StatusCreated && request.URL.String() == e.newOrder {

@@ -138,7 +138,8 @@ func (m *Manager) Run(ctx context.Context) {
 	var spread time.Duration
 	for {
 		// Nodes that give way to each other spread out, the more the longer it takes to ask.
-		if start := time.Now(); m.refresh(ctx) {
+		start := time.Now()
+		if m.refresh(ctx) {
 			spread = min(spread+time.Since(start), interval)
 		} else {
 			spread = 0
@@ -146,7 +147,8 @@ func (m *Manager) Run(ctx context.Context) {
 		wait := interval
 		for _, h := range m.hosts {
 			r := h.record.Load()
-			if wait = r.shorten(wait, 30); r.certificate == nil {
+			wait = r.shorten(wait, 30)
+			if r.certificate == nil {
 				wait = min(wait, hurriedInterval)
 			}
 		}

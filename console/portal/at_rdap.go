@@ -50,10 +50,12 @@ func (s *Server) serveAtRDAP(w http.ResponseWriter, r *http.Request, root string
 // frameAtRDAP has the frame use the files at the RDAP service's address, and link to the site if there is one.
 func (v *visit) frameAtRDAP(f *frame) {
 	s := v.server
-	if f.Home, f.Style = v.rdapRoot, v.rdapRoot+styleFile; f.Logo != "" {
+	f.Home, f.Style = v.rdapRoot, v.rdapRoot+styleFile
+	if f.Logo != "" {
 		f.Logo = v.rdapRoot + s.assets.logo
 	}
-	if f.Menu = nil; s.cfg.SiteURL != "" && v.isOn {
+	f.Menu = nil
+	if s.cfg.SiteURL != "" && v.isOn {
 		f.Menu = []link{{Text: v.text("site.home"), URL: s.cfg.SiteURL + "?lang=" + v.language}}
 	}
 }

@@ -82,7 +82,8 @@ func (v *visit) errorPage(err error) *page {
 
 // showFailure puts an error above the page, and the visitor's entries back into its forms.
 func (p *page) showFailure(v *visit, f *failure) {
-	if p.Status, p.Failure = f.Status, f; v.isPartlyDone {
+	p.Status, p.Failure = f.Status, f
+	if v.isPartlyDone {
 		f.Text += " " + v.text("error.partly")
 	}
 	for _, s := range p.Sections {

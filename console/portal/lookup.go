@@ -71,7 +71,8 @@ func (v *visit) lookupPage(name registry.DomainName, isAddress bool) (*page, err
 	case a.Domain == nil || a.Registrable != name && !isAddress: // nobody who pastes an address means the name of the server in it
 		p.Status, p.Sections = http.StatusNotFound, append(p.Sections, v.notRegistered(a, name))
 	default:
-		if p.Sections = append(p.Sections, v.publicDomain(a)...); a.Registrable != name {
+		p.Sections = append(p.Sections, v.publicDomain(a)...)
+		if a.Registrable != name {
 			p.Sections[1].Text = []string{v.text("lookup.belongs", "name", string(name), "domain", string(a.Registrable))}
 		}
 	}
@@ -110,7 +111,8 @@ func (v *visit) notRegistered(a *lookup.Answer, name registry.DomainName) sectio
 		s.Text = append(s.Text, v.text("lookup.elsewhere", "endings", endingsOf(a.TLDs)))
 	case above != name:
 		s.Links = []link{{Text: v.text("lookup.instead", "name", string(above)), URL: v.lookupURL(above)}}
-		if s.Text = append(s.Text, v.text("unavailable.below", "ending", "."+string(tld.Name))); a.Domain != nil {
+		s.Text = append(s.Text, v.text("unavailable.below", "ending", "."+string(tld.Name)))
+		if a.Domain != nil {
 			s.Text = []string{v.text("lookup.belongs", "name", string(name), "domain", string(above))}
 		}
 	case !a.TellsAvailability:

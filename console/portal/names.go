@@ -41,7 +41,8 @@ func namesOf(tx *store.ReadTx, contacts []*registry.Contact, after string) (name
 			if next != "" && name > next {
 				return false
 			}
-			if seen++; house.IsOnPortal(tx, name) {
+			seen++
+			if house.IsOnPortal(tx, name) {
 				names, listed = append(names, name), listed+1
 			}
 			if listed > namesOfPage || seen == maxNamesLookedAt {
@@ -80,7 +81,8 @@ func (v *visit) listedContacts(tx *store.ReadTx) (contacts []*registry.Contact, 
 	hasRoom := func(c *registry.Contact) bool { return seen[c.Sponsor] <= maxContactsOfRegistrar }
 	isAll = true
 	err = eachContactOf(v.ctx, tx, v.session.Address(), hasRoom, func(c *registry.Contact) bool {
-		if seen[c.Sponsor]++; hasRoom(c) {
+		seen[c.Sponsor]++
+		if hasRoom(c) {
 			contacts = append(contacts, c)
 		} else {
 			isAll = false
@@ -220,7 +222,8 @@ func showName(v *visit) (*page, error) {
 				p.Sections[0].Text = v.texts("name.ask_renewal")
 			}
 		}
-		if p.Sections = append(p.Sections, about); actions.Text != nil || actions.Links != nil {
+		p.Sections = append(p.Sections, about)
+		if actions.Text != nil || actions.Links != nil {
 			p.Sections = append(p.Sections, actions)
 		}
 		p.Sections = append(p.Sections, v.publicData(tx, roles))
@@ -235,7 +238,8 @@ func (v *visit) actions(tx *store.ReadTx) section {
 		return s // the state shows whether it can be restored
 	}
 	if !v.rights.ChangesServers {
-		if s.Text = v.texts("name.ask_registrar"); v.rights.AwaitsConfirmation {
+		s.Text = v.texts("name.ask_registrar")
+		if v.rights.AwaitsConfirmation {
 			s.Text = v.texts("name.unconfirmed")
 		}
 		return s
@@ -292,7 +296,8 @@ func (v *visit) requireUnlocked() error {
 // update gives the route's name other parts, unless it has them.
 func (v *visit) update(part int, want []string) error {
 	have, parts := orders.PartsOf(v.domain), orders.PartsOf(v.domain)
-	if parts[part] = want; have.Equal(parts) {
+	parts[part] = want
+	if have.Equal(parts) {
 		return nil
 	}
 	body, extensions := orders.Update(v.tld, v.domain, &parts, string(v.domain.Registrant))

@@ -101,7 +101,8 @@ func (v *visit) billSection(p *registry.PaymentRequest, b *invoice.Bill) section
 		s.Facts = slices.Insert(s.Facts, 1, v.fact("payments.owed", v.price(b.Due.Minus(b.Price), p.Currency)))
 	}
 	s.Facts = facts(append(s.Facts, v.fact("invoice.payee", b.Payee), v.fact("invoice.bic", b.BIC), v.fact("apply.payment", b.HowToPay()))...)
-	if s.Text, s.QR = v.texts("invoice.request_note"), newQRCode(v.text("invoice.scan"), b.Code()); b.Link != "" {
+	s.Text, s.QR = v.texts("invoice.request_note"), newQRCode(v.text("invoice.scan"), b.Code())
+	if b.Link != "" {
 		s.Links = []link{{Text: v.text("payments.card"), URL: b.Link}}
 	}
 	return s
@@ -132,7 +133,8 @@ func showPayment(v *visit) (*page, error) {
 	var s section
 	err := v.viewOwn(func(own invoice.SiteCustomer) error {
 		b, file := own.Bill(v.payment), pathTo("payments", v.payment.Reference, "pdf")
-		if s = v.billSection(v.payment, b); b.Due.IsPositive() {
+		s = v.billSection(v.payment, b)
+		if b.Due.IsPositive() {
 			s.Links = append(s.Links, link{Text: v.text("payments.download"), URL: file})
 		}
 		for _, i := range own.Invoices(v.payment) {

@@ -137,7 +137,8 @@ func (v *visit) parseHolder(tld *registry.TLD) (*fsmpb.PortalHolder, error) {
 // postalOf returns the form in the contact's own script, or the only one.
 func postalOf(c *registry.Contact) (shown registry.PostalInfo) {
 	for _, p := range c.Postal {
-		if shown = p; p.Type == eppxml.PostalLoc {
+		shown = p
+		if p.Type == eppxml.PostalLoc {
 			break
 		}
 	}

@@ -36,7 +36,8 @@ func (v *visit) namedRuleText(rule *registry.Rule) string {
 	for pair := range slices.Chunk(rule.Values, 2) {
 		values[pair[0]] = pair[1]
 	}
-	switch item := values["item"]; rule.Key {
+	item := values["item"]
+	switch rule.Key {
 	case "required_contacts":
 		if item == "registrant" {
 			return v.text(key, "role", v.text("role.registrant"))

@@ -117,7 +117,8 @@ func (l *Look) offeredOf(c texts.Catalogue) (texts.Catalogue, error) {
 	}
 	offered := texts.Catalogue{}
 	for _, tag := range l.Languages {
-		if offered[tag] = c[tag]; c[tag] == nil {
+		offered[tag] = c[tag]
+		if c[tag] == nil {
 			return nil, fmt.Errorf("portal.languages: there are no texts in %q; add them in portal.text_dir", tag)
 		}
 	}

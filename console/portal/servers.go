@@ -84,7 +84,8 @@ func (v *visit) hostOrders(servers []registry.HostAttribute) (outside, glued []e
 		for _, s := range servers {
 			host, found := tx.Host(s.Name)
 			_, isInside := tx.TLDOf(s.Name)
-			switch want := addresses(s.Name, s.Addresses); {
+			want := addresses(s.Name, s.Addresses)
+			switch {
 			case !found && !isInside:
 				outside = append(outside, &eppxml.HostCreate{Name: string(s.Name)})
 			case !found && !v.isGlued(s.Name):

@@ -79,8 +79,9 @@ func ReadSignedMark(verified []byte) (*SignedMarkContent, error) {
 		c.expect("issuerInfo")
 		out.NotBefore = d.dateTime(c.expect("notBefore"))
 		out.NotAfter = d.dateTime(c.expect("notAfter"))
-		if n := c.expectOf(NSMark, "mark"); d.err == nil {
-			mark := d.t.element(n)
+		markNode := c.expectOf(NSMark, "mark")
+		if d.err == nil {
+			mark := d.t.element(markNode)
 			out.Mark = AppendElement(nil, &mark, "")
 		}
 		c.end()
@@ -110,7 +111,8 @@ func DescribeMark(mark []byte) (rights []MarkRight) {
 	for i := range root.Children {
 		right := MarkRight{Kind: root.Children[i].Name}
 		for _, e := range root.Children[i].Children {
-			switch text := collapse(e.Text); e.Name {
+			text := collapse(e.Text)
+			switch e.Name {
 			case "markName":
 				right.Name = text
 			case "regNum", "refNum":

@@ -86,7 +86,8 @@ func (p *Parts) elements(tld *registry.TLD) (out *eppxml.DomainAddRem, security 
 	out = &eppxml.DomainAddRem{Statuses: eppxml.StatusesOf(p[Statuses])}
 	for _, server := range p[Servers] {
 		out.NS = cmp.Or(out.NS, &eppxml.NameServers{})
-		if words := strings.Fields(server); tld.Policy.HostAttributes {
+		words := strings.Fields(server)
+		if tld.Policy.HostAttributes {
 			out.NS.HostAttrs = append(out.NS.HostAttrs, eppxml.HostAttr{Name: words[0], Addrs: Addresses(words[1:])})
 		} else {
 			out.NS.HostObjs = append(out.NS.HostObjs, server)
@@ -137,7 +138,8 @@ type Registration struct {
 // section 5.1).
 func (r *Registration) Command(tld *registry.TLD) (body eppxml.Body, extensions [][]byte) {
 	add, security := r.Parts.elements(tld)
-	if extensions = Token(r.Token); security != nil {
+	extensions = Token(r.Token)
+	if security != nil {
 		extensions = append(extensions, eppxml.AppendSecDNSCreate(nil, security))
 	}
 	if phase := Phase(r.Phase); phase != nil {

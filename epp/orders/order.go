@@ -61,7 +61,8 @@ func Addresses(checked []string) (elements []eppxml.HostAddr) {
 
 // WithPostalType gives an address the type that its characters allow.
 func WithPostalType(p eppxml.PostalInfo) eppxml.PostalInfo {
-	if p.Type = eppxml.PostalInt; strings.ContainsFunc(fmt.Sprint(p), func(r rune) bool { return r > '~' }) {
+	p.Type = eppxml.PostalInt
+	if strings.ContainsFunc(fmt.Sprint(p), func(r rune) bool { return r > '~' }) {
 		p.Type = eppxml.PostalLoc
 	}
 	return p

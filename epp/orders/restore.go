@@ -33,7 +33,8 @@ func RestoreReport(tx *store.ReadTx, d *registry.Domain, cause string) *eppxml.R
 	r.PreData, r.DelTime = r.PostData, r.ResTime
 	read := 0
 	tx.HistoryBack(d.ROID, func(version *store.Version) bool {
-		if read++; version.Deleted || version.Domain().Phase == registry.PhaseNone {
+		read++
+		if version.Deleted || version.Domain().Phase == registry.PhaseNone {
 			return false
 		}
 		if version.At.Before(r.DelTime) {

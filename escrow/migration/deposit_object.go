@@ -78,7 +78,8 @@ func (o *xmlObject) begin(e *xml.StartElement, parent string) {
 
 // end takes an element whose meaning depends on the one around it, and leaves the others to leaf.
 func (o *xmlObject) end(e *xml.StartElement, parent, text string) {
-	switch name := e.Name.Local; parent {
+	name := e.Name.Local
+	switch parent {
 	case "dsData", "keyData", "hostAttr":
 		o.values = append(o.values, printable(text))
 	case "postalInfo", "addr":

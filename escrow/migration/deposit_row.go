@@ -40,7 +40,8 @@ func (m *importer) csvRow(row csvRow, r *record) {
 		r.set("ds", ds)
 		r.set("key", key)
 	case "domainNameServers":
-		if r.Roid = row.join("otherRoid"); r.GetRoid() != "" && r.GetDomain() != nil && len(r.GetDomain().GetNameServers()) == 0 {
+		r.Roid = row.join("otherRoid")
+		if r.GetRoid() != "" && r.GetDomain() != nil && len(r.GetDomain().GetNameServers()) == 0 {
 			r.role = roleMention
 			m.keep(m.byROID.add(r.GetRoid(), r))
 			return

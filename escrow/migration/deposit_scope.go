@@ -76,7 +76,8 @@ func (m *importer) reportScope(d *deposit) {
 	if d.omitted != "" {
 		m.loseNamed(lossPartial, nil, "%s leaves out %s names, whose registrars have no IANA number: ask for one with all_registrars", d.file, d.omitted)
 	}
-	if m.summary.NotHeld, m.isOwnDeposit = d.notHeld, d.isOurs; !d.isOurs {
+	m.summary.NotHeld, m.isOwnDeposit = d.notHeld, d.isOurs
+	if !d.isOurs {
 		m.omitted[registry.KindDomain] = core.FactPrices
 	}
 }

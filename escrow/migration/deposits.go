@@ -92,14 +92,16 @@ func (s *Deposits) readOne(m *importer, d *deposit, parts []string) error {
 		if err := s.checkSignature(f); err != nil {
 			return err
 		}
-		if pieces = append(pieces, f); i == 0 {
+		pieces = append(pieces, f)
+		if i == 0 {
 			packing = sealed.PackingOf(f)
 		}
 	}
 	defer d.files.Close()
 	var err error
 	member := func(name string, file io.Reader) error { return m.readMember(d, name, file) }
-	switch in := io.MultiReader(pieces...); {
+	in := io.MultiReader(pieces...)
+	switch {
 	case packing == sealed.Encrypted && len(s.Key) == 0:
 		return errors.New("it is encrypted: --pgp-key FILE names the private key")
 	case packing == sealed.Encrypted && len(s.Signer) > 0:
@@ -189,7 +191,8 @@ func (m *importer) order(all []*deposit) {
 			}
 		}
 		m.ranks[d.number], m.asOf, m.counted, m.depositID = i+1, d.watermark, d.counted, printable(d.id)
-		if m.resend = d.resend; d.hasPatterns {
+		m.resend = d.resend
+		if d.hasPatterns {
 			m.patterns, m.hasPatterns = d.patterns, true
 		}
 		m.summary.Deposits = append(m.summary.Deposits, printable(fmt.Sprintf("%s of .%s, %s, %s", d.id, d.tld, d.kind, d.watermark.Format(time.RFC3339))))

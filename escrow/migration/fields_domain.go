@@ -101,7 +101,8 @@ func (r *record) setPeriod(field, value string) {
 		r.fail(field, value, `a period of RFC 3915, such as "auto-renew until 2027-03-01" or "redemption"`)
 		return
 	}
-	if period := r.period(status); hasEnd {
+	period := r.period(status)
+	if hasEnd {
 		end, _, _ = strings.Cut(end, ",")
 		period.EndsAtMs = max(period.GetEndsAtMs(), r.millis(field, end))
 	}

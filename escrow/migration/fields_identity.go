@@ -16,7 +16,8 @@ func (r *record) setIdentity(field, value string) bool {
 	switch field {
 	case "kind":
 		kind, found := spelled(strings.Replace(strings.ToLower(value), "organization", "organisation", 1), registry.ContactPerson, registry.ContactOrganisation)
-		if r.Contact.Kind = string(kind); !found {
+		r.Contact.Kind = string(kind)
+		if !found {
 			if strings.ContainsFunc(value, unicode.IsDigit) && len(value) > maxKindCodeBytes { // the columns may be swapped
 				value = "…"
 			}
@@ -24,7 +25,8 @@ func (r *record) setIdentity(field, value string) bool {
 		}
 	case "identity":
 		n, err := registry.ParseIdentityNumber(value)
-		if r.Contact.Identity = (&fsmpb.IdentityNumber{Type: n.Type, Country: n.Country, Number: n.Number}); err != nil {
+		r.Contact.Identity = (&fsmpb.IdentityNumber{Type: n.Type, Country: n.Country, Number: n.Number})
+		if err != nil {
 			advice := `translate a word for "none" to "", under [values.identity]`
 			if !strings.Contains(value, ":") && strings.ContainsFunc(value, unicode.IsDigit) {
 				advice = "give an identity_type under [defaults], which holds for contacts in the default country"

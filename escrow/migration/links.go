@@ -67,7 +67,8 @@ func (m *importer) amendLinks() error {
 			group, holder, listed = string(next), "", listed[:0]
 			clear(arrived)
 		}
-		switch id, rest, _ := strings.Cut(line, "\x00"); {
+		id, rest, _ := strings.Cut(line, "\x00")
+		switch {
 		case mark == linkROID && holder == "":
 			holder = line
 		case mark == linkROID:
@@ -75,7 +76,8 @@ func (m *importer) amendLinks() error {
 		case mark == linkListed:
 			listed = append(listed, id)
 		case mark == linkArrived:
-			if arrived[id] = rest; m.DryRun && len(arrived) > 1 {
+			arrived[id] = rest
+			if m.DryRun && len(arrived) > 1 {
 				m.loseNamed(core.LossContactID, nil, "the id of the contact %s differs from another by case alone: one gets another id", id)
 			}
 		default:

@@ -113,7 +113,8 @@ func (m *importer) loseNamed(loss core.ImportLoss, of *record, format string, ar
 		m.acceptMissingRecords(of, loss)
 		m.report(findingAccepted, of, format, text+" ["+name+"]")
 	default:
-		if m.summary.Losses[name]++; isForecast(loss) {
+		m.summary.Losses[name]++
+		if isForecast(loss) {
 			m.summary.transient++
 		}
 		m.report(findingLoss, of, format, text+" ["+name+"]")

@@ -134,7 +134,8 @@ func (m *importer) eachPage(f *mirror, request followed.Request, fn func(items [
 		}
 		f.names = page.Names
 		fn(page.Items)
-		if request.After = page.Next; page.Next == "" || m.failed() != nil {
+		request.After = page.Next
+		if page.Next == "" || m.failed() != nil {
 			return m.failed()
 		}
 	}

@@ -83,7 +83,8 @@ func (m *importer) resolveAbsent(records []*record) {
 		return
 	}
 	r := records[at].sibling(records[at].kind(), records[at].GetKey(), roleDeletion)
-	switch r.IsRemoved = true; {
+	r.IsRemoved = true
+	switch {
 	case r.kind() == registry.KindRegistrar:
 		m.note(r, "the old registry has deleted it; here it stays, with its account")
 	case r.kind() == kindReserved && m.mirror.isPattern[r.GetKey()]:
@@ -110,7 +111,8 @@ func (m *importer) withoutStored(records []*record) []*record {
 	if last < 0 || records[last].role != roleHeld {
 		return records
 	}
-	if r := records[last]; last == 0 {
+	r := records[last]
+	if last == 0 {
 		if !m.complete[registry.KindHost] || m.isLimitedToZone() && !m.delegations.isUsed[r.GetKey()] {
 			r.Untold = uint32(core.FactAddresses)
 		}

@@ -170,14 +170,16 @@ func (o *outbox) send(left int) error {
 	}
 	for ; len(o.calls) > left; o.calls = slices.Delete(o.calls, 0, 1) {
 		c := o.calls[0]
-		if <-c.ended; c.err != nil {
+		<-c.ended
+		if c.err != nil {
 			return c.err
 		}
 		for i, r := range c.records {
 			o.settle(r, c.answers[i])
 		}
 	}
-	if s := &o.summary; o.Progress != nil && !o.isReadBack {
+	s := &o.summary
+	if o.Progress != nil && !o.isReadBack {
 		all := s.Registrars.Found + s.Contacts.Found + s.Hosts.Found + s.Domains.Found
 		o.Progress(min(o.done, all), all)
 	}

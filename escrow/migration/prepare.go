@@ -23,7 +23,8 @@ func (m *importer) prepare(r *record) {
 		m.prepareContact(r) // even if it will be refused, so that one run shows all causes
 	}
 	if r.problem != "" {
-		if m.refuse(r, strings.Split(r.problem, "\n")...); r.kind() == registry.KindHost { // no empty one is to be made in its place
+		m.refuse(r, strings.Split(r.problem, "\n")...)
+		if r.kind() == registry.KindHost { // no empty one is to be made in its place
 			m.keep(m.named.add(r.group(), r.sibling(registry.KindHost, r.GetKey(), roleDeletion)))
 		}
 		return
@@ -227,7 +228,8 @@ func (m *importer) preparePeriods(r *record, tld *registry.TLD) {
 // update says nothing: not every registry sets it with a renewal or a deletion.
 func (m *importer) beginningOf(r *record, status registry.RGPStatus, tld *registry.TLD) (start time.Time, days uint32) {
 	at := func(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
-	switch p := &tld.Policy; status {
+	p := &tld.Policy
+	switch status {
 	case registry.RGPAddPeriod:
 		return at(r.GetCreatedAtMs()), p.AddGraceDays
 	case registry.RGPTransferPeriod:

@@ -21,7 +21,8 @@ func (m *importer) prepareContact(r *record) {
 	}
 	m.prepareEmail(r)
 	m.requireValue(r, "email", &c.Email)
-	if r.StandInEmail = m.defaults["email"]; c.GetEmail() == r.GetStandInEmail() && m.has(registry.LevelImportColumns) {
+	r.StandInEmail = m.defaults["email"]
+	if c.GetEmail() == r.GetStandInEmail() && m.has(registry.LevelImportColumns) {
 		r.HasUnconfirmedEmail = true // whoever reads that mailbox is not the holder
 	}
 	for _, p := range c.GetPostal() {
@@ -59,7 +60,8 @@ func (m *importer) prepareContact(r *record) {
 
 // requireValue adds a problem to a contact that lacks a value for which the map has no stand-in.
 func (m *importer) requireValue(r *record, field string, value *string) {
-	if m.standIn(r, field, value); *value == "" {
+	m.standIn(r, field, value)
+	if *value == "" {
 		r.addProblem("a contact has an e-mail address, a name, a city and a country (RFC 5733), and this one has no " + field +
 			"; for tables the map can give a stand-in: " + field + " = '...' under [defaults]")
 	}

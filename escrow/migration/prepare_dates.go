@@ -26,8 +26,10 @@ func (m *importer) prepareDates(r *record) {
 
 // prepareExpiry gives a date to a name that never expires, and reports whether it has one.
 func (m *importer) prepareExpiry(r *record) bool {
-	if text := ""; r.GetExpiresAtMs() == 0 {
-		if m.standIn(r, "expires_at", &text); text == "" {
+	text := ""
+	if r.GetExpiresAtMs() == 0 {
+		m.standIn(r, "expires_at", &text)
+		if text == "" {
 			m.refuse(r, "a domain has a date of expiry, and this one has none; for tables the map can give one: expires_at = '2030-01-01' under [defaults]")
 			return false
 		}

@@ -59,7 +59,8 @@ func (m *importer) reportWork(r *record, a answer) {
 			m.report(findingNote, r, "", remark.GetReason())
 		}
 	}
-	switch count := m.summary.count(r.kind()); a.outcome &^ core.ImportOtherID {
+	count := m.summary.count(r.kind())
+	switch a.outcome &^ core.ImportOtherID {
 	case core.ImportCreated:
 		count.Created++
 	case core.ImportCorrected:
@@ -73,7 +74,8 @@ func (m *importer) reportWork(r *record, a answer) {
 			count.Present++
 		}
 	case core.ImportRemoved:
-		if m.summary.Following.Deleted.add(r.kind()); r.kind() == registry.KindDomain || r.kind() == registry.KindContact {
+		m.summary.Following.Deleted.add(r.kind())
+		if r.kind() == registry.KindDomain || r.kind() == registry.KindContact {
 			m.note(r, "deleted: the source no longer has it")
 		}
 	}

@@ -97,7 +97,8 @@ func (m *importer) sendRegistrars() error {
 	for _, r := range slices.SortedFunc(maps.Values(m.registrars), func(a, b *record) int {
 		return cmp.Or(cmp.Compare(a.role, b.role), strings.Compare(a.GetKey(), b.GetKey()))
 	}) {
-		if r.Key = m.localID(r.GetKey()); sent[r.GetKey()] {
+		r.Key = m.localID(r.GetKey())
+		if sent[r.GetKey()] {
 			continue
 		}
 		sent[r.GetKey()] = true
@@ -107,7 +108,8 @@ func (m *importer) sendRegistrars() error {
 			c.Tlds = append(c.Tlds, string(tld))
 		}
 		if err := core.ValidateImported(r.ImportedObject); err != nil { // all its objects depend on it
-			if c.Public = (&fsmpb.RegistrarPublic{}); core.ValidateImported(r.ImportedObject) == nil {
+			c.Public = (&fsmpb.RegistrarPublic{})
+			if core.ValidateImported(r.ImportedObject) == nil {
 				m.loseNamed(lossPostal, r, "without its address and numbers: %v", err)
 			}
 		}

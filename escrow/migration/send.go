@@ -69,7 +69,8 @@ func (m *importer) sendNamed() error {
 		err = m.sendHeirs(out, heirs)
 	}
 	for _, pattern := range m.patterns {
-		if m.summary.Reserved.Found++; err == nil {
+		m.summary.Reserved.Found++
+		if err == nil {
 			err = m.reserve(reserved, pattern)
 		}
 	}

@@ -92,7 +92,8 @@ func (w *tableMap) takeDefault(field, value string) error {
 			return errors.New("want one of " + strings.Join(registry.IdentityTypes(), ", "))
 		}
 	case "expires_at":
-		if probe.set(field, value); probe.problem != "" {
+		probe.set(field, value)
+		if probe.problem != "" {
 			return errors.New("want a date such as '2030-01-01'")
 		}
 	default:

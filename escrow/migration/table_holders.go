@@ -80,7 +80,8 @@ func (m *importer) joinHolders(rows []*record) error {
 	holders := groupByFrequency(rows, folded)
 	for _, same := range holders {
 		contact := groupByFrequency(same, spelling)[0][0]
-		switch key := holderKey(contact, domains[contact]); {
+		key := holderKey(contact, domains[contact])
+		switch {
 		case contact.GetKey() != "":
 		case len(holders) == 1:
 			contact.Key = hashedID(unicode15.Lower(key))

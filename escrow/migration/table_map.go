@@ -149,7 +149,8 @@ func (w *tableMap) take(section, key, value string) (err error) {
 		w.encoding = value
 		_, err = textfile.Legacy(value)
 	case section == "" && key == "backslashes":
-		if w.backslashes = value; value != backslashEscapes && value != backslashText {
+		w.backslashes = value
+		if value != backslashEscapes && value != backslashText {
 			return fmt.Errorf("want %q or %q", backslashEscapes, backslashText)
 		}
 	case key == ignoreKey, canMap(kind, key):
@@ -278,7 +279,8 @@ func (w *tableMap) translate(cell string) string {
 		parts := items(phrase)
 		if len(parts) > 1 {
 			object := (&record{}).sibling(registry.KindDomain, "", roleObject)
-			if object.addStatus(phrase); object.problem == "" || w.statusNames[normalizeWord(phrase)] != "" {
+			object.addStatus(phrase)
+			if object.problem == "" || w.statusNames[normalizeWord(phrase)] != "" {
 				parts = []string{normalizeWord(phrase)}
 			}
 		}

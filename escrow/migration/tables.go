@@ -65,7 +65,8 @@ func (s *Tables) read(m *importer) error {
 	m.asOf = cmp.Or(s.AsOf, m.asOf)
 	m.ranks, m.registrarIDs = []int{1}, mapping.registrarIDs
 	m.accepted, m.defaults = slices.Concat(m.accepted, mapping.accepted), mapping.defaults
-	if m.defaults["sponsor"] = s.Registrar; s.Registrar != "" {
+	m.defaults["sponsor"] = s.Registrar
+	if s.Registrar != "" {
 		m.requireRegistrar(s.Registrar)
 	}
 	err = s.readFiles(m, mapping)
@@ -224,7 +225,8 @@ func (m *importer) brokenRow(t *table, r *record, fromKey []string, reason strin
 	if len(fromKey) > 0 {
 		r.set(t.key(), fromKey[0])
 	}
-	if r.problem = reason; r.GetKey() == "" {
+	r.problem = reason
+	if r.GetKey() == "" {
 		m.refuse(r, reason)
 		return
 	}

@@ -79,7 +79,8 @@ func (t *xmlTokens) next() (xml.Token, error) {
 		t.ready = <-t.batches
 	}
 	next := &t.ready[0]
-	if t.line = next.line; next.err != nil {
+	t.line = next.line
+	if next.err != nil {
 		return nil, next.err
 	}
 	t.ready, t.objectBytes = t.ready[1:], t.objectBytes+next.bytes

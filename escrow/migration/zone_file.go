@@ -183,7 +183,8 @@ func (m *importer) takeZoneRecord(z *OldZone, at *record, r *zone.Record) {
 		}
 		d.current = at.sibling(registry.KindDomain, name, roleZone)
 	}
-	switch c := d.current.GetDomain(); {
+	c := d.current.GetDomain()
+	switch {
 	case r.Server != "":
 		c.NameServers = append(c.NameServers, string(r.Server))
 	case r.Address.IsValid():

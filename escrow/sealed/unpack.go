@@ -92,7 +92,8 @@ func unpack(sealed io.Reader, with Keys, isSigned bool, fn func(name string, fil
 	}
 	body := &failureKeeper{from: message.UnverifiedBody}
 	err = EachFile(body, fn)
-	if _, _ = io.Copy(io.Discard, body); body.err != nil { // only its end shows whether anything was changed
+	_, _ = io.Copy(io.Discard, body)
+	if body.err != nil { // only its end shows whether anything was changed
 		return decryptionError(body.err)
 	}
 	if err != nil {

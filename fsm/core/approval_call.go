@@ -41,7 +41,8 @@ func (r *Context) callPropose(c *fsmpb.CallPropose) (*fsmpb.Result, error) {
 // call it records that nothing was done.
 func (r *Context) callEnd(c *fsmpb.CallEnd) (*fsmpb.Result, error) {
 	p, found := r.tx.Proposal(c.GetNumber())
-	switch number := fmt.Sprint(c.GetNumber()); {
+	number := fmt.Sprint(c.GetNumber())
+	switch {
 	case found && p.State == registry.ProposalUrgent && p.Method != "":
 		if err := r.requireUrgentFailure(p, registry.Code(c.GetCode())); err != nil {
 			return nil, err
@@ -65,7 +66,8 @@ func (r *Context) callEnd(c *fsmpb.CallEnd) (*fsmpb.Result, error) {
 // reports a refusal. All else is left to a second person. Operators cannot send such a report
 // themselves: see MayExecute.
 func (r *Context) requireUrgentFailure(p *registry.Proposal, code registry.Code) error {
-	switch number := fmt.Sprint(p.Number); {
+	number := fmt.Sprint(p.Number)
+	switch {
 	case p.Author != r.actor.GetId():
 		return Refuse(registry.CodeAuthorization, "proposal", number, "the proposal is already running for %s", p.Author)
 	case code.IsSuccess(), code == registry.CodeOutcomeUnknown, versionOfCall(&r.tx.ReadTx, p) != p.Seen:

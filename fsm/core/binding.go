@@ -191,7 +191,8 @@ func digestOf(tx *store.ReadTx, b *registry.Binding) []byte {
 			}
 		}
 	}
-	switch name := registry.DomainName(b.ID); b.Kind {
+	name := registry.DomainName(b.ID)
+	switch b.Kind {
 	case registry.KindContact:
 		if c, found := tx.Contact(registry.ContactID(b.ID)); found {
 			for _, postal := range c.Postal {

@@ -42,7 +42,8 @@ func storedTarget(tx *store.ReadTx, command Command) string {
 
 // roidOfTarget returns the object that a command is about, "" if there is none.
 func roidOfTarget(tx *store.ReadTx, command Command) registry.ROID {
-	switch name := command.Target(); command.row.Target.kind {
+	name := command.Target()
+	switch command.row.Target.kind {
 	case registry.KindDomain:
 		if d, found := tx.Domain(registry.DomainName(name)); found {
 			return d.ROID

@@ -119,7 +119,8 @@ func Handle[C proto.Message](check func(*Checker, C), apply func(*Context, C) (*
 func handlePayable[C proto.Message](check func(*Checker, C), apply func(*Context, C, *Paid) (*fsmpb.Result, error)) Handler {
 	return Handler{
 		check: func(k *Checker, body proto.Message) {
-			if c := bodyAs[C](body); check != nil {
+			c := bodyAs[C](body)
+			if check != nil {
 				check(k, c)
 			}
 		},

@@ -32,7 +32,8 @@ type copier func(registry.ContactID, registry.RegistrarID) registry.ContactID
 // had.
 func (r *Context) takeContacts(tld *registry.TLD, d *registry.Domain, own copier) {
 	if sponsor, found := r.tx.Registrar(d.Sponsor); found && policy.IsThin(tld, sponsor) {
-		if d.Contacts = nil; !r.awaitsRegistrant(d) {
+		d.Contacts = nil
+		if !r.awaitsRegistrant(d) {
 			d.Registrant = ""
 		}
 		return

@@ -148,7 +148,8 @@ func (r *Context) recordCheck(next *registry.Contact, fields []registry.CheckedF
 		case report == nil: // as before registry.LevelVerification, with the hash of a file
 			check.Method = "document"
 		}
-		if next.Checks = next.Checks.With(check); report.GetFailed() && field == registry.CheckedName {
+		next.Checks = next.Checks.With(check)
+		if report.GetFailed() && field == registry.CheckedName {
 			next.Verified = registry.Verification{}
 		}
 	}
@@ -205,7 +206,8 @@ func (r *Context) effectsOfCheck(command Command) Effect {
 func ContactReach(tx *store.ReadTx, id registry.ContactID, tlds []registry.DomainName) (isAny, isAll bool) {
 	inside, seen, most := 0, 0, tx.Bound(MaxAffected)
 	tx.EachContactUser(id, "", func(name registry.DomainName) bool {
-		if seen++; slices.Contains(tlds, name.Parent()) {
+		seen++
+		if slices.Contains(tlds, name.Parent()) {
 			inside++
 		}
 		return seen <= most && (inside == 0 || inside == seen)

@@ -66,7 +66,8 @@ func (r *Context) markDelegationDirty(domain, old *registry.Domain) {
 
 // setDelegation is putDomain for the commands that are older than registry.LevelDerivedPublication. New ones call putDomain.
 func (r *Context) setDelegation(old, next *registry.Domain) {
-	if r.putDomain(old, next); !r.Has(registry.LevelDerivedPublication) {
+	r.putDomain(old, next)
+	if !r.Has(registry.LevelDerivedPublication) {
 		r.markDelegationAtLevel5(old, next)
 	}
 }

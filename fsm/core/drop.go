@@ -59,7 +59,8 @@ func (r *Context) purgeAsTick(tld *registry.TLD, d *registry.Domain, at time.Tim
 	defer r.actAs(&cause)()
 	tick := &Context{rules: r.rules, tx: r.tx, now: r.now, level: r.level, effects: r.effects, actor: actor, party: ByRegistry}
 	for range purgeStepsOfCreate {
-		if tick.endPendingDelete(tld, d, at); !r.tx.HasDomain(d.Name) {
+		tick.endPendingDelete(tld, d, at)
+		if !r.tx.HasDomain(d.Name) {
 			return true
 		}
 	}

@@ -131,7 +131,8 @@ func (r *Context) Share(bound int) int { return max(min(bound, 2), bound/max(1, 
 func (r *Context) runJobs(part, parts int) (more bool, err error) {
 	t := &Tick{Context: r}
 	for _, j := range r.rules.runningJobs(&r.tx.ReadTx) {
-		if r.parts = 1; j.InEveryPart {
+		r.parts = 1
+		if j.InEveryPart {
 			r.parts = parts
 		}
 		if (j.InEveryPart || j.part(parts) == part) && (j.onlyIf == nil || j.onlyIf(t)) {

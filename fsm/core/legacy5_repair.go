@@ -158,7 +158,8 @@ func (r *Context) requesterOf(d *registry.Domain) registry.RegistrarID {
 // bound on open proposals is for new requests, and does not apply.
 func (r *Context) proposeAgain(d *registry.Domain, requester registry.RegistrarID) {
 	request := &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(requester)}}
-	switch name := string(d.Name); d.Pending.Need {
+	name := string(d.Name)
+	switch d.Pending.Need {
 	case registry.NeedCreate:
 		create := &fsmpb.DomainCreate{Name: name, Registrant: string(d.Registrant), PeriodYears: d.Pending.Years}
 		for _, server := range d.NameServerNames() {
@@ -190,7 +191,8 @@ func (r *Context) repairReservations(cursor string) (string, bool) {
 	rows := r.tx.ReservedRowsAfter(last, repairStep)
 	for i := range rows {
 		row := &rows[i]
-		if last = row.Number; row.Kind != store.LedgerReserve {
+		last = row.Number
+		if row.Kind != store.LedgerReserve {
 			r.tx.EndTask(store.TaskUnreleased, strconv.FormatUint(row.Undoes, 10))
 		} else if !row.Amount.IsZero() && !r.tx.IsStillReserved(row) {
 			r.tx.PutTask(store.TaskUnreleased, strconv.FormatUint(row.Number, 10), "")

@@ -53,9 +53,12 @@ func (r *Context) correctImport(tld *registry.TLD, domain *registry.Domain, c *f
 	}
 	if hasSameServers(domain, &next) {
 		next.NameServers, next.HostAttributes = domain.NameServers, domain.HostAttributes
-	} else if isCorrected = isCorrected || domain.HasNameServers(); tld.Policy.HostAttributes {
-		if err := checkGlueMayChange(&r.tx.ReadTx, domain, &next); err != nil {
-			return nil, err
+	} else {
+		isCorrected = isCorrected || domain.HasNameServers()
+		if tld.Policy.HostAttributes {
+			if err := checkGlueMayChange(&r.tx.ReadTx, domain, &next); err != nil {
+				return nil, err
+			}
 		}
 	}
 	holdUndelegated(&next, c)

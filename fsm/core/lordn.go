@@ -134,7 +134,8 @@ func (r *Context) closeLordnFile(s *registry.LordnSeries, c *fsmpb.LordnStep) {
 		case isRejected:
 			r.tx.AddLordnLine(s, registry.LordnRejected, line)
 		default:
-			if s.Accepted++; code >= FirstLordnWarning {
+			s.Accepted++
+			if code >= FirstLordnWarning {
 				line.Code = code
 				s.Warned = append(s.Warned[max(0, len(s.Warned)-maxWarnedLines+1):], *line)
 			}
@@ -172,7 +173,8 @@ func (r *Context) lordnDecide(c *fsmpb.LordnDecide) (*fsmpb.Result, error) {
 		var lines []*registry.LordnLine
 		r.tx.EachLordnLine(s, registry.LordnRejected, func(line *registry.LordnLine) bool {
 			if _, isNamed := isFound[string(line.Name)]; isNamed || len(c.GetNames()) == 0 {
-				if result.MoreDue = left == 0; !result.GetMoreDue() {
+				result.MoreDue = left == 0
+				if !result.GetMoreDue() {
 					lines, left, isFound[string(line.Name)] = append(lines, line), left-1, true
 				}
 			}

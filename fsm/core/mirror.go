@@ -155,7 +155,8 @@ func isOnlyName(o *fsmpb.ImportedObject) bool {
 }
 
 func (k *Checker) importedName(o *fsmpb.ImportedObject) {
-	switch class := o.GetReservedClass(); o.GetKind() {
+	class := o.GetReservedClass()
+	switch o.GetKind() {
 	case uint32(registry.KindDomain):
 		k.Name("name", o.GetKey())
 	case uint32(registry.KindReservedName):

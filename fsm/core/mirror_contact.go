@@ -95,7 +95,8 @@ func (m *mirror) mayUnlink(c *registry.Contact) bool {
 func (m *mirror) removeReplaced(c *registry.Contact) {
 	r := m.writer
 	for _, user := range m.tx.ContactUsers(c.ID, maxRenameUsers) {
-		if m.remark("it replaces another contact of this id, which %s loses", user); r == nil {
+		m.remark("it replaces another contact of this id, which %s loses", user)
+		if r == nil {
 			continue
 		}
 		d, _ := r.tx.Domain(user) // the index has it

@@ -40,7 +40,8 @@ func (r *Context) importFollow(c *fsmpb.ImportFollow) (*fsmpb.Result, error) {
 
 func (r *Context) putMirroring(tld *registry.TLD, state *registry.Following) {
 	next := *tld
-	if next.Following = state; state == nil {
+	next.Following = state
+	if state == nil {
 		next.FollowedUntil = r.now
 	}
 	r.tx.PutTLD(&next)
@@ -131,7 +132,8 @@ func (r *Context) takeOverOverdue(tld *registry.TLD, d *registry.Domain, due sto
 	}
 	next := *d
 	(&importer{tx: &r.tx.ReadTx, now: r.now, result: OK()}).beginOverdue(tld, &next)
-	if next.PeriodsAsOf = r.now; d.Pending != nil {
+	next.PeriodsAsOf = r.now
+	if d.Pending != nil {
 		pending := *d.Pending
 		pending.EndsAt, next.Pending = policy.AddDays(r.now, cmp.Or(tld.Policy.Approval.Days, defaultStaffDays)), &pending
 	}

@@ -147,7 +147,8 @@ func (m *importer) reportKeptROID(o *fsmpb.ImportedObject, have, told registry.R
 // correctDomain finds that a domain is here as told, or makes it so.
 func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, have, told *registry.Domain) (ImportOutcome, error) {
 	m.reportKeptROID(o, have.ROID, told.ROID)
-	if m.keepDeadline(have, told); m.has(registry.LevelOneImport) {
+	m.keepDeadline(have, told)
+	if m.has(registry.LevelOneImport) {
 		keepEstimates(o, have, told)
 	}
 	facts, untold := m.domainFacts(), omittedFacts(o)|m.partlyTaken(o, have, told)
@@ -314,7 +315,8 @@ func (m *importer) correctHost(o *fsmpb.ImportedObject, have, told *registry.Hos
 	}
 	err := checkUsersMayChange(m.tx, registry.ObjectLink{Kind: registry.KindHost, ID: string(have.Name)})
 	if isBelow {
-		if err = cmp.Or(checkImportMayChange(m.tx, above), err); above.Sponsor != told.Sponsor && !m.isUntouched(above.ROID) {
+		err = cmp.Or(checkImportMayChange(m.tx, above), err)
+		if above.Sponsor != told.Sponsor && !m.isUntouched(above.ROID) {
 			return m.stays(changed, string(above.Name)+" is registered here for another registrar")
 		}
 	}

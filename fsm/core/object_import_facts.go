@@ -146,7 +146,8 @@ func (m *importer) sameHold(a, b *registry.Domain) bool {
 }
 
 func takeHold(a, b *registry.Domain) {
-	if a.Statuses = a.Statuses.Without(registry.StatusClientHold); b.Statuses.Has(registry.StatusClientHold) {
+	a.Statuses = a.Statuses.Without(registry.StatusClientHold)
+	if b.Statuses.Has(registry.StatusClientHold) {
 		a.Statuses = a.Statuses.With(registry.StatusClientHold)
 	}
 }

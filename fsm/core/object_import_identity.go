@@ -51,7 +51,8 @@ func IsImportableROID(s string) bool {
 // before. It keeps its own unless another object ever had that: two would share a history.
 func (m *importer) identify(o *fsmpb.ImportedObject, suffix string) (registry.ROID, *store.Version, error) {
 	isContested := false
-	if roid := registry.ROID(o.GetRoid()); IsImportableROID(o.GetRoid()) {
+	if IsImportableROID(o.GetRoid()) {
+		roid := registry.ROID(o.GetRoid())
 		if first := m.firstVersion(roid); first == nil || isVersionOf(first, o) {
 			if isContested = first != nil && m.isStranger(o, suffix); !isContested {
 				return roid, first, nil

@@ -35,7 +35,8 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 			return 0, err
 		}
 	}
-	if m.scrubAgain(roid); first == nil && m.staysErased(roid) {
+	m.scrubAgain(roid)
+	if first == nil && m.staysErased(roid) {
 		return ImportDeleted, nil
 	}
 	id, err := registry.ParseContactID(o.GetKey())
@@ -211,7 +212,8 @@ func (m *importer) sharedHost(o *fsmpb.ImportedObject, have, host *registry.Host
 	if len(have.Addresses) > 0 || len(host.Addresses) == 0 {
 		return m.present(len(host.Addresses) == 0 || slices.Equal(have.Addresses, host.Addresses))
 	}
-	if m.yieldToDomain(host); len(host.Addresses) == 0 {
+	m.yieldToDomain(host)
+	if len(host.Addresses) == 0 {
 		return ImportPresent
 	}
 	host.ROID, host.Creator, host.CreatedAt = have.ROID, have.Creator, have.CreatedAt

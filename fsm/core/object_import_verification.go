@@ -60,7 +60,8 @@ func (m *importer) keepDeadline(have, told *registry.Domain) {
 	if contact, found := m.tx.Contact(have.Registrant); !found || !slices.ContainsFunc(contact.Checks, registry.ContactCheck.IsOpen) {
 		return
 	}
-	if told.Verification = have.Verification; have.Verification.Holds() {
+	told.Verification = have.Verification
+	if have.Verification.Holds() {
 		told.SetStatuses(told.OwnStatuses(), told.CaseStatuses.With(registry.StatusServerHold))
 	}
 }

@@ -50,7 +50,8 @@ func (r *Context) Order(order *fsmpb.Command, paid *Paid) (*fsmpb.Result, error)
 	if err := r.requireActiveRegistrar(command.row.From); err != nil {
 		return nil, err
 	}
-	if cause := r.tx.Cause(); paid != nil { // the history shows the order, not the tick
+	cause := r.tx.Cause()
+	if paid != nil { // the history shows the order, not the tick
 		causeVerb(&cause, command, r.level)
 		r.tx.SetCause(cause)
 	}

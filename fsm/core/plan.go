@@ -146,7 +146,8 @@ func PlanTooLarge() error {
 
 func (r *Context) planStart(c *fsmpb.PlanStart) (*fsmpb.Result, error) {
 	p, err := r.ownDraft(c.GetPlan())
-	switch number := fmt.Sprint(c.GetPlan()); {
+	number := fmt.Sprint(c.GetPlan())
+	switch {
 	case err != nil:
 		return nil, err
 	case !bytes.Equal(p.Digest, c.GetDigest()) || !proto.Equal(ActionOfPlan(p), c.GetAction()) || p.Counts.Waiting != c.GetObjects():

@@ -53,7 +53,8 @@ func (r *Context) tryItem(p *store.Plan, action *fsmpb.PlanAction, item *fsmpb.P
 	try := func(left ...leftPart) (*itemChange, error) {
 		c := &itemChange{Context: r.asAuthorOf(p), plan: p, action: action, item: item, past: past, left: left}
 		err := c.stage()
-		if r.createdCount = c.createdCount; err != nil {
+		r.createdCount = c.createdCount
+		if err != nil {
 			c.isChanged, c.undone, c.left = false, nil, []leftPart{{err: err}}
 		}
 		if !c.isChanged {

@@ -112,12 +112,14 @@ func (d *Draft) note(c *itemChange) *Tried {
 	tried := &Tried{Item: c.item, Refusals: map[string]string{}}
 	for _, left := range c.left {
 		if refused, is := errors.AsType[*registry.Error](left.err); is {
-			if tried.Refusals[left.part] = refused.Reason; refused.Value != "" && refused.Value != c.item.GetName() {
+			tried.Refusals[left.part] = refused.Reason
+			if refused.Value != "" && refused.Value != c.item.GetName() {
 				tried.Refusals[left.part] = refused.Value + ": " + refused.Reason
 			}
 		}
 	}
-	if c.item.Outcome = c.record(); !c.isChanged {
+	c.item.Outcome = c.record()
+	if !c.isChanged {
 		return tried
 	}
 	c.item.Outcome = registry.ItemWaiting

@@ -63,7 +63,8 @@ func (r *Context) stepOfItems(p *store.Plan, action *fsmpb.PlanAction) registry.
 			p.Counts.Add(item.GetOutcome())
 			budget -= changed
 		}
-		if p.Next++; budget <= 0 {
+		p.Next++
+		if budget <= 0 {
 			break
 		}
 	}
@@ -100,7 +101,8 @@ func (r *Context) stepOfMove(p *store.Plan, from registry.RegistrarID) registry.
 	for _, item := range items {
 		r.addPlanItem(p, item)
 	}
-	if p.Next = p.Counts.Total(); move.Part == registry.MoveDone {
+	p.Next = p.Counts.Total()
+	if move.Part == registry.MoveDone {
 		return registry.PlanDone
 	}
 	return registry.PlanRunning

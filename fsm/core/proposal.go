@@ -93,7 +93,8 @@ func DecisionError(result *fsmpb.Result) error {
 	if list := result.GetErrors(); len(list) > 0 {
 		e.Field, e.Value, why = list[0].GetField(), list[0].GetValue(), list[0].GetReason()
 	}
-	if e.Reason = "nothing was done, the proposal failed: " + why; state == registry.ProposalVoid {
+	e.Reason = "nothing was done, the proposal failed: " + why
+	if state == registry.ProposalVoid {
 		e.Reason = "nothing was done, the proposal is void: " + why
 	}
 	return e

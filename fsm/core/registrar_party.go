@@ -28,7 +28,8 @@ func (k *Checker) Party(p *fsmpb.BillingParty) {
 
 // buyer is party for the details of a registrar.
 func (k *Checker) buyer(details *fsmpb.BillingDetails) {
-	if k.Party(details.GetParty()); k.Level >= registry.LevelListedCodes {
+	k.Party(details.GetParty())
+	if k.Level >= registry.LevelListedCodes {
 		k.Accept(new(PartyFromProto(details.GetParty())).CheckBuyer(registry.TaxCategory(details.GetTax().GetCategory())))
 	}
 }

@@ -74,7 +74,8 @@ func (r *Context) changeLogins(remove func(*registry.Logins)) (isChanged bool) {
 	r.tx.EachLogins(func(l *registry.Logins) { all = append(all, l) })
 	for _, l := range all {
 		sessions, tokens, invitation := len(l.Sessions), len(l.APITokens), l.Invitation
-		if remove(l); len(l.Sessions) < sessions || len(l.APITokens) < tokens || l.Invitation != invitation {
+		remove(l)
+		if len(l.Sessions) < sessions || len(l.APITokens) < tokens || l.Invitation != invitation {
 			r.tx.PutLogins(l)
 			isChanged = true
 		}

@@ -74,7 +74,8 @@ func (r *Context) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	} else {
 		r.beginContactCopies(old, tld)
 	}
-	if r.tldChanged(old, tld); exists {
+	r.tldChanged(old, tld)
+	if exists {
 		r.publishNewPolicy(old, tld)
 	}
 	result := OK()

@@ -38,7 +38,8 @@ func actorsOf(c *store.Cause) (actors []string) {
 	case fsmpb.ActorKind_ACTOR_KIND_OPERATOR:
 		actors = append(actors, "staff:"+c.Actor)
 	case fsmpb.ActorKind_ACTOR_KIND_REGISTRAR:
-		if actors = append(actors, "registrar:"+c.Actor); c.Person == "" {
+		actors = append(actors, "registrar:"+c.Actor)
+		if c.Person == "" {
 			return actors // over EPP anybody can choose a transaction id that looks like a token's
 		}
 		if registry.ParseAgent(c.Person).IsZero() {
@@ -91,7 +92,8 @@ func VersionsOfPart(tx *store.ReadTx, item *fsmpb.PlanItem, part *fsmpb.UndoPart
 	}
 	first, last := placeFromProto(part.GetFirst()), placeFromProto(part.GetLast())
 	v.First, v.Before = read(first)
-	if v.Last = v.First; last != first {
+	v.Last = v.First
+	if last != first {
 		v.Last, _ = read(last)
 	}
 	return v, v.Before != nil && v.Last != nil && !v.Before.Deleted
@@ -166,7 +168,8 @@ func (k undoKind[T]) takeBack(c *itemChange, next *T, prepare func(part string, 
 			c.left = append(c.left, leftPart{part.name, err})
 		} else if former != nil {
 			c.noteUndoneSurge(v.First)
-			if c.undone = append(c.undone, wanted); part.take != nil {
+			c.undone = append(c.undone, wanted)
+			if part.take != nil {
 				part.take(next, former)
 			}
 		}

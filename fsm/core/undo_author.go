@@ -20,7 +20,8 @@ func grantsRequest(tx *store.ReadTx, u *fsmpb.Undo, roid registry.ROID, v *store
 	walked := 0
 	tx.VersionsBack(roid, v.Index, v.InEntry, func(earlier *store.Version) bool {
 		pending := earlier.Domain().Pending
-		if walked++; !pending.IsUpdate() || request != nil && pending.Proposal != number {
+		walked++
+		if !pending.IsUpdate() || request != nil && pending.Proposal != number {
 			return false
 		}
 		request, number = earlier, pending.Proposal

@@ -301,7 +301,8 @@ func (u *domainUndo) hasServersOf(version *store.Version) bool {
 	u.past.VersionsBack(u.roid(), version.Index, version.InEntry, func(v *store.Version) bool {
 		earlier := serversOf(v.Domain())
 		isOwn := slices.Equal(earlier, servers) || u.isActors(u.roid(), version) || isAutomaticChange(version) && !slices.Equal(servers, wanted)
-		if walked++; !isOwn || version.At.UnixMilli() < u.action.GetUndo().GetSinceMs() {
+		walked++
+		if !isOwn || version.At.UnixMilli() < u.action.GetUndo().GetSinceMs() {
 			return false
 		}
 		version, servers = v, earlier
@@ -342,7 +343,8 @@ func (u *domainUndo) prepareNameServers(former *registry.Domain, change *store.V
 	if err := requireHostModel(u.tld, len(former.NameServers), len(former.HostAttributes)); err != nil {
 		return err
 	}
-	if u.servers = former.NameServerNames(); len(former.NameServers) > 0 && u.Has(registry.LevelUndoRenamedHosts) {
+	u.servers = former.NameServerNames()
+	if len(former.NameServers) > 0 && u.Has(registry.LevelUndoRenamedHosts) {
 		u.servers = u.followRenames(former.NameServers, change)
 	}
 	var missing []string

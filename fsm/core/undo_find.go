@@ -28,7 +28,8 @@ func (rules *Rules) findUndo(tx *store.ReadTx, req *PlanRequest) (*Draft, error)
 		if !found {
 			return nil, NoSuchPlan(number)
 		}
-		if u.SinceMs = p.CreatedAt.UnixMilli(); u.GetUntilMs() == 0 && !p.EndedAt.IsZero() {
+		u.SinceMs = p.CreatedAt.UnixMilli()
+		if u.GetUntilMs() == 0 && !p.EndedAt.IsZero() {
 			u.UntilMs = p.EndedAt.UnixMilli()
 		}
 	}
@@ -82,7 +83,8 @@ func (s *undoSearch) findAllParts(interrupted func() error) ([]*fsmpb.PlanItem, 
 // changedObjects returns the objects with the actor's first change in Seen, and completes the actor's name.
 func changedObjects(tx *store.ReadTx, u *fsmpb.Undo, interrupted func() error) (items []*fsmpb.PlanItem, err error) {
 	end, _ := tx.Applied()
-	if end++; u.GetUntilMs() != 0 {
+	end++
+	if u.GetUntilMs() != 0 {
 		end = tx.EntryAfter(time.UnixMilli(u.GetUntilMs()))
 	}
 	var meant []string
@@ -99,7 +101,8 @@ func changedObjects(tx *store.ReadTx, u *fsmpb.Undo, interrupted func() error) (
 				items, isListed[cmp.Or(item.GetRoid(), item.GetName())] = append(items, item), true
 			}
 		}
-		if err = interrupted(); len(items) > registry.MaxPlanItems {
+		err = interrupted()
+		if len(items) > registry.MaxPlanItems {
 			err = PlanTooLarge()
 		}
 		return err == nil && index < end

@@ -93,7 +93,8 @@ func clientStatusParts[T any](of func(*T) *registry.Statuses) (parts []objectPar
 		parts = append(parts, objectPart[T]{
 			name: string(status), same: func(a, b *T) bool { return of(a).Has(status) == of(b).Has(status) },
 			take: func(to, from *T) {
-				if *of(to) = of(to).Without(status); of(from).Has(status) {
+				*of(to) = of(to).Without(status)
+				if of(from).Has(status) {
 					*of(to) = of(to).With(status)
 				}
 			},

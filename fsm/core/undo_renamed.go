@@ -97,7 +97,8 @@ func (u *domainUndo) useRenamedHosts() {
 	if len(u.renames) == 0 {
 		return
 	}
-	if u.next.NameServers = u.servers; sameNameServers(u.old, &u.next) {
+	u.next.NameServers = u.servers
+	if sameNameServers(u.old, &u.next) {
 		u.undone = slices.DeleteFunc(u.undone, func(part *fsmpb.UndoPart) bool { return part.GetPart() == partNameServers })
 		return
 	}

@@ -181,7 +181,8 @@ func (f *runFinder[T]) hasReusedID(part string, run *changeRun[T]) bool {
 // copies of what the name had elsewhere.
 func (f *runFinder[T]) comeBack(next *T, v *store.Version) {
 	away := f.absences[len(f.absences)-1]
-	if away.after = next; len(away.links) == 0 || !isStaffTransfer(v) {
+	away.after = next
+	if len(away.links) == 0 || !isStaffTransfer(v) {
 		return
 	}
 	for _, part := range f.parts {

@@ -94,7 +94,8 @@ func (r *Context) endOfMove() time.Time {
 }
 
 func (r *Context) forgetZoneMove(move store.ZoneMove) {
-	if r.tx.DeleteZoneMove(move); move.Kind != store.MoveWithheld {
+	r.tx.DeleteZoneMove(move)
+	if move.Kind != store.MoveWithheld {
 		return
 	}
 	for _, owner := range append(move.Servers, move.Name) {
@@ -120,7 +121,8 @@ func (r *Context) endZoneMoves() (more bool) {
 		return len(moves) == r.Bound(zoneMovesStep)
 	}
 	for _, move := range r.tx.WithheldNames(zones[0], r.Bound(zoneMovesStep)) {
-		if r.forgetZoneMove(move); isGuarded(&r.tx.ReadTx, zones[0]) {
+		r.forgetZoneMove(move)
+		if isGuarded(&r.tx.ReadTx, zones[0]) {
 			r.tx.PutZoneMove(store.ZoneMove{Name: move.Name, Kind: store.MoveLeft, Until: r.endOfMove()})
 		}
 	}

@@ -43,7 +43,8 @@ func mailStep(ctx *core.Context, c *fsmpb.MailStep) (*fsmpb.Result, error) {
 
 func advanceNotice(ctx *core.Context, n *registry.Notice, c *fsmpb.MailStep, link []byte) {
 	now := ctx.Tx().LeaderNow()
-	switch n.At = now; c.GetStep() {
+	n.At = now
+	switch c.GetStep() {
 	case fsmpb.MailStep_BEGIN:
 		n.State, n.At, n.Attempts, n.Code, n.MessageID = registry.NoticeSending, now.Add(sendingTime), n.Attempts+1, 0, c.GetMessageId()
 		if len(link) > 0 {
@@ -134,7 +135,8 @@ func mailDecide(ctx *core.Context, c *fsmpb.MailDecide) (*fsmpb.Result, error) {
 	to := registry.Recipient(c.GetRecipient())
 	switch {
 	case to == "":
-		if ctx.Tx().EachNotice(store.FailedNotices, choose); c.GetDrop() {
+		ctx.Tx().EachNotice(store.FailedNotices, choose)
+		if c.GetDrop() {
 			ctx.Tx().EachNotice(store.OpenNotices, choose)
 		}
 	case !RecipientExists(ctx.Read(), to) && !hasLeftNotices(ctx.Read(), to):

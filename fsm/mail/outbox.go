@@ -39,8 +39,11 @@ func outboxLease(ctx *core.Context, c *fsmpb.OutboxLease) (*fsmpb.Result, error)
 		if err := ctx.RequireLease(c); err != nil {
 			return nil, err
 		}
-	} else if attempt = ctx.Tx().At().Index; ctx.Tx().OutboxLease(c.GetJob()).Bars(c.GetNode(), now) {
-		return nil, core.Refuse(registry.CodeStatusProhibits, "node", c.GetNode(), "another node is sending")
+	} else {
+		attempt = ctx.Tx().At().Index
+		if ctx.Tx().OutboxLease(c.GetJob()).Bars(c.GetNode(), now) {
+			return nil, core.Refuse(registry.CodeStatusProhibits, "node", c.GetNode(), "another node is sending")
+		}
 	}
 	if c.GetRelease() {
 		ctx.Tx().EndOutboxLease(c.GetJob())

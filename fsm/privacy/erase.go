@@ -65,7 +65,8 @@ func contactErase(ctx *core.Context, site SiteRequests, c *fsmpb.ContactErase) (
 			ctx.Tx().RecordEffect(string(planned.ROID))
 		}
 		for _, e := range planned.erasures {
-			if e.At = ctx.Now(); e.Fields[0].Before.Index == untilDeletion {
+			e.At = ctx.Now()
+			if e.Fields[0].Before.Index == untilDeletion {
 				e.Fields[0].Before = ctx.Tx().Place()
 			}
 			ctx.Tx().BeginErasure(&e, ctx.Actor().GetId())
@@ -153,7 +154,8 @@ func redactMessage(m protoreflect.Message, r *store.Redaction) {
 			m.Set(field, protoreflect.ValueOfBytes(mark))
 		case field.Name() == "evidence_sha256":
 			digest := []byte(hex.EncodeToString(m.Get(field).Bytes()))
-			if r.Document(&digest); digest == nil {
+			r.Document(&digest)
+			if digest == nil {
 				m.Clear(field)
 			}
 		case isFreeText(field.Name(), r):

@@ -61,7 +61,8 @@ func PlanErasure(tx *store.ReadTx, c *fsmpb.ContactErase) (plan []PlannedErasure
 			return nil, core.Refuse(registry.CodeConflict, "id", c.GetId(), "the contact %s has changed since the erasure was planned: order it again", last.Key)
 		}
 		planned, obstacle := planErasureOf(tx, roid, c.GetFormer())
-		if planned.limitToConfirmed(tx, confirmed); i == 0 && obstacle != "" && !planned.leavesLatest {
+		planned.limitToConfirmed(tx, confirmed)
+		if i == 0 && obstacle != "" && !planned.leavesLatest {
 			return nil, refuseInUse(c, obstacle)
 		}
 		if err := planned.requireNoCase(tx, c); err != nil {

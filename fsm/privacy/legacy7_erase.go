@@ -122,7 +122,8 @@ func (p *PlannedErasure) limitRelated(tx *store.ReadTx, person *registry.KnownPe
 		return nil
 	}
 	p.count(versions)
-	switch p.Remark = grounds; len(p.numbers) {
+	p.Remark = grounds
+	switch len(p.numbers) {
 	case 0:
 		p.leaveAlone()
 	case p.versions:

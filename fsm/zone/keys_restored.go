@@ -131,7 +131,8 @@ func signWith(ctx *core.Context, old *registry.TLD, entry *registry.ZoneKey) *re
 	if signing.Denial == registry.DenialNone {
 		signing.Denial, signing.OptOut = registry.DenialNSEC3, true
 	}
-	if signing.Layout = registry.LayoutSplit; entry.Role == registry.KeyCSK {
+	signing.Layout = registry.LayoutSplit
+	if entry.Role == registry.KeyCSK {
 		signing.Layout, signing.ZSKLifetimeDays = registry.LayoutCSK, 0
 	}
 	if policy.ZoneAlgorithm(old) != entry.Algorithm {

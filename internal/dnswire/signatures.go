@@ -37,7 +37,8 @@ func eachSignaturePart(rrs []byte, fn func(part []byte)) bool {
 		if err != nil {
 			return false
 		}
-		if rrs = rest; r.Type != typeRRSIG {
+		rrs = rest
+		if r.Type != typeRRSIG {
 			continue
 		}
 		if len(r.Data) <= sigSigner {

@@ -136,7 +136,8 @@ func EachRow(text io.Reader, separator rune, width int, fn func(cells []string, 
 	s := &scanner{in: bufio.NewReader(text), isStrict: true}
 	for line, exists := s.peek(0); exists; line, exists = s.peek(0) {
 		r, number := s.split(0, string(separator)), s.used+1
-		switch s.skip(r.lines); {
+		s.skip(r.lines)
+		switch {
 		case line == "":
 		case r.problem != "":
 			return &RowError{number, r.problem}

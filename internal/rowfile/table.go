@@ -121,7 +121,8 @@ func (t *Table) sample(from int, separator string) (rows [][]string) {
 			break
 		}
 		r := t.cells(at, separator)
-		if at += r.lines; !isComment(line) && r.problem == "" && filled(r.cells) > 0 {
+		at += r.lines
+		if !isComment(line) && r.problem == "" && filled(r.cells) > 0 {
 			rows = append(rows, r.cells)
 		}
 	}

@@ -63,7 +63,8 @@ func whyWithheld(tx *store.ReadTx, n *registry.Notice, p *registry.PaymentReques
 func (s *Sender) aboutRequest(tx *store.ReadTx, n *registry.Notice, p *registry.PaymentRequest) Item {
 	item := Item{Name: string(p.Items[0].Name), Reference: p.Reference, IsDirect: true, language: p.Language, withheld: whyWithheld(tx, n, p)}
 	if tld, found := tx.TLDOf(p.Items[0].Name); found {
-		if item.language = cmp.Or(p.Language, tld.Policy.MailLanguage); tld.Policy.PortalEnabled && p.Contact != "" {
+		item.language = cmp.Or(p.Language, tld.Policy.MailLanguage)
+		if tld.Policy.PortalEnabled && p.Contact != "" {
 			item.Link = s.Portal
 		}
 	}
@@ -82,7 +83,8 @@ func describePayment(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 func (s *Sender) withBill(tx *store.ReadTx, p *registry.PaymentRequest, item Item) (Item, bool) {
 	b := invoice.BillOf(tx, p)
 	item.Reference, item.Amount, item.Until, item.Text = p.Reference, b.Due.FormatWithCurrency(p.Currency), b.PayBy, b.Note
-	if item.Payment = (Payment{Payee: b.Payee, IBAN: b.IBAN, BIC: b.BIC, Link: b.Link, IsMistake: b.IsMistake}); b.Due.Less(b.Price) {
+	item.Payment = (Payment{Payee: b.Payee, IBAN: b.IBAN, BIC: b.BIC, Link: b.Link, IsMistake: b.IsMistake})
+	if b.Due.Less(b.Price) {
 		item.Payment.Covered = b.Price.Minus(b.Due).FormatWithCurrency(p.Currency)
 	} else if b.Due.Greater(b.Price) {
 		item.Payment.Owed = b.Due.Minus(b.Price).FormatWithCurrency(p.Currency)
@@ -93,7 +95,8 @@ func (s *Sender) withBill(tx *store.ReadTx, p *registry.PaymentRequest, item Ite
 			name.State, item.IsOver = "owed", !b.IsMistake
 		} else if found {
 			name.IsBarred = house.RenewalBar(d) != ""
-			switch name.State, name.Until = "expires", house.LastDayOf(tx, p, d); {
+			name.State, name.Until = "expires", house.LastDayOf(tx, p, d)
+			switch {
 			case d.Phase != registry.PhaseNone:
 				name.State, item.IsOver = "deleted", true
 			case !d.ExpiryGraceEndsAt.IsZero():

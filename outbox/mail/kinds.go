@@ -77,7 +77,8 @@ func (k *kind) addresseeOf(tx *store.ReadTx, n *registry.Notice) (to addressee) 
 		}
 	case registry.ToContact:
 		if c, found := tx.AddresseeOf(n); found && !tx.IsErased(c.ROID) { // the ticks of an erasure may not have come to the history yet
-			if to = addresseeOfContact(c); core.HasWrongEmail(tx, c) {
+			to = addresseeOfContact(c)
+			if core.HasWrongEmail(tx, c) {
 				to.Name = ""
 			}
 		}

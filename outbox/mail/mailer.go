@@ -126,7 +126,8 @@ func (m *Mailer) write(t templates, kind, language string, to Mailbox, items []I
 	mail.language = t.languageOf(kind, language, m.Language)
 	data.locale = texts.Locale{Catalogue: m.Texts, Language: mail.language}
 	for i, item := range items {
-		if data.locale.Zone = item.zone; m.Texts != nil {
+		data.locale.Zone = item.zone
+		if m.Texts != nil {
 			data.Items[i].Status = strings.Join(namestate.InLanguage(data.locale, item.states), ". ")
 		}
 	}

@@ -97,7 +97,8 @@ func describeTransferRequest(tx *store.ReadTx, d *registry.Domain, item *Item) b
 }
 
 func describeTransfer(tx *store.ReadTx, d *registry.Domain, item *Item) bool {
-	if item.Date = d.TransferredAt; d.Transfer != nil && d.Transfer.Status.IsApproval() {
+	item.Date = d.TransferredAt
+	if d.Transfer != nil && d.Transfer.Status.IsApproval() {
 		item.Text = registrarName(tx, d.Transfer.Losing)
 	}
 	return true

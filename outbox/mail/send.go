@@ -221,13 +221,16 @@ func (s *Sender) send(ctx context.Context, relay *connection, g *group, d *draft
 		result.Step, result.DelaySeconds = fsmpb.MailStep_LATER, uint32(retryDelays[min(int(d.attempts), len(retryDelays)-1)]/time.Second)
 	}
 	if refused != nil {
-		if result.Code = refused.code; refused.isOfAddress {
+		result.Code = refused.code
+		if refused.isOfAddress {
 			result.Step = fsmpb.MailStep_FAILED
 		}
 	}
 	wasUsed := relay.isUsed
-	if relay.isUsed = true; result.GetCode() == codeEndOfSession {
-		if relay.end(); wasUsed { // a mail that ends even a new session must not be tried without a pause
+	relay.isUsed = true
+	if result.GetCode() == codeEndOfSession {
+		relay.end()
+		if wasUsed { // a mail that ends even a new session must not be tried without a pause
 			result.DelaySeconds = 0
 		}
 	}

@@ -44,7 +44,8 @@ func findApprovals(_ *Sender, tx *store.ReadTx) (found []occasion) {
 				return true
 			}
 			for _, person := range staff {
-				if number := fmt.Sprint(p.Number); awaits(tx, p, person) {
+				number := fmt.Sprint(p.Number)
+				if awaits(tx, p, person) {
 					found = append(found, occasion{registry.StaffRecipient(person.Name), number, number})
 				}
 			}

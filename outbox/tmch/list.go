@@ -75,7 +75,8 @@ func (l *List) add(fields []string, columns int) error {
 		return fmt.Errorf("%.70q is not 1 to 63 letters, digits and hyphens", fields[0])
 	}
 	if l.Name == registry.ClaimsList {
-		if entry.LookupKey = fields[1]; !policy.IsLookupKey(fields[1]) {
+		entry.LookupKey = fields[1]
+		if !policy.IsLookupKey(fields[1]) {
 			return fmt.Errorf("%.70q is not a lookup key", fields[1])
 		}
 	}

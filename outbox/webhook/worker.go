@@ -181,7 +181,8 @@ func (w *worker) test(ctx context.Context, asked uint64) bool {
 		return false
 	}
 	w.attempt(ctx, &event, func(a answer) {
-		if w.tested = asked; a.problem == 0 {
+		w.tested = asked
+		if a.problem == 0 {
 			w.progress.RetryAt = time.Time{}
 		}
 	})

@@ -53,7 +53,8 @@ func (c *checker) closedMonths() {
 			return row.Number <= closed.LastRow && c.next()
 		})
 		c.tx.EachBillingLine(closed.Month, func(line *store.BillingLine) bool {
-			if a, k := of(line); line.Group == store.LinesRecovered {
+			a, k := of(line)
+			if line.Group == store.LinesRecovered {
 				a.Add(line)
 			} else if line.Group == store.LinesCharges {
 				lines[k] = lines[k].Plus(line.UnitPrice.Times(line.Quantity))
@@ -78,7 +79,8 @@ func (c *checker) closedAccount(month registry.Month, k balanceKey, want store.A
 	object := fmt.Sprintf("account %s in %s", k.account, month)
 	have, _ := c.tx.AccountMonth(id, k.currency, month)
 	want.Month, want.Registrar, want.Currency, want.Invoice = month, id, k.currency, have.Invoice
-	if want.Customer = have.Customer; have != want || lines != want.Charges {
+	want.Customer = have.Customer
+	if have != want || lines != want.Charges {
 		c.problem(WrongLedger, object, "its recorded balances or lines differ from its ledger rows, which charge %s and end at %s",
 			want.Charges.FormatWithCurrency(k.currency), want.Closing.FormatWithCurrency(k.currency))
 	}

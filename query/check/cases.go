@@ -31,7 +31,8 @@ func (o *objectCheck) caseFile(file *store.CaseFile) {
 	for after := registry.DomainName(""); ; {
 		names := o.tx.CaseNamesAfter(file.ID, after, caseNamesStep)
 		for _, n := range names {
-			if after = n.Name; !o.tx.HasCaseLink(n.Name, file.ID) {
+			after = n.Name
+			if !o.tx.HasCaseLink(n.Name, file.ID) {
 				o.problem(WrongCase, object, "it is open and lists %s, but does not count for that name", n.Name)
 			}
 		}

@@ -80,7 +80,8 @@ func Run(ctx context.Context, tx *store.ReadTx, options Options, report func(Pro
 		if slices.Contains(options.Skip, c.part) {
 			continue
 		}
-		if c.progress(); c.err != nil {
+		c.progress()
+		if c.err != nil {
 			break
 		}
 		tx.InOrder(func(view *store.ReadTx) {

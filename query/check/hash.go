@@ -41,7 +41,8 @@ func (c *checker) startHash() (finish, stop func()) {
 			c.rows += rows
 			c.progress()
 		}
-		if c.rows, c.err = c.rows+uncounted, cmp.Or(c.ctx.Err(), panicked); !matches {
+		c.rows, c.err = c.rows+uncounted, cmp.Or(c.ctx.Err(), panicked)
+		if !matches {
 			c.problem(WrongStateHash, "state", "the rows do not give the stored state hash")
 		}
 		c.stoppedBy(fault)

@@ -12,7 +12,8 @@ func (o *objectCheck) mirroredObjects() {
 		isExpected := tld.IsFollowing() || o.hasTask(store.TaskMirrored, tld.Name)
 		for _, kind := range []registry.ObjectKind{registry.KindHost, registry.KindContact} {
 			o.tx.EachMirrored(tld.Name, kind, "", func(name string, f store.Mirrored) bool {
-				if object := kind.String() + " " + name; !isExpected {
+				object := kind.String() + " " + name
+				if !isExpected {
 					o.problem(MissingReference, object, "it is recorded as part of the source of .%s, which follows no registry", tld.Name)
 				} else if o.tx.LastVersionOf(f.ROID) == nil {
 					o.problem(MissingReference, object, "the source of .%s has it as %s, and there never was such an object", tld.Name, f.ROID)

@@ -86,7 +86,8 @@ func (c *checker) ledger() {
 		if next := c.tx.LedgerNumberAfter(last); row.Number != next {
 			c.problem(WrongLedger, "ledger", "the rows %d to %d are missing", next, row.Number-1)
 		}
-		if last = row.Number; row.Amount.IsNegative() || row.Undoes >= row.Number {
+		last = row.Number
+		if row.Amount.IsNegative() || row.Undoes >= row.Number {
 			c.problem(WrongLedger, fmt.Sprint("ledger row ", row.Number), "its amount is negative, or it undoes a later row")
 		}
 		c.bookedOnce(row)

@@ -36,7 +36,8 @@ func (o *objectCheck) planItems(p *store.Plan) (goesOn bool) {
 	var counts registry.PlanCounts
 	goesOn = o.next()
 	core.EachPlanItem(o.tx, p.Number, 0, func(position uint64, item *fsmpb.PlanItem) bool {
-		if counts.Add(item.GetOutcome()); position < p.Next && item.GetOutcome() == registry.ItemWaiting {
+		counts.Add(item.GetOutcome())
+		if position < p.Next && item.GetOutcome() == registry.ItemWaiting {
 			o.problem(WrongCursor, planObject(p.Number), "it has passed %s without a result", item.GetName())
 		}
 		goesOn = o.next()

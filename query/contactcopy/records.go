@@ -129,7 +129,8 @@ func (g *gathering) addLook(d *registry.Disclosure) {
 		// That staff looked at the contact tells of no case, but their reason may.
 		isRoutine := d.Via != registry.ViaRequest && d.GrantID == "" && (strings.EqualFold(d.Key, string(g.id)) || d.Key == string(g.roid))
 		if (!isRoutine || purpose != "") && g.isSecretLook(d) {
-			if purpose = ""; !isRoutine {
+			purpose = ""
+			if !isRoutine {
 				return
 			}
 		}

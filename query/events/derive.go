@@ -80,7 +80,8 @@ func factOf(tx *store.ReadTx, c *store.Change) *fact {
 	if f.IsImport = isImport(c) || c.Deleted && wasCopy(tx, c, last); f.IsImport && !c.Deleted {
 		what = "imported"
 	}
-	if f.Type = c.Kind.String() + "." + what; what == "" {
+	f.Type = c.Kind.String() + "." + what
+	if what == "" {
 		return nil
 	}
 	return f
@@ -98,18 +99,21 @@ func (f *fact) describe(c *store.Change, what string, before, last *store.Versio
 		if isUpdate && before.Key != c.Key {
 			d.FormerName = before.Key
 		}
-		if f.own(&last.Host().Provenance); isUpdate {
+		f.own(&last.Host().Provenance)
+		if isUpdate {
 			return f.moved(before.Host().Sponsor, nil, nil, what)
 		}
 	case registry.KindOrg:
 		d.ID = c.Key
-		if f.own(&last.Org().Provenance); isUpdate {
+		f.own(&last.Org().Provenance)
+		if isUpdate {
 			return f.moved(before.Org().Sponsor, nil, nil, what)
 		}
 	case registry.KindContact:
 		next := last.Contact()
 		d.ID = c.Key
-		if f.own(&next.Provenance); core.CauseVerb(&c.Cause) == "contact_erase" {
+		f.own(&next.Provenance)
+		if core.CauseVerb(&c.Cause) == "contact_erase" {
 			return "erased"
 		} else if isUpdate {
 			old := before.Contact()
@@ -127,7 +131,8 @@ func (f *fact) describe(c *store.Change, what string, before, last *store.Versio
 		d.ID = c.Key
 	case registry.KindCase:
 		file := last.CaseFile()
-		if d.ID, f.isSecret = c.Key, file.IsSecret; before == nil {
+		d.ID, f.isSecret = c.Key, file.IsSecret
+		if before == nil {
 			return "opened"
 		} else if !file.ClosedAt.IsZero() && before.CaseFile().ClosedAt.IsZero() {
 			return "closed"
@@ -151,7 +156,8 @@ func (f *fact) moved(former registry.RegistrarID, old, next *registry.Transfer, 
 	}
 	switch {
 	case former != sponsor:
-		if between(former, sponsor); old.IsPending() { // the registry may have given it to another
+		between(former, sponsor)
+		if old.IsPending() { // the registry may have given it to another
 			f.parties = append(f.parties, old.Requester)
 		}
 		return "transferred"
@@ -159,7 +165,8 @@ func (f *fact) moved(former registry.RegistrarID, old, next *registry.Transfer, 
 		between(sponsor, next.Requester)
 		return "transfer_requested"
 	case old.IsPending() && !next.IsPending():
-		if between(sponsor, old.Requester); next != nil && next.Status == registry.TransferClientRejected {
+		between(sponsor, old.Requester)
+		if next != nil && next.Status == registry.TransferClientRejected {
 			return "transfer_rejected"
 		}
 		return "transfer_cancelled"
@@ -172,7 +179,8 @@ func (f *fact) domain(what string, before, last *store.Version) string {
 	f.own(&next.Provenance)
 	f.Data.Name, f.Data.TLD = string(next.Name), string(next.TLD)
 	if what == "deleted" {
-		if f.Data.Purged = true; next.Transfer.IsPending() {
+		f.Data.Purged = true
+		if next.Transfer.IsPending() {
 			f.parties = append(f.parties, next.Transfer.Requester)
 		}
 		if next.Phase != registry.PhaseNone {

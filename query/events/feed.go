@@ -48,7 +48,8 @@ func Read(tx *store.ReadTx, q Query) (*Page, error) {
 	page, epochs := &Page{Next: q.After}, epochsOf(tx, "")
 	// add passes the next place, and reports whether there is room for more.
 	add := func(place registry.EventPlace, f *fact) bool {
-		if page.Next = place; f != nil && matches(q.Types, f.Type) && q.Audience.shape(tx, f) {
+		page.Next = place
+		if f != nil && matches(q.Types, f.Type) && q.Audience.shape(tx, f) {
 			f.Place, f.ID, f.Cursor = place, epochs.id(place), epochs.cursor(place)
 			page.Events = append(page.Events, f.Event)
 		}
@@ -74,7 +75,8 @@ func Read(tx *store.ReadTx, q Query) (*Page, error) {
 		page.Next = registry.EventPlace{Index: index + 1}
 		return true
 	})
-	if applied, _ := tx.Applied(); !page.More {
+	applied, _ := tx.Applied()
+	if !page.More {
 		page.Next = slices.MaxFunc([]registry.EventPlace{q.After, {Index: applied + 1}}, registry.EventPlace.Compare)
 	}
 	page.Cursor = epochs.cursor(page.Next)

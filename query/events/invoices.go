@@ -26,7 +26,8 @@ func entriesFrom(tx *store.ReadTx, from uint64, fn func(index uint64, changes []
 		}
 	}
 	tx.ChangesFrom(from, func(index uint64, changes []store.Change) bool {
-		if visitBefore(index); goesOn {
+		visitBefore(index)
+		if goesOn {
 			visit(index, changes)
 		}
 		return goesOn

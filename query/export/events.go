@@ -53,7 +53,8 @@ func eventsTable(tx *store.ReadTx) table {
 	)
 	rows := t.rows
 	t.rows = func(yield func([]string, error) bool) {
-		if rows(yield); err != nil {
+		rows(yield)
+		if err != nil {
 			yield(nil, err)
 		}
 	}

@@ -84,7 +84,8 @@ func (t table) write(ctx context.Context, out Output) (rows uint64, err error) {
 		if err == nil {
 			err = w.Write(cells)
 		}
-		if rows++; err == nil && chunk.Len() >= chunkBytes {
+		rows++
+		if err == nil && chunk.Len() >= chunkBytes {
 			err = flush()
 		}
 		if err != nil {

@@ -51,7 +51,8 @@ func (q *Query) Each(ctx context.Context, tx *store.ReadTx, fn func(*store.Chang
 	read := 0
 	for c := range q.candidates(tx) {
 		if c.Index != place.Index {
-			if place = (Place{Index: c.Index}); ctx.Err() != nil {
+			place = (Place{Index: c.Index})
+			if ctx.Err() != nil {
 				break
 			}
 		}
@@ -61,7 +62,8 @@ func (q *Query) Each(ctx context.Context, tx *store.ReadTx, fn func(*store.Chang
 		if q.asksFor(c) && !fn(c, place) {
 			break
 		}
-		if read++; !c.IsFirst {
+		read++
+		if !c.IsFirst {
 			read += lookUpChanges
 		}
 		if q.MaxRead > 0 && read >= q.MaxRead {

@@ -53,7 +53,8 @@ func ReadPeriods(tx *store.ReadTx, registrar registry.RegistrarID) *HeldPeriods 
 			return
 		}
 		if action, at := actionBy(tx, tld, d, hold.Until); action != "" {
-			if seen[name] = true; len(out.Names) < maxNames {
+			seen[name] = true
+			if len(out.Names) < maxNames {
 				out.Names = append(out.Names, HeldName{Name: string(name), Registrar: string(d.Sponsor), Action: action, DueAt: timeText(at)})
 			}
 		}

@@ -201,7 +201,8 @@ func directWarnings(tx *store.ReadTx) (all []string) {
 			all = append(all, about+" are invoiced at once. Add this month's exchange rate; until then the latest earlier one is used, or none.")
 		}
 	}
-	if accounts := settings.BankAccounts; slices.ContainsFunc(tx.TLDs(), func(tld *registry.TLD) bool { return tld.Policy.DirectEnabled }) {
+	accounts := settings.BankAccounts
+	if slices.ContainsFunc(tx.TLDs(), func(tld *registry.TLD) bool { return tld.Policy.DirectEnabled }) {
 		if at := slices.IndexFunc(accounts, func(a registry.BankAccount) bool { return a.Currency == "EUR" }); at >= 0 {
 			if err := epcqr.CheckAccount(accounts[at].IBAN, accounts[at].BIC); err != nil {
 				all = append(all, "Payment requests have no QR code: "+err.Error()+".")

@@ -43,7 +43,8 @@ func Export(ctx context.Context, tx *store.ReadTx, what string, month registry.M
 	if e.closed, isClosed = tx.ClosedMonth(month); !isClosed {
 		return errNotClosed(month)
 	}
-	if run(); e.err != nil {
+	run()
+	if e.err != nil {
 		return e.err
 	}
 	return out.Flush()

@@ -88,7 +88,8 @@ func Summary(i *store.Invoice) Invoice {
 	if i.Direct != nil {
 		s.Request = i.Direct.Request
 	}
-	switch s.Undoes = i.Undoes; {
+	s.Undoes = i.Undoes
+	switch {
 	case i.Registrar == "":
 		s.Type = TypeVoid
 	case i.Gross().IsNegative():

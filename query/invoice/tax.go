@@ -48,7 +48,8 @@ func ParseTaxChange(line string) BillingTaxChange {
 	var c BillingTaxChange
 	c.From, line, _ = strings.Cut(strings.TrimSpace(line), " ")
 	c.Category, line, _ = strings.Cut(strings.TrimSpace(line), " ")
-	if line = strings.TrimSpace(line); c.Category == string(registry.TaxStandard) {
+	line = strings.TrimSpace(line)
+	if c.Category == string(registry.TaxStandard) {
 		c.Rate = line
 	} else {
 		c.Note = line

@@ -56,7 +56,8 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 		return true
 	})
 	tx.InvoicesOf(month, func(i *store.Invoice) bool {
-		if s := sums[i.Currency]; i.Direct != nil && i.Corrects == "" || !i.IsRecovered && !i.IssuedAt.Before(end) { // the others are corrections by staff
+		s := sums[i.Currency]
+		if i.Direct != nil && i.Corrects == "" || !i.IsRecovered && !i.IssuedAt.Before(end) { // the others are corrections by staff
 			s.invoiced, s.tax, s.due = s.invoiced.Plus(i.Net), s.tax.Plus(i.TaxAmount), s.due.Plus(i.Due)
 			sums[i.Currency] = s
 		}

@@ -56,7 +56,8 @@ func (e element) write(b *bytes.Buffer, indent string) {
 		b.WriteString(`"`)
 	}
 	b.WriteString(">")
-	if _ = xml.EscapeText(b, []byte(e.text)); e.text == "" {
+	_ = xml.EscapeText(b, []byte(e.text))
+	if e.text == "" {
 		b.WriteString("\n")
 		for _, child := range e.children {
 			child.write(b, indent+"  ")

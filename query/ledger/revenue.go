@@ -127,7 +127,8 @@ func (b *Ledger) Revenue(tx *store.ReadTx, last registry.Month) *RevenueReport {
 		}
 	}
 	for k, line := range terms {
-		if line.Month, line.TLD = k.month.String(), k.tld; line.Rate() != "" {
+		line.Month, line.TLD = k.month.String(), k.tld
+		if line.Rate() != "" {
 			r.Renewals = append(r.Renewals, line)
 		}
 	}

@@ -161,7 +161,8 @@ func (m *Meter) drain() (after time.Duration) {
 	defer m.saving.Unlock()
 	month, after, keepsTimings := m.month, saveInterval, false
 	_ = m.cfg.Viewer.View(func(tx *store.ReadTx) error { // fails only while the node ends
-		if m.month = presentMonth(tx); tx.ClockMode() != registry.ClockSystem {
+		m.month = presentMonth(tx)
+		if tx.ClockMode() != registry.ClockSystem {
 			after = manualInterval
 		}
 		keepsTimings = tx.FeatureLevel() >= registry.LevelServiceLevels

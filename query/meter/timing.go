@@ -98,7 +98,8 @@ func (m *Meter) probe(waiting probes, isChanged bool, now time.Time) {
 				count(tld, registry.TimingZoneUpdate, now.Sub(list[0].at))
 				list = list[1:]
 			}
-			if waiting[tld] = list; len(list) == 0 {
+			waiting[tld] = list
+			if len(list) == 0 {
 				delete(waiting, tld)
 			}
 		}

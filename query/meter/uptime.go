@@ -38,7 +38,8 @@ func (m *Meter) sample(now time.Time, isLast bool) {
 		if p.to.After(p.from) {
 			m.addUptime(&fsmpb.Uptime{Service: uint32(service), FromMs: p.from.UnixMilli(), ToMs: p.to.UnixMilli()})
 		}
-		if *p = (period{}); isUp {
+		*p = (period{})
+		if isUp {
 			*p = period{now, now}
 		}
 	}

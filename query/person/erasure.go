@@ -130,7 +130,8 @@ func (c *candidate) choose(text, first, last string) error {
 	from, to := 1, len(c.versions)
 	if first != "" {
 		from, _ = strconv.Atoi(first) // the pattern admits only numbers
-		if to = from; last != "" {
+		to = from
+		if last != "" {
 			to, _ = strconv.Atoi(last)
 		}
 		if !c.isComplete {
@@ -164,7 +165,8 @@ func (c *candidate) doubtAboutChoice() string {
 			numbers = append(numbers, len(c.versions)-i)
 		}
 	}
-	if slices.Reverse(numbers); len(numbers) == 0 {
+	slices.Reverse(numbers)
+	if len(numbers) == 0 {
 		return ""
 	}
 	return "your choice may have two people: " + privacy.NameVersions(numbers) + " and the later ones do not look alike"
@@ -235,7 +237,8 @@ func (c *candidate) confirmed(tx *store.ReadTx, person *Person, isNamed, onlyFor
 	out := &fsmpb.ConfirmedContact{Roid: string(c.roid), LastIndex: tx.LastVersionOf(c.roid).Index}
 	others := 0
 	for i, v := range slices.Backward(c.versions) {
-		switch n := uint32(len(c.versions) - i); {
+		n := uint32(len(c.versions) - i)
+		switch {
 		case v.IsOwn:
 			out.Versions = append(out.Versions, n)
 		case c.isKept && person.Compare(v.Contact).MayBeSame():

@@ -67,7 +67,8 @@ func AbuseByRegistrar(tx *store.ReadTx, tld registry.DomainName, month Month) []
 	tx.EachAbuseReport(true, before, add)
 	for _, f := range figures {
 		f.Names = len(f.names)
-		if slices.Sort(f.waits); len(f.waits) > 0 {
+		slices.Sort(f.waits)
+		if len(f.waits) > 0 {
 			f.MedianWait = (f.waits[(len(f.waits)-1)/2] + f.waits[len(f.waits)/2]) / 2
 		}
 	}

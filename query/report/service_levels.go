@@ -115,11 +115,13 @@ func timingLevel(line ServiceLevel, classes []uint64, percentile uint64, limit t
 	line.Limit, line.Unit = strconv.FormatInt(limit.Milliseconds(), 10), "ms"
 	var all, within, sum uint64
 	for class, count := range classes {
-		if all += count; class <= registry.TimingClass(limit) {
+		all += count
+		if class <= registry.TimingClass(limit) {
 			within += count
 		}
 	}
-	if line.Samples = strconv.FormatUint(all, 10); all == 0 {
+	line.Samples = strconv.FormatUint(all, 10)
+	if all == 0 {
 		line.Met, line.Note = "unknown", "Nothing is on record for this month."
 		return line
 	}

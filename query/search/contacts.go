@@ -43,7 +43,8 @@ func UsesOf(tx *store.ReadTx, id registry.ContactID, registrar registry.Registra
 		if uses.HasMore = read == maxCountedUses; uses.HasMore {
 			return false
 		}
-		if read++; registrar != "" {
+		read++
+		if registrar != "" {
 			if d, found := tx.Domain(name); !found || d.Sponsor != registrar {
 				return true
 			}

@@ -48,7 +48,8 @@ func (v *View) ReadMessage(m *Message, writer MessageWriter) (text string, frame
 		shown.Application = new(*shown.Application)
 		shown.Application.Reason = v.Read(textAbout(shown.Object, shown.Key, shown.Application.Reason))
 	}
-	if text, frame, err = writer.Message(v.tx, &shown); v.isStaff() {
+	text, frame, err = writer.Message(v.tx, &shown)
+	if v.isStaff() {
 		frame = nil
 	}
 	return text, frame, err

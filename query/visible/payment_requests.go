@@ -92,7 +92,8 @@ func (v *View) Invoice(id registry.RegistrarID, number string) (*invoice.Invoice
 	if err != nil || i.Direct == nil || !v.seesAllTLDs() {
 		return invoice.Read(v.tx, id, number)
 	}
-	if reader := v.Reader(); i.Direct.Contact != "" {
+	reader := v.Reader()
+	if i.Direct.Contact != "" {
 		reader.Purpose = "invoice " + i.Number
 		if err := reader.Record(v.viewer.ctx, registry.KindContact, history.KeyOfLook(v.tx, i.Direct.Contact, i.Direct.Customer), registry.ViaStatus); err != nil {
 			return nil, err

@@ -87,7 +87,8 @@ func (v *View) linksInMail(add func(registry.Secret)) {
 		v.tx.EachNoticeBack(queue, func(n *registry.Notice) bool {
 			if kind, expiresAt, hasLink := n.HasLinkAt(now); hasLink {
 				s := registry.Secret{ID: kind.ID(string(n.Recipient)), Purpose: n.Subject, CreatedBy: byRegistry, CreatedAt: n.QueuedAt, ExpiresAt: expiresAt}
-				if _, s.Holder = n.Recipient.Parts(); kind == registry.SecretLoginLink {
+				_, s.Holder = n.Recipient.Parts()
+				if kind == registry.SecretLoginLink {
 					s.CreatedBy = byVisitor
 				}
 				add(s)

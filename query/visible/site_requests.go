@@ -72,7 +72,8 @@ func (v *View) OpenSiteRequest(id string) (*SiteRequest, error) {
 		return nil, errNotFound("id", id, "there is no such request; see: cadastre portal list --all")
 	}
 	reader, kind, key := v.Reader(), registry.KindDomain, string(stored.Name)
-	if reader.Purpose = history.PurposeOfRequest(stored.ID); stored.Kind == registry.RequestErasure {
+	reader.Purpose = history.PurposeOfRequest(stored.ID)
+	if stored.Kind == registry.RequestErasure {
 		kind, key = registry.KindContact, history.KeyOfLook(v.tx, stored.Contact, stored.ContactROID)
 	}
 	if err := reader.Record(v.viewer.ctx, kind, key, registry.ViaStatus); err != nil {

@@ -119,7 +119,8 @@ func (r *indexedRuleset) allocates(original, variant string) bool {
 func (m *matcher) replace(e *Entry, from, to int, wanted string, reached [][]derivation) {
 	extend := func(v Variant, isUnmapped bool) {
 		for _, d := range reached[from] {
-			if m.steps += 1 + len(reached[to]); m.isExhausted() {
+			m.steps += 1 + len(reached[to])
+			if m.isExhausted() {
 				return
 			}
 			next := derivation{bytes: d.bytes + len(v.Text), types: d.types | v.Type, hasUnmapped: d.hasUnmapped || isUnmapped}

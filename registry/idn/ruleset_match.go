@@ -48,7 +48,8 @@ func (m *matcher) all() positions { return 1<<(m.length+1) - 1 }
 
 // matches reports whether the condition is met for the code points between two positions.
 func (m *matcher) matches(c Condition, from, to int) bool {
-	if m.steps++; c.Rule == 0 {
+	m.steps++
+	if c.Rule == 0 {
 		return true
 	}
 	m.anchorFrom, m.anchorTo = from, to

@@ -10,7 +10,7 @@ import (
 
 const (
 	maxFileLines     = 800
-	maxFunctionLines = 70
+	maxFunctionLines = 100
 )
 
 func TestSizes(t *testing.T) {

@@ -25,7 +25,8 @@ func NewZone(name string, serial uint32, servers ...string) Zone {
 	z := Zone{Name: name, Text: fmt.Sprintf("$ORIGIN %s\n$TTL 5\n@ SOA %s. hostmaster %d 14400 3600 604800 5\nwww A 198.19.255.1\n", origin, first, serial)}
 	for _, server := range servers {
 		host, address, hasAddress := strings.Cut(server, "/")
-		if z = z.With("@ NS " + host + "."); hasAddress {
+		z = z.With("@ NS " + host + ".")
+		if hasAddress {
 			z = z.With(host + ". A " + address)
 		}
 	}

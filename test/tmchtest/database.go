@@ -138,7 +138,8 @@ func (d *Database) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if d.fails(BeforeUpload, w, r) {
 			return
 		}
-		if number := d.take(r, body); !d.fails(AfterUpload, w, r) {
+		number := d.take(r, body)
+		if !d.fails(AfterUpload, w, r) {
 			w.Header().Set("Location", fmt.Sprintf("%s/log/%d", d.URL, number))
 			w.WriteHeader(http.StatusAccepted)
 		}
@@ -234,7 +235,8 @@ func (d *Database) judge(series string, rows [][]string) string {
 		case status == "rejected":
 			code = 2001
 		default:
-			if d.accepted[line[1]] = kind + " " + text; strings.HasPrefix(line[1], "warned") {
+			d.accepted[line[1]] = kind + " " + text
+			if strings.HasPrefix(line[1], "warned") {
 				code = 3617
 			}
 		}

@@ -35,7 +35,8 @@ func Transfer(address string, query *dns.Msg) (rrs []dns.RR, err error) {
 		return nil, fmt.Errorf("transfer %s: %w", query.Question[0].Name, err)
 	}
 	for part := range parts {
-		if rrs = append(rrs, part.RR...); part.Error != nil {
+		rrs = append(rrs, part.RR...)
+		if part.Error != nil {
 			return nil, fmt.Errorf("transfer %s: %w", query.Question[0].Name, part.Error)
 		}
 	}

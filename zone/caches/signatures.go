@@ -18,7 +18,8 @@ func EachSignature(rrs []byte, fn func(tag uint16, ttl uint32)) {
 		if err != nil {
 			return
 		}
-		if rrs = rest; record.Type == dns.TypeRRSIG && len(record.Data) >= tagOffset+2 {
+		rrs = rest
+		if record.Type == dns.TypeRRSIG && len(record.Data) >= tagOffset+2 {
 			fn(binary.BigEndian.Uint16(record.Data[tagOffset:]), record.TTL)
 		}
 	}

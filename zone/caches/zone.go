@@ -41,7 +41,8 @@ func (z *Zone) Put(owner string, isHashed bool, rrs []byte) error {
 		records = append(records, Record{RR: rr, wire: string(rrs[offset:next])})
 		offset = next
 	}
-	if into[owner] = records; len(records) == 0 {
+	into[owner] = records
+	if len(records) == 0 {
 		delete(into, owner)
 	}
 	return nil

@@ -252,7 +252,8 @@ func (k Keys) signedAt(records []dns.RR, signatures []*dns.RRSIG, now time.Time)
 			continue
 		}
 		inception := time.Unix(now.Unix()+int64(int32(sig.Inception-uint32(now.Unix()))), 0) // RFC 4034 section 3.1.5
-		if isValid = true; inception.After(newest) {
+		isValid = true
+		if inception.After(newest) {
 			newest = inception
 		}
 	}

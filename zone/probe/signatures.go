@@ -46,7 +46,8 @@ func TrustKeys(name registry.DomainName, answer *dns.Msg, ds []registry.Delegati
 	}
 	var findings []registry.Finding
 	if finding != nil {
-		if findings = append(findings, *finding); finding.Fault != registry.FaultUnknownAlgorithm {
+		findings = append(findings, *finding)
+		if finding.Fault != registry.FaultUnknownAlgorithm {
 			return nil, findings
 		}
 	}

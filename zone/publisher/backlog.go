@@ -52,12 +52,14 @@ const (
 // peek returns up to limit names to publish next. There may be none although some wait.
 func (b *backlog) peek(c *computation, limit, maxNames int) (owners []registry.DomainName) {
 	if b.phase == publishLeftOut {
-		if owners = b.peekLeftOut(c, limit); b.phase == publishLeftOut {
+		owners = b.peekLeftOut(c, limit)
+		if b.phase == publishLeftOut {
 			return owners
 		}
 	}
 	if b.phase == gatherRange {
-		if b.gather(c, maxNames); b.phase == gatherRange {
+		b.gather(c, maxNames)
+		if b.phase == gatherRange {
 			return nil
 		}
 	}

@@ -64,7 +64,8 @@ func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd 
 	cmd.Flags().StringVar(&book.Text, "reason", "", "what it is for; the registrar sees this on its statement and invoice")
 	cmd.Flags().StringVar(&book.Reference, "reference", "", "your own reference, which is booked only once, ever")
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
-		if book.Registrar = args[0]; len(args) > 1 {
+		book.Registrar = args[0]
+		if len(args) > 1 {
 			if book.Undoes, err = strconv.ParseUint(args[1], 10, 64); err != nil {
 				return &cli.UsageError{Reason: fmt.Sprintf("%q is no number of a row; see: cadastre registrar ledger %s", args[1], shellword.Quote(args[0]))}
 			}

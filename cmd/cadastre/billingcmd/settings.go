@@ -273,7 +273,8 @@ func changeDetails(d, given *invoice.BillingDetails, f *pflag.FlagSet) (isChange
 	for _, line := range changes {
 		change := invoice.ParseTaxChange(line)
 		d.TaxChanges = slices.DeleteFunc(d.TaxChanges, func(old invoice.BillingTaxChange) bool { return line == "" || old.From == change.From })
-		if isChanged = true; line != "" {
+		isChanged = true
+		if line != "" {
 			d.TaxChanges = append(d.TaxChanges, change)
 		}
 	}

@@ -52,7 +52,8 @@ func (p *checkPrinter) problem(problem check.Problem) {
 	default:
 		p.print(",\n    %s", p.encode(problem))
 	}
-	if p.problems++; problem.IsRepairable {
+	p.problems++
+	if problem.IsRepairable {
 		p.repairable++
 	}
 }

@@ -78,7 +78,8 @@ func (f *exportFiles) write(name string, data []byte, rows uint64) (err error) {
 
 func (f *exportFiles) closeFile() error {
 	file := f.open
-	if f.open = nil; file == nil {
+	f.open = nil
+	if file == nil {
 		return nil
 	}
 	return errors.Join(file.Sync(), file.Close())

@@ -148,7 +148,8 @@ func newOverview(g *health.Reading, findings []health.Finding, now time.Time) *o
 	for _, m := range g.Members.GetMembers() {
 		n := nodeOverview{ID: m.GetId(), Role: cmp.Or(cli.FormatRole(m.GetRole()), "not a member"), Up: m.GetReachable(), DiskFreeBytes: m.GetDiskFreeBytes(),
 			LastBackupAt: cli.FormatTime(m.GetBackup().GetLastAtMs()), Version: m.GetVersion(), locationDocument: newLocationDocument(g.Members, m)}
-		if n.state = "up"; m.GetRaftSilent() {
+		n.state = "up"
+		if m.GetRaftSilent() {
 			n.state = "out of Raft"
 		}
 		if m.GetReachable() {

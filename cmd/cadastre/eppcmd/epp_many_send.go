@@ -81,7 +81,8 @@ func (s *manySender) insist(ctx context.Context, item manyItem) error {
 			return s.results.add(item.name, result)
 		}
 		later := (*errTryLater)(nil)
-		if s.disconnect(); !errors.As(err, &later) || ctx.Err() != nil || waited >= manyTimeout {
+		s.disconnect()
+		if !errors.As(err, &later) || ctx.Err() != nil || waited >= manyTimeout {
 			return err
 		}
 		if waited == 0 {

@@ -152,7 +152,8 @@ func (c *depositCheck) deposit(parts []string) (report *escrow.Report, err error
 		if filepath.Ext(file) == ".ryde" { // recipients take nothing else under that name
 			packing = sealed.Encrypted
 		}
-		if pieces = append(pieces, f); packing == sealed.Encrypted {
+		pieces = append(pieces, f)
+		if packing == sealed.Encrypted {
 			err := c.signature(file, f)
 			isSigned = isSigned && err == nil
 			note("INVALID_SIGNATURE", err)

@@ -25,7 +25,8 @@ they continue the last one.
 			"  cadastre import escrow deposits/*.ryde --pgp-key agent-private.asc --registrars ids.csv --compare-zone example.zone",
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if source.Files = expandDirs(args); keyFile != "" {
+			source.Files = expandDirs(args)
+			if keyFile != "" {
 				source.Key, err = sealed.ReadPrivateKeys(keyFile)
 			}
 			if err == nil && signerFile != "" {

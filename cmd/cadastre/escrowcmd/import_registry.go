@@ -76,7 +76,8 @@ func (o *objectImport) AwaitZone(ctx context.Context, tld registry.DomainName) (
 		if z.GetPublications() != last.GetPublications() {
 			progressAt = time.Now()
 		}
-		switch last = z; {
+		last = z
+		switch {
 		case err != nil:
 			return "", err
 		case z.GetHeldAtMs() != 0:
@@ -123,7 +124,8 @@ func retry(ctx context.Context, call func(context.Context) error) error {
 	for {
 		attempt, cancel := context.WithTimeout(ctx, 2*cli.AdminTimeout)
 		err := call(attempt)
-		if cancel(); err == nil {
+		cancel()
+		if err == nil {
 			return nil
 		}
 		code := status.Code(err)

@@ -91,7 +91,8 @@ func (o *objectImport) printZoneSummary(all *migration.Summary, tld registry.Dom
 	if all.Zone != nil {
 		s.NotImported = all.Zone.Differences
 	}
-	if s.Incomplete = all.Misfits - s.Refused - s.NotImported; all.Misfits+all.Notes > 0 {
+	s.Incomplete = all.Misfits - s.Refused - s.NotImported
+	if all.Misfits+all.Notes > 0 {
 		s.Report = o.report
 	}
 	text := fmt.Sprintf("Imported %s: %d delegations in %d records. %d objects were created, %d were there or completed, %d were refused, %d are incomplete; %d other records differ.%s\n",

@@ -27,7 +27,8 @@ those of another person. Records about names in secret cases are left out.`,
 		Example: "  cadastre contact export sh8013 > sh8013.json\n  cadastre contact export sh8013 --html --reason 'letter of 1 March' > sh8013.html",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if request.Id = args[0]; asHTML && a.JSON {
+			request.Id = args[0]
+			if asHTML && a.JSON {
 				return &cli.UsageError{Reason: "give either --html or --json"}
 			}
 			client, err := flags.Dial(cmd.Context())

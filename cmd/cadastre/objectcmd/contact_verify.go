@@ -55,7 +55,8 @@ func (f *verifyFlags) command(id string) (*fsmpb.ContactVerify, error) {
 
 // summary says what was recorded.
 func (f *verifyFlags) summary(id string, fields []string) string {
-	switch named := strings.Join(fields, ", "); {
+	named := strings.Join(fields, ", ")
+	switch {
 	case f.failed:
 		return fmt.Sprintf("Recorded that the check of %s failed: %s. Its names have a deadline.", id, named)
 	case f.until == "":
@@ -129,7 +130,8 @@ While staff's finding stands that the e-mail address is wrong, --withdraw needs 
   cadastre contact request-verification sh8013 --withdraw --reason 'asked by mistake'`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if request.Id = args[0]; reason == "" {
+			request.Id = args[0]
+			if reason == "" {
 				return &cli.UsageError{Reason: "--reason is missing: the registrar is told why"}
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {

@@ -76,7 +76,8 @@ func newPlanListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 						all = append(all, jsondoc.PlanOf(p))
 						table = append(table, []string{fmt.Sprint(p.GetNumber()), cli.FormatTime(p.GetCreatedAtMs()), p.GetAuthor(), p.GetState(), countsText(p), p.GetAction()})
 					}
-					if request.From = page.GetNext(); request.GetFrom() == 0 {
+					request.From = page.GetNext()
+					if request.GetFrom() == 0 {
 						return a.PrintList(all, table, a.FormatNameTable(table))
 					}
 				}
@@ -132,7 +133,8 @@ func readPlan(ctx context.Context, client *cli.Client, number uint64, onlyLeft b
 		if err != nil {
 			return nil, nil, cli.UserError(err)
 		}
-		if rows, request.From = append(rows, page.GetRows()...), page.GetNext(); request.GetFrom() == 0 {
+		rows, request.From = append(rows, page.GetRows()...), page.GetNext()
+		if request.GetFrom() == 0 {
 			return page.GetPlans()[0], rows, nil
 		}
 	}

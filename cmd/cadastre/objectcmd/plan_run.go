@@ -130,7 +130,8 @@ func awaitPlan(ctx context.Context, a *cli.App, client *cli.Client, number uint6
 	_, err := plans.Await(ctx, client, number, func(c registry.PlanCounts) {
 		bar.Update("Changing", int64(c.Total()-c.Waiting), int64(c.Total()), fmt.Sprint(c.Total(), " objects"))
 	})
-	if bar.End(); err != nil {
+	bar.End()
+	if err != nil {
 		return fmt.Errorf("%w; a plan goes on without this command, see: cadastre plan show %d", cli.UserError(err), number)
 	}
 	p, rows, err := readPlan(ctx, client, number, true)

@@ -146,7 +146,8 @@ func (w *answers) complete(a *cli.App, canAsk bool) error {
 		switch {
 		case *q.answer != "" && !canAsk:
 		case *q.answer == "" && (isSettled || !canAsk && proposal != ""):
-			if *q.answer = proposal; proposal != "" {
+			*q.answer = proposal
+			if proposal != "" {
 				a.Printf("Proposed %s: %s (to be changed in the file, or with --%s)\n", strings.ReplaceAll(q.flag, "-", " "), proposal, q.flag)
 			}
 		case !canAsk:

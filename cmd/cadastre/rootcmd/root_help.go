@@ -66,7 +66,8 @@ CADASTRE_CONTEXTS names. The examples in this help assume a default context:
 func addConnectionHelp(root *cobra.Command) {
 	usual := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
-		if usual(cmd, args); cmd == root {
+		usual(cmd, args)
+		if cmd == root {
 			cmd.Print(connectionHelp)
 		}
 	})

@@ -93,7 +93,8 @@ func readProposals(ctx context.Context, client *cli.Client, all bool) ([]jsondoc
 				documents = append(documents, jsondoc.ProposalOf(p))
 			}
 		}
-		if request.After = page.GetNextAfter(); request.GetAfter() == 0 {
+		request.After = page.GetNextAfter()
+		if request.GetAfter() == 0 {
 			return documents, nil
 		}
 	}

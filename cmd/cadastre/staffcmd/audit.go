@@ -42,7 +42,8 @@ history".`,
 			if err := setAuditTimes(req, since, until, time.Now()); err != nil { // wrong flags need no connection
 				return err
 			}
-			if req.Cluster = kind == "cluster"; kind != "" && !req.GetCluster() {
+			req.Cluster = kind == "cluster"
+			if kind != "" && !req.GetCluster() {
 				found, ok := auditKinds()[kind]
 				if !ok {
 					return &cli.UsageError{Reason: fmt.Sprintf("--kind %q is none of domain, host, contact, org, registrar, tld, case and cluster", kind)}

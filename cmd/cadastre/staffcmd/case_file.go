@@ -144,7 +144,8 @@ func openCase(ctx context.Context, a *cli.App, client *cli.Client, open *fsmpb.C
 	}
 	added, present := len(fit), given-len(fit)
 	send := client.Commit
-	if open.Check = dryRun; dryRun {
+	open.Check = dryRun
+	if dryRun {
 		send = client.TryCheck
 	}
 	var waiting cli.PendingProposals

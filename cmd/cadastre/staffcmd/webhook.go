@@ -84,7 +84,8 @@ func (w *webhookCommands) setter(request *clusterpb.SetWebhookRequest, cmd *cobr
 	cmd.Args = cobra.ExactArgs(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		isSet := func(name string) bool { on, _ := f.GetBool(name); return on } // "add" has none of these
-		switch request.Name, request.RegistrarId = args[0], w.registrar; {
+		request.Name, request.RegistrarId = args[0], w.registrar
+		switch {
 		case request.GetCreate() && url == "":
 			return &cli.UsageError{Reason: "give the address of the receiver with --url"}
 		case f.Changed("type") && len(types) == 0, f.Changed("after") && request.GetAfter() == "":

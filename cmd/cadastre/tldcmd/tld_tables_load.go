@@ -90,7 +90,8 @@ func (how *tableLoad) run(ctx context.Context, a *cli.App, client *cli.Client, t
 	for _, part := range core.IDNTableParts(table.Tag, table.Data) {
 		sending, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
 		_, err := client.Commit(sending, &fsmpb.Command{Reason: how.reason, Body: &fsmpb.Command_IdnTableLoad{IdnTableLoad: part}})
-		if cancel(); err != nil {
+		cancel()
+		if err != nil {
 			return err
 		}
 	}
@@ -101,7 +102,8 @@ func (how *tableLoad) run(ctx context.Context, a *cli.App, client *cli.Client, t
 // describePreview writes the report on one TLD, and returns it for --json.
 func describePreview(text *strings.Builder, p *clusterpb.IDNTablePreview) map[string]any {
 	total := p.GetRefused() + p.GetJoined() + p.GetLosingVariants()
-	switch tld := idn.Display(p.GetTld()); {
+	tld := idn.Display(p.GetTld())
+	switch {
 	case p.GetConflict() != "":
 		fmt.Fprintf(text, ".%s: %s.\n", tld, p.GetConflict())
 	case total == 0:

@@ -137,7 +137,8 @@ func (d *tmchDocument) text(a *cli.App) string {
 	lists := [][]string{{"LIST", "STATE", "NEEDED", "ENTRIES", "CREATED", "AGE", "SIGNED", "LAST DOWNLOAD"}}
 	for _, l := range d.Lists {
 		age := ""
-		if hours := l.AgeSeconds / int64(time.Hour.Seconds()); l.CreatedAt != "" {
+		hours := l.AgeSeconds / int64(time.Hour.Seconds())
+		if l.CreatedAt != "" {
 			age = fmt.Sprintf("%dd %dh", hours/24, hours%24)
 		}
 		lists = append(lists, []string{l.List, l.State, yes[l.Needed], fmt.Sprint(l.Entries), l.CreatedAt, age, yes[l.Signed], l.Problem})

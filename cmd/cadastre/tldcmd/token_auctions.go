@@ -36,7 +36,8 @@ awarded while a winner's token is usable, registered, or withdrawn by the regist
 						d := jsondoc.AuctionOf(auction)
 						documents, rows = append(documents, d), append(rows, []string{d.Name, d.State, d.OpenedAt, d.FreeAt, d.TokenID})
 					}
-					if request.After = page.GetNext(); request.GetAfter() == "" {
+					request.After = page.GetNext()
+					if request.GetAfter() == "" {
 						cli.SortNames(a, documents, func(d jsondoc.Auction) string { return d.Name })
 						cli.SortNames(a, rows[1:], func(row []string) string { return row[0] })
 						return a.PrintList(documents, rows, a.FormatNameTable(rows))

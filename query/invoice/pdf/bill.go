@@ -22,7 +22,8 @@ func (s *sheet) bill(b *invoice.Bill) {
 	s.lines()
 	s.room(60 + codeWidth)
 	s.rule(left, s.y)
-	if s.y += 2; b.Due != b.Price {
+	s.y += 2
+	if b.Due != b.Price {
 		s.row(plain(), "", "", s.words.Text("invoice.total", "currency", b.Currency), s.printed(d.Invoice.Total))
 		s.row(plain(), "", "", s.words.Text("invoice.paid"), s.printed(d.Prepaid))
 	}
@@ -41,7 +42,8 @@ func (s *sheet) bill(b *invoice.Bill) {
 
 // toCopy draws in large print what the customer enters at her bank, unless it is empty.
 func (s *sheet) toCopy(label string, groups ...string) {
-	if large := (style{size: 14, isBold: true}); len(groups) > 0 {
+	large := (style{size: 14, isBold: true})
+	if len(groups) > 0 {
 		s.room(plain().lineHeight() + 2*large.lineHeight())
 		s.y = s.block(left, s.y, right-left, style{size: 9, grey: 90}, false, label)
 		s.y = s.block(left, s.y, right-left, large, false, strings.Join(groups, " ")) + 2
@@ -54,7 +56,8 @@ func (s *sheet) code(rows [][]bool) {
 	s.SetFillColor(0, 0, 0)
 	for row, modules := range rows {
 		for column, isDark := range modules {
-			if x, y := left+float64(column)*size, s.y+float64(row)*size; isDark {
+			x, y := left+float64(column)*size, s.y+float64(row)*size
+			if isDark {
 				s.MoveTo(x, y)
 				s.LineTo(x+size, y)
 				s.LineTo(x+size, y+size)

@@ -114,7 +114,8 @@ func (p *Printer) prepareLogo(file []byte) error {
 		return nil
 	}
 	picture, err := invoice.DecodeLogo(file)
-	if p.logoFile, p.logo = nil, nil; err != nil || picture == nil {
+	p.logoFile, p.logo = nil, nil
+	if err != nil || picture == nil {
 		return err
 	}
 	onWhite := image.NewRGBA(picture.Bounds())

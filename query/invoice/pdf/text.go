@@ -134,7 +134,8 @@ func directionOf(line string) di.Direction {
 
 // draw sets a line from x on, on the baseline y.
 func (s *sheet) draw(x, y float64, line string, st style) {
-	if s.setStyle(st); s.isSimple(line) {
+	s.setStyle(st)
+	if s.isSimple(line) {
 		s.Text(x, y, line)
 		return
 	}

@@ -44,7 +44,8 @@ func IsNFC(s string) bool {
 	decomposed := decompose(runes)
 	run := 0
 	for _, r := range decomposed {
-		if run++; Of(r).CombiningClass == 0 {
+		run++
+		if Of(r).CombiningClass == 0 {
 			run = 0
 		}
 		if run > maxNonStarters {

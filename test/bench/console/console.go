@@ -68,7 +68,8 @@ func Run(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	if b.measureDesk(ctx); !*onlyDesk {
+	b.measureDesk(ctx)
+	if !*onlyDesk {
 		b.measurePages(ctx)
 		if err := b.measureMemory(ctx); err != nil {
 			return err

@@ -126,7 +126,8 @@ func (t *roundTrip) throughNode(ctx context.Context, bin string, all bool) (err 
 		return err
 	}
 	step("all published", "clock", "set", nextDay, "--dev", c.Dir())
-	if t.out, _ = step("out", write("full")...); all {
+	t.out, _ = step("out", write("full")...)
+	if all {
 		step("out, differential", write("diff")...)
 		step("out, thin", write("thin")...)
 		step("checked", "escrow", "verify", filepath.Join(t.dir, "example_"+nextDay+"_full_S1_R0.xml"))

@@ -103,7 +103,8 @@ func (r *Receiver) receive(_ http.ResponseWriter, request *http.Request) {
 	} else {
 		err = errors.Join(verifier.Verify(body, request.Header), json.Unmarshal(body, &event))
 	}
-	if r.ids[name] = append(r.ids[name], event.ID); err != nil {
+	r.ids[name] = append(r.ids[name], event.ID)
+	if err != nil {
 		r.fault = err
 	}
 }

@@ -66,7 +66,8 @@ func (r *race) addRacers(ctx context.Context, rate int) error {
 		one, used := &racer{place: "all"}, nodes
 		if n%2 == 1 {
 			at := n / 2 % len(nodes)
-			if used, one.place = nodes[at:at+1], "follower"; at == 0 {
+			used, one.place = nodes[at:at+1], "follower"
+			if at == 0 {
 				one.place = "leader"
 			}
 		}

@@ -173,7 +173,8 @@ func (r *race) try(ctx context.Context, one *racer, session *load.Session, name 
 	createdAt, err := time.Parse(time.RFC3339, response.Data(eppxml.NSDomain, "creData").Child("crDate").Text)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.wins[name] = append(r.wins[name], win{one, createdAt}); len(r.wins) == len(r.names) && !r.isOver.Swap(true) {
+	r.wins[name] = append(r.wins[name], win{one, createdAt})
+	if len(r.wins) == len(r.names) && !r.isOver.Swap(true) {
 		r.endedAt = time.Now()
 	}
 	return code, err
@@ -199,7 +200,8 @@ func (r *race) standBy(ctx context.Context, number int) error {
 		} else {
 			err = do(ctx, session, &eppxml.DomainCheck{Names: []string{name}})
 		}
-		if s.took = time.Since(s.sentAt); err != nil {
+		s.took = time.Since(s.sentAt)
+		if err != nil {
 			return err
 		}
 		r.mu.Lock()

@@ -102,7 +102,8 @@ func (n *node) stop() error {
 	_ = n.command.Process.Signal(syscall.SIGTERM) // it may have ended
 	<-n.ended
 	state := n.command.ProcessState
-	if n.command = nil; !state.Success() {
+	n.command = nil
+	if !state.Success() {
 		return fmt.Errorf("the node ended with %s: see %s", state, n.Info.Nodes[0].Log)
 	}
 	return nil

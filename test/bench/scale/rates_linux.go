@@ -63,7 +63,8 @@ func (c *caller) rdap(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if _, err = io.Copy(io.Discard, response.Body); response.StatusCode != http.StatusOK {
+	_, err = io.Copy(io.Discard, response.Body)
+	if response.StatusCode != http.StatusOK {
 		err = fmt.Errorf("%s: %s", request.URL, response.Status)
 	}
 	return errors.Join(err, response.Body.Close())

@@ -153,7 +153,8 @@ func (n *node) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if n.say("fill", "%.1f s", n.Fill.Seconds()); n.fillOnly {
+	n.say("fill", "%.1f s", n.Fill.Seconds())
+	if n.fillOnly {
 		return nil
 	}
 	if n.Publication.Took == 0 {

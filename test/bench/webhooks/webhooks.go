@@ -88,7 +88,8 @@ func (b *bench) compare(ctx context.Context, pairs int) error {
 			return err
 		}
 		fmt.Printf("webhooks %-5v %6.0f creates/s %6.0f deliveries/s\n", sends, rate, delivered)
-		if rates[sends] += rate / float64(pairs); sends {
+		rates[sends] += rate / float64(pairs)
+		if sends {
 			requests += delivered / float64(pairs)
 		}
 	}

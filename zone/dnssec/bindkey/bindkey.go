@@ -129,7 +129,8 @@ func readPair(zone registry.DomainName, base string, now time.Time) (k Key, isPu
 	if len(public) > 1 {
 		return k, false, fmt.Errorf("%s.key: there are %d keys in it, not one", base, len(public))
 	}
-	if k = public[0]; signs {
+	k = public[0]
+	if signs {
 		if k.Private, err = private.privateKey(&k); err != nil {
 			return k, false, fmt.Errorf("%s.private: %w", base, err)
 		}
