@@ -14,7 +14,8 @@ import (
 
 // Auctions returns a page of the names that are held for an auction in the caller's TLDs.
 func (s *Service) Auctions(ctx context.Context, req *clusterpb.AuctionsRequest) (*clusterpb.AuctionsResponse, error) {
-	tlds, asked := cluster.CallerTLDs(ctx), registry.DomainName(req.GetTld())
+	tlds := cluster.CallerTLDs(ctx)
+	asked := registry.DomainName(req.GetTld())
 	if asked != "" {
 		if len(tlds) > 0 && !slices.Contains(tlds, asked) {
 			return nil, cluster.Refuse(registry.CodeAuthorization, "tld", req.GetTld(), cluster.Caller(ctx).Name+" sees some TLDs only: name one of them")

@@ -40,7 +40,8 @@ func (s *Service) Check(_ *clusterpb.CheckRequest, stream grpc.ServerStreamingSe
 		out.chunk.AppliedIndex, _ = tx.Applied()
 		var sentAt time.Time
 		progress := func(part check.Part, rows uint64) {
-			out.chunk.Part, out.chunk.Rows = string(part), rows
+			out.chunk.Part = string(part)
+			out.chunk.Rows = rows
 			if time.Since(sentAt) >= checkProgressInterval {
 				_ = out.flush() // a stream that fails also ends ctx
 				sentAt = time.Now()

@@ -32,7 +32,8 @@ func (s *Service) TestDelegation(ctx context.Context, req *clusterpb.TestDelegat
 	if person := cluster.CallerPerson(ctx); person != nil {
 		d.AskedBy = person.Registrar
 	}
-	isAsItIs, isListed := len(d.Servers)+len(d.DS) == 0 && !req.GetUnsigned(), false
+	isAsItIs := len(d.Servers)+len(d.DS) == 0 && !req.GetUnsigned()
+	isListed := false
 	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		domain, found := tx.Domain(d.Name)
 		if person := cluster.CallerPerson(ctx); found && person != nil && person.Registrar != domain.Sponsor {

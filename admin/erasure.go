@@ -87,7 +87,9 @@ func (s *Service) Retention(ctx context.Context, req *clusterpb.RetentionRequest
 		}
 		goesOn := func() bool { return ctx.Err() == nil }
 		old := tx.CountOldData(&periods, goesOn)
-		out.ContactsWithOldVersions, out.Disclosures, out.Messages = old.ContactsWithOldVersions, old.Disclosures, old.Messages
+		out.ContactsWithOldVersions = old.ContactsWithOldVersions
+		out.Disclosures = old.Disclosures
+		out.Messages = old.Messages
 		now := tx.Now()
 		tx.EachContactFrom("", "", func(c *registry.Contact) bool {
 			if _, isDue := privacy.UnusedUntil(tx, c, periods.UnusedContacts, now); isDue {

@@ -147,7 +147,8 @@ func zoneEventReader(person *registry.Person, req *clusterpb.EventsRequest, limi
 	q := events.ZoneQuery{TLD: tld, After: req.GetAfter(), Serial: req.Serial, Types: req.GetTypes(), Limit: limit, MaxRead: maxEventRead}
 	return func(tx *store.ReadTx, last *events.Page) (*events.Page, error) {
 		if last != nil {
-			q.After, q.Serial = last.Cursor, nil
+			q.After = last.Cursor
+			q.Serial = nil
 		}
 		return events.ReadZone(tx, q)
 	}, nil

@@ -27,7 +27,8 @@ func (s *Service) HouseOrder(ctx context.Context, req *clusterpb.HouseOrderReque
 	})
 	if err == nil && len(req.GetFrame()) > 0 {
 		frame, result := s.exchange(ctx, registry.RegistrarID(out.GetRegistrarId()), cluster.Caller(ctx).Name, req)
-		out.Frame, out.IsGift = frame, result.GetIsGift()
+		out.Frame = frame
+		out.IsGift = result.GetIsGift()
 	}
 	return out, err
 }

@@ -74,7 +74,8 @@ func (s *Service) PreviewIDNTable(ctx context.Context, req *clusterpb.PreviewIDN
 			if err != nil {
 				return err
 			}
-			out.Tlds, room = append(out.Tlds, preview), room-len(preview.GetFindings())
+			out.Tlds = append(out.Tlds, preview)
+			room = room - len(preview.GetFindings())
 		}
 		return nil
 	})
@@ -122,7 +123,8 @@ func previewIDNTables(ctx context.Context, tx *store.ReadTx, present, next *regi
 		}
 	})
 	if refused, is := errors.AsType[*registry.Error](err); is {
-		out.Conflict, err = fmt.Sprintf("it cannot be offered beside the TLD's other tables: %s", refused.Reason), nil
+		out.Conflict = fmt.Sprintf("it cannot be offered beside the TLD's other tables: %s", refused.Reason)
+		err = nil
 	}
 	return out, err
 }

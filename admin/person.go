@@ -26,14 +26,19 @@ func (s *Service) completePerson(ctx context.Context, set *fsmpb.PersonSet, keep
 		isRevoked := tx.LoginsOf(old.Registrar, old.Name).IsRevoked
 		keepOfPerson(set, old, keep)
 		if isRevoked && keep.GetOpenid() { // below registry.LevelPersonRules it would log in again
-			set.OpenidIssuer, set.OpenidSubject, whole.OpenidRevoked = "", "", true
+			set.OpenidIssuer = ""
+			set.OpenidSubject = ""
+			whole.OpenidRevoked = true
 		} else if isRevoked && tx.FeatureLevel() >= registry.LevelPersonRules {
 			whole.OpenidRevoked = set.GetOpenidIssuer() == old.OpenID.Issuer && set.GetOpenidSubject() == old.OpenID.Subject
 		}
 		return nil
 	})
-	whole.Roles, whole.Tlds, whole.CertificateSha256 = set.GetRoles(), set.GetTlds(), set.GetCertificateSha256()
-	whole.OpenidIssuer, whole.OpenidSubject = set.GetOpenidIssuer(), set.GetOpenidSubject()
+	whole.Roles = set.GetRoles()
+	whole.Tlds = set.GetTlds()
+	whole.CertificateSha256 = set.GetCertificateSha256()
+	whole.OpenidIssuer = set.GetOpenidIssuer()
+	whole.OpenidSubject = set.GetOpenidSubject()
 	return whole, err
 }
 
@@ -55,6 +60,7 @@ func keepOfPerson(set *fsmpb.PersonSet, old *registry.Person, keep *clusterpb.Ke
 		set.CertificateSha256 = old.CertificateSHA256
 	}
 	if keep.GetOpenid() && old.Name != registry.Others {
-		set.OpenidIssuer, set.OpenidSubject = old.OpenID.Issuer, old.OpenID.Subject
+		set.OpenidIssuer = old.OpenID.Issuer
+		set.OpenidSubject = old.OpenID.Subject
 	}
 }

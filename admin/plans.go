@@ -36,7 +36,8 @@ func (s *Service) PlanPreview(ctx context.Context, req *clusterpb.PlanPreviewReq
 			return err
 		}
 		earlier, firstMs, err := core.EarlierChanges(tx, draft.Action.GetUndo(), ctx.Err)
-		out.Action, out.Groups = draft.Action, draft.Groups
+		out.Action = draft.Action
+		out.Groups = draft.Groups
 		out.Warning = cmp.Or(plans.WarningText(draft.LeavingDNS, earlier, firstMs), plans.FormerDSWarning(keepDS))
 		if out.Warning == "" && len(remaining) > 0 {
 			out.Warning = namestate.RemainingHostsText(plans.HostsInWarning(remaining)) + "."
@@ -47,7 +48,8 @@ func (s *Service) PlanPreview(ctx context.Context, req *clusterpb.PlanPreviewReq
 
 // Plans returns a page of the plans, or one plan with a page of its objects.
 func (s *Service) Plans(ctx context.Context, req *clusterpb.PlansRequest) (*clusterpb.PlansResponse, error) {
-	out, limit := &clusterpb.PlansResponse{}, int(min(req.GetLimit(), plans.MaxPage))
+	out := &clusterpb.PlansResponse{}
+	limit := int(min(req.GetLimit(), plans.MaxPage))
 	return out, s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		v := s.visibleTo(ctx, tx)
 		if req.GetPlan() == 0 {

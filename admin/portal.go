@@ -12,7 +12,8 @@ import (
 
 // PortalRequests lists the requests that wait for staff, oldest first, and if asked the others after them.
 func (s *Service) PortalRequests(ctx context.Context, req *clusterpb.PortalRequestsRequest) (*clusterpb.PortalRequestsResponse, error) {
-	states, out := registry.RequestStatesForStaff(), &clusterpb.PortalRequestsResponse{}
+	states := registry.RequestStatesForStaff()
+	out := &clusterpb.PortalRequestsResponse{}
 	if req.GetAll() {
 		states = registry.RequestStates()
 	}
@@ -42,7 +43,8 @@ func (s *Service) PortalRequestShow(ctx context.Context, req *clusterpb.PortalRe
 			return err
 		}
 		out = portalRequest(r)
-		out.Address, out.Reason = r.Address, r.Reason
+		out.Address = r.Address
+		out.Reason = r.Reason
 		if r.Holder != nil {
 			out.Holder = house.HolderToProto(r.Holder)
 		}

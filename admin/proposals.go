@@ -29,7 +29,8 @@ func (s *Service) ListProposals(ctx context.Context, req *clusterpb.ListProposal
 		for _, group := range rules.Groups {
 			out.Rules.Groups = append(out.Rules.Groups, uint32(group))
 		}
-		v, size := s.visibleTo(ctx, tx), 0
+		v := s.visibleTo(ctx, tx)
+		size := 0
 		add := func(p *visible.Proposal) bool {
 			shown := proposalMessage(tx, v, p)
 			out.Proposals, size = append(out.Proposals, shown), size+proto.Size(shown)

@@ -39,7 +39,8 @@ func (c *rowSender[Chunk]) flush() error {
 	if c.err == nil {
 		c.err = sendChunk(c.ctx, c.stream, c.chunk)
 	}
-	c.chunk, c.bytes = new(Chunk), 0
+	c.chunk = new(Chunk)
+	c.bytes = 0
 	return c.err
 }
 

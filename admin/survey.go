@@ -61,7 +61,9 @@ func (v *surveys) outdate() {
 // current returns a survey that is as new as it can be without keeping the caller waiting.
 func (v *surveys) current(ctx context.Context, leaderID string) (*survey, error) {
 	v.mu.Lock()
-	last, next, outdatedAt := v.latest.Load(), v.next, v.outdatedAt
+	last := v.latest.Load()
+	next := v.next
+	outdatedAt := v.outdatedAt
 	v.mu.Unlock()
 	timeout := 2*cluster.StatusTimeout + 2*cluster.DialTimeout // one may be under way
 	if last != nil && last.at.After(outdatedAt) && last.members.GetLeaderId() == leaderID && time.Since(last.at) < surveyStale {

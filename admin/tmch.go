@@ -81,7 +81,8 @@ func seriesMessage(tx *store.ReadTx, s *registry.LordnSeries) *clusterpb.LordnSe
 
 // TmchEntries returns a page of a list, so that a file can be compared with it.
 func (s *Service) TmchEntries(ctx context.Context, req *clusterpb.TmchEntriesRequest) (*clusterpb.TmchEntriesResponse, error) {
-	list, out := registry.TrademarkList(req.GetList()), &clusterpb.TmchEntriesResponse{}
+	list := registry.TrademarkList(req.GetList())
+	out := &clusterpb.TmchEntriesResponse{}
 	if !slices.Contains(registry.TrademarkLists(), list) {
 		return nil, cluster.Refuse(registry.CodeParameterSyntax, "list", req.GetList(), "the lists are dnl, surl, smdrl and crl")
 	}

@@ -38,7 +38,8 @@ func (s *Service) Webhooks(ctx context.Context, req *clusterpb.WebhooksRequest) 
 }
 
 func (s *Service) webhooks(ctx context.Context, req *clusterpb.WebhooksRequest) (*clusterpb.WebhooksResponse, error) {
-	out, owner := &clusterpb.WebhooksResponse{}, registry.RegistrarID(req.GetRegistrarId())
+	out := &clusterpb.WebhooksResponse{}
+	owner := registry.RegistrarID(req.GetRegistrarId())
 	return out, s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		out.Held = tx.Outbox().IsHeld()
 		v := s.visibleTo(ctx, tx)
@@ -129,7 +130,8 @@ func (s *Service) webhookSet(ctx context.Context, req *clusterpb.SetWebhookReque
 	}
 	if req.GetCreate() || req.GetNewSecret() {
 		secret := s.webhookKey.NewSecret()
-		set.Salt, set.KeyId = secret.Salt, secret.KeyID
+		set.Salt = secret.Salt
+		set.KeyId = secret.KeyID
 	}
 	if req.GetAfter() == "" {
 		return set, nil

@@ -26,7 +26,8 @@ type File struct {
 
 // answer writes what a route's function has returned.
 func (c *call) answer(output any) error {
-	header, status := c.w.Header(), c.route.status
+	header := c.w.Header()
+	status := c.route.status
 	if file, isFile := output.(*File); isFile {
 		header.Set("Content-Type", c.route.contentType)
 		header.Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": file.Name}))

@@ -11,7 +11,8 @@ import (
 )
 
 func approvalRoutes() []route {
-	readers, deciders := calls.AccessTo(clusterpb.Admin_ListProposals_FullMethodName), calls.AccessTo(clusterpb.Admin_DecideProposal_FullMethodName)
+	readers := calls.AccessTo(clusterpb.Admin_ListProposals_FullMethodName)
+	deciders := calls.AccessTo(clusterpb.Admin_DecideProposal_FullMethodName)
 	const rule = "It needs the roles that the proposed command needs, and nobody approves their own proposal."
 	return []route{
 		handle("GET /v1/approvals", "listApprovals", "List what waits for a second person, the oldest first", readers, listApprovals),

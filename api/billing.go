@@ -20,7 +20,8 @@ import (
 func billingRoutes() []route {
 	const one, document = "/v1/registrars/{id}", "/v1/registrars/{id}/invoices/{number}"
 	money := calls.AccessTo(clusterpb.Admin_Billing_FullMethodName)
-	staff, finance := money.ForStaff(), access{Staff: registry.FinanceRole}
+	staff := money.ForStaff()
+	finance := access{Staff: registry.FinanceRole}
 	return []route{
 		handle("GET /v1/billing", "getBillingStatus", "Show the closed months and what comes next", staff, getBillingStatus),
 		handle("GET /v1/billing/settings", "getBillingSettings", "Show the registry's details for invoices", staff, getBillingSettings),
@@ -240,7 +241,8 @@ type bookInput struct {
 
 func book(c *call, in *bookInput) (*Outcome, error) {
 	b := &fsmpb.BillingBook{Registrar: string(in.ID), Kind: in.Kind, Currency: in.Currency, Text: in.Reason, Reference: in.Reference, Invoice: in.Invoice, Undoes: in.Undoes}
-	b.BookedOn, b.DiffersFromRow = in.BookedOn, in.DiffersFrom
+	b.BookedOn = in.BookedOn
+	b.DiffersFromRow = in.DiffersFrom
 	if in.Amount != nil {
 		if err := c.view(func(tx *store.ReadTx) error {
 			minor, err := in.Amount.in("amount", billing.CurrencyOfBooking(tx, b))

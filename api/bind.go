@@ -99,7 +99,8 @@ func bindRequest(r *http.Request, body map[string]any, input reflect.Value) erro
 	if err != nil {
 		return invalid("", "the query cannot be read: "+err.Error())
 	}
-	wildcards, parameters := map[string]any{}, map[string]any{}
+	wildcards := map[string]any{}
+	parameters := map[string]any{}
 	for _, m := range membersIn(input.Type(), inPath) {
 		wildcards[m.name] = parameter{r.PathValue(m.name)}
 	}

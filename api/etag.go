@@ -37,7 +37,8 @@ func entityTags(r *http.Request, header string) []string {
 func versionOf(tx *store.ReadTx, roid registry.ROID) *fsmpb.Seen {
 	version := &fsmpb.Seen{Roid: string(roid)}
 	tx.HistoryBack(roid, func(last *store.Version) bool {
-		version.Index, version.InEntry = last.Index, last.InEntry
+		version.Index = last.Index
+		version.InEntry = last.InEntry
 		return false
 	})
 	return version
@@ -53,7 +54,8 @@ func (c *call) checkIfMatch() error {
 		return invalid("If-Match", "this request changes no object that has an ETag")
 	}
 	return c.view(func(tx *store.ReadTx) error {
-		tags, roid := entityTags(c.r, "If-Match"), c.subjectROID(tx)
+		tags := entityTags(c.r, "If-Match")
+		roid := c.subjectROID(tx)
 		if slices.Contains(tags, "*") { // every route with a subject needs it to exist
 			return nil
 		}

@@ -9,7 +9,8 @@ import (
 )
 
 func mailRoutes() []route {
-	viewers, settings := calls.AccessTo(clusterpb.Admin_MailNotices_FullMethodName), calls.AccessTo(clusterpb.Admin_MailSettings_FullMethodName)
+	viewers := calls.AccessTo(clusterpb.Admin_MailNotices_FullMethodName)
+	settings := calls.AccessTo(clusterpb.Admin_MailSettings_FullMethodName)
 	return []route{
 		handle("GET /v1/mail/notices", "listNotices", "List the latest mail: what was sent, waits or has failed", viewers, listNotices),
 		handle("GET /v1/registrars/{id}/mail", "getRegistrarMail", "Show how a registrar gets mail", settings.ForAllTLDs(), getRegistrarMail),

@@ -40,7 +40,8 @@ func pageOfNames[T any](c *call, in namePaging, name func(T) string, read func(p
 	}
 	defer c.server.sorts.Release(c.person.Registrar)
 	alphabet := listing.NewAlphabet(in.Language)
-	afterKey, step := alphabet.Key(after), paging{Limit: sortedPageSize}
+	afterKey := alphabet.Key(after)
+	step := paging{Limit: sortedPageSize}
 	var first []T
 	for range maxSortedPages {
 		stored, err := read(step)

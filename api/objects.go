@@ -274,7 +274,8 @@ func (c *call) history(kind registry.ObjectKind, key string, in *historyQuery) (
 		return nil, err
 	}
 	var versions []*clusterpb.ObjectVersion
-	places, notes := map[*clusterpb.ObjectVersion]string{}, 0
+	places := map[*clusterpb.ObjectVersion]string{}
+	notes := 0
 	err = streams.Each(stream, func(chunk *clusterpb.HistoryChunk) bool {
 		for _, v := range chunk.GetVersions() {
 			place := fmt.Sprintf("%s %020d %010d", jsondoc.Time(v.GetAtMs()), v.GetIndex(), v.GetInEntry())
@@ -284,7 +285,8 @@ func (c *call) history(kind registry.ObjectKind, key string, in *historyQuery) (
 			} else if v.GetKind() != uint32(kind) {
 				continue
 			}
-			versions, places[v] = append(versions, v), place+" "+v.GetRoid()
+			versions = append(versions, v)
+			places[v] = place + " " + v.GetRoid()
 		}
 		return true
 	})

@@ -120,7 +120,8 @@ func (s *schemas) parameters(r *route) (parameters []object) {
 }
 
 func (s *schemas) responses(r *route) object {
-	responses, success := object{}, strconv.Itoa(r.status)
+	responses := object{}
+	success := strconv.Itoa(r.status)
 	for status := range problemStatuses {
 		responses[strconv.Itoa(status)] = problemResponse(status)
 	}

@@ -93,7 +93,8 @@ func (c *call) exchange(from *Sender, body eppxml.Body, extensions ...[]byte) (*
 	if err != nil {
 		return nil, nil, err
 	}
-	from.Registrar, from.Name = c.ordersFor, c.person.Name
+	from.Registrar = c.ordersFor
+	from.Name = c.person.Name
 	if c.isStaff() {
 		from.Name, from.Staff = "", c.person.Name
 	}

@@ -98,7 +98,8 @@ func updateContact(c *call, in *updateContactInput) (*Outcome, error) {
 	if in.Addresses != nil && len(in.Addresses) == 0 {
 		return nil, invalid("postal", "a contact needs an address")
 	}
-	update, firstType := &eppxml.ContactUpdate{ID: string(in.ID)}, eppxml.PostalInt
+	update := &eppxml.ContactUpdate{ID: string(in.ID)}
+	firstType := eppxml.PostalInt
 	var atOldMailbox []*registry.Contact
 	err := c.view(func(tx *store.ReadTx) error {
 		contact, found := tx.Contact(in.ID)

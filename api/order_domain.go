@@ -151,7 +151,8 @@ func updateDomain(c *call, in *updateDomainInput) (*Outcome, error) {
 		newHosts   []string
 	)
 	err := c.withOwnDomain(in.Name, func(tx *store.ReadTx, d *registry.Domain, tld *registry.TLD) error {
-		want, registrant := orders.PartsOf(d), cmp.Or(in.Registrant, d.Registrant)
+		want := orders.PartsOf(d)
+		registrant := cmp.Or(in.Registrant, d.Registrant)
 		if in.ClientStatuses != nil {
 			want[orders.Statuses] = in.ClientStatuses
 		}

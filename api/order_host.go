@@ -38,13 +38,15 @@ type updateHostInput struct {
 }
 
 func updateHost(c *call, in *updateHostInput) (*Outcome, error) {
-	add, remove := &eppxml.HostAddRem{}, &eppxml.HostAddRem{}
+	add := &eppxml.HostAddRem{}
+	remove := &eppxml.HostAddRem{}
 	err := c.view(func(tx *store.ReadTx) error {
 		h, found := tx.Host(in.Name)
 		if !found {
 			return notFound("host", string(in.Name))
 		}
-		have, want := texts(h.Addresses), texts(in.Addresses)
+		have := texts(h.Addresses)
+		want := texts(in.Addresses)
 		if in.Addresses != nil {
 			add.Addrs, remove.Addrs = orders.Addresses(orders.Missing(have, want)), orders.Addresses(orders.Missing(want, have))
 		}

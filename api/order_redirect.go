@@ -11,7 +11,8 @@ import (
 // of a redirected domain, which it cannot see, with that of the redirect. Lists in want that are as
 // the domain shows them become its own again, and those that may be meant either way are refused.
 func keepOwnDelegation(d *registry.Domain, want *orders.Parts) error {
-	own, shown := orders.PartsOf(d), orders.PartsOf(d.Shown())
+	own := orders.PartsOf(d)
+	shown := orders.PartsOf(d.Shown())
 	isSame := func(a, b []string) bool { return len(orders.Missing(a, b))+len(orders.Missing(b, a)) == 0 }
 	hasShownServers := isSame(want[orders.Servers], shown[orders.Servers]) && !isSame(own[orders.Servers], shown[orders.Servers])
 	for part, member := range [...]string{orders.Servers: "name_servers", orders.Signers: "dnssec"} {

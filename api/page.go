@@ -67,7 +67,8 @@ func (p *pager[T]) add(key any, item T) bool {
 		p.Next = cursorOf(p.last)
 		return false
 	}
-	p.Items, p.last = append(p.Items, item), key
+	p.Items = append(p.Items, item)
+	p.last = key
 	return true
 }
 

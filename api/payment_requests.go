@@ -11,7 +11,8 @@ import (
 
 func paymentRequestRoutes() []route {
 	const all, one = "/v1/payment-requests", "/v1/payment-requests/{request}"
-	staff, books := calls.AccessTo(clusterpb.Admin_Billing_FullMethodName).ForStaff(), calls.AccessToSend(&fsmpb.BillingBook{})
+	staff := calls.AccessTo(clusterpb.Admin_Billing_FullMethodName).ForStaff()
+	books := calls.AccessToSend(&fsmpb.BillingBook{})
 	return []route{
 		handle("GET "+all, "listPaymentRequests", "List the payment requests to direct customers", staff, listPaymentRequests),
 		handle("POST "+all, "createPaymentRequest", "Ask a direct customer to pay for a renewal, a restore or a new name",

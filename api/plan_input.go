@@ -60,7 +60,8 @@ func (in *planInput) preview(c *call) (*plans.Preview, error) {
 }
 
 func (in *planInput) action() (*fsmpb.PlanAction, error) {
-	action, about := &fsmpb.PlanAction{}, (&decision{CaseID: in.CaseID}).about()
+	action := &fsmpb.PlanAction{}
+	about := (&decision{CaseID: in.CaseID}).about()
 	switch in.Action {
 	case "lock":
 		action.Body = &fsmpb.PlanAction_DomainLock{DomainLock: &fsmpb.DomainLock{}}

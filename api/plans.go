@@ -13,7 +13,8 @@ import (
 )
 
 func planRoutes() []route {
-	readers, makers := calls.AccessTo(clusterpb.Admin_Plans_FullMethodName), calls.AccessTo(clusterpb.Admin_PlanPreview_FullMethodName)
+	readers := calls.AccessTo(clusterpb.Admin_Plans_FullMethodName)
+	makers := calls.AccessTo(clusterpb.Admin_PlanPreview_FullMethodName)
 	return []route{
 		handle("POST /v1/plans/preview", "previewPlan", "Show what a change to many names, or an undo, would do", makers, previewPlan).
 			explained("It changes nothing. Give names or a filter, except for an undo."),

@@ -114,7 +114,8 @@ func createRegistrar(c *call, in *createRegistrarInput) (*NewRegistrar, error) {
 			return nil, err
 		}
 	}
-	password, hash := "", ""
+	password := ""
+	hash := ""
 	if !in.House {
 		password = rand.Text()[:chars]
 		hash = c.server.hashPassword(password)

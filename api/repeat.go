@@ -63,7 +63,9 @@ func answerToKeep(output any, failure error) *fsmpb.AnswerKeep {
 	}
 	content, _ := json.Marshal(&p) // it has only strings and numbers
 	if len(content) > core.MaxKeptAnswerBytes {
-		p.Detail, p.Field, p.Value = "the request was refused, with a reason that is too long to keep", "", ""
+		p.Detail = "the request was refused, with a reason that is too long to keep"
+		p.Field = ""
+		p.Value = ""
 		content, _ = json.Marshal(&p)
 	}
 	keep.Problem = string(content)

@@ -109,7 +109,8 @@ func (s *schemas) reference(name string, t reflect.Type, isInput bool) object {
 }
 
 func (s *schemas) ofStruct(t reflect.Type, isInput bool) object {
-	properties, required := object{}, []string{}
+	properties := object{}
+	required := []string{}
 	for _, m := range membersIn(t, inBody) {
 		properties[m.name] = s.ofMember(&m, isInput)
 		if m.isRequired {

@@ -73,9 +73,11 @@ func pricesOf(tld *registry.TLD, p policy.Prices, years uint32) Prices {
 func listTLDs(c *call, in *namePaging) (*Page[TLD], error) {
 	var all []TLD
 	err := c.view(func(tx *store.ReadTx) error {
-		own, isLimited := c.person.TLDs, len(c.person.TLDs) > 0
+		own := c.person.TLDs
+		isLimited := len(c.person.TLDs) > 0
 		if registrar, found := tx.Registrar(c.person.Registrar); found {
-			own, isLimited = registrar.TLDs, true
+			own = registrar.TLDs
+			isLimited = true
 		}
 		for _, tld := range tx.TLDs() {
 			if !isLimited || slices.Contains(own, tld.Name) {
@@ -168,7 +170,8 @@ func (c *call) quote(out *Availability) error {
 	if err != nil {
 		return err
 	}
-	name, prices := checked[0], &out.Prices
+	name := checked[0]
+	prices := &out.Prices
 	out.Reason, prices.Currency, prices.Class = name.Obstacle, name.Currency, cmp.Or(name.Quotes[0].Class, "standard")
 	byCommand := map[eppxml.FeeCommandName]*string{
 		eppxml.FeeCreate: &prices.Create, eppxml.FeeRenew: &prices.Renew, eppxml.FeeTransfer: &prices.Transfer, eppxml.FeeRestore: &prices.Restore,

@@ -99,7 +99,8 @@ type createWebhookInput struct {
 
 func createWebhook(c *call, in *createWebhookInput) (*jsondoc.Webhook, error) {
 	request := in.request(c, in.Name, in.webhookOwner)
-	request.Create, request.Url = true, &in.URL
+	request.Create = true
+	request.Url = &in.URL
 	return c.setWebhook(request)
 }
 
@@ -112,7 +113,8 @@ type changeWebhookInput struct {
 
 func changeWebhook(c *call, in *changeWebhookInput) (*jsondoc.Webhook, error) {
 	request := in.request(c, in.Name, in.webhookOwner)
-	request.Url, request.Off = in.URL, in.Off
+	request.Url = in.URL
+	request.Off = in.Off
 	return c.setWebhook(request)
 }
 

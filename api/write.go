@@ -82,19 +82,23 @@ func (c *call) outcomeOf(result *fsmpb.Result) (*Outcome, error) {
 	if out.Currency != "" {
 		out.Charged = registry.FormatAmount(result.GetChargedMinor(), out.Currency)
 	}
-	out.CreditNote, out.AbuseReport = result.GetInvoice(), result.GetAbuseReport()
-	out.PaymentRequest, out.WaitingPayment = result.GetPaymentRequest(), result.GetWaitingPayment()
+	out.CreditNote = result.GetInvoice()
+	out.AbuseReport = result.GetAbuseReport()
+	out.PaymentRequest = result.GetPaymentRequest()
+	out.WaitingPayment = result.GetWaitingPayment()
 	if result.GetIsGift() {
 		out.Note = core.GiftNote
 	}
 	if out.LedgerRow = result.GetLedgerRow(); out.LedgerRow != 0 {
-		out.Balance, out.Currency = registry.FormatAmount(result.GetAccount().GetBalanceMinor(), result.GetAccount().GetCurrency()), result.GetAccount().GetCurrency()
+		out.Balance = registry.FormatAmount(result.GetAccount().GetBalanceMinor(), result.GetAccount().GetCurrency())
+		out.Currency = result.GetAccount().GetCurrency()
 	}
 	for _, e := range result.GetErrors() {
 		out.LeftOut = append(out.LeftOut, jsondoc.LeftOut{Name: e.GetValue(), Message: e.GetReason()})
 	}
 	if c.isStaff() {
-		out.Proposal, out.Plan = result.GetProposal(), result.GetPlan()
+		out.Proposal = result.GetProposal()
+		out.Plan = result.GetPlan()
 	}
 	if result.GetCode() == uint32(registry.CodeOKPending) {
 		if out.Proposal != 0 {
@@ -169,7 +173,8 @@ func (c *call) newRequestID(body map[string]any) (*fsmpb.RequestID, error) {
 		}
 	}
 	asked, err := json.Marshal([]any{c.r.Method, c.r.URL.RequestURI(), body}) // sorts the members
-	id, digest := sha256.Sum256(append(registry.LoginHandle(c.person.Registrar, c.person.Name), key...)), sha256.Sum256(asked)
+	id := sha256.Sum256(append(registry.LoginHandle(c.person.Registrar, c.person.Name), key...))
+	digest := sha256.Sum256(asked)
 	if c.route.hasSecret {
 		_, _ = rand.Read(digest[8-randomDigestBytes : 8]) // never fails: crypto/rand ends the process instead
 	}

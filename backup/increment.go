@@ -127,8 +127,11 @@ func saveIncrement(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfi
 	info.FormatVersion, info.TakenAt, info.ProgramVersion, info.Node = incrementalFormat, cfg.TakenAt.UTC(), cfg.ProgramVersion, cfg.Node
 	info.Increment = &Increment{ScrubbedIndex: tx.ScrubNeed(0).Through, RestoreIndex: lastRestore(tx)}
 	if previous != nil {
-		info.Files, info.ArchiveBytes, info.Increment.ScrubbedIndex = slices.Clone(previous.Files), previous.ArchiveBytes, previous.Increment.ScrubbedIndex
-		info.Increment.Rows, info.Increment.RowBytes = previous.Increment.Rows, previous.Increment.RowBytes
+		info.Files = slices.Clone(previous.Files)
+		info.ArchiveBytes = previous.ArchiveBytes
+		info.Increment.ScrubbedIndex = previous.Increment.ScrubbedIndex
+		info.Increment.Rows = previous.Increment.Rows
+		info.Increment.RowBytes = previous.Increment.RowBytes
 	}
 	work, remove, err := tempdir.Make(Beside(cfg.Path), workPattern(cfg.Node))
 	if err != nil {
@@ -194,23 +197,28 @@ func addPart(ctx context.Context, dir string, info *Info, find func(old *layer, 
 		})
 	})
 	part, closeErr := out.close()
-	info.Files, info.ArchiveBytes, info.Increment.WrittenBytes = append(info.Files, part), info.ArchiveBytes+part.Bytes, part.Bytes
+	info.Files = append(info.Files, part)
+	info.ArchiveBytes = info.ArchiveBytes + part.Bytes
+	info.Increment.WrittenBytes = part.Bytes
 	return errors.Join(err, fault, closeErr, old.close(), ctx.Err())
 }
 
 func (i *Increment) count(row store.ChangedRow) {
 	if row.OldBytes > 0 {
-		i.Rows, i.RowBytes = i.Rows-1, i.RowBytes-row.OldBytes
+		i.Rows = i.Rows - 1
+		i.RowBytes = i.RowBytes - row.OldBytes
 	}
 	if !row.IsDeleted {
-		i.Rows, i.RowBytes = i.Rows+1, i.RowBytes+int64(len(row.Key)+len(row.Value))
+		i.Rows = i.Rows + 1
+		i.RowBytes = i.RowBytes + int64(len(row.Key)+len(row.Value))
 	}
 }
 
 // compareRows calls put for the rows in which the view differs from old, until that returns false or
 // a key is not wanted.
 func compareRows(tx *store.ReadTx, old *layer, isWanted func(key []byte) bool, put func(store.ChangedRow) bool) {
-	hasOld, goesOn := old.next(), true
+	hasOld := old.next()
+	goesOn := true
 	oldBytes := func() int64 { return int64(len(old.key) + len(old.value)) }
 	deleteBefore := func(key []byte) { // nil is behind all keys
 		for ; goesOn && hasOld && (key == nil || bytes.Compare(old.key, key) < 0) && isWanted(old.key); hasOld = old.next() {
@@ -264,7 +272,8 @@ func eachRowOfIncrement(dir string, info *Info, fn func(key, value []byte) bool)
 	var count, size int64
 	for rows.next() && fn(rows.key, rows.value) {
 		hash.AddStored(rows.key, rows.value)
-		count, size = count+1, size+int64(len(rows.key)+len(rows.value))
+		count = count + 1
+		size = size + int64(len(rows.key)+len(rows.value))
 	}
 	if err := rows.close(); err != nil {
 		return err

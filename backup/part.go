@@ -126,7 +126,8 @@ func (r *partReader) next() {
 	length, err := binary.ReadUvarint(r.in)
 	switch {
 	case errors.Is(err, io.EOF):
-		r.key, err = nil, nil
+		r.key = nil
+		err = nil
 		if hex.EncodeToString(r.sum.Sum(nil)) != r.want.SHA256 {
 			err = errors.New("it does not match its SHA-256")
 		}

@@ -28,7 +28,8 @@ func (s *Server) Identify(ctx context.Context, cert *x509.Certificate) (*fsmpb.S
 		Proof: identity.Fingerprint(cert), ProofAtMs: identity.IssuedAt(cert).UnixMilli(),
 	}
 	if person := CallerPerson(ctx); person != nil {
-		open.Registrar, open.Name = string(person.Registrar), person.Name
+		open.Registrar = string(person.Registrar)
+		open.Name = person.Name
 	}
 	return open, nil
 }
@@ -48,7 +49,8 @@ func (s *AdminService) ConsoleTicket(ctx context.Context, _ *clusterpb.ConsoleTi
 	_, _ = rand.Read(secret) // never fails: crypto/rand ends the process instead
 	ticket := append(registry.LoginHandle(registry.RegistrarID(open.GetRegistrar()), open.GetName()), secret...)
 	sum := sha256.Sum256(ticket)
-	open.TokenSha256, open.IsTicket = sum[:], true
+	open.TokenSha256 = sum[:]
+	open.IsTicket = true
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
 		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: systemCluster}, Body: &fsmpb.Command_SessionOpen{SessionOpen: open},
 	})

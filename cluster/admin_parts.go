@@ -34,7 +34,8 @@ func (s *AdminService) InParts(req *clusterpb.InPartsRequest, stream grpc.Server
 	if !calls.Of(req.GetMethod()).InParts {
 		return status.Error(codes.Unimplemented, "this call is not answered in parts")
 	}
-	name, parts := path.Base(req.GetMethod()), &partSender{ServerStream: stream, request: req.GetRequest()}
+	name := path.Base(req.GetMethod())
+	parts := &partSender{ServerStream: stream, request: req.GetRequest()}
 	for _, m := range clusterpb.Admin_ServiceDesc.Streams {
 		if m.StreamName == name {
 			return s.stream(s.admin, parts, &grpc.StreamServerInfo{FullMethod: req.GetMethod(), IsServerStream: true}, m.Handler)
@@ -154,7 +155,8 @@ func (p *partReceiver) receiveDirectly(answer any) error {
 	if err != nil {
 		return err
 	}
-	p.ClientStream, p.isDirect = direct, true
+	p.ClientStream = direct
+	p.isDirect = true
 	if err := direct.SendMsg(p.request); err != nil {
 		return err
 	}

@@ -49,7 +49,8 @@ func (s *Server) requireSecond(ctx context.Context, method string, request any) 
 	if group == 0 || isApproved(ctx) {
 		return 0, nil
 	}
-	asks, level := false, uint32(0)
+	asks := false
+	level := uint32(0)
 	err = s.store.View(func(tx *store.ReadTx) error {
 		rules := tx.ApprovalRules()
 		asks, level = rules.Asks(group), tx.FeatureLevel()
@@ -142,7 +143,8 @@ func proposedCall(method string, request any, level uint32) (*fsmpb.CallPropose,
 	call := &fsmpb.CallPropose{Method: method, Request: data}
 	if level >= registry.LevelProposalLife {
 		subject := calls.Of(method).Subject(request)
-		call.NodeId, call.Tld = subject.NodeID, subject.TLD
+		call.NodeId = subject.NodeID
+		call.Tld = subject.TLD
 	}
 	return call, err
 }
@@ -235,7 +237,8 @@ func (s *AdminService) runApproved(ctx context.Context, p *registry.Proposal) er
 // makeCall makes an approved call in the name of its author.
 func (s *AdminService) makeCall(ctx context.Context, p *registry.Proposal) error {
 	author := Caller(ctx)
-	author.Kind, author.Name = identity.KindOperator, p.Author
+	author.Kind = identity.KindOperator
+	author.Name = p.Author
 	ctx = context.WithValue(context.WithValue(ctx, callerKey{}, author), approvedKey{}, true)
 	for i := range clusterpb.Admin_ServiceDesc.Methods {
 		method := &clusterpb.Admin_ServiceDesc.Methods[i]

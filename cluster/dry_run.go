@@ -25,13 +25,16 @@ func (s *AdminService) DryRunCall(ctx context.Context, req *clusterpb.DryRunCall
 	)
 	switch call := req.GetCall().(type) {
 	case *clusterpb.DryRunCallRequest_Remove:
-		method, request = clusterpb.Admin_Remove_FullMethodName, call.Remove
+		method = clusterpb.Admin_Remove_FullMethodName
+		request = call.Remove
 		err = s.tryRemoval(ctx, call.Remove)
 	case *clusterpb.DryRunCallRequest_RaiseLevel:
-		method, request = clusterpb.Admin_RaiseLevel_FullMethodName, call.RaiseLevel
+		method = clusterpb.Admin_RaiseLevel_FullMethodName
+		request = call.RaiseLevel
 		out.Levels, command, err = s.prepareRaise(ctx, call.RaiseLevel)
 	case *clusterpb.DryRunCallRequest_RevokeOperator:
-		method, request = clusterpb.Admin_RevokeOperator_FullMethodName, call.RevokeOperator
+		method = clusterpb.Admin_RevokeOperator_FullMethodName
+		request = call.RevokeOperator
 		command, err = prepareRevocation(ctx, call.RevokeOperator)
 	default:
 		err = Refuse(registry.CodeParameterSyntax, "call", "", "this node has no dry run for it: ask a node of your program's version")

@@ -88,7 +88,8 @@ func (s *AdminService) FindPeers(ctx context.Context, req *clusterpb.FindPeersRe
 
 // findPeer asks a node where others reach it by Raft.
 func (s *Server) findPeer(ctx context.Context, peer *clusterpb.NodeAddress) (*clusterpb.NodeAddress, error) {
-	id, address := peer.GetNodeId(), peer.GetGrpcAddress()
+	id := peer.GetNodeId()
+	address := peer.GetGrpcAddress()
 	if err := checkHostPort("peer", address); err != nil {
 		return nil, err
 	}

@@ -90,7 +90,8 @@ func (c *KeyReplicator) missingWithout(ctx context.Context, node *registry.Node)
 		return nil, err
 	}
 	staying := slices.DeleteFunc(slices.Clone(now.Voters), func(id string) bool { return id == node.ID })
-	own, askErr := c.held(now.keys), error(nil)
+	own := c.held(now.keys)
+	askErr := error(nil)
 	if node.ID != c.cfg.NodeID {
 		own, askErr = c.cfg.Peers.keysHeld(ctx, node.ID)
 	}

@@ -133,7 +133,8 @@ func (s *Server) contenders(ctx context.Context, told map[string]*clusterpb.Stat
 	if err != nil {
 		return nil // it has just stopped
 	}
-	order, locations := s.raft.Succession(), health.Locations{}
+	order := s.raft.Succession()
+	locations := health.Locations{}
 	var answering []string
 	for _, id := range order {
 		if id == s.nodeID || told[id] != nil && raftProblem(&leader, raftnode.Server{ID: id}) == nil {

@@ -74,7 +74,8 @@ func (m *moveTimer) look(now time.Time, leaderID string, ranked []contender, aft
 		}
 	}
 	if target != m.target {
-		m.target, m.since = target, now
+		m.target = target
+		m.since = now
 	}
 	wait := after
 	for range m.failures {

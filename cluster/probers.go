@@ -110,7 +110,8 @@ func (p *Probers) onAny(ctx context.Context, do func(nodeID string) error) error
 		return do(p.NodeID)
 	}
 	p.mu.Lock()
-	nearest, noneAt := p.nearest, p.noneAt
+	nearest := p.nearest
+	noneAt := p.noneAt
 	p.mu.Unlock()
 	if nearest != "" && do(nearest) == nil {
 		return nil

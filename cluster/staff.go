@@ -79,7 +79,8 @@ func (s *Server) requireWithin(ctx context.Context, method string, request any) 
 	if CallerPerson(ctx) == nil && len(CallerTLDs(ctx)) == 0 {
 		return nil
 	}
-	caller, row := CallerRoles(ctx), calls.Of(method)
+	caller := CallerRoles(ctx)
+	row := calls.Of(method)
 	return s.store.View(func(tx *store.ReadTx) error {
 		if caller.Registrar != "" && !row.IsProbe {
 			if registrar, found := tx.Registrar(caller.Registrar); !found || registrar.State == registry.RegistrarDisabled {
@@ -108,7 +109,8 @@ func (s *AdminService) ListPeople(ctx context.Context, _ *clusterpb.ListPeopleRe
 				OpenidRevoked: p.OpenID.Subject != "" && tx.LoginsOf(p.Registrar, p.Name).IsRevoked,
 			}
 			if i := tx.LoginsOf(p.Registrar, p.Name).Invitation; i.IsOpen(tx.LeaderNow()) {
-				person.InvitationExpiresAtMs, person.InvitedBy = UnixMilli(i.ExpiresAt), i.CreatedBy
+				person.InvitationExpiresAtMs = UnixMilli(i.ExpiresAt)
+				person.InvitedBy = i.CreatedBy
 			}
 			for _, role := range p.Roles {
 				person.Roles = append(person.Roles, uint32(role))

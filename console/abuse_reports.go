@@ -53,7 +53,8 @@ func abuseStateText(r *visible.AbuseReport) string {
 }
 
 func listAbuseReports(req *request) (*list, error) {
-	first, isDecided := link{Text: "Record a report", URL: abusePath + "/new", Main: true}, req.value("show") == "decided"
+	first := link{Text: "Record a report", URL: abusePath + "/new", Main: true}
+	isDecided := req.value("show") == "decided"
 	l := &list{
 		Head: head{Title: "Abuse reports", Subtitle: "A report does nothing to the name. A case can lock it or take it out of the DNS.", Actions: []link{first}},
 		Tabs: abuseTabs(0), Empty: "No report waits for a decision.", First: first,
@@ -65,7 +66,9 @@ func listAbuseReports(req *request) (*list, error) {
 	if !isDecided {
 		l.Bulk = []link{{Text: "Dismiss", URL: abusePath + "/dismiss"}}
 	} else {
-		l.Tabs, l.Empty, l.Filters = abuseTabs(1), "No report has been decided.", []field{{Name: "show", Kind: fieldHidden}}
+		l.Tabs = abuseTabs(1)
+		l.Empty = "No report has been decided."
+		l.Filters = []field{{Name: "show", Kind: fieldHidden}}
 	}
 	l.Each = func(after string, yield func(row) bool) error {
 		return req.readVisible(func(v *visible.View) error {
@@ -205,9 +208,12 @@ func decideAbuseReport(req *request) (*change, error) {
 			arguments := []string{"abuse", "decide", r.ID, next.Decision}
 			if next.Decision == registry.AbuseCase {
 				next.CaseID = cmp.Or(existing, r.DefaultCaseID())
-				arguments, p.Reason = append(arguments, "--case", next.CaseID), "Report of "+r.Category
+				arguments = append(arguments, "--case", next.CaseID)
+				p.Reason = "Report of " + r.Category
 				if existing == "" {
-					p.Button, p.Done, p.Notes = "Open the case", "The case is open.", []string{"The name stays as it is until you take an action on the case's page."}
+					p.Button = "Open the case"
+					p.Done = "The case is open."
+					p.Notes = []string{"The name stays as it is until you take an action on the case's page."}
 				}
 			}
 			p.Rows, p.Lines = []difference{{Subject: "Report " + r.ID, Before: abuseStateText(r), After: abuseStateText(&next)}}, []string{req.reasoned(arguments...)}

@@ -121,7 +121,8 @@ func accountPage(req *request) error {
 		page.Restored = req.restoreNotice(tx)
 		switch {
 		case !req.may(home + "/ledger"):
-			h.Title, h.Subtitle = counted(names, "name", "names")+", "+counted(page.Messages, "message waits", "messages wait"), page.Connection.Message+"."
+			h.Title = counted(names, "name", "names") + ", " + counted(page.Messages, "message waits", "messages wait")
+			h.Subtitle = page.Connection.Message + "."
 		case unread != nil:
 			h.Title, h.Subtitle = formatMoney(tx.Balance(r.ID), r.Currency), req.explain(unread)
 		default:
@@ -140,7 +141,8 @@ func accountPage(req *request) error {
 }
 
 func (req *request) accountActions(r *registry.Registrar) []link {
-	change, register := link{Text: "Change", URL: accountPath(r, "change")}, link{Text: "Register a name", URL: customerOrderPath, Main: r.House || !req.has(registry.BillingRole)}
+	change := link{Text: "Change", URL: accountPath(r, "change")}
+	register := link{Text: "Register a name", URL: customerOrderPath, Main: r.House || !req.has(registry.BillingRole)}
 	switch {
 	case r.House:
 		return []link{change, register}
@@ -176,7 +178,8 @@ func (page *accountView) readNames(req *request, tx *store.ReadTx) (sum uint64) 
 
 // accountMessages returns the balance and how long it will last, as text.
 func (req *request) accountMessages(tx *store.ReadTx, r *registry.Registrar, a *ledger.Account) (title, subtitle string) {
-	title, subtitle = formatMoney(a.Balance, r.Currency), "Nothing was spent lately."
+	title = formatMoney(a.Balance, r.Currency)
+	subtitle = "Nothing was spent lately."
 	account, _ := r.Account(r.Currency)
 	left, tax := tx.Spendable(r, account, money.Amount{})
 	dailySpend := a.DailySpend(req.now)

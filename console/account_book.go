@@ -24,7 +24,9 @@ func inCurrency(r *registry.Registrar, currency string) (*registry.Registrar, er
 		return nil, notFound("The registrar has no account in this currency")
 	}
 	view := *r
-	view.Currency, view.CreditLimit, view.LowBalanceMinor = account.Currency, account.CreditLimitMinor, account.LowBalanceMinor
+	view.Currency = account.Currency
+	view.CreditLimit = account.CreditLimitMinor
+	view.LowBalanceMinor = account.LowBalanceMinor
 	return &view, nil
 }
 
@@ -114,9 +116,11 @@ func accountBook(req *request, r *registry.Registrar) (*change, error) {
 			if book.GetKind() != billing.BookFee && book.GetKind() != billing.BookCredit {
 				return nil, invalid("kind", "Choose a fee or a credit")
 			}
-			subject, line := keyText(book.GetKind()), []string{"billing", book.GetKind(), string(r.ID)}
+			subject := keyText(book.GetKind())
+			line := []string{"billing", book.GetKind(), string(r.ID)}
 			if book.GetInvoice() != "" {
-				subject, line = "Credit note for "+book.GetInvoice(), append(line, "--invoice", book.GetInvoice())
+				subject = "Credit note for " + book.GetInvoice()
+				line = append(line, "--invoice", book.GetInvoice())
 				if err := req.completeCreditNote(book); err != nil {
 					return nil, err
 				}
@@ -182,7 +186,8 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 				if err != nil {
 					return err
 				}
-				book.DiffersFromRow, line = differsFrom, append(line, more...)
+				book.DiffersFromRow = differsFrom
+				line = append(line, more...)
 				p, err = bookingPlan(book, "Reversal of the "+strings.ToLower(what)+" of "+req.zone.minute(row.At), line)
 				return err
 			})

@@ -33,18 +33,23 @@ func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 			}
 			amount := signedAmount(money.Of(minor), r.Currency) + " " + r.Currency
 			update := &fsmpb.RegistrarUpdate{DepositMinor: &minor, DepositReference: req.value("reference"), AccountCurrency: otherCurrency(r)}
-			rows, flags := []difference{{Subject: "Payment", After: amount}}, currencyFlags(r, "--deposit="+registry.FormatAmount(minor, r.Currency))
+			rows := []difference{{Subject: "Payment", After: amount}}
+			flags := currencyFlags(r, "--deposit="+registry.FormatAmount(minor, r.Currency))
 			if reference := update.GetDepositReference(); reference != "" {
-				rows, flags = append(rows, difference{Subject: "Reference", After: reference}), append(flags, "--reference", reference)
+				rows = append(rows, difference{Subject: "Reference", After: reference})
+				flags = append(flags, "--reference", reference)
 			}
 			if day := req.value("booked-on"); day != "" {
-				update.DepositBookedOn, rows, flags = day, append(rows, difference{Subject: "Booking day", After: day}), append(flags, "--booked-on", day)
+				update.DepositBookedOn = day
+				rows = append(rows, difference{Subject: "Booking day", After: day})
+				flags = append(flags, "--booked-on", day)
 			}
 			differsFrom, more, err := req.differsFrom()
 			if err != nil {
 				return nil, err
 			}
-			update.DepositDiffersFromRow, flags = differsFrom, append(flags, more...)
+			update.DepositDiffersFromRow = differsFrom
+			flags = append(flags, more...)
 			p := registrarPlan(r, update, "Book "+amount, "Booked "+amount+".", rows, flags...)
 			p.Dangerous = true
 			return p, req.view(func(tx *store.ReadTx) error { // not a row, or every registration meanwhile would be a conflict

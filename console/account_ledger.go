@@ -92,7 +92,8 @@ func (req *request) seesChargedName(tx *store.ReadTx, e *report.Entry) bool {
 func entryRow(tz timeZone, e *report.Entry, isLinked bool) row {
 	number := strconv.FormatUint(e.Number, 10)
 	what, _ := ledgerKindNames(e.Kind)
-	name, amount := accountNameCell(e.Object, isLinked), priceCell(e.Change, e.Currency)
+	name := accountNameCell(e.Object, isLinked)
+	amount := priceCell(e.Change, e.Currency)
 	amount.Text = signedAmount(e.Change, e.Currency)
 	var years, undoes cell
 	if e.Years > 0 {
@@ -160,7 +161,9 @@ func (req *request) searchLedger(a *ledger.Account, after string, yield func(row
 	if err != nil {
 		return err
 	}
-	search, kind, read := strings.ToLower(req.value("q")), req.value("kind"), 0
+	search := strings.ToLower(req.value("q"))
+	kind := req.value("kind")
+	read := 0
 	isLinked := req.may("/domains") && strings.HasSuffix(req.r.URL.Path, "/ledger") // exports are spared the look-ups
 	prefix := listing.NamePrefix(search)
 	only := store.LedgerTax

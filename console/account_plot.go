@@ -39,12 +39,14 @@ func plotBalance(r *registry.Registrar, a *ledger.Account, spendable money.Amoun
 	for i := range balances {
 		balances[i] = a.Closing(first.AddDate(0, 0, i))
 	}
-	dailySpend, ahead := a.DailySpend(now).AtLeastZero(), int64(balanceComingDays)
+	dailySpend := a.DailySpend(now).AtLeastZero()
+	ahead := int64(balanceComingDays)
 	if dailySpend.IsPositive() {
 		ahead = min(ahead, daysCovered(spendable.AtLeastZero(), dailySpend))
 	}
 	expected := a.Balance.Minus(dailySpend.Times(ahead))
-	least, most := money.Min(balances[0], balances...), money.Max(balances[0], balances...)
+	least := money.Min(balances[0], balances...)
+	most := money.Max(balances[0], balances...)
 	low := -roundBalanceUp(-money.Min(money.Amount{}, least, expected).Hundredths())
 	high := roundBalanceUp(money.Max(money.Of(100_00), most, money.Of(r.LowBalanceMinor)).Hundredths())
 	x := func(day int) int { return day * balanceWidth / (balancePastDays + balanceComingDays) }

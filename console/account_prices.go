@@ -79,7 +79,8 @@ func accountPriceRows(tz timeZone, tld *registry.TLD, from time.Time) (rows []ro
 }
 
 func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
-	usual, isLinked := req.now.AddDate(0, 0, renewalDays), req.may("/domains")
+	usual := req.now.AddDate(0, 0, renewalDays)
+	isLinked := req.may("/domains")
 	return &list{
 		Head:    accountHead(r, "Coming renewals", "Names that expire before the date below, and what another year will cost, in "+r.Currency+". Those that are being transferred away first are under Transfers."),
 		Filters: currencyFields(r, nameFilter(), field{Name: "before", Label: "Before", Hint: req.zone.format(usual, time.DateOnly)}),
@@ -104,7 +105,8 @@ func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
 				if tld.Policy.Currency != r.Currency {
 					return true
 				}
-				price, then := policy.Price(tx, tld, policy.Renewal(d, 1, d.ExpiresAt)).Amount, cell{Text: "Renewed automatically"}
+				price := policy.Price(tx, tld, policy.Renewal(d, 1, d.ExpiresAt)).Amount
+				then := cell{Text: "Renewed automatically"}
 				if !tld.Policy.AutoRenew {
 					then = cell{Text: "Deleted unless renewed", Class: "st warn"}
 				}

@@ -39,7 +39,8 @@ func accountPromotions(req *request, r *registry.Registrar) (*list, error) {
 
 func promotionText(p *registry.Promotion, currency string) string {
 	listed := func(values any) string { return strings.ReplaceAll(strings.Trim(fmt.Sprint(values), "[]"), " ", ", ") }
-	price, names := formatMoney(money.Of(p.PriceMinor), currency)+" a year, or a restore,", "without"
+	price := formatMoney(money.Of(p.PriceMinor), currency) + " a year, or a restore,"
+	names := "without"
 	if p.DiscountPercent != 0 {
 		price = fmt.Sprintf("%d%% off", p.DiscountPercent)
 	} else if !strings.Contains(listed(p.Operations), string(registry.OperationRestore)) {

@@ -106,11 +106,13 @@ func (page *statementView) readEntries(req *request, a *ledger.Account, currency
 	balance := func(text string, amount money.Amount) row {
 		return row{Class: "sum", Cells: []cell{2: {Text: text}, 6: priceCell(amount, currency), 11: {}}}
 	}
-	m, first := &page.Month.Month, "Opening balance"
+	m := &page.Month.Month
+	first := "Opening balance"
 	if req.value("after") != "" {
 		first = "Brought forward"
 	}
-	rows, last := []row{balance(first, m.Closing)}, balance("Closing balance", m.Closing)
+	rows := []row{balance(first, m.Closing)}
+	last := balance("Closing balance", m.Closing)
 	err := req.eachEntryOf(a, m, req.value("after"), func(e *report.Entry) bool {
 		before := e.Balance.Minus(e.Change)
 		switch len(rows) - 1 {

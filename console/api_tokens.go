@@ -159,7 +159,8 @@ func resumeAPITokens(req *request) (*change, error) {
 			}
 			for _, t := range tokens {
 				if t.GetSuspended() {
-					p.Button, p.Rows = "Resume the tokens", append(p.Rows, difference{Subject: "Token " + t.GetId() + " of " + t.GetName(), Before: "suspended", After: "active"})
+					p.Button = "Resume the tokens"
+					p.Rows = append(p.Rows, difference{Subject: "Token " + t.GetId() + " of " + t.GetName(), Before: "suspended", After: "active"})
 				}
 			}
 			if p.Button == "" {

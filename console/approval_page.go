@@ -106,12 +106,16 @@ func (p *proposalView) blockingReason(req *request, approves bool) string {
 // resubmitURL returns the form that proposes the same again, filled in; where there is none, the
 // page of the object.
 func (p *proposalView) resubmitURL() string {
-	form, query := "", url.Values{"reason": {p.reason}, "preview": {"1"}}
+	form := ""
+	query := url.Values{"reason": {p.reason}, "preview": {"1"}}
 	switch c := p.body.(type) {
 	case *fsmpb.DomainServerTransfer:
-		form, query["to"], query["registrant"] = "/transfer", []string{c.GetTo()}, []string{c.GetRegistrant()}
+		form = "/transfer"
+		query["to"] = []string{c.GetTo()}
+		query["registrant"] = []string{c.GetRegistrant()}
 	case *fsmpb.DomainServerDelete:
-		form, query["now"] = "/delete", []string{fmt.Sprint(c.GetNow())}
+		form = "/delete"
+		query["now"] = []string{fmt.Sprint(c.GetNow())}
 	case *fsmpb.DomainServerSet:
 		form = "/set"
 		if c.Registrant != nil {
@@ -130,7 +134,9 @@ func (p *proposalView) resubmitURL() string {
 		GetAddStatuses() []string
 		GetRemoveStatuses() []string
 	}:
-		form, query["add"], query["remove"] = "/status", c.GetAddStatuses(), c.GetRemoveStatuses()
+		form = "/status"
+		query["add"] = c.GetAddStatuses()
+		query["remove"] = c.GetRemoveStatuses()
 	default:
 		return p.subject
 	}
@@ -206,7 +212,8 @@ func decidingProposal(approves bool) func(*request) (*change, error) {
 		if err != nil {
 			return nil, err
 		}
-		number, address := fmt.Sprint(p.Number), proposalAddress(p.Number)
+		number := fmt.Sprint(p.Number)
+		address := proposalAddress(p.Number)
 		decision := &plan{Button: "Approve proposal " + number, Rows: p.effects, Dangerous: true, Lines: []string{req.reasoned("approval", "approve", number)}}
 		if !approves {
 			decision = &plan{

@@ -24,7 +24,8 @@ import (
 const maxCountedProposals = 200
 
 func approvalRoutes() []route {
-	readers, deciders := calls.AccessTo(clusterpb.Admin_ListProposals_FullMethodName), calls.AccessTo(clusterpb.Admin_DecideProposal_FullMethodName)
+	readers := calls.AccessTo(clusterpb.Admin_ListProposals_FullMethodName)
+	deciders := calls.AccessTo(clusterpb.Admin_DecideProposal_FullMethodName)
 	return []route{
 		{Path: "/approvals", Access: readers, List: listProposals},
 		{Path: "/approvals/{number}", Access: readers, Page: showProposal},

@@ -25,7 +25,8 @@ type assets struct {
 }
 
 func loadAssets() (*assets, error) {
-	a, sum := &assets{files: map[string][]byte{}}, sha256.New()
+	a := &assets{files: map[string][]byte{}}
+	sum := sha256.New()
 	for _, from := range []struct {
 		files   fs.FS
 		pattern string

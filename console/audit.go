@@ -75,7 +75,8 @@ func listChanges(req *request) (*list, error) {
 		l.Empty += " People, nodes, notes and lists of names are found under “Any words”."
 	}
 	if req.isStaff() {
-		l.Columns[6], l.Columns[7] = column{Name: "approver", Label: "Approved by"}, column{Name: "node", Label: "Node"}
+		l.Columns[6] = column{Name: "approver", Label: "Approved by"}
+		l.Columns[7] = column{Name: "node", Label: "Node"}
 		l.Filters = append(l.Filters, field{Name: "node", Label: "Node"})
 	}
 	return l, req.view(func(tx *store.ReadTx) error {
@@ -129,14 +130,18 @@ func (req *request) eachChange(after string, yield func(row) bool) error {
 			if !a.sees(c, q.Actor != "") {
 				return true
 			}
-			action, reason := a.actionCell(c), view.ExplanationOfChange(c)
+			action := a.actionCell(c)
+			reason := view.ExplanationOfChange(c)
 			action.Class = "wide"
 			if search != "" && !strings.Contains(strings.ToLower(action.Text+" "+listing.WithWrittenNames(c.Key)), search) && !reason.Contains(search) {
 				return true
 			}
-			kind, object, undo := kindOption(c.Kind), objectCell(c.Kind, c.Key), a.undoCell(c)
+			kind := kindOption(c.Kind)
+			object := objectCell(c.Kind, c.Key)
+			undo := a.undoCell(c)
 			if a.hasLeft(c) {
-				object.URL, undo = "", cell{Text: "Not yours any more", Class: "soft"}
+				object.URL = ""
+				undo = cell{Text: "Not yours any more", Class: "soft"}
 			}
 			return yield(row{Cursor: cursor(place), Cells: []cell{
 				req.zone.minuteCell(c.At), {Text: req.doerOf(tx, &c.Cause)}, action, {Text: kind.Label, Value: kind.Value, Class: "soft"}, object, {Text: view.Read(reason)},

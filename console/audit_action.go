@@ -19,7 +19,8 @@ func automaticAction(tx *store.ReadTx, c *store.Change) string {
 	case c.Deleted:
 		return "Deleted automatically"
 	}
-	old, next := newRecord(history.Before(tx, c.ROID, c.Index, c.InEntry)), newRecord(c.Content)
+	old := newRecord(history.Before(tx, c.ROID, c.Index, c.InEntry))
+	next := newRecord(c.Content)
 	if old == nil || next == nil {
 		return ""
 	}
@@ -44,13 +45,15 @@ func caseAction(tx *store.ReadTx, step *store.Version, roid registry.ROID) strin
 	}
 	switch step.Kind {
 	case registry.KindCase:
-		old, next := before.CaseFile(), step.CaseFile()
+		old := before.CaseFile()
+		next := step.CaseFile()
 		add(old.Locks, next.Locks, "locked")
 		add(old.Holds, next.Holds, "taken out of the DNS")
 		add(old.Redirect != nil, next.Redirect != nil, "redirected")
 		add(old.Renews, next.Renews, "renewed")
 	case registry.KindDomain:
-		old, next := before.Domain(), step.Domain()
+		old := before.Domain()
+		next := step.Domain()
 		add(old.IsLockInForce(), next.IsLockInForce(), "locked")
 		add(old.CaseStatuses.Has(registry.StatusServerHold), next.CaseStatuses.Has(registry.StatusServerHold), "taken out of the DNS")
 		add(old.Redirect != nil, next.Redirect != nil, "redirected")

@@ -88,7 +88,8 @@ func (a *auditReader) registrarStepOf(c *store.Change) *registrarStep {
 
 // action is "" where the command says enough.
 func (s *registrarStep) action() string {
-	r, actions := s.registrar, []string{}
+	r := s.registrar
+	actions := []string{}
 	for _, part := range s.changed {
 		switch {
 		case part.field == "state":
@@ -111,7 +112,9 @@ func (s *registrarStep) action() string {
 // undoHint fills in the form with the values from before, unless that would take back a later
 // change too.
 func (s *registrarStep) undoHint(tx *store.ReadTx) undoHint {
-	r, changed, paid := s.registrar, s.changed, s.paid
+	r := s.registrar
+	changed := s.changed
+	paid := s.paid
 	if s.isFirst {
 		return undoHint{text: "Disable it", role: registry.PolicyRole, address: withQuery(accountPath(r, "change"), "state", registry.RegistrarDisabled.String())}
 	}
@@ -128,7 +131,8 @@ func (s *registrarStep) undoHint(tx *store.ReadTx) undoHint {
 	case !isKnown || len(paid) > 0 || slices.ContainsFunc(changed, func(p registrarPart) bool { return p.page != changed[0].page }):
 		return byHand
 	}
-	form, back := accountPath(r, strings.Split(changed[0].page, "/")...), url.Values{"preview": {"1"}}
+	form := accountPath(r, strings.Split(changed[0].page, "/")...)
+	back := url.Values{"preview": {"1"}}
 	if changed[0].field == "" {
 		return undoHint{text: "Change it again", role: changed[0].role, address: form}
 	}
@@ -150,7 +154,9 @@ func isChangedAgain(tx *store.ReadTx, c *store.Change, parts []registrarPart) (i
 				return slices.ContainsFunc(parts, func(p registrarPart) bool { return p.label == a.label })
 			})
 		}
-		later, isKnown, read = v, v.Index == c.Index && v.InEntry == c.InEntry, read+1
+		later = v
+		isKnown = v.Index == c.Index && v.InEntry == c.InEntry
+		read = read + 1
 		return !isAgain && !isKnown && read <= laterVersionsRead
 	})
 	return isAgain, isKnown

@@ -145,7 +145,8 @@ func (req *request) planStatement() (*plan, error) {
 	line := []string{"billing", "import", "FILE"}
 	for column := range strings.Lines(req.value("columns")) {
 		if column = strings.TrimSpace(column); column != "" {
-			o.Columns, line = append(o.Columns, column), append(line, "--column", column)
+			o.Columns = append(o.Columns, column)
+			line = append(line, "--column", column)
 		}
 	}
 	for _, name := range []string{"currency", "date-order", "decimal-mark", "account", "opening", "closing", "closing-day", "encoding"} {
@@ -282,7 +283,8 @@ func dismissPayments(req *request) (*change, error) {
 }
 
 func (req *request) planDecisions(verb, registrar string) (*plan, error) {
-	p, keys := &plan{Dangerous: true, Done: upperFirst(verb) + "ed."}, slices.Compact(req.values("key"))
+	p := &plan{Dangerous: true, Done: upperFirst(verb) + "ed."}
+	keys := slices.Compact(req.values("key"))
 	if len(keys) == 0 {
 		return &plan{Notes: []string{"Tick payments in the list first."}}, nil
 	}
@@ -293,7 +295,8 @@ func (req *request) planDecisions(verb, registrar string) (*plan, error) {
 			if err != nil {
 				return err
 			}
-			line, differsFrom := append([]string{"billing", verb, key}, strings.Fields(registrar)...), uint64(0)
+			line := append([]string{"billing", verb, key}, strings.Fields(registrar)...)
+			differsFrom := uint64(0)
 			if rows := v.SimilarRows(number, registry.RegistrarID(registrar)); registrar != "" && len(rows) > 0 {
 				payment.SimilarRows, differsFrom = rows, slices.Max(rows)
 				line = append(line, fmt.Sprint("--differs-from=", differsFrom))

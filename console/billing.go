@@ -26,7 +26,9 @@ const maxUnpackedBytes = 64 << 20
 
 func billingRoutes() []route {
 	const one = "/registrars/{registrar}"
-	staff, finance, money := access{Staff: registry.ViewerRole}, access{Staff: registry.FinanceRole}, forAccountants(registry.ViewerRole)
+	staff := access{Staff: registry.ViewerRole}
+	finance := access{Staff: registry.FinanceRole}
+	money := forAccountants(registry.ViewerRole)
 	return []route{
 		{Path: "/billing", Access: staff, List: listClosedMonths},
 		{Path: "/billing/export", Access: calls.AccessTo(clusterpb.Admin_Billing_FullMethodName).ForStaff(), Page: downloadExport},
@@ -176,7 +178,8 @@ func resumeInvoices(req *request) (*change, error) {
 
 // unpackUBL returns the XML files of an archive, or else the upload itself, if there is one.
 func unpackUBL(upload []byte) (map[string][]byte, error) {
-	files, left := map[string][]byte{}, int64(maxUnpackedBytes)
+	files := map[string][]byte{}
+	left := int64(maxUnpackedBytes)
 	if !bytes.HasPrefix(upload, []byte("PK")) {
 		if len(upload) > 0 {
 			files["the file"] = upload

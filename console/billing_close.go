@@ -38,7 +38,8 @@ func (req *request) closingPlan(status *invoice.BillingStatus) (*plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	closing, line := &fsmpb.BillingClose{Month: month.String(), LongAgo: req.value("long_ago") != ""}, []string{"billing", "close", "--month", month.String()}
+	closing := &fsmpb.BillingClose{Month: month.String(), LongAgo: req.value("long_ago") != ""}
+	line := []string{"billing", "close", "--month", month.String()}
 	if closing.GetLongAgo() {
 		line = append(line, "--long-ago")
 	}

@@ -200,7 +200,8 @@ func (req *request) readSettings(logo []byte) (*invoice.BillingSettings, error) 
 }
 
 func changeBillingSettings(req *request) (*change, error) {
-	old, revision := &invoice.BillingSettings{TermsDays: 30, NumberPrefix: "INV-"}, uint64(0)
+	old := &invoice.BillingSettings{TermsDays: 30, NumberPrefix: "INV-"}
+	revision := uint64(0)
 	err := req.view(func(tx *store.ReadTx) (err error) {
 		if revision = tx.Books().SettingsRevision; revision != 0 {
 			old, err = invoice.ReadSettings(tx, revision)

@@ -37,7 +37,8 @@ func (req *request) invoiceList(h head, id registry.RegistrarID) (*list, error) 
 	}
 	l.Each = func(after string, yield func(row) bool) error {
 		before, err := numberCursor(after, 1<<63)
-		month, search := req.value("month"), strings.ToLower(req.value("q"))
+		month := req.value("month")
+		search := strings.ToLower(req.value("q"))
 		if month != "" && err == nil {
 			_, err = registry.ParseMonth(month)
 		}
@@ -61,8 +62,10 @@ func (req *request) invoiceList(h head, id registry.RegistrarID) (*list, error) 
 }
 
 func (req *request) invoiceRow(i *store.Invoice, open invoice.OpenInvoice) row {
-	s, home := invoice.Summary(i), pathTo("registrars", string(i.Registrar))
-	what, state := cell{Text: keyText(s.Type), Value: s.Type}, cell{Text: "Settled", Value: "settled", Class: "st"}
+	s := invoice.Summary(i)
+	home := pathTo("registrars", string(i.Registrar))
+	what := cell{Text: keyText(s.Type), Value: s.Type}
+	state := cell{Text: "Settled", Value: "settled", Class: "st"}
 	if named := s.Corrects + s.Undoes; named != "" {
 		what.Text += " for " + named
 	}
@@ -72,7 +75,9 @@ func (req *request) invoiceRow(i *store.Invoice, open invoice.OpenInvoice) row {
 	case open.Number != "":
 		state = cell{Text: open.Open + " due by " + open.DueOn, Value: "open", Class: "st wait"}
 	}
-	number, ubl, correct := cell{Text: s.Number, Class: "m nw"}, cell{Text: "Lost in a restore", Class: "soft"}, cell{}
+	number := cell{Text: s.Number, Class: "m nw"}
+	ubl := cell{Text: "Lost in a restore", Class: "soft"}
+	correct := cell{}
 	if !s.Recovered {
 		number.URL, ubl = home+pathTo("invoices", s.Number+".pdf"), cell{Text: "XML", URL: home + pathTo("invoices", s.Number+".xml")}
 	}
@@ -126,7 +131,8 @@ func downloadInvoice(req *request) error {
 	if err != nil {
 		return err
 	}
-	content, contentType := d.UBL(), "application/xml"
+	content := d.UBL()
+	contentType := "application/xml"
 	if ending == ".pdf" {
 		contentType = "application/pdf"
 		if content, _, err = pdf.NewPrinter().Print(d); err != nil {

@@ -230,7 +230,8 @@ func measuresInForce(c *visible.Case) (measures []option) {
 }
 
 func liftMeasure(req *request, c *visible.Case) *change {
-	h, measures := head{Title: "Undo an action of " + caseTitle(c), Subtitle: "It ends for all names of the case."}, measuresInForce(c)
+	h := head{Title: "Undo an action of " + caseTitle(c), Subtitle: "It ends for all names of the case."}
+	measures := measuresInForce(c)
 	if len(measures) == 0 {
 		return &change{Head: h, Plan: func() (*plan, error) {
 			return &plan{Notes: []string{"Nothing: the case has no lock, hold or redirect."}}, nil

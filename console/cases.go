@@ -75,7 +75,8 @@ func isOverdue(c *visible.Case, now time.Time) bool {
 func countOpenCases(req *request, tx *store.ReadTx) int { return req.visibleIn(tx).CountOpenCases() }
 
 func listCases(req *request) (*list, error) {
-	showsClosed, search := req.value("show") == "closed", strings.ToLower(req.value("q"))
+	showsClosed := req.value("show") == "closed"
+	search := strings.ToLower(req.value("q"))
 	var rows []row
 	overdue := 0
 	err := req.readVisible(func(v *visible.View) error {
@@ -97,7 +98,8 @@ func listCases(req *request) (*list, error) {
 		}
 		return req.ctx.Err()
 	})
-	subtitle, first := "No case is overdue.", link{Text: "Open a case", URL: openCasePath}
+	subtitle := "No case is overdue."
+	first := link{Text: "Open a case", URL: openCasePath}
 	if overdue > 0 {
 		subtitle = counted(overdue, "case is", "cases are") + " overdue."
 	}
@@ -121,7 +123,8 @@ func caseRow(tz timeZone, v *visible.View, c *visible.Case, now time.Time) row {
 	if c.ReviewAt.IsZero() {
 		review = cell{Text: "No date", Class: "soft", Blank: true}
 	} else if isOverdue(c, now) {
-		review.Text, review.Class = "Overdue since "+review.Text, "st warn"
+		review.Text = "Overdue since " + review.Text
+		review.Class = "st warn"
 	}
 	return row{Cells: []cell{
 		objectCell(registry.KindCase, c.ID), {Text: caseTypeText(c.Type), Value: c.Type}, {Text: formatCount(c.Names), Value: fmt.Sprint(c.Names)}, {Text: caseMeasures(tz, c)},
@@ -149,7 +152,8 @@ func showCase(req *request) error {
 	var h head
 	var sections []recordSection
 	err := req.viewCase(func(tx *store.ReadTx, c *visible.Case) {
-		address, v := pathTo("cases", c.ID), req.visibleIn(tx)
+		address := pathTo("cases", c.ID)
+		v := req.visibleIn(tx)
 		h = head{Title: caseTitle(c), Crumbs: caseCrumbs(c.ID)[:1], Subtitle: counted(c.Names, "name", "names") + ". " + caseMeasures(req.zone, c) + "."}
 		if _, isUnderway := tx.Task(store.TaskCase, c.ID); isUnderway {
 			h.Subtitle += " This has not reached all of them yet."

@@ -21,7 +21,8 @@ import (
 const inStepEntries = 1000
 
 func clusterRoutes() []route {
-	staff, renewers := calls.AccessTo(clusterpb.Admin_Overview_FullMethodName).ForAllTLDs(), calls.AccessTo(clusterpb.Admin_RenewCertificate_FullMethodName)
+	staff := calls.AccessTo(clusterpb.Admin_Overview_FullMethodName).ForAllTLDs()
+	renewers := calls.AccessTo(clusterpb.Admin_RenewCertificate_FullMethodName)
 	return []route{
 		{Path: "/cluster", Access: staff, Page: showCluster},
 		{Path: "/cluster/figures", Access: staff, List: listStats},
@@ -212,7 +213,9 @@ func (c *clusterState) zoneState(z *clusterpb.ZoneStatus) cell {
 }
 
 func (c *clusterState) secondariesOf(tld string) cell {
-	all, follow, class := 0, 0, "nw"
+	all := 0
+	follow := 0
+	class := "nw"
 	for _, s := range c.Secondaries {
 		if s.GetZone() != tld {
 			continue

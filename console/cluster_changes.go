@@ -46,7 +46,8 @@ func admitNode(req *request) (*change, error) {
 	if err := req.view(func(tx *store.ReadTx) error { nodes = tx.Nodes(); return nil }); err != nil {
 		return nil, err
 	}
-	counts, peer := map[string]int{}, ""
+	counts := map[string]int{}
+	peer := ""
 	for _, n := range nodes {
 		counts[n.Role.String()]++
 		if n.ID == req.server.cfg.NodeID {
@@ -96,7 +97,8 @@ func renewNodeCertificate(req *request) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	id, ends := req.path("node"), ""
+	id := req.path("node")
+	ends := ""
 	for _, certificate := range c.hours[place].GetHeard().GetCertificates() {
 		if certificate.GetService() == "node" {
 			ends = req.zone.minute(time.UnixMilli(certificate.GetExpiresAtMs()))

@@ -30,7 +30,8 @@ type clusterEvent struct {
 func (c *clusterState) events() []clusterEvent {
 	reported := health.Events(c.hours, c.now)
 	events := make([]clusterEvent, len(reported))
-	letter, letteredAt := 'A'-1, time.Time{}
+	letter := 'A' - 1
+	letteredAt := time.Time{}
 	for i, e := range slices.Backward(reported) {
 		at := time.UnixMilli(e.GetAtMs())
 		events[i] = clusterEvent{At: at, Clock: c.zone.format(at, "15:04"), Text: eventMessage(e)}
@@ -40,7 +41,8 @@ func (c *clusterState) events() []clusterEvent {
 		shows := e.GetKind() != clusterpb.Event_DEED || e.GetVerb() == "zone_hold" || e.GetVerb() == "zone_release"
 		if shows && c.now.Sub(at) < (health.Steps-1)*health.Step {
 			if at.Sub(letteredAt) > letterSpan {
-				letter, letteredAt = letter+1, at
+				letter = letter + 1
+				letteredAt = at
 			}
 			events[i].Letter = string(letter)
 		}

@@ -71,7 +71,8 @@ func (c *clusterState) memberStats(req *request, hour *clusterpb.NodeHour) []cel
 	if m.GetDiskLow() {
 		disk.Class = "st stop nw"
 	}
-	certificate, left := cell{Text: "–"}, health.FirstExpiry(m).Sub(c.now)
+	certificate := cell{Text: "–"}
+	left := health.FirstExpiry(m).Sub(c.now)
 	if len(m.GetCertificates()) > 0 {
 		certificate = cell{Text: roughSpan(left), Class: "nw"}
 		if left <= 0 {
@@ -92,7 +93,8 @@ func (c *clusterState) memberStats(req *request, hour *clusterpb.NodeHour) []cel
 }
 
 func formatBytes(n uint64) string {
-	size, unit := float64(n)/1e3, 0
+	size := float64(n) / 1e3
+	unit := 0
 	for ; size >= 1000 && unit < 3; unit++ {
 		size /= 1e3
 	}
@@ -115,7 +117,8 @@ func showNode(req *request) error {
 	if err != nil {
 		return err
 	}
-	m, heard := c.Members.GetMembers()[place], c.hours[place].GetHeard()
+	m := c.Members.GetMembers()[place]
+	heard := c.hours[place].GetHeard()
 	h := head{Title: m.GetId(), Crumbs: clusterCrumbs(), Live: true, Subtitle: memberRole(m) + ". " + c.memberState(place).Text + ". " + upperFirst(m.GetProblem()),
 		Actions: []link{{Text: "Renew its certificate", URL: pathTo("cluster", "nodes", m.GetId(), "certificate")}}}
 	if mayLead(m) {

@@ -58,7 +58,8 @@ type hourPlot struct {
 }
 
 func hourPlots(tz timeZone, points []health.Point, events []clusterEvent) (plots []hourPlot) {
-	first, last := points[0].At, points[len(points)-1].At
+	first := points[0].At
+	last := points[len(points)-1].At
 	marks := map[string]int{}
 	for _, e := range events {
 		if e.Letter != "" {
@@ -76,7 +77,8 @@ func hourPlots(tz timeZone, points []health.Point, events []clusterEvent) (plots
 		top := roundAbove(peak)
 		if i+1 < len(allSeries) && allSeries[i+1].isOverlay {
 			beside, highest := allSeries[i+1].series(points)
-			top, p.BesideTitle = max(top, roundAbove(highest)), allSeries[i+1].title
+			top = max(top, roundAbove(highest))
+			p.BesideTitle = allSeries[i+1].title
 			p.Beside, _ = hourPaths(beside, top)
 		}
 		p.Line, p.Area = hourPaths(values, top)

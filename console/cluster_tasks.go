@@ -29,9 +29,11 @@ func findingTasks(req *request, findings []health.Finding) (tasks []task) {
 		c.Class = map[string]string{health.Now: "stop", health.Soon: "warn", health.Note: "wait"}[f.Urgency]
 		switch {
 		case c.Link.URL == "" || f.Topic == health.TopicVoters && f.Urgency == health.Now:
-			c.Link, c.Advice = link{}, f.Command
+			c.Link = link{}
+			c.Advice = f.Command
 		case !req.may(c.Link.URL):
-			c.Link, c.Advice = link{}, "This needs the keeper role."
+			c.Link = link{}
+			c.Advice = "This needs the keeper role."
 		}
 		tasks = append(tasks, c)
 	}
@@ -78,7 +80,8 @@ func mendingPage(f *health.Finding) link {
 // proposalTasks returns tasks for the emergency changes that are not confirmed yet, and for the
 // proposals that wait for a second person.
 func proposalTasks(tx *store.ReadTx, v *visible.View) (unconfirmed, waiting []task) {
-	counts, oldest := map[registry.ProposalState]int{}, map[registry.ProposalState]time.Duration{}
+	counts := map[registry.ProposalState]int{}
+	oldest := map[registry.ProposalState]time.Duration{}
 	for p := range v.OldestUndecided(maxProposalsScanned) {
 		state := registry.ProposalWaits
 		if p.IsUnsettled() {

@@ -35,7 +35,8 @@ func countDataRequests(req *request, tx *store.ReadTx) (open int) {
 func dataRequestCrumbs() []link { return []link{{Text: "Data requests", URL: "/data-requests"}} }
 
 func listDataRequests(req *request) (*list, error) {
-	first, isAnswered := link{Text: "Record a request", URL: "/data-requests/new", Main: true}, req.value("show") == "answered"
+	first := link{Text: "Record a request", URL: "/data-requests/new", Main: true}
+	isAnswered := req.value("show") == "answered"
 	l := &list{
 		Head:  head{Title: "Data requests", Subtitle: "A request for data that the public does not see has to be answered within 72 hours.", Actions: []link{first}},
 		Empty: "There is no " + req.such() + "request.", First: first,
@@ -77,7 +78,8 @@ func addDataRequest(req *request) (*change, error) {
 				add.Subject = string(name)
 			}
 			received, err := req.dayFilter("received", time.Time{})
-			due, arguments := "72 hours from now", []string{"disclosure", "request", "add", "--from", add.GetRequester(), "--about", add.GetSubject(), "--purpose", add.GetPurpose()}
+			due := "72 hours from now"
+			arguments := []string{"disclosure", "request", "add", "--from", add.GetRequester(), "--about", add.GetSubject(), "--purpose", add.GetPurpose()}
 			if !received.IsZero() {
 				add.ReceivedAtMs, due = received.UnixMilli(), req.zone.minute(received.Add(registry.DataRequestTime))
 				arguments = append(arguments, "--received", received.Format(time.RFC3339))

@@ -64,7 +64,8 @@ func failingDelegations(req *request) (*list, error) {
 		afterName, afterSponsor, _ := strings.Cut(after, " ")
 		return req.view(func(tx *store.ReadTx) error {
 			tx.EachFailing(sponsor, registry.RegistrarID(afterSponsor), registry.DomainName(afterName), func(f *registry.FailingDelegation) bool {
-				tld, wanted := f.Name.Parent(), req.value("tld")
+				tld := f.Name.Parent()
+				wanted := req.value("tld")
 				return !slices.Contains(tested, tld) || wanted != "" && wanted != string(tld) || !req.matchesPrefix(string(f.Name)) || yield(req.failingRow(f))
 			})
 			return nil
@@ -74,7 +75,8 @@ func failingDelegations(req *request) (*list, error) {
 }
 
 func (req *request) failingRow(f *registry.FailingDelegation) row {
-	name, sponsor := string(f.Name), string(f.Sponsor)
+	name := string(f.Name)
+	sponsor := string(f.Sponsor)
 	problem := f.Findings[0].Sentence()
 	if more := len(f.Findings) - 1; more > 0 {
 		problem += fmt.Sprintf(" (and %d more)", more)

@@ -91,7 +91,8 @@ func (req *request) planDismissal(d *dismissal) (*plan, error) {
 		return nil
 	})
 	if len(open) > 0 {
-		p.Button, p.Warnings = "Dismiss "+counted(len(open), d.One, d.Many), d.Warnings
+		p.Button = "Dismiss " + counted(len(open), d.One, d.Many)
+		p.Warnings = d.Warnings
 		p.Lines = []string{req.reasoned(append([]string{d.Verb, "dismiss"}, open...)...)}
 	}
 	p.Do = func() (*outcome, error) {

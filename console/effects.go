@@ -153,7 +153,8 @@ func effectsOfRelease(tz timeZone, v *visible.View, c *visible.Case, release *fs
 		}
 		rows = append(rows, effect)
 	}
-	c.Locks, c.Holds = c.Locks && !release.GetLock(), c.Holds && !release.GetHold()
+	c.Locks = c.Locks && !release.GetLock()
+	c.Holds = c.Holds && !release.GetHold()
 	if release.GetRedirect() {
 		c.Redirect = nil
 	}
@@ -173,7 +174,9 @@ func signersIn(input []*fsmpb.DelegationSigner) (all []registry.DelegationSigner
 func effectsOnCase(tz timeZone, c *visible.Case, body proto.Message) []difference {
 	effect := difference{Subject: counted(c.Names, "name", "names") + " of " + caseTitle(c), Before: caseMeasures(tz, c), After: "Free of the case"}
 	if act, isAct := body.(*fsmpb.CaseAct); isAct {
-		c.Locks, c.Holds, c.Renews = c.Locks || act.GetLock(), c.Holds || act.GetHold(), c.Renews || act.GetRenew()
+		c.Locks = c.Locks || act.GetLock()
+		c.Holds = c.Holds || act.GetHold()
+		c.Renews = c.Renews || act.GetRenew()
 		if act.GetRedirect() != nil {
 			c.Redirect = &registry.Redirect{DS: signersIn(act.GetDs())}
 			for _, name := range act.GetRedirect().GetNames() {
@@ -211,7 +214,9 @@ func presentFields(tx *store.ReadTx, body proto.Message) map[string]string {
 	case *fsmpb.PersonSet:
 		if p, found := tx.Person(registry.RegistrarID(c.GetRegistrar()), c.GetName()); found {
 			present["roles"], present["tlds"] = strings.Trim(fmt.Sprint(p.Roles), "[]"), strings.Join(asTexts(p.TLDs), " ")
-			present["certificate_sha256"], present["openid_issuer"], present["openid_subject"] = hex.EncodeToString(p.CertificateSHA256), p.OpenID.Issuer, p.OpenID.Subject
+			present["certificate_sha256"] = hex.EncodeToString(p.CertificateSHA256)
+			present["openid_issuer"] = p.OpenID.Issuer
+			present["openid_subject"] = p.OpenID.Subject
 		}
 	case *fsmpb.ApprovalRules:
 		rules := tx.ApprovalRules()
@@ -234,12 +239,14 @@ func fieldDifferences(tz timeZone, present map[string]string, body proto.Message
 	if body == nil {
 		return nil
 	}
-	message, currency := body.ProtoReflect(), present[accountInUse]
+	message := body.ProtoReflect()
+	currency := present[accountInUse]
 	if priced, is := body.(interface{ GetCurrency() string }); is {
 		currency = cmp.Or(priced.GetCurrency(), currency)
 	}
 	for i, fields := 0, message.Descriptor().Fields(); i < fields.Len(); i++ {
-		f, name := fields.Get(i), string(fields.Get(i).Name())
+		f := fields.Get(i)
+		name := string(fields.Get(i).Name())
 		if message.Has(f) || present[name] != "" {
 			before := history.Fact{Name: name, Value: present[name]}.Readable(currency)
 			after := history.Fact{Name: name, Value: fieldText(tz, f, message.Get(f))}.Readable(currency)

@@ -220,7 +220,8 @@ func changeRetention(req *request) (*change, error) {
 }
 
 func (req *request) planRetention(periods *fsmpb.RetentionSet) (*plan, error) {
-	set, line := &fsmpb.RetentionSet{}, []string{"retention", "set"}
+	set := &fsmpb.RetentionSet{}
+	line := []string{"retention", "set"}
 	p := &plan{Button: "Change the periods", Done: "The retention periods are changed.", Dangerous: true,
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_RetentionSet{RetentionSet: set}}}}
 	for _, s := range retentionSettings {

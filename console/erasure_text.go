@@ -24,7 +24,8 @@ func eraseText(req *request) (*change, error) {
 			{Name: "which", Label: "Note or change", Hint: "The number of the note, or the svTRID of the change, such as 2-1534-0.", Required: true, Mono: true},
 		},
 		Plan: func() (p *plan, err error) {
-			name, which := req.value("name"), req.value("which")
+			name := req.value("name")
+			which := req.value("which")
 			err = req.readVisible(func(v *visible.View) error {
 				erase, text, err := findText(v, name, which)
 				if err != nil {

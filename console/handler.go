@@ -82,7 +82,8 @@ func (req *request) answerList(r *route) error {
 	ending := ""
 	for _, known := range []string{".csv", ".json"} {
 		if strings.HasSuffix(req.r.URL.Path, known) {
-			ending, req.zone = known, timeZone{}
+			ending = known
+			req.zone = timeZone{}
 		}
 	}
 	if open, endsInWildcard := strings.CutSuffix(r.Path, "}"); endsInWildcard {
@@ -163,7 +164,8 @@ func (req *request) serve(r *route, answer func(*request) error) (err error) {
 
 // whileLoggedIn makes a page or a download, and ends it if the viewer loses a right meanwhile.
 func (req *request) whileLoggedIn(answer func(*request) error) error {
-	admitted, person := *req, req.Person
+	admitted := *req
+	person := req.Person
 	check := func() (err error) {
 		now := &request{server: admitted.server, r: admitted.r, ctx: admitted.ctx, isReadOnly: admitted.isReadOnly}
 		defer now.server.cfg.Panics.Catch(&err, "route", now.r.Pattern)

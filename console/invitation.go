@@ -28,7 +28,8 @@ func invitePerson(req *request, r *registry.Registrar) (*change, error) {
 }
 
 func (req *request) planInvitation(r *registry.Registrar) (*plan, error) {
-	name, email := req.value("name"), req.value("email")
+	name := req.value("name")
+	email := req.value("email")
 	if email != "" {
 		var err error
 		if email, err = registry.ParseTypedMailAddress(email); err != nil {
@@ -54,8 +55,11 @@ func (req *request) planInvitation(r *registry.Registrar) (*plan, error) {
 	}
 	return p, req.view(func(tx *store.ReadTx) error {
 		if old, found := tx.Person(r.ID, name); found {
-			set.CertificateSha256, set.OpenidIssuer, set.OpenidSubject = old.CertificateSHA256, old.OpenID.Issuer, old.OpenID.Subject
-			p.Rows[0].Before, p.Warnings = strings.Join(personRoles(old), ", "), []string{name + " is known already. Whoever has the link can log in as that person."}
+			set.CertificateSha256 = old.CertificateSHA256
+			set.OpenidIssuer = old.OpenID.Issuer
+			set.OpenidSubject = old.OpenID.Subject
+			p.Rows[0].Before = strings.Join(personRoles(old), ", ")
+			p.Warnings = []string{name + " is known already. Whoever has the link can log in as that person."}
 		}
 		return nil
 	})
@@ -63,11 +67,13 @@ func (req *request) planInvitation(r *registry.Registrar) (*plan, error) {
 
 // inviteByLink shows the link also if the invitation waits for a second person, since it is not kept.
 func (req *request) inviteByLink(command *fsmpb.Command) (*outcome, error) {
-	set, done := command.GetPersonSet(), &outcome{Message: "Pass this link on to " + command.GetPersonSet().GetName()}
+	set := command.GetPersonSet()
+	done := &outcome{Message: "Pass this link on to " + command.GetPersonSet().GetName()}
 	done.Secret, set.Invitation.LinkSha256 = registry.InvitationLink(req.server.cfg.BaseURL, registry.RegistrarID(set.GetRegistrar()), set.GetName(), rand.Text())
 	_, err := req.execute(command)
 	if number, waits := proposalFromError(err); waits {
-		done.Message, err = "This link works once a second person has approved proposal "+number, nil
+		done.Message = "This link works once a second person has approved proposal " + number
+		err = nil
 	}
 	return done, err
 }

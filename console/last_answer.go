@@ -57,7 +57,8 @@ func (l *lastAnswer[T]) get(ctx context.Context, freshFor, usableFor time.Durati
 
 // detached returns a function that asks with a copy of the request, and may outlive it.
 func detached[T any](req *request, ask func(*request) (T, error)) func() (T, error) {
-	copied, pattern := *req, req.r.Pattern
+	copied := *req
+	pattern := req.r.Pattern
 	return func() (_ T, err error) {
 		defer copied.server.cfg.Panics.Catch(&err, "route", pattern)
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(copied.ctx), askingTimeout)

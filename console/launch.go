@@ -62,7 +62,8 @@ func applicationState(status registry.ApplicationStatus, custom string) cell {
 // launchMessage names the phases that take applications now, or next.
 func launchMessage(tz timeZone, tlds []*registry.TLD, now time.Time) string {
 	var running []string
-	next, nextAt := "", time.Time{}
+	next := ""
+	nextAt := time.Time{}
 	for _, tld := range tlds {
 		for _, p := range tld.Policy.LaunchPhases {
 			name := p.String() + " of ." + string(tld.Name)
@@ -70,7 +71,8 @@ func launchMessage(tz timeZone, tlds []*registry.TLD, now time.Time) string {
 			case !p.Applications:
 			case p.StartsAt.After(now):
 				if next == "" || p.StartsAt.Before(nextAt) {
-					next, nextAt = " Next: "+name+" on "+tz.day(p.StartsAt)+".", p.StartsAt
+					next = " Next: " + name + " on " + tz.day(p.StartsAt) + "."
+					nextAt = p.StartsAt
 				}
 			case p.EndsAt.IsZero():
 				running = append(running, name)
@@ -112,7 +114,8 @@ func listApplications(req *request) (*list, error) {
 // eachApplication has cursors of name and identifier. Where it stops at another's application, the
 // cursor has the identifier alone.
 func (req *request) eachApplication(tx *store.ReadTx, after string, yield func(row) bool) (stop error) {
-	status, read := req.value("status"), 0
+	status := req.value("status")
+	read := 0
 	filter := visible.LaunchFilter{ByName: true, Passing: func(id string) bool {
 		if read++; read == launchRowsRead {
 			stop = &scanStop{Cursor: id, Message: "Passed " + formatCount(read) + " other applications."}

@@ -54,7 +54,8 @@ func decideApplications(req *request) (*change, error) {
 }
 
 func (d *launchDecision) fill(req *request, tx *store.ReadTx, p *plan, ids []string) error {
-	line, named := []string{"launch", d.verb}, map[registry.DomainName]bool{}
+	line := []string{"launch", d.verb}
+	named := map[registry.DomainName]bool{}
 	for _, id := range ids {
 		a, found := req.visibleIn(tx).LaunchApplication(id)
 		if !found {
@@ -66,7 +67,8 @@ func (d *launchDecision) fill(req *request, tx *store.ReadTx, p *plan, ids []str
 		named[a.Domain.Name] = true
 		r := difference{Subject: fmt.Sprintf("%s for %s", a.Domain.Name, a.Domain.Sponsor), Before: applicationState(a.Status, a.StatusName).Text, Problem: d.blockingReason(tx, a)}
 		if r.Problem == "" {
-			r.After, line = applicationState(d.status, "").Text, append(line, id)
+			r.After = applicationState(d.status, "").Text
+			line = append(line, id)
 			p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_LaunchApplicationDecide{
 				LaunchApplicationDecide: &fsmpb.LaunchApplicationDecide{ApplicationId: id, Status: uint32(d.status)},
 			}})

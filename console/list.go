@@ -139,7 +139,8 @@ func (l *list) read(after string, limit int) (batch, error) {
 		return b, err
 	}
 	if b.next == "" {
-		b.next, b.stopped = stop.Cursor, stop.Message
+		b.next = stop.Cursor
+		b.stopped = stop.Message
 	}
 	return b, nil
 }
@@ -224,7 +225,8 @@ func (req *request) serveList(l *list, ending string) error {
 	if !req.may(l.First.URL) {
 		l.First = link{}
 	}
-	page.Table, page.Stopped = table{Label: l.Head.Title, Columns: l.Columns, Rows: b.rows, Ticks: len(l.Bulk) > 0}, b.stopped
+	page.Table = table{Label: l.Head.Title, Columns: l.Columns, Rows: b.rows, Ticks: len(l.Bulk) > 0}
+	page.Stopped = b.stopped
 	if len(b.rows) > 1 {
 		page.Table.Headings = req.sortHeadings(l, order)
 	}
@@ -261,7 +263,8 @@ func (req *request) serveRows(l *list, ending string) error {
 	if l.IsFiltered {
 		search = ""
 	}
-	l.Each, l.NewestFirst = eachOfRows(l.Rows, search), l.NewestFirst && order.column == ""
+	l.Each = eachOfRows(l.Rows, search)
+	l.NewestFirst = l.NewestFirst && order.column == ""
 	l.Count = func() (total int, isKnown bool, err error) {
 		err = l.Each("", func(row) bool { total++; return true })
 		return total, true, err

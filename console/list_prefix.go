@@ -10,7 +10,8 @@ type nameScan func(after string, visit func(name string, makeRow func() row) boo
 
 // eachWithPrefix is list.Each for the names of a scan that have a beginning.
 func eachWithPrefix(prefix listing.Prefix, after string, yield func(row) bool, scan nameScan) (stop error) {
-	read, wantsMore := 0, true
+	read := 0
+	wantsMore := true
 	for _, names := range prefix.Ranges() {
 		scan(names.Start(after), func(name string, makeRow func() row) bool {
 			if !names.Has(name) {
@@ -18,7 +19,8 @@ func eachWithPrefix(prefix listing.Prefix, after string, yield func(row) bool, s
 			}
 			wantsMore = !prefix.Matches(name) || yield(makeRow())
 			if read++; wantsMore && read == maxScannedRows {
-				wantsMore, stop = false, &scanStop{Cursor: name, Message: "Read as many names as one search may."}
+				wantsMore = false
+				stop = &scanStop{Cursor: name, Message: "Read as many names as one search may."}
 			}
 			return wantsMore
 		})

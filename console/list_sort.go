@@ -85,7 +85,8 @@ func sortRows(l *list, o listOrder, alphabet *listing.Alphabet) {
 	for i, r := range l.Rows {
 		rows[i] = keyed{row: r, isText: 1, text: alphabet.Key(strings.ToLower(listing.WithWrittenNames(r.Cells[at].Text)))}
 		if number, isNumber := cellNumber(r.Cells[at].exported()); isNumber {
-			rows[i].isText, rows[i].number = 0, number
+			rows[i].isText = 0
+			rows[i].number = number
 		}
 	}
 	slices.SortStableFunc(rows, func(a, b keyed) int {

@@ -107,7 +107,8 @@ func proveOpenID(req *request) (*fsmpb.SessionOpen, error) {
 	return open, req.view(func(tx *store.ReadTx) error {
 		for _, person := range tx.People() {
 			if person.OpenID == identity && person.Name != registry.Others {
-				open.Name, open.Registrar = person.Name, string(person.Registrar)
+				open.Name = person.Name
+				open.Registrar = string(person.Registrar)
 				return nil
 			}
 		}

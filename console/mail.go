@@ -70,9 +70,13 @@ func listNotices(req *request) (*list, error) {
 }
 
 func decidingMail(drops bool) func(*request) (*change, error) {
-	verb, title, after := "retry", "Try failed mail again", "Failed notices are sent again. A contact with a deadline for verification gets a new link."
+	verb := "retry"
+	title := "Try failed mail again"
+	after := "Failed notices are sent again. A contact with a deadline for verification gets a new link."
 	if drops {
-		verb, title, after = "drop", "Drop mail that waits or has failed", "These notices are never sent."
+		verb = "drop"
+		title = "Drop mail that waits or has failed"
+		after = "These notices are never sent."
 	}
 	return func(req *request) (*change, error) {
 		return &change{

@@ -92,7 +92,8 @@ func listMaintenance(req *request) (*list, error) {
 		l.Columns[len(l.Columns)-1] = column{Name: "registrars", Label: "Registrars told", Right: true}
 	}
 	return l, req.view(func(tx *store.ReadTx) error {
-		all, registrars := slices.DeleteFunc(tx.Maintenances(), func(m *registry.Maintenance) bool { return !req.seesMaintenance(tx, m) }), tx.Registrars()
+		all := slices.DeleteFunc(tx.Maintenances(), func(m *registry.Maintenance) bool { return !req.seesMaintenance(tx, m) })
+		registrars := tx.Registrars()
 		slices.SortStableFunc(all, func(a, b *registry.Maintenance) int { return b.StartsAt.Compare(a.StartsAt) })
 		for _, m := range all {
 			if !m.Cancelled && m.EndsAt.After(req.now) {
@@ -125,7 +126,8 @@ func newCalendar(tz timeZone, month, now time.Time, all []*registry.Maintenance)
 		if at.Day() == 1 || at.Weekday() == time.Monday {
 			c.Weeks = append(c.Weeks, [7]calendarDay{})
 		}
-		begin, end := tz.instant(at), tz.instant(at.AddDate(0, 0, 1))
+		begin := tz.instant(at)
+		end := tz.instant(at.AddDate(0, 0, 1))
 		d := calendarDay{Number: at.Day(), IsToday: tz.day(begin) == tz.day(now)}
 		for _, m := range slices.Backward(all) {
 			if !m.Cancelled && m.EndsAt.After(begin) && m.StartsAt.Before(end) {

@@ -87,7 +87,9 @@ func (req *request) maintenanceForm(title string, old *registry.Maintenance) (*c
 // parseMaintenance returns what the form makes of a maintenance, and the flags that say the same.
 func (req *request) parseMaintenance(old *registry.Maintenance) (m *registry.Maintenance, flags []string, err error) {
 	m = new(*old)
-	m.Name, m.Systems, m.TLDs = req.value("name"), nil, nil
+	m.Name = req.value("name")
+	m.Systems = nil
+	m.TLDs = nil
 	if m.StartsAt, err = req.typedZone.parse("start", req.value("start")); err != nil {
 		return nil, nil, err
 	}
@@ -127,8 +129,11 @@ func (req *request) planMaintenance(old *registry.Maintenance) (*plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, before, item := &plan{Done: "The registrars are told."}, req.maintenanceAttributes(old), core.MaintenanceToProto(m)
-	line, command := []string{"maintenance", "update", m.ID}, &fsmpb.Command{Body: &fsmpb.Command_MaintenanceUpdate{MaintenanceUpdate: &fsmpb.MaintenanceUpdate{Id: m.ID, Item: item, Revision: m.Revision}}}
+	p := &plan{Done: "The registrars are told."}
+	before := req.maintenanceAttributes(old)
+	item := core.MaintenanceToProto(m)
+	line := []string{"maintenance", "update", m.ID}
+	command := &fsmpb.Command{Body: &fsmpb.Command_MaintenanceUpdate{MaintenanceUpdate: &fsmpb.MaintenanceUpdate{Id: m.ID, Item: item, Revision: m.Revision}}}
 	if m.ID == "" {
 		clear(before)
 		p.Reason, line, command.Body = m.Name, []string{"maintenance", "create"}, &fsmpb.Command_MaintenanceCreate{MaintenanceCreate: &fsmpb.MaintenanceCreate{Roid: randomROIDPart(), Item: item}}
@@ -147,7 +152,8 @@ func (req *request) planMaintenance(old *registry.Maintenance) (*plan, error) {
 		if m.ID != "" { // also those whom it concerns no more
 			notified = slices.Compact(slices.Sorted(slices.Values(append(notified, notifiedRegistrars(tx.Registrars(), old)...))))
 		}
-		p.Button, p.Notes = "Tell "+counted(len(notified), "registrar", "registrars"), []string{"Who is told: " + cmp.Or(strings.Join(notified, ", "), "nobody") + "."}
+		p.Button = "Tell " + counted(len(notified), "registrar", "registrars")
+		p.Notes = []string{"Who is told: " + cmp.Or(strings.Join(notified, ", "), "nobody") + "."}
 		return nil
 	})
 }

@@ -180,7 +180,8 @@ func foldMenu(view *visible.View, groups []menuGroup) (folded []menuGroup) {
 			case !item.mayBeFolded():
 				kept.Items = append(kept.Items, item)
 			case spare > 0 && item.isUsed(view):
-				kept.Items, spare = append(kept.Items, item), spare-1
+				kept.Items = append(kept.Items, item)
+				spare = spare - 1
 			default:
 				more.Items = append(more.Items, item)
 			}

@@ -202,7 +202,8 @@ func (o *ordering) describe() (*change, error) {
 			if one.contact != nil && o.fields != nil && !o.currentLook(o.tx, one.contact).Opens(one.contact) {
 				return forbidden("This form shows personal data. Open them on the contact's page first, which is put on record")
 			}
-			c.Subject, c.Head.Crumbs = one.roid, append(c.Head.Crumbs, link{Text: one.name, URL: c.Back})
+			c.Subject = one.roid
+			c.Head.Crumbs = append(c.Head.Crumbs, link{Text: one.name, URL: c.Back})
 		} else {
 			one = &orderItem{}
 		}
@@ -250,7 +251,9 @@ func (o *ordering) load(i *orderItem) {
 		if c, found := o.tx.Contact(registry.ContactID(i.name)); found && len(o.TLDs) == 0 {
 			i.transfer = c.Transfer
 			if c.Sponsor == o.registrar.ID {
-				i.contact, i.roid, i.statuses = c, c.ROID, c.Statuses
+				i.contact = c
+				i.roid = c.ROID
+				i.statuses = c.Statuses
 			}
 		}
 		return
@@ -266,19 +269,25 @@ func (o *ordering) load(i *orderItem) {
 	}
 	if o.kind == registry.KindHost {
 		if h, found := o.tx.Host(name); found && h.Sponsor == o.registrar.ID {
-			i.host, i.roid, i.statuses = h, h.ROID, h.Statuses
+			i.host = h
+			i.roid = h.ROID
+			i.statuses = h.Statuses
 		}
 	} else if d, found := o.tx.Domain(name); found {
 		i.transfer = d.Transfer
 		if d.Sponsor == o.registrar.ID {
-			i.domain, i.roid, i.statuses = d, d.ROID, d.Statuses
+			i.domain = d
+			i.roid = d.ROID
+			i.statuses = d.Statuses
 		}
 	}
 }
 
 func (o *ordering) parseNames() ([]listing.NamedDomain, error) {
-	input, file := o.value("name"), o.file("file")
-	in, from := io.Reader(strings.NewReader(input)), "The list"
+	input := o.value("name")
+	file := o.file("file")
+	in := io.Reader(strings.NewReader(input))
+	from := "The list"
 	switch {
 	case o.find != nil:
 		return o.find(o)
@@ -293,7 +302,8 @@ func (o *ordering) parseNames() ([]listing.NamedDomain, error) {
 		if err != nil {
 			return nil, err
 		}
-		in, from = text, "The file"
+		in = text
+		from = "The file"
 	}
 	read := listing.ReadNames
 	if o.fee == eppxml.FeeTransfer {

@@ -101,7 +101,8 @@ func composeNewContact(o *ordering, i *orderItem) error {
 	}
 	postal := orders.WithPostalType(o.parsePostal(""))
 	create := &eppxml.ContactCreate{ID: i.name, PostalInfos: []eppxml.PostalInfo{postal}, AuthInfo: &eppxml.AuthInfo{}}
-	i.body, i.flags = create, []string{"--type", postal.Type}
+	i.body = create
+	i.flags = []string{"--type", postal.Type}
 	for _, f := range contactFormFields(blankContact()) {
 		input, err := o.contactEntry(&f)
 		if err != nil {

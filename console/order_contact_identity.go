@@ -26,7 +26,8 @@ func identityFields(c *registry.Contact) []field {
 func (o *ordering) composeIdentity(i *orderItem, verb string, old *registry.Contact) error {
 	var given eppxml.Registrant
 	if kind := o.value("contact_kind"); kind != string(old.Kind) {
-		given.Kind, i.flags = &kind, append(i.flags, "--kind", kind)
+		given.Kind = &kind
+		i.flags = append(i.flags, "--kind", kind)
 		i.shows("Kind", string(old.Kind), kind)
 	}
 	var number registry.IdentityNumber

@@ -25,7 +25,8 @@ func composeCheck(o *ordering, i *orderItem) error {
 	}
 	i.sends(orders.Check(i.name, report))
 	result := map[bool]string{false: "--verified", true: "--failed"}[report.GetFailed()]
-	i.changes, i.flags = rows, []string{result, strings.Join(report.GetFields(), ","), "--method", report.GetMethod()}
+	i.changes = rows
+	i.flags = []string{result, strings.Join(report.GetFields(), ","), "--method", report.GetMethod()}
 	i.flags = append(i.flags, flagEach("--reference", []string{report.GetReference()})...)
 	return nil
 }

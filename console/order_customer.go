@@ -47,8 +47,12 @@ func customerFields(o *ordering, i *orderItem) []field {
 		customer[n].Required = false // a known registrant needs none of them
 	}
 	usual := registrationFields(o, i)
-	years, known, servers, rest := usual[0], usual[1], usual[2], usual[3:]
-	known.Label, known.Hint = "Or a known registrant", "The id of a contact, in place of the name and address above."
+	years := usual[0]
+	known := usual[1]
+	servers := usual[2]
+	rest := usual[3:]
+	known.Label = "Or a known registrant"
+	known.Hint = "The id of a contact, in place of the name and address above."
 	rest[0].Hint = "Such as admin:jd1 tech:jd2. The registrant takes the roles that the TLD requires and that you leave out."
 	fields := slices.Concat([]field{years, servers}, customer, []field{known, newContactIDField()}, rest)
 	if o.billsTypedName() { // a payment request cannot carry these
@@ -72,7 +76,8 @@ func newContactIDField() field {
 }
 
 func composeForCustomer(o *ordering, i *orderItem) error {
-	holder, fields := o.value("registrant"), o.newCustomerFields()
+	holder := o.value("registrant")
+	fields := o.newCustomerFields()
 	isThin := i.tld.Policy.DataModel == registry.DataModelThin || slices.Contains(o.registrar.ThinTLDs, i.tld.Name) && i.tld.Policy.DataModel == registry.DataModelPerRegistrar
 	isEntered := slices.ContainsFunc(fields, func(f field) bool { return o.value(f.Name) != "" })
 	switch {
@@ -111,7 +116,8 @@ func composeForCustomer(o *ordering, i *orderItem) error {
 
 // offerText tells the clerk whether the name that the form opens with is available, and at what price.
 func (o *ordering) offerText() string {
-	i, retail := &orderItem{name: o.value("name")}, money.Amount{}
+	i := &orderItem{name: o.value("name")}
+	retail := money.Amount{}
 	err := o.within(func() error {
 		o.load(i)
 		if i.problem == "" {

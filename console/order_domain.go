@@ -52,7 +52,8 @@ func yearsField() field {
 
 func registrationFields(o *ordering, _ *orderItem) []field {
 	fields := slices.Concat([]field{yearsField(), {Name: "registrant", Label: "Registrant", Hint: "The id of one of your contacts. “Register a name” takes a new customer in the same form."}}, domainPartFields("", &registry.Domain{})[:3])
-	phases, needsTable := []option{{Label: "None"}}, false
+	phases := []option{{Label: "None"}}
+	needsTable := false
 	for _, name := range o.registrar.TLDs {
 		tld, found := o.tx.TLD(name)
 		if !found {
@@ -127,7 +128,8 @@ func composeDeletion(o *ordering, i *orderItem) error {
 	i.unless(registry.StatusClientDeleteProhibited, registry.StatusServerDeleteProhibited, registry.StatusPendingDelete, registry.StatusPendingTransfer)
 	after := "Deleted; can be restored until " + o.zone.day(policy.AddDays(o.now, i.tld.Policy.RedemptionDays))
 	if slices.ContainsFunc(i.domain.Graces, func(g registry.Grace) bool { return g.Kind == registry.GraceAdd && g.EndsAt.After(o.now) }) {
-		after, o.next = "Free for anybody at once. The fee is refunded, up to your monthly limit of refunds", "/domains"
+		after = "Free for anybody at once. The fee is refunded, up to your monthly limit of refunds"
+		o.next = "/domains"
 	}
 	i.body = &eppxml.DomainDelete{Name: i.name}
 	i.shows(stateRow, "Registered as "+string(i.roid), after)
@@ -136,7 +138,8 @@ func composeDeletion(o *ordering, i *orderItem) error {
 
 // sends gives the item a command with one extension.
 func (i *orderItem) sends(body eppxml.Body, extension []byte) {
-	i.body, i.extensions = body, [][]byte{extension}
+	i.body = body
+	i.extensions = [][]byte{extension}
 }
 
 func composeRestore(o *ordering, i *orderItem) error {

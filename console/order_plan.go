@@ -194,8 +194,11 @@ func (o *ordering) quote(items []*orderItem) error {
 }
 
 func (o *ordering) agree(i *orderItem, quote orders.Quote) {
-	i.problem, i.priceClass, i.price = cmp.Or(i.problem, quote.Reason), quote.Class, quote.Price
-	amount, currency := i.price.Format(i.tld.Policy.Currency), i.tld.Policy.Currency
+	i.problem = cmp.Or(i.problem, quote.Reason)
+	i.priceClass = quote.Class
+	i.price = quote.Price
+	amount := i.price.Format(i.tld.Policy.Currency)
+	currency := i.tld.Policy.Currency
 	price := formatMoney(i.price, currency)
 	if i.priceClass != "standard" {
 		price += " (" + i.priceClass + ")"
@@ -244,7 +247,8 @@ func (o *ordering) planOf(items []*orderItem, isCovered bool) *plan {
 	}
 	program := "epp"
 	if o.isStaff() {
-		program, p.Reason = "house", routineReason
+		program = "house"
+		p.Reason = routineReason
 	}
 	if c := o.newContact; c != nil {
 		p.Lines = append(p.Lines, commandLine(append([]string{program, "create", "contact", c.name}, c.flags...)...))
@@ -282,7 +286,8 @@ func (o *ordering) addPrices(p *plan, items []*orderItem, isCovered bool) {
 		amounts = append(amounts, formatMoney(sums[currency], currency))
 	}
 	if slices.ContainsFunc(items, func(i *orderItem) bool { return i.isBilled }) {
-		p.Button, p.Warnings = p.Button+" as a gift", append(p.Warnings, core.GiftNote+" The house registrar is charged "+strings.Join(amounts, " and ")+".")
+		p.Button = p.Button + " as a gift"
+		p.Warnings = append(p.Warnings, core.GiftNote+" The house registrar is charged "+strings.Join(amounts, " and ")+".")
 		return
 	}
 	p.Button += " for " + strings.Join(amounts, " and ")

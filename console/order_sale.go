@@ -111,7 +111,8 @@ func (o *ordering) planRequests(items []*orderItem) *plan {
 	for _, r := range requests {
 		p.Lines = append(p.Lines, commandLine(slices.Concat([]string{"billing", "request", fmt.Sprint("--years=", o.years)}, flagEach("--registrant", strings.Fields(r.GetRegistrant())), r.GetNames())...))
 		p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_BillingRequest{BillingRequest: r}})
-		p.Button, p.Done = "Send "+counted(len(requests), "payment request", "payment requests"), "The customer is asked to pay what their credit does not cover."
+		p.Button = "Send " + counted(len(requests), "payment request", "payment requests")
+		p.Done = "The customer is asked to pay what their credit does not cover."
 	}
 	p.Do = func() (*outcome, error) { return o.executeAll(p) }
 	if o.newContact != nil {
@@ -124,7 +125,8 @@ func (o *ordering) planRequests(items []*orderItem) *plan {
 
 // retailPrice gives the item a problem if it has none.
 func (o *ordering) retailPrice(i *orderItem) money.Amount {
-	v, name := o.visibleIn(o.tx), registry.DomainName(i.name)
+	v := o.visibleIn(o.tx)
+	name := registry.DomainName(i.name)
 	switch {
 	case i.problem != "":
 	case !i.isBilled:

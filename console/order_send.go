@@ -47,7 +47,9 @@ func (o *ordering) sendMany(items []*orderItem) (*outcome, error) {
 		return nil, err
 	}
 	results := &table{Label: "Results", Columns: []column{{Label: "Name"}, {Label: "Result"}}}
-	sent, done, hasStopped := 0, 0, false
+	sent := 0
+	done := 0
+	hasStopped := false
 	for place, i := range items {
 		result := cell{Text: "Left out. " + i.problem, Class: "soft"}
 		switch {
@@ -61,11 +63,13 @@ func (o *ordering) sendMany(items []*orderItem) (*outcome, error) {
 			}
 			switch answer, err := o.exchange(in, i.body, i.extensions...); {
 			case err != nil:
-				result, hasStopped = cell{Text: o.explain(err), Class: "st stop"}, answer == nil || answer.Code() >= eppClosing
+				result = cell{Text: o.explain(err), Class: "st stop"}
+				hasStopped = answer == nil || answer.Code() >= eppClosing
 			case o.isWaiting(answer):
 				result = cell{Text: "Waits for the registry.", Class: "st wait"}
 			default:
-				result, done = cell{Text: "Done.", Class: "st"}, done+1
+				result = cell{Text: "Done.", Class: "st"}
+				done = done + 1
 			}
 		}
 		results.Rows = append(results.Rows, row{Cells: []cell{{Text: displayOrderName(i.name), Class: "m"}, result}})

@@ -19,7 +19,8 @@ func transferOrders() (all []order) {
 			fields: func(*ordering, *orderItem) []field { return []field{code} },
 		}
 		if kind == registry.KindDomain {
-			in.fee, in.subtitle = eppxml.FeeTransfer, in.subtitle+" For many names, write one per line: name, code."
+			in.fee = eppxml.FeeTransfer
+			in.subtitle = in.subtitle + " For many names, write one per line: name, code."
 			in.fields = func(*ordering, *orderItem) []field { return []field{yearsField(), code} }
 		}
 		all = append(all, in, order{

@@ -47,7 +47,8 @@ type keyFigure struct {
 type pairPlot struct{ First, Second *columnPlot }
 
 func showOverview(req *request) error {
-	page, h := &overviewPage{SeesRegistrars: req.may("/registrars")}, head{Title: "Overview"}
+	page := &overviewPage{SeesRegistrars: req.may("/registrars")}
+	h := head{Title: "Overview"}
 	unread := req.awaitLedger()
 	if unread != nil {
 		page.Problem = req.explain(unread)
@@ -57,7 +58,8 @@ func showOverview(req *request) error {
 		tlds := req.ownTLDs(tx)
 		page.Waiting, h.Subtitle = req.waitingTasks(tx), req.zone.format(req.now, "Monday, 2 January 2006")+", in "+tldsText(tlds)+"."
 		if len(tlds) == 0 {
-			h.Subtitle, h.Actions = "There is no TLD yet.", []link{{Text: "Add a TLD", URL: "/tlds", Main: true}}
+			h.Subtitle = "There is no TLD yet."
+			h.Actions = []link{{Text: "Add a TLD", URL: "/tlds", Main: true}}
 		}
 		if page.SeesRegistrars {
 			registrars = slices.DeleteFunc(slices.Clone(tx.Registrars()), func(r *registry.Registrar) bool { return r.State != registry.RegistrarActive })
@@ -104,10 +106,14 @@ func (page *overviewPage) addGrowth(growth []ledger.GrowthMonth) {
 	var names, registered, removed []int64
 	figures := table{Label: "Names by month", Columns: []column{{Label: "Month"}, {Label: "Registered", Right: true}, {Label: "Deleted", Right: true}, {Label: "Names at its end", Right: true}}}
 	for _, m := range growth {
-		months, names, registered, removed = append(months, m.Month.String()), append(names, m.Names), append(registered, m.Registered), append(removed, m.Removed)
+		months = append(months, m.Month.String())
+		names = append(names, m.Names)
+		registered = append(registered, m.Registered)
+		removed = append(removed, m.Removed)
 		figures.Rows = append(figures.Rows, row{Cells: []cell{{Text: m.Month.String()}, {Text: formatCount(m.Registered)}, {Text: known(m.HasRemoved, m.Removed)}, {Text: known(m.HasNames, m.Names)}}})
 	}
-	now, before := growth[len(growth)-1], growth[len(growth)-2]
+	now := growth[len(growth)-1]
+	before := growth[len(growth)-2]
 	plot := func(label string, values []int64, high int64, column int) *columnPlot {
 		return plotColumns(label, months, values, max(1, high), now.Month.String(), func(i int) string { return figures.Rows[i].Cells[column].Text })
 	}

@@ -20,7 +20,8 @@ const (
 )
 
 func paymentRequestRoutes() []route {
-	staff, books := access{Staff: registry.ViewerRole}, calls.AccessToSend(&fsmpb.BillingBook{})
+	staff := access{Staff: registry.ViewerRole}
+	books := calls.AccessToSend(&fsmpb.BillingBook{})
 	return []route{
 		{Path: paymentRequestsPath, Access: staff, List: listPaymentRequests},
 		{Path: paymentRequestsPath + "/new", Access: calls.AccessToSend(&fsmpb.BillingRequest{}), Change: newPaymentRequest},
@@ -123,7 +124,9 @@ func (req *request) requestRow(cursor string, r *invoice.PaymentRequest) row {
 	for _, h := range r.Held {
 		items = append(items, h.Sentence())
 	}
-	state, pay, repay := cell{Text: keyText(r.State), Value: r.State, Class: "st"}, cell{}, cell{}
+	state := cell{Text: keyText(r.State), Value: r.State, Class: "st"}
+	pay := cell{}
+	repay := cell{}
 	if r.State == invoice.RequestUnpaid {
 		state.Class, pay = "st wait", linkCell(req.allowedLink("Book", withQuery(paymentRequestsPath+"/pay", "request", r.Reference, "amount", r.Due)))
 	}

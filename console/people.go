@@ -125,7 +125,8 @@ func (req *request) personRow(tx *store.ReadTx, p *registry.Person, logins *regi
 // namedPerson returns whom the address names. It is nil, without an error, if the address names
 // nobody.
 func (req *request) namedPerson() (person *registry.Person, err error) {
-	registrar, name := registry.RegistrarID(req.value("of")), req.value("person")
+	registrar := registry.RegistrarID(req.value("of"))
+	name := req.value("person")
 	if name == "" && req.value("others") == "" {
 		return nil, nil
 	}

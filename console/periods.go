@@ -110,7 +110,9 @@ func resumePeriods(req *request) (*change, error) {
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PeriodsResume{PeriodsResume: &fsmpb.PeriodsResume{InHours: uint32(hours)}}}},
 			}
 			if hours == 0 {
-				p.Button, p.Done, p.Rows[0].After = "Resume periods", "Periods run again.", "Now"
+				p.Button = "Resume periods"
+				p.Done = "Periods run again."
+				p.Rows[0].After = "Now"
 				p.Warnings = []string{"This cannot be undone. Registrars that have not repeated their lost changes may then lose names."}
 			}
 			return p, nil

@@ -154,17 +154,22 @@ func endOthersLogin(req *request) (*change, error) {
 }
 
 func (req *request) endLogin(l *registry.Logins, back string) (*change, error) {
-	isOwn, end := req.is(l.Registrar, l.Name), &fsmpb.LoginEnd{Name: l.Name, Registrar: string(l.Registrar)}
+	isOwn := req.is(l.Registrar, l.Name)
+	end := &fsmpb.LoginEnd{Name: l.Name, Registrar: string(l.Registrar)}
 	p := &plan{NoReason: isOwn, Commands: []*fsmpb.Command{{Body: &fsmpb.Command_LoginEnd{LoginEnd: end}}}}
 	for _, s := range l.Sessions {
 		if digest(s.TokenSHA256) == req.value("id") {
-			end.TokenSha256, p.Button, p.Done = s.TokenSHA256, "End the session", "The session has ended, on all nodes."
+			end.TokenSha256 = s.TokenSHA256
+			p.Button = "End the session"
+			p.Done = "The session has ended, on all nodes."
 			p.Rows = []difference{{Subject: "Session from " + s.Address, Before: "open since " + req.zone.minute(s.BeganAt), After: "ended"}}
 		}
 	}
 	for _, key := range l.Passkeys {
 		if digest(key.ID) == req.value("id") {
-			end.PasskeyId, p.Button, p.Done = key.ID, "Remove the passkey", "The passkey is removed."
+			end.PasskeyId = key.ID
+			p.Button = "Remove the passkey"
+			p.Done = "The passkey is removed."
 			p.Rows, p.Dangerous = []difference{{Subject: "Passkey", Before: key.Label}}, !isOwn || !req.isFreshlyLoggedIn()
 			p.Notes = []string{"The sessions that it has opened end too. Within 15 minutes of logging in, its owner can remove it without having it."}
 		}

@@ -27,7 +27,8 @@ func (req *request) previewPlan(words planWords, action *fsmpb.PlanAction, names
 	if err != nil {
 		return nil, err
 	}
-	counts, hasTicks := preview.Counts(), action.GetUndo() == nil && len(names) <= maxBulkNames
+	counts := preview.Counts()
+	hasTicks := action.GetUndo() == nil && len(names) <= maxBulkNames
 	p := &plan{Dangerous: true, Notes: []string{"In all: " + plans.CountsText(counts, registry.PlanDraft) + "."}}
 	if preview.Warning != "" {
 		p.Notes = append(p.Notes, preview.Warning)
@@ -43,7 +44,8 @@ func (req *request) previewPlan(words planWords, action *fsmpb.PlanAction, names
 		return p, nil
 	}
 	p.Identity = hex.EncodeToString(preview.Digest())
-	p.Button, p.Notes = words.verb+" "+counted(int(counts.Waiting), words.noun, words.noun+"s"), append(p.Notes, "Their registrars get messages with your name and reason.")
+	p.Button = words.verb + " " + counted(int(counts.Waiting), words.noun, words.noun+"s")
+	p.Notes = append(p.Notes, "Their registrars get messages with your name and reason.")
 	p.Do = func() (*outcome, error) {
 		preview.Items = slices.DeleteFunc(preview.Items, func(item *fsmpb.PlanItem) bool {
 			return hasTicks && item.GetOutcome() == registry.ItemWaiting && !req.isTicked(item.GetName())
@@ -68,11 +70,16 @@ func planDifferences(r *clusterpb.PlanRow, hasTick bool) (rows []difference) {
 	if r.GetItem().GetOutcome() == registry.ItemWaiting {
 		var before, after []string
 		for _, c := range r.GetChanges() {
-			part, from, to := plans.PartText(c.GetPart())+": ", cmp.Or(c.GetFrom(), "changed"), cmp.Or(c.GetTo(), "as before")
+			part := plans.PartText(c.GetPart()) + ": "
+			from := cmp.Or(c.GetFrom(), "changed")
+			to := cmp.Or(c.GetTo(), "as before")
 			if c.GetPart() == "statuses" {
-				part, from, to = "", locksText(strings.Fields(from)), locksText(strings.Fields(to))
+				part = ""
+				from = locksText(strings.Fields(from))
+				to = locksText(strings.Fields(to))
 			}
-			before, after = append(before, part+from), append(after, part+to)
+			before = append(before, part+from)
+			after = append(after, part+to)
 		}
 		rows = []difference{{Subject: name, Before: strings.Join(before, "; "), After: strings.Join(after, "; ")}}
 		if hasTick {

@@ -61,8 +61,10 @@ func listPortalRequests(req *request) (*list, error) {
 
 func (req *request) portalRequestRow(r *visible.SiteRequest) row {
 	action := func(text, verb string) link { return req.allowedLink(text, pathTo("portal-requests", r.ID, verb)) }
-	price, state := cell{}, cell{Text: keyText(string(r.State)), Value: string(r.State), Class: "st"}
-	accept, reject := cell{}, linkCell(action("Delete", "erase"))
+	price := cell{}
+	state := cell{Text: keyText(string(r.State)), Value: string(r.State), Class: "st"}
+	accept := cell{}
+	reject := linkCell(action("Delete", "erase"))
 	if r.Kind == registry.RequestApplication {
 		price.Text = registry.FormatMoney(r.PriceMinor, r.Currency)
 	}
@@ -78,7 +80,8 @@ func (req *request) portalRequestRow(r *visible.SiteRequest) row {
 		case r.Kind == registry.RequestErasure:
 			accept = linkCell(req.allowedLink("Erase", withQuery(erasuresPath+"/new", "contact", cmp.Or(string(r.ContactROID), string(r.Contact)))))
 		case r.IsTaken:
-			state.Text, state.Class = "Name is taken", "st warn"
+			state.Text = "Name is taken"
+			state.Class = "st warn"
 		case r.WaitsForPayment():
 			state.Text, accept = "Waits for payment", linkCell(req.allowedLink("Book a payment", withQuery(paymentRequestsPath+"/pay", "request", r.Payment)))
 		default:

@@ -183,7 +183,8 @@ func (k recordKind) changing(describe func(*request, *record) *change) func(*req
 			return nil, err
 		}
 		c := describe(req, r)
-		c.Back, c.Subject = r.address(), r.ROID
+		c.Back = r.address()
+		c.Subject = r.ROID
 		c.Head.Crumbs = []link{{Text: k.Title, URL: k.Path}, {Text: r.Key, URL: c.Back}}
 		return c, nil
 	}

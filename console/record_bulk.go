@@ -140,7 +140,8 @@ func (action bulkAction) planAtLevel6(req *request, names []string) (*plan, erro
 				p.Rows = append(p.Rows, difference{Subject: name, Problem: "There is no such name"})
 				continue
 			}
-			add, remove := orders.Missing(asTexts(d.OwnStatuses()), asTexts(action.Add)), []string(nil)
+			add := orders.Missing(asTexts(d.OwnStatuses()), asTexts(action.Add))
+			remove := []string(nil)
 			if action.Add == nil {
 				remove = serverLocks(registry.KindDomain, d.OwnStatuses())
 			}
@@ -161,18 +162,23 @@ func (action bulkAction) planAtLevel6(req *request, names []string) (*plan, erro
 // do goes on past names that are refused, but not past a cluster that does not answer.
 func (action bulkAction) do(req *request, rows []difference, commands map[string]*fsmpb.Command) *outcome {
 	results := &table{Label: "Results", Columns: []column{{Label: "Name"}, {Label: "Result"}}}
-	done, waiting, isBroken := 0, 0, false
+	done := 0
+	waiting := 0
+	isBroken := false
 	for _, r := range rows {
 		result := cell{Text: cmp.Or(r.Problem, "Left out"), Class: "soft"}
 		if command := commands[r.Key]; command != nil && req.isTicked(r.Key) && !isBroken {
 			_, err := req.execute(command)
 			switch number, waits := proposalFromError(err); {
 			case waits:
-				waiting, result = waiting+1, cell{Text: "Waits for a second person", URL: pathTo("approvals", number), Class: "st wait"}
+				waiting = waiting + 1
+				result = cell{Text: "Waits for a second person", URL: pathTo("approvals", number), Class: "st wait"}
 			case err != nil:
-				isBroken, result = httpStatus(err) >= http.StatusInternalServerError, cell{Text: req.explain(err), Class: "st stop"}
+				isBroken = httpStatus(err) >= http.StatusInternalServerError
+				result = cell{Text: req.explain(err), Class: "st stop"}
 			default:
-				done, result = done+1, cell{Text: action.Done}
+				done = done + 1
+				result = cell{Text: action.Done}
 			}
 		}
 		results.Rows = append(results.Rows, row{Cells: []cell{objectCell(registry.KindDomain, r.Subject), result}})

@@ -83,7 +83,8 @@ func bulkSet(req *request) (_ *fsmpb.PlanAction, arguments []string, err error) 
 		c.Registrant = new(req.value("registrant"))
 	}
 	if req.value("ds") == "remove" {
-		c.Ds, arguments = &fsmpb.DelegationSignerSet{}, append(arguments, "--ds", "")
+		c.Ds = &fsmpb.DelegationSignerSet{}
+		arguments = append(arguments, "--ds", "")
 	}
 	if req.value("ns") != "" {
 		c.NameServers, err = req.serverSet()

@@ -20,7 +20,8 @@ func (req *request) contactCells(tx *store.ReadTx, id registry.ContactID) []cell
 	if !found {
 		return make([]cell, len(contactColumns()))
 	}
-	uses, domains := search.UsesOf(tx, id, req.Registrar), cell{Text: "none", Class: "soft"}
+	uses := search.UsesOf(tx, id, req.Registrar)
+	domains := cell{Text: "none", Class: "soft"}
 	if uses.Count > 0 {
 		domains = cell{Text: counted(uses.Count, "name", "names"), URL: withQuery("/domains", "contact", string(id)), Class: "nw"}
 	}

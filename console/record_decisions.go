@@ -72,7 +72,8 @@ func decideUnlock(req *request, r *record) *change {
 			if err != nil || !slices.ContainsFunc(spans, func(o option) bool { return o.Value == req.value("for") }) {
 				return nil, invalid("for", "Choose for how long")
 			}
-			c, arguments := &fsmpb.DomainUnlock{Name: r.Key, Seconds: uint32(span / time.Second)}, []string{"unlock", r.Key}
+			c := &fsmpb.DomainUnlock{Name: r.Key, Seconds: uint32(span / time.Second)}
+			arguments := []string{"unlock", r.Key}
 			if span > 0 {
 				arguments = append(arguments, "--for", req.value("for"))
 			}
@@ -117,7 +118,8 @@ func decideDelete(req *request, r *record) *change {
 	return &change{
 		Head: head{Title: "Delete " + r.Key}, Fields: []field{{Name: "now", Label: "How", Kind: fieldSelect, Options: ways}, caseField()},
 		Plan: func() (*plan, error) {
-			c, arguments := &fsmpb.DomainServerDelete{Name: r.Key, Now: req.value("now") == "true", Case: req.namedCase()}, []string{"delete", r.Key}
+			c := &fsmpb.DomainServerDelete{Name: r.Key, Now: req.value("now") == "true", Case: req.namedCase()}
+			arguments := []string{"delete", r.Key}
 			if c.GetNow() {
 				arguments = append(arguments, "--now")
 			}

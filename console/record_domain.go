@@ -58,7 +58,8 @@ func (p *recordPage) explainDomain(inDNS *recordSection) error {
 	if err != nil {
 		return err
 	}
-	e, state := diagnose.Explain(p.r.Key, facts), domainState(p.v.zone, p.tx, d, p.v.now).Text
+	e := diagnose.Explain(p.r.Key, facts)
+	state := domainState(p.v.zone, p.tx, d, p.v.now).Text
 	switch e.Reason {
 	case "":
 		p.Subtitle = phrase{{Text: "Registered and in the DNS. " + state + "."}}
@@ -83,7 +84,8 @@ func (p *recordPage) explainDomain(inDNS *recordSection) error {
 			p.Subtitle[0].Text += " " + state + "."
 		}
 	default:
-		p.Subtitle, inDNS.Text = phrase{{Text: "It does not resolve. " + state + "."}}, phrase{{Text: e.Sentence}}
+		p.Subtitle = phrase{{Text: "It does not resolve. " + state + "."}}
+		inDNS.Text = phrase{{Text: e.Sentence}}
 	}
 	if d.AutomationSuspended {
 		inDNS.Text = append(inDNS.Text, link{Text: " Its DS records were removed by hand, so none are added automatically until its registrar adds one."})
@@ -243,7 +245,8 @@ func (p *recordPage) offerDomainActions() {
 			"/restore": d.Phase != registry.PhasePendingDelete,
 		}
 		overrides := func(l link) bool { return hasOrder[strings.TrimPrefix(l.URL, p.Address)] }
-		first, further = slices.DeleteFunc(first, overrides), slices.DeleteFunc(further, overrides)
+		first = slices.DeleteFunc(first, overrides)
+		further = slices.DeleteFunc(further, overrides)
 	}
 	switch {
 	case d.Phase == registry.PhaseRedemption && core.RenewalForbiddenBy(p.tx, d) == "":
@@ -259,7 +262,8 @@ func (p *recordPage) offerDomainActions() {
 			first = append(first, own("Renew", "renew"))
 		}
 		if !d.Statuses.Has(registry.StatusServerUpdateProhibited) {
-			first, further = append(first, own("Change", "update")), append(further, own("Make a transfer code", "code"))
+			first = append(first, own("Change", "update"))
+			further = append(further, own("Make a transfer code", "code"))
 			if p.v.isStaff() && (d.Registrant != "" || house.AwaitsHolder(p.tx, d)) {
 				first = append(first, own(newHolderTitle, "give"))
 			}
@@ -282,7 +286,8 @@ func (p *recordPage) offerDomainActions() {
 	} else if len(section.Links) == 0 {
 		section.Text = phrase{{Text: "Staff with the support role can lock, transfer and delete a name."}}
 	}
-	p.head.Actions, p.Sections = first, append(p.Sections, section)
+	p.head.Actions = first
+	p.Sections = append(p.Sections, section)
 }
 
 // extractAttributes returns the attributes of the registration without links, and the state and

@@ -186,9 +186,11 @@ func (k recordKind) selection(req *request, parameter func(name string) string) 
 		case p.Name == "expires_before", p.Name == "created_since", p.Name == "changed_since":
 			value, _ = req.typedZone.inUTC(value)
 		case p.Name == "status" && value == expiredNames:
-			value, part.Keeps = "", namestate.IsExpired
+			value = ""
+			part.Keeps = namestate.IsExpired
 		case p.Name == "status" && value == lockedWithoutCase && req.isStaff():
-			value, part.Keeps = "", func(d *registry.Domain) bool { return len(serverLocks(k.Kind, d.OwnStatuses())) > 0 }
+			value = ""
+			part.Keeps = func(d *registry.Domain) bool { return len(serverLocks(k.Kind, d.OwnStatuses())) > 0 }
 		}
 		if err := filter.Set(p.Name, value); err != nil {
 			return nil, nil, err
@@ -240,7 +242,8 @@ func (k recordKind) cellOf(tz timeZone, tx *store.ReadTx, found *listing.Row, na
 		if found.Domain != nil {
 			return domainState(tz, tx, found.Domain, tx.Now())
 		}
-		statuses, use := strings.Fields(value), "Not in use"
+		statuses := strings.Fields(value)
+		use := "Not in use"
 		if slices.Contains(statuses, "linked") {
 			use = "In use"
 		}

@@ -62,7 +62,8 @@ func (req *request) planLocks(r *record, add, remove []string) (*plan, error) {
 		}
 	}
 	own := r.ownLocks()
-	add, remove = orders.Missing(own, add), orders.Missing(orders.Missing(remove, own), own)
+	add = orders.Missing(own, add)
+	remove = orders.Missing(orders.Missing(remove, own), own)
 	if len(add)+len(remove) == 0 {
 		return &plan{Notes: []string{"Nothing: the locks are so already."}}, nil
 	}
@@ -73,10 +74,12 @@ func (req *request) planLocks(r *record, add, remove []string) (*plan, error) {
 	}
 	switch hold := string(registry.StatusServerHold); {
 	case slices.Contains(add, hold):
-		p.Button, p.UrgentUnder = "Take "+r.Key+" out of the DNS", registry.ApproveHold
+		p.Button = "Take " + r.Key + " out of the DNS"
+		p.UrgentUnder = registry.ApproveHold
 		p.Warnings = []string{holdWarning}
 		if r.Statuses.Has(registry.StatusServerHold) {
-			p.Button, p.Warnings = "Add a second hold", []string{"A case has taken it out of the DNS already. This hold stays when the case closes."}
+			p.Button = "Add a second hold"
+			p.Warnings = []string{"A case has taken it out of the DNS already. This hold stays when the case closes."}
 		}
 	case len(add) == 0:
 		p.Button = "Lift " + counted(len(remove), "lock", "locks")
@@ -96,10 +99,13 @@ func (req *request) planLocks(r *record, add, remove []string) (*plan, error) {
 // can have a lock twice, by hand and by a case; d is nil for other objects.
 func lockDifferences(d *registry.Domain, add, remove []string) (rows []difference) {
 	for i, text := range slices.Concat(add, remove) {
-		status, isAdded := registry.Status(text), i < len(add)
-		wasOwn, byCase := !isAdded, false
+		status := registry.Status(text)
+		isAdded := i < len(add)
+		wasOwn := !isAdded
+		byCase := false
 		if d != nil {
-			wasOwn, byCase = d.OwnStatuses().Has(status), d.CaseStatuses.Has(status)
+			wasOwn = d.OwnStatuses().Has(status)
+			byCase = d.CaseStatuses.Has(status)
 		}
 		rows = append(rows, difference{Subject: lockDescription(status), Before: lockState(wasOwn, byCase), After: lockState(isAdded, byCase)})
 	}

@@ -92,7 +92,9 @@ var attributeLabels = map[string]string{
 
 // addUsers shows the first of the objects that use this one, as far as the viewer sees them.
 func (p *recordPage) addUsers() (err error) {
-	section, users, more := recordSection{Title: "Who uses it"}, table{Label: "Users", Columns: previewColumns()}, false
+	section := recordSection{Title: "Who uses it"}
+	users := table{Label: "Users", Columns: previewColumns()}
+	more := false
 	if parameter := map[registry.ObjectKind]string{registry.KindHost: "ns", registry.KindContact: "contact"}[p.r.Kind]; parameter != "" {
 		users.Rows, more, err = recordKinds[0].preview(p.v, p.tx, parameter, p.r.Key, maxUsersListed)
 		section.Aside = link{Text: "All of them, as a list", URL: withQuery("/domains", parameter, p.r.Key)}
@@ -110,9 +112,12 @@ func (p *recordPage) addUsers() (err error) {
 	use := "Used by " + counted(len(users.Rows), "name", "names")
 	switch {
 	case more:
-		use, section.Text = "In use", phrase{{Text: "These are the first; there may be more."}}
+		use = "In use"
+		section.Text = phrase{{Text: "These are the first; there may be more."}}
 	case len(users.Rows) == 0:
-		use, section.Text, section.Aside = "Used by no name", phrase{{Text: "Nobody."}}, link{}
+		use = "Used by no name"
+		section.Text = phrase{{Text: "Nobody."}}
+		section.Aside = link{}
 	}
 	if !more && !p.v.seesEverything() {
 		use += " that you may see"
@@ -120,7 +125,8 @@ func (p *recordPage) addUsers() (err error) {
 	if len(users.Rows) > 0 {
 		section.Tables = []table{users}
 	}
-	p.Subtitle, p.Sections = append(phrase{{Text: use + ". "}}, p.Subtitle...), append(p.Sections, section)
+	p.Subtitle = append(phrase{{Text: use + ". "}}, p.Subtitle...)
+	p.Sections = append(p.Sections, section)
 	return err
 }
 

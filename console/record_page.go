@@ -235,7 +235,9 @@ func (p *recordPage) addLocks() {
 		if lockDescription(status) == "" {
 			continue
 		}
-		effect, by, reason := cell{Text: lockDescription(status), Class: "nw st"}, cell{Text: "long ago", Class: "soft"}, cell{Text: "not said", Class: "soft"}
+		effect := cell{Text: lockDescription(status), Class: "nw st"}
+		by := cell{Text: "long ago", Class: "soft"}
+		reason := cell{Text: "not said", Class: "soft"}
 		isOrdered := p.r.Domain != nil && hasOnlyRegistryLock(p.r.Domain)
 		if registry.IsServerStatus(p.r.Kind, status) && !isOrdered || status == registry.StatusClientHold {
 			effect.Class += " stop"
@@ -332,7 +334,8 @@ func (p *recordPage) addNotes() {
 	}
 	section := recordSection{Title: "Cases and notes", Text: phrase{{Text: "None. Only staff see notes."}}}
 	if len(all.Rows) > 0 {
-		section.Tables, section.Text = []table{all}, nil
+		section.Tables = []table{all}
+		section.Text = nil
 	}
 	if len(notes) > maxNotesListed {
 		section.Text = phrase{{Text: "Earlier notes: " + commandLine("history", p.r.Key)}}

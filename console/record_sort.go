@@ -167,7 +167,8 @@ func (k recordKind) sortIfShort(req *request, l *list) error {
 		if err := cmp.Or(errFilter, err); err != nil {
 			return err
 		}
-		isByName, stoppedAt := false, ""
+		isByName := false
+		stoppedAt := ""
 		part.MaxRead = maxShortListRows
 		err = req.view(func(tx *store.ReadTx) (err error) {
 			if isByName = !filter.IsCreationOrder(tx, part); isByName {

@@ -152,7 +152,8 @@ func sponsorName(tx *store.ReadTx, id registry.RegistrarID) string {
 // doerOf returns the author of a change. A registrar learns neither who of the staff it was, nor
 // which other registrar.
 func (w *viewer) doerOf(tx *store.ReadTx, c *store.Cause) string {
-	kind, id := fsmpb.ActorKind(c.ActorKind), registry.RegistrarID(c.Actor)
+	kind := fsmpb.ActorKind(c.ActorKind)
+	id := registry.RegistrarID(c.Actor)
 	switch {
 	case kind == fsmpb.ActorKind_ACTOR_KIND_OPERATOR && w.isStaff():
 		return c.Actor

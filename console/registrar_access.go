@@ -101,10 +101,12 @@ func (req *request) planPin(r *registry.Registrar) (*plan, error) {
 		return nil, invalid("certificate", "This certificate is pinned already")
 	}
 	rows := []difference{{Subject: "Certificate, valid until " + req.zone.day(cert.ExpiresAt), After: hex.EncodeToString(cert.SHA256)}}
-	update, flag := &fsmpb.RegistrarUpdate{AddCertificateSha256: [][]byte{cert.SHA256}}, "--add-epp-cert"
+	update := &fsmpb.RegistrarUpdate{AddCertificateSha256: [][]byte{cert.SHA256}}
+	flag := "--add-epp-cert"
 	if isOwn {
 		rows = append(rows, difference{Subject: "Its subject", After: cert.Subject})
-		update, flag = &fsmpb.RegistrarUpdate{AddOwnCertificates: []*fsmpb.PinnedCertificate{core.CertificateToProto(cert)}}, "--add-own-cert"
+		update = &fsmpb.RegistrarUpdate{AddOwnCertificates: []*fsmpb.PinnedCertificate{core.CertificateToProto(cert)}}
+		flag = "--add-own-cert"
 	}
 	p := registrarPlan(r, update, "Pin the certificate", "The certificate is pinned.", rows, flag, "FILE")
 	if isOwn {

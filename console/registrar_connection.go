@@ -77,10 +77,13 @@ func (req *request) connectionOf(r *registry.Registrar, needsFresh bool) (*regis
 		Nodes: nodes, Message: "No EPP session is open", Silent: silentNodesText(nodes),
 		Networks: strings.Join(networkTexts(r), " "), Certificates: admittingCertificates(r, nodes),
 	}
-	sessions, busy, byCode := uint32(0), 0, map[uint32]uint64{}
+	sessions := uint32(0)
+	busy := 0
+	byCode := map[uint32]uint64{}
 	for _, n := range nodes {
 		if n.GetSessions() > 0 {
-			sessions, busy = sessions+n.GetSessions(), busy+1
+			sessions = sessions + n.GetSessions()
+			busy = busy + 1
 			c.Message = counted(sessions, "session", "sessions") + " on " + counted(busy, "node", "nodes")
 		}
 		for _, refused := range n.GetRefusedToday() {
@@ -118,7 +121,8 @@ func admittingCertificates(r *registry.Registrar, nodes nodeActivities) []regist
 	}
 	for _, n := range nodes {
 		for _, used := range n.GetCertificates() {
-			sum, at := used.GetSha256(), time.UnixMilli(used.GetUsedAtMs())
+			sum := used.GetSha256()
+			at := time.UnixMilli(used.GetUsedAtMs())
 			if before := known[string(sum)]; len(sum) == sha256.Size && r.HasCertificate(sum) && at.After(before.UsedAt) {
 				known[string(sum)] = registrarCertificate{hex.EncodeToString(sum), before.IsPinned, time.UnixMilli(used.GetExpiresAtMs()), at}
 			}

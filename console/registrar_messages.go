@@ -81,7 +81,8 @@ func registrarMessages(req *request, r *registry.Registrar) (*list, error) {
 		}
 		l.Head.Title = counted(queue.Count, "message waits", "messages wait")
 		if req.ordersFor(r.ID) {
-			l.Above, l.Columns[len(l.Columns)-1].Label = "registrar_message.html", "Acknowledge"
+			l.Above = "registrar_message.html"
+			l.Columns[len(l.Columns)-1].Label = "Acknowledge"
 			tx.EachPollNumberBefore(r.ID, math.MaxUint64, func(newest uint64) bool {
 				l.Data, err = req.readMessage(tx, r, newest)
 				return false
@@ -114,7 +115,9 @@ func (req *request) eachMessage(r *registry.Registrar, after string, yield func(
 			if m, err = req.readMessage(tx, r, n); err != nil {
 				return false
 			}
-			number, at, action := strconv.FormatUint(n, 10), req.zone.minuteCell(m.At), cell{}
+			number := strconv.FormatUint(n, 10)
+			at := req.zone.minuteCell(m.At)
+			action := cell{}
 			if req.ordersFor(r.ID) {
 				at.URL = m.Path
 			}

@@ -70,7 +70,8 @@ func forAccountants(staff registry.PersonRole) access {
 func registrarRoutes() []route {
 	const one = "/registrars/{registrar}"
 	all := access{Staff: registry.ViewerRole, Registrar: registry.RegistrarRoles()}
-	names, money := forTechnicians(registry.ViewerRole), forAccountants(registry.ViewerRole)
+	names := forTechnicians(registry.ViewerRole)
+	money := forAccountants(registry.ViewerRole)
 	queue := forOrders()
 	queue.Scoped = false // it is about all TLDs
 	return slices.Concat(orderRoutes(), testRegistryRoutes(), onboardingRoutes(), []route{

@@ -70,7 +70,9 @@ func shortageOf(tx *store.ReadTx, r *registry.Registrar) (shortage string) {
 }
 
 func registrarRow(tx *store.ReadTx, r *registry.Registrar) row {
-	balance, messages, names := tx.Balance(r.ID), tx.PollQueue(r.ID).Count, uint64(0)
+	balance := tx.Balance(r.ID)
+	messages := tx.PollQueue(r.ID).Count
+	names := uint64(0)
 	for _, tld := range tx.TLDs() {
 		names += tx.NamesOf(tld.Name, r.ID)
 	}
@@ -83,7 +85,8 @@ func registrarRow(tx *store.ReadTx, r *registry.Registrar) row {
 	case r.House:
 		state.Text = "active, house registrar"
 	case shortage != "":
-		state.Text, state.Class = "active, "+shortage, "st warn"
+		state.Text = "active, " + shortage
+		state.Class = "st warn"
 	}
 	return row{Cursor: string(r.ID), Cells: []cell{
 		{Text: string(r.ID), URL: accountPath(r), Class: "m"}, {Text: r.Name}, state, {Text: formatCount(names), Value: fmt.Sprint(names)},
@@ -103,7 +106,8 @@ func newRegistrarUpdate() *fsmpb.RegistrarUpdate {
 }
 
 func registrarSettings(r *registry.Registrar, u *fsmpb.RegistrarUpdate) []registrarSetting {
-	have, public := &r.Public, u.GetPublic()
+	have := &r.Public
+	public := u.GetPublic()
 	return []registrarSetting{
 		{"name", "Name", r.Name, &u.Name}, {"email", "E-mail", r.Email, &u.Email}, {"url", "Web address", r.URL, &u.Url},
 		{"iana-id", "IANA id (0: none)", r.IANAID, &u.IanaId},
@@ -182,7 +186,8 @@ func (req *request) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 	u.AddTlds, u.RemoveTlds = compare("tld", "Accredited for", asTexts(r.TLDs))
 	u.AddThinTlds, u.RemoveThinTlds = compare("thin-tld", "Without contacts in", asTexts(r.ThinTLDs))
 	for _, s := range registrarSettings(r, u) {
-		have, want := fmt.Sprint(s.have), req.value(s.name)
+		have := fmt.Sprint(s.have)
+		want := req.value(s.name)
 		if have == want {
 			continue
 		}

@@ -31,23 +31,29 @@ func (p *dueCursor) String() string {
 
 // format returns the cursor of a row.
 func (p *dueCursor) format(name registry.DomainName) string {
-	p.name, p.passed = name, 0
+	p.name = name
+	p.passed = 0
 	return p.String()
 }
 
 // eachDue calls fn for the domains of all registrars to which something happens until a time, until
 // it returns false.
 func (req *request) eachDue(after string, until time.Time, fn func(*store.ReadTx, *registry.Domain, *dueCursor) bool) error {
-	p, sumMinor := &dueCursor{}, int64(0)
+	p := &dueCursor{}
+	sumMinor := int64(0)
 	if _, err := fmt.Sscanf(cmp.Or(after, p.String()), "%d,%d,%d,%q", &p.atMs, &p.passed, &sumMinor, &p.name); err != nil {
 		return invalid("after", "The address names no place in this list")
 	}
 	p.sum = money.Of(sumMinor)
-	skip, read := p.passed, 0
+	skip := p.passed
+	read := 0
 	return req.view(func(tx *store.ReadTx) (stop error) {
 		tx.EachDueDomain(time.UnixMilli(p.atMs), p.name, func(at time.Time, name registry.DomainName) bool {
 			if at.UnixMilli() != p.atMs {
-				p.atMs, p.name, p.passed, skip = at.UnixMilli(), "", 0, 0
+				p.atMs = at.UnixMilli()
+				p.name = ""
+				p.passed = 0
+				skip = 0
 			}
 			if skip > 0 {
 				skip--
@@ -71,7 +77,8 @@ func waitingTransfers(req *request, _ *store.ReadTx) int {
 }
 
 func registrarTransfers(req *request, r *registry.Registrar) (*list, error) {
-	path, isOfContacts := accountPath(r, "transfers"), req.value("of") == "contacts"
+	path := accountPath(r, "transfers")
+	isOfContacts := req.value("of") == "contacts"
 	l := &list{
 		Head: accountHead(r, "Transfers", "A transfer that is not answered in time is approved by the registry.",
 			link{Text: "Ask for a name", URL: "/do/domain/transfer", Main: true}),
@@ -84,7 +91,8 @@ func registrarTransfers(req *request, r *registry.Registrar) (*list, error) {
 	}
 	l.Head.Actions = req.orderLinks(r, l.Head.Actions...)
 	isParty := func(t *registry.Transfer) bool { return t.IsPending() && (t.Losing == r.ID || t.Requester == r.ID) }
-	days, read := uint32(0), 0
+	days := uint32(0)
+	read := 0
 	if !isOfContacts {
 		l.Bulk = req.orderLinks(r, link{Text: "Approve", URL: "/do/domain/approve"}, link{Text: "Reject", URL: "/do/domain/reject"})
 		l.Each = func(after string, yield func(row) bool) error {
@@ -118,11 +126,14 @@ func (req *request) transferCells(kind, name string, t *registry.Transfer) []cel
 	answer := func(text string) cell {
 		return cell{Text: text, URL: withQuery(pathTo("do", kind, strings.ToLower(text)), "name", name, "preview", "1")}
 	}
-	object, agree, stop := cell{Text: name, Class: "m", URL: pathTo(kind+"s", name)}, cell{}, cell{}
+	object := cell{Text: name, Class: "m", URL: pathTo(kind+"s", name)}
+	agree := cell{}
+	stop := cell{}
 	switch orderer := req.orderer(); {
 	case !req.ordersFor(orderer):
 	case orderer == t.Losing:
-		agree, stop = answer("Approve"), answer("Reject")
+		agree = answer("Approve")
+		stop = answer("Reject")
 	case orderer == t.Requester:
 		object.URL, stop = "", answer("Cancel")
 	}

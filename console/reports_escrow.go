@@ -36,7 +36,8 @@ func escrowJobs(tz timeZone, tx *store.ReadTx, tld *registry.TLD) (all []job) {
 }
 
 func depositResult(tz timeZone, tx *store.ReadTx, d *registry.Deposit) cell {
-	progress, arrived := escrow.Progress(tx, d), upperFirst(tz.near(d.ArrivedAt, tx.Now()))+", delivered"
+	progress := escrow.Progress(tx, d)
+	arrived := upperFirst(tz.near(d.ArrivedAt, tx.Now())) + ", delivered"
 	c := cell{Value: progress, Class: "st", Text: map[string]string{
 		"waiting": "Waits to be sent", "sending": "Being sent", "failed": "Not sent", "given-up": "Given up",
 		"delivered": arrived, "reporting": arrived + "; ICANN is yet to be told", "reported": arrived + " and reported to ICANN",
@@ -49,7 +50,8 @@ func depositResult(tz timeZone, tx *store.ReadTx, d *registry.Deposit) cell {
 		if tx.Outbox().IsHeldByRestore() {
 			c.Text += ": a restore holds it back until the outbox is resumed"
 		} else if problem := escrow.Problem(d); problem != "" {
-			c.Class, c.Text = "st warn", c.Text+": "+problem
+			c.Class = "st warn"
+			c.Text = c.Text + ": " + problem
 		}
 		if tx.Now().After(d.DueAt) {
 			c.Class = "st stop"

@@ -41,10 +41,12 @@ func monthlyJob(tz timeZone, tx *store.ReadTx, tld *registry.TLD) job {
 	for back := range 12 {
 		month := report.MonthOf(tx.Now()).Add(-1 - back)
 		if at, next := monthSentAt(tx, tld, month), month.Add(1); !at.IsZero() {
-			d.result, d.size = cell{Text: month.Begin().Format("January") + " sent on " + tz.format(at, "2 January"), Class: "st"}, "2 files"
+			d.result = cell{Text: month.Begin().Format("January") + " sent on " + tz.format(at, "2 January"), Class: "st"}
+			d.size = "2 files"
 			d.next = next.Begin().Format("January") + " due by " + next.DueAt().Add(-time.Second).Format("2 January")
 			if tx.Now().After(next.DueAt()) {
-				d.result.Text, d.result.Class = d.result.Text+"; the next is overdue", "st stop"
+				d.result.Text = d.result.Text + "; the next is overdue"
+				d.result.Class = "st stop"
 			}
 			break
 		}
@@ -65,12 +67,15 @@ func listMonthlyReports(req *request) (*list, error) {
 		for month := report.MonthOf(req.now); month >= report.MonthOf(tld.CreatedAt); month-- {
 			for _, kind := range monthlyKinds {
 				query := withQuery("", "kind", kind.String(), "month", month.String())
-				state, send := cell{Text: "Not sent", Class: "soft", Blank: true}, cell{Text: "Send", URL: path + "/send" + query + "&preview=1"}
+				state := cell{Text: "Not sent", Class: "soft", Blank: true}
+				send := cell{Text: "Send", URL: path + "/send" + query + "&preview=1"}
 				sent, isSent := tx.ReportDelivery(tld.Name, month.Begin(), kind)
 				if isSent {
-					state, send.Text = req.zone.minuteCell(sent.At), "Send again"
+					state = req.zone.minuteCell(sent.At)
+					send.Text = "Send again"
 				} else if month.End().After(req.now) {
-					state.Text, send = "The month is not over", cell{}
+					state.Text = "The month is not over"
+					send = cell{}
 				}
 				l.Rows = append(l.Rows, row{Cells: []cell{{Text: month.Begin().Format("January 2006"), Value: month.String()},
 					{Text: (&report.Request{Kind: kind, TLD: tld.Name, Month: month}).FileName(), URL: path + "/file.csv" + query, Class: "m"}, state, {Text: sent.By}, send}})

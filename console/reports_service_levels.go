@@ -31,7 +31,8 @@ func figureCell(figure, unit string) cell {
 	}
 	at := strings.LastIndexByte(figure, ' ') + 1
 	if ms, err := strconv.Atoi(figure[at:]); err == nil && unit == "ms" && ms%minuteMs == 0 {
-		figure, unit = figure[:at]+strconv.Itoa(ms/minuteMs), "min"
+		figure = figure[:at] + strconv.Itoa(ms/minuteMs)
+		unit = "min"
 	}
 	return cell{Text: figure + " " + unit, Class: "nw"}
 }

@@ -108,7 +108,8 @@ func (page *revenuePage) addRevenue(report *ledger.RevenueReport, wanted string,
 		}
 	}
 	lines := slices.DeleteFunc(report.Revenue, func(l ledger.RevenueLine) bool { return l.Currency != page.Currency })
-	byMonth, values := sumsBy(lines, func(l ledger.RevenueLine) string { return l.Month }), []int64{}
+	byMonth := sumsBy(lines, func(l ledger.RevenueLine) string { return l.Month })
+	values := []int64{}
 	for _, month := range report.Months {
 		values = append(values, byMonth[month].Hundredths())
 	}
@@ -141,9 +142,11 @@ func largestFirst(sums map[string]money.Amount) []string {
 }
 
 func sharesOf(title, currency string, sums map[string]money.Amount) revenueShares {
-	s, names := revenueShares{Title: title}, largestFirst(sums)
+	s := revenueShares{Title: title}
+	names := largestFirst(sums)
 	for _, name := range names {
-		part, largest := sums[name].Hundredths(), sums[names[0]].Hundredths()
+		part := sums[name].Hundredths()
+		largest := sums[names[0]].Hundredths()
 		s.Rows = append(s.Rows, share{name, formatAmount(sums[name], currency), int(shareWidth * float64(max(0, part)) / float64(max(1, largest)))})
 	}
 	return s
@@ -155,7 +158,9 @@ func plotRenewals(report *ledger.RevenueReport, now registry.Month) *columnPlot 
 		return nil
 	}
 	const whole = 1000
-	sums, values, figures := map[string]ledger.RenewalLine{}, []int64{}, []row{}
+	sums := map[string]ledger.RenewalLine{}
+	values := []int64{}
+	figures := []row{}
 	for _, l := range report.Renewals {
 		sums[l.Month] = ledger.RenewalLine{Renewed: sums[l.Month].Renewed + l.Renewed, Ended: sums[l.Month].Ended + l.Ended}
 		figures = append(figures, row{Cells: []cell{{Text: l.Month}, {Text: idn.Display(l.TLD)}, {Text: formatCount(l.Renewed)}, {Text: formatCount(l.Ended)}, {Text: l.Rate()}}})
@@ -165,7 +170,8 @@ func plotRenewals(report *ledger.RevenueReport, now registry.Month) *columnPlot 
 	}
 	// The usual grace period of 45 days leaves the two months before the present one open.
 	p := plotColumns("Renewal rate by the month in which terms end", report.Months, values, whole, now.Add(-2).String(), func(i int) string { return sums[report.Months[i]].Rate() })
-	p.Figures.Columns, p.Figures.Rows = []column{{Label: "Term ends"}, {Label: "TLD"}, {Label: "Renewed", Right: true}, {Label: "Deleted", Right: true}, {Label: "Rate", Right: true}}, figures
+	p.Figures.Columns = []column{{Label: "Term ends"}, {Label: "TLD"}, {Label: "Renewed", Right: true}, {Label: "Deleted", Right: true}, {Label: "Rate", Right: true}}
+	p.Figures.Rows = figures
 	return p
 }
 
@@ -177,7 +183,8 @@ func plotColumns(label string, months []string, values []int64, high int64, open
 	}
 	p := &columnPlot{Label: label, Zero: y(0), Figures: table{Label: label}}
 	for i, value := range values {
-		middle, top := i*columnPitch+columnPitch/2, y(max(0, value))
+		middle := i*columnPitch + columnPitch/2
+		top := y(max(0, value))
 		p.Columns = append(p.Columns, plotColumn{
 			Left: middle - columnWidth/2, Middle: middle, Top: top, Height: y(min(0, value)) - top, Month: months[i], Text: text(i), IsOpen: months[i] >= openFrom,
 		})

@@ -46,7 +46,8 @@ func searchAll(req *request) (*list, error) {
 	if pasted, err := url.Parse(text); err == nil && pasted.Hostname() != "" {
 		text = pasted.Hostname()
 	}
-	f, target := &finder{request: req, text: text}, ""
+	f := &finder{request: req, text: text}
+	target := ""
 	err := req.view(func(tx *store.ReadTx) error {
 		f.tx = tx
 		if text == "" {
@@ -132,7 +133,9 @@ func (f *finder) findInBooks() {
 			f.hits = append(f.hits, row{Cells: []cell{{Text: text, URL: address, Class: "m"}, {}, {}, {Text: kind, Class: "soft"}}})
 		}
 	}
-	reference, kind, text := invoice.TypedPayer(f.text), "payment request", ""
+	reference := invoice.TypedPayer(f.text)
+	kind := "payment request"
+	text := ""
 	for _, r := range f.tx.Registrars() {
 		if registry.PaymentReference(r.ID) == reference && f.seesRegistrar(r.ID) {
 			add("payment reference", reference, pathTo("registrars", string(r.ID), "invoices"))
@@ -142,7 +145,9 @@ func (f *finder) findInBooks() {
 	switch {
 	case !isInvoice || !strings.EqualFold(i.Number, f.text):
 	case i.Direct != nil:
-		reference, kind, text = i.Direct.Request, "invoice", i.Number
+		reference = i.Direct.Request
+		kind = "invoice"
+		text = i.Number
 	case f.seesRegistrar(i.Registrar):
 		add("invoice", i.Number, pathTo("registrars", string(i.Registrar), "invoices"))
 	}
@@ -220,7 +225,8 @@ func (f *finder) findParts() error {
 		return err
 	}
 	for _, offer := range found.Free {
-		name, state := objectCell(registry.KindDomain, offer.Name), cell{Text: "Available: " + offerText(&offer), URL: f.registrationForm(offer.Name)}
+		name := objectCell(registry.KindDomain, offer.Name)
+		state := cell{Text: "Available: " + offerText(&offer), URL: f.registrationForm(offer.Name)}
 		if price, isBilled := f.visibleIn(f.tx).RetailRegistration(registry.DomainName(offer.Name), offer.Years); isBilled {
 			state.Text = "Available: " + formatMoney(price, offer.Currency) + " with tax for " + counted(offer.Years, "year", "years")
 		}

@@ -38,7 +38,8 @@ func secretList(req *request) (*list, error) {
 	listed, err := req.admin.Secrets(req.ctx, &clusterpb.SecretsRequest{Kind: req.value("kind"), About: req.value("about")})
 	for _, s := range listed.GetSecrets() {
 		role := registry.SecretKind(s.GetKind()).Role()
-		until, action := cell{Text: "never", Blank: true}, cell{Text: "for the role " + role.String(), Class: "soft nw"}
+		until := cell{Text: "never", Blank: true}
+		action := cell{Text: "for the role " + role.String(), Class: "soft nw"}
 		if s.GetExpiresAtMs() != 0 {
 			until = req.zone.minuteCell(time.UnixMilli(s.GetExpiresAtMs()).UTC())
 		}

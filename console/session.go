@@ -34,7 +34,8 @@ func (req *request) identify() error {
 			if holder == nil {
 				return nil
 			}
-			logins, session = tx.LoginsOf(registry.RegistrarID(holder.GetRegistrar()), holder.GetName()), nil
+			logins = tx.LoginsOf(registry.RegistrarID(holder.GetRegistrar()), holder.GetName())
+			session = nil
 		}
 		if person, found := tx.ConsolePerson(logins.Registrar, logins.Name); found {
 			showsCertificate := holder.GetName() == person.Name && holder.GetRegistrar() == string(person.Registrar)
@@ -75,7 +76,9 @@ func (req *request) sessionOf(tx *store.ReadTx, token []byte) (*registry.Logins,
 	if len(token) != registry.LoginHandleOctets+registry.LoginSecretOctets {
 		return &registry.Logins{}, nil
 	}
-	logins, sum, now := tx.Logins(token[:registry.LoginHandleOctets]), sha256.Sum256(token), time.Now()
+	logins := tx.Logins(token[:registry.LoginHandleOctets])
+	sum := sha256.Sum256(token)
+	now := time.Now()
 	if req.isReadOnly {
 		now = tx.LeaderNow() // use cannot be noted, so nobody counts as idle
 	}

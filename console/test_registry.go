@@ -82,19 +82,25 @@ func (req *request) testRegistry() (*TestRegistry, error) {
 
 func testRegistryPage(req *request) error {
 	t, err := req.testRegistry()
-	h, page := testHead("Test registry", ""), &testView{TestRegistry: t, ID: req.Registrar, Node: req.server.cfg.NodeID}
+	h := testHead("Test registry", "")
+	page := &testView{TestRegistry: t, ID: req.Registrar, Node: req.server.cfg.NodeID}
 	afresh := []link{{Text: "Start afresh", URL: "/test/afresh"}}
 	switch {
 	case req.server.cfg.Tests == nil && req.server.cfg.TestURL != "":
-		h.Subtitle, page.Elsewhere = "Test registries run on a node of their own, where you may have to log in again.", req.server.cfg.TestURL+"test"
+		h.Subtitle = "Test registries run on a node of their own, where you may have to log in again."
+		page.Elsewhere = req.server.cfg.TestURL + "test"
 	case errors.Is(err, registry.CodeObjectDoesNotExist):
-		h.Title, h.Subtitle, page.MayStart = "No test registry yet", "It has the rules and prices of your TLDs, play money, and a clock that you move.", true
+		h.Title = "No test registry yet"
+		h.Subtitle = "It has the rules and prices of your TLDs, play money, and a clock that you move."
+		page.MayStart = true
 	case errors.Is(err, registry.CodeAuthorization), errors.Is(err, registry.CodeOverloaded):
 		h.Subtitle = req.explain(err)
 	case err != nil:
-		h.Subtitle, h.Actions = req.explain(err), afresh
+		h.Subtitle = req.explain(err)
+		h.Actions = afresh
 	default:
-		h.Title, h.Actions = "It is "+req.zone.minute(t.Now)+" here", afresh
+		h.Title = "It is " + req.zone.minute(t.Now) + " here"
+		h.Actions = afresh
 		h.Subtitle = "The clock stands still until you move it. You have " + formatAmount(money.Of(t.BalanceMinor), t.Currency) + " of play money."
 		page.Address = net.JoinHostPort((&url.URL{Host: req.r.Host}).Hostname(), strconv.Itoa(t.Port))
 		page.Line = commandLine("epp", "--addr", page.Address, "--id", string(req.Registrar), "--ca", "CA", "--cert", "CERT", "--key", "KEY", "poll")

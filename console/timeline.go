@@ -51,7 +51,8 @@ func (p *recordPage) addTimeline() error {
 		}
 	}
 	t.Audit = link{Text: "All changes, as a list", URL: withQuery("/audit", "object", p.r.Key)}
-	index, inEntry := p.r.Index, p.r.InEntry+1
+	index := p.r.Index
+	inEntry := p.r.InEntry + 1
 	if before := p.v.value("before"); before != "" {
 		if _, err := fmt.Sscanf(before, "%d.%d", &index, &inEntry); err != nil {
 			return invalid("before", "The address names no place in this timeline")
@@ -117,7 +118,8 @@ func (p *recordPage) beginning(r *record, isFirst bool) moment {
 }
 
 func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
-	m, labels := p.momentOf(r.Version, ""), attributeLabels
+	m := p.momentOf(r.Version, "")
+	labels := attributeLabels
 	var changed []string
 	facts := history.ChangesBetween(old.Version, r.Version, r.ROID, p.look)
 	for _, c := range facts {
@@ -128,19 +130,24 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 		changed = append(changed, label)
 		switch {
 		case c.Name == "statuses" || c.Name == "name_servers" || c.Name == "addresses":
-			before, after := strings.Fields(strings.Join(c.Before, " ")), strings.Fields(strings.Join(c.After, " "))
+			before := strings.Fields(strings.Join(c.Before, " "))
+			after := strings.Fields(strings.Join(c.After, " "))
 			if c.Name == "statuses" {
-				before, after = explainedStatuses(before), explainedStatuses(after)
+				before = explainedStatuses(before)
+				after = explainedStatuses(after)
 			}
 			m.Removed, m.Added = append(m.Removed, orders.Missing(after, before)...), append(m.Added, orders.Missing(before, after)...)
 		case c.Name == "expires_at":
 			m.Removed, m.Added = append(m.Removed, "until "+p.v.zone.day(old.Domain.ExpiresAt)), append(m.Added, "until "+p.v.zone.day(r.Domain.ExpiresAt))
 		default:
-			m.Removed, m.Added = append(m.Removed, c.Before...), append(m.Added, c.After...)
+			m.Removed = append(m.Removed, c.Before...)
+			m.Added = append(m.Added, c.After...)
 		}
 	}
 	if old.Key != r.Key {
-		changed, m.Removed, m.Added = append(changed, "Name"), append(m.Removed, old.Key), append(m.Added, r.Key)
+		changed = append(changed, "Name")
+		m.Removed = append(m.Removed, old.Key)
+		m.Added = append(m.Added, r.Key)
 	}
 	m.Message = changeText(old, r, changed) + "."
 	if a, b := old.Domain, r.Domain; a != nil && (!a.ExpiresAt.Equal(b.ExpiresAt) || a.Phase != b.Phase || a.Transfer.IsPending() != b.Transfer.IsPending() || a.Pending != nil) {
@@ -207,7 +214,8 @@ func (p *recordPage) addMoney(m *moment, v *store.Version) {
 		}
 		if p.v.seesRegistrar(id) && !p.listed[posting.Number] {
 			m.Message += fmt.Sprintf(text, sponsorName(p.tx, id), formatAmount(posting.Amount, posting.Currency), posting.Currency)
-			m.hasMoney, p.listed[posting.Number] = true, true
+			m.hasMoney = true
+			p.listed[posting.Number] = true
 		}
 	}
 }

@@ -27,7 +27,8 @@ func (since changedSince) add(facts []history.Difference, labels map[string]stri
 			}
 			continue
 		}
-		before, after := strings.Fields(strings.Join(c.Before, " ")), strings.Fields(strings.Join(c.After, " "))
+		before := strings.Fields(strings.Join(c.Before, " "))
+		after := strings.Fields(strings.Join(c.After, " "))
 		for _, status := range append(orders.Missing(before, after), orders.Missing(after, before)...) {
 			if strings.HasPrefix(status, "server") {
 				changed = append(changed, status)
@@ -62,7 +63,8 @@ func (p *recordPage) undoing(old, r *record, isAgain bool) link {
 const undoneSince = "Undone since."
 
 func (p *recordPage) undoingAlone(old, r *record) link {
-	staffCan, verb := "The support role can undo it.", core.CauseVerb(&r.Cause)
+	staffCan := "The support role can undo it."
+	verb := core.CauseVerb(&r.Cause)
 	if !p.v.isStaff() {
 		staffCan = "The registry can undo it."
 	}
@@ -73,7 +75,8 @@ func (p *recordPage) undoingAlone(old, r *record) link {
 		return p.action("Give it back", withQuery(p.Address+"/transfer", "to", string(old.Sponsor), "preview", "1"), staffCan)
 	case fsm.Rules().Describe(verb).Has(core.SetsServerStatuses):
 		now := p.r.ownLocks()
-		added, removed := orders.Missing(old.ownLocks(), r.ownLocks()), orders.Missing(r.ownLocks(), old.ownLocks())
+		added := orders.Missing(old.ownLocks(), r.ownLocks())
+		removed := orders.Missing(r.ownLocks(), old.ownLocks())
 		back := url.Values{"add": orders.Missing(now, removed), "remove": orders.Missing(orders.Missing(now, added), added)}
 		if back.Encode() == "" {
 			return link{Text: undoneSince}
@@ -100,7 +103,8 @@ func formerFields(old, d *registry.Domain) url.Values {
 	if old == nil {
 		return nil
 	}
-	back, after := url.Values{}, domainPartFields("", d)
+	back := url.Values{}
+	after := domainPartFields("", d)
 	if old.Registrant != d.Registrant {
 		back.Set("registrant", string(old.Registrant))
 	}
@@ -136,7 +140,8 @@ func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan st
 	case verb == "domain_unlock" && (!now.IsLocked() || !now.UnlockedUntil.IsZero()):
 		return p.action("Undo it", p.Address+"/lock", staffCan)
 	case verb == "domain_server_set" || verb == "domain_update":
-		back, after := url.Values{"preview": {"1"}}, replaceableFields(d)
+		back := url.Values{"preview": {"1"}}
+		after := replaceableFields(d)
 		for i, f := range replaceableFields(old) {
 			if f.Value != after[i].Value {
 				back.Set(f.Name, f.Value)

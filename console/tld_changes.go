@@ -108,7 +108,8 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	name, before := string(next.Name), cmp.Or(old, &registry.TLD{Name: next.Name})
+	name := string(next.Name)
+	before := cmp.Or(old, &registry.TLD{Name: next.Name})
 	put := &fsmpb.TLDPut{Name: name, Roid: randomROIDPart(), Policy: core.PolicyToProto(&next.Policy)}
 	p := &plan{Rows: policyDifferences(req.zone, document.Entries(before), document.Entries(next)), Done: "The policy of " + name + " is in force.", Dangerous: true,
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_TldPut{TldPut: put}}}, Lines: []string{req.reasoned("tld", "apply", "-f", name+".toml")}}
@@ -140,7 +141,8 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 		for i := range p.Rows {
 			p.Rows[i].Before = ""
 		}
-		p.Button, p.Notes = "Add "+name, append(p.Notes, "Its zone is published at once. Names can be registered by registrars that you accredit for it.")
+		p.Button = "Add " + name
+		p.Notes = append(p.Notes, "Its zone is published at once. Names can be registered by registrars that you accredit for it.")
 		return nil
 	})
 }

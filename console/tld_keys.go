@@ -31,7 +31,8 @@ func zoneKeyRoutes() []route {
 
 // signedCell returns the cell with a zone's signing key and its next step.
 func signedCell(tx *store.ReadTx, tld *registry.TLD) cell {
-	c, next := cell{Text: "Not signed", URL: tldPath(tld, "keys")}, ""
+	c := cell{Text: "Not signed", URL: tldPath(tld, "keys")}
+	next := ""
 	if tld.Policy.Signing.Denial == registry.DenialNone {
 		return c
 	}

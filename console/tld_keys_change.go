@@ -34,12 +34,15 @@ func (req *request) planRoll(tld string, keys []registry.ZoneKey) (*plan, error)
 		return nil, invalid("algorithm", "Choose one of the algorithms")
 	}
 	in := &clusterpb.KeyRollRequest{Tld: tld, Algorithm: uint32(algorithm), Emergency: req.value("emergency") != "", DryRun: true}
-	p, line := &plan{Button: "Start the rollover", Dangerous: true, UrgentUnder: registry.ApproveKeys, Template: "roll plan"}, append([]string{"key", "roll", tld}, req.asFlags("algorithm")...)
+	p := &plan{Button: "Start the rollover", Dangerous: true, UrgentUnder: registry.ApproveKeys, Template: "roll plan"}
+	line := append([]string{"key", "roll", tld}, req.asFlags("algorithm")...)
 	if req.value("role") == "ksk" {
-		in.Role, line = uint32(registry.KeyKSK), append(line, "--role=ksk")
+		in.Role = uint32(registry.KeyKSK)
+		line = append(line, "--role=ksk")
 	}
 	if in.GetEmergency() {
-		p.Notes, line = []string{"Resolvers that validate may fail for as long as they keep what the old key signed."}, append(line, "--emergency")
+		p.Notes = []string{"Resolvers that validate may fail for as long as they keep what the old key signed."}
+		line = append(line, "--emergency")
 	}
 	tried, err := req.admin.KeyRoll(req.ctx, in)
 	if err != nil {

@@ -45,7 +45,8 @@ func (k labelKind) inPolicy(tld *registry.TLD) (entries []registry.PremiumName) 
 
 // each merges the list with the entries of the policy; where both have a label, the list counts.
 func (k labelKind) each(tx *store.ReadTx, tld *registry.TLD, after string, fn func(e *registry.PremiumName, isListed bool) bool) {
-	own, more := slices.DeleteFunc(k.inPolicy(tld), func(e registry.PremiumName) bool { return e.Label <= after }), true
+	own := slices.DeleteFunc(k.inPolicy(tld), func(e registry.PremiumName) bool { return e.Label <= after })
+	more := true
 	listed := func(e registry.PremiumName) bool {
 		for ; more && len(own) > 0 && own[0].Label <= e.Label; own = own[1:] {
 			more = own[0].Label == e.Label || fn(&own[0], false)
@@ -77,7 +78,8 @@ func (k labelKind) list(req *request) (*list, error) {
 	if k == premiumLabels {
 		usual := policy.UsualPrices(tld, req.now)
 		price := formatMoney(usual.CreatePrice(1), tld.Policy.Currency)
-		l.Head.Subtitle, l.Empty = "These have prices of their own. Any other name costs "+price+" a year.", "Every name costs "+price+"."
+		l.Head.Subtitle = "These have prices of their own. Any other name costs " + price + " a year."
+		l.Empty = "Every name costs " + price + "."
 		l.Columns = append(l.Columns, []column{{"class", "Class", false}, {"create_price", "Registration", true}, {"renew_price", "Renewal", true}, {"restore_price", "Restore", true}}...)
 	}
 	l.Columns = append(l.Columns, column{Name: "source", Label: "Listed in"}, column{Name: "sponsor", Label: "Registered by"})
@@ -109,14 +111,17 @@ func (k labelKind) list(req *request) (*list, error) {
 
 func (k labelKind) row(tx *store.ReadTx, tld *registry.TLD, label string, isListed bool) row {
 	name := registry.DomainName(label) + "." + tld.Name
-	r, source, sponsor := row{Cursor: label, Cells: []cell{{Text: label, Class: "m"}}}, cell{Text: "The policy", Value: "policy", URL: tldPath(tld)}, cell{Text: "Nobody", Class: "soft", Blank: true}
+	r := row{Cursor: label, Cells: []cell{{Text: label, Class: "m"}}}
+	source := cell{Text: "The policy", Value: "policy", URL: tldPath(tld)}
+	sponsor := cell{Text: "Nobody", Class: "soft", Blank: true}
 	if k == premiumLabels {
 		prices := policy.PricesOfNew(tx, tld, name, tx.Now())
 		r.Cells = append(r.Cells, cell{Text: prices.Class}, priceCell(prices.CreatePrice(1), tld.Policy.Currency),
 			priceCell(prices.RenewPrice(1), tld.Policy.Currency), priceCell(prices.RestorePrice(), tld.Policy.Currency))
 	}
 	if isListed {
-		r.Key, source = label, cell{Text: "The list", Value: "list"}
+		r.Key = label
+		source = cell{Text: "The list", Value: "list"}
 	}
 	if d, found := tx.Domain(name); found {
 		sponsor = cell{Text: string(d.Sponsor), URL: pathTo("domains", string(name))}

@@ -120,9 +120,12 @@ func (k labelKind) read(in io.Reader, tld *registry.TLD) (entries []*fsmpb.Premi
 
 func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmpb.PremiumName, class registry.ReservedClass, encoding string) *plan {
 	var sent []*fsmpb.PremiumName
-	counts, rows := map[string]int{}, map[string][]difference{}
+	counts := map[string]int{}
+	rows := map[string][]difference{}
 	for _, e := range entries {
-		kind, before, after := "new", k.describe(tx, tld, e.GetLabel()), ""
+		kind := "new"
+		before := k.describe(tx, tld, e.GetLabel())
+		after := ""
 		if k == premiumLabels {
 			after = formatPrices(e.GetClass(), money.Of(e.GetCreatePriceMinor()), money.Of(e.GetRenewPriceMinor()), money.Of(e.GetRestorePriceMinor()), tld.Policy.Currency)
 		} else {
@@ -187,7 +190,8 @@ func (k labelKind) remove(req *request) (*change, error) {
 	}
 	h := head{Title: "Take " + string(k) + " names off the list", Crumbs: tldCrumbs(tld), Subtitle: "Names that the policy itself lists stay as they are."}
 	return &change{Head: h, Back: tldPath(tld, string(k)), Fields: []field{{Name: "key", Kind: fieldHidden}}, Plan: func() (*plan, error) {
-		labels, name := slices.Compact(slices.Sorted(slices.Values(req.values("key")))), string(tld.Name)
+		labels := slices.Compact(slices.Sorted(slices.Values(req.values("key"))))
+		name := string(tld.Name)
 		if len(labels) == 0 || len(labels) > labellist.Batch {
 			return nil, invalid("key", fmt.Sprintf("Tick between 1 and %d names in the list", labellist.Batch))
 		}

@@ -92,7 +92,9 @@ func listTLDs(req *request) (*list, error) {
 	return l, req.view(func(tx *store.ReadTx) error {
 		var all uint64
 		for _, tld := range req.ownTLDs(tx) {
-			guard, prices, state := tx.ZoneGuard(tld.Name), policy.UsualPrices(tld, req.now), cell{Text: "Published", Class: "st"}
+			guard := tx.ZoneGuard(tld.Name)
+			prices := policy.UsualPrices(tld, req.now)
+			state := cell{Text: "Published", Class: "st"}
 			all += guard.Delegations
 			if !guard.HeldAt.IsZero() {
 				state = cell{Text: "Paused", Class: "st stop"}
@@ -159,10 +161,12 @@ func showTLD(req *request) error {
 
 // tldReach describes how many objects the rules of a TLD affect.
 func tldReach(tx *store.ReadTx, tld *registry.TLD) string {
-	registrars, names := 0, uint64(0)
+	registrars := 0
+	names := uint64(0)
 	for _, r := range tx.Registrars() {
 		if n := tx.NamesOf(tld.Name, r.ID); n > 0 || slices.Contains(r.TLDs, tld.Name) {
-			registrars, names = registrars+1, names+n
+			registrars = registrars + 1
+			names = names + n
 		}
 	}
 	if !tx.HasNameCounts() {
@@ -210,7 +214,8 @@ func policyVersions(tz timeZone, tx *store.ReadTx, tld *registry.TLD) (versions 
 		if read++; read > maxPolicyVersionsListed {
 			return false
 		}
-		later, versions = entries, append(versions, policyVersion{Version: version})
+		later = entries
+		versions = append(versions, policyVersion{Version: version})
 		return true
 	})
 	return versions

@@ -68,7 +68,8 @@ func tokenGives(t *registry.AllocationToken, currency string) string {
 }
 
 func listTokens(req *request) (*list, error) {
-	first, search := link{Text: "Create an allocation token", URL: "/tokens/new", Main: true}, strings.ToLower(req.value("q"))
+	first := link{Text: "Create an allocation token", URL: "/tokens/new", Main: true}
+	search := strings.ToLower(req.value("q"))
 	l := &list{
 		Head:    head{Title: "Allocation tokens", Actions: []link{{Text: "Auctions", URL: auctionsPath}, first}, Subtitle: "An allocation token lets a registrar have a reserved name, or a name at another price. Only its hash is kept."},
 		Filters: []field{{Name: "q", Label: "Hash, name or registrar"}}, Empty: "There is no such token.", First: first,
@@ -164,9 +165,12 @@ func (req *request) parseToken() (t *registry.AllocationToken, err error) {
 
 func (req *request) planToken(t *registry.AllocationToken, currency string) *plan {
 	create := &fsmpb.AllocationTokenCreate{Name: string(t.Name), Tld: string(t.TLD), Registrar: string(t.Registrar), Unlimited: t.Unlimited, DiscountPercent: t.DiscountPercent, UnlocksReserved: t.UnlocksReserved}
-	what, line := string(t.Name), []string{"token", "create", "--name", string(t.Name)}
+	what := string(t.Name)
+	line := []string{"token", "create", "--name", string(t.Name)}
 	if t.TLD != "" {
-		what, line[2], line[3] = "Any name under "+string(t.TLD), "--tld", string(t.TLD)
+		what = "Any name under " + string(t.TLD)
+		line[2] = "--tld"
+		line[3] = string(t.TLD)
 	}
 	line = append(line, req.asFlags("registrar", "price", "discount")...)
 	if t.HasPrice {
@@ -183,7 +187,8 @@ func (req *request) planToken(t *registry.AllocationToken, currency string) *pla
 	}
 	lasts := "it is revoked"
 	if create.Auction = slices.Contains(req.values("also"), "auction"); create.Auction {
-		line, lasts = append(line, "--auction"), "the name becomes free"
+		line = append(line, "--auction")
+		lasts = "the name becomes free"
 	}
 	if t.Unlimited {
 		line = append(line, "--unlimited")

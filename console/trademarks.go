@@ -39,7 +39,8 @@ func listClearinghouse(req *request) (*list, error) {
 		add("CA", "st", "Loaded", "")
 	}
 	for _, s := range status.GetLists() {
-		class, details := "st", ""
+		class := "st"
+		details := ""
 		if s.GetState() != "current" {
 			class = map[bool]string{true: "st warn", false: "soft"}[s.GetNeeded()]
 		}
@@ -52,19 +53,24 @@ func listClearinghouse(req *request) (*list, error) {
 		add(upperFirst(registry.TrademarkList(s.GetList()).Title()), class, upperFirst(s.GetState()), details)
 	}
 	for _, s := range status.GetReports() {
-		class, state := "st", "All are judged"
+		class := "st"
+		state := "All are judged"
 		if s.GetOldestAtMs() != 0 {
-			class, state = "st wait", "Due "+req.zone.near(time.UnixMilli(s.GetOldestAtMs()).Add(policy.LordnDeadline), now)
+			class = "st wait"
+			state = "Due " + req.zone.near(time.UnixMilli(s.GetOldestAtMs()).Add(policy.LordnDeadline), now)
 		}
 		if s.GetProblem() != "" {
-			class, state = "st warn", state+": "+s.GetProblem()
+			class = "st warn"
+			state = state + ": " + s.GetProblem()
 		}
 		add(fmt.Sprintf("Reports of .%s, %s", s.GetTld(), s.GetKind()), class, state,
 			fmt.Sprintf("%d open, %d rejected, %d accepted.", s.GetWaiting()+s.GetInFile(), s.GetRejected(), s.GetAccepted()))
 		for _, r := range s.GetResults() {
-			class, state := "st warn", "Accepted with a warning"
+			class := "st warn"
+			state := "Accepted with a warning"
 			if r.GetRejected() {
-				class, state = "st stop", "Rejected"
+				class = "st stop"
+				state = "Rejected"
 			}
 			add(r.GetName()+" of "+r.GetRegistrar(), class, state, fmt.Sprintf("%s (%d).", upperFirst(r.GetText()), r.GetCode()))
 		}

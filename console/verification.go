@@ -87,7 +87,8 @@ func (req *request) eachDeadline(after string, yield func(row) bool) error {
 	part.After = after
 	return req.view(func(tx *store.ReadTx) error {
 		stoppedAt, err := filter.EachIn(req.ctx, tx, part, func(found *listing.Row) bool {
-			d, state := found.Domain, cell{Text: "Requested", Value: "requested", Class: "st wait"}
+			d := found.Domain
+			state := cell{Text: "Requested", Value: "requested", Class: "st wait"}
 			if d.Verification.IsHeld {
 				state = cell{Text: "On hold", Value: "held", Class: "st stop nw"}
 			}
@@ -164,7 +165,8 @@ func (p *recordPage) addChecks() {
 	c := p.r.Contact()
 	checks := table{Label: "Checks", Columns: []column{{Label: "Field"}, {Label: "State"}, {Label: "Since"}, {Label: "By"}, {Label: "Method"}, {Label: "Reference"}}}
 	for _, check := range history.ChecksOf(c, p.look) {
-		state, by := cell{Text: checkStateText(check), Class: "st nw"}, cmp.Or(check.By, "the registry")
+		state := cell{Text: checkStateText(check), Class: "st nw"}
+		by := cmp.Or(check.By, "the registry")
 		if check.State != registry.CheckVerified {
 			state.Class += " warn"
 		}
@@ -177,7 +179,8 @@ func (p *recordPage) addChecks() {
 	}
 	section := recordSection{Title: "Verification", Text: phrase{{Text: "Nothing is verified or requested."}}}
 	if len(checks.Rows) > 0 {
-		section.Tables, section.Text = []table{checks}, nil
+		section.Tables = []table{checks}
+		section.Text = nil
 	}
 	if p.isPresent {
 		links := []link{
@@ -212,7 +215,8 @@ func checking(describe func(*request, *registry.Contact) *change) func(*request)
 			return nil, err
 		}
 		c := describe(req, contact)
-		c.Subject, c.Back = contact.ROID, "/verification"
+		c.Subject = contact.ROID
+		c.Back = "/verification"
 		c.Head.Crumbs = []link{{Text: "Verification", URL: c.Back}}
 		if req.seesEverything() {
 			c.Back = objectAddress(registry.KindContact, string(contact.ID))

@@ -136,7 +136,8 @@ func listDeliveries(req *request) (*list, error) {
 			{Text: "Send a test event", URL: to("test"), Main: true}, {Text: "Change", URL: to("change")}, {Text: "Replace the secret", URL: to("secret")}, {Text: "Remove", URL: to("remove")},
 		}}
 		for _, a := range req.visibleIn(tx).Deliveries(w) {
-			result, status := cell{Text: "Delivered", Value: "delivered", Class: "st"}, cell{}
+			result := cell{Text: "Delivered", Value: "delivered", Class: "st"}
+			status := cell{}
 			if a.Problem != 0 {
 				result = cell{Text: "Failed: " + a.Problem.String(), Class: "st stop"}
 			}

@@ -23,7 +23,8 @@ type bin struct {
 }
 
 func (b *bin) add(hash uint64, key []byte, rrs records) {
-	size, last := binHead+len(key)+len(rrs), len(b.chunks)-1
+	size := binHead + len(key) + len(rrs)
+	last := len(b.chunks) - 1
 	if last < 0 || cap(b.chunks[last])-len(b.chunks[last]) < size {
 		b.chunks = append(b.chunks, make([]byte, 0, max(size, min(max(binChunkMin, b.octets), binChunkMax))))
 		last++
@@ -94,7 +95,8 @@ func buildTable(seed tableSeed, parts []*namesPart, groupOctets int) (*table, er
 	if err := l.join(); err != nil {
 		return nil, err
 	}
-	t, octets := l.table, 0
+	t := l.table
+	octets := 0
 	for _, p := range l.parts {
 		for i := range p.bins {
 			t.nodes, octets = t.nodes+p.bins[i].names, octets+p.bins[i].octets

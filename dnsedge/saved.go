@@ -193,7 +193,8 @@ func (s *saver) look(ctx context.Context) (err error) {
 
 // due forgets the files that are of no use, and returns the TLDs whose files are to be written now.
 func (s *saver) due() (tlds []string, err error) {
-	files, seen := map[string]savedFile{}, map[string]zoneVersion{}
+	files := map[string]savedFile{}
+	seen := map[string]zoneVersion{}
 	for _, z := range s.served().zones {
 		if z.octets() < s.minOctets {
 			continue
@@ -215,7 +216,8 @@ func (s *saver) due() (tlds []string, err error) {
 		}
 		seen[z.tld] = z.version()
 	}
-	s.files, s.seen = files, seen
+	s.files = files
+	s.seen = seen
 	return tlds, nil
 }
 
@@ -238,7 +240,8 @@ func (s *saver) sweep(ctx context.Context) error {
 
 // write saves a zone as it is served now. The former file stays until the new one is whole.
 func (s *saver) write(ctx context.Context, tld string) error {
-	zone, began := s.served().Zone(tld), time.Now()
+	zone := s.served().Zone(tld)
+	began := time.Now()
 	if zone == nil {
 		return errZoneMovedOn
 	}
@@ -259,7 +262,9 @@ func (s *saver) write(ctx context.Context, tld string) error {
 	if err != nil {
 		return err
 	}
-	out, version, stale := evenwrite.New(f, 0), zone.version(), zone.staleAfter()
+	out := evenwrite.New(f, 0)
+	version := zone.version()
+	stale := zone.staleAfter()
 	file := savedFile{version, zone.serial, mark}
 	err = zone.save(writerFunc(func(p []byte) (int, error) {
 		if !s.served().Zone(tld).isWithin(stale, version) { // the pages that were replaced since cannot be freed meanwhile

@@ -103,7 +103,8 @@ func (z *Zone) save(w io.Writer, mark string, groupOctets int) error {
 			return err
 		}
 		section.Sum = sum.Sum32()
-		x.Sections, at = append(x.Sections, section), at+int64(section.Octets)
+		x.Sections = append(x.Sections, section)
+		at = at + int64(section.Octets)
 	}
 	index, err := json.Marshal(x)
 	if err != nil {
@@ -146,7 +147,8 @@ func readSavedIndex(r io.ReaderAt, size int64) (*savedIndex, error) {
 	if length > min(size-savedTrailer, maxSavedIndex) {
 		return nil, errSavedDamaged
 	}
-	index, at := make([]byte, length), size-savedTrailer-length
+	index := make([]byte, length)
+	at := size - savedTrailer - length
 	if _, err := r.ReadAt(index, at); err != nil {
 		return nil, err
 	}

@@ -21,7 +21,8 @@ func newConnSlots(limit, perClient int) *connSlots {
 func (s *connSlots) bound(limit, perClient int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.max, s.maxPerClient = limit, perClient
+	s.max = limit
+	s.maxPerClient = perClient
 }
 
 // take counts one more for a client, if there is room.

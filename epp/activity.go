@@ -81,7 +81,8 @@ func (all *activities) with(id registry.RegistrarID, now time.Time, fn func(*act
 		all.byRegistrar[id] = a
 	}
 	if day := now.Truncate(24 * time.Hour); a.byCode == nil || day.After(a.day) {
-		a.day, a.byCode = day, map[int]uint64{}
+		a.day = day
+		a.byCode = map[int]uint64{}
 	}
 	fn(a)
 }
@@ -117,7 +118,8 @@ func (s *session) recordActivity(c *call, verb eppxml.Verb, a *commandResult) {
 	if !isRefused && verb != eppxml.VerbLogin {
 		return
 	}
-	id, now := cmp.Or(s.registrar, registry.RegistrarID(s.certRegistrar)), s.server.cfg.Now()
+	id := cmp.Or(s.registrar, registry.RegistrarID(s.certRegistrar))
+	now := s.server.cfg.Now()
 	if !isRefused {
 		s.server.activities.with(id, now, func(own *activity) { own.used(UsedCertificate{s.fingerprint, s.certNotAfter, now}) })
 		return

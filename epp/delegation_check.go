@@ -67,7 +67,8 @@ func (c *call) checkDelegation(ctx context.Context, command *fsmpb.Command) erro
 	// A host that works for one of its users is not to blame for the failure of another.
 	isRefused := !slices.ContainsFunc(changes, func(change *delegationChange) bool { return len(change.refusing) == 0 })
 	change := changes[max(0, slices.IndexFunc(changes, func(change *delegationChange) bool { return len(change.failures) > 0 }))]
-	name, counts := change.next.Name, c.server.cfg.Delegations
+	name := change.next.Name
+	counts := c.server.cfg.Delegations
 	switch {
 	case isRefused:
 		counts.Refused.Add(1)

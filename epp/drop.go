@@ -63,6 +63,7 @@ func dropFees(p *registry.TLDPolicy, amount money.Amount) []eppxml.Fee {
 
 // withCreateFees is withFees for a create, which may have been charged a drop fee too.
 func (c *call) withCreateFees(a *commandResult, name string, result *fsmpb.Result) *commandResult {
-	p, dropFee := c.policyOf(name), money.Of(result.GetDropFeeMinor())
+	p := c.policyOf(name)
+	dropFee := money.Of(result.GetDropFeeMinor())
 	return c.withFees(a, "creData", refundableFee(feeRegistration, money.Of(result.GetChargedMinor()).Minus(dropFee), p.Currency, p.AddGraceDays), result, dropFees(p, dropFee)...)
 }

@@ -20,7 +20,8 @@ func (c *call) countActivity(request *eppxml.Request, err error) {
 	if err != nil || request.Hello {
 		return
 	}
-	activity, names := verbActivity(c.object.NS, request.Command.Body.Verb()), []string{c.object.Text}
+	activity := verbActivity(c.object.NS, request.Command.Body.Verb())
+	names := []string{c.object.Text}
 	switch body := request.Command.Body.(type) {
 	case *eppxml.DomainCheck:
 		names = body.Names

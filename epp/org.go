@@ -26,7 +26,11 @@ func (c *call) orgCreate(ctx context.Context, q *eppxml.OrgCreate) (*commandResu
 			if err := checkCountry(a.CC); err != nil {
 				return nil, err
 			}
-			form.Street, form.City, form.StateProvince, form.PostalCode, form.CountryCode = a.Street, a.City, a.SP, a.PC, a.CC
+			form.Street = a.Street
+			form.City = a.City
+			form.StateProvince = a.SP
+			form.PostalCode = a.PC
+			form.CountryCode = a.CC
 		}
 		command.Postal = append(command.Postal, form)
 	}

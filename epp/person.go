@@ -33,12 +33,16 @@ type Person struct {
 }
 
 func (p *Person) sign(command *fsmpb.Command) {
-	command.Actor.Person, command.Actor.Staff, command.Actor.Contact = p.Name, p.Staff, string(p.Contact)
+	command.Actor.Person = p.Name
+	command.Actor.Staff = p.Staff
+	command.Actor.Contact = string(p.Contact)
 	if update := command.GetContactUpdate(); update != nil {
 		update.IsCorrection = p.IsCorrection
 	}
 	if command.GetAuthInfoFailure() == nil { // every wrong guess counts, also under the same request
-		command.Reason, command.RequestId, command.Seen = strings.ToValidUTF8(p.Reason, "\uFFFD"), p.Request, p.Seen
+		command.Reason = strings.ToValidUTF8(p.Reason, "\uFFFD")
+		command.RequestId = p.Request
+		command.Seen = p.Seen
 	}
 }
 

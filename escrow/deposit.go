@@ -113,7 +113,8 @@ func (d *deposit) end() (*Summary, error) {
 	for _, k := range d.content.kinds() {
 		summary.Counts = append(summary.Counts, Count{URI: k.uri(), Objects: d.content.written[k]})
 	}
-	summary.NotHeld, summary.IsFromChanges = d.content.allNotHeld(), d.isFromChanges
+	summary.NotHeld = d.content.allNotHeld()
+	summary.IsFromChanges = d.isFromChanges
 	var only uint32 // the header can name a registrar by its IANA number alone
 	if r, found := d.content.registrars[d.request.Registrar]; found {
 		only = r.IANAID

@@ -69,20 +69,24 @@ func ParseFileName(name string) (FileName, error) {
 // signatures, tables, reports and unfinished uploads.
 func GroupFiles(paths []string) ([][]string, error) {
 	var groups [][]string
-	places, parts := map[string]int{}, map[string]uint64{}
+	places := map[string]int{}
+	parts := map[string]uint64{}
 	for _, path := range paths {
 		name, err := ParseFileName(filepath.Base(path))
 		if slices.Contains([]string{".sig", ".csv", ".rep", ".skipped", ".part"}, filepath.Ext(strings.TrimSuffix(path, ".gz"))) || parts[path] != 0 {
 			continue
 		}
 		if err != nil || filepath.Ext(path) != ".ryde" {
-			groups, parts[path] = append(groups, []string{path}), 1
+			groups = append(groups, []string{path})
+			parts[path] = 1
 			continue
 		}
-		parts[path], name.Part = name.Part, 1
+		parts[path] = name.Part
+		name.Part = 1
 		first := filepath.Join(filepath.Dir(path), name.String())
 		if _, found := places[first]; !found {
-			places[first], groups = len(groups), append(groups, nil)
+			places[first] = len(groups)
+			groups = append(groups, nil)
 		}
 		groups[places[first]] = append(groups[places[first]], path)
 	}

@@ -60,7 +60,8 @@ func (c *content) eachReserved(emit func(key string) bool) {
 		return
 	}
 	inCases := c.register.LabelsInCases(c.tld.Name)
-	own, inPolicy := c.ownReserved(inCases), map[string]bool{}
+	own := c.ownReserved(inCases)
+	inPolicy := map[string]bool{}
 	for _, label := range c.tld.Policy.ReservedLabels {
 		inPolicy[label] = true
 	}
@@ -68,9 +69,13 @@ func (c *content) eachReserved(emit func(key string) bool) {
 	defer stop()
 	listed, more := next()
 	for more || len(own) > 0 {
-		label, class, isListed := listed.Label, listed.Class, true
+		label := listed.Label
+		class := listed.Class
+		isListed := true
 		if len(own) > 0 && (!more || own[0] < label) {
-			label, class, isListed = own[0], registry.ClassReserved, inPolicy[own[0]]
+			label = own[0]
+			class = registry.ClassReserved
+			isListed = inPolicy[own[0]]
 		} else {
 			listed, more = next()
 		}

@@ -58,7 +58,8 @@ func (c *content) standInSponsor(server registry.DomainName, user *registry.Doma
 // eachHostOrStandIn calls fn for all hosts and for the stand-ins of names that no host has, by
 // name, until it returns false.
 func (c *content) eachHostOrStandIn(fn func(*registry.Host) bool) {
-	rest, canContinue := c.standIns, true
+	rest := c.standIns
+	canContinue := true
 	c.register.EachHost(func(h *registry.Host) bool {
 		for ; canContinue && len(rest) > 0 && rest[0].Name <= h.Name; rest = rest[1:] {
 			canContinue = rest[0].Name == h.Name || fn(rest[0])

@@ -62,7 +62,9 @@ func narrow(known *cachedTotals, before, now *content) bool {
 // selectObjects selects for the contents of some midnights, the earliest first. It reports false if
 // the objects are too many, or if the state does not tell which changed.
 func selectObjects(times *timetable, contents []*content) (*selection, bool) {
-	s, first, last := &selection{keys: map[string]bool{}}, contents[0], contents[len(contents)-1]
+	s := &selection{keys: map[string]bool{}}
+	first := contents[0]
+	last := contents[len(contents)-1]
 	add := func(key string) bool {
 		s.keys[key] = true
 		return len(s.keys) <= maxSelected && last.canContinue()
@@ -146,7 +148,8 @@ func (s *selection) isUsedByOthers(c *content, key string) (isUsed bool) {
 
 // limit has the content read only the selected objects, and add them to the totals of the others.
 func (c *content) limit(s *selection, others totals) {
-	c.register, c.totals = selected{c.past, s.sorted}, others
+	c.register = selected{c.past, s.sorted}
+	c.totals = others
 	for _, key := range s.usedByOthers {
 		if c.err == nil {
 			c.err = c.used.add(key)

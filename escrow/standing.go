@@ -25,9 +25,11 @@ type Status struct {
 
 // Statuses returns one for each recipient of the TLD.
 func Statuses(tx *store.ReadTx, tld *registry.TLD) (all []Status) {
-	today, open := policy.Midnight(tx.Now()), tx.OpenDeposits(tld.Name)
+	today := policy.Midnight(tx.Now())
+	open := tx.OpenDeposits(tld.Name)
 	for i := range tld.Policy.Escrow {
-		s, scanned := Status{Recipient: &tld.Policy.Escrow[i]}, 0
+		s := Status{Recipient: &tld.Policy.Escrow[i]}
+		scanned := 0
 		for _, d := range open {
 			if d.Is(s.Recipient.Key(tld.Name, d.Day)) {
 				s.Open = append(s.Open, d)

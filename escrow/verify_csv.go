@@ -50,7 +50,8 @@ const csvFields = " fName:1..255 fAName:1..255 fUName:1..255? fOriginalName:1..2
 	" fSp:0..255? fPc:0..16? fCc:2..2 fDiscloseFlag:0|1|true|false? fMirroringNS:0|1|true|false?"
 
 func newCSVColumn(k kind, field *element) csvColumn {
-	c, of := csvColumn{field: field.name}, "text?"
+	c := csvColumn{field: field.name}
+	of := "text?"
 	switch {
 	case field.space == k.csvURI() || field.space == prefixNamespace("rdeCsv"):
 		c.name = field.name
@@ -64,7 +65,8 @@ func newCSVColumn(k kind, field *element) csvColumn {
 		of = "ok|readonly|terminated?"
 	}
 	p := newPart(schemaTypes(), c.name, of)
-	c.isRequired, c.allows = p.min > 0, p.shape.text
+	c.isRequired = p.min > 0
+	c.allows = p.shape.text
 	if said := field.attribute("isRequired"); said != "" {
 		c.isRequired = said == "true" || said == "1"
 	}
@@ -88,7 +90,8 @@ func (v *verifier) csv(e *element, isDeletion bool) {
 		if v.TLD != nil && t.name == "domain" && !isDeletion {
 			v.registrantColumn(table)
 		}
-		fields, files := table.within("fields"), table.within("files")
+		fields := table.within("fields")
+		files := table.within("files")
 		if v.namedFiles += len(files); len(fields) == 0 || len(fields) > maxColumns || len(files) == 0 || v.namedFiles > rdecsv.MaxFiles {
 			v.find("SCHEMA_VALIDATION_ERROR", "the table %q needs 1 to %d fields, and one of at most %d files", t.name, maxColumns, rdecsv.MaxFiles)
 			continue

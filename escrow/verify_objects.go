@@ -249,7 +249,8 @@ func (v *verifier) record(what, key, line string) {
 
 // checkNames finds what is there twice, and what is needed and not there.
 func (v *verifier) checkNames() error {
-	last, definitions := "", []string(nil)
+	last := ""
+	definitions := []string(nil)
 	var reference string
 	end := func() {
 		what, key, _ := strings.Cut(last, "\x00")
@@ -268,7 +269,9 @@ func (v *verifier) checkNames() error {
 	err := v.names.Each(func(key []byte, line string) error {
 		if string(key) != last {
 			end()
-			last, definitions, reference = string(key), nil, ""
+			last = string(key)
+			definitions = nil
+			reference = ""
 		}
 		if code, isDefinition := strings.CutPrefix(line, definition); isDefinition {
 			definitions = append(definitions, code)

@@ -100,7 +100,9 @@ func (v *verifier) namespaces(code string, offered []*element, needed ...string)
 // checkKindsByPolicy checks that the deposit has the kinds of objects that the TLD has, and no
 // others.
 func (v *verifier) checkKindsByPolicy() {
-	p, isThick, isFull := &v.TLD.Policy, v.Name.Type != Thin, v.report.Type == "FULL"
+	p := &v.TLD.Policy
+	isThick := v.Name.Type != Thin
+	isFull := v.report.Type == "FULL"
 	if v.report.TLD != string(v.TLD.Name) {
 		v.find("INVALID_FILENAME", "the deposit is of .%s, the policy of .%s", v.report.TLD, v.TLD.Name)
 	}

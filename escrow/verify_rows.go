@@ -21,12 +21,14 @@ type csvRow struct {
 // both.
 func (v *verifier) joinRows(rows *linesort.Sorter) error {
 	var parts []csvRow
-	last, size := "", 0
+	last := ""
+	size := 0
 	end := func() {
 		if len(parts) > 0 {
 			v.find("INVALID_CSV", "%s belongs to no %s of the deposit", parts[0].Place, parts[0].Kind.element())
 		}
-		parts, size = nil, 0
+		parts = nil
+		size = 0
 	}
 	err := rows.Each(func(key []byte, line string) error {
 		var row csvRow

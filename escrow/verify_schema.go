@@ -150,7 +150,8 @@ type part struct {
 
 // grammar returns the shapes of what stands by itself in a deposit, by namespace and name.
 func grammar() map[string]*shape {
-	types, all := schemaTypes(), map[string]*shape{}
+	types := schemaTypes()
+	all := map[string]*shape{}
 	for name := range types {
 		if prefix, element, standsAlone := strings.Cut(name, ":"); standsAlone {
 			all[prefixNamespace(prefix)+" "+element] = newShape(types, name)
@@ -213,7 +214,9 @@ func (s *shape) breaks(e *element) string {
 	if s.text == nil && e.text != "" || s.text != nil && !s.text(e.text) && (e.text != "" || !e.hasText || !s.text(" ")) {
 		return "<" + e.name + "> has a text that its type does not allow"
 	}
-	at, kinds, space := 0, 0, cmp.Or(s.space, e.space)
+	at := 0
+	kinds := 0
+	space := cmp.Or(s.space, e.space)
 	for _, p := range s.children {
 		n := 0
 		for ; at < len(e.children) && e.children[at].name == p.name && e.children[at].space == space && n < p.max; at, n = at+1, n+1 {

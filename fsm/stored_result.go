@@ -52,7 +52,10 @@ func repeatedResult(command *fsmpb.Command, kept *fsmpb.Result) *fsmpb.Result {
 		return kept
 	}
 	result := core.Refusal(core.Refuse(registry.CodeConflict, "request_id", "", "the id was used for a different request"))
-	result.Term, result.Index, result.Position, result.TimeMs = kept.GetTerm(), kept.GetIndex(), kept.GetPosition(), kept.GetTimeMs()
+	result.Term = kept.GetTerm()
+	result.Index = kept.GetIndex()
+	result.Position = kept.GetPosition()
+	result.TimeMs = kept.GetTimeMs()
 	return result
 }
 

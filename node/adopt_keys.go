@@ -43,7 +43,8 @@ func (a *keyAdopter) zones() (zones map[registry.DomainName]restoredZone, order 
 	zones = map[registry.DomainName]restoredZone{}
 	err = a.store.View(func(tx *store.ReadTx) error {
 		for _, tld := range tx.TLDs() {
-			zones[tld.Name], order = restoredZone{tld, tx.ZoneKeys(tld.Name)}, append(order, tld.Name)
+			zones[tld.Name] = restoredZone{tld, tx.ZoneKeys(tld.Name)}
+			order = append(order, tld.Name)
 		}
 		return nil
 	})

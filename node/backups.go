@@ -263,7 +263,9 @@ func (b *backups) saveIncrement(ctx context.Context, at time.Time, checker *back
 		cfg.Previous = previous.path
 	}
 	// One of the backups that are kept has always been read in full.
-	cfg.MaxQuick, cfg.Changes, cfg.Checker = min(backup.MaxQuickBackups, cmp.Or(b.cfg.Keep, defaultKeptBackups)-1), b.changes, checker
+	cfg.MaxQuick = min(backup.MaxQuickBackups, cmp.Or(b.cfg.Keep, defaultKeptBackups)-1)
+	cfg.Changes = b.changes
+	cfg.Checker = checker
 	cfg.ChangesUnknown = func(err error) { b.log.Info("the backup reads all rows", "reason", err) }
 	warnOfChangeLog(b.log, b.changes.Begin())
 	err = b.inspect(func(tx *store.ReadTx) (err error) {
@@ -324,9 +326,11 @@ func (b *backups) requireDiskSpace() error {
 	if err != nil {
 		return fmt.Errorf("measure the free space for backups: %w", err)
 	}
-	needed, why := backupSpaceFactor*size+b.lowWater(), "the state twice, to check it,"
+	needed := backupSpaceFactor*size + b.lowWater()
+	why := "the state twice, to check it,"
 	if b.cfg.Incremental {
-		needed, why = size+b.lowWater(), "the state, in case all of it is written,"
+		needed = size + b.lowWater()
+		why = "the state, in case all of it is written,"
 	}
 	if free < needed {
 		return fmt.Errorf("%s has %d MiB free, a backup needs %d MiB: %s and the low-water mark of the data directory; "+

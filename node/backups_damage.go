@@ -25,7 +25,8 @@ const (
 // checkEarlier compares the last backup and that of a week ago with their checksums. Once one backup is
 // damaged it compares all, since they share a disk and perhaps parts. It updates own.
 func (b *backups) checkEarlier(ctx context.Context, checker *backup.Checker, own []backupFile) error {
-	damage, isChecked := map[string]string{}, map[int]bool{}
+	damage := map[string]string{}
+	isChecked := map[int]bool{}
 	check := func(i int) {
 		if i < 0 || isChecked[i] {
 			return

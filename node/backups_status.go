@@ -16,7 +16,8 @@ import (
 func (b *backups) recordListing(found *backupListing) {
 	b.mu.Lock()
 	known := b.unusable
-	b.last, b.unusable = newestBackup(found.own), found.unusable
+	b.last = newestBackup(found.own)
+	b.unusable = found.unusable
 	b.mu.Unlock()
 	for reason, files := range found.unusable {
 		for _, file := range files {
@@ -49,7 +50,9 @@ func (b *backups) state() *clusterpb.BackupState {
 		out.Problem = fmt.Sprintf("%s has not answered for more than %s: check its disk or mount", b.cfg.Folder, backupDirTimeout)
 	}
 	if b.last != nil {
-		out.LastAtMs, out.File, out.Bytes = b.last.TakenAt.UnixMilli(), b.last.path, uint64(b.last.ArchiveBytes)
+		out.LastAtMs = b.last.TakenAt.UnixMilli()
+		out.File = b.last.path
+		out.Bytes = uint64(b.last.ArchiveBytes)
 		if !b.last.StateAt.IsZero() {
 			out.StateAtMs = b.last.StateAt.UnixMilli()
 		}

@@ -34,7 +34,8 @@ func (c *Checked) checkPorts(cfg *Config, unit *serviceUnit) {
 	s := portSurvey{unit: unit, firstUnprivileged: firstUnprivilegedPort(), isNodeHidden: c.Running && files == nil}
 	s.own, s.others = openSockets("/proc/net", files)
 	if s.isNodeHidden {
-		s.own, s.others = s.others, nil
+		s.own = s.others
+		s.others = nil
 		c.note("the ports that are in use were taken for those of the running node; run the check as root to tell them from other programs'")
 	}
 	for _, l := range cfg.listening() {

@@ -34,7 +34,9 @@ func (n *node) keepErasureList(ctx context.Context) error {
 		isDue := false
 		err := n.store.View(func(tx *store.ReadTx) error {
 			if count := tx.CountErasures(); count != listed || time.Now().After(next) {
-				erasures, listed, isDue = tx.Erasures(), count, true
+				erasures = tx.Erasures()
+				listed = count
+				isDue = true
 			}
 			return nil
 		})
@@ -58,7 +60,8 @@ func (b *backups) saveErasures(erasures []registry.Erasure) error {
 	_, err := backup.SaveErasureList(b.cfg.Folder, b.clusterID, erasures)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.listBegan, b.listError = time.Time{}, ""
+	b.listBegan = time.Time{}
+	b.listError = ""
 	if err != nil {
 		b.listError = err.Error() + "; until that is mended, a restore may bring erased data back"
 	}
@@ -93,7 +96,8 @@ func readErasureLists(clusterID, named string, dirs ...string) (lists erasureLis
 		if err != nil {
 			return lists, err
 		}
-		lists.erasures, lists.files = append(lists.erasures, erasures...), append(lists.files, path)
+		lists.erasures = append(lists.erasures, erasures...)
+		lists.files = append(lists.files, path)
 	}
 	return lists, nil
 }
@@ -125,6 +129,7 @@ func (t *takeover) repeatErasures(ctx context.Context, report *RecoveryReport) (
 			return nil
 		}))
 	}
-	report.ErasureLists, report.RepeatedErasures = t.erasures.files, len(missing)
+	report.ErasureLists = t.erasures.files
+	report.RepeatedErasures = len(missing)
 	return err
 }

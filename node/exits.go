@@ -70,7 +70,8 @@ func (l *exitLog) open(path string, now time.Time) (err error) {
 // parseExits keeps the last of the exits that have the same reason, so that a node that fails at each
 // start does not push out the first cause.
 func parseExits(content []byte, now time.Time) (exits []exit) {
-	lines, crash := content[:min(len(content), exitsBytes)], content[min(len(content), exitsBytes):]
+	lines := content[:min(len(content), exitsBytes)]
+	crash := content[min(len(content), exitsBytes):]
 	for line := range strings.Lines(string(lines)) {
 		stamp, reason, _ := strings.Cut(strings.TrimSpace(line), " ")
 		at, err := time.Parse(time.RFC3339, stamp)
@@ -78,7 +79,8 @@ func parseExits(content []byte, now time.Time) (exits []exit) {
 			continue // the padding
 		}
 		if reason == reasonRunning {
-			at, reason = now, reasonKilled
+			at = now
+			reason = reasonKilled
 			if first, _, _ := bytes.Cut(bytes.TrimSpace(crash), []byte("\n")); len(first) > 0 {
 				reason = "it crashed: " + string(first)
 			}

@@ -200,7 +200,8 @@ func TryInit(commands ...*fsmpb.Command) (err error) {
 	}
 	defer func() { err = errors.Join(err, st.Close()) }()
 	cfg := &Config{NodeID: "n1", Raft: RaftConfig{Listen: "127.0.0.1:7946"}, GRPC: GRPCConfig{Listen: "127.0.0.1:7947"}}
-	now, machine := time.Now(), fsm.New(st)
+	now := time.Now()
+	machine := fsm.New(st)
 	first := firstCommand(cfg, identity.NewClusterID(), Clock{Mode: registry.ClockSystem, Start: now})
 	for i, command := range append([]*fsmpb.Command{first}, commands...) {
 		data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: now.UnixMilli(), Commands: []*fsmpb.Command{command}})

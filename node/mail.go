@@ -158,7 +158,8 @@ func newMailDescs(desc func(name, help string, labels ...string) *prometheus.Des
 }
 
 func (d *mailDescs) collect(out chan<- prometheus.Metric, n *node) {
-	gauge, counter := gauges(out), counters(out)
+	gauge := gauges(out)
+	counter := counters(out)
 	var stats mail.Stats
 	if n.mailer != nil {
 		stats = n.mailer.Stats()

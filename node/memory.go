@@ -75,7 +75,8 @@ func machineMemory(root fs.FS) int64 {
 
 // watchMemory warns when the node begins to need more than memory_mb.
 func (n *node) watchMemory(ctx context.Context) error {
-	memory, heap := n.cfg.memoryBytes(), n.cfg.HeapBytes()
+	memory := n.cfg.memoryBytes()
+	heap := n.cfg.HeapBytes()
 	ticker := time.NewTicker(memoryInterval)
 	defer ticker.Stop()
 	for wasOver := false; ; {

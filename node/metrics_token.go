@@ -16,7 +16,8 @@ func (d *tokenDescs) collect(out chan<- prometheus.Metric, n *node) {
 	if n.token == nil {
 		return
 	}
-	gauge, state := gauges(out), n.token.State()
+	gauge := gauges(out)
+	state := n.token.State()
 	gauge(d.reached, boolValue(state.IsReached))
 	gauge(d.barred, boolValue(state.IsBarred))
 }

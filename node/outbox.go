@@ -39,7 +39,8 @@ func newOutboxDescs(desc func(name, help string, labels ...string) *prometheus.D
 func (d *outboxDescs) collect(out chan<- prometheus.Metric, n *node) {
 	gauge := gauges(out)
 	_ = n.store.View(func(tx *store.ReadTx) error { // it fails while the state is replaced
-		counts, all := map[[2]string]int{}, tx.Webhooks()
+		counts := map[[2]string]int{}
+		all := tx.Webhooks()
 		for _, w := range all {
 			labels := [2]string{"registrar", w.State()}
 			if w.Registrar == "" {

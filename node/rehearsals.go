@@ -93,7 +93,8 @@ func (n *node) rehearseWeekly(ctx context.Context, last *weekly) {
 	if now.IsZero() {
 		return
 	}
-	findings, days := last.findings(now), weekDays
+	findings := last.findings(now)
+	days := weekDays
 	n.watch.SetRehearsed(findings)
 	if len(findings) > 0 {
 		days = 1
@@ -153,7 +154,9 @@ func (n *node) rehearse(ctx context.Context, job *rehearsal.Job) (report *calend
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	r.update(func() { r.stop = stop })
-	job.Dir, job.Source, job.ParentDelay = filepath.Join(n.cfg.DataDir, rehearsalCopyDir), "a copy of node "+n.cfg.NodeID, rehearsal.DefaultParentDelay
+	job.Dir = filepath.Join(n.cfg.DataDir, rehearsalCopyDir)
+	job.Source = "a copy of node " + n.cfg.NodeID
+	job.ParentDelay = rehearsal.DefaultParentDelay
 	disk := n.raft.Disk()
 	job.Disks = []rehearsal.Disk{{
 		Node: n.cfg.NodeID, FreeBytes: disk.FreeBytes, LowWaterBytes: disk.LowWaterBytes, LogRoomBytes: n.raft.LogRoomBytes(),
@@ -172,7 +175,8 @@ func (n *node) rehearse(ctx context.Context, job *rehearsal.Job) (report *calend
 		return err
 	})
 	r.update(func() {
-		r.latest.IsRunning, r.stop = false, nil
+		r.latest.IsRunning = false
+		r.stop = nil
 		if err != nil {
 			r.latest.Problem = err.Error()
 			n.logger.Warn("a rehearsal did not finish", "by", r.latest.By, "error", err)
@@ -208,7 +212,8 @@ func (r *rehearsals) update(change func()) {
 func (r *rehearsals) begin(by string, order *rehearsal.Job) (isFree bool) {
 	r.update(func() {
 		if isFree = !r.latest.IsRunning; isFree {
-			r.latest, r.ordered = console.Rehearsal{IsRunning: true, By: by, StartedAt: time.Now(), Step: waitingStep}, order
+			r.latest = console.Rehearsal{IsRunning: true, By: by, StartedAt: time.Now(), Step: waitingStep}
+			r.ordered = order
 		}
 	})
 	return isFree

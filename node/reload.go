@@ -90,10 +90,13 @@ func takeOver(running, next reflect.Value, prefix string, inPlace bool) (changed
 		if name == "" {
 			continue
 		}
-		now, then, key := running.Field(i), next.Field(i), prefix+name
+		now := running.Field(i)
+		then := next.Field(i)
+		key := prefix + name
 		if now.Kind() == reflect.Struct {
 			c, w := takeOver(now, then, key+".", inPlace)
-			changed, waiting = append(changed, c...), append(waiting, w...)
+			changed = append(changed, c...)
+			waiting = append(waiting, w...)
 			continue
 		}
 		isEmpty := now.Kind() == reflect.Slice && now.Len() == 0 && then.Len() == 0 // absent, or []

@@ -58,7 +58,8 @@ func SkipEntry(cfg *Config, skip raftnode.Skip) (*EntryToSkip, error) {
 	case found && skip.Digest != digest:
 		return nil, fmt.Errorf("entry %d in the log of node %s has the digest %s, not %s: see what it holds by leaving out --digest", skip.Index, cfg.NodeID, digest, skip.Digest)
 	}
-	entry.Digest, entry.IsSkipped = skip.Digest, true
+	entry.Digest = skip.Digest
+	entry.IsSkipped = true
 	return entry, raftnode.AddSkip(cfg.raftDir(), skip)
 }
 

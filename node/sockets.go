@@ -138,7 +138,8 @@ func anyCollide(a, b []socket) bool {
 
 // collides reports whether both cannot be open at a time.
 func (s socket) collides(other socket) bool {
-	a, b := s.address.Addr(), other.address.Addr()
+	a := s.address.Addr()
+	b := other.address.Addr()
 	return s.isUDP == other.isUDP && s.address.Port() == other.address.Port() && s.address.Port() != 0 &&
 		a.Is4() == b.Is4() && (a == b || a.IsUnspecified() || b.IsUnspecified())
 }

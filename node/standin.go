@@ -62,7 +62,8 @@ func NewStandIn(c rehearsal.Copy) rehearsal.Node {
 	})
 	n.server.SetAdmin(&standInService{Service: service, openEPP: sync.OnceValue(s.openEPP)}, func() {})
 	collector := newNodeCollector(n)
-	collector.skipped, collector.now = unrehearsedParts, s.machineTime
+	collector.skipped = unrehearsedParts
+	collector.now = s.machineTime
 	s.metrics.MustRegister(collector)
 	return s
 }

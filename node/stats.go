@@ -32,7 +32,8 @@ func (n *node) totals() *health.Totals {
 	}
 	if n.dns != nil {
 		stats := n.dns.Stats()
-		t.DNSAnswers, t.RateLimited = stats.UDP.Responses+stats.TCP.Responses, stats.RateLimited
+		t.DNSAnswers = stats.UDP.Responses + stats.TCP.Responses
+		t.RateLimited = stats.RateLimited
 	}
 	if n.whois != nil {
 		t.RateLimited += n.whois.Stats().Limited

@@ -23,7 +23,8 @@ func (n *node) fillStatus(status *clusterpb.StatusResponse) {
 	status.TurnClaims = n.turnClaims()
 	status.DiskLowWaterBytes, status.LogRoomBytes = disk.LowWaterBytes, n.raft.LogRoomBytes()
 	status.SendsDeposits = n.cfg.Escrow.PGPKeyFile != ""
-	status.Backup, status.BootEpoch = n.backups.state(), n.bootEpoch
+	status.Backup = n.backups.state()
+	status.BootEpoch = n.bootEpoch
 	status.Offsite = n.offsite.state()
 	status.RaftAddress, status.GrpcAddress = n.cfg.advertisedRaft(), n.cfg.advertisedGRPC()
 	if written := health.ReadHistogram(n.raft.Stats().AppendSeconds); written.GetSampleCount() > 0 {

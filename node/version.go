@@ -23,7 +23,8 @@ func BuildCommit() string {
 	if !ok {
 		return ""
 	}
-	commit, modified := "", ""
+	commit := ""
+	modified := ""
 	for _, s := range info.Settings {
 		switch {
 		case s.Key == "vcs.revision" && len(s.Value) >= commitDigits:

@@ -130,7 +130,8 @@ func (n *node) listenWeb() error {
 				s.host = ""
 			}
 			port := ports[s.name]
-			port.Listener, port.TrustedProxies = router.Route(s.host, s.proxies), s.proxies
+			port.Listener = router.Route(s.host, s.proxies)
+			port.TrustedProxies = s.proxies
 			for _, other := range group {
 				if other.name != s.name {
 					ports[other.name].OtherHosts = append(ports[other.name].OtherHosts, s.host)

@@ -99,7 +99,8 @@ func (s *Sender) Run(ctx context.Context, job Job) {
 		if !s.maySend(job) {
 			continue
 		}
-		turn, asked := &Turn{job: job.Name, node: s.NodeID}, time.Now()
+		turn := &Turn{job: job.Name, node: s.NodeID}
+		asked := time.Now()
 		var err error
 		if turn.attempt, err = s.commitLease(ctx, renewInterval, turn.Lease()); err == nil {
 			err = s.Cluster.Linearizable(ctx)

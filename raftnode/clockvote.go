@@ -93,7 +93,8 @@ func (n *Node) askClocks(r *raft.Raft) (offset time.Duration, agreed bool) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer cancel() // also ends questions whose answers are no longer needed
-	offsets, voters := []time.Duration{0}, 1
+	offsets := []time.Duration{0}
+	voters := 1
 	answers := make(chan clockAnswer, len(servers))
 	for _, s := range servers {
 		if s.Suffrage != Voter || s.ID == n.cfg.NodeID {
@@ -128,7 +129,8 @@ type clockAnswer struct {
 }
 
 func (n *Node) askClock(ctx context.Context, nodeID string) clockAnswer {
-	start, sentAt := time.Now(), n.cfg.Now().Round(0)
+	start := time.Now()
+	sentAt := n.cfg.Now().Round(0)
 	at, err := n.cfg.AskClock(ctx, nodeID)
 	if err != nil {
 		n.cfg.Logger.Debug("a voter did not report its time", "node_id", nodeID, "error", err)
@@ -150,7 +152,8 @@ func majorityOffset(offsets []time.Duration, voters int) (offset time.Duration, 
 		if slices.Contains(group, 0) {
 			return 0, true
 		}
-		offset, agreed = group[needed/2], true
+		offset = group[needed/2]
+		agreed = true
 	}
 	return offset, agreed
 }
@@ -189,7 +192,8 @@ func (c *leaderClock) move(target time.Time) {
 	at := c.elapsed()
 	stamped := c.base.Add(at - c.baseAt).Add(c.excess)
 	c.base, c.baseAt, c.excess = target, at, max(0, stamped.Sub(target))
-	c.refused, c.isWrong = 0, false
+	c.refused = 0
+	c.isWrong = false
 }
 
 // ConfirmClock has registry time follow this machine's clock, however far they are apart, and

@@ -26,7 +26,8 @@ type raftLog struct{ *logStore }
 func (l raftLog) GetLog(index uint64, out *raft.Log) error {
 	if l.cache.get(index, out) {
 		if out.Type == raft.LogCommand && len(out.Data) >= largeEntryBytes {
-			out.Data, out.Extensions = nil, []byte(headMark)
+			out.Data = nil
+			out.Extensions = []byte(headMark)
 		}
 		return nil
 	}

@@ -68,7 +68,8 @@ func (q *logQueue) run() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for len(q.entries) > 0 && q.err == nil {
-		batch, write := slices.Clip(q.entries), q.write
+		batch := slices.Clip(q.entries)
+		write := q.write
 		q.mu.Unlock()
 		err := write(batch)
 		q.mu.Lock()

@@ -15,13 +15,17 @@ func (t *peerTransport) confirmAhead(id raft.ServerID, target raft.ServerAddress
 		return nil
 	}
 	question := *args
-	question.PrevLogEntry, question.PrevLogTerm, question.Entries, question.LeaderCommitIndex = last.Index, last.Term, nil, 0
+	question.PrevLogEntry = last.Index
+	question.PrevLogTerm = last.Term
+	question.Entries = nil
+	question.LeaderCommitIndex = 0
 	var answer raft.AppendEntriesResponse
 	if err := t.NetworkTransport.AppendEntries(id, dialTarget(id, target), &question, &answer); err != nil {
 		return err
 	}
 	if answer.Success {
-		args.Entries, *resp = args.Entries[:min(uint64(len(args.Entries)), last.Index-args.PrevLogEntry)], answer
+		args.Entries = args.Entries[:min(uint64(len(args.Entries)), last.Index-args.PrevLogEntry)]
+		*resp = answer
 	}
 	return nil
 }

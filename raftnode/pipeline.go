@@ -112,7 +112,8 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	for _, entry := range args.Entries {
 		m.bytes += len(entry.Data) + entryOverheadBytes
 	}
-	p.lastSent, p.lastCommit = m.start, args.LeaderCommitIndex
+	p.lastSent = m.start
+	p.lastCommit = args.LeaderCommitIndex
 	p.window.add(m)
 	p.sent <- m // has room, as the window had; from here on the reader's deadline also bounds the write
 	if err := p.write(args); err != nil {

@@ -66,7 +66,8 @@ func (d *pipelineDialer) take(id raft.ServerID, target raft.ServerAddress) (conn
 		made, _ := d.dial(id, target) // single messages fail too, and raft logs why
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		attempt.conn, attempt.endedAt = made, time.Now()
+		attempt.conn = made
+		attempt.endedAt = time.Now()
 	})
 	return nil
 }

@@ -50,7 +50,8 @@ func (n *Node) inSuccession(r *raft.Raft) (order []string) {
 	if named := n.succession.Load(); named != nil {
 		for _, id := range *named {
 			if at := slices.Index(rest, id); at >= 0 {
-				order, rest = append(order, id), slices.Delete(rest, at, at+1)
+				order = append(order, id)
+				rest = slices.Delete(rest, at, at+1)
 			}
 		}
 	}
@@ -69,7 +70,8 @@ func (n *Node) successor() string {
 	if named := n.shortOfRoom.Load(); named != nil {
 		short = *named
 	}
-	best, acknowledged := "", uint64(0)
+	best := ""
+	acknowledged := uint64(0)
 	for _, id := range n.Succession() {
 		contact, isPeer := status.Peers[id]
 		if !isPeer || !contact.IsRecent || slices.Contains(short, id) {
@@ -80,7 +82,8 @@ func (n *Node) successor() string {
 			return id
 		}
 		if len(short) > 0 && (best == "" || contact.LastLogIndex > acknowledged) {
-			best, acknowledged = id, contact.LastLogIndex
+			best = id
+			acknowledged = contact.LastLogIndex
 		}
 	}
 	return best
@@ -92,7 +95,8 @@ func (n *Node) successor() string {
 func (n *Node) awaitCaughtUp(ctx context.Context, r *raft.Raft, toID string) error {
 	ctx, cancel := context.WithTimeout(ctx, catchUpElections*n.cfg.Timeouts.Election)
 	defer cancel()
-	last, began := r.LastIndex(), time.Now()
+	last := r.LastIndex()
+	began := time.Now()
 	isCaughtUp := func(s raft.Server) bool {
 		contact := n.transport.Load().contact(s.ID)
 		hasAll := contact.matchedTerm == r.CurrentTerm() && contact.matched >= last

@@ -78,7 +78,8 @@ func (s *Server) dropFile(ctx context.Context, name registry.DomainName, format 
 	// A client that hangs up does not stop the work, or it could have it begun again and again.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), maxDropListTime)
 	defer cancel()
-	key, began := string(name)+format, time.Now()
+	key := string(name) + format
+	began := time.Now()
 	err := s.cfg.Viewer.LongView(ctx, func(ctx context.Context, tx *store.ReadTx) error {
 		tld, found := tx.TLD(name)
 		if !found || !tld.Policy.DropList {
@@ -170,7 +171,8 @@ func (s *Server) sendDropFile(rw http.ResponseWriter, r *http.Request, file *dro
 	if r.Method == http.MethodHead {
 		return
 	}
-	control, end := http.NewResponseController(rw), time.Now().Add(maxReportTime)
+	control := http.NewResponseController(rw)
+	end := time.Now().Add(maxReportTime)
 	for piece := range slices.Chunk(body, reportBytes) {
 		_ = control.SetWriteDeadline(time.Now().Add(min(writeTimeout, time.Until(end)))) // a connection that fails has ended
 		if _, err := rw.Write(piece); err != nil {

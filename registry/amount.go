@@ -35,7 +35,8 @@ func splitAmount(minor int64) (hundredths, third int64) {
 
 // joinAmount returns the sum of any numbers of hundredths and thousandths.
 func joinAmount(hundredths, thousandths int64) (minor int64) {
-	hundredths, thousandths = hundredths+thousandths/10, thousandths%10
+	hundredths = hundredths + thousandths/10
+	thousandths = thousandths % 10
 	if thousandths == 0 || hundredths >= maxThousandths/10 || hundredths <= -maxThousandths/10 {
 		return hundredths
 	}
@@ -87,7 +88,8 @@ func Sum(amounts ...int64) (minor int64) {
 	var hundredths, thousandths int64
 	for _, amount := range amounts {
 		whole, third := splitAmount(amount)
-		hundredths, thousandths = hundredths+whole, thousandths+third
+		hundredths = hundredths + whole
+		thousandths = thousandths + third
 	}
 	return joinAmount(hundredths, thousandths)
 }

@@ -128,10 +128,16 @@ func (s *BillingSettings) DetailsOf(r *Registrar) (d BillingDetails, missing str
 	}
 	p := &d.Party
 	if p.Country == "" {
-		p.Street, p.PostalCode, p.City, p.Region, p.Country = r.Public.Street, r.Public.PostalCode, r.Public.City, r.Public.StateProvince, r.Public.CountryCode
+		p.Street = r.Public.Street
+		p.PostalCode = r.Public.PostalCode
+		p.City = r.Public.City
+		p.Region = r.Public.StateProvince
+		p.Country = r.Public.CountryCode
 	}
-	p.Name, p.Email = cmp.Or(p.Name, strings.Trim(r.Name, " "), string(r.ID)), cmp.Or(p.Email, r.Email)
-	d.TermsDays, d.BuyerReference = cmp.Or(d.TermsDays, s.TermsDays), cmp.Or(d.BuyerReference, string(r.ID))
+	p.Name = cmp.Or(p.Name, strings.Trim(r.Name, " "), string(r.ID))
+	p.Email = cmp.Or(p.Email, r.Email)
+	d.TermsDays = cmp.Or(d.TermsDays, s.TermsDays)
+	d.BuyerReference = cmp.Or(d.BuyerReference, string(r.ID))
 	if d.Tax.Category == "" {
 		d.Tax = s.Tax
 	}

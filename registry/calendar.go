@@ -88,7 +88,8 @@ func (c Calendar) End(m Month) time.Time { return c.DayBegin(m.End()) }
 // ChangedAfter returns the calendar that is the same up to and including an instant, and then follows
 // a time zone. The zone's first offset also holds before its time.
 func (c Calendar) ChangedAfter(now time.Time, zone Calendar) Calendar {
-	next, from := slices.Clone(c[:c.begun(now)]), now.Add(time.Millisecond)
+	next := slices.Clone(c[:c.begun(now)])
+	from := now.Add(time.Millisecond)
 	begun := min(len(zone), max(1, zone.begun(from)))
 	if shift := zone.shift(begun); shift != next.shift(len(next)) {
 		next = append(next, Offset{From: from, Seconds: int64(shift / time.Second)})

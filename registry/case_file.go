@@ -62,7 +62,10 @@ func (d *Domain) Shown() *Domain {
 		return d
 	}
 	shown := *d
-	shown.NameServers, shown.HostAttributes, shown.DS, shown.Keys = d.Redirect.NameServers, nil, d.Redirect.DS, nil
+	shown.NameServers = d.Redirect.NameServers
+	shown.HostAttributes = nil
+	shown.DS = d.Redirect.DS
+	shown.Keys = nil
 	shown.Statuses = d.Statuses.Without(StatusClientHold).Without(StatusServerHold)
 	shown.Redirect = nil
 	return &shown
@@ -87,7 +90,9 @@ func (d *Domain) OwnStatuses() Statuses {
 
 // SetStatuses gives the domain its own statuses and those of cases.
 func (d *Domain) SetStatuses(own, ofCases Statuses) {
-	d.Statuses, d.CaseStatuses, d.OwnUnderCase = own, ofCases, nil
+	d.Statuses = own
+	d.CaseStatuses = ofCases
+	d.OwnUnderCase = nil
 	for _, status := range ofCases {
 		if own.Has(status) {
 			d.OwnUnderCase = d.OwnUnderCase.With(status)

@@ -39,7 +39,8 @@ func NewDirectory(all []*Registrar) *Directory {
 	}
 	roids := map[string]RegistrarID{}
 	for _, r := range all {
-		d.byID[r.ID], roids[string(r.ROID)] = r, r.ID
+		d.byID[r.ID] = r
+		roids[string(r.ROID)] = r.ID
 		if r.House {
 			d.House = r
 		}
@@ -61,7 +62,8 @@ func NewDirectory(all []*Registrar) *Directory {
 		case isROID && other != r.ID || len(d.ofNumber[numberOf(handle)]) > 0:
 			handle = string(r.ROID)
 		}
-		d.handles[r.ID], d.byHandle[handle] = handle, r
+		d.handles[r.ID] = handle
+		d.byHandle[handle] = r
 		d.ByName = append(d.ByName, DirectoryEntry{FoldName(r.Name) + "\x00\x00" + handle, r})
 		d.ByHandle = append(d.ByHandle, DirectoryEntry{unicode15.Lower(handle) + "\x00", r})
 	}

@@ -82,7 +82,8 @@ func hasForm(text, form string) bool {
 		return false
 	}
 	for i, c := range []byte(text) {
-		isDigit, isLetter := c >= '0' && c <= '9', c >= 'A' && c <= 'Z'
+		isDigit := c >= '0' && c <= '9'
+		isLetter := c >= 'A' && c <= 'Z'
 		if !(isDigit && (form[i] == '#' || form[i] == '?') || isLetter && (form[i] == '@' || form[i] == '?' || form[i] == c)) {
 			return false
 		}
@@ -135,7 +136,8 @@ func (p *Party) checkNumbers() error {
 	if !p.HasVATNumber() {
 		return nil
 	}
-	prefix, rest := p.TaxNumber[:2], p.TaxNumber[2:]
+	prefix := p.TaxNumber[:2]
+	rest := p.TaxNumber[2:]
 	if forms := vatForms(prefix); rest == "" || forms != nil && !slices.ContainsFunc(forms, func(form string) bool { return hasForm(rest, form) }) {
 		return refuseParty("tax_number", p.TaxNumber,
 			"no VAT number of "+prefix+" has this form; look for a typing mistake, or put the code of its own country in front of it")

@@ -74,7 +74,8 @@ func namesOf(c *Contact) (values []string) {
 
 func eraseNames(c *Contact) {
 	for i := range c.Postal {
-		c.Postal[i].Name, c.Postal[i].Organization = ErasedText, ""
+		c.Postal[i].Name = ErasedText
+		c.Postal[i].Organization = ""
 	}
 }
 
@@ -89,7 +90,10 @@ func addressesOf(c *Contact) (values []string) {
 func eraseAddresses(c *Contact) {
 	for i := range c.Postal {
 		p := &c.Postal[i]
-		p.Street, p.City, p.StateProvince, p.PostalCode = nil, ErasedText, "", ""
+		p.Street = nil
+		p.City = ErasedText
+		p.StateProvince = ""
+		p.PostalCode = ""
 	}
 }
 

@@ -192,7 +192,8 @@ func replaceCovered(text, lower string, covered []bool) string {
 		return text
 	}
 	var out strings.Builder
-	at, wasCovered := 0, false
+	at := 0
+	wasCovered := false
 	for _, r := range text { // the two texts have the same number of code points, but not of bytes
 		if !covered[at] {
 			out.WriteRune(r)

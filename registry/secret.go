@@ -98,9 +98,11 @@ func (l *Logins) InvitationID() SecretID {
 func (n *Notice) HasLinkAt(now time.Time) (kind SecretKind, expiresAt time.Time, hasLink bool) {
 	switch n.Kind {
 	case NoticeLogin:
-		kind, expiresAt = SecretLoginLink, n.QueuedAt.Add(LoginLinkLife)
+		kind = SecretLoginLink
+		expiresAt = n.QueuedAt.Add(LoginLinkLife)
 	case NoticeVerification:
-		kind, expiresAt = SecretVerificationLink, n.At.Add(LinkLife)
+		kind = SecretVerificationLink
+		expiresAt = n.At.Add(LinkLife)
 	}
 	return kind, expiresAt, len(n.Links) > 0 && now.Before(expiresAt)
 }

@@ -87,7 +87,8 @@ func (p *DelegationPace) NoteUndo(now time.Time) (isChanged bool) {
 		isChanged = true
 	}
 	if p.HasSurge(now) && !p.Surge.IsUndone {
-		p.Surge.IsUndone, isChanged = true, true
+		p.Surge.IsUndone = true
+		isChanged = true
 	}
 	return isChanged
 }

@@ -37,7 +37,8 @@ func (t Tax) Allows(netMinor, taxMinor int64) bool {
 func ChangeOn(changes []TaxChange, day time.Time) (change TaxChange, found bool) {
 	for _, c := range changes {
 		if !c.From.After(day) {
-			change, found = c, true
+			change = c
+			found = true
 		}
 	}
 	return change, found

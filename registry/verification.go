@@ -179,7 +179,8 @@ func (v *VerificationDeadline) PutOff(until time.Time) *VerificationDeadline {
 // FirstDueAt returns the earlier of NextDueAt and the next step of the verification deadline, zero
 // if there is neither.
 func (d *Domain) FirstDueAt() time.Time {
-	life, verification := d.NextDueAt(), d.Verification.DueAt()
+	life := d.NextDueAt()
+	verification := d.Verification.DueAt()
 	if life.IsZero() || !verification.IsZero() && verification.Before(life) {
 		return verification
 	}

@@ -136,7 +136,8 @@ func (tx *ReadTx) IsAbuseCaseOpen(r *registry.AbuseReport) bool {
 }
 
 func (s *search) abuseReport(k key, value []byte) {
-	report, r := decodeAbuseReport(value), s.redaction()
+	report := decodeAbuseReport(value)
+	r := s.redaction()
 	r.Words(&report.Details)
 	r.Words(&report.Reason)
 	if s.values.Identify(report.Reporter) { // the person has reported

@@ -166,7 +166,8 @@ func (tx *ReadTx) accruedTax(r *registry.Registrar, currency string, row []byte,
 		return money.Amount{}
 	}
 	settings := tx.SettingsInForce()
-	present, unit := tx.Calendar().MonthOf(tx.Now()), registry.UnitOf(currency)
+	present := tx.Calendar().MonthOf(tx.Now())
+	unit := registry.UnitOf(currency)
 	if !books.CountsTaxIn(settings, present) {
 		return money.Amount{}
 	}

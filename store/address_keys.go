@@ -73,7 +73,8 @@ func nextWithOlderKey[T any](tx *Tx, index string, objects table, cursor string,
 		if registry.HasOlderAddressKey(addressOf(object)) {
 			changed = append(changed, object)
 		}
-		seen, cursor = seen+1, string(id)
+		seen = seen + 1
+		cursor = string(id)
 		return seen < contactNamesStep
 	})
 	if seen < contactNamesStep {

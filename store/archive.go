@@ -113,12 +113,14 @@ func (tx *Tx) changeArchived(k string, value []byte, isDeleted bool) bool {
 func (tx *Tx) putBlocks(rows []storedRow) {
 	for left := sizeOfRows(rows); len(rows) > 0; {
 		share := left / ((left + blockBytes - 1) / blockBytes)
-		count, size := 0, 0
+		count := 0
+		size := 0
 		for ; size < share; count++ {
 			size += rows[count].size()
 		}
 		tx.set(blockKey(rows[count-1].key), encodeBlock(rows[:count]))
-		rows, left = rows[count:], left-size
+		rows = rows[count:]
+		left = left - size
 	}
 }
 
@@ -127,7 +129,8 @@ func (tx *Tx) putBlocks(rows []storedRow) {
 // over all of them.
 func (tx *ReadTx) scanArchived(prefix, lower, upper key, fn func(rest, value []byte) bool) {
 	for goesOn := true; goesOn && bytes.Compare(lower, upper) < 0; {
-		rows, end := tx.blockFrom(table(prefix[0]), lower), upper
+		rows := tx.blockFrom(table(prefix[0]), lower)
+		end := upper
 		if len(rows) > 0 && bytes.Compare(rows[len(rows)-1].key, upper) < 0 {
 			end = keyAfter(rows[len(rows)-1].key)
 		}
@@ -149,9 +152,11 @@ func (tx *ReadTx) scanArchived(prefix, lower, upper key, fn func(rest, value []b
 // scanArchivedBack is scanArchived from the last row to the first.
 func (tx *ReadTx) scanArchivedBack(prefix, upper key, fn func(rest, value []byte) bool) {
 	t := table(prefix[0])
-	rows, before := tx.blockFrom(t, upper), upper
+	rows := tx.blockFrom(t, upper)
+	before := upper
 	for goesOn := true; ; {
-		previous, lower := tx.blockBefore(t, before), prefix
+		previous := tx.blockBefore(t, before)
+		lower := prefix
 		hasMore := bytes.Compare(previous.key, prefix) >= 0
 		if hasMore {
 			lower = keyAfter(previous.key)
@@ -171,7 +176,9 @@ func (tx *ReadTx) scanArchivedBack(prefix, upper key, fn func(rest, value []byte
 		if !goesOn || !hasMore {
 			return
 		}
-		rows, upper, before = tx.rowsOfBlock(previous.key, previous.value), lower, previous.key
+		rows = tx.rowsOfBlock(previous.key, previous.value)
+		upper = lower
+		before = previous.key
 	}
 }
 

@@ -119,7 +119,8 @@ func (m *matcher) longest(at int) (length, distance int) {
 			continue
 		}
 		if n := commonBytes(m.text[place-1:], m.text[at:]); n > length {
-			length, distance = n, at-(place-1)
+			length = n
+			distance = at - (place - 1)
 		}
 	}
 	return length, distance
@@ -141,7 +142,8 @@ func commonBytes(a, b []byte) (n int) {
 func compress(text []byte) []byte {
 	m := &matcher{text: text, earlier: make([]int32, len(text))}
 	out := binary.AppendUvarint(make([]byte, 0, len(text)/4), uint64(len(text)))
-	written, distance := 0, 0
+	written := 0
+	distance := 0
 	for at := 0; at < len(text); {
 		length := 0
 		if distance > 0 && text[at-distance] == text[at] {
@@ -155,7 +157,8 @@ func compress(text []byte) []byte {
 		}
 		out = append(binary.AppendUvarint(out, uint64(at-written)), text[written:at]...)
 		if isOther {
-			length, distance = other, otherDistance
+			length = other
+			distance = otherDistance
 			out = binary.AppendUvarint(binary.AppendUvarint(out, uint64(2*length+1)), uint64(distance))
 		} else {
 			out = binary.AppendUvarint(out, uint64(2*length))
@@ -172,7 +175,8 @@ func expand(block []byte) (text []byte, ok bool) {
 	if n <= 0 || size > maxBlockText {
 		return nil, false
 	}
-	text, block = make([]byte, 0, size), block[n:]
+	text = make([]byte, 0, size)
+	block = block[n:]
 	for distance := uint64(0); ; {
 		var literal []byte
 		if literal, block, ok = cutCounted(block); !ok || len(literal) > cap(text)-len(text) {

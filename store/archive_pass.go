@@ -51,7 +51,8 @@ func (tx *Tx) ContinueArchive() {
 	if tx.FeatureLevel() < registry.LevelArchive {
 		return
 	}
-	pass, today := tx.lastArchivePass(), tx.Now().UTC().Truncate(24*time.Hour)
+	pass := tx.lastArchivePass()
+	today := tx.Now().UTC().Truncate(24 * time.Hour)
 	if pass.next == "" {
 		if !pass.day.Before(today) || !tx.IsAuditComplete() {
 			return

@@ -167,7 +167,8 @@ func cutVersionKey(rest []byte) (roid registry.ROID, place []byte) {
 // ChangesBack calls fn for all changes before the entry at index, the latest first, until it
 // returns false.
 func (tx *ReadTx) ChangesBack(before uint64, fn func(*Change) bool) {
-	made, changed := &entriesBack{tx: tx, table: tableVersions, before: before}, &entriesBack{tx: tx, table: tableChanges, before: before}
+	made := &entriesBack{tx: tx, table: tableVersions, before: before}
+	changed := &entriesBack{tx: tx, table: tableChanges, before: before}
 	for {
 		index := max(made.index(), changed.index())
 		if index == 0 {
@@ -227,7 +228,11 @@ func (tx *ReadTx) laterChanges(index uint64, row entryRow) []Change {
 			continue
 		}
 		v := tx.versionOfChange(index, c)
-		c.Cause, c.Kind, c.Key, c.Deleted, c.Content = v.Cause, v.Kind, v.Key, v.Deleted, v
+		c.Cause = v.Cause
+		c.Kind = v.Kind
+		c.Key = v.Key
+		c.Deleted = v.Deleted
+		c.Content = v
 	}
 	return changes
 }
@@ -239,7 +244,8 @@ func (tx *ReadTx) versionOfChange(index uint64, c *Change) *Version {
 		corrupt("changes", errRow)
 	}
 	v := decodeVersion(value)
-	v.Index, v.InEntry = index, c.InEntry
+	v.Index = index
+	v.InEntry = c.InEntry
 	return v
 }
 
@@ -267,7 +273,8 @@ func (e *entriesBack) fill() {
 	if len(e.rows) > 0 || e.ended {
 		return
 	}
-	last, size := uint64(0), 0
+	last := uint64(0)
+	size := 0
 	e.ahead = min(max(2, 8*e.ahead), entriesAtOnce)
 	e.tx.scanBack(e.table.key(), e.table.key().uint(e.before), func(rest, value []byte) bool {
 		if len(rest) < 8 {
@@ -277,11 +284,13 @@ func (e *entriesBack) fill() {
 		if (len(e.rows) >= e.ahead || size >= bytesAtOnce) && index != last {
 			return false // an entry is read as a whole
 		}
-		last, size = index, size+len(value)
+		last = index
+		size = size + len(value)
 		e.rows = append(e.rows, entryRow{index: index, rest: append([]byte(nil), rest[8:]...), value: append([]byte(nil), value...)})
 		return true
 	})
-	e.ended, e.before = len(e.rows) == 0, last
+	e.ended = len(e.rows) == 0
+	e.before = last
 }
 
 // index returns the latest entry that is left, 0 if there is none.
@@ -306,7 +315,8 @@ func (e *entriesBack) take(index uint64) (taken []entryRow) {
 // the log never goes back.
 func (tx *ReadTx) EntryAfter(at time.Time) uint64 {
 	applied, _ := tx.Applied()
-	low, high := uint64(0), applied+1
+	low := uint64(0)
+	high := applied + 1
 	for low < high {
 		middle := low + (high-low)/2
 		index, when := tx.changeFrom(middle)

@@ -40,7 +40,8 @@ func objectOfAwaitedChecksRow(rest []byte) (registry.ObjectKind, string) {
 }
 
 func (tx *Tx) moveAwaitedChecks(old, d *registry.Domain) {
-	before, after := awaitedChecksKeys(old), awaitedChecksKeys(d)
+	before := awaitedChecksKeys(old)
+	after := awaitedChecksKeys(d)
 	if len(before)+len(after) > 0 && tx.FeatureLevel() >= registry.LevelLargeHolders {
 		tx.moveSearchRows(before, after)
 	}
@@ -70,7 +71,8 @@ func (tx *ReadTx) AwaitedChecks(id registry.ContactID) map[registry.CheckedField
 					latest[field] = at
 				}
 			}
-			end, found = append(awaitedChecksPrefix(id), rest[0]), true
+			end = append(awaitedChecksPrefix(id), rest[0])
+			found = true
 			return false
 		})
 	}
@@ -107,7 +109,8 @@ func (tx *Tx) BackfillAwaitedChecks() {
 	var rows []key // what is written is not to disturb the scan
 	left := tx.Bound(awaitedChecksStep)
 	tx.EachDomainAfter(cursor, func(d *registry.Domain) bool {
-		rows, cursor = append(rows, awaitedChecksKeys(d)...), string(d.Name)
+		rows = append(rows, awaitedChecksKeys(d)...)
+		cursor = string(d.Name)
 		left--
 		return left > 0
 	})

@@ -174,7 +174,8 @@ func (tx *Tx) PutBankPayment(p BankPayment) {
 	if p.State == BankWaiting {
 		tx.set(waiting, uintRow(p.Number))
 	} else {
-		p.Payer, p.Text = "", ""
+		p.Payer = ""
+		p.Text = ""
 		if tx.has(waiting) {
 			tx.del(waiting)
 		}

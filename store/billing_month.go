@@ -122,11 +122,13 @@ type BillingLine struct {
 // LineOf returns the line that has only the row, for the month that is being closed. It reports
 // false for a row that touches no registrar's account.
 func (tx *ReadTx) LineOf(row *LedgerRow, month registry.Month) (BillingLine, bool) {
-	line, other := BillingLine{Quantity: 1}, row.To
+	line := BillingLine{Quantity: 1}
+	other := row.To
 	id, isRegistrar := row.From.Registrar()
 	if !isRegistrar {
 		id, isRegistrar = row.To.Registrar()
-		line.Quantity, other = -1, row.From
+		line.Quantity = -1
+		other = row.From
 	}
 	line.Month, line.Registrar, line.Currency, line.Sum = month, id, row.Currency, row.Amount.Times(line.Quantity)
 	switch isEarlier := row.At.Before(tx.Calendar().Begin(month)); {
@@ -155,16 +157,24 @@ func (tx *ReadTx) describeCharge(row *LedgerRow, p *BillingLine) {
 		if !found || undone.Number >= charge.Number {
 			break
 		}
-		charge, p.Undoing = undone, row.Kind
+		charge = undone
+		p.Undoing = row.Kind
 	}
 	p.SoldAt = charge.At
-	p.Group, p.Operation, p.Years, p.Class, p.UnitPrice = LinesCharges, charge.Kind, charge.Years, charge.Class, row.Amount
+	p.Group = LinesCharges
+	p.Operation = charge.Kind
+	p.Years = charge.Years
+	p.Class = charge.Class
+	p.UnitPrice = row.Amount
 	p.ServiceFrom = registry.MonthOf(charge.TermBegins(tx.Calendar()))
 	if _, tld, isName := strings.Cut(charge.Object, "."); isName {
 		p.TLD = registry.DomainName(tld)
 		return
 	}
-	p.Row, p.Text, p.Invoice, p.ServiceFrom = row.Number, row.Text, row.Invoice, p.Month
+	p.Row = row.Number
+	p.Text = row.Text
+	p.Invoice = row.Invoice
+	p.ServiceFrom = p.Month
 	if row.Invoice != "" {
 		p.Group = LinesCreditNotes
 	}
@@ -228,7 +238,8 @@ func (a *AccountMonth) Add(line *BillingLine) {
 	case LinesCreditNotes:
 		a.CreditNotes = a.CreditNotes.Minus(line.Sum)
 	case LinesCharges:
-		a.Charges, a.HasCharges = a.Charges.Plus(line.Sum), true
+		a.Charges = a.Charges.Plus(line.Sum)
+		a.HasCharges = true
 	case LinesRecovered:
 		a.Recovered, a.RecoveredAmount = line.Row, a.RecoveredAmount.Minus(line.Sum)
 	}
@@ -241,7 +252,9 @@ func (tx *ReadTx) AccountAfter(id registry.RegistrarID, currency string) (next r
 	prefix := tableBalance.key().tail(string(RegistrarAccount("")))
 	tx.scan(prefix, append(balanceKey(RegistrarAccount(id), currency), 0), func(rest, _ []byte) bool {
 		name, code := cutKey("balance", rest)
-		next, nextCurrency, found = registry.RegistrarID(name), code, true
+		next = registry.RegistrarID(name)
+		nextCurrency = code
+		found = true
 		return false
 	})
 	return next, nextCurrency, found

@@ -49,7 +49,8 @@ func (tx *ReadTx) EachCaseFileFrom(id string, fn func(*CaseFile) bool) {
 // PutCaseFile writes a case.
 func (tx *Tx) PutCaseFile(c *CaseFile) {
 	old, found := tx.CaseFile(c.ID)
-	wasOpen, isOpen := found && old.ClosedAt.IsZero(), c.ClosedAt.IsZero()
+	wasOpen := found && old.ClosedAt.IsZero()
+	isOpen := c.ClosedAt.IsZero()
 	if wasOpen != isOpen {
 		by := int64(1)
 		if wasOpen {

@@ -59,7 +59,8 @@ func (tx *ReadTx) LabelsInCases(tld registry.DomainName) []string {
 
 // LabelsInCases returns those that cases kept. The instant must be a midnight.
 func (p *Past) LabelsInCases(tld registry.DomainName) []string {
-	labels, last := p.tx.labelsInCases(tld), ""
+	labels := p.tx.labelsInCases(tld)
+	last := ""
 	p.tx.scan(tableInCaseWas.key().str(string(tld)), nil, func(rest, value []byte) bool {
 		label, day, _ := bytes.Cut(rest, []byte{separator})
 		if string(label) == last || int64(decodeUint("name in a case", day)) < p.before.UnixMilli() {

@@ -36,7 +36,8 @@ func (l *ChangeLog) EachChange(tx *ReadTx, since uint64, hash []byte, fn func(Ch
 		return fmt.Errorf("%w: %x is no state hash", ErrChangesUnknown, hash)
 	}
 	until, _ := tx.Applied()
-	sum, last := stateHashFromBytes(hash)[0], ""
+	sum := stateHashFromBytes(hash)[0]
+	last := ""
 	err := l.each(func(c keyChange) bool {
 		if c.index <= since || c.index > until || c.key == last { // a row's first change has its old value
 			return true
@@ -131,7 +132,9 @@ func (h *changeRuns) add(f io.ReaderAt, size int64) error {
 		if _, err := f.ReadAt(header[:], at); err != nil {
 			return err
 		}
-		start, length, sum := at+runHeaderBytes, int64(binary.BigEndian.Uint32(header[:])), crc32.NewIEEE()
+		start := at + runHeaderBytes
+		length := int64(binary.BigEndian.Uint32(header[:]))
+		sum := crc32.NewIEEE()
 		if _, err := io.Copy(sum, io.NewSectionReader(f, start, length)); err != nil {
 			return err
 		}
@@ -156,6 +159,7 @@ func (h *changeRuns) Swap(i, j int) { (*h)[i], (*h)[j] = (*h)[j], (*h)[i] }
 func (h *changeRuns) Push(run any)  { *h = append(*h, run.(*changeRun)) }
 
 func (h *changeRuns) Pop() (run any) {
-	run, *h = (*h)[len(*h)-1], (*h)[:len(*h)-1]
+	run = (*h)[len(*h)-1]
+	*h = (*h)[:len(*h)-1]
 	return run
 }

@@ -60,7 +60,10 @@ func (s *search) wasContactDuring(name string, from, until time.Time) bool {
 	if s.level < registry.LevelConfirmedErasure {
 		return true
 	}
-	contactUntil, isNamed, isPast, seen := s.tx.deletedContactUntil(s.id, s.roid), false, false, 0
+	contactUntil := s.tx.deletedContactUntil(s.id, s.roid)
+	isNamed := false
+	isPast := false
+	seen := 0
 	wasRegistered := false
 	for _, registration := range slices.Backward(s.tx.ROIDsOf(registry.KindDomain, name)) {
 		s.tx.VersionsBack(registration, math.MaxUint64, 0, func(v *Version) bool {
@@ -88,7 +91,8 @@ func (s *search) isOfLaterRegistration(q *Quote) bool {
 		return false
 	}
 	*s.budget -= 2 * costScan
-	name, at := unicode15.Lower(q.Subject), q.At
+	name := unicode15.Lower(q.Subject)
+	at := q.At
 	if began := s.tx.FirstVersionOf(registry.ROID(q.Subject)); began != nil && began.Kind == registry.KindDomain {
 		name, at = began.Key, began.At.Add(time.Millisecond)
 	}
@@ -121,7 +125,8 @@ func (tx *ReadTx) findNameOfContact(names key, id registry.ContactID, counts fun
 func (tx *ReadTx) firstNameFrom(prefix key, from string) (name string, found bool) {
 	tx.scan(prefix, slices.Clone(prefix).tail(from), func(rest, _ []byte) bool {
 		head, _, _ := bytes.Cut(rest, []byte{separator})
-		name, found = string(head), true
+		name = string(head)
+		found = true
 		return false
 	})
 	return name, found
@@ -130,7 +135,8 @@ func (tx *ReadTx) firstNameFrom(prefix key, from string) (name string, found boo
 // wasNameOfContact reports whether the contact was used by the registration that the name had at the
 // time, or by one after it. The zero time stands for now.
 func (tx *ReadTx) wasNameOfContact(name string, contact registry.ROID, at time.Time) bool {
-	created, last := tx.FirstVersionOf(contact), tx.LastVersionOf(contact)
+	created := tx.FirstVersionOf(contact)
+	last := tx.LastVersionOf(contact)
 	id := registry.ContactID(created.Key)
 	if !last.Deleted && tx.has(tableContactUse.key().str(id.Key()).tail(name)) {
 		return true

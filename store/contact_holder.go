@@ -65,7 +65,8 @@ func (tx *ReadTx) isUseOf(use FormerUse, contact registry.ROID) (is bool) {
 	if tx.FeatureLevel() < registry.LevelOwnContactID || until.IsZero() || !use.Until.After(until) {
 		return true
 	}
-	deleted, seen := tx.LastVersionOf(contact).Place(), 0
+	deleted := tx.LastVersionOf(contact).Place()
+	seen := 0
 	tx.VersionsBack(use.ROID, deleted.Index, deleted.InEntry, func(v *Version) bool {
 		if v.At.Before(created.At) {
 			return false

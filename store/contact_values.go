@@ -65,7 +65,8 @@ func (tx *Tx) BackfillContactValues() { tx.indexContacts(TaskContactValues, cont
 // EachContactWithValue calls fn for the contacts that have the number or the e-mail address, in capitals
 // or not, until it returns false.
 func (tx *ReadTx) EachContactWithValue(value string, fn func(*registry.Contact) bool) {
-	k, goesOn := valueKey(value), true
+	k := valueKey(value)
+	goesOn := true
 	for _, t := range []table{tableContactAddress, tableContactValue} {
 		tx.scan(t.key().bytes(k[:]), nil, func(id, _ []byte) bool {
 			c, found := tx.Contact(registry.ContactID(id))

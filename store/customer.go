@@ -90,7 +90,8 @@ func (tx *ReadTx) CustomerOf(id registry.ContactID) uint64 { return tx.CustomerL
 
 // PutCustomerLink writes a link, or deletes it if it has no customer.
 func (tx *Tx) PutCustomerLink(link CustomerLink) {
-	old, k := tx.CustomerLink(link.Contact), tableCustomerLink.key().tail(link.Contact.Key())
+	old := tx.CustomerLink(link.Contact)
+	k := tableCustomerLink.key().tail(link.Contact.Key())
 	if link.Customer != 0 {
 		tx.set(k, writeRow(&link, customerLinkFields))
 	} else if old.Customer != 0 {

@@ -95,7 +95,8 @@ func (tx *Tx) retireDataRequest(r *registry.DataRequest) {
 }
 
 func (s *search) dataRequest(k key, value []byte) {
-	request, r := decodeDataRequest(value), s.redaction()
+	request := decodeDataRequest(value)
+	r := s.redaction()
 	r.Words(&request.Purpose)
 	r.Words(&request.Reason)
 	if s.values.Identify(request.Requester) { // the person has asked

@@ -106,7 +106,8 @@ func (tx *ReadTx) backlog(tld registry.DomainName, limit int) (owners []registry
 	if limit == 0 {
 		return nil
 	}
-	prefix, last := tableBacklog.key().str(string(tld)), tx.dirty.lastCleaned(tld)
+	prefix := tableBacklog.key().str(string(tld))
+	last := tx.dirty.lastCleaned(tld)
 	tx.scan(prefix, backlogKey(tld, last), func(rest, _ []byte) bool {
 		owners = append(owners, registry.DomainName(rest))
 		return len(owners) < limit

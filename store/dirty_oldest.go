@@ -13,12 +13,14 @@ func (tx *ReadTx) OldestDirty(tld registry.DomainName) (index uint64, found bool
 	}
 	for _, k := range tx.dirty.list(string(tableDirty.key().str(string(tld))), 1) {
 		if value, isDirty := tx.dirty.get([]byte(k)); isDirty {
-			index, found = decodeUint("dirty name", value), true
+			index = decodeUint("dirty name", value)
+			found = true
 		}
 	}
 	for _, owner := range tx.backlog(tld, maxBacklogSearched) {
 		if since, _ := tx.backlogged(tld, owner); !found || since < index {
-			index, found = since, true
+			index = since
+			found = true
 		}
 	}
 	return index, found

@@ -60,7 +60,8 @@ func (p *Past) eachPossibleHolder(kind registry.ObjectKind, fn func(name string,
 		p.eachNamed(kind, func(name string, _ uint64, roid registry.ROID) bool { return fn(name, roid) })
 		return
 	}
-	objects, goesOn := tableContact, true
+	objects := tableContact
+	goesOn := true
 	if kind == registry.KindHost {
 		objects = tableHost
 	}

@@ -123,7 +123,8 @@ func (tx *ReadTx) erasedMark(roid registry.ROID) erasedMark {
 
 func (tx *Tx) markErased(roid registry.ROID, through registry.LogPlace, isWhole bool) {
 	mark := tx.erasedMark(roid)
-	mark.through, mark.isWhole = through, isWhole
+	mark.through = through
+	mark.isWhole = isWhole
 	tx.set(tableErased.key().tail(string(roid)), writeRow(&mark, erasedMarkFields))
 }
 
@@ -203,12 +204,15 @@ func (tx *ReadTx) FormerFields(roid registry.ROID, kept *Version) (former []regi
 	if tx.FeatureLevel() < registry.LevelPresentValuesStay {
 		return tx.fieldsBeforeLastChange(roid, kept)
 	}
-	present, parts, seen := kept.Contact().LowerValuesIn(registry.AllFields), registry.PersonalParts(), 0
+	present := kept.Contact().LowerValuesIn(registry.AllFields)
+	parts := registry.PersonalParts()
+	seen := 0
 	isGone := func(value string) bool { return !slices.Contains(present, value) }
 	open := map[registry.PersonalField]int{} // the ranges in former whose first version is not found yet
 	tx.VersionsBack(roid, kept.Index, kept.InEntry, func(v *Version) bool {
 		seen++
-		older, isAtLimit := v.Contact(), seen == maxComparedVersions || len(former)+2*len(parts) > MaxErasedRanges
+		older := v.Contact()
+		isAtLimit := seen == maxComparedVersions || len(former)+2*len(parts) > MaxErasedRanges
 		for _, part := range parts {
 			values := older.LowerValuesIn(part)
 			isFormer := isAtLimit || slices.ContainsFunc(values, isGone)
@@ -327,7 +331,8 @@ func (tx *Tx) erase(job *erasureJob, budget *int, proposals RedactProposal) bool
 		if isLast {
 			return true
 		}
-		job.from, job.search = versions[len(versions)-1].Place(), searchProgress{}
+		job.from = versions[len(versions)-1].Place()
+		job.search = searchProgress{}
 		job.from.InEntry++
 	}
 	return false
@@ -417,7 +422,8 @@ func (tx *ReadTx) EachFailedErasure(next func() bool, fn func(*ErasureRecord)) {
 			}
 			return next()
 		}
-		hasFailed, done := false, &record.Erasure
+		hasFailed := false
+		done := &record.Erasure
 		if len(record.extended.Fields) > 0 {
 			done = &record.extended
 		}

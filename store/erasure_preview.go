@@ -13,7 +13,8 @@ const previewBudget = 300_000
 // they are not about those contacts or their names. A registrar chooses a contact's values, so staff
 // must see when these are common words. In a very large registry the count may be too low.
 func (tx *ReadTx) CountUnrelatedQuotes(erasures []registry.Erasure, proposals RedactProposal) (count uint64) {
-	budget, values := previewBudget, registry.NewPersonalValues(tx.FeatureLevel())
+	budget := previewBudget
+	values := registry.NewPersonalValues(tx.FeatureLevel())
 	var searches []*search
 	var deleted []string
 	for i := range erasures {
@@ -36,7 +37,8 @@ func (tx *ReadTx) CountUnrelatedQuotes(erasures []registry.Erasure, proposals Re
 		return 0
 	}
 	s := searches[0]
-	s.values, s.isWide = values, true
+	s.values = values
+	s.isWide = true
 	s.share(func(id registry.ContactID) bool { return slices.Contains(deleted, id.Key()) })
 	s.report = eachOnce(func(q *Quote) bool {
 		isUnrelated := !q.isRelated() && (s.level >= registry.LevelKeptTexts || !tx.isInOpenCase(q.Subject))

@@ -54,7 +54,8 @@ func findAbuseReport(tx *ReadTx, e *registry.Erasure) func(*Tx) {
 	}
 	return func(tx *Tx) {
 		next := *old
-		next.Details, next.Reporter = registry.ErasedText, registry.ErasedText
+		next.Details = registry.ErasedText
+		next.Reporter = registry.ErasedText
 		tx.PutAbuseReport(old, &next)
 	}
 }

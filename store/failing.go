@@ -26,7 +26,8 @@ func (tx *ReadTx) Failing(d *registry.Domain) (*registry.FailingDelegation, bool
 // not empty, it takes only that registrar's. It begins after the record of afterSponsor and
 // afterName, if those are not empty.
 func (tx *ReadTx) EachFailing(sponsor, afterSponsor registry.RegistrarID, afterName registry.DomainName, fn func(*registry.FailingDelegation) bool) {
-	prefix, start := tableFailing.key(), key(nil)
+	prefix := tableFailing.key()
+	start := key(nil)
 	if sponsor != "" {
 		prefix = prefix.str(string(sponsor))
 		afterSponsor = sponsor

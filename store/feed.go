@@ -54,7 +54,8 @@ func (tx *ReadTx) LastChange() (index uint64) {
 // ChangesFrom calls fn for each entry with changes, from an index on, until it returns false. The
 // order of an entry's changes never varies.
 func (tx *ReadTx) ChangesFrom(from uint64, fn func(index uint64, changes []Change) bool) {
-	made, changed := &entriesOn{tx: tx, table: tableVersions, from: from}, &entriesOn{tx: tx, table: tableChanges, from: from}
+	made := &entriesOn{tx: tx, table: tableVersions, from: from}
+	changed := &entriesOn{tx: tx, table: tableChanges, from: from}
 	for {
 		index := min(made.index(), changed.index())
 		if index == noEntry {
@@ -100,7 +101,8 @@ func (e *entriesOn) index() uint64 {
 
 func (e *entriesOn) fill() {
 	size := 0
-	e.ahead, e.ended = min(max(2, 8*e.ahead), entriesAtOnce), true
+	e.ahead = min(max(2, 8*e.ahead), entriesAtOnce)
+	e.ended = true
 	e.tx.scan(e.table.key(), e.table.key().uint(e.from), func(rest, value []byte) bool {
 		if len(rest) < 8 {
 			corrupt("changes", errRow)
@@ -110,7 +112,8 @@ func (e *entriesOn) fill() {
 			e.ended = false
 			return false // an entry is read as a whole
 		}
-		e.from, size = index+1, size+len(value)
+		e.from = index + 1
+		size = size + len(value)
 		e.rows = append(e.rows, entryRow{index: index, rest: rest[8:], value: value})
 		return true
 	})

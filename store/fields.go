@@ -79,7 +79,8 @@ func readTextRow[T any](what string, row []byte, v *T, list func(*fields, *T)) {
 func readAll[T any](f *fields, v *T, list func(*fields, *T)) {
 	f.next()
 	for f.in.num != 0 {
-		num, left := f.in.num, len(f.in.b)
+		num := f.in.num
+		left := len(f.in.b)
 		list(f, v)
 		if f.in.num == num && len(f.in.b) == left {
 			f.in.unknown()

@@ -179,7 +179,8 @@ func (tx *Tx) NoteCopy(original, copied registry.ROID) {
 // RelatedContacts returns the copies and originals of a contact, and theirs in turn, the nearest
 // first. It reports false if there are more than it returns.
 func (tx *ReadTx) RelatedContacts(roid registry.ROID) (related []registry.ROID, isComplete bool) {
-	all, isComplete := []registry.ROID{roid}, true
+	all := []registry.ROID{roid}
+	isComplete = true
 	isListed := map[registry.ROID]bool{roid: true}
 	most := MaxRelatedContacts(tx.FeatureLevel())
 	for i := 0; i < len(all) && isComplete; i++ {
@@ -205,7 +206,8 @@ func (tx *ReadTx) OpenApplicationOf(id registry.ContactID) (open *registry.Appli
 		_, applicationID := cutKey("former use of a contact", rest)
 		a, exists := tx.Application(applicationID)
 		if exists && !a.Status.IsFinal() && missingContacts([]registry.ContactID{id}, contactsOfDomain(&a.Domain)) == nil {
-			open, found = a, true
+			open = a
+			found = true
 		}
 		return !found
 	})

@@ -82,7 +82,8 @@ func (tx *Tx) indexOlderVersion(roid registry.ROID, v *Version) {
 			use.Name = registry.OrgID(v.Key).Key()
 			tx.noteFormerUse(use, missingContacts(contactsOfOrg(older.Org()), contactsOfOrg(v.Org())))
 		default:
-			before, after := contactsOfDomain(older.Domain()), contactsOfDomain(v.Domain())
+			before := contactsOfDomain(older.Domain())
+			after := contactsOfDomain(v.Domain())
 			left := missingContacts(before, after)
 			tx.noteFormerUse(use, left)
 			tx.inferCopies(left, missingContacts(after, before), v.Place())

@@ -32,7 +32,8 @@ func lockedUsePrefix(kind registry.ObjectKind, id string) key {
 // or below the domain.
 func (tx *ReadTx) LockedUser(link registry.ObjectLink) (name registry.DomainName, found bool) {
 	tx.eachNameIn(lockedUsePrefix(link.Kind, link.ID), "", func(user registry.DomainName) bool {
-		name, found = user, true
+		name = user
+		found = true
 		return false
 	})
 	return name, found
@@ -108,7 +109,8 @@ func (tx *ReadTx) hasGateIndexes() bool {
 }
 
 func (tx *Tx) moveGateIndexes(old, d *registry.Domain) {
-	before, after := gateIndexKeys(old), gateIndexKeys(d)
+	before := gateIndexKeys(old)
+	after := gateIndexKeys(d)
 	if len(before)+len(after) > 0 && tx.FeatureLevel() >= registry.LevelGate {
 		tx.moveIndexes(before, after)
 	}

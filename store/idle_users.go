@@ -30,7 +30,8 @@ func serverUseKeys(d *registry.Domain, fn func(plain, idle key)) {
 // moveIdleUses follows the moves of the other indexes, which know only rows without the mark. old or d
 // is nil where there is none.
 func (tx *Tx) moveIdleUses(old, d *registry.Domain) {
-	wasIdle, isIdleNow := isIdle(old), isIdle(d)
+	wasIdle := isIdle(old)
+	isIdleNow := isIdle(d)
 	if !wasIdle && !isIdleNow || tx.FeatureLevel() < registry.LevelIdleUsers {
 		return
 	}
@@ -91,7 +92,8 @@ func (tx *ReadTx) eachServerUser(t table, server registry.DomainName, after stri
 		})
 		return next
 	}
-	idle, goesOn := nextIdle(after), true
+	idle := nextIdle(after)
+	goesOn := true
 	idleBefore := func(name registry.DomainName) bool {
 		for goesOn && idle != "" && idle < name {
 			if goesOn = fn(idle); goesOn {

@@ -66,7 +66,8 @@ func (i *Invoice) Day() time.Time {
 
 // SetIssued dates the document.
 func (i *Invoice) SetIssued(at time.Time, calendar registry.Calendar) {
-	i.IssuedAt, i.LocalDay = at, time.Time{}
+	i.IssuedAt = at
+	i.LocalDay = time.Time{}
 	if day := calendar.Day(at); !day.Equal(i.Day()) {
 		i.LocalDay = day
 	}
@@ -189,11 +190,13 @@ func (tx *ReadTx) Unreturned(id registry.RegistrarID, currency string, month reg
 	calendar := tx.Calendar()
 	tx.InvoicesBack(id, func(i *Invoice) bool {
 		if i.Month == month && i.Currency == currency && i.Corrects == "" && i.Undoes == "" {
-			left, number = left.Plus(tx.Uncorrected(i)), i.Number
+			left = left.Plus(tx.Uncorrected(i))
+			number = i.Number
 		}
 		return !i.IssuedAt.Before(calendar.Begin(month)) || i.IsRecovered // whose date is what staff entered
 	})
-	account, recorded := RegistrarAccount(id), tx.recordedLeft(id, currency, month)
+	account := RegistrarAccount(id)
+	recorded := tx.recordedLeft(id, currency, month)
 	recordedAmount, _ := recorded.Total()
 	tx.scanBack(tableReversedRow.key(), tableReversedRow.key().uint(math.MaxUint64), func(rest, value []byte) bool {
 		row, found := tx.LedgerRow(decodeUint("reversed row", rest))

@@ -101,7 +101,9 @@ func (tx *Tx) RemoveBuyer(i *Invoice) {
 	}
 	tx.del(leftKey(i.Direct.Customer, LeftInInvoice, i.Number))
 	sale := *i.Direct
-	sale.Contact, sale.Customer, sale.Buyer = "", "", registry.Party{Name: registry.ErasedText, Country: sale.Buyer.Country}
+	sale.Contact = ""
+	sale.Customer = ""
+	sale.Buyer = registry.Party{Name: registry.ErasedText, Country: sale.Buyer.Country}
 	tx.SetDirectSale(i, &sale)
 	tx.NoteErased(tx.Now())
 }
@@ -110,7 +112,8 @@ func (tx *Tx) RemoveBuyer(i *Invoice) {
 func (tx *ReadTx) UncreditedDirect(invoice *Invoice) (net, tax money.Amount) {
 	for _, i := range tx.RequestInvoices(invoice.Direct.Request) {
 		if i.Number == invoice.Number || i.Corrects == invoice.Number {
-			net, tax = net.Plus(i.Net), tax.Plus(i.TaxAmount)
+			net = net.Plus(i.Net)
+			tax = tax.Plus(i.TaxAmount)
 		}
 	}
 	return net, tax

@@ -10,7 +10,9 @@ import (
 // before its last change, also those that have its present value.
 func (tx *ReadTx) fieldsBeforeLastChange(roid registry.ROID, kept *Version) (former []registry.ErasedField) {
 	since := kept.Place()
-	present, unchanged, seen := kept.Contact(), registry.PersonalFields(), 0
+	present := kept.Contact()
+	unchanged := registry.PersonalFields()
+	seen := 0
 	tx.VersionsBack(roid, kept.Index, kept.InEntry, func(v *Version) bool {
 		seen++
 		older := v.Contact()

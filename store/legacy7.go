@@ -31,7 +31,9 @@ func RefundsOf(customer registry.ROID, currency string) RequestList {
 
 // addListsOfMoney adds the lists that follow from the money on a request. first is its earliest expiry.
 func addListsOfMoney(p *registry.PaymentRequest, first time.Time, add func(isOn bool, list RequestList, order int64)) {
-	created, isOpen, hasCustomer := p.CreatedAt.UnixMilli(), p.Has(registry.ItemOpen), p.Customer != ""
+	created := p.CreatedAt.UnixMilli()
+	isOpen := p.Has(registry.ItemOpen)
+	hasCustomer := p.Customer != ""
 	add(p.BalanceMinor() < 0, OpenRequests, 0)
 	add(isOpen && p.BalanceMinor() >= 0, OpenRequests, first.UnixMilli())
 	add(p.BalanceMinor() != 0, RequestsWithMoney, created)

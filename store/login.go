@@ -20,7 +20,8 @@ func (tx *ReadTx) Logins(handle []byte) *registry.Logins {
 // LoginsOf is Logins for a person who is known by name.
 func (tx *ReadTx) LoginsOf(registrar registry.RegistrarID, name string) *registry.Logins {
 	l := tx.Logins(registry.LoginHandle(registrar, name))
-	l.Registrar, l.Name = registrar, name
+	l.Registrar = registrar
+	l.Name = name
 	return l
 }
 
@@ -58,7 +59,8 @@ func (tx *ReadTx) ConsolePerson(registrar registry.RegistrarID, name string) (*r
 	}
 	person := &registry.Person{Name: name, Roles: registry.StaffRoles()}
 	if others, found := tx.Person("", registry.Others); found {
-		person.Roles, person.TLDs = others.Roles, others.TLDs
+		person.Roles = others.Roles
+		person.TLDs = others.TLDs
 	}
 	return person, name != registry.Others
 }

@@ -87,7 +87,8 @@ func (tx *Tx) countDomain(old, d *registry.Domain) {
 // withdrawn.
 func (tx *Tx) countApplication(id string, a *registry.Application) {
 	old, found := tx.Application(id)
-	wasOpen, isOpen := found && !old.Status.IsFinal(), a != nil && !a.Status.IsFinal()
+	wasOpen := found && !old.Status.IsFinal()
+	isOpen := a != nil && !a.Status.IsFinal()
 	if wasOpen && isOpen && old.Domain.Sponsor != a.Domain.Sponsor && tx.isCounted(tableApplication.key().tail(id)) {
 		tx.countOpen(old, -1)
 		tx.countOpen(a, 1)

@@ -75,7 +75,8 @@ func (tx *Tx) BackfillOfRegistrar() {
 		return
 	}
 	var rows []key // what is written is not to disturb the scan
-	left, next := ofRegistrarStep, ""
+	left := ofRegistrarStep
+	next := ""
 	for t := table(cursor[0]); t <= tableDomain && next == ""; t++ { // contacts, hosts, domains
 		tx.scan(t.key(), key(max(cursor, string(t.key()))), func(rest, value []byte) bool {
 			switch left--; {

@@ -21,7 +21,8 @@ func openDatabase(s *Store, dir string, opts *pebble.Options) (*pebble.DB, error
 		db  *pebble.DB
 		err error
 	}
-	failed, done := make(chan error, 1), make(chan opened, 1)
+	failed := make(chan error, 1)
+	done := make(chan opened, 1)
 	s.OnFault(func(err error) {
 		select {
 		case failed <- err:

@@ -35,7 +35,8 @@ func (tx *ReadTx) Before(at time.Time) *Past {
 	for from, to := uint64(1), applied+1; from <= to; {
 		middle := from + (to-from)/2
 		if p.createdBefore(middle) {
-			p.sure, from = middle, middle+1
+			p.sure = middle
+			from = middle + 1
 		} else {
 			to = middle - 1
 		}
@@ -130,7 +131,8 @@ func (p *Past) EachDomain(fn func(*registry.Domain) bool) {
 	until := func(last registry.DomainName) {
 		for ; keepGoing && more && (last == "" || name <= last); name, roid, more = next() {
 			if v, _ := p.version(roid); v != nil && roid != emitted {
-				keepGoing, emitted = fn(v.Domain()), roid
+				keepGoing = fn(v.Domain())
+				emitted = roid
 			}
 		}
 	}
@@ -227,7 +229,8 @@ func (p *Past) EachContact(fn func(*registry.Contact) bool) {
 
 // eachHolder calls fn once for each host or contact that may have had a name then, by name.
 func (p *Past) eachHolder(kind registry.ObjectKind, fn func(name string, roid registry.ROID) bool) {
-	last, seen := "", []registry.ROID(nil)
+	last := ""
+	seen := []registry.ROID(nil)
 	p.eachPossibleHolder(kind, func(name string, roid registry.ROID) bool {
 		if name != last {
 			last, seen = name, seen[:0]

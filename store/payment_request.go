@@ -72,7 +72,8 @@ func paymentRequestKeys(p *registry.PaymentRequest) (keys []key) {
 			keys = append(keys, list.key().uint(uint64(order)).tail(p.Reference))
 		}
 	}
-	created, isOpen := p.CreatedAt.UnixMilli(), p.Has(registry.ItemOpen)
+	created := p.CreatedAt.UnixMilli()
+	isOpen := p.Has(registry.ItemOpen)
 	var first, held time.Time
 	for _, item := range p.Items {
 		add(item.ROID != "", PastRequestsFor(item.ROID), -created)

@@ -157,7 +157,8 @@ func (tx *Tx) StagedObjects() (count int, isRepeated bool) {
 }
 
 func (s *search) plan(k key, value []byte) {
-	p, r := decodePlan(value), s.redaction()
+	p := decodePlan(value)
+	r := s.redaction()
 	r.Words(&p.Reason)
 	r.Whole(&p.CLTRID)
 	if s.takes(r, Quote{Kind: QuoteReason, Subject: "plan", At: p.CreatedAt, By: p.Author, Case: p.SecretCase}, neverRelated) {

@@ -27,7 +27,8 @@ func (tx *Tx) endPortalSessions(old, c *registry.Contact) {
 	if old == nil || tx.FeatureLevel() < registry.LevelPortal || c != nil && tx.AddressKey(c) == tx.AddressKey(old) {
 		return
 	}
-	address, isOver := tx.AddressKey(old), false
+	address := tx.AddressKey(old)
+	isOver := false
 	if c != nil {
 		sponsor, found := tx.Registrar(old.Sponsor)
 		isOver = found && sponsor.House || tx.FeatureLevel() < registry.LevelAddressLogins

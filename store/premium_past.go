@@ -20,7 +20,8 @@ func (tx *Tx) recordPremium(tld registry.DomainName, label string, isListed bool
 	if tx.FeatureLevel() < registry.LevelWholeDeposits || tx.has(tablePremium.key().str(string(tld)).tail(label)) == isListed {
 		return
 	}
-	k, growth := premiumChangesKey(tld, tx.Now()), int64(-1)
+	k := premiumChangesKey(tld, tx.Now())
+	growth := int64(-1)
 	if isListed {
 		growth = 1
 	}

@@ -128,7 +128,8 @@ func (tx *ReadTx) OpenProposalsOfAuthor(p *registry.Proposal) uint64 {
 
 // requeueProposal follows a change of state. old is nil for a proposal that is in no index yet.
 func (tx *Tx) requeueProposal(old, next *registry.Proposal) {
-	from, to := proposalQueue(old), proposalQueue(next)
+	from := proposalQueue(old)
+	to := proposalQueue(next)
 	if old != nil && from == to {
 		return
 	}
@@ -153,9 +154,13 @@ func (tx *Tx) requeueProposal(old, next *registry.Proposal) {
 // keepEndedProposal notes that a proposal has ended, and forgets the one that ended longest ago if
 // there are too many, of all or of its author.
 func (tx *Tx) keepEndedProposal(p *registry.Proposal, byAuthor bool) {
-	prefix, counter, most := tableEndedProposal.key(), counterEndedProposals, uint64(maxEndedProposals)
+	prefix := tableEndedProposal.key()
+	counter := counterEndedProposals
+	most := uint64(maxEndedProposals)
 	if byAuthor {
-		prefix, counter, most = prefix.str(p.Author), counter+"/"+p.Author, maxEndedRequests
+		prefix = prefix.str(p.Author)
+		counter = counter + "/" + p.Author
+		most = maxEndedRequests
 	}
 	place := tx.nextNumber(counter)
 	tx.set(slices.Clone(prefix).uint(place), uintRow(p.Number))

@@ -65,7 +65,8 @@ func (r *Redaction) Words(text *string) {
 		redact = r.values.RedactWithoutFragments
 	}
 	if redacted := redact(*text); redacted != *text {
-		r.texts, *text = append(r.texts, *text), redacted
+		r.texts = append(r.texts, *text)
+		*text = redacted
 	}
 }
 
@@ -73,14 +74,16 @@ func (r *Redaction) Words(text *string) {
 // which may hold more in other spellings, and for texts that must not grow.
 func (r *Redaction) Whole(text *string) {
 	if r.values.Redact(*text) != *text {
-		r.texts, *text = append(r.texts, *text), registry.ErasedText
+		r.texts = append(r.texts, *text)
+		*text = registry.ErasedText
 	}
 }
 
 // Document removes a document that has a personal value.
 func (r *Redaction) Document(document *[]byte) {
 	if text := string(*document); r.quotesInXML(text) {
-		r.texts, *document = append(r.texts, withoutEntities(text)), nil
+		r.texts = append(r.texts, withoutEntities(text))
+		*document = nil
 	}
 }
 
@@ -126,7 +129,9 @@ func (tx *ReadTx) newSearch(roid registry.ROID, proposals RedactProposal, budget
 	s := &search{tx: tx, roid: roid, values: registry.NewPersonalValues(tx.FeatureLevel()), level: tx.FeatureLevel(), proposals: proposals, budget: budget}
 	if first := tx.FirstVersionOf(roid); first != nil && first.Kind == registry.KindContact {
 		present, found := tx.Contact(registry.ContactID(first.Key))
-		s.id, s.since, s.containsID = registry.ContactID(first.Key), first.At, found && present.ROID == roid
+		s.id = registry.ContactID(first.Key)
+		s.since = first.At
+		s.containsID = found && present.ROID == roid
 	}
 	return s
 }
@@ -206,7 +211,9 @@ func (s *search) run(p *searchProgress) bool {
 			}
 			at, parts, found := s.subjectFrom(p.stage, p.subject)
 			if !found || at != p.subject {
-				p.subject, p.part, p.row = at, 0, ""
+				p.subject = at
+				p.part = 0
+				p.row = ""
 			}
 			if !found {
 				break
@@ -217,7 +224,8 @@ func (s *search) run(p *searchProgress) bool {
 					return false
 				}
 			}
-			p.subject, p.part = at+"\x00", 0
+			p.subject = at + "\x00"
+			p.part = 0
 		}
 	}
 	return true
@@ -235,7 +243,8 @@ func (s *search) subjectFrom(stage uint8, from string) (at string, parts []searc
 	}
 	switch {
 	case stage == stageContact && from == "":
-		parts, found = s.partsOfObject(string(s.id), s.roid), true
+		parts = s.partsOfObject(string(s.id), s.roid)
+		found = true
 	case stage == stageUsers && s.containsID:
 		first(tableContactUse.key().str(s.id.Key()), func(rest, _ []byte) []searchPart {
 			if d, exists := s.tx.Domain(registry.DomainName(rest)); exists {
@@ -257,7 +266,8 @@ func (s *search) subjectFrom(stage uint8, from string) (at string, parts []searc
 	case stage == stageCases && s.isWide:
 		first(tableCase.key(), func(rest, value []byte) []searchPart { return s.partsOfCase(decodeCase(string(rest), value)) })
 	case stage == stageTables && s.isWide && from == "":
-		parts, found = s.partsOfTables(), true
+		parts = s.partsOfTables()
+		found = true
 	case stage == stageRegistrars && s.isWide && s.level >= registry.LevelAllTexts:
 		first(tableRegistrar.key(), func(_, value []byte) []searchPart {
 			return s.partsOfVersions(decodeRegistrar(value).ROID, neverRelated)
@@ -319,11 +329,13 @@ func once(fn func()) searchPart {
 // rows makes a part of the rows whose keys begin with the prefix.
 func (s *search) rows(prefix key, fn func(k key, value []byte)) searchPart {
 	return func(from string) (next string, isDone bool) {
-		isDone, isFirst := true, true
+		isDone = true
+		isFirst := true
 		*s.budget -= costScan
 		s.tx.scan(prefix, slices.Clone(prefix).tail(from), func(rest, value []byte) bool {
 			if *s.budget <= 0 && !isFirst {
-				next, isDone = string(rest), false
+				next = string(rest)
+				isDone = false
 				return false
 			}
 			isFirst = false
@@ -355,7 +367,8 @@ func (s *search) takes(r *Redaction, q Quote, isAbout func() bool) bool {
 		s.keepFor(id, r.texts)
 		return false
 	}
-	caseID, isKept := "", false
+	caseID := ""
+	isKept := false
 	if isIdentified && s.write != nil {
 		caseID, isKept = s.tx.caseThatKeeps(q.Subject)
 	}
@@ -369,7 +382,8 @@ func (s *search) takes(r *Redaction, q Quote, isAbout func() bool) bool {
 		if q.cause != nil {
 			q.Case = cmp.Or(q.cause.SecretCase, q.Case)
 		}
-		q.Texts, q.isRelated = r.texts, isRelated
+		q.Texts = r.texts
+		q.isRelated = isRelated
 		if *s.budget > 0 && !s.report(&q) {
 			*s.budget = 0
 		}

@@ -40,7 +40,8 @@ func (tx *Tx) BackfillLedgerTexts() {
 	if !found {
 		return
 	}
-	seen, next := 0, ""
+	seen := 0
+	next := ""
 	tx.scan(tablePostings.key(), tablePostings.key().tail(cursor), func(rest, value []byte) bool {
 		if seen >= ledgerTextsBudget {
 			next = string(rest)
@@ -84,7 +85,8 @@ func (s *search) indexedPostings(k key, _ []byte) {
 }
 
 func (s *search) postings(k key, value []byte) {
-	rows, isChanged := decodePostings(decodeUint("postings of an entry", k[1:]), value), false
+	rows := decodePostings(decodeUint("postings of an entry", k[1:]), value)
+	isChanged := false
 	for i := range rows {
 		isChanged = s.booking(&rows[i]) || isChanged
 	}
@@ -96,7 +98,8 @@ func (s *search) postings(k key, value []byte) {
 // booking redacts a ledger row together with its line in a closed month, and reports whether the row
 // is to be written.
 func (s *search) booking(row *LedgerRow) bool {
-	r, redacted := s.redaction(), row.Text
+	r := s.redaction()
+	redacted := row.Text
 	r.Words(&redacted)
 	registrar, _ := row.Registrar()
 	// A row with an invoice has the text of its credit note, which is found by itself.
@@ -119,7 +122,8 @@ func (s *search) booking(row *LedgerRow) bool {
 }
 
 func (s *search) creditNote(_ key, value []byte) {
-	note, r := decodeInvoice(value), s.redaction()
+	note := decodeInvoice(value)
+	r := s.redaction()
 	r.Words(&note.Text)
 	if sale := note.Direct; sale != nil && sale.Customer != "" && sale.Customer == s.roid {
 		r.texts = append(r.texts, strings.Join(slices.Concat([]string{sale.Buyer.Name}, sale.Buyer.Street, []string{sale.Buyer.PostalCode, sale.Buyer.City}), ", "))
@@ -140,7 +144,8 @@ func (s *search) waitingPayment(k key, _ []byte) {
 	if !found {
 		return
 	}
-	r, number := s.redaction(), strconv.FormatUint(payment.Number, 10)
+	r := s.redaction()
+	number := strconv.FormatUint(payment.Number, 10)
 	r.Words(&payment.Payer)
 	r.Words(&payment.Text)
 	if s.takes(r, Quote{Kind: QuoteBankPayment, Subject: number, At: payment.Day}, neverRelated) {

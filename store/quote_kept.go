@@ -115,7 +115,8 @@ func (s *search) openCaseOf(cause *Cause) string {
 func (s *search) keepFor(caseID string, texts []string) {
 	k := tableKeptValues.key().str(caseID).tail(string(s.roid))
 	value, _ := s.tx.get(k)
-	kept, until := readValue("kept values", value, keptValuesFields), s.tx.Now()
+	kept := readValue("kept values", value, keptValuesFields)
+	until := s.tx.Now()
 	if s.closed != nil {
 		until = s.closed.until
 	}
@@ -156,7 +157,8 @@ func (tx *Tx) ContinueKeptTexts(budget int, proposals RedactProposal) {
 			return
 		}
 		if contact != job.contact {
-			job.contact, job.search = contact, searchProgress{}
+			job.contact = contact
+			job.search = searchProgress{}
 		}
 		s := tx.newSearch(contact, proposals, &budget)
 		s.write, s.values, s.isWide, s.closed = tx, registry.ValuesOfTerms(kept.terms), true, &closedCase{id: task.Subject, until: kept.until}
@@ -181,7 +183,8 @@ func (tx *ReadTx) firstKeptValues(caseID string) (contact registry.ROID, kept ke
 	tx.scan(tableKeptValues.key().str(caseID), nil, func(rest, value []byte) bool {
 		switch next := readValue("kept values", value, keptValuesFields); {
 		case contact == "":
-			contact, kept = registry.ROID(rest), next
+			contact = registry.ROID(rest)
+			kept = next
 		case slices.ContainsFunc(next.terms, isShared):
 			kept.terms = append(kept.terms, next.terms...)
 		}

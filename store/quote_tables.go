@@ -49,7 +49,8 @@ func (s *search) note(k key, value []byte) {
 	note.Name, _ = cutKey("note", k[1:])
 	r := s.redaction()
 	if s.isWhole && note.Text != registry.ErasedText && s.isAboutContact(&note) {
-		r.texts, note.Text = []string{note.Text}, registry.ErasedText
+		r.texts = []string{note.Text}
+		note.Text = registry.ErasedText
 	} else {
 		r.Words(&note.Text)
 	}
@@ -71,7 +72,8 @@ func (s *search) isAboutContact(note *registry.Note) bool {
 func (s *search) message(k key, value []byte) {
 	var m registry.PollMessage
 	readRow("poll message", value, &m, pollMessageFields)
-	r, by := s.redaction(), ""
+	r := s.redaction()
+	by := ""
 	r.Whole(&m.Action.CLTRID)
 	if m.Change != nil {
 		by = m.Change.By()
@@ -86,7 +88,8 @@ func (s *search) message(k key, value []byte) {
 }
 
 func (s *search) proposal(k key, value []byte) {
-	p, r := decodeProposal(0, value), s.redaction()
+	p := decodeProposal(0, value)
+	r := s.redaction()
 	r.Words(&p.Reason)
 	subject := s.proposals(p, r)
 	if s.takes(r, Quote{Kind: QuoteProposal, Subject: subject, At: p.At, By: p.Author, Case: r.Case}, s.about(subject)) {
@@ -95,7 +98,8 @@ func (s *search) proposal(k key, value []byte) {
 }
 
 func (s *search) disclosure(k key, value []byte) {
-	entry, r := decodeDisclosure(0, value), s.redaction()
+	entry := decodeDisclosure(0, value)
+	r := s.redaction()
 	r.Words(&entry.Purpose)
 	r.Words(&entry.QueryPurpose)
 	if entry.Via == registry.ViaRequest && s.values.Identify(entry.Requester) {
@@ -111,7 +115,8 @@ func (s *search) disclosure(k key, value []byte) {
 }
 
 func (s *search) grant(k key, value []byte) {
-	grant, r := decodeGrant(value), s.redaction()
+	grant := decodeGrant(value)
+	r := s.redaction()
 	r.Words(&grant.Purpose)
 	r.Words(&grant.Reason)
 	r.Words(&grant.RevokedFor)
@@ -121,7 +126,8 @@ func (s *search) grant(k key, value []byte) {
 }
 
 func (s *search) roleChange(k key, value []byte) {
-	change, r := readValue("roles", value, roleChangeFields), s.redaction()
+	change := readValue("roles", value, roleChangeFields)
+	r := s.redaction()
 	r.Words(&change.Reason)
 	if s.takes(r, Quote{Kind: QuoteReason, Subject: change.Name, At: change.At, By: change.By}, neverRelated) {
 		s.write.set(k, writeRow(&change, roleChangeFields))
@@ -129,7 +135,8 @@ func (s *search) roleChange(k key, value []byte) {
 }
 
 func (s *search) registrarMove(k key, value []byte) {
-	move, r := decodeMove(registry.RegistrarID(k[1:]), value), s.redaction()
+	move := decodeMove(registry.RegistrarID(k[1:]), value)
+	r := s.redaction()
 	r.Words(&move.Cause.Reason)
 	if s.takes(r, Quote{Kind: QuoteReason, Subject: string(move.From), At: s.tx.Now(), By: move.Cause.Actor, Case: move.Cause.SecretCase}, neverRelated) {
 		s.write.set(k, writeRow(move, moveFields))
@@ -138,7 +145,8 @@ func (s *search) registrarMove(k key, value []byte) {
 
 // portalRequest covers the reason for a refusal. The person's own requests are deleted as a whole.
 func (s *search) portalRequest(k key, value []byte) {
-	request, r := readValue("request on the site", value, portalRequestFields), s.redaction()
+	request := readValue("request on the site", value, portalRequestFields)
+	r := s.redaction()
 	r.Words(&request.Reason)
 	name := string(request.Name)
 	if s.takes(r, Quote{Kind: QuoteReason, Subject: name, At: request.CreatedAt, By: request.DecidedBy}, s.about(name)) {
@@ -150,7 +158,8 @@ func (s *search) indexedReasons(k key, _ []byte) { s.reasons(decodeUint("reason"
 
 // reasons covers what an entry recorded beside its versions, such as the decision on a proposal.
 func (s *search) reasons(index uint64) {
-	k, entry := tableChanges.key().uint(index), s.tx.changesOfEntry(index)
+	k := tableChanges.key().uint(index)
+	entry := s.tx.changesOfEntry(index)
 	*s.budget -= costScan + len(entry.changes)
 	for i := range entry.changes {
 		c, r := entry.changes[i], s.redaction()
@@ -211,7 +220,9 @@ func (s *search) version(roid registry.ROID, v *Version, isRelated func() bool) 
 	if v.Approver != "" {
 		s.reasons(v.Index)
 	}
-	r, kind, reason := s.redaction(), QuoteReason, v.Reason
+	r := s.redaction()
+	kind := QuoteReason
+	reason := v.Reason
 	r.Words(&v.Reason)
 	r.Whole(&v.CLTRID)
 	switch {
@@ -222,11 +233,13 @@ func (s *search) version(roid registry.ROID, v *Version, isRelated func() bool) 
 	case v.Kind == registry.KindApplication:
 		a := v.Application(string(roid))
 		r.application(a)
-		kind, v.row = QuoteApplication, writeRow(a, applicationFields)
+		kind = QuoteApplication
+		v.row = writeRow(a, applicationFields)
 	case v.Kind == registry.KindCase:
 		file := v.CaseFile()
 		r.caseFile(file)
-		kind, v.row = QuoteCase, writeRow(file, caseFields)
+		kind = QuoteCase
+		v.row = writeRow(file, caseFields)
 	case v.Kind == registry.KindDomain:
 		if d := v.Domain(); d.Pending != nil || len(d.ClaimsNotices) > 0 {
 			r.notices(d)
@@ -250,7 +263,8 @@ func (s *search) replaceReason(index uint64, reason, redacted string) {
 	replace := func(roid registry.ROID, v *Version) bool {
 		*s.budget--
 		if v.Reason == reason {
-			v.Index, v.Reason = index, redacted
+			v.Index = index
+			v.Reason = redacted
 			*s.budget -= costWrite + s.write.rewriteVersion(roid, v)/bytesPerCost
 		}
 		return true

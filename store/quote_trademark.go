@@ -13,7 +13,8 @@ func (s *search) markContent(k key, value []byte) {
 	if !found {
 		return
 	}
-	r, document := s.redaction(), readValue("mark", value, markContentFields).Document
+	r := s.redaction()
+	document := readValue("mark", value, markContentFields).Document
 	r.Document(&document)
 	if s.takes(r, Quote{Kind: QuoteApplication, Subject: string(a.Domain.Name), At: a.Domain.CreatedAt, By: string(a.Domain.Sponsor)}, s.about(a.ID)) {
 		s.write.del(k)

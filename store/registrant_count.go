@@ -116,7 +116,8 @@ func (tx *Tx) CountRegistrants(task Task, limit int) {
 // registrantSumsAgree reports whether the counts are right, from a sum of hashes of their keys. It needs
 // no memory for registrants, and reads contacts in their order.
 func (c *counterCheck) registrantSumsAgree() bool {
-	seed, sum := maphash.MakeSeed(), uint64(0)
+	seed := maphash.MakeSeed()
+	sum := uint64(0)
 	c.tx.WalkDomains(func(d *registry.Domain) bool {
 		if d.Registrant != "" && c.tx.countsRegistrantOf(d) {
 			sum += maphash.Bytes(seed, contactCountKey(d.TLD, d.Registrant))

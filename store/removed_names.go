@@ -56,7 +56,8 @@ const checkedRemovalMonths = 12
 
 // removedNames counts the removals again from the history of the domains that lost their names.
 func (c *counterCheck) removedNames() {
-	first, actual := registry.MonthOf(c.tx.Now()).Add(1-checkedRemovalMonths), map[string]uint64{}
+	first := registry.MonthOf(c.tx.Now()).Add(1 - checkedRemovalMonths)
+	actual := map[string]uint64{}
 	var firstEntry uint64 // it is read whole, since its rows are in the order of names and not of time
 	c.tx.scanBack(tableEndedName.key(), nil, func(rest, _ []byte) bool {
 		entry := decodeUint("ended name", rest[:8])

@@ -74,7 +74,8 @@ func (tx *Tx) DropStaleDue(cursor string, limit int) string {
 		return len(rows) < limit
 	})
 	for _, rest := range rows {
-		row, name := tableDue.key().tail(rest), registry.DomainName(skipBytes([]byte(rest), 8))
+		row := tableDue.key().tail(rest)
+		name := registry.DomainName(skipBytes([]byte(rest), 8))
 		if d, found := tx.Domain(name); !found || !bytes.Equal(row, dueKey(d.FirstDueAt(), name)) {
 			tx.del(row)
 		}

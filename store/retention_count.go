@@ -13,6 +13,7 @@ func (tx *Tx) CountRetiredContact() { tx.cache.retired.Contacts++ }
 func (s *Store) TakeRetentionCounts() (counts RetentionCounts) {
 	s.updateMu.Lock()
 	defer s.updateMu.Unlock()
-	counts, s.txCache.retired = s.txCache.retired, RetentionCounts{}
+	counts = s.txCache.retired
+	s.txCache.retired = RetentionCounts{}
 	return counts
 }

@@ -131,7 +131,8 @@ func (tx *Tx) walkRows(prefix key, from string, budget *int, fn func(rest, value
 	isDone = true
 	tx.scan(prefix, append(prefix[:len(prefix):len(prefix)], from...), func(rest, value []byte) bool {
 		if *budget--; *budget < 0 || !fn(rest, value) {
-			next, isDone = string(rest), false
+			next = string(rest)
+			isDone = false
 		}
 		return isDone
 	})
@@ -179,7 +180,8 @@ func (tx *ReadTx) oldVersion(roid registry.ROID, period registry.RetentionPeriod
 		if !period.IsOver(v.At, now) {
 			return false
 		}
-		old, seen = v, seen+1
+		old = v
+		seen = seen + 1
 		return seen < maxComparedVersions
 	})
 	if old != nil {

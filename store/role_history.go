@@ -48,7 +48,8 @@ func (tx *ReadTx) RoleChangeAt(registrar registry.RegistrarID, name string, inde
 	if !found {
 		return nil, nil, false
 	}
-	at, isLatest = new(readValue("roles", value, roleChangeFields)), true
+	at = new(readValue("roles", value, roleChangeFields))
+	isLatest = true
 	tx.scanBack(roleChangesKey(registrar, name), place, func(_, value []byte) bool {
 		before = new(readValue("roles", value, roleChangeFields))
 		return false

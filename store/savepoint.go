@@ -5,13 +5,18 @@ import "slices"
 // Try runs a part of the current command. If that returns an error, what it wrote is forgotten, and
 // what the command wrote before stays. The part must not call Try, Keep or Drop.
 func (tx *Tx) Try(part func() error) error {
-	s, p := &tx.staged, &tx.cache.packed
-	writes, rows := len(s.writes), len(p.stagedLedger)
-	versions, changes, left := slices.Clone(p.stagedVersions), slices.Clone(p.stagedChanges), slices.Clone(tx.leftContacts)
+	s := &tx.staged
+	p := &tx.cache.packed
+	writes := len(s.writes)
+	rows := len(p.stagedLedger)
+	versions := slices.Clone(p.stagedVersions)
+	changes := slices.Clone(p.stagedChanges)
+	left := slices.Clone(tx.leftContacts)
 	s.isTrying = true
 	err := part()
 	replaced := s.replaced
-	s.isTrying, s.replaced = false, nil
+	s.isTrying = false
+	s.replaced = nil
 	if err == nil {
 		return nil
 	}

@@ -64,7 +64,8 @@ type ScrubNeed struct {
 func (tx *ReadTx) ScrubNeed(scrubbed uint64) (need ScrubNeed) {
 	now := tx.Now()
 	tx.scan(tableErasureDay.key(), nil, func(rest, value []byte) bool {
-		age, index := now.Sub(decodeTime("day of erasures", rest)), decodeUint("day of erasures", value)
+		age := now.Sub(decodeTime("day of erasures", rest))
+		index := decodeUint("day of erasures", value)
 		if age >= scrubSettle && index > scrubbed {
 			need.Through = max(need.Through, index)
 			need.IsDue = need.IsDue || age >= scrubWait
@@ -225,14 +226,16 @@ var largeTables = []table{
 // sliceBounds returns where the slices of the files begin. These keys are written to new files, so
 // only those of largeTables may be whole.
 func sliceBounds(files []pebble.SSTableInfo) []key {
-	bounds, size := []key{tableLocal.key()}, uint64(0)
+	bounds := []key{tableLocal.key()}
+	size := uint64(0)
 	for i := range files {
 		first := files[i].Smallest.UserKey
 		if !slices.Contains(largeTables, table(first[0])) {
 			first = first[:1]
 		}
 		if size >= scrubSliceBytes && bytes.Compare(first, bounds[len(bounds)-1]) > 0 {
-			bounds, size = append(bounds, first), 0
+			bounds = append(bounds, first)
+			size = 0
 		}
 		size += files[i].Size
 	}

@@ -25,7 +25,8 @@ const (
 func sponsoredKey(d *registry.Domain) key {
 	index, inEntry, isPlace := placeOf(d.ROID)
 	if !isPlace {
-		index, inEntry = 0, 0
+		index = 0
+		inEntry = 0
 	}
 	return tableSponsored.key().str(string(d.Sponsor)).uint(index).uint32(inEntry).tail(string(d.Name))
 }
@@ -61,7 +62,8 @@ func (tx *Tx) BackfillSponsored() {
 	}
 	var rows []key // what is written is not to disturb the scan
 	tx.EachDomainAfter(cursor, func(d *registry.Domain) bool {
-		rows, cursor = append(rows, sponsoredKey(d)), string(d.Name)
+		rows = append(rows, sponsoredKey(d))
+		cursor = string(d.Name)
 		return len(rows) < sponsoredStep
 	})
 	for _, row := range rows {

@@ -55,7 +55,8 @@ func (sums *TaxedSums) Add(more TaxedSum) {
 // Total adds them up.
 func (sums TaxedSums) Total() (net, tax money.Amount) {
 	for _, s := range sums {
-		net, tax = net.Plus(s.Net), tax.Plus(s.TaxAmount)
+		net = net.Plus(s.Net)
+		tax = tax.Plus(s.TaxAmount)
 	}
 	return net, tax
 }
@@ -139,7 +140,8 @@ func (tx *ReadTx) UncreditedSums(invoice *Invoice) TaxedSums {
 		if left := recorded.Of(s.SoldIn, s.Tax); left.Invoice != 0 {
 			s.Net = money.Min(money.Max(left.Net, money.Min(money.Amount{}, s.Net)), s.Net.AtLeastZero())
 		}
-		sums[n].Net, sums[n].TaxAmount = s.Net, money.Amount{}
+		sums[n].Net = s.Net
+		sums[n].TaxAmount = money.Amount{}
 	}
 	return sums
 }

@@ -31,7 +31,8 @@ func (tx *Tx) NoteFrozenChange(tld registry.DomainName, at time.Time) {
 func (tx *ReadTx) UnchangedSince(tld registry.DomainName) (since time.Time, isFrozen bool) {
 	for _, f := range tx.Freezes() {
 		if f.TLD == tld && f.Until.IsZero() && !f.IsAutomatic {
-			since, isFrozen = f.From, true
+			since = f.From
+			isFrozen = true
 		}
 	}
 	if note, found := tx.Task(taskFrozenChange, string(tld)); found {

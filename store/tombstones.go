@@ -58,7 +58,8 @@ func (s *Store) passed(iter iterator, from, to []byte) {
 		return
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	m.isBusy, m.cancel = true, cancel
+	m.isBusy = true
+	m.cancel = cancel
 	from, to = bytes.Clone(from), bytes.Clone(to)
 	m.done.Go(func() {
 		defer cancel()

@@ -17,10 +17,12 @@ func uptimePrefix(month time.Time, service registry.Service) key {
 // extends the node's latest period if it follows that without a gap.
 func (tx *Tx) AddUptime(service registry.Service, nodeID string, from, to time.Time) {
 	prefix := uptimePrefix(from, service).str(nodeID)
-	begin, end := uint64(from.UnixMilli()), uint64(to.UnixMilli())
+	begin := uint64(from.UnixMilli())
+	end := uint64(to.UnixMilli())
 	tx.scanBack(prefix, uptimePrefix(from, service).str(nodeID).uint(begin+1), func(rest, value []byte) bool {
 		if earlierEnd := decodeUint("uptime", value); earlierEnd >= begin {
-			begin, end = uptimeBegin(rest), max(end, earlierEnd)
+			begin = uptimeBegin(rest)
+			end = max(end, earlierEnd)
 		}
 		return false
 	})

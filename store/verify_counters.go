@@ -123,7 +123,9 @@ func (c *counterCheck) names() {
 func (c *counterCheck) pollQueues() {
 	for _, registrar := range c.tx.Registrars() {
 		queue := c.tx.PollQueue(registrar.ID)
-		all, reachable, next := uint64(0), uint64(0), queue.Head
+		all := uint64(0)
+		reachable := uint64(0)
+		next := queue.Head
 		c.tx.scan(tablePollMessage.key().str(string(registrar.ID)), nil, func(rest, _ []byte) bool {
 			all++
 			if decodeUint("poll message", rest) == next {

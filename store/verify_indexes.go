@@ -41,26 +41,34 @@ func (in *index) mismatch(rest []byte, isMissing bool) IndexMismatch {
 	case kindProposal:
 		m.Kind, m.Key = 0, fmt.Sprint("proposal ", decodeUint("open proposal", []byte(m.Key)))
 	case kindNotice:
-		m.Kind, m.Key = 0, "a notice for "+m.Key
+		m.Kind = 0
+		m.Key = "a notice for " + m.Key
 	case kindReleasedName:
 		m.Kind, m.Key = 0, "the released name "+string(afterSeparator([]byte(m.Key)))
 	case kindDataRequest:
-		m.Kind, m.Key = 0, "the request for data "+m.Key
+		m.Kind = 0
+		m.Key = "the request for data " + m.Key
 	case kindPayment:
-		m.Kind, m.Key = 0, "the payment request "+m.Key
+		m.Kind = 0
+		m.Key = "the payment request " + m.Key
 	case kindCustomerLink:
 		m.Kind = registry.KindContact
 	case kindPortalRequest:
-		m.Kind, m.Key = 0, "the request "+m.Key
+		m.Kind = 0
+		m.Key = "the request " + m.Key
 	case kindPortalSession:
-		m.Kind, m.Key = 0, "a session of a registrant"
+		m.Kind = 0
+		m.Key = "a session of a registrant"
 	case kindAbuseReport:
-		m.Kind, m.Key = 0, "the abuse report "+m.Key
+		m.Kind = 0
+		m.Key = "the abuse report " + m.Key
 	case kindCaseName:
 		id, name := cutKey("name of a case", []byte(m.Key))
-		m.Kind, m.Key = 0, name+" in the case "+id
+		m.Kind = 0
+		m.Key = name + " in the case " + id
 	case kindToken: // its key is the hash of a secret
-		m.Kind, m.Key = 0, "an allocation token"
+		m.Kind = 0
+		m.Key = "an allocation token"
 	}
 	return m
 }
@@ -255,7 +263,8 @@ func (tx *ReadTx) awaitsThaw(row key, due Due) bool {
 // It needs no memory for rows, and on a sound state no look-ups: it sums up hashes of the keys that
 // the objects account for and of those that are there. Only the keys whose sum differs are looked up.
 func (tx *ReadTx) VerifyIndexes(next func() bool, report func(IndexMismatch)) {
-	seed, objects := maphash.MakeSeed(), tx.indexedTables()
+	seed := maphash.MakeSeed()
+	objects := tx.indexedTables()
 	var sums [lastTable + 1]*keySums
 	all := indexes()
 	for _, in := range all {

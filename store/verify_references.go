@@ -64,7 +64,8 @@ func (r *ReferenceCheck) Resolve(tx *ReadTx, next func() bool) bool {
 }
 
 func (r *ReferenceCheck) subtract(tx *ReadTx, index, objects table, next func() bool) {
-	name, found := "", false
+	name := ""
+	found := false
 	tx.walk(index, func(rest, _ []byte) bool {
 		object, domain, _ := bytes.Cut(rest, []byte{separator})
 		if string(object) != name {

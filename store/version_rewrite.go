@@ -70,7 +70,11 @@ func replaceFirstVersion(value []byte, roid registry.ROID, v *Version) (row []by
 			}
 			var own packedVersion
 			readField(d, &own, packedVersionFields)
-			own.row, own.CLTRID, own.Reason, own.Report, own.IsErased = v.row, v.CLTRID, v.Reason, v.Report, v.IsErased
+			own.row = v.row
+			own.CLTRID = v.CLTRID
+			own.Reason = v.Reason
+			own.Report = v.Report
+			own.IsErased = v.IsErased
 			var f fields
 			message(&f, fieldPackedItem, &own, true, packedVersionFields)
 			row = slices.Concat(value[:from], f.out.b, d.b)

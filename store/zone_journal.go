@@ -77,7 +77,8 @@ func (tx *Tx) appendJournal(tld registry.DomainName, number uint64, row []byte) 
 			span.bytes -= uint64(len(oldest))
 		}
 		tx.del(journalKey(tld, span.first))
-		span.first, span.firstAt = span.first+1, time.Time{}
+		span.first = span.first + 1
+		span.firstAt = time.Time{}
 	}
 	tx.set(tableJournalSpan.key().tail(string(tld)), writeRow(&span, journalSpanFields))
 }

@@ -159,7 +159,8 @@ func (tx *ReadTx) PublishedServers(tld, name registry.DomainName) (servers []reg
 func nameOfWire(wire []byte) registry.DomainName {
 	var labels []string
 	for len(wire) > 0 && wire[0] > 0 && int(wire[0]) < len(wire) {
-		labels, wire = append(labels, string(wire[1:1+wire[0]])), wire[1+wire[0]:]
+		labels = append(labels, string(wire[1:1+wire[0]]))
+		wire = wire[1+wire[0]:]
 	}
 	return registry.DomainName(strings.Join(labels, "."))
 }

@@ -60,7 +60,8 @@ func parseTyped[R dns.RR, T any](domain registry.DomainName, texts []string, rrt
 				return nil, err
 			}
 			if key := fmt.Sprint(value); !isSeen[key] {
-				isSeen[key], values = true, append(values, value)
+				isSeen[key] = true
+				values = append(values, value)
 			}
 		}
 	}

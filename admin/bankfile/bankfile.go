@@ -152,8 +152,11 @@ func (f *File) read(content []byte, o Options) error {
 // readWithLayout reads a table, with the columns of the last one if it needs some and has those.
 func (f *File) readWithLayout(text string, o Options) error {
 	if _, err := openTable(text, o); err != nil && len(o.Columns) == 0 && o.Last != nil {
-		last, tried := o.Last(), o
-		tried.Columns, tried.DateOrder, tried.DecimalMark = last.Columns, cmp.Or(o.DateOrder, last.DateOrder), cmp.Or(o.DecimalMark, last.DecimalMark)
+		last := o.Last()
+		tried := o
+		tried.Columns = last.Columns
+		tried.DateOrder = cmp.Or(o.DateOrder, last.DateOrder)
+		tried.DecimalMark = cmp.Or(o.DecimalMark, last.DecimalMark)
 		// Numbers fit any table, so only its balances show that they are the right ones.
 		mayFit := !areNumbered(last.Columns) || o.Opening != "" && o.Closing != ""
 		if _, err := openTable(text, tried); err == nil && mayFit {
@@ -206,7 +209,9 @@ func (f *File) add(p payment) error {
 // addDays records the balances around each day of a statement's payments, and returns those before
 // each day. start has the statement's account, currency and page.
 func (f *File) addDays(start *fsmpb.BankDay, opening int64, payments []payment) (before map[string]int64) {
-	moved, before, balance := map[string]int64{}, map[string]int64{}, opening
+	moved := map[string]int64{}
+	before = map[string]int64{}
+	balance := opening
 	for i := range payments {
 		moved[payments[i].day.Format(time.DateOnly)] += payments[i].milli
 	}
@@ -239,7 +244,8 @@ func creditorReferences(text string) (found []string) {
 		if len(digits) <= checkDigits {
 			continue
 		}
-		check, rest := "RF"+digits[:checkDigits], digits[checkDigits:]
+		check := "RF" + digits[:checkDigits]
+		rest := digits[checkDigits:]
 		for _, number := range []string{rest[:min(len(rest), own)], rest[:min(len(rest), most)], rest} {
 			number = strings.TrimLeft(number, "0")
 			reference := check + strings.Repeat("0", max(0, own-len(number))) + number

@@ -158,7 +158,8 @@ func (f *File) readStatement(s *camtStatement, number uint32) error {
 		}
 		for _, p := range payments {
 			p.account, p.place = account, fmt.Sprintf("statement %s, entry %d", strings.TrimSpace(s.ID), i+1)
-			p.statement, p.isPaged = number, s.Page.Number > 1 || s.Page.Number == 1 && !s.Page.IsLast
+			p.statement = number
+			p.isPaged = s.Page.Number > 1 || s.Page.Number == 1 && !s.Page.IsLast
 			if err := f.add(p); err != nil {
 				return err
 			}
@@ -169,7 +170,8 @@ func (f *File) readStatement(s *camtStatement, number uint32) error {
 	if err != nil {
 		return err
 	}
-	closing, start := opening+moved, &fsmpb.BankDay{Account: compact(account), Currency: s.Currency, Page: s.Page.Number}
+	closing := opening + moved
+	start := &fsmpb.BankDay{Account: compact(account), Currency: s.Currency, Page: s.Page.Number}
 	payments := f.payments[first:]
 	for i := range payments {
 		payments[i].part = fmt.Sprint(s.Page.Number, opening)
@@ -186,7 +188,9 @@ func (f *File) readStatement(s *camtStatement, number uint32) error {
 // ends returns the opening balance and the closing one between which the entries lead. The pages of a
 // long statement are joined by interim balances, and may repeat those of the whole statement.
 func (s *camtStatement) ends(moved int64) (opening int64, last *camtBalance, err error) {
-	openings, closings, interim := s.balances("OPBD", "PRCD"), s.balances("CLBD"), s.balances("ITBD")
+	openings := s.balances("OPBD", "PRCD")
+	closings := s.balances("CLBD")
+	interim := s.balances("ITBD")
 	if (len(openings) == 0 || s.Page.Number > 1) && len(interim) > 0 {
 		openings = slices.Concat(interim[:1], openings)
 	}
@@ -297,13 +301,15 @@ func (e *camtEntry) payments(currency string) ([]payment, error) {
 func (e *camtEntry) split(whole payment) (parts []payment) {
 	left := whole.milli
 	for i := range e.Transactions {
-		t, part := &e.Transactions[i], whole
+		t := &e.Transactions[i]
+		part := whole
 		var err error
 		if part.milli, err = cmp.Or(t.Amount, t.Amount02).thousandths(cmp.Or(t.Direction, e.Direction), whole.currency); err != nil {
 			return nil
 		}
 		part.position, part.batchMilli, part.text = i+1, whole.milli, "" // the batch's text is not about this payment
-		parts, left = append(parts, t.describe(part)), left-part.milli
+		parts = append(parts, t.describe(part))
+		left = left - part.milli
 	}
 	if left != 0 {
 		return nil
@@ -312,12 +318,15 @@ func (e *camtEntry) split(whole payment) (parts []payment) {
 }
 
 func (t *camtTransaction) describe(p payment) payment {
-	p.transaction, p.isReversal = t.Reference, p.isReversal || t.Return != nil
+	p.transaction = t.Reference
+	p.isReversal = p.isReversal || t.Return != nil
 	other := t.Debtor
 	if (p.milli < 0) != p.isReversal {
 		other = t.Creditor
 	}
-	p.payer, p.more = cmp.Or(other.Name, other.Name02), strings.Join([]string{t.EndToEnd, t.Info, p.text}, " ")
-	p.text, p.documents = cmp.Or(strings.Join(slices.Concat(t.References, t.Lines, t.Remarks), " "), t.Info, p.text), strings.Join(t.Documents, " ")
+	p.payer = cmp.Or(other.Name, other.Name02)
+	p.more = strings.Join([]string{t.EndToEnd, t.Info, p.text}, " ")
+	p.text = cmp.Or(strings.Join(slices.Concat(t.References, t.Lines, t.Remarks), " "), t.Info, p.text)
+	p.documents = strings.Join(t.Documents, " ")
 	return p
 }

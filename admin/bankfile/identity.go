@@ -84,7 +84,8 @@ func (ids *identities) shortID(p *payment) []byte {
 // fullID is stored too, and must never change either. It covers all that the file says of the payment:
 // two payments that share an id would lose one, while one payment with two ids only waits for a person.
 func (ids *identities) fullID(p *payment) []byte {
-	entry, place := p.entryMark(), p.place+"\x00"+p.part
+	entry := p.entryMark()
+	place := p.place + "\x00" + p.part
 	if entry.reference != "" && ids.entries[entry] == 1 || ids.ownReference(p) != "" {
 		place = "" // it is the same payment wherever it stands in an overlapping file
 	}
@@ -102,7 +103,8 @@ func (ids *identities) ownReference(p *payment) string {
 
 // references returns those by which the bank knows the payment, first the one for the ledger.
 func (ids *identities) references(p *payment) (all []string) {
-	entry, inBatch := bankReference(p.reference), ""
+	entry := bankReference(p.reference)
+	inBatch := ""
 	if entry != "" && p.position > 0 {
 		inBatch = fmt.Sprint(entry, "/", p.position)
 	}

@@ -31,7 +31,8 @@ func parseColumns(pairs []string) (*columnMap, error) {
 	m := &columnMap{headings: map[string][]string{}}
 	for _, pair := range pairs {
 		field, heading, _ := strings.Cut(pair, "=")
-		field, heading = strings.ToLower(strings.TrimSpace(field)), strings.TrimSpace(heading)
+		field = strings.ToLower(strings.TrimSpace(field))
+		heading = strings.TrimSpace(heading)
 		if !slices.Contains(Fields(), field) || heading == "" {
 			return nil, fmt.Errorf("the column %.80q is not FIELD=HEADING with one of the fields %s", pair, strings.Join(Fields(), ", "))
 		}
@@ -349,7 +350,8 @@ func balancesAround(movements []movement, currency string) (opening, closing int
 		switch moved += m.milli; {
 		case !m.hasBalance:
 		case !isKnown:
-			opening, isKnown = m.balance-moved, true
+			opening = m.balance - moved
+			isKnown = true
 		case opening+moved != m.balance && m.line == 0:
 			return 0, 0, errBalances(opening, moved, m.balance, currency)
 		case opening+moved != m.balance:

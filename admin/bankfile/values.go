@@ -27,7 +27,8 @@ func parseAmount(text, currency, decimalMark string) (int64, error) {
 	case strings.HasPrefix(plain, "(") && strings.HasSuffix(plain, ")"):
 		plain = plain[1 : len(plain)-1]
 	default:
-		plain, sign = strings.Trim(plain, "+"), 1
+		plain = strings.Trim(plain, "+")
+		sign = 1
 	}
 	plain = strings.TrimSpace(plain)
 	var found []int64

@@ -48,7 +48,8 @@ func (r *Report) Compare(without *Report) {
 		add(a.Registrar, "balance at the end, "+a.Currency, old.End().Format(a.Currency), a.End().Format(a.Currency))
 		add(a.Registrar, "out of credit, "+a.Currency, cmp.Or(old.OutOfCredit, "never"), cmp.Or(a.OutOfCredit, "never"))
 	}
-	r.Without, r.Difference = without, d
+	r.Without = without
+	r.Difference = d
 }
 
 // missingFrom returns the items of list that are not in other.

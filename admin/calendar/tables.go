@@ -116,9 +116,11 @@ func (r *Report) namesByMonth() Table {
 			for end < len(r.Dates) && month(end) == month(first) {
 				end++
 			}
-			row, total := []string{z.TLD, month(first)}, int64(0)
+			row := []string{z.TLD, month(first)}
+			total := int64(0)
 			for _, series := range [][]int64{z.Expired, z.Renewed, z.LeftZone, z.Purged} {
-				row, total = append(row, fmt.Sprint(sum(series[first:end]))), total+sum(series[first:end])
+				row = append(row, fmt.Sprint(sum(series[first:end])))
+				total = total + sum(series[first:end])
 			}
 			if total > 0 || end == len(r.Dates) {
 				t.Rows = append(t.Rows, append(row, fmt.Sprint(z.Names[end-1])))
@@ -134,9 +136,11 @@ func withRows(tables ...Table) []Table {
 
 // FormatBytes writes a size with about three digits, such as 114 kB or 1.5 GB.
 func FormatBytes(bytes int64) string {
-	size, units := float64(bytes), []string{"bytes", "kB", "MB", "GB", "TB"}
+	size := float64(bytes)
+	units := []string{"bytes", "kB", "MB", "GB", "TB"}
 	for size >= 999.5 && len(units) > 1 {
-		size, units = size/1000, units[1:]
+		size = size / 1000
+		units = units[1:]
 	}
 	return fmt.Sprintf("%.3g %s", size, units[0])
 }

@@ -59,7 +59,8 @@ func readDeletion(tx *store.ReadTx, roid registry.ROID, out *clusterpb.DomainDel
 				}
 			}
 		}
-		next, read = v, read+1
+		next = v
+		read = read + 1
 		return read < maxVersionsRead
 	})
 }

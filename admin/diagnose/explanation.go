@@ -38,7 +38,9 @@ func (e *Explanation) Text() string {
 
 // Because gives the reason, and the command that tells more.
 func (e *Explanation) Because(reason, message, command string) *Explanation {
-	e.Reason, e.Sentence, e.Command = reason, message, command
+	e.Reason = reason
+	e.Sentence = message
+	e.Command = command
 	return e
 }
 
@@ -57,13 +59,15 @@ func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 // explainState is Explain for a name that no pause withholds.
 func explainState(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	e := &Explanation{Name: name, Domain: f.GetDomain(), Evidence: []string{}, State: f.GetState()}
-	domain, deletion := f.GetDomain(), f.GetDeletion()
+	domain := f.GetDomain()
+	deletion := f.GetDeletion()
 	history := "cadastre history " + domain
 	switch {
 	case f.GetTld() == "":
 		return e.Because("not_here", name+" is not under any TLD of this registry.", "")
 	case len(f.GetOwnRecords()) > 0:
-		e.Resolves, e.Evidence = true, f.GetOwnRecords()
+		e.Resolves = true
+		e.Evidence = f.GetOwnRecords()
 		return e.Because("own_records", name+" is not a registered domain: the policy of the TLD gives it records.", "cadastre tld show "+f.GetTld())
 	case !f.GetRegistered():
 		return e.unregistered(f, history)

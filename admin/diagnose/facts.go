@@ -84,7 +84,8 @@ func delegatedServer(name registry.DomainName, addresses []netip.Addr) *clusterp
 
 // explainZone compares what the zone is to have at the domain with what it has.
 func explainZone(tx *store.ReadTx, tld *registry.TLD, out *clusterpb.ExplainNameResponse) error {
-	name, state := registry.DomainName(out.GetDomain()), tx.ZoneState(tld.Name)
+	name := registry.DomainName(out.GetDomain())
+	state := tx.ZoneState(tld.Name)
 	out.Serial = state.Serial
 	if guard := tx.ZoneGuard(tld.Name); !guard.HeldAt.IsZero() && store.IsDelegation(tx.Withheld(tld.Name, name)) {
 		out.ZoneHeldAtMs = guard.HeldAt.UnixMilli()

@@ -24,7 +24,8 @@ func ParseServers(texts []string) (servers []*fsmpb.HostAttribute, err error) {
 		}
 		at := slices.IndexFunc(servers, func(s *fsmpb.HostAttribute) bool { return s.GetName() == string(name) })
 		if at < 0 {
-			at, servers = len(servers), append(servers, &fsmpb.HostAttribute{Name: string(name)})
+			at = len(servers)
+			servers = append(servers, &fsmpb.HostAttribute{Name: string(name)})
 		}
 		if !hasAddress {
 			continue
@@ -85,7 +86,8 @@ func Findings(findings []*fsmpb.DelegationFinding) []Finding {
 
 // NewTestResult puts the result of a test into words.
 func NewTestResult(response *clusterpb.TestDelegationResponse) *TestResult {
-	d, test := response.GetDelegation(), response.GetTest()
+	d := response.GetDelegation()
+	test := response.GetTest()
 	r := &TestResult{Name: d.GetName(), Node: test.GetNode(), DS: []string{}, Findings: Findings(test.GetFindings()), Answers: []ServerAnswer{}}
 	for _, s := range d.GetServers() {
 		r.Servers = append(r.Servers, s.GetName())
@@ -102,9 +104,11 @@ func NewTestResult(response *clusterpb.TestDelegationResponse) *TestResult {
 	case !found.IsComplete():
 		r.Sentence = "The test of " + r.Name + " could not be completed."
 	case len(found.Findings) > 0 && found.Findings[0].Fault.Severity() == registry.SeverityWarning:
-		r.Passed, r.Sentence = true, r.Name+" passes the test, with warnings."
+		r.Passed = true
+		r.Sentence = r.Name + " passes the test, with warnings."
 	default:
-		r.Passed, r.Sentence = true, r.Name+" passes the test."
+		r.Passed = true
+		r.Sentence = r.Name + " passes the test."
 	}
 	return r
 }

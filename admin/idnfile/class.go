@@ -89,7 +89,8 @@ func (c *compiler) selection(e *element, source, value string) (*big.Int, error)
 
 // listedClass reads code points and ranges, as in "0061 0063-0065".
 func (c *compiler) listedClass(e *element) (*big.Int, error) {
-	set, one := new(big.Int), big.NewInt(1)
+	set := new(big.Int)
+	one := big.NewInt(1)
 	for word := range strings.FieldsSeq(e.content()) {
 		first, last, isRange := strings.Cut(word, "-")
 		if !isRange {

@@ -95,7 +95,8 @@ func isListed(list, name string) bool { return strings.Contains(" "+list+" ", " 
 // parseElements returns the element <lgr>. It refuses all that has no place in RFC 7940.
 func parseElements(text []byte) (*element, error) {
 	document := &element{shape: shape{children: "lgr"}}
-	open, count := []*element{document}, 0
+	open := []*element{document}
+	count := 0
 	for decoder := xml.NewDecoder(bytes.NewReader(text)); ; {
 		token, err := decoder.Token()
 		if errors.Is(err, io.EOF) {

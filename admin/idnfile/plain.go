@@ -11,7 +11,8 @@ import (
 
 // compilePlain reads a list with a code point or a range on each line.
 func compilePlain(text []byte) (*idn.Ruleset, error) {
-	rules, number := &idn.Ruleset{}, 0
+	rules := &idn.Ruleset{}
+	number := 0
 	for line := range strings.Lines(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text))) {
 		number++
 		line, comment, _ := strings.Cut(line, "#")
@@ -29,7 +30,8 @@ func compilePlain(text []byte) (*idn.Ruleset, error) {
 
 func addPlainLine(rules *idn.Ruleset, words []string) error {
 	count := slices.IndexFunc(append(words, ""), func(word string) bool { return !strings.HasPrefix(word, "U+") })
-	codes, description := strings.Join(words[:count], " "), strings.Join(words[count:], " ")
+	codes := strings.Join(words[:count], " ")
+	description := strings.Join(words[count:], " ")
 	switch {
 	case count == 0:
 		return errors.New("want a code point such as U+00E1, or a comment that begins with #")

@@ -37,20 +37,25 @@ func propertyTest(property string) func(rune) bool {
 		if name == "sc" {
 			table = unicode.Scripts[cmp.Or(scriptNames[value], value)]
 		}
-		isKnown, test = table != nil, func(r rune) bool { return unicode.Is(table, r) }
+		isKnown = table != nil
+		test = func(r rune) bool { return unicode.Is(table, r) }
 	case "ccc":
 		class, err := strconv.ParseUint(value, 10, 8)
-		isKnown, test = err == nil, func(r rune) bool { return unicode15.Of(r).CombiningClass == uint8(class) }
+		isKnown = err == nil
+		test = func(r rune) bool { return unicode15.Of(r).CombiningClass == uint8(class) }
 	case "bc":
 		class, found := bidiClasses[value]
-		isKnown, test = found, func(r rune) bool {
+		isKnown = found
+		test = func(r rune) bool {
 			properties, _ := bidi.LookupRune(r)
 			return properties.Class() == class
 		}
 	case "jt":
-		isKnown, test = len(value) == 1 && isListed("C D L R T U", value), func(r rune) bool { return joiningType(r) == value }
+		isKnown = len(value) == 1 && isListed("C D L R T U", value)
+		test = func(r rune) bool { return joiningType(r) == value }
 	case "Dep":
-		isKnown, test = value == "Y" || value == "N", func(r rune) bool { return unicode.Is(unicode.Deprecated, r) == (value == "Y") }
+		isKnown = value == "Y" || value == "N"
+		test = func(r rune) bool { return unicode.Is(unicode.Deprecated, r) == (value == "Y") }
 	}
 	if !isKnown {
 		return nil

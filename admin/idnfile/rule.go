@@ -110,7 +110,8 @@ func (c *compiler) operands(e *element) (nodes []uint32, err error) {
 		if err != nil {
 			return nil, err
 		}
-		nodes, names = append(nodes, node), append(names, child.name)
+		nodes = append(nodes, node)
+		names = append(names, child.name)
 	}
 	const context = "look-behind anchor look-ahead"
 	isContext := slices.ContainsFunc(names, func(name string) bool { return isListed(context, name) })

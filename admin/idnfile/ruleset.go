@@ -71,7 +71,8 @@ func (c *compiler) readRepertoire(data *element) (err error) {
 			if len(tags) > maxTags || len(tags) > 0 && utf8.RuneCountInString(entry.Text) != 1 {
 				return e.errorf("a code point has at most %d tags, and a sequence has none", maxTags)
 			}
-			c.sources, c.codePoints = append(c.sources, e), append(c.codePoints, []rune(entry.Text)...)
+			c.sources = append(c.sources, e)
+			c.codePoints = append(c.codePoints, []rune(entry.Text)...)
 			for _, tag := range tags {
 				c.tagged[tag] = append(c.tagged[tag], []rune(entry.Text)...)
 			}

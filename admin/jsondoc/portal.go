@@ -54,7 +54,8 @@ func PortalRequestOf(r *clusterpb.PortalRequest) PortalRequest {
 		return out
 	}
 	h := r.GetHolder()
-	p, id := h.GetPostal(), h.GetIdentity()
+	p := h.GetPostal()
+	id := h.GetIdentity()
 	out.Person = &RequestPerson{
 		Email: r.GetAddress(), Kind: h.GetKind(), Name: p.GetName(), Organisation: p.GetOrganization(), Voice: h.GetVoice().GetNumber(), Reason: r.GetReason(),
 		Identity: registry.IdentityNumber{Type: id.GetType(), Country: id.GetCountry(), Number: id.GetNumber()}.String(),

@@ -86,7 +86,8 @@ func RegistrarOf(r *clusterpb.Registrar) Registrar {
 		TransformRate: r.GetTransformRate(), ChangeLimit: r.GetChangeLimit(), NoAutomation: r.GetNoAutomation(),
 		Public: registrarPublicOf(r.GetPublic()), Certificates: []string{}, PinsCertificates: r.GetPinsCertificates() || len(r.GetCertificateSha256()) > 0, CreatedAt: Time(r.GetCreatedAtMs()), UpdatedAt: Time(r.GetUpdatedAtMs()),
 	}
-	d.PaymentReference, d.OtherAccounts = registry.PaymentReference(registry.RegistrarID(d.ID)), []OtherAccount{}
+	d.PaymentReference = registry.PaymentReference(registry.RegistrarID(d.ID))
+	d.OtherAccounts = []OtherAccount{}
 	for _, a := range r.GetOtherAccounts() {
 		d.OtherAccounts = append(d.OtherAccounts,
 			OtherAccount{a.GetCurrency(), registry.FormatAmount(a.GetBalanceMinor(), a.GetCurrency()),

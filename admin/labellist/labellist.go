@@ -69,7 +69,8 @@ func ReadPremium(in io.Reader, file string, tld registry.DomainName, currency st
 		if len(names) == MaxNames {
 			return nil, nil, fmt.Errorf("%s: more than %d names; divide the file", file, MaxNames)
 		}
-		lines[name.GetLabel()], names = line, append(names, name)
+		lines[name.GetLabel()] = line
+		names = append(names, name)
 	}
 	if len(names) == 0 {
 		return nil, nil, fmt.Errorf("%s names no label", file)
@@ -120,7 +121,8 @@ func ReadReserved(in io.Reader, file string, tld registry.DomainName) ([]string,
 		if len(labels) == MaxNames {
 			return nil, nil, fmt.Errorf("%s: more than %d labels; divide the file", file, MaxNames)
 		}
-		seen[label], labels = true, append(labels, label)
+		seen[label] = true
+		labels = append(labels, label)
 	}
 	if len(labels) == 0 {
 		return nil, nil, fmt.Errorf("%s names no label", file)

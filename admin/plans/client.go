@@ -49,7 +49,8 @@ func NewPreview(ctx context.Context, admin clusterpb.AdminClient, action *fsmpb.
 		p.Action, p.Groups = response.GetAction(), slices.Compact(slices.Sorted(slices.Values(append(p.Groups, response.GetGroups()...))))
 		p.Warning = strings.TrimSpace(p.Warning + " " + response.GetWarning())
 		for _, row := range response.GetRows() {
-			p.Items, p.Rows = append(p.Items, row.GetItem()), append(p.Rows, row)
+			p.Items = append(p.Items, row.GetItem())
+			p.Rows = append(p.Rows, row)
 		}
 		if names = names[len(part):]; len(names) == 0 {
 			return p, nil

@@ -29,11 +29,14 @@ func parseTime(field, text string, now time.Time) (first, last int64, err error)
 	at, err := timetext.Parse(text)
 	length := time.Millisecond
 	if span := parseSpan(text); span > 0 {
-		at, err = now.Add(-span), nil
+		at = now.Add(-span)
+		err = nil
 	}
 	for layout, unit := range map[string]time.Duration{time.DateOnly: day, time.DateTime: time.Second, "2006-01-02 15:04": time.Minute, "2 Jan 2006, 15:04": time.Minute} {
 		if parsed, mismatch := time.Parse(layout, strings.TrimSuffix(text, " UTC")); mismatch == nil {
-			at, length, err = parsed, unit, nil
+			at = parsed
+			length = unit
+			err = nil
 		}
 	}
 	if err != nil {

@@ -142,7 +142,8 @@ func (r *run) listAuctions(end time.Time) {
 				page, after = listing.Auctions(tx, []registry.DomainName{z.name}, after, auctionsAtOnce)
 				for _, a := range page {
 					if !a.FreeAt.After(end) && (a.State == listing.AuctionOpen || a.State == listing.AuctionAwarded) {
-						count, example = count+1, cmp.Or(example, a.Name)
+						count = count + 1
+						example = cmp.Or(example, a.Name)
 					}
 				}
 			}

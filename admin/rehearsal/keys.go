@@ -103,7 +103,9 @@ func (r *run) replaceKeys() {
 						r.fail(fmt.Errorf("make a stand-in for key %s of %s: %w", known.label, z.name, err))
 						return
 					}
-					k.PublicKey, k.Tag, r.vault[k.ID] = made.PublicKey, made.Tag, signer
+					k.PublicKey = made.PublicKey
+					k.Tag = made.Tag
+					r.vault[k.ID] = signer
 				}
 				known.tag, taken[k.Tag], z.keys[k.ID] = k.Tag, true, known
 				standIns = append(standIns, k)
@@ -180,7 +182,8 @@ func (r *run) keyTimes(tx *store.ReadTx, z *zoneWatch) []time.Time {
 // withStandInTag returns the arguments of a "key" command, with the stand-in's tag for a real one
 // that follows the TLD.
 func (r *run) withStandInTag(c *Change) []string {
-	args, z := slices.Clone(c.Args), r.zone(c.TLD)
+	args := slices.Clone(c.Args)
+	z := r.zone(c.TLD)
 	if at := slices.Index(args, c.Object) + 1; args[0] == "key" && z != nil && at < len(args) {
 		for _, k := range z.keys {
 			if k.label == c.Args[at] {

@@ -84,7 +84,8 @@ func (r *run) countChange(change func()) {
 	})
 	change()
 	r.view(func(tx *store.ReadTx) {
-		after, today := r.namesByTLD(tx), len(r.report.Dates)-1
+		after := r.namesByTLD(tx)
+		today := len(r.report.Dates) - 1
 		for _, z := range r.zones {
 			z.figures.Names[today] += max(0, after[z.name]-names[z.name])
 			z.figures.Purged[today] += max(0, names[z.name]-after[z.name])
@@ -175,7 +176,10 @@ func (r *run) countNames(due []dueName) {
 func (z *zoneWatch) beginDay() {
 	f := z.figures
 	f.Names = append(f.Names, f.NamesAtEnd())
-	f.Expired, f.Renewed, f.LeftZone, f.Purged = append(f.Expired, 0), append(f.Renewed, 0), append(f.LeftZone, 0), append(f.Purged, 0)
+	f.Expired = append(f.Expired, 0)
+	f.Renewed = append(f.Renewed, 0)
+	f.LeftZone = append(f.LeftZone, 0)
+	f.Purged = append(f.Purged, 0)
 	z.unverifiedPurges = append(z.unverifiedPurges, 0)
 	clear(z.examples)
 }
@@ -212,7 +216,8 @@ func (r *run) endDayOfNames(z *zoneWatch) {
 	}
 	var purged, unverified int64
 	for i := max(0, today+1-purgeDays); i <= today; i++ {
-		purged, unverified = purged+f.Purged[i], unverified+z.unverifiedPurges[i]
+		purged = purged + f.Purged[i]
+		unverified = unverified + z.unverifiedPurges[i]
 	}
 	names := max(f.NamesAtStart, f.Names[today]+purged) // a change may have added some
 	if names >= minNamesForPurge && purged*purgeShare >= names {

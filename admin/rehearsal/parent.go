@@ -77,7 +77,9 @@ func (r *run) beginParent(tx *store.ReadTx, z *zoneWatch, tld *registry.TLD) {
 
 // pointTo has the parent publish the DS records of the keys, and no others.
 func (r *run) pointTo(z *zoneWatch, tld *registry.TLD, keys []registry.ZoneKey) {
-	z.parent.pointsTo, z.parent.changedAt, z.parent.wanted = keyIDs(keys), r.now, nil
+	z.parent.pointsTo = keyIDs(keys)
+	z.parent.changedAt = r.now
+	z.parent.wanted = nil
 	z.model.PutDS(dnssec.DSSet(tld, keys), r.now, policy.Propagation(tld))
 }
 
@@ -104,7 +106,8 @@ func (r *run) tendParent(tx *store.ReadTx, z *zoneWatch, tld *registry.TLD) (act
 		return false
 	}
 	if !slices.Equal(ids, p.wanted) {
-		p.wanted, p.wantedAt = ids, r.now
+		p.wanted = ids
+		p.wantedAt = r.now
 		r.event(r.now, calendar.KindParent, string(z.name), "the parent must act: give it the DS record of %s (cadastre key ds %s)", z.describeKeys(ids), z.name)
 	}
 	if p.isStopped || r.now.Before(p.wantedAt.Add(r.job.ParentDelay)) {

@@ -123,7 +123,8 @@ func Run(ctx context.Context, job *Job, newNode NewNode) (_ *calendar.Report, er
 
 // runWithout rehearses the job on the copy in dir, without its changes.
 func runWithout(ctx context.Context, job Job, dir string, newNode NewNode) (_ *calendar.Report, err error) {
-	job.Changes, job.Names = nil, nil
+	job.Changes = nil
+	job.Names = nil
 	scratch, err := store.Open(dir)
 	if err != nil {
 		return nil, err

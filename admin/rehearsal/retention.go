@@ -15,7 +15,8 @@ type retentionLine struct {
 // listRetention puts what the retention periods have deleted today into the calendar. They delete
 // something on most days, so each kind of data has one line for a month.
 func (r *run) listRetention() {
-	counts, date := r.store.TakeRetentionCounts(), calendar.Date(r.now)
+	counts := r.store.TakeRetentionCounts()
+	date := calendar.Date(r.now)
 	for _, deleted := range []struct {
 		period, prefix, noun string
 		count                int64

@@ -73,7 +73,8 @@ type run struct {
 func newRun(ctx context.Context, job *Job, scratch *store.Store, newNode NewNode) *run {
 	r := &run{ctx: ctx, job: job, store: scratch, log: raftnode.NewRehearsal(scratch), vault: Vault{}, found: map[string]bool{}}
 	r.node = newNode(Copy{Store: scratch, Keys: r.vault, Commit: r.commit})
-	r.lastSeen, r.retention = map[string]time.Time{}, map[string]retentionLine{}
+	r.lastSeen = map[string]time.Time{}
+	r.retention = map[string]retentionLine{}
 	r.report = &calendar.Report{
 		Source: job.Source, Days: job.Days, Changes: []string{}, Assumptions: []string{}, Findings: []calendar.Finding{}, Events: []calendar.Event{},
 		Dates: []string{}, Zones: []*calendar.Zone{}, Accounts: []*calendar.Account{}, LogBytes: []int64{}, Sizes: []calendar.Size{},
@@ -147,7 +148,8 @@ func (r *run) liveDay(number int) {
 	r.listRetention()
 	r.readStatus()
 	r.measureJournals()
-	r.report.LogBytes, r.logBytes = append(r.report.LogBytes, r.logBytes), 0
+	r.report.LogBytes = append(r.report.LogBytes, r.logBytes)
+	r.logBytes = 0
 	if number == r.job.Days || number > 0 && number%max(minDaysBetweenSizes, r.job.Days/sizesOfRun) == 0 {
 		r.measure()
 	}
@@ -233,7 +235,8 @@ func (r *run) apply(c *fsmpb.Command) (*fsmpb.Result, error) {
 		return nil, r.err
 	}
 	if c.Actor == nil {
-		c.Actor, c.Reason = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: standin.Operator}, "a rehearsal"
+		c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: standin.Operator}
+		c.Reason = "a rehearsal"
 	}
 	result, err := r.log.Apply(c, r.now.Add(r.lead))
 	if err != nil {

@@ -114,7 +114,8 @@ func parseLine(ctx context.Context, line string, commands Commands) (c Change, e
 	if len(words) > 1 && words[1] == "cadastre" {
 		first++
 	}
-	words, c.Text = words[first:], strings.Join(written[first:], " ")
+	words = words[first:]
+	c.Text = strings.Join(written[first:], " ")
 	if len(words) == 0 {
 		return c, errors.New("a time alone is not a command: write one after it")
 	}
@@ -143,7 +144,10 @@ func splitWords(line string) (words, written []string, err error) {
 		switch {
 		case quote == 0 && (unicode.IsSpace(c) || c == '#' && len(raw) == 0):
 			if len(raw) > 0 {
-				words, written, word, raw = append(words, string(word)), append(written, string(raw)), nil, nil
+				words = append(words, string(word))
+				written = append(written, string(raw))
+				word = nil
+				raw = nil
 			}
 			if c == '#' {
 				return words, written, nil
@@ -181,7 +185,8 @@ func (c *Change) parseTime(word string) (err error) {
 
 // schedule gives each change its time, and refuses those outside the days that are rehearsed.
 func (r *run) schedule() {
-	from, until := r.report.From, r.report.Until
+	from := r.report.From
+	until := r.report.Until
 	r.changes = slices.Clone(r.job.Changes)
 	for i := range r.changes {
 		c := &r.changes[i]

@@ -55,7 +55,8 @@ func (r *run) checkDisks() {
 			written += bytes
 		}
 		for _, disk := range r.job.Disks {
-			grown, room := data+journals+min(written, int64(disk.LogRoomBytes)), int64(disk.FreeBytes)-int64(disk.LowWaterBytes)
+			grown := data + journals + min(written, int64(disk.LogRoomBytes))
+			room := int64(disk.FreeBytes) - int64(disk.LowWaterBytes)
 			if grown > room {
 				text := fmt.Sprintf("by this day the data, the zones' journals and the log have grown by %s, and the node refuses commands after %s",
 					calendar.FormatBytes(max(0, grown)), calendar.FormatBytes(max(0, room)))

@@ -84,19 +84,24 @@ func (r *run) readStatus() {
 }
 
 func (r *run) reportStatus(f *health.Finding) {
-	date, kind, text := calendar.Date(r.now), kindOf(f), r.withRealTags(registry.DomainName(f.About), f.Text)
+	date := calendar.Date(r.now)
+	kind := kindOf(f)
+	text := r.withRealTags(registry.DomainName(f.About), f.Text)
 	if f.Urgency == health.Note {
 		r.event(r.now, kind, f.About, "%s", text)
 		return
 	}
-	key, fix := date+text, cmp.Or(f.Command, "deal with it before that day")
+	key := date + text
+	fix := cmp.Or(f.Command, "deal with it before that day")
 	switch kind {
 	case calendar.KindHold: // one for a day, however often staff have to release the zone
-		key, fix = date, "have the names renewed, raise the limits under [publication] before that day, or be there to run "+fix
+		key = date
+		fix = "have the names renewed, raise the limits under [publication] before that day, or be there to run " + fix
 	case calendar.KindKey: // the keeper's alarm has the same text
 		key = text
 	}
 	if added := r.find(key, date, kind, f.About, text, fix); added != nil {
-		added.Alert, added.IsPresent = f.Alert, len(r.report.Dates) == 0
+		added.Alert = f.Alert
+		added.IsPresent = len(r.report.Dates) == 0
 	}
 }

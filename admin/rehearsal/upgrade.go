@@ -96,7 +96,9 @@ func (r *run) replay(outcome *calendar.Upgrade) {
 			outcome.Comparisons++
 			suspects = slices.DeleteFunc(suspects, func(s suspect) bool { return s.index <= effects.HashComparedIndex })
 		}
-		outcome.Entries, outcome.Commands, outcome.LastIndex = outcome.Entries+1, outcome.Commands+len(s.verbs)-s.ticks, index
+		outcome.Entries = outcome.Entries + 1
+		outcome.Commands = outcome.Commands + len(s.verbs) - s.ticks
+		outcome.LastIndex = index
 	}
 	r.view(func(tx *store.ReadTx) { outcome.IsSame = bytes.Equal(tx.StateHash(), u.Hash) })
 	if outcome.IsSame {
@@ -146,12 +148,14 @@ func (r *run) findDifference(suspects []suspect) {
 		switch {
 		case theirs == nil || ours == nil:
 		case bytes.Equal(ours, theirs):
-			suspects, i = suspects[i+1:], -1
+			suspects = suspects[i+1:]
+			i = -1
 		default:
 			suspects = suspects[:i+1]
 		}
 	}
-	object, date := "state", calendar.Date(r.now)
+	object := "state"
+	date := calendar.Date(r.now)
 	var verbs []string
 	for i, s := range suspects {
 		verbs = append(verbs, s.verbs...)

@@ -50,7 +50,8 @@ func Work(ctx context.Context, in io.Reader, out io.Writer, newNode NewNode) err
 func RunInProcess(ctx context.Context, job *Job, program string, args ...string) (*calendar.Report, error) {
 	worker := exec.CommandContext(ctx, program, args...)
 	var stderr bytes.Buffer
-	worker.Stderr, worker.Env = &stderr, []string{}
+	worker.Stderr = &stderr
+	worker.Env = []string{}
 	worker.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	in, inErr := worker.StdinPipe()
 	out, outErr := worker.StdoutPipe()

@@ -57,7 +57,8 @@ func (r *run) addZone(tld registry.DomainName) *zoneWatch {
 	for range r.report.Dates {
 		z.beginDay()
 	}
-	r.zones, r.report.Zones = append(r.zones, z), append(r.report.Zones, z.figures)
+	r.zones = append(r.zones, z)
+	r.report.Zones = append(r.report.Zones, z.figures)
 	return z
 }
 
@@ -123,11 +124,13 @@ func (z *zoneWatch) pick(tx *store.ReadTx, p *fsmpb.ZonePublish) (sampled []*fsm
 			sampled = append(sampled, c)
 			continue
 		}
-		ttl, isSigned := uint32(0), false
+		ttl := uint32(0)
+		isSigned := false
 		caches.EachSignature(c.GetRrs(), func(_ uint16, signedTTL uint32) { ttl, isSigned = max(ttl, signedTTL), true })
 		count := len(owners) + added[c.GetNsec3()]
 		if isSigned && (count < sampleOwners || ttl > z.longestTTL && count < 2*sampleOwners) {
-			sampled, z.longestTTL = append(sampled, c), max(z.longestTTL, ttl)
+			sampled = append(sampled, c)
+			z.longestTTL = max(z.longestTTL, ttl)
 			added[c.GetNsec3()]++
 			continue
 		}
@@ -187,11 +190,14 @@ func (r *run) tend(z *zoneWatch) (moved bool) {
 
 // survey counts the signatures of the whole zone, and finds owners that no published key has signed.
 func (r *run) survey(tx *store.ReadTx, z *zoneWatch) {
-	z.surveyed, z.signatures, z.signedBytes = z.sample.KeyTags(), 0, 0
+	z.surveyed = z.sample.KeyTags()
+	z.signatures = 0
+	z.signedBytes = 0
 	var orphans int64
 	logsSignaturesOnly := tx.FeatureLevel() >= registry.LevelLargeZones
 	count := func(rrs []byte) bool {
-		before, hasKey := z.signatures, false
+		before := z.signatures
+		hasKey := false
 		caches.EachSignature(rrs, func(tag uint16, _ uint32) {
 			z.signatures++
 			hasKey = hasKey || slices.Contains(z.surveyed, tag)

@@ -30,7 +30,8 @@ func (a *advice) timeFor(r *record) time.Time {
 }
 
 func (m *Manager) askAdvice(ctx context.Context, h *host) {
-	r, now := h.record.Load(), time.Now()
+	r := h.record.Load()
+	now := time.Now()
 	if h.advice.about != r.PEM {
 		h.advice = advice{about: r.PEM}
 	}

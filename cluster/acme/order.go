@@ -34,7 +34,10 @@ func (m *Manager) renew(ctx context.Context, h *host) {
 	}
 	switch {
 	case err == nil:
-		r.Attempts, r.Problem, r.Order, r.OrderKey = 0, "", "", nil
+		r.Attempts = 0
+		r.Problem = ""
+		r.Order = ""
+		r.OrderKey = nil
 	case ctx.Err() != nil: // the node stops
 		return
 	default:
@@ -74,7 +77,8 @@ func newKey() (key *ecdsa.PrivateKey, der []byte, err error) {
 func (m *Manager) order(ctx context.Context, h *host, r *record) error {
 	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
 	defer cancel()
-	ca, web := m.newClient(), *m.web
+	ca := m.newClient()
+	web := *m.web
 	seen := &exchange{next: cmp.Or(web.Transport, http.DefaultTransport)}
 	web.Transport, ca.HTTPClient = seen, &web
 	defer func() { r.RetryAt = seen.retryAt }()
@@ -97,7 +101,9 @@ func (m *Manager) order(ctx context.Context, h *host, r *record) error {
 		return err
 	}
 	seen.newOrder, seen.onOrder = directory.NewOrder, func(location string) error {
-		r.Revision, r.Order, r.OrderKey = r.Revision+1, location, der
+		r.Revision = r.Revision + 1
+		r.Order = location
+		r.OrderKey = der
 		begun := *r
 		h.record.Store(&begun)
 		return m.save(h)

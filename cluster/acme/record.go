@@ -61,7 +61,8 @@ func (r *record) setCertificate(host, chainAndKey string) error {
 	if err := pair.Leaf.VerifyHostname(host); err != nil {
 		return err
 	}
-	r.PEM, r.certificate = chainAndKey, &pair
+	r.PEM = chainAndKey
+	r.certificate = &pair
 	return nil
 }
 

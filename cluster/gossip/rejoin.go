@@ -164,7 +164,8 @@ func (g *Gossip) members() []string {
 // see nobody, and at longer intervals while a member is missing: each side of a partition has
 // lost the other for good, unless somebody asks.
 func (g *Gossip) seed(list *memberlist.Memberlist) {
-	missing, alone := g.missing(), list.NumMembers() <= 1
+	missing := g.missing()
+	alone := list.NumMembers() <= 1
 	if !alone && (len(missing) == 0 || time.Since(g.soughtAt) < g.rejoinEvery) {
 		return
 	}

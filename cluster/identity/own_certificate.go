@@ -60,14 +60,16 @@ func (c *Credentials) AdmitOwnCertificates(cfg *tls.Config, owners func() map[st
 			return now, err
 		}
 		// Clients send no certificate whose issuer the server does not name, so it names none.
-		now.ClientAuth, now.ClientCAs = tls.RequireAnyClientCert, nil
+		now.ClientAuth = tls.RequireAnyClientCert
+		now.ClientCAs = nil
 		verifyIssued := now.VerifyConnection
 		now.VerifyConnection = func(cs tls.ConnectionState) error {
 			err := verifyIssued(cs)
 			if err == nil || len(cs.PeerCertificates) == 0 {
 				return err
 			}
-			leaf, at := cs.PeerCertificates[0], time.Now()
+			leaf := cs.PeerCertificates[0]
+			at := time.Now()
 			owner, isPinned := pinned[string(Fingerprint(leaf))]
 			if _, noIdentity := ParseIdentity(leaf); !isPinned || noIdentity == nil { // one with an identity needs the CA
 				return err

@@ -132,7 +132,9 @@ func covers(rr *dns.NSEC, name registry.DomainName) bool {
 	keyOf := func(text string) []byte {
 		return zone.CanonicalKey(registry.DomainName(strings.ToLower(strings.TrimSuffix(text, "."))))
 	}
-	owner, next, key := keyOf(rr.Hdr.Name), keyOf(rr.NextDomain), keyOf(string(name))
+	owner := keyOf(rr.Hdr.Name)
+	next := keyOf(rr.NextDomain)
+	key := keyOf(string(name))
 	isLast := bytes.Compare(next, owner) <= 0
 	return bytes.Compare(owner, key) < 0 && (isLast || bytes.Compare(key, next) < 0)
 }

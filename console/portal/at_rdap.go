@@ -50,7 +50,8 @@ func (s *Server) serveAtRDAP(w http.ResponseWriter, r *http.Request, root string
 // frameAtRDAP has the frame use the files at the RDAP service's address, and link to the site if there is one.
 func (v *visit) frameAtRDAP(f *frame) {
 	s := v.server
-	f.Home, f.Style = v.rdapRoot, v.rdapRoot+styleFile
+	f.Home = v.rdapRoot
+	f.Style = v.rdapRoot + styleFile
 	if f.Logo != "" {
 		f.Logo = v.rdapRoot + s.assets.logo
 	}

@@ -45,21 +45,29 @@ func (v *visit) failureOf(err error) *failure {
 		}
 		return is
 	}
-	status, key, rule := http.StatusUnprocessableEntity, "error.refused", ""
+	status := http.StatusUnprocessableEntity
+	key := "error.refused"
+	rule := ""
 	switch {
 	case is(registry.CodeUnavailable, registry.CodeOverloaded, registry.CodeFeatureLevel):
-		status, key = http.StatusServiceUnavailable, "error.later"
+		status = http.StatusServiceUnavailable
+		key = "error.later"
 	case is(registry.CodeOutcomeUnknown) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled):
-		status, key = http.StatusServiceUnavailable, "error.unknown"
+		status = http.StatusServiceUnavailable
+		key = "error.unknown"
 	case is(registry.CodeStatusProhibits, registry.CodePendingTransfer, registry.CodeAuthorization, registry.CodeBilling):
-		status, key = http.StatusConflict, "error.locked"
+		status = http.StatusConflict
+		key = "error.locked"
 	case refusal == nil || is(registry.CodeInternal):
 		v.server.cfg.Logger.Error("a page of the site for registrants has failed", "route", v.r.Pattern, "error", err)
-		status, key = http.StatusInternalServerError, "error.later"
+		status = http.StatusInternalServerError
+		key = "error.later"
 	case refusal.Field == "limit":
-		status, key = http.StatusTooManyRequests, "error.too_many_open"
+		status = http.StatusTooManyRequests
+		key = "error.too_many_open"
 	case refusal.Field == "link":
-		status, key = http.StatusNotFound, "error.link"
+		status = http.StatusNotFound
+		key = "error.link"
 	case refusal.Field == "name" && is(registry.CodeObjectExists):
 		key = "error.taken"
 	default:
@@ -82,7 +90,8 @@ func (v *visit) errorPage(err error) *page {
 
 // showFailure puts an error above the page, and the visitor's entries back into its forms.
 func (p *page) showFailure(v *visit, f *failure) {
-	p.Status, p.Failure = f.Status, f
+	p.Status = f.Status
+	p.Failure = f
 	if v.isPartlyDone {
 		f.Text += " " + v.text("error.partly")
 	}

@@ -136,7 +136,8 @@ func (v *visit) lookupNotices(a *lookup.Answer) section {
 			s.Links = append(s.Links, link{Text: v.text(key), URL: address})
 		}
 	}
-	showsICANN, service := !a.OmitsICANN, cmp.Or(v.rdapRoot, v.server.cfg.RDAPURL)
+	showsICANN := !a.OmitsICANN
+	service := cmp.Or(v.rdapRoot, v.server.cfg.RDAPURL)
 	add(true, "lookup.terms", cmp.Or(a.RDDS.TermsURI, cmp.Or(v.rdapRoot, "/lookup/")+"terms"))
 	add(a.RDDS.ComplaintURI != "", "lookup.complain", a.RDDS.ComplaintURI)
 	add(showsICANN, "lookup.icann_complain", "https://icann.org/wicf")

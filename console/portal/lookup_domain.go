@@ -59,7 +59,9 @@ func (v *visit) linkedFact(key, address string) fact {
 }
 
 func (v *visit) publicRegistrar(d *disclose.Domain) section {
-	r, number, reseller := d.Sponsor, "", ""
+	r := d.Sponsor
+	number := ""
+	reseller := ""
 	if r.IANAID != 0 {
 		number = strconv.FormatUint(uint64(r.IANAID), 10)
 	}

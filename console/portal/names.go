@@ -36,14 +36,16 @@ func nameRoutes() []route {
 // namesOf returns a page of the contacts' names, and where the next one begins; "" after the last.
 func namesOf(tx *store.ReadTx, contacts []*registry.Contact, after string) (names []registry.DomainName, next registry.DomainName) {
 	for _, c := range contacts {
-		seen, listed := 0, 0
+		seen := 0
+		listed := 0
 		tx.EachContactUser(c.ID, after, func(name registry.DomainName) bool {
 			if next != "" && name > next {
 				return false
 			}
 			seen++
 			if house.IsOnPortal(tx, name) {
-				names, listed = append(names, name), listed+1
+				names = append(names, name)
+				listed = listed + 1
 			}
 			if listed > namesOfPage || seen == maxNamesLookedAt {
 				next = name
@@ -93,7 +95,8 @@ func (v *visit) listedContacts(tx *store.ReadTx) (contacts []*registry.Contact, 
 }
 
 func listNames(v *visit) (*page, error) {
-	p, list := &page{Title: v.text("names.title")}, section{}
+	p := &page{Title: v.text("names.title")}
+	list := section{}
 	err := v.view(func(tx *store.ReadTx) error {
 		contacts, isAll, err := v.listedContacts(tx)
 		if err != nil {
@@ -196,7 +199,8 @@ func showName(v *visit) (*page, error) {
 	d := v.domain
 	p := &page{Title: idn.Display(string(d.Name)), Back: &link{Text: v.text("names.title"), URL: "/names"}}
 	err := v.view(func(tx *store.ReadTx) error {
-		roles, parts := v.ownRoles(tx), orders.PartsOf(d)
+		roles := v.ownRoles(tx)
+		parts := orders.PartsOf(d)
 		var roleTexts []string
 		for _, role := range roles {
 			roleTexts = append(roleTexts, v.text("role."+string(role)))
@@ -210,7 +214,8 @@ func showName(v *visit) (*page, error) {
 		if d.Verification != nil && slices.Contains(roles, disclose.RoleRegistrant) {
 			about.Warning = v.text("name.verify")
 		}
-		actions, renewal := v.actions(tx), v.renewalLinks(v.customerIn(tx), d)
+		actions := v.actions(tx)
+		renewal := v.renewalLinks(v.customerIn(tx), d)
 		if renewal != nil {
 			actions.Text = nil
 		}
@@ -295,7 +300,8 @@ func (v *visit) requireUnlocked() error {
 
 // update gives the route's name other parts, unless it has them.
 func (v *visit) update(part int, want []string) error {
-	have, parts := orders.PartsOf(v.domain), orders.PartsOf(v.domain)
+	have := orders.PartsOf(v.domain)
+	parts := orders.PartsOf(v.domain)
 	parts[part] = want
 	if have.Equal(parts) {
 		return nil

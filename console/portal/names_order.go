@@ -11,7 +11,8 @@ import (
 // alphabeticalPage returns the page of names that follows after, and where the next one begins; "" after the last.
 func (v *visit) alphabeticalPage(names []registry.DomainName, after string) (listed []registry.DomainName, next registry.DomainName) {
 	alphabet := listing.NewAlphabet(v.language)
-	keys, last := map[registry.DomainName]string{}, registry.DomainName(after)
+	keys := map[registry.DomainName]string{}
+	last := registry.DomainName(after)
 	for _, name := range append(names, last) {
 		keys[name] = alphabet.Key(string(name))
 	}

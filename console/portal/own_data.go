@@ -120,7 +120,8 @@ func changeDetails(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	old, change := &v.contact.Postal[0], &eppxml.ContactChg{}
+	old := &v.contact.Postal[0]
+	change := &eppxml.ContactChg{}
 	change.PostalInfos = []eppxml.PostalInfoChg{{Type: old.Type, Addr: &postal.Addr}}
 	if old.Type == eppxml.PostalInt && postal.Type != old.Type {
 		change.PostalInfos = []eppxml.PostalInfoChg{{Type: postal.Type, Name: old.Name, Org: &old.Organization, Addr: &postal.Addr}, {Type: old.Type}} // which removes it

@@ -189,9 +189,11 @@ func (v *visit) languages() (links []link) {
 		return nil
 	}
 	for _, tag := range slices.Sorted(maps.Keys(v.server.offered)) {
-		path, query := "", v.r.URL.Query()
+		path := ""
+		query := v.r.URL.Query()
 		if v.r.Method == http.MethodPost {
-			path, query = "/", url.Values{}
+			path = "/"
+			query = url.Values{}
 		}
 		query.Set("lang", tag)
 		name := cmp.Or(v.server.catalogue[tag]["site.language"], tag)

@@ -36,7 +36,8 @@ func listPayments(v *visit) (*page, error) {
 		}
 		slices.SortStableFunc(requests, func(a, b *registry.PaymentRequest) int { return b.CreatedAt.Compare(a.CreatedAt) })
 		if len(requests) > maxRequestsListed {
-			requests, s.Warning = requests[:maxRequestsListed], v.text("payments.not_all")
+			requests = requests[:maxRequestsListed]
+			s.Warning = v.text("payments.not_all")
 		}
 		for _, p := range requests {
 			s.Items = append(s.Items, v.listedRequest(own, p))
@@ -132,7 +133,8 @@ func newQRCode(label string, rows [][]bool) *qrCode {
 func showPayment(v *visit) (*page, error) {
 	var s section
 	err := v.viewOwn(func(own invoice.SiteCustomer) error {
-		b, file := own.Bill(v.payment), pathTo("payments", v.payment.Reference, "pdf")
+		b := own.Bill(v.payment)
+		file := pathTo("payments", v.payment.Reference, "pdf")
 		s = v.billSection(v.payment, b)
 		if b.Due.IsPositive() {
 			s.Links = append(s.Links, link{Text: v.text("payments.download"), URL: file})

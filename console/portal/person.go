@@ -17,7 +17,8 @@ const maxLineChars, maxPostalCodeChars = 255, 16
 
 // addressFields ask for a postal address and a telephone number. required has values of the policy's required_fields.
 func (v *visit) addressFields(c *registry.Contact, required []string) []field {
-	p, street := postalOf(c), make([]string, 3)
+	p := postalOf(c)
+	street := make([]string, 3)
 	copy(street, p.Street)
 	fields := []field{
 		v.personField("street", "address-line1", street[0], true),

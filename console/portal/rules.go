@@ -32,7 +32,8 @@ func (v *visit) ruleText(refusal *registry.Error) string {
 
 // namedRuleText also translates the values that are codes.
 func (v *visit) namedRuleText(rule *registry.Rule) string {
-	key, values := "rule."+rule.Key, map[string]string{}
+	key := "rule." + rule.Key
+	values := map[string]string{}
 	for pair := range slices.Chunk(rule.Values, 2) {
 		values[pair[0]] = pair[1]
 	}

@@ -63,7 +63,8 @@ type visit struct {
 }
 
 func (v *visit) chooseLanguage() {
-	chosen, kept := v.r.Form.Get("lang"), ""
+	chosen := v.r.Form.Get("lang")
+	kept := ""
 	if cookie, err := v.r.Cookie(languageCookie); err == nil {
 		kept = cookie.Value
 	}
@@ -169,7 +170,9 @@ func (s *Server) propose(ctx context.Context, command *fsmpb.Command) (*fsmpb.Re
 
 // request records a request under a new reference.
 func (v *visit) request(kind registry.RequestKind, r *fsmpb.PortalRequest) error {
-	r.Id, r.Kind, r.Language = newReference(), string(kind), v.language
+	r.Id = newReference()
+	r.Kind = string(kind)
+	r.Language = v.language
 	if kind != registry.RequestApplication {
 		r.Session = v.session[:]
 	}
@@ -201,7 +204,8 @@ func (v *visit) order(body eppxml.Body, extensions ...[]byte) error {
 	if v.domain != nil {
 		order.Registrar = v.domain.Sponsor
 	} else {
-		order.Registrar, order.Contact = v.contact.Sponsor, v.contact.ID
+		order.Registrar = v.contact.Sponsor
+		order.Contact = v.contact.ID
 	}
 	var err error
 	if order.Frame, err = orders.Frame("portal-"+newReference(), body, extensions...); err != nil {

@@ -11,7 +11,8 @@ import (
 // changes nothing of its exclusive canonical form.
 func (s *scanner) keepSource(top openTag) {
 	text := s.in[s.tree.nodes[top.node].offset:s.pos]
-	source, declared := []byte("<"+top.qname), []string{}
+	source := []byte("<" + top.qname)
+	declared := []string{}
 	for i, b := range slices.Backward(s.bindings) {
 		switch {
 		case slices.Contains(declared, b.prefix):

@@ -174,7 +174,8 @@ func Update(tld *registry.TLD, d *registry.Domain, want *Parts, registrant strin
 	for part, have := range PartsOf(d) {
 		added[part], removed[part] = Missing(have, want[part]), Missing(want[part], have)
 	}
-	update, security := &eppxml.DomainUpdate{Name: string(d.Name)}, &eppxml.SecDNSUpdate{}
+	update := &eppxml.DomainUpdate{Name: string(d.Name)}
+	security := &eppxml.SecDNSUpdate{}
 	var toRemove *eppxml.SecDNS
 	update.Add, security.Add = added.elements(tld)
 	if update.Rem, toRemove = removed.elements(tld); toRemove != nil {

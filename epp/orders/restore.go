@@ -30,7 +30,8 @@ func RestoreReport(tx *store.ReadTx, d *registry.Domain, cause string) *eppxml.R
 		return fmt.Sprintf("registrant: %s; name servers: %s", d.Registrant, strings.Trim(fmt.Sprint(d.NameServerNames()), "[]"))
 	}
 	r := &eppxml.RGPReport{PostData: data(d), ResTime: d.RestoreRequestedAt, ResReason: cause, Statements: RestoreStatements()}
-	r.PreData, r.DelTime = r.PostData, r.ResTime
+	r.PreData = r.PostData
+	r.DelTime = r.ResTime
 	read := 0
 	tx.HistoryBack(d.ROID, func(version *store.Version) bool {
 		read++
@@ -38,7 +39,8 @@ func RestoreReport(tx *store.ReadTx, d *registry.Domain, cause string) *eppxml.R
 			return false
 		}
 		if version.At.Before(r.DelTime) {
-			r.PreData, r.DelTime = data(version.Domain()), version.At
+			r.PreData = data(version.Domain())
+			r.DelTime = version.At
 		}
 		return read < core.MaxWaitingVersions
 	})

@@ -41,7 +41,8 @@ func startChild(cmd *exec.Cmd) (c *child, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c.replies, cmd.Stderr = json.NewDecoder(out), &c.stderr
+	c.replies = json.NewDecoder(out)
+	cmd.Stderr = &c.stderr
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start a test registry: %w", err)
 	}

@@ -57,7 +57,8 @@ func Serve(ctx context.Context, dir string, in io.Reader, out io.Writer) (err er
 	if err != nil {
 		return err
 	}
-	requests, replies := json.NewDecoder(in), json.NewEncoder(out)
+	requests := json.NewDecoder(in)
+	replies := json.NewEncoder(out)
 	for usedMemoryBytes() < maxMemoryBytes {
 		var req request
 		if err := requests.Decode(&req); errors.Is(err, io.EOF) {

@@ -142,7 +142,8 @@ func (sup *Supervisor) admit(conn *tls.Conn) (registry.RegistrarID, error) {
 	if err != nil {
 		return "", err
 	}
-	id, source := registry.RegistrarID(name), sourceAddr(conn)
+	id := registry.RegistrarID(name)
+	source := sourceAddr(conn)
 	return id, sup.cfg.State.View(func(tx *store.ReadTx) error {
 		r, found := tx.Registrar(id)
 		if !found || r.State == registry.RegistrarDisabled || !r.HasCertificate(fingerprint) || !r.Admits(source) {

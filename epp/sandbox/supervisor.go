@@ -204,7 +204,8 @@ func (sup *Supervisor) call(ctx context.Context, id registry.RegistrarID, req *r
 		if answer, err = sup.ask(t, req); err != nil || answer.Overview == nil {
 			return err
 		}
-		o, place := answer.Overview, 0
+		o := answer.Overview
+		place := 0
 		_, err = fmt.Sscan(string(login), &place, &o.Password)
 		o.Port, o.Partner = sup.listeners[place%len(sup.listeners)].Addr().(*net.TCPAddr).Port, partnerID(id)
 		return err
@@ -230,7 +231,9 @@ func (sup *Supervisor) Start(ctx context.Context, id registry.RegistrarID) error
 	t := sup.of(id)
 	return t.use(ctx, func() error {
 		others, _ := os.ReadDir(sup.cfg.Dir) // there is none at first
-		place, password, path := len(others), rand.Text()[:passwordChars], filepath.Join(t.dir, loginFile)
+		place := len(others)
+		password := rand.Text()[:passwordChars]
+		path := filepath.Join(t.dir, loginFile)
 		if login, err := os.ReadFile(path); err == nil {
 			_, _ = fmt.Sscan(string(login), &place, &password) // or else new ones
 		}

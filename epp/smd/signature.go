@@ -73,7 +73,8 @@ func partsOfSignature(root *etree.Element) (info, keyInfo *etree.Element, err er
 // checkReferences demands one reference to the root, which the library verifies. The clearinghouse
 // adds one to KeyInfo, which the library would pass over.
 func checkReferences(root, info, keyInfo *etree.Element) error {
-	toRoot, toKey := 0, 0
+	toRoot := 0
+	toKey := 0
 	for _, reference := range info.SelectElements("Reference") {
 		if attributeAt(reference, "DigestMethod", "Algorithm") != sha256Method {
 			return errors.New("the digests of a signed mark are SHA-256 (RFC 7848)")

@@ -56,7 +56,8 @@ func Verify(element, authority []byte) (*registry.SignedMark, error) {
 	}
 	var names []string
 	for _, right := range eppxml.DescribeMark(content.Mark) {
-		names, mark.Labels = append(names, right.Name), append(mark.Labels, right.Labels...)
+		names = append(names, right.Name)
+		mark.Labels = append(mark.Labels, right.Labels...)
 	}
 	mark.Content.Name = strings.Join(names, "; ")
 	return mark, nil

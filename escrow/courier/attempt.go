@@ -69,7 +69,8 @@ func (a *attempt) claim(ctx context.Context) (err error) {
 // commitStep commits a step and returns its index.
 func (a *attempt) commitStep(ctx context.Context, step *fsmpb.EscrowStep) (uint64, error) {
 	step.Tld, step.To, step.Thin, step.DayMs = string(a.key.TLD), a.key.To, a.key.IsThin, a.key.Day.UnixMilli()
-	step.Node, step.Attempt = a.NodeID, a.number
+	step.Node = a.NodeID
+	step.Attempt = a.number
 	result, err := a.Cluster.Propose(ctx, &fsmpb.Command{
 		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "escrow"}, Body: &fsmpb.Command_EscrowStep{EscrowStep: step},
 	})

@@ -124,7 +124,8 @@ func (c *Courier) next(tx *store.ReadTx) *registry.Deposit {
 		}
 		open := slices.DeleteFunc(tx.OpenDeposits(tld.Name), func(d *registry.Deposit) bool { return !c.canTake(tx, d) })
 		if len(open) > 0 {
-			ready, names[tld.Name] = append(ready, open...), tx.NamesUnder(tld.Name)
+			ready = append(ready, open...)
+			names[tld.Name] = tx.NamesUnder(tld.Name)
 		}
 	}
 	if len(ready) == 0 {

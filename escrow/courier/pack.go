@@ -61,7 +61,8 @@ func (p *Packer) Pack(ctx context.Context, request *escrow.Request, to sealed.Ke
 	}
 	defer plain.close()
 	archive := &Archive{}
-	request.EPP, request.Dir = p.Services, p.Dir
+	request.EPP = p.Services
+	request.Dir = p.Dir
 	if err := p.Store.LongView(ctx, func(ctx context.Context, tx *store.ReadTx) (err error) {
 		archive.Summary, err = escrow.Write(ctx, tx, request, plain)
 		if errors.Is(err, escrow.ErrNoNames) && tx.FeatureLevel() >= registry.LevelWholeDeposits {

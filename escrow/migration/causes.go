@@ -38,14 +38,16 @@ type causeList struct {
 
 func (l *causeList) add(key, example string) {
 	if l.counts == nil {
-		l.counts, l.values = map[string]int{}, map[string][]string{}
+		l.counts = map[string]int{}
+		l.values = map[string][]string{}
 	}
 	if l.counts[key] == 0 {
 		if len(l.keys) == maxCauses {
 			l.unlisted++
 			return
 		}
-		l.keys, l.examples = append(l.keys, key), append(l.examples, example)
+		l.keys = append(l.keys, key)
+		l.examples = append(l.examples, example)
 	}
 	l.counts[key]++
 	if match := untranslated.FindStringSubmatch(example); match != nil && len(l.values[key]) < maxValuesOfCause && !slices.Contains(l.values[key], match[1]) {

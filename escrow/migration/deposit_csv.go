@@ -55,7 +55,8 @@ func (m *importer) readCSVTables(d *deposit) error {
 func (m *importer) nameFields(d *deposit, t *csvTable) {
 	for i := range t.Fields.All {
 		f := &t.Fields.All[i]
-		schema, name := schemaName(f.XMLName.Space), strings.TrimPrefix(f.XMLName.Local, "f")
+		schema := schemaName(f.XMLName.Space)
+		name := strings.TrimPrefix(f.XMLName.Local, "f")
 		switch kind := schemaKind(schema); {
 		case schema == "" || name == "" || name == "Custom":
 			m.lose(nil, "%s: column %d of the table %q, <%s>, is not taken over", d.file, i+1, t.Name, f.XMLName.Local)

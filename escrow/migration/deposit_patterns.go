@@ -12,7 +12,8 @@ import (
 // patterns reads the EPP parameters of a deposit, of which only the reserved patterns matter here:
 // <?cadastre blocked_pattern *casino*.example?>. The reserved labels of registered names come so too.
 func (x *document) patterns() error {
-	x.deposit.patterns, x.deposit.hasPatterns = nil, true
+	x.deposit.patterns = nil
+	x.deposit.hasPatterns = true
 	for depth := 1; depth > 0; {
 		x.tokens.beginObject() // each pattern counts as an object
 		token, err := x.tokens.next()

@@ -33,9 +33,11 @@ func (m *importer) csvRow(row csvRow, r *record) {
 	}
 	switch row.table.Name {
 	case "dnssec":
-		ds, key := row.join("keyTag", "dsAlg", "digestType", "digest"), row.join("flags", "protocol", "keyAlg", "pubKey")
+		ds := row.join("keyTag", "dsAlg", "digestType", "digest")
+		key := row.join("flags", "protocol", "keyAlg", "pubKey")
 		if ds != "" && key != "" {
-			ds, key = ds+" "+keyMark+" "+key, ""
+			ds = ds + " " + keyMark + " " + key
+			key = ""
 		}
 		r.set("ds", ds)
 		r.set("key", key)

@@ -25,7 +25,8 @@ func (d *deposit) takeExtra(token xml.ProcInst) {
 	switch field, value, found := extra(token); {
 	case !found:
 	case field == escrow.ExtraScope:
-		d.scope, d.isOurs = printable(value), true
+		d.scope = printable(value)
+		d.isOurs = true
 	case field == escrow.ExtraOmitted:
 		d.omitted = printable(value)
 	case field == escrow.ExtraNotHeld && len(d.notHeld) < maxListed:
@@ -76,7 +77,8 @@ func (m *importer) reportScope(d *deposit) {
 	if d.omitted != "" {
 		m.loseNamed(lossPartial, nil, "%s leaves out %s names, whose registrars have no IANA number: ask for one with all_registrars", d.file, d.omitted)
 	}
-	m.summary.NotHeld, m.isOwnDeposit = d.notHeld, d.isOurs
+	m.summary.NotHeld = d.notHeld
+	m.isOwnDeposit = d.isOurs
 	if !d.isOurs {
 		m.omitted[registry.KindDomain] = core.FactPrices
 	}

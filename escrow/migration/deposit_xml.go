@@ -184,14 +184,16 @@ func (x *document) header(e *xml.StartElement) error {
 		return err
 	}
 	x.deposit.tld = canonicalName(strings.TrimPrefix(printable(header.TLD), "."))
-	isTotal, registrars := map[registry.ObjectKind]bool{}, map[string]bool{}
+	isTotal := map[registry.ObjectKind]bool{}
+	registrars := map[string]bool{}
 	for _, count := range header.Counts {
 		if schemaKind(schemaName(strings.TrimSpace(count.URI))) == registry.KindDomain {
 			registrars[printable(count.Registrar)] = true
 		}
 		switch kind := schemaKind(schemaName(strings.TrimSpace(count.URI))); {
 		case count.RCDN == "" && count.Registrar == "":
-			x.deposit.counted[kind], isTotal[kind] = count.Objects, true
+			x.deposit.counted[kind] = count.Objects
+			isTotal[kind] = true
 		case !isTotal[kind]:
 			x.deposit.counted[kind] += count.Objects
 		}

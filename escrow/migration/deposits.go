@@ -193,7 +193,8 @@ func (m *importer) order(all []*deposit) {
 		m.ranks[d.number], m.asOf, m.counted, m.depositID = i+1, d.watermark, d.counted, printable(d.id)
 		m.resend = d.resend
 		if d.hasPatterns {
-			m.patterns, m.hasPatterns = d.patterns, true
+			m.patterns = d.patterns
+			m.hasPatterns = true
 		}
 		m.summary.Deposits = append(m.summary.Deposits, printable(fmt.Sprintf("%s of .%s, %s, %s", d.id, d.tld, d.kind, d.watermark.Format(time.RFC3339))))
 	}

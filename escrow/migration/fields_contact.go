@@ -96,7 +96,8 @@ func (r *record) setPostal(field, form, value string) bool {
 	case "country_code":
 		r.assign(field, &r.postal(form).CountryCode, strings.ToUpper(value))
 	case "address":
-		p, whole := r.postal(form), &fsmpb.PostalInfo{}
+		p := r.postal(form)
+		whole := &fsmpb.PostalInfo{}
 		divideAddress(whole, strings.Split(value, ", "))
 		p.Street = append(p.Street, whole.GetStreet()...)
 		r.assign(field, &p.City, whole.GetCity())
@@ -124,7 +125,8 @@ func divideAddress(p *fsmpb.PostalInfo, parts []string) {
 }
 
 func (r *record) setRegistrar(field, value string) bool {
-	c, p := r.Registrar, r.Registrar.GetPublic()
+	c := r.Registrar
+	p := r.Registrar.GetPublic()
 	public := map[string]**string{
 		"city": &p.City, "state_province": &p.StateProvince, "postal_code": &p.PostalCode, "phone": &p.Phone, "voice": &p.Phone, "fax": &p.Fax,
 		"abuse_email": &p.AbuseEmail, "abuse_phone": &p.AbusePhone, "rdap_base_url": &p.RdapBaseUrl,

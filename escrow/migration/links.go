@@ -59,10 +59,13 @@ func (m *importer) recordROID(r *record) {
 // amendLinks updates the domains whose contacts have another id here, or were not imported.
 func (m *importer) amendLinks() error {
 	defer m.links.Remove()
-	group, holder, arrived := "", "", map[string]string{}
+	group := ""
+	holder := ""
+	arrived := map[string]string{}
 	var listed []string
 	return m.links.Each(func(key []byte, line string) error {
-		next, mark := key[:len(key)-len(linkNamed)], string(key[len(key)-len(linkNamed):])
+		next := key[:len(key)-len(linkNamed)]
+		mark := string(key[len(key)-len(linkNamed):])
 		if string(next) != group {
 			group, holder, listed = string(next), "", listed[:0]
 			clear(arrived)

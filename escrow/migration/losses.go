@@ -104,7 +104,8 @@ func (d *Due) text() string {
 
 // loseNamed reports a loss that makes the import fail unless it is accepted by its name.
 func (m *importer) loseNamed(loss core.ImportLoss, of *record, format string, args ...any) {
-	text, name := fmt.Sprintf(format, args...), string(loss)
+	text := fmt.Sprintf(format, args...)
+	name := string(loss)
 	switch {
 	case name == "":
 		m.report(findingLoss, of, format, text)

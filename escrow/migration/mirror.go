@@ -125,7 +125,8 @@ func (m *importer) findMirror() error {
 
 // eachPage calls fn for the pages of one of the TLD's lists.
 func (m *importer) eachPage(f *mirror, request followed.Request, fn func(items []string)) error {
-	request.TLD, request.AsOf = f.tld.Name, m.asOf
+	request.TLD = f.tld.Name
+	request.AsOf = m.asOf
 	request.ForZoneFile = m.isLimitedToZone()
 	for {
 		page, err := m.Follower.List(m.ctx, &request)
@@ -243,7 +244,8 @@ func (m *importer) endRunOf(f *mirror) error {
 // carryMisfits counts the misfits for the end of an import. A differential deposit does not show whether
 // the objects of earlier ones fit by now, so they count until a complete source is read back.
 func (m *importer) carryMisfits(end *fsmpb.ImportRun) {
-	last, transient := m.mirror.tld.Following, uint64(m.summary.transient)
+	last := m.mirror.tld.Following
+	transient := uint64(m.summary.transient)
 	end.Misfits = uint64(m.summary.Misfits)
 	if earlier := last.Misfits - last.Transient; m.isDifferential() && earlier > 0 {
 		end.Misfits = max(end.Misfits, earlier+transient) // the same deposit may come again

@@ -40,7 +40,8 @@ func (m *importer) isUncertain(kind registry.ObjectKind) bool {
 // listStored adds a record for each object that the source ought to have. For a differential deposit
 // those are the names that time would have changed here.
 func (m *importer) listStored(f *mirror) error {
-	at, isWhole := m.place("."+string(f.tld.Name), 0), !m.isDifferential()
+	at := m.place("."+string(f.tld.Name), 0)
+	isWhole := !m.isDifferential()
 	for _, held := range []struct {
 		list     followed.List
 		kind     registry.ObjectKind
@@ -95,7 +96,8 @@ func (m *importer) resolveAbsent(records []*record) {
 		m.keep(m.absent.add(r.group(), r))
 	default:
 		if records[at].role == roleHeld && m.isDifferential() {
-			r.IsRemoved, r.IsUnchanged = false, true
+			r.IsRemoved = false
+			r.IsUnchanged = true
 		} else {
 			m.mirrorOf(r).removals++
 			m.keep(m.domains.add(r.GetKey(), r.sibling(r.kind(), r.GetKey(), roleHeld))) // for parentCheck

@@ -28,7 +28,8 @@ func (m *importer) refuseRenamings() error {
 		m.obstruct("the host %s may have been renamed, which changes alone do not tell a TLD with host_attributes: "+
 			"name the full deposit before them too, and all between them", name)
 	}
-	newNames, reachedFrom := m.mirror.newNames, map[string]string{}
+	newNames := m.mirror.newNames
+	reachedFrom := map[string]string{}
 	for _, start := range slices.Sorted(maps.Keys(newNames)) {
 		name := start
 		for ; name != "" && reachedFrom[name] == ""; name = newNames[name] {

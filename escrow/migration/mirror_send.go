@@ -26,7 +26,8 @@ func (m *importer) sendMirror(f *mirror, commands []*fsmpb.ObjectImport) ([]*fsm
 			}
 		}
 		if len(write.GetObjects()) > 0 {
-			writes, checks = append(writes, write), append(checks, results[i])
+			writes = append(writes, write)
+			checks = append(checks, results[i])
 		}
 	}
 	if len(writes) == 0 {

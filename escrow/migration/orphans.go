@@ -57,7 +57,8 @@ func (p *parentCheck) flush() error {
 		outcome := core.ImportOutcome(results[0].GetImported()[i])
 		p.settle(hosts, outcome == core.ImportCreated || outcome == core.ImportDeleted)
 	}
-	p.names, p.hosts = nil, nil
+	p.names = nil
+	p.hosts = nil
 	return nil
 }
 

@@ -65,7 +65,8 @@ func (o *outbox) prepareCorrection(r *record) {
 	}
 	r.UntoldColumns |= uint32(o.omittedColumns[r.kind()])
 	if !o.has(registry.LevelImportColumns) {
-		r.UntoldColumns, r.StandInEmail = 0, ""
+		r.UntoldColumns = 0
+		r.StandInEmail = ""
 	}
 	if !o.has(registry.LevelVariantSets) && r.GetVariantOrigin() != "" {
 		o.loseNamed(lossElements, r, "without the link to its variants: run cadastre cluster raise-level, and import again")
@@ -77,7 +78,9 @@ func (o *outbox) prepareCorrection(r *record) {
 	if r.GetPriceClass() != "" {
 		o.loseNamed(core.LossPremium, r, "without its class %s: run cadastre cluster raise-level, and import again", r.GetPriceClass())
 	}
-	r.Untold, r.PriceClass, r.AgreedPrices = 0, "", nil
+	r.Untold = 0
+	r.PriceClass = ""
+	r.AgreedPrices = nil
 }
 
 // flush returns when all that was added has been answered.
@@ -166,7 +169,9 @@ func (o *outbox) send(left int) error {
 				c = o.begin(o.waiting)
 			}
 		}
-		o.calls, o.waiting, o.bytes = append(o.calls, c), nil, 0
+		o.calls = append(o.calls, c)
+		o.waiting = nil
+		o.bytes = 0
 	}
 	for ; len(o.calls) > left; o.calls = slices.Delete(o.calls, 0, 1) {
 		c := o.calls[0]

@@ -136,7 +136,8 @@ func (m *importer) prepareServers(r *record, tld *registry.TLD) {
 			glue = append(glue, input)
 		}
 	}
-	d.NameServers, d.HostAttributes = servers, glue
+	d.NameServers = servers
+	d.HostAttributes = glue
 	if len(servers) == 0 && m.hasOnlyAttributes && m.mirror == nil {
 		r.Untold |= uint32(core.FactNameServers)
 		m.note(r, "its host_attributes are empty and there is no column name_servers: it keeps any name servers that it has here")
@@ -165,7 +166,9 @@ func (m *importer) superordinate(host string) string {
 func (m *importer) mentionHosts(r *record) {
 	mention := func(name string, as role, addresses [][]byte) {
 		host := r.sibling(registry.KindHost, name, as)
-		host.Sponsor, host.CreatedAtMs, host.Host.Addresses = r.GetSponsor(), r.GetCreatedAtMs(), addresses
+		host.Sponsor = r.GetSponsor()
+		host.CreatedAtMs = r.GetCreatedAtMs()
+		host.Host.Addresses = addresses
 		m.keep(m.named.add(host.group(), host))
 	}
 	for _, glue := range r.GetDomain().GetHostAttributes() {
@@ -190,7 +193,8 @@ func isPhase(p *fsmpb.ImportedPeriod) bool {
 
 // preparePeriods gives each period an end. Other registries' deposits say only that one runs.
 func (m *importer) preparePeriods(r *record, tld *registry.TLD) {
-	input, phaseEndsAtMs := r.GetPeriods(), int64(0)
+	input := r.GetPeriods()
+	phaseEndsAtMs := int64(0)
 	r.Periods = nil
 	for _, p := range input { // rows may repeat one
 		switch status := registry.RGPStatus(p.GetStatus()); {

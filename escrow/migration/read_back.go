@@ -87,7 +87,8 @@ func (m *importer) keepForReadBack(r *record, a answer) {
 		return
 	}
 	kept := *r
-	kept.problem, kept.loss = "", ""
+	kept.problem = ""
+	kept.loss = ""
 	for _, remark := range a.remarks {
 		if loss := core.ImportLoss(remark.GetField()); a.outcome == core.ImportRefused {
 			kept.problem = remark.GetReason()
@@ -101,7 +102,8 @@ func (m *importer) keepForReadBack(r *record, a answer) {
 // readBack compares each object that was handed over with what is stored now.
 func (m *importer) readBack() error {
 	defer m.sent.Remove()
-	out, wasRemoved := &outbox{importer: m, isReadBack: true}, false
+	out := &outbox{importer: m, isReadBack: true}
+	wasRemoved := false
 	err := m.sent.Each(func(key []byte, line string) error {
 		r, err := decodeRecord(key, []byte(line))
 		if err == nil && r.GetIsRemoved() != wasRemoved { // a host can come both ways, and a command has each object once

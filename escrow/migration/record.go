@@ -134,7 +134,8 @@ func decodeRecord(key, value []byte) (*record, error) {
 func (m *importer) eachGroup(p *pile, object func([]*record) error, mention func(*record) error) error {
 	defer p.Remove()
 	var records []*record
-	group, isOpen := "", false
+	group := ""
+	isOpen := false
 	end := func() error {
 		if !isOpen {
 			return nil

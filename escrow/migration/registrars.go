@@ -46,7 +46,8 @@ func (m *importer) localID(id string) string { return cmp.Or(m.registrarIDs[id],
 
 // matchRegistrars makes sure that nobody gets names because another had the same id elsewhere.
 func (m *importer) matchRegistrars() error {
-	targets, spellings := map[string]bool{}, map[string]int{}
+	targets := map[string]bool{}
+	spellings := map[string]int{}
 	for _, old := range slices.Sorted(maps.Keys(m.registrarIDs)) {
 		if m.registrars[old] == nil {
 			m.note(nil, "the id %s is mapped, and the files have no such registrar", old)

@@ -128,7 +128,8 @@ func (m *importer) nameHosts() error {
 			name = m.storedHostName(domain.GetRoid())
 		}
 		domain.Domain.NameServers = []string{cmp.Or(name, "with the ROID "+domain.GetRoid())}
-		domain.role, domain.Roid = rolePart, ""
+		domain.role = rolePart
+		domain.Roid = ""
 		return m.byName.add(domain.group(), domain)
 	})
 }
@@ -149,7 +150,8 @@ func (m *importer) resolve() error {
 		if tld := registry.DomainName(r.GetKey()).Parent(); r.kind() == registry.KindDomain && m.TLDs[tld] == nil {
 			foreign = tld
 		} else if r.kind() == registry.KindDomain {
-			m.tlds[tld], fits = true, true
+			m.tlds[tld] = true
+			fits = true
 		}
 		for _, f := range m.mirrors {
 			if m.concerns(f, r) {

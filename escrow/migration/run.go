@@ -179,7 +179,8 @@ func Run(ctx context.Context, source Source, options *Options) (*Summary, error)
 		&m.byROID.Sorter, &m.byName.Sorter, &m.named.Sorter, &m.domains.Sorter, &m.absentDomains.Sorter, &m.absent.Sorter, &m.sent.Sorter, &m.links, &m.zone,
 		&m.holders.Sorter, &m.published, &m.laterNotes,
 	} {
-		sorter.Dir, sorter.Run = options.Dir, sortBytes
+		sorter.Dir = options.Dir
+		sorter.Run = sortBytes
 		defer sorter.Remove()
 	}
 	err := m.takeSteps(source)

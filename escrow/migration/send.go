@@ -26,7 +26,8 @@ func (m *importer) sendNamed() error {
 			m.note(r, "domains name it and the files do not have it: made for %s", r.GetSponsor())
 		}
 	}}
-	reserved, isThere := map[registry.DomainName][]*record{}, false
+	reserved := map[registry.DomainName][]*record{}
+	isThere := false
 	heirs := map[string]*record{}
 	err := m.eachGroup(&m.named, func(records []*record) error {
 		records = m.withoutStored(records)
@@ -210,7 +211,8 @@ func (m *importer) sendDomains() error {
 		if err := parents.add(records); err != nil {
 			return err
 		}
-		domain, ids := records[0], map[string]string{}
+		domain := records[0]
+		ids := map[string]string{}
 		for _, r := range records {
 			switch {
 			case r.role == roleRelink:

@@ -178,18 +178,24 @@ func (m *importer) report(finding string, of *record, cause string, texts ...str
 		finding = findingNote
 	}
 	isNote := finding == findingNote || finding == findingAccepted
-	place, object, group := "-", "-", finding
+	place := "-"
+	object := "-"
+	group := finding
 	text := printable(strings.Join(texts, ". Also: "))
-	shown, writtenName := finding+": ", ""
+	shown := finding + ": "
+	writtenName := ""
 	if of != nil {
-		place, object = printable(fmt.Sprintf("%s:%d", m.files[of.file], of.line)), printable(kindName(of.kind())+" "+of.GetKey())
+		place = printable(fmt.Sprintf("%s:%d", m.files[of.file], of.line))
+		object = printable(kindName(of.kind()) + " " + of.GetKey())
 		group += kindName(of.kind())
 		shown = finding + ": " + object + ": "
 		if name := idn.Display(of.GetKey()); name != of.GetKey() { // the object's column stays in ASCII, for programs
 			writtenName = printable(name) + ": "
 		}
 	}
-	s, at, causes := &m.summary, len(m.summary.First), &m.summary.decisions
+	s := &m.summary
+	at := len(m.summary.First)
+	causes := &m.summary.decisions
 	line := fmt.Sprintf("%s\t%s\t%s\t%s\n", finding, place, object, writtenName+text)
 	if isNote && !isChoice {
 		causes = &s.otherNotes

@@ -138,7 +138,8 @@ func (m *importer) keepCreationsInUTC(records []*record) error {
 			inUTC := *r
 			inUTC.ImportedObject = proto.CloneOf(r.ImportedObject)
 			inUTC.CreatedAtMs = m.days.inUTC(r.GetCreatedAtMs())
-			unknown, earlier = append(unknown, r), append(earlier, &inUTC)
+			unknown = append(unknown, r)
+			earlier = append(earlier, &inUTC)
 		}
 	}
 	answers, err = m.askRegistry(earlier, ReadBack)

@@ -30,7 +30,8 @@ func tableName(kind registry.ObjectKind) string { return kind.String() + "s" }
 
 // open returns the table of a kind, which must be closed.
 func (s *Tables) open(m *importer, kind registry.ObjectKind, encoding string) (*tableFile, error) {
-	file, sheetName := s.file(kind), s.Sheets[tableName(kind)]
+	file := s.file(kind)
+	sheetName := s.Sheets[tableName(kind)]
 	if workbook.IsWorkbook(file) {
 		sheet, err := workbook.Open(m.ctx, file, sheetName, m.Dir)
 		if errors.Is(err, workbook.ErrChooseSheet) {

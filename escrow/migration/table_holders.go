@@ -21,7 +21,8 @@ const holderPrefix = "registrant_"
 // holderColumns returns the table of contacts that is inside one of domains, or nil.
 func (t *table) holderColumns() *table {
 	holder := &table{kind: registry.KindContact, mapping: t.mapping, fields: make([][]string, len(t.fields)), hasTabs: t.hasTabs}
-	holder.isSheet, holder.fieldPrefix = t.isSheet, holderPrefix
+	holder.isSheet = t.isSheet
+	holder.fieldPrefix = holderPrefix
 	for i, fields := range t.fields {
 		for _, field := range fields {
 			if own, isOfHolder := strings.CutPrefix(field, holderPrefix); isOfHolder {

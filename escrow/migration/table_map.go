@@ -163,9 +163,11 @@ func (w *tableMap) take(section, key, value string) (err error) {
 
 // dateLayout translates a form such as DD.MM.YYYY.
 func dateLayout(format string) (string, error) {
-	day, month := "2", "1"
+	day := "2"
+	month := "1"
 	if format = strings.ToUpper(format); strings.Trim(format, "YMD") == "" { // without dividers each has all its digits
-		day, month = "02", "01"
+		day = "02"
+		month = "01"
 	}
 	layout := strings.NewReplacer("YYYY", "2006", "YY", "06", "MMM", "Jan", "MM", month, "DD", day).Replace(format)
 	sample := time.Date(2027, time.November, 23, 0, 0, 0, 0, time.UTC)
@@ -244,13 +246,16 @@ func canMap(kind registry.ObjectKind, field string) bool {
 // columnFields returns what each column gives: what the map says, or else the fact of its name
 // unless the map takes that from another.
 func (w *tableMap) columnFields(kind registry.ObjectKind, headings []string) [][]string {
-	fields, isMapped := make([][]string, len(headings)), map[string]bool{}
+	fields := make([][]string, len(headings))
+	isMapped := map[string]bool{}
 	for _, of := range []registry.ObjectKind{kind, 0} {
 		before := maps.Clone(isMapped)
 		for _, c := range w.columns {
 			for i, heading := range headings {
 				if c.kind == of && !before[c.field] && c.isCalled(heading) && hasField(kind, c.field) {
-					fields[i], isMapped[c.field], c.isFound = append(fields[i], c.field), true, true
+					fields[i] = append(fields[i], c.field)
+					isMapped[c.field] = true
+					c.isFound = true
 				}
 			}
 		}

@@ -35,7 +35,8 @@ type gap struct {
 
 // gapIn returns the rows that even the fullest of the columns leaves without a value.
 func (s *sample) gapIn(columns []*column) gap {
-	certain, possible := 0, 0
+	certain := 0
+	possible := 0
 	for _, c := range columns {
 		possible = max(possible, c.filled)
 		if !c.isDoubtful {

@@ -92,7 +92,8 @@ func (w *tableMap) wholeIdentity(r *record, number string) string {
 // zeros mean, so such a number stays as it is unless the map explains its zero.
 // doubt says why the result may be wrong.
 func (m *importer) wholePhone(r *record, number string) (whole, doubt string) {
-	code, lengths := m.defaults["calling_code"], strings.Fields(m.defaults["phone_digits"])
+	code := m.defaults["calling_code"]
+	lengths := strings.Fields(m.defaults["phone_digits"])
 	trunk, hasTrunk := m.defaults["trunk_prefix"]
 	national := strings.TrimSpace(strings.ReplaceAll(strings.ReplaceAll(number, "(", ""), ")", " "))
 	if code == "" || !r.isDomestic(m.defaults) || strings.HasPrefix(national, "00") || !hasTrunk && strings.HasPrefix(national, "0") {

@@ -44,7 +44,8 @@ func (s *Tables) readZone(m *importer, argument string) error {
 	prefix, file, hasPrefix := strings.Cut(argument, "=")
 	named := registry.DomainName(canonicalName(strings.TrimPrefix(prefix, ".")))
 	if !hasPrefix || m.TLDs[named] == nil {
-		file, named = argument, ""
+		file = argument
+		named = ""
 	}
 	origin := named
 	if origin == "" && len(s.Zones) == 1 {

@@ -59,12 +59,15 @@ func (s *Tables) read(m *importer) error {
 	}
 	mapping.encoding = cmp.Or(s.Encoding, mapping.encoding)
 	if mapping.place == nil {
-		mapping.place, mapping.days = time.UTC, days{s.TimeZone}
+		mapping.place = time.UTC
+		mapping.days = days{s.TimeZone}
 	}
 	m.days = mapping.days
 	m.asOf = cmp.Or(s.AsOf, m.asOf)
-	m.ranks, m.registrarIDs = []int{1}, mapping.registrarIDs
-	m.accepted, m.defaults = slices.Concat(m.accepted, mapping.accepted), mapping.defaults
+	m.ranks = []int{1}
+	m.registrarIDs = mapping.registrarIDs
+	m.accepted = slices.Concat(m.accepted, mapping.accepted)
+	m.defaults = mapping.defaults
 	m.defaults["sponsor"] = s.Registrar
 	if s.Registrar != "" {
 		m.requireRegistrar(s.Registrar)
@@ -167,7 +170,8 @@ func (s *Tables) readTableOfIDs(m *importer, encoding string) error {
 func (m *importer) readObjects(file string, t *table, rows *rowfile.Table) error {
 	m.checkColumns(file, t, rows.Headings)
 	if t.holder = t.holderColumns(); t.holder != nil {
-		m.hasHolders, m.complete[registry.KindContact] = true, true
+		m.hasHolders = true
+		m.complete[registry.KindContact] = true
 		m.checkColumns(file, t.holder, rows.Headings)
 	}
 	filledCells, err := m.readRows(file, t, rows)

@@ -47,7 +47,8 @@ func (t *xmlTokens) fill(in *rdecsv.Bounded) {
 		for bytes := 0; bytes < tokenBatchBytes && next.err == nil; bytes += next.bytes {
 			in.Taken = 0
 			next.token, next.err = decoder.Token()
-			next.token, next.bytes = xml.CopyToken(next.token), in.Taken
+			next.token = xml.CopyToken(next.token)
+			next.bytes = in.Taken
 			next.line, _ = decoder.InputPos()
 			batch = append(batch, next)
 		}
@@ -83,7 +84,8 @@ func (t *xmlTokens) next() (xml.Token, error) {
 	if next.err != nil {
 		return nil, next.err
 	}
-	t.ready, t.objectBytes = t.ready[1:], t.objectBytes+next.bytes
+	t.ready = t.ready[1:]
+	t.objectBytes = t.objectBytes + next.bytes
 	return next.token, nil
 }
 

@@ -23,7 +23,8 @@ type ownerRecords struct {
 
 func (o *ownerRecords) add(text, where string) {
 	if last := len(o.texts) - 1; last < 0 || o.texts[last] != text {
-		o.texts, o.places = append(o.texts, text), append(o.places, nil)
+		o.texts = append(o.texts, text)
+		o.places = append(o.places, nil)
 	}
 	if places := &o.places[len(o.places)-1]; !slices.Contains(*places, where) {
 		*places = append(*places, where)

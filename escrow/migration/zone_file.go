@@ -47,8 +47,10 @@ type delegations struct {
 func (d *delegations) isWholeSource() bool { return d != nil && d.source != nil }
 
 func (s *ZoneFile) read(m *importer) error {
-	m.ranks, m.complete[registry.KindDomain] = []int{1}, true
-	m.omitted[registry.KindDomain], m.omittedColumns[registry.KindDomain] = core.AllFacts, core.ColumnMaxSigLife
+	m.ranks = []int{1}
+	m.complete[registry.KindDomain] = true
+	m.omitted[registry.KindDomain] = core.AllFacts
+	m.omittedColumns[registry.KindDomain] = core.ColumnMaxSigLife
 	m.accepted = append(slices.Clone(m.accepted), string(core.LossPremium)) // the usual prices are what is asked for
 	m.requireRegistrar(s.Registrar)
 	m.beginDelegations(s)
@@ -81,7 +83,9 @@ func (m *importer) requireRegistrar(id string) {
 // beginDelegations makes zone files the source of name servers, glue and DS records.
 func (m *importer) beginDelegations(source *ZoneFile) {
 	d := &delegations{source: source, isUsed: map[string]bool{}, isParent: map[string]bool{}, hasNames: map[registry.DomainName]bool{}}
-	m.delegations, m.summary.ZoneFile, m.complete[registry.KindHost] = d, &d.ZoneComparison, true
+	m.delegations = d
+	m.summary.ZoneFile = &d.ZoneComparison
+	m.complete[registry.KindHost] = true
 	m.omitted[registry.KindDomain] &^= delegationFacts
 	m.omittedColumns[registry.KindDomain] &^= core.ColumnDS | core.ColumnKey
 }
@@ -114,7 +118,8 @@ func (m *importer) readDelegations(file string, origin registry.DomainName) (*Ol
 
 // beginZone takes the first record of a file.
 func (m *importer) beginZone(first *zone.Record, origin registry.DomainName) (*OldZone, error) {
-	d, z := m.delegations, &OldZone{TLD: origin, Serial: first.Serial}
+	d := m.delegations
+	z := &OldZone{TLD: origin, Serial: first.Serial}
 	if first.IsSOA() && (origin == "" || d.source == nil || m.TLDs[origin] != nil && origin.IsBelow(first.Owner)) {
 		z.TLD = first.Owner
 	}
@@ -151,7 +156,8 @@ func (m *importer) readZoneRecord(z *OldZone, at *record, r *zone.Record) error 
 }
 
 func (m *importer) takeZoneRecord(z *OldZone, at *record, r *zone.Record) {
-	d, name := m.delegations, string(r.Owner)
+	d := m.delegations
+	name := string(r.Owner)
 	switch {
 	case r.IsSOA() && r.Owner == z.TLD:
 		z.Serial = r.Serial
@@ -231,7 +237,8 @@ func (m *importer) withDelegation(row *record, records []*record) *record {
 	} else if len(inZone.GetDomain().GetNameServers()) == 0 {
 		m.note(row, "the zone file does not delegate it: if it is new, it is registered and stays out of the zone%s", advice)
 	}
-	row.Untold, row.Statuses = row.GetUntold()|inZone.GetUntold(), append(row.Statuses, inZone.GetStatuses()...)
+	row.Untold = row.GetUntold() | inZone.GetUntold()
+	row.Statuses = append(row.Statuses, inZone.GetStatuses()...)
 	proto.Merge(row.GetDomain(), inZone.GetDomain())
 	return row
 }
@@ -297,7 +304,8 @@ func isParking(tld *registry.TLD, domain string, a *fsmpb.HostAttribute) bool {
 
 // nameFromZone returns the rest of a domain that only the zone file has.
 func (m *importer) nameFromZone(inZone *record) *record {
-	r, s := inZone.sibling(registry.KindDomain, inZone.GetKey(), roleObject), m.delegations.source
+	r := inZone.sibling(registry.KindDomain, inZone.GetKey(), roleObject)
+	s := m.delegations.source
 	if s == nil {
 		if m.missingLevels[registry.DomainName(r.GetKey())] {
 			r.problem = "the table of domains has names below it: create " + r.GetKey() + " as a TLD first"

@@ -59,7 +59,8 @@ func digitsMeantAt(text string, at int) (meant []string) {
 		return nil
 	}
 	for i := 0; i <= len(rest) && i < referenceDigits; i++ {
-		before, after := rest[:i], rest[i:]
+		before := rest[:i]
+		after := rest[i:]
 		for _, digit := range core.DecimalDigits {
 			add(before + string(digit) + after) // a digit is missing
 			if after != "" {

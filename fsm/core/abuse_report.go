@@ -68,7 +68,10 @@ func (r *Context) abuseReportDecide(c *fsmpb.AbuseReportDecide) (*fsmpb.Result, 
 		return nil, Refuse(registry.CodeStatusProhibits, "id", c.GetId(), "%s has decided about the report already", old.DecidedBy)
 	}
 	next := *old
-	next.Decision, next.DecidedAt, next.DecidedBy, next.Reason = c.GetDecision(), r.now, r.actor.GetId(), r.reason
+	next.Decision = c.GetDecision()
+	next.DecidedAt = r.now
+	next.DecidedBy = r.actor.GetId()
+	next.Reason = r.reason
 	if next.Decision == registry.AbuseCase {
 		next.CaseID = cmp.Or(c.GetCaseId(), r.tx.OpenAbuseCase(old.Name), old.DefaultCaseID())
 		if err := r.caseForReport(&next); err != nil {

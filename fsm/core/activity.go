@@ -45,7 +45,8 @@ func (r *Context) addActivity(batch *fsmpb.ActivityBatch) *fsmpb.Result {
 // addUptime records a period with each month that it touches. As with counts, what cannot be true is
 // left out.
 func (r *Context) addUptime(nodeID string, u *fsmpb.Uptime) {
-	from, to := time.UnixMilli(u.GetFromMs()).UTC(), time.UnixMilli(u.GetToMs()).UTC()
+	from := time.UnixMilli(u.GetFromMs()).UTC()
+	to := time.UnixMilli(u.GetToMs()).UTC()
 	isKnown := u.GetService() >= 1 && u.GetService() <= uint32(registry.LastService)
 	if !r.Has(registry.LevelServiceLevels) || !isKnown || !r.mayBeCounted(from) || !r.mayBeCounted(to) {
 		return

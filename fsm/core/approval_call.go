@@ -17,7 +17,8 @@ const maxCallBytes = 64 << 10
 
 // callPropose keeps a call for a second person.
 func (r *Context) callPropose(c *fsmpb.CallPropose) (*fsmpb.Result, error) {
-	rules, group := r.tx.ApprovalRules(), registry.ApprovalGroup(min(c.GetGroup(), 255))
+	rules := r.tx.ApprovalRules()
+	group := registry.ApprovalGroup(min(c.GetGroup(), 255))
 	if !rules.Asks(group) {
 		return nil, Refuse(registry.CodeConflict, "group", group.String(), "this no longer needs a second person's approval: send the command again")
 	}

@@ -24,7 +24,8 @@ func (r *Context) approvalDecide(c *fsmpb.ApprovalDecide) (*fsmpb.Result, error)
 	if err := r.requireDecidable(p, c); err != nil {
 		return nil, err
 	}
-	result, err := OK(), error(nil)
+	result := OK()
+	err := error(nil)
 	switch {
 	case p.Group == registry.ApproveRegistration:
 		err = r.reviewRegistration(p, c.GetApprove())
@@ -39,7 +40,8 @@ func (r *Context) approvalDecide(c *fsmpb.ApprovalDecide) (*fsmpb.Result, error)
 		return nil, err
 	}
 	if now, found := r.tx.Proposal(p.Number); found {
-		result.ProposalState, result.ProposalCode = uint32(now.State), uint32(now.Code)
+		result.ProposalState = uint32(now.State)
+		result.ProposalCode = uint32(now.Code)
 	}
 	result.Proposal = p.Number
 	return result, nil
@@ -115,7 +117,8 @@ func (r *Context) reviewRegistration(p *registry.Proposal, approve bool) error {
 // approveProposal judges a proposal of staff again and does it, or lets the approver's node make
 // the call. If it cannot be done, the result has the reason.
 func (r *Context) approveProposal(p *registry.Proposal) *fsmpb.Result {
-	state, err := registry.ProposalVoid, r.requireStillValid(p)
+	state := registry.ProposalVoid
+	err := r.requireStillValid(p)
 	if err == nil && p.Method != "" {
 		r.moveProposal(p, registry.ProposalRunning, registry.CodeOK)
 		return OK()
@@ -153,15 +156,24 @@ func (r *Context) applyProposed(p *registry.Proposal) (*fsmpb.Result, error) {
 	command := r.rules.Proposed(p)
 	cause := r.tx.Cause()
 	defer r.tx.SetCause(cause)
-	cause.Approver, cause.Actor, cause.Reason = r.actor.GetId(), p.Author, p.Reason
+	cause.Approver = r.actor.GetId()
+	cause.Actor = p.Author
+	cause.Reason = p.Reason
 	causeVerb(&cause, command, r.tx.FeatureLevel())
 	cause.Case, cause.SecretCase = casesOfCause(&r.tx.ReadTx, command)
 	r.tx.SetCause(cause)
-	approver, reason := r.actor, r.reason
+	approver := r.actor
+	reason := r.reason
 	defer func() {
-		r.actor, r.reason, r.behalf, r.isApproved, r.proposedOn = approver, reason, "", false, time.Time{}
+		r.actor = approver
+		r.reason = reason
+		r.behalf = ""
+		r.isApproved = false
+		r.proposedOn = time.Time{}
 	}()
-	r.actor, r.reason, r.proposedOn = command.GetActor(), command.GetReason(), p.Day
+	r.actor = command.GetActor()
+	r.reason = command.GetReason()
+	r.proposedOn = p.Day
 	r.isApproved = r.tx.FeatureLevel() >= registry.LevelProposalLife
 	if err := r.admit(command, command.row.From); err != nil { // the author's rights count when it takes effect
 		return nil, err

@@ -54,7 +54,8 @@ func (r *Context) Bind(command proto.Message) []registry.Binding {
 // RequireUnchanged refuses what has waited if one of the objects that it names is no longer the same.
 func RequireUnchanged(tx *store.ReadTx, bindings []registry.Binding) error {
 	for i := range bindings {
-		b, what := &bindings[i], ""
+		b := &bindings[i]
+		what := ""
 		switch p, found := provenanceOf(tx, b.ObjectLink); {
 		case !found && !b.Covers.Has(registry.PartExistence):
 			continue

@@ -160,7 +160,8 @@ func (r *Context) caseRelease(c *fsmpb.CaseRelease) (*fsmpb.Result, error) {
 	if c.GetLock() && !file.Locks || c.GetHold() && !file.Holds || c.GetRedirect() && file.Redirect == nil {
 		return nil, Refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the case has not taken this action; see: cadastre case show")
 	}
-	file.Locks, file.Holds = file.Locks && !c.GetLock(), file.Holds && !c.GetHold()
+	file.Locks = file.Locks && !c.GetLock()
+	file.Holds = file.Holds && !c.GetHold()
 	if c.GetRedirect() {
 		file.Redirect = nil
 	}
@@ -348,7 +349,8 @@ func (r *Context) renewForCase(file *store.CaseFile, d *registry.Domain) *regist
 	until := policy.CapTerm(r.now, d.ExpiresAt, policy.AddYears(d.ExpiresAt, autoRenewYears))
 	next := r.renew(tld, d, until, autoRenewYears, policy.Price(r.tx, tld, policy.Renewal(d, autoRenewYears, r.now)).Amount, nil)
 	if !r.Has(registry.LevelCaseRules) { // the grace after expiry ran on
-		next.ExpiryGraceEndsAt, next.ExpiryWaits = d.ExpiryGraceEndsAt, d.ExpiryWaits
+		next.ExpiryGraceEndsAt = d.ExpiryGraceEndsAt
+		next.ExpiryWaits = d.ExpiryWaits
 	}
 	r.ServerUpdated(&next.Provenance)
 	r.putDomain(d, next)

@@ -58,7 +58,8 @@ func (r *Context) continueCodesOfPerson() {
 	if !found {
 		return
 	}
-	person, most := splitFields(task.Subject, 2), r.Bound(SecretStep)
+	person := splitFields(task.Subject, 2)
+	most := r.Bound(SecretStep)
 	objects := r.tx.CodesMadeBy(store.CodeMaker{Registrar: registry.RegistrarID(person[0]), Name: person[1]}, most)
 	for _, object := range objects {
 		r.endCodeOf(object)

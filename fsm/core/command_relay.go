@@ -41,7 +41,8 @@ func leaseHolder[C any](lease func(C) *fsmpb.OutboxLease) Relay {
 // CheckForwarded refuses a command that the node may not have the leader commit. Nodes pass on all that
 // registrars and operators do, and nothing of the offline actor, who needs no role.
 func (command Command) CheckForwarded(nodeID string) error {
-	relay, isAllowed := command.row.Relay, false
+	relay := command.row.Relay
+	isAllowed := false
 	switch command.GetActor().GetKind() {
 	case fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, fsmpb.ActorKind_ACTOR_KIND_OPERATOR:
 		isAllowed = true

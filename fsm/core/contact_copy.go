@@ -118,7 +118,10 @@ func (r *Context) copyContact(c *registry.Contact, sponsor registry.RegistrarID)
 	created := *c
 	created.Provenance = registry.Provenance{ROID: roid, Sponsor: sponsor, Creator: sponsor, CreatedAt: r.now}
 	created.ID, created.Statuses, created.IsCopy = id, contactServerStatuses(c), true
-	created.AuthInfo, created.Transfer, created.Orgs, created.AcceptedTerms = registry.AuthInfo{}, nil, nil, nil
+	created.AuthInfo = registry.AuthInfo{}
+	created.Transfer = nil
+	created.Orgs = nil
+	created.AcceptedTerms = nil
 	created.HasUnconfirmedEmail = r.isEmailUnconfirmedAt(c, sponsor)
 	r.PutContact(nil, &created)
 	r.tx.NoteCopy(c.ROID, roid)

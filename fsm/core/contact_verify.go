@@ -204,7 +204,9 @@ func (r *Context) effectsOfCheck(command Command) Effect {
 // ContactReach reports whether any, and whether all, of the names that use a contact lie in the
 // TLDs. Both are false if no name uses it.
 func ContactReach(tx *store.ReadTx, id registry.ContactID, tlds []registry.DomainName) (isAny, isAll bool) {
-	inside, seen, most := 0, 0, tx.Bound(MaxAffected)
+	inside := 0
+	seen := 0
+	most := tx.Bound(MaxAffected)
 	tx.EachContactUser(id, "", func(name registry.DomainName) bool {
 		seen++
 		if slices.Contains(tlds, name.Parent()) {

@@ -100,11 +100,15 @@ func (rules *Rules) Apply(tx *store.Tx, logged *fsmpb.Command, now time.Time, ef
 		r.tellLowBalances()
 		recordClusterChange(tx, command, result.GetProposal())
 	}
-	result.Term, result.Index, result.Position = at.Term, at.Index, at.InEntry
-	result.TimeMs, result.RequestDigest = tx.Now().UnixMilli(), command.GetRequestId().GetDigest()
+	result.Term = at.Term
+	result.Index = at.Index
+	result.Position = at.InEntry
+	result.TimeMs = tx.Now().UnixMilli()
+	result.RequestDigest = command.GetRequestId().GetDigest()
 	if r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR {
 		queue := tx.PollQueue(r.RegistrarID())
-		result.QueueCount, result.QueueHead = queue.Count, queue.Head
+		result.QueueCount = queue.Count
+		result.QueueHead = queue.Head
 	}
 	return result
 }
@@ -154,7 +158,8 @@ func (r *Context) run(command Command) (*fsmpb.Result, error) {
 // Drop forgets all that the command has written so far.
 func (r *Context) Drop() {
 	r.tx.Drop()
-	r.watched, r.createdCount = nil, 0
+	r.watched = nil
+	r.createdCount = 0
 }
 
 // Refusal turns an error of the rules into a result. Any other error is a defect and stops the

@@ -51,7 +51,8 @@ func requireCurrency(tx *store.ReadTx, level uint32, code string) error {
 // requireWholePrices refuses prices of a policy that are finer than its currency. Those that the
 // policy had before may stay, so that no other change has to wait for new prices. old is nil for a new TLD.
 func (r *Context) requireWholePrices(old, next *registry.TLD) error {
-	unit, had := r.Unit(next.Policy.Currency), map[int64]bool{}
+	unit := r.Unit(next.Policy.Currency)
+	had := map[int64]bool{}
 	if old != nil && old.Policy.Currency == next.Policy.Currency {
 		for _, minor := range old.Policy.Amounts() {
 			had[minor] = true

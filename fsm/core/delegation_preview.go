@@ -79,7 +79,8 @@ func (a *affectedNames) toTest(r *Context) (names []registry.DomainName) {
 			continue
 		}
 		if before > strictest {
-			strictest, names = before, nil
+			strictest = before
+			names = nil
 		}
 		if len(names) < maxPreviewed {
 			names = append(names, name)

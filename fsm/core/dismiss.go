@@ -51,7 +51,10 @@ func (r *Context) abuseReportsDismiss(c *fsmpb.AbuseReportsDismiss) (*fsmpb.Resu
 			return "the report is decided already"
 		}
 		next := *old
-		next.Decision, next.DecidedAt, next.DecidedBy, next.Reason = registry.AbuseDismissed, r.now, r.actor.GetId(), r.reason
+		next.Decision = registry.AbuseDismissed
+		next.DecidedAt = r.now
+		next.DecidedBy = r.actor.GetId()
+		next.Reason = r.reason
 		r.tx.PutAbuseReport(old, &next)
 		return ""
 	}), nil

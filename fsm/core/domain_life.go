@@ -37,7 +37,8 @@ func (r *Context) extendTerm(tld *registry.TLD, next *registry.Domain, by extens
 	if by.grace == registry.GraceRenew && !by.until.After(r.now) && r.Has(registry.LevelPausedPeriods) {
 		return // it had expired for longer, under a lock, and still has
 	}
-	next.ExpiryGraceEndsAt, next.ExpiryWaits = time.Time{}, false
+	next.ExpiryGraceEndsAt = time.Time{}
+	next.ExpiryWaits = false
 	if by.grace == registry.GraceTransfer && !by.until.After(by.at) && r.Has(registry.LevelPausedPeriods) {
 		r.giveTimeToRenew(tld, next, by.at)
 	}
@@ -83,7 +84,9 @@ func (r *Context) changeSponsor(old *registry.Domain, to registry.RegistrarID, a
 	old = r.voidUpdate(old)
 	r.tellHolderOfEvent(old, registry.NoticeTransferred, registry.NoticeEvent{Losing: old.Sponsor, Gaining: to, Date: at})
 	next := *old
-	next.Sponsor, next.TransferredAt, next.AuthInfo = to, at, registry.AuthInfo{}
+	next.Sponsor = to
+	next.TransferredAt = at
+	next.AuthInfo = registry.AuthInfo{}
 	if r.Has(registry.LevelRequestLife) {
 		next.UnlockAsk = nil
 	}
@@ -180,7 +183,8 @@ func (r *Context) redeem(tld *registry.TLD, domain *registry.Domain, expiresAt, 
 	next.ExpiresAt = expiresAt
 	next.Statuses = domain.Statuses.With(registry.StatusPendingDelete)
 	if r.Has(registry.LevelRequestLife) {
-		next.Statuses, next.ExpiryWaits = next.Statuses.Without(registry.StatusPendingCreate), false
+		next.Statuses = next.Statuses.Without(registry.StatusPendingCreate)
+		next.ExpiryWaits = false
 		next.EndedUngranted = IsUngranted(domain)
 	}
 	next.Phase = registry.PhaseRedemption
@@ -196,8 +200,11 @@ func (r *Context) redeem(tld *registry.TLD, domain *registry.Domain, expiresAt, 
 func (r *Context) restored(tld *registry.TLD, d *registry.Domain, renewal *extension) *registry.Domain {
 	next := *d
 	r.countEndedTerm(d.TLD, d.ExpiresAt, -1)
-	next.Phase, next.PhaseEndsAt = registry.PhaseNone, time.Time{}
-	next.RedemptionEndsAt, next.RestoreRequestedAt, next.RestoreAgreed = time.Time{}, time.Time{}, registry.AgreedPrices{}
+	next.Phase = registry.PhaseNone
+	next.PhaseEndsAt = time.Time{}
+	next.RedemptionEndsAt = time.Time{}
+	next.RestoreRequestedAt = time.Time{}
+	next.RestoreAgreed = registry.AgreedPrices{}
 	next.Statuses = d.Statuses.Without(registry.StatusPendingDelete)
 	if renewal != nil {
 		r.extendTerm(tld, &next, *renewal)

@@ -16,7 +16,8 @@ func (r *Context) markChangedDomain(old, next *registry.Domain) {
 	} else if !samePublication(old, next) {
 		r.markDelegationDirty(next, old)
 	}
-	wasParkable, isParkable := old != nil && old.IsParkable(), next != nil && next.IsParkable()
+	wasParkable := old != nil && old.IsParkable()
+	isParkable := next != nil && next.IsParkable()
 	if d := cmp.Or(next, old); wasParkable != isParkable && r.mayHaveParked(d.TLD) {
 		r.markParkedDirty(d)
 	}

@@ -179,7 +179,8 @@ func (r *Context) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, erro
 		}
 	}
 	if signers := c.GetDs(); signers != nil {
-		next.DS, next.Keys = nil, nil
+		next.DS = nil
+		next.Keys = nil
 		if err := r.addSecurity(tld, &next, signers.GetRecords(), nil); err != nil {
 			return nil, err
 		}
@@ -196,7 +197,8 @@ func (r *Context) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, erro
 			if err := requireLockNamed(old, variant); err != nil {
 				return nil, err
 			}
-			changed, result.Variants = append(changed, variant), append(result.Variants, string(variant.Name))
+			changed = append(changed, variant)
+			result.Variants = append(result.Variants, string(variant.Name))
 		}
 	}
 	r.ServerUpdated(&next.Provenance)
@@ -215,7 +217,8 @@ func (r *Context) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, erro
 // yet, such as those of a court's provider, are made for its sponsor.
 func (r *Context) replaceNameServers(tld *registry.TLD, domain *registry.Domain, names []string) error {
 	had := domain.HostAttributes
-	domain.NameServers, domain.HostAttributes = nil, nil
+	domain.NameServers = nil
+	domain.HostAttributes = nil
 	if tld.Policy.HostAttributes {
 		var attributes []*fsmpb.HostAttribute
 		for _, name := range names {
@@ -362,7 +365,8 @@ func (r *Context) decideTransfer(tld *registry.TLD, d *registry.Domain, to regis
 	}
 	transfer := r.handedOver(d, to)
 	next := r.changeSponsor(d, to, r.now, func(next *registry.Domain) {
-		next.Transfer, next.Orgs = transfer, nil
+		next.Transfer = transfer
+		next.Orgs = nil
 		if registrant == "" {
 			r.takeContacts(tld, next, r.ownContactFor)
 			return

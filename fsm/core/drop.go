@@ -115,7 +115,9 @@ func (r *Context) awardName(token *registry.AllocationToken) error {
 		revoked.RevokedAt = r.now
 		r.tx.PutAllocationToken(&revoked)
 	}
-	held.FreeAt, held.AsOf, held.WinnerSHA256 = Later(until, token.ValidUntil), r.now, token.SHA256
+	held.FreeAt = Later(until, token.ValidUntil)
+	held.AsOf = r.now
+	held.WinnerSHA256 = token.SHA256
 	r.tx.PutReleasedName(held)
 	return nil
 }

@@ -73,7 +73,8 @@ func CheckMayFollowNow(tx *store.ReadTx, d *registry.Domain) error {
 	if tx.IsFrozen(d.TLD) {
 		return errFrozen(string(d.Name))
 	}
-	followed, read := 0, 0
+	followed := 0
+	read := 0
 	tx.HistoryBack(d.ROID, func(v *store.Version) bool {
 		if tx.Now().Sub(v.At) >= 24*time.Hour {
 			return false
@@ -146,7 +147,9 @@ func (r *Context) dsRollback(c *fsmpb.DSRollback) (*fsmpb.Result, error) {
 		return nil, Refuse(registry.CodeStatusProhibits, "name", c.GetName(), "there is no recent automatic change of its DS records to undo")
 	}
 	next := *old
-	next.DS, next.Keys, change.IsUndone = change.DS, change.Keys, true
+	next.DS = change.DS
+	next.Keys = change.Keys
+	change.IsUndone = true
 	r.tx.PutDSChange(change)
 	if r.Has(registry.LevelJudgedRollback) {
 		defer r.As(byRollback)()
@@ -182,7 +185,8 @@ func (r *Context) noteManualDS(old, next *registry.Domain) {
 		return
 	}
 	if !slices.Equal(old.NameServerNames(), next.NameServerNames()) { // another operator may have signed earlier
-		next.CDSSignedAt, next.CSYNCSignedAt = time.Time{}, time.Time{}
+		next.CDSSignedAt = time.Time{}
+		next.CSYNCSignedAt = time.Time{}
 	}
 	if sameSecurity(old, next) {
 		return

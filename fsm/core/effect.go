@@ -61,7 +61,8 @@ func domainEffects(old, next *registry.Domain) Effect {
 	case IsUngranted(old) && !IsUngranted(next):
 		return effectCreate
 	case old.Sponsor != next.Sponsor: // with all that a transfer brings about; a new registrant can bring or end a hold
-		wasHeld, isHeld := old.Verification.Holds(), next.Verification.Holds()
+		wasHeld := old.Verification.Holds()
+		isHeld := next.Verification.Holds()
 		return effectSponsor | When(wasHeld && !isHeld, EffectUnlock) | When(isHeld && !wasHeld, effectHold)
 	}
 	return statusEffects(registry.KindDomain, old.Statuses, next.Statuses) |

@@ -42,7 +42,8 @@ func (r *Context) giveNotices(look *store.NoticeScan) int {
 	}
 	if at < 0 { // the look begins, or the notice is given no more
 		at = 0
-		look.Days, look.After = days[0], store.Due{}
+		look.Days = days[0]
+		look.After = store.Due{}
 	}
 	from := look.Day.Add(time.Duration(look.Days) * Day)
 	most := r.Share(r.Bound(noticeStep))
@@ -52,7 +53,8 @@ func (r *Context) giveNotices(look *store.NoticeScan) int {
 			r.giveNotice(d, look.Days)
 		}
 		if r.extraWork >= most { // payment requests take longer than notices
-			look.After, r.extraWork = next, 0
+			look.After = next
+			r.extraWork = 0
 			r.tx.PutNoticeScan(look)
 			return most
 		}
@@ -61,7 +63,8 @@ func (r *Context) giveNotices(look *store.NoticeScan) int {
 	case len(due) == most:
 		look.After = due[len(due)-1]
 	case at+1 < len(days):
-		look.Days, look.After = days[at+1], store.Due{}
+		look.Days = days[at+1]
+		look.After = store.Due{}
 	default:
 		*look = store.NoticeScan{Day: look.Day.Add(Day)}
 	}

@@ -74,9 +74,12 @@ func endChangedChecks(tx *store.ReadTx, old, next *registry.Contact) {
 		ended := registry.ContactCheck{Field: check.Field} // so that it ends the deadline of no name that comes later
 		switch {
 		case len(open) > 0 && !check.RequestedAt.IsZero():
-			ended.State, ended.At, ended.RequestedAt = registry.CheckRequested, check.RequestedAt, check.RequestedAt
+			ended.State = registry.CheckRequested
+			ended.At = check.RequestedAt
+			ended.RequestedAt = check.RequestedAt
 		case isFollowed && check.State == registry.CheckVerified: // some names have yet to learn of it
-			ended.State, ended.At = registry.CheckEnded, check.At
+			ended.State = registry.CheckEnded
+			ended.At = check.At
 		}
 		next.Checks = next.Checks.With(ended)
 	}

@@ -169,7 +169,8 @@ func (r *Context) requireRoomForNames(tld *registry.TLD, old, next *registry.Con
 	if getsFirstNumber(old, next) && r.Has(registry.LevelFirstNumber) {
 		return nil
 	}
-	own, others := r.tx.NamesOfContact(tld.Name, next.ID), r.tx.NamesOfRegistrant(tld.Name, next)
+	own := r.tx.NamesOfContact(tld.Name, next.ID)
+	others := r.tx.NamesOfRegistrant(tld.Name, next)
 	if own == 0 || others == 0 {
 		return nil
 	}
@@ -183,7 +184,8 @@ func (r *Context) takeEligibility(old, next *registry.TLD) error {
 		return nil
 	}
 	if old != nil {
-		next.ReservedPatterns, next.CountsRegistrants = old.ReservedPatterns, old.CountsRegistrants
+		next.ReservedPatterns = old.ReservedPatterns
+		next.CountsRegistrants = old.CountsRegistrants
 	}
 	next.CountsRegistrants = next.CountsRegistrants || next.Policy.MaxDomainsPerRegistrant > 0
 	return policy.CheckPatterns(next)

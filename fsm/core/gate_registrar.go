@@ -148,7 +148,8 @@ func (r *Context) reviewOf(reached *reach) review {
 	if reached.domain != nil {
 		add(reached.domain.Name, reached.effects, reached.registrant)
 	}
-	reviewed, counts := r.reviewingTLDs(reached), limit > 0 && reached.userEffects.has(limitedEffects)
+	reviewed := r.reviewingTLDs(reached)
+	counts := limit > 0 && reached.userEffects.has(limitedEffects)
 	if len(reviewed) > 0 || counts {
 		users, isComplete := r.usersOf(reached.links)
 		users = slices.DeleteFunc(users, func(name registry.DomainName) bool {
@@ -254,7 +255,8 @@ func (r *Context) countChanges(id registry.RegistrarID, names int) {
 	if names == 0 || r.changeLimit(id) == 0 {
 		return
 	}
-	counts, latest := r.recentChanges(id), store.ChangeCount{Since: r.now, Changes: uint64(names)}
+	counts := r.recentChanges(id)
+	latest := store.ChangeCount{Since: r.now, Changes: uint64(names)}
 	if last := len(counts) - 1; last >= 0 && counts[last].Since.Truncate(time.Minute).Equal(r.now.Truncate(time.Minute)) {
 		latest.Changes += counts[last].Changes
 		counts = counts[:last]

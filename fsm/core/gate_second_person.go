@@ -162,7 +162,8 @@ func (r *Context) withComingDeadline(tld *registry.TLD, old, next *registry.Doma
 	if !found {
 		return next
 	}
-	coming, asked := *next, *registrant
+	coming := *next
+	asked := *registrant
 	if former, found := r.tx.Contact(old.Registrant); !found || !r.standsInFor(former, registrant) {
 		coming.Verification = pastWithdrawals(next.Verification, registrant.Checks, r.now)
 		r.requestChecks(&asked, policy.FieldsToVerify(tld, registrant), "")

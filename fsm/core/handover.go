@@ -31,7 +31,8 @@ func (r *Context) actAs(cause *store.Cause) (end func()) {
 		return func() {}
 	}
 	theirs := *cause
-	theirs.At, theirs.Report = r.now, nil
+	theirs.At = r.now
+	theirs.Report = nil
 	r.tx.SetCause(theirs)
 	return func() { r.tx.SetCause(own) }
 }

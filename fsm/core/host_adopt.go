@@ -78,9 +78,12 @@ func (r *Context) adoptable(tld *registry.TLD, name registry.DomainName) (*regis
 func (r *Context) adopt(host *registry.Host, superordinate registry.DomainName, addresses []netip.Addr) *registry.Host {
 	next := *host
 	slices.SortFunc(addresses, netip.Addr.Compare)
-	next.Superordinate, next.Addresses = superordinate, addresses
+	next.Superordinate = superordinate
+	next.Addresses = addresses
 	if next.Sponsor != r.RegistrarID() {
-		next.Sponsor, next.TransferredAt, next.Orgs = r.RegistrarID(), r.now, nil
+		next.Sponsor = r.RegistrarID()
+		next.TransferredAt = r.now
+		next.Orgs = nil
 	}
 	r.updated(&next.Provenance)
 	return &next

@@ -32,9 +32,11 @@ func (r *Context) requireRenameCapacity(host *registry.Host, users int) error {
 	note, _ := r.tx.Task(store.TaskHostsRenamed, "") // the window, the count, and a space before each registrar
 	counts, _, _ := strings.Cut(note, " ")
 	registrars := note[len(counts):]
-	start, renamed := int64(0), 0
+	start := int64(0)
+	renamed := 0
 	if _, err := fmt.Sscanf(counts, "%d/%d", &start, &renamed); err != nil || start != window {
-		renamed, registrars = 0, ""
+		renamed = 0
+		registrars = ""
 	}
 	room := maxRenamedInWindow
 	if slices.Contains(strings.Split(registrars, " "), string(host.Sponsor)) {

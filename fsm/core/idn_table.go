@@ -38,7 +38,8 @@ func (k *Checker) idnTag(tag string) {
 func (k *Checker) idnTableLoad(c *fsmpb.IDNTableLoad) {
 	k.idnTag(c.GetTag())
 	k.SHA256("sha256", c.GetSha256())
-	total, offset := c.GetTotalBytes(), c.GetOffset()
+	total := c.GetTotalBytes()
+	offset := c.GetOffset()
 	k.Require(total <= idn.MaxRulesetBytes, "total_bytes", "", "a compiled table has at most %d bytes", idn.MaxRulesetBytes)
 	k.Require(offset < total && len(c.GetPart()) == int(min(total-offset, idnPartBytes)), "part", "", "a part has %d bytes, or is the rest of the table", idnPartBytes)
 }
@@ -76,7 +77,8 @@ func (r *Context) idnTableLoad(c *fsmpb.IDNTableLoad) (*fsmpb.Result, error) {
 	case !found || t.LoadedBytes != c.GetOffset() || t.TotalBytes != c.GetTotalBytes() || !bytes.Equal(t.SHA256, c.GetSha256()):
 		return nil, Refuse(registry.CodeConflict, "tag", c.GetTag(), "somebody else has loaded or removed a table of this tag meanwhile: load the file again")
 	}
-	t.LoadedBytes, t.LoadedAt = t.LoadedBytes+uint32(len(c.GetPart())), r.now
+	t.LoadedBytes = t.LoadedBytes + uint32(len(c.GetPart()))
+	t.LoadedAt = r.now
 	if t.IsComplete() {
 		table, err := VerifyIDNTable(t, r.tx.IDNTableData(t.Tag)+string(c.GetPart()))
 		if err != nil {
@@ -85,7 +87,8 @@ func (r *Context) idnTableLoad(c *fsmpb.IDNTableLoad) (*fsmpb.Result, error) {
 		if table.HasUnkeyedVariants() && !r.Has(registry.LevelUnkeyedVariants) {
 			return nil, Refuse(registry.CodeParameterPolicy, "tag", t.Tag, "the variants of this table need feature level %d: run cadastre cluster raise-level", registry.LevelUnkeyedVariants)
 		}
-		t.Name, t.Version = table.Name, table.Version
+		t.Name = table.Name
+		t.Version = table.Version
 	}
 	r.tx.PutIDNTable(t, c.GetPart())
 	return OK(), nil

@@ -85,7 +85,8 @@ func Batch(run func(*Context) (more bool)) func(*Tick) {
 func Exclusive(run func(*Context) (endsTick bool)) func(*Tick) {
 	return func(t *Tick) {
 		if run(t.Context) {
-			t.isOver, t.more = true, true
+			t.isOver = true
+			t.more = true
 		}
 	}
 }

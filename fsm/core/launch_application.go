@@ -58,7 +58,8 @@ func (r *Context) launchApplicationCreate(c *fsmpb.LaunchApplicationCreate) (*fs
 		r.tx.PutMarkContent(a.ID, &registry.MarkContent{Name: c.GetMarkName(), Document: c.GetMark()})
 	}
 	result := r.createdResult(o.domain.ROID)
-	result.Code, result.ApplicationId = uint32(registry.CodeOKPending), a.ID
+	result.Code = uint32(registry.CodeOKPending)
+	result.ApplicationId = a.ID
 	r.settled(result, o.tld, o.price, o.years)
 	return result, nil
 }
@@ -116,7 +117,9 @@ func (r *Context) launchApplicationDecide(c *fsmpb.LaunchApplicationDecide) (*fs
 		return nil, err
 	}
 	next := *a
-	next.Status, next.StatusName, next.StatusAt = status, c.GetStatusName(), r.now
+	next.Status = status
+	next.StatusName = c.GetStatusName()
+	next.StatusAt = r.now
 	result := OK()
 	if status == registry.ApplicationAllocated {
 		next.OpensReserved = next.OpensReserved || c.GetOpensReserved()

@@ -52,7 +52,9 @@ func (r *Context) moveAllHosts(d *registry.Domain, at time.Time) {
 			continue
 		}
 		next := *host
-		next.Sponsor, next.TransferredAt, next.Orgs = d.Sponsor, at, nil
+		next.Sponsor = d.Sponsor
+		next.TransferredAt = at
+		next.Orgs = nil
 		r.putHost(host, &next)
 	}
 }

@@ -50,7 +50,8 @@ func (r *Context) approvalDecideAtLevel5(c *fsmpb.ApprovalDecide) (*fsmpb.Result
 	}
 	p.DecidedBy, p.DecidedAt = r.actor.GetId(), r.tx.LeaderNow()
 	r.tx.PutProposal(p)
-	result.Proposal, result.Confirmed = p.Number, isConfirmed
+	result.Proposal = p.Number
+	result.Confirmed = isConfirmed
 	return result, nil
 }
 

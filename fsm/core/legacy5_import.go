@@ -21,7 +21,10 @@ func (m *importer) domainAgainAtLevel5(first *store.Version, have, d *registry.D
 	}
 	if m.writer != nil {
 		next := *have
-		next.Registrant, next.Contacts, next.NameServers, next.HostAttributes = d.Registrant, d.Contacts, d.NameServers, d.HostAttributes
+		next.Registrant = d.Registrant
+		next.Contacts = d.Contacts
+		next.NameServers = d.NameServers
+		next.HostAttributes = d.HostAttributes
 		m.writer.setDelegation(have, &next)
 	}
 	return ImportCreated

@@ -45,10 +45,12 @@ func (r *Context) continueRepair() {
 	if !found {
 		return
 	}
-	stages, stage := r.repairStages(), state[0]
+	stages := r.repairStages()
+	stage := state[0]
 	cursor, isDone := stages[stage](state[1:])
 	if isDone {
-		stage, cursor = stage+1, ""
+		stage = stage + 1
+		cursor = ""
 	}
 	if int(stage) == len(stages) {
 		r.tx.EndTask(store.TaskRepair, "")
@@ -96,7 +98,8 @@ func (r *Context) repairDomains(cursor string) (string, bool) {
 			next := *d
 			next.Redirect = redirect
 			if isStale {
-				next.ExpiryGraceEndsAt, next.ExpiryWaits = time.Time{}, false
+				next.ExpiryGraceEndsAt = time.Time{}
+				next.ExpiryWaits = false
 			}
 			r.setDelegation(d, &next)
 			d = &next
@@ -130,7 +133,8 @@ func (r *Context) repairRequest(d *registry.Domain) {
 	case d.Pending.Need == registry.NeedCreate && isDeleted: // nobody paid for it, so it cannot be restored
 		old := r.closeRequest(d, registry.ProposalVoid, registry.CodeObjectDoesNotExist)
 		next := *old
-		next.Statuses, next.EndedUngranted = old.Statuses.Without(registry.StatusPendingCreate), true
+		next.Statuses = old.Statuses.Without(registry.StatusPendingCreate)
+		next.EndedUngranted = true
 		r.putDomain(old, &next)
 		r.purgeSoon(d.Name)
 	case d.Pending.Need == registry.NeedCreate && requester != d.Sponsor:
@@ -178,7 +182,8 @@ func (r *Context) proposeAgain(d *registry.Domain, requester registry.RegistrarI
 	}
 	p := &registry.Proposal{Group: registry.ApproveRegistration, State: registry.ProposalWaits, Author: string(requester), At: r.tx.LeaderNow(), Command: Marshal(request)}
 	r.tx.AddProposal(p, maxProposals)
-	next, pending := *d, *d.Pending
+	next := *d
+	pending := *d.Pending
 	pending.Proposal, next.Pending = p.Number, &pending
 	r.putDomain(d, &next)
 }

@@ -47,7 +47,9 @@ func (r *Context) repairHost(host *registry.Host, budget *int) bool {
 	tld, inside := r.tx.TLDOf(host.Name)
 	if !inside { // its TLD was removed, so it is an external host now
 		next := *host
-		next.Superordinate, next.Addresses, next.TTLs = "", nil, nil
+		next.Superordinate = ""
+		next.Addresses = nil
+		next.TTLs = nil
 		r.putHost(host, &next)
 		return true
 	}

@@ -19,7 +19,8 @@ func (r *Context) digestOfLinks(command Command) []byte {
 	if !r.Has(registry.LevelRequestLife) || r.party == ByImport {
 		return nil
 	}
-	create, update := command.GetDomainCreate(), command.GetDomainUpdate()
+	create := command.GetDomainCreate()
+	update := command.GetDomainUpdate()
 	sum := sha256.New()
 	if c, found := r.tx.Contact(registry.ContactID(cmp.Or(create.GetRegistrant(), update.GetRegistrant()))); found {
 		sum.Write([]byte(c.ROID))
@@ -87,7 +88,8 @@ func (r *Context) requireLinksAtLevel6(tld *registry.TLD, a *registry.Applicatio
 // orderNeededSecondPersonAtLevel6 is the rule for the orders of staff below registry.LevelOrdersAtGate.
 func (r *Context) orderNeededSecondPersonAtLevel6(c change) bool {
 	const controlEffects = effectEnd | effectDelegation | effectDS | effectRegistrant | effectTransferCode
-	rules, e := r.tx.ApprovalRules(), c.effects()
+	rules := r.tx.ApprovalRules()
+	e := c.effects()
 	if e == 0 {
 		return false
 	}

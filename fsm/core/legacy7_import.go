@@ -51,7 +51,8 @@ func (m *importer) isOtherPerson(c *registry.Contact, o *fsmpb.ImportedObject) b
 	}
 	isDated := o.GetCreatedAtMs() != 0 && !c.CreatedAt.Equal(m.firstVersion(c.ROID).At) // otherwise it has that of its import
 	gap := c.CreatedAt.Sub(importedTime(o.GetCreatedAtMs())).Abs()
-	hasOtherName, hasOtherSponsor := !hasImportedName(c, o) && !m.hasErasedVersion(c.ROID), string(c.Sponsor) != o.GetSponsor()
+	hasOtherName := !hasImportedName(c, o) && !m.hasErasedVersion(c.ROID)
+	hasOtherSponsor := string(c.Sponsor) != o.GetSponsor()
 	if isDated && gap > Day {
 		return hasOtherName || hasOtherSponsor
 	}

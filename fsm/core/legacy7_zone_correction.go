@@ -45,14 +45,16 @@ func (r *Context) correctImport(tld *registry.TLD, domain *registry.Domain, c *f
 		err = r.addNameServers(tld, &next, c.GetNameServers())
 	}
 	if err == nil && !keepsDS && !sameSigners(domain.DS, c.GetDs()) {
-		next.DS, isCorrected = nil, true
+		next.DS = nil
+		isCorrected = true
 		err = r.addSecurity(tld, &next, c.GetDs(), nil)
 	}
 	if err != nil {
 		return nil, err
 	}
 	if hasSameServers(domain, &next) {
-		next.NameServers, next.HostAttributes = domain.NameServers, domain.HostAttributes
+		next.NameServers = domain.NameServers
+		next.HostAttributes = domain.HostAttributes
 	} else {
 		isCorrected = isCorrected || domain.HasNameServers()
 		if tld.Policy.HostAttributes {
@@ -124,7 +126,8 @@ func (r *Context) correctImportedHosts(tld *registry.TLD, domain registry.Domain
 			return false, err
 		}
 		next := *host
-		next.Addresses, isCorrected = slices.SortedFunc(slices.Values(addresses), netip.Addr.Compare), true
+		next.Addresses = slices.SortedFunc(slices.Values(addresses), netip.Addr.Compare)
+		isCorrected = true
 		r.updated(&next.Provenance)
 		r.putHost(host, &next)
 	}

@@ -106,7 +106,8 @@ func (r *Context) importAttributesAgain(tld *registry.TLD, domain *registry.Doma
 			return g.GetName() == string(have.Name) && sameAddresses(have.Addresses, addressesFromProto(g.GetAddresses()))
 		})
 	}
-	missing, others := len(input), 0
+	missing := len(input)
+	others := 0
 	for _, have := range domain.HostAttributes {
 		switch {
 		case isGiven(have):

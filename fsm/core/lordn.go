@@ -55,14 +55,16 @@ func (r *Context) lordnStep(c *fsmpb.LordnStep) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	s := r.tx.LordnSeries(registry.DomainName(c.GetTld()), registry.LordnKind(c.GetKind()))
-	isOpenFile, askedForLog := s.InFile > 0 && s.FileAt.UnixMilli() == c.GetFileAtMs(), s.LogPath != ""
+	isOpenFile := s.InFile > 0 && s.FileAt.UnixMilli() == c.GetFileAtMs()
+	askedForLog := s.LogPath != ""
 	switch step := c.GetStep(); {
 	case step == fsmpb.LordnStep_OPEN && s.InFile == 0 && s.IsDue(r.now):
 		r.openLordnFile(s)
 	case step == fsmpb.LordnStep_SENT && isOpenFile && s.LogPath == "":
 		s.LogPath, s.NextAt, s.DeliveryFailures = c.GetLogPath(), r.now.Add(policy.LordnPollInterval), registry.DeliveryFailures{}
 	case step == fsmpb.LordnStep_NO_LOG && isOpenFile && s.LogPath != "":
-		s.NextAt, s.DeliveryFailures = r.now.Add(policy.LordnPollInterval), registry.DeliveryFailures{}
+		s.NextAt = r.now.Add(policy.LordnPollInterval)
+		s.DeliveryFailures = registry.DeliveryFailures{}
 	case (step == fsmpb.LordnStep_ACCEPTED || step == fsmpb.LordnStep_REJECTED) && isOpenFile && s.LogPath != "":
 		r.closeLordnFile(s, c)
 	case step == fsmpb.LordnStep_FAILED && isOpenFile:
@@ -103,9 +105,11 @@ func (r *Context) openLordnFile(s *registry.LordnSeries) {
 		r.tx.RemoveLordnLine(s, registry.LordnWaiting, line)
 		stage := registry.LordnInFile
 		if registrar, found := r.tx.Registrar(line.Registrar); found && registrar.IANAID != 0 {
-			line.IANAID, line.Code = registrar.IANAID, 0
+			line.IANAID = registrar.IANAID
+			line.Code = 0
 		} else {
-			stage, line.Code = registry.LordnRejected, registry.LordnBadRegistrar
+			stage = registry.LordnRejected
+			line.Code = registry.LordnBadRegistrar
 		}
 		r.tx.AddLordnLine(s, stage, line)
 	}
@@ -121,7 +125,8 @@ func (r *Context) closeLordnFile(s *registry.LordnSeries, c *fsmpb.LordnStep) {
 	for _, result := range c.GetResults() {
 		codes[registry.ROID(result.GetRoid())] = result.GetCode()
 	}
-	lines, isRejected := r.tx.LordnLines(s, registry.LordnInFile, MaxLordnLines), c.GetStep() == fsmpb.LordnStep_REJECTED
+	lines := r.tx.LordnLines(s, registry.LordnInFile, MaxLordnLines)
+	isRejected := c.GetStep() == fsmpb.LordnStep_REJECTED
 	namesFaults := slices.ContainsFunc(lines, func(line *registry.LordnLine) bool { return codes[line.ROID] >= firstRejection })
 	for _, line := range lines {
 		r.tx.RemoveLordnLine(s, registry.LordnInFile, line)
@@ -162,7 +167,9 @@ func (r *Context) lordnDecide(c *fsmpb.LordnDecide) (*fsmpb.Result, error) {
 	if c.GetFile() != "" {
 		return r.withdrawLordnFile(c)
 	}
-	isFound, left, result := map[string]bool{}, MaxLordnLines, OK()
+	isFound := map[string]bool{}
+	left := MaxLordnLines
+	result := OK()
 	for _, name := range c.GetNames() {
 		isFound[name] = false
 	}
@@ -175,7 +182,9 @@ func (r *Context) lordnDecide(c *fsmpb.LordnDecide) (*fsmpb.Result, error) {
 			if _, isNamed := isFound[string(line.Name)]; isNamed || len(c.GetNames()) == 0 {
 				result.MoreDue = left == 0
 				if !result.GetMoreDue() {
-					lines, left, isFound[string(line.Name)] = append(lines, line), left-1, true
+					lines = append(lines, line)
+					left = left - 1
+					isFound[string(line.Name)] = true
 				}
 			}
 			return !result.GetMoreDue()
@@ -204,7 +213,8 @@ func (r *Context) withdrawLordnFile(c *fsmpb.LordnDecide) (*fsmpb.Result, error)
 	for _, line := range r.tx.LordnLines(s, registry.LordnInFile, MaxLordnLines) {
 		r.tx.RemoveLordnLine(s, registry.LordnInFile, line)
 		if _, isNamed := isFound[string(line.Name)]; c.GetDismiss() && (isNamed || len(c.GetNames()) == 0) {
-			s.Dismissed, isFound[string(line.Name)] = s.Dismissed+1, true
+			s.Dismissed = s.Dismissed + 1
+			isFound[string(line.Name)] = true
 		} else {
 			r.tx.AddLordnLine(s, registry.LordnWaiting, line)
 		}

@@ -119,9 +119,11 @@ func mirrored[T any](facts []fact[T], have, told *T, untold ImportFacts) (next *
 
 // takeReserved reserves or releases a name. A label that staff have reserved is left to them.
 func (m *mirror) takeReserved(o *fsmpb.ImportedObject) (ImportOutcome, error) {
-	label, class := registry.DomainName(o.GetKey()).FirstLabel(), registry.ReservedClass(o.GetReservedClass())
+	label := registry.DomainName(o.GetKey()).FirstLabel()
+	class := registry.ReservedClass(o.GetReservedClass())
 	_, isFollowed := m.mirrored(o)
-	have, outcome := m.tx.ReservedClass(m.tld.Name, label), ImportCreated
+	have := m.tx.ReservedClass(m.tld.Name, label)
+	outcome := ImportCreated
 	switch {
 	case !isFollowed && (o.GetIsRemoved() || have != registry.NotReserved):
 		return ImportPresent, nil

@@ -103,7 +103,8 @@ func (m *mirror) removeReplaced(c *registry.Contact) {
 		next := *d
 		next.Contacts = slices.DeleteFunc(slices.Clone(d.Contacts), func(link registry.DomainContact) bool { return link.ID.Key() == c.ID.Key() })
 		if d.Registrant.Key() == c.ID.Key() {
-			next.Registrant, next.Verification = "", nil
+			next.Registrant = ""
+			next.Verification = nil
 		}
 		r.setDelegation(d, &next)
 		if !next.FirstDueAt().Equal(d.FirstDueAt()) {

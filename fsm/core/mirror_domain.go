@@ -104,7 +104,8 @@ func (m *mirror) reportOverdue(d *registry.Domain) {
 	if at := d.FirstDueAt(); at.IsZero() || !at.Before(m.asOf) {
 		return
 	}
-	trial, earlier := *d, len(m.result.GetErrors())
+	trial := *d
+	earlier := len(m.result.GetErrors())
 	m.beginOverdue(m.tld, &trial)
 	for _, finding := range m.result.GetErrors()[earlier:] {
 		finding.Reason += ", if the TLD goes live now"

@@ -53,7 +53,8 @@ func (m *mirror) takeHost(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		}
 		return m.addHost(o, told), nil
 	default:
-		next.Superordinate, outcome = told.Superordinate, ImportCorrected
+		next.Superordinate = told.Superordinate
+		outcome = ImportCorrected
 		m.putHost(have, next)
 	}
 	return m.recordMirrored(o, store.Mirrored{ROID: have.ROID}, outcome), nil
@@ -63,7 +64,8 @@ func (m *mirror) takeHost(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 func (m *mirror) identifyHost(o *fsmpb.ImportedObject, suffix string) (registry.ROID, *store.Version, error) {
 	roid := registry.ROID(o.GetRoid())
 	if IsImportableROID(o.GetRoid()) {
-		former, first := m.hostByROID(roid), m.firstVersion(roid)
+		former := m.hostByROID(roid)
+		first := m.firstVersion(roid)
 		switch {
 		case first == nil || first.Kind != registry.KindHost:
 		case former == nil && m.cameByMirror(roid), former != nil && (string(former.Name) == o.GetKey() || m.mayRename(former)):
@@ -99,7 +101,8 @@ func (m *mirror) isOwnHost(h *registry.Host) bool {
 // addHost writes a host under a name that is free. If it had another name, its users move with it:
 // a differential deposit need not list them.
 func (m *mirror) addHost(o *fsmpb.ImportedObject, host *registry.Host) ImportOutcome {
-	former, outcome := m.hostByROID(host.ROID), ImportCreated
+	former := m.hostByROID(host.ROID)
+	outcome := ImportCreated
 	if former != nil {
 		outcome = ImportCorrected
 	}
@@ -160,7 +163,8 @@ func (m *mirror) keepUsedHost(o *fsmpb.ImportedObject, have *registry.Host) Impo
 		return ImportPresent
 	}
 	next := *have
-	next.Addresses, next.TTLs = nil, nil
+	next.Addresses = nil
+	next.TTLs = nil
 	m.putHost(have, &next)
 	const text = "the source no longer has it; it stays without addresses for as long as names use it"
 	if m.isDryRun && m.dryRun == nil { // the import may take it from all its users first

@@ -91,7 +91,8 @@ func describeFate(d *registry.Domain) string {
 // isRegistrarsAct reports whether a command explains why the name is not as rehearsed. Sources do not
 // say who deleted a name, so the deletion of an expired one is never put down to its registrar.
 func (m *mirror) isRegistrarsAct(have, ours, told *registry.Domain) bool {
-	p, since := &m.tld.Policy, m.tld.Following.AsOf
+	p := &m.tld.Policy
+	since := m.tld.Following.AsOf
 	switch isUnexpired := have.ExpiresAt.After(m.asOf); {
 	case have.Phase == registry.PhasePendingDelete:
 		return false

@@ -72,15 +72,21 @@ func (r *Context) importRun(c *fsmpb.ImportRun) (*fsmpb.Result, error) {
 	state, asOf := *tld.Following, importedTime(c.GetAsOfMs())
 	switch {
 	case c.GetEnds() && c.GetRun() == state.Run && state.RunAsOf.Equal(asOf):
-		state.RunAsOf, state.AsOf, state.Deposit, state.Misfits = time.Time{}, asOf, c.GetDeposit(), c.GetMisfits()
-		state.Resend, state.Transient = c.GetResend(), c.GetTransient()
+		state.RunAsOf = time.Time{}
+		state.AsOf = asOf
+		state.Deposit = c.GetDeposit()
+		state.Misfits = c.GetMisfits()
+		state.Resend = c.GetResend()
+		state.Transient = c.GetTransient()
 	case c.GetEnds() || c.GetRun() != state.Run+1:
 		return nil, errOtherRun(tld)
 	case c.GetContinues() != "" && (c.GetContinues() != state.Deposit || asOf.Before(Later(state.AsOf, state.RunAsOf))):
 		return nil, Refuse(registry.CodeStatusProhibits, "deposit", c.GetContinues(),
 			"the deposits do not lead from the last import to %s or later: name all that are missing, or a full one", FormatTime(Later(state.AsOf, state.RunAsOf)))
 	default:
-		state.Run, state.RunAsOf, state.Deposit = c.GetRun(), asOf, c.GetContinues()
+		state.Run = c.GetRun()
+		state.RunAsOf = asOf
+		state.Deposit = c.GetContinues()
 	}
 	r.putMirroring(tld, &state)
 	return OK(), nil

@@ -59,7 +59,8 @@ func (r *Context) nodeUpdate(c *fsmpb.NodeUpdate) (*fsmpb.Result, error) {
 			return nil, Refuse(registry.CodeObjectExists, "raft_address", c.GetRaftAddress(), "node %s has this Raft address already", other.ID)
 		}
 	}
-	node.RaftAddress, node.GRPCAddress = c.GetRaftAddress(), c.GetGrpcAddress()
+	node.RaftAddress = c.GetRaftAddress()
+	node.GRPCAddress = c.GetGrpcAddress()
 	node.DNSAddresses = nil
 	for _, text := range c.GetDnsAddresses() {
 		address, _ := netip.ParseAddr(text) // the Checker has tried it

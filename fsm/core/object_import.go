@@ -100,7 +100,8 @@ func (m *importer) run(c *fsmpb.ObjectImport) (*fsmpb.Result, error) {
 		}
 		outcome, err := m.object(o)
 		if err != nil {
-			outcome, m.result.Errors = ImportRefused, m.result.GetErrors()[:remarks]
+			outcome = ImportRefused
+			m.result.Errors = m.result.GetErrors()[:remarks]
 			m.lose("", "%s", errorRule(err))
 		}
 		m.result.Imported = append(m.result.Imported, byte(outcome))
@@ -150,7 +151,8 @@ func (m *importer) remark(format string, args ...any) *fsmpb.FieldError {
 // lose records a way in which the current object is not here as it was there.
 func (m *importer) lose(loss ImportLoss, format string, args ...any) *fsmpb.FieldError {
 	finding := m.remark(format, args...)
-	finding.Field, finding.IsLoss = string(loss), true
+	finding.Field = string(loss)
+	finding.IsLoss = true
 	return finding
 }
 
@@ -281,7 +283,8 @@ func (m *importer) ttls(tld *registry.TLD, kind registry.ObjectKind, input []*fs
 // registrar makes one that can do nothing until an operator has given it credentials and enabled
 // it.
 func (m *importer) registrar(o *fsmpb.ImportedObject) (ImportOutcome, error) {
-	id, c := registry.RegistrarID(o.GetKey()), o.GetRegistrar()
+	id := registry.RegistrarID(o.GetKey())
+	c := o.GetRegistrar()
 	if have, found := m.tx.Registrar(id); found {
 		if opened := m.openAccount(have, c); opened != nil {
 			m.correctRegistrar(opened, c)

@@ -151,7 +151,8 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 	if m.has(registry.LevelOneImport) {
 		keepEstimates(o, have, told)
 	}
-	facts, untold := m.domainFacts(), omittedFacts(o)|m.partlyTaken(o, have, told)
+	facts := m.domainFacts()
+	untold := omittedFacts(o) | m.partlyTaken(o, have, told)
 	if told.PriceClass != "" {
 		untold &^= FactPrices
 	}
@@ -223,9 +224,11 @@ func checkGlueMayChange(tx *store.ReadTx, have, next *registry.Domain) error {
 func checkOnePersonMayCorrect(tx *store.ReadTx, tld *registry.TLD, have, next *registry.Domain) error {
 	unmoved := *next
 	unmoved.Sponsor = have.Sponsor // the effect of a transfer would hide the others
-	effects, rules := domainEffects(have, &unmoved)|parkingEffects(tx, have, next), tx.ApprovalRules()
+	effects := domainEffects(have, &unmoved) | parkingEffects(tx, have, next)
+	rules := tx.ApprovalRules()
 	if registrant, found := tx.Contact(next.Registrant); found && have.Registrant.Key() != next.Registrant.Key() { // its checks can bring or end a hold
-		wasHeld, isHeld := have.Verification.Holds(), policy.DeadlineOf(tld, next.Verification, registrant.Checks, tx.Now()).Holds()
+		wasHeld := have.Verification.Holds()
+		isHeld := policy.DeadlineOf(tld, next.Verification, registrant.Checks, tx.Now()).Holds()
 		effects |= When(wasHeld && !isHeld, EffectUnlock) | When(isHeld && !wasHeld, effectHold)
 	}
 	if slices.ContainsFunc(groupsOfEffects(effects), rules.Asks) && !isBeingImported(tx, have) {
@@ -256,7 +259,8 @@ func checkUsersMayChange(tx *store.ReadTx, link registry.ObjectLink) (err error)
 // correctContact finds that a contact is here as told, or makes it so.
 func (m *importer) correctContact(o *fsmpb.ImportedObject, have, told *registry.Contact) ImportOutcome {
 	m.reportLostWishes(o, have, told)
-	facts, untold := contactFacts(o), omittedFacts(o)
+	facts := contactFacts(o)
+	untold := omittedFacts(o)
 	if have.Transfer.IsPending() && have.Sponsor != told.Sponsor {
 		untold &^= FactState
 	}
@@ -331,7 +335,9 @@ func (m *importer) correctHost(o *fsmpb.ImportedObject, have, told *registry.Hos
 // about it. It takes nothing away: most registrars are only named by their objects.
 func (m *importer) correctRegistrar(have *registry.Registrar, c *fsmpb.RegistrarCreate) ImportOutcome {
 	next := *have
-	next.Name, next.Email, next.URL = cmp.Or(c.GetName(), have.Name), cmp.Or(c.GetEmail(), have.Email), cmp.Or(c.GetUrl(), have.URL)
+	next.Name = cmp.Or(c.GetName(), have.Name)
+	next.Email = cmp.Or(c.GetEmail(), have.Email)
+	next.URL = cmp.Or(c.GetUrl(), have.URL)
 	next.IANAID = cmp.Or(c.GetIanaId(), have.IANAID)
 	changePublic(&next.Public, c.GetPublic())
 	isSame := next.Name == have.Name && next.Email == have.Email && next.URL == have.URL && next.IANAID == have.IANAID &&

@@ -72,7 +72,8 @@ func (m *importer) requireOwnRegistrant(o *fsmpb.ImportedObject) error {
 
 // chargeCreate has the registrar pay for a new name, if the import asks for that.
 func (m *importer) chargeCreate(tld *registry.TLD, o *fsmpb.ImportedObject, d *registry.Domain) error {
-	years, r := o.GetChargedYears(), m.writer
+	years := o.GetChargedYears()
+	r := m.writer
 	if years == 0 {
 		return nil
 	}
@@ -257,7 +258,9 @@ func (m *importer) setPeriods(tld *registry.TLD, d *registry.Domain, o *fsmpb.Im
 	case isDeleted && isRequested, d.Transfer.IsPending() && (isDeleted || isRequested):
 		return Refuse(registry.CodeStatusProhibits, "statuses", "", "only one of a create, a transfer and a deletion can be pending (RFC 5731 section 2.3)")
 	case isDeleted:
-		d.Statuses, d.Graces, d.ExpiryGraceEndsAt = d.Statuses.With(registry.StatusPendingDelete), nil, time.Time{}
+		d.Statuses = d.Statuses.With(registry.StatusPendingDelete)
+		d.Graces = nil
+		d.ExpiryGraceEndsAt = time.Time{}
 	case d.Statuses.Has(registry.StatusPendingDelete):
 		return Refuse(registry.CodeParameterMissing, "deletion_phase", "", "a domain that is being deleted is in one of the phases of RFC 3915")
 	case d.Transfer.IsPending():
@@ -310,7 +313,8 @@ func (m *importer) setSecurity(tld *registry.TLD, d *registry.Domain, c *fsmpb.D
 // other registry waits for ours.
 func (r *Context) putImportedDomain(tld *registry.TLD, old, d *registry.Domain) (err error) {
 	pend := func(need registry.StaffNeed, by registry.RegistrarID, request *fsmpb.Command) {
-		r.behalf, request.Actor = by, &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(by)}
+		r.behalf = by
+		request.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(by)}
 		d.Pending, err = r.pend(tld, need, request)
 		r.behalf = ""
 	}
@@ -365,7 +369,9 @@ func ImportedDelegation(tld *registry.TLD, o *fsmpb.ImportedObject) *registry.Do
 // name server goes on working.
 func lenientForm(tld *registry.TLD) *registry.TLD {
 	lenient := *tld
-	lenient.Policy.KeyDataInterface, lenient.Policy.IDNTableRequired, lenient.Policy.MinNameServers = false, false, 0
+	lenient.Policy.KeyDataInterface = false
+	lenient.Policy.IDNTableRequired = false
+	lenient.Policy.MinNameServers = 0
 	return &lenient
 }
 

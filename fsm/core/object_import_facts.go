@@ -136,9 +136,19 @@ func (m *importer) sameState(a, b *registry.Domain) bool {
 }
 
 func takeState(a, b *registry.Domain) {
-	a.Statuses, a.CaseStatuses, a.OwnUnderCase, a.HasRegistryLock, a.Transfer = b.Statuses, b.CaseStatuses, b.OwnUnderCase, b.HasRegistryLock, b.Transfer
-	a.Graces, a.Phase, a.PhaseEndsAt, a.PausedAt, a.ExpiryGraceEndsAt = b.Graces, b.Phase, b.PhaseEndsAt, b.PausedAt, b.ExpiryGraceEndsAt
-	a.RestoreRequestedAt, a.RedemptionEndsAt, a.Verification = b.RestoreRequestedAt, b.RedemptionEndsAt, b.Verification
+	a.Statuses = b.Statuses
+	a.CaseStatuses = b.CaseStatuses
+	a.OwnUnderCase = b.OwnUnderCase
+	a.HasRegistryLock = b.HasRegistryLock
+	a.Transfer = b.Transfer
+	a.Graces = b.Graces
+	a.Phase = b.Phase
+	a.PhaseEndsAt = b.PhaseEndsAt
+	a.PausedAt = b.PausedAt
+	a.ExpiryGraceEndsAt = b.ExpiryGraceEndsAt
+	a.RestoreRequestedAt = b.RestoreRequestedAt
+	a.RedemptionEndsAt = b.RedemptionEndsAt
+	a.Verification = b.Verification
 }
 
 func (m *importer) sameHold(a, b *registry.Domain) bool {

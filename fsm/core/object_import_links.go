@@ -178,7 +178,8 @@ type identifier func(o *fsmpb.ImportedObject, suffix string) (registry.ROID, *st
 
 // sourceHost returns the host as the source has it, and its first version if it has been here.
 func (m *importer) sourceHost(o *fsmpb.ImportedObject, identify identifier) (*registry.Host, *store.Version, error) {
-	name, suffix := registry.DomainName(o.GetKey()), repositorySuffixOf(m.tx)
+	name := registry.DomainName(o.GetKey())
+	suffix := repositorySuffixOf(m.tx)
 	if _, isTLD := m.tx.TLD(name); isTLD {
 		return nil, nil, Refuse(registry.CodeParameterPolicy, "name", o.GetKey(), "a TLD is not a host name")
 	}
@@ -216,7 +217,9 @@ func (m *importer) sharedHost(o *fsmpb.ImportedObject, have, host *registry.Host
 	if len(host.Addresses) == 0 {
 		return ImportPresent
 	}
-	host.ROID, host.Creator, host.CreatedAt = have.ROID, have.Creator, have.CreatedAt
+	host.ROID = have.ROID
+	host.Creator = have.Creator
+	host.CreatedAt = have.CreatedAt
 	for _, status := range have.Statuses {
 		host.Statuses = host.Statuses.With(status)
 	}
@@ -241,7 +244,10 @@ func (m *importer) yieldToDomain(host *registry.Host) {
 	if len(host.Addresses) > 0 {
 		m.lose(LossAddresses, "without its addresses: %s is registered here for another registrar, or locked", above.Name)
 	}
-	host.Sponsor, host.Addresses, host.TTLs, host.Statuses = above.Sponsor, nil, nil, nil
+	host.Sponsor = above.Sponsor
+	host.Addresses = nil
+	host.TTLs = nil
+	host.Statuses = nil
 }
 
 func (m *importer) putHost(old, host *registry.Host) {

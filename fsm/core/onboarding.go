@@ -102,10 +102,12 @@ func (k *Checker) pinnedCertificates(list []*fsmpb.PinnedCertificate, others int
 
 // invite gives a person an invitation, which replaces an earlier one.
 func (r *Context) invite(person *registry.Person, c *fsmpb.Invitation) {
-	logins, at := r.tx.LoginsOf(person.Registrar, person.Name), r.tx.At()
+	logins := r.tx.LoginsOf(person.Registrar, person.Name)
+	at := r.tx.At()
 	logins.Invitation = &registry.Invitation{Email: c.GetEmail(), LinkSHA256: c.GetLinkSha256(), ExpiresAt: r.tx.LeaderNow().Add(registry.InvitationLifetime)}
 	if maker, found := r.actingPerson(); found && r.Has(registry.LevelSecretsEnd) {
-		logins.Invitation.CreatedBy, logins.Invitation.IsByStaff = maker.Name, maker.Registrar == ""
+		logins.Invitation.CreatedBy = maker.Name
+		logins.Invitation.IsByStaff = maker.Registrar == ""
 	}
 	if c.GetEmail() != "" {
 		logins.Invitation.NoticeKey = person.Name + "/" + strconv.FormatUint(at.Index, 10) + "." + strconv.FormatUint(uint64(at.InEntry), 10)

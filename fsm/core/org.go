@@ -260,8 +260,11 @@ func (r *Context) changeOrgPostal(forms []registry.PostalInfo, change *fsmpb.Pos
 	*p = registry.PostalInfo{Type: p.Type, Name: p.Name}
 	setIf(&p.Name, change.Name)
 	if a := change.GetAddress(); a != nil {
-		p.Street, p.City, p.StateProvince = a.GetStreet(), a.GetCity(), a.GetStateProvince()
-		p.PostalCode, p.CountryCode = a.GetPostalCode(), a.GetCountryCode()
+		p.Street = a.GetStreet()
+		p.City = a.GetCity()
+		p.StateProvince = a.GetStateProvince()
+		p.PostalCode = a.GetPostalCode()
+		p.CountryCode = a.GetCountryCode()
 	}
 	return forms, nil
 }

@@ -69,7 +69,8 @@ func (r *Context) periodsResume(c *fsmpb.PeriodsResume) (*fsmpb.Result, error) {
 }
 
 func (r *Context) holdUntil(hold store.PeriodHold, until time.Time) *fsmpb.Result {
-	hold.Until, hold.RunningAt = until, r.now
+	hold.Until = until
+	hold.RunningAt = r.now
 	r.tx.PutPeriodHold(hold)
 	r.tx.RecordEffect(until.Format(time.RFC3339))
 	result := OK()

@@ -44,14 +44,16 @@ func (r *Context) WithStoppedTime(d *registry.Domain) *registry.Domain {
 	if len(freezes) == 0 && !isPaused {
 		return d
 	}
-	next, isChanged := *d, false
+	next := *d
+	isChanged := false
 	if len(freezes) > 0 {
 		next.PeriodsAsOf = r.now
 		isChanged = postponeRequests(&next, freezes)
 		isChanged = postponeDeadline(&next, freezes) || isChanged
 	}
 	if isPaused { // which covers any freeze meanwhile
-		freezes, next.PausedAt = []store.Freeze{{From: d.PausedAt, Until: r.now}}, r.now
+		freezes = []store.Freeze{{From: d.PausedAt, Until: r.now}}
+		next.PausedAt = r.now
 	}
 	if r.postponePeriods(&next, freezes) || isChanged {
 		r.putDomain(d, &next)
@@ -158,7 +160,8 @@ func (r *Context) resume(d *registry.Domain) {
 	}
 	isOverdue := !d.ExpiryGraceEndsAt.IsZero() && !d.ExpiryGraceEndsAt.After(r.now) // and no tick has seen it yet
 	if (d.ExpiryWaits || isOverdue) && !d.Transfer.IsPending() {
-		d.ExpiryGraceEndsAt, d.ExpiryWaits = r.now.Add(timeToRenew), false
+		d.ExpiryGraceEndsAt = r.now.Add(timeToRenew)
+		d.ExpiryWaits = false
 		r.tellOfExpiry(d)
 	}
 }

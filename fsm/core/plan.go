@@ -38,7 +38,8 @@ func ActionOf(command Command) *fsmpb.PlanAction {
 
 // commandOfAction returns the command by whose row one object of a plan is judged.
 func (rules *Rules) commandOfAction(action *fsmpb.PlanAction, name string) Command {
-	command, message := &fsmpb.Command{}, action.ProtoReflect()
+	command := &fsmpb.Command{}
+	message := action.ProtoReflect()
 	if action.GetUndo() != nil {
 		command.Body = &fsmpb.Command_Undo{Undo: &fsmpb.PlanStart{Action: action}}
 	} else if field := message.WhichOneof(message.Descriptor().Oneofs().Get(0)); field != nil {
@@ -81,7 +82,8 @@ func extendDigest(digest, part []byte) []byte {
 
 func (r *Context) newPlan(action *fsmpb.PlanAction) *store.Plan {
 	p := &store.Plan{Number: r.tx.NextPlanNumber(), State: registry.PlanDraft, Action: Marshal(action), Author: r.actor.GetId(), Reason: r.reason, CreatedAt: r.now}
-	p.Digest, p.CLTRID = extendDigest(nil, p.Action), r.clTRID
+	p.Digest = extendDigest(nil, p.Action)
+	p.CLTRID = r.clTRID
 	command := r.rules.commandOfAction(action, "")
 	command.Actor = r.actor
 	_, p.SecretCase = casesOfCause(&r.tx.ReadTx, command)
@@ -222,7 +224,8 @@ func (r *Context) stopPlan(p *store.Plan) {
 }
 
 func (r *Context) endPlan(p *store.Plan, state registry.PlanState) {
-	p.State, p.EndedAt = state, r.now
+	p.State = state
+	p.EndedAt = r.now
 	r.tx.PutPlan(p)
 }
 

@@ -90,7 +90,8 @@ func (r *Context) isPlannedHoldInForce(_ *registry.Proposal, command Command) bo
 	if !found {
 		return false
 	}
-	isInForce, distance := p.State == registry.PlanRunning, max(1, (p.Next+maxHoldsExamined-1)/maxHoldsExamined)
+	isInForce := p.State == registry.PlanRunning
+	distance := max(1, (p.Next+maxHoldsExamined-1)/maxHoldsExamined)
 	for position := uint64(0); position < p.Next && !isInForce; position += distance {
 		EachPlanItem(&r.tx.ReadTx, p.Number, position, func(_ uint64, item *fsmpb.PlanItem) bool {
 			d, exists := r.tx.Domain(registry.DomainName(item.GetName()))

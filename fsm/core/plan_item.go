@@ -55,7 +55,9 @@ func (r *Context) tryItem(p *store.Plan, action *fsmpb.PlanAction, item *fsmpb.P
 		err := c.stage()
 		r.createdCount = c.createdCount
 		if err != nil {
-			c.isChanged, c.undone, c.left = false, nil, []leftPart{{err: err}}
+			c.isChanged = false
+			c.undone = nil
+			c.left = []leftPart{{err: err}}
 		}
 		if !c.isChanged {
 			r.tx.Drop()

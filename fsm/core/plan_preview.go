@@ -86,7 +86,8 @@ func (rules *Rules) untriedDraft(tx *store.ReadTx, req *PlanRequest) (*Draft, er
 		return nil, PlanTooLarge()
 	}
 	person, hasRoles := tx.StaffPerson(req.Operator)
-	draft, isListed := &Draft{Action: req.Action}, map[string]bool{}
+	draft := &Draft{Action: req.Action}
+	isListed := map[string]bool{}
 	for _, name := range req.Names {
 		k.Name("names", name)
 		if err := cmp.Or(k.Err, req.Interrupted()); err != nil {
@@ -102,7 +103,8 @@ func (rules *Rules) untriedDraft(tx *store.ReadTx, req *PlanRequest) (*Draft, er
 				item.Seen, item.Parts = placeOfVersion(v), variantParts(tx, req.Action, d)
 			}
 		}
-		draft.Items, isListed[name] = append(draft.Items, item), true
+		draft.Items = append(draft.Items, item)
+		isListed[name] = true
 	}
 	return draft, k.Err
 }

@@ -95,7 +95,8 @@ func PolicyToProto(p *registry.TLDPolicy) *fsmpb.TLDPolicy {
 // but for capitals. It leaves out structs and lists of them, which differ between the registry and
 // its messages.
 func copyMatchingFields(to, from any) {
-	target, source := reflect.ValueOf(to).Elem(), reflect.ValueOf(from).Elem()
+	target := reflect.ValueOf(to).Elem()
+	source := reflect.ValueOf(from).Elem()
 	indexes := make(map[string]int, source.NumField())
 	for i := range source.NumField() {
 		indexes[unicode15.Lower(source.Type().Field(i).Name)] = i

@@ -19,7 +19,8 @@ func (r *Context) setPriceClass(tld *registry.TLD, next *registry.Domain, class 
 	listed := policy.PricesOfNew(r.tx, tld, next.Name, r.now)
 	switch {
 	case class == "":
-		next.PriceClass, next.Agreed = "", registry.AgreedPrices{}
+		next.PriceClass = ""
+		next.Agreed = registry.AgreedPrices{}
 	case !listed.IsPremium():
 		return Refuse(registry.CodeParameterPolicy, "price_class", class, "the name is not on the list of premium names, which has the prices; add it first: cadastre premium load")
 	case listed.Class != class:
@@ -33,7 +34,8 @@ func (r *Context) setPriceClass(tld *registry.TLD, next *registry.Domain, class 
 // setPrices gives an imported domain its class, with the prices that the source has or else with
 // those of the list.
 func (m *importer) setPrices(tld *registry.TLD, d *registry.Domain, o *fsmpb.ImportedObject) {
-	class, agreed := o.GetPriceClass(), o.GetAgreedPrices()
+	class := o.GetPriceClass()
+	agreed := o.GetAgreedPrices()
 	if class == "" && !o.GetPremium() {
 		return
 	}

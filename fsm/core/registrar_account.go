@@ -35,10 +35,12 @@ func (r *Context) changeAccounts(next *registry.Registrar, c *fsmpb.RegistrarUpd
 	if _, err := next.RequireAccount(c.GetAccountCurrency()); err != nil {
 		return err
 	}
-	limitMinor, thresholdMinor := &next.CreditLimit, &next.LowBalanceMinor
+	limitMinor := &next.CreditLimit
+	thresholdMinor := &next.LowBalanceMinor
 	for i := range next.OtherAccounts {
 		if a := &next.OtherAccounts[i]; a.Currency == c.GetAccountCurrency() {
-			limitMinor, thresholdMinor = &a.CreditLimitMinor, &a.LowBalanceMinor
+			limitMinor = &a.CreditLimitMinor
+			thresholdMinor = &a.LowBalanceMinor
 		}
 	}
 	setIf(limitMinor, c.CreditLimitMinor)

@@ -78,7 +78,8 @@ func rolesForAdmission(command Command) []registry.PersonRole {
 // from those for the rest.
 func rolesForUpdate(command Command) []registry.PersonRole {
 	var roles []registry.PersonRole
-	money, rest := false, false
+	money := false
+	rest := false
 	command.GetRegistrarUpdate().ProtoReflect().Range(func(field protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
 		switch field.Name() {
 		case "id":
@@ -86,7 +87,8 @@ func rolesForUpdate(command Command) []registry.PersonRole {
 			"deposit_reference", "deposit_booked_on", "deposit_differs_from_row":
 			money = true
 		case "house": // its credit has no limit
-			money, rest = true, true
+			money = true
+			rest = true
 		default:
 			rest = true
 		}

@@ -37,7 +37,8 @@ func (r *Context) continueMoves() {
 func (r *Context) continueMove(move *store.RegistrarMove) {
 	defer r.actAs(&move.Cause)()
 	before := move.Part
-	isDone, most := true, r.Share(moveStep)
+	isDone := true
+	most := r.Share(moveStep)
 	isIndexed := r.tx.FindsByRegistrar(move.Cursor)
 	isOwned := (move.Part == registry.MoveOrgs || move.Part == registry.MoveApplications) && r.Has(registry.LevelRegistrarIndex)
 	switch part := move.Part; {
@@ -67,7 +68,8 @@ func (r *Context) continueMove(move *store.RegistrarMove) {
 		isDone = movePart(move, r.tx.EachApplicationAfter, func(a *registry.Application) string { return a.ID }, r.moveApplication)
 	}
 	if isDone {
-		move.Part, move.Cursor = before+1, ""
+		move.Part = before + 1
+		move.Cursor = ""
 	}
 	if move.Part == registry.MoveDone {
 		r.tx.EndRegistrarMove(move.From)
@@ -80,7 +82,8 @@ func (r *Context) continueMove(move *store.RegistrarMove) {
 func moveIndexed[T any](move *store.RegistrarMove, most int, each func(registry.RegistrarID, string, func(string, *T) bool), hand func(*store.RegistrarMove, *T) bool) bool {
 	var objects []*T // what is written is not to disturb the scan
 	each(move.From, move.Cursor, func(place string, object *T) bool {
-		objects, move.Cursor = append(objects, object), place
+		objects = append(objects, object)
+		move.Cursor = place
 		return len(objects) < most
 	})
 	for _, object := range objects {
@@ -181,7 +184,8 @@ func (r *Context) movedContact(move *store.RegistrarMove, id registry.ContactID)
 
 // contactServesOthers reports whether names that stay, or an organisation, need the contact.
 func (r *Context) contactServesOthers(move *store.RegistrarMove, c *registry.Contact) bool {
-	examined, others := 0, false
+	examined := 0
+	others := false
 	r.tx.EachContactUser(c.ID, "", func(name registry.DomainName) bool {
 		examined++
 		others = !r.isUnder(name, move.TLD) || examined == r.Bound(maxMoveUsers)
@@ -201,7 +205,9 @@ func (r *Context) handContact(move *store.RegistrarMove, c *registry.Contact) {
 		c = r.failContactTransfer(c, registry.TransferServerCancelled, r.now)
 	}
 	next := *c
-	next.Sponsor, next.TransferredAt, next.AuthInfo = move.To, r.now, registry.AuthInfo{}
+	next.Sponsor = move.To
+	next.TransferredAt = r.now
+	next.AuthInfo = registry.AuthInfo{}
 	next.Orgs = r.orgsOf(c.Orgs, move.To)
 	if c.Transfer.IsPending() {
 		request := *c.Transfer
@@ -246,7 +252,8 @@ func (r *Context) moveHost(move *store.RegistrarMove, h *registry.Host) bool {
 
 // hostServesOnly reports whether the host is delegated to, and by names alone that go.
 func (r *Context) hostServesOnly(move *store.RegistrarMove, h *registry.Host) bool {
-	examined, others := 0, false
+	examined := 0
+	others := false
 	r.tx.EachHostUser(h.Name, func(name registry.DomainName) bool {
 		examined++
 		others = !r.isUnder(name, move.TLD) || examined == r.Bound(maxMoveUsers)
@@ -262,7 +269,8 @@ func (r *Context) moveOrg(move *store.RegistrarMove, o *registry.Org) bool {
 		return false
 	}
 	next := *o
-	next.Sponsor, next.TransferredAt = move.To, r.now
+	next.Sponsor = move.To
+	next.TransferredAt = r.now
 	if move.TLD != "" {
 		next.Parent = ""
 		for i := range next.Contacts {
@@ -277,7 +285,8 @@ func (r *Context) moveOrg(move *store.RegistrarMove, o *registry.Org) bool {
 }
 
 func (r *Context) orgServesOnly(move *store.RegistrarMove, o *registry.Org) bool {
-	examined, others := 0, false
+	examined := 0
+	others := false
 	r.tx.EachOrgUser(o.ID, func(kind registry.ObjectKind, key string) bool {
 		examined++
 		others = kind != registry.KindDomain || !r.isUnder(registry.DomainName(key), move.TLD) || examined == r.Bound(maxMoveUsers)

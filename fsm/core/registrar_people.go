@@ -121,7 +121,9 @@ func (r *Context) unlockByTwo(old *registry.Domain, c *fsmpb.DomainUnlock) (*fsm
 	if c.GetSeconds() == 0 {
 		return nil, Refuse(registry.CodeParameterPolicy, "for", "", "give a duration; only the registry can remove a registry lock permanently")
 	}
-	able, request, person := r.unlockersOf(old.Sponsor), old.UnlockAsk, r.actor.GetPerson()
+	able := r.unlockersOf(old.Sponsor)
+	request := old.UnlockAsk
+	person := r.actor.GetPerson()
 	if len(able) < 2 || !slices.Contains(able, person) {
 		return nil, Refuse(registry.CodeAuthorization, "person", person,
 			"this needs two of the registrar's people, each added by the registry, or by a manager at least %d days ago; otherwise ask the registry", int(newPersonWait.Hours()/24))

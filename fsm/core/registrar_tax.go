@@ -24,7 +24,8 @@ func (k *Checker) Tax(t *fsmpb.BillingTax) {
 }
 
 func (k *Checker) TaxCategory(t *fsmpb.BillingTax) {
-	category, rate := registry.TaxCategory(t.GetCategory()), registry.FormatPercent(int64(t.GetRate()))
+	category := registry.TaxCategory(t.GetCategory())
+	rate := registry.FormatPercent(int64(t.GetRate()))
 	k.Require(slices.Contains(registry.TaxCategories(), category) || category == "" && t.GetRate() == 0 && t.GetNote() == "", "tax_category", t.GetCategory(),
 		"want S (standard rate), Z (zero rate), E (exempt), AE (reverse charge) or O (outside the scope of VAT)")
 	k.Require((category == registry.TaxStandard) == (t.GetRate() != 0) && t.GetRate() <= registry.WholeTaxRate, "tax_rate", rate,

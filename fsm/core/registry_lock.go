@@ -49,7 +49,9 @@ func (r *Context) setLock(old *registry.Domain, isLocked bool, unlockedUntil tim
 		r.tx.EndRelock(old.UnlockedUntil, old.Name)
 	}
 	next := *old
-	next.HasRegistryLock, next.UnlockedUntil, next.UnlockAsk = isLocked, unlockedUntil, nil
+	next.HasRegistryLock = isLocked
+	next.UnlockedUntil = unlockedUntil
+	next.UnlockAsk = nil
 	if !unlockedUntil.IsZero() {
 		r.tx.PutRelock(unlockedUntil, next.Name)
 	}

@@ -138,7 +138,8 @@ func (r *Context) sendTransferToReview(tld *registry.TLD, d *registry.Domain, co
 	if pending == nil || pending.Need != registry.NeedTransfer {
 		return d, nil
 	}
-	next, due := *d, *pending
+	next := *d
+	due := *pending
 	due.IsDue, next.Pending = true, &due
 	old := d
 	if r.Has(registry.LevelRequestLife) { // the losing registrar's time no longer decides anything
@@ -157,7 +158,8 @@ func waitsOnlyForStaff(d *registry.Domain) bool { return d.Pending != nil && d.P
 // extendReview keeps a registration waiting that staff cannot approve while it is locked. Its term
 // begins only with the approval.
 func (r *Context) extendReview(d *registry.Domain) {
-	next, pending := *d, *d.Pending
+	next := *d
+	pending := *d.Pending
 	pending.EndsAt = policy.AddDays(r.now, defaultStaffDays)
 	next.Pending, next.ExpiresAt = &pending, policy.AddYears(r.now, pending.Years)
 	r.putDomain(d, &next)

@@ -73,7 +73,8 @@ func (r *Context) decideRegistration(p *registry.Proposal, approve bool) (isDeci
 // become impossible.
 func (r *Context) grantRequest(tld *registry.TLD, d *registry.Domain, p *registry.Proposal) {
 	end := r.As(byRegistrar)
-	r.behalf, r.isApproved = d.Sponsor, true
+	r.behalf = d.Sponsor
+	r.isApproved = true
 	err := cmp.Or(r.requireStillEntitled(d, r.rules.Proposed(p)), r.requireAsRequested(tld, d, p))
 	if err == nil {
 		switch d.Pending.Need {
@@ -85,7 +86,8 @@ func (r *Context) grantRequest(tld *registry.TLD, d *registry.Domain, p *registr
 			err = r.grantUpdate(tld, d, ProposedCommand(p).GetActor())
 		}
 	}
-	r.behalf, r.isApproved = "", false
+	r.behalf = ""
+	r.isApproved = false
 	end()
 	if err != nil {
 		r.refuseRequest(tld, d, registry.ProposalFailed, registry.Code(Refusal(err).GetCode()))

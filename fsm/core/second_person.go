@@ -23,7 +23,8 @@ func (r *Context) approvalRulesFor(command Command) (rules registry.ApprovalRule
 // under a rule. What would be refused is refused at once. An urgent one is done all the same, where
 // that is allowed, and is to be confirmed.
 func (r *Context) runOrPropose(command Command, rules *registry.ApprovalRules) (*fsmpb.Result, error) {
-	groups, later := command.row.Second.groupsOf(command, rules), r.laterEffects(command)
+	groups := command.row.Second.groupsOf(command, rules)
+	later := r.laterEffects(command)
 	if !r.Has(registry.LevelGate) && r.widensHold(command.GetCaseOpen()) {
 		groups = []registry.ApprovalGroup{registry.ApproveHold}
 	}
@@ -52,7 +53,8 @@ func (r *Context) runOrPropose(command Command, rules *registry.ApprovalRules) (
 	}
 	if !command.GetUrgent() || !slices.Contains(urgentGroups, p.Group) || effects.has(decisionEffects) {
 		r.Drop()
-		result, p.State = &fsmpb.Result{Code: uint32(registry.CodeOKPending)}, registry.ProposalWaits
+		result = &fsmpb.Result{Code: uint32(registry.CodeOKPending)}
+		p.State = registry.ProposalWaits
 		p.Bindings = r.Bind(kept)
 	}
 	if err := r.addProposal(p); err != nil {

@@ -9,7 +9,8 @@ import (
 
 // secretEnd ends one secret of any kind because staff have decided so.
 func (r *Context) secretEnd(c *fsmpb.SecretEnd) (*fsmpb.Result, error) {
-	id, isEnded := registry.SecretID(c.GetId()), false
+	id := registry.SecretID(c.GetId())
+	isEnded := false
 	switch kind, key := id.Parts(); kind {
 	case registry.SecretToken, registry.SecretConsoleLink, registry.SecretInvitation:
 		isEnded = r.endSecretOfPerson(id)

@@ -62,7 +62,9 @@ func (r *Context) onRegistrarStateChanged(old, next *registry.Registrar) {
 	}
 	r.changeLogins(func(l *registry.Logins) {
 		if l.Registrar == next.ID {
-			l.Sessions, l.APITokens, l.Invitation = nil, nil, nil
+			l.Sessions = nil
+			l.APITokens = nil
+			l.Invitation = nil
 		}
 	})
 }
@@ -73,7 +75,9 @@ func (r *Context) changeLogins(remove func(*registry.Logins)) (isChanged bool) {
 	var all []*registry.Logins // what is written is not to disturb the scan
 	r.tx.EachLogins(func(l *registry.Logins) { all = append(all, l) })
 	for _, l := range all {
-		sessions, tokens, invitation := len(l.Sessions), len(l.APITokens), l.Invitation
+		sessions := len(l.Sessions)
+		tokens := len(l.APITokens)
+		invitation := l.Invitation
 		remove(l)
 		if len(l.Sessions) < sessions || len(l.APITokens) < tokens || l.Invitation != invitation {
 			r.tx.PutLogins(l)

@@ -61,7 +61,8 @@ func (r *Context) serversFollow(c *fsmpb.ServersFollow) (*fsmpb.Result, error) {
 func (r *Context) hasServers(d *registry.Domain, servers []*fsmpb.HostAttribute) bool {
 	names := d.NameServerNames()
 	return len(names) == len(servers) && !slices.ContainsFunc(servers, func(server *fsmpb.HostAttribute) bool {
-		name, want := registry.DomainName(server.GetName()), glueOf(server)
+		name := registry.DomainName(server.GetName())
+		want := glueOf(server)
 		have := attributeAddresses(d.HostAttributes, name)
 		if host, found := r.tx.Host(name); found {
 			have = host.Addresses

@@ -24,7 +24,8 @@ func (r *Context) sessionOpen(c *fsmpb.SessionOpen) (*fsmpb.Result, error) {
 	if !found {
 		return nil, Refuse(registry.CodeAuthorization, "name", c.GetName(), "there is no such person, or the registrar is disabled")
 	}
-	logins, now := r.tx.LoginsOf(person.Registrar, person.Name), r.tx.LeaderNow()
+	logins := r.tx.LoginsOf(person.Registrar, person.Name)
+	now := r.tx.LeaderNow()
 	if !r.takeProof(c, person, logins) {
 		return nil, Refuse(registry.CodeAuthentication, "name", c.GetName(), "this login link or credential has been used, has expired or was revoked")
 	}
@@ -67,7 +68,8 @@ func (r *Context) takeProof(c *fsmpb.SessionOpen, person *registry.Person, login
 		if key == nil || !createdAt.After(key.ChallengedAt) || key.SignCount > 0 && c.GetSignCount() <= key.SignCount {
 			return false
 		}
-		key.ChallengedAt, key.SignCount = createdAt, c.GetSignCount()
+		key.ChallengedAt = createdAt
+		key.SignCount = c.GetSignCount()
 		return true
 	}
 	return false
@@ -128,7 +130,10 @@ func (r *Context) onIdentityChanged(next *registry.Person) {
 	logins := r.tx.LoginsOf(next.Registrar, next.Name)
 	old, found := r.tx.Person(next.Registrar, next.Name)
 	if found && (len(old.CertificateSHA256) > 0 && !bytes.Equal(old.CertificateSHA256, next.CertificateSHA256) || old.OpenID.Subject != "" && old.OpenID != next.OpenID) {
-		logins.Sessions, logins.Passkeys, logins.APITokens, logins.Invitation = nil, nil, nil, nil
+		logins.Sessions = nil
+		logins.Passkeys = nil
+		logins.APITokens = nil
+		logins.Invitation = nil
 		r.endSecretsCreatedBy(next.Registrar, next.Name)
 	}
 	if found && !slices.Equal(old.Roles, next.Roles) && r.Has(registry.LevelSecretsEnd) {

@@ -64,13 +64,15 @@ func (r *Context) resumeRegistrar(hold store.PeriodHold, id registry.RegistrarID
 // Try runs a command at the leader's time on a trial of the state. It reports whether that panics, and in
 // which job, if in one.
 func (rules *Rules) Try(tx *store.ReadTx, command *fsmpb.Command, now time.Time) (job string, fails bool) {
-	trial, effects := tx.Trial(), &Effects{}
+	trial := tx.Trial()
+	effects := &Effects{}
 	defer func() {
 		reason := recover()
 		if fault, isFault := reason.(*store.Fault); isFault {
 			panic(fault)
 		}
-		job, fails = effects.Job, reason != nil
+		job = effects.Job
+		fails = reason != nil
 	}()
 	rules.Apply(trial, command, AdvanceClock(trial, now.UnixMilli()), effects)
 	return "", false

@@ -26,9 +26,12 @@ type Rules struct {
 // NewRules panics if two rows are for one command, or if a job follows none of the core.
 func NewRules(subjects ...Subject) *Rules {
 	rules := &Rules{rows: map[protoreflect.Name]*Row{}}
-	families, jobs := slices.Clone(commandFamilies), []Job(nil)
+	families := slices.Clone(commandFamilies)
+	jobs := []Job(nil)
 	for _, s := range subjects {
-		families, jobs, rules.hooks = append(families, s.Commands), append(jobs, s.Jobs...), append(rules.hooks, &s.Hooks)
+		families = append(families, s.Commands)
+		jobs = append(jobs, s.Jobs...)
+		rules.hooks = append(rules.hooks, &s.Hooks)
 	}
 	for _, family := range families {
 		for _, verb := range slices.Sorted(maps.Keys(family)) {

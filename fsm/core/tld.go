@@ -34,9 +34,12 @@ func (r *Context) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 		if err := r.checkPolicyChange(old, tld); err != nil {
 			return nil, err
 		}
-		tld.ROID, tld.CreatedAt = old.ROID, old.CreatedAt
-		tld.HasPremiumList, tld.HasReservedList = old.HasPremiumList, old.HasReservedList
-		tld.Following, tld.FollowedUntil = old.Following, old.FollowedUntil
+		tld.ROID = old.ROID
+		tld.CreatedAt = old.CreatedAt
+		tld.HasPremiumList = old.HasPremiumList
+		tld.HasReservedList = old.HasReservedList
+		tld.Following = old.Following
+		tld.FollowedUntil = old.FollowedUntil
 		if tld.Policy.HostAttributes != old.Policy.HostAttributes {
 			return nil, Refuse(registry.CodeParameterPolicy, "host_attributes", c.GetName(), "whether name servers are objects or attributes is chosen when a TLD is made (RFC 5731 section 1.1)")
 		}
@@ -341,7 +344,8 @@ func (r *Context) dropTLD(tld *registry.TLD) {
 	neighbours := r.neighbours(tld)
 	keys := r.tx.ZoneKeys(tld.Name)
 	for i := range keys {
-		keys[i].State, keys[i].StateAt = registry.KeyRemoved, r.now
+		keys[i].State = registry.KeyRemoved
+		keys[i].StateAt = r.now
 		r.tx.PutZoneKey(&keys[i])
 	}
 	for _, registrar := range r.tx.Registrars() {

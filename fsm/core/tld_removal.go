@@ -34,7 +34,9 @@ func (r *Context) beginRemoval(tld *registry.TLD, deposit *fsmpb.VerifiedDeposit
 			"removing it with its names needs a second person: add '%s' to second_person with cadastre approval rules", registry.ApproveTLD)
 	}
 	guard := r.tx.ZoneGuard(tld.Name)
-	guard.HeldAt, guard.Limit, guard.ReleasedUntil = r.now, registry.HeldForRemoval, time.Time{}
+	guard.HeldAt = r.now
+	guard.Limit = registry.HeldForRemoval
+	guard.ReleasedUntil = time.Time{}
 	r.tx.PutZoneGuard(tld.Name, &guard)
 	r.tx.PutTask(store.TaskRemoveTLD, string(tld.Name), removingDomains)
 	return OK(), nil
@@ -70,7 +72,8 @@ func (r *Context) requireNothingUndecided(tld *registry.TLD) error {
 // requireDeposited refuses unless the deposit has the TLD's names as they are now.
 func (r *Context) requireDeposited(tld *registry.TLD, deposit *fsmpb.VerifiedDeposit) error {
 	since, isFrozen := r.tx.UnchangedSince(tld.Name)
-	at, names := time.UnixMilli(deposit.GetWatermarkMs()).UTC(), r.tx.NamesUnder(tld.Name)
+	at := time.UnixMilli(deposit.GetWatermarkMs()).UTC()
+	names := r.tx.NamesUnder(tld.Name)
 	var fault string
 	switch {
 	case !isFrozen:

@@ -57,12 +57,14 @@ func (r *Context) removeSome(
 	tld *registry.TLD, after string, each func(prefix, after string, fn func(registry.DomainName) bool), remove func(registry.DomainName) bool,
 ) (last string, isDone bool) {
 	var names []registry.DomainName
-	read, isDone := 0, true
+	read := 0
+	isDone = true
 	each("", after, func(name registry.DomainName) bool {
 		if above, inside := r.tx.TLDOf(name); inside && above.Name == tld.Name {
 			names = append(names, name)
 		}
-		read, last = read+1, string(name)
+		read = read + 1
+		last = string(name)
 		isDone = read < r.Bound(removalScan) && len(names) < r.Bound(removalStep)
 		return isDone
 	})
@@ -119,7 +121,11 @@ func (r *Context) removeHost(name registry.DomainName) bool {
 		r.putHost(host, nil)
 		return true
 	}
-	next.Superordinate, next.Addresses, next.TTLs, next.FormerName, next.WasLocked = "", nil, nil, "", false
+	next.Superordinate = ""
+	next.Addresses = nil
+	next.TTLs = nil
+	next.FormerName = ""
+	next.WasLocked = false
 	r.ServerUpdated(&next.Provenance)
 	r.putHost(host, &next)
 	return true

@@ -125,8 +125,10 @@ func (r *Context) tmchLoad(c *fsmpb.TmchLoad) (*fsmpb.Result, error) {
 	if err := r.requireSender(c.GetLease()); err != nil {
 		return nil, err
 	}
-	list, isFetched := registry.TrademarkList(c.GetList()), r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_SYSTEM
-	s, createdAt := r.tx.TrademarkList(list), optionalInstant(c.GetCreatedAtMs())
+	list := registry.TrademarkList(c.GetList())
+	isFetched := r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_SYSTEM
+	s := r.tx.TrademarkList(list)
+	createdAt := optionalInstant(c.GetCreatedAtMs())
 	switch step := c.GetStep(); {
 	case step == fsmpb.TmchLoad_FAILED && isFetched:
 		r.failDelivery(&s.DeliveryFailures, c.GetProblem())
@@ -140,9 +142,14 @@ func (r *Context) tmchLoad(c *fsmpb.TmchLoad) (*fsmpb.Result, error) {
 	case step == fsmpb.TmchLoad_CHANGE:
 		r.changeTrademarkList(list, &s, c)
 	case step == fsmpb.TmchLoad_END && s.Entries == c.GetEntries():
-		s.CreatedAt, s.LoadedAt, s.LoadedEntries, s.IsSigned, s.Load = createdAt, r.now, s.Entries, c.GetSigned(), 0
+		s.CreatedAt = createdAt
+		s.LoadedAt = r.now
+		s.LoadedEntries = s.Entries
+		s.IsSigned = c.GetSigned()
+		s.Load = 0
 		if isFetched {
-			s.FetchedAt, s.DeliveryFailures = r.now, registry.DeliveryFailures{}
+			s.FetchedAt = r.now
+			s.DeliveryFailures = registry.DeliveryFailures{}
 		}
 	default:
 		return nil, Refuse(registry.CodeConflict, "list", c.GetList(), "the list has %d entries and is not ready for this step: load it again", s.Entries)

@@ -90,7 +90,8 @@ func VersionsOfPart(tx *store.ReadTx, item *fsmpb.PlanItem, part *fsmpb.UndoPart
 		})
 		return at, before
 	}
-	first, last := placeFromProto(part.GetFirst()), placeFromProto(part.GetLast())
+	first := placeFromProto(part.GetFirst())
+	last := placeFromProto(part.GetLast())
 	v.First, v.Before = read(first)
 	v.Last = v.First
 	if last != first {
@@ -178,7 +179,8 @@ func (k undoKind[T]) takeBack(c *itemChange, next *T, prepare func(part string, 
 
 // formerValue returns an object with the value that a part is to get, nil if it has that or has to stay.
 func (k undoKind[T]) formerValue(c *itemChange, part objectPart[T], present *T, v PartVersions) (*T, error) {
-	former, left := k.decode(v.Before), k.decode(v.Last)
+	former := k.decode(v.Before)
+	left := k.decode(v.Last)
 	hasMoved := k.sponsor(former) != k.sponsor(present)
 	if part.onlyEnds {
 		former = new(T)
@@ -218,7 +220,8 @@ func requireStatusFits(part string, present registry.Statuses) error {
 // lastContent returns the latest version of a host or contact that is not the plan's own, or the one
 // before its deletion if the item takes that back.
 func (c *itemChange) lastContent() (last *store.Version, isDeleted bool, err error) {
-	last, deletion := c.versionBeforePlan(c.roid()), findPart(c.item.GetParts(), partDeletion)
+	last = c.versionBeforePlan(c.roid())
+	deletion := findPart(c.item.GetParts(), partDeletion)
 	switch {
 	case last == nil || uint32(last.Kind) != c.item.GetKind():
 		return nil, false, staysError(registry.LeftGone)
@@ -237,7 +240,8 @@ func (c *itemChange) lastContent() (last *store.Version, isDeleted bool, err err
 // overwrite returns the object that has taken the name of a deleted or renamed one, with the values of
 // that one. It returns nil if it has them already, and refuses unless it and its links are the actor's work alone.
 func (k undoKind[T]) overwrite(c *itemChange, roid registry.ROID, present, wanted *T, use usage) (*T, error) {
-	next, differs := *present, false
+	next := *present
+	differs := false
 	for _, part := range k.parts {
 		if part.take != nil && !part.same(present, wanted) {
 			part.take(&next, wanted)
@@ -248,7 +252,8 @@ func (k undoKind[T]) overwrite(c *itemChange, roid registry.ROID, present, wante
 		c.undone = nil
 		return nil, nil
 	}
-	name, isOwn := "", k.sponsor(present) == k.sponsor(wanted)
+	name := ""
+	isOwn := k.sponsor(present) == k.sponsor(wanted)
 	isComplete := c.walkBack(roid, func(v *store.Version) bool {
 		if name != "" && v.Key != name {
 			return false
@@ -273,6 +278,7 @@ func (c *itemChange) createdAgain(kind registry.ObjectKind, letter, key string) 
 	change := c.changeBy(registry.ChangeCreate, nil)
 	change.State = registry.ChangeAfter
 	c.NotifyState(c.behalf, kind, roid, key, change)
-	c.isChanged, c.bringsName = true, true
+	c.isChanged = true
+	c.bringsName = true
 	return c.created(roid), nil
 }

@@ -24,7 +24,8 @@ func grantsRequest(tx *store.ReadTx, u *fsmpb.Undo, roid registry.ROID, v *store
 		if !pending.IsUpdate() || request != nil && pending.Proposal != number {
 			return false
 		}
-		request, number = earlier, pending.Proposal
+		request = earlier
+		number = pending.Proposal
 		return walked < maxVersionsWalked
 	})
 	if request == nil || !isToUndo(u, request) {
@@ -53,7 +54,8 @@ func isOfShorterUndo(tx *store.ReadTx, u *fsmpb.Undo, roid registry.ROID, v *sto
 	if other.GetActor() == u.GetActor() {
 		return other.GetSinceMs() >= u.GetSinceMs()
 	}
-	isCovered, walked := false, 0
+	isCovered := false
+	walked := 0
 	tx.VersionsBack(roid, v.Index, v.InEntry, func(earlier *store.Version) bool {
 		if walked++; walked > maxVersionsWalked {
 			isCovered = false
@@ -102,7 +104,8 @@ func (c *itemChange) isLinkedByActor(roid registry.ROID, use usage) bool {
 	isComplete := c.walkBack(roid, func(v *store.Version) bool {
 		earlier := use.roles(v.Domain())
 		isOwn = newer == nil || slices.Equal(earlier, roles) || c.isActors(roid, newer)
-		newer, roles = v, earlier
+		newer = v
+		roles = earlier
 		return isOwn && len(roles) > 0
 	})
 	return isComplete && isOwn && (len(roles) == 0 || use.allowsNewNames && c.isActors(roid, newer))

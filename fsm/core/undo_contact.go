@@ -61,7 +61,9 @@ func (c *itemChange) createContactAgain(deleted, wanted *registry.Contact) (err 
 	if err := c.completeChecks(deleted, wanted, nil); err != nil {
 		return err
 	}
-	wanted.AuthInfo, wanted.Transfer, wanted.IsCopy = registry.AuthInfo{}, nil, false
+	wanted.AuthInfo = registry.AuthInfo{}
+	wanted.Transfer = nil
+	wanted.IsCopy = false
 	wanted.Orgs = c.orgsOf(wanted.Orgs, wanted.Sponsor)
 	if wanted.Provenance, err = c.createdAgain(registry.KindContact, "C", string(wanted.ID)); err == nil {
 		c.PutContact(nil, wanted)

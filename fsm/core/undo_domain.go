@@ -189,7 +189,8 @@ func (u *domainUndo) noteGrantedRequest() {
 // keepsDSOfOtherServers reports whether the name would end up with DS records of which it had none
 // while it had its former servers. These may lack the key, and the name would not validate.
 func (u *domainUndo) keepsDSOfOtherServers(servers PartVersions) bool {
-	former, signed := servers.Before.Domain(), u.old
+	former := servers.Before.Domain()
+	signed := u.old
 	if v, isFound := u.actorsDS(partDS); isFound {
 		if !servers.First.Place().Precedes(v.First.Place()) {
 			return false // the records that return are older than the actor's servers
@@ -199,7 +200,8 @@ func (u *domainUndo) keepsDSOfOtherServers(servers PartVersions) bool {
 	if _, isRemoved := u.actorsDS(PartDSRemoval); isRemoved || len(signed.DS)+len(signed.Keys) == 0 || hasAllServersOf(u.old, former) {
 		return false
 	}
-	hadKey, walked := false, 0
+	hadKey := false
+	walked := 0
 	u.past.VersionsBack(u.roid(), servers.First.Index, servers.First.InEntry, func(v *store.Version) bool {
 		earlier := v.Domain()
 		if walked++; walked > maxVersionsWalked || !sameNameServers(earlier, former) {
@@ -247,7 +249,9 @@ func (u *domainUndo) removeActorsDS() {
 		return
 	}
 	if former := v.Before.Domain(); former.Sponsor == u.next.Sponsor && sameSecurity(&u.next, v.Last.Domain()) && hasFurtherKey(&u.next, former) {
-		u.next.DS, u.next.Keys, u.undone = nil, nil, append(u.undone, u.dsRemoval)
+		u.next.DS = nil
+		u.next.Keys = nil
+		u.undone = append(u.undone, u.dsRemoval)
 	}
 }
 
@@ -288,7 +292,8 @@ func (u *domainUndo) continueWith(written *registry.Domain) {
 			part.take(&next, &u.next)
 		}
 	}
-	u.old, u.next = written, next
+	u.old = written
+	u.next = next
 }
 
 // hasServersOf reports whether the name ends up with the servers that it had in a version, leaving
@@ -297,7 +302,9 @@ func (u *domainUndo) hasServersOf(version *store.Version) bool {
 	serversOf := func(d *registry.Domain) []registry.DomainName {
 		return slices.Sorted(slices.Values(d.NameServerNames()))
 	}
-	servers, wanted, walked := serversOf(version.Domain()), serversOf(&u.next), 0
+	servers := serversOf(version.Domain())
+	wanted := serversOf(&u.next)
+	walked := 0
 	u.past.VersionsBack(u.roid(), version.Index, version.InEntry, func(v *store.Version) bool {
 		earlier := serversOf(v.Domain())
 		isOwn := slices.Equal(earlier, servers) || u.isActors(u.roid(), version) || isAutomaticChange(version) && !slices.Equal(servers, wanted)
@@ -305,7 +312,8 @@ func (u *domainUndo) hasServersOf(version *store.Version) bool {
 		if !isOwn || version.At.UnixMilli() < u.action.GetUndo().GetSinceMs() {
 			return false
 		}
-		version, servers = v, earlier
+		version = v
+		servers = earlier
 		return walked < maxVersionsWalked
 	})
 	return slices.Equal(servers, wanted)
@@ -317,7 +325,8 @@ func (u *domainUndo) prepareDeletion(v PartVersions) error {
 	case !u.isSameSince(v.Last, sameDeletion) || u.old.Phase == registry.PhasePendingRestore:
 		return staysError(registry.LeftConflict)
 	case u.old.Phase == registry.PhaseRedemption:
-		u.next, u.operation = *u.restored(u.tld, u.old, nil), registry.ChangeRestore
+		u.next = *u.restored(u.tld, u.old, nil)
+		u.operation = registry.ChangeRestore
 	case u.old.Phase != registry.PhaseNone:
 		return Refuse(registry.CodeStatusProhibits, "name", "", "its redemption period is over; until its purge, use: cadastre domain restore")
 	case fsmpb.ActorKind(v.Last.ActorKind) != fsmpb.ActorKind_ACTOR_KIND_OPERATOR:

@@ -98,7 +98,8 @@ func changedObjects(tx *store.ReadTx, u *fsmpb.Undo, interrupted func() error) (
 			}
 			meant = slices.Compact(slices.Sorted(slices.Values(append(meant, actors...))))
 			if item := itemOfChange(c); item != nil && !isListed[cmp.Or(item.GetRoid(), item.GetName())] {
-				items, isListed[cmp.Or(item.GetRoid(), item.GetName())] = append(items, item), true
+				items = append(items, item)
+				isListed[cmp.Or(item.GetRoid(), item.GetName())] = true
 			}
 		}
 		err = interrupted()

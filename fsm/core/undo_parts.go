@@ -160,7 +160,8 @@ func domainParts(level uint32) []objectPart[registry.Domain] {
 		{
 			name: partNameServers, same: sameNameServers, keepsAdded: keepsAdded((*registry.Domain).NameServerNames),
 			take: func(to, from *registry.Domain) {
-				to.NameServers, to.HostAttributes = from.NameServers, from.HostAttributes
+				to.NameServers = from.NameServers
+				to.HostAttributes = from.HostAttributes
 			},
 		},
 		{name: partDS, same: sameSecurity, keepsAdded: keepsAdded(digestsAndKeys), take: func(to, from *registry.Domain) { to.DS, to.Keys = from.DS, from.Keys }},
@@ -201,7 +202,9 @@ func contactParts() []objectPart[registry.Contact] {
 		{
 			name: "email", same: func(a, b *registry.Contact) bool { return a.Email == b.Email && a.AdditionalEmail == b.AdditionalEmail },
 			take: func(to, from *registry.Contact) { // an address that gave no control of names gives none when it is back
-				to.Email, to.AdditionalEmail, to.HasUnconfirmedEmail = from.Email, from.AdditionalEmail, to.HasUnconfirmedEmail || from.HasUnconfirmedEmail
+				to.Email = from.Email
+				to.AdditionalEmail = from.AdditionalEmail
+				to.HasUnconfirmedEmail = to.HasUnconfirmedEmail || from.HasUnconfirmedEmail
 			},
 		},
 		valuePart("phone", func(c *registry.Contact) *registry.Phone { return &c.Voice }),

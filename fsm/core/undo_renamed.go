@@ -21,7 +21,8 @@ func RenameOfPart(tx *store.ReadTx, part *fsmpb.UndoPart) (from, to string) {
 		for i := range changes {
 			if c := &changes[i]; c.Kind == registry.KindHost && c.InEntry == part.GetFirst().GetInEntry() {
 				if v, found := VersionsOfPart(tx, itemOfChange(c), part); found && v.Before.Key != v.First.Key {
-					from, to = v.Before.Key, v.First.Key
+					from = v.Before.Key
+					to = v.First.Key
 				}
 			}
 		}

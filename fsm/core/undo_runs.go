@@ -46,10 +46,12 @@ type runFinder[T any] struct {
 // findParts notes in the item the actor's last run of changes of each part, and what cannot be undone.
 // An object that the actor created goes back to its first version.
 func (k undoKind[T]) findParts(s *undoSearch, item *fsmpb.PlanItem) {
-	tx, u := s.tx, s.undo
+	tx := s.tx
+	u := s.undo
 	f := &runFinder[T]{undoKind: k, undoSearch: s, roid: registry.ROID(item.GetRoid()), runs: map[string]*changeRun[T]{}}
 	begin := func(v *store.Version) bool {
-		f.present, item.Name = k.decode(v), v.Key
+		f.present = k.decode(v)
+		item.Name = v.Key
 		f.home = k.sponsor(f.present)
 		if v.IsErased && v.Kind == registry.KindContact {
 			addRemark(item, "", registry.LeftErased)
@@ -58,7 +60,8 @@ func (k undoKind[T]) findParts(s *undoSearch, item *fsmpb.PlanItem) {
 	}
 	from := placeFromProto(item.GetSeen())
 	tx.VersionsBack(f.roid, from.Index, from.InEntry, begin)
-	isNew, hasTakenName := f.present == nil, false
+	isNew := f.present == nil
+	hasTakenName := false
 	if isNew {
 		addRemark(item, "", registry.LeftNew)
 	}
@@ -103,7 +106,8 @@ func (f *runFinder[T]) isInForce(part string) bool {
 
 func (f *runFinder[T]) read(v *store.Version) {
 	next := f.decode(v)
-	from, to := f.sponsor(f.present), f.sponsor(next)
+	from := f.sponsor(f.present)
+	to := f.sponsor(next)
 	if from == f.home && to != f.home {
 		f.leave(v)
 	}
@@ -134,7 +138,8 @@ func (f *runFinder[T]) extendRuns(next *T, v *store.Version, isOwn bool) {
 		case run.goesOn() && part.isValue() && isOfShorterUndo(f.tx, f.undo, f.roid, v):
 			run.isOver, run.undoneAt = true, placeOfVersion(v)
 		case run != nil:
-			run.isOver, run.undoneAt = !part.same(run.left, next), nil
+			run.isOver = !part.same(run.left, next)
+			run.undoneAt = nil
 		}
 	}
 }
@@ -172,7 +177,8 @@ func (f *runFinder[T]) isRegistrantChosen(v *store.Version) bool {
 func (f *runFinder[T]) hasReusedID(part string, run *changeRun[T]) bool {
 	d, isDomain := any(run.left).(*registry.Domain)
 	return isDomain && slices.ContainsFunc(linkedContacts(d, part), func(id registry.ContactID) bool {
-		was, is := contactAt(f.tx, id, placeFromProto(run.first)), contactAt(f.tx, id, placeFromProto(run.last))
+		was := contactAt(f.tx, id, placeFromProto(run.first))
+		is := contactAt(f.tx, id, placeFromProto(run.last))
 		return is != nil && (was == nil || was.ROID != is.ROID)
 	})
 }
@@ -187,7 +193,8 @@ func (f *runFinder[T]) comeBack(next *T, v *store.Version) {
 	}
 	for _, part := range f.parts {
 		if run := away.links[part.name]; run != nil {
-			run.last, run.left = placeOfVersion(v), next
+			run.last = placeOfVersion(v)
+			run.left = next
 			f.runs[part.name] = run
 		}
 	}
@@ -198,7 +205,8 @@ func (f *runFinder[T]) noteRuns(item *fsmpb.PlanItem) {
 	for _, part := range f.parts {
 		run := f.runs[part.name]
 		if run != nil && run.undoneAt != nil {
-			run.last, run.left = run.undoneAt, f.present
+			run.last = run.undoneAt
+			run.left = f.present
 		}
 		if run != nil && run.isMixed {
 			addRemark(item, part.name, registry.LeftConflict)

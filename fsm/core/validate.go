@@ -184,7 +184,8 @@ func (k *Checker) trustPut(c *fsmpb.TrustPut) {
 }
 
 func (k *Checker) operatorRevoke(c *fsmpb.OperatorRevoke) {
-	name, sum := c.GetName(), c.GetSha256()
+	name := c.GetName()
+	sum := c.GetSha256()
 	k.Require(name != "" && len(name) <= 64, "name", name, "an operator's name has 1 to 64 characters")
 	k.Require(len(sum) == 0 || len(sum) == sha256Octets, "sha256", "", "a fingerprint has %d octets", sha256Octets)
 }

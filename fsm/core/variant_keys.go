@@ -55,8 +55,12 @@ type staleKeys struct {
 }
 
 func (r *Context) findStaleKeys(tld *registry.TLD, cursor string) (stale staleKeys) {
-	after, limit := splitFields(cursor, 4), r.Bound(rekeyStep)
-	registered, released, reserved, inCases := 0, 0, 0, 0
+	after := splitFields(cursor, 4)
+	limit := r.Bound(rekeyStep)
+	registered := 0
+	released := 0
+	reserved := 0
+	inCases := 0
 	if r.tx.HasIDNs(tld.Name) { // or the walk would be over the names of other TLDs alone
 		r.tx.EachDomainFrom(idn.Prefix, after[0], func(name registry.DomainName) bool {
 			if name.Parent() == tld.Name {
@@ -64,7 +68,8 @@ func (r *Context) findStaleKeys(tld *registry.TLD, cursor string) (stale staleKe
 					stale.domains = append(stale.domains, d)
 				}
 			}
-			after[0], registered = string(name), registered+1
+			after[0] = string(name)
+			registered = registered + 1
 			return registered < limit
 		})
 	}
@@ -72,14 +77,16 @@ func (r *Context) findStaleKeys(tld *registry.TLD, cursor string) (stale staleKe
 		if n.VariantKey != policy.VariantKeyOf(tld, n.Name) {
 			stale.released = append(stale.released, n)
 		}
-		after[1], released = string(n.Name), released+1
+		after[1] = string(n.Name)
+		released = released + 1
 		return released < limit && idn.HasPrefix(after[1])
 	})
 	r.tx.EachReserved(tld.Name, max(after[2], idn.Prefix), func(entry registry.ReservedLabel) bool {
 		if r.tx.ReservedVariantKey(tld.Name, entry.Label) != ReservedVariantKey(tld, entry) {
 			stale.reserved = append(stale.reserved, entry)
 		}
-		after[2], reserved = entry.Label, reserved+1
+		after[2] = entry.Label
+		reserved = reserved + 1
 		return reserved < limit && idn.HasPrefix(entry.Label)
 	})
 	if policy.OffersIDNs(tld) { // or no key is asked for
@@ -87,11 +94,13 @@ func (r *Context) findStaleKeys(tld *registry.TLD, cursor string) (stale staleKe
 			if name.Parent() == tld.Name && r.tx.CaseVariantKey(name) != policy.VariantKeyOf(tld, name) {
 				stale.inCases = append(stale.inCases, name)
 			}
-			after[3], inCases = string(name), inCases+1
+			after[3] = string(name)
+			inCases = inCases + 1
 			return inCases < limit
 		})
 	}
-	stale.cursor, stale.hasMore = joinFields(after...), max(registered, released, reserved, inCases) == limit
+	stale.cursor = joinFields(after...)
+	stale.hasMore = max(registered, released, reserved, inCases) == limit
 	return stale
 }
 

@@ -24,9 +24,11 @@ func (r *Context) continueVariantOrigins(tld *registry.TLD, after string) (isDon
 	r.tx.EachDomainFrom(idn.Prefix, after, func(name registry.DomainName) bool {
 		if d, found := r.tx.Domain(name); found && d.TLD == tld.Name {
 			variants := policy.VariantsOf(r.tx, tld, name, d.IDN)
-			sets, budget = append(sets, append(variants, d)), budget-len(variants)
+			sets = append(sets, append(variants, d))
+			budget = budget - len(variants)
 		}
-		after, budget = string(name), budget-1
+		after = string(name)
+		budget = budget - 1
 		return budget > 0
 	})
 	for _, set := range sets {

@@ -119,9 +119,11 @@ func (r *Context) takeVariantsAlong(tld *registry.TLD, moved *registry.Domain, v
 			variant = r.FailDomainTransfer(variant, registry.TransferServerCancelled, r.now)
 		}
 		transfer := r.handedOver(variant, moved.Sponsor)
-		transfer.RequestedAt, transfer.ActAt = moved.Transfer.RequestedAt, at
+		transfer.RequestedAt = moved.Transfer.RequestedAt
+		transfer.ActAt = at
 		r.notifyTransfer(r.changeSponsor(variant, moved.Sponsor, at, func(next *registry.Domain) {
-			next.Transfer, next.Orgs = transfer, nil
+			next.Transfer = transfer
+			next.Orgs = nil
 			if moved.Registrant != "" { // the same copy, where contacts are copied
 				next.Registrant = moved.Registrant
 			}

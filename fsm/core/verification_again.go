@@ -20,7 +20,8 @@ func (r *Context) fieldsToRecheck(old, next *registry.Contact) []registry.Checke
 	}
 	isSomebodyElse := !KeepsName(old, next)
 	fields := slices.DeleteFunc(registry.CheckedFields(), func(field registry.CheckedField) bool {
-		before, after := old.Checks.Of(field), next.Checks.Of(field)
+		before := old.Checks.Of(field)
+		after := next.Checks.Of(field)
 		isChanged := before.State != "" && !keepsField(old, next, field) || isFirstNumberUnchecked(old, next, before)
 		return !isChanged && !isSomebodyElse || after.State == registry.CheckVerified || after.IsOpen()
 	})

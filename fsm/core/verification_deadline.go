@@ -28,7 +28,8 @@ func (r *Context) applyChecksToNames(c *registry.Contact, progress checksProgres
 		names = append(names, name)
 		return len(names) < r.Bound(verificationWindow)
 	})
-	changed, isDone := 0, len(names) < r.Bound(verificationWindow)
+	changed := 0
+	isDone := len(names) < r.Bound(verificationWindow)
 	for _, name := range names {
 		d, found := r.tx.Domain(name)
 		if found && d.Registrant.Key() == c.ID.Key() {
@@ -150,7 +151,9 @@ func (r *Context) inheritDeadline(old, next *registry.Domain) {
 	}
 	if r.resumesDeletion(next) {
 		resumed := *next.Verification
-		resumed.DeleteAt, resumed.DeletionWaits, resumed.SetAt = r.now.Add(timeToRenew), false, r.now
+		resumed.DeleteAt = r.now.Add(timeToRenew)
+		resumed.DeletionWaits = false
+		resumed.SetAt = r.now
 		r.setDeadline(old, next, &resumed)
 	}
 }
@@ -200,7 +203,8 @@ func pastWithdrawals(v *registry.VerificationDeadline, checks registry.ContactCh
 		return v
 	}
 	kept := *v
-	kept.Fields, kept.RequestedAt = slices.DeleteFunc(slices.Clone(v.Fields), settledBy(registry.CheckVerified)), now
+	kept.Fields = slices.DeleteFunc(slices.Clone(v.Fields), settledBy(registry.CheckVerified))
+	kept.RequestedAt = now
 	return &kept
 }
 

@@ -16,7 +16,8 @@ func Walk[T any](r *Context, kind store.TaskKind, task store.Task, most int, lis
 	var places []string
 	var items []T
 	list(task.Cursor, most, func(place string, item T) bool { // visit may change the list
-		places, items = append(places, place), append(items, item)
+		places = append(places, place)
+		items = append(items, item)
 		return len(items) < most
 	})
 	done := 0

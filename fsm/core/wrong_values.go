@@ -41,7 +41,8 @@ func (r *Context) shedsFindings(old, next *registry.Domain) bool {
 
 // overturnsFindings reports whether staff verified a field of other after their last finding about that field of c.
 func overturnsFindings(tx *store.ReadTx, c, other *registry.Contact, field registry.CheckedField) bool {
-	verified, present := other.Checks.Of(field), c.Checks.Of(field)
+	verified := other.Checks.Of(field)
+	present := c.Checks.Of(field)
 	if verified.State != registry.CheckVerified || !isByStaff(tx, verified) || FailedByStaff(tx, present) && !verified.At.After(present.At) {
 		return false
 	}
@@ -139,7 +140,8 @@ func (r *Context) wrongValueOf(c *registry.Contact, field registry.CheckedField)
 // contactWith returns the version of a contact that had a wrong value.
 func contactWith(tx *store.ReadTx, wrong registry.WrongValue) (c *registry.Contact, found bool) {
 	tx.VersionsBack(wrong.ROID, wrong.Version.Index, wrong.Version.InEntry+1, func(v *store.Version) bool {
-		c, found = v.Contact(), true
+		c = v.Contact()
+		found = true
 		return false
 	})
 	return c, found

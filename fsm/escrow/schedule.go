@@ -22,7 +22,8 @@ const (
 
 // orderDeposits marks midnight: the first ticks of a day order its deposits.
 func orderDeposits(ctx *core.Context) (more bool) {
-	today, left := policy.Midnight(ctx.Now()), tickEscrowLimit
+	today := policy.Midnight(ctx.Now())
+	left := tickEscrowLimit
 	if policy.Midnight(ctx.Tx().ClockGoal()).After(today) { // a clock that was set passes through this day
 		return false
 	}
@@ -121,7 +122,8 @@ func giveUpDeposit(ctx *core.Context, d *registry.Deposit) {
 	case registry.DepositArrived:
 		d.Stage = registry.DepositDone
 	case registry.DepositUploaded: // some files may have their names
-		d.Stage, d.Resend = registry.DepositGivenUp, min(d.Resend+1, policy.MaxResend)
+		d.Stage = registry.DepositGivenUp
+		d.Resend = min(d.Resend+1, policy.MaxResend)
 	default:
 		d.Stage = registry.DepositGivenUp
 	}

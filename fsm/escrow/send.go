@@ -81,7 +81,10 @@ func sendDeposit(ctx *core.Context, d *registry.Deposit, asFull bool) error {
 	case d.Stage != registry.DepositUploaded:
 		d.Stage = registry.DepositWaiting
 	}
-	d.Failures, d.Problem, d.ICANNCode, d.RetryAt = 0, 0, 0, time.Time{}
+	d.Failures = 0
+	d.Problem = 0
+	d.ICANNCode = 0
+	d.RetryAt = time.Time{}
 	ctx.Tx().PutDeposit(d)
 	return nil
 }
@@ -93,6 +96,9 @@ func restartDeposit(ctx *core.Context, d *registry.Deposit) error {
 		return core.Refuse(registry.CodeStatusProhibits, "date", d.Day.Format(time.DateOnly), "a deposit can be resent at most %d times (RFC 8909)", policy.MaxResend)
 	}
 	endLeaseOf(ctx, d)
-	d.Stage, d.Resend, d.Upload, d.ReportedAt = registry.DepositWaiting, d.Resend+1, registry.DepositUpload{}, time.Time{}
+	d.Stage = registry.DepositWaiting
+	d.Resend = d.Resend + 1
+	d.Upload = registry.DepositUpload{}
+	d.ReportedAt = time.Time{}
 	return nil
 }

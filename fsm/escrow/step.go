@@ -67,7 +67,10 @@ func advanceDeposit(ctx *core.Context, d *registry.Deposit, c *fsmpb.EscrowStep)
 	case kind == fsmpb.EscrowStep_ARRIVED && d.Stage == registry.DepositUploaded:
 		d.Stage, d.ArrivedAt, d.Failures, d.Problem = registry.DepositArrived, ctx.Now(), 0, 0
 	case kind == fsmpb.EscrowStep_DONE && d.Stage == registry.DepositArrived:
-		d.Stage, d.Failures, d.Problem, d.ICANNCode = registry.DepositDone, 0, 0, 0
+		d.Stage = registry.DepositDone
+		d.Failures = 0
+		d.Problem = 0
+		d.ICANNCode = 0
 		if c.GetReported() {
 			d.ReportedAt = ctx.Now()
 		}
@@ -88,7 +91,9 @@ func advanceDeposit(ctx *core.Context, d *registry.Deposit, c *fsmpb.EscrowStep)
 }
 
 func failDeposit(ctx *core.Context, d *registry.Deposit, problem registry.DepositProblem, icannCode uint32) {
-	d.Failures, d.Problem, d.ICANNCode = d.Failures+1, problem, icannCode
+	d.Failures = d.Failures + 1
+	d.Problem = problem
+	d.ICANNCode = icannCode
 	d.RetryAt = ctx.Tx().LeaderNow().Add(policy.EscrowRetry(d.Failures))
 }
 

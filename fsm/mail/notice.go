@@ -51,9 +51,11 @@ func advanceNotice(ctx *core.Context, n *registry.Notice, c *fsmpb.MailStep, lin
 			n.Links = append(n.Links[max(0, len(n.Links)+1-maxLinksOfNotice):], link)
 		}
 	case fsmpb.MailStep_SENT:
-		n.State, n.Code = registry.NoticeSent, 0
+		n.State = registry.NoticeSent
+		n.Code = 0
 	case fsmpb.MailStep_FAILED:
-		n.State, n.Code = registry.NoticeFailed, c.GetCode()
+		n.State = registry.NoticeFailed
+		n.Code = c.GetCode()
 	case fsmpb.MailStep_DROP:
 		n.State = registry.NoticeDropped
 	default:
@@ -61,7 +63,8 @@ func advanceNotice(ctx *core.Context, n *registry.Notice, c *fsmpb.MailStep, lin
 			n.Code = c.GetCode()
 		}
 		if hasTriedEnough(ctx, n.QueuedAt) {
-			n.State, n.Code = registry.NoticeFailed, registry.MailTimedOut
+			n.State = registry.NoticeFailed
+			n.Code = registry.MailTimedOut
 		} else {
 			n.State, n.At = registry.NoticeWaiting, now.Add(time.Duration(c.GetDelaySeconds())*time.Second)
 		}
@@ -111,7 +114,9 @@ func sweepNotices(ctx *core.Context) bool {
 	}
 	for _, n := range old {
 		if n.IsOpen() {
-			n.State, n.At, n.Code = registry.NoticeFailed, now, registry.MailTimedOut
+			n.State = registry.NoticeFailed
+			n.At = now
+			n.Code = registry.MailTimedOut
 			ctx.Tx().PutNotice(n)
 		} else {
 			ctx.Tx().DeleteNotice(n)
@@ -145,7 +150,8 @@ func mailDecide(ctx *core.Context, c *fsmpb.MailDecide) (*fsmpb.Result, error) {
 		ctx.Tx().EachNoticeOf(to, choose)
 	}
 	result := core.OK()
-	result.Notices, result.MoreDue = uint32(len(chosen)), len(chosen) == MaxNoticesOfStep
+	result.Notices = uint32(len(chosen))
+	result.MoreDue = len(chosen) == MaxNoticesOfStep
 	for _, n := range chosen {
 		if c.GetDrop() {
 			n.State, n.At = registry.NoticeDropped, ctx.Tx().LeaderNow()

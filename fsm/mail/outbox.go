@@ -34,7 +34,8 @@ func checkOutboxLease(k *core.Checker, c *fsmpb.OutboxLease) {
 // outboxLease gives a job to a node, extends its lease or ends it. The rules are those of the lease
 // for deposits.
 func outboxLease(ctx *core.Context, c *fsmpb.OutboxLease) (*fsmpb.Result, error) {
-	now, attempt := ctx.Tx().LeaderNow(), c.GetAttempt()
+	now := ctx.Tx().LeaderNow()
+	attempt := c.GetAttempt()
 	if attempt != 0 || c.GetRelease() {
 		if err := ctx.RequireLease(c); err != nil {
 			return nil, err
@@ -65,7 +66,9 @@ func requireSending(ctx *core.Context) error {
 
 // outboxHold stops or resumes the sending of webhooks and mail.
 func outboxHold(ctx *core.Context, c *fsmpb.OutboxHold) (*fsmpb.Result, error) {
-	o, now, what := ctx.Tx().Outbox(), ctx.Tx().LeaderNow(), "resume"
+	o := ctx.Tx().Outbox()
+	now := ctx.Tx().LeaderNow()
+	what := "resume"
 	if c.GetHold() {
 		what = "hold"
 	}

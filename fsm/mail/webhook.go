@@ -113,7 +113,8 @@ func webhookSet(ctx *core.Context, c *fsmpb.WebhookSet) (_ *fsmpb.Result, err er
 		return nil, err
 	}
 	at := ctx.Tx().At()
-	w.Revision, w.URL = registry.EventPlace{Index: at.Index, Count: at.InEntry}, cmp.Or(c.GetUrl(), w.URL)
+	w.Revision = registry.EventPlace{Index: at.Index, Count: at.InEntry}
+	w.URL = cmp.Or(c.GetUrl(), w.URL)
 	if c.GetTypes() != nil {
 		w.Types = c.GetTypes().GetTypes()
 	}

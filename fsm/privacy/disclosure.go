@@ -42,7 +42,8 @@ func disclosureGrant(ctx *core.Context, c *fsmpb.DisclosureGrant) (*fsmpb.Result
 	if err != nil {
 		return nil, err
 	}
-	grant.TLDs, grant.ExpiresAt = core.ChangeTLDs(nil, tlds, nil), expires
+	grant.TLDs = core.ChangeTLDs(nil, tlds, nil)
+	grant.ExpiresAt = expires
 	ctx.Tx().PutDisclosureGrant(grant)
 	return core.OK(), nil
 }

@@ -74,7 +74,8 @@ func FindContact(tx *store.ReadTx, field, name string) (registry.ROID, error) {
 // ContactsToKeep returns the related contacts that ids or ROIDs stand for.
 func ContactsToKeep(tx *store.ReadTx, related []registry.ROID, names []string) (kept []registry.ROID, err error) {
 	for _, name := range names {
-		hadID, count := tx.ROIDsOf(registry.KindContact, registry.ContactID(name).Key()), len(kept)
+		hadID := tx.ROIDsOf(registry.KindContact, registry.ContactID(name).Key())
+		count := len(kept)
 		for _, roid := range related {
 			if string(roid) == name || slices.Contains(hadID, roid) {
 				kept = append(kept, roid)

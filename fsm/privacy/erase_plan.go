@@ -106,7 +106,8 @@ func planErasureOf(tx *store.ReadTx, roid registry.ROID, onlyFormer bool) (plann
 		if !onlyFormer {
 			obstacle = obstacleToDeletion(tx, contact)
 		}
-		planned.Sponsor, planned.Stays = contact.Sponsor, onlyFormer || obstacle != ""
+		planned.Sponsor = contact.Sponsor
+		planned.Stays = onlyFormer || obstacle != ""
 		planned.IsDeleted = !planned.Stays
 	}
 	fields := []registry.ErasedField{{Field: registry.AllFields, Before: registry.LogPlace{Index: untilDeletion}}}
@@ -203,7 +204,8 @@ func (p *PlannedErasure) outcome() string {
 
 // leaveAlone takes the contact out of the erasure.
 func (p *PlannedErasure) leaveAlone() {
-	p.Extent, p.erasures = ErasesNone, nil
+	p.Extent = ErasesNone
+	p.erasures = nil
 	p.IsDeleted, p.Stays = false, p.Stays || p.IsDeleted
 }
 
@@ -242,5 +244,6 @@ func (p *PlannedErasure) limitToVersions(versions []ContactVersion) {
 			stretches = append(stretches, last)
 		}
 	}
-	p.Extent, p.erasures = ErasesSome, stretches
+	p.Extent = ErasesSome
+	p.erasures = stretches
 }

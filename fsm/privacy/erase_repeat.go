@@ -36,7 +36,8 @@ func eraseContactAgain(ctx *core.Context, site SiteRequests, e *registry.Erasure
 	ctx.Tx().AvoidROID(e.ROID)
 	extended := extendOverRepeats(ctx, e)
 	if last := ctx.Tx().SubjectOf(e); last != nil && !last.Deleted {
-		contact, fields := last.Contact(), extended.FieldsAt(last.Place())
+		contact := last.Contact()
+		fields := extended.FieldsAt(last.Place())
 		switch {
 		case slices.Contains(fields, registry.AllFields) && obstacleToDeletion(ctx.Read(), contact) == "":
 			deleteContactFor(ctx, contact, registry.CauseErased)

@@ -15,7 +15,8 @@ type tenure []ContactVersion
 // whose name is erased has only values that the next one has too, so it goes with that.
 func tenuresOf(versions []ContactVersion) (tenures []tenure) {
 	for len(versions) > 0 {
-		person, count := &registry.KnownPerson{}, 0
+		person := &registry.KnownPerson{}
+		count := 0
 		for ; count < len(versions); count++ {
 			c := versions[count].Contact
 			if count > 0 && !c.IsNameless() && (person.SignIn(c) == "" || person.HasOtherNumberThan(c)) {
@@ -23,7 +24,8 @@ func tenuresOf(versions []ContactVersion) (tenures []tenure) {
 			}
 			person.Add(c)
 		}
-		tenures, versions = append(tenures, versions[:count]), versions[count:]
+		tenures = append(tenures, versions[:count])
+		versions = versions[count:]
 	}
 	return tenures
 }
@@ -43,9 +45,11 @@ func recognise(person *registry.KnownPerson, tenures []tenure) (grounds string) 
 	forward := slices.Clone(tenures)
 	slices.Reverse(forward)
 	for _, t := range slices.Concat(tenures, forward) {
-		sign, hasOtherNumber := "", false
+		sign := ""
+		hasOtherNumber := false
 		for _, v := range t {
-			sign, hasOtherNumber = cmp.Or(sign, person.SignIn(v.Contact)), hasOtherNumber || person.HasOtherNumberThan(v.Contact)
+			sign = cmp.Or(sign, person.SignIn(v.Contact))
+			hasOtherNumber = hasOtherNumber || person.HasOtherNumberThan(v.Contact)
 		}
 		switch {
 		case t[0].IsOwn || sign == "":

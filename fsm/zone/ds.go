@@ -40,7 +40,8 @@ func zoneDSGone(ctx *core.Context, c *fsmpb.ZoneDSGone) (*fsmpb.Result, error) {
 	for i := range keys {
 		noteDSRemoved(ctx, &keys[i])
 		if k := &keys[i]; !k.DSSeenAt.IsZero() || !k.DSMissingAt.IsZero() {
-			k.DSSeenAt, k.DSMissingAt = time.Time{}, time.Time{}
+			k.DSSeenAt = time.Time{}
+			k.DSMissingAt = time.Time{}
 			ctx.Tx().PutZoneKey(k)
 		}
 	}
@@ -78,7 +79,8 @@ func checkSigningChange(ctx *core.Context, old, next *registry.TLD) error {
 	for _, k := range ctx.Tx().ZoneKeys(old.Name) {
 		inUse = inUse || k.State != registry.KeyStandby && k.State != registry.KeyRemoved
 	}
-	was, is := &old.Policy.Signing, &next.Policy.Signing
+	was := &old.Policy.Signing
+	is := &next.Policy.Signing
 	if !inUse && ctx.Has(registry.LevelSigningEnd) && was.Denial == registry.DenialNone {
 		inUse = ctx.Tx().ZoneState(old.Name).SignedAs != "" // the keys went when signing was to end
 	}
@@ -124,7 +126,8 @@ func changeSigning(ctx *core.Context, old, tld *registry.TLD) {
 	if old == nil || tld == nil {
 		return
 	}
-	was, is := &old.Policy.Signing, &tld.Policy.Signing
+	was := &old.Policy.Signing
+	is := &tld.Policy.Signing
 	begins := was.Denial == registry.DenialNone && is.Denial != registry.DenialNone
 	if ctx.Has(registry.LevelSigningEnd) && (begins || is.Denial == registry.DenialNone || was.Layout != is.Layout) {
 		dropKeys(ctx, tld)
@@ -148,7 +151,8 @@ func dropKeys(ctx *core.Context, tld *registry.TLD) {
 			continue
 		}
 		k.State, k.StateAt, k.ObservedAt = registry.KeyRemoved, ctx.Now(), time.Time{}
-		k.DSSeenAt, k.DSMissingAt = time.Time{}, time.Time{}
+		k.DSSeenAt = time.Time{}
+		k.DSMissingAt = time.Time{}
 		ctx.Tx().PutZoneKey(k)
 	}
 }
@@ -184,7 +188,8 @@ func forgetDSGone(ctx *core.Context, tld *registry.TLD) bool {
 	if guard.DSGoneAt.IsZero() {
 		return false
 	}
-	guard.DSGoneAt, guard.DSAbsentAt = time.Time{}, time.Time{}
+	guard.DSGoneAt = time.Time{}
+	guard.DSAbsentAt = time.Time{}
 	ctx.Tx().PutZoneGuard(tld.Name, &guard)
 	return true
 }

@@ -51,7 +51,9 @@ func zoneRelease(ctx *core.Context, c *fsmpb.ZoneRelease) (*fsmpb.Result, error)
 	case guard.KeepsContent() || core.MustPause(ctx.Read(), tld.Name):
 		return nil, core.Refuse(registry.CodeConflict, "tld", string(tld.Name), "only an operator can end this pause")
 	}
-	guard.HeldAt, guard.Limit, guard.WithholdsRemovals = time.Time{}, "", false
+	guard.HeldAt = time.Time{}
+	guard.Limit = ""
+	guard.WithholdsRemovals = false
 	ctx.Tx().PutZoneGuard(tld.Name, &guard)
 	ctx.Effects().Dirty = true
 	return core.OK(), nil

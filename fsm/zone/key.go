@@ -86,7 +86,9 @@ func useStandby(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey, c *fs
 	if k.State != registry.KeyStandby || k.Rolling || !c.GetRolling() {
 		return core.OK(), nil
 	}
-	k.Rolling, k.Replaces, k.Emergency = true, c.GetReplaces(), c.GetEmergency()
+	k.Rolling = true
+	k.Replaces = c.GetReplaces()
+	k.Emergency = c.GetEmergency()
 	makeWay(ctx, tld, k)
 	if err := checkReplaces(ctx, ctx.Tx().ZoneKeys(k.TLD), k); err != nil {
 		return nil, err
@@ -271,7 +273,8 @@ func adoptLayout(ctx *core.Context, tld *registry.TLD, keys []registry.ZoneKey) 
 // keepImportedLayout refuses another layout while imported keys wait to sign: others would be made,
 // to which the parent does not point.
 func keepImportedLayout(ctx *core.Context, old, next *registry.TLD) error {
-	was, is := old.Policy.Signing.Layout, next.Policy.Signing.Layout
+	was := old.Policy.Signing.Layout
+	is := next.Policy.Signing.Layout
 	if was != is && slices.ContainsFunc(presentKeys(ctx, old), func(k registry.ZoneKey) bool { return k.State == registry.KeyStandby && !k.DSSeenAt.IsZero() }) {
 		return core.Refuse(registry.CodeParameterPolicy, "signing.layout", is.String(), "the imported keys of the zone are of the layout %s: keep it, or give them up with cadastre key retire", was)
 	}
@@ -310,7 +313,8 @@ func requireFreeTag(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey) e
 }
 
 func publishForeignKey(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey) error {
-	own, foreign := presentKeys(ctx, tld), ctx.Tx().ForeignKeys(tld.Name)
+	own := presentKeys(ctx, tld)
+	foreign := ctx.Tx().ForeignKeys(tld.Name)
 	if slices.ContainsFunc(slices.Concat(own, foreign), k.SameAs) { // the other side's DNSKEY set may hold ours by now
 		return nil
 	}
@@ -367,7 +371,8 @@ func zoneKeyRetire(ctx *core.Context, c *fsmpb.ZoneKeyRetire) (*fsmpb.Result, er
 // together.
 func giveUp(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey) (*fsmpb.Result, error) {
 	keys := ctx.Tx().ZoneKeys(tld.Name)
-	entry, what := k, "the key"
+	entry := k
+	what := "the key"
 	if ksk := policy.EntryPointOf(keys, k); ksk != nil && ksk.ID != k.ID && ctx.Has(registry.LevelDSLeft) {
 		entry, what = ksk, fmt.Sprintf("key %d, which needs this key of its algorithm", ksk.Tag)
 	}
@@ -445,7 +450,8 @@ func zoneKeyStep(ctx *core.Context, c *fsmpb.ZoneKeyStep) (*fsmpb.Result, error)
 	moved := make([]*registry.ZoneKey, 0, len(c.GetMoves()))
 	for _, move := range c.GetMoves() {
 		k := keyWithID(keys, move.GetId())
-		from, to := registry.KeyState(move.GetFrom()), registry.KeyState(move.GetTo())
+		from := registry.KeyState(move.GetFrom())
+		to := registry.KeyState(move.GetTo())
 		switch {
 		case k == nil:
 			return nil, core.Refuse(registry.CodeObjectDoesNotExist, "id", move.GetId(), "the zone has no such key")

@@ -100,7 +100,9 @@ func activate(ctx *core.Context, k *registry.ZoneKey, before []registry.ZoneKey)
 	if k.State == registry.KeyActive {
 		return
 	}
-	k.Rolling, k.Replaces, k.SignsAll = true, "", false
+	k.Rolling = true
+	k.Replaces = ""
+	k.SignsAll = false
 	if old := activeKey(before, k.Role); old != nil {
 		k.Replaces = old.ID
 	}
@@ -112,8 +114,12 @@ func activeKey(keys []registry.ZoneKey, role registry.KeyRole) *registry.ZoneKey
 }
 
 func keepRestored(ctx *core.Context, k *registry.ZoneKey) {
-	k.Rolling, k.Replaces, k.Emergency = false, "", false
-	k.DSSeenAt, k.DSMissingAt, k.DSLeftAt = time.Time{}, time.Time{}, time.Time{}
+	k.Rolling = false
+	k.Replaces = ""
+	k.Emergency = false
+	k.DSSeenAt = time.Time{}
+	k.DSMissingAt = time.Time{}
+	k.DSLeftAt = time.Time{}
 	moveKey(ctx, k, registry.KeyRestored)
 }
 
@@ -129,11 +135,13 @@ func signWith(ctx *core.Context, old *registry.TLD, entry *registry.ZoneKey) *re
 	tld := *old
 	signing := &tld.Policy.Signing
 	if signing.Denial == registry.DenialNone {
-		signing.Denial, signing.OptOut = registry.DenialNSEC3, true
+		signing.Denial = registry.DenialNSEC3
+		signing.OptOut = true
 	}
 	signing.Layout = registry.LayoutSplit
 	if entry.Role == registry.KeyCSK {
-		signing.Layout, signing.ZSKLifetimeDays = registry.LayoutCSK, 0
+		signing.Layout = registry.LayoutCSK
+		signing.ZSKLifetimeDays = 0
 	}
 	if policy.ZoneAlgorithm(old) != entry.Algorithm {
 		signing.Algorithm = entry.Algorithm
@@ -167,7 +175,9 @@ func rollToRestored(ctx *core.Context, tld *registry.TLD, entry *registry.ZoneKe
 		if old == nil {
 			return core.Refuse(registry.CodeStatusProhibits, "id", k.ID, "the zone has no active %s that key %d could replace: restore again without the keys of the other layout", k.Role, k.Tag)
 		}
-		k.Rolling, k.Replaces, k.DSLeftAt = true, old.ID, time.Time{}
+		k.Rolling = true
+		k.Replaces = old.ID
+		k.DSLeftAt = time.Time{}
 		moveKey(ctx, k, registry.KeyPublished)
 	}
 	return nil

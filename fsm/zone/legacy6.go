@@ -10,6 +10,8 @@ import (
 // moveWindowAtLevel6 begins one window when the other has ended.
 func moveWindowAtLevel6(guard *store.ZoneGuard, now time.Time) {
 	if now.Sub(guard.WindowAt) >= policy.PublicationWindow {
-		guard.WindowAt, guard.WindowBase, guard.Removed = now, guard.Delegations, 0
+		guard.WindowAt = now
+		guard.WindowBase = guard.Delegations
+		guard.Removed = 0
 	}
 }

@@ -18,7 +18,8 @@ func adoptAtLevel7(ctx *core.Context, tld *registry.TLD, c *fsmpb.ZoneKeysAdopt)
 	before := slices.Clone(a.keys)
 	for _, found := range c.GetKeys() {
 		if _, exists := ctx.Tx().ZoneKey(tld.Name, found.GetId()); !exists && keyWithID(a.keys, found.GetId()) == nil {
-			a.keys, a.found = append(a.keys, importedKey(ctx, tld, found, registry.KeyStandby)), append(a.found, found.GetId())
+			a.keys = append(a.keys, importedKey(ctx, tld, found, registry.KeyStandby))
+			a.found = append(a.found, found.GetId())
 		}
 	}
 	if first := a.firstKeys(); first != nil {
@@ -70,7 +71,9 @@ func (a *keyAdoption) matching(role registry.KeyRole, is func(*registry.ZoneKey)
 }
 
 func (a *keyAdoption) move(k *registry.ZoneKey, to registry.KeyState) {
-	k.State, k.StateAt, k.ObservedAt = to, a.now, time.Time{}
+	k.State = to
+	k.StateAt = a.now
+	k.ObservedAt = time.Time{}
 }
 
 // firstKeys returns the keys with which signing began after the backup: the oldest entry point that
@@ -97,7 +100,8 @@ func (a *keyAdoption) firstKeys() []*registry.ZoneKey {
 func (a *keyAdoption) begin(first []*registry.ZoneKey) {
 	for _, k := range first {
 		a.move(k, registry.KeyActive)
-		k.Rolling, a.isSigned = true, true
+		k.Rolling = true
+		a.isSigned = true
 		passed := a.found[:slices.Index(a.found, k.ID)+1]
 		a.found = slices.DeleteFunc(slices.Clone(a.found), func(id string) bool {
 			return slices.Contains(passed, id) && keyWithID(a.keys, id).Role == k.Role
@@ -138,7 +142,8 @@ func (a *keyAdoption) advance(role registry.KeyRole) {
 	if len(found) > 0 && len(coming) == 0 {
 		a.removeMissing(role)
 		coming = found[:1]
-		coming[0].Rolling, coming[0].Replaces = true, active.ID
+		coming[0].Rolling = true
+		coming[0].Replaces = active.ID
 	}
 	if len(coming) > 0 && coming[0].State < registry.KeyPublished { // the parent may have followed it meanwhile
 		a.move(coming[0], registry.KeyPublished)
@@ -155,8 +160,11 @@ func (a *keyAdoption) removeMissing(role registry.KeyRole) {
 func (a *keyAdoption) takeOver(k, old *registry.ZoneKey) {
 	a.move(old, registry.KeyRemoved)
 	a.move(k, registry.KeyActive)
-	k.Rolling, k.Replaces = true, old.ID
+	k.Rolling = true
+	k.Replaces = old.ID
 	if k.Role.IsEntryPoint() {
-		k.DSSeenAt, k.DSMissingAt, a.algorithm = a.now, time.Time{}, k.Algorithm
+		k.DSSeenAt = a.now
+		k.DSMissingAt = time.Time{}
+		a.algorithm = k.Algorithm
 	}
 }

@@ -77,7 +77,8 @@ func publishWithin(ctx *core.Context, tld *registry.TLD, c *fsmpb.ZonePublish, f
 	case first:
 		guard.IsCounted = true
 	case c.Delegations != nil:
-		guard.IsCounted, guard.Delegations = true, c.GetDelegations()
+		guard.IsCounted = true
+		guard.Delegations = c.GetDelegations()
 	default:
 		return nil // counted with the next publication by a newer leader
 	}

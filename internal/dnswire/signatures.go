@@ -18,7 +18,8 @@ func Signatures(rrs []byte) (signatures []byte) {
 
 // WithSignatures returns a copy of the records with other Signatures, and whether those fit.
 func WithSignatures(rrs, signatures []byte) ([]byte, bool) {
-	out, size := append([]byte(nil), rrs...), 0
+	out := append([]byte(nil), rrs...)
+	size := 0
 	isWellFormed := eachSignaturePart(out, func(part []byte) {
 		copy(part, signatures[min(size, len(signatures)):])
 		size += len(part)

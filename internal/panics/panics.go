@@ -50,7 +50,8 @@ func (g *Guard) Catch(err *error, attributes ...any) {
 
 func (g *Guard) record(fault *Fault, attributes []any) {
 	count := g.count.Add(1)
-	now, last := time.Now().UnixNano(), g.loggedAt.Load()
+	now := time.Now().UnixNano()
+	last := g.loggedAt.Load()
 	if now-last < int64(logInterval) || !g.loggedAt.CompareAndSwap(last, now) {
 		return
 	}

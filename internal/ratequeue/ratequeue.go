@@ -40,7 +40,8 @@ func (q *Queues[K]) Take(now time.Time, key K, perSecond uint32) (time.Duration,
 		now = q.latest
 	}
 	q.latest = now
-	limit, burst := rate.Limit(perSecond), max(1, int(time.Duration(perSecond)*cmp.Or(q.Burst, BurstSeconds*time.Second)/time.Second))
+	limit := rate.Limit(perSecond)
+	burst := max(1, int(time.Duration(perSecond)*cmp.Or(q.Burst, BurstSeconds*time.Second)/time.Second))
 	bucket := q.buckets[key]
 	if bucket == nil {
 		if q.buckets == nil {

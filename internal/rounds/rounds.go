@@ -32,7 +32,8 @@ func (r *Round) Done() <-chan struct{} { return r.done }
 func (r *Round) Result() (uint64, error) { return r.answer, r.err }
 
 func (r *Round) finish(answer uint64, err error) {
-	r.answer, r.err = answer, err
+	r.answer = answer
+	r.err = err
 	close(r.done)
 }
 

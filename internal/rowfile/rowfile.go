@@ -109,7 +109,8 @@ func (r *Reader) places(headings []string) (place []int, missing string) {
 // isValue decides whether a single word that could be the heading is the first value, and notes the
 // decision. It is one if it is written like a value: in lower case, above other plain words.
 func (r *Reader) isValue(h headings) bool {
-	c, word := &r.columns[0], h.cells[h.key]
+	c := &r.columns[0]
+	word := h.cells[h.key]
 	if !c.IsWord || filled(h.cells) > 1 || strings.ContainsAny(word, " _(") {
 		return false
 	}

@@ -86,7 +86,10 @@ func (s *scanner) split(at int, separator string) row {
 				if lines > 0 {
 					size += len(text) + len(after)
 				}
-				r.cells, r.lines, rest, more = append(r.cells, text), r.lines+lines, next, hasNext
+				r.cells = append(r.cells, text)
+				r.lines = r.lines + lines
+				rest = next
+				more = hasNext
 				continue
 			}
 			if separator != "\t" || s.isStrict {
@@ -122,7 +125,8 @@ func (s *scanner) quoted(rest string, next, room int) (text, after string, lines
 				return "", "", 0, false
 			}
 			b.WriteByte('\n')
-			rest, lines = line, lines+1
+			rest = line
+			lines = lines + 1
 		}
 	}
 }
@@ -135,7 +139,8 @@ func EachRow(text io.Reader, separator rune, width int, fn func(cells []string, 
 	}
 	s := &scanner{in: bufio.NewReader(text), isStrict: true}
 	for line, exists := s.peek(0); exists; line, exists = s.peek(0) {
-		r, number := s.split(0, string(separator)), s.used+1
+		r := s.split(0, string(separator))
+		number := s.used + 1
 		s.skip(r.lines)
 		switch {
 		case line == "":

@@ -160,7 +160,9 @@ func (t *Table) checkTitle(h headings) error {
 // begin uses up the lines up to the first row.
 func (t *Table) begin(h headings) {
 	t.text.skip(h.at + h.lines)
-	t.Headings, t.separator, t.padded = withoutPadding(h.cells), h.separator, len(h.cells)
+	t.Headings = withoutPadding(h.cells)
+	t.separator = h.separator
+	t.padded = len(h.cells)
 	// Some programs end every row with a separator, but not the headings. A single row that is too
 	// long has a separator within a value, and its later cells are in the wrong columns.
 	if rows := t.sample(0, t.separator); len(rows) > 0 {
@@ -197,7 +199,8 @@ func (t *Table) Next() (cells []string, line int, err error) {
 		if !exists {
 			return nil, 0, t.text.err
 		}
-		r, line := t.cells(0, t.separator), t.text.used+1
+		r := t.cells(0, t.separator)
+		line := t.text.used + 1
 		problem := t.mismatch(r)
 		if isComment(text) && (t.hashIsComment || filled(r.cells) == 1 || problem != "" && 2*filled(r.cells) <= len(t.Headings)) {
 			t.text.skip(1)

@@ -54,12 +54,14 @@ func readerIn(r io.Reader, name, howToName string) (io.Reader, error) {
 		return nil, err
 	}
 	buffered := bufio.NewReaderSize(r, sampleBytes)
-	decoder, check := guess(buffered), &plainText{line: 1, wrong: EncodingError{howToName: howToName, format: binaryFormat(buffered)}}
+	decoder := guess(buffered)
+	check := &plainText{line: 1, wrong: EncodingError{howToName: howToName, format: binaryFormat(buffered)}}
 	if legacy != nil {
 		if sample, _ := buffered.Peek(sampleBytes); isUnmarkedUTF8(sample) { // a failure shows when it is read
 			return nil, fmt.Errorf("the text is in UTF-8, and would be garbled if it were read as %s: name no encoding for it", name)
 		}
-		decoder, check.wrong.named = legacy.NewDecoder(), name
+		decoder = legacy.NewDecoder()
+		check.wrong.named = name
 	}
 	return transform.NewReader(buffered, transform.Chain(unicode.BOMOverride(decoder), check)), nil
 }

@@ -126,7 +126,8 @@ func (p *plainText) Transform(dst, src []byte, atEOF bool) (written, read int, e
 			dst[written] = '\n'
 			p.line++
 		}
-		written, read = written+size, read+size
+		written = written + size
+		read = read + size
 	}
 	return written, read, nil
 }

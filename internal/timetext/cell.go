@@ -26,7 +26,8 @@ func ParseLayout(value, date string, place *time.Location) (time.Time, bool) {
 		return at, true
 	}
 	if rest, isUTC := strings.CutSuffix(value, " UTC"); isUTC {
-		value, place = rest, time.UTC
+		value = rest
+		place = time.UTC
 	}
 	for _, zone := range [...]string{"", "Z07", "Z07:00", "Z0700", " Z07:00", " Z0700"} {
 		for _, clock := range [...]string{"", " 15:04:05", "T15:04:05", " 15:04", "T15:04", " 3:04:05 PM", " 3:04 PM"} {

@@ -65,17 +65,21 @@ func NewDraft(name, text string) *Draft {
 
 // keyLines returns the line on which each key and table of a valid document first appears.
 func keyLines(text string) map[string]int {
-	lines, table := map[string]int{}, ""
+	lines := map[string]int{}
+	table := ""
 	var parser unstable.Parser
-	line, counted := 1, 0
+	line := 1
+	counted := 0
 	for parser.Reset([]byte(text)); parser.NextExpression(); {
-		expression, key := parser.Expression(), table
+		expression := parser.Expression()
+		key := table
 		if expression.Kind != unstable.KeyValue {
 			key = ""
 		}
 		for parts := expression.Key(); parts.Next(); {
 			offset := int(parts.Node().Raw.Offset)
-			line, counted = line+strings.Count(text[counted:offset], "\n"), offset
+			line = line + strings.Count(text[counted:offset], "\n")
+			counted = offset
 			key = strings.TrimPrefix(key+"."+string(parts.Node().Data), ".")
 			lines[key] = cmp.Or(lines[key], line)
 		}
@@ -121,10 +125,12 @@ func (d *Draft) Mistakes() (list []string) {
 // setting without which that error goes away, reports it at that line, and checks the rest. standIns
 // has valid values for the settings that cannot simply be left out.
 func (d *Draft) Check(table string, standIns Settings, check func(Settings) error) {
-	settings, repaired := d.Settings.Table(table), map[string]bool{}
+	settings := d.Settings.Table(table)
+	repaired := map[string]bool{}
 	for _, key := range d.unread {
 		if inner, found := strings.CutPrefix(key, table+"."); found {
-			settings, repaired[inner] = repair(settings, standIns, inner), true
+			settings = repair(settings, standIns, inner)
+			repaired[inner] = true
 		}
 	}
 	for err := check(settings); err != nil && len(d.mistakes) < maxMistakes; {
@@ -143,7 +149,8 @@ func (d *Draft) Check(table string, standIns Settings, check func(Settings) erro
 		if !slices.ContainsFunc(wordsOf(problem, "._"), func(word string) bool { return repaired[word] && strings.ContainsAny(word, "._") }) {
 			d.Report(table+"."+suspects[at], "%s", problem)
 		}
-		settings, repaired[suspects[at]] = repair(settings, standIns, suspects[at]), true
+		settings = repair(settings, standIns, suspects[at])
+		repaired[suspects[at]] = true
 	}
 }
 
@@ -162,7 +169,8 @@ func mentions(problem, key string, value any) (score int) {
 	if slices.Contains(wordsOf(problem, "._"), key) {
 		score += wholeKey
 	}
-	keyWords, valueWords := wordsOf(key, ""), wordsOf(fmt.Sprint(value), "")
+	keyWords := wordsOf(key, "")
+	valueWords := wordsOf(fmt.Sprint(value), "")
 	for _, word := range slices.Compact(slices.Sorted(slices.Values(wordsOf(problem, "")))) {
 		if slices.Contains(keyWords, word) {
 			score += partOfKey

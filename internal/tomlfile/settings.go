@@ -70,7 +70,8 @@ func (s Settings) With(other Settings) Settings {
 func (s Settings) Tables() map[string]any {
 	root := map[string]any{}
 	for _, key := range s.Keys() {
-		table, parts := root, strings.Split(key, ".")
+		table := root
+		parts := strings.Split(key, ".")
 		for _, part := range parts[:len(parts)-1] {
 			inner, isTable := table[part].(map[string]any)
 			if !isTable {

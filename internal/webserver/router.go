@@ -112,7 +112,8 @@ func (r *Router) pass(ctx context.Context, conn net.Conn, leave func()) {
 	to := cmp.Or(r.routes[host], r.routes[""])
 	own := &tls.Config{MinVersion: tls.VersionTLS12} // without a certificate, it sends the alert unrecognized_name
 	if r.Challenge != nil && slices.Equal(hello.SupportedProtos, []string{challengeProtocol}) {
-		to, own.NextProtos = nil, hello.SupportedProtos
+		to = nil
+		own.NextProtos = hello.SupportedProtos
 		own.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return r.Challenge(ctx, host) }
 	}
 	if to == nil {

@@ -111,7 +111,8 @@ func (r *layoutReader) beginRow(element xml.StartElement) error {
 		return damaged(fmt.Errorf("row %.20q follows row %d", number, r.row))
 	}
 	hidden := attribute(element, "hidden")
-	r.row, r.column = row, 0
+	r.row = row
+	r.column = 0
 	r.isHidden = hidden == "1" || hidden == "true"
 	return nil
 }

@@ -92,15 +92,18 @@ func (s *Sender) withBill(tx *store.ReadTx, p *registry.PaymentRequest, item Ite
 	for _, sold := range b.Items {
 		name := BilledName{Name: string(sold.Name), Price: registry.FormatMoney(sold.GrossMinor, p.Currency), Years: sold.Years, State: "new", Until: b.PayBy}
 		if d, found := tx.Domain(sold.Name); b.IsDebt {
-			name.State, item.IsOver = "owed", !b.IsMistake
+			name.State = "owed"
+			item.IsOver = !b.IsMistake
 		} else if found {
 			name.IsBarred = house.RenewalBar(d) != ""
 			name.State, name.Until = "expires", house.LastDayOf(tx, p, d)
 			switch {
 			case d.Phase != registry.PhaseNone:
-				name.State, item.IsOver = "deleted", true
+				name.State = "deleted"
+				item.IsOver = true
 			case !d.ExpiryGraceEndsAt.IsZero():
-				name.State, item.IsOver = "expired", true
+				name.State = "expired"
+				item.IsOver = true
 			}
 		}
 		item.Payment.Names = append(item.Payment.Names, name)

@@ -155,7 +155,8 @@ func (r *Reporter) publish() (own []*followed) {
 	var keys []string
 	for _, key := range slices.Sorted(maps.Keys(r.followed)) {
 		if f := r.followed[key]; f.By == r.NodeID {
-			keys, own = append(keys, key), append(own, f)
+			keys = append(keys, key)
+			own = append(own, f)
 		}
 	}
 	r.Publish(&Progress{Mailed: keys, Undelivered: r.failure})
@@ -179,7 +180,8 @@ func (r *Reporter) takeStatus(status *Status, now time.Time) (turn int) {
 			r.followed[f.key()] = &followed{Since: now}
 		}
 		if known := r.followed[f.key()]; known != nil {
-			known.Finding, known.seenAt = f, now
+			known.Finding = f
+			known.seenAt = now
 		}
 	}
 	for node, keys := range status.Mailed {

@@ -77,7 +77,8 @@ func headerText(text, special string) string {
 		for end < len(text) && !utf8.RuneStart(text[end]) {
 			end--
 		}
-		words, text = append(words, "=?utf-8?b?"+base64.StdEncoding.EncodeToString([]byte(text[:end]))+"?="), text[end:]
+		words = append(words, "=?utf-8?b?"+base64.StdEncoding.EncodeToString([]byte(text[:end]))+"?=")
+		text = text[end:]
 	}
 	return strings.Join(words, "\r\n ")
 }

@@ -26,7 +26,9 @@ func ofName(describe func(*store.ReadTx, *registry.Domain, *Item) bool) func(*Se
 		}
 		item := Item{Name: string(d.Name), Registrar: registrarName(tx, d.Sponsor), language: tld.Policy.MailLanguage, states: namestate.Of(tx, d)}
 		if r, found := tx.Registrar(d.Sponsor); found {
-			item.RegistrarURL, item.RegistrarEmail, item.IsDirect = r.URL, r.Email, r.House
+			item.RegistrarURL = r.URL
+			item.RegistrarEmail = r.Email
+			item.IsDirect = r.House
 		}
 		isOwed := describe(tx, d, &item)
 		item.wantsLink = item.wantsLink && slices.Contains(tld.Policy.MailRegistrants, registry.MailWithLink)
@@ -80,7 +82,9 @@ func describeExpiry(tx *store.ReadTx, d *registry.Domain, item *Item) bool {
 }
 
 func describeExpired(tx *store.ReadTx, d *registry.Domain, item *Item) bool {
-	item.Date, item.Until, item.IsOver = d.ExpiresAt, d.ExpiryGraceEndsAt, d.Phase == registry.PhaseRedemption
+	item.Date = d.ExpiresAt
+	item.Until = d.ExpiryGraceEndsAt
+	item.IsOver = d.Phase == registry.PhaseRedemption
 	if item.IsOver {
 		item.Until = d.PhaseEndsAt
 		item.IsRenewable = core.RenewalRestores(tx, d)
@@ -92,7 +96,8 @@ func describeTransferRequest(tx *store.ReadTx, d *registry.Domain, item *Item) b
 	if !d.Transfer.IsPending() {
 		return false
 	}
-	item.Text, item.Date = registrarName(tx, d.Transfer.Requester), d.Transfer.ActAt
+	item.Text = registrarName(tx, d.Transfer.Requester)
+	item.Date = d.Transfer.ActAt
 	return true
 }
 
@@ -110,7 +115,8 @@ func describeDeadline(tx *store.ReadTx, d *registry.Domain, item *Item) bool {
 	if v == nil || !found || d.Phase != registry.PhaseNone {
 		return false
 	}
-	item.Date, item.IsOver = v.HoldAt, v.IsHeld
+	item.Date = v.HoldAt
+	item.IsOver = v.IsHeld
 	if !v.DeletionWaits {
 		item.Until = v.DeleteAt
 	}

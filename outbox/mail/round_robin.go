@@ -31,7 +31,8 @@ type roundRobin struct {
 // order separates the urgent groups from the others. In both lists each lane has its first mail before
 // any has its second, and the lane that has waited longest begins.
 func (t *roundRobin) order(groups []*group) (urgent, bulk []*group) {
-	counts, all := map[lane]int{}, kinds()
+	counts := map[lane]int{}
+	all := kinds()
 	for _, g := range groups {
 		g.turn = counts[g.lane]
 		counts[g.lane]++
@@ -57,7 +58,8 @@ func (s *Sender) sendRoundRobin(ctx context.Context, t templates, served *roundR
 		first := min(len(urgent), maxMailsOfSession-min(len(bulk), bulkOfSession))
 		others := min(len(bulk), maxMailsOfSession-first)
 		some := slices.Concat(urgent[:first], bulk[:others])
-		urgent, bulk = urgent[first:], bulk[others:]
+		urgent = urgent[first:]
+		bulk = bulk[others:]
 		for _, g := range some {
 			served.mails++
 			served.last[g.lane] = served.mails

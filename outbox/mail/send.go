@@ -49,7 +49,8 @@ func (c *connection) end() {
 // sendAll sends mails in one session, which is opened for the first that needs it, and again if the
 // relay ends it. Once prompt mail was queued after seen, it leaves out all costly mails but the first.
 func (s *Sender) sendAll(ctx context.Context, t templates, groups []*group, seen time.Time) error {
-	relay, hasCostly := &connection{}, false
+	relay := &connection{}
+	hasCostly := false
 	defer relay.end()
 	for _, g := range groups {
 		if g.isCostly && hasCostly && s.promptMailAt().After(seen) {
@@ -102,12 +103,14 @@ func (s *Sender) begin(ctx context.Context, relay *connection, d *draft, mail *m
 
 // draft reads a group again, and leaves out the notices that belong to another by now.
 func (s *Sender) draft(g *group) (*draft, error) {
-	d, k := &draft{}, kindNamed(kinds(), g.kind)
+	d := &draft{}
+	k := kindNamed(kinds(), g.kind)
 	slices.SortFunc(g.notices, func(a, b *registry.Notice) int {
 		return cmp.Or(strings.Compare(string(a.Recipient), string(b.Recipient)), strings.Compare(a.Key, b.Key))
 	})
 	err := s.Store.View(func(tx *store.ReadTx) error {
-		about, links := []string{tx.ClusterID(), g.kind}, map[registry.Recipient]string{}
+		about := []string{tx.ClusterID(), g.kind}
+		links := map[registry.Recipient]string{}
 		repeatsUntil, zone := tx.Outbox().RepeatsUntil, invoice.PublicTimeZone(tx, s.TimeZone)
 		for _, n := range g.notices {
 			now := s.describe(tx, k, n, k.addresseeOf(tx, n))
@@ -130,7 +133,10 @@ func (s *Sender) draft(g *group) (*draft, error) {
 			if now.item.makeLink != nil {
 				now.item.Link, ref.LinkSha256 = now.item.makeLink()
 			}
-			d.to, d.items, d.refs, d.attempts = cmp.Or(d.to, now.to), append(d.items, now.item), append(d.refs, ref), max(d.attempts, n.Attempts)
+			d.to = cmp.Or(d.to, now.to)
+			d.items = append(d.items, now.item)
+			d.refs = append(d.refs, ref)
+			d.attempts = max(d.attempts, n.Attempts)
 			about = append(about, ref.GetRecipient(), ref.GetKey(), fmt.Sprint(ref.GetQueuedAtMs()))
 		}
 		d.id = cmp.Or(g.messageID, messageID(about...))

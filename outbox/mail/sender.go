@@ -203,12 +203,14 @@ func (s *Sender) countRecent(tx *store.ReadTx) {
 	since := s.now().Add(-day)
 	if s.recent == nil {
 		s.recent = map[counter][]time.Time{}
-		isCounted, all := map[string]bool{}, kinds()
+		isCounted := map[string]bool{}
+		all := kinds()
 		tx.EachNoticeBack(store.DoneNotices, func(n *registry.Notice) bool {
 			if k := kindNamed(all, n.Kind); k != nil && n.State == registry.NoticeSent && !isCounted[n.MessageID] {
 				to := k.addresseeOf(tx, n)
 				counted := counter{lane{n.Kind, to.party}, addressKey(to.Address)}
-				s.recent[counted], isCounted[n.MessageID] = append(s.recent[counted], n.At), true
+				s.recent[counted] = append(s.recent[counted], n.At)
+				isCounted[n.MessageID] = true
 			}
 			return n.At.After(since)
 		})
@@ -279,7 +281,10 @@ func kindNamed(all []kind, name string) *kind {
 
 // dueGroups returns the mails whose first notice has waited for others long enough, the oldest first.
 func (s *Sender) dueGroups(tx *store.ReadTx) (groups []*group) {
-	now, all, open, seen := s.now(), kinds(), map[groupKey]*group{}, map[lane]int{}
+	now := s.now()
+	all := kinds()
+	open := map[groupKey]*group{}
+	seen := map[lane]int{}
 	ofKind := map[string]int{}
 	tx.EachNotice(store.OpenNotices, func(n *registry.Notice) bool {
 		if n.At.After(now) {

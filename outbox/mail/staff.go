@@ -85,7 +85,8 @@ func isOverdueFor(tx *store.ReadTx, c *store.CaseFile, person *registry.Person) 
 // findOverdueCases has to read the closed cases too, which are kept for good. So it searches only
 // once in caseSearchInterval, and when a case that it has seen falls due.
 func findOverdueCases(s *Sender, tx *store.ReadTx) (found []occasion) {
-	staff, now := mailedStaff(tx), tx.Now()
+	staff := mailedStaff(tx)
+	now := tx.Now()
 	if len(staff) == 0 || !tx.HasOpenCases() || now.Before(s.nextCaseSearch) {
 		return nil
 	}

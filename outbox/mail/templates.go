@@ -133,7 +133,8 @@ func (t templates) read(files fs.FS, known map[string]*template.Template) error 
 		case err != nil || entry.IsDir() || isHidden || !strings.HasSuffix(name, ".txt"):
 			return err
 		}
-		language, kind := path.Dir(name), strings.TrimSuffix(path.Base(name), ".txt")
+		language := path.Dir(name)
+		kind := strings.TrimSuffix(path.Base(name), ".txt")
 		if !registry.IsLanguage(language) || known != nil && known[kind] == nil {
 			return fmt.Errorf("%s is no template: name it LANGUAGE/KIND.txt like those that cadastre mail templates writes", name)
 		}
@@ -153,9 +154,11 @@ func (t templates) read(files fs.FS, known map[string]*template.Template) error 
 func templateFunctions(l texts.Locale) template.FuncMap {
 	zone := cmp.Or(l.Zone, time.UTC)
 	date := func(at time.Time) string { return at.In(zone).Format(time.DateOnly) }
-	localDate, localAmount := l.Date, l.Number
+	localDate := l.Date
+	localAmount := l.Number
 	if l.Catalogue == nil {
-		localDate, localAmount = date, func(amount string) string { return amount }
+		localDate = date
+		localAmount = func(amount string) string { return amount }
 	}
 	return template.FuncMap{
 		"date":        date,
@@ -177,8 +180,10 @@ func parseTemplate(name, content string, hasSubject bool) (*template.Template, e
 	}
 	at := time.Unix(1, 0)
 	full := Item{Name: "a.example", Registrar: "r", Text: "t", Amount: "1", Limit: "1", Date: at, Until: at, IsOver: true, Lines: []string{"email"}, Count: 2, Link: "l"}
-	full.RegistrarURL, full.RegistrarEmail = "u", "e"
-	full.IsDirect, full.Payment = true, Payment{Payee: "p", IBAN: "i", BIC: "b", Link: "l", Covered: "1", Names: []BilledName{{Name: "a.example", Years: 2}}}
+	full.RegistrarURL = "u"
+	full.RegistrarEmail = "e"
+	full.IsDirect = true
+	full.Payment = Payment{Payee: "p", IBAN: "i", BIC: "b", Link: "l", Covered: "1", Names: []BilledName{{Name: "a.example", Years: 2}}}
 	for _, items := range [][]Item{{full}, {full, {}}} {
 		var out strings.Builder
 		if err := parsed.Execute(&out, &letter{Registry: "r", Recipient: "r", Console: "c", Items: items, MayRepeat: len(items) > 1}); err != nil {

@@ -35,7 +35,8 @@ func (c *Client) FetchJob(sender *outbox.Sender) outbox.Job {
 
 // due returns the list to fetch now, "" for none. Of several it is the one that has failed least.
 func (f *fetcher) due(tx *store.ReadTx) (due registry.TrademarkList) {
-	now, failures := tx.Now(), uint32(0)
+	now := tx.Now()
+	failures := uint32(0)
 	published := now.Add(-fetchDelay).Truncate(fetchInterval).Add(fetchDelay)
 	for _, list := range registry.TrademarkLists() {
 		hasAddress := f.URL != ""
@@ -43,7 +44,8 @@ func (f *fetcher) due(tx *store.ReadTx) (due registry.TrademarkList) {
 			hasAddress = f.CRLURL != ""
 		}
 		if s := tx.TrademarkList(list); hasAddress && s.FetchedAt.Before(published) && !now.Before(s.RetryAt) && (due == "" || s.Failures < failures) {
-			due, failures = list, s.Failures
+			due = list
+			failures = s.Failures
 		}
 	}
 	return due

@@ -39,7 +39,9 @@ var listHeaders = map[registry.TrademarkList]string{
 
 // ParseList reads a list in CSV (RFC 9361 section 6). No field of these can need quotes.
 func ParseList(name registry.TrademarkList, file []byte) (*List, error) {
-	list, header, number := &List{Name: name}, listHeaders[name], 0
+	list := &List{Name: name}
+	header := listHeaders[name]
+	number := 0
 	for line := range strings.Lines(string(file)) {
 		number++
 		line = strings.TrimRight(line, "\r\n")

@@ -72,7 +72,8 @@ func (b *batch) merge(ctx context.Context, wanted []*fsmpb.TmchEntry) (err error
 			if wanted[0].GetLookupKey() != page[0].GetLookupKey() || wanted[0].GetListedAtMs() != page[0].GetListedAtMs() {
 				b.put = append(b.put, wanted[0])
 			}
-			wanted, page = wanted[1:], page[1:]
+			wanted = wanted[1:]
+			page = page[1:]
 		}
 		if len(b.put)+len(b.remove) == core.MaxTrademarkChanges {
 			if err := b.flush(ctx); err != nil {
@@ -91,6 +92,7 @@ func (b *batch) flush(ctx context.Context) error {
 		return err
 	}
 	b.done.Put, b.done.Removed = b.done.Put+len(b.put), b.done.Removed+len(b.remove)
-	b.put, b.remove = nil, nil
+	b.put = nil
+	b.remove = nil
 	return nil
 }

@@ -55,7 +55,8 @@ func (r *reporter) step(ctx context.Context, turn *outbox.Turn) error {
 	if err != nil || s == nil {
 		return err
 	}
-	step, log := &fsmpb.LordnStep{Step: fsmpb.LordnStep_OPEN}, r.sender.Log.With("tld", string(s.TLD), "kind", string(s.Kind))
+	step := &fsmpb.LordnStep{Step: fsmpb.LordnStep_OPEN}
+	log := r.sender.Log.With("tld", string(s.TLD), "kind", string(s.Kind))
 	if s.LogPath != "" {
 		step, err = r.fetchLog(ctx, s)
 	} else if s.InFile > 0 {
@@ -63,7 +64,8 @@ func (r *reporter) step(ctx context.Context, turn *outbox.Turn) error {
 	}
 	if fault, isFault := errors.AsType[*failure](err); isFault && ctx.Err() == nil {
 		log.Error("report to the clearinghouse failed", "error", err)
-		step, err = &fsmpb.LordnStep{Step: fsmpb.LordnStep_FAILED, Problem: uint32(fault.problem)}, nil
+		step = &fsmpb.LordnStep{Step: fsmpb.LordnStep_FAILED, Problem: uint32(fault.problem)}
+		err = nil
 	}
 	if err != nil {
 		return err

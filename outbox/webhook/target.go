@@ -75,7 +75,8 @@ func (c *Config) connect(ctx context.Context, _, hostPort string) (net.Conn, err
 	if err != nil {
 		return nil, err
 	}
-	lookUp, dial := c.LookUp, c.Dial
+	lookUp := c.LookUp
+	dial := c.Dial
 	if lookUp == nil {
 		lookUp = net.DefaultResolver.LookupNetIP
 	}

@@ -117,18 +117,21 @@ func (d *dispatcher) run(ctx context.Context) {
 			d.save(ctx, saveTimeout)
 		}
 	})
-	written, lookedAt := d.Store.Work().Written, time.Now()
+	written := d.Store.Work().Written
+	lookedAt := time.Now()
 	var rushAt time.Time
 	for {
 		d.look(ctx, &all)
 		if pause.For(ctx, lookInterval) != nil {
 			return
 		}
-		rows, now := d.Store.Work().Written, time.Now()
+		rows := d.Store.Work().Written
+		now := time.Now()
 		if float64(rows)-float64(written) > rushRows*now.Sub(lookedAt).Seconds() {
 			rushAt = now
 		}
-		written, lookedAt = rows, now
+		written = rows
+		lookedAt = now
 		d.isRush.Store(now.Sub(rushAt) < rushLasts)
 	}
 }

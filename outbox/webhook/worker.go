@@ -114,7 +114,8 @@ func (w *worker) read(ctx context.Context) bool {
 	if err != nil {
 		return false
 	}
-	w.queue, w.readTo = slices.DeleteFunc(page.Events, func(e events.Event) bool { return e.IsImport }), page.Next
+	w.queue = slices.DeleteFunc(page.Events, func(e events.Event) bool { return e.IsImport })
+	w.readTo = page.Next
 	if len(w.queue) == 0 {
 		w.progressMu.Lock()
 		w.progress.After = w.readTo
@@ -150,7 +151,8 @@ func (w *worker) deliver(ctx context.Context) {
 		resumedAt = time.Now() // in doubt, the webhook stays on
 	}
 	w.attempt(ctx, &w.queue[0], func(a answer) {
-		p, now := &w.progress, time.Now()
+		p := &w.progress
+		now := time.Now()
 		if a.problem == 0 {
 			*p = registry.WebhookProgress{After: w.queue[0].Place, Attempts: p.Attempts}
 			if w.queue = w.queue[1:]; len(w.queue) == 0 {
@@ -211,7 +213,8 @@ func (w *worker) report() *report {
 	return &report{message: message, saved: func() {
 		w.progressMu.Lock()
 		defer w.progressMu.Unlock()
-		w.savedAfter, w.savedAt = p.After, time.Now()
+		w.savedAfter = p.After
+		w.savedAt = time.Now()
 		w.unsaved = slices.DeleteFunc(w.unsaved, func(a *fsmpb.WebhookAttempt) bool { return a.GetNumber() <= p.Attempts })
 	}}
 }

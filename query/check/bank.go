@@ -12,9 +12,11 @@ import (
 // bankPayments checks that each imported payment is known to the next import, and that it is in the
 // ledger once, in the queue, or dismissed.
 func (c *checker) bankPayments() {
-	rows, waiting := map[uint64]bool{}, 0
+	rows := map[uint64]bool{}
+	waiting := 0
 	c.tx.BankPaymentsAfter(0, false, func(p *store.BankPayment) bool {
-		object, waits := fmt.Sprint("bank payment ", p.Number), p.State == store.BankWaiting
+		object := fmt.Sprint("bank payment ", p.Number)
+		waits := p.State == store.BankWaiting
 		if number, _ := c.tx.ImportedAs(p); number != p.Number {
 			c.problem(WrongIndex, object, "it is not on record as imported, so it could be booked again")
 		}

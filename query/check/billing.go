@@ -78,7 +78,10 @@ func (c *checker) closedAccount(month registry.Month, k balanceKey, want store.A
 	id, _ := k.account.Registrar()
 	object := fmt.Sprintf("account %s in %s", k.account, month)
 	have, _ := c.tx.AccountMonth(id, k.currency, month)
-	want.Month, want.Registrar, want.Currency, want.Invoice = month, id, k.currency, have.Invoice
+	want.Month = month
+	want.Registrar = id
+	want.Currency = k.currency
+	want.Invoice = have.Invoice
 	want.Customer = have.Customer
 	if have != want || lines != want.Charges {
 		c.problem(WrongLedger, object, "its recorded balances or lines differ from its ledger rows, which charge %s and end at %s",
@@ -125,7 +128,8 @@ func hasRightTax(i *store.Invoice) bool {
 
 // invoices checks that no number is missing, and that the ledger has the tax of all documents.
 func (c *checker) invoices() {
-	next, tax := c.tx.Books().LastInvoice, map[string]money.Amount{}
+	next := c.tx.Books().LastInvoice
+	tax := map[string]money.Amount{}
 	c.tx.InvoicesBack("", func(i *store.Invoice) bool {
 		object := "invoice " + i.Number
 		if i.Sequence != next || registry.InvoiceSequence(i.Number) != i.Sequence {

@@ -69,13 +69,17 @@ func (o *objectCheck) measures(object string, d *registry.Domain) {
 	if !d.UnlockedUntil.IsZero() && !o.tx.HasRelock(d) {
 		o.problem(WrongIndex, object, "its registry lock is lifted for a while, but nothing will bring it back")
 	}
-	locked, held, redirected := d.IsLocked() && d.UnlockedUntil.IsZero(), d.Verification.Holds(), false
+	locked := d.IsLocked() && d.UnlockedUntil.IsZero()
+	held := d.Verification.Holds()
+	redirected := false
 	if o.hasCases {
 		for _, file := range o.tx.CasesOf(d.Name) {
 			if o.isSpreading(file.ID) {
 				return
 			}
-			locked, held, redirected = locked || file.Locks, held || file.Holds, redirected || file.Redirect != nil
+			locked = locked || file.Locks
+			held = held || file.Holds
+			redirected = redirected || file.Redirect != nil
 		}
 	}
 	var ordered registry.Statuses

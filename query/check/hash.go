@@ -12,7 +12,8 @@ import (
 // run. finish is PartHash, and stop must be called before the view ends.
 func (c *checker) startHash() (finish, stop func()) {
 	ctx, cancel := context.WithCancel(c.ctx)
-	tx, counts := c.tx, make(chan uint64)
+	tx := c.tx
+	counts := make(chan uint64)
 	var matches bool
 	var fault, panicked error
 	var uncounted uint64

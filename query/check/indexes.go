@@ -9,7 +9,8 @@ import (
 
 func (c *checker) indexes() {
 	c.tx.VerifyIndexes(c.next, func(m store.IndexMismatch) {
-		report, message := c.problem, "the index of %s has a row for it that should not be there"
+		report := c.problem
+		message := "the index of %s has a row for it that should not be there"
 		if m.IsMissing {
 			message = "it is missing from the index of %s"
 		}

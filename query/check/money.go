@@ -91,7 +91,8 @@ func (c *checker) ledger() {
 			c.problem(WrongLedger, fmt.Sprint("ledger row ", row.Number), "its amount is negative, or it undoes a later row")
 		}
 		c.bookedOnce(row)
-		from, to := balanceKey{row.From, row.Currency}, balanceKey{row.To, row.Currency}
+		from := balanceKey{row.From, row.Currency}
+		to := balanceKey{row.To, row.Currency}
 		sums[from] = sums[from].Minus(row.Amount)
 		sums[to] = sums[to].Plus(row.Amount)
 		return c.next()

@@ -3,7 +3,8 @@ package check
 // periodHold checks that the hold after a restore and the record of its time exist together. With
 // only one of them, periods would lose that time or never end.
 func (o *objectCheck) periodHold() {
-	open, want := 0, 0
+	open := 0
+	want := 0
 	for _, f := range o.tx.Freezes() {
 		if f.IsAutomatic && f.Until.IsZero() {
 			open++

@@ -91,9 +91,11 @@ func (c *checker) repairable(kind Kind, object, format string, args ...any) {
 	p := Problem{Kind: kind, Object: object, Message: fmt.Sprintf(format, args...), Fix: kind.fix()}
 	switch {
 	case c.level < registry.LevelRepair:
-		p.IsRepairable, p.Fix = true, fixByRaise
+		p.IsRepairable = true
+		p.Fix = fixByRaise
 	case c.tx.IsRepairing():
-		p.IsRepairable, p.Fix = true, fixByWait
+		p.IsRepairable = true
+		p.Fix = fixByWait
 	}
 	c.found(p)
 }

@@ -4,7 +4,8 @@ import "cadastre/registry"
 
 // registrarRecords checks what decides for whom staff give orders, and as whom a certificate logs in.
 func (o *objectCheck) registrarRecords() {
-	house, owners := registry.RegistrarID(""), map[string]registry.RegistrarID{}
+	house := registry.RegistrarID("")
+	owners := map[string]registry.RegistrarID{}
 	for _, r := range o.tx.Registrars() {
 		object := "registrar " + string(r.ID)
 		o.registrars[r.ID] = true

@@ -22,7 +22,8 @@ type invoicedSales struct {
 // returnedTax checks that credit notes have not given the same tax back twice. Without one by staff, a
 // refund may exceed its invoice, because that can have had credits among its lines.
 func (c *checker) returnedTax() {
-	all, last := map[salesKey]invoicedSales{}, c.tx.Books().LastInvoice
+	all := map[salesKey]invoicedSales{}
+	last := c.tx.Books().LastInvoice
 	first := last + 1
 	c.tx.InvoicesBack("", func(i *store.Invoice) bool { first = i.Sequence; return c.next() })
 	for sequence := first; sequence <= last && c.next(); sequence++ {
@@ -32,7 +33,8 @@ func (c *checker) returnedTax() {
 		}
 		k := salesKey{i.Registrar, i.Currency, c.tx.SoldIn(i)}
 		sales := all[k]
-		sales.isCorrected, sales.isRecovered = sales.isCorrected || i.Corrects != "", sales.isRecovered || i.IsRecovered
+		sales.isCorrected = sales.isCorrected || i.Corrects != ""
+		sales.isRecovered = sales.isRecovered || i.IsRecovered
 		for _, s := range i.TaxedSums() {
 			s.SoldIn = k.month
 			sales.left.Add(s)

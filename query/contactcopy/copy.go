@@ -229,7 +229,8 @@ func (g *gathering) addVersions(look history.Look) {
 				version.Data = append(version.Data, Fact(fact))
 			}
 		}
-		g.versions, g.out.Versions = append(g.versions, stored), append(g.out.Versions, version)
+		g.versions = append(g.versions, stored)
+		g.out.Versions = append(g.out.Versions, version)
 		return true
 	})
 	roids := g.tx.ROIDsOf(registry.KindContact, g.id.Key())

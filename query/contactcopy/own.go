@@ -57,7 +57,8 @@ func MakeOwn(tx *store.ReadTx, c *registry.Contact) *Own {
 // can write a buyer over a seller in several updates, so those count too that still have a value of the
 // seller which the contact has lost since. In doubt a version counts: staff can make the complete copy.
 func (g *gathering) countForeignVersions(present *registry.Contact) (count int) {
-	own, ofOthers := present.LowerValuesIn(registry.AllFields), map[string]bool{}
+	own := present.LowerValuesIn(registry.AllFields)
+	ofOthers := map[string]bool{}
 	var she person.Person
 	she.Add(present)
 	for i, v := range g.versions {
@@ -65,7 +66,8 @@ func (g *gathering) countForeignVersions(present *registry.Contact) (count int) 
 			continue
 		}
 		likeness := she.Compare(v.contact)
-		values, isOther := v.contact.LowerValuesIn(registry.AllFields), !likeness.MayBeSame() || likeness.HasOtherOrganisation
+		values := v.contact.LowerValuesIn(registry.AllFields)
+		isOther := !likeness.MayBeSame() || likeness.HasOtherOrganisation
 		for _, value := range values {
 			if isOther && !slices.Contains(own, value) {
 				ofOthers[value] = true

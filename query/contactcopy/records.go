@@ -121,9 +121,11 @@ func (g *gathering) addLook(d *registry.Disclosure) {
 	case d.Via == registry.ViaBackup, d.Via == registry.ViaTables, d.Via == registry.ViaText && d.Key == "", d.Via == registry.ViaDeposit && g.isInDeposit(d):
 		at := slices.IndexFunc(g.out.Transfers, func(b BulkLook) bool { return b.Who == d.Requester && b.Via == string(d.Via) })
 		if at < 0 {
-			at, g.out.Transfers = len(g.out.Transfers), append(g.out.Transfers, BulkLook{Who: d.Requester, Via: string(d.Via), Last: d.At})
+			at = len(g.out.Transfers)
+			g.out.Transfers = append(g.out.Transfers, BulkLook{Who: d.Requester, Via: string(d.Via), Last: d.At})
 		}
-		g.out.Transfers[at].Count, g.out.Transfers[at].First = g.out.Transfers[at].Count+1, d.At
+		g.out.Transfers[at].Count = g.out.Transfers[at].Count + 1
+		g.out.Transfers[at].First = d.At
 	case d.Via != registry.ViaDeposit && (g.isAbout(d.Key, d.At) || g.isFoundBy(d) || g.isOfSiteRequest(d)):
 		purpose := cmp.Or(d.QueryPurpose, d.Purpose)
 		// That staff looked at the contact tells of no case, but their reason may.

@@ -59,7 +59,9 @@ func (a *Audience) shape(tx *store.ReadTx, f *fact) bool {
 		return false
 	}
 	if f.isSecret || f.Data.Registrar != string(a.registrar) {
-		f.Data.Statuses, f.Data.Changed, f.Data.ExpiresAt = nil, nil, ""
+		f.Data.Statuses = nil
+		f.Data.Changed = nil
+		f.Data.ExpiresAt = ""
 	}
 	return true
 }

@@ -69,9 +69,11 @@ func factOf(tx *store.ReadTx, c *store.Change) *fact {
 		if c.Deleted { // it came and went within one command
 			return nil
 		}
-		what, before = "created", nil
+		what = "created"
+		before = nil
 	case c.Deleted:
-		what, last = "deleted", before
+		what = "deleted"
+		last = before
 	}
 	what = f.describe(c, what, before, last)
 	if what == "erased" {
@@ -122,16 +124,21 @@ func (f *fact) describe(c *store.Change, what string, before, last *store.Versio
 	case registry.KindApplication:
 		domain := &last.Application(string(c.ROID)).Domain
 		f.own(&domain.Provenance)
-		d.ID, d.ROID, d.Name, d.TLD = string(c.ROID), "", c.Key, string(domain.TLD)
+		d.ID = string(c.ROID)
+		d.ROID = ""
+		d.Name = c.Key
+		d.TLD = string(domain.TLD)
 	case registry.KindRegistrar:
 		d.ID, d.Registrar, f.parties = c.Key, c.Key, []registry.RegistrarID{registry.RegistrarID(c.Key)}
 	case registry.KindTLD:
-		d.Name, d.TLD = c.Key, c.Key
+		d.Name = c.Key
+		d.TLD = c.Key
 	case registry.KindMaintenance:
 		d.ID = c.Key
 	case registry.KindCase:
 		file := last.CaseFile()
-		d.ID, f.isSecret = c.Key, file.IsSecret
+		d.ID = c.Key
+		f.isSecret = file.IsSecret
 		if before == nil {
 			return "opened"
 		} else if !file.ClosedAt.IsZero() && before.CaseFile().ClosedAt.IsZero() {
@@ -145,14 +152,18 @@ func (f *fact) describe(c *store.Change, what string, before, last *store.Versio
 
 // own notes the sponsor of the object.
 func (f *fact) own(p *registry.Provenance) {
-	f.Data.ROID, f.Data.Registrar, f.parties = string(p.ROID), string(p.Sponsor), []registry.RegistrarID{p.Sponsor}
+	f.Data.ROID = string(p.ROID)
+	f.Data.Registrar = string(p.Sponsor)
+	f.parties = []registry.RegistrarID{p.Sponsor}
 }
 
 // moved returns the step of a transfer that an update was, or else what it is given.
 func (f *fact) moved(former registry.RegistrarID, old, next *registry.Transfer, otherwise string) string {
 	sponsor := f.parties[0]
 	between := func(from, to registry.RegistrarID) {
-		f.Data.From, f.Data.To, f.parties = string(from), string(to), append(f.parties, from, to)
+		f.Data.From = string(from)
+		f.Data.To = string(to)
+		f.parties = append(f.parties, from, to)
 	}
 	switch {
 	case former != sponsor:
@@ -177,7 +188,8 @@ func (f *fact) moved(former registry.RegistrarID, old, next *registry.Transfer, 
 func (f *fact) domain(what string, before, last *store.Version) string {
 	next := last.Domain()
 	f.own(&next.Provenance)
-	f.Data.Name, f.Data.TLD = string(next.Name), string(next.TLD)
+	f.Data.Name = string(next.Name)
+	f.Data.TLD = string(next.TLD)
 	if what == "deleted" {
 		f.Data.Purged = true
 		if next.Transfer.IsPending() {
@@ -246,17 +258,23 @@ func changedParts(old, next *registry.Domain) (parts []string) {
 func (f *fact) ofCluster(tx *store.ReadTx, c *store.Change) *fact {
 	switch verb := core.CauseVerb(&c.Cause); {
 	case c.Proposal != 0 && (verb == "approval_decide" || verb == "call_end"):
-		f.Type, f.Data.ID = "approval.decided", strconv.FormatUint(c.Proposal, 10)
+		f.Type = "approval.decided"
+		f.Data.ID = strconv.FormatUint(c.Proposal, 10)
 	case c.Proposal != 0 && c.Key == core.ProposalLapsed && (verb == "tick" || verb == "operator_revoke"):
-		f.Type, f.Data.ID = "approval.lapsed", strconv.FormatUint(c.Proposal, 10)
+		f.Type = "approval.lapsed"
+		f.Data.ID = strconv.FormatUint(c.Proposal, 10)
 	case c.Proposal != 0:
-		f.Type, f.Data.ID, f.Data.Command = "approval.requested", strconv.FormatUint(c.Proposal, 10), verb
+		f.Type = "approval.requested"
+		f.Data.ID = strconv.FormatUint(c.Proposal, 10)
+		f.Data.Command = verb
 	case c.Key == core.PeriodsResumed && (verb == "periods_resume" || verb == "tick"):
 		f.Type = "periods.resumed"
 	case verb == "numbers_raise" && c.Key != "" || verb == "periods_resume":
-		f.Type, f.Data.ExpiresAt = "periods.held", c.Key
+		f.Type = "periods.held"
+		f.Data.ExpiresAt = c.Key
 	case verb == "contact_erase": // of a contact that stays, or was deleted before
-		f.Type, f.Data.ID = "contact.erased", c.Key
+		f.Type = "contact.erased"
+		f.Data.ID = c.Key
 		f.erased(tx, registry.ROID(c.Key), c)
 	default:
 		return nil

@@ -12,7 +12,8 @@ import (
 // entriesFrom calls fn for the entries from an index on that changed objects or wrote invoices, until
 // it returns false. The steps of a closing change no object, so the history does not have them.
 func entriesFrom(tx *store.ReadTx, from uint64, fn func(index uint64, changes []store.Change, invoices []*store.Invoice) bool) {
-	next, goesOn := tx.FirstInvoiceFrom(from), true
+	next := tx.FirstInvoiceFrom(from)
+	goesOn := true
 	visit := func(index uint64, changes []store.Change) {
 		var invoices []*store.Invoice
 		for ; next != nil && next.Index == index; next, _ = tx.InvoiceAt(next.Sequence + 1) {

@@ -44,7 +44,8 @@ func ReadZone(tx *store.ReadTx, q ZoneQuery) (*Page, error) {
 		}
 		page.Read += 1 + len(p.Owners)
 		for n := range p.Owners {
-			place, o := registry.EventPlace{Index: p.Number, Count: uint32(n + 1)}, &p.Owners[n]
+			place := registry.EventPlace{Index: p.Number, Count: uint32(n + 1)}
+			o := &p.Owners[n]
 			if place.Compare(after) <= 0 || o.NSEC3 || store.SameContent(o.Before, o.RRs) {
 				continue
 			}
@@ -67,7 +68,8 @@ func ReadZone(tx *store.ReadTx, q ZoneQuery) (*Page, error) {
 // place returns where the query begins.
 func (q *ZoneQuery) place(tx *store.ReadTx, epochs *epochs) (registry.EventPlace, error) {
 	const advice = "get the whole zone again, and go on from its serial"
-	oldest, end := max(tx.OldestPublication(q.TLD), 1), tx.ZoneState(q.TLD).Publications+1
+	oldest := max(tx.OldestPublication(q.TLD), 1)
+	end := tx.ZoneState(q.TLD).Publications + 1
 	switch {
 	case q.Serial != nil:
 		number, found := tx.PublicationOf(q.TLD, *q.Serial)

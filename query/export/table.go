@@ -25,7 +25,8 @@ type column[T any] struct {
 func tableOf[T any](name string, values iter.Seq[T], columns ...column[T]) table {
 	t := table{name: name}
 	for _, c := range columns {
-		t.columns, t.types = append(t.columns, c.name), append(t.types, c.sqlType)
+		t.columns = append(t.columns, c.name)
+		t.types = append(t.types, c.sqlType)
 	}
 	t.rows = func(yield func([]string, error) bool) {
 		cells := make([]string, len(columns))

@@ -69,7 +69,8 @@ type Page struct {
 
 func (p *Page) addIf(condition bool, item string) {
 	if condition {
-		p.Items, p.bytes = append(p.Items, item), p.bytes+len(item)
+		p.Items = append(p.Items, item)
+		p.bytes = p.bytes + len(item)
 	}
 }
 

@@ -84,7 +84,8 @@ func (q *Query) asksFor(c *store.Change) bool {
 // candidates are the changes of the objects that ever had the name or, without one, all in the span
 // of time.
 func (q *Query) candidates(tx *store.ReadTx) iter.Seq[*store.Change] {
-	since, before := uint64(0), uint64(math.MaxUint64)
+	since := uint64(0)
+	before := uint64(math.MaxUint64)
 	if q.After.Index != 0 {
 		before = q.After.Index + 1
 	}

@@ -18,7 +18,8 @@ func ChecksOf(c *registry.Contact, look Look) []registry.ContactCheck {
 			checks[i].Reference = ""
 		}
 		if look.isOwn || look.sponsor != "" && checks[i].By != string(look.sponsor) {
-			checks[i].By, checks[i].Reference = "", ""
+			checks[i].By = ""
+			checks[i].Reference = ""
 		}
 	}
 	return checks

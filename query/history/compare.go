@@ -18,7 +18,8 @@ func Compare(before, after Facts) (all []Difference) {
 	of := func(name string) *Difference {
 		at := slices.IndexFunc(all, func(d Difference) bool { return d.Name == name })
 		if at < 0 {
-			at, all = len(all), append(all, Difference{Name: name})
+			at = len(all)
+			all = append(all, Difference{Name: name})
 		}
 		return &all[at]
 	}

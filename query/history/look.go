@@ -136,9 +136,11 @@ func ChangesBetween(old, next *store.Version, roid registry.ROID, look Look) []D
 		return Compare(FactsOf(old, roid, look), FactsOf(next, roid, look))
 	}
 	whole := Look{contact: next.Contact().ID.Key()}
-	all, shown := Compare(FactsOf(old, roid, whole), FactsOf(next, roid, whole)), Compare(FactsOf(old, roid, look), FactsOf(next, roid, look))
+	all := Compare(FactsOf(old, roid, whole), FactsOf(next, roid, whole))
+	shown := Compare(FactsOf(old, roid, look), FactsOf(next, roid, look))
 	for i := range all {
-		all[i].Before, all[i].After = nil, nil
+		all[i].Before = nil
+		all[i].After = nil
 		if at := slices.IndexFunc(shown, func(d Difference) bool { return d.Name == all[i].Name }); at >= 0 {
 			all[i] = shown[at]
 		}

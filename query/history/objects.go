@@ -68,7 +68,8 @@ func Present(tx *store.ReadTx, kind registry.ObjectKind, key string, look Look, 
 	switch kind {
 	case registry.KindDomain:
 		if domain, ok := tx.Domain(registry.DomainName(key)); ok {
-			name, roid = string(domain.Name), domain.ROID
+			name = string(domain.Name)
+			roid = domain.ROID
 			f.domain(domain)
 			f.add("cases", strings.Join(cases, " "))
 			if tld, ok := tx.TLD(domain.TLD); ok {
@@ -77,17 +78,20 @@ func Present(tx *store.ReadTx, kind registry.ObjectKind, key string, look Look, 
 		}
 	case registry.KindHost:
 		if host, ok := tx.Host(registry.DomainName(key)); ok {
-			name, roid = string(host.Name), host.ROID
+			name = string(host.Name)
+			roid = host.ROID
 			f.host(host)
 		}
 	case registry.KindContact:
 		if contact, ok := tx.Contact(registry.ContactID(key)); ok {
-			name, roid = string(contact.ID), contact.ROID
+			name = string(contact.ID)
+			roid = contact.ROID
 			f.contact(contact, look)
 		}
 	case registry.KindOrg:
 		if org, ok := tx.Org(registry.OrgID(key)); ok {
-			name, roid = string(org.ID), org.ROID
+			name = string(org.ID)
+			roid = org.ROID
 			f.org(org)
 		}
 	default:

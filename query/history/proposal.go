@@ -70,7 +70,8 @@ func proposedCall(p *registry.Proposal) protoreflect.Message {
 // removes a secret, is none.
 func secretFields(message protoreflect.Message) (secret []protoreflect.FieldDescriptor) {
 	for i, fields := 0, message.Descriptor().Fields(); i < fields.Len(); i++ {
-		field, name := fields.Get(i), string(fields.Get(i).Name())
+		field := fields.Get(i)
+		name := string(fields.Get(i).Name())
 		isSecret := strings.Contains(name, "password") || strings.HasPrefix(name, "auth_") || strings.Contains(name, "key") && field.Kind() == protoreflect.BytesKind
 		if !isSecret || !message.Has(field) {
 			continue

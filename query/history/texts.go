@@ -99,7 +99,8 @@ func (t *Texts) record(tx *store.ReadTx, id registry.ContactID) bool {
 	}
 	kind := registry.KindContact
 	if t.written++; t.written > maxRecordedContacts {
-		kind, id = 0, ""
+		kind = 0
+		id = ""
 	}
 	t.HasFailed = t.HasFailed || t.reader.Record(t.ctx, kind, string(id), registry.ViaText) != nil
 	t.onRecord[id.Key()] = !t.HasFailed

@@ -77,7 +77,8 @@ func ReadPeriods(tx *store.ReadTx, registrar registry.RegistrarID) *HeldPeriods 
 func actionBy(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain, end time.Time) (action string, at time.Time) {
 	consider := func(applies bool, name string, due time.Time) {
 		if action == "" && applies && !due.IsZero() && !due.After(end) {
-			action, at = name, due
+			action = name
+			at = due
 		}
 	}
 	runs := d.PausedAt.IsZero()

@@ -90,10 +90,12 @@ func BilledNameOf(tx *store.ReadTx, p *store.BankPayment) (first string) {
 		}
 		d, isRegistered := tx.Domain(name)
 		if tld, _ := tx.TLDOf(name); isRegistered && core.IsBilledDirectly(tx, tld, d) {
-			first, customers = cmp.Or(first, string(name)), append(customers, tx.CustomerOf(d.Registrant))
+			first = cmp.Or(first, string(name))
+			customers = append(customers, tx.CustomerOf(d.Registrant))
 		}
 		for _, offer := range tx.PaymentRequests(store.RequestsForNew(name), 2) {
-			first, customers = cmp.Or(first, string(name)), append(customers, offer.CustomerNumber)
+			first = cmp.Or(first, string(name))
+			customers = append(customers, offer.CustomerNumber)
 		}
 	}
 	if len(slices.Compact(customers)) > 1 {
@@ -276,10 +278,16 @@ func (p *ImportPlan) accepted(file *fsmpb.BillingImport) *fsmpb.BillingImport {
 		}
 	}
 	if !p.Detailed {
-		c.Days, c.AcceptedAccount = nil, ""
+		c.Days = nil
+		c.AcceptedAccount = ""
 		for _, payment := range c.GetPayments() {
-			payment.FullId, payment.OtherReferences, payment.BatchMinor, payment.Account = nil, nil, 0, ""
-			payment.Statement, payment.IsIdShared, payment.BookedAtMs = 0, false, 0
+			payment.FullId = nil
+			payment.OtherReferences = nil
+			payment.BatchMinor = 0
+			payment.Account = ""
+			payment.Statement = 0
+			payment.IsIdShared = false
+			payment.BookedAtMs = 0
 		}
 	}
 	return c
@@ -291,7 +299,8 @@ func (p *ImportPlan) Command(file *fsmpb.BillingImport) *fsmpb.Command {
 	c := p.accepted(file)
 	for i, payment := range c.GetPayments() {
 		if planned := &p.Payments[i]; planned.Number != 0 || planned.State != string(store.BankWaiting) {
-			payment.Payer, payment.Text = "", ""
+			payment.Payer = ""
+			payment.Text = ""
 		}
 	}
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingImport{BillingImport: c}}

@@ -25,7 +25,8 @@ func eachLatePayment(tx *store.ReadTx, closed *store.ClosedMonth, fn func(*store
 // eachAccount calls fn for the accounts of a closed month, with their payments by booking day, until
 // it returns false.
 func eachAccount(tx *store.ReadTx, closed *store.ClosedMonth, fn func(*store.AccountMonth) bool) {
-	opening, closing := map[account]money.Amount{}, map[account]money.Amount{}
+	opening := map[account]money.Amount{}
+	closing := map[account]money.Amount{}
 	eachLatePayment(tx, closed, func(row *store.LedgerRow) {
 		line, _ := tx.LineOf(row, closed.Month)
 		k := account{line.Registrar, line.Currency}

@@ -42,7 +42,8 @@ func BillOf(tx *store.ReadTx, p *registry.PaymentRequest) *Bill {
 	b := &Bill{Standing: house.StandingOf(tx, p), Reference: p.Reference, Currency: p.Currency, PayBy: p.EndsAt, Payee: settings.Seller.Name, Calendar: tx.Calendar()}
 	for _, a := range settings.BankAccounts {
 		if a.Currency == p.Currency && b.IBAN == "" {
-			b.IBAN, b.BIC = a.IBAN, a.BIC
+			b.IBAN = a.IBAN
+			b.BIC = a.BIC
 		}
 	}
 	if application, found := tx.PortalRequest(p.Application); found {
@@ -55,7 +56,8 @@ func BillOf(tx *store.ReadTx, p *registry.PaymentRequest) *Bill {
 	}
 	for _, item := range b.Items {
 		if tld, found := tx.TLDOf(item.Name); found {
-			b.Link, b.Note = cmp.Or(b.Link, policy.PaymentLink(tld, p.Reference, b.Due, p.Currency)), cmp.Or(b.Note, tld.Policy.PortalPayment)
+			b.Link = cmp.Or(b.Link, policy.PaymentLink(tld, p.Reference, b.Due, p.Currency))
+			b.Note = cmp.Or(b.Note, tld.Policy.PortalPayment)
 		}
 		if d, found := tx.Domain(item.Name); found && !b.IsDebt {
 			if lastDay := house.LastDayOf(tx, p, d); b.PayBy.IsZero() || lastDay.Before(b.PayBy) {
@@ -112,7 +114,8 @@ func ItemText(l texts.Locale, item *registry.PaymentItem, day func(time.Time) st
 
 // Document returns the bill in the form of an invoice, with prices that include tax. It has personal data.
 func (b *Bill) Document(tx *store.ReadTx, p *registry.PaymentRequest) *InvoiceDocument {
-	settings, amount := tx.SettingsInForce(), registry.UnitOf(p.Currency).Format
+	settings := tx.SettingsInForce()
+	amount := registry.UnitOf(p.Currency).Format
 	day := func(at time.Time) string { return tx.Calendar().Day(at).Format(time.DateOnly) }
 	return &InvoiceDocument{
 		Invoice: Invoice{Request: p.Reference, IssuedOn: day(tx.Now()), DueOn: day(b.PayBy), Currency: p.Currency, Total: amount(b.Price.Minor()), Due: amount(b.Due.Minor())},
@@ -123,7 +126,9 @@ func (b *Bill) Document(tx *store.ReadTx, p *registry.PaymentRequest) *InvoiceDo
 
 // completeDirect gives a direct customer's document its buyer and its lines.
 func (d *InvoiceDocument) completeDirect(i *store.Invoice, calendar registry.Calendar) {
-	d.Buyer.Party, d.PaymentReference, d.BankAccounts = partyOf(&i.Direct.Buyer), i.Direct.Request, []BillingBankAccount{}
+	d.Buyer.Party = partyOf(&i.Direct.Buyer)
+	d.PaymentReference = i.Direct.Request
+	d.BankAccounts = []BillingBankAccount{}
 	l := d.Locale()
 	day := func(at time.Time) string { return l.Date(calendar.DayAsOf(at, i.IssuedAt)) }
 	for _, item := range i.Direct.Items {
@@ -188,7 +193,8 @@ func (e *export) directInvoiceOf(row *store.LedgerRow) string {
 // directWarnings names what keeps direct customers from getting proper invoices.
 func directWarnings(tx *store.ReadTx) (all []string) {
 	house, hasHouse := tx.HouseRegistrar()
-	settings, today := tx.SettingsInForce(), tx.Calendar().Day(tx.Now())
+	settings := tx.SettingsInForce()
+	today := tx.Calendar().Day(tx.Now())
 	for _, tld := range tx.TLDs() {
 		about := "The direct customers of ." + idn.Display(string(tld.Name))
 		switch _, lacksRate := settings.ExchangeRateOf(tld.Policy.Currency, registry.MonthOf(today)); {

@@ -130,7 +130,8 @@ func (e *export) balances() {
 		i, found := e.tx.InvoiceAt(a.Invoice)
 		if !found {
 			i = &store.Invoice{}
-			i.Details.Party.TaxNumber, i.Details.Tax.Category = a.Customer.TaxNumber, a.Customer.TaxCategory
+			i.Details.Party.TaxNumber = a.Customer.TaxNumber
+			i.Details.Tax.Category = a.Customer.TaxCategory
 		}
 		name := cmp.Or(i.Details.Party.Name, a.Customer.Name)
 		if r, found := e.tx.Registrar(a.Registrar); found {

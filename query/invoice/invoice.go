@@ -165,7 +165,8 @@ func linesOf(tx *store.ReadTx, i *store.Invoice, l texts.Locale) []InvoiceLine {
 	var order []taxedLine
 	quantities := map[taxedLine]int64{}
 	add := func(p store.Product, of store.TaxedSum, quantity int64) {
-		p.ServiceFrom, p.SoldFrom = 0, time.Time{}
+		p.ServiceFrom = 0
+		p.SoldFrom = time.Time{}
 		at := max(0, slices.IndexFunc(sums, func(s store.TaxedSum) bool { return s.Tax.IsSame(of.Tax) }))
 		if _, isKnown := quantities[taxedLine{p, at}]; !isKnown {
 			order = append(order, taxedLine{p, at})

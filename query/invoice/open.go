@@ -29,7 +29,8 @@ type account struct {
 // Open returns the unpaid invoices of a registrar, or of all if id is empty, the oldest first.
 // Payments settle the oldest invoices of their account; a credit note settles the one that it names.
 func Open(tx *store.ReadTx, id registry.RegistrarID) []OpenInvoice {
-	books, paidSince := tx.Books(), map[account]money.Amount{}
+	books := tx.Books()
+	paidSince := map[account]money.Amount{}
 	open := []OpenInvoice{}
 	if books.LastInvoice == 0 {
 		return open
@@ -56,7 +57,8 @@ func Open(tx *store.ReadTx, id registry.RegistrarID) []OpenInvoice {
 }
 
 func openOf(tx *store.ReadTx, a account, owed money.Amount) (open []OpenInvoice) {
-	credited, today := map[string]money.Amount{}, tx.Calendar().Day(tx.Now())
+	credited := map[string]money.Amount{}
+	today := tx.Calendar().Day(tx.Now())
 	tx.InvoicesBack(a.id, func(i *store.Invoice) bool {
 		if i.Gross().IsNegative() {
 			credited[i.Named()] = credited[i.Named()].Minus(i.Gross())

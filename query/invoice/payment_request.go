@@ -125,7 +125,10 @@ func (r *PaymentRequest) Booking(book *fsmpb.BillingBook, amount string, isRepay
 	if isRepayment {
 		minor = -minor
 	}
-	book.Registrar, book.Kind, book.AmountMinor, book.Currency = r.Reference, billing.BookPayment, minor, cmp.Or(book.GetCurrency(), r.Currency)
+	book.Registrar = r.Reference
+	book.Kind = billing.BookPayment
+	book.AmountMinor = minor
+	book.Currency = cmp.Or(book.GetCurrency(), r.Currency)
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingBook{BillingBook: book}}, nil
 }
 

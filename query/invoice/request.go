@@ -137,7 +137,8 @@ func writeFiles(ctx context.Context, tx *store.ReadTx, r *Request, out *json.Enc
 				return err
 			}
 			if !isSent[file.Document.Letterhead] {
-				file.Logo, isSent[file.Document.Letterhead] = file.Document.Logo, true
+				file.Logo = file.Document.Logo
+				isSent[file.Document.Letterhead] = true
 			}
 		}
 		if err := cmp.Or(ctx.Err(), out.Encode(file)); err != nil {

@@ -76,9 +76,11 @@ func (u *ublTotals) sums() (sums []*fsmpb.RecoveredSum, err error) {
 		netMinor, noNet := registry.ParseAmount(s.Net, u.Currency)
 		taxMinor, noTax := registry.ParseAmount(s.Tax, u.Currency)
 		if u.XMLName.Local == "CreditNote" {
-			netMinor, taxMinor = -netMinor, -taxMinor
+			netMinor = -netMinor
+			taxMinor = -taxMinor
 		}
-		sums, err = append(sums, &fsmpb.RecoveredSum{Tax: tax, NetMinor: netMinor, TaxMinor: taxMinor}), errors.Join(err, noRate, noNet, noTax)
+		sums = append(sums, &fsmpb.RecoveredSum{Tax: tax, NetMinor: netMinor, TaxMinor: taxMinor})
+		err = errors.Join(err, noRate, noNet, noTax)
 	}
 	return sums, err
 }
@@ -113,7 +115,9 @@ func ParseUBL(file []byte) (*fsmpb.RecoveredInvoice, error) {
 		c.TaxCurrency, c.ExchangeRate = u.TaxCurrency, strings.TrimSuffix(rate, " "+u.TaxCurrency)
 	}
 	if u.XMLName.Local == "CreditNote" {
-		c.NetMinor, c.TaxMinor, c.DueMinor = -netMinor, -taxMinor, 0
+		c.NetMinor = -netMinor
+		c.TaxMinor = -taxMinor
+		c.DueMinor = 0
 	}
 	if c.GetCorrects() != "" && len(u.Credited) > 0 {
 		c.Text = u.Credited[0]

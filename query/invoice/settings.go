@@ -128,7 +128,8 @@ func ReadSettings(tx *store.ReadTx, revision uint64) (*BillingSettings, error) {
 		Footer: s.Footer, Seller: partyOf(&s.Seller), Tax: taxOf(s.Tax), Logo: s.Logo, TimeZone: s.TimeZone,
 		Language: s.Language, Texts: textsOf(s.Texts),
 	}
-	out.TaxChanges, out.TaxCurrency = taxChangesOf(s.TaxChanges), s.TaxCurrency
+	out.TaxChanges = taxChangesOf(s.TaxChanges)
+	out.TaxCurrency = s.TaxCurrency
 	if s.CountTaxFrom != 0 {
 		out.CountTaxFrom = s.CountTaxFrom.String()
 	}
@@ -158,7 +159,8 @@ func ReadDetails(tx *store.ReadTx, id registry.RegistrarID) (*RegistrarBilling, 
 	settings, found := tx.BillingSettings(0)
 	settings = cmp.Or(settings, &registry.BillingSettings{})
 	effective, _ := settings.DetailsOf(r)
-	effective.Tax, effective.TaxChanges = settings.TaxOn(r, tx.Calendar().Day(tx.Now())), nil
+	effective.Tax = settings.TaxOn(r, tx.Calendar().Day(tx.Now()))
+	effective.TaxChanges = nil
 	missing := lacksInOpenMonths(tx, settings)(r)
 	if !found {
 		missing = "the registry's own details"
@@ -238,11 +240,14 @@ func (s *BillingSettings) Command() (*fsmpb.Command, error) {
 		c.Texts = append(c.Texts, &fsmpb.BillingText{Key: t.Key, Text: t.Text})
 	}
 	if len(offsets) > 0 {
-		c.TimeZone, c.Offsets = s.TimeZone, offsets
+		c.TimeZone = s.TimeZone
+		c.Offsets = offsets
 	}
 	changes, wrongChange := taxChangeMessages(s.TaxChanges)
 	err = cmp.Or(err, wrongChange)
-	c.TaxChanges, c.CountTaxFrom, c.TaxCurrency = changes, s.CountTaxFrom, s.TaxCurrency
+	c.TaxChanges = changes
+	c.CountTaxFrom = s.CountTaxFrom
+	c.TaxCurrency = s.TaxCurrency
 	c.RemovesOmitted = s.TaxChanges != nil && len(changes) == 0
 	for _, e := range s.ExchangeRates {
 		c.ExchangeRates = append(c.ExchangeRates, &fsmpb.BillingExchangeRate{Month: e.Month, Currency: e.Currency, Rate: e.Rate})

@@ -112,7 +112,8 @@ func (v SiteCustomer) DueRenewals(c *registry.Contact, limit int) (items []regis
 		}
 		tld, _ := v.tx.TLD(d.TLD) // a name has its TLD
 		if due, err := v.Renewal(d, 0); err == nil && cmp.Or(currency, tld.Policy.Currency) == tld.Policy.Currency && len(items) < house.MaxRequestItems {
-			items, currency = append(items, due), tld.Policy.Currency
+			items = append(items, due)
+			currency = tld.Policy.Currency
 		}
 	}
 	return items, currency

@@ -144,7 +144,8 @@ func (e *export) taxes() {
 		"tax_currency", "exchange_rate", "converted_tax")
 	write := func(i *store.Invoice, sums store.TaxedSums) bool {
 		for _, s := range sums {
-			tax, home := taxOf(s.Tax), cmp.Or(converted(i, s.TaxAmount), &ConvertedTax{})
+			tax := taxOf(s.Tax)
+			home := cmp.Or(converted(i, s.TaxAmount), &ConvertedTax{})
 			if i.Corrects != "" {
 				s.SoldIn = e.tx.SoldIn(i)
 			}
@@ -163,7 +164,9 @@ func (e *export) taxes() {
 			}
 			row := &store.Invoice{Registrar: a.Registrar, Currency: a.Currency}
 			if undone, found := e.tx.InvoiceAt(e.tx.TaxedMonth(a.Registrar, a.Currency, s.SoldIn).Left.Of(s.SoldIn, s.Tax).Invoice); found {
-				row.Undoes, row.TaxCurrency, row.ExchangeRate = undone.Number, undone.TaxCurrency, undone.ExchangeRate
+				row.Undoes = undone.Number
+				row.TaxCurrency = undone.TaxCurrency
+				row.ExchangeRate = undone.ExchangeRate
 			}
 			write(row, store.TaxedSums{s})
 		}

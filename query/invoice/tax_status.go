@@ -11,7 +11,8 @@ import (
 
 // lacksInOpenMonths returns a function that names what a registrar's invoices lack, from the month to close next up to the present one.
 func lacksInOpenMonths(tx *store.ReadTx, settings *registry.BillingSettings) func(*registry.Registrar) string {
-	books, present := tx.Books(), tx.Calendar().MonthOf(tx.Now())
+	books := tx.Books()
+	present := tx.Calendar().MonthOf(tx.Now())
 	first := tx.NextMonth(&books)
 	if books.Closing != nil {
 		first = books.Closing.Month

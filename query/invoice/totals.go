@@ -43,7 +43,8 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 		return nil, errNotClosed(month)
 	}
 	type sum struct{ payments, charges, invoiced, tax, due money.Amount }
-	sums, end := map[string]sum{}, tx.Calendar().End(month)
+	sums := map[string]sum{}
+	end := tx.Calendar().End(month)
 	eachAccount(tx, &closed, func(a *store.AccountMonth) bool {
 		s := sums[a.Currency]
 		s.payments, s.charges = s.payments.Plus(a.Payments), s.charges.Plus(a.Charges)
@@ -64,7 +65,8 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 		return true
 	})
 	t := emptyTotals(tx, month)
-	t.Accounts, t.Invoices = closed.Accounts, closed.Invoices
+	t.Accounts = closed.Accounts
+	t.Invoices = closed.Invoices
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
 		s, unit := sums[currency], closed.Unit(currency)
 		t.Totals = append(t.Totals, CurrencyTotals{currency, s.payments.FormatIn(unit), s.charges.FormatIn(unit), s.invoiced.FormatIn(unit), s.tax.FormatIn(unit), s.due.FormatIn(unit)})
@@ -83,7 +85,8 @@ func emptyTotals(tx *store.ReadTx, month registry.Month) *MonthTotals {
 
 // bankWarnings names the money that may have arrived by the end of a month, and is on no account.
 func bankWarnings(tx *store.ReadTx, month registry.Month) []string {
-	all, waiting := []string{}, 0
+	all := []string{}
+	waiting := 0
 	for _, g := range billing.FindGaps(tx.AllBankBalances()) {
 		if registry.MonthOf(g.Before.Day) <= month && month <= registry.MonthOf(g.After.Day) {
 			all = append(all, gapText(tx, g))

@@ -75,9 +75,15 @@ func (d *InvoiceDocument) UBL() []byte {
 
 func (d *InvoiceDocument) ubl(rounding ublRounding) []byte {
 	i := &d.Invoice
-	root, code, quantity, payable := "Invoice", "380", "InvoicedQuantity", i.Due
+	root := "Invoice"
+	code := "380"
+	quantity := "InvoicedQuantity"
+	payable := i.Due
 	if d.IsCreditNote() {
-		root, code, quantity, payable = "CreditNote", "381", "CreditedQuantity", d.Printed(i.Total)
+		root = "CreditNote"
+		code = "381"
+		quantity = "CreditedQuantity"
+		payable = d.Printed(i.Total)
 	}
 	money := func(name, value string) element { return basic(name, ublAmount(value), "currencyID", i.Currency) }
 	first, last := d.Period()
@@ -96,7 +102,8 @@ func (d *InvoiceDocument) ubl(rounding ublRounding) []byte {
 		parts = append(parts, aggregate("PaymentMeans", basic("PaymentMeansCode", "30"), basic("PaymentID", d.PaymentReference), // 30 is a credit transfer
 			aggregate("PayeeFinancialAccount", basic("ID", a.IBAN), aggregate("FinancialInstitutionBranch", basic("ID", a.BIC)))))
 	}
-	net, taxes := d.Printed(i.Net), aggregate("TaxTotal", money("TaxAmount", d.Printed(i.Tax)))
+	net := d.Printed(i.Net)
+	taxes := aggregate("TaxTotal", money("TaxAmount", d.Printed(i.Tax)))
 	for _, t := range d.Breakdown() {
 		taxes.children = append(taxes.children, aggregate("TaxSubtotal",
 			money("TaxableAmount", d.Printed(t.Net)), money("TaxAmount", d.Printed(t.Amount)), ublTax("TaxCategory", &t.Tax, t.Tax.Reason(d.Locale()))))

@@ -45,7 +45,8 @@ func (d *InvoiceDocument) rounded() (*InvoiceDocument, ublRounding) {
 	if !d.hasThirdDecimals() {
 		return d, ublRounding{}
 	}
-	currency, r := d.Invoice.Currency, *d
+	currency := d.Invoice.Currency
+	r := *d
 	round := func(text string) money.Amount { return toTwoDecimals(ownAmount(text, currency)) }
 	format := func(amount money.Amount) string { return amount.Format(currency) }
 	r.Lines, r.Taxes = slices.Clone(d.Lines), slices.Clone(d.Breakdown())
@@ -59,9 +60,11 @@ func (d *InvoiceDocument) rounded() (*InvoiceDocument, ublRounding) {
 	var net, tax money.Amount
 	for n, t := range d.Breakdown() {
 		r.Taxes[n].Net, r.Taxes[n].Amount = format(round(t.Net)), format(round(t.Amount))
-		net, tax = net.Plus(round(t.Net)), tax.Plus(round(t.Amount))
+		net = net.Plus(round(t.Net))
+		tax = tax.Plus(round(t.Amount))
 	}
-	total, prepaid := net.Plus(tax), round(d.Prepaid)
+	total := net.Plus(tax)
+	prepaid := round(d.Prepaid)
 	r.Invoice.Net, r.Invoice.Tax, r.Invoice.Total, r.Prepaid = format(net), format(tax), format(total), format(prepaid)
 	if home := d.ConvertedTax; home != nil {
 		r.ConvertedTax = &ConvertedTax{home.Currency, home.Rate, toTwoDecimals(ownAmount(home.Amount, home.Currency)).Format(home.Currency)}
@@ -69,7 +72,8 @@ func (d *InvoiceDocument) rounded() (*InvoiceDocument, ublRounding) {
 	// What is due is rounded up, so that a buyer who pays by the file leaves nothing open.
 	payable := ownAmount(d.Invoice.Due, currency).Plus(money.Of(registry.FromThousandths(9))).Cut(registry.Hundredths)
 	if d.IsCreditNote() {
-		total, payable = total.Neg(), round(d.Invoice.Total).Neg()
+		total = total.Neg()
+		payable = round(d.Invoice.Total).Neg()
 	}
 	return &r, ublRounding{note: d.exactNote(), payable: format(payable), amount: format(payable.Plus(prepaid).Minus(total))}
 }

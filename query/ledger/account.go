@@ -43,7 +43,8 @@ func (a *Account) DailySpend(now time.Time) money.Amount {
 		return money.Amount{}
 	}
 	today := now.Truncate(24 * time.Hour)
-	days, spent := min(spendingWindowDays, max(0, int(today.Sub(a.Days[0].Begin).Hours()/24))+1), money.Amount{}
+	days := min(spendingWindowDays, max(0, int(today.Sub(a.Days[0].Begin).Hours()/24))+1)
+	spent := money.Amount{}
 	for _, d := range a.Days {
 		if d.Begin.After(today.AddDate(0, 0, -days)) {
 			spent = spent.Plus(d.Spent)
@@ -71,7 +72,8 @@ func (a *Account) After(tx *store.ReadTx, number uint64, fn func(*report.Entry) 
 // false. With a kind other than 0 it leaves out the stretches that have none of it.
 func (a *Account) Before(tx *store.ReadTx, number uint64, kind store.LedgerKind, fn func(*report.Entry) bool) {
 	for i, goOn := a.markAfter(number), true; i >= 0 && goOn; i-- {
-		from, end := mark{a.Last, a.Balance, a.kinds}, uint64(0)
+		from := mark{a.Last, a.Balance, a.kinds}
+		end := uint64(0)
 		if i < len(a.marks) {
 			from = a.marks[i]
 		}

@@ -21,7 +21,9 @@ type GrowthMonth struct {
 // Growth returns the last RevenueMonths months of some TLDs, the present one last. Registrations
 // come from the rows that were read so far.
 func (b *Ledger) Growth(tx *store.ReadTx, now registry.Month, tlds []*registry.TLD) []GrowthMonth {
-	wanted, first, names := map[string]bool{}, now, int64(0)
+	wanted := map[string]bool{}
+	first := now
+	names := int64(0)
 	for _, tld := range tlds {
 		wanted[string(tld.Name)], first = true, min(first, registry.MonthOf(tld.CreatedAt))
 	}
@@ -32,7 +34,8 @@ func (b *Ledger) Growth(tx *store.ReadTx, now registry.Month, tlds []*registry.T
 	})
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	months, isCounted := make([]GrowthMonth, 0, RevenueMonths), true
+	months := make([]GrowthMonth, 0, RevenueMonths)
+	isCounted := true
 	for back := range RevenueMonths {
 		m := GrowthMonth{Month: now.Add(-back), HasNames: isCounted && tx.HasNameCounts()}
 		if m.HasNames && m.Month >= first {
@@ -46,7 +49,8 @@ func (b *Ledger) Growth(tx *store.ReadTx, now registry.Month, tlds []*registry.T
 				m.Removed += int64(count)
 			}
 		})
-		m.HasRemoved, names = isCounted, names-m.Registered+m.Removed
+		m.HasRemoved = isCounted
+		names = names - m.Registered + m.Removed
 		months = append(months, m)
 	}
 	slices.Reverse(months)

@@ -100,8 +100,11 @@ func (b *Ledger) ReadOn(tx *store.ReadTx, limit int) (isComplete bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.accounts == nil {
-		b.accounts, b.transfers = map[accountKey]*Account{}, map[uint64]transfer{}
-		b.revenue, b.renewed, b.registered = map[revenueKey]money.Amount{}, map[termKey]int64{}, map[termKey]int64{}
+		b.accounts = map[accountKey]*Account{}
+		b.transfers = map[uint64]transfer{}
+		b.revenue = map[revenueKey]money.Amount{}
+		b.renewed = map[termKey]int64{}
+		b.registered = map[termKey]int64{}
 		b.load(tx)
 	}
 	calendar := tx.Calendar() // which never changes for a row that is there
@@ -182,7 +185,9 @@ func (a *Account) add(row *store.LedgerRow, in registry.Month) {
 	if len(a.Months) == 0 || in > a.Months[len(a.Months)-1].Month {
 		a.Months = append(a.Months, Month{Month: in, After: a.Last, Opening: a.Balance})
 	}
-	change, day, month := a.change(row), &a.Days[len(a.Days)-1], &a.Months[len(a.Months)-1]
+	change := a.change(row)
+	day := &a.Days[len(a.Days)-1]
+	month := &a.Months[len(a.Months)-1]
 	a.Last, a.Balance = row.Number, a.Balance.Plus(change)
 	day.Closing, month.Closing, month.Last = a.Balance, a.Balance, a.Last
 	if !row.IsPayment() {
@@ -195,6 +200,7 @@ func (a *Account) add(row *store.LedgerRow, in registry.Month) {
 	month.ByKind[row.Kind].Amount = month.ByKind[row.Kind].Amount.Plus(change)
 	a.kinds |= 1 << row.Kind
 	if a.rows++; a.rows%rowsPerMark == 0 {
-		a.marks, a.kinds = append(a.marks, mark{a.Last, a.Balance, a.kinds}), 0
+		a.marks = append(a.marks, mark{a.Last, a.Balance, a.kinds})
+		a.kinds = 0
 	}
 }

@@ -92,7 +92,9 @@ func (b *Ledger) addRevenue(tx *store.ReadTx, row *store.LedgerRow, month regist
 		return
 	}
 	sale := SaleOf(tx, row)
-	charge, tld, sign := sale.Charge, sale.TLD, sale.Sign
+	charge := sale.Charge
+	tld := sale.TLD
+	sign := sale.Sign
 	k := revenueKey{month, row.Currency, tld, charge.Kind}
 	b.revenue[k] = b.revenue[k].Plus(row.Amount.Times(sign))
 	if row.Kind == store.LedgerCreate {
@@ -107,7 +109,8 @@ func (b *Ledger) addRevenue(tx *store.ReadTx, row *store.LedgerRow, month regist
 func (b *Ledger) Revenue(tx *store.ReadTx, last registry.Month) *RevenueReport {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	first, terms := last.Add(1-RevenueMonths), map[termKey]RenewalLine{}
+	first := last.Add(1 - RevenueMonths)
+	terms := map[termKey]RenewalLine{}
 	r := &RevenueReport{Revenue: []RevenueLine{}, Renewals: []RenewalLine{}}
 	for i := range RevenueMonths {
 		month := first.Add(i)
@@ -127,7 +130,8 @@ func (b *Ledger) Revenue(tx *store.ReadTx, last registry.Month) *RevenueReport {
 		}
 	}
 	for k, line := range terms {
-		line.Month, line.TLD = k.month.String(), k.tld
+		line.Month = k.month.String()
+		line.TLD = k.tld
 		if line.Rate() != "" {
 			r.Renewals = append(r.Renewals, line)
 		}

@@ -128,7 +128,9 @@ func (b *Ledger) load(tx *store.ReadTx) {
 	b.last = s.Last
 	for _, account := range s.Accounts {
 		a := &account.Account
-		a.accountKey, a.rows, a.kinds = accountKey{account.Name, account.Currency}, account.Rows, account.Kinds
+		a.accountKey = accountKey{account.Name, account.Currency}
+		a.rows = account.Rows
+		a.kinds = account.Kinds
 		for _, m := range account.Marks {
 			a.marks = append(a.marks, mark{m.Number, money.Of(m.BalanceMinor), m.Kinds})
 		}

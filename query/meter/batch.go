@@ -43,7 +43,8 @@ func (m *Meter) Batch(taken uint64) (batch *fsmpb.ActivityBatch, hasMore bool, e
 	m.mu.Lock()
 	if m.batch.GetNumber() <= taken || isEmpty(m.batch) {
 		// Of two callers, the later may have read the state earlier.
-		m.batch, m.isUnsaved = &fsmpb.ActivityBatch{NodeId: m.cfg.NodeID, Number: max(taken, m.batch.GetNumber()) + 1}, true
+		m.batch = &fsmpb.ActivityBatch{NodeId: m.cfg.NodeID, Number: max(taken, m.batch.GetNumber()) + 1}
+		m.isUnsaved = true
 		for s, count := range m.open {
 			if len(m.batch.GetCounts()) == registry.MaxActivityCounts {
 				break
@@ -109,14 +110,16 @@ func (m *Meter) load() error {
 		return err
 	}
 	var offered, open fsmpb.ActivityBatch
-	in, options := bytes.NewReader(content), protodelim.UnmarshalOptions{MaxSize: int64(len(content))}
+	in := bytes.NewReader(content)
+	options := protodelim.UnmarshalOptions{MaxSize: int64(len(content))}
 	if err := errors.Join(options.UnmarshalFrom(in, &offered), options.UnmarshalFrom(in, &open)); err != nil {
 		return fmt.Errorf("read %s: %w", path, err)
 	}
 	if open.GetNodeId() != m.cfg.NodeID { // the directory is a copy
 		return nil
 	}
-	m.batch, m.uptimes = &offered, open.GetUptimes()
+	m.batch = &offered
+	m.uptimes = open.GetUptimes()
 	for _, c := range open.GetCounts() {
 		month := report.MonthOf(time.UnixMilli(c.GetMonthMs()))
 		m.open[subject{month, registry.DomainName(c.GetTld()), registry.Activity(c.GetActivity()), registry.RegistrarID(c.GetRegistrar())}] += c.GetCount()

@@ -159,7 +159,9 @@ func presentMonth(tx *store.ReadTx) report.Month {
 func (m *Meter) drain() (after time.Duration) {
 	m.saving.Lock()
 	defer m.saving.Unlock()
-	month, after, keepsTimings := m.month, saveInterval, false
+	month := m.month
+	after = saveInterval
+	keepsTimings := false
 	_ = m.cfg.Viewer.View(func(tx *store.ReadTx) error { // fails only while the node ends
 		m.month = presentMonth(tx)
 		if tx.ClockMode() != registry.ClockSystem {
@@ -192,7 +194,8 @@ func (m *Meter) Run(ctx context.Context) error {
 			if err != nil && !hasFailed {
 				m.cfg.Logger.Warn("counts of queries and commands stay in memory", "error", err)
 			}
-			savedAt, hasFailed = time.Now(), err != nil
+			savedAt = time.Now()
+			hasFailed = err != nil
 		}
 		if isLast {
 			return nil //nolint:nilerr // the end of ctx is how this is meant to end

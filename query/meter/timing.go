@@ -58,7 +58,8 @@ type probes map[registry.DomainName][]probe
 // channels signal that names became dirty and that a publication was applied. New changes are picked
 // while earlier ones wait, so that a zone that stalls weighs as much as one that does not.
 func (m *Meter) TimeUpdates(ctx context.Context, dirty, published <-chan struct{}) {
-	waiting, changes := probes{}, dirty
+	waiting := probes{}
+	changes := dirty
 	ticker := time.NewTicker(probeInterval)
 	defer ticker.Stop()
 	for {
@@ -67,7 +68,8 @@ func (m *Meter) TimeUpdates(ctx context.Context, dirty, published <-chan struct{
 		case <-ctx.Done():
 			return
 		case <-changes:
-			isChanged, changes = true, nil
+			isChanged = true
+			changes = nil
 		case <-published:
 		case <-ticker.C:
 			if changes == nil {

@@ -88,7 +88,8 @@ func certificate(r *registry.Registrar, now time.Time) Item {
 	case valid == 0:
 		item.Detail = "The pinned certificates have expired."
 	case valid == 1:
-		item.IsDone, item.Detail = true, "One certificate is pinned for EPP."
+		item.IsDone = true
+		item.Detail = "One certificate is pinned for EPP."
 	default:
 		item.IsDone, item.Detail = true, fmt.Sprintf("%d certificates are pinned for EPP.", valid)
 	}
@@ -104,7 +105,8 @@ func firstUser(tx *store.ReadTx, r *registry.Registrar, now time.Time) Item {
 		logins := tx.LoginsOf(p.Registrar, p.Name)
 		switch i := logins.Invitation; {
 		case len(logins.Passkeys) > 0 || len(p.CertificateSHA256) > 0 || p.OpenID.Subject != "":
-			item.IsDone, item.Detail = true, p.Name+" can log in as its manager."
+			item.IsDone = true
+			item.Detail = p.Name + " can log in as its manager."
 			return item
 		case i.IsOpen(now):
 			item.Detail = p.Name + " is invited until " + i.ExpiresAt.UTC().Format(time.DateOnly) + "." + mailState(tx, r, i)
@@ -149,12 +151,14 @@ func activation(r *registry.Registrar) Item {
 // Tests returns the operations that the registrar has to show: those on contacts and hosts only if
 // one of its TLDs uses such objects.
 func Tests(tx *store.ReadTx, r *registry.Registrar) (items []Item) {
-	hasContacts, hasHosts := false, false
+	hasContacts := false
+	hasHosts := false
 	for _, name := range r.TLDs {
 		if tld, found := tx.TLD(name); found {
 			model := tld.Policy.DataModel
 			isThin := model == registry.DataModelThin || model == registry.DataModelPerRegistrar && slices.Contains(r.ThinTLDs, name)
-			hasContacts, hasHosts = hasContacts || !isThin, hasHosts || !tld.Policy.HostAttributes
+			hasContacts = hasContacts || !isThin
+			hasHosts = hasHosts || !tld.Policy.HostAttributes
 		}
 	}
 	for _, operation := range registry.TestOperations() {

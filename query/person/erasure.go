@@ -82,7 +82,8 @@ func candidatesOf(tx *store.ReadTx, named registry.ROID, keep, take []string) (a
 			if !slices.Contains(roids, other) && (i == 0 || !tx.IsErased(other)) {
 				c := &candidate{roid: other}
 				c.versions, c.isComplete = privacy.LatestVersions(tx, other)
-				roids, all = append(roids, other), append(all, c)
+				roids = append(roids, other)
+				all = append(all, c)
 			}
 		}
 		return all[slices.Index(roids, roid)]
@@ -127,7 +128,8 @@ func candidatesOf(tx *store.ReadTx, named registry.ROID, keep, take []string) (a
 
 // choose marks the versions with the numbers from first to last, or all. The oldest has the number 1.
 func (c *candidate) choose(text, first, last string) error {
-	from, to := 1, len(c.versions)
+	from := 1
+	to := len(c.versions)
 	if first != "" {
 		from, _ = strconv.Atoi(first) // the pattern admits only numbers
 		to = from
@@ -174,7 +176,8 @@ func (c *candidate) doubtAboutChoice() string {
 
 // recognise marks the versions that describe the person, and follows the person from one to the next.
 func recognise(tx *store.ReadTx, all []*candidate, onlyFormer bool) *Person {
-	person, named := &Person{}, all[0]
+	person := &Person{}
+	named := all[0]
 	if !named.isChosen && len(named.versions) > 0 && !tx.IsErased(named.roid) {
 		named.versions[0].IsOwn = true
 	}
@@ -224,7 +227,8 @@ func (c *candidate) recognise(person *Person) (hasMarked bool) {
 		case i == 0 || !c.versions[i-1].IsOwn || !v.Contact.IsNameless():
 			continue
 		}
-		v.IsOwn, hasMarked = true, true
+		v.IsOwn = true
+		hasMarked = true
 		person.Add(v.Contact)
 	}
 	return hasMarked
@@ -253,7 +257,8 @@ func (c *candidate) confirmed(tx *store.ReadTx, person *Person, isNamed, onlyFor
 	case onlyFormer && others > 0: // they go whoever's they were
 		out.IsWhole, c.remark = true, fmt.Sprintf("this includes versions that may be another person's, %d of %d", others, len(c.versions))
 	case onlyFormer, out.GetIsWhole(), tx.IsErased(c.roid):
-		out.IsWhole, c.remark = true, ""
+		out.IsWhole = true
+		c.remark = ""
 	default:
 		c.remark = "the other versions may be another person's, and stay unless you erase them with --take or --former"
 	}

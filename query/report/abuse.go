@@ -78,7 +78,8 @@ func AbuseByRegistrar(tx *store.ReadTx, tld registry.DomainName, month Month) []
 }
 
 func writeAbuse(tx *store.ReadTx, r *Request, w io.Writer) error {
-	categories, states := registry.AbuseCategories(), append([]string{registry.AbuseOpen}, registry.AbuseDecisions()...)
+	categories := registry.AbuseCategories()
+	states := append([]string{registry.AbuseOpen}, registry.AbuseDecisions()...)
 	rows := [][]string{slices.Concat([]string{"registrar", "reports", "names"}, categories, states, []string{"median-hours-to-decision"})}
 	for _, f := range AbuseByRegistrar(tx, r.TLD, r.Month) {
 		row := []string{listing.Inert(string(f.Registrar)), strconv.Itoa(f.Reports), strconv.Itoa(f.Names)}

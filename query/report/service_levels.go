@@ -73,9 +73,12 @@ func ServiceLevelsOf(tx *store.ReadTx, tld registry.DomainName, month Month) []S
 func nameServerLevels(tx *store.ReadTx, month Month) []ServiceLevel {
 	u := readUptimes(tx, month, registry.ServiceDNS)
 	nodes := u.nodes(tx)
-	whole, needed, within := ServiceLevel{Service: "DNS", Parameter: "downtime", Note: "It is the time in which fewer than two nodes answered. Secondaries are not included."}, 2, u.month
+	whole := ServiceLevel{Service: "DNS", Parameter: "downtime", Note: "It is the time in which fewer than two nodes answered. Secondaries are not included."}
+	needed := 2
+	within := u.month
 	if len(nodes) < needed {
-		whole.Note, needed = "It is the time in which the only node did not answer. ICANN asks for two servers; secondaries are not included.", 1
+		whole.Note = "It is the time in which the only node did not answer. ICANN asks for two servers; secondaries are not included."
+		needed = 1
 	}
 	lines := []ServiceLevel{{}}
 	var first, second time.Time // when the first two nodes began
@@ -98,9 +101,11 @@ func nameServerLevels(tx *store.ReadTx, month Month) []ServiceLevel {
 }
 
 func downtimeLevel(line ServiceLevel, within period, up, limit time.Duration) ServiceLevel {
-	line.Limit, line.Unit = strconv.Itoa(int(limit.Minutes())), "min"
+	line.Limit = strconv.Itoa(int(limit.Minutes()))
+	line.Unit = "min"
 	if within.length() == 0 {
-		line.Met, line.Note = "unknown", "Nothing is on record for this month."
+		line.Met = "unknown"
+		line.Note = "Nothing is on record for this month."
 		return line
 	}
 	down := within.length() - up
@@ -112,7 +117,8 @@ func downtimeLevel(line ServiceLevel, within period, up, limit time.Duration) Se
 
 // timingLevel gives as the percentile the bound of the class that it falls into.
 func timingLevel(line ServiceLevel, classes []uint64, percentile uint64, limit time.Duration) ServiceLevel {
-	line.Limit, line.Unit = strconv.FormatInt(limit.Milliseconds(), 10), "ms"
+	line.Limit = strconv.FormatInt(limit.Milliseconds(), 10)
+	line.Unit = "ms"
 	var all, within, sum uint64
 	for class, count := range classes {
 		all += count
@@ -122,7 +128,8 @@ func timingLevel(line ServiceLevel, classes []uint64, percentile uint64, limit t
 	}
 	line.Samples = strconv.FormatUint(all, 10)
 	if all == 0 {
-		line.Met, line.Note = "unknown", "Nothing is on record for this month."
+		line.Met = "unknown"
+		line.Note = "Nothing is on record for this month."
 		return line
 	}
 	for class, count := range classes {

@@ -57,7 +57,8 @@ func ContinueStatement(ctx context.Context, tx *store.ReadTx, id registry.Regist
 			return s, err
 		}
 	}
-	s.Opening, s.Closing = after.Balance, after.Balance
+	s.Opening = after.Balance
+	s.Closing = after.Balance
 	tx.AccountRowsAfter(account, after.Number, func(row *store.LedgerRow) bool {
 		if err = ctx.Err(); err != nil || !to.IsZero() && !row.At.Before(to) {
 			return false
@@ -65,9 +66,11 @@ func ContinueStatement(ctx context.Context, tx *store.ReadTx, id registry.Regist
 		if row.Currency != s.Currency {
 			return true
 		}
-		change, counterparty := row.Amount, row.From
+		change := row.Amount
+		counterparty := row.From
 		if row.From == account {
-			change, counterparty = change.Neg(), row.To
+			change = change.Neg()
+			counterparty = row.To
 		}
 		s.Closing = s.Closing.Plus(change)
 		if row.At.Before(from) {
@@ -93,7 +96,8 @@ func placeBefore(ctx context.Context, tx *store.ReadTx, registrar *registry.Regi
 		before, _ := tx.AccountMonth(registrar.ID, s.Currency, closed.Month)
 		return Place{Number: closed.LastRow, Balance: before.Closing}, nil
 	}
-	account, place := store.RegistrarAccount(registrar.ID), Place{Balance: s.Balance}
+	account := store.RegistrarAccount(registrar.ID)
+	place := Place{Balance: s.Balance}
 	tx.AccountRowsBefore(account, tx.LedgerLength()+1, func(row *store.LedgerRow) bool {
 		switch {
 		case row.At.Before(at):
@@ -116,7 +120,8 @@ func writeStatement(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writ
 	out := csv.NewWriter(w)
 	out.UseCRLF = true
 	calendar := tx.Calendar()
-	begin, end := calendar.Begin(r.Month), calendar.End(r.Month)
+	begin := calendar.Begin(r.Month)
+	end := calendar.End(r.Month)
 	balance := func(kind string, at time.Time, amount money.Amount, currency string) []string {
 		return []string{"", calendar.In(at).Format(timeLayout), kind, "", "", "", amount.Format(currency), currency, "", "", "", ""}
 	}

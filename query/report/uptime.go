@@ -71,7 +71,8 @@ func (u *uptimes) nodes(tx *store.ReadTx) []string {
 // dutyOf returns the part of the month in which a node was to offer the service: neither before its
 // first start nor after its removal.
 func (u *uptimes) dutyOf(tx *store.ReadTx, node string) period {
-	duty, list := u.month, u.ofNode[node]
+	duty := u.month
+	list := u.ofNode[node]
 	if !u.earlier[node] {
 		duty.from = list[0].from
 	}

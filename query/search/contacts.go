@@ -38,7 +38,8 @@ type Uses struct {
 
 // UsesOf returns the domains of a contact; with a registrar, only those that it sponsors.
 func UsesOf(tx *store.ReadTx, id registry.ContactID, registrar registry.RegistrarID) Uses {
-	uses, read := Uses{First: []string{}}, 0
+	uses := Uses{First: []string{}}
+	read := 0
 	tx.EachContactUser(id, "", func(name registry.DomainName) bool {
 		if uses.HasMore = read == maxCountedUses; uses.HasMore {
 			return false
@@ -66,7 +67,9 @@ func (q *Query) findContacts(ctx context.Context, tx *store.ReadTx, r *Result) e
 		return q.findPastContacts(ctx, tx, from, r)
 	}
 	var ids []registry.ContactID
-	read, limit, number := 0, maxScannedContacts, typedNumber(q.Text)
+	read := 0
+	limit := maxScannedContacts
+	number := typedNumber(q.Text)
 	if number != "" {
 		limit = maxDecodedContacts
 	}

@@ -36,7 +36,8 @@ func (q *Query) findPastContacts(ctx context.Context, tx *store.ReadTx, fromID s
 	if q.Person.Registrar != "" {
 		return nil
 	}
-	wanted, number := newWords(q.Text), typedNumber(q.Text)
+	wanted := newWords(q.Text)
+	number := typedNumber(q.Text)
 	matches := func(c *registry.Contact) bool {
 		texts := [][]byte{[]byte(c.Email), []byte(c.AdditionalEmail.Address)}
 		for _, postal := range c.Postal {
@@ -47,18 +48,21 @@ func (q *Query) findPastContacts(ctx context.Context, tx *store.ReadTx, fromID s
 		})
 		return wanted.areIn(texts) || number != "" && hasNumber(c, number)
 	}
-	read, lastID := 0, ""
+	read := 0
+	lastID := ""
 	lastFound := map[string]*registry.Contact{}
 	tx.EachPastContact(fromID, func(id string, roid registry.ROID, past []*registry.Contact) bool {
 		if id != lastID && (len(r.PastContacts) >= maxContacts || read >= maxScannedHistories) { // an id's contacts stay together
 			r.NextContacts = pastCursor + id
 			return false
 		}
-		read, lastID = read+1+len(past), id
+		read = read + 1 + len(past)
+		lastID = id
 		found := PastContact{ROID: string(roid)}
 		for i, c := range past {
 			if matches(c) {
-				found.ID, found.Versions = string(c.ID), append(found.Versions, i+1)
+				found.ID = string(c.ID)
+				found.Versions = append(found.Versions, i+1)
 				lastFound[found.ROID] = c
 			}
 		}

@@ -69,7 +69,8 @@ func (w *words) appendFolded(folded, text []byte) []byte {
 			if c >= 'A' && c <= 'Z' {
 				c += 'a' - 'A'
 			}
-			folded, at = append(folded, c), at+1
+			folded = append(folded, c)
+			at = at + 1
 			continue
 		}
 		r, size := utf8.DecodeRune(text[at:])
@@ -77,7 +78,8 @@ func (w *words) appendFolded(folded, text []byte) []byte {
 		if known.typed != r {
 			*known = letter{r, foldLetter(r)}
 		}
-		folded, at = append(folded, known.folded...), at+size
+		folded = append(folded, known.folded...)
+		at = at + size
 	}
 	return folded
 }

@@ -152,7 +152,8 @@ func (c Catalogue) nearest(wanted language.Tag) string {
 	var tags []language.Tag
 	for _, name := range slices.Sorted(maps.Keys(c)) {
 		if tag := language.Make(name); base(tag) == base(wanted) {
-			names, tags = append(names, name), append(tags, tag)
+			names = append(names, name)
+			tags = append(tags, tag)
 		}
 	}
 	if len(tags) == 0 {

@@ -165,9 +165,11 @@ func (v *View) NotesOf(name string, limit int) (notes []Note) {
 	if !v.isStaff() {
 		return nil
 	}
-	kind, subject := registry.ObjectKind(0), name
+	kind := registry.ObjectKind(0)
+	subject := name
 	if last := v.tx.LastVersionOf(registry.ROID(name)); last != nil {
-		kind, subject = last.Kind, last.Key
+		kind = last.Kind
+		subject = last.Key
 	}
 	for _, n := range v.tx.NotesOf(name, limit) {
 		notes = append(notes, Note{Name: name, Number: n.Number, By: n.By, At: n.At, Text: textAbout(kind, subject, n.Text)})

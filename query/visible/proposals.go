@@ -61,7 +61,8 @@ type ProposalFilter struct {
 func (v *View) EachProposal(f ProposalFilter, fn func(*Proposal) bool) (next uint64) {
 	each := v.tx.ProposalsAfter
 	if f.NewestFirst {
-		each, f.After = v.tx.ProposalsBack, cmp.Or(f.After, math.MaxInt64)
+		each = v.tx.ProposalsBack
+		f.After = cmp.Or(f.After, math.MaxInt64)
 	} else if f.OnlyUndecided {
 		each = v.tx.OpenProposalsAfter
 	}
@@ -84,7 +85,8 @@ func (v *View) EachProposal(f ProposalFilter, fn func(*Proposal) bool) (next uin
 func (v *View) OldestUndecided(limit int) iter.Seq[*Proposal] {
 	return func(yield func(*Proposal) bool) {
 		for _, queue := range []store.ProposalQueue{store.QueueOfUnsettled, store.QueueOfStaff, store.QueueOfRegistrars} {
-			read, goesOn := 0, true
+			read := 0
+			goesOn := true
 			v.tx.EachOpenProposal(queue, 0, func(stored *registry.Proposal) bool {
 				if !v.isUndecided(stored) { // below registry.LevelProposalLife the lapsed ones stay in their queue
 					return true

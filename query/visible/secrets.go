@@ -103,7 +103,8 @@ func (v *View) transferCodes(about string, add func(registry.Secret)) {
 		if len(code.Hash) == 0 || !code.ExpiresAt.IsZero() && !code.ExpiresAt.After(v.tx.Now()) { // it expires by the registry's time
 			return
 		}
-		s.Registrar, s.ExpiresAt = p.Sponsor, code.ExpiresAt
+		s.Registrar = p.Sponsor
+		s.ExpiresAt = code.ExpiresAt
 		v.findMaker(&s, p.ROID, code.Hash)
 		s.CreatedBy = cmp.Or(code.MadeBy.Agent.String(), code.MadeBy.Person, s.CreatedBy) // the history of an order that waited has its approver
 		add(s)
@@ -147,7 +148,8 @@ func (v *View) findMaker(s *registry.Secret, roid registry.ROID, hash []byte) {
 		if !bytes.Equal(code.Hash, hash) {
 			return false
 		}
-		s.CreatedBy, s.CreatedAt = cmp.Or(version.Person, version.Actor), version.At
+		s.CreatedBy = cmp.Or(version.Person, version.Actor)
+		s.CreatedAt = version.At
 		return true
 	})
 }

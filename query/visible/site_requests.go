@@ -71,10 +71,13 @@ func (v *View) OpenSiteRequest(id string) (*SiteRequest, error) {
 	if !found || !v.seesAllTLDs() {
 		return nil, errNotFound("id", id, "there is no such request; see: cadastre portal list --all")
 	}
-	reader, kind, key := v.Reader(), registry.KindDomain, string(stored.Name)
+	reader := v.Reader()
+	kind := registry.KindDomain
+	key := string(stored.Name)
 	reader.Purpose = history.PurposeOfRequest(stored.ID)
 	if stored.Kind == registry.RequestErasure {
-		kind, key = registry.KindContact, history.KeyOfLook(v.tx, stored.Contact, stored.ContactROID)
+		kind = registry.KindContact
+		key = history.KeyOfLook(v.tx, stored.Contact, stored.ContactROID)
 	}
 	if err := reader.Record(v.viewer.ctx, kind, key, registry.ViaStatus); err != nil {
 		return nil, err

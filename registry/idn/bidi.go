@@ -21,7 +21,10 @@ func isRightToLeft(u string) bool {
 // 2). Its first character says in which direction it reads; that decides what it may hold and how
 // it may end.
 func keepsBidiRule(label string) bool {
-	rightToLeft, isEnd, seenEN, seenAN := false, false, false, false
+	rightToLeft := false
+	isEnd := false
+	seenEN := false
+	seenAN := false
 	for i, r := range label {
 		class := unicode15.Of(r).Bidi
 		if i == 0 {
@@ -49,7 +52,8 @@ func keepsBidiRule(label string) bool {
 		default:
 			return false
 		}
-		seenEN, seenAN = seenEN || class == unicode15.BidiEN, seenAN || class == unicode15.BidiAN
+		seenEN = seenEN || class == unicode15.BidiEN
+		seenAN = seenAN || class == unicode15.BidiAN
 	}
 	return (isEnd || label == "") && !(rightToLeft && seenEN && seenAN) // rules 3, 4 and 6
 }

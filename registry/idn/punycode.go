@@ -31,9 +31,11 @@ func threshold(k, bias int) int { return min(max(k-bias, punycodeMin), punycodeM
 
 // decodePunycode decodes what follows the prefix of an A-label (RFC 3492 section 6.2).
 func decodePunycode(encoded string) (label string, valid bool) {
-	basic, deltas := "", encoded
+	basic := ""
+	deltas := encoded
 	if at := strings.LastIndexByte(encoded, '-'); at >= 0 {
-		basic, deltas = encoded[:at], encoded[at+1:]
+		basic = encoded[:at]
+		deltas = encoded[at+1:]
 		if basic == "" {
 			return "", false
 		}
@@ -42,7 +44,9 @@ func decodePunycode(encoded string) (label string, valid bool) {
 		return "", false
 	}
 	out := []rune(basic)
-	n, bias, place := utf8.RuneSelf, initialBias, 0
+	n := utf8.RuneSelf
+	bias := initialBias
+	place := 0
 	for deltas != "" {
 		delta, used := decodeDelta(deltas, bias)
 		if used == 0 {
@@ -106,7 +110,10 @@ func encodePunycode(label string) string {
 	if done > 0 {
 		out = append(out, '-')
 	}
-	basic, n, bias, delta := done, rune(utf8.RuneSelf), initialBias, 0
+	basic := done
+	n := rune(utf8.RuneSelf)
+	bias := initialBias
+	delta := 0
 	for done < len(runes) {
 		next := rune(utf8.MaxRune)
 		for _, r := range runes {

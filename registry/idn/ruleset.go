@@ -183,7 +183,8 @@ func isTitle(s string) bool {
 }
 
 func (r *Ruleset) checkNodes() error {
-	depths, steps := make([]int, len(r.Nodes)), make([]int, len(r.Nodes))
+	depths := make([]int, len(r.Nodes))
+	steps := make([]int, len(r.Nodes))
 	for i, n := range r.Nodes {
 		for _, child := range n.Children {
 			if int(child) >= i {

@@ -23,7 +23,8 @@ func decodeRuleset(data string) (*Ruleset, error) {
 	if data == "" || data[0] != rulesetFormat {
 		return nil, errDamaged()
 	}
-	c, r := &codec{data: []byte(data[1:])}, &Ruleset{}
+	c := &codec{data: []byte(data[1:])}
+	r := &Ruleset{}
 	c.ruleset(r)
 	c.require(len(c.data) == 0)
 	return r, c.err

@@ -53,10 +53,12 @@ func (m *matcher) split() (own derivation, err error) {
 				return own, notOffered("in this label %s is a variant of %s, which would make different ASCII labels variants of each other", codePoints(e.Text), codePoints(v.Text))
 			}
 			if v.Text == e.Text && m.matches(v.When, from, to) {
-				own.types, isMapped = own.types|v.Type, true
+				own.types = own.types | v.Type
+				isMapped = true
 			}
 		}
-		own.hasUnmapped, from = own.hasUnmapped || !isMapped, to
+		own.hasUnmapped = own.hasUnmapped || !isMapped
+		from = to
 	}
 	return own, nil
 }
@@ -95,7 +97,8 @@ func (m *matcher) decide(d derivation) Action {
 // allocates reports whether the holder of the original label may have the variant. It follows only
 // the replacements that lead to that one label. If there are several ways, one that allows it is enough.
 func (r *indexedRuleset) allocates(original, variant string) bool {
-	source, target := matcher{rules: r}, matcher{rules: r}
+	source := matcher{rules: r}
+	target := matcher{rules: r}
 	if !source.read(original) || !target.read(variant) {
 		return false
 	}

@@ -32,7 +32,8 @@ func (m *matcher) read(label string) bool {
 		if m.length == len(m.runes) {
 			return false
 		}
-		m.runes[m.length], m.offsets[m.length] = r, uint8(at)
+		m.runes[m.length] = r
+		m.offsets[m.length] = uint8(at)
 		m.length++
 	}
 	m.label, m.offsets[m.length] = label, uint8(len(label))
@@ -52,7 +53,8 @@ func (m *matcher) matches(c Condition, from, to int) bool {
 	if c.Rule == 0 {
 		return true
 	}
-	m.anchorFrom, m.anchorTo = from, to
+	m.anchorFrom = from
+	m.anchorTo = to
 	return m.match(c.Rule-1, m.all()) != 0 != c.IsNegated
 }
 

@@ -75,7 +75,8 @@ func (t *Table) variantPairs() (pairs []rewrite) {
 // unkeyedVariants returns the variants that hold only in some context, and that would give two ASCII labels one key
 // if they held in all. In ICANN's Myanmar table, those of the letter WA and the digit zero would join "o" and "0".
 func unkeyedVariants(r *Ruleset) map[rewrite]bool {
-	x, unkeyed := &variantIndex{lowest: map[rune]rune{}}, map[rewrite]bool{}
+	x := &variantIndex{lowest: map[rune]rune{}}
+	unkeyed := map[rewrite]bool{}
 	for _, hasContext := range []bool{false, true} {
 		for _, e := range r.Entries {
 			for _, v := range e.Variants {
@@ -117,7 +118,8 @@ func errASCIIVariants(a, b string) error {
 func (x *variantIndex) root(r rune) rune {
 	for next := x.lowest[r]; next != 0; next = x.lowest[r] {
 		next = cmp.Or(x.lowest[next], next)
-		x.lowest[r], r = next, next
+		x.lowest[r] = next
+		r = next
 	}
 	return r
 }

@@ -27,7 +27,8 @@ func agreedPrices(tld *registry.TLD, d *registry.Domain, at time.Time) Prices {
 // CheckPricesTakeEffect refuses prices of a new policy that would have no effect, because a change of
 // prices holds in their place. Those that are as before are left alone.
 func CheckPricesTakeEffect(old, next *registry.TLD, now time.Time) error {
-	o, n := &old.Policy, &next.Policy
+	o := &old.Policy
+	n := &next.Policy
 	isSame := o.CreatePriceMinor == n.CreatePriceMinor && o.RenewPriceMinor == n.RenewPriceMinor && o.TransferPriceMinor == n.TransferPriceMinor && o.RestorePriceMinor == n.RestorePriceMinor
 	if c := priceChange(next, "", now); !isSame && c != nil &&
 		(c.CreatePriceMinor != n.CreatePriceMinor || c.RenewPriceMinor != n.RenewPriceMinor || c.TransferPriceMinor != n.TransferPriceMinor || c.RestorePriceMinor != n.RestorePriceMinor) {

@@ -47,7 +47,8 @@ func recentDepartures(counts []registry.Departures, now time.Time) []registry.De
 func mergeDepartures(counts []registry.Departures, more registry.Departures) []registry.Departures {
 	for i := range counts {
 		if d := &counts[i]; d.Cause == more.Cause && d.Day.Equal(more.Day) {
-			d.Names, d.Delegations = d.Names+more.Names, max(d.Delegations, more.Delegations)
+			d.Names = d.Names + more.Names
+			d.Delegations = max(d.Delegations, more.Delegations)
 			return counts
 		}
 	}

@@ -107,7 +107,8 @@ func DropOf(names Names, tld *registry.TLD, name registry.DomainName) (Drop, boo
 			drop.AuctionAt = purge
 		}
 	} else if held, until := AuctionName(names, name); held != nil {
-		drop.FreeAt, drop.AuctionAt = until, held.PurgedAt
+		drop.FreeAt = until
+		drop.AuctionAt = held.PurgedAt
 	} else {
 		return Drop{}, false
 	}

@@ -104,9 +104,11 @@ func (v *violations) ofRegistrant(tld *registry.TLD, c *registry.Contact, hasLoc
 		}
 	}
 	if len(p.RegistrantKinds) > 0 && !slices.Contains(p.RegistrantKinds, string(c.Kind)) {
-		code, advice := registry.CodeParameterPolicy, ""
+		code := registry.CodeParameterPolicy
+		advice := ""
 		if c.Kind == "" {
-			code, advice = registry.CodeParameterMissing, ": state it with the registrant extension"
+			code = registry.CodeParameterMissing
+			advice = ": state it with the registrant extension"
 		}
 		v.add("registrant_kinds", "", code, "registrant", c.ID, "a registrant must be of the kind %s under .%s%s", strings.Join(p.RegistrantKinds, " or "), tld.Name, advice)
 	}

@@ -47,7 +47,10 @@ func ParseEscrowAddress(to string) (address EscrowAddress, ok bool) {
 	if match == nil || len(to) > maxEscrowAddressBytes {
 		return address, false
 	}
-	user, host, port, dir := match[1], match[2], cmp.Or(match[3], "22"), match[4]
+	user := match[1]
+	host := match[2]
+	port := cmp.Or(match[3], "22")
+	dir := match[4]
 	if host == "" {
 		return EscrowAddress{Dir: dir}, dir != ""
 	}
@@ -70,10 +73,12 @@ func checkEscrow(name registry.DomainName, recipients []registry.EscrowRecipient
 		if slices.ContainsFunc(recipients[:i], func(other registry.EscrowRecipient) bool {
 			return strings.TrimRight(other.To, "/") == strings.TrimRight(r.To, "/") && (other.Type == registry.DepositThin) == (r.Type == registry.DepositThin)
 		}) {
-			key, reason = "to", "another recipient gets files of the same names there"
+			key = "to"
+			reason = "another recipient gets files of the same names there"
 		}
 		if i == maxEscrowRecipients {
-			key, reason = "to", fmt.Sprintf("a TLD has at most %d", maxEscrowRecipients)
+			key = "to"
+			reason = fmt.Sprintf("a TLD has at most %d", maxEscrowRecipients)
 		}
 		if key != "" {
 			return &registry.Error{Code: registry.CodeParameterPolicy, Field: "escrow." + key, Value: string(name), Reason: fmt.Sprintf("recipient %d: %s", i+1, reason)}

@@ -37,7 +37,8 @@ func IsDigitsOnly(label string) bool { return strings.Trim(label, "0123456789") 
 // ReservedClassOf returns the strictest class in which the TLD withholds the label: by its policy
 // or its list, as a whole label or by a pattern.
 func ReservedClassOf(lists Lists, level uint32, tld *registry.TLD, label string) registry.ReservedClass {
-	made, class := rulesOf(tld), registry.NotReserved
+	made := rulesOf(tld)
+	class := registry.NotReserved
 	if made.reserved[label] {
 		class = registry.ClassReserved
 	}

@@ -26,7 +26,8 @@ func FillLeftOut(old, next *registry.TLD) {
 	switch {
 	case p.SacrificialDomain != "" || p.NoSacrificialDomain:
 	case old != nil:
-		p.SacrificialDomain, p.NoSacrificialDomain = old.Policy.SacrificialDomain, old.Policy.NoSacrificialDomain
+		p.SacrificialDomain = old.Policy.SacrificialDomain
+		p.NoSacrificialDomain = old.Policy.NoSacrificialDomain
 	case !p.HostAttributes:
 		p.SacrificialDomain = registry.DomainName(defaultSacrificialLabel + "." + string(next.Name))
 	}

@@ -73,7 +73,8 @@ func (s *patternSet) add(pattern registry.ReservedLabel) {
 	if s.byAnchor == nil {
 		s.byAnchor = map[string][]registry.ReservedLabel{}
 	}
-	s.byAnchor[anchor], s.hasAnchors[len(anchor)] = append(s.byAnchor[anchor], pattern), true
+	s.byAnchor[anchor] = append(s.byAnchor[anchor], pattern)
+	s.hasAnchors[len(anchor)] = true
 }
 
 // classOf returns the strictest class of the patterns that match an ASCII label. A pattern matches
@@ -98,18 +99,23 @@ func (s *patternSet) classOf(label string) registry.ReservedClass {
 // matchesPattern reports whether the whole label matches. Only the latest * is ever tried again,
 // so the work is at most the product of the two lengths.
 func matchesPattern(pattern, label string) bool {
-	p, l := 0, 0
-	afterStar, starEnd := -1, 0
+	p := 0
+	l := 0
+	afterStar := -1
+	starEnd := 0
 	for l < len(label) {
 		switch {
 		case p < len(pattern) && pattern[p] == '*':
 			p++
-			afterStar, starEnd = p, l
+			afterStar = p
+			starEnd = l
 		case p < len(pattern) && (pattern[p] == '?' || pattern[p] == label[l]):
-			p, l = p+1, l+1
+			p = p + 1
+			l = l + 1
 		case afterStar >= 0:
 			starEnd++
-			p, l = afterStar, starEnd
+			p = afterStar
+			l = starEnd
 		default:
 			return false
 		}

@@ -65,7 +65,8 @@ func Price(lists Lists, tld *registry.TLD, s Sale) Quote {
 			amount = discounted(listed, p.DiscountPercent, unit)
 		}
 		if amount.Less(q.Amount) {
-			q.Amount, q.Promotion = amount, p.Name
+			q.Amount = amount
+			q.Promotion = p.Name
 		}
 	}
 	return q

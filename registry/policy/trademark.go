@@ -59,9 +59,12 @@ type TrademarkRequest struct {
 // CheckTrademarks applies the rules for sunrise and claims. It returns what the clearinghouse is to
 // be told once the name is registered, nil if nothing.
 func CheckTrademarks(state TrademarkState, q *TrademarkRequest) (*registry.TrademarkProof, error) {
-	sunrise, claims, claimsPhase := registry.LordnSunrise, registry.LordnClaims, runningClaims(q.TLD, q.Phase, q.At)
+	sunrise := registry.LordnSunrise
+	claims := registry.LordnClaims
+	claimsPhase := runningClaims(q.TLD, q.Phase, q.At)
 	if q.Phase.IsQualifiedLaunch {
-		sunrise, claims = registry.LordnSunriseQLP, registry.LordnClaimsQLP
+		sunrise = registry.LordnSunriseQLP
+		claims = registry.LordnClaimsQLP
 	}
 	switch {
 	case q.Mark != nil && q.Phase.Type != registry.PhaseSunrise && !q.Phase.IsQualifiedLaunch:
@@ -227,7 +230,8 @@ func IsStaleList(list registry.TrademarkList, s *registry.TrademarkListState, no
 // CheckReplacement refuses a file that is older than the loaded one, or that lacks more than a
 // tenth of its entries. A short list may lose one entry, unless that is its last.
 func CheckReplacement(list registry.TrademarkList, s *registry.TrademarkListState, createdAt time.Time, entries uint64, now time.Time) error {
-	reason, had := "", s.LoadedEntries
+	reason := ""
+	had := s.LoadedEntries
 	switch {
 	case createdAt.Before(s.CreatedAt) && !s.CreatedAt.After(now): // a date in the future must not keep all later files out
 		reason = fmt.Sprintf("the file is of %s, and the loaded %s of %s", createdAt.Format(time.RFC3339), list.Title(), s.CreatedAt.Format(time.RFC3339))

@@ -74,10 +74,12 @@ func newDeadline(tld *registry.TLD, open []registry.CheckedField, since, now tim
 	if len(open) == 0 {
 		return nil
 	}
-	holdDays, deleteDays := tld.Policy.VerifyHoldAfterDays.Days(), tld.Policy.VerifyDeleteAfterDays
+	holdDays := tld.Policy.VerifyHoldAfterDays.Days()
+	deleteDays := tld.Policy.VerifyDeleteAfterDays
 	v := &registry.VerificationDeadline{Fields: open, RequestedAt: since, SetAt: now, HoldAt: AddDays(since, holdDays)}
 	if !v.HoldAt.After(now) {
-		v.HoldAt, v.IsHeld = now, true
+		v.HoldAt = now
+		v.IsHeld = true
 	}
 	if deleteDays != 0 {
 		v.DeleteAt = AddDays(v.HoldAt, deleteDays-holdDays)

@@ -93,9 +93,11 @@ func shareOneNetwork(servers []registry.ApexServer) bool {
 			return false
 		}
 		for _, addr := range server.Addresses {
-			family, bits := 0, 24
+			family := 0
+			bits := 24
 			if addr.Is6() {
-				family, bits = 1, 48
+				family = 1
+				bits = 48
 			}
 			if !first[family].IsValid() {
 				first[family] = netip.PrefixFrom(addr, bits)

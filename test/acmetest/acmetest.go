@@ -69,7 +69,8 @@ func Start(t testing.TB, lifetime time.Duration) *Server {
 	running.Go(func() { s.balance(t, balancer) })
 	running.Go(func() { _ = dns.ActivateAndServe(resolver, nil, dns.HandlerFunc(resolve)) })
 
-	logger, port := log.New(logCounter{s}, "", 0), balancer.Addr().(*net.TCPAddr).Port
+	logger := log.New(logCounter{s}, "", 0)
+	port := balancer.Addr().(*net.TCPAddr).Port
 	issuer := ca.New(logger, s.Store, "", "ecdsa", 0, 1, map[string]ca.Profile{"default": {ValidityPeriod: uint64(lifetime.Seconds())}})
 	front := wfe.New(logger, s.Store, va.New(logger, port, port, true, resolver.Addr().String(), s.Store), issuer, []string{"ca.test"}, true, true, 0, 0)
 	handler := front.Handler()

@@ -99,7 +99,8 @@ func (l *Lab) Run(dir, program string, args ...string) string {
 	l.t.Helper()
 	var stderr bytes.Buffer
 	command := exec.CommandContext(l.t.Context(), nameserver.Find(program), args...)
-	command.Dir, command.Stderr = dir, &stderr
+	command.Dir = dir
+	command.Stderr = &stderr
 	out, err := command.Output()
 	if err != nil {
 		l.t.Fatalf("%s %s: %v\n%s%s", program, strings.Join(args, " "), err, out, &stderr)

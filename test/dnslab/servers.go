@@ -47,7 +47,8 @@ func (l *Lab) Serve(s Server) *Server {
 	l.t.Helper()
 	dir, err := os.MkdirTemp("", "dnslab") // short enough for the path of a socket
 	l.must(err)
-	s.lab, s.Dir = l, dir
+	s.lab = l
+	s.Dir = dir
 	l.t.Cleanup(func() {
 		s.Stop()
 		l.must(os.RemoveAll(dir))
@@ -94,15 +95,21 @@ func (s *Server) configuration() (args []string, config string) {
 	var zone, separator string
 	switch s.Software {
 	case NSD:
-		args, zone, separator = []string{"-d", "-c"}, "zone:\n  name: %q\n  zonefile: %q\n  %s\n", "\n  "
+		args = []string{"-d", "-c"}
+		zone = "zone:\n  name: %q\n  zonefile: %q\n  %s\n"
+		separator = "\n  "
 		config = "server:\n  ip-address: " + s.Address + "\n  username: \"\"\n  chroot: \"\"\n  database: \"\"\n  pidfile: \"\"\n  zonelistfile: DIR/list\n" +
 			"  xfrdfile: DIR/xfrd\n  xfrdir: DIR\n  rrl-ratelimit: 0\nremote-control:\n  control-enable: no\n" + s.Config + "\n"
 	case Knot:
-		args, zone, separator = []string{"-c"}, "  - domain: %q\n    file: %q\n    %s\n", "\n    "
+		args = []string{"-c"}
+		zone = "  - domain: %q\n    file: %q\n    %s\n"
+		separator = "\n    "
 		config = "server:\n  listen: " + s.Address + "@53\n  rundir: DIR\n  udp-workers: 1\n  tcp-workers: 1\n  background-workers: 1\n" +
 			"database:\n  storage: DIR\nlog:\n  - target: stderr\n    any: info\n" + s.Config + "\nzone:\n"
 	case BIND:
-		args, zone, separator = []string{"-g", "-n", "1", "-c"}, "zone %q { type primary; file %q; %s };\n", " "
+		args = []string{"-g", "-n", "1", "-c"}
+		zone = "zone %q { type primary; file %q; %s };\n"
+		separator = " "
 		config = "options { directory \"DIR\"; pid-file none; session-keyfile none; listen-on { " + s.Address + "; }; listen-on-v6 { none; };\n" +
 			"  recursion no; notify no; dnssec-validation no; check-integrity no; };\ncontrols { };\n" + s.Config + "\n"
 	}

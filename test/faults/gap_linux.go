@@ -113,7 +113,8 @@ func (c *Cluster) measure(ctx context.Context, r *load.Registrar, event func(ctx
 	if err := w.await(ctx, writesAround); err != nil {
 		return g, err
 	}
-	start, waited := time.Now(), processorWait()
+	start := time.Now()
+	waited := processorWait()
 	if err := event(ctx); err != nil {
 		return g, err
 	}
@@ -149,7 +150,8 @@ func (w *writer) gaps(start time.Time) (g gaps) {
 		if gap := at.Sub(w.acked[i]); at.Before(start) {
 			g.before = max(g.before, gap)
 		} else if gap > g.during {
-			g.during, g.ended = gap, at
+			g.during = gap
+			g.ended = at
 		}
 	}
 	return g

@@ -123,7 +123,8 @@ func (h *history) choose(node, tld string, writes bool) *operation {
 	switch {
 	case !writes:
 	case isDomain:
-		o.verb, o.value = verbCreate, registered
+		o.verb = verbCreate
+		o.value = registered
 	default:
 		o.verb, o.value = verbUpdate, fmt.Sprintf("%x@holder.test", rand.Uint64())
 		if rand.IntN(3) == 0 {
@@ -153,7 +154,8 @@ func (o *operation) command() eppxml.Body {
 func (h *history) send(client *eppclient.Client, o *operation) bool {
 	o.sent = time.Now()
 	response, err := client.Do(context.Background(), o.command(), "history-1") // the client has a timeout
-	o.answered, o.outcome = time.Now(), outcomeDone
+	o.answered = time.Now()
+	o.outcome = outcomeDone
 	var unexpected error
 	switch {
 	case err != nil || response.Code() >= 2400:
@@ -194,7 +196,10 @@ func (h *history) check(nodes []devcluster.Node) (summary string, err error) {
 	if h.unexpected != nil {
 		return "", h.unexpected
 	}
-	objects, reads, writes, unknown := make(map[string][]*operation), make(map[string]int), make(map[string]int), 0
+	objects := make(map[string][]*operation)
+	reads := make(map[string]int)
+	writes := make(map[string]int)
+	unknown := 0
 	for _, o := range h.operations {
 		objects[o.object] = append(objects[o.object], o)
 		switch {

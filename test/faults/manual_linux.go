@@ -22,7 +22,8 @@ const manualTimeout = 3 * time.Minute
 // network namespace and a disk of its own, so only the addresses and seal keys differ. The nodes are started again
 // afterwards, as processes of this one.
 func StartManual(ctx context.Context, cfg Config, manual string) (_ *Cluster, err error) {
-	cfg.Voters, cfg.Replicas = 3, 0
+	cfg.Voters = 3
+	cfg.Replicas = 0
 	c := &Cluster{cfg: cfg, nodes: make(map[string]*process), cuts: make(map[[2]string]bool)}
 	if c.net, err = newNetwork(); err != nil {
 		return nil, err
@@ -71,7 +72,8 @@ func (c *Cluster) addManualNode(n int) error {
 	if err := c.net.add(id); err != nil {
 		return err
 	}
-	data, config := c.path(id+"-data"), c.path(id+".toml")
+	data := c.path(id + "-data")
+	config := c.path(id + ".toml")
 	if err := os.Mkdir(data, 0o700); err != nil {
 		return err
 	}
@@ -83,7 +85,9 @@ func (c *Cluster) addManualNode(n int) error {
 	}
 	c.info.Nodes = append(c.info.Nodes, manualNode(id, c.net.address(id), n))
 	last := &c.info.Nodes[len(c.info.Nodes)-1]
-	last.Data, last.Log, last.Config = data, p.log, config
+	last.Data = data
+	last.Log = p.log
+	last.Config = config
 	return nil
 }
 

@@ -72,7 +72,8 @@ func (n *Night) Run(ctx context.Context) error {
 		stats, err := step.play(ctx)
 		word := "ok   "
 		if err != nil {
-			word, failed = "FAIL ", failed+1
+			word = "FAIL "
+			failed = failed + 1
 			stats += fmt.Sprintf("\n      %v", err)
 		}
 		if _, err := fmt.Fprintf(n.Out, "%s %-34s %s (%.0f s)\n", word, step.name, stats, time.Since(start).Seconds()); err != nil {

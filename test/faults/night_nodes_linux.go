@@ -124,7 +124,8 @@ func (n *Night) hangup(ctx context.Context) (string, error) {
 
 // copied runs a copy of a node at another address, as when its machine is cloned.
 func (n *Night) copied(ctx context.Context) (string, error) {
-	c, original := n.Cluster, n.Cluster.info.Nodes[2]
+	c := n.Cluster
+	original := n.Cluster.info.Nodes[2]
 	const id = "n4"
 	if err := errors.Join(c.net.add(id), os.Mkdir(c.path(id), 0o700)); err != nil {
 		return "", err
@@ -143,7 +144,8 @@ func (n *Night) copied(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	config, ip := c.path(id, original.ID+".toml"), c.net.address(id)
+	config := c.path(id, original.ID+".toml")
+	ip := c.net.address(id)
 	changed := strings.ReplaceAll(string(text), c.net.address(original.ID)+":", ip+":")
 	if err := os.WriteFile(config, []byte(changed), 0o600); err != nil {
 		return "", err

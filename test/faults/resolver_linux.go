@@ -28,7 +28,8 @@ var errWrongAnswer = errors.New("wrong answer")
 // exist. stop returns the number of questions and the first failure.
 func keepResolving(nodes []devcluster.Node, name string) (stop func() (int, error)) {
 	var questions errgroup.Group
-	stopped, count := make(chan struct{}), 0
+	stopped := make(chan struct{})
+	count := 0
 	questions.Go(func() error {
 		for ticks := time.Tick(resolveInterval); ; count++ {
 			select {
@@ -52,7 +53,8 @@ func keepResolving(nodes []devcluster.Node, name string) (stop func() (int, erro
 
 // resolve asks all nodes at once. At least one must give the right answer, and none a wrong one.
 func resolve(nodes []devcluster.Node, name string, exists bool) error {
-	asked, errs := time.Now(), make([]error, len(nodes))
+	asked := time.Now()
+	errs := make([]error, len(nodes))
 	var asking sync.WaitGroup
 	for i, n := range nodes {
 		asking.Go(func() {

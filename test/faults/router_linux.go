@@ -86,12 +86,16 @@ func (r *router) attach(id, device string, address netip.Addr) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, other := range r.ports {
-		there, back := &line{to: other.fd}, &line{to: fd}
+		there := &line{to: other.fd}
+		back := &line{to: fd}
 		if link, found := r.layout.link(id, other.id); found {
-			there.delay, there.bitsPerSecond = link.RoundTrip/2, link.BitsPerSecond
-			back.delay, back.bitsPerSecond = link.RoundTrip/2, link.BitsPerSecond
+			there.delay = link.RoundTrip / 2
+			there.bitsPerSecond = link.BitsPerSecond
+			back.delay = link.RoundTrip / 2
+			back.bitsPerSecond = link.BitsPerSecond
 		}
-		r.lines[[2]string{id, other.id}], r.lines[[2]string{other.id, id}] = there, back
+		r.lines[[2]string{id, other.id}] = there
+		r.lines[[2]string{other.id, id}] = back
 	}
 	r.ports = append(r.ports, port{id, address, fd})
 	return nil
@@ -116,7 +120,8 @@ func (r *router) run() {
 				r.receive(r.ports[i], buffer)
 			}
 		}
-		next, closed := r.deliver(), r.closed
+		next := r.deliver()
+		closed := r.closed
 		devices = devices[:0]
 		for _, p := range r.ports {
 			devices = append(devices, unix.PollFd{Fd: int32(p.fd), Events: unix.POLLIN})

@@ -45,7 +45,8 @@ func (c *Cluster) delaySyncs(ctx context.Context, id string, delay time.Duration
 	defer func() { err = errors.Join(err, trace.Close()) }()
 	tracer := exec.Command("strace", "-f", "-q", "-e", "signal=none", "-e", "trace=fsync,fdatasync",
 		"-e", fmt.Sprintf("inject=fsync,fdatasync:delay_enter=%dms", delay.Milliseconds()), "-p", strconv.Itoa(c.pid(id)))
-	tracer.Stderr, tracer.SysProcAttr = trace, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	tracer.Stderr = trace
+	tracer.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	ended, err := startKept(tracer)
 	if err != nil {
 		return err
@@ -70,7 +71,8 @@ func (c *Cluster) delaySyncs(ctx context.Context, id string, delay time.Duration
 // throttle stops the node whenever it has used more than its share of a core, until ctx ends. That
 // is what a control group does, but it needs no rights to those of the machine.
 func (c *Cluster) throttle(ctx context.Context, id string) error {
-	pid, since := c.pid(id), time.Now()
+	pid := c.pid(id)
+	since := time.Now()
 	before, err := load.CPUTime(pid)
 	for err == nil && pause.For(ctx, throttleInterval) == nil {
 		var used time.Duration
@@ -82,7 +84,8 @@ func (c *Cluster) throttle(ctx context.Context, id string) error {
 			load.Pause(ctx, debt)
 			err = errors.Join(err, c.Signal(id, syscall.SIGCONT))
 		}
-		before, since = used, time.Now()
+		before = used
+		since = time.Now()
 	}
 	if err != nil {
 		return fmt.Errorf("throttle node %s: %w", id, err)

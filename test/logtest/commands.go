@@ -24,11 +24,14 @@ func Parse(actor, members string) (*fsmpb.Command, error) {
 	id, user, _ := strings.Cut(actor, "/")
 	c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: id, Person: user}
 	if agent := registry.ParseAgent(user); !agent.IsZero() {
-		c.Actor.Person, c.Actor.Staff, c.Actor.Contact = "", agent.Staff, string(agent.Contact)
+		c.Actor.Person = ""
+		c.Actor.Staff = agent.Staff
+		c.Actor.Contact = string(agent.Contact)
 	}
 	switch id {
 	case "staff":
-		c.Actor.Kind, c.Reason = fsmpb.ActorKind_ACTOR_KIND_OPERATOR, "a test"
+		c.Actor.Kind = fsmpb.ActorKind_ACTOR_KIND_OPERATOR
+		c.Reason = "a test"
 	case "operator":
 		c.Actor.Kind = fsmpb.ActorKind_ACTOR_KIND_OPERATOR
 	case "system":

@@ -67,9 +67,11 @@ func Start(t testing.TB, target, targetCAFile string) *Proxy {
 	}
 	service, err := url.Parse(target)
 	check(t, err)
-	dir, address := t.TempDir(), freeport.Address(t)
+	dir := t.TempDir()
+	address := freeport.Address(t)
 	p := &Proxy{URL: "https://" + address, CAFile: filepath.Join(dir, "proxy.crt"), AccessLog: filepath.Join(dir, "access.log")}
-	keyFile, configFile := filepath.Join(dir, "proxy.key"), filepath.Join(dir, "nginx.conf")
+	keyFile := filepath.Join(dir, "proxy.key")
+	configFile := filepath.Join(dir, "nginx.conf")
 	check(t, writeCertificate(p.CAFile, keyFile))
 	config := example(t, map[string]string{
 		"listen 443": "listen " + address, "192.0.2.10:443": "127.0.0.1:" + service.Port(), "my.nic.example": "localhost",

@@ -13,7 +13,8 @@ func Section(page, name, text string, write bool) error {
 	if err != nil {
 		return fmt.Errorf("read the manual: %w", err)
 	}
-	begin, end := "<!-- begin "+name+" -->\n", "<!-- end "+name+" -->"
+	begin := "<!-- begin " + name + " -->\n"
+	end := "<!-- end " + name + " -->"
 	head, rest, opened := strings.Cut(string(data), begin)
 	shown, tail, closed := strings.Cut(rest, end)
 	switch {

@@ -35,7 +35,8 @@ func (w *writer) table(v reflect.Value, path string, reloads bool) {
 	var inner []func()
 	var keys, reloaded []string
 	for i := range v.NumField() {
-		field, value := v.Type().Field(i), v.Field(i)
+		field := v.Type().Field(i)
+		value := v.Field(i)
 		key, _, _ := strings.Cut(field.Tag.Get("toml"), ",")
 		if key == "" {
 			continue
@@ -43,9 +44,11 @@ func (w *writer) table(v reflect.Value, path string, reloads bool) {
 		if err := CheckSentences(docLine(field.Tag)); err != nil {
 			w.errs = append(w.errs, fmt.Errorf("the doc tag of %s: %w", path+key, err))
 		}
-		reloads, heading := reloads || field.Tag.Get("reload") != "", "["+path+key+"]"
+		reloads := reloads || field.Tag.Get("reload") != ""
+		heading := "[" + path + key + "]"
 		if field.Type.Kind() == reflect.Slice && isTable(field.Type.Elem()) {
-			value, heading = reflect.Zero(field.Type.Elem()), "["+heading+"]"
+			value = reflect.Zero(field.Type.Elem())
+			heading = "[" + heading + "]"
 		}
 		if !isTable(value.Type()) {
 			w.row(key, field.Tag, value)

@@ -225,7 +225,8 @@ func (r *report) summarise() bool {
 	r.printSlowest("Slowest tests", r.tests)
 	refused := 0
 	for _, reason := range slices.Sorted(maps.Keys(r.skips)) {
-		heading, names := "Skipped", slices.Sorted(slices.Values(r.skips[reason]))
+		heading := "Skipped"
+		names := slices.Sorted(slices.Values(r.skips[reason]))
 		if r.isStrict && !(r.isIncomplete && strings.HasPrefix(reason, toleratedSkip)) {
 			heading = "FAIL, because this run allows no skip"
 			refused++

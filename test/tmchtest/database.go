@@ -183,7 +183,8 @@ func (d *Database) take(r *http.Request, body []byte) int {
 	}
 	reader := csv.NewReader(file)
 	reader.FieldsPerRecord = -1
-	rows, series := must(reader.ReadAll()), strings.TrimPrefix(r.URL.Path, "/LORDN/")
+	rows := must(reader.ReadAll())
+	series := strings.TrimPrefix(r.URL.Path, "/LORDN/")
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for number, known := range d.files {
@@ -206,25 +207,29 @@ func (d *Database) take(r *http.Request, body []byte) int {
 func (d *Database) judge(series string, rows [][]string) string {
 	const at = `\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\dZ`
 	tld, kind, _ := strings.Cut(series, "/")
-	header, syntax := "SMD-id,registrar-id,registration-datetime", `\d+-\d+,[1-9]\d*,`+at
+	header := "SMD-id,registrar-id,registration-datetime"
+	syntax := `\d+-\d+,[1-9]\d*,` + at
 	if strings.HasPrefix(kind, "claims") {
 		header = "notice-id,registrar-id,registration-datetime,ack-datetime"
 		syntax = `([0-9a-f]{8}\d{19},[1-9]\d*,` + at + "," + at + `|recent-dnl-insertion,[1-9]\d*,` + at + ",recent-dnl-insertion)"
 	}
-	isLine, lines := regexp.MustCompile(`^\w+-\w+,[a-z0-9-]+\.`+tld+","+syntax+"(,"+at+")?$").MatchString, rows[2:]
+	isLine := regexp.MustCompile(`^\w+-\w+,[a-z0-9-]+\.` + tld + "," + syntax + "(," + at + ")?$").MatchString
+	lines := rows[2:]
 	created, err := time.Parse(time.RFC3339, rows[0][1])
 	if err != nil || created.After(d.now()) || strings.Join(rows[0], ",") != fmt.Sprintf("1,%s,%d", rows[0][1], len(lines)) || len(lines) == 0 ||
 		strings.Join(rows[1], ",") != "roid,domain-name,"+header+",application-datetime" {
 		d.t.Errorf("a file of %s begins with %q", series, rows[:2])
 	}
 	isAtFault := func(line []string) bool { return line[3] == strconv.Itoa(UnknownRegistrar) }
-	status, results := "accepted", ""
+	status := "accepted"
+	results := ""
 	if slices.ContainsFunc(lines, isAtFault) {
 		status = "rejected"
 	}
 	for _, line := range lines {
 		registered, _ := time.Parse(time.RFC3339, line[4])
-		text, code := strings.Join(line, ","), 2000
+		text := strings.Join(line, ",")
+		code := 2000
 		switch {
 		case !isLine(text) || registered.After(created) || d.accepted[line[1]] != "":
 			d.t.Errorf("the line %s is wrong, or was reported before as %q", text, d.accepted[line[1]])

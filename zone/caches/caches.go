@@ -145,7 +145,8 @@ func (c *Model) snapshot() map[string]*Version {
 
 func (c *Model) gather(into map[string]*Version, owners map[string][]Record, hashed bool) {
 	for owner, records := range owners {
-		cut, below := c.zone.IsCut(owner), !hashed && c.zone.CutAbove(owner) != ""
+		cut := c.zone.IsCut(owner)
+		below := !hashed && c.zone.CutAbove(owner) != ""
 		for _, r := range records {
 			rrtype := r.Header().Rrtype
 			sig, isSig := r.RR.(*dns.RRSIG)

@@ -65,7 +65,8 @@ func (z *element) mul(x, y *element) {
 		t4 = c
 		// Adding l0 times the prime clears the lowest word, which is dropped.
 		high, low := bits.Mul64(l0, prime3)
-		up, down := l0<<32, l0>>32
+		up := l0 << 32
+		down := l0 >> 32
 		t0, c = bits.Add64(l1, up, 0)
 		t1, c = bits.Add64(l2, down, c)
 		t2, c = bits.Add64(l3, low, c)
@@ -78,7 +79,10 @@ func (z *element) mul(x, y *element) {
 	s3, c := bits.Sub64(t3, prime3, c)
 	_, c = bits.Sub64(t4, 0, c)
 	keep := -c // all ones if t is below the prime
-	z[0], z[1], z[2], z[3] = s0^(s0^t0)&keep, s1^(s1^t1)&keep, s2^(s2^t2)&keep, s3^(s3^t3)&keep
+	z[0] = s0 ^ (s0^t0)&keep
+	z[1] = s1 ^ (s1^t1)&keep
+	z[2] = s2 ^ (s2^t2)&keep
+	z[3] = s3 ^ (s3^t3)&keep
 }
 
 // sub sets z to x-y.
@@ -88,12 +92,16 @@ func (z *element) sub(x, y *element) {
 	t2, c := bits.Sub64(x[2], y[2], c)
 	t3, c := bits.Sub64(x[3], y[3], c)
 	p0 := -c // all ones if the prime is to be added
-	p1, p3 := p0&prime1, p0&prime3
+	p1 := p0 & prime1
+	p3 := p0 & prime3
 	t0, c = bits.Add64(t0, p0, 0)
 	t1, c = bits.Add64(t1, p1, c)
 	t2, c = bits.Add64(t2, 0, c)
 	t3, _ = bits.Add64(t3, p3, c)
-	z[0], z[1], z[2], z[3] = t0, t1, t2, t3
+	z[0] = t0
+	z[1] = t1
+	z[2] = t2
+	z[3] = t3
 }
 
 // invert sets z to 1/z and reports whether there is such a number, which zero lacks.
@@ -123,7 +131,9 @@ func (p *point) addAlong(slope *element, q *point) {
 
 // double sets p to p+p.
 func (p *point) double() {
-	one, two, three := elementOf(big.NewInt(1)), elementOf(big.NewInt(2)), elementOf(big.NewInt(3))
+	one := elementOf(big.NewInt(1))
+	two := elementOf(big.NewInt(2))
+	three := elementOf(big.NewInt(3))
 	var slope, divisor element // 3(x²-1) and 2y
 	slope.mul(&p.x, &p.x)
 	slope.sub(&slope, &one)

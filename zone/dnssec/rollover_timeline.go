@@ -29,7 +29,10 @@ func Timeline(s *RolloverInput) []Event {
 
 func simulate(s *RolloverInput) []Event {
 	sim := *s
-	sim.Keys, sim.Held, sim.Confirmed, sim.Lagging = slices.Clone(s.Keys), nil, nil, nil
+	sim.Keys = slices.Clone(s.Keys)
+	sim.Held = nil
+	sim.Confirmed = nil
+	sim.Lagging = nil
 	var events []Event
 	for len(events) < maxEvents {
 		sim.Shown = simulated(&sim)
@@ -49,7 +52,8 @@ func simulate(s *RolloverInput) []Event {
 			if k.State == registry.KeyActive {
 				meanwhile = "the zone is signed by it alone, and resolvers that validate fail; it takes until the old DS record has left their caches"
 			}
-			k.DSSeenAt, k.DSMissingAt = sim.Now, time.Time{}
+			k.DSSeenAt = sim.Now
+			k.DSMissingAt = time.Time{}
 			events = append(events, Event{At: sim.Now, Text: fmt.Sprintf("key %d: the parent points to it (until then %s)", k.Tag, meanwhile)})
 			continue
 		}
@@ -117,7 +121,9 @@ func apply(s *RolloverInput, m Move) {
 		case m.From == m.To:
 			k.ObservedAt = s.Now
 		default:
-			k.State, k.StateAt, k.ObservedAt = m.To, s.Now, time.Time{}
+			k.State = m.To
+			k.StateAt = s.Now
+			k.ObservedAt = time.Time{}
 			if m.To == registry.KeyActive && k.Role.IsEntryPoint() && k.Replaces != "" && k.DSSeenAt.IsZero() {
 				k.DSMissingAt = s.Now
 			}

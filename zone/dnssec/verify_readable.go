@@ -168,11 +168,13 @@ func checkBitmap(bitmap []byte) error {
 		return err
 	}
 	for previous := math.MinInt; len(bitmap) > 0; {
-		window, end := int(bitmap[0]), 2+int(bitmap[1])
+		window := int(bitmap[0])
+		end := 2 + int(bitmap[1])
 		if window <= previous || bitmap[end-1] == 0 {
 			return fmt.Errorf("type bitmap: %w", errWire)
 		}
-		previous, bitmap = window, bitmap[end:]
+		previous = window
+		bitmap = bitmap[end:]
 	}
 	return nil
 }

@@ -127,7 +127,8 @@ func (t *Token) readPublic(k *registry.ZoneKey) error {
 		return errors.Join(errs...)
 	})
 	if err == nil {
-		k.Algorithm, k.PublicKey = algorithm, octets
+		k.Algorithm = algorithm
+		k.PublicKey = octets
 	}
 	return err
 }

@@ -217,7 +217,8 @@ func (c *child) keyWishAt(ctx context.Context, at server) (*keyWish, error) {
 	if w.isEmpty() || len(c.DS) == 0 && w.removesAll() {
 		return w, nil
 	}
-	signers, problem := c.DS, "the present DS records do not lead to the zone's keys"
+	signers := c.DS
+	problem := "the present DS records do not lead to the zone's keys"
 	if len(signers) == 0 { // the signal vouches for the records, and their signature only dates them
 		if signers, err = w.signers(); err != nil {
 			return nil, err

@@ -83,7 +83,8 @@ func (t *test) add(f registry.Finding) {
 }
 
 func (t *test) addAt(v *view, f registry.Finding) {
-	f.Server, f.Address = v.Server, v.Address
+	f.Server = v.Server
+	f.Address = v.Address
 	t.add(f)
 }
 
@@ -152,7 +153,8 @@ func (t *test) askZone(ctx context.Context, v *view, network string, rrtype uint
 func findingOf(err error, network, query string) registry.Finding {
 	overTCP, wasTruncated := errors.AsType[tcpError](err)
 	if wasTruncated {
-		err, network = overTCP.error, "tcp"
+		err = overTCP.error
+		network = "tcp"
 	}
 	switch {
 	case errors.Is(err, ErrForbidden):

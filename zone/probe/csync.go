@@ -170,7 +170,8 @@ func (z *verifiedZone) servers(ctx context.Context, state State, rrtypes []uint1
 	var names []registry.DomainName
 	glue := map[registry.DomainName][]netip.Addr{}
 	for _, host := range z.presentServers().servers {
-		names, glue[host.Name] = append(names, host.Name), host.Addresses
+		names = append(names, host.Name)
+		glue[host.Name] = host.Addresses
 	}
 	var err error
 	if slices.Contains(rrtypes, dns.TypeNS) {

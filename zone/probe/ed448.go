@@ -33,7 +33,8 @@ func verifySignature(sig *dns.RRSIG, key *dns.DNSKEY, records []dns.RR) error {
 	// that to the signer, and it takes no key tag of zero.
 	var signed signedData
 	standIn := *sig
-	standIn.Algorithm, standIn.KeyTag = dns.ED25519, 1
+	standIn.Algorithm = dns.ED25519
+	standIn.KeyTag = 1
 	originals := make([]dns.RR, len(records))
 	for i, rr := range records {
 		originals[i] = dns.Copy(rr)

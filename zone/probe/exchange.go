@@ -36,7 +36,8 @@ var (
 // is truncated. It is for commands that ask a few servers once, and knows no limits but those on the
 // size of the answer and the time. Its error says in a few words what went wrong.
 func Exchange(ctx context.Context, network, address string, query *dns.Msg, timeout time.Duration) (*dns.Msg, error) {
-	deadline, always := time.Now().Add(timeout), func() bool { return true }
+	deadline := time.Now().Add(timeout)
+	always := func() bool { return true }
 	answer, err := exchangeOver(ctx, new(net.Dialer).DialContext, network, address, query, deadline, always)
 	if err == nil && answer.Truncated && network == "udp" {
 		answer, err = exchangeOver(ctx, new(net.Dialer).DialContext, "tcp", address, query, deadline, always)

@@ -45,7 +45,8 @@ func (f *Follower) Plan(tx *store.ReadTx, v *Visit) func(context.Context) {
 	}
 	c := &child{Session: f.Client.Session(v.TLD, registry.Routine), Delegation: zone.DelegationOf(tx, v.Domain)}
 	if v.IsRequested {
-		c.urgency, c.isNotified = registry.Urgent, true
+		c.urgency = registry.Urgent
+		c.isNotified = true
 	}
 	digest := v.Domain.DelegationDigest()
 	return func(ctx context.Context) {

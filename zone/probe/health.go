@@ -186,10 +186,12 @@ func (h *health) suspect(v *healthVisit, hasFailed bool) suspect {
 		s = suspect{Digest: digest, First: v.Now, Last: v.Now}
 	}
 	if hasFailed && (s.Failures == 0 || v.Now.Sub(s.Last) >= minFailureGap) {
-		s.Failures, s.Last = s.Failures+1, v.Now
+		s.Failures = s.Failures + 1
+		s.Last = v.Now
 	}
 	if isKnown || len(h.suspects) < maxSuspects {
-		h.suspects[v.Domain.Name], h.isChanged = s, true
+		h.suspects[v.Domain.Name] = s
+		h.isChanged = true
 	}
 	return s
 }
@@ -224,7 +226,8 @@ func (h *health) save(now time.Time) {
 	maps.DeleteFunc(h.suspects, func(_ registry.DomainName, s suspect) bool { return now.Sub(s.Last) > week+day })
 	var changed map[registry.DomainName]suspect
 	if h.isChanged {
-		changed, h.isChanged = maps.Clone(h.suspects), false
+		changed = maps.Clone(h.suspects)
+		h.isChanged = false
 	}
 	h.mu.Unlock()
 	if changed != nil {

@@ -119,7 +119,8 @@ func (l *limiter) limitsOf(addr netip.Addr) []limit {
 func (l *limiter) awaitTurn(ctx context.Context, addr netip.Addr) error {
 	for i, isLast := 0, false; !isLast; i++ {
 		l.mu.Lock()
-		now, all := time.Now(), l.limitsOf(addr)
+		now := time.Now()
+		all := l.limitsOf(addr)
 		wait := max(all[i].nextTurn.Sub(now), 0)
 		all[i].nextTurn = now.Add(wait + 2*time.Second/time.Duration(all[i].perSecond))
 		isLast = i == len(all)-1
@@ -208,7 +209,8 @@ func (l *limiter) note(at endpoint, isAnswered bool, now time.Time) {
 		delete(l.silent, at)
 	case !isKnown && len(l.silent) >= maxSilentServers, now.Before(s.until):
 	default:
-		s.count, s.until = s.count+1, now
+		s.count = s.count + 1
+		s.until = now
 		if s.count >= silencesBeforeBackOff {
 			s.until = now.Add(min(minBackOff<<min(s.count-silencesBeforeBackOff, 10), maxBackOff))
 		}

@@ -23,13 +23,16 @@ func isUnsupportedRSA(key *dns.DNSKEY) bool {
 	if !isRSA || key.Protocol != 3 || err != nil || len(data) < 3 {
 		return false
 	}
-	length, data := int(data[0]), data[1:]
+	length := int(data[0])
+	data = data[1:]
 	if length == 0 {
-		length, data = int(binary.BigEndian.Uint16(data)), data[2:]
+		length = int(binary.BigEndian.Uint16(data))
+		data = data[2:]
 	}
 	if length == 0 || length >= len(data) {
 		return false
 	}
-	exponent, modulus := new(big.Int).SetBytes(data[:length]).BitLen(), new(big.Int).SetBytes(data[length:]).BitLen()
+	exponent := new(big.Int).SetBytes(data[:length]).BitLen()
+	modulus := new(big.Int).SetBytes(data[length:]).BitLen()
 	return modulus >= minRSABits && modulus <= maxRSABits && (modulus < minSupportedRSABits || exponent > maxSupportedExponentBits)
 }

@@ -158,7 +158,8 @@ func (p *Prober) round(ctx context.Context, from, until, now time.Time) error {
 				if at, isWeekly := lastTurn(name, until); at.After(from) && (isWeekly || now.Sub(at) < day) {
 					turns = append(turns, turn{name, isWeekly})
 				}
-				after, seen = name, seen+1
+				after = name
+				seen = seen + 1
 				return seen < namesPerView
 			})
 			return nil
@@ -184,7 +185,8 @@ func (p *Prober) round(ctx context.Context, from, until, now time.Time) error {
 // liveNodes returns the nodes that have a prober, as of a few seconds ago.
 func (p *Prober) liveNodes(ctx context.Context) []string {
 	p.mu.Lock()
-	live, isOld := p.live, time.Since(p.liveAt) > liveCacheTime
+	live := p.live
+	isOld := time.Since(p.liveAt) > liveCacheTime
 	if isOld && live != nil {
 		p.liveAt = time.Now() // others go on with the old list meanwhile
 	}
@@ -195,7 +197,8 @@ func (p *Prober) liveNodes(ctx context.Context) []string {
 	live = p.Peers.Live(ctx)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.live, p.liveAt = live, time.Now()
+	p.live = live
+	p.liveAt = time.Now()
 	return live
 }
 

@@ -43,7 +43,8 @@ func ownerOf(name registry.DomainName, nodes []string) (owner string) {
 	var highest uint64
 	for _, node := range nodes {
 		if weight := mix(hashOf(name) ^ hashOf(node)); owner == "" || weight > highest {
-			owner, highest = node, weight
+			owner = node
+			highest = weight
 		}
 	}
 	return owner

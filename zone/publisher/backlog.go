@@ -76,7 +76,8 @@ func (b *backlog) nameAt(place uint64) []byte {
 
 // peekLeftOut returns the next names that do not touch the chain, and ends the phase when there are no more.
 func (b *backlog) peekLeftOut(c *computation, limit int) (owners []registry.DomainName) {
-	seen, isEnd := 0, true
+	seen := 0
+	isEnd := true
 	if c.tld.Policy.Signing.OptOut {
 		c.tx.EachDomainInBacklog(c.tld.Name, b.next, func(owner registry.DomainName, domain *registry.Domain) bool {
 			if len(owners) == 0 {
@@ -94,7 +95,8 @@ func (b *backlog) peekLeftOut(c *computation, limit int) (owners []registry.Doma
 		})
 	}
 	if isEnd && len(owners) == 0 {
-		b.phase, b.next = gatherRange, ""
+		b.phase = gatherRange
+		b.next = ""
 	}
 	return owners
 }
@@ -106,12 +108,15 @@ func (b *backlog) gather(c *computation, maxNames int) {
 			b.ahead = c.tx.CountBacklog(c.tld.Name)
 		}
 		ranges := b.ahead/uint64(maxNames-maxNames/16) + 1 // hashes are evenly spread
-		b.high, b.ahead = b.low+(hashSpace-b.low+ranges-1)/ranges, 0
+		b.high = b.low + (hashSpace-b.low+ranges-1)/ranges
+		b.ahead = 0
 	}
-	seen, isEnd := 0, true
+	seen := 0
+	isEnd := true
 	c.tx.EachInBacklog(c.tld.Name, b.next, func(name []byte) bool {
 		if seen++; seen > backlogRows {
-			b.next, isEnd = registry.DomainName(name), false
+			b.next = registry.DomainName(name)
+			isEnd = false
 			return false
 		}
 		hash := chainPlace(c.tld.Name, registry.DomainName(name))

@@ -58,7 +58,8 @@ func (s futureSearch) advance(c *computation, bounds *sweepBounds) futureSearch 
 }
 
 func (s *futureSearch) searchOwners(c *computation, bounds *sweepBounds) {
-	seen, found := 0, 0
+	seen := 0
+	found := 0
 	s.chainKey = []byte{byte(registry.DenialNSEC3)}
 	c.tx.EachPublishedFrom(c.tld.Name, s.owner, func(o store.OwnerRecords) bool {
 		if seen == bounds.rows || found == bounds.owners {
@@ -77,7 +78,8 @@ func (s *futureSearch) searchOwners(c *computation, bounds *sweepBounds) {
 }
 
 func (s *futureSearch) searchChain(c *computation, bounds *sweepBounds) {
-	seen, found := 0, 0
+	seen := 0
+	found := 0
 	s.isOpen = false
 	c.tx.EachChainRow(c.tld.Name, s.chainKey, func(key, row []byte) bool {
 		if key[0] != byte(registry.DenialNSEC3) {

@@ -41,7 +41,8 @@ type TickMeter struct {
 
 // Watch adds the meter to the machine's hooks; to be called before the machine applies anything.
 func (m *TickMeter) Watch(machine *fsm.Machine) {
-	before, after := machine.Before, machine.After
+	before := machine.Before
+	after := machine.After
 	machine.Before = func(command *fsmpb.Command) {
 		if command.GetTick() != nil {
 			m.began = time.Now()
@@ -69,12 +70,15 @@ func (m *TickMeter) hasRegistrars() bool {
 // proposeYielding proposes a tick in as many parts as the one before would have needed.
 func (t *Ticker) proposeYielding(ctx context.Context, tick *fsmpb.Tick) (more bool, err error) {
 	parts := max(1, t.parts)
-	works, budget := make([]time.Duration, parts), proposeTimeout
+	works := make([]time.Duration, parts)
+	budget := proposeTimeout
 	for part := range parts {
 		if parts > 1 {
-			tick.Part, tick.Parts = part, parts
+			tick.Part = part
+			tick.Parts = parts
 		}
-		began, workedBefore := time.Now(), t.meter.worked.Load()
+		began := time.Now()
+		workedBefore := t.meter.worked.Load()
 		isLeft, err := t.proposeTick(ctx, tick)
 		if err != nil {
 			return false, err
@@ -84,7 +88,9 @@ func (t *Ticker) proposeYielding(ctx context.Context, tick *fsmpb.Tick) (more bo
 		if err := pause.For(ctx, min(restPerWork*work, maxTickRest)); err != nil {
 			return false, err
 		}
-		more, works[part], budget = more || isLeft, work, min(budget, commit)
+		more = more || isLeft
+		works[part] = work
+		budget = min(budget, commit)
 		tick = &fsmpb.Tick{} // only the first part carries a hash
 	}
 	if t.level >= registry.LevelTickParts {

@@ -35,7 +35,8 @@ Later files with the same headings need no --column, --date-order or --decimal-m
 		Example: "  cadastre billing import march.xml --dry-run\n  cadastre billing import march.csv --currency EUR --column date=Booked --column text=Purpose --opening 5000.00 --closing 6237.50",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Encoding, o.Last = a.Encoding, func() store.BankLayout { return lastLayout(cmd, flags) }
+			o.Encoding = a.Encoding
+			o.Last = func() store.BankLayout { return lastLayout(cmd, flags) }
 			file, err := readBankFile(a, args[0], o)
 			if err != nil {
 				return err

@@ -84,7 +84,8 @@ func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd 
 			if err != nil {
 				return err
 			}
-			balance, currency := registry.FormatAmount(result.GetAccount().GetBalanceMinor(), result.GetAccount().GetCurrency()), result.GetAccount().GetCurrency()
+			balance := registry.FormatAmount(result.GetAccount().GetBalanceMinor(), result.GetAccount().GetCurrency())
+			currency := result.GetAccount().GetCurrency()
 			text := fmt.Sprintf("Booked the %s as row %d; the balance is %s %s.", book.GetKind(), result.GetLedgerRow(), balance, currency)
 			if result.GetInvoice() != "" {
 				text += " Issued the credit note " + result.GetInvoice() + "."

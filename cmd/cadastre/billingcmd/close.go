@@ -43,7 +43,8 @@ func newStatusCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				text, rows := "", [][]string{{"MONTH", "CLOSED", "BY", "ACCOUNTS", "INVOICES"}}
+				text := ""
+				rows := [][]string{{"MONTH", "CLOSED", "BY", "ACCOUNTS", "INVOICES"}}
 				for _, m := range status.Months {
 					rows = append(rows, []string{m.Month, m.ClosedAt, cmp.Or(m.By, "(automatic)"), fmt.Sprint(m.Accounts), fmt.Sprint(m.Invoices)})
 				}

@@ -75,7 +75,9 @@ func writeFiles(ctx context.Context, a *cli.App, client *cli.Client, request *cl
 	if err = cmp.Or(err, os.MkdirAll(dir, 0o750)); err != nil {
 		return nil, err
 	}
-	list, logos, printer := []invoice.Invoice{}, map[uint64][]byte{}, pdf.NewPrinter()
+	list := []invoice.Invoice{}
+	logos := map[uint64][]byte{}
+	printer := pdf.NewPrinter()
 	for decoder := json.NewDecoder(in); ; {
 		var file invoice.File
 		if err := decoder.Decode(&file); errors.Is(err, io.EOF) {

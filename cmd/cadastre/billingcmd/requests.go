@@ -145,7 +145,8 @@ func newRepayCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 
 func withRequestBooking(a *cli.App, flags *cli.ConnFlags, isRepayment bool, cmd *cobra.Command) *cobra.Command {
 	var amount, reason string
-	book, f := &fsmpb.BillingBook{}, cmd.Flags()
+	book := &fsmpb.BillingBook{}
+	f := cmd.Flags()
 	f.StringVar(&amount, "amount", "", "amount with tax, in the currency of the request")
 	if !isRepayment {
 		f.StringVar(&book.Currency, "currency", "", "currency of the payment, if the request has another or is unknown; the payment then waits")
@@ -157,7 +158,8 @@ func withRequestBooking(a *cli.App, flags *cli.ConnFlags, isRepayment bool, cmd 
 	cmd.Args = cobra.ExactArgs(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-			r, err := &invoice.PaymentRequest{Reference: invoice.TypedPayer(args[0])}, error(nil)
+			r := &invoice.PaymentRequest{Reference: invoice.TypedPayer(args[0])}
+			err := error(nil)
 			if book.GetCurrency() == "" {
 				if r, err = readRequest(ctx, client, args[0]); err != nil {
 					return err

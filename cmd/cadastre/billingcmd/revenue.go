@@ -27,7 +27,8 @@ func newRevenueCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				revenue, renewals := [][]string{{"MONTH", "TLD", "OPERATION", "AMOUNT"}}, [][]string{{"TERM ENDS", "TLD", "RENEWED", "DELETED", "RATE"}}
+				revenue := [][]string{{"MONTH", "TLD", "OPERATION", "AMOUNT"}}
+				renewals := [][]string{{"TERM ENDS", "TLD", "RENEWED", "DELETED", "RATE"}}
 				for _, l := range report.Revenue {
 					revenue = append(revenue, []string{l.Month, l.TLD, l.Operation, l.Amount + " " + l.Currency})
 				}

@@ -264,7 +264,8 @@ func changeDetails(d, given *invoice.BillingDetails, f *pflag.FlagSet) (isChange
 		}
 	}
 	if f.Changed("street") {
-		d.Party.Street, isChanged = slices.DeleteFunc(given.Party.Street, func(line string) bool { return line == "" }), true
+		d.Party.Street = slices.DeleteFunc(given.Party.Street, func(line string) bool { return line == "" })
+		isChanged = true
 	}
 	changes, _ := f.GetStringArray("tax-change")
 	if f.Changed("tax-change") && len(changes) == 0 { // which is how a single empty value comes back
@@ -279,7 +280,8 @@ func changeDetails(d, given *invoice.BillingDetails, f *pflag.FlagSet) (isChange
 		}
 	}
 	if f.Changed("terms-days") {
-		d.TermsDays, isChanged = given.TermsDays, true
+		d.TermsDays = given.TermsDays
+		isChanged = true
 	}
 	return isChanged
 }

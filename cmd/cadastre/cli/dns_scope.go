@@ -33,7 +33,8 @@ func (f *DNSFlags) Scope(conn *ConnFlags) (DNSScope, error) {
 	switch {
 	case f.resolver == noResolver, f.resolver == "" && scope.LocalOnly:
 	case f.resolver == "":
-		scope.Resolver, scope.isSystem = systemResolver(), true
+		scope.Resolver = systemResolver()
+		scope.isSystem = true
 	default:
 		scope.Resolver = f.resolver
 		if ip, err := netip.ParseAddr(f.resolver); err == nil {

@@ -32,7 +32,8 @@ func (b *ProgressBar) Update(what string, done, total int64, whole string) {
 	if !b.Enabled || percent == b.shown {
 		return
 	}
-	b.shown, b.dirty = percent, true
+	b.shown = percent
+	b.dirty = true
 	full := int(percent * width / 100)
 	b.app.Printf("\r%s [%s%s] %3d %% of %s", what, strings.Repeat("#", full), strings.Repeat(".", width-full), percent, whole)
 }
@@ -88,7 +89,8 @@ func seedBar(p seed.Progress) string {
 	percent := int64(0)
 	if p.TotalBytes > 0 {
 		done := min(p.FetchedBytes, p.TotalBytes)
-		filled, percent = int(width*done/p.TotalBytes), 100*done/p.TotalBytes
+		filled = int(width * done / p.TotalBytes)
+		percent = 100 * done / p.TotalBytes
 	}
 	return fmt.Sprintf("[%s%s] %3d%% %d of %d MiB from %s", strings.Repeat("#", filled), strings.Repeat(".", width-filled),
 		percent, p.FetchedBytes>>20, p.TotalBytes>>20, p.Source)

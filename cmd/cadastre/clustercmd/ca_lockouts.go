@@ -13,7 +13,8 @@ import (
 // lockouts says, a line each, whom the last step of a CA's replacement will or may lock out. A node
 // knows only the clients that have come since its start, so whoever was not seen is in doubt.
 func lockouts(members []*clusterpb.Member, dependents []*clusterpb.AuthorityDependent) (lines []string) {
-	cameOldMs, cameNewMs := map[string]int64{}, map[string]int64{}
+	cameOldMs := map[string]int64{}
+	cameNewMs := map[string]int64{}
 	cameOldTo := map[string]string{}
 	for _, m := range members {
 		for _, c := range m.GetOldClients() {

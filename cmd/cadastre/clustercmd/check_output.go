@@ -35,7 +35,8 @@ func (p *checkPrinter) encode(value any) []byte {
 }
 
 func (p *checkPrinter) begin(checked string, index uint64, level uint32) {
-	p.checked, p.index = checked, index
+	p.checked = checked
+	p.index = index
 	if p.app.JSON {
 		p.print("{\n  \"checked\": %s,\n  \"applied_index\": %d,\n  \"feature_level\": %d,\n  \"problems\": [", p.encode(checked), index, level)
 	}

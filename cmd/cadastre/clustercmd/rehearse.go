@@ -216,9 +216,11 @@ func (f *rehearseFlags) rehearse(ctx context.Context, a *cli.App) (_ *calendar.R
 		}
 		job.Names = &names
 	}
-	bar, step := a.NewProgressBar(), ""
+	bar := a.NewProgressBar()
+	step := ""
 	defer bar.End()
-	job.Dir, job.Progress = filepath.Join(dir, "copy"), func(p rehearsal.Progress) {
+	job.Dir = filepath.Join(dir, "copy")
+	job.Progress = func(p rehearsal.Progress) {
 		if p.Step != step {
 			step = p.Step
 			bar.Println(step)

@@ -105,7 +105,8 @@ func describeMembers(members *clusterpb.MembersResponse, job *rehearsal.Job) {
 				certificate.Fix = "replace the CA before that day: cadastre ca rotate"
 			}
 			if c.GetService() != "node" {
-				certificate.Object, certificate.NoticeDays = c.GetService()+" of node "+m.GetId(), health.CertificateSoonDays
+				certificate.Object = c.GetService() + " of node " + m.GetId()
+				certificate.NoticeDays = health.CertificateSoonDays
 				certificate.Fix = "renew the files that the node's configuration names before that day"
 			}
 			job.Certificates = append(job.Certificates, certificate)
@@ -245,7 +246,8 @@ func (f *rehearseFlags) chooseBackup(cfg *node.Config, clusterID string) (file s
 	for _, entry := range entries {
 		if path := filepath.Join(cfg.Backup.Folder, entry.Name()); filepath.Ext(path) == ".backup" {
 			if index, err := indexOf(path); err == nil && index < oldest {
-				file, oldest = path, index
+				file = path
+				oldest = index
 			}
 		}
 	}

@@ -13,7 +13,8 @@ import (
 // undoTheft redirects a name with the registrar's password, and has staff take that back.
 func (s *demo) undoTheft(ctx context.Context) error {
 	const domain, ns1, ns2, thief = "demo-1." + demoTLD, "ns1.demo-1." + demoTLD, "ns2.demo-1." + demoTLD, "ns.thief.invalid"
-	m, since := s.d.members()[0], time.Now()
+	m := s.d.members()[0]
+	since := time.Now()
 	session, err := s.login(ctx, m)
 	if err != nil {
 		return err
@@ -35,7 +36,8 @@ func (s *demo) undoTheft(ctx context.Context) error {
 		return err
 	}
 	defer admin.Close()
-	begun, undo := time.Now(), &fsmpb.Undo{Actor: "registrar-a", SinceMs: since.UnixMilli()}
+	begun := time.Now()
+	undo := &fsmpb.Undo{Actor: "registrar-a", SinceMs: since.UnixMilli()}
 	preview, err := plans.NewPreview(ctx, admin, &fsmpb.PlanAction{Body: &fsmpb.PlanAction_Undo{Undo: undo}}, nil)
 	if err != nil {
 		return cli.UserError(err)

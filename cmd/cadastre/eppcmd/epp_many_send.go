@@ -74,7 +74,8 @@ func (s *manySender) sendAll(ctx context.Context, items []manyItem) error {
 
 // insist sends the command for a domain until there is an answer that counts.
 func (s *manySender) insist(ctx context.Context, item manyItem) error {
-	waited, next := time.Duration(0), firstManyPause
+	waited := time.Duration(0)
+	next := firstManyPause
 	for {
 		result, err := s.try(ctx, item)
 		if err == nil {
@@ -91,7 +92,8 @@ func (s *manySender) insist(ctx context.Context, item manyItem) error {
 		if err := s.wait(ctx, next); err != nil {
 			return err
 		}
-		waited, next = waited+next, min(2*next, longestManyPause)
+		waited = waited + next
+		next = min(2*next, longestManyPause)
 	}
 }
 
@@ -109,7 +111,8 @@ func (s *manySender) try(ctx context.Context, item manyItem) (manyResult, error)
 		if err != nil {
 			return manyResult{}, s.loginError(err)
 		}
-		s.session, s.hasStarted = session, true
+		s.session = session
+		s.hasStarted = true
 	}
 	expires, isSent := s.results.sentFrom(item.name)
 	if expires.IsZero() {

@@ -30,7 +30,8 @@ func (r *registrantFlags) register(f *pflag.FlagSet) {
 // checks returns what --verified and --failed report.
 func (r *registrantFlags) checks() (checks []eppxml.RegistrantCheck, err error) {
 	for _, check := range []eppxml.RegistrantCheck{{Fields: r.verified, Result: "verified"}, {Fields: r.failed, Result: "failed"}} {
-		check.Method, check.Reference = r.method, r.reference
+		check.Method = r.method
+		check.Reference = r.reference
 		if len(check.Fields) > 0 {
 			checks = append(checks, check)
 		}

@@ -19,7 +19,8 @@ func newEPPRenewCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 			"  cadastre epp renew domain -f expiring.csv --results renewed.csv --period 1y",
 	}
 	var expires, period string
-	extras, many := &eppExtras{}, &eppMany{}
+	extras := &eppExtras{}
+	many := &eppMany{}
 	cmd := &cobra.Command{
 		Use: "domain NAME", Short: "Renew a domain, or many", Args: many.args, Example: group.Example,
 		Long: `Extends the registration of a domain. --expires is the expiry that you know of, so that sending it twice renews once; without it,

@@ -153,7 +153,8 @@ func (r *manyResults) write(items []manyItem) error {
 	written := make(map[string]bool, len(items))
 	add := func(name string) {
 		if result, known := r.byName[name]; known && !written[name] {
-			content, written[name] = append(content, resultLine(name, result)...), true
+			content = append(content, resultLine(name, result)...)
+			written[name] = true
 		}
 	}
 	for _, i := range items {

@@ -19,7 +19,8 @@ import (
 const depositPoll = 500 * time.Millisecond
 
 func newEscrowSendCommand(a *cli.App) *cobra.Command {
-	flags, send := &cli.ConnFlags{}, &fsmpb.EscrowSend{}
+	flags := &cli.ConnFlags{}
+	send := &fsmpb.EscrowSend{}
 	var date, reason string
 	var wait time.Duration
 	cmd := &cobra.Command{

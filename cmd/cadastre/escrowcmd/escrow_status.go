@@ -125,7 +125,8 @@ func escrowText(a *cli.App, recipients []escrowRecipient) string {
 	if len(recipients) == 0 {
 		return `No deposits are sent: there is no [[escrow]] in the policy. See docs/operators/icann.md.`
 	}
-	rows, notes := [][]string{{"TLD", "DATE", "TYPE", "RESEND", "STATE", "DOMAINS", "ARRIVED", "NODE", "TO"}}, ""
+	rows := [][]string{{"TLD", "DATE", "TYPE", "RESEND", "STATE", "DOMAINS", "ARRIVED", "NODE", "TO"}}
+	notes := ""
 	for _, r := range recipients {
 		if len(r.Deposits) == 0 {
 			rows = append(rows, []string{r.TLD, r.Next, r.Type, "-", "planned", "-", "-", "-", r.To})

@@ -54,7 +54,8 @@ too.`,
 				return &cli.UsageError{Reason: "these are signatures, tables or reports: name the deposits (.ryde, .tar, .xml) beside them"}
 			}
 			findings := 0
-			documents, text := []verifiedDeposit{}, ""
+			documents := []verifiedDeposit{}
+			text := ""
 			for _, parts := range deposits {
 				file := parts[0]
 				report, err := check.deposit(parts)
@@ -139,7 +140,8 @@ func (c *depositCheck) deposit(parts []string) (report *escrow.Report, err error
 	name, err := escrow.ParseFileName(filepath.Base(parts[0]))
 	note("INVALID_FILENAME", err)
 	var pieces []io.Reader
-	packing, isSigned := sealed.Plain, len(c.signer) > 0
+	packing := sealed.Plain
+	isSigned := len(c.signer) > 0
 	for i, file := range parts {
 		f, err := os.Open(file)
 		if err != nil {
@@ -173,7 +175,8 @@ func (c *depositCheck) deposit(parts []string) (report *escrow.Report, err error
 	}
 	if errors.Is(err, sealed.ErrDecryption) {
 		note(sealed.ErrDecryption.Error(), err)
-		report, err = &escrow.Report{}, nil
+		report = &escrow.Report{}
+		err = nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", parts[0], err)
@@ -184,7 +187,8 @@ func (c *depositCheck) deposit(parts []string) (report *escrow.Report, err error
 
 // encrypted checks an OpenPGP message.
 func (c *depositCheck) encrypted(check escrow.Check, in io.Reader, isSigned bool) (*escrow.Report, error) {
-	unpack, isBare := sealed.Unpack, false
+	unpack := sealed.Unpack
+	isBare := false
 	if isSigned {
 		unpack = sealed.UnpackSigned
 	}

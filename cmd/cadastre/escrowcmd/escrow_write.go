@@ -175,7 +175,8 @@ func (w *depositWrite) run(ctx context.Context, client *cli.Client) (*WrittenDep
 	name := escrow.NewFileName(&escrow.Request{
 		TLD: registry.DomainName(w.request.GetTld()), Type: escrow.Type(w.request.GetType()), Registrar: registry.RegistrarID(w.request.GetRegistrar()), Resend: w.request.GetResend(),
 	}, watermark)
-	done, parts := documentOfDeposit(summary, watermark), len(files.open)/2
+	done := documentOfDeposit(summary, watermark)
+	parts := len(files.open) / 2
 	if w.by != "" {
 		if parts, err = w.keys.seal(files, name, watermark, w.request.GetPartMb()); err != nil {
 			return nil, err
@@ -189,7 +190,8 @@ func (w *depositWrite) run(ctx context.Context, client *cli.Client) (*WrittenDep
 	if err != nil {
 		return nil, err
 	}
-	done.File, done.Parts = paths[len(paths)/2], max(1, parts)
+	done.File = paths[len(paths)/2]
+	done.Parts = max(1, parts)
 	if !w.plain {
 		done.Signature = paths[0]
 	}

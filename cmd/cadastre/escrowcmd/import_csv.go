@@ -148,7 +148,8 @@ func (o *tableImport) chooseSheets() error {
 			if len(given) > 1 {
 				return &cli.UsageError{Reason: fmt.Sprintf("--sheet %q: there are several tables, so say whose sheet it is, as in domains=NAME", value)}
 			}
-			table, name = given[0], value
+			table = given[0]
+			name = value
 		}
 		switch {
 		case files[table] == "":

@@ -9,7 +9,8 @@ import (
 )
 
 func newImportEscrowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	o, source := &objectImport{}, &migration.Deposits{}
+	o := &objectImport{}
+	source := &migration.Deposits{}
 	var keyFile, signerFile string
 	cmd := &cobra.Command{
 		Use:   "escrow FILE...",

@@ -118,7 +118,8 @@ func newImportStatusCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			documents, rows := []followingDocument{}, [][]string{{"TLD", "FOLLOWS SINCE", "DATA OF", "DEPOSIT", "LAST IMPORT"}}
+			documents := []followingDocument{}
+			rows := [][]string{{"TLD", "FOLLOWS SINCE", "DATA OF", "DEPOSIT", "LAST IMPORT"}}
 			for _, tld := range response.GetTlds() {
 				f := followingOfProto(tld.GetFollowing())
 				if f == nil {

@@ -119,7 +119,8 @@ func (o *objectImport) run(ctx context.Context, a *cli.App, flags *cli.ConnFlags
 	if _, err := os.Stat(first); err != nil {
 		return err
 	}
-	o.app, o.report = a, cmp.Or(o.report, first+".skipped")
+	o.app = a
+	o.report = cmp.Or(o.report, first+".skipped")
 	if o.client, err = flags.Dial(ctx); err != nil {
 		return err
 	}
@@ -135,7 +136,8 @@ func (o *objectImport) run(ctx context.Context, a *cli.App, flags *cli.ConnFlags
 	if err != nil {
 		return fmt.Errorf("open the report of the import (--report names another place): %w", err)
 	}
-	report, bar := bufio.NewWriter(f), a.NewProgressBar()
+	report := bufio.NewWriter(f)
+	bar := a.NewProgressBar()
 	options.Report = report
 	options.Progress = func(done, all int) { bar.Update("importing", int64(done), int64(all), fmt.Sprintf("%d objects", all)) }
 	summary, err := migration.Run(ctx, source, options)

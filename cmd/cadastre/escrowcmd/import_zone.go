@@ -22,7 +22,9 @@ never deletes a name that tables or a deposit have had.
 `
 
 func newImportZoneCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	o, source, tld := &objectImport{}, &migration.ZoneFile{}, ""
+	o := &objectImport{}
+	source := &migration.ZoneFile{}
+	tld := ""
 	cmd := &cobra.Command{
 		Use:     "zone FILE",
 		Short:   "Import the delegations of a zone file as registrations",
@@ -79,7 +81,9 @@ type ImportSummary struct {
 func (o *objectImport) printZoneSummary(all *migration.Summary, tld registry.DomainName) error {
 	s := &ImportSummary{TLD: string(tld), Records: all.ZoneFile.Records, Delegations: all.ZoneFile.Delegations, DryRun: all.DryRun}
 	for _, c := range []migration.Count{all.Domains, all.Hosts} {
-		s.Created, s.Present, s.Refused = s.Created+c.Created, s.Present+c.Present+c.Corrected, s.Refused+c.Refused
+		s.Created = s.Created + c.Created
+		s.Present = s.Present + c.Present + c.Corrected
+		s.Refused = s.Refused + c.Refused
 	}
 	deleted := ""
 	if f := all.Following; f != nil {

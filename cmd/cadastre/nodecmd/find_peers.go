@@ -28,7 +28,8 @@ func findPeers(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, peers []str
 		Admin string `json:"admin"`
 		Raft  string `json:"raft"`
 	}
-	found, rows := []document{}, [][]string{{"NODE", "ADMIN", "RAFT"}}
+	found := []document{}
+	rows := [][]string{{"NODE", "ADMIN", "RAFT"}}
 	for _, n := range response.GetFound() {
 		found = append(found, document{n.GetNodeId(), n.GetGrpcAddress(), n.GetRaftAddress()})
 		rows = append(rows, []string{n.GetNodeId(), n.GetGrpcAddress(), n.GetRaftAddress()})

@@ -86,7 +86,8 @@ After a skipped entry, first install a program without the bug: the stopped jobs
 				if err != nil {
 					return err
 				}
-				text, until := "Periods run again.", cli.FormatTime(result.GetExpiresAtMs())
+				text := "Periods run again."
+				until := cli.FormatTime(result.GetExpiresAtMs())
 				if until != "" {
 					text = "Periods stand still until " + until + "."
 				} else if resume.GetRegistrar() != "" {

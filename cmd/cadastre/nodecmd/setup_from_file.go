@@ -108,13 +108,16 @@ func (s *setup) createNode(ctx context.Context) error {
 		return err
 	}
 	s.join = &setupJoin{clusterID: f.ClusterID, files: f.Credentials, token: f.Token}
-	origin, create := "founded", setupStep{"found the registry", s.foundCluster}
+	origin := "founded"
+	create := setupStep{"found the registry", s.foundCluster}
 	if f.Restore != nil {
 		origin = "restored"
 		create.what = "restore the registry"
 	}
 	if !f.isFounding() {
-		s.join.peer, origin, create = f.Peers[0], "joined", setupStep{"join the cluster, whose first node must be running", s.joinCluster}
+		s.join.peer = f.Peers[0]
+		origin = "joined"
+		create = setupStep{"join the cluster, whose first node must be running", s.joinCluster}
 	}
 	err = s.begin(fmt.Sprintf("# Written by \"cadastre setup\" when this node %s cluster %s.\n"+
 		"# docs/reference/node-settings.md describes all settings. Check this file with \"cadastre server --check --config FILE\".\n%s", origin, f.ClusterID, text))
@@ -255,7 +258,8 @@ func (s *setup) foundCluster(ctx context.Context) error {
 // writeAttachments writes those that are missing, so that only the node's user can read them.
 func (s *setup) writeAttachments(context.Context) error {
 	for _, name := range slices.Sorted(maps.Keys(s.file.Attachments)) {
-		path, content := s.path(name), s.file.Attachments[name]
+		path := s.path(name)
+		content := s.file.Attachments[name]
 		present, err := os.ReadFile(path)
 		switch {
 		case errors.Is(err, fs.ErrNotExist):

@@ -230,7 +230,9 @@ func (s *setup) withLog(fn func(cfg *node.Config, log io.Writer) error) error {
 func (s *setup) makeTLD(ctx context.Context) error {
 	err := s.withLog(func(cfg *node.Config, log io.Writer) error {
 		cfg.EPP.Listen, cfg.DNS.Listen, cfg.WHOIS.Listen, cfg.RDAP.Listen, cfg.Metrics.Listen, cfg.Gossip.Listen = "", nil, "", "", "", ""
-		cfg.Console, cfg.API, cfg.Backup = node.ConsoleConfig{}, node.APIConfig{}, node.BackupConfig{}
+		cfg.Console = node.ConsoleConfig{}
+		cfg.API = node.APIConfig{}
+		cfg.Backup = node.BackupConfig{}
 		running, stop := context.WithCancel(ctx)
 		ended := make(chan error, 1)
 		go func() {

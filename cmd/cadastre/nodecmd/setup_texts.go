@@ -145,7 +145,8 @@ func (s *setup) startCommand() string {
 
 // printNextSteps prints the next steps for the new node.
 func (s *setup) printNextSteps() error {
-	flags, ca := s.operatorFlags(), s.path(setupCADir)
+	flags := s.operatorFlags()
+	ca := s.path(setupCADir)
 	find := ""
 	if s.dir != SetupConfigDir {
 		find = fmt.Sprintf("  export CADASTRE_CONTEXTS=%s\n", s.path(cli.ContextsFileName))

@@ -217,7 +217,9 @@ func (w *workstation) complete(ctx context.Context) error {
 			if err != nil {
 				return cli.UserError(err)
 			}
-			f.Token, f.Peers, missing = token.GetToken(), []string{client.Address}, append(missing, n)
+			f.Token = token.GetToken()
+			f.Peers = []string{client.Address}
+			missing = append(missing, n)
 		}
 		if err := w.writeNodeFile(n, f); err != nil {
 			return err

@@ -192,7 +192,8 @@ repeats the erasures that a backup does not have. Nodes that save backups do thi
 					if err != nil {
 						return cli.UserError(err)
 					}
-					document["saved"], text = path, text+"\nSaved the list as "+path+"."
+					document["saved"] = path
+					text = text + "\nSaved the list as " + path + "."
 				}
 				return a.PrintList(document, table, text)
 			})
@@ -208,7 +209,8 @@ func erasureRows(records []*clusterpb.ErasureRecord) (rows []jsondoc.Erasure, ta
 	for _, r := range records {
 		row := jsondoc.ErasureOf(r)
 		rows = append(rows, row)
-		about, fields := cli.Printable(privacy.ErasureFromProto(r.GetErasure()).About()), strings.Join(row.Fields, ",")
+		about := cli.Printable(privacy.ErasureFromProto(r.GetErasure()).About())
+		fields := strings.Join(row.Fields, ",")
 		if row.SomeVersions {
 			fields += " (some versions)"
 		}

@@ -247,7 +247,8 @@ func decide(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision,
 			text += "\nIt has expired and needs a renewal. Unless it is renewed automatically or a direct customer pays for it, run: cadastre domain renew " + name + " --reason TEXT"
 		}
 		if result.GetPurges() || wanted.GetDomainServerDelete().GetNow() {
-			document["purged"], text = true, name+" is deleted and will be purged within seconds."
+			document["purged"] = true
+			text = name + " is deleted and will be purged within seconds."
 		}
 		if variants := result.GetVariants(); len(variants) > 0 {
 			document["variants"] = variants
@@ -258,7 +259,8 @@ func decide(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision,
 			text += fmt.Sprintf(" Its variants %s: %s.", what, strings.Join(variants, ", "))
 		}
 		if wanted.GetDomainServerRenew() != nil {
-			document["charged"], document["currency"] = registry.FormatAmount(result.GetChargedMinor(), result.GetCurrency()), result.GetCurrency()
+			document["charged"] = registry.FormatAmount(result.GetChargedMinor(), result.GetCurrency())
+			document["currency"] = result.GetCurrency()
 			text += fmt.Sprintf(" Its registrar was charged %s %s.", document["charged"], result.GetCurrency())
 		}
 		return a.PrintResult(document, text)

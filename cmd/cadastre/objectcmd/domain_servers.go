@@ -39,7 +39,8 @@ Exits with status 0 if nothing fails, and 3 if something fails or the test could
 			if err != nil {
 				return err
 			}
-			req.Ds, req.Unsigned = records.GetRecords(), len(ds) > 0 && len(records.GetRecords()) == 0
+			req.Ds = records.GetRecords()
+			req.Unsigned = len(ds) > 0 && len(records.GetRecords()) == 0
 			response, err := cli.Call(cmd, flags, (*cli.Client).TestDelegation, req)
 			if err != nil {
 				return err

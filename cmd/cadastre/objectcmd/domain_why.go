@@ -96,16 +96,20 @@ func evaluateProbes(e *diagnose.Explanation, o *probeResult) {
 	if o.isNodeHidden {
 		e.Evidence = append(e.Evidence, "no node of the registry was asked: your roles are for some TLDs only")
 	}
-	good, broken, skipped := 0, 0, 0
+	good := 0
+	broken := 0
+	skipped := 0
 	for _, s := range o.servers {
 		what := "answers in " + s.took.Round(time.Millisecond).String()
 		switch {
 		case s.skipped != "":
-			what, skipped = "not asked: "+s.skipped, skipped+1
+			what = "not asked: " + s.skipped
+			skipped = skipped + 1
 		case s.problem != "":
 			what = s.problem
 		case s.chain != "":
-			what, broken = s.chain, broken+1
+			what = s.chain
+			broken = broken + 1
 		default:
 			good++
 		}
@@ -113,13 +117,15 @@ func evaluateProbes(e *diagnose.Explanation, o *probeResult) {
 	}
 	switch {
 	case good == len(o.servers) && good > 0:
-		e.Resolves, e.Sentence = true, e.Domain+" resolves: all its name servers answer."
+		e.Resolves = true
+		e.Sentence = e.Domain + " resolves: all its name servers answer."
 	case broken > 0:
 		e.Because("ds_mismatch", "The DS records of "+e.Domain+" do not match the keys or signatures of its name servers, so validating resolvers answer SERVFAIL.", "tell its registrar")
 	case good == 0 && skipped > 0:
 		e.Because("not_asked", "The registry delegates "+e.Domain+". Whether it resolves is unknown, because not all of its name servers were asked.", "repeat the command with the flags named above")
 	case good+skipped == len(o.servers) && good > 0:
-		e.Resolves, e.Sentence = true, e.Domain+" resolves: the name servers that were asked answer."
+		e.Resolves = true
+		e.Sentence = e.Domain + " resolves: the name servers that were asked answer."
 	case good == 0:
 		e.Because("servers_silent", "The name servers of "+e.Domain+" do not answer for it.", "tell its registrar")
 	default:

@@ -43,7 +43,8 @@ commands still work.`,
 				if err != nil {
 					return err
 				}
-				freeze.Tld, what = name, "."+name
+				freeze.Tld = name
+				what = "." + name
 			}
 			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_Freeze{Freeze: freeze}}
 			text := map[bool]string{true: " is frozen.", false: " goes on."}[freeze.GetOn()]

@@ -83,7 +83,8 @@ spreadsheet would take for a formula.`, plural, strings.Join(listing.Columns(kin
 		cmd.Example += "\n  cadastre domain list --tld example --expires-before 2027-03-01 --csv --dev /tmp/cadastre > expiring.csv"
 	}
 	if kind == registry.KindDomain || kind == registry.KindHost {
-		cmd, newPrinter = a.WithSortFlag(cmd), a.NewNamePrinter
+		cmd = a.WithSortFlag(cmd)
+		newPrinter = a.NewNamePrinter
 	}
 	parameters = registerListParameters(cmd, kind)
 	return cmd
@@ -143,7 +144,8 @@ func newDomainCountCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if err != nil {
 				return cli.UserError(err)
 			}
-			documents, total := []jsondoc.DomainCount{}, uint64(0)
+			documents := []jsondoc.DomainCount{}
+			total := uint64(0)
 			rows := [][]string{{"tld", "sponsor", "status", "domains"}}
 			for _, c := range counted.GetCounts() {
 				documents = append(documents, jsondoc.DomainCountOf(c))

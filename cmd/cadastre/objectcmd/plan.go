@@ -66,7 +66,8 @@ func newPlanListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				all, table := []jsondoc.Plan{}, [][]string{{"PLAN", "MADE", "BY", "STATE", "OBJECTS", "ACTION"}}
+				all := []jsondoc.Plan{}
+				table := [][]string{{"PLAN", "MADE", "BY", "STATE", "OBJECTS", "ACTION"}}
 				for request := (&clusterpb.PlansRequest{}); ; {
 					page, err := client.Plans(ctx, request)
 					if err != nil {
@@ -133,7 +134,8 @@ func readPlan(ctx context.Context, client *cli.Client, number uint64, onlyLeft b
 		if err != nil {
 			return nil, nil, cli.UserError(err)
 		}
-		rows, request.From = append(rows, page.GetRows()...), page.GetNext()
+		rows = append(rows, page.GetRows()...)
+		request.From = page.GetNext()
 		if request.GetFrom() == 0 {
 			return page.GetPlans()[0], rows, nil
 		}
@@ -141,7 +143,8 @@ func readPlan(ctx context.Context, client *cli.Client, number uint64, onlyLeft b
 }
 
 func printPlan(a *cli.App, p *clusterpb.Plan, rows []*clusterpb.PlanRow) error {
-	by, state := p.GetAuthor(), p.GetState()
+	by := p.GetAuthor()
+	state := p.GetState()
 	if p.GetApprover() != "" {
 		by += ", approved by " + p.GetApprover()
 	}

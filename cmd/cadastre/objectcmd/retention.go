@@ -100,10 +100,15 @@ func showRetention(ctx context.Context, a *cli.App, client *cli.Client, dryRun *
 	if err != nil {
 		return cli.UserError(err)
 	}
-	periods, table, note := answer.GetPeriods(), [][]string{{"DATA", "KEPT FOR"}}, ""
-	document, counts := map[string]any{}, map[string]uint64{}
+	periods := answer.GetPeriods()
+	table := [][]string{{"DATA", "KEPT FOR"}}
+	note := ""
+	document := map[string]any{}
+	counts := map[string]uint64{}
 	if dryRun != nil {
-		table[0], document["older"], note = append(table[0], "OLDER NOW"), counts, "\nThis was a dry run: nothing was changed."
+		table[0] = append(table[0], "OLDER NOW")
+		document["older"] = counts
+		note = "\nThis was a dry run: nothing was changed."
 	}
 	for _, row := range []struct {
 		key, label, period, unit string
@@ -114,7 +119,8 @@ func showRetention(ctx context.Context, a *cli.App, client *cli.Client, dryRun *
 		{"disclosure_log", "disclosure log", periods.GetDisclosureLog(), "records", answer.GetDisclosures()},
 		{"messages", "messages", periods.GetMessages(), "messages", answer.GetMessages()},
 	} {
-		document[row.key], counts[row.key] = row.period, row.older
+		document[row.key] = row.period
+		counts[row.key] = row.older
 		if row.period == (registry.RetentionPeriod{}).String() {
 			row.period = "ever (off)"
 		}

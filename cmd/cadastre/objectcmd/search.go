@@ -16,7 +16,8 @@ import (
 
 // NewSearchCommand returns the command that finds domains, contacts and free names.
 func NewSearchCommand(a *cli.App) *cobra.Command {
-	flags, request := &cli.ConnFlags{}, &clusterpb.SearchRequest{}
+	flags := &cli.ConnFlags{}
+	request := &clusterpb.SearchRequest{}
 	cmd := &cobra.Command{
 		Use:   "search TEXT...",
 		Short: "Find domains by a part of the name, and contacts by name, company, e-mail address or number",

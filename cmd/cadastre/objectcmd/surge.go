@@ -35,7 +35,8 @@ func NewSurgeCommand(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			all, texts := []jsondoc.Surge{}, []string{}
+			all := []jsondoc.Surge{}
+			texts := []string{}
 			rows := [][]string{{"REGISTRAR", "SINCE", "LAST", "CHANGES", "USUAL"}}
 			for _, found := range response.GetSurges() {
 				s := jsondoc.SurgeOf(found)

@@ -48,7 +48,8 @@ is changed. You can run the command again: no balance is booked twice.`,
 						failures = append(failures, fmt.Errorf("%s: %w", o.id, err))
 					}
 					d := openingDocument{ID: o.id, Balance: registry.FormatAmount(o.balanceMinor, o.currency), Currency: o.currency, Outcome: outcome}
-					documents, rows = append(documents, d), append(rows, []string{d.ID, d.Balance, d.Currency, d.Outcome})
+					documents = append(documents, d)
+					rows = append(rows, []string{d.ID, d.Balance, d.Currency, d.Outcome})
 				}
 				return errors.Join(append(failures, a.PrintResult(documents, a.FormatNameTable(rows)))...)
 			})

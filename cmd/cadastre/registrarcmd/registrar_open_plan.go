@@ -99,7 +99,11 @@ func (p *openingPlan) listRegistrars(ctx context.Context) error {
 }
 
 func (p *openingPlan) checkRow(ctx context.Context, cells []string, line int) (*opening, error) {
-	id, balance, certificates, passwordFile, credit := cells[0], cells[1], cells[2], cells[3], cells[4]
+	id := cells[0]
+	balance := cells[1]
+	certificates := cells[2]
+	passwordFile := cells[3]
+	credit := cells[4]
 	at := slices.IndexFunc(p.registrars, func(r *clusterpb.Registrar) bool { return r.GetId() == id })
 	if at < 0 {
 		return nil, fmt.Errorf("there is no registrar %q; see: cadastre registrar list", id)
@@ -108,7 +112,8 @@ func (p *openingPlan) checkRow(ctx context.Context, cells []string, line int) (*
 		return nil, fmt.Errorf("%s is in line %d too: keep one row", id, first)
 	}
 	p.lines[id] = line
-	r, update := p.registrars[at], &fsmpb.RegistrarUpdate{Id: id}
+	r := p.registrars[at]
+	update := &fsmpb.RegistrarUpdate{Id: id}
 	o := &opening{id: id, currency: r.GetCurrency()}
 	var err error
 	if o.balanceMinor, err = document.ParseAmount(balance, o.currency); err != nil {

@@ -34,9 +34,12 @@ func newRegistrarShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 }
 
 func registrarText(a *cli.App, d *jsondoc.Registrar) string {
-	state, credit, p := d.State, d.CreditLimit+" "+d.Currency, &d.Public
+	state := d.State
+	credit := d.CreditLimit + " " + d.Currency
+	p := &d.Public
 	if d.House {
-		state, credit = state+", house registrar", "none"
+		state = state + ", house registrar"
+		credit = "none"
 	}
 	address := slices.DeleteFunc(append(slices.Clone(p.Street), strings.TrimSpace(p.PostalCode+" "+p.City), p.StateProvince, p.Country), func(part string) bool { return part == "" })
 	rows := [][]string{

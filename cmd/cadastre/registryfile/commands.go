@@ -39,7 +39,8 @@ func (f *File) Commands() ([]*fsmpb.Command, error) {
 
 // ByOperator gives a command the actor and the reason of a setup. A running cluster takes the actor from the certificate instead.
 func ByOperator(command *fsmpb.Command) *fsmpb.Command {
-	command.Actor, command.Reason = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: Operator}, setupReason
+	command.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: Operator}
+	command.Reason = setupReason
 	return command
 }
 

@@ -124,7 +124,8 @@ func (f *File) billingDifferences(current *invoice.BillingSettings) (differences
 		command, _ := billing.Command() // a value that does not fit the others differs
 		return command
 	}
-	given, same := f.settings.Table("billing"), commandOf(inForce)
+	given := f.settings.Table("billing")
+	same := commandOf(inForce)
 	for _, key := range given.Keys() {
 		if proto.Equal(same, commandOf(inForce.With(tomlfile.Settings{key: given[key]}))) {
 			continue

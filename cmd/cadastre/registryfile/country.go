@@ -62,7 +62,8 @@ func idnTable(tag, letters string) string {
 		if count > 1 {
 			table += fmt.Sprintf("-%04X", runes[count-1])
 		}
-		table, runes = table+" # "+string(runes[:count])+"\n", runes[count:]
+		table = table + " # " + string(runes[:count]) + "\n"
+		runes = runes[count:]
 	}
 	return table
 }

@@ -141,11 +141,13 @@ func (f *File) readTop(d *tomlfile.Draft) (model string) {
 }
 
 func (f *File) readNodes(d *tomlfile.Draft) {
-	listed, owners := d.Settings.Table("nodes"), map[netip.Addr]string{}
+	listed := d.Settings.Table("nodes")
+	owners := map[netip.Addr]string{}
 	ids := listed.Keys()
 	slices.SortStableFunc(ids, func(a, b string) int { return d.Line("nodes."+a) - d.Line("nodes."+b) })
 	for _, id := range ids {
-		key, n := "nodes."+id, Node{ID: id}
+		key := "nodes." + id
+		n := Node{ID: id}
 		if err := identity.CheckName("node", id); err != nil {
 			d.Report(key, "%v", err)
 		}
@@ -160,7 +162,8 @@ func (f *File) readNodes(d *tomlfile.Draft) {
 			case owners[address] != "":
 				d.Report(key, "key %q: %s is already an address of %s", key, address, owners[address])
 			default:
-				owners[address], n.Addresses = id, append(n.Addresses, address)
+				owners[address] = id
+				n.Addresses = append(n.Addresses, address)
 			}
 		}
 		if len(n.Addresses) > 0 {

@@ -145,7 +145,9 @@ func (w *answers) writeBilling(p *page) {
 	for i := range parts {
 		parts[i] = strings.TrimSpace(parts[i])
 	}
-	street, city, postalCode := parts[:len(parts)-1], parts[len(parts)-1], ""
+	street := parts[:len(parts)-1]
+	city := parts[len(parts)-1]
+	postalCode := ""
 	if last := len(street) - 1; last > 0 {
 		street, postalCode = street[:last], street[last]
 	}

@@ -102,7 +102,8 @@ func (f *File) attach(path string) error {
 	if path = filepath.Clean(path); !filepath.IsLocal(path) || path == "." {
 		return fmt.Errorf("%s is not below the directory of this file", path)
 	}
-	dir, left := os.DirFS(f.Dir), int64(MaxAttachmentBytes)
+	dir := os.DirFS(f.Dir)
+	left := int64(MaxAttachmentBytes)
 	for _, content := range f.Attachments {
 		left -= int64(len(content))
 	}
@@ -124,7 +125,8 @@ func (f *File) attach(path string) error {
 
 // NodeSettings returns what a node's configuration has beyond that of a node which was set up by flags.
 func (f *File) NodeSettings(n Node) tomlfile.Settings {
-	dns, seeds := []any{}, []any{}
+	dns := []any{}
+	seeds := []any{}
 	for _, address := range n.Addresses {
 		dns = append(dns, netip.AddrPortFrom(address, 53).String())
 	}
@@ -142,10 +144,18 @@ func (f *File) NodeSettings(n Node) tomlfile.Settings {
 
 // CopyLook gives a trial's node the names, languages and texts of the file's site and mail, and no other setting.
 func (f *File) CopyLook(cfg *node.Config) (err error) {
-	site, mail := f.Shared.Portal, &f.Shared.Mail
-	site.Listen, site.BaseURL, site.TLSCert, site.TLSKey, site.TrustedProxies = cfg.Portal.Listen, cfg.Portal.BaseURL, "", "", nil
-	cfg.Portal, cfg.Console.PayIn = site, f.Shared.Console.PayIn
-	cfg.Mail.From, cfg.Mail.Language, cfg.Mail.TemplateDir = cmp.Or(mail.From, cfg.Mail.From), mail.Language, mail.TemplateDir
+	site := f.Shared.Portal
+	mail := &f.Shared.Mail
+	site.Listen = cfg.Portal.Listen
+	site.BaseURL = cfg.Portal.BaseURL
+	site.TLSCert = ""
+	site.TLSKey = ""
+	site.TrustedProxies = nil
+	cfg.Portal = site
+	cfg.Console.PayIn = f.Shared.Console.PayIn
+	cfg.Mail.From = cmp.Or(mail.From, cfg.Mail.From)
+	cfg.Mail.Language = mail.Language
+	cfg.Mail.TemplateDir = mail.TemplateDir
 	for _, path := range []*string{&cfg.Portal.Logo, &cfg.Portal.TextDir, &cfg.Mail.TemplateDir} {
 		if *path != "" && !filepath.IsAbs(*path) {
 			if *path, err = filepath.Abs(filepath.Join(f.Dir, *path)); err != nil {

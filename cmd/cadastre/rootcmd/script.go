@@ -87,7 +87,8 @@ func admitToScript(cmd *cobra.Command) error {
 	if !cmd.HasParent() {
 		return fmt.Errorf("%q is not a command: see cadastre --help", cmd.Flags().Arg(0))
 	}
-	path, top := strings.TrimPrefix(cmd.CommandPath(), "cadastre "), cmd
+	path := strings.TrimPrefix(cmd.CommandPath(), "cadastre ")
+	top := cmd
 	for top.Parent().HasParent() {
 		top = top.Parent()
 	}
@@ -115,7 +116,8 @@ func setScriptFlags(cmd *cobra.Command, temp string) (err error) {
 		if cmd.Flags().Changed("state") || cmd.Flags().Changed("report") {
 			return errors.New("a rehearsed import writes no files: leave out --state and --report")
 		}
-		values["report"], values["rehearsed"] = filepath.Join(temp, "report"), "true"
+		values["report"] = filepath.Join(temp, "report")
+		values["rehearsed"] = "true"
 	}
 	for name, value := range values {
 		if flag := cmd.Flag(name); flag != nil && !flag.Changed {

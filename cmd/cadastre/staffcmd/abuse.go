@@ -160,7 +160,8 @@ dismissed  records that nothing is to be done.`,
 				if err != nil {
 					return err
 				}
-				done, caseID := fmt.Sprintf("The report %s is %s.", args[0], args[1]), ""
+				done := fmt.Sprintf("The report %s is %s.", args[0], args[1])
+				caseID := ""
 				if decide.GetDecision() == registry.AbuseCase {
 					response, err := client.AbuseReports(ctx, &clusterpb.AbuseReportsRequest{Id: args[0]})
 					if err != nil {

@@ -162,7 +162,8 @@ func newAPITokenListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			rows, documents := [][]string{{"ID", "PERSON", "REGISTRAR", "STATE", "MAY", "FROM", "EXPIRES", "CREATED BY", "LABEL"}}, []apiTokenDocument{}
+			rows := [][]string{{"ID", "PERSON", "REGISTRAR", "STATE", "MAY", "FROM", "EXPIRES", "CREATED BY", "LABEL"}}
+			documents := []apiTokenDocument{}
 			for _, t := range listed.GetTokens() {
 				token := registry.APIToken{IsSuspended: t.GetSuspended(), ExpiresAt: time.UnixMilli(t.GetExpiresAtMs())}
 				d := apiTokenDocument{

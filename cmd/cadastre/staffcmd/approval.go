@@ -124,7 +124,8 @@ func showRules(a *cli.App, rules *fsmpb.ApprovalRules) error {
 	var quoted []string
 	for _, group := range rules.GetGroups() {
 		name := registry.ApprovalGroup(group).String()
-		document.SecondPerson, quoted = append(document.SecondPerson, name), append(quoted, "'"+name+"'")
+		document.SecondPerson = append(document.SecondPerson, name)
+		quoted = append(quoted, "'"+name+"'")
 	}
 	return a.PrintResult(document, fmt.Sprintf("second_person = [%s]\nlist_rows = %d\nmoney = '%s'\nlapse_days = %d", strings.Join(quoted, ", "), document.ListRows, document.Money, document.LapseDays))
 }
@@ -151,7 +152,8 @@ the proposal is void and nothing is done. An urgent command has already run and 
 		Args:    cobra.MinimumNArgs(1),
 	}
 	if !approve {
-		cmd.Use, cmd.Short = "refuse NUMBER...", "Refuse somebody else's proposals, or withdraw your own"
+		cmd.Use = "refuse NUMBER..."
+		cmd.Short = "Refuse somebody else's proposals, or withdraw your own"
 		cmd.Long = `Refuses proposals, so they never run. An urgent command has already run, and only somebody other than its author can refuse it.
 It then stays on the list until it is undone: a hold until it is lifted, anything else until it is refused with --undone.`
 		cmd.Example = "  cadastre approval refuse 7"

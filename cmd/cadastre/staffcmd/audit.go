@@ -142,7 +142,8 @@ func changeKind(c *clusterpb.AuditedChange) string {
 func auditText(a *cli.App, r *clusterpb.AuditResponse) string {
 	rows := [][]string{{"TIME", "WHO", "COMMAND", "KIND", "NAME", "REASON"}}
 	for _, c := range r.GetChanges() {
-		verb, name := c.GetVerb(), c.GetName()
+		verb := c.GetVerb()
+		name := c.GetName()
 		if c.GetProposal() != 0 {
 			verb += fmt.Sprintf(" (proposal %d)", c.GetProposal())
 		}

@@ -142,7 +142,8 @@ func openCase(ctx context.Context, a *cli.App, client *cli.Client, open *fsmpb.C
 			return err
 		}
 	}
-	added, present := len(fit), given-len(fit)
+	added := len(fit)
+	present := given - len(fit)
 	send := client.Commit
 	open.Check = dryRun
 	if dryRun {
@@ -158,7 +159,8 @@ func openCase(ctx context.Context, a *cli.App, client *cli.Client, open *fsmpb.C
 			return err
 		}
 		for _, e := range result.GetErrors() {
-			results, added = append(results, jsondoc.LeftOut{Name: e.GetValue(), Message: e.GetReason()}), added-1
+			results = append(results, jsondoc.LeftOut{Name: e.GetValue(), Message: e.GetReason()})
+			added = added - 1
 		}
 	}
 	if err := waiting.Err(); err != nil {
@@ -200,7 +202,8 @@ func newCaseListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				never := func(ms int64) int64 { return cmp.Or(ms, int64(1)<<62) }
 				return cmp.Or(cmp.Compare(x.GetClosedAtMs(), y.GetClosedAtMs()), cmp.Compare(never(x.GetReviewAtMs()), never(y.GetReviewAtMs())))
 			})
-			rows, documents := [][]string{{"CASE", "TYPE", "REVIEW", "CLOSED", "NAMES", "DONE", "REASON"}}, []jsondoc.Case{}
+			rows := [][]string{{"CASE", "TYPE", "REVIEW", "CLOSED", "NAMES", "DONE", "REASON"}}
+			documents := []jsondoc.Case{}
 			for _, c := range cases {
 				d := jsondoc.CaseOf(c)
 				documents = append(documents, d)
@@ -253,7 +256,8 @@ func newCaseShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				}
 				noteRemainingHosts(a, names)
 				cli.SortNames(a, names, (*clusterpb.CaseName).GetName)
-				rows, documents := [][]string{{"NAME", "SPONSOR", "IN THE ZONE", "STATUSES"}}, []map[string]any{}
+				rows := [][]string{{"NAME", "SPONSOR", "IN THE ZONE", "STATUSES"}}
+				documents := []map[string]any{}
 				for _, n := range names {
 					inZone := map[bool]string{true: "yes", false: "no"}[n.GetDelegated()]
 					rows = append(rows, []string{n.GetName(), cmp.Or(n.GetSponsor(), "(nobody)"), inZone, strings.Join(n.GetStatuses(), " ")})
@@ -295,7 +299,8 @@ renew     the names get a further year, which their registrars pay, once in a ca
 				if err != nil {
 					return err
 				}
-				leave, skipped := 0, []string{}
+				leave := 0
+				skipped := []string{}
 				for _, n := range names {
 					if act.GetRenew() && n.GetSkipsRenewal() {
 						skipped = append(skipped, n.GetName())

@@ -39,7 +39,8 @@ exit status is then 1.`,
 
 func withDismissal(a *cli.App, flags *cli.ConnFlags, cmd *cobra.Command, commandFor func(ids []string) *fsmpb.Command) *cobra.Command {
 	var file, reason string
-	cmd.Use, cmd.Args = "dismiss [REFERENCE...] --reason TEXT", cobra.ArbitraryArgs
+	cmd.Use = "dismiss [REFERENCE...] --reason TEXT"
+	cmd.Args = cobra.ArbitraryArgs
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if reason == "" {
 			return &cli.UsageError{Reason: "--reason is missing"}
@@ -58,7 +59,8 @@ func withDismissal(a *cli.App, flags *cli.ConnFlags, cmd *cobra.Command, command
 			if a.DryRun {
 				return client.Try(ctx, commands...)
 			}
-			dismissed, leftOut := 0, []jsondoc.LeftOut{}
+			dismissed := 0
+			leftOut := []jsondoc.LeftOut{}
 			for i, part := range parts {
 				result, err := client.Commit(ctx, commands[i])
 				if err != nil && dismissed > 0 {

@@ -125,7 +125,11 @@ func (r *eventPrinter) readFromOneNode(ctx context.Context) error {
 				return err
 			}
 		}
-		r.request.After, r.request.SinceMs, r.request.Serial, r.hasBegun, r.isWaiting = response.GetNext(), nil, nil, true, false
+		r.request.After = response.GetNext()
+		r.request.SinceMs = nil
+		r.request.Serial = nil
+		r.hasBegun = true
+		r.isWaiting = false
 		if r.follows {
 			r.request.WaitSeconds = followWaitSeconds
 		} else if !response.GetMore() {

@@ -101,19 +101,21 @@ func printNotices(a *cli.App, notices []*clusterpb.MailNotice) error {
 
 func newMailDecideCommand(a *cli.App, flags *cli.ConnFlags, drops bool) *cobra.Command {
 	var all bool
-	cmd, done := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:     "retry RECIPIENT|--all",
 		Short:   "Send failed mail again",
 		Long:    "Queues the failed notices again. A contact that is named also gets the mail about its deadlines for\nverification again, with a new link.",
 		Example: "  cadastre mail retry contact:mueller-1",
-	}, "Notices queued again"
+	}
+	done := "Notices queued again"
 	if drops {
-		cmd, done = &cobra.Command{
+		cmd = &cobra.Command{
 			Use:     "drop RECIPIENT|--all",
 			Short:   "Drop mail that waits or has failed",
 			Long:    "Marks the notices that wait or have failed as dropped, so that they are never sent.",
 			Example: "  cadastre mail drop --all",
-		}, "Notices dropped"
+		}
+		done = "Notices dropped"
 	}
 	cmd.Args = cobra.MaximumNArgs(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
@@ -133,7 +135,8 @@ func newMailDecideCommand(a *cli.App, flags *cli.ConnFlags, drops bool) *cobra.C
 				if err != nil {
 					return err
 				}
-				count, more = count+result.GetNotices(), result.GetMoreDue()
+				count = count + result.GetNotices()
+				more = result.GetMoreDue()
 			}
 			return a.PrintResult(map[string]any{"notices": count}, fmt.Sprintf("%s: %d.", done, count))
 		})

@@ -68,7 +68,8 @@ func printOutbox(ctx context.Context, a *cli.App, client *cli.Client) error {
 		return cli.UserError(err)
 	}
 	isHeld, since := status.GetHeldAtMs() != 0, cli.FormatTime(status.GetHeldAtMs())
-	text, senders := "Webhooks and mail are sent, as far as they are set up.\n", map[string]string{}
+	text := "Webhooks and mail are sent, as far as they are set up.\n"
+	senders := map[string]string{}
 	if isHeld {
 		text = cli.Printable(fmt.Sprintf("Stopped by %s at %s.", cmp.Or(status.GetHeldBy(), "a restore or a recovery"), since)) + " " + heldNote
 	}

@@ -67,7 +67,8 @@ func newPersonListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			rows, documents := [][]string{{"PERSON", "REGISTRAR", "ROLES", "TLDS", "LOGIN"}}, []PersonDocument{}
+			rows := [][]string{{"PERSON", "REGISTRAR", "ROLES", "TLDS", "LOGIN"}}
+			documents := []PersonDocument{}
 			for _, p := range response.GetPeople() {
 				d := PersonDocument{
 					Name: p.GetName(), Registrar: p.GetRegistrar(), Roles: []string{}, TLDs: append([]string{}, p.GetTlds()...),

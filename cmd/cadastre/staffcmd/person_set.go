@@ -72,7 +72,8 @@ by OpenID.`,
 
 // request returns the command, with the parts of the person of which the flags say nothing.
 func (p *personFlags) request(flags *pflag.FlagSet) (*clusterpb.ExecuteRequest, error) {
-	hasTLDs, hasOpenID := len(p.person.GetTlds()) > 0, p.person.GetOpenidIssuer()+p.person.GetOpenidSubject() != ""
+	hasTLDs := len(p.person.GetTlds()) > 0
+	hasOpenID := p.person.GetOpenidIssuer()+p.person.GetOpenidSubject() != ""
 	keep := &clusterpb.KeptOfPerson{
 		Roles: !flags.Changed("role"), Tlds: !hasTLDs && !p.allTLDs, Certificate: p.cert == "" && !p.noCert, Openid: !hasOpenID && !p.noOpenID,
 	}

@@ -108,9 +108,12 @@ func printPortalRequests(a *cli.App, requests []*clusterpb.PortalRequest) error 
 		return err
 	}
 	for _, request := range requests {
-		r, years, taken := jsondoc.PortalRequestOf(request), "", ""
+		r := jsondoc.PortalRequestOf(request)
+		years := ""
+		taken := ""
 		if r.Years > 0 {
-			years, taken = strconv.Itoa(int(r.Years)), strconv.FormatBool(r.IsTaken)
+			years = strconv.Itoa(int(r.Years))
+			taken = strconv.FormatBool(r.IsTaken)
 		}
 		if err := printer.Row([]string{r.ID, r.Kind, r.State, r.Name, r.Contact, years, r.Price, r.Currency, taken, r.CreatedAt}); err != nil {
 			return err

@@ -41,7 +41,8 @@ the house registrar's names, and that of the domain or contact that --about name
 			if err != nil {
 				return err
 			}
-			rows, documents := [][]string{{"ID", "HOLDER", "REGISTRAR", "FOR", "CREATED BY", "CREATED", "EXPIRES"}}, []jsondoc.Secret{}
+			rows := [][]string{{"ID", "HOLDER", "REGISTRAR", "FOR", "CREATED BY", "CREATED", "EXPIRES"}}
+			documents := []jsondoc.Secret{}
 			for _, secret := range listed.GetSecrets() {
 				d := jsondoc.SecretOf(secret)
 				documents = append(documents, d)

@@ -84,7 +84,8 @@ func (w *webhookCommands) setter(request *clusterpb.SetWebhookRequest, cmd *cobr
 	cmd.Args = cobra.ExactArgs(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		isSet := func(name string) bool { on, _ := f.GetBool(name); return on } // "add" has none of these
-		request.Name, request.RegistrarId = args[0], w.registrar
+		request.Name = args[0]
+		request.RegistrarId = w.registrar
 		switch {
 		case request.GetCreate() && url == "":
 			return &cli.UsageError{Reason: "give the address of the receiver with --url"}

@@ -37,7 +37,8 @@ ledger, invoices and contacts stay. See docs/migration/leave.md.`,
 			if withNames != (len(deposit) > 0) || keyFile != "" && !withNames {
 				return &cli.UsageError{Reason: "--with-names and --deposit need each other, and --pgp-key needs both"}
 			}
-			remove, what := &fsmpb.TLDRemove{Tld: name}, "policy, lists and keys"
+			remove := &fsmpb.TLDRemove{Tld: name}
+			what := "policy, lists and keys"
 			if withNames {
 				if remove.WithAllNamesInDeposit, err = escrowcmd.VerifyFullDeposit(a, name, deposit, keyFile); err != nil {
 					return err

@@ -28,7 +28,8 @@ func newTablesListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				tables, rows := jsondoc.IDNTables(list), [][]string{{"TAG", "STATE", "VERSION", "TLDS", "NAME"}}
+				tables := jsondoc.IDNTables(list)
+				rows := [][]string{{"TAG", "STATE", "VERSION", "TLDS", "NAME"}}
 				for _, t := range tables {
 					rows = append(rows, []string{t.Tag, t.State, t.Version, strings.Join(t.TLDs, ","), t.Name})
 				}

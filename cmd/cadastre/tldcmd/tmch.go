@@ -160,7 +160,9 @@ func (d *tmchDocument) text(a *cli.App) string {
 }
 
 func newTMCHDecideCommand(a *cli.App, flags *cli.ConnFlags, dismisses bool) *cobra.Command {
-	decision, reason, done := &fsmpb.LordnDecide{Dismiss: dismisses}, "", "will be sent again"
+	decision := &fsmpb.LordnDecide{Dismiss: dismisses}
+	reason := ""
+	done := "will be sent again"
 	cmd := &cobra.Command{
 		Use:   "resend --tld TLD [NAME…]",
 		Short: "Report rejected registrations again",
@@ -169,7 +171,9 @@ func newTMCHDecideCommand(a *cli.App, flags *cli.ConnFlags, dismisses bool) *cob
 		Example: "  cadastre tmch resend --tld example\n  cadastre tmch resend --tld example --stuck claims",
 	}
 	if dismisses {
-		cmd.Use, cmd.Short, done = "dismiss --tld TLD [NAME…]", "Give up reporting rejected registrations", "are given up"
+		cmd.Use = "dismiss --tld TLD [NAME…]"
+		cmd.Short = "Give up reporting rejected registrations"
+		done = "are given up"
 		cmd.Long = "Forgets the rejected lines of the names, or all of the TLD. The clearinghouse never learns of these\nregistrations, so the holders of the marks are not told."
 		cmd.Long += "\n\nWith --stuck, it instead forgets those lines of a file that is stuck. Its other lines go into a new file."
 		cmd.Example = "  cadastre tmch dismiss --tld example shop.example --reason 'settled with the clearinghouse'"

@@ -77,7 +77,8 @@ func (f *tmchFiles) load(ctx context.Context, a *cli.App, client *cli.Client) er
 	if err != nil {
 		return fmt.Errorf("%w; nothing was changed", err)
 	}
-	loaded, text := []map[string]any{}, ""
+	loaded := []map[string]any{}
+	text := ""
 	if f.ca != "" {
 		if !bytes.Equal(ca.Raw, status.GetAuthority()) {
 			if _, err := client.Commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_TmchAuthority{TmchAuthority: &fsmpb.TmchAuthority{Certificate: ca.Raw}}}); err != nil {

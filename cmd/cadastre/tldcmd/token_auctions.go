@@ -26,7 +26,8 @@ awarded while a winner's token is usable, registered, or withdrawn by the regist
 				}
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				documents, rows := []jsondoc.Auction{}, [][]string{{"NAME", "STATE", "OPENED", "FREE AT", "TOKEN"}}
+				documents := []jsondoc.Auction{}
+				rows := [][]string{{"NAME", "STATE", "OPENED", "FREE AT", "TOKEN"}}
 				for {
 					page, err := client.Auctions(ctx, request)
 					if err != nil {
@@ -34,7 +35,8 @@ awarded while a winner's token is usable, registered, or withdrawn by the regist
 					}
 					for _, auction := range page.GetAuctions() {
 						d := jsondoc.AuctionOf(auction)
-						documents, rows = append(documents, d), append(rows, []string{d.Name, d.State, d.OpenedAt, d.FreeAt, d.TokenID})
+						documents = append(documents, d)
+						rows = append(rows, []string{d.Name, d.State, d.OpenedAt, d.FreeAt, d.TokenID})
 					}
 					request.After = page.GetNext()
 					if request.GetAfter() == "" {

@@ -26,7 +26,8 @@ them beside its own keys (RFC 6781 section 4.3.5.1) until "cadastre key retire".
 See docs/migration/keys.md.`
 
 func newKeyImportCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	request, isPublic := &clusterpb.KeyImportRequest{}, false
+	request := &clusterpb.KeyImportRequest{}
+	isPublic := false
 	cmd := &cobra.Command{
 		Use:     "import TLD FILE...",
 		Short:   "Import a zone's DNSSEC keys, or publish another signer's keys",

@@ -67,10 +67,12 @@ func readHealth(ctx context.Context, client *cli.Client, req *clusterpb.ZoneHeal
 		if err != nil {
 			return nil, cli.UserError(err)
 		}
-		out.Checks, out.Probers = page.GetChecks(), append(out.Probers, page.GetProbers()...)
+		out.Checks = page.GetChecks()
+		out.Probers = append(out.Probers, page.GetProbers()...)
 		for _, f := range page.GetFailing() {
 			out.Failing = append(out.Failing, jsondoc.FailingDelegationOf(f))
-			req.AfterRegistrarId, req.AfterName = f.GetRegistrarId(), f.GetName()
+			req.AfterRegistrarId = f.GetRegistrarId()
+			req.AfterName = f.GetName()
 		}
 		if !page.GetMore() {
 			return out, nil

@@ -34,7 +34,8 @@ type Transfer struct {
 // payload is that of version 2, in UTF-8. A long name is cut, as banks do.
 func (t Transfer) payload() (string, error) {
 	name := []rune(strings.Join(strings.Fields(t.Name), " "))
-	iban, reference := withoutSpaces(t.IBAN), withoutSpaces(t.Reference)
+	iban := withoutSpaces(t.IBAN)
+	reference := withoutSpaces(t.Reference)
 	text := strings.Join([]string{
 		"BCD", "002", "1", "SCT", withoutSpaces(t.BIC), string(name[:min(len(name), maxNameChars)]), iban, "EUR" + registry.FormatAmount(t.Cents, "EUR"), "", reference,
 	}, "\n")

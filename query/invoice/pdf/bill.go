@@ -13,7 +13,8 @@ const codeWidth = 42.0
 
 // bill draws what a payment request asks for, and how to pay it.
 func (s *sheet) bill(b *invoice.Bill) {
-	d, day := *s.d, func(at time.Time) string { return s.words.Date(b.Calendar.Day(at)) }
+	d := *s.d
+	day := func(at time.Time) string { return s.words.Date(b.Calendar.Day(at)) }
 	for _, item := range b.Items {
 		price := registry.FormatAmount(item.GrossMinor, b.Currency)
 		d.Lines = append(d.Lines, invoice.InvoiceLine{Description: invoice.ItemText(s.words, &item, day), Quantity: 1, UnitPrice: price, Sum: price})
@@ -56,7 +57,8 @@ func (s *sheet) code(rows [][]bool) {
 	s.SetFillColor(0, 0, 0)
 	for row, modules := range rows {
 		for column, isDark := range modules {
-			x, y := left+float64(column)*size, s.y+float64(row)*size
+			x := left + float64(column)*size
+			y := s.y + float64(row)*size
 			if isDark {
 				s.MoveTo(x, y)
 				s.LineTo(x+size, y)

@@ -98,7 +98,8 @@ func (file *fontFile) faceWith(r rune) *font.Face {
 			raw, _ := loader.RawTable(opentype.MustNewTag("cmap"))
 			table, _, _ := tables.ParseCmap(raw)
 			characters, _, _ := font.ProcessCmap(table, tables.FPNone) // nil if it is damaged
-			file.characters, file.faces = append(file.characters, characters), append(file.faces, nil)
+			file.characters = append(file.characters, characters)
+			file.faces = append(file.faces, nil)
 		})
 	}
 	for i, characters := range file.characters {

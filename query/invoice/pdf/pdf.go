@@ -114,7 +114,8 @@ func (p *Printer) prepareLogo(file []byte) error {
 		return nil
 	}
 	picture, err := invoice.DecodeLogo(file)
-	p.logoFile, p.logo = nil, nil
+	p.logoFile = nil
+	p.logo = nil
 	if err != nil || picture == nil {
 		return err
 	}

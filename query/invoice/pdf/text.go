@@ -48,7 +48,8 @@ func (s *sheet) withKnownCharacters(text string) string {
 		if r <= unicode.MaxASCII || unicode.In(r, unicode.Cf, unicode.Variation_Selector) || s.fonts.find(r) != nil {
 			known = append(known, r)
 		} else {
-			known, s.missing = append(known, []rune(fmt.Sprintf("[%U]", r))...), append(s.missing, r)
+			known = append(known, []rune(fmt.Sprintf("[%U]", r))...)
+			s.missing = append(s.missing, r)
 		}
 	}
 	return string(known)
@@ -70,7 +71,8 @@ func (s *sheet) wrap(text string, width float64, st style) (lines []string) {
 				break
 			}
 		}
-		lines, known = append(lines, string(known[:end])), []rune(strings.TrimLeft(string(known[end:]), " "))
+		lines = append(lines, string(known[:end]))
+		known = []rune(strings.TrimLeft(string(known[end:]), " "))
 	}
 	return lines
 }
@@ -94,7 +96,8 @@ func millimetres(length fixed.Int26_6, st style) float64 {
 // shape returns the runs of a line from left to right.
 func (s *sheet) shape(line string) (runs []shaping.Output) {
 	in := shaping.Input{Text: []rune(line), Size: fixed.I(shapingSize), Direction: directionOf(line)}
-	in.RunEnd, s.fonts.previous = len(in.Text), nil
+	in.RunEnd = len(in.Text)
+	s.fonts.previous = nil
 	for _, run := range s.fonts.segmenter.Split(in, s.fonts) {
 		runs = append(runs, s.fonts.shaper.Shape(run))
 	}
@@ -156,7 +159,8 @@ func (s *sheet) fill(segments []opentype.Segment, x, y, scale float64) {
 	for _, segment := range segments {
 		var px, py [3]float64
 		for n, p := range segment.ArgsSlice() {
-			px[n], py[n] = x+scale*float64(p.X), y-scale*float64(p.Y)
+			px[n] = x + scale*float64(p.X)
+			py[n] = y - scale*float64(p.Y)
 		}
 		switch segment.Op {
 		case opentype.SegmentOpMoveTo:

@@ -142,7 +142,8 @@ func pair(a, b rune) (whole rune, found bool) {
 	}
 	count := len(compositionTable) / pairRecordBytes
 	i := sort.Search(count, func(i int) bool {
-		first, second := codePointAt(compositionTable, i*pairRecordBytes), codePointAt(compositionTable, i*pairRecordBytes+3)
+		first := codePointAt(compositionTable, i*pairRecordBytes)
+		second := codePointAt(compositionTable, i*pairRecordBytes+3)
 		return first > a || first == a && second >= b
 	})
 	if i == count || codePointAt(compositionTable, i*pairRecordBytes) != a || codePointAt(compositionTable, i*pairRecordBytes+3) != b {

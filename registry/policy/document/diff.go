@@ -12,7 +12,8 @@ const maxComparedPairs = 1 << 20
 // DiffLines lists the lines that differ, "-" for those only in old and "+" for those only
 // in current, in order; comments and repeated lines are left alone.
 func DiffLines(old, current string) []string {
-	a, b := strings.Split(strings.TrimRight(old, "\n"), "\n"), strings.Split(strings.TrimRight(current, "\n"), "\n")
+	a := strings.Split(strings.TrimRight(old, "\n"), "\n")
+	b := strings.Split(strings.TrimRight(current, "\n"), "\n")
 	if old == "" {
 		a = nil
 	}
@@ -21,10 +22,12 @@ func DiffLines(old, current string) []string {
 
 func appendDiff(out, a, b []string) []string {
 	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
-		a, b = a[1:], b[1:]
+		a = a[1:]
+		b = b[1:]
 	}
 	for len(a) > 0 && len(b) > 0 && a[len(a)-1] == b[len(b)-1] {
-		a, b = a[:len(a)-1], b[:len(b)-1]
+		a = a[:len(a)-1]
+		b = b[:len(b)-1]
 	}
 	if len(a)*len(b) <= maxComparedPairs {
 		return appendPairs(out, a, b)
@@ -33,10 +36,12 @@ func appendDiff(out, a, b []string) []string {
 	if len(anchors) == 0 { // nothing in common that would tell what belongs together
 		return appendMarked(appendMarked(out, "- ", a), "+ ", b)
 	}
-	i, j := 0, 0
+	i := 0
+	j := 0
 	for _, at := range anchors {
 		out = appendDiff(out, a[i:at[0]], b[j:at[1]])
-		i, j = at[0]+1, at[1]+1
+		i = at[0] + 1
+		j = at[1] + 1
 	}
 	return appendDiff(out, a[i:], b[j:])
 }
@@ -61,15 +66,19 @@ func appendPairs(out, a, b []string) []string {
 			}
 		}
 	}
-	i, j := 0, 0
+	i := 0
+	j := 0
 	for i < len(a) || j < len(b) {
 		switch {
 		case i < len(a) && j < len(b) && a[i] == b[j]:
-			i, j = i+1, j+1
+			i = i + 1
+			j = j + 1
 		case j >= len(b) || i < len(a) && length[(i+1)*width+j] >= length[i*width+j+1]:
-			out, i = append(out, "- "+a[i]), i+1
+			out = append(out, "- "+a[i])
+			i = i + 1
 		default:
-			out, j = append(out, "+ "+b[j]), j+1
+			out = append(out, "+ "+b[j])
+			j = j + 1
 		}
 	}
 	return out
@@ -78,7 +87,8 @@ func appendPairs(out, a, b []string) []string {
 // commonOnce returns the places in a and b of lines that are there once in each, as many of them as
 // come in the same order.
 func commonOnce(a, b []string) [][2]int {
-	inA, inB := uniqueLineIndexes(a), uniqueLineIndexes(b)
+	inA := uniqueLineIndexes(a)
+	inB := uniqueLineIndexes(b)
 	var pairs [][2]int
 	for i, line := range a {
 		if j, found := inB[line]; found && j >= 0 && inA[line] >= 0 {

@@ -57,7 +57,8 @@ func WithEntries(tld *registry.TLD, values map[string]string) (*registry.TLD, er
 
 func eachEntry(doc reflect.Value, prefix string, fn func(Entry, reflect.Value)) {
 	for i := range doc.NumField() {
-		f, value := doc.Type().Field(i), doc.Field(i)
+		f := doc.Type().Field(i)
+		value := doc.Field(i)
 		key, option, _ := strings.Cut(prefix+f.Tag.Get("toml"), ",")
 		switch {
 		case key == "name":

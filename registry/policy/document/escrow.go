@@ -11,7 +11,8 @@ import (
 // of Windows.
 func parseEscrow(_ string, input []registry.EscrowRecipient) (recipients []registry.EscrowRecipient, _ error) {
 	for _, r := range input {
-		r.Type, r.Day = cmp.Or(r.Type, registry.DepositFull), strings.ToLower(r.Day)
+		r.Type = cmp.Or(r.Type, registry.DepositFull)
+		r.Day = strings.ToLower(r.Day)
 		r.HostKey, r.PGPKey = trimLines(r.HostKey), trimLines(r.PGPKey)
 		recipients = append(recipients, r)
 	}

@@ -127,7 +127,8 @@ func setDefaults(doc reflect.Value) error {
 
 func showSettings(doc, stored reflect.Value, forms map[reflect.Type]form) {
 	for i := range stored.NumField() {
-		value, display := stored.Field(i), place(doc, stored.Type().Field(i))
+		value := stored.Field(i)
+		display := place(doc, stored.Type().Field(i))
 		if !display.IsValid() {
 			continue
 		} else if form, has := forms[value.Type()]; has {
@@ -145,8 +146,10 @@ func showSettings(doc, stored reflect.Value, forms map[reflect.Type]form) {
 // readSettings is the inverse of showSettings. The prefix is that of the keys.
 func readSettings(doc, stored reflect.Value, prefix string, forms map[reflect.Type]form) error {
 	for i := range stored.NumField() {
-		f, value := stored.Type().Field(i), stored.Field(i)
-		display, key := place(doc, f), prefix+f.Tag.Get("toml")
+		f := stored.Type().Field(i)
+		value := stored.Field(i)
+		display := place(doc, f)
+		key := prefix + f.Tag.Get("toml")
 		if !display.IsValid() {
 			continue
 		} else if form, has := forms[f.Type]; has {

@@ -34,7 +34,8 @@ func ParseReservedLabel(text string, tld registry.DomainName) (string, error) {
 // or 1 500,00. Where the last mark has three digits behind it, nobody can tell what it is, and the
 // amount is refused. In a currency with three decimals, a point is the decimal mark.
 func ParseAmount(text, currency string) (int64, error) {
-	plain, unit := strings.TrimSpace(text), registry.UnitOf(currency)
+	plain := strings.TrimSpace(text)
+	unit := registry.UnitOf(currency)
 	if mark := strings.LastIndexAny(plain, ".,"); mark >= 0 && (len(plain)-mark-1 <= 2 || unit == registry.Thousandths && plain[mark] == '.') {
 		whole, isGrouped := withoutGroups(plain[:mark], plain[mark])
 		if isGrouped {

@@ -73,7 +73,9 @@ func compareStates(ctx context.Context, dir string, creates int) (err error) {
 		defer func() { err = errors.Join(err, st.Close()) }()
 		defer func() { stop(); filled.Wait() }()
 		filled.Go(func() { _ = st.FillFilter(filling) }) // ends with its context only
-		s.node, s.process, s.thread = newNode(st), make(times, len(kinds)), make(times, len(kinds))
+		s.node = newNode(st)
+		s.process = make(times, len(kinds))
+		s.thread = make(times, len(kinds))
 		s.node.setUp()
 		if s.change != nil {
 			if err := s.change(s.node); err != nil {
@@ -88,7 +90,8 @@ func compareStates(ctx context.Context, dir string, creates int) (err error) {
 		for k, objectKind := range kinds {
 			for _, s := range states {
 				runtime.GC()
-				process, thread := cpuTime(), threadTime()
+				process := cpuTime()
+				thread := threadTime()
 				for range batches {
 					if ctx.Err() != nil {
 						return ctx.Err()
@@ -116,7 +119,8 @@ func printCosts(title string, states []*state, creates int, of func(*state) time
 	for _, s := range states {
 		fmt.Printf("%-16s", s.name)
 		for k := range kinds {
-			own, baseline := median(of(s)[k]), median(of(states[0])[k])
+			own := median(of(s)[k])
+			baseline := median(of(states[0])[k])
 			fmt.Printf("%9.1f µs %4.2f×", float64(own.Microseconds())/float64(creates), float64(own)/float64(baseline))
 		}
 		fmt.Println()
@@ -203,7 +207,9 @@ func addLists(n *node) error {
 // labels. The entries lie among the names that are created, and match none of them.
 func addPatterns(n *node) error {
 	p := defaultPolicy(tld)
-	p.MinLabelLength, p.MaxLabelLength, p.RefuseDigitsOnly = 3, 40, true
+	p.MinLabelLength = 3
+	p.MaxLabelLength = 40
+	p.RefuseDigitsOnly = true
 	n.putTLD(tld, "T1", p)
 	entries := []string{"??"}
 	for i := range loadedPatterns - 1 {

@@ -52,7 +52,8 @@ func (b *bench) measureDesk(ctx context.Context) {
 // measurePages times one page of each kind that links lead to. The time is that from request to
 // last byte on the same machine, and so a little more than the server's.
 func (b *bench) measurePages(ctx context.Context) {
-	links, identifiers := regexp.MustCompile(`<a [^>]*href="(/[^"#]*)"[^>]*>`), regexp.MustCompile(`[^/?&=]*[0-9.][^/?&=]*`)
+	links := regexp.MustCompile(`<a [^>]*href="(/[^"#]*)"[^>]*>`)
+	identifiers := regexp.MustCompile(`[^/?&=]*[0-9.][^/?&=]*`)
 	middle := b.name(b.domains / 2)
 	fmt.Println("\nmedian ms  worst ms   KB  page")
 	for _, u := range []*user{b.staff, b.registrar} {
@@ -70,7 +71,8 @@ func (b *bench) measurePages(ctx context.Context) {
 				address := html.UnescapeString(found[1])
 				isFile := strings.Contains(found[0], " download") || strings.Contains(address, ".csv") || strings.Contains(address, ".json")
 				if kind := identifiers.ReplaceAllString(address, "*"); !seen[kind] && !isFile && !strings.Contains(address, "trail=") && !readsWholeList(address) && !isPartialScan(body) {
-					seen[kind], queue = true, append(queue, address)
+					seen[kind] = true
+					queue = append(queue, address)
 				}
 			}
 		}
@@ -91,12 +93,14 @@ func (b *bench) measurePage(ctx context.Context, u *user, address string) (strin
 		}
 		took = append(took, time.Since(start))
 	}
-	bound, remark := maxPageTime, ""
+	bound := maxPageTime
+	remark := ""
 	switch {
 	case address == "/overview":
 		bound = maxOverviewTime
 	case isPartialScan(body.String()) || slices.Contains(scans, address) || slices.Contains(searches, address):
-		bound, remark = maxScanTime, " (scan)"
+		bound = maxScanTime
+		remark = " (scan)"
 	}
 	median := took.Quantile(0.5)
 	fmt.Printf("%9.1f %9.1f %4d  %s %s%s%s\n", median.Seconds()*1000, slices.Max(took).Seconds()*1000, body.Len()>>10, u.kind, address, remark, b.verdict(median <= bound))

@@ -45,7 +45,8 @@ func (b *bench) measureThroughput(ctx context.Context, span time.Duration) error
 		if err := session.CreateHost(ctx, load.HostName); err != nil {
 			return err
 		}
-		resolvers, registrars = append(resolvers, b.resolver(conn)), append(registrars, b.creator(ctx, session))
+		resolvers = append(resolvers, b.resolver(conn))
+		registrars = append(registrars, b.creator(ctx, session))
 	}
 	fmt.Printf("\na second, alone and with %d users who each open a page every %s; medians of %d runs\n", simulatedUsers, thinkTime, runs)
 	return errors.Join(b.compare(ctx, "DNS answers", resolvers, span), b.compare(ctx, "EPP creates", registrars, span))
@@ -83,7 +84,8 @@ func (b *bench) compare(ctx context.Context, label string, all []worker, span ti
 		if err != nil {
 			return fmt.Errorf("%s: %w", label, err)
 		}
-		alone, shares = append(alone, without), append(shares, 100*with/without)
+		alone = append(alone, without)
+		shares = append(shares, 100*with/without)
 	}
 	median := func(values []float64) float64 { return slices.Sorted(slices.Values(values))[runs/2] }
 	fmt.Printf("%s: %.0f alone, with users %.1f %% of that%s\n  runs: %.0f and %.1f %%\n",
@@ -110,7 +112,8 @@ func (b *bench) rates(ctx context.Context, all []worker, span time.Duration) (wi
 	var took [2]time.Duration
 	for turn := 0; turn < int(span/turnTime) && err == nil; turn++ {
 		side := (turn + 1) / 2 % 2 // each pair in the other order than the last, so that a drift favours neither
-		before, start := answers.Load(), time.Now()
+		before := answers.Load()
+		start := time.Now()
 		if side == 1 {
 			err = b.browse(ctx, turn/2%simulatedUsers)
 		}

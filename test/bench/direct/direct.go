@@ -42,7 +42,8 @@ type bench struct {
 
 // Run is the subcommand "direct"; args are its flags.
 func Run(ctx context.Context, args []string) (err error) {
-	b, flags := &bench{}, flag.NewFlagSet("direct", flag.ExitOnError)
+	b := &bench{}
+	flags := flag.NewFlagSet("direct", flag.ExitOnError)
 	bin := flags.String("bin", "bin/cadastre", "the program")
 	flags.IntVar(&b.names, "names", 100_000, "how many names fall due")
 	if err := load.ParseFlags(flags, args); err != nil {
@@ -80,7 +81,8 @@ func (b *bench) billCustomers(ctx context.Context, dir string) error {
 	policy, err := b.cli(ctx, "tld", "show", b.info.TLDs[0])
 	policy = regexp.MustCompile(`(?m)^expiry_(notices|grace_days) =.*\n|^\[(portal|direct)\]\n(([^\[\n].*)?\n)*`).ReplaceAllString(policy, "")
 	policy = "expiry_notices = [30]\nexpiry_grace_days = 20\nportal.enabled = true\ndirect.enabled = true\n" + policy
-	policyFile, billingFile := filepath.Join(dir, "policy.toml"), filepath.Join(dir, "billing.toml")
+	policyFile := filepath.Join(dir, "policy.toml")
+	billingFile := filepath.Join(dir, "billing.toml")
 	if err = errors.Join(err, os.WriteFile(policyFile, []byte(policy), 0o600), os.WriteFile(billingFile, []byte(billingSettings), 0o600)); err != nil {
 		return err
 	}
@@ -147,11 +149,14 @@ func (b *bench) createDuring(ctx context.Context, when string, work func(context
 	defer s.Close()
 	err := s.Connect(ctx)
 	var creates, links load.Samples
-	done, began, mailed := make(chan error, 2), time.Now(), b.mailed
+	done := make(chan error, 2)
+	began := time.Now()
+	mailed := b.mailed
 	go func() { done <- work(ctx) }()
 	go func() { done <- b.timeLinks(ctx, &links) }()
 	for ; err == nil && len(done) < cap(done); b.creates++ {
-		sent, isMade := time.Now(), false
+		sent := time.Now()
+		isMade := false
 		if isMade, err = s.Create(ctx, fmt.Sprintf("new-%d.%s", b.creates, b.info.TLDs[0]), load.HostName); err == nil && !isMade {
 			err = errors.New("a create was refused")
 		}

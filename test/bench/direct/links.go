@@ -58,7 +58,8 @@ func (b *bench) timeLinks(ctx context.Context, times *load.Samples) error {
 
 func (b *bench) askForLink(ctx context.Context, client *http.Client) error {
 	b.logins++
-	form, site := url.Values{"email": {bulk.MailAddress(b.logins)}}, b.info.Nodes[b.logins%len(b.info.Nodes)].Portal
+	form := url.Values{"email": {bulk.MailAddress(b.logins)}}
+	site := b.info.Nodes[b.logins%len(b.info.Nodes)].Portal
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, site+"login", strings.NewReader(form.Encode()))
 	if err != nil {
 		return err
@@ -82,7 +83,8 @@ func (b *bench) takeMail() (hasLink bool, err error) {
 		if bytes.Contains(mail, []byte("Subject: Payment for")) {
 			b.mailed++
 		}
-		hasLink, err = hasLink || bytes.Contains(mail, []byte("/enter?")), errors.Join(err, unread, os.Remove(file))
+		hasLink = hasLink || bytes.Contains(mail, []byte("/enter?"))
+		err = errors.Join(err, unread, os.Remove(file))
 	}
 	return hasLink, err
 }

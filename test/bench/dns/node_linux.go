@@ -50,7 +50,8 @@ func Import(ctx context.Context, bin, dir string, basePort int, zone Zone) (n *N
 	if err := errors.Join(zone.write(file), load.AwaitPublished(ctx, n.cli)); err != nil {
 		return nil, rate, err
 	}
-	began, pid := time.Now(), n.info.Nodes[0].PID
+	began := time.Now()
+	pid := n.info.Nodes[0].PID
 	var highestKB int64
 	used, err := cpuTimeOf([]int{pid}, func() (err error) {
 		_, highestKB, err = load.WatchMemory(pid, func() error {

@@ -68,7 +68,8 @@ var peers = map[string]struct {
 
 // startPeer starts one of the peers on the zone file.
 func startPeer(ctx context.Context, name, file string, s *settings) (*Server, error) {
-	peer, dir := peers[name], filepath.Join(s.dir, name)
+	peer := peers[name]
+	dir := filepath.Join(s.dir, name)
 	empty := filepath.Join(dir, "empty.zone") // a large zone takes minutes to load
 	if err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(empty, []byte(emptyZone), 0o600)); err != nil {
 		return nil, err

@@ -108,7 +108,8 @@ func inNewDirectory(turn func(ctx context.Context, dir string) (load.Rate, error
 
 // signWithKnot has kzonesign replace the zone's file by a signed one, and validate that.
 func (z Zone) signWithKnot(ctx context.Context, dir string) (load.Rate, error) {
-	file, config := filepath.Join(dir, "example.zone"), filepath.Join(dir, "knot.conf")
+	file := filepath.Join(dir, "example.zone")
+	config := filepath.Join(dir, "knot.conf")
 	if err := errors.Join(z.write(file), os.WriteFile(config, fmt.Appendf(nil, signerConfig, dir, file), 0o600)); err != nil {
 		return load.Rate{}, err
 	}

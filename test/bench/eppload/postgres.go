@@ -119,8 +119,10 @@ func (c *postgresCluster) chooseOwner() error {
 // could point it elsewhere.
 func (c *postgresCluster) command(ctx context.Context, server int, name string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, filepath.Join(c.bin, name), args...)
-	cmd.Dir, cmd.SysProcAttr = c.dir, &syscall.SysProcAttr{Credential: c.owner}
-	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGQUIT) }, postgresTimeout
+	cmd.Dir = c.dir
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: c.owner}
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGQUIT) }
+	cmd.WaitDelay = postgresTimeout
 	cmd.Env = []string{"HOME=" + c.dir, "PGHOST=127.0.0.1", "PGPORT=" + strconv.Itoa(c.ports[server]), "PGUSER=postgres", "PGGSSENCMODE=disable",
 		"PGSSLMODE=verify-ca", "PGSSLROOTCERT=" + c.ca, "PGSSLCERT=" + c.cert, "PGSSLKEY=" + c.key}
 	return cmd

@@ -51,7 +51,8 @@ func (l *postgresLoad) measureWrites(ctx context.Context, n int, o *options) (r 
 	if err := command.Start(); err != nil {
 		return r, err
 	}
-	messages, w := bufio.NewReader(stderr), &window{load: []int{command.Process.Pid}}
+	messages := bufio.NewReader(stderr)
+	w := &window{load: []int{command.Process.Pid}}
 	first, err := messages.ReadString('\n') // the first report of progress: all sessions are at work
 	if err == nil {
 		w.nodes, err = l.processes(ctx)

@@ -54,7 +54,8 @@ func domainName(i int) string {
 
 // domain writes one with its contact and its own host.
 func (w depositWriter) domain(i, expiryYear int) {
-	server, signed := fmt.Sprintf("ns2.provider%d.test", i%providers), ""
+	server := fmt.Sprintf("ns2.provider%d.test", i%providers)
+	signed := ""
 	if i%glueEvery == 1 {
 		server = "ns." + domainName(i)
 		w.line(hostXML, server, i, `<rdeHost:addr>192.0.2.1</rdeHost:addr>`, made("rdeHost", i))

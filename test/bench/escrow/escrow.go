@@ -60,7 +60,8 @@ func Run(ctx context.Context, args []string) error {
 	if *commit != "" {
 		return compareImports(ctx, *bin, *commit, *domains, *rounds)
 	}
-	small, large := &roundTrip{domains: *domains / smallPart}, &roundTrip{domains: *domains}
+	small := &roundTrip{domains: *domains / smallPart}
+	large := &roundTrip{domains: *domains}
 	for _, t := range []*roundTrip{small, large} {
 		var err error
 		if t.dir, err = os.MkdirTemp("", "bench-escrow-"); err != nil {
@@ -75,7 +76,8 @@ func Run(ctx context.Context, args []string) error {
 	if err := cmp.Or(small.measureWriter(ctx), large.measureWriter(ctx)); err != nil {
 		return err
 	}
-	in, out := large.importMB/small.importMB, large.heapMB/small.heapMB
+	in := large.importMB / small.importMB
+	out := large.heapMB / small.heapMB
 	fmt.Printf("memory for ten times the domains: %.2f times in, %.2f times out\n", in, out)
 	if *domains == goalDomains && (large.in > goalIn || large.out > goalOut || max(in, out) > goalGrowth) {
 		return fmt.Errorf("the goals are %v in, %v out, and %.1f times the memory", goalIn, goalOut, goalGrowth)
@@ -102,7 +104,8 @@ func (t *roundTrip) throughNode(ctx context.Context, bin string, all bool) (err 
 		if err != nil {
 			return 0, 0
 		}
-		cmd, start := exec.CommandContext(ctx, bin, args...), time.Now()
+		cmd := exec.CommandContext(ctx, bin, args...)
+		start := time.Now()
 		if out, failure := cmd.CombinedOutput(); failure != nil {
 			err = fmt.Errorf("%s: %w\n%s", label, failure, out)
 			return 0, 0
@@ -149,7 +152,8 @@ func (t *roundTrip) measureWriter(ctx context.Context) error {
 	if err := awaitMerges(ctx); err != nil {
 		return err
 	}
-	stateMB, probe := liveHeapMB(), &heapProbe{}
+	stateMB := liveHeapMB()
+	probe := &heapProbe{}
 	err = st.View(func(tx *store.ReadTx) error {
 		summary, err := escrow.Write(ctx, tx, request, probe)
 		if err == nil && summary.Counts[0].Objects != uint64(t.domains) {

@@ -31,7 +31,8 @@ func RunFollow(ctx context.Context, args []string) (err error) {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	full, diff := filepath.Join(dir, "full.xml"), filepath.Join(dir, "diff.xml")
+	full := filepath.Join(dir, "full.xml")
+	diff := filepath.Join(dir, "diff.xml")
 	port, err := devcluster.FreeBasePort()
 	if err := cmp.Or(err, writeDeposit(full, *domains), writeNextDay(diff, *domains)); err != nil {
 		return err

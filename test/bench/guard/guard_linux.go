@@ -125,7 +125,8 @@ func row(what string, build, release load.Rates) string {
 		}
 		return ratio.String()
 	}
-	rates, costs := build.Over(release), release.Over(build)
+	rates := build.Over(release)
+	costs := release.Over(build)
 	return fmt.Sprintf("| %s | %.0f | %.0f | %s | %s | %s | %s |", what, build.ByClock().Median, release.ByClock().Median,
 		cell(rates.ByClock()), cell(rates.ByCPU()), cell(costs.Latency()), cell(costs.Memory()))
 }

@@ -57,7 +57,8 @@ func measure(ctx context.Context, bin, dir string, node devcluster.Node) error {
 	}
 	names := &lineCounter{}
 	cmd := exec.CommandContext(ctx, bin, "domain", "list", "--csv", "--dev", dir, "--node", node.ID)
-	cmd.Stdout, cmd.Stderr = names, os.Stderr
+	cmd.Stdout = names
+	cmd.Stderr = os.Stderr
 	began := time.Now()
 	before, highest, err := load.WatchMemory(node.PID, cmd.Run)
 	if err != nil {

@@ -50,7 +50,8 @@ func AwaitQuiet(ctx context.Context, c *devcluster.Cluster) error {
 		if err != nil || now == last && nowKB-lastKB < quietGrowthKB {
 			return err
 		}
-		last, lastKB = now, nowKB
+		last = now
+		lastKB = nowKB
 		if err := pause.For(ctx, quietTime); err != nil {
 			return err
 		}
@@ -72,7 +73,8 @@ func WatchMemory(pid int, work func() error) (beforeKB, highestKB int64, err err
 		case <-tick:
 		}
 		now, readErr := MemoryKB(pid)
-		highestKB, err = max(highestKB, now), errors.Join(err, readErr)
+		highestKB = max(highestKB, now)
+		err = errors.Join(err, readErr)
 	}
 	return beforeKB, highestKB, err
 }

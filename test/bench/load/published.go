@@ -50,7 +50,8 @@ func AwaitPublished(ctx context.Context, cli CLI) error {
 		case err == nil && z.Waiting == 0 && z.SignedAs != "" && z.SignedAs != "in part":
 			return nil
 		case err == nil && z != last:
-			last, changed = z, time.Now()
+			last = z
+			changed = time.Now()
 		case time.Since(changed) > maxUnchangedTime:
 			return errors.Join(fmt.Errorf("the zone stays at %+v", last), err)
 		}

@@ -51,7 +51,8 @@ func measureFailovers(ctx context.Context, o *options, name string) ([]row, erro
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	longest, median := row{title: fmt.Sprintf("%s: longest of %d failovers", name, o.failovers)}, row{title: "    their median"}
+	longest := row{title: fmt.Sprintf("%s: longest of %d failovers", name, o.failovers)}
+	median := row{title: "    their median"}
 	for _, system := range []string{"Cadastre", "etcd"} {
 		if all := t.of[key{system, leader}]; len(all) > 0 {
 			longest.figures = append(longest.figures, fmt.Sprintf("%.2f s", all.Quantile(1).Seconds()))

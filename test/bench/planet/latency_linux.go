@@ -153,9 +153,11 @@ func (s *subject) lightLoad(ctx context.Context, end time.Time, tlds int, t *tim
 	group, ctx := errgroup.WithContext(ctx)
 	for id, clients := range s.clients {
 		for i, c := range clients {
-			what, request := "check", c.check
+			what := "check"
+			request := c.check
 			if i < lightClients {
-				what, request = "create", func(ctx context.Context) error { return c.create(ctx, rand.IntN(tlds)) }
+				what = "create"
+				request = func(ctx context.Context) error { return c.create(ctx, rand.IntN(tlds)) }
 			}
 			group.Go(func() error {
 				for pauseUntil(ctx, lightPause, end) {
@@ -180,7 +182,8 @@ func pauseUntil(ctx context.Context, mean time.Duration, end time.Time) bool {
 
 // oneSession sends the leader one create after the other, and notes their mean time.
 func (s *subject) oneSession(ctx context.Context, length time.Duration, t *times) error {
-	began, count := time.Now(), 0
+	began := time.Now()
+	count := 0
 	for ; time.Since(began) < length; count++ {
 		if err := s.clients[leader][0].create(ctx, 0); err != nil {
 			return err
@@ -223,7 +226,8 @@ func followNames(ctx context.Context, w *world, end time.Time, tlds int, t *time
 
 func latencyRows(o *options, w *world, layout string, subjects []*subject) (rows []row) {
 	ratios := func(title, what string, limit func(id string) time.Duration, subjects []*subject) {
-		worst, each := row{title: layout + ": " + title + " ÷ limit, worst node"}, row{title: "    through each node: ms (÷ limit)"}
+		worst := row{title: layout + ": " + title + " ÷ limit, worst node"}
+		each := row{title: "    through each node: ms (÷ limit)"}
 		for _, s := range subjects {
 			var all []float64
 			var texts []string

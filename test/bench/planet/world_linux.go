@@ -51,7 +51,9 @@ type world struct {
 
 // withWorld runs fn in a new world with signed zones, and removes that afterwards.
 func withWorld(ctx context.Context, o *options, cfg faults.Config, fn func(w *world) error) (err error) {
-	cfg.Binary, cfg.Loss, cfg.Signed = o.bin, o.loss, true
+	cfg.Binary = o.bin
+	cfg.Loss = o.loss
+	cfg.Signed = true
 	if cfg.Dir, err = os.MkdirTemp(o.dir, "cadastre-planet-"); err != nil {
 		return err
 	}

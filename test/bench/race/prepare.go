@@ -63,10 +63,12 @@ func (r *race) addRacers(ctx context.Context, rate int) error {
 	nodes[0], nodes[at] = nodes[at], nodes[0]
 	var logins errgroup.Group
 	for n := range registrars {
-		one, used := &racer{place: "all"}, nodes
+		one := &racer{place: "all"}
+		used := nodes
 		if n%2 == 1 {
 			at := n / 2 % len(nodes)
-			used, one.place = nodes[at:at+1], "follower"
+			used = nodes[at : at+1]
+			one.place = "follower"
 			if at == 0 {
 				one.place = "leader"
 			}

@@ -60,7 +60,8 @@ func (r *race) reportChances() error {
 		won[wins[0].racer]++
 	}
 	const group = registrars / 2
-	wins, judged := map[bool]float64{}, map[bool]float64{}
+	wins := map[bool]float64{}
+	judged := map[bool]float64{}
 	for _, one := range r.racers {
 		fmt.Printf("%s on %-8s %4d wins of %4d creates, %d refused for its rate\n", one.account.ID, one.place, won[one], one.judged.Load(), one.refused.Load())
 		wins[one.place == "all"] += float64(won[one]) / group
@@ -87,7 +88,8 @@ func (r *race) reportBystander() error {
 			}
 			return took
 		}
-		rest, race := between(r.freeAt.Add(-restTime), r.freeAt.Add(-earlyTime)), between(r.freeAt, r.endedAt)
+		rest := between(r.freeAt.Add(-restTime), r.freeAt.Add(-earlyTime))
+		race := between(r.freeAt, r.endedAt)
 		slowdown := float64(race.Quantile(0.99)) / float64(rest.Quantile(0.99))
 		first := between(r.freeAt, r.freeAt.Add(time.Second))
 		firstSlowdown := float64(first.Quantile(0.99)) / float64(rest.Quantile(0.99))

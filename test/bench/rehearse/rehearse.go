@@ -48,7 +48,9 @@ func Run(ctx context.Context, args []string) (err error) {
 		return err
 	}
 	err = changePolicy(dir, func(p *registry.TLDPolicy) {
-		p.AutoRenew, p.RedemptionDays, p.PendingDeleteDays = *autoRenew, 30, 5
+		p.AutoRenew = *autoRenew
+		p.RedemptionDays = 30
+		p.PendingDeleteDays = 5
 		p.Signing = registry.SigningPolicy{Denial: registry.DenialNSEC3, OptOut: true, Layout: registry.LayoutSplit, ZSKLifetimeDays: uint32(*zskDays)}
 	})
 	if err != nil {
@@ -93,7 +95,8 @@ func measure(ctx context.Context, job *rehearsal.Job) error {
 	if err != nil {
 		return err
 	}
-	started, step := time.Now(), ""
+	started := time.Now()
+	step := ""
 	job.Progress = func(p rehearsal.Progress) {
 		if p.Step != step || p.Done%progressDays == 0 {
 			step = p.Step

@@ -23,7 +23,8 @@ func measureImport(ctx context.Context, o *options) (err error) {
 	if err := n.create(ctx); err != nil {
 		return err
 	}
-	file, registrar := filepath.Join(n.home, "zone"), n.Info.Registrars[0]
+	file := filepath.Join(n.home, "zone")
+	registrar := n.Info.Registrars[0]
 	if err := errors.Join(n.writeZone(file), n.start()); err != nil {
 		return err
 	}

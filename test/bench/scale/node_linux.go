@@ -82,7 +82,8 @@ func (n *node) startWith(tables string) error {
 	}
 	defer func() { _ = log.Close() }() // the process has its own
 	command := exec.Command(n.bin, "server", "--config", sized)
-	command.Stdout, command.Stderr = log, log
+	command.Stdout = log
+	command.Stderr = log
 	if err := command.Start(); err != nil {
 		return err
 	}
@@ -91,7 +92,8 @@ func (n *node) startWith(tables string) error {
 		_ = command.Wait() // stop looks at how it ended
 		close(ended)
 	}()
-	n.command, n.ended = command, ended
+	n.command = command
+	n.ended = ended
 	return nil
 }
 

@@ -133,7 +133,8 @@ func medianRate(rates []rate) rate {
 
 // measureRates loads the nodes in alternating turns, so that all see the same machine.
 func measureRates(ctx context.Context, o *options, nodes []*node) (err error) {
-	callers, peakMB := make([][]*caller, len(nodes)), make([]int64, len(nodes))
+	callers := make([][]*caller, len(nodes))
+	peakMB := make([]int64, len(nodes))
 	defer func() { closeAll(slices.Concat(callers...)) }()
 	for i, n := range nodes {
 		if callers[i], err = n.connect(ctx); err != nil {
@@ -154,7 +155,8 @@ func measureRates(ctx context.Context, o *options, nodes []*node) (err error) {
 			rates[i], peakMB[i] = append(rates[i], r), max(peakMB[i], peak)
 		}
 		for i, n := range nodes {
-			own, smaller := medianRate(rates[i]), medianRate(rates[max(0, i-1)])
+			own := medianRate(rates[i])
+			smaller := medianRate(rates[max(0, i-1)])
 			n.say(kind.name, "%.0f a second, %.0f a second of CPU; %.2f and %.2f of the size before",
 				own.perSecond, own.perCPUSecond, own.perSecond/smaller.perSecond, own.perCPUSecond/smaller.perCPUSecond)
 		}

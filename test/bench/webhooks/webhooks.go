@@ -76,7 +76,8 @@ func (b *bench) compare(ctx context.Context, pairs int) error {
 	if _, _, err := b.measure(ctx, true); err != nil { // warms up
 		return err
 	}
-	rates, requests := map[bool]float64{}, 0.0
+	rates := map[bool]float64{}
+	requests := 0.0
 	for turn := range 2 * pairs {
 		sends := (turn+1)/2%2 == 1
 		var rate, delivered float64
@@ -116,7 +117,8 @@ func (b *bench) measure(ctx context.Context, sends bool) (creates, deliveries fl
 		if err := pause.For(ctx, wait); err != nil {
 			return 0, 0, err
 		}
-		created[i], at[i] = b.creates.Count(), time.Now()
+		created[i] = b.creates.Count()
+		at[i] = time.Now()
 		for n := 1; n < hooks; n++ {
 			ids, err := b.receiver.Received(fmt.Sprint("hook", n))
 			if err != nil {

@@ -86,7 +86,8 @@ func (w *world) runWeek(ctx context.Context) ([]hour, error) {
 		return nil, err
 	}
 	for h := range week {
-		began, sent := time.Now(), w.cluster.SentBytes(leader, far)
+		began := time.Now()
+		sent := w.cluster.SentBytes(leader, far)
 		if err := w.begin(ctx, h); err != nil {
 			return nil, fmt.Errorf("hour %d: %w", h, err)
 		}
@@ -127,7 +128,8 @@ func report(week []hour) error {
 	caughtUp := week[awayUntil]
 	fmt.Printf("after %d hours without the link, both caught up with %.1f MB in %.1f s\n", awayUntil-awayFrom, caughtUp.bytes/mb, caughtUp.took.Seconds())
 	var usual []float64
-	sum, rollovers := 0.0, 0
+	sum := 0.0
+	rollovers := 0
 	for h, one := range week {
 		if one.isRollover {
 			rollovers++
@@ -137,7 +139,8 @@ func report(week []hour) error {
 		if h >= awayFrom && h <= awayUntil { // each of those hours gets its share
 			one.bytes = caughtUp.bytes / (awayUntil - awayFrom + 1)
 		}
-		usual, sum = append(usual, one.bytes), sum+one.bytes
+		usual = append(usual, one.bytes)
+		sum = sum + one.bytes
 	}
 	mean, peak := sum/float64(len(usual)), slices.Max(usual)
 	fmt.Printf("the other %d hours: %.2f MB in the mean, at most %.2f MB, which is %.2f times the mean\n", len(usual), mean/mb, peak/mb, peak/mean)

@@ -236,7 +236,8 @@ func (w *world) verify(ctx context.Context) error {
 		errs = append(errs, err)
 		return value
 	}
-	whole, changes := metric(leader, `cadastre_dns_transfers_total{kind="axfr"}`), metric(leader, `cadastre_dns_transfers_total{kind="ixfr"}`)
+	whole := metric(leader, `cadastre_dns_transfers_total{kind="axfr"}`)
+	changes := metric(leader, `cadastre_dns_transfers_total{kind="ixfr"}`)
 	copied := metric(leader, copiedMetric) - w.firstCopy
 	fmt.Printf("NSD got %.0f whole zones and %.0f incremental transfers; the replica copied %.0f bytes of the state after its first copy\n", whole, changes, copied)
 	if whole != 1 || copied != 0 {
