@@ -68,7 +68,9 @@ func (s *Service) writeBilling(ctx context.Context, req *clusterpb.BillingReques
 		})
 	}
 	if r.Registrar != "" {
-		return &registry.Error{Code: registry.CodeAuthorization, Field: "registrar", Value: string(r.Registrar), Reason: "this is about the whole registry, and for its staff only"}
+		return &registry.Error{
+			Code: registry.CodeAuthorization, Field: "registrar", Value: string(r.Registrar), Reason: "this is about the whole registry, and for its staff only",
+		}
 	}
 	var value any
 	err := s.store.LongView(ctx, func(viewCtx context.Context, tx *store.ReadTx) (err error) {

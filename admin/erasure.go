@@ -83,7 +83,8 @@ func (s *Service) Retention(ctx context.Context, req *clusterpb.RetentionRequest
 			return err
 		}
 		if !tx.KnowsFormerUses() {
-			return cluster.Refuse(registry.CodeConflict, "dry_run", "", "counting needs the latest feature level, and the indexing of history that follows cadastre cluster raise-level")
+			return cluster.Refuse(registry.CodeConflict, "dry_run", "",
+				"counting needs the latest feature level, and the indexing of history that follows cadastre cluster raise-level")
 		}
 		goesOn := func() bool { return ctx.Err() == nil }
 		old := tx.CountOldData(&periods, goesOn)

@@ -65,7 +65,8 @@ func (s *Service) EscrowWrite(req *clusterpb.EscrowWriteRequest, stream grpc.Ser
 	case s.deposits <- struct{}{}:
 		defer func() { <-s.deposits }()
 	default:
-		return cluster.Refuse(registry.CodeUnavailable, "tld", string(tld), fmt.Sprintf("this node is writing %d deposits already; ask another node, or try again later", maxDeposits))
+		return cluster.Refuse(registry.CodeUnavailable, "tld", string(tld),
+			fmt.Sprintf("this node is writing %d deposits already; ask another node, or try again later", maxDeposits))
 	}
 	ctx, cancel := context.WithTimeout(stream.Context(), maxDepositTime)
 	defer cancel()
@@ -90,7 +91,8 @@ func (s *Service) EscrowWrite(req *clusterpb.EscrowWriteRequest, stream grpc.Ser
 // sendPacked sends the files that a recipient would get.
 func (s *Service) sendPacked(ctx context.Context, request *escrow.Request, req *clusterpb.EscrowWriteRequest, out depositStream) error {
 	if s.escrow.Packer == nil {
-		return cluster.Refuse(registry.CodeParameterMissing, "node", s.nodeID, "this node has no escrow.pgp_key_file to sign with: ask one that has, or give --sign-key or --plain")
+		return cluster.Refuse(registry.CodeParameterMissing, "node", s.nodeID,
+			"this node has no escrow.pgp_key_file to sign with: ask one that has, or give --sign-key or --plain")
 	}
 	to, err := sealed.ParseRecipient(req.GetPgpKey(), "pgp_key")
 	if err != nil {

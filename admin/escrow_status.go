@@ -39,7 +39,9 @@ func escrowStatus(tx *store.ReadTx, tlds []*registry.TLD, req *clusterpb.EscrowS
 	out := &clusterpb.EscrowStatusResponse{NowMs: cluster.UnixMilli(tx.Now())}
 	for _, tld := range tlds {
 		for _, status := range escrow.Statuses(tx, tld) {
-			recipient := &clusterpb.EscrowStanding{Tld: string(tld.Name), To: status.Recipient.To, Type: string(status.Recipient.Type), NextMs: cluster.UnixMilli(status.Next)}
+			recipient := &clusterpb.EscrowStanding{
+				Tld: string(tld.Name), To: status.Recipient.To, Type: string(status.Recipient.Type), NextMs: cluster.UnixMilli(status.Next),
+			}
 			for _, d := range depositMessages(tx, tld.Name, &status, req) {
 				recipient.Deposits = append(recipient.Deposits, depositMessage(tx, d))
 			}

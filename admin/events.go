@@ -91,7 +91,8 @@ func checkEventsRequest(req *clusterpb.EventsRequest) error {
 	case req.GetLimit() > maxEventLimit:
 		return cluster.Refuse(registry.CodeParameterRange, "limit", fmt.Sprint(req.GetLimit()), fmt.Sprintf("at most %d events can be had at once", maxEventLimit))
 	case time.Duration(req.GetWaitSeconds())*time.Second > maxEventWait:
-		return cluster.Refuse(registry.CodeParameterRange, "wait", fmt.Sprint(req.GetWaitSeconds()), fmt.Sprintf("a call waits for at most %.0f seconds", maxEventWait.Seconds()))
+		return cluster.Refuse(registry.CodeParameterRange, "wait", fmt.Sprint(req.GetWaitSeconds()),
+			fmt.Sprintf("a call waits for at most %.0f seconds", maxEventWait.Seconds()))
 	case req.GetAfter() != "" && (req.SinceMs != nil || req.Serial != nil):
 		return cluster.Refuse(registry.CodeParameterPolicy, "after", req.GetAfter(), "give a cursor, a time or a serial, but only one of them")
 	case isZone && req.SinceMs != nil:

@@ -41,7 +41,8 @@ const maxDryRunCommands = 10_000
 // DryRun tries an operator's commands on the newest state.
 func (s *Service) DryRun(ctx context.Context, req *clusterpb.DryRunRequest) (*clusterpb.DryRunResponse, error) {
 	if count := len(req.GetCommands()); count > maxDryRunCommands {
-		return nil, cluster.Refuse(registry.CodeParameterRange, "commands", fmt.Sprint(count), fmt.Sprintf("a dry run takes at most %d: divide the list", maxDryRunCommands))
+		return nil, cluster.Refuse(registry.CodeParameterRange, "commands", fmt.Sprint(count),
+			fmt.Sprintf("a dry run takes at most %d: divide the list", maxDryRunCommands))
 	}
 	var commands []*fsmpb.Command
 	for _, given := range req.GetCommands() {

@@ -31,7 +31,9 @@ func (s *Service) KeyImport(ctx context.Context, req *clusterpb.KeyImportRequest
 		return nil, err
 	}
 	keys, body := importedKeys(&zone, req)
-	command := &fsmpb.Command{Actor: cluster.CallerActor(ctx), Reason: req.GetReason(), Urgent: cluster.IsUrgent(ctx), Body: &fsmpb.Command_ZoneKeyImport{ZoneKeyImport: body}}
+	command := &fsmpb.Command{
+		Actor: cluster.CallerActor(ctx), Reason: req.GetReason(), Urgent: cluster.IsUrgent(ctx), Body: &fsmpb.Command_ZoneKeyImport{ZoneKeyImport: body},
+	}
 	if err := fsm.Lookup(command).Validate(); err != nil {
 		return nil, err
 	}
@@ -72,7 +74,9 @@ func importedKeys(zone *dnssec.RolloverInput, req *clusterpb.KeyImportRequest) (
 	for _, pair := range req.GetKeys() {
 		id := make([]byte, 16)
 		_, _ = rand.Read(id) // never fails
-		k := registry.ZoneKey{TLD: zone.TLD.Name, ID: hex.EncodeToString(id), Role: registry.KeyKSK, Algorithm: uint8(pair.GetAlgorithm()), PublicKey: pair.GetPublicKey()}
+		k := registry.ZoneKey{
+			TLD: zone.TLD.Name, ID: hex.EncodeToString(id), Role: registry.KeyKSK, Algorithm: uint8(pair.GetAlgorithm()), PublicKey: pair.GetPublicKey(),
+		}
 		signs := len(pair.GetPrivateKey()) > 0
 		if !pair.GetIsEntryPoint() {
 			k.Role = registry.KeyZSK

@@ -21,7 +21,8 @@ func (s *Service) MailNotices(ctx context.Context, req *clusterpb.MailNoticesReq
 		out.HasMore = hasMore
 		for _, n := range notices {
 			out.Notices = append(out.Notices, &clusterpb.MailNotice{
-				Recipient: string(n.Recipient), Kind: n.Kind, Subject: n.Subject, State: string(n.State), QueuedAtMs: cluster.UnixMilli(n.QueuedAt), AtMs: cluster.UnixMilli(n.At),
+				Recipient: string(n.Recipient), Kind: n.Kind, Subject: n.Subject, State: string(n.State),
+				QueuedAtMs: cluster.UnixMilli(n.QueuedAt), AtMs: cluster.UnixMilli(n.At),
 				Attempts: n.Attempts, Code: n.ReplyCode(), Problem: n.Problem(), MessageId: n.MessageID,
 			})
 		}
@@ -58,7 +59,8 @@ func (s *Service) MailSettings(ctx context.Context, req *clusterpb.MailSettingsR
 // MailTest sends a test mail from this node. It needs no leader.
 func (s *Service) MailTest(ctx context.Context, req *clusterpb.MailTestRequest) (*clusterpb.MailTestResponse, error) {
 	if s.testMail == nil {
-		return nil, cluster.Refuse(registry.CodeParameterPolicy, "node", s.nodeID, "the node has no [mail] in its configuration: add it and restart the node, or ask another node")
+		return nil, cluster.Refuse(registry.CodeParameterPolicy, "node", s.nodeID,
+			"the node has no [mail] in its configuration: add it and restart the node, or ask another node")
 	}
 	via, err := s.testMail(ctx, req.GetAddress(), req.GetLanguage())
 	if err != nil {

@@ -56,7 +56,8 @@ func (s *Service) ReportSend(ctx context.Context, req *clusterpb.ReportRequest) 
 	case summary.GetIsPartial():
 		return nil, cluster.Refuse(registry.CodeParameterRange, "month", r.Month.String(), "a report can be sent only when its month is over")
 	case s.reports.Deliver == nil:
-		return nil, cluster.Refuse(registry.CodeStatusProhibits, "node", s.nodeID, `this node sends no reports: ask one that has "escrow.icann_url" in its configuration`)
+		return nil, cluster.Refuse(registry.CodeStatusProhibits, "node", s.nodeID,
+			`this node sends no reports: ask one that has "escrow.icann_url" in its configuration`)
 	}
 	var content bytes.Buffer // a line for each registrar
 	if err := s.writeReport(ctx, r, summary, &content); err != nil {
@@ -73,7 +74,8 @@ func (s *Service) ReportSend(ctx context.Context, req *clusterpb.ReportRequest) 
 		err = fsm.ResultError(result)
 	}
 	if err != nil {
-		return nil, cluster.Refuse(registry.CodeOutcomeUnknown, "report", r.FileName(), fmt.Sprintf("ICANN has accepted it, but that is not on record here (%v); sending it again does no harm", err))
+		return nil, cluster.Refuse(registry.CodeOutcomeUnknown, "report", r.FileName(),
+			fmt.Sprintf("ICANN has accepted it, but that is not on record here (%v); sending it again does no harm", err))
 	}
 	return &clusterpb.ReportSendResponse{Summary: summary, Sha256: sum[:]}, nil
 }
@@ -95,7 +97,8 @@ func (s *Service) reportRequest(ctx context.Context, req *clusterpb.ReportReques
 	}
 	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		if r.Kind != report.AccountStatement && tx.FeatureLevel() < registry.LevelReports {
-			return cluster.Refuse(registry.CodeFeatureLevel, "report", r.Kind.String(), "the nodes keep their counts until feature level 5: run cadastre cluster raise-level")
+			return cluster.Refuse(registry.CodeFeatureLevel, "report", r.Kind.String(),
+				"the nodes keep their counts until feature level 5: run cadastre cluster raise-level")
 		}
 		if req.GetMonth() == "" {
 			r.Month = r.Calendar(tx).MonthOf(tx.Now()).Add(-1)

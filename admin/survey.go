@@ -188,7 +188,9 @@ func (s *Service) hourAfter(before *survey, m *clusterpb.Member, reported *clust
 		s.recorder.Record(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: kind, About: m.GetId()})
 	}
 	reported = cmp.Or(reported, last)
-	hour := &clusterpb.NodeHour{NodeId: m.GetId(), Figures: reported.GetFigures(), Events: reported.GetEvents(), Heard: last.GetHeard(), HeardAtMs: last.GetHeardAtMs()}
+	hour := &clusterpb.NodeHour{
+		NodeId: m.GetId(), Figures: reported.GetFigures(), Events: reported.GetEvents(), Heard: last.GetHeard(), HeardAtMs: last.GetHeardAtMs(),
+	}
 	if m.GetReachable() {
 		hour.Heard, hour.HeardAtMs = m, now.UnixMilli()
 	}

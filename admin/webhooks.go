@@ -68,7 +68,8 @@ func webhookWithLog(tx *store.ReadTx, v *visible.View, owner registry.RegistrarI
 	out := webhookMessage(tx, w)
 	for _, a := range v.Deliveries(w) {
 		out.Log = append(out.Log, &fsmpb.WebhookAttempt{
-			Number: a.Number, AtMs: cluster.UnixMilli(a.At), EventId: a.EventID, EventType: a.EventType, Status: a.Status, Problem: uint32(a.Problem), Milliseconds: a.Milliseconds,
+			Number: a.Number, AtMs: cluster.UnixMilli(a.At), EventId: a.EventID, EventType: a.EventType,
+			Status: a.Status, Problem: uint32(a.Problem), Milliseconds: a.Milliseconds,
 		})
 	}
 	return out, nil
@@ -88,7 +89,8 @@ func (s *Service) SetWebhook(ctx context.Context, req *clusterpb.SetWebhookReque
 	if err != nil {
 		return nil, err
 	}
-	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{Actor: cluster.CallerActor(ctx), Reason: req.GetReason(), Body: &fsmpb.Command_WebhookSet{WebhookSet: set}})
+	result, err := s.forwarder.Propose(ctx,
+		&fsmpb.Command{Actor: cluster.CallerActor(ctx), Reason: req.GetReason(), Body: &fsmpb.Command_WebhookSet{WebhookSet: set}})
 	if err != nil {
 		return nil, err
 	}

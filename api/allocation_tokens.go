@@ -20,7 +20,8 @@ func allocationTokenRoutes() []route {
 	return []route{
 		handle("GET /v1/allocation-tokens", "listAllocationTokens", "List allocation tokens",
 			calls.AccessTo(clusterpb.Admin_AllocationTokens_FullMethodName), listAllocationTokens),
-		handle("POST /v1/allocation-tokens", "createAllocationToken", "Create an allocation token (RFC 8495)", access{Staff: registry.PolicyRole, Scoped: true, Auction: true}, createAllocationToken).
+		handle("POST /v1/allocation-tokens", "createAllocationToken", "Create an allocation token (RFC 8495)",
+			access{Staff: registry.PolicyRole, Scoped: true, Auction: true}, createAllocationToken).
 			created().showsSecret().explained("Give either name or tld. The role auction allows a token with auction, and without price, discount_percent and unlocks_reserved."),
 		handle("DELETE /v1/allocation-tokens/{id}", "revokeAllocationToken", "Revoke an allocation token",
 			calls.AccessToSend(&fsmpb.AllocationTokenRevoke{}), revokeAllocationToken),

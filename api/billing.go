@@ -222,7 +222,8 @@ type openAccountInput struct {
 }
 
 func openAccount(c *call, in *openAccountInput) (*Outcome, error) {
-	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{Id: string(in.ID), AddCurrencies: []string{in.Currency}}}})
+	return c.execute(in.Reason,
+		&fsmpb.Command{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{Id: string(in.ID), AddCurrencies: []string{in.Currency}}}})
 }
 
 type bookInput struct {
@@ -240,7 +241,9 @@ type bookInput struct {
 }
 
 func book(c *call, in *bookInput) (*Outcome, error) {
-	b := &fsmpb.BillingBook{Registrar: string(in.ID), Kind: in.Kind, Currency: in.Currency, Text: in.Reason, Reference: in.Reference, Invoice: in.Invoice, Undoes: in.Undoes}
+	b := &fsmpb.BillingBook{
+		Registrar: string(in.ID), Kind: in.Kind, Currency: in.Currency, Text: in.Reason, Reference: in.Reference, Invoice: in.Invoice, Undoes: in.Undoes,
+	}
 	b.BookedOn = in.BookedOn
 	b.DiffersFromRow = in.DiffersFrom
 	if in.Amount != nil {

@@ -223,7 +223,8 @@ func bindText(text string, into reflect.Value, r rules, name string) (err error)
 		return invalid(name, "the value must not be empty")
 	case int64(utf8.RuneCountInString(text)) > limit:
 		return invalid(name, fmt.Sprintf("the value has at most %d characters", limit))
-	case r.hasLines && (!utf8.ValidString(text) || strings.ContainsFunc(text, func(c rune) bool { return unicode.IsControl(c) && !strings.ContainsRune("\r\n\t", c) })):
+	case r.hasLines && (!utf8.ValidString(text) ||
+		strings.ContainsFunc(text, func(c rune) bool { return unicode.IsControl(c) && !strings.ContainsRune("\r\n\t", c) })):
 		return invalid(name, "want text in UTF-8, without control characters other than line breaks and tabs")
 	case !r.hasLines && (!utf8.ValidString(text) || strings.ContainsFunc(text, unicode.IsControl)):
 		return invalid(name, "want one line of text in UTF-8, without control characters")

@@ -63,7 +63,8 @@ func restoreDomainAsStaff(c *call, in *struct {
 	domainPath
 	decision
 }) (*Outcome, error) {
-	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_DomainServerRestore{DomainServerRestore: &fsmpb.DomainServerRestore{Name: string(in.Name), Case: in.about()}}})
+	return c.execute(in.Reason,
+		&fsmpb.Command{Body: &fsmpb.Command_DomainServerRestore{DomainServerRestore: &fsmpb.DomainServerRestore{Name: string(in.Name), Case: in.about()}}})
 }
 
 type serverRenewInput struct {

@@ -23,7 +23,8 @@ func listRoutes() []route {
 			explained(own + " Those of one registrar come in the order of their creation, unless ns or contact is given. Other lists come by name."),
 		handle("GET /v1/hosts", "listHosts", "List hosts, by name", readers.ForAllTLDs(), listHosts).explained(own),
 		handle("GET /v1/contacts", "listContacts", "List contacts without their personal data, by id", readers.ForAllTLDs(), listContacts).explained(own),
-		handle("GET /v1/search", "search", "Find domains by a part of the name, contacts by name, company, e-mail address, identity or telephone number, and the price of a free name",
+		handle("GET /v1/search", "search",
+			"Find domains by a part of the name, contacts by name, company, e-mail address, identity or telephone number, and the price of a free name",
 			calls.AccessTo(clusterpb.Admin_Search_FullMethodName), searchAll).
 			explained(own + " Staff find contacts only with the role support for all TLDs, and each one that they find is recorded."),
 		handle("GET /v1/statistics/domains", "countDomains", "Count domains by TLD, registrar and status",

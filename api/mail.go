@@ -51,7 +51,9 @@ type listNoticesInput struct {
 func listNotices(c *call, in *listNoticesInput) (*Notices, error) {
 	response, err := c.admin().MailNotices(c.ctx, &clusterpb.MailNoticesRequest{Recipient: in.Recipient, State: in.State, Limit: uint32(in.Limit)})
 	return &Notices{HasMore: response.GetHasMore(), Items: converted(response.GetNotices(), func(n *clusterpb.MailNotice) Notice {
-		return Notice{n.GetRecipient(), n.GetKind(), n.GetSubject(), n.GetState(), jsondoc.Time(n.GetAtMs()), n.GetAttempts(), n.GetCode(), n.GetProblem(), n.GetMessageId()}
+		return Notice{
+			n.GetRecipient(), n.GetKind(), n.GetSubject(), n.GetState(), jsondoc.Time(n.GetAtMs()), n.GetAttempts(), n.GetCode(), n.GetProblem(), n.GetMessageId(),
+		}
 	})}, err
 }
 
@@ -101,7 +103,9 @@ func getStaffMail(c *call, in *staffMailPath) (*MailSettings, error) {
 }
 
 func (m mailChange) execute(c *call, to registry.Recipient, digest *bool) (*Outcome, error) {
-	return c.execute("", &fsmpb.Command{Body: &fsmpb.Command_MailSet{MailSet: &fsmpb.MailSet{Recipient: string(to), Address: m.Address, Language: m.Language, Digest: digest}}})
+	return c.execute("", &fsmpb.Command{
+		Body: &fsmpb.Command_MailSet{MailSet: &fsmpb.MailSet{Recipient: string(to), Address: m.Address, Language: m.Language, Digest: digest}},
+	})
 }
 
 func setRegistrarMail(c *call, in *setRegistrarMailInput) (*Outcome, error) {

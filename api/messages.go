@@ -14,9 +14,11 @@ import (
 
 func messageRoutes() []route {
 	return []route{
-		handle("GET /v1/registrars/{id}/messages", "listMessages", "List the messages that wait for a registrar", access{Staff: registry.ViewerRole, Registrar: calls.Technicians()}, listMessages).
+		handle("GET /v1/registrars/{id}/messages", "listMessages", "List the messages that wait for a registrar",
+			access{Staff: registry.ViewerRole, Registrar: calls.Technicians()}, listMessages).
 			explained("This is the queue that EPP polls."),
-		handle("DELETE /v1/registrars/{id}/messages/{number}", "acknowledgeMessage", "Acknowledge the first message, or all up to one", access{Registrar: calls.Technicians()}, acknowledgeMessage).
+		handle("DELETE /v1/registrars/{id}/messages/{number}", "acknowledgeMessage",
+			"Acknowledge the first message, or all up to one", access{Registrar: calls.Technicians()}, acknowledgeMessage).
 			explained("It is then gone for EPP too."),
 	}
 }

@@ -99,7 +99,9 @@ type createDomainInput struct {
 }
 
 func createDomain(c *call, in *createDomainInput) (*Outcome, error) {
-	r := &orders.Registration{Name: string(in.Name), Registrant: string(in.Registrant), Years: in.Years, Token: in.AllocationToken, Phase: in.Phase, IDNTable: in.IDNTable}
+	r := &orders.Registration{
+		Name: string(in.Name), Registrant: string(in.Registrant), Years: in.Years, Token: in.AllocationToken, Phase: in.Phase, IDNTable: in.IDNTable,
+	}
 	var (
 		tld      *registry.TLD
 		newHosts []string

@@ -27,7 +27,8 @@ func paymentRequestRoutes() []route {
 		handle("POST /v1/billing/release", "releaseUnpaidNames", "Let names leave redemption although the books are behind",
 			calls.AccessToSend(&fsmpb.BillingRelease{}), releaseUnpaidNames).explained("This cannot be undone."),
 		handle("GET /v1/customers/{number}", "getCustomer", "Show a direct customer with their contacts and account", staff, getCustomer),
-		handle("POST /v1/customers/{number}/join", "joinCustomer", "Make a direct customer a part of another", calls.AccessToSend(&fsmpb.CustomerJoin{}), joinCustomer).
+		handle("POST /v1/customers/{number}/join", "joinCustomer",
+			"Make a direct customer a part of another", calls.AccessToSend(&fsmpb.CustomerJoin{}), joinCustomer).
 			explained("The customer's contacts, requests, invoices and money go to the other. This cannot be undone."),
 	}
 }
@@ -100,7 +101,8 @@ func (in *requestPaymentInput) book(c *call, isRepayment bool) (*Outcome, error)
 	if !registry.IsRequestReference(r.Reference) { // the state machine knows what to do with one that it does not have
 		return nil, notFound("payment request", in.Request)
 	}
-	command, err := r.Booking(&fsmpb.BillingBook{Currency: in.Currency, Reference: in.Reference, BookedOn: in.BookedOn, DiffersFromRow: in.DiffersFrom}, in.Amount, isRepayment)
+	command, err := r.Booking(&fsmpb.BillingBook{Currency: in.Currency, Reference: in.Reference, BookedOn: in.BookedOn, DiffersFromRow: in.DiffersFrom},
+		in.Amount, isRepayment)
 	if err != nil {
 		return nil, err
 	}

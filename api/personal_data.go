@@ -13,7 +13,8 @@ import (
 func personalDataRoutes() []route {
 	const kind = registry.KindContact
 	return []route{
-		handle("POST /v1/contacts/{id}/checks", "reportCheck", "Report the result of checking a contact", access{Staff: registry.SupportRole, Scoped: true, Registrar: calls.Technicians()}, reportCheck).
+		handle("POST /v1/contacts/{id}/checks", "reportCheck", "Report the result of checking a contact",
+			access{Staff: registry.SupportRole, Scoped: true, Registrar: calls.Technicians()}, reportCheck).
 			about(kind).explained("With If-Match, the check counts only for the values that were read."),
 		handle("POST /v1/contacts/{id}/verification-request", "requestVerification", "Ask for a contact to be verified, or take that back",
 			calls.AccessToSend(&fsmpb.ContactVerificationRequest{}), requestVerification).
@@ -89,7 +90,8 @@ type planErasureInput struct {
 }
 
 func planErasure(c *call, in *planErasureInput) (*ErasurePlan, error) {
-	plan, err := c.admin().ErasurePlan(c.ctx, &clusterpb.ErasurePlanRequest{Erase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former, Keep: in.Keep}, Take: in.Take})
+	plan, err := c.admin().ErasurePlan(c.ctx,
+		&clusterpb.ErasurePlanRequest{Erase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former, Keep: in.Keep}, Take: in.Take})
 	return &ErasurePlan{UnrelatedQuotes: plan.GetUnrelatedQuotes(), Contacts: converted(plan.GetContacts(), func(p *clusterpb.PlannedErasure) ErasedContact {
 		return ErasedContact{
 			ID: p.GetId(), ROID: p.GetRoid(), Sponsor: p.GetSponsor(),
@@ -107,7 +109,8 @@ type eraseContactInput struct {
 }
 
 func eraseContact(c *call, in *eraseContactInput) (*Outcome, error) {
-	plan, err := c.admin().ErasurePlan(c.ctx, &clusterpb.ErasurePlanRequest{Erase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former, Keep: in.Keep}, Take: in.Take})
+	plan, err := c.admin().ErasurePlan(c.ctx,
+		&clusterpb.ErasurePlanRequest{Erase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former, Keep: in.Keep}, Take: in.Take})
 	if err != nil {
 		return nil, err
 	}

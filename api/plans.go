@@ -53,7 +53,9 @@ func startPlan(c *call, in *startPlanInput) (*Outcome, error) {
 	case err != nil:
 		return nil, err
 	case hex.EncodeToString(preview.Digest()) != in.Digest:
-		return nil, &Problem{Status: http.StatusConflict, Code: "conflict", Field: "digest", Detail: "the plan is not the one with this digest, so nothing was changed: preview it again"}
+		return nil, &Problem{
+			Status: http.StatusConflict, Code: "conflict", Field: "digest", Detail: "the plan is not the one with this digest, so nothing was changed: preview it again",
+		}
 	case preview.Counts().Waiting == 0:
 		return unchanged(), nil
 	}

@@ -59,6 +59,7 @@ type decideRequestInput struct {
 
 func decideRequest(decision fsmpb.PortalDecide_Decision) func(*call, *decideRequestInput) (*Outcome, error) {
 	return func(c *call, in *decideRequestInput) (*Outcome, error) {
-		return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_PortalDecide{PortalDecide: &fsmpb.PortalDecide{Id: strings.ToUpper(in.ID), Decision: decision}}})
+		return c.execute(in.Reason,
+			&fsmpb.Command{Body: &fsmpb.Command_PortalDecide{PortalDecide: &fsmpb.PortalDecide{Id: strings.ToUpper(in.ID), Decision: decision}}})
 	}
 }

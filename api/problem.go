@@ -81,7 +81,9 @@ func problemOf(err error) *Problem {
 	if refused.Code == registry.CodeBilling && refused.Field == "currency" { // money would not help
 		kind = problemKind{http.StatusUnprocessableEntity, "no_account"}
 	}
-	p := &Problem{Status: kind.status, Code: kind.code, Detail: cmp.Or(refused.Reason, refused.Code.String()), Field: refused.Field, Value: refused.Value, cause: err}
+	p := &Problem{
+		Status: kind.status, Code: kind.code, Detail: cmp.Or(refused.Reason, refused.Code.String()), Field: refused.Field, Value: refused.Value, cause: err,
+	}
 	if refused.Code == registry.CodeOutcomeUnknown {
 		p.Detail += "; it is safe to repeat the request with the same Idempotency-Key"
 	}

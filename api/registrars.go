@@ -36,7 +36,8 @@ func registrarRoutes() []route {
 		handle("PATCH /v1/registrars/{id}", "updateRegistrar", "Change a registrar's details, state or TLDs", access{Staff: registry.PolicyRole}, updateRegistrar).about(kind),
 		handle("GET /v1/registrars/{id}/accounts", "listAccounts", "List a registrar's accounts with their balances", money, listAccounts),
 		handle("PATCH /v1/registrars/{id}/accounts/{currency}", "updateAccount", "Change the credit limit or the warning level of an account",
-			access{Staff: registry.FinanceRole, Registrar: calls.Accountants()}, updateAccount).about(kind).explained("A registrar's people may change only the warning level."),
+			access{Staff: registry.FinanceRole, Registrar: calls.Accountants()},
+			updateAccount).about(kind).explained("A registrar's people may change only the warning level."),
 		handle("POST /v1/registrars/{id}/payments", "bookPayment", "Book a payment", access{Staff: registry.FinanceRole}, bookPayment).created().
 			explained("A reference can be booked only once, ever, in the whole registry. A second booking gets status 409 with the code exists."),
 		handle("GET /v1/registrars/{id}/ledger", "listLedger", "List the entries of an account, the oldest first", money, listLedger),

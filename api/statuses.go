@@ -17,7 +17,8 @@ func statusRoutes() []route {
 			about(registry.KindContact),
 		handle("POST /v1/domains/{name}/lock", "lockDomain", "Put a domain under registry lock",
 			calls.AccessToSend(&fsmpb.DomainLock{}), lockDomain).about(registry.KindDomain),
-		handle("POST /v1/domains/{name}/unlock", "unlockDomain", "Lift a registry lock", access{Staff: registry.SupportRole, Scoped: true, Registrar: calls.Technicians()}, unlockDomain).
+		handle("POST /v1/domains/{name}/unlock", "unlockDomain", "Lift a registry lock",
+			access{Staff: registry.SupportRole, Scoped: true, Registrar: calls.Technicians()}, unlockDomain).
 			about(registry.KindDomain).explained("For a registrar, two people must ask for the same number of seconds within 24 hours. The first gets the status pending."),
 	}...)
 }

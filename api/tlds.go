@@ -20,7 +20,8 @@ import (
 func tldRoutes() []route {
 	names := access{Staff: registry.ViewerRole, Scoped: true, Registrar: calls.Technicians()}
 	return []route{
-		handle("GET /v1/tlds", "listTLDs", "List the TLDs with their usual prices", access{Staff: registry.ViewerRole, Scoped: true, Registrar: registry.RegistrarRoles()}, listTLDs).
+		handle("GET /v1/tlds", "listTLDs", "List the TLDs with their usual prices",
+			access{Staff: registry.ViewerRole, Scoped: true, Registrar: registry.RegistrarRoles()}, listTLDs).
 			explained("A registrar's people get those for which it is accredited."),
 		handle("GET /v1/idn-tables", "listIDNTables", "List the built-in and the loaded IDN tables", calls.AccessTo(clusterpb.Admin_ListIDNTables_FullMethodName), listIDNTables),
 		handle("GET /v1/domains/{name}/availability", "checkDomain", "Tell whether a name can be registered, and its prices", names, checkDomain).

@@ -204,5 +204,7 @@ func (c *call) errKeyUsed() error {
 			Detail: "this key was used before, and a secret is shown only in the first answer; to make another, use a new key",
 		}
 	}
-	return &Problem{Status: http.StatusUnprocessableEntity, Code: "key_reused", Field: "Idempotency-Key", Detail: "this key was used for a different request; use a new key"}
+	return &Problem{
+		Status: http.StatusUnprocessableEntity, Code: "key_reused", Field: "Idempotency-Key", Detail: "this key was used for a different request; use a new key",
+	}
 }

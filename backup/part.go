@@ -109,7 +109,8 @@ func openPart(dir string, want raftnode.CheckpointFile) (*partReader, error) {
 		return nil, fmt.Errorf("%w: %w", ErrBad, err)
 	}
 	r := &partReader{want: want, file: file, sum: sha256.New()}
-	r.decoder, err = zstd.NewReader(bufio.NewReaderSize(io.TeeReader(file, r.sum), copyBytes), zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(partWindowBytes))
+	r.decoder, err = zstd.NewReader(bufio.NewReaderSize(io.TeeReader(file, r.sum), copyBytes),
+		zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(partWindowBytes))
 	if err != nil {
 		return nil, errors.Join(err, file.Close())
 	}

@@ -98,7 +98,9 @@ func callInParts(ctx context.Context, method string, request, reply any, conn *g
 }
 
 // streamInParts opens a stream through InParts, if it is a list.
-func streamInParts(ctx context.Context, desc *grpc.StreamDesc, conn *grpc.ClientConn, method string, open grpc.Streamer, options ...grpc.CallOption) (grpc.ClientStream, error) {
+func streamInParts(
+	ctx context.Context, desc *grpc.StreamDesc, conn *grpc.ClientConn, method string, open grpc.Streamer, options ...grpc.CallOption,
+) (grpc.ClientStream, error) {
 	if !calls.Of(method).InParts {
 		return open(ctx, desc, conn, method, options...)
 	}

@@ -71,7 +71,8 @@ func (s *Server) refuseClone(ctx context.Context, node *registry.Node, address s
 		}
 	}
 	return Refuse(registry.CodeStatusProhibits, "grpc_address", address,
-		fmt.Sprintf("node %s runs at %s, and this is a copy of it: stop one of them, and have a new node join with a certificate of its own", node.ID, node.GRPCAddress))
+		fmt.Sprintf("node %s runs at %s, and this is a copy of it: stop one of them, and have a new node join with a certificate of its own",
+			node.ID, node.GRPCAddress))
 }
 
 // runAt returns which run of the node answers at an address, 0 if none does or it does not tell.

@@ -110,7 +110,8 @@ func (s *Server) findPeer(ctx context.Context, peer *clusterpb.NodeAddress) (*cl
 			Reason: "the node does not answer there: give its grpc address, and start it first"}
 	}
 	if reported.GetRaftAddress() == "" {
-		return nil, Refuse(registry.CodeUnimplementedOption, "peer", id, "its program is too old to tell its raft address: name the gossip address of another node as gossip.seeds there")
+		return nil, Refuse(registry.CodeUnimplementedOption, "peer", id,
+			"its program is too old to tell its raft address: name the gossip address of another node as gossip.seeds there")
 	}
 	return &clusterpb.NodeAddress{NodeId: id, GrpcAddress: address, RaftAddress: reported.GetRaftAddress()}, nil
 }

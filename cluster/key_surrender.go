@@ -49,7 +49,8 @@ func (c *KeyReplicator) surrender(ctx context.Context) error {
 	var errs []error
 	for _, k := range c.ownCopies(now.keys) {
 		if len(holders[k.ID]) <= len(now.Voters)/2 {
-			errs = append(errs, fmt.Errorf("key %d of %s is on %d of %d voters: set \"keys.seal_file\" on the others", k.Tag, k.TLD, len(holders[k.ID]), len(now.Voters)))
+			errs = append(errs, fmt.Errorf("key %d of %s is on %d of %d voters: set \"keys.seal_file\" on the others",
+				k.Tag, k.TLD, len(holders[k.ID]), len(now.Voters)))
 			continue
 		}
 		if err := c.cfg.Keys.Discard(&k); err != nil {

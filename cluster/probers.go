@@ -51,7 +51,8 @@ type Probers struct {
 }
 
 func errNoProber() error {
-	return Refuse(registry.CodeStatusProhibits, "prober", "", `no running node has a prober: set "resolver" under [prober] in the configuration of a node, and restart it`)
+	return Refuse(registry.CodeStatusProhibits, "prober", "",
+		`no running node has a prober: set "resolver" under [prober] in the configuration of a node, and restart it`)
 }
 
 // Live returns the nodes that have a prober and answer now, by id.
@@ -226,7 +227,8 @@ func DelegationToProto(d *registry.Delegation) *clusterpb.Delegation {
 		out.Servers = append(out.Servers, &fsmpb.HostAttribute{Name: string(s.Name), Addresses: core.AddressesToProto(s.Addresses)})
 	}
 	for _, ds := range d.DS {
-		out.Ds = append(out.Ds, &fsmpb.DelegationSigner{KeyTag: uint32(ds.KeyTag), Algorithm: uint32(ds.Algorithm), DigestType: uint32(ds.DigestType), Digest: ds.Digest})
+		out.Ds = append(out.Ds,
+			&fsmpb.DelegationSigner{KeyTag: uint32(ds.KeyTag), Algorithm: uint32(ds.Algorithm), DigestType: uint32(ds.DigestType), Digest: ds.Digest})
 	}
 	return out
 }
@@ -259,7 +261,10 @@ func DelegationFromProto(d *clusterpb.Delegation) (*registry.Delegation, error) 
 		if ds.GetKeyTag() > math.MaxUint16 || max(ds.GetAlgorithm(), ds.GetDigestType()) > math.MaxUint8 {
 			return nil, Refuse(registry.CodeParameterSyntax, "ds", "", "a key tag is at most 65535, and an algorithm or digest type at most 255")
 		}
-		out.DS = append(out.DS, registry.DelegationSigner{KeyTag: uint16(ds.GetKeyTag()), Algorithm: uint8(ds.GetAlgorithm()), DigestType: uint8(ds.GetDigestType()), Digest: ds.GetDigest()})
+		out.DS = append(out.DS,
+			registry.DelegationSigner{
+				KeyTag: uint16(ds.GetKeyTag()), Algorithm: uint8(ds.GetAlgorithm()), DigestType: uint8(ds.GetDigestType()), Digest: ds.GetDigest(),
+			})
 	}
 	return out, nil
 }
@@ -268,7 +273,8 @@ func DelegationFromProto(d *clusterpb.Delegation) (*registry.Delegation, error) 
 func TestToProto(t *registry.DelegationTest) *clusterpb.DelegationTest {
 	out := &clusterpb.DelegationTest{Node: t.Node, Findings: core.FindingsToProto(t.Findings)}
 	for _, a := range t.Answers {
-		out.Answers = append(out.Answers, &clusterpb.ServerAnswer{Server: string(a.Server), Address: a.Address.String(), Serial: a.Serial, TookMs: a.Took.Milliseconds()})
+		out.Answers = append(out.Answers,
+			&clusterpb.ServerAnswer{Server: string(a.Server), Address: a.Address.String(), Serial: a.Serial, TookMs: a.Took.Milliseconds()})
 	}
 	return out
 }

@@ -41,7 +41,8 @@ func admitPerson(ctx context.Context, find func() (*registry.Person, error), met
 		return nil, err
 	}
 	if person == nil {
-		return nil, Refuse(registry.CodeAuthorization, "method", method, "no registrar has a person with this certificate; the registry names them: cadastre person set --requester-cert")
+		return nil, Refuse(registry.CodeAuthorization, "method", method,
+			"no registrar has a person with this certificate; the registry names them: cadastre person set --requester-cert")
 	}
 	if calls.Of(method).Access().Judge(person) != calls.Admitted {
 		return nil, Refuse(registry.CodeAuthorization, "role", person.Name, "the roles of "+person.Name+" do not allow this")

@@ -76,6 +76,7 @@ func (s *Server) putOnRecord(ctx context.Context, command *fsmpb.Command) {
 		err = fsm.ResultError(result)
 	}
 	if err != nil {
-		s.log.Warn("what an operator did is not in the audit log", "verb", core.Verb(command), "operator", command.GetActor().GetId(), "reason", command.GetReason(), "error", err)
+		s.log.Warn("what an operator did is not in the audit log", "verb", core.Verb(command),
+			"operator", command.GetActor().GetId(), "reason", command.GetReason(), "error", err)
 	}
 }

@@ -18,7 +18,8 @@ import (
 func raftProblem(leader *raftnode.Status, server raftnode.Server) error {
 	contact := leader.Peers[server.ID]
 	if !contact.IsRecent {
-		return fmt.Errorf("the leader hears nothing of it by Raft, at %s: look at raft.listen and raft.advertise in its configuration, and at firewalls between the nodes", server.Address)
+		return fmt.Errorf("the leader hears nothing of it by Raft, at %s: look at raft.listen and raft.advertise in its configuration, and at firewalls between the nodes",
+			server.Address)
 	}
 	if contact.LastLogIndex+maxVoterLag < leader.LastLogIndex {
 		return fmt.Errorf("its log is %d entries behind", leader.LastLogIndex-contact.LastLogIndex)
@@ -104,7 +105,8 @@ func (s *Server) quorumWithout(ctx context.Context, servers []raftnode.Server, n
 	}
 	if needed, answer := stay/2+1, stay-len(problems); answer < needed {
 		return Refuse(registry.CodeStatusProhibits, "node", nodeID,
-			fmt.Sprintf("of the %d voters that would stay only %d answer, and %d are needed: bring the others back first (%s)", stay, answer, needed, strings.Join(problems, "; ")))
+			fmt.Sprintf("of the %d voters that would stay only %d answer, and %d are needed: bring the others back first (%s)",
+				stay, answer, needed, strings.Join(problems, "; ")))
 	}
 	return nil
 }

@@ -43,13 +43,16 @@ func openCaseURL(r *visible.AbuseReport) string {
 }
 
 func abuseTabs(shown int) []link {
-	tabs := []link{{Text: "Open", URL: abusePath}, {Text: "Decided", URL: withQuery(abusePath, "show", "decided")}, {Text: "By registrar", URL: abusePath + "/figures"}}
+	tabs := []link{
+		{Text: "Open", URL: abusePath}, {Text: "Decided", URL: withQuery(abusePath, "show", "decided")}, {Text: "By registrar", URL: abusePath + "/figures"},
+	}
 	tabs[shown].Main = true
 	return tabs
 }
 
 func abuseStateText(r *visible.AbuseReport) string {
-	return cmp.Or(map[string]string{registry.AbuseCase: "In the case " + r.CaseID, registry.AbuseReferred: "Referred to the registrar"}[r.Decision], keyText(r.State()))
+	return cmp.Or(map[string]string{registry.AbuseCase: "In the case " + r.CaseID, registry.AbuseReferred: "Referred to the registrar"}[r.Decision],
+		keyText(r.State()))
 }
 
 func listAbuseReports(req *request) (*list, error) {
@@ -98,9 +101,14 @@ func listAbuseFigures(req *request) (*list, error) {
 	l := &list{
 		Head: head{Title: "Abuse reports", Subtitle: "The reports of " + month.Begin().Format("January 2006") + ", by the registrar that had the name."},
 		Tabs: abuseTabs(2), Empty: "No report came in that month.", Filters: []field{monthFilter()},
-		Columns: []column{{Name: "registrar", Label: "Registrar"}, {Name: "reports", Label: "Reports", Right: true}, {Name: "names", Label: "Names", Right: true}, {Name: "kinds", Label: "Kinds"}},
+		Columns: []column{
+			{Name: "registrar", Label: "Registrar"}, {Name: "reports", Label: "Reports", Right: true},
+			{Name: "names", Label: "Names", Right: true}, {Name: "kinds", Label: "Kinds"},
+		},
 	}
-	states := []option{{registry.AbuseOpen, "Open"}, {registry.AbuseCase, "In a case"}, {registry.AbuseReferred, "Referred"}, {registry.AbuseDismissed, "Dismissed"}}
+	states := []option{
+		{registry.AbuseOpen, "Open"}, {registry.AbuseCase, "In a case"}, {registry.AbuseReferred, "Referred"}, {registry.AbuseDismissed, "Dismissed"},
+	}
 	for _, state := range states {
 		l.Columns = append(l.Columns, column{Name: state.Value, Label: state.Label, Right: true})
 	}
@@ -113,7 +121,9 @@ func listAbuseFigures(req *request) (*list, error) {
 					kinds = append(kinds, fmt.Sprint(category, " ", n))
 				}
 			}
-			cells := []cell{objectCell(registry.KindRegistrar, string(f.Registrar)), {Text: fmt.Sprint(f.Reports)}, {Text: fmt.Sprint(f.Names)}, {Text: strings.Join(kinds, ", ")}}
+			cells := []cell{
+				objectCell(registry.KindRegistrar, string(f.Registrar)), {Text: fmt.Sprint(f.Reports)}, {Text: fmt.Sprint(f.Names)}, {Text: strings.Join(kinds, ", ")},
+			}
 			for _, state := range states {
 				cells = append(cells, cell{Text: fmt.Sprint(f.ByState[state.Value])})
 			}
@@ -149,12 +159,17 @@ func showAbuseReport(req *request) error {
 		return err
 	}
 	h := head{Title: "Abuse report " + r.ID, Crumbs: abuseCrumbs(), Subtitle: abuseStateText(r) + "."}
-	section := recordSection{Title: "Report", Links: []link{{Text: "The name " + string(r.Name), URL: pathTo("domains", string(r.Name))}}, Attributes: []recordAttribute{
-		textAttribute("Name", string(r.Name)), textAttribute("Registrar", string(r.Registrar)), textAttribute("Kind", keyText(r.Category)),
-		textAttribute("Received", req.zone.minute(r.ReceivedAt)+" from "+cmp.Or(r.RecordedBy, "the public form")), textAttribute("Reporter", cmp.Or(reporter, "Not given")),
-	}}
+	section := recordSection{Title: "Report",
+		Links: []link{{Text: "The name " + string(r.Name), URL: pathTo("domains", string(r.Name))}}, Attributes: []recordAttribute{
+			textAttribute("Name", string(r.Name)), textAttribute("Registrar", string(r.Registrar)), textAttribute("Kind", keyText(r.Category)),
+			textAttribute("Received", req.zone.minute(r.ReceivedAt)+" from "+cmp.Or(r.RecordedBy, "the public form")),
+			textAttribute("Reporter", cmp.Or(reporter, "Not given")),
+		}}
 	if r.Decision == "" {
-		h.Actions = []link{{Text: "Open a case", URL: openCaseURL(r), Main: true}, {Text: "Refer or dismiss", URL: withQuery(abuseReportURL(r)+"/decide", "decision", registry.AbuseReferred)}}
+		h.Actions = []link{
+			{Text: "Open a case", URL: openCaseURL(r), Main: true},
+			{Text: "Refer or dismiss", URL: withQuery(abuseReportURL(r)+"/decide", "decision", registry.AbuseReferred)},
+		}
 	} else {
 		section.Attributes = append(section.Attributes, textAttribute("Decided", req.zone.minute(r.DecidedAt)+" by "+r.DecidedBy), textAttribute("Why", reason))
 		h.Actions = []link{{Text: "Erase the texts", URL: abuseReportURL(r) + "/erase?preview=1"}}
@@ -174,15 +189,20 @@ func addAbuseReport(req *request) (*change, error) {
 		Head: head{Title: "Record an abuse report", Crumbs: abuseCrumbs()}, Back: abusePath,
 		Fields: []field{
 			{Name: "name", Label: "Domain name", Required: true, Mono: true}, {Name: "category", Label: "Kind", Kind: fieldSelect, Options: categories},
-			{Name: "details", Label: "What was seen, where and when", Kind: fieldLines, Required: true}, {Name: "reporter", Label: "Who reports", Hint: "With a way to reach them."},
+			{Name: "details", Label: "What was seen, where and when", Kind: fieldLines, Required: true},
+			{Name: "reporter", Label: "Who reports", Hint: "With a way to reach them."},
 		},
 		Plan: func() (*plan, error) {
 			name, err := registry.ParseTypedName(req.value("name"))
-			add := &fsmpb.AbuseReportAdd{Name: string(name), Category: req.value("category"), Details: registry.PlainLines(req.value("details")), Reporter: req.value("reporter")}
+			add := &fsmpb.AbuseReportAdd{
+				Name: string(name), Category: req.value("category"), Details: registry.PlainLines(req.value("details")), Reporter: req.value("reporter"),
+			}
 			return &plan{
 				Button: "Record the report", Done: "The report is recorded.", NoReason: true,
-				Rows:     []difference{{Subject: "Report about " + add.GetName(), After: keyText(add.GetCategory()) + ", waits for a decision"}},
-				Lines:    []string{commandLine("abuse", "add", "--category", add.GetCategory(), "--details", add.GetDetails(), "--reporter", add.GetReporter(), "--", add.GetName())},
+				Rows: []difference{{Subject: "Report about " + add.GetName(), After: keyText(add.GetCategory()) + ", waits for a decision"}},
+				Lines: []string{
+					commandLine("abuse", "add", "--category", add.GetCategory(), "--details", add.GetDetails(), "--reporter", add.GetReporter(), "--", add.GetName()),
+				},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_AbuseReportAdd{AbuseReportAdd: add}}},
 			}, err
 		},
@@ -195,16 +215,21 @@ func decideAbuseReport(req *request) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	decisions := []option{{registry.AbuseCase, "Deal with it in a case"}, {registry.AbuseReferred, "Referred to the registrar"}, {registry.AbuseDismissed, "Dismissed"}}
+	decisions := []option{
+		{registry.AbuseCase, "Deal with it in a case"}, {registry.AbuseReferred, "Referred to the registrar"}, {registry.AbuseDismissed, "Dismissed"},
+	}
 	return &change{
-		Head: head{Title: "Decide about the report " + r.ID, Subtitle: keyText(r.Category) + " at " + string(r.Name) + ".", Crumbs: abuseCrumbs()}, Back: abuseReportURL(r),
+		Head:   head{Title: "Decide about the report " + r.ID, Subtitle: keyText(r.Category) + " at " + string(r.Name) + ".", Crumbs: abuseCrumbs()},
+		Back:   abuseReportURL(r),
 		Fields: []field{{Name: "decision", Label: "Decision", Kind: fieldSelect, Options: decisions}},
 		Plan: func() (*plan, error) {
 			next := *r
 			if next.Decision = cmp.Or(req.value("decision"), registry.AbuseCase); !slices.Contains(registry.AbuseDecisions(), next.Decision) {
 				return nil, invalid("decision", "Choose the decision")
 			}
-			p := &plan{Button: "Record the decision", Done: "The decision is recorded.", Notes: []string{"Nobody is told: you write to the registrar and the reporter yourself."}}
+			p := &plan{
+				Button: "Record the decision", Done: "The decision is recorded.", Notes: []string{"Nobody is told: you write to the registrar and the reporter yourself."},
+			}
 			arguments := []string{"abuse", "decide", r.ID, next.Decision}
 			if next.Decision == registry.AbuseCase {
 				next.CaseID = cmp.Or(existing, r.DefaultCaseID())

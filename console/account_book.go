@@ -75,7 +75,8 @@ func (req *request) otherAccounts(tx *store.ReadTx, r *registry.Registrar) (acco
 	for _, a := range r.OtherAccounts {
 		var links []link
 		for _, page := range [][2]string{
-			{"Ledger", "ledger"}, {"Statements", "statements"}, {"Renewals", "renewals"}, {"Warning", "warning"}, {"Credit limit", "credit"}, {"Payment", "deposit"}, {"Fee or credit", "book"},
+			{"Ledger", "ledger"}, {"Statements", "statements"}, {"Renewals", "renewals"},
+			{"Warning", "warning"}, {"Credit limit", "credit"}, {"Payment", "deposit"}, {"Fee or credit", "book"},
 		} {
 			links = append(links, link{Text: page[0], URL: withQuery(accountPath(r, page[1]), "currency", a.Currency)})
 		}
@@ -86,7 +87,8 @@ func (req *request) otherAccounts(tx *store.ReadTx, r *registry.Registrar) (acco
 
 func accountOpen(req *request, r *registry.Registrar) (*change, error) {
 	return &change{
-		Head: accountHead(r, "Open an account", "The registrar needs an account in the currency of each of its TLDs. An account cannot be closed again."), Back: accountPath(r), Subject: r.ROID,
+		Head: accountHead(r, "Open an account", "The registrar needs an account in the currency of each of its TLDs. An account cannot be closed again."),
+		Back: accountPath(r), Subject: r.ROID,
 		Fields: []field{{Name: "code", Label: "Currency", Hint: "Three letters, such as USD.", Required: true}},
 		Plan: func() (*plan, error) {
 			code := strings.ToUpper(req.value("code"))
@@ -104,14 +106,18 @@ func accountBook(req *request, r *registry.Registrar) (*change, error) {
 		Head: accountHead(r, "Book a fee or a credit", "It is a line of the month's invoice, unless it corrects an invoice."), Back: accountPath(r),
 		Fields: currencyFields(r,
 			field{Name: "kind", Label: "What", Kind: fieldSelect, Options: []option{{billing.BookFee, "Fee"}, {billing.BookCredit, "Credit"}}},
-			field{Name: "amount", Label: "Amount without tax", Hint: "In " + r.Currency + ", or in the currency of the invoice. Empty credits all that is left of the invoice."},
+			field{
+				Name: "amount", Label: "Amount without tax",
+				Hint: "In " + r.Currency + ", or in the currency of the invoice. Empty credits all that is left of the invoice.",
+			},
 			field{Name: "text", Label: "What it is for", Hint: "The registrar sees this. Put no personal data here.", Required: true},
 			field{Name: "invoice", Label: "Invoice to correct", Hint: "With a number, a credit note is issued at once.", Mono: true},
 			field{Name: "reference", Label: "Reference", Hint: "Optional. A reference is booked only once, ever."},
 		),
 		Plan: func() (_ *plan, err error) {
 			book := &fsmpb.BillingBook{
-				Registrar: string(r.ID), Kind: req.value("kind"), Currency: r.Currency, Text: req.value("text"), Invoice: req.value("invoice"), Reference: req.value("reference"),
+				Registrar: string(r.ID), Kind: req.value("kind"), Currency: r.Currency,
+				Text: req.value("text"), Invoice: req.value("invoice"), Reference: req.value("reference"),
 			}
 			if book.GetKind() != billing.BookFee && book.GetKind() != billing.BookCredit {
 				return nil, invalid("kind", "Choose a fee or a credit")
@@ -161,7 +167,8 @@ func bookingPlan(book *fsmpb.BillingBook, subject string, line []string) (*plan,
 
 func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 	return &change{
-		Head: accountHead(r, "Reverse an entry", "The opposite of a payment, fee or credit is booked. The entry and its reference stay in the ledger."), Back: accountPath(r),
+		Head: accountHead(r, "Reverse an entry", "The opposite of a payment, fee or credit is booked. The entry and its reference stay in the ledger."),
+		Back: accountPath(r),
 		Fields: []field{
 			{Name: "row", Label: "Number of the entry", Required: true},
 			{Name: "booked-on", Label: "Booking day", Hint: "Only if the bank returned a payment: its day, such as 2027-03-31."},
@@ -176,7 +183,9 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 					return invalid("row", "The account has no payment, fee or credit with this number")
 				}
 				what, _ := ledgerKindNames(row.Kind)
-				book := &fsmpb.BillingBook{Registrar: string(r.ID), Kind: billing.BookReversal, Undoes: number, AmountMinor: row.Amount.Minor(), Currency: row.Currency, Text: req.value("text")}
+				book := &fsmpb.BillingBook{
+					Registrar: string(r.ID), Kind: billing.BookReversal, Undoes: number, AmountMinor: row.Amount.Minor(), Currency: row.Currency, Text: req.value("text"),
+				}
 				line := []string{"billing", "reverse", string(r.ID), fmt.Sprint(number)}
 				book.BookedOn = req.value("booked-on")
 				if book.GetBookedOn() != "" {

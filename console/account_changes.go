@@ -68,7 +68,8 @@ func accountCredit(req *request, r *registry.Registrar) (*change, error) {
 
 func accountWarning(req *request, r *registry.Registrar) (*change, error) {
 	update := &fsmpb.RegistrarUpdate{LowBalanceMinor: new(r.LowBalanceMinor)}
-	return req.accountLimit(r, "warning", "A message is queued when the balance falls below this amount; with 0, never.", "--low-balance", update, update.LowBalanceMinor), nil
+	return req.accountLimit(r, "warning", "A message is queued when the balance falls below this amount; with 0, never.",
+		"--low-balance", update, update.LowBalanceMinor), nil
 }
 
 // accountLimit changes the one amount that the update has.

@@ -69,7 +69,8 @@ func accountPriceRows(tz timeZone, tld *registry.TLD, from time.Time) (rows []ro
 			c.TransferPriceMinor = c.RenewPriceMinor
 		}
 		rows = append(rows, row{Cells: []cell{
-			{Text: idn.Display(string(tld.Name)), Value: string(tld.Name), Class: "m"}, {Text: strings.TrimSuffix(tz.minute(c.From), ", 00:00"), Value: formatISO(c.From)},
+			{Text: idn.Display(string(tld.Name)), Value: string(tld.Name), Class: "m"},
+			{Text: strings.TrimSuffix(tz.minute(c.From), ", 00:00"), Value: formatISO(c.From)},
 			{Text: cmp.Or(c.Class, "standard")}, {Text: tld.Policy.Currency},
 			priceCell(money.Of(c.CreatePriceMinor), tld.Policy.Currency), priceCell(money.Of(c.RenewPriceMinor), tld.Policy.Currency),
 			priceCell(money.Of(c.TransferPriceMinor), tld.Policy.Currency), priceCell(money.Of(c.RestorePriceMinor), tld.Policy.Currency),
@@ -82,7 +83,9 @@ func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
 	usual := req.now.AddDate(0, 0, renewalDays)
 	isLinked := req.may("/domains")
 	return &list{
-		Head:    accountHead(r, "Coming renewals", "Names that expire before the date below, and what another year will cost, in "+r.Currency+". Those that are being transferred away first are under Transfers."),
+		Head: accountHead(r, "Coming renewals",
+			"Names that expire before the date below, and what another year will cost, in "+
+				r.Currency+". Those that are being transferred away first are under Transfers."),
 		Filters: currencyFields(r, nameFilter(), field{Name: "before", Label: "Before", Hint: req.zone.format(usual, time.DateOnly)}),
 		Columns: []column{
 			{Name: "name", Label: "Name"}, {Name: "expires_at", Label: "Paid until"}, {Name: "then", Label: "Then"},

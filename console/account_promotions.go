@@ -16,7 +16,8 @@ func accountPromotions(req *request, r *registry.Registrar) (*list, error) {
 	l := &list{
 		Head: accountHead(r, "Promotions", "They need no token. If several apply, the lowest price holds."),
 		Columns: []column{
-			{Name: "tld", Label: "TLD"}, {Name: "name", Label: "Promotion"}, {Name: "from", Label: "From"}, {Name: "until", Label: "Until"}, {Name: "offer", Label: "Offer"},
+			{Name: "tld", Label: "TLD"}, {Name: "name", Label: "Promotion"},
+			{Name: "from", Label: "From"}, {Name: "until", Label: "Until"}, {Name: "offer", Label: "Offer"},
 		},
 		Empty: "No promotion runs or is announced.",
 	}
@@ -29,7 +30,8 @@ func accountPromotions(req *request, r *registry.Registrar) (*list, error) {
 			for _, p := range policy.PromotionsFor(&tld.Policy, r.ID, req.now) {
 				l.Rows = append(l.Rows, row{Cells: []cell{
 					{Text: idn.Display(string(name)), Value: string(name), Class: "m"}, {Text: p.Name},
-					{Text: req.zone.minute(p.From), Value: formatISO(p.From)}, {Text: req.zone.minute(p.Until), Value: formatISO(p.Until)}, {Text: promotionText(&p, tld.Policy.Currency)},
+					{Text: req.zone.minute(p.From), Value: formatISO(p.From)},
+					{Text: req.zone.minute(p.Until), Value: formatISO(p.Until)}, {Text: promotionText(&p, tld.Policy.Currency)},
 				}})
 			}
 		}

@@ -87,7 +87,8 @@ func accountStatement(req *request) error {
 	if page.Month.IsOpen {
 		subtitle += " The month has not ended."
 	}
-	h := accountHead(r, "Statement for "+month.Begin().Format("January 2006"), subtitle, link{Text: "Other months", URL: withQuery(accountPath(r, "statements"), "currency", otherCurrency(r))})
+	h := accountHead(r, "Statement for "+month.Begin().Format("January 2006"), subtitle,
+		link{Text: "Other months", URL: withQuery(accountPath(r, "statements"), "currency", otherCurrency(r))})
 	return req.render("account_statement.html", h, page)
 }
 
@@ -132,7 +133,8 @@ func (page *statementView) readEntries(req *request, a *ledger.Account, currency
 // sendStatement answers with the very file that the command line writes.
 func (req *request) sendStatement(r *registry.Registrar, month report.Month) error {
 	in := &report.Request{Kind: report.AccountStatement, Registrar: r.ID, Month: month, Currency: otherCurrency(r)}
-	stream, err := req.admin.ReportShow(req.ctx, &clusterpb.ReportRequest{Kind: "statement", RegistrarId: string(r.ID), Month: month.String(), Currency: in.Currency})
+	stream, err := req.admin.ReportShow(req.ctx,
+		&clusterpb.ReportRequest{Kind: "statement", RegistrarId: string(r.ID), Month: month.String(), Currency: in.Currency})
 	if err != nil {
 		return err
 	}

@@ -36,8 +36,10 @@ func apiTokenList(req *request) (*list, error) {
 		Head:    head{Title: "API tokens", Subtitle: "A token lets a program use the HTTP API as a person, with that person's roles.", Actions: []link{add}},
 		Filters: []field{{Name: "q", Label: "Person or purpose"}}, Empty: "There are no such tokens.", First: add,
 		Columns: []column{
-			{Name: "id", Label: "Id"}, {Name: "person", Label: "Person"}, {Name: "registrar", Label: "Works for"}, {Name: "label", Label: "Purpose"}, {Name: "state", Label: "State"},
-			{Name: "may", Label: "May"}, {Name: "from", Label: "From"}, {Name: "expires_at", Label: "Until"}, {Name: "created_by", Label: "Created by"}, {Label: "Action", Right: true},
+			{Name: "id", Label: "Id"}, {Name: "person", Label: "Person"}, {Name: "registrar", Label: "Works for"},
+			{Name: "label", Label: "Purpose"}, {Name: "state", Label: "State"},
+			{Name: "may", Label: "May"}, {Name: "from", Label: "From"}, {Name: "expires_at", Label: "Until"},
+			{Name: "created_by", Label: "Created by"}, {Label: "Action", Right: true},
 		},
 	}
 	tokens, err := req.apiTokens()
@@ -118,9 +120,11 @@ func (req *request) planAPIToken() (*plan, error) {
 	if create.GetReadOnly() {
 		line = append(line, "--read-only")
 	}
-	after := fmt.Sprintf("May %s for %s, from %s", apiTokenRights(create.GetReadOnly()), counted(days, "day", "days"), cmp.Or(strings.Join(create.GetNetworks(), ", "), "anywhere"))
+	after := fmt.Sprintf("May %s for %s, from %s", apiTokenRights(create.GetReadOnly()),
+		counted(days, "day", "days"), cmp.Or(strings.Join(create.GetNetworks(), ", "), "anywhere"))
 	return &plan{
-		Button: "Create the token", Dangerous: true, Lines: []string{commandLine(line...)}, Rows: []difference{{Subject: "Token of " + create.GetName(), After: after}},
+		Button: "Create the token", Dangerous: true, Lines: []string{commandLine(line...)},
+		Rows: []difference{{Subject: "Token of " + create.GetName(), After: after}},
 		Do: func() (*outcome, error) {
 			token, sum := registry.FormatAPIToken(registry.RegistrarID(create.GetRegistrar()), create.GetName(), [registry.LoginSecretOctets]byte(newLoginSecret()))
 			create.TokenSha256 = sum
@@ -142,15 +146,21 @@ func revokeAPIToken(req *request) (*change, error) {
 	t := tokens[at]
 	p := &plan{
 		Button: "Revoke the token", Done: "The token is revoked, on all nodes.", Lines: []string{commandLine("api", "token", "revoke", t.GetId())},
-		Rows:     []difference{{Subject: "Token " + t.GetId() + " of " + t.GetName(), Before: cmp.Or(t.GetLabel(), "exists"), After: "revoked"}},
-		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ApiTokenRevoke{ApiTokenRevoke: &fsmpb.APITokenRevoke{Name: t.GetName(), Registrar: t.GetRegistrar(), Id: t.GetId()}}}},
+		Rows: []difference{{Subject: "Token " + t.GetId() + " of " + t.GetName(), Before: cmp.Or(t.GetLabel(), "exists"), After: "revoked"}},
+		Commands: []*fsmpb.Command{
+			{Body: &fsmpb.Command_ApiTokenRevoke{ApiTokenRevoke: &fsmpb.APITokenRevoke{Name: t.GetName(), Registrar: t.GetRegistrar(), Id: t.GetId()}}},
+		},
 	}
-	return &change{Head: apiTokenHead("Revoke an API token", "The program that uses it is refused from then on."), Back: "/api-tokens", Plan: func() (*plan, error) { return p, nil }}, nil
+	return &change{
+		Head: apiTokenHead("Revoke an API token", "The program that uses it is refused from then on."),
+		Back: "/api-tokens", Plan: func() (*plan, error) { return p, nil },
+	}, nil
 }
 
 func resumeAPITokens(req *request) (*change, error) {
 	return &change{
-		Head: apiTokenHead("Resume API tokens", "A restore suspends all tokens, because it may bring back some that were revoked later. Revoke those first."), Back: "/api-tokens",
+		Head: apiTokenHead("Resume API tokens", "A restore suspends all tokens, because it may bring back some that were revoked later. Revoke those first."),
+		Back: "/api-tokens",
 		Plan: func() (*plan, error) {
 			tokens, err := req.apiTokens()
 			p := &plan{

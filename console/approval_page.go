@@ -159,7 +159,10 @@ func showProposal(req *request) error {
 	if cameToNothing && p.subject != "" && p.Group != registry.ApproveRegistration {
 		h.Actions = append(h.Actions, link{Text: "Propose again", URL: p.resubmitURL()})
 	}
-	attrs := []recordAttribute{textAttribute("Proposed", req.zone.minute(p.At)+" by "+p.Author), textAttribute("Why", cmp.Or(p.reason, "not said")), textAttribute("Rule", ruleText(p.Group))}
+	attrs := []recordAttribute{
+		textAttribute("Proposed", req.zone.minute(p.At)+" by "+p.Author),
+		textAttribute("Why", cmp.Or(p.reason, "not said")), textAttribute("Rule", ruleText(p.Group)),
+	}
 	if p.subject != "" {
 		attrs = append(attrs, recordAttribute{Label: "Record", Value: phrase{req.allowedLink(subjectIn(p.body), p.subject)}})
 	}
@@ -176,7 +179,8 @@ func showProposal(req *request) error {
 	for _, d := range p.effects {
 		effects.Rows = append(effects.Rows, row{Cells: []cell{{Text: d.Subject}, valueCell(d.Before), valueCell(d.After)}})
 	}
-	return req.render("sections.html", h, []recordSection{{Title: fmt.Sprint("Proposal ", p.Number), Attributes: attrs}, {Title: "What it changes", Tables: []table{effects}}})
+	return req.render("sections.html", h,
+		[]recordSection{{Title: fmt.Sprint("Proposal ", p.Number), Attributes: attrs}, {Title: "What it changes", Tables: []table{effects}}})
 }
 
 // ruleText returns the reason why a proposal waits.
@@ -217,7 +221,8 @@ func decidingProposal(approves bool) func(*request) (*change, error) {
 		decision := &plan{Button: "Approve proposal " + number, Rows: p.effects, Dangerous: true, Lines: []string{req.reasoned("approval", "approve", number)}}
 		if !approves {
 			decision = &plan{
-				Button: p.refusing(req) + " proposal " + number, Rows: []difference{{Subject: p.title, Before: "Proposed", After: "Refused"}}, Lines: []string{req.reasoned("approval", "refuse", number)},
+				Button: p.refusing(req) + " proposal " + number,
+				Rows:   []difference{{Subject: p.title, Before: "Proposed", After: "Refused"}}, Lines: []string{req.reasoned("approval", "refuse", number)},
 			}
 		}
 		if approves && addsHold(p.body) {
@@ -232,12 +237,14 @@ func decidingProposal(approves bool) func(*request) (*change, error) {
 			fields = []field{{Name: "undone", Label: "Undone", Kind: fieldTicks, Options: []option{{"true", "What it did has been undone"}}, Late: true}}
 		}
 		decision.Do = func() (*outcome, error) {
-			_, err := req.admin.DecideProposal(req.ctx, &clusterpb.DecideProposalRequest{Number: p.Number, Approve: approves, Reason: req.reason(), Undone: req.value("undone") != ""})
+			_, err := req.admin.DecideProposal(req.ctx,
+				&clusterpb.DecideProposalRequest{Number: p.Number, Approve: approves, Reason: req.reason(), Undone: req.value("undone") != ""})
 			return &outcome{Message: "Your decision is on record."}, err
 		}
 		return &change{
 			Head: head{
-				Title: p.title, Subtitle: p.Author + " proposed it: " + cmp.Or(p.reason, "no reason given"), Crumbs: []link{{Text: "Approvals", URL: "/approvals"}, {Text: "Proposal " + number, URL: address}},
+				Title: p.title, Subtitle: p.Author + " proposed it: " + cmp.Or(p.reason, "no reason given"),
+				Crumbs: []link{{Text: "Approvals", URL: "/approvals"}, {Text: "Proposal " + number, URL: address}},
 			},
 			Back: address, Fields: fields,
 			Plan: func() (*plan, error) {

@@ -69,7 +69,8 @@ func (p *recordPage) waitingProposals() (text phrase) {
 	}
 	for proposal := range p.view().OldestUndecided(maxCountedProposals) {
 		if core.Concerns(proposal.Proposal, p.r.ROID) && proposal.State != registry.ProposalDisputed && !fsm.Rules().IsOutdated(p.tx, proposal.Proposal) {
-			text = append(text, link{Text: " "}, link{Text: fmt.Sprint("Proposal ", proposal.Number), URL: proposalAddress(proposal.Number)}, link{Text: " waits for a second person."})
+			text = append(text, link{Text: " "},
+				link{Text: fmt.Sprint("Proposal ", proposal.Number), URL: proposalAddress(proposal.Number)}, link{Text: " waits for a second person."})
 		}
 	}
 	return text
@@ -81,10 +82,12 @@ func countProposals(req *request, tx *store.ReadTx) int {
 
 func listProposals(req *request) (*list, error) {
 	l := &list{
-		Head: head{Title: "Approvals", Subtitle: "Nothing waits for you"}, NewestFirst: req.value("show") == "decided", Empty: "Commands that need two-person approval appear here.",
+		Head:        head{Title: "Approvals", Subtitle: "Nothing waits for you"},
+		NewestFirst: req.value("show") == "decided", Empty: "Commands that need two-person approval appear here.",
 		Filters: []field{{Name: "q", Label: "Person or object"}, {Name: "show", Kind: fieldHidden}},
 		Columns: []column{
-			{Name: "number", Label: "No."}, {Name: "deed", Label: "What"}, {Name: "author", Label: "Proposed by"}, {Name: "at", Label: "When"}, {Name: "reason", Label: "Why"},
+			{Name: "number", Label: "No."}, {Name: "deed", Label: "What"},
+			{Name: "author", Label: "Proposed by"}, {Name: "at", Label: "When"}, {Name: "reason", Label: "Why"},
 			{Name: "state", Label: "State"}, {Name: "decided_by"}, {Name: "decided_at"},
 		},
 		Each: req.eachProposal,

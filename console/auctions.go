@@ -12,7 +12,9 @@ const auctionsPath = "/tokens/auctions"
 
 func listAuctions(req *request) (*list, error) {
 	l := &list{
-		Head:  head{Title: "Auctions", Subtitle: "These purged names are held for an outside auction. Only the winner's allocation token opens one before it becomes free."},
+		Head: head{
+			Title: "Auctions", Subtitle: "These purged names are held for an outside auction. Only the winner's allocation token opens one before it becomes free.",
+		},
 		Empty: "No name is held for an auction.",
 		Columns: []column{{Name: "name", Label: "Name"}, {Name: "state", Label: "State"}, {Name: "opened_at", Label: "Held since"},
 			{Name: "free_at", Label: "Free at"}, {Name: "token_id", Label: "Winner's token"}},
@@ -53,5 +55,7 @@ func (req *request) auctionRow(a *listing.Auction) row {
 	if a.State == listing.AuctionOpen && a.TokenID == "" && req.may("/tokens/new") {
 		token = cell{Text: "Create one", URL: "/tokens/new?" + url.Values{"name": {string(a.Name)}, "also": {"auction"}}.Encode(), Blank: true}
 	}
-	return row{Cursor: string(a.Name), Cells: []cell{{Text: string(a.Name), Class: "m"}, state, req.zone.minuteCell(a.OpenedAt), req.zone.minuteCell(a.FreeAt), token}}
+	return row{
+		Cursor: string(a.Name), Cells: []cell{{Text: string(a.Name), Class: "m"}, state, req.zone.minuteCell(a.OpenedAt), req.zone.minuteCell(a.FreeAt), token},
+	}
 }

@@ -42,7 +42,9 @@ func (req *request) auditTabs() []link {
 	return tabs
 }
 
-var auditedKinds = []registry.ObjectKind{registry.KindDomain, registry.KindHost, registry.KindContact, registry.KindOrg, registry.KindRegistrar, registry.KindTLD, registry.KindCase}
+var auditedKinds = []registry.ObjectKind{
+	registry.KindDomain, registry.KindHost, registry.KindContact, registry.KindOrg, registry.KindRegistrar, registry.KindTLD, registry.KindCase,
+}
 
 // kindOption has a kind of object as the command line names it, and in words. 0 stands for what
 // changes no object.
@@ -59,14 +61,16 @@ func listChanges(req *request) (*list, error) {
 		kinds = append(kinds, kindOption(kind))
 	}
 	l := &list{
-		Head: head{Title: "Audit log", Subtitle: "Every change that you may see, the latest first. Times are " + req.zone.name() + "."}, Tabs: req.auditTabs(), NewestFirst: true, Empty: "No change fits.",
+		Head: head{Title: "Audit log", Subtitle: "Every change that you may see, the latest first. Times are " + req.zone.name() + "."},
+		Tabs: req.auditTabs(), NewestFirst: true, Empty: "No change fits.",
 		Filters: []field{
 			{Name: "actor", Label: "Person or registrar"}, {Name: "object", Label: "Object or case"}, {Name: "since", Label: "From", Hint: "YYYY-MM-DD"},
 			{Name: "until", Label: "Until", Hint: "YYYY-MM-DD"}, {Name: "q", Label: "Any words"},
 			{Name: "kind", Label: "Kind", Kind: fieldSelect, Options: append(kinds, kindOption(0))},
 		},
 		Columns: []column{
-			{Name: "at", Label: "Time"}, {Name: "actor", Label: "Person"}, {Name: "deed", Label: "Action"}, {Name: "kind", Label: "Kind"}, {Name: "name", Label: "Object"},
+			{Name: "at", Label: "Time"}, {Name: "actor", Label: "Person"},
+			{Name: "deed", Label: "Action"}, {Name: "kind", Label: "Kind"}, {Name: "name", Label: "Object"},
 			{Name: "reason", Label: "Reason"}, {}, {}, {Name: "roid"}, {Name: "raft_index"}, {Label: "Undo"},
 		},
 		Each: req.eachChange,
@@ -144,7 +148,8 @@ func (req *request) eachChange(after string, yield func(row) bool) error {
 				undo = cell{Text: "Not yours any more", Class: "soft"}
 			}
 			return yield(row{Cursor: cursor(place), Cells: []cell{
-				req.zone.minuteCell(c.At), {Text: req.doerOf(tx, &c.Cause)}, action, {Text: kind.Label, Value: kind.Value, Class: "soft"}, object, {Text: view.Read(reason)},
+				req.zone.minuteCell(c.At), {Text: req.doerOf(tx, &c.Cause)}, action,
+				{Text: kind.Label, Value: kind.Value, Class: "soft"}, object, {Text: view.Read(reason)},
 				{Text: c.Approver}, {Text: c.Node, Class: "m"}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)}, undo,
 			}})
 		})

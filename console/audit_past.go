@@ -17,9 +17,13 @@ const maxRecentDisclosures = 1000
 // listDisclosures shows who saw personal data: staff, and requesters over RDAP.
 func listDisclosures(req *request) (*list, error) {
 	return &list{
-		Head: head{Title: "Who saw personal data", Subtitle: "This lists staff, in the console and on the command line, and authorised RDAP users with a grant. Each access was recorded before the data was shown."},
+		Head: head{
+			Title:    "Who saw personal data",
+			Subtitle: "This lists staff, in the console and on the command line, and authorised RDAP users with a grant. Each access was recorded before the data was shown.",
+		},
 		Tabs: req.auditTabs(), NewestFirst: true, Empty: "Nobody did.", Filters: []field{{Name: "q", Label: "Person or object"}},
-		Columns: []column{{Name: "at", Label: "Time"}, {Name: "requester", Label: "Person"}, {Name: "name", Label: "Object"}, {Name: "purpose", Label: "Why"}, {Name: "grant", Label: "Grant"},
+		Columns: []column{{Name: "at", Label: "Time"}, {Name: "requester", Label: "Person"},
+			{Name: "name", Label: "Object"}, {Name: "purpose", Label: "Why"}, {Name: "grant", Label: "Grant"},
 			{Name: "via", Label: "How"}},
 		Each: req.eachDisclosure,
 	}, nil
@@ -66,10 +70,13 @@ func (req *request) rowsAsOf(usual time.Time, read func(tx *store.ReadTx, at tim
 
 func listPastRoles(req *request) (*list, error) {
 	return &list{
-		Head: head{Title: "Roles as of " + cmp.Or(req.value("at"), "today"), Subtitle: "Staff who are not listed had all roles, unless a row “all others” limited them."},
+		Head: head{
+			Title: "Roles as of " + cmp.Or(req.value("at"), "today"), Subtitle: "Staff who are not listed had all roles, unless a row “all others” limited them.",
+		},
 		Tabs: req.auditTabs(), Empty: "Nobody was named.", Filters: []field{{Name: "at", Label: "Date", Hint: "YYYY-MM-DD"}, {Name: "q", Label: "Person or role"}},
 		Columns: []column{
-			{Name: "name", Label: "Person"}, {Name: "registrar", Label: "Of"}, {Name: "roles", Label: "Roles"}, {Name: "tlds", Label: "TLDs"}, {Name: "since", Label: "Since"},
+			{Name: "name", Label: "Person"}, {Name: "registrar", Label: "Of"},
+			{Name: "roles", Label: "Roles"}, {Name: "tlds", Label: "TLDs"}, {Name: "since", Label: "Since"},
 			{Name: "given_by", Label: "Given by"}, {Name: "approver", Label: "Approved by"}, {Name: "reason", Label: "Reason"},
 		},
 		Each: req.rowsAsOf(req.now, func(tx *store.ReadTx, at time.Time) (rows []row) {
@@ -78,7 +85,8 @@ func listPastRoles(req *request) (*list, error) {
 				rows = append(rows, row{Cells: []cell{
 					{Text: cmp.Or(c.Name, "all others")}, {Text: cmp.Or(string(c.Registrar), "staff"), Blank: c.Registrar == ""},
 					{Text: strings.ReplaceAll(roles, " ", ", "), Value: roles},
-					{Text: cmp.Or(strings.Join(asTexts(c.TLDs), " "), "all"), Blank: len(c.TLDs) == 0}, req.zone.minuteCell(c.At), {Text: c.By}, {Text: c.Approver}, {Text: c.Reason},
+					{Text: cmp.Or(strings.Join(asTexts(c.TLDs), " "), "all"), Blank: len(c.TLDs) == 0},
+					req.zone.minuteCell(c.At), {Text: c.By}, {Text: c.Approver}, {Text: c.Reason},
 				}})
 			}
 			return rows
@@ -88,8 +96,11 @@ func listPastRoles(req *request) (*list, error) {
 
 func listPolicyChanges(req *request) (*list, error) {
 	return &list{
-		Head: head{Title: "Policy then and now", Subtitle: "The settings that differ from those of " + cmp.Or(req.value("at"), "a year ago") + ". “none” also means 0 or no."},
-		Tabs: req.auditTabs(), Empty: "All is as it was.", Filters: []field{{Name: "at", Label: "Date", Hint: "YYYY-MM-DD"}, {Name: "tld", Label: "TLD"}, {Name: "q", Label: "Setting"}},
+		Head: head{
+			Title: "Policy then and now", Subtitle: "The settings that differ from those of " + cmp.Or(req.value("at"), "a year ago") + ". “none” also means 0 or no.",
+		},
+		Tabs: req.auditTabs(), Empty: "All is as it was.",
+		Filters: []field{{Name: "at", Label: "Date", Hint: "YYYY-MM-DD"}, {Name: "tld", Label: "TLD"}, {Name: "q", Label: "Setting"}},
 		Columns: []column{{Name: "tld", Label: "TLD"}, {Name: "setting", Label: "Setting"}, {Name: "then", Label: "Then"}, {Name: "now", Label: "Now"}},
 		Each: req.rowsAsOf(req.now.AddDate(-1, 0, 0), func(tx *store.ReadTx, at time.Time) (rows []row) {
 			past := tx.Before(at.Add(time.Millisecond))
@@ -103,7 +114,8 @@ func listPolicyChanges(req *request) (*list, error) {
 					changes = factDifferences(history.PolicyFacts(&then.Policy), history.PolicyFacts(&tld.Policy))
 				}
 				for _, d := range changes {
-					rows = append(rows, row{Cells: []cell{{Text: name, URL: withQuery("/audit", "object", name), Class: "m"}, {Text: d.Subject}, valueCell(d.Before), valueCell(d.After)}})
+					rows = append(rows,
+						row{Cells: []cell{{Text: name, URL: withQuery("/audit", "object", name), Class: "m"}, {Text: d.Subject}, valueCell(d.Before), valueCell(d.After)}})
 				}
 			}
 			return rows

@@ -48,7 +48,8 @@ func listBankPayments(req *request) (*list, error) {
 		Filters: []field{{Name: "q", Label: "Find"}, {Name: "show", Label: "Show", Kind: fieldSelect, Options: []option{{"", "Waiting"}, {"all", "All"}}}},
 		Columns: []column{
 			{Name: "number", Label: "Number"}, {Name: "day", Label: "Day"}, {Name: "amount", Label: "Amount", Right: true}, {Name: "currency", Label: "Currency"},
-			{Name: "state", Label: "State"}, {Name: "payer", Label: "Payer"}, {Name: "text", Label: "Text"}, {Name: "reference", Label: "Bank's reference"}, {Label: "To do"},
+			{Name: "state", Label: "State"}, {Name: "payer", Label: "Payer"},
+			{Name: "text", Label: "Text"}, {Name: "reference", Label: "Bank's reference"}, {Label: "To do"},
 			{Label: "Or"},
 		},
 		Empty: "There is no such payment.", Bulk: req.allowed([]link{{Text: "Assign", URL: "/billing/assign"}, {Text: "Dismiss", URL: "/billing/dismiss"}}),
@@ -116,7 +117,10 @@ func (p *plan) notePayee(v *visible.View, payee string) error {
 
 func importStatement(req *request) (*change, error) {
 	return &change{
-		Head: head{Title: "Import a bank statement", Subtitle: "Nothing is booked twice, also from files that overlap. A camt.053 file needs none of the other entries.", Crumbs: paymentCrumbs()},
+		Head: head{
+			Title:    "Import a bank statement",
+			Subtitle: "Nothing is booked twice, also from files that overlap. A camt.053 file needs none of the other entries.", Crumbs: paymentCrumbs(),
+		},
 		Back: paymentsPath,
 		Fields: []field{
 			{Name: "file", Label: "Statement", Hint: "camt.053 or CSV.", Kind: fieldFile, Required: true},
@@ -127,7 +131,8 @@ func importStatement(req *request) (*change, error) {
 				{"", "As the amounts show"}, {"point", "Point: 1,000.50"}, {"comma", "Comma: 1.000,50"},
 			}},
 			{Name: "account", Label: "Bank account", Hint: "That of a CSV file, if its balances do not tell, or one in a camt.053 file that the billing settings lack."},
-			{Name: "opening", Label: "Opening balance", Hint: "For CSV, from the bank's statement. The two balances show that no row is missing."}, {Name: "closing", Label: "Closing balance"},
+			{Name: "opening", Label: "Opening balance", Hint: "For CSV, from the bank's statement. The two balances show that no row is missing."},
+			{Name: "closing", Label: "Closing balance"},
 			{Name: "closing-day", Label: "Day of the closing balance", Hint: "Such as 2027-03-31. Empty means the day of the last row."},
 			{Name: "unchecked", Label: "Without balances", Kind: fieldTicks, Options: []option{{"yes", "Accept the file unchecked"}}},
 			encodingField(),
@@ -170,7 +175,10 @@ func (req *request) planStatement() (*plan, error) {
 	if err := req.view(func(tx *store.ReadTx) (err error) { planned, err = invoice.PlanImport(tx, file.Import); return err }); err != nil {
 		return nil, err
 	}
-	p := &plan{Rows: importDifferences(planned), Notes: append(file.Notes, planned.Summary()), Lines: []string{req.reasoned(line...)}, Reason: "Bank statement", Dangerous: true}
+	p := &plan{
+		Rows: importDifferences(planned), Notes: append(file.Notes, planned.Summary()),
+		Lines: []string{req.reasoned(line...)}, Reason: "Bank statement", Dangerous: true,
+	}
 	p.Warnings = planned.Warnings()
 	if planned.Booked+planned.Waiting > 0 {
 		p.Button = "Import " + counted(planned.Booked+planned.Waiting, "payment", "payments")
@@ -276,7 +284,10 @@ func assignPayments(req *request) (*change, error) {
 
 func dismissPayments(req *request) (*change, error) {
 	return &change{
-		Head: head{Title: "Dismiss payments", Subtitle: "Nothing is booked, and no later import brings them back. They can still be assigned.", Crumbs: paymentCrumbs()}, Back: paymentsPath,
+		Head: head{
+			Title: "Dismiss payments", Subtitle: "Nothing is booked, and no later import brings them back. They can still be assigned.", Crumbs: paymentCrumbs(),
+		},
+		Back:   paymentsPath,
 		Fields: []field{{Name: "key", Kind: fieldHidden}},
 		Plan:   func() (*plan, error) { return req.planDecisions("dismiss", "") },
 	}, nil

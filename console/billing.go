@@ -104,11 +104,15 @@ func listIncomplete(req *request) (*list, error) {
 		return nil, err
 	}
 	l := &list{
-		Head:    head{Title: "Missing billing details", Subtitle: "Closing a month waits when it comes to one of these registrars and has charges for it.", Crumbs: billingCrumbs()},
+		Head: head{
+			Title:    "Missing billing details",
+			Subtitle: "Closing a month waits when it comes to one of these registrars and has charges for it.", Crumbs: billingCrumbs(),
+		},
 		Columns: []column{{Name: "registrar", Label: "Registrar"}, {Name: "missing", Label: "An invoice would lack"}, {Label: "To do"}}, Empty: "Nothing is missing.",
 	}
 	for _, r := range status.Incomplete {
-		l.Rows = append(l.Rows, row{Cells: []cell{{Text: r.Registrar}, {Text: r.Missing}, linkCell(req.allowedLink("Set the details", pathTo("registrars", r.Registrar, "billing")))}})
+		l.Rows = append(l.Rows,
+			row{Cells: []cell{{Text: r.Registrar}, {Text: r.Missing}, linkCell(req.allowedLink("Set the details", pathTo("registrars", r.Registrar, "billing")))}})
 	}
 	return l, nil
 }

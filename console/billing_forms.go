@@ -151,14 +151,20 @@ func settingsFields(s *invoice.BillingSettings) []field {
 		field{Name: "rates", Label: "Exchange rates", Kind: fieldLines, Mono: true, Value: strings.Join(rates, "\n"),
 			Hint: "One on each line: the month, the currency, and what one unit is worth in the currency of the tax, such as 2027-03 USD 0.9213."},
 		field{Name: "terms-days", Label: "Days to pay", Value: fmt.Sprint(s.TermsDays)},
-		field{Name: "accounts", Label: "Bank accounts", Hint: "One on each line: currency, IBAN without spaces, and BIC.", Kind: fieldLines, Mono: true, Value: strings.Join(accounts, "\n")},
+		field{
+			Name: "accounts", Label: "Bank accounts", Hint: "One on each line: currency, IBAN without spaces, and BIC.",
+			Kind: fieldLines, Mono: true, Value: strings.Join(accounts, "\n"),
+		},
 		field{Name: "prefix", Label: "Prefix of the numbers", Hint: "Such as INV- or {year}-.", Mono: true, Value: s.NumberPrefix},
 		field{Name: "first", Label: "First number", Value: fmt.Sprint(max(1, s.FirstNumber))},
 		field{Name: "day", Label: "Close automatically on day", Hint: "Of the following month. With 0, months are closed by hand.", Value: fmt.Sprint(s.CloseOnDay)},
 		field{Name: "zone", Label: "Time zone", Hint: "Where days and months end, such as Europe/Amsterdam. Empty is UTC.", Value: s.TimeZone},
-		field{Name: "invoices", Label: "Invoices are issued", Kind: fieldSelect, Options: []option{{"here", "Here"}, {"elsewhere", "Elsewhere, by an accounting system"}},
-			Value: map[bool]string{false: "here", true: "elsewhere"}[s.NoInvoices]},
-		field{Name: "language", Label: "Language of invoices", Hint: "Empty is English, and de is German. The command line adds your own translation.", Value: s.Language},
+		field{Name: "invoices", Label: "Invoices are issued", Kind: fieldSelect,
+			Options: []option{{"here", "Here"}, {"elsewhere", "Elsewhere, by an accounting system"}},
+			Value:   map[bool]string{false: "here", true: "elsewhere"}[s.NoInvoices]},
+		field{
+			Name: "language", Label: "Language of invoices", Hint: "Empty is English, and de is German. The command line adds your own translation.", Value: s.Language,
+		},
 		field{Name: "footer", Label: "Footer", Kind: fieldLines, Value: strings.Join(s.Footer, "\n")},
 		field{Name: "logo", Label: "New logo", Hint: "PNG or JPEG, up to 128 KiB.", Kind: fieldFile},
 		field{Name: "present-logo", Label: "Present logo", Kind: fieldSelect, Options: []option{{"keep", "Keep"}, {"remove", "Remove"}}, Value: "keep"},
@@ -212,7 +218,10 @@ func changeBillingSettings(req *request) (*change, error) {
 		return nil, err
 	}
 	return &change{
-		Head: head{Title: "Billing settings", Subtitle: "The registry's own details on invoices. Tax and terms hold for registrars that have none of their own.", Crumbs: billingCrumbs()},
+		Head: head{
+			Title:    "Billing settings",
+			Subtitle: "The registry's own details on invoices. Tax and terms hold for registrars that have none of their own.", Crumbs: billingCrumbs(),
+		},
 		Back: "/billing", BaseVersion: fmt.Sprint(revision), Fields: settingsFields(old),
 		Plan: func() (*plan, error) {
 			next, err := req.readSettings(old.Logo)

@@ -28,8 +28,10 @@ func (req *request) invoiceList(h head, id registry.RegistrarID) (*list, error) 
 		Head: h, NewestFirst: true, Empty: "There is no " + req.such() + "invoice.",
 		Filters: []field{{Name: "q", Label: "Number or registrar"}, {Name: "month", Label: "Month", Hint: "YYYY-MM"}},
 		Columns: []column{
-			{Name: "number", Label: "Number"}, {Name: "type", Label: "What"}, {Name: "registrar", Label: "Registrar"}, {Name: "month", Label: "Month"}, {Name: "issued_on"},
-			{Name: "net"}, {Name: "tax"}, {Name: "total", Label: "Total", Right: true}, {Name: "currency", Label: "Currency"}, {Name: "state", Label: "State"}, {Label: "UBL"}, {Label: "To do"},
+			{Name: "number", Label: "Number"}, {Name: "type", Label: "What"},
+			{Name: "registrar", Label: "Registrar"}, {Name: "month", Label: "Month"}, {Name: "issued_on"},
+			{Name: "net"}, {Name: "tax"}, {Name: "total", Label: "Total", Right: true},
+			{Name: "currency", Label: "Currency"}, {Name: "state", Label: "State"}, {Label: "UBL"}, {Label: "To do"},
 		},
 	}
 	if !req.may("/billing/close") {
@@ -92,10 +94,13 @@ func (req *request) invoiceRow(i *store.Invoice, open invoice.OpenInvoice) row {
 
 func listUnpaid(req *request) (*list, error) {
 	l := &list{
-		Head:    head{Title: "Overdue invoices", Subtitle: "Payments settle the oldest invoices of their account first.", Crumbs: billingCrumbs()},
-		Filters: []field{{Name: "show", Label: "Show", Kind: fieldSelect, Options: []option{{"", "Overdue"}, {"all", "All unpaid"}}}, {Name: "q", Label: "Number or registrar"}},
+		Head: head{Title: "Overdue invoices", Subtitle: "Payments settle the oldest invoices of their account first.", Crumbs: billingCrumbs()},
+		Filters: []field{
+			{Name: "show", Label: "Show", Kind: fieldSelect, Options: []option{{"", "Overdue"}, {"all", "All unpaid"}}}, {Name: "q", Label: "Number or registrar"},
+		},
 		Columns: []column{
-			{Name: "number", Label: "Number"}, {Name: "registrar", Label: "Registrar"}, {Name: "due_on", Label: "Due on"}, {Name: "days_overdue", Label: "Days overdue", Right: true},
+			{Name: "number", Label: "Number"}, {Name: "registrar", Label: "Registrar"},
+			{Name: "due_on", Label: "Due on"}, {Name: "days_overdue", Label: "Days overdue", Right: true},
 			{Name: "total", Label: "Total", Right: true}, {Name: "open", Label: "Open", Right: true}, {Name: "currency", Label: "Currency"},
 		},
 		Empty: "There is no such invoice.",
@@ -104,7 +109,8 @@ func listUnpaid(req *request) (*list, error) {
 		for _, i := range invoice.Open(tx, "") {
 			if i.DaysOverdue > 0 || req.value("show") == "all" {
 				l.Rows = append(l.Rows, row{Cells: []cell{
-					{Text: i.Number, Class: "m nw"}, {Text: i.Registrar, URL: pathTo("registrars", i.Registrar, "invoices")}, {Text: i.DueOn, Class: "nw"}, {Text: fmt.Sprint(i.DaysOverdue)},
+					{Text: i.Number, Class: "m nw"}, {Text: i.Registrar, URL: pathTo("registrars", i.Registrar, "invoices")},
+					{Text: i.DueOn, Class: "nw"}, {Text: fmt.Sprint(i.DaysOverdue)},
 					{Text: groupDigits(i.Total), Value: i.Total}, {Text: groupDigits(i.Open), Value: i.Open}, {Text: i.Currency},
 				}})
 			}

@@ -103,7 +103,9 @@ func (req *request) planCase(button, id string, names []string, locks bool) (*pl
 		case open.GetSecret() && !c.IsSecret:
 			return invalid("secret", "The case "+id+" is open already, and registrars are told of it")
 		}
-		p.Commands, p.Lines = []*fsmpb.Command{{Body: &fsmpb.Command_CaseOpen{CaseOpen: open}}}, []string{req.lineAbout([]string{"case", "open"}, flags, cmp.Or(id, "NUMBER"))}
+		p.Commands, p.Lines = []*fsmpb.Command{{Body: &fsmpb.Command_CaseOpen{CaseOpen: open}}}, []string{
+			req.lineAbout([]string{"case", "open"}, flags, cmp.Or(id, "NUMBER")),
+		}
 		if locks && !c.Locks {
 			act := &fsmpb.CaseAct{Id: id, Lock: true}
 			c.Locks = true
@@ -155,7 +157,9 @@ func joiningCase(tz timeZone, tx *store.ReadTx, c *visible.Case, name registry.D
 }
 
 func actInCase(req *request, c *visible.Case) *change {
-	measures := []option{{"lock", "Lock"}, {"hold", "Take out of the DNS"}, {"redirect", "Redirect to the name servers below"}, {"renew", "Renew for a year; registrars pay"}}
+	measures := []option{
+		{"lock", "Lock"}, {"hold", "Take out of the DNS"}, {"redirect", "Redirect to the name servers below"}, {"renew", "Renew for a year; registrars pay"},
+	}
 	redirect := replaceableFields(&registry.Domain{})[1:]
 	for i := range redirect {
 		redirect[i].Hint = "Only for a redirect. " + redirect[i].Hint
@@ -183,7 +187,8 @@ func actInCase(req *request, c *visible.Case) *change {
 			}
 			leavesDNS := act.GetHold() || act.GetRedirect() != nil
 			return req.withEffects(act, &plan{
-				Button: keyText(measure) + " " + counted(c.Names, "name", "names"), Done: "The action has been taken.", Dangerous: leavesDNS, UrgentUnder: holdRule(act.GetHold()),
+				Button: keyText(measure) + " " + counted(c.Names, "name", "names"),
+				Done:   "The action has been taken.", Dangerous: leavesDNS, UrgentUnder: holdRule(act.GetHold()),
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseAct{CaseAct: act}}}, Lines: []string{req.lineAbout([]string{"case", "act"}, flags, c.ID, measure)},
 			})
 		},
@@ -247,7 +252,8 @@ func liftMeasure(req *request, c *visible.Case) *change {
 			release := &fsmpb.CaseRelease{Id: c.ID, Lock: measure == "lock", Hold: measure == "hold", Redirect: measure == "redirect"}
 			return req.withEffects(release, &plan{
 				Button: "Lift the " + measure, Done: "The " + measure + " is lifted.", Dangerous: true, Notes: []string{"Locks that have another cause stay."},
-				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseRelease{CaseRelease: release}}}, Lines: []string{req.lineAbout([]string{"case", "release"}, nil, c.ID, measure)},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseRelease{CaseRelease: release}}},
+				Lines:    []string{req.lineAbout([]string{"case", "release"}, nil, c.ID, measure)},
 			})
 		},
 	}

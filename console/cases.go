@@ -33,7 +33,10 @@ func caseRoutes() []route {
 	}
 }
 
-var caseTypes = []option{{registry.CaseUDRP, "UDRP"}, {registry.CaseURS, "URS"}, {registry.CaseDispute, "Dispute under local rules"}, {registry.CaseCourt, "Court order"}, {registry.CaseAbuse, "Abuse report"}}
+var caseTypes = []option{
+	{registry.CaseUDRP, "UDRP"}, {registry.CaseURS, "URS"}, {registry.CaseDispute, "Dispute under local rules"},
+	{registry.CaseCourt, "Court order"}, {registry.CaseAbuse, "Abuse report"},
+}
 
 func caseTypeText(kind string) string {
 	for _, o := range caseTypes {
@@ -127,7 +130,8 @@ func caseRow(tz timeZone, v *visible.View, c *visible.Case, now time.Time) row {
 		review.Class = "st warn"
 	}
 	return row{Cells: []cell{
-		objectCell(registry.KindCase, c.ID), {Text: caseTypeText(c.Type), Value: c.Type}, {Text: formatCount(c.Names), Value: fmt.Sprint(c.Names)}, {Text: caseMeasures(tz, c)},
+		objectCell(registry.KindCase, c.ID), {Text: caseTypeText(c.Type), Value: c.Type},
+		{Text: formatCount(c.Names), Value: fmt.Sprint(c.Names)}, {Text: caseMeasures(tz, c)},
 		{Text: c.OpenedBy}, review, {Text: tz.day(c.OpenedAt), Value: formatISO(c.OpenedAt), Class: "nw"}, {Text: v.Read(c.Reason)},
 	}}
 }
@@ -182,7 +186,8 @@ func showCase(req *request) error {
 		}
 		sections = []recordSection{
 			{Title: "Case", Attributes: []recordAttribute{
-				textAttribute("Why", v.Read(c.Reason)), textAttribute("Opened", req.zone.minute(c.OpenedAt)+" by "+c.OpenedBy), textAttribute("Review by", cmp.Or(timeZone{}.day(c.ReviewAt), "No date")),
+				textAttribute("Why", v.Read(c.Reason)), textAttribute("Opened", req.zone.minute(c.OpenedAt)+" by "+c.OpenedBy),
+				textAttribute("Review by", cmp.Or(timeZone{}.day(c.ReviewAt), "No date")),
 				textAttribute("Registrars", secrecyText(c.IsSecret)),
 			}},
 			{Title: "Names", Aside: link{Text: "All of them, as a list", URL: address + "/names"}, Tables: []table{names}},
@@ -205,7 +210,9 @@ func secrecyText(isSecret bool) string {
 func caseNameRow(tz timeZone, tx *store.ReadTx, name registry.DomainName) row {
 	r := row{Cursor: string(name), Cells: []cell{{Text: string(name), Class: "m"}, {}, {Text: "Not registered", Class: "soft"}}}
 	if d, found := tx.Domain(name); found {
-		r.Cells = []cell{objectCell(registry.KindDomain, string(name)), {Text: sponsorName(tx, d.Sponsor), Value: string(d.Sponsor)}, domainState(tz, tx, d, tx.Now())}
+		r.Cells = []cell{
+			objectCell(registry.KindDomain, string(name)), {Text: sponsorName(tx, d.Sponsor), Value: string(d.Sponsor)}, domainState(tz, tx, d, tx.Now()),
+		}
 	}
 	return r
 }

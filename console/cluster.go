@@ -84,7 +84,9 @@ func showCluster(req *request) error {
 		page.NodeActions = []link{{Text: "Move leadership", URL: "/cluster/leader?preview=1"}}
 	}
 	page.NodeActions = req.allowed(append(page.NodeActions, link{Text: "Add a node", URL: "/cluster/admit?preview=1"}))
-	page.DutyActions = req.allowed([]link{{Text: "Announce maintenance", URL: "/maintenance/new"}, {Text: "Check the data", URL: "/cluster/check"}, {Text: "Rehearse", URL: rehearsalPath}})
+	page.DutyActions = req.allowed([]link{
+		{Text: "Announce maintenance", URL: "/maintenance/new"}, {Text: "Check the data", URL: "/cluster/check"}, {Text: "Rehearse", URL: rehearsalPath},
+	})
 	var waiting []task
 	err = req.view(func(tx *store.ReadTx) error {
 		page.Zones, page.Duties = c.zoneTable(tx), jobTable(req, tx, c)
@@ -174,8 +176,9 @@ func roughSpan(d time.Duration) string {
 }
 
 func (c *clusterState) zoneTable(tx *store.ReadTx) table {
-	t := table{Label: "State of the zones", Columns: []column{{Label: "Zone"}, {Label: "State"}, {Label: "Serial", Right: true}, {Label: "Delegations", Right: true},
-		{Label: "Delegations removed this hour", Right: true}, {Label: "Signed"}, {Label: "Secondaries"}}}
+	t := table{Label: "State of the zones",
+		Columns: []column{{Label: "Zone"}, {Label: "State"}, {Label: "Serial", Right: true}, {Label: "Delegations", Right: true},
+			{Label: "Delegations removed this hour", Right: true}, {Label: "Signed"}, {Label: "Secondaries"}}}
 	for _, z := range c.Zones {
 		tld, found := tx.TLD(registry.DomainName(z.GetTld()))
 		if !found {

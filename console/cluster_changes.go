@@ -106,12 +106,19 @@ func renewNodeCertificate(req *request) (*change, error) {
 	}
 	h := head{Title: "Renew the certificate of " + id, Crumbs: append(clusterCrumbs(), link{Text: id, URL: pathTo("cluster", "nodes", id)}),
 		Subtitle: "Take the request to your CA and bring the signed certificate back. No key leaves its place."}
-	signed := field{Name: "certificate", Label: "The signed certificate", Hint: "Paste all of signed/" + id + ".crt and press Enter.", Mono: true, Required: true, Late: true}
+	signed := field{
+		Name: "certificate", Label: "The signed certificate", Hint: "Paste all of signed/" + id + ".crt and press Enter.", Mono: true, Required: true, Late: true,
+	}
 	return &change{Head: h, Back: "/cluster", Fields: []field{signed}, Plan: func() (*plan, error) {
 		return &plan{
-			Button: "Install it on " + id, Rows: []difference{{Subject: "Valid until", Before: ends, After: "The end of the signed certificate, which must not be earlier"}},
-			Notes: []string{"The node uses it from its next connection on, without a restart. Copying it over the file tls.cert on the node does the same."}, Reason: "Regular renewal",
-			Template: "renewal steps", Data: link{Text: commandLine("ca", "node", id, "--dir", "CA", "--out", "signed", "--request", id+".csr"), URL: pathTo("cluster", "nodes", id, "request")},
+			Button:   "Install it on " + id,
+			Rows:     []difference{{Subject: "Valid until", Before: ends, After: "The end of the signed certificate, which must not be earlier"}},
+			Notes:    []string{"The node uses it from its next connection on, without a restart. Copying it over the file tls.cert on the node does the same."},
+			Reason:   "Regular renewal",
+			Template: "renewal steps",
+			Data: link{
+				Text: commandLine("ca", "node", id, "--dir", "CA", "--out", "signed", "--request", id+".csr"), URL: pathTo("cluster", "nodes", id, "request"),
+			},
 			Do: func() (*outcome, error) {
 				// A field of one line has lost the line ends that PEM needs.
 				text := strings.NewReplacer(

@@ -14,11 +14,14 @@ import (
 )
 
 func (c *clusterState) nodeTable(req *request) table {
-	t := table{Label: "State of the nodes", Columns: []column{{Label: "Node"}, {Label: "Role"}, {Label: "State"}, {Label: "Site"}, {Label: "To the leader", Right: true}, {Label: "Changes behind", Right: true},
-		{Label: "Disk free", Right: true}, {Label: "Certificate", Right: true}, {Label: "EPP sessions", Right: true}, {Label: "DNS queries/s", Right: true}}}
+	t := table{Label: "State of the nodes",
+		Columns: []column{{Label: "Node"}, {Label: "Role"}, {Label: "State"}, {Label: "Site"},
+			{Label: "To the leader", Right: true}, {Label: "Changes behind", Right: true},
+			{Label: "Disk free", Right: true}, {Label: "Certificate", Right: true}, {Label: "EPP sessions", Right: true}, {Label: "DNS queries/s", Right: true}}}
 	for i, m := range c.Members.GetMembers() {
 		r := row{Cells: []cell{{Text: m.GetId(), URL: pathTo("cluster", "nodes", m.GetId())}, {Text: memberRole(m), Class: "nw"}, c.memberState(i),
-			{Text: cmp.Or(c.hours[i].GetHeard().GetLocation().GetSite(), "–")}, {Text: cmp.Or(health.FormatRoundTrip(health.DistanceOf(c.Members, m).ToLeader), "–"), Class: "nw"}}}
+			{Text: cmp.Or(c.hours[i].GetHeard().GetLocation().GetSite(), "–")},
+			{Text: cmp.Or(health.FormatRoundTrip(health.DistanceOf(c.Members, m).ToLeader), "–"), Class: "nw"}}}
 		r.Cells = append(r.Cells, c.memberStats(req, c.hours[i])...)
 		if !m.GetReachable() {
 			r.Class = "old"
@@ -119,8 +122,9 @@ func showNode(req *request) error {
 	}
 	m := c.Members.GetMembers()[place]
 	heard := c.hours[place].GetHeard()
-	h := head{Title: m.GetId(), Crumbs: clusterCrumbs(), Live: true, Subtitle: memberRole(m) + ". " + c.memberState(place).Text + ". " + upperFirst(m.GetProblem()),
-		Actions: []link{{Text: "Renew its certificate", URL: pathTo("cluster", "nodes", m.GetId(), "certificate")}}}
+	h := head{Title: m.GetId(), Crumbs: clusterCrumbs(), Live: true,
+		Subtitle: memberRole(m) + ". " + c.memberState(place).Text + ". " + upperFirst(m.GetProblem()),
+		Actions:  []link{{Text: "Renew its certificate", URL: pathTo("cluster", "nodes", m.GetId(), "certificate")}}}
 	if mayLead(m) {
 		h.Actions = append(h.Actions, link{Text: "Make it the leader", URL: withQuery("/cluster/leader", "to", m.GetId(), "preview", "1")})
 	}
@@ -132,7 +136,8 @@ func showNode(req *request) error {
 	}
 	attrs = append(attrs, c.locationAttributes(m, heard.GetLocation())...)
 	for _, certificate := range heard.GetCertificates() {
-		attrs = append(attrs, [2]string{strings.TrimSuffix("Certificate, "+certificate.GetService(), ", node"), "until " + req.zone.day(time.UnixMilli(certificate.GetExpiresAtMs()))})
+		attrs = append(attrs,
+			[2]string{strings.TrimSuffix("Certificate, "+certificate.GetService(), ", node"), "until " + req.zone.day(time.UnixMilli(certificate.GetExpiresAtMs()))})
 	}
 	return req.render("node.html", h, struct {
 		ID         string

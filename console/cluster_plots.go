@@ -154,7 +154,9 @@ func listStats(req *request) (*list, error) {
 			hours = append(hours, hour)
 		}
 	}
-	l := &list{Head: head{Title: "The last hour", Crumbs: clusterCrumbs(), Subtitle: "Each row is the average of 30 seconds. A dash stands where there was nothing to measure."},
+	l := &list{Head: head{
+		Title: "The last hour", Crumbs: clusterCrumbs(), Subtitle: "Each row is the average of 30 seconds. A dash stands where there was nothing to measure.",
+	},
 		Filters: []field{nodes}, Columns: []column{{Name: "at", Label: "From"}}, NewestFirst: true, Empty: "Nothing was measured yet."}
 	allSeries := allHourSeries
 	for _, f := range allSeries {

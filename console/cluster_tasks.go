@@ -92,7 +92,8 @@ func proposalTasks(tx *store.ReadTx, v *visible.View) (unconfirmed, waiting []ta
 	}
 	if n := counts[registry.ProposalUrgent]; n > 0 {
 		unconfirmed = []task{{Class: "stop", Link: link{Text: "Confirm", URL: "/approvals"},
-			Text: counted(n, "change was made at once and is", "changes were made at once and are") + " not confirmed, the oldest for " + roughSpan(oldest[registry.ProposalUrgent]) + "."}}
+			Text: counted(n, "change was made at once and is", "changes were made at once and are") +
+				" not confirmed, the oldest for " + roughSpan(oldest[registry.ProposalUrgent]) + "."}}
 	}
 	if n := counts[registry.ProposalWaits]; n > 0 {
 		waiting = []task{{Class: "wait", Link: link{Text: "Decide", URL: "/approvals"},

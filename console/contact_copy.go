@@ -44,10 +44,12 @@ func exportContact(req *request) (*change, error) {
 			}
 			return &plan{
 				Button: "Put on record and make the copy", Reason: "The person asked for a copy",
-				Rows:     []difference{{Subject: "All that is stored about " + id, Before: "Hidden", After: "Shown to you as a page to print"}},
-				Warnings: []string{"Read the copy before you hand it out. It names staff and requesters, and earlier versions may be those of another person. Records about names in secret cases are left out."},
-				Lines:    []string{req.reasoned("contact", "export", subject, "--html")},
-				Do:       func() (*outcome, error) { return req.makeCopy(subject) },
+				Rows: []difference{{Subject: "All that is stored about " + id, Before: "Hidden", After: "Shown to you as a page to print"}},
+				Warnings: []string{
+					"Read the copy before you hand it out. It names staff and requesters, and earlier versions may be those of another person. Records about names in secret cases are left out.",
+				},
+				Lines: []string{req.reasoned("contact", "export", subject, "--html")},
+				Do:    func() (*outcome, error) { return req.makeCopy(subject) },
 			}, nil
 		},
 	}, nil
@@ -77,5 +79,7 @@ func (req *request) makeCopy(id string) (*outcome, error) {
 		}
 		page.Sections = append(page.Sections, copySection{Title: s.Title, Empty: s.Empty, Table: t})
 	}
-	return &outcome{Message: "Personal data of the contact " + made.Contact, Template: "contact copy", Data: copyPage{Summary: made.Summary(), Sections: page.Sections}}, nil
+	return &outcome{
+		Message: "Personal data of the contact " + made.Contact, Template: "contact copy", Data: copyPage{Summary: made.Summary(), Sections: page.Sections},
+	}, nil
 }

@@ -40,7 +40,10 @@ func listDataRequests(req *request) (*list, error) {
 	l := &list{
 		Head:  head{Title: "Data requests", Subtitle: "A request for data that the public does not see has to be answered within 72 hours.", Actions: []link{first}},
 		Empty: "There is no " + req.such() + "request.", First: first,
-		Filters: []field{{Name: "show", Label: "State", Kind: fieldSelect, Options: []option{{"", "Open"}, {"answered", "Answered"}}}, {Name: "q", Label: "Reference, requester or name"}},
+		Filters: []field{
+			{Name: "show", Label: "State", Kind: fieldSelect, Options: []option{{"", "Open"}, {"answered", "Answered"}}},
+			{Name: "q", Label: "Reference, requester or name"},
+		},
 		Columns: []column{
 			{Name: "id", Label: "Reference"}, {Name: "state", Label: "State"}, {Name: "due_at", Label: "Answer by"}, {Name: "requester", Label: "From"},
 			{Name: "subject", Label: "About"}, {Name: "purpose", Label: "Purpose"}, {Name: "answer", Label: "Answer"},
@@ -48,7 +51,9 @@ func listDataRequests(req *request) (*list, error) {
 	}
 	return l, req.readVisible(func(v *visible.View) error {
 		for r := range v.DataRequests(isAnswered) {
-			state := cell{Text: keyText(r.State(req.now)), Value: r.State(req.now), Class: "st " + map[string]string{"open": "wait", "overdue": "stop"}[r.State(req.now)]}
+			state := cell{
+				Text: keyText(r.State(req.now)), Value: r.State(req.now), Class: "st " + map[string]string{"open": "wait", "overdue": "stop"}[r.State(req.now)],
+			}
 			answer := cell{Text: fmt.Sprintf("%s, %s: %s", req.zone.minute(r.AnsweredAt), r.AnsweredBy, v.Read(r.Reason))}
 			if !isAnswered {
 				answer = linkCell(req.allowedLink("Record the answer", pathTo("data-requests", r.ID, "answer")))
@@ -109,7 +114,9 @@ func answerDataRequest(req *request) (*change, error) {
 	}
 	return &change{
 		Head: head{Title: "Record the answer to " + r.ID, Subtitle: question, Crumbs: dataRequestCrumbs()}, Back: "/data-requests",
-		Fields: []field{{Name: "answer", Label: "Answer", Kind: fieldSelect, Options: []option{{"refused", "Refused"}, {"granted", "Granted: the requester got the data"}}}},
+		Fields: []field{
+			{Name: "answer", Label: "Answer", Kind: fieldSelect, Options: []option{{"refused", "Refused"}, {"granted", "Granted: the requester got the data"}}},
+		},
 		Plan: func() (*plan, error) {
 			answer := cmp.Or(req.value("answer"), "refused")
 			if answer != "granted" && answer != "refused" {

@@ -36,7 +36,8 @@ func failingDelegations(req *request) (*list, error) {
 			Subtitle: "These names have failed the registry's tests for at least three days. They stay in the DNS, are tested every day, and leave this list when they pass.",
 		},
 		Columns: []column{
-			{Name: "name", Label: "Name"}, {Name: "registrar"}, {Name: "failing_since", Label: "Failing since"}, {Name: "faults"}, {Name: "findings", Label: "What is wrong"}, {Label: "Test"},
+			{Name: "name", Label: "Name"}, {Name: "registrar"}, {Name: "failing_since", Label: "Failing since"},
+			{Name: "faults"}, {Name: "findings", Label: "What is wrong"}, {Label: "Test"},
 		},
 		Filters: []field{nameFilter()}, Empty: "No " + req.such() + "name keeps failing.",
 	}
@@ -105,7 +106,8 @@ func (req *request) renderDelegationTest(title, subtitle string, page *delegatio
 		{Name: "ns", Label: "Name servers", Kind: fieldLines, Mono: true, Hint: "Leave this empty to test those that the domain has. Give one on each line, with an address if it needs one: ns1.shop.example/192.0.2.53"},
 		{Name: "ds", Label: "DS records", Kind: fieldLines, Mono: true, Hint: `Leave this empty to test those that the domain has, or write "none". Give one on each line: key tag, algorithm, digest type and digest.`},
 	})
-	return req.render("delegation_test.html", head{Title: title, Tab: "Test a name", Subtitle: subtitle, Status: page.status, Crumbs: []link{{Text: "Failing name servers", URL: failingPath}}}, page)
+	return req.render("delegation_test.html",
+		head{Title: title, Tab: "Test a name", Subtitle: subtitle, Status: page.status, Crumbs: []link{{Text: "Failing name servers", URL: failingPath}}}, page)
 }
 
 const delegationTestIntro = "The registry asks the name servers whether they serve the domain, agree with each other, and sign it as its DS records say. This changes nothing."
@@ -127,7 +129,9 @@ func runDelegationTest(req *request) error {
 	result := diagnose.NewTestResult(response)
 	page := &delegationTestPage{
 		Findings: table{Label: "Findings", Columns: []column{{Label: "Kind"}, {Label: "Finding"}, {Label: "Evidence"}, {Label: "Code"}}},
-		Answers:  table{Label: "Answers", Columns: []column{{Label: "Name server that answered"}, {Label: "Address"}, {Label: "Serial", Right: true}, {Label: "Time", Right: true}}},
+		Answers: table{
+			Label: "Answers", Columns: []column{{Label: "Name server that answered"}, {Label: "Address"}, {Label: "Serial", Right: true}, {Label: "Time", Right: true}},
+		},
 	}
 	kinds := map[string]cell{"failure": {Text: "Failure", Class: "st stop"}, "warning": {Text: "Warning", Class: "st warn"}, "note": {Text: "Note", Class: "soft"}}
 	for _, f := range result.Findings {
@@ -173,5 +177,6 @@ func (p *recordPage) addDelegationTest(inDNS *recordSection, failing *clusterpb.
 		findings.Rows = append(findings.Rows, row{Cells: []cell{{Text: f.Sentence}, {Text: f.Evidence}, {Text: f.Code, Class: "m"}}})
 	}
 	inDNS.Tables = append(inDNS.Tables, findings)
-	p.Subtitle = append(p.Subtitle, link{Text: " Its name servers have failed the registry's tests since " + p.v.zone.day(time.UnixMilli(failing.GetSinceMs()).UTC()) + "."})
+	p.Subtitle = append(p.Subtitle,
+		link{Text: " Its name servers have failed the registry's tests since " + p.v.zone.day(time.UnixMilli(failing.GetSinceMs()).UTC()) + "."})
 }

@@ -166,7 +166,9 @@ func effectsOfRelease(tz timeZone, v *visible.View, c *visible.Case, release *fs
 
 func signersIn(input []*fsmpb.DelegationSigner) (all []registry.DelegationSigner) {
 	for _, ds := range input {
-		all = append(all, registry.DelegationSigner{KeyTag: uint16(ds.GetKeyTag()), Algorithm: uint8(ds.GetAlgorithm()), DigestType: uint8(ds.GetDigestType()), Digest: ds.GetDigest()})
+		all = append(all, registry.DelegationSigner{
+			KeyTag: uint16(ds.GetKeyTag()), Algorithm: uint8(ds.GetAlgorithm()), DigestType: uint8(ds.GetDigestType()), Digest: ds.GetDigest(),
+		})
 	}
 	return all
 }

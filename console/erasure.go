@@ -151,8 +151,9 @@ func eraseContact(req *request) (*change, error) {
 				}
 				p = req.planErasure(erase, planned)
 				if count := privacy.CountUnrelatedQuotes(fsm.Rules(), tx, planned.Contacts); count > 0 {
-					p.Warnings = append(p.Warnings, counted(int(count), "note, reason or case about another object also loses", "notes, reasons and cases about other objects also lose")+
-						" this person's name, address or number. The export of the contact shows them.")
+					p.Warnings = append(p.Warnings,
+						counted(int(count), "note, reason or case about another object also loses", "notes, reasons and cases about other objects also lose")+
+							" this person's name, address or number. The export of the contact shows them.")
 				}
 				return addErasedContacts(req.visibleIn(tx), p, planned)
 			})
@@ -209,7 +210,9 @@ func changeRetention(req *request) (*change, error) {
 		return nil, err
 	}
 	c := &change{
-		Head: head{Title: "Change the retention periods", Subtitle: "Write days or years, such as 180d or 7y, or off to keep the data for ever.", Crumbs: erasureCrumbs()},
+		Head: head{
+			Title: "Change the retention periods", Subtitle: "Write days or years, such as 180d or 7y, or off to keep the data for ever.", Crumbs: erasureCrumbs(),
+		},
 		Back: erasuresPath, Plan: func() (*plan, error) { return req.planRetention(periods) },
 	}
 	for _, s := range retentionSettings {

@@ -14,7 +14,10 @@ func listIDNTables(req *request) (*list, error) {
 			Subtitle: "A TLD offers the tables whose tags are in its policy. Further ones are loaded with the command cadastre tld tables load.",
 		},
 		Filters: []field{{Name: "q", Label: "Tag"}}, Empty: "There is no such table.",
-		Columns: []column{{Name: "tag", Label: "Tag"}, {Name: "name", Label: "Name"}, {Name: "version", Label: "Version"}, {Name: "state", Label: "State"}, {Name: "tlds", Label: "TLDs"}},
+		Columns: []column{
+			{Name: "tag", Label: "Tag"}, {Name: "name", Label: "Name"},
+			{Name: "version", Label: "Version"}, {Name: "state", Label: "State"}, {Name: "tlds", Label: "TLDs"},
+		},
 	}
 	for _, t := range answer.GetTables() {
 		l.Rows = append(l.Rows, row{Cells: []cell{

@@ -18,7 +18,8 @@ const welcomePath = "/welcome"
 func invitePerson(req *request, r *registry.Registrar) (*change, error) {
 	roles := personFields(&registry.Person{Registrar: r.ID, Roles: []registry.PersonRole{registry.ManagerRole}}, false)[0]
 	return &change{
-		Head: accountHead(r, "Invite a person", "The link works once, for seven days. With it the person logs in and adds a passkey. It also helps somebody who has lost one."),
+		Head: accountHead(r, "Invite a person",
+			"The link works once, for seven days. With it the person logs in and adds a passkey. It also helps somebody who has lost one."),
 		Fields: []field{
 			{Name: "name", Label: "Name", Required: true},
 			{Name: "email", Label: "E-mail", Hint: "The link is mailed there. Leave it empty to get the link and pass it on yourself."}, roles,
@@ -46,8 +47,11 @@ func (req *request) planInvitation(r *registry.Registrar) (*plan, error) {
 	}
 	p := &plan{
 		Button: "Invite " + name, Dangerous: true, Done: "The link is being mailed to " + email + ".",
-		Rows:     []difference{{Subject: "Roles of " + name, After: strings.Join(req.values("role"), ", ")}, {Subject: "Invitation", After: "Mailed to " + email}},
-		Lines:    []string{commandLine(slices.Concat([]string{"registrar", "invite", string(r.ID), name}, flagEach("--email", []string{email}), flagEach("--role", req.values("role")))...)},
+		Rows: []difference{{Subject: "Roles of " + name, After: strings.Join(req.values("role"), ", ")}, {Subject: "Invitation", After: "Mailed to " + email}},
+		Lines: []string{
+			commandLine(slices.Concat([]string{"registrar", "invite", string(r.ID), name},
+				flagEach("--email", []string{email}), flagEach("--role", req.values("role")))...),
+		},
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonSet{PersonSet: set}}},
 	}
 	if email == "" {
@@ -138,5 +142,6 @@ func welcomePage(req *request) (err error) {
 	if err != nil {
 		return err
 	}
-	return req.render("welcome.html", head{Title: "Welcome, " + req.Name, Subtitle: "An invitation logs you in only once. A passkey logs you in from then on."}, page)
+	return req.render("welcome.html",
+		head{Title: "Welcome, " + req.Name, Subtitle: "An invitation logs you in only once. A passkey logs you in from then on."}, page)
 }

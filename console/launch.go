@@ -50,8 +50,10 @@ func countAppliedNames(req *request, tx *store.ReadTx) (count int) {
 
 func applicationState(status registry.ApplicationStatus, custom string) cell {
 	c := cell{Value: status.String(), Class: "st wait", Text: map[registry.ApplicationStatus]string{
-		registry.ApplicationPendingValidation: "Its proof is to be checked", registry.ApplicationValidated: "Valid", registry.ApplicationInvalid: "Its proof was refused",
-		registry.ApplicationPendingAllocation: "Waits for allocation", registry.ApplicationAllocated: "Allocated", registry.ApplicationRejected: "Rejected", registry.ApplicationCustom: custom,
+		registry.ApplicationPendingValidation: "Its proof is to be checked",
+		registry.ApplicationValidated:         "Valid", registry.ApplicationInvalid: "Its proof was refused",
+		registry.ApplicationPendingAllocation: "Waits for allocation", registry.ApplicationAllocated: "Allocated",
+		registry.ApplicationRejected: "Rejected", registry.ApplicationCustom: custom,
 	}[status]}
 	if status.IsFinal() {
 		c.Class = "st"

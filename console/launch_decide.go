@@ -65,7 +65,9 @@ func (d *launchDecision) fill(req *request, tx *store.ReadTx, p *plan, ids []str
 			return invalid("key", "Only one application can get "+string(a.Domain.Name)+": tick one of them")
 		}
 		named[a.Domain.Name] = true
-		r := difference{Subject: fmt.Sprintf("%s for %s", a.Domain.Name, a.Domain.Sponsor), Before: applicationState(a.Status, a.StatusName).Text, Problem: d.blockingReason(tx, a)}
+		r := difference{
+			Subject: fmt.Sprintf("%s for %s", a.Domain.Name, a.Domain.Sponsor), Before: applicationState(a.Status, a.StatusName).Text, Problem: d.blockingReason(tx, a),
+		}
 		if r.Problem == "" {
 			r.After = applicationState(d.status, "").Text
 			line = append(line, id)

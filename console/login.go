@@ -71,7 +71,9 @@ func (req *request) admitLogin() error {
 		return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many logins come from your address. Try again in a minute"}
 	}
 	if req.isReadOnly {
-		return &registry.Error{Code: registry.CodeUnavailable, Reason: "Nobody can log in while the cluster has no leader. With a certificate in your browser you can read"}
+		return &registry.Error{
+			Code: registry.CodeUnavailable, Reason: "Nobody can log in while the cluster has no leader. With a certificate in your browser you can read",
+		}
 	}
 	return nil
 }
@@ -122,7 +124,8 @@ func (req *request) askToLogIn() error {
 		page.Values = req.r.PostForm
 		maps.DeleteFunc(page.Values, func(name string, _ []string) bool { return name == "_do" || strings.Contains(name, "password") })
 	}
-	return req.render("login_again.html", head{Title: "Your login has ended", Subtitle: "Nothing was done, and what you typed is kept.", Status: http.StatusForbidden}, page)
+	return req.render("login_again.html",
+		head{Title: "Your login has ended", Subtitle: "Nothing was done, and what you typed is kept.", Status: http.StatusForbidden}, page)
 }
 
 // confirmLogin asks for the click that opens the session: programs that fetch the links of messages

@@ -61,7 +61,8 @@ func refusedLogins(req *request) (*list, error) {
 		Head: head{Title: "Refused logins", Subtitle: "The last 10,000 at the console are kept. During a flood, some are only in the nodes' logs."},
 		Tabs: req.peopleTabs(), NewestFirst: true, Empty: "No " + req.such() + "login was refused.", Filters: []field{{Name: "q", Label: "Person or address"}},
 		Columns: []column{
-			{Name: "at", Label: "Time"}, {Name: "who", Label: "Who"}, {Name: "way", Label: "By"}, {Name: "reason", Label: "Why"}, {Name: "address", Label: "From"}, {Name: "node", Label: "Node"},
+			{Name: "at", Label: "Time"}, {Name: "who", Label: "Who"}, {Name: "way", Label: "By"},
+			{Name: "reason", Label: "Why"}, {Name: "address", Label: "From"}, {Name: "node", Label: "Node"},
 		},
 		Each: func(after string, yield func(row) bool) error {
 			below, _ := strconv.ParseUint(after, 10, 64) // what is no number begins at the newest
@@ -82,6 +83,7 @@ func refusedLoginRow(tz timeZone, r *registry.RefusedLogin) row {
 		why = "Has no access"
 	}
 	return row{Cursor: strconv.FormatUint(r.Number, 10), Cells: []cell{
-		tz.minuteCell(r.At), {Text: cmp.Or(r.Who, "unknown"), Blank: r.Who == ""}, {Text: loginMethodText(r.Way)}, {Text: why}, {Text: r.Address, Class: "m"}, {Text: r.Node},
+		tz.minuteCell(r.At), {Text: cmp.Or(r.Who, "unknown"), Blank: r.Who == ""},
+		{Text: loginMethodText(r.Way)}, {Text: why}, {Text: r.Address, Class: "m"}, {Text: r.Node},
 	}}
 }

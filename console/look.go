@@ -51,7 +51,8 @@ func (req *request) currentLook(tx *store.ReadTx, c *registry.Contact) history.L
 // viaText says how somebody without a grant got personal data.
 func viaText(via registry.Via) string {
 	return map[registry.Via]string{
-		registry.ViaStatus: "Read the contact", registry.ViaHistory: "Read its history", registry.ViaSearch: "Found it by name", registry.ViaExport: "Made a copy for the person",
+		registry.ViaStatus: "Read the contact", registry.ViaHistory: "Read its history",
+		registry.ViaSearch: "Found it by name", registry.ViaExport: "Made a copy for the person",
 		registry.ViaDeposit: "Took a deposit", registry.ViaBackup: "Took a backup", registry.ViaRequest: "Got an answer to a request",
 		registry.ViaText: "Read a note or a reason", registry.ViaTables: "Exported all contacts",
 	}[via]

@@ -46,7 +46,8 @@ func listNotices(req *request) (*list, error) {
 	}
 	return l, req.view(func(tx *store.ReadTx) error {
 		notices, hasMore, err := listing.Notices(tx, to, req.value("show"), listing.MaxNotices)
-		l.Head.Subtitle = fmt.Sprintf("Notices that wait: %s. Failed: %s.", formatCount(tx.CountNotices(store.OpenNotices)), formatCount(tx.CountNotices(store.FailedNotices)))
+		l.Head.Subtitle = fmt.Sprintf("Notices that wait: %s. Failed: %s.",
+			formatCount(tx.CountNotices(store.OpenNotices)), formatCount(tx.CountNotices(store.FailedNotices)))
 		if hasMore {
 			l.Head.Subtitle += " Only the latest " + formatCount(listing.MaxNotices) + " are listed; choose a recipient or a state."
 		}
@@ -59,7 +60,10 @@ func listNotices(req *request) (*list, error) {
 			if problem != "" && n.ReplyCode() != 0 {
 				problem += fmt.Sprintf(" (%d)", n.ReplyCode())
 			}
-			state := cell{Text: keyText(string(n.State)), Value: string(n.State), Class: "st " + map[registry.NoticeState]string{registry.NoticeWaiting: "wait", registry.NoticeFailed: "stop"}[n.State]}
+			state := cell{
+				Text: keyText(string(n.State)), Value: string(n.State),
+				Class: "st " + map[registry.NoticeState]string{registry.NoticeWaiting: "wait", registry.NoticeFailed: "stop"}[n.State],
+			}
 			l.Rows = append(l.Rows, row{Cells: []cell{
 				req.zone.minuteCell(n.At), state, {Text: string(n.Recipient), URL: withQuery("/mail", "to", string(n.Recipient))}, {Text: keyText(n.Kind), Value: n.Kind},
 				{Text: n.Subject, Class: "m"}, {Text: problem}, {Text: n.MessageID, Class: "soft brk"},
@@ -88,7 +92,8 @@ func decidingMail(drops bool) func(*request) (*change, error) {
 					to, err = registry.ParseRecipient(req.value("to"))
 				}
 				return &plan{
-					Button: keyText(verb) + " the mail", Done: "That is done.", NoReason: true, Rows: []difference{{Subject: "Mail to " + cmp.Or(string(to), "all"), After: after}},
+					Button: keyText(verb) + " the mail", Done: "That is done.", NoReason: true,
+					Rows:     []difference{{Subject: "Mail to " + cmp.Or(string(to), "all"), After: after}},
 					Notes:    []string{fmt.Sprintf("This changes up to %d notices at a time.", mail.MaxNoticesOfStep)},
 					Lines:    []string{commandLine("mail", verb, cmp.Or(string(to), "--all"))},
 					Commands: []*fsmpb.Command{{Body: &fsmpb.Command_MailDecide{MailDecide: &fsmpb.MailDecide{Recipient: string(to), Drop: drops}}}},
@@ -126,7 +131,10 @@ func (req *request) changeMail(to registry.Recipient, h head, back, hint string,
 			{Name: "language", Label: "Language", Hint: "Such as en or de. Empty means the registry's.", Value: old.Language},
 		}, digest...),
 		Plan: func() (*plan, error) {
-			set := &fsmpb.MailSet{Recipient: string(to), Address: new(req.value("address")), Language: new(req.value("language")), Digest: new(len(digest) > 0 && req.value("digest") == "true")}
+			set := &fsmpb.MailSet{
+				Recipient: string(to), Address: new(req.value("address")),
+				Language: new(req.value("language")), Digest: new(len(digest) > 0 && req.value("digest") == "true"),
+			}
 			address, err := registry.ParseTypedMailAddress(set.GetAddress())
 			if err != nil && set.GetAddress() != "" {
 				return nil, invalid("address", "Give one e-mail address without a name, such as info@nic.example")
@@ -142,7 +150,9 @@ func (req *request) changeMail(to registry.Recipient, h head, back, hint string,
 			}
 			return &plan{
 				Button: "Change the mail settings", Done: "The mail settings are changed.", NoReason: true, Rows: rows,
-				Lines:    []string{commandLine("mail", "set", string(to), "--address="+set.GetAddress(), "--language="+set.GetLanguage(), fmt.Sprint("--digest=", set.GetDigest()))},
+				Lines: []string{
+					commandLine("mail", "set", string(to), "--address="+set.GetAddress(), "--language="+set.GetLanguage(), fmt.Sprint("--digest=", set.GetDigest())),
+				},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_MailSet{MailSet: set}}},
 			}, nil
 		},

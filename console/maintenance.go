@@ -85,7 +85,8 @@ func listMaintenance(req *request) (*list, error) {
 		return nil, invalid("month", "Write a month as 2027-03")
 	}
 	first := link{Text: "Announce maintenance", URL: "/maintenance/new", Main: true}
-	l := &list{Head: head{Title: "Maintenance", Subtitle: "No maintenance is planned.", Actions: []link{first}}, NewestFirst: true, Empty: "None was announced.", First: first, Below: "maintenance calendar",
+	l := &list{Head: head{Title: "Maintenance", Subtitle: "No maintenance is planned.", Actions: []link{first}},
+		NewestFirst: true, Empty: "None was announced.", First: first, Below: "maintenance calendar",
 		Columns: []column{{Name: "name", Label: "What"}, {Name: "state", Label: "State"}, {Name: "start", Label: "From"}, {Name: "end", Label: "Until"},
 			{Name: "systems", Label: "Meanwhile"}, {Name: "tlds", Label: "TLDs"}, {Name: "id"}, {}}}
 	if req.isStaff() && len(req.TLDs) == 0 {
@@ -97,10 +98,13 @@ func listMaintenance(req *request) (*list, error) {
 		slices.SortStableFunc(all, func(a, b *registry.Maintenance) int { return b.StartsAt.Compare(a.StartsAt) })
 		for _, m := range all {
 			if !m.Cancelled && m.EndsAt.After(req.now) {
-				l.Head.Subtitle = "From " + req.zone.near(m.StartsAt, req.now) + " until " + req.zone.near(m.EndsAt, req.now) + " " + req.zone.name() + ", " + maintenanceImpact(m) + "."
+				l.Head.Subtitle = "From " + req.zone.near(m.StartsAt, req.now) + " until " +
+					req.zone.near(m.EndsAt, req.now) + " " + req.zone.name() + ", " + maintenanceImpact(m) + "."
 			}
-			l.Rows = append(l.Rows, row{Cells: []cell{{Text: cmp.Or(m.Name, "Maintenance"), URL: pathTo("maintenance", m.ID)}, maintenanceState(m, req.now), req.zone.minuteCell(m.StartsAt), req.zone.minuteCell(m.EndsAt),
-				{Text: maintenanceImpact(m)}, {Text: req.maintenanceTLDs(m)}, {Text: m.ID}, {Text: fmt.Sprint(len(notifiedRegistrars(registrars, m)))}}})
+			l.Rows = append(l.Rows,
+				row{Cells: []cell{{Text: cmp.Or(m.Name, "Maintenance"), URL: pathTo("maintenance", m.ID)},
+					maintenanceState(m, req.now), req.zone.minuteCell(m.StartsAt), req.zone.minuteCell(m.EndsAt),
+					{Text: maintenanceImpact(m)}, {Text: req.maintenanceTLDs(m)}, {Text: m.ID}, {Text: fmt.Sprint(len(notifiedRegistrars(registrars, m)))}}})
 		}
 		l.Data = newCalendar(req.zone, month, req.now, all)
 		return nil
@@ -169,7 +173,8 @@ func (req *request) maintenanceAttributes(m *registry.Maintenance) [][2]string {
 	if m.Intervention != nil && m.Intervention.Implementation {
 		afterwards = append(afterwards, "Programs must be changed.")
 	}
-	return [][2]string{{"What", m.Name}, {"From", req.zone.minute(m.StartsAt)}, {"Until", req.zone.minute(m.EndsAt)}, {"Meanwhile", maintenanceImpact(m)}, {"TLDs", req.maintenanceTLDs(m)},
+	return [][2]string{{"What", m.Name}, {"From", req.zone.minute(m.StartsAt)},
+		{"Until", req.zone.minute(m.EndsAt)}, {"Meanwhile", maintenanceImpact(m)}, {"TLDs", req.maintenanceTLDs(m)},
 		{"Kind", map[bool]string{false: "Planned", true: "Emergency"}[m.Emergency]}, {"Environment", cmp.Or(m.CustomName, m.Environment)},
 		{"Description", strings.Join(texts, "\n")}, {"Afterwards", strings.Join(afterwards, " ")}, {"More", m.Detail}}
 }
@@ -184,6 +189,7 @@ func showMaintenance(req *request) error {
 		h.Actions = []link{{Text: "Change", URL: pathTo("maintenance", m.ID, "change")}, {Text: "Cancel the maintenance", URL: pathTo("maintenance", m.ID, "cancel")}}
 	}
 	return req.render("maintenance.html", h, append(req.maintenanceAttributes(m)[1:], [][2]string{
-		{"Announced", req.zone.minute(m.CreatedAt)}, {"Changed", req.zone.minute(m.UpdatedAt)}, {"Reminder", req.zone.minute(m.CourtesyAt)}, {"Told", strings.Join(notified, ", ")}, {"Identifier", m.ID},
+		{"Announced", req.zone.minute(m.CreatedAt)}, {"Changed", req.zone.minute(m.UpdatedAt)},
+		{"Reminder", req.zone.minute(m.CourtesyAt)}, {"Told", strings.Join(notified, ", ")}, {"Identifier", m.ID},
 	}...))
 }

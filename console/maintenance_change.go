@@ -58,13 +58,17 @@ func (req *request) maintenanceForm(title string, old *registry.Maintenance) (*c
 		impacts = append(impacts, option{impact, impactText(impact)})
 	}
 	for _, s := range offeredSystems(old) {
-		c.Fields = append(c.Fields, field{Name: "system-" + url.QueryEscape(systemName(s)), Label: systemName(s), Kind: fieldSelect, Options: impacts, Value: s.Impact})
+		c.Fields = append(c.Fields,
+			field{Name: "system-" + url.QueryEscape(systemName(s)), Label: systemName(s), Kind: fieldSelect, Options: impacts, Value: s.Impact})
 	}
 	description := field{Name: "description", Label: "Description", Kind: fieldLines}
 	if len(old.Descriptions) > 0 {
 		description.Value = old.Descriptions[0].Text
 	}
-	also := field{Name: "also", Label: "Besides", Kind: fieldTicks, Options: []option{{"emergency", "It is an emergency"}, {"reconnect", "Registrars must connect again afterwards"}}}
+	also := field{
+		Name: "also", Label: "Besides", Kind: fieldTicks,
+		Options: []option{{"emergency", "It is an emergency"}, {"reconnect", "Registrars must connect again afterwards"}},
+	}
 	if old.Emergency {
 		also.Values = []string{"emergency"}
 	}
@@ -136,7 +140,9 @@ func (req *request) planMaintenance(old *registry.Maintenance) (*plan, error) {
 	command := &fsmpb.Command{Body: &fsmpb.Command_MaintenanceUpdate{MaintenanceUpdate: &fsmpb.MaintenanceUpdate{Id: m.ID, Item: item, Revision: m.Revision}}}
 	if m.ID == "" {
 		clear(before)
-		p.Reason, line, command.Body = m.Name, []string{"maintenance", "create"}, &fsmpb.Command_MaintenanceCreate{MaintenanceCreate: &fsmpb.MaintenanceCreate{Roid: randomROIDPart(), Item: item}}
+		p.Reason, line, command.Body = m.Name, []string{"maintenance", "create"}, &fsmpb.Command_MaintenanceCreate{
+			MaintenanceCreate: &fsmpb.MaintenanceCreate{Roid: randomROIDPart(), Item: item},
+		}
 	}
 	for i, attr := range req.maintenanceAttributes(m) {
 		if attr[1] != before[i][1] {
@@ -163,7 +169,10 @@ func cancelMaintenance(req *request) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := head{Title: "Cancel the maintenance", Crumbs: maintenanceCrumbs(), Subtitle: counted(len(notified), "registrar is", "registrars are") + " told that it does not take place."}
+	h := head{
+		Title: "Cancel the maintenance", Crumbs: maintenanceCrumbs(),
+		Subtitle: counted(len(notified), "registrar is", "registrars are") + " told that it does not take place.",
+	}
 	return &change{Head: h, Back: "/maintenance", Subject: m.ROID, Plan: func() (*plan, error) {
 		if m.IsOver() {
 			return &plan{Notes: []string{"It is already over or cancelled."}}, nil

@@ -88,7 +88,8 @@ func (req *request) onboardingLinks(r *registry.Registrar, step string) []link {
 // only in the console needs no certificate and no test.
 func registrarActivation(req *request, r *registry.Registrar) (*change, error) {
 	return &change{
-		Head: accountHead(r, "Activate the registrar", "From then on it can register names, in the console and over EPP."), Back: accountPath(r, "onboarding"), Subject: r.ROID,
+		Head: accountHead(r, "Activate the registrar", "From then on it can register names, in the console and over EPP."),
+		Back: accountPath(r, "onboarding"), Subject: r.ROID,
 		Plan: func() (*plan, error) {
 			var rows []difference
 			if r.State != registry.RegistrarActive {
@@ -117,7 +118,8 @@ func (req *request) registrarTabs() []link {
 	}
 	home := pathTo("registrars", id)
 	tabs := []link{
-		{Text: "Account", URL: home}, {Text: "Onboarding", URL: home + "/onboarding"}, {Text: "Ledger", URL: home + "/ledger"}, {Text: "Statements", URL: home + "/statements"},
+		{Text: "Account", URL: home}, {Text: "Onboarding", URL: home + "/onboarding"},
+		{Text: "Ledger", URL: home + "/ledger"}, {Text: "Statements", URL: home + "/statements"},
 		{Text: "Invoices", URL: home + "/invoices"}, {Text: "Transfers", URL: home + "/transfers"}, {Text: "Messages", URL: home + "/messages"},
 		{Text: "Access", URL: home + "/access"}, {Text: "Commands", URL: home + "/commands"},
 	}

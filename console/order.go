@@ -110,7 +110,8 @@ func (i *orderItem) unless(statuses ...registry.Status) {
 }
 
 func allOrders() []order {
-	return slices.Concat([]order{customerOrder(), newHolderOrder()}, domainOrders(), domainUpdateOrders(), hostOrders(), contactOrders(), []order{verifyOrder()}, transferOrders())
+	return slices.Concat([]order{customerOrder(), newHolderOrder()}, domainOrders(),
+		domainUpdateOrders(), hostOrders(), contactOrders(), []order{verifyOrder()}, transferOrders())
 }
 
 func (o *order) address() string { return pathTo("do", o.kind.String(), o.verb) }

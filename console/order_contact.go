@@ -29,7 +29,8 @@ func contactOrders() []order {
 			return slices.Concat(contactFormFields(i.contact), identityFields(i.contact), []field{clientStatusField(kind, i.statuses)})
 		},
 	}, {
-		kind: kind, verb: "delete", title: "Delete a contact", subtitle: "It can be deleted only when no name uses it.", action: "Delete", done: "Deleted", line: "delete",
+		kind: kind, verb: "delete", title: "Delete a contact",
+		subtitle: "It can be deleted only when no name uses it.", action: "Delete", done: "Deleted", line: "delete",
 		compose: func(o *ordering, i *orderItem) error {
 			o.composeRemoval(i, &eppxml.ContactDelete{ID: i.name}, o.tx.ContactUsers(i.contact.ID, 1))
 			return nil

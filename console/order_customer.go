@@ -25,7 +25,8 @@ const (
 func customerOrder() order {
 	return order{
 		kind: registry.KindDomain, verb: "new", title: "Register a name", subtitle: "Enter the name and its registrant. You see the price before anything is done.",
-		action: "Register", done: "Registered", line: "create", fee: eppxml.FeeCreate, isForeign: true, isSingle: true, fields: customerFields, compose: composeForCustomer,
+		action: "Register", done: "Registered", line: "create", fee: eppxml.FeeCreate,
+		isForeign: true, isSingle: true, fields: customerFields, compose: composeForCustomer,
 	}
 }
 
@@ -34,7 +35,8 @@ func (o *ordering) newCustomerFields() []field {
 	fields := contactFormFields(blankContact())
 	fields[0].Label = "Registrant's name"
 	if slices.ContainsFunc(o.tx.TLDs(), func(tld *registry.TLD) bool {
-		return slices.Contains(o.registrar.TLDs, tld.Name) && (tld.Policy.RequireRegistrantID || len(tld.Policy.RegistrantKinds) > 0 || tld.Policy.MaxDomainsPerRegistrant > 0)
+		return slices.Contains(o.registrar.TLDs, tld.Name) &&
+			(tld.Policy.RequireRegistrantID || len(tld.Policy.RegistrantKinds) > 0 || tld.Policy.MaxDomainsPerRegistrant > 0)
 	}) {
 		fields = append(fields, identityFields(blankContact())...)
 	}
@@ -78,7 +80,8 @@ func newContactIDField() field {
 func composeForCustomer(o *ordering, i *orderItem) error {
 	holder := o.value("registrant")
 	fields := o.newCustomerFields()
-	isThin := i.tld.Policy.DataModel == registry.DataModelThin || slices.Contains(o.registrar.ThinTLDs, i.tld.Name) && i.tld.Policy.DataModel == registry.DataModelPerRegistrar
+	isThin := i.tld.Policy.DataModel == registry.DataModelThin ||
+		slices.Contains(o.registrar.ThinTLDs, i.tld.Name) && i.tld.Policy.DataModel == registry.DataModelPerRegistrar
 	isEntered := slices.ContainsFunc(fields, func(f field) bool { return o.value(f.Name) != "" })
 	switch {
 	case isThin && (isEntered || holder != ""):

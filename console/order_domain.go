@@ -24,15 +24,18 @@ func domainOrders() []order {
 		kind: kind, verb: "create", title: "Check and register many names", subtitle: "You see whether each is available, and its price, before you register it.",
 		action: "Register", done: "Registered", line: "create", fee: eppxml.FeeCreate, isForeign: true, fields: registrationFields, compose: composeRegistration,
 	}, {
-		kind: kind, verb: "renew", title: "Renew names", subtitle: "You see the new date and the price first. A list exported from Domains renews each name only once, even if you send it twice.",
-		action: "Renew", done: "Renewed", line: "renew", fee: eppxml.FeeRenew, compose: composeRenewal,
+		kind: kind, verb: "renew", title: "Renew names",
+		subtitle: "You see the new date and the price first. A list exported from Domains renews each name only once, even if you send it twice.",
+		action:   "Renew", done: "Renewed", line: "renew", fee: eppxml.FeeRenew, compose: composeRenewal,
 		fields: func(*ordering, *orderItem) []field { return []field{yearsField()} },
 	}, {
 		kind: kind, verb: "delete", title: "Delete names", subtitle: "A deleted name leaves the DNS at once.",
 		action: "Delete", done: "Deleted", line: "delete", isDangerous: true, compose: composeDeletion,
 	}, {
-		kind: kind, verb: "restore", title: "Restore deleted names", subtitle: "A restored name is back in the DNS at once, and stays if you then say why, in a short report.",
-		action: "Restore", done: "One step is left: send the report below. For now, restored", line: "restore request", fee: eppxml.FeeRestore, compose: composeRestore,
+		kind: kind, verb: "restore", title: "Restore deleted names",
+		subtitle: "A restored name is back in the DNS at once, and stays if you then say why, in a short report.",
+		action:   "Restore", done: "One step is left: send the report below. For now, restored",
+		line: "restore request", fee: eppxml.FeeRestore, compose: composeRestore,
 	}, {
 		kind: kind, verb: "report", title: "Report on restored names", subtitle: "Without a report a restored name is deleted again.",
 		action: "Send the report on", done: "Reported on", line: "restore report", compose: composeRestoreReport,
@@ -51,7 +54,9 @@ func yearsField() field {
 }
 
 func registrationFields(o *ordering, _ *orderItem) []field {
-	fields := slices.Concat([]field{yearsField(), {Name: "registrant", Label: "Registrant", Hint: "The id of one of your contacts. “Register a name” takes a new customer in the same form."}}, domainPartFields("", &registry.Domain{})[:3])
+	fields := slices.Concat([]field{
+		yearsField(), {Name: "registrant", Label: "Registrant", Hint: "The id of one of your contacts. “Register a name” takes a new customer in the same form."},
+	}, domainPartFields("", &registry.Domain{})[:3])
 	phases := []option{{Label: "None"}}
 	needsTable := false
 	for _, name := range o.registrar.TLDs {
@@ -95,7 +100,9 @@ func (o *ordering) composeCreate(i *orderItem, holder string, parts orders.Parts
 	parts[orders.Statuses] = nil // a create has none
 	o.foretell(i, parts[orders.Servers], holder)
 	o.noteNewHosts(i, parts[orders.Servers])
-	registration := &orders.Registration{Name: i.name, Registrant: holder, Years: o.years, Parts: parts, Token: o.entry("token"), Phase: o.entry("phase"), IDNTable: o.entry("table")}
+	registration := &orders.Registration{
+		Name: i.name, Registrant: holder, Years: o.years, Parts: parts, Token: o.entry("token"), Phase: o.entry("phase"), IDNTable: o.entry("table"),
+	}
 	i.body, i.extensions = registration.Command(i.tld)
 	if registration.Phase != "" {
 		o.next = "/domains"
@@ -116,7 +123,9 @@ func composeRenewal(o *ordering, i *orderItem) error {
 	if known := i.listed.ExpiresAt; !known.IsZero() && known.UTC().Format(time.DateOnly) != expires.UTC().Format(time.DateOnly) {
 		i.problem = "It is paid until " + o.zone.day(expires) + " by now"
 	}
-	i.body, i.flags = &eppxml.DomainRenew{Name: i.name, CurExpDate: expires, Period: orders.Period(o.years)}, []string{"--expires", expires.UTC().Format(time.DateOnly)}
+	i.body, i.flags = &eppxml.DomainRenew{
+		Name: i.name, CurExpDate: expires, Period: orders.Period(o.years),
+	}, []string{"--expires", expires.UTC().Format(time.DateOnly)}
 	i.shows("Paid until", o.zone.day(expires), o.paidUntil(i, expires))
 	if core.RenewalRestores(o.tx, i.domain) {
 		i.shows("State", "Deleted", "Restored")
@@ -174,7 +183,8 @@ func composeRestoreReport(o *ordering, i *orderItem) error {
 func orderUnlock(req *request) (*change, error) {
 	spans := []option{{"1", "An hour"}, {"24", "A day"}, {"168", "A week"}}
 	return &change{
-		Head: orderHead("Lift a registry lock", "Two of your people must ask within 24 hours and choose the same period. When it ends, the lock comes back automatically."),
+		Head: orderHead("Lift a registry lock",
+			"Two of your people must ask within 24 hours and choose the same period. When it ends, the lock comes back automatically."),
 		Fields: []field{
 			{Name: "name", Label: "Name", Required: true, Mono: true}, {Name: "hours", Label: "For", Kind: fieldSelect, Options: spans, Value: "1"},
 		},
@@ -189,7 +199,9 @@ func orderUnlock(req *request) (*change, error) {
 				Button: "Ask to lift the lock", Dangerous: true, Lines: []string{commandLine("domain", "unlock", string(name), "--for", fmt.Sprint(hours, "h"))},
 				Rows: []difference{{Subject: string(name), Before: "Under registry lock", After: "Open for " + counted(hours, "hour", "hours")}},
 				Do: func() (*outcome, error) {
-					result, err := req.execute(&fsmpb.Command{Body: &fsmpb.Command_DomainUnlock{DomainUnlock: &fsmpb.DomainUnlock{Name: string(name), Seconds: uint32(hours) * 3600}}})
+					result, err := req.execute(&fsmpb.Command{
+						Body: &fsmpb.Command_DomainUnlock{DomainUnlock: &fsmpb.DomainUnlock{Name: string(name), Seconds: uint32(hours) * 3600}},
+					})
 					done := &outcome{Message: "The lock is lifted.", Next: pathTo("domains", string(name))}
 					if registry.Code(result.GetCode()) == registry.CodeOKPending {
 						done.Message = "Not lifted yet: a colleague has to ask for the same."

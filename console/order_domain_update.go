@@ -16,9 +16,11 @@ import (
 func domainUpdateOrders() []order {
 	const kind = registry.KindDomain
 	return []order{{
-		kind: kind, verb: "update", title: "Change a name", subtitle: "Edit what is to be different.", action: "Change", done: "Changed", line: "update", isEdit: true,
+		kind: kind, verb: "update", title: "Change a name", subtitle: "Edit what is to be different.",
+		action: "Change", done: "Changed", line: "update", isEdit: true,
 		fields: func(_ *ordering, i *orderItem) []field {
-			return append([]field{{Name: "registrant", Label: "Registrant", Hint: "The id of a contact.", Value: string(i.domain.Registrant)}}, domainPartFields("", i.domain)...)
+			return append([]field{{Name: "registrant", Label: "Registrant", Hint: "The id of a contact.", Value: string(i.domain.Registrant)}},
+				domainPartFields("", i.domain)...)
 		},
 		compose: func(o *ordering, i *orderItem) error {
 			want, err := o.parseParts("", i)

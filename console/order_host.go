@@ -26,7 +26,8 @@ func hostOrders() []order {
 			return []field{{Name: "new", Label: "Host name", Value: i.name, Required: true, Mono: true}, have, clientStatusField(kind, i.statuses)}
 		},
 	}, {
-		kind: kind, verb: "delete", title: "Delete a host", subtitle: "It can be deleted only when no name uses it.", action: "Delete", done: "Deleted", line: "delete",
+		kind: kind, verb: "delete", title: "Delete a host",
+		subtitle: "It can be deleted only when no name uses it.", action: "Delete", done: "Deleted", line: "delete",
 		compose: func(o *ordering, i *orderItem) error {
 			o.composeRemoval(i, &eppxml.HostDelete{Name: i.name}, o.tx.HostUsers(i.host.Name, 1))
 			return nil

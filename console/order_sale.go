@@ -81,7 +81,11 @@ func laterFields() []string {
 
 // planRequests makes as few requests as the holders and currencies allow.
 func (o *ordering) planRequests(items []*orderItem) *plan {
-	p := &plan{NoReason: true, Next: paymentRequestsPath, Notes: append(o.listNotes, "The customer is mailed a payment request. Once they have paid, this is done and they get an invoice. If their credit covers it, that happens at once.")}
+	p := &plan{
+		NoReason: true, Next: paymentRequestsPath,
+		Notes: append(o.listNotes,
+			"The customer is mailed a payment request. Once they have paid, this is done and they get an invoice. If their credit covers it, that happens at once."),
+	}
 	var requests []*fsmpb.BillingRequest
 	filling := map[[2]string]*fsmpb.BillingRequest{}
 	for _, i := range items {
@@ -109,7 +113,9 @@ func (o *ordering) planRequests(items []*orderItem) *plan {
 		return p
 	}
 	for _, r := range requests {
-		p.Lines = append(p.Lines, commandLine(slices.Concat([]string{"billing", "request", fmt.Sprint("--years=", o.years)}, flagEach("--registrant", strings.Fields(r.GetRegistrant())), r.GetNames())...))
+		p.Lines = append(p.Lines,
+			commandLine(slices.Concat([]string{"billing", "request", fmt.Sprint("--years=", o.years)},
+				flagEach("--registrant", strings.Fields(r.GetRegistrant())), r.GetNames())...))
 		p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_BillingRequest{BillingRequest: r}})
 		p.Button = "Send " + counted(len(requests), "payment request", "payment requests")
 		p.Done = "The customer is asked to pay what their credit does not cover."

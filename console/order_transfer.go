@@ -14,8 +14,9 @@ func transferOrders() (all []order) {
 	for _, kind := range []registry.ObjectKind{registry.KindDomain, registry.KindContact} {
 		code := field{Name: "code", Label: "Transfer code", Kind: fieldPassword, Late: true}
 		in := order{
-			kind: kind, verb: "transfer", title: "Ask for a transfer", subtitle: "You need the transfer code that the registrant got from the present registrar. You enter it in the next step.",
-			action: "Request", done: "Asked for", line: "transfer request", isForeign: true, compose: composeTransferRequest,
+			kind: kind, verb: "transfer", title: "Ask for a transfer",
+			subtitle: "You need the transfer code that the registrant got from the present registrar. You enter it in the next step.",
+			action:   "Request", done: "Asked for", line: "transfer request", isForeign: true, compose: composeTransferRequest,
 			fields: func(*ordering, *orderItem) []field { return []field{code} },
 		}
 		if kind == registry.KindDomain {

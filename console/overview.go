@@ -104,13 +104,17 @@ func (page *overviewPage) addGrowth(growth []ledger.GrowthMonth) {
 	}
 	var months []string
 	var names, registered, removed []int64
-	figures := table{Label: "Names by month", Columns: []column{{Label: "Month"}, {Label: "Registered", Right: true}, {Label: "Deleted", Right: true}, {Label: "Names at its end", Right: true}}}
+	figures := table{
+		Label:   "Names by month",
+		Columns: []column{{Label: "Month"}, {Label: "Registered", Right: true}, {Label: "Deleted", Right: true}, {Label: "Names at its end", Right: true}},
+	}
 	for _, m := range growth {
 		months = append(months, m.Month.String())
 		names = append(names, m.Names)
 		registered = append(registered, m.Registered)
 		removed = append(removed, m.Removed)
-		figures.Rows = append(figures.Rows, row{Cells: []cell{{Text: m.Month.String()}, {Text: formatCount(m.Registered)}, {Text: known(m.HasRemoved, m.Removed)}, {Text: known(m.HasNames, m.Names)}}})
+		figures.Rows = append(figures.Rows,
+			row{Cells: []cell{{Text: m.Month.String()}, {Text: formatCount(m.Registered)}, {Text: known(m.HasRemoved, m.Removed)}, {Text: known(m.HasNames, m.Names)}}})
 	}
 	now := growth[len(growth)-1]
 	before := growth[len(growth)-2]
@@ -142,7 +146,8 @@ func (page *overviewPage) addRevenue(report *ledger.RevenueReport, now registry.
 			return strings.TrimSpace(formatMoney(sums[month.String()+c.Value], c.Value))
 		}
 		page.Figures = append(page.Figures, keyFigure{
-			link{Text: "Revenue this month", URL: withQuery(revenuePath, "currency", c.Value)}, amount(now), amount(now.Add(-1)) + now.Add(-1).Begin().Format(" in January"),
+			link{Text: "Revenue this month", URL: withQuery(revenuePath, "currency", c.Value)},
+			amount(now), amount(now.Add(-1)) + now.Add(-1).Begin().Format(" in January"),
 		})
 	}
 }

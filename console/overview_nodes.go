@@ -41,7 +41,8 @@ func (page *overviewPage) addAnswersOfNodes(req *request, registrars []*registry
 		page.Registrars = append(req.certificateTasks(ctx, registrars), page.Registrars...)
 	}
 	if more := len(page.Registrars) - maxWatchedRegistrars; more > 0 {
-		page.Registrars = append(page.Registrars[:maxWatchedRegistrars], task{Class: "warn", Link: link{Text: counted(more, "more warning", "more warnings"), URL: "/registrars"}})
+		page.Registrars = append(page.Registrars[:maxWatchedRegistrars],
+			task{Class: "warn", Link: link{Text: counted(more, "more warning", "more warnings"), URL: "/registrars"}})
 	}
 }
 
@@ -70,9 +71,10 @@ func (req *request) clusterTask(ctx context.Context) *task {
 
 // certificateTasks returns a task for each registrar whose last certificate ends soon.
 func (req *request) certificateTasks(ctx context.Context, registrars []*registry.Registrar) (tasks []task) {
-	activity, err := req.server.overview.activity.get(ctx, certificatesFreshFor, certificatesMaxAge, detached(req, func(req *request) (map[registry.RegistrarID]nodeActivities, error) {
-		return req.askActivities(registrars)
-	}))
+	activity, err := req.server.overview.activity.get(ctx, certificatesFreshFor, certificatesMaxAge,
+		detached(req, func(req *request) (map[registry.RegistrarID]nodeActivities, error) {
+			return req.askActivities(registrars)
+		}))
 	if err != nil {
 		return []task{{Class: "wait", Text: "The nodes have not said yet which certificates are in use."}}
 	}

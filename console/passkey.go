@@ -59,7 +59,8 @@ func (o passkeyOwner) WebAuthnName() string {
 
 func (o passkeyOwner) WebAuthnCredentials() (credentials []webauthn.Credential) {
 	for _, key := range o.Passkeys {
-		credentials = append(credentials, webauthn.Credential{ID: key.ID, PublicKey: key.PublicKey, Flags: webauthn.CredentialFlags{BackupEligible: key.IsBackupEligible}})
+		credentials = append(credentials,
+			webauthn.Credential{ID: key.ID, PublicKey: key.PublicKey, Flags: webauthn.CredentialFlags{BackupEligible: key.IsBackupEligible}})
 	}
 	return credentials
 }
@@ -141,7 +142,8 @@ func (req *request) checkPasskey(purpose string, owner *registry.Logins) (*fsmpb
 	}
 	ceremony, createdAt, err := req.ceremony(passkeyOwner{owner}, purpose, answer.Response.CollectedClientData.Challenge)
 	open := &fsmpb.SessionOpen{
-		Name: owner.Name, Registrar: string(owner.Registrar), Proof: answer.RawID, ProofAtMs: createdAt.UnixMilli(), SignCount: answer.Response.AuthenticatorData.Counter,
+		Name: owner.Name, Registrar: string(owner.Registrar), Proof: answer.RawID,
+		ProofAtMs: createdAt.UnixMilli(), SignCount: answer.Response.AuthenticatorData.Counter,
 	}
 	if err != nil {
 		return open, err

@@ -146,7 +146,9 @@ func (req *request) requestRow(cursor string, r *invoice.PaymentRequest) row {
 
 func newPaymentRequest(req *request) (*change, error) {
 	return &change{
-		Head: head{Title: "Ask for a payment", Subtitle: "The registrant gets one request by mail. A deleted name is restored when it is paid.", Crumbs: requestCrumbs()},
+		Head: head{
+			Title: "Ask for a payment", Subtitle: "The registrant gets one request by mail. A deleted name is restored when it is paid.", Crumbs: requestCrumbs(),
+		},
 		Back: paymentRequestsPath,
 		Fields: []field{
 			{Name: "names", Label: "Names", Hint: "Of one registrant, one on each line.", Kind: fieldLines, Required: true},
@@ -162,7 +164,10 @@ func (req *request) planPaymentRequest() (*plan, error) {
 		return nil, err
 	}
 	c := &fsmpb.BillingRequest{Years: years[0]}
-	p := &plan{Button: "Send the request", Done: "The request is made.", NoReason: true, Commands: []*fsmpb.Command{{Body: &fsmpb.Command_BillingRequest{BillingRequest: c}}}}
+	p := &plan{
+		Button: "Send the request", Done: "The request is made.", NoReason: true,
+		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_BillingRequest{BillingRequest: c}}},
+	}
 	return p, req.readVisible(func(v *visible.View) error {
 		for _, typed := range req.linesOf("names") {
 			name, err := registry.ParseTypedName(typed)
@@ -174,7 +179,8 @@ func (req *request) planPaymentRequest() (*plan, error) {
 				return err
 			}
 			c.Names = append(c.Names, string(name))
-			p.Rows = append(p.Rows, difference{Subject: keyText(string(item.Operation)) + " " + typed, After: formatMoney(money.Of(item.GrossMinor), currency) + " with tax"})
+			p.Rows = append(p.Rows,
+				difference{Subject: keyText(string(item.Operation)) + " " + typed, After: formatMoney(money.Of(item.GrossMinor), currency) + " with tax"})
 		}
 		p.Lines = []string{commandLine(append([]string{"billing", "request", fmt.Sprint("--years=", c.GetYears())}, c.GetNames()...)...)}
 		return nil

@@ -60,7 +60,10 @@ func personTLDs(p *registry.Person) (names []string) {
 }
 
 func (req *request) peopleTabs() []link {
-	tabs := []link{{Text: "People", URL: "/people"}, {Text: "Logged in", URL: "/people/sessions"}, {Text: "Refused logins", URL: "/people/refused"}, {Text: "Roles as of a date", URL: "/audit/roles"}}
+	tabs := []link{
+		{Text: "People", URL: "/people"}, {Text: "Logged in", URL: "/people/sessions"},
+		{Text: "Refused logins", URL: "/people/refused"}, {Text: "Roles as of a date", URL: "/audit/roles"},
+	}
 	for i := range tabs {
 		tabs[i].Main = tabs[i].URL == req.r.URL.Path
 	}
@@ -73,7 +76,10 @@ func peopleList(req *request) (*list, error) {
 	l := &list{
 		Head: head{Title: "People", Actions: []link{invite, add}}, Tabs: req.peopleTabs(), Empty: "Nobody is found.", First: add,
 		Filters: []field{{Name: "q", Label: "Name or role"}},
-		Columns: []column{{Name: "name", Label: "Name"}, {Name: "registrar", Label: "Works for"}, {Name: "roles", Label: "Roles"}, {Name: "tlds", Label: "TLDs"}, {Name: "logins", Label: "Logs in by"}},
+		Columns: []column{
+			{Name: "name", Label: "Name"}, {Name: "registrar", Label: "Works for"},
+			{Name: "roles", Label: "Roles"}, {Name: "tlds", Label: "TLDs"}, {Name: "logins", Label: "Logs in by"},
+		},
 	}
 	return l, req.view(func(tx *store.ReadTx) error {
 		for _, p := range tx.People() {
@@ -194,7 +200,9 @@ func personFields(p *registry.Person, isAnyKind bool) []field {
 	var roles []option
 	var more []field
 	if p.Registrar == "" {
-		more = []field{{Name: "tlds", Label: "Only for these TLDs", Hint: "For staff. With spaces between them. Empty for all.", Value: strings.Join(personTLDs(p), " ")}}
+		more = []field{
+			{Name: "tlds", Label: "Only for these TLDs", Hint: "For staff. With spaces between them. Empty for all.", Value: strings.Join(personTLDs(p), " ")},
+		}
 		roles = []option{
 			{"viewer", "viewer: reads, as all staff do"}, {"support", "support: locks, holds and cases"}, {"policy", "policy: TLDs, lists, launches and registrars"},
 			{"finance", "finance: deposits and credit"}, {"keeper", "keeper (administrator): users, keys and nodes"},
@@ -206,7 +214,10 @@ func personFields(p *registry.Person, isAnyKind bool) []field {
 		roles = append(roles, option{"technical", "technical: a registrar's names and messages"}, option{"billing", "billing: a registrar's money"},
 			option{"manager", "manager: a registrar's names, money and people"})
 		more = append(more,
-			field{Name: "certificate", Label: "New certificate", Kind: fieldFile, Hint: "For a registrar's people: the certificate that the registry issued to this person, without its key."},
+			field{
+				Name: "certificate", Label: "New certificate", Kind: fieldFile,
+				Hint: "For a registrar's people: the certificate that the registry issued to this person, without its key.",
+			},
 			field{Name: "sha256", Label: "Or its SHA-256", Mono: true, Value: hex.EncodeToString(p.CertificateSHA256)},
 		)
 	}
@@ -311,7 +322,10 @@ func personPlan(old, next *registry.Person) *plan {
 	for _, role := range next.Roles {
 		set.Roles = append(set.Roles, uint32(role))
 	}
-	flags := []string{"--role", strings.Join(personRoles(next), ","), "--tld", strings.Join(set.GetTlds(), ","), "--openid-issuer", next.OpenID.Issuer, "--openid-subject", next.OpenID.Subject}
+	flags := []string{
+		"--role", strings.Join(personRoles(next), ","), "--tld", strings.Join(set.GetTlds(), ","),
+		"--openid-issuer", next.OpenID.Issuer, "--openid-subject", next.OpenID.Subject,
+	}
 	if len(next.CertificateSHA256) > 0 {
 		flags = append(flags, "--requester-cert", "FILE")
 	}
@@ -329,7 +343,8 @@ func personPlan(old, next *registry.Person) *plan {
 		warnings = []string{next.Name + " cannot log in without a certificate or an OpenID identity."}
 	}
 	return &plan{
-		Warnings: warnings, Notes: notes, Button: "Give " + personName(next) + " these roles", Rows: personDifferences(old, next), Lines: personLine("set", next, removalFlags(old, next), flags...), Dangerous: true,
+		Warnings: warnings, Notes: notes, Button: "Give " + personName(next) + " these roles",
+		Rows: personDifferences(old, next), Lines: personLine("set", next, removalFlags(old, next), flags...), Dangerous: true,
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonSet{PersonSet: set}}}, Done: "The roles of " + personName(next) + " hold from now on.",
 	}
 }
@@ -340,7 +355,8 @@ func removePerson(req *request) (*change, error) {
 		return nil, cmp.Or(err, errNoPerson())
 	}
 	removal := &plan{
-		Button: "Remove " + personName(p), Rows: personDifferences(p, &registry.Person{}), Lines: personLine("remove", p, nil), Dangerous: true, Done: "Removed " + personName(p) + ".",
+		Button: "Remove " + personName(p), Rows: personDifferences(p, &registry.Person{}),
+		Lines: personLine("remove", p, nil), Dangerous: true, Done: "Removed " + personName(p) + ".",
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonRemove{PersonRemove: &fsmpb.PersonRemove{Name: p.Name, Registrar: string(p.Registrar)}}}},
 	}
 	if p.Registrar == "" {

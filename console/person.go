@@ -52,7 +52,8 @@ func (req *request) showPerson(p *registry.Person) error {
 		return err
 	}
 	page := &personPage{
-		Person: p, Certificate: hex.EncodeToString(p.CertificateSHA256), IsOwn: req.is(p.Registrar, p.Name), HasSession: req.session != nil, HasPasskeys: req.server.hasPasskeys(),
+		Person: p, Certificate: hex.EncodeToString(p.CertificateSHA256), IsOwn: req.is(p.Registrar, p.Name),
+		HasSession: req.session != nil, HasPasskeys: req.server.hasPasskeys(),
 		Sessions: table{Label: "Sessions", Columns: loginSessionColumns(), Rows: req.loginSessionRows(logins)},
 		Passkeys: table{Label: "Passkeys", Columns: []column{{Label: "Name"}, {Label: "Added"}, {Label: "Last login"}, {Label: "Action", Right: true}}},
 	}
@@ -105,7 +106,8 @@ func (req *request) loginSessionRows(l *registry.Logins) (rows []row) {
 			action = cell{Text: "this browser", Class: "soft nw"}
 		}
 		rows = append(rows, row{Cells: []cell{
-			{Text: l.Name, URL: withQuery("/people/show", "person", l.Name, "of", string(l.Registrar))}, {Text: cmp.Or(string(l.Registrar), "the registry"), Blank: l.Registrar == ""},
+			{Text: l.Name, URL: withQuery("/people/show", "person", l.Name, "of", string(l.Registrar))},
+			{Text: cmp.Or(string(l.Registrar), "the registry"), Blank: l.Registrar == ""},
 			req.zone.minuteCell(s.BeganAt), req.zone.minuteCell(s.UsedAt), {Text: loginMethodText(s.Way)}, {Text: s.Address, Class: "m"}, action,
 		}})
 	}
@@ -125,7 +127,9 @@ func (req *request) endingCell(text string, l *registry.Logins, id []byte) cell 
 }
 
 func loggedInList(req *request) (*list, error) {
-	l := &list{Tabs: req.peopleTabs(), Columns: loginSessionColumns(), Filters: []field{{Name: "q", Label: "Person or address"}}, Empty: "No such session is open."}
+	l := &list{
+		Tabs: req.peopleTabs(), Columns: loginSessionColumns(), Filters: []field{{Name: "q", Label: "Person or address"}}, Empty: "No such session is open.",
+	}
 	err := req.view(func(tx *store.ReadTx) error {
 		tx.EachLogins(func(logins *registry.Logins) {
 			if req.seesRegistrar(logins.Registrar) {
@@ -135,7 +139,9 @@ func loggedInList(req *request) (*list, error) {
 		return nil
 	})
 	slices.SortStableFunc(l.Rows, func(a, b row) int { return strings.Compare(a.Cells[0].Text, b.Cells[0].Text) })
-	l.Head = head{Title: "Logged in", Subtitle: counted(len(l.Rows), "session is", "sessions are") + " open. A session ends after 12 hours, or 30 minutes without use."}
+	l.Head = head{
+		Title: "Logged in", Subtitle: counted(len(l.Rows), "session is", "sessions are") + " open. A session ends after 12 hours, or 30 minutes without use.",
+	}
 	return l, err
 }
 

@@ -117,7 +117,8 @@ func (req *request) planOutcome(words planWords, number uint64, preview *plans.P
 	done.Results = &table{Label: "Results", Columns: []column{{Label: "Name"}, {Label: "Result"}}}
 	for _, r := range preview.Rows {
 		name := r.GetItem().GetName()
-		done.Results.Rows = append(done.Results.Rows, row{Cells: []cell{objectCell(registry.KindDomain, name), {Text: upperFirst(cmp.Or(results[name], "left out"))}}})
+		done.Results.Rows = append(done.Results.Rows,
+			row{Cells: []cell{objectCell(registry.KindDomain, name), {Text: upperFirst(cmp.Or(results[name], "left out"))}}})
 	}
 	return done
 }

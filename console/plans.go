@@ -75,7 +75,8 @@ func listPlans(req *request) (*list, error) {
 			for _, p := range page.GetPlans() {
 				number := fmt.Sprint(p.GetNumber())
 				rows = append(rows, row{Cursor: number, Cells: []cell{
-					{Text: "Plan " + number, Value: number, URL: planURL(p.GetNumber()), Class: "nw"}, req.zone.minuteCell(time.UnixMilli(p.GetCreatedAtMs()).UTC()), {Text: p.GetAuthor()},
+					{Text: "Plan " + number, Value: number, URL: planURL(p.GetNumber()), Class: "nw"},
+					req.zone.minuteCell(time.UnixMilli(p.GetCreatedAtMs()).UTC()), {Text: p.GetAuthor()},
 					{Text: upperFirst(p.GetAction())}, {Text: p.GetReason()}, {Text: keyText(p.GetState()), Value: p.GetState()}, {Text: planCountsText(p)},
 				}})
 			}
@@ -110,8 +111,11 @@ func listPlanObjects(req *request) (*list, error) {
 	}
 	return &list{
 		Head: h, Empty: "There is no such object in the plan.",
-		Tabs:    []link{{Text: "All", URL: planURL(number), Main: !onlyLeft}, {Text: "What stays", URL: withQuery(planURL(number), "show", "left"), Main: onlyLeft}},
-		Columns: []column{{Name: "name", Label: "Name"}, {Name: "kind", Label: "Kind"}, {Name: "result", Label: "Result"}, {Name: "changes", Label: "Changes"}, {Name: "left", Label: "What stays"}},
+		Tabs: []link{{Text: "All", URL: planURL(number), Main: !onlyLeft}, {Text: "What stays", URL: withQuery(planURL(number), "show", "left"), Main: onlyLeft}},
+		Columns: []column{
+			{Name: "name", Label: "Name"}, {Name: "kind", Label: "Kind"}, {Name: "result", Label: "Result"},
+			{Name: "changes", Label: "Changes"}, {Name: "left", Label: "What stays"},
+		},
 		Each: req.eachOfPlans(&clusterpb.PlansRequest{Plan: number, OnlyLeft: onlyLeft}, func(page *clusterpb.PlansResponse) (rows []row) {
 			for _, r := range page.GetRows() {
 				item := r.GetItem()
@@ -139,7 +143,8 @@ func stopPlan(req *request) (*change, error) {
 			return &plan{Notes: []string{"Nothing: the plan has ended."}}, nil
 		}
 		return &plan{
-			Button: "Stop the plan", Done: "Plan " + number + " is stopped.", Notes: []string{"What it has changed so far stays."}, Lines: []string{req.reasoned("plan", "stop", number)},
+			Button: "Stop the plan", Done: "Plan " + number + " is stopped.",
+			Notes: []string{"What it has changed so far stays."}, Lines: []string{req.reasoned("plan", "stop", number)},
 			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PlanStop{PlanStop: &fsmpb.PlanStop{Plan: p.GetNumber()}}}},
 		}, nil
 	}}, nil

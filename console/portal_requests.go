@@ -42,10 +42,15 @@ func listPortalRequests(req *request) (*list, error) {
 		states = registry.RequestStates()[len(states):]
 	}
 	l := &list{
-		Head:    head{Title: "Applications", Subtitle: "People apply for names, and ask for erasure, on the site for registrants. Approve an application once it is paid."},
-		Empty:   "There is no " + req.such() + "request.",
-		Bulk:    []link{{Text: "Dismiss", URL: portalRequestsPath + "/dismiss"}},
-		Filters: []field{{Name: "show", Label: "State", Kind: fieldSelect, Options: []option{{"", "Waiting"}, {"others", "Unconfirmed or ended"}}}, {Name: "q", Label: "Reference or name"}},
+		Head: head{
+			Title: "Applications", Subtitle: "People apply for names, and ask for erasure, on the site for registrants. Approve an application once it is paid.",
+		},
+		Empty: "There is no " + req.such() + "request.",
+		Bulk:  []link{{Text: "Dismiss", URL: portalRequestsPath + "/dismiss"}},
+		Filters: []field{
+			{Name: "show", Label: "State", Kind: fieldSelect, Options: []option{{"", "Waiting"}, {"others", "Unconfirmed or ended"}}},
+			{Name: "q", Label: "Reference or name"},
+		},
 		Columns: []column{
 			{Name: "id", Label: "Reference"}, {Name: "request", Label: "Request"}, {Name: "price", Label: "Price"}, {Name: "state", Label: "State"},
 			{Name: "created_at", Label: "Received"}, {Name: "accept", Label: "Accept"}, {Name: "reject", Label: "Reject"},
@@ -89,7 +94,11 @@ func (req *request) portalRequestRow(r *visible.SiteRequest) row {
 		}
 	}
 	accept.Blank, reject.Blank = true, true
-	return row{Key: r.ID, Cells: []cell{{Text: r.ID, URL: action(r.ID, "show").URL, Class: "m"}, {Text: portalRequestText(r)}, price, state, req.zone.minuteCell(r.CreatedAt), accept, reject}}
+	return row{
+		Key: r.ID, Cells: []cell{
+			{Text: r.ID, URL: action(r.ID, "show").URL, Class: "m"}, {Text: portalRequestText(r)}, price, state, req.zone.minuteCell(r.CreatedAt), accept, reject,
+		},
+	}
 }
 
 func portalRequestText(r *visible.SiteRequest) string {

@@ -36,7 +36,9 @@ func bulkRoutes() (all []route) {
 
 // pastedNamesField holds at first what was ticked in a list.
 func (req *request) pastedNamesField() field {
-	return field{Name: "names", Label: "Names", Hint: "One on each line, or the CSV of a list.", Kind: fieldLines, Mono: true, Value: strings.Join(req.values("key"), "\n")}
+	return field{
+		Name: "names", Label: "Names", Hint: "One on each line, or the CSV of a list.", Kind: fieldLines, Mono: true, Value: strings.Join(req.values("key"), "\n"),
+	}
 }
 
 func (req *request) pastedNames() ([]string, error) { return req.pastedNamesUpTo(maxBulkNames) }
@@ -130,7 +132,10 @@ func (action bulkAction) planAtLevel6(req *request, names []string) (*plan, erro
 	if len(names) > maxBulkNames {
 		return nil, invalid("names", fmt.Sprintf("More than %d names at once need feature level %d. Divide the list", maxBulkNames, registry.LevelPlans))
 	}
-	p := &plan{UrgentUnder: holdRule(action.Add.Has(registry.StatusServerHold)), Dangerous: true, Notes: []string{"Their registrars get messages with your name and reason."}}
+	p := &plan{
+		UrgentUnder: holdRule(action.Add.Has(registry.StatusServerHold)), Dangerous: true,
+		Notes: []string{"Their registrars get messages with your name and reason."},
+	}
 	commands := map[string]*fsmpb.Command{}
 	p.Do = func() (*outcome, error) { return action.do(req, p.Rows, commands), nil }
 	return p, req.view(func(tx *store.ReadTx) error {

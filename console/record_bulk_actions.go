@@ -38,7 +38,8 @@ func bulkActions() []bulkAction {
 			},
 		},
 		{
-			Path: "/domains/transfer", Verb: "Transfer", Done: "Transferred", Description: "Gives them to another registrar at once, free of charge.", Action: bulkTransfer,
+			Path: "/domains/transfer", Verb: "Transfer", Done: "Transferred",
+			Description: "Gives them to another registrar at once, free of charge.", Action: bulkTransfer,
 			Fields: []field{
 				{Name: "to", Label: "New registrar", Hint: "Its id.", Required: true},
 				{Name: "registrant", Label: "New registrant", Hint: "A contact of the new registrar; it replaces all contacts. " + keeps}, inCase,
@@ -97,7 +98,9 @@ func bulkSet(req *request) (_ *fsmpb.PlanAction, arguments []string, err error) 
 
 func bulkTransfer(req *request) (*fsmpb.PlanAction, []string, error) {
 	c := &fsmpb.DomainServerTransfer{To: req.value("to"), Registrant: req.value("registrant"), Case: req.namedCase()}
-	return &fsmpb.PlanAction{Body: &fsmpb.PlanAction_DomainServerTransfer{DomainServerTransfer: c}}, append([]string{"transfer"}, req.filledFlags("to", "registrant")...), nil
+	return &fsmpb.PlanAction{
+		Body: &fsmpb.PlanAction_DomainServerTransfer{DomainServerTransfer: c},
+	}, append([]string{"transfer"}, req.filledFlags("to", "registrant")...), nil
 }
 
 func bulkRestore(req *request) (*fsmpb.PlanAction, []string, error) {

@@ -48,7 +48,9 @@ func (req *request) completeDecision(p *plan, command *fsmpb.Command, body proto
 	if subject := req.namedCase(); subject != nil {
 		arguments = append(arguments, "--case-id", subject.GetId())
 	}
-	p.Commands, p.Lines, p.Notes = []*fsmpb.Command{command}, []string{req.reasoned(append([]string{"domain"}, arguments...)...)}, append(p.Notes, registrarIsNotified)
+	p.Commands, p.Lines, p.Notes = []*fsmpb.Command{command}, []string{
+		req.reasoned(append([]string{"domain"}, arguments...)...),
+	}, append(p.Notes, registrarIsNotified)
 	return req.withEffects(body, p)
 }
 
@@ -92,7 +94,10 @@ func decideTransfer(req *request, r *record) *change {
 	return &change{
 		Head: head{Title: "Give " + r.Key + " to another registrar"},
 		Fields: []field{
-			to, {Name: "registrant", Label: "New registrant", Hint: "A contact of the new registrar; it replaces all contacts. If left empty, the name keeps them or gets copies."},
+			to, {
+				Name: "registrant", Label: "New registrant",
+				Hint: "A contact of the new registrar; it replaces all contacts. If left empty, the name keeps them or gets copies.",
+			},
 			caseField(),
 		},
 		Plan: func() (*plan, error) {
@@ -125,7 +130,10 @@ func decideDelete(req *request, r *record) *change {
 			}
 			p := &plan{
 				Button: "Delete " + r.Key, Done: r.Key + " is deleted.", Dangerous: true,
-				Notes: []string{"It leaves the DNS, whatever its locks. Charges whose grace periods still run are refunded.", "In its add grace period it is freed at once, and cannot be restored."},
+				Notes: []string{
+					"It leaves the DNS, whatever its locks. Charges whose grace periods still run are refunded.",
+					"In its add grace period it is freed at once, and cannot be restored.",
+				},
 			}
 			return req.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerDelete{DomainServerDelete: c}}, c, arguments...)
 		},
@@ -149,8 +157,10 @@ func decideRestore(req *request, r *record) *change {
 func decideRenew(req *request, r *record) *change {
 	payers := []option{{"", "Its registrar, at the usual price"}, {"true", "Nobody: it is free"}}
 	return &change{
-		Head:   head{Title: "Renew " + r.Key + " for its registrar"},
-		Fields: []field{{Name: "years", Label: "Years", Value: "1", Required: true}, {Name: "free", Label: "Who pays", Kind: fieldSelect, Options: payers}, caseField()},
+		Head: head{Title: "Renew " + r.Key + " for its registrar"},
+		Fields: []field{
+			{Name: "years", Label: "Years", Value: "1", Required: true}, {Name: "free", Label: "Who pays", Kind: fieldSelect, Options: payers}, caseField(),
+		},
 		Plan: func() (*plan, error) {
 			years, err := strconv.ParseUint(req.value("years"), 10, 8)
 			if err != nil || years == 0 {

@@ -39,7 +39,8 @@ func (p *recordPage) describeDomain() error {
 		}
 	}
 	p.Sections = []recordSection{{
-		Title: "Registration", Aside: link{Text: "Printable extract", URL: withQuery(p.Address+"/extract", "at", p.At)}, Attributes: p.withProvenance("Registered", p.domainAttributes()),
+		Title: "Registration", Aside: link{Text: "Printable extract", URL: withQuery(p.Address+"/extract", "at", p.At)},
+		Attributes: p.withProvenance("Registered", p.domainAttributes()),
 	}}
 	p.addLocks()
 	p.Sections = append(p.Sections, inDNS)
@@ -73,7 +74,10 @@ func (p *recordPage) explainDomain(inDNS *recordSection) error {
 	case "parked":
 		p.Subtitle = phrase{{Text: "Registered and parked: it has no name servers, so it leads to the registry's own page."}}
 		inDNS.Title = "Parked"
-		inDNS.Text = phrase{{Text: "The name and www have " + strings.Join(facts.GetPublished(), " and ") + ". "}, p.action("Give it name servers", p.registrarForm("update"), "Its registrar can give it name servers.")}
+		inDNS.Text = phrase{
+			{Text: "The name and www have " + strings.Join(facts.GetPublished(), " and ") + ". "},
+			p.action("Give it name servers", p.registrarForm("update"), "Its registrar can give it name servers."),
+		}
 		if namestate.Of(p.tx, d)[0].Kind != namestate.Inactive {
 			p.Subtitle[0].Text += " " + state + "."
 		}
@@ -171,7 +175,8 @@ func (p *recordPage) delegation() []table {
 	keys := table{Label: "DS records", HasCaption: true, Columns: []column{{Label: "Key tag"}, {Label: "Algorithm"}, {Label: "Digest"}}}
 	for _, ds := range d.DS {
 		algorithm := algorithmText(ds.Algorithm) + ", " + digestText(ds.DigestType)
-		keys.Rows = append(keys.Rows, row{Cells: []cell{{Text: fmt.Sprint(ds.KeyTag), Class: "m"}, {Text: algorithm}, {Text: fmt.Sprintf("%X", ds.Digest), Class: "m brk digest"}}})
+		keys.Rows = append(keys.Rows,
+			row{Cells: []cell{{Text: fmt.Sprint(ds.KeyTag), Class: "m"}, {Text: algorithm}, {Text: fmt.Sprintf("%X", ds.Digest), Class: "m brk digest"}}})
 	}
 	for _, key := range d.Keys {
 		keys.Label, keys.Columns[0].Label, keys.Columns[2].Label = "DNSSEC keys", "Flags", "Public key"
@@ -214,7 +219,8 @@ func (p *recordPage) staffActions() (first, further []link) {
 	d := p.r.Domain
 	first = []link{{Text: "Change locks", URL: p.Address + "/locks"}}
 	further = []link{
-		{Text: "Replace registrant or name servers", URL: p.Address + "/set"}, {Text: "Give to another registrar", URL: p.Address + "/transfer"}, {Text: "Delete", URL: p.Address + "/delete"},
+		{Text: "Replace registrant or name servers", URL: p.Address + "/set"},
+		{Text: "Give to another registrar", URL: p.Address + "/transfer"}, {Text: "Delete", URL: p.Address + "/delete"},
 	}
 	hold := (link{Text: "Take out of the DNS", URL: p.Address + "/status?add=serverHold"})
 	switch {

@@ -37,7 +37,8 @@ func (k recordKind) list(req *request) (*list, error) {
 		l.Empty, l.First = "There is no "+k.OneWord+" yet.", l.Head.Actions[0]
 	}
 	labels := map[string]string{
-		"name": keyText(k.OneWord), "statuses": "State", "created_at": "Created", "updated_at": "Changed", "expires_at": "Paid until", "addresses": "Addresses", "role": "Role", "name_int": "Name",
+		"name": keyText(k.OneWord), "statuses": "State", "created_at": "Created", "updated_at": "Changed",
+		"expires_at": "Paid until", "addresses": "Addresses", "role": "Role", "name_int": "Name",
 	}
 	if req.isStaff() {
 		labels["sponsor"] = "Registrar"
@@ -149,7 +150,8 @@ func (k recordKind) describeDomains(req *request, tx *store.ReadTx, l *list) {
 
 func (req *request) stateOptions() []option {
 	options := []option{
-		{"", "Any"}, {"ok", "Active"}, {expiredNames, "Expired"}, {"inactive", "No name servers"}, {"addPeriod", "New"}, {"autoRenewPeriod", "Just renewed automatically"},
+		{"", "Any"}, {"ok", "Active"}, {expiredNames, "Expired"}, {"inactive", "No name servers"},
+		{"addPeriod", "New"}, {"autoRenewPeriod", "Just renewed automatically"},
 		{"pendingCreate", "Waits for review"}, {"pendingTransfer", "Transfer requested"}, {"pendingDelete", "Deleted"}, {"redemptionPeriod", "Can be restored"},
 		{"pendingRestore", "Being restored"}, {"serverHold", "Held by the registry"}, {"clientHold", "Held by its registrar"},
 		{"serverTransferProhibited", "Registry bars transfer"}, {"clientTransferProhibited", "Registrar bars transfer"},
@@ -283,7 +285,11 @@ func (k recordKind) preview(req *request, tx *store.ReadTx, name, value string, 
 	part.MaxRead = maxGlancedRows
 	stoppedAt, err := filter.EachIn(req.ctx, tx, part, func(found *listing.Row) bool {
 		if more = len(rows) == limit; !more {
-			rows = append(rows, row{Cells: []cell{objectCell(k.Kind, found.Cells[0]), k.cellOf(req.zone, tx, found, "sponsor", found.Cells[1]), k.cellOf(req.zone, tx, found, "statuses", found.Cells[2])}})
+			rows = append(rows, row{
+				Cells: []cell{
+					objectCell(k.Kind, found.Cells[0]), k.cellOf(req.zone, tx, found, "sponsor", found.Cells[1]), k.cellOf(req.zone, tx, found, "statuses", found.Cells[2]),
+				},
+			})
 		}
 		return !more
 	})

@@ -30,7 +30,9 @@ func (req *request) reasoned(arguments ...string) string {
 }
 
 func chooseLocks(req *request, r *record) *change {
-	locks := field{Name: "lock", Label: "Locks of the registry", Kind: fieldTicks, Values: r.ownLocks(), Hint: "Those of cases and of the registrar stay as they are."}
+	locks := field{
+		Name: "lock", Label: "Locks of the registry", Kind: fieldTicks, Values: r.ownLocks(), Hint: "Those of cases and of the registrar stay as they are.",
+	}
 	for _, status := range serverLocks(r.Kind, append(registry.CaseLocks(),
 		registry.StatusServerRenewProhibited, registry.StatusServerHold, registry.StatusServerLinkProhibited, registry.StatusHold, registry.StatusTerminated)) {
 		locks.Options = append(locks.Options, option{status, lockDescription(registry.Status(status))})
@@ -68,7 +70,8 @@ func (req *request) planLocks(r *record, add, remove []string) (*plan, error) {
 		return &plan{Notes: []string{"Nothing: the locks are so already."}}, nil
 	}
 	p := &plan{
-		Button: "Change the locks", Done: "The locks of " + r.Key + " are changed.", Notes: []string{registrarIsNotified}, Rows: lockDifferences(r.Domain, add, remove),
+		Button: "Change the locks", Done: "The locks of " + r.Key + " are changed.",
+		Notes: []string{registrarIsNotified}, Rows: lockDifferences(r.Domain, add, remove),
 		Dangerous: len(remove) > 0 || slices.Contains(add, string(registry.StatusServerHold)),
 		Commands:  []*fsmpb.Command{statusCommand(r.Kind, r.Key, add, remove)}, Lines: []string{req.statusLine(r.Kind, r.Key, add, remove)},
 	}

@@ -79,14 +79,17 @@ func (p *recordPage) objectAttributes() (attrs []recordAttribute) {
 // attributeLabels names the facts of history that pages show. The others are bookkeeping, or are
 // for staff's command line only.
 var attributeLabels = map[string]string{
-	"sponsor": "Registrar", "statuses": "Locks", "expires_at": "Paid until", "registrant": "Registrant", "name_servers": "Name servers", "ds": "DS record", "key": "Key",
+	"sponsor": "Registrar", "statuses": "Locks", "expires_at": "Paid until",
+	"registrant": "Registrant", "name_servers": "Name servers", "ds": "DS record", "key": "Key",
 	"contact_admin": "Administrative contact", "contact_tech": "Technical contact", "contact_billing": "Billing contact", "contact_abuse": "Abuse contact",
 	"contact_custom": "Contact", "host_attributes": "Glue", "ttls": "TTL", "price_class": "Price class", "redirect": "Redirect", "superordinate": "Parent domain",
 	"addresses": "Addresses", "former_name": "Former name", "name_int": "Name", "name_loc": "Local name", "organization_int": "Organisation",
 	"organization_loc": "Local organisation", "address_int": "Address", "address_loc": "Local address", "voice": "Telephone", "voice_extension": "Extension",
-	"fax": "Fax", "fax_extension": "Fax extension", "email": "E-mail", "additional_email": "Second e-mail", "identity": "Identity number", "disclosed": "Public by consent",
+	"fax": "Fax", "fax_extension": "Fax extension", "email": "E-mail",
+	"additional_email": "Second e-mail", "identity": "Identity number", "disclosed": "Public by consent",
 	"check_name": "Check of the name", "check_address": "Check of the address", "check_email": "Check of the e-mail", "check_phone": "Check of the telephone",
-	"not_disclosed": "Never public", "verified": "Identity checked", "verify": "Verification due", "role": "Role", "parent": "Part of", "url": "Web site", "org_reseller": "Reseller",
+	"not_disclosed": "Never public", "verified": "Identity checked", "verify": "Verification due",
+	"role": "Role", "parent": "Part of", "url": "Web site", "org_reseller": "Reseller",
 	"org_registrar": "Registrar's organisation", "org_privacyproxy": "Privacy service", "org_dns-operator": "DNS operator",
 }
 
@@ -162,7 +165,9 @@ func discloseContact(req *request) (*change, error) {
 			}
 			p := &plan{
 				Button: "Put on record and show", Done: "It is on record that you saw these data.",
-				Rows:     []difference{{Subject: "Personal data of " + id, Before: "Hidden", After: fmt.Sprintf("Open to you for %.0f minutes", history.LookLasts.Minutes())}},
+				Rows: []difference{
+					{Subject: "Personal data of " + id, Before: "Hidden", After: fmt.Sprintf("Open to you for %.0f minutes", history.LookLasts.Minutes())},
+				},
 				Notes:    []string{"Your name, the time and your reason go on record, where all staff can read them."},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactDisclose{ContactDisclose: &fsmpb.ContactDisclose{Id: cmp.Or(former, id)}}}},
 			}

@@ -92,7 +92,8 @@ func (k recordKind) extract(req *request) error {
 	}
 	return req.render("extract.html", head{
 		Title: "Extract from the register: " + p.r.Key, Crumbs: []link{{Text: k.Title, URL: k.Path}, {Text: p.r.Key, URL: p.Address}},
-		Subtitle: fmt.Sprintf("As of %s. Made by %s on %s %s, from entry %d of the log.", cmp.Or(p.At, req.zone.day(req.now)), req.Name, req.zone.minute(req.now), req.zone.name(), p.r.Index),
+		Subtitle: fmt.Sprintf("As of %s. Made by %s on %s %s, from entry %d of the log.",
+			cmp.Or(p.At, req.zone.day(req.now)), req.Name, req.zone.minute(req.now), req.zone.name(), p.r.Index),
 	}, p.extractAttributes())
 }
 

@@ -224,7 +224,8 @@ func (k recordKind) storedCount(req *request, tx *store.ReadTx) (total int, isKn
 	}
 	wantedTLD := storedName(req.value("tld"))
 	tx.EachNameCount(func(tld registry.DomainName, id registry.RegistrarID, count uint64) {
-		if req.seesTLD(tld) && req.seesRegistrar(id) && (wantedTLD == "" || tld == wantedTLD) && (req.value("registrar") == "" || string(id) == req.value("registrar")) {
+		if req.seesTLD(tld) && req.seesRegistrar(id) && (wantedTLD == "" || tld == wantedTLD) &&
+			(req.value("registrar") == "" || string(id) == req.value("registrar")) {
 			total += int(count)
 		}
 	})

@@ -81,7 +81,8 @@ func registrarPlan(r *registry.Registrar, update *fsmpb.RegistrarUpdate, button,
 
 func pinCertificate(req *request, r *registry.Registrar) (*change, error) {
 	c := &change{
-		Head:   accountHead(r, "Pin a certificate", "It can come from a public CA, be self-signed, or be issued by the registry. Pin it before your programs use it, and remove the old one afterwards."),
+		Head: accountHead(r, "Pin a certificate",
+			"It can come from a public CA, be self-signed, or be issued by the registry. Pin it before your programs use it, and remove the old one afterwards."),
 		Fields: []field{{Name: "certificate", Label: "Certificate", Hint: "PEM, without its key.", Kind: fieldFile, Required: true}},
 		Back:   accountPath(r, "access"), Subject: r.ROID, Plan: func() (*plan, error) { return req.planPin(r) },
 	}
@@ -136,7 +137,8 @@ func unpinCertificate(req *request, r *registry.Registrar) (*change, error) {
 				return nil, notFound("No such certificate is pinned")
 			}
 			update := &fsmpb.RegistrarUpdate{RemoveCertificateSha256: [][]byte{sum}}
-			p := registrarPlan(r, update, "Remove the certificate", "The certificate is removed.", []difference{{Subject: "Certificate", Before: text}}, "--remove-epp-cert", text)
+			p := registrarPlan(r, update, "Remove the certificate", "The certificate is removed.",
+				[]difference{{Subject: "Certificate", Before: text}}, "--remove-epp-cert", text)
 			p.Dangerous = true
 			if len(r.CertificateSHA256) == 1 {
 				p.Warnings = []string{"It is the last one: no program can log in until another is pinned."}

@@ -18,7 +18,8 @@ func automationChoice(isOptedOut bool) string {
 func registrarAutomation(req *request, r *registry.Registrar) (*change, error) {
 	words := map[bool]string{false: "Follow the zones", true: "Opted out"}
 	return &change{
-		Head: accountHead(r, "Change automatic updates", "DNS operators can ask for new DS records and name servers in a domain's own zone. Opt out if your customers cannot have DS records removed."),
+		Head: accountHead(r, "Change automatic updates",
+			"DNS operators can ask for new DS records and name servers in a domain's own zone. Opt out if your customers cannot have DS records removed."),
 		Back: accountPath(r, "access"), Subject: r.ROID,
 		Fields: []field{{
 			Name: "automation", Label: "DS records and name servers", Kind: fieldSelect, Value: automationChoice(r.NoAutomation),
@@ -33,7 +34,8 @@ func registrarAutomation(req *request, r *registry.Registrar) (*change, error) {
 			if optsOut != r.NoAutomation {
 				rows = []difference{{Subject: "Automatic updates", Before: words[r.NoAutomation], After: words[optsOut]}}
 			}
-			return registrarPlan(r, &fsmpb.RegistrarUpdate{NoAutomation: &optsOut}, "Change automatic updates", "Automatic updates are changed.", rows, fmt.Sprint("--no-automation=", optsOut)), nil
+			return registrarPlan(r, &fsmpb.RegistrarUpdate{NoAutomation: &optsOut}, "Change automatic updates",
+				"Automatic updates are changed.", rows, fmt.Sprint("--no-automation=", optsOut)), nil
 		},
 	}, nil
 }

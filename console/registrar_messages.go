@@ -51,7 +51,8 @@ func (req *request) readMessage(tx *store.ReadTx, r *registry.Registrar, number 
 // messageText writes the times and amounts in the text that programs get as the pages do.
 func messageText(tz timeZone, m *visible.Message, text string) string {
 	if b := m.LowBalance; b != nil {
-		return "The balance fell to " + formatMoney(money.Of(b.BalanceMinor), b.Currency) + ", below the warning level of " + formatAmount(money.Of(b.ThresholdMinor), b.Currency)
+		return "The balance fell to " + formatMoney(money.Of(b.BalanceMinor), b.Currency) +
+			", below the warning level of " + formatAmount(money.Of(b.ThresholdMinor), b.Currency)
 	}
 	words := strings.Split(text, " ")
 	for i, word := range words {
@@ -61,7 +62,8 @@ func messageText(tz timeZone, m *visible.Message, text string) string {
 		}
 	}
 	return strings.NewReplacer(
-		"; this is what it was like before", "; the XML has the record before the change", "; this is what it is like now", "; the XML has the record after the change",
+		"; this is what it was like before", "; the XML has the record before the change",
+		"; this is what it is like now", "; the XML has the record after the change",
 		" in udrp case ", " in UDRP case ", " in urs case ", " in URS case ",
 	).Replace(strings.Join(words, " "))
 }

@@ -90,7 +90,8 @@ func registrarRow(tx *store.ReadTx, r *registry.Registrar) row {
 	}
 	return row{Cursor: string(r.ID), Cells: []cell{
 		{Text: string(r.ID), URL: accountPath(r), Class: "m"}, {Text: r.Name}, state, {Text: formatCount(names), Value: fmt.Sprint(names)},
-		{Text: formatCount(messages), Value: fmt.Sprint(messages)}, priceCell(money.Of(r.CreditLimit), r.Currency), priceCell(balance, r.Currency), {Text: r.Currency},
+		{Text: formatCount(messages), Value: fmt.Sprint(messages)},
+		priceCell(money.Of(r.CreditLimit), r.Currency), priceCell(balance, r.Currency), {Text: r.Currency},
 	}}
 }
 
@@ -142,7 +143,8 @@ func registrarChange(req *request, r *registry.Registrar) (*change, error) {
 	tlds, thin, _, err := req.accreditable()
 	fields := []field{
 		{Name: "state", Label: "State", Kind: fieldSelect, Value: r.State.String(), Options: []option{
-			{"active", "Active"}, {"testing", "Testing: uses only its test registry"}, {"suspended", "Suspended: reads, and changes nothing"}, {"disabled", "Disabled: cannot log in"},
+			{"active", "Active"}, {"testing", "Testing: uses only its test registry"},
+			{"suspended", "Suspended: reads, and changes nothing"}, {"disabled", "Disabled: cannot log in"},
 		}},
 		{Name: "tld", Label: "Accredited for", Kind: fieldTicks, Options: tlds, Values: asTexts(r.TLDs)},
 		{Name: "thin-tld", Label: "Without contacts in", Kind: fieldTicks, Options: thin, Values: asTexts(r.ThinTLDs)},
@@ -158,7 +160,8 @@ func registrarChange(req *request, r *registry.Registrar) (*change, error) {
 		fields = append(fields, f)
 	}
 	return &change{
-		Head: accountHead(r, "Change the registrar", "Name, addresses and phones are public in RDAP and WHOIS."), Fields: fields, Back: accountPath(r), Subject: r.ROID,
+		Head:   accountHead(r, "Change the registrar", "Name, addresses and phones are public in RDAP and WHOIS."),
+		Fields: fields, Back: accountPath(r), Subject: r.ROID,
 		Plan: func() (*plan, error) { return req.planRegistrarChange(r) },
 	}, err
 }
@@ -232,7 +235,8 @@ func registrarPassword(req *request, r *registry.Registrar) (*change, error) {
 		Head: accountHead(r, "New EPP password", "The registrar's programs cannot log in until they have it."), Back: accountPath(r, "access"), Subject: r.ROID,
 		Plan: func() (*plan, error) {
 			update := &fsmpb.RegistrarUpdate{PasswordHash: new("")}
-			p := registrarPlan(r, update, "Replace the password", "", []difference{{Subject: "EPP password", Before: "The present one", After: "A random one, shown once"}}, "--password")
+			p := registrarPlan(r, update, "Replace the password", "",
+				[]difference{{Subject: "EPP password", Before: "The present one", After: "A random one, shown once"}}, "--password")
 			p.Dangerous, p.Do, p.Commands = true, req.withNewPassword(p.Commands[0], update.PasswordHash, ""), nil
 			return p, nil
 		},
@@ -259,7 +263,10 @@ func registrarCreation(req *request) (*change, error) {
 	tlds, _, currencies, errTLDs := req.accreditable()
 	kinds, errKinds := req.newRegistrarKinds()
 	c := &change{
-		Head: head{Title: "Add a registrar", Subtitle: "A checklist then leads through its deposit, certificate, first user and technical test.", Crumbs: []link{{Text: "Registrars", URL: "/registrars"}}},
+		Head: head{
+			Title: "Add a registrar", Subtitle: "A checklist then leads through its deposit, certificate, first user and technical test.",
+			Crumbs: []link{{Text: "Registrars", URL: "/registrars"}},
+		},
 		Fields: []field{
 			{Name: "id", Label: "Id", Hint: "3 to 16 characters. It cannot be changed.", Required: true, Mono: true},
 			{Name: "name", Label: "Name", Required: true}, {Name: "email", Label: "E-mail"},

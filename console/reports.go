@@ -83,7 +83,8 @@ func listJobs(req *request) (l *list, err error) {
 		troubled := 0
 		for _, kind := range recurringJobs(req, tx, c) {
 			for _, d := range kind {
-				l.Rows = append(l.Rows, row{Cells: []cell{{Text: d.name, Class: "nw"}, {Text: d.of}, d.result, {Text: d.size, Class: "nw"}, {Text: d.next, Class: "nw"}, d.file}})
+				l.Rows = append(l.Rows,
+					row{Cells: []cell{{Text: d.name, Class: "nw"}, {Text: d.of}, d.result, {Text: d.size, Class: "nw"}, {Text: d.next, Class: "nw"}, d.file}})
 				if d.result.Class == "st warn" || d.result.Class == "st stop" {
 					troubled++
 					l.Head.Subtitle = counted(troubled, "duty needs", "duties need") + " attention."
@@ -119,7 +120,8 @@ func (c *clusterState) backupJobs() (all []job) {
 		if state == nil {
 			continue
 		}
-		d := job{name: "Backup", of: hour.GetNodeId(), next: c.zone.near(timeOfMs(state.GetNextAtMs()), c.now), file: cell{Text: filepath.Base(cmp.Or(state.GetFile(), "None")), Value: state.GetFile(), Class: "m brk"},
+		d := job{name: "Backup", of: hour.GetNodeId(), next: c.zone.near(timeOfMs(state.GetNextAtMs()), c.now),
+			file:   cell{Text: filepath.Base(cmp.Or(state.GetFile(), "None")), Value: state.GetFile(), Class: "m brk"},
 			result: cell{Text: "The first one is being saved", Class: "st wait"}}
 		if last := timeOfMs(state.GetLastAtMs()); !last.IsZero() {
 			d.result, d.size = cell{Text: upperFirst(c.zone.near(last, c.now)) + ", read back and whole", Class: "st"}, formatBytes(state.GetBytes())

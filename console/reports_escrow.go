@@ -62,9 +62,14 @@ func depositResult(tz timeZone, tx *store.ReadTx, d *registry.Deposit) cell {
 
 func listDeposits(req *request) (*list, error) {
 	name := req.path("tld")
-	l := &list{Head: head{Title: "Escrow deposits of " + name, Crumbs: reportCrumbs(), Subtitle: "Each holds the register as of the midnight at which its day begins, encrypted for its recipient."},
+	l := &list{Head: head{
+		Title: "Escrow deposits of " + name, Crumbs: reportCrumbs(),
+		Subtitle: "Each holds the register as of the midnight at which its day begins, encrypted for its recipient.",
+	},
 		NewestFirst: true, Empty: "No deposit was due yet.", First: link{Text: "Add a recipient to the policy", URL: pathTo("tlds", name, "toml", "change")},
-		Columns: []column{{"day", "Day", false}, {"type", "Type", false}, {"to", "To", false}, {"state", "Result", false}, {"bytes", "Size", true}, {"node", "Sent by", false}, {}}}
+		Columns: []column{
+			{"day", "Day", false}, {"type", "Type", false}, {"to", "To", false}, {"state", "Result", false}, {"bytes", "Size", true}, {"node", "Sent by", false}, {},
+		}}
 	if req.has(registry.KeeperRole) {
 		l.Columns[len(l.Columns)-1].Label = "Again"
 	}
@@ -73,9 +78,11 @@ func listDeposits(req *request) (*list, error) {
 			end := len(l.Rows) + depositsListed
 			tx.DepositsBack(tld.Policy.Escrow[i].Key(tld.Name, policy.Midnight(tx.Now())), func(d *registry.Deposit) bool {
 				day := d.Day.Format(time.DateOnly)
-				l.Rows = append(l.Rows, row{Key: day, Cells: []cell{{Text: d.Day.Format(dayLayout), Value: day, Class: "nw"}, {Text: string(d.Type)}, {Text: d.To, Class: "m brk"}, depositResult(req.zone, tx, d),
-					{Text: formatBytes(d.Upload.Octets), Value: fmt.Sprint(d.Upload.Octets), Class: "nw"}, {Text: d.Node},
-					{Text: "Resend", Class: "nw", URL: withQuery(pathTo("reports", name, "deposits", "send"), "date", day, "preview", "1")}}})
+				l.Rows = append(l.Rows,
+					row{Key: day, Cells: []cell{{Text: d.Day.Format(dayLayout), Value: day, Class: "nw"},
+						{Text: string(d.Type)}, {Text: d.To, Class: "m brk"}, depositResult(req.zone, tx, d),
+						{Text: formatBytes(d.Upload.Octets), Value: fmt.Sprint(d.Upload.Octets), Class: "nw"}, {Text: d.Node},
+						{Text: "Resend", Class: "nw", URL: withQuery(pathTo("reports", name, "deposits", "send"), "date", day, "preview", "1")}}})
 				return len(l.Rows) < end
 			})
 		}
@@ -88,13 +95,16 @@ func listDeposits(req *request) (*list, error) {
 func resendDeposit(req *request) (*change, error) {
 	name := req.path("tld")
 	h := head{Title: "Send a deposit of " + name, Crumbs: reportCrumbs(), Subtitle: "Deposits are sent automatically. Resend one if its recipient asks for it."}
-	date := field{Name: "date", Label: "Day", Hint: "A deposit has the data of this day's beginning in UTC.", Value: req.now.UTC().Format(time.DateOnly), Required: true}
+	date := field{
+		Name: "date", Label: "Day", Hint: "A deposit has the data of this day's beginning in UTC.", Value: req.now.UTC().Format(time.DateOnly), Required: true,
+	}
 	return &change{Head: h, Back: pathTo("reports", name, "deposits"), Fields: []field{date}, Plan: func() (*plan, error) {
 		day, err := time.Parse(time.DateOnly, req.value("date"))
 		if err != nil {
 			return nil, invalid("date", "Write a day as 2027-03-16")
 		}
-		p := &plan{Button: "Send the deposit of " + day.Format(dayLayout), Done: "The deposit is on its way.", Lines: []string{commandLine("escrow", "send", name, "--date", req.value("date"))},
+		p := &plan{Button: "Send the deposit of " + day.Format(dayLayout), Done: "The deposit is on its way.",
+			Lines:    []string{commandLine("escrow", "send", name, "--date", req.value("date"))},
 			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_EscrowSend{EscrowSend: &fsmpb.EscrowSend{Tld: name, DayMs: day.UnixMilli()}}}}}
 		_, err = req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 			for _, recipient := range tld.Policy.Escrow {

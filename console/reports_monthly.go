@@ -56,8 +56,9 @@ func monthlyJob(tz timeZone, tx *store.ReadTx, tld *registry.TLD) job {
 
 func listMonthlyReports(req *request) (*list, error) {
 	name := req.path("tld")
-	l := &list{Head: head{Title: "Monthly reports of " + name, Crumbs: reportCrumbs(), Subtitle: "A file is made when you ask for it. The transactions report reads all names, which takes a while.",
-		Actions: []link{{Text: "Service levels", URL: pathTo("reports", name, "service-levels")}}},
+	l := &list{Head: head{Title: "Monthly reports of " + name, Crumbs: reportCrumbs(),
+		Subtitle: "A file is made when you ask for it. The transactions report reads all names, which takes a while.",
+		Actions:  []link{{Text: "Service levels", URL: pathTo("reports", name, "service-levels")}}},
 		NewestFirst: true, Columns: []column{{"month", "Month", false}, {"file", "File", false}, {"sent_at", "Sent to ICANN", false}, {"sent_by", "By", false}, {}}}
 	path := pathTo("reports", name, "months")
 	if req.may(path + "/send") {
@@ -97,7 +98,9 @@ func (req *request) requestedReport() (*report.Request, *clusterpb.ReportRequest
 	if err != nil {
 		return nil, nil, invalid("month", "Write a month as 2027-03")
 	}
-	return &report.Request{Kind: kind, TLD: registry.DomainName(req.path("tld")), Month: month}, &clusterpb.ReportRequest{Kind: kind.String(), Tld: req.path("tld"), Month: month.String()}, nil
+	return &report.Request{
+		Kind: kind, TLD: registry.DomainName(req.path("tld")), Month: month,
+	}, &clusterpb.ReportRequest{Kind: kind.String(), Tld: req.path("tld"), Month: month.String()}, nil
 }
 
 // downloadMonthlyReport sends the file only once it is whole. It has a row for each registrar.

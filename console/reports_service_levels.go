@@ -49,15 +49,18 @@ func listServiceLevels(req *request) (*list, error) {
 		},
 		Filters: []field{monthFilter()},
 		Columns: []column{
-			{Name: "service", Label: "Service"}, {Name: "parameter", Label: "What"}, {Name: "limit", Label: "Limit", Right: true}, {Name: "measured", Label: "Measured", Right: true},
+			{Name: "service", Label: "Service"}, {Name: "parameter", Label: "What"},
+			{Name: "limit", Label: "Limit", Right: true}, {Name: "measured", Label: "Measured", Right: true},
 			{Name: "percent", Label: "Per cent good", Right: true}, {Name: "met", Label: "Met"}, {Name: "note", Label: "Note"},
 		},
 	}
 	_, err = req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 		for _, level := range report.ServiceLevelsOf(tx, tld.Name, month) {
 			l.Rows = append(l.Rows, row{Cells: []cell{
-				{Text: level.Service}, {Text: strings.TrimSpace(level.Parameter + " " + level.Node)}, figureCell(level.Limit, level.Unit), figureCell(level.Measured, level.Unit), {Text: level.Percent},
-				{Text: keyText(level.Met), Value: level.Met, Class: map[string]string{"yes": "st", "no": "st stop", "unknown": "soft"}[level.Met]}, {Text: level.Note, Class: "soft"},
+				{Text: level.Service}, {Text: strings.TrimSpace(level.Parameter + " " + level.Node)},
+				figureCell(level.Limit, level.Unit), figureCell(level.Measured, level.Unit), {Text: level.Percent},
+				{Text: keyText(level.Met), Value: level.Met, Class: map[string]string{"yes": "st", "no": "st stop", "unknown": "soft"}[level.Met]},
+				{Text: level.Note, Class: "soft"},
 			}})
 		}
 		return nil

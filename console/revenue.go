@@ -163,14 +163,18 @@ func plotRenewals(report *ledger.RevenueReport, now registry.Month) *columnPlot 
 	figures := []row{}
 	for _, l := range report.Renewals {
 		sums[l.Month] = ledger.RenewalLine{Renewed: sums[l.Month].Renewed + l.Renewed, Ended: sums[l.Month].Ended + l.Ended}
-		figures = append(figures, row{Cells: []cell{{Text: l.Month}, {Text: idn.Display(l.TLD)}, {Text: formatCount(l.Renewed)}, {Text: formatCount(l.Ended)}, {Text: l.Rate()}}})
+		figures = append(figures,
+			row{Cells: []cell{{Text: l.Month}, {Text: idn.Display(l.TLD)}, {Text: formatCount(l.Renewed)}, {Text: formatCount(l.Ended)}, {Text: l.Rate()}}})
 	}
 	for _, month := range report.Months {
 		values = append(values, whole*sums[month].Renewed/max(1, sums[month].Renewed+sums[month].Ended))
 	}
 	// The usual grace period of 45 days leaves the two months before the present one open.
-	p := plotColumns("Renewal rate by the month in which terms end", report.Months, values, whole, now.Add(-2).String(), func(i int) string { return sums[report.Months[i]].Rate() })
-	p.Figures.Columns = []column{{Label: "Term ends"}, {Label: "TLD"}, {Label: "Renewed", Right: true}, {Label: "Deleted", Right: true}, {Label: "Rate", Right: true}}
+	p := plotColumns("Renewal rate by the month in which terms end", report.Months, values,
+		whole, now.Add(-2).String(), func(i int) string { return sums[report.Months[i]].Rate() })
+	p.Figures.Columns = []column{
+		{Label: "Term ends"}, {Label: "TLD"}, {Label: "Renewed", Right: true}, {Label: "Deleted", Right: true}, {Label: "Rate", Right: true},
+	}
 	p.Figures.Rows = figures
 	return p
 }

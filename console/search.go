@@ -242,11 +242,14 @@ func (f *finder) findParts() error {
 		f.add(registry.KindContact, row{Cells: []cell{f.contactCell(hit.ID, hit.Look), {Text: sponsorName(f.tx, registry.RegistrarID(hit.Sponsor))}, {}}})
 	}
 	for _, hit := range found.PastContacts {
-		shown := cell{Text: hit.ID + " (" + hit.ROID + "): " + hit.NameAndTown, URL: withQuery(erasuresPath+"/new", "contact", hit.ROID, "take", strings.Join(hit.Take, " "))}
+		shown := cell{
+			Text: hit.ID + " (" + hit.ROID + "): " + hit.NameAndTown, URL: withQuery(erasuresPath+"/new", "contact", hit.ROID, "take", strings.Join(hit.Take, " ")),
+		}
 		f.hits = append(f.hits, row{Cells: []cell{shown, {}, {Text: hit.Summary()}, {Text: "history of a contact", Class: "soft"}}})
 	}
 	for _, reference := range found.SiteRequests {
-		f.hits = append(f.hits, row{Cells: []cell{{Text: reference, URL: portalRequestsPath + "/" + reference + "/show"}, {}, {}, {Text: "request on the site", Class: "soft"}}})
+		f.hits = append(f.hits,
+			row{Cells: []cell{{Text: reference, URL: portalRequestsPath + "/" + reference + "/show"}, {}, {}, {Text: "request on the site", Class: "soft"}}})
 	}
 	all := withQuery("/domains", "contains", f.text)
 	if found.IsCountPartial {

@@ -150,7 +150,8 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 		m.Added = append(m.Added, r.Key)
 	}
 	m.Message = changeText(old, r, changed) + "."
-	if a, b := old.Domain, r.Domain; a != nil && (!a.ExpiresAt.Equal(b.ExpiresAt) || a.Phase != b.Phase || a.Transfer.IsPending() != b.Transfer.IsPending() || a.Pending != nil) {
+	if a, b := old.Domain, r.Domain; a != nil &&
+		(!a.ExpiresAt.Equal(b.ExpiresAt) || a.Phase != b.Phase || a.Transfer.IsPending() != b.Transfer.IsPending() || a.Pending != nil) {
 		p.addMoney(&m, r.Version)
 	}
 	if p.isPresent {

@@ -79,7 +79,9 @@ func (f *forecast) addDomain(d *registry.Domain) {
 	}
 	switch d.Phase {
 	case registry.PhaseNone:
-		charges := map[registry.RGPStatus]string{registry.RGPAddPeriod: "registration", registry.RGPTransferPeriod: "transfer", registry.RGPAutoRenewPeriod: "automatic renewal"}
+		charges := map[registry.RGPStatus]string{
+			registry.RGPAddPeriod: "registration", registry.RGPTransferPeriod: "transfer", registry.RGPAutoRenewPeriod: "automatic renewal",
+		}
 		for _, period := range d.RGPPeriods(f.v.now) {
 			f.addCharge(period.EndsAt, "The grace period ends: a deletion no longer refunds the "+cmp.Or(charges[period.Status], "renewal")+".")
 		}

@@ -154,7 +154,8 @@ func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan st
 }
 
 func (p *recordPage) isRefundable(g registry.Grace) bool {
-	return g.EndsAt.After(p.v.now) && slices.ContainsFunc(p.r.Domain.Graces, func(have registry.Grace) bool { return have.Kind == g.Kind && have.EndsAt.Equal(g.EndsAt) })
+	return g.EndsAt.After(p.v.now) &&
+		slices.ContainsFunc(p.r.Domain.Graces, func(have registry.Grace) bool { return have.Kind == g.Kind && have.EndsAt.Equal(g.EndsAt) })
 }
 
 // askRegistrar leads a registrar to its form, and staff to a letter to the registrar.

@@ -111,7 +111,8 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 	name := string(next.Name)
 	before := cmp.Or(old, &registry.TLD{Name: next.Name})
 	put := &fsmpb.TLDPut{Name: name, Roid: randomROIDPart(), Policy: core.PolicyToProto(&next.Policy)}
-	p := &plan{Rows: policyDifferences(req.zone, document.Entries(before), document.Entries(next)), Done: "The policy of " + name + " is in force.", Dangerous: true,
+	p := &plan{Rows: policyDifferences(req.zone, document.Entries(before), document.Entries(next)),
+		Done: "The policy of " + name + " is in force.", Dangerous: true,
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_TldPut{TldPut: put}}}, Lines: []string{req.reasoned("tld", "apply", "-f", name+".toml")}}
 	if len(p.Rows) == 0 {
 		return &plan{Notes: []string{"This is the policy that is in force."}}, nil
@@ -151,7 +152,10 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 func randomROIDPart() string { return rand.Text()[:16] }
 
 func addTLD(req *request) (*change, error) {
-	h := head{Title: "Add a TLD", Crumbs: []link{{Text: "TLDs", URL: "/tlds"}}, Subtitle: "It begins with the usual rules and a signed zone, or with a policy file of yours."}
+	h := head{
+		Title: "Add a TLD", Crumbs: []link{{Text: "TLDs", URL: "/tlds"}},
+		Subtitle: "It begins with the usual rules and a signed zone, or with a policy file of yours.",
+	}
 	_, _, currencies, err := req.accreditable()
 	if err != nil {
 		return nil, err
@@ -200,7 +204,8 @@ func (req *request) parseTLD() (*registry.TLD, error) {
 		return nil, invalid("servers", "A TLD has at least one name server")
 	}
 	price := req.value("create_price")
-	tld, err := document.WithEntries(document.Default(name, servers), map[string]string{"currency": req.value("currency"), "create_price": price, "renew_price": price, "transfer_price": price})
+	tld, err := document.WithEntries(document.Default(name, servers),
+		map[string]string{"currency": req.value("currency"), "create_price": price, "renew_price": price, "transfer_price": price})
 	if err != nil {
 		return nil, markInvalidSetting(err)
 	}
@@ -213,7 +218,12 @@ func releaseZone(req *request) (*change, error) {
 		if guard, name := tx.ZoneGuard(tld.Name), string(tld.Name); !guard.HeldAt.IsZero() {
 			p = &plan{
 				Button: "Release " + name, Dangerous: true, Done: "The zone " + name + " is published again.", Lines: []string{req.reasoned("zone", "release", name)},
-				Rows:     []difference{{Subject: "Zone " + name, Before: "Paused since " + req.zone.minute(guard.HeldAt), After: "Published, without a limit for " + roughSpan(policy.ReleaseTime)}},
+				Rows: []difference{
+					{
+						Subject: "Zone " + name, Before: "Paused since " + req.zone.minute(guard.HeldAt),
+						After: "Published, without a limit for " + roughSpan(policy.ReleaseTime),
+					},
+				},
 				Notes:    []string{"Why publication is paused: " + guard.Limit + "."},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ZoneRelease{ZoneRelease: &fsmpb.ZoneRelease{Tld: name}}}},
 				Template: "leaving names", Data: findLeavingNames(tx, tld),
@@ -224,7 +234,10 @@ func releaseZone(req *request) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := head{Title: "Release the zone " + string(tld.Name), Crumbs: tldCrumbs(tld), Subtitle: "Publication pauses when too many names are about to leave the zone. Release the zone once you have checked that the removals are intended."}
+	h := head{
+		Title: "Release the zone " + string(tld.Name), Crumbs: tldCrumbs(tld),
+		Subtitle: "Publication pauses when too many names are about to leave the zone. Release the zone once you have checked that the removals are intended.",
+	}
 	return &change{Head: h, Back: tldPath(tld), Plan: func() (*plan, error) { return p, nil }}, nil
 }
 

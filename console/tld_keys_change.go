@@ -20,7 +20,10 @@ func rollZoneKey(req *request) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := head{Title: "Roll a key of " + string(tld.Name), Crumbs: tldCrumbs(tld), Subtitle: "A rollover continues automatically, and waits wherever caches or the parent need time."}
+	h := head{
+		Title: "Roll a key of " + string(tld.Name), Crumbs: tldCrumbs(tld),
+		Subtitle: "A rollover continues automatically, and waits wherever caches or the parent need time.",
+	}
 	return &change{Head: h, Back: tldPath(tld, "keys"), Fields: []field{
 		{Name: "role", Label: "Key", Kind: fieldSelect, Options: []option{{"", "The one that signs the zone"}, {"ksk", "The KSK"}}},
 		{Name: "algorithm", Label: "Algorithm", Kind: fieldSelect, Options: []option{{"", "As now"}, {"13", "13, ECDSA P-256"}, {"15", "15, Ed25519"}, {"8", "8, RSA-2048"}}},
@@ -87,7 +90,10 @@ func changeZoneKey(title string, planOf func(timeZone, *registry.ZoneKey) *plan)
 			if !found {
 				return notFound("The zone has no such key")
 			}
-			h := head{Title: fmt.Sprintf("%s key %d", title, k.Tag), Crumbs: tldCrumbs(tld), Subtitle: fmt.Sprintf("This %s has been %s since %s.", k.Role, k.State, req.zone.minute(k.StateAt))}
+			h := head{
+				Title: fmt.Sprintf("%s key %d", title, k.Tag), Crumbs: tldCrumbs(tld),
+				Subtitle: fmt.Sprintf("This %s has been %s since %s.", k.Role, k.State, req.zone.minute(k.StateAt)),
+			}
 			c = &change{Head: h, Back: tldPath(tld, "keys"), BaseVersion: k.State.String(), Plan: func() (*plan, error) { return planOf(req.zone, k), nil }}
 			return nil
 		})
@@ -98,8 +104,10 @@ func changeZoneKey(title string, planOf func(timeZone, *registry.ZoneKey) *plan)
 func planDSSeen(tz timeZone, k *registry.ZoneKey) *plan {
 	return &plan{
 		Button: "Confirm the DS record", Dangerous: true, Done: fmt.Sprintf("Noted that the parent points to key %d.", k.Tag),
-		Rows:     []difference{{Subject: "DS record seen at the parent", Before: cmp.Or(tz.minute(k.DSSeenAt), "Not yet"), After: "Now"}},
-		Notes:    []string{"Confirm only when every name server of the parent has the record. The rollover then continues, and without the record resolvers would fail."},
+		Rows: []difference{{Subject: "DS record seen at the parent", Before: cmp.Or(tz.minute(k.DSSeenAt), "Not yet"), After: "Now"}},
+		Notes: []string{
+			"Confirm only when every name server of the parent has the record. The rollover then continues, and without the record resolvers would fail.",
+		},
 		Lines:    []string{commandLine("key", "ds-seen", string(k.TLD), fmt.Sprint(k.Tag))},
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ZoneKeyDsSeen{ZoneKeyDsSeen: &fsmpb.ZoneKeyDSSeen{Tld: string(k.TLD), Id: k.ID}}}},
 	}

@@ -71,7 +71,10 @@ func (k labelKind) list(req *request) (*list, error) {
 	}
 	load := link{Text: "Add names", URL: tldPath(tld, string(k), "load"), Main: true}
 	l := &list{
-		Head: head{Title: upperFirst(string(k)) + " names of " + string(tld.Name), Crumbs: tldCrumbs(tld), Actions: []link{load}, Subtitle: "A reserved name can be registered only with an allocation token, and a blocked one not at all."},
+		Head: head{
+			Title: upperFirst(string(k)) + " names of " + string(tld.Name), Crumbs: tldCrumbs(tld), Actions: []link{load},
+			Subtitle: "A reserved name can be registered only with an allocation token, and a blocked one not at all.",
+		},
 		Tabs: req.tldTabs(tld), Filters: []field{{Name: "q", Label: "Begins with"}}, Empty: "No name is reserved.", First: load,
 		Columns: []column{{Name: "label", Label: "Label"}}, Bulk: []link{{Text: "Take off the list", URL: tldPath(tld, string(k), "remove")}},
 	}
@@ -80,7 +83,8 @@ func (k labelKind) list(req *request) (*list, error) {
 		price := formatMoney(usual.CreatePrice(1), tld.Policy.Currency)
 		l.Head.Subtitle = "These have prices of their own. Any other name costs " + price + " a year."
 		l.Empty = "Every name costs " + price + "."
-		l.Columns = append(l.Columns, []column{{"class", "Class", false}, {"create_price", "Registration", true}, {"renew_price", "Renewal", true}, {"restore_price", "Restore", true}}...)
+		l.Columns = append(l.Columns,
+			[]column{{"class", "Class", false}, {"create_price", "Registration", true}, {"renew_price", "Renewal", true}, {"restore_price", "Restore", true}}...)
 	}
 	l.Columns = append(l.Columns, column{Name: "source", Label: "Listed in"}, column{Name: "sponsor", Label: "Registered by"})
 	if k == reservedLabels {

@@ -66,7 +66,8 @@ func (k labelKind) load(req *request) (*change, error) {
 	}
 	if k == reservedLabels {
 		fields = append(fields, field{Name: "class", Label: "Class", Kind: fieldSelect, Options: []option{
-			{"", "Reserved, unless the label is blocked already"}, {"blocked", "Blocked: no allocation token opens it"}, {"reserved", "Reserved, even if it is blocked now"},
+			{"", "Reserved, unless the label is blocked already"},
+			{"blocked", "Blocked: no allocation token opens it"}, {"reserved", "Reserved, even if it is blocked now"},
 		}})
 	}
 	return &change{Head: h, Back: tldPath(tld, string(k)), Fields: fields, Plan: func() (p *plan, err error) {
@@ -127,7 +128,8 @@ func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmp
 		before := k.describe(tx, tld, e.GetLabel())
 		after := ""
 		if k == premiumLabels {
-			after = formatPrices(e.GetClass(), money.Of(e.GetCreatePriceMinor()), money.Of(e.GetRenewPriceMinor()), money.Of(e.GetRestorePriceMinor()), tld.Policy.Currency)
+			after = formatPrices(e.GetClass(), money.Of(e.GetCreatePriceMinor()),
+				money.Of(e.GetRenewPriceMinor()), money.Of(e.GetRestorePriceMinor()), tld.Policy.Currency)
 		} else {
 			listed := tx.ReservedClass(tld.Name, e.GetLabel())
 			after = describeClass(cmp.Or(class, listed, registry.ClassReserved))
@@ -146,8 +148,9 @@ func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmp
 			rows[kind] = append(rows[kind], difference{Subject: e.GetLabel() + ", " + kind, Before: before, After: after})
 		}
 	}
-	p := &plan{Rows: append(rows["changed"], rows["new"]...), Notes: []string{fmt.Sprintf("%s new, %s changed, %s unchanged. Names that are registered stay so, at their prices.",
-		formatCount(counts["new"]), formatCount(counts["changed"]), formatCount(len(entries)-len(sent)))}}
+	p := &plan{Rows: append(rows["changed"], rows["new"]...),
+		Notes: []string{fmt.Sprintf("%s new, %s changed, %s unchanged. Names that are registered stay so, at their prices.",
+			formatCount(counts["new"]), formatCount(counts["changed"]), formatCount(len(entries)-len(sent)))}}
 	if len(sent) == 0 {
 		return p
 	}
@@ -202,7 +205,9 @@ func (k labelKind) remove(req *request) (*change, error) {
 		p := &plan{Button: "Take " + counted(len(labels), "name", "names") + " off the list", Done: counted(len(labels), "name is", "names are") + " off the list.",
 			Commands: []*fsmpb.Command{command}, Lines: []string{req.reasoned(append([]string{string(k), "remove", "--tld", name}, labels...)...)}}
 		withoutLists := &registry.TLD{Name: tld.Name, Policy: tld.Policy, Rules: &registry.WorkedOut{}}
-		withoutLists.ReservedPatterns = slices.DeleteFunc(slices.Clone(tld.ReservedPatterns), func(p registry.ReservedLabel) bool { return slices.Contains(labels, p.Label) })
+		withoutLists.ReservedPatterns = slices.DeleteFunc(slices.Clone(tld.ReservedPatterns), func(p registry.ReservedLabel) bool {
+			return slices.Contains(labels, p.Label)
+		})
 		return p, req.view(func(tx *store.ReadTx) error {
 			for _, label := range labels {
 				if !k.isListed(tx, tld, label) {

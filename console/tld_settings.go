@@ -165,7 +165,8 @@ func (p *policyPart) fields() (fields []field) {
 	for _, s := range p.Settings {
 		f := field{Name: s.Key, Label: s.Label, Hint: s.Comment, Value: s.Value}
 		if s.Key == purgeTimeKey {
-			f.Label, f.Hint, f.Value = s.Label+" (UTC)", "Enter a time of day such as 14:00. If it is empty, each name becomes available as soon as its periods end.", timeOfDay(s.Value)
+			f.Label, f.Hint, f.Value = s.Label+
+				" (UTC)", "Enter a time of day such as 14:00. If it is empty, each name becomes available as soon as its periods end.", timeOfDay(s.Value)
 		} else if s.unit() != "" {
 			f.Label += " (" + s.unit() + ")"
 		}
@@ -185,7 +186,8 @@ func (s policySetting) choices() []option {
 		return []option{{"true", "Yes"}, {"false", "No"}}
 	}
 	values := map[string][]string{
-		"data_model": {"thick", "thin", "per-registrar"}, "contacts_at_transfer": {"stay", "copy"}, "signing.denial": {"none", "nsec3", "nsec"}, "signing.layout": {"csk", "ksk-zsk"},
+		"data_model": {"thick", "thin", "per-registrar"}, "contacts_at_transfer": {"stay", "copy"},
+		"signing.denial": {"none", "nsec3", "nsec"}, "signing.layout": {"csk", "ksk-zsk"},
 		"automation.before": {"off", "warn", "refuse"}, "transfer_codes": {"own", "contacts"},
 	}[s.Key]
 	var options []option

@@ -86,9 +86,11 @@ func priceCell(amount money.Amount, currency string) cell {
 
 func listTLDs(req *request) (*list, error) {
 	add := link{Text: "Add a TLD", URL: "/tlds/-/new"}
-	l := &list{Head: head{Title: "TLDs", Actions: []link{add, {Text: "IDN tables", URL: "/tlds/-/idn-tables"}}}, Filters: []field{{Name: "q", Label: "Name"}}, Empty: "There is no such TLD here.", First: add, IsByName: true,
+	l := &list{Head: head{Title: "TLDs", Actions: []link{add, {Text: "IDN tables", URL: "/tlds/-/idn-tables"}}},
+		Filters: []field{{Name: "q", Label: "Name"}}, Empty: "There is no such TLD here.", First: add, IsByName: true,
 		Columns: []column{{Name: "name", Label: "TLD"}, {Name: "zone", Label: "Zone"}, {Name: "delegations", Label: "Delegations", Right: true},
-			{Name: "create_price", Label: "A year", Right: true}, {Name: "currency", Label: "Currency"}, {Name: "signed", Label: "Signed"}, {Label: "Premium names"}, {Label: "Reserved names"}}}
+			{Name: "create_price", Label: "A year", Right: true}, {Name: "currency", Label: "Currency"},
+			{Name: "signed", Label: "Signed"}, {Label: "Premium names"}, {Label: "Reserved names"}}}
 	return l, req.view(func(tx *store.ReadTx) error {
 		var all uint64
 		for _, tld := range req.ownTLDs(tx) {
@@ -143,10 +145,12 @@ func showTLD(req *request) error {
 		h = head{Title: string(tld.Name), Crumbs: tldCrumbs(tld)[:1], Actions: []link{{Text: "Its names", URL: withQuery("/domains", "tld", string(tld.Name))}},
 			Subtitle: fmt.Sprintf("%s. A year costs %s %s.", tldReach(tx, tld), formatAmount(prices.CreatePrice(1), tld.Policy.Currency), tld.Policy.Currency)}
 		page.Path, page.Tabs, page.MayChange = tldPath(tld), req.tldTabs(tld), req.has(registry.PolicyRole)
-		page.Parts, page.Warnings, page.Coming, page.Versions = policyParts(req.zone, shown), policy.Warnings(shown), upcomingTLDEvents(tld, req.now), policyVersions(req.zone, tx, tld)
+		page.Parts, page.Warnings, page.Coming, page.Versions = policyParts(req.zone,
+			shown), policy.Warnings(shown), upcomingTLDEvents(tld, req.now), policyVersions(req.zone, tx, tld)
 		if page.IsPast = version != nil; page.IsPast {
 			page.Since = policyDifferences(req.zone, document.Entries(shown), document.Entries(tld))
-			h.Subtitle = "This is the policy as " + version.Actor + " set it on " + req.zone.minute(version.At) + ". " + counted(len(page.Since), "setting is", "settings are") + " different now."
+			h.Subtitle = "This is the policy as " + version.Actor + " set it on " + req.zone.minute(version.At) +
+				". " + counted(len(page.Since), "setting is", "settings are") + " different now."
 		} else if !tx.ZoneGuard(tld.Name).HeldAt.IsZero() {
 			h.Subtitle = "Zone publication is paused: no further names leave the DNS until an administrator releases the zone. " + h.Subtitle
 			h.Actions = append(h.Actions, link{Text: "Release the zone", URL: tldPath(tld, "release"), Main: true})
@@ -228,7 +232,8 @@ func upcomingTLDEvents(tld *registry.TLD, now time.Time) (coming []clusterEvent)
 			cmp.Or(c.Class, "usual"), formatAmount(money.Of(c.CreatePriceMinor), tld.Policy.Currency), formatAmount(money.Of(c.RenewPriceMinor), tld.Policy.Currency))})
 	}
 	for _, p := range tld.Policy.LaunchPhases {
-		coming = append(coming, clusterEvent{At: p.StartsAt, Text: "The phase " + p.String() + " begins."}, clusterEvent{At: p.EndsAt, Text: "The phase " + p.String() + " ends."})
+		coming = append(coming, clusterEvent{At: p.StartsAt, Text: "The phase " + p.String() + " begins."},
+			clusterEvent{At: p.EndsAt, Text: "The phase " + p.String() + " ends."})
 	}
 	slices.SortStableFunc(coming, func(a, b clusterEvent) int { return b.At.Compare(a.At) })
 	return slices.DeleteFunc(coming, func(e clusterEvent) bool { return !e.At.After(now) })

@@ -71,7 +71,10 @@ func listTokens(req *request) (*list, error) {
 	first := link{Text: "Create an allocation token", URL: "/tokens/new", Main: true}
 	search := strings.ToLower(req.value("q"))
 	l := &list{
-		Head:    head{Title: "Allocation tokens", Actions: []link{{Text: "Auctions", URL: auctionsPath}, first}, Subtitle: "An allocation token lets a registrar have a reserved name, or a name at another price. Only its hash is kept."},
+		Head: head{
+			Title: "Allocation tokens", Actions: []link{{Text: "Auctions", URL: auctionsPath}, first},
+			Subtitle: "An allocation token lets a registrar have a reserved name, or a name at another price. Only its hash is kept.",
+		},
 		Filters: []field{{Name: "q", Label: "Hash, name or registrar"}}, Empty: "There is no such token.", First: first,
 		Bulk: []link{{Text: "Revoke", URL: "/tokens/revoke"}},
 		Columns: []column{{Name: "id", Label: "Hash"}, {Name: "for", Label: "For"}, {Name: "registrar", Label: "Registrar"}, {Name: "gives", Label: "Gives"},
@@ -89,7 +92,10 @@ func listTokens(req *request) (*list, error) {
 			read := 0
 			tx.EachAllocationTokenAfter(from, func(t *registry.AllocationToken) bool {
 				hash := hex.EncodeToString(t.SHA256)
-				cells := []cell{{Text: policy.TokenID(t.SHA256), Class: "m"}, {Text: string(t.Name + t.TLD), Class: "m"}, {Text: cmp.Or(string(t.Registrar), "Any"), Blank: t.Registrar == ""}}
+				cells := []cell{
+					{Text: policy.TokenID(t.SHA256), Class: "m"}, {Text: string(t.Name + t.TLD), Class: "m"},
+					{Text: cmp.Or(string(t.Registrar), "Any"), Blank: t.Registrar == ""},
+				}
 				if slices.ContainsFunc(cells, func(c cell) bool { return beginsAny(search, c.Text) }) {
 					cells = append(cells, cell{Text: tokenGives(t, tx.CurrencyOf(t.Name+t.TLD))}, tokenState(req.zone, tx, t, req.now), cell{Text: fmt.Sprint(t.Uses)})
 					return yield(row{Cursor: hash, Key: hash, Cells: append(cells, req.zone.minuteCell(tx.WithPresentEnd(t).ValidUntil), cell{Text: t.CreatedBy})})
@@ -109,7 +115,10 @@ func listTokens(req *request) (*list, error) {
 const tokensSearched = 100000
 
 func makeToken(req *request) (*change, error) {
-	h := head{Title: "Create an allocation token", Crumbs: []link{{Text: "Allocation tokens", URL: "/tokens"}}, Subtitle: "The token is shown once. Give it to whoever is to have the name."}
+	h := head{
+		Title: "Create an allocation token", Crumbs: []link{{Text: "Allocation tokens", URL: "/tokens"}},
+		Subtitle: "The token is shown once. Give it to whoever is to have the name.",
+	}
 	return &change{Head: h, Back: "/tokens", Fields: []field{
 		{Name: "name", Label: "For", Hint: "One name, or a TLD for any name under it", Required: true, Mono: true},
 		{Name: "registrar", Label: "Only for the registrar", Hint: "Its id; empty for any"},
@@ -117,8 +126,10 @@ func makeToken(req *request) (*change, error) {
 		{Name: "discount", Label: "Or per cent off"},
 		{Name: "from", Label: "Valid from", Hint: "Such as 2027-03-16; if left empty, at once"},
 		{Name: "until", Label: "Valid until", Hint: "It ends when this day begins; empty for never"},
-		{Name: "also", Label: "Besides", Kind: fieldTicks, Options: []option{{"unlocks-reserved", "It opens reserved names"}, {"premium", "For a TLD: its price or discount applies to premium names too"}, {"unlimited", "It can be used any number of times"},
-			{"auction", "It is for the winner of a name that is held for an auction"}}},
+		{Name: "also", Label: "Besides", Kind: fieldTicks,
+			Options: []option{{"unlocks-reserved", "It opens reserved names"},
+				{"premium", "For a TLD: its price or discount applies to premium names too"}, {"unlimited", "It can be used any number of times"},
+				{"auction", "It is for the winner of a name that is held for an auction"}}},
 	}, Plan: func() (*plan, error) {
 		t, err := req.parseToken()
 		if err != nil {
@@ -164,7 +175,10 @@ func (req *request) parseToken() (t *registry.AllocationToken, err error) {
 }
 
 func (req *request) planToken(t *registry.AllocationToken, currency string) *plan {
-	create := &fsmpb.AllocationTokenCreate{Name: string(t.Name), Tld: string(t.TLD), Registrar: string(t.Registrar), Unlimited: t.Unlimited, DiscountPercent: t.DiscountPercent, UnlocksReserved: t.UnlocksReserved}
+	create := &fsmpb.AllocationTokenCreate{
+		Name: string(t.Name), Tld: string(t.TLD), Registrar: string(t.Registrar),
+		Unlimited: t.Unlimited, DiscountPercent: t.DiscountPercent, UnlocksReserved: t.UnlocksReserved,
+	}
 	what := string(t.Name)
 	line := []string{"token", "create", "--name", string(t.Name)}
 	if t.TLD != "" {
@@ -209,7 +223,9 @@ func (req *request) planToken(t *registry.AllocationToken, currency string) *pla
 }
 
 func revokeTokens(req *request) (*change, error) {
-	h := head{Title: "Revoke tokens", Crumbs: []link{{Text: "Allocation tokens", URL: "/tokens"}}, Subtitle: "Names that were registered with them stay as they are."}
+	h := head{
+		Title: "Revoke tokens", Crumbs: []link{{Text: "Allocation tokens", URL: "/tokens"}}, Subtitle: "Names that were registered with them stay as they are.",
+	}
 	return &change{Head: h, Back: "/tokens", Fields: []field{{Name: "key", Kind: fieldHidden}}, Plan: func() (*plan, error) {
 		if n := len(req.values("key")); n == 0 || n > rowsPerPage {
 			return nil, invalid("key", fmt.Sprintf("Tick between 1 and %d tokens in the list", rowsPerPage))
@@ -222,10 +238,12 @@ func revokeTokens(req *request) (*change, error) {
 				if err != nil || !found {
 					return notFound("There is no such token")
 				}
-				p.Rows = append(p.Rows, difference{Subject: policy.TokenID(hash) + " for " + string(t.Name+t.TLD), Before: tokenState(req.zone, tx, t, req.now).Text, After: "Revoked"})
+				p.Rows = append(p.Rows,
+					difference{Subject: policy.TokenID(hash) + " for " + string(t.Name+t.TLD), Before: tokenState(req.zone, tx, t, req.now).Text, After: "Revoked"})
 				if t.RevokedAt.IsZero() {
 					p.Lines = append(p.Lines, req.reasoned("token", "revoke", policy.TokenID(hash)))
-					p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_AllocationTokenRevoke{AllocationTokenRevoke: &fsmpb.AllocationTokenRevoke{TokenSha256: hash}}})
+					p.Commands = append(p.Commands,
+						&fsmpb.Command{Body: &fsmpb.Command_AllocationTokenRevoke{AllocationTokenRevoke: &fsmpb.AllocationTokenRevoke{TokenSha256: hash}}})
 					p.Button, p.Done = "Revoke "+counted(len(p.Commands), "token", "tokens"), counted(len(p.Commands), "token is", "tokens are")+" revoked."
 				}
 			}

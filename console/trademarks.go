@@ -28,7 +28,10 @@ func listClearinghouse(req *request) (*list, error) {
 		return nil, err
 	}
 	now := time.UnixMilli(status.GetNowMs())
-	l := &list{Head: head{Title: "Trademark Clearinghouse", Crumbs: []link{{Text: "Launch", URL: "/launch"}}, Subtitle: "The lists for sunrise and claims, and the reports of registrations."},
+	l := &list{Head: head{
+		Title: "Trademark Clearinghouse", Crumbs: []link{{Text: "Launch", URL: "/launch"}},
+		Subtitle: "The lists for sunrise and claims, and the reports of registrations.",
+	},
 		Columns: []column{{Name: "subject", Label: "Subject"}, {Name: "state", Label: "State"}, {Name: "details", Label: "Details"}}}
 	add := func(subject, class, state, details string) {
 		l.Rows = append(l.Rows, row{Cells: []cell{{Text: subject}, {Text: state, Class: class}, {Text: details}}})

@@ -91,11 +91,12 @@ func listSurges(req *request) (*list, error) {
 
 func dismissSurge(req *request) (*change, error) {
 	id := req.path("registrar")
-	return &change{Head: head{Title: "Dismiss the surge of " + id, Crumbs: []link{{Text: "Surges of changes", URL: surgesPath}}}, Back: surgesPath, Plan: func() (*plan, error) {
-		return &plan{
-			Button: "Dismiss the surge", Done: "The surge of " + id + " is dismissed.", Lines: []string{req.reasoned("surge", "dismiss", id)},
-			Notes:    []string{"For a day, so many changes count as usual for this registrar, unless its changes are undone."},
-			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_SurgeDismiss{SurgeDismiss: &fsmpb.SurgeDismiss{Registrar: id}}}},
-		}, nil
-	}}, nil
+	return &change{Head: head{Title: "Dismiss the surge of " + id, Crumbs: []link{{Text: "Surges of changes", URL: surgesPath}}},
+		Back: surgesPath, Plan: func() (*plan, error) {
+			return &plan{
+				Button: "Dismiss the surge", Done: "The surge of " + id + " is dismissed.", Lines: []string{req.reasoned("surge", "dismiss", id)},
+				Notes:    []string{"For a day, so many changes count as usual for this registrar, unless its changes are undone."},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_SurgeDismiss{SurgeDismiss: &fsmpb.SurgeDismiss{Registrar: id}}}},
+			}, nil
+		}}, nil
 }

@@ -163,7 +163,9 @@ func (f *forecast) addDeadline(v *registry.VerificationDeadline) {
 // addChecks shows on the page of a contact how far each field is verified.
 func (p *recordPage) addChecks() {
 	c := p.r.Contact()
-	checks := table{Label: "Checks", Columns: []column{{Label: "Field"}, {Label: "State"}, {Label: "Since"}, {Label: "By"}, {Label: "Method"}, {Label: "Reference"}}}
+	checks := table{
+		Label: "Checks", Columns: []column{{Label: "Field"}, {Label: "State"}, {Label: "Since"}, {Label: "By"}, {Label: "Method"}, {Label: "Reference"}},
+	}
 	for _, check := range history.ChecksOf(c, p.look) {
 		state := cell{Text: checkStateText(check), Class: "st nw"}
 		by := cmp.Or(check.By, "the registry")
@@ -174,7 +176,8 @@ func (p *recordPage) addChecks() {
 			by = "another party"
 		}
 		checks.Rows = append(checks.Rows, row{Cells: []cell{
-			{Text: checkedFieldLabel(check.Field)}, state, p.v.zone.minuteCell(check.At), {Text: by}, {Text: checkMethodLabel(check.Method)}, {Text: check.Reference, Class: "brk"},
+			{Text: checkedFieldLabel(check.Field)}, state, p.v.zone.minuteCell(check.At),
+			{Text: by}, {Text: checkMethodLabel(check.Method)}, {Text: check.Reference, Class: "brk"},
 		}})
 	}
 	section := recordSection{Title: "Verification", Text: phrase{{Text: "Nothing is verified or requested."}}}
@@ -298,7 +301,9 @@ func (req *request) checkReport(c *registry.Contact, look history.Look) (*fsmpb.
 	var rows []difference
 	for _, f := range fields {
 		subject := checkedFieldLabel(f) + ": " + cmp.Or(history.CheckedValue(c, f, look), "none")
-		rows = append(rows, difference{Subject: subject, Before: checkStateText(c.Checks.Of(f)), After: after + " (" + strings.ToLower(checkMethodLabel(report.GetMethod())) + ")"})
+		rows = append(rows, difference{
+			Subject: subject, Before: checkStateText(c.Checks.Of(f)), After: after + " (" + strings.ToLower(checkMethodLabel(report.GetMethod())) + ")",
+		})
 	}
 	return report, rows, nil
 }

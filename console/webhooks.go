@@ -75,7 +75,10 @@ func listWebhooks(req *request) (*list, error) {
 	l := &list{
 		Head:  head{Title: "Webhooks", Subtitle: "A webhook tells another system of events, such as a new domain, as they happen.", Actions: []link{first}},
 		Empty: "There is no webhook.", First: first,
-		Columns: []column{{Name: "name", Label: "Name"}, {Name: "owner", Label: "Owner"}, {Name: "state", Label: "State"}, {Name: "url", Label: "Address"}, {Name: "types", Label: "Events"}, {Name: "problem", Label: "Problem"}},
+		Columns: []column{
+			{Name: "name", Label: "Name"}, {Name: "owner", Label: "Owner"}, {Name: "state", Label: "State"},
+			{Name: "url", Label: "Address"}, {Name: "types", Label: "Events"}, {Name: "problem", Label: "Problem"},
+		},
 	}
 	return l, req.view(func(tx *store.ReadTx) error {
 		hooks, err := req.visibleIn(tx).Webhooks(visible.WebhookFilter{Owner: owner, WithRegistrars: true})
@@ -133,7 +136,8 @@ func listDeliveries(req *request) (*list, error) {
 		}
 		to := func(page string) string { return webhooksPath(w.Registrar, w.Name, page) }
 		l.Head = head{Title: "Webhook " + w.Name, Crumbs: req.webhookCrumbs(), Subtitle: webhookStanding(req.zone, w, tx.Outbox()), Actions: []link{
-			{Text: "Send a test event", URL: to("test"), Main: true}, {Text: "Change", URL: to("change")}, {Text: "Replace the secret", URL: to("secret")}, {Text: "Remove", URL: to("remove")},
+			{Text: "Send a test event", URL: to("test"), Main: true}, {Text: "Change", URL: to("change")},
+			{Text: "Replace the secret", URL: to("secret")}, {Text: "Remove", URL: to("remove")},
 		}}
 		for _, a := range req.visibleIn(tx).Deliveries(w) {
 			result := cell{Text: "Delivered", Value: "delivered", Class: "st"}
@@ -144,7 +148,8 @@ func listDeliveries(req *request) (*list, error) {
 			if a.Status != 0 {
 				status.Text = fmt.Sprint(a.Status)
 			}
-			l.Rows = append(l.Rows, row{Cells: []cell{req.zone.minuteCell(a.At), {Text: a.EventType}, {Text: a.EventID, Class: "m"}, result, status, {Text: fmt.Sprint(a.Milliseconds)}}})
+			l.Rows = append(l.Rows,
+				row{Cells: []cell{req.zone.minuteCell(a.At), {Text: a.EventType}, {Text: a.EventID, Class: "m"}, result, status, {Text: fmt.Sprint(a.Milliseconds)}}})
 		}
 		return nil
 	})
@@ -178,7 +183,9 @@ func webhookFields(w *registry.Webhook) []field {
 func (req *request) planWebhook(old *registry.Webhook) (*plan, *clusterpb.SetWebhookRequest, []string, error) {
 	next := &registry.Webhook{Registrar: old.Registrar, URL: req.value("url"), Types: strings.Fields(strings.ReplaceAll(req.value("type"), ",", " "))}
 	set := &clusterpb.SetWebhookRequest{Name: old.Name, RegistrarId: string(old.Registrar), Url: &next.URL, Types: &fsmpb.EventTypes{Types: next.Types}}
-	p := &plan{Dangerous: true, NoReason: true, Rows: []difference{{Subject: "Address", Before: old.URL, After: next.URL}, {Subject: "Events", After: webhookTypes(next)}}}
+	p := &plan{
+		Dangerous: true, NoReason: true, Rows: []difference{{Subject: "Address", Before: old.URL, After: next.URL}, {Subject: "Events", After: webhookTypes(next)}},
+	}
 	flags := []string{"--url", next.URL}
 	if len(next.Types) > 0 {
 		flags = append(flags, "--type", strings.Join(next.Types, ","))
@@ -199,7 +206,8 @@ func (req *request) setWebhook(set *clusterpb.SetWebhookRequest, message string)
 func addWebhook(req *request) (*change, error) {
 	w := &registry.Webhook{Registrar: req.webhookOwner(), Name: req.value("name")}
 	return &change{
-		Head: head{Title: "Add a webhook", Crumbs: req.webhookCrumbs(), Subtitle: "It gets the events from now on. Its secret is shown once."}, Back: webhooksPath(w.Registrar),
+		Head:   head{Title: "Add a webhook", Crumbs: req.webhookCrumbs(), Subtitle: "It gets the events from now on. Its secret is shown once."},
+		Back:   webhooksPath(w.Registrar),
 		Fields: append([]field{{Name: "name", Label: "Name", Hint: "Lower-case letters, digits and hyphens.", Required: true, Mono: true}}, webhookFields(w)...),
 		Plan: func() (*plan, error) {
 			p, set, flags, err := req.planWebhook(w)
@@ -207,7 +215,8 @@ func addWebhook(req *request) (*change, error) {
 				return nil, err
 			}
 			set.Create = true
-			p.Button, p.Lines, p.Do = "Add the webhook", req.webhookLine("add", w.Name, flags...), req.setWebhook(set, "The webhook is added. Give this secret to the receiver")
+			p.Button, p.Lines, p.Do = "Add the webhook", req.webhookLine("add", w.Name,
+				flags...), req.setWebhook(set, "The webhook is added. Give this secret to the receiver")
 			return p, nil
 		},
 	}, nil
@@ -220,7 +229,10 @@ func changeWebhook(req *request, w *registry.Webhook) *change {
 	}
 	fields := append(webhookFields(w),
 		field{Name: "switch", Label: "Deliveries", Kind: fieldSelect, Value: was, Options: []option{{"on", "On"}, {"off", "Off"}}},
-		field{Name: "after", Label: "Go on after", Mono: true, Hint: "Empty to go on where it is. “now” skips what has not been delivered, and an event's cursor repeats all after that event."},
+		field{
+			Name: "after", Label: "Go on after", Mono: true,
+			Hint: "Empty to go on where it is. “now” skips what has not been delivered, and an event's cursor repeats all after that event.",
+		},
 	)
 	return &change{Head: head{Title: "Change the webhook " + w.Name}, Fields: fields, Plan: func() (*plan, error) {
 		p, set, flags, err := req.planWebhook(w)
@@ -255,11 +267,14 @@ func replaceWebhookSecret(req *request, w *registry.Webhook) *change {
 
 func testWebhook(req *request, w *registry.Webhook) *change {
 	do := func() (*outcome, error) {
-		if _, err := req.execute(&fsmpb.Command{Body: &fsmpb.Command_WebhookTest{WebhookTest: &fsmpb.WebhookName{Name: w.Name, Registrar: string(w.Registrar)}}}); err != nil {
+		if _, err := req.execute(&fsmpb.Command{
+			Body: &fsmpb.Command_WebhookTest{WebhookTest: &fsmpb.WebhookName{Name: w.Name, Registrar: string(w.Registrar)}},
+		}); err != nil {
 			return nil, err
 		}
 		done := &outcome{Message: "The test event is ordered. Its result will appear in this log."}
-		response, _ := req.admin.Webhooks(req.ctx, &clusterpb.WebhooksRequest{RegistrarId: string(w.Registrar), Name: w.Name, AwaitTest: true}) // it is ordered in any case
+		// it is ordered in any case
+		response, _ := req.admin.Webhooks(req.ctx, &clusterpb.WebhooksRequest{RegistrarId: string(w.Registrar), Name: w.Name, AwaitTest: true})
 		for _, hook := range response.GetWebhooks() {
 			log := hook.GetLog()
 			at := slices.IndexFunc(log, func(a *fsmpb.WebhookAttempt) bool { return a.GetEventType() == events.TestType })
@@ -274,14 +289,17 @@ func testWebhook(req *request, w *registry.Webhook) *change {
 		return done, nil
 	}
 	return &change{Head: head{Title: "Send a test event to " + w.Name}, Plan: func() (*plan, error) {
-		return &plan{Button: "Send the test event", NoReason: true, Rows: []difference{{Subject: events.TestType, After: w.URL}}, Lines: req.webhookLine("test", w.Name), Do: do}, nil
+		return &plan{
+			Button: "Send the test event", NoReason: true, Rows: []difference{{Subject: events.TestType, After: w.URL}}, Lines: req.webhookLine("test", w.Name), Do: do,
+		}, nil
 	}}
 }
 
 func removeWebhook(req *request, w *registry.Webhook) *change {
 	return &change{Head: head{Title: "Remove the webhook " + w.Name}, Plan: func() (*plan, error) {
 		return &plan{
-			Button: "Remove the webhook", NoReason: true, Rows: []difference{{Subject: "Webhook " + w.Name, Before: w.URL, After: "Removed"}}, Lines: req.webhookLine("remove", w.Name),
+			Button: "Remove the webhook", NoReason: true,
+			Rows: []difference{{Subject: "Webhook " + w.Name, Before: w.URL, After: "Removed"}}, Lines: req.webhookLine("remove", w.Name),
 			Do: func() (*outcome, error) {
 				_, err := req.execute(&fsmpb.Command{Body: &fsmpb.Command_WebhookRemove{WebhookRemove: &fsmpb.WebhookName{Name: w.Name, Registrar: string(w.Registrar)}}})
 				return &outcome{Message: "The webhook is removed.", Next: webhooksPath(w.Registrar)}, err

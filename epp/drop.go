@@ -65,5 +65,6 @@ func dropFees(p *registry.TLDPolicy, amount money.Amount) []eppxml.Fee {
 func (c *call) withCreateFees(a *commandResult, name string, result *fsmpb.Result) *commandResult {
 	p := c.policyOf(name)
 	dropFee := money.Of(result.GetDropFeeMinor())
-	return c.withFees(a, "creData", refundableFee(feeRegistration, money.Of(result.GetChargedMinor()).Minus(dropFee), p.Currency, p.AddGraceDays), result, dropFees(p, dropFee)...)
+	return c.withFees(a, "creData",
+		refundableFee(feeRegistration, money.Of(result.GetChargedMinor()).Minus(dropFee), p.Currency, p.AddGraceDays), result, dropFees(p, dropFee)...)
 }

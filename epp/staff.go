@@ -33,7 +33,8 @@ func (c *call) admitStaff(ctx context.Context, body eppxml.Body) error {
 			return nil
 		}
 		if !person.Has(registry.SupportRole) {
-			return refuse(registry.CodeAuthorization, "role", registry.SupportRole.String(), "this needs the role support, which %s does not have; see: cadastre person list", c.person.Staff)
+			return refuse(registry.CodeAuthorization, "role", registry.SupportRole.String(),
+				"this needs the role support, which %s does not have; see: cadastre person list", c.person.Staff)
 		}
 		parsed, _ := registry.ParseDomainName(name) // the command refuses what is no name
 		if tld, found := tx.TLDOf(parsed); found && len(person.TLDs) > 0 && !slices.Contains(person.TLDs, tld.Name) {

@@ -25,7 +25,9 @@ type FileName struct {
 
 // NewFileName returns the name of the file for a deposit.
 func NewFileName(request *Request, watermark time.Time) FileName {
-	return FileName{TLD: request.TLD, Date: watermark.UTC().Format(time.DateOnly), Type: request.Type, Part: 1, Resend: uint64(request.Resend), Registrar: request.Registrar}
+	return FileName{
+		TLD: request.TLD, Date: watermark.UTC().Format(time.DateOnly), Type: request.Type, Part: 1, Resend: uint64(request.Resend), Registrar: request.Registrar,
+	}
 }
 
 // String returns the name without its ending.

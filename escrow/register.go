@@ -32,7 +32,9 @@ func registerAt(tx *store.ReadTx, at time.Time) (register, error) {
 		return present{tx}, nil
 	}
 	if !at.Equal(at.Truncate(24 * time.Hour)) {
-		return nil, &registry.Error{Code: registry.CodeParameterRange, Field: "date", Value: at.UTC().Format(time.RFC3339), Reason: "a deposit must be as of a midnight (UTC)"}
+		return nil, &registry.Error{
+			Code: registry.CodeParameterRange, Field: "date", Value: at.UTC().Format(time.RFC3339), Reason: "a deposit must be as of a midnight (UTC)",
+		}
 	}
 	date := at.UTC().Format(time.DateOnly)
 	if tx.Now().Before(at) {

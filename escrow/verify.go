@@ -81,7 +81,8 @@ func (c Check) Verify(r io.Reader) (*Report, error) {
 func (c Check) VerifyArchive(unpack func(member func(name string, content io.Reader) error) error) (*Report, error) {
 	v := &verifier{
 		Check: c, report: Report{Objects: map[string]uint64{}, Findings: []Finding{}}, grammar: grammar(), files: rdecsv.Files{Dir: c.FilesDir},
-		names: linesort.Sorter{Dir: c.Dir, Run: verifySortBytes}, recent: map[string]bool{}, having: map[string]uint64{}, counted: map[string]uint64{}, tables: map[string]bool{},
+		names: linesort.Sorter{Dir: c.Dir, Run: verifySortBytes}, recent: map[string]bool{},
+		having: map[string]uint64{}, counted: map[string]uint64{}, tables: map[string]bool{},
 	}
 	defer v.names.Remove()
 	defer v.files.Close()
@@ -141,7 +142,9 @@ type verifier struct {
 }
 
 func (v *verifier) find(code, format string, args ...any) {
-	breaking := []string{"XML_PARSE_ERROR", "SCHEMA_VALIDATION_ERROR", "OBJECT_COUNT_MISMATCH", "UNEXPECTED_OBJECT", "MENU_AND_HEADER_URIS_DIFFER", "INVALID_FILENAME"}
+	breaking := []string{
+		"XML_PARSE_ERROR", "SCHEMA_VALIDATION_ERROR", "OBJECT_COUNT_MISMATCH", "UNEXPECTED_OBJECT", "MENU_AND_HEADER_URIS_DIFFER", "INVALID_FILENAME",
+	}
 	if v.report.Broken == nil && slices.Contains(breaking, code) {
 		v.report.Broken = &Finding{Code: code, Text: fmt.Sprintf(format, args...)}
 	}
@@ -303,7 +306,8 @@ func (v *verifier) checkTotals() {
 		}
 	}
 	if n := v.report.Objects[kindEPPParams.uri()]; v.report.Type == "FULL" && v.Name.Type != Thin && n != 1 {
-		v.find(map[bool]string{true: "MISSING_EPP_PARAMS_OBJECT", false: "MULTIPLE_EPP_PARAMS_OBJECTS"}[n == 0], "there are %d objects with EPP parameters, not one", n)
+		v.find(map[bool]string{true: "MISSING_EPP_PARAMS_OBJECT", false: "MULTIPLE_EPP_PARAMS_OBJECTS"}[n == 0],
+			"there are %d objects with EPP parameters, not one", n)
 	}
 	for _, name := range v.policies {
 		if having, domains := v.having[name], v.report.Objects[kindDomain.uri()]; having < domains {

@@ -101,7 +101,8 @@ func (v *verifier) csv(e *element, isDeletion bool) {
 		}
 		for _, f := range files {
 			t.files = append(t.files, rdecsv.File{
-				Name: f.text, Checksum: f.attribute("cksum"), Algorithm: f.attribute("cksumAlg"), Compression: f.attribute("compression"), Encoding: f.attribute("encoding"),
+				Name: f.text, Checksum: f.attribute("cksum"), Algorithm: f.attribute("cksumAlg"),
+				Compression: f.attribute("compression"), Encoding: f.attribute("encoding"),
 			})
 		}
 		v.csvTables = append(v.csvTables, t)

@@ -18,7 +18,8 @@ func (v *verifier) isMaximum() bool {
 
 // needsIANANumbers is false of a TLD that deposits only as ccTLDs do.
 func (v *verifier) needsIANANumbers() bool {
-	return v.TLD == nil || len(v.TLD.Policy.Escrow) == 0 || slices.ContainsFunc(v.TLD.Policy.Escrow, func(r registry.EscrowRecipient) bool { return !r.AllRegistrars })
+	return v.TLD == nil || len(v.TLD.Policy.Escrow) == 0 ||
+		slices.ContainsFunc(v.TLD.Policy.Escrow, func(r registry.EscrowRecipient) bool { return !r.AllRegistrars })
 }
 
 // csvURI is the namespace of the kind in the CSV model.

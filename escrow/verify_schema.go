@@ -129,7 +129,8 @@ func simpleType(name string) func(string) bool {
 
 // isWord is \w{1,most} of XML Schema.
 func isWord(s string, limit int) bool {
-	return s != "" && utf8.RuneCountInString(s) <= limit && !strings.ContainsFunc(s, func(r rune) bool { return !unicode.In(r, unicode.L, unicode.N, unicode.M, unicode.S) })
+	return s != "" && utf8.RuneCountInString(s) <= limit &&
+		!strings.ContainsFunc(s, func(r rune) bool { return !unicode.In(r, unicode.L, unicode.N, unicode.M, unicode.S) })
 }
 
 // shape is a type of the schema; nil allows anything.

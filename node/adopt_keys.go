@@ -83,7 +83,8 @@ func (a *keyAdopter) run(ctx context.Context) error {
 		case k.CreatedAt.Before(a.stateAt.Add(-clockMargin)):
 			a.problem("The key %s of %s is older than the restored data, which does not know it. It is not used.", k.ID, k.TLD)
 		case zones[k.TLD].tld == nil:
-			a.problem("The key %s belongs to %s, which the restored data does not have. Have its parent remove the DS record before you create that TLD again.", k.ID, k.TLD)
+			a.problem("The key %s belongs to %s, which the restored data does not have. Have its parent remove the DS record before you create that TLD again.",
+				k.ID, k.TLD)
 		default:
 			newer[k.TLD] = append(newer[k.TLD], k)
 		}
@@ -106,7 +107,8 @@ func (a *keyAdopter) listMissing(lacks func(*registry.ZoneKey) bool) error {
 			switch {
 			case k.State == registry.KeyRemoved || !lacks(&k):
 			case k.State == registry.KeyRestored:
-				a.problem("The key %d of %s is not here. That is right if a rollover has ended it since the backup. If the parent points to it, put your copy back before you start the node.", k.Tag, k.TLD)
+				a.problem("The key %d of %s is not here. That is right if a rollover has ended it since the backup. If the parent points to it, put your copy back before you start the node.",
+					k.Tag, k.TLD)
 			default:
 				a.report.MissingKeys = append(a.report.MissingKeys, fmt.Sprintf("%s %d", k.TLD, k.Tag))
 			}

@@ -45,7 +45,8 @@ func (n *node) openAPI() error {
 	}
 	n.apiPort.TLS = n.creds.ConsoleServerTLS(getCertificate, true)
 	n.api = api.New(api.Config{
-		NodeID: n.cfg.NodeID, RequestsPerSecond: int(c.RequestsPerSecond), State: n.store, Cluster: apiCluster{consoleCluster{n}}, EPP: apiEPPService{consoleEPPService{n}},
+		NodeID: n.cfg.NodeID, RequestsPerSecond: int(c.RequestsPerSecond), State: n.store,
+		Cluster: apiCluster{consoleCluster{n}}, EPP: apiEPPService{consoleEPPService{n}},
 		Logger: n.logger.With("service", "api"), Panics: n.panics,
 	})
 	return nil

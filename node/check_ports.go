@@ -52,7 +52,8 @@ func (s *portSurvey) judge(l listener, tried error) error {
 	isOwn := anyCollide(s.own, wanted) || slices.ContainsFunc(s.own, wanted[0].mayCollide)
 	switch port := int(wanted[0].address.Port()); {
 	case s.unit != nil && !s.unit.mayBindLowPorts && port > 0 && port < s.firstUnprivileged:
-		return fmt.Errorf("key %q: %s is not allowed to listen on %s: give it CAP_NET_BIND_SERVICE in AmbientCapabilities and CapabilityBoundingSet", l.key, s.unit.name, l.address)
+		return fmt.Errorf("key %q: %s is not allowed to listen on %s: give it CAP_NET_BIND_SERVICE in AmbientCapabilities and CapabilityBoundingSet",
+			l.key, s.unit.name, l.address)
 	case tried == nil:
 		return nil
 	case anyCollide(s.others, wanted):

@@ -38,5 +38,7 @@ func (n *node) usableTexts() texts.Catalogue {
 
 // lookupPages returns the part of the site that the RDAP service shows.
 func (n *node) lookupPages() (*portal.Server, error) {
-	return portal.New(portal.Config{Look: n.usableLook(), SiteURL: n.cfg.Portal.BaseURL, State: n.store, Logger: n.logger.With("service", "rdap"), Panics: n.panics})
+	return portal.New(portal.Config{
+		Look: n.usableLook(), SiteURL: n.cfg.Portal.BaseURL, State: n.store, Logger: n.logger.With("service", "rdap"), Panics: n.panics,
+	})
 }

@@ -85,7 +85,9 @@ func (c *MailConfig) transport() mail.Transport {
 	if c.Dir != "" {
 		return mail.Directory(c.Dir)
 	}
-	return &mail.Relay{Address: c.Relay, HasImplicitTLS: c.TLS == "implicit", HasNoTLS: c.TLS == "none", CAFile: c.CAFile, User: c.User, PasswordFile: c.PasswordFile}
+	return &mail.Relay{
+		Address: c.Relay, HasImplicitTLS: c.TLS == "implicit", HasNoTLS: c.TLS == "none", CAFile: c.CAFile, User: c.User, PasswordFile: c.PasswordFile,
+	}
 }
 
 func (c *MailConfig) interval() time.Duration {

@@ -20,11 +20,12 @@ func newEscrowDescs(desc func(name, help string, labels ...string) *prometheus.D
 		sender:    desc("escrow_sender", "1 if this node is set up to send deposits, else 0."),
 		open:      desc("escrow_open_deposits", "Deposits that have not arrived, or of which ICANN has not been told.", recipient...),
 		failures:  desc("escrow_failed_attempts", "Highest number of consecutive failed attempts for an open deposit.", recipient...),
-		left:      desc("escrow_time_left_seconds", "Time until the first deadline of the open deposits, negative after it; absent while none is open.", recipient...),
-		last:      desc("escrow_last_watermark_seconds", "Midnight of the newest deposit that has arrived, Unix time.", recipient...),
-		bytes:     desc("escrow_last_deposit_bytes", "Size of the files of the newest deposit that has arrived.", recipient...),
-		names:     desc("escrow_last_deposit_names", "Domains in the newest deposit that has arrived.", recipient...),
-		omitted:   desc("escrow_last_deposit_omitted_names", "Domains left out of the newest deposit because their registrars have no IANA ID.", recipient...),
+		left: desc("escrow_time_left_seconds",
+			"Time until the first deadline of the open deposits, negative after it; absent while none is open.", recipient...),
+		last:    desc("escrow_last_watermark_seconds", "Midnight of the newest deposit that has arrived, Unix time.", recipient...),
+		bytes:   desc("escrow_last_deposit_bytes", "Size of the files of the newest deposit that has arrived.", recipient...),
+		names:   desc("escrow_last_deposit_names", "Domains in the newest deposit that has arrived.", recipient...),
+		omitted: desc("escrow_last_deposit_omitted_names", "Domains left out of the newest deposit because their registrars have no IANA ID.", recipient...),
 	}
 }
 

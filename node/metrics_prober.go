@@ -15,7 +15,8 @@ func newProberDescs(desc func(name, help string, labels ...string) *prometheus.D
 		visits:     desc("prober_visits_total", "Pieces of background work that the prober did for domains."),
 		suspects:   desc("prober_suspects", "Delegations that this node tests daily because they failed or could not be tested, and that are not recorded yet."),
 		lag:        desc("prober_lag_seconds", "Time by which this node's background work is behind its schedule."),
-		commands:   desc("delegation_tests_total", "Registrars' commands whose delegation was to be tested first, by result: passed, warned, refused or untested.", "result"),
+		commands: desc("delegation_tests_total",
+			"Registrars' commands whose delegation was to be tested first, by result: passed, warned, refused or untested.", "result"),
 	}
 }
 

@@ -6,7 +6,8 @@ type rehearsalDescs struct{ findings *prometheus.Desc }
 
 func newRehearsalDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *rehearsalDescs {
 	return &rehearsalDescs{
-		findings: desc("rehearsal_findings", "Lines that this node's weekly rehearsal adds to the status: trouble in the next 30 days, or that the rehearsal failed."),
+		findings: desc("rehearsal_findings",
+			"Lines that this node's weekly rehearsal adds to the status: trouble in the next 30 days, or that the rehearsal failed."),
 	}
 }
 

@@ -146,12 +146,16 @@ func (n *node) checkCluster() error {
 }
 
 func emptyDirError(cfg *Config) error {
-	return fmt.Errorf("the data directory %s holds no state: make a new cluster with `cadastre cluster init`, or join one with `cadastre cluster join`", cfg.DataDir)
+	return fmt.Errorf("the data directory %s holds no state: make a new cluster with `cadastre cluster init`, or join one with `cadastre cluster join`",
+		cfg.DataDir)
 }
 
 func removedError(cfg *Config) error {
 	reason, _ := os.ReadFile(cfg.RemovedFile()) // its presence is what counts
-	return &StayDownError{fmt.Errorf("node %s was removed from its cluster (%s): to join again, give it a new certificate (`cadastre ca node`), and use `cadastre node rebuild --role voter|replica`, or empty the data directory %s and join with a new token", cfg.NodeID, reason, cfg.DataDir)}
+	return &StayDownError{
+		fmt.Errorf("node %s was removed from its cluster (%s): to join again, give it a new certificate (`cadastre ca node`), and use `cadastre node rebuild --role voter|replica`, or empty the data directory %s and join with a new token",
+			cfg.NodeID, reason, cfg.DataDir),
+	}
 }
 
 // markRemoved leaves a note in the data directory, so that the node is not started again by

@@ -30,9 +30,10 @@ type outboxDescs struct{ held, webhooks, unsent *prometheus.Desc }
 
 func newOutboxDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *outboxDescs {
 	return &outboxDescs{
-		held:     desc("outbox_held", "1 while a restore has stopped webhooks and mail, or an operator has and some are set up; else 0."),
-		webhooks: desc("webhooks", "Webhooks of the staff or of registrars that are active, failing, off, or abandoned: switched off after failures.", "owner", "state"),
-		unsent:   desc("webhooks_without_sender", "1 while there are webhooks to serve and no node sends them, else 0."),
+		held: desc("outbox_held", "1 while a restore has stopped webhooks and mail, or an operator has and some are set up; else 0."),
+		webhooks: desc("webhooks",
+			"Webhooks of the staff or of registrars that are active, failing, off, or abandoned: switched off after failures.", "owner", "state"),
+		unsent: desc("webhooks_without_sender", "1 while there are webhooks to serve and no node sends them, else 0."),
 	}
 }
 

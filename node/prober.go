@@ -39,7 +39,9 @@ func (n *node) openProber() {
 		NodeID: n.cfg.NodeID, State: n.store, Proposer: n.forwarder, Peers: n.probers, Dir: n.cfg.DataDir, Log: n.logger.With("part", "prober"), Panics: n.panics,
 		Client: probe.NewClient(probe.Config{Resolver: n.cfg.Prober.Resolver, QueriesPerSecond: int(n.cfg.Prober.QueriesPerSecond)}),
 	}
-	n.follower = &probe.Follower{NodeID: options.NodeID, Client: options.Client, State: options.State, Proposer: options.Proposer, Log: options.Log, Panics: options.Panics}
+	n.follower = &probe.Follower{
+		NodeID: options.NodeID, Client: options.Client, State: options.State, Proposer: options.Proposer, Log: options.Log, Panics: options.Panics,
+	}
 	n.prober = probe.New(options, n.follower)
 	n.probers.Local = n.prober
 }

@@ -36,7 +36,8 @@ func (n *node) registrarActivity(id registry.RegistrarID) *clusterpb.RegistrarAc
 		out.RefusedToday = append(out.RefusedToday, &clusterpb.RefusedCount{Code: uint32(code), Count: count})
 	}
 	for _, c := range a.Certificates {
-		out.Certificates = append(out.Certificates, &clusterpb.UsedCertificate{Sha256: c.SHA256, ExpiresAtMs: c.ExpiresAt.UnixMilli(), UsedAtMs: c.UsedAt.UnixMilli()})
+		out.Certificates = append(out.Certificates,
+			&clusterpb.UsedCertificate{Sha256: c.SHA256, ExpiresAtMs: c.ExpiresAt.UnixMilli(), UsedAtMs: c.UsedAt.UnixMilli()})
 	}
 	return out
 }

@@ -90,7 +90,8 @@ func verifyBackup(ctx context.Context, path, tempDir string, freeBytes func(stri
 		return nil, err
 	}
 	if free < uint64(info.UnpackedBytes()) {
-		return nil, fmt.Errorf("%s was not checked: unpacking it takes %d MiB, and %s has %d MiB free: %s", path, info.UnpackedBytes()>>20+1, tempDir, free>>20, advice)
+		return nil, fmt.Errorf("%s was not checked: unpacking it takes %d MiB, and %s has %d MiB free: %s",
+			path, info.UnpackedBytes()>>20+1, tempDir, free>>20, advice)
 	}
 	stateDir := filepath.Join(dir, "backup")
 	if info, err = backup.Unpack(path, stateDir); err != nil {

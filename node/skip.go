@@ -56,7 +56,8 @@ func SkipEntry(cfg *Config, skip raftnode.Skip) (*EntryToSkip, error) {
 	case skip.Digest == "":
 		return entry, nil
 	case found && skip.Digest != digest:
-		return nil, fmt.Errorf("entry %d in the log of node %s has the digest %s, not %s: see what it holds by leaving out --digest", skip.Index, cfg.NodeID, digest, skip.Digest)
+		return nil, fmt.Errorf("entry %d in the log of node %s has the digest %s, not %s: see what it holds by leaving out --digest",
+			skip.Index, cfg.NodeID, digest, skip.Digest)
 	}
 	entry.Digest = skip.Digest
 	entry.IsSkipped = true
@@ -76,7 +77,8 @@ func requireNotApplied(cfg *Config, index uint64) (isSkipped bool, err error) {
 		return nil
 	})
 	if err = errors.Join(err, st.Close()); err == nil && applied >= index && !isSkipped {
-		err = fmt.Errorf("node %s has applied entry %d, and its state holds the effects. If most nodes have, do not skip it anywhere: run their program on the others. If not, rebuild this node once the others have skipped the entry and run: `cadastre node rebuild`", cfg.NodeID, index)
+		err = fmt.Errorf("node %s has applied entry %d, and its state holds the effects. If most nodes have, do not skip it anywhere: run their program on the others. If not, rebuild this node once the others have skipped the entry and run: `cadastre node rebuild`",
+			cfg.NodeID, index)
 	}
 	return isSkipped, err
 }

@@ -68,7 +68,8 @@ type tmchDescs struct{ stale, waited, rejected, unsent *prometheus.Desc }
 
 func newTMCHDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *tmchDescs {
 	return &tmchDescs{
-		stale:    desc("tmch_list_stale", "1 if a launch phase that runs, or starts within a week, needs a list of the Trademark Clearinghouse that is missing or older than 36 hours, else 0.", "list"),
+		stale: desc("tmch_list_stale",
+			"1 if a launch phase that runs, or starts within a week, needs a list of the Trademark Clearinghouse that is missing or older than 36 hours, else 0.", "list"),
 		waited:   desc("tmch_report_waited_seconds", "Age of the oldest registration whose report the Trademark Clearinghouse has yet to judge; 0 if there is none."),
 		rejected: desc("tmch_rejected_reports", "Registrations whose report the Trademark Clearinghouse has rejected, and which wait for an operator."),
 		unsent:   desc("icann_reports_unsent", "Monthly reports that this node is set up to send, and that ICANN has not accepted a day after their month."),

@@ -79,10 +79,12 @@ func (c *Config) validateSharing() error {
 	for _, group := range c.webGroups() {
 		for i, s := range group {
 			if len(group) > 1 && s.host == "" && !s.isDefault {
-				return fmt.Errorf(`key "%s.base_url": the service shares the address %s, so give it a URL with a host name of its own, such as https://%[1]s.nic.example/`, s.name, s.address)
+				return fmt.Errorf(`key "%s.base_url": the service shares the address %s, so give it a URL with a host name of its own, such as https://%[1]s.nic.example/`,
+					s.name, s.address)
 			}
 			if j := slices.IndexFunc(group[:i], func(other webService) bool { return other.host == s.host }); j >= 0 {
-				return fmt.Errorf(`keys "%s.base_url" and "%s.base_url": both services are %s at the address %s; give each a host name of its own`, group[j].name, s.name, s.host, s.address)
+				return fmt.Errorf(`keys "%s.base_url" and "%s.base_url": both services are %s at the address %s; give each a host name of its own`,
+					group[j].name, s.name, s.host, s.address)
 			}
 		}
 	}

@@ -45,7 +45,10 @@ func ParseApprovalGroup(text string) (ApprovalGroup, error) {
 			return g, nil
 		}
 	}
-	return 0, &Error{Code: CodeParameterSyntax, Field: "second_person", Value: text, Reason: "a second person is asked for unlock, hold, names, tld, lists, money, people, keys or nodes"}
+	return 0, &Error{
+		Code: CodeParameterSyntax, Field: "second_person", Value: text,
+		Reason: "a second person is asked for unlock, hold, names, tld, lists, money, people, keys or nodes",
+	}
 }
 
 // Role is whose commands the group has.

@@ -63,7 +63,9 @@ func ParseIdentityNumber(text string) (IdentityNumber, error) {
 	}
 	parts := strings.SplitN(text, ":", 3)
 	if len(parts) != 3 || parts[2] == "" {
-		return IdentityNumber{}, &Error{Code: CodeParameterSyntax, Field: "identity", Reason: "write an identity number as TYPE:COUNTRY:NUMBER, such as company:CH:CHE-123.456.789"}
+		return IdentityNumber{}, &Error{
+			Code: CodeParameterSyntax, Field: "identity", Reason: "write an identity number as TYPE:COUNTRY:NUMBER, such as company:CH:CHE-123.456.789",
+		}
 	}
 	n := IdentityNumber{Type: parts[0], Country: strings.Map(toCapital, parts[1]), Number: parts[2]}
 	return n, n.Check()

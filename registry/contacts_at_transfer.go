@@ -31,5 +31,7 @@ func ParseContactsAtTransfer(text string) (ContactsAtTransfer, error) {
 			return c, nil
 		}
 	}
-	return 0, &Error{Code: CodeParameterSyntax, Field: "contacts_at_transfer", Value: text, Reason: "at a transfer contacts stay or are copied: write 'stay' or 'copy'"}
+	return 0, &Error{
+		Code: CodeParameterSyntax, Field: "contacts_at_transfer", Value: text, Reason: "at a transfer contacts stay or are copied: write 'stay' or 'copy'",
+	}
 }

@@ -76,7 +76,10 @@ func ParsePersonRole(text string) (PersonRole, error) {
 			return role, nil
 		}
 	}
-	return 0, &Error{Code: CodeParameterSyntax, Field: "role", Value: text, Reason: "a role is viewer, support, policy, finance, keeper, zone or auction; of a registrar's people technical, billing or manager"}
+	return 0, &Error{
+		Code: CodeParameterSyntax, Field: "role", Value: text,
+		Reason: "a role is viewer, support, policy, finance, keeper, zone or auction; of a registrar's people technical, billing or manager",
+	}
 }
 
 // Others is the name under which it is kept what staff may do of whom the registry knows nothing.

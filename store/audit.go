@@ -194,7 +194,8 @@ func (tx *ReadTx) ChangesBack(before uint64, fn func(*Change) bool) {
 func firstChanges(index uint64, value []byte) (changes []Change) {
 	eachFirstVersion(value, func(roid registry.ROID, v *Version) bool {
 		v.Index = index
-		changes = append(changes, Change{Cause: v.Cause, Index: index, InEntry: v.InEntry, Kind: v.Kind, Key: v.Key, ROID: roid, Deleted: v.Deleted, IsFirst: true, Content: v})
+		changes = append(changes,
+			Change{Cause: v.Cause, Index: index, InEntry: v.InEntry, Kind: v.Kind, Key: v.Key, ROID: roid, Deleted: v.Deleted, IsFirst: true, Content: v})
 		return true
 	})
 	return changes

@@ -213,7 +213,9 @@ func (tx *ReadTx) EachBillingLine(month registry.Month, fn func(*BillingLine) bo
 
 // AccountLinesAfter is EachBillingLine for one account, from behind the line that has the cursor.
 // Lines that differ only in ServiceFrom and SoldFrom follow each other.
-func (tx *ReadTx) AccountLinesAfter(month registry.Month, id registry.RegistrarID, currency string, after []byte, fn func(cursor []byte, line *BillingLine) bool) {
+func (tx *ReadTx) AccountLinesAfter(
+	month registry.Month, id registry.RegistrarID, currency string, after []byte, fn func(cursor []byte, line *BillingLine) bool,
+) {
 	tx.scan(accountLinesKey(month, id, currency), append(accountLinesKey(month, id, currency).bytes(after), 0), func(rest, value []byte) bool {
 		line := readValue("billing line", value, billingLineFields)
 		return fn(bytes.Clone(rest), &line)

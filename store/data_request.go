@@ -102,7 +102,8 @@ func (s *search) dataRequest(k key, value []byte) {
 	if s.values.Identify(request.Requester) { // the person has asked
 		r.Whole(&request.Requester)
 	}
-	if s.takes(r, Quote{Kind: QuoteDisclosure, Subject: request.Subject, At: request.ReceivedAt, By: request.Requester, IsOfRequest: true}, s.about(request.Subject)) {
+	if s.takes(r, Quote{Kind: QuoteDisclosure, Subject: request.Subject, At: request.ReceivedAt, By: request.Requester, IsOfRequest: true},
+		s.about(request.Subject)) {
 		s.write.set(k, writeRow(request, dataRequestFields))
 	}
 }

@@ -9,9 +9,10 @@ import (
 
 // The tables of registry.LevelIDNTables and registry.LevelVariantSets.
 const (
-	tableIDNTable         table = 0x5a // tag in lower case → registry.IDNTable
-	tableIDNTablePart     table = 0x5b // tag in lower case, offset → bytes of the compiled table
-	tableTransferVariants table = 0x5c // ROID of a domain whose transfer is pending → ROIDs of its variants; ROID of such a variant, separator → name of that domain
+	tableIDNTable     table = 0x5a // tag in lower case → registry.IDNTable
+	tableIDNTablePart table = 0x5b // tag in lower case, offset → bytes of the compiled table
+	// ROID of a domain whose transfer is pending → ROIDs of its variants; ROID of such a variant, separator → name of that domain
+	tableTransferVariants table = 0x5c
 )
 
 // TaskVariantKeys gives the names of a TLD the variant keys of its new IDN tables.

@@ -138,7 +138,9 @@ func (tx *ReadTx) EachContactOf(id registry.RegistrarID, after string, fn func(p
 }
 
 // eachRequested does the first half of such a walk, and returns where the second begins.
-func (tx *ReadTx) eachRequested(id registry.RegistrarID, kind registry.ObjectKind, after string, fn func(place string, name registry.DomainName) bool) (from string, goesOn bool) {
+func (tx *ReadTx) eachRequested(
+	id registry.RegistrarID, kind registry.ObjectKind, after string, fn func(place string, name registry.DomainName) bool,
+) (from string, goesOn bool) {
 	if from, isPast := strings.CutPrefix(after, placeSponsored); isPast {
 		return from, true
 	}

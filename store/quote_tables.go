@@ -109,7 +109,8 @@ func (s *search) disclosure(k key, value []byte) {
 	if s.values.Identify(subject) && !s.about(subject)() { // what was searched for, and no name or id
 		r.Whole(&entry.Key)
 	}
-	if s.takes(r, Quote{Kind: QuoteDisclosure, Subject: subject, At: entry.At, By: entry.Requester, IsOfRequest: entry.Via == registry.ViaRequest}, s.about(subject)) {
+	if s.takes(r, Quote{Kind: QuoteDisclosure, Subject: subject, At: entry.At, By: entry.Requester, IsOfRequest: entry.Via == registry.ViaRequest},
+		s.about(subject)) {
 		s.write.set(k, writeRow(&entry, disclosureFields))
 	}
 }

@@ -65,7 +65,9 @@ func trademarkEntries(list registry.TrademarkList) key {
 
 // TrademarkEntry looks a key up in a list.
 func (tx *ReadTx) TrademarkEntry(list registry.TrademarkList, key string) (registry.TrademarkEntry, bool) {
-	return getRow(tx, tableTrademarkEntry.key().str(string(list)).tail(key), func(value []byte) registry.TrademarkEntry { return decodeTrademarkEntry(key, value) })
+	return getRow(tx, tableTrademarkEntry.key().str(string(list)).tail(key), func(value []byte) registry.TrademarkEntry {
+		return decodeTrademarkEntry(key, value)
+	})
 }
 
 // EachTrademarkEntry calls fn for the entries of a list after a key, in order, until it returns false.

@@ -177,7 +177,8 @@ func (f *File) readStatement(s *camtStatement, number uint32) error {
 		payments[i].part = fmt.Sprint(s.Page.Number, opening)
 	}
 	isWhole := len(payments) == 0 || s.Page.Number == 0 || s.Page.IsLast
-	if day, err := camtDay(cmp.Or(last.Day, last.Time)); err == nil && !slices.ContainsFunc(payments, func(p payment) bool { return p.day.After(day) }) && isWhole {
+	if day, err := camtDay(cmp.Or(last.Day, last.Time)); err == nil &&
+		!slices.ContainsFunc(payments, func(p payment) bool { return p.day.After(day) }) && isWhole {
 		payments = append(slices.Clip(payments), payment{day: day}) // it reaches to that day, with or without entries
 	}
 	f.addDays(start, opening, payments)

@@ -50,7 +50,8 @@ func identify(payments []payment) (all []*fsmpb.BankPayment) {
 			Id: ids.shortID(p), FullId: ids.fullID(p), Account: compact(p.account), Day: p.day.Format(time.DateOnly), Currency: p.currency,
 			AmountMinor: registry.FromThousandths(p.milli), BatchMinor: registry.FromThousandths(p.batchMilli),
 			CreditorReferences: creditorReferences(p.text + " " + p.more + " " + p.documents),
-			IsReversal:         p.isReversal, IsBatch: p.isBatch, Payer: oneLine(p.payer, billing.MaxBankTextBytes), Text: oneLine(p.text+" "+p.documents, billing.MaxBankTextBytes),
+			IsReversal:         p.isReversal, IsBatch: p.isBatch, Payer: oneLine(p.payer, billing.MaxBankTextBytes),
+			Text:      oneLine(p.text+" "+p.documents, billing.MaxBankTextBytes),
 			Statement: p.statement, IsIdShared: p.isPaged || p.namedAccount != "", BookedAtMs: p.atMs,
 		}
 		if p.namedAccount != "" && p.isBetweenBalances { // only balances tell equal rows of two accounts apart

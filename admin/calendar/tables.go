@@ -31,7 +31,8 @@ func (r *Report) Headline() string {
 // Summary says what was rehearsed, a sentence a line.
 func (r *Report) Summary() (lines []string) {
 	if u := r.Upgrade; u != nil {
-		lines = append(lines, fmt.Sprintf("Replayed the log on %s, up to index %d. Entries: %d. Commands other than ticks: %d.", r.Source, u.LastIndex, u.Entries, u.Commands))
+		lines = append(lines,
+			fmt.Sprintf("Replayed the log on %s, up to index %d. Entries: %d. Commands other than ticks: %d.", r.Source, u.LastIndex, u.Entries, u.Commands))
 		switch {
 		case !u.IsSame:
 			return append(lines, "This program does not come to the state of the running release.")

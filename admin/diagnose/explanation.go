@@ -102,7 +102,8 @@ func explainState(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	e.Evidence = append(e.Evidence, failingEvidence(f.GetFailing())...)
 	if !slices.Equal(f.GetWanted(), f.GetPublished()) {
 		e.addDifference(f)
-		return e.Because("not_published", "The last change of "+domain+" is not published yet, which takes less than a second when all is well.", "cadastre zone status "+f.GetTld())
+		return e.Because("not_published",
+			"The last change of "+domain+" is not published yet, which takes less than a second when all is well.", "cadastre zone status "+f.GetTld())
 	}
 	if f.GetParked() {
 		return e.parked(f, history)

@@ -32,7 +32,9 @@ func ParseServers(texts []string) (servers []*fsmpb.HostAttribute, err error) {
 		}
 		addr, err := netip.ParseAddr(address)
 		if err != nil || addr.Zone() != "" {
-			return nil, &registry.Error{Code: registry.CodeParameterSyntax, Field: "ns", Value: text, Reason: "after the slash comes one IP address, as in ns1.shop.example/192.0.2.53"}
+			return nil, &registry.Error{
+				Code: registry.CodeParameterSyntax, Field: "ns", Value: text, Reason: "after the slash comes one IP address, as in ns1.shop.example/192.0.2.53",
+			}
 		}
 		servers[at].Addresses = append(servers[at].Addresses, addr.Unmap().AsSlice())
 	}

@@ -22,7 +22,9 @@ type AbuseReport struct {
 // AbuseReportOf converts a report.
 func AbuseReportOf(r *clusterpb.AbuseReport) AbuseReport {
 	return AbuseReport{
-		ID: r.GetId(), State: r.GetState(), Name: r.GetName(), Registrar: r.GetRegistrar(), Category: r.GetCategory(), Details: r.GetDetails(), Reporter: r.GetReporter(),
-		ReceivedAt: Time(r.GetReceivedAtMs()), RecordedBy: r.GetRecordedBy(), DecidedAt: Time(r.GetDecidedAtMs()), DecidedBy: r.GetDecidedBy(), Reason: r.GetReason(), Case: r.GetCaseId(),
+		ID: r.GetId(), State: r.GetState(), Name: r.GetName(), Registrar: r.GetRegistrar(),
+		Category: r.GetCategory(), Details: r.GetDetails(), Reporter: r.GetReporter(),
+		ReceivedAt: Time(r.GetReceivedAtMs()), RecordedBy: r.GetRecordedBy(),
+		DecidedAt: Time(r.GetDecidedAtMs()), DecidedBy: r.GetDecidedBy(), Reason: r.GetReason(), Case: r.GetCaseId(),
 	}
 }

@@ -89,7 +89,10 @@ type PlanPreview struct {
 
 // PlanPreviewOf converts a preview.
 func PlanPreviewOf(p *plans.Preview) PlanPreview {
-	return PlanPreview{Action: plans.ActionText(p.Action), Digest: hex.EncodeToString(p.Digest()), Counts: PlanCounts(p.Counts()), Objects: PlanObjectsOf(p.Rows), Warning: p.Warning}
+	return PlanPreview{
+		Action: plans.ActionText(p.Action), Digest: hex.EncodeToString(p.Digest()),
+		Counts: PlanCounts(p.Counts()), Objects: PlanObjectsOf(p.Rows), Warning: p.Warning,
+	}
 }
 
 // Surge is a time in which a registrar changed far more delegations than usual.

@@ -84,7 +84,8 @@ func RegistrarOf(r *clusterpb.Registrar) Registrar {
 		LowBalance: registry.FormatAmount(r.GetLowBalanceMinor(), r.GetCurrency()),
 		Sources:    append([]string{}, r.GetSources()...), ThinTLDs: append([]string{}, r.GetThinTlds()...), QueryRate: r.GetQueryRate(),
 		TransformRate: r.GetTransformRate(), ChangeLimit: r.GetChangeLimit(), NoAutomation: r.GetNoAutomation(),
-		Public: registrarPublicOf(r.GetPublic()), Certificates: []string{}, PinsCertificates: r.GetPinsCertificates() || len(r.GetCertificateSha256()) > 0, CreatedAt: Time(r.GetCreatedAtMs()), UpdatedAt: Time(r.GetUpdatedAtMs()),
+		Public: registrarPublicOf(r.GetPublic()), Certificates: []string{}, PinsCertificates: r.GetPinsCertificates() ||
+			len(r.GetCertificateSha256()) > 0, CreatedAt: Time(r.GetCreatedAtMs()), UpdatedAt: Time(r.GetUpdatedAtMs()),
 	}
 	d.PaymentReference = registry.PaymentReference(registry.RegistrarID(d.ID))
 	d.OtherAccounts = []OtherAccount{}
@@ -121,7 +122,8 @@ type RegistrarPublic struct {
 func registrarPublicOf(p *fsmpb.RegistrarPublic) RegistrarPublic {
 	d := RegistrarPublic{
 		Street: []string{}, City: p.GetCity(), StateProvince: p.GetStateProvince(), PostalCode: p.GetPostalCode(), Country: p.GetCountryCode(),
-		Phone: p.GetPhone(), Fax: p.GetFax(), AbuseEmail: p.GetAbuseEmail(), AbusePhone: p.GetAbusePhone(), RDAPURL: p.GetRdapBaseUrl(), WHOISServer: p.GetWhoisServer(),
+		Phone: p.GetPhone(), Fax: p.GetFax(), AbuseEmail: p.GetAbuseEmail(),
+		AbusePhone: p.GetAbusePhone(), RDAPURL: p.GetRdapBaseUrl(), WHOISServer: p.GetWhoisServer(),
 	}
 	if p.GetStreet() != "" {
 		d.Street = strings.Split(p.GetStreet(), "\n")

@@ -92,7 +92,10 @@ func premiumOfRow(row []string, tld registry.DomainName, currency string) (*fsmp
 	if err := policy.CheckPremiumName(name); err != nil {
 		return nil, err
 	}
-	return &fsmpb.PremiumName{Label: name.Label, Class: name.Class, CreatePriceMinor: name.CreatePriceMinor, RenewPriceMinor: name.RenewPriceMinor, RestorePriceMinor: name.RestorePriceMinor}, nil
+	return &fsmpb.PremiumName{
+		Label: name.Label, Class: name.Class, CreatePriceMinor: name.CreatePriceMinor,
+		RenewPriceMinor: name.RenewPriceMinor, RestorePriceMinor: name.RestorePriceMinor,
+	}, nil
 }
 
 // ReadReserved reads labels, each once, and returns notes for the user; file is for messages.

@@ -93,7 +93,8 @@ func domainValue(d *registry.Domain, part string) (value string, isShown bool) {
 	case "contacts":
 		return each(d.Contacts, " ", func(c registry.DomainContact) string { return fmt.Sprint(c.Role, "=", c.ID) }), true
 	case "name_servers":
-		return joined(d.NameServers) + each(d.HostAttributes, ", ", func(a registry.HostAttribute) string { return string(a.Name) + clause(" ", joined(a.Addresses)) }), true
+		return joined(d.NameServers) +
+			each(d.HostAttributes, ", ", func(a registry.HostAttribute) string { return string(a.Name) + clause(" ", joined(a.Addresses)) }), true
 	case "ds":
 		return each(d.DS, ", ", func(ds registry.DelegationSigner) string {
 			return fmt.Sprintf("%d %d %d %X", ds.KeyTag, ds.Algorithm, ds.DigestType, ds.Digest)

@@ -32,7 +32,9 @@ func parseTime(field, text string, now time.Time) (first, last int64, err error)
 		at = now.Add(-span)
 		err = nil
 	}
-	for layout, unit := range map[string]time.Duration{time.DateOnly: day, time.DateTime: time.Second, "2006-01-02 15:04": time.Minute, "2 Jan 2006, 15:04": time.Minute} {
+	for layout, unit := range map[string]time.Duration{
+		time.DateOnly: day, time.DateTime: time.Second, "2006-01-02 15:04": time.Minute, "2 Jan 2006, 15:04": time.Minute,
+	} {
 		if parsed, mismatch := time.Parse(layout, strings.TrimSuffix(text, " UTC")); mismatch == nil {
 			at = parsed
 			length = unit

@@ -126,8 +126,9 @@ func WarningText(leaving []string, earlier uint64, firstMs int64) string {
 
 // earlierText warns of the changes that an undo's actor made shortly before its time, if there are any.
 func earlierText(count uint64, firstMs int64) string {
-	return either(count == 0, "", fmt.Sprintf("The actor also made %d %s in the 24 hours before that time, the first at %s. This undo does not reach so far: check when the theft or mistake began.",
-		count, either(count == 1, "change", "changes"), instant(firstMs)))
+	return either(count == 0, "",
+		fmt.Sprintf("The actor also made %d %s in the 24 hours before that time, the first at %s. This undo does not reach so far: check when the theft or mistake began.",
+			count, either(count == 1, "change", "changes"), instant(firstMs)))
 }
 
 // remarkText uses the words of a refusal where a preview has them. The state keeps only its code.

@@ -41,7 +41,8 @@ func (r *run) endDayOfAccounts() {
 			}
 			account, _ := registrar.Account(a.Currency)
 			spendable, _ := tx.Spendable(registrar, account, money.Amount{})
-			a.CreditLimitMinor, a.LeastCoverMinor = account.CreditLimitMinor, money.Min(money.Of(a.LeastCoverMinor), spendable.Minus(money.Of(account.CreditLimitMinor))).Minor()
+			a.CreditLimitMinor, a.LeastCoverMinor = account.CreditLimitMinor, money.Min(money.Of(a.LeastCoverMinor),
+				spendable.Minus(money.Of(account.CreditLimitMinor))).Minor()
 			if spendable.IsNegative() && a.OutOfCredit == "" && !registrar.House { // which needs no credit
 				a.OutOfCredit = calendar.Date(r.now)
 			}

@@ -165,7 +165,8 @@ func (r *run) steerParent(c *Change) (err error) {
 			if len(z.parent.pointsTo) > 0 {
 				date := calendar.Date(r.now)
 				r.find(date, date, calendar.KindParent, string(z.name),
-					fmt.Sprintf("the parent drops the DS record of %s and has no other: resolvers treat the zone and all names in it as unsigned", z.describeKeys(z.parent.pointsTo)),
+					fmt.Sprintf("the parent drops the DS record of %s and has no other: resolvers treat the zone and all names in it as unsigned",
+						z.describeKeys(z.parent.pointsTo)),
 					fmt.Sprintf("have the parent keep a DS record until it publishes the next one; cadastre key ds %s shows which", z.name))
 			}
 			r.pointTo(z, tld, nil)

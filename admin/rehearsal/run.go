@@ -82,7 +82,9 @@ func newRun(ctx context.Context, job *Job, scratch *store.Store, newNode NewNode
 	logger := slog.New(slog.DiscardHandler)
 	r.publisher = publisher.New(r, scratch, publisher.NewKeyring(r.vault), logger)
 	r.publisher.ReportTo(&r.alarms)
-	r.keeper = publisher.NewKeeper(publisher.KeeperConfig{Proposer: r, Viewer: scratch, Custody: r.vault, ParentTags: r.askParent, Logger: logger, Alarms: &r.keyAlarms})
+	r.keeper = publisher.NewKeeper(publisher.KeeperConfig{
+		Proposer: r, Viewer: scratch, Custody: r.vault, ParentTags: r.askParent, Logger: logger, Alarms: &r.keyAlarms,
+	})
 	r.readClock()
 	return r
 }
@@ -309,7 +311,8 @@ func (r *run) check() {
 		}))
 	})
 	if problems > maxCheckProblems {
-		r.find(fmt.Sprint(problems), date, calendar.KindCheck, "state", fmt.Sprintf("the check finds %d more problems", problems-maxCheckProblems), "run cadastre check, which lists all")
+		r.find(fmt.Sprint(problems), date, calendar.KindCheck, "state",
+			fmt.Sprintf("the check finds %d more problems", problems-maxCheckProblems), "run cadastre check, which lists all")
 	}
 }
 

@@ -194,7 +194,8 @@ func (r *run) schedule() {
 			c.At = from.AddDate(0, 0, c.AfterDays)
 		}
 		if c.At.Before(from.Truncate(day)) || c.At.After(until) {
-			r.fail(fmt.Errorf("%q is for %s, but the rehearsal is from %s to %s: change its date, or --days", c.Text, calendar.Date(c.At), calendar.Date(from), calendar.Date(until)))
+			r.fail(fmt.Errorf("%q is for %s, but the rehearsal is from %s to %s: change its date, or --days",
+				c.Text, calendar.Date(c.At), calendar.Date(from), calendar.Date(until)))
 		}
 		c.At = latest(c.At, from)
 	}

@@ -63,7 +63,9 @@ func (r *run) upgrade() {
 	}
 	r.progress("raising the feature level", 0)
 	if outcome.LevelBefore < raise.GetLevel() {
-		r.must(&fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OFFLINE, Id: standin.Operator}, Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: raise}})
+		r.must(&fsmpb.Command{
+			Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OFFLINE, Id: standin.Operator}, Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: raise},
+		})
 		outcome.LevelAfter = raise.GetLevel()
 	}
 	r.tick()

@@ -144,7 +144,8 @@ func resumeOrder(ctx context.Context, ca *acme.Client, account acme.Account, hos
 		return false, nil
 	}
 	order, err := ca.GetOrder(ctx, account, acme.Order{Location: r.Order})
-	if problem, isProblem := errors.AsType[acme.Problem](err); isProblem && problem.Status < http.StatusInternalServerError && problem.Type != acme.ProblemTypeRateLimited {
+	if problem, isProblem := errors.AsType[acme.Problem](err); isProblem &&
+		problem.Status < http.StatusInternalServerError && problem.Type != acme.ProblemTypeRateLimited {
 		return false, nil // the CA has forgotten it, or it is of a former account
 	}
 	switch {

@@ -32,7 +32,9 @@ func (g *Gossip) ChangeKey(change clusterpb.GossipKeyChange, key []byte) error {
 			return nil
 		}
 		if len(keys) >= maxGossipKeys {
-			return &registry.Error{Code: registry.CodeStatusProhibits, Field: "key", Reason: "this node has as many gossip keys as it may have; finish the rotation that is under way"}
+			return &registry.Error{
+				Code: registry.CodeStatusProhibits, Field: "key", Reason: "this node has as many gossip keys as it may have; finish the rotation that is under way",
+			}
 		}
 		return errors.Join(g.keepKeys(append(keys, key)), ring.AddKey(key))
 	case clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_USE:

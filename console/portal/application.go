@@ -50,7 +50,8 @@ func (v *visit) offerOf(name registry.DomainName) (o *offer, err error) {
 		if !isOffered {
 			return nil
 		}
-		if _, taken := policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: name, Registrar: seller.ID, OnlyAsks: true}); taken == nil && isOpenWithoutNotice(tx, tld, name) {
+		if _, taken := policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: name, Registrar: seller.ID, OnlyAsks: true}); taken == nil &&
+			isOpenWithoutNotice(tx, tld, name) {
 			o = &offer{tld: tld}
 			for years := tld.Policy.MinPeriodYears; years <= tld.Policy.MaxPeriodYears; years++ {
 				o.terms = append(o.terms, option{strconv.Itoa(int(years)), v.term(years, house.ApplicantPrice(tx, tld, seller.ID, name, years), tld.Policy.Currency)})
@@ -185,9 +186,11 @@ func showApplication(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	fields := slices.Concat([]field{hidden("name", string(name)), v.termField(o)}, v.holderFields(o.tld), []field{v.emailField("apply.email_hint")}, v.termsFields(o.tld))
+	fields := slices.Concat([]field{hidden("name", string(name)), v.termField(o)},
+		v.holderFields(o.tld), []field{v.emailField("apply.email_hint")}, v.termsFields(o.tld))
 	p := &page{
-		Title: v.text("apply.title", "name", idn.Display(string(name))), Back: &link{Text: v.text("search.title"), URL: "/?" + url.Values{"q": {string(name)}}.Encode()},
+		Title:    v.text("apply.title", "name", idn.Display(string(name))),
+		Back:     &link{Text: v.text("search.title"), URL: "/?" + url.Values{"q": {string(name)}}.Encode()},
 		Sections: []section{{Text: v.texts("apply.about", "apply.privacy"), Form: &form{Button: v.text("apply.send"), Fields: fields}}},
 	}
 	return p, nil
@@ -225,7 +228,9 @@ func (v *visit) linkedRequest(kind registry.RequestKind) (r *registry.PortalRequ
 }
 
 func (v *visit) spendRequestLink(holder *fsmpb.PortalHolder) (*fsmpb.Result, error) {
-	return v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalConfirm{PortalConfirm: &fsmpb.PortalConfirm{Id: v.value("id"), Secret: v.value("code"), Holder: holder}}})
+	return v.propose(&fsmpb.Command{
+		Body: &fsmpb.Command_PortalConfirm{PortalConfirm: &fsmpb.PortalConfirm{Id: v.value("id"), Secret: v.value("code"), Holder: holder}},
+	})
 }
 
 func (v *visit) applicationFacts(r *registry.PortalRequest) []fact {
@@ -249,7 +254,8 @@ func confirmApplication(v *visit) (*page, error) {
 	}
 	_, err = v.spendRequestLink(nil)
 	p := &page{Title: v.text("apply.confirmed"), Sections: []section{{
-		Text: v.texts("apply.confirmed_text"), Facts: facts(append(v.applicationFacts(r), v.fact("apply.reference", r.ID), v.fact("apply.payment", tld.Policy.PortalPayment))...),
+		Text:  v.texts("apply.confirmed_text"),
+		Facts: facts(append(v.applicationFacts(r), v.fact("apply.reference", r.ID), v.fact("apply.payment", tld.Policy.PortalPayment))...),
 	}}}
 	if err != nil || r.Payment == "" {
 		return p, err

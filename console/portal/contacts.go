@@ -40,7 +40,8 @@ func showContacts(v *visit) (*page, error) {
 	err := v.view(func(tx *store.ReadTx) error {
 		for _, link := range v.domain.Contacts {
 			entry := item{Title: string(link.ID), Lines: []string{v.roleText(link.Role)}, Form: &form{
-				Action: v.namePath("contacts"), Button: v.text("contacts.remove"), IsHarmful: true, Fields: []field{hidden("remove", string(link.Role)+":"+string(link.ID))},
+				Action: v.namePath("contacts"), Button: v.text("contacts.remove"), IsHarmful: true,
+				Fields: []field{hidden("remove", string(link.Role)+":"+string(link.ID))},
 			}}
 			if c, found := tx.Contact(link.ID); found && c.Sponsor == v.domain.Sponsor {
 				entry.Title, entry.Lines = postalOf(c).Name, append(entry.Lines, c.MailAddress(), string(c.ID))
@@ -49,7 +50,8 @@ func showContacts(v *visit) (*page, error) {
 		}
 		return nil
 	})
-	return v.namePage("contacts.title", present, section{Title: v.text("contacts.add"), Form: &form{Button: v.text("contacts.add"), Fields: v.newContactFields()}}), err
+	return v.namePage("contacts.title", present,
+		section{Title: v.text("contacts.add"), Form: &form{Button: v.text("contacts.add"), Fields: v.newContactFields()}}), err
 }
 
 func changeContacts(v *visit) (*page, error) {

@@ -128,7 +128,8 @@ func showOffer(v *visit) (*page, error) {
 		return nil, err
 	}
 	p := &page{Title: v.text("accept.title", "name", idn.Display(string(offer.Name))), Sections: []section{{
-		Text: []string{v.text("accept.about", "email", offer.Address), v.text("apply.privacy")}, Form: v.linkForm("accept.send", append(v.holderFields(tld), v.termsFields(tld)...)...),
+		Text: []string{v.text("accept.about", "email", offer.Address), v.text("apply.privacy")},
+		Form: v.linkForm("accept.send", append(v.holderFields(tld), v.termsFields(tld)...)...),
 	}}}
 	return p, v.view(func(tx *store.ReadTx) error {
 		v.tellOfVariants(tx, &p.Sections[0], offer.Name)

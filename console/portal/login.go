@@ -211,7 +211,9 @@ func showEntrance(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &page{Title: v.text("login.title"), Sections: []section{{Text: []string{v.text("login.as", "email", c.MailAddress())}, Form: v.linkForm("login.title")}}}, nil
+	return &page{
+		Title: v.text("login.title"), Sections: []section{{Text: []string{v.text("login.as", "email", c.MailAddress())}, Form: v.linkForm("login.title")}},
+	}, nil
 }
 
 func enter(v *visit) (*page, error) {
@@ -225,7 +227,9 @@ func enter(v *visit) (*page, error) {
 	}
 	secret := rand.Text()
 	key := registry.NewSessionKey(address, secret)
-	if _, err := v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalLogin{PortalLogin: &fsmpb.PortalLogin{Contact: string(c.ID), Secret: v.value("code"), Session: key[:]}}}); err != nil {
+	if _, err := v.propose(&fsmpb.Command{
+		Body: &fsmpb.Command_PortalLogin{PortalLogin: &fsmpb.PortalLogin{Contact: string(c.ID), Secret: v.value("code"), Session: key[:]}},
+	}); err != nil {
 		return nil, err
 	}
 	v.setCookie(sessionCookie, hex.EncodeToString(address[:])+"."+secret)
@@ -248,7 +252,9 @@ func showAddressLink(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &page{Title: v.text("data.confirm"), Sections: []section{{Text: []string{v.text("data.confirm_text", "email", c.MailAddress())}, Form: v.linkForm("data.confirm")}}}, nil
+	return &page{
+		Title: v.text("data.confirm"), Sections: []section{{Text: []string{v.text("data.confirm_text", "email", c.MailAddress())}, Form: v.linkForm("data.confirm")}},
+	}, nil
 }
 
 func confirmByLink(v *visit) (*page, error) {

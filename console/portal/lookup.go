@@ -63,9 +63,10 @@ func (v *visit) lookupPage(name registry.DomainName, isAddress bool) (*page, err
 	if err != nil {
 		return nil, err
 	}
-	p := &page{Title: v.text("lookup.title"), Sections: []section{{Form: &form{Action: v.lookupPath(), IsQuery: true, Button: v.text("lookup.send"), Fields: []field{
-		{Name: "name", Label: v.text("search.name"), Hint: v.text("report.name_hint"), Value: v.value("name"), IsName: true, IsRequired: true},
-	}}}}}
+	p := &page{Title: v.text("lookup.title"),
+		Sections: []section{{Form: &form{Action: v.lookupPath(), IsQuery: true, Button: v.text("lookup.send"), Fields: []field{
+			{Name: "name", Label: v.text("search.name"), Hint: v.text("report.name_hint"), Value: v.value("name"), IsName: true, IsRequired: true},
+		}}}}}
 	switch {
 	case name == "":
 	case a.Domain == nil || a.Registrable != name && !isAddress: // nobody who pastes an address means the name of the server in it

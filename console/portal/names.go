@@ -207,7 +207,8 @@ func showName(v *visit) (*page, error) {
 		}
 		urgent, states := v.states(tx, d)
 		about := section{Facts: facts(
-			v.fact("name.state", append(states, v.locks(d)...)...), v.fact("name.registered", v.date(d.CreatedAt)), v.fact(expiryLabel(d.ExpiresAt, tx.Now()), v.date(d.ExpiresAt)),
+			v.fact("name.state", append(states, v.locks(d)...)...), v.fact("name.registered", v.date(d.CreatedAt)),
+			v.fact(expiryLabel(d.ExpiresAt, tx.Now()), v.date(d.ExpiresAt)),
 			v.fact("name.registrar", registrarFacts(tx, d.Sponsor)...), v.fact("name.role", strings.Join(roleTexts, ", ")),
 			v.fact("servers.title", parts[orders.Servers]...), v.fact("dnssec.title", parts[orders.Signers]...),
 		)}
@@ -292,7 +293,8 @@ func (v *visit) namePage(title string, sections ...section) *page {
 // requireUnlocked refuses a change that takes several orders before the first of them.
 func (v *visit) requireUnlocked() error {
 	d := v.domain
-	if d.Phase != registry.PhaseNone || d.Pending != nil || d.Transfer.IsPending() || d.Statuses.Has(registry.StatusClientUpdateProhibited, registry.StatusServerUpdateProhibited) {
+	if d.Phase != registry.PhaseNone || d.Pending != nil || d.Transfer.IsPending() ||
+		d.Statuses.Has(registry.StatusClientUpdateProhibited, registry.StatusServerUpdateProhibited) {
 		return registry.CodeStatusProhibits
 	}
 	return nil

@@ -107,7 +107,8 @@ func (v *visit) requireEditable() error {
 }
 
 func showDetails(v *visit) (*page, error) {
-	return v.dataPage("details.title", section{Text: v.texts("details.about"), Form: &form{Button: v.text("site.save"), Fields: v.addressFields(v.contact, nil)}}), v.requireEditable()
+	return v.dataPage("details.title",
+		section{Text: v.texts("details.about"), Form: &form{Button: v.text("site.save"), Fields: v.addressFields(v.contact, nil)}}), v.requireEditable()
 }
 
 // changeDetails leaves the name and the e-mail address alone: another name is another holder, and the
@@ -124,7 +125,8 @@ func changeDetails(v *visit) (*page, error) {
 	change := &eppxml.ContactChg{}
 	change.PostalInfos = []eppxml.PostalInfoChg{{Type: old.Type, Addr: &postal.Addr}}
 	if old.Type == eppxml.PostalInt && postal.Type != old.Type {
-		change.PostalInfos = []eppxml.PostalInfoChg{{Type: postal.Type, Name: old.Name, Org: &old.Organization, Addr: &postal.Addr}, {Type: old.Type}} // which removes it
+		// which removes it
+		change.PostalInfos = []eppxml.PostalInfoChg{{Type: postal.Type, Name: old.Name, Org: &old.Organization, Addr: &postal.Addr}, {Type: old.Type}}
 	}
 	if voice != v.contact.Voice.Number {
 		change.Voice = &eppxml.Phone{Number: voice}

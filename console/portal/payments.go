@@ -52,7 +52,9 @@ func listPayments(v *visit) (*page, error) {
 // listedRequest goes by the number of its invoice, once it has one.
 func (v *visit) listedRequest(own invoice.SiteCustomer, p *registry.PaymentRequest) item {
 	b := own.Bill(p)
-	listed := item{Title: v.text("invoice.request") + " " + p.Reference, URL: pathTo("payments", p.Reference), Lines: append(v.itemTexts(p, b), v.stateTexts(p, b)...)}
+	listed := item{
+		Title: v.text("invoice.request") + " " + p.Reference, URL: pathTo("payments", p.Reference), Lines: append(v.itemTexts(p, b), v.stateTexts(p, b)...),
+	}
 	if all := own.Invoices(p); len(all) > 0 {
 		listed.Title = v.documentTitle(all[0].Number, all[0].Corrects)
 	}

@@ -125,7 +125,8 @@ func (v *visit) parseHolder(tld *registry.TLD) (*fsmpb.PortalHolder, error) {
 		return nil, err
 	}
 	h := &registry.Holder{Voice: registry.Phone{Number: voice}, Kind: registry.ContactKind(v.value("kind")), Postal: registry.PostalInfo{
-		Type: p.Type, Name: p.Name, Organization: p.Org, Street: p.Addr.Street, City: p.Addr.City, StateProvince: p.Addr.SP, PostalCode: p.Addr.PC, CountryCode: p.Addr.CC,
+		Type: p.Type, Name: p.Name, Organization: p.Org, Street: p.Addr.Street,
+		City: p.Addr.City, StateProvince: p.Addr.SP, PostalCode: p.Addr.PC, CountryCode: p.Addr.CC,
 	}}
 	if tld.Policy.RequireRegistrantID {
 		h.Identity = registry.IdentityNumber{Type: v.value("id_type"), Country: strings.ToUpper(v.value("id_country")), Number: v.value("id_number")}

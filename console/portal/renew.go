@@ -75,7 +75,9 @@ func renewSeveral(v *visit) (*page, error) {
 }
 
 func (v *visit) askForRequest(r *fsmpb.BillingRequest) (*page, error) {
-	result, err := v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalRenew{PortalRenew: &fsmpb.PortalRenew{Request: r, Session: v.session[:], Language: v.language}}})
+	result, err := v.propose(&fsmpb.Command{
+		Body: &fsmpb.Command_PortalRenew{PortalRenew: &fsmpb.PortalRenew{Request: r, Session: v.session[:], Language: v.language}},
+	})
 	return seeOther(pathTo("payments", result.GetPaymentRequest())), err
 }
 

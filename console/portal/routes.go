@@ -55,7 +55,8 @@ type route struct {
 }
 
 func routes() []route {
-	return slices.Concat(applicationRoutes(), lookupRoutes(), nameRoutes(), serverRoutes(), contactRoutes(), holderRoutes(), paymentRoutes(), ownDataRoutes(), reportRoutes(), loginRoutes())
+	return slices.Concat(applicationRoutes(), lookupRoutes(), nameRoutes(), serverRoutes(),
+		contactRoutes(), holderRoutes(), paymentRoutes(), ownDataRoutes(), reportRoutes(), loginRoutes())
 }
 
 // limit is how often a client may do something: an IPv4 address or an IPv6 /64, at one node. The

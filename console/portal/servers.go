@@ -37,7 +37,8 @@ func showServers(v *visit) (*page, error) {
 		return nil
 	})
 	return v.namePage("servers.title", section{Text: v.texts("servers.about"), Form: &form{Button: v.text("site.save"), Fields: []field{{
-		Name: "servers", Label: v.text("servers.label"), Hint: v.text("servers.hint", "name", string(v.domain.Name)), Type: "textarea", IsName: true, Value: strings.Join(lines, "\n"),
+		Name: "servers", Label: v.text("servers.label"), Hint: v.text("servers.hint", "name", string(v.domain.Name)),
+		Type: "textarea", IsName: true, Value: strings.Join(lines, "\n"),
 	}}}}), err
 }
 
@@ -157,11 +158,15 @@ func setServers(v *visit) (*page, error) {
 }
 
 func showSigners(v *visit) (*page, error) {
-	f := field{Name: "records", Label: v.text("dnssec.ds"), Hint: v.text("dnssec.ds_hint"), Type: "textarea", Value: strings.Join(orders.PartsOf(v.domain)[orders.Signers], "\n")}
+	f := field{
+		Name: "records", Label: v.text("dnssec.ds"), Hint: v.text("dnssec.ds_hint"),
+		Type: "textarea", Value: strings.Join(orders.PartsOf(v.domain)[orders.Signers], "\n"),
+	}
 	if v.tld.Policy.KeyDataInterface {
 		f.Label, f.Hint = v.text("dnssec.keys"), v.text("dnssec.keys_hint")
 	}
-	return v.namePage("dnssec.title", section{Warning: v.text("dnssec.warning"), Text: v.texts("dnssec.about"), Form: &form{Button: v.text("site.save"), Fields: []field{f}}}), nil
+	return v.namePage("dnssec.title",
+		section{Warning: v.text("dnssec.warning"), Text: v.texts("dnssec.about"), Form: &form{Button: v.text("site.save"), Fields: []field{f}}}), nil
 }
 
 // parseSigners reads the records. An empty entry means none.

@@ -148,7 +148,9 @@ func (r *Registration) Command(tld *registry.TLD) (body eppxml.Body, extensions 
 	if r.IDNTable != "" && idn.HasPrefix(r.Name) {
 		extensions = append(extensions, eppxml.AppendIDNData(nil, &eppxml.IDNData{Table: r.IDNTable}))
 	}
-	return &eppxml.DomainCreate{Name: r.Name, Period: Period(r.Years), NS: add.NS, Registrant: r.Registrant, Contacts: add.Contacts, AuthInfo: &eppxml.AuthInfo{}}, extensions
+	return &eppxml.DomainCreate{
+		Name: r.Name, Period: Period(r.Years), NS: add.NS, Registrant: r.Registrant, Contacts: add.Contacts, AuthInfo: &eppxml.AuthInfo{},
+	}, extensions
 }
 
 // Token returns the extension for an allocation token, or none for "".

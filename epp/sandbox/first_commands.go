@@ -66,7 +66,8 @@ func firstCommands(tx *store.ReadTx, owner *registry.Registrar, password string)
 				Id: string(id), AddCurrencies: []string{a.Currency}, AccountCurrency: a.Currency, DepositMinor: new(playMoneyMinor),
 			}}})
 		}
-		commands = append(commands, &fsmpb.Command{Actor: operator(), Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{Id: string(id), AddTlds: tlds}}})
+		commands = append(commands,
+			&fsmpb.Command{Actor: operator(), Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{Id: string(id), AddTlds: tlds}}})
 	}
 	encoded := make([][]byte, len(commands))
 	for i, command := range commands {

@@ -111,7 +111,8 @@ func (m *importer) relink(domain *record, ids map[string]string) {
 		if local, found := ids[*id]; found {
 			if local == "" {
 				domain.Untold |= uint32(fact) // one that an earlier import brought stays
-				m.loseNamed(core.LossContacts, domain, "without its %s contact %.*s, which is not in the files or was not taken; a name that is already here keeps the one that it has",
+				m.loseNamed(core.LossContacts, domain,
+					"without its %s contact %.*s, which is not in the files or was not taken; a name that is already here keeps the one that it has",
 					as, maxQuotedChars, *id)
 			} else if strings.EqualFold(local, *id) {
 				m.note(domain, "its %s contact %.*s is taken to be %.*s, which differs only in case", as, maxQuotedChars, *id, maxQuotedChars, local)

@@ -97,7 +97,8 @@ func (m *importer) findMirror() error {
 	case m.isPartial:
 		m.obstruct(".%s follows another registry, and would lose the names of all other registrars: take a whole deposit", names[at])
 	case m.asOf.After(m.Now.Add(maxAhead)):
-		m.obstruct("the files are of %s, and registry time is only %s: correct --as-of, or the clock that is wrong", m.asOf.Format(time.RFC3339), m.Now.Format(time.RFC3339))
+		m.obstruct("the files are of %s, and registry time is only %s: correct --as-of, or the clock that is wrong",
+			m.asOf.Format(time.RFC3339), m.Now.Format(time.RFC3339))
 	}
 	if m.mirror == nil {
 		m.mirror = &mirror{tld: m.TLDs[names[at]]}

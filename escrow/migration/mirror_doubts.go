@@ -14,7 +14,8 @@ import (
 func (m *importer) doubts(f *mirror) ([]string, error) {
 	var doubts []string
 	if last := f.tld.Following.AsOf; m.asOf.Before(last) {
-		doubts = append(doubts, fmt.Sprintf("The files are of %s, and would take .%s back from %s.", m.asOf.Format(time.RFC3339), f.tld.Name, last.Format(time.RFC3339)))
+		doubts = append(doubts,
+			fmt.Sprintf("The files are of %s, and would take .%s back from %s.", m.asOf.Format(time.RFC3339), f.tld.Name, last.Format(time.RFC3339)))
 	}
 	if f.removals > f.usualRemovals() {
 		effect := "delete"

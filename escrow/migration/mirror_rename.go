@@ -36,7 +36,8 @@ func (m *importer) refuseRenamings() error {
 			reachedFrom[name] = start
 		}
 		if reachedFrom[name] == start {
-			m.obstruct("the hosts %s and %s swap names, which changes alone cannot bring: name the full deposit before them too, and all between them", name, newNames[name])
+			m.obstruct("the hosts %s and %s swap names, which changes alone cannot bring: name the full deposit before them too, and all between them",
+				name, newNames[name])
 		}
 	}
 	return nil

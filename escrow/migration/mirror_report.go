@@ -49,7 +49,8 @@ func (s *Summary) followingText() string {
 	if f == nil {
 		return ""
 	}
-	text := fmt.Sprintf("Deleted: domains %d, hosts %d, contacts %d, reserved names %d\n", f.Deleted.Domains, f.Deleted.Hosts, f.Deleted.Contacts, f.Deleted.Reserved) +
+	text := fmt.Sprintf("Deleted: domains %d, hosts %d, contacts %d, reserved names %d\n",
+		f.Deleted.Domains, f.Deleted.Hosts, f.Deleted.Contacts, f.Deleted.Reserved) +
 		fmt.Sprintf("Differences to the policy of %s, up to %s: %d\n", f.TLD, f.AsOf.Format(time.RFC3339), f.PolicyDifferences)
 	if s.Zone == nil {
 		text += "The zone was not compared: --compare-zone names the old registry's.\n"

@@ -119,7 +119,8 @@ func (m *importer) prepareServers(r *record, tld *registry.TLD) {
 		}
 		if server, err := registry.ParseDomainName(name); err != nil || registry.CheckHostName("ns", server) != nil { // such as "none"
 			m.keepIfLive(r, core.FactNameServers)
-			m.loseNamed(core.LossNameServers, r, "without its name server %.*s, which names no host; a live name that is already here keeps its name servers", maxQuotedChars, name)
+			m.loseNamed(core.LossNameServers, r,
+				"without its name server %.*s, which names no host; a live name that is already here keeps its name servers", maxQuotedChars, name)
 		} else if !slices.Contains(servers, name) {
 			servers = append(servers, name)
 		}

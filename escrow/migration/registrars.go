@@ -65,7 +65,8 @@ func (m *importer) matchRegistrars() error {
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.Registrars)) { // a differential deposit lacks the registrars that have not changed
-		if number := fmt.Sprint(byIANAID, m.Registrars[id].IANAID); m.isDifferential() && m.registrars[number] != nil && slices.Contains(m.Registrars[id].TLDs, m.mirror.tld.Name) {
+		if number := fmt.Sprint(byIANAID, m.Registrars[id].IANAID); m.isDifferential() &&
+			m.registrars[number] != nil && slices.Contains(m.Registrars[id].TLDs, m.mirror.tld.Name) {
 			m.registrarIDs[number] = cmp.Or(m.registrarIDs[number], string(id))
 		}
 	}

@@ -27,7 +27,9 @@ func (m *importer) checkColumns(file string, t *table, headings []string) {
 			}
 		}
 	}
-	needed := map[registry.ObjectKind][]string{registry.KindDomain: {"sponsor", "expires_at"}, registry.KindHost: {"sponsor"}, registry.KindContact: {"sponsor", "email"}}
+	needed := map[registry.ObjectKind][]string{
+		registry.KindDomain: {"sponsor", "expires_at"}, registry.KindHost: {"sponsor"}, registry.KindContact: {"sponsor", "email"},
+	}
 	for _, field := range needed[t.kind] {
 		switch {
 		case t.columnsOf(field) > 0 || m.defaults[field] != "":
@@ -36,7 +38,8 @@ func (m *importer) checkColumns(file string, t *table, headings []string) {
 				m.obstruct("%s has no column %s%s; the map says what it is called, or gives a stand-in: %s = '...' under [defaults]", file, holderPrefix, field, field)
 			}
 		case field == "sponsor":
-			m.obstruct("%s has no column sponsor; the map says what it is called: sponsor = 'Theirs' under [%ss]; or --registrar ID gives one for all rows", file, t.kind)
+			m.obstruct("%s has no column sponsor; the map says what it is called: sponsor = 'Theirs' under [%ss]; or --registrar ID gives one for all rows",
+				file, t.kind)
 		default:
 			m.obstruct("%s has no column %s; the map says what it is called: %s = 'Theirs' under [%ss]", file, field, field, t.kind)
 		}

@@ -196,7 +196,9 @@ func (m *importer) takeZoneRecord(z *OldZone, at *record, r *zone.Record) {
 	case r.Address.IsValid():
 		c.HostAttributes = append(c.HostAttributes, &fsmpb.HostAttribute{Name: string(r.Owner), Addresses: [][]byte{r.Address.AsSlice()}})
 	default:
-		c.Ds = append(c.Ds, &fsmpb.DelegationSigner{KeyTag: uint32(r.DS.KeyTag), Algorithm: uint32(r.DS.Algorithm), DigestType: uint32(r.DS.DigestType), Digest: r.DS.Digest})
+		c.Ds = append(c.Ds, &fsmpb.DelegationSigner{
+			KeyTag: uint32(r.DS.KeyTag), Algorithm: uint32(r.DS.Algorithm), DigestType: uint32(r.DS.DigestType), Digest: r.DS.Digest,
+		})
 	}
 }
 
@@ -254,7 +256,8 @@ func (m *importer) trimDelegation(r *record) (isRegistered bool) {
 	if !isDelegated && policy.OwnRecordUnder(&tld.Policy, registry.DomainName(r.GetKey())) != "" {
 		c.HostAttributes = nil // it is the registry's own name, whose addresses come from the policy
 	}
-	isParked := len(c.GetHostAttributes()) > 0 && !slices.ContainsFunc(c.GetHostAttributes(), func(a *fsmpb.HostAttribute) bool { return !isParking(tld, r.GetKey(), a) })
+	isParked := len(c.GetHostAttributes()) > 0 &&
+		!slices.ContainsFunc(c.GetHostAttributes(), func(a *fsmpb.HostAttribute) bool { return !isParking(tld, r.GetKey(), a) })
 	c.HostAttributes = slices.DeleteFunc(c.HostAttributes, func(a *fsmpb.HostAttribute) bool {
 		isOwn := slices.ContainsFunc(tld.Policy.ApexServers, func(s registry.ApexServer) bool { return string(s.Name) == a.GetName() })
 		isNeeded := d.isUsed[a.GetName()] && (isDelegated || !isOwn)
@@ -299,7 +302,8 @@ func (m *importer) mayBeCustomers(text string) bool {
 
 func isParking(tld *registry.TLD, domain string, a *fsmpb.HostAttribute) bool {
 	address, _ := netip.AddrFromSlice(a.GetAddresses()[0])
-	return (a.GetName() == domain || a.GetName() == string(registry.ParkedWWW(registry.DomainName(domain)))) && slices.Contains(tld.Policy.Parking.Addresses, address)
+	return (a.GetName() == domain || a.GetName() == string(registry.ParkedWWW(registry.DomainName(domain)))) &&
+		slices.Contains(tld.Policy.Parking.Addresses, address)
 }
 
 // nameFromZone returns the rest of a domain that only the zone file has.

@@ -30,7 +30,8 @@ func Seal(out io.Writer, deposit *os.File, name string, at time.Time, to Keys) e
 		return fmt.Errorf("pack the deposit: %w", err)
 	}
 	buffered := bufio.NewWriterSize(out, 1<<16)
-	message, err := openpgp.Encrypt(buffered, to, nil, &openpgp.FileHints{IsBinary: true, FileName: strings.TrimSuffix(name, ".xml") + ".tar", ModTime: at}, config())
+	message, err := openpgp.Encrypt(buffered, to, nil,
+		&openpgp.FileHints{IsBinary: true, FileName: strings.TrimSuffix(name, ".xml") + ".tar", ModTime: at}, config())
 	if err != nil {
 		return fmt.Errorf("encrypt the deposit: %w", err)
 	}

@@ -26,7 +26,8 @@ const (
 func (r *Context) abuseReportAdd(c *fsmpb.AbuseReportAdd) (*fsmpb.Result, error) {
 	d, found := r.tx.Domain(registry.DomainName(c.GetName()))
 	if !found {
-		return nil, Refuse(registry.CodeObjectDoesNotExist, "name", c.GetName(), "the name is not registered here; give the registered name, without the labels in front of it")
+		return nil, Refuse(registry.CodeObjectDoesNotExist, "name", c.GetName(),
+			"the name is not registered here; give the registered name, without the labels in front of it")
 	}
 	report := &registry.AbuseReport{
 		ID: r.newAbuseID(), Name: d.Name, Registrar: d.Sponsor, Category: c.GetCategory(), Details: c.GetDetails(), Reporter: c.GetReporter(), ReceivedAt: r.now,
@@ -86,7 +87,8 @@ func (r *Context) abuseReportDecide(c *fsmpb.AbuseReportDecide) (*fsmpb.Result, 
 // open case, whose measures may need a second person.
 func (r *Context) caseForReport(report *registry.AbuseReport) error {
 	if d, found := r.tx.Domain(report.Name); found && d.CreatedAt.After(report.ReceivedAt) {
-		return Refuse(registry.CodeStatusProhibits, "name", string(report.Name), "the name was deleted and registered again after this report came; dismiss the report, and record a new one if the abuse goes on")
+		return Refuse(registry.CodeStatusProhibits, "name", string(report.Name),
+			"the name was deleted and registered again after this report came; dismiss the report, and record a new one if the abuse goes on")
 	}
 	file, found := r.tx.CaseFile(report.CaseID)
 	switch {
@@ -99,7 +101,8 @@ func (r *Context) caseForReport(report *registry.AbuseReport) error {
 	case !file.ClosedAt.IsZero():
 		return Refuse(registry.CodeStatusProhibits, "case", report.CaseID, "the case is closed; choose another id")
 	case !r.tx.HasCaseName(file.ID, report.Name):
-		return Refuse(registry.CodeStatusProhibits, "case", report.CaseID, "%s is not in this case: add it first with \"cadastre case open\", or choose another id", report.Name)
+		return Refuse(registry.CodeStatusProhibits, "case", report.CaseID,
+			"%s is not in this case: add it first with \"cadastre case open\", or choose another id", report.Name)
 	}
 	return nil
 }

@@ -91,7 +91,8 @@ func (r *Context) isCountable(c *fsmpb.ActivityCount) bool {
 func (k *Checker) reportSent(c *fsmpb.ReportSent) {
 	k.Name("tld", c.GetTld())
 	k.TimeInRange("month", c.GetMonthMs())
-	k.Require(c.GetKind() == uint32(registry.ReportTransactions) || c.GetKind() == uint32(registry.ReportActivity), "kind", "", "ICANN accepts only the transactions report and the activity report")
+	k.Require(c.GetKind() == uint32(registry.ReportTransactions) || c.GetKind() == uint32(registry.ReportActivity),
+		"kind", "", "ICANN accepts only the transactions report and the activity report")
 	k.Require(len(c.GetSha256()) == sha256.Size, "sha256", "", "a digest must have %d bytes", sha256.Size)
 }
 

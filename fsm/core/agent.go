@@ -74,7 +74,8 @@ func (r *Context) requireStaffMay(house *registry.Registrar, name string, comman
 		return nil
 	}
 	if !person.Has(registry.SupportRole) {
-		return Refuse(registry.CodeAuthorization, "role", registry.SupportRole.String(), "this needs the role support, which %s does not have; see: cadastre person list", name)
+		return Refuse(registry.CodeAuthorization, "role", registry.SupportRole.String(),
+			"this needs the role support, which %s does not have; see: cadastre person list", name)
 	}
 	isOutside := func(tld registry.DomainName) bool { return len(person.TLDs) > 0 && !slices.Contains(person.TLDs, tld) }
 	tld, isAboutOne := r.tldOfCommand(command)
@@ -82,7 +83,8 @@ func (r *Context) requireStaffMay(house *registry.Registrar, name string, comman
 	case isAboutOne && !isOutside(tld) && command.GetHostUpdate().GetNewName() == "":
 	case !isAboutOne && command.row.Traits.Has(isNeededInEveryTLD):
 	case isAboutOne && isOutside(tld), slices.ContainsFunc(house.TLDs, isOutside):
-		return Refuse(registry.CodeAuthorization, "tld", string(tld), "the roles of %s are for %s only, but this command affects more than that", name, joinTLDs(person.TLDs))
+		return Refuse(registry.CodeAuthorization, "tld", string(tld),
+			"the roles of %s are for %s only, but this command affects more than that", name, joinTLDs(person.TLDs))
 	}
 	return nil
 }
@@ -108,7 +110,8 @@ func (r *Context) requireOnlyHouse(registrar *registry.Registrar) error {
 		return nil
 	}
 	if other, found := r.tx.HouseRegistrar(); found && other.ID != registrar.ID {
-		return Refuse(registry.CodeObjectExists, "house", string(other.ID), "the registry has a house registrar already; to end that, run: cadastre registrar set %s --house=false", shellword.Quote(other.ID))
+		return Refuse(registry.CodeObjectExists, "house", string(other.ID),
+			"the registry has a house registrar already; to end that, run: cadastre registrar set %s --house=false", shellword.Quote(other.ID))
 	}
 	return nil
 }

@@ -17,7 +17,8 @@ func (r *Context) requireOtherReviewer(p *registry.Proposal) error {
 	creator, err := r.tokenCreator()
 	for _, holder := range []string{r.actor.GetId(), creator} {
 		if holder != "" && (holder == staff || holder == p.TokenCreator) {
-			return Refuse(registry.CodeAuthorization, "proposal", "", "a second person must approve this order, because %s gave it or created the token that did", holder)
+			return Refuse(registry.CodeAuthorization, "proposal", "",
+				"a second person must approve this order, because %s gave it or created the token that did", holder)
 		}
 	}
 	return err

@@ -67,7 +67,8 @@ func (r *Context) apiTokenRevoke(c *fsmpb.APITokenRevoke) (*fsmpb.Result, error)
 func (r *Context) loginsForTokens(registrar, name string) (*registry.Person, *registry.Logins, error) {
 	actor, found := r.actingPerson()
 	if !found || !actor.ManagesLoginsOf(registry.RegistrarID(registrar), name) {
-		return nil, nil, Refuse(registry.CodeAuthorization, "person", name, "only an administrator (role keeper) or the registrar's manager can create and revoke another person's tokens")
+		return nil, nil, Refuse(registry.CodeAuthorization, "person", name,
+			"only an administrator (role keeper) or the registrar's manager can create and revoke another person's tokens")
 	}
 	return actor, r.tx.LoginsOf(registry.RegistrarID(registrar), name), nil
 }
@@ -103,7 +104,8 @@ func (k *Checker) apiTokenCreate(c *fsmpb.APITokenCreate) {
 	k.loginOwner(c.GetRegistrar(), c.GetName())
 	k.SHA256("token", c.GetTokenSha256())
 	k.Require(c.GetLabel() == "" || len(c.GetLabel()) <= 64 && IsLine(c.GetLabel()), "label", "", "a label is one line of at most 64 bytes")
-	k.Require(c.GetLifetimeSeconds() > 0 && c.GetLifetimeSeconds() <= registry.MaxAPITokenDays*24*3600, "expires", "", "a token lasts between a second and five years")
+	k.Require(c.GetLifetimeSeconds() > 0 && c.GetLifetimeSeconds() <= registry.MaxAPITokenDays*24*3600,
+		"expires", "", "a token lasts between a second and five years")
 	k.Count("from", len(c.GetNetworks()), maxAPITokenNetworks)
 	for _, text := range c.GetNetworks() {
 		network, err := netip.ParsePrefix(text)

@@ -37,7 +37,8 @@ func (r *Context) requireOwnToken() error {
 	if creator == "" {
 		return err
 	}
-	return Refuse(registry.CodeAuthorization, "token", "", "this needs two of the people themselves, and %s created this token: use a token of your own making, the command line or the console", creator)
+	return Refuse(registry.CodeAuthorization, "token", "",
+		"this needs two of the people themselves, and %s created this token: use a token of your own making, the command line or the console", creator)
 }
 
 // requireOtherHolder refuses an approval if one person could have sent both it and the proposal.
@@ -45,7 +46,8 @@ func (r *Context) requireOtherHolder(p *registry.Proposal) error {
 	creator, err := r.tokenCreator()
 	for _, holder := range []string{r.actor.GetId(), creator} {
 		if holder != "" && IsSender(p, holder) {
-			return Refuse(registry.CodeAuthorization, "proposal", "", "a second person must decide, because %s could send both the proposal and this approval, with a token created for somebody else", holder)
+			return Refuse(registry.CodeAuthorization, "proposal", "",
+				"a second person must decide, because %s could send both the proposal and this approval, with a token created for somebody else", holder)
 		}
 	}
 	return err

@@ -51,7 +51,8 @@ func requireSecond(people []*registry.Person, rules *registry.ApprovalRules) err
 			}
 		}
 		if able < 2 && !staff[others].Has(group.Role()) {
-			return Refuse(registry.CodeStatusProhibits, "second_person", group.String(), "fewer than two people have the role %s, which this rule requires: give the role to a second person first", group.Role())
+			return Refuse(registry.CodeStatusProhibits, "second_person", group.String(),
+				"fewer than two people have the role %s, which this rule requires: give the role to a second person first", group.Role())
 		}
 	}
 	return nil

@@ -91,7 +91,8 @@ func (r *Context) endRunningRemoval(nodeID string) {
 
 func (k *Checker) callPropose(c *fsmpb.CallPropose) {
 	k.Text("method", c.GetMethod())
-	k.Require(c.GetMethod() != "" && len(c.GetRequest()) <= maxCallBytes, "request", "", "a proposed call needs a method and a request of at most %d bytes", maxCallBytes)
+	k.Require(c.GetMethod() != "" && len(c.GetRequest()) <= maxCallBytes, "request",
+		"", "a proposed call needs a method and a request of at most %d bytes", maxCallBytes)
 	k.Text("node", c.GetNodeId())
 	k.Text("tld", c.GetTld())
 }

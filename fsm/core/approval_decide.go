@@ -82,7 +82,8 @@ func (rules *Rules) requireRoleToDecide(tx *store.ReadTx, operator string, p *re
 		case found && !person.Has(p.Group.Role()):
 			return Refuse(registry.CodeAuthorization, "role", p.Group.Role().String(), "this needs the role %s, which %s does not have", p.Group.Role(), operator)
 		case found && len(person.TLDs) > 0: // calls are about the whole cluster
-			return Refuse(registry.CodeAuthorization, "role", p.Group.Role().String(), "the roles of %s are for %s only, but this command affects more than that", operator, joinTLDs(person.TLDs))
+			return Refuse(registry.CodeAuthorization, "role", p.Group.Role().String(),
+				"the roles of %s are for %s only, but this command affects more than that", operator, joinTLDs(person.TLDs))
 		}
 		return nil
 	}

@@ -136,11 +136,14 @@ func (r *Context) requireRedirectServer(file *store.CaseFile, name registry.Doma
 	d, found := r.tx.Domain(parent)
 	switch {
 	case !found || IsUngranted(d) || d.Phase != registry.PhaseNone:
-		return Refuse(registry.CodeObjectDoesNotExist, "ns", string(name), "%s is not registered or is being deleted, and whoever gets it would have the redirected names: register it first", parent)
+		return Refuse(registry.CodeObjectDoesNotExist, "ns", string(name),
+			"%s is not registered or is being deleted, and whoever gets it would have the redirected names: register it first", parent)
 	case r.tx.HasCaseName(file.ID, parent):
-		return Refuse(registry.CodeParameterPolicy, "ns", string(name), "%s is a name of this case, so the name server would have no address: choose one elsewhere", parent)
+		return Refuse(registry.CodeParameterPolicy, "ns", string(name),
+			"%s is a name of this case, so the name server would have no address: choose one elsewhere", parent)
 	case !d.IsDelegated() && r.Has(registry.LevelDelegatedRedirects):
-		return Refuse(registry.CodeParameterPolicy, "ns", string(name), "%s is not delegated, so the name server would have no address: give that name servers or lift its hold first", parent)
+		return Refuse(registry.CodeParameterPolicy, "ns", string(name),
+			"%s is not delegated, so the name server would have no address: give that name servers or lift its hold first", parent)
 	}
 	return nil
 }
@@ -382,7 +385,8 @@ func (k *Checker) caseOpen(c *fsmpb.CaseOpen) {
 	switch c.GetType() {
 	case "", registry.CaseUDRP, registry.CaseURS, registry.CaseCourt, registry.CaseAbuse:
 	case registry.CaseDispute:
-		k.Require(k.Level >= registry.LevelDisputeCase, "type", c.GetType(), "this type needs feature level %d: run cadastre cluster raise-level", registry.LevelDisputeCase)
+		k.Require(k.Level >= registry.LevelDisputeCase, "type", c.GetType(),
+			"this type needs feature level %d: run cadastre cluster raise-level", registry.LevelDisputeCase)
 	default:
 		k.fail(registry.CodeParameterSyntax, "type", c.GetType(), "a case is of type udrp, urs, dispute, court or abuse")
 	}
@@ -421,7 +425,8 @@ func (k *Checker) caseClose(c *fsmpb.CaseClose) {
 
 func (k *Checker) caseRelease(c *fsmpb.CaseRelease) {
 	k.caseID(c.GetId())
-	k.Require(len(c.GetNames()) > 0 || c.GetLock() || c.GetHold() || c.GetRedirect(), "id", c.GetId(), "give the names to remove from the case, or the action to undo")
+	k.Require(len(c.GetNames()) > 0 || c.GetLock() || c.GetHold() || c.GetRedirect(),
+		"id", c.GetId(), "give the names to remove from the case, or the action to undo")
 	k.Require(k.Reason != "", "reason", "", "a change by the registry needs a reason, which the registrar is told")
 	k.Count("name", len(c.GetNames()), maxCaseNames)
 	for _, name := range c.GetNames() {

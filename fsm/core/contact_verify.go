@@ -81,7 +81,8 @@ func (r *Context) contactVerificationRequest(c *fsmpb.ContactVerificationRequest
 			fields = open
 		}
 		if len(fields) == 0 || slices.ContainsFunc(fields, func(field registry.CheckedField) bool { return !slices.Contains(open, field) }) {
-			return nil, Refuse(registry.CodeStatusProhibits, "id", c.GetId(), "there is no such request to withdraw; see: cadastre contact status %s", shellword.Quote(c.GetId()))
+			return nil, Refuse(registry.CodeStatusProhibits, "id", c.GetId(),
+				"there is no such request to withdraw; see: cadastre contact status %s", shellword.Quote(c.GetId()))
 		}
 		r.withdrawRequests(&next, fields)
 	} else {
@@ -170,7 +171,8 @@ func (r *Context) RecordReports(next *registry.Contact, reports []*fsmpb.CheckRe
 	for _, report := range reports {
 		fields := checkedFields(report.GetFields())
 		if at := slices.IndexFunc(fields, func(field registry.CheckedField) bool { return FailedByStaff(&r.tx.ReadTx, next.Checks.Of(field)) }); at >= 0 {
-			return Refuse(registry.CodeStatusProhibits, "field", string(fields[at]), "the registry found this value wrong: correct it before you report a check, or send the registry your evidence")
+			return Refuse(registry.CodeStatusProhibits, "field", string(fields[at]),
+				"the registry found this value wrong: correct it before you report a check, or send the registry your evidence")
 		}
 		if err := r.recordCheck(next, fields, report); err != nil {
 			return err
@@ -241,7 +243,8 @@ func (k *Checker) contactVerify(c *fsmpb.ContactVerify) {
 	}
 	k.checkReport(report)
 	k.Require(!report.GetFailed() || k.Reason != "", "reason", "", "a failed check starts a deadline, so it needs a reason")
-	k.Require(skipsReview(c) || len(c.GetEvidenceSha256()) == 0, "evidence", "", "the hash of the evidence is kept with an end date: give one, or leave the evidence out")
+	k.Require(skipsReview(c) || len(c.GetEvidenceSha256()) == 0, "evidence", "",
+		"the hash of the evidence is kept with an end date: give one, or leave the evidence out")
 	k.Require(!skipsReview(c) || !report.GetFailed() && (len(report.GetFields()) == 0 || slices.Contains(report.GetFields(), string(registry.CheckedName))),
 		"until", "", "an end date belongs to a successful check of the name")
 }
@@ -266,7 +269,8 @@ func (k *Checker) checkReports(reports []*fsmpb.CheckReport) {
 
 func (k *Checker) checkReport(report *fsmpb.CheckReport) {
 	k.checkedFields(report.GetFields())
-	k.Require(slices.Contains(registry.CheckMethods(), report.GetMethod()), "method", report.GetMethod(), "the method of a check is one of %s", strings.Join(registry.CheckMethods(), ", "))
+	k.Require(slices.Contains(registry.CheckMethods(), report.GetMethod()), "method",
+		report.GetMethod(), "the method of a check is one of %s", strings.Join(registry.CheckMethods(), ", "))
 	k.Require(report.GetReference() == "" || IsLine(report.GetReference()) && len(report.GetReference()) <= MaxTextChars,
 		"reference", "", "the reference of a check is one line of at most %d bytes", MaxTextChars)
 }
@@ -274,7 +278,8 @@ func (k *Checker) checkReport(report *fsmpb.CheckReport) {
 func (k *Checker) checkedFields(names []string) {
 	k.Count("field", len(names), len(registry.CheckedFields()))
 	for i, name := range names[:min(len(names), len(registry.CheckedFields()))] {
-		k.Require(slices.Contains(registry.CheckedFields(), registry.CheckedField(name)), "field", name, "the fields that can be checked are name, address, email and phone")
+		k.Require(slices.Contains(registry.CheckedFields(), registry.CheckedField(name)),
+			"field", name, "the fields that can be checked are name, address, email and phone")
 		k.Require(!slices.Contains(names[:i], name), "field", name, "the field is given twice")
 	}
 }

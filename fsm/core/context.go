@@ -83,7 +83,10 @@ func (rules *Rules) Apply(tx *store.Tx, logged *fsmpb.Command, now time.Time, ef
 		rules: rules, tx: tx, now: now, level: level, effects: effects,
 		actor: command.GetActor(), party: partyOf(command.GetActor()), reason: command.GetReason(), clTRID: command.GetCltrid(),
 	}
-	cause := store.Cause{ActorKind: uint32(r.actor.GetKind()), Actor: r.actor.GetId(), Person: personOrAgent(r.actor), CLTRID: command.GetCltrid(), Reason: command.GetReason(), At: now}
+	cause := store.Cause{
+		ActorKind: uint32(r.actor.GetKind()), Actor: r.actor.GetId(), Person: personOrAgent(r.actor),
+		CLTRID: command.GetCltrid(), Reason: command.GetReason(), At: now,
+	}
 	causeVerb(&cause, command, level)
 	if level >= registry.LevelCauseDetails {
 		cause.Node = cmp.Or(command.GetRequestId().GetViaNode(), command.GetRequestId().GetOriginNode())

@@ -53,7 +53,8 @@ func (k *Checker) findings(list []*fsmpb.DelegationFinding) {
 		}
 		for _, evidence := range []string{f.GetGot(), f.GetWant()} {
 			isPrintable := !strings.ContainsFunc(evidence, func(r rune) bool { return r < ' ' || r > '~' })
-			k.Require(isPrintable && len(evidence) <= registry.MaxEvidenceBytes, "evidence", "", "evidence is at most %d printable ASCII characters", registry.MaxEvidenceBytes)
+			k.Require(isPrintable && len(evidence) <= registry.MaxEvidenceBytes, "evidence",
+				"", "evidence is at most %d printable ASCII characters", registry.MaxEvidenceBytes)
 		}
 	}
 }

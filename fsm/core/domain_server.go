@@ -27,7 +27,8 @@ func (r *Context) domainServerUpdate(c *fsmpb.DomainServerUpdate) (*fsmpb.Result
 			return nil, Refuse(registry.CodeStatusProhibits, "status", s, "the name is on hold until its registrant is verified; see: cadastre contact verify --help")
 		}
 		if status := registry.Status(s); old.CaseStatuses.Has(status) && !old.OwnStatuses().Has(status) {
-			return nil, Refuse(registry.CodeStatusProhibits, "status", s, "a case or the registry lock set this status, and only they can remove it: see \"cadastre domain status\"")
+			return nil, Refuse(registry.CodeStatusProhibits, "status", s,
+				"a case or the registry lock set this status, and only they can remove it: see \"cadastre domain status\"")
 		}
 	}
 	own, err := changeServerStatuses(registry.KindDomain, old.OwnStatuses(), c.GetAddStatuses(), c.GetRemoveStatuses())
@@ -62,7 +63,8 @@ func (r *Context) domainServerDelete(c *fsmpb.DomainServerDelete) (*fsmpb.Result
 		return nil, err
 	}
 	if domain.Phase != registry.PhaseNone && !c.GetNow() {
-		return nil, Refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingDelete), "the domain is being deleted already; it can be purged now (--now)")
+		return nil, Refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingDelete),
+			"the domain is being deleted already; it can be purged now (--now)")
 	}
 	_, isGone := r.endName(tld, domain, ending{at: r.now, refunds: true, purges: c.GetNow()})
 	result := OK()
@@ -115,7 +117,8 @@ func (r *Context) domainServerRenew(c *fsmpb.DomainServerRenew) (*fsmpb.Result, 
 	}
 	forbidding := cmp.Or(deletionBar(&r.tx.ReadTx, old), FirstOf(old.Statuses, registry.StatusPendingTransfer))
 	if forbidding != "" {
-		return nil, Refuse(registry.CodeStatusProhibits, "status", string(forbidding), "the status forbids renewal: restore a deleted name first, and let a transfer end")
+		return nil, Refuse(registry.CodeStatusProhibits, "status", string(forbidding),
+			"the status forbids renewal: restore a deleted name first, and let a transfer end")
 	}
 	years, err := policy.PeriodYears(tld, c.GetPeriodYears())
 	if err != nil {
@@ -311,7 +314,9 @@ func (r *Context) domainServerTransfer(c *fsmpb.DomainServerTransfer) (*fsmpb.Re
 
 // variantsGoingAlong names the variants that staff transfer with a domain. It refuses to give a
 // locked one another registrant through a name that shows no lock.
-func (r *Context) variantsGoingAlong(named *registry.Domain, variants []*registry.Domain, to registry.RegistrarID, isNewHolder bool) (names []string, err error) {
+func (r *Context) variantsGoingAlong(
+	named *registry.Domain, variants []*registry.Domain, to registry.RegistrarID, isNewHolder bool,
+) (names []string, err error) {
 	if !r.Has(registry.LevelVariantSets) {
 		return nil, nil
 	}
@@ -359,7 +364,9 @@ func (r *Context) isReturnTo(registrar *registry.Registrar, d *registry.Domain) 
 
 // decideTransfer hands one domain over. What was the losing registrar's as the domain's
 // organisation has no part in it any more.
-func (r *Context) decideTransfer(tld *registry.TLD, d *registry.Domain, to registry.RegistrarID, registrant registry.ContactID, change registry.Change) *registry.Transfer {
+func (r *Context) decideTransfer(
+	tld *registry.TLD, d *registry.Domain, to registry.RegistrarID, registrant registry.ContactID, change registry.Change,
+) *registry.Transfer {
 	if d.Transfer.IsPending() {
 		d = r.FailDomainTransfer(d, registry.TransferServerCancelled, r.now)
 	}
@@ -385,7 +392,8 @@ func (r *Context) decideTransfer(tld *registry.TLD, d *registry.Domain, to regis
 // requireDecided refuses a decision about a name whose registration still waits for staff.
 func (r *Context) requireDecided(d *registry.Domain) error {
 	if IsUngranted(d) && r.Has(registry.LevelRequestLife) {
-		return Refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingCreate), "the registration is waiting for manual review: approve or refuse it first; see: cadastre approval list")
+		return Refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingCreate),
+			"the registration is waiting for manual review: approve or refuse it first; see: cadastre approval list")
 	}
 	return nil
 }

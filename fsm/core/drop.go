@@ -40,7 +40,8 @@ func (r *Context) checkName(request *policy.NameRequest) (registry.IDN, error) {
 		return named, err
 	}
 	if !r.purgeAsTick(request.TLD, d, at) {
-		return named, Refuse(registry.CodeObjectExists, "name", string(d.Name), "many delegations use hosts below the name, and its purge has not finished: try again in a second")
+		return named, Refuse(registry.CodeObjectExists, "name", string(d.Name),
+			"many delegations use hosts below the name, and its purge has not finished: try again in a second")
 	}
 	return r.checkFreeName(request)
 }
@@ -97,13 +98,15 @@ func (r *Context) awardName(token *registry.AllocationToken) error {
 	held, until := policy.AuctionName(r.tx, name)
 	switch {
 	case r.tx.HasDomain(name):
-		return Refuse(registry.CodeObjectExists, "name", string(name), "the name is registered: ask for a token after the event auction.opened, and before the winner has registered it")
+		return Refuse(registry.CodeObjectExists, "name", string(name),
+			"the name is registered: ask for a token after the event auction.opened, and before the winner has registered it")
 	case held == nil:
 		return Refuse(registry.CodeStatusProhibits, "name", string(name), "the name is not held for an auction, or no longer")
 	case !policy.IsOpenAfterDrop(r.tx, tld, name, r.now) || len(policy.KeptByCases(r.tx, tld, name)) > 0:
 		return Refuse(registry.CodeStatusProhibits, "name", string(name), "the registry has withdrawn the name, so that the winner could not register it")
 	case token.ValidUntil.After(policy.AddDays(r.now, policy.MaxAuctionDays)):
-		return Refuse(registry.CodeParameterRange, "valid_until", token.ValidUntil.Format(time.RFC3339), "a winner's token is valid for at most %d days", policy.MaxAuctionDays)
+		return Refuse(registry.CodeParameterRange, "valid_until", token.ValidUntil.Format(time.RFC3339),
+			"a winner's token is valid for at most %d days", policy.MaxAuctionDays)
 	case token.ValidUntil.IsZero():
 		token.ValidUntil = until
 	}

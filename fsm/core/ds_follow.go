@@ -86,7 +86,8 @@ func CheckMayFollowNow(tx *store.ReadTx, d *registry.Domain) error {
 		return read < maxVersionsRead
 	})
 	if followed >= maxAutomaticPerDay {
-		return Refuse(registry.CodeStatusProhibits, "name", string(d.Name), "it was changed automatically %d times in the last 24 hours, which is the limit", maxAutomaticPerDay)
+		return Refuse(registry.CodeStatusProhibits, "name", string(d.Name),
+			"it was changed automatically %d times in the last 24 hours, which is the limit", maxAutomaticPerDay)
 	}
 	return nil
 }

@@ -141,7 +141,8 @@ func (r *Context) requireGranted(field string, name registry.DomainName) error {
 		return nil
 	}
 	if d, found := r.tx.Domain(name); found && IsUngranted(d) {
-		return Refuse(registry.CodeStatusProhibits, field, string(name), "the registration is waiting for manual review; you can create name servers under it once it is approved")
+		return Refuse(registry.CodeStatusProhibits, field, string(name),
+			"the registration is waiting for manual review; you can create name servers under it once it is approved")
 	}
 	return nil
 }

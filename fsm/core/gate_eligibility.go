@@ -125,7 +125,8 @@ func (r *Context) requireEligibleUsers(old, next *registry.Contact) error {
 	}
 	if !isComplete {
 		return Refuse(registry.CodeParameterPolicy, "id", string(old.ID),
-			"the contact would no longer meet the rules of .%s for registrants, and has too many names to check each: create another contact, and update the names", endangered[0].Name)
+			"the contact would no longer meet the rules of .%s for registrants, and has too many names to check each: create another contact, and update the names",
+			endangered[0].Name)
 	}
 	return nil
 }

@@ -26,7 +26,8 @@ func (r *Context) requireOneRegistrant(old, next *registry.Domain) error {
 	}
 	for _, other := range policy.VariantsOf(r.tx, tld, next.Name, next.IDN) {
 		if !policy.MayShareHolder(r.tx, tld, next, other) {
-			return Refuse(registry.CodeParameterPolicy, "registrant", string(next.Registrant), "the name is a variant of %s and must have the same registrant", other.Name)
+			return Refuse(registry.CodeParameterPolicy, "registrant", string(next.Registrant),
+				"the name is a variant of %s and must have the same registrant", other.Name)
 		}
 	}
 	return nil

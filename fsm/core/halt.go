@@ -23,7 +23,8 @@ func (h *Halt) Error() string {
 	}
 	text := fmt.Sprintf("entry %d of the log cannot be applied: %s; the node stops rather than diverge", h.Index, h.Reason)
 	if h.Digest != "" {
-		text += fmt.Sprintf(". If most nodes stop at it, have all of them skip it (docs/operators/emergencies.md, \"An entry that stops the registry\"): `cadastre node skip-entry --config FILE --index %d --digest %s`", h.Index, h.Digest)
+		text += fmt.Sprintf(". If most nodes stop at it, have all of them skip it (docs/operators/emergencies.md, \"An entry that stops the registry\"): `cadastre node skip-entry --config FILE --index %d --digest %s`",
+			h.Index, h.Digest)
 	}
 	return text
 }

@@ -139,5 +139,6 @@ func (r *Context) requireResolvable(tld *registry.TLD, host *registry.Host) erro
 			return nil
 		}
 	}
-	return Refuse(registry.CodeAssociationForbids, "ns", string(host.Name), "the host has no address yet, which it needs inside a TLD of this registry; the registrar of its parent domain must add one")
+	return Refuse(registry.CodeAssociationForbids, "ns", string(host.Name),
+		"the host has no address yet, which it needs inside a TLD of this registry; the registrar of its parent domain must add one")
 }

@@ -45,7 +45,8 @@ func (r *Context) requireRenameCapacity(host *registry.Host, users int) error {
 		registrars += " " + string(host.Sponsor)
 	}
 	if renamed+users > room {
-		return Refuse(registry.CodeConflict, "name", string(host.Name), "other hosts of many domains have just been renamed; send the command again in %s", renameWindow)
+		return Refuse(registry.CodeConflict, "name", string(host.Name),
+			"other hosts of many domains have just been renamed; send the command again in %s", renameWindow)
 	}
 	r.tx.PutTask(store.TaskHostsRenamed, "", fmt.Sprintf("%d/%d%s", window, renamed+users, registrars))
 	return nil

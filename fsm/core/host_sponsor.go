@@ -18,16 +18,17 @@ func (r *Context) passSponsorToHosts(d *registry.Domain, after registry.DomainNa
 	hosts := listOfNames(func(after registry.DomainName, most int) []registry.DomainName {
 		return r.tx.SubordinateHostsAfter(d.Name, after, most)
 	})
-	Walk(r, store.TaskHostsFollow, store.Task{Subject: string(d.Name), Cursor: string(after)}, r.Bound(hostSponsorStep), hosts, func(name registry.DomainName) bool {
-		if host, found := r.tx.Host(name); found {
-			r.inheritSponsor(d, host)
-			if len(host.Addresses) > 0 && r.Has(registry.LevelDerivedPublication) {
-				r.markHostDirty(name) // if it was imported before its domain, it had no glue until now
+	Walk(r, store.TaskHostsFollow, store.Task{Subject: string(d.Name), Cursor: string(after)},
+		r.Bound(hostSponsorStep), hosts, func(name registry.DomainName) bool {
+			if host, found := r.tx.Host(name); found {
+				r.inheritSponsor(d, host)
+				if len(host.Addresses) > 0 && r.Has(registry.LevelDerivedPublication) {
+					r.markHostDirty(name) // if it was imported before its domain, it had no glue until now
+				}
 			}
-		}
-		r.extraWork++
-		return true
-	})
+			r.extraWork++
+			return true
+		})
 }
 
 // inheritSponsor gives a host to the sponsor of the domain above it, and returns it as it is then.

@@ -41,7 +41,8 @@ func (k *Checker) idnTableLoad(c *fsmpb.IDNTableLoad) {
 	total := c.GetTotalBytes()
 	offset := c.GetOffset()
 	k.Require(total <= idn.MaxRulesetBytes, "total_bytes", "", "a compiled table has at most %d bytes", idn.MaxRulesetBytes)
-	k.Require(offset < total && len(c.GetPart()) == int(min(total-offset, idnPartBytes)), "part", "", "a part has %d bytes, or is the rest of the table", idnPartBytes)
+	k.Require(offset < total && len(c.GetPart()) == int(min(total-offset, idnPartBytes)),
+		"part", "", "a part has %d bytes, or is the rest of the table", idnPartBytes)
 }
 
 func (k *Checker) idnTableRemove(c *fsmpb.IDNTableRemove) { k.idnTag(c.GetTag()) }
@@ -85,7 +86,8 @@ func (r *Context) idnTableLoad(c *fsmpb.IDNTableLoad) (*fsmpb.Result, error) {
 			return nil, err
 		}
 		if table.HasUnkeyedVariants() && !r.Has(registry.LevelUnkeyedVariants) {
-			return nil, Refuse(registry.CodeParameterPolicy, "tag", t.Tag, "the variants of this table need feature level %d: run cadastre cluster raise-level", registry.LevelUnkeyedVariants)
+			return nil, Refuse(registry.CodeParameterPolicy, "tag", t.Tag,
+				"the variants of this table need feature level %d: run cadastre cluster raise-level", registry.LevelUnkeyedVariants)
 		}
 		t.Name = table.Name
 		t.Version = table.Version

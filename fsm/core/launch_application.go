@@ -189,7 +189,8 @@ func (r *Context) requireStillFree(tld *registry.TLD, a *registry.Application, d
 		domain.IDN = named
 		return err
 	case policy.UnavailableReserved, policy.UnavailableReservedVariant:
-		return Refuse(registry.CodeParameterPolicy, "name", string(domain.Name), "the label, or one of which it is a variant, was reserved since it was applied for; allocate it with --reserved, or reject the application")
+		return Refuse(registry.CodeParameterPolicy, "name", string(domain.Name),
+			"the label, or one of which it is a variant, was reserved since it was applied for; allocate it with --reserved, or reject the application")
 	default:
 		return err
 	}

@@ -18,7 +18,8 @@ func (r *Context) approvalDecideAtLevel5(c *fsmpb.ApprovalDecide) (*fsmpb.Result
 	}
 	lapsesAt := LapsesAt(&r.tx.ReadTx, p)
 	switch {
-	case p.State == registry.ProposalRefused, p.State == registry.ProposalApproved && (p.Method == "" || !c.GetApprove()): // a call can fail, and be approved again
+	// a call can fail, and be approved again
+	case p.State == registry.ProposalRefused, p.State == registry.ProposalApproved && (p.Method == "" || !c.GetApprove()):
 		return nil, Refuse(registry.CodeStatusProhibits, "proposal", number, "%s has already decided on this proposal", p.DecidedBy)
 	case c.GetApprove() && p.Author == r.actor.GetId():
 		return nil, Refuse(registry.CodeAuthorization, "proposal", number, "a second person must decide, because the proposal's author is %s", p.Author)
@@ -37,7 +38,8 @@ func (r *Context) approvalDecideAtLevel5(c *fsmpb.ApprovalDecide) (*fsmpb.Result
 	isConfirmed := c.GetApprove() && p.State == registry.ProposalUrgent
 	if c.GetApprove() && p.State == registry.ProposalWaits && p.Method == "" && p.Group != registry.ApproveRegistration {
 		if command := r.rules.Proposed(p); baseVersion(&r.tx.ReadTx, command) != p.Seen {
-			return nil, Refuse(registry.CodeConflict, "proposal", number, "%s has changed since it was proposed: refuse the proposal, review the object and send the command again", command.Target())
+			return nil, Refuse(registry.CodeConflict, "proposal", number,
+				"%s has changed since it was proposed: refuse the proposal, review the object and send the command again", command.Target())
 		}
 		var err error
 		if result, err = r.applyProposed(p); err != nil {

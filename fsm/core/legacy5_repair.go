@@ -180,7 +180,9 @@ func (r *Context) proposeAgain(d *registry.Domain, requester registry.RegistrarI
 		update.Name = name // an import does not bring what was asked for
 		request.Body = &fsmpb.Command_DomainUpdate{DomainUpdate: update}
 	}
-	p := &registry.Proposal{Group: registry.ApproveRegistration, State: registry.ProposalWaits, Author: string(requester), At: r.tx.LeaderNow(), Command: Marshal(request)}
+	p := &registry.Proposal{
+		Group: registry.ApproveRegistration, State: registry.ProposalWaits, Author: string(requester), At: r.tx.LeaderNow(), Command: Marshal(request),
+	}
 	r.tx.AddProposal(p, maxProposals)
 	next := *d
 	pending := *d.Pending

@@ -117,7 +117,8 @@ func (r *Context) correctImportedHosts(tld *registry.TLD, domain registry.Domain
 		case sameAddresses(host.Addresses, addresses):
 			continue
 		case !r.isFromZoneFile(host.ROID):
-			return false, Refuse(registry.CodeObjectExists, "name", string(domain), "the name is registered, and its host %s has been given other addresses here", host.Name)
+			return false, Refuse(registry.CodeObjectExists, "name", string(domain),
+				"the name is registered, and its host %s has been given other addresses here", host.Name)
 		}
 		if err := r.checkAddresses(tld, addresses); err != nil {
 			return false, err

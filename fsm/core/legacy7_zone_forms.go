@@ -114,7 +114,8 @@ func (r *Context) importAttributesAgain(tld *registry.TLD, domain *registry.Doma
 			missing--
 		case !isInOrBelow(have.Name, domain.Name): // those below it may only have been there for others
 			others++
-		case r.Has(registry.LevelWholeCorrections) && !slices.ContainsFunc(c.GetHosts(), func(h *fsmpb.ImportedHost) bool { return h.GetName() == string(have.Name) }):
+		case r.Has(registry.LevelWholeCorrections) &&
+			!slices.ContainsFunc(c.GetHosts(), func(h *fsmpb.ImportedHost) bool { return h.GetName() == string(have.Name) }):
 			others++ // the file lacks its addresses
 		}
 	}

@@ -8,7 +8,8 @@ func (r *Context) requireListBound(field string, before, after, limit int) error
 	if after <= max(before, limit) || !r.Has(registry.LevelListBounds) {
 		return nil
 	}
-	return Refuse(registry.CodeParameterPolicy, field, "", "there would be %d of them, at most %d are allowed: remove those that are no longer needed", after, limit)
+	return Refuse(registry.CodeParameterPolicy, field, "",
+		"there would be %d of them, at most %d are allowed: remove those that are no longer needed", after, limit)
 }
 
 // Bound returns a bound on the objects that one command or tick looks at or changes. Tests lower it

@@ -156,7 +156,8 @@ func (m *mirror) updateContact(o *fsmpb.ImportedObject, have, told *registry.Con
 		m.remark("it has been erased here, and stays so")
 		return ImportPresent
 	case m.hasErasure(have.ROID) && (!m.isUntouched(have.ROID) || !told.UpdatedAt.After(have.UpdatedAt)):
-		return m.stays(changed, "former values of it have been erased, and the file may have those; give it a later updated_at, or have its registrar update it once the TLD is live")
+		return m.stays(changed,
+			"former values of it have been erased, and the file may have those; give it a later updated_at, or have its registrar update it once the TLD is live")
 	case mayHaveLiveUser(m.tx, contactLink(have)):
 		return m.stays(changed, "names of a live TLD use it, or too many names to tell")
 	case !m.cameByMirror(have.ROID) && !m.isUntouched(have.ROID):

@@ -136,7 +136,8 @@ func (m *mirror) comparePeriods(o *fsmpb.ImportedObject, have, told *registry.Do
 			m.lose(LossPolicy, "in the old registry its %s still runs; by the policy here it would have ended at %s", p.GetStatus(), FormatTime(before[at].EndsAt))
 		}
 	}
-	if have == nil || have.Phase != registry.PhaseNone || told.Phase != registry.PhaseNone || have.Sponsor != told.Sponsor || !have.ExpiresAt.Equal(told.ExpiresAt) {
+	if have == nil || have.Phase != registry.PhaseNone || told.Phase != registry.PhaseNone ||
+		have.Sponsor != told.Sponsor || !have.ExpiresAt.Equal(told.ExpiresAt) {
 		return
 	}
 	now := told.RGPPeriods(time.Time{})

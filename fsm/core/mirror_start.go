@@ -28,7 +28,8 @@ func (r *Context) importFollow(c *fsmpb.ImportFollow) (*fsmpb.Result, error) {
 	case !tld.FollowedUntil.IsZero():
 		return nil, Refuse(registry.CodeStatusProhibits, "tld", c.GetTld(), "the TLD has been live since %s, and cannot follow again", FormatTime(tld.FollowedUntil))
 	case !r.tx.HasNameCounts() || isForgetting:
-		return nil, Refuse(registry.CodeStatusProhibits, "tld", c.GetTld(), "the registry is still counting names, or clearing away a removed TLD: try again in a minute")
+		return nil, Refuse(registry.CodeStatusProhibits, "tld", c.GetTld(),
+			"the registry is still counting names, or clearing away a removed TLD: try again in a minute")
 	case r.tx.HasNames(tld.Name):
 		return nil, Refuse(registry.CodeAssociationForbids, "tld", c.GetTld(),
 			"only an empty TLD can follow another registry, and this one has names or open applications; see: cadastre domain list --tld %s", tld.Name)

@@ -13,7 +13,8 @@ func (r *Context) nodeJoin(c *fsmpb.NodeJoin) (*fsmpb.Result, error) {
 	node := nodeFromProto(c.GetNode())
 	supported := max(1, c.GetNode().GetMaxFeatureLevel()) // the text with it is part of kept results
 	if level := r.tx.FeatureLevel(); level > supported {
-		return nil, Refuse(registry.CodeFeatureLevel, "node", node.ID, "the cluster is at feature level %d, the node's program supports %d: install a newer one", level, supported)
+		return nil, Refuse(registry.CodeFeatureLevel, "node", node.ID,
+			"the cluster is at feature level %d, the node's program supports %d: install a newer one", level, supported)
 	}
 	token, found := r.tx.JoinToken(c.GetTokenSha256())
 	switch {

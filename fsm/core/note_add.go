@@ -15,6 +15,7 @@ func (r *Context) noteAdd(c *fsmpb.NoteAdd) (*fsmpb.Result, error) {
 }
 
 func (k *Checker) noteAdd(c *fsmpb.NoteAdd) {
-	k.Require(c.GetName() != "" && len(c.GetName()) <= MaxTextChars && IsLine(c.GetName()), "name", c.GetName(), "give the name, id or ROID that the note is about")
+	k.Require(c.GetName() != "" && len(c.GetName()) <= MaxTextChars && IsLine(c.GetName()),
+		"name", c.GetName(), "give the name, id or ROID that the note is about")
 	k.Require(c.GetText() != "" && len(c.GetText()) <= maxNoteBytes, "text", "", "a note must have 1 to %d bytes", maxNoteBytes)
 }

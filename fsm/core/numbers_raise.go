@@ -11,7 +11,8 @@ import (
 const maxNumberFloor = 1 << 52
 
 func (k *Checker) numbersRaise(c *fsmpb.NumbersRaise) {
-	k.Require(c.GetFloor() <= maxNumberFloor, "floor", fmt.Sprint(c.GetFloor()), "numbers go on above at most %d; check this machine's clock", uint64(maxNumberFloor))
+	k.Require(c.GetFloor() <= maxNumberFloor, "floor", fmt.Sprint(c.GetFloor()),
+		"numbers go on above at most %d; check this machine's clock", uint64(maxNumberFloor))
 	if c.GetPeriods() != nil {
 		k.periodsHold(c.GetPeriods())
 	}

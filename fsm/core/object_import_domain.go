@@ -186,7 +186,8 @@ func (m *importer) requireCurrency(tld *registry.TLD, sponsor registry.Registrar
 		return nil
 	}
 	if found && !registrar.HasAccount(tld.Policy.Currency) && m.tx.FeatureLevel() >= registry.LevelGate {
-		return Refuse(registry.CodeBilling, "currency", registrar.Currency, "the registrar's account is not in %s, the currency of .%s", tld.Policy.Currency, tld.Name)
+		return Refuse(registry.CodeBilling, "currency", registrar.Currency,
+			"the registrar's account is not in %s, the currency of .%s", tld.Policy.Currency, tld.Name)
 	}
 	return nil
 }

@@ -85,7 +85,8 @@ func (m *importer) beginOverdueCheck(d *registry.Domain) {
 	}
 	until := m.now.Add(timeToRenew)
 	d.Verification = d.Verification.PutOff(until)
-	m.lose(LossExpired, "its deadline for verification ended at %s: unless its registrant is verified by %s, it is held or deleted then", FormatTime(due), FormatTime(until))
+	m.lose(LossExpired, "its deadline for verification ended at %s: unless its registrant is verified by %s, it is held or deleted then",
+		FormatTime(due), FormatTime(until))
 }
 
 func FormatTime(at time.Time) string { return at.Format(time.RFC3339) }

@@ -133,7 +133,8 @@ func (m *importer) redactImported(imported *registry.Contact) *registry.Contact 
 		}
 		if !imported.UpdatedAt.After(e.At) && imported.HasValuesIn(fields...) {
 			imported = imported.Without(fields...)
-			m.lose(LossOtherData, "without its values in %s, which may be those that were erased before a restore; give it an updated_at after %s, or have its registrar update it",
+			m.lose(LossOtherData,
+				"without its values in %s, which may be those that were erased before a restore; give it an updated_at after %s, or have its registrar update it",
 				strings.Join(e.FieldNames(), ", "), e.At.UTC().Format(time.RFC3339))
 		}
 	}

@@ -132,7 +132,8 @@ func (m *importer) sameTransfer(have, told *registry.Transfer) bool {
 func (m *importer) sameState(a, b *registry.Domain) bool {
 	sameGrace := func(x, y registry.Grace) bool { return x.Kind == y.Kind && m.sameEnd(x.EndsAt, y.EndsAt, b) }
 	return slices.Equal(a.Statuses, b.Statuses) && a.HasRegistryLock == b.HasRegistryLock && m.sameTransfer(a.Transfer, b.Transfer) &&
-		m.sameDeadline(a.Verification, b.Verification) && a.Phase == b.Phase && m.sameEnd(a.PhaseEndsAt, b.PhaseEndsAt, b) && slices.EqualFunc(a.Graces, b.Graces, sameGrace)
+		m.sameDeadline(a.Verification, b.Verification) && a.Phase == b.Phase &&
+		m.sameEnd(a.PhaseEndsAt, b.PhaseEndsAt, b) && slices.EqualFunc(a.Graces, b.Graces, sameGrace)
 }
 
 func takeState(a, b *registry.Domain) {

@@ -77,7 +77,8 @@ func (m *importer) sourceContact(o *fsmpb.ImportedObject, roid registry.ROID, id
 	c := o.GetContact()
 	contact := &registry.Contact{
 		Provenance: m.provenance(o, roid), ID: id, Statuses: m.statuses(o), Transfer: m.transfer(o), Voice: PhoneFromProto(c.GetVoice()),
-		Fax: PhoneFromProto(c.GetFax()), Email: c.GetEmail(), AdditionalEmail: additionalEmailFromProto(c.GetAdditionalEmail()), Disclose: discloseFromProto(c.GetDisclose()),
+		Fax: PhoneFromProto(c.GetFax()), Email: c.GetEmail(),
+		AdditionalEmail: additionalEmailFromProto(c.GetAdditionalEmail()), Disclose: discloseFromProto(c.GetDisclose()),
 		Kind: registry.ContactKind(c.GetKind()), Identity: IdentityFromProto(c.GetIdentity()), Checks: importedChecks(o),
 		HasUnconfirmedEmail: o.GetHasUnconfirmedEmail(),
 	}

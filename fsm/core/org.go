@@ -74,7 +74,8 @@ func changeOrgRoles(have []registry.OrgRole, add, remove []*fsmpb.OrgRole) ([]re
 		at := find(given.GetType())
 		switch {
 		case !registry.IsOrgRoleType(registry.OrgRoleType(given.GetType())):
-			return nil, Refuse(registry.CodeParameterPolicy, "role", given.GetType(), "a role is registrar, reseller, privacyproxy or dns-operator (RFC 8543 section 7.3)")
+			return nil, Refuse(registry.CodeParameterPolicy, "role", given.GetType(),
+				"a role is registrar, reseller, privacyproxy or dns-operator (RFC 8543 section 7.3)")
 		case at < 0:
 			at = len(next)
 			next = append(next, registry.OrgRole{Type: registry.OrgRoleType(given.GetType()), ID: given.GetId()})
@@ -146,7 +147,8 @@ func (r *Context) orgParent(child registry.OrgID, given string) (registry.OrgID,
 			return parent.ID, nil
 		}
 		if above.Parent.Key() == child.Key() {
-			return "", Refuse(registry.CodeParameterPolicy, "parentId", given, "the organisation stands above its parent already; trees have no cycles (RFC 8543 section 3.6)")
+			return "", Refuse(registry.CodeParameterPolicy, "parentId", given,
+				"the organisation stands above its parent already; trees have no cycles (RFC 8543 section 3.6)")
 		}
 		next, found := r.tx.Org(above.Parent)
 		if !found {
@@ -282,10 +284,12 @@ func (r *Context) orgDelete(c *fsmpb.OrgDelete) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	if r.tx.OrgHasChildren(org.ID) {
-		return nil, Refuse(registry.CodeAssociationForbids, "id", c.GetId(), "other organisations have this one as their parent; delete or move them first (RFC 8543 section 4.2.2)")
+		return nil, Refuse(registry.CodeAssociationForbids, "id", c.GetId(),
+			"other organisations have this one as their parent; delete or move them first (RFC 8543 section 4.2.2)")
 	}
 	if r.tx.OrgIsLinked(org.ID) {
-		return nil, Refuse(registry.CodeAssociationForbids, "id", c.GetId(), "objects are linked to this organisation; it cannot be deleted while linked (RFC 8543 section 4.2.2)")
+		return nil, Refuse(registry.CodeAssociationForbids, "id", c.GetId(),
+			"objects are linked to this organisation; it cannot be deleted while linked (RFC 8543 section 4.2.2)")
 	}
 	r.putOrg(org, nil)
 	return OK(), nil
@@ -407,10 +411,12 @@ func (r *Context) orgServerUpdate(c *fsmpb.OrgServerUpdate) (*fsmpb.Result, erro
 		return nil, err
 	}
 	if statuses.Has(registry.StatusHold) && statuses.Has(registry.StatusTerminated) {
-		return nil, Refuse(registry.CodeParameterPolicy, "status", string(registry.StatusTerminated), "an organisation is either on hold or terminated (RFC 8543 section 3.4)")
+		return nil, Refuse(registry.CodeParameterPolicy, "status", string(registry.StatusTerminated),
+			"an organisation is either on hold or terminated (RFC 8543 section 3.4)")
 	}
 	if statuses.Has(registry.StatusTerminated) && !old.Statuses.Has(registry.StatusTerminated) && r.tx.OrgIsLinked(old.ID) {
-		return nil, Refuse(registry.CodeAssociationForbids, "status", string(registry.StatusTerminated), "an organisation that is terminated is not linked (RFC 8543 section 3.4); put it on hold until its links are gone")
+		return nil, Refuse(registry.CodeAssociationForbids, "status", string(registry.StatusTerminated),
+			"an organisation that is terminated is not linked (RFC 8543 section 3.4); put it on hold until its links are gone")
 	}
 	next := *old
 	next.Statuses = statuses

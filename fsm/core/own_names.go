@@ -23,7 +23,8 @@ func (r *Context) checkOwnNames(old, next *registry.TLD) error {
 		}
 		if domain, found := r.tx.Domain(above); found && !domain.Statuses.Has(registry.StatusServerUpdateProhibited) {
 			return Refuse(registry.CodeAssociationForbids, "apex_servers", string(name),
-				"%s is registered, and whoever has it answers for the address of this server; if the name is the registry's own, forbid its updates first: cadastre domain status %s --add serverUpdateProhibited", above, above)
+				"%s is registered, and whoever has it answers for the address of this server; if the name is the registry's own, forbid its updates first: cadastre domain status %s --add serverUpdateProhibited",
+				above, above)
 		}
 	}
 	return nil

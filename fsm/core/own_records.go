@@ -24,10 +24,12 @@ func (r *Context) checkOwnRecords(old, next *registry.TLD) error {
 		case r.tx.HasDomain(name):
 			return Refuse(registry.CodeObjectExists, "records", string(record.Name), "%s is registered, so its records belong on its own name servers", name)
 		case name == next.Policy.SacrificialDomain:
-			return Refuse(registry.CodeParameterPolicy, "records", string(record.Name), "%s is the sacrificial domain, which holds only the hosts of purged domains", name)
+			return Refuse(registry.CodeParameterPolicy, "records", string(record.Name),
+				"%s is the sacrificial domain, which holds only the hosts of purged domains", name)
 		case old != nil && policy.OwnRecordUnder(&old.Policy, name) != "":
 		case policy.OwnName(&next.Policy, name) == "" && policy.ReservedClassOf(r.tx, r.level, next, name.FirstLabel()) == registry.NotReserved:
-			return Refuse(registry.CodeParameterPolicy, "records", string(record.Name), "the zone's own records lie under reserved labels: add '%s' to reserved_labels", name.FirstLabel())
+			return Refuse(registry.CodeParameterPolicy, "records", string(record.Name),
+				"the zone's own records lie under reserved labels: add '%s' to reserved_labels", name.FirstLabel())
 		}
 	}
 	return nil

@@ -29,7 +29,8 @@ func (r *Context) passkeyAdd(c *fsmpb.PasskeyAdd) (*fsmpb.Result, error) {
 		return nil, Refuse(registry.CodeParameterPolicy, "passkey", "", "a person has at most %d passkeys: remove one first", maxPasskeys)
 	}
 	logins.Passkeys = append(logins.Passkeys, registry.Passkey{
-		ID: c.GetId(), PublicKey: c.GetPublicKey(), Label: c.GetLabel(), IsBackupEligible: c.GetIsBackupEligible(), SignCount: c.GetSignCount(), AddedAt: r.tx.LeaderNow(),
+		ID: c.GetId(), PublicKey: c.GetPublicKey(), Label: c.GetLabel(),
+		IsBackupEligible: c.GetIsBackupEligible(), SignCount: c.GetSignCount(), AddedAt: r.tx.LeaderNow(),
 	})
 	r.tx.PutLogins(logins)
 	if len(r.tx.ChallengeKey()) == 0 {

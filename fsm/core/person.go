@@ -76,7 +76,8 @@ func (r *Context) personOf(c *fsmpb.PersonSet) (*registry.Person, error) {
 	for _, input := range c.GetRoles() {
 		role := registry.PersonRole(min(input, 255))
 		if !slices.Contains(allowed, role) {
-			return nil, Refuse(registry.CodeParameterPolicy, "role", role.String(), "the roles of staff are viewer, support, policy, finance, keeper and, from feature level 6 on, zone and auction; those of a registrar's people are technical, billing and manager")
+			return nil, Refuse(registry.CodeParameterPolicy, "role", role.String(),
+				"the roles of staff are viewer, support, policy, finance, keeper and, from feature level 6 on, zone and auction; those of a registrar's people are technical, billing and manager")
 		}
 		if !person.Has(role) {
 			person.Roles = append(person.Roles, role)
@@ -98,13 +99,16 @@ func (r *Context) personOf(c *fsmpb.PersonSet) (*registry.Person, error) {
 func requireEffect(p *registry.Person) error {
 	switch {
 	case p.ReadsZoneOnly() && len(p.Roles) > 1:
-		return Refuse(registry.CodeParameterPolicy, "role", registry.ZoneRole.String(), "this role stands alone: all other roles of staff read everything, also the changes of zones")
+		return Refuse(registry.CodeParameterPolicy, "role", registry.ZoneRole.String(),
+			"this role stands alone: all other roles of staff read everything, also the changes of zones")
 	case p.Has(registry.AuctionRole) && len(p.Roles) > 1:
-		return Refuse(registry.CodeParameterPolicy, "role", registry.AuctionRole.String(), "this role stands alone: it is for an outside service, and the role policy includes all that it allows")
+		return Refuse(registry.CodeParameterPolicy, "role", registry.AuctionRole.String(),
+			"this role stands alone: it is for an outside service, and the role policy includes all that it allows")
 	case p.Registrar != "" && len(p.TLDs) > 0:
 		return Refuse(registry.CodeParameterPolicy, "tld", string(p.TLDs[0]), "only the roles of staff can be limited to TLDs")
 	case p.Registrar == "" && len(p.CertificateSHA256) > 0:
-		return Refuse(registry.CodeParameterPolicy, "certificate", "", "staff are known by the name in an operator's certificate; a requester's certificate is for a registrar's people")
+		return Refuse(registry.CodeParameterPolicy, "certificate", "",
+			"staff are known by the name in an operator's certificate; a requester's certificate is for a registrar's people")
 	case p.Name == registry.Others && p.OpenID.Subject != "":
 		return Refuse(registry.CodeParameterPolicy, "openid", p.OpenID.Subject, "an OpenID identity belongs to one person: name that person")
 	}
@@ -160,7 +164,8 @@ func requireKeeper(people []*registry.Person, name string) error {
 		return p.Registrar == "" && p.Has(registry.KeeperRole) && len(p.TLDs) == 0
 	}
 	if isLimited && !slices.ContainsFunc(people, isKeeper) {
-		return Refuse(registry.CodeStatusProhibits, "name", name, "nobody would be an administrator of all TLDs: first run cadastre person set NAME --role keeper for yourself or another person")
+		return Refuse(registry.CodeStatusProhibits, "name", name,
+			"nobody would be an administrator of all TLDs: first run cadastre person set NAME --role keeper for yourself or another person")
 	}
 	return nil
 }

@@ -81,7 +81,9 @@ func extendDigest(digest, part []byte) []byte {
 }
 
 func (r *Context) newPlan(action *fsmpb.PlanAction) *store.Plan {
-	p := &store.Plan{Number: r.tx.NextPlanNumber(), State: registry.PlanDraft, Action: Marshal(action), Author: r.actor.GetId(), Reason: r.reason, CreatedAt: r.now}
+	p := &store.Plan{
+		Number: r.tx.NextPlanNumber(), State: registry.PlanDraft, Action: Marshal(action), Author: r.actor.GetId(), Reason: r.reason, CreatedAt: r.now,
+	}
 	p.Digest = extendDigest(nil, p.Action)
 	p.CLTRID = r.clTRID
 	command := r.rules.commandOfAction(action, "")
@@ -143,7 +145,8 @@ func (r *Context) planAdd(c *fsmpb.PlanAdd) (_ *fsmpb.Result, err error) {
 
 // PlanTooLarge is the refusal of a plan with more than registry.MaxPlanItems.
 func PlanTooLarge() error {
-	return Refuse(registry.CodeParameterRange, "plan", "", "a plan has at most %d objects: divide the list, or undo the later part of the time first", registry.MaxPlanItems)
+	return Refuse(registry.CodeParameterRange, "plan", "",
+		"a plan has at most %d objects: divide the list, or undo the later part of the time first", registry.MaxPlanItems)
 }
 
 func (r *Context) planStart(c *fsmpb.PlanStart) (*fsmpb.Result, error) {
@@ -188,7 +191,8 @@ func (r *Context) planStop(c *fsmpb.PlanStop) (*fsmpb.Result, error) {
 	case !found || hasRoles && !SeesPlan(&r.tx.ReadTx, r.actor.GetId(), person.TLDs, p):
 		return nil, NoSuchPlan(c.GetPlan())
 	case hasRoles && !person.Has(role):
-		return nil, Refuse(registry.CodeAuthorization, "role", role.String(), "this needs the role %s, which %s does not have; see: cadastre person list", role, r.actor.GetId())
+		return nil, Refuse(registry.CodeAuthorization, "role", role.String(),
+			"this needs the role %s, which %s does not have; see: cadastre person list", role, r.actor.GetId())
 	case p.State != registry.PlanDraft && p.State != registry.PlanRunning:
 		return nil, Refuse(registry.CodeStatusProhibits, "plan", fmt.Sprint(p.Number), "the plan is %s already", p.State)
 	}

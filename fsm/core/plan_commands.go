@@ -161,7 +161,8 @@ func (k *Checker) planAction(action *fsmpb.PlanAction) {
 	case action.GetBody() == nil || action.GetRegistrarMove() != nil:
 		k.fail(registry.CodeParameterMissing, "action", "", "a plan changes, locks, transfers, restores or deletes names, or undoes changes")
 	case undo != nil:
-		k.Require(IsLine(undo.GetActor()) && len(undo.GetActor()) <= MaxTextChars, "actor", "", "name the registrar, person, API token or plan whose changes are to be undone")
+		k.Require(IsLine(undo.GetActor()) && len(undo.GetActor()) <= MaxTextChars, "actor",
+			"", "name the registrar, person, API token or plan whose changes are to be undone")
 		k.Require(undo.GetSinceMs() > 0, "since", "", "say since when the changes are to be undone")
 		k.Require(undo.GetUntilMs() == 0 || undo.GetUntilMs() >= undo.GetSinceMs(), "until", "", "the end of the time lies before its beginning")
 	default:

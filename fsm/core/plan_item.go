@@ -82,7 +82,9 @@ func (c *itemChange) stage() error {
 	command := c.rules.commandOfAction(c.action, c.item.GetName())
 	command.Actor = c.actor
 	p := c.plan
-	cause := store.Cause{ActorKind: uint32(c.actor.GetKind()), Actor: p.Author, Approver: p.Approver, Reason: p.Reason, CLTRID: p.CLTRID, Plan: p.Number, At: c.now}
+	cause := store.Cause{
+		ActorKind: uint32(c.actor.GetKind()), Actor: p.Author, Approver: p.Approver, Reason: p.Reason, CLTRID: p.CLTRID, Plan: p.Number, At: c.now,
+	}
 	causeVerb(&cause, command, c.level)
 	cause.Case, cause.SecretCase = casesOfCause(&c.tx.ReadTx, command)
 	c.tx.SetCause(cause)

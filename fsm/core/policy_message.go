@@ -16,7 +16,8 @@ func PolicyFromProto(p *fsmpb.TLDPolicy) registry.TLDPolicy {
 		p = &fsmpb.TLDPolicy{}
 	}
 	out := registry.TLDPolicy{
-		TTLBounds: ttlBoundsFromProto(p.GetTtlBounds()), LaunchPhases: launchPhasesFromProto(p.GetLaunchPhases()), PriceChanges: priceChangesFromProto(p.GetPriceChanges()),
+		TTLBounds: ttlBoundsFromProto(p.GetTtlBounds()), LaunchPhases: launchPhasesFromProto(p.GetLaunchPhases()),
+		PriceChanges: priceChangesFromProto(p.GetPriceChanges()),
 	}
 	copyMatchingFields(&out, p)
 	out.DataModel = registry.DataModel(min(p.GetDataModel(), math.MaxUint8))
@@ -55,7 +56,9 @@ func PolicyFromProto(p *fsmpb.TLDPolicy) registry.TLDPolicy {
 
 // PolicyToProto converts a policy to its form in the log.
 func PolicyToProto(p *registry.TLDPolicy) *fsmpb.TLDPolicy {
-	out := &fsmpb.TLDPolicy{TtlBounds: ttlBoundsToProto(p.TTLBounds), LaunchPhases: launchPhasesToProto(p.LaunchPhases), PriceChanges: priceChangesToProto(p.PriceChanges)}
+	out := &fsmpb.TLDPolicy{
+		TtlBounds: ttlBoundsToProto(p.TTLBounds), LaunchPhases: launchPhasesToProto(p.LaunchPhases), PriceChanges: priceChangesToProto(p.PriceChanges),
+	}
 	copyMatchingFields(out, p)
 	out.Approval = staffApprovalToProto(&p.Approval)
 	out.Promotions = promotionsToProto(p.Promotions)

@@ -22,9 +22,11 @@ func (r *Context) setPriceClass(tld *registry.TLD, next *registry.Domain, class 
 		next.PriceClass = ""
 		next.Agreed = registry.AgreedPrices{}
 	case !listed.IsPremium():
-		return Refuse(registry.CodeParameterPolicy, "price_class", class, "the name is not on the list of premium names, which has the prices; add it first: cadastre premium load")
+		return Refuse(registry.CodeParameterPolicy, "price_class", class,
+			"the name is not on the list of premium names, which has the prices; add it first: cadastre premium load")
 	case listed.Class != class:
-		return Refuse(registry.CodeParameterPolicy, "price_class", class, "the name is on the list of premium names with the class %s; give that, or change the list first", listed.Class)
+		return Refuse(registry.CodeParameterPolicy, "price_class", class,
+			"the name is on the list of premium names with the class %s; give that, or change the list first", listed.Class)
 	default:
 		next.PriceClass, next.Agreed = class, listed.Agreed(r.now)
 	}
@@ -47,7 +49,9 @@ func (m *importer) setPrices(tld *registry.TLD, d *registry.Domain, o *fsmpb.Imp
 	listed := policy.PricesOfNew(m.tx, tld, d.Name, m.now)
 	switch {
 	case class != "" && agreed != nil:
-		d.PriceClass, d.Agreed = class, registry.AgreedPrices{RenewMinor: agreed.GetRenewMinor(), RestoreMinor: agreed.GetRestoreMinor(), At: importedTime(agreed.GetAtMs())}
+		d.PriceClass, d.Agreed = class, registry.AgreedPrices{
+			RenewMinor: agreed.GetRenewMinor(), RestoreMinor: agreed.GetRestoreMinor(), At: importedTime(agreed.GetAtMs()),
+		}
 		if !listed.IsPremium() {
 			m.lose(LossPremium, "it keeps its class %s, and costs the usual prices until its label is on the list of premium names: cadastre premium load", class)
 		}
@@ -77,7 +81,8 @@ func (k *Checker) importedPrices(o *fsmpb.ImportedObject) {
 	k.lines("price_class", o.GetPriceClass())
 	if p := o.GetAgreedPrices(); p != nil {
 		k.TimeInRange("prices_agreed_at", p.GetAtMs())
-		k.Require(p.GetAtMs() != 0 && money.Of(p.GetRenewMinor()).IsBetween(money.Amount{}, money.Of(maxAgreedMinor)) && money.Of(p.GetRestoreMinor()).IsBetween(money.Amount{}, money.Of(maxAgreedMinor)),
+		k.Require(p.GetAtMs() != 0 && money.Of(p.GetRenewMinor()).IsBetween(money.Amount{}, money.Of(maxAgreedMinor)) &&
+			money.Of(p.GetRestoreMinor()).IsBetween(money.Amount{}, money.Of(maxAgreedMinor)),
 			"agreed_prices", "", "agreed prices have a date, and are neither negative nor above the highest amount")
 	}
 }

@@ -35,7 +35,8 @@ func promotionsFromProto(promotions []*fsmpb.Promotion) (out []registry.Promotio
 	for _, p := range promotions {
 		out = append(out, registry.Promotion{
 			Name: p.GetName(), From: time.UnixMilli(p.GetFromMs()).UTC(), Until: time.UnixMilli(p.GetUntilMs()).UTC(),
-			Operations: convertTexts[registry.Operation](p.GetOperations()), Years: slices.Clone(p.GetYears()), Registrars: convertTexts[registry.RegistrarID](p.GetRegistrars()),
+			Operations: convertTexts[registry.Operation](p.GetOperations()),
+			Years:      slices.Clone(p.GetYears()), Registrars: convertTexts[registry.RegistrarID](p.GetRegistrars()),
 			PriceMinor: p.GetPriceMinor(), DiscountPercent: p.GetDiscountPercent(), IncludesPremium: p.GetIncludesPremium(),
 		})
 	}

@@ -54,7 +54,8 @@ func (r *Context) changeAccounts(next *registry.Registrar, c *fsmpb.RegistrarUpd
 			return err
 		}
 		next.Billing = &registry.BillingDetails{
-			Party: PartyFromProto(details.GetParty()), Tax: TaxFromProto(details.GetTax()), TermsDays: details.GetTermsDays(), BuyerReference: details.GetBuyerReference(),
+			Party: PartyFromProto(details.GetParty()), Tax: TaxFromProto(details.GetTax()),
+			TermsDays: details.GetTermsDays(), BuyerReference: details.GetBuyerReference(),
 			TaxChanges: changes,
 		}
 	}
@@ -66,7 +67,8 @@ func (k *Checker) registrarAccounts(c *fsmpb.RegistrarUpdate) {
 	k.Reference(c.GetDepositReference())
 	k.BookingDay(c.GetDepositBookedOn(), c.GetDepositMinor() != 0)
 	k.DiffersFrom(c.GetDepositDiffersFromRow(), c.GetDepositMinor() != 0)
-	k.Require(c.GetDepositReference() == "" || c.GetDepositMinor() != 0, "reference", c.GetDepositReference(), "a reference belongs to a payment; give the amount too")
+	k.Require(c.GetDepositReference() == "" || c.GetDepositMinor() != 0, "reference",
+		c.GetDepositReference(), "a reference belongs to a payment; give the amount too")
 	k.Require(c.GetAccountCurrency() == "" || c.DepositMinor != nil || c.CreditLimitMinor != nil || c.LowBalanceMinor != nil,
 		"currency", c.GetAccountCurrency(), "this selects the account for a deposit, a credit limit or a low balance; give one of them")
 	if details := c.GetBilling(); details != nil {

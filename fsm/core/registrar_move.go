@@ -71,7 +71,8 @@ func (r *Context) requireNoOtherMove(move *store.RegistrarMove) (same bool, err 
 		case other.From == move.From && other.To == move.To && other.TLD == move.TLD:
 			same = true
 		case other.From == move.From || other.To == move.From || other.From == move.To:
-			err = Refuse(registry.CodeStatusProhibits, "id", string(move.From), "the objects of %s are still moving to %s; wait until they are there", other.From, other.To)
+			err = Refuse(registry.CodeStatusProhibits, "id", string(move.From),
+				"the objects of %s are still moving to %s; wait until they are there", other.From, other.To)
 		}
 		return !same && err == nil
 	})

@@ -79,7 +79,9 @@ func (r *Context) continueMove(move *store.RegistrarMove) {
 }
 
 // moveIndexed is movePart for the objects that each finds of the registrar.
-func moveIndexed[T any](move *store.RegistrarMove, most int, each func(registry.RegistrarID, string, func(string, *T) bool), hand func(*store.RegistrarMove, *T) bool) bool {
+func moveIndexed[T any](
+	move *store.RegistrarMove, most int, each func(registry.RegistrarID, string, func(string, *T) bool), hand func(*store.RegistrarMove, *T) bool,
+) bool {
 	var objects []*T // what is written is not to disturb the scan
 	each(move.From, move.Cursor, func(place string, object *T) bool {
 		objects = append(objects, object)

@@ -104,7 +104,8 @@ func requirePersonCapacity(people []*registry.Person, registrar registry.Registr
 		return Refuse(registry.CodeParameterPolicy, "registrar", string(registrar), "the limit of %d people is reached: remove one first", maxPeople)
 	}
 	if registrar != "" && count > maxPeopleOfRegistrar {
-		return Refuse(registry.CodeParameterPolicy, "registrar", string(registrar), "the registrar has reached the limit of %d people: remove one first", maxPeopleOfRegistrar)
+		return Refuse(registry.CodeParameterPolicy, "registrar", string(registrar),
+			"the registrar has reached the limit of %d people: remove one first", maxPeopleOfRegistrar)
 	}
 	return nil
 }
@@ -126,7 +127,8 @@ func (r *Context) unlockByTwo(old *registry.Domain, c *fsmpb.DomainUnlock) (*fsm
 	person := r.actor.GetPerson()
 	if len(able) < 2 || !slices.Contains(able, person) {
 		return nil, Refuse(registry.CodeAuthorization, "person", person,
-			"this needs two of the registrar's people, each added by the registry, or by a manager at least %d days ago; otherwise ask the registry", int(newPersonWait.Hours()/24))
+			"this needs two of the registrar's people, each added by the registry, or by a manager at least %d days ago; otherwise ask the registry",
+			int(newPersonWait.Hours()/24))
 	}
 	if err := r.requireOwnToken(); err != nil {
 		return nil, err

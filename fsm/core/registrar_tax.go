@@ -31,7 +31,8 @@ func (k *Checker) TaxCategory(t *fsmpb.BillingTax) {
 	k.Require((category == registry.TaxStandard) == (t.GetRate() != 0) && t.GetRate() <= registry.WholeTaxRate, "tax_rate", rate,
 		"category S needs a rate above 0 and up to 100 percent, and the others have none")
 	k.Require(category != registry.TaxExempt || t.GetNote() != "", "tax_note", "", "category E needs a note that says why the sale is exempt")
-	k.Require(category != registry.TaxStandard && category != registry.TaxZeroRated || t.GetNote() == "", "tax_note", t.GetNote(), "only the categories E, AE and O have a note")
+	k.Require(category != registry.TaxStandard && category != registry.TaxZeroRated || t.GetNote() == "",
+		"tax_note", t.GetNote(), "only the categories E, AE and O have a note")
 }
 
 func TaxFromProto(t *fsmpb.BillingTax) registry.Tax {

@@ -30,7 +30,9 @@ func (r *Context) needsStaff(tld *registry.TLD, need registry.StaffNeed, registr
 
 // pend returns what is to wait with its domain, and adds it to the proposals, where staff finds it.
 func (r *Context) pend(tld *registry.TLD, need registry.StaffNeed, command *fsmpb.Command) (*registry.PendingAction, error) {
-	p := &registry.Proposal{Group: registry.ApproveRegistration, State: registry.ProposalWaits, Author: string(r.RegistrarID()), At: r.tx.LeaderNow(), Command: Marshal(command)}
+	p := &registry.Proposal{
+		Group: registry.ApproveRegistration, State: registry.ProposalWaits, Author: string(r.RegistrarID()), At: r.tx.LeaderNow(), Command: Marshal(command),
+	}
 	if r.actor.GetStaff() != "" {
 		var err error
 		if p.TokenCreator, err = r.tokenCreator(); err != nil {

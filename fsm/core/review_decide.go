@@ -49,7 +49,8 @@ func (r *Context) decideRegistration(p *registry.Proposal, approve bool) (isDeci
 	voices := slices.Clone(d.Pending.ApprovedBy)
 	if r.Has(registry.LevelRequestLife) {
 		if r.tx.IsFrozen(d.TLD) {
-			return false, Refuse(registry.CodeStatusProhibits, "tld", string(d.TLD), "the TLD is frozen: approve the request afterwards, its time does not run meanwhile")
+			return false, Refuse(registry.CodeStatusProhibits, "tld", string(d.TLD),
+				"the TLD is frozen: approve the request afterwards, its time does not run meanwhile")
 		}
 		if IsUngranted(d) && d.IsLockInForce() {
 			return false, Refuse(registry.CodeStatusProhibits, "name", string(d.Name), "the registry has locked the name: lift the lock first, or refuse the request")
@@ -144,7 +145,8 @@ func (r *Context) grantCreate(tld *registry.TLD, d *registry.Domain) {
 	next.CreatedAt, next.ExpiresAt = r.now, policy.AddYears(r.now, d.Pending.Years)
 	row := r.postSale(d, r.now, store.LedgerRow{
 		Kind: store.LedgerCreate, From: store.RegistrarAccount(d.Sponsor), To: store.AccountRevenue, Request: reserved.Request,
-		Amount: reserved.Amount.Minus(money.Of(d.Pending.DropFeeMinor)), Currency: cmp.Or(reserved.Currency, tld.Policy.Currency), Object: string(d.Name), Years: d.Pending.Years, At: r.now,
+		Amount:   reserved.Amount.Minus(money.Of(d.Pending.DropFeeMinor)),
+		Currency: cmp.Or(reserved.Currency, tld.Policy.Currency), Object: string(d.Name), Years: d.Pending.Years, At: r.now,
 	})
 	next.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, tld.Policy.AddGraceDays), ChargeRow: row}}
 	var paid *Paid
@@ -197,7 +199,8 @@ func (r *Context) grantTransfer(tld *registry.TLD, d *registry.Domain) error {
 // grantUpdate does an update as if its registrar sent it now.
 func (r *Context) grantUpdate(tld *registry.TLD, d *registry.Domain, sender *fsmpb.Actor) error {
 	if len(d.Pending.Update) == 0 {
-		return Refuse(registry.CodeParameterMissing, "name", string(d.Name), "the request was imported without its details: refuse it, so that the registrar can send it again")
+		return Refuse(registry.CodeParameterMissing, "name", string(d.Name),
+			"the request was imported without its details: refuse it, so that the registrar can send it again")
 	}
 	update := pendingUpdate(d)
 	next, err := r.updatedDomain(tld, withoutRequest(d), update)

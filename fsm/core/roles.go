@@ -33,7 +33,8 @@ func requireRoleOf(tx *store.ReadTx, operator string, command Command, from Send
 	needed := rolesFor(command, from)
 	if person.Has(registry.AuctionRole) {
 		if !namesWinnerOnly(command.GetAllocationTokenCreate()) {
-			return Refuse(registry.CodeAuthorization, "role", operator, "the role auction allows only a token for the winner of an auction, at the usual price and without opening reserved names")
+			return Refuse(registry.CodeAuthorization, "role", operator,
+				"the role auction allows only a token for the winner of an auction, at the usual price and without opening reserved names")
 		}
 		needed = nil
 	}
@@ -46,7 +47,8 @@ func requireRoleOf(tx *store.ReadTx, operator string, command Command, from Send
 		return nil
 	}
 	tld, _ := tldOf(tx, command)
-	return Refuse(registry.CodeAuthorization, "tld", string(tld), "the roles of %s are for %s only, but this command affects more than that", operator, joinTLDs(person.TLDs))
+	return Refuse(registry.CodeAuthorization, "tld", string(tld),
+		"the roles of %s are for %s only, but this command affects more than that", operator, joinTLDs(person.TLDs))
 }
 
 // staysWithin reports whether all that an operator's command reaches lies in the TLDs.

@@ -66,7 +66,8 @@ func (r *Context) requireCitedCase(command Command) error {
 }
 
 func noSuchCase(id string) error {
-	return Refuse(registry.CodeObjectDoesNotExist, "case", id, "there is no such case; see: cadastre case list. For a case that is tracked elsewhere, give its type too")
+	return Refuse(registry.CodeObjectDoesNotExist, "case", id,
+		"there is no such case; see: cadastre case list. For a case that is tracked elsewhere, give its type too")
 }
 
 // SeesSecret reports whether a member of staff may read the reasons of the secret case with the id.

@@ -29,7 +29,9 @@ func (r *Context) sessionOpen(c *fsmpb.SessionOpen) (*fsmpb.Result, error) {
 	if !r.takeProof(c, person, logins) {
 		return nil, Refuse(registry.CodeAuthentication, "name", c.GetName(), "this login link or credential has been used, has expired or was revoked")
 	}
-	session := registry.Session{TokenSHA256: c.GetTokenSha256(), IsTicket: c.GetIsTicket(), Way: registry.LoginWay(c.GetWay()), Address: c.GetAddress(), BeganAt: now, UsedAt: now}
+	session := registry.Session{
+		TokenSHA256: c.GetTokenSha256(), IsTicket: c.GetIsTicket(), Way: registry.LoginWay(c.GetWay()), Address: c.GetAddress(), BeganAt: now, UsedAt: now,
+	}
 	if session.Way == registry.LoginByPasskey {
 		session.PasskeyID = c.GetProof()
 	}
@@ -101,7 +103,8 @@ func (r *Context) loginEnd(c *fsmpb.LoginEnd) (*fsmpb.Result, error) {
 	registrar := registry.RegistrarID(c.GetRegistrar())
 	actor, found := r.actingPerson()
 	if !found || !actor.ManagesLoginsOf(registrar, c.GetName()) {
-		return nil, Refuse(registry.CodeAuthorization, "name", c.GetName(), "only an administrator (role keeper) or the registrar's manager can end another person's logins")
+		return nil, Refuse(registry.CodeAuthorization, "name", c.GetName(),
+			"only an administrator (role keeper) or the registrar's manager can end another person's logins")
 	}
 	logins := r.tx.LoginsOf(registrar, c.GetName())
 	dropSession(logins, c.GetTokenSha256())
@@ -129,7 +132,8 @@ func (r *Context) actingPerson() (*registry.Person, bool) {
 func (r *Context) onIdentityChanged(next *registry.Person) {
 	logins := r.tx.LoginsOf(next.Registrar, next.Name)
 	old, found := r.tx.Person(next.Registrar, next.Name)
-	if found && (len(old.CertificateSHA256) > 0 && !bytes.Equal(old.CertificateSHA256, next.CertificateSHA256) || old.OpenID.Subject != "" && old.OpenID != next.OpenID) {
+	if found && (len(old.CertificateSHA256) > 0 && !bytes.Equal(old.CertificateSHA256, next.CertificateSHA256) ||
+		old.OpenID.Subject != "" && old.OpenID != next.OpenID) {
 		logins.Sessions = nil
 		logins.Passkeys = nil
 		logins.APITokens = nil
@@ -165,7 +169,8 @@ func (k *Checker) loginOwner(registrar, name string) {
 
 func (k *Checker) loginMethod(method uint32) {
 	isInvitation := method == uint32(registry.LoginByInvitation) && k.Level >= registry.LevelOnboarding
-	k.Require(isInvitation || method >= uint32(registry.LoginByCertificate) && method <= uint32(registry.LoginByPasskey), "way", "", "there is no such way to log in")
+	k.Require(isInvitation || method >= uint32(registry.LoginByCertificate) && method <= uint32(registry.LoginByPasskey),
+		"way", "", "there is no such way to log in")
 }
 
 func (k *Checker) sessionOpen(c *fsmpb.SessionOpen) {

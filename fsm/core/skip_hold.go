@@ -80,5 +80,7 @@ func (rules *Rules) Try(tx *store.ReadTx, command *fsmpb.Command, now time.Time)
 
 // TryTick tries a tick that runs all jobs that are not stopped.
 func (rules *Rules) TryTick(tx *store.ReadTx, now time.Time) (job string, fails bool) {
-	return rules.Try(tx, &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}, now)
+	return rules.Try(tx, &fsmpb.Command{
+		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}},
+	}, now)
 }

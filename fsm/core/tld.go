@@ -41,11 +41,13 @@ func (r *Context) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 		tld.Following = old.Following
 		tld.FollowedUntil = old.FollowedUntil
 		if tld.Policy.HostAttributes != old.Policy.HostAttributes {
-			return nil, Refuse(registry.CodeParameterPolicy, "host_attributes", c.GetName(), "whether name servers are objects or attributes is chosen when a TLD is made (RFC 5731 section 1.1)")
+			return nil, Refuse(registry.CodeParameterPolicy, "host_attributes", c.GetName(),
+				"whether name servers are objects or attributes is chosen when a TLD is made (RFC 5731 section 1.1)")
 		}
 	} else {
 		if _, found := r.tx.Task(store.TaskForgetLists, string(tld.Name)); found {
-			return nil, Refuse(registry.CodeStatusProhibits, "name", c.GetName(), "the lists of the former TLD of this name are still being deleted: try again in a minute")
+			return nil, Refuse(registry.CodeStatusProhibits, "name", c.GetName(),
+				"the lists of the former TLD of this name are still being deleted: try again in a minute")
 		}
 		if err := r.checkNesting(tld); err != nil {
 			return nil, err
@@ -125,7 +127,8 @@ func (r *Context) checkSacrificialDomain(old, next *registry.TLD) error {
 		return nil
 	}
 	if old != nil && old.Policy.SacrificialDomain != "" && len(r.tx.SubordinateHosts(old.Policy.SacrificialDomain, 1)) > 0 {
-		return Refuse(registry.CodeAssociationForbids, "sacrificial_domain", string(old.Policy.SacrificialDomain), "hosts live on under the present sacrificial domain")
+		return Refuse(registry.CodeAssociationForbids, "sacrificial_domain",
+			string(old.Policy.SacrificialDomain), "hosts live on under the present sacrificial domain")
 	}
 	if name != "" && r.tx.HasDomain(name) {
 		return Refuse(registry.CodeObjectExists, "sacrificial_domain", string(name), "the sacrificial domain is registered")
@@ -161,14 +164,16 @@ func addressesFromProto(addresses [][]byte) []netip.Addr {
 // name lives.
 func (r *Context) requireNobodyPays(tld *registry.TLD, currency string) error {
 	if !r.tx.HasNameCounts() {
-		return Refuse(registry.CodeAssociationForbids, "currency", currency, "the names of each registrar are still being counted after the feature level was raised; try again in some minutes")
+		return Refuse(registry.CodeAssociationForbids, "currency", currency,
+			"the names of each registrar are still being counted after the feature level was raised; try again in some minutes")
 	}
 	for _, registrar := range r.tx.Registrars() {
 		if !registrar.HasAccount(tld.Policy.Currency) {
 			continue
 		}
 		if names := r.tx.NamesOf(tld.Name, registrar.ID); names > 0 {
-			return Refuse(registry.CodeAssociationForbids, "currency", currency, "%s has %d names and applications under .%s, and its account in %s", registrar.ID, names, tld.Name, tld.Policy.Currency)
+			return Refuse(registry.CodeAssociationForbids, "currency", currency,
+				"%s has %d names and applications under .%s, and its account in %s", registrar.ID, names, tld.Name, tld.Policy.Currency)
 		}
 	}
 	return nil
@@ -218,12 +223,14 @@ func (r *Context) checkNesting(tld *registry.TLD) error {
 	}
 	for _, other := range below {
 		if _, found := r.tx.TLDOf(other.Name); !found && other.Name.Parent() != tld.Name {
-			return Refuse(registry.CodeParameterPolicy, "name", name, "it cannot delegate .%s, which is served here and is more than one label below it: first make .%s a TLD",
+			return Refuse(registry.CodeParameterPolicy, "name", name,
+				"it cannot delegate .%s, which is served here and is more than one label below it: first make .%s a TLD",
 				other.Name, other.Name.AncestorWithLabels(tld.Name.Labels()+1))
 		}
 	}
 	if host, found := r.tx.Host(tld.Name); found {
-		return Refuse(registry.CodeObjectExists, "name", name, "a host object of registrar %s has this name, which a TLD cannot share: have it renamed or deleted first", host.Sponsor)
+		return Refuse(registry.CodeObjectExists, "name", name,
+			"a host object of registrar %s has this name, which a TLD cannot share: have it renamed or deleted first", host.Sponsor)
 	}
 	return nil
 }
@@ -233,11 +240,13 @@ func (r *Context) checkNesting(tld *registry.TLD) error {
 func (r *Context) checkBelow(parent *registry.TLD, name registry.DomainName) error {
 	above := name.AncestorWithLabels(parent.Name.Labels() + 1)
 	if domain, found := r.tx.Domain(above); found {
-		return Refuse(registry.CodeObjectExists, "name", string(name), "%s is registered under .%s by registrar %s: it has to be deleted and purged first", above, parent.Name, domain.Sponsor)
+		return Refuse(registry.CodeObjectExists, "name", string(name),
+			"%s is registered under .%s by registrar %s: it has to be deleted and purged first", above, parent.Name, domain.Sponsor)
 	}
 	switch {
 	case above != name:
-		return Refuse(registry.CodeParameterPolicy, "name", string(name), "a TLD must be directly under the one that delegates it, which is .%s: first make .%s a TLD", parent.Name, above)
+		return Refuse(registry.CodeParameterPolicy, "name", string(name),
+			"a TLD must be directly under the one that delegates it, which is .%s: first make .%s a TLD", parent.Name, above)
 	case parent.Policy.SacrificialDomain == name:
 		return Refuse(registry.CodeObjectExists, "name", string(name), "it is the sacrificial domain of .%s: give that TLD another one first", parent.Name)
 	case policy.OwnRecordUnder(&parent.Policy, name) != "":
@@ -251,7 +260,8 @@ func (r *Context) checkBelow(parent *registry.TLD, name registry.DomainName) err
 		return open == nil
 	})
 	if open != nil {
-		return Refuse(registry.CodeObjectExists, "name", string(name), "registrar %s has applied for the name under .%s: decide on application %s first", open.Domain.Sponsor, parent.Name, open.ID)
+		return Refuse(registry.CodeObjectExists, "name", string(name),
+			"registrar %s has applied for the name under .%s: decide on application %s first", open.Domain.Sponsor, parent.Name, open.ID)
 	}
 	return nil
 }
@@ -454,7 +464,8 @@ func (r *Context) checkRevision(old, next *registry.TLD, c *fsmpb.TLDPut) error 
 		return nil
 	}
 	if c.ExpectedRevision != nil && c.GetExpectedRevision() != old.Revision {
-		return Refuse(registry.CodeConflict, "expected_revision", fmt.Sprint(c.GetExpectedRevision()), "the policy of .%s was changed meanwhile; look at the difference again", old.Name)
+		return Refuse(registry.CodeConflict, "expected_revision", fmt.Sprint(c.GetExpectedRevision()),
+			"the policy of .%s was changed meanwhile; look at the difference again", old.Name)
 	}
 	next.Revision = old.Revision + 1
 	if err := r.requirePromotedRegistrars(old, next); err != nil {

@@ -77,7 +77,8 @@ func (r *Context) requireDeposited(tld *registry.TLD, deposit *fsmpb.VerifiedDep
 	var fault string
 	switch {
 	case !isFrozen:
-		return Refuse(registry.CodeStatusProhibits, "tld", string(tld.Name), "it needs a freeze of its own, and a deposit that was written after that; see: cadastre freeze --help")
+		return Refuse(registry.CodeStatusProhibits, "tld", string(tld.Name),
+			"it needs a freeze of its own, and a deposit that was written after that; see: cadastre freeze --help")
 	case at.After(r.now):
 		fault = "it is of a time that this registry has not reached"
 	case at.Before(since):

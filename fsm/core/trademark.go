@@ -58,7 +58,8 @@ func (k *Checker) signedMark(m *fsmpb.SignedMark) {
 	if m == nil {
 		return
 	}
-	k.Require(policy.IsTrademarkKey(m.GetId()) && policy.IsTrademarkKey(m.GetSignerSerial()), "signedMark", "", "the id of the mark, or the serial number of its certificate, cannot be read")
+	k.Require(policy.IsTrademarkKey(m.GetId()) && policy.IsTrademarkKey(m.GetSignerSerial()),
+		"signedMark", "", "the id of the mark, or the serial number of its certificate, cannot be read")
 	k.SHA256("signedMark", m.GetAuthoritySha256())
 	k.Count("signedMark", len(m.GetLabels()), maxMarkLabels)
 	for _, label := range m.GetLabels() {
@@ -89,7 +90,8 @@ func (k *Checker) tmchLoad(c *fsmpb.TmchLoad) {
 	list := registry.TrademarkList(c.GetList())
 	k.Require(slices.Contains(registry.TrademarkLists(), list), "list", "", "the lists are dnl, surl, smdrl and crl")
 	k.TimeInRange("created", c.GetCreatedAtMs())
-	k.Require(c.GetCreatedAtMs() != 0 || c.GetStep() != fsmpb.TmchLoad_BEGIN && c.GetStep() != fsmpb.TmchLoad_END, "created", "", "a list needs the time at which it was made")
+	k.Require(c.GetCreatedAtMs() != 0 || c.GetStep() != fsmpb.TmchLoad_BEGIN && c.GetStep() != fsmpb.TmchLoad_END,
+		"created", "", "a list needs the time at which it was made")
 	k.Count("entries", len(c.GetPut())+len(c.GetRemove()), MaxTrademarkChanges)
 	for _, e := range c.GetPut() {
 		k.Require(policy.IsTrademarkKey(e.GetKey()), "entries", "", "a key has 1 to 63 small letters, digits and hyphens")
@@ -104,7 +106,8 @@ func (k *Checker) tmchLoad(c *fsmpb.TmchLoad) {
 }
 
 func (k *Checker) clearinghouseProblem(hasFailed bool, problem uint32) {
-	k.Require(hasFailed == (problem != 0) && problem <= uint32(registry.LastClearinghouseProblem), "problem", fmt.Sprint(problem), "a failure, and no other step, has one of the known problems")
+	k.Require(hasFailed == (problem != 0) && problem <= uint32(registry.LastClearinghouseProblem),
+		"problem", fmt.Sprint(problem), "a failure, and no other step, has one of the known problems")
 }
 
 // requireSender refuses a node that does not have the lease of a job. Operators need none.

@@ -90,7 +90,8 @@ func (u *domainUndo) prepare(part string, former *registry.Domain, v PartVersion
 			return staysError(registry.LeftConflict) // many names get their first servers in a second step, which glue requires
 		}
 		u.hasDoubtfulDS = u.old.HasNameServers() && u.keepsDSOfOtherServers(v)
-		if u.hasDoubtfulDS && fsmpb.ActorKind(v.First.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_OPERATOR && isToUndo(u.action.GetUndo(), v.First) { // the registrar was told of staff's servers, while a thief's must go in any case
+		// the registrar was told of staff's servers, while a thief's must go in any case
+		if u.hasDoubtfulDS && fsmpb.ActorKind(v.First.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_OPERATOR && isToUndo(u.action.GetUndo(), v.First) {
 			return staysError(registry.LeftConflict)
 		}
 		return u.prepareNameServers(former, v.First)

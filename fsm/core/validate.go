@@ -194,7 +194,8 @@ func (k *Checker) joinTokenCreate(c *fsmpb.JoinTokenCreate) {
 	k.SHA256("token_sha256", c.GetTokenSha256())
 	role := registry.NodeRole(c.GetRole())
 	k.Require(role == registry.RoleVoter || role == registry.RoleReplica, "role", fmt.Sprint(c.GetRole()), "a node is a voter or a replica")
-	k.Require(c.GetLifetimeSeconds() > 0 && c.GetLifetimeSeconds() <= maxTokenLifetime, "lifetime", fmt.Sprint(c.GetLifetimeSeconds()), "a join token lives for one second to seven days")
+	k.Require(c.GetLifetimeSeconds() > 0 && c.GetLifetimeSeconds() <= maxTokenLifetime, "lifetime",
+		fmt.Sprint(c.GetLifetimeSeconds()), "a join token lives for one second to seven days")
 }
 
 func (k *Checker) registrarCreate(c *fsmpb.RegistrarCreate) {
@@ -240,7 +241,8 @@ func (k *Checker) registrarUpdate(c *fsmpb.RegistrarUpdate) {
 	k.pinnedCertificates(c.GetAddOwnCertificates(), 0)
 	k.pinnedCertificates(c.GetIssuedCertificates(), 0)
 	isTesting := state == registry.RegistrarTesting && k.Level >= registry.LevelOnboarding
-	k.Require(c.State == nil || isTesting || state == registry.RegistrarActive || state == registry.RegistrarSuspended, "state", fmt.Sprint(c.GetState()), "a registrar is active or suspended")
+	k.Require(c.State == nil || isTesting || state == registry.RegistrarActive || state == registry.RegistrarSuspended,
+		"state", fmt.Sprint(c.GetState()), "a registrar is active or suspended")
 	k.Require(c.State == nil || !c.GetDisable(), "state", fmt.Sprint(c.GetState()), "a registrar that is disabled is in no other state")
 }
 

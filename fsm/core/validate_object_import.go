@@ -149,8 +149,10 @@ func (k *Checker) importedDomain(o *fsmpb.ImportedObject) {
 		HostAttributes: c.GetHostAttributes(), Ds: c.GetDs(), Keys: c.GetKeys(), Ttls: c.GetTtls(), IdnTable: c.GetIdnTable(),
 	})
 	k.importedPrices(o)
-	isPlain := o.GetTransfer() == nil && len(o.GetPeriods()) == 0 && !slices.ContainsFunc(o.GetStatuses(), func(s string) bool { return s != string(registry.StatusClientHold) })
-	k.Require(o.GetChargedYears() == 0 || isPlain && o.GetChargedYears() <= policy.MaxTermYears, "charged", "", "only a plain name is charged, and for no more than the longest term")
+	isPlain := o.GetTransfer() == nil && len(o.GetPeriods()) == 0 &&
+		!slices.ContainsFunc(o.GetStatuses(), func(s string) bool { return s != string(registry.StatusClientHold) })
+	k.Require(o.GetChargedYears() == 0 || isPlain && o.GetChargedYears() <= policy.MaxTermYears,
+		"charged", "", "only a plain name is charged, and for no more than the longest term")
 	k.Require(o.GetVariantOrigin() == "" || IsImportableROID(o.GetVariantOrigin()), "variant_origin", o.GetVariantOrigin(),
 		"want the ROID of the first name of the set of variants (RFC 5730 section 2.8)")
 	k.chars("idn", c.GetIdnTable(), maxTableIDChars)

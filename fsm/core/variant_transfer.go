@@ -153,7 +153,8 @@ func (r *Context) takeAutoRenewals(tld *registry.TLD, d *registry.Domain, at tim
 // requireNoVariantInTransfer refuses to delete a name that a pending transfer would take along.
 func (r *Context) requireNoVariantInTransfer(d *registry.Domain) error {
 	if variant, found := variantInTransfer(&r.tx.ReadTx, d); found {
-		return Refuse(registry.CodeStatusProhibits, "name", string(d.Name), "the name goes along with its variant %s, whose transfer is pending: reject that first", variant.Name)
+		return Refuse(registry.CodeStatusProhibits, "name", string(d.Name),
+			"the name goes along with its variant %s, whose transfer is pending: reject that first", variant.Name)
 	}
 	return nil
 }

@@ -25,8 +25,10 @@ func (r *Context) requireCurrencyOf(registrar *registry.Registrar, tlds, had []r
 // addresses there, so no resolver could reach it. old is nil for a new TLD.
 func (r *Context) requireServersBesideApex(old, tld *registry.TLD) error {
 	isApex := func(s registry.ApexServer) bool { return s.Name == tld.Name }
-	if !r.Has(registry.LevelWorkableSettings) || !slices.ContainsFunc(tld.Policy.ApexServers, isApex) || old != nil && slices.ContainsFunc(old.Policy.ApexServers, isApex) {
+	if !r.Has(registry.LevelWorkableSettings) || !slices.ContainsFunc(tld.Policy.ApexServers, isApex) ||
+		old != nil && slices.ContainsFunc(old.Policy.ApexServers, isApex) {
 		return nil
 	}
-	return Refuse(registry.CodeParameterPolicy, "apex_servers", string(tld.Name), "a name server cannot have the name of the TLD itself; give it a name below it, such as a.nic.%s", tld.Name)
+	return Refuse(registry.CodeParameterPolicy, "apex_servers", string(tld.Name),
+		"a name server cannot have the name of the TLD itself; give it a name below it, such as a.nic.%s", tld.Name)
 }

@@ -67,7 +67,9 @@ func (r *Context) noteZoneMove(old, next *registry.Domain) {
 		move.Kind = store.MoveArrived
 	case missing >= most:
 		servers := slices.Concat(r.tx.PublishedServers(d.TLD, d.Name), old.Shown().NameServerNames()) // a publication may be under way
-		move = store.ZoneMove{Name: d.Name, Kind: store.MoveWithheld, Servers: slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(servers))), r.isOutsideTLDs)}
+		move = store.ZoneMove{
+			Name: d.Name, Kind: store.MoveWithheld, Servers: slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(servers))), r.isOutsideTLDs),
+		}
 	}
 	r.tx.PutZoneMove(move)
 }
@@ -107,7 +109,8 @@ func (r *Context) forgetZoneMove(move store.ZoneMove) {
 }
 
 func hasZoneMovesToEnd(tx *store.ReadTx) bool {
-	return len(tx.ZoneMovesUntil(tx.Now(), 1)) > 0 || slices.ContainsFunc(tx.WithholdingZones(), func(zone registry.DomainName) bool { return !MustPause(tx, zone) })
+	return len(tx.ZoneMovesUntil(tx.Now(), 1)) > 0 ||
+		slices.ContainsFunc(tx.WithholdingZones(), func(zone registry.DomainName) bool { return !MustPause(tx, zone) })
 }
 
 // endZoneMoves forgets the moves that are an hour old, and lets the names go that need not be withheld any more.

@@ -90,7 +90,8 @@ func changeRecipients(ctx *core.Context, old, next *registry.TLD) error {
 	// A recipient gets what "escrow write" gives, which takes this role.
 	if person, found := ctx.Tx().StaffPerson(ctx.Actor().GetId()); found && (!person.Has(registry.KeeperRole) || len(person.TLDs) > 0) {
 		return core.Refuse(registry.CodeAuthorization, "escrow", string(next.Name),
-			"changing who gets deposits also needs the role %s for all TLDs, which %s does not have; see: cadastre person list", registry.KeeperRole, ctx.Actor().GetId())
+			"changing who gets deposits also needs the role %s for all TLDs, which %s does not have; see: cadastre person list",
+			registry.KeeperRole, ctx.Actor().GetId())
 	}
 	redirectDeposits(ctx, next)
 	return nil

@@ -56,7 +56,8 @@ func escrowSend(ctx *core.Context, c *fsmpb.EscrowSend) (*fsmpb.Result, error) {
 		}
 	}
 	if !isAny {
-		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "date", date, "no such recipient waits for a deposit of that day; see: cadastre escrow status %s", tld.Name)
+		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "date", date,
+			"no such recipient waits for a deposit of that day; see: cadastre escrow status %s", tld.Name)
 	}
 	return core.OK(), nil
 }
@@ -64,7 +65,8 @@ func escrowSend(ctx *core.Context, c *fsmpb.EscrowSend) (*fsmpb.Result, error) {
 func sendDeposit(ctx *core.Context, d *registry.Deposit, asFull bool) error {
 	if d.Stage == 0 || !d.IsOpen() {
 		if len(ctx.Tx().OpenDeposits(d.TLD)) >= maxOpenDeposits {
-			return core.Refuse(registry.CodeStatusProhibits, "tld", string(d.TLD), "%d deposits are already waiting; see: cadastre escrow status %s", maxOpenDeposits, d.TLD)
+			return core.Refuse(registry.CodeStatusProhibits, "tld", string(d.TLD),
+				"%d deposits are already waiting; see: cadastre escrow status %s", maxOpenDeposits, d.TLD)
 		}
 		d.DueAt = policy.AddDays(ctx.Now(), 1)
 	}

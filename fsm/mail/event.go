@@ -103,7 +103,9 @@ func tellRegistrant(ctx *core.Context, d *registry.Domain, kind string) {
 	if !mailsRegistrant(ctx, d, kind) {
 		return
 	}
-	n := &registry.Notice{Recipient: registry.ContactRecipient(d.Registrant), Kind: kind, Key: string(d.Name) + "/" + ctx.Now().UTC().Format(time.DateOnly), Subject: string(d.Name)}
+	n := &registry.Notice{
+		Recipient: registry.ContactRecipient(d.Registrant), Kind: kind, Key: string(d.Name) + "/" + ctx.Now().UTC().Format(time.DateOnly), Subject: string(d.Name),
+	}
 	if old, found := ctx.Tx().Notice(n.Recipient, n.Kind, n.Key); found {
 		n = old
 	}

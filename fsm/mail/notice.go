@@ -171,7 +171,8 @@ func isAboutVerification(n *registry.Notice) bool { return n.Kind == registry.No
 func checkRecipient(k *core.Checker, text string) {
 	to, err := registry.ParseRecipient(text)
 	_, isAddress := to.Address()
-	k.Require(err == nil && string(to) == text && (!isAddress || k.Level >= registry.LevelAddressLogins), "recipient", text, "write contact:ID with the id in lower case, registrar:ID or staff:NAME")
+	k.Require(err == nil && string(to) == text && (!isAddress || k.Level >= registry.LevelAddressLogins),
+		"recipient", text, "write contact:ID with the id in lower case, registrar:ID or staff:NAME")
 }
 
 func checkMailStep(k *core.Checker, c *fsmpb.MailStep) {

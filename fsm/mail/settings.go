@@ -13,7 +13,8 @@ func mailSet(ctx *core.Context, c *fsmpb.MailSet) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	if !RecipientExists(ctx.Read(), to) {
-		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "recipient", string(to), "there is no such registrar or person; staff are added with: cadastre person set")
+		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "recipient", string(to),
+			"there is no such registrar or person; staff are added with: cadastre person set")
 	}
 	settings := ctx.Tx().MailSettings(to)
 	if c.Address != nil {
@@ -46,10 +47,12 @@ func requireRightToSetMail(ctx *core.Context, c *fsmpb.MailSet) error {
 func checkMailSet(k *core.Checker, c *fsmpb.MailSet) {
 	checkRecipient(k, c.GetRecipient())
 	kind, _ := registry.Recipient(c.GetRecipient()).Parts()
-	k.Require(kind != registry.ToContact && kind != registry.ToRequest && kind != registry.ToAddress, "recipient", c.GetRecipient(), "a contact gets mail at its own address, which its registrar changes")
+	k.Require(kind != registry.ToContact && kind != registry.ToRequest && kind != registry.ToAddress,
+		"recipient", c.GetRecipient(), "a contact gets mail at its own address, which its registrar changes")
 	k.Require(c.Address != nil || c.Language != nil || c.Digest != nil, "address", "", "give an address, a language or the choice of a digest")
 	k.Require(!c.GetDigest() || kind == registry.ToRegistrar, "digest", "", "only registrars have poll messages")
-	k.Require(c.GetLanguage() == "" || registry.IsLanguage(c.GetLanguage()), "language", c.GetLanguage(), "want a language tag in lower case, such as en, de or pt-br")
+	k.Require(c.GetLanguage() == "" || registry.IsLanguage(c.GetLanguage()), "language",
+		c.GetLanguage(), "want a language tag in lower case, such as en, de or pt-br")
 	if c.GetAddress() != "" {
 		_, err := registry.ParseMailAddress(c.GetAddress())
 		k.Require(err == nil, "address", c.GetAddress(), "want one e-mail address without a name, such as info@nic.example")

@@ -23,7 +23,8 @@ const (
 )
 
 func checkWebhookKey(k *core.Checker, name, registrar string) {
-	k.Require(isPlainName(name), "name", "", "the name of a webhook has 1 to %d lower-case letters, digits, hyphens and underscores, and begins with a letter or a digit", maxPlainName)
+	k.Require(isPlainName(name), "name", "",
+		"the name of a webhook has 1 to %d lower-case letters, digits, hyphens and underscores, and begins with a letter or a digit", maxPlainName)
 	k.Require(len(registrar) <= maxEventText && !strings.Contains(registrar, "\x00"), "registrar", "", "there is no such registrar")
 }
 
@@ -78,7 +79,8 @@ func requirePaymentRight(ctx *core.Context, w *registry.Webhook) error {
 	if p, found := ctx.Tx().Person(ctx.RegistrarID(), ctx.Actor().GetPerson()); found && (p.Has(registry.BillingRole) || p.Has(registry.ManagerRole)) {
 		return nil
 	}
-	return core.Refuse(registry.CodeAuthorization, "role", ctx.Actor().GetPerson(), "a webhook that gets payments or invoices also needs the role billing or manager")
+	return core.Refuse(registry.CodeAuthorization, "role", ctx.Actor().GetPerson(),
+		"a webhook that gets payments or invoices also needs the role billing or manager")
 }
 
 // newWebhook returns one that begins with the present entry.

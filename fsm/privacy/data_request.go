@@ -25,7 +25,8 @@ func dataRequestAdd(ctx *core.Context, c *fsmpb.DataRequestAdd) (*fsmpb.Result, 
 		received = time.UnixMilli(c.GetReceivedAtMs()).UTC()
 	}
 	if received.After(ctx.Now()) || ctx.Now().Sub(received) > maxDataRequestAge {
-		return nil, core.Refuse(registry.CodeParameterRange, "received", received.Format(time.RFC3339), "want a time in the year before %s", ctx.Now().Format(time.RFC3339))
+		return nil, core.Refuse(registry.CodeParameterRange, "received", received.Format(time.RFC3339),
+			"want a time in the year before %s", ctx.Now().Format(time.RFC3339))
 	}
 	open := 0
 	ctx.Tx().EachDataRequest(false, func(*registry.DataRequest) bool { open++; return open < maxOpenDataRequests })
@@ -56,7 +57,9 @@ func dataRequestAnswer(ctx *core.Context, c *fsmpb.DataRequestAnswer) (*fsmpb.Re
 		if _, isName := ctx.Tx().TLDOf(registry.DomainName(old.Subject)); isName {
 			kind = registry.KindDomain
 		}
-		ctx.Tx().AddDisclosure(&registry.Disclosure{At: ctx.Now(), Requester: old.Requester, Purpose: old.Purpose, Kind: kind, Key: old.Subject, Via: registry.ViaRequest})
+		ctx.Tx().AddDisclosure(&registry.Disclosure{
+			At: ctx.Now(), Requester: old.Requester, Purpose: old.Purpose, Kind: kind, Key: old.Subject, Via: registry.ViaRequest,
+		})
 	}
 	return core.OK(), nil
 }
@@ -67,8 +70,10 @@ func checkDataRequestID(k *core.Checker, id string) {
 
 func checkDataRequestAdd(k *core.Checker, c *fsmpb.DataRequestAdd) {
 	checkDataRequestID(k, c.GetId())
-	k.Require(core.IsLine(c.GetRequester()) && len(c.GetRequester()) <= core.MaxTextChars, "from", "", "say who asks, in one line of at most %d bytes", core.MaxTextChars)
-	k.Require(core.IsLine(c.GetPurpose()) && len(c.GetPurpose()) <= maxPurposeOctets, "purpose", "", "say what the data are wanted for, in one line of at most %d bytes", maxPurposeOctets)
+	k.Require(core.IsLine(c.GetRequester()) && len(c.GetRequester()) <= core.MaxTextChars,
+		"from", "", "say who asks, in one line of at most %d bytes", core.MaxTextChars)
+	k.Require(core.IsLine(c.GetPurpose()) && len(c.GetPurpose()) <= maxPurposeOctets, "purpose",
+		"", "say what the data are wanted for, in one line of at most %d bytes", maxPurposeOctets)
 	_, notName := registry.ParseDomainName(c.GetSubject())
 	_, notID := registry.ParseContactID(c.GetSubject())
 	k.Require(notName == nil || notID == nil, "about", c.GetSubject(), "want a domain name or the id of a contact")

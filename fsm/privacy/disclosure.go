@@ -25,7 +25,8 @@ func disclosureGrant(ctx *core.Context, c *fsmpb.DisclosureGrant) (*fsmpb.Result
 		return nil, core.Refuse(registry.CodeObjectExists, "id", c.GetId(), "there is a grant of this id")
 	}
 	grant := &registry.DisclosureGrant{
-		ID: c.GetId(), Requester: c.GetRequester(), CertificateSHA256: c.GetCertificateSha256(), Purpose: c.GetPurpose(), CreatedAt: ctx.Now(), CreatedBy: ctx.Actor().GetId(), Reason: ctx.Reason(),
+		ID: c.GetId(), Requester: c.GetRequester(), CertificateSHA256: c.GetCertificateSha256(),
+		Purpose: c.GetPurpose(), CreatedAt: ctx.Now(), CreatedBy: ctx.Actor().GetId(), Reason: ctx.Reason(),
 		OpenID: registry.OpenIDRequester{Issuer: c.GetOpenid().GetIssuer(), Subject: c.GetOpenid().GetSubject(), Email: c.GetOpenid().GetEmail()},
 	}
 	if other, found := ctx.Tx().DisclosureGrantOf(grant.RequesterKey()); found && other.InForce(ctx.Now()) {
@@ -36,7 +37,8 @@ func disclosureGrant(ctx *core.Context, c *fsmpb.DisclosureGrant) (*fsmpb.Result
 	}
 	expires := time.UnixMilli(c.GetExpiresAtMs()).UTC()
 	if !expires.After(ctx.Now()) || expires.After(ctx.Now().AddDate(0, 0, MaxGrantDays)) {
-		return nil, core.Refuse(registry.CodeParameterRange, "expires", expires.Format(time.RFC3339), "a grant ends after %s and within %d days", ctx.Now().Format(time.RFC3339), MaxGrantDays)
+		return nil, core.Refuse(registry.CodeParameterRange, "expires", expires.Format(time.RFC3339),
+			"a grant ends after %s and within %d days", ctx.Now().Format(time.RFC3339), MaxGrantDays)
 	}
 	tlds, err := ctx.RequireTLDs(c.GetTlds())
 	if err != nil {
@@ -51,8 +53,10 @@ func disclosureGrant(ctx *core.Context, c *fsmpb.DisclosureGrant) (*fsmpb.Result
 func checkDisclosureGrant(k *core.Checker, c *fsmpb.DisclosureGrant) {
 	checkGrantID(k, c.GetId())
 	checkRequester(k, c)
-	k.Require(core.IsLine(c.GetRequester()) && len(c.GetRequester()) <= core.MaxTextChars, "requester", "", "a requester has a name, one line of at most %d octets", core.MaxTextChars)
-	k.Require(core.IsLine(c.GetPurpose()) && len(c.GetPurpose()) <= maxPurposeOctets, "purpose", "", "a grant says for what purpose, in one line of at most %d octets", maxPurposeOctets)
+	k.Require(core.IsLine(c.GetRequester()) && len(c.GetRequester()) <= core.MaxTextChars,
+		"requester", "", "a requester has a name, one line of at most %d octets", core.MaxTextChars)
+	k.Require(core.IsLine(c.GetPurpose()) && len(c.GetPurpose()) <= maxPurposeOctets, "purpose",
+		"", "a grant says for what purpose, in one line of at most %d octets", maxPurposeOctets)
 	k.TimeInRange("expires", c.GetExpiresAtMs())
 	k.Count("tld", len(c.GetTlds()), core.MaxGrantTLDs)
 	for _, tld := range c.GetTlds() {
@@ -68,10 +72,14 @@ func checkDisclosureRecord(k *core.Checker, c *fsmpb.DisclosureRecord) {
 	if c.GetStaff() == "" {
 		checkGrantID(k, c.GetGrantId())
 	} else {
-		k.Require(c.GetGrantId() == "" && core.IsLine(c.GetVia()) && core.IsLine(c.GetStaff()), "via", "", "a look by staff is under no grant, and says who looked and how")
+		k.Require(c.GetGrantId() == "" && core.IsLine(c.GetVia()) && core.IsLine(c.GetStaff()),
+			"via", "", "a look by staff is under no grant, and says who looked and how")
 	}
-	k.Require(len(c.GetStaff()) <= core.MaxTextChars && len(c.GetVia()) <= core.MaxTextChars && len(c.GetPurpose()) <= maxPurposeOctets, "reason", "", "the reason for a look has at most %d bytes", maxPurposeOctets)
-	k.Require(len(c.GetKey()) <= core.MaxTextChars && len(c.GetNode()) <= core.MaxTextChars && len(c.GetAddress()) <= core.MaxTextChars && len(c.GetQueryPurpose()) <= core.MaxTextChars, "key", "", "the parts of a record have at most %d octets", core.MaxTextChars)
+	k.Require(len(c.GetStaff()) <= core.MaxTextChars && len(c.GetVia()) <= core.MaxTextChars &&
+		len(c.GetPurpose()) <= maxPurposeOctets, "reason", "", "the reason for a look has at most %d bytes", maxPurposeOctets)
+	k.Require(len(c.GetKey()) <= core.MaxTextChars && len(c.GetNode()) <= core.MaxTextChars &&
+		len(c.GetAddress()) <= core.MaxTextChars && len(c.GetQueryPurpose()) <= core.MaxTextChars,
+		"key", "", "the parts of a record have at most %d octets", core.MaxTextChars)
 }
 
 // checkRequester checks that the grant says who proves to be the requester, and how: a certificate or an OpenID
@@ -85,8 +93,10 @@ func checkRequester(k *core.Checker, c *fsmpb.DisclosureGrant) {
 	k.Require(len(c.GetCertificateSha256()) == 0, "certificate", "", "a requester is known by a certificate or by an OpenID provider, not by both")
 	k.Require(strings.HasPrefix(o.GetIssuer(), "https://") && len(o.GetIssuer()) <= core.MaxTextChars, "openid_issuer", o.GetIssuer(),
 		"the issuer is the address of an OpenID provider, which begins with https://")
-	k.Require((o.GetSubject() == "") != (o.GetEmail() == ""), "openid_subject", o.GetSubject(), "somebody is known to an OpenID provider by a subject or an e-mail address: give one")
-	k.Require(len(o.GetSubject()) <= core.MaxTextChars && len(o.GetEmail()) <= core.MaxTextChars, "openid_subject", "", "a subject and an e-mail address have at most %d octets", core.MaxTextChars)
+	k.Require((o.GetSubject() == "") != (o.GetEmail() == ""), "openid_subject", o.GetSubject(),
+		"somebody is known to an OpenID provider by a subject or an e-mail address: give one")
+	k.Require(len(o.GetSubject()) <= core.MaxTextChars && len(o.GetEmail()) <= core.MaxTextChars,
+		"openid_subject", "", "a subject and an e-mail address have at most %d octets", core.MaxTextChars)
 	k.Require(o.GetEmail() == "" || strings.Contains(o.GetEmail(), "@"), "openid_email", o.GetEmail(), "an e-mail address has an @")
 }
 
@@ -102,7 +112,8 @@ func checkGrantID(k *core.Checker, id string) {
 func disclosureRecord(ctx *core.Context, c *fsmpb.DisclosureRecord) (*fsmpb.Result, error) {
 	if c.GetStaff() != "" {
 		ctx.Tx().AddDisclosure(&registry.Disclosure{
-			At: ctx.Now(), Requester: c.GetStaff(), Purpose: c.GetPurpose(), Kind: registry.ObjectKind(min(c.GetKind(), 255)), Key: c.GetKey(), Node: c.GetNode(), Via: registry.Via(c.GetVia()),
+			At: ctx.Now(), Requester: c.GetStaff(), Purpose: c.GetPurpose(),
+			Kind: registry.ObjectKind(min(c.GetKind(), 255)), Key: c.GetKey(), Node: c.GetNode(), Via: registry.Via(c.GetVia()),
 		})
 		return core.OK(), nil
 	}

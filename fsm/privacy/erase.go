@@ -105,7 +105,8 @@ func checkContactErase(k *core.Checker, c *fsmpb.ContactErase) {
 // deleteContactFor deletes a contact that nothing uses, and tells its registrar.
 func deleteContactFor(ctx *core.Context, c *registry.Contact, cause registry.ChangeCause) {
 	ctx.PutContact(c, nil)
-	ctx.NotifyState(c.Sponsor, registry.KindContact, c.ROID, string(c.ID), registry.Change{State: registry.ChangeBefore, Operation: registry.ChangeDelete, Cause: cause})
+	ctx.NotifyState(c.Sponsor, registry.KindContact, c.ROID, string(c.ID),
+		registry.Change{State: registry.ChangeBefore, Operation: registry.ChangeDelete, Cause: cause})
 }
 
 // continueErasures does a step of the erasures that are under way.
@@ -197,7 +198,8 @@ func effectsOfErasure(ctx *core.Context, command core.Command) core.Effect {
 // EraseRequest deletes a request from the site and lists that by itself, because a backup may have the request
 // without the contact that leads to it.
 func EraseRequest(ctx *core.Context, request *registry.PortalRequest) {
-	ctx.Tx().EraseRecord(&registry.Erasure{Kind: registry.ErasureOfPortalRequest, Subject: request.ID, At: core.Later(ctx.Now(), request.CreatedAt)}, ctx.Actor().GetId())
+	ctx.Tx().EraseRecord(&registry.Erasure{Kind: registry.ErasureOfPortalRequest, Subject: request.ID, At: core.Later(ctx.Now(), request.CreatedAt)},
+		ctx.Actor().GetId())
 }
 
 func continueKeptTexts(ctx *core.Context) {

@@ -67,7 +67,8 @@ func FindContact(tx *store.ReadTx, field, name string) (registry.ROID, error) {
 		return all[0], nil
 	default:
 		return "", core.Refuse(registry.CodeConflict, field, name,
-			"%d contacts have had this id, the latest being %s and the one before it %s: name one by its ROID; see: cadastre history", len(all), all[len(all)-1], all[len(all)-2])
+			"%d contacts have had this id, the latest being %s and the one before it %s: name one by its ROID; see: cadastre history",
+			len(all), all[len(all)-1], all[len(all)-2])
 	}
 }
 
@@ -82,7 +83,8 @@ func ContactsToKeep(tx *store.ReadTx, related []registry.ROID, names []string) (
 			}
 		}
 		if len(kept) == count {
-			return nil, core.Refuse(registry.CodeParameterPolicy, "keep", name, "only a copy or an original of the contact can be left out: give an id or a ROID from its list")
+			return nil, core.Refuse(registry.CodeParameterPolicy, "keep", name,
+				"only a copy or an original of the contact can be left out: give an id or a ROID from its list")
 		}
 	}
 	return kept, nil

@@ -139,7 +139,8 @@ func RequireSomethingToErase(id string, plan []PlannedErasure) error {
 	if slices.ContainsFunc(plan, func(p PlannedErasure) bool { return len(p.erasures) > 0 }) {
 		return nil
 	}
-	return core.Refuse(registry.CodeParameterPolicy, "id", id, "there is nothing to erase: the contact has no former values, or is erased already%s", whatStays(plan))
+	return core.Refuse(registry.CodeParameterPolicy, "id", id,
+		"there is nothing to erase: the contact has no former values, or is erased already%s", whatStays(plan))
 }
 
 // whatStays names the first contact with versions that are not taken for the person's.

@@ -95,7 +95,8 @@ func checkErasureRepeat(k *core.Checker, c *fsmpb.ErasureRepeat) {
 		return
 	}
 	known := append(slices.Concat(registry.PersonalFields(), registry.PersonalParts()), registry.AllFields)
-	k.Require(e.GetRoid() != "" && len(e.GetRoid()) <= core.MaxTextChars && core.IsLine(e.GetRoid()), "roid", e.GetRoid(), "an erasure names a contact by its ROID")
+	k.Require(e.GetRoid() != "" && len(e.GetRoid()) <= core.MaxTextChars && core.IsLine(e.GetRoid()),
+		"roid", e.GetRoid(), "an erasure names a contact by its ROID")
 	k.Count("fields", len(e.GetFields()), store.MaxErasedRanges)
 	for _, f := range e.GetFields() {
 		k.Require(slices.Contains(known, registry.PersonalField(f.GetField())), "field", f.GetField(),

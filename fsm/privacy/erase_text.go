@@ -15,7 +15,8 @@ import (
 func textErase(ctx *core.Context, c *fsmpb.TextErase) (*fsmpb.Result, error) {
 	e := erasureOfText(c, ctx.Now())
 	if !ctx.Tx().HasRecordToErase(e) || e.From.Index >= ctx.Tx().Place().Index {
-		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "subject", c.GetSubject(), "there is no such %s, or it is erased already; see: cadastre history", e.Kind)
+		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "subject", c.GetSubject(),
+			"there is no such %s, or it is erased already; see: cadastre history", e.Kind)
 	}
 	subjects := []string{c.GetSubject()}
 	if last := ctx.Tx().LastVersionOf(registry.ROID(c.GetSubject())); last != nil {
@@ -28,7 +29,8 @@ func textErase(ctx *core.Context, c *fsmpb.TextErase) (*fsmpb.Result, error) {
 		}
 		if _, isComplete := ctx.Tx().VersionsOfCase(change.Key); !isComplete {
 			return nil, core.Refuse(registry.CodeParameterPolicy, "subject", c.GetSubject(),
-				"the case %s has more than %d versions, which is more than this command covers: erase the contact that the reason quotes", change.Key, store.MaxErasedCaseVersions)
+				"the case %s has more than %d versions, which is more than this command covers: erase the contact that the reason quotes",
+				change.Key, store.MaxErasedCaseVersions)
 		}
 	}
 	for _, subject := range subjects {
@@ -48,7 +50,9 @@ func erasureOfText(c *fsmpb.TextErase, at time.Time) *registry.Erasure {
 	if c.GetNote() != 0 {
 		return &registry.Erasure{Kind: registry.ErasureOfNote, Subject: c.GetSubject(), Note: c.GetNote(), At: at}
 	}
-	return &registry.Erasure{Kind: registry.ErasureOfReason, Subject: c.GetSubject(), From: registry.LogPlace{Index: c.GetIndex(), InEntry: c.GetInEntry()}, At: at}
+	return &registry.Erasure{
+		Kind: registry.ErasureOfReason, Subject: c.GetSubject(), From: registry.LogPlace{Index: c.GetIndex(), InEntry: c.GetInEntry()}, At: at,
+	}
 }
 
 // versionOfText is what a proposal to erase a text is bound to. Only an erasure changes a text.
@@ -71,7 +75,8 @@ func ReasonErase(roid, svTRID string) (*fsmpb.TextErase, error) {
 }
 
 func checkTextErase(k *core.Checker, c *fsmpb.TextErase) {
-	k.Require(len(c.GetSubject()) <= core.MaxTextChars && core.IsLine(c.GetSubject()), "subject", c.GetSubject(), "give the name, id or ROID that the text is about")
+	k.Require(len(c.GetSubject()) <= core.MaxTextChars && core.IsLine(c.GetSubject()),
+		"subject", c.GetSubject(), "give the name, id or ROID that the text is about")
 	k.Require((c.GetNote() == 0) != (c.GetIndex() == 0), "note", "", "give either the number of a note or the svTRID of a change")
 	k.Require(k.Reason != "", "reason", "", "say why the text is erased")
 }

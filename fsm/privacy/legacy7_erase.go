@@ -109,7 +109,8 @@ func (p *PlannedErasure) limitRelated(tx *store.ReadTx, person *registry.KnownPe
 		person = person.Clone() // staff may know that it is somebody else's
 	} else if !isComplete {
 		return core.Refuse(registry.CodeParameterPolicy, "keep", string(p.ID),
-			"this related contact has more than %d versions, which is more than one erasure compares: leave it out with --keep, and erase it by itself", maxRelatedVersions)
+			"this related contact has more than %d versions, which is more than one erasure compares: leave it out with --keep, and erase it by itself",
+			maxRelatedVersions)
 	}
 	tenures := tenuresOf(versions)
 	grounds := recognise(person, tenures)

@@ -100,7 +100,9 @@ func retireContact(ctx *core.Context, c *registry.Contact, period registry.Reten
 	switch announced, found := ctx.Tx().UnusedNotice(c.ID); {
 	case !found || announced.Before(end): // it was used or changed after that notice
 		ctx.Tx().PutUnusedNotice(c.ID, horizon)
-		ctx.Notify(registry.PollMessage{Registrar: c.Sponsor, Kind: registry.PollUnusedContact, Object: registry.KindContact, Key: string(c.ID), ROID: c.ROID, ActAt: horizon})
+		ctx.Notify(registry.PollMessage{
+			Registrar: c.Sponsor, Kind: registry.PollUnusedContact, Object: registry.KindContact, Key: string(c.ID), ROID: c.ROID, ActAt: horizon,
+		})
 	case !afterFreezes(ctx, announced, period.Notice()).After(ctx.Now()):
 		deleteContactFor(ctx, c, registry.CauseUnused)
 		ctx.Tx().CountRetiredContact()

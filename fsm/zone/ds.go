@@ -89,7 +89,8 @@ func checkSigningChange(ctx *core.Context, old, next *registry.TLD) error {
 	}
 	if was.Denial == registry.DenialNone {
 		if is.Denial != registry.DenialNone && ctx.Tx().ZoneState(old.Name).SignedAs != "" {
-			return core.Refuse(registry.CodeStatusProhibits, "signing.denial", is.Denial.String(), "the last signatures are still leaving the zone: try again in a minute")
+			return core.Refuse(registry.CodeStatusProhibits, "signing.denial", is.Denial.String(),
+				"the last signatures are still leaving the zone: try again in a minute")
 		}
 		return nil
 	}
@@ -108,7 +109,8 @@ func checkSigningChange(ctx *core.Context, old, next *registry.TLD) error {
 	}
 	parent, isDelegated := ctx.Tx().TLDOf(old.Name)
 	if isDelegated && hasPublishedDS(ctx, parent, old) {
-		return core.Refuse(registry.CodeStatusProhibits, "signing.denial", is.Denial.String(), "the DS record has not left the zone %s yet: see cadastre zone status", parent.Name)
+		return core.Refuse(registry.CodeStatusProhibits, "signing.denial", is.Denial.String(),
+			"the DS record has not left the zone %s yet: see cadastre zone status", parent.Name)
 	}
 	if until := policy.CachedUntil(old, gone, policy.DSTTL(old), guard.DSUntil); ctx.Now().Before(until) {
 		return core.Refuse(registry.CodeStatusProhibits, "signing.denial", is.Denial.String(),

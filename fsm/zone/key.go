@@ -60,7 +60,8 @@ func checkReplaces(ctx *core.Context, keys []registry.ZoneKey, k *registry.ZoneK
 				"key %d of the zone is on its way into use; wait for it, or give it up: cadastre key retire %s %d", other.Tag, k.TLD, other.Tag)
 		}
 		if other.Rolling && other.State < registry.KeyActive && other.Role == k.Role {
-			return core.Refuse(registry.CodeStatusProhibits, "id", other.ID, "key %d of the zone is on its way to replace another; wait for it, or give it up: cadastre key retire", other.Tag)
+			return core.Refuse(registry.CodeStatusProhibits, "id", other.ID,
+				"key %d of the zone is on its way to replace another; wait for it, or give it up: cadastre key retire", other.Tag)
 		}
 		if k.Replaces == "" && other.State == registry.KeyActive && other.Role == k.Role {
 			return core.Refuse(registry.CodeObjectExists, "id", other.ID, "the zone has a %s; roll it", k.Role)
@@ -128,7 +129,8 @@ func zoneKeyDSSeen(ctx *core.Context, c *fsmpb.ZoneKeyDSSeen) (*fsmpb.Result, er
 		noteSpareDS(ctx, k)
 		return core.OK(), nil
 	case k.State != registry.KeyReady && k.State != registry.KeyActive:
-		return nil, core.Refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the key is %s; its DS record belongs at the parent once it is ready, not before", k.State)
+		return nil, core.Refuse(registry.CodeStatusProhibits, "id", c.GetId(),
+			"the key is %s; its DS record belongs at the parent once it is ready, not before", k.State)
 	case !ctx.Has(registry.LevelDSMissing) && !k.DSSeenAt.IsZero():
 		return core.OK(), nil
 	}
@@ -250,7 +252,8 @@ func adoptLayout(ctx *core.Context, tld *registry.TLD, keys []registry.ZoneKey) 
 	for i := range keys {
 		roles = append(roles, keys[i].Role)
 		if keys[i].Algorithm != keys[0].Algorithm {
-			return core.Refuse(registry.CodeParameterPolicy, "algorithm", fmt.Sprint(keys[i].Algorithm), "the keys are of two algorithms: let the old signer finish its rollover first")
+			return core.Refuse(registry.CodeParameterPolicy, "algorithm", fmt.Sprint(keys[i].Algorithm),
+				"the keys are of two algorithms: let the old signer finish its rollover first")
 		}
 	}
 	slices.Sort(roles)
@@ -259,7 +262,8 @@ func adoptLayout(ctx *core.Context, tld *registry.TLD, keys []registry.ZoneKey) 
 		layout = registry.LayoutSplit
 	}
 	if !slices.Equal(roles, layout.Roles()) {
-		return core.Refuse(registry.CodeParameterPolicy, "keys", fmt.Sprint(roles), "give a KSK and a ZSK, or one key for both where signing.layout is csk; others are imported with --public")
+		return core.Refuse(registry.CodeParameterPolicy, "keys", fmt.Sprint(roles),
+			"give a KSK and a ZSK, or one key for both where signing.layout is csk; others are imported with --public")
 	}
 	if layout == tld.Policy.Signing.Layout {
 		return nil
@@ -276,7 +280,8 @@ func keepImportedLayout(ctx *core.Context, old, next *registry.TLD) error {
 	was := old.Policy.Signing.Layout
 	is := next.Policy.Signing.Layout
 	if was != is && slices.ContainsFunc(presentKeys(ctx, old), func(k registry.ZoneKey) bool { return k.State == registry.KeyStandby && !k.DSSeenAt.IsZero() }) {
-		return core.Refuse(registry.CodeParameterPolicy, "signing.layout", is.String(), "the imported keys of the zone are of the layout %s: keep it, or give them up with cadastre key retire", was)
+		return core.Refuse(registry.CodeParameterPolicy, "signing.layout", is.String(),
+			"the imported keys of the zone are of the layout %s: keep it, or give them up with cadastre key retire", was)
 	}
 	return nil
 }
@@ -323,7 +328,8 @@ func publishForeignKey(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey
 			"the zone is signed with algorithm %d here, and both signers must use the same (RFC 4035 section 2.2): see signing.algorithm and cadastre key roll --algorithm", algorithm)
 	}
 	if len(foreign) >= registry.MaxImportedKeys {
-		return core.Refuse(registry.CodeParameterRange, "tld", string(tld.Name), "a zone publishes at most %d keys of others; see: cadastre key retire", registry.MaxImportedKeys)
+		return core.Refuse(registry.CodeParameterRange, "tld", string(tld.Name),
+			"a zone publishes at most %d keys of others; see: cadastre key retire", registry.MaxImportedKeys)
 	}
 	if err := requireFreeTag(ctx, tld, k); err != nil {
 		return err

@@ -173,7 +173,8 @@ func rollToRestored(ctx *core.Context, tld *registry.TLD, entry *registry.ZoneKe
 	for _, k := range successors {
 		old := activeKey(keys, k.Role)
 		if old == nil {
-			return core.Refuse(registry.CodeStatusProhibits, "id", k.ID, "the zone has no active %s that key %d could replace: restore again without the keys of the other layout", k.Role, k.Tag)
+			return core.Refuse(registry.CodeStatusProhibits, "id", k.ID,
+				"the zone has no active %s that key %d could replace: restore again without the keys of the other layout", k.Role, k.Tag)
 		}
 		k.Rolling = true
 		k.Replaces = old.ID

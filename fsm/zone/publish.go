@@ -100,7 +100,8 @@ func ownerRecords(ctx *core.Context, tld registry.DomainName, change *fsmpb.Owne
 		Owner: registry.DomainName(change.GetOwner()), RRs: change.GetRrs(), ChainKey: change.GetChainKey(), NSEC3: change.GetNsec3(), Unchain: change.GetUnchain(),
 	}
 	if len(change.GetSignatures()) > 0 && !store.Resign(ctx.Tx(), tld, &records, change.GetSignatures()) {
-		return records, core.Refuse(registry.CodeParameterPolicy, "signatures", string(records.Owner), "the signatures do not fit the records that are published there")
+		return records, core.Refuse(registry.CodeParameterPolicy, "signatures",
+			string(records.Owner), "the signatures do not fit the records that are published there")
 	}
 	if records.Owner != tld && !records.Owner.IsBelow(tld) {
 		return records, core.Refuse(registry.CodeParameterPolicy, "owner", change.GetOwner(), "the name lies outside the zone %s", tld)

@@ -37,7 +37,8 @@ type publicHalf interface {
 
 func checkPublicHalf(k *core.Checker, c publicHalf) {
 	role := registry.KeyRole(c.GetRole())
-	k.Require(role >= registry.KeyKSK && role <= registry.KeyCSK && c.GetRole() <= uint32(registry.KeyCSK), "role", role.String(), "a key is a KSK, a ZSK or a CSK")
+	k.Require(role >= registry.KeyKSK && role <= registry.KeyCSK && c.GetRole() <= uint32(registry.KeyCSK),
+		"role", role.String(), "a key is a KSK, a ZSK or a CSK")
 	k.Require(c.GetAlgorithm() < 256 && policy.IsZoneAlgorithm(uint8(c.GetAlgorithm())), "algorithm", "", "zones are signed with algorithm 8, 13 or 15")
 	k.Require(len(c.GetPublicKey()) > 0 && len(c.GetPublicKey()) <= maxZoneKeyOctets, "public_key", "", "a public key has 1 to %d octets", maxZoneKeyOctets)
 }

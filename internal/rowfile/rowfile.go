@@ -84,7 +84,8 @@ func NewReader(text io.Reader, columns []Column) (*Reader, error) {
 	t.hashIsComment = r.place[0] == 0 // another column may hold a value such as #17
 	for i, at := range r.place {
 		if at >= 0 && columns[i].IsAmount && isScaled(t.Headings[at]) {
-			return nil, fmt.Errorf("line %d: the heading %s names another unit than the currency itself: write the amounts as in 1500.00, and remove the unit", line, t.ColumnName(at))
+			return nil, fmt.Errorf("line %d: the heading %s names another unit than the currency itself: write the amounts as in 1500.00, and remove the unit",
+				line, t.ColumnName(at))
 		}
 		if at >= 0 && slices.ContainsFunc(t.Headings[at+1:], func(other string) bool { return strings.EqualFold(other, t.Headings[at]) }) {
 			return nil, fmt.Errorf("line %d: two columns have the heading %q: rename one", line, t.Headings[at])
@@ -182,7 +183,8 @@ func (r *Reader) Notes(file string) (notes []string) {
 	}
 	for i, at := range r.place {
 		if r.columns[i].IsAmount && at >= 0 && r.table.Headings != nil && strings.Contains(r.table.Headings[at], "(") {
-			notes = append(notes, fmt.Sprintf("%s: the amounts under %s are not converted: they count as the registry's currency for these names.", file, r.table.ColumnName(at)))
+			notes = append(notes,
+				fmt.Sprintf("%s: the amounts under %s are not converted: they count as the registry's currency for these names.", file, r.table.ColumnName(at)))
 		}
 	}
 	var unused []string

@@ -229,7 +229,8 @@ func (t *Table) mismatch(r row) string {
 	case len(r.cells) < width:
 		return fmt.Sprintf("the row has %d values under %d headings: it is cut off, or lacks the separators of its empty cells", len(r.cells), width)
 	case len(withoutPadding(r.cells)) > width, len(r.cells) > t.padded && width > 1:
-		return fmt.Sprintf("the row has %d values under %d headings: one that holds the separator needs quotes, and every column needs a heading", len(r.cells), width)
+		return fmt.Sprintf("the row has %d values under %d headings: one that holds the separator needs quotes, and every column needs a heading",
+			len(r.cells), width)
 	default:
 		return ""
 	}

@@ -40,7 +40,8 @@ func (e *EncodingError) Error() string {
 // Reading a text in another encoding fails with an *EncodingError.
 func Reader(r io.Reader) io.Reader {
 	buffered := bufio.NewReader(r)
-	return transform.NewReader(buffered, transform.Chain(unicode.BOMOverride(guess(buffered)), &plainText{line: 1, wrong: EncodingError{format: binaryFormat(buffered)}}))
+	return transform.NewReader(buffered,
+		transform.Chain(unicode.BOMOverride(guess(buffered)), &plainText{line: 1, wrong: EncodingError{format: binaryFormat(buffered)}}))
 }
 
 // Text is Reader for what is in memory.

@@ -18,7 +18,8 @@ func describeDetails(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 	}
 	var lines []string
 	for _, p := range c.Postal {
-		lines = slices.Concat(lines, []string{p.Name, p.Organization}, p.Street, []string{strings.TrimSpace(p.PostalCode + " " + p.City), p.StateProvince, p.CountryCode})
+		lines = slices.Concat(lines, []string{p.Name, p.Organization}, p.Street,
+			[]string{strings.TrimSpace(p.PostalCode + " " + p.City), p.StateProvince, p.CountryCode})
 	}
 	lines = append(lines, strings.Replace(c.Voice.Number, ".", " ", 1), c.Email, c.AdditionalEmail.Address)
 	item := Item{Name: n.Subject, Lines: slices.DeleteFunc(lines, func(line string) bool { return line == "" }), language: tld.Policy.MailLanguage}

@@ -41,7 +41,8 @@ func describeInvoice(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 		return Item{}, false
 	}
 	item := Item{
-		Name: i.Number, Registrar: id, Amount: d.Printed(d.Invoice.Total) + " " + i.Currency, Text: d.PaymentReference, IsOver: d.IsCreditNote(), address: invoiceAddress(tx, i),
+		Name: i.Number, Registrar: id, Amount: d.Printed(d.Invoice.Total) + " " + i.Currency,
+		Text: d.PaymentReference, IsOver: d.IsCreditNote(), address: invoiceAddress(tx, i),
 	}
 	if i.Due.IsPositive() {
 		item.Limit, item.Date = d.Invoice.Due+" "+i.Currency, i.DueAt()

@@ -116,5 +116,6 @@ func addresseeOfSettings(tx *store.ReadTx, recipient registry.Recipient) address
 
 // HasWork reports whether a notice waits, or a registrar or a member of staff could get one.
 func HasWork(tx *store.ReadTx) bool {
-	return tx.FeatureLevel() >= registry.LevelMail && (tx.CountNotices(store.OpenNotices) > 0 || len(mailedRegistrars(tx)) > 0 || len(mailedStaff(tx)) > 0 || hasRecentInvoice(tx))
+	return tx.FeatureLevel() >= registry.LevelMail &&
+		(tx.CountNotices(store.OpenNotices) > 0 || len(mailedRegistrars(tx)) > 0 || len(mailedStaff(tx)) > 0 || hasRecentInvoice(tx))
 }

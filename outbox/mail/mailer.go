@@ -121,7 +121,9 @@ func (m *Mailer) deliver(s session, mail *message) (*refusal, error) {
 // write fills the template of a kind. The mail has no id yet.
 func (m *Mailer) write(t templates, kind, language string, to Mailbox, items []Item) (*message, error) {
 	mail := &message{from: m.From, to: to, date: time.Now()}
-	data := &letter{Registry: cmp.Or(m.From.Name, m.From.domain()), Recipient: oneLine(to.Name, maxHeaderChars), Console: m.Console, Node: m.NodeID, Items: slices.Clone(items)}
+	data := &letter{
+		Registry: cmp.Or(m.From.Name, m.From.domain()), Recipient: oneLine(to.Name, maxHeaderChars), Console: m.Console, Node: m.NodeID, Items: slices.Clone(items),
+	}
 	var err error
 	mail.language = t.languageOf(kind, language, m.Language)
 	data.locale = texts.Locale{Catalogue: m.Texts, Language: mail.language}

@@ -82,7 +82,9 @@ func kindOfRequest(tx *store.ReadTx, n *registry.Notice) string {
 // describeChange tells of a name that may be gone, or have another holder.
 func describeChange(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
 	change, isKnown := registry.ParseSiteChange(n.Key)
-	item := Item{Name: n.Subject, Lines: change.Parts, Text: string(change.By), IsOver: !change.IsPending, State: string(change.Outcome), Date: n.QueuedAt, Link: s.Portal}
+	item := Item{
+		Name: n.Subject, Lines: change.Parts, Text: string(change.By), IsOver: !change.IsPending, State: string(change.Outcome), Date: n.QueuedAt, Link: s.Portal,
+	}
 	item.EndsCode, item.RejectsTransfer = slices.Contains(change.Parts, registry.ChangeCodeEnded), slices.Contains(change.Parts, registry.ChangeTransferRejected)
 	item.Lines = slices.DeleteFunc(item.Lines, func(part string) bool {
 		return part == registry.ChangeCodeEnded || part == registry.ChangeTransferRejected

@@ -47,7 +47,10 @@ func ofTransfer(present func(*store.ReadTx, *registry.Domain, *Item) bool) func(
 		if !found || !policy.MailsRegistrants(tld, n.Kind) {
 			return Item{}, false
 		}
-		item := Item{Name: n.Subject, Registrar: registrarName(tx, n.Event.Gaining), Text: registrarName(tx, n.Event.Losing), Date: n.Event.Date, language: tld.Policy.MailLanguage}
+		item := Item{
+			Name: n.Subject, Registrar: registrarName(tx, n.Event.Gaining),
+			Text: registrarName(tx, n.Event.Losing), Date: n.Event.Date, language: tld.Policy.MailLanguage,
+		}
 		if n.Kind == registry.NoticeTransferRequested {
 			d, found := tx.Domain(registry.DomainName(n.Subject))
 			if found {

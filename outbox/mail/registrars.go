@@ -39,7 +39,10 @@ func describeBalance(_ *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 	}
 	account, _ := r.Account(n.Subject) // one that is closed has no warning level
 	b, isLow := tx.LowBalance(r, account)
-	return Item{Name: id, Amount: money.Of(b.BalanceMinor).Minus(money.Of(b.TaxMinor)).FormatWithCurrency(b.Currency), Limit: registry.FormatMoney(b.ThresholdMinor, b.Currency)}, isLow
+	return Item{
+		Name: id, Amount: money.Of(b.BalanceMinor).Minus(money.Of(b.TaxMinor)).FormatWithCurrency(b.Currency),
+		Limit: registry.FormatMoney(b.ThresholdMinor, b.Currency),
+	}, isLow
 }
 
 func findDigests(_ *Sender, tx *store.ReadTx) (found []occasion) {

@@ -74,7 +74,10 @@ func describeApproval(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bo
 	if !found || !isKnown || !awaits(tx, p, person) {
 		return Item{}, false
 	}
-	return Item{Name: n.Subject, Text: p.Author, Lines: []string{p.Group.String()}, Date: p.At, IsOver: p.State == registry.ProposalUrgent, Link: s.page("approvals", n.Subject)}, true
+	return Item{
+		Name: n.Subject, Text: p.Author, Lines: []string{p.Group.String()}, Date: p.At,
+		IsOver: p.State == registry.ProposalUrgent, Link: s.page("approvals", n.Subject),
+	}, true
 }
 
 func isOverdueFor(tx *store.ReadTx, c *store.CaseFile, person *registry.Person) bool {

@@ -179,7 +179,9 @@ func parseTemplate(name, content string, hasSubject bool) (*template.Template, e
 		return nil, err
 	}
 	at := time.Unix(1, 0)
-	full := Item{Name: "a.example", Registrar: "r", Text: "t", Amount: "1", Limit: "1", Date: at, Until: at, IsOver: true, Lines: []string{"email"}, Count: 2, Link: "l"}
+	full := Item{
+		Name: "a.example", Registrar: "r", Text: "t", Amount: "1", Limit: "1", Date: at, Until: at, IsOver: true, Lines: []string{"email"}, Count: 2, Link: "l",
+	}
 	full.RegistrarURL = "u"
 	full.RegistrarEmail = "e"
 	full.IsDirect = true

@@ -71,7 +71,8 @@ func (r *reporter) step(ctx context.Context, turn *outbox.Turn) error {
 		return err
 	}
 	if step.GetStep() == fsmpb.LordnStep_ACCEPTED || step.GetStep() == fsmpb.LordnStep_REJECTED {
-		log.Info("the clearinghouse has judged a report", "file", formatTime(s.FileAt), "result", step.GetStep().String(), "lines", s.InFile, "remarks", len(step.GetResults()))
+		log.Info("the clearinghouse has judged a report", "file", formatTime(s.FileAt),
+			"result", step.GetStep().String(), "lines", s.InFile, "remarks", len(step.GetResults()))
 	}
 	step.Tld, step.Kind, step.FileAtMs, step.Lease = string(s.TLD), string(s.Kind), s.FileAt.UnixMilli(), turn.Lease()
 	_, err = r.sender.Commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_LordnStep{LordnStep: step}})
@@ -87,9 +88,12 @@ func (r *reporter) upload(ctx context.Context, s *registry.LordnSeries, file []b
 	}
 	boundary := fmt.Sprintf("%x", sha256.Sum256(file))
 	name, _, _ := strings.Cut(string(s.Kind), "/")
-	body := fmt.Appendf(nil, "--%s\r\nContent-Disposition: form-data; name=\"file\"; filename=\"%s.csv\"\r\nContent-Type: text/csv; charset=utf-8\r\n\r\n%s\r\n--%[1]s--\r\n", boundary, name, file)
+	body := fmt.Appendf(nil,
+		"--%s\r\nContent-Disposition: form-data; name=\"file\"; filename=\"%s.csv\"\r\nContent-Type: text/csv; charset=utf-8\r\n\r\n%s\r\n--%[1]s--\r\n",
+		boundary, name, file)
 	a, err := r.exchange(ctx, &request{
-		address: r.address(fmt.Sprintf("/LORDN/%s/%s", s.TLD, s.Kind)), login: as, body: body, contentType: "multipart/form-data; boundary=" + boundary, maxBytes: maxLogBytes,
+		address: r.address(fmt.Sprintf("/LORDN/%s/%s", s.TLD, s.Kind)), login: as, body: body,
+		contentType: "multipart/form-data; boundary=" + boundary, maxBytes: maxLogBytes,
 	})
 	if err != nil {
 		return nil, err

@@ -107,7 +107,8 @@ func (c *checker) closedAccount(month registry.Month, k balanceKey, want store.A
 // bookedSums checks that a closing has booked all charges, and that its documents say what it booked.
 func (c *checker) bookedSums(object string, a *store.AccountMonth, booked store.TaxedSums) {
 	if net, _ := booked.Total(); net.Plus(a.RecoveredAmount) != a.Charges {
-		c.problem(WrongLedger, object, "it was charged %s, but invoiced %s", a.Charges.FormatWithCurrency(a.Currency), net.Plus(a.RecoveredAmount).FormatWithCurrency(a.Currency))
+		c.problem(WrongLedger, object, "it was charged %s, but invoiced %s",
+			a.Charges.FormatWithCurrency(a.Currency), net.Plus(a.RecoveredAmount).FormatWithCurrency(a.Currency))
 	}
 	for _, s := range booked {
 		i, found := c.tx.InvoiceAt(s.Invoice)
@@ -123,7 +124,8 @@ func hasRightTax(i *store.Invoice) bool {
 		return i.TaxAmount == i.Net.Tax(i.Details.Tax, i.Unit)
 	}
 	net, tax := i.Sums.Total()
-	return net == i.Net && tax == i.TaxAmount && !slices.ContainsFunc(i.Sums, func(s store.TaxedSum) bool { return !s.Tax.Allows(s.Net.Minor(), s.TaxAmount.Minor()) })
+	return net == i.Net && tax == i.TaxAmount &&
+		!slices.ContainsFunc(i.Sums, func(s store.TaxedSum) bool { return !s.Tax.Allows(s.Net.Minor(), s.TaxAmount.Minor()) })
 }
 
 // invoices checks that no number is missing, and that the ledger has the tax of all documents.
@@ -158,7 +160,8 @@ func (c *checker) invoices() {
 	}
 	for _, currency := range slices.Sorted(maps.Keys(tax)) {
 		if booked := c.tx.AccountBalance(store.AccountTax, currency); booked != tax[currency] && c.err == nil {
-			c.problem(WrongLedger, "account "+string(store.AccountTax), "its balance is %s, but the invoices charge %s", booked.FormatWithCurrency(currency), tax[currency].FormatWithCurrency(currency))
+			c.problem(WrongLedger, "account "+string(store.AccountTax), "its balance is %s, but the invoices charge %s",
+				booked.FormatWithCurrency(currency), tax[currency].FormatWithCurrency(currency))
 		}
 	}
 }

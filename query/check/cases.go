@@ -91,7 +91,8 @@ func (o *objectCheck) measures(object string, d *registry.Domain) {
 	}
 	isMissing := func(status registry.Status) bool { return !d.Statuses.Has(status) }
 	if !slices.Equal(ordered, d.CaseStatuses) || slices.ContainsFunc(ordered, isMissing) {
-		o.problem(WrongCase, object, "its cases and registry lock order the statuses %v, but it has %v, of which %v count as theirs", ordered, d.Statuses, d.CaseStatuses)
+		o.problem(WrongCase, object,
+			"its cases and registry lock order the statuses %v, but it has %v, of which %v count as theirs", ordered, d.Statuses, d.CaseStatuses)
 	}
 	switch {
 	case redirected && d.Redirect == nil:

@@ -17,6 +17,7 @@ func (c *checker) moneyOnRequest(object string, p *registry.PaymentRequest) {
 		}
 	}
 	if paid != money.Of(p.PaidMinor) {
-		c.problem(WrongLedger, object, "it counts %s as paid, but its ledger rows have %s", money.Of(p.PaidMinor).FormatWithCurrency(p.Currency), paid.FormatWithCurrency(p.Currency))
+		c.problem(WrongLedger, object, "it counts %s as paid, but its ledger rows have %s",
+			money.Of(p.PaidMinor).FormatWithCurrency(p.Currency), paid.FormatWithCurrency(p.Currency))
 	}
 }

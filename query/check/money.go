@@ -50,7 +50,8 @@ func (o *objectCheck) reservedMoney() {
 	}
 	for _, currency := range slices.Sorted(maps.Keys(surplus)) {
 		if !surplus[currency].IsZero() {
-			o.problem(WrongLedger, "account "+string(store.AccountReserved), "its balance differs by %s from the prices of what is pending", surplus[currency].FormatWithCurrency(currency))
+			o.problem(WrongLedger, "account "+string(store.AccountReserved),
+				"its balance differs by %s from the prices of what is pending", surplus[currency].FormatWithCurrency(currency))
 		}
 	}
 }
@@ -107,7 +108,8 @@ func (c *checker) ledger() {
 	})
 	for _, k := range slices.SortedFunc(maps.Keys(sums), compareAccounts) {
 		if balance := c.tx.AccountBalance(k.account, k.currency); balance != sums[k] {
-			c.problem(WrongLedger, "account "+string(k.account), "its balance is %s, but its rows add up to %s", balance.FormatWithCurrency(k.currency), sums[k].FormatWithCurrency(k.currency))
+			c.problem(WrongLedger, "account "+string(k.account), "its balance is %s, but its rows add up to %s",
+				balance.FormatWithCurrency(k.currency), sums[k].FormatWithCurrency(k.currency))
 		}
 	}
 	c.tx.EachUnindexedAccount(c.next, func(account store.Account) {

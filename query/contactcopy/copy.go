@@ -131,7 +131,9 @@ func Make(ctx context.Context, tx *store.ReadTx, idOrROID string, reader *histor
 	case tx.FeatureLevel() < registry.LevelRecordedLooks:
 		return nil, &registry.Error{Code: registry.CodeFeatureLevel, Reason: "a copy needs a higher feature level; see: cadastre cluster raise-level"}
 	case !tx.KnowsFormerUses():
-		return nil, &registry.Error{Code: registry.CodeUnavailable, Reason: "the registry is still indexing where contacts were used before the upgrade; try again later"}
+		return nil, &registry.Error{
+			Code: registry.CodeUnavailable, Reason: "the registry is still indexing where contacts were used before the upgrade; try again later",
+		}
 	}
 	id := registry.ContactID(first.Key)
 	look, err := reader.OpenAs(ctx, id, history.KeyOfLook(tx, id, roid), registry.ViaExport)

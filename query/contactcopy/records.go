@@ -73,7 +73,8 @@ func (g *gathering) addRequests() {
 	for _, isAnswered := range []bool{true, false} {
 		g.tx.EachDataRequest(isAnswered, func(r *registry.DataRequest) bool {
 			if g.isAbout(r.Subject, r.ReceivedAt) && !g.isSecret(r.Subject, "", r.ReceivedAt) {
-				g.out.Requests = append(g.out.Requests, Request{At: r.ReceivedAt, Requester: r.Requester, Subject: r.Subject, Purpose: r.Purpose, State: r.State(g.tx.Now())})
+				g.out.Requests = append(g.out.Requests,
+					Request{At: r.ReceivedAt, Requester: r.Requester, Subject: r.Subject, Purpose: r.Purpose, State: r.State(g.tx.Now())})
 			}
 			return true
 		})

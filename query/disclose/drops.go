@@ -29,7 +29,9 @@ func Drops(ctx context.Context, tx *store.ReadTx, tld *registry.TLD) ([]policy.D
 	tx.EachDeletedDomain(tld.Name, add)
 	tx.EachReleasedName(tld.Name, "", func(n *registry.ReleasedName) bool { return tx.HasDomain(n.Name) || add(n.Name) })
 	if len(drops) > maxDrops {
-		return nil, &registry.Error{Code: registry.CodeUnavailable, Reason: fmt.Sprintf("more than %d names are being deleted, which is more than a list holds", maxDrops)}
+		return nil, &registry.Error{
+			Code: registry.CodeUnavailable, Reason: fmt.Sprintf("more than %d names are being deleted, which is more than a list holds", maxDrops),
+		}
 	}
 	slices.SortFunc(drops, func(a, b policy.Drop) int { return cmp.Or(a.FreeAt.Compare(b.FreeAt), cmp.Compare(a.Name, b.Name)) })
 	return drops, ctx.Err()

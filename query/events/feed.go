@@ -32,7 +32,9 @@ type Page struct {
 
 func requireFeed(tx *store.ReadTx) error {
 	if tx.FeatureLevel() < registry.LevelEvents {
-		return &registry.Error{Code: registry.CodeFeatureLevel, Reason: fmt.Sprintf("events need feature level %d: run cadastre cluster raise-level", registry.LevelEvents)}
+		return &registry.Error{
+			Code: registry.CodeFeatureLevel, Reason: fmt.Sprintf("events need feature level %d: run cadastre cluster raise-level", registry.LevelEvents),
+		}
 	}
 	if !tx.IsAuditComplete() {
 		return &registry.Error{Code: registry.CodeUnavailable, Reason: "the history from before the upgrade is still being indexed; try again later"}

@@ -61,7 +61,8 @@ func issuedOf(invoices []*store.Invoice) (issued []*fact) {
 		if i.Corrects != "" {
 			data.By = "staff"
 		}
-		issued = append(issued, &fact{Event: Event{Type: "invoice.issued", Timestamp: timeText(i.IssuedAt), Data: data}, parties: []registry.RegistrarID{i.Registrar}})
+		issued = append(issued,
+			&fact{Event: Event{Type: "invoice.issued", Timestamp: timeText(i.IssuedAt), Data: data}, parties: []registry.RegistrarID{i.Registrar}})
 	}
 	return issued
 }

@@ -75,7 +75,8 @@ func (q *ZoneQuery) place(tx *store.ReadTx, epochs *epochs) (registry.EventPlace
 		number, found := tx.PublicationOf(q.TLD, *q.Serial)
 		if !found {
 			return registry.EventPlace{}, &registry.Error{
-				Code: registry.CodeStatusProhibits, Field: fieldTooOld, Value: fmt.Sprint(*q.Serial), Reason: "the zone has not had this serial, or its changes are no longer kept: " + advice,
+				Code: registry.CodeStatusProhibits, Field: fieldTooOld, Value: fmt.Sprint(*q.Serial),
+				Reason: "the zone has not had this serial, or its changes are no longer kept: " + advice,
 			}
 		}
 		return registry.EventPlace{Index: number + 1}, nil
@@ -93,7 +94,9 @@ func (q *ZoneQuery) place(tx *store.ReadTx, epochs *epochs) (registry.EventPlace
 	case p.Index > end || p.Index == end && p.Count > 0:
 		return p, badCursor(q.After, "the registry has not given this cursor: it lies in the future")
 	case p.Index < oldest:
-		return p, &registry.Error{Code: registry.CodeStatusProhibits, Field: fieldTooOld, Value: q.After, Reason: "the changes after this cursor are no longer kept: " + advice}
+		return p, &registry.Error{
+			Code: registry.CodeStatusProhibits, Field: fieldTooOld, Value: q.After, Reason: "the changes after this cursor are no longer kept: " + advice,
+		}
 	}
 	return p, nil
 }

@@ -19,7 +19,8 @@ func FactsOfRequest(r *registry.PortalRequest, contact registry.ContactID, look 
 	}
 	if h := r.Holder; h != nil {
 		p := &h.Postal
-		address := slices.DeleteFunc(slices.Concat(p.Street, []string{p.City, p.StateProvince, p.PostalCode, p.CountryCode}), func(line string) bool { return line == "" })
+		address := slices.DeleteFunc(slices.Concat(p.Street, []string{p.City, p.StateProvince, p.PostalCode, p.CountryCode}),
+			func(line string) bool { return line == "" })
 		facts = append(facts, Fact{"kind", string(h.Kind)}, Fact{"name", p.Name}, Fact{"organisation", p.Organization},
 			Fact{"address", strings.Join(address, ", ")}, Fact{"voice", h.Voice.Number}, Fact{"identity", h.Identity.String()})
 		if h.Terms != nil {

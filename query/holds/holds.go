@@ -116,7 +116,8 @@ func (p *HeldPeriods) Summary() string {
 	if !p.Held {
 		return "No restore holds the periods."
 	}
-	text := fmt.Sprintf("Periods stand still from %s until %s. Names that time would have acted on by then: %d", p.From, cmp.Or(p.Until, "they are resumed"), p.Total)
+	text := fmt.Sprintf("Periods stand still from %s until %s. Names that time would have acted on by then: %d",
+		p.From, cmp.Or(p.Until, "they are resumed"), p.Total)
 	if p.SkippedEntry != 0 {
 		text = fmt.Sprintf("Entry %d was skipped. Stopped registrars: %s. Stopped jobs: %s. %s",
 			p.SkippedEntry, cmp.Or(strings.Join(p.StoppedRegistrars, ", "), "none"), cmp.Or(strings.Join(p.StoppedJobs, ", "), "none"), text)

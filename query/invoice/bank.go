@@ -154,7 +154,9 @@ func (p *BankPayment) Value() money.Amount {
 // Decision returns the command that assigns the payment to a registrar, or dismisses it if that is "".
 // differsFrom is the last of the similar rows if a person has found that none of them is this payment.
 func (p *BankPayment) Decision(registrar string, differsFrom uint64) *fsmpb.Command {
-	decide := &fsmpb.BillingDecide{Registrar: TypedPayer(registrar), Number: p.Number, AmountMinor: p.Value().Minor(), Dismiss: registrar == "", DiffersFromRow: differsFrom}
+	decide := &fsmpb.BillingDecide{
+		Registrar: TypedPayer(registrar), Number: p.Number, AmountMinor: p.Value().Minor(), Dismiss: registrar == "", DiffersFromRow: differsFrom,
+	}
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingDecide{BillingDecide: decide}}
 }
 

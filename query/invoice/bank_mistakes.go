@@ -146,8 +146,9 @@ func creditNotesFor(debt money.Amount, currency string, purchases []Purchase) (s
 		if cancelled.Less(net.Plus(tax)) {
 			command += fmt.Sprintf(" --amount %s --currency %s", netCovering(debt, net, tax, currency).Format(currency), currency)
 		}
-		sentences = append(sentences, fmt.Sprintf("If the customer did not order %s, this credit note cancels %s of the debt: %s --reason 'Payment assigned in error'",
-			strings.Join(p.Names, ", "), cancelled.FormatWithCurrency(currency), command))
+		sentences = append(sentences,
+			fmt.Sprintf("If the customer did not order %s, this credit note cancels %s of the debt: %s --reason 'Payment assigned in error'",
+				strings.Join(p.Names, ", "), cancelled.FormatWithCurrency(currency), command))
 		credited = append(credited, p.Invoice)
 		debt = debt.Minus(cancelled)
 	}

@@ -39,7 +39,9 @@ type Bill struct {
 // BillOf returns it. It has no items if nothing can be bought with the request any more, and nothing is owed.
 func BillOf(tx *store.ReadTx, p *registry.PaymentRequest) *Bill {
 	settings := tx.SettingsInForce()
-	b := &Bill{Standing: house.StandingOf(tx, p), Reference: p.Reference, Currency: p.Currency, PayBy: p.EndsAt, Payee: settings.Seller.Name, Calendar: tx.Calendar()}
+	b := &Bill{
+		Standing: house.StandingOf(tx, p), Reference: p.Reference, Currency: p.Currency, PayBy: p.EndsAt, Payee: settings.Seller.Name, Calendar: tx.Calendar(),
+	}
 	for _, a := range settings.BankAccounts {
 		if a.Currency == p.Currency && b.IBAN == "" {
 			b.IBAN = a.IBAN
@@ -118,8 +120,10 @@ func (b *Bill) Document(tx *store.ReadTx, p *registry.PaymentRequest) *InvoiceDo
 	amount := registry.UnitOf(p.Currency).Format
 	day := func(at time.Time) string { return tx.Calendar().Day(at).Format(time.DateOnly) }
 	return &InvoiceDocument{
-		Invoice: Invoice{Request: p.Reference, IssuedOn: day(tx.Now()), DueOn: day(b.PayBy), Currency: p.Currency, Total: amount(b.Price.Minor()), Due: amount(b.Due.Minor())},
-		Seller:  partyOf(&settings.Seller), Buyer: BillingDetails{Party: partyOf(new(house.BuyerOf(tx, p)))}, Prepaid: amount(b.Price.Minus(b.Due).Minor()),
+		Invoice: Invoice{
+			Request: p.Reference, IssuedOn: day(tx.Now()), DueOn: day(b.PayBy), Currency: p.Currency, Total: amount(b.Price.Minor()), Due: amount(b.Due.Minor()),
+		},
+		Seller: partyOf(&settings.Seller), Buyer: BillingDetails{Party: partyOf(new(house.BuyerOf(tx, p)))}, Prepaid: amount(b.Price.Minus(b.Due).Minor()),
 		PaymentReference: p.Reference, Footer: settings.Footer, Language: settings.Language, Texts: textsOf(settings.Texts), Logo: settings.Logo, Bill: b,
 	}
 }

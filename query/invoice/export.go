@@ -115,7 +115,8 @@ func undoing(p *store.Product) string {
 }
 
 func (e *export) lines() {
-	e.row("month", "registrar", "currency", "invoice", "tld", "operation", "undoing", "years", "price_class", "service_from", "service_to", "quantity", "unit_price", "sum", "reason")
+	e.row("month", "registrar", "currency", "invoice", "tld", "operation", "undoing", "years",
+		"price_class", "service_from", "service_to", "quantity", "unit_price", "sum", "reason")
 	e.tx.EachBillingLine(e.closed.Month, func(l *store.BillingLine) bool {
 		return !isRevenue(l) || !e.covers(l.Registrar) || e.row(
 			l.Month.String(), string(l.Registrar), l.Currency, e.invoiceOf(l), string(l.TLD), l.Operation.String(), undoing(&l.Product), unlessZero(l.Years), l.Class,
@@ -125,7 +126,8 @@ func (e *export) lines() {
 }
 
 func (e *export) balances() {
-	e.row("month", "registrar", "name", "currency", "opening", "payments", "charges", "credit_notes", "tax_booked", "reserved", "closing", "invoice", "invoice_tax", "tax_category", "tax_number")
+	e.row("month", "registrar", "name", "currency", "opening", "payments", "charges", "credit_notes",
+		"tax_booked", "reserved", "closing", "invoice", "invoice_tax", "tax_category", "tax_number")
 	eachAccount(e.tx, &e.closed, func(a *store.AccountMonth) bool {
 		i, found := e.tx.InvoiceAt(a.Invoice)
 		if !found {
@@ -186,7 +188,8 @@ func (e *export) rows() {
 		}
 		at := calendar.In(countsAt(calendar, r, e.closed.Month)).Format(time.RFC3339)
 		return r.IsOfCustomer() || line.Group == store.LinesReserved || !e.covers(line.Registrar) || e.row(
-			unlessZero(r.Number), at, string(line.Registrar), r.Currency, cmp.Or(r.Invoice, e.directInvoiceOf(r), e.invoiceOf(&line)), r.Kind.String(), cmp.Or(r.Object, r.Request),
+			unlessZero(r.Number), at, string(line.Registrar), r.Currency,
+			cmp.Or(r.Invoice, e.directInvoiceOf(r), e.invoiceOf(&line)), r.Kind.String(), cmp.Or(r.Object, r.Request),
 			unlessZero(r.Years), line.Class, begins, e.amount(line.Sum, r.Currency), unlessZero(r.Undoes), r.Reference, r.Text)
 	}
 	entered := func(r *store.LedgerRow) bool { return r.Number <= e.closed.LastRow && (r.CountsIn != 0 || write(r)) }

@@ -125,7 +125,8 @@ func Read(tx *store.ReadTx, id registry.RegistrarID, number string) (*InvoiceDoc
 func DocumentOf(tx *store.ReadTx, i *store.Invoice) (*InvoiceDocument, error) {
 	settings, found := tx.BillingSettings(i.SettingsRevision)
 	if !found || i.IsRecovered {
-		return nil, refuse(registry.CodeObjectDoesNotExist, "invoice", i.Number, "a restore lost this document, and only its totals are known; use the copy that was sent")
+		return nil, refuse(registry.CodeObjectDoesNotExist, "invoice", i.Number,
+			"a restore lost this document, and only its totals are known; use the copy that was sent")
 	}
 	d := &InvoiceDocument{
 		Invoice: Summary(i), Seller: partyOf(&settings.Seller), Buyer: detailsOf(&i.Details), Language: settings.Language, Texts: textsOf(settings.Texts),
@@ -198,7 +199,8 @@ func linesOf(tx *store.ReadTx, i *store.Invoice, l texts.Locale) []InvoiceLine {
 	for n, line := range order {
 		quantity := quantities[line]
 		lines[n] = InvoiceLine{
-			Description: describe(l, &line.Product), Quantity: quantity, UnitPrice: line.UnitPrice.FormatIn(i.Unit), Sum: line.UnitPrice.Times(quantity).FormatIn(i.Unit),
+			Description: describe(l, &line.Product), Quantity: quantity,
+			UnitPrice: line.UnitPrice.FormatIn(i.Unit), Sum: line.UnitPrice.Times(quantity).FormatIn(i.Unit),
 		}
 		if len(sums) > 1 {
 			lines[n].Tax = new(taxOf(sums[line.sum].Tax))

@@ -100,7 +100,8 @@ func RequestOf(tx *store.ReadTx, p *registry.PaymentRequest) PaymentRequest {
 		if row.To == store.AccountBank {
 			row.Amount = row.Amount.Neg()
 		}
-		r.Payments = append(r.Payments, RequestPayment{row.Number, cmp.Or(row.BookedOn, calendar.Day(row.At)).Format(time.DateOnly), amount(row.Amount.Minor()), row.Reference})
+		r.Payments = append(r.Payments,
+			RequestPayment{row.Number, cmp.Or(row.BookedOn, calendar.Day(row.At)).Format(time.DateOnly), amount(row.Amount.Minor()), row.Reference})
 	}
 	for _, i := range tx.RequestInvoices(p.Reference) {
 		r.Invoices = append(r.Invoices, Summary(i))

@@ -166,7 +166,8 @@ func ReadDetails(tx *store.ReadTx, id registry.RegistrarID) (*RegistrarBilling, 
 		missing = "the registry's own details"
 	}
 	return &RegistrarBilling{
-		Own: detailsOf(cmp.Or(r.Billing, &registry.BillingDetails{})), Effective: detailsOf(&effective), Missing: missing, PaymentReference: registry.PaymentReference(id),
+		Own: detailsOf(cmp.Or(r.Billing, &registry.BillingDetails{})), Effective: detailsOf(&effective),
+		Missing: missing, PaymentReference: registry.PaymentReference(id),
 	}, nil
 }
 
@@ -305,5 +306,6 @@ func (t *BillingTax) Texts() []Text {
 
 // Texts returns the fields of the details but for the street and the terms.
 func (d *BillingDetails) Texts() []Text {
-	return slices.Concat(d.Party.Texts(), d.Tax.Texts(), []Text{{"buyer-reference", "Buyer's reference", "what the registrar wants quoted, such as an order number", &d.BuyerReference}})
+	return slices.Concat(d.Party.Texts(), d.Tax.Texts(),
+		[]Text{{"buyer-reference", "Buyer's reference", "what the registrar wants quoted, such as an order number", &d.BuyerReference}})
 }

@@ -41,9 +41,12 @@ type IncompleteDetails struct {
 func ReadStatus(tx *store.ReadTx) *BillingStatus {
 	books := tx.Books()
 	next := tx.NextMonth(&books)
-	s := &BillingStatus{NextMonth: next.String(), Held: books.AwaitsResume(), LastNumber: books.LastInvoice, Months: []ClosedMonth{}, Incomplete: []IncompleteDetails{}}
+	s := &BillingStatus{
+		NextMonth: next.String(), Held: books.AwaitsResume(), LastNumber: books.LastInvoice, Months: []ClosedMonth{}, Incomplete: []IncompleteDetails{},
+	}
 	for _, m := range tx.ClosedMonths() {
-		s.Months = append(s.Months, ClosedMonth{Month: m.Month.String(), ClosedAt: m.ClosedAt.UTC().Format(time.RFC3339), By: m.By, Accounts: m.Accounts, Invoices: m.Invoices})
+		s.Months = append(s.Months,
+			ClosedMonth{Month: m.Month.String(), ClosedAt: m.ClosedAt.UTC().Format(time.RFC3339), By: m.By, Accounts: m.Accounts, Invoices: m.Invoices})
 	}
 	lacks := ""
 	if c := books.Closing; c != nil {

@@ -69,7 +69,8 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 	t.Invoices = closed.Invoices
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
 		s, unit := sums[currency], closed.Unit(currency)
-		t.Totals = append(t.Totals, CurrencyTotals{currency, s.payments.FormatIn(unit), s.charges.FormatIn(unit), s.invoiced.FormatIn(unit), s.tax.FormatIn(unit), s.due.FormatIn(unit)})
+		t.Totals = append(t.Totals,
+			CurrencyTotals{currency, s.payments.FormatIn(unit), s.charges.FormatIn(unit), s.invoiced.FormatIn(unit), s.tax.FormatIn(unit), s.due.FormatIn(unit)})
 	}
 	return t, nil
 }

@@ -169,7 +169,9 @@ func (d *InvoiceDocument) ublParty(p *BillingParty, id string) element {
 	}
 	return aggregate("Party",
 		basic("EndpointID", address, "schemeID", scheme), aggregate("PartyIdentification", basic("ID", id)),
-		aggregate("PostalAddress", basic("StreetName", street[0]), basic("AdditionalStreetName", street[1]), basic("CityName", p.City), basic("PostalZone", p.PostalCode),
+		aggregate("PostalAddress", basic("StreetName", street[0]),
+			basic("AdditionalStreetName", street[1]), basic("CityName", p.City), basic("PostalZone", p.PostalCode),
 			basic("CountrySubentity", p.Region), aggregate("AddressLine", basic("Line", street[2])), aggregate("Country", basic("IdentificationCode", country))),
-		taxNumber, aggregate("PartyLegalEntity", basic("RegistrationName", p.Name), basic("CompanyID", registration)), aggregate("Contact", basic("ElectronicMail", p.Email)))
+		taxNumber, aggregate("PartyLegalEntity", basic("RegistrationName", p.Name), basic("CompanyID", registration)),
+		aggregate("Contact", basic("ElectronicMail", p.Email)))
 }

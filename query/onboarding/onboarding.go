@@ -175,7 +175,10 @@ func Tests(tx *store.ReadTx, r *registry.Registrar) (items []Item) {
 }
 
 var titles = map[registry.TestOperation]string{
-	registry.TestLogin: "Log in", registry.TestContactCreate: "Create a contact", registry.TestContactUpdate: "Change a contact", registry.TestHostCreate: "Create a host",
-	registry.TestDomainCheck: "Check a name", registry.TestDomainCreate: "Register a name", registry.TestDomainInfo: "Read a domain", registry.TestDomainUpdate: "Change a domain",
-	registry.TestDomainRenew: "Renew a domain", registry.TestDomainTransfer: "Request a transfer", registry.TestPollAck: "Acknowledge a message", registry.TestDomainDelete: "Delete a domain",
+	registry.TestLogin: "Log in", registry.TestContactCreate: "Create a contact",
+	registry.TestContactUpdate: "Change a contact", registry.TestHostCreate: "Create a host",
+	registry.TestDomainCheck: "Check a name", registry.TestDomainCreate: "Register a name",
+	registry.TestDomainInfo: "Read a domain", registry.TestDomainUpdate: "Change a domain",
+	registry.TestDomainRenew: "Renew a domain", registry.TestDomainTransfer: "Request a transfer",
+	registry.TestPollAck: "Acknowledge a message", registry.TestDomainDelete: "Delete a domain",
 }

@@ -43,7 +43,8 @@ func SuggestErasure(tx *store.ReadTx, asked *fsmpb.ContactErase, take []string) 
 	command := &fsmpb.ContactErase{Id: string(named), Former: asked.GetFormer()}
 	if tx.FeatureLevel() < registry.LevelConfirmedErasure {
 		if len(take) > 0 {
-			return nil, core.Refuse(registry.CodeFeatureLevel, "take", take[0], "choosing versions needs feature level %d: run cadastre cluster raise-level", registry.LevelConfirmedErasure)
+			return nil, core.Refuse(registry.CodeFeatureLevel, "take", take[0],
+				"choosing versions needs feature level %d: run cadastre cluster raise-level", registry.LevelConfirmedErasure)
 		}
 		command.Keep = asked.GetKeep()
 		plan, err := privacy.PlanErasure(tx, asked)
@@ -120,7 +121,8 @@ func candidatesOf(tx *store.ReadTx, named registry.ROID, keep, take []string) (a
 		}
 		if !c.isComplete && !c.isKept && !c.isChosen && c.roid != named {
 			return nil, core.Refuse(registry.CodeParameterPolicy, "keep", string(c.roid),
-				"this related contact has more than %d versions, which is more than one erasure compares: leave it out with --keep, or take it whole with --take", len(c.versions))
+				"this related contact has more than %d versions, which is more than one erasure compares: leave it out with --keep, or take it whole with --take",
+				len(c.versions))
 		}
 	}
 	return all, nil
@@ -141,7 +143,8 @@ func (c *candidate) choose(text, first, last string) error {
 		}
 	}
 	if from < 1 || to < from || to > len(c.versions) {
-		return core.Refuse(registry.CodeParameterRange, "take", text, "the contact has the versions 1 to %d, the oldest first; see: cadastre history %s", len(c.versions), c.roid)
+		return core.Refuse(registry.CodeParameterRange, "take", text,
+			"the contact has the versions 1 to %d, the oldest first; see: cadastre history %s", len(c.versions), c.roid)
 	}
 	c.isChosen = true
 	for from > 1 && c.versions[len(c.versions)-from+1].Contact.IsNameless() { // which no search can find

@@ -53,7 +53,8 @@ func ServiceLevelsOf(tx *store.ReadTx, tld registry.DomainName, month Month) []S
 	return append(nameServerLevels(tx, month),
 		outside("DNS", "UDP round trip, 95th percentile", "500", "ms", "it is nearly all network."),
 		outside("DNS", "TCP round trip, 95th percentile", "1500", "ms", "it is nearly all network."),
-		timed("DNS", "update time, 95th percentile", registry.TimingZoneUpdate, 95, time.Hour, "From a change until a node has it in its zone. Secondaries are not included."),
+		timed("DNS", "update time, 95th percentile", registry.TimingZoneUpdate, 95, time.Hour,
+			"From a change until a node has it in its zone. Secondaries are not included."),
 		outside("DNS", "validation from the root", "", "", "it depends on the parent's DS records and on resolvers."),
 		available("EPP", registry.ServiceEPP),
 		timed("EPP", "session commands, 90th percentile", registry.TimingEPPSession, 90, 4*time.Second, inside),
@@ -84,7 +85,9 @@ func nameServerLevels(tx *store.ReadTx, month Month) []ServiceLevel {
 	var first, second time.Time // when the first two nodes began
 	for _, node := range nodes {
 		duty := u.dutyOf(tx, node)
-		line := ServiceLevel{Service: "DNS", Parameter: "downtime of a name server", Node: node, Note: "It is the time in which the node did not run, or could not serve all zones."}
+		line := ServiceLevel{
+			Service: "DNS", Parameter: "downtime of a name server", Node: node, Note: "It is the time in which the node did not run, or could not serve all zones.",
+		}
 		lines = append(lines, downtimeLevel(line, duty, u.covered(duty, []string{node}, 1), maxNameServerDowntime))
 		switch {
 		case first.IsZero() || duty.from.Before(first):

@@ -29,7 +29,9 @@ type Statement struct {
 
 // ReadStatement calls fn for the entries of a registrar's account from an instant on and before
 // another, the oldest first. A zero time is no bound, and an empty currency is that of the main account.
-func ReadStatement(ctx context.Context, tx *store.ReadTx, id registry.RegistrarID, currency string, from, to time.Time, fn func(*Entry) error) (Statement, error) {
+func ReadStatement(
+	ctx context.Context, tx *store.ReadTx, id registry.RegistrarID, currency string, from, to time.Time, fn func(*Entry) error,
+) (Statement, error) {
 	return ContinueStatement(ctx, tx, id, currency, from, to, Place{}, fn)
 }
 
@@ -41,7 +43,9 @@ type Place struct {
 
 // ContinueStatement is ReadStatement for the entries after a place, unless that is zero. It reads
 // none before the place.
-func ContinueStatement(ctx context.Context, tx *store.ReadTx, id registry.RegistrarID, currency string, from, to time.Time, after Place, fn func(*Entry) error) (s Statement, err error) {
+func ContinueStatement(
+	ctx context.Context, tx *store.ReadTx, id registry.RegistrarID, currency string, from, to time.Time, after Place, fn func(*Entry) error,
+) (s Statement, err error) {
 	registrar, found := tx.Registrar(id)
 	if !found {
 		return s, refuse(registry.CodeObjectDoesNotExist, "registrar", string(id), "there is no such registrar")

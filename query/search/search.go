@@ -67,7 +67,9 @@ type FoundDomain struct {
 // Run makes the search. It returns contacts to staff only after that is on record.
 func (q *Query) Run(ctx context.Context, tx *store.ReadTx) (*Result, error) {
 	if strings.TrimSpace(q.Text) == "" || len(q.Text) > maxTextBytes || !utf8.ValidString(q.Text) {
-		return nil, &registry.Error{Code: registry.CodeParameterSyntax, Field: "q", Reason: fmt.Sprintf("a search needs a text of 1 to %d bytes in UTF-8", maxTextBytes)}
+		return nil, &registry.Error{
+			Code: registry.CodeParameterSyntax, Field: "q", Reason: fmt.Sprintf("a search needs a text of 1 to %d bytes in UTF-8", maxTextBytes),
+		}
 	}
 	r := &Result{Domains: []FoundDomain{}, Contacts: []FoundContact{}, Free: []Offer{}}
 	if q.After == "" {

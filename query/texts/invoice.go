@@ -48,7 +48,8 @@ func CheckInvoiceTexts(tag string, own []registry.InvoiceText) error {
 		}
 	}
 	if tag != "" && ForInvoices(tag, own).find("invoice.title") == "" {
-		return fmt.Errorf("there are no texts for invoices in %q: translate %s, and name its directory in text_dir of the file for cadastre billing settings", tag, invoiceFile)
+		return fmt.Errorf("there are no texts for invoices in %q: translate %s, and name its directory in text_dir of the file for cadastre billing settings",
+			tag, invoiceFile)
 	}
 	return nil
 }

@@ -44,7 +44,9 @@ func (v *View) PaymentRequests(f RequestFilter) (iter.Seq2[string, *registry.Pay
 	list := store.OpenRequests
 	switch c, found := v.tx.Contact(f.Contact); {
 	case !slices.Contains([]string{"", RequestsOpen, RequestsOverdue, RequestsWithCredit, RequestsHeld}, f.Show), f.Contact != "" && f.Show != "":
-		return nil, &registry.Error{Code: registry.CodeParameterSyntax, Field: "show", Value: f.Show, Reason: "choose open, overdue, held or credit, or else a contact"}
+		return nil, &registry.Error{
+			Code: registry.CodeParameterSyntax, Field: "show", Value: f.Show, Reason: "choose open, overdue, held or credit, or else a contact",
+		}
 	case f.Show == RequestsWithCredit:
 		list = store.RequestsWithMoney
 	case f.Show == RequestsHeld:

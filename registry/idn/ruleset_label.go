@@ -50,7 +50,8 @@ func (m *matcher) split() (own derivation, err error) {
 		isMapped := false
 		for _, v := range e.Variants {
 			if m.rules.unkeyed[rewrite{e.Text, v.Text}] && m.matches(v.When, from, to) {
-				return own, notOffered("in this label %s is a variant of %s, which would make different ASCII labels variants of each other", codePoints(e.Text), codePoints(v.Text))
+				return own, notOffered("in this label %s is a variant of %s, which would make different ASCII labels variants of each other",
+					codePoints(e.Text), codePoints(v.Text))
 			}
 			if v.Text == e.Text && m.matches(v.When, from, to) {
 				own.types = own.types | v.Type

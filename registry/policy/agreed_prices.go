@@ -17,7 +17,10 @@ func (p *Prices) Agreed(now time.Time) registry.AgreedPrices {
 // agreedPrices returns the prices of a premium name that was registered with them. A change for its
 // class that was announced since applies from its date on.
 func agreedPrices(tld *registry.TLD, d *registry.Domain, at time.Time) Prices {
-	p := Prices{Class: d.PriceClass, create: money.Of(d.Agreed.RenewMinor), renew: money.Of(d.Agreed.RenewMinor), transfer: money.Of(d.Agreed.RenewMinor), restore: money.Of(d.Agreed.RestoreMinor)}
+	p := Prices{
+		Class: d.PriceClass, create: money.Of(d.Agreed.RenewMinor), renew: money.Of(d.Agreed.RenewMinor),
+		transfer: money.Of(d.Agreed.RenewMinor), restore: money.Of(d.Agreed.RestoreMinor),
+	}
 	if c := priceChange(tld, d.PriceClass, at); c != nil && c.From.After(d.Agreed.At) {
 		p.create, p.renew, p.transfer, p.restore = money.Of(c.CreatePriceMinor), money.Of(c.RenewPriceMinor), money.Of(c.RenewPriceMinor), money.Of(c.RestorePriceMinor)
 	}
@@ -29,11 +32,14 @@ func agreedPrices(tld *registry.TLD, d *registry.Domain, at time.Time) Prices {
 func CheckPricesTakeEffect(old, next *registry.TLD, now time.Time) error {
 	o := &old.Policy
 	n := &next.Policy
-	isSame := o.CreatePriceMinor == n.CreatePriceMinor && o.RenewPriceMinor == n.RenewPriceMinor && o.TransferPriceMinor == n.TransferPriceMinor && o.RestorePriceMinor == n.RestorePriceMinor
+	isSame := o.CreatePriceMinor == n.CreatePriceMinor && o.RenewPriceMinor == n.RenewPriceMinor &&
+		o.TransferPriceMinor == n.TransferPriceMinor && o.RestorePriceMinor == n.RestorePriceMinor
 	if c := priceChange(next, "", now); !isSame && c != nil &&
-		(c.CreatePriceMinor != n.CreatePriceMinor || c.RenewPriceMinor != n.RenewPriceMinor || c.TransferPriceMinor != n.TransferPriceMinor || c.RestorePriceMinor != n.RestorePriceMinor) {
+		(c.CreatePriceMinor != n.CreatePriceMinor || c.RenewPriceMinor != n.RenewPriceMinor ||
+			c.TransferPriceMinor != n.TransferPriceMinor || c.RestorePriceMinor != n.RestorePriceMinor) {
 		return &registry.Error{Code: registry.CodeParameterPolicy, Field: "create_price", Value: registry.FormatAmount(n.CreatePriceMinor, n.Currency),
-			Reason: fmt.Sprintf("the price_changes from %s hold in place of create_price, renew_price, transfer_price and restore_price; add a change with the new prices, or take that one out", c.From.Format(time.RFC3339))}
+			Reason: fmt.Sprintf("the price_changes from %s hold in place of create_price, renew_price, transfer_price and restore_price; add a change with the new prices, or take that one out",
+				c.From.Format(time.RFC3339))}
 	}
 	for i := range n.PriceChanges {
 		if err := checkChangeTakesEffect(old, next, &n.PriceChanges[i], now); err != nil {
@@ -64,7 +70,8 @@ func checkChangeTakesEffect(old, next *registry.TLD, c *registry.PriceChange, no
 		return nil
 	}
 	return &registry.Error{Code: registry.CodeParameterPolicy, Field: "price_changes", Value: c.From.Format(time.RFC3339),
-		Reason: fmt.Sprintf("the change of prices from %s holds already, so that an earlier one would have no effect; give it a date to come", holds.From.Format(time.RFC3339))}
+		Reason: fmt.Sprintf("the change of prices from %s holds already, so that an earlier one would have no effect; give it a date to come",
+			holds.From.Format(time.RFC3339))}
 }
 
 // CheckPremiumTakesEffect refuses prices of a premium name that would have no effect, because a change of

@@ -128,7 +128,8 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 		return hinder(UnavailableReserved, err)
 	}
 	if names.HasDomain(req.Name) && !req.IsAfterDrop && !req.IsTaken {
-		return hinder(UnavailableRegistered, &registry.Error{Code: registry.CodeObjectExists, Field: "name", Value: string(req.Name), Reason: "the name is registered"})
+		return hinder(UnavailableRegistered,
+			&registry.Error{Code: registry.CodeObjectExists, Field: "name", Value: string(req.Name), Reason: "the name is registered"})
 	}
 	if err := checkNotInCase(names, req); err != nil && !req.IsTaken {
 		return registry.IDN{}, err
@@ -193,7 +194,9 @@ func checkNotInCase(names Names, req *NameRequest) error {
 			return err
 		}
 	}
-	return &unavailable{reason: UnavailableReserved, err: &registry.Error{Code: registry.CodeParameterPolicy, Field: "name", Value: string(req.Name), Reason: "the name is reserved"}}
+	return &unavailable{
+		reason: UnavailableReserved, err: &registry.Error{Code: registry.CodeParameterPolicy, Field: "name", Value: string(req.Name), Reason: "the name is reserved"},
+	}
 }
 
 // KeptByCases returns the name if an open case keeps it, and then its unregistered variants that one keeps.

@@ -33,8 +33,10 @@ func checkDirect(p *registry.TLDPolicy) string {
 	case p.DirectInvoiceYears > maxInvoiceYears:
 		return fmt.Sprintf("invoice_years is at most %d", maxInvoiceYears)
 	case p.DirectPaymentLink == "":
-	case !strings.HasPrefix(link, "https://") || !strings.Contains(p.DirectPaymentLink, "{reference}") || strings.ContainsFunc(link, isOdd) || len(link) > maxPaymentBytes/2:
-		return fmt.Sprintf("payment_link is an https address of at most %d ASCII characters that has {reference}, and may have {amount} and {currency}", maxPaymentBytes/2)
+	case !strings.HasPrefix(link, "https://") || !strings.Contains(p.DirectPaymentLink, "{reference}") ||
+		strings.ContainsFunc(link, isOdd) || len(link) > maxPaymentBytes/2:
+		return fmt.Sprintf("payment_link is an https address of at most %d ASCII characters that has {reference}, and may have {amount} and {currency}",
+			maxPaymentBytes/2)
 	}
 	return ""
 }

@@ -162,7 +162,9 @@ func checkNotInAuction(names Names, req *NameRequest, named registry.IDN) (err e
 		return nil
 	}
 	refusal := func(reason string) error {
-		return &unavailable{reason: UnavailableAuction, err: &registry.Error{Code: registry.CodeParameterPolicy, Field: "name", Value: string(req.Name), Reason: reason}}
+		return &unavailable{
+			reason: UnavailableAuction, err: &registry.Error{Code: registry.CodeParameterPolicy, Field: "name", Value: string(req.Name), Reason: reason},
+		}
 	}
 	if held, until := AuctionName(names, req.Name); held != nil {
 		if req.Token != nil && bytes.Equal(req.Token.SHA256, held.WinnerSHA256) {

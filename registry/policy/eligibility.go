@@ -57,7 +57,9 @@ type violations []Violation
 // add returns the violation's rule, for the caller to add the values that its text needs.
 func (v *violations) add(key, item string, code registry.Code, field string, id registry.ContactID, format string, args ...any) *registry.Rule {
 	rule := registry.NewRule(key, "item", item)
-	*v = append(*v, Violation{Key: key, Item: item, Err: &registry.Error{Code: code, Field: field, Value: string(id), Reason: fmt.Sprintf(format, args...), Rule: rule}})
+	*v = append(*v, Violation{
+		Key: key, Item: item, Err: &registry.Error{Code: code, Field: field, Value: string(id), Reason: fmt.Sprintf(format, args...), Rule: rule},
+	})
 	return rule
 }
 
@@ -110,7 +112,8 @@ func (v *violations) ofRegistrant(tld *registry.TLD, c *registry.Contact, hasLoc
 			code = registry.CodeParameterMissing
 			advice = ": state it with the registrant extension"
 		}
-		v.add("registrant_kinds", "", code, "registrant", c.ID, "a registrant must be of the kind %s under .%s%s", strings.Join(p.RegistrantKinds, " or "), tld.Name, advice)
+		v.add("registrant_kinds", "", code, "registrant", c.ID,
+			"a registrant must be of the kind %s under .%s%s", strings.Join(p.RegistrantKinds, " or "), tld.Name, advice)
 	}
 	if p.RequireRegistrantID && c.Identity.IsZero() {
 		v.add("require_registrant_id", "", registry.CodeParameterMissing, "registrant", c.ID,
@@ -129,7 +132,8 @@ func (v *violations) ofRegistrant(tld *registry.TLD, c *registry.Contact, hasLoc
 
 // isLocal reports whether each form of the contact's address is in one of the TLD's countries.
 func isLocal(p *registry.TLDPolicy, c *registry.Contact) bool {
-	return len(c.Postal) > 0 && !slices.ContainsFunc(c.Postal, func(form registry.PostalInfo) bool { return !slices.Contains(p.RegistrantCountries, form.CountryCode) })
+	return len(c.Postal) > 0 &&
+		!slices.ContainsFunc(c.Postal, func(form registry.PostalInfo) bool { return !slices.Contains(p.RegistrantCountries, form.CountryCode) })
 }
 
 func hasLocalContact(contacts Contacts, p *registry.TLDPolicy, d *registry.Domain) bool {
@@ -183,7 +187,8 @@ func CheckNamesOfRegistrant(tld *registry.TLD, id registry.ContactID, names uint
 		return nil
 	}
 	return &registry.Error{Code: registry.CodeParameterPolicy, Field: "registrant", Value: string(id), Reason: fmt.Sprintf(
-		"a registrant may hold at most %d names under .%s, counted over all contacts with the same identity number; deleted names count until they are purged", limit, tld.Name),
+		"a registrant may hold at most %d names under .%s, counted over all contacts with the same identity number; deleted names count until they are purged",
+		limit, tld.Name),
 		Rule: registry.NewRule("max_names", "most", fmt.Sprint(limit))}
 }
 
@@ -224,7 +229,8 @@ func checkEligibility(p *registry.TLDPolicy) error {
 	case len(needed) > int(p.MaxContacts):
 		return bad("max_contacts", fmt.Sprint(p.MaxContacts), "required_contacts and local_contact need room for these contacts: "+strings.Join(needed, ", "))
 	case HasContactRules(p) && p.DataModel != registry.DataModelThick:
-		return bad("data_model", p.DataModel.String(), "rules on contacts and registrants need the thick data model, in which every domain has its contacts in the registry")
+		return bad("data_model", p.DataModel.String(),
+			"rules on contacts and registrants need the thick data model, in which every domain has its contacts in the registry")
 	}
 	return nil
 }

@@ -24,7 +24,9 @@ func rulesOf(tld *registry.TLD) *rules {
 
 func newRules(tld *registry.TLD) *rules {
 	p := &tld.Policy
-	r := &rules{reserved: make(map[string]bool, len(p.ReservedLabels)), premium: make(map[string]*registry.PremiumName, len(p.PremiumNames)), reservedKeys: map[string]bool{}}
+	r := &rules{
+		reserved: make(map[string]bool, len(p.ReservedLabels)), premium: make(map[string]*registry.PremiumName, len(p.PremiumNames)), reservedKeys: map[string]bool{},
+	}
 	for _, label := range p.ReservedLabels {
 		r.reserved[label] = true
 		if registry.IsLabelPattern(label) {

@@ -240,7 +240,9 @@ func CheckReplacement(list registry.TrademarkList, s *registry.TrademarkListStat
 	default:
 		return nil
 	}
-	return &registry.Error{Code: registry.CodeDataPolicy, Field: "list", Value: string(list), Reason: reason + "; if that is right, load it with: cadastre tmch load --force"}
+	return &registry.Error{
+		Code: registry.CodeDataPolicy, Field: "list", Value: string(list), Reason: reason + "; if that is right, load it with: cadastre tmch load --force",
+	}
 }
 
 // Bounds of the parts of a list's entry: a label, and twice the length of today's lookup keys.

@@ -24,7 +24,8 @@ func Warnings(tld *registry.TLD) []string {
 		"contacts_at_transfer is not 'copy': after a transfer the former registrar can still change the registrant's contact")
 	warn(strings.Contains(p.ROIDSuffix, "_"), "roid_suffix has an underscore: clients and escrow agents that check the schema refuse its ROIDs")
 	warn(len(p.ApexServers) == 1, "there is a single name server in apex_servers: if it fails, the TLD is gone")
-	warn(len(p.ApexServers) > 1 && shareOneNetwork(p.ApexServers), "all name servers in apex_servers are in one network: if it fails, the TLD is gone (RFC 2182 section 3.1)")
+	warn(len(p.ApexServers) > 1 && shareOneNetwork(p.ApexServers),
+		"all name servers in apex_servers are in one network: if it fails, the TLD is gone (RFC 2182 section 3.1)")
 	warn(IsOfCountry(tld.Name) && slices.ContainsFunc(p.Escrow, func(r registry.EscrowRecipient) bool { return !r.AllRegistrars }),
 		"a recipient under [[escrow]] lacks all_registrars = true: its deposits leave out registrars without an IANA number, as those of a country mostly are, and their names")
 	warn(p.Parking.IsOn() && !IsOfCountry(tld.Name), "parking is on: ICANN's registry agreement does not allow a gTLD to publish addresses for its domains")
@@ -32,11 +33,15 @@ func Warnings(tld *registry.TLD) []string {
 		"changes of delegations need manual review, so [automation] changes no name that the review applies to")
 	warn(p.VerifyOnCreate && !UsesRegistrantExtension(tld),
 		"every new registrant is to be verified, but the EPP greeting does not offer the extension with which registrars report a check: see offer_registrant_extension")
-	warn(p.RedemptionDays+p.PendingDeleteDays == 0, "redemption_days and pending_delete_days are zero: a domain that is deleted or expires is free at once, for anybody")
+	warn(p.RedemptionDays+p.PendingDeleteDays == 0,
+		"redemption_days and pending_delete_days are zero: a domain that is deleted or expires is free at once, for anybody")
 	for _, price := range []struct {
 		key   string
 		minor money.Amount
-	}{{"create_price", money.Of(p.CreatePriceMinor)}, {"renew_price", money.Of(p.RenewPriceMinor)}, {"transfer_price", money.Of(p.TransferPriceMinor)}, {"restore_price", money.Of(p.RestorePriceMinor)}} {
+	}{
+		{"create_price", money.Of(p.CreatePriceMinor)}, {"renew_price", money.Of(p.RenewPriceMinor)},
+		{"transfer_price", money.Of(p.TransferPriceMinor)}, {"restore_price", money.Of(p.RestorePriceMinor)},
+	} {
 		warn(price.minor.IsZero(), "%s is zero", price.key)
 	}
 	for i := range p.LaunchPhases {

@@ -132,7 +132,9 @@ func (w *World) SetTaxes(rates string) {
 
 // BankPayment is a payment of 9 January 2026 that quotes the references of the registrars.
 func BankPayment(reference string, minor int64, registrars ...registry.RegistrarID) *fsmpb.BankPayment {
-	p := &fsmpb.BankPayment{Id: fmt.Appendf(nil, "%16s", reference), Day: "2026-01-09", Currency: "EUR", AmountMinor: minor, Reference: reference, Payer: "A Payer", Text: "A text"}
+	p := &fsmpb.BankPayment{
+		Id: fmt.Appendf(nil, "%16s", reference), Day: "2026-01-09", Currency: "EUR", AmountMinor: minor, Reference: reference, Payer: "A Payer", Text: "A text",
+	}
 	for _, id := range registrars {
 		p.CreditorReferences = append(p.CreditorReferences, registry.PaymentReference(id))
 	}

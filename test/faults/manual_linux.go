@@ -35,8 +35,10 @@ func StartManual(ctx context.Context, cfg Config, manual string) (_ *Cluster, er
 	}()
 	c.info = &devcluster.Info{
 		TLDs: []string{"example"}, CA: c.path("alice", "ca.crt"), Clock: "system",
-		Registrars: []devcluster.Registrar{{ID: "acme", Password: registrarPassword, Files: devcluster.Files{Cert: c.path("acme", "acme.crt"), Key: c.path("acme", "acme.key")}}},
-		Operator:   devcluster.Files{Cert: c.path("alice", "alice.crt"), Key: c.path("alice", "alice.key")},
+		Registrars: []devcluster.Registrar{
+			{ID: "acme", Password: registrarPassword, Files: devcluster.Files{Cert: c.path("acme", "acme.crt"), Key: c.path("acme", "acme.key")}},
+		},
+		Operator: devcluster.Files{Cert: c.path("alice", "alice.crt"), Key: c.path("alice", "alice.key")},
 	}
 	for n := 1; n <= cfg.Voters; n++ {
 		if err := c.addManualNode(n); err != nil {

@@ -100,7 +100,8 @@ func (n *Night) within(ctx context.Context, limit time.Duration, event func(ctx 
 	if err != nil {
 		return "", err
 	}
-	stats := fmt.Sprintf("longest gap in writes %.3f s of %.1f s (%.3f s before), processors short %d %% of the time", g.during.Seconds(), limit.Seconds(), g.before.Seconds(), g.waiting)
+	stats := fmt.Sprintf("longest gap in writes %.3f s of %.1f s (%.3f s before), processors short %d %% of the time",
+		g.during.Seconds(), limit.Seconds(), g.before.Seconds(), g.waiting)
 	if g.during > limit {
 		err = fmt.Errorf("the gap until %s is too long", g.ended.UTC().Format("15:04:05.000"))
 	}

@@ -98,7 +98,8 @@ func (r *Registry) fill(level uint32) {
 		r.Must(fmt.Sprintf(`staff tld_put {"name": %q, "roid": "T%s", "policy": {"no_sacrificial_domain": true, "roid_suffix": "EX", "currency": "EUR",
 			"min_period_years": 1, "max_period_years": 10, "auto_renew": true, "add_grace_days": 5, "redemption_days": 30, "pending_delete_days": 5,
 			"max_name_servers": 13, "max_contacts": 4, "apex_servers": [{"name": "ns.provider.test"}], "soa_mname": "ns.provider.test", "soa_rname": "h.provider.test",
-			"soa_refresh_seconds": 1, "soa_retry_seconds": 1, "soa_expire_seconds": 1, "soa_minimum_seconds": 1, "apex_ttl_seconds": 1, "delegation_ttl_seconds": 3600}}`, tld, strings.ToUpper(tld)))
+			"soa_refresh_seconds": 1, "soa_retry_seconds": 1, "soa_expire_seconds": 1, "soa_minimum_seconds": 1, "apex_ttl_seconds": 1, "delegation_ttl_seconds": 3600}}`,
+			tld, strings.ToUpper(tld)))
 	}
 	for _, id := range []string{"a", "b", "c"} {
 		r.Must(fmt.Sprintf(`staff registrar_create {"id": "reg-%s", "roid": "R%s", "currency": "EUR", "tlds": ["example", "other"]}`, id, strings.ToUpper(id)))

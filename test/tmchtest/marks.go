@@ -82,7 +82,8 @@ type Mark struct {
 func (a *Authority) Sign(m Mark) string {
 	const ds, exclusive = `xmlns:ds="http://www.w3.org/2000/09/xmldsig#"`, "http://www.w3.org/2001/10/xml-exc-c14n#"
 	validator := &x509.Certificate{
-		SerialNumber: big.NewInt(m.Signer), Subject: pkix.Name{CommonName: "Test validator"}, NotBefore: a.now.Add(-2 * year), NotAfter: a.now.Add(3 * year), KeyUsage: x509.KeyUsageDigitalSignature,
+		SerialNumber: big.NewInt(m.Signer), Subject: pkix.Name{CommonName: "Test validator"},
+		NotBefore: a.now.Add(-2 * year), NotAfter: a.now.Add(3 * year), KeyUsage: x509.KeyUsageDigitalSignature,
 	}
 	if m.Signer == ExpiredSigner {
 		validator.NotAfter = a.now.Add(-time.Hour)
@@ -94,7 +95,8 @@ func (a *Authority) Sign(m Mark) string {
 	const end = "</smd:signedMark>"
 	mark := fmt.Sprintf(`<smd:signedMark xmlns:smd="urn:ietf:params:xml:ns:signedMark-1.0" id="_m%s"><smd:id>%[1]s</smd:id>`+
 		`<smd:issuerInfo issuerID="1"><smd:org>Test validator</smd:org><smd:email>validator@example.net</smd:email></smd:issuerInfo>`+
-		`<smd:notBefore>%s</smd:notBefore><smd:notAfter>%s</smd:notAfter>`+"\n"+`<mark:mark xmlns:mark="urn:ietf:params:xml:ns:mark-1.0"><mark:trademark><mark:id>1-1</mark:id>`+
+		`<smd:notBefore>%s</smd:notBefore><smd:notAfter>%s</smd:notAfter>`+"\n"+
+		`<mark:mark xmlns:mark="urn:ietf:params:xml:ns:mark-1.0"><mark:trademark><mark:id>1-1</mark:id>`+
 		`<mark:markName>Salt &amp; Stone</mark:markName><mark:holder entitlement="owner"><mark:name>Test Holder</mark:name><mark:org>Quarry Ltd</mark:org>`+
 		`<mark:addr><mark:street>1 Test Road</mark:street><mark:city>Bern</mark:city><mark:cc>CH</mark:cc></mark:addr></mark:holder><mark:jurisdiction>CH</mark:jurisdiction>%s`+
 		`<mark:goodsAndServices>tiles</mark:goodsAndServices><mark:regNum>77</mark:regNum><mark:regDate>2020-01-01T00:00:00Z</mark:regDate></mark:trademark></mark:mark>`,
@@ -107,13 +109,17 @@ func (a *Authority) Sign(m Mark) string {
 	reference := func(id, transforms, content string) string {
 		digest := sha256.Sum256([]byte(content))
 		return fmt.Sprintf(`<ds:Reference URI="#%s"><ds:Transforms>%s</ds:Transforms>%s<ds:DigestValue>%s</ds:DigestValue></ds:Reference>`,
-			id, transforms+method("Transform", exclusive), method("DigestMethod", "http://www.w3.org/2001/04/xmlenc#sha256"), base64.StdEncoding.EncodeToString(digest[:]))
+			id, transforms+method("Transform", exclusive),
+			method("DigestMethod", "http://www.w3.org/2001/04/xmlenc#sha256"), base64.StdEncoding.EncodeToString(digest[:]))
 	}
-	info := "<ds:SignedInfo " + ds + ">" + method("CanonicalizationMethod", exclusive) + method("SignatureMethod", "http://www.w3.org/2001/04/xmldsig-more#rsa-sha256") +
-		reference("_m"+m.ID, method("Transform", "http://www.w3.org/2000/09/xmldsig#enveloped-signature"), mark+end) + reference("_key", "", keyInfo) + "</ds:SignedInfo>"
+	info := "<ds:SignedInfo " + ds + ">" + method("CanonicalizationMethod", exclusive) +
+		method("SignatureMethod", "http://www.w3.org/2001/04/xmldsig-more#rsa-sha256") +
+		reference("_m"+m.ID, method("Transform", "http://www.w3.org/2000/09/xmldsig#enveloped-signature"), mark+end) +
+		reference("_key", "", keyInfo) + "</ds:SignedInfo>"
 	digest := sha256.Sum256([]byte(info))
 	value := base64.StdEncoding.EncodeToString(must(rsa.SignPKCS1v15(nil, a.key, crypto.SHA256, digest[:])))
-	return mark + "<ds:Signature " + ds + ">" + strings.ReplaceAll(info+"<ds:SignatureValue>"+value+"</ds:SignatureValue>"+keyInfo, " "+ds, "") + "</ds:Signature>" + end
+	return mark + "<ds:Signature " + ds + ">" +
+		strings.ReplaceAll(info+"<ds:SignatureValue>"+value+"</ds:SignatureValue>"+keyInfo, " "+ds, "") + "</ds:Signature>" + end
 }
 
 // MarkFile returns a signed mark as its holder gets it.

@@ -44,12 +44,14 @@ func BeginRollover(s *RolloverInput, role registry.KeyRole, algorithm uint8, eme
 		case !emergency || s.Level < registry.LevelEmergencyRollover:
 			return nil, refuse(registry.CodeStatusProhibits, "id", successor.ID,
 				fmt.Sprintf("key %d is on its way to replace key %d; wait for it, or give it up: %s", successor.Tag, k.Tag, RecoveryAdvice(s.TLD, s.Keys, successor)))
-		case !p.isLost(successor) && (successor.Algorithm == next.Algorithm || isDSSeen(p.gate(successor)) || algorithm == 0 && p.isLost(&k) && p.isOffered(successor.Algorithm)):
+		case !p.isLost(successor) &&
+			(successor.Algorithm == next.Algorithm || isDSSeen(p.gate(successor)) || algorithm == 0 && p.isLost(&k) && p.isOffered(successor.Algorithm)):
 			next.Takes = successor
 			next.Algorithm = successor.Algorithm
 		case isDSSeen(p.gate(successor)) && !p.isLost(&k):
 			return nil, refuse(registry.CodeStatusProhibits, "id", successor.ID,
-				fmt.Sprintf("the parent points to key %d, and the private half of key %d is gone: %s", p.gate(successor).Tag, successor.Tag, RecoveryAdvice(s.TLD, s.Keys, p.gate(successor))))
+				fmt.Sprintf("the parent points to key %d, and the private half of key %d is gone: %s",
+					p.gate(successor).Tag, successor.Tag, RecoveryAdvice(s.TLD, s.Keys, p.gate(successor))))
 		case !p.isLost(successor) && p.gate(successor) != nil && p.gate(successor).State == registry.KeyReady:
 			tag := p.gate(successor).Tag
 			return nil, refuse(registry.CodeStatusProhibits, "id", successor.ID,

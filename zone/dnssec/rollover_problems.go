@@ -18,7 +18,8 @@ func RecoveryAdvice(tld *registry.TLD, keys []registry.ZoneKey, k *registry.Zone
 		k = entry
 	}
 	if old := slices.IndexFunc(keys, func(o registry.ZoneKey) bool { return o.ID == k.Replaces }); old >= 0 && !k.DSSeenAt.IsZero() {
-		return fmt.Sprintf("have the parent point to key %d again (cadastre key ds %s), and confirm that (cadastre key ds-seen %s %d)", keys[old].Tag, tld.Name, tld.Name, keys[old].Tag)
+		return fmt.Sprintf("have the parent point to key %d again (cadastre key ds %s), and confirm that (cadastre key ds-seen %s %d)",
+			keys[old].Tag, tld.Name, tld.Name, keys[old].Tag)
 	}
 	return fmt.Sprintf("cadastre key retire %s %d", tld.Name, k.Tag)
 }

@@ -135,7 +135,9 @@ func (k *linker) logIn(pin string) error {
 		}
 		err = k.module.Login(session, pkcs11.CKU_USER, pin)
 		if isRefusal(err) {
-			return errors.Join(&barredError{fmt.Sprintf("log in to the token %q: %s; the PIN in %s is not tried again until you change it", k.cfg.Label, err, k.cfg.PINFile)},
+			return errors.Join(&barredError{
+				fmt.Sprintf("log in to the token %q: %s; the PIN in %s is not tried again until you change it", k.cfg.Label, err, k.cfg.PINFile),
+			},
 				k.refused.keep(pin))
 		}
 		if err != nil && !errors.Is(err, pkcs11.Error(pkcs11.CKR_USER_ALREADY_LOGGED_IN)) {
@@ -159,7 +161,9 @@ func (k *linker) findSlot() (uint, error) {
 		case info.Flags&pkcs11.CKF_USER_PIN_LOCKED != 0:
 			return 0, &barredError{fmt.Sprintf("the token %q is locked after too many wrong PINs: its security officer must set a new one", k.cfg.Label)}
 		case info.Flags&pkcs11.CKF_USER_PIN_FINAL_TRY != 0:
-			return 0, &barredError{fmt.Sprintf("one more wrong PIN would lock the token %q, so none is tried: log in once with the vendor's tool, which ends this state", k.cfg.Label)}
+			return 0, &barredError{
+				fmt.Sprintf("one more wrong PIN would lock the token %q, so none is tried: log in once with the vendor's tool, which ends this state", k.cfg.Label),
+			}
 		}
 		return slot, nil
 	}
@@ -186,7 +190,8 @@ func (k *linker) windUp() error {
 			_ = k.module.CloseSession(session) // it may have ended with the device
 			k.open--
 		case <-timeout.C:
-			return fmt.Errorf("%d calls into the PKCS #11 module %s do not return: it can be initialised anew only after them, or by a restart of the node", k.open, k.cfg.Module)
+			return fmt.Errorf("%d calls into the PKCS #11 module %s do not return: it can be initialised anew only after them, or by a restart of the node",
+				k.open, k.cfg.Module)
 		}
 	}
 	k.last = nil

@@ -290,14 +290,17 @@ func (c *child) dsCommand(w *dsWish, node string, digest []byte) *fsmpb.Command 
 	}
 	if len(w.keys) == 0 {
 		for _, ds := range w.ds {
-			follow.Ds = append(follow.Ds, &fsmpb.DelegationSigner{KeyTag: uint32(ds.KeyTag), Algorithm: uint32(ds.Algorithm), DigestType: uint32(ds.DigestType), Digest: ds.Digest})
+			follow.Ds = append(follow.Ds,
+				&fsmpb.DelegationSigner{KeyTag: uint32(ds.KeyTag), Algorithm: uint32(ds.Algorithm), DigestType: uint32(ds.DigestType), Digest: ds.Digest})
 		}
 	}
 	asked := "to remove all DS records"
 	if len(w.ds) > 0 {
 		asked = "for the keys " + list(w.ds, func(ds registry.DelegationSigner) string { return strconv.Itoa(int(ds.KeyTag)) })
 	}
-	return &fsmpb.Command{Reason: decisionRecord("CDS or CDNSKEY records ask "+asked, w.signedAt, w.addresses, node), Body: &fsmpb.Command_DsFollow{DsFollow: follow}}
+	return &fsmpb.Command{
+		Reason: decisionRecord("CDS or CDNSKEY records ask "+asked, w.signedAt, w.addresses, node), Body: &fsmpb.Command_DsFollow{DsFollow: follow},
+	}
 }
 
 // decisionRecord is what the history keeps as the grounds of an automatic change.

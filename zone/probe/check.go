@@ -107,7 +107,10 @@ func (t *test) testServer(ctx context.Context, server registry.HostAttribute) {
 		return
 	}
 	if len(addresses) > maxAddresses {
-		t.add(registry.Finding{Fault: registry.FaultAddressNotReached, Server: server.Name, Address: addresses[maxAddresses], Got: fmt.Sprintf("only the first %d addresses are asked", maxAddresses)})
+		t.add(registry.Finding{
+			Fault: registry.FaultAddressNotReached, Server: server.Name, Address: addresses[maxAddresses],
+			Got: fmt.Sprintf("only the first %d addresses are asked", maxAddresses),
+		})
 		addresses = addresses[:maxAddresses]
 	}
 	t.mu.Lock()
@@ -332,7 +335,8 @@ func (t *test) result() *registry.DelegationTest {
 		f.Got, f.Want = evidence(f.Got), evidence(f.Want)
 	}
 	slices.SortFunc(out.Findings, func(a, b registry.Finding) int {
-		return cmp.Or(cmp.Compare(a.Fault.Severity(), b.Fault.Severity()), cmp.Compare(a.Fault, b.Fault), cmp.Compare(a.Server, b.Server), a.Address.Compare(b.Address), cmp.Compare(b.Want, a.Want))
+		return cmp.Or(cmp.Compare(a.Fault.Severity(), b.Fault.Severity()), cmp.Compare(a.Fault, b.Fault),
+			cmp.Compare(a.Server, b.Server), a.Address.Compare(b.Address), cmp.Compare(b.Want, a.Want))
 	})
 	out.Findings = slices.CompactFunc(out.Findings, registry.Finding.SameAs)
 	return out

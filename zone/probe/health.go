@@ -101,7 +101,9 @@ func (h *health) test(ctx context.Context, v *healthVisit) {
 	case len(found.failures) == 0:
 		h.clear(ctx, v)
 	case !v.isRecorded(found.failures):
-		report := &fsmpb.DelegationReport{Findings: core.FindingsToProto(found.failures), Digest: v.Domain.DelegationDigest(), SinceMs: since.UnixMilli(), Nodes: found.nodes}
+		report := &fsmpb.DelegationReport{
+			Findings: core.FindingsToProto(found.failures), Digest: v.Domain.DelegationDigest(), SinceMs: since.UnixMilli(), Nodes: found.nodes,
+		}
 		if h.report(ctx, v, report) {
 			h.forget(v.Domain.Name)
 		}

@@ -107,7 +107,9 @@ func (p *Prober) Test(ctx context.Context, d *registry.Delegation, urgency regis
 	defer cancel()
 	if urgency == registry.Urgent {
 		if !p.admit(ctx, d.AskedBy) {
-			return &registry.DelegationTest{Node: p.NodeID, Findings: []registry.Finding{{Fault: registry.FaultNotTested, Server: d.Name, Got: "the prober is busy"}}}, nil
+			return &registry.DelegationTest{
+				Node: p.NodeID, Findings: []registry.Finding{{Fault: registry.FaultNotTested, Server: d.Name, Got: "the prober is busy"}},
+			}, nil
 		}
 		defer p.urgent.Release()
 	}

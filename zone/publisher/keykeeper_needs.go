@@ -73,7 +73,8 @@ func companions(keys []registry.ZoneKey) (needs []keyNeed) {
 // does not keep them.
 func agedZSKs(zone *dnssec.RolloverInput) (needs []keyNeed) {
 	days := zone.TLD.Policy.Signing.ZSKLifetimeDays
-	if days == 0 || registry.AwaitConfirmation(zone.Keys) || slices.ContainsFunc(zone.Keys, func(k registry.ZoneKey) bool { return k.Role == registry.KeyZSK && rolls(&k) }) {
+	if days == 0 || registry.AwaitConfirmation(zone.Keys) ||
+		slices.ContainsFunc(zone.Keys, func(k registry.ZoneKey) bool { return k.Role == registry.KeyZSK && rolls(&k) }) {
 		return nil
 	}
 	for i := range zone.Keys {

@@ -61,7 +61,8 @@ Later files with the same headings need no --column, --date-order or --decimal-m
 	}
 	f := cmd.Flags()
 	f.BoolVar(&isDryRun, "dry-run", false, "show what would be booked, and change nothing")
-	f.StringArrayVar(&o.Columns, "column", nil, "CSV: FIELD=HEADING, once for each column whose heading is not the name of its field; FIELD=NUMBER without headings")
+	f.StringArrayVar(&o.Columns, "column", nil,
+		"CSV: FIELD=HEADING, once for each column whose heading is not the name of its field; FIELD=NUMBER without headings")
 	f.StringVar(&o.Currency, "currency", "", "CSV: the currency, if no column has it")
 	f.StringVar(&o.DateOrder, "date-order", "", "CSV: dmy or mdy, for dates such as 03/04/2027")
 	f.StringVar(&o.DecimalMark, "decimal-mark", "", "CSV: point or comma, for amounts such as 1.000")

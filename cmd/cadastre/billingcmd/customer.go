@@ -83,7 +83,8 @@ same person or company, since it cannot be undone. Both are given by their numbe
 				return &cli.UsageError{Reason: "give the numbers of two customers; see: cadastre billing customer --contact ID"}
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CustomerJoin{CustomerJoin: &fsmpb.CustomerJoin{From: from, Into: into}}})
+				result, err := client.Commit(ctx,
+					&fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CustomerJoin{CustomerJoin: &fsmpb.CustomerJoin{From: from, Into: into}}})
 				if a.DryRun {
 					return cli.WithFindings(err, whoAre(ctx, client, args))
 				}

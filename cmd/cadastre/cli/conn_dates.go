@@ -14,7 +14,8 @@ func CheckDates(own *x509.Certificate) error {
 	const layout = "2006-01-02 at 15:04 UTC"
 	switch now := time.Now(); {
 	case now.Before(own.NotBefore):
-		return fmt.Errorf("your certificate is not valid before %s; check the clocks of this machine and of the one that issued it", own.NotBefore.UTC().Format(layout))
+		return fmt.Errorf("your certificate is not valid before %s; check the clocks of this machine and of the one that issued it",
+			own.NotBefore.UTC().Format(layout))
 	case !now.After(own.NotAfter):
 		return nil
 	}

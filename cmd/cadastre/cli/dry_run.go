@@ -103,7 +103,8 @@ func (c *Client) Try(ctx context.Context, commands ...*fsmpb.Command) error {
 			if len(commands) == 1 {
 				return err
 			}
-			return fmt.Errorf("nothing has changed, but after %d of %d were accepted, %s would be refused: %w", i, len(commands), cmp.Or(Printable(fsm.Lookup(commands[i]).Target()), "the next"), err)
+			return fmt.Errorf("nothing has changed, but after %d of %d were accepted, %s would be refused: %w",
+				i, len(commands), cmp.Or(Printable(fsm.Lookup(commands[i]).Target()), "the next"), err)
 		}
 		report.add(commands[i], result)
 	}

@@ -27,5 +27,7 @@ func (w *PendingProposals) Err() error {
 		return nil
 	}
 	numbers := strings.Join(*w, " ")
-	return &registry.Error{Code: registry.CodeSecondPerson, Field: "proposal", Value: numbers, Reason: "this takes a second person: cadastre approval approve " + numbers}
+	return &registry.Error{
+		Code: registry.CodeSecondPerson, Field: "proposal", Value: numbers, Reason: "this takes a second person: cadastre approval approve " + numbers,
+	}
 }

@@ -79,7 +79,9 @@ func checkNode(ctx context.Context, flags *cli.ConnFlags, printer *checkPrinter)
 	printer.begin("node "+chunk.GetNodeId(), chunk.GetAppliedIndex(), chunk.GetFeatureLevel())
 	for {
 		for _, p := range chunk.GetProblems() {
-			printer.problem(check.Problem{Kind: check.Kind(p.GetKind()), Object: p.GetObject(), Message: p.GetMessage(), Fix: p.GetFix(), IsRepairable: p.GetRepairable()})
+			printer.problem(check.Problem{
+				Kind: check.Kind(p.GetKind()), Object: p.GetObject(), Message: p.GetMessage(), Fix: p.GetFix(), IsRepairable: p.GetRepairable(),
+			})
 		}
 		if chunk.GetDone() {
 			return nil

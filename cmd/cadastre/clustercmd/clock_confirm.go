@@ -41,7 +41,8 @@ func confirmClock(ctx context.Context, a *cli.App, client *cli.Client) error {
 		if err != nil {
 			return cli.UserError(err)
 		}
-		return cli.EndDryRun("Registry time is %s. This would confirm the clock of %s, which shows %s.", cli.FormatTime(now.GetTimeMs()), m.GetId(), cli.FormatTime(m.GetClockMs()))
+		return cli.EndDryRun("Registry time is %s. This would confirm the clock of %s, which shows %s.",
+			cli.FormatTime(now.GetTimeMs()), m.GetId(), cli.FormatTime(m.GetClockMs()))
 	}
 	answer, err := leader.ClockConfirm(ctx, &clusterpb.ClockConfirmRequest{})
 	if err != nil {

@@ -131,7 +131,8 @@ func examine(ctx context.Context, known []health.Finding, checks []doctorCheck) 
 
 func doctorChecks(g *health.Reading, tlds []*clusterpb.TLD, scope cli.DNSScope) (checks []doctorCheck) {
 	for _, m := range g.Members.GetMembers() {
-		checks = append(checks, checkPort(m.GetId(), "Raft", m.GetRaftAddress(), "raft.advertise"), checkPort(m.GetId(), "admin", m.GetGrpcAddress(), "grpc.advertise"))
+		checks = append(checks, checkPort(m.GetId(), "Raft", m.GetRaftAddress(), "raft.advertise"),
+			checkPort(m.GetId(), "admin", m.GetGrpcAddress(), "grpc.advertise"))
 		if epp := besides(m.GetGrpcAddress(), m.GetEppAddress()); epp != "" {
 			checks = append(checks, checkPort(m.GetId(), "EPP", epp, "epp.listen"))
 		}
@@ -165,7 +166,8 @@ func checkPort(node, what, address, key string) doctorCheck {
 	return func(ctx context.Context) []health.Finding {
 		conn, err := (&net.Dialer{Timeout: cli.ProbeTimeout}).DialContext(ctx, "tcp", address)
 		if err != nil {
-			return finding(health.Soon, node, fmt.Sprintf("its %s port does not answer at %s from here: %v", what, address, err), "look at "+key+" in its configuration, and at firewalls")
+			return finding(health.Soon, node, fmt.Sprintf("its %s port does not answer at %s from here: %v", what, address, err),
+				"look at "+key+" in its configuration, and at firewalls")
 		}
 		_ = conn.Close() // nothing was sent
 		return nil
@@ -178,7 +180,8 @@ func checkDisk(m *clusterpb.Member) doctorCheck {
 		if took < slowDisk {
 			return nil
 		}
-		return finding(health.Soon, m.GetId(), fmt.Sprintf("writing to its log takes %s on average, and registrars wait for that", took.Round(time.Millisecond)), "put its data directory on a faster disk")
+		return finding(health.Soon, m.GetId(),
+			fmt.Sprintf("writing to its log takes %s on average, and registrars wait for that", took.Round(time.Millisecond)), "put its data directory on a faster disk")
 	}
 }
 
@@ -187,7 +190,8 @@ func checkGossip(m *clusterpb.Member) doctorCheck {
 		if m.GetGossip() != "" || !m.GetReachable() {
 			return nil
 		}
-		return finding(health.Soon, m.GetId(), "the connected node receives no gossip from it", "look at gossip.listen and gossip.advertise, and let UDP and TCP through on that port")
+		return finding(health.Soon, m.GetId(), "the connected node receives no gossip from it",
+			"look at gossip.listen and gossip.advertise, and let UDP and TCP through on that port")
 	}
 }
 
@@ -219,7 +223,9 @@ func serverChecks(zone servedZone, server *fsmpb.ApexServer, scope cli.DNSScope)
 		case !ok:
 		case cli.IsDocumentationAddress(ip):
 			checks = append(checks, func(context.Context) []health.Finding {
-				return finding(health.Soon, tld, fmt.Sprintf("its name server %s has the address %s, which is for documentation only", server.GetName(), ip), "give it its own address (cadastre tld apply)")
+				return finding(health.Soon, tld,
+					fmt.Sprintf("its name server %s has the address %s, which is for documentation only", server.GetName(), ip),
+					"give it its own address (cadastre tld apply)")
 			})
 		case scope.Allows(ip):
 			for _, network := range []string{"udp", "tcp"} {
@@ -233,7 +239,8 @@ func serverChecks(zone servedZone, server *fsmpb.ApexServer, scope cli.DNSScope)
 	return []doctorCheck{func(ctx context.Context) []health.Finding {
 		addresses, err := scope.LookupHost(ctx, server.GetName())
 		if err != nil {
-			return finding(health.Now, tld, "its name server "+server.GetName()+" has no address", "add an A or AAAA record in its own zone, or give the TLD another name server (cadastre tld apply)")
+			return finding(health.Now, tld, "its name server "+server.GetName()+" has no address",
+				"add an A or AAAA record in its own zone, or give the TLD another name server (cadastre tld apply)")
 		}
 		ip, err := netip.ParseAddr(addresses[0])
 		if err != nil || !scope.Allows(ip) {
@@ -257,7 +264,9 @@ func checkServer(zone servedZone, name, address, network string) doctorCheck {
 		} else {
 			return nil
 		}
-		return finding(health.Soon, tld, fmt.Sprintf("its name server %s does not answer over %s at %s: %s", name, strings.ToUpper(network), address, problem), "look at dns.listen of the node there, and let UDP and TCP through on port 53")
+		return finding(health.Soon, tld,
+			fmt.Sprintf("its name server %s does not answer over %s at %s: %s", name, strings.ToUpper(network), address, problem),
+			"look at dns.listen of the node there, and let UDP and TCP through on port 53")
 	}
 }
 

@@ -108,5 +108,6 @@ func exportText(dir string, m *export.Manifest) string {
 	for _, name := range slices.Sorted(maps.Keys(m.Rows)) {
 		rows = append(rows, []string{name, fmt.Sprint(m.Rows[name])})
 	}
-	return fmt.Sprintf("Wrote the state of %s to %s.\nFor what happened since: cadastre events --after %s\n\n%s", m.StateAt, dir, m.EventsCursor, cli.FormatTable(rows))
+	return fmt.Sprintf("Wrote the state of %s to %s.\nFor what happened since: cadastre events --after %s\n\n%s",
+		m.StateAt, dir, m.EventsCursor, cli.FormatTable(rows))
 }

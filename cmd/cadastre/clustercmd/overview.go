@@ -172,7 +172,9 @@ func newOverview(g *health.Reading, findings []health.Finding, now time.Time) *o
 
 func newZoneOverview(g *health.Reading, z *clusterpb.ZoneStatus, now time.Time) zoneOverview {
 	document := zonecmd.NewZoneStatusDocument(z)
-	out := zoneOverview{TLD: z.GetTld(), Serial: z.GetSerial(), State: document.State(), SignedAs: z.GetSignedAs(), SignaturesUntil: cli.FormatTime(z.GetFirstExpiryMs())}
+	out := zoneOverview{
+		TLD: z.GetTld(), Serial: z.GetSerial(), State: document.State(), SignedAs: z.GetSignedAs(), SignaturesUntil: cli.FormatTime(z.GetFirstExpiryMs()),
+	}
 	for _, s := range g.Secondaries {
 		if s.GetZone() == z.GetTld() {
 			out.Secondaries++
@@ -224,14 +226,18 @@ func (o *overview) text(a *cli.App) string {
 	for _, n := range o.Nodes {
 		row := []string{n.ID, n.Role, "unreachable", "-", "-", "-", "-", "-"}
 		if n.Up {
-			row = []string{n.ID, n.Role, n.state, fmt.Sprint(n.BehindEntries), fmt.Sprintf("%d MiB", n.DiskFreeBytes>>20), fmt.Sprintf("%d days", n.CertificateDays), cmp.Or(n.LastBackupAt, "-"), n.Version}
+			row = []string{
+				n.ID, n.Role, n.state, fmt.Sprint(n.BehindEntries), fmt.Sprintf("%d MiB", n.DiskFreeBytes>>20),
+				fmt.Sprintf("%d days", n.CertificateDays), cmp.Or(n.LastBackupAt, "-"), n.Version,
+			}
 		}
 		nodes = append(nodes, append(row, n.cells()...))
 	}
 	zones := [][]string{{"ZONE", "SERIAL", "STATE", "SIGNATURES UNTIL", "SECONDARIES"}}
 	keys := [][]string{{"KEY OF", "TAG", "ROLE", "STATE", "WAITS FOR", "UNTIL"}}
 	for _, z := range o.Zones {
-		zones = append(zones, []string{z.TLD, fmt.Sprint(z.Serial), z.State, cmp.Or(z.SignaturesUntil, "not signed"), fmt.Sprintf("%d, %d late", z.Secondaries, z.SecondariesLate)})
+		zones = append(zones,
+			[]string{z.TLD, fmt.Sprint(z.Serial), z.State, cmp.Or(z.SignaturesUntil, "not signed"), fmt.Sprintf("%d, %d late", z.Secondaries, z.SecondariesLate)})
 		for _, k := range z.Keys {
 			keys = append(keys, []string{z.TLD, fmt.Sprint(k.Tag), k.Role, k.State, cmp.Or(k.WaitsFor, "-"), cmp.Or(k.Until, "-")})
 		}

@@ -137,7 +137,8 @@ func readCertificates(files []string) (certificates []rehearsal.Certificate, err
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
-		certificates = append(certificates, rehearsal.Certificate{Object: file, ExpiresAt: cert.NotAfter, NoticeDays: certificateNoticeDays, Fix: "renew it before that day"})
+		certificates = append(certificates,
+			rehearsal.Certificate{Object: file, ExpiresAt: cert.NotAfter, NoticeDays: certificateNoticeDays, Fix: "renew it before that day"})
 	}
 	return certificates, nil
 }

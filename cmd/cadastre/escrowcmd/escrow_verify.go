@@ -199,7 +199,8 @@ func (c *depositCheck) encrypted(check escrow.Check, in io.Reader, isSigned bool
 		})
 	})
 	if err == nil && isBare {
-		report.Findings = append(report.Findings, escrow.Finding{Code: "MISSING_FILES", Text: "the message holds the document itself, and agents expect a tar archive with it"})
+		report.Findings = append(report.Findings,
+			escrow.Finding{Code: "MISSING_FILES", Text: "the message holds the document itself, and agents expect a tar archive with it"})
 	}
 	return report, err
 }

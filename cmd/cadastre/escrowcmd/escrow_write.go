@@ -173,7 +173,8 @@ func (w *depositWrite) run(ctx context.Context, client *cli.Client) (*WrittenDep
 	}
 	watermark := time.UnixMilli(summary.GetWatermarkMs()).UTC()
 	name := escrow.NewFileName(&escrow.Request{
-		TLD: registry.DomainName(w.request.GetTld()), Type: escrow.Type(w.request.GetType()), Registrar: registry.RegistrarID(w.request.GetRegistrar()), Resend: w.request.GetResend(),
+		TLD: registry.DomainName(w.request.GetTld()), Type: escrow.Type(w.request.GetType()),
+		Registrar: registry.RegistrarID(w.request.GetRegistrar()), Resend: w.request.GetResend(),
 	}, watermark)
 	done := documentOfDeposit(summary, watermark)
 	parts := len(files.open) / 2
@@ -199,7 +200,9 @@ func (w *depositWrite) run(ctx context.Context, client *cli.Client) (*WrittenDep
 }
 
 func documentOfDeposit(summary *clusterpb.EscrowSummary, watermark time.Time) *WrittenDeposit {
-	done := &WrittenDeposit{ID: summary.GetId(), Watermark: watermark.Format(time.RFC3339), Omitted: summary.GetOmitted(), Objects: map[string]uint64{}, NotHeld: map[string]uint64{}}
+	done := &WrittenDeposit{
+		ID: summary.GetId(), Watermark: watermark.Format(time.RFC3339), Omitted: summary.GetOmitted(), Objects: map[string]uint64{}, NotHeld: map[string]uint64{},
+	}
 	for _, count := range summary.GetNotHeld() {
 		done.NotHeld[count.GetUri()] = count.GetObjects()
 		done.notHeld = append(done.notHeld, fmt.Sprintf("%d %s", count.GetObjects(), count.GetUri()))

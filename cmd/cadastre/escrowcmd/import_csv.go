@@ -155,7 +155,9 @@ func (o *tableImport) chooseSheets() error {
 		case files[table] == "":
 			return &cli.UsageError{Reason: fmt.Sprintf("--sheet %q needs --%s FILE", value, table)}
 		case s.Sheets[table] != "":
-			return &cli.UsageError{Reason: fmt.Sprintf("--sheet %q: the %s are in one sheet, and that is %q already: leave one out, or join them", value, table, s.Sheets[table])}
+			return &cli.UsageError{
+				Reason: fmt.Sprintf("--sheet %q: the %s are in one sheet, and that is %q already: leave one out, or join them", value, table, s.Sheets[table]),
+			}
 		}
 		s.Sheets[table] = name
 	}

@@ -47,7 +47,8 @@ purged, charged, mailed, probed or deposited until "cadastre import finish".`,
 				return err
 			}
 			command := &fsmpb.Command{Reason: f.reason, Body: &fsmpb.Command_ImportFollow{ImportFollow: &fsmpb.ImportFollow{Tld: name}}}
-			return flags.CommitAndPrint(a, cmd, command, map[string]any{"tld": name}, fmt.Sprintf(".%s follows another registry. Import a full deposit, tables or a zone file next.", name))
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"tld": name},
+				fmt.Sprintf(".%s follows another registry. Import a full deposit, tables or a zone file next.", name))
 		},
 	}
 	f.register(cmd)
@@ -93,7 +94,8 @@ func finishQuestion(name string, state *clusterpb.Following) string {
 		return fmt.Sprintf("No import into .%s has ended. Make it live for good?", name)
 	}
 	return fmt.Sprintf(".%s has the data of %s. What did not fit in the last import: %d. "+
-		"Names past their dates will be renewed and charged, or run out, as its report says. Make it live for good?", name, cli.FormatTime(state.GetAsOfMs()), state.GetMisfits())
+		"Names past their dates will be renewed and charged, or run out, as its report says. Make it live for good?",
+		name, cli.FormatTime(state.GetAsOfMs()), state.GetMisfits())
 }
 
 // followingDocument is a row of "import status --json".
@@ -132,7 +134,8 @@ func newImportStatusCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 					last = "running or interrupted"
 				}
 				documents = append(documents, followingDocument{tld.GetName(), f.Since, f.AsOf, f.Deposit, f.Misfits, !f.RunAsOf.IsZero()})
-				rows = append(rows, []string{tld.GetName(), cli.FormatTime(f.Since.UnixMilli()), cli.FormatTime(tld.GetFollowing().GetAsOfMs()), cmp.Or(f.Deposit, "-"), last})
+				rows = append(rows,
+					[]string{tld.GetName(), cli.FormatTime(f.Since.UnixMilli()), cli.FormatTime(tld.GetFollowing().GetAsOfMs()), cmp.Or(f.Deposit, "-"), last})
 			}
 			text := a.FormatNameTable(rows)
 			if len(documents) == 0 {

@@ -56,7 +56,8 @@ type objectImport struct {
 func (o *objectImport) register(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.BoolVar(&o.dryRun, "dry-run", false, "show what was found and what will not fit, and change nothing")
-	f.StringVar(&o.zone, "compare-zone", "", "the old registry's last zone file: list the records that differ (ignoring TTLs and signatures) and continue above its serial")
+	f.StringVar(&o.zone, "compare-zone", "",
+		"the old registry's last zone file: list the records that differ (ignoring TTLs and signatures) and continue above its serial")
 	f.BoolVar(&o.premium, "premium", false, "names on the list of premium names get its prices, to which their registrars have agreed")
 	f.BoolVar(&o.yes, "yes", false, "for a following TLD: do not ask about files that lack unusually much, or are older than the last")
 	f.BoolVar(&o.afterFinish, "after-finish", false, "correct a TLD that has followed another registry and is live now")

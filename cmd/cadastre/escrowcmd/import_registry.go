@@ -53,7 +53,10 @@ func (o *objectImport) Import(ctx context.Context, commands []*fsmpb.ObjectImpor
 
 // Reserve implements migration.Registry.
 func (o *objectImport) Reserve(ctx context.Context, tld registry.DomainName, labels []string, class registry.ReservedClass) error {
-	_, err := o.client.Commit(ctx, &fsmpb.Command{Reason: o.reason, Body: &fsmpb.Command_ReservedLoad{ReservedLoad: &fsmpb.ReservedLoad{Tld: string(tld), Labels: labels, Class: uint32(class)}}})
+	_, err := o.client.Commit(ctx,
+		&fsmpb.Command{
+			Reason: o.reason, Body: &fsmpb.Command_ReservedLoad{ReservedLoad: &fsmpb.ReservedLoad{Tld: string(tld), Labels: labels, Class: uint32(class)}},
+		})
 	return err
 }
 

@@ -83,13 +83,17 @@ If setup is interrupted, run it again with the same options and it continues.`,
 	f.StringVar(&o.model, "policy", "", "with --tld: the model policy to start from: "+strings.Join(document.ModelNames(), ", "))
 	f.StringVar(&o.tldFile, "tld-file", "", "policy file of the TLD, instead of --tld")
 	f.StringVar(&o.join, "join", "", "join the cluster of the node at this host or host:port")
-	f.StringVar(&o.from, "from", "", "this node's file from \"setup -f\", or - for standard input; with --join, a directory with this node's certificate files and the join token")
-	f.StringVar(&o.consoleURL, "console-url", "", "serve the web console at this URL, such as https://console.nic.example:8443/, and for logins with a certificate on the next port")
+	f.StringVar(&o.from, "from", "",
+		"this node's file from \"setup -f\", or - for standard input; with --join, a directory with this node's certificate files and the join token")
+	f.StringVar(&o.consoleURL, "console-url", "",
+		"serve the web console at this URL, such as https://console.nic.example:8443/, and for logins with a certificate on the next port")
 	f.StringVar(&o.backupDir, "backup-dir", "", "save a backup in this directory every day")
-	f.StringVar(&o.dir, "dir", SetupConfigDir, "directory for the configuration, the CA and the staff user's certificate; with -f, the default is ~/.config/cadastre")
+	f.StringVar(&o.dir, "dir", SetupConfigDir,
+		"directory for the configuration, the CA and the staff user's certificate; with -f, the default is ~/.config/cadastre")
 	f.StringVar(&o.data, "data", SetupDataDir, "directory for the node's data; with another --dir, its subdirectory data")
 	f.StringVar(&o.node, "node", "n1", "name of the node, which cannot be changed later; with --join, the name in the certificate")
-	f.StringVar(&o.address, "address", "", "IP address at which other nodes and resolvers reach this machine (default: its only one; with --join, the one in the certificate)")
+	f.StringVar(&o.address, "address", "",
+		"IP address at which other nodes and resolvers reach this machine (default: its only one; with --join, the one in the certificate)")
 	f.StringVar(&o.user, "user", "", "user that runs the node (default: cadastre if that user exists and you are root, otherwise you)")
 	f.BoolVar(&o.newRecoveryKey, "new-recovery-key", false, "with -f: encrypt backups for a new key, because the recovery file is stolen or lost")
 	o.recovery.add(cmd)
@@ -178,7 +182,9 @@ func (o *setupOptions) planMachine(isSet func(flag string) bool) (*setup, error)
 // plan looks at the options and at the machine; it changes nothing.
 func (o *setupOptions) plan(isSet func(flag string) bool) (*setup, error) {
 	if len(slices.DeleteFunc([]string{o.tld, o.tldFile, o.join}, func(value string) bool { return value == "" })) != 1 {
-		return nil, &cli.UsageError{Reason: "give either -f FILE on a workstation, --from FILE on a node, --tld TLD or --tld-file FILE for a first node, or --join ADDR for a further one"}
+		return nil, &cli.UsageError{
+			Reason: "give either -f FILE on a workstation, --from FILE on a node, --tld TLD or --tld-file FILE for a first node, or --join ADDR for a further one",
+		}
 	}
 	if o.model != "" && o.tld == "" {
 		return nil, &cli.UsageError{Reason: "--policy NAME goes with --tld TLD"}
@@ -266,7 +272,9 @@ func (o *setupOptions) ownAddress() (netip.Addr, error) {
 	case 1:
 		return v4[0], nil
 	default:
-		return netip.Addr{}, &cli.UsageError{Reason: fmt.Sprintf("this machine has several addresses, %v: use --address to give the one at which others reach it", v4)}
+		return netip.Addr{}, &cli.UsageError{
+			Reason: fmt.Sprintf("this machine has several addresses, %v: use --address to give the one at which others reach it", v4),
+		}
 	}
 }
 

@@ -163,7 +163,8 @@ func (s *setup) checkFile(ctx context.Context, settings tomlfile.Settings) error
 	}
 	peer, err := answeringPeer(ctx, f)
 	if peer != "" {
-		return fmt.Errorf("the registry exists already, as the node at %[2]s shows, and this file would found a second one. To bring %[1]s back, "+replaceAdvice, f.Node, peer)
+		return fmt.Errorf("the registry exists already, as the node at %[2]s shows, and this file would found a second one. To bring %[1]s back, "+replaceAdvice,
+			f.Node, peer)
 	}
 	return err
 }

@@ -74,7 +74,8 @@ func (s *setup) startNode(ctx context.Context, cfg *node.Config) (records []stri
 		for _, reason := range node.Check(cfg).Errors {
 			s.app.Printf("error: %s\n", reason)
 		}
-		return nil, fmt.Errorf("the node is set up, but not ready: %w; see \"journalctl -u cadastre\", then run the same command again%s", err, strings.TrimSuffix(s.backupNote(), "\n"))
+		return nil, fmt.Errorf("the node is set up, but not ready: %w; see \"journalctl -u cadastre\", then run the same command again%s",
+			err, strings.TrimSuffix(s.backupNote(), "\n"))
 	}
 	return records, nil
 }

@@ -32,7 +32,8 @@ func (s *setup) usualConfig(seeds []string) string {
 	})
 	if s.console != nil {
 		text += fmt.Sprintf("\n# Browsers warn about the node's own certificate. Set tls_cert and tls_key to use a public one.\n"+
-			"[console]\nlisten = %q\ncert_listen = \":%d\" # for logins with a certificate\nbase_url = %q\n", ":"+s.console.Port(), s.consoleCertificatePort(), s.console)
+			"[console]\nlisten = %q\ncert_listen = \":%d\" # for logins with a certificate\nbase_url = %q\n",
+			":"+s.console.Port(), s.consoleCertificatePort(), s.console)
 	}
 	if s.backupDir != "" {
 		text += fmt.Sprintf("\n[backup]\nfolder = %q\nhour = 0 # UTC\nkeep = 14\nincremental = true\n", s.backupDir)
@@ -174,7 +175,8 @@ Copy the directory to that machine, install Cadastre there, and run:
 To make that node a name server of %[3]s, add it to [[apex_servers]] in %[6]s and apply the file.
 `, s.node, s.ca.ClusterID(), s.tld.Name, s.startCommand(), find, s.tldFile(), ca, s.address, s.sharedOptions(), s.consoleHostOption())
 	if s.address.IsLoopback() {
-		text += fmt.Sprintf("\nThis node has only the address %s, so other machines cannot reach it. Change the addresses in %s first.\n", s.address, s.path(setupConfigFile))
+		text += fmt.Sprintf("\nThis node has only the address %s, so other machines cannot reach it. Change the addresses in %s first.\n",
+			s.address, s.path(setupConfigFile))
 	}
 	text += s.backupNote() + fmt.Sprintf(`
 Anybody who has the CA directory %s can log in as any user. When all nodes have joined, move it to a machine that is not a node.`, ca)

@@ -85,7 +85,8 @@ func (w *workstation) found(isOwnDir bool) (err error) {
 	if _, err := os.Lstat(w.path(unfinishedCADir)); err != nil { // otherwise they are of an interrupted run
 		for _, name := range []string{setupOperatorDir, cli.ContextsFileName} {
 			if _, err := os.Lstat(w.path(name)); err == nil {
-				return fmt.Errorf("%s exists, but the CA %s does not; nothing was changed. For the same registry, bring its CA back. For a new one, choose another --dir", w.path(name), w.path(setupCADir))
+				return fmt.Errorf("%s exists, but the CA %s does not; nothing was changed. For the same registry, bring its CA back. For a new one, choose another --dir",
+					w.path(name), w.path(setupCADir))
 			}
 		}
 	}
@@ -241,7 +242,8 @@ func (w *workstation) memberDifferences(members []*clusterpb.Member) (difference
 		if at < 0 {
 			differences = append(differences, fmt.Sprintf("node %s is a member, but not in the file; to remove it: cadastre cluster remove %[1]s", m.GetId()))
 		} else if listed := w.file.AdminAddresses()[at]; listed != m.GetGrpcAddress() {
-			differences = append(differences, fmt.Sprintf("node %s: %s in the file, %s in force; to move it, see docs/operators/nodes.md", m.GetId(), listed, m.GetGrpcAddress()))
+			differences = append(differences,
+				fmt.Sprintf("node %s: %s in the file, %s in force; to move it, see docs/operators/nodes.md", m.GetId(), listed, m.GetGrpcAddress()))
 		}
 	}
 	return differences

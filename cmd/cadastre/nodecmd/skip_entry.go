@@ -78,9 +78,12 @@ func skipEntry(a *cli.App, cfg *node.Config, skip raftnode.Skip) error {
 	}
 	document["commands"] = commands
 	if !entry.IsSkipped {
-		return a.PrintResult(document, fmt.Sprintf("Entry %d holds:\n%s\nNothing was changed. To skip it, add --digest %s", skip.Index, commandsText(commands), entry.Digest))
+		return a.PrintResult(document,
+			fmt.Sprintf("Entry %d holds:\n%s\nNothing was changed. To skip it, add --digest %s", skip.Index, commandsText(commands), entry.Digest))
 	}
-	return a.PrintResult(document, fmt.Sprintf("Node %s skips entry %d. Start it, wait until it answers DNS, and go on with the next node. After the last, see: cadastre periods status", cfg.NodeID, skip.Index))
+	return a.PrintResult(document,
+		fmt.Sprintf("Node %s skips entry %d. Start it, wait until it answers DNS, and go on with the next node. After the last, see: cadastre periods status",
+			cfg.NodeID, skip.Index))
 }
 
 func commandsText(commands []skippedCommand) string {

@@ -31,7 +31,9 @@ func (f *verifyFlags) command(id string) (*fsmpb.ContactVerify, error) {
 	verify := &fsmpb.ContactVerify{Id: id}
 	hasFile := f.until != "" || f.evidence != ""
 	if !hasFile && f.method == "" {
-		return nil, &cli.UsageError{Reason: "--method is missing: say how it was checked (" + strings.Join(registry.CheckMethods(), ", ") + "), or give --until and --evidence"}
+		return nil, &cli.UsageError{
+			Reason: "--method is missing: say how it was checked (" + strings.Join(registry.CheckMethods(), ", ") + "), or give --until and --evidence",
+		}
 	}
 	if f.method != "" || f.reference != "" || len(f.fields) > 0 || f.failed { // older feature levels know a check without these
 		verify.Check = &fsmpb.CheckReport{Fields: f.fields, Failed: f.failed, Method: cmp.Or(f.method, "document"), Reference: f.reference}
@@ -140,11 +142,14 @@ While staff's finding stands that the e-mail address is wrong, --withdraw needs 
 					return err
 				}
 				fields := strings.Join(result.GetCheckedFields(), ", ")
-				text := fmt.Sprintf("Requested verification of %s: %s.\nFor the dates, run: cadastre domain list --verification due --contact %s", args[0], fields, shellword.Quote(args[0]))
+				text := fmt.Sprintf("Requested verification of %s: %s.\nFor the dates, run: cadastre domain list --verification due --contact %s",
+					args[0], fields, shellword.Quote(args[0]))
 				if request.GetWithdraw() {
 					text = fmt.Sprintf("Withdrew the request for verification of %s: %s.", args[0], fields)
 				}
-				return a.PrintResult(map[string]any{"contact": args[0], "fields": result.GetCheckedFields(), "withdrawn": request.GetWithdraw(), "raft_index": result.GetIndex()}, text)
+				return a.PrintResult(map[string]any{
+					"contact": args[0], "fields": result.GetCheckedFields(), "withdrawn": request.GetWithdraw(), "raft_index": result.GetIndex(),
+				}, text)
 			})
 		},
 	}

@@ -61,7 +61,8 @@ func newDataRequestAddCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 					receivedMs = result.GetTimeMs()
 				}
 				due := cli.FormatTime(time.UnixMilli(receivedMs).Add(registry.DataRequestTime).UnixMilli())
-				return a.PrintResult(map[string]any{"id": args[0], "due_at": due, "raft_index": result.GetIndex()}, fmt.Sprintf("Recorded %s. The answer is due by %s.", args[0], due))
+				return a.PrintResult(map[string]any{"id": args[0], "due_at": due, "raft_index": result.GetIndex()},
+					fmt.Sprintf("Recorded %s. The answer is due by %s.", args[0], due))
 			})
 		},
 	}
@@ -117,7 +118,9 @@ func newDataRequestListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command 
 				})
 			}
 			printer := a.NewRowPrinter()
-			if err := printer.Begin([]string{"id", "state", "received_at", "due_at", "requester", "subject", "purpose", "answered_at", "answered_by", "reason"}); err != nil {
+			if err := printer.Begin([]string{
+				"id", "state", "received_at", "due_at", "requester", "subject", "purpose", "answered_at", "answered_by", "reason",
+			}); err != nil {
 				return err
 			}
 			if err := printRows(printer, rows); err != nil {

@@ -207,7 +207,9 @@ func ParseDelegationSigners(name string, values []string) (*fsmpb.DelegationSign
 
 // decide sends what an operator decided about a domain. The command is made for the name in its
 // ASCII form, and without a name for a file of names.
-func decide(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision, args []string, command func(name string) (*fsmpb.Command, string, error)) error {
+func decide(
+	a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision, args []string, command func(name string) (*fsmpb.Command, string, error),
+) error {
 	if err := why.check(); err != nil {
 		return err
 	}
@@ -244,7 +246,8 @@ func decide(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision,
 			text += fmt.Sprintf(" Its term ends at %s.", document["expires_at"])
 		}
 		if wanted.GetDomainServerRestore() != nil && result.GetExpiresAtMs() <= result.GetTimeMs() {
-			text += "\nIt has expired and needs a renewal. Unless it is renewed automatically or a direct customer pays for it, run: cadastre domain renew " + name + " --reason TEXT"
+			text += "\nIt has expired and needs a renewal. Unless it is renewed automatically or a direct customer pays for it, run: cadastre domain renew " +
+				name + " --reason TEXT"
 		}
 		if result.GetPurges() || wanted.GetDomainServerDelete().GetNow() {
 			document["purged"] = true
@@ -275,7 +278,8 @@ func warnOfFormerDS(ctx context.Context, a *cli.App, client *cli.Client, c *fsmp
 		return
 	}
 	action := &fsmpb.PlanAction{Body: &fsmpb.PlanAction_DomainServerSet{DomainServerSet: &fsmpb.DomainServerSet{NameServers: set.GetNameServers()}}}
-	if preview, err := client.PlanPreview(ctx, &clusterpb.PlanPreviewRequest{Action: action, Names: []string{set.GetName()}}); err == nil && preview.GetWarning() != "" {
+	if preview, err := client.PlanPreview(ctx, &clusterpb.PlanPreviewRequest{Action: action, Names: []string{set.GetName()}}); err == nil &&
+		preview.GetWarning() != "" {
 		a.Printf("%s\n", preview.GetWarning())
 	}
 }

@@ -120,9 +120,12 @@ func evaluateProbes(e *diagnose.Explanation, o *probeResult) {
 		e.Resolves = true
 		e.Sentence = e.Domain + " resolves: all its name servers answer."
 	case broken > 0:
-		e.Because("ds_mismatch", "The DS records of "+e.Domain+" do not match the keys or signatures of its name servers, so validating resolvers answer SERVFAIL.", "tell its registrar")
+		e.Because("ds_mismatch",
+			"The DS records of "+e.Domain+" do not match the keys or signatures of its name servers, so validating resolvers answer SERVFAIL.", "tell its registrar")
 	case good == 0 && skipped > 0:
-		e.Because("not_asked", "The registry delegates "+e.Domain+". Whether it resolves is unknown, because not all of its name servers were asked.", "repeat the command with the flags named above")
+		e.Because("not_asked",
+			"The registry delegates "+e.Domain+". Whether it resolves is unknown, because not all of its name servers were asked.",
+			"repeat the command with the flags named above")
 	case good+skipped == len(o.servers) && good > 0:
 		e.Resolves = true
 		e.Sentence = e.Domain + " resolves: the name servers that were asked answer."

@@ -52,7 +52,8 @@ docs/staff/undo.md, "A password was stolen".`,
 			u := action.GetUndo()
 			if since != "" {
 				exact := func(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339Nano) }
-				plan.again = "To undo again without touching later changes, give: --since " + exact(u.GetSinceMs()) + " --until " + exact(cmp.Or(u.GetUntilMs(), clock.GetTimeMs()))
+				plan.again = "To undo again without touching later changes, give: --since " +
+					exact(u.GetSinceMs()) + " --until " + exact(cmp.Or(u.GetUntilMs(), clock.GetTimeMs()))
 			}
 			return plan.run(cmd.Context(), a, client, action, nil, reason)
 		},

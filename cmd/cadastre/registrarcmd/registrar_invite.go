@@ -73,7 +73,8 @@ func (f *invitationFlags) invite(ctx context.Context, a *cli.App, client *cli.Cl
 		}
 		link, set.Invitation.LinkSha256 = registry.InvitationLink(f.baseURL, registry.RegistrarID(set.GetRegistrar()), set.GetName(), rand.Text())
 	}
-	response, err := client.Execute(ctx, &clusterpb.ExecuteRequest{Command: &fsmpb.Command{Reason: f.reason, Body: &fsmpb.Command_PersonSet{PersonSet: set}}, Keep: keep})
+	response, err := client.Execute(ctx,
+		&clusterpb.ExecuteRequest{Command: &fsmpb.Command{Reason: f.reason, Body: &fsmpb.Command_PersonSet{PersonSet: set}}, Keep: keep})
 	if err != nil {
 		err = cli.UserError(err)
 	} else {

@@ -109,7 +109,8 @@ func moveRegistrar(ctx context.Context, a *cli.App, client *cli.Client, move *fs
 			return err
 		}
 	}
-	return a.PrintResult(map[string]any{"registrar": move.GetId(), "to": move.GetTo(), "underway": false}, fmt.Sprintf("Everything of %s is with %s now.", move.GetId(), move.GetTo()))
+	return a.PrintResult(map[string]any{"registrar": move.GetId(), "to": move.GetTo(), "underway": false},
+		fmt.Sprintf("Everything of %s is with %s now.", move.GetId(), move.GetTo()))
 }
 
 // checkMove asks whether the move is possible, and whether it is under way already.

@@ -157,7 +157,8 @@ func (p *openingPlan) noteSkipped(r *clusterpb.Registrar, cells []string, line i
 		}
 	}
 	if len(ignored) > 0 {
-		p.app.Printf("%s:%d: %s is not new, so these cells are ignored: %s. Make changes with: cadastre registrar set\n", p.file, line, r.GetId(), strings.Join(ignored, ", "))
+		p.app.Printf("%s:%d: %s is not new, so these cells are ignored: %s. Make changes with: cadastre registrar set\n",
+			p.file, line, r.GetId(), strings.Join(ignored, ", "))
 	}
 	if isDisabled(r) {
 		p.app.Printf("%s:%d: %s stays disabled.\n", p.file, line, r.GetId())
@@ -185,9 +186,11 @@ func (p *openingPlan) isBooked(ctx context.Context, o *opening) (bool, error) {
 		case isOpening && e.Amount == amount:
 			return true, nil
 		case isOpening:
-			return false, fmt.Errorf("%s was opened with %s, not %s: remove the row, and book the difference with: cadastre registrar set --deposit", o.id, e.Amount, amount)
+			return false, fmt.Errorf("%s was opened with %s, not %s: remove the row, and book the difference with: cadastre registrar set --deposit",
+				o.id, e.Amount, amount)
 		case e.Kind == "deposit" && e.Amount == amount:
-			return false, fmt.Errorf("%s has a payment of %s already, in ledger row %d: write 0, and book what is missing with: cadastre registrar set --deposit", o.id, amount, e.Number)
+			return false, fmt.Errorf("%s has a payment of %s already, in ledger row %d: write 0, and book what is missing with: cadastre registrar set --deposit",
+				o.id, amount, e.Number)
 		}
 	}
 	return false, nil

@@ -41,7 +41,8 @@ func registrarText(a *cli.App, d *jsondoc.Registrar) string {
 		state = state + ", house registrar"
 		credit = "none"
 	}
-	address := slices.DeleteFunc(append(slices.Clone(p.Street), strings.TrimSpace(p.PostalCode+" "+p.City), p.StateProvince, p.Country), func(part string) bool { return part == "" })
+	address := slices.DeleteFunc(append(slices.Clone(p.Street), strings.TrimSpace(p.PostalCode+" "+p.City), p.StateProvince, p.Country),
+		func(part string) bool { return part == "" })
 	rows := [][]string{
 		{"Registrar", d.ID}, {"Name", d.Name}, {"State", state}, {"TLDs", strings.Join(d.TLDs, ", ")}, {"E-mail", d.Email}, {"Web", d.URL},
 		{"Address", strings.Join(address, ", ")}, {"Phone", p.Phone}, {"Abuse", strings.TrimSpace(p.AbuseEmail + " " + p.AbusePhone)},

@@ -80,7 +80,8 @@ func keyDifferences(tld *registry.TLD, given tomlfile.Settings, current *registr
 		switch {
 		case given[wanted.Key] == nil || wanted.Value == inForce[i].Value:
 		case wanted.IsNested:
-			differences = append(differences, fmt.Sprintf("%s differs; to change it, edit the output of \"cadastre tld show %s\" and apply that", wanted.Key, current.Name))
+			differences = append(differences,
+				fmt.Sprintf("%s differs; to change it, edit the output of \"cadastre tld show %s\" and apply that", wanted.Key, current.Name))
 		default:
 			differences = append(differences, fmt.Sprintf("%s: %s in the file, %s in force; to apply it: cadastre tld set %s %s",
 				wanted.Key, cmp.Or(wanted.Value, "empty"), cmp.Or(inForce[i].Value, "empty"), current.Name, shellword.Quote(wanted.Key+"="+wanted.Value)))
@@ -134,8 +135,9 @@ func (f *File) billingDifferences(current *invoice.BillingSettings) (differences
 		if inForce[key] != nil {
 			value = tomlfile.Format(inForce[key])
 		}
-		differences = append(differences, fmt.Sprintf("billing.%s: %s in the file, %s in force; to change it, edit the output of \"cadastre billing settings\" and apply that with -f",
-			key, tomlfile.Format(given[key]), value))
+		differences = append(differences,
+			fmt.Sprintf("billing.%s: %s in the file, %s in force; to change it, edit the output of \"cadastre billing settings\" and apply that with -f",
+				key, tomlfile.Format(given[key]), value))
 	}
 	return differences, nil
 }

@@ -220,5 +220,6 @@ func (w *answers) write(a *cli.App, path string) error {
 		next += " Your name servers must copy the zone from the nodes: see docs/operators/dns.md."
 	}
 	file := shellword.Quote(path)
-	return a.PrintResult(map[string]string{"file": path}, fmt.Sprintf("%s\n\n  cadastre dev --dir trial -f %s   # try it on this machine\n  cadastre setup -f %[2]s             # set it up", next, file))
+	return a.PrintResult(map[string]string{"file": path},
+		fmt.Sprintf("%s\n\n  cadastre dev --dir trial -f %s   # try it on this machine\n  cadastre setup -f %[2]s             # set it up", next, file))
 }

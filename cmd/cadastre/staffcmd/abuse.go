@@ -25,7 +25,8 @@ to the name; a case can. "cadastre report show abuse" gives a month's figures by
 		Example: "  cadastre abuse list",
 	}
 	flags.AddFlags(cmd)
-	cmd.AddCommand(newAbuseAddCommand(a, flags), newAbuseListCommand(a, flags), newAbuseShowCommand(a, flags), newAbuseDecideCommand(a, flags), newAbuseEraseCommand(a, flags))
+	cmd.AddCommand(newAbuseAddCommand(a, flags), newAbuseListCommand(a, flags),
+		newAbuseShowCommand(a, flags), newAbuseDecideCommand(a, flags), newAbuseEraseCommand(a, flags))
 	cmd.AddCommand(newAbuseDismissCommand(a, flags))
 	return cmd
 }
@@ -174,7 +175,8 @@ dismissed  records that nothing is to be done.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&decide.CaseId, "case", "", "the id of a new case, or of an open one that has the name (default: the name's open abuse case, or abuse-REFERENCE)")
+	cmd.Flags().StringVar(&decide.CaseId, "case", "",
+		"the id of a new case, or of an open one that has the name (default: the name's open abuse case, or abuse-REFERENCE)")
 	cmd.Flags().StringVar(&reason, "reason", "", "why it is decided so")
 	return cmd
 }

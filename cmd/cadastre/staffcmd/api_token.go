@@ -132,7 +132,8 @@ func createAPIToken(ctx context.Context, a *cli.App, client *cli.Client, create 
 		return err
 	}
 	return cmp.Or(a.PrintResult(map[string]any{
-		"token": token, "id": registry.APITokenID(sum), "person": create.GetName(), "registrar": create.GetRegistrar(), "expires_at": cli.FormatTime(result.GetExpiresAtMs()),
+		"token": token, "id": registry.APITokenID(sum), "person": create.GetName(),
+		"registrar": create.GetRegistrar(), "expires_at": cli.FormatTime(result.GetExpiresAtMs()),
 	}, token), err)
 }
 
@@ -168,7 +169,8 @@ func newAPITokenListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				token := registry.APIToken{IsSuspended: t.GetSuspended(), ExpiresAt: time.UnixMilli(t.GetExpiresAtMs())}
 				d := apiTokenDocument{
 					ID: t.GetId(), Person: t.GetName(), Registrar: t.GetRegistrar(), Label: t.GetLabel(), State: token.State(time.Now()), ReadOnly: t.GetReadOnly(),
-					From: cli.NonNil(t.GetNetworks()), CreatedBy: t.GetCreatedBy(), CreatedAt: cli.FormatTime(t.GetCreatedAtMs()), ExpiresAt: cli.FormatTime(t.GetExpiresAtMs()),
+					From: cli.NonNil(t.GetNetworks()), CreatedBy: t.GetCreatedBy(),
+					CreatedAt: cli.FormatTime(t.GetCreatedAtMs()), ExpiresAt: cli.FormatTime(t.GetExpiresAtMs()),
 				}
 				may := map[bool]string{true: "read", false: "read, write"}[d.ReadOnly]
 				documents = append(documents, d)

@@ -29,7 +29,8 @@ may approve it, except its author.`,
 		Example: "  cadastre approval list\n  cadastre approval approve 7",
 	}
 	flags.AddFlags(cmd)
-	cmd.AddCommand(newApprovalRulesCommand(a, flags), newApprovalListCommand(a, flags), newApprovalShowCommand(a, flags), newApprovalDecideCommand(a, flags, true), newApprovalDecideCommand(a, flags, false))
+	cmd.AddCommand(newApprovalRulesCommand(a, flags), newApprovalListCommand(a, flags),
+		newApprovalShowCommand(a, flags), newApprovalDecideCommand(a, flags, true), newApprovalDecideCommand(a, flags, false))
 	return cmd
 }
 
@@ -127,7 +128,9 @@ func showRules(a *cli.App, rules *fsmpb.ApprovalRules) error {
 		document.SecondPerson = append(document.SecondPerson, name)
 		quoted = append(quoted, "'"+name+"'")
 	}
-	return a.PrintResult(document, fmt.Sprintf("second_person = [%s]\nlist_rows = %d\nmoney = '%s'\nlapse_days = %d", strings.Join(quoted, ", "), document.ListRows, document.Money, document.LapseDays))
+	return a.PrintResult(document,
+		fmt.Sprintf("second_person = [%s]\nlist_rows = %d\nmoney = '%s'\nlapse_days = %d",
+			strings.Join(quoted, ", "), document.ListRows, document.Money, document.LapseDays))
 }
 
 func proposalNumber(text string) (uint64, error) {

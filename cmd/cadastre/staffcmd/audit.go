@@ -19,7 +19,9 @@ import (
 // auditKinds are the words for --kind.
 func auditKinds() map[string]registry.ObjectKind {
 	kinds := make(map[string]registry.ObjectKind)
-	for _, k := range []registry.ObjectKind{registry.KindDomain, registry.KindHost, registry.KindContact, registry.KindOrg, registry.KindRegistrar, registry.KindTLD, registry.KindCase} {
+	for _, k := range []registry.ObjectKind{
+		registry.KindDomain, registry.KindHost, registry.KindContact, registry.KindOrg, registry.KindRegistrar, registry.KindTLD, registry.KindCase,
+	} {
 		kinds[k.String()] = k
 	}
 	return kinds
@@ -124,7 +126,9 @@ func auditDocument(r *clusterpb.AuditResponse) any {
 	changes := []AuditEntryDocument{}
 	for _, c := range r.GetChanges() {
 		changes = append(changes, AuditEntryDocument{
-			At: cli.FormatTime(c.GetAtMs()), ActorKind: strings.ToLower(strings.TrimPrefix(fsmpb.ActorKind(c.GetActorKind()).String(), "ACTOR_KIND_")), Actor: c.GetActor(), Person: c.GetPerson(), Verb: c.GetVerb(),
+			At:        cli.FormatTime(c.GetAtMs()),
+			ActorKind: strings.ToLower(strings.TrimPrefix(fsmpb.ActorKind(c.GetActorKind()).String(), "ACTOR_KIND_")),
+			Actor:     c.GetActor(), Person: c.GetPerson(), Verb: c.GetVerb(),
 			Node: c.GetNode(), Proposal: c.GetProposal(),
 			Kind: changeKind(c), Name: c.GetName(), ROID: c.GetRoid(), Deleted: c.GetDeleted(), Reason: c.GetReason(), ClTRID: c.GetCltrid(), RaftIndex: c.GetIndex(),
 		})
@@ -150,7 +154,10 @@ func auditText(a *cli.App, r *clusterpb.AuditResponse) string {
 		if c.GetDeleted() {
 			name += " (deleted)"
 		}
-		rows = append(rows, []string{cli.FormatTime(c.GetAtMs()), cmp.Or(cli.FormatActor(c.GetActor(), c.GetPerson()), "registry"), verb, changeKind(c), cmp.Or(name, "-"), cmp.Or(c.GetReason(), "-")})
+		rows = append(rows, []string{
+			cli.FormatTime(c.GetAtMs()), cmp.Or(cli.FormatActor(c.GetActor(), c.GetPerson()), "registry"),
+			verb, changeKind(c), cmp.Or(name, "-"), cmp.Or(c.GetReason(), "-"),
+		})
 	}
 	text := a.FormatNameTable(rows)
 	if r.GetMore() {

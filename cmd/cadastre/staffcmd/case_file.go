@@ -35,7 +35,8 @@ closes.`,
 		Example: "  cadastre case open D2027-0001 --type udrp --name example.example --reason 'complaint received'\n  cadastre case act D2027-0001 lock --reason 'complaint received'",
 	}
 	flags.AddFlags(cmd)
-	cmd.AddCommand(newCaseOpenCommand(a, flags), newCaseListCommand(a, flags), newCaseShowCommand(a, flags), newCaseActCommand(a, flags), newCaseReleaseCommand(a, flags), newCaseCloseCommand(a, flags))
+	cmd.AddCommand(newCaseOpenCommand(a, flags), newCaseListCommand(a, flags), newCaseShowCommand(a, flags),
+		newCaseActCommand(a, flags), newCaseReleaseCommand(a, flags), newCaseCloseCommand(a, flags))
 	return cmd
 }
 
@@ -207,7 +208,8 @@ func newCaseListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			for _, c := range cases {
 				d := jsondoc.CaseOf(c)
 				documents = append(documents, d)
-				rows = append(rows, []string{d.ID, d.Type, strings.TrimSuffix(d.ReviewAt, "T00:00:00Z"), d.ClosedAt, fmt.Sprint(d.Names), strings.Join(d.Acts, ", "), d.Reason})
+				rows = append(rows,
+					[]string{d.ID, d.Type, strings.TrimSuffix(d.ReviewAt, "T00:00:00Z"), d.ClosedAt, fmt.Sprint(d.Names), strings.Join(d.Acts, ", "), d.Reason})
 			}
 			if len(documents) == 0 {
 				return a.PrintList(documents, rows, "No case is open.")
@@ -261,8 +263,9 @@ func newCaseShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				for _, n := range names {
 					inZone := map[bool]string{true: "yes", false: "no"}[n.GetDelegated()]
 					rows = append(rows, []string{n.GetName(), cmp.Or(n.GetSponsor(), "(nobody)"), inZone, strings.Join(n.GetStatuses(), " ")})
-					documents = append(documents, map[string]any{"name": n.GetName(), "sponsor": n.GetSponsor(), "delegated": n.GetDelegated(), "statuses": append([]string{}, n.GetStatuses()...),
-						"remaining_hosts": cli.NonNil(n.GetRemainingHosts())})
+					documents = append(documents,
+						map[string]any{"name": n.GetName(), "sponsor": n.GetSponsor(), "delegated": n.GetDelegated(), "statuses": append([]string{}, n.GetStatuses()...),
+							"remaining_hosts": cli.NonNil(n.GetRemainingHosts())})
 				}
 				return a.PrintResult(documents, a.FormatNameTable(rows))
 			})

@@ -71,7 +71,8 @@ mail. For a notice that waits, "at" is the time of the next attempt. Findings fo
 				return err
 			}
 			if response.GetHasMore() {
-				defer a.Printf("There are more: give a recipient, --state or a higher --limit. In all, %d wait and %d have failed.\n", response.GetWaiting(), response.GetFailed())
+				defer a.Printf("There are more: give a recipient, --state or a higher --limit. In all, %d wait and %d have failed.\n",
+					response.GetWaiting(), response.GetFailed())
 			}
 			return printNotices(a, response.GetNotices())
 		},
@@ -91,7 +92,10 @@ func printNotices(a *cli.App, notices []*clusterpb.MailNotice) error {
 		if n.GetCode() != 0 {
 			code = fmt.Sprint(n.GetCode())
 		}
-		row := []string{cli.FormatTime(n.GetAtMs()), n.GetState(), n.GetRecipient(), n.GetKind(), n.GetSubject(), fmt.Sprint(n.GetAttempts()), code, n.GetProblem(), n.GetMessageId()}
+		row := []string{
+			cli.FormatTime(n.GetAtMs()), n.GetState(), n.GetRecipient(), n.GetKind(),
+			n.GetSubject(), fmt.Sprint(n.GetAttempts()), code, n.GetProblem(), n.GetMessageId(),
+		}
 		if err := printer.Row(row); err != nil {
 			return err
 		}

@@ -116,7 +116,8 @@ func newPersonRemoveCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			}
 			name := strings.Join(args, "")
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_PersonRemove{PersonRemove: &fsmpb.PersonRemove{Name: name, Registrar: registrar}}})
+				result, err := client.Commit(ctx,
+					&fsmpb.Command{Reason: reason, Body: &fsmpb.Command_PersonRemove{PersonRemove: &fsmpb.PersonRemove{Name: name, Registrar: registrar}}})
 				if err != nil {
 					return err
 				}

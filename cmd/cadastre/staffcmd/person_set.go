@@ -56,7 +56,8 @@ by OpenID.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringSliceVar(&given.roles, "role", nil, "viewer, support, policy, finance, keeper, zone, auction; for a registrar's people technical, billing, manager (repeatable)")
+	f.StringSliceVar(&given.roles, "role", nil,
+		"viewer, support, policy, finance, keeper, zone, auction; for a registrar's people technical, billing, manager (repeatable)")
 	f.StringSliceVar(&given.person.Tlds, "tld", nil, "TLD to which the roles of a member of staff are limited (repeatable; a new person has all)")
 	f.BoolVar(&given.allTLDs, "all-tlds", false, "remove the limit to some TLDs")
 	f.BoolVar(&given.others, "others", false, "every operator who has no roles")
@@ -136,5 +137,7 @@ func showPersonSet(a *cli.App, sent *fsmpb.PersonSet, response *clusterpb.Execut
 	case person.GetOpenidSubject() != "":
 		text += fmt.Sprintf(" The OpenID subject %s at %s logs in as this person.", person.GetOpenidSubject(), person.GetOpenidIssuer())
 	}
-	return a.PrintResult(map[string]any{"name": sent.GetName(), "roles": roles, "tlds": append([]string{}, person.GetTlds()...), "raft_index": response.GetResult().GetIndex()}, text)
+	return a.PrintResult(map[string]any{
+		"name": sent.GetName(), "roles": roles, "tlds": append([]string{}, person.GetTlds()...), "raft_index": response.GetResult().GetIndex(),
+	}, text)
 }

@@ -63,7 +63,8 @@ func withPortalDecision(a *cli.App, flags *cli.ConnFlags, decision fsmpb.PortalD
 		}
 		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
 			id := strings.ToUpper(args[0])
-			result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_PortalDecide{PortalDecide: &fsmpb.PortalDecide{Id: id, Decision: decision}}})
+			result, err := client.Commit(ctx,
+				&fsmpb.Command{Reason: reason, Body: &fsmpb.Command_PortalDecide{PortalDecide: &fsmpb.PortalDecide{Id: id, Decision: decision}}})
 			if err != nil {
 				return err
 			}

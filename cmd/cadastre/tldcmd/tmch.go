@@ -117,7 +117,10 @@ func tmchDocumentOf(status *clusterpb.TmchStatusResponse) *tmchDocument {
 			report.DueAt = cli.FormatTime(s.GetOldestAtMs() + policy.LordnDeadline.Milliseconds())
 		}
 		for _, r := range s.GetResults() {
-			line := tmchLine{Name: r.GetName(), ROID: r.GetRoid(), Registrar: r.GetRegistrar(), RegisteredAt: cli.FormatTime(r.GetRegisteredAtMs()), Result: "warning", Code: r.GetCode(), Text: r.GetText()}
+			line := tmchLine{
+				Name: r.GetName(), ROID: r.GetRoid(), Registrar: r.GetRegistrar(),
+				RegisteredAt: cli.FormatTime(r.GetRegisteredAtMs()), Result: "warning", Code: r.GetCode(), Text: r.GetText(),
+			}
 			if r.GetRejected() {
 				line.Result = "rejected"
 			}
@@ -146,7 +149,8 @@ func (d *tmchDocument) text(a *cli.App) string {
 	reports := [][]string{{"TLD", "REPORTS", "WAITING", "IN FILE", "REJECTED", "ACCEPTED", "DUE BY", "PROBLEM"}}
 	lines := [][]string{{"NAME", "REGISTRAR", "REGISTERED", "RESULT", "CODE", "MEANING"}}
 	for _, r := range d.Reports {
-		reports = append(reports, []string{r.TLD, r.Kind, fmt.Sprint(r.Waiting), fmt.Sprint(r.InFile), fmt.Sprint(r.Rejected), fmt.Sprint(r.Accepted), r.DueAt, r.Problem})
+		reports = append(reports,
+			[]string{r.TLD, r.Kind, fmt.Sprint(r.Waiting), fmt.Sprint(r.InFile), fmt.Sprint(r.Rejected), fmt.Sprint(r.Accepted), r.DueAt, r.Problem})
 		for _, l := range r.Lines {
 			lines = append(lines, []string{l.Name, l.Registrar, l.RegisteredAt, l.Result, cli.FormatNonZero(uint64(l.Code)), l.Text})
 		}

@@ -133,7 +133,9 @@ func (f *tmchFiles) read(authority []byte) (ca *x509.Certificate, lists []*tmch.
 	if ca == nil && f.crl != "" {
 		return nil, nil, errors.New("the CRL is checked with the CA's certificate, which is not loaded: add --ca FILE")
 	}
-	paths := map[registry.TrademarkList]string{registry.RevokedSigners: f.crl, registry.RevokedMarks: f.smdrl, registry.ClaimsList: f.dnl, registry.SunriseList: f.surl}
+	paths := map[registry.TrademarkList]string{
+		registry.RevokedSigners: f.crl, registry.RevokedMarks: f.smdrl, registry.ClaimsList: f.dnl, registry.SunriseList: f.surl,
+	}
 	for _, name := range registry.TrademarkLists() {
 		if paths[name] == "" {
 			continue

@@ -37,7 +37,8 @@ func (t Transfer) payload() (string, error) {
 	iban := withoutSpaces(t.IBAN)
 	reference := withoutSpaces(t.Reference)
 	text := strings.Join([]string{
-		"BCD", "002", "1", "SCT", withoutSpaces(t.BIC), string(name[:min(len(name), maxNameChars)]), iban, "EUR" + registry.FormatAmount(t.Cents, "EUR"), "", reference,
+		"BCD", "002", "1", "SCT", withoutSpaces(t.BIC), string(name[:min(len(name), maxNameChars)]),
+		iban, "EUR" + registry.FormatAmount(t.Cents, "EUR"), "", reference,
 	}, "\n")
 	switch {
 	case t.Cents < 1 || t.Cents > maxCents:

@@ -221,7 +221,8 @@ func (s *sheet) head() {
 	if first, last := d.Period(); first != "" {
 		period = s.words.Text("invoice.from_to", "first", invoice.LocalDay(s.words, first), "last", invoice.LocalDay(s.words, last))
 	}
-	s.facts("invoice.date", invoice.LocalDay(s.words, i.IssuedOn), "invoice.period", period, "invoice.corrects", i.Corrects, "invoice.refers", i.Undoes, "invoice.registrar", i.Registrar)
+	s.facts("invoice.date", invoice.LocalDay(s.words, i.IssuedOn), "invoice.period", period,
+		"invoice.corrects", i.Corrects, "invoice.refers", i.Undoes, "invoice.registrar", i.Registrar)
 	if d.Buyer.BuyerReference != i.Registrar {
 		s.facts("invoice.your_reference", d.Buyer.BuyerReference)
 	}
@@ -299,7 +300,9 @@ func (s *sheet) notes() (notes []string) {
 		notes = append(notes, t.Tax.Reason(s.words))
 	}
 	if c := d.ConvertedTax; c != nil {
-		notes = append(notes, s.words.Text("invoice.converted", "amount", s.printed(c.Amount)+" "+c.Currency, "currency", d.Invoice.Currency, "rate", s.words.Number(c.Rate)+" "+c.Currency))
+		notes = append(notes,
+			s.words.Text("invoice.converted", "amount", s.printed(c.Amount)+" "+c.Currency,
+				"currency", d.Invoice.Currency, "rate", s.words.Number(c.Rate)+" "+c.Currency))
 	}
 	return append(notes, d.Terms())
 }

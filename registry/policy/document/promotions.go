@@ -47,7 +47,9 @@ func Promotions(promotions []registry.Promotion, currency string) []Promotion {
 func parsePromotions(key string, documents []Promotion, currency string) (promotions []registry.Promotion, err error) {
 	for i := range documents {
 		input := &documents[i]
-		p := registry.Promotion{Name: input.Name, Years: append([]uint32(nil), input.Years...), DiscountPercent: input.DiscountPercent, IncludesPremium: input.Premium}
+		p := registry.Promotion{
+			Name: input.Name, Years: append([]uint32(nil), input.Years...), DiscountPercent: input.DiscountPercent, IncludesPremium: input.Premium,
+		}
 		if p.From, err = timetext.Parse(string(input.From)); err != nil {
 			return nil, fmt.Errorf("key \"%s.from\" of %q: %w", key, p.Name, err)
 		}

@@ -45,7 +45,10 @@ func settings(stored reflect.Type) []reflect.StructField {
 		}
 		display.Tag = tag(inner, f.Tag)
 		if len(fields) == 0 || fields[len(fields)-1].Name != tableField(table) {
-			fields = append(fields, reflect.StructField{Name: tableField(table), Type: reflect.TypeFor[struct{}](), Tag: tag(table, reflect.StructTag(fmt.Sprintf("doc:%q", f.Tag.Get("table"))))})
+			fields = append(fields,
+				reflect.StructField{
+					Name: tableField(table), Type: reflect.TypeFor[struct{}](), Tag: tag(table, reflect.StructTag(fmt.Sprintf("doc:%q", f.Tag.Get("table")))),
+				})
 		}
 		last := &fields[len(fields)-1]
 		last.Type = reflect.StructOf(append(reflect.VisibleFields(last.Type), display))

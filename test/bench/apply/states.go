@@ -60,7 +60,8 @@ var kinds = []kind{{"domain", (*node).create}, {"contact", (*node).contact}, {"h
 // compareStates prints what creates cost in each state, and how many times as much as in a plain
 // one.
 func compareStates(ctx context.Context, dir string, creates int) (err error) {
-	states := []*state{{name: "plain"}, {name: fmt.Sprint(otherTLDs, " more TLDs"), change: addTLDs}, {name: "long lists", change: addLists}, {name: "patterns", change: addPatterns},
+	states := []*state{{name: "plain"}, {name: fmt.Sprint(otherTLDs, " more TLDs"), change: addTLDs},
+		{name: "long lists", change: addLists}, {name: "patterns", change: addPatterns},
 		{name: "claims list", change: addClaims}}
 	filling, stop := context.WithCancel(ctx)
 	defer stop()
@@ -161,8 +162,9 @@ func (n *node) applyAll(newCommand func(*node) *fsmpb.Command) {
 func (n *node) contact() *fsmpb.Command {
 	n.counter++
 	return &fsmpb.Command{Actor: actor(), RequestId: n.requestID(), Body: &fsmpb.Command_ContactCreate{ContactCreate: &fsmpb.ContactCreate{
-		Id: fmt.Sprint("c-", n.counter), Roid: fmt.Sprint("C", n.counter), Email: "a@load.test", AuthInfo: &fsmpb.AuthInfo{Salt: make([]byte, 16), Hash: make([]byte, 32), Expires: true},
-		Postal: []*fsmpb.PostalInfo{{Type: "int", Name: "A Registrant", City: "Bern", CountryCode: "CH"}},
+		Id: fmt.Sprint("c-", n.counter), Roid: fmt.Sprint("C", n.counter), Email: "a@load.test",
+		AuthInfo: &fsmpb.AuthInfo{Salt: make([]byte, 16), Hash: make([]byte, 32), Expires: true},
+		Postal:   []*fsmpb.PostalInfo{{Type: "int", Name: "A Registrant", City: "Bern", CountryCode: "CH"}},
 	}}}
 }
 
@@ -238,7 +240,8 @@ func defaultPolicy(name string) *registry.TLDPolicy {
 		ROIDSuffix: "EX", Currency: "EUR", CreatePriceMinor: 1000, RenewPriceMinor: 1000, RestorePriceMinor: 4000, MinPeriodYears: 1, MaxPeriodYears: 10,
 		AutoRenew: true, AddGraceDays: 5, RedemptionDays: 30, PendingDeleteDays: 5, MaxNameServers: 13, MaxContacts: 10,
 		ApexServers: []registry.ApexServer{{Name: server, Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.1")}}},
-		SOAMName:    server, SOARName: "hostmaster.nic." + registry.DomainName(name), SOARefreshSeconds: 1, SOARetrySeconds: 1, SOAExpireSeconds: 1, SOAMinimumSeconds: 1,
+		SOAMName:    server, SOARName: "hostmaster.nic." + registry.DomainName(name),
+		SOARefreshSeconds: 1, SOARetrySeconds: 1, SOAExpireSeconds: 1, SOAMinimumSeconds: 1,
 		ApexTTLSeconds: 1, DelegationTTLSeconds: 1,
 	}
 }

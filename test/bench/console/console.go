@@ -164,7 +164,8 @@ func (u *user) get(ctx context.Context, address string, to io.Writer) error {
 	}
 	defer func() { _ = response.Body.Close() }() // only read
 	// A form that cannot be used just now is a page all the same.
-	if _, err = io.Copy(to, response.Body); err == nil && !slices.Contains([]int{http.StatusOK, http.StatusConflict, http.StatusUnprocessableEntity}, response.StatusCode) {
+	if _, err = io.Copy(to, response.Body); err == nil &&
+		!slices.Contains([]int{http.StatusOK, http.StatusConflict, http.StatusUnprocessableEntity}, response.StatusCode) {
 		return fmt.Errorf("%s as %s: %s", address, u.kind, response.Status)
 	}
 	return err

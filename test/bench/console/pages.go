@@ -18,7 +18,8 @@ const maxPages = 400
 
 // scans are lists whose filters nothing passes, so that they read as much as they may.
 var scans = []string{
-	"/domains?status=serverHold", "/domains?status=serverHold&order=name", "/domains?ns=ns1.bulk-hosting.test&status=serverHold", "/audit?actor=nobody", "/audit?q=nothing",
+	"/domains?status=serverHold", "/domains?status=serverHold&order=name",
+	"/domains?ns=ns1.bulk-hosting.test&status=serverHold", "/audit?actor=nobody", "/audit?q=nothing",
 }
 
 // searches find everything, nothing, and one contact at the end, so that they read all names and contacts.
@@ -70,7 +71,8 @@ func (b *bench) measurePages(ctx context.Context) {
 			for _, found := range links.FindAllStringSubmatch(body, -1) {
 				address := html.UnescapeString(found[1])
 				isFile := strings.Contains(found[0], " download") || strings.Contains(address, ".csv") || strings.Contains(address, ".json")
-				if kind := identifiers.ReplaceAllString(address, "*"); !seen[kind] && !isFile && !strings.Contains(address, "trail=") && !readsWholeList(address) && !isPartialScan(body) {
+				if kind := identifiers.ReplaceAllString(address, "*"); !seen[kind] && !isFile &&
+					!strings.Contains(address, "trail=") && !readsWholeList(address) && !isPartialScan(body) {
 					seen[kind] = true
 					queue = append(queue, address)
 				}
@@ -103,7 +105,8 @@ func (b *bench) measurePage(ctx context.Context, u *user, address string) (strin
 		remark = " (scan)"
 	}
 	median := took.Quantile(0.5)
-	fmt.Printf("%9.1f %9.1f %4d  %s %s%s%s\n", median.Seconds()*1000, slices.Max(took).Seconds()*1000, body.Len()>>10, u.kind, address, remark, b.verdict(median <= bound))
+	fmt.Printf("%9.1f %9.1f %4d  %s %s%s%s\n", median.Seconds()*1000, slices.Max(took).Seconds()*1000,
+		body.Len()>>10, u.kind, address, remark, b.verdict(median <= bound))
 	return body.String(), nil
 }
 

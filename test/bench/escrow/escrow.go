@@ -93,7 +93,8 @@ func (t *roundTrip) throughNode(ctx context.Context, bin string, all bool) (err 
 	if err := cmp.Or(err, writeDeposit(file, t.domains)); err != nil {
 		return err
 	}
-	c, err := devcluster.Start(ctx, devcluster.Config{Binary: bin, Dir: filepath.Join(t.dir, "dev"), BasePort: port, Args: []string{"--nodes", "1", "--clock", watermark}})
+	c, err := devcluster.Start(ctx,
+		devcluster.Config{Binary: bin, Dir: filepath.Join(t.dir, "dev"), BasePort: port, Args: []string{"--nodes", "1", "--clock", watermark}})
 	if err != nil {
 		return err
 	}

@@ -37,7 +37,8 @@ func RunFollow(ctx context.Context, args []string) (err error) {
 	if err := cmp.Or(err, writeDeposit(full, *domains), writeNextDay(diff, *domains)); err != nil {
 		return err
 	}
-	c, err := devcluster.Start(ctx, devcluster.Config{Binary: *bin, Dir: filepath.Join(dir, "dev"), BasePort: port, Args: []string{"--nodes", "1", "--clock", watermark}})
+	c, err := devcluster.Start(ctx,
+		devcluster.Config{Binary: *bin, Dir: filepath.Join(dir, "dev"), BasePort: port, Args: []string{"--nodes", "1", "--clock", watermark}})
 	if err != nil {
 		return err
 	}

@@ -73,7 +73,8 @@ func (n *node) startWith(tables string) error {
 		return err
 	}
 	sized := n.sizedConfig()
-	if err := os.WriteFile(sized, fmt.Appendf(nil, "memory_mb = %d\n%s\n%s", n.memoryMB, config, tables), 0o600); err != nil { //nolint:gosec // in the directory that was given
+	if err := os.WriteFile(sized, fmt.Appendf(nil, "memory_mb = %d\n%s\n%s", n.memoryMB, config, tables),
+		0o600); err != nil { //nolint:gosec // in the directory that was given
 		return err
 	}
 	log, err := os.Create(own.Log)

@@ -221,7 +221,8 @@ func (n *node) sayFootprint(when string) error {
 		return err
 	}
 	data := n.Info.Nodes[0].Data
-	n.say(when, "%d MB of memory; on disk %d MB of state and %d MB of log", memoryKB>>10, diskBytes(filepath.Join(data, "store"))>>20, diskBytes(filepath.Join(data, "raft"))>>20)
+	n.say(when, "%d MB of memory; on disk %d MB of state and %d MB of log", memoryKB>>10,
+		diskBytes(filepath.Join(data, "store"))>>20, diskBytes(filepath.Join(data, "raft"))>>20)
 	return nil
 }
 

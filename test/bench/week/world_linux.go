@@ -125,7 +125,8 @@ func (w *world) restart(ctx context.Context, budget int, meanwhile func() error)
 			fmt.Fprintf(&text, "resign_kb_per_second = %d\n", budget)
 		}
 	}
-	if err := errors.Join(os.WriteFile(path, []byte(text.String()+w.expand(leaderConfig)), 0o600), meanwhile()); err != nil { //nolint:gosec // in a directory of its own
+	if err := errors.Join(os.WriteFile(path, []byte(text.String()+w.expand(leaderConfig)), 0o600),
+		meanwhile()); err != nil { //nolint:gosec // in a directory of its own
 		return err
 	}
 	if err := w.cluster.StartNode(leader); err != nil {
@@ -182,7 +183,8 @@ func (w *world) copy(ctx context.Context) error {
 	if err := w.awaitFollowers(ctx, zone.Serial); err != nil {
 		return err
 	}
-	fmt.Printf("%d names, %d%% signed; the first copies: %d MB for the replica, %d MB for NSD\n", w.names, w.signed, joined/1e6, (w.cluster.SentBytes(leader, far)-joined)/1e6)
+	fmt.Printf("%d names, %d%% signed; the first copies: %d MB for the replica, %d MB for NSD\n",
+		w.names, w.signed, joined/1e6, (w.cluster.SentBytes(leader, far)-joined)/1e6)
 	w.cluster.SetSpeed(leader, far, int64(w.mbitPS)*1e6)
 	w.firstCopy, err = w.cluster.Metric(ctx, leader, copiedMetric)
 	return err
@@ -239,7 +241,8 @@ func (w *world) verify(ctx context.Context) error {
 	whole := metric(leader, `cadastre_dns_transfers_total{kind="axfr"}`)
 	changes := metric(leader, `cadastre_dns_transfers_total{kind="ixfr"}`)
 	copied := metric(leader, copiedMetric) - w.firstCopy
-	fmt.Printf("NSD got %.0f whole zones and %.0f incremental transfers; the replica copied %.0f bytes of the state after its first copy\n", whole, changes, copied)
+	fmt.Printf("NSD got %.0f whole zones and %.0f incremental transfers; the replica copied %.0f bytes of the state after its first copy\n",
+		whole, changes, copied)
 	if whole != 1 || copied != 0 {
 		errs = append(errs, errors.New("there was a full copy after the first"))
 	}
