@@ -62,8 +62,7 @@ func (w *Watch) Sample(now, registryNow time.Time, metrics []*dto.MetricFamily) 
 	}
 	w.findings = nil
 	w.coming = nil
-	for i := range metricRules {
-		rule := &metricRules[i]
+	for i, rule := range metricRules {
 		points := rule.read(now, metrics)
 		groups := map[string]*group{}
 		var found, coming int
@@ -73,8 +72,8 @@ func (w *Watch) Sample(now, registryNow time.Time, metrics []*dto.MetricFamily) 
 				g = &group{}
 			}
 			groups[labels] = g
-			value := g.measure(rule, points[labels], registryNow)
-			holds := g.holds(rule, value, now)
+			value := g.measure(&rule, points[labels], registryNow)
+			holds := g.holds(&rule, value, now)
 			isComing := !holds && !g.metSince.IsZero()
 			switch {
 			case holds && found < maxFindingsOfRule:
