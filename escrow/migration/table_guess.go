@@ -21,7 +21,7 @@ type clue struct{ field, heading, values string }
 func clues(kind registry.ObjectKind) []clue {
 	common := []clue{
 		{"sponsor", "registrar|sponsor|clid", ""},
-		{"created_at", "creat|registered|registrationdate|dateofregistration|regdate|since", ""},
+		{"created_at", "creat|registered|registrationdate|dateofregistration|regdate|since|granted", ""},
 		{"statuses", "status", ""},
 	}
 	person := []clue{
@@ -33,7 +33,7 @@ func clues(kind registry.ObjectKind) []clue {
 		{"city", "city|town", ""},
 		{"country_code", "country", `[A-Z]{2}`},
 		{"street", "street|address", ""},
-		{"name", "name|holder|owner|registrant|customer", ""},
+		{"name", "name|holder|owner|registrant|customer|registeredto", ""},
 	}
 	switch kind {
 	case registry.KindDomain:
@@ -41,10 +41,10 @@ func clues(kind registry.ObjectKind) []clue {
 			person[i].field = holderPrefix + person[i].field
 		}
 		own := []clue{
-			{"name_servers", `^ns\d*$|nameserver|^dns\d*$`, ""},
+			{"name_servers", `^ns\d*$|nameserver|^(primary|secondary|other)?dns\d*$`, ""},
 			{"name", "^domain(name)?$", hostPattern},
 			{"registrant", "(holder|owner|registrant|customer)(id|no|number|handle)", ""},
-			{"expires_at", "expir|validuntil|paiduntil|renewal", datePattern},
+			{"expires_at", "expir|(valid|paid)(until|upto|to)|renewal", datePattern},
 		}
 		return slices.Concat(own, common, person)
 	case registry.KindHost:
@@ -91,10 +91,24 @@ func (s *Tables) guessBy(t *sample, fits func(clue, *column) bool) {
 		if c.guess != "" || len(c.fields) > 0 || c.filled == 0 {
 			continue
 		}
-		field := s.guess(t.kind, func(sign clue) bool { return fits(sign, c) })
+		field := s.guess(t.kind, func(sign clue) bool { return fits(sign, c) && c.couldBe(t.kind, sign.field) })
 		if isList(field) || !slices.Contains(taken, field) {
 			c.guess = field
 		}
+	}
+}
+
+// couldBe reports whether a column's values allow a field, whatever its heading suggests.
+func (c *column) couldBe(kind registry.ObjectKind, field string) bool {
+	switch {
+	case strings.HasSuffix(field, "_at"):
+		return c.mostMatch(`.*(\d.*){4}`) && !c.hasDomains
+	case kind == registry.KindDomain && field == "name":
+		return c.hasDomains
+	case kind == registry.KindDomain && strings.HasPrefix(field, holderPrefix):
+		return !c.hasDomains
+	default:
+		return true
 	}
 }
 
@@ -148,7 +162,7 @@ func isPlainHeading(kind registry.ObjectKind, field, heading string) bool {
 // isDoubtful reports whether a person must choose. Several columns are one list only if they are
 // name servers or addresses of hosts, or are numbered.
 func isDoubtful(kind registry.ObjectKind, field string, headings []string) bool {
-	stem := func(heading string) string { return strings.TrimRight(normalizeWord(heading), "0123456789") }
+	stem := func(heading string) string { return strings.TrimRight(normalizeWord(heading), "0123456789.") }
 	for _, heading := range headings {
 		isUnlike := field != "name_servers" && field != "addresses" && stem(heading) != stem(headings[0])
 		if isUnlike || !isPlainHeading(kind, field, stem(heading)) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"cadastre/internal/timetext"
+	"cadastre/registry"
 )
 
 // Nothing is imported by a proposed map unless a person passes it.
@@ -58,7 +59,7 @@ func (s *Tables) writeProposal(m *importer, mapping *tableMap, path string) erro
 	if err == nil {
 		return nil
 	}
-	p := &proposal{country: s.Country, now: m.Now}
+	p := &proposal{country: s.Country, now: m.Now, hasZones: len(s.Zones) > 0}
 	for _, kind := range s.kinds() {
 		t, err := s.readSample(m, kind, mapping.encoding)
 		if err != nil {
@@ -89,7 +90,9 @@ type proposal struct {
 	// country and now are the registry's.
 	country string
 	now     time.Time
-	text    strings.Builder
+	// hasZones is set if zone files give the delegations.
+	hasZones bool
+	text     strings.Builder
 }
 
 func (p *proposal) line(format string, args ...any) { fmt.Fprintf(&p.text, format+"\n", args...) }
@@ -124,6 +127,9 @@ func (p *proposal) writeColumns(t *sample) {
 	}
 	if len(empty) > 0 {
 		p.line("# These columns have no values: %s", quotedList(empty))
+	}
+	if len(open) > 0 && p.hasZones && t.kind == registry.KindDomain {
+		p.line("# The zone files give the name servers and DS records, so columns with those must be left out.")
 	}
 	if len(open) > 0 {
 		p.line("# Give each of these columns a field, or remove the # to leave out those that have none:")

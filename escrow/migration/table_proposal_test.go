@@ -43,6 +43,14 @@ func TestAProposalListsEveryColumnAndTrustsNoValues(t *testing.T) {
 		`have no values: ["Fax"]`, `# ignore = ["State", "Department"]`, "\n# country_code = \"NO\"", "\n# expires_at = \"2028-03-01\"", "\n# email = ")
 }
 
+func TestAProposalTakesNoHeadingThatTheValuesContradict(t *testing.T) {
+	_, text := worldOfAcme(t, false).propose("Web address,Registered to,Tel.,Date granted,Paid up to,Primary DNS,Mirror\n" +
+		"shop.example,Bay 12 Trading Ltd,+47.22334455,2020-01-01,2030-01-01,ns.a.test,www.a.test\n")
+	wantAll(t, text, "\n# name = \"Web address\"", "\nregistrant_name = \"Registered to\"", "\nregistrant_voice = \"Tel.\"",
+		"\ncreated_at = \"Date granted\"", "\nexpires_at = \"Paid up to\"", "\nname_servers = \"Primary DNS\"", `# ignore = ["Web address", "Mirror"]`)
+	want(t, "false false", strings.Contains(text, "No format"), strings.Contains(text, `name = "Mirror"`))
+}
+
 func TestAProposalHasTheFormatOfTheDates(t *testing.T) {
 	w := worldOfAcme(t, false)
 	for dates, lines := range map[string]string{

@@ -7,6 +7,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strings"
 
 	"cadastre/internal/rowfile"
 	"cadastre/registry"
@@ -25,6 +26,8 @@ type column struct {
 	// values are different ones, and filled counts the rows that have any.
 	values []string
 	filled int
+	// hasDomains is set if most values are names under the registry's TLDs.
+	hasDomains bool
 	// fields are those that the heading names. Otherwise guess may have one, which is doubtful if
 	// a person must confirm it.
 	fields     []string
@@ -60,6 +63,9 @@ func (s *Tables) readSample(m *importer, kind registry.ObjectKind, encoding stri
 		switch {
 		case isBroken: // the import reports it
 		case errors.Is(err, io.EOF):
+			for _, c := range found.columns {
+				c.hasDomains = m.areMostlyNames(c.values)
+			}
 			return found, nil
 		case err != nil:
 			return nil, err
@@ -94,8 +100,19 @@ func (m *importer) findHeadings(f *tableFile) (*rowfile.Table, error) {
 
 // isOfRow reports whether a cell has what no heading has: an e-mail address, or a name of this registry.
 func (m *importer) isOfRow(cell string) bool {
-	isName := func(word string) bool { return m.superordinate(canonicalName(word)) != "" }
-	return mailAddress.MatchString(cell) || slices.ContainsFunc(items(cell), isName)
+	return mailAddress.MatchString(cell) || slices.ContainsFunc(items(cell), m.isUnderOurTLD)
+}
+
+func (m *importer) isUnderOurTLD(word string) bool { return m.superordinate(canonicalName(word)) != "" }
+
+func (m *importer) areMostlyNames(values []string) bool {
+	count := 0
+	for _, value := range values {
+		if !strings.ContainsAny(value, "@ ") && m.isUnderOurTLD(value) {
+			count++
+		}
+	}
+	return 2*count > len(values)
 }
 
 func countFilled(cells []string) (count int) {

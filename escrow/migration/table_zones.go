@@ -32,8 +32,14 @@ func (s *Tables) readZones(m *importer) error {
 		}
 	}
 	for _, tld := range slices.Sorted(maps.Keys(m.parents)) {
-		if !m.delegations.hadDelegations(tld) {
-			m.obstruct("%s has names of .%s, and no zone file has their delegations: add the file of that zone with another --zone", s.Domains, tld)
+		const missing = "%s has names of .%s, and no zone file has their delegations: add the file of that zone with another --zone"
+		hasOwnFile := slices.ContainsFunc(m.delegations.Zones, func(z *OldZone) bool { return z.TLD == tld })
+		isAbsent := !hasOwnFile && !m.delegations.hasNames[tld]
+		switch {
+		case !m.delegations.hadDelegations(tld), isAbsent && len(s.Zones) > 1:
+			m.obstruct(missing, s.Domains, tld)
+		case isAbsent: // a single file may be that of all levels
+			m.askToDecide(nil, missing, s.Domains, tld)
 		}
 	}
 	return nil

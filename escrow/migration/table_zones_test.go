@@ -63,6 +63,16 @@ func TestZoneFilesThatDoNotFitTheLevelsAreRefused(t *testing.T) {
 	want(t, "0", w.objectsSent)
 }
 
+// A parent that is unsigned and on the same servers works without delegating its second level.
+func TestALevelWithoutAnyDelegationNeedsADecision(t *testing.T) {
+	source := domainRows(t, namesOfTwoLevels)
+	source.Zones = []string{writeFile(t, "upper", strings.Replace(upperZone, "co 60 NS a.nic.test.\n", "", 1))}
+	_, report, err := liveWithTwoLevels(t).try(source, migration.Options{DryRun: true})
+	require(t, err)
+	firstLine, _, _ := strings.Cut(report, "\n")
+	wantAll(t, firstLine, "has names of .co.example, and no zone file")
+}
+
 func TestAMissingLevelNeedsNoRow(t *testing.T) {
 	source := sheetOf(t, namesOfTwoLevels, "co NS a.nic.test.\nshop NS ns.a.test.\n")
 	_, report, err := worldOfAcme(t, false).try(source, migration.Options{DryRun: true})
