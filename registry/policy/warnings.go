@@ -58,11 +58,22 @@ func Warnings(tld *registry.TLD) []string {
 
 // SecondLevelWarnings names what a new zone below the parent has probably overlooked.
 func SecondLevelWarnings(parent, tld *registry.TLD) []string {
-	if !parent.Policy.DirectEnabled || tld.Policy.DirectEnabled {
+	above := &parent.Policy
+	own := &tld.Policy
+	hasOtherPrices := own.CreatePriceMinor != above.CreatePriceMinor || own.RenewPriceMinor != above.RenewPriceMinor
+	hasSameDirectPrices := own.DirectCreatePriceMinor == above.DirectCreatePriceMinor && own.DirectRenewPriceMinor == above.DirectRenewPriceMinor
+	switch {
+	case !above.DirectEnabled:
+		return nil
+	case !own.DirectEnabled:
+		return []string{fmt.Sprintf("%s bills its direct customers, but direct.enabled is off for %s: "+
+			"its customers are never asked to pay", parent.Name, tld.Name)}
+	case hasOtherPrices && hasSameDirectPrices:
+		return []string{fmt.Sprintf("%s has its own prices only for registrars: its direct customers pay those of %s, "+
+			"unless you set direct.create_price and direct.renew_price", tld.Name, parent.Name)}
+	default:
 		return nil
 	}
-	return []string{fmt.Sprintf("%s bills its direct customers, but direct.enabled is off for %s: "+
-		"its customers are never asked to pay", parent.Name, tld.Name)}
 }
 
 // IDNWarnings names the patterns that keep a TLD from giving out any name of its IDN tables. Patterns

@@ -86,7 +86,7 @@ func (d *devCluster) guide(info *devcluster.Info) string {
 		fmt.Fprintf(&b, "  cadastre console login --dev %s\n  cadastre console login --dev %[1]s --person %s\n", shellword.Quote(d.dir), info.People[0].Name)
 	}
 	if first.Portal != "" {
-		fmt.Fprintf(&b, "\nThe site for registrants is at %s once a TLD's policy has portal.enabled.\n", first.Portal)
+		fmt.Fprintf(&b, "\nThe site for registrants is at %s, for the TLDs whose policy has portal.enabled.\n", first.Portal)
 	}
 	if first.API != "" {
 		fmt.Fprintf(&b, "\nThe HTTP API is described at %sv1/openapi.json. Get a token for it:\n  cadastre api token create --person %s --dev %s\n", first.API, devOperator, shellword.Quote(d.dir))

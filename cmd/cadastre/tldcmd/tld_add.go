@@ -2,6 +2,7 @@ package tldcmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/shellword"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/registry/policy/document"
 )
 
@@ -24,7 +26,7 @@ func newTLDAddCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Long: `Creates a zone directly under one of your TLDs, with a copy of that TLD's policy and the settings that
 you name, as for "cadastre tld set". It shows the differences and what it leaves out, and asks first.
 Later changes of the parent do not reach the copy. The parent's house registrar gets the zone too.`,
-		Example: "  cadastre tld add co.example\n  cadastre tld add org.example create_price=6.00 renew_price=6.00",
+		Example: "  cadastre tld add co.example\n  cadastre tld add org.example renew_price=6.00 direct.renew_price=12.10",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, err := registry.ParseTypedName(strings.TrimPrefix(args[0], "."))
@@ -48,6 +50,12 @@ Later changes of the parent do not reach the copy. The parent's house registrar 
 					return nil, err
 				}
 				PrintLeftOut(a, name, slices.DeleteFunc(leftOut, func(key string) bool { return values[key] != "" }))
+				policy.FillLeftOut(nil, tld)
+				// The difference then shows the name and the given settings, and not what every copy changes.
+				how.parent.Document, err = document.TOML(&registry.TLD{Name: name.Parent(), Policy: tld.Policy})
+				if err != nil {
+					return nil, err
+				}
 				return document.WithEntries(tld, values)
 			})
 		},
@@ -93,7 +101,7 @@ func AddSecondLevel(ctx context.Context, a *cli.App, client *cli.Client, tld *re
 		return fmt.Sprintf("cadastre registrar set %s --add-tld %s", shellword.Quote(registrar), tld.Name)
 	}
 	result, err := new(CurrentPolicy).replace(ctx, client, tld, reason)
-	if err != nil && len(houses) > 0 {
+	if errors.Is(err, registry.CodeSecondPerson) && len(houses) > 0 {
 		return nil, fmt.Errorf("%w; once %s exists, its direct customers need: %s", err, tld.Name, remedy(houses[0]))
 	}
 	if err != nil {

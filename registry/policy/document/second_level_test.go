@@ -64,6 +64,10 @@ direct = { enabled = true, create_price = '24.20', renew_price = '24.20' }`)
 	if _, _, err := document.SecondLevel(parent, "a.co.xx", nil); err == nil {
 		t.Error("a zone two labels below is accepted")
 	}
+	if warnings := policy.SecondLevelWarnings(parent, level); len(warnings) != 1 || !strings.Contains(warnings[0], "direct.create_price") {
+		t.Errorf("a level with a price for registrars alone gets %q", warnings)
+	}
+	level.Policy.DirectCreatePriceMinor = 1210
 	if warnings := policy.SecondLevelWarnings(parent, level); len(warnings) > 0 {
 		t.Errorf("a level that bills is warned of: %q", warnings)
 	}
