@@ -42,9 +42,9 @@ func TestStoryQuickStart(t *testing.T) {
 		}
 	}
 	script += `soon 'grep -rli "^Subject:.*invoice" dev-data/mail'
-cadastre tld --dev dev-data add org.example renew_price=6.00 --yes
+cadastre tld --dev dev-data add org.example direct.renew_price=12.10 --yes
 cadastre house --dev dev-data create domain club.org.example --registrant bakery
-cadastre billing --dev dev-data request club.org.example | grep 24.20
+cadastre billing --dev dev-data request club.org.example | grep 12.10
 `
 	if out, err := runOnOwnPorts(t, script); err != nil {
 		t.Fatalf("%v\n%s", err, out)

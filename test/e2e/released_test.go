@@ -211,6 +211,7 @@ func printingFiles() map[string]string {
 		"nodecmd/setup_start.go":                "setup",
 		"nodecmd/setup_workstation.go":          "setup",
 		"nodecmd/node_file.go":                  "setup",
+		"nodecmd/own_edits.go":                  "setup",
 		"nodecmd/setup_record.go":               "setup",
 		"registryfile/init.go":                  "init",
 		"nodecmd/skip_entry.go":                 "node skip-entry",

@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"time"
 
-	"cadastre/backup/offsite"
 	"cadastre/internal/durable"
 	"cadastre/internal/tomlfile"
 	"cadastre/node"
@@ -18,12 +17,17 @@ import (
 
 const setupRecordFile = node.SetupRecordFile
 
-// setupRecord is what the last applied file asked for. The node sends it with its backups.
+// setupRecord is what the last applied file asked for. The node reads it as an offsite.Applied, for its backups.
 type setupRecord struct {
-	offsite.Applied
+	// Written is when the workstation wrote that file, from the registry.toml whose text is Registry.
+	Written  time.Time `json:"written"`
+	Registry string    `json:"registry,omitempty"`
 	// Data and User are the flags of the first run.
 	Data string `json:"data"`
 	User string `json:"user,omitempty"`
+	// Settings are in TOML, by key. Files are the hashes of the attachments, by name.
+	Settings map[string]string `json:"settings"`
+	Files    map[string]string `json:"files"`
 	// NeedsRestart has the keys that are not in force while the node runs with BootEpoch.
 	NeedsRestart []string `json:"needs_restart,omitempty"`
 	BootEpoch    uint64   `json:"boot_epoch,omitempty"`
@@ -39,10 +43,10 @@ func (f *nodeFile) written() time.Time {
 
 // recordOf returns the record of s.file.
 func (s *setup) recordOf(settings tomlfile.Settings) *setupRecord {
-	record := &setupRecord{Data: s.data, Applied: offsite.Applied{
-		Written: s.file.written(), Registry: s.file.Registry,
+	record := &setupRecord{
+		Written: s.file.written(), Registry: s.file.Registry, Data: s.data,
 		Settings: formatSettings(settings), Files: map[string]string{},
-	}}
+	}
 	if s.owner != nil {
 		record.User = s.owner.Username
 	}
@@ -66,7 +70,7 @@ func contentHash(content []byte) string { return fmt.Sprintf("%x", sha256.Sum256
 
 // readRecord returns an empty record for a node that was set up by flags or by an earlier release.
 func (s *setup) readRecord() (*setupRecord, error) {
-	record := &setupRecord{Applied: offsite.Applied{Files: map[string]string{}}}
+	record := &setupRecord{Files: map[string]string{}}
 	content, err := os.ReadFile(s.path(setupRecordFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return record, nil
