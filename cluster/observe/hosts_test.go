@@ -17,12 +17,12 @@ func TestHostNamesAreChecked(t *testing.T) {
 	w.register("office", false)
 	certificate := &x509.Certificate{DNSNames: []string{"epp.nic.example", "text.nic.example", "*.office.example", "my.nic.example", "epp.registry.test"}}
 	for host, want := range map[registry.DomainName]string{
-		"epp.nic.example":    "",
+		"epp.nic.example":     "",
 		"rdap.office.example": "",
 		"epp.registry.test":   "",
 		"rdap.registry.test":  "soon HostNotInCertificate",
 		"my.nic.example":      "soon HostNotInZone",
-		"text.nic.example":   "soon HostNotInZone",
+		"text.nic.example":    "soon HostNotInZone",
 		"api.nic.example":     "soon HostNotInCertificate, soon HostNotInZone",
 	} {
 		w.View(func(tx *store.ReadTx) {
