@@ -10,7 +10,7 @@ import (
 // testFirstHour reads what a new registrar and new staff look for first.
 func testFirstHour(t *testing.T, s *site) {
 	tech := s.as(t, "tech-a")
-	tech.get("/registrars/registrar-a/access").has("Connect by EPP", s.info.Nodes[0].EPP)
+	tech.get("/registrars/registrar-a/access").has("Connect by EPP", strings.Replace(s.info.Nodes[0].EPP, "127.0.0.1", "localhost", 1))
 	ca, err := os.ReadFile(s.info.CA)
 	must(t, err)
 	if got := tech.get("/registrars/registrar-a/access/ca.crt").is(http.StatusOK).Body; got != string(ca) {
