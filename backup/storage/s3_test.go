@@ -30,7 +30,7 @@ func TestAListingWithATenantHasAllVersions(t *testing.T) {
 		if r.URL.Query().Get("key-marker") == "c/a&b" && r.URL.Query().Get("version-id-marker") == "2" {
 			rows = `<IsTruncated>false</IsTruncated><Version><Key>c/a&amp;b</Key><VersionId>1</VersionId><Size>5</Size><Type>Normal</Type></Version>`
 		}
-		fmt.Fprintf(w, `<?xml version="1.0" encoding="UTF-8"?><ListVersionsResult xmlns="http://s3.amazonaws.com/doc/2006-03-01/">
+		_, _ = fmt.Fprintf(w, `<?xml version="1.0" encoding="UTF-8"?><ListVersionsResult xmlns="http://s3.amazonaws.com/doc/2006-03-01/">
 			<Tenant>registry</Tenant><Name>backups</Name>%s</ListVersionsResult>`, rows)
 	})
 	got, err := from.List(t.Context(), "c", AllVersions)
@@ -59,9 +59,9 @@ func TestADownloadThatBreaksOffIsRepeated(t *testing.T) {
 			from := openServed(t, func(w http.ResponseWriter, _ *http.Request) {
 				w.Header().Set("Last-Modified", "Mon, 02 Jan 2006 15:04:05 GMT")
 				w.Header().Set("Content-Length", "8")
-				fmt.Fprint(w, "half")
+				_, _ = fmt.Fprint(w, "half")
 				if requests.Add(1) > breaks {
-					fmt.Fprint(w, "half")
+					_, _ = fmt.Fprint(w, "half")
 				}
 			})
 			content, err := from.Get(t.Context(), Object{Name: "piece"})

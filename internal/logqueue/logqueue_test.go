@@ -17,7 +17,7 @@ func TestAStalledReaderCostsOnlyTheLinesThatDoNotFit(t *testing.T) {
 	var want bytes.Buffer
 	for i := range maxWaitingBytes/lineBytes + extra {
 		line := fmt.Sprintf("%0*d\n", lineBytes-1, i)
-		fmt.Fprint(q, line)
+		_, _ = fmt.Fprint(q, line)
 		want.WriteString(line)
 	}
 	if q.Dropped() != extra {
@@ -27,7 +27,7 @@ func TestAStalledReaderCostsOnlyTheLinesThatDoNotFit(t *testing.T) {
 	if _, err := io.ReadFull(reader, got); err != nil || !bytes.HasPrefix(want.Bytes(), got) {
 		t.Fatalf("the reader does not get the first lines in their order: %v", err)
 	}
-	fmt.Fprint(q, "later")
+	_, _ = fmt.Fprint(q, "later")
 	if _, err := io.ReadFull(reader, got[:5]); err != nil || string(got[:5]) != "later" {
 		t.Errorf("afterwards it gets %q: %v", got[:5], err)
 	}
@@ -42,8 +42,8 @@ func TestLinesForAClosedPipeAreCounted(t *testing.T) {
 	defer writer.Close()
 	reader.Close()
 	q := New(writer)
-	fmt.Fprintln(q, "one")
-	fmt.Fprintln(q, "two")
+	_, _ = fmt.Fprintln(q, "one")
+	_, _ = fmt.Fprintln(q, "two")
 	q.Close()
 	<-q.done
 	if q.Dropped() != 2 {
@@ -55,7 +55,7 @@ func TestCloseWaitsForTheLastLinesForTwoSeconds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log bytes.Buffer
 		q := New(&log)
-		fmt.Fprint(q, "last words")
+		_, _ = fmt.Fprint(q, "last words")
 		q.Close()
 		if log.String() != "last words" {
 			t.Errorf("the log has %q", log.String())
@@ -64,7 +64,7 @@ func TestCloseWaitsForTheLastLinesForTwoSeconds(t *testing.T) {
 		reader, writer := io.Pipe()
 		defer reader.Close()
 		q = New(writer)
-		fmt.Fprint(q, "unread")
+		_, _ = fmt.Fprint(q, "unread")
 		began := time.Now()
 		q.Close()
 		if took := time.Since(began); took != 2*time.Second {
