@@ -66,12 +66,16 @@ func TestObserversAndStatusAgree(t *testing.T) {
 	o.awaitWell("at the start", nil)
 	requireLines(t, "doctor", o.try("n1", "doctor", "--resolver", dnslab.Resolver).Stdout, "All is well.")
 	faults := observedFaults()
-	for _, n := range o.random.Perm(len(faults))[:min(*observerFaults, len(faults))] {
+	o.random.Shuffle(len(faults), func(i, j int) { faults[i], faults[j] = faults[j], faults[i] })
+	for _, fault := range faults[:min(*observerFaults, len(faults))] {
 		before := o.findings()
-		repair := faults[n].cause(o)
-		explanation := o.awaitAgreement(faults[n].name, before)
+		repair := fault.cause(o)
+		explanation := o.awaitAgreement(fault.name, before)
+		if repair == nil {
+			return
+		}
 		repair()
-		o.awaitWell("after "+faults[n].name, explanation)
+		o.awaitWell("after "+fault.name, explanation)
 	}
 }
 
@@ -106,11 +110,30 @@ func observedFaults() []observedFault {
 	}
 }
 
+// observedPolicy has short times from the start, since a zone remembers longer ones until they have passed.
+const observedPolicy = `name = 'example'
+roid_suffix = 'EXAMPLE'
+currency = 'EUR'
+min_period_years = 1
+max_period_years = 10
+min_name_servers = 1
+apex_ttl_seconds = 1
+delegation_ttl_seconds = 1
+soa = { mname = 'a.nic.example', rname = 'h.nic.example', refresh_seconds = 1800, retry_seconds = 900, expire_seconds = 604800, minimum_seconds = 1 }
+signing = { denial = 'nsec3', opt_out = true, dnskey_ttl_seconds = 1, ds_ttl_seconds = 1, propagation_seconds = 1 }
+apex_servers = [
+  { name = 'a.nic.example', addresses = ['198.18.0.11'] },
+  { name = 'b.nic.example', addresses = ['198.18.0.12'] },
+  { name = 'c.nic.example', addresses = ['198.18.0.13'] },
+]
+records = [{ name = 'epp.nic', type = 'A', data = '198.18.0.11' }]
+`
+
 func startObserved(t *testing.T, lab *dnslab.Lab) *observed {
 	t.Logf("seed %d", *observerSeed)
 	binary := buildWithShiftedClock(t)
 	o := &observed{random: rand.New(rand.NewPCG(*observerSeed, 0)), clocks: map[string]*shiftedClock{}}
-	o.offlineCluster = killAll(t, devtest.Start(t, program(t)))
+	o.offlineCluster = killAll(t, devtest.Start(t, program(t), "--tld-file", clitest.TempFile(t, "policy.toml", observedPolicy)))
 	for i, n := range o.info.Nodes {
 		o.editSettings(n.ID, func(text string) string {
 			text = strings.Replace(text, "[dns]\nlisten = [", fmt.Sprintf("[dns]\nlisten = ['198.18.0.1%d:53', ", i+1), 1)
@@ -122,12 +145,7 @@ func startObserved(t *testing.T, lab *dnslab.Lab) *observed {
 	}
 	o.waitVoters("n1", 3)
 	o.root = lab.StartResolver(o.delegation())
-	policy := strings.ReplaceAll(o.operate("n1", "tld", "show", "example"), "192.0.2.", "198.18.0.1")
-	policy = regexp.MustCompile(`, .2001:db8:[^'"]*.`).ReplaceAllString(policy, "")
-	policy += "\n[[records]]\nname = 'epp.nic'\ntype = 'A'\ndata = '198.18.0.11'\n"
-	o.operate("n1", "tld", "apply", "--yes", "-f", clitest.TempFile(t, "policy.toml", policy))
-	o.operate("n1", "tld", "set", "example", "signing.parent_server="+dnslab.RootAddress+":53",
-		"signing.dnskey_ttl_seconds=1", "signing.ds_ttl_seconds=1", "signing.propagation_seconds=1", "--yes")
+	o.operate("n1", "tld", "set", "example", "signing.parent_server="+dnslab.RootAddress+":53", "--yes")
 	noError(t, o.order("create", "host", "ns.hoster.test"))
 	return o
 }
@@ -184,7 +202,8 @@ func (o *observed) setClocksAhead(count int) (repair func()) {
 	return func() { move(-ahead) }
 }
 
-// replaceKey has the operator confirm a DS record that the parent does not have.
+// replaceKey has the operator confirm a DS record that the parent does not have. That ends the story:
+// status rightly stays urgent through the further steps, which TestStoryStatusLeadsThroughAStolenAndALostKey takes.
 func (o *observed) replaceKey() (repair func()) {
 	old := strings.Fields(o.delegation())[4]
 	o.operate("n1", "key", "roll", "example", "--emergency", "--role", "csk", "--yes", "--reason", "stolen")
@@ -198,7 +217,8 @@ func (o *observed) replaceKey() (repair func()) {
 		}
 		return nil
 	})
-	return func() { o.delegate(o.delegation()) }
+	o.leadOn(o.followers()[0]) // who looks at the parent at once
+	return nil
 }
 
 func (o *observed) order(args ...string) error {
@@ -276,10 +296,10 @@ func (o *observed) findings() []health.Finding {
 	return status.ToDo
 }
 
-// explains reports whether a finding is grave enough. If the parent leads to none of the nodes, that is a note.
+// explains reports whether a finding is grave enough. If the parent leads to none of the nodes, that is not urgent.
 func explains(f health.Finding, hasResolverFailed bool) bool {
 	switch {
-	case strings.Contains(f.Text, "lists none of its name servers"):
+	case strings.Contains(f.Text, "lists none of its name servers"), strings.Contains(f.Text, "no longer delegates it"):
 		return true
 	case hasResolverFailed:
 		return f.Urgency == health.Now
