@@ -85,7 +85,11 @@ func addRefund(ctx *core.Context, p *registry.PaymentRequest, amount money.Amoun
 	if p.CustomerNumber == 0 {
 		p.AddCreditNote(amount.Minor())
 	} else if !amount.IsZero() {
-		book(ctx, p, store.LedgerCustomerRefund, store.CustomerMoney{Refund: amount})
+		post(ctx, p, store.LedgerCustomerRefund, store.RefundAccount, amount)
+		// The request's own debt comes before a payment that the bank has returned, as the preview of unassign says.
+		ownDebt := money.Min(money.Of(p.DebtMinor), amount).AtLeastZero()
+		addDebt(ctx, p, store.LedgerCustomerMove, ownDebt.Neg())
+		book(ctx, p, store.LedgerCustomerMove, store.CustomerMoney{Refund: ownDebt.Neg()})
 		cancelDebts(ctx, p)
 	}
 }

@@ -98,6 +98,20 @@ func TestMistakeThatBoughtNothingLeavesTheBanksDebtAsItWas(t *testing.T) {
 	s.wantMoney(drop, "-12.10 0.00")
 }
 
+func TestCreditNoteCancelsItsOwnDebtBeforeTheBanks(t *testing.T) {
+	s, drop, keep := mistakenShop(t, 1210)
+	s.assignsAndTakesBack(drop, func() {})
+	s.reverses(keep, s.paidOn("2026-12-01", 1210, keep))
+	s.creditsInvoiceOf(drop)
+	s.View(func(tx *store.ReadTx) {
+		p, _ := tx.PaymentRequest(drop)
+		if p.DebtMinor != 0 {
+			t.Errorf("a debt of %d is left", p.DebtMinor)
+		}
+	})
+	s.wantMoney(drop, "-12.10 0.00")
+}
+
 func TestHerPaymentWithTwoReferencesLeavesNoDebt(t *testing.T) {
 	s, drop, keep := mistakenShop(t, 1210)
 	s.assignsAndTakesBack(drop, func() { s.imports(arrived("2026-12-11", 2420, keep, drop)) })
