@@ -265,7 +265,7 @@ func (s *story) auditWish(p *person, w *wish, i item, open []*request) (isOver b
 	}
 	s.hold(!isDeleted || mayLackMoney, "%s of %v stays deleted, although %s paid what %s asked", i.Name, p, w.payment.id, w.request)
 	isOverdue := s.today().After(w.readOn.Add(120*day)) && s.today().After(w.payment.bookedOn.Add(30*day))
-	s.hold(!isOverdue, "%v has not got %s, although %s paid what %s asked", p, i.Name, w.payment.id, w.request)
+	s.hold(!isOverdue || isDeleted && hasMoneyBack, "%v has not got %s, although %s paid what %s asked", p, i.Name, w.payment.id, w.request)
 	return false
 }
 
