@@ -333,7 +333,7 @@ OTHER_CLOCK_TESTS := GnuPG MessageWithoutIntegrityPacket ToolsAgree $(addprefix 
   APIGeneratedClient BeforeAChange BehindNginx CertificateInBrowser ChainsChangeUnderSignatures \
   ForeignClientRestoresADomain ForeignClients ImportZone KnotPassesARollover KnotRollsByItself KnotSigns \
   OfTheSenderThatWasDownAtMidnight OperationsDocument/staff Parking \
-  PortalTakesPastedValues ProductionPage RealChildren RecoveryOverSFTP RollbackAndNewServers SecondariesFollow \
+  PortalTakesPastedValues ProductionPage RealChildren RecoveryOfSettings RecoveryOverSFTP RollbackAndNewServers SecondariesFollow \
   SecondariesFollowAMovedZone SecondariesFollowARestoredZone SetupAppliesTheFile SetupByFlags UnboundValidates ZonemasterAgrees)
 # and those that depend on the dates that the kernel gives to files. All are whole names without the prefix Test.
 FILE_DATE_TESTS := KeysThatAreNotAdopted
