@@ -161,7 +161,10 @@ func TestStoryDamagedDataIsDetected(t *testing.T) {
 			o.register("n2", "meanwhile-"+strings.Map(letters, test.name), 5)
 			o.waitVoters("n1", 3)
 			o.stop("n3")
-			o.must("node", "verify", "--config", o.node("n3").Config) // which also makes tables of what was in memory
+			o.start("n3") // which makes tables of what was in memory
+			o.waitVoters("n1", 3)
+			o.stop("n3")
+			o.must("node", "verify", "--config", o.node("n3").Config)
 			paths := test.damage(t)
 			if len(paths) == 0 {
 				t.Fatal("nothing was damaged")
