@@ -14,6 +14,9 @@ const (
 	datePattern = `\d{1,4}[./ -](\d\d?|\pL{3,9})[./ -]\d{2,4}([ T]\d\d?:.*)?`
 )
 
+// nameServerHeading matches the heading of a column with name servers, which may lie under the registry's TLDs too.
+const nameServerHeading = `^ns\d*$|nameserver|^(primary|secondary|other)?dns\d*$`
+
 // clue is a sign that a column has a field: its heading or most of its values match. values may be "".
 type clue struct{ field, heading, values string }
 
@@ -41,7 +44,7 @@ func clues(kind registry.ObjectKind) []clue {
 			person[i].field = holderPrefix + person[i].field
 		}
 		own := []clue{
-			{"name_servers", `^ns\d*$|nameserver|^(primary|secondary|other)?dns\d*$`, ""},
+			{"name_servers", nameServerHeading, ""},
 			{"name", "^domain(name)?$", hostPattern},
 			{"registrant", "(holder|owner|registrant|customer)(id|no|number|handle)", ""},
 			{"expires_at", "expir|(valid|paid)(until|upto|to)|renewal", datePattern},
@@ -104,7 +107,7 @@ func (c *column) couldBe(kind registry.ObjectKind, field string) bool {
 	case strings.HasSuffix(field, "_at"):
 		return c.mostMatch(`.*(\d.*){4}`) && !c.hasDomains
 	case kind == registry.KindDomain && field == "name":
-		return c.hasDomains
+		return c.hasDomains && !regexp.MustCompile(nameServerHeading).MatchString(normalizeWord(c.heading))
 	case kind == registry.KindDomain && strings.HasPrefix(field, holderPrefix):
 		return !c.hasDomains
 	default:

@@ -83,3 +83,14 @@ func TestAProposalHasTheDefaultsAndWordsThatAreNeeded(t *testing.T) {
 	first, second := w.contact(one.Registrant).Postal[0], w.contact(two.Registrant).Postal[0]
 	want(t, "MW unknown NO [serverHold] 2029-03-04 00:00:00", first.CountryCode, first.City, second.CountryCode, two.Statuses, one.ExpiresAt)
 }
+
+func TestAProposalTakesNoNameServerForTheName(t *testing.T) {
+	source := sheetOf(t, "Web address,Primary DNS\nshop.example,ns1.nic.example\n", "shop NS ns.a.test.\n")
+	_, _, err := worldOfAcme(t, false).try(source, migration.Options{DryRun: true})
+	proposed, isProposed := errors.AsType[*migration.MapProposedError](err)
+	if !isProposed {
+		t.Fatalf("no map is proposed: %v", err)
+	}
+	text := contentOf(proposed.Map)
+	want(t, "true false", strings.Contains(text, `# name = "Web address"`), strings.Contains(text, `name = "Primary DNS"`))
+}
