@@ -44,25 +44,43 @@ func takeBackAssignment(ctx *core.Context, p *registry.PaymentRequest, reversal 
 func shareOutDebt(ctx *core.Context, p *registry.PaymentRequest, payment *store.LedgerRow, debt money.Amount) {
 	account := store.CreditAccount(p.CustomerNumber)
 	spent := map[string]money.Amount{}
-	var others []string
+	var buyers []string
+	for _, row := range debtsPaidBy(ctx.Read(), p, payment) {
+		spent[row.Request] = row.Amount
+		buyers = append(buyers, row.Request)
+	}
 	for _, row := range slices.Backward(creditRowsAfter(ctx.Read(), p, payment)) {
 		spent[row.Request] = spent[row.Request].Minus(changeOf(account, row))
-		if row.Kind == store.LedgerCustomerSale && row.Request != p.Reference && !slices.Contains(others, row.Request) {
-			others = append(others, row.Request)
+		if row.Kind == store.LedgerCustomerSale && !slices.Contains(buyers, row.Request) {
+			buyers = append(buyers, row.Request)
 		}
 	}
 	own := money.Min(debt, spent[p.Reference].AtLeastZero())
 	rest := debt.Minus(own)
-	for _, reference := range others {
+	for _, reference := range buyers {
 		other, found := ctx.Tx().PaymentRequest(reference)
 		part := money.Min(rest, spent[reference])
-		if found && part.IsPositive() {
+		if found && reference != p.Reference && part.IsPositive() {
 			addDebt(ctx, other, store.LedgerCustomerPayment, part)
 			checkSoon(ctx, other)
 			rest = rest.Minus(part)
 		}
 	}
 	addDebt(ctx, p, store.LedgerCustomerPayment, own.Plus(rest))
+}
+
+// debtsPaidBy returns the rows by which a payment to p has paid debts, one for each request. CountPayment posts the
+// customer's rows directly before the row of the payment.
+func debtsPaidBy(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) (rows []*store.LedgerRow) {
+	for number := payment.Number - 1; ; number-- {
+		row, found := tx.LedgerRow(number)
+		if !found || row.Kind != store.LedgerCustomerPayment && row.Kind != store.LedgerCustomerMove {
+			return rows
+		}
+		if row.Kind == store.LedgerCustomerPayment && row.To == store.DebtAccount(p.CustomerNumber) {
+			rows = append(rows, row)
+		}
+	}
 }
 
 // creditRowsAfter returns the rows that have changed the credit in a request's account since a payment, the newest first.
@@ -100,9 +118,13 @@ func DebtWithout(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.Le
 //     another request. The debt is 12.10, and the customer keeps a credit of 12.10.
 func leftOf(tx *store.ReadTx, p *registry.PaymentRequest, payment *store.LedgerRow) money.Amount {
 	account := store.CreditAccount(p.CustomerNumber)
-	unsold := payment.Amount      // the payment less the sales since
-	untouched := payment.Amount   // the payment less all that has left the account since
-	withRequest := payment.Amount // the payment and all that its own request has brought or spent since
+	credited := payment.Amount
+	for _, row := range debtsPaidBy(tx, p, payment) {
+		credited = credited.Minus(row.Amount)
+	}
+	unsold := credited      // the payment less the sales since
+	untouched := credited   // the payment less all that has left the account since
+	withRequest := credited // the payment and all that its own request has brought or spent since
 	for _, row := range creditRowsAfter(tx, p, payment) {
 		change := changeOf(account, row)
 		if row.Kind == store.LedgerCustomerSale {

@@ -78,6 +78,14 @@ func TestMistakeLeavesHerOwnCredit(t *testing.T) {
 	s.wantRequest(drop, "unpaid due 12.10 left 0.00, 10.00+2.10")
 }
 
+func TestMistakeThatPaidADebtLeavesTheCustomersOwnCredit(t *testing.T) {
+	s, drop, keep := mistakenShop(t, 1210)
+	s.assignsAndTakesBack(drop, func() { s.pays(2420, keep) })
+	s.assignsAndTakesBack("drop.example", func() { s.wantRequest(drop, "done due 0.00 left 12.10, 10.00+2.10") })
+	s.wantMoney(keep, "12.10 0.00")
+	s.wantRequest(drop, "unpaid due 12.10 left 0.00, 10.00+2.10")
+}
+
 func TestMistakeLeavesNoDebtIfSheHasPaidToo(t *testing.T) {
 	s, drop, _ := mistakenShop(t, 1210)
 	s.assignsAndTakesBack(drop, func() { s.paidOn("2026-12-01", 1300, drop) })
