@@ -132,7 +132,7 @@ func accountLedger(req *request, r *registry.Registrar) (*list, error) {
 		return nil, err
 	}
 	kinds := []option{{Label: "All"}}
-	for kind := store.LedgerDeposit; kind <= store.LedgerTax; kind++ {
+	for kind := store.LedgerDeposit; kind <= store.LedgerDropFee; kind++ {
 		_, text := ledgerKindNames(kind)
 		kinds = append(kinds, option{kind.String(), text})
 	}
@@ -166,7 +166,7 @@ func (req *request) searchLedger(a *ledger.Account, after string, yield func(row
 	read := 0
 	isLinked := req.may("/domains") && strings.HasSuffix(req.r.URL.Path, "/ledger") // exports are spared the look-ups
 	prefix := listing.NamePrefix(search)
-	only := store.LedgerTax
+	only := store.LedgerDropFee
 	for only > 0 && only.String() != kind {
 		only--
 	}

@@ -29,6 +29,7 @@ func TestStoryBillingInTheConsole(t *testing.T) {
 	pay().has("already booked")
 	finance.get(home+"/book?currency=USD").submit(showChanges, "amount", "100", "text", hostile).submit("Book 100.00 USD").has("−79.00 USD")
 	own.get(home+"/ledger?currency=USD").has("R-1", "Fee")
+	own.get(home+"/ledger?currency=USD&kind=drop-fee").has("Drop fees", "No such entries").lacks("R-1")
 	own.get(home + "/pay-in").has("USD: 12345")
 
 	s.run(t, "clock", "set", "2027-07-01T00:00:00Z")
