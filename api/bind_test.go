@@ -95,6 +95,16 @@ func FuzzBind(f *testing.F) {
 	})
 }
 
+func TestSchemaAllowsLineBreaksWhereTheyAreRead(t *testing.T) {
+	for _, hasLines := range []bool{false, true} {
+		schema := textSchema(reflect.TypeFor[string](), rules{hasLines: hasLines}, true)
+		pattern := regexp.MustCompile(fmt.Sprint(schema["pattern"]))
+		if pattern.MatchString("one\r\n\ttwo") != hasLines || pattern.MatchString("one\x00") || !pattern.MatchString("one") {
+			t.Errorf("with lines %t, the pattern is %s", hasLines, pattern)
+		}
+	}
+}
+
 func TestRoutesFitTheirTypes(t *testing.T) {
 	if _, err := OpenAPI(); err != nil {
 		t.Error(err)

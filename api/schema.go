@@ -72,6 +72,9 @@ func textSchema(t reflect.Type, r rules, isInput bool) object {
 	}
 	if isInput && r.pattern == "" {
 		r.pattern = `^[^\x00-\x1f\x7f-\x9f]*$` // no control characters
+		if r.hasLines {
+			r.pattern = `^[^\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f]*$` // the same, except for tabs and line breaks
+		}
 	}
 	if r.pattern != "" {
 		schema["pattern"] = r.pattern
