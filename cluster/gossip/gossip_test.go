@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/test/clustertest"
 	"cadastre/test/freeport"
@@ -118,6 +119,26 @@ func TestGossipKeyFile(t *testing.T) {
 		}
 		if err != nil && strings.Contains(err.Error(), strings.TrimSpace(tt.content)) && strings.TrimSpace(tt.content) != "?" && strings.TrimSpace(tt.content) != "" {
 			t.Errorf("%s: the error shows the key", tt.label)
+		}
+	}
+}
+
+func TestKeyThatCannotBeSavedIsNotInstalled(t *testing.T) {
+	notADirectory := filepath.Join(t.TempDir(), "file")
+	if err := os.WriteFile(notADirectory, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	g, err := New(Config{
+		NodeID: "n1", ClusterID: "cluster-one", Bind: "127.0.0.1:0", AppliedIndex: func() uint64 { return 0 }, Log: clustertest.Logger(t),
+		Keys: [][]byte{bytes.Repeat([]byte{1}, 32)}, KeyFile: filepath.Join(notADirectory, identity.GossipKeyFile),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for try := range 2 {
+		err := g.ChangeKey(clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_INSTALL, bytes.Repeat([]byte{2}, 32))
+		if err == nil || len(g.Keys()) != 1 {
+			t.Errorf("try %d: %d keys, %v", try, len(g.Keys()), err)
 		}
 	}
 }

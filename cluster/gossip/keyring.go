@@ -36,13 +36,19 @@ func (g *Gossip) ChangeKey(change clusterpb.GossipKeyChange, key []byte) error {
 				Code: registry.CodeStatusProhibits, Field: "key", Reason: "this node has as many gossip keys as it may have; finish the rotation that is under way",
 			}
 		}
-		return errors.Join(g.keepKeys(append(keys, key)), ring.AddKey(key))
+		if err := g.keepKeys(append(keys, key)); err != nil {
+			return err
+		}
+		return ring.AddKey(key)
 	case clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_USE:
 		if at < 0 {
 			return &registry.Error{Code: registry.CodeConflict, Field: "key", Reason: "the key is not installed on this node"}
 		}
 		keys = slices.Insert(slices.Delete(keys, at, at+1), 0, key)
-		return errors.Join(g.keepKeys(keys), ring.UseKey(key))
+		if err := g.keepKeys(keys); err != nil {
+			return err
+		}
+		return ring.UseKey(key)
 	case clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_RETAIN:
 		if at != 0 {
 			return &registry.Error{Code: registry.CodeConflict, Field: "key", Reason: "the key is not the one that this node uses"}
