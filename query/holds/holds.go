@@ -46,7 +46,7 @@ var table = []struct {
 		Advice: "make sure that this registry is not a drill", Command: "cadastre outbox resume",
 	}, func(tx *store.ReadTx) bool { return tx.Outbox().IsHeldByRestore() }},
 	{Hold{
-		Name: Periods, Effect: "periods stand still, so time transfers, renews, deletes and purges no name",
+		Name: Periods, Effect: "periods stand still, so no name is transferred, renewed, deleted or purged automatically",
 		Advice:  fmt.Sprintf("have registrars repeat their lost changes; by default the hold ends after %d hours", core.RestoreHoldHours),
 		Command: "cadastre periods resume --reason TEXT",
 	}, func(tx *store.ReadTx) bool {

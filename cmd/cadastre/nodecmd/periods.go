@@ -29,8 +29,8 @@ func NewPeriodsCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "periods",
 		Short: "Show, extend or end the hold of periods after a restore or a skipped entry",
-		Long: `After a restore or a recovery, periods stand still while registrars repeat their lost changes. Time
-transfers, renews, deletes and purges no name. Afterwards each period goes on with what it had left.
+		Long: `After a restore or a recovery, periods stand still while registrars repeat their lost changes. No name is
+transferred, renewed, deleted or purged automatically. Afterwards each period goes on with what it had left.
 After "node skip-entry" the hold has no end, and also stops what may have caused the halt.`,
 		Example: "  cadastre periods status\n  cadastre periods resume --reason 'all registrars are done'",
 	}
