@@ -171,7 +171,7 @@ func newExportCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "export",
 		Short: "Print a closed month as CSV for an accounting system",
-		Long: `Prints one of five files. All amounts are without tax unless their column says otherwise.
+		Long: `Prints one of six files. All amounts are without tax unless their column says otherwise.
 
   lines     quantity, unit price and sum by registrar, TLD, operation, term and price class, with refunds apart
   tax       net amount and tax for each document and rate
