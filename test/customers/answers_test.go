@@ -91,6 +91,18 @@ func (c customer) debt() (total amount) {
 	return total
 }
 
+func (c customer) debtOn(reference string) (total amount) {
+	for _, d := range c.Debts {
+		if d.Request == reference {
+			total += d.Amount
+		}
+	}
+	return total
+}
+
+// owes returns the customer's debts, together with any negative balance that a returned payment has left.
+func (c customer) owes() amount { return c.debt() - min(0, c.money()) }
+
 type item struct {
 	Operation, Name, State string
 	Years                  int

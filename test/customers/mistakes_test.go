@@ -19,6 +19,12 @@ type mistake struct {
 	// noticedOn is when the bookkeeper sees it, unless the payer or the bank tells her sooner.
 	noticedOn   time.Time
 	isTakenBack bool
+	// documentsBefore is how many invoices and credit notes the registry had issued before the mistake.
+	documentsBefore int
+	// paidByCredit is the part of the request's earlier sales that the holder's credit had paid.
+	paidByCredit amount
+	// settled is how much the holder owed before the mistake, and no longer owed after it.
+	settled amount
 }
 
 // assignWrongly has the bookkeeper guess whose name an unclear payment for a renewal is for.
@@ -37,8 +43,7 @@ func (s *story) assignWrongly() {
 		}
 		m := &mistake{payment: e, holder: s.names[text].holder, madeOn: s.today(), noticedOn: s.today().Add(s.days(2, 50))}
 		e.mistake = m
-		s.decideOnPayment(e, "assign", object{"registrar": text})
-		m.request = e.bookedTo
+		s.assignMistake(m, text)
 		m.holder.mistakes = append(m.holder.mistakes, m)
 		m.holder.newAmountOn = s.today()
 		r := s.request(m.request)
@@ -49,12 +54,41 @@ func (s *story) assignWrongly() {
 	}
 }
 
-// nameOfAnother returns a name of somebody else, mostly one that is due, or "" if there is none.
+// assignMistake assigns the payment of a mistake to a name, and notes what the holder had and owed until then.
+func (s *story) assignMistake(m *mistake, text string) {
+	s.advance(time.Second) // a tick spends what has just been booked
+	before := s.customer(m.holder)
+	m.documentsBefore = len(list[document](s.node, "/invoices", ""))
+	s.decideOnPayment(m.payment, "assign", object{"registrar": text})
+	m.request = m.payment.bookedTo
+	s.learn(s.request(m.request))
+	m.settled = before.owes() - s.customer(m.holder).owes()
+	earlier, _ := s.documentsOf(m)
+	invoiced := sum(earlier, func(d document) amount { return max(0, d.Total) })
+	paid := s.paidTowards(m) - m.payment.amount
+	m.paidByCredit = max(0, invoiced-paid-before.debtOn(m.request))
+}
+
+// documentsOf returns the invoices and credit notes of a mistake's request, from before the mistake and since.
+func (s *story) documentsOf(m *mistake) (earlier, later []document) {
+	last := fmt.Sprintf("INV-%06d", m.documentsBefore)
+	for _, d := range s.request(m.request).Invoices {
+		if d.Number <= last {
+			earlier = append(earlier, d)
+		} else {
+			later = append(later, d)
+		}
+	}
+	return earlier, later
+}
+
+// nameOfAnother returns a name of somebody else, mostly one that is due, or "" if there is none. It passes over
+// rivals for a free name. Their race is between two payments, and any other money in an account would decide it.
 func (s *story) nameOfAnother(payer *person) string {
 	var all, due []string
 	for _, text := range sortedKeys(s.names) {
 		n := s.names[text]
-		if n.holder == nil || n.holder == payer || n.isDeleted || s.mayBeInTransfer(n) {
+		if n.holder == nil || n.holder == payer || n.isDeleted || s.mayBeInTransfer(n) || s.isRival(n.holder) {
 			continue
 		}
 		all = append(all, text)
@@ -109,7 +143,7 @@ func (s *story) takeBack(m *mistake) {
 	}
 	s.counts["debts"]++
 	if s.counts["debts"]%2 == 0 {
-		s.cancelDebt(m, preview, before.debt())
+		s.cancelDebt(m, preview, before.debt()+m.settled)
 		return
 	}
 	s.note("debts left", m.holder, m.request)
@@ -120,7 +154,12 @@ func (s *story) takeBack(m *mistake) {
 
 // unspentOn returns how much more has come for the request of a mistake than that has bought.
 func (s *story) unspentOn(m *mistake) amount {
-	var paid amount
+	bought := priceOf(s.request(m.request).itemsThatAre("done"))
+	return max(0, s.paidTowards(m)+m.paidByCredit-bought)
+}
+
+// paidTowards returns all that is booked for the request of a mistake, rightly or wrongly.
+func (s *story) paidTowards(m *mistake) (paid amount) {
 	for _, e := range s.bank.entries {
 		isHers := e.person == m.holder && e.state == "booked" && e.amount > 0
 		if isHers && (e.bookedTo == m.request || e.request == m.request || strings.Contains(e.text, m.request)) {
@@ -130,7 +169,7 @@ func (s *story) unspentOn(m *mistake) amount {
 			paid += e.amount
 		}
 	}
-	return max(0, paid-priceOf(s.request(m.request).itemsThatAre("done")))
+	return paid
 }
 
 // cancelDebt issues the credit notes that the preview has named, which must leave only the debt that was there before,
@@ -143,8 +182,9 @@ func (s *story) cancelDebt(m *mistake, preview string, earlierDebt amount) {
 	c := s.customer(m.holder)
 	left := c.debt() - earlierDebt
 	if left > 0 {
-		uncredited := sum(s.request(m.request).Invoices, func(d document) amount { return d.Total })
-		isCash := uncredited == 0 && left <= s.paidOutOn(m)
+		_, later := s.documentsOf(m)
+		uncredited := sum(later, func(d document) amount { return d.Total })
+		isCash := uncredited <= 0 && left <= s.paidOutSince(m.holder, m.madeOn)
 		s.hold(isCash, "%v still owes %d for %s after the advice of the preview:\n%s", m.holder, left, m.request, preview)
 		s.note("debts for money paid out", m.holder, m.request)
 	} else {
@@ -157,10 +197,10 @@ func (s *story) cancelDebt(m *mistake, preview string, earlierDebt amount) {
 	}
 }
 
-// paidOutOn returns what staff have paid back for the request of a mistake since it was made.
-func (s *story) paidOutOn(m *mistake) (paid amount) {
+// paidOutSince returns what staff or the bank have paid back to a person since a day.
+func (s *story) paidOutSince(p *person, since time.Time) (paid amount) {
 	for _, e := range s.bank.entries {
-		if e.kind == "payout" && strings.Contains(e.text, m.request) && !e.day.Before(m.madeOn) {
+		if e.person == p && e.amount < 0 && (!e.day.Before(since) || !e.bookedOn.Before(since)) {
 			paid -= e.amount
 		}
 	}
@@ -180,7 +220,11 @@ func (s *story) payDebt(m *mistake) {
 	s.note("debts paid", m.holder, m.request)
 }
 
+// customer returns a person's money and debts. Somebody who never had a request has neither.
 func (s *story) customer(p *person) customer {
+	if p.customer == 0 {
+		return customer{}
+	}
 	return get[customer](s.node, fmt.Sprint("/customers/", p.customer))
 }
 
@@ -203,12 +247,7 @@ func (s *story) auditDebts(p *person) map[string]amount {
 	}
 	s.hold(owed <= takenBack, "%v owes %v, and staff took back %d", p, debts, takenBack)
 	since := p.mistakes[0].madeOn
-	got := priceOf(s.unpaidSales(p, since))
-	for _, e := range s.bank.entries {
-		if e.person == p && e.amount < 0 && (!e.day.Before(since) || !e.bookedOn.Before(since)) {
-			got -= e.amount
-		}
-	}
+	got := priceOf(s.unpaidSales(p, since)) + s.paidOutSince(p, since)
 	s.hold(owed <= got, "%v is asked for %v, and has paid in full for all but %d of what she has got", p, debts, got)
 	return debts
 }

@@ -23,6 +23,8 @@ type person struct {
 	purchases []purchase
 	// mistakes are those that gave her somebody else's money.
 	mistakes []*mistake
+	// competesFor is the last name for which another person has applied too.
+	competesFor string
 	// orders has when she or staff made a request, and lastPaid the request that she last paid for a name.
 	orders   map[string]time.Time
 	lastPaid map[string]string

@@ -79,6 +79,7 @@ func (s *story) compete() {
 		p := idle[at]
 		w, r := s.wishFor(s.applyFor(p, text))
 		s.requests[r.Reference] = r
+		p.competesFor = text
 		s.later(time.Duration(1+turns[n])*day, func() {
 			w.payment = s.addEntry(&entry{kind: "payment", person: p, amount: r.Due, text: r.Reference, request: r.Reference})
 			if turns[n] == 0 {
@@ -88,3 +89,6 @@ func (s *story) compete() {
 	}
 	s.note("rivals", text)
 }
+
+// isRival reports whether a person competes for a name that nobody has got yet.
+func (s *story) isRival(p *person) bool { return p.competesFor != "" && s.names[p.competesFor] == nil }
