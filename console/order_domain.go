@@ -80,8 +80,8 @@ func registrationFields(o *ordering, _ *orderItem) []field {
 	return append(fields, field{Name: "token", Label: "Allocation token", Hint: "Only if the registry gave you one."})
 }
 
-// paidUntil returns the end of the order's period. One that the TLD does not allow is refused by
-// the quote.
+// paidUntil returns the day on which the ordered period ends if it begins at from. It ignores a
+// period that the TLD does not allow, because the price check (see quote) refuses such a period.
 func (o *ordering) paidUntil(i *orderItem, from time.Time) string {
 	years, _ := policy.PeriodYears(i.tld, o.years)
 	return o.zone.day(policy.AddYears(from, years))
@@ -96,8 +96,10 @@ func composeRegistration(o *ordering, i *orderItem) error {
 	return nil
 }
 
+// composeCreate gives the item its EPP create command, the equivalent command-line flags and the
+// rows of its preview.
 func (o *ordering) composeCreate(i *orderItem, holder string, parts orders.Parts) {
-	parts[orders.Statuses] = nil // a create has none
+	parts[orders.Statuses] = nil // a create command cannot set statuses
 	o.foretell(i, parts[orders.Servers], holder)
 	o.noteNewHosts(i, parts[orders.Servers])
 	registration := &orders.Registration{
@@ -179,7 +181,8 @@ func composeRestoreReport(o *ordering, i *orderItem) error {
 	return nil
 }
 
-// orderUnlock is the one order that EPP does not have.
+// orderUnlock is the form that asks to lift a registry lock for a limited time. It is the only
+// order for which EPP has no command.
 func orderUnlock(req *request) (*change, error) {
 	spans := []option{{"1", "An hour"}, {"24", "A day"}, {"168", "A week"}}
 	return &change{

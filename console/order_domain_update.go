@@ -43,8 +43,10 @@ func domainUpdateOrders() []order {
 	}}
 }
 
-// domainPartFields returns a field for each part, named as its flag; how is "add", "remove", or ""
-// for the whole.
+// domainPartFields returns a form field for each part of a domain (name servers, contacts, DS
+// records and statuses), filled in from d. Each field is named like its command-line flag. how is
+// "add" or "remove" for fields that list what to add or remove, and "" for fields that hold the
+// complete list.
 func domainPartFields(how string, d *registry.Domain) []field {
 	have := orders.PartsOf(d)
 	fields := []field{
@@ -73,7 +75,9 @@ func clientStatusField(kind registry.ObjectKind, have registry.Statuses) field {
 	return field{Name: "status", Label: "Locks", Kind: fieldTicks, Options: options, Values: orders.ClientStatuses(kind, have)}
 }
 
-// parseServers reads names, each with its addresses behind it where name servers are attributes.
+// parseServers reads the name servers in a form field. In a TLD that stores name servers as host
+// attributes, a name may be followed by its IP addresses, which are returned in the same string as
+// the name.
 func (o *ordering) parseServers(fieldName string, tld *registry.TLD) (servers []string, err error) {
 	for _, word := range splitWords(o.value(fieldName)) {
 		if addr, err := netip.ParseAddr(word); err == nil {
@@ -92,6 +96,8 @@ func (o *ordering) parseServers(fieldName string, tld *registry.TLD) (servers []
 	return servers, nil
 }
 
+// parseParts reads the fields that domainPartFields made. subtitle is the prefix of their names:
+// "add", "remove" or "".
 func (o *ordering) parseParts(subtitle string, i *orderItem) (p orders.Parts, err error) {
 	p[orders.Contacts], p[orders.Statuses] = splitWords(o.value(subtitle+"contact")), o.values(subtitle+"status")
 	for _, text := range p[orders.Contacts] {
@@ -115,7 +121,9 @@ func (i *orderItem) addFlags(p orders.Parts, prefix string) {
 	}
 }
 
-// noteNewHosts notes the hosts that have to be created for these name servers.
+// noteNewHosts adds to o.newHosts the name servers outside the registry that have no host object
+// yet, so that they are created first. A missing host inside the registry needs addresses, so it
+// becomes the item's problem instead.
 func (o *ordering) noteNewHosts(i *orderItem, servers []string) {
 	outside, inside := orders.MissingHosts(o.tx, i.tld, servers)
 	for _, server := range outside {
@@ -128,7 +136,8 @@ func (o *ordering) noteNewHosts(i *orderItem, servers []string) {
 	}
 }
 
-// showsList returns what is to be added and removed; the order means nothing.
+// showsList adds a row to the item's preview if the two lists differ, and returns the elements to
+// add and to remove. The order of the elements is ignored.
 func (i *orderItem) showsList(what string, have, want []string) (added, removed []string) {
 	if added, removed = orders.Missing(have, want), orders.Missing(want, have); len(added)+len(removed) > 0 {
 		i.shows(what, strings.Join(have, ", "), strings.Join(want, ", "))
@@ -143,7 +152,8 @@ func (i *orderItem) showParts(have, want orders.Parts) (added, removed orders.Pa
 	return added, removed
 }
 
-// foretell finds the commonest refusals before hosts are created for nothing.
+// foretell checks in advance for the commonest reasons for a refusal, and records one as the item's
+// problem. Otherwise hosts would be created for a command that then fails.
 func (o *ordering) foretell(i *orderItem, servers []string, holder string) {
 	if err := policy.CheckNameServerCount(i.tld, len(servers)); err != nil {
 		i.problem = o.explain(err)
@@ -153,6 +163,8 @@ func (o *ordering) foretell(i *orderItem, servers []string, holder string) {
 	}
 }
 
+// composeUpdate gives the item the EPP update command that leaves the domain with the parts in want
+// and with holder as its registrant.
 func (o *ordering) composeUpdate(i *orderItem, want orders.Parts, holder string) {
 	added, removed := i.showParts(orders.PartsOf(i.domain), want)
 	i.unless(registry.StatusServerUpdateProhibited, registry.StatusPendingDelete)
@@ -176,7 +188,8 @@ func (o *ordering) composeUpdate(i *orderItem, want orders.Parts, holder string)
 	i.body, i.extensions = orders.Update(i.tld, i.domain, &want, holder)
 }
 
-// withoutItems takes items out of a list. A name server goes by its name, with whatever addresses.
+// withoutItems returns have without the items in removed. The name of a name server is enough to
+// remove it, whatever addresses follow the name in have.
 func withoutItems(have, removed []string) []string {
 	return slices.DeleteFunc(have, func(item string) bool {
 		first, _, _ := strings.Cut(item, " ")

@@ -35,7 +35,8 @@ func hostOrders() []order {
 	}}
 }
 
-// composeRemoval deletes a host or a contact.
+// composeRemoval gives the item the command that deletes a host or a contact. If any domains use
+// the object, users holds at least one of them.
 func (o *ordering) composeRemoval(i *orderItem, body eppxml.Body, users []registry.DomainName) {
 	i.body, o.next = body, pathTo(o.kind.String()+"s")
 	i.shows(stateRow, "Exists as "+string(i.roid), "Deleted")
@@ -71,7 +72,9 @@ func composeNewHost(o *ordering, i *orderItem) error {
 	return err
 }
 
-// changeLocks compares the statuses of a host or a contact with those that are ticked.
+// changeLocks compares the client statuses of a host or a contact with those ticked in the form,
+// and returns the statuses to add and to remove. It also records them in the item's preview and
+// flags.
 func (o *ordering) changeLocks(i *orderItem) (add, remove []eppxml.Status) {
 	added, removed := i.showsList("Locks", orders.ClientStatuses(o.kind, i.statuses), o.values("status"))
 	i.flags = slices.Concat(i.flags, flagEach("--add-status", added), flagEach("--rem-status", removed))

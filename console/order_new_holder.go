@@ -10,7 +10,8 @@ import (
 
 const newHolderTitle = "Give to a new holder"
 
-// newHolderOrder makes a contact, and puts it in the place of all that a name has.
+// newHolderOrder returns the order that creates a contact and makes it replace the registrant and
+// all other contacts of a domain.
 func newHolderOrder() order {
 	return order{
 		kind: registry.KindDomain, verb: "give", title: newHolderTitle,
@@ -50,7 +51,8 @@ func composeNewHolder(o *ordering, i *orderItem) error {
 	return o.noteFormerCustomer(i.domain)
 }
 
-// noteFormerCustomer says who loses a billed name, and what becomes of its request.
+// noteFormerCustomer adds notes to the preview if the domain is billed to a direct customer. They
+// say which customer loses the name, and what becomes of the open payment request for it.
 func (o *ordering) noteFormerCustomer(d *registry.Domain) error {
 	v := o.visibleIn(o.tx)
 	number, open := v.CustomerOfName(d)
@@ -72,7 +74,9 @@ func (o *ordering) noteFormerCustomer(d *registry.Domain) error {
 	return err
 }
 
-// replacedContacts is the row for those contacts, as role:id, that a new holder replaces without being asked to.
+// replacedContacts returns the preview row for the contacts that a new holder replaces although the
+// order did not ask for it. The contacts are given as role:id. It returns nil if all of them are
+// the new holder already.
 func replacedContacts(contacts []string, holder string) []difference {
 	contacts = slices.DeleteFunc(contacts, func(c string) bool { return strings.HasSuffix(c, ":"+holder) })
 	if len(contacts) == 0 {

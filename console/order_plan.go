@@ -17,17 +17,19 @@ import (
 )
 
 const (
-	// namesPerCheck is the most that the EPP server takes.
+	// namesPerCheck is the largest number of names that the EPP server accepts in one check
+	// command.
 	namesPerCheck = 100
-	// maxOrderWords and maxOrderBytes bound a field that is read again for each name; eight long
-	// keys fit.
+	// maxOrderWords and maxOrderBytes limit the size of a form field, because the field is parsed
+	// again for each name of the order. Eight long DNSSEC keys fit.
 	maxOrderWords, maxOrderBytes = 200, 8 << 10
-	// Result codes of RFC 5730 section 3. From eppClosing on, the next command would fare no
-	// better.
+	// Result codes of RFC 5730 section 3. After a code of eppClosing or higher, the next command
+	// would fail too.
 	eppPending, eppNoSuchObject, eppClosing = 1001, 2303, 2500
 )
 
-// exchange sends an EPP command in the viewer's name. A refusal is an error beside its answer.
+// exchange sends an EPP command on behalf of the viewer, with in as its request id. If the command
+// is refused, exchange returns both the answer and an error.
 func (req *request) exchange(in *fsmpb.RequestID, body eppxml.Body, extensions ...[]byte) (*eppxml.ParsedResponse, error) {
 	return req.exchangeFrom(req.sender(in), body, extensions)
 }
@@ -63,6 +65,8 @@ func (req *request) exchangeFrom(from *EPPSender, body eppxml.Body, extensions [
 	return answer, refusal
 }
 
+// plan reads the order form, composes a command for each name, asks for the prices and returns the
+// preview.
 func (o *ordering) plan() (*plan, error) {
 	for _, f := range o.own {
 		if text := strings.Join(o.values(f.Name), " "); len(text) > maxOrderBytes || len(splitWords(text)) > maxOrderWords {
@@ -91,7 +95,7 @@ func (o *ordering) plan() (*plan, error) {
 	if o.isCorrection() {
 		return o.planCorrection(items[0])
 	}
-	byCurrency := map[string][]*orderItem{} // an answer has its fees in one currency
+	byCurrency := map[string][]*orderItem{} // an EPP response gives all its fees in one currency
 	for _, i := range possibleItems(items) {
 		if o.fee != "" {
 			byCurrency[i.tld.Policy.Currency] = append(byCurrency[i.tld.Policy.Currency], i)
@@ -123,13 +127,14 @@ func (o *ordering) plan() (*plan, error) {
 func sumsOf(items []*orderItem) map[string]money.Amount {
 	sums := map[string]money.Amount{}
 	for _, i := range items {
-		if i.tld != nil { // contacts and hosts have none, and cost nothing
+		if i.tld != nil { // contacts and hosts have no TLD, and cost nothing
 			sums[i.tld.Policy.Currency] = sums[i.tld.Policy.Currency].Plus(i.price)
 		}
 	}
 	return sums
 }
 
+// possibleItems returns the items that have no problem, and so can be sent.
 func possibleItems(items []*orderItem) []*orderItem {
 	return slices.DeleteFunc(slices.Clone(items), func(i *orderItem) bool { return i.problem != "" })
 }
@@ -168,7 +173,8 @@ func (o *ordering) checkOrderable(i *orderItem) {
 	}
 }
 
-// quote asks what the items cost, and has their commands agree to no more than that (RFC 8748).
+// quote asks the EPP server what the items cost, and adds to the command of each item a fee
+// extension that agrees to no more than that price (RFC 8748).
 func (o *ordering) quote(items []*orderItem) error {
 	var names []string
 	for _, i := range items {
@@ -211,8 +217,8 @@ func (o *ordering) agree(i *orderItem, quote orders.Quote) {
 	}
 }
 
-// rows returns a row for each change of an item that is alone, and one that can be unticked among
-// many.
+// rows returns the item's rows in the preview. The only item of an order (isAlone) gets a row for
+// each change. An item among many gets a single row, which the viewer can untick.
 func (i *orderItem) rows(isAlone bool) []difference {
 	if i.problem != "" {
 		return []difference{{Subject: displayOrderName(i.name), Problem: i.problem}}
@@ -233,10 +239,13 @@ func (i *orderItem) rows(isAlone bool) []difference {
 	return []difference{{Subject: displayOrderName(i.name), Key: i.name, Before: strings.Join(before, "\n"), After: strings.Join(after, "\n")}}
 }
 
-// displayOrderName has both forms of an internationalised name, so that nobody pays for one that
-// only looks alike.
+// displayOrderName returns a name for display. It gives an internationalised name in both its
+// Unicode and its ASCII form, so that nobody pays for a name that only looks like the one they
+// want.
 func displayOrderName(name string) string { return objectCell(registry.KindDomain, name).Text }
 
+// planOf builds the preview of the prepared items. isCovered says whether the registrar's accounts
+// can pay for them.
 func (o *ordering) planOf(items []*orderItem, isCovered bool) *plan {
 	p, possible := &plan{Notes: append(o.listNotes, o.notes...), Dangerous: o.isDangerous}, possibleItems(items)
 	for _, i := range items {
@@ -278,7 +287,9 @@ func (o *ordering) planOf(items []*orderItem, isCovered bool) *plan {
 	return p
 }
 
-// addPrices puts the sum in each currency on the button, and warns if an account does not cover its own.
+// addPrices puts the sum in each currency on the plan's button, and warns if the registrar's
+// account in some currency does not cover the sum. Items that a direct customer would have to pay
+// for are announced as a gift instead.
 func (o *ordering) addPrices(p *plan, items []*orderItem, isCovered bool) {
 	sums := sumsOf(items)
 	var amounts []string

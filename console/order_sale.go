@@ -13,7 +13,8 @@ import (
 	"cadastre/registry/money"
 )
 
-// Where a TLD bills its direct customers, the staff's Register, Renew and Restore make a payment request, or a gift.
+// This file handles the orders Register, Renew and Restore when staff give them in a TLD that bills
+// its direct customers. Such an order either creates a payment request or is carried out as a gift.
 
 const giftChoice = "gift"
 
@@ -45,7 +46,9 @@ func (o *ordering) holderOf(i *orderItem) string {
 	}
 }
 
-// planSale marks the items that are billed. It returns the plan that asks for their payment, or nil if there are none or they are gifts.
+// planSale marks the items that a direct customer has to pay for, and returns the plan that asks
+// for their payment. It returns nil if there are no such items, or if staff chose to make a gift of
+// them.
 func (o *ordering) planSale(items []*orderItem) (p *plan, err error) {
 	if !o.isSale() {
 		return nil, nil
@@ -70,7 +73,8 @@ func (o *ordering) planSale(items []*orderItem) (p *plan, err error) {
 	return p, err
 }
 
-// laterFields are those of a registration that a payment request cannot carry.
+// laterFields returns the names of the registration form's fields that a payment request cannot
+// carry.
 func laterFields() []string {
 	names := []string{"phase", "table", "token"}
 	for _, f := range domainPartFields("", &registry.Domain{}) {
@@ -79,7 +83,8 @@ func laterFields() []string {
 	return names
 }
 
-// planRequests makes as few requests as the holders and currencies allow.
+// planRequests returns the plan that creates payment requests for the items. Items with the same
+// holder and currency share a request, up to house.MaxRequestItems names each.
 func (o *ordering) planRequests(items []*orderItem) *plan {
 	p := &plan{
 		NoReason: true, Next: paymentRequestsPath,
@@ -129,7 +134,8 @@ func (o *ordering) planRequests(items []*orderItem) *plan {
 	return p
 }
 
-// retailPrice gives the item a problem if it has none.
+// retailPrice returns what a direct customer pays for the item, including tax. If the item has no
+// such price, retailPrice records the reason as the item's problem.
 func (o *ordering) retailPrice(i *orderItem) money.Amount {
 	v := o.visibleIn(o.tx)
 	name := registry.DomainName(i.name)

@@ -7,8 +7,8 @@ import (
 	"cadastre/epp/eppxml"
 )
 
-// createHosts makes the name servers that are missing. A second try finds them there, so they need
-// no request ids.
+// createHosts creates the host objects that the order's name servers lack. The commands need no
+// request ids, because a second attempt finds that the hosts exist.
 func (o *ordering) createHosts() error {
 	for _, name := range o.newHosts {
 		if _, err := o.exchange(nil, &eppxml.HostCreate{Name: name}); err != nil {
@@ -18,8 +18,8 @@ func (o *ordering) createHosts() error {
 	return nil
 }
 
-// isWaiting distinguishes the requests that wait for the registry from deletions and transfers,
-// which are pending by nature.
+// isWaiting reports whether the answer says that the command waits for the registry to agree.
+// Deletions and transfers do not count, since they are pending by nature.
 func (o *ordering) isWaiting(answer *eppxml.ParsedResponse) bool {
 	return answer.Code() == eppPending && o.verb != "delete" && o.verb != "transfer"
 }
@@ -58,7 +58,7 @@ func (o *ordering) sendMany(items []*orderItem) (*outcome, error) {
 			result = cell{Text: "Not sent: the registry takes no commands now.", Class: "st warn"}
 		default:
 			in := o.requestID(uint64(place) + 2)
-			if sent++; sent == 1 { // by which a repeated form is known
+			if sent++; sent == 1 { // a form that is sent twice is recognised by request id 1
 				in = o.requestID(1)
 			}
 			switch answer, err := o.exchange(in, i.body, i.extensions...); {

@@ -79,7 +79,7 @@ func composeTransferAnswer(o *ordering, i *orderItem) error {
 }
 
 func composeTransferCode(o *ordering, i *orderItem) error {
-	tlds := o.tx.TLDs() // a contact belongs to none, and keeps the rules of all
+	tlds := o.tx.TLDs() // a contact belongs to no TLD, so its code must meet the rules of all TLDs
 	if i.tld != nil {
 		tlds = []*registry.TLD{i.tld}
 	}

@@ -24,20 +24,22 @@ func overviewRoutes() []route {
 // overviewPage is the data for overview.html.
 type overviewPage struct {
 	Waiting []task
-	// Registrars and Cluster are for those who may open their pages.
+	// Registrars and Cluster are filled in only for viewers who may open the pages about registrars
+	// and about the cluster.
 	Registrars     []task
 	SeesRegistrars bool
 	Cluster        *task
-	// Problem stands in the place of the figures.
+	// Problem explains why the ledger could not be read. It is shown instead of the figures.
 	Problem string
 	Figures []keyFigure
 	Names   *columnPlot
 	Moves   *pairPlot
-	// Revenue has no Months for those who may not see it.
+	// Revenue has no Months if the viewer may not see the revenue.
 	Revenue revenuePage
 }
 
-// keyFigure is a number at the top of the overview, with what to compare it with.
+// keyFigure is a number at the top of the overview. Beside is the text next to it, which compares
+// it with the month before.
 type keyFigure struct {
 	Label         link
 	Value, Beside string
@@ -137,7 +139,8 @@ func (page *overviewPage) addGrowth(growth []ledger.GrowthMonth) {
 	}
 }
 
-// addRevenue plots the currency with the most revenue, and gives a figure for each.
+// addRevenue plots the revenue in the currency that has the most, and adds a key figure for each
+// currency.
 func (page *overviewPage) addRevenue(report *ledger.RevenueReport, now registry.Month) {
 	sums := sumsBy(report.Revenue, func(l ledger.RevenueLine) string { return l.Month + l.Currency })
 	currencies, _ := page.Revenue.addRevenue(report, "", now)

@@ -10,22 +10,26 @@ import (
 	"cadastre/registry"
 )
 
-// What the overview needs from the other nodes.
+// This file collects the information that the overview page needs from the other nodes.
 
 const (
 	// firstAnswerTimeout is how long the overview waits for nodes of which it has no recent answer.
 	firstAnswerTimeout = 2 * time.Second
-	// clusterMaxAge is the age up to which the state of the cluster is shown if the nodes are slow.
+	// clusterMaxAge is the greatest age of a cached state of the cluster that is still shown when
+	// the nodes are slow to answer.
 	clusterMaxAge = time.Minute
-	// The certificates in use take a question for each registrar, and they change seldom.
+	// The certificates in use are cached for long, because finding them takes one query of the
+	// nodes for each registrar, and they seldom change.
 	certificatesFreshFor, certificatesMaxAge = 10 * time.Minute, 24 * time.Hour
 	// maxAskedAtOnce is the number of registrars that the nodes are asked about at a time.
 	maxAskedAtOnce = 16
-	// maxWatchedRegistrars is the number of warnings about registrars on the overview.
+	// maxWatchedRegistrars is the largest number of warnings about registrars that the overview
+	// lists.
 	maxWatchedRegistrars = 8
 )
 
-// overviewCache is the same for all who may see it.
+// overviewCache holds the nodes' last answers for the overview page. All viewers who may see an
+// answer share it.
 type overviewCache struct {
 	cluster  lastAnswer[*clusterState]
 	activity lastAnswer[map[registry.RegistrarID]nodeActivities]

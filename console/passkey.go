@@ -22,17 +22,20 @@ import (
 const (
 	// browserCookie ties the challenge of a login to the browser that was given it.
 	browserCookie = "__Host-browser"
-	// maxPasskeyAnswerBytes is several times what an authenticator answers.
+	// maxPasskeyAnswerBytes limits the size of an authenticator's answer. It is several times the
+	// size of a real answer.
 	maxPasskeyAnswerBytes = 32 << 10
 )
 
-// hasPasskeys is false for a console at an IP address, where browsers make none.
+// hasPasskeys reports whether the console can use passkeys. It cannot if its base URL has an IP
+// address, because browsers create no passkeys for one.
 func (s *Server) hasPasskeys() bool {
 	_, err := netip.ParseAddr(s.base.Hostname())
 	return err != nil
 }
 
-// relyingParty accepts answers made for the console's name, at either port.
+// relyingParty returns the WebAuthn relying party. It accepts answers that were made for the
+// console's host name, at the ordinary port or at the port for client certificates.
 func (req *request) relyingParty() (*webauthn.WebAuthn, error) {
 	origins := []string{strings.TrimSuffix(req.server.cfg.BaseURL, "/")}
 	if other := req.server.certificateOrigin(); other != "" {
@@ -48,7 +51,7 @@ func (req *request) relyingParty() (*webauthn.WebAuthn, error) {
 	})
 }
 
-// passkeyOwner is a person as package webauthn sees one.
+// passkeyOwner adapts a person's logins to the interface webauthn.User.
 type passkeyOwner struct{ *registry.Logins }
 
 func (o passkeyOwner) WebAuthnID() []byte          { return registry.LoginHandle(o.Registrar, o.Name) }
@@ -69,8 +72,8 @@ func (o passkeyOwner) descriptors() []protocol.CredentialDescriptor {
 	return webauthn.Credentials(o.WebAuthnCredentials()).CredentialDescriptors()
 }
 
-// challenge is its time, and a MAC over that and its purpose: no node has to remember it, and each
-// can check it.
+// challenge returns a WebAuthn challenge that consists of the time at and a MAC over that time and
+// the purpose. No node has to remember such a challenge, and every node can check it.
 func (req *request) challenge(purpose string, at time.Time) (challenge []byte, err error) {
 	err = req.view(func(tx *store.ReadTx) error {
 		challenge = binary.BigEndian.AppendUint64(nil, uint64(at.UnixMilli()))
@@ -83,8 +86,9 @@ func (req *request) challenge(purpose string, at time.Time) (challenge []byte, e
 	return challenge, err
 }
 
-// ceremony returns what an answer to the challenge has to meet, if that was made for the purpose a
-// short while ago.
+// ceremony returns the WebAuthn session data against which an authenticator's answer is verified,
+// and the time at which the challenge was created. answered is the challenge that the answer
+// quotes. It is an error if that challenge was not made for this purpose within loginTime.
 func (req *request) ceremony(owner passkeyOwner, purpose, answered string) (ceremony webauthn.SessionData, createdAt time.Time, err error) {
 	input, err := base64.RawURLEncoding.DecodeString(answered)
 	if err != nil || len(input) < 8 {
@@ -104,8 +108,8 @@ func errPasskey() error {
 	return unproven("The passkey was not accepted: the registry does not have it, or the page was open for too long")
 }
 
-// askForPasskey returns the options with which the script has one of the passkeys, or without them
-// any, shown.
+// askForPasskey returns, as JSON, the options with which the page's script asks the browser for one
+// of the allowed passkeys. If allowed is empty, any passkey will do.
 func (req *request) askForPasskey(purpose string, allowed []protocol.CredentialDescriptor) (string, error) {
 	challenge, err := req.challenge(purpose, time.Now())
 	if err != nil {
@@ -124,8 +128,8 @@ func (req *request) passkeyAnswer() []byte {
 	return nil
 }
 
-// checkPasskey verifies the form's answer against the passkeys of the owner or, for nil, of whom it
-// names.
+// checkPasskey verifies the authenticator's answer in the form against the passkeys of owner. If
+// owner is nil, it uses the passkeys of the person whom the answer names.
 func (req *request) checkPasskey(purpose string, owner *registry.Logins) (*fsmpb.SessionOpen, error) {
 	answer, err := protocol.ParseCredentialRequestResponseBytes(req.passkeyAnswer())
 	if err != nil || !req.server.hasPasskeys() {
@@ -170,13 +174,15 @@ func provePasskey(req *request) (*fsmpb.SessionOpen, error) {
 	return req.checkPasskey("login "+req.cookie(browserCookie), nil)
 }
 
-// needsPasskey reports whether the viewer has to confirm the plan with a passkey. A certificate in
-// the browser proves as much.
+// needsPasskey reports whether the viewer has to confirm the plan with a passkey. A viewer whose
+// browser presents a client certificate does not have to, because the certificate is an equally
+// good proof.
 func (req *request) needsPasskey(p *plan) bool {
 	return p != nil && p.Dangerous && len(req.logins.Passkeys) > 0 && !req.showsCertificate && req.server.hasPasskeys()
 }
 
-// actionPurpose has an answer hold for one attempt at one action.
+// actionPurpose returns the purpose for a passkey challenge that confirms a change. The purpose
+// makes the answer valid for only one attempt at this one change.
 func actionPurpose(page *changePage, once string) string {
 	return "deed " + digest(page.Action, page.Entries, page.Rows, once)
 }

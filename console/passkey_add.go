@@ -13,13 +13,15 @@ import (
 	"cadastre/registry"
 )
 
-// freshLoginTime is for how long after a login passkeys can be added, and removed without one. Who
-// finds a browser logged in is not to make a lasting way in of that, and who has lost a passkey
-// needs a way back.
+// freshLoginTime is how long after a login a person can add passkeys, and can remove them without
+// confirming with a passkey. The limit keeps somebody who finds a logged-in browser from giving
+// themselves lasting access. The removal without a passkey gives a person who has lost theirs a way
+// back.
 const freshLoginTime = 15 * time.Minute
 
-// isFreshlyLoggedIn reports whether the viewer has proved who they are a short while ago. A pass
-// through an OpenID provider that still had a session of its own proves nothing of the kind.
+// isFreshlyLoggedIn reports whether the viewer has proved who they are within freshLoginTime. For
+// an OpenID login, the authentication at the provider must be that recent too: a provider that
+// still had a session of its own lets the viewer through without any proof.
 func (req *request) isFreshlyLoggedIn() bool {
 	if req.session == nil || time.Since(req.session.BeganAt) >= freshLoginTime {
 		return false
@@ -39,7 +41,8 @@ func (req *request) providerLoginTime() time.Time {
 	return time.Unix(int64(binary.BigEndian.Uint64(token[len(token)-tokenTimeBytes:])), 0)
 }
 
-// lacksLoginTime reports whether the viewer's login cannot count as fresh, however recent it is.
+// lacksLoginTime reports whether the viewer logged in through an OpenID provider that did not say
+// when they authenticated. Such a login cannot count as fresh, however recent it is.
 func (req *request) lacksLoginTime() bool {
 	return req.session != nil && req.session.Way == registry.LoginByOpenID && req.providerLoginTime().IsZero()
 }
@@ -56,7 +59,8 @@ func (req *request) mayAddPasskey() bool { return req.isFreshlyLoggedIn() && req
 
 func (req *request) additionPurpose() string { return "add " + req.cookie(sessionCookie) }
 
-// offerPasskey returns the options with which the script has a passkey made.
+// offerPasskey returns, as JSON, the options with which the page's script asks the browser to
+// create a passkey.
 func (req *request) offerPasskey() (string, error) {
 	party, err := req.relyingParty()
 	if err != nil {

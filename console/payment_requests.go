@@ -15,7 +15,7 @@ import (
 
 const (
 	paymentRequestsPath = "/billing/requests"
-	// maxCountedRequests is up to where the overview counts payment requests.
+	// maxCountedRequests is the number at which the overview stops counting payment requests.
 	maxCountedRequests = 1000
 )
 
@@ -130,7 +130,8 @@ func (req *request) requestRow(cursor string, r *invoice.PaymentRequest) row {
 	if r.State == invoice.RequestUnpaid {
 		state.Class, pay = "st wait", linkCell(req.allowedLink("Book", withQuery(paymentRequestsPath+"/pay", "request", r.Reference, "amount", r.Due)))
 	}
-	if minor, _ := registry.ParseAmount(r.Balance, r.Currency); minor > 0 { // RequestOf wrote it
+	// cannot fail, since RequestOf formatted the amount
+	if minor, _ := registry.ParseAmount(r.Balance, r.Currency); minor > 0 {
 		repay = linkCell(req.allowedLink("Record", withQuery(paymentRequestsPath+"/repay", "request", r.Reference, "amount", r.Balance)))
 	}
 	var waive cell
