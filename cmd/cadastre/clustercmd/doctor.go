@@ -22,7 +22,8 @@ import (
 )
 
 const (
-	// slowDisk is a mean time of writing to the log at which registrars notice.
+	// slowDisk is the mean time of a write to the Raft log from which on registrars notice the
+	// delay.
 	slowDisk = 50 * time.Millisecond
 	// maxDoctorChecks bounds how many probes are under way at once.
 	maxDoctorChecks = 32
@@ -101,8 +102,8 @@ func (d *diagnosis) text() string {
 // doctorCheck is one check of doctor. It returns the problems that it finds.
 type doctorCheck func(ctx context.Context) []health.Finding
 
-// examine does all checkups beside each other and puts their findings behind those that are known,
-// by urgency.
+// examine runs the checks concurrently. It returns their findings together with the known findings,
+// without duplicates and sorted by urgency.
 func examine(ctx context.Context, known []health.Finding, checks []doctorCheck) *diagnosis {
 	results := make([][]health.Finding, len(checks))
 	semaphore := make(chan struct{}, maxDoctorChecks)
@@ -149,19 +150,22 @@ func doctorChecks(g *health.Reading, tlds []*clusterpb.TLD, scope cli.DNSScope) 
 	return checks
 }
 
-// besides returns an address that a node listens at, with the host at which it is known if it names
-// none.
+// besides returns the address at which to dial a node's listen address. If listen names no host, or
+// an unspecified host such as 0.0.0.0, the host is taken from known, another address of the same
+// node. It returns "" if listen is not a host and a port.
 func besides(known, listen string) string {
 	host, port, err := net.SplitHostPort(listen)
 	if err != nil {
 		return ""
 	}
 	if ip, err := netip.ParseAddr(host); host == "" || err == nil && ip.IsUnspecified() {
-		host, _, _ = net.SplitHostPort(known) // it has been called at it
+		host, _, _ = net.SplitHostPort(known) // the node has already been called at this address
 	}
 	return net.JoinHostPort(host, port)
 }
 
+// checkPort returns a check that opens a TCP connection to a port of a node. what names the port in
+// the finding, and key is the configuration key that the finding points to.
 func checkPort(node, what, address, key string) doctorCheck {
 	return func(ctx context.Context) []health.Finding {
 		conn, err := (&net.Dialer{Timeout: cli.ProbeTimeout}).DialContext(ctx, "tcp", address)
@@ -214,7 +218,9 @@ func servedZoneOf(tld *clusterpb.TLD, zones []*clusterpb.ZoneStatus) servedZone 
 	return zone
 }
 
-// serverChecks asks each address of a TLD's name server over both transports.
+// serverChecks returns checks that query each address of a TLD's name server over UDP and TCP. If
+// the policy gives the server no address, the check looks the name up and queries the first address
+// over UDP.
 func serverChecks(zone servedZone, server *fsmpb.ApexServer, scope cli.DNSScope) (checks []doctorCheck) {
 	tld := zone.name
 	for _, raw := range server.GetAddresses() {
@@ -270,8 +276,9 @@ func checkServer(zone servedZone, name, address, network string) doctorCheck {
 	}
 }
 
-// checkSerial reports a server whose answer has an old serial, and that does not move on. A signer between
-// the nodes and the server has serials of its own.
+// checkSerial reports a server whose answer has an old serial that does not advance within
+// serialPatience. A server that gives a signed answer for an unsigned zone is not checked: a signer
+// between the nodes and that server has serials of its own.
 func (z servedZone) checkSerial(ctx context.Context, name, address string, answer *dns.Msg) []health.Finding {
 	held, isSigned := serialOf(answer, z.name)
 	if z.serial == nil || isSigned && !z.isSigned || int32(held-*z.serial) >= 0 { // RFC 1982

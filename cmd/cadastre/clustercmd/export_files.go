@@ -14,7 +14,8 @@ import (
 	"cadastre/query/export"
 )
 
-// saveExport creates dir with the files that write gives. The directory gets its name only once it is complete.
+// saveExport creates dir with the files that write produces. It works in a temporary directory, and
+// renames that to dir only once the export is complete.
 func saveExport(a *cli.App, dir string, isForSheets bool, write func(export.Output) error) (manifest *export.Manifest, err error) {
 	dir = filepath.Clean(dir)
 	if _, err := os.Lstat(dir); err == nil {

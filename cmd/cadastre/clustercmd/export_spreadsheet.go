@@ -14,8 +14,10 @@ import (
 	"cadastre/query/listing"
 )
 
-// keepForSpreadsheets rewrites the tables in a directory so that no cell is a formula. It removes the scripts
-// for databases, which would load the apostrophes too. The program does this itself, whatever release the node runs.
+// keepForSpreadsheets rewrites the tables in a directory so that a spreadsheet takes no cell for a
+// formula, by putting an apostrophe before such cells. It removes the scripts for databases, which
+// would load the apostrophes too. The client does this work, so it does not depend on the node's
+// release.
 func keepForSpreadsheets(dir string) error {
 	entries, err := os.ReadDir(dir)
 	for _, entry := range entries {
@@ -61,8 +63,10 @@ func copyRows(to *bufio.Writer, from *csv.Reader) error {
 	}
 }
 
-// spreadsheetLine also quotes semicolons and tabs, which encoding/csv cannot be made to do. Where commas
-// separate nothing, the line is one cell, so it must not begin with a minus even if that is a number's.
+// spreadsheetLine formats a row as a line of CSV. It also quotes cells with semicolons and tabs,
+// which encoding/csv cannot be made to do. A spreadsheet that does not split at commas reads the
+// whole line as one cell, so the line must not begin with a minus, not even that of a negative
+// number.
 func spreadsheetLine(row []string) string {
 	cells := make([]string, len(row))
 	for i, cell := range row {

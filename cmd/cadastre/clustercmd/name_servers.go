@@ -11,10 +11,12 @@ import (
 	"cadastre/cmd/cadastre/cli"
 )
 
-// nameServerNote says what the removal of a member means for the delegation, or returns "". It is
-// asked beforehand, because that member may be the one that answers.
+// nameServerNote returns a note on what the removal of a member means for the delegations of the
+// TLDs, or "" if the member is not one of their name servers. Call it before the removal, because
+// the client may be connected to that very member.
 func nameServerNote(ctx context.Context, client *cli.Client, id string) string {
-	// No failure may hold up the removal. Status reports such a name server too.
+	// Errors are ignored so that they do not hold up the removal. "cadastre status" reports such a
+	// name server too.
 	members, _ := client.Members(ctx, &clusterpb.MembersRequest{Local: true})
 	list, _ := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
 	var addresses []string

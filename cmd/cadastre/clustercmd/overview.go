@@ -49,8 +49,8 @@ node answers.`,
 	return cmd
 }
 
-// readOverview returns what a node reports of the cluster, and its findings with that of the caller's
-// own certificate.
+// readOverview returns what a node reports about the cluster, and the findings. It adds a finding
+// if the caller's own certificate expires soon.
 func readOverview(ctx context.Context, client *cli.Client) (*health.Reading, []health.Finding, error) {
 	reported, err := client.Overview(ctx, &clusterpb.OverviewRequest{Fresh: true})
 	if err != nil || reported.GetJudgedAtMs() == 0 {
@@ -64,9 +64,12 @@ func readOverview(ctx context.Context, client *cli.Client) (*health.Reading, []h
 	return health.ReadingOf(reported), health.WithCaller(health.FindingsOf(reported), name, expires, time.Now()), nil
 }
 
-// judgeHere makes the list if the node has made none. The overview of a release up to 0.5.0 has no
-// findings, no deposits, and members that may be some seconds old. If the overview has failed, as on a
-// hanging disk or with 0.1.0, the members alone still tell what is wrong.
+// judgeHere computes the findings in the client when the node has not computed them. The overview
+// of a release up to 0.5.0 has no findings and no deposits, and its members may be some seconds
+// old.
+//
+// failure is the error of the Overview call, which fails on a hanging disk or with release 0.1.0.
+// In that case the members alone still show what is wrong.
 func judgeHere(
 	ctx context.Context, client *cli.Client, reported *clusterpb.OverviewResponse, failure error,
 ) (_ *clusterpb.OverviewResponse, err error) {
@@ -78,7 +81,8 @@ func judgeHere(
 	if reported.Members, err = client.Members(ctx, &clusterpb.MembersRequest{}); err != nil {
 		return nil, err
 	}
-	if failure == nil && health.ReadingOf(reported).HasLeader() { // the call would wait for one
+	// without a leader, EscrowStatus would wait for one
+	if failure == nil && health.ReadingOf(reported).HasLeader() {
 		if reported.Escrow, err = client.EscrowStatus(ctx, &clusterpb.EscrowStatusRequest{}); err != nil {
 			unread["escrow"] = cli.UserError(err)
 		}
@@ -102,7 +106,7 @@ type overview struct {
 	Zones   []zoneOverview   `json:"zones"`
 	Escrow  string           `json:"escrow,omitempty"`
 	Offsite *offsiteOverview `json:"offsite,omitempty"`
-	// WorkingOn needs no attention, and so does not count for Status.
+	// WorkingOn lists work in progress. It needs no attention, so it does not affect Status.
 	WorkingOn []jsondoc.PendingWork `json:"working_on"`
 
 	votersUp int
@@ -215,7 +219,7 @@ func (o *overview) tolerance() string {
 	}
 }
 
-// text is for people: what to do first, then nodes, zones and keys.
+// text formats the overview for people: first what to do, then nodes, zones and keys.
 func (o *overview) text(a *cli.App) string {
 	head := fmt.Sprintf("Cluster %s, leader %s: %d of %d voters are up; %s.\n", o.ClusterID, cmp.Or(o.Leader, "none"), o.votersUp, o.Voters, o.tolerance())
 	if o.Status == "ok" {

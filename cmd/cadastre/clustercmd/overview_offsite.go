@@ -9,7 +9,8 @@ import (
 	"cadastre/cmd/cadastre/cli"
 )
 
-// offsiteOverview describes the newest complete copy in the storage, if the voters know of one.
+// offsiteOverview describes the newest complete backup in the off-site storage, if the voters know
+// of such a backup.
 type offsiteOverview struct {
 	Destination  string `json:"destination"`
 	Node         string `json:"node,omitempty"`
@@ -28,12 +29,13 @@ func newOffsiteOverview(sum *health.Offsite, now time.Time) *offsiteOverview {
 		out.Node = sum.Node
 		out.StateAt = cli.FormatTime(at)
 		out.AppliedIndex = sum.Newest.GetAppliedIndex()
-		out.AgeSeconds = new(max(0, now.UnixMilli()-at+999) / 1000) // rounded up, since it is a promise
+		// rounded up, so as not to promise a newer backup than there is
+		out.AgeSeconds = new(max(0, now.UnixMilli()-at+999) / 1000)
 	}
 	return out
 }
 
-// text may be called on nil.
+// text formats the overview for people. It returns "" for a nil receiver.
 func (o *offsiteOverview) text() string {
 	if o == nil {
 		return ""

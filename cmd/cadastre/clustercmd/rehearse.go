@@ -23,7 +23,8 @@ import (
 	"cadastre/registry/policy/document"
 )
 
-// defaultFollow is how long an upgrade's rehearsal waits for entries after a fresh checkpoint.
+// defaultFollow is how long the rehearsal of an upgrade waits for new log entries to replay, when
+// it starts from a fresh copy of the state instead of a backup.
 const defaultFollow = time.Minute
 
 const rehearseHelp = `Copies the state of a node, or unpacks a backup, and runs the copy forward in this process. It prints
@@ -65,8 +66,8 @@ type rehearseFlags struct {
 	follow                 time.Duration
 }
 
-// NewRehearseCommand returns the command "rehearse". commands gives the command line for a script in
-// a directory.
+// NewRehearseCommand returns the command "rehearse". The function commands returns the command line
+// interface that runs the lines of a script located in dir.
 func NewRehearseCommand(a *cli.App, commands func(dir string) rehearsal.Commands) *cobra.Command {
 	f := rehearseFlags{commands: commands}
 	cmd := &cobra.Command{
@@ -109,10 +110,12 @@ func NewRehearseCommand(a *cli.App, commands func(dir string) rehearsal.Commands
 	flags.StringVar(&f.config, "config", "", "with --upgrade: the configuration of the node on this machine")
 	flags.DurationVar(&f.follow, "follow", defaultFollow, "with --upgrade and no backup that the log reaches back to: how long to wait for new entries")
 	flags.BoolVar(&f.isWorker, "worker", false, "run the rehearsal of a node")
-	_ = flags.MarkHidden("worker") // it exists
+	_ = flags.MarkHidden("worker") // cannot fail: the flag is defined above
 	return cmd
 }
 
+// check validates the combination of flags. For --upgrade without --days, it also sets f.days to 0,
+// so that no calendar is rehearsed.
 func (f *rehearseFlags) check(isGiven func(flag string) bool) error {
 	reason := ""
 	switch {
@@ -141,7 +144,8 @@ func (f *rehearseFlags) check(isGiven func(flag string) bool) error {
 	return nil
 }
 
-// job reads all files that the flags name, so that a mistake shows before the state is copied.
+// job builds the rehearsal's job from the flags. It reads all files that the flags name, so that a
+// mistake shows before the state is copied.
 func (f *rehearseFlags) job(ctx context.Context) (*rehearsal.Job, error) {
 	addDelay, err := cli.ParseSpan(f.parentDelay)
 	if err != nil {
@@ -261,7 +265,8 @@ func (f *rehearseFlags) print(a *cli.App, report *calendar.Report) error {
 	return nil
 }
 
-// reportText puts the findings last, where a terminal shows them.
+// reportText formats the report as text. The findings come last, so that they stay visible on a
+// terminal.
 func reportText(a *cli.App, r *calendar.Report) string {
 	var b strings.Builder
 	line := func(text string) { b.WriteString(cli.Printable(text) + "\n") }

@@ -25,10 +25,12 @@ import (
 	"cadastre/raftnode"
 )
 
-// certificateNoticeDays is how soon a certificate that is renewed by hand must end to need attention.
+// certificateNoticeDays is how many days before its expiry a manually renewed certificate needs
+// attention.
 const certificateNoticeDays = 90
 
-// copyState puts the copy into the job's directory. done releases what an upgrade's rehearsal uses.
+// copyState puts a copy of the state, from a backup or a node, into the job's directory. The
+// returned function closes the connection and the log that the rehearsal of an upgrade uses.
 func (f *rehearseFlags) copyState(ctx context.Context, a *cli.App, job *rehearsal.Job) (done func(), err error) {
 	if f.backup != "" && !f.isUpgrade {
 		return func() {}, unpackBackup(f.backup, job)
@@ -61,8 +63,8 @@ func unpackBackup(file string, job *rehearsal.Job) error {
 	return err
 }
 
-// CopyNode puts the state of the client's node into the job's directory, and tells the job the
-// certificates and disks of all nodes.
+// CopyNode copies the state of the client's node into the job's directory, and adds the
+// certificates and disks of all nodes to the job.
 func CopyNode(ctx context.Context, client *cli.Client, job *rehearsal.Job) error {
 	members, err := askMembers(ctx, client)
 	if err != nil {
@@ -88,8 +90,11 @@ func askMembers(ctx context.Context, client *cli.Client) (*clusterpb.MembersResp
 	return members, nil
 }
 
+// describeMembers adds to the job the members' disks and certificates, and the client certificates
+// that the members have seen.
 func describeMembers(members *clusterpb.MembersResponse, job *rehearsal.Job) {
-	clients := map[string]int64{} // a renewed certificate may have been shown to one node only
+	// The latest expiry for each client: only one node may have seen the renewed certificate.
+	clients := map[string]int64{}
 	for _, m := range members.GetMembers() {
 		if m.GetDiskFreeBytes() > 0 {
 			job.Disks = append(job.Disks, rehearsal.Disk{
@@ -173,7 +178,8 @@ func (f *rehearseFlags) prepareUpgrade(ctx context.Context, a *cli.App, running 
 		}
 		return answer, nil
 	}
-	applied, err := hashAt(ctx, 0) // before the log is opened, so that it has the entry
+	// Ask before opening the log, so that the log contains the entry at this index.
+	applied, err := hashAt(ctx, 0)
 	if err != nil {
 		return err
 	}
@@ -213,15 +219,15 @@ func (f *rehearseFlags) nodeConfig(answeredBy string) (*node.Config, error) {
 	return cfg, err
 }
 
-// chooseBackup returns the backup to replay on: that of the flag, or else the oldest of the node's
-// daily ones that its log reaches back to, or "".
+// chooseBackup returns the backup on which to replay the log: the file of --backup, or else the
+// oldest of the node's daily backups that the log reaches back to. It returns "" if there is none.
 func (f *rehearseFlags) chooseBackup(cfg *node.Config, clusterID string) (file string, err error) {
 	log, err := raftnode.OpenLogReader(cfg.LogDir())
 	if err != nil {
 		return "", fmt.Errorf("%w; run this on the node's machine, as the node's user", err)
 	}
 	defer func() { err = errors.Join(err, log.Close()) }()
-	// indexOf returns the index of a backup that fits the log.
+	// indexOf returns a backup's applied index, or an error if the log cannot be replayed on it.
 	indexOf := func(file string) (uint64, error) {
 		info, err := backup.ReadInfo(file)
 		switch {

@@ -16,7 +16,7 @@ import (
 type runningNode struct {
 	members   *clusterpb.MembersResponse
 	copyState func(ctx context.Context, job *rehearsal.Job) error
-	// stateHash returns the hash at an index, or for 0 the newest.
+	// stateHash returns the state hash at a log index. Index 0 asks for the newest hash.
 	stateHash func(ctx context.Context, index uint64) (*clusterpb.StateHashResponse, error)
 	close     func()
 }

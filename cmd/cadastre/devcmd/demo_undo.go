@@ -10,7 +10,8 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// undoTheft redirects a name with the registrar's password, and has staff take that back.
+// undoTheft plays a thief who redirects a name with the registrar's password, and then staff who
+// undo the change.
 func (s *demo) undoTheft(ctx context.Context) error {
 	const domain, ns1, ns2, thief = "demo-1." + demoTLD, "ns1.demo-1." + demoTLD, "ns2.demo-1." + demoTLD, "ns.thief.invalid"
 	m := s.d.members()[0]
@@ -19,7 +20,7 @@ func (s *demo) undoTheft(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = session.Close() }() // everything was said
+	defer func() { _ = session.Close() }() // all commands have been answered
 	servers := func(names ...string) *eppxml.DomainAddRem {
 		return &eppxml.DomainAddRem{NS: &eppxml.NameServers{HostObjs: names}}
 	}

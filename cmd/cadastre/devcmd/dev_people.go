@@ -22,7 +22,8 @@ func devManager(registrar string) string {
 	return "manager-" + strings.TrimPrefix(registrar, "registrar-")
 }
 
-// consoleConfig has the console reached by name, because passkeys do not work on an IP address.
+// consoleConfig returns the configuration of a member's console. Its URL has a host name, because
+// passkeys do not work on an IP address.
 func (d *devCluster) consoleConfig(m devMember) node.ConsoleConfig {
 	listen := d.settings.address(m, devcluster.PortConsole)
 	return node.ConsoleConfig{
@@ -33,7 +34,8 @@ func (d *devCluster) consoleConfig(m devMember) node.ConsoleConfig {
 	}
 }
 
-// consoleURL is "" for a node without a console, such as one that an earlier release has made.
+// consoleURL returns the URL of a member's console, or "" if it has none, as with a node that an
+// earlier release created.
 func (d *devCluster) consoleURL(m devMember) string {
 	cfg, err := nodecmd.LoadConfig(d.configPath(m))
 	if err != nil || cfg.Console.Listen == "" {
@@ -42,13 +44,14 @@ func (d *devCluster) consoleURL(m devMember) string {
 	return cfg.Console.BaseURL
 }
 
-// portalConfig has the site reached by address, since it needs another host name than the console.
+// portalConfig returns the configuration of a member's site for registrants. Its URL has an IP
+// address, since the site needs a different host than the console.
 func (d *devCluster) portalConfig(m devMember) node.PortalConfig {
 	listen := d.settings.address(m, devcluster.PortPortal)
 	return node.PortalConfig{Listen: listen, BaseURL: "https://" + listen + "/", Name: "Example Registry"}
 }
 
-// portalURL is "" for a node without the site for registrants.
+// portalURL returns the URL of a member's site for registrants, or "" if it has none.
 func (d *devCluster) portalURL(m devMember) string {
 	cfg, err := nodecmd.LoadConfig(d.configPath(m))
 	if err != nil {
@@ -57,7 +60,8 @@ func (d *devCluster) portalURL(m devMember) string {
 	return cfg.Portal.BaseURL
 }
 
-// apiURL is "" for a node without the API, such as one that an earlier release has made.
+// apiURL returns the URL of a member's API, or "" if it has none, as with a node that an earlier
+// release created.
 func (d *devCluster) apiURL(m devMember) string {
 	cfg, err := nodecmd.LoadConfig(d.configPath(m))
 	if err != nil || cfg.API.Listen == "" {

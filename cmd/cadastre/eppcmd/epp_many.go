@@ -18,7 +18,7 @@ import (
 // previewNames is the number of names in a preview.
 const previewNames = 10
 
-// eppMany are the flags by which a command is sent for many domains.
+// eppMany holds the flags for sending a command for many domains.
 type eppMany struct {
 	file, results string
 	yes, dryRun   bool
@@ -38,7 +38,7 @@ func (m *eppMany) register(a *cli.App, f *pflag.FlagSet) {
 	f.BoolVar(&m.dryRun, "dry-run", false, "show what would happen, and change nothing")
 }
 
-// args admits one name, or none with -f.
+// args validates the arguments and flags: the command takes either one name, or -f and no name.
 func (m *eppMany) args(cmd *cobra.Command, args []string) error {
 	switch {
 	case m.file == "" && m.results != "":
@@ -64,8 +64,8 @@ type manyCommand struct {
 	// body makes the command for a domain; expires is the date that a renewal needs.
 	body       func(name string, expires time.Time) eppxml.Body
 	extensions [][]byte
-	// expires is the present expiry of all domains, zero if it is looked up for each that the file
-	// does not tell it of.
+	// expires is the current expiry date to assume for domains whose date is not in the file. If it
+	// is zero, the date of each such domain is looked up.
 	expires time.Time
 }
 
@@ -143,8 +143,8 @@ func manyPreview(cmd *cobra.Command, verb string, open []manyItem, done int) str
 	return b.String()
 }
 
-// readManyFile reads names, one a line or in the column "name" of a CSV, which may have their
-// expiry.
+// readManyFile reads domain names, one per line or from the column "name" of a CSV file. A CSV file
+// may also give their expiry dates.
 func readManyFile(a *cli.App, file string) ([]manyItem, error) {
 	in, closeFile, err := a.OpenList(file)
 	if err != nil {

@@ -15,12 +15,12 @@ import (
 )
 
 const (
-	// manyTimeout is for how long a domain is tried while the server takes no commands: long
-	// enough for a restart of all nodes.
+	// manyTimeout is how long a domain's command is retried while the server takes no commands. It
+	// is long enough for a restart of all nodes.
 	manyTimeout = 10 * time.Minute
-	// firstManyPause doubles from one try to the next, up to longestManyPause.
+	// The pause between retries starts at firstManyPause and doubles up to longestManyPause.
 	firstManyPause, longestManyPause = time.Second, 30 * time.Second
-	// manyProgress is after how many domains it is said how far it is.
+	// manyProgress is the number of domains between two progress messages.
 	manyProgress = 1000
 )
 
@@ -30,7 +30,8 @@ type eppSession interface {
 	Close() error
 }
 
-// manySender sends one command after the other, over a new session where it must.
+// manySender sends the commands for many domains one after another, and opens a new session when
+// needed.
 type manySender struct {
 	app        *cli.App
 	flags      *eppFlags
@@ -38,8 +39,8 @@ type manySender struct {
 	extensions []eppxml.Element
 	results    *manyResults
 	session    eppSession // nil if there is none
-	hasStarted bool       // there was a session
-	// login and wait are nil but in tests.
+	hasStarted bool       // whether a login has ever succeeded
+	// login and wait are replaced in tests. sendAll sets the defaults if they are nil.
 	login func(ctx context.Context) (eppSession, error)
 	wait  func(ctx context.Context, d time.Duration) error
 }
@@ -72,7 +73,8 @@ func (s *manySender) sendAll(ctx context.Context, items []manyItem) error {
 	return nil
 }
 
-// insist sends the command for a domain until there is an answer that counts.
+// insist sends the command for a domain and records the result. After an errTryLater it retries
+// with growing pauses, for up to manyTimeout.
 func (s *manySender) insist(ctx context.Context, item manyItem) error {
 	waited := time.Duration(0)
 	next := firstManyPause
@@ -99,12 +101,13 @@ func (s *manySender) insist(ctx context.Context, item manyItem) error {
 
 func (s *manySender) disconnect() {
 	if s.session != nil {
-		_ = s.session.Close() // everything was said
+		_ = s.session.Close() // no more commands are sent in this session
 		s.session = nil
 	}
 }
 
-// try sends the command once, unless an earlier one whose answer was lost turns out to be done.
+// try sends the command for a domain once. If a renewal or deletion was sent before and its answer
+// was lost, try first looks the domain up, and does not repeat a command that took effect.
 func (s *manySender) try(ctx context.Context, item manyItem) (manyResult, error) {
 	if s.session == nil {
 		session, err := s.login(ctx)
@@ -153,9 +156,11 @@ func (s *manySender) try(ctx context.Context, item manyItem) (manyResult, error)
 type domainSnapshot struct {
 	expires   time.Time
 	isDeleted bool
-	refusal   manyResult // code 0 if there is none
+	refusal   manyResult // the result of a refused info command; its code is 0 otherwise
 }
 
+// look sends an info command for a domain. A domain that does not exist (code 2303) or is pending
+// deletion counts as deleted.
 func (s *manySender) look(ctx context.Context, name string) (domainSnapshot, error) {
 	response, err := s.ask(ctx, &eppxml.DomainInfo{Name: name}, nil)
 	if err != nil {
@@ -175,8 +180,8 @@ func (s *manySender) look(ctx context.Context, name string) (domainSnapshot, err
 	return now, nil
 }
 
-// isDone reports whether the domain is as the command would leave it. expires is what a renewal
-// went out from.
+// isDone reports whether the domain is as the command would leave it. For a renewal, expires is the
+// expiry date before the renewal.
 func (s *manySender) isDone(now domainSnapshot, expires time.Time) bool {
 	if s.command.verb == "delete" {
 		return now.isDeleted
@@ -184,8 +189,8 @@ func (s *manySender) isDone(now domainSnapshot, expires time.Time) bool {
 	return !now.expires.IsZero() && now.expires.UTC().Format(time.DateOnly) != expires.UTC().Format(time.DateOnly)
 }
 
-// ask sends a command over the session. An answer that sends the client away for a while is an
-// error.
+// ask sends a command over the session. It returns an errTryLater if the exchange fails or the
+// server's answer means that the client should try later.
 func (s *manySender) ask(ctx context.Context, body eppxml.Body, extensions []eppxml.Element) (*eppxml.ParsedResponse, error) {
 	frame, err := s.session.Exchange(ctx, eppxml.AppendCommand(nil, &eppxml.Command{Body: body, Extensions: extensions, ClTRID: NewClTRID()}))
 	if err != nil {
@@ -201,12 +206,13 @@ func (s *manySender) ask(ctx context.Context, body eppxml.Body, extensions []epp
 	return response, nil
 }
 
-// isForLater reports whether the code means that the command, or the session, may be taken later
-// (RFC 5730 section 3).
+// isForLater reports whether a result code means that the server may accept the command, or the
+// session, later (RFC 5730 section 3).
 func isForLater(code int) bool { return code == 2400 || code == 2500 || code == 2502 }
 
-// loginError distinguishes a server that is temporarily away or busy from one whose address is
-// wrong or that refuses the registrar, who must not be locked out by retries.
+// loginError wraps a login error in errTryLater if the server is temporarily away or busy. It does
+// not for a server that was never reached, whose address may be wrong, or for a server that refuses
+// the registrar, because retries could lock the registrar out.
 func (s *manySender) loginError(err error) error {
 	refused, isRefused := errors.AsType[*eppclient.RefusedError](err)
 	if isRefused && isForLater(refused.Response.Code()) || !isRefused && s.hasStarted {
@@ -224,7 +230,8 @@ func (s *manySender) resultOf(response *eppxml.ParsedResponse) manyResult {
 	return manyResult{code: result.Code, message: message}
 }
 
-// responseExpiry returns when a domain expires by the answer to an info, zero if that does not say.
+// responseExpiry returns the expiry date in the answer to a domain info, or the zero time if it has
+// none.
 func responseExpiry(response *eppxml.ParsedResponse) time.Time {
 	data := response.Data(eppxml.NSDomain, "infData")
 	if data == nil {
@@ -232,7 +239,7 @@ func responseExpiry(response *eppxml.ParsedResponse) time.Time {
 	}
 	for _, e := range data.Children {
 		if e.Name == "exDate" {
-			at, _ := time.Parse(time.RFC3339, e.Text) // zero for what is no time
+			at, _ := time.Parse(time.RFC3339, e.Text) // zero if the text is not a time
 			return at
 		}
 	}

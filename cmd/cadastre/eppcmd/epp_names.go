@@ -8,8 +8,8 @@ import (
 	"cadastre/epp/eppxml"
 )
 
-// withASCIINames writes the names in a command as EPP wants them, which people may give in Unicode.
-// What is ASCII is sent as it was typed, right or wrong: the server judges it.
+// withASCIINames converts the names in a command, which people may type in Unicode, to the ASCII
+// form that EPP requires. ASCII names are sent as typed, valid or not: the server judges them.
 func withASCIINames(body eppxml.Body) error {
 	for _, name := range namesIn(body) {
 		isASCII := true
