@@ -128,8 +128,8 @@ func (req *request) personRow(tx *store.ReadTx, p *registry.Person, logins *regi
 	}}
 }
 
-// namedPerson returns whom the address names. It is nil, without an error, if the address names
-// nobody.
+// namedPerson returns the person whom the request's parameters name: "person" and "of", or
+// "others". If the request has neither "person" nor "others", it returns nil and no error.
 func (req *request) namedPerson() (person *registry.Person, err error) {
 	registrar := registry.RegistrarID(req.value("of"))
 	name := req.value("person")
@@ -139,7 +139,8 @@ func (req *request) namedPerson() (person *registry.Person, err error) {
 	err = req.view(func(tx *store.ReadTx) error {
 		var found bool
 		if person, found = tx.Person(registrar, name); !found && registrar == "" {
-			person, found = &registry.Person{Name: name}, true // staff need no more than a certificate
+			// a staff user needs only a certificate, so they may have no record
+			person, found = &registry.Person{Name: name}, true
 		}
 		if !found || !req.seesRegistrar(registrar) {
 			return errNoPerson()
@@ -196,6 +197,9 @@ func (req *request) requireNewPerson(p *registry.Person) error {
 	})
 }
 
+// personFields returns the form fields for a person's roles and logins. isAnyKind is set if the
+// person may turn out to be either staff or a registrar's employee; the fields for both are then
+// offered.
 func personFields(p *registry.Person, isAnyKind bool) []field {
 	var roles []option
 	var more []field
@@ -260,7 +264,7 @@ func (req *request) readPerson(p *registry.Person) (err error) {
 	return nil
 }
 
-// fingerprintOfFile reads a certificate in PEM or DER.
+// fingerprintOfFile returns the SHA-256 of a certificate in PEM or DER.
 func fingerprintOfFile(content []byte) ([]byte, error) {
 	if text, err := textfile.Text(content); err == nil {
 		if block, _ := pem.Decode([]byte(text)); block != nil {
@@ -284,8 +288,8 @@ func personDifferences(old, next *registry.Person) []difference {
 	}, func(d difference) bool { return d.Before == "" && d.After == "" })
 }
 
-// personLine is the command line of a verb of `person`, with the pairs of flag and value that have
-// a value, and the flags that take none.
+// personLine returns the command line `person VERB` for p. switches are flags that take no value.
+// flags alternates flag names and values, and a flag whose value is empty is left out.
 func personLine(verb string, p *registry.Person, switches []string, flags ...string) []string {
 	words := []string{"person", verb}
 	for pair := range slices.Chunk(append(flags, "--registrar", string(p.Registrar)), 2) {
@@ -300,7 +304,7 @@ func personLine(verb string, p *registry.Person, switches []string, flags ...str
 	return []string{commandLine(append(words, cmp.Or(p.Name, "--others"))...)}
 }
 
-// removalFlags are those of `person set` that take away what the person no longer has.
+// removalFlags returns the flags of `person set` that remove what old has and next lacks.
 func removalFlags(old, next *registry.Person) (flags []string) {
 	if len(old.TLDs) > 0 && len(next.TLDs) == 0 {
 		flags = append(flags, "--all-tlds")
@@ -365,8 +369,9 @@ func removePerson(req *request) (*change, error) {
 	return &change{Head: head{Title: removal.Button, Crumbs: peopleCrumbs()}, Back: "/people", Plan: func() (*plan, error) { return removal, nil }}, err
 }
 
-// warnOfRolesLeft warns of what a member of staff can still do after the removal: a certificate
-// then gives the roles of all others.
+// warnOfRolesLeft adds a warning to the plan about what a staff user can still do after their
+// removal. With a staff certificate they can still log in, and then get the roles that apply to all
+// unlisted staff.
 func warnOfRolesLeft(tx *store.ReadTx, p *registry.Person, removal *plan) {
 	roles := "all roles"
 	if others, found := tx.Person("", registry.Others); found && p.Name != registry.Others {

@@ -24,7 +24,8 @@ func periodRoutes() []route {
 
 func countHolds(_ *request, tx *store.ReadTx) int { return len(holds.InForce(tx)) }
 
-// restoreNotice returns what a registrar's page says while periods are held, and is empty otherwise.
+// restoreNotice returns the notice on a registrar's page that periods stand still after a restore
+// or a fault. The notice is empty if periods are running.
 func (req *request) restoreNotice(tx *store.ReadTx) (notice link) {
 	hold, isHeld := tx.PeriodHold()
 	if !isHeld {
@@ -82,7 +83,7 @@ func listHeldNames(req *request) (*list, error) {
 			l.Head.Actions = []link{{Text: "End or extend the hold", URL: "/periods/resume"}}
 		}
 		for _, n := range periods.Names {
-			due, _ := time.Parse(time.RFC3339, n.DueAt) // ReadPeriods wrote it
+			due, _ := time.Parse(time.RFC3339, n.DueAt) // cannot fail, since ReadPeriods formatted the time
 			l.Rows = append(l.Rows, row{Cells: []cell{
 				{Text: n.Name, URL: pathTo("domains", n.Name)}, {Text: n.Registrar}, {Text: keyText(n.Action), Value: n.Action}, req.zone.minuteCell(due),
 			}})

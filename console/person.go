@@ -114,7 +114,8 @@ func (req *request) loginSessionRows(l *registry.Logins) (rows []row) {
 	return rows
 }
 
-// endingCell leads to where the session or passkey with the id is ended.
+// endingCell returns a table cell that links to the form which ends the session, or removes the
+// passkey, with the given id. If the viewer may not do that, the cell has no link.
 func (req *request) endingCell(text string, l *registry.Logins, id []byte) cell {
 	switch {
 	case req.is(l.Registrar, l.Name):

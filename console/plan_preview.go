@@ -15,13 +15,15 @@ import (
 	"cadastre/registry"
 )
 
-// planWait is how long a form waits for its plan to end before it leads to the plan's page.
+// planWait is how long a form waits for the plan that it started to finish. After that, the viewer
+// is sent to the plan's page.
 const planWait = 5 * time.Second
 
 // planWords are the words of a form that starts a plan, such as "Lock", "Locked" and "name".
 type planWords struct{ verb, done, noun string }
 
-// previewPlan shows a change to many objects. In a short list of names, single ones can be unticked.
+// previewPlan returns the preview of a change to many objects. Unless the change is an undo or has
+// more than maxBulkNames names, the viewer can untick single names.
 func (req *request) previewPlan(words planWords, action *fsmpb.PlanAction, names []string) (*plan, error) {
 	preview, err := plans.NewPreview(req.ctx, req.admin, action, names)
 	if err != nil {
@@ -92,7 +94,9 @@ func planDifferences(r *clusterpb.PlanRow, hasTick bool) (rows []difference) {
 	return rows
 }
 
-// planOutcome has the results of a short plan that ends at once, and otherwise leads to its page.
+// planOutcome waits up to planWait for a plan to end, and returns an outcome that leads to the
+// plan's page. If the plan ends in time and isShort is set, the outcome also has the result for
+// each name.
 func (req *request) planOutcome(words planWords, number uint64, preview *plans.Preview, isShort bool) *outcome {
 	done := &outcome{Message: fmt.Sprintf("Plan %d has started.", number), Next: planURL(number)}
 	ctx, cancel := context.WithTimeout(req.ctx, planWait)

@@ -37,7 +37,8 @@ func planCountsText(p *clusterpb.Plan) string {
 	return plans.CountsText(plans.CountsOf(p), registry.PlanState(p.GetState()))
 }
 
-// eachOfPlans is list.Each for the rows that rowsOf makes of the pages of a request.
+// eachOfPlans returns a function for list.Each. The function fetches the answer to ask page by
+// page, and yields the rows that rowsOf makes of each page.
 func (req *request) eachOfPlans(ask *clusterpb.PlansRequest, rowsOf func(*clusterpb.PlansResponse) []row) func(string, func(row) bool) error {
 	return func(after string, yield func(row) bool) (err error) {
 		if ask.From, err = strconv.ParseUint(cmp.Or(after, "0"), 10, 64); err != nil {

@@ -17,7 +17,7 @@ import (
 
 const (
 	portalRequestsPath = "/portal-requests"
-	// maxCountedPortalRequests is up to where the menu counts those that wait.
+	// maxCountedPortalRequests is the number at which the menu stops counting waiting requests.
 	maxCountedPortalRequests = 100
 )
 
@@ -112,7 +112,8 @@ func portalRequestText(r *visible.SiteRequest) string {
 	}
 }
 
-// portalRequestChange is a change about the request of the path.
+// portalRequestChange returns the form for a change to the site request whose id is in the URL
+// path. planOf builds the form's preview.
 func (req *request) portalRequestChange(title string, planOf func(*store.ReadTx, *visible.SiteRequest) *plan) (*change, error) {
 	id := req.path("id")
 	find := func() (p *plan, err error) {

@@ -20,8 +20,8 @@ type record struct {
 	Statuses registry.Statuses
 	// Domain is nil for the other kinds.
 	Domain *registry.Domain
-	// End is the version with which it went or got another name, if that is all that came after
-	// this one.
+	// End is the version in which the object was deleted or renamed, if no other change came after
+	// the record's version.
 	End *store.Version
 }
 
@@ -43,12 +43,13 @@ func (k recordKind) isNamed() bool {
 	return k.Kind == registry.KindDomain || k.Kind == registry.KindHost
 }
 
-// readers admits staff and those of a registrar's people who look after its names.
+// readers returns the access rule for reading objects of the kind. It admits staff, and a
+// registrar's people who manage its names.
 func (k recordKind) readers() access {
 	return access{Staff: registry.ViewerRole, Scoped: k.isNamed(), Registrar: []registry.PersonRole{registry.TechnicalRole}}
 }
 
-// keyOf returns what somebody typed in the form in which names or ids are compared.
+// keyOf normalises a typed name or id to the form in which keys are compared.
 func (k recordKind) keyOf(text string) (key string, isValid bool) {
 	if k.isNamed() {
 		name, err := registry.ParseTypedName(text)
@@ -79,7 +80,8 @@ func recordRoutes() []route {
 	return slices.Concat(all, decisionRoutes(domains), bulkRoutes(), caseRoutes(), approvalRoutes(), auditRoutes())
 }
 
-// objectAddress returns the page of an object, "" if its kind has none.
+// objectAddress returns the URL path of an object's page, or "" if objects of its kind have no
+// page.
 func objectAddress(kind registry.ObjectKind, key string) string {
 	switch kind {
 	case registry.KindDomain, registry.KindHost, registry.KindContact, registry.KindOrg, registry.KindRegistrar, registry.KindTLD, registry.KindCase:
@@ -91,7 +93,8 @@ func objectAddress(kind registry.ObjectKind, key string) string {
 
 func (r *record) address() string { return objectAddress(r.Kind, r.Key) }
 
-// newRecord decodes a version; nil for none, for a deletion and for other kinds of objects.
+// newRecord decodes a version. It returns nil if v is nil, is a deletion, or is not that of a
+// domain, host, contact or organisation.
 func newRecord(v *store.Version) *record {
 	if v == nil || v.Deleted {
 		return nil
@@ -114,8 +117,9 @@ func newRecord(v *store.Version) *record {
 	}
 }
 
-// seesRecord is the one rule for who sees an object: a registrar its own, and staff for some TLDs
-// what lies in those.
+// seesRecord reports whether the viewer may see an object, and is the only place that decides this.
+// A registrar's people see the registrar's own objects. Staff whose roles are limited to some TLDs
+// see only the domains and hosts in those TLDs.
 func (w *viewer) seesRecord(r *record) bool {
 	switch {
 	case r == nil || !w.seesRegistrar(r.Sponsor):
@@ -132,8 +136,9 @@ func (w *viewer) seesRecord(r *record) bool {
 // seesEverything reports whether the viewer is of the staff, with roles for all TLDs.
 func (w *viewer) seesEverything() bool { return w.isStaff() && len(w.TLDs) == 0 }
 
-// findRecord returns the object that has the key or, unless at is zero, had it then; else the last
-// one that had it before. It returns nil for what the viewer does not see.
+// findRecord returns the object that has the key now or, if at is not zero, had it at that time. If
+// there is no such object, it returns the last object that had the key earlier, with End set.
+// Objects that the viewer may not see are skipped, and the result is nil if none is left.
 func (w *viewer) findRecord(tx *store.ReadTx, kind registry.ObjectKind, key string, at time.Time) (last *record) {
 	for _, roid := range slices.Backward(tx.ROIDsOf(kind, key)) {
 		var r *record
@@ -160,7 +165,8 @@ func (w *viewer) findRecord(tx *store.ReadTx, kind registry.ObjectKind, key stri
 	return last
 }
 
-// presentRecord is findRecord for what is there now.
+// presentRecord returns the object that has the key now, or nil if there is none that the viewer
+// may see.
 func (w *viewer) presentRecord(tx *store.ReadTx, kind registry.ObjectKind, key string) *record {
 	if r := w.findRecord(tx, kind, strings.ToLower(key), time.Time{}); r != nil && r.End == nil {
 		return r
@@ -168,7 +174,8 @@ func (w *viewer) presentRecord(tx *store.ReadTx, kind registry.ObjectKind, key s
 	return nil
 }
 
-// changing makes the form of a route out of one for the object that the path names.
+// changing turns describe, which builds a form for one object, into a route's Change function. That
+// function looks up the object that the URL path names, and passes it to describe.
 func (k recordKind) changing(describe func(*request, *record) *change) func(*request) (*change, error) {
 	return func(req *request) (*change, error) {
 		var r *record
@@ -190,8 +197,8 @@ func (k recordKind) changing(describe func(*request, *record) *change) func(*req
 	}
 }
 
-// endOfDay reads a field with a time, or with a date, which stands for its last instant. An empty
-// one gives zero.
+// endOfDay reads a form field that holds a time or a date. A date stands for the last instant of
+// that day. An empty field gives the zero time.
 func (req *request) endOfDay(name string) (time.Time, error) {
 	if _, last, isLocal := req.typedZone.span(req.value(name)); isLocal && len(req.value(name)) == len(time.DateOnly) {
 		return last, nil
@@ -199,7 +206,8 @@ func (req *request) endOfDay(name string) (time.Time, error) {
 	return req.dayFilter(name, time.Time{})
 }
 
-// allowedLink returns a link that leads somewhere only if the viewer may follow it.
+// allowedLink returns a link to the address, or only its text if the viewer may not open the
+// address.
 func (req *request) allowedLink(text, address string) link {
 	if address == "" || !req.may(address) {
 		return link{Text: text}

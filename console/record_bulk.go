@@ -15,11 +15,12 @@ import (
 	"cadastre/store"
 )
 
-// maxBulkNames is as many names as somebody can look through in a preview, and as one command adds
-// to a case.
+// maxBulkNames is the number of names that a person can still look through in a preview. It is also
+// the most that one command adds to a case.
 const maxBulkNames = 500
 
-// holdRule returns the UrgentUnder of a change that may take names out of the DNS.
+// holdRule returns the value for plan.UrgentUnder. holds says whether the change takes names out of
+// the DNS.
 func holdRule(holds bool) registry.ApprovalGroup {
 	if holds {
 		return registry.ApproveHold
@@ -34,7 +35,8 @@ func bulkRoutes() (all []route) {
 	return all
 }
 
-// pastedNamesField holds at first what was ticked in a list.
+// pastedNamesField returns the form field into which names are pasted. It starts out with the names
+// that were ticked in a list.
 func (req *request) pastedNamesField() field {
 	return field{
 		Name: "names", Label: "Names", Hint: "One on each line, or the CSV of a list.", Kind: fieldLines, Mono: true, Value: strings.Join(req.values("key"), "\n"),
@@ -54,7 +56,7 @@ func (req *request) pastedNamesUpTo(limit int) (names []string, err error) {
 	return names, nil
 }
 
-// filterOfDomains returns the parameters of a query that choose among the domains.
+// filterOfDomains returns only those parameters of a URL query that filter the list of domains.
 func filterOfDomains(query url.Values) url.Values {
 	filter := url.Values{}
 	for _, p := range append(listing.Parameters(registry.KindDomain), listing.Parameter{Name: "q"}) {
@@ -164,7 +166,8 @@ func (action bulkAction) planAtLevel6(req *request, names []string) (*plan, erro
 	})
 }
 
-// do goes on past names that are refused, but not past a cluster that does not answer.
+// do executes the commands of the ticked rows one by one. It continues after a name that is
+// refused, but sends no more commands once the cluster fails to answer.
 func (action bulkAction) do(req *request, rows []difference, commands map[string]*fsmpb.Command) *outcome {
 	results := &table{Label: "Results", Columns: []column{{Label: "Name"}, {Label: "Result"}}}
 	done := 0

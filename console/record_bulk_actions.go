@@ -10,16 +10,18 @@ import (
 // bulkAction is something that staff do to many names at once.
 type bulkAction struct {
 	Path, Verb, Done, Description string
-	// Add is for the actions without Action, which set statuses. Without any it lifts all that staff have set.
+	// Add lists the statuses to set, and is used only if Action is nil. If Add is nil too, the
+	// action lifts all statuses that staff have set.
 	Add    registry.Statuses
 	Fields []field
-	// Action reads the form, and returns nil while that asks for nothing. It also returns the arguments of "cadastre domain" that do the same.
+	// Action reads the form and returns what the plan is to do, or nil if the form asks for nothing
+	// yet. It also returns the equivalent arguments of "cadastre domain".
 	Action func(*request) (*fsmpb.PlanAction, []string, error)
 }
 
 func bulkActions() []bulkAction {
 	inCase := caseField()
-	inCase.Late = false // it is a part of the plan
+	inCase.Late = false // the case is part of the plan, so it is needed before the preview
 	const keeps = "Empty: as it is."
 	return []bulkAction{
 		{Path: "/domains/lock", Verb: "Lock", Done: "Locked", Description: "Their registrars can no longer change, delete or transfer them.", Add: registry.CaseLocks()},

@@ -10,7 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// contactColumns are what the list of contacts shows beside the columns of the command line.
+// contactColumns returns the columns that the console's list of contacts has in addition to those
+// of the command line.
 func contactColumns() []column {
 	return []column{{Label: "Domains"}, {Label: "Country"}, {Label: "Verification"}}
 }
@@ -29,7 +30,7 @@ func (req *request) contactCells(tx *store.ReadTx, id registry.ContactID) []cell
 		domains.Text = "at least " + counted(uses.Count, "name", "names")
 	}
 	country := cell{Text: disclose.CountryOf(tx, c, disclose.Audience{Registrar: req.Registrar})}
-	if country.Text == "" { // the contact's page shows it, and records that
+	if country.Text == "" { // the contact's own page shows the country, and records that it was seen
 		country = cell{Text: "not public", Class: "soft"}
 	}
 	return []cell{domains, country, verificationCell(c.Checks)}
@@ -57,7 +58,8 @@ func verificationCell(checks registry.ContactChecks) cell {
 	}
 }
 
-// usesCell names the domains of a contact, and leads to them.
+// usesCell returns a table cell that names the domains which use a contact, and links to the list
+// of them.
 func usesCell(id string, uses search.Uses) cell {
 	if uses.Count == 0 {
 		return cell{Text: "Used by no name", Class: "soft"}

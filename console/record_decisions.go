@@ -43,7 +43,9 @@ func (req *request) namedCase() *fsmpb.Case {
 	return &fsmpb.Case{Id: req.value("case")}
 }
 
-// completeDecision adds the command to a plan, with its rows and its line of `cadastre domain`.
+// completeDecision completes the plan for a staff decision about a domain. It adds the command, the
+// rows that show its effects, and the equivalent `cadastre domain` command line with the given
+// arguments.
 func (req *request) completeDecision(p *plan, command *fsmpb.Command, body proto.Message, arguments ...string) (*plan, error) {
 	if subject := req.namedCase(); subject != nil {
 		arguments = append(arguments, "--case-id", subject.GetId())
@@ -224,8 +226,9 @@ func decideSet(req *request, r *record) *change {
 	}
 }
 
-// flagForEachLine is flagEach for a field of which nothing is a value too. Text with parentheses or
-// comments stays whole, since its lines are not records.
+// flagForEachLine returns the flag --name once for each line of the form field. Unlike flagEach, it
+// also returns the flag for an empty field, because the empty value has a meaning. Text with
+// parentheses or comments is passed whole, since its lines are not separate records.
 func (req *request) flagForEachLine(name string) []string {
 	if text := req.value(name); text == "" || strings.ContainsAny(text, "(;") {
 		return []string{"--" + name, text}
@@ -245,7 +248,8 @@ func (req *request) serverSet() (*fsmpb.NameServerSet, error) {
 	return set, nil
 }
 
-// signerSet reads the DS records of a domain, or of many if the name is empty.
+// signerSet parses the DS records in the form field "ds". name is the domain that they are for, or
+// empty if they are for many domains.
 func (req *request) signerSet(name registry.DomainName) (*fsmpb.DelegationSignerSet, error) {
 	if req.value("ds") == "" {
 		return &fsmpb.DelegationSignerSet{}, nil
