@@ -18,7 +18,7 @@ import (
 // Exports lists the CSV files of a closed month.
 func Exports() []string { return []string{"lines", "balances", "revenue", "rows", "tax", "direct"} }
 
-// export is one such file.
+// export holds the state while one of the CSV files of a closed month is written.
 type export struct {
 	ctx    context.Context
 	tx     *store.ReadTx
@@ -26,12 +26,14 @@ type export struct {
 	only   registry.RegistrarID
 	write  func([]string) error
 	err    error
-	// booked and numbers have the accounts and the documents that were asked for.
+	// booked caches the bookings of each account that was looked up, and numbers caches the number
+	// of each document by its place in the sequence.
 	booked  map[account]*bookings
 	numbers map[uint64]string
 }
 
-// Export writes one of the Exports, for one registrar or, if id is empty, for all.
+// Export writes the CSV file named what, which is one of Exports, to w. The file covers the
+// registrar id, or all registrars if id is empty.
 func Export(ctx context.Context, tx *store.ReadTx, what string, month registry.Month, id registry.RegistrarID, w io.Writer) error {
 	out := listing.NewCSV(w)
 	e := &export{ctx: ctx, tx: tx, only: id, write: out.Write, booked: map[account]*bookings{}, numbers: map[uint64]string{}}
@@ -62,7 +64,7 @@ func (e *export) row(cells ...string) bool {
 	return e.err == nil
 }
 
-// amount writes an amount in the unit that its currency had when the month was closed.
+// amount formats an amount in the unit that its currency had when the month was closed.
 func (e *export) amount(amount money.Amount, currency string) string {
 	return amount.FormatIn(e.closed.Unit(currency))
 }
@@ -79,7 +81,7 @@ func (e *export) invoiceOf(line *store.BillingLine) string {
 		e.booked[k] = bookingsOf(e.tx, k.id, k.currency, e.closed.Month)
 	}
 	soldOn := line.SoldFrom
-	if !line.SoldAt.IsZero() { // it is the line of one row
+	if !line.SoldAt.IsZero() { // the line stands for a single ledger row
 		soldOn = e.tx.Calendar().Day(line.SoldAt)
 	}
 	sequence := e.booked[k].of(soldOn).Invoice
@@ -97,7 +99,7 @@ func isRevenue(line *store.BillingLine) bool {
 	return line.Group == store.LinesCharges || line.Group == store.LinesCreditNotes
 }
 
-// serviceMonths is over how many months the income of a line is spread.
+// serviceMonths returns the number of months over which the income of a line is spread.
 func serviceMonths(p *store.Product) int { return max(1, 12*int(p.Years)) }
 
 func unlessZero[N uint32 | uint64](n N) string {
@@ -165,7 +167,8 @@ func (e *export) revenue() {
 				sums[p] = sums[p].Plus(whole.ShareDown(n+1, months, unit)).Minus(whole.ShareDown(n, months, unit))
 			}
 			first := period{l.Currency, l.TLD, l.ServiceFrom}
-			sums[first] = sums[first].Plus(l.Sum).Minus(whole) // an old price may have a fraction
+			// an old price may have a fraction of the unit, which goes to the first month
+			sums[first] = sums[first].Plus(l.Sum).Minus(whole)
 		}
 		return e.ctx.Err() == nil
 	})

@@ -15,10 +15,13 @@ import (
 	"cadastre/store"
 )
 
-// maxListedInStatus bounds the requests whose held names the status has, and the customers that one warning names.
+// maxListedInStatus limits the number of payment requests whose held names are in the billing
+// status, and the number of customers or names in one warning.
 const maxListedInStatus = 100
 
-// UnpaidName is an unpaid name that is neither deleted nor given up, because the books may lack its payment.
+// UnpaidName is a held name: it is past its deadline for payment, but is neither deleted nor given
+// up, because the books may lack its payment. If IsPaid is set, it waits because the rules refuse
+// the paid order.
 type UnpaidName struct {
 	Name    string `json:"name"`
 	Request string `json:"payment_request"`
@@ -31,7 +34,8 @@ type UnpaidName struct {
 	IsPaid       bool `json:"paid,omitempty" doc:"The money is there, but the rules refuse the order."`
 }
 
-// HeldNamesOf returns those of a request.
+// HeldNamesOf returns the held names of a payment request, each with what staff have to do about
+// it.
 func HeldNamesOf(tx *store.ReadTx, p *registry.PaymentRequest) (held []UnpaidName) {
 	day := func(at time.Time) string { return tx.Calendar().Day(at).Format(time.DateOnly) }
 	for _, w := range house.WaitsOf(tx, p) {
@@ -64,7 +68,8 @@ func statementsText(missing billing.MissingStatement) string {
 	return text
 }
 
-// HeldNames returns those of the first requests, the most urgent first.
+// HeldNames returns the held names of the first payment requests that have any, the most urgent
+// first. It reads no further request once it has maxListedInStatus names.
 func HeldNames(tx *store.ReadTx) []UnpaidName {
 	held := []UnpaidName{}
 	tx.EachPaymentRequest(store.HeldRequests, func(p *registry.PaymentRequest) bool {
@@ -86,11 +91,12 @@ func (h UnpaidName) Sentence() string {
 	return fmt.Sprintf("%s is past its deadline, and is kept until %s. %s", idn.Display(h.Name), h.Until, h.ToDo)
 }
 
-// heldNoticeDays is how long before a name stops waiting for the books the bookkeepers are told. A weekly
-// import of the statements causes hardly any mail.
+// heldNoticeDays is how many days before a name stops waiting for the books the bookkeepers are
+// told of the name. With this value, a weekly import of the bank statements causes hardly any mail.
 const heldNoticeDays = 6
 
-// IsUrgent reports whether it is time to tell staff of a name that waits until that day.
+// IsUrgent reports whether it is time to tell staff of a held name that waits until the given day
+// (YYYY-MM-DD).
 func IsUrgent(tx *store.ReadTx, until string) bool {
 	return until <= tx.Calendar().Day(tx.Now()).AddDate(0, 0, heldNoticeDays).Format(time.DateOnly)
 }
@@ -109,8 +115,9 @@ func MailedBookkeepers(tx *store.ReadTx) (recipients []registry.Recipient) {
 	return recipients
 }
 
-// NeglectedNames counts the first names that operators must know of, by what they wait for: those that are
-// overdue in redemption, and all urgent ones while no bookkeeper gets mail.
+// NeglectedNames counts the held names that operators must know of, by what the names wait for.
+// These are the names that are overdue in redemption and, while no bookkeeper gets mail, all urgent
+// names. It looks only at the first maxListedInStatus requests with held names.
 func NeglectedNames(tx *store.ReadTx) map[string]int {
 	counts := map[string]int{}
 	held := tx.PaymentRequests(store.HeldRequests, maxListedInStatus)
@@ -132,7 +139,8 @@ func NeglectedNames(tx *store.ReadTx) map[string]int {
 	return counts
 }
 
-// Release returns the command that lets names leave redemption ahead of the books.
+// Release returns the command that lets the given names leave redemption although the books are not
+// complete yet.
 func Release(typed []string) (*fsmpb.Command, error) {
 	release := &fsmpb.BillingRelease{}
 	for _, text := range typed {
@@ -145,8 +153,8 @@ func Release(typed []string) (*fsmpb.Command, error) {
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingRelease{BillingRelease: release}}, nil
 }
 
-// IsStranded reports whether a request shows the money of a customer who has no contact and no waiting
-// application. Nobody can spend that, and nobody is told of it.
+// IsStranded reports whether a request shows the money of a customer who has no contact and no
+// waiting application. Nobody can spend such money, and nobody is told of it.
 func IsStranded(tx *store.ReadTx, p *registry.PaymentRequest) bool {
 	return p.ShowsAccount && !p.Has(registry.ItemOpen) && tx.MoneyOf(p).Total().IsPositive() && len(tx.CustomerLinks(p.CustomerNumber, 1)) == 0
 }
@@ -154,7 +162,8 @@ func IsStranded(tx *store.ReadTx, p *registry.PaymentRequest) bool {
 // NoHolderAdvice says what staff can do about a name that has no holder to ask.
 const NoHolderAdvice = "Give each a holder, renew it as a gift, or delete it."
 
-// noHolderWarnings names the first names that are due and have no holder.
+// noHolderWarnings returns a warning that lists the first names that are due and have no holder, or
+// nil if there are none.
 func noHolderWarnings(tx *store.ReadTx) []string {
 	var names []string
 	for _, d := range house.NamesWithoutHolder(tx, maxListedInStatus+1) {
@@ -169,7 +178,8 @@ func noHolderWarnings(tx *store.ReadTx) []string {
 	return []string{"These names are due, and have no holder to ask for payment: " + strings.Join(names, ", ") + ". " + NoHolderAdvice}
 }
 
-// customerWarnings names what waits for staff among the direct customers.
+// customerWarnings returns the warnings about direct customers that staff have to act on: held
+// names, stranded money and names without a holder.
 func customerWarnings(tx *store.ReadTx) (all []string) {
 	held := HeldNames(tx)
 	for _, h := range held[:min(len(held), maxLostSalesShown)] {

@@ -61,7 +61,7 @@ type InvoiceDocument struct {
 	// Letterhead is the revision of the settings that has the logo.
 	Letterhead uint64 `json:"letterhead"`
 	Logo       []byte `json:"-"`
-	// Bill is set if it is no invoice, but a payment request.
+	// Bill is set if the document is a payment request and not an invoice.
 	Bill *Bill `json:"-"`
 }
 
@@ -109,7 +109,8 @@ func Find(tx *store.ReadTx, id registry.RegistrarID, number string) (*store.Invo
 	return i, nil
 }
 
-// Read is Find with all that the document says. It refuses that of a direct customer, which has personal data.
+// Read finds a document as Find does, and returns its full content. It refuses the document of a
+// direct customer, which has personal data.
 func Read(tx *store.ReadTx, id registry.RegistrarID, number string) (*InvoiceDocument, error) {
 	i, err := Find(tx, id, number)
 	if err != nil {
@@ -121,7 +122,8 @@ func Read(tx *store.ReadTx, id registry.RegistrarID, number string) (*InvoiceDoc
 	return DocumentOf(tx, i)
 }
 
-// DocumentOf returns all that any document says.
+// DocumentOf returns the full content of a document, even that of a direct customer. It fails for a
+// document that a restore has lost.
 func DocumentOf(tx *store.ReadTx, i *store.Invoice) (*InvoiceDocument, error) {
 	settings, found := tx.BillingSettings(i.SettingsRevision)
 	if !found || i.IsRecovered {
@@ -154,13 +156,14 @@ func DocumentOf(tx *store.ReadTx, i *store.Invoice) (*InvoiceDocument, error) {
 	return d, nil
 }
 
-// taxedLine is a product at one tax, with the place of that among the sums of its document.
+// taxedLine is a product at one tax. sum is the index of that tax in the document's TaxedSums.
 type taxedLine struct {
 	store.Product
 	sum int
 }
 
-// linesOf joins the lines that differ only in when their terms begin.
+// linesOf returns the lines of a document. Billing lines that differ only in when their terms begin
+// are joined into one.
 func linesOf(tx *store.ReadTx, i *store.Invoice, l texts.Locale) []InvoiceLine {
 	sums := i.TaxedSums()
 	var order []taxedLine
@@ -185,7 +188,9 @@ func linesOf(tx *store.ReadTx, i *store.Invoice, l texts.Locale) []InvoiceLine {
 	} else {
 		eachLineOf(tx, i, add, addWhole)
 	}
-	for at, s := range sums { // the closing gives back no more than credit notes have left
+	// a closing gives back no more than credit notes have left, so the lines may not add up to the
+	// sum
+	for at, s := range sums {
 		for _, line := range order {
 			if line.sum == at {
 				s.Net = s.Net.Minus(line.UnitPrice.Times(quantities[line]))
@@ -209,8 +214,9 @@ func linesOf(tx *store.ReadTx, i *store.Invoice, l texts.Locale) []InvoiceLine {
 	return lines
 }
 
-// eachLineOf calls charged with the quantity of each line that a closing has put on the document, and
-// billed with each net amount that it has taken off, because a recovered document had it.
+// eachLineOf goes through the lines that the closing of a month has put on the document. It calls
+// charged with the quantity of each charge. It calls billed with each net amount that the closing
+// has taken off because a recovered document had billed that amount already.
 func eachLineOf(tx *store.ReadTx, i *store.Invoice,
 	charged func(p store.Product, of store.TaxedSum, quantity int64), billed func(p store.Product, of store.TaxedSum, net money.Amount),
 ) {
@@ -236,7 +242,7 @@ func eachLineOf(tx *store.ReadTx, i *store.Invoice,
 	})
 }
 
-// productKeys has the text for each operation that is sold.
+// productKeys maps each operation that is sold to the key of its text in the catalogue.
 var productKeys = map[store.LedgerKind]string{
 	store.LedgerCreate: "product.create", store.LedgerRenew: "product.renew", store.LedgerAutoRen: "product.auto_renew",
 	store.LedgerTransfer: "product.transfer", store.LedgerRestore: "product.restore", store.LedgerDropFee: "product.drop_fee",
@@ -246,7 +252,8 @@ func describe(l texts.Locale, p *store.Product) string {
 	switch {
 	case p.Group == store.LinesRecovered:
 		return l.Text("product.billed", "number", p.Invoice)
-	case p.Undoing == store.LedgerReversal && l.Language == "": // as such documents were issued
+	case p.Undoing == store.LedgerReversal && l.Language == "":
+		// documents without a language were issued with this wording
 		return "Reversal of a " + p.Operation.String() + ": " + p.Text
 	case p.Undoing == store.LedgerReversal:
 		return l.Text("product.reversal", "text", p.Text)
@@ -260,7 +267,9 @@ func describe(l texts.Locale, p *store.Product) string {
 	if p.Class != "" {
 		text += ", " + l.Text("product.class", "class", p.Class)
 	}
-	text += ", " + l.Isolate("."+idn.Display(string(p.TLD))) // last, because a number after a right-to-left name would join it
+	// The TLD comes last, because a number after a right-to-left name would be displayed as part of
+	// the name.
+	text += ", " + l.Isolate("."+idn.Display(string(p.TLD)))
 	if key := map[store.LedgerKind]string{store.LedgerRefund: "product.refund", store.LedgerRecharge: "product.recharge"}[p.Undoing]; key != "" {
 		return l.Text(key, "text", text)
 	}
@@ -269,7 +278,7 @@ func describe(l texts.Locale, p *store.Product) string {
 
 func yearsText(l texts.Locale, years uint32) string { return l.Years("product", int(years)) }
 
-// FileName returns the name of its files, without an ending.
+// FileName returns the name of the document's files, without an extension.
 func (d *InvoiceDocument) FileName() string { return cmp.Or(d.Invoice.Number, d.PaymentReference) }
 
 // IsCreditNote reports whether the registry owes the total.
@@ -293,7 +302,7 @@ func (d *InvoiceDocument) Period() (first, last string) {
 	if err != nil || d.Invoice.Corrects != "" {
 		return "", ""
 	}
-	if d.Invoice.Request != "" { // its lines have the terms
+	if d.Invoice.Request != "" { // a direct customer's invoice states the terms in its lines
 		return d.Invoice.IssuedOn, d.Invoice.IssuedOn
 	}
 	return month.Begin().Format(time.DateOnly), month.End().AddDate(0, 0, -1).Format(time.DateOnly)

@@ -7,7 +7,7 @@ import (
 	"cadastre/registry"
 )
 
-// BillingText is a registry.InvoiceText.
+// BillingText is a registry.InvoiceText in the form for JSON and TOML.
 type BillingText struct {
 	Key  string `json:"key" toml:"key" example:"invoice.net"`
 	Text string `json:"text" toml:"text"`
@@ -27,7 +27,8 @@ func storedTexts(list []BillingText) (stored []registry.InvoiceText) {
 	return stored
 }
 
-// ReadTexts takes the texts of the settings' language from a directory of the catalogue.
+// ReadTexts loads the text catalogue in dir, and sets s.Texts to its invoice texts in the language
+// of the settings.
 func (s *BillingSettings) ReadTexts(dir string) error {
 	if s.Language == "" {
 		return refuse(registry.CodeParameterMissing, "language", "", "text_dir needs the language whose texts invoices are to use")
@@ -42,7 +43,8 @@ func (d *InvoiceDocument) Locale() texts.Locale {
 	return texts.ForInvoices(d.Language, storedTexts(d.Texts))
 }
 
-// LocalDay writes a day of a document, such as 2027-03-31, as the language does. "" stays "".
+// LocalDay formats a day of a document, such as 2027-03-31, as is usual in the language of l. An
+// empty day stays empty.
 func LocalDay(l texts.Locale, day string) string {
 	at, _ := time.Parse(time.DateOnly, day)
 	return l.Date(at)

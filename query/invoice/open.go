@@ -56,6 +56,8 @@ func Open(tx *store.ReadTx, id registry.RegistrarID) []OpenInvoice {
 	return open
 }
 
+// openOf attributes the amount that an account owes to its invoices, from the newest back, and
+// returns these invoices.
 func openOf(tx *store.ReadTx, a account, owed money.Amount) (open []OpenInvoice) {
 	credited := map[string]money.Amount{}
 	today := tx.Calendar().Day(tx.Now())

@@ -39,7 +39,7 @@ type PaymentRequest struct {
 	Held        []UnpaidName     `json:"held,omitempty" doc:"Its names that have outlasted their deadline, and wait for staff."`
 }
 
-// RequestItem is a registry.PaymentItem.
+// RequestItem is a registry.PaymentItem as the command line and the API show it.
 type RequestItem struct {
 	Operation string `json:"operation" enum:"create,renew,restore"`
 	Name      string `json:"name"`
@@ -58,7 +58,8 @@ type RequestPayment struct {
 	Reference string `json:"reference,omitempty" doc:"That of the bank or the payment provider."`
 }
 
-// StateOf returns the state of a request that stands so.
+// StateOf returns the state of the request p with the standing s: RequestUnpaid, RequestPaid,
+// RequestDone or RequestVoid.
 func StateOf(p *registry.PaymentRequest, s house.Standing) string {
 	switch {
 	case s.Due.IsPositive():
@@ -109,7 +110,7 @@ func RequestOf(tx *store.ReadTx, p *registry.PaymentRequest) PaymentRequest {
 	return r
 }
 
-// Names returns those of its items.
+// Names returns the domain names of the request's items.
 func (r *PaymentRequest) Names() (names []string) {
 	for _, item := range r.Items {
 		names = append(names, item.Name)
@@ -144,7 +145,8 @@ func (r *PaymentRequest) IsPartlyPaid() bool {
 	return r.State == RequestUnpaid && covered.IsPositive()
 }
 
-// Waiver returns the command that waives the shortfall of the request, which must be that amount.
+// Waiver returns the command that waives the shortfall of the request. amount must be equal to the
+// shortfall.
 func (r *PaymentRequest) Waiver(amount string) (*fsmpb.Command, error) {
 	minor, err := registry.ParseAmount(amount, r.Currency)
 	if err != nil {
@@ -154,7 +156,8 @@ func (r *PaymentRequest) Waiver(amount string) (*fsmpb.Command, error) {
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingWaive{BillingWaive: waive}}, nil
 }
 
-// TypedPayer returns a reference as it is stored, however it was spaced or capitalised, and any other text as it is.
+// TypedPayer returns text in the stored form if it is the reference of a payment request, however
+// it was spaced or capitalised. Any other text is returned unchanged.
 func TypedPayer(text string) string {
 	if reference := strings.ToUpper(strings.Join(strings.Fields(text), "")); registry.IsRequestReference(reference) {
 		return reference

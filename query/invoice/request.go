@@ -11,7 +11,7 @@ import (
 	"cadastre/store"
 )
 
-// What a Request can ask for beside the Exports. The answers are JSON.
+// These are the values of Request.What other than the Exports. The answers are JSON.
 const (
 	WhatStatus   = "status"   // a BillingStatus
 	WhatSettings = "settings" // the BillingSettings
@@ -23,17 +23,18 @@ const (
 	WhatDryRun   = "dry-run"  // the MonthTotals that closing a month would give
 )
 
-// What else staff can ask a node for. Package admin answers these.
+// These are further values of Request.What that staff can send to a node. Package admin answers
+// them. "The number" is Request.Number.
 const (
 	WhatImport   = "import"   // an ImportPlan
 	WhatPayment  = "payment"  // the BankPayment with the number
 	WhatPayments = "payments" // a list of BankPayment
-	WhatWaiting  = "waiting"  // a list of those that wait
+	WhatWaiting  = "waiting"  // a list of the bank payments that wait for a decision
 	WhatRequest  = "request"  // the PaymentRequest whose reference is the number
 	WhatRequests = "requests" // a list of PaymentRequest
-	WhatCustomer = "customer" // the Customer with the number, or that of the contact
+	WhatCustomer = "customer" // the Customer with the number, or the Customer of a contact
 	WhatWho      = "who"      // the names, towns and money of the customer with the number, in words
-	WhatPayee    = "payee"    // whose the reference or name in the number is, and what she was asked for, in words
+	WhatPayee    = "payee"    // in words, whose reference or name the number is, and what they were asked to pay
 	WhatLayout   = "layout"   // the store.BankLayout
 	WhatRevenue  = "pictures" // a ledger.RevenueReport; "revenue" is one of the Exports
 )
@@ -118,7 +119,8 @@ func Write(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) (err 
 }
 
 func writeFiles(ctx context.Context, tx *store.ReadTx, r *Request, out *json.Encoder) error {
-	if c := tx.Books().Closing; c != nil && c.Month == r.Month { // or the directory would silently lack some
+	// or the caller would silently get only some of the month's documents
+	if c := tx.Books().Closing; c != nil && c.Month == r.Month {
 		return errNotClosed(r.Month)
 	}
 	list, err := List(tx, r)

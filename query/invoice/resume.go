@@ -19,7 +19,8 @@ import (
 	"cadastre/registry/idn"
 )
 
-// ublTotals is what a restored registry needs of a document that it wrote.
+// ublTotals holds the fields of a UBL file that a restored registry needs to recover a document
+// that it had issued.
 type ublTotals struct {
 	XMLName     xml.Name
 	Number      string `xml:"ID"`
@@ -42,13 +43,14 @@ type ublTotals struct {
 	Buyer     string        `xml:"AccountingCustomerParty>Party>PartyLegalEntity>RegistrationName"`
 }
 
-// saleDigest returns that of a direct customer's invoice, and 0 for other documents.
+// saleDigest returns the house.SaleDigest of a direct customer's invoice, and 0 for other
+// documents.
 func (u *ublTotals) saleDigest() uint32 {
 	if u.Request == "" || u.Corrects != "" {
 		return 0
 	}
 	var names []string
-	for _, text := range u.Sold { // an ItemText ends with its name
+	for _, text := range u.Sold { // an ItemText ends with the domain name
 		name := text[strings.LastIndex(text, " ")+1:]
 		if ascii, err := idn.ASCII(name); err == nil {
 			name = ascii
@@ -66,7 +68,8 @@ type ublSubtotal struct {
 	Note     string `xml:"TaxCategory>TaxExemptionReason"`
 }
 
-// sums returns the parts of the document, of which there is at least one unless it fails.
+// sums returns the net amount and the tax for each tax of the document. If err is nil, there is at
+// least one sum.
 func (u *ublTotals) sums() (sums []*fsmpb.RecoveredSum, err error) {
 	if len(u.Subtotals) == 0 || len(u.Taxes) == 0 {
 		return nil, errors.New("no tax")
@@ -85,7 +88,7 @@ func (u *ublTotals) sums() (sums []*fsmpb.RecoveredSum, err error) {
 	return sums, err
 }
 
-// ParseUBL reads the totals of a document that UBL wrote.
+// ParseUBL reads the totals of a document from a file that InvoiceDocument.UBL wrote.
 func ParseUBL(file []byte) (*fsmpb.RecoveredInvoice, error) {
 	var u ublTotals
 	notXML := xml.Unmarshal(file, &u)
@@ -125,9 +128,11 @@ func ParseUBL(file []byte) (*fsmpb.RecoveredInvoice, error) {
 	return c, nil
 }
 
-// Resume returns the command that lets a restored registry issue invoices again. known is the last
-// number that it has, and last the last that was ever issued, "none" if there was none. files are UBL
-// files by name, of which those that it knows are passed over. void are numbers whose documents nobody has.
+// Resume returns the command that lets a restored registry issue invoices again.
+//   - known is the last number that the restored registry has.
+//   - last is the last number that was ever issued, or "none" if there was none.
+//   - files are UBL files by file name. Files of documents that the registry has are skipped.
+//   - void are the numbers whose documents nobody has.
 func Resume(known uint64, last string, files map[string][]byte, void []string) (*fsmpb.Command, error) {
 	c := &fsmpb.BillingResume{LastNumber: registry.InvoiceSequence(last)}
 	if c.GetLastNumber() == 0 && last != "none" {

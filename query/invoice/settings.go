@@ -33,21 +33,21 @@ type BillingParty struct {
 	ElectronicAddress  string   `json:"electronic_address,omitempty" toml:"electronic_address" example:"0208:0123456749"`
 }
 
-// BillingTax is a registry.Tax.
+// BillingTax is a registry.Tax as people write and read it.
 type BillingTax struct {
 	Category string `json:"category,omitempty" toml:"category" doc:"S, Z, E, AE or O."`
 	Rate     string `json:"rate,omitempty" toml:"rate" doc:"Percent, for category S." example:"21"`
 	Note     string `json:"note,omitempty" toml:"note" doc:"Why no tax is charged."`
 }
 
-// BillingBankAccount is a registry.BankAccount.
+// BillingBankAccount is a registry.BankAccount as people write and read it.
 type BillingBankAccount struct {
 	Currency string `json:"currency" toml:"currency"`
 	IBAN     string `json:"iban" toml:"iban"`
 	BIC      string `json:"bic,omitempty" toml:"bic"`
 }
 
-// BillingDetails are a registry.BillingDetails.
+// BillingDetails are registry.BillingDetails as people write and read them.
 type BillingDetails struct {
 	Party          BillingParty       `json:"party,omitempty"`
 	Tax            BillingTax         `json:"tax,omitempty"`
@@ -64,7 +64,7 @@ type RegistrarBilling struct {
 	PaymentReference string         `json:"payment_reference"`
 }
 
-// BillingSettings are the registry.BillingSettings.
+// BillingSettings are the registry.BillingSettings as people write and read them.
 type BillingSettings struct {
 	TermsDays    uint32               `json:"terms_days,omitempty" toml:"terms_days"`
 	NumberPrefix string               `json:"number_prefix,omitempty" toml:"number_prefix"`
@@ -87,13 +87,13 @@ type BillingSettings struct {
 	Texts    []BillingText `json:"texts,omitempty" toml:"texts,omitempty,inline,multiline" doc:"They take the place of the language's built-in texts."`
 }
 
-// Base64 is a file that JSON has as text.
+// Base64 is the content of a file, which is written as base64 text in JSON.
 type Base64 []byte
 
-// MarshalText encodes it.
+// MarshalText encodes b in base64.
 func (b Base64) MarshalText() ([]byte, error) { return base64.StdEncoding.AppendEncode(nil, b), nil }
 
-// UnmarshalText decodes it.
+// UnmarshalText decodes base64 text into b.
 func (b *Base64) UnmarshalText(text []byte) (err error) {
 	if *b, err = base64.StdEncoding.AppendDecode(nil, text); err != nil {
 		return refuse(registry.CodeParameterSyntax, "file", "", "want a file in base64")
@@ -171,7 +171,8 @@ func ReadDetails(tx *store.ReadTx, id registry.RegistrarID) (*RegistrarBilling, 
 	}, nil
 }
 
-// message returns the party in its canonical form. What has none stays as it is, and is refused later.
+// message returns the party as a protobuf message, with its fields in canonical form. A value that
+// has no canonical form stays as it is, and is refused later.
 func (p *BillingParty) message() *fsmpb.BillingParty {
 	email, err := registry.ParseTypedMailAddress(p.Email)
 	if err != nil {
@@ -187,7 +188,7 @@ func (p *BillingParty) message() *fsmpb.BillingParty {
 	}
 }
 
-// code returns a code as it was typed in capitals and without blanks.
+// code converts a typed code, such as a country or an IBAN, to capitals and removes its blanks.
 func code(typed string) string { return strings.ToUpper(strings.Join(strings.Fields(typed), "")) }
 
 func (t *BillingTax) message() (*fsmpb.BillingTax, error) {
@@ -198,8 +199,8 @@ func (t *BillingTax) message() (*fsmpb.BillingTax, error) {
 	return &fsmpb.BillingTax{Category: t.Category, Rate: uint32(rate), Note: t.Note}, nil
 }
 
-// Command returns the command that gives a registrar these details in the place of all that it has.
-// Its changes of tax stay if TaxChanges is nil.
+// Command returns the command that replaces all billing details of a registrar with d. The
+// registrar's changes of tax are kept if d.TaxChanges is nil.
 func (d *BillingDetails) Command(registrar string) (*fsmpb.Command, error) {
 	tax, err := d.Tax.message()
 	changes, wrongChange := taxChangeMessages(d.TaxChanges)
@@ -209,8 +210,10 @@ func (d *BillingDetails) Command(registrar string) (*fsmpb.Command, error) {
 	return &fsmpb.Command{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{Id: registrar, Billing: details}}}, err
 }
 
-// Replace confirms that they remove whatever they lack of the old ones. It does so only where that is
-// needed, because a cluster of 0.3.0 does not know the confirmation. The texts of a former language go too.
+// Replace prepares s to replace the old settings entirely. It sets TaxChanges to an empty list,
+// which confirms that whatever s lacks is to be removed. It does so only where the confirmation is
+// needed, because a cluster of version 0.3.0 does not know it. If the language changes and the
+// texts do not, Replace also drops the texts.
 func (s *BillingSettings) Replace(old *BillingSettings) {
 	if s.Language != old.Language && slices.Equal(s.Texts, old.Texts) {
 		s.Texts = nil
@@ -220,7 +223,7 @@ func (s *BillingSettings) Replace(old *BillingSettings) {
 	}
 }
 
-// Command returns the command that sets them.
+// Command returns the command that stores these settings.
 func (s *BillingSettings) Command() (*fsmpb.Command, error) {
 	if _, err := DecodeLogo(s.Logo); err != nil {
 		return nil, err
@@ -259,7 +262,7 @@ func (s *BillingSettings) Command() (*fsmpb.Command, error) {
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingSettings{BillingSettings: c}}, err
 }
 
-// DecodeLogo returns the picture in a file, nil for an empty one.
+// DecodeLogo decodes a PNG or JPEG file. It returns nil for an empty file.
 func DecodeLogo(file []byte) (picture image.Image, err error) {
 	if len(file) == 0 {
 		return nil, nil
@@ -280,7 +283,7 @@ type Text struct {
 	Value             *string
 }
 
-// Texts returns the fields of a party but for its street.
+// Texts returns the fields of a party, except for its street.
 func (p *BillingParty) Texts() []Text {
 	return []Text{
 		{"name", "Name", "legal name", &p.Name},
@@ -304,7 +307,7 @@ func (t *BillingTax) Texts() []Text {
 	}
 }
 
-// Texts returns the fields of the details but for the street and the terms.
+// Texts returns the fields of the details, except for the street and the terms.
 func (d *BillingDetails) Texts() []Text {
 	return slices.Concat(d.Party.Texts(), d.Tax.Texts(),
 		[]Text{{"buyer-reference", "Buyer's reference", "what the registrar wants quoted, such as an order number", &d.BuyerReference}})

@@ -11,24 +11,28 @@ import (
 	"cadastre/store"
 )
 
-// SiteCustomer is what somebody who is logged in to the site sees of her payments.
+// SiteCustomer is the view that somebody who is logged in to the site for registrants has of their
+// own payments.
 type SiteCustomer struct {
 	tx      *store.ReadTx
 	address registry.AddressKey
 }
 
-// CustomerAt returns the view of the address.
+// CustomerAt returns the view of the customer who is logged in with the e-mail address.
 func CustomerAt(tx *store.ReadTx, address registry.AddressKey) SiteCustomer {
 	return SiteCustomer{tx, address}
 }
 
-// actsFor reports whether the address acts for the contact at the house registrar.
+// actsFor reports whether the customer's address may act for the contact: the contact belongs to
+// the house registrar and has this e-mail address, which is neither unconfirmed nor known to be
+// wrong.
 func (v SiteCustomer) actsFor(c *registry.Contact) bool {
 	house, found := v.tx.HouseRegistrar()
 	return found && c.Sponsor == house.ID && !c.HasUnconfirmedEmail && !core.HasWrongEmail(v.tx, c) && v.tx.AddressKey(c) == v.address
 }
 
-// Request returns a request, and whether it is hers.
+// Request returns the payment request with the reference. It returns nil and false unless the
+// request exists and is the customer's.
 func (v SiteCustomer) Request(reference string) (*registry.PaymentRequest, bool) {
 	if p, found := v.tx.PaymentRequest(reference); found {
 		if c, found := v.tx.Contact(p.Contact); found && c.ROID == p.Customer && v.actsFor(c) && !v.isOfFormerPerson(p) {
@@ -38,7 +42,7 @@ func (v SiteCustomer) Request(reference string) (*registry.PaymentRequest, bool)
 	return nil, false
 }
 
-// Requests returns up to limit requests of a contact of hers, the newest first.
+// Requests returns up to limit requests of one of the customer's contacts, the newest first.
 func (v SiteCustomer) Requests(c *registry.Contact, limit int) []*registry.PaymentRequest {
 	if !v.actsFor(c) {
 		return nil
@@ -50,32 +54,33 @@ func (v SiteCustomer) isOfFormerPerson(p *registry.PaymentRequest) bool {
 	return !house.IsOfItsContact(v.tx, p)
 }
 
-// RequestsOfName returns the open requests for a name that she holds.
+// RequestsOfName returns the open requests for a name that the customer holds.
 func (v SiteCustomer) RequestsOfName(d *registry.Domain) []*registry.PaymentRequest {
 	return house.RequestsOfName(v.tx, d)
 }
 
-// Renewal returns what she has to buy to keep a name.
+// Renewal returns what the customer has to buy to keep a name.
 func (v SiteCustomer) Renewal(d *registry.Domain, years uint32) (registry.PaymentItem, error) {
 	return house.OwnRenewalItem(v.tx, d, years)
 }
 
-// MayRenew reports whether she holds the name, and can order its renewal or its restore.
+// MayRenew reports whether the customer holds the name, and can order its renewal or its restore.
 func (v SiteCustomer) MayRenew(d *registry.Domain) bool {
 	tld, _ := v.tx.TLD(d.TLD) // a name has its TLD
 	_, err := v.Renewal(d, tld.Policy.MinPeriodYears)
 	return err == nil && house.RightsOn(v.tx, d, v.address).IsHolder
 }
 
-// Bill returns what a request of hers asks for.
+// Bill returns what one of the customer's requests asks for.
 func (v SiteCustomer) Bill(p *registry.PaymentRequest) *Bill { return BillOf(v.tx, p) }
 
-// Invoices returns the invoices and credit notes of a request of hers.
+// Invoices returns the invoices and credit notes of one of the customer's requests.
 func (v SiteCustomer) Invoices(p *registry.PaymentRequest) []*store.Invoice {
 	return v.tx.RequestInvoices(p.Reference)
 }
 
-// Document returns one of those or, without a number, the unpaid request itself. It is nil if there is none.
+// Document returns the request's invoice or credit note with the number or, if number is empty, the
+// unpaid request itself as a document. It returns nil if there is no such document.
 func (v SiteCustomer) Document(p *registry.PaymentRequest, number string) (*InvoiceDocument, error) {
 	if b := v.Bill(p); number == "" && b.Due.IsPositive() {
 		return b.Document(v.tx, p), nil
@@ -88,7 +93,8 @@ func (v SiteCustomer) Document(p *registry.PaymentRequest, number string) (*Invo
 	return nil, nil
 }
 
-// KeptUntil returns until when the invoices of the contact's newest requests keep their buyer, zero if none does.
+// KeptUntil returns the time until which the invoices of the contact's newest limit requests keep
+// the data of their buyer. It returns the zero time if no invoice keeps such data.
 func (v SiteCustomer) KeptUntil(c *registry.Contact, limit int) (until time.Time) {
 	for _, p := range v.tx.PaymentRequests(store.RequestsOf(c.ROID), limit) {
 		for _, i := range v.Invoices(p) {
@@ -100,7 +106,9 @@ func (v SiteCustomer) KeptUntil(c *registry.Contact, limit int) (until time.Time
 	return until
 }
 
-// DueRenewals returns as many as fit into one request, from the first names of a contact of hers.
+// DueRenewals returns the renewals that are due soon among the first limit names of one of the
+// customer's contacts. It returns only as many as fit into one payment request, all in one
+// currency.
 func (v SiteCustomer) DueRenewals(c *registry.Contact, limit int) (items []registry.PaymentItem, currency string) {
 	if !v.actsFor(c) {
 		return nil, ""

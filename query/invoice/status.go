@@ -37,7 +37,7 @@ type IncompleteDetails struct {
 	Missing   string `json:"missing"`
 }
 
-// ReadStatus returns it.
+// ReadStatus returns the current BillingStatus.
 func ReadStatus(tx *store.ReadTx) *BillingStatus {
 	books := tx.Books()
 	next := tx.NextMonth(&books)
@@ -85,7 +85,7 @@ func ReadStatus(tx *store.ReadTx) *BillingStatus {
 	return s
 }
 
-// warnings names what the next closing would do that nobody can take back.
+// warnings returns warnings about effects of the next closing that nobody can take back.
 func warnings(tx *store.ReadTx, books *store.Books, next registry.Month) []string {
 	all := []string{}
 	settings, found := tx.BillingSettings(0)

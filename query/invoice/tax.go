@@ -14,7 +14,7 @@ import (
 	"cadastre/store"
 )
 
-// BillingTaxChange is a registry.TaxChange.
+// BillingTaxChange is a registry.TaxChange as people write and read it.
 type BillingTaxChange struct {
 	From     string `json:"from" toml:"from" doc:"The first day on which sales have this tax." example:"2027-07-01"`
 	Category string `json:"category,omitempty" toml:"category" doc:"S, Z, E, AE or O. Without one, a registrar goes back to the tax of the settings."`
@@ -22,7 +22,7 @@ type BillingTaxChange struct {
 	Note     string `json:"note,omitempty" toml:"note" doc:"Why no tax is charged."`
 }
 
-// BillingExchangeRate is a registry.ExchangeRate.
+// BillingExchangeRate is a registry.ExchangeRate as people write and read it.
 type BillingExchangeRate struct {
 	Month    string `json:"month" toml:"month" example:"2027-03"`
 	Currency string `json:"currency" toml:"currency" example:"USD"`
@@ -70,7 +70,7 @@ func taxChangesOf(changes []registry.TaxChange) (all []BillingTaxChange) {
 	return all
 }
 
-// taxChangeMessages puts the changes in the order of their days.
+// taxChangeMessages converts the changes to protobuf messages, sorted by their days.
 func taxChangeMessages(changes []BillingTaxChange) (all []*fsmpb.BillingTaxChange, err error) {
 	for _, c := range changes {
 		tax, err := (&BillingTax{Category: c.Category, Rate: c.Rate, Note: c.Note}).message()
@@ -83,7 +83,8 @@ func taxChangeMessages(changes []BillingTaxChange) (all []*fsmpb.BillingTaxChang
 	return all, nil
 }
 
-// converted returns an amount of a document in its TaxCurrency, nil if it states none.
+// converted converts sum, an amount of the document i, to the document's TaxCurrency. It returns
+// nil if the document states no exchange rate.
 func converted(i *store.Invoice, sum money.Amount) *ConvertedTax {
 	rate, isRate := new(big.Rat).SetString(i.ExchangeRate)
 	if !isRate {
@@ -117,7 +118,7 @@ type bookings struct {
 	tx     *store.ReadTx
 	closed *store.TaxedMonth
 	months map[registry.Month]*store.TaxedMonth
-	// first is the month's own document.
+	// first is the place in the sequence of the month's own invoice.
 	first uint64
 }
 
@@ -126,7 +127,8 @@ func bookingsOf(tx *store.ReadTx, id registry.RegistrarID, currency string, mont
 	return &bookings{tx: tx, closed: tx.TaxedMonth(id, currency, month), months: map[registry.Month]*store.TaxedMonth{}, first: a.Invoice}
 }
 
-// of returns the sum that has what was sold on a day. Before registry.LevelTaxOfSale, all was on one document.
+// of returns the booked sum that includes the sales of the day soldOn. In a month that was closed
+// before registry.LevelTaxOfSale, all sales were on one document.
 func (b *bookings) of(soldOn time.Time) store.TaxedSum {
 	if len(b.closed.Booked) == 0 {
 		return store.TaxedSum{Invoice: b.first}
