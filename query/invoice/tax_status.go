@@ -40,7 +40,7 @@ func missingRates(settings *registry.BillingSettings, month registry.Month, regi
 	return currencies
 }
 
-// closingLacks names what a closing waits for.
+// closingLacks returns in words what the closing c is waiting for.
 func closingLacks(tx *store.ReadTx, c *store.Closing) string {
 	const forUndoing = "the address or a tax number that the refund of an earlier invoice needs"
 	settings, isSet := tx.BillingSettings(0)
@@ -55,7 +55,7 @@ func closingLacks(tx *store.ReadTx, c *store.Closing) string {
 	return cmp.Or(missing, forUndoing)
 }
 
-// taxWarnings names what staff still have to decide or enter about tax.
+// taxWarnings returns warnings about what staff still have to decide or enter about tax.
 func taxWarnings(tx *store.ReadTx, books *store.Books, next registry.Month) (all []string) {
 	settings, found := tx.BillingSettings(0)
 	if !found {

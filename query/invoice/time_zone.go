@@ -10,19 +10,21 @@ import (
 	"cadastre/store"
 )
 
-// The settings carry the changes of the clock in these years. The last offset holds for ever.
+// The billing settings store the time zone's offsets from UTC for these years. The last offset
+// holds for ever.
 const firstOffsetYear, lastOffsetYear = 2025, 2124
 
-// LoadTimeZone returns the zone of the name, UTC for "".
+// LoadTimeZone returns the time zone with the name, or UTC if the name is empty.
 func LoadTimeZone(name string) (*time.Location, error) {
 	zone, err := time.LoadLocation(name)
-	if err != nil || name == "Local" || name == "localtime" { // which differ from one machine to the next
+	if err != nil || name == "Local" || name == "localtime" { // these two differ from one machine to the next
 		return nil, refuse(registry.CodeParameterSyntax, "time_zone", name, "want the name of a time zone, such as Europe/Amsterdam")
 	}
 	return zone, nil
 }
 
-// PublicTimeZone returns the zone in which the public reads dates: chosen, or if that is nil, that of the books.
+// PublicTimeZone returns the time zone in which dates are shown to the public. That is chosen or,
+// if chosen is nil, the time zone of the billing settings.
 func PublicTimeZone(tx *store.ReadTx, chosen *time.Location) *time.Location {
 	if chosen != nil {
 		return chosen
@@ -35,7 +37,8 @@ func PublicTimeZone(tx *store.ReadTx, chosen *time.Location) *time.Location {
 	return time.UTC
 }
 
-// offsetsOf returns the changes of the clock in a time zone, none for UTC.
+// offsetsOf returns each offset from UTC that a time zone has between firstOffsetYear and
+// lastOffsetYear, with the time at which it begins. It returns no offsets for UTC.
 func offsetsOf(name string) (offsets []*fsmpb.BillingOffset, err error) {
 	zone, err := LoadTimeZone(name)
 	if err != nil || zone == time.UTC {
@@ -49,7 +52,7 @@ func offsetsOf(name string) (offsets []*fsmpb.BillingOffset, err error) {
 		if end.IsZero() {
 			break
 		}
-		if !end.After(at) { // as Go answers on the last day of a leap year
+		if !end.After(at) { // Go's ZoneBounds gives such an end on the last day of a leap year
 			end = at.Add(time.Hour)
 		}
 		at = end
@@ -57,7 +60,8 @@ func offsetsOf(name string) (offsets []*fsmpb.BillingOffset, err error) {
 	return offsets, nil
 }
 
-// zoneWarnings says so if this node's tables end one of the next months at another time than the books.
+// zoneWarnings returns a warning if, by this node's time zone tables, one of the next months ends
+// at another time than the books have on record.
 func zoneWarnings(tx *store.ReadTx, name string) []string {
 	const monthsAhead = 12
 	zone, err := time.LoadLocation(name)

@@ -36,7 +36,7 @@ type CurrencyTotals struct {
 	Due      string `json:"due" doc:"What they ask registrars to pay."`
 }
 
-// ReadTotals returns those of a closed month.
+// ReadTotals returns the totals of a closed month.
 func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 	closed, isClosed := tx.ClosedMonth(month)
 	if !isClosed {
@@ -58,7 +58,8 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 	})
 	tx.InvoicesOf(month, func(i *store.Invoice) bool {
 		s := sums[i.Currency]
-		if i.Direct != nil && i.Corrects == "" || !i.IsRecovered && !i.IssuedAt.Before(end) { // the others are corrections by staff
+		// the other documents are recovered ones or corrections by staff
+		if i.Direct != nil && i.Corrects == "" || !i.IsRecovered && !i.IssuedAt.Before(end) {
 			s.invoiced, s.tax, s.due = s.invoiced.Plus(i.Net), s.tax.Plus(i.TaxAmount), s.due.Plus(i.Due)
 			sums[i.Currency] = s
 		}
@@ -84,7 +85,8 @@ func emptyTotals(tx *store.ReadTx, month registry.Month) *MonthTotals {
 	}
 }
 
-// bankWarnings names the money that may have arrived by the end of a month, and is on no account.
+// bankWarnings returns warnings about money that may have arrived by the end of a month and is on
+// no account: gaps between bank statements, and payments that wait for a decision.
 func bankWarnings(tx *store.ReadTx, month registry.Month) []string {
 	all := []string{}
 	waiting := 0
@@ -106,8 +108,9 @@ func bankWarnings(tx *store.ReadTx, month registry.Month) []string {
 	return all
 }
 
-// DryRun returns the totals that closing the month now would give, and refuses what the closing would.
-// A first month long ago needs no confirmation here, but gets a warning.
+// DryRun returns the totals that closing the month now would give, and fails where the closing
+// would be refused. If the first month to be closed lies long ago, DryRun needs no confirmation,
+// but adds a warning.
 func DryRun(ctx context.Context, tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 	after, err := billing.PreviewClosing(fsm.Rules(), tx, &fsmpb.BillingClose{Month: month.String(), LongAgo: true}, ctx.Err)
 	if err != nil {

@@ -19,7 +19,8 @@ const (
 	ublDecimals = 2
 )
 
-// ublAmount leaves out a third decimal that is 0. After rounding, only unit prices have another.
+// ublAmount leaves out a third decimal that is 0. After rounding, only unit prices can have a third
+// decimal other than 0.
 func ublAmount(amount string) string {
 	if _, fraction, _ := strings.Cut(amount, "."); len(fraction) > ublDecimals {
 		return strings.TrimSuffix(amount, "0")
@@ -27,8 +28,8 @@ func ublAmount(amount string) string {
 	return amount
 }
 
-// element is a part of a UBL document. One with neither text nor such a child is left out, because
-// UBL allows no empty elements.
+// element is an XML element of a UBL document. An element that has no text, either itself or in a
+// descendant, is left out, because UBL allows no empty elements.
 type element struct {
 	name, text string
 	attributes []string // pairs of name and value
@@ -67,7 +68,7 @@ func (e element) write(b *bytes.Buffer, indent string) {
 	b.WriteString("</" + e.name + ">\n")
 }
 
-// UBL returns the document as UBL 2.1 by EN 16931.
+// UBL returns the document as a UBL 2.1 file that conforms to EN 16931.
 func (d *InvoiceDocument) UBL() []byte {
 	rounded, rounding := d.rounded()
 	return rounded.ubl(rounding)
@@ -132,7 +133,8 @@ func (d *InvoiceDocument) isOutsideVAT() bool {
 	return d.Buyer.Tax.Category == string(registry.TaxOutside)
 }
 
-// exchangeNote states the rate, for which EN 16931 has no field. ParseUBL reads it.
+// exchangeNote returns a note that states the exchange rate, for which EN 16931 has no field.
+// ParseUBL reads the note.
 func (d *InvoiceDocument) exchangeNote() string {
 	if d.ConvertedTax == nil {
 		return ""
@@ -148,7 +150,8 @@ func ublTax(name string, tax *BillingTax, note string) element {
 	return aggregate(name, basic("ID", tax.Category), basic("Percent", percent), basic("TaxExemptionReason", note), aggregate("TaxScheme", basic("ID", "VAT")))
 }
 
-// ublParty returns the seller, or the buyer with its id as a registrar.
+// ublParty returns the Party element for the seller or the buyer. id is the buyer's registrar ID,
+// and empty for the seller.
 func (d *InvoiceDocument) ublParty(p *BillingParty, id string) element {
 	street := append(slices.Clone(p.Street), "", "", "")
 	scheme, address, _ := strings.Cut(p.ElectronicAddress, ":")

@@ -17,8 +17,9 @@ const roundingNote = "Amounts are rounded to two decimals, as EN 16931 requires.
 // ublRounding is what a UBL file says of its rounding. It is empty if nothing was rounded.
 type ublRounding struct {
 	note string
-	// payable is the amount to pay or to credit, and amount how far that is from the rounded total less
-	// what was prepaid (BT-114). Both are as they are printed.
+	// payable is the amount to pay or to credit. amount is the rounding amount (BT-114): the
+	// difference between payable and the rounded total less what was prepaid. Both are in their
+	// printed form.
 	payable, amount string
 }
 
@@ -39,8 +40,9 @@ func (d *InvoiceDocument) hasThirdDecimals() bool {
 		slices.ContainsFunc(d.Breakdown(), func(t InvoiceTax) bool { return isFine(t.Amount) })
 }
 
-// rounded returns the document with amounts of two decimals that add up. The net amount and the tax of
-// each rate are rounded once, and each line takes what it adds to the rounded sum of its rate.
+// rounded returns the document with amounts that have two decimals and still add up. The net amount
+// and the tax of each rate are rounded once. The sum of a line is the amount by which the line
+// raises the rounded running total of its rate.
 func (d *InvoiceDocument) rounded() (*InvoiceDocument, ublRounding) {
 	if !d.hasThirdDecimals() {
 		return d, ublRounding{}
@@ -78,7 +80,8 @@ func (d *InvoiceDocument) rounded() (*InvoiceDocument, ublRounding) {
 	return &r, ublRounding{note: d.exactNote(), payable: format(payable), amount: format(payable.Plus(prepaid).Minus(total))}
 }
 
-// exactNote has the net amount and the tax of each rate, in the order of the breakdown, and the totals.
+// exactNote returns the note with the unrounded amounts: the net amount and the tax of each rate,
+// in the order of Breakdown, and the totals.
 func (d *InvoiceDocument) exactNote() string {
 	var parts []string
 	for _, t := range d.Breakdown() {
@@ -91,7 +94,8 @@ func (d *InvoiceDocument) exactNote() string {
 	return roundingNote + strings.Join(parts, "; ") + "."
 }
 
-// restoreExact replaces rounded amounts by those of the note, if there is one.
+// restoreExact replaces the rounded amounts with the exact ones from the note that exactNote wrote,
+// if the file has such a note.
 func (u *ublTotals) restoreExact() error {
 	if !strings.HasPrefix(u.Note, roundingNote) {
 		return nil

@@ -13,7 +13,7 @@ import (
 // spendingWindowDays is over how many days spending is averaged.
 const spendingWindowDays = 30
 
-// Month returns any month, also one without entries.
+// Month returns the account's sums for a month, even for a month without entries.
 func (a *Account) Month(month report.Month) Month {
 	for _, m := range slices.Backward(a.Months) {
 		if m.Month == month {
@@ -36,8 +36,8 @@ func (a *Account) Closing(day time.Time) money.Amount {
 	return a.Balance
 }
 
-// DailySpend returns the average spending per day; for a younger account, since its first
-// entry.
+// DailySpend returns the average spending per day over the last spendingWindowDays days or, for a
+// younger account, since its first entry.
 func (a *Account) DailySpend(now time.Time) money.Amount {
 	if len(a.Days) == 0 {
 		return money.Amount{}
@@ -53,7 +53,8 @@ func (a *Account) DailySpend(now time.Time) money.Amount {
 	return money.Of(spent.Hundredths() / int64(days))
 }
 
-// After calls fn for the entries after the row of the number, oldest first, until it returns false.
+// After calls fn for the entries after the row with the given number, oldest first, until fn
+// returns false.
 func (a *Account) After(tx *store.ReadTx, number uint64, fn func(*report.Entry) bool) {
 	var from mark
 	if next := a.markAfter(number); next > 0 {
@@ -68,8 +69,9 @@ func (a *Account) After(tx *store.ReadTx, number uint64, fn func(*report.Entry) 
 	})
 }
 
-// Before calls fn for the entries before the row of the number, newest first, until it returns
-// false. With a kind other than 0 it leaves out the stretches that have none of it.
+// Before calls fn for the entries before the row with the given number, newest first, until fn
+// returns false. If kind is not 0, it skips each stretch between two marks that has no row of that
+// kind. fn still gets the rows of other kinds in the remaining stretches.
 func (a *Account) Before(tx *store.ReadTx, number uint64, kind store.LedgerKind, fn func(*report.Entry) bool) {
 	for i, goOn := a.markAfter(number), true; i >= 0 && goOn; i-- {
 		from := mark{a.Last, a.Balance, a.kinds}

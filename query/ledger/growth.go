@@ -14,7 +14,8 @@ type GrowthMonth struct {
 	// Names is the number at the end of the month, or now. It is counted back from the present, so
 	// imported names count from the month in which the first TLD was created.
 	Names int64
-	// HasRemoved and HasNames are false where removals were not counted yet.
+	// HasRemoved and HasNames report whether Removed and Names are known. They are false for the
+	// time before the registry counted removals.
 	HasRemoved, HasNames bool
 }
 

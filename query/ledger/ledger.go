@@ -1,6 +1,7 @@
 // Package ledger adds up the ledger in a node's memory, so that a page about an account reads a
 // bounded number of rows however many there are. The ledger only grows, so each row is read once,
-// and a file keeps the sums for the next start. Nothing here is state: every node comes to the same sums by itself.
+// and a file keeps the sums for the next start. Nothing here is replicated state: every node comes
+// to the same sums by itself.
 //
 // Start with ledger.go.
 package ledger
@@ -17,14 +18,15 @@ import (
 )
 
 const (
-	// rowsPerMark is the largest number of rows read to find the balance at any row; a million rows
-	// keep 96 KB of marks.
+	// rowsPerMark is the number of an account's rows from one mark to the next, and so the largest
+	// number of rows read to find the balance at any row. A million rows take 96 KB of marks.
 	rowsPerMark = 256
-	// RetainedDays is the number of an account's latest days with entries that are kept.
+	// RetainedDays is the number of days that an account keeps in Days: its latest days with
+	// entries.
 	RetainedDays = 92
 )
 
-// Sum counts entries and what they did to the balance.
+// Sum is a number of entries and the total by which they changed the balance.
 type Sum struct {
 	Count  int64
 	Amount money.Amount
@@ -45,11 +47,12 @@ type Day struct {
 	Opening, Closing, Spent money.Amount
 }
 
-// mark is the balance after a row.
+// mark is a checkpoint: the balance of an account after the row with the number. Reading can start
+// at a mark instead of the first row.
 type mark struct {
 	number  uint64
 	balance money.Amount
-	// kinds has a bit for each kind of the rows since the mark before.
+	// kinds has a bit for each store.LedgerKind that occurs among the rows since the previous mark.
 	kinds uint64
 }
 
@@ -67,7 +70,7 @@ type Account struct {
 	Days    []Day
 	marks   []mark
 	rows    int
-	kinds   uint64 // since the last mark
+	kinds   uint64 // the kinds of the rows since the last mark, as in mark.kinds
 }
 
 // Ledger holds the accounts of all registrars. The zero value has read nothing.
@@ -77,11 +80,12 @@ type Ledger struct {
 
 	mu   sync.Mutex // guards what follows
 	last uint64
-	// unsaved counts the rows that File lacks, of which lastRow is the last.
+	// unsaved counts the rows that were read since File was written. lastRow is the last row that
+	// was read.
 	unsaved  uint64
 	lastRow  store.LedgerRow
 	accounts map[accountKey]*Account
-	// transfers are the pending ones, by the row that set the price aside.
+	// transfers holds the pending transfers, by the number of the row that reserved the price.
 	transfers map[uint64]transfer
 	revenue   map[revenueKey]money.Amount
 	// renewed counts the terms that were extended, by the month in which they would have ended.
@@ -95,7 +99,8 @@ type transfer struct {
 	losing registry.RegistrarID
 }
 
-// ReadOn reads up to so many new rows, and reports whether those were all.
+// ReadOn adds up to limit new rows of the ledger to the sums, and reports whether it has reached
+// the end of the ledger.
 func (b *Ledger) ReadOn(tx *store.ReadTx, limit int) (isComplete bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -107,12 +112,13 @@ func (b *Ledger) ReadOn(tx *store.ReadTx, limit int) (isComplete bool) {
 		b.registered = map[termKey]int64{}
 		b.load(tx)
 	}
-	calendar := tx.Calendar() // which never changes for a row that is there
+	calendar := tx.Calendar() // the calendar never changes for an existing row
 	tx.LedgerAfter(b.last, func(row *store.LedgerRow) bool {
 		if limit--; limit < 0 {
 			return false
 		}
-		// These two read the state. If that fails, the row must not count as read, or the file would lack it for ever.
+		// countTransfer and addRevenue read the state, so they come before b.last is advanced. If a
+		// read fails, the row must not count as read, or the file would lack it for ever.
 		b.countTransfer(tx, row)
 		month := calendar.MonthOf(row.At)
 		b.addRevenue(tx, row, month)
@@ -156,8 +162,8 @@ func (b *Ledger) TransfersRequestedFrom(id registry.RegistrarID) (names []regist
 	return names
 }
 
-// Account returns a copy of the registrar's account, for views of the state that are opened
-// afterwards.
+// Account returns a copy of the registrar's account. Use it with views of the state that are opened
+// after this call.
 func (b *Ledger) Account(r *registry.Registrar) *Account {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -59,7 +59,7 @@ type termKey struct {
 
 // Sale says how a row of the ledger counts in the revenue.
 type Sale struct {
-	// Charge is the row that it undoes, or else the row itself.
+	// Charge is the original charge that the row undoes, or the row itself if it undoes nothing.
 	Charge *store.LedgerRow
 	TLD    string
 	// Sign is 1 for a charge, -1 for what is given back, and 0 for a row that is no revenue.
@@ -85,8 +85,9 @@ func SaleOf(tx *store.ReadTx, row *store.LedgerRow) Sale {
 	return sale
 }
 
-// addRevenue counts a refund under the operation that it undoes. month is that of the books;
-// names and their terms are counted in UTC.
+// addRevenue adds a row to the sums of revenue, registrations and renewals. A refund counts under
+// the operation that it undoes. month is the row's month in the calendar of the books; names and
+// their terms are counted in UTC.
 func (b *Ledger) addRevenue(tx *store.ReadTx, row *store.LedgerRow, month registry.Month) {
 	if row.From != store.AccountRevenue && row.To != store.AccountRevenue {
 		return

@@ -14,16 +14,18 @@ import (
 )
 
 const (
-	// SaveRows is the number of new rows that are worth a new file: a start reads so many in a second.
+	// SaveRows is the number of new rows for which it is worth writing the file again: a starting
+	// node reads that many rows in a second.
 	SaveRows = 100_000
 	// savedFormat changes whenever the sums or their fields do. A file of another format is passed over.
 	savedFormat = 2
 )
 
-// saved is the content of the file, which follows its SHA-256.
+// saved is the content of Ledger.File. In the file, it is gob-encoded and preceded by its SHA-256.
 type saved struct {
 	Format int
-	// Last is the number of the last row, and LastRow describes it: after a restore it may be another.
+	// Last is the number of the last row that was read. LastRow describes that row, because after a
+	// restore another row may have the same number.
 	Last      uint64
 	LastRow   string
 	Accounts  []savedAccount
@@ -70,7 +72,8 @@ func describe(row *store.LedgerRow) string {
 	return fmt.Sprintln(row.Index, row.At.UnixMilli(), uint64(row.Kind), row.From, row.To, row.Amount.HundredthsText(), row.Currency)
 }
 
-// Save writes the sums to File, if there is one and it lacks at least so many of the rows that were read.
+// Save writes the sums to File, if File is set and lacks at least minRows of the rows that were
+// read.
 func (b *Ledger) Save(minRows uint64) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -111,8 +114,8 @@ func savedTerms(counts map[termKey]int64) (all []savedCount) {
 	return all
 }
 
-// load takes the sums from File. Where that is missing, damaged or of another ledger, they begin with
-// the first row.
+// load reads the sums from File. If the file is missing, damaged or belongs to another ledger, it
+// loads nothing, and reading begins with the first row.
 func (b *Ledger) load(tx *store.ReadTx) {
 	content, err := os.ReadFile(b.File)
 	if err != nil || len(content) < sha256.Size || sha256.Sum256(content[sha256.Size:]) != [sha256.Size]byte(content) {

@@ -13,7 +13,7 @@ import (
 	"cadastre/store"
 )
 
-// Answer is from one view of the state.
+// Answer is what the lookup page tells about a name. All of it is read from one view of the state.
 type Answer struct {
 	// TLD is nil if the name is under none of the registry's TLDs.
 	TLD  *registry.TLD
@@ -23,7 +23,8 @@ type Answer struct {
 	// Domain and States are those of Registrable, and nil if it is not registered.
 	Domain *disclose.Domain
 	States []namestate.State
-	// IsAvailable and Obstacle, the refusal of policy.CheckName, are set only if the TLD tells them.
+	// IsAvailable and Obstacle are set only if TellsAvailability is, which means that the TLD
+	// discloses whether names are available. Obstacle is the refusal of policy.CheckName.
 	TellsAvailability, IsAvailable bool
 	Obstacle                       error
 	// RDDS is the policy of the name's TLD, or of the registry's only one.
@@ -32,7 +33,7 @@ type Answer struct {
 	Fresh      disclose.Freshness
 }
 
-// Read answers for a name, which may be "". now is this machine's clock.
+// Read returns the Answer for a name, which may be empty. now is the time by this machine's clock.
 func Read(state *store.Store, name registry.DomainName, now time.Time) (*Answer, error) {
 	a := &Answer{Registrable: name}
 	return a, state.View(func(tx *store.ReadTx) error {
@@ -46,7 +47,7 @@ func Read(state *store.Store, name registry.DomainName, now time.Time) (*Answer,
 		}
 		a.TLD, a.RDDS, a.Registrable = tld, tld.Policy.RDDS, name.AncestorWithLabels(tld.Name.Labels()+1)
 		if d, found := tx.Domain(a.Registrable); found {
-			a.Domain, _ = disclose.DomainOf(tx, d.Name, disclose.Audience{}) // it is there
+			a.Domain, _ = disclose.DomainOf(tx, d.Name, disclose.Audience{}) // the domain was just found
 			a.States = namestate.Of(tx, d)
 		} else if a.IsAvailable, a.TellsAvailability = disclose.IsAvailable(tx, name); a.TellsAvailability && !a.IsAvailable {
 			_, a.Obstacle = policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: name, OnlyAsks: true})

@@ -18,10 +18,11 @@ import (
 	"cadastre/registry"
 )
 
-// fileName is the file with two batches: the one on offer, and the counts after it.
+// fileName is the name of the meter's file. It holds two batches: the batch that is on offer to the
+// state machine, and the counts that are in no batch yet.
 const fileName = "activity"
 
-// IsEmpty reports whether there is nothing to offer.
+// IsEmpty reports whether the meter has no counts or uptimes to offer to the state machine.
 func (m *Meter) IsEmpty() bool {
 	m.drain()
 	m.saving.Lock()
@@ -35,14 +36,15 @@ func isEmpty(batch *fsmpb.ActivityBatch) bool {
 	return len(batch.GetCounts())+len(batch.GetUptimes()) == 0
 }
 
-// Batch returns the counts that are to go into the state next, nil if there are none, and whether
-// others wait behind them. taken is the number of the node's last batch in the newest state.
+// Batch returns the counts that are to go into the state next, or nil if there are none. hasMore
+// reports whether further counts wait behind them. taken is the number of this node's last batch
+// that the newest state has taken in.
 func (m *Meter) Batch(taken uint64) (batch *fsmpb.ActivityBatch, hasMore bool, err error) {
 	m.saving.Lock()
 	defer m.saving.Unlock()
 	m.mu.Lock()
 	if m.batch.GetNumber() <= taken || isEmpty(m.batch) {
-		// Of two callers, the later may have read the state earlier.
+		// taken may be out of date: of two callers, the later one may have read the state earlier.
 		m.batch = &fsmpb.ActivityBatch{NodeId: m.cfg.NodeID, Number: max(taken, m.batch.GetNumber()) + 1}
 		m.isUnsaved = true
 		for s, count := range m.open {
@@ -115,7 +117,7 @@ func (m *Meter) load() error {
 	if err := errors.Join(options.UnmarshalFrom(in, &offered), options.UnmarshalFrom(in, &open)); err != nil {
 		return fmt.Errorf("read %s: %w", path, err)
 	}
-	if open.GetNodeId() != m.cfg.NodeID { // the directory is a copy
+	if open.GetNodeId() != m.cfg.NodeID { // the directory was copied from another node
 		return nil
 	}
 	m.batch = &offered

@@ -25,13 +25,15 @@ const (
 // quietModules is the width of the white border that readers need (ISO 18004).
 const quietModules = 4
 
-// Transfer is a SEPA credit transfer. Reference is one by ISO 11649, and BIC may be empty.
+// Transfer is a SEPA credit transfer. Reference is a creditor reference (ISO 11649), and BIC may be
+// empty.
 type Transfer struct {
 	Name, IBAN, BIC, Reference string
 	Cents                      int64
 }
 
-// payload is that of version 2, in UTF-8. A long name is cut, as banks do.
+// payload returns the text of the QR code, in version 2 of the format and in UTF-8. A long name is
+// cut, as banks do.
 func (t Transfer) payload() (string, error) {
 	name := []rune(strings.Join(strings.Fields(t.Name), " "))
 	iban := withoutSpaces(t.IBAN)
@@ -54,7 +56,7 @@ func (t Transfer) payload() (string, error) {
 // economicArea has the countries of the EEA, whose accounts need no BIC.
 const economicArea = "AT BE BG CY CZ DE DK EE ES FI FR GR HR HU IE IS IT LI LT LU LV MT NL NO PL PT RO SE SI SK"
 
-// CheckAccount says why a code cannot name an account.
+// CheckAccount returns an error that says why a QR code cannot name the account, or nil if it can.
 func CheckAccount(iban, bic string) error {
 	switch {
 	case registry.Mod97(iban) != 1:

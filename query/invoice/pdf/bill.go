@@ -8,7 +8,7 @@ import (
 	"cadastre/registry"
 )
 
-// codeWidth is that of the QR code with its border, in millimetres.
+// codeWidth is the width of the QR code with its border, in millimetres.
 const codeWidth = 42.0
 
 // bill draws what a payment request asks for, and how to pay it.
@@ -41,7 +41,8 @@ func (s *sheet) bill(b *invoice.Bill) {
 	}
 }
 
-// toCopy draws in large print what the customer enters at her bank, unless it is empty.
+// toCopy draws in large print a value that the customer enters at their bank, below its label. It
+// draws nothing if there are no groups.
 func (s *sheet) toCopy(label string, groups ...string) {
 	large := (style{size: 14, isBold: true})
 	if len(groups) > 0 {
@@ -51,7 +52,8 @@ func (s *sheet) toCopy(label string, groups ...string) {
 	}
 }
 
-// code fills all dark modules as one path, so that no viewer shows seams between them.
+// code draws the QR code. It fills all dark modules as one path, so that no viewer shows seams
+// between them.
 func (s *sheet) code(rows [][]bool) {
 	size := codeWidth / float64(len(rows))
 	s.SetFillColor(0, 0, 0)

@@ -27,17 +27,20 @@ func systemFontDirs() []string {
 type fonts struct {
 	dirs []string
 	own  *font.Face
-	// files is nil until a character has needed one.
+	// files lists the font files in dirs. It is nil until a character is missing from the built-in
+	// font.
 	files []*fontFile
-	// found has the first font with each character that was asked for, nil if none has it.
+	// found caches, for each character that was asked for, the first font that has it, or nil if no
+	// font does.
 	found map[rune]*font.Face
-	// previous is the font from a file that the line being shaped has used last.
+	// previous is the last font from a file that was used in the line being shaped.
 	previous  *font.Face
 	segmenter shaping.Segmenter
 	shaper    shaping.HarfbuzzShaper
 }
 
-// fontFile is read only as far as it is needed. Both lists have an entry for each font in it.
+// fontFile is a file with one or more fonts, which is read only as far as it is needed. characters
+// and faces each have an entry for every font in the file.
 type fontFile struct {
 	path       string
 	characters []font.Cmap
@@ -65,8 +68,8 @@ func (f *fonts) builtIn() *font.Face {
 
 func (f *fonts) isBuiltIn(r rune) bool { return hasOutline(f.builtIn(), r) }
 
-// ResolveFace is how the shaper asks for the font of a character. A line stays with its font while it can,
-// since a sign must come from the font of its letter.
+// ResolveFace returns the font for a character; the shaper calls it. A line keeps its font for as
+// long as it can, because a combining mark must come from the same font as its letter.
 func (f *fonts) ResolveFace(r rune) *font.Face {
 	if f.isBuiltIn(r) {
 		return f.builtIn()
@@ -149,7 +152,8 @@ func (f *fonts) fontFiles() []*fontFile {
 	}
 	f.files = []*fontFile{}
 	for _, dir := range f.dirs {
-		_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error { // most machines lack some of them
+		// most machines lack some of the directories
+		_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error {
 			if slices.Contains([]string{".ttf", ".otf", ".ttc"}, strings.ToLower(filepath.Ext(path))) {
 				if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() <= maxFontBytes {
 					f.files = append(f.files, &fontFile{path: path})

@@ -55,7 +55,7 @@ type Printer struct {
 	logoSize       image.Point
 }
 
-// NewPrinter returns one that looks in the machine's font directories for characters that the
+// NewPrinter returns a Printer that looks in the machine's font directories for characters that the
 // built-in font lacks.
 func NewPrinter() *Printer { return &Printer{fonts: fonts{dirs: systemFontDirs()}} }
 
@@ -153,7 +153,8 @@ func (s *sheet) newPage() {
 	s.block(left, y, right-left, faint(), true, s.words.Text("invoice.page", "title", s.title(), "page", strconv.Itoa(s.PageNo())))
 }
 
-// room begins a new page unless the height fits on this one, and reports whether it did.
+// room begins a new page unless the height fits on the current page. It reports whether it began a
+// new page.
 func (s *sheet) room(height float64) bool {
 	isFull := s.y+height > s.bottom
 	if isFull {
@@ -168,7 +169,8 @@ func (s *sheet) rule(from, y float64) {
 	s.Line(from, y, right, y)
 }
 
-// block draws texts below each other within a width, leaves out empty ones, and returns where it ends.
+// block draws texts below each other, wrapped to width, and leaves out empty ones. It returns the y
+// coordinate below the last line.
 func (s *sheet) block(x, y, width float64, st style, alignsRight bool, texts ...string) float64 {
 	for _, text := range texts {
 		for _, line := range s.wrap(text, width, st) {
@@ -229,7 +231,8 @@ func (s *sheet) head() {
 	s.y += 6
 }
 
-// facts draws pairs of a label's key and a value, but for those without a value.
+// facts draws a line for each pair of arguments: the catalogue key of a label, and a value. It
+// skips pairs with an empty value.
 func (s *sheet) facts(pairs ...string) {
 	for pair := range slices.Chunk(pairs, 2) {
 		if pair[1] != "" {
@@ -259,7 +262,9 @@ func (s *sheet) lines() {
 	s.room(30)
 	heading()
 	for _, line := range s.d.Lines {
-		if line.Tax != nil { // first, because a number after a right-to-left name would join it
+		// The tax comes first, because a number after a right-to-left name would be displayed as
+		// part of the name.
+		if line.Tax != nil {
 			line.Description = "(" + s.taxLabel(line.Tax) + ") " + line.Description
 		}
 		if s.room(float64(len(s.wrap(line.Description, descriptionWidth, plain()))) * plain().lineHeight()) {
@@ -275,7 +280,8 @@ func (s *sheet) taxRate(tax *invoice.BillingTax) string {
 	return s.words.Text("invoice.vat", "rate", s.words.Number(cmp.Or(tax.Rate, "0")))
 }
 
-// taxLabel tells the taxes of one document apart.
+// taxLabel returns a short name for a tax, which tells it apart from the other taxes of the
+// document.
 func (s *sheet) taxLabel(tax *invoice.BillingTax) string {
 	names := map[registry.TaxCategory]string{registry.TaxExempt: s.words.Text("invoice.exempt"), registry.TaxReverseCharge: s.words.Text("invoice.reverse_charge")}
 	return cmp.Or(names[registry.TaxCategory(tax.Category)], s.taxRate(tax))

@@ -24,6 +24,7 @@ const (
 	shapingSize = 1000 // an em, large enough that rounding does not show
 )
 
+// isSimple reports whether the PDF library can set the text by itself, without shaping.
 func (s *sheet) isSimple(text string) bool {
 	return !strings.ContainsFunc(text, func(r rune) bool {
 		isAlphabet := unicode.In(r, unicode.Latin, unicode.Greek, unicode.Cyrillic, unicode.Armenian, unicode.Georgian, unicode.Common)
@@ -41,7 +42,8 @@ func (s *sheet) setStyle(st style) {
 	s.SetFillColor(st.grey, st.grey, st.grey)
 }
 
-// withKnownCharacters writes those without a font as code points.
+// withKnownCharacters collapses the white space in text, and replaces each character that no font
+// has with its code point. It adds such characters to s.missing.
 func (s *sheet) withKnownCharacters(text string) string {
 	var known []rune
 	for _, r := range strings.Join(strings.Fields(text), " ") {
@@ -101,7 +103,8 @@ func (s *sheet) shape(line string) (runs []shaping.Output) {
 	for _, run := range s.fonts.segmenter.Split(in, s.fonts) {
 		runs = append(runs, s.fonts.shaper.Shape(run))
 	}
-	for from := 0; from < len(runs); from++ { // a stretch against the line's direction has its own order
+	// reverse each stretch of runs that goes against the line's direction
+	for from := 0; from < len(runs); from++ {
 		to := from
 		for to < len(runs) && (runs[to].Direction.Progression() != in.Direction.Progression() || to > from && isNumberWithin(&in, &runs[to])) {
 			to++
@@ -122,7 +125,8 @@ func isNumberWithin(in *shaping.Input, run *shaping.Output) bool {
 	return in.Direction == di.DirectionLTR && !slices.ContainsFunc(text, unicode.IsLetter) && slices.ContainsFunc(text, unicode.IsDigit)
 }
 
-// directionOf returns that of the first letter. Only right-to-left text isolates its values, so such a mark counts as its letter.
+// directionOf returns the direction of the line's first letter. An isolate mark (FSI) counts as a
+// right-to-left letter, because only right-to-left text isolates its values.
 func directionOf(line string) di.Direction {
 	for _, r := range line {
 		switch properties, _ := bidi.LookupRune(r); properties.Class() {
@@ -135,7 +139,7 @@ func directionOf(line string) di.Direction {
 	return di.DirectionLTR
 }
 
-// draw sets a line from x on, on the baseline y.
+// draw draws a line of text that begins at x, on the baseline y.
 func (s *sheet) draw(x, y float64, line string, st style) {
 	s.setStyle(st)
 	if s.isSimple(line) {
