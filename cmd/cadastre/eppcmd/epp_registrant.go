@@ -45,8 +45,8 @@ func (r *registrantFlags) checks() (checks []eppxml.RegistrantCheck, err error) 
 	return checks, nil
 }
 
-// elements returns the extension element for a create or an update, or none without the flags. An
-// empty flag removes the value.
+// elements returns the extension element for a contact's create or update, or nothing if none of
+// the flags is given. A flag with an empty value removes the stored value.
 func (r *registrantFlags) elements(f *pflag.FlagSet, verb string) ([][]byte, error) {
 	checks, err := r.checks()
 	if err != nil {

@@ -61,7 +61,8 @@ the present one is looked up, and shown.` + manyHelp,
 	return group
 }
 
-// lookUpExpiry asks when a domain expires and says so, for who wants to repeat the renewal.
+// lookUpExpiry asks the server when a domain expires. It also prints the date, so that the user can
+// repeat the renewal without renewing twice.
 func lookUpExpiry(ctx context.Context, a *cli.App, client *eppclient.Client, name string) (time.Time, error) {
 	info := &eppxml.DomainInfo{Name: name}
 	if err := withASCIINames(info); err != nil {
@@ -79,7 +80,7 @@ func lookUpExpiry(ctx context.Context, a *cli.App, client *eppclient.Client, nam
 	return at, nil
 }
 
-// printExpiry names the date that a refused renewal should have had, if that was wrong.
+// printExpiry prints the domain's real expiry date if a refused renewal gave a different date.
 func printExpiry(ctx context.Context, a *cli.App, client *eppclient.Client, renewal *eppxml.DomainRenew) {
 	response, err := client.Do(ctx, &eppxml.DomainInfo{Name: renewal.Name}, NewClTRID())
 	if err != nil || !response.OK() {

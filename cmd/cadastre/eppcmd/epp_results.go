@@ -16,12 +16,12 @@ import (
 	"cadastre/query/listing"
 )
 
-// resultColumns head the file of results.
+// resultColumns is the header line of the results file.
 const resultColumns = "name,code,message\n"
 
-// underWay begins the message of a command that was sent, or is about to be: its line has no code.
-// For a renewal the expiry follows that it goes out from, by which a repetition can tell whether it
-// was done.
+// underWay begins the message of a command that was sent or is about to be sent. Such a line has no
+// code. For a renewal, the message also has the expiry date before the renewal, from which a retry
+// can tell whether the renewal took effect.
 const underWay = "sent"
 
 // manyResult is the result of the command for one domain; its code is 0 while it is unknown.
@@ -30,8 +30,9 @@ type manyResult struct {
 	message string
 }
 
-// manyResults is the file that tells what is done. While commands are sent, lines are added to it,
-// of which the last for a name counts; afterwards it has one for each.
+// manyResults is the results file, which records the domains that are done. While commands are
+// sent, lines are appended, and the last line for a name counts. At the end the file is rewritten
+// with one line for each name.
 type manyResults struct {
 	path   string
 	byName map[string]manyResult
@@ -39,8 +40,9 @@ type manyResults struct {
 	file   *os.File
 }
 
-// readManyResults reads the file of an earlier start; there may be none. done is how messages of
-// successes begin.
+// readManyResults reads the results file of an earlier run, if there is one. done is the word with
+// which this command's success messages begin, such as "renewed". A file with another command's
+// successes is refused.
 func readManyResults(path, done string) (*manyResults, error) {
 	r := &manyResults{path: path, byName: map[string]manyResult{}}
 	if path == "" {
@@ -88,15 +90,16 @@ func (r manyResult) isDone() bool { return r.code >= 1000 && r.code < 2000 }
 
 func (r *manyResults) isDone(name string) bool { return r.byName[name].isDone() }
 
-// sentFrom reports whether the command may have been sent before without an answer, and for a
-// renewal from which expiry.
+// sentFrom reports whether the command may already have been sent without getting an answer. For a
+// renewal, it also returns the expiry date that the command gave.
 func (r *manyResults) sentFrom(name string) (expires time.Time, isSent bool) {
 	result, known := r.byName[name]
 	rest, isSent := strings.CutPrefix(result.message, underWay)
 	if !known || result.code != 0 || !isSent {
 		return time.Time{}, false
 	}
-	expires, _ = time.Parse(time.DateOnly, strings.TrimPrefix(rest, " expires_at ")) // none if it is no renewal
+	// zero unless the command is a renewal
+	expires, _ = time.Parse(time.DateOnly, strings.TrimPrefix(rest, " expires_at "))
 	return expires, true
 }
 
@@ -110,7 +113,7 @@ func (r *manyResults) count(items []manyItem) (done int) {
 	return done
 }
 
-// open makes the file ready to be added to.
+// open rewrites the file and opens it for appending.
 func (r *manyResults) open(items []manyItem) (err error) {
 	if err := r.write(items); err != nil {
 		return err
@@ -119,7 +122,8 @@ func (r *manyResults) open(items []manyItem) (err error) {
 	return err
 }
 
-// add notes a result. What is noted of a command that is about to be sent must be on disk before.
+// add records a result. A result without a code announces a command that is about to be sent, so it
+// is synced to disk before add returns.
 func (r *manyResults) add(name string, result manyResult) error {
 	r.set(name, result)
 	if _, err := r.file.Write(resultLine(name, result)); err != nil {
@@ -143,7 +147,7 @@ func resultLine(name string, result manyResult) []byte {
 	return line.Bytes()
 }
 
-// close leaves one line for each name, in the order of the domains.
+// close rewrites the file with one line for each name, in the order of items.
 func (r *manyResults) close(items []manyItem) error {
 	return errors.Join(r.file.Close(), r.write(items))
 }

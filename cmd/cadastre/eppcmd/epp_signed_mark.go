@@ -8,8 +8,8 @@ import (
 	"cadastre/internal/textfile"
 )
 
-// readSignedMark returns the element for a file as the clearinghouse issues it. Only what stands
-// between its BEGIN and END lines counts.
+// readSignedMark reads a signed mark file as the Trademark Clearinghouse issues it, and returns the
+// encodedSignedMark element. Only the text between the BEGIN and END lines is used.
 func readSignedMark(file string) ([]byte, error) {
 	text, err := textfile.ReadFile(file)
 	if err != nil {

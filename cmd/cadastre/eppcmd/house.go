@@ -12,7 +12,8 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// houseFlags say how staff reach the cluster, to give orders for the house registrar.
+// houseFlags are the flags with which staff connect to the cluster and give orders for the house
+// registrar, the registrar that the registry runs itself.
 type houseFlags struct {
 	cli.ConnFlags
 	reason       string
@@ -48,14 +49,16 @@ func renameInHelp(cmd *cobra.Command) {
 	}
 }
 
-// houseTransport carries frames over the admin service.
+// houseTransport carries EPP frames over the admin service.
 type houseTransport struct {
 	app    *cli.App
 	client *cli.Client
 	flags  *houseFlags
 }
 
-// open fails at once if there is no house registrar, so that no order counts as unanswered.
+// open returns an EPP client that sends its commands over the admin service. It first sends an
+// empty frame in order to fail at once if there is no house registrar. Otherwise the first order
+// would count as unanswered.
 func (f *houseFlags) open(ctx context.Context, a *cli.App) (*eppclient.Client, error) {
 	client, err := f.Dial(ctx)
 	if err != nil {

@@ -12,7 +12,8 @@ import (
 	"cadastre/escrow/sealed"
 )
 
-// newFiles are files without their names yet, which are removed unless they get them.
+// newFiles holds temporary files until they get their final names. Files that get no final name are
+// removed.
 type newFiles struct {
 	dir  string
 	open []*os.File
@@ -27,8 +28,8 @@ func (n *newFiles) create() (*os.File, error) {
 	return f, nil
 }
 
-// name gives the files that were made last, which are on disk then, their names, and returns their
-// paths.
+// name syncs the last len(names) files that were created, renames them to the given names, and
+// returns their paths.
 func (n *newFiles) name(names ...string) (paths []string, _ error) {
 	if len(names) == 0 || len(names) > len(n.open) {
 		return nil, errors.New("write the deposit: the node sent too few files")
@@ -42,19 +43,19 @@ func (n *newFiles) name(names ...string) (paths []string, _ error) {
 	return paths, nil
 }
 
-// remove closes all and removes those that have no name of their own.
+// remove closes all files and removes those that still have their temporary names.
 func (n *newFiles) remove() {
 	for _, f := range n.open {
-		_ = f.Close() // what has a name is on disk
+		_ = f.Close() // the files that are kept have been synced
 		_ = os.Remove(f.Name())
 	}
 }
 
-// depositKeys are the recipient's and our own.
+// depositKeys holds the OpenPGP keys of the recipient (to) and of the registry, which signs (by).
 type depositKeys struct{ to, by sealed.Keys }
 
-// seal packs the deposit in the first of the files into further ones, and returns how many parts it
-// has.
+// seal encrypts the deposit in the first of the files, splits it into parts, and adds a file for
+// each part and each signature. It returns the number of parts.
 func (k *depositKeys) seal(files *newFiles, name escrow.FileName, at time.Time, partMB uint32) (parts int, _ error) {
 	message, err := files.create()
 	if err != nil {

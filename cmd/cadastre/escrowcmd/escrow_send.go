@@ -15,7 +15,7 @@ import (
 	"cadastre/internal/pause"
 )
 
-// depositPoll is how often "escrow send" asks how far the deposits are.
+// depositPoll is how often "escrow send" polls the status of the deposits.
 const depositPoll = 500 * time.Millisecond
 
 func newEscrowSendCommand(a *cli.App) *cobra.Command {
@@ -61,14 +61,15 @@ is 1 if an attempt fails or --wait runs out; the cluster keeps trying.`,
 	return cmd
 }
 
-// awaitDeposits shows the deposits once each is closed or has failed. It connects again each time:
-// the node that it asked may die.
+// awaitDeposits waits until each deposit is closed or has failed, at most for wait, and prints the
+// status. It connects anew for each poll, because the node that it last asked may have died.
 func awaitDeposits(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, send *fsmpb.EscrowSend, wait time.Duration) error {
 	for end := time.Now().Add(wait); ; {
 		var recipients []escrowRecipient
 		var members *clusterpb.MembersResponse
 		if err := flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) (err error) {
-			members, _ = client.Members(ctx, &clusterpb.MembersRequest{}) // not for staff of some TLDs
+			// refused for staff who are limited to some TLDs
+			members, _ = client.Members(ctx, &clusterpb.MembersRequest{})
 			recipients, err = readEscrowStatus(ctx, client, &clusterpb.EscrowStatusRequest{Tld: send.GetTld(), DayMs: send.GetDayMs()})
 			return err
 		}); err != nil {

@@ -14,7 +14,7 @@ import (
 	"cadastre/query/holds"
 )
 
-// escrowRecipient is the output of "cadastre escrow status --json" for each.
+// escrowRecipient is the output of "cadastre escrow status --json" for one recipient.
 type escrowRecipient struct {
 	TLD      string          `json:"tld"`
 	To       string          `json:"to"`
@@ -75,7 +75,8 @@ again), reporting (it has arrived, ICANN is yet to be told), reported, delivered
 	return cmd
 }
 
-// senderNote explains why deposits are never sent, to those who may see the nodes.
+// senderNote returns a note if no node is configured to send deposits. It returns "" if the caller
+// may not list the nodes.
 func senderNote(ctx context.Context, client *cli.Client, recipients []escrowRecipient) string {
 	if len(recipients) == 0 {
 		return ""
@@ -87,7 +88,7 @@ func senderNote(ctx context.Context, client *cli.Client, recipients []escrowReci
 	return "\nNo node that answers sends deposits: set [escrow] in a node's configuration. See docs/operators/icann.md."
 }
 
-// depositDay reads --date; 0 for none.
+// depositDay parses the value of --date into Unix milliseconds. It returns 0 for an empty value.
 func depositDay(date string) (ms int64, _ error) {
 	if date == "" {
 		return 0, nil

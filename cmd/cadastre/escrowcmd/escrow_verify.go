@@ -84,8 +84,9 @@ too.`,
 	return cmd
 }
 
-// expandDirs puts the deposits in a directory in its place. What has none stays, for its reader
-// to say what is wrong.
+// expandDirs replaces each directory in paths with the deposit files in it. Any other path, and a
+// directory without deposits, stays in the list, so that the code that reads it reports what is
+// wrong.
 func expandDirs(paths []string) (files []string) {
 	for _, path := range paths {
 		before := len(files)
@@ -102,7 +103,7 @@ func expandDirs(paths []string) (files []string) {
 	return files
 }
 
-// depositCheck checks files with the keys for them.
+// depositCheck verifies deposit files. Its keys and the TLD's policy are optional.
 type depositCheck struct {
 	key, signer sealed.Keys
 	tld         *registry.TLD
@@ -129,7 +130,7 @@ func (c *depositCheck) readKeys(keyFile, signerFile string) (err error) {
 	return err
 }
 
-// deposit checks one, of one file or of several parts.
+// deposit verifies one deposit, which is one file or several parts.
 func (c *depositCheck) deposit(parts []string) (report *escrow.Report, err error) {
 	found := []escrow.Finding{}
 	note := func(code string, err error) {
@@ -151,7 +152,7 @@ func (c *depositCheck) deposit(parts []string) (report *escrow.Report, err error
 		if i == 0 {
 			packing = sealed.PackingOf(f)
 		}
-		if filepath.Ext(file) == ".ryde" { // recipients take nothing else under that name
+		if filepath.Ext(file) == ".ryde" { // recipients accept only encrypted files as .ryde
 			packing = sealed.Encrypted
 		}
 		pieces = append(pieces, f)
@@ -205,7 +206,8 @@ func (c *depositCheck) encrypted(check escrow.Check, in io.Reader, isSigned bool
 	return report, err
 }
 
-// signature checks the signature beside a file, if it is known whose it should be.
+// signature verifies the .sig file beside a file, and rewinds f. It does nothing if no signer's key
+// was given.
 func (c *depositCheck) signature(file string, f *os.File) error {
 	if len(c.signer) == 0 {
 		return nil

@@ -79,7 +79,7 @@ Without --sign-key the node signs, with its escrow.pgp_key_file.`,
 	return cmd
 }
 
-// check refuses what makes no sense before anybody is asked.
+// check validates the flags and reads the key files, before any node is called.
 func (w *depositWrite) check(tld string) (err error) {
 	if _, err := escrow.ParseType(w.request.GetType()); err != nil {
 		return &cli.UsageError{Reason: "--type: " + err.Error()}
@@ -102,8 +102,9 @@ func (w *depositWrite) check(tld string) (err error) {
 	return err
 }
 
-// followPolicy takes what the flags leave open from the first recipient of such deposits, or else
-// from the first of all.
+// followPolicy takes the settings that the flags leave open from a recipient in the TLD's policy.
+// It uses the first recipient of the same kind of deposit (thin or not), or else the first
+// recipient of all.
 func (w *depositWrite) followPolicy(cmd *cobra.Command, client *cli.Client) error {
 	tld, err := client.GetTLD(cmd.Context(), &clusterpb.GetTLDRequest{Name: w.request.GetTld()})
 	if err != nil {
@@ -144,7 +145,7 @@ type WrittenDeposit struct {
 	Watermark string            `json:"watermark"`
 	Objects   map[string]uint64 `json:"objects"`
 	Omitted   uint64            `json:"omitted_names"`
-	// NotHeld counts what the registry has and no deposit holds.
+	// NotHeld counts the data that the registry has but that no deposit contains.
 	NotHeld         map[string]uint64 `json:"not_held,omitempty"`
 	counts, notHeld []string
 }
@@ -163,7 +164,8 @@ func (d *WrittenDeposit) text() string {
 	return text + "Only a backup holds everything.\n"
 }
 
-// run writes the deposit into files that get their names when they are whole.
+// run writes the deposit into temporary files, and gives them their final names when they are
+// complete.
 func (w *depositWrite) run(ctx context.Context, client *cli.Client) (*WrittenDeposit, error) {
 	files := &newFiles{dir: w.dir}
 	defer files.remove()

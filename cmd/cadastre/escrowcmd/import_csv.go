@@ -108,7 +108,8 @@ func newImportCSVCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	return cmd
 }
 
-// fileList is a flag that keeps all its values. Its type is that of a flag with one, as it was released.
+// fileList is a repeatable flag that collects its values. It reports the type "string", because the
+// flag was released with that type.
 type fileList []string
 
 func (l *fileList) String() string { return strings.Join(*l, " ") }
@@ -130,7 +131,7 @@ type tableImport struct {
 	sheets []string
 }
 
-// chooseSheets gives each value of --sheet to its table.
+// chooseSheets assigns each value of --sheet to its table.
 func (o *tableImport) chooseSheets() error {
 	s := &o.source
 	files := map[string]string{"domains": s.Domains, "contacts": s.Contacts, "hosts": s.Hosts, "registrars": s.Registrars}
@@ -164,7 +165,8 @@ func (o *tableImport) chooseSheets() error {
 	return nil
 }
 
-// runOrPropose lets a dry run go on with a map that it has proposed, so that it shows what the rows lack too.
+// runOrPropose runs the import. If a dry run stops because it has proposed a map for unknown
+// headings, the dry run is repeated with that map, so that it also shows what the rows lack.
 func (o *tableImport) runOrPropose(ctx context.Context, a *cli.App, flags *cli.ConnFlags, first string) error {
 	err := o.run(ctx, a, flags, &o.source, first)
 	proposed, isProposed := errors.AsType[*migration.MapProposedError](err)

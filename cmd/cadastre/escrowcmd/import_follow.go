@@ -15,7 +15,7 @@ import (
 	"cadastre/registry"
 )
 
-// followFlags are those of the commands that begin and end following.
+// followFlags are the flags of "import follow" and "import finish".
 type followFlags struct{ tld, reason string }
 
 func (f *followFlags) register(cmd *cobra.Command) {

@@ -28,7 +28,7 @@ begins at the import, and is listed with all that will be charged.
 
 ` + importHelp
 
-// importHelp is true of every import.
+// importHelp is the help text that applies to every import.
 const importHelp = `The TLD must be here, with its policy. What the rules would refuse of a new object, such as a reserved
 name, is taken over and listed. No message is sent. Nothing is deleted, unless the TLD follows the other
 registry: it then becomes equal to the files (see "cadastre import follow").
@@ -38,7 +38,8 @@ report. Started again, an import continues where it stopped. Objects that only i
 the values of a corrected file. At the end the objects and the zone are read back. The exit status is 1
 if they differ from the files; the report has file and line, and the name by which --accept takes a loss.`
 
-// objectImport is an import, and the cluster as its migration.Registry.
+// objectImport holds the flags and the connection of an import. It implements migration.Registry
+// and migration.Follower by calling the cluster.
 type objectImport struct {
 	client               *cli.Client
 	app                  *cli.App
@@ -68,11 +69,14 @@ func (o *objectImport) register(cmd *cobra.Command) {
 	f.StringVar(&o.report, "report", "", "where all findings are listed (default: FILE.skipped)")
 }
 
-// options asks the cluster what it has.
+// options builds the options of the import from the flags and from the cluster's time, TLDs and
+// registrars.
 func (o *objectImport) options(ctx context.Context) (*migration.Options, error) {
 	ctx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
 	defer cancel()
-	if _, err := o.Import(ctx, nil, migration.Check); err != nil { // who may not import learns it before hours of reading
+	// An empty import checks the permission, so that a caller who lacks it does not find out only
+	// after hours of reading.
+	if _, err := o.Import(ctx, nil, migration.Check); err != nil {
 		return nil, err
 	}
 	clock, clockErr := o.client.ClockGet(ctx, &clusterpb.ClockGetRequest{})
@@ -110,7 +114,8 @@ func (o *objectImport) options(ctx context.Context) (*migration.Options, error) 
 	return options, nil
 }
 
-// run imports a source whose first file is named.
+// run imports a source. first is the path of the source's first file, from which the default name
+// of the report is derived.
 func (o *objectImport) run(ctx context.Context, a *cli.App, flags *cli.ConnFlags, source migration.Source, first string) (err error) {
 	for _, name := range o.accept {
 		if err := migration.CheckLossName(name); err != nil {
@@ -150,11 +155,12 @@ func (o *objectImport) run(ctx context.Context, a *cli.App, flags *cli.ConnFlags
 	if err := errors.Join(err, o.printSummary(summary)); err != nil || summary.Misfits == 0 {
 		return err
 	}
-	a.Printf("Not everything fits: see %s.\n", o.report) // the summary ends as it does when all is well
+	a.Printf("Not everything fits: see %s.\n", o.report) // the summary's ending does not show that
 	return &cli.ExitStatusError{Status: cli.ExitError}
 }
 
-// raiseSerials continues above those of the old zones: secondaries that hold one would not copy an older one.
+// raiseSerials raises each zone's serial above the serial of the old registry's zone. A secondary
+// that holds the old zone would not copy a zone with a lower serial.
 func (o *objectImport) raiseSerials(ctx context.Context, compared *migration.ZoneComparison) error {
 	if compared == nil || o.dryRun {
 		return nil

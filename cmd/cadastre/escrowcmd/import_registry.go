@@ -19,18 +19,20 @@ import (
 	"cadastre/zone"
 )
 
-// This file makes the cluster a migration.Registry.
+// This file implements migration.Registry with calls to the cluster.
 
 const (
-	// importTimeout bounds the time in which calls fail one after another, or a zone makes no progress: an
-	// election and a restart take less.
+	// importTimeout limits how long calls may keep failing, or a zone may make no progress. It is
+	// longer than an election or a restart takes.
 	importTimeout = 2 * time.Minute
 	importRetry   = 500 * time.Millisecond
-	// keyTroubleTimeout is the same for a zone whose keys need an operator, which is the likely cause.
+	// keyTroubleTimeout replaces importTimeout for a zone whose keys need an operator, since the
+	// keys are the likely cause when such a zone makes no progress.
 	keyTroubleTimeout = 20 * time.Second
-	// zonePollLimit is the longest pause between two questions about a zone.
+	// zonePollLimit is the longest pause between two polls of a zone's status.
 	zonePollLimit = 2 * time.Second
-	// fewWaiting changes leave with one publication. Registrars of a live TLD may keep adding so many.
+	// fewWaiting is a number of waiting changes that one publication takes in full. In a live TLD,
+	// registrars may keep about that many changes waiting all the time.
 	fewWaiting = 200
 )
 
@@ -63,7 +65,7 @@ func (o *objectImport) Reserve(ctx context.Context, tld registry.DomainName, lab
 // AwaitZone implements migration.Registry.
 func (o *objectImport) AwaitZone(ctx context.Context, tld registry.DomainName) (whyNot string, _ error) {
 	var last *clusterpb.ZoneStatus
-	var enough uint64 // the publication that has all changes of the import
+	var enough uint64 // the count of publications at which all changes of the import are published
 	for progressAt, wait := time.Now(), 10*time.Millisecond; ; wait = min(2*wait, zonePollLimit) {
 		var z *clusterpb.ZoneStatus
 		err := retry(ctx, func(ctx context.Context) error {
@@ -74,7 +76,7 @@ func (o *objectImport) AwaitZone(ctx context.Context, tld registry.DomainName) (
 			return err
 		})
 		if enough == 0 && z.GetWaiting() <= fewWaiting {
-			enough = z.GetPublications() + 2 // one may be under way
+			enough = z.GetPublications() + 2 // the next publication may have begun already
 		}
 		if z.GetPublications() != last.GetPublications() {
 			progressAt = time.Now()
@@ -121,7 +123,7 @@ func (o *objectImport) EachPublished(ctx context.Context, tld registry.DomainNam
 	return nil
 }
 
-// retry makes a call again while the cluster cannot answer.
+// retry repeats a call while the cluster cannot answer, for up to importTimeout.
 func retry(ctx context.Context, call func(context.Context) error) error {
 	began := time.Now()
 	for {
