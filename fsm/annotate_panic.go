@@ -11,9 +11,9 @@ import (
 	"cadastre/store"
 )
 
-// annotatePanic returns the value to panic with, after applying the entry panicked at the given
-// command. A defect names the entry, so that an operator can have it skipped; a failing disk and a
-// Halt are no such.
+// annotatePanic returns the value with which to panic again after the command at position place of
+// the entry has panicked. The panic of a bug becomes a core.Halt that names the entry, so that an
+// operator can have the entry skipped. A disk failure and an existing Halt are returned unchanged.
 func annotatePanic(reason any, e *Entry, place uint32, job string) any {
 	switch reason.(type) {
 	case *store.Fault, *core.Halt:

@@ -7,8 +7,9 @@ import (
 	"cadastre/store"
 )
 
-// DryRun applies commands to a trial of the state, each as an entry of its own, and returns their
-// results up to the first refusal. No tick runs between or after them. An error of stopped ends it.
+// DryRun applies commands to a trial transaction that is never committed, each as an entry of its
+// own, and returns their results up to and including the first refusal. No tick runs between or
+// after them. It calls stopped before each command, and gives up if that returns an error.
 func DryRun(tx *store.ReadTx, commands []*fsmpb.Command, stopped func() error) (results []*fsmpb.Result, _ error) {
 	trial := tx.Trial()
 	for _, command := range commands {

@@ -5,7 +5,7 @@ import (
 	"cadastre/registry"
 )
 
-// ResultError returns the refusal that the result stands for, nil if it is none.
+// ResultError returns the refusal in the result as an error, or nil if the result is a success.
 func ResultError(result *fsmpb.Result) error {
 	code := registry.Code(result.GetCode())
 	if code.IsSuccess() {

@@ -13,16 +13,19 @@ import (
 	"cadastre/store"
 )
 
-// An entry at which applying panics would end every node, again at each start. An operator can have
-// all nodes skip it: they then apply an envelope in its place that holds it as it was.
+// An entry that panics when it is applied would crash every node, and would do so again at each
+// restart. An operator can have all nodes skip such an entry. The nodes then apply a substitute
+// envelope, which holds the original data in its skipped field.
 
 // skippedField is the number of Envelope.skipped.
 const skippedField protowire.Number = 4
 
-// digestLen are enough to tell a mistyped index; nobody has a reason to forge one.
+// digestLen is the number of bytes in the digest of an entry. That is enough to detect a mistyped
+// index, and nobody has a reason to forge a digest.
 const digestLen = 8
 
-// EntryDigest names the data of an entry, whether it is skipped or not.
+// EntryDigest returns a short hash of an entry's data. The hash is the same before and after the
+// entry is skipped.
 func EntryDigest(data []byte) string {
 	if skipped := skippedData(data); len(skipped) > 0 {
 		data = skipped
@@ -31,7 +34,7 @@ func EntryDigest(data []byte) string {
 	return hex.EncodeToString(sum[:digestLen])
 }
 
-// SkippedEntry returns what is applied in the place of an entry with the data.
+// SkippedEntry returns the envelope that is applied instead of the entry with the given data.
 func SkippedEntry(data []byte) []byte {
 	if len(skippedData(data)) > 0 {
 		return data
@@ -40,7 +43,7 @@ func SkippedEntry(data []byte) []byte {
 	return protowire.AppendBytes(protowire.AppendTag(out, skippedField, protowire.BytesType), data)
 }
 
-// skippedData returns the data of an entry that is skipped, nil of any other.
+// skippedData returns the original data of a skipped entry, or nil if the entry is not skipped.
 func skippedData(data []byte) []byte {
 	envelope := &fsmpb.Envelope{}
 	if proto.Unmarshal(data, envelope) != nil {
@@ -49,9 +52,10 @@ func skippedData(data []byte) []byte {
 	return envelope.GetSkipped()
 }
 
-// skip refuses every command of a skipped entry, so that a node which asks again with the same
-// request does not bring it back. Nothing else of it takes effect; the note makes the state differ
-// from one in which it was applied, and the hold keeps its cause from coming back.
+// skip stores a refusal for every command of a skipped entry, so that a node that retries the same
+// request does not bring the command back. Nothing else in the entry takes effect. RecordSkipped
+// makes the state differ from a state in which the entry was applied, and core.HoldAfterSkip keeps
+// the cause of the panic from recurring.
 func skip(tx *store.Tx, data []byte) []*fsmpb.Result {
 	tx.RecordSkipped(EntryDigest(data))
 	tx.Keep()

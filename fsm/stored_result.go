@@ -9,9 +9,9 @@ import (
 	"cadastre/store"
 )
 
-// storeResult keeps what the command answered for a repeated request. From
-// registry.LevelResultsWithoutText on the replicated part says how it ended and not in which words,
-// so that programs that word a refusal differently come to the same state.
+// storeResult stores a command's result, so that a repeated request gets the same answer. From
+// registry.LevelResultsWithoutText on, the replicated part has only the outcome and not the error
+// texts, so that versions of the program that word a refusal differently reach the same state.
 func storeResult(tx *store.Tx, id store.RequestID, result *fsmpb.Result) {
 	if id.Origin == "" {
 		return
@@ -22,14 +22,14 @@ func storeResult(tx *store.Tx, id store.RequestID, result *fsmpb.Result) {
 		text = encodeResult(&fsmpb.Result{Errors: details})
 		result.Errors = nil
 	}
-	for _, replicated := range result.GetErrors() { // the release that replicated the words had no keys of rules
+	for _, replicated := range result.GetErrors() { // the release that replicated error texts had no Rule field
 		replicated.Rule = nil
 	}
 	tx.PutResult(id, encodeResult(result), text, tx.LeaderNow())
 	result.Errors = details
 }
 
-// storedResult returns what the request was answered before, nil if it was not.
+// storedResult returns the earlier result of the request, or nil if there is none.
 func storedResult(tx *store.Tx, id store.RequestID) *fsmpb.Result {
 	if id.Origin == "" {
 		return nil
@@ -45,8 +45,9 @@ func storedResult(tx *store.Tx, id store.RequestID) *fsmpb.Result {
 	return stored
 }
 
-// repeatedResult answers a command whose request id has a result already. Digests exist from
-// registry.LevelAPI on.
+// repeatedResult answers a command whose request id already has a result. It returns that result,
+// or a refusal if the digests show that the id was used for a different request. Requests have
+// digests from registry.LevelAPI on.
 func repeatedResult(command *fsmpb.Command, kept *fsmpb.Result) *fsmpb.Result {
 	if kept.GetRequestDigest() == command.GetRequestId().GetDigest() {
 		return kept

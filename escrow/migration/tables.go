@@ -14,23 +14,26 @@ import (
 	"cadastre/registry"
 )
 
-// Tables are CSV files or workbooks with a row for each object, under headings. Each may be "".
+// Tables is an import source made of CSV files or workbooks, which have column headings and one row
+// for each object. The path of a file that is not given is "".
 type Tables struct {
 	Domains, Contacts, Hosts, Registrars string
-	// Sheets has the chosen sheets of workbooks, by the name of the table, such as "domains".
+	// Sheets maps the name of a table, such as "domains", to the sheet of its workbook that is to
+	// be read.
 	Sheets map[string]string
 	// Zones are the zone files that have the name servers, glue and DS records of the domains, each
 	// as FILE or TLD=FILE.
 	Zones []string
-	// Registrar is that of the objects for which the tables give none.
+	// Registrar is the sponsor of the objects for which the tables name no registrar.
 	Registrar string
-	// Map is the TOML that maps the names in the files.
+	// Map is the path of the TOML file that translates the names used in the tables, such as their
+	// column headings.
 	Map string
-	// Encoding is that of the tables; "" leaves it to the map.
+	// Encoding is the character encoding of the tables. If it is "", the map file decides.
 	Encoding string
-	// AsOf is when the tables were exported; zero for now.
+	// AsOf is the time at which the tables were exported. The zero value means now.
 	AsOf time.Time
-	// TimeZone and Country are the registry's, if it has any.
+	// TimeZone and Country are the time zone and the country of the registry, if it has set them.
 	TimeZone *time.Location
 	Country  string
 }
@@ -38,17 +41,18 @@ type Tables struct {
 // tableKinds are the kinds of objects that tables have, in the order in which they are read.
 var tableKinds = []registry.ObjectKind{registry.KindRegistrar, registry.KindContact, registry.KindHost, registry.KindDomain}
 
-// table is one of the files while it is read.
+// table holds the state for one table file while the file is read.
 type table struct {
 	kind    registry.ObjectKind
 	mapping *tableMap
-	// fields has those that each column gives.
+	// fields lists, for each column, the fields that the column provides.
 	fields  [][]string
 	hasTabs bool
 	isSheet bool
-	// fieldPrefix is what the map writes before these fields.
+	// fieldPrefix is the prefix that the names of this table's fields have in the map file.
 	fieldPrefix string
-	// holder has the columns of a table of domains that describe their registrants, if there are any.
+	// holder describes the columns of a domain table that hold the registrant's data. It is nil if
+	// there are no such columns.
 	holder *table
 }
 
@@ -88,12 +92,12 @@ func (s *Tables) read(m *importer) error {
 	return s.readZones(m)
 }
 
-// file returns that of a kind, or "".
+// file returns the path of the table for a kind of object, or "" if none was given.
 func (s *Tables) file(kind registry.ObjectKind) string {
 	return []string{s.Registrars, s.Contacts, s.Hosts, s.Domains}[slices.Index(tableKinds, kind)]
 }
 
-// kinds returns those that have a file.
+// kinds returns the kinds of objects for which a file was given.
 func (s *Tables) kinds() []registry.ObjectKind {
 	return slices.DeleteFunc(slices.Clone(tableKinds), func(kind registry.ObjectKind) bool { return s.file(kind) == "" })
 }
@@ -138,12 +142,13 @@ func (s *Tables) readTable(m *importer, t *table) error {
 	t.isSheet = f.sheet != nil
 	t.hasTabs = rows.HasTabs()
 	if t.hasTabs && t.mapping.backslashes == backslashEscapes {
-		rows.DisableQuoting() // what writes escapes writes no quotes
+		rows.DisableQuoting() // a program that writes backslash escapes does not quote values
 	}
 	return m.readObjects(file, t, rows)
 }
 
-// missingHeadings returns the error for a file without the heading of its key.
+// missingHeadings returns the error for a file in which the heading of the key column was not
+// found.
 func (m *importer) missingHeadings(file string, t *table) error {
 	info, err := os.Stat(file)
 	if err == nil && info.Mode().IsRegular() && info.Size() == 0 {
@@ -186,7 +191,8 @@ func (m *importer) readObjects(file string, t *table, rows *rowfile.Table) error
 	return err
 }
 
-// readRows returns how many values each column has.
+// readRows passes each row of the table to the importer. It returns the number of filled cells in
+// each column.
 func (m *importer) readRows(file string, t *table, rows *rowfile.Table) ([]int, error) {
 	at, filledCells, key := m.place(file, 0), make([]int, len(rows.Headings)), t.keyColumn(rows.Headings)
 	for m.failed() == nil {
@@ -222,8 +228,9 @@ func (m *importer) readRows(file string, t *table, rows *rowfile.Table) ([]int, 
 	return filledCells, m.failed()
 }
 
-// brokenRow refuses a row whose cells do not match the headings. fromKey is its cells from the key
-// column on. The row still counts for its object, so that no empty host is made in its place.
+// brokenRow refuses a row whose cells do not match the headings. fromKey holds the row's cells from
+// the key column on. If the row has a key, its object still counts as present in the source, so
+// that no empty host is created in its place.
 func (m *importer) brokenRow(t *table, r *record, fromKey []string, reason string) {
 	m.damaged[t.kind] = true
 	if len(fromKey) > 0 {
@@ -237,8 +244,8 @@ func (m *importer) brokenRow(t *table, r *record, fromKey []string, reason strin
 	m.found(r)
 }
 
-// unescaped returns a value without the escapes of PostgreSQL's COPY and of mysql. A spreadsheet
-// saves the same characters as text, so only the map can tell which they are.
+// unescaped resolves the backslash escapes that PostgreSQL's COPY and mysql write. A spreadsheet
+// saves the same characters as literal text, so only the map file can say whether they are escapes.
 func (t *table) unescaped(r *record, field, value string) string {
 	if !strings.Contains(value, `\`) || t.mapping.backslashes == backslashText {
 		return value
@@ -255,7 +262,7 @@ func (t *table) unescaped(r *record, field, value string) string {
 
 func isFilled(value string) bool {
 	value = strings.TrimSpace(value)
-	return value != "" && value != "NULL" && value != `\N` // as databases write nothing
+	return value != "" && value != "NULL" && value != `\N` // databases export a missing value as NULL or \N
 }
 
 func (t *table) key() string {
@@ -265,8 +272,9 @@ func (t *table) key() string {
 	return "name"
 }
 
-// keyColumn returns the column of the objects' names, or -1 if these are not the headings. A table
-// of registrars may instead map their ids.
+// keyColumn returns the index of the column with the objects' names or ids, or -1 if headings is
+// not the row of headings. A table of registrars may instead be a list of old and new ids. The
+// result is then the column of the old ids.
 func (t *table) keyColumn(headings []string) int {
 	t.nameColumns(headings)
 	at := slices.IndexFunc(t.fields, func(fields []string) bool { return slices.Contains(fields, t.key()) })
@@ -280,7 +288,7 @@ func (t *table) nameColumns(headings []string) {
 	t.fields = t.mapping.columnFields(t.kind, headings)
 	if at := slices.IndexFunc(t.fields, func(fields []string) bool { return slices.Equal(fields, []string{"name"}) }); at >= 0 &&
 		t.kind == registry.KindContact && t.columnsOf("id") == 0 && t.columnsOf("name_int")+t.columnsOf("name_loc") > 0 {
-		t.fields[at] = []string{"id"} // as lists and `show` call it
+		t.fields[at] = []string{"id"} // lists and `show` call a contact's id its "name"
 	}
 }
 

@@ -8,23 +8,24 @@ import (
 )
 
 const (
-	// A batch of tokens ends at tokenBatchBytes of the document, which makes the cost of handing it
-	// over small. Up to tokenBatchesAhead of them wait.
+	// A batch of tokens ends after tokenBatchBytes of the document, which keeps the cost of passing
+	// tokens between goroutines small. Up to tokenBatchesAhead batches wait in the channel.
 	tokenBatchBytes   = 32 << 10
 	tokenBatchesAhead = 8
 )
 
-// xmlTokens reads a document on a goroutine of its own, since that takes longer than all that is
-// done with the tokens. It must be closed.
+// xmlTokens splits an XML document into tokens on a goroutine of its own, because that takes longer
+// than all further processing of the tokens. It must be closed.
 type xmlTokens struct {
 	batches chan []placedToken
 	stop    chan struct{}
 	ready   []placedToken
-	// line is where the last token ended, and objectBytes what was read since beginObject.
+	// line is the line on which the last token ended. objectBytes counts the bytes read since
+	// beginObject.
 	line, objectBytes int
 }
 
-// placedToken is a token, or the error that ends the document.
+// placedToken is a token with its line and its size in bytes, or the error that ends the document.
 type placedToken struct {
 	token       xml.Token
 	err         error
@@ -60,7 +61,7 @@ func (t *xmlTokens) fill(in *rdecsv.Bounded) {
 	}
 }
 
-// close returns when the document is read no more.
+// close stops the reading goroutine and waits until it has ended.
 func (t *xmlTokens) close() {
 	close(t.stop)
 	for range t.batches {
@@ -68,7 +69,7 @@ func (t *xmlTokens) close() {
 	}
 }
 
-// beginObject starts the count of bytes that bounds one object.
+// beginObject resets the byte count by which next limits the size of one object.
 func (t *xmlTokens) beginObject() { t.objectBytes = 0 }
 
 // next returns the next token. An error is final.
@@ -89,15 +90,16 @@ func (t *xmlTokens) next() (xml.Token, error) {
 	return next.token, nil
 }
 
-// decode reads the element that has begun into v, as xml.Unmarshal does.
+// decode reads the element that start has opened into v, as xml.Unmarshal does.
 func (t *xmlTokens) decode(v any, start *xml.StartElement) error {
 	return xml.NewTokenDecoder(&elementTokens{start: start, rest: t}).Decode(v)
 }
 
-// skip reads to the end of the element that has begun.
+// skip reads to the end of the element that start has opened.
 func (t *xmlTokens) skip(start *xml.StartElement) error { return t.decode(&struct{}{}, start) }
 
-// elementTokens are those of an element whose start has been read.
+// elementTokens yields the tokens of an element whose start tag has already been read: first the
+// start tag again, then the rest.
 type elementTokens struct {
 	start *xml.StartElement
 	rest  *xmlTokens

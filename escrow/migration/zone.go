@@ -14,16 +14,17 @@ import (
 // ZoneComparison lists the differences between the zone that results from the import and the other
 // registry's last one.
 type ZoneComparison struct {
-	// TLD and Serial are those of the first of the Zones. The differences are those of all.
+	// TLD and Serial are copied from the first entry of Zones. Differences is the total for all
+	// zones.
 	TLD         registry.DomainName `json:"tld"`
 	Serial      uint32              `json:"serial"`
 	Differences int                 `json:"differences"`
 	Zones       []*OldZone          `json:"zones"`
-	// Records and Delegations count those of the zone files that are imported.
+	// Records and Delegations count the records and the delegations in the imported zone files.
 	Records, Delegations int `json:"-"`
 }
 
-// OldZone is what one zone file is of.
+// OldZone identifies the zone in one of the other registry's zone files.
 type OldZone struct {
 	TLD    registry.DomainName `json:"tld"`
 	Serial uint32              `json:"serial"`
@@ -40,27 +41,34 @@ func (c *ZoneComparison) hasZone(tld registry.DomainName) bool {
 	return slices.ContainsFunc(c.Zones, func(z *OldZone) bool { return z.TLD == tld })
 }
 
-// The records of both zones are sorted by owner and text, each with where it is.
+// To compare the old and the new zone, the importer sorts the records of both by owner and text
+// (see noteRecord). Each record carries one of these values, which says in which zone it is. An
+// entry with an empty text is not a record but a mark on its owner, and sorts before the owner's
+// records.
 const (
 	inOldZone = "old"
 	inNewZone = "new"
-	// asGlue is in the new zone if a delegation points to the owner, which a line without a text
-	// says before.
+	// asGlue is for an address that is in the new zone only if a delegation points to its owner.
+	// The same value as a mark on the owner says that a delegation does.
 	asGlue = "glue"
-	// These are in lines without a text too. The read-back of objects has a finding about the owner, or
-	// answers for its addresses.
+	// isExplained and ofHost are marks too. isExplained says that the read-back of the objects has
+	// a finding about the owner. ofHost says that this read-back is responsible for checking the
+	// owner's addresses.
 	isExplained = "explained"
 	ofHost      = "host"
-	// wasServer marks an owner to which the old zone delegates names, and hasNoGlue one whose addresses
-	// will not be published although delegations may point to it.
+	// wasServer marks an owner to which the old zone delegates names. hasNoGlue marks an owner
+	// whose addresses will not be published, although delegations may point to it.
 	wasServer = "server"
 	hasNoGlue = "no glue"
 	// isStored marks a domain of the source that the registry has, so that commands can show it.
 	isStored = "stored"
-	// acceptedLossOf is followed by a type of record that the owner may lack.
+	// acceptedLossOf is the prefix of a mark. It is followed by a record type that the owner may
+	// lack in the new zone.
 	acceptedLossOf = "accepted "
 )
 
+// noteRecord adds a record to the comparison of the zones. where is one of the constants above. If
+// text is "", where is a mark on the owner.
 func (m *importer) noteRecord(owner registry.DomainName, text, where string) {
 	m.keep(m.zone.Add([]byte(string(owner)+"\x00"+text), where))
 }
@@ -69,10 +77,12 @@ func (m *importer) isCompared(owner registry.DomainName) bool {
 	return m.summary.Zone != nil && slices.ContainsFunc(m.summary.Zone.Zones, func(z *OldZone) bool { return owner.IsBelow(z.TLD) })
 }
 
-// predictsZone reports whether the new zone is worked out, because none will be published.
+// predictsZone reports whether the importer must compute the new zone itself, because this run
+// publishes no zone.
 func (m *importer) predictsZone() bool { return m.DryRun || m.IsRehearsed }
 
-// explain notes that the findings about an object cover its records in a zone file that is imported.
+// explain marks a domain or host whose own findings already account for any difference in its
+// records in an imported zone file.
 func (m *importer) explain(r *record) {
 	if m.delegations != nil && (r.kind() == registry.KindDomain || r.kind() == registry.KindHost) {
 		m.noteRecord(registry.DomainName(r.GetKey()), "", isExplained)
@@ -91,7 +101,7 @@ func (m *importer) acceptMissingRecords(r *record, loss core.ImportLoss) {
 
 func isAddress(kind string) bool { return kind == "A" || kind == "AAAA" }
 
-// readZone reads the file that is only compared.
+// readZone reads the zone file m.Zone, which is compared with the new zone but is not imported.
 func (m *importer) readZone() error {
 	if m.Zone == "" {
 		return nil
@@ -152,14 +162,16 @@ func recordText(r *zone.Record) string {
 	}
 }
 
-// firstPrivateType begins those of RFC 6895 section 3.1, in which signers keep their state.
+// firstPrivateType is the first record type for private use (RFC 6895 section 3.1). Signers keep
+// their state in records of these types.
 const firstPrivateType = 65280
 
-// ofApex marks, in a line without a text, a name server of the TLD itself. Those are expected to
-// change with the registry.
+// ofApex marks a TLD itself and its name servers. Their records are expected to change when the TLD
+// moves to another registry.
 const ofApex = "apex"
 
-// beginComparison notes what a zone has by the policies of its TLD and of those below it.
+// beginComparison notes the records that the new zone gets from the policy of the TLD at apex and
+// from the policies of the TLDs below it.
 func (m *importer) beginComparison(apex registry.DomainName) {
 	expect := func(owner registry.DomainName, text string) {
 		if m.predictsZone() && isWithin(owner, apex) {

@@ -13,10 +13,11 @@ const (
 	onlyInNew = "is published here, and not in the zone file"
 )
 
-// ownerRecords is what the two zones have for one owner.
+// ownerRecords holds the records that the old and the new zone have for one owner name.
 type ownerRecords struct {
 	name string
-	// texts has each record once, and places where it is. The empty text has the marks.
+	// texts has the text of each record once, and places[i] says in which zones texts[i] is. For
+	// the empty text, places holds the marks on the owner.
 	texts  []string
 	places [][]string
 }
@@ -35,12 +36,14 @@ func (o *ownerRecords) hasMark(mark string) bool {
 	return o.texts[0] == "" && slices.Contains(o.places[0], mark)
 }
 
+// isNew reports whether the record texts[i] is in the new zone.
 func (o *ownerRecords) isNew(i int) bool {
 	isGlue := slices.Contains(o.places[i], asGlue) && o.hasMark(asGlue) && !o.hasMark(hasNoGlue)
 	return o.texts[i] != "" && (isGlue || slices.Contains(o.places[i], inNewZone))
 }
 
-// strandsNames reports whether names were delegated to the owner, and it has no address any more.
+// strandsNames reports whether the old zone delegated names to the owner, and the owner has no
+// address in the new zone.
 func (o *ownerRecords) strandsNames() bool {
 	for i, text := range o.texts {
 		if kind, _, _ := strings.Cut(text, " "); isAddress(kind) && o.isNew(i) {
@@ -50,7 +53,7 @@ func (o *ownerRecords) strandsNames() bool {
 	return o.hasMark(wasServer)
 }
 
-// compareZone names each record that only one of the zones has.
+// compareZone reports each record that only one of the two zones has.
 func (m *importer) compareZone() error {
 	var owner ownerRecords
 	err := m.zone.Each(func(key []byte, where string) error {
@@ -66,8 +69,9 @@ func (m *importer) compareZone() error {
 	return err
 }
 
-// compareOwner counts every difference if the zones are to be equal. A file that is only imported may
-// be a part of the zone.
+// compareOwner reports the records of one owner that only one zone has. Every difference counts if
+// the zones are expected to be equal. A zone file that is only imported may be just a part of the
+// zone, so in that case an owner that the file lacks is skipped.
 func (m *importer) compareOwner(o *ownerRecords) {
 	isOld := func(places []string) bool { return slices.Contains(places, inOldZone) }
 	if m.Zone == "" && m.mirror == nil && !slices.ContainsFunc(o.places, isOld) {
@@ -80,7 +84,8 @@ func (m *importer) compareOwner(o *ownerRecords) {
 	}
 }
 
-// reportRecord reports one that only one zone has. What the read-back of objects covers does not count twice.
+// reportRecord reports a record that only one zone has: the new zone if isNew, otherwise the old
+// zone. A difference that the read-back of the objects already covers is not counted a second time.
 func (m *importer) reportRecord(o *ownerRecords, text string, isNew bool) {
 	kind, _, _ := strings.Cut(text, " ")
 	level := m.levelOf(o.name)
@@ -123,7 +128,8 @@ func (m *importer) reportRecord(o *ownerRecords, text string, isNew bool) {
 	m.report(finding, nil, cause+causeOf("", advice), o.name+" "+text+" "+cause+advice)
 }
 
-// isOfDelegation reports whether a name that can be registered needs the owner's records of a type.
+// isOfDelegation reports whether the owner's records of the given type are part of the delegation
+// of a name that can be registered: NS records, DS records or glue.
 func (o *ownerRecords) isOfDelegation(kind string) bool {
 	if isAddress(kind) {
 		return o.hasMark(wasServer)

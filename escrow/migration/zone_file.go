@@ -16,31 +16,36 @@ import (
 	"cadastre/zone"
 )
 
-// ZoneFile is a source that has only delegations. What it lacks is the same for all names, and a name
-// that is here already keeps its own.
+// ZoneFile is an import source that consists of a zone file alone, and so has only delegations. Its
+// fields supply the missing data, which is the same for all names. A name that is already
+// registered here keeps its own values for that data.
 type ZoneFile struct {
 	File string
-	// TLD is that of the file, or one below it to import only that part; "" for the owner of its SOA record.
+	// TLD is the TLD of the file, or a TLD below it to import only that part. If it is "", the
+	// owner of the file's SOA record is used.
 	TLD                   registry.DomainName
 	Registrar, Registrant string
-	// Years is the term from now, for which the registrar pays if Charged is set.
+	// Years is the registration period, counted from now. The registrar pays for it if Charged is
+	// set.
 	Years   uint32
 	Charged bool
 }
 
-// delegationFacts are those that a zone file tells.
+// delegationFacts are the facts about a domain that a zone file provides.
 const delegationFacts = core.FactNameServers | core.FactSecurity | core.FactHold
 
-// delegations is what is known of the zone files that are imported, beside their records in the pile.
+// delegations holds what the importer knows about the imported zone files, apart from their
+// records, which are sorted together with the objects.
 type delegations struct {
 	ZoneComparison
-	// source is nil if tables have the rest.
+	// source is nil if the other data of the domains comes from tables.
 	source *ZoneFile
-	// isUsed has the name servers inside the zone, and isParent the names with delegations below them.
+	// isUsed is the set of name servers inside the zone that NS records point to. isParent is the
+	// set of names that have delegations below them.
 	isUsed, isParent map[string]bool
-	// hasNames has the TLDs with delegations.
+	// hasNames is the set of TLDs that have delegations.
 	hasNames map[registry.DomainName]bool
-	// current collects the records of a domain while they follow each other.
+	// current collects the records of one domain for as long as they are consecutive in the file.
 	current *record
 }
 
@@ -51,7 +56,8 @@ func (s *ZoneFile) read(m *importer) error {
 	m.complete[registry.KindDomain] = true
 	m.omitted[registry.KindDomain] = core.AllFacts
 	m.omittedColumns[registry.KindDomain] = core.ColumnMaxSigLife
-	m.accepted = append(slices.Clone(m.accepted), string(core.LossPremium)) // the usual prices are what is asked for
+	// this kind of import asks for the standard prices
+	m.accepted = append(slices.Clone(m.accepted), string(core.LossPremium))
 	m.requireRegistrar(s.Registrar)
 	m.beginDelegations(s)
 	_, err := m.readDelegations(s.File, s.TLD)
@@ -90,8 +96,8 @@ func (m *importer) beginDelegations(source *ZoneFile) {
 	m.omittedColumns[registry.KindDomain] &^= core.ColumnDS | core.ColumnKey
 }
 
-// readDelegations sorts the records of a zone file in with their domains. Those that belong to none are
-// left to the comparison of the zones.
+// readDelegations reads a zone file and passes its records to the importer under the domains that
+// they belong to. Records that belong to no domain are left to the comparison of the zones.
 func (m *importer) readDelegations(file string, origin registry.DomainName) (*OldZone, error) {
 	d, at := m.delegations, m.place(file, 0)
 	var z *OldZone
@@ -116,7 +122,8 @@ func (m *importer) readDelegations(file string, origin registry.DomainName) (*Ol
 	return z, err
 }
 
-// beginZone takes the first record of a file.
+// beginZone determines from the first record of a file which zone the file holds, and adds that
+// zone to the import.
 func (m *importer) beginZone(first *zone.Record, origin registry.DomainName) (*OldZone, error) {
 	d := m.delegations
 	z := &OldZone{TLD: origin, Serial: first.Serial}
@@ -181,7 +188,7 @@ func (m *importer) takeZoneRecord(z *OldZone, at *record, r *zone.Record) {
 		d.isUsed[string(r.Server)] = true
 	}
 	if tld := registry.DomainName(name).Parent(); d.source == nil && m.TLDs[tld] != nil && !m.parents[tld] {
-		return // its tables come in another run
+		return // the tables of this TLD are imported in another run
 	}
 	if d.current == nil || d.current.GetKey() != name {
 		if d.current != nil {
@@ -202,8 +209,9 @@ func (m *importer) takeZoneRecord(z *OldZone, at *record, r *zone.Record) {
 	}
 }
 
-// withDelegation gives a domain what the zone file has for it. row is nil if no table has the domain,
-// and the result is nil if the file does not make it one either.
+// withDelegation merges the zone file's records for a domain into the domain's row, and returns the
+// row. row is nil if no table has the domain. The result is then nil as well, unless the zone file
+// shows that the name is registered.
 func (m *importer) withDelegation(row *record, records []*record) *record {
 	var inZone *record
 	for _, r := range records {
@@ -245,12 +253,13 @@ func (m *importer) withDelegation(row *record, records []*record) *record {
 	return row
 }
 
-// trimDelegation keeps the records of a domain that it can have here, and reports whether they show that
-// it is registered: it is delegated or parked, other names use its hosts, or it has records of its own.
+// trimDelegation drops the records that the domain cannot have in this registry. It reports whether
+// the records show that the domain is registered: it is delegated or parked, other names use its
+// hosts, or it has records of its own.
 func (m *importer) trimDelegation(r *record) (isRegistered bool) {
 	d, c, tld := m.delegations, r.GetDomain(), m.TLDs[registry.DomainName(r.GetKey()).Parent()]
 	if tld == nil {
-		return len(c.GetNameServers()) > 0 // it is refused with advice
+		return len(c.GetNameServers()) > 0 // the domain is refused later, with advice
 	}
 	isDelegated := len(c.GetNameServers()) > 0
 	if !isDelegated && policy.OwnRecordUnder(&tld.Policy, registry.DomainName(r.GetKey())) != "" {
@@ -272,24 +281,29 @@ func (m *importer) trimDelegation(r *record) (isRegistered bool) {
 		return true
 	}
 	c.Ds = nil
-	m.keepIfLive(r, delegationFacts)                                 // the file may be only a part of the zone
-	if tld.Policy.HostAttributes && len(c.GetHostAttributes()) > 0 { // only its name servers can have addresses
+	m.keepIfLive(r, delegationFacts) // the file may be only a part of the zone
+	// only the domain's own name servers can have addresses
+	if tld.Policy.HostAttributes && len(c.GetHostAttributes()) > 0 {
 		for _, a := range c.GetHostAttributes() {
 			c.NameServers = append(c.NameServers, a.GetName())
 		}
 		r.Statuses = []string{string(registry.StatusClientHold)}
 	}
 	isRegistered = isParked || len(c.GetHostAttributes()) > 0 || m.outlivesRecords(r.GetKey())
-	return isRegistered && !d.isParent[r.GetKey()] // or it could not become a TLD
+	// a name with delegations below it stays free, so that it can become a TLD
+	return isRegistered && !d.isParent[r.GetKey()]
 }
 
-// outlivesRecords reports whether a name is registered for records that are not served. Accepting their
-// loss must not set it free. Until then the import fails, and the records can still go into the policy.
+// outlivesRecords reports whether a name is to be registered although its only records are of kinds
+// that Cadastre does not serve. Accepting the loss of these records must not make the name
+// available. Until the loss is accepted the import fails, and the records can still be added to the
+// policy.
 func (m *importer) outlivesRecords(name string) bool {
 	return slices.Contains(m.accepted, string(lossRecords)) && m.mayBeCustomers(name)
 }
 
-// mayBeCustomers reports whether neither a table nor the policy says whose a name of the zone file is.
+// mayBeCustomers reports whether a name in the zone file may belong to a customer, because neither
+// a table nor the policy says whose it is.
 func (m *importer) mayBeCustomers(text string) bool {
 	name, err := registry.ParseDomainName(text)
 	if err != nil || !m.delegations.isWholeSource() {
@@ -306,7 +320,9 @@ func isParking(tld *registry.TLD, domain string, a *fsmpb.HostAttribute) bool {
 		slices.Contains(tld.Policy.Parking.Addresses, address)
 }
 
-// nameFromZone returns the rest of a domain that only the zone file has.
+// nameFromZone builds the record for a domain that only the zone file has, with the registrar,
+// registrant and expiry from ZoneFile. If the import has tables, the record gets a problem instead,
+// because the domain is missing from them.
 func (m *importer) nameFromZone(inZone *record) *record {
 	r := inZone.sibling(registry.KindDomain, inZone.GetKey(), roleObject)
 	s := m.delegations.source
@@ -328,7 +344,8 @@ func (m *importer) nameFromZone(inZone *record) *record {
 	return r
 }
 
-// ownNameAdvice ends a finding about a name of which the zone file has only hosts. It is "" for any other.
+// ownNameAdvice returns the advice to append to a finding about a name for which the zone file has
+// only hosts. It returns "" for any other name.
 func ownNameAdvice(inZone *record) string {
 	var records []string
 	for _, a := range inZone.GetDomain().GetHostAttributes() {

@@ -8,7 +8,8 @@ import (
 	"cadastre/zone"
 )
 
-// Here xx and co.xx are two zones. Another registry may have had the names of both in one.
+// In Cadastre, xx and co.xx are two separate zones. Another registry may have kept the names of
+// both in one zone.
 
 func isWithin(name, zone registry.DomainName) bool { return name == zone || name.IsBelow(zone) }
 
@@ -19,7 +20,8 @@ func (c *ZoneComparison) hadDelegations(tld registry.DomainName) bool {
 	})
 }
 
-// noteCut notes whether the old zone delegates a TLD of this registry.
+// noteCut records a zone cut if r is an NS record by which the old zone delegates a TLD of this
+// registry.
 func (z *OldZone) noteCut(r *zone.Record, tlds map[registry.DomainName]*registry.TLD) {
 	if r.Server != "" && r.Owner != z.TLD && tlds[r.Owner] != nil {
 		z.delegated = append(z.delegated, r.Owner)
@@ -36,7 +38,7 @@ func (m *importer) coversImported(name registry.DomainName) bool {
 	return false
 }
 
-// commonTLD returns the imported TLD in which all others lie, "" if there is none.
+// commonTLD returns the imported TLD that contains all other imported TLDs, or "" if there is none.
 func (m *importer) commonTLD() (top registry.DomainName) {
 	for tld := range m.parents {
 		if top == "" || tld.Labels() < top.Labels() {
@@ -51,7 +53,7 @@ func (m *importer) commonTLD() (top registry.DomainName) {
 	return top
 }
 
-// levelOf returns the innermost TLD that is or has the name, "" if there is none.
+// levelOf returns the innermost TLD that equals or contains the name, or "" if there is none.
 func (m *importer) levelOf(name string) registry.DomainName {
 	if m.TLDs[registry.DomainName(name)] != nil {
 		return registry.DomainName(name)
@@ -59,8 +61,8 @@ func (m *importer) levelOf(name string) registry.DomainName {
 	return registry.DomainName(m.superordinate(name)).Parent()
 }
 
-// isLeftOut reports whether ZoneFile.TLD chooses another part of the file. No run is for both a
-// following TLD and a live one.
+// isLeftOut reports whether the records of the TLD level are skipped, because ZoneFile.TLD selects
+// another part of the file. One run never imports into both a following TLD and a live TLD.
 func (m *importer) isLeftOut(level registry.DomainName) bool {
 	if !m.delegations.isWholeSource() || m.TLDs[level] == nil {
 		return false
@@ -69,7 +71,8 @@ func (m *importer) isLeftOut(level registry.DomainName) bool {
 	return chosen != nil && (!isWithin(level, chosen.Name) || m.TLDs[level].IsFollowing() != chosen.IsFollowing())
 }
 
-// chooseLevels keeps the TLDs for which a zone file speaks. Glue alone does not make it the source of one.
+// chooseLevels removes from m.parents the TLDs for which the zone file is not the source. Glue
+// alone does not make the file the source of a following TLD.
 func (m *importer) chooseLevels() {
 	d := m.delegations
 	for _, level := range slices.Sorted(maps.Keys(m.parents)) {

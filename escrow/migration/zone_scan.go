@@ -12,13 +12,15 @@ import (
 	"cadastre/zone"
 )
 
-// The parser of a zone file runs beside the sorting of its records, and up to so many batches ahead.
+// The parser of a zone file runs concurrently with the sorting of its records. It sends batches of
+// zoneBatchRecords records and may be up to zoneBatchesAhead batches ahead.
 const (
 	zoneBatchRecords = 1000
 	zoneBatchesAhead = 32
 )
 
-// zoneBatch has some records of a file, and the error that follows them. That is io.EOF after the last.
+// zoneBatch holds consecutive records of a file and the error, if any, that came after them. After
+// the last record the error is io.EOF.
 type zoneBatch struct {
 	records []*zone.Record
 	err     error
@@ -39,7 +41,7 @@ func (m *importer) scanZone(file string, origin registry.DomainName, fn func(*zo
 		var batch zoneBatch
 		select {
 		case batch = <-batches:
-		case <-ctx.Done(): // the parser may be waiting for a pipe, until that is closed
+		case <-ctx.Done(): // the parser may be blocked on a pipe until the file is closed
 		}
 		for _, record := range batch.records {
 			err := fn(record)

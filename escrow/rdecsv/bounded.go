@@ -5,11 +5,12 @@ import (
 	"io"
 )
 
-// maxObjectBytes bounds an object or a row in a file, with what is read ahead: a hundred times the
-// largest that EPP can make.
+// maxObjectBytes limits the size of an object or a row in a file, including the bytes that are read
+// ahead. It is a hundred times the size of the largest object that EPP can create.
 const maxObjectBytes = 1 << 20
 
-// CheckObjectSize refuses an object or row of which so many bytes have been read.
+// CheckObjectSize returns an error if bytes, the amount read so far of one object or row, exceeds
+// the limit.
 func CheckObjectSize(bytes int) error {
 	if bytes > maxObjectBytes {
 		return fmt.Errorf("an object or row has more than %d octets", maxObjectBytes)
@@ -17,7 +18,8 @@ func CheckObjectSize(bytes int) error {
 	return nil
 }
 
-// Bounded keeps a parser from gathering without end. Who has had an object from it sets Taken to 0.
+// Bounded is a reader that keeps a parser from buffering without limit: Read fails once Taken
+// exceeds maxObjectBytes. The caller resets Taken to 0 after each object that it has parsed.
 type Bounded struct {
 	From  io.Reader
 	Taken int

@@ -26,10 +26,11 @@ type File struct {
 	Encoding    string `xml:"encoding,attr"`
 }
 
-// Rows calls fn for the rows in the file's content. What fn has seen counts only if Rows returns
-// nil.
+// Rows calls fn for each row in the file's content. The checksum is compared at the end, so the
+// rows are valid only if Rows returns nil.
 func (f *File) Rows(content io.Reader, separator string, columns int, fn func(values []string, line int) error) (err error) {
-	// Of a compressed file, writers give the checksum of either form.
+	// Some writers give the checksum of the compressed file and others that of its content, so both
+	// are computed.
 	sums := []hash.Hash{crc32.NewIEEE(), crc32.NewIEEE()}
 	if algorithm := label(f.Algorithm); algorithm == "sha256" {
 		sums = []hash.Hash{sha256.New(), sha256.New()}
@@ -56,7 +57,8 @@ func (f *File) Rows(content io.Reader, separator string, columns int, fn func(va
 	return err
 }
 
-// Decoded returns a text of the encoding in UTF-8; one in UTF-16 is known by its first bytes.
+// Decoded returns a reader that converts in from the named encoding to UTF-8. UTF-16 is passed
+// through, because such text is recognised by its first bytes.
 func Decoded(name string, in io.Reader) (io.Reader, error) {
 	legacy, err := textfile.Legacy(name)
 	if legacy == nil {
@@ -65,7 +67,8 @@ func Decoded(name string, in io.Reader) (io.Reader, error) {
 	return legacy.NewDecoder().Reader(in), nil
 }
 
-// label is the name of an algorithm, however it is spelled.
+// label normalises the name of an algorithm: it makes the name lower case and removes hyphens,
+// underscores and spaces.
 func label(name string) string {
 	return strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.ToLower(name))
 }

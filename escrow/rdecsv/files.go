@@ -15,7 +15,8 @@ const MaxFiles = 1000
 
 // Files holds the files that come with the document of a deposit.
 type Files struct {
-	// Dir is their directory; "" for the files of an archive, which are passed to Keep.
+	// Dir is the directory of the files. It is "" if the files come from an archive, and they are
+	// then passed to Keep.
 	Dir    string
 	stored map[string]*os.File
 }
@@ -25,7 +26,8 @@ func IsDocument(name string) bool {
 	return strings.HasSuffix(name, ".xml") && !strings.HasPrefix(path.Base(name), ".")
 }
 
-// Keep holds a member of an archive in dir until Close. It gets no name on disk.
+// Keep copies a member of an archive to a temporary file in dir, which lasts until Close. The file
+// is unlinked at once, so it has no name on disk.
 func (s *Files) Keep(dir, name string, content io.Reader) error {
 	if name = path.Base(name); s.stored[name] != nil || len(s.stored) == MaxFiles {
 		return fmt.Errorf("it has two files called %q, or more than %d files", name, MaxFiles)
@@ -45,7 +47,8 @@ func (s *Files) Keep(dir, name string, content io.Reader) error {
 	return err
 }
 
-// Open returns a file of the deposit: nothing outside its archive or directory.
+// Open opens a file of the deposit. It cannot reach files outside the deposit's archive or
+// directory.
 func (s *Files) Open(name string) (io.ReadCloser, error) {
 	if s.Dir != "" {
 		return os.OpenInRoot(s.Dir, name)
@@ -57,7 +60,7 @@ func (s *Files) Open(name string) (io.ReadCloser, error) {
 	return io.NopCloser(io.NewSectionReader(f, 0, math.MaxInt64)), nil
 }
 
-// Close frees the room of what was kept.
+// Close frees the disk space of the files that Keep has stored.
 func (s *Files) Close() {
 	for _, f := range s.stored {
 		_ = f.Close() // what matters was read

@@ -28,8 +28,8 @@ const maxKeyFileBytes = 1 << 20
 
 var errMixed = errors.New("binary and armoured data are mixed; export all keys in one form")
 
-// config has what every agent's program reads: no AEAD packets (RFC 9580), and an
-// integrity-protected packet of version 1.
+// config returns OpenPGP settings whose output every escrow agent's software can read: no AEAD
+// packets (RFC 9580), and an integrity-protected packet of version 1.
 func config() *packet.Config {
 	return &packet.Config{DefaultHash: crypto.SHA256, DefaultCipher: packet.CipherAES256, DefaultCompressionAlgo: packet.CompressionZIP}
 }
@@ -50,8 +50,8 @@ func ReadKeys(file string) (Keys, error) {
 	return parseKeys(data, file)
 }
 
-// withoutArmour returns the packets of all armoured blocks, or of a binary file. The library reads
-// only the first block.
+// withoutArmour returns the packets of all ASCII-armoured blocks in data, or data itself if it is
+// binary. The OpenPGP library alone would read only the first block.
 func withoutArmour(data []byte) ([]byte, error) {
 	if !isArmoured(data) { // perhaps it is in UTF-16
 		text, _ := textfile.Text(data)
@@ -78,7 +78,8 @@ func withoutArmour(data []byte) ([]byte, error) {
 	return packets.Bytes(), nil
 }
 
-// parseKeys fails at a key that it cannot read, which openpgp.ReadKeyRing would leave out.
+// parseKeys parses all keys in data. It fails on a key that it cannot read, whereas
+// openpgp.ReadKeyRing would skip that key.
 func parseKeys(data []byte, source string) (keys Keys, err error) {
 	if data, err = withoutArmour(data); err != nil {
 		return nil, fmt.Errorf("%s has no OpenPGP key: %w", source, err)
@@ -102,7 +103,8 @@ func parseKeys(data []byte, source string) (keys Keys, err error) {
 	}
 }
 
-// ParseRecipient reads keys to which deposits can be encrypted now; source is for messages.
+// ParseRecipient parses keys and checks that deposits can be encrypted to each of them at present.
+// source names the origin of data in error messages.
 func ParseRecipient(data []byte, source string) (Keys, error) {
 	keys, err := parseKeys(data, source)
 	for _, key := range keys {
@@ -113,7 +115,7 @@ func ParseRecipient(data []byte, source string) (Keys, error) {
 	return keys, err
 }
 
-// Public returns the public halves of keys, as ParseRecipient reads them.
+// Public returns the public halves of keys, in a form that ParseRecipient reads.
 func Public(keys Keys) ([]byte, error) {
 	var out bytes.Buffer
 	for _, key := range keys {

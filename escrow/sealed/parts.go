@@ -9,17 +9,19 @@ import (
 	"cadastre/registry/policy"
 )
 
-// megabyte is the smaller one, so that a part keeps the recipient's limit whichever it means.
+// megabyte is the decimal megabyte. It is smaller than the binary one, so a part stays within the
+// recipient's limit whichever unit the recipient means.
 const megabyte = 1_000_000
 
-// File is one that a recipient gets.
+// File is a file that is delivered to a recipient: a part of a deposit, or a signature.
 type File struct {
 	Name string
 	*io.SectionReader
 }
 
-// Split cuts a sealed deposit into parts, into one if partMB is 0, and signs each. The files come
-// in the order of names: the signatures, then the parts. They can be read while message is open.
+// Split cuts a sealed deposit into parts of partMB megabytes and signs each part. If partMB is 0,
+// there is a single part. The files are returned in the order in which names lists them: first the
+// signatures, then the parts. They can be read while message is open.
 func Split(message *os.File, partMB uint32, names func(parts uint32) []string, by Keys) ([]File, error) {
 	info, err := message.Stat()
 	if err != nil {

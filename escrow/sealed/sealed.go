@@ -14,13 +14,14 @@ import (
 	"github.com/ProtonMail/go-crypto/openpgp"
 )
 
-// Errors, in the words of ICANN's tests of registries.
+// These errors use the codes of ICANN's tests of registries.
 var (
 	ErrSignature  = errors.New("INVALID_SIGNATURE")
 	ErrDecryption = errors.New("DECRYPTION_FAILED")
 )
 
-// Seal writes the file of a deposit, which is called name within, as a message to the recipients.
+// Seal packs the deposit into a tar archive under the given name, and writes the archive to out as
+// an OpenPGP message that is encrypted to the keys in to.
 func Seal(out io.Writer, deposit *os.File, name string, at time.Time, to Keys) error {
 	info, err := deposit.Stat()
 	if err != nil {

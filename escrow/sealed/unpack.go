@@ -16,14 +16,16 @@ import (
 )
 
 const (
-	// BareName is the name under which a document is handed over that is in no tar archive.
+	// BareName is the file name that the callback gets for a document that is not inside a tar
+	// archive.
 	BareName = "(document).xml"
 	// startBytes is the size of a tar header, and enough to recognise every packing.
 	startBytes = 512
 	// tarMagicAt is where a tar header says "ustar".
 	tarMagicAt = 257
-	// maxUnreadBytes is what the library may leave unread of a message without an integrity packet:
-	// the ends of its nested packets. Any second message is longer.
+	// maxUnreadBytes is how much the OpenPGP library may leave unread of a message without an
+	// integrity packet, namely the ends of its nested packets. Any second message would be longer
+	// than this.
 	maxUnreadBytes = 64
 	armorStart     = "-----BEGIN PGP"
 )
@@ -45,14 +47,16 @@ func PackingOf(file io.ReaderAt) Packing {
 	switch start = start[:n]; {
 	case isTar(start), isGzip(start):
 		return Archive
-	case isArmoured(start), n > 0 && start[0] >= 0x80 && start[0] < 0xe0: // a packet's tag; byte-order marks are higher
+	case isArmoured(start), n > 0 && start[0] >= 0x80 && start[0] < 0xe0:
+		// the first byte is an OpenPGP packet tag; byte-order marks are higher
 		return Encrypted
 	default:
 		return Plain
 	}
 }
 
-// isTar knows a header by its magic word, or, in the oldest format, by the zeros in its place.
+// isTar recognises a tar header by its magic word or, in the oldest format, by the zeros in the
+// place of that word.
 func isTar(start []byte) bool {
 	return len(start) == startBytes && slices.Contains([]string{"ustar", "\x00\x00\x00\x00\x00"}, string(start[tarMagicAt:][:len("ustar")]))
 }
@@ -61,14 +65,14 @@ func isGzip(start []byte) bool { return bytes.HasPrefix(start, []byte{0x1f, 0x8b
 
 func isArmoured(start []byte) bool { return bytes.Contains(start, []byte(armorStart)) }
 
-// Unpack decrypts a sealed deposit with one of the keys and calls fn with each file in it. What fn
-// has seen counts only if Unpack returns nil.
+// Unpack decrypts a sealed deposit with one of the keys and calls fn with each file in it.
+// Integrity is checked at the end, so the files are valid only if Unpack returns nil.
 func Unpack(sealed io.Reader, with Keys, fn func(name string, file io.Reader) error) error {
 	return unpack(sealed, with, false, fn)
 }
 
-// UnpackSigned is Unpack for a deposit whose signature has been checked. That shows that it is
-// unchanged, so it may lack the integrity packet, as those of Nomulus do.
+// UnpackSigned is Unpack for a deposit whose signature has been checked. The signature proves that
+// the deposit is unchanged, so it may lack the integrity packet, as deposits written by Nomulus do.
 func UnpackSigned(sealed io.Reader, with Keys, fn func(name string, file io.Reader) error) error {
 	return unpack(sealed, with, true, fn)
 }
@@ -93,7 +97,7 @@ func unpack(sealed io.Reader, with Keys, isSigned bool, fn func(name string, fil
 	body := &failureKeeper{from: message.UnverifiedBody}
 	err = EachFile(body, fn)
 	_, _ = io.Copy(io.Discard, body)
-	if body.err != nil { // only its end shows whether anything was changed
+	if body.err != nil { // only the end of the message shows whether it was tampered with
 		return decryptionError(body.err)
 	}
 	if err != nil {
@@ -105,7 +109,8 @@ func unpack(sealed io.Reader, with Keys, isSigned bool, fn func(name string, fil
 	return nil
 }
 
-// failureKeeper remembers why a reader failed, whatever its caller makes of that.
+// failureKeeper is a reader that remembers its first error other than io.EOF, even if its caller
+// ignores or replaces that error.
 type failureKeeper struct {
 	from io.Reader
 	err  error
@@ -166,7 +171,8 @@ func EachFile(decrypted io.Reader, fn func(name string, file io.Reader) error) e
 	}
 }
 
-// requirePadding reads what follows an archive, which also has gzip compare its checksum.
+// requirePadding checks that only zero bytes follow a tar archive. Reading to the end also makes
+// gzip verify its checksum.
 func requirePadding(in *bufio.Reader) error {
 	for {
 		switch c, err := in.ReadByte(); {
