@@ -16,9 +16,11 @@ const (
 	// maxOpenAbuseReports is far more than staff can work through in a week. The public form fills
 	// at most half of the queue, so that a flood there leaves room for feeds and staff.
 	maxOpenAbuseReports = 5000
-	// maxPublicReportsOfName bounds the open reports about one name that the public form adds to.
+	// maxPublicReportsOfName is the number of open reports about one name at which the public form
+	// accepts no more reports about it.
 	maxPublicReportsOfName = 20
-	// abuseIDBytes make a reference of eight characters, which can be read out on the telephone.
+	// abuseIDBytes is the length of a report's id in bytes. It gives a reference of eight
+	// characters, which can be read out on the telephone.
 	abuseIDBytes = 5
 )
 
@@ -59,7 +61,8 @@ func (r *Context) newAbuseID() string {
 	}
 }
 
-// abuseReportDecide takes a report out of the queue.
+// abuseReportDecide records the staff's decision about a report, which takes the report out of the
+// queue.
 func (r *Context) abuseReportDecide(c *fsmpb.AbuseReportDecide) (*fsmpb.Result, error) {
 	old, err := r.requireAbuseReport(c.GetId())
 	if err != nil {
@@ -83,8 +86,9 @@ func (r *Context) abuseReportDecide(c *fsmpb.AbuseReportDecide) (*fsmpb.Result, 
 	return OK(), nil
 }
 
-// caseForReport opens the report's case, unless that has the name already. It adds no name to an
-// open case, whose measures may need a second person.
+// caseForReport opens the case that the report names. If the case exists, it must be open and
+// already contain the reported name. The function never adds a name to an open case, because
+// applying the measures of that case to another name may need a second person's approval.
 func (r *Context) caseForReport(report *registry.AbuseReport) error {
 	if d, found := r.tx.Domain(report.Name); found && d.CreatedAt.After(report.ReceivedAt) {
 		return Refuse(registry.CodeStatusProhibits, "name", string(report.Name),
@@ -107,7 +111,8 @@ func (r *Context) caseForReport(report *registry.AbuseReport) error {
 	return nil
 }
 
-// abuseReportErase removes what the reporter wrote. That there was a report, and its decision, stay.
+// abuseReportErase removes what the reporter wrote. The record that there was a report stays, and
+// so does the decision.
 func (r *Context) abuseReportErase(c *fsmpb.AbuseReportErase) (*fsmpb.Result, error) {
 	old, err := r.requireAbuseReport(c.GetId())
 	switch {

@@ -24,7 +24,8 @@ func (k *Checker) tick(c *fsmpb.Tick) {
 	}
 }
 
-// addActivity adds a node's counts to those of their months, once.
+// addActivity adds a batch of a node's counts to the monthly totals. A batch that has been added
+// before is ignored.
 func (r *Context) addActivity(batch *fsmpb.ActivityBatch) *fsmpb.Result {
 	if _, isMember := r.tx.Node(batch.GetNodeId()); !isMember || batch.GetNumber() <= r.tx.LastActivityBatch(batch.GetNodeId()) {
 		return OK()
@@ -42,8 +43,8 @@ func (r *Context) addActivity(batch *fsmpb.ActivityBatch) *fsmpb.Result {
 	return OK()
 }
 
-// addUptime records a period with each month that it touches. As with counts, what cannot be true is
-// left out.
+// addUptime records a period of uptime, split among the months that it touches. An implausible
+// period is ignored, as implausible counts are.
 func (r *Context) addUptime(nodeID string, u *fsmpb.Uptime) {
 	from := time.UnixMilli(u.GetFromMs()).UTC()
 	to := time.UnixMilli(u.GetToMs()).UTC()
@@ -69,8 +70,9 @@ func (r *Context) mayBeCounted(at time.Time) bool {
 // clock jumped.
 const activityYears = 10
 
-// isCountable reports whether a count is about what exists, so that no node fills the state with
-// rows. Others are left out: a refusal would have the node offer its batch for ever.
+// isCountable reports whether a count refers to a TLD, registrar and activity that exist, so that
+// no node can fill the state with rows. Other counts are dropped rather than refused, because after
+// a refusal the node would offer its batch again for ever.
 func (r *Context) isCountable(c *fsmpb.ActivityCount) bool {
 	if !r.mayBeCounted(time.UnixMilli(c.GetMonthMs())) {
 		return false

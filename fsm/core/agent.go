@@ -8,14 +8,16 @@ import (
 	"cadastre/registry"
 )
 
-// The house registrar is the registry's own. Staff and registrants give its orders as agents: the
-// actor is the registrar, so all rules for registrars apply, and the history names the agent.
+// The house registrar is a registrar that the registry runs itself. Staff and registrants send its
+// commands, called orders, as its agents. The actor of an order is the registrar, so all rules for
+// registrars apply, and the history names the agent.
 
 func agentOf(actor *fsmpb.Actor) registry.Agent {
 	return registry.Agent{Staff: actor.GetStaff(), Contact: registry.ContactID(actor.GetContact())}
 }
 
-// personOrAgent returns who acts for a registrar, as the history keeps it; "" if its software does.
+// personOrAgent returns the person or agent who acts for a registrar, in the form that the history
+// stores. It returns "" if the registrar's software sent the command.
 func personOrAgent(actor *fsmpb.Actor) string {
 	if agent := agentOf(actor); !agent.IsZero() {
 		return agent.String()
@@ -54,7 +56,8 @@ func (r *Context) requireAgent(actor *fsmpb.Actor, command Command) error {
 	}
 }
 
-// runForContact applies a contact's order that admit has let pass.
+// runForContact applies an order that a contact has given for the house registrar. admit must have
+// accepted the order.
 func (r *Context) runForContact(command Command) (*fsmpb.Result, error) {
 	house, _ := r.tx.Registrar(r.RegistrarID())
 	done := r.contactOrder(house, registry.ContactID(r.actor.GetContact()), command)
@@ -66,8 +69,9 @@ func (r *Context) runForContact(command Command) (*fsmpb.Result, error) {
 	return result, nil
 }
 
-// requireStaffMay asks for the role support. Staff whose roles are for some of the house's TLDs
-// work on the names there, and create the contacts and outside hosts that those need.
+// requireStaffMay refuses an order for the house registrar from staff without the role support.
+// Staff whose roles are limited to some of the house registrar's TLDs may work on the names in
+// these TLDs, and may create the contacts and external hosts that the names need.
 func (r *Context) requireStaffMay(house *registry.Registrar, name string, command Command) error {
 	person, found := r.tx.StaffPerson(name)
 	if !found {
@@ -89,8 +93,8 @@ func (r *Context) requireStaffMay(house *registry.Registrar, name string, comman
 	return nil
 }
 
-// ActForHouse makes the commands that follow orders of an agent, until the returned function is
-// called. The caller authorises them.
+// ActForHouse makes the following commands run as orders that the agent gives for the house
+// registrar, until the returned function is called. The caller must authorise the commands.
 func (r *Context) ActForHouse(house *registry.Registrar, agent registry.Agent) (end func()) {
 	actor, cause, endParty := r.actor, r.tx.Cause(), r.As(byRegistrar)
 	r.actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(house.ID), Staff: agent.Staff, Contact: string(agent.Contact)}
@@ -116,7 +120,8 @@ func (r *Context) requireOnlyHouse(registrar *registry.Registrar) error {
 	return nil
 }
 
-// requireNoAgentName keeps the people of the house registrar from passing for agents in the history.
+// requireNoAgentName refuses a person of the house registrar whose name looks like that of an
+// agent, because the history could not tell the two apart.
 func (r *Context) requireNoAgentName(p *registry.Person) error {
 	if employer, found := r.tx.Registrar(p.Registrar); found && employer.House && !registry.ParseAgent(p.Name).IsZero() {
 		return Refuse(registry.CodeParameterPolicy, "name", p.Name, "the name of one of the house registrar's people must not begin with staff: or contact:")

@@ -4,11 +4,12 @@ import (
 	"cadastre/registry"
 )
 
-// Staff can act as a registrar. gate_second_person.go applies the two-person rules to their orders,
-// and this file closes the ways around that.
+// Staff can give orders as the house registrar. gate_second_person.go applies the two-person rules
+// to these orders, and this file keeps staff from getting around the rules.
 
-// requireOtherReviewer keeps staff from passing their own order while a two-person rule covers names,
-// also with a token that they created for a colleague.
+// requireOtherReviewer keeps staff from approving their own order in manual review while a
+// two-person rule covers names. It also refuses the approval if either step used a token that they
+// created for a colleague.
 func (r *Context) requireOtherReviewer(p *registry.Proposal) error {
 	staff := ProposedCommand(p).GetActor().GetStaff()
 	if staff == "" || !r.orderNeedsApprovalFor(effectRegistrant|effectHold|When(r.Has(registry.LevelOrdersAtGate), EffectUnlock)) {

@@ -2,10 +2,12 @@ package core
 
 import "cadastre/fsm/fsmpb"
 
-// MaxKeptAnswerBytes has room for a refusal that quotes the longest value of a request.
+// MaxKeptAnswerBytes limits the size of a stored API answer. It is large enough for a refusal that
+// quotes the longest value of a request.
 const MaxKeptAnswerBytes = 8 << 10
 
-// answerKeep changes nothing. Its result, which is stored like any other, is the answer.
+// answerKeep stores an answer of the HTTP API. It changes no object: it returns the answer as its
+// result, which is stored under the request id like any other result.
 func (*Context) answerKeep(c *fsmpb.AnswerKeep) (*fsmpb.Result, error) {
 	result := &fsmpb.Result{Code: c.GetCode(), IsKeptAnswer: true}
 	if c.GetProblem() != "" {

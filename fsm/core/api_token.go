@@ -10,14 +10,15 @@ import (
 )
 
 const (
-	// maxAPITokens is more programs than act as one person.
+	// maxAPITokens limits the tokens of one person. It is more than the number of programs that
+	// would act as one person.
 	maxAPITokens = 32
 	// maxAPITokenNetworks bounds the networks of one token.
 	maxAPITokenNetworks = 32
 )
 
-// apiTokenCreate gives a person one more token. Tokens are kept with the person's other ways in, and
-// so they end whenever those do.
+// apiTokenCreate gives a person one more token. Tokens are stored with the person's other
+// credentials in registry.Logins, so they end whenever these credentials do.
 func (r *Context) apiTokenCreate(c *fsmpb.APITokenCreate) (*fsmpb.Result, error) {
 	actor, logins, err := r.loginsForTokens(c.GetRegistrar(), c.GetName())
 	if err != nil {
@@ -62,8 +63,8 @@ func (r *Context) apiTokenRevoke(c *fsmpb.APITokenRevoke) (*fsmpb.Result, error)
 	return OK(), nil
 }
 
-// loginsForTokens returns who acts and the logins of a person, if the former may change the tokens
-// of the latter.
+// loginsForTokens returns the acting person and the logins of the named person. It fails unless the
+// acting person may change the named person's tokens.
 func (r *Context) loginsForTokens(registrar, name string) (*registry.Person, *registry.Logins, error) {
 	actor, found := r.actingPerson()
 	if !found || !actor.ManagesLoginsOf(registry.RegistrarID(registrar), name) {
@@ -80,7 +81,7 @@ func (r *Context) apiTokensResume(*fsmpb.APITokensResume) (*fsmpb.Result, error)
 }
 
 func (r *Context) suspendAPITokens(isSuspended bool) {
-	var changed []*registry.Logins // what is written is not to disturb the scan
+	var changed []*registry.Logins // written after the scan, so as not to disturb it
 	r.tx.EachLogins(func(l *registry.Logins) {
 		if slices.ContainsFunc(l.APITokens, func(t registry.APIToken) bool { return t.IsSuspended != isSuspended }) {
 			changed = append(changed, l)

@@ -6,11 +6,12 @@ import (
 	"cadastre/registry"
 )
 
-// Whoever creates a token for somebody else has seen it, and can act as that person. Such a token
-// therefore ends with its creator's access, and is never a second person beside its creator.
+// Whoever creates a token for somebody else has seen the token, and can act as that person. Such a
+// token therefore ends with its creator's access, and its owner never counts as a second person
+// next to its creator.
 
-// tokenCreator returns who created the token with which the command came, "" if that was its sender
-// or there is no token.
+// tokenCreator returns the creator of the API token with which the command was sent. It returns ""
+// if the sender created the token or no token was used.
 func (r *Context) tokenCreator() (string, error) {
 	id, hasToken := strings.CutPrefix(r.clTRID, registry.APITokenTransaction)
 	if !hasToken || !r.Has(registry.LevelAPI) {
@@ -31,7 +32,8 @@ func (r *Context) tokenCreator() (string, error) {
 	return "", Refuse(registry.CodeAuthentication, "token", id, "the token has ended while the request was under way")
 }
 
-// requireOwnToken refuses one of several voices that comes with a token which somebody else created.
+// requireOwnToken refuses a command that was sent with a token that somebody else created. It is
+// for decisions that need the consent of several people.
 func (r *Context) requireOwnToken() error {
 	creator, err := r.tokenCreator()
 	if creator == "" {

@@ -9,14 +9,15 @@ import (
 )
 
 const (
-	// maxProposals is how many were kept, open or not, below registry.LevelProposalLife.
+	// maxProposals is the number of proposals, open or ended, that are kept at feature levels below
+	// registry.LevelProposalLife.
 	maxProposals = 10_000
-	// defaultLapseDays is how long a proposal waits unless the rules say otherwise, maxLapseDays
-	// the most that they can say.
+	// defaultLapseDays is how long a proposal waits unless the approval rules say otherwise.
+	// maxLapseDays is the longest wait that the rules can set.
 	defaultLapseDays, maxLapseDays = 7, 90
 )
 
-// approvalRules sets for what a second person is asked.
+// approvalRules sets which groups of commands need a second person's approval.
 func (r *Context) approvalRules(c *fsmpb.ApprovalRules) (*fsmpb.Result, error) {
 	rules := &registry.ApprovalRules{ListRows: c.GetListRows(), MoneyMinor: c.GetMoneyMinor(), LapseDays: c.GetLapseDays()}
 	for _, input := range c.GetGroups() {
@@ -35,8 +36,9 @@ func (r *Context) approvalRules(c *fsmpb.ApprovalRules) (*fsmpb.Result, error) {
 	return OK(), nil
 }
 
-// requireSecond refuses what would leave a rule without two people who could follow it. Where staff
-// has no roles, or others have the role too, the registry cannot count them.
+// requireSecond refuses a combination of people and rules in which fewer than two people have the
+// role that a rule needs. It accepts the combination if the registry cannot count these people: if
+// staff have no roles, or if the entry registry.Others, for everybody else, has the role too.
 func requireSecond(people []*registry.Person, rules *registry.ApprovalRules) error {
 	staff := slices.DeleteFunc(slices.Clone(people), func(p *registry.Person) bool { return p.Registrar != "" })
 	others := slices.IndexFunc(staff, func(p *registry.Person) bool { return p.Name == registry.Others })

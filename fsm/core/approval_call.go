@@ -9,13 +9,14 @@ import (
 	"cadastre/store"
 )
 
-// A call that does more than a command waits as its request. Once it is approved, the approver's
-// node makes it and reports how it ended.
+// Some admin calls do more than propose one command. When such a call needs approval, its request
+// is stored in the proposal. After the approval, the approver's node makes the call and reports the
+// outcome.
 
 // maxCallBytes is far above the request of any call that changes the cluster.
 const maxCallBytes = 64 << 10
 
-// callPropose keeps a call for a second person.
+// callPropose stores an admin call as a proposal for a second person to approve.
 func (r *Context) callPropose(c *fsmpb.CallPropose) (*fsmpb.Result, error) {
 	rules := r.tx.ApprovalRules()
 	group := registry.ApprovalGroup(min(c.GetGroup(), 255))
@@ -38,8 +39,8 @@ func (r *Context) callPropose(c *fsmpb.CallPropose) (*fsmpb.Result, error) {
 	return result, nil
 }
 
-// callEnd records how an approved call ended. One that failed can be approved again. For an urgent
-// call it records that nothing was done.
+// callEnd records the outcome of an approved call. A call that failed can be approved again. For an
+// urgent call, callEnd records that the call failed and did nothing.
 func (r *Context) callEnd(c *fsmpb.CallEnd) (*fsmpb.Result, error) {
 	p, found := r.tx.Proposal(c.GetNumber())
 	number := fmt.Sprint(c.GetNumber())
@@ -63,9 +64,9 @@ func (r *Context) callEnd(c *fsmpb.CallEnd) (*fsmpb.Result, error) {
 	return result, nil
 }
 
-// requireUrgentFailure refuses to end an urgent call unless the node that made it for its author
-// reports a refusal. All else is left to a second person. Operators cannot send such a report
-// themselves: see MayExecute.
+// requireUrgentFailure allows an urgent call to be ended only if the node that made the call for
+// its author reports a refusal. Every other outcome is left to a second person. Operators cannot
+// send such a report themselves: see MayExecute.
 func (r *Context) requireUrgentFailure(p *registry.Proposal, code registry.Code) error {
 	number := fmt.Sprint(p.Number)
 	switch {
@@ -77,8 +78,8 @@ func (r *Context) requireUrgentFailure(p *registry.Proposal, code registry.Code)
 	return nil
 }
 
-// endRunningRemoval records the success of an approved removal of the node. If the node makes that
-// call itself, it cannot report anything afterwards.
+// endRunningRemoval marks a running proposal to remove the node as approved. If the removed node
+// makes that call itself, it cannot report the outcome afterwards.
 func (r *Context) endRunningRemoval(nodeID string) {
 	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
 		if p.State == registry.ProposalRunning && p.NodeID == nodeID && path.Base(p.Method) == "Remove" {

@@ -10,9 +10,10 @@ import (
 	"cadastre/store"
 )
 
-// approvalDecide approves or refuses a proposal. Whoever may send a command may decide on it,
-// except its author, who may take back what is not done yet. An approval of what cannot be done any
-// more is no refusal: it ends the proposal, and the result says how (see DecisionError).
+// approvalDecide approves or refuses a proposal. Anybody who may send the proposed command may
+// decide on it, except the author, who may only withdraw a proposal that has not been carried out.
+// Approving a proposal that can no longer be carried out is not an error: it ends the proposal, and
+// the result says how it ended (see DecisionError).
 func (r *Context) approvalDecide(c *fsmpb.ApprovalDecide) (*fsmpb.Result, error) {
 	if r.tx.FeatureLevel() < registry.LevelProposalLife {
 		return r.approvalDecideAtLevel5(c)
@@ -102,7 +103,8 @@ func (r *Context) mayStillDecide(operator string, p *registry.Proposal) bool {
 	return !r.tx.IsRevokedAfter(operator, p.At) && r.rules.requireRoleToDecide(&r.tx.ReadTx, operator, p) == nil
 }
 
-// reviewRegistration takes one decision of staff about a registrar's change.
+// reviewRegistration records one staff member's decision in the manual review of a registrar's
+// change, and ends the proposal if this settles the review.
 func (r *Context) reviewRegistration(p *registry.Proposal, approve bool) error {
 	isDecided, err := r.decideRegistration(p, approve)
 	switch {
@@ -115,8 +117,9 @@ func (r *Context) reviewRegistration(p *registry.Proposal, approve bool) error {
 	return err
 }
 
-// approveProposal judges a proposal of staff again and does it, or lets the approver's node make
-// the call. If it cannot be done, the result has the reason.
+// approveProposal checks a staff proposal again and applies its command. A proposed call is only
+// marked as running, and the approver's node then makes the call. If the proposal cannot be carried
+// out, the result has the reason but still the code OK.
 func (r *Context) approveProposal(p *registry.Proposal) *fsmpb.Result {
 	state := registry.ProposalVoid
 	err := r.requireStillValid(p)
@@ -139,7 +142,8 @@ func (r *Context) approveProposal(p *registry.Proposal) *fsmpb.Result {
 	return result
 }
 
-// requireStillValid refuses a proposal of staff whose author or object is no longer what it was.
+// requireStillValid refuses a staff proposal if its author has lost the right to make it or its
+// object has changed.
 func (r *Context) requireStillValid(p *registry.Proposal) error {
 	switch tx := &r.tx.ReadTx; {
 	case r.tx.IsRevokedAfter(p.Author, p.At):
@@ -152,7 +156,7 @@ func (r *Context) requireStillValid(p *registry.Proposal) error {
 	}
 }
 
-// applyProposed does what the author wanted, in the author's name.
+// applyProposed runs the proposed command with its author as the actor.
 func (r *Context) applyProposed(p *registry.Proposal) (*fsmpb.Result, error) {
 	command := r.rules.Proposed(p)
 	cause := r.tx.Cause()
@@ -176,7 +180,8 @@ func (r *Context) applyProposed(p *registry.Proposal) (*fsmpb.Result, error) {
 	r.reason = command.GetReason()
 	r.proposedOn = p.Day
 	r.isApproved = r.tx.FeatureLevel() >= registry.LevelProposalLife
-	if err := r.admit(command, command.row.From); err != nil { // the author's rights count when it takes effect
+	// the author must still have the rights when the command takes effect
+	if err := r.admit(command, command.row.From); err != nil {
 		return nil, err
 	}
 	return r.run(command)

@@ -9,20 +9,21 @@ import (
 	"cadastre/store"
 )
 
-// SecondPerson is the part of a command's row about the two-person rule. The rules that follow from a
-// command's effects apply in any case.
+// SecondPerson is the part of a command's Row that says how the two-person rule applies to the
+// command. The rules that follow from a command's effects apply in addition, whatever is set here.
 type SecondPerson struct {
-	// neverBecause says why no rule holds the command back.
+	// neverBecause says why the command never waits for approval.
 	neverBecause string
-	// Request is the title of a proposal, which the subject follows.
+	// Request is the title of a proposal of the command. The command's subject is appended to it.
 	Request string
-	// Groups returns the rules under which the command comes whatever its effects are.
+	// Groups returns the approval groups that the command belongs to regardless of its effects.
 	Groups groupsFunc
-	// Later returns what the command has the following ticks do.
+	// Later returns the effects that the command causes later, in the following ticks.
 	Later func(*Context, Command) Effect
 	// isHoldInForce reports whether the hold that an urgent command has set is still in force.
 	isHoldInForce func(*Context, *registry.Proposal, Command) bool
-	// Version names the state that the proposal was made for. It is stored, so its form must not change.
+	// Version returns a string that identifies the state for which the proposal was made. The
+	// string is stored, so its form must not change.
 	Version func(*store.ReadTx, Command) string
 	// Forget takes the personal data out of the command of a proposal that has ended.
 	Forget func(*fsmpb.Command)
@@ -36,9 +37,10 @@ const (
 	ChangesNoObject = "it changes no domain, host, contact or organisation, and no rule names it"
 )
 
+// Never returns the SecondPerson of a command that never waits for approval, for the given reason.
 func Never(reason string) SecondPerson { return SecondPerson{neverBecause: reason} }
 
-// reviewed is for a registrar's command that can wait for manual review.
+// reviewed returns the SecondPerson of a registrar's command that can wait for manual review.
 func reviewed(request string) SecondPerson { return SecondPerson{Request: request} }
 
 func (s SecondPerson) groupsOf(command Command, rules *registry.ApprovalRules) []registry.ApprovalGroup {
@@ -48,6 +50,7 @@ func (s SecondPerson) groupsOf(command Command, rules *registry.ApprovalRules) [
 	return s.Groups(command, rules)
 }
 
+// Always returns a SecondPerson.Groups function that puts every command into the given groups.
 func Always(groups ...registry.ApprovalGroup) groupsFunc {
 	return func(Command, *registry.ApprovalRules) []registry.ApprovalGroup { return slices.Clone(groups) }
 }
@@ -71,8 +74,8 @@ func groupsOfStatuses[C statusChanges](command Command, _ *registry.ApprovalRule
 	return append(GroupsIf(len(c.GetRemoveStatuses()) > 0, registry.ApproveUnlock), GroupsIf(addsHold, registry.ApproveHold)...)
 }
 
-// maxListRows is the most that the rule for lists counts as: the parts in which a long list comes
-// have at least so many labels.
+// maxListRows caps the threshold of the approval rule for lists. A long list is sent in parts that
+// have at least this many labels, so a higher threshold could miss it.
 const maxListRows = 250
 
 func groupsOfList(rowsOf func(Command) int) groupsFunc {
@@ -82,7 +85,8 @@ func groupsOfList(rowsOf func(Command) int) groupsFunc {
 	}
 }
 
-// ReachesThreshold reports whether one of the amounts comes under the rule for money.
+// ReachesThreshold reports whether one of the amounts is large enough to come under the approval
+// rule for money.
 func ReachesThreshold(rules *registry.ApprovalRules, amounts ...money.Amount) bool {
 	return slices.ContainsFunc(amounts, func(amount money.Amount) bool {
 		return !amount.IsZero() && !amount.Abs().Less(money.Of(rules.MoneyMinor))

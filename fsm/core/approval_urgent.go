@@ -8,9 +8,10 @@ import (
 	"cadastre/store"
 )
 
-// settleUrgent takes a second person's decision on what was done at once. A refusal ends the
-// proposal only once that is undone. The registry sees so itself for a hold; for work on keys and
-// nodes the second person says so.
+// settleUrgent records a second person's decision on an urgent command, which took effect without
+// waiting. A refusal ends the proposal only once the command has been undone; until then the
+// proposal is disputed. For a hold, the registry can see itself whether it was undone. For work on
+// keys and nodes, the second person has to say so.
 func (r *Context) settleUrgent(p *registry.Proposal, c *fsmpb.ApprovalDecide) error {
 	isInForce, isKnown := r.isHoldInForce(p)
 	switch {
@@ -26,8 +27,8 @@ func (r *Context) settleUrgent(p *registry.Proposal, c *fsmpb.ApprovalDecide) er
 	return nil
 }
 
-// isHoldInForce reports whether the hold that an urgent command has set still is. isKnown is false
-// for a command that did something else.
+// isHoldInForce reports whether the hold that an urgent command has set is still in force. isKnown
+// is false for a command that did something else.
 func (r *Context) isHoldInForce(p *registry.Proposal) (isInForce, isKnown bool) {
 	if p.Method != "" || p.Group != registry.ApproveHold {
 		return false, false
@@ -37,14 +38,14 @@ func (r *Context) isHoldInForce(p *registry.Proposal) (isInForce, isKnown bool) 
 	return holds != nil && holds(r, p, command), holds != nil
 }
 
-// endUndoneProposals ends the refused holds that have been lifted. It looks at the oldest unsettled
-// proposals only; a later one also ends when it is refused again.
+// endUndoneProposals ends the disputed urgent proposals whose hold has been lifted. It looks only
+// at the oldest unsettled proposals. A later proposal can also be ended by refusing it again.
 func (r *Context) endUndoneProposals() {
 	read := 0
 	r.tx.EachOpenProposal(store.QueueOfUnsettled, 0, func(p *registry.Proposal) bool {
 		if p.State == registry.ProposalDisputed {
 			if isInForce, isKnown := r.isHoldInForce(p); isKnown && !isInForce {
-				p.State = registry.ProposalRefused // by whoever disputed it
+				p.State = registry.ProposalRefused // counts as refused by the person who disputed it
 				r.tx.PutProposal(p)
 			}
 		}

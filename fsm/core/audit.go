@@ -8,9 +8,10 @@ import (
 	"cadastre/store"
 )
 
-// recordClusterChange has it found by time what operators and the people of registrars do beside
-// objects, and nodes that join, from registry.LevelAuditIndex on: nodes, roles, authorities and
-// revocations have no versions.
+// recordClusterChange adds a command to the audit log, so that it can be found by time. This is for
+// commands of operators and of registrars' people that change something other than objects, and for
+// nodes that join, from registry.LevelAuditIndex on. Nodes, roles, authorities and revocations have
+// no versions in the history that would show the change.
 func recordClusterChange(tx *store.Tx, command Command, proposal uint64) {
 	isOperator := command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR
 	isByPerson := isOperator || command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OFFLINE || personOrAgent(command.GetActor()) != ""

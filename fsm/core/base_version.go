@@ -6,8 +6,8 @@ import (
 	"cadastre/store"
 )
 
-// checkBaseVersion refuses a command whose sender has looked at another version of an object than
-// the present one.
+// checkBaseVersion refuses a command if the version of an object that its sender saw is no longer
+// the latest version.
 func (r *Context) checkBaseVersion(base *fsmpb.Seen) (err error) {
 	if base == nil {
 		return nil

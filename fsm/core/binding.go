@@ -15,12 +15,13 @@ import (
 	"cadastre/store"
 )
 
-// Whatever waits is bound to the objects that it names. No name uses them yet, so the gate does not
-// keep them from changing after somebody has looked. A binding covers the parts of an object that
-// could not be changed without approval once a name uses it. All else may be corrected meanwhile.
+// A command that waits, for example for approval, is bound to the objects that it names. No domain
+// uses these objects yet, so the gate does not keep them from changing after somebody has reviewed
+// them. A binding records the parts of an object that could not be changed without approval once a
+// domain uses the object. All other parts may be corrected while the command waits.
 
-// objectsNamedBy returns the identity and the version of every object that a command, or a part of
-// one, refers to. An object that does not exist has no ROID.
+// objectsNamedBy returns a binding, with ROID and digest, for every object that a command or a part
+// of a command refers to. The binding of an object that does not exist has no ROID.
 func objectsNamedBy(tx *store.ReadTx, command proto.Message) (bindings []registry.Binding) {
 	places := map[registry.ObjectLink]int{}
 	for _, named := range referencesOf(command) {
@@ -42,8 +43,9 @@ func objectsNamedBy(tx *store.ReadTx, command proto.Message) (bindings []registr
 	return bindings
 }
 
-// Bind returns what a command that begins to wait is bound to. What does not exist yet, such as a
-// host that its approval would create, is left to the rules that judge it then.
+// Bind returns the bindings for a command that begins to wait. Objects that do not exist yet, such
+// as a host that the approval would create, get no binding. The usual rules check them when the
+// command takes effect.
 func (r *Context) Bind(command proto.Message) []registry.Binding {
 	if !r.Has(registry.LevelBindings) || r.party == ByImport {
 		return nil
@@ -51,7 +53,8 @@ func (r *Context) Bind(command proto.Message) []registry.Binding {
 	return slices.DeleteFunc(objectsNamedBy(&r.tx.ReadTx, command), func(b registry.Binding) bool { return b.ROID == "" })
 }
 
-// RequireUnchanged refuses what has waited if one of the objects that it names is no longer the same.
+// RequireUnchanged refuses a command that has waited if one of the objects that it is bound to has
+// been changed, deleted or replaced.
 func RequireUnchanged(tx *store.ReadTx, bindings []registry.Binding) error {
 	for i := range bindings {
 		b := &bindings[i]
@@ -78,8 +81,9 @@ func RequireUnchanged(tx *store.ReadTx, bindings []registry.Binding) error {
 	return nil
 }
 
-// requireStillAllowed judges the period and the content of a registration that has waited as those of
-// a new one. It writes nothing. The gate judges the label and the registrant when the name is granted.
+// requireStillAllowed checks the period and the content of a registration that has waited, by the
+// rules for a new registration. It writes nothing. The gate checks the label and the registrant
+// when the name is granted.
 func (r *Context) requireStillAllowed(tld *registry.TLD, registrar registry.RegistrarID, c *fsmpb.DomainCreate, years uint32) error {
 	if _, err := policy.PeriodYears(tld, years); err != nil {
 		return err
@@ -90,7 +94,8 @@ func (r *Context) requireStillAllowed(tld *registry.TLD, registrar registry.Regi
 	return r.fillDomainLinks(tld, &registry.Domain{Name: registry.DomainName(c.GetName()), TLD: tld.Name}, c)
 }
 
-// objectsOf returns the objects behind one reference, and which of their parts count.
+// objectsOf returns the bindings for one reference in a command: the objects that it refers to, and
+// the parts of each that must not change.
 func objectsOf(tx *store.ReadTx, named reference) []registry.Binding {
 	one := func(kind registry.ObjectKind, id string, covers registry.ObjectParts) []registry.Binding {
 		return []registry.Binding{{ObjectLink: registry.ObjectLink{Kind: kind, ID: id}, Covers: registry.PartExistence | covers}}
@@ -130,8 +135,10 @@ func objectsOf(tx *store.ReadTx, named reference) []registry.Binding {
 	return nil
 }
 
-// partsOfContact returns who a registrant is; a missing kind may be filled in. Under the rule "names"
-// it adds all that one member of staff cannot change of a contact of the house registrar that is in use.
+// partsOfContact returns the parts of a contact that a binding covers. For a registrant these are
+// the parts that identify them, except that a missing kind may be filled in. Under the approval
+// rule "names", a contact of the house registrar is bound in all parts that one member of staff
+// could not change alone if the contact were in use.
 func partsOfContact(tx *store.ReadTx, id registry.ContactID, isRegistrant bool) (parts registry.ObjectParts) {
 	c, found := tx.Contact(id)
 	if !found {
@@ -149,7 +156,8 @@ func partsOfContact(tx *store.ReadTx, id registry.ContactID, isRegistrant bool) 
 	return parts | registry.PartNames | registry.PartNumber
 }
 
-// provenanceOf returns the past of the object that has the name of the link today.
+// provenanceOf returns the Provenance, including the ROID, of the object that currently has the
+// link's name.
 func provenanceOf(tx *store.ReadTx, link registry.ObjectLink) (*registry.Provenance, bool) {
 	switch link.Kind {
 	case registry.KindContact:
@@ -180,8 +188,9 @@ func provenanceOf(tx *store.ReadTx, link registry.ObjectLink) (*registry.Provena
 	return nil, false
 }
 
-// digestOf sums up the parts that a binding covers, as they are now. It is nil if it covers only
-// which object it is. Digests are stored, so their form must not change.
+// digestOf hashes the current values of the parts that a binding covers. It returns nil if the
+// binding covers only the identity of the object. Digests are stored, so their form must not
+// change.
 func digestOf(tx *store.ReadTx, b *registry.Binding) []byte {
 	var text []byte
 	add := func(part registry.ObjectParts, values ...string) {

@@ -109,7 +109,8 @@ func (r *Context) isCaseActionInForce(_ *registry.Proposal, command Command) boo
 	return found && file.ClosedAt.IsZero() && (c.GetHold() && file.Holds || c.GetRedirect() != nil && file.Redirect != nil)
 }
 
-// widenedCase returns the case to which the command adds names, nil if it is new or gets none.
+// widenedCase returns the existing case to which the command adds names. It returns nil if the case
+// is new or gains no name.
 func (r *Context) widenedCase(c *fsmpb.CaseOpen) *store.CaseFile {
 	if len(c.GetNames()) == 0 || c.GetCheck() {
 		return nil
@@ -141,7 +142,9 @@ func versionOfWidening(tx *store.ReadTx, command Command) string {
 	return versionOfMeasures(tx, command.Target())
 }
 
-// versionOfRelease covers the whole case if an action is undone, which would otherwise reach names that came meanwhile.
+// versionOfRelease returns the version for a proposal to release names or undo an action. If an
+// action is undone, the version covers the whole case. Otherwise the approval would also affect
+// names that were added to the case meanwhile.
 func versionOfRelease(tx *store.ReadTx, command Command) string {
 	if c := command.GetCaseRelease(); !c.GetLock() && !c.GetHold() && !c.GetRedirect() {
 		return versionOfMeasures(tx, c.GetId())
@@ -149,8 +152,8 @@ func versionOfRelease(tx *store.ReadTx, command Command) string {
 	return versionOfSubject(tx, command)
 }
 
-// versionOfMeasures leaves out the names of the case: a long list of them comes in several
-// proposals, which must not make each other void.
+// versionOfMeasures returns a version of a case that covers its measures but not its names. A long
+// list of names arrives in several proposals, which must not make each other void.
 func versionOfMeasures(tx *store.ReadTx, id string) string {
 	file, found := tx.CaseFile(id)
 	if !found {
