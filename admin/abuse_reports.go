@@ -9,7 +9,8 @@ import (
 	"cadastre/registry"
 )
 
-// maxAbusePage keeps an answer below the size of a message when every report has the longest texts.
+// maxAbusePage is the number of reports on a page. It keeps a response below the size limit of a
+// message even when every report has texts of the maximum length.
 const maxAbusePage = 40
 
 // AbuseReports returns one report, or a page of the open or of the decided ones, oldest first.

@@ -14,8 +14,8 @@ import (
 	"cadastre/registry"
 )
 
-// Billing sends the answer to a request about invoices or closed months, and then an empty summary
-// as the sign that it is whole.
+// Billing streams the answer to a request about invoices or closed months. An empty summary follows
+// the answer and tells the caller that the answer is complete.
 func (s *Service) Billing(req *clusterpb.BillingRequest, stream grpc.ServerStreamingServer[clusterpb.ReportChunk]) (err error) {
 	r := &invoice.Request{What: req.GetWhat(), Number: req.GetNumber()}
 	if req.GetRegistrarId() != "" {
@@ -42,7 +42,7 @@ func (s *Service) Billing(req *clusterpb.BillingRequest, stream grpc.ServerStrea
 	return stream.Send(&clusterpb.ReportChunk{Summary: &clusterpb.ReportSummary{}})
 }
 
-// inParts keeps each write within the size of a message.
+// inParts is a writer that splits each write into parts that fit into one message.
 type inParts struct{ w io.Writer }
 
 func (p inParts) Write(data []byte) (int, error) {

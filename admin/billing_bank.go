@@ -16,11 +16,12 @@ import (
 	"cadastre/store"
 )
 
-// ledgerStepRows bounds the rows that are added up between two looks at the deadline.
+// ledgerStepRows bounds the ledger rows that are added up between two checks of the deadline.
 const ledgerStepRows = 100_000
 
-// writeBilling answers a request of Billing. The registry's payments and revenue are for staff only,
-// and a registrar's people always ask with their registrar's id.
+// writeBilling writes the answer to a Billing request to w. The registry's payments and revenue are
+// for staff only. A registrar's users always send their registrar's id, so a request for those data
+// is refused if it has a registrar id.
 func (s *Service) writeBilling(ctx context.Context, req *clusterpb.BillingRequest, r *invoice.Request, w io.Writer) error {
 	out := json.NewEncoder(w)
 	var answer func(tx *store.ReadTx) (any, error)

@@ -48,7 +48,7 @@ func caseMessage(v *visible.View, c *visible.Case) *clusterpb.CaseFile {
 	return message
 }
 
-// CaseNames returns a page of the names of a case, with how they stand.
+// CaseNames returns a page of the names of a case, each with its current state.
 func (s *Service) CaseNames(ctx context.Context, req *clusterpb.CaseNamesRequest) (*clusterpb.CaseNamesResponse, error) {
 	out := &clusterpb.CaseNamesResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {

@@ -19,7 +19,7 @@ const (
 	maxChecks = 1
 	// maxCheckTime bounds how long a check keeps old versions of rows on disk.
 	maxCheckTime = 6 * time.Hour
-	// checkProgressInterval is how often a check says how far it is, and sends what it has found.
+	// checkProgressInterval is how often a check sends its progress and the problems it has found.
 	checkProgressInterval = time.Second
 )
 

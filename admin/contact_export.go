@@ -10,7 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// ExportContact returns all that the registry holds about a contact, and records that.
+// ExportContact returns all that the registry holds about a contact, and records the export in the
+// disclosure log.
 func (s *Service) ExportContact(ctx context.Context, req *clusterpb.ExportContactRequest) (*clusterpb.ExportContactResponse, error) {
 	if err := cluster.CheckReason(req.GetReason()); err != nil {
 		return nil, err

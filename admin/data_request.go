@@ -8,8 +8,8 @@ import (
 	"cadastre/store"
 )
 
-// DataRequests lists the open requests for withheld data, oldest first, and if asked the answered
-// ones after them.
+// DataRequests lists the open requests for withheld data, oldest first. If req.All is set, the
+// answered requests follow.
 func (s *Service) DataRequests(ctx context.Context, req *clusterpb.DataRequestsRequest) (*clusterpb.DataRequestsResponse, error) {
 	out := &clusterpb.DataRequestsResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {

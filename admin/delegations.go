@@ -16,11 +16,13 @@ import (
 const (
 	// delegationTestTimeout leaves time for servers that are silent, and for the prober's limits.
 	delegationTestTimeout = 8 * time.Second
-	// failingPage is how many failing delegations one answer has: at most 0.7 MB.
+	// failingPage is the number of failing delegations in one response, which then has at most 0.7
+	// MB.
 	failingPage = 200
 )
 
-// TestDelegation has a prober ask the name servers of a domain, or those that the request names.
+// TestDelegation has a prober query the name servers of a domain, or the name servers that the
+// request lists.
 func (s *Service) TestDelegation(ctx context.Context, req *clusterpb.TestDelegationRequest) (*clusterpb.TestDelegationResponse, error) {
 	d, err := cluster.DelegationFromProto(&clusterpb.Delegation{Name: req.GetName(), Servers: req.GetServers(), Ds: req.GetDs()})
 	if err != nil {
@@ -37,7 +39,8 @@ func (s *Service) TestDelegation(ctx context.Context, req *clusterpb.TestDelegat
 	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		domain, found := tx.Domain(d.Name)
 		if person := cluster.CallerPerson(ctx); found && person != nil && person.Registrar != domain.Sponsor {
-			domain, found = nil, false // as for any name that the registrar may get one day
+			// Treat another registrar's domain like any other name that the caller may get one day.
+			domain, found = nil, false
 		}
 		if found {
 			_, isListed = tx.Failing(domain)
@@ -54,12 +57,15 @@ func (s *Service) TestDelegation(ctx context.Context, req *clusterpb.TestDelegat
 		return nil, err
 	}
 	if isAsItIs && isListed && len(test.Failures()) == 0 {
-		_ = s.probers.Request(ctx, d.Name) // if there is no room, the daily test takes it off the list
+		// The delegation works again, so ask for a test that takes it off the list of failing
+		// delegations. If the probers have no room for the request, the daily test does so.
+		_ = s.probers.Request(ctx, d.Name)
 	}
 	return &clusterpb.TestDelegationResponse{Delegation: cluster.DelegationToProto(d), Test: cluster.TestToProto(test)}, nil
 }
 
-// completeDelegation adds from the registry what a request leaves out. domain may be nil.
+// completeDelegation fills in the name servers, glue and DS records that a request leaves out, from
+// the registry's data. With isUnsigned it adds no DS records. domain may be nil.
 func completeDelegation(tx *store.ReadTx, d *registry.Delegation, domain *registry.Domain, isUnsigned bool) error {
 	if tld, found := tx.TLDOf(d.Name); !found || d.Name.Parent() != tld.Name {
 		return cluster.Refuse(registry.CodeParameterPolicy, "name", string(d.Name), "only names directly under a TLD of this registry can be tested")

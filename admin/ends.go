@@ -9,7 +9,8 @@ import (
 	"cadastre/store"
 )
 
-// readEnds collects what can expire, for the findings of the overview.
+// readEnds collects the things that can expire (registrars, logins with API tokens, and the keys of
+// escrow recipients) for the findings of the overview.
 func readEnds(tx *store.ReadTx, now time.Time) health.Ends {
 	ends := health.Ends{Registrars: tx.Registrars()}
 	tx.EachLogins(func(l *registry.Logins) {
@@ -17,7 +18,9 @@ func readEnds(tx *store.ReadTx, now time.Time) health.Ends {
 			ends.Logins = append(ends.Logins, l)
 		}
 	})
-	byKey := map[string]time.Time{} // TLDs share recipients, and reading a key verifies its signatures
+	// byKey caches the end of each key, because TLDs share recipients and reading a key verifies
+	// its signatures.
+	byKey := map[string]time.Time{}
 	for _, tld := range tx.TLDs() {
 		for _, recipient := range tld.Policy.Escrow {
 			end, isKnown := byKey[recipient.PGPKey]

@@ -42,7 +42,8 @@ func (s *Service) ErasurePlan(ctx context.Context, req *clusterpb.ErasurePlanReq
 	return out, err
 }
 
-// requireAllTLDs refuses staff whose roles are limited to some TLDs: contacts belong to none.
+// requireAllTLDs refuses staff whose roles are limited to some TLDs, because contacts do not belong
+// to any one TLD.
 func requireAllTLDs(ctx context.Context) error {
 	if len(cluster.CallerTLDs(ctx)) > 0 {
 		return cluster.Refuse(registry.CodeAuthorization, "tld", "", "your roles are for some TLDs only, and contacts belong to all of them")

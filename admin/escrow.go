@@ -24,19 +24,19 @@ import (
 )
 
 const (
-	// maxDeposits bounds the deposits written at a time: each keeps a core busy, and old versions
-	// of rows on disk.
+	// maxDeposits bounds the deposits that are written at a time. Each keeps a processor busy and
+	// keeps old versions of rows on disk.
 	maxDeposits = 2
-	// maxDepositTime bounds one: ten million names take some ten minutes, and their way to the
-	// reader more.
+	// maxDepositTime bounds the time for one deposit. Writing ten million names takes about ten
+	// minutes, and sending them to the reader takes more.
 	maxDepositTime = 2 * time.Hour
 )
 
 // EscrowConfig configures how a node makes deposits.
 type EscrowConfig struct {
-	// Services describes the services of its EPP server.
+	// Services describes the services of the node's EPP server.
 	Services escrow.Services
-	// Dir takes what does not fit into memory meanwhile.
+	// Dir holds the data that do not fit into memory while a deposit is written.
 	Dir string
 	// Packer is nil on a node without the key that signs deposits.
 	Packer *courier.Packer
@@ -88,7 +88,7 @@ func (s *Service) EscrowWrite(req *clusterpb.EscrowWriteRequest, stream grpc.Ser
 	})
 }
 
-// sendPacked sends the files that a recipient would get.
+// sendPacked streams a deposit as the signed and encrypted files that a recipient would get.
 func (s *Service) sendPacked(ctx context.Context, request *escrow.Request, req *clusterpb.EscrowWriteRequest, out depositStream) error {
 	if s.escrow.Packer == nil {
 		return cluster.Refuse(registry.CodeParameterMissing, "node", s.nodeID,
@@ -117,7 +117,8 @@ func (s *Service) sendPacked(ctx context.Context, request *escrow.Request, req *
 	return out.end(archive.Summary)
 }
 
-// checkRecipients refuses a policy with keys that could not be used at midnight.
+// checkRecipients refuses a policy whose escrow recipients have keys that could not be used when
+// the deposit is made at midnight.
 func (s *Service) checkRecipients(put *fsmpb.TLDPut) error {
 	if len(put.GetPolicy().GetEscrow()) == 0 {
 		return nil
@@ -132,7 +133,7 @@ func (s *Service) checkRecipients(put *fsmpb.TLDPut) error {
 	return cmp.Or(err, courier.CheckRecipients(old, core.PolicyFromProto(put.GetPolicy()).Escrow))
 }
 
-// depositStream sends what is written to it.
+// depositStream is an io.Writer that sends each write as a chunk of the gRPC stream.
 type depositStream struct {
 	stream grpc.ServerStreamingServer[clusterpb.EscrowWriteChunk]
 }
@@ -150,7 +151,8 @@ func (s depositStream) end(summary *escrow.Summary) error {
 
 // Write implements io.Writer.
 func (s depositStream) Write(p []byte) (int, error) {
-	if err := s.stream.Send(&clusterpb.EscrowWriteChunk{Data: bytes.Clone(p)}); err != nil { // the message may still be on its way
+	// p is cloned because the message may still be in use after Send returns.
+	if err := s.stream.Send(&clusterpb.EscrowWriteChunk{Data: bytes.Clone(p)}); err != nil {
 		return 0, err
 	}
 	return len(p), nil

@@ -13,8 +13,8 @@ import (
 	"cadastre/store"
 )
 
-// recentDeposits are shown for each recipient where one TLD is asked for: a week, with its full
-// deposit.
+// recentDeposits is the number of deposits shown for each recipient when the request names one TLD.
+// It covers a week, and so includes a full deposit.
 const recentDeposits = 7
 
 // EscrowStatus returns the status of the deposits.
@@ -51,7 +51,7 @@ func escrowStatus(tx *store.ReadTx, tlds []*registry.TLD, req *clusterpb.EscrowS
 	return out
 }
 
-// depositMessages returns those of a recipient that the request is about, by day.
+// depositMessages returns the deposits of one recipient that the request asks for, sorted by day.
 func depositMessages(tx *store.ReadTx, tld registry.DomainName, status *escrow.Status, req *clusterpb.EscrowStatusRequest) (messages []*registry.Deposit) {
 	if req.GetDayMs() != 0 {
 		if d, found := tx.Deposit(status.Recipient.Key(tld, time.UnixMilli(req.GetDayMs()))); found {

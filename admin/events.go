@@ -16,18 +16,20 @@ import (
 
 const (
 	defaultEventLimit, maxEventLimit = 100, 1000
-	// maxEventRead bounds the changes that one look at the feed reads for a caller who sees few of them:
-	// some tens of milliseconds.
+	// maxEventRead bounds the changes that one read of the feed scans, which matters for a caller
+	// who may see only few of them. Such a read takes some tens of milliseconds.
 	maxEventRead = 10_000
-	// maxEventWait is the most that a caller may ask for. The answer comes after longestEventWait all
-	// the same, because proxies commonly give up after a minute.
+	// maxEventWait is the longest wait that a caller may ask for. The answer still comes after
+	// longestEventWait, because proxies commonly give up after a minute.
 	maxEventWait, longestEventWait = time.Minute, 50 * time.Second
 	// eventPollInterval is how often a waiting call looks for new changes.
 	eventPollInterval = 100 * time.Millisecond
-	// maxEventWaiters bounds the calls that wait on one node, to half of what the HTTP API has under way.
-	// Staff may have as many, whatever registrars do.
+	// maxEventWaiters bounds the calls that wait for events on one node. It is half the number of
+	// requests that the HTTP API handles at once. Staff have a separate allowance of the same size,
+	// which registrars cannot use up.
 	maxEventWaiters = 256
-	// maxEventWaitersOfRegistrar is as many requests as a registrar may have under way at the HTTP API.
+	// maxEventWaitersOfRegistrar bounds the waiting calls of one registrar. It equals the number of
+	// requests that a registrar may have in progress at the HTTP API.
 	maxEventWaitersOfRegistrar = 32
 )
 
@@ -70,7 +72,7 @@ func (s *Service) Events(ctx context.Context, req *clusterpb.EventsRequest) (*cl
 	}
 }
 
-// EndWaits has the calls that wait for events answer now, so that the node can stop.
+// EndWaits makes the calls that wait for events answer at once, so that the node can stop.
 func (s *Service) EndWaits() { s.isStopping.Store(true) }
 
 func eventsResponse(page *events.Page) (*clusterpb.EventsResponse, error) {
@@ -106,7 +108,8 @@ func checkEventsRequest(req *clusterpb.EventsRequest) error {
 	}
 }
 
-// eventReader returns what reads the first page of a request or, given a page, the one after it.
+// eventReader checks a request and returns a function that reads its events. Given a nil page, the
+// function reads the first page; given a page, it reads the next one.
 func eventReader(ctx context.Context, req *clusterpb.EventsRequest) (func(*store.ReadTx, *events.Page) (*events.Page, error), error) {
 	if err := checkEventsRequest(req); err != nil {
 		return nil, err

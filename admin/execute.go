@@ -30,12 +30,12 @@ func (s *Service) Execute(ctx context.Context, req *clusterpb.ExecuteRequest) (*
 		return nil, err
 	}
 	if fsm.ResultError(result) != nil {
-		person = nil // the caller may have no right to see it
+		person = nil // The caller may have no right to see the person.
 	}
 	return &clusterpb.ExecuteResponse{Result: result, Person: person}, nil
 }
 
-// maxDryRunCommands bounds the memory that one trial takes.
+// maxDryRunCommands bounds the commands of one dry run, and so the memory that it takes.
 const maxDryRunCommands = 10_000
 
 // DryRun tries an operator's commands on the newest state.
@@ -62,7 +62,7 @@ func (s *Service) DryRun(ctx context.Context, req *clusterpb.DryRunRequest) (*cl
 	})
 }
 
-// checkCommand makes the checks that come before the log.
+// checkCommand makes the checks that a command must pass before it is proposed to the Raft log.
 func (s *Service) checkCommand(ctx context.Context, command *fsmpb.Command) error {
 	if err := cluster.CheckExecutable(command); err != nil {
 		return err
@@ -70,7 +70,8 @@ func (s *Service) checkCommand(ctx context.Context, command *fsmpb.Command) erro
 	if err := cluster.CheckReason(command.GetReason()); err != nil {
 		return err
 	}
-	if person := cluster.CallerRoles(ctx); person.IsOutsider() && command.GetAllocationTokenCreate() == nil { // the refusals below tell of the cluster
+	// This check comes first because the refusals below reveal details of the cluster.
+	if person := cluster.CallerRoles(ctx); person.IsOutsider() && command.GetAllocationTokenCreate() == nil {
 		return cluster.Refuse(registry.CodeAuthorization, "role", person.Name, "the role auction allows no command but a token for the winner of an auction")
 	}
 	if err := s.checkRecipients(command.GetTldPut()); err != nil {
@@ -79,7 +80,8 @@ func (s *Service) checkCommand(ctx context.Context, command *fsmpb.Command) erro
 	return s.requireKeepers(ctx, command.GetTldPut())
 }
 
-// fromCaller keeps those parts of a command that its sender may choose.
+// fromCaller returns a copy of the command with only the fields that its sender may choose. The
+// actor and the urgency come from the call's context.
 func fromCaller(ctx context.Context, command *fsmpb.Command) *fsmpb.Command {
 	return &fsmpb.Command{
 		Actor: cluster.CallerActor(ctx), Reason: command.GetReason(), Cltrid: command.GetCltrid(), Body: command.GetBody(), Urgent: cluster.IsUrgent(ctx),

@@ -49,7 +49,8 @@ func (s *Service) ExportTables(req *clusterpb.ExportTablesRequest, stream grpc.S
 	})
 }
 
-// recordTableExport records that the caller takes all personal data away, if the caller may.
+// recordTableExport checks that the caller may export all personal data, and records the export in
+// the disclosure log.
 func (s *Service) recordTableExport(ctx context.Context, tx *store.ReadTx, reason string) error {
 	if !cluster.CallerRoles(ctx).Has(registry.KeeperRole) {
 		return cluster.Refuse(registry.CodeAuthorization, "personal", "", "an export with personal data needs the role keeper; see: cadastre person list")

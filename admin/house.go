@@ -11,7 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// HouseOrder has the node's EPP server answer a command that the caller gives for the house registrar.
+// HouseOrder passes an EPP command that the caller gives on behalf of the house registrar to the
+// node's EPP server, and returns the server's answer.
 func (s *Service) HouseOrder(ctx context.Context, req *clusterpb.HouseOrderRequest) (*clusterpb.HouseOrderResponse, error) {
 	if err := cluster.CheckReason(req.GetReason()); err != nil {
 		return nil, err
@@ -33,7 +34,7 @@ func (s *Service) HouseOrder(ctx context.Context, req *clusterpb.HouseOrderReque
 	return out, err
 }
 
-// addChecklist adds how far a registrar's onboarding has come.
+// addChecklist adds the progress of a registrar's onboarding to out.
 func addChecklist(tx *store.ReadTx, r *registry.Registrar, out *clusterpb.Registrar) {
 	convert := func(items []onboarding.Item) (list []*clusterpb.ChecklistItem) {
 		for _, i := range items {

@@ -18,7 +18,8 @@ import (
 	"cadastre/store"
 )
 
-// maxIDNFindings bounds the names that a preview lists, so that it fits one message. All are counted.
+// maxIDNFindings bounds the names that a preview lists, so that the preview fits into one message.
+// Its counts still cover all names.
 const maxIDNFindings = 5000
 
 // ListIDNTables lists the built-in and the loaded IDN tables by tag.
@@ -52,7 +53,8 @@ func (s *Service) ListIDNTables(ctx context.Context, _ *clusterpb.ListIDNTablesR
 	return &clusterpb.ListIDNTablesResponse{Tables: all}, err
 }
 
-// PreviewIDNTable tells what a table would mean for the registered names of each TLD that named it.
+// PreviewIDNTable reports, for each TLD, what would happen to its registered names if its policy
+// named the given IDN table.
 func (s *Service) PreviewIDNTable(ctx context.Context, req *clusterpb.PreviewIDNTableRequest) (*clusterpb.PreviewIDNTableResponse, error) {
 	compiled, sum := string(req.GetTable()), sha256.Sum256(req.GetTable())
 	table, err := idn.ParseRuleset(compiled)
@@ -105,6 +107,8 @@ func previewedTLDs(tx *store.ReadTx, req *clusterpb.PreviewIDNTableRequest) ([]*
 	return tlds, nil
 }
 
+// previewIDNTables counts the names that a change of a TLD's IDN tables from present to next would
+// affect, and lists at most room of them.
 func previewIDNTables(ctx context.Context, tx *store.ReadTx, present, next *registry.TLD, room int) (*clusterpb.IDNTablePreview, error) {
 	out := &clusterpb.IDNTablePreview{Tld: string(next.Name), Warnings: policy.IDNWarnings(next)}
 	err := listing.EachIDNFinding(ctx, tx, present, next, func(f listing.IDNFinding) {

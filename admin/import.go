@@ -13,8 +13,8 @@ import (
 	"cadastre/store"
 )
 
-// checkImports returns the outcome that importing the objects would have. Nothing of them gets into
-// the log.
+// checkImports returns the outcome that importing the objects would have. It writes nothing to the
+// Raft log.
 func (s *Service) checkImports(ctx context.Context, req *clusterpb.ZoneImportRequest) (*clusterpb.ZoneImportResponse, error) {
 	for _, c := range req.GetCommands() {
 		if c.GetObjectImport() == nil {
@@ -44,7 +44,8 @@ func (s *Service) checkImports(ctx context.Context, req *clusterpb.ZoneImportReq
 	return out, err
 }
 
-// ListFollowed returns a page of what a following TLD holds.
+// ListFollowed returns a page of the contents of a following TLD, which is a TLD that copies
+// another registry until it goes live.
 func (s *Service) ListFollowed(ctx context.Context, req *clusterpb.ListFollowedRequest) (out *clusterpb.ListFollowedResponse, err error) {
 	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		page, err := followed.Read(tx, &followed.Request{

@@ -10,9 +10,10 @@ import (
 	"cadastre/store"
 )
 
-// requireKeepers refuses to begin signing a zone while a voter says that it cannot keep keys: with
-// that one as leader the zone would stand still, and names would be charged that nobody can look
-// up. The state machine cannot know what nodes have.
+// requireKeepers refuses to begin signing a zone while a voter reports that it cannot keep private
+// keys. If that voter became leader, the zone would no longer be updated, and registrars would be
+// charged for names that nobody can look up. The check is made here because the state machine
+// cannot know what each node has.
 func (s *Service) requireKeepers(ctx context.Context, put *fsmpb.TLDPut) error {
 	if registry.Denial(put.GetPolicy().GetSigning().GetDenial()) == registry.DenialNone {
 		return nil
@@ -30,7 +31,8 @@ func (s *Service) requireKeepers(ctx context.Context, put *fsmpb.TLDPut) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, s.TimeoutForAll(2*cluster.StatusTimeout)) // who does not answer is no reason
+	// A voter that does not answer in time is no reason to refuse.
+	ctx, cancel := context.WithTimeout(ctx, s.TimeoutForAll(2*cluster.StatusTimeout))
 	defer cancel()
 	for _, m := range members {
 		if !m.GetVotes() {

@@ -16,9 +16,9 @@ import (
 	"cadastre/zone/dnssec"
 )
 
-// KeyImport takes over keys of another signer. Their private keys are sealed on this voter, from
-// which the others fetch them. They never come near the log: what a second person approves is the
-// command, not this call.
+// KeyImport takes over the DNSSEC keys of another signer. The private keys are sealed (stored
+// encrypted) on this voter, and the other voters fetch them from here. They never enter the Raft
+// log: a second person approves the command, which has only the public keys, and not this call.
 func (s *Service) KeyImport(ctx context.Context, req *clusterpb.KeyImportRequest) (*clusterpb.KeyImportResponse, error) {
 	if err := cluster.CheckReason(req.GetReason()); err != nil {
 		return nil, err
@@ -42,7 +42,7 @@ func (s *Service) KeyImport(ctx context.Context, req *clusterpb.KeyImportRequest
 		err = s.proposeImport(ctx, command)
 	}
 	if errors.Is(err, registry.CodeSecondPerson) || errors.Is(err, registry.CodeUnavailable) || errors.Is(err, registry.CodeOutcomeUnknown) {
-		return nil, err // the keys may yet come into use
+		return nil, err // The command may still take effect, so the sealed keys are kept.
 	}
 	if err != nil {
 		for _, k := range sealed {
@@ -65,8 +65,9 @@ func (s *Service) KeyImport(ctx context.Context, req *clusterpb.KeyImportRequest
 	return out, nil
 }
 
-// importedKeys gives the keys of a request their roles and ids. One that the zone has stays as it
-// is, so that a private key that was lost comes back to it.
+// importedKeys gives the keys of a request their roles and ids, and returns them with the body of
+// the import command. A key that the zone already has keeps its id and role, so that importing it
+// restores a private key that was lost.
 func importedKeys(zone *dnssec.RolloverInput, req *clusterpb.KeyImportRequest) ([]registry.ZoneKey, *fsmpb.ZoneKeyImport) {
 	var keys []registry.ZoneKey
 	body := &fsmpb.ZoneKeyImport{Tld: string(zone.TLD.Name), Replace: req.GetReplace()}
@@ -80,7 +81,8 @@ func importedKeys(zone *dnssec.RolloverInput, req *clusterpb.KeyImportRequest) (
 		signs := len(pair.GetPrivateKey()) > 0
 		if !pair.GetIsEntryPoint() {
 			k.Role = registry.KeyZSK
-		} else if signs && !isSplit && zone.TLD.Policy.Signing.Layout == registry.LayoutCSK { // else its ZSK was forgotten
+		} else if signs && !isSplit && zone.TLD.Policy.Signing.Layout == registry.LayoutCSK {
+			// Under another layout, a lone entry point key means that its ZSK was forgotten.
 			k.Role = registry.KeyCSK
 		}
 		if at := slices.IndexFunc(zone.Keys, func(o registry.ZoneKey) bool { return o.State != registry.KeyRemoved && k.SameAs(o) }); at >= 0 {
@@ -97,8 +99,8 @@ func importedKeys(zone *dnssec.RolloverInput, req *clusterpb.KeyImportRequest) (
 	return keys, body
 }
 
-// sealImported keeps the private keys on this node, and returns the keys of those that the state
-// does not know yet.
+// sealImported stores the private keys of pairs encrypted on this node. keys[i] belongs to
+// pairs[i]. It returns the keys that it has stored and that the replicated state does not know yet.
 func (s *Service) sealImported(keys []registry.ZoneKey, pairs []*clusterpb.KeyPair) (sealed []*registry.ZoneKey, err error) {
 	for i, pair := range pairs {
 		private := pair.GetPrivateKey()

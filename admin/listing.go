@@ -13,12 +13,13 @@ import (
 )
 
 const (
-	// maxLists bounds the lists at a time: each keeps old versions of rows on disk and a processor
-	// busy. Staff may have as many, whatever registrars do.
+	// maxLists bounds the lists that are made at a time. Each keeps a processor busy and keeps old
+	// versions of rows on disk. Staff have a separate allowance of the same size, which registrars
+	// cannot use up.
 	maxLists = 4
-	// maxListsOfRegistrar leaves room for other registrars.
+	// maxListsOfRegistrar bounds the lists of one registrar, to leave room for other registrars.
 	maxListsOfRegistrar = 2
-	// maxListTime bounds one list, as that of an export of a zone.
+	// maxListTime bounds the time for one list. It is the same as for an export of a zone.
 	maxListTime = maxZoneExportTime
 )
 
@@ -63,8 +64,9 @@ func (s *Service) CountDomains(ctx context.Context, req *clusterpb.CountDomainsR
 	return out, err
 }
 
-// overRegister runs fn, which may take minutes, over one state that holds everything acknowledged
-// before the call.
+// overRegister runs fn, which may take minutes, on one snapshot of the state that holds everything
+// acknowledged before the call. The call counts against maxLists, and is refused if that limit is
+// reached.
 func (s *Service) overRegister(ctx context.Context, fn func(ctx context.Context, tx *store.ReadTx) error) error {
 	party := cluster.CallerRoles(ctx).Registrar
 	if !s.lists.Take(party) {

@@ -23,8 +23,9 @@ func (s *Service) readVisible(ctx context.Context, read func(*visible.View) erro
 	return s.ReadNewest(ctx, func(tx *store.ReadTx) error { return read(s.visibleTo(ctx, tx)) })
 }
 
-// look records that the caller reads a contact. If that fails, as it does without a leader, the look
-// opens nothing.
+// look records in the disclosure log that the caller reads a contact, and returns the Look that
+// gives access to the contact's personal data. If recording fails, as it does without a leader, the
+// Look gives access to nothing.
 func (s *Service) look(ctx context.Context, tx *store.ReadTx, id registry.ContactID, via registry.Via) history.Look {
 	return s.lookIn(s.visibleTo(ctx, tx), id, "", via)
 }
@@ -37,7 +38,8 @@ func (s *Service) lookIn(v *visible.View, id registry.ContactID, roid registry.R
 	return look
 }
 
-// recordBulk records that the caller takes the personal data of many contacts away.
+// recordBulk records in the disclosure log that the caller receives the personal data of many
+// contacts.
 func (s *Service) recordBulk(ctx context.Context, kind registry.ObjectKind, key string, via registry.Via) error {
 	var reader *history.Reader
 	if err := s.store.View(func(tx *store.ReadTx) error { reader = s.visibleTo(ctx, tx).Reader(); return nil }); err != nil {
@@ -46,8 +48,9 @@ func (s *Service) recordBulk(ctx context.Context, kind registry.ObjectKind, key 
 	return reader.Record(ctx, kind, key, via)
 }
 
-// Backup sends a backup, and records who took it. A cluster without a leader cannot record that, and
-// needs the backup most, so the node's log has it then.
+// Backup sends a backup, and records in the disclosure log who took it. A cluster without a leader
+// cannot record that, but needs the backup most. In that case the backup is still sent, and the
+// caller's name goes to the node's own log.
 func (s *Service) Backup(req *clusterpb.BackupRequest, stream grpc.ServerStreamingServer[clusterpb.CheckpointChunk]) error {
 	if err := s.recordBulk(stream.Context(), 0, "", registry.ViaBackup); err != nil {
 		s.log.Warn("a backup is taken off the record of who saw personal data", "operator", cluster.Caller(stream.Context()).Name, "error", err)

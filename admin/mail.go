@@ -12,7 +12,7 @@ import (
 	"cadastre/store"
 )
 
-// MailNotices lists the latest notices, and counts all.
+// MailNotices lists the latest notices, and counts all waiting and all failed notices.
 func (s *Service) MailNotices(ctx context.Context, req *clusterpb.MailNoticesRequest) (*clusterpb.MailNoticesResponse, error) {
 	out := &clusterpb.MailNoticesResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {

@@ -68,7 +68,8 @@ func (s *Service) Overview(ctx context.Context, req *clusterpb.OverviewRequest) 
 	return out, err
 }
 
-// catchUp waits for what the leader has committed, if there is one.
+// catchUp waits until this node has applied what the leader has committed. Without a leader it
+// returns at once.
 func (s *Service) catchUp(ctx context.Context) error {
 	if leaderID, _ := s.raft.Leader(); leaderID == "" {
 		return nil
@@ -78,7 +79,8 @@ func (s *Service) catchUp(ctx context.Context) error {
 	return s.forwarder.Linearizable(ctx)
 }
 
-// hoursOf returns the hours of a survey, in which what this node did a moment ago shows at once.
+// hoursOf returns each node's statistics and events of the last hour from a survey. This node's own
+// events are read afresh, so that what it did a moment ago shows at once.
 func (s *Service) hoursOf(latest *survey) []*clusterpb.NodeHour {
 	hours := slices.Clone(latest.hours)
 	for i, hour := range hours {
@@ -94,7 +96,8 @@ func (s *Service) hoursOf(latest *survey) []*clusterpb.NodeHour {
 	return hours
 }
 
-// addZones adds one zone, or all, with their keys. It goes on after a zone whose keys cannot be read.
+// addZones adds the zone named by only, or all zones if only is empty, with their keys. If the keys
+// of a zone cannot be read, it continues with the next zone and returns the error at the end.
 func addZones(out *clusterpb.OverviewResponse, tx *store.ReadTx, only string, where *keyLocations) (failure error) {
 	leftOut := dnssec.LeftOut(tx)
 	for _, tld := range tx.TLDs() {
@@ -117,6 +120,8 @@ func addZones(out *clusterpb.OverviewResponse, tx *store.ReadTx, only string, wh
 	return failure
 }
 
+// retiredServers returns the addresses of the TLDs' apex name servers that are retired and that no
+// node serves.
 func retiredServers(tx *store.ReadTx) (all []health.RetiredServer) {
 	isServed := map[netip.Addr]bool{}
 	for _, n := range tx.Nodes() {

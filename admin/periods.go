@@ -10,7 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// HeldPeriods reports whether a restore holds the periods, and lists the names that this protects.
+// HeldPeriods reports whether the periods of names are on hold after a restore, and lists the names
+// that the hold protects.
 func (s *Service) HeldPeriods(ctx context.Context, req *clusterpb.HeldPeriodsRequest) (*clusterpb.HeldPeriodsResponse, error) {
 	out := &clusterpb.HeldPeriodsResponse{}
 	return out, s.ReadNewest(ctx, func(tx *store.ReadTx) (err error) {
