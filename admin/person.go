@@ -10,9 +10,10 @@ import (
 	"cadastre/store"
 )
 
-// completePerson fills a PersonSet with the parts that the person is to keep, and returns the
-// person as the command then has it. The command always says everything, so that a second person
-// sees all of it. Without keep it returns nil.
+// completePerson copies into a PersonSet command the settings that keep says the person retains,
+// and returns the person as the completed command describes them. The command always lists every
+// setting, so that a second person who approves it sees them all. If set or keep is nil, it returns
+// nil.
 func (s *Service) completePerson(ctx context.Context, set *fsmpb.PersonSet, keep *clusterpb.KeptOfPerson) (*clusterpb.Person, error) {
 	if set == nil || keep == nil {
 		return nil, nil
@@ -25,7 +26,9 @@ func (s *Service) completePerson(ctx context.Context, set *fsmpb.PersonSet, keep
 		}
 		isRevoked := tx.LoginsOf(old.Registrar, old.Name).IsRevoked
 		keepOfPerson(set, old, keep)
-		if isRevoked && keep.GetOpenid() { // below registry.LevelPersonRules it would log in again
+		// Below registry.LevelPersonRules, setting the revoked OpenID account again would let it
+		// log in again.
+		if isRevoked && keep.GetOpenid() {
 			set.OpenidIssuer = ""
 			set.OpenidSubject = ""
 			whole.OpenidRevoked = true
@@ -42,7 +45,8 @@ func (s *Service) completePerson(ctx context.Context, set *fsmpb.PersonSet, keep
 	return whole, err
 }
 
-// keepOfPerson leaves out what earlier levels stored although it has no effect for such a person.
+// keepOfPerson copies the settings that keep selects from old into set. It leaves out settings that
+// earlier feature levels stored although they have no effect for this kind of person.
 func keepOfPerson(set *fsmpb.PersonSet, old *registry.Person, keep *clusterpb.KeptOfPerson) {
 	if keep.GetRoles() {
 		set.Roles = nil

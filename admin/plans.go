@@ -67,7 +67,9 @@ func (s *Service) Plans(ctx context.Context, req *clusterpb.PlansRequest) (*clus
 		if !found {
 			return core.NoSuchPlan(req.GetPlan())
 		}
-		if limit == 0 { // whoever only waits for its end is not recorded as reading the reason again and again
+		// Leave out the reason, so that a caller who only polls for the end of the plan is not
+		// recorded as reading the reason again and again.
+		if limit == 0 {
 			out.Plans = append(out.Plans, planMessage(p, ""))
 			return nil
 		}

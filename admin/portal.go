@@ -10,7 +10,8 @@ import (
 	"cadastre/registry"
 )
 
-// PortalRequests lists the requests that wait for staff, oldest first, and if asked the others after them.
+// PortalRequests lists the requests that wait for staff, oldest first. If req.All is set, the other
+// requests follow.
 func (s *Service) PortalRequests(ctx context.Context, req *clusterpb.PortalRequestsRequest) (*clusterpb.PortalRequestsResponse, error) {
 	states := registry.RequestStatesForStaff()
 	out := &clusterpb.PortalRequestsResponse{}
@@ -35,7 +36,8 @@ func portalRequest(r *visible.SiteRequest) *clusterpb.PortalRequest {
 	}
 }
 
-// PortalRequestShow returns a request with its personal data, once the look is on record.
+// PortalRequestShow returns a request with its personal data, after recording the access in the
+// disclosure log.
 func (s *Service) PortalRequestShow(ctx context.Context, req *clusterpb.PortalRequestShowRequest) (out *clusterpb.PortalRequest, err error) {
 	err = s.readVisible(ctx, func(v *visible.View) error {
 		r, err := v.OpenSiteRequest(req.GetId())

@@ -20,7 +20,8 @@ import (
 	"cadastre/store"
 )
 
-// ListProposals lists what waits for a second person, or did, the oldest first.
+// ListProposals lists the proposals that wait or have waited for a second person's approval, oldest
+// first.
 func (s *Service) ListProposals(ctx context.Context, req *clusterpb.ListProposalsRequest) (*clusterpb.ListProposalsResponse, error) {
 	out := &clusterpb.ListProposalsResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
@@ -61,7 +62,7 @@ func proposalMessage(tx *store.ReadTx, v *visible.View, p *visible.Proposal) *cl
 		AtMs: cluster.UnixMilli(p.At), Verb: verb, Details: proposalDetails(body, history.ProposedSecrets(p.Proposal)),
 		DecidedBy: p.DecidedBy, DecidedAtMs: cluster.UnixMilli(p.DecidedAt), Code: uint32(p.Code), Obstacle: core.Obstacle(tx, p.Proposal),
 	}
-	if core.HasLapsed(tx, p.Proposal) { // the next tick records it
+	if core.HasLapsed(tx, p.Proposal) { // The lapse is stored only by the next tick.
 		shown.State = uint32(registry.ProposalLapsed)
 	}
 	return shown
@@ -70,12 +71,13 @@ func proposalMessage(tx *store.ReadTx, v *visible.View, p *visible.Proposal) *cl
 const (
 	// proposalsPerPage bounds the proposals that are read for one answer.
 	proposalsPerPage = 1000
-	// proposalPageBytes is the size from which an answer takes no further proposal, and
-	// maxDetailsBytes bounds what one proposal says. Together they stay below MaxMessageBytes.
+	// A response takes no further proposal once its size reaches proposalPageBytes. maxDetailsBytes
+	// bounds the details of one proposal. Together they stay below MaxMessageBytes.
 	proposalPageBytes, maxDetailsBytes = 200 << 10, 750 << 10
 )
 
-// withPlainAmounts writes the amounts with a third decimal in a message's JSON as hundredths too.
+// withPlainAmounts rewrites the amounts in a message's JSON that have a third decimal. Such an
+// amount is stored as a number of 19 digits; it is rewritten in hundredths, like the other amounts.
 func withPlainAmounts(details []byte) []byte {
 	long := regexp.MustCompile(`(_minor": *")(-?\d{19})`)
 	return long.ReplaceAllFunc(details, func(member []byte) []byte {
@@ -85,7 +87,8 @@ func withPlainAmounts(details []byte) []byte {
 	})
 }
 
-// proposalDetails returns what a proposal says as JSON, with a mark in the place of each secret.
+// proposalDetails returns the body of a proposal as JSON, with a placeholder for each field that
+// secrets names.
 func proposalDetails(body proto.Message, secrets []string) string {
 	if body == nil {
 		return ""

@@ -20,16 +20,16 @@ import (
 )
 
 const (
-	// maxReports bounds the reports of TLDs that are made at a time: that of transactions reads the
-	// history of every name.
+	// maxReports bounds the reports about TLDs that are made at a time, because the transactions
+	// report reads the history of every name.
 	maxReports = 2
-	// maxReportTime bounds one, with its wait for a turn.
+	// maxReportTime bounds the time for one report, including the wait until it may start.
 	maxReportTime = time.Hour
 )
 
 // ReportConfig configures how a node counts for reports and delivers them.
 type ReportConfig struct {
-	// Deliver hands a report to ICANN; nil: the node sends none.
+	// Deliver hands a report to ICANN. If it is nil, the node sends no reports.
 	Deliver func(ctx context.Context, r *report.Request, content []byte) error
 }
 
@@ -59,7 +59,7 @@ func (s *Service) ReportSend(ctx context.Context, req *clusterpb.ReportRequest) 
 		return nil, cluster.Refuse(registry.CodeStatusProhibits, "node", s.nodeID,
 			`this node sends no reports: ask one that has "escrow.icann_url" in its configuration`)
 	}
-	var content bytes.Buffer // a line for each registrar
+	var content bytes.Buffer // The report is small enough to buffer: it has one line for each registrar.
 	if err := s.writeReport(ctx, r, summary, &content); err != nil {
 		return nil, err
 	}
@@ -109,7 +109,8 @@ func (s *Service) reportRequest(ctx context.Context, req *clusterpb.ReportReques
 	return r, summary, err
 }
 
-// writeReport writes a report with the latest counts, and adds to the summary what it lacks.
+// writeReport writes a report with the latest counts to w. It notes in the summary what the report
+// lacks: the nodes that did not answer, and the registrars without an IANA ID.
 func (s *Service) writeReport(ctx context.Context, r *report.Request, summary *clusterpb.ReportSummary, w io.Writer) (err error) {
 	limit := maxReportTime
 	if r.Kind == report.AccountStatement {
@@ -131,7 +132,7 @@ func (s *Service) writeReport(ctx context.Context, r *report.Request, summary *c
 			return err
 		}
 	}
-	var transactions bytes.Buffer // a line for each registrar
+	var transactions bytes.Buffer // The report is small enough to buffer: it has one line for each registrar.
 	if r.Kind == report.Transactions {
 		w = io.MultiWriter(w, &transactions)
 	}
@@ -140,7 +141,7 @@ func (s *Service) writeReport(ctx context.Context, r *report.Request, summary *c
 	return err
 }
 
-// reportStream sends what is written to it.
+// reportStream is an io.Writer that sends each write as a chunk of the gRPC stream.
 type reportStream struct {
 	stream grpc.ServerStreamingServer[clusterpb.ReportChunk]
 }

@@ -13,11 +13,12 @@ import (
 	"cadastre/store"
 )
 
-// reportDelay is how long after its month a report is sent. It gives a node that was down the time
-// to hand in its counts.
+// reportDelay is how long after the end of its month a report is sent. It gives a node that was
+// down the time to hand in its counts.
 const reportDelay = 24 * time.Hour
 
-// DueReports returns the monthly reports that are to go to ICANN now, of the TLDs that owe any.
+// DueReports returns the monthly reports that are due to be sent to ICANN. owes reports whether a
+// TLD has to send reports at all.
 func DueReports(tx *store.ReadTx, owes func(registry.DomainName) bool) (due []report.Request) {
 	month := report.MonthOf(tx.Now().Add(-reportDelay)).Add(-1)
 	for _, tld := range tx.TLDs() {
@@ -33,10 +34,11 @@ func DueReports(tx *store.ReadTx, owes func(registry.DomainName) bool) (due []re
 	return due
 }
 
-// DeliverReport sends one of DueReports as ReportSend would, and returns the command that records it.
+// DeliverReport sends a report that DueReports returned, as ReportSend would, and returns the
+// command that records the delivery.
 func (s *Service) DeliverReport(ctx context.Context, r report.Request) (*fsmpb.ReportSent, error) {
 	r.Dir = s.escrow.Dir
-	var content bytes.Buffer // a line for each registrar
+	var content bytes.Buffer // The report is small enough to buffer: it has one line for each registrar.
 	summary := &clusterpb.ReportSummary{}
 	if err := s.writeReport(ctx, &r, summary, &content); err != nil {
 		return nil, err

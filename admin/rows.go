@@ -13,7 +13,7 @@ import (
 type rowSender[Chunk any] struct {
 	ctx    context.Context
 	stream grpc.ServerStreamingServer[Chunk]
-	// chunk is the one being filled. It is replaced when it is sent.
+	// chunk is the chunk being filled. Once it is sent, an empty chunk replaces it.
 	chunk *Chunk
 	bytes int
 	err   error
@@ -23,12 +23,13 @@ func newRowSender[Chunk any](ctx context.Context, stream grpc.ServerStreamingSer
 	return &rowSender[Chunk]{ctx: ctx, stream: stream, chunk: new(Chunk)}
 }
 
-// chunkFor returns the chunk to append the row to, after sending the last one if it has no room.
+// chunkFor returns the chunk to append the row to. If the current chunk has no room for the row, it
+// is sent first.
 func (c *rowSender[Chunk]) chunkFor(row proto.Message) *Chunk {
 	const framingBytes = 8 // tag and length
 	size := proto.Size(row) + framingBytes
 	if c.bytes > 0 && c.bytes+size > cluster.PartBytes {
-		_ = c.flush() // c.err has it
+		_ = c.flush() // c.err keeps the error.
 	}
 	c.bytes += size
 	return c.chunk
@@ -44,7 +45,7 @@ func (c *rowSender[Chunk]) flush() error {
 	return c.err
 }
 
-// sendChunk sends a chunk unless the time is up.
+// sendChunk sends a chunk unless ctx has ended.
 func sendChunk[M any](ctx context.Context, stream grpc.ServerStreamingServer[M], chunk *M) error {
 	if err := ctx.Err(); err != nil {
 		return err

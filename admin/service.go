@@ -18,8 +18,8 @@ import (
 	"cadastre/store"
 )
 
-// Config holds the parts of a node that the service uses. Those that the cluster's server
-// also has must be the same ones.
+// Config holds the parts of a node that the service uses. Where the cluster's server has the same
+// part, both must use the same instance.
 type Config struct {
 	NodeID    string
 	Raft      cluster.Raft
@@ -35,19 +35,21 @@ type Config struct {
 	Secondaries func() []*clusterpb.ZoneSecondary
 	Escrow      EscrowConfig
 	Reports     ReportConfig
-	// TestMail sends a test mail and returns what took it; nil on a node that sends no mail.
+	// TestMail sends a test mail and returns what accepted the mail for delivery. It is nil on a
+	// node that sends no mail.
 	TestMail func(ctx context.Context, address, language string) (via string, err error)
-	// Exchange answers an EPP frame that a member of staff sends for the house registrar. The result is nil unless it was a change.
+	// Exchange answers an EPP frame that a member of staff sends for the house registrar. The
+	// returned Result is nil unless the frame asked for a change.
 	Exchange func(ctx context.Context, house registry.RegistrarID, staff string, order *clusterpb.HouseOrderRequest) ([]byte, *fsmpb.Result)
-	// WebhookKey is that of the node's key file for webhooks, if it has one.
+	// WebhookKey is the key from the node's key file for webhooks, if the node has such a file.
 	WebhookKey webhook.Key
-	// Ledger has the node's sums of the ledger; nil gives the service its own.
+	// Ledger holds the node's sums of the ledger. If it is nil, the service keeps its own sums.
 	Ledger *ledger.Ledger
 	Log    *slog.Logger
 }
 
-// Service implements the whole Admin service: the calls about registry data itself, and
-// those about the cluster through the embedded part.
+// Service implements the whole Admin gRPC service. It answers the calls about registry data itself,
+// and the embedded cluster.AdminService answers the calls about the cluster.
 type Service struct {
 	*cluster.AdminService
 
@@ -78,8 +80,8 @@ type Service struct {
 	lists, eventWaiters                                    *shares.Places[registry.RegistrarID]
 }
 
-// New returns the Admin service for a server. The server answers with it once it
-// was passed to SetAdmin.
+// New returns the Admin service for a server. The server uses the service once the service has been
+// passed to SetAdmin.
 func New(server *cluster.Server, cfg Config) *Service {
 	return &Service{
 		AdminService: &cluster.AdminService{Server: server},

@@ -16,20 +16,22 @@ import (
 )
 
 const (
-	// surveyInterval is how often a node with a console asks the others unasked, so that it has the
-	// last figures of one that fails.
+	// surveyInterval is how often a node with a console surveys the other nodes without being asked
+	// to, so that it has the last figures of a node that fails.
 	surveyInterval = 10 * time.Second
-	// surveyMaxAge is how long replies are reused, so that many viewers cost the other nodes no
-	// more than one.
+	// surveyMaxAge is how long a survey is reused, so that many viewers cost the other nodes no
+	// more than one viewer does.
 	surveyMaxAge = time.Second
-	// surveyWait is how long a page waits for new answers while it has older ones. Far and dead
-	// nodes take longer.
+	// surveyWait is how long a page waits for a new survey while it has an older one. Distant and
+	// dead nodes take longer to answer.
 	surveyWait = 20 * time.Millisecond
-	// surveyStale is the age from which on it waits for them however long they take.
+	// surveyStale is the age from which a survey is too old to fall back on after surveyWait, so
+	// that a page waits for the new survey to finish.
 	surveyStale = 2 * surveyInterval
 )
 
-// survey holds the replies of all nodes at one time. It is not changed once it is made.
+// survey holds what all nodes replied, at one time, when asked for their status, their figures of
+// the last hour and their keys. A survey is not changed once it is made.
 type survey struct {
 	at      time.Time
 	members *clusterpb.MembersResponse
@@ -37,14 +39,14 @@ type survey struct {
 	keys    keyLocations
 }
 
-// surveys holds the latest survey and lets one at a time be made.
+// surveys holds the latest survey, and lets only one survey be made at a time.
 type surveys struct {
 	latest atomic.Pointer[survey]
 	wanted chan struct{} // of capacity one: wakes RunSurveys
 
 	mu   sync.Mutex
 	next chan struct{} // closed when a survey that has not begun yet is done
-	// outdatedAt is when this node last changed something that surveys tell.
+	// outdatedAt is when this node last changed something that a survey reports.
 	outdatedAt time.Time
 }
 
@@ -65,7 +67,8 @@ func (v *surveys) current(ctx context.Context, leaderID string) (*survey, error)
 	next := v.next
 	outdatedAt := v.outdatedAt
 	v.mu.Unlock()
-	timeout := 2*cluster.StatusTimeout + 2*cluster.DialTimeout // one may be under way
+	// This is time for two surveys, since an earlier one may still be running.
+	timeout := 2*cluster.StatusTimeout + 2*cluster.DialTimeout
 	if last != nil && last.at.After(outdatedAt) && last.members.GetLeaderId() == leaderID && time.Since(last.at) < surveyStale {
 		timeout = surveyWait
 		if time.Since(last.at) < surveyMaxAge {
@@ -87,8 +90,8 @@ func (v *surveys) current(ctx context.Context, leaderID string) (*survey, error)
 	return last, nil
 }
 
-// RunSurveys asks all nodes whenever Overview wants it, and with regularly also unasked, until
-// ctx ends.
+// RunSurveys surveys all nodes whenever Overview asks for it, until ctx ends. If regularly is true,
+// it also does so every surveyInterval.
 func (s *Service) RunSurveys(ctx context.Context, regularly bool) error {
 	var due <-chan time.Time
 	if regularly {
@@ -149,7 +152,8 @@ func (s *Service) survey(ctx context.Context, before *survey) (result *survey, e
 	return result, nil
 }
 
-// askHour returns nil for a node that does not answer, or runs a program that keeps no figures.
+// askHour asks a node for its statistics and events of the last hour. It returns nil if the node
+// does not answer, or runs a program that keeps no figures.
 func (s *Service) askHour(ctx context.Context, nodeID string) *clusterpb.NodeHour {
 	var hour *clusterpb.NodeHour
 	if nodeID == s.nodeID {
@@ -173,8 +177,9 @@ func findNodeHour(hours []*clusterpb.NodeHour, nodeID string) *clusterpb.NodeHou
 	return nil
 }
 
-// hourAfter returns a member's latest statistics: those that it just reported, or else the previous
-// ones. That it fell silent, or is back, is an event.
+// hourAfter returns a member's latest statistics: the ones it has just reported, or else the ones
+// in the survey before. It records an event if the member has fallen silent or has come back since
+// that survey.
 func (s *Service) hourAfter(before *survey, m *clusterpb.Member, reported *clusterpb.NodeHour, now time.Time) *clusterpb.NodeHour {
 	var last *clusterpb.NodeHour
 	if before != nil {

@@ -13,7 +13,8 @@ import (
 	"cadastre/store"
 )
 
-// rejectedLinesListed bounds those of one series of reports. Many have the same cause.
+// rejectedLinesListed bounds the rejected lines that are listed for one series of reports. Many
+// rejections have the same cause.
 const rejectedLinesListed = 100
 
 // TmchStatus describes the lists of the Trademark Clearinghouse and the reports to it.
@@ -25,7 +26,7 @@ func (s *Service) TmchStatus(ctx context.Context, _ *clusterpb.TmchStatusRequest
 	return out, err
 }
 
-// ClearinghouseStatus is TmchStatus for a state at hand.
+// ClearinghouseStatus is TmchStatus for a caller that already has a transaction.
 func ClearinghouseStatus(tx *store.ReadTx) *clusterpb.TmchStatusResponse {
 	out := &clusterpb.TmchStatusResponse{NowMs: cluster.UnixMilli(tx.Now()), Authority: tx.TrademarkAuthority()}
 	for _, list := range registry.TrademarkLists() {

@@ -28,6 +28,8 @@ const (
 func (s *Service) Webhooks(ctx context.Context, req *clusterpb.WebhooksRequest) (*clusterpb.WebhooksResponse, error) {
 	for until := time.Now().Add(maxTestWait); ; {
 		out, err := s.webhooks(ctx, req)
+		// With AwaitTest, poll until the named webhook's test delivery is over, the time is up, or
+		// the node stops.
 		if err != nil || !req.GetAwaitTest() || req.GetName() == "" || !out.GetWebhooks()[0].GetTestWaits() || time.Now().After(until) || s.isStopping.Load() {
 			return out, err
 		}
@@ -83,7 +85,8 @@ func webhookMessage(tx *store.ReadTx, w *registry.Webhook) *clusterpb.Webhook {
 	}
 }
 
-// SetWebhook creates or changes a webhook. The answer has the secret if it is new.
+// SetWebhook creates or changes a webhook. If the webhook gets a new secret, the response contains
+// the secret.
 func (s *Service) SetWebhook(ctx context.Context, req *clusterpb.SetWebhookRequest) (*clusterpb.SetWebhookResponse, error) {
 	set, err := s.webhookSet(ctx, req)
 	if err != nil {
@@ -107,7 +110,8 @@ func (s *Service) SetWebhook(ctx context.Context, req *clusterpb.SetWebhookReque
 			return noSuchWebhook(set.GetName())
 		}
 		out.Webhook = webhookMessage(tx, w)
-		// A repeated request has the result of the first, and so the salt of that one.
+		// A repeated request gets the result of the first request, so the webhook then has the
+		// first request's salt.
 		isOwn := slices.Equal(w.Secret.Salt, set.GetSalt()) || w.Revision == registry.EventPlace{Index: result.GetIndex(), Count: result.GetPosition()}
 		if len(set.GetSalt()) > 0 && isOwn {
 			out.Secret = s.webhookKey.Text(w.Secret)
@@ -116,7 +120,7 @@ func (s *Service) SetWebhook(ctx context.Context, req *clusterpb.SetWebhookReque
 	})
 }
 
-// webhookSet checks a request and makes its command.
+// webhookSet checks a request and builds the command for it.
 func (s *Service) webhookSet(ctx context.Context, req *clusterpb.SetWebhookRequest) (*fsmpb.WebhookSet, error) {
 	set := &fsmpb.WebhookSet{Name: req.GetName(), Registrar: req.GetRegistrarId(), Create: req.GetCreate(), Url: req.Url, Types: req.GetTypes(), Off: req.Off}
 	if err := cluster.CheckReason(req.GetReason()); err != nil {

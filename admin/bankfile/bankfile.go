@@ -29,7 +29,7 @@ import (
 const (
 	// MaxBytes bounds a file: four kilobytes of XML for each payment of the largest import.
 	MaxBytes = 4096 * billing.MaxBankPayments
-	// maxMilli keeps the sums over a file far from the end of an int64.
+	// maxMilli bounds an amount, so that the sums over a file stay far from overflowing an int64.
 	maxMilli = 1e15
 	// maxBankReferenceBytes leaves room in a reference for the position within a batch.
 	maxBankReferenceBytes = 120
@@ -37,9 +37,11 @@ const (
 
 // Options say how to read a file. A camt.053 file needs none of them.
 type Options struct {
-	// Account is the registry's bank account that the file is of, whether or not the settings have it.
+	// Account is the registry's bank account that the file belongs to. It need not be listed in the
+	// settings.
 	Account string
-	// Encoding is that of the file, and Decode reads it; nil stands for textfile.NamedReader.
+	// Encoding names the file's character encoding, and Decode converts from it. A nil Decode
+	// stands for textfile.NamedReader.
 	Encoding string
 	Decode   func(r io.Reader, encoding string) (io.Reader, error)
 	// Columns are of the form FIELD=HEADING.
@@ -47,19 +49,21 @@ type Options struct {
 	Currency string
 	// DateOrder is "dmy" or "mdy".
 	DateOrder string
-	// DecimalMark is "point" or "comma". Without it, only amounts that can mean one thing are read.
+	// DecimalMark is "point" or "comma". If it is empty, only unambiguous amounts are read.
 	DecimalMark string
-	// Last, if set, returns how the last table was read. It is asked only for one whose columns are neither named nor found.
+	// Last, if set, returns the layout with which the last table (CSV file) was read. It is called
+	// only for a table whose columns are neither given in Columns nor recognised.
 	Last func() store.BankLayout
 	// Opening and Closing are the balances before and after the file.
 	Opening, Closing string
-	// ClosingDay is the day of Closing. Without it a table reaches to the day of its last row.
+	// ClosingDay is the day of the Closing balance. If it is empty, a table ends on the day of its
+	// last row.
 	ClosingDay string
 	// Unchecked accepts a table without Opening and Closing.
 	Unchecked bool
 }
 
-// File is the booked payments of a file.
+// File holds the booked payments that were read from a file.
 type File struct {
 	Import *fsmpb.BillingImport
 	// Notes say what was checked and what was left out.
@@ -74,32 +78,37 @@ type payment struct {
 	day      time.Time
 	currency string
 	milli    int64
-	// account is the registry's. reference is the bank's for the entry, and transaction the one in its details.
+	// account is the registry's account. reference is the bank's reference for the entry, and
+	// transaction is the bank's reference in the entry's details.
 	account, reference, transaction string
-	// namedAccount is the account that staff gave for a table, which names none itself.
+	// namedAccount is the account that staff gave for a table, since a table names no account
+	// itself.
 	namedAccount string
-	// isBetweenBalances says that it is a row of a table whose balances are known.
+	// isBetweenBalances is true if the payment is a row of a table whose balances are known.
 	isBetweenBalances bool
-	// statement counts those of the file from 0, and isPaged says that it is one of several pages.
+	// statement is the index of the payment's statement in the file, from 0. isPaged is true if
+	// that statement is one of several pages.
 	statement uint32
 	isPaged   bool
 	// atMs is the instant of the booking, or 0 if the file has only a day.
 	atMs int64
-	// place says where the payment stands, and part in which page or export of its day.
+	// place says where the payment stands in the file. part says in which page or export of its day
+	// it stands.
 	place, part string
 	// position counts from 1 within a batch, whose sum is batchMilli.
 	position   int
 	batchMilli int64
-	// text is shown to staff. It and more are searched for creditor references.
+	// text is shown to staff. Both text and more are searched for creditor references.
 	payer, text, more string
-	// documents has the numbers of what is paid. It counts as text, but is no part of the payment's id.
+	// documents has the numbers of the documents that are paid. It is shown and searched like text,
+	// but is not part of the payment's id.
 	documents           string
 	isReversal, isBatch bool
 	// hasBalance says that place includes the balance after the payment.
 	hasBalance bool
 }
 
-// Read reads a whole file or nothing. Its error is a *registry.Error.
+// Read reads a whole file, or fails and returns no payments at all. Its error is a *registry.Error.
 func Read(content []byte, o Options) (*File, error) {
 	f := &File{Import: &fsmpb.BillingImport{AcceptedAccount: compact(o.Account)}}
 	if registry.IsMistypedIBAN(compact(o.Account)) {
@@ -133,7 +142,7 @@ func (f *File) read(content []byte, o Options) error {
 		return errors.New("the file is empty")
 	case o.Account != "" && compact(o.Account) == "":
 		return fmt.Errorf("the account %.40q is no IBAN or account number", o.Account)
-	case start == "": // a bank that writes no headings has nothing to write for a quiet account
+	case start == "": // A bank that writes no headings exports an empty file for an account without payments.
 		err = f.checkBalances(&table{options: o, currency: strings.ToUpper(o.Currency)}, nil)
 	case !strings.HasPrefix(start, "<"):
 		err = f.readWithLayout(text, o)
@@ -149,7 +158,8 @@ func (f *File) read(content []byte, o Options) error {
 	return fsm.Lookup(&fsmpb.Command{Body: &fsmpb.Command_BillingImport{BillingImport: f.Import}}).Validate()
 }
 
-// readWithLayout reads a table, with the columns of the last one if it needs some and has those.
+// readWithLayout reads a table. If the table cannot be opened without a list of columns, it tries
+// the columns of the last imported table.
 func (f *File) readWithLayout(text string, o Options) error {
 	if _, err := openTable(text, o); err != nil && len(o.Columns) == 0 && o.Last != nil {
 		last := o.Last()
@@ -157,7 +167,8 @@ func (f *File) readWithLayout(text string, o Options) error {
 		tried.Columns = last.Columns
 		tried.DateOrder = cmp.Or(o.DateOrder, last.DateOrder)
 		tried.DecimalMark = cmp.Or(o.DecimalMark, last.DecimalMark)
-		// Numbers fit any table, so only its balances show that they are the right ones.
+		// Column numbers fit any table, so only the table's balances can show that the numbers are
+		// right.
 		mayFit := !areNumbered(last.Columns) || o.Opening != "" && o.Closing != ""
 		if _, err := openTable(text, tried); err == nil && mayFit {
 			o = tried
@@ -173,7 +184,8 @@ func (f *File) readWithLayout(text string, o Options) error {
 	return f.readTable(text, o)
 }
 
-// decode takes the encoding that an XML file declares, unless another is named.
+// decode converts the file to UTF-8. It uses the encoding that an XML file declares, unless the
+// options name an encoding.
 func decode(content []byte, o Options) (string, error) {
 	declared := regexp.MustCompile(`^<\?xml[^>]{1,60}encoding=["']([\w.-]+)`).FindSubmatch(content)
 	if declared != nil && !bytes.HasPrefix(bytes.ToLower(declared[1]), []byte("utf")) {
@@ -206,8 +218,8 @@ func (f *File) add(p payment) error {
 	return nil
 }
 
-// addDays records the balances around each day of a statement's payments, and returns those before
-// each day. start has the statement's account, currency and page.
+// addDays records the opening and closing balance of each day on which a statement has payments. It
+// returns the opening balances by day. start has the statement's account, currency and page.
 func (f *File) addDays(start *fsmpb.BankDay, opening int64, payments []payment) (before map[string]int64) {
 	moved := map[string]int64{}
 	before = map[string]int64{}
@@ -225,7 +237,8 @@ func (f *File) addDays(start *fsmpb.BankDay, opening int64, payments []payment) 
 	return before
 }
 
-// bankReference returns "" for what banks write where a payment has no reference.
+// bankReference cleans up a bank's reference. It returns "" for the placeholders that banks write
+// when a payment has no reference.
 func bankReference(text string) string {
 	reference := oneLine(text, maxBankReferenceBytes)
 	if slices.Contains([]string{"", "NOTPROVIDED", "NONREF", "NOTAVAILABLE"}, compact(reference)) {
@@ -234,9 +247,10 @@ func bankReference(text string) string {
 	return reference
 }
 
-// creditorReferences finds references of the registry's form with the right check digits. Payers
-// write them in groups and in lower case, and banks break lines within them. A bank that takes one for
-// a number drops or adds zeros after the check digits, which those do not notice.
+// creditorReferences finds the creditor references in a text that have the registry's form and the
+// right check digits. Payers write references in groups and in lower case, and banks break lines
+// within them. A bank that treats a reference as a number drops or adds zeros after the check
+// digits, and the check digits do not detect that change.
 func creditorReferences(text string) (found []string) {
 	const checkDigits, own, most = 2, 16, 21
 	for _, part := range strings.Split(compact(text), "RF")[1:] {
@@ -267,7 +281,7 @@ func compact(text string) string {
 	}, strings.ToUpper(text))
 }
 
-// oneLine returns the text without line breaks and invisible characters, cut to so many bytes.
+// oneLine returns the text without line breaks and invisible characters, cut to limit bytes.
 func oneLine(text string, limit int) string {
 	text = strings.Join(strings.Fields(strings.Map(func(c rune) rune {
 		if registry.IsDeceptive(c) {

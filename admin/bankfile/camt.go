@@ -91,7 +91,8 @@ type (
 	}
 )
 
-// maxCamtRecords bounds the memory for a file, which is decoded at once: it counts the elements that become a struct each.
+// maxCamtRecords bounds the number of XML elements that each become a struct. That bounds the
+// memory for a file, which is decoded all at once.
 const maxCamtRecords = 10 * billing.MaxBankPayments
 
 func (f *File) readCamt(text string) error {
@@ -179,15 +180,18 @@ func (f *File) readStatement(s *camtStatement, number uint32) error {
 	isWhole := len(payments) == 0 || s.Page.Number == 0 || s.Page.IsLast
 	if day, err := camtDay(cmp.Or(last.Day, last.Time)); err == nil &&
 		!slices.ContainsFunc(payments, func(p payment) bool { return p.day.After(day) }) && isWhole {
-		payments = append(slices.Clip(payments), payment{day: day}) // it reaches to that day, with or without entries
+		// An empty payment makes the statement extend to the day of its closing balance, even if
+		// that day has no entries.
+		payments = append(slices.Clip(payments), payment{day: day})
 	}
 	f.addDays(start, opening, payments)
 	f.noteBalances(fmt.Sprintf("Statement %s of %s", oneLine(s.ID, 40), oneLine(account, 40)), opening, closing, oneLine(s.Currency, 3))
 	return nil
 }
 
-// ends returns the opening balance and the closing one between which the entries lead. The pages of a
-// long statement are joined by interim balances, and may repeat those of the whole statement.
+// ends finds an opening and a closing balance that differ by moved, the sum of the entries. It
+// returns the opening amount and the closing balance. The pages of a long statement are joined by
+// interim balances, and each page may also repeat the balances of the whole statement.
 func (s *camtStatement) ends(moved int64) (opening int64, last *camtBalance, err error) {
 	openings := s.balances("OPBD", "PRCD")
 	closings := s.balances("CLBD")
@@ -221,7 +225,8 @@ func (s *camtStatement) ends(moved int64) (opening int64, last *camtBalance, err
 	return 0, nil, cmp.Or(mismatch, fmt.Errorf("it lacks the balance %s, or ITBD in its place, so nothing shows that it is complete", lacking))
 }
 
-// balances returns those of the first of the types that the statement has. Only interim ones can be several.
+// balances returns the statement's balances of the first of the given types that it has. Only for
+// interim balances (ITBD) can there be more than one.
 func (s *camtStatement) balances(types ...string) (found []*camtBalance) {
 	for _, kind := range types {
 		for i := range s.Balances {
@@ -239,8 +244,8 @@ func camtDay(text string) (time.Time, error) {
 	return time.Parse(time.DateOnly, text[:min(len(text), len(time.DateOnly))])
 }
 
-// camtInstant reads a time with its offset from UTC, and returns 0 for anything else. That includes
-// midnight, which banks write when they mean the whole day.
+// camtInstant reads a time with its offset from UTC and returns it in Unix milliseconds. It returns
+// 0 for any other text, and also for midnight, which banks write when they mean the whole day.
 func camtInstant(text string) int64 {
 	at, err := time.Parse(time.RFC3339, strings.TrimSpace(text))
 	if hour, minute, second := at.Clock(); err != nil || hour+minute+second == 0 {
@@ -265,8 +270,8 @@ func (a camtAmount) thousandths(direction, currency string) (int64, error) {
 	}
 }
 
-// payments returns none for an entry that is not booked. The direction of a reversal is the way that
-// the money goes now.
+// payments returns the payments of an entry, and none if the entry is not booked. For a reversal,
+// the entry's direction is the way in which the reversal itself moves the money.
 func (e *camtEntry) payments(currency string) ([]payment, error) {
 	switch status := strings.TrimSpace(cmp.Or(e.Status.Code, e.Status.Text)); status {
 	case "BOOK":
@@ -298,7 +303,8 @@ func (e *camtEntry) payments(currency string) ([]payment, error) {
 	return []payment{whole}, nil
 }
 
-// split returns the payments of a batch, or nil if they do not add up to it.
+// split returns the single payments of a batch entry, or nil if they do not add up to the entry's
+// amount.
 func (e *camtEntry) split(whole payment) (parts []payment) {
 	left := whole.milli
 	for i := range e.Transactions {
@@ -318,6 +324,7 @@ func (e *camtEntry) split(whole payment) (parts []payment) {
 	return parts
 }
 
+// describe returns p with the reference, the other party and the texts of the transaction details.
 func (t *camtTransaction) describe(p payment) payment {
 	p.transaction = t.Reference
 	p.isReversal = p.isReversal || t.Return != nil

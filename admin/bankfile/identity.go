@@ -13,7 +13,8 @@ import (
 	"cadastre/registry"
 )
 
-// mark is a reference as the bank uses it. A returned payment may have that of the original.
+// mark is a bank's reference together with the context in which the bank uses it. It includes the
+// direction because a returned payment may have the reference of the original payment.
 type mark struct {
 	statement uint32
 	reference string
@@ -31,13 +32,16 @@ func (p *payment) transactionMark() mark {
 
 // identities gives the payments of a file their ids and references.
 type identities struct {
-	// entries and transactions count the uses of each reference within a statement. One that repeats identifies nothing.
+	// entries and transactions count the uses of each reference within a statement. A reference
+	// that is used more than once does not identify a payment.
 	entries, transactions map[mark]int
-	// seen counts the payments that nothing tells apart.
+	// seen counts the payments with each identity string, so that payments that look the same still
+	// get different ids.
 	seen map[string]int
 }
 
-// identify returns the payments as the import takes them.
+// identify gives the payments their ids and references, and returns them in the form that the
+// import command takes.
 func identify(payments []payment) (all []*fsmpb.BankPayment) {
 	ids := &identities{entries: map[mark]int{}, transactions: map[mark]int{}, seen: map[string]int{}}
 	for i := range payments {
@@ -54,7 +58,8 @@ func identify(payments []payment) (all []*fsmpb.BankPayment) {
 			Text:      oneLine(p.text+" "+p.documents, billing.MaxBankTextBytes),
 			Statement: p.statement, IsIdShared: p.isPaged || p.namedAccount != "", BookedAtMs: p.atMs,
 		}
-		if p.namedAccount != "" && p.isBetweenBalances { // only balances tell equal rows of two accounts apart
+		// Only the balances can tell equal rows of two accounts apart.
+		if p.namedAccount != "" && p.isBetweenBalances {
 			unnamed := *p
 			unnamed.namedAccount = ""
 			out.UnnamedId = ids.fullID(&unnamed)
@@ -74,21 +79,24 @@ func (ids *identities) hash(identity string) []byte {
 	return sum[:billing.BankPaymentIDBytes]
 }
 
-// shortID is the id under which version 0.3.0 stored a payment, so it must never change. Payments on
-// two pages of a statement, or in the tables of two accounts, can share it.
+// shortID returns the id under which version 0.3.0 stored a payment, so its computation must never
+// change. Payments on two pages of a statement, or in the tables of two accounts, can share this
+// id.
 func (ids *identities) shortID(p *payment) []byte {
 	amount := registry.HundredthsText(registry.FromThousandths(p.milli))
 	return ids.hash(fmt.Sprintf("%q %s %s %s %q %d",
 		compact(p.account), p.currency, p.day.Format(time.DateOnly), amount, cmp.Or(bankReference(p.reference), p.place), p.position))
 }
 
-// fullID is stored too, and must never change either. It covers all that the file says of the payment:
-// two payments that share an id would lose one, while one payment with two ids only waits for a person.
+// fullID returns an id that covers all that the file says about the payment. It is stored like
+// shortID, so its computation must never change either. It covers so much because two payments with
+// one id would lose one of the payments, while one payment with two ids only waits for a person to
+// decide.
 func (ids *identities) fullID(p *payment) []byte {
 	entry := p.entryMark()
 	place := p.place + "\x00" + p.part
 	if entry.reference != "" && ids.entries[entry] == 1 || ids.ownReference(p) != "" {
-		place = "" // it is the same payment wherever it stands in an overlapping file
+		place = "" // A unique reference identifies the payment, wherever it stands in an overlapping file.
 	}
 	return ids.hash(fmt.Sprintf("full %q %s %s %d %q %q %d %q %q", compact(cmp.Or(p.account, p.namedAccount)), p.currency, p.day.Format(time.DateOnly), p.milli,
 		entry.reference, bankReference(p.transaction), p.position, squeezed(p.payer+"\x00"+p.text+"\x00"+p.more), place))
@@ -102,7 +110,8 @@ func (ids *identities) ownReference(p *payment) string {
 	return ""
 }
 
-// references returns those by which the bank knows the payment, first the one for the ledger.
+// references returns the references by which the bank knows the payment. The first is the one for
+// the ledger.
 func (ids *identities) references(p *payment) (all []string) {
 	entry := bankReference(p.reference)
 	inBatch := ""
@@ -117,5 +126,5 @@ func (ids *identities) references(p *payment) (all []string) {
 	return all
 }
 
-// squeezed makes a text the same however it is spaced and capitalised.
+// squeezed removes all white space from a text and puts it in upper case.
 func squeezed(text string) string { return strings.ToUpper(strings.Join(strings.Fields(text), "")) }
