@@ -15,14 +15,15 @@ import (
 	"cadastre/registry"
 )
 
-// The labels of the attributes that are treated differently on paper.
+// The labels of the attributes that the printable extract treats specially (see extractAttributes).
 const (
 	registrantLabel   = "Registrant"
 	verificationLabel = "Verification"
 	paidUntilLabel    = "Paid until"
 )
 
-// maxCountedUsers is up to where the names that a server serves are counted.
+// maxCountedUsers is the number at which the page stops counting the domains that use a name
+// server.
 const maxCountedUsers = 1000
 
 func (p *recordPage) describeDomain() error {
@@ -146,7 +147,8 @@ func (p *recordPage) domainAttributes() (attrs []recordAttribute) {
 	return attrs
 }
 
-// delegation returns the tables of name servers and of what secures them.
+// delegation returns the table of the domain's name servers and the table of its DS records or
+// DNSSEC keys. An empty table is left out.
 func (p *recordPage) delegation() []table {
 	d := p.r.Domain.Shown()
 	servers := table{Label: "Name servers", Columns: []column{{Label: "Name server"}, {}, {Right: true}}}
@@ -186,7 +188,8 @@ func (p *recordPage) delegation() []table {
 	return slices.DeleteFunc([]table{servers, keys}, func(t table) bool { return len(t.Rows) == 0 })
 }
 
-// algorithmText and digestText name what is in use (RFC 8624 section 3).
+// algorithmText names a DNSSEC algorithm, as digestText names a digest type. Both have names only
+// for those in use (RFC 8624 section 3).
 func algorithmText(number uint8) string {
 	names := map[uint8]string{8: "RSA/SHA-256", 10: "RSA/SHA-512", 13: "ECDSA P-256", 14: "ECDSA P-384", 15: "Ed25519", 16: "Ed448"}
 	return cmp.Or(names[number], fmt.Sprint("Algorithm ", number))
@@ -196,7 +199,8 @@ func digestText(number uint8) string {
 	return cmp.Or(map[uint8]string{1: "SHA-1", 2: "SHA-256", 4: "SHA-384"}[number], fmt.Sprint("digest type ", number))
 }
 
-// served leads to the names of a server. How many they are is for those who see all of them.
+// served returns a cell that links to the list of the domains which use a name server. Only viewers
+// who may see all domains are told their number.
 func (p *recordPage) served(server registry.DomainName) cell {
 	c := cell{Text: "Show the names", URL: withQuery("/domains", "ns", string(server)), Class: "nw"}
 	if !p.v.seesEverything() {
@@ -214,7 +218,8 @@ func (p *recordPage) served(server registry.DomainName) cell {
 	return c
 }
 
-// staffActions returns the buttons that fit the state of the domain, and the links to the rest.
+// staffActions returns the actions that staff can take on the domain: first are the buttons that
+// fit its state, and further are the links to all other actions.
 func (p *recordPage) staffActions() (first, further []link) {
 	d := p.r.Domain
 	first = []link{{Text: "Change locks", URL: p.Address + "/locks"}}
@@ -244,7 +249,9 @@ func (p *recordPage) offerDomainActions() {
 	d := p.r.Domain
 	own := func(text, verb string) link { return link{Text: text, URL: p.registrarForm(verb)} }
 	first, further := p.staffActions()
-	if p.v.isStaff() && p.offersHouseOrder() { // the ordinary orders take the place of those that override
+	// for the house registrar's domains, ordinary orders replace the staff actions that override
+	// the registrar
+	if p.v.isStaff() && p.offersHouseOrder() {
 		hasOrder := map[string]bool{
 			"/delete":  !d.Statuses.Has(registry.StatusServerDeleteProhibited),
 			"/renew":   !d.Statuses.Has(registry.StatusServerRenewProhibited),
@@ -296,8 +303,8 @@ func (p *recordPage) offerDomainActions() {
 	p.Sections = append(p.Sections, section)
 }
 
-// extractAttributes returns the attributes of the registration without links, and the state and
-// delegation.
+// extractAttributes returns the attributes for the printable extract: those of the registration
+// without their links, followed by the domain's state and delegation.
 func (p *recordPage) extractAttributes() []recordAttribute {
 	d := p.r.Domain.Shown()
 	attrs := []recordAttribute{textAttribute("Name", p.head.Title)}
@@ -311,7 +318,7 @@ func (p *recordPage) extractAttributes() []recordAttribute {
 			text = string(d.Registrant)
 		case verificationLabel:
 			continue
-		case paidUntilLabel: // paper has no today
+		case paidUntilLabel: // "days from now" makes no sense in print
 			text = p.v.zone.day(d.ExpiresAt)
 		}
 		attrs = append(attrs, recordAttribute{Label: f.Label, Value: phrase{{Text: text}}, Mono: f.Mono})

@@ -13,18 +13,19 @@ import (
 	"cadastre/store"
 )
 
-// maxScannedRows is after how many rows a search stops and offers to go on: less than a second's
-// worth.
+// maxScannedRows is the number of rows after which a search stops and offers to continue. Reading
+// that many takes less than a second.
 const maxScannedRows = 100_000
 
-// lockedWithoutCase stands among the statuses of the filter for locks of the registry that neither
-// a case nor a registry lock has set.
+// lockedWithoutCase is a pseudo-status for the status filter. It selects domains with a server
+// status that neither a case nor a registry lock has set.
 const lockedWithoutCase = "lockedWithoutCase"
 
-// expiredNames stands among those statuses too, since EPP has none for it.
+// expiredNames is a pseudo-status for the status filter that selects expired domains. EPP has no
+// status for them.
 const expiredNames = "expired"
 
-// list shows the objects of the kind, by the filters of the command line.
+// list shows the objects of the kind. It has the same filters as the command line.
 func (k recordKind) list(req *request) (*list, error) {
 	l := &list{
 		Head:    head{Title: k.Title, Subtitle: "In alphabetical order.", Actions: []link{{Text: "New " + k.OneWord, URL: pathTo("do", k.Kind.String(), "create")}}},
@@ -106,7 +107,7 @@ func sponsorOptions(tx *store.ReadTx, none string) []option {
 	return options
 }
 
-// describeDomains adds what only the list of domains has.
+// describeDomains adds the filters and bulk actions that only the list of domains has.
 func (k recordKind) describeDomains(req *request, tx *store.ReadTx, l *list) {
 	tlds := []option{{Label: "Any"}}
 	for _, tld := range tx.TLDs() {
@@ -136,7 +137,7 @@ func (k recordKind) describeDomains(req *request, tx *store.ReadTx, l *list) {
 	}
 	for _, action := range bulkActions() {
 		if action.Action != nil {
-			continue // the forms of the others lead there
+			continue // the forms of the other bulk actions link to this one
 		}
 		l.Bulk = append(l.Bulk, link{Text: action.Verb, URL: action.Path})
 		l.Head.Actions = append(l.Head.Actions, link{Text: action.Verb + " a list of names", URL: action.Path})
@@ -165,7 +166,8 @@ func (req *request) stateOptions() []option {
 	return options
 }
 
-// selection reads the parameters of a list, and confines it to what the viewer sees.
+// selection turns a list's parameters into a filter and the part of the objects to read. Both are
+// confined to what the viewer may see.
 func (k recordKind) selection(req *request, parameter func(name string) string) (*listing.Filter, *listing.Part, error) {
 	filter, err := listing.NewFilter(k.Kind)
 	if err != nil {
@@ -223,7 +225,7 @@ func (k recordKind) rowOf(req *request, tx *store.ReadTx, found *listing.Row) ro
 	r := row{Cursor: found.Place, Key: found.Cells[0], Cells: make([]cell, len(names))}
 	for i, value := range found.Cells[:len(names)] {
 		r.Cells[i].Text = value
-		if isVisible { // an export has no use for words
+		if isVisible { // a download keeps the raw values
 			r.Cells[i] = k.cellOf(req.zone, tx, found, names[i], value)
 		}
 	}
@@ -233,7 +235,8 @@ func (k recordKind) rowOf(req *request, tx *store.ReadTx, found *listing.Row) ro
 	return r
 }
 
-// cellOf puts a value of the command line's list into words.
+// cellOf turns a raw value of the column called name, as the command line lists it, into a cell for
+// people to read.
 func (k recordKind) cellOf(tz timeZone, tx *store.ReadTx, found *listing.Row, name, value string) cell {
 	switch name {
 	case "name":
@@ -262,8 +265,8 @@ func (k recordKind) cellOf(tz timeZone, tx *store.ReadTx, found *listing.Row, na
 	}
 }
 
-// objectCell leads to an object. An internationalised name stands in both forms, since one may look
-// like another.
+// objectCell returns a cell that links to an object's page. It shows an internationalised name in
+// both its Unicode and its ASCII form, since different names can look alike.
 func objectCell(kind registry.ObjectKind, key string) cell {
 	c := cell{Text: key, Value: key, URL: objectAddress(kind, key), Class: "m"}
 	if kind == registry.KindDomain || kind == registry.KindHost {
@@ -272,11 +275,11 @@ func objectCell(kind registry.ObjectKind, key string) cell {
 	return c
 }
 
-// maxGlancedRows bounds what a page reads for a list that is only a part of it.
+// maxGlancedRows limits how many rows are read for a list that is only one section of a page.
 const maxGlancedRows = 2000
 
-// preview returns name, registrar and state of the first objects that have a value for a parameter,
-// and whether there may be more.
+// preview returns rows with the name, registrar and state of up to limit objects that match the
+// filter parameter name=value. more reports whether there may be further matches.
 func (k recordKind) preview(req *request, tx *store.ReadTx, name, value string, limit int) (rows []row, more bool, err error) {
 	filter, part, err := k.selection(req, url.Values{name: {value}}.Get)
 	if err != nil {
@@ -300,7 +303,8 @@ func previewColumns() []column {
 	return []column{{Name: "name", Label: "Name"}, {Name: "sponsor", Label: "Registrar"}, {Name: "state", Label: "State"}}
 }
 
-// previewRow is a row of glance for an object that is at hand.
+// previewRow returns a row like those of recordKind.preview, for an object that has been read
+// already.
 func (r *record) previewRow(tz timeZone, tx *store.ReadTx) row {
 	state := cell{Text: locksText(r.Statuses)}
 	if r.End != nil {

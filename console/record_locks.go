@@ -11,12 +11,14 @@ import (
 )
 
 const (
-	// registrarIsNotified stands below the preview of what staff do to a registrar's object.
+	// registrarIsNotified is the note below the preview of a change that staff make to a
+	// registrar's object.
 	registrarIsNotified = "Its registrar gets a message with your name and reason."
 	holdWarning         = "Its web sites and mail stop working, and so may names whose servers are under it."
 )
 
-// ownLocks are the statuses that staff have set one by one, not by a case or a registry lock.
+// ownLocks returns the server statuses that staff have set by hand, as opposed to those that come
+// from a case or a registry lock.
 func (r *record) ownLocks() []string {
 	if r.Domain != nil {
 		return serverLocks(r.Kind, r.Domain.OwnStatuses())
@@ -24,7 +26,8 @@ func (r *record) ownLocks() []string {
 	return serverLocks(r.Kind, r.Statuses)
 }
 
-// reasoned writes a command line with the viewer's reason, or a place for it.
+// reasoned returns a command line that ends in --reason with the viewer's reason, or with a
+// placeholder if they have given none.
 func (req *request) reasoned(arguments ...string) string {
 	return commandLine(append(arguments, "--reason", cmp.Or(req.reason(), "WHY"))...)
 }
@@ -45,7 +48,8 @@ func chooseLocks(req *request, r *record) *change {
 	}
 }
 
-// changeStatus sets and lifts what a link names.
+// changeStatus returns the form that sets the statuses in the URL parameter "add" and lifts those
+// in "remove".
 func changeStatus(req *request, r *record) *change {
 	title := "Change the locks of " + r.Key
 	if slices.Contains(req.values("add"), string(registry.StatusServerHold)) {
@@ -139,8 +143,9 @@ func (req *request) statusLine(kind registry.ObjectKind, key string, add, remove
 	return req.lineAbout([]string{kind.String(), "status"}, flags, key)
 }
 
-// lineAbout is reasoned for ids that others chose: one that begins with a hyphen must not pass for
-// a flag.
+// lineAbout is like reasoned, for a command line with object ids that somebody else chose. If the
+// first id begins with a hyphen, the ids go at the end after "--", so that it is not taken for a
+// flag.
 func (req *request) lineAbout(verb, flags []string, ids ...string) string {
 	if !strings.HasPrefix(ids[0], "-") {
 		return req.reasoned(slices.Concat(verb, ids, flags)...)

@@ -11,7 +11,7 @@ import (
 	"cadastre/registry"
 )
 
-// describeObject is the page of a host, contact or organisation.
+// describeObject fills in the page of a host, contact or organisation.
 func (p *recordPage) describeObject() error {
 	isContact := p.r.Kind == registry.KindContact
 	if isContact {
@@ -76,8 +76,8 @@ func (p *recordPage) objectAttributes() (attrs []recordAttribute) {
 	return attrs
 }
 
-// attributeLabels names the facts of history that pages show. The others are bookkeeping, or are
-// for staff's command line only.
+// attributeLabels maps the names of facts (see history.FactsOf) to their labels on pages. Facts
+// without a label are not shown: they are bookkeeping, or are meant only for staff's command line.
 var attributeLabels = map[string]string{
 	"sponsor": "Registrar", "statuses": "Locks", "expires_at": "Paid until",
 	"registrant": "Registrant", "name_servers": "Name servers", "ds": "DS record", "key": "Key",
@@ -93,7 +93,8 @@ var attributeLabels = map[string]string{
 	"org_registrar": "Registrar's organisation", "org_privacyproxy": "Privacy service", "org_dns-operator": "DNS operator",
 }
 
-// addUsers shows the first of the objects that use this one, as far as the viewer sees them.
+// addUsers adds a section that lists the first objects which use the page's object. It lists only
+// objects that the viewer may see.
 func (p *recordPage) addUsers() (err error) {
 	section := recordSection{Title: "Who uses it"}
 	users := table{Label: "Users", Columns: previewColumns()}
@@ -133,7 +134,8 @@ func (p *recordPage) addUsers() (err error) {
 	return err
 }
 
-// disclosing leads to a contact's personal data.
+// disclosing returns a phrase with a link to the form that reveals a contact's personal data. If
+// the viewer may not use that form, the phrase says who may.
 func (p *recordPage) disclosing(id string) phrase {
 	address := withQuery(pathTo("contacts", id, "disclose"), "at", p.At)
 	if !p.v.may(address) {
@@ -142,7 +144,8 @@ func (p *recordPage) disclosing(id string) phrase {
 	return phrase{{Text: "Show it", URL: address}, {Text: ", which is put on record"}}
 }
 
-// correctionLink leads to the form, by way of opening the personal data if those are still hidden.
+// correctionLink returns the link to the form that corrects a contact. Unless the viewer has opened
+// the personal data already (isOpen), the link first leads to the form that reveals them.
 func correctionLink(id string, isOpen bool) link {
 	if isOpen {
 		return link{Text: correctionTitle, URL: correctionAddress(id)}

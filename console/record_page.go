@@ -20,8 +20,8 @@ import (
 const (
 	// maxVersionsRead bounds how far one page looks into the past of an object.
 	maxVersionsRead = 300
-	// maxNotesRead is as many notes as the command line shows; a page has the latest maxNotesListed
-	// of them.
+	// maxNotesRead is the number of notes that are read, which is as many as the command line
+	// shows. A page lists the latest maxNotesListed of them.
 	maxNotesRead, maxNotesListed = 1000, 50
 	// maxUsersListed is the number of names that an object's page lists as its users.
 	maxUsersListed = 15
@@ -30,7 +30,7 @@ const (
 // phrase is a sentence of which parts are links.
 type phrase []link
 
-// recordAttribute is a line of what holds for an object.
+// recordAttribute is one labelled line in the description of an object.
 type recordAttribute struct {
 	Label string
 	Value phrase
@@ -44,7 +44,7 @@ type recordSection struct {
 	Attributes []recordAttribute
 	Tables     []table
 	Text       phrase
-	// Code follows Text, as typed.
+	// Code is shown verbatim after Text.
 	Code  string
 	Links []link
 }
@@ -58,11 +58,12 @@ type recordPage struct {
 	versions []*record
 	// isPresent is set if the current version is shown.
 	isPresent bool
-	// look opens the personal data of a contact.
+	// look is the viewer's permission to see the personal data of a contact, if they have asked to
+	// see them.
 	look  history.Look
 	cases []*visible.Case
-	// listed are the rows of the ledger that the timeline has: one entry of the log may hold
-	// several versions.
+	// listed holds the ledger rows that are on the timeline already. It keeps a row from being
+	// listed twice, since one log entry may hold several versions of the object.
 	listed map[uint64]bool
 
 	head     head
@@ -81,7 +82,8 @@ func (k recordKind) page(req *request) error {
 	return req.render("record.html", p.head, p)
 }
 
-// extract is the record for somebody outside: without cases, notes, reasons and history.
+// extract serves the printable extract of a record, which is meant for people outside the registry.
+// It leaves out cases, notes, reasons and history.
 func (k recordKind) extract(req *request) error {
 	p, err := k.read(req)
 	if err != nil {
@@ -130,8 +132,8 @@ func (k recordKind) read(req *request) (*recordPage, error) {
 	})
 }
 
-// absent answers in the same way for an object that does not exist and one that the viewer may not
-// see.
+// absent returns the error for an object that was not found. The error is the same whether the
+// object does not exist or the viewer may not see it.
 func (k recordKind) absent(req *request, tx *store.ReadTx, key string, at time.Time) error {
 	switch {
 	case !at.IsZero():
@@ -152,7 +154,8 @@ func (k recordKind) absent(req *request, tx *store.ReadTx, key string, at time.T
 	return notFound(strings.Join(append([]string{e.Sentence}, e.Evidence...), " ") + req.availability(tx, key))
 }
 
-// availability returns a sentence, after a space, with the price of a name that can be registered.
+// availability returns a sentence with the price of a name that can be registered, and "" for any
+// other name. The sentence begins with a space.
 func (req *request) availability(tx *store.ReadTx, name string) string {
 	for _, offer := range search.Offers(tx, &req.Person, name) {
 		if offer.Name == name {
@@ -162,8 +165,9 @@ func (req *request) availability(tx *store.ReadTx, name string) string {
 	return ""
 }
 
-// versionsBefore returns the versions before a place of the log, back to when the object became one
-// that the viewer sees.
+// versionsBefore returns the object's versions before a position in the log, the latest first. It
+// stops at a version that the viewer may not see, or after maxVersionsRead versions. isFromStart
+// reports whether it reached the object's first version.
 func (p *recordPage) versionsBefore(index uint64, inEntry uint32) (all []*record, isFromStart bool) {
 	isFromStart = true
 	p.tx.VersionsBack(p.r.ROID, index, inEntry, func(v *store.Version) bool {
@@ -176,8 +180,9 @@ func (p *recordPage) versionsBefore(index uint64, inEntry uint32) (all []*record
 	return all, isFromStart
 }
 
-// since returns the version from which on something has held, nil if that is further back than a
-// page looks.
+// since returns the version from which the condition has been true without interruption. It returns
+// nil if the condition is false for the version shown, or became true further back than the page
+// has read.
 func (p *recordPage) since(holds func(*record) bool) *record {
 	at := slices.IndexFunc(p.versions, func(r *record) bool { return !holds(r) })
 	if at < 0 && len(p.versions) < maxVersionsRead {
@@ -189,7 +194,8 @@ func (p *recordPage) since(holds func(*record) bool) *record {
 	return p.versions[at-1]
 }
 
-// linkTo leads to another object, as of the same time, if the viewer sees it.
+// linkTo returns a link to another object as of the time that this page shows. If the viewer may
+// not see that object, the link has no URL.
 func (p *recordPage) linkTo(kind registry.ObjectKind, key string) link {
 	if !p.v.seesEverything() && p.v.presentRecord(p.tx, kind, key) == nil {
 		return link{Text: key}
@@ -216,7 +222,8 @@ func textAttribute(label, text string) recordAttribute {
 	return recordAttribute{Label: label, Value: phrase{{Text: text}}}
 }
 
-// withProvenance puts what all objects have around the facts of one.
+// withProvenance surrounds attrs with the attributes that all objects have: the registrar before
+// them, and the creation and the ROID after them.
 func (p *recordPage) withProvenance(createdText string, attrs []recordAttribute) []recordAttribute {
 	r, created := p.r, p.v.zone.day(p.r.CreatedAt)
 	if p.v.seesRegistrar(r.Creator) {
@@ -278,7 +285,8 @@ func (p *recordPage) caseBehind(status registry.Status) *visible.Case {
 	return nil
 }
 
-// lifting leads to where a lock is lifted, or says who can do that.
+// lifting returns a link to the form that lifts a lock. If the viewer cannot lift the lock, it
+// returns a text that says who can.
 func (p *recordPage) lifting(status registry.Status) link {
 	switch c := p.caseBehind(status); {
 	case !p.isPresent:
@@ -299,7 +307,8 @@ func (p *recordPage) lifting(status registry.Status) link {
 	}
 }
 
-// action leads to a form or, for those who may not use it, says who can.
+// action returns a link to a form. If the viewer may not use the form, it returns the text
+// allowedRoles instead, which says who can.
 func (p *recordPage) action(text, address, allowedRoles string) link {
 	if !p.v.may(address) {
 		return link{Text: allowedRoles}
@@ -307,7 +316,7 @@ func (p *recordPage) action(text, address, allowedRoles string) link {
 	return link{Text: text, URL: address}
 }
 
-// addNotes shows staff the open cases and what they wrote.
+// addNotes adds the section with the object's open cases and staff's notes. Only staff get it.
 func (p *recordPage) addNotes() {
 	if !p.v.isStaff() {
 		return

@@ -13,22 +13,27 @@ import (
 	"cadastre/store"
 )
 
-// Counting and sorting a list of objects. No index has their dates, so both read the whole list.
+// This file counts and sorts lists of objects. No index has the objects' dates, so both counting
+// and sorting read the whole list.
 
 const (
-	// wholeListTimeout is enough for some millions of names.
+	// wholeListTimeout limits the time for reading a whole list. It is enough for some millions of
+	// names.
 	wholeListTimeout = 20 * time.Second
-	// maxCountedRows bounds what a page reads for a count that nobody has asked for.
+	// maxCountedRows limits how many rows a page reads to count a list when the viewer has not
+	// asked for the count.
 	maxCountedRows = 1000
-	// maxShortListRows bounds what a page reads to sort by name unasked: a tenth of a second's worth.
+	// maxShortListRows limits how many rows a page reads to sort a list by name when the viewer has
+	// not asked for that. Reading that many takes a tenth of a second.
 	maxShortListRows = 10_000
 )
 
-// sortableColumns are those of listing.Columns whose values sort as text.
+// sortableColumns are the columns of listing.Columns whose values can be sorted as text.
 var sortableColumns = []string{"name", "sponsor", "created_at", "updated_at", "expires_at"}
 
-// readWhole calls fn for all objects that pass the filters, in views of bounded length. It takes
-// one of the viewer's places for exports.
+// readWhole calls fn for all objects that pass the filters. It uses a series of read transactions,
+// each of bounded length. While it runs, it counts towards the viewer's limit of concurrent
+// exports.
 func (k recordKind) readWhole(req *request, fn func(*listing.Row)) error {
 	filter, part, err := k.selection(req, req.value)
 	if err != nil {
@@ -52,8 +57,9 @@ func (k recordKind) readWhole(req *request, fn func(*listing.Row)) error {
 	return err
 }
 
-// sortedPage keeps, of the rows that it is given in any order, those of the page after a cursor. A
-// cursor is the name of a row, after its value and a space unless the list is sorted by name.
+// sortedPage collects one page of a sorted list. It is given all rows in any order, and keeps only
+// those that come next after a cursor. A cursor consists of a row's value in the sort column, a
+// space and the row's name. In a list sorted by name, it is only the name.
 type sortedPage struct {
 	kind     recordKind
 	order    listOrder
@@ -118,7 +124,8 @@ func (p *sortedPage) each(req *request, yield func(row) bool) error {
 	})
 }
 
-// alphabet returns that of the first of the viewer's TLDs whose policy names a language, or else the site's.
+// alphabet returns the alphabet by which names are sorted. Its language is that of the first of the
+// viewer's TLDs whose policy names one, or else the site's language.
 func (req *request) alphabet() (alphabet *listing.Alphabet, err error) {
 	err = req.view(func(tx *store.ReadTx) error { alphabet = req.alphabetIn(tx); return nil })
 	return alphabet, err
@@ -152,9 +159,10 @@ func (req *request) offersIDNs() (offers bool, err error) {
 	return offers, err
 }
 
-// sortIfShort is for a list of names for which no order was chosen. The stored order has all
-// internationalised names under "xn--". So where a TLD offers such names, a short list is sorted as
-// people write them, and a long one says how to get that.
+// sortIfShort adjusts a list of names for which the viewer chose no order. The stored order puts
+// all internationalised names under "xn--". So if a TLD offers such names, a short list is sorted
+// by the names as people write them. A long list stays in the stored order, with a note on how to
+// have it sorted.
 func (k recordKind) sortIfShort(req *request, l *list) error {
 	eachStored := l.Each
 	offersIDNs, err := req.offersIDNs()
@@ -191,7 +199,8 @@ func (k recordKind) sortIfShort(req *request, l *list) error {
 	return nil
 }
 
-// count returns the number of objects in the list, or false if that takes long and was not asked for.
+// count returns the number of objects in the list. isKnown is false if counting would take long and
+// the viewer has not asked for it.
 func (k recordKind) count(req *request) (total int, isKnown bool, err error) {
 	if req.value("count") != "" {
 		err = k.readWhole(req, func(*listing.Row) { total++ })
@@ -213,8 +222,9 @@ func (k recordKind) count(req *request) (total int, isKnown bool, err error) {
 	return total, isKnown, err
 }
 
-// storedCount answers for a list of domains that is filtered by registrar and TLD at most. The stored
-// counts include open applications, so they do not serve during a launch.
+// storedCount returns the length of a list of domains from the stored counts of names. That is
+// possible only if the list has no filters other than registrar and TLD. The stored counts include
+// open applications, so they cannot be used during a launch.
 func (k recordKind) storedCount(req *request, tx *store.ReadTx) (total int, isKnown bool) {
 	isFiltered := slices.ContainsFunc(listing.Parameters(k.Kind), func(p listing.Parameter) bool {
 		return p.Name != "registrar" && p.Name != "tld" && req.value(p.Name) != ""

@@ -56,10 +56,11 @@ func explainedStatuses(statuses []string) (explained []string) {
 
 const noLocks = "No locks"
 
-// overEPP follows the name of a registrar whose program has acted.
+// overEPP is appended to a registrar's name when a change was made by its program rather than by a
+// person.
 const overEPP = " over EPP"
 
-// barredActions complete "Cannot be" for the kinds of locks that bar something.
+// barredActions maps each kind of lock that forbids something to the words that follow "Cannot be".
 var barredActions = map[string]string{
 	"TransferProhibited": "transferred",
 	"UpdateProhibited":   "changed",
@@ -96,7 +97,7 @@ func locksText[S ~string](statuses []S) string {
 	return cmp.Or(strings.Join(all, ". "), noLocks)
 }
 
-// serverLocks returns those of the statuses that staff set and lift.
+// serverLocks returns the server statuses among statuses, which are those that staff set and lift.
 func serverLocks(kind registry.ObjectKind, statuses registry.Statuses) (locks []string) {
 	for _, status := range statuses {
 		if registry.IsServerStatus(kind, status) {
@@ -106,20 +107,22 @@ func serverLocks(kind registry.ObjectKind, statuses registry.Statuses) (locks []
 	return locks
 }
 
-// hasOnlyRegistryLock reports whether the server statuses of a domain are those of the protection
-// that its registrant has ordered, and so no reason for alarm.
+// hasOnlyRegistryLock reports whether a domain is under registry lock and has no server statuses
+// beyond those of that lock. The registrant has ordered this protection, so these statuses are no
+// reason for alarm.
 func hasOnlyRegistryLock(d *registry.Domain) bool {
 	isOther := func(status string) bool { return !registry.CaseLocks().Has(registry.Status(status)) }
 	return d.IsLocked() && d.UnlockedUntil.IsZero() && !slices.ContainsFunc(serverLocks(registry.KindDomain, d.Statuses), isOther)
 }
 
-// stateClasses are the colours of the states.
+// stateClasses are the CSS classes that give each state of a name its colour.
 var stateClasses = map[namestate.Kind]string{
 	namestate.Restorable: "st warn", namestate.Expired: "st warn", namestate.Deleted: "st stop", namestate.Hold: "st stop",
 	namestate.Review: "st wait", namestate.ChangeWaits: "st wait", namestate.Transfer: "st wait", namestate.Inactive: "st wait",
 }
 
-// domainState returns the most important state of a domain, or its locks if nothing else is the matter.
+// domainState returns a cell with the most important state of a domain. If the domain is in no
+// special state, the cell describes its locks.
 func domainState(tz timeZone, tx *store.ReadTx, d *registry.Domain, now time.Time) cell {
 	first := namestate.InZone(tx, d, tz.get())[0]
 	state := cell{Text: first.ForStaff, Class: stateClasses[first.Kind]}
@@ -149,8 +152,8 @@ func sponsorName(tx *store.ReadTx, id registry.RegistrarID) string {
 	return string(id)
 }
 
-// doerOf returns the author of a change. A registrar learns neither who of the staff it was, nor
-// which other registrar.
+// doerOf returns the name to show as the author of a change. A registrar is told neither which
+// staff user made a change nor which other registrar did.
 func (w *viewer) doerOf(tx *store.ReadTx, c *store.Cause) string {
 	kind := fsmpb.ActorKind(c.ActorKind)
 	id := registry.RegistrarID(c.Actor)

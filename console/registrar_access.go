@@ -66,8 +66,8 @@ func downloadCA(req *request) error {
 	return err
 }
 
-// registrarPlan is the plan of one update of a registrar; flags are those of "cadastre registrar
-// set".
+// registrarPlan returns the plan for one update of a registrar. flags are the equivalent flags of
+// "cadastre registrar set".
 func registrarPlan(r *registry.Registrar, update *fsmpb.RegistrarUpdate, button, done string, rows []difference, flags ...string) *plan {
 	if len(rows) == 0 {
 		return &plan{Notes: []string{"Nothing would change."}, NoReason: true}
