@@ -15,19 +15,22 @@ import (
 )
 
 const (
-	// certificateWarningDays is time enough to have another one issued.
+	// certificateWarningDays is how long before a certificate expires the console warns of it. It
+	// leaves enough time to have another certificate issued.
 	certificateWarningDays = 30
-	// connectionMaxAge is the age up to which a registrar's first page uses an earlier answer if the
-	// nodes are slow.
+	// connectionMaxAge is the greatest age of a cached answer that a registrar's first page still
+	// uses when the nodes are slow.
 	connectionMaxAge = 5 * time.Minute
-	// connectionCodes is the number of result codes on that page.
+	// connectionCodes is the number of result codes that a registrar's first page lists for refused
+	// commands.
 	connectionCodes = 6
 )
 
 // nodeActivities holds each node's record of a registrar's activity.
 type nodeActivities = []*clusterpb.RegistrarActivityResponse
 
-// activityOf asks all nodes about a registrar, and leaves out their rings of refused commands.
+// activityOf asks all nodes about a registrar's activity. It drops the lists of recently refused
+// commands from their answers.
 func (req *request) activityOf(id registry.RegistrarID) (nodeActivities, error) {
 	nodes, err := req.server.cfg.EPPService.Activity(req.ctx, id)
 	for _, n := range nodes {
@@ -54,8 +57,9 @@ type registrarConnection struct {
 	Refused                  []refusedSum
 }
 
-// registrarCertificate is one that admits the registrar. Of those that the registry
-// issued, the state has fingerprints only, so their times are known once they were used.
+// registrarCertificate is a certificate with which the registrar may log in. For certificates that
+// the registry issued, the state may have only the fingerprint, so their times become known when
+// they are used.
 type registrarCertificate struct {
 	SHA256            string
 	IsPinned          bool
@@ -131,8 +135,8 @@ func admittingCertificates(r *registry.Registrar, nodes nodeActivities) []regist
 	return slices.SortedFunc(maps.Values(known), func(a, b registrarCertificate) int { return cmp.Compare(a.SHA256, b.SHA256) })
 }
 
-// lastCertificateEnd returns the latest end that is known of the certificates, and whether it is near
-// enough for a warning.
+// lastCertificateEnd returns the latest known expiry time among the certificates, and whether that
+// time is near enough for a warning.
 func lastCertificateEnd(certificates []registrarCertificate, now time.Time) (end time.Time, isNear bool) {
 	for _, c := range certificates {
 		if c.ExpiresAt.After(end) {

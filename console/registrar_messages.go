@@ -16,12 +16,13 @@ import (
 	"cadastre/store"
 )
 
-// messageView is a message as a sentence and as EPP brings it. Only the registrar gets the latter,
-// which may hold a holder's data.
+// messageView is a poll message, both as a sentence (Text) and as EPP delivers it (XML). Only the
+// registrar gets the XML, because it may contain a registrant's data.
 type messageView struct {
 	*visible.Message
 	Text, XML, Path string
-	// Button acknowledges it with all older ones; it is empty where that cannot be done.
+	// Button is the label of the button that acknowledges the message and all older ones. It is
+	// empty if that cannot be done.
 	Button string
 }
 
@@ -48,7 +49,8 @@ func (req *request) readMessage(tx *store.ReadTx, r *registry.Registrar, number 
 	}, err
 }
 
-// messageText writes the times and amounts in the text that programs get as the pages do.
+// messageText takes the text of a message as programs get it, and rewrites its times and amounts in
+// the format of the console's pages.
 func messageText(tz timeZone, m *visible.Message, text string) string {
 	if b := m.LowBalance; b != nil {
 		return "The balance fell to " + formatMoney(money.Of(b.BalanceMinor), b.Currency) +
@@ -94,8 +96,8 @@ func registrarMessages(req *request, r *registry.Registrar) (*list, error) {
 	})
 }
 
-// maxScannedMessages is after how many a search stops and offers to go on; each is looked up by
-// itself.
+// maxScannedMessages is the number of messages after which a search stops and offers to continue.
+// Each message needs a lookup of its own.
 const maxScannedMessages = 10_000
 
 func (req *request) eachMessage(r *registry.Registrar, after string, yield func(row) bool) error {
@@ -171,7 +173,9 @@ func acknowledgeMessage(req *request) error {
 		})
 		return req.ctx.Err()
 	})
-	if err == nil && count <= 1 && !req.isStaff() { // EPP can do this, so it counts against the registrar's rate
+	// a single message is acknowledged through EPP, so that it counts against the registrar's rate
+	// limit
+	if err == nil && count <= 1 && !req.isStaff() {
 		steps, err = nil, req.acknowledgeFirst(req.path("number"))
 	}
 	for i := len(steps) - 1; i >= 0 && err == nil; i-- {
@@ -190,7 +194,8 @@ func acknowledgeMessage(req *request) error {
 	return req.redirect(accountPath(r, "messages"))
 }
 
-// queueOwner returns the registrar of the address, if the viewer may acknowledge its messages.
+// queueOwner returns the registrar in the URL path. It fails if the viewer may not acknowledge that
+// registrar's messages.
 func (req *request) queueOwner() (*registry.Registrar, error) {
 	r, err := req.pathRegistrar()
 	if err == nil && !req.ordersFor(r.ID) {

@@ -12,25 +12,27 @@ import (
 	"cadastre/store"
 )
 
-// EPPService is the node's EPP server, through which the people of registrars act: with its checks,
-// its rates and its count of wrong transfer codes.
+// EPPService is the node's EPP server. A registrar's people act through it, so that its checks, its
+// rate limits and its count of wrong transfer codes apply to them too.
 type EPPService interface {
 	// Exchange answers an EPP frame in the name of a registrar's person.
 	Exchange(ctx context.Context, from *EPPSender, frame []byte) []byte
 	// Message returns the sentence and the frame of a message in a queue.
 	Message(tx *store.ReadTx, m *registry.PollMessage) (text string, frame []byte, err error)
-	// Activity asks all nodes what they remember of a registrar.
+	// Activity asks all nodes for their records of a registrar's recent activity.
 	Activity(ctx context.Context, id registry.RegistrarID) ([]*clusterpb.RegistrarActivityResponse, error)
-	// Certificate reads a PEM file with which the registrar is to log in, and reports whether it is
-	// the registrar's own, rather than one that the registry issued. Its error is for people.
+	// Certificate parses a PEM file with a certificate with which the registrar is to log in. isOwn
+	// is true if the registry did not issue the certificate. The error is worded to be shown to a
+	// person.
 	Certificate(id registry.RegistrarID, content []byte) (pinned *registry.PinnedCertificate, isOwn bool, err error)
 }
 
-// EPPSender is the sender of a command, with the reason. Request, if set, makes it happen once,
-// and Seen only to that version of an object.
+// EPPSender says who sends a command, and why. If Request is set, the command is executed only once
+// however often it is sent. If Seen is set, the command applies only to that version of the object.
 type EPPSender struct {
 	Registrar registry.RegistrarID
-	// Name is that of the registrar's person. Staff takes its place for the house registrar.
+	// Name is the name of the registrar's person. Staff is set instead when a staff user acts for
+	// the house registrar.
 	Name, Staff string
 	Reason      string
 	Request     *fsmpb.RequestID
@@ -39,8 +41,9 @@ type EPPSender struct {
 	IsCorrection bool
 }
 
-// forTechnicians and forAccountants admit those people of a registrar, and staff with the role, if
-// one is given. An account reaches over all TLDs.
+// forTechnicians admits a registrar's technicians, and staff with the given role unless that is
+// zero. forAccountants does the same for a registrar's accountants. Neither admits staff who are
+// limited to some TLDs, because a registrar's account spans all TLDs.
 func forTechnicians(staff registry.PersonRole) access {
 	return access{Staff: staff, Registrar: calls.Technicians()}
 }
@@ -73,7 +76,7 @@ func registrarRoutes() []route {
 	names := forTechnicians(registry.ViewerRole)
 	money := forAccountants(registry.ViewerRole)
 	queue := forOrders()
-	queue.Scoped = false // it is about all TLDs
+	queue.Scoped = false // the message queue spans all TLDs
 	return slices.Concat(orderRoutes(), testRegistryRoutes(), onboardingRoutes(), []route{
 		{Path: "/registrars", Access: all, List: registrarList},
 		{Path: "/new/registrar", Access: calls.AccessToSend(&fsmpb.RegistrarCreate{}), Change: registrarCreation},
@@ -103,7 +106,8 @@ func registrarRoutes() []route {
 	})
 }
 
-// pathRegistrar returns the registrar that the address names, or else the one for which the viewer gives orders.
+// pathRegistrar returns the registrar in the URL path or, if the path has none, the registrar for
+// which the viewer gives orders.
 func (req *request) pathRegistrar() (r *registry.Registrar, err error) {
 	err = req.view(func(tx *store.ReadTx) error {
 		var found bool
@@ -115,6 +119,8 @@ func (req *request) pathRegistrar() (r *registry.Registrar, err error) {
 	return r, err
 }
 
+// ofRegistrar turns describe into a route's handler, which looks up the registrar in the URL path
+// and passes it on.
 func ofRegistrar[T any](describe func(*request, *registry.Registrar) (*T, error)) func(*request) (*T, error) {
 	return func(req *request) (*T, error) {
 		r, err := req.pathRegistrar()
@@ -129,7 +135,7 @@ func accountPath(r *registry.Registrar, below ...string) string {
 	return pathTo("registrars", string(r.ID)) + pathTo(below...)
 }
 
-// accountHead begins a page below that of a registrar.
+// accountHead returns the heading for a subpage of a registrar's page.
 func accountHead(r *registry.Registrar, title, subtitle string, actions ...link) head {
 	return head{Title: title, Subtitle: subtitle, Actions: actions, Crumbs: []link{{Text: cmp.Or(r.Name, string(r.ID)), URL: accountPath(r)}}}
 }

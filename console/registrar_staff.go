@@ -18,7 +18,7 @@ import (
 	"cadastre/store"
 )
 
-// eppPasswordChars is the most that EPP allows.
+// eppPasswordChars is the length of a generated EPP password, which is the most that EPP allows.
 const eppPasswordChars = 16
 
 func registrarList(req *request) (*list, error) {
@@ -49,7 +49,8 @@ func registrarList(req *request) (*list, error) {
 	})
 }
 
-// shortageOf says which of a registrar's accounts is worst off, "" if none is short of money.
+// shortageOf describes the worst shortage of money among a registrar's accounts. It returns "" if
+// no account is short of money.
 func shortageOf(tx *store.ReadTx, r *registry.Registrar) (shortage string) {
 	if r.House {
 		return ""
@@ -95,8 +96,9 @@ func registrarRow(tx *store.ReadTx, r *registry.Registrar) row {
 	}}
 }
 
-// registrarSetting is a field of a registrar's form, named as its flag, with its place in the
-// command: a text or a number.
+// registrarSetting is a field of the form that changes a registrar. name is also the name of the
+// command-line flag. have is the current value, and into points to the field of the update command
+// that takes the new value: it is a **string or a **uint32.
 type registrarSetting struct {
 	name, label string
 	have, into  any
@@ -123,8 +125,8 @@ func registrarSettings(r *registry.Registrar, u *fsmpb.RegistrarUpdate) []regist
 	}
 }
 
-// accreditable returns the TLDs as options, those of them that leave the data model to the
-// registrar, and the currency of the first.
+// accreditable returns form options for all TLDs and for those TLDs that leave the data model to
+// the registrar (thin). It also returns the currency of each TLD.
 func (req *request) accreditable() (all, thin []option, currencies map[string]string, err error) {
 	err = req.view(func(tx *store.ReadTx) error {
 		for _, tld := range tx.TLDs() {
@@ -220,7 +222,8 @@ func (req *request) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 	return p, nil
 }
 
-// withNewPassword is plan.Do for a command that sets an EPP password.
+// withNewPassword returns a function for plan.Do. The function generates an EPP password, stores
+// its hash in *hash, which is a field of the command, executes the command and shows the password.
 func (req *request) withNewPassword(command *fsmpb.Command, hash *string, next string) func() (*outcome, error) {
 	return func() (*outcome, error) {
 		done := &outcome{Message: "Done. Give this EPP password to the registrar", Secret: rand.Text()[:eppPasswordChars], Next: next}
@@ -243,8 +246,8 @@ func registrarPassword(req *request, r *registry.Registrar) (*change, error) {
 	}, nil
 }
 
-// newRegistrarKinds are the ways in which a registrar can begin. Their values are flags of "cadastre
-// registrar create", but for "active".
+// newRegistrarKinds returns the options for the kind of a new registrar. Each value except "active"
+// is also a flag of "cadastre registrar create".
 func (req *request) newRegistrarKinds() (kinds []option, err error) {
 	kinds = []option{{"active", "A registrar that is active at once"}}
 	err = req.view(func(tx *store.ReadTx) error {

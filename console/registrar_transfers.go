@@ -12,12 +12,13 @@ import (
 	"cadastre/store"
 )
 
-// maxDueScan is after how many domains a walk by date stops: each is looked up, which takes longer
-// than the rows of other scans.
+// maxDueScan is the number of domains after which a scan by due date stops. Each domain has to be
+// looked up, which takes longer than reading a row in other scans.
 const maxDueScan = 50_000
 
-// dueCursor is a cursor among the domains of all registrars by date. It holds no name but one that
-// was shown, and counts those passed since.
+// dueCursor is a position among the domains of all registrars, ordered by due date. So as not to
+// reveal other registrars' names, it holds only a name that the viewer was shown, and the number of
+// domains passed since that name.
 type dueCursor struct {
 	atMs   int64
 	passed int64
@@ -29,15 +30,15 @@ func (p *dueCursor) String() string {
 	return fmt.Sprintf("%d,%d,%d,%q", p.atMs, p.passed, p.sum.Minor(), p.name)
 }
 
-// format returns the cursor of a row.
+// format moves the cursor to the row that shows name, and returns the cursor as text.
 func (p *dueCursor) format(name registry.DomainName) string {
 	p.name = name
 	p.passed = 0
 	return p.String()
 }
 
-// eachDue calls fn for the domains of all registrars to which something happens until a time, until
-// it returns false.
+// eachDue calls fn for the domains of all registrars that have something due no later than until,
+// beginning at the cursor after. It stops when fn returns false.
 func (req *request) eachDue(after string, until time.Time, fn func(*store.ReadTx, *registry.Domain, *dueCursor) bool) error {
 	p := &dueCursor{}
 	sumMinor := int64(0)

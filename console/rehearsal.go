@@ -14,26 +14,29 @@ const rehearsalPath = "/rehearsal"
 
 // Rehearsals runs copies of the node's state forward, one at a time.
 type Rehearsals interface {
-	// Start begins one for a person. It tries the policy document, unless that is empty.
+	// Start begins a rehearsal on behalf of the person named by. If policy is not empty, the
+	// rehearsal tries out that policy document.
 	Start(by, policy string) error
 	Stop(by string)
 	Latest() Rehearsal
 }
 
-// Rehearsal is one that runs or has ended. It is zero if the node has run none since it started.
+// Rehearsal describes a rehearsal that is running or has ended. It is zero if the node has run none
+// since it started.
 type Rehearsal struct {
-	// By is who started it, "" for the weekly one.
+	// By is who started the rehearsal, or "" for the weekly rehearsal.
 	By        string
 	StartedAt time.Time
 	IsRunning bool
 	Step      string
 	Percent   int
-	// One that has ended has a Report or a Problem.
+	// A rehearsal that has ended has either a Report or a Problem.
 	Report  *rehearsed.Report
 	Problem string
 }
 
-// rehearsalRoutes are for those who may make backups: a rehearsal copies all data.
+// rehearsalRoutes returns the routes for rehearsals. They need the same role as backups, because a
+// rehearsal copies all data.
 func rehearsalRoutes() []route {
 	return []route{{Path: rehearsalPath, Access: access{Staff: registry.KeeperRole}, Page: showRehearsal, Post: steerRehearsal}}
 }
@@ -74,7 +77,8 @@ func steerRehearsal(req *request) error {
 	return req.redirect(rehearsalPath)
 }
 
-// offerRehearsal lets those who may rehearse try the policy of a preview first.
+// offerRehearsal adds to a preview the offer to try the new policy in a rehearsal first, if the
+// viewer may run rehearsals.
 func (req *request) offerRehearsal(p *plan, next *registry.TLD) (err error) {
 	if req.may(rehearsalPath) {
 		p.Rehearse, err = document.TOML(next)

@@ -17,21 +17,22 @@ type head struct {
 	// Title is the headline; Tab is the window's title, where that differs.
 	Title, Tab string
 	Crumbs     []link
-	// Subtitle is the sentence that says how things are. For one with links, the page's file
-	// defines the template "FILE how", such as "domain.html how".
+	// Subtitle is the sentence below the headline that sums up the state of things. If it needs
+	// links, the page's file defines a template named "FILE how" instead, such as "domain.html
+	// how".
 	Subtitle string
 	// Actions are buttons; those that the viewer may not open are left out.
 	Actions []link
-	// Live has the headline, and elements with an id and data-live, refreshed until the viewer
-	// pauses it.
+	// Live makes the browser keep refreshing the headline, and the elements that have an id and
+	// data-live, until the viewer pauses that.
 	Live bool
-	// Band is the text of the striped band that test registries wear.
+	// Band is the text of the striped banner that marks a test registry.
 	Band string
 	// Status is the HTTP status; 0 means 200.
 	Status int
 }
 
-// link is a text that leads somewhere if it has a URL.
+// link is a hyperlink, or plain text if its URL is empty.
 type link struct {
 	Text, URL string
 	// Main marks the one filled button, or the tab that is open.
@@ -59,7 +60,8 @@ type layout struct {
 	MaySearch  bool
 }
 
-// render answers with the file of templates/, executed with the data, within the layout.
+// render executes the named file of templates/ with the data, wraps the result in layout.html and
+// sends it as the response.
 func (req *request) render(file string, h head, data any) error {
 	templates, err := req.server.templatesIn(req.zone)
 	if err != nil {
@@ -134,7 +136,7 @@ func (req *request) allowed(links []link) []link {
 	return slices.DeleteFunc(slices.Clone(links), func(l link) bool { return !req.may(l.URL) })
 }
 
-// fragment executes a template for a place within another.
+// fragment executes a template and returns its output for insertion into another template.
 func (req *request) fragment(name string, data any) (template.HTML, error) {
 	templates, err := req.server.templatesIn(req.zone)
 	if err != nil {

@@ -34,13 +34,13 @@ type job struct {
 	result, file         cell
 }
 
-// worry ranks duties: the larger, the worse.
+// worry ranks the result of a job by its CSS class: the larger the number, the worse the result.
 func (d *job) worry() int {
 	return slices.Index([]string{"soft", "st", "st wait", "st warn", "st stop"}, d.result.Class)
 }
 
-// recurringJobs returns backups, deposits and monthly reports, each kind by itself. c is nil for
-// those who do not see the cluster.
+// recurringJobs returns three lists of jobs: backups, deposits and monthly reports. c is nil if the
+// viewer may not see the cluster, and there are then no backups.
 func recurringJobs(req *request, tx *store.ReadTx, c *clusterState) (kinds [3][]job) {
 	if c != nil {
 		kinds[0] = c.backupJobs()
@@ -51,7 +51,8 @@ func recurringJobs(req *request, tx *store.ReadTx, c *clusterState) (kinds [3][]
 	return kinds
 }
 
-// jobTable has the one of each kind that stands worst.
+// jobTable returns a table with one row for each kind of job, which shows the job of that kind with
+// the worst result.
 func jobTable(req *request, tx *store.ReadTx, c *clusterState) table {
 	t := table{Label: "State of the duties", Columns: []column{{Label: "Duty"}, {Label: "Last"}, {Label: "Size", Right: true}, {Label: "Next", Right: true}}}
 	for _, kind := range recurringJobs(req, tx, c) {
@@ -60,7 +61,7 @@ func jobTable(req *request, tx *store.ReadTx, c *clusterState) table {
 		}
 		d := slices.MaxFunc(kind, func(a, b job) int { return a.worry() - b.worry() })
 		if !slices.ContainsFunc(kind, func(d job) bool { return d.result.Text != noReportSent }) {
-			continue // most country codes owe none
+			continue // most country-code TLDs owe no monthly reports
 		}
 		if len(kind) > 1 && d.worry() > 0 {
 			d.result.Text += " (" + d.of + ")"

@@ -33,8 +33,8 @@ func monthSentAt(tx *store.ReadTx, tld *registry.TLD, month report.Month) (at ti
 
 const noReportSent = "None was sent from here; only a contract with ICANN requires them"
 
-// monthlyJob takes a TLD to owe reports if it has sent one within a year: most country codes owe
-// none.
+// monthlyJob returns the state of a TLD's monthly reports. It assumes that the TLD owes reports
+// only if it has sent one within the last year, since most country-code TLDs owe none.
 func monthlyJob(tz timeZone, tx *store.ReadTx, tld *registry.TLD) job {
 	d := job{name: "Monthly report", of: string(tld.Name), result: cell{Text: noReportSent, Class: "soft"},
 		file: cell{Text: "Files by month", Blank: true, URL: pathTo("reports", string(tld.Name), "months")}}
@@ -87,8 +87,8 @@ func listMonthlyReports(req *request) (*list, error) {
 	return l, err
 }
 
-// requestedReport returns the report that the address or the form names; without more, the
-// transactions of the last month.
+// requestedReport returns the report that the URL or the form names. The default is the
+// transactions report of the previous month.
 func (req *request) requestedReport() (*report.Request, *clusterpb.ReportRequest, error) {
 	kind, err := report.ParseKind(cmp.Or(req.value("kind"), "transactions"))
 	if err != nil || !slices.Contains(monthlyKinds, kind) {
@@ -103,7 +103,8 @@ func (req *request) requestedReport() (*report.Request, *clusterpb.ReportRequest
 	}, &clusterpb.ReportRequest{Kind: kind.String(), Tld: req.path("tld"), Month: month.String()}, nil
 }
 
-// downloadMonthlyReport sends the file only once it is whole. It has a row for each registrar.
+// downloadMonthlyReport sends a monthly report as a download. It collects the whole file before it
+// sends any of it; the file has only one row for each registrar.
 func downloadMonthlyReport(req *request) error {
 	requested, in, err := req.requestedReport()
 	if err != nil {
@@ -121,8 +122,9 @@ func downloadMonthlyReport(req *request) error {
 	return err
 }
 
-// withInertNames keeps spreadsheets from running a registrar's name, the only text in a report. It
-// is the quoted first cell of a line. What is sent to ICANN has the names unchanged.
+// withInertNames escapes the registrars' names in a report, so that a spreadsheet does not run one
+// as a formula. A name is the quoted first cell of a line, and is the only text in a report. The
+// file that is sent to ICANN has the names unchanged.
 func withInertNames(file string) string {
 	var out strings.Builder
 	for line := range strings.Lines(file) {

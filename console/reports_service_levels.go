@@ -23,7 +23,8 @@ func (req *request) chosenMonth() (report.Month, error) {
 	return month, nil
 }
 
-// figureCell shows a figure such as "at most 500" with its unit, and whole minutes as such.
+// figureCell returns a cell with a figure such as "at most 500" and its unit. Milliseconds that
+// make whole minutes are shown as minutes.
 func figureCell(figure, unit string) cell {
 	const minuteMs = 60_000
 	if figure == "" {

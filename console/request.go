@@ -29,8 +29,8 @@ type request struct {
 	admin clusterpb.AdminClient
 	// now is the registry's time.
 	now time.Time
-	// zone is that of the times that are shown, and typedZone that of those in fields. Both are the
-	// registry's, but an export shows UTC.
+	// zone is the time zone in which times are shown, and typedZone the one in which times in form
+	// fields are read. Both are the registry's time zone, except that an export shows UTC.
 	zone, typedZone timeZone
 	// isReadOnly is set if no leader has confirmed the node's state.
 	isReadOnly bool
@@ -45,8 +45,8 @@ type request struct {
 	visibleTo *visible.Viewer
 }
 
-// view reads the node's state. It is not to be called within itself, nor are render and calls of
-// admin.
+// view runs read in a read transaction on the node's state. read must not call view again, nor
+// render, nor any method of req.admin.
 func (req *request) view(read func(tx *store.ReadTx) error) error {
 	return req.server.cfg.State.View(read)
 }
@@ -62,13 +62,14 @@ func (req *request) value(name string) string {
 	return ""
 }
 
-// values returns those of a field that are not empty.
+// values returns all values of a field that are not empty.
 func (req *request) values(name string) []string {
 	return slices.DeleteFunc(slices.Clone(req.r.Form[name]), func(value string) bool { return value == "" })
 }
 
-// namedValues lets an address say that a field has none: a form fills in what its address does not
-// name.
+// namedValues returns the values for a URL parameter, or a single empty value if there are none.
+// The empty value lets a URL say that a field is empty: a form fills in its default for any field
+// that the URL does not mention.
 func namedValues(values []string) []string {
 	if len(values) == 0 {
 		return []string{""}
@@ -79,8 +80,9 @@ func namedValues(values []string) []string {
 // reason is the viewer's reason for the change.
 func (req *request) reason() string { return req.value("reason") }
 
-// execute has the command done in the viewer's name, with the reason of the form. A refusal is an
-// error, and so is that it waits for a second person.
+// execute runs the command on behalf of the viewer, with the form's reason unless the command has
+// one. It returns an error if the command is refused, and also if it has to wait for a second
+// person's approval.
 func (req *request) execute(command *fsmpb.Command) (*fsmpb.Result, error) {
 	if command.GetReason() == "" {
 		command.Reason = req.reason()
@@ -98,8 +100,8 @@ func (req *request) redirect(address string) error {
 	return nil
 }
 
-// ownAddress returns the address if browsers take it for one of this server, and else that of the
-// first page.
+// ownAddress returns the address if browsers will read it as a path on this server, and "/"
+// otherwise.
 func ownAddress(address string) string {
 	isOdd := func(r rune) bool { return r == '\\' || r < ' ' || r == 0x7f }
 	if !strings.HasPrefix(address, "/") || strings.HasPrefix(address, "//") || strings.ContainsFunc(address, isOdd) {
@@ -108,7 +110,8 @@ func ownAddress(address string) string {
 	return address
 }
 
-// download begins an answer that is saved as a file; name may be any text.
+// download starts a response that the browser saves as a file, and returns the writer for its
+// content. name may be any text, since unsafe characters are replaced.
 func (req *request) download(name, contentType string) io.Writer {
 	name = strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '_' {

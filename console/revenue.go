@@ -15,7 +15,8 @@ import (
 
 const (
 	revenuePath = "/billing/revenue"
-	// The area of the columns within a picture, and the room of each month.
+	// The geometry of a column chart: the top and bottom of the area for the columns, the
+	// horizontal space for each month, and the width of a column.
 	columnsTop, columnsBottom, columnPitch, columnWidth = 18, 150, 72, 44
 	// shareWidth is the length of the longest bar beside a sum.
 	shareWidth = 100
@@ -29,7 +30,7 @@ type revenuePage struct {
 	Shares          []revenueShares
 }
 
-// columnPlot has a column for each month.
+// columnPlot is a chart with one column for each month.
 type columnPlot struct {
 	Label   string
 	Zero    int
@@ -95,7 +96,9 @@ func showRevenue(req *request) (err error) {
 	return req.render("revenue.html", head{Title: "Revenue", Subtitle: subtitle, Crumbs: billingCrumbs()}, page)
 }
 
-// addRevenue draws the revenue in one currency: the wanted one if there is any in it, else the largest.
+// addRevenue plots the revenue in one currency: the wanted currency if there is revenue in it, and
+// otherwise the currency with the largest total. It returns the currencies to choose from and a
+// sentence that sums up the plot.
 func (page *revenuePage) addRevenue(report *ledger.RevenueReport, wanted string, now registry.Month) (currencies []option, summary string) {
 	totals := sumsBy(report.Revenue, func(l ledger.RevenueLine) string { return l.Currency })
 	if len(totals) == 0 {
@@ -169,7 +172,8 @@ func plotRenewals(report *ledger.RevenueReport, now registry.Month) *columnPlot 
 	for _, month := range report.Months {
 		values = append(values, whole*sums[month].Renewed/max(1, sums[month].Renewed+sums[month].Ended))
 	}
-	// The usual grace period of 45 days leaves the two months before the present one open.
+	// With the usual grace period of 45 days, the rates of the two months before the present one
+	// can still change.
 	p := plotColumns("Renewal rate by the month in which terms end", report.Months, values,
 		whole, now.Add(-2).String(), func(i int) string { return sums[report.Months[i]].Rate() })
 	p.Figures.Columns = []column{
@@ -179,7 +183,9 @@ func plotRenewals(report *ledger.RevenueReport, now registry.Month) *columnPlot 
 	return p
 }
 
-// plotColumns draws values up to high. Those of the months from openFrom on will still change.
+// plotColumns returns a chart of the values, scaled so that high reaches the top. The columns from
+// the month openFrom on are marked as values that will still change. text returns the text of
+// column i.
 func plotColumns(label string, months []string, values []int64, high int64, openFrom string, text func(i int) string) *columnPlot {
 	low := min(0, slices.Min(values))
 	y := func(value int64) int {
