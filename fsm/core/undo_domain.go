@@ -10,27 +10,34 @@ import (
 	"cadastre/store"
 )
 
-// domainUndo takes back the changes of one domain.
+// domainUndo holds the working state while one domain is changed back. An undo is a plan that takes
+// back what one actor (such as a thief or a mistaken plan) changed in a period of time. It has one
+// item for each object, and restores each part (see objectPart) separately.
 type domainUndo struct {
 	*itemChange
 	tld *registry.TLD
-	// old is the domain as it is stored, and next what it becomes.
+	// old is the domain as it is stored, and next is the version that the undo will write.
 	old       *registry.Domain
 	next      registry.Domain
 	operation registry.ChangeOperation
 	// dsRemoval is set if the former DS records cannot return.
 	dsRemoval *fsmpb.UndoPart
-	// hasDoubtfulDS is set if DS records stay that may have been made for the actor's servers.
+	// hasDoubtfulDS is set if the domain keeps DS records that may have been made for the actor's
+	// name servers.
 	hasDoubtfulDS bool
-	// servers are the present names of the former hosts, and renames is what has made them differ.
+	// servers are the present names of the hosts that the domain used before the actor's change.
+	// renames are the renames that those hosts have had since then.
 	servers []registry.DomainName
 	renames []*fsmpb.UndoPart
-	// hasDoubtfulHost is set if one of them keeps a name that its host has given up.
+	// hasDoubtfulHost is set if an entry of servers is a name that its host no longer has.
 	hasDoubtfulHost bool
-	// holdersContacts are those that the name had under the registrant who returns.
+	// holdersContacts are the contacts that the domain had under the registrant whom the undo
+	// restores.
 	holdersContacts []registry.DomainContact
 }
 
+// undoDomain takes back the actor's changes to the item's domain. It collects the restored parts in
+// c.undone, and the parts that have to stay in c.left.
 func (c *itemChange) undoDomain() error {
 	old, tld, err := c.pendingDomain(c.item.GetName())
 	if err != nil || old.ROID != c.roid() {
@@ -53,7 +60,9 @@ func (c *itemChange) undoDomain() error {
 	}
 	if part := c.undone[0].GetPart(); len(c.undone) == 1 &&
 		(part == partLock || part == partNameServers && sameNameServers(old, &u.next) || part == partRegistrant && old.Registrant == u.next.Registrant) {
-		return nil // lifting the lock, the rename of its host, or the item of a variant has done it
+		// The change is already written: by lifting the lock, by the rename of the host, or by the
+		// item of a variant.
+		return nil
 	}
 	var variants []*registry.Domain
 	if changesRegistrantOnly(u.old, &u.next) {
@@ -71,6 +80,8 @@ func (c *itemChange) undoDomain() error {
 	return nil
 }
 
+// prepare runs before a part gets its former value back, and does any extra work that the part
+// needs. If it returns an error, the part stays as it is.
 func (u *domainUndo) prepare(part string, former *registry.Domain, v PartVersions) error {
 	switch part {
 	case partLock:
@@ -79,7 +90,9 @@ func (u *domainUndo) prepare(part string, former *registry.Domain, v PartVersion
 		u.continueWith(u.FailDomainTransfer(u.old, registry.TransferServerCancelled, u.now))
 	case partRequest:
 		u.continueWith(u.voidUpdate(u.old))
-	case partCode: // a transfer may have been requested with it since the preview; a name with one has no deletion to undo
+	case partCode:
+		// A transfer may have been requested with the code since the preview. A domain in transfer
+		// has no deletion to undo.
 		if u.old.Transfer.IsPending() && !samePendingTransfer(u.old.Transfer, v.Last.Domain().Transfer) {
 			u.continueWith(u.FailDomainTransfer(u.old, registry.TransferServerCancelled, u.now))
 		}
@@ -90,7 +103,8 @@ func (u *domainUndo) prepare(part string, former *registry.Domain, v PartVersion
 			return staysError(registry.LeftConflict) // many names get their first servers in a second step, which glue requires
 		}
 		u.hasDoubtfulDS = u.old.HasNameServers() && u.keepsDSOfOtherServers(v)
-		// the registrar was told of staff's servers, while a thief's must go in any case
+		// If staff set the present servers, the registrar was told of them, so they can stay.
+		// Servers that a thief set must go in any case.
 		if u.hasDoubtfulDS && fsmpb.ActorKind(v.First.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_OPERATOR && isToUndo(u.action.GetUndo(), v.First) {
 			return staysError(registry.LeftConflict)
 		}
@@ -117,8 +131,9 @@ func (u *domainUndo) prepare(part string, former *registry.Domain, v PartVersion
 	return err
 }
 
-// prepareServerStatus leaves a status that staff have decided about since, even if they came to the
-// same end. It names the effects itself, since the gate sees none while a case has the status too.
+// prepareServerStatus refuses to undo a server status that staff have changed since, even if they
+// ended up with the same value. It adds to staffEffects itself, because the gate sees no effect
+// while a case imposes the same status.
 func (u *domainUndo) prepareServerStatus(status registry.Status, v PartVersions) error {
 	if !u.isSameSince(v.Last, func(a, b *registry.Domain) bool { return sameOwnStatus(a, b, status) }) {
 		return staysError(registry.LeftConflict)
@@ -128,8 +143,9 @@ func (u *domainUndo) prepareServerStatus(status registry.Status, v PartVersions)
 	return nil
 }
 
-// liftPlannedLock ends a registry lock that a plan has set, unless somebody has asked to lift it since. Any
-// other lock was wanted for this one name, and only its own procedure ends it.
+// liftPlannedLock lifts a registry lock that a plan has set, unless somebody has asked to lift it
+// since. A lock that no plan set was wanted for this particular name, so only the normal unlock
+// procedure lifts it.
 func (u *domainUndo) liftPlannedLock(v PartVersions) error {
 	isUntouched := func(a, _ *registry.Domain) bool {
 		return a.HasRegistryLock && a.UnlockedUntil.IsZero() && a.UnlockAsk == nil
@@ -149,7 +165,8 @@ func (u *domainUndo) liftPlannedLock(v PartVersions) error {
 	return err
 }
 
-// isSameSince reports whether a value of the domain has been as it is now in all versions from one on.
+// isSameSince reports whether every version of the domain, from first on, equals the stored domain
+// according to same. It reports false if there are too many versions to read.
 func (u *domainUndo) isSameSince(first *store.Version, same func(a, b *registry.Domain) bool) bool {
 	isSame := true
 	isComplete := u.walkBack(u.roid(), func(later *store.Version) bool {
@@ -171,8 +188,8 @@ func (u *domainUndo) prepareRegistrant(id registry.ContactID, change *store.Vers
 	return err
 }
 
-// noteGrantedRequest lists a conflict if the actor's update has passed review since the preview, which
-// could not list the values that it changed.
+// noteGrantedRequest lists a conflict if an update that the actor requested has passed manual
+// review since the preview. The preview could not list the values that this update changed.
 func (u *domainUndo) noteGrantedRequest() {
 	part := findPart(u.item.GetParts(), partRequest)
 	if part == nil {
@@ -187,8 +204,9 @@ func (u *domainUndo) noteGrantedRequest() {
 	}
 }
 
-// keepsDSOfOtherServers reports whether the name would end up with DS records of which it had none
-// while it had its former servers. These may lack the key, and the name would not validate.
+// keepsDSOfOtherServers reports whether the domain would end up with DS records of which it had
+// none while it used its former name servers. Those servers may lack the key, and the domain would
+// then fail DNSSEC validation.
 func (u *domainUndo) keepsDSOfOtherServers(servers PartVersions) bool {
 	former := servers.Before.Domain()
 	signed := u.old
@@ -214,7 +232,9 @@ func (u *domainUndo) keepsDSOfOtherServers(servers PartVersions) bool {
 	return !hadKey
 }
 
-// actorsDS returns the versions of one of the item's parts for DS records, if those are still as the actor left them.
+// actorsDS returns the versions of the item's part with the given name, which is partDS or
+// PartDSRemoval. isFound is true only if the item has that part and the DS records are still as the
+// actor left them.
 func (u *domainUndo) actorsDS(name string) (v PartVersions, isFound bool) {
 	part := findPart(u.item.GetParts(), name)
 	if part == nil {
@@ -239,8 +259,9 @@ func sharesKey(a, b *registry.Domain) bool {
 	})
 }
 
-// removeActorsDS leaves a name unsigned rather than with a key of the actor. No record stays, since
-// the name would not validate if its present servers use only a key that is removed.
+// removeActorsDS makes the domain unsigned if it would otherwise keep a key that the actor added.
+// It removes all DS records and keys, because the domain would fail validation if some stayed and
+// its present servers use only a removed key.
 func (u *domainUndo) removeActorsDS() {
 	if u.dsRemoval == nil {
 		return
@@ -265,7 +286,8 @@ func hasFurtherKey(d, former *registry.Domain) bool {
 	})
 }
 
-// noteReplacedContacts lists a conflict where the actor has left a former contact id that now stands for somebody else.
+// noteReplacedContacts lists a conflict for each part in which the domain still has one of its
+// former contact ids, while that id has come to stand for somebody else.
 func (u *domainUndo) noteReplacedContacts() {
 	for _, part := range u.item.GetParts() {
 		ids := linkedContacts(u.old, part.GetPart())
@@ -282,7 +304,9 @@ func (u *domainUndo) noteReplacedContacts() {
 	}
 }
 
-// continueWith goes on from a version in which a request has ended, and keeps the values that have gone back so far.
+// continueWith makes written the stored version on which the undo builds. It is called after a
+// step, such as ending a pending request, has written the domain. The values that have been
+// restored so far are carried over.
 func (u *domainUndo) continueWith(written *registry.Domain) {
 	if written == u.old {
 		return
@@ -297,8 +321,8 @@ func (u *domainUndo) continueWith(written *registry.Domain) {
 	u.next = next
 }
 
-// hasServersOf reports whether the name ends up with the servers that it had in a version, leaving
-// aside what the actor had done to them by then.
+// hasServersOf reports whether the domain ends up with the name servers that it had in the given
+// version, not counting the changes that the actor had made to them by then.
 func (u *domainUndo) hasServersOf(version *store.Version) bool {
 	serversOf := func(d *registry.Domain) []registry.DomainName {
 		return slices.Sorted(slices.Values(d.NameServerNames()))
@@ -320,7 +344,8 @@ func (u *domainUndo) hasServersOf(version *store.Version) bool {
 	return slices.Equal(servers, wanted)
 }
 
-// prepareDeletion restores a name, or has one deleted again that staff have restored.
+// prepareDeletion undoes a deletion by restoring the domain. It undoes a restore by deleting the
+// domain again, but only if staff made the restore.
 func (u *domainUndo) prepareDeletion(v PartVersions) error {
 	switch {
 	case !u.isSameSince(v.Last, sameDeletion) || u.old.Phase == registry.PhasePendingRestore:
@@ -347,8 +372,9 @@ func isWantedSince(d, restored *registry.Domain) bool {
 		isNew(registry.StatusClientDeleteProhibited) || isNew(registry.StatusServerDeleteProhibited)
 }
 
-// prepareNameServers refuses servers that are gone or may be a stranger's by now. Their number need not
-// meet today's policy, or the name would stay redirected.
+// prepareNameServers refuses to restore name servers that are gone or may belong to a stranger by
+// now, and creates missing external hosts. It does not check the number of servers against the
+// current policy, because a refusal would leave the domain redirected.
 func (u *domainUndo) prepareNameServers(former *registry.Domain, change *store.Version) error {
 	if err := requireHostModel(u.tld, len(former.NameServers), len(former.HostAttributes)); err != nil {
 		return err
@@ -393,7 +419,8 @@ func (c *itemChange) requireSameParent(server registry.DomainName, change *store
 	return nil
 }
 
-// creationAfter returns the first version of an object that is younger than a change, and otherwise nil.
+// creationAfter returns the first version of the object that p belongs to, if the object was
+// created after change. Otherwise it returns nil.
 func (c *itemChange) creationAfter(p *registry.Provenance, change *store.Version) *store.Version {
 	if p.CreatedAt.Before(change.At) {
 		return nil

@@ -14,8 +14,9 @@ import (
 	"cadastre/store"
 )
 
-// findUndo returns an item for each object that the actor changed. It reads the changes of that time
-// and the later versions of those objects, and all later changes only if there are hosts. It is no part of Apply.
+// findUndo drafts the plan of an undo, with an item for each object that the actor changed. It
+// reads the changes in the undo's period and the later versions of the changed objects. Only if
+// hosts are involved does it read all later changes. It does not run as part of Apply.
 func (rules *Rules) findUndo(tx *store.ReadTx, req *PlanRequest) (*Draft, error) {
 	action := proto.CloneOf(req.Action)
 	u := action.GetUndo()
@@ -46,7 +47,8 @@ func (rules *Rules) findUndo(tx *store.ReadTx, req *PlanRequest) (*Draft, error)
 	if err == nil {
 		items, err = newUndoSearch(tx, u, items).findAllParts(req.Interrupted)
 	}
-	order := []uint32{uint32(registry.KindHost), uint32(registry.KindContact), uint32(registry.KindDomain)} // domains need the others
+	// Domains come last, because they need their hosts and contacts.
+	order := []uint32{uint32(registry.KindHost), uint32(registry.KindContact), uint32(registry.KindDomain)}
 	slices.SortStableFunc(items, func(a, b *fsmpb.PlanItem) int {
 		return cmp.Or(slices.Index(order, a.GetKind())-slices.Index(order, b.GetKind()), strings.Compare(a.GetName(), b.GetName()))
 	})
@@ -80,7 +82,9 @@ func (s *undoSearch) findAllParts(interrupted func() error) ([]*fsmpb.PlanItem, 
 	return s.items, err
 }
 
-// changedObjects returns the objects with the actor's first change in Seen, and completes the actor's name.
+// changedObjects returns an item for each object that the actor changed in the undo's period. An
+// item's Seen is the log position of the actor's first change to the object. The function also
+// replaces u.Actor with the actor's full name.
 func changedObjects(tx *store.ReadTx, u *fsmpb.Undo, interrupted func() error) (items []*fsmpb.PlanItem, err error) {
 	end, _ := tx.Applied()
 	end++
@@ -121,14 +125,16 @@ func changedObjects(tx *store.ReadTx, u *fsmpb.Undo, interrupted func() error) (
 	return items, nil
 }
 
-// isCalled reports whether name is the actor's, with or without its kind and its registrar.
+// isCalled reports whether name refers to actor. The name may leave out the actor's kind, such as
+// "person:", and the actor's registrar.
 func isCalled(actor, name string) bool {
 	kind, id, _ := strings.Cut(actor, ":")
 	return name == actor || name == id && kind != "plan" || kind == "person" && strings.HasSuffix(id, "/"+name) ||
 		kind == "token" && name == registry.APITokenTransaction+id
 }
 
-// itemOfChange returns nil for proposals and plans, whose effects are changes of their own.
+// itemOfChange returns the plan item for a change. It returns nil for proposals and plans, because
+// their effects are recorded as separate changes.
 func itemOfChange(c *store.Change) *fsmpb.PlanItem {
 	if c.Kind != 0 {
 		return &fsmpb.PlanItem{Kind: uint32(c.Kind), Name: c.Key, Roid: string(c.ROID), Seen: &fsmpb.LogPlace{Index: c.Index, InEntry: c.InEntry}}
@@ -150,11 +156,12 @@ func IsNewObject(item *fsmpb.PlanItem) bool {
 	return slices.ContainsFunc(item.GetRemarks(), func(r *fsmpb.PlanRemark) bool { return r.GetWhy() == registry.LeftNew })
 }
 
-// lookBack is how long before an undo's time EarlierChanges looks.
+// lookBack is how far before the start of an undo's period EarlierChanges searches.
 const lookBack = 24 * time.Hour
 
-// EarlierChanges counts the actor's changes of existing objects, other than renewals, in the day before
-// an undo's time, and returns the time of the first. A theft often begins before it is noticed.
+// EarlierChanges counts the actor's changes to existing objects, other than renewals, in the day
+// before the undo's period, and returns the time of the first such change. A theft often begins
+// before it is noticed.
 func EarlierChanges(tx *store.ReadTx, u *fsmpb.Undo, interrupted func() error) (count uint64, firstMs int64, err error) {
 	if u == nil || strings.HasPrefix(u.GetActor(), "plan:") {
 		return 0, 0, nil

@@ -7,8 +7,9 @@ import (
 	"cadastre/store"
 )
 
-// undoHost makes the name that a host had lead to its former addresses again. Where the host cannot
-// have that name back, another takes its place, and the items of its domains then move them there.
+// undoHost makes the former name of a host lead to its former addresses again. If the host itself
+// cannot get that name back, another host object takes its place under that name, and the items of
+// the host's domains later move the domains to it.
 func (c *itemChange) undoHost() error {
 	last, isDeleted, err := c.lastContent()
 	if err != nil {
@@ -30,7 +31,9 @@ func (c *itemChange) undoHost() error {
 	if present, isTaken := c.tx.Host(wanted.Name); isTaken {
 		if present.ROID != wanted.ROID {
 			use := c.usageOfHost(present.Name)
-			use.allowsNewNames = true // or one registration would keep the wrong addresses for all
+			// Otherwise a single new registration would keep the wrong addresses in place for all
+			// domains.
+			use.allowsNewNames = true
 			if wanted, err = undoHosts().overwrite(c, present.ROID, present, wanted, use); wanted == nil {
 				return err
 			}
@@ -48,7 +51,8 @@ func (c *itemChange) undoHost() error {
 	return err
 }
 
-// placeHost sets the domain above a host. That may be in redemption, since a later item can restore it.
+// placeHost sets the superordinate domain of a host. That domain may be in redemption, because a
+// later item of the undo can restore it.
 func (c *itemChange) placeHost(h *registry.Host, change *store.Version) error {
 	if err := c.requireSameParent(h.Name, change); err != nil {
 		return err
@@ -78,8 +82,9 @@ func (c *itemChange) writeHost(old, next *registry.Host) {
 	c.isChanged = true
 }
 
-// renameBack renames a host together with its delegations, and reports whether it could. It cannot if
-// its present name is needed for another host, or if its users are too many, locked, or have chosen that name.
+// renameBack renames a host, updates the domains that use it, and reports whether it could. It
+// cannot if the host's present name is needed for another host, or if the domains that use it are
+// too many, are locked, or were linked to that name by somebody other than the actor.
 func (c *itemChange) renameBack(old, next *registry.Host) bool {
 	use := c.usageOfHost(old.Name)
 	if c.hasDisplacedHost(old) || !c.isUsedByActorOnly(use) {
@@ -106,7 +111,8 @@ func (c *itemChange) renameBack(old, next *registry.Host) bool {
 	return true
 }
 
-// hasDisplacedHost reports whether another host that once had the name has changed since the undo's time began.
+// hasDisplacedHost reports whether another host that once had the name of h has changed since the
+// start of the undo's period.
 func (c *itemChange) hasDisplacedHost(h *registry.Host) bool {
 	holders := c.past.ROIDsOf(registry.KindHost, string(h.Name))
 	return len(holders) > maxVersionsWalked || slices.ContainsFunc(holders, func(roid registry.ROID) bool {

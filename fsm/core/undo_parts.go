@@ -8,7 +8,8 @@ import (
 	"cadastre/registry"
 )
 
-// The parts that other code refers to. The names of all parts are stored.
+// These are the names of the parts (see objectPart) that other code refers to. The names of all
+// parts are stored in the state.
 const (
 	partNameServers = "name_servers"
 	partRegistrant  = "registrant"
@@ -20,13 +21,15 @@ const (
 	partDS          = "ds"
 	partName        = "name"
 	partLock        = "registry_lock"
-	// partServerStatuses stands for those that an undo only lists.
+	// partServerStatuses stands for the server statuses that an undo reports but does not take
+	// back.
 	partServerStatuses = "server_statuses"
 )
 
 // PartDSRemoval takes the place of the DS part in an item whose former DS records cannot return.
 const PartDSRemoval = "ds_removal"
 
+// isLinkPart reports whether a part holds a domain's links to contacts.
 func isLinkPart(part string) bool { return part == partRegistrant || part == partContacts }
 
 // linkedContacts returns the contacts that a part of a domain names.
@@ -42,17 +45,22 @@ func linkedContacts(d *registry.Domain, part string) (ids []registry.ContactID) 
 	return ids
 }
 
-// objectPart is a value of a domain, host or contact that goes back, or stays, as a whole.
+// objectPart describes a part of a domain, host or contact: a value, such as the list of name
+// servers, that an undo either restores as a whole or leaves as it is.
 type objectPart[T any] struct {
 	name string
 	same func(a, b *T) bool
-	// take copies the value. It is nil where more has to happen, which the file of the kind does.
+	// take copies the value from one object to another. It is nil if restoring the part takes more
+	// than a copy; the file for that kind of object, such as undo_domain.go, then does the work.
 	take func(to, from *T)
-	// keepsAdded reports whether a list still has an element that changes from former to left have added. It is nil for other values.
+	// keepsAdded reports whether the list in now still has an element that the actor added. former
+	// is the object before the actor's changes, and left is the object as the actor left it.
+	// keepsAdded may be nil.
 	keepsAdded func(now, former, left *T) bool
-	// onlyEnds is for what is cleared rather than set to its former value.
+	// onlyEnds is set for a part that an undo clears instead of restoring, such as a pending
+	// transfer.
 	onlyEnds bool
-	// stays is set for a part that an undo only lists, and says why.
+	// stays is set for a part that an undo only reports and never restores. It holds the reason.
 	stays string
 }
 
@@ -67,7 +75,7 @@ func listPart[T any, S ~[]V, V comparable](name string, of func(*T) *S) objectPa
 	return objectPart[T]{name: name, same: func(a, b *T) bool { return slices.Equal(*of(a), *of(b)) }, take: func(to, from *T) { *of(to) = *of(from) }}
 }
 
-// keepsAdded returns that function of a part, for the elements of a list.
+// keepsAdded builds the function objectPart.keepsAdded for the list that elements returns.
 func keepsAdded[T any, V comparable](elements func(*T) []V) func(now, former, left *T) bool {
 	return func(now, former, left *T) bool {
 		return slices.ContainsFunc(elements(now), func(e V) bool { return slices.Contains(elements(left), e) && !slices.Contains(elements(former), e) })
@@ -112,8 +120,9 @@ func statusParts[T any](kind registry.ObjectKind, of func(*T) *registry.Statuses
 	}})
 }
 
-// domainStatusParts has a part for each server status that a domain can have of its own. What cases and
-// a verification lay over those is only listed.
+// domainStatusParts returns a part for each client status and for each server status that can be
+// set on the domain itself. The statuses that cases or a registrant verification impose on top of
+// these form one more part, which an undo reports but does not restore.
 func domainStatusParts(level uint32) []objectPart[registry.Domain] {
 	statuses := func(d *registry.Domain) *registry.Statuses { return &d.Statuses }
 	if level < registry.LevelUndoServerStatuses {
@@ -141,7 +150,8 @@ func sameOwnStatus(a, b *registry.Domain, status registry.Status) bool {
 	return a.OwnStatuses().Has(status) == b.OwnStatuses().Has(status)
 }
 
-// domainParts are in the order in which they go back: what is pending ends before a status forbids it.
+// domainParts returns the parts of a domain in the order in which they are undone. Pending
+// operations come early, so that they are ended before a restored status forbids that.
 func domainParts(level uint32) []objectPart[registry.Domain] {
 	var lock []objectPart[registry.Domain]
 	if level >= registry.LevelUndoServerStatuses {
@@ -201,7 +211,8 @@ func contactParts() []objectPart[registry.Contact] {
 		},
 		{
 			name: "email", same: func(a, b *registry.Contact) bool { return a.Email == b.Email && a.AdditionalEmail == b.AdditionalEmail },
-			take: func(to, from *registry.Contact) { // an address that gave no control of names gives none when it is back
+			// An unconfirmed address gave no control of names, and gives none after it is restored.
+			take: func(to, from *registry.Contact) {
 				to.Email = from.Email
 				to.AdditionalEmail = from.AdditionalEmail
 				to.HasUnconfirmedEmail = to.HasUnconfirmedEmail || from.HasUnconfirmedEmail

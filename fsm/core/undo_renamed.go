@@ -8,11 +8,12 @@ import (
 	"cadastre/store"
 )
 
-// A domain's versions name its hosts, and a rename rewrites only the domains that use the host then.
-// An undo that gives a domain its former hosts makes up for the renames that it has missed.
+// The versions of a domain refer to hosts by name, and renaming a host rewrites only the domains
+// that use it at that time. So an undo that gives a domain its former hosts must catch up on the
+// renames that the domain has missed.
 
-// PartRenamedHost is a part of an item that points to such a rename, so that the plan can show it.
-// As a remark it says that a rename was not followed.
+// PartRenamedHost is a part of an item that points to a host rename which the undo has followed, so
+// that the plan can show the rename. In a remark, it says that a rename was not followed.
 const PartRenamedHost = "renamed_host"
 
 // RenameOfPart returns the two names of the host to which a PartRenamedHost points.
@@ -31,9 +32,10 @@ func RenameOfPart(tx *store.ReadTx, part *fsmpb.UndoPart) (from, to string) {
 	return from, to
 }
 
-// followRenames finds the present names of the hosts that a domain had before a change. It follows only
-// the domain's own registrar, since another could lead the name anywhere (RFC 5732 section 3.2.5). In doubt
-// a server keeps its former name and is listed, so that the actor's servers go in any case.
+// followRenames returns the present names of the hosts that a domain had before a change. It
+// follows only renames by the domain's own registrar, since another registrar could point the
+// domain anywhere (RFC 5732 section 3.2.5). In case of doubt, a server keeps its former name and a
+// conflict is listed, so that the actor's servers are removed in any case.
 func (u *domainUndo) followRenames(former []registry.DomainName, change *store.Version) (servers []registry.DomainName) {
 	for _, server := range former {
 		switch rename, isKnown := u.renameSince(server, change); {
@@ -54,8 +56,9 @@ func (u *domainUndo) followRenames(former []registry.DomainName, change *store.V
 	return servers
 }
 
-// renameSince returns the latest version in which others than the actor have renamed the host that had
-// a name before a change, nil if they have not. The actor's renames go back with the host's own item.
+// renameSince finds the host that had the given name before change, and returns the latest version
+// in which somebody other than the actor renamed it, or nil. The actor's own renames are undone by
+// the host's item. isKnown is false if the host has too many versions to read.
 func (c *itemChange) renameSince(name registry.DomainName, change *store.Version) (rename *store.Version, isKnown bool) {
 	roid := hostAt(c.past, name, change.Place())
 	if roid == "" {
@@ -86,8 +89,8 @@ func hostAt(tx *store.ReadTx, name registry.DomainName, at registry.LogPlace) (f
 	return found
 }
 
-// useRenamedHosts gives the domain the present names of its hosts. It comes after all parts, since DS
-// records are judged by the names in the history.
+// useRenamedHosts gives the domain the present names of its hosts. It runs after all parts have
+// been restored, because the checks of DS records compare the host names as the history has them.
 func (u *domainUndo) useRenamedHosts() {
 	if findPart(u.undone, partNameServers) == nil {
 		return

@@ -8,35 +8,43 @@ import (
 	"cadastre/store"
 )
 
-// changeRun is a series of the actor's changes of one part.
+// changeRun is a series of changes that the actor made to one part. first and last are the log
+// positions of its ends. former is the object before the run, and left is the object as the run
+// left it.
 type changeRun[T any] struct {
 	first, last  *fsmpb.LogPlace
 	former, left *T
 	// isOver is set while the part has a value that somebody else has given it.
 	isOver bool
-	// undoneAt is set while that value comes from a shorter undo, which continues the run.
+	// undoneAt is set while somebody else's value comes from a narrower undo (see isOfShorterUndo).
+	// Such an undo does not end the run.
 	undoneAt *fsmpb.LogPlace
 	// isMixed is set if somebody else has changed the part in between, and has kept something that the actor added.
 	isMixed bool
 }
 
+// goesOn reports whether the actor's next change would continue the run. run may be nil.
 func (run *changeRun[T]) goesOn() bool { return run != nil && (!run.isOver || run.undoneAt != nil) }
 
 // absence is a time that an object has spent at other registrars.
 type absence[T any] struct {
-	// after is nil until the object is back.
+	// before is the object as it left, and after is the object as it returned. after is nil until
+	// then.
 	before, after *T
-	// links are the runs that a domain's registrant and contacts continue on its return. There are
-	// none unless the actor had a part in the transfer, or if staff have chosen a registrant since.
+	// links holds, by part name, the runs that a domain's registrant and contacts continue when the
+	// domain returns. It is empty if the actor was not involved in the transfer, or if staff have
+	// chosen a registrant since.
 	links map[string]*changeRun[T]
 }
 
-// runFinder reads the versions of one object, from the actor's first on. It is no part of Apply.
+// runFinder finds the actor's runs of changes to one object. It reads the object's versions,
+// starting with the actor's first change. It does not run as part of Apply.
 type runFinder[T any] struct {
 	undoKind[T]
 	*undoSearch
 	roid registry.ROID
-	// present is the latest version that has been read, and home its registrar in the beginning.
+	// present is the latest version that has been read. home is the registrar that the object had
+	// at the start.
 	present  *T
 	home     registry.RegistrarID
 	runs     map[string]*changeRun[T]
@@ -88,7 +96,8 @@ func (k undoKind[T]) findParts(s *undoSearch, item *fsmpb.PlanItem) {
 	}
 }
 
-// hasNameOfOlder reports whether an older host or contact may have lost the version's name in the undo's time.
+// hasNameOfOlder reports whether the name in v may have been taken from an older host or contact
+// during the undo's period.
 func (f *runFinder[T]) hasNameOfOlder(v *store.Version, created registry.LogPlace) bool {
 	key := v.Key
 	if v.Kind == registry.KindContact {
@@ -100,6 +109,7 @@ func (f *runFinder[T]) hasNameOfOlder(v *store.Version, created registry.LogPlac
 	})
 }
 
+// isInForce reports whether a part still has the value that the actor gave it.
 func (f *runFinder[T]) isInForce(part string) bool {
 	return f.runs[part] != nil && !f.runs[part].isOver
 }
@@ -122,8 +132,9 @@ func (f *runFinder[T]) read(v *store.Version) {
 	f.present = next
 }
 
-// extendRuns takes in one version. It also counts as the actor's if it follows the actor's name servers,
-// or requests a transfer while the actor's code is set.
+// extendRuns updates the runs with the next version. isOwn says that the actor made the version. A
+// version also counts as the actor's if it is an automatic change that the actor's name servers
+// asked for, or if it requests a transfer while the actor's transfer code is set.
 func (f *runFinder[T]) extendRuns(next *T, v *store.Version, isOwn bool) {
 	isOwn = isOwn || f.isAskedByActor(v)
 	for _, part := range f.parts {
@@ -144,6 +155,7 @@ func (f *runFinder[T]) extendRuns(next *T, v *store.Version, isOwn bool) {
 	}
 }
 
+// leave starts an absence: version v moves the object away from its home registrar.
 func (f *runFinder[T]) leave(v *store.Version) {
 	away := &absence[T]{before: f.present, links: map[string]*changeRun[T]{}}
 	f.absences = append(f.absences, away)
@@ -183,8 +195,9 @@ func (f *runFinder[T]) hasReusedID(part string, run *changeRun[T]) bool {
 	})
 }
 
-// comeBack counts the contacts with which staff have returned a name as the actor's, since they are
-// copies of what the name had elsewhere.
+// comeBack ends the latest absence. If staff transferred the domain back, the contacts that it
+// returns with count as the actor's change, because they are copies of the contacts that it had at
+// the other registrar.
 func (f *runFinder[T]) comeBack(next *T, v *store.Version) {
 	away := f.absences[len(f.absences)-1]
 	away.after = next
@@ -200,6 +213,8 @@ func (f *runFinder[T]) comeBack(next *T, v *store.Version) {
 	}
 }
 
+// noteRuns adds each run to the item: as a part to restore, or as a remark that says why the value
+// stays.
 func (f *runFinder[T]) noteRuns(item *fsmpb.PlanItem) {
 	sponsor := f.sponsor(f.present)
 	for _, part := range f.parts {
@@ -226,7 +241,9 @@ func (f *runFinder[T]) noteRuns(item *fsmpb.PlanItem) {
 	}
 }
 
-// noteAbsences lists the values that the object has brought back from another registrar, and that stay.
+// noteAbsences adds a remark for each value that the object brought back from another registrar and
+// that the undo does not restore. If the object is still at another registrar, it adds one remark
+// that says so.
 func (f *runFinder[T]) noteAbsences(item *fsmpb.PlanItem) {
 	if f.sponsor(f.present) != f.home {
 		addRemark(item, "", registry.LeftTransferred)

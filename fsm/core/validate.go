@@ -14,8 +14,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// Bounds on what one command may carry. The edges refuse more; they are asserted again
-// here because a committed entry must never be able to exhaust a node.
+// These are bounds on what one command may carry. The services that accept commands are stricter.
+// The bounds are checked again here because a committed entry must never be able to exhaust a node.
 const (
 	maxAddressesPerHost   = 13
 	maxNameServersPerList = 26  // 13 to remove and 13 to add
@@ -29,7 +29,8 @@ const (
 	maxAuthorityOctets    = 4096
 )
 
-// Checker collects the first violation found.
+// Checker validates the fields of a command without reading the state. It keeps the first violation
+// in Err.
 type Checker struct {
 	rules *Rules
 	Err   error
@@ -101,8 +102,8 @@ func (k *Checker) authInfo(a *fsmpb.AuthInfo) {
 		"authInfo", "", "authorisation information is a salted SHA-256")
 }
 
-// Validate checks the shape of a command: everything that can be said without the state.
-// The edges call it before they propose, Apply calls it again.
+// Validate checks the shape of a command: everything that can be checked without the state. The
+// services call it before they propose a command, and Apply checks the command again.
 func (command Command) Validate() error { return command.validate(registry.MaxFeatureLevel) }
 
 func (command Command) validate(level uint32) error {
@@ -120,7 +121,7 @@ func (command Command) validate(level uint32) error {
 	return k.Err
 }
 
-// checkName is for a command that has a name to look at, and no more.
+// checkName validates a command in which only the name needs a check.
 func checkName[C interface{ GetName() string }](k *Checker, c C) { k.Name("name", c.GetName()) }
 
 func CheckTLD[C interface{ GetTld() string }](k *Checker, c C) { k.Name("tld", c.GetTld()) }
@@ -276,7 +277,8 @@ func (k *Checker) tldPut(c *fsmpb.TLDPut) {
 	k.Count("drop_fees", len(p.GetDropFees()), policy.MaxDropFees)
 }
 
-// IsLine reports whether the text is something to read, in one line, so that no record looks like two.
+// IsLine reports whether s is a single line of readable text that is not blank. Such a text cannot
+// make one record look like two.
 func IsLine(s string) bool {
 	return strings.TrimFunc(s, unicode15.IsSpace) != "" && !strings.ContainsFunc(s, registry.IsDeceptive)
 }
@@ -285,7 +287,7 @@ func (k *Checker) OptionalLine(field, value string) {
 	k.Require(value == "" || IsLine(value) && len(value) <= MaxTextChars, field, value, "want one line of at most %d bytes", MaxTextChars)
 }
 
-// Accept keeps the first refusal.
+// Accept records err as the result of the check, unless an earlier error is already recorded.
 func (k *Checker) Accept(err error) {
 	if k.Err == nil {
 		k.Err = err

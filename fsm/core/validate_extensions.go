@@ -6,7 +6,7 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// Bounds of what extensions bring, far above what is ever sent.
+// These bounds on the data of EPP extensions are far above what is ever sent.
 const (
 	maxSignersPerList     = 32
 	maxDigestOctets       = 64
@@ -52,7 +52,8 @@ func (k *Checker) publicKey(key *fsmpb.PublicKey) {
 	k.Require(len(key.GetData()) >= 1 && len(key.GetData()) <= maxPublicKeyOctets, "pubKey", "", "a public key has 1 to %d octets", maxPublicKeyOctets)
 }
 
-// fee bounds what a registrar agrees to pay; whether it is enough is for the policy to say.
+// fee checks the form of the fee that a registrar agrees to pay. The policy decides whether the fee
+// is enough.
 func (k *Checker) fee(f *fsmpb.Fee) {
 	k.Require(f.GetCurrency() == "" || len(f.GetCurrency()) == 3, "currency", "", "a currency is a three-letter ISO 4217 code")
 }

@@ -13,10 +13,11 @@ import (
 )
 
 const (
-	// MaxImportedObjects bounds one command: some milliseconds of work.
+	// MaxImportedObjects bounds the objects of one import command, which keeps it to some
+	// milliseconds of work.
 	MaxImportedObjects = 50
-	// maxImportedStatuses is above the number of those that RFC 5731 has, and maxImportedPeriods
-	// above what overlaps.
+	// maxImportedStatuses is above the number of statuses in RFC 5731. maxImportedPeriods is above
+	// the number of grace periods that can overlap.
 	maxImportedStatuses = 20
 	maxImportedPeriods  = 16
 	// maxDiscloseFields is the number of fields in RFC 5733 section 2.9.
@@ -25,12 +26,13 @@ const (
 	// 9022.
 	MaxPostalCodeChars = 16
 	maxTableIDChars    = 64
-	// unusedID stands in a create for what an import says elsewhere.
+	// unusedID is a placeholder. The checks of create commands are reused for imported objects,
+	// which carry their ids in other fields.
 	unusedID = "unused"
 )
 
-// ValidateImported checks the shape of one object, so that who sends many can leave out those that
-// would have all refused.
+// ValidateImported checks the shape of one imported object. A sender uses it to leave out the
+// objects that would cause a whole command to be refused.
 func ValidateImported(o *fsmpb.ImportedObject) error {
 	k := &Checker{}
 	k.importedObject(o)
@@ -104,8 +106,8 @@ func (k *Checker) importedObject(o *fsmpb.ImportedObject) {
 	}
 }
 
-// lines checks texts that did not come through EPP, whose schemas keep line breaks out of what
-// WHOIS shows.
+// lines refuses texts that are too long or have control characters. Imported texts did not come
+// through EPP, whose schemas otherwise keep line breaks out of what WHOIS shows.
 func (k *Checker) lines(field string, texts ...string) {
 	for _, s := range texts {
 		k.chars(field, s, MaxTextChars)
@@ -113,7 +115,8 @@ func (k *Checker) lines(field string, texts ...string) {
 	}
 }
 
-// chars keeps out what would break the schema of every deposit from then on.
+// chars refuses a text of more than limit characters, which would violate the schema in every later
+// escrow deposit.
 func (k *Checker) chars(field, text string, limit int) {
 	if utf8.RuneCountInString(text) > limit {
 		k.fail(registry.CodeParameterSyntax, field, "", "the text is longer than %d characters", limit)
