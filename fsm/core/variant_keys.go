@@ -9,14 +9,17 @@ import (
 	"cadastre/store"
 )
 
-// Registered, released and reserved names and those in cases store the key that finds their variants.
-// When the tables of a TLD change, ticks write the new keys, and policy.CheckVariantsKnown holds back
-// what needs them.
+// Registered, released and reserved names, and names in cases, are stored with a variant key by
+// which their IDN variants are found. When the IDN tables of a TLD change, a background task writes
+// the new keys in ticks ("rekeying"). Meanwhile policy.CheckVariantsKnown holds back the commands
+// that need the keys.
 
-// rekeyStep bounds the names of each of these kinds that one step looks at.
+// rekeyStep bounds how many names of each kind (registered, released, reserved, in cases) one step
+// of the rekeying looks at.
 const rekeyStep = 500
 
-// checkIDNChange refuses new tables that would change a key which is not written again.
+// checkIDNChange refuses a change of IDN tables that would alter a variant key which the rekeying
+// does not rewrite.
 func (r *Context) checkIDNChange(old, next *registry.TLD) error {
 	switch {
 	case policy.SameIDNTables(&old.Policy, &next.Policy):
@@ -30,13 +33,14 @@ func (r *Context) checkIDNChange(old, next *registry.TLD) error {
 	}
 }
 
-// beginRekeying starts the task from its beginning, unless one step shows that no key changes.
+// beginRekeying starts or restarts the rekeying task if the IDN tables of a TLD have changed. It
+// starts no task if a single step is enough to show that no key changes.
 func (r *Context) beginRekeying(old, next *registry.TLD) {
 	if !r.Has(registry.LevelIDNTables) || old != nil && policy.SameIDNTables(&old.Policy, &next.Policy) {
 		return
 	}
 	if cursor, _ := r.tx.Task(store.TaskVariantKeys, string(next.Name)); strings.HasPrefix(cursor, originsPhase) {
-		return // the keys come next
+		return // The task is still in its first phase, and rewrites the keys after that.
 	}
 	next, _ = r.tx.TLD(next.Name) // as it was stored, which keeps its compiled tables
 	if stale := r.findStaleKeys(next, joinFields("", "", "")); stale.hasMore || len(stale.domains)+len(stale.released)+len(stale.reserved)+len(stale.inCases) > 0 {
@@ -44,7 +48,8 @@ func (r *Context) beginRekeying(old, next *registry.TLD) {
 	}
 }
 
-// staleKeys is what one step has found.
+// staleKeys lists the names with outdated variant keys that one step of the rekeying has found, and
+// says where the next step begins.
 type staleKeys struct {
 	domains  []*registry.Domain
 	released []*registry.ReleasedName
@@ -61,7 +66,7 @@ func (r *Context) findStaleKeys(tld *registry.TLD, cursor string) (stale staleKe
 	released := 0
 	reserved := 0
 	inCases := 0
-	if r.tx.HasIDNs(tld.Name) { // or the walk would be over the names of other TLDs alone
+	if r.tx.HasIDNs(tld.Name) { // Otherwise the walk would visit only names of other TLDs.
 		r.tx.EachDomainFrom(idn.Prefix, after[0], func(name registry.DomainName) bool {
 			if name.Parent() == tld.Name {
 				if d, found := r.tx.Domain(name); found && (policy.VariantKey(name, d.IDN) != policy.VariantKeyOf(tld, name) || d.IDN.Table != currentTable(tld, d)) {
@@ -89,7 +94,7 @@ func (r *Context) findStaleKeys(tld *registry.TLD, cursor string) (stale staleKe
 		reserved = reserved + 1
 		return reserved < limit && idn.HasPrefix(entry.Label)
 	})
-	if policy.OffersIDNs(tld) { // or no key is asked for
+	if policy.OffersIDNs(tld) { // A TLD without IDNs never looks these keys up.
 		r.tx.EachIDNInCases(registry.DomainName(after[3]), func(name registry.DomainName) bool {
 			if name.Parent() == tld.Name && r.tx.CaseVariantKey(name) != policy.VariantKeyOf(tld, name) {
 				stale.inCases = append(stale.inCases, name)
@@ -104,7 +109,7 @@ func (r *Context) findStaleKeys(tld *registry.TLD, cursor string) (stale staleKe
 	return stale
 }
 
-// continueRekeying takes one step for one TLD.
+// continueRekeying does one step of the rekeying task of one TLD.
 func (r *Context) continueRekeying() {
 	task, found := r.tx.FirstTask(store.TaskVariantKeys)
 	if !found {
@@ -146,7 +151,8 @@ func (r *Context) continueRekeying() {
 	}
 }
 
-// currentVariantKey returns the key of a domain, which the task may not have reached yet.
+// currentVariantKey returns the variant key of a domain under the present tables, even if the
+// rekeying task has not reached the domain yet.
 func (r *Context) currentVariantKey(d *registry.Domain) string {
 	if tld, found := r.tx.TLD(d.TLD); found && d.IDN.Key != "" && r.tx.IsRekeying(d.TLD) {
 		return policy.VariantKeyOf(tld, d.Name)
@@ -154,8 +160,8 @@ func (r *Context) currentVariantKey(d *registry.Domain) string {
 	return policy.VariantKey(d.Name, d.IDN)
 }
 
-// currentTable returns the tag of a domain's table or, if the TLD no longer offers that, of the first
-// one that allows the name. Without such a table the tag stays.
+// currentTable returns the tag of a domain's IDN table. If the TLD no longer offers that table, it
+// returns the tag of the first table that allows the name, or the old tag if there is none.
 func currentTable(tld *registry.TLD, d *registry.Domain) string {
 	set, err := policy.IDNSet(tld)
 	if err != nil || d.IDN.Table == "" {

@@ -11,13 +11,17 @@ import (
 	"cadastre/store"
 )
 
-// Variants that were registered below registry.LevelVariantSets get their origins when the level is
-// raised. That is a first phase of store.TaskVariantKeys, so it sees no variants that a later table brings about.
+// The origin of a variant is the ROID of the first name of its set. Variants that were registered
+// below registry.LevelVariantSets get their origins when the feature level is raised. This is the
+// first phase of the task store.TaskVariantKeys, before any key is rewritten, so it does not see
+// variants that result from a later IDN table.
 
-// originsPhase begins the task's cursor during that phase. The last name that is done follows it.
+// originsPhase is the prefix of the task's cursor while origins are being assigned. The rest of the
+// cursor is the last name that is done.
 const originsPhase = "origins "
 
-// continueVariantOrigins takes one step. Unless that is the last, it stores where the next begins.
+// continueVariantOrigins assigns origins to the next domains after the name after. Unless this was
+// the last step, it stores where the next step begins.
 func (r *Context) continueVariantOrigins(tld *registry.TLD, after string) (isDone bool) {
 	var sets [][]*registry.Domain
 	budget := r.Bound(rekeyStep)
@@ -57,7 +61,8 @@ func (r *Context) giveOrigins(tld *registry.TLD, set []*registry.Domain) {
 	}
 }
 
-// linkVariants gives a domain the origin that its source names, and reports whether that is a change.
+// linkVariants gives an imported domain the variant origin that the source registry states, and
+// reports whether that is a change.
 func (m *importer) linkVariants(o *fsmpb.ImportedObject, d *registry.Domain) bool {
 	origin := registry.ROID(o.GetVariantOrigin())
 	if origin == "" && m.mayBeRenumberedOrigin(o, d) {
@@ -67,13 +72,15 @@ func (m *importer) linkVariants(o *fsmpb.ImportedObject, d *registry.Domain) boo
 		return false
 	}
 	if m.writer != nil {
-		m.writer.tx.AvoidROID(origin) // that name may be gone, and no new one must be taken for it
+		// The origin may be gone, and no new domain must get its ROID and be mistaken for it.
+		m.writer.tx.AvoidROID(origin)
 		m.writer.tx.PutVariantOrigin(d, origin)
 	}
 	return true
 }
 
-// mayBeRenumberedOrigin reports whether a domain got another ROID here, while variants may point to it by that of the source.
+// mayBeRenumberedOrigin reports whether an imported domain got a different ROID here, while its
+// variants may still point to it by the ROID that it had in the source registry.
 func (m *importer) mayBeRenumberedOrigin(o *fsmpb.ImportedObject, d *registry.Domain) bool {
 	if string(d.ROID) == o.GetRoid() || !isDerivedROID(d.ROID) || !IsImportableROID(o.GetRoid()) {
 		return false

@@ -12,8 +12,8 @@ import (
 // A set of variants has one transfer, which is pending on the name that was asked for. The other names
 // go along when it completes. They keep their terms, and their transfer costs nothing.
 
-// includeVariants checks that the variants of a domain can be transferred with it, and notes them, so
-// that they go along even if the tables change meanwhile.
+// includeVariants checks that the variants of a domain can be transferred with it. It stores the
+// list of these variants, so that they go along even if the IDN tables change during the transfer.
 func (r *Context) includeVariants(tld *registry.TLD, d *registry.Domain) error {
 	if !r.Has(registry.LevelVariantSets) {
 		return r.requireNoVariants(tld, d)
@@ -34,7 +34,8 @@ func (r *Context) includeVariants(tld *registry.TLD, d *registry.Domain) error {
 	return r.requireVariantsUnlocked(tld, d)
 }
 
-// forgetTransferVariants drops the note of includeVariants when the transfer ends in any way.
+// forgetTransferVariants deletes the list that includeVariants stored, when the transfer ends in
+// any way.
 func (r *Context) forgetTransferVariants(old, next *registry.Domain) {
 	if old != nil && old.Transfer.IsPending() && (next == nil || !next.Transfer.IsPending()) {
 		r.tx.PutTransferVariants(old, nil)
@@ -86,7 +87,8 @@ func containsDomain(domains []*registry.Domain, d *registry.Domain) bool {
 	return slices.ContainsFunc(domains, func(other *registry.Domain) bool { return other.ROID == d.ROID })
 }
 
-// isPartedByMove reports whether the move of a registrar's objects has reached only one of two domains.
+// isPartedByMove reports whether a is in transfer, and a bulk move of a registrar's objects to
+// another registrar has so far reached only one of a and b.
 func isPartedByMove(tx *store.ReadTx, a, b *registry.Domain) bool {
 	follows := func(behind, ahead *registry.Domain) bool {
 		move, found := tx.RegistrarMove(behind.Sponsor)
@@ -95,8 +97,9 @@ func isPartedByMove(tx *store.ReadTx, a, b *registry.Domain) bool {
 	return a.Transfer.IsPending() && (follows(a, b) || follows(b, a))
 }
 
-// requireVariantsUnlocked refuses a transfer that would take along a name that the registry has locked.
-// The registrar's lock counts too if the name became a variant after the request, which did not check it.
+// requireVariantsUnlocked refuses a transfer that would take along a name that the registry has
+// locked. A registrar's lock counts too if the name became a variant after the transfer was
+// requested, because the request did not check that lock.
 func (r *Context) requireVariantsUnlocked(tld *registry.TLD, d *registry.Domain) error {
 	for _, variant := range r.VariantsInTransfer(tld, d) {
 		if variant.Statuses.Has(registry.StatusClientTransferProhibited) && !containsDomain(r.tx.TransferVariants(d), variant) {
@@ -115,7 +118,7 @@ func (r *Context) takeVariantsAlong(tld *registry.TLD, moved *registry.Domain, v
 		if variant = r.WithStoppedTime(variant); r.endsUngranted(tld, variant) {
 			continue
 		}
-		if variant.Transfer.IsPending() { // it became a variant after both were asked for
+		if variant.Transfer.IsPending() { // The name became a variant after transfers of both names were requested.
 			variant = r.FailDomainTransfer(variant, registry.TransferServerCancelled, r.now)
 		}
 		transfer := r.handedOver(variant, moved.Sponsor)
@@ -124,7 +127,7 @@ func (r *Context) takeVariantsAlong(tld *registry.TLD, moved *registry.Domain, v
 		r.notifyTransfer(r.changeSponsor(variant, moved.Sponsor, at, func(next *registry.Domain) {
 			next.Transfer = transfer
 			next.Orgs = nil
-			if moved.Registrant != "" { // the same copy, where contacts are copied
+			if moved.Registrant != "" { // If the transfer copied the registrant, the variant gets the same copy.
 				next.Registrant = moved.Registrant
 			}
 			r.takeContacts(tld, next, own)
@@ -133,8 +136,9 @@ func (r *Context) takeVariantsAlong(tld *registry.TLD, moved *registry.Domain, v
 	}
 }
 
-// takeAutoRenewals refunds a variant's automatic renewals whose grace period runs, and charges them to
-// its new sponsor, which alone can still delete the name for a refund.
+// takeAutoRenewals refunds those automatic renewals of a variant that are still in their grace
+// period, and charges them to the new sponsor. Only the new sponsor can still delete the name for a
+// refund.
 func (r *Context) takeAutoRenewals(tld *registry.TLD, d *registry.Domain, at time.Time) {
 	d.Graces = slices.Clone(d.Graces)
 	for i, g := range d.Graces {

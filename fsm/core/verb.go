@@ -8,24 +8,25 @@ import (
 	"cadastre/store"
 )
 
-// Verb returns the command's name as history and logs show it: that of its file.
+// Verb returns the name of a command as the history and the logs show it. This is the name of the
+// protobuf field that holds the command's body, such as "domain_create".
 func Verb(command *fsmpb.Command) string {
 	message := command.ProtoReflect()
-	body := message.WhichOneof(message.Descriptor().Oneofs().Get(0)) // a command has this one only
+	body := message.WhichOneof(message.Descriptor().Oneofs().Get(0)) // A command has only one oneof.
 	if body == nil {
 		return "unknown"
 	}
 	return string(body.Name())
 }
 
-// Verb is the function Verb of the command.
+// Verb returns the name of the command; see the function Verb.
 func (command Command) Verb() string { return Verb(command.Command) }
 
-// causeVerb notes a command as history keeps it: by the number of its body from
-// registry.LevelCauseDetails on, by its name below.
+// causeVerb records in cause which command was applied. From registry.LevelCauseDetails on it
+// stores the field number of the command's body, and below that level the field name.
 func causeVerb(cause *store.Cause, command Command, level uint32) {
 	switch {
-	case command.field == nil: // applying it stops the node
+	case command.field == nil: // The command is unknown, and applying it stops the node.
 	case level < registry.LevelCauseDetails:
 		cause.Verb = string(command.field.Name())
 	default:

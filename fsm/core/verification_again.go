@@ -8,12 +8,12 @@ import (
 	"cadastre/store"
 )
 
-// A TLD that verifies new registrants asks again when a registrar changes what was checked, or
-// writes somebody else into the contact. As with a new name, the request stays with the names of
-// that TLD, and is not one of the contact.
+// A TLD that verifies new registrants asks for another check (a "recheck") when a registrar changes
+// a value that was checked, or writes a different person into the contact. As with a new
+// registration, the request is stored on the names of that TLD and not on the contact.
 
-// fieldsToRecheck returns the fields that a change leaves in need of another check. next has its
-// checks already.
+// fieldsToRecheck returns the fields of a contact that need another check after the change from old
+// to next. next.Checks must already be up to date.
 func (r *Context) fieldsToRecheck(old, next *registry.Contact) []registry.CheckedField {
 	if r.party != byRegistrar || !r.Has(registry.LevelChecksFollowValues) {
 		return nil
@@ -31,9 +31,11 @@ func (r *Context) fieldsToRecheck(old, next *registry.Contact) []registry.Checke
 	return fields
 }
 
-// withRecheck returns the deadline that a name has once its TLD has asked for the fields again.
-// running is the one that it has otherwise. A registrar gives none to the name of another, or to one
-// that staff keep it from updating. The name works, so it is never put on hold without warning.
+// withRecheck returns the verification deadline that d has after its TLD has asked for fields to be
+// checked again. running is the deadline that d would have otherwise.
+//
+// A registrar's change gives no deadline to another registrar's name, or to a name that staff keep
+// the registrar from updating. Since the name is in use, it is never put on hold without warning.
 func (r *Context) withRecheck(
 	running *registry.VerificationDeadline, d *registry.Domain, c *registry.Contact, fields []registry.CheckedField,
 ) *registry.VerificationDeadline {
@@ -55,8 +57,9 @@ func (r *Context) withRecheck(
 	return v
 }
 
-// unfinishedRecheck returns the fields that some names of a contact have yet to be asked for, without
-// those that the change of its checks settles.
+// unfinishedRecheck returns the fields whose recheck the background task has not yet applied to all
+// names of a contact. It leaves out the fields that are settled by the change of the checks from
+// old to next.
 func (r *Context) unfinishedRecheck(old, next *registry.Contact) []registry.CheckedField {
 	cursor, _ := r.tx.Task(store.TaskVerification, old.ID.Key())
 	return slices.DeleteFunc(parseChecksProgress(cursor).recheck, func(field registry.CheckedField) bool {
@@ -65,11 +68,11 @@ func (r *Context) unfinishedRecheck(old, next *registry.Contact) []registry.Chec
 	})
 }
 
-// checksProgress is how far the names of a contact have followed its checks.
+// checksProgress is the cursor of the task that applies a contact's checks to the contact's names.
 type checksProgress struct {
-	// after is the last name that has.
+	// after is the last name that is done.
 	after string
-	// recheck are the fields that the names are to be asked for again.
+	// recheck lists the fields for which the names must get a new request.
 	recheck []registry.CheckedField
 }
 

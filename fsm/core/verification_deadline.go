@@ -9,18 +9,19 @@ import (
 	"cadastre/store"
 )
 
-// The checks belong to a contact (contact_verify.go). What follows from an open request belongs to
-// each name that the contact holds: a deadline, then a hold that lies over the name as that of a
-// case does, then its deletion.
+// The checks of a registrant are stored on the contact (contact_verify.go). The consequences of an
+// open request for a check are stored on each name that the contact holds: first a deadline, then a
+// hold, then the deletion of the name. Like the hold of a case, this hold is kept apart from the
+// name's own statuses.
 
-// VerificationStep bounds the names that one command or tick changes for a contact, and
-// verificationWindow those that it looks at.
+// VerificationStep bounds the names of a contact that one command or tick changes.
+// verificationWindow bounds the names that it looks at.
 const VerificationStep, verificationWindow = 200, 1000
 
-// applyChecksToNames brings the next names of a contact in line with its checks. The following ticks do
-// what is too much.
+// applyChecksToNames brings the next names of a contact in line with the contact's checks. If names
+// remain, it stores a task that later ticks continue.
 func (r *Context) applyChecksToNames(c *registry.Contact, progress checksProgress) {
-	if r.party == byRegistrar { // no lock of a name keeps its hold in place
+	if r.party == byRegistrar { // Act as the registry, so that a lock on a name cannot keep its hold in place.
 		defer r.As(ByRegistry)()
 	}
 	var names []registry.DomainName
@@ -50,7 +51,8 @@ func (r *Context) applyChecksToNames(c *registry.Contact, progress checksProgres
 	r.tx.PutTask(store.TaskVerification, c.ID.Key(), progress.cursor())
 }
 
-// continueChecks goes on with the names of one contact, and reports whether there was any.
+// continueChecks does one step of the task that applies a contact's checks to its names. It reports
+// whether there was such a task.
 func (r *Context) continueChecks() bool {
 	task, found := r.tx.FirstTask(store.TaskVerification)
 	if !found {
@@ -64,8 +66,9 @@ func (r *Context) continueChecks() bool {
 	return true
 }
 
-// DueFields returns the fields of a contact that need a check: those that are requested, and those
-// for which one of its names waits, which brought its deadline along or got it from the policy.
+// DueFields returns the fields of a contact that need a check. These are the fields with an open
+// request on the contact, and the fields for which one of its names has a deadline. A name may have
+// brought such a deadline from a former registrant, or got it from the TLD's policy.
 func DueFields(tx *store.ReadTx, c *registry.Contact) []registry.CheckedField {
 	awaited := tx.AwaitedChecks(c.ID)
 	if !tx.KnowsAwaitedChecks() {
@@ -78,7 +81,8 @@ func DueFields(tx *store.ReadTx, c *registry.Contact) []registry.CheckedField {
 	})
 }
 
-// addAwaitedByFirstNames stands in for the index of registry.LevelLargeHolders until that is filled.
+// addAwaitedByFirstNames adds to awaited the fields for which the first names of the contact have a
+// deadline. It substitutes for the index of registry.LevelLargeHolders until that index is filled.
 func addAwaitedByFirstNames(tx *store.ReadTx, c *registry.Contact, awaited map[registry.CheckedField]time.Time) {
 	if tx.FeatureLevel() < registry.LevelVerification {
 		return
@@ -92,6 +96,8 @@ func addAwaitedByFirstNames(tx *store.ReadTx, c *registry.Contact, awaited map[r
 	}
 }
 
+// deadlineWith returns the verification deadline that d should have if its registrant has the given
+// checks, or nil.
 func (r *Context) deadlineWith(d *registry.Domain, checks registry.ContactChecks) *registry.VerificationDeadline {
 	if d.Verification == nil && len(checks) == 0 {
 		return nil
@@ -103,7 +109,8 @@ func (r *Context) deadlineWith(d *registry.Domain, checks registry.ContactChecks
 	return policy.DeadlineOf(tld, d.Verification, checks, r.now)
 }
 
-// putDeadline writes a domain with another deadline, and reports whether it is another.
+// putDeadline writes the domain with the deadline v if that differs from its present deadline, and
+// reports whether it did.
 func (r *Context) putDeadline(d *registry.Domain, v *registry.VerificationDeadline) bool {
 	if v == d.Verification {
 		return false
@@ -138,8 +145,9 @@ func (r *Context) setDeadline(old, next *registry.Domain, v *registry.Verificati
 	})
 }
 
-// inheritDeadline completes each new version of a domain: with a new registrant it joins that
-// contact's deadline and keeps its own, and a deletion that waited gets a new date.
+// inheritDeadline updates the verification deadline in each new version of a domain. A domain that
+// gets a new registrant takes on that contact's deadline, without losing its own. A deletion that
+// had to wait and can go on gets a new date.
 func (r *Context) inheritDeadline(old, next *registry.Domain) {
 	if old == nil || old.Registrant.Key() != next.Registrant.Key() {
 		r.passOnWrongValues(old, next)
@@ -181,8 +189,9 @@ func (r *Context) deadlineWithNewRegistrant(old, next *registry.Domain) *registr
 	return r.deadlineWith(&d, contact.Checks)
 }
 
-// standsInFor reports whether a name's new registrant is the former one under another id. It must
-// have a result wherever that one has, or a later change of the value would not be noticed.
+// standsInFor reports whether c, the new registrant of a name, is the former registrant under
+// another id. c must have a check result for every field for which former has one, or a later
+// change of the value would not be noticed.
 func (r *Context) standsInFor(former, c *registry.Contact) bool {
 	isLost := func(check registry.ContactCheck) bool {
 		return check.State != "" && c.Checks.Of(check.Field).State == ""
@@ -190,8 +199,9 @@ func (r *Context) standsInFor(former, c *registry.Contact) bool {
 	return hasSameData(former, c) && (!r.Has(registry.LevelChecksFollowValues) || !slices.ContainsFunc(former.Checks, isLost))
 }
 
-// pastWithdrawals returns a deadline that a name brings to a new registrant. Staff did not mean this
-// name when they withdrew a request of that contact earlier, so its request counts as made now.
+// pastWithdrawals adjusts the deadline v that a name brings to a new registrant with the given
+// checks. If staff earlier withdrew a request of that contact, they did not mean this name. So that
+// the withdrawal does not end the deadline, the name's request then counts as made now.
 func pastWithdrawals(v *registry.VerificationDeadline, checks registry.ContactChecks, now time.Time) *registry.VerificationDeadline {
 	settledBy := func(state registry.CheckState) func(registry.CheckedField) bool {
 		return func(field registry.CheckedField) bool {
@@ -208,22 +218,25 @@ func pastWithdrawals(v *registry.VerificationDeadline, checks registry.ContactCh
 	return &kept
 }
 
-// requestByPolicy asks for the checks that a TLD wants of a new registrant, and returns those that
-// count for the name. If the contact holds other names, the request stays with this one: else one
-// create could take names out of the zone that are locked, or another registrar's, or another TLD's.
+// requestByPolicy requests the checks that a TLD wants of a new registrant, and returns the checks
+// that apply to the name. If the contact holds other names, the request is not stored on the
+// contact and affects only this name. Otherwise one create could take names out of the zone that
+// are locked, or belong to another registrar or TLD.
 func (r *Context) requestByPolicy(tld *registry.TLD, c *registry.Contact) registry.ContactChecks {
 	fields := policy.FieldsToVerify(tld, c)
 	if len(fields) == 0 {
 		return c.Checks
 	}
 	next, isShared := *c, len(r.tldsOfRegistrant(c.ID)) > 0
-	if isShared { // the contact keeps a withdrawal of this very instant, which settles such a request
+	// A withdrawal at this very instant stays on the contact, and would settle a request for its
+	// field.
+	if isShared {
 		fields = slices.DeleteFunc(fields, func(field registry.CheckedField) bool { return c.Checks.Of(field).Answers(r.now) })
 	}
 	r.requestChecks(&next, fields, "")
 	if !isShared {
 		defer r.asSideEffect()()
-		r.WriteContact(c, &next) // it holds no name that could follow
+		r.WriteContact(c, &next) // The contact holds no other name that would need a deadline.
 	}
 	return next.Checks
 }
@@ -243,8 +256,8 @@ func (r *Context) tldsOfRegistrant(id registry.ContactID) []*registry.TLD {
 	})
 }
 
-// awaitsRegistrant reports whether a name has a deadline, or is about to get one. It then keeps a
-// registrant, whose check can end that.
+// awaitsRegistrant reports whether a name has a verification deadline or is about to get one. Such
+// a name must keep a registrant, because the check of the registrant is what can end the deadline.
 func (r *Context) awaitsRegistrant(d *registry.Domain) bool {
 	if d.Verification != nil || d.Registrant == "" || !r.Has(registry.LevelVerification) {
 		return d.Verification != nil
@@ -257,7 +270,8 @@ func (r *Context) resumesDeletion(d *registry.Domain) bool {
 	return d.Verification != nil && d.Verification.DeletionWaits && !r.StandsStill(unverifiedDeletion, d)
 }
 
-// verificationDue puts a name on hold or deletes it.
+// verificationDue handles a verification deadline that has come: it puts the name on hold or
+// deletes it, unless the step has to be postponed.
 func (r *Context) verificationDue(tld *registry.TLD, d *registry.Domain) {
 	if contact, found := r.tx.Contact(d.Registrant); found && r.deadlineWith(d, contact.Checks) == nil {
 		r.putDeadline(d, nil) // applyChecksToNames has not come to this name yet
@@ -280,7 +294,7 @@ func (r *Context) verificationDue(tld *registry.TLD, d *registry.Domain) {
 		r.putDeadline(d, &v)
 		return
 	}
-	v.DeletionWaits = true // also of a deleted name, which may be restored
+	v.DeletionWaits = true // This is set on a deleted name too, because the name may be restored.
 	next := *d
 	next.Verification = &v
 	if r.StandsStill(unverifiedDeletion, d) {
@@ -300,8 +314,8 @@ func (r *Context) verificationDue(tld *registry.TLD, d *registry.Domain) {
 	})
 }
 
-// postponeDeadline gives a deadline the time back during which its TLD was frozen, and reports
-// whether there was any.
+// postponeDeadline extends a domain's verification deadline by the time during which its TLD was
+// frozen, and reports whether the deadline changed.
 func postponeDeadline(d *registry.Domain, freezes []store.Freeze) bool {
 	if d.Verification.DueAt().IsZero() {
 		return false

@@ -5,8 +5,9 @@ import (
 	"cadastre/store"
 )
 
-// List calls fn for the items after a place, in order, until fn returns false. It needs no more
-// than most of them.
+// List is the source of items for Walk. It calls fn, in order, for the items after the cursor
+// after, until fn returns false. place is the cursor of an item. A List need not supply more than
+// most items.
 type List[T any] func(after string, most int, fn func(place string, item T) bool)
 
 // Walk does one step of a task that goes through a list: it visits the next items after the task's
@@ -31,7 +32,8 @@ func Walk[T any](r *Context, kind store.TaskKind, task store.Task, most int, lis
 	r.tx.PutTask(kind, task.Subject, task.Cursor)
 }
 
-// continueWalk is Walk for a kind of which there is one task at most.
+// continueWalk calls Walk for a kind of task that exists at most once. It does nothing if there is
+// no such task.
 func continueWalk[T any](r *Context, kind store.TaskKind, most int, list List[T], visit func(T) (isDone bool)) {
 	if cursor, found := r.tx.Task(kind, ""); found {
 		Walk(r, kind, store.Task{Cursor: cursor}, most, list, visit)

@@ -10,11 +10,14 @@ import (
 	"cadastre/store"
 )
 
-// Only staff can verify a value that they found wrong. While a contact has the value, its failed
-// check says so. Once it is corrected, the contact points to the version in the history that had
-// it. The value is stored nowhere else, so an erasure of that version forgets it.
+// A wrong value is a value of a contact that failed a check by staff, which is also called a
+// finding. Only staff can verify such a value afterwards. While the contact has the value, the
+// failed check records the finding. Once the value is corrected, Contact.WrongValues points to the
+// version in the history that had it. The value is stored nowhere else, so erasing that version
+// also forgets the value.
 
-// maxWrongValues bounds the versions that one update of a contact reads. Each is a finding of staff.
+// maxWrongValues bounds the wrong values of one contact, and with them the past versions that one
+// update of the contact has to read.
 const maxWrongValues = 50
 
 // FailedByStaff reports whether staff found the present value of a field wrong. Only they can
@@ -52,20 +55,22 @@ func overturnsFindings(tx *store.ReadTx, c, other *registry.Contact, field regis
 	})
 }
 
-// keepsWrongValue reports whether a change leaves a value that staff found wrong as good as it is.
+// keepsWrongValue reports whether staff found a field of old wrong and next has essentially the
+// same value (see repeatsValue).
 func keepsWrongValue(tx *store.ReadTx, old, next *registry.Contact, field registry.CheckedField) bool {
 	return tx.FeatureLevel() >= registry.LevelWrongValues && FailedByStaff(tx, old.Checks.Of(field)) && repeatsValue(old, next, field)
 }
 
-// trackWrongValues remembers the wrong values that a change corrects, and refuses one that it
-// brings back.
+// trackWrongValues adds to next.WrongValues the wrong values that a change corrects. It refuses a
+// change that brings back a value that was corrected earlier.
 func (r *Context) trackWrongValues(old, next *registry.Contact) error {
 	if !r.Has(registry.LevelWrongValues) || hasSameData(old, next) {
 		return nil
 	}
 	tx := &r.tx.ReadTx
 	for _, field := range registry.CheckedFields() {
-		if repeatsCorrectedValue(tx, old, next, field) && !repeatsCorrectedValue(tx, old, old, field) { // as erased values do
+		// A value that matched before the change, as erased values do, is not refused.
+		if repeatsCorrectedValue(tx, old, next, field) && !repeatsCorrectedValue(tx, old, old, field) {
 			return Refuse(registry.CodeStatusProhibits, "field", string(field),
 				"the registry found this value wrong earlier: give another one, or send the registry your evidence")
 		}
@@ -132,7 +137,7 @@ func (r *Context) passOnWrongValues(old, next *registry.Domain) {
 	r.WriteContact(registrant, &warned)
 }
 
-// wrongValueOf points to the present value of a field.
+// wrongValueOf returns a WrongValue that points to a field in the present version of c.
 func (r *Context) wrongValueOf(c *registry.Contact, field registry.CheckedField) registry.WrongValue {
 	return registry.WrongValue{Field: field, ROID: c.ROID, Version: r.tx.LastVersionOf(c.ROID).Place()}
 }
@@ -158,8 +163,10 @@ func repeatsCorrectedValue(tx *store.ReadTx, c, other *registry.Contact, field r
 	})
 }
 
-// repeatsValue reports whether c has all that wrong has in a field, apart from case and spaces.
-// Adding a form of the address, a kind or a number corrects nothing, nor does a change after which mail goes to the same mailbox.
+// repeatsValue reports whether a field of c contains everything that the same field of wrong has,
+// ignoring case and spaces. Adding a second form of the postal address, a kind or an identity
+// number does not count as a correction. Nor does a change after which mail goes to the same
+// mailbox.
 func repeatsValue(wrong, c *registry.Contact, field registry.CheckedField) bool {
 	hasEachForm := func(text func(registry.PostalInfo) string) bool {
 		return !slices.ContainsFunc(wrong.Postal, func(form registry.PostalInfo) bool {

@@ -10,14 +10,17 @@ import (
 	"cadastre/store"
 )
 
-// A faulty script must not empty a zone. So the names are counted that the zone had an hour ago and
-// would lack now. While they are more than the policy allows, each further one is withheld: it keeps
-// what is published for it. Nothing else waits.
+// A faulty script must not be able to empty a zone. So the registry records a "move" when a name
+// enters or leaves a zone, and counts the names that the zone had an hour ago and would lack now.
+// Once they reach the limit of the policy, each further removal is withheld: the name keeps its
+// published records. All other changes to the zone are still published.
 
 const (
-	// zoneMovesStep bounds the moves that one tick forgets, and the withheld names that it lets go.
+	// zoneMovesStep bounds the moves that one tick forgets, and the withheld removals that it
+	// releases.
 	zoneMovesStep = 1000
-	// zoneMovesRounding lets the moves of some minutes end together, in one tick.
+	// zoneMovesRounding is the unit to which the end of a move is rounded up, so that the moves of
+	// several minutes expire in one tick.
 	zoneMovesRounding = 5 * time.Minute
 )
 
@@ -27,7 +30,7 @@ func MissingNames(tx *store.ReadTx, tld *registry.TLD) (missing, most uint64) {
 	return left + tx.CountZoneMoves(tld.Name, store.MoveWithheld), policy.MaxRemoved(tld, tx.ZoneGuard(tld.Name).Delegations+left)
 }
 
-// MustPause reports whether names of the zone are withheld, and have to stay so.
+// MustPause reports whether removals from the zone are being withheld and must stay withheld.
 func MustPause(tx *store.ReadTx, zone registry.DomainName) bool {
 	tld, found := tx.TLD(zone)
 	if !found || tx.CountZoneMoves(zone, store.MoveWithheld) == 0 {
@@ -37,13 +40,15 @@ func MustPause(tx *store.ReadTx, zone registry.DomainName) bool {
 	return missing > most && isGuarded(tx, zone)
 }
 
-// isGuarded is false after a release, and for a TLD that is being removed.
+// isGuarded reports whether the limit on removals applies to a zone. It does not apply for a time
+// after the zone was released, nor to a TLD that is being removed.
 func isGuarded(tx *store.ReadTx, zone registry.DomainName) bool {
 	guard := tx.ZoneGuard(zone)
 	return !tx.Now().Before(guard.ReleasedUntil) && guard.Limit != registry.HeldForRemoval
 }
 
-// noteZoneMove follows a domain into and out of its zone. Either version may be nil.
+// noteZoneMove records that a domain enters or leaves its zone, and withholds the removal if too
+// many names are missing. Either version may be nil.
 func (r *Context) noteZoneMove(old, next *registry.Domain) {
 	d, was, is := cmp.Or(next, old), old != nil && old.IsDelegated(), next != nil && next.IsDelegated()
 	isDecided := old != nil && next != nil && r.isSingleHold(old, next)
@@ -51,9 +56,10 @@ func (r *Context) noteZoneMove(old, next *registry.Domain) {
 		return
 	}
 	if old == nil && r.tx.CountZoneMoves(d.TLD, store.MoveLeft)+r.tx.CountZoneMoves(d.TLD, store.MoveWithheld) == 0 {
-		return // which spares an import a search for each name
+		return // No name is missing. Returning here saves an import a lookup for each name.
 	}
-	if move, found := r.tx.ZoneMove(d.Name); found { // it is as it was, registered anew, or meant to leave
+	// The name is back in its earlier state, is registered anew, or is meant to leave.
+	if move, found := r.tx.ZoneMove(d.Name); found {
 		r.forgetZoneMove(move)
 		return
 	}
@@ -79,12 +85,14 @@ func (r *Context) isOutsideTLDs(host registry.DomainName) bool {
 	return !isInside
 }
 
-// isSingleHold reports whether staff hold the name, and no plan or import.
+// isSingleHold reports whether the change puts serverHold on this one name, as opposed to a hold
+// that comes from a plan or an import.
 func (r *Context) isSingleHold(old, next *registry.Domain) bool {
 	return next.OwnStatuses().Has(registry.StatusServerHold) && !old.OwnStatuses().Has(registry.StatusServerHold) && r.party != ByImport && r.tx.Cause().Plan == 0
 }
 
-// leaveUncounted takes a name that a case holds out of the count, and ends its wait.
+// leaveUncounted forgets the move of a name that a case puts on hold. The name does not count as
+// missing, and its removal is no longer withheld.
 func (r *Context) leaveUncounted(name registry.DomainName) {
 	if move, found := r.tx.ZoneMove(name); found {
 		r.forgetZoneMove(move)
@@ -113,7 +121,8 @@ func hasZoneMovesToEnd(tx *store.ReadTx) bool {
 		slices.ContainsFunc(tx.WithholdingZones(), func(zone registry.DomainName) bool { return !MustPause(tx, zone) })
 }
 
-// endZoneMoves forgets the moves that are an hour old, and lets the names go that need not be withheld any more.
+// endZoneMoves forgets the moves that are an hour old, and releases the removals that need not be
+// withheld any more. It reports whether work may remain.
 func (r *Context) endZoneMoves() (more bool) {
 	moves := r.tx.ZoneMovesUntil(r.now, r.Bound(zoneMovesStep))
 	for _, move := range moves {

@@ -13,18 +13,20 @@ import (
 const (
 	// tickEscrowLimit bounds the TLDs whose deposits one tick orders.
 	tickEscrowLimit = 4
-	// escrowCatchUpDays are the days whose deposits follow when the whole cluster was down: they
-	// reach back to a Sunday.
+	// escrowCatchUpDays is the number of days for which deposits are ordered after the whole
+	// cluster was down. Seven days always reach back to a Sunday.
 	escrowCatchUpDays = 7
 	// escrowGiveUpDays is how long after its deadline a deposit is still tried.
 	escrowGiveUpDays = 14
 )
 
-// orderDeposits marks midnight: the first ticks of a day order its deposits.
+// orderDeposits is the job that orders each day's deposits in the first ticks after midnight. It
+// reports whether TLDs remain for the next tick.
 func orderDeposits(ctx *core.Context) (more bool) {
 	today := policy.Midnight(ctx.Now())
 	left := tickEscrowLimit
-	if policy.Midnight(ctx.Tx().ClockGoal()).After(today) { // a clock that was set passes through this day
+	// The clock was set forward and is only passing through this day.
+	if policy.Midnight(ctx.Tx().ClockGoal()).After(today) {
 		return false
 	}
 	for _, tld := range ctx.Tx().TLDs() {
@@ -42,8 +44,8 @@ func orderDeposits(ctx *core.Context) (more bool) {
 	return false
 }
 
-// orderDepositsOf orders what is missing of today and of the days since the last time, and gives up
-// what is too old.
+// orderDepositsOf orders the missing deposits of a TLD for today and for the days since it last
+// ran. It gives up the open deposits that are too old.
 func orderDepositsOf(ctx *core.Context, tld *registry.TLD) {
 	today := policy.Midnight(ctx.Now())
 	for _, d := range ctx.Tx().OpenDeposits(tld.Name) {
@@ -69,7 +71,8 @@ func orderDepositsOf(ctx *core.Context, tld *registry.TLD) {
 	ctx.Tx().PutTask(store.TaskEscrowDay, string(tld.Name), today.Format(time.DateOnly))
 }
 
-// depositFor returns the recipient's deposit of a day, which has no stage if it is new.
+// depositFor returns the recipient's deposit of a day. If none is stored, it returns a new one
+// whose Stage is 0.
 func depositFor(ctx *core.Context, tld *registry.TLD, recipient *registry.EscrowRecipient, day time.Time) *registry.Deposit {
 	d, found := ctx.Tx().Deposit(recipient.Key(tld.Name, day))
 	if !found {
@@ -79,7 +82,8 @@ func depositFor(ctx *core.Context, tld *registry.TLD, recipient *registry.Escrow
 	return d
 }
 
-// changeRecipients has the deposits follow a policy. old is nil for a new TLD.
+// changeRecipients adjusts the open deposits when a TLD's policy changes the escrow recipients. old
+// is nil for a new TLD.
 func changeRecipients(ctx *core.Context, old, next *registry.TLD) error {
 	if old == nil {
 		old = &registry.TLD{}
@@ -87,7 +91,8 @@ func changeRecipients(ctx *core.Context, old, next *registry.TLD) error {
 	if next == nil || slices.Equal(old.Policy.Escrow, next.Policy.Escrow) {
 		return nil
 	}
-	// A recipient gets what "escrow write" gives, which takes this role.
+	// A recipient gets the same data that "escrow write" produces, so the change needs the same
+	// role as that command.
 	if person, found := ctx.Tx().StaffPerson(ctx.Actor().GetId()); found && (!person.Has(registry.KeeperRole) || len(person.TLDs) > 0) {
 		return core.Refuse(registry.CodeAuthorization, "escrow", string(next.Name),
 			"changing who gets deposits also needs the role %s for all TLDs, which %s does not have; see: cadastre person list",
@@ -97,15 +102,15 @@ func changeRecipients(ctx *core.Context, old, next *registry.TLD) error {
 	return nil
 }
 
-// redirectDeposits stops what is on its way to the former recipients of a TLD, and has those that
-// it has now served at once.
+// redirectDeposits gives up the open deposits for recipients that the TLD no longer has, and makes
+// the deposits for its present recipients ready to be sent at once.
 func redirectDeposits(ctx *core.Context, tld *registry.TLD) {
 	for _, d := range ctx.Tx().OpenDeposits(tld.Name) {
 		if _, stays := policy.RecipientOf(tld, d.DepositKey); !stays {
 			giveUpDeposit(ctx, d)
 			continue
 		}
-		endLeaseOf(ctx, d) // the node may be using a key that holds no more
+		endLeaseOf(ctx, d) // The sending node may be using a key that is no longer valid.
 		d.RetryAt = time.Time{}
 		ctx.Tx().PutDeposit(d)
 	}
@@ -116,13 +121,14 @@ func redirectDeposits(ctx *core.Context, tld *registry.TLD) {
 	orderDepositsOf(ctx, tld)
 }
 
-// giveUpDeposit closes an open deposit. Of one that has arrived only the report is given up.
+// giveUpDeposit closes an open deposit. If the deposit has already arrived, only its report is
+// given up.
 func giveUpDeposit(ctx *core.Context, d *registry.Deposit) {
 	endLeaseOf(ctx, d)
 	switch d.Stage {
 	case registry.DepositArrived:
 		d.Stage = registry.DepositDone
-	case registry.DepositUploaded: // some files may have their names
+	case registry.DepositUploaded: // Some files may already have their final names at the recipient.
 		d.Stage = registry.DepositGivenUp
 		d.Resend = min(d.Resend+1, policy.MaxResend)
 	default:
@@ -139,8 +145,9 @@ func endLeaseOf(ctx *core.Context, d *registry.Deposit) {
 }
 
 // lowestResend returns the lowest resend number that a deposit of the day may have. The id of a
-// deposit is its date, and a lost part of the log may have sent any day up to the last restore. The
-// hours since that day began lie above what was sent, also after several restores of one backup.
+// deposit is its date, and in a part of the log that a restore has lost, any day up to that restore
+// may have been sent. The number of hours from the start of the day to the last restore is higher
+// than the resend numbers that were used, even after several restores of one backup.
 func lowestResend(ctx *core.Context, day time.Time) uint32 {
 	restored := ctx.Tx().NumberFloor().At
 	if restored.Before(day) {

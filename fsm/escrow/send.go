@@ -9,8 +9,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// maxOpenDeposits bounds those of a TLD that operators can pile up: more than the days alone ever
-// leave open.
+// maxOpenDeposits bounds the open deposits of a TLD that operators can pile up. The daily schedule
+// alone never leaves that many open.
 const maxOpenDeposits = 200
 
 func checkEscrowSend(k *core.Checker, c *fsmpb.EscrowSend) {
@@ -21,7 +21,8 @@ func checkEscrowSend(k *core.Checker, c *fsmpb.EscrowSend) {
 	k.Require(!c.GetFull() || !c.GetGiveUp(), "full", "", "a deposit is either sent or given up")
 }
 
-// escrowSend has the deposits of a day sent now, again where they had arrived, or gives them up.
+// escrowSend orders the deposits of a day to be sent now, even if they have already arrived once.
+// With GiveUp, it gives them up instead.
 func escrowSend(ctx *core.Context, c *fsmpb.EscrowSend) (*fsmpb.Result, error) {
 	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
@@ -91,8 +92,8 @@ func sendDeposit(ctx *core.Context, d *registry.Deposit, asFull bool) error {
 	return nil
 }
 
-// restartDeposit begins again under the next names: the recipient has, or may have, files of the
-// present ones.
+// restartDeposit starts a deposit again with the next resend number, and so with new file names.
+// The recipient has, or may have, files with the present names.
 func restartDeposit(ctx *core.Context, d *registry.Deposit) error {
 	if d.Resend >= policy.MaxResend {
 		return core.Refuse(registry.CodeStatusProhibits, "date", d.Day.Format(time.DateOnly), "a deposit can be resent at most %d times (RFC 8909)", policy.MaxResend)

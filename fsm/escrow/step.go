@@ -10,7 +10,7 @@ import (
 	"cadastre/registry/policy"
 )
 
-// maxDepositCounts is above the kinds of objects that deposits have.
+// maxDepositCounts is above the number of kinds of objects in a deposit.
 const maxDepositCounts = 16
 
 func checkEscrowStep(k *core.Checker, c *fsmpb.EscrowStep) {
@@ -30,8 +30,9 @@ func checkEscrowStep(k *core.Checker, c *fsmpb.EscrowStep) {
 		"problem", fmt.Sprint(c.GetProblem()), "there is no such problem")
 }
 
-// escrowStep notes how far a node has come with a deposit. Only the attempt that has the lease is
-// heard, so that a node which was taken for dead cannot deliver beside its successor.
+// escrowStep records a node's progress with a deposit. It accepts steps only from the attempt that
+// holds the lease, so that a node which was taken for dead cannot deliver at the same time as its
+// successor.
 func escrowStep(ctx *core.Context, c *fsmpb.EscrowStep) (*fsmpb.Result, error) {
 	d, found := ctx.Tx().Deposit(registry.DepositKey{TLD: registry.DomainName(c.GetTld()), To: c.GetTo(), IsThin: c.GetThin(), Day: time.UnixMilli(c.GetDayMs())})
 	if !found || !d.IsOpen() {
@@ -98,8 +99,8 @@ func failDeposit(ctx *core.Context, d *registry.Deposit, problem registry.Deposi
 	d.RetryAt = ctx.Tx().LeaderNow().Add(policy.EscrowRetry(d.Failures))
 }
 
-// claimDeposit gives the lease to a node, if nobody has it, or the node itself before it was
-// restarted.
+// claimDeposit gives the lease to a node if the lease is free, or if the same node held it before a
+// restart.
 func claimDeposit(ctx *core.Context, d *registry.Deposit, node string) (*fsmpb.Result, error) {
 	now := ctx.Tx().LeaderNow()
 	old, isHeld := ctx.Tx().EscrowLease()
@@ -114,7 +115,8 @@ func claimDeposit(ctx *core.Context, d *registry.Deposit, node string) (*fsmpb.R
 	if !found {
 		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "to", d.To, "the policy has no such recipient")
 	}
-	// What was left counts as failed, so that a deposit at which nodes die does not keep the others waiting.
+	// An abandoned attempt counts as a failure, so that a deposit on which nodes die does not keep
+	// the other deposits waiting.
 	if isHeld && old.Is(d.DepositKey) {
 		failDeposit(ctx, d, registry.ProblemNodeLost, 0)
 	} else if left, found := ctx.Tx().Deposit(old.DepositKey); found {

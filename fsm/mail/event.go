@@ -11,12 +11,13 @@ import (
 	"cadastre/store"
 )
 
-// A notice to a contact tells of something that has happened, and goes to the address that the
-// contact had before. Whoever takes a name, or changes or deletes a contact, cannot keep it back.
+// A notice to a contact reports an event, and goes to the address that the contact had before the
+// event. So somebody who takes over a name, or changes or deletes a contact, cannot suppress the
+// notice.
 
-// tellHolder queues a notice of an event for the registrant of d, if the TLD wants that. Equal events
-// of one day share a notice. One that is still open stays as it is, so repeating an event does not put
-// off its mail.
+// tellHolder queues a notice of an event for the registrant of d, if the TLD mails notices of this
+// kind. Equal events of one day share a notice. A notice that is still open stays as it is, so
+// repeating an event does not delay its mail.
 func tellHolder(ctx *core.Context, d *registry.Domain, kind string, event registry.NoticeEvent) {
 	if !mailsRegistrant(ctx, d, kind) {
 		return
@@ -59,8 +60,9 @@ func passOnMessage(ctx *core.Context, customers Payers, m *registry.PollMessage,
 	}
 }
 
-// tellOfEvent tells a holder of a deadline for her verification, or that her name is about to go to
-// another registrar. A secret case may be against the holder, who is then not told of the latter.
+// tellOfEvent tells a holder of a deadline for their verification, or that their name is about to
+// go to another registrar. A transfer that a secret case causes is not reported, because the case
+// may be against the holder.
 func tellOfEvent(ctx *core.Context, d *registry.Domain, kind string, event registry.NoticeEvent) {
 	switch {
 	case kind == registry.NoticeVerification:
@@ -77,7 +79,8 @@ func tellNewAddress(ctx *core.Context, old, next *registry.Contact) {
 	}
 }
 
-// hasLeftNotices reports whether the recipient is a contact with notices, which may have outlived it.
+// hasLeftNotices reports whether the recipient is a contact for which notices are stored. The
+// contact itself may have been deleted.
 func hasLeftNotices(tx *store.ReadTx, to registry.Recipient) (found bool) {
 	if kind, _ := to.Parts(); kind == registry.ToContact {
 		tx.EachNoticeOf(to, func(*registry.Notice) bool {
@@ -112,8 +115,8 @@ func tellRegistrant(ctx *core.Context, d *registry.Domain, kind string) {
 	ctx.QueueNotice(n, ctx.Tx().LeaderNow())
 }
 
-// tellOfDeadlines queues the notices about the first deadlines of a contact's names again, and
-// returns their number. They bring a new link.
+// tellOfDeadlines queues the verification notices for a contact's names again, and returns their
+// number. It looks at no more than core.VerificationStep names. The mails carry a new link.
 func tellOfDeadlines(ctx *core.Context, id registry.ContactID) (told uint32) {
 	wants := func(tld *registry.TLD) bool { return policy.MailsRegistrants(tld, registry.NoticeVerification) }
 	if !ctx.Has(registry.LevelMail) || !slices.ContainsFunc(ctx.Tx().TLDs(), wants) {
@@ -134,8 +137,9 @@ func tellOfDeadlines(ctx *core.Context, id registry.ContactID) (told uint32) {
 	return told
 }
 
-// repeatLowBalance has a registrar mailed again whose balance has recovered and fallen since the
-// last mail, but at most once a day. The sender queues the first notice.
+// repeatLowBalance queues the notice of a low balance again for a registrar whose balance has
+// recovered and fallen since the last mail, but at most once a day. The first notice is queued by
+// the sending node.
 func repeatLowBalance(ctx *core.Context, id registry.RegistrarID, currency string) {
 	if n, found := ctx.Tx().Notice(registry.RegistrarRecipient(id), registry.NoticeLowBalance, currency); found && !n.IsOpen() {
 		ctx.QueueNotice(n, core.Later(ctx.Tx().LeaderNow(), n.At.Add(core.Day)))
