@@ -14,19 +14,20 @@ import (
 	"cadastre/registry"
 )
 
-// Fields are what the columns of a table can mean.
+// Fields returns the meanings that a column of a table can have.
 func Fields() []string {
 	return []string{"date", "amount", "credit", "debit", "direction", "currency", "text", "payer", "id", "balance", "status"}
 }
 
-// columnMap has the headings of each field. Only text can have several.
+// columnMap has the column headings for each field. Only the field "text" can have several.
 type columnMap struct {
 	headings map[string][]string
-	// named are the headings that the file must have.
+	// named are the headings that the options name explicitly. The file must have all of them.
 	named []string
 }
 
-// parseColumns reads FIELD=HEADING. A field that is not named is looked for under its own name.
+// parseColumns reads pairs of the form FIELD=HEADING. For a field without a pair, the heading is
+// the field's own name.
 func parseColumns(pairs []string) (*columnMap, error) {
 	m := &columnMap{headings: map[string][]string{}}
 	for _, pair := range pairs {
@@ -49,13 +50,14 @@ func parseColumns(pairs []string) (*columnMap, error) {
 	return m, nil
 }
 
-// indexOf finds a heading, whatever its capitals, spaces and underscores are.
+// indexOf returns the index of the wanted heading, or -1. It ignores case, spaces and underscores.
 func indexOf(headings []string, wanted string) int {
 	plain := func(text string) string { return strings.Join(strings.Fields(strings.ReplaceAll(text, "_", " ")), "") }
 	return slices.IndexFunc(headings, func(heading string) bool { return strings.EqualFold(plain(heading), plain(wanted)) })
 }
 
-// places returns the columns of each field, and what the headings lack.
+// places returns the indexes of each field's columns, and a description of each required column
+// that the headings lack.
 func (m *columnMap) places(headings []string) (places map[string][]int, missing []string) {
 	places = map[string][]int{}
 	for field, wanted := range m.headings {
@@ -84,11 +86,12 @@ type table struct {
 	*rowfile.Table
 	options Options
 	places  map[string][]int
-	// currency is that of all rows.
+	// currency is the currency of all rows.
 	currency string
-	// unmarked counts the rows that nothing tells from an equal payment of the same day.
+	// unmarked counts the rows with neither an id nor a balance. Such a row cannot be told from an
+	// equal payment of the same day.
 	unmarked int
-	// firstDebit is as the table writes it, with or without a minus.
+	// firstDebit is the first debit as the table writes it, with or without a minus.
 	firstDebit int64
 }
 
@@ -183,7 +186,8 @@ func (t *table) value(cells []string, field string) string {
 	return strings.TrimSpace(strings.Join(values, " "))
 }
 
-// readRow returns nil for a row that the bank has not booked.
+// readRow adds the payment of a row to the file, and returns its effect on the balance. It returns
+// nil for a row that the bank has not booked.
 func (f *File) readRow(t *table, cells []string) (*movement, error) {
 	if t.places["status"] != nil {
 		isBooked, err := parseStatus(t.value(cells, "status"))
@@ -213,7 +217,8 @@ func (f *File) readRow(t *table, cells []string) (*movement, error) {
 	}
 	p := payment{day: day, currency: currency, milli: m.milli, reference: t.value(cells, "id"), payer: t.value(cells, "payer"), text: t.value(cells, "text")}
 	p.namedAccount = t.options.Account
-	// A row moves when another period is exported, so what it says stands for its place.
+	// A row's line number changes when another period is exported, so its content serves as its
+	// place.
 	p.place = squeezed(p.payer + "\x00" + p.text)
 	if isRounded(p.reference) {
 		return nil, fmt.Errorf("the id %.40q is a number that a spreadsheet has rounded: import the file as it came from the bank", p.reference)
@@ -227,7 +232,8 @@ func (f *File) readRow(t *table, cells []string) (*movement, error) {
 	return m, f.add(p)
 }
 
-// amount reads one column with a sign, one with a direction beside it, or one for each direction.
+// amount reads the amount of a row. A table has one column with signed amounts, or an amount column
+// and a direction column, or a credit column and a debit column.
 func (t *table) amount(cells []string) (int64, error) {
 	if t.places["amount"] == nil {
 		credit, creditErr := parseAmount(cmp.Or(t.value(cells, "credit"), "0"), t.currency, t.options.DecimalMark)
@@ -252,8 +258,9 @@ func (t *table) amount(cells []string) (int64, error) {
 	}
 }
 
-// debit returns a debit as a negative amount. Banks write debits with or without a minus, so in a
-// table that has both, some of them are corrections that bring money in.
+// debit returns a debit as a negative amount. Banks write debits either with or without a minus. If
+// a table has both forms, some of its debits are corrections that bring money in, and debit returns
+// an error.
 func (t *table) debit(milli int64) (int64, error) {
 	if t.firstDebit = cmp.Or(t.firstDebit, milli); milli != 0 && (milli < 0) != (t.firstDebit < 0) {
 		return 0, errors.New("the table has debits with and without a minus: write a correction that brings money in as a credit")
@@ -261,8 +268,9 @@ func (t *table) debit(milli int64) (int64, error) {
 	return -max(milli, -milli), nil
 }
 
-// checkBalances follows the balances through the rows, which may begin with the newest. A table
-// that has lost rows at either end agrees with itself, so only the two balances given show that it is whole.
+// checkBalances checks the running balance through the rows, which may be in either order of time.
+// A table that has lost rows at either end is still consistent, so only the opening and closing
+// balances in the options can show that it is complete.
 func (f *File) checkBalances(t *table, movements []movement) error {
 	o := t.options
 	closingDay, err := f.closingDay(t)
@@ -273,7 +281,7 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 	for i, text := range []string{o.Opening, o.Closing} {
 		if text != "" {
 			milli, err := parseAmount(text, t.currency, o.DecimalMark)
-			if err != nil { // a person types it, perhaps with another mark than the bank's
+			if err != nil { // A person typed this balance, perhaps with another decimal mark than the bank's.
 				milli, err = parseAmount(text, t.currency, "")
 			}
 			if err != nil {
@@ -306,7 +314,8 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 	before := f.addDays(&fsmpb.BankDay{Account: compact(o.Account), Currency: t.currency}, opening, slices.Concat(f.payments, closingDay))
 	for i := range f.payments {
 		f.payments[i].isBetweenBalances = true
-		// The balance before its day tells a row from an equal one in another part of that day.
+		// The balance at the start of a row's day tells the row from an equal row in another export
+		// of that day.
 		if p := &f.payments[i]; !p.hasBalance {
 			p.part = fmt.Sprint(before[p.day.Format(time.DateOnly)])
 		}
@@ -314,8 +323,8 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 	return nil
 }
 
-// closingDay returns a payment of nothing on the day of the closing balance, if that is given. The
-// table then reaches to that day, with or without rows.
+// closingDay returns a payment of zero on the day of the closing balance, if the options give that
+// day. The payment makes the table extend to that day, even if the day has no rows.
 func (f *File) closingDay(t *table) ([]payment, error) {
 	o := t.options
 	hasBalances := o.Opening != "" && o.Closing != ""
@@ -342,7 +351,8 @@ func (f *File) closingDay(t *table) ([]payment, error) {
 	return []payment{{day: day}}, nil
 }
 
-// balancesAround returns the balances before and after the movements, if all of them agree.
+// balancesAround returns the balances before and after the movements. It fails if the balances
+// within the movements do not agree with their amounts.
 func balancesAround(movements []movement, currency string) (opening, closing int64, err error) {
 	var moved int64
 	isKnown := false

@@ -47,14 +47,15 @@ func parseAmount(text, currency, decimalMark string) (int64, error) {
 	return found[0], nil
 }
 
-// hasOneMarkBeforeThree reports whether a number is like 1.250, the only form that the two marks read differently.
+// hasOneMarkBeforeThree reports whether a number has the form of 1.250. That is the only form whose
+// value depends on whether the decimal mark is a point or a comma.
 func hasOneMarkBeforeThree(text string) bool {
 	at := strings.IndexAny(text, ".,")
 	return at >= 1 && at <= 3 && at == len(text)-4 && text[0] != '0'
 }
 
-// parseGrouped reads a number that has this decimal mark, and perhaps another between groups of digits.
-// India's groups have two digits before the last three.
+// parseGrouped reads a number with the given decimal mark, and perhaps another mark between groups
+// of digits. It accepts the Indian form, whose groups before the last three digits have two digits.
 func parseGrouped(text, mark, currency string) (milli int64, isAmount bool) {
 	whole, fraction, _ := strings.Cut(text, mark)
 	if at := strings.IndexAny(whole, ".,'’ \u00a0\u202f"); at >= 0 {
@@ -93,8 +94,8 @@ func decimalsOf(currency string) string {
 // numericDate matches three numbers, the mark after the first and a final dot, such as 2026. 11. 23. or 2026年11月23日.
 var numericDate = regexp.MustCompile(`^(\d{1,4})\p{Zs}*([./年년-])\p{Zs}*(\d{1,2})\p{Zs}*[./月월-]\p{Zs}*(\d{1,4})(\.?)(?:$|[\p{Zs}T,日일rг])`)
 
-// parseDay reads a date, and ignores a time behind it. Without an order, a date that ends with the
-// year is read only if it has dots, which no country uses with the month first.
+// parseDay reads a date, and ignores a time after it. If order is empty, a numeric date that ends
+// with the year is read only if it has dots, because no country writes dots with the month first.
 func parseDay(text, order string) (time.Time, error) {
 	for _, layout := range []string{"2 Jan 2006", "2-Jan-2006", "2-Jan-06", "2 January 2006", "Jan 2, 2006", "January 2, 2006"} {
 		if day, err := time.Parse(layout, text); err == nil {

@@ -9,8 +9,8 @@ import (
 // accountFields is an Account without its methods.
 type accountFields Account
 
-// accountJSON has whole hundredths in the members that end in _minor. An account in a currency with
-// three decimals has the exact amounts beside them.
+// accountJSON is the JSON form of an Account. The members that end in _minor hold whole hundredths.
+// For a currency with three decimals, Thousandths also has the exact amounts.
 type accountJSON struct {
 	accountFields
 	Thousandths *exactAmounts `json:"thousandths,omitempty"`
@@ -51,7 +51,8 @@ func (a *Account) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// converted returns amounts as plain numbers.
+// converted applies convert to amounts in their stored form, and returns the resulting plain
+// numbers.
 func converted(amounts []int64, convert func(minor int64) int64) []int64 {
 	numbers := make([]int64, len(amounts))
 	for i, minor := range amounts {

@@ -5,17 +5,18 @@ import (
 	"fmt"
 )
 
-// Difference is what changes make of a rehearsal.
+// Difference compares a rehearsal with the tried changes to the same rehearsal without them.
 type Difference struct {
 	Figures []Figure `json:"figures"`
-	// NewFindings and NewEvents are only in the run with the changes, the others only in that without.
+	// NewFindings and NewEvents occur only in the run with the changes. GoneFindings and GoneEvents
+	// occur only in the run without them.
 	NewFindings  []Finding `json:"new_findings"`
 	GoneFindings []Finding `json:"gone_findings"`
 	NewEvents    []Event   `json:"new_events"`
 	GoneEvents   []Event   `json:"gone_events"`
 }
 
-// Figure is a total that differs.
+// Figure is a total that differs between the two runs.
 type Figure struct {
 	Object  string `json:"object"`
 	What    string `json:"what"`
@@ -23,7 +24,7 @@ type Figure struct {
 	With    string `json:"with"`
 }
 
-// Compare adds the run without the changes to the report, with the difference.
+// Compare adds to the report the run without the changes, and the difference between the two runs.
 func (r *Report) Compare(without *Report) {
 	d := &Difference{
 		Figures:     []Figure{},

@@ -13,14 +13,16 @@ import (
 const (
 	// The area of a plot's lines within its picture, which page.html makes 360 by 128.
 	plotWidth, plotTop, plotBottom = 360, 14, 110
-	// maxPlottedZones and maxPlottedAccounts keep the page readable. The tables have all.
+	// maxPlottedZones and maxPlottedAccounts keep the page readable. The tables list all zones and
+	// accounts.
 	maxPlottedZones, maxPlottedAccounts = 6, 12
 )
 
-// plot is a series over the days of the report.
+// plot is the chart of one series over the days of the report.
 type plot struct {
 	Title, Figure string
-	// Line is a path of SVG, and Without that of the run without the changes, if there is one.
+	// Line is an SVG path. Without is the path of the run without the changes, if there is such a
+	// run.
 	Line, Without string
 	// Limit is the height of a dashed line, 0 for none.
 	Limit                  int
@@ -51,7 +53,8 @@ func (r *Report) plots() (plots []plot) {
 			r.plot(series{title: "Expire each day", figure: formatCount(sum(z.Expired)) + " in all", values: z.Expired, without: old.Expired, format: formatCount}),
 			r.plot(series{title: "Purged each day", figure: formatCount(sum(z.Purged)) + " in all", values: z.Purged, without: old.Purged, format: formatCount}))
 	}
-	accounts := slices.Clone(r.Accounts) // those first that run out of credit, then those that spend most
+	// The accounts that run out of credit come first, then the accounts that spend most.
+	accounts := slices.Clone(r.Accounts)
 	slices.SortStableFunc(accounts, func(a, b *Account) int {
 		return cmp.Or(strings.Compare(cmp.Or(a.OutOfCredit, "never"), cmp.Or(b.OutOfCredit, "never")),
 			a.End().Minus(money.Of(a.StartMinor)).Compare(b.End().Minus(money.Of(b.StartMinor))))
@@ -69,7 +72,7 @@ func (r *Report) plots() (plots []plot) {
 		r.plot(series{title: "Log each day", figure: FormatBytes(sum(r.LogBytes)) + " in all", values: r.LogBytes, without: without.LogBytes, format: FormatBytes}))
 }
 
-// dailySizes joins the measured sizes by straight lines.
+// dailySizes returns a size for each day, by linear interpolation between the measured sizes.
 func (r *Report) dailySizes() (sizes []int64) {
 	for _, s := range r.Sizes {
 		from := last(sizes, s.Bytes)

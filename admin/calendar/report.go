@@ -1,5 +1,6 @@
-// Package calendar is the report of a rehearsal: what will happen on which day, and what needs
-// attention. It is the same as JSON, as text and as a page, and has no personal data.
+// Package calendar holds the report of a rehearsal: what will happen on which day, and what needs
+// attention. The report has the same content as JSON, as text and as a page, and has no personal
+// data.
 //
 // Start with report.go.
 package calendar
@@ -12,26 +13,29 @@ import (
 
 // Report is the outcome of one rehearsal. All dates are days in UTC, such as "2027-03-01".
 type Report struct {
-	// Source says what was copied, and Index where that stood in the log.
+	// Source says which state was copied for the rehearsal, and Index is that state's position in
+	// the log.
 	Source string `json:"source"`
 	Index  uint64 `json:"applied_index"`
 	// From and Until are in registry time.
 	From  time.Time `json:"from"`
 	Until time.Time `json:"until"`
 	Days  int       `json:"days"`
-	// Changes are what was tried.
+	// Changes describe the changes that the rehearsal tried.
 	Changes     []string  `json:"changes"`
 	Assumptions []string  `json:"assumptions"`
 	Findings    []Finding `json:"findings"`
 	Events      []Event   `json:"events"`
-	// Dates are the days that the series of zones, accounts and the log have a value for.
+	// Dates are the days for which the series of the zones, the accounts and the log each have a
+	// value.
 	Dates    []string   `json:"dates"`
 	Zones    []*Zone    `json:"zones"`
 	Accounts []*Account `json:"accounts"`
 	// LogBytes is what is written to the log on each day.
 	LogBytes []int64 `json:"log_bytes"`
 	Sizes    []Size  `json:"sizes"`
-	// Without is the rehearsal without the changes, and Difference what they make; both nil without any.
+	// Without is the same rehearsal without the changes, and Difference compares the two. Both are
+	// nil if no changes were tried.
 	Without    *Report     `json:"without,omitempty"`
 	Difference *Difference `json:"difference,omitempty"`
 	Upgrade    *Upgrade    `json:"upgrade,omitempty"`
@@ -79,17 +83,17 @@ type Event struct {
 type Finding struct {
 	Event
 	Fix string `json:"fix"`
-	// Alert is set for a finding of "cadastre status" that has one, and IsPresent if the status has the
-	// finding already when the rehearsal begins.
+	// Alert is set for a finding of "cadastre status" that has an alert. IsPresent is true if the
+	// status already has the finding when the rehearsal begins.
 	Alert     string `json:"alert,omitempty"`
 	IsPresent bool   `json:"present,omitempty"`
 }
 
-// Zone has the names of a TLD. Each series has a value for each of the report's dates.
+// Zone has the counts of a TLD's names. Each series has a value for each of the report's dates.
 type Zone struct {
 	TLD          string `json:"tld"`
 	NamesAtStart int64  `json:"names_at_start"`
-	// Names are those at the end of each day.
+	// Names is the number of names at the end of each day.
 	Names []int64 `json:"names"`
 	// Expired counts the names that reach their expiry date, and Renewed those of them that are
 	// renewed then.
@@ -109,7 +113,8 @@ type Account struct {
 	CreditLimitMinor int64  `json:"credit_limit_minor"`
 	// BalanceMinor has the balance at the end of each of the report's dates.
 	BalanceMinor []int64 `json:"balance_minor"`
-	// LeastCoverMinor is the lowest that the balance less the accrued tax has been, or 0 if that is lower.
+	// LeastCoverMinor is the lowest value that the balance minus the accrued tax has had, or 0 if
+	// it never fell below 0.
 	LeastCoverMinor int64 `json:"-"`
 	// OutOfCredit is the first day on which the balance less the accrued tax is below the credit limit, "" if there is none.
 	OutOfCredit string `json:"out_of_credit,omitempty"`
@@ -123,8 +128,9 @@ type Size struct {
 
 // Upgrade is the outcome of replaying a node's log with another program.
 type Upgrade struct {
-	// Entries were replayed, up to LastIndex, with so many Commands other than ticks. Comparisons is
-	// how often the state hash was the same as that of the running release.
+	// Entries is the number of entries that were replayed, up to LastIndex. Commands counts their
+	// commands other than ticks. Comparisons is how often the state hash was found equal to the
+	// running release's.
 	Entries     int    `json:"entries"`
 	Commands    int    `json:"commands"`
 	LastIndex   uint64 `json:"last_index"`
@@ -134,10 +140,10 @@ type Upgrade struct {
 	LevelAfter  uint32 `json:"level_after"`
 }
 
-// Date returns the day of a time, as reports have it.
+// Date returns the day of a time in the form that reports use.
 func Date(at time.Time) string { return at.UTC().Format(time.DateOnly) }
 
-// last returns the last value of a series, or the given one if it is empty.
+// last returns the last value of a series, or otherwise if the series is empty.
 func last[T any](series []T, otherwise T) T {
 	if len(series) == 0 {
 		return otherwise

@@ -28,7 +28,7 @@ func (r *Report) Headline() string {
 	}
 }
 
-// Summary says what was rehearsed, a sentence a line.
+// Summary says what was rehearsed, with one sentence on each line.
 func (r *Report) Summary() (lines []string) {
 	if u := r.Upgrade; u != nil {
 		lines = append(lines,
@@ -56,7 +56,8 @@ func (r *Report) Summary() (lines []string) {
 	return lines
 }
 
-// DifferenceTables returns what the changes make, nothing if none were tried.
+// DifferenceTables returns the tables that show the effects of the tried changes, and nil if no
+// changes were tried.
 func (r *Report) DifferenceTables() []Table {
 	d := r.Difference
 	if d == nil {
@@ -101,14 +102,15 @@ func (r *Report) Tables() []Table {
 	for i, s := range r.Sizes {
 		days := slices.Index(r.Dates, s.Date) + 1
 		if i == 0 {
-			days = 0 // it was measured before the first day
+			days = 0 // The first size was measured before the first day.
 		}
 		sizes.Rows = append(sizes.Rows, []string{s.Date, FormatBytes(s.Bytes), FormatBytes(sum(r.LogBytes[:days]))})
 	}
 	return withRows(events, r.namesByMonth(), accounts, sizes)
 }
 
-// namesByMonth leaves out the months in which nothing happens to a TLD's names, except the last.
+// namesByMonth returns a table of each TLD's counts by month. It leaves out the months in which
+// nothing happens to the TLD's names, except the last month.
 func (r *Report) namesByMonth() Table {
 	t := Table{Title: "Names", Head: []string{"TLD", "Month", "Expire", "Renewed", "Leave the zone", "Purged", "Names at the end"}}
 	month := func(day int) string { return r.Dates[day][:len("2006-01")] }

@@ -12,11 +12,12 @@ import (
 	"cadastre/store"
 )
 
-// maxVersionsRead bounds how far back the deletion of a domain is looked for.
+// maxVersionsRead bounds how many versions of a domain are searched for its deletion.
 const maxVersionsRead = 1000
 
-// deletionOf returns how the name's latest registration ended, nil if it has not ended or there was
-// none. A domain whose restore was requested counts as back.
+// deletionOf returns how the name's latest registration ended. It returns nil if that registration
+// has not ended, or if the name was never registered. A domain whose restore was requested counts
+// as not deleted.
 func deletionOf(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) *clusterpb.DomainDeletion {
 	out := &clusterpb.DomainDeletion{}
 	if d, found := tx.Domain(name); found {
@@ -65,7 +66,8 @@ func readDeletion(tx *store.ReadTx, roid registry.ROID, out *clusterpb.DomainDel
 	})
 }
 
-// setCause notes who deleted the domain, given its last version before and the one that deleted it.
+// setCause notes in out when and by whom the domain was deleted. before is its last version before
+// the deletion, and deletion is the version that deleted it.
 func setCause(out *clusterpb.DomainDeletion, before *registry.Domain, deletion *store.Version) {
 	out.DeletedAtMs = deletion.At.UnixMilli()
 	switch kind := fsmpb.ActorKind(deletion.ActorKind); {
@@ -76,7 +78,8 @@ func setCause(out *clusterpb.DomainDeletion, before *registry.Domain, deletion *
 	}
 }
 
-// deletionText says who deleted a domain and when. It follows the domain's name or "It".
+// deletionText says who deleted a domain and when. The text continues a sentence that begins with
+// the domain's name or "It".
 func deletionText(d *clusterpb.DomainDeletion) string {
 	at := timeText(d.GetDeletedAtMs())
 	switch {

@@ -15,12 +15,12 @@ type Explanation struct {
 	Name     string `json:"name"`
 	Domain   string `json:"domain,omitempty"`
 	Resolves bool   `json:"resolves"`
-	// Reason is one word for programs, Sentence the same for people.
+	// Reason is one word for programs, and Sentence says the same for people.
 	Reason   string   `json:"reason,omitempty"`
 	Sentence string   `json:"sentence"`
 	Evidence []string `json:"evidence"`
 	Command  string   `json:"command,omitempty"`
-	// State is that of a registered domain, in the console's words.
+	// State is the state of a registered domain, in the console's words.
 	State string `json:"state,omitempty"`
 }
 
@@ -36,7 +36,7 @@ func (e *Explanation) Text() string {
 	return strings.Join(lines, "\n  ")
 }
 
-// Because gives the reason, and the command that tells more.
+// Because sets the reason, its sentence, and the command that tells more. It returns e.
 func (e *Explanation) Because(reason, message, command string) *Explanation {
 	e.Reason = reason
 	e.Sentence = message
@@ -44,8 +44,8 @@ func (e *Explanation) Because(reason, message, command string) *Explanation {
 	return e
 }
 
-// Explain judges by what the registry knows. Reason is empty if the fault, if there is one, lies
-// further out.
+// Explain says why a name does not resolve, from the facts that the registry knows. Reason is empty
+// if there is no fault, or if the fault lies outside the registry.
 func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	e := explainState(name, f)
 	if f.GetZoneHeldAtMs() == 0 {
@@ -56,7 +56,7 @@ func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	return e.Because("zone_held", "Publication of the zone "+f.GetTld()+" is paused, so "+e.Domain+" has not left the DNS.", "cadastre zone status "+f.GetTld())
 }
 
-// explainState is Explain for a name that no pause withholds.
+// explainState is Explain for a name that is not kept in the DNS by a pause of its zone.
 func explainState(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	e := &Explanation{Name: name, Domain: f.GetDomain(), Evidence: []string{}, State: f.GetState()}
 	domain := f.GetDomain()
@@ -138,7 +138,8 @@ func (e *Explanation) unregistered(f *clusterpb.ExplainNameResponse, history str
 	return e.Because("absent", e.Domain+" is not registered.", command)
 }
 
-// addDeadlines adds nothing if the node is of a release that does not report deletions.
+// addDeadlines adds the deadlines of a deleted domain to the evidence. It adds nothing if the node
+// runs a release that does not report deletions.
 func (e *Explanation) addDeadlines(f *clusterpb.ExplainNameResponse) {
 	if d := f.GetDeletion(); d != nil {
 		e.Evidence = append(e.Evidence, deadlines(d, f.GetRegistered())...)

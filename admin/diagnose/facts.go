@@ -82,7 +82,8 @@ func delegatedServer(name registry.DomainName, addresses []netip.Addr) *clusterp
 	return out
 }
 
-// explainZone compares what the zone is to have at the domain with what it has.
+// explainZone adds to out the records that the zone should have for the domain, and the records
+// that it has.
 func explainZone(tx *store.ReadTx, tld *registry.TLD, out *clusterpb.ExplainNameResponse) error {
 	name := registry.DomainName(out.GetDomain())
 	state := tx.ZoneState(tld.Name)

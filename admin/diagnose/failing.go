@@ -10,7 +10,7 @@ import (
 	"cadastre/store"
 )
 
-// FailingToProto converts the record of a failing delegation to its form in calls.
+// FailingToProto converts the record of a failing delegation to its gRPC message.
 func FailingToProto(f *registry.FailingDelegation) *clusterpb.FailingDelegation {
 	return &clusterpb.FailingDelegation{
 		Name: string(f.Name), RegistrarId: string(f.Sponsor), SinceMs: f.Since.UnixMilli(), TestedAtMs: f.TestedAt.UnixMilli(),
@@ -18,7 +18,8 @@ func FailingToProto(f *registry.FailingDelegation) *clusterpb.FailingDelegation 
 	}
 }
 
-// failingOf returns what the weekly tests have on record about a domain, nil if nothing.
+// failingOf returns the failure that the weekly tests have recorded for a domain, or nil if there
+// is none.
 func failingOf(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) *clusterpb.FailingDelegation {
 	if domain, found := tx.Domain(name); found && tld.Policy.Automation.Checks {
 		if f, isFailing := tx.Failing(domain); isFailing {
@@ -28,7 +29,7 @@ func failingOf(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) *c
 	return nil
 }
 
-// failingEvidence returns a record as lines for people.
+// failingEvidence describes a failing delegation in lines for people.
 func failingEvidence(f *clusterpb.FailingDelegation) []string {
 	if f == nil {
 		return nil

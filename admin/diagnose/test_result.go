@@ -55,7 +55,7 @@ type TestResult struct {
 	Answers  []ServerAnswer `json:"answers"`
 }
 
-// Finding is a registry.Finding as people and programs get it.
+// Finding is a registry.Finding in the form that is shown to people and programs.
 type Finding struct {
 	Code     string `json:"code"`
 	Severity string `json:"severity"`
@@ -65,7 +65,7 @@ type Finding struct {
 	Evidence string `json:"evidence,omitempty"`
 }
 
-// ServerAnswer is an address that serves the domain.
+// ServerAnswer describes the answer from one name server address that serves the domain.
 type ServerAnswer struct {
 	Server  string `json:"server"`
 	Address string `json:"address"`

@@ -8,11 +8,12 @@ import (
 	"cadastre/registry/idn"
 )
 
-// maxSelections bounds the different tags and properties that classes are made from. Each takes a pass
-// over the repertoire.
+// maxSelections bounds the number of different tags and properties that classes are made from. Each
+// of them takes a pass over the table's repertoire.
 const maxSelections = 256
 
-// class returns the places in c.codePoints of the members of a class. Callers do not change the result.
+// class returns the members of a class as a bit set, in which bit i stands for c.codePoints[i].
+// Callers must not change the result.
 func (c *compiler) class(e *element) (*big.Int, error) {
 	if e.name == "class" {
 		return c.simpleClass(e)
@@ -111,7 +112,8 @@ func (c *compiler) listedClass(e *element) (*big.Int, error) {
 	return set, nil
 }
 
-// classRanges compiles a class. A range may span code points that no label of the table can have.
+// classRanges compiles a class to ranges of code points. A range may span code points that no label
+// of the table can have.
 func (c *compiler) classRanges(e *element) (ranges []idn.Range, err error) {
 	set, err := c.class(e)
 	if err != nil {

@@ -29,7 +29,8 @@ type Compiled struct {
 	Entries int
 }
 
-// Compile reads a table in either form. A tag and a name, unless they are "", replace those of the file.
+// Compile reads a table in XML or in the plain form. tag and name, unless they are "", replace the
+// tag and the name in the file.
 func Compile(file io.Reader, tag, name string) (*Compiled, error) {
 	text, err := io.ReadAll(io.LimitReader(file, maxFileBytes+1))
 	if err != nil {

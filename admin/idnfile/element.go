@@ -30,7 +30,8 @@ type element struct {
 	shape      shape
 }
 
-// shape is what RFC 7940 lets an element have, as lists of names. All may have a comment and a ref.
+// shape is what RFC 7940 allows an element to have. The attributes and children are lists of names,
+// separated by spaces. Every element may also have the attributes comment and ref.
 type shape struct {
 	attributes, children string
 	hasText              bool
@@ -42,7 +43,8 @@ const (
 )
 
 func shapeOf(parent, name string) shape {
-	declared := "count" // only what is declared has a name, and only what is matched a count
+	// Only an element that is declared has a name, and only an element that is matched has a count.
+	declared := "count"
 	switch {
 	case parent == "rules":
 		declared = "name"
@@ -92,7 +94,8 @@ func shapeOf(parent, name string) shape {
 
 func isListed(list, name string) bool { return strings.Contains(" "+list+" ", " "+name+" ") }
 
-// parseElements returns the element <lgr>. It refuses all that has no place in RFC 7940.
+// parseElements parses the file and returns its element <lgr>. It refuses everything that RFC 7940
+// does not allow.
 func parseElements(text []byte) (*element, error) {
 	document := &element{shape: shape{children: "lgr"}}
 	open := []*element{document}
@@ -180,7 +183,8 @@ func (e *element) attribute(name string) string {
 	return ""
 }
 
-// oneOf returns which of the attributes the element has, or "". They exclude each other.
+// oneOf returns which of the named attributes the element has, or "" if it has none. It is an error
+// to have more than one.
 func (e *element) oneOf(names ...string) (found string, err error) {
 	for _, name := range names {
 		if e.has(name) {
@@ -205,7 +209,7 @@ func (e *element) child(name string) *element {
 
 func (e *element) content() string { return strings.Join(strings.Fields(string(e.text)), " ") }
 
-// size counts the elements within this one.
+// size counts the descendants of the element.
 func (e *element) size() (count int) {
 	for _, child := range e.children {
 		count += 1 + child.size()

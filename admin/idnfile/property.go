@@ -11,7 +11,8 @@ import (
 	"cadastre/registry/idn/unicode15"
 )
 
-// scriptNames has the scripts in common use by their codes (ISO 15924). Others go by their full names.
+// scriptNames maps the ISO 15924 codes of the scripts in common use to their names. Other scripts
+// must be given by their full names.
 var scriptNames = map[string]string{
 	"Arab": "Arabic", "Armn": "Armenian", "Bali": "Balinese", "Beng": "Bengali", "Bopo": "Bopomofo", "Cans": "Canadian_Aboriginal",
 	"Cher": "Cherokee", "Cyrl": "Cyrillic", "Deva": "Devanagari", "Ethi": "Ethiopic", "Geor": "Georgian", "Grek": "Greek",
@@ -21,7 +22,7 @@ var scriptNames = map[string]string{
 	"Tfng": "Tifinagh", "Thaa": "Thaana", "Tibt": "Tibetan", "Zinh": "Inherited", "Zyyy": "Common",
 }
 
-// bidiClasses are those that a label can have (RFC 5893 section 2).
+// bidiClasses are the Bidi classes that the code points of a label can have (RFC 5893 section 2).
 var bidiClasses = map[string]bidi.Class{
 	"L": bidi.L, "R": bidi.R, "AL": bidi.AL, "AN": bidi.AN, "EN": bidi.EN, "ES": bidi.ES, "CS": bidi.CS, "ET": bidi.ET,
 	"ON": bidi.ON, "BN": bidi.BN, "NSM": bidi.NSM,
