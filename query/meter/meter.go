@@ -1,8 +1,9 @@
-// Package meter counts the queries and commands that one node answers, by month and TLD, until the
-// replicated state has them. Counts leave in numbered batches. A batch is on disk before it is
-// offered, and is offered until the state has its number: none counts twice, and a node that is
-// killed loses at most its last second. The same batches carry how long answers took (timing.go) and
-// when the node offered its services (uptime.go).
+// Package meter counts the queries and commands that one node answers, by month and TLD, and keeps
+// the counts until the replicated state has them. The counts are offered to the state machine in
+// numbered batches. A batch is on disk before it is offered, and is offered until the state has its
+// number. So nothing is counted twice, and a node that is killed loses at most its last second. The
+// same batches carry how long answers took (timing.go) and when the node offered its services
+// (uptime.go).
 //
 // Start with meter.go.
 package meter
@@ -26,8 +27,8 @@ import (
 const (
 	// saveInterval is how often counts go to disk.
 	saveInterval = time.Second
-	// manualInterval is how often the month is looked at under a manual clock, which may jump at
-	// any time.
+	// manualInterval is how often the current month is checked under a manual clock, which may jump
+	// at any time.
 	manualInterval = 50 * time.Millisecond
 )
 
@@ -38,19 +39,19 @@ type viewer interface {
 // Config holds the dependencies and settings of a Meter.
 type Config struct {
 	NodeID string
-	// Dir takes the file of counts.
+	// Dir is the directory for the file of counts.
 	Dir    string
 	Viewer viewer
-	// Drain hands over, and forgets, what a service has counted by itself because it has no time
-	// for a call with each query.
+	// Drain calls add with the counts that a service has kept by itself, and resets them. It is for
+	// a service that has no time to call the Meter for each query.
 	Drain func(add func(tld string, activity registry.Activity, count uint64))
 	// Serves reports whether the node offers a service now.
 	Serves func(registry.Service) bool
 	Logger *slog.Logger
 }
 
-// subject is the key of a count. TLDs and registrars are those of the state, so that no client can
-// make them many.
+// subject is the key of a count. It holds only TLDs and registrars that exist in the state, so that
+// no client can inflate the number of keys.
 type subject struct {
 	month    report.Month
 	tld      registry.DomainName
@@ -58,36 +59,38 @@ type subject struct {
 	by       registry.RegistrarID
 }
 
-// Meter is safe for concurrent use. A nil one counts nothing.
+// Meter holds a node's counts. It is safe for concurrent use. A nil Meter counts nothing.
 type Meter struct {
 	cfg Config
 
-	saving sync.Mutex // held before mu, and while the disk is waited for
+	saving sync.Mutex // locked before mu, and held while waiting for the disk
 	batch  *fsmpb.ActivityBatch
-	// month is the month of the last Drain, to which the next one belongs.
+	// month is the month at the last call of Config.Drain. The counts of the next call belong to
+	// this month.
 	month report.Month
 
 	timings [registry.Timings][registry.TimingClasses]atomic.Uint64
-	// periods belong to Run.
+	// periods has the current period of availability of each service. Only Run uses it.
 	periods [registry.LastService + 1]period
 
 	mu        sync.Mutex
-	open      map[subject]uint64 // in no batch yet
-	uptimes   []*fsmpb.Uptime    // likewise
+	open      map[subject]uint64 // the counts that are in no batch yet
+	uptimes   []*fsmpb.Uptime    // the uptimes that are in no batch yet
 	isUnsaved bool
 }
 
-// Open returns a meter with the counts that the node had when it ended.
+// Open returns a meter with the counts that the node had saved when it last stopped.
 func Open(cfg Config) *Meter {
 	m := &Meter{cfg: cfg, open: map[subject]uint64{}}
-	if err := m.load(); err != nil { // no reason to stay down
+	if err := m.load(); err != nil { // lost counts are no reason not to start the node
 		cfg.Logger.Error("the last counts of queries and commands are lost", "error", err)
 	}
 	return m
 }
 
-// Count counts a request about domains once for each TLD that they are under. One that names none
-// counts for all TLDs. by is who asks, if it is a registrar.
+// Count counts a request about domains once for each TLD that the domains are under. A request that
+// names no domain counts for all TLDs. by is the registrar that asks, if any; it is recorded only
+// for creates.
 func (m *Meter) Count(activity registry.Activity, by registry.RegistrarID, domains ...string) {
 	if activity != registry.ActivityDomainCreate {
 		by = ""
@@ -95,8 +98,8 @@ func (m *Meter) Count(activity registry.Activity, by registry.RegistrarID, domai
 	m.count(subject{activity: activity, by: by}, domains, len(domains) == 0)
 }
 
-// CountShared is Count for names such as those of hosts, which serve all TLDs if they are under
-// none.
+// CountShared is like Count, for names such as those of hosts. If none of the names is under a TLD
+// of the registry, the request counts for all TLDs.
 func (m *Meter) CountShared(activity registry.Activity, names ...string) {
 	m.count(subject{activity: activity}, names, true)
 }
@@ -105,7 +108,7 @@ func (m *Meter) count(s subject, names []string, isShared bool) {
 	if m == nil {
 		return
 	}
-	_ = m.cfg.Viewer.View(func(tx *store.ReadTx) error { // fails only while the node ends
+	_ = m.cfg.Viewer.View(func(tx *store.ReadTx) error { // fails only while the node shuts down
 		tlds := make([]registry.DomainName, 0, 4)
 		for _, name := range names {
 			if tld := nearestTLD(tx, name); tld != "" && !slices.Contains(tlds, tld) {
@@ -130,7 +133,8 @@ func (m *Meter) add(s subject, count uint64) {
 	m.isUnsaved = true
 }
 
-// nearestTLD returns the nearest TLD above a name as a client wrote it, valid or not; "" for none.
+// nearestTLD returns the registry's nearest TLD above a name, or "" if there is none. The name is
+// as a client wrote it, and need not be valid.
 func nearestTLD(tx *store.ReadTx, name string) (nearest registry.DomainName) {
 	name = strings.ToLower(strings.TrimSuffix(name, "."))
 	if strings.ContainsFunc(name, func(r rune) bool { return r > '~' }) {
@@ -146,8 +150,9 @@ func nearestTLD(tx *store.ReadTx, name string) (nearest registry.DomainName) {
 	return nearest
 }
 
-// presentMonth goes by this machine's clock, since registry time stands still on a node that is cut
-// off and answers on.
+// presentMonth returns the month in which to count a request. Unless the clock is manual, it goes
+// by this machine's clock, because registry time stands still on a node that is cut off from the
+// cluster and keeps answering.
 func presentMonth(tx *store.ReadTx) report.Month {
 	if tx.ClockMode() == registry.ClockManual {
 		return report.MonthOf(tx.ClockGoal())
@@ -162,7 +167,7 @@ func (m *Meter) drain() (after time.Duration) {
 	month := m.month
 	after = saveInterval
 	keepsTimings := false
-	_ = m.cfg.Viewer.View(func(tx *store.ReadTx) error { // fails only while the node ends
+	_ = m.cfg.Viewer.View(func(tx *store.ReadTx) error { // fails only while the node shuts down
 		m.month = presentMonth(tx)
 		if tx.ClockMode() != registry.ClockSystem {
 			after = manualInterval
@@ -180,7 +185,7 @@ func (m *Meter) drain() (after time.Duration) {
 	return after
 }
 
-// Run keeps the counts on disk until ctx is done, and then once more.
+// Run saves the counts to disk regularly until ctx is done, and then one last time.
 func (m *Meter) Run(ctx context.Context) error {
 	var savedAt time.Time
 	for hasFailed := false; ; {

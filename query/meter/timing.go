@@ -9,17 +9,19 @@ import (
 	"cadastre/store"
 )
 
-// probeInterval is how often at most a change is picked whose way into the zone is timed.
+// probeInterval is the interval in which at most one change is picked, to time how long it takes to
+// reach the zone.
 const probeInterval = time.Second
 
-// Time counts how long an answer took.
+// Time records how long an answer took.
 func (m *Meter) Time(timing registry.Timing, took time.Duration) {
 	if m != nil {
 		m.timings[timing][registry.TimingClass(took)].Add(1)
 	}
 }
 
-// drainTimings takes over what Time has counted. Older feature levels keep no timings.
+// drainTimings moves what Time has recorded into the counts of the month. If isKept is false, as at
+// older feature levels, it discards the timings.
 func (m *Meter) drainTimings(month report.Month, isKept bool) {
 	for timing := range m.timings {
 		for class := range m.timings[timing] {
@@ -35,12 +37,13 @@ func keepsRealTimes(tx *store.ReadTx) bool {
 	return tx.FeatureLevel() >= registry.LevelServiceLevels && tx.ClockMode() == registry.ClockSystem
 }
 
-// probe is a change that waits for its publication.
+// probe is a change that is being timed, and that waits for its publication in a zone.
 type probe struct {
 	index uint64
 	at    time.Time
-	// publications is how many the zone has had. A name that changes again while it waits looks
-	// younger than the probe, although nothing was published.
+	// publications is the number of publications that the zone had when the probe began. It is
+	// needed because a name that changes again while it waits looks younger than the probe,
+	// although nothing was published.
 	publications uint64
 }
 
@@ -50,13 +53,14 @@ func (p probe) isPublished(tx *store.ReadTx, tld registry.DomainName) bool {
 	return !isBehind || oldest > p.index && tx.ZoneState(tld).Publications > p.publications
 }
 
-// probes holds those of each zone, oldest first. None is kept beyond the last bound of the classes,
-// so a zone has a few thousand at most.
+// probes holds the probes of each zone, oldest first. No probe is kept for longer than the highest
+// bound of the timing classes, so a zone has a few thousand at most.
 type probes map[registry.DomainName][]probe
 
-// TimeUpdates times the way of changes to this node and into its zones, until ctx is done. The
-// channels signal that names became dirty and that a publication was applied. New changes are picked
-// while earlier ones wait, so that a zone that stalls weighs as much as one that does not.
+// TimeUpdates measures how long changes take to reach this node and its zones, until ctx is done.
+// dirty signals that names have changed and await publication, and published that a publication was
+// applied. New changes are picked while earlier ones still wait, so that a zone that stalls gets as
+// many samples as a zone that does not.
 func (m *Meter) TimeUpdates(ctx context.Context, dirty, published <-chan struct{}) {
 	waiting := probes{}
 	changes := dirty
@@ -74,7 +78,7 @@ func (m *Meter) TimeUpdates(ctx context.Context, dirty, published <-chan struct{
 		case <-ticker.C:
 			if changes == nil {
 				select {
-				case <-dirty: // it is of the past second, and its time is not known
+				case <-dirty: // drop this signal: it is from the past second, and its exact time is not known
 				default:
 				}
 			}
@@ -88,7 +92,7 @@ func (m *Meter) TimeUpdates(ctx context.Context, dirty, published <-chan struct{
 
 // probe counts the probes whose changes are published, and starts new ones if there was a change.
 func (m *Meter) probe(waiting probes, isChanged bool, now time.Time) {
-	_ = m.cfg.Viewer.View(func(tx *store.ReadTx) error { // fails only while the node ends
+	_ = m.cfg.Viewer.View(func(tx *store.ReadTx) error { // fails only while the node shuts down
 		if !keepsRealTimes(tx) {
 			return nil
 		}

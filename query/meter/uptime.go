@@ -12,18 +12,20 @@ const (
 	// maxSampleGap is the longest time between two samples for which a node counts as available: a
 	// process that stood still for longer did not answer either.
 	maxSampleGap = 10 * time.Second
-	// maxKeptUptimes bounds the periods that a node keeps while it cannot reach a leader. Periods
-	// without a gap are joined, so this many take thousands of outages.
+	// maxKeptUptimes limits the periods that a node keeps while it cannot reach a leader. Periods
+	// without a gap are joined, so it takes thousands of outages to reach the limit.
 	maxKeptUptimes = 10_000
 )
 
-// period is a time in which every sample found a service available. It is zero if the last did not.
+// period is a span of time in which every sample found a service available. It is zero if the last
+// sample found the service unavailable.
 type period struct{ from, to time.Time }
 
 // sample extends or ends the present period of each service. With isLast it ends all of them.
 func (m *Meter) sample(now time.Time, isLast bool) {
 	isKept := false
-	_ = m.cfg.Viewer.View(func(tx *store.ReadTx) error { isKept = keepsRealTimes(tx); return nil }) // fails only while the node ends
+	// fails only while the node shuts down
+	_ = m.cfg.Viewer.View(func(tx *store.ReadTx) error { isKept = keepsRealTimes(tx); return nil })
 	if m.cfg.Serves == nil || !isKept {
 		return
 	}
@@ -54,7 +56,8 @@ func (m *Meter) addUptime(next *fsmpb.Uptime) {
 			if last.GetToMs() != next.GetFromMs() {
 				break
 			}
-			m.uptimes[i] = &fsmpb.Uptime{Service: last.GetService(), FromMs: last.GetFromMs(), ToMs: next.GetToMs()} // a save may be reading the old one
+			// replaced and not changed, because a save may be reading the old message
+			m.uptimes[i] = &fsmpb.Uptime{Service: last.GetService(), FromMs: last.GetFromMs(), ToMs: next.GetToMs()}
 			return
 		}
 	}

@@ -45,8 +45,8 @@ type State struct {
 // Of is InZone for UTC.
 func Of(tx *store.ReadTx, d *registry.Domain) []State { return InZone(tx, d, time.UTC) }
 
-// InZone returns the states of a domain, the most important first, with the times for staff in the
-// zone. There is at least one.
+// InZone returns the states of a domain, the most important first. There is at least one. Times in
+// State.ForStaff are given in the time zone.
 func InZone(tx *store.ReadTx, d *registry.Domain, zone *time.Location) (all []State) {
 	if d = d.Shown(); d.Phase != registry.PhaseNone {
 		return []State{deletion(tx, d, zone)}
@@ -87,7 +87,8 @@ func IsExpired(d *registry.Domain) bool {
 	return d.Phase == registry.PhaseNone && !d.ExpiryGraceEndsAt.IsZero()
 }
 
-// withLastDay adds until when the name can be renewed or restored, or that this day has passed.
+// withLastDay returns s with the last day on which the name can be renewed or restored, or with the
+// remark that this day has passed. verb is "renewed" or "restored".
 func withLastDay(tx *store.ReadTx, d *registry.Domain, zone *time.Location, s State, verb string) State {
 	if until := house.LastDay(tx, d); until.After(tx.Now()) {
 		s.Until, s.ForStaff = until, s.ForStaff+"; can be "+verb+" until "+deadline(until, zone)
@@ -97,8 +98,8 @@ func withLastDay(tx *store.ReadTx, d *registry.Domain, zone *time.Location, s St
 	return s
 }
 
-// hasPassed reports whether a period of the domain has ended, not counting the time that it gets
-// back after a freeze or a lock.
+// hasPassed reports whether a period of the domain that was to last until end is over, even with
+// the time that the domain gets back after a freeze or a lock.
 func hasPassed(tx *store.ReadTx, d *registry.Domain, end time.Time) bool {
 	end, _ = tx.Postponed(d.TLD, cmp.Or(d.PeriodsAsOf, d.CreatedAt), end)
 	return !end.After(cmp.Or(d.PausedAt, tx.Now()))

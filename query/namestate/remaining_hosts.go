@@ -8,7 +8,8 @@ import (
 	"cadastre/zone"
 )
 
-// maxHostsRead is far more than a name has that is not a hoster's.
+// maxHostsRead limits the subordinate hosts that RemainingHosts reads. Only a hoster's name has
+// anywhere near that many.
 const maxHostsRead = 100
 
 // RemainingHosts returns the hosts in or below a name on serverHold whose addresses stay in the zone,
@@ -32,7 +33,8 @@ func RemainingHosts(tx *store.ReadTx, d *registry.Domain) (remaining []string) {
 	return remaining
 }
 
-// RemainingHostsText says in a sentence what that means.
+// RemainingHostsText returns a sentence that lists the result of RemainingHosts and says why these
+// hosts still resolve.
 func RemainingHostsText(hosts []string) string {
 	return "These hosts still resolve, because other names use them as name servers: " + strings.Join(hosts, ", ")
 }

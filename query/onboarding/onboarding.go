@@ -148,8 +148,8 @@ func activation(r *registry.Registrar) Item {
 	return item
 }
 
-// Tests returns the operations that the registrar has to show: those on contacts and hosts only if
-// one of its TLDs uses such objects.
+// Tests returns the operations that the registrar has to perform in its technical test. Operations
+// on contacts and hosts are included only if one of its TLDs uses such objects.
 func Tests(tx *store.ReadTx, r *registry.Registrar) (items []Item) {
 	hasContacts := false
 	hasHosts := false

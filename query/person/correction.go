@@ -10,15 +10,18 @@ import (
 )
 
 const (
-	// MaxAtOldMailbox is far above the contacts of one customer. With three names of 100 characters each, they
-	// fill half of an EPP answer.
+	// MaxAtOldMailbox limits the result of AtOldMailbox. It is far above the number of contacts of
+	// one customer. That many contacts, with three names of 100 characters each, fill half of an
+	// EPP answer.
 	MaxAtOldMailbox = 1000
-	// namesOfContactShown are enough to recognise a contact by.
+	// namesOfContactShown is the number of names that WithNames lists, which is enough to recognise
+	// a contact.
 	namesOfContactShown = 3
 )
 
-// AtOldMailbox returns the other contacts through which the mailbox of a house registrar's contact still
-// acts once that contact has the given e-mail address. It stops at MaxAtOldMailbox.
+// AtOldMailbox is for changing the e-mail address of old, a contact of the house registrar, to
+// email. It returns the other contacts for which the old address can still act after the change, at
+// most MaxAtOldMailbox.
 func AtOldMailbox(tx *store.ReadTx, old *registry.Contact, email string) (others []*registry.Contact) {
 	if tx.AddressKeyOf(email) == tx.AddressKeyOf(old.Email) {
 		return nil
@@ -32,7 +35,8 @@ func AtOldMailbox(tx *store.ReadTx, old *registry.Contact, email string) (others
 	return others
 }
 
-// WithNames returns the id of a contact with the first names that use it.
+// WithNames returns the id of a contact, followed in parentheses by the first domain names that use
+// it.
 func WithNames(tx *store.ReadTx, id registry.ContactID) string {
 	var names []string
 	for _, name := range tx.ContactUsers(id, namesOfContactShown+1) {
@@ -47,8 +51,9 @@ func WithNames(tx *store.ReadTx, id registry.ContactID) string {
 	return string(id) + " (" + strings.Join(names, ", ") + ")"
 }
 
-// Corrected returns another of a person's contacts with the new values wherever it has the old ones.
-// A postal address is one value, so that no street ends up in another town.
+// Corrected carries the correction from old to wanted over to other, another contact of the same
+// person. It returns a copy of other with the new values wherever other has the old ones. A postal
+// address counts as one value, so that no street ends up in another town.
 func Corrected(tx *store.ReadTx, other, old, wanted *registry.Contact) *registry.Contact {
 	next := *other
 	if wanted.Email != old.Email && tx.AddressKeyOf(other.Email) == tx.AddressKeyOf(old.Email) {

@@ -13,28 +13,33 @@ import (
 	"cadastre/store"
 )
 
-// Erasure is what staff get to confirm.
+// Erasure is a suggested erasure, which staff have to confirm.
 type Erasure struct {
 	// Command lists the contacts and versions, if the feature level allows that.
 	Command *fsmpb.ContactErase
-	// Contacts has the named contact first.
+	// Contacts is the plan for each contact. The contact that staff have named comes first.
 	Contacts []privacy.PlannedErasure
 }
 
-// candidate is a contact that may have versions of the person.
+// candidate is a contact that may have versions that describe the person who is to be erased.
 type candidate struct {
 	roid registry.ROID
-	// versions begin with the latest. isComplete is false if there are older ones.
+	// versions are the contact's versions, the latest first. isComplete is false if older versions
+	// were left out.
 	versions   []privacy.ContactVersion
 	isComplete bool
-	// isKept and isChosen are set if staff have left it out, or have said which versions go.
+	// isKept is set if staff have left the contact out of the erasure. isChosen is set if they have
+	// said which of its versions to erase.
 	isKept, isChosen bool
 	remark           string
 }
 
-// SuggestErasure plans the erasure of the person whom the named contact describes now, or did when it was
-// deleted, in that contact and in its copies. take replaces the suggestion for a contact, or adds one:
-// each entry is an id or a ROID, optionally followed by a colon and the numbers of versions, as in "jane-1:2-3".
+// SuggestErasure plans the erasure of a person from the contact that asked names and from the
+// copies of that contact. The person is whoever the contact describes now, or described when it was
+// deleted.
+//
+// Each entry of take replaces the suggestion for a contact, or adds a contact. An entry is an id or
+// a ROID, optionally followed by a colon and the numbers of versions, as in "jane-1:2-3".
 func SuggestErasure(tx *store.ReadTx, asked *fsmpb.ContactErase, take []string) (*Erasure, error) {
 	named, err := privacy.ContactToErase(tx, asked)
 	if err != nil {
@@ -68,10 +73,11 @@ func SuggestErasure(tx *store.ReadTx, asked *fsmpb.ContactErase, take []string) 
 	return &Erasure{Command: command, Contacts: plan}, err
 }
 
-// choice is an entry of take.
+// choice matches an entry of SuggestErasure's take that has version numbers.
 var choice = regexp.MustCompile(`^(.+):(\d{1,9})(?:-(\d{1,9}))?$`)
 
-// candidatesOf returns the named contact, those that staff have added, and the copies and originals of all.
+// candidatesOf returns the named contact, the contacts that staff have added with take, and the
+// copies and originals of all these. The named contact comes first.
 func candidatesOf(tx *store.ReadTx, named registry.ROID, keep, take []string) (all []*candidate, err error) {
 	var roids []registry.ROID
 	hasAllCopies := true
@@ -110,7 +116,7 @@ func candidatesOf(tx *store.ReadTx, named registry.ROID, keep, take []string) (a
 		return nil, core.Refuse(registry.CodeParameterPolicy, "id", string(named),
 			"the contact has more than %d copies and further contacts, which is more than one erasure covers: set a retention period instead", most)
 	}
-	related, _ := tx.RelatedContacts(named) // an erased one may be left out, too
+	related, _ := tx.RelatedContacts(named) // keep may also name a related contact that is already erased
 	kept, err := privacy.ContactsToKeep(tx, slices.Concat(roids[1:], related), keep)
 	if err != nil {
 		return nil, err
@@ -128,7 +134,9 @@ func candidatesOf(tx *store.ReadTx, named registry.ROID, keep, take []string) (a
 	return all, nil
 }
 
-// choose marks the versions with the numbers from first to last, or all. The oldest has the number 1.
+// choose marks the versions with the numbers from first to last as the person's own, or all
+// versions if first is empty. The oldest version has the number 1. text is the whole entry of take,
+// for errors.
 func (c *candidate) choose(text, first, last string) error {
 	from := 1
 	to := len(c.versions)
@@ -147,7 +155,8 @@ func (c *candidate) choose(text, first, last string) error {
 			"the contact has the versions 1 to %d, the oldest first; see: cadastre history %s", len(c.versions), c.roid)
 	}
 	c.isChosen = true
-	for from > 1 && c.versions[len(c.versions)-from+1].Contact.IsNameless() { // which no search can find
+	// include the nameless versions just before, which no search can find
+	for from > 1 && c.versions[len(c.versions)-from+1].Contact.IsNameless() {
 		from--
 	}
 	for n := from; n <= to; n++ {
@@ -157,7 +166,8 @@ func (c *candidate) choose(text, first, last string) error {
 	return nil
 }
 
-// doubtAboutChoice names the chosen versions that do not look like the latest of them.
+// doubtAboutChoice returns a remark that names the chosen versions that do not look like the same
+// person as the later chosen ones, or "" if there are none.
 func (c *candidate) doubtAboutChoice() string {
 	person := &Person{}
 	var numbers []int
@@ -177,7 +187,9 @@ func (c *candidate) doubtAboutChoice() string {
 	return "your choice may have two people: " + privacy.NameVersions(numbers) + " and the later ones do not look alike"
 }
 
-// recognise marks the versions that describe the person, and follows the person from one to the next.
+// recognise marks the versions of all candidates that describe the person, and returns what is
+// known of the person. Each marked version adds traits by which more versions may be recognised, so
+// it repeats until it finds no more.
 func recognise(tx *store.ReadTx, all []*candidate, onlyFormer bool) *Person {
 	person := &Person{}
 	named := all[0]
@@ -202,8 +214,9 @@ func recognise(tx *store.ReadTx, all []*candidate, onlyFormer bool) *Person {
 	return person
 }
 
-// recognise reports whether it has marked further versions. One whose name is erased has only values
-// that the next one has too, so it goes with that.
+// recognise marks further versions of the candidate that may be the person's, and reports whether
+// it has marked any. A version whose name is erased has only values that the next version has too,
+// so it is marked together with that version.
 func (c *candidate) recognise(person *Person) (hasMarked bool) {
 	if !slices.ContainsFunc(c.versions, func(v privacy.ContactVersion) bool { return !v.IsOwn }) {
 		return false // or each of thousands of copies would compare all those before it again
@@ -239,7 +252,8 @@ func (c *candidate) recognise(person *Person) (hasMarked bool) {
 
 func isOwn(v privacy.ContactVersion) bool { return v.IsOwn }
 
-// confirmed returns the contact as the command lists it.
+// confirmed returns the candidate's entry for the ContactErase command, and may set c.remark.
+// isNamed is set for the contact that staff have named.
 func (c *candidate) confirmed(tx *store.ReadTx, person *Person, isNamed, onlyFormer bool) *fsmpb.ConfirmedContact {
 	out := &fsmpb.ConfirmedContact{Roid: string(c.roid), LastIndex: tx.LastVersionOf(c.roid).Index}
 	others := 0
@@ -257,7 +271,7 @@ func (c *candidate) confirmed(tx *store.ReadTx, person *Person, isNamed, onlyFor
 	out.IsWhole = len(out.GetVersions()) > 0 && others == 0 && (c.isComplete || c.isChosen)
 	switch {
 	case !isNamed || c.isChosen:
-	case onlyFormer && others > 0: // they go whoever's they were
+	case onlyFormer && others > 0: // the other versions are erased too, whoever they describe
 		out.IsWhole, c.remark = true, fmt.Sprintf("this includes versions that may be another person's, %d of %d", others, len(c.versions))
 	case onlyFormer, out.GetIsWhole(), tx.IsErased(c.roid):
 		out.IsWhole = true

@@ -12,21 +12,24 @@ import (
 	"cadastre/registry/idn/unicode15"
 )
 
-// minFirstNameBytes keeps an initial from linking two people.
+// minFirstNameBytes is the least length of a first name in a mailbox trait. It keeps a mere initial
+// from linking two people.
 const minFirstNameBytes = 3
 
 // Person is what is known of one person from versions of contacts. The zero value is nobody.
 type Person struct{ known map[trait]bool }
 
+// trait is a value of a contact by which a person may be recognised.
 type trait struct{ kind, value string }
 
-// The kinds of traits. Staff read the first three.
+// The kinds of traits. The first three are shown to staff, as Likeness.Sign.
 const (
 	number = "identity number"
 	name   = "name"
 	// mailbox is an e-mail address that spells the first word of the name. It survives a marriage.
 	mailbox = "first name and e-mail address"
-	// These link nobody by themselves. Resellers enter their own address.
+	// These traits do not identify a person by themselves. Resellers, for one, enter their own
+	// e-mail address.
 	address, telephone, issuer, organisation = "address", "telephone", "issuer", "organisation"
 )
 
@@ -60,7 +63,7 @@ func traitsOf(c *registry.Contact) (traits []trait) {
 	return traits
 }
 
-// Add takes the contact to describe the person.
+// Add adds the traits of a contact that describes the person.
 func (p *Person) Add(c *registry.Contact) {
 	if p.known == nil {
 		p.known = map[trait]bool{}
@@ -72,11 +75,13 @@ func (p *Person) Add(c *registry.Contact) {
 
 // Likeness is the result of comparing a contact with a person.
 type Likeness struct {
-	// Sign is what they have in common, such as "name", or "" if that is nothing.
+	// Sign is the strongest identifying trait that the contact and the person share, such as
+	// "name", or "" if there is none.
 	Sign string
 	// HasOtherNumber is set if they have different identity numbers of one type and country.
 	HasOtherNumber bool
-	// HasOtherOrganisation is set if the contact names an organisation, and none of the person's.
+	// HasOtherOrganisation is set if the contact names an organisation, and none that is known of
+	// the person.
 	HasOtherOrganisation bool
 	// MayBeNamesake is set if they have only the name in common.
 	MayBeNamesake bool

@@ -14,15 +14,15 @@ import (
 	"cadastre/store"
 )
 
-// AbuseFigures are the reports that came in a month about the names of one registrar.
+// AbuseFigures sum up the abuse reports that came in one month about the names of one registrar.
 type AbuseFigures struct {
 	Registrar registry.RegistrarID
 	Reports   int
 	// Names counts the distinct names that were reported.
 	Names int
-	// ByCategory and ByState count reports; the state is that of now.
+	// ByCategory and ByState count the reports. ByState goes by the state that a report has now.
 	ByCategory, ByState map[string]int
-	// MedianWait is the time from receipt to decision, of those that are decided.
+	// MedianWait is the median time from receipt to decision among the decided reports.
 	MedianWait time.Duration
 
 	names map[registry.DomainName]bool

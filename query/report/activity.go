@@ -11,7 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// activityHeader has, after its first two columns, one for each registry.Activity.
+// activityHeader is the header line of the activity report. After the first two columns, it has one
+// for each registry.Activity.
 const activityHeader = "operational-registrars,zfa-passwords,whois-43-queries,web-whois-queries,searchable-whois-queries," +
 	"dns-udp-queries-received,dns-udp-queries-responded,dns-tcp-queries-received,dns-tcp-queries-responded," +
 	"srs-dom-check,srs-dom-create,srs-dom-delete,srs-dom-info,srs-dom-renew,srs-dom-rgp-restore-report,srs-dom-rgp-restore-request," +
@@ -39,7 +40,7 @@ func writeActivity(tx *store.ReadTx, r *Request, end time.Time, w io.Writer) err
 	return err
 }
 
-// appendCounts appends the rest of a line.
+// appendCounts appends the counts to a CSV line, and ends the line.
 func appendCounts(line []byte, counts []uint64) []byte {
 	for _, count := range counts {
 		line = strconv.AppendUint(append(line, ','), count, 10)

@@ -8,22 +8,22 @@ import (
 	"cadastre/store"
 )
 
-// charge is a registration, renewal or transfer in its grace period. It is reported when that ends,
-// so that nothing is ever taken back and no count is negative.
+// charge is a registration, renewal or transfer in its grace period. It is reported only when the
+// grace period ends, so that nothing is ever taken back and no count is negative.
 type charge struct {
 	registry.Grace
-	losing registry.RegistrarID // of a transfer
+	losing registry.RegistrarID // the losing registrar, if the charge is for a transfer
 }
 
-// follower goes through the life of one domain.
+// follower holds the state while countDomain goes through the versions of one domain.
 type follower struct {
 	*tally
 	charges             []charge
 	isDeletedInAddGrace bool
 }
 
-// countDomain counts what happened to a domain in the month and returns it as it was at the end, nil if
-// it was not there.
+// countDomain counts what happened to a domain in the month. It returns the domain as it was at the
+// end of the month, or nil if it did not exist then.
 func (t *tally) countDomain(versions store.Life) (last *registry.Domain) {
 	f := follower{tally: t}
 	for at, d := range versions {
@@ -56,8 +56,8 @@ func hasCharge(d *registry.Domain, row uint64) bool {
 	return d != nil && slices.ContainsFunc(d.Graces, func(g registry.Grace) bool { return g.ChargeRow == row })
 }
 
-// recordCharges takes up the grace periods that begin with a version. Those without a charge came
-// from another registry.
+// recordCharges adds the grace periods that begin with the version next to f.charges. It skips
+// grace periods without a charge, which came from another registry.
 func (f *follower) recordCharges(at time.Time, old, next *registry.Domain) {
 	for _, g := range next.Graces {
 		if g.ChargeRow == 0 || hasCharge(old, g.ChargeRow) {
@@ -74,7 +74,8 @@ func (f *follower) recordCharges(at time.Time, old, next *registry.Domain) {
 	}
 }
 
-// change counts what lies between two versions; next is nil for the purge.
+// change counts the events between two successive versions of a domain. next is nil if the domain
+// was purged.
 func (f *follower) change(at time.Time, old, next *registry.Domain) {
 	isDeletion := old.Phase == registry.PhaseNone && (next == nil || next.Phase != registry.PhaseNone)
 	if isDeletion {
@@ -84,7 +85,8 @@ func (f *follower) change(at time.Time, old, next *registry.Domain) {
 		if hasCharge(next, c.ChargeRow) {
 			return false
 		}
-		// A deletion undoes all that runs. A transfer undoes automatic renewals, and ends the other periods early.
+		// A deletion undoes all charges whose grace period still runs. A transfer undoes automatic
+		// renewals, and ends the other grace periods early.
 		if !c.EndsAt.After(at) || !isDeletion && c.Kind != registry.GraceAutoRenew {
 			f.settle(earlier(at, c.EndsAt), c)
 		}
@@ -100,7 +102,8 @@ func (f *follower) change(at time.Time, old, next *registry.Domain) {
 		f.count(at, next.Sponsor, restored)
 	case old.Phase == registry.PhasePendingRestore && next.Phase == registry.PhaseRedemption:
 		f.count(at, next.Sponsor, restoredNoReport)
-	case old.Phase == registry.PhasePendingRestore && next.ExpiresAt.After(old.ExpiresAt): // by a year, without a grace period
+	case old.Phase == registry.PhasePendingRestore && next.ExpiresAt.After(old.ExpiresAt):
+		// the restore renewed the name by a year, without a grace period
 		f.count(at, next.Sponsor, netRenews)
 	case old.Transfer.IsPending() && next.Transfer != nil && next.Transfer.Status == registry.TransferClientRejected:
 		f.count(at, next.Transfer.Requester, gainingNacked)
@@ -108,7 +111,8 @@ func (f *follower) change(at time.Time, old, next *registry.Domain) {
 	}
 }
 
-// settle counts a charge that stands, for the registrar that paid it.
+// settle counts a charge that can no longer be undone, for the registrar that paid it, if at is in
+// the month.
 func (t *tally) settle(at time.Time, c charge) {
 	if !t.isInMonth(at) {
 		return

@@ -9,12 +9,12 @@ import (
 	"cadastre/store"
 )
 
-// maxRecentUses bounds the uses that are remembered so as not to be sorted again: most names share
-// a few servers.
+// maxRecentUses limits the size of nameServers.recent, which keeps the same use from being given to
+// the sorter again and again. Most names share a few servers.
 const maxRecentUses = 1 << 14
 
-// serverUse is a name server that a domain uses. A host object is its sponsor's; by is set for an
-// attribute, which has none.
+// serverUse is a name server that a domain uses. A host object counts for its own sponsor, and by
+// is empty. A host attribute has no sponsor, so by is the sponsor of the domain.
 type serverUse struct {
 	name registry.DomainName
 	by   registry.RegistrarID
@@ -50,7 +50,8 @@ func (s *nameServers) add(d *registry.Domain) error {
 	return nil
 }
 
-// each calls fn once for every name server, with whose it was.
+// each calls fn once for every distinct name server, with the registrar for which the server
+// counts. The sponsors of host objects are read from past.
 func (s *nameServers) each(ctx context.Context, past *store.Past, fn func(registry.RegistrarID)) error {
 	next, stop := iter.Pull(past.EachHost)
 	defer stop()

@@ -1,8 +1,10 @@
-// Package report makes the monthly reports: transactions and activity of a TLD as ICANN's registry
-// agreement asks for them (specification 3), its service levels and abuse reports, and the statement
-// of a registrar's account. They
-// follow from the state alone. What the history cannot tell, how many queries and commands were
-// answered, each node counts in package meter until a tick has carried it into the state.
+// Package report makes the monthly reports: the transactions and the activity of a TLD as ICANN's
+// registry agreement asks for them (specification 3), the TLD's service levels and abuse reports,
+// and the statement of a registrar's account.
+//
+// The reports follow from the state alone. The history cannot tell how many queries and commands
+// were answered, so each node counts them in package meter, and a tick carries the counts into the
+// state.
 //
 // Start with report.go.
 package report
@@ -61,8 +63,9 @@ func (r *Request) FileName() string {
 	return fmt.Sprintf("%s-%s-%s.csv", subject, r.Kind, r.Month.Begin().Format("200601"))
 }
 
-// Check refuses a request that names anything but what its report is of. Who may see a report is
-// decided by what the request names.
+// Check refuses a request unless it names exactly the subject of its report: a registrar for a
+// statement, and a TLD for the others. This matters because who may see a report is decided by what
+// the request names.
 func (r *Request) Check() error {
 	switch {
 	case r.Kind == AccountStatement && (r.Registrar == "" || r.TLD != ""):
@@ -75,7 +78,8 @@ func (r *Request) Check() error {
 	return nil
 }
 
-// Calendar returns the registry's own for a statement. The other reports are for ICANN, and in UTC.
+// Calendar returns the calendar of the report: the registry's own for a statement, and otherwise
+// nil, which stands for UTC. The other reports are for ICANN.
 func (r *Request) Calendar(tx *store.ReadTx) registry.Calendar {
 	if r.Kind == AccountStatement {
 		return tx.Calendar()
@@ -83,7 +87,7 @@ func (r *Request) Calendar(tx *store.ReadTx) registry.Calendar {
 	return nil
 }
 
-// Write writes a report as CSV (RFC 4180). That of the present month reaches up to now.
+// Write writes a report as CSV (RFC 4180). A report of the present month covers the time up to now.
 func Write(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) error {
 	if err := r.Check(); err != nil {
 		return err

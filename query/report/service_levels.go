@@ -118,7 +118,8 @@ func downtimeLevel(line ServiceLevel, within period, up, limit time.Duration) Se
 	return line
 }
 
-// timingLevel gives as the percentile the bound of the class that it falls into.
+// timingLevel fills in line from the counts of the timing classes. As the measured percentile, it
+// gives the bound of the class into which the percentile falls.
 func timingLevel(line ServiceLevel, classes []uint64, percentile uint64, limit time.Duration) ServiceLevel {
 	line.Limit = strconv.FormatInt(limit.Milliseconds(), 10)
 	line.Unit = "ms"
@@ -151,7 +152,8 @@ func timingLevel(line ServiceLevel, classes []uint64, percentile uint64, limit t
 	return line
 }
 
-// percentOf rounds down, so that only the whole is 100.
+// percentOf formats part as a percentage of whole. It rounds down, so that only the whole gives
+// 100.
 func percentOf(part, whole float64) string {
 	return fmt.Sprintf("%.3f", math.Floor(part*100_000/whole)/1000)
 }

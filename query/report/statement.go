@@ -27,8 +27,9 @@ type Statement struct {
 	Opening, Closing, Balance money.Amount
 }
 
-// ReadStatement calls fn for the entries of a registrar's account from an instant on and before
-// another, the oldest first. A zero time is no bound, and an empty currency is that of the main account.
+// ReadStatement calls fn for the entries of a registrar's account whose time is at or after from
+// and before to, the oldest first. A zero time means no bound, and an empty currency selects the
+// main account.
 func ReadStatement(
 	ctx context.Context, tx *store.ReadTx, id registry.RegistrarID, currency string, from, to time.Time, fn func(*Entry) error,
 ) (Statement, error) {
@@ -41,8 +42,8 @@ type Place struct {
 	Balance money.Amount
 }
 
-// ContinueStatement is ReadStatement for the entries after a place, unless that is zero. It reads
-// none before the place.
+// ContinueStatement is like ReadStatement, but begins after the given place and reads no entry
+// before it. With a zero place, it is the same as ReadStatement.
 func ContinueStatement(
 	ctx context.Context, tx *store.ReadTx, id registry.RegistrarID, currency string, from, to time.Time, after Place, fn func(*Entry) error,
 ) (s Statement, err error) {
@@ -87,9 +88,10 @@ func ContinueStatement(
 	return s, err
 }
 
-// placeBefore returns a place of an account at or before the last entry that precedes an instant. It
-// takes the end of the last month that was closed by then, unless the present is nearer: from there
-// it goes back, so that an account whose months are not closed is not read from its first day.
+// placeBefore returns a place from which to read an account: at or before its last entry that
+// precedes at. That is the end of the last closed month before at, unless the present is nearer. In
+// that case it goes back from the present balance, so that an account whose months are not closed
+// is not read from its first day.
 func placeBefore(ctx context.Context, tx *store.ReadTx, registrar *registry.Registrar, s Statement, at time.Time) (Place, error) {
 	closed, isClosed := tx.ClosedMonth(min(tx.Books().Closed, tx.Calendar().MonthOf(at).Add(-1)))
 	known := registrar.CreatedAt

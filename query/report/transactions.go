@@ -17,18 +17,18 @@ import (
 // maxYears is the longest period that has a column.
 const maxYears = 10
 
-// column is one of those with counts in the report of transactions.
+// column is the index of a count in a line of the transactions report.
 type column int
 
 const (
 	totalDomains column = iota
 	totalNameServers
-	netAdds   // for one year; those for more follow
+	netAdds   // the column for one year; the columns for longer periods follow
 	netRenews = netAdds + maxYears
 )
 
-// The registry keeps no disputes about transfers, and grants no exemptions from the limit of
-// refunds: their columns stay zero.
+// The blank names are columns that stay zero: the registry keeps no disputes about transfers, and
+// grants no exemptions from the limit of refunds.
 const (
 	gainingSuccessful column = netRenews + maxYears + iota
 	gainingNacked
@@ -74,8 +74,9 @@ func (t *tally) line(id registry.RegistrarID) *[columnCount]uint64 {
 	return t.lines[id]
 }
 
-// writeTransactions walks over all names and hosts, because the report counts the distinct name
-// servers in use. A counter for those would slow down every create.
+// writeTransactions writes the transactions report. It walks over all names and hosts, because the
+// report counts the distinct name servers in use. Keeping a counter of those in the state would
+// slow down every create.
 func writeTransactions(ctx context.Context, tx *store.ReadTx, r *Request, end time.Time, w io.Writer) (err error) {
 	t := &tally{tx: tx, begin: r.Month.Begin(), end: end, lines: map[registry.RegistrarID]*[columnCount]uint64{}}
 	servers := newNameServers(r.Dir)
@@ -106,8 +107,9 @@ func writeTransactions(ctx context.Context, tx *store.ReadTx, r *Request, end ti
 	return err
 }
 
-// csv has a line for each registrar that is allowed in the TLD or has something to report there.
-// ICANN compares the names with IANA's, so that none is changed for the sake of spreadsheets.
+// csv returns the report, with a line for each registrar that is allowed in the TLD or has
+// something to report there. ICANN compares the registrars' names with IANA's, so no name is
+// altered to make it safe for spreadsheets.
 func (t *tally) csv(tld registry.DomainName, registrars []*registry.Registrar) []byte {
 	out := transactionsHeader()
 	var totals [columnCount]uint64
@@ -119,17 +121,19 @@ func (t *tally) csv(tld registry.DomainName, registrars []*registry.Registrar) [
 		for i, count := range line {
 			totals[i] += count
 		}
-		present, _ := t.tx.Registrar(registrar.ID) // so that a number for which ICANN refuses the report can be put right
+		// take the present IANA ID, so that a wrong one, for which ICANN refuses the report, can be
+		// corrected
+		present, _ := t.tx.Registrar(registrar.ID)
 		out = fmt.Appendf(out, `"%s",%s`, strings.ReplaceAll(registrar.Name, `"`, `""`), unlessZero(uint64(present.IANAID)))
 		out = appendCounts(out, line[:])
 	}
 	return appendCounts(append(out, "Totals,"...), totals[:])
 }
 
-// Unnumbered returns the names of the registrars that a report of transactions has without an IANA
-// number.
+// Unnumbered returns the names of the registrars that have no IANA ID in a transactions report.
 func Unnumbered(transactions []byte) (names []string) {
-	rows, _ := csv.NewReader(bytes.NewReader(transactions)).ReadAll() // it was written above
+	// tally.csv wrote the report, so it is valid
+	rows, _ := csv.NewReader(bytes.NewReader(transactions)).ReadAll()
 	for i, row := range rows {
 		if isTotal := i == len(rows)-1; row[1] == "" && !isTotal {
 			names = append(names, row[0])

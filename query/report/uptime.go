@@ -56,7 +56,8 @@ func later(a, b time.Time) time.Time {
 	return b
 }
 
-// nodes returns those that offered the service in the month, and the members that did before.
+// nodes returns, sorted, the nodes that offered the service in the month, and the present members
+// of the cluster that offered it in the month before.
 func (u *uptimes) nodes(tx *store.ReadTx) []string {
 	nodes := slices.Collect(maps.Keys(u.ofNode))
 	for node := range u.earlier {
@@ -82,7 +83,7 @@ func (u *uptimes) dutyOf(tx *store.ReadTx, node string) period {
 	return duty
 }
 
-// covered returns how much of a period at least so many of the nodes were available.
+// covered returns for how much of the period within at least needed of the nodes were available.
 func (u *uptimes) covered(within period, nodes []string, needed int) (total time.Duration) {
 	type step struct {
 		at time.Time
@@ -97,7 +98,7 @@ func (u *uptimes) covered(within period, nodes []string, needed int) (total time
 	slices.SortFunc(steps, func(a, b step) int { return cmp.Or(a.at.Compare(b.at), a.by-b.by) })
 	up := 0
 	for i, s := range steps {
-		if up += s.by; up >= needed { // so it is not the last step
+		if up += s.by; up >= needed { // a node is still up, so this is not the last step
 			part := period{later(s.at, within.from), steps[i+1].at}
 			if part.to.After(within.to) {
 				part.to = within.to
