@@ -12,11 +12,14 @@ import (
 )
 
 const (
-	// maxContacts is the number of contacts in a result. Each one that staff get is a record in the log.
+	// maxContacts is the most contacts in one result. Each contact that staff get is recorded in
+	// the disclosure log.
 	maxContacts = 20
-	// maxScannedContacts is about half a second's worth.
+	// maxScannedContacts limits the contacts that one search reads. That many take about half a
+	// second.
 	maxScannedContacts = 1_000_000
-	// maxListedUses and maxCountedUses bound the names that are given and counted for a contact.
+	// maxListedUses and maxCountedUses limit the domain names that are listed and counted for a
+	// contact.
 	maxListedUses, maxCountedUses = 3, 50
 )
 
@@ -25,7 +28,7 @@ type FoundContact struct {
 	ID      string `json:"id"`
 	Sponsor string `json:"sponsor"`
 	Uses    Uses   `json:"used_by"`
-	// Look opens the contact to whoever searched.
+	// Look allows whoever searched to see the contact's personal data.
 	Look history.Look `json:"-"`
 }
 
@@ -36,7 +39,8 @@ type Uses struct {
 	HasMore bool     `json:"count_is_partial"`
 }
 
-// UsesOf returns the domains of a contact; with a registrar, only those that it sponsors.
+// UsesOf returns the domains that use a contact. If registrar is not empty, only the domains that
+// it sponsors are included.
 func UsesOf(tx *store.ReadTx, id registry.ContactID, registrar registry.RegistrarID) Uses {
 	uses := Uses{First: []string{}}
 	read := 0
@@ -102,7 +106,8 @@ func (q *Query) findContacts(ctx context.Context, tx *store.ReadTx, r *Result) e
 	return q.findPastContacts(ctx, tx, "", r)
 }
 
-// record sends the records together, so that they take one round trip.
+// record records in the disclosure log that staff see the contacts, and sets the Look of each. It
+// sends the records concurrently, so that they take one round trip.
 func (q *Query) record(ctx context.Context, contacts []FoundContact) error {
 	errs := make([]error, len(contacts))
 	var all sync.WaitGroup

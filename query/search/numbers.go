@@ -8,9 +8,11 @@ import (
 )
 
 const (
-	// minNumberDigits keeps a few digits from finding many strangers.
+	// minNumberDigits is the least number of digits in a search for a number. With fewer, a search
+	// would find many unrelated people.
 	minNumberDigits = 6
-	// maxDecodedContacts bounds a search for a number, which reads each contact whole.
+	// maxDecodedContacts limits the contacts that a search for a number reads, because such a
+	// search decodes each contact whole.
 	maxDecodedContacts = 100_000
 )
 
@@ -24,7 +26,8 @@ func plainNumber(text string) string {
 	}, strings.ToLower(text))
 }
 
-// typedNumber returns the identity or telephone number that the text may be, or "".
+// typedNumber returns the text as a plainNumber if it may be an identity or telephone number, and
+// otherwise "".
 func typedNumber(text string) string {
 	digits := 0
 	for _, r := range text {

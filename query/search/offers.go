@@ -22,8 +22,9 @@ type Offer struct {
 	PriceMinor int64  `json:"-"`
 }
 
-// Offers returns the name that the text is, or those of which it is the label, as far as they can
-// be registered now without a token. A registrar's people get that registrar's TLDs and prices.
+// Offers returns the names for a text that can be registered now without an allocation token. The
+// text is a whole name, or a label that is tried in each TLD. A registrar's people get that
+// registrar's TLDs and prices.
 func Offers(tx *store.ReadTx, p *registry.Person, text string) (offers []Offer) {
 	typed, err := registry.ParseTypedName(text)
 	if err != nil {

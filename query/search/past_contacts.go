@@ -14,7 +14,8 @@ import (
 )
 
 const (
-	// pastCursor begins a value of Query.After with which the search of the history goes on. An id has at most 16 characters.
+	// pastCursor is the prefix of a Query.After that continues the search of the history. No
+	// contact id can be mistaken for it, because an id has at most 16 characters.
 	pastCursor = "in-the-history-from:"
 	// maxScannedHistories bounds the contacts and versions that one call reads.
 	maxScannedHistories = 100_000
@@ -27,11 +28,13 @@ type PastContact struct {
 	IsDeleted bool     `json:"deleted"`
 	Versions  []int    `json:"versions" doc:"The versions that the text finds. The oldest is 1."`
 	Take      []string `json:"take,omitempty" doc:"If the latest version is not among them, it may be another person's. Give this to the erasure then."`
-	// NameAndTown are those of the last version found.
+	// NameAndTown has the name and the town from the last version that was found.
 	NameAndTown string `json:"-"`
 }
 
-// findPastContacts is for staff, who must find all that is held about a person. Each contact is recorded as a look.
+// findPastContacts searches deleted contacts and earlier versions, beginning at the id fromID. It
+// is only for staff, who must find all that is held about a person. Each contact that it finds is
+// recorded in the disclosure log.
 func (q *Query) findPastContacts(ctx context.Context, tx *store.ReadTx, fromID string, r *Result) error {
 	if q.Person.Registrar != "" {
 		return nil
@@ -52,7 +55,8 @@ func (q *Query) findPastContacts(ctx context.Context, tx *store.ReadTx, fromID s
 	lastID := ""
 	lastFound := map[string]*registry.Contact{}
 	tx.EachPastContact(fromID, func(id string, roid registry.ROID, past []*registry.Contact) bool {
-		if id != lastID && (len(r.PastContacts) >= maxContacts || read >= maxScannedHistories) { // an id's contacts stay together
+		// contacts that had the same id stay on one page
+		if id != lastID && (len(r.PastContacts) >= maxContacts || read >= maxScannedHistories) {
 			r.NextContacts = pastCursor + id
 			return false
 		}
@@ -102,7 +106,8 @@ func (c *PastContact) Summary() string {
 	return "changed since; " + text
 }
 
-// findSiteRequests lists for staff the requests on the site that have the address and belong to no contact.
+// findSiteRequests lists for staff the requests on the site that have the search text as their
+// e-mail address and belong to no contact.
 func (q *Query) findSiteRequests(ctx context.Context, tx *store.ReadTx, r *Result) error {
 	for _, request := range tx.PortalRequestsOf(tx.AddressKeyOf(strings.TrimSpace(q.Text))) {
 		if request.Kind == registry.RequestErasure || request.State == registry.RequestApproved {

@@ -1,6 +1,6 @@
 // Package search finds domains by a part of their name, contacts by the words of their names,
 // organisations and e-mail addresses, and the prices of free names. It scans the state and keeps no
-// index, so a search costs writes nothing, and there is no copy of personal data to erase.
+// index, so searching adds no cost to writes, and there is no copy of personal data to erase.
 //
 // Start with search.go.
 package search
@@ -25,9 +25,10 @@ import (
 const (
 	// maxTextBytes is more than any domain name or e-mail address has.
 	maxTextBytes = 255
-	// maxDomains is the number of domains in a result. A list with the filter "contains" has all.
+	// maxDomains is the most domains in a result. To get all, list the domains with the filter
+	// "contains".
 	maxDomains = 20
-	// maxScannedNames is about half a second's worth.
+	// maxScannedNames limits the names that one search reads. That many take about half a second.
 	maxScannedNames = 3_000_000
 	// contextInterval is the number of rows between two checks of the context.
 	contextInterval = 1 << 14
@@ -40,7 +41,8 @@ type Query struct {
 	After string
 	// Person is who searches. A registrar's people find only that registrar's objects.
 	Person *registry.Person
-	// Reader records the contacts that staff find. Without one they find none.
+	// Reader records in the disclosure log the contacts that staff find. If it is nil, staff find
+	// no contacts.
 	Reader *history.Reader
 }
 
@@ -64,7 +66,8 @@ type FoundDomain struct {
 	Statuses []string `json:"statuses"`
 }
 
-// Run makes the search. It returns contacts to staff only after that is on record.
+// Run makes the search. It returns contacts to staff only after the disclosure log has recorded
+// them.
 func (q *Query) Run(ctx context.Context, tx *store.ReadTx) (*Result, error) {
 	if strings.TrimSpace(q.Text) == "" || len(q.Text) > maxTextBytes || !utf8.ValidString(q.Text) {
 		return nil, &registry.Error{
@@ -122,7 +125,9 @@ type rankedName struct {
 	name string
 }
 
-// keepBest adds a name to the sorted maxDomains best, if it is among them.
+// keepBest inserts a name into best, the sorted list of the maxDomains best names, if it ranks high
+// enough. Names that begin with the search text (isAtStart) rank first, and then shorter names
+// before longer ones.
 func keepBest(best []rankedName, name []byte, isAtStart bool) []rankedName {
 	rank := len(name)
 	if bytes.Contains(name, []byte(idn.Prefix)) {

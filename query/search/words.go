@@ -15,8 +15,9 @@ type words struct {
 	words [][]byte
 	// folded is the buffer for the texts of one contact.
 	folded []byte
-	// letters remembers how characters are folded, each at its number modulo the length. Folding one
-	// takes a hundred times as long as looking it up, and the names of a country have few.
+	// letters caches how characters are folded, each at the index of its code point modulo the
+	// length. Folding a character takes a hundred times as long as looking it up, and the names of
+	// one country use few characters.
 	letters [1 << 13]letter
 }
 
@@ -47,8 +48,8 @@ func (w *words) areIn(texts [][]byte) bool {
 	return true
 }
 
-// beginsWord reports whether the word occurs where no ASCII letter or digit precedes one. So it is
-// found anywhere in scripts that put no spaces between names.
+// beginsWord reports whether word occurs in text other than in the middle of a run of ASCII letters
+// and digits. So a word is found anywhere in scripts that put no spaces between names.
 func beginsWord(text, word []byte) bool {
 	isInWord := func(c byte) bool { return c >= 'a' && c <= 'z' || c >= '0' && c <= '9' }
 	for from := 0; ; from++ {
@@ -84,13 +85,15 @@ func (w *words) appendFolded(folded, text []byte) []byte {
 	return folded
 }
 
-// plainLetters has the Latin letters that Unicode does not decompose, as people type them elsewhere.
+// plainLetters maps the Latin letters that Unicode does not decompose to what people type for them
+// in other countries.
 var plainLetters = map[rune]string{'ß': "ss", 'æ': "ae", 'œ': "oe", 'ø': "o", 'ł': "l", 'đ': "d", 'ð': "d", 'þ': "th", 'ı': "i", 'ħ': "h"}
 
 func foldLetter(typed rune) string {
 	const firstAccent, lastAccent = 0x300, 0x36f
 	var folded []byte
-	text := registry.FoldName("0" + string(typed) + "0") // a blank is kept only between other characters
+	// the zeros protect a blank, which FoldName keeps only between other characters
+	text := registry.FoldName("0" + string(typed) + "0")
 	for _, r := range norm.NFD.String(text[1 : len(text)-1]) {
 		switch {
 		case r < utf8.RuneSelf:

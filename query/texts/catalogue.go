@@ -29,7 +29,8 @@ var builtIn embed.FS
 // English is the language that has every text.
 const English = "en"
 
-// countryTable has an operator's own names for countries, by their codes.
+// countryTable is the table of the catalogue in which an operator gives their own names for
+// countries, by country code.
 const countryTable = "country"
 
 // Catalogue has the texts by language and key. A key is a table's name, a dot, and a key in it.
@@ -41,7 +42,8 @@ func BuiltIn() fs.FS {
 	return files
 }
 
-// Load reads the built-in texts, and over them those of the directory, if one is named.
+// Load reads the built-in texts and then, unless dir is empty, the texts in dir, which override
+// them.
 func Load(dir string) (Catalogue, error) {
 	c := Catalogue{}
 	if err := c.read(BuiltIn(), nil); err != nil || dir == "" {
@@ -61,7 +63,8 @@ func (c Catalogue) Missing(tag string) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(c[English])), func(key string) bool { return Locale{Catalogue: c, Language: tag}.find(key) != "" })
 }
 
-// read adds files. Unless originals is nil, each text must be one of them, with the same placeholders.
+// read adds the texts of the TOML files in files. Unless originals is nil, each text must have a
+// key that is in originals, and the same placeholders as the text there.
 func (c Catalogue) read(files fs.FS, originals map[string]string) error {
 	return fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
 		switch isHidden := name != "." && strings.HasPrefix(path.Base(name), "."); {
@@ -117,13 +120,15 @@ func placeholders(text string) []string {
 	return slices.Compact(slices.Sorted(slices.Values(regexp.MustCompile(`\{\w+\}`).FindAllString(text, -1))))
 }
 
-// maxAcceptBytes bounds the header with a browser's languages.
+// maxAcceptBytes limits how much of a browser's Accept-Language header is read.
 const maxAcceptBytes = 256
 
-// Choose returns the first language that the catalogue has of those chosen, and then of a header
-// Accept-Language. It returns "" if there is none.
+// Choose returns the first language that the catalogue has, trying first the languages in chosen
+// and then those of accepted, an Accept-Language header. It returns "" if the catalogue has none of
+// them.
 func (c Catalogue) Choose(accepted string, chosen ...string) string {
-	tags, _, _ := language.ParseAcceptLanguage(accepted[:min(len(accepted), maxAcceptBytes)]) // a bad header names none
+	// a bad header gives no tags
+	tags, _, _ := language.ParseAcceptLanguage(accepted[:min(len(accepted), maxAcceptBytes)])
 	for _, tag := range tags {
 		chosen = append(chosen, strings.ToLower(tag.String()))
 	}
@@ -141,8 +146,9 @@ func (c Catalogue) Choose(accepted string, chosen ...string) string {
 	return ""
 }
 
-// nearest returns the catalogue's variety of a language, such as pt-br for pt or nb for no, and "" if it has
-// none in the reader's script. The matcher alone would also answer with English, before the reader's next choice.
+// nearest returns the catalogue's variety of a language, such as pt-br for pt or nb for no, and ""
+// if it has none in the reader's script. It considers only varieties of the wanted language,
+// because the matcher alone would also answer with English, ahead of the reader's next choice.
 func (c Catalogue) nearest(wanted language.Tag) string {
 	base := func(tag language.Tag) string {
 		found, _, _ := language.Macro.Make(tag.String()).Raw()

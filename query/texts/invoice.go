@@ -10,17 +10,20 @@ import (
 )
 
 // An invoice must read the same for years and on every node. So the billing settings keep a copy of
-// the operator's texts for it, and no node reads them from its own files.
+// the operator's invoice texts, and no node reads these texts from its own files.
 
-// invoiceFile has all that an invoice needs of a built-in language.
+// invoiceFile is the file that has all texts that an invoice needs, in the directory of a built-in
+// language.
 const invoiceFile = "invoice.toml"
 
-// ForInvoices returns the built-in texts of invoices, with the registry's own over them.
+// ForInvoices returns a Locale with the built-in texts of invoices, overridden by the registry's
+// own texts.
 func ForInvoices(tag string, own []registry.InvoiceText) Locale {
 	c := Catalogue{tag: {}}
 	general, _, _ := strings.Cut(tag, "-")
 	for _, candidate := range []string{English, general} {
-		_ = c.readFile(BuiltIn(), candidate+"/"+invoiceFile, nil) // most languages have none, and a test reads the others
+		// most languages have no such file, and a test reads the files that exist
+		_ = c.readFile(BuiltIn(), candidate+"/"+invoiceFile, nil)
 	}
 	for _, t := range own {
 		c[tag][t.Key] = t.Text
@@ -39,7 +42,8 @@ func (c Catalogue) InvoiceTexts(tag string) (found []registry.InvoiceText) {
 	return found
 }
 
-// CheckInvoiceTexts refuses a text that does not fit, and a language without any for invoices.
+// CheckInvoiceTexts refuses a text that is empty, has an unknown key or has other placeholders than
+// the English text. It also refuses a language that has no texts for invoices.
 func CheckInvoiceTexts(tag string, own []registry.InvoiceText) error {
 	originals := ForInvoices("", nil).Catalogue[English]
 	for _, t := range own {

@@ -20,7 +20,8 @@ type Locale struct {
 	Zone *time.Location
 }
 
-// find lets "de" stand in for "de-ch".
+// find returns the text with the key in the reader's language, or "". It falls back to the general
+// language, such as "de" for "de-ch", but not to English.
 func (l Locale) find(key string) string {
 	general, _, _ := strings.Cut(l.Language, "-")
 	return cmp.Or(l.Catalogue[l.Language][key], l.Catalogue[general][key])
@@ -67,7 +68,8 @@ func (l Locale) Date(at time.Time) string {
 	return l.fill("site.date", "year", at.Format("2006"), "month", at.Format("01"), "day", at.Format("02"))
 }
 
-// LongDate is Date with the name of the month. A language that lacks those texts gets Date, and so no English word.
+// LongDate is like Date, but with the name of the month. For a language that lacks the texts for
+// this, it returns Date, so that no English word appears.
 func (l Locale) LongDate(at time.Time) string {
 	at = at.In(cmp.Or(l.Zone, time.UTC))
 	month := l.find("month." + strings.ToLower(at.Month().String()))

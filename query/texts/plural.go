@@ -8,7 +8,8 @@ import (
 	"golang.org/x/text/language"
 )
 
-// The names of the texts for a number of years. A language has those for two and for few only if it needs them.
+// The endings of the keys of the texts for a number of years. A language has the texts for two and
+// for few years only if its grammar needs them.
 const (
 	oneYear   = ".one_year"
 	twoYears  = ".two_years"

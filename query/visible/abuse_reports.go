@@ -9,7 +9,8 @@ import (
 // AbuseReport is a report that the viewer sees. Only staff of all TLDs see any.
 type AbuseReport struct {
 	registry.AbuseReport
-	// These take the place of those in AbuseReport, which are empty.
+	// These fields replace the fields of the same names in the embedded AbuseReport, which are
+	// empty.
 	Details, Reporter, Reason Text
 }
 
@@ -29,7 +30,8 @@ func (v *View) AbuseReport(id string) (*AbuseReport, bool) {
 	return abuseReportOf(stored), true
 }
 
-// AbuseReports yields the open or the decided reports after a report's cursor, the oldest first.
+// AbuseReports yields the decided reports if isDecided is set, and otherwise the open ones, the
+// oldest first. It begins after the report whose cursor is after.
 func (v *View) AbuseReports(isDecided bool, after string) iter.Seq[*AbuseReport] {
 	return func(yield func(*AbuseReport) bool) {
 		if v.seesAllTLDs() {

@@ -12,7 +12,7 @@ import (
 // Case is a case that the viewer sees.
 type Case struct {
 	registry.CaseFile
-	// Reason takes the place of that in CaseFile, which is empty.
+	// Reason replaces the Reason of the embedded CaseFile, which is empty.
 	Reason Text
 }
 
@@ -29,7 +29,8 @@ func (v *View) seesCase(file *store.CaseFile) bool {
 	return v.isStaff() && core.SeesCase(v.tx, v.person.Name, v.person.TLDs, file)
 }
 
-// Case returns the case with the id. A hidden case looks like none.
+// Case returns the case with the id. A case that is hidden from the viewer is reported as not
+// found.
 func (v *View) Case(id string) (*Case, bool) {
 	file, found := v.tx.CaseFile(id)
 	if !found || !v.seesCase(file) {
@@ -38,7 +39,7 @@ func (v *View) Case(id string) (*Case, bool) {
 	return caseOf(file), true
 }
 
-// IsCaseIDTaken reports whether a case has the id, also a hidden one. It is for somebody who is
+// IsCaseIDTaken reports whether any case has the id, even a hidden one. It is for staff who are
 // about to open a case with that id, which would be refused.
 func (v *View) IsCaseIDTaken(id string) bool {
 	_, found := v.tx.CaseFile(id)
@@ -50,11 +51,12 @@ type CaseFilter struct {
 	// After is the id of the last case of the page before.
 	After    string
 	OnlyOpen bool
-	// Prefix is what the id begins with, whatever its case.
+	// Prefix is what the id begins with. Upper and lower case are not distinguished.
 	Prefix string
 }
 
-// Cases yields the cases that the viewer sees, by id. It ends early if the viewer's context does.
+// Cases yields the cases that the viewer sees, by id. It stops early if the viewer's context is
+// done.
 func (v *View) Cases(f CaseFilter) iter.Seq[*Case] {
 	return func(yield func(*Case) bool) {
 		prefix := strings.ToLower(f.Prefix)
@@ -66,7 +68,7 @@ func (v *View) Cases(f CaseFilter) iter.Seq[*Case] {
 			}
 			return goesOn && v.viewer.ctx.Err() == nil
 		}
-		switch { // closed cases are kept for good, so the first two ways avoid decoding them
+		switch { // closed cases are kept for good, so the first two branches avoid decoding all of them
 		case prefix != "":
 			v.tx.EachCaseID(func(id []byte) bool {
 				if !hasPrefix(string(id)) {
@@ -125,7 +127,8 @@ func (v *View) HasCaseName(c *Case, name registry.DomainName) bool {
 	return v.isStaff() && v.tx.HasCaseName(c.ID, name)
 }
 
-// CaseSteps yields the changes of a case, the latest first, each with the case as it left it.
+// CaseSteps yields the changes of a case, the latest first, each with the case as it was after the
+// change.
 func (v *View) CaseSteps(c *Case) iter.Seq2[*store.Version, *Case] {
 	return func(yield func(*store.Version, *Case) bool) {
 		if v.isStaff() {

@@ -9,7 +9,8 @@ import (
 // DataRequest is a request for withheld data. Only staff of all TLDs see any.
 type DataRequest struct {
 	registry.DataRequest
-	// These take the place of those in DataRequest, which are empty.
+	// These fields replace the fields of the same names in the embedded DataRequest, which are
+	// empty.
 	Requester, Purpose, Reason Text
 }
 
@@ -29,8 +30,8 @@ func (v *View) DataRequest(id string) (*DataRequest, bool) {
 	return dataRequestOf(stored), true
 }
 
-// DataRequests yields the open or the answered requests, the oldest first. It ends early if the
-// viewer's context does.
+// DataRequests yields the answered requests if isAnswered is set, and otherwise the open ones, the
+// oldest first. It stops early if the viewer's context is done.
 func (v *View) DataRequests(isAnswered bool) iter.Seq[*DataRequest] {
 	return func(yield func(*DataRequest) bool) {
 		if v.seesAllTLDs() {

@@ -13,9 +13,9 @@ import (
 	"cadastre/store"
 )
 
-// Objects returns what the name stands for or stood for, as history.Objects does. Staff of some TLDs
-// are admitted by the name, which a contact or a hidden case may have as its id, so they get only
-// what belongs to a TLD.
+// Objects returns the objects that the name stands for or stood for, as history.Objects does. Staff
+// who are limited to some TLDs get only objects that belong to a TLD. Their access is checked by
+// the name alone, and a contact or a hidden case may have that name as its id.
 func (v *View) Objects(name string) []history.Object {
 	if !v.isStaff() {
 		return nil
@@ -77,7 +77,9 @@ func (v *View) ReasonOf(version *store.Version) Text {
 // keyOfVersion returns the history.KeyOfLook of the contact that has the version.
 func (v *View) keyOfVersion(version *store.Version) string {
 	id := registry.ContactID(version.Key)
-	for _, roid := range v.tx.ROIDsOf(registry.KindContact, id.Key()) { // a deletion has no row that tells the ROID
+	// try each ROID that had the id, because the version of a deletion has no row that tells the
+	// ROID
+	for _, roid := range v.tx.ROIDsOf(registry.KindContact, id.Key()) {
 		if v.tx.VersionMadeAt(roid, version.Place()) != nil {
 			return history.KeyOfLook(v.tx, id, roid)
 		}
@@ -85,7 +87,8 @@ func (v *View) keyOfVersion(version *store.Version) string {
 	return version.Key
 }
 
-// ReasonAt is ReasonOf for the version that the command at a place of the log made of an object, if it made one.
+// ReasonAt returns ReasonOf for the version of an object that the command at a place of the log
+// made. It reports false if that command made no version of the object.
 func (v *View) ReasonAt(roid registry.ROID, place registry.LogPlace) (Text, bool) {
 	version := v.tx.VersionMadeAt(roid, place)
 	if version == nil {
@@ -97,12 +100,15 @@ func (v *View) ReasonAt(roid registry.ROID, place registry.LogPlace) (Text, bool
 // ReasonOfChange returns the reason that came with the command of an entry of the audit log.
 func (v *View) ReasonOfChange(c *store.Change) Text { return v.textOfChange(c, c.Reason) }
 
-// ExplanationOfChange is ReasonOfChange, or for a restore without one the reason in its report.
+// ExplanationOfChange is like ReasonOfChange, but for a restore without a reason it returns the
+// reason in the restore report.
 func (v *View) ExplanationOfChange(c *store.Change) Text {
 	return v.textOfChange(c, reasonIn(&c.Cause))
 }
 
-// textOfChange takes the reason for a decision on a proposal to be about what was proposed.
+// textOfChange returns reason as a Text about the subject of the change, or an empty Text if the
+// viewer may not see it. The reason for a decision on a proposal counts as being about what was
+// proposed.
 func (v *View) textOfChange(c *store.Change, reason string) Text {
 	if reason == "" || !v.seesReason(&c.Cause) {
 		return Text{}
@@ -124,8 +130,8 @@ func reasonIn(c *store.Cause) string {
 	return c.Reason
 }
 
-// seesReason reports whether the viewer may know why a change was made. A registrar reads its own
-// reasons, and those that its messages tell it in any case.
+// seesReason reports whether the viewer may know why a change was made. A registrar sees its own
+// reasons, and the reasons that its poll messages tell it anyway.
 func (v *View) seesReason(c *store.Cause) bool {
 	if v.person.Registrar == "" {
 		return v.isStaff() && core.SeesSecret(v.tx, v.person.Name, v.person.TLDs, c.SecretCase)
@@ -134,8 +140,9 @@ func (v *View) seesReason(c *store.Cause) bool {
 	return isOwn || c.SecretCase == "" && fsm.Rules().Describe(core.CauseVerb(c)).Has(core.TellsReason)
 }
 
-// isToldOfCase reports whether a registrar got the reason of a case's action in a message. Older
-// versions have no mark of a secret case, so the case must be one that it sees now.
+// isToldOfCase reports whether the version was made by an action of a case whose reason the
+// viewer's registrar got in a message. Older versions are not marked when their case is secret, so
+// the case must be one that the registrar sees now.
 func (v *View) isToldOfCase(version *store.Version) bool {
 	if v.person.Registrar == "" || version.Kind != registry.KindDomain || version.SecretCase != "" {
 		return false
@@ -155,7 +162,7 @@ type Note struct {
 	By   string
 	At   time.Time
 	Text Text
-	// Name is what it was written about, and Number tells it from the other notes.
+	// Name is what the note was written about, and Number distinguishes the note from other notes.
 	Name   string
 	Number uint64
 }
@@ -177,8 +184,9 @@ func (v *View) NotesOf(name string, limit int) (notes []Note) {
 	return notes
 }
 
-// NotesOfHistory returns the notes on a name and on the contacts among its objects, the oldest first. Notes are
-// filed under what staff typed, so a contact has those under its ROID, and those under its id while that was its own.
+// NotesOfHistory returns the notes on a name and on the contacts among its objects, the oldest
+// first. Notes are filed under what staff typed. So a contact's notes are those under its ROID, and
+// those under its id from the time when it had that id.
 func (v *View) NotesOfHistory(name string, objects []history.Object, limit int) []Note {
 	notes := v.NotesOf(name, limit)
 	for _, o := range objects {
@@ -199,8 +207,9 @@ func (v *View) NotesOfHistory(name string, objects []history.Object, limit int) 
 	return notes
 }
 
-// ContactArgument returns what names a contact in a command that takes an id or a ROID: its id, unless
-// that would be read as the ROID of another.
+// ContactArgument returns the argument that names a contact in a command that takes an id or a
+// ROID. That is the id, or the contact's ROID if the id would be read as the ROID of another
+// object.
 func (v *View) ContactArgument(id registry.ContactID) string {
 	if holders := v.tx.ROIDsOf(registry.KindContact, id.Key()); len(holders) > 0 && v.tx.FirstVersionOf(registry.ROID(id)) != nil {
 		return string(holders[len(holders)-1])

@@ -66,34 +66,38 @@ func (v *View) UsesWebhooks() bool { return len(v.tx.WebhooksOf(v.person.Registr
 // UsesMaintenance reports whether maintenance is announced.
 func (v *View) UsesMaintenance() bool { return len(v.tx.Maintenances()) > 0 }
 
-// UsesApprovals tells staff whether something takes a second person, or has been proposed.
+// UsesApprovals reports whether any command needs a second person's approval, or anything has been
+// proposed. It is false unless the viewer is staff.
 func (v *View) UsesApprovals() (found bool) {
 	v.tx.EachProposal(stopAtFirst[*registry.Proposal](&found))
 	return v.isStaff() && (found || len(v.tx.ApprovalRules().Groups) > 0)
 }
 
-// UsesAllocationTokens tells staff whether there is such a token, or a launch.
+// UsesAllocationTokens reports whether there is an allocation token or a launch. It is false unless
+// the viewer is staff.
 func (v *View) UsesAllocationTokens() (found bool) {
 	v.tx.EachAllocationToken(stopAtFirst[*registry.AllocationToken](&found))
 	return v.isStaff() && (found || v.UsesLaunches())
 }
 
-// UsesAbuseReports tells staff whether a report has been decided.
+// UsesAbuseReports reports whether an abuse report has been decided. It is false unless the viewer
+// is staff.
 func (v *View) UsesAbuseReports() (found bool) {
 	v.tx.EachAbuseReport(true, "", stopAtFirst[*registry.AbuseReport](&found))
 	return v.isStaff() && found
 }
 
-// UsesDataRequests tells staff whether a request has been answered.
+// UsesDataRequests reports whether a request for data has been answered. It is false unless the
+// viewer is staff.
 func (v *View) UsesDataRequests() (found bool) {
 	v.tx.EachDataRequest(true, stopAtFirst[*registry.DataRequest](&found))
 	return v.isStaff() && found
 }
 
-// UsesErasure tells staff whether something has been erased.
+// UsesErasure reports whether something has been erased. It is false unless the viewer is staff.
 func (v *View) UsesErasure() bool { return v.isStaff() && v.tx.CountErasures() > 0 }
 
-// UsesMail tells staff whether there is mail in any queue.
+// UsesMail reports whether there is mail in any queue. It is false unless the viewer is staff.
 func (v *View) UsesMail() bool {
 	return v.isStaff() && slices.ContainsFunc(store.NoticeQueues(), func(q store.NoticeQueue) bool { return v.tx.CountNotices(q) > 0 })
 }

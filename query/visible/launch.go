@@ -10,21 +10,23 @@ import (
 
 // LaunchFilter selects applications of launch phases. The zero value selects all.
 type LaunchFilter struct {
-	// Name is the name that they ask for.
+	// Name selects the applications for this domain name.
 	Name registry.DomainName
-	// ByName lists rivals one after the other, instead of all by id. The next three fields need it.
+	// ByName sorts the applications by name instead of by id, so that rivals follow each other.
+	// Prefix, AfterID and AfterName apply only with ByName.
 	ByName bool
 	// Prefix is the beginning of the name.
 	Prefix string
 	// AfterID and AfterName are those of the last application of the page before. The name is
 	// needed only if that application is gone.
 	AfterID, AfterName string
-	// Passing is told the id of each application that is read but not visible, and ends the list by returning false.
+	// Passing, if set, is called with the id of each application that is read but hidden from the
+	// viewer. If it returns false, the list ends.
 	Passing func(id string) bool
 }
 
-// LaunchApplications yields applications. A registrar does not learn of its rivals. It ends
-// early if the viewer's context does.
+// LaunchApplications yields the applications that the viewer sees. A registrar does not learn of
+// its rivals' applications. The sequence stops early if the viewer's context is done.
 func (v *View) LaunchApplications(f LaunchFilter) iter.Seq[*registry.Application] {
 	return func(yield func(*registry.Application) bool) {
 		visit := func(a *registry.Application) bool {
@@ -45,7 +47,7 @@ func (v *View) LaunchApplications(f LaunchFilter) iter.Seq[*registry.Application
 				f.AfterName = string(last.Domain.Name)
 			}
 			if f.AfterName > f.Prefix && !strings.HasPrefix(f.AfterName, f.Prefix) {
-				return // the page before has passed all such names
+				return // the previous page has passed all names with the prefix
 			}
 			v.tx.EachApplicationByName(f.Prefix, f.AfterName, f.AfterID, visit)
 		default:

@@ -7,13 +7,14 @@ import (
 	"cadastre/store"
 )
 
-// Message is an entry of a registrar's queue. Its people see it, and staff of all TLDs.
+// Message is an entry of a registrar's poll queue. The registrar's people and staff of all TLDs see
+// it.
 type Message struct {
 	Number uint64
 	At     time.Time
-	// Key is the name or id of what it is about.
+	// Key is the name or id of the object that the message is about.
 	Key string
-	// LowBalance is nil unless it warns of a low balance.
+	// LowBalance is nil unless the message warns of a low balance.
 	LowBalance *registry.LowBalance
 	stored     *registry.PollMessage
 }
@@ -36,8 +37,8 @@ type MessageWriter interface {
 	Message(tx *store.ReadTx, m *registry.PollMessage) (text string, frame []byte, err error)
 }
 
-// ReadMessage returns the sentence of a message, with its reason as Read returns it. Staff get no
-// frame, because that may have all the data of a contact.
+// ReadMessage returns a message as a sentence and as an EPP frame, with its reason as Read returns
+// it. Staff get no frame, because a frame may have all the data of a contact.
 func (v *View) ReadMessage(m *Message, writer MessageWriter) (text string, frame []byte, err error) {
 	shown := *m.stored
 	if shown.Change != nil {

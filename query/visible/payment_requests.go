@@ -19,13 +19,14 @@ import (
 
 // The selections of payment requests.
 const (
-	// RequestsOpen can still buy something, or have a debt.
+	// RequestsOpen selects requests that can still buy something, or have a debt.
 	RequestsOpen = "open"
-	// RequestsOverdue are unpaid, and have a name that has expired or a debt.
+	// RequestsOverdue selects unpaid requests that have an expired name or a debt.
 	RequestsOverdue = "overdue"
-	// RequestsWithCredit have money that has bought nothing, or lack some that was taken back.
+	// RequestsWithCredit selects requests that have money that has bought nothing, or that lack
+	// money because a payment was taken back.
 	RequestsWithCredit = "credit"
-	// RequestsHeld have a name that has outlasted its deadline, and waits for staff.
+	// RequestsHeld selects requests with a name that is past its deadline and waits for staff.
 	RequestsHeld = "held"
 )
 
@@ -88,7 +89,8 @@ func (v *View) PaymentRequest(reference string) (*invoice.PaymentRequest, error)
 	return new(invoice.RequestOf(v.tx, p)), nil
 }
 
-// Invoice is invoice.Read, and gives staff of all TLDs a direct customer's document too, after recording the look.
+// Invoice is like invoice.Read, but also gives a direct customer's document to staff of all TLDs,
+// after recording that in the disclosure log.
 func (v *View) Invoice(id registry.RegistrarID, number string) (*invoice.InvoiceDocument, error) {
 	i, err := invoice.Find(v.tx, id, number)
 	if err != nil || i.Direct == nil || !v.seesAllTLDs() {
@@ -109,7 +111,8 @@ func (v *View) DescribeRequest(p *registry.PaymentRequest) invoice.PaymentReques
 	return invoice.RequestOf(v.tx, p)
 }
 
-// RequestInvoices returns the documents of such a request, without their buyer.
+// RequestInvoices returns the invoices and credit notes of a request that PaymentRequests has
+// yielded, without their buyer.
 func (v *View) RequestInvoices(p *registry.PaymentRequest) []*store.Invoice {
 	all := v.tx.RequestInvoices(p.Reference)
 	for _, i := range all {
@@ -142,7 +145,8 @@ func (v *View) CustomerNames(id registry.ContactID, limit int) (names []*registr
 	return names, nil
 }
 
-// States returns the states of one of the CustomerNames, with times in the zone.
+// States returns the states of a domain that CustomerNames has returned, with times in the time
+// zone.
 func (v *View) States(d *registry.Domain, zone *time.Location) []namestate.State {
 	return namestate.InZone(v.tx, d, zone)
 }
@@ -168,7 +172,8 @@ func (v *View) Customer(number uint64, contact registry.ContactID) (*invoice.Cus
 	return c, nil
 }
 
-// CustomerOfName returns the number of the customer who is billed for a name, and its open request. Both are zero if there is none.
+// CustomerOfName returns the number of the customer who is billed for a name, and the name's open
+// payment request. Each is zero if there is none.
 func (v *View) CustomerOfName(d *registry.Domain) (number uint64, open *invoice.PaymentRequest) {
 	if tld, found := v.tx.TLD(d.TLD); !found || !v.seesAllTLDs() || !core.IsBilledDirectly(v.tx, tld, d) {
 		return 0, nil
@@ -179,7 +184,8 @@ func (v *View) CustomerOfName(d *registry.Domain) (number uint64, open *invoice.
 	return v.tx.CustomerOf(d.Registrant), open
 }
 
-// RetailRegistration returns what a direct customer pays for a free name, and reports whether its TLD bills her.
+// RetailRegistration returns what a direct customer pays for a free name, and reports whether the
+// name's TLD bills direct customers.
 func (v *View) RetailRegistration(name registry.DomainName, years uint32) (price money.Amount, isBilled bool) {
 	tld, found := v.tx.TLDOf(name)
 	seller, hasHouse := v.tx.HouseRegistrar()

@@ -17,14 +17,15 @@ type PaymentFilter struct {
 	// After is the number of the last payment of the page before.
 	After       uint64
 	OnlyWaiting bool
-	// Month is that in which the bank booked it.
+	// Month is the month in which the bank booked the payment.
 	Month registry.Month
-	// Search is a part of its day, amount, registrar, payer, text or reference, whatever the case.
+	// Search is a part of the payment's day, amount, registrar, payer, text or reference. Upper and
+	// lower case are not distinguished.
 	Search string
 }
 
-// Payments yields bank payments by number. Only staff of all TLDs see any. It ends early if the
-// viewer's context does.
+// Payments yields bank payments by number. Only staff of all TLDs see any. It stops early if the
+// viewer's context is done.
 func (v *View) Payments(f PaymentFilter) iter.Seq[invoice.BankPayment] {
 	return func(yield func(invoice.BankPayment) bool) {
 		if !v.seesAllTLDs() {
@@ -68,7 +69,8 @@ func (v *View) Payment(number uint64) (*invoice.BankPayment, error) {
 	return &p, nil
 }
 
-// SimilarRows returns the ledger rows that may already be the bank payment, if it is for that registrar, request or name.
+// SimilarRows returns the ledger rows in which the bank payment may already be booked, supposing
+// that it is meant for id. id is a registrar, the reference of a payment request or a domain name.
 func (v *View) SimilarRows(number uint64, id registry.RegistrarID) []uint64 {
 	stored, found := v.tx.BankPayment(number)
 	if !found || !v.seesAllTLDs() {
@@ -83,7 +85,7 @@ func (v *View) SimilarRows(number uint64, id registry.RegistrarID) []uint64 {
 	return billing.NewTwins(v.tx).RowsLikeShares(stored, []store.BankShare{{PaidFor: id, Amount: stored.Rest()}})
 }
 
-// CountWaitingPayments returns the number of bank payments that wait for a person.
+// CountWaitingPayments returns the number of bank payments that wait for a decision by staff.
 func (v *View) CountWaitingPayments() int {
 	if !v.seesAllTLDs() {
 		return 0

@@ -20,7 +20,8 @@ func (v *View) Plan(number uint64) (*Plan, bool) {
 	return v.plan(p)
 }
 
-// EachPlan calls fn for the plans below a number, the latest first, until it returns false. 0 stands for all.
+// EachPlan calls fn for the visible plans with numbers below before, the latest first, until fn
+// returns false. If before is 0, it begins with the latest plan.
 func (v *View) EachPlan(before uint64, fn func(*Plan) bool) {
 	v.tx.PlansBack(before, func(stored *store.Plan) bool {
 		p, isSeen := v.plan(stored)

@@ -18,9 +18,9 @@ import (
 // Proposal is a proposal that the viewer sees.
 type Proposal struct {
 	*registry.Proposal
-	// Reason takes the place of that in Proposal, which is empty.
+	// Reason replaces the Reason of the embedded Proposal, which is empty.
 	Reason Text
-	// Subject is the name or id that it is about, "" if there is none.
+	// Subject is the name or id that the proposal is about, or "" if there is none.
 	Subject string
 }
 
@@ -35,7 +35,8 @@ func (v *View) proposalOf(stored *registry.Proposal) *Proposal {
 	return p
 }
 
-// Proposal returns the proposal with the number. A hidden proposal looks like none.
+// Proposal returns the proposal with the number. A proposal that is hidden from the viewer is
+// reported as not found.
 func (v *View) Proposal(number uint64) (p *Proposal, found bool) {
 	if stored, exists := v.tx.Proposal(number); exists {
 		p = v.proposalOf(stored)
@@ -80,8 +81,9 @@ func (v *View) EachProposal(f ProposalFilter, fn func(*Proposal) bool) (next uin
 	return next
 }
 
-// OldestUndecided yields what the viewer sees of the oldest undecided proposals. It reads up to
-// limit from each queue, so that many reviews of registrars' orders do not hide those of staff.
+// OldestUndecided yields those of the oldest undecided proposals that the viewer sees. It reads up
+// to limit from each queue, so that many reviews of registrars' orders do not crowd out the
+// proposals of staff.
 func (v *View) OldestUndecided(limit int) iter.Seq[*Proposal] {
 	return func(yield func(*Proposal) bool) {
 		for _, queue := range []store.ProposalQueue{store.QueueOfUnsettled, store.QueueOfStaff, store.QueueOfRegistrars} {
@@ -108,8 +110,8 @@ func (v *View) isUndecided(p *registry.Proposal) bool { return p.IsOpen() && !co
 // IsUndecided reports whether a proposal can still be decided.
 func (v *View) IsUndecided(p *Proposal) bool { return v.isUndecided(p.Proposal) }
 
-// Outline returns the name of the proposed command or call, and what it says without secrets and
-// without free text. The body is nil if this program does not know it.
+// Outline returns the name of the proposed command or call, and its body without secrets and
+// without free text. The body is nil if this program does not know the command or call.
 func (p *Proposal) Outline() (verb string, body proto.Message) {
 	return p.proposed(func(string) string { return "" })
 }

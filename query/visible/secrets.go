@@ -11,11 +11,12 @@ import (
 	"cadastre/store"
 )
 
-// Secrets describes the secrets that still work, in the order of their ids, to staff of all TLDs. An
-// empty kind stands for all. Unless about is empty, it is their holder, their registrar or their name.
+// Secrets describes the secrets that still work, in the order of their ids. Only staff of all TLDs
+// get any. An empty kind stands for all kinds. Unless about is empty, it selects the secrets with
+// that holder, registrar or name.
 //
-// Registrars keep a transfer code on most objects. So the list has those of the house registrar's
-// names, and that of the domain or contact that about names.
+// Registrars keep a transfer code on most objects. So the list has only the transfer codes of the
+// house registrar's names, and the code of the domain or contact that about names.
 func (v *View) Secrets(kind registry.SecretKind, about string) []registry.Secret {
 	if !v.seesAllTLDs() {
 		return nil
@@ -40,7 +41,8 @@ func (v *View) Secrets(kind registry.SecretKind, about string) []registry.Secret
 	if kind == "" || kind == registry.SecretTransferCode || kind == registry.SecretContactCode {
 		v.transferCodes(about, add)
 	}
-	// One id stands for all links of a kind that a recipient has. The latest describes them.
+	// One id stands for all links of a kind that a recipient has. Only the link that expires last
+	// is listed.
 	slices.SortFunc(all, func(a, b registry.Secret) int {
 		return cmp.Or(cmp.Compare(a.ID, b.ID), b.ExpiresAt.Compare(a.ExpiresAt))
 	})
@@ -66,7 +68,7 @@ func (v *View) secretsOfPerson(l *registry.Logins, add func(registry.Secret)) {
 	}
 }
 
-// The makers of the links that no known person has made.
+// The values of Secret.CreatedBy for links that no known person has made.
 const byVisitor, byRegistry = "a visitor", "the registry"
 
 func (v *View) linksOfRequests(add func(registry.Secret)) {
@@ -80,7 +82,8 @@ func (v *View) linksOfRequests(add func(registry.Secret)) {
 	})
 }
 
-// linksInMail reads the notices of the last two weeks, since no link is older.
+// linksInMail calls add for the links in mailed notices. It reads only the notices of the last two
+// weeks, since no valid link is older.
 func (v *View) linksInMail(add func(registry.Secret)) {
 	now := v.tx.LeaderNow()
 	for _, queue := range store.NoticeQueues() {
@@ -100,13 +103,16 @@ func (v *View) linksInMail(add func(registry.Secret)) {
 
 func (v *View) transferCodes(about string, add func(registry.Secret)) {
 	addCode := func(s registry.Secret, p *registry.Provenance, code registry.AuthInfo) {
-		if len(code.Hash) == 0 || !code.ExpiresAt.IsZero() && !code.ExpiresAt.After(v.tx.Now()) { // it expires by the registry's time
+		// a code expires by registry time
+		if len(code.Hash) == 0 || !code.ExpiresAt.IsZero() && !code.ExpiresAt.After(v.tx.Now()) {
 			return
 		}
 		s.Registrar = p.Sponsor
 		s.ExpiresAt = code.ExpiresAt
 		v.findMaker(&s, p.ROID, code.Hash)
-		s.CreatedBy = cmp.Or(code.MadeBy.Agent.String(), code.MadeBy.Person, s.CreatedBy) // the history of an order that waited has its approver
+		// prefer MadeBy, because for an order that waited for approval the history names the
+		// approver
+		s.CreatedBy = cmp.Or(code.MadeBy.Agent.String(), code.MadeBy.Person, s.CreatedBy)
 		add(s)
 	}
 	listed := map[registry.ROID]bool{} // a contact can have many names
@@ -134,7 +140,8 @@ func (v *View) transferCodes(about string, add func(registry.Secret)) {
 	}
 }
 
-// findMaker looks in the history of an object for the change that set its present transfer code.
+// findMaker sets s.CreatedBy and s.CreatedAt from the change in the object's history that set its
+// present transfer code, which has the hash.
 func (v *View) findMaker(s *registry.Secret, roid registry.ROID, hash []byte) {
 	v.tx.HistoryBack(roid, func(version *store.Version) bool {
 		var code registry.AuthInfo
