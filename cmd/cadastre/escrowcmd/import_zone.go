@@ -66,14 +66,16 @@ type ImportSummary struct {
 	Created int `json:"created"`
 	Present int `json:"present"`
 	Refused int `json:"refused"`
-	// Deleted counts the domains that a following TLD loses, and Undelegated those that only leave its zone.
+	// Deleted counts the domains that are deleted from a following TLD. Undelegated counts the
+	// domains that stay registered but leave its zone.
 	Deleted     int `json:"deleted"`
 	Undelegated int `json:"undelegated"`
-	// Incomplete counts what names lack that are here, and NotImported the other records that differ.
+	// Incomplete counts the data that is missing from names that exist here. NotImported counts the
+	// other records in which the zones differ.
 	Incomplete  int    `json:"incomplete"`
 	NotImported int    `json:"not_imported"`
 	Report      string `json:"report,omitempty"`
-	// A dry run has its findings here too.
+	// In a dry run, Findings has the lines of the report.
 	DryRun   bool     `json:"dry_run,omitempty"`
 	Findings []string `json:"findings,omitempty"`
 }

@@ -17,7 +17,7 @@ import (
 	"cadastre/registry"
 )
 
-// reportPause lies between two reports: ICANN limits logins to about one a second.
+// reportPause is the pause between sending two reports. ICANN limits logins to about one a second.
 const reportPause = time.Second
 
 // NewReportCommand returns the command "report".
@@ -184,7 +184,7 @@ func sendReports(ctx context.Context, a *cli.App, client *cli.Client, request *c
 	text := ""
 	for i, kind := range kinds {
 		if i > 0 {
-			_ = pause.For(ctx, reportPause) // the call sees the end of ctx
+			_ = pause.For(ctx, reportPause) // if ctx has ended, the call below fails
 		}
 		request.Kind = kind
 		sent, err := client.ReportSend(ctx, request)

@@ -8,9 +8,9 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// VerifyFullDeposit checks the files of one deposit as "escrow verify" does, and refuses all but an
-// intact full one of the TLD. It only prints what ICANN's tests find in the data, because a country code
-// need not pass them. keyFile is needed for an encrypted deposit.
+// VerifyFullDeposit checks the files of one deposit as "escrow verify" does. It fails unless they
+// are an intact full deposit of the TLD. Findings of ICANN's tests in the data are only printed,
+// because a country-code TLD need not pass those tests. keyFile is needed for an encrypted deposit.
 func VerifyFullDeposit(a *cli.App, tld string, paths []string, keyFile string) (*fsmpb.VerifiedDeposit, error) {
 	check := &depositCheck{}
 	if err := check.readKeys(keyFile, ""); err != nil {

@@ -16,7 +16,8 @@ import (
 	"cadastre/registry"
 )
 
-// runDrill is "backup verify --recover".
+// runDrill implements "backup verify --recover". A drill is a trial restore of an off-site backup
+// with the recovery file. It starts no node.
 func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.ConnFlags, tempDir string) error {
 	file, err := offsite.ReadRecoveryFile(from.file)
 	if err != nil {
@@ -69,7 +70,7 @@ func runDrill(ctx context.Context, a *cli.App, from *recoverFlags, conn *cli.Con
 	}, text)
 }
 
-// drillSettings builds and checks the files with which the nodes would come back.
+// drillSettings builds and checks the configuration files that a restore would give the nodes.
 func drillSettings(a *cli.App, tempDir string, file *offsite.RecoveryFile, found *offsite.Found) error {
 	const advice = "Correct that in " + registryFileName + " or on the node, and apply the files of \"cadastre setup -f\" to all nodes"
 	recovered, err := tryRecoveredFile(tempDir, file, found, recoveryTarget{})
@@ -91,7 +92,8 @@ func drillSettings(a *cli.App, tempDir string, file *offsite.RecoveryFile, found
 	return nil
 }
 
-// recordDrill tells the cluster of the caller's context, as tellVoters does.
+// recordDrill connects to the cluster of the caller's context and reports the drill's outcome with
+// tellVoters. It returns the ids of the nodes that were told.
 func recordDrill(
 	ctx context.Context, conn *cli.ConnFlags, file *offsite.RecoveryFile, failed bool,
 ) (told []string, err error) {
@@ -112,7 +114,8 @@ func recordDrill(
 	return tellVoters(ctx, client, members.GetMembers(), &clusterpb.RecordDrillRequest{Fingerprint: file.Fingerprint(), Failed: failed})
 }
 
-// tellVoters tells each voter that sends backups of a drill. It returns an error if it has told none, or not all.
+// tellVoters reports a drill to each voter that sends backups, and returns the ids of the voters
+// that it told. It returns an error if there is no such voter, or if any of them could not be told.
 func tellVoters(
 	ctx context.Context, client *cli.Client, members []*clusterpb.Member, drill *clusterpb.RecordDrillRequest,
 ) (told []string, err error) {

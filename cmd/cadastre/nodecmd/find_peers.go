@@ -9,7 +9,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 )
 
-// findPeers tells a running node where others are.
+// findPeers tells a running node the addresses of other nodes.
 func findPeers(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, peers []string) error {
 	req := &clusterpb.FindPeersRequest{}
 	for _, peer := range peers {

@@ -23,15 +23,17 @@ const (
 	nodeFileSuffix = ".node"
 	// nodeFileLifetime is how long a node's file can set up a node.
 	nodeFileLifetime = 24 * time.Hour
-	// foundingLifetime is that of the file that founds a registry. Peers that are down cannot tell
-	// that the registry exists, so the file must be dead before anybody depends on it.
+	// foundingLifetime is the lifetime of the file that founds a registry. Peers that are down
+	// cannot report that the registry exists already, so the file must expire before anybody
+	// depends on the registry.
 	foundingLifetime = time.Hour
 	// maxNodeFileBytes leaves room for the attachments and the node's own files in base64, and for the policy.
 	maxNodeFileBytes = 4 * registryfile.MaxAttachmentBytes
 )
 
-// nodeFile takes all that a node needs from the workstation to its machine. It has Commands for
-// the node that founds the cluster, a Token for one that joins, and neither for a member.
+// nodeFile is the file NAME.node, which carries all that a node needs from the operator's
+// workstation to the node's machine. It has Commands for the node that founds the cluster, a Token
+// for a node that joins, and neither for a node that is already a member.
 type nodeFile struct {
 	ClusterID string     `json:"cluster_id"`
 	Node      string     `json:"node"`
@@ -39,10 +41,10 @@ type nodeFile struct {
 	TLD       string     `json:"tld"`
 	IsSigned  bool       `json:"signed"`
 	Expires   time.Time  `json:"expires"`
-	// Settings, in TOML, are laid over the configuration of a node that is set up by flags.
+	// Settings, in TOML, override the configuration that a setup by flags would write.
 	Settings    string            `json:"settings"`
 	Attachments map[string][]byte `json:"attachments,omitempty"`
-	// Registry is the text of the registry's file, for the node's backups.
+	// Registry is the text of registry.toml, which the node includes in its backups.
 	Registry string `json:"registry,omitempty"`
 	// Hosts are the names and addresses that the node's certificate should have.
 	Hosts []string `json:"hosts"`
@@ -52,16 +54,17 @@ type nodeFile struct {
 	Peers    []string `json:"peers,omitempty"`
 	Token    string   `json:"token,omitempty"`
 	Commands [][]byte `json:"commands,omitempty"`
-	// IsRecovery marks the files of "setup --recover". The first has the copy to restore before the Commands.
+	// IsRecovery marks the files that "setup --recover" writes. In the first node's file, Restore
+	// names the backup to restore before the Commands are applied.
 	IsRecovery bool          `json:"recovery,omitempty"`
 	Restore    *offsite.Plan `json:"restore,omitempty"`
-	// Edits are what the node had of its own before the recovery.
+	// Edits are the changes that had been made by hand on the node before the recovery.
 	Edits *ownEdits `json:"edits,omitempty"`
 }
 
 func (f *nodeFile) isFounding() bool { return len(f.Commands) > 0 || f.Restore != nil }
 
-// write saves it in the working directory.
+// write saves the file in the working directory.
 func (f *nodeFile) write() error {
 	content, err := json.MarshalIndent(f, "", "  ")
 	if err != nil {

@@ -13,7 +13,8 @@ import (
 	"cadastre/query/holds"
 )
 
-// namesAfterRestore is how many held names a restore prints, so that its other lines stay on the screen.
+// namesAfterRestore is the maximum number of held names that a restore prints, so that the rest of
+// its output stays on the screen.
 const namesAfterRestore = 10
 
 // HoldEndDocument is the output of "periods resume --json".

@@ -22,7 +22,8 @@ import (
 	"cadastre/internal/timetext"
 )
 
-// maxListedErasures is how many later erasures are named before a restore.
+// maxListedErasures is the maximum number of erasures, made after the chosen backup, that are
+// listed before a restore.
 const maxListedErasures = 20
 
 // recoverFlagNames are the flags of recoverFlags.
@@ -30,7 +31,8 @@ var recoverFlagNames = []string{
 	"recover", "before", "copy", "exclude-node", "trust-ca", "storage", "storage-login", "storage-host-key",
 }
 
-// recoverFlags choose a copy in the storage of a recovery file.
+// recoverFlags are the flags that choose a copy, which is one off-site backup, from the storage
+// that a recovery file names.
 type recoverFlags struct {
 	file, before                    string
 	destination, loginFile, hostKey string
@@ -49,7 +51,8 @@ func (r *recoverFlags) add(cmd *cobra.Command, purpose string) {
 	f.StringVar(&r.hostKey, "storage-host-key", "", "with --recover: another host key of the SFTP server")
 }
 
-// check refuses flags that would be ignored. more are the command's own that need --recover.
+// check refuses flags that would be ignored, and parses --before. more names the command's other
+// flags that need --recover.
 func (r *recoverFlags) check(cmd *cobra.Command, more ...string) (err error) {
 	for _, name := range slices.Concat(recoverFlagNames, more) {
 		if r.file == "" && cmd.Flags().Changed(name) {
@@ -100,13 +103,14 @@ func (r *recoverFlags) find(ctx context.Context, a *cli.App, file offsite.Recove
 	return found, nil
 }
 
-// printableError has no control characters, although it may quote the storage.
+// printableError wraps an error so that its text has no control characters, even if it quotes data
+// from the storage.
 type printableError struct{ cause error }
 
 func (e printableError) Error() string { return cli.Printable(e.cause.Error()) }
 func (e printableError) Unwrap() error { return e.cause }
 
-// isPlain reports whether the file is used as it is, for the newest copy.
+// isPlain reports whether no flag overrides the recovery file or the choice of the newest copy.
 func (r *recoverFlags) isPlain() bool {
 	others := r.before + r.destination + r.loginFile + r.hostKey + r.choice.Copy + r.choice.TrustedCA
 	return others == "" && len(r.choice.Excluded) == 0
@@ -194,7 +198,8 @@ func listText(items []string) string {
 	return strings.Join(items, ", ")
 }
 
-// oldAddresses returns where the members were, in the chosen copy and in the newest.
+// oldAddresses returns the addresses that the members had in the chosen copy and in the newest
+// copy.
 func oldAddresses(plan *offsite.Plan) (addresses []string) {
 	for _, m := range slices.Concat(plan.Copy.Members, plan.Newest.Members) {
 		addresses = append(addresses, m.Address)
@@ -218,17 +223,18 @@ func refuseWhileAlive(ctx context.Context, clusterID string, addresses []string)
 	return probes.Wait()
 }
 
-// identityAt returns who a server claims to be. The claim is not verified, since a node counts even if
-// its certificate has expired or is from a newer CA. The handshake is never finished.
+// identityAt returns the identity in the certificate of the server at an address. The certificate
+// is not verified, since a node counts as alive even if its certificate has expired or is from a
+// newer CA. The handshake is never finished.
 func identityAt(ctx context.Context, address string) (id identity.Identity) {
 	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: cluster.DialTimeout}, Config: &tls.Config{
 		NextProtos:         []string{"h2"},
 		InsecureSkipVerify: true,
 		VerifyConnection: func(state tls.ConnectionState) error {
-			id, _ = identity.ParseIdentity(state.PeerCertificates[0]) // any other server has none
+			id, _ = identity.ParseIdentity(state.PeerCertificates[0]) // stays zero for a server that is not a node
 			return errors.New("only the certificate was wanted")
 		},
 	}}
-	_, _ = dialer.DialContext(ctx, "tcp", address) // it always fails
+	_, _ = dialer.DialContext(ctx, "tcp", address) // always fails, because VerifyConnection does
 	return id
 }

@@ -17,8 +17,9 @@ import (
 	"cadastre/node"
 )
 
-// refuseOldNodes keeps the file of a recovery from starting a node of the old cluster, or one beside it.
-// A node that this very file has set up is known by its key.
+// refuseOldNodes keeps a node file of a recovery from starting a node of the old cluster, and from
+// restoring while an old node still runs. A node that was set up from this same file is accepted,
+// and is recognised by its private key.
 func (s *setup) refuseOldNodes(ctx context.Context) error {
 	_, err := os.Lstat(s.path(setupConfigFile))
 	hasNode := err == nil
@@ -28,7 +29,8 @@ func (s *setup) refuseOldNodes(ctx context.Context) error {
 	if !hasNode || !s.file.IsRecovery {
 		return nil
 	}
-	key, _ := os.ReadFile(filepath.Join(s.tlsDir(), s.node+".key")) // without one, it is another node
+	// if the key is missing, this file did not set up the node
+	key, _ := os.ReadFile(filepath.Join(s.tlsDir(), s.node+".key"))
 	if slices.ContainsFunc(s.file.Credentials, func(f durable.File) bool { return bytes.Equal(f.Content, key) }) {
 		return nil
 	}
@@ -38,7 +40,7 @@ func (s *setup) refuseOldNodes(ctx context.Context) error {
 // restoreCluster creates the state from the copy that the workstation has chosen.
 func (s *setup) restoreCluster(ctx context.Context, commands []*fsmpb.Command) error {
 	for _, command := range commands {
-		command.Actor = nil // that of the restore needs no role and no second person
+		command.Actor = nil // the restore's own actor needs no role and no second person
 	}
 	plan := s.file.Restore
 	s.app.Printf("Fetching %s from %s.\n", sizeText(float64(plan.Bytes())), plan.Storage.Destination)
@@ -47,7 +49,7 @@ func (s *setup) restoreCluster(ctx context.Context, commands []*fsmpb.Command) e
 		if err != nil {
 			return err
 		}
-		report.Removed = nil // they have their files
+		report.Removed = nil // the other nodes have their own node files
 		s.app.Printf("%s%s", restoredText(plan), soleText(s.app, cfg, report))
 		return nil
 	})
@@ -58,7 +60,8 @@ func restoredText(plan *offsite.Plan) string {
 	return fmt.Sprintf("Restored cluster %s as it was at %s.\n", info.ClusterID, info.StateAt.UTC().Format(time.RFC3339))
 }
 
-// restoreFromStorage is "restore --recover", for a node whose configuration is made by hand.
+// restoreFromStorage implements "restore --recover", which is for a node whose configuration is
+// written by hand.
 func restoreFromStorage(ctx context.Context, a *cli.App, from *recoverFlags, config string) error {
 	cfg, err := LoadConfig(config)
 	if err != nil {

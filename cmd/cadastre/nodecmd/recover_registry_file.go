@@ -27,24 +27,28 @@ import (
 const (
 	// registryFileName is the registry's file that a recovery uses or writes, in the working directory.
 	registryFileName = "registry.toml"
-	// formerSuffix ends the name of that file as it was before, with its comments.
+	// formerSuffix is appended to the name of the saved original of registry.toml, which still has
+	// its comments.
 	formerSuffix = ".before-recovery"
-	// absoluteFilesDir takes the files that a node had under an absolute path.
+	// absoluteFilesDir is the directory for the files that a node had under an absolute path.
 	absoluteFilesDir = "node-files"
 )
 
-// recoveredFile is the registry's file with which a registry comes back.
+// recoveredFile is the registry.toml with which a registry is restored, together with its
+// attachments, the files that its settings name.
 type recoveredFile struct {
 	dir    string
 	target recoveryTarget
-	// text and before are the file as it was found, and origin says where. isLocal is set if that was in dir.
+	// text is the file as it was found, before holds its parsed settings, and origin says where it
+	// was found. isLocal is set if it was found in dir.
 	text, origin string
 	before       tomlfile.Settings
 	isLocal      bool
 
 	settings    tomlfile.Settings
 	attachments map[string][]byte
-	// copied are the settings that the registry had. They differ from the others only if the file is local.
+	// copied are the settings that the registry had according to its backups. They differ from
+	// settings only if the file is local.
 	copied tomlfile.Settings
 	voters []*formerVoter
 	notes  []string
@@ -58,8 +62,8 @@ type recoveryTarget struct {
 	workstationOnly bool
 }
 
-// recoverRegistryFile plans the files of a restore in dir. A registry's file that is there already wins
-// over the copies. found may be nil.
+// recoverRegistryFile plans the files that a restore writes into dir. A registry.toml that is
+// already in dir takes precedence over the settings in the backups. found may be nil.
 func recoverRegistryFile(dir string, file *offsite.RecoveryFile, found *offsite.Found, target recoveryTarget) (*recoveredFile, error) {
 	r := &recoveredFile{dir: dir, target: target, text: file.Registry, origin: "in the recovery file", attachments: map[string][]byte{}}
 	maps.Copy(r.attachments, file.Attachments)
@@ -101,7 +105,8 @@ func tryRecoveredFile(tempDir string, file *offsite.RecoveryFile, found *offsite
 
 func (r *recoveredFile) path(name string) string { return filepath.Join(r.dir, name) }
 
-// takeCopies takes the file that was applied last, with the voters of the newest copy.
+// takeCopies takes the settings from the backups: the registry.toml that was applied last, with the
+// members of the newest copy.
 func (r *recoveredFile) takeCopies(found *offsite.Found) (err error) {
 	if found != nil {
 		r.voters, err = formerVoters(found)
@@ -120,7 +125,7 @@ func (r *recoveredFile) takeCopies(found *offsite.Found) (err error) {
 		return fmt.Errorf("%s %s: %w", registryFileName, r.origin, err)
 	}
 	r.settings = maps.Clone(r.before)
-	// The restored data has what these files held.
+	// The contents of these files are part of the restored data.
 	delete(r.settings, "billing.logo")
 	delete(r.settings, "billing.text_dir")
 	if found != nil {
@@ -134,7 +139,8 @@ func (r *recoveredFile) takeCopies(found *offsite.Found) (err error) {
 	return nil
 }
 
-// lastApplied returns nil if no voter has a record.
+// lastApplied returns the newest of the voters' records of an applied node file, or nil if no voter
+// has a record.
 func lastApplied(voters []*formerVoter) (last *offsite.Applied) {
 	for _, voter := range voters {
 		if voter.applied != nil && (last == nil || voter.applied.Written.After(last.Written)) {
@@ -144,8 +150,9 @@ func lastApplied(voters []*formerVoter) (last *offsite.Applied) {
 	return last
 }
 
-// takeAppliedFiles takes each attachment from a voter that has not edited it. Failing that, the one in the
-// recovery file stays, or an edited one is taken.
+// takeAppliedFiles takes each attachment from a voter that has not edited it. If there is no such
+// voter, the version in the recovery file is kept. If that is missing too, an edited version is
+// taken.
 func (r *recoveredFile) takeAppliedFiles(applied *offsite.Applied) {
 	maps.DeleteFunc(r.attachments, func(name string, _ []byte) bool { return applied.Files[name] == "" })
 	for name, hash := range applied.Files {
@@ -159,7 +166,8 @@ func (r *recoveredFile) takeAppliedFiles(applied *offsite.Applied) {
 	}
 }
 
-// takeAbsoluteFiles makes attachments of the files that the old machines had, since new ones lack them.
+// takeAbsoluteFiles turns the files that the settings name by an absolute path into attachments,
+// since the new machines do not have them.
 func (r *recoveredFile) takeAbsoluteFiles() {
 	if r.target.workstationOnly {
 		return
@@ -177,6 +185,8 @@ func (r *recoveredFile) takeAbsoluteFiles() {
 	}
 }
 
+// takeLocal switches to the registry.toml in dir, if there is one, and notes which node settings it
+// changes.
 func (r *recoveredFile) takeLocal() error {
 	text, err := textfile.ReadFile(r.path(registryFileName))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -202,7 +212,8 @@ func (r *recoveredFile) takeLocal() error {
 	return nil
 }
 
-// refuseHiddenFiles keeps a node from planting something like .ssh/config on the workstation.
+// refuseHiddenFiles drops attachments from nodes whose path has a part that begins with a dot. This
+// keeps a node from planting a file such as .ssh/config on the workstation.
 func (r *recoveredFile) refuseHiddenFiles(ofRecoveryFile map[string][]byte) {
 	for _, name := range slices.Sorted(maps.Keys(r.attachments)) {
 		_, isKnown := ofRecoveryFile[name]
@@ -213,7 +224,8 @@ func (r *recoveredFile) refuseHiddenFiles(ofRecoveryFile map[string][]byte) {
 	}
 }
 
-// moveNodes applies --nodes, and takes the addresses that the nodes lose out of [node].
+// moveNodes applies --nodes, and removes from the table [node] the addresses that no node has any
+// more.
 func (r *recoveredFile) moveNodes() error {
 	if r.target.nodes == "" {
 		return nil
@@ -247,7 +259,7 @@ func (r *recoveredFile) overridesFile(name string) bool {
 	return err == nil && !slices.Equal(local, r.attachments[name])
 }
 
-// settingText takes nil for a key that is not set.
+// settingText formats a setting for a message. A nil value means that the key is not set.
 func settingText(key string, value any) string {
 	if value == nil {
 		return "no " + key
@@ -262,8 +274,9 @@ func attachmentName(path string) string {
 	return path
 }
 
-// withAttachmentNames returns a copy of a value in which the absolute paths of the files, and of their
-// directories, are replaced. It also returns the files that the value names.
+// withAttachmentNames returns a copy of a setting's value in which the absolute paths of the given
+// files, and of their directories, are replaced by their attachment names. It also returns the
+// files that the value names.
 func withAttachmentNames(key string, value any, files map[string][]byte) (renamed any, names []string) {
 	if node.KeepsFilesOf(key) {
 		return value, nil
@@ -299,8 +312,8 @@ func withAttachmentNames(key string, value any, files map[string][]byte) (rename
 	return value, nil
 }
 
-// keepStorage has the new nodes send to the storage of the recovery file, whatever an older registry's
-// file or a node says.
+// keepStorage makes the new nodes send their backups to the storage that the recovery file names,
+// whatever an older registry.toml or a node says.
 func (r *recoveredFile) keepStorage(to storage.Config) error {
 	const loginKey, hostKey = "node.backup.login_file", "node.backup.host_key"
 	name, _ := r.settings[loginKey].(string)
@@ -334,7 +347,8 @@ func (r *recoveredFile) changes() (lines []string) {
 	return lines
 }
 
-// missingAttachments returns those that the working directory lacks. No other is written.
+// missingAttachments returns the names of the attachments that the working directory lacks. Only
+// these are written.
 func (r *recoveredFile) missingAttachments() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.attachments)), func(name string) bool {
 		_, err := os.Lstat(r.path(name))

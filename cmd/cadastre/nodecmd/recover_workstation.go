@@ -37,7 +37,7 @@ func (o *recoverOptions) add(cmd *cobra.Command) {
 	f.BoolVar(&o.dryRun, "dry-run", false, "with --recover: only show what would be brought back")
 }
 
-// run changes nothing before its question is answered.
+// run implements "setup --recover". It changes nothing before the operator has confirmed.
 func (o *recoverOptions) run(cmd *cobra.Command, a *cli.App, dir string) error {
 	if err := allowOnly(cmd, "--recover", slices.Concat(recoverFlagNames, recoverOptionNames, []string{"dir"})...); err != nil {
 		return err
@@ -96,8 +96,8 @@ func (o *recoverOptions) run(cmd *cobra.Command, a *cli.App, dir string) error {
 	return w.writeRecovery(cmd.Context(), &found.Plan)
 }
 
-// tryFile checks the registry's file for a dry run. One in the working directory can be checked only
-// if the files that it names are there too.
+// tryFile checks registry.toml in a dry run. If the file is in the working directory, it can be
+// checked only if the files that it names are there too.
 func (o *recoverOptions) tryFile(recovered *recoveredFile, file *offsite.RecoveryFile, found *offsite.Found) error {
 	if recovered.isLocal && len(recovered.missingAttachments()) > 0 {
 		return nil
@@ -111,8 +111,9 @@ func (o *recoverOptions) tryFile(recovered *recoveredFile, file *offsite.Recover
 	return nil
 }
 
-// checkRoomFor refuses a directory that serves another registry. Of two CAs of the same one, the file
-// gets the newer.
+// checkRoomFor refuses a directory that is set up for another registry. If the directory and the
+// recovery file have different CAs of the same registry, the recovery file ends up with the newer
+// CA.
 func (w *workstation) checkRoomFor(file *offsite.RecoveryFile) error {
 	present, err := identity.LoadCA(w.path(setupCADir))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -132,7 +133,8 @@ func (w *workstation) checkRoomFor(file *offsite.RecoveryFile) error {
 
 func (o *recoverOptions) confirm(ctx context.Context, a *cli.App, plan *offsite.Plan, recovered *recoveredFile) error {
 	addresses := oldAddresses(plan)
-	if host, isSet := recovered.settings["epp_host"].(string); isSet { // a colleague's restore has sent no copy yet
+	// a colleague may have restored it there, with no backup sent yet
+	if host, isSet := recovered.settings["epp_host"].(string); isSet {
 		addresses = append(addresses, net.JoinHostPort(host, "7947"))
 	}
 	if err := refuseWhileAlive(ctx, plan.Copy.Info.ClusterID, addresses); err != nil {
@@ -145,7 +147,8 @@ func (o *recoverOptions) confirm(ctx context.Context, a *cli.App, plan *offsite.
 		plan.Copy.Info.StateAt.UTC().Format(time.RFC3339)))
 }
 
-// writeRecovery writes the login and the nodes' files, of which the first restores the copy.
+// writeRecovery writes the operator's login and the node files. The first node's file restores the
+// copy.
 func (w *workstation) writeRecovery(ctx context.Context, plan *offsite.Plan) (err error) {
 	if w.file, err = registryfile.Read(w.app, registryFileName, registryfile.ForSetup); err != nil {
 		return fmt.Errorf("%w. Then run the same command again", err)

@@ -13,8 +13,9 @@ import (
 	"cadastre/cmd/cadastre/cli"
 )
 
-// updateRecoveryFile is keepRecoveryFile for a running cluster. If its nodes send backups, a recovery file
-// exists somewhere, and its drill stops counting once the operator is told to replace it.
+// updateRecoveryFile calls keepRecoveryFile for a running cluster. If the nodes send backups, a
+// recovery file exists somewhere. When the operator is told to replace that file, the voters are
+// told that its drill no longer counts.
 func (w *workstation) updateRecoveryFile(ctx context.Context, client *cli.Client, members []*clusterpb.Member) error {
 	w.isSending = slices.ContainsFunc(members, func(m *clusterpb.Member) bool { return m.GetOffsite() != nil })
 	backup := &w.file.Shared.Backup
@@ -32,8 +33,9 @@ func (w *workstation) updateRecoveryFile(ctx context.Context, client *cli.Client
 	return nil
 }
 
-// keepRecoveryFile brings the recovery file in line with the registry's file, if that has a destination.
-// If the earlier one no longer does, it returns that one's fingerprint.
+// keepRecoveryFile creates or updates the recovery file to match registry.toml, if that has a
+// backup destination. If the earlier recovery file must be replaced, it returns that file's
+// fingerprint.
 func (w *workstation) keepRecoveryFile(caDir string) (replaced string, err error) {
 	if w.file.Shared.Backup.Destination == "" {
 		if w.wantsNewSecret {
@@ -42,7 +44,7 @@ func (w *workstation) keepRecoveryFile(caDir string) (replaced string, err error
 		return "", nil
 	}
 	f, err := offsite.ReadRecoveryFile(filepath.Join(caDir, offsite.RecoveryFileName))
-	if errors.Is(err, fs.ErrNotExist) { // the CA may be a copy from before there was one
+	if errors.Is(err, fs.ErrNotExist) { // caDir may have been copied before it had a recovery file
 		f, err = readOwnRecoveryFile(w.ca.ClusterID())
 	}
 	isNew := errors.Is(err, fs.ErrNotExist)
@@ -74,7 +76,7 @@ func (w *workstation) keepRecoveryFile(caDir string) (replaced string, err error
 	return before, nil
 }
 
-// RenewRecoveryFile puts the CA of a directory into its recovery file, if it has one.
+// RenewRecoveryFile updates the CA in the recovery file in caDir, if there is such a file.
 func RenewRecoveryFile(a *cli.App, caDir string) error {
 	f, err := offsite.ReadRecoveryFile(filepath.Join(caDir, offsite.RecoveryFileName))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -86,8 +88,9 @@ func RenewRecoveryFile(a *cli.App, caDir string) error {
 	return saveRecoveryFile(a, f, caDir, f.Fingerprint())
 }
 
-// saveRecoveryFile writes the file beside the CA, where later runs find its secret. The operator gets
-// it in the working directory only if her copies, with the fingerprint before, no longer do.
+// saveRecoveryFile writes the recovery file beside the CA, where later runs find its secret. If its
+// fingerprint differs from before, the operator's copies are out of date, so it also writes the
+// file into the working directory.
 func saveRecoveryFile(a *cli.App, f *offsite.RecoveryFile, caDir, before string) error {
 	if err := f.TakeCA(caDir); err != nil {
 		return fmt.Errorf("update %s: %w", offsite.RecoveryFileName, err)
@@ -110,7 +113,8 @@ func saveRecoveryFile(a *cli.App, f *offsite.RecoveryFile, caDir, before string)
 	return f.Write(filepath.Join(caDir, offsite.RecoveryFileName))
 }
 
-// readOwnRecoveryFile reads the one in the working directory.
+// readOwnRecoveryFile reads the recovery file in the working directory, and refuses a file of
+// another cluster.
 func readOwnRecoveryFile(clusterID string) (*offsite.RecoveryFile, error) {
 	f, err := offsite.ReadRecoveryFile(offsite.RecoveryFileName)
 	if err == nil && f.ClusterID != clusterID {
