@@ -4,7 +4,7 @@ import "cadastre/registry"
 
 const (
 	tableDeposit     table = 0xc0 // TLD, recipient, day → deposit
-	tableOpenDeposit table = 0xc1 // the same key, of those with something left to do
+	tableOpenDeposit table = 0xc1 // the same key as in tableDeposit, for the deposits with something left to do
 	tableEscrowLease table = 0xc2
 )
 
@@ -28,14 +28,14 @@ func (tx *ReadTx) Deposit(k registry.DepositKey) (*registry.Deposit, bool) {
 	return getRow(tx, depositKey(tableDeposit, k), decodeDeposit)
 }
 
-// DepositsBack calls fn for the deposits of the key's recipient, from its day backwards, until it
-// returns false.
+// DepositsBack calls fn for the deposits of the key's recipient, from the key's day backwards,
+// until fn returns false.
 func (tx *ReadTx) DepositsBack(k registry.DepositKey, fn func(*registry.Deposit) bool) {
 	tx.scanBack(recipientKey(tableDeposit, k), append(depositKey(tableDeposit, k), 0), func(_, value []byte) bool { return fn(decodeDeposit(value)) })
 }
 
-// OpenDeposits returns those of a TLD with something left to do, by recipient and day. The state
-// machine keeps them few.
+// OpenDeposits returns the deposits of a TLD that have something left to do, ordered by recipient
+// and day. The state machine keeps their number small.
 func (tx *ReadTx) OpenDeposits(tld registry.DomainName) (open []*registry.Deposit) {
 	tx.scan(tableOpenDeposit.key().str(string(tld)), nil, func(rest, _ []byte) bool {
 		value, found := tx.get(tableDeposit.key().str(string(tld)).bytes(rest))
@@ -58,7 +58,8 @@ func (tx *Tx) PutDeposit(d *registry.Deposit) {
 	}
 }
 
-// NamesUnder returns how many names all registrars have under the TLD, as far as names are counted.
+// NamesUnder returns how many names all registrars together have, or have applied for, under the
+// TLD. The number is complete only if HasNameCounts reports true.
 func (tx *ReadTx) NamesUnder(tld registry.DomainName) (names uint64) {
 	tx.scan(tableNameCount.key().str(string(tld)), nil, func(_, value []byte) bool {
 		names += decodeUint("count of names", value)
@@ -67,7 +68,8 @@ func (tx *ReadTx) NamesUnder(tld registry.DomainName) (names uint64) {
 	return names
 }
 
-// EscrowLease returns who works on a deposit, or did until the lease ran out.
+// EscrowLease returns the lease that says which node works on a deposit. The lease may have run
+// out.
 func (tx *ReadTx) EscrowLease() (lease registry.EscrowLease, found bool) {
 	return getValue(tx, tableEscrowLease.key(), "escrow lease", escrowLeaseFields)
 }

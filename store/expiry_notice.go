@@ -8,19 +8,19 @@ import (
 
 // NoticeScan is the progress of the daily scan for names that expire soon.
 type NoticeScan struct {
-	Day time.Time // midnight (UTC) of the look that is under way or comes next
-	// Days is, of a look that is under way, the notice that it gives, and After the last name that
-	// it has seen.
+	Day time.Time // midnight (UTC) of the scan that is under way or comes next
+	// Days and After describe a scan that is under way. Days says which notice the scan gives, and
+	// After is the last name that the scan has seen.
 	Days  uint32
 	After Due
 }
 
-// NoticeScan returns the daily look, and whether any TLD wants it.
+// NoticeScan returns the progress of the daily scan. found reports whether any TLD wants the scan.
 func (tx *ReadTx) NoticeScan() (scan NoticeScan, found bool) {
 	return getValue(tx, taskKey(TaskExpiryNotices, ""), "expiry notices", noticeScanFields)
 }
 
-// PutNoticeScan notes how far the look has come.
+// PutNoticeScan records how far the daily scan has come.
 func (tx *Tx) PutNoticeScan(scan *NoticeScan) {
 	tx.set(taskKey(TaskExpiryNotices, ""), writeRow(scan, noticeScanFields))
 }
@@ -32,8 +32,9 @@ func noticeScanFields(f *fields, scan *NoticeScan) {
 	text(f, 4, &scan.After.Domain)
 }
 
-// DomainsDueBetween returns up to limit domains for which something is due from the one time until
-// before the other, the earliest first; with after, those that come later than that one.
+// DomainsDueBetween returns up to limit domains for which something is due at or after from and
+// before until, the earliest first. If after names a domain, the list continues behind that domain
+// instead of beginning at from.
 func (tx *ReadTx) DomainsDueBetween(from, until time.Time, after Due, limit int) []Due {
 	start := dueKey(from, "")
 	if after.Domain != "" {

@@ -10,7 +10,7 @@ import (
 // Delegations that keep failing.
 const (
 	tableFailing       table = 0x57 // registrar, domain → since when and how its delegation fails
-	tableFailingNotice table = 0x58 // domain → when its registrar was last told of that
+	tableFailingNotice table = 0x58 // domain → when its registrar was last told that the delegation fails
 )
 
 func failingKey(sponsor registry.RegistrarID, name registry.DomainName) key {
@@ -22,9 +22,9 @@ func (tx *ReadTx) Failing(d *registry.Domain) (*registry.FailingDelegation, bool
 	return getRow(tx, failingKey(d.Sponsor, d.Name), func(value []byte) *registry.FailingDelegation { return decodeFailing(d.Sponsor, d.Name, value) })
 }
 
-// EachFailing calls fn for the records by registrar and name, until it returns false. If sponsor is
-// not empty, it takes only that registrar's. It begins after the record of afterSponsor and
-// afterName, if those are not empty.
+// EachFailing calls fn for the records of failing delegations, ordered by registrar and name, until
+// fn returns false. If sponsor is not empty, only that registrar's records are visited. If
+// afterName is not empty, the walk begins after the record of afterSponsor and afterName.
 func (tx *ReadTx) EachFailing(sponsor, afterSponsor registry.RegistrarID, afterName registry.DomainName, fn func(*registry.FailingDelegation) bool) {
 	prefix := tableFailing.key()
 	start := key(nil)
@@ -44,7 +44,7 @@ func (tx *ReadTx) EachFailing(sponsor, afterSponsor registry.RegistrarID, afterN
 	})
 }
 
-// PutFailing writes a record.
+// PutFailing writes the record of a failing delegation.
 func (tx *Tx) PutFailing(f *registry.FailingDelegation) {
 	tx.set(failingKey(f.Sponsor, f.Name), writeRow(f, failingFields))
 }

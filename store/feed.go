@@ -11,20 +11,22 @@ import (
 // metaRestores lists the restores and recoveries that the state has been through.
 const metaRestores = "restores"
 
-// Restore is a restore or a recovery. It may have undone entries that readers of the feed have seen.
+// Restore records a restore or a recovery, which may have undone log entries that readers of the
+// event feed have seen.
 type Restore struct {
-	// Index is that of the entry that recorded it.
+	// Index is the index of the log entry that recorded the restore.
 	Index uint64
-	// Floor follows from its time, and so differs between restores of one backup.
+	// Floor is the number above which the counters continued (see RaiseNumbers). It is derived from
+	// the time of the restore, and so differs between two restores of the same backup.
 	Floor uint64
 }
 
-// Restores returns them, the oldest first.
+// Restores returns the restores and recoveries that the state has been through, the oldest first.
 func (tx *ReadTx) Restores() []Restore {
 	return valueOrZero(tx, tableMeta.key().tail(metaRestores), "restores", restoresFields)
 }
 
-// RecordRestore adds one at the present entry.
+// RecordRestore records a restore at the log entry that is being applied.
 func (tx *Tx) RecordRestore(floor uint64) {
 	all := append(tx.Restores(), Restore{Index: tx.at.Index, Floor: floor})
 	tx.set(tableMeta.key().tail(metaRestores), writeRow(&all, restoresFields))
@@ -51,8 +53,8 @@ func (tx *ReadTx) LastChange() (index uint64) {
 	return index
 }
 
-// ChangesFrom calls fn for each entry with changes, from an index on, until it returns false. The
-// order of an entry's changes never varies.
+// ChangesFrom calls fn for each log entry that has changes, from the index from on, until fn
+// returns false. The changes of an entry always come in the same order.
 func (tx *ReadTx) ChangesFrom(from uint64, fn func(index uint64, changes []Change) bool) {
 	made := &entriesOn{tx: tx, table: tableVersions, from: from}
 	changed := &entriesOn{tx: tx, table: tableChanges, from: from}
@@ -75,10 +77,11 @@ func (tx *ReadTx) ChangesFrom(from uint64, fn func(index uint64, changes []Chang
 	}
 }
 
-// noEntry lies after all entries.
+// noEntry is an index greater than that of any log entry.
 const noEntry = ^uint64(0)
 
-// entriesOn is entriesBack in the order of the log.
+// entriesOn reads a table whose keys begin with the index of a log entry, in the order of the log
+// and some rows at a time. entriesBack does the same backwards.
 type entriesOn struct {
 	tx    *ReadTx
 	table table
@@ -88,7 +91,7 @@ type entriesOn struct {
 	ahead int
 }
 
-// index returns the first entry that is left, or noEntry.
+// index returns the index of the first entry that has not been taken yet, or noEntry.
 func (e *entriesOn) index() uint64 {
 	if len(e.rows) == 0 && !e.ended {
 		e.fill()
@@ -119,7 +122,7 @@ func (e *entriesOn) fill() {
 	})
 }
 
-// take returns the rows of the entry.
+// take consumes and returns the rows of the entry with the given index.
 func (e *entriesOn) take(index uint64) (taken []entryRow) {
 	for e.index() == index {
 		taken = append(taken, e.rows[0])
@@ -138,7 +141,8 @@ func (tx *ReadTx) OldestPublication(tld registry.DomainName) (number uint64) {
 	return number
 }
 
-// ContentRecords splits published records, and leaves out those that signing brings along.
+// ContentRecords splits rrs into its published records, and leaves out the records that signing
+// adds.
 func ContentRecords(rrs []byte) (records [][]byte) {
 	for record, rest := cutContent(rrs); record != nil; record, rest = cutContent(rest) {
 		records = append(records, record)

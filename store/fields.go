@@ -9,13 +9,16 @@ import (
 	"cadastre/registry/money"
 )
 
-// fields goes over the fields of a row. What a row holds is listed once, in a function that is
-// given each field's number and place: it appends them to the row, or takes them from it. The order
-// of such a list is that on disk, which the state hash covers: it never changes, and new fields may
-// stand anywhere. Fields that are zero take no room.
+// fields encodes or decodes the fields of a row. Each type of row has one list function, such as
+// depositFields, that names the number and the Go variable of every field. The same function serves
+// both directions: it appends the values to the row, or reads them from the row.
+//
+// The order of the fields in a list function is their order on disk, which the state hash covers.
+// Existing fields must therefore never be reordered, but a new field may be inserted anywhere.
+// Fields with a zero value take no room.
 type fields struct {
 	out encoder
-	in  *decoder // nil to write; at the field that comes next, whose number is 0 behind the last
+	in  *decoder // nil when writing; else positioned at the next field, with num 0 after the last field
 }
 
 // reader holds all that reading a row needs, in one allocation.
@@ -30,17 +33,19 @@ func newReader(d decoder) *fields {
 	return &r.fields
 }
 
-// writeRow returns the row of v.
+// writeRow encodes v as a row, with the fields that list names.
 func writeRow[T any](v *T, list func(*fields, *T)) []byte { return appendRow(nil, v, list) }
 
-// appendRow is writeRow behind what row holds, for one whose room is known.
+// appendRow is like writeRow, but appends to row. It is for callers that know how much room the row
+// needs.
 func appendRow[T any](row []byte, v *T, list func(*fields, *T)) []byte {
 	f := fields{out: encoder{b: row}}
 	list(&f, v)
 	return f.out.b
 }
 
-// readRow fills v from its row, and panics with a *Fault if that is corrupt.
+// readRow decodes row into v. If the row is corrupt, it panics with a *Fault, in which what names
+// the kind of row.
 func readRow[T any](what string, row []byte, v *T, list func(*fields, *T)) {
 	f := newReader(decoder{b: row})
 	readAll(f, v, list)
@@ -54,8 +59,8 @@ func readNew[T any](what string, row []byte, list func(*fields, *T)) *T {
 	return v
 }
 
-// readValue is readRow for what is small and asked for all the time: its place and the reader are
-// made as one.
+// readValue is like readRow, but for small values that are read very often: it allocates the value
+// and the reader together.
 func readValue[T any](what string, row []byte, list func(*fields, *T)) T {
 	r := &struct {
 		reader
@@ -67,15 +72,17 @@ func readValue[T any](what string, row []byte, list func(*fields, *T)) T {
 	return r.v
 }
 
-// readTextRow is readRow for what is mostly strings and is kept or dropped as a whole.
+// readTextRow is like readRow, but for values that consist mostly of strings and are kept or
+// dropped as a whole.
 func readTextRow[T any](what string, row []byte, v *T, list func(*fields, *T)) {
 	f := newReader(decoderOfText(row))
 	readAll(f, v, list)
 	f.in.end(what)
 }
 
-// readAll goes over the list until no field is left. Once is enough where the row has the order of
-// the list.
+// readAll calls list until no field of the row is left. One call is enough if the row has its
+// fields in the order of the list. A call that consumes nothing means that the next field is
+// unknown.
 func readAll[T any](f *fields, v *T, list func(*fields, *T)) {
 	f.next()
 	for f.in.num != 0 {
@@ -107,7 +114,7 @@ func text[T ~string](f *fields, num protowire.Number, v *T) {
 	}
 }
 
-// texts is a list of strings, which may be empty.
+// texts reads or writes a repeated string field. The strings may be empty.
 func texts[S ~[]T, T ~string](f *fields, num protowire.Number, v *S) {
 	if f.in == nil {
 		for _, s := range *v {
@@ -129,7 +136,8 @@ func number[T ~uint8 | ~uint16 | ~uint32 | ~uint64](f *fields, num protowire.Num
 	}
 }
 
-// numbers is a list of numbers, which may be empty. None of them is zero.
+// numbers reads or writes a list of numbers. The list may be empty, but none of the numbers may be
+// zero.
 func numbers[T ~uint8 | ~uint32](f *fields, num protowire.Number, v *[]T) {
 	if f.in == nil {
 		for _, n := range *v {
@@ -142,7 +150,7 @@ func numbers[T ~uint8 | ~uint32](f *fields, num protowire.Number, v *[]T) {
 	}
 }
 
-// signed is for numbers that may be negative.
+// signed reads or writes a number that may be negative.
 func (f *fields) signed(num protowire.Number, v *int64) {
 	if f.in == nil {
 		f.out.int(num, *v)
@@ -187,7 +195,7 @@ func (f *fields) bytes(num protowire.Number, v *[]byte) {
 	}
 }
 
-// byteLists is a list of byte strings, which may be empty.
+// byteLists reads or writes a repeated field of byte strings, which may be empty.
 func (f *fields) byteLists(num protowire.Number, v *[][]byte) {
 	if f.in == nil {
 		for _, b := range *v {
@@ -216,7 +224,8 @@ func (f *fields) addresses(num protowire.Number, v *[]netip.Addr) {
 	}
 }
 
-// message is a part with fields of its own. It is written if it is set.
+// message reads or writes a nested message, whose own fields list names. The message is written
+// only if isSet is true.
 func message[T any](f *fields, num protowire.Number, v *T, isSet bool, list func(*fields, *T)) {
 	switch {
 	case f.has(num):
@@ -228,7 +237,7 @@ func message[T any](f *fields, num protowire.Number, v *T, isSet bool, list func
 	}
 }
 
-// optional is message for what is nil where it is not set.
+// optional is like message, but for a pointer that is nil when the message is not set.
 func optional[T any](f *fields, num protowire.Number, v **T, list func(*fields, *T)) {
 	if f.has(num) {
 		*v = new(T)
@@ -236,7 +245,7 @@ func optional[T any](f *fields, num protowire.Number, v **T, list func(*fields, 
 	message(f, num, *v, *v != nil, list)
 }
 
-// messages is a list of them.
+// messages reads or writes a list of nested messages.
 func messages[S ~[]T, T any](f *fields, num protowire.Number, v *S, list func(*fields, *T)) {
 	if f.in == nil {
 		for i := range *v {

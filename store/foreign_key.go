@@ -2,8 +2,9 @@ package store
 
 import "cadastre/registry"
 
-// tableForeignKey is apart from the zone's own keys, whose private keys voters look for. Zone, id →
-// public half.
+// tableForeignKey maps a zone and a key id to the public half of another signer's key. It is
+// separate from the table of the zone's own keys, because voters look for the private halves of the
+// keys in that table.
 const tableForeignKey table = 0xcb
 
 // ForeignKeys returns the keys of other signers that the zone publishes, the oldest first.

@@ -12,14 +12,15 @@ import (
 const (
 	// tableFormerUse has the domains and organisations that named a contact, and the applications
 	// that name or named it.
-	tableFormerUse   table = 0x72 // contact, kind, name, ROID → when it last did
-	tableLastUse     table = 0x73 // contact → the latest of those times
+	tableFormerUse   table = 0x72 // contact, kind, name, ROID → when the object last named the contact
+	tableLastUse     table = 0x73 // contact → the latest of its times in tableFormerUse
 	tableContactCopy table = 0x74 // ROID, ROID of its copy or of its original
 	tableReasonOf    table = 0x75 // subject in lower case, entry whose row in tableChanges has a reason
 )
 
-// maxRelatedContacts has room for a large portfolio, each of whose transfers makes a copy. One command
-// orders the erasure of them all, and the log should wait for that no more than a second or two.
+// maxRelatedContacts is large enough for a large portfolio of names, in which each transfer makes a
+// copy of the contact. It is no larger because a single command orders the erasure of all related
+// contacts, and that command should hold up the log for no more than a second or two.
 const maxRelatedContacts = 2000
 
 // MaxRelatedContacts returns how many copies and originals of a contact are followed at a feature level.
@@ -35,8 +36,9 @@ type FormerUse struct {
 	Kind registry.ObjectKind
 	Name string
 	ROID registry.ROID
-	// Until is when it stopped, or when an application was last changed. If that is before a contact
-	// was created, it named an earlier contact with the same id.
+	// Until is when the object stopped naming the contact id or, for an application, when it was
+	// last changed. If Until is before the creation of a contact, the object named an earlier
+	// contact with the same id.
 	Until time.Time
 }
 
@@ -58,7 +60,8 @@ func decodeTime(what string, value []byte) time.Time {
 	return time.UnixMilli(int64(decodeUint(what, value))).UTC()
 }
 
-// EachFormerUse calls fn for what named the contact id, until it returns false.
+// EachFormerUse calls fn for each domain, organisation or application that named the contact id,
+// until fn returns false.
 func (tx *ReadTx) EachFormerUse(id registry.ContactID, fn func(FormerUse) bool) {
 	tx.scan(tableFormerUse.key().str(id.Key()), nil, func(rest, value []byte) bool { return fn(decodeFormerUse(rest, value)) })
 }
@@ -92,7 +95,7 @@ func contactsOfOrg(o *registry.Org) (ids []registry.ContactID) {
 	return ids
 }
 
-// missingContacts returns those of before that are not in after.
+// missingContacts returns the ids that are in before but not in after.
 func missingContacts(before, after []registry.ContactID) (missing []registry.ContactID) {
 	for _, id := range before {
 		if !slices.ContainsFunc(after, func(other registry.ContactID) bool { return other == id || other.Key() == id.Key() }) {
@@ -118,14 +121,16 @@ func (tx *Tx) noteOrgLeft(old, next *registry.Org) {
 	}
 }
 
-// noteApplied indexes all contacts of an application, which no other index has.
+// noteApplied indexes all contacts of an application, since no other index leads from a contact to
+// its applications.
 func (tx *Tx) noteApplied(a *registry.Application, at time.Time) {
 	use := FormerUse{Kind: registry.KindApplication, Name: string(a.Domain.Name), ROID: registry.ROID(a.ID), Until: at}
 	tx.noteFormerUse(use, contactsOfDomain(&a.Domain))
 }
 
-// NoteRequestedUse indexes the contacts that a waiting update of the domain names. That counts as a
-// use, so that no retention period takes them away before staff has decided.
+// NoteRequestedUse indexes the contacts that a waiting update of the domain names. The request
+// counts as a use, so that no retention period removes the contacts before staff have decided on
+// the update.
 func (tx *Tx) NoteRequestedUse(d *registry.Domain, ids []registry.ContactID) {
 	tx.noteFormerUse(FormerUse{Kind: registry.KindDomain, Name: string(d.Name), ROID: d.ROID, Until: tx.cause.At}, ids)
 }
@@ -158,7 +163,8 @@ func (tx *Tx) noteReasons(index uint64, changes []Change) {
 	}
 }
 
-// subjectOfReason returns the key of a change or, for the answer to a request for data, what that asked about.
+// subjectOfReason returns the name under which the reason of a change is indexed. That is the
+// change's key or, for the answer to a request for data, the subject of the request.
 func (tx *ReadTx) subjectOfReason(c *Change) string {
 	if c.Kind == 0 && tx.FeatureLevel() >= registry.LevelConfirmedErasure {
 		if request, found := tx.DataRequest(c.Key); found {
@@ -176,8 +182,8 @@ func (tx *Tx) NoteCopy(original, copied registry.ROID) {
 	}
 }
 
-// RelatedContacts returns the copies and originals of a contact, and theirs in turn, the nearest
-// first. It reports false if there are more than it returns.
+// RelatedContacts returns the copies and originals of a contact, and their copies and originals in
+// turn, the nearest first. isComplete is false if the list was cut off at MaxRelatedContacts.
 func (tx *ReadTx) RelatedContacts(roid registry.ROID) (related []registry.ROID, isComplete bool) {
 	all := []registry.ROID{roid}
 	isComplete = true

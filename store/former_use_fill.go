@@ -12,20 +12,21 @@ const formerUseStep = 500
 // formerUseSources are the tables from which the indexes are filled, in the order of their keys.
 var formerUseSources = []table{tableHistory, tableApplication, tableChanges}
 
-// BeginFormerUses has the indexes of former_use.go filled from what earlier levels wrote. In a
-// small registry that is done at once.
+// BeginFormerUses starts the task that fills the indexes of former_use.go from the rows that
+// earlier feature levels wrote. In a small registry, the task finishes within this call.
 func (tx *Tx) BeginFormerUses() {
 	tx.PutTask(TaskFormerUses, "", "")
 	tx.BackfillFormerUses()
 }
 
-// KnowsFormerUses reports whether the indexes are complete.
+// KnowsFormerUses reports whether the indexes of former_use.go are complete.
 func (tx *ReadTx) KnowsFormerUses() bool {
 	_, isUnderway := tx.Task(TaskFormerUses, "")
 	return tx.indexesFormerUses() && !isUnderway
 }
 
-// BackfillFormerUses indexes further rows. The cursor of its task is the key of the next one.
+// BackfillFormerUses indexes up to formerUseStep more rows. The cursor of TaskFormerUses is the key
+// of the next row to index.
 func (tx *Tx) BackfillFormerUses() {
 	cursor, found := tx.Task(TaskFormerUses, "")
 	if !found {
@@ -68,7 +69,8 @@ func (tx *Tx) indexOlderRow(t table, rest, value []byte) {
 	}
 }
 
-// indexOlderVersion compares a version with the one before it.
+// indexOlderVersion compares a version with the one before it, and records the former uses of
+// contacts that the comparison shows.
 func (tx *Tx) indexOlderVersion(roid registry.ROID, v *Version) {
 	if v.Kind != registry.KindDomain && v.Kind != registry.KindOrg && v.Kind != registry.KindApplication {
 		return
@@ -110,8 +112,8 @@ func (tx *Tx) inferCopies(left, added []registry.ContactID, at registry.LogPlace
 	}
 }
 
-// contactAsOf returns the contact that had the id at a place in the log, and whether there was one
-// whose first version fits.
+// contactAsOf returns the ROID of the contact that had the id at a place in the log. The boolean
+// reports whether there was such a contact and fits accepts its first version.
 func (tx *ReadTx) contactAsOf(id registry.ContactID, at registry.LogPlace, fits func(first *Version) bool) (registry.ROID, bool) {
 	for _, roid := range slices.Backward(tx.ROIDsOf(registry.KindContact, id.Key())) {
 		if first := tx.FirstVersionOf(roid); first != nil && !at.Precedes(first.Place()) {
@@ -121,7 +123,8 @@ func (tx *ReadTx) contactAsOf(id registry.ContactID, at registry.LogPlace, fits 
 	return "", false
 }
 
-// everHad reports whether one of the latest versions of a contact has the same personal data.
+// everHad reports whether one of the latest maxComparedVersions versions of a contact has the same
+// personal data as data.
 func (tx *ReadTx) everHad(roid registry.ROID, data *registry.Contact) (had bool) {
 	seen := 0
 	tx.VersionsBack(roid, ^uint64(0), 0, func(v *Version) bool {

@@ -7,46 +7,48 @@ import (
 	"cadastre/registry"
 )
 
-// metaFrozen has the TLDs whose registrations stand still; the empty name stands for everything.
+// metaFrozen is the row that lists the frozen TLDs. The empty name stands for everything.
 const metaFrozen = "frozen"
 
-// metaFreezes has when TLDs were frozen, from registry.LevelPausedPeriods on.
+// metaFreezes is the row that records when TLDs were frozen, from registry.LevelPausedPeriods on.
 const metaFreezes = "freezes"
 
-// tableParked has what fell due while it was frozen. Its row of the due table is gone meanwhile, so
-// that it holds up nothing else.
+// tableParked has the objects that fell due while they were frozen. A parked object has no row in
+// the due table, so that it does not hold up other objects.
 const tableParked table = 0xe2 // kind, name or key
 
 // Freeze is a time in which registrars could change nothing under a TLD.
 type Freeze struct {
-	// TLD is empty for all of them, and for what belongs to none.
+	// TLD is empty for a freeze of all TLDs, which also covers the objects that belong to no TLD.
 	TLD registry.DomainName
 	// Until is zero while the freeze lasts.
 	From, Until time.Time
-	// IsAutomatic marks an outage or the time of a PeriodHold. It stops periods, and refuses no command.
+	// IsAutomatic marks an outage or the time of a PeriodHold. Such a freeze stops periods, but
+	// causes no command to be refused.
 	IsAutomatic bool
-	// IsOutage tells an outage from a hold, from registry.LevelOutageKeepsDrops on.
+	// IsOutage distinguishes an outage from a PeriodHold, from registry.LevelOutageKeepsDrops on.
 	IsOutage bool
 }
 
 // metaOpenAt is the time of the last tick at which registrars could act, from registry.LevelOutages on.
 const metaOpenAt = "open-at"
 
-// OpenAt returns that time. It is zero under a manual clock.
+// OpenAt returns the time of the last tick at which registrars could act. It is zero under a manual
+// clock.
 func (tx *ReadTx) OpenAt() time.Time { return tx.metaTime(metaOpenAt) }
 
-// SetOpenAt moves it.
+// SetOpenAt sets the time that OpenAt returns.
 func (tx *Tx) SetOpenAt(t time.Time) { tx.setMetaTime(metaOpenAt, t) }
 
-// ForgetOpenAt makes it zero.
+// ForgetOpenAt resets the time that OpenAt returns to zero.
 func (tx *Tx) ForgetOpenAt() {
 	if !tx.OpenAt().IsZero() {
 		tx.del(tableMeta.key().tail(metaOpenAt))
 	}
 }
 
-// Frozen returns the TLDs that are frozen; the empty name stands for all, and for what belongs to
-// none.
+// Frozen returns the TLDs that are frozen. The empty name stands for all TLDs, and for the objects
+// that belong to no TLD.
 func (tx *ReadTx) Frozen() []registry.DomainName {
 	value, found := tx.get(tableMeta.key().tail(metaFrozen))
 	if !found {
@@ -57,7 +59,7 @@ func (tx *ReadTx) Frozen() []registry.DomainName {
 	return frozen
 }
 
-// PutFrozen replaces the list.
+// PutFrozen replaces the list of frozen TLDs.
 func (tx *Tx) PutFrozen(tlds []registry.DomainName) {
 	k := tableMeta.key().tail(metaFrozen)
 	if len(tlds) == 0 {
@@ -79,13 +81,15 @@ func (tx *ReadTx) Freezes() []Freeze {
 }
 
 // FrozenTimes returns when the TLD was frozen since the given time, in order and without overlaps.
-// A freeze that lasts counts until now. None counts for the time in which another registry ran the TLD.
+// A freeze that has not ended counts until now. No freeze counts for the time in which another
+// registry ran the TLD.
 func (tx *ReadTx) FrozenTimes(tld registry.DomainName, since, now time.Time) []Freeze {
 	return tx.frozenTimesAmong(tx.Freezes(), tld, since, now)
 }
 
-// StoppedTimes returns the frozen times that the periods of a domain have not got back yet. Nobody
-// can act on a name in pending delete, so an outage counts for it only if its purge fell within it.
+// StoppedTimes returns the frozen times by which the periods of a domain have not been extended
+// yet. Nobody can act on a name in pending delete, so an outage counts for such a name only if its
+// purge fell within the outage.
 func (tx *ReadTx) StoppedTimes(d *registry.Domain, now time.Time) []Freeze {
 	since := d.CreatedAt
 	if d.PeriodsAsOf.After(since) {
@@ -107,8 +111,8 @@ func (tx *ReadTx) StoppedTimes(d *registry.Domain, now time.Time) []Freeze {
 	return tx.frozenTimesAmong(counted, d.TLD, since, now)
 }
 
-// PostponedPhaseEnd returns when the phase of a deleted domain ends with its StoppedTimes, and
-// whether there are any.
+// PostponedPhaseEnd returns when the phase of a deleted domain ends once it is extended by the
+// domain's StoppedTimes. The boolean reports whether there are any such times.
 func (tx *ReadTx) PostponedPhaseEnd(d *registry.Domain) (time.Time, bool) {
 	stops := tx.StoppedTimes(d, tx.Now())
 	return Postpone(d.PhaseEndsAt, stops), len(stops) > 0
@@ -124,11 +128,14 @@ func (tx *ReadTx) frozenTimesAmong(freezes []Freeze, tld registry.DomainName, si
 	return mergeFreezes(freezes, func(frozen registry.DomainName) bool { return frozen == tld }, since, now)
 }
 
-// FrozenTimesOf is FrozenTimes for all the TLDs that counts admits together.
+// FrozenTimesOf is like FrozenTimes, but merges the freezes of all TLDs for which counts returns
+// true.
 func (tx *ReadTx) FrozenTimesOf(counts func(tld registry.DomainName) bool, since, now time.Time) []Freeze {
 	return mergeFreezes(tx.Freezes(), counts, since, now)
 }
 
+// mergeFreezes selects the freezes of everything and of the TLDs for which counts returns true. It
+// cuts off what lies before since, lets unfinished freezes end now, and joins those that overlap.
 func mergeFreezes(freezes []Freeze, counts func(tld registry.DomainName) bool, since, now time.Time) []Freeze {
 	var times []Freeze
 	for _, f := range freezes {
@@ -159,13 +166,14 @@ func Postpone(end time.Time, freezes []Freeze) time.Time {
 	return end
 }
 
-// Postponed is Postpone for the TLD's freezes since a time. It also reports whether there were any.
+// Postponed calls Postpone with the TLD's freezes since the given time. The boolean reports whether
+// there were any freezes.
 func (tx *ReadTx) Postponed(tld registry.DomainName, since, end time.Time) (time.Time, bool) {
 	freezes := tx.FrozenTimes(tld, since, tx.Now())
 	return Postpone(end, freezes), len(freezes) > 0
 }
 
-// PutFreezes replaces the list.
+// PutFreezes replaces the list that Freezes returns.
 func (tx *Tx) PutFreezes(freezes []Freeze) {
 	tx.set(tableMeta.key().tail(metaFreezes), writeRow(&freezes, freezesFields))
 }
@@ -180,7 +188,8 @@ func freezesFields(f *fields, freezes *[]Freeze) {
 	})
 }
 
-// NextDue returns the first thing that is due until then, none if there is none.
+// NextDue returns the first item that is due by the time until, as a list of one element. The list
+// is empty if nothing is due.
 func (tx *ReadTx) NextDue(until time.Time) []Due {
 	if frozen := tx.Frozen(); len(frozen) > 0 && tx.FeatureLevel() < registry.LevelPausedPeriods {
 		return tx.nextUnfrozenDue(until, frozen)
@@ -195,7 +204,7 @@ func parkedKey(due Due) key {
 	return tableParked.key().bytes([]byte{byte(registry.KindDomain)}).tail(string(due.Domain))
 }
 
-// Park takes a domain or contact out of what is due, until Unpark brings it back.
+// Park moves a domain or contact from the due table to tableParked, until Unpark brings it back.
 func (tx *Tx) Park(due Due) {
 	if due.Contact != "" {
 		tx.del(dueContactKey(due.At, due.Contact))
@@ -238,5 +247,5 @@ func (tx *Tx) Unpark(cursor string, limit int) string {
 	return parked[len(parked)-1]
 }
 
-// ForgetDue removes a due row that does not stand for its domain any more.
+// ForgetDue removes a row of the due table that no longer matches its domain.
 func (tx *Tx) ForgetDue(due Due) { tx.del(dueKey(due.At, due.Domain)) }

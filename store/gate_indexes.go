@@ -12,12 +12,13 @@ import (
 const tableLockedUse table = 0xe0 // kind, name or key of the object, domain
 
 // tableAttributeAbove leads from a name to the domains of other TLDs that have a host attribute in
-// or below it, from registry.LevelGate on. Those of its own TLD are in tableHostUse.
+// or below the name, from registry.LevelGate on. The domains of the name's own TLD are in
+// tableHostUse.
 const tableAttributeAbove table = 0xe3 // name, domain
 
 // tableExternalHost leads from a name to the hosts in or below it that have no superordinate
-// domain, from registry.LevelGate on. They keep none if the name's TLD moves in with host
-// attributes.
+// domain, from registry.LevelGate on. Such hosts remain without a superordinate domain if the
+// name's TLD moves in with host attributes.
 const tableExternalHost table = 0xe4 // name, host
 
 // tableRedirectServer has the names in or below which the name servers of a redirect lie, from
@@ -28,8 +29,8 @@ func lockedUsePrefix(kind registry.ObjectKind, id string) key {
 	return tableLockedUse.key().bytes([]byte{byte(kind)}).str(id)
 }
 
-// LockedUser returns the first locked domain that uses the host, the contact, or a name server in
-// or below the domain.
+// LockedUser returns the first locked domain that uses the linked host or contact. If link is a
+// domain, it returns the first locked domain that uses a name server in or below that domain.
 func (tx *ReadTx) LockedUser(link registry.ObjectLink) (name registry.DomainName, found bool) {
 	tx.eachNameIn(lockedUsePrefix(link.Kind, link.ID), "", func(user registry.DomainName) bool {
 		name = user
@@ -39,8 +40,8 @@ func (tx *ReadTx) LockedUser(link registry.ObjectLink) (name registry.DomainName
 	return name, found
 }
 
-// EachUser calls fn for the domains that use the contact, the organisation, or the name server as a
-// host or an attribute, until it returns false.
+// EachUser calls fn for the domains that use the linked contact, organisation or name server, until
+// fn returns false. A name server counts both as a host object and as a host attribute.
 func (tx *ReadTx) EachUser(link registry.ObjectLink, fn func(registry.DomainName) bool) {
 	if link.Kind == registry.KindOrg {
 		tx.eachOrgUser(registry.OrgID(link.ID), fn)
@@ -79,7 +80,8 @@ func (tx *ReadTx) EachExternalHostUser(name registry.DomainName, fn func(registr
 	})
 }
 
-// IndexExternalHost adds the rows of a host from before registry.LevelGate.
+// IndexExternalHost adds the rows of tableExternalHost for a host that was written before
+// registry.LevelGate.
 func (tx *Tx) IndexExternalHost(h *registry.Host) { tx.moveExternalHost(nil, h) }
 
 func (tx *Tx) moveExternalHost(old, h *registry.Host) {
@@ -98,11 +100,12 @@ func externalHostKeys(h *registry.Host) (keys []key) {
 	return keys
 }
 
-// AddGateIndexes adds the rows of a domain from before registry.LevelGate.
+// AddGateIndexes adds the index rows of gateIndexKeys for a domain that was written before
+// registry.LevelGate.
 func (tx *Tx) AddGateIndexes(d *registry.Domain) { tx.moveGateIndexes(nil, d) }
 
-// hasGateIndexes reports whether the indexes are complete, which they are soon after the level was
-// raised.
+// hasGateIndexes reports whether the indexes of registry.LevelGate are complete. They become
+// complete soon after the level is raised.
 func (tx *ReadTx) hasGateIndexes() bool {
 	_, isUnderway := tx.Task(TaskLockedNames, "")
 	return tx.FeatureLevel() >= registry.LevelGate && !isUnderway
@@ -129,7 +132,7 @@ func gateIndexKeys(d *registry.Domain) []key {
 	if d == nil {
 		return nil
 	}
-	keys := deletedDomainKeys(d) // the same walk fills that index
+	keys := deletedDomainKeys(d) // the index of deleted domains is filled by the same walk
 	for i := range d.HostAttributes {
 		server := d.HostAttributes[i].Name
 		for _, above := range namesAbove(server) {
@@ -150,7 +153,8 @@ func gateIndexKeys(d *registry.Domain) []key {
 	for _, contact := range d.Contacts {
 		add(registry.KindContact, contact.ID.Key())
 	}
-	for _, server := range slices.Concat(d.NameServerNames(), d.Shown().NameServerNames()) { // with those of a redirect
+	// including the name servers of a redirect
+	for _, server := range slices.Concat(d.NameServerNames(), d.Shown().NameServerNames()) {
 		add(registry.KindHost, string(server))
 		for _, above := range namesAbove(server) {
 			add(registry.KindDomain, string(above))
@@ -164,7 +168,8 @@ func (tx *ReadTx) servesRedirect(name registry.DomainName) bool {
 	return tx.anyRow(tableRedirectServer.key().str(string(name)))
 }
 
-// MoveRedirectServers replaces the rows of a case's name servers. old is nil if it had none.
+// MoveRedirectServers updates the rows of tableRedirectServer for a case that changes from old to
+// c. old is nil if the case had no name servers.
 func (tx *Tx) MoveRedirectServers(old, c *CaseFile) {
 	if tx.FeatureLevel() >= registry.LevelCaseRules {
 		tx.recordRedirectServers(old)

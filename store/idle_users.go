@@ -7,14 +7,16 @@ import (
 	"cadastre/registry"
 )
 
-// idleMark stands before a domain's name in tableHostUse and tableAttributeOf if its own name servers
-// are not in the zone. It sorts after all names, so that those who need a server's addresses come first.
-// A domain gets the mark when it is written from registry.LevelIdleUsers on; one without may be idle too.
+// idleMark precedes a domain's name in tableHostUse and tableAttributeOf if the domain is idle,
+// which means that its own name servers are not in the zone. The mark sorts after all names, so
+// that the domains which need a server's addresses come first. A domain gets the mark when it is
+// written from registry.LevelIdleUsers on, so a domain without the mark may be idle too.
 const idleMark = "~\x01"
 
 func isIdle(d *registry.Domain) bool { return d != nil && (d.Redirect != nil || !d.IsDelegated()) }
 
-// serverUseKeys calls fn with the row for each name server of a domain, without and with the mark.
+// serverUseKeys calls fn for each name server of a domain, with the key of the index row without
+// idleMark (plain) and with it (idle).
 func serverUseKeys(d *registry.Domain, fn func(plain, idle key)) {
 	both := func(prefix key) {
 		fn(slices.Clone(prefix).tail(string(d.Name)), prefix.tail(idleMark).tail(string(d.Name)))
@@ -27,8 +29,9 @@ func serverUseKeys(d *registry.Domain, fn func(plain, idle key)) {
 	}
 }
 
-// moveIdleUses follows the moves of the other indexes, which know only rows without the mark. old or d
-// is nil where there is none.
+// moveIdleUses adds or removes idleMark in a domain's rows. It runs after the other indexes were
+// updated, because their code knows only rows without the mark. old is nil for a new domain, and d
+// is nil for a deleted one.
 func (tx *Tx) moveIdleUses(old, d *registry.Domain) {
 	wasIdle := isIdle(old)
 	isIdleNow := isIdle(d)
@@ -51,7 +54,8 @@ func (tx *Tx) moveIdleUses(old, d *registry.Domain) {
 	})
 }
 
-// withIdleMarks returns the index rows of a domain with the marks that they may have and have.
+// withIdleMarks returns keys, the index rows of a domain, with each key replaced by its marked form
+// if the domain is idle and the marked row exists.
 func (tx *ReadTx) withIdleMarks(d *registry.Domain, keys []key) []key {
 	if !isIdle(d) {
 		return keys
@@ -71,7 +75,8 @@ func (tx *ReadTx) EachActiveHostUser(name registry.DomainName, fn func(registry.
 	tx.eachUnmarkedUser(tableHostUse.key().str(string(name)), "", fn)
 }
 
-// EachActiveAttributeUser is that for EachAttributeUser.
+// EachActiveAttributeUser is EachAttributeUser without most of the domains that are redirected or
+// not delegated.
 func (tx *ReadTx) EachActiveAttributeUser(server registry.DomainName, fn func(registry.DomainName) bool) {
 	tx.eachUnmarkedUser(tableAttributeOf.key().str(string(server)), "", fn)
 }
@@ -82,8 +87,9 @@ func (tx *ReadTx) eachUnmarkedUser(prefix key, after string, fn func(registry.Do
 	})
 }
 
-// eachServerUser calls fn for the users of a name server in one of the two tables, with and without the
-// mark, by name and after the given one, until it returns false.
+// eachServerUser calls fn for the domains that use a name server according to t, which is
+// tableHostUse or tableAttributeOf, until fn returns false. It merges the rows with and without
+// idleMark in the order of their names, and begins after the name after.
 func (tx *ReadTx) eachServerUser(t table, server registry.DomainName, after string, fn func(registry.DomainName) bool) {
 	nextIdle := func(after string) (next registry.DomainName) {
 		tx.eachNameIn(t.key().str(string(server)).tail(idleMark), after, func(name registry.DomainName) bool {

@@ -11,7 +11,9 @@ import (
 const (
 	tableIDNTable     table = 0x5a // tag in lower case → registry.IDNTable
 	tableIDNTablePart table = 0x5b // tag in lower case, offset → bytes of the compiled table
-	// ROID of a domain whose transfer is pending → ROIDs of its variants; ROID of such a variant, separator → name of that domain
+	// tableTransferVariants has two kinds of rows:
+	//   - ROID of a domain whose transfer is pending → ROIDs of its variants
+	//   - ROID of such a variant, separator → name of the domain whose transfer is pending
 	tableTransferVariants table = 0x5c
 )
 
@@ -28,7 +30,8 @@ func idnTableKey(tag string) key { return tableIDNTable.key().tail(unicode15.Low
 
 func idnPartsKey(tag string) key { return tableIDNTablePart.key().str(unicode15.Lower(tag)) }
 
-// IDNTable returns the loaded table with the tag, in any case. It may be incomplete.
+// IDNTable returns the loaded table with the tag, ignoring upper and lower case. The table may be
+// incomplete.
 func (tx *ReadTx) IDNTable(tag string) (*registry.IDNTable, bool) {
 	return getRow(tx, idnTableKey(tag), decodeIDNTable)
 }
@@ -93,8 +96,8 @@ func idnTableFields(f *fields, t *registry.IDNTable) {
 	f.time(7, &t.LoadedAt)
 }
 
-// TransferVariants returns the domains that were the variants of one when its pending transfer was
-// requested, as far as they still exist.
+// TransferVariants returns the domains that were variants of d when its pending transfer was
+// requested, and that still exist.
 func (tx *ReadTx) TransferVariants(d *registry.Domain) (variants []*registry.Domain) {
 	value, found := tx.get(tableTransferVariants.key().tail(string(d.ROID)))
 	if !found {
@@ -110,7 +113,8 @@ func (tx *ReadTx) TransferVariants(d *registry.Domain) (variants []*registry.Dom
 	return variants
 }
 
-// TransferOfVariant returns the domain whose TransferVariants a domain last became one of.
+// TransferOfVariant is the reverse of TransferVariants: it returns the domain to whose
+// TransferVariants the variant was last added.
 func (tx *ReadTx) TransferOfVariant(variant *registry.Domain) (*registry.Domain, bool) {
 	name, found := tx.get(tableTransferVariants.key().str(string(variant.ROID)))
 	if !found {

@@ -7,18 +7,21 @@ import (
 	"cadastre/registry"
 )
 
-// metaROIDZeros holds the zeros themselves.
+// metaROIDZeros is the row that holds the result of ROIDZeros, as a string of zeros and not as a
+// count.
 const metaROIDZeros = "roid_zeros"
 
-// ROIDZeros returns what stands before the index in ROIDs that are made from places in the log.
-// Another registry's log has the same places: with one zero more than any imported ROID has, new
-// ones differ from all of those without being looked for.
+// ROIDZeros returns the zeros that precede the log index in a ROID that is made from a position in
+// the log. Another registry's log has the same positions, so its ROIDs could collide with new ones.
+// With one zero more than any imported ROID has, a new ROID differs from all imported ROIDs, and no
+// lookup is needed.
 func (tx *ReadTx) ROIDZeros() string {
 	zeros, _ := tx.get(tableMeta.key().tail(metaROIDZeros))
 	return string(zeros)
 }
 
-// AvoidROID sees to it that no later place in the log gives the ROID.
+// AvoidROID makes sure that no later position in the log produces the given ROID, by lengthening
+// ROIDZeros if necessary.
 func (tx *Tx) AvoidROID(roid registry.ROID) {
 	head, _, found := strings.Cut(string(roid), "_")
 	if !found || len(head) < 2 || head[0] < 'A' || head[0] > 'Z' {

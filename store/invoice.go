@@ -14,37 +14,42 @@ import (
 // Invoice is an invoice or a credit note. It never changes. The lines of a month's invoice are the
 // BillingLines of its account in the groups LinesCharges and LinesRecovered.
 type Invoice struct {
-	// Sequence is its place among all invoices and credit notes, with which Number ends.
+	// Sequence is the document's position among all invoices and credit notes. Number ends with it.
 	Sequence  uint64
 	Number    string
 	Registrar registry.RegistrarID
 	Currency  string
-	// Unit is what its amounts were rounded to, and are written in.
+	// Unit is the unit to which the amounts were rounded, and in which they are written.
 	Unit registry.Unit
-	// Month is the one that it covers; for a correction, the one in which it was booked.
+	// Month is the month that the document covers or, for a correction, the month in which it was
+	// booked.
 	Month    registry.Month
 	IssuedAt time.Time
-	// LocalDay is the day of issue in the registry's calendar, if that is not the one in UTC.
+	// LocalDay is the day of issue in the registry's calendar. It is zero if that is the same day
+	// as in UTC.
 	LocalDay time.Time
 	// SettingsRevision and Details are the two parties as they were at the time of issue.
 	SettingsRevision uint64
 	Details          registry.BillingDetails
 	// Net and TaxAmount are negative for a credit note.
 	Net, TaxAmount money.Amount
-	// Due is the part that the account's payments did not cover.
+	// Due is the part of the total that the account's payments did not cover.
 	Due money.Amount
 	// Corrects is the number of the invoice that a credit note corrects, and Text says why.
 	Corrects, Text string
-	// Undoes is, of a closing's document that takes back sales of an earlier month, their invoice.
+	// Undoes is set if the closing of a month issued this document to take back sales of an earlier
+	// month. It is the number of the invoice for those sales.
 	Undoes string
-	// Sums are its parts by tax, from registry.LevelTaxOfSale on. Details.Tax is that of the first.
+	// Sums splits the amounts by tax, from registry.LevelTaxOfSale on. Details.Tax is the tax of
+	// the first sum.
 	Sums TaxedSums
-	// TaxCurrency is that in which it states its tax too, at the ExchangeRate. Both may be empty.
+	// TaxCurrency is a second currency in which the document states its tax, converted at
+	// ExchangeRate. Both may be empty.
 	TaxCurrency, ExchangeRate string
-	// IsRecovered is set if a restore lost the document and staff entered its totals again. Without
-	// a Registrar nothing is known of it but that its number was taken.
+	// IsRecovered is set if a restore lost the document and staff entered its totals again. If
+	// Registrar is empty, nothing is known of the document except that its number was taken.
 	IsRecovered bool
-	// Index is the entry of the log that wrote it.
+	// Index is the index of the log entry that wrote the document.
 	Index uint64
 	// Direct is set if the buyer is a customer of the house registrar, which Registrar then names.
 	Direct *DirectSale
@@ -53,7 +58,8 @@ type Invoice struct {
 // Gross returns the total with tax.
 func (i *Invoice) Gross() money.Amount { return i.Net.Plus(i.TaxAmount) }
 
-// Named returns the number of the invoice that a document names, whether staff or a closing issued it.
+// Named returns the number of the invoice that the document refers to: Corrects if staff issued the
+// document, or Undoes if a closing did.
 func (i *Invoice) Named() string { return cmp.Or(i.Corrects, i.Undoes) }
 
 // Day returns the day of issue.
@@ -73,7 +79,8 @@ func (i *Invoice) SetIssued(at time.Time, calendar registry.Calendar) {
 	}
 }
 
-// DueAt returns the last day to pay it, as a registry.Calendar gives days.
+// DueAt returns the last day on which to pay the invoice, in the form in which a registry.Calendar
+// returns days.
 func (i *Invoice) DueAt() time.Time {
 	return i.Day().AddDate(0, 0, int(i.Details.TermsDays))
 }
@@ -119,7 +126,7 @@ func (tx *ReadTx) FirstInvoiceFrom(index uint64) *Invoice {
 		i, found := tx.InvoiceAt(last - uint64(back))
 		return !found || i.Index < index
 	}
-	if last == 0 || isEarlier(0) { // as for all readers that keep up
+	if last == 0 || isEarlier(0) { // the usual case for a reader that keeps up with the log
 		return nil
 	}
 	first, _ := tx.InvoiceAt(last + 1 - uint64(sort.Search(int(min(last, math.MaxInt32)), isEarlier)))
@@ -132,7 +139,8 @@ func (tx *ReadTx) InvoicesBack(id registry.RegistrarID, fn func(*Invoice) bool) 
 	tx.InvoicesBefore(id, math.MaxUint64, fn)
 }
 
-// InvoicesBefore is InvoicesBack for those before a place in the sequence.
+// InvoicesBefore is like InvoicesBack, but only for the documents whose Sequence is less than
+// sequence.
 func (tx *ReadTx) InvoicesBefore(id registry.RegistrarID, sequence uint64, fn func(*Invoice) bool) {
 	if id == "" {
 		tx.scanBack(tableInvoice.key(), tableInvoice.key().uint(sequence), func(_, value []byte) bool { return fn(decodeInvoice(value)) })
@@ -158,8 +166,8 @@ func (tx *ReadTx) IsInvoiceIndexed(i *Invoice) bool {
 	return !slices.ContainsFunc(invoiceKeys(i), func(k key) bool { return !tx.has(k) })
 }
 
-// Uncorrected returns an invoice's net amount less the credit notes of staff alone. For what can
-// still be given back, see Returnable.
+// Uncorrected returns an invoice's net amount less only those credit notes that staff issued. For
+// the amount that can still be given back, see Returnable.
 func (tx *ReadTx) Uncorrected(invoice *Invoice) money.Amount {
 	left, _ := tx.uncorrectedSums(invoice).Total()
 	return left
@@ -183,9 +191,9 @@ func (tx *ReadTx) Returnable(invoice *Invoice) money.Amount {
 	return money.Min(left, ofMonth).AtLeastZero()
 }
 
-// Unreturned returns what an account was invoiced for a month without tax, less the credit notes
-// for that, the later reversals of the month's rows, and the refunds of closed months. It also returns
-// the number of the month's invoice, "" if there is none. If there are several, it is the first.
+// Unreturned returns what an account was invoiced for a month, without tax, less the credit notes
+// for those invoices, the later reversals of the month's ledger rows, and the refunds of closed
+// months. number is the number of the month's first invoice, or "" if the month has none.
 func (tx *ReadTx) Unreturned(id registry.RegistrarID, currency string, month registry.Month) (left money.Amount, number string) {
 	calendar := tx.Calendar()
 	tx.InvoicesBack(id, func(i *Invoice) bool {
@@ -193,7 +201,8 @@ func (tx *ReadTx) Unreturned(id registry.RegistrarID, currency string, month reg
 			left = left.Plus(tx.Uncorrected(i))
 			number = i.Number
 		}
-		return !i.IssuedAt.Before(calendar.Begin(month)) || i.IsRecovered // whose date is what staff entered
+		// the date of a recovered invoice is whatever staff entered
+		return !i.IssuedAt.Before(calendar.Begin(month)) || i.IsRecovered
 	})
 	account := RegistrarAccount(id)
 	recorded := tx.recordedLeft(id, currency, month)
@@ -206,7 +215,7 @@ func (tx *ReadTx) Unreturned(id registry.RegistrarID, currency string, month reg
 		reversal, found := tx.LedgerRow(decodeUint("number of a ledger row", value))
 		var change money.Amount
 		switch {
-		case found && reversal.At.Before(calendar.End(month)): // both are on the invoice
+		case found && reversal.At.Before(calendar.End(month)): // the row and its reversal are both on the invoice
 		case row.From == account:
 			change = row.Amount.Neg()
 		case row.To == account:
@@ -226,13 +235,13 @@ func (tx *ReadTx) Unreturned(id registry.RegistrarID, currency string, month reg
 	return left, number
 }
 
-// Billed returns the total of all documents of an account, and of the charges in closed or
-// earlier months that are on none. The registrar owes that, less its payments.
+// Billed returns the total of all documents of an account, plus the charges in closed or earlier
+// months that are on no document. The registrar owes this amount, less its payments.
 func (tx *ReadTx) Billed(id registry.RegistrarID, currency string) money.Amount {
 	return money.Of(int64(tx.uintOrZero(tableBilled.key().str(string(id)).tail(currency), "billed amount")))
 }
 
-// AddBilled adds to it.
+// AddBilled adds amount to the total that Billed returns.
 func (tx *Tx) AddBilled(id registry.RegistrarID, currency string, amount money.Amount) {
 	if !amount.IsZero() {
 		tx.set(tableBilled.key().str(string(id)).tail(currency), uintRow(uint64(tx.Billed(id, currency).Plus(amount).Minor())))

@@ -7,14 +7,15 @@ import (
 	"cadastre/registry/money"
 )
 
-// The documents of direct customers are in the one sequence of invoices, but on no registrar's list.
+// The documents of direct customers are numbered in the same sequence as all other invoices, but
+// are on no registrar's list.
 const (
 	tableInvoiceByRequest table = 0xc7 // reference of a payment request, place in the sequence
 	tableInvoiceBuyer     table = 0xec // when the buyer is removed, place in the sequence
 	tableInvoiceBySale    table = 0xdb // DirectSale.AwaitedDigest, place in the sequence
 )
 
-// DirectSale is what only the invoice or credit note of a direct customer has.
+// DirectSale holds the data that only an invoice or credit note of a direct customer has.
 type DirectSale struct {
 	Request string
 	// Items is empty for a credit note, and for a recovered invoice whose sale has not been repeated.
@@ -24,7 +25,8 @@ type DirectSale struct {
 	Customer  registry.ROID
 	Buyer     registry.Party
 	KeepUntil time.Time
-	// AwaitedDigest identifies the sale of a recovered invoice until that is repeated. Otherwise it is 0.
+	// AwaitedDigest identifies the sale of a recovered invoice until the sale is repeated.
+	// Otherwise it is 0.
 	AwaitedDigest uint32
 }
 
@@ -73,7 +75,7 @@ func (tx *ReadTx) RequestInvoices(reference string) (all []*Invoice) {
 	return all
 }
 
-// SetDirectSale replaces that part of a stored document.
+// SetDirectSale replaces the field Direct of a stored document, both in i and in the store.
 func (tx *Tx) SetDirectSale(i *Invoice, sale *DirectSale) {
 	before := directInvoiceKeys(i)
 	i.Direct = sale
@@ -81,7 +83,8 @@ func (tx *Tx) SetDirectSale(i *Invoice, sale *DirectSale) {
 	tx.moveIndexes(before, directInvoiceKeys(i))
 }
 
-// InvoicesPastKeeping returns up to limit documents that still have a buyer although their period is over.
+// InvoicesPastKeeping returns up to limit documents that still have a buyer although their
+// KeepUntil has passed.
 func (tx *ReadTx) InvoicesPastKeeping(limit int) (over []*Invoice) {
 	tx.scan(tableInvoiceBuyer.key(), nil, func(rest, _ []byte) bool {
 		i, found := tx.InvoiceAt(decodeUint("buyer of an invoice", skipBytes(rest, 8)))

@@ -9,7 +9,8 @@ func latestCopyKey(original registry.ROID, sponsor registry.RegistrarID) key {
 	return tableLatestCopy.key().str(string(original)).tail(string(sponsor))
 }
 
-// PutLatestCopy records a new copy of a contact, of which NoteCopy has been told.
+// PutLatestCopy records the newest copy of a contact for a registrar. The copy must also be
+// recorded with NoteCopy.
 func (tx *Tx) PutLatestCopy(original registry.ROID, sponsor registry.RegistrarID, copied registry.ContactID) {
 	tx.set(latestCopyKey(original, sponsor), []byte(copied))
 }

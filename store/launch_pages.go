@@ -6,9 +6,9 @@ import (
 	"cadastre/registry"
 )
 
-// EachApplicationByName calls fn for the applications for names that begin with prefix, rivals one
-// after the other, until it returns false. It begins behind the application afterID for the name
-// after, if that is not empty.
+// EachApplicationByName calls fn for the applications for names that begin with prefix, until fn
+// returns false. Applications for the same name come one after the other. If after is not empty,
+// the walk begins behind the application with the name after and the id afterID.
 func (tx *ReadTx) EachApplicationByName(prefix, after, afterID string, fn func(*registry.Application) bool) {
 	var start key
 	if after != "" && strings.HasPrefix(after, prefix) {
@@ -31,7 +31,8 @@ func (tx *ReadTx) CountAppliedFor(tld registry.DomainName, limit int) (count int
 	return count
 }
 
-// EachAllocationTokenAfter is EachAllocationToken for those behind a hash.
+// EachAllocationTokenAfter is like EachAllocationToken, but begins after the token with the given
+// hash.
 func (tx *ReadTx) EachAllocationTokenAfter(sha256 []byte, fn func(*registry.AllocationToken) bool) {
 	tx.scan(tableAllocationToken.key(), append(tableAllocationToken.key().bytes(sha256), 0), func(rest, value []byte) bool {
 		return fn(decodeAllocationToken(rest, value))

@@ -2,8 +2,8 @@ package store
 
 import "slices"
 
-// LedgerAfter calls fn for the rows of all accounts after the one of the number, oldest first,
-// until it returns false.
+// LedgerAfter calls fn for the ledger rows of all accounts whose number is greater than number, the
+// oldest first, until fn returns false.
 func (tx *ReadTx) LedgerAfter(number uint64, fn func(*LedgerRow) bool) {
 	tx.scan(tablePostings.key(), tablePostings.key().uint(number+1), func(rest, value []byte) bool {
 		rows := decodePostings(decodeUint("postings of an entry", rest), value)
@@ -16,7 +16,7 @@ func (tx *ReadTx) LedgerAfter(number uint64, fn func(*LedgerRow) bool) {
 	})
 }
 
-// AccountRowsAfter is LedgerAfter for one account, which is not the revenue.
+// AccountRowsAfter is like LedgerAfter, but for one account, which must not be the revenue account.
 func (tx *ReadTx) AccountRowsAfter(account Account, number uint64, fn func(*LedgerRow) bool) {
 	tx.scan(tablePostingsByAcc.key().str(string(account)), postingsByAccountKey(account, number+1), func(rest, _ []byte) bool {
 		rows := tx.postingsOf(account, rest)
@@ -29,11 +29,11 @@ func (tx *ReadTx) AccountRowsAfter(account Account, number uint64, fn func(*Ledg
 	})
 }
 
-// AccountRowsBefore calls fn for the rows of such an account before the one of the number, newest
-// first, until it returns false.
+// AccountRowsBefore calls fn for the ledger rows of an account whose number is less than number,
+// the newest first, until fn returns false. The account must not be the revenue account.
 func (tx *ReadTx) AccountRowsBefore(account Account, number uint64, fn func(*LedgerRow) bool) {
 	prefix := tablePostingsByAcc.key().str(string(account))
-	var end key // after the entry that may hold the row and some before it
+	var end key // just after the entry that may hold the row with that number, and some earlier rows too
 	tx.scan(prefix, postingsByAccountKey(account, number), func(rest, _ []byte) bool {
 		end = postingsByAccountKey(account, decodeUint("index of postings", rest)+1)
 		return false
@@ -49,7 +49,8 @@ func (tx *ReadTx) AccountRowsBefore(account Account, number uint64, fn func(*Led
 	})
 }
 
-// postingsOf returns the account's rows of the entry that a row of the index ends with.
+// postingsOf returns the account's ledger rows in one log entry. indexed is the end of a key of
+// tablePostingsByAcc, which identifies the entry's postings.
 func (tx *ReadTx) postingsOf(account Account, indexed []byte) []LedgerRow {
 	last := decodeUint("index of postings", indexed)
 	value, found := tx.get(tablePostings.key().uint(last))

@@ -7,8 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// maxFrozenDue is past how many things that wait under frozen TLDs others are looked for. If more
-// wait, the others wait too.
+// maxFrozenDue bounds how many due items nextUnfrozenDue searches for one that is not under a
+// frozen TLD. If more items wait under frozen TLDs, the items of other TLDs wait too.
 const maxFrozenDue = 1000
 
 // nextUnfrozenDue is NextDue below registry.LevelPausedPeriods, where nothing is parked.
