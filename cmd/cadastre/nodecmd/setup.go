@@ -21,8 +21,7 @@ import (
 	"cadastre/registry/policy/document"
 )
 
-// Where a node is unless setup is told otherwise. The systemd unit of the package has the same
-// places and the same user.
+// The default directories and user of a node. The package's systemd unit uses the same.
 const (
 	SetupConfigDir = "/etc/cadastre"
 	SetupDataDir   = "/var/lib/cadastre"
@@ -151,7 +150,8 @@ func (o *setupOptions) run(cmd *cobra.Command, a *cli.App) error {
 	}
 }
 
-// allowOnly refuses the command's other flags, for which the registry's file has the values.
+// allowOnly refuses all of the command's own flags except the named ones, because the other values
+// come from a file. form names this way of calling the command in the message.
 func allowOnly(cmd *cobra.Command, form string, names ...string) (err error) {
 	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
 		if f.Changed && !slices.Contains(names, f.Name) {
@@ -179,7 +179,7 @@ func (o *setupOptions) planMachine(isSet func(flag string) bool) (*setup, error)
 	return s, err
 }
 
-// plan looks at the options and at the machine; it changes nothing.
+// plan prepares a setup by flags from the options and the machine. It changes nothing.
 func (o *setupOptions) plan(isSet func(flag string) bool) (*setup, error) {
 	if len(slices.DeleteFunc([]string{o.tld, o.tldFile, o.join}, func(value string) bool { return value == "" })) != 1 {
 		return nil, &cli.UsageError{
@@ -214,7 +214,8 @@ func (o *setupOptions) plan(isSet func(flag string) bool) (*setup, error) {
 	return s, err
 }
 
-// parseConsoleURL returns nil for an empty text. The URL needs a port, because RDAP has 443.
+// parseConsoleURL parses --console-url, and returns nil for an empty text. The URL needs a port,
+// because RDAP uses 443.
 func parseConsoleURL(text string) (*url.URL, error) {
 	if text == "" {
 		return nil, nil
@@ -238,8 +239,9 @@ func isHost(text string) bool {
 	return err == nil || net.ParseIP(text) != nil
 }
 
-// ownAddress returns the given address, or that of this machine if there is but one that others
-// could use; without any, that of the loopback interface.
+// ownAddress returns the value of --address, or else the machine's only address that others could
+// reach, preferring IPv4. It returns the loopback address if there is none, and fails if there are
+// several.
 func (o *setupOptions) ownAddress() (netip.Addr, error) {
 	if o.address != "" {
 		address, err := netip.ParseAddr(o.address)
@@ -278,7 +280,7 @@ func (o *setupOptions) ownAddress() (netip.Addr, error) {
 	}
 }
 
-// serviceUser returns the user as whom the node will run, nil for the one who asks.
+// serviceUser returns the user as whom the node will run, or nil for the user who runs setup.
 func (o *setupOptions) serviceUser() (*user.User, error) {
 	if os.Geteuid() != 0 {
 		if o.user != "" {
@@ -299,8 +301,8 @@ func (o *setupOptions) serviceUser() (*user.User, error) {
 	return nil, nil
 }
 
-// policy returns the TLD as the document says, or with the rules of a model or the usual ones and
-// this node as its name server.
+// policy returns the TLD from --tld-file. Without that flag, it returns a TLD with the model policy
+// of --policy or the default policy, and with this node as its name server.
 func (o *setupOptions) policy(address netip.Addr) (*registry.TLD, error) {
 	if o.tldFile != "" {
 		return tldcmd.ReadTLDFile((&cli.App{}), o.tldFile)
@@ -320,7 +322,7 @@ func (o *setupOptions) policy(address netip.Addr) (*registry.TLD, error) {
 	return tld, nil
 }
 
-// leftovers names what is in the way of a new node.
+// leftovers returns the existing paths that a new node would overwrite.
 func (s *setup) leftovers() (list []string) {
 	paths := []string{s.path(SetupSealFile), s.stateDir(), s.tlsDir()}
 	if s.join == nil {

@@ -24,7 +24,7 @@ import (
 // previousConfigFile is the configuration before the last change by --apply, with its comments.
 const previousConfigFile = setupConfigFile + ".previous"
 
-// comparison is how a node stands to its file after a run of setup.
+// comparison describes how a node's settings relate to its node file after a run of setup.
 type comparison struct {
 	differences, changed, needsRestart []string
 }
@@ -34,8 +34,8 @@ type settingsChange struct {
 	*setup
 	comparison
 	cfg      *node.Config      // before the change
-	settings tomlfile.Settings // after it
-	// files are the attachments to write, or to delete if the node's file has them no more.
+	settings tomlfile.Settings // after the change
+	// files are the attachments to write, or to delete if the node file no longer has them.
 	files          []string
 	hasNewSettings bool
 }
@@ -48,7 +48,8 @@ func readSettings(path string) (tomlfile.Settings, error) {
 	return tomlfile.ParseSettings(text)
 }
 
-// applyFile writes the record last, so that a run which was interrupted can be repeated.
+// applyFile changes the node's settings and attachments to those of the node file, and reloads a
+// running node. It writes the setup record last, so that an interrupted run can be repeated.
 func (s *setup) applyFile(ctx context.Context, cfg *node.Config, wanted tomlfile.Settings) (comparison, error) {
 	c := &settingsChange{setup: s, cfg: cfg}
 	record := s.recordOf(wanted)
@@ -74,6 +75,8 @@ func (s *setup) applyFile(ctx context.Context, cfg *node.Config, wanted tomlfile
 	return c.comparison, err
 }
 
+// plan decides for each differing setting and attachment whether to take the node file's version.
+// It fails if the operator must choose with --overwrite or --keep.
 func (c *settingsChange) plan(wanted tomlfile.Settings, next *setupRecord) (err error) {
 	if err := c.file.checkExpiry(); err != nil {
 		return err
@@ -120,7 +123,8 @@ func (c *settingsChange) plan(wanted tomlfile.Settings, next *setupRecord) (err 
 	return nil
 }
 
-// presentFiles returns the hashes of the node's copies of earlier and present attachments.
+// presentFiles returns the hashes of the attachments that are on the node's disk, both those of the
+// last applied node file and those of the new file.
 func (c *settingsChange) presentFiles(next *setupRecord) (map[string]string, error) {
 	own := []string{c.path(setupConfigFile), c.path(setupRecordFile), c.cfg.DataDir, c.cfg.Keys.SealFile,
 		c.cfg.Gossip.KeyFile, c.cfg.TLS.CA, c.cfg.TLS.Cert, c.cfg.TLS.Key}
@@ -139,12 +143,13 @@ func (c *settingsChange) presentFiles(next *setupRecord) (map[string]string, err
 	return hashes, nil
 }
 
-// isWithin reports whether a file is the path, or below it.
+// isWithin reports whether file is path itself or lies below it.
 func isWithin(file, path string) bool {
 	return strings.HasPrefix(file+"/", filepath.Clean(path)+"/")
 }
 
-// take plans one change. It must see all settings before the first file.
+// take plans to adopt the node file's version of one setting or attachment. It must be called for
+// all settings before the first attachment.
 func (c *settingsChange) take(d difference, wanted tomlfile.Settings) {
 	switch {
 	case d.isFile && d.wanted == "" && c.isNamedByEdit(d.name, wanted):
@@ -162,11 +167,14 @@ func (c *settingsChange) take(d difference, wanted tomlfile.Settings) {
 	c.changed = append(c.changed, d.name)
 }
 
-// isNamedByEdit reports whether the node's settings need an attachment that those of the file do not.
+// isNamedByEdit reports whether an attachment is named by more of the node's settings than of the
+// wanted settings, so that an edit by hand still needs it.
 func (c *settingsChange) isNamedByEdit(name string, wanted tomlfile.Settings) bool {
 	return len(c.keysNaming(c.settings, name)) > len(c.keysNaming(wanted, name))
 }
 
+// keysNaming returns the keys of the settings that name an attachment or a directory that contains
+// it.
 func (c *settingsChange) keysNaming(settings tomlfile.Settings, name string) (keys []string) {
 	cfg, err := c.cfg.Changed(settings, nil)
 	if err != nil {
@@ -213,7 +221,8 @@ func (c *settingsChange) validate() (isRunning bool, err error) {
 	return checked.Running, nil
 }
 
-// stage makes the changes of files in dir, and returns a configuration that finds them there.
+// stage applies the changes of attachments in the temporary directory dir, and returns a
+// configuration that points to the files there.
 func (c *settingsChange) stage(dir string) (*node.Config, error) {
 	relative, err := node.ConfigOf(c.settings)
 	if err != nil {
@@ -244,7 +253,8 @@ func (c *settingsChange) stage(dir string) (*node.Config, error) {
 	return c.cfg.Changed(c.settings, staged)
 }
 
-// putAttachment writes a file that only the node's user can read, or deletes one that s.file lacks.
+// putAttachment writes an attachment into dir, readable only by the node's user. If s.file has no
+// attachment of that name, it deletes the file.
 func (s *setup) putAttachment(dir, name string) error {
 	path := filepath.Join(dir, name)
 	content, isAttached := s.file.Attachments[name]
@@ -257,7 +267,8 @@ func (s *setup) putAttachment(dir, name string) error {
 	return replaceFile(path, content, 0o600, s.chown)
 }
 
-// replaceFile gives the new file its owner first, because a running node may read it at any time.
+// replaceFile replaces a file atomically. It sets the new file's owner before the rename, because a
+// running node may read the file at any time.
 func replaceFile(path string, content []byte, mode fs.FileMode, chown func(path string) error) error {
 	next := path + ".next"
 	if err := durable.WriteFile(next, content, mode); err != nil {
@@ -272,7 +283,9 @@ func replaceFile(path string, content []byte, mode fs.FileMode, chown func(path 
 	return durable.SyncDir(filepath.Dir(path))
 }
 
-// spareFilesInUse leaves the files of earlier settings to a run after the restart that ends those.
+// spareFilesInUse postpones the deletion of attachments while a restart is pending, because the
+// running node may still use them under its earlier settings. The first run after the restart
+// deletes them.
 func (c *settingsChange) spareFilesInUse(record *setupRecord) {
 	if len(c.needsRestart) == 0 {
 		return
@@ -314,7 +327,8 @@ func (c *settingsChange) write(record *setupRecord) error {
 	return c.writeRecord(record)
 }
 
-// writeConfig keeps the file's owner, its mode and the comment at its top.
+// writeConfig rewrites node.toml and saves the previous version. It keeps the file's owner, its
+// mode and the comment at its top.
 func (c *settingsChange) writeConfig() error {
 	path := c.path(setupConfigFile)
 	previous, err := textfile.ReadFile(path)
@@ -345,7 +359,8 @@ func (c *settingsChange) writeConfig() error {
 	return replaceFile(path, []byte(top+text), mode, chown)
 }
 
-// noteRestart adds what earlier runs have left for a restart that has not happened since.
+// noteRestart records which settings need a restart. It includes those of earlier runs if the node
+// has not restarted since.
 func (c *settingsChange) noteRestart(ctx context.Context, record *setupRecord) {
 	status, err := ownStatus(ctx, c.cfg)
 	record.BootEpoch = c.record.BootEpoch

@@ -29,7 +29,8 @@ func (w *workstation) ownLogin() (name string, paths identity.Paths) {
 	return setupOperatorName, identity.PathsIn(w.path(setupOperatorDir), setupOperatorName)
 }
 
-// logIn renews the caller's certificate, which may have expired or be missing.
+// logIn renews the caller's certificate, which may have expired or be missing, and connects to the
+// cluster. If the renewal fails, it tries the existing certificate.
 func (w *workstation) logIn(ctx context.Context) (*cli.Client, error) {
 	addresses := w.file.AdminAddresses()
 	name, paths := w.ownLogin()
@@ -54,14 +55,15 @@ func (w *workstation) logIn(ctx context.Context) (*cli.Client, error) {
 	return client, nil
 }
 
-// completeContext gives a new workstation its context, and adds new nodes to the one that setup wrote.
+// completeContext creates the context file on a new workstation. If setup has written a context
+// before, it adds the addresses of new nodes to that context.
 func (w *workstation) completeContext() error {
 	path := w.path(cli.ContextsFileName)
 	addresses := w.file.AdminAddresses()
 	text, err := textfile.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		if _, paths := w.ownLogin(); paths != identity.PathsIn(w.path(setupOperatorDir), setupOperatorName) {
-			return nil // the caller has a connection from elsewhere
+			return nil // the caller's login is configured elsewhere
 		}
 		w.app.Printf("Created your context. If commands do not find it: export %s=%s\n",
 			cli.ContextsVariable, shellword.Quote(path))
@@ -70,7 +72,7 @@ func (w *workstation) completeContext() error {
 	if err != nil {
 		return err
 	}
-	settings, _ := tomlfile.ParseSettings(text) // every other command reports its mistakes
+	settings, _ := tomlfile.ParseSettings(text) // the other commands report errors in this file
 	known, _ := settings["context.registry.addr"].([]any)
 	for _, address := range known {
 		if !slices.Contains(addresses, fmt.Sprint(address)) {

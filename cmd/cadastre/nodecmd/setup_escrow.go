@@ -7,8 +7,9 @@ import (
 	"cadastre/registry/policy"
 )
 
-// escrowExample returns a recipient of deposits as a comment for the end of a policy that has none.
-// Registrars of a country's TLD have no IANA numbers, so that its deposits need all_registrars.
+// escrowExample returns a commented-out [[escrow]] block to append to a policy that has no
+// recipient of deposits. The registrars of a country-code TLD have no IANA numbers, so its deposits
+// need all_registrars.
 func escrowExample(tld *registry.TLD) string {
 	if len(tld.Policy.Escrow) > 0 {
 		return ""

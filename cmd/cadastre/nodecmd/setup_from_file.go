@@ -47,7 +47,7 @@ func (s *setup) runFromFile(ctx context.Context, start bool) error {
 	if err := s.refuseOldNodes(ctx); err != nil {
 		return fmt.Errorf("%w; nothing was changed", err)
 	}
-	// Sudo hands on the caller's mask, which could shut the node's user out of new directories.
+	// sudo passes on the caller's umask, which could shut the node's user out of new directories.
 	defer syscall.Umask(syscall.Umask(0o022))
 	var result comparison
 	_, err := os.Lstat(s.path(setupConfigFile))
@@ -177,7 +177,8 @@ func canListenAt(ctx context.Context, host string) bool {
 	return err == nil
 }
 
-// renewalAdvice says how to get another file. "setup -f" needs a running cluster, which a recovery may lack.
+// renewalAdvice tells the operator how to get a new node file. "setup -f" needs a running cluster,
+// which may not exist during a recovery.
 func (f *nodeFile) renewalAdvice() string {
 	const repeat = "repeat \"cadastre setup --recover\" on the workstation, and use its new files for all nodes"
 	switch {
@@ -225,14 +226,15 @@ func answeringPeer(ctx context.Context, f *nodeFile) (peer string, err error) {
 	dialer.Config.NextProtos = []string{"h2"}
 	for _, address := range f.Peers {
 		if conn, err := dialer.DialContext(ctx, "tcp", address); err == nil {
-			_ = conn.Close() // the handshake was all
+			_ = conn.Close() // only the handshake was needed
 			return address, nil
 		}
 	}
 	return "", ctx.Err()
 }
 
-// foundCluster creates the state. That of an interrupted run has served nobody, and is made anew.
+// foundCluster creates the state, or restores it from a backup. A state that an interrupted run has
+// left was never served, so it is deleted first.
 func (s *setup) foundCluster(ctx context.Context) error {
 	commands := make([]*fsmpb.Command, len(s.file.Commands))
 	for i, encoded := range s.file.Commands {
@@ -256,7 +258,8 @@ func (s *setup) foundCluster(ctx context.Context) error {
 	})
 }
 
-// writeAttachments writes those that are missing, so that only the node's user can read them.
+// writeAttachments writes the attachments that the node lacks, readable only by the node's user. It
+// warns of attachments that differ.
 func (s *setup) writeAttachments(context.Context) error {
 	for _, name := range slices.Sorted(maps.Keys(s.file.Attachments)) {
 		path := s.path(name)
@@ -277,7 +280,8 @@ func (s *setup) writeAttachments(context.Context) error {
 	return nil
 }
 
-// addAttachment records the new file, lest --apply take it for an edit by hand.
+// addAttachment writes an attachment and adds it to the setup record, so that --apply does not take
+// it for an edit by hand.
 func (s *setup) addAttachment(name string) error {
 	if err := s.putAttachment(s.dir, name); err != nil || s.record == nil {
 		return err
@@ -286,7 +290,8 @@ func (s *setup) addAttachment(name string) error {
 	return s.writeRecord(s.record)
 }
 
-// completeNode gives the node on this machine the files and the data that it lacks, and with --apply its settings.
+// completeNode gives the existing node on this machine the attachments and the data that it lacks.
+// With --apply it also changes the node's settings.
 func (s *setup) completeNode(ctx context.Context) (result comparison, err error) {
 	cfg, err := s.openNode()
 	if err != nil {
@@ -325,7 +330,8 @@ func nodeCredentials(cfg *node.Config) (*identity.Credentials, error) {
 	return identity.LoadCredentials(paths, slog.New(slog.DiscardHandler))
 }
 
-// openNode makes sure that this machine's node is that of the file, and recalls how it was set up.
+// openNode checks that this machine's node is the node that the file is for, and reads the record
+// of its setup.
 func (s *setup) openNode() (*node.Config, error) {
 	cfg, err := node.LoadConfig(s.path(setupConfigFile))
 	if err != nil {
@@ -366,8 +372,8 @@ func (s *setup) compareFile(ctx context.Context, wanted tomlfile.Settings) (resu
 	return result, s.writeAttachments(ctx)
 }
 
-// replaceCertificate installs that of the file, because the node's removal has revoked its earlier ones.
-// It keeps one that is newer than the file.
+// replaceCertificate installs the certificate from the node file, because the node's removal has
+// revoked its earlier certificates. It keeps an installed certificate that is newer than the file.
 func (s *setup) replaceCertificate(cfg *node.Config) error {
 	if err := s.file.checkExpiry(); err != nil {
 		return err

@@ -23,8 +23,9 @@ const (
 	askOperator
 )
 
-// difference is a setting or an attachment that is not as the node's file has it. Its values are
-// those of setupRecord, and empty where it is absent.
+// difference is a setting or an attachment that differs between the node and its node file.
+// recorded is the value that was last applied, present is the node's value, and wanted is the
+// file's value. They have the format of setupRecord, and are empty if absent.
 type difference struct {
 	name                      string
 	isFile                    bool
@@ -56,7 +57,8 @@ func (d difference) String() string {
 	}
 }
 
-// isFixed reports whether a key says who the node is, or where its data and keys are.
+// isFixed reports whether setup never changes a setting, because it determines the node's identity
+// or where its data and keys are.
 func isFixed(key string) bool {
 	return strings.HasPrefix(key, "tls.") || strings.HasPrefix(key, "keys.pkcs11.") || slices.Contains([]string{
 		"node_id", "data_dir", "keys.seal_file", "gossip.key_file",
@@ -64,7 +66,9 @@ func isFixed(key string) bool {
 	}, key)
 }
 
-// judge lets the side win that has changed since the record was made.
+// judge decides a difference by a three-way merge. Unless the setting is fixed or the operator has
+// chosen, the side that has changed since the setup record was written wins. If both have changed,
+// the operator must choose.
 func (c *applyChoices) judge(d difference) verdict {
 	switch {
 	case !d.isFile && isFixed(d.name):

@@ -9,9 +9,10 @@ import (
 	"cadastre/internal/tomlfile"
 )
 
-// listenBehindNAT has the node listen at the machine's private address wherever a router has its public
-// one. Listening at all addresses would collide with systemd-resolved. privateFor returns an address
-// that is not translated as it is.
+// listenBehindNAT changes the settings so that a node behind NAT listens at the machine's private
+// address instead of the public address, which belongs to a router. Listening at all addresses
+// would collide with systemd-resolved. privateFor maps a public address to the private address, and
+// returns its argument if there is no NAT.
 func listenBehindNAT(settings tomlfile.Settings, privateFor func(netip.Addr) netip.Addr) {
 	translate := func(value any) any {
 		text, _ := value.(string)
@@ -28,7 +29,7 @@ func listenBehindNAT(settings tomlfile.Settings, privateFor func(netip.Addr) net
 	for _, value := range listed {
 		text, _ := value.(string)
 		at, err := netip.ParseAddrPort(text)
-		if err != nil { // the operator's own choice
+		if err != nil { // not an IP address and port: leave the operator's choice alone
 			return
 		}
 		public = append(public, at.Addr().String())
@@ -42,7 +43,8 @@ func listenBehindNAT(settings tomlfile.Settings, privateFor func(netip.Addr) net
 	}
 }
 
-// privateAddressFor returns where this machine receives what is sent to an address of its node.
+// privateAddressFor returns the local address at which this machine receives what is sent to a
+// public address of its node. Without NAT, that is the public address itself.
 func (s *setup) privateAddressFor(ctx context.Context, public netip.Addr) netip.Addr {
 	if !slices.Contains(s.file.Hosts, public.String()) {
 		return public
@@ -52,7 +54,7 @@ func (s *setup) privateAddressFor(ctx context.Context, public netip.Addr) netip.
 	if err != nil {
 		return public
 	}
-	source, _ := netip.ParseAddrPort(conn.LocalAddr().String()) // that of a UDP socket is one
+	source, _ := netip.ParseAddrPort(conn.LocalAddr().String()) // a UDP socket's address always parses
 	_ = conn.Close()
 	interfaces, err := net.InterfaceAddrs()
 	if err != nil {

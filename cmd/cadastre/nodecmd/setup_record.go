@@ -17,7 +17,8 @@ import (
 
 const setupRecordFile = node.SetupRecordFile
 
-// setupRecord is what the last applied file asked for. The node reads it as an offsite.Applied, for its backups.
+// setupRecord records what the last applied node file asked for. The node reads it as an
+// offsite.Applied, for its backups.
 type setupRecord struct {
 	// Written is when the workstation wrote that file, from the registry.toml whose text is Registry.
 	Written  time.Time `json:"written"`
@@ -28,7 +29,8 @@ type setupRecord struct {
 	// Settings are in TOML, by key. Files are the hashes of the attachments, by name.
 	Settings map[string]string `json:"settings"`
 	Files    map[string]string `json:"files"`
-	// NeedsRestart has the keys that are not in force while the node runs with BootEpoch.
+	// NeedsRestart lists the keys whose new values are not in force as long as the node's boot
+	// epoch is still BootEpoch.
 	NeedsRestart []string `json:"needs_restart,omitempty"`
 	BootEpoch    uint64   `json:"boot_epoch,omitempty"`
 }
@@ -56,7 +58,8 @@ func (s *setup) recordOf(settings tomlfile.Settings) *setupRecord {
 	return record
 }
 
-// formatSettings leaves out the seeds: a member finds the others without them.
+// formatSettings returns the value of each setting as TOML text. It leaves out gossip.seeds,
+// because a member finds the other nodes without seeds.
 func formatSettings(settings tomlfile.Settings) map[string]string {
 	texts := map[string]string{}
 	for key, value := range settings {
@@ -68,7 +71,8 @@ func formatSettings(settings tomlfile.Settings) map[string]string {
 
 func contentHash(content []byte) string { return fmt.Sprintf("%x", sha256.Sum256(content)) }
 
-// readRecord returns an empty record for a node that was set up by flags or by an earlier release.
+// readRecord reads the setup record. It returns an empty record for a node that was set up by flags
+// or by an earlier release.
 func (s *setup) readRecord() (*setupRecord, error) {
 	record := &setupRecord{Files: map[string]string{}}
 	content, err := os.ReadFile(s.path(setupRecordFile))
@@ -84,8 +88,8 @@ func (s *setup) readRecord() (*setupRecord, error) {
 	return record, nil
 }
 
-// writeRecord lets only the node's user read the record, because a password can be guessed from its hash.
-// That user must not change it, since root acts on it.
+// writeRecord writes the setup record. Other users may not read it, because a password can be
+// guessed from its hash. The node's user may read it but not change it, since root acts on it.
 func (s *setup) writeRecord(record *setupRecord) error {
 	content, err := json.MarshalIndent(record, "", "  ")
 	if err != nil {

@@ -26,7 +26,7 @@ import (
 	"cadastre/zone/keystore"
 )
 
-// What is in the directory of the configuration.
+// Names in the configuration directory.
 const (
 	setupConfigFile   = "node.toml"
 	setupUnfinished   = "node.toml.unfinished" // the configuration until all else is done
@@ -37,7 +37,8 @@ const (
 	setupLogFile      = "setup.log"
 )
 
-// contextsText lets the first staff user's commands find the nodes without options. addresses is a list in TOML.
+// contextsText returns a contexts file with which the first staff user's commands find the nodes
+// without options. addresses is a list in TOML.
 func contextsText(name, addresses string) string {
 	return fmt.Sprintf(`default = "%s"
 
@@ -62,13 +63,14 @@ type setup struct {
 	console   *url.URL   // nil: no console
 	backupDir string     // absolute; "": no daily backups
 
-	// The first node has a TLD and a CA; a further node has join.
+	// The first node has tld and ca. A further node has join.
 	tld  *registry.TLD
 	ca   *identity.CA
 	join *setupJoin
 	// file is set if the node comes from a workstation's file and not from flags.
 	file *nodeFile
-	// record is set if that node exists already, and apply if its settings are to change.
+	// record is set if the node of that file exists already. apply is set if its settings are to
+	// change.
 	record *setupRecord
 	apply  *applyChoices
 }
@@ -84,7 +86,8 @@ type setupStep struct {
 	do   func(ctx context.Context) error
 }
 
-// run does the steps in order. The configuration gets its name last, so that its presence says that all is done.
+// run performs a setup by flags, step by step. node.toml gets its name last, so its presence means
+// that the setup is complete.
 func (s *setup) run(ctx context.Context) error {
 	steps := []setupStep{{"install the node's certificate", s.installCertificate}, {"join the cluster", s.joinCluster}}
 	if s.join == nil { // a join takes as long as copying the database does
@@ -111,7 +114,7 @@ func (s *setup) run(ctx context.Context) error {
 	return s.printNextSteps()
 }
 
-// runSteps ends by giving the files to the node's user.
+// runSteps runs the steps in order, and then gives the files to the node's user.
 func (s *setup) runSteps(ctx context.Context, steps ...setupStep) error {
 	for _, step := range append(steps, setupStep{"give the files to the node's user", s.chownData}) {
 		if err := step.do(ctx); err != nil {
@@ -121,7 +124,9 @@ func (s *setup) runSteps(ctx context.Context, steps ...setupStep) error {
 	return nil
 }
 
-// begin refuses to overwrite anything, and tells an interrupted setup, whose files are its own, from another node's.
+// begin creates the directories and writes config as the unfinished configuration. It refuses to
+// overwrite anything. If the same unfinished configuration exists, the files belong to an
+// interrupted run of this setup, which continues.
 func (s *setup) begin(config string) error {
 	if _, err := os.Lstat(s.path(setupConfigFile)); err == nil {
 		return fmt.Errorf("%s already exists, so this machine has a node; nothing was changed", s.path(setupConfigFile))
@@ -188,7 +193,8 @@ func (s *setup) makeKeys(context.Context) error {
 	return cli.WriteAtomic(s.path(cli.ContextsFileName), contextsText("local", `["127.0.0.1:7947"]`), 0o644)
 }
 
-// makeSealKey keeps the key of an interrupted run, which may have sealed something already.
+// makeSealKey creates the seal key, with which the node encrypts DNSSEC keys on disk. It keeps the
+// key of an interrupted run, which may have encrypted something already.
 func (s *setup) makeSealKey() error {
 	if _, err := os.Stat(s.path(SetupSealFile)); !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -210,7 +216,8 @@ func (s *setup) makeCluster(ctx context.Context) error {
 	})
 }
 
-// withLog runs fn with the node's configuration and a log, which has the reasons if something fails.
+// withLog calls fn with the node's configuration and the file setup.log, which shows the reasons if
+// something fails.
 func (s *setup) withLog(fn func(cfg *node.Config, log io.Writer) error) error {
 	cfg, err := node.LoadConfig(s.path(setupUnfinished))
 	if errors.Is(err, fs.ErrNotExist) { // a finished node joins again
@@ -252,8 +259,9 @@ func (s *setup) makeTLD(ctx context.Context) error {
 	return err
 }
 
-// applyAndSign puts the policy into force, writes it to its file as it then is, with what new TLDs
-// get unasked, and returns once the zone is published, and signed if the policy says so.
+// applyAndSign applies the TLD's policy. It then writes the policy in force, which includes the
+// defaults that new TLDs get, to the TLD's file. It returns once the zone is published, and signed
+// if the policy says so.
 func (s *setup) applyAndSign(ctx context.Context) error {
 	flags := s.operatorFlags()
 	var client *cli.Client
@@ -266,7 +274,7 @@ func (s *setup) applyAndSign(ctx context.Context) error {
 	}
 	defer client.Close()
 	var inForce tldcmd.CurrentPolicy
-	err = cli.RetryWithoutLeader(ctx, func() error { // it answers before it leads
+	err = cli.RetryWithoutLeader(ctx, func() error { // the node answers before it is the leader
 		if _, err := tldcmd.ApplyTLD(ctx, client, s.tld, "cadastre setup"); err != nil {
 			return err
 		}
@@ -287,17 +295,18 @@ func (s *setup) applyAndSign(ctx context.Context) error {
 			return cli.UserError(err)
 		case len(response.GetZones()) != 1 || response.GetZones()[0].GetPublications() == 0:
 			return errors.New("the zone is not published yet")
-		case denial != registry.DenialNone && !strings.HasPrefix(response.GetZones()[0].GetSignedAs(), denial.String()): // or only in part
+		case denial != registry.DenialNone && !strings.HasPrefix(response.GetZones()[0].GetSignedAs(), denial.String()):
+			// also if the zone is only partly signed
 			return errors.New("the zone is not signed yet")
 		}
 		return nil
 	})
 }
 
-// setupPollInterval is how often a condition is looked at.
+// setupPollInterval is the pause between two attempts of retry.
 const setupPollInterval = 50 * time.Millisecond
 
-// retry tries until it succeeds or ctx ends, and then tells the last error.
+// retry calls try until it succeeds. If ctx ends first, it returns the last error of try.
 func retry(ctx context.Context, try func() error) error {
 	for {
 		err := try()
@@ -316,8 +325,8 @@ func (s *setup) operatorFlags() *cli.ConnFlags {
 	return &cli.ConnFlags{Addr: "127.0.0.1:7947", CA: paths.CA, Cert: paths.Certificate, Key: paths.Key}
 }
 
-// chownData makes the node's user the owner of its data. The seal key stays root's: the service
-// manager hands it over.
+// chownData makes the node's user the owner of its data. The seal key stays with root, because the
+// service manager passes it to the node.
 func (s *setup) chownData(context.Context) error {
 	if err := s.makeBackupDir(); err != nil {
 		return err
@@ -330,7 +339,8 @@ func (s *setup) chownData(context.Context) error {
 	})
 }
 
-// makeBackupDir leaves a directory that exists alone, since it may hold other people's files.
+// makeBackupDir creates the backup directory for the node's user. It leaves an existing directory
+// alone, since that may hold other people's files.
 func (s *setup) makeBackupDir() error {
 	_, err := os.Stat(s.backupDir)
 	if s.backupDir == "" || !errors.Is(err, fs.ErrNotExist) {

@@ -16,13 +16,13 @@ import (
 	"cadastre/node"
 )
 
-// maxReadinessBytes bounds the reasons that are read of a node that is not ready.
+// maxReadinessBytes limits how much of the answer of a node that is not ready is read.
 const maxReadinessBytes = 4096
 
 const firewallAdvice = "open 7946/tcp, 7947/tcp, 7948/tcp and 7948/udp between all nodes, " +
 	"also in the provider's firewall"
 
-// finishFromFile starts the node if it is to, and says what is left to do.
+// finishFromFile starts the node if start is set, and prints what is left to do.
 func (s *setup) finishFromFile(ctx context.Context, start bool, result comparison) error {
 	cfg, err := node.LoadConfig(s.path(setupConfigFile))
 	if err != nil {
@@ -88,7 +88,8 @@ func (s *setup) runCommand(ctx context.Context, line string) error {
 	return command.Run()
 }
 
-// checkLinks finds closed ports, behind which the node would only wait for a leader.
+// checkLinks fails if ports between the nodes are blocked. The node would otherwise just keep
+// waiting for a leader.
 func (s *setup) checkLinks(ctx context.Context, cfg *node.Config) error {
 	self, err := node.DialSelf(cfg)
 	if err != nil {
@@ -135,7 +136,8 @@ func checkReady(ctx context.Context, address string) error {
 	return errors.Join(errors.New(strings.TrimSpace(string(reasons))), err)
 }
 
-// servedDS returns the DS records for the keys that a name server has at the top of a zone.
+// servedDS returns the DS records for the key-signing keys that a name server has at the apex of a
+// zone.
 func servedDS(ctx context.Context, address, tld string) (records []string, err error) {
 	if host, port, _ := net.SplitHostPort(address); host == "" {
 		address = net.JoinHostPort("127.0.0.1", port)
