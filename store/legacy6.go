@@ -6,8 +6,8 @@ import (
 	"cadastre/registry"
 )
 
-// fieldsBeforeLastChange is FormerFields below LevelPresentValuesStay: a field leaves all versions
-// before its last change, also those that have its present value.
+// fieldsBeforeLastChange implements FormerFields below LevelPresentValuesStay. A field is erased
+// from all versions before its last change, even from the versions that have its present value.
 func (tx *ReadTx) fieldsBeforeLastChange(roid registry.ROID, kept *Version) (former []registry.ErasedField) {
 	since := kept.Place()
 	present := kept.Contact()
@@ -29,8 +29,9 @@ func (tx *ReadTx) fieldsBeforeLastChange(roid registry.ROID, kept *Version) (for
 	return former
 }
 
-// dropFirstDataRequests is dropOldDataRequests below LevelRequestsInTime: it stops at the first request, in
-// the order of receipt, whose time is not over. It reports whether it is done.
+// dropFirstDataRequests implements dropOldDataRequests below LevelRequestsInTime. It goes through
+// the requests in the order of receipt, and stops at the first one whose retention period is not
+// over. isDone is false if the budget ran out before that.
 func (tx *Tx) dropFirstDataRequests(period registry.RetentionPeriod, budget *int) (isDone bool) {
 	var old []*registry.DataRequest
 	isDone = true

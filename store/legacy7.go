@@ -6,7 +6,8 @@ import (
 	"cadastre/registry"
 )
 
-// Below registry.LevelCustomers, a customer is a contact, and her money is found on its requests.
+// Below registry.LevelCustomers, a customer is a contact, and the customer's money is recorded on
+// the payment requests to that contact.
 
 // OpenRequestsOf is OpenRequests for one customer.
 func OpenRequestsOf(customer registry.ROID) RequestList { return RequestList("d" + customer + "\x00") }
@@ -29,7 +30,8 @@ func RefundsOf(customer registry.ROID, currency string) RequestList {
 	return RequestList("r" + string(customer) + "\x00" + currency + "\x00")
 }
 
-// addListsOfMoney adds the lists that follow from the money on a request. first is its earliest expiry.
+// addListsOfMoney calls add for the lists that depend on the money on a request. first is the
+// earliest expiry among the request's open items.
 func addListsOfMoney(p *registry.PaymentRequest, first time.Time, add func(isOn bool, list RequestList, order int64)) {
 	created := p.CreatedAt.UnixMilli()
 	isOpen := p.Has(registry.ItemOpen)
@@ -44,7 +46,8 @@ func addListsOfMoney(p *registry.PaymentRequest, first time.Time, add func(isOn 
 	add(hasCustomer && p.CreditedRefundMinor() > 0, RefundsOf(p.Customer, p.Currency), created)
 }
 
-// TaskCarryOver moves the money of such requests to accounts, after the level was raised.
+// TaskCarryOver moves the money on payment requests from before registry.LevelCustomers to
+// accounts, after the level was raised.
 const TaskCarryOver TaskKind = 238
 
 // EachReferenceAfter calls fn for the references of all payment requests in order, until it returns false.

@@ -45,7 +45,8 @@ func (tx *Tx) PutLogins(l *registry.Logins) {
 	}
 }
 
-// ConsolePerson returns the roles with which somebody uses the console, false if that one may not.
+// ConsolePerson returns the person, with the roles that they have in the console. The boolean is
+// false if they may not use the console. registrar is empty for staff.
 func (tx *ReadTx) ConsolePerson(registrar registry.RegistrarID, name string) (*registry.Person, bool) {
 	if registrar != "" {
 		employer, found := tx.Registrar(registrar)
@@ -65,18 +66,18 @@ func (tx *ReadTx) ConsolePerson(registrar registry.RegistrarID, name string) (*r
 	return person, name != registry.Others
 }
 
-// ChallengeKey returns what makes challenges for passkeys unpredictable, and lets every node know
-// those of the others. It lets nobody in.
+// ChallengeKey returns the key that makes challenges for passkeys unpredictable, and lets every
+// node recognise the challenges of the other nodes. Knowing the key does not let anybody log in.
 func (tx *ReadTx) ChallengeKey() []byte {
 	value, _ := tx.get(tableChallengeKey.key())
 	return append([]byte(nil), value...)
 }
 
-// PutChallengeKey writes that key.
+// PutChallengeKey writes the key that ChallengeKey returns.
 func (tx *Tx) PutChallengeKey(value []byte) { tx.set(tableChallengeKey.key(), value) }
 
-// EachRefusedLogin calls fn for the refused logins below a number, 0 for all, the newest first,
-// until it returns false.
+// EachRefusedLogin calls fn for the refused logins whose number is less than below, the newest
+// first, until fn returns false. If below is 0, all refused logins are visited.
 func (tx *ReadTx) EachRefusedLogin(below uint64, fn func(*registry.RefusedLogin) bool) {
 	tx.scan(tableRefusedLogin.key(), tableRefusedLogin.key().uint(^(below - 1)), func(_, value []byte) bool {
 		r := &registry.RefusedLogin{}
@@ -85,7 +86,8 @@ func (tx *ReadTx) EachRefusedLogin(below uint64, fn func(*registry.RefusedLogin)
 	})
 }
 
-// AddRefusedLogin numbers and keeps one more, and forgets the oldest beyond so many.
+// AddRefusedLogin gives r the next number and stores it. Once there are more than limit refused
+// logins, it deletes the oldest.
 func (tx *Tx) AddRefusedLogin(r *registry.RefusedLogin, limit uint64) {
 	r.Number = 1
 	tx.EachRefusedLogin(0, func(last *registry.RefusedLogin) bool {

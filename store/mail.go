@@ -17,7 +17,7 @@ const (
 // metaNoticeSweep is when ticks next look for old notices. It is absent until there is a notice.
 const metaNoticeSweep = "notice-sweep"
 
-// NoticeQueue groups notices by their state. Stored.
+// NoticeQueue groups notices by their state. Its values are stored on disk.
 type NoticeQueue uint8
 
 // The queues. Each is ordered by Notice.At.
@@ -93,7 +93,7 @@ func (tx *ReadTx) queuedNotices(fn func(*registry.Notice) bool) func(rest, _ []b
 // CountNotices returns the length of a queue.
 func (tx *ReadTx) CountNotices(queue NoticeQueue) uint64 { return tx.counted(queue.countKey()) }
 
-// PutNotice writes a notice, in the place of one with the same recipient, kind and key.
+// PutNotice writes a notice, replacing any notice with the same recipient, kind and key.
 func (tx *Tx) PutNotice(n *registry.Notice) {
 	if old, found := tx.Notice(n.Recipient, n.Kind, n.Key); found {
 		tx.DeleteNotice(old)
@@ -105,7 +105,7 @@ func (tx *Tx) PutNotice(n *registry.Notice) {
 	tx.count(QueueOfNotice(n).countKey(), 1)
 }
 
-// DeleteNotice forgets a notice, which is given as it is stored.
+// DeleteNotice deletes a notice. n must be the notice as it is stored.
 func (tx *Tx) DeleteNotice(n *registry.Notice) {
 	tx.del(tableNotice.key().notice(n.Recipient, n.Kind, n.Key))
 	tx.moveIndexes(noticeQueueKeys(n), nil)
@@ -115,10 +115,11 @@ func (tx *Tx) DeleteNotice(n *registry.Notice) {
 // NoticeSweepAt returns when ticks next look for old notices, zero if there never was a notice.
 func (tx *ReadTx) NoticeSweepAt() time.Time { return tx.metaTime(metaNoticeSweep) }
 
-// SetNoticeSweepAt sets that time.
+// SetNoticeSweepAt sets when ticks next look for old notices.
 func (tx *Tx) SetNoticeSweepAt(at time.Time) { tx.setMetaTime(metaNoticeSweep, at) }
 
-// forgetNoticesOf deletes the notices of a contact or a request that is deleted, except those of events.
+// forgetNoticesOf deletes the notices of a contact or a request that is being deleted, except the
+// notices about events.
 func (tx *Tx) forgetNoticesOf(to registry.Recipient) {
 	tx.forgetNotices(to, func(n *registry.Notice) bool { return n.Event == nil })
 }
@@ -159,7 +160,7 @@ func noticeFields(f *fields, n *registry.Notice) {
 	optional(f, 9, &n.Event, noticeEventFields)
 }
 
-// MailSettings returns those of a recipient, which are empty if none were set.
+// MailSettings returns the mail settings of a recipient, which are empty if none were set.
 func (tx *ReadTx) MailSettings(to registry.Recipient) registry.MailSettings {
 	value, _ := tx.get(tableMailSettings.key().tail(string(to)))
 	settings := readValue("mail settings", value, mailSettingsFields)
@@ -167,7 +168,7 @@ func (tx *ReadTx) MailSettings(to registry.Recipient) registry.MailSettings {
 	return settings
 }
 
-// AllMailSettings returns those that are set, by recipient.
+// AllMailSettings returns the mail settings of all recipients that have any, ordered by recipient.
 func (tx *ReadTx) AllMailSettings() (all []registry.MailSettings) {
 	tx.scan(tableMailSettings.key(), nil, func(rest, value []byte) bool {
 		settings := readValue("mail settings", value, mailSettingsFields)
@@ -178,7 +179,7 @@ func (tx *ReadTx) AllMailSettings() (all []registry.MailSettings) {
 	return all
 }
 
-// PutMailSettings writes settings. Empty ones leave no row.
+// PutMailSettings writes the mail settings of a recipient. Empty settings leave no row.
 func (tx *Tx) PutMailSettings(settings registry.MailSettings) {
 	k := tableMailSettings.key().tail(string(settings.Recipient))
 	if settings != (registry.MailSettings{Recipient: settings.Recipient}) {

@@ -18,8 +18,8 @@ func (tx *ReadTx) addresseeVersion(e *registry.NoticeEvent) (version *Version) {
 	return version
 }
 
-// AddresseeOf returns the contact that a notice is for: as it was at the event, or as it is now if the
-// notice has none.
+// AddresseeOf returns the contact that a notice is for, as the contact was at the notice's event.
+// If the notice has no event, it returns the contact as it is now.
 func (tx *ReadTx) AddresseeOf(n *registry.Notice) (*registry.Contact, bool) {
 	if n.Event == nil {
 		_, id := n.Recipient.Parts()

@@ -5,16 +5,19 @@ import "cadastre/registry"
 // tableMirrored has the hosts, contacts and reserved names that the source of a following TLD has.
 const tableMirrored table = 0xa3 // TLD, kind, name or id in the source → Followed
 
-// kindOtherID marks a second row, under its id here, for a contact that has another id in the source.
+// kindOtherID marks the second row of a contact whose id in this registry differs from its id in
+// the source. That row is keyed by the id in this registry.
 const kindOtherID registry.ObjectKind = 'o'
 
-// kindZoneOnly marks the row of a domain or host that only zone files have had.
+// kindZoneOnly marks the row of a domain or host that has so far appeared only in zone files.
 const kindZoneOnly registry.ObjectKind = 'z'
 
-// Mirrored connects an object of the source of a following TLD with the one that stands for it here.
+// Mirrored connects an object in the source of a following TLD (the registry that the TLD copies)
+// with the corresponding object in this registry.
 type Mirrored struct {
 	ROID registry.ROID
-	// OtherID is the id of a contact that could not keep its own.
+	// OtherID is the id that a contact has in this registry, if it could not keep its id from the
+	// source.
 	OtherID registry.ContactID
 	// IsPattern marks a reserved name from a list that deposits only ever give as a whole.
 	IsPattern bool
@@ -52,7 +55,8 @@ func (tx *ReadTx) Mirrored(tld registry.DomainName, kind registry.ObjectKind, na
 	return getValue(tx, mirroredKey(tld, kind, name), "followed object", mirroredFields)
 }
 
-// Followers returns the following TLDs whose sources have the host or contact, given by its name here.
+// Followers returns the following TLDs whose sources have the host or contact. name is its name or
+// id in this registry.
 func (tx *ReadTx) Followers(kind registry.ObjectKind, name string, roid registry.ROID) (tlds []registry.DomainName) {
 	for _, tld := range tx.TLDs() {
 		if !tld.IsFollowing() {
@@ -132,11 +136,12 @@ func (tx *Tx) ForgetMirrored(tld registry.DomainName, cursor string, limit int) 
 	return rows[len(rows)-1]
 }
 
-// EachParkedDomainAfter calls fn for the parked names after the given one, until it returns false.
-// Some may have changed or ended since.
+// EachParkedDomainAfter calls fn for the parked domains (see tableParked) after the given name,
+// until fn returns false. Some of them may have changed or been removed since they were parked.
 func (tx *ReadTx) EachParkedDomainAfter(after registry.DomainName, fn func(registry.DomainName) bool) {
 	tx.scan(parkedKey(Due{}), append(parkedKey(Due{Domain: after}), 0), func(rest, _ []byte) bool { return fn(registry.DomainName(rest)) })
 }
 
-// ForgetParked is for a domain that has been removed, or has got a new row in the due table.
+// ForgetParked deletes the row in tableParked of a domain that has been removed, or has got a new
+// row in the due table.
 func (tx *Tx) ForgetParked(name registry.DomainName) { tx.del(parkedKey(Due{Domain: name})) }

@@ -5,7 +5,7 @@ import "cadastre/registry"
 // Counts of names, from registry.LevelNameCounts on.
 const (
 	tableNameCount  table = 0x56 // TLD, registrar → how many names it has there and has applied for
-	tableAppliedFor table = 0x83 // TLD, what variants have in common → applications that are not decided
+	tableAppliedFor table = 0x83 // TLD, variant key → number of applications that are not decided
 )
 
 // NamesOf returns how many names the registrar has under the TLD, and has applied for.
@@ -13,7 +13,8 @@ func (tx *ReadTx) NamesOf(tld registry.DomainName, registrar registry.RegistrarI
 	return tx.counted(nameCountKey(tld, registrar))
 }
 
-// ShareOfNames is NamesOf under all TLDs, beside that number for all registrars together.
+// ShareOfNames returns the sum of NamesOf over all TLDs, for the registrar (own) and for all
+// registrars together (all).
 func (tx *ReadTx) ShareOfNames(id registry.RegistrarID) (own, all uint64) {
 	tx.scan(tableNameCount.key(), nil, func(rest, value []byte) bool {
 		count := decodeUint("count of names", value)
@@ -26,8 +27,9 @@ func (tx *ReadTx) ShareOfNames(id registry.RegistrarID) (own, all uint64) {
 	return own, all
 }
 
-// IsAppliedFor reports whether an application for the name of the key, or for a variant of it, is
-// not decided. Variants of a label have the key in common; that of a plain one is the label.
+// IsAppliedFor reports whether there is an undecided application for a name or for a variant of it.
+// common is the key that all variants of the name's label share. For a plain label, the key is the
+// label itself.
 func (tx *ReadTx) IsAppliedFor(tld registry.DomainName, common string) bool {
 	return tx.counted(tableAppliedFor.key().str(string(tld)).tail(common)) > 0
 }
@@ -36,23 +38,23 @@ func nameCountKey(tld registry.DomainName, registrar registry.RegistrarID) key {
 	return tableNameCount.key().str(string(tld)).tail(string(registrar))
 }
 
-// appliedIDNsKey counts the applications for internationalised names under the TLD: no label is
-// empty.
+// appliedIDNsKey returns the key of the row that counts the applications for internationalised
+// names under the TLD. It cannot collide with the row of a label, because no label is empty.
 func appliedIDNsKey(tld registry.DomainName) key { return tableAppliedFor.key().str(string(tld)) }
 
 func (tx *ReadTx) counted(k key) uint64 {
 	return tx.uintOrZero(k, "count of names")
 }
 
-// HasNameCounts reports whether the counts are complete, which they are some time after the level
-// was raised.
+// HasNameCounts reports whether the counts of names are complete. They become complete some time
+// after registry.LevelNameCounts is raised.
 func (tx *ReadTx) HasNameCounts() bool {
 	_, underway := tx.Task(TaskNameCounts, "")
 	return tx.FeatureLevel() >= registry.LevelNameCounts && !underway
 }
 
-// isCounted reports whether the row is part of the counts: the walk after the raise of the level
-// has come past it, or there is none.
+// isCounted reports whether the row is included in the counts of names: the backfill that follows
+// the raise of the level has passed the row, or no backfill is under way.
 func (tx *Tx) isCounted(row key) bool {
 	if tx.FeatureLevel() < registry.LevelNameCounts {
 		return false
@@ -69,7 +71,8 @@ func (tx *Tx) count(k key, by int64) {
 	}
 }
 
-// countDomain counts a domain with its sponsor; old or d is nil where there is none.
+// countDomain updates the sponsors' counts of names for a change from old to d. old is nil for a
+// new domain, and d is nil for a removed one.
 func (tx *Tx) countDomain(old, d *registry.Domain) {
 	switch {
 	case old != nil && d != nil && old.Sponsor == d.Sponsor:
@@ -83,8 +86,8 @@ func (tx *Tx) countDomain(old, d *registry.Domain) {
 	}
 }
 
-// countApplication counts an application for as long as it is not decided; a is nil where it is
-// withdrawn.
+// countApplication updates the counts for a change of an application, which counts for as long as
+// it is not decided. a is nil if the application is withdrawn.
 func (tx *Tx) countApplication(id string, a *registry.Application) {
 	old, found := tx.Application(id)
 	wasOpen := found && !old.Status.IsFinal()
@@ -116,7 +119,8 @@ func (tx *Tx) countOpen(a *registry.Application, by int64) {
 	}
 }
 
-// BeginNameCounts has the following ticks count what is there when the level is raised.
+// BeginNameCounts starts the task with which the following ticks count the domains and applications
+// that exist when the level is raised.
 func (tx *Tx) BeginNameCounts() {
 	for _, t := range []table{tableDomain, tableApplication} {
 		tx.scan(t.key(), nil, func(_, _ []byte) bool {
@@ -126,15 +130,15 @@ func (tx *Tx) BeginNameCounts() {
 	}
 }
 
-// BackfillNameCounts counts up to limit further domains and applications, and calls fix for each of
-// the domains, which may change what it costs. It reports whether there are more.
+// BackfillNameCounts counts up to limit further domains and applications, and calls repair for each
+// of the domains, which may change what it costs. It reports whether more are left to count.
 func (tx *Tx) BackfillNameCounts(limit int, repair func(*registry.Domain)) (more bool) {
 	cursor, found := tx.Task(TaskNameCounts, "")
 	if !found {
 		return false
 	}
 	type row struct{ key, value []byte }
-	var rows []row // what is written is not to disturb the scan
+	var rows []row // collected first, so that writes do not disturb the scan
 	start := key(cursor)
 	for _, t := range []table{tableDomain, tableApplication} {
 		if table(cursor[0]) > t {
@@ -162,7 +166,8 @@ func (tx *Tx) BackfillNameCounts(limit int, repair func(*registry.Domain)) (more
 			continue
 		}
 		d := decodeDomain(r.value)
-		if tx.IsChanged(d.ROID) { // history has one version of it for a command, so that the next tick goes on
+		// the history holds one version of a domain per command, so leave it to the next tick
+		if tx.IsChanged(d.ROID) {
 			tx.PutTask(TaskNameCounts, "", string(r.key))
 			return true
 		}

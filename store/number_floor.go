@@ -13,8 +13,8 @@ const (
 	counterLedger  = "ledger"
 )
 
-// NumberFloor says above which number the counters went on after the last restore or recovery, and
-// when that was. It is zero if there was none.
+// NumberFloor says above which number the counters continued after the last restore or recovery,
+// and when that was. It is zero if there was no restore or recovery.
 type NumberFloor struct {
 	Floor uint64
 	At    time.Time
@@ -25,7 +25,8 @@ func numberFloorFields(f *fields, n *NumberFloor) {
 	f.time(2, &n.At)
 }
 
-// numberGap is a jump of a counter: the numbers above from, up to and including to, name nothing.
+// numberGap is a jump of a counter: the numbers greater than from, up to and including to, were
+// skipped.
 type numberGap struct{ from, to uint64 }
 
 func numberGapsFields(f *fields, gaps *[]numberGap) {
@@ -45,10 +46,10 @@ func (tx *ReadTx) numberGaps(counter string) []numberGap {
 	return valueOrZero(tx, tableMeta.key().tail(metaNumberGaps).tail(counter), "gaps of a counter", numberGapsFields)
 }
 
-// RaiseNumbers makes every number that leaves the registry go on above floor: those of ledger rows,
-// proposals, disclosures, erasures and messages. A new counter that people see belongs in this list.
-// It reports false, and changes nothing, if the current entry has posted to the ledger: the rows of
-// an entry have consecutive numbers.
+// RaiseNumbers makes all numbers that are seen outside the registry continue above floor: the
+// numbers of ledger rows, proposals, disclosures, erasures and messages. A new counter that people
+// see belongs in this list. RaiseNumbers reports false, and changes nothing, if the current log
+// entry has posted to the ledger, because the rows of an entry must have consecutive numbers.
 func (tx *Tx) RaiseNumbers(floor uint64, now time.Time) bool {
 	if len(tx.cache.packed.ledger)+len(tx.cache.packed.stagedLedger) > 0 {
 		return false
@@ -65,8 +66,8 @@ func (tx *Tx) RaiseNumbers(floor uint64, now time.Time) bool {
 	return true
 }
 
-// LedgerNumberAfter returns the number that follows that of a row of the ledger, or 0: the next
-// higher one, unless a restore has skipped it.
+// LedgerNumberAfter returns the ledger number that follows number, which is the number of a ledger
+// row or 0. The result is number+1, unless a restore has skipped that number.
 func (tx *ReadTx) LedgerNumberAfter(number uint64) uint64 {
 	for _, gap := range tx.numberGaps(counterLedger) {
 		if gap.from == number {
@@ -76,8 +77,8 @@ func (tx *ReadTx) LedgerNumberAfter(number uint64) uint64 {
 	return number + 1
 }
 
-// numberBefore returns the number that a counter gave out so many places before another one, or 0
-// if there was none.
+// numberBefore goes back from number by the given count of places, not counting the numbers that
+// the counter skipped. It returns the number that it reaches, or 0 if there is none.
 func (tx *ReadTx) numberBefore(counter string, number, places uint64) uint64 {
 	for _, gap := range slices.Backward(tx.numberGaps(counter)) {
 		if number-gap.to > places {

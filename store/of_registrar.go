@@ -6,17 +6,20 @@ import (
 	"cadastre/registry"
 )
 
-// tableOfRegistrar has, from registry.LevelRegistrarIndex on, what concerns a registrar and is in no
-// other index by registrar: its hosts, and the domains and contacts whose transfer it has requested.
+// tableOfRegistrar indexes by registrar the objects that no other index by registrar has: the
+// registrar's hosts, and the domains and contacts whose transfer it has requested. It is written
+// from registry.LevelRegistrarIndex on.
 const tableOfRegistrar table = 0x17 // registrar, kind, name or id
 
-// TaskOfRegistrar adds the objects from before that level. Its cursor is the key of the next one.
+// TaskOfRegistrar adds the objects from before registry.LevelRegistrarIndex to tableOfRegistrar.
+// Its cursor is the key of the next object.
 const TaskOfRegistrar TaskKind = 182
 
-// ofRegistrarStep bounds the objects that one tick looks at for that.
+// ofRegistrarStep bounds the objects that one tick looks at to fill the index.
 const ofRegistrarStep = 1000
 
-// The places of EachDomainOf and EachContactOf begin with one of these, as no name or id does.
+// A place is the cursor from which EachDomainOf or EachContactOf continues. It begins with one of
+// these bytes, with which no name or id begins.
 const (
 	placeRequested = "\x01"
 	placeSponsored = "\x02"
@@ -60,21 +63,22 @@ func (tx *Tx) moveOfRegistrar(before, after []key) {
 	}
 }
 
-// BeginOfRegistrar has the objects that are there when the level is raised indexed. In a small
-// registry that is done at once.
+// BeginOfRegistrar starts to index the objects that exist when the level is raised. In a small
+// registry, the indexing finishes within this call.
 func (tx *Tx) BeginOfRegistrar() {
 	tx.PutTask(TaskOfRegistrar, "", string(tableContact.key()))
 	tx.BackfillOfRegistrar()
 	tx.BackfillOwned()
 }
 
-// BackfillOfRegistrar indexes further ones. Those that changed meanwhile get the same row again.
+// BackfillOfRegistrar adds up to ofRegistrarStep more objects to tableOfRegistrar. An object that
+// changed in the meantime already has its row, and gets the same row again.
 func (tx *Tx) BackfillOfRegistrar() {
 	cursor, found := tx.Task(TaskOfRegistrar, "")
 	if !found {
 		return
 	}
-	var rows []key // what is written is not to disturb the scan
+	var rows []key // collected first, so that writes do not disturb the scan
 	left := ofRegistrarStep
 	next := ""
 	for t := table(cursor[0]); t <= tableDomain && next == ""; t++ { // contacts, hosts, domains
@@ -105,15 +109,17 @@ func (tx *ReadTx) hasOfRegistrar() bool {
 	return tx.FeatureLevel() >= registry.LevelRegistrarIndex && !isUnderway
 }
 
-// FindsByRegistrar reports whether EachDomainOf, EachHostOf and EachContactOf can go on from a place.
-// They cannot before their indexes are complete, or from a place of a walk over all objects.
+// FindsByRegistrar reports whether EachDomainOf, EachHostOf and EachContactOf can continue from the
+// place after. They cannot if their indexes are not complete yet, or if the place comes from a walk
+// over all objects.
 func (tx *ReadTx) FindsByRegistrar(after string) bool {
 	isOwnPlace := after == "" || strings.HasPrefix(after, placeRequested) || strings.HasPrefix(after, placeSponsored)
 	return isOwnPlace && tx.hasOfRegistrar() && tx.HasNamesByRegistrar()
 }
 
-// EachDomainOf calls fn for the domains whose transfer a registrar has requested, and then for those
-// that it sponsors, until it returns false. It begins after a place that fn was given.
+// EachDomainOf calls fn for the domains whose transfer a registrar has requested, and then for the
+// domains that it sponsors, until fn returns false. To continue a walk, pass as after a place that
+// fn was given.
 func (tx *ReadTx) EachDomainOf(id registry.RegistrarID, after string, fn func(place string, d *registry.Domain) bool) {
 	visit := func(place string, name registry.DomainName) bool {
 		d, found := tx.Domain(name)
@@ -137,7 +143,9 @@ func (tx *ReadTx) EachContactOf(id registry.RegistrarID, after string, fn func(p
 	}
 }
 
-// eachRequested does the first half of such a walk, and returns where the second begins.
+// eachRequested does the first half of EachDomainOf or EachContactOf: it visits the objects whose
+// transfer the registrar has requested. from is where the walk over the sponsored objects begins,
+// and goesOn is false if fn ended the walk.
 func (tx *ReadTx) eachRequested(
 	id registry.RegistrarID, kind registry.ObjectKind, after string, fn func(place string, name registry.DomainName) bool,
 ) (from string, goesOn bool) {
@@ -152,8 +160,8 @@ func (tx *ReadTx) eachRequested(
 	return "", goesOn
 }
 
-// EachHostOf is EachDomainOf for hosts, which nobody requests. They come by name, and a name will do
-// for a place.
+// EachHostOf is like EachDomainOf, but for hosts, whose transfer cannot be requested. The hosts are
+// ordered by name, and after may be a plain name instead of a place.
 func (tx *ReadTx) EachHostOf(id registry.RegistrarID, after string, fn func(place string, h *registry.Host) bool) {
 	tx.eachNameIn(ofRegistrarPrefix(id, registry.KindHost), strings.TrimPrefix(after, placeSponsored), func(name registry.DomainName) bool {
 		h, found := tx.Host(name)

@@ -7,14 +7,14 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// failedOpenWait is how long a database may take to say itself why it cannot be opened, after a
-// write has failed.
+// failedOpenWait is how long openDatabase waits, after a write has failed, for Pebble's own error
+// about why the database cannot be opened.
 const failedOpenWait = time.Second
 
-// openDatabase opens the database and gives up when a write fails: Pebble would try again for ever,
-// such as on a full disk. What it leaves behind then ends with the process.
+// openDatabase opens the database, and gives up when a write fails, for example on a full disk.
+// Pebble itself would retry for ever. The abandoned call of pebble.Open ends with the process.
 func openDatabase(s *Store, dir string, opts *pebble.Options) (*pebble.DB, error) {
-	if s.faults.report.Load() != nil { // the owner hears of it and ends the process
+	if s.faults.report.Load() != nil { // the store's owner is told of a fault and ends the process
 		return pebble.Open(dir, opts)
 	}
 	type opened struct {

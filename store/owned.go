@@ -6,8 +6,9 @@ import "cadastre/registry"
 // registry.LevelRegistrarIndex on.
 const tableOwned table = 0x18 // registrar, kind, id
 
-// TaskOwned adds those that have no row yet. Its cursor is the key of the next one, and is empty once
-// there is none. Only a move needs the index, so the first move does what the raise of the level left.
+// TaskOwned adds the organisations and applications that have no row in tableOwned yet. Its cursor
+// is the key of the next object, and is empty once none is left. Only a move between registrars
+// needs the index, so the first move finishes what was not indexed when the level was raised.
 const TaskOwned TaskKind = 183
 
 func ownedPrefix(id registry.RegistrarID, kind registry.ObjectKind) key {
@@ -28,25 +29,28 @@ func ownedApplicationKeys(a *registry.Application) []key {
 	return []key{ownedPrefix(a.Domain.Sponsor, registry.KindApplication).tail(a.ID)}
 }
 
-// moveOwnedApplication is called before the application is written; a is nil if it is deleted.
+// moveOwnedApplication updates the application's row in tableOwned. It is called before the
+// application is written. a is nil if the application is deleted.
 func (tx *Tx) moveOwnedApplication(id string, a *registry.Application) {
 	old, _ := tx.Application(id)
 	tx.moveOfRegistrar(ownedApplicationKeys(old), ownedApplicationKeys(a))
 }
 
-// FindsOwned reports whether EachOrgOf and EachApplicationOf know all.
+// FindsOwned reports whether tableOwned is complete, so that EachOrgOf and EachApplicationOf find
+// every object.
 func (tx *ReadTx) FindsOwned() bool {
 	cursor, isBegun := tx.Task(TaskOwned, "")
 	return isBegun && cursor == ""
 }
 
-// BackfillOwned indexes further organisations and applications, unless all are.
+// BackfillOwned adds up to ofRegistrarStep more organisations and applications to tableOwned,
+// unless the table is complete.
 func (tx *Tx) BackfillOwned() {
 	if tx.FindsOwned() {
 		return
 	}
 	cursor, _ := tx.Task(TaskOwned, "")
-	var rows []key // what is written is not to disturb the scan
+	var rows []key // collected first, so that writes do not disturb the scan
 	next := ""
 	for _, t := range []table{tableApplication, tableOrg} {
 		if next != "" || cursor != "" && table(cursor[0]) > t {

@@ -10,25 +10,27 @@ import (
 )
 
 // Past reads the objects of the register as they were just before an instant, in the order and with
-// the content that a view of then would have had. What was due before and done a little later
-// counts as done, unless it had to wait for the end of a freeze or the like.
+// the content that a view at that instant would have had. Work that was due before the instant and
+// was done a little later counts as done, unless it had to wait for the end of a freeze or the
+// like.
 type Past struct {
 	tx     *ReadTx
 	before time.Time
 	// sure is the index of an entry up to which everything happened before the instant.
 	sure uint64
-	// changed has a bit for each object that was made or changed since, if knowsChanged; nil until
-	// it is needed.
+	// changed is a bitmap, indexed by a hash of the ROID, that marks each object that was made or
+	// changed since the instant. It is nil until it is needed, and is valid only if knowsChanged is
+	// true.
 	changed      []uint64
 	knowsChanged bool
-	// removed are the TLDs of then that are gone.
+	// removed are the TLDs that existed at the instant and have been removed since.
 	removed []*registry.TLD
-	// These describe what was read so far.
+	// These fields describe what was read so far. See LastLateEntry and HasReadErased.
 	lastLateEntry uint64
 	hasReadErased bool
 }
 
-// Before returns the past just before the instant.
+// Before returns a reader of the objects as they were just before the instant at.
 func (tx *ReadTx) Before(at time.Time) *Past {
 	p := &Past{tx: tx, before: at}
 	applied, _ := tx.Applied()
@@ -65,10 +67,11 @@ func (p *Past) createdBefore(index uint64) bool {
 	return isBefore
 }
 
-// version returns the version of the object that was in force, nil if there was none. isPresent
-// says that it still is: its content is then that of the object's row, and the version may be nil.
+// version returns the version of the object that was in force at the instant, or nil if there was
+// none. isPresent reports that this version is still in force. Its content is then that of the
+// object's present row, and v may be nil.
 func (p *Past) version(roid registry.ROID) (v *Version, isPresent bool) {
-	var next *Version // the one after it
+	var next *Version // the version after v
 	isLast := true    // nothing came after next
 	p.tx.HistoryBack(roid, func(older *Version) bool {
 		if older.At.Before(p.before) {
@@ -97,9 +100,9 @@ func (p *Past) version(roid registry.ROID) (v *Version, isPresent bool) {
 	return v.unlessDeleted(), next == nil && !v.Deleted
 }
 
-// isLate reports whether the version that follows the domain at the given time counts from when the
-// domain fell due. It does not if the TLD's time stood still in between: deposits and reports do not
-// wait for a parked name, so they have shown it as it was.
+// isLate reports whether the version that follows d, which was written at nextAt, counts as written
+// when d fell due. It does not if the TLD's time stood still in between: deposits and reports do
+// not wait for a parked name, so they have shown the name as it was.
 func (p *Past) isLate(d *registry.Domain, nextAt time.Time) bool {
 	due := d.FirstDueAt()
 	if due.IsZero() || !due.Before(nextAt) {
@@ -127,7 +130,8 @@ func (p *Past) EachDomain(fn func(*registry.Domain) bool) {
 	name, roid, more := next()
 	keepGoing := true
 	var emitted registry.ROID // a following TLD can lose a domain and get it back, even several times
-	// until emits what was there of the deleted ones up to a name.
+	// until calls fn for the deleted domains that existed at the instant, up to the name last, or
+	// for all that remain if last is empty.
 	until := func(last registry.DomainName) {
 		for ; keepGoing && more && (last == "" || name <= last); name, roid, more = next() {
 			if v, _ := p.version(roid); v != nil && roid != emitted {
@@ -157,7 +161,7 @@ func (p *Past) EachDomain(fn func(*registry.Domain) bool) {
 	until("")
 }
 
-// deletedDomains yields, by name, the domains that may have been deleted since.
+// deletedDomains yields, by name, the domains that may have been deleted since the instant.
 func (p *Past) deletedDomains(yield func(registry.DomainName, registry.ROID) bool) {
 	if ended, isKnown := p.endedNames(registry.KindDomain); isKnown {
 		for _, h := range ended {
@@ -172,8 +176,8 @@ func (p *Past) deletedDomains(yield func(registry.DomainName, registry.ROID) boo
 	})
 }
 
-// eachNamed calls fn for each time that an object of the kind got a name, or of a domain lost it,
-// by name and then by time.
+// eachNamed calls fn for each time that an object of the kind got a name, and for each time that a
+// domain lost its name, ordered by name and then by time.
 func (p *Past) eachNamed(kind registry.ObjectKind, fn func(name string, index uint64, roid registry.ROID) bool) {
 	p.tx.scan(tableNameROID.key().bytes([]byte{byte(kind)}), nil, func(rest, value []byte) bool {
 		end := bytes.IndexByte(rest, separator)
@@ -227,7 +231,8 @@ func (p *Past) EachContact(fn func(*registry.Contact) bool) {
 	})
 }
 
-// eachHolder calls fn once for each host or contact that may have had a name then, by name.
+// eachHolder calls fn once for each host or contact that may have had a name at the instant,
+// ordered by name.
 func (p *Past) eachHolder(kind registry.ObjectKind, fn func(name string, roid registry.ROID) bool) {
 	last := ""
 	seen := []registry.ROID(nil)
@@ -266,7 +271,8 @@ func (p *Past) remainingTLD(name registry.DomainName) (*registry.TLD, bool) {
 	return v.TLD(), true
 }
 
-// TLDs returns the TLDs that are there still, by name, and then those that were removed since.
+// TLDs returns the TLDs that existed at the instant: first those that still exist, by name, and
+// then those that were removed since.
 func (p *Past) TLDs() (all []*registry.TLD) {
 	for _, present := range p.tx.TLDs() {
 		if tld, found := p.remainingTLD(present.Name); found {

@@ -6,12 +6,13 @@ import (
 	"cadastre/registry"
 )
 
-// changedBits is the size of Past.changed: after a day with 100 000 changes, one in forty of the
-// other objects is looked up in vain.
+// changedBits is the number of bits in Past.changed. After a day with 100 000 changes, one in forty
+// unchanged objects shares a bit with a changed object, and has its history read in vain.
 const changedBits = 1 << 22
 
-// isUnchanged reports whether an existing object was certainly the same at the instant. A walk over
-// all objects would otherwise spend four fifths of its time in the histories of such ones.
+// isUnchanged reports whether an existing object was certainly the same at the instant. Without
+// this shortcut, a walk over all objects would spend four fifths of its time in the histories of
+// unchanged objects.
 func (p *Past) isUnchanged(roid registry.ROID) bool {
 	if p.changed == nil {
 		p.findChanged()
@@ -43,8 +44,9 @@ func (p *Past) findChanged() {
 	}
 }
 
-// eachEntrySince calls fn with what each entry since the instant changed, the latest first. The changes
-// have only their ROID and place. It reports false if fn did, or if those may not be all.
+// eachEntrySince calls fn with the changes of each log entry since the instant, the latest entry
+// first. The changes have only their ROID and place. isComplete is false if fn returned false, or
+// if some changes since the instant may not have been recorded.
 func (p *Past) eachEntrySince(fn func(index uint64, changes []Change) bool) (isComplete bool) {
 	// Only an entry from before the instant shows that changes were noted all the time since.
 	p.tx.scanBack(tableChanges.key(), nil, func(rest, value []byte) bool {
@@ -59,7 +61,8 @@ func (p *Past) eachEntrySince(fn func(index uint64, changes []Change) bool) (isC
 	return isComplete
 }
 
-// eachMadeSince calls fn for the first versions since the instant, until it returns false.
+// eachMadeSince calls fn with the first version of each object that may have been made since the
+// instant, until fn returns false.
 func (p *Past) eachMadeSince(fn func(registry.ROID, *Version) bool) {
 	goesOn := true
 	p.tx.scan(tableVersions.key(), tableVersions.key().uint(p.sure+1), func(_, value []byte) bool {

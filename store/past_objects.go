@@ -2,9 +2,10 @@ package store
 
 import "cadastre/registry"
 
-// EachChanged calls fn with the name, or the key of the id, of each domain, host and contact that was
-// made, changed or deleted since the instant. A host comes with all the names that it has had since,
-// and a name may come more than once. It reports false if fn did, or if changes were not noted then.
+// EachChanged calls fn with the name, or the key of the id, of each domain, host and contact that
+// was made, changed or deleted since the instant. A host comes with all the names that it has had
+// since, and a name may come more than once. isComplete is false if fn returned false, or if
+// changes were not yet being recorded at the instant.
 func (p *Past) EachChanged(fn func(kind registry.ObjectKind, key string) bool) (isComplete bool) {
 	goesOn := true
 	visit := func(roid registry.ROID, v *Version) bool {
@@ -43,7 +44,7 @@ func (p *Past) Host(name registry.DomainName) (*registry.Host, bool) {
 	return nil, false
 }
 
-// hostNamed returns a host if it was there and had the name.
+// hostNamed returns the host with the ROID if it existed at the instant and had the name.
 func (p *Past) hostNamed(name string, roid registry.ROID) (*registry.Host, bool) {
 	switch v, isPresent := p.version(roid); {
 	case v != nil && v.Key == name:
@@ -73,6 +74,7 @@ func (p *Past) Contact(id registry.ContactID) (*registry.Contact, bool) {
 // HasReadErased reports whether Contact has returned a version that an erasure has changed.
 func (p *Past) HasReadErased() bool { return p.hasReadErased }
 
-// LastLateEntry returns the latest entry that did something which was due before the instant to a
-// domain that was read so far, 0 if there is none. Before that entry, the past read differently.
+// LastLateEntry returns the index of the latest log entry that did, to one of the domains read so
+// far, something that was due before the instant. It returns 0 if there is none. A Past for the
+// same instant gave different results before that entry was applied.
 func (p *Past) LastLateEntry() uint64 { return p.lastLateEntry }

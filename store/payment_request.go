@@ -21,31 +21,34 @@ type RequestList string
 
 // The lists of the whole registry.
 const (
-	// OpenRequests have open items, and are ordered by the earliest expiry of those. Those with a debt come first.
+	// OpenRequests have open items, and are ordered by the earliest expiry among those items.
+	// Requests with a debt come first.
 	OpenRequests RequestList = "o"
 	// RequestsWithMoney show a balance, or have a debt of their own.
 	RequestsWithMoney RequestList = "m"
 	// RequestsToInvoice have sales that are on no invoice yet.
 	RequestsToInvoice RequestList = "i"
-	// HeldRequests have a name that has outlasted its deadline or whose restore was refused, and are ordered by that.
+	// HeldRequests have a name that has outlasted its deadline or whose restore was refused. They
+	// are ordered by the deadline or the time of the refusal.
 	HeldRequests RequestList = "w"
-	// RequestsToCheck are all, by CheckAt.
+	// RequestsToCheck has all requests, ordered by CheckAt.
 	RequestsToCheck RequestList = "t"
 )
 
 // RequestsOf lists the requests to a contact, the newest first.
 func RequestsOf(contact registry.ROID) RequestList { return RequestList("c" + contact + "\x00") }
 
-// RequestsOfCustomer lists those of a customer, the newest first.
+// RequestsOfCustomer lists the requests of a customer, the newest first.
 func RequestsOfCustomer(number uint64) RequestList { return customerList("a", number) }
 
-// OpenRequestsOfCustomer lists those with an open item, the oldest first.
+// OpenRequestsOfCustomer lists a customer's requests that have an open item, the oldest first.
 func OpenRequestsOfCustomer(number uint64) RequestList { return customerList("b", number) }
 
-// RequestsWithMoneyOf lists those that show her balances, one for each currency.
+// RequestsWithMoneyOf lists the requests that show a customer's balances, one request for each
+// currency.
 func RequestsWithMoneyOf(number uint64) RequestList { return customerList("e", number) }
 
-// OwnDebtsOf lists those that have a debt of their own, the oldest first.
+// OwnDebtsOf lists a customer's requests that have a debt of their own, the oldest first.
 func OwnDebtsOf(number uint64) RequestList { return customerList("f", number) }
 
 func customerList(letter string, number uint64) RequestList {
@@ -63,6 +66,8 @@ func RequestsForNew(name registry.DomainName) RequestList { return RequestList("
 
 func (l RequestList) key() key { return tablePaymentIndex.key().tail(string(l)) }
 
+// paymentRequestKeys returns the request's rows in tablePaymentIndex, one for each RequestList that
+// the request is on.
 func paymentRequestKeys(p *registry.PaymentRequest) (keys []key) {
 	if p == nil {
 		return nil
@@ -127,7 +132,9 @@ func (tx *ReadTx) EachPaymentRequest(list RequestList, fn func(*registry.Payment
 	tx.PaymentRequestsAfter(list, "", func(_ string, p *registry.PaymentRequest) bool { return fn(p) })
 }
 
-// PaymentRequestsAfter is EachPaymentRequest from behind the request that had the cursor. An empty one stands for the beginning.
+// PaymentRequestsAfter is like EachPaymentRequest, but gives fn a cursor with each request, and
+// begins behind the request whose cursor is after. If after is empty, it starts at the beginning of
+// the list.
 func (tx *ReadTx) PaymentRequestsAfter(list RequestList, after string, fn func(cursor string, p *registry.PaymentRequest) bool) {
 	last, _ := hex.DecodeString(after) // any bytes are a place in the list
 	tx.scan(list.key(), append(list.key().bytes(last), 0), func(rest, _ []byte) bool {

@@ -6,10 +6,10 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// No field or method of an exported type may lead to Pebble's DB, Snapshot, Batch or Iterator. The
-// compiler would compile Pebble's generic types again in every package that uses the store, for a
-// second each. So fields hold the interfaces below, and functions give the types back.
-// TestStoryPebbleIsCompiledOnce checks this.
+// No field or method of an exported type may lead to Pebble's DB, Snapshot, Batch or Iterator.
+// Otherwise the compiler would compile Pebble's generic types again in every package that uses the
+// store, which takes a second per package. Fields therefore hold the interfaces below, and plain
+// functions convert them back to Pebble's types. TestStoryPebbleIsCompiledOnce checks this.
 
 // source is what a ReadTx reads from: a snapshot, or the database while entries are applied.
 type source interface {
@@ -17,15 +17,16 @@ type source interface {
 	Close() error
 }
 
-// pebbleDB returns the database that src is.
+// pebbleDB converts src, which must be the database, back to Pebble's type.
 func pebbleDB(src source) *pebble.DB { return src.(*pebble.DB) }
 
-// newIter returns an iterator over the keys from lower on and before upper. Nil is no bound.
+// newIter returns an iterator over the keys from lower (inclusive) to upper (exclusive). A nil
+// bound means no bound.
 func newIter(src source, lower, upper []byte) (*pebble.Iterator, error) {
 	return src.(pebble.Reader).NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
 }
 
-// iterator is a *pebble.Iterator.
+// iterator is the interface in which a *pebble.Iterator is held.
 type iterator interface {
 	Valid() bool
 	Key() []byte
@@ -33,5 +34,5 @@ type iterator interface {
 	Close() error
 }
 
-// pebbleIter returns the iterator with all its methods.
+// pebbleIter converts iter back to Pebble's type, which has all the methods.
 func pebbleIter(iter iterator) *pebble.Iterator { return iter.(*pebble.Iterator) }

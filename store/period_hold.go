@@ -9,16 +9,17 @@ import (
 // metaPeriodHold is the row of the PeriodHold. It exists only while periods are held.
 const metaPeriodHold = "period-hold"
 
-// PeriodHold stops all periods after a restore, a recovery or a skipped entry, as a freeze of everything does, except
-// that registrars can still make changes. It has an entry among the Freezes, which gives the periods
-// their time back.
+// PeriodHold stops all periods after a restore, a recovery or a skipped log entry. It works like a
+// freeze of everything, except that registrars can still make changes. The hold has an entry among
+// the Freezes, through which the periods are extended by its duration.
 type PeriodHold struct {
-	// From is the time of the restored state or of the halt. Until is when the hold ends by itself; zero: never.
+	// From is the time of the restored state or of the halt. Until is when the hold ends by itself,
+	// or zero if it never does.
 	From, Until time.Time
 	// RunningAt is the last time at which the registry is known to have run, below registry.LevelOutages.
 	RunningAt time.Time
-	// SkippedEntry is the index of the last entry that was skipped during the hold, or 0. Registrars and
-	// Jobs are stopped because of that.
+	// SkippedEntry is the index of the last log entry that was skipped during the hold, or 0.
+	// Registrars and Jobs list what is stopped because of the skipping.
 	SkippedEntry uint64
 	Registrars   []registry.RegistrarID
 	Jobs         []string
@@ -60,8 +61,9 @@ func (tx *ReadTx) IsTimeStopped(tld registry.DomainName) bool {
 	return tx.IsFrozen(tld) || tx.HoldsPeriods()
 }
 
-// ValidityTime returns the time with which the end of a transfer code or an allocation token is
-// compared. None ends while periods are held, so that a lost command that used one can be repeated.
+// ValidityTime returns the time with which the expiry of a transfer code or an allocation token is
+// compared. No code or token expires while periods are held, so that a lost command that used one
+// can be repeated.
 func (tx *ReadTx) ValidityTime() time.Time {
 	if hold, isHeld := tx.PeriodHold(); isHeld {
 		return hold.From

@@ -7,19 +7,21 @@ import (
 )
 
 // tablePerson has the people whom the registry knows.
-const tablePerson table = 0x97 // registrar or nothing, name → roles
+const tablePerson table = 0x97 // registrar (empty for staff), name → roles
 
 func personKey(registrar registry.RegistrarID, name string) key {
 	return tablePerson.key().str(string(registrar)).tail(name)
 }
 
-// Person returns somebody of the staff or, with a registrar, of that one's people.
+// Person returns the person with the name among a registrar's people or, if registrar is empty,
+// among the staff.
 func (tx *ReadTx) Person(registrar registry.RegistrarID, name string) (*registry.Person, bool) {
 	return getRow(tx, personKey(registrar, name), decodePerson)
 }
 
-// StaffPerson returns what holds for a member of staff: the person's own roles, else those of all
-// others. Where neither is set, it may do everything.
+// StaffPerson returns the roles that apply to a member of staff: the person's own, or else those of
+// registry.Others. The boolean is false if neither is set, in which case the person may do
+// everything.
 func (tx *ReadTx) StaffPerson(name string) (*registry.Person, bool) {
 	if person, found := tx.Person("", name); found {
 		return person, true
