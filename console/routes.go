@@ -10,24 +10,27 @@ import (
 	"cadastre/registry"
 )
 
-// route is an address of the console, with one of Page, Post, List and Change.
+// route is a URL pattern of the console with its access rule and its handler. The handler is one of
+// Page, Post, List and Change.
 type route struct {
 	// Path is a pattern of http.ServeMux without a method. The wildcards {registrar} and {tld}
-	// match only what the viewer may see; all other identifiers are for the page to check.
+	// match only what the viewer may see. The handler must check all other identifiers itself.
 	Path   string
 	Access access
 	// Page answers GET, and changes nothing.
 	Page func(*request) error
-	// Post answers a form that needs no preview. It may stand beside Page or List.
+	// Post handles a form that needs no preview. A route may have Post in addition to Page or List.
 	Post func(*request) error
-	// List also answers at Path.csv and Path.json. It returns nil if it has answered by itself.
-	List   func(*request) (*list, error)
+	// List returns a list, which is also served at Path.csv and Path.json. It returns nil if it has
+	// written the response itself.
+	List func(*request) (*list, error)
+	// Change returns a form whose effect is previewed before it is carried out.
 	Change func(*request) (*change, error)
 }
 
-// access says who may open a route. A page that admits staff of some TLDs keeps to viewer.seesTLD,
-// and one that admits a registrar's people to viewer.seesRegistrar. Admin calls and commands are
-// judged again where they are carried out.
+// access says who may open a route. A page that admits staff who are limited to some TLDs must
+// filter what it shows with viewer.seesTLD. A page that admits a registrar's people must do so with
+// viewer.seesRegistrar. Admin calls and commands are authorised again where they are carried out.
 type access = calls.Access
 
 // everybody admits all who are logged in.
@@ -51,7 +54,9 @@ func routes() []route {
 	)
 }
 
-// admits keeps outsiders out of the console, also where they may make the call behind a page.
+// admits reports whether the viewer may open a route with the access rule a. w is nil if nobody is
+// logged in. Outsiders (see Person.IsOutsider) get only public routes, even if they may make the
+// call behind another page.
 func admits(a access, w *viewer) bool {
 	switch {
 	case a.Public:
@@ -65,7 +70,8 @@ func admits(a access, w *viewer) bool {
 
 func lacksHouse(a access, w *viewer) bool { return a.House && w.isStaff() && w.house == "" }
 
-// accessRefusal names the role that a viewer lacks.
+// accessRefusal returns the error for a viewer who is not admitted. It says which role or other
+// right they lack.
 func accessRefusal(a access, w *viewer) error {
 	switch verdict := a.Judge(&w.Person); {
 	case verdict == calls.OnlyForStaff:
@@ -83,7 +89,8 @@ func accessRefusal(a access, w *viewer) error {
 	}
 }
 
-// admit refuses a visit that the route is not for.
+// admit returns an error if the viewer may not open the route, or may not see the registrar or the
+// TLD in its path.
 func (req *request) admit(r *route) error {
 	if !admits(r.Access, req.viewer) {
 		return accessRefusal(r.Access, req.viewer)
@@ -113,7 +120,8 @@ func (req *request) may(address string) bool {
 	return r != nil && admits(r.Access, req.viewer)
 }
 
-// pathTo joins segments, which may hold any text, to an address: pathTo("contacts", id).
+// pathTo builds a URL path from segments, as in pathTo("contacts", id). It escapes the segments, so
+// they may contain any text.
 func pathTo(segments ...string) string {
 	var b strings.Builder
 	for _, segment := range segments {

@@ -19,7 +19,8 @@ import (
 )
 
 const (
-	// hitsPerKind is the number of objects of one kind that a search shows; their lists have all.
+	// hitsPerKind is the number of objects of one kind that a search shows. The rest are in the
+	// list for that kind.
 	hitsPerKind = 10
 	// maxLookedUp bounds the objects that a page looks up one by one.
 	maxLookedUp = 100
@@ -27,20 +28,21 @@ const (
 
 const searchHint = "Type a part of a domain name, a person's name, a company, an identity or telephone number, an e-mail or IP address, a payment reference or invoice number, or the beginning of a host, id or case number. End with * to get a list."
 
-// finder gathers what fits a text.
+// finder collects the results of one search for text.
 type finder struct {
 	*request
 	tx   *store.ReadTx
 	text string
 	hits []row
-	// further are lists that have more.
+	// further holds links to lists with more results.
 	further []link
 	// note says what was not searched.
 	note string
 }
 
-// searchAll is the one search. It opens what the text names exactly, unless a star at its end asks
-// for a list.
+// searchAll handles the console's search box, which finds objects of all kinds. If the text names
+// exactly one object, it redirects to that object's page, unless the text ends in a star to ask for
+// a list.
 func searchAll(req *request) (*list, error) {
 	text, wantsList := strings.CutSuffix(req.value("q"), "*")
 	if pasted, err := url.Parse(text); err == nil && pasted.Hostname() != "" {
@@ -126,7 +128,8 @@ func (f *finder) findExactly() {
 	}
 }
 
-// findInBooks finds what has a payment reference or the number of an invoice.
+// findInBooks finds the registrar, payment request or invoice whose payment reference or invoice
+// number is the text.
 func (f *finder) findInBooks() {
 	add := func(kind, text, address string) {
 		if f.may(address) {
@@ -158,7 +161,8 @@ func (f *finder) findInBooks() {
 	}
 }
 
-// findByROID finds what is gone, too: as it was last, since its name may be another's by now.
+// findByROID finds the object with a ROID, even if it has been deleted. For a deleted object, the
+// result links to its last state, since another object may have its name by now.
 func (f *finder) findByROID(roid registry.ROID) {
 	last := history.Before(f.tx, roid, math.MaxUint64, 0)
 	if last == nil || !last.Deleted {
@@ -234,7 +238,8 @@ func (f *finder) findParts() error {
 		f.hits = append(f.hits, row{Cells: []cell{name, {}, state, {Text: "free name", Class: "soft"}}})
 	}
 	for _, hit := range found.Domains {
-		if d, exists := f.tx.Domain(registry.DomainName(hit.Name)); exists { // its row is far cheaper to read than its history
+		// reading the domain is far cheaper than reading its history
+		if d, exists := f.tx.Domain(registry.DomainName(hit.Name)); exists {
 			f.addRecord(&record{Version: &store.Version{Kind: registry.KindDomain, Key: hit.Name}, Provenance: &d.Provenance, Statuses: d.Statuses, Domain: d})
 		}
 	}
@@ -269,7 +274,8 @@ func (f *finder) findParts() error {
 	return nil
 }
 
-// contactCell shows the name and town of a contact that the look opens.
+// contactCell returns a cell that links to a contact. It includes the contact's name and town if
+// look gives access to its personal data.
 func (f *finder) contactCell(id string, look history.Look) cell {
 	shown := objectCell(registry.KindContact, id)
 	if c, found := f.tx.Contact(registry.ContactID(id)); found {
@@ -301,8 +307,9 @@ func (f *finder) registrationForm(name string) string {
 	return f.allowedLink("", withQuery(form, "name", name)).URL
 }
 
-// nearest returns the page that says most about a name that no object has: that of the names that
-// it serves, or of the domain that it would lie in.
+// nearest returns the most helpful page for a name that belongs to no object. That is the list of
+// the domains which use it as a name server, or else the page of the domain that the name would be
+// in. It returns "" if there is neither.
 func (f *finder) nearest() string {
 	name, err := registry.ParseTypedName(f.text)
 	if err != nil {

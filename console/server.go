@@ -33,12 +33,12 @@ type State interface {
 	View(func(*store.ReadTx) error) error
 }
 
-// Cluster is the way to the other nodes and to the log.
+// Cluster gives the console access to the other nodes and to the log.
 type Cluster interface {
-	// Admin returns the Admin service as it is to the caller.
+	// Admin returns a client of the Admin service that acts with the caller's rights.
 	Admin(Caller) clusterpb.AdminClient
-	// CatchUp returns once the state holds all that was acknowledged anywhere. It fails without a
-	// leader.
+	// CatchUp returns once this node's state includes every change that any node has acknowledged.
+	// It fails if there is no leader.
 	CatchUp(context.Context) error
 	// Identify returns the owner of a certificate that TLS has verified.
 	Identify(context.Context, *x509.Certificate) (*fsmpb.SessionOpen, error)
@@ -46,14 +46,15 @@ type Cluster interface {
 	Propose(context.Context, *fsmpb.Command) (*fsmpb.Result, error)
 }
 
-// Caller is a person who is logged in, and how that one calls.
+// Caller identifies a logged-in person to the Admin service, and holds the options for their calls.
 type Caller struct {
 	Registrar registry.RegistrarID
 	Name      string
-	// ReadsLocally has reads take the node's state as it is.
+	// ReadsLocally makes reads use this node's state as it is, without catching up first.
 	ReadsLocally bool
 	IsUrgent     bool
-	// FirstRequest, if set, is the id of the first command; the others count on from it.
+	// FirstRequest, if set, is the request id of the first command. The ids of later commands count
+	// up from it.
 	FirstRequest *fsmpb.RequestID
 	// Seen is the version that the first command is based on, if any.
 	Seen *fsmpb.Seen
@@ -65,20 +66,22 @@ type Caller struct {
 type Config struct {
 	// EPPEndpoint says where registrars connect. It may be nil.
 	EPPEndpoint func() EPPEndpoint
-	// EPPService is for the commands of registrars; Tests is nil on a node without test registries;
-	// PayIn says how registrars pay.
+	// EPPService executes the commands of registrars. Tests is nil on a node without test
+	// registries. PayIn is the text that tells registrars how to pay.
 	EPPService EPPService
 	Tests      TestRegistries
 	PayIn      string
-	// TestURL is the console of the node that has the test registries, if this one has none.
+	// TestURL is the URL of the console of the node that has the test registries, if this node has
+	// none.
 	TestURL string
 
-	// Texts are for the one page that registrants see.
+	// Texts are the texts for the only page of the console that registrants see.
 	Texts texts.Catalogue
-	// Language is that of the site. Its alphabet sorts lists unless a policy names another.
+	// Language is the language of the site. Lists are sorted by its alphabet unless a TLD's policy
+	// names another language.
 	Language string
 
-	// Rehearsals are those of this node.
+	// Rehearsals runs this node's rehearsals.
 	Rehearsals Rehearsals
 
 	NodeID string
@@ -89,7 +92,8 @@ type Config struct {
 	// OpenID is nil without providers.
 	OpenID *openid.Providers
 
-	// Ledger has the node's sums of the ledger; nil gives the console its own.
+	// Ledger holds the node's sums over the ledger. If it is nil, the console keeps sums of its
+	// own.
 	Ledger *ledger.Ledger
 
 	State   State

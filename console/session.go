@@ -16,16 +16,17 @@ import (
 
 const (
 	sessionCookie = "__Host-session"
-	// useInterval is how often, at most, the log is told that a session is in use.
+	// useInterval is the shortest time between two log entries which record that a session is in
+	// use.
 	useInterval = 5 * time.Minute
-	// tokenTimeBytes is the end of the token of a login by OpenID, which says when the person last
-	// authenticated at the provider. The state has the token's hash, so nobody can change that
-	// time, and 192 random bits are left.
+	// tokenTimeBytes is the number of bytes at the end of an OpenID login's session token that hold
+	// the time when the person last authenticated at the provider. Nobody can alter that time,
+	// because the state has the token's hash. The token still has 192 random bits.
 	tokenTimeBytes = 8
 )
 
-// identify finds out who the viewer is: by the cookie, or else by a certificate, which needs no
-// leader. It may be nobody.
+// identify sets req.viewer from the session cookie, or else from the client certificate, which
+// works even without a leader. It leaves req.viewer nil if nobody is logged in.
 func (req *request) identify() error {
 	holder, _ := req.certificateHolder() // the page for logging in says what is wrong with a certificate
 	return req.view(func(tx *store.ReadTx) error {
@@ -48,8 +49,8 @@ func (req *request) identify() error {
 	})
 }
 
-// requireSameViewer refuses a form whose sender was logged out while it was on its way, which can
-// take minutes.
+// requireSameViewer checks the login again after a form has arrived. Receiving a form can take
+// minutes, and the form is refused if its sender was logged out meanwhile.
 func (req *request) requireSameViewer() error {
 	if err := req.catchUp(); err != nil {
 		return err
@@ -62,7 +63,7 @@ func (req *request) requireSameViewer() error {
 	return unproven("Not done: your login has ended")
 }
 
-// certificateHolder returns whose certificate the browser shows.
+// certificateHolder returns the owner of the client certificate that the browser presents.
 func (req *request) certificateHolder() (*fsmpb.SessionOpen, error) {
 	presented := req.r.TLS.PeerCertificates
 	if len(presented) == 0 {
@@ -71,7 +72,8 @@ func (req *request) certificateHolder() (*fsmpb.SessionOpen, error) {
 	return req.server.cfg.Cluster.Identify(req.ctx, presented[0])
 }
 
-// sessionOf returns the session or ticket of a token, nil if it has ended or never was.
+// sessionOf returns the logins of a token's owner, and the token's session or ticket. The session
+// is nil if it has ended or never existed.
 func (req *request) sessionOf(tx *store.ReadTx, token []byte) (*registry.Logins, *registry.Session) {
 	if len(token) != registry.LoginHandleOctets+registry.LoginSecretOctets {
 		return &registry.Logins{}, nil
@@ -80,7 +82,7 @@ func (req *request) sessionOf(tx *store.ReadTx, token []byte) (*registry.Logins,
 	sum := sha256.Sum256(token)
 	now := time.Now()
 	if req.isReadOnly {
-		now = tx.LeaderNow() // use cannot be noted, so nobody counts as idle
+		now = tx.LeaderNow() // without a leader no use can be recorded, so that time does not count as idle
 	}
 	session := logins.Session(sum[:], now)
 	if session == nil || time.Since(session.BeganAt) >= registry.SessionLifetime {
@@ -89,7 +91,7 @@ func (req *request) sessionOf(tx *store.ReadTx, token []byte) (*registry.Logins,
 	return logins, session
 }
 
-// keepSession puts off the end of the session of somebody who is at work.
+// keepSession records that the viewer's session is in use, so that it does not end for being idle.
 func (req *request) keepSession() {
 	if req.session == nil || req.isReadOnly || req.isRefresh() || time.Since(req.session.UsedAt) < useInterval {
 		return
@@ -107,7 +109,8 @@ func (req *request) useSession(ctx context.Context, isLast bool) error {
 	}}})
 }
 
-// keepLogins commits one of the console's own commands, which the command line does not have.
+// keepLogins commits a command about logins, such as one that opens a session. Only the console
+// sends these commands; the command line has no equivalent.
 func (s *Server) keepLogins(ctx context.Context, command *fsmpb.Command) error {
 	if command.Actor == nil {
 		command.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "console"}
@@ -125,8 +128,8 @@ func newLoginSecret() []byte {
 	return secret
 }
 
-// openSession logs in whom the command names, in the place of whoever was logged in with this
-// browser.
+// openSession logs in the person whom the command names. It ends any session that this browser had
+// before.
 func (req *request) openSession(open *fsmpb.SessionOpen) error {
 	token := append(registry.LoginHandle(registry.RegistrarID(open.GetRegistrar()), open.GetName()), newLoginSecret()...)
 	if registry.LoginWay(open.GetWay()) == registry.LoginByOpenID {
@@ -144,7 +147,8 @@ func (req *request) openSession(open *fsmpb.SessionOpen) error {
 	return nil
 }
 
-// logOut works without a leader too, as far as this browser goes.
+// logOut ends the viewer's session. Without a leader it still removes the browser's cookie, and the
+// session is left to expire.
 func logOut(req *request) error {
 	req.setCookie(sessionCookie, "", 0)
 	if req.viewer != nil && req.session != nil && (req.isReadOnly || req.useSession(req.ctx, true) != nil) {

@@ -11,7 +11,7 @@ import (
 	"cadastre/registry"
 )
 
-// staffAccessLinks returns the ways to let a colleague in and to shut them out.
+// staffAccessLinks returns the links to the forms that shut out and that invite a staff user.
 func staffAccessLinks(p *registry.Person) []link {
 	links := []link{{Text: "Shut out", URL: personURL("/people/shut-out", p)}}
 	if p.Has(registry.KeeperRole) || p.IsOutsider() {
@@ -35,7 +35,7 @@ func inviteStaff(req *request) (*change, error) {
 	fields[0].Options = slices.DeleteFunc(fields[0].Options, func(o option) bool {
 		return slices.Contains([]string{"keeper", "zone", "auction"}, o.Value)
 	})
-	if len(old.Roles) > 0 { // they stay as they are
+	if len(old.Roles) > 0 { // an invitation does not change existing roles
 		fields = nil
 	}
 	fields = slices.Insert(fields, 0, field{Name: "email", Label: "E-mail", Required: true})
@@ -115,7 +115,8 @@ func shutOutStaff(req *request) (*change, error) {
 	return &change{Head: h, Back: "/people", Plan: func() (*plan, error) { return p, nil }}, err
 }
 
-// shutOut revokes first: a certificate whose person is only removed has the roles of all others.
+// shutOut revokes a staff user's certificates and then removes the person. It revokes first because
+// the certificate of a person who is only removed gets the roles that apply to all unlisted staff.
 func (req *request) shutOut(p *registry.Person) (*outcome, error) {
 	_, err := req.admin.RevokeOperator(req.ctx, &clusterpb.RevokeOperatorRequest{Name: p.Name, Reason: req.reason()})
 	if number, waits := proposalFromError(err); waits {

@@ -14,19 +14,21 @@ import (
 	"cadastre/store"
 )
 
-// maxTestYears limits how far one click moves the clock of a test registry: beyond the longest
-// registration.
+// maxTestYears limits how far one click moves the clock of a test registry. It is more than the
+// longest registration.
 const maxTestYears = 11
 
 // TestRegistries gives access to the test registries of this node, one for each registrar that has
 // started one.
 type TestRegistries interface {
-	// Start makes a new one, in the place of any other.
+	// Start creates a test registry for the registrar, replacing any that it has.
 	Start(ctx context.Context, id registry.RegistrarID) error
-	// Overview wakes it if it has stopped; registry.CodeObjectDoesNotExist if there is none,
-	// registry.CodeStatusProhibits if it is full.
+	// Overview returns the status of the registrar's test registry, and first restarts it if it has
+	// stopped. The error is registry.CodeObjectDoesNotExist if the registrar has none, and
+	// registry.CodeStatusProhibits if the test registry is full.
 	Overview(ctx context.Context, id registry.RegistrarID) (*TestRegistry, error)
-	// Pass moves its clock to a time, unless it is there already.
+	// Pass moves the test registry's clock forward to until, unless the clock has reached that time
+	// already.
 	Pass(ctx context.Context, id registry.RegistrarID, until time.Time) error
 }
 
@@ -53,7 +55,7 @@ type testView struct {
 	AccessPath  string
 	Past, Names table
 	MayStart    bool
-	// Elsewhere is this page on the node that has the test registries.
+	// Elsewhere is the URL of this page on the node that has the test registries.
 	Elsewhere string
 }
 
@@ -159,7 +161,8 @@ func startTestRegistry(req *request) error {
 	return req.redirect("/test")
 }
 
-// passTestTime takes an instant, not a span, so that a second click moves nothing.
+// passTestTime moves the test registry's clock. The form gives an instant rather than a duration,
+// so that a second click does not move the clock again.
 func passTestTime(req *request) error {
 	t, err := req.testRegistry()
 	if err != nil {

@@ -15,8 +15,8 @@ const (
 	minuteInField = "2006-01-02 15:04"
 )
 
-// timeZone writes and reads times. The zero value is UTC. A month, or the day of a deposit, is no
-// instant, and is written without it.
+// timeZone formats and parses times in one time zone. The zero value is UTC. A month or the day of
+// a deposit is not an instant, so it is formatted without a timeZone.
 type timeZone struct{ location *time.Location }
 
 func (z timeZone) get() *time.Location { return cmp.Or(z.location, time.UTC) }
@@ -29,7 +29,7 @@ func (z timeZone) name() string {
 	return strings.ReplaceAll(z.location.String(), "_", " ") + " time"
 }
 
-// format writes a time, "" for never.
+// format formats a time in the zone. It returns "" for the zero time.
 func (z timeZone) format(t time.Time, layout string) string {
 	if t.IsZero() {
 		return ""
@@ -44,7 +44,8 @@ func (z timeZone) minuteCell(t time.Time) cell {
 	return cell{Text: z.minute(t), Value: formatISO(t), Class: "nw"}
 }
 
-// near writes "today 03:00" where the day has such a name.
+// near formats a time as in "today 03:00" if its day is yesterday, today or tomorrow, and with its
+// date otherwise.
 func (z timeZone) near(at, now time.Time) string {
 	year, month, day := now.In(z.get()).Date()
 	for i, name := range []string{"yesterday", "today", "tomorrow"} {
@@ -58,7 +59,8 @@ func (z timeZone) near(at, now time.Time) string {
 // formatISO writes a time for programs, in UTC.
 func formatISO(t time.Time) string { return timeZone{}.format(t, time.RFC3339) }
 
-// inField writes a time for a form. It has its offset if the clocks show that minute twice, and parse would take the other.
+// inField formats a time for a form field. When the clocks go back, a minute occurs twice. If parse
+// would take the other occurrence, inField includes the UTC offset.
 func (z timeZone) inField(t time.Time) string {
 	text := z.format(t, minuteInField)
 	if first, _, isLocal := z.span(text); isLocal && !first.Equal(t.Truncate(time.Minute)) {
@@ -67,16 +69,19 @@ func (z timeZone) inField(t time.Time) string {
 	return text
 }
 
-// instant returns when the zone's clocks show what wall shows in UTC.
+// instant returns the moment at which the zone's clocks show the date and time that wall has in
+// UTC.
 func (z timeZone) instant(wall time.Time) time.Time {
 	at := time.Date(wall.Year(), wall.Month(), wall.Day(), wall.Hour(), wall.Minute(), wall.Second(), 0, z.get())
-	if _, offset := at.Zone(); at.Unix()+int64(offset) < wall.Unix() { // the clocks skip it, which some do to midnight
+	// the clocks skip this time; in some zones that happens to midnight
+	if _, offset := at.Zone(); at.Unix()+int64(offset) < wall.Unix() {
 		_, at = at.ZoneBounds()
 	}
 	return at.UTC()
 }
 
-// span returns the first and the last millisecond of a day, a minute or a second that is written without a zone.
+// span parses a day, a minute or a second that is written without a time zone, and returns its
+// first and its last millisecond. isLocal is false if the text has any other form.
 func (z timeZone) span(text string) (first, last time.Time, isLocal bool) {
 	for layout, length := range map[string]time.Duration{
 		time.DateOnly: 24 * time.Hour, minuteInField: time.Minute, minuteLayout: time.Minute, time.DateTime: time.Second,
@@ -92,7 +97,8 @@ func (z timeZone) span(text string) (first, last time.Time, isLocal bool) {
 	return first, last, false
 }
 
-// parse reads a day or a time, in the zone unless it has an offset; zero for nothing.
+// parse reads a day or a time. It is taken to be in the zone unless it has a UTC offset. Empty text
+// gives the zero time.
 func (z timeZone) parse(fieldName, text string) (time.Time, error) {
 	if first, _, isLocal := z.span(text); isLocal || text == "" {
 		return first, nil
@@ -104,8 +110,9 @@ func (z timeZone) parse(fieldName, text string) (time.Time, error) {
 	return at, nil
 }
 
-// inUTC rewrites the beginning and the end of a day or a time for the command line and its parsers,
-// which read UTC. Any other text stays as it is.
+// inUTC converts a day or a time that was typed in the zone for the command line and its parsers,
+// which read UTC. It returns the beginning and the end of that day or time. Any other text is
+// returned unchanged in both results.
 func (z timeZone) inUTC(text string) (first, last string) {
 	begin, end, isLocal := z.span(text)
 	if !isLocal || z.get() == time.UTC {

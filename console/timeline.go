@@ -28,7 +28,7 @@ type timeline struct {
 	Audit          link
 }
 
-// moment is one thing on a timeline.
+// moment is one event on a timeline.
 type moment struct {
 	At             time.Time
 	Message        string
@@ -86,7 +86,8 @@ func (p *recordPage) addTimeline() error {
 	return nil
 }
 
-// seesMoney reports whether charges are shown: to those who may read the ledger.
+// seesMoney reports whether the timeline shows charges. It does so for a domain, if the viewer may
+// read the ledger.
 func (p *recordPage) seesMoney() bool {
 	return p.r.Domain != nil && (p.v.seesEverything() || p.v.has(registry.BillingRole))
 }
@@ -101,7 +102,8 @@ func (p *recordPage) momentOf(v *store.Version, message string) moment {
 	return m
 }
 
-// beginning is the first version that the viewer sees.
+// beginning returns the moment for the oldest version that the viewer may see. isFirst says whether
+// that is also the object's first version.
 func (p *recordPage) beginning(r *record, isFirst bool) moment {
 	m := p.momentOf(r.Version, "Came to "+sponsorName(p.tx, r.Sponsor)+".")
 	if isFirst {
@@ -117,6 +119,8 @@ func (p *recordPage) beginning(r *record, isFirst bool) moment {
 	return m
 }
 
+// changeBetween returns the moment for the change from version old to version r. It adds the change
+// to since.
 func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 	m := p.momentOf(r.Version, "")
 	labels := attributeLabels
@@ -162,8 +166,8 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 
 const detailsChanged = "Details changed"
 
-// changeText names the command where that says most, and else what became different. It never
-// tells of a case, which may be secret.
+// changeText describes a change. It gives the title of the command if that is the most informative,
+// and otherwise says what became different. It never mentions a case, since a case may be secret.
 func changeText(old, r *record, changed []string) string {
 	verb := core.CauseVerb(&r.Cause)
 	if d := fsm.Rules().Describe(verb); d.Kind == r.Kind && !d.Has(core.IsEdit) && len(changed) > 0 {

@@ -13,11 +13,13 @@ import (
 	"cadastre/registry"
 )
 
-// changedSince has what the later moments of a timeline changed.
+// changedSince is the set of facts that the later moments of a timeline have changed. It grows as
+// the timeline is built from the latest moment backwards.
 type changedSince map[string]bool
 
-// add notes the facts of the next older moment, and reports whether one of them was changed again.
-// Each lock of the registry counts by itself; those of the registrar are one field of its form.
+// add records the facts that the next older moment changed, and reports whether a later moment
+// changed any of them again. Each server status counts as a fact of its own. All client statuses
+// together count as one fact, because they are one field of the registrar's form.
 func (since changedSince) add(facts []history.Difference, labels map[string]string) (isAgain bool) {
 	var changed []string
 	for _, c := range facts {
@@ -44,8 +46,9 @@ func (since changedSince) add(facts []history.Difference, labels map[string]stri
 	return isAgain
 }
 
-// undoing leads to the form that takes a past change back, or says who can do that. No link takes
-// back a later change too.
+// undoing returns a link to the form that undoes a past change, or a text that says who can undo
+// it. isAgain says whether a later change touched the same facts. undoing offers no link that would
+// undo a later change as well.
 func (p *recordPage) undoing(old, r *record, isAgain bool) link {
 	undo := p.undoingAlone(old, r)
 	switch {
@@ -62,6 +65,7 @@ func (p *recordPage) undoing(old, r *record, isAgain bool) link {
 
 const undoneSince = "Undone since."
 
+// undoingAlone is like undoing, but does not check whether the link would also undo a later change.
 func (p *recordPage) undoingAlone(old, r *record) link {
 	staffCan := "The support role can undo it."
 	verb := core.CauseVerb(&r.Cause)
@@ -97,8 +101,8 @@ func (p *recordPage) undoingAlone(old, r *record) link {
 	}
 }
 
-// formerFields returns the fields of a registrar's form in which two versions of a domain differ,
-// as they were before.
+// formerFields returns the old values of those fields of a registrar's form that differ between two
+// versions of a domain.
 func formerFields(old, d *registry.Domain) url.Values {
 	if old == nil {
 		return nil
@@ -158,7 +162,8 @@ func (p *recordPage) isRefundable(g registry.Grace) bool {
 		slices.ContainsFunc(p.r.Domain.Graces, func(have registry.Grace) bool { return have.Kind == g.Kind && have.EndsAt.Equal(g.EndsAt) })
 }
 
-// askRegistrar leads a registrar to its form, and staff to a letter to the registrar.
+// askRegistrar returns the link for an undo that is up to the registrar. Staff get a mailto link to
+// the registrar, and those who can act for the registrar get a link to its form.
 func (p *recordPage) askRegistrar(text, verb string) link {
 	if registrar, found := p.tx.Registrar(p.r.Sponsor); found && !registrar.House && registrar.Email != "" && p.v.seesEverything() {
 		escape := func(s string) string { return strings.NewReplacer("+", "%20", "%40", "@").Replace(url.QueryEscape(s)) }

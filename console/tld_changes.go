@@ -50,7 +50,8 @@ func changePolicyPart(req *request) (*change, error) {
 	return c, nil
 }
 
-// markInvalidSetting marks the field whose key the refusal of a document names.
+// markInvalidSetting turns an error about a policy document into a form error. If the error names a
+// key, the field for that key is marked.
 func markInvalidSetting(err error) error {
 	if wrong, ok := errors.AsType[*document.KeyError](err); ok {
 		return invalid(wrong.Key, err.Error())
@@ -58,7 +59,9 @@ func markInvalidSetting(err error) error {
 	return invalid("", err.Error())
 }
 
-// changePolicyDocument begins with the present policy, or with that of ?version= to go back to it.
+// changePolicyDocument returns the form for editing a policy as TOML. The form starts out with the
+// present policy or, so that one can go back to it, with the version in the URL parameter
+// "version".
 func changePolicyDocument(req *request) (*change, error) {
 	text := field{Name: "toml", Label: "The policy", Kind: fieldLines, Mono: true, Required: true}
 	tld, err := req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
@@ -95,7 +98,7 @@ func readPolicyDocument(text []byte) (*registry.TLD, error) {
 	return tld, nil
 }
 
-// planPolicy puts next in the place of old, which is nil for a new TLD.
+// planPolicy returns the plan that replaces the policy old with next. old is nil for a new TLD.
 func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 	policy.FillLeftOut(old, next)
 	var warnings []string
@@ -148,7 +151,7 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 	})
 }
 
-// randomROIDPart is the unique part of an object identifier: 80 bits.
+// randomROIDPart returns 80 random bits as text, for the unique part of a ROID.
 func randomROIDPart() string { return rand.Text()[:16] }
 
 func addTLD(req *request) (*change, error) {
@@ -160,7 +163,8 @@ func addTLD(req *request) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	currency, _ := core.CurrencyOfNewAccount(currencies, nil) // none is proposed unless all TLDs have the same
+	// the form proposes a currency only if all TLDs have the same
+	currency, _ := core.CurrencyOfNewAccount(currencies, nil)
 	return &change{Head: h, Back: "/tlds", Fields: []field{
 		{Name: "name", Label: "Name", Hint: "Such as example or co.example", Mono: true},
 		{Name: "servers", Label: "Its name servers", Hint: "One a line, with its addresses if it is under the TLD: a.nic.example 192.0.2.1", Kind: fieldLines, Mono: true},
