@@ -58,13 +58,14 @@ func waitsForParent(k *clusterpb.ZoneKey) bool {
 	return registry.KeyState(k.GetState()) == registry.KeyReady && k.GetDsSeenAtMs() == 0
 }
 
-// zoneKeyView is a key on the line of its states.
+// zoneKeyView is a DNSSEC key as its page shows it. Line lists the states that the key passes
+// through, with the current state marked.
 type zoneKeyView struct {
 	*clusterpb.ZoneKey
 	Kind               registry.KeyRole
 	Line, Actions      []link
 	Since, Until, Seen time.Time
-	// IsWanted is set if the parent is to have its DS record now.
+	// IsWanted is set if the parent zone should have the key's DS record now.
 	IsWanted bool
 }
 

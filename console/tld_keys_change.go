@@ -51,7 +51,7 @@ func (req *request) planRoll(tld string, keys []registry.ZoneKey) (*plan, error)
 	if err != nil {
 		return nil, err
 	}
-	var names []string // the keys of a trial are not those that will be made
+	var names []string // replaces the key tags of the dry run, since the real rollover will make other keys
 	for _, k := range tried.GetKeys() {
 		r := difference{Subject: registry.KeyRole(k.GetRole()).String(), After: fmt.Sprint("A new key, algorithm ", k.GetAlgorithm())}
 		if old := slices.IndexFunc(keys, func(o registry.ZoneKey) bool { return o.ID == k.GetReplaces() }); old >= 0 {
@@ -72,7 +72,8 @@ func (req *request) planRoll(tld string, keys []registry.ZoneKey) (*plan, error)
 	return p, nil
 }
 
-// asFlags returns the fields that are filled in as flags of the same names.
+// asFlags returns a command-line flag of the same name for each of the named form fields that is
+// filled in.
 func (req *request) asFlags(names ...string) (flags []string) {
 	for _, name := range names {
 		if value := req.value(name); value != "" {
@@ -82,7 +83,8 @@ func (req *request) asFlags(names ...string) (flags []string) {
 	return flags
 }
 
-// changeZoneKey is a change of the key that the address names.
+// changeZoneKey returns a route's Change function for the DNSSEC key in the URL path. planOf builds
+// the preview.
 func changeZoneKey(title string, planOf func(timeZone, *registry.ZoneKey) *plan) func(*request) (*change, error) {
 	return func(req *request) (c *change, err error) {
 		_, err = req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {

@@ -12,8 +12,9 @@ import (
 	"cadastre/store"
 )
 
-// labelKind is one of the two lists of a TLD, as addresses and the command line name it. An entry
-// of either is a registry.PremiumName; a reserved one has only its label.
+// labelKind selects one of a TLD's two lists of labels, premium or reserved. Its value is the
+// list's name in URLs and on the command line. Entries of both lists are handled as
+// registry.PremiumName; an entry of the reserved list has only its Label set.
 type labelKind string
 
 const (
@@ -30,7 +31,8 @@ func labelRoutes(k labelKind) []route {
 	}
 }
 
-// inPolicy returns the entries that the policy document has beside the list, by label.
+// inPolicy returns the labels of this kind that are in the TLD's policy document rather than in the
+// list, sorted by label.
 func (k labelKind) inPolicy(tld *registry.TLD) (entries []registry.PremiumName) {
 	if k == premiumLabels {
 		entries = slices.Clone(tld.Policy.PremiumNames)
@@ -43,7 +45,9 @@ func (k labelKind) inPolicy(tld *registry.TLD) (entries []registry.PremiumName) 
 	return entries
 }
 
-// each merges the list with the entries of the policy; where both have a label, the list counts.
+// each calls fn for the entries after the given label, in order, from both the list and the policy.
+// isListed is true for an entry from the list. If both have a label, only the list's entry is
+// passed.
 func (k labelKind) each(tx *store.ReadTx, tld *registry.TLD, after string, fn func(e *registry.PremiumName, isListed bool) bool) {
 	own := slices.DeleteFunc(k.inPolicy(tld), func(e registry.PremiumName) bool { return e.Label <= after })
 	more := true

@@ -17,7 +17,8 @@ import (
 	"cadastre/store"
 )
 
-// labelsPreviewed bounds the changed labels that a preview lists, and the new ones; it counts all.
+// labelsPreviewed is the largest number of changed labels, and also of new labels, that a preview
+// lists. Its counts cover all labels.
 const labelsPreviewed = 100
 
 func formatPrices(class string, create, renew, restore money.Amount, currency string) string {
@@ -95,7 +96,8 @@ func (k labelKind) load(req *request) (*change, error) {
 	}}, nil
 }
 
-// labelText returns the list, and the field that it comes from.
+// labelText returns the list of labels that was uploaded or typed, and the name of the form field
+// that it comes from.
 func (req *request) labelText() (from string, text io.Reader, err error) {
 	switch content := req.file("file"); {
 	case len(content) == 0:

@@ -12,21 +12,22 @@ import (
 	"cadastre/registry/policy/document"
 )
 
-// policyPart is settings that are shown and changed together.
+// policyPart is a group of policy settings that are shown and changed together.
 type policyPart struct {
 	Title    string
 	Settings []policySetting
-	// Unchanged are the Settings that are folded away, because they are as in the default policy.
+	// Changed and Unchanged divide the Settings. The Unchanged settings equal the default policy's,
+	// and the page folds them away.
 	Changed, Unchanged []policySetting
 }
 
-// policySetting is an entry of the document in words.
+// policySetting is an entry of the policy document, with methods that put it into words.
 type policySetting struct {
 	document.Entry
 	zone timeZone
 }
 
-// unit returns the one that the key ends with, "" for none.
+// unit returns the unit that the setting's key ends with, such as "days", or "" if it has none.
 func (s policySetting) unit() string {
 	last := s.Key[strings.LastIndexAny(s.Key, "._")+1:]
 	if slices.Contains([]string{"seconds", "days", "years"}, last) {
@@ -58,7 +59,8 @@ func (s policySetting) Text() string {
 	return cmp.Or(s.withUnit(s.Value), "None")
 }
 
-// purgeTimeKey is the setting that documents have in seconds and the console as a time of day.
+// purgeTimeKey is the key of a setting that policy documents give in seconds and the console shows
+// as a time of day.
 const purgeTimeKey = "purge_time_seconds"
 
 // timeOfDay turns the seconds of purgeTimeKey into "14:00", and 0 into "".
@@ -70,7 +72,8 @@ func timeOfDay(seconds string) string {
 	return strings.TrimSuffix(time.Unix(n, 0).UTC().Format(time.TimeOnly), ":00")
 }
 
-// secondsOfDay is the inverse of timeOfDay. Midnight is the end of the day, since 0 means any time.
+// secondsOfDay is the inverse of timeOfDay. It returns midnight as 86400, the end of the day,
+// because 0 means "at any time".
 func secondsOfDay(text string) (string, error) {
 	if text == "" {
 		return "0", nil
@@ -116,9 +119,11 @@ func nestedText(tz timeZone, tables string) string {
 	return strings.Join(lines, "\n")
 }
 
-// policyParts sorts the settings by what their keys contain, so that a new one appears by itself.
+// policyParts groups a TLD's settings into parts. It goes by substrings of their keys, so that a
+// new setting appears without a change here.
 func policyParts(tz timeZone, tld *registry.TLD) []policyPart {
-	topics := [][]string{ // the last that fits counts
+	// each topic is a title followed by substrings of keys; the last topic that matches wins
+	topics := [][]string{
 		{"Prices", "currency", "price", "premium_", "promotions"},
 		{"Life of a name", "_days", "_years", "auto_renew", "purge_", "expiry_"},
 		{"Names, hosts and contacts"},
@@ -155,7 +160,8 @@ func policyParts(tz timeZone, tld *registry.TLD) []policyPart {
 	return slices.DeleteFunc(parts, func(p policyPart) bool { return p.Title == "" })
 }
 
-// isAlwaysShown reports whether a setting decides what happens to a name and when, which staff need even at its default.
+// isAlwaysShown reports whether a setting is shown even at its default value. These settings decide
+// what happens to a name and when, which staff always need to know.
 func isAlwaysShown(key string) bool {
 	return strings.HasSuffix(key, "_grace_days") || strings.HasSuffix(key, "_period_years") ||
 		slices.Contains([]string{"auto_renew", "redemption_days", "pending_delete_days", "transfer_pending_days"}, key)
@@ -180,7 +186,8 @@ func (p *policyPart) fields() (fields []field) {
 	return fields
 }
 
-// choices returns the values of a setting that has only a few, the present one always among them.
+// choices returns the options for a setting that has only a few possible values, and nil for other
+// settings. The present value is always among the options.
 func (s policySetting) choices() []option {
 	if s.IsFlag {
 		return []option{{"true", "Yes"}, {"false", "No"}}
@@ -200,7 +207,8 @@ func (s policySetting) choices() []option {
 	return options
 }
 
-// HasForm reports whether any of it can be changed without the document.
+// HasForm reports whether any setting of the part can be changed in a form, without editing the
+// TOML document.
 func (p *policyPart) HasForm() bool { return len(p.fields()) > 0 }
 
 // policyDifferences compares two policies. Of long lists it gives only the items that differ.

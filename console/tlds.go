@@ -18,22 +18,23 @@ import (
 )
 
 const (
-	// maxPolicyVersionsListed is the number of a policy's latest changes on its page; ?at= reaches
-	// all.
+	// maxPolicyVersionsListed is the number of a policy's latest changes that its page lists. The
+	// URL parameter "at" gives access to all versions.
 	maxPolicyVersionsListed = 8
-	// settingRunes bounds a value on a page: a policy may hold ten thousand labels. The document
-	// has all.
+	// settingRunes limits the length of a setting's value on a page, since a policy may hold ten
+	// thousand labels. The TOML document has the whole value.
 	settingRunes = 600
 )
 
-// staffOfTLD admits staff with the role, also where it is for some TLDs only.
+// staffOfTLD admits staff with the role, including staff whose roles are limited to some TLDs.
 func staffOfTLD(role registry.PersonRole) access { return access{Staff: role, Scoped: true} }
 
 func tldRoutes() []route {
 	reads := staffOfTLD(registry.ViewerRole)
 	return slices.Concat([]route{
 		{Path: "/tlds", Access: reads, List: listTLDs},
-		{Path: "/tlds/-/new", Access: calls.AccessToSend(&fsmpb.TLDPut{}).ForAllTLDs(), Change: addTLD}, // "new" is the name of a TLD
+		// "/tlds/new" would be the page of the TLD "new"
+		{Path: "/tlds/-/new", Access: calls.AccessToSend(&fsmpb.TLDPut{}).ForAllTLDs(), Change: addTLD},
 		{Path: "/tlds/-/idn-tables", Access: reads, List: listIDNTables},
 		{Path: "/tlds/{tld}", Access: reads, Page: showTLD},
 		{Path: "/tlds/{tld}/toml", Access: reads, Page: showPolicyDocument},
@@ -43,7 +44,8 @@ func tldRoutes() []route {
 	}, labelRoutes(premiumLabels), labelRoutes(reservedLabels), zoneKeyRoutes())
 }
 
-// viewTLD returns the TLD of the address. read, unless it is nil, sees the same state.
+// viewTLD returns the TLD in the URL path. If read is not nil, it is called with the TLD in the
+// same transaction.
 func (req *request) viewTLD(read func(*store.ReadTx, *registry.TLD) error) (tld *registry.TLD, err error) {
 	err = req.view(func(tx *store.ReadTx) error {
 		found := false
@@ -58,7 +60,7 @@ func (req *request) viewTLD(read func(*store.ReadTx, *registry.TLD) error) (tld 
 	return tld, err
 }
 
-// ownTLDs returns those that the viewer's roles hold for.
+// ownTLDs returns the TLDs to which the viewer's roles apply.
 func (req *request) ownTLDs(tx *store.ReadTx) []*registry.TLD {
 	return slices.DeleteFunc(slices.Clone(tx.TLDs()), func(tld *registry.TLD) bool { return !req.seesTLD(tld.Name) })
 }
@@ -117,7 +119,8 @@ func listTLDs(req *request) (*list, error) {
 type policyVersion struct {
 	*store.Version
 	Rows []difference
-	// Before is the version that undoes it, 0 for the first.
+	// Before is the log index of the version before this change, to which one goes back to undo it.
+	// It is 0 for the first version.
 	Before uint64
 }
 
@@ -179,8 +182,9 @@ func tldReach(tx *store.ReadTx, tld *registry.TLD) string {
 	return "It has " + counted(names, "name", "names") + " and " + counted(registrars, "registrar", "registrars")
 }
 
-// requestedPolicy returns the policy of ?version=, or at the end of the day ?at=; else the present
-// one, without a version.
+// requestedPolicy returns the TLD as of the end of the day in the URL parameter "at", or as of the
+// version in the parameter "version", together with that version. Without either parameter, it
+// returns the present TLD and a nil version.
 func (req *request) requestedPolicy(tx *store.ReadTx, tld *registry.TLD) (*registry.TLD, *store.Version, error) {
 	fits := func(version *store.Version) bool { return fmt.Sprint(version.Index) == req.value("version") }
 	if req.value("at") != "" {
@@ -212,7 +216,7 @@ func policyVersions(tz timeZone, tx *store.ReadTx, tld *registry.TLD) (versions 
 		entries := document.Entries(version.TLD())
 		if n := len(versions) - 1; n >= 0 {
 			if versions[n].Rows, versions[n].Before = policyDifferences(tz, entries, later), version.Index; len(versions[n].Rows) == 0 {
-				versions = versions[:n] // a first list of labels makes a version too
+				versions = versions[:n] // no setting changed: loading the first list of labels also creates a version
 			}
 		}
 		if read++; read > maxPolicyVersionsListed {

@@ -20,7 +20,8 @@ import (
 	"cadastre/store"
 )
 
-// Tokens are for staff of all TLDs, as on the command line.
+// tokenRoutes returns the routes for allocation tokens and auctions. As on the command line, tokens
+// are only for staff whose roles cover all TLDs.
 func tokenRoutes() []route {
 	return []route{
 		{Path: "/tokens", Access: access{Staff: registry.ViewerRole}, List: listTokens},

@@ -11,7 +11,7 @@ import (
 	"cadastre/store"
 )
 
-// marksOf returns the rights in the marks of an application. They leave out the data of persons.
+// marksOf returns the rights in the marks of an application. The rights include no personal data.
 func marksOf(tx *store.ReadTx, a *registry.Application) []eppxml.MarkRight {
 	signed, _ := tx.MarkContent(a.ID)
 	rights := eppxml.DescribeMark(signed.Document)
@@ -21,7 +21,7 @@ func marksOf(tx *store.ReadTx, a *registry.Application) []eppxml.MarkRight {
 	return rights
 }
 
-// listClearinghouse shows what "cadastre tmch status" does.
+// listClearinghouse shows the same information as "cadastre tmch status".
 func listClearinghouse(req *request) (*list, error) {
 	status, err := req.admin.TmchStatus(req.ctx, &clusterpb.TmchStatusRequest{})
 	if err != nil {

@@ -26,7 +26,8 @@ func undoForm(req *request) (*change, error) {
 			{Name: "actor", Label: "Whose changes", Hint: "The id of a registrar, a person, the id of an API token, or plan:NUMBER.", Required: true},
 			{Name: "since", Label: "From", Hint: "A time in " + req.zone.name() + " such as 2027-03-16 09:00, a date, or a span such as 3h or 2d. A theft often begins before its surge."},
 			{Name: "until", Label: "Until", Hint: "Empty: until now. Once the registrar works again, give the time at which it was disabled."},
-			{Name: "now", Kind: fieldHidden, Value: req.now.UTC().Format(time.RFC3339)}, // so that a span means the same when it is confirmed
+			// keeps a span such as "3h" from shifting between the preview and the confirmation
+			{Name: "now", Kind: fieldHidden, Value: req.now.UTC().Format(time.RFC3339)},
 		},
 		Plan: req.planUndo,
 	}, nil

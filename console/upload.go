@@ -7,7 +7,7 @@ import (
 	"cadastre/internal/textfile"
 )
 
-// encodingField stands beside a file with a list or a table.
+// encodingField returns the field for choosing the character encoding of an uploaded list or table.
 func encodingField() field {
 	return field{Name: "encoding", Label: "Encoding of the file", Kind: fieldSelect, Options: []option{
 		{"", "UTF-8 or UTF-16"}, {"windows-1252", "Western European (Windows-1252, ISO 8859-1)"}, {"iso-8859-15", "Western European (ISO 8859-15)"},
@@ -20,7 +20,7 @@ func encodingField() field {
 	}}
 }
 
-// uploadedText returns the text of a file in the encoding that the form names.
+// uploadedText decodes an uploaded file from the encoding that was chosen in the form.
 func (req *request) uploadedText(content []byte) (io.Reader, error) {
 	text, err := textfile.ChosenReader(bytes.NewReader(content), req.value("encoding"))
 	if err != nil {
