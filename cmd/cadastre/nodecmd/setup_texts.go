@@ -12,8 +12,8 @@ import (
 	"cadastre/cmd/cadastre/cli"
 )
 
-// config is the configuration of the node. It names the TLD or the cluster, so that an interrupted
-// setup continues only with the same one.
+// config returns the text of the node's configuration. It names the TLD or the cluster, so that an
+// interrupted setup continues only for the same TLD or cluster.
 func (s *setup) config(seeds []string) string {
 	var text string
 	if s.join != nil {
@@ -24,7 +24,8 @@ func (s *setup) config(seeds []string) string {
 	return text + s.usualConfig(seeds)
 }
 
-// usualConfig has the usual ports, and the console and the backups that s asks for.
+// usualConfig returns a configuration with the default ports, and with the console and the backups
+// if s asks for them.
 func (s *setup) usualConfig(seeds []string) string {
 	text := ConfigText(&ConfigValues{
 		Node: s.node, Address: s.address, State: s.stateDir(), TLS: identity.PathsIn(s.tlsDir(), s.node),
@@ -121,8 +122,9 @@ func (s *setup) sharedOptions() (text string) {
 	return text
 }
 
-// consoleHostOption puts the console's host name into the certificate of a further node. An IP
-// address is left out, since it leads to one node only.
+// consoleHostOption returns the --host option that puts the console's host name into the
+// certificate of a further node. It returns "" if the console's host is an IP address, since that
+// leads to one node only.
 func (s *setup) consoleHostOption() string {
 	if s.console == nil || net.ParseIP(s.console.Hostname()) != nil {
 		return ""
@@ -130,7 +132,8 @@ func (s *setup) consoleHostOption() string {
 	return " --host " + s.console.Hostname()
 }
 
-// backupNote warns that the service cannot write to a backup directory outside its own.
+// backupNote returns a warning if the backup directory is outside the directory in which the
+// systemd service may write, and otherwise "".
 func (s *setup) backupNote() string {
 	if s.backupDir == "" || s.dir != SetupConfigDir || strings.HasPrefix(s.backupDir+"/", SetupDataDir+"/") {
 		return ""
@@ -139,7 +142,8 @@ func (s *setup) backupNote() string {
 		"ReadWritePaths=%s under [Service], and make sure that the node's user may write there.\n", SetupDataDir, s.backupDir)
 }
 
-// startCommand starts the node: with its unit, if that is installed and for this directory.
+// startCommand returns the shell command that starts the node. The command uses the systemd unit,
+// if that is installed and runs this configuration.
 func (s *setup) startCommand() string {
 	return startCommandFor(UnitDirs(), s.path(setupConfigFile), "", false) // setup has given the files to the service
 }

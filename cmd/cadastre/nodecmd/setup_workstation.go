@@ -26,10 +26,10 @@ import (
 	"cadastre/registry"
 )
 
-// unfinishedCADir has the CA until the first run has written everything else.
+// unfinishedCADir holds the CA until the first run has written everything else.
 const unfinishedCADir = "ca.unfinished"
 
-// workstation prepares a cluster from a registry's file, on the machine that keeps the CA.
+// workstation prepares a cluster from registry.toml, on the operator's machine that keeps the CA.
 type workstation struct {
 	app  *cli.App
 	file *registryfile.File
@@ -44,7 +44,8 @@ type workstation struct {
 	voters []*formerVoter
 }
 
-// newWorkstation takes an empty dir for the directory in which commands look for the user's contexts.
+// newWorkstation returns a workstation that keeps its files in dir. An empty dir means the
+// directory in which commands look for the user's contexts.
 func newWorkstation(a *cli.App, dir string) (*workstation, error) {
 	if dir == "" {
 		config, err := os.UserConfigDir()
@@ -53,11 +54,11 @@ func newWorkstation(a *cli.App, dir string) (*workstation, error) {
 		}
 		dir = filepath.Join(config, "cadastre")
 	}
-	dir, err := filepath.Abs(dir) // the printed paths must hold in other directories too
+	dir, err := filepath.Abs(dir) // the printed paths must work from other directories too
 	return &workstation{app: a, dir: dir}, err
 }
 
-// setUpCluster is "setup -f".
+// setUpCluster implements "setup -f".
 func setUpCluster(ctx context.Context, a *cli.App, path, dir string, wantsNewSecret bool) error {
 	w, err := newWorkstation(a, dir)
 	if err != nil {
@@ -80,9 +81,11 @@ func setUpCluster(ctx context.Context, a *cli.App, path, dir string, wantsNewSec
 
 func (w *workstation) path(name string) string { return filepath.Join(w.dir, name) }
 
-// found creates the CA and the files of a new cluster. No other run writes a file that founds one.
+// found creates the CA and the files of a new cluster. Only this first run writes a node file that
+// founds a cluster. isOwnDir is set if the operator chose the directory with --dir.
 func (w *workstation) found(isOwnDir bool) (err error) {
-	if _, err := os.Lstat(w.path(unfinishedCADir)); err != nil { // otherwise they are of an interrupted run
+	// if it exists, the files are from an interrupted run
+	if _, err := os.Lstat(w.path(unfinishedCADir)); err != nil {
 		for _, name := range []string{setupOperatorDir, cli.ContextsFileName} {
 			if _, err := os.Lstat(w.path(name)); err == nil {
 				return fmt.Errorf("%s exists, but the CA %s does not; nothing was changed. For the same registry, bring its CA back. For a new one, choose another --dir",
@@ -134,8 +137,9 @@ func (w *workstation) writeContext() error {
 	return cli.WriteAtomic(w.path(cli.ContextsFileName), contextsText("registry", tomlfile.Format(w.file.AdminAddresses())), 0o644)
 }
 
-// writeFirstFiles gives the first node the hashes of the others' tokens, and the registry: either the
-// commands that found it, or a copy to restore.
+// writeFirstFiles writes the node files of a new or restored cluster. Each further node gets a join
+// token. The first node gets the hashes of these tokens, and the registry: either the commands that
+// found it, or a backup to restore.
 func (w *workstation) writeFirstFiles(commands []*fsmpb.Command, restore *offsite.Plan) error {
 	addresses := w.file.AdminAddresses()
 	for _, n := range w.file.Nodes[1:] {
@@ -159,7 +163,8 @@ func (w *workstation) writeFirstFiles(commands []*fsmpb.Command, restore *offsit
 	return w.writeNodeFile(w.file.Nodes[0], first)
 }
 
-// writeNodeFile adds what every node's file has, and a certificate unless the node is a member.
+// writeNodeFile fills in the fields that every node file has, and writes the file. It adds a
+// certificate unless the node is already a member.
 func (w *workstation) writeNodeFile(n registryfile.Node, f *nodeFile) (err error) {
 	lifetime := nodeFileLifetime
 	if f.isFounding() {
@@ -189,7 +194,8 @@ func (w *workstation) writeNodeFile(n registryfile.Node, f *nodeFile) (err error
 	return f.write()
 }
 
-// complete is every later run. It creates what the cluster lacks, and reports what differs.
+// complete performs every run of "setup -f" after the first. It creates what the cluster lacks, and
+// reports what differs.
 func (w *workstation) complete(ctx context.Context) error {
 	client, err := w.logIn(ctx)
 	if err != nil {

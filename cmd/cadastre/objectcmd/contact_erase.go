@@ -62,7 +62,7 @@ within a week. This cannot be undone, not even by restoring a backup.`,
 			plan, err := cli.Call(cmd, flags, (*cli.Client).ErasurePlan, &clusterpb.ErasurePlanRequest{Erase: erase, Take: take, WithPeople: !yes})
 			if err == nil && !yes {
 				a.Printf("%s\n", erasurePlanText(plan))
-				if lines := peopleAndMoney(plan); len(lines) > 0 && !a.DryRun { // a dry run ends with them
+				if lines := peopleAndMoney(plan); len(lines) > 0 && !a.DryRun { // a dry run prints these lines at its end
 					a.Printf("%s\n", strings.Join(lines, "\n"))
 				}
 				err = a.Confirm("Erase this for good?")
@@ -70,7 +70,7 @@ within a week. This cannot be undone, not even by restoring a backup.`,
 			if err != nil {
 				return err
 			}
-			erase.Id = plan.GetContacts()[0].GetRoid() // a node of an older release gives no command
+			erase.Id = plan.GetContacts()[0].GetRoid() // the fallback for an older node, whose plan has no command
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
 				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ContactErase{ContactErase: cmp.Or(plan.GetCommand(), erase)}})
 				if err != nil {
@@ -89,7 +89,8 @@ within a week. This cannot be undone, not even by restoring a backup.`,
 	return cmd
 }
 
-// peopleAndMoney says whose the contacts are, if that was asked for, and what money they have left.
+// peopleAndMoney returns lines that say which person each contact is, if the plan was asked for
+// that, and what money is left in their accounts.
 func peopleAndMoney(plan *clusterpb.ErasurePlanResponse) (lines []string) {
 	for _, c := range plan.GetContacts() {
 		if c.GetPerson() != "" {
@@ -114,8 +115,8 @@ func erasurePlanText(plan *clusterpb.ErasurePlanResponse) string {
 	return text
 }
 
-// awaitErasures reports whether the erasures of the plan have finished before ctx ends, and what they
-// have left. They go on either way.
+// awaitErasures waits for the erasures of the plan, and reports whether they finished before ctx
+// ended. left lists the places that still quote the data. The erasures continue either way.
 func awaitErasures(ctx context.Context, client *cli.Client, plan *clusterpb.ErasurePlanResponse) (left []string, isDone bool) {
 	for {
 		listed, err := client.Erasures(ctx, &clusterpb.ErasuresRequest{After: plan.GetLastNumber()})
@@ -128,7 +129,8 @@ func awaitErasures(ctx context.Context, client *cli.Client, plan *clusterpb.Eras
 	}
 }
 
-// leftByErasures passes over the erasures that somebody else has ordered meanwhile.
+// leftByErasures lists the places that still quote the data of the plan's contacts. It ignores
+// erasures that somebody else has ordered meanwhile.
 func leftByErasures(plan *clusterpb.ErasurePlanResponse, records []*clusterpb.ErasureRecord) []string {
 	left := []string{}
 	for _, r := range records {

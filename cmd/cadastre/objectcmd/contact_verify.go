@@ -35,7 +35,8 @@ func (f *verifyFlags) command(id string) (*fsmpb.ContactVerify, error) {
 			Reason: "--method is missing: say how it was checked (" + strings.Join(registry.CheckMethods(), ", ") + "), or give --until and --evidence",
 		}
 	}
-	if f.method != "" || f.reference != "" || len(f.fields) > 0 || f.failed { // older feature levels know a check without these
+	// older feature levels only accept a command without Check
+	if f.method != "" || f.reference != "" || len(f.fields) > 0 || f.failed {
 		verify.Check = &fsmpb.CheckReport{Fields: f.fields, Failed: f.failed, Method: cmp.Or(f.method, "document"), Reference: f.reference}
 	}
 	if !hasFile {

@@ -10,7 +10,8 @@ import (
 	"cadastre/registry"
 )
 
-// decision holds the flags of every command by which an operator changes what is a registrar's.
+// decision holds the flags that are shared by the commands with which staff change a registrar's
+// objects.
 type decision struct {
 	reason                     string
 	caseID, caseType, caseName string
@@ -24,7 +25,7 @@ func (d *decision) register(f *pflag.FlagSet) {
 	f.StringVar(&d.caseName, "case-name", "", "what kind of custom case it is")
 }
 
-// check finds what is wrong with the flags before a node is asked.
+// check validates the flags before a node is called.
 func (d *decision) check() error {
 	switch {
 	case d.reason == "" && (!d.dryRun || d.file == ""):

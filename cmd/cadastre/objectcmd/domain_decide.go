@@ -179,7 +179,7 @@ func newDomainRenewCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	return cmd
 }
 
-// ParseNameServers reads the names; what is empty is none.
+// ParseNameServers parses the names of name servers, and skips empty values.
 func ParseNameServers(servers []string) (*fsmpb.NameServerSet, error) {
 	set := &fsmpb.NameServerSet{}
 	for _, server := range servers {
@@ -205,8 +205,9 @@ func ParseDelegationSigners(name string, values []string) (*fsmpb.DelegationSign
 	return &fsmpb.DelegationSignerSet{Records: core.SignersToProto(records)}, err
 }
 
-// decide sends what an operator decided about a domain. The command is made for the name in its
-// ASCII form, and without a name for a file of names.
+// decide sends staff's decision about a domain and prints the outcome. command builds the command
+// and the text for its success from the name in ASCII form. With a file of names, command is called
+// with an empty name, and a plan is run.
 func decide(
 	a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision, args []string, command func(name string) (*fsmpb.Command, string, error),
 ) error {
@@ -270,8 +271,9 @@ func decide(
 	})
 }
 
-// warnOfFormerDS prints what a plan would warn of for new name servers. What is wrong with the change is
-// left for the command itself to report.
+// warnOfFormerDS handles a change that sets name servers but keeps the DS records. It previews the
+// change as a plan and prints the preview's warning. Errors are ignored, because the command itself
+// will report them.
 func warnOfFormerDS(ctx context.Context, a *cli.App, client *cli.Client, c *fsmpb.Command) {
 	set := c.GetDomainServerSet()
 	if set.GetNameServers() == nil || set.GetDs() != nil {

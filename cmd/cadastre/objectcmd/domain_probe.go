@@ -20,7 +20,8 @@ import (
 )
 
 const (
-	// maxProbes bounds how many addresses of a domain's name servers are asked, at once.
+	// maxProbes limits how many addresses of a domain's name servers are queried. All are queried
+	// at once.
 	maxProbes = 26
 )
 
@@ -151,7 +152,7 @@ func brokenChain(domain string, soa, keys *dns.Msg, ds []string) string {
 	return ""
 }
 
-// ask asks a server for what it has itself.
+// ask queries a server for its own, authoritative data.
 func ask(ctx context.Context, address, name string, rrtype uint16) (*dns.Msg, time.Duration, error) {
 	return cli.ExchangeDNS(ctx, probe.NewQuery(name, rrtype), address)
 }

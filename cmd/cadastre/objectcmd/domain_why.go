@@ -66,10 +66,10 @@ Exits with status 0 if the name resolves, 3 if it does not or if none of its ser
 
 // probeResult holds the answers of the name servers.
 type probeResult struct {
-	// node is a node's name server that was asked, and registryError what was wrong with its
-	// answer, "" if nothing.
+	// node is the id of the node whose name server was queried. registryError is what was wrong
+	// with its answer, or "".
 	node, registryError string
-	// isNodeHidden says that the user may not know the nodes, so that none was asked.
+	// isNodeHidden is set if the user may not list the nodes, so that no node was queried.
 	isNodeHidden bool
 	servers      []serverAnswer
 }

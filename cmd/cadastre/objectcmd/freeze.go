@@ -80,7 +80,8 @@ func NewNoteCommand(a *cli.App) *cobra.Command {
 				return err
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				if _, err := readHistory(ctx, client, &clusterpb.HistoryRequest{Name: name}); err != nil { // a note about a typing error would be lost
+				// a note about a mistyped name would be lost
+				if _, err := readHistory(ctx, client, &clusterpb.HistoryRequest{Name: name}); err != nil {
 					return err
 				}
 				result, err := client.Commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_NoteAdd{NoteAdd: &fsmpb.NoteAdd{Name: name, Text: args[1]}}})
