@@ -9,7 +9,8 @@ import (
 	"cadastre/registry"
 )
 
-// NewObjectCommands returns the groups of verbs by which operators act on registrars' objects.
+// NewObjectCommands returns a group of commands for each kind of object, with which staff act on
+// registrars' objects.
 func NewObjectCommands(a *cli.App) []*cobra.Command {
 	var groups []*cobra.Command
 	for _, object := range statusObjects {

@@ -30,7 +30,7 @@ func registerListParameters(cmd *cobra.Command, kind registry.ObjectKind) *listP
 	return p
 }
 
-// request returns the parameters given, once it is seen that they make sense.
+// request validates the filters that were given, and returns them as the parameters of a request.
 func (p *listParameters) request() ([]*clusterpb.ListParameter, error) {
 	filter, err := listing.NewFilter(p.kind)
 	if err != nil {
@@ -90,7 +90,7 @@ spreadsheet would take for a formula.`, plural, strings.Join(listing.Columns(kin
 	return cmd
 }
 
-// printObjects prints what a node sends, as it comes.
+// printObjects prints the rows that a node streams, as they arrive.
 func printObjects(ctx context.Context, client *cli.Client, request *clusterpb.ListObjectsRequest, printer cli.RowPrinter) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

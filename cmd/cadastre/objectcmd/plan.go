@@ -41,7 +41,8 @@ func NewPlanCommand(a *cli.App) *cobra.Command {
 	return group
 }
 
-// withPlan connects without a time limit, since a plan may be long.
+// withPlan returns a RunE function that parses the plan's number, connects, and calls run. It sets
+// no time limit, since a plan may take long.
 func withPlan(flags *cli.ConnFlags, run func(context.Context, *cli.Client, uint64) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		number, err := strconv.ParseUint(args[0], 10, 64)

@@ -19,14 +19,17 @@ import (
 	"cadastre/registry"
 )
 
-// sampleRows is how many objects of each sort are shown before the question, to fit a screen.
+// sampleRows is how many objects of each sort the preview shows before asking for confirmation, so
+// that it fits on a screen.
 const sampleRows = 15
 
-// planning holds the flags of a command that makes a plan.
+// planning holds the flags of a command that makes a plan: a change to many names that is
+// previewed, and then carried out by the cluster.
 type planning struct {
 	file        string
 	dryRun, yes bool
-	// again says how to repeat the plan, if the same command would reach further later.
+	// again is a hint on how to repeat exactly this plan. It is set if the same command line would
+	// cover more changes when run later.
 	again string
 }
 
@@ -35,7 +38,8 @@ func (p *planning) addFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&p.yes, "yes", false, "start the plan without asking")
 }
 
-// offerNames lets a command for one domain take a file of names in the place of its argument.
+// offerNames adds the flag --names, with which a command for one domain takes a file of names
+// instead of its argument.
 func (p *planning) offerNames(a *cli.App, cmd *cobra.Command) {
 	p.addFlags(cmd)
 	cmd.Flags().StringVar(&p.file, "names", "", "in the place of NAME: make a plan for a file with one name a line, or for the CSV of a list; - is standard input")
@@ -55,7 +59,7 @@ func (p *planning) offerNames(a *cli.App, cmd *cobra.Command) {
 	}
 }
 
-// runForNames does to the names of the file what the command would do to one.
+// runForNames runs a plan that applies the command to each name in the file.
 func (p *planning) runForNames(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, command *fsmpb.Command) error {
 	in, closeFile, err := a.OpenList(p.file)
 	if err != nil {
@@ -79,7 +83,7 @@ func (p *planning) runForNames(a *cli.App, cmd *cobra.Command, flags *cli.ConnFl
 	return p.run(cmd.Context(), a, client, core.ActionOf(fsm.Lookup(command)), names, command.GetReason())
 }
 
-// run shows a plan, asks, starts it and waits for its end.
+// run previews a plan, asks for confirmation, starts the plan and waits for its end.
 func (p *planning) run(ctx context.Context, a *cli.App, client *cli.Client, action *fsmpb.PlanAction, names []string, reason string) error {
 	preview, err := plans.NewPreview(ctx, client, action, names)
 	if err != nil {
@@ -147,8 +151,9 @@ func awaitPlan(ctx context.Context, a *cli.App, client *cli.Client, number uint6
 	return errOfResult(isUndo, plans.CountsOf(p), rows)
 }
 
-// errOfResult fails if an undo has changed nothing, or if something stays that a plan could have changed.
-// Otherwise, what an undo never covers is only listed.
+// errOfResult returns an error if an undo has changed nothing, or if the plan has left something
+// unchanged that it could have changed. The things that an undo never covers, such as new objects
+// and money, are only listed and are no error by themselves.
 func errOfResult(isUndo bool, counts registry.PlanCounts, rows []*clusterpb.PlanRow) error {
 	switch {
 	case !isUndo || counts.Changed+counts.Partly > 0:

@@ -94,7 +94,8 @@ func countRetention(ctx context.Context, a *cli.App, flags *cli.ConnFlags, set *
 	return showRetention(ctx, a, client, set)
 }
 
-// showRetention prints the periods, or for a dry run those that would hold, with the counts.
+// showRetention prints the retention periods. If dryRun is not nil, it prints the periods that this
+// change would set, with counts of the data that is older.
 func showRetention(ctx context.Context, a *cli.App, client *cli.Client, dryRun *fsmpb.RetentionSet) error {
 	answer, err := client.Retention(ctx, &clusterpb.RetentionRequest{DryRun: dryRun})
 	if err != nil {

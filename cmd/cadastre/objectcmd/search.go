@@ -76,7 +76,7 @@ func searchText(a *cli.App, r *search.Result) string {
 		fmt.Fprintf(&rows, "free\t%s\t\t%s\n", a.FormatNames(o.Name), strings.TrimSpace(o.Price+" "+o.Currency+" "+o.Class))
 	}
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	_, _ = table.Write([]byte(rows.String())) // a strings.Builder takes everything
+	_, _ = table.Write([]byte(rows.String())) // writing to a strings.Builder cannot fail
 	_ = table.Flush()
 	if rows.Len() == 0 {
 		text.WriteString("Nothing was found.\n")

@@ -12,7 +12,8 @@ import (
 	"cadastre/registry"
 )
 
-// readIssuedCertificates reads files with certificates that the cluster's CA has issued to the registrar.
+// readIssuedCertificates reads files with certificates that the cluster's CA has issued to the
+// registrar. sums are their fingerprints, and ends pairs each fingerprint with its expiry time.
 func readIssuedCertificates(files []string, id string) (sums [][]byte, ends []*fsmpb.PinnedCertificate, _ error) {
 	for _, file := range files {
 		content, err := os.ReadFile(file)
@@ -30,8 +31,9 @@ func readIssuedCertificates(files []string, id string) (sums [][]byte, ends []*f
 	return sums, ends, nil
 }
 
-// endsToSend leaves the ends of certificates out unless the cluster is known to keep them. Pinning works
-// without them, also for a registrar's people, who may not ask for the feature level.
+// endsToSend returns the expiry times of certificates if the cluster's feature level is known to
+// store them, and otherwise nil. Pinning works without them. That matters for a registrar's
+// employees, who may not ask for the feature level.
 func endsToSend(ctx context.Context, client *cli.Client, ends []*fsmpb.PinnedCertificate) []*fsmpb.PinnedCertificate {
 	if len(ends) == 0 {
 		return nil

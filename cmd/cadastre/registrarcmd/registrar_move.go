@@ -101,7 +101,7 @@ func moveRegistrar(ctx context.Context, a *cli.App, client *cli.Client, move *fs
 			return fmt.Errorf("the move was stopped; the same command continues it. See: cadastre plan show %d", number)
 		}
 	}
-	for underway = result.GetPlan() == 0; underway; { // a move from below registry.LevelPlans
+	for underway = result.GetPlan() == 0; underway; { // below registry.LevelPlans a move has no plan, so poll
 		if err := pause.For(ctx, movePollInterval); err != nil {
 			return fmt.Errorf("the move goes on without this command: %w", err)
 		}

@@ -37,7 +37,8 @@ type openingPlan struct {
 	client       *cli.Client
 	file, reason string
 	registrars   []*clusterpb.Registrar
-	// owners has registrars' ids by fingerprint, and lines the line of each id.
+	// owners maps a certificate's fingerprint to the id of its registrar. lines maps a registrar's
+	// id to its line in the table.
 	owners map[string]string
 	lines  map[string]int
 }
@@ -148,7 +149,8 @@ func (p *openingPlan) checkRow(ctx context.Context, cells []string, line int) (*
 	return o, fsm.Lookup(o.command).Validate()
 }
 
-// noteSkipped says what is not applied to a registrar that was opened before. cells are those after the balance.
+// noteSkipped prints which cells are ignored for a registrar that was opened before. cells are the
+// cells after the balance.
 func (p *openingPlan) noteSkipped(r *clusterpb.Registrar, cells []string, line int) {
 	var ignored []string
 	for i, column := range []string{"certificates", "password_file", "credit_limit"} {
@@ -169,7 +171,8 @@ func isDisabled(r *clusterpb.Registrar) bool {
 	return registry.RegistrarState(r.GetState()) == registry.RegistrarDisabled
 }
 
-// reference is that of the payment. The registry books each reference only once.
+// reference returns the payment reference of the opening balance. The registry books each reference
+// only once.
 func (o *opening) reference() string { return "opening-balance-" + o.id }
 
 // isBooked reports whether an earlier run booked the balance.
@@ -218,7 +221,8 @@ func (p *openingPlan) addPassword(r *clusterpb.Registrar, update *fsmpb.Registra
 	return nil
 }
 
-// addCertificates adds those that the registrar lacks, whether the registry issued them or not.
+// addCertificates adds to the update the certificates in the cell that the registrar does not have
+// yet, whether the registry issued them or not.
 func (p *openingPlan) addCertificates(r *clusterpb.Registrar, update *fsmpb.RegistrarUpdate, cell string) error {
 	files := strings.FieldsFunc(cell, func(c rune) bool { return c == '|' })
 	if len(files)+len(r.GetCertificateSha256()) == 0 && isDisabled(r) && !r.GetHouse() {

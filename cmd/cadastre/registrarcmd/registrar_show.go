@@ -61,8 +61,8 @@ func registrarText(a *cli.App, d *jsondoc.Registrar) string {
 	return strings.TrimSpace(a.FormatNameTable(slices.DeleteFunc(rows, func(row []string) bool { return row[1] == "" })))
 }
 
-// checklistText has the operations of the test, and the commands for open steps, while the
-// registrar is being onboarded.
+// checklistText formats the onboarding checklist. While the registrar is in the state testing, it
+// also lists the operations of the test and the commands for the open steps.
 func checklistText(d *jsondoc.Registrar) string {
 	if len(d.Checklist) == 0 { // the node runs an earlier release
 		return ""

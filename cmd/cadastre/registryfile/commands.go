@@ -14,11 +14,12 @@ const (
 	Operator = "admin"
 	// houseID is the id of the house registrar.
 	houseID = "house"
-	// setupReason is what the history says of a setup.
+	// setupReason is the reason that the history records for the commands of a setup.
 	setupReason = "cadastre setup"
 )
 
-// Commands returns what makes the registry out of an empty cluster.
+// Commands returns the commands that turn an empty cluster into the registry that the file
+// describes.
 func (f *File) Commands() ([]*fsmpb.Command, error) {
 	var commands []*fsmpb.Command
 	for _, tld := range f.TLDs() {

@@ -23,8 +23,9 @@ import (
 	"cadastre/registry/policy/document"
 )
 
-// Complete creates in a running cluster what it lacks of the file, and changes nothing that it has.
-// It returns a line for each difference, with the way to apply it. Omitted keys are not compared.
+// Complete creates in a running cluster the parts of the file that the cluster lacks, and changes
+// nothing that exists. It returns a line for each difference, which says how to apply it. Omitted
+// keys are not compared.
 func (f *File) Complete(ctx context.Context, a *cli.App, client *cli.Client) (differences []string, err error) {
 	create := func(what string, command *fsmpb.Command) error {
 		if _, err := client.Commit(ctx, command); err != nil {
@@ -108,7 +109,8 @@ func (f *File) completeBilling(ctx context.Context, client *cli.Client, create c
 	return f.billingDifferences(current)
 }
 
-// billingDifferences compares the commands, in which every value has its stored spelling.
+// billingDifferences lists the billing settings in the file that differ from those in force. It
+// compares the commands built from the settings, because there every value is in its stored form.
 func (f *File) billingDifferences(current *invoice.BillingSettings) (differences []string, err error) {
 	inForce, err := tomlfile.SettingsOf(current)
 	if err != nil {
@@ -122,7 +124,7 @@ func (f *File) billingDifferences(current *invoice.BillingSettings) (differences
 		if billing.Logo == nil {
 			billing.Logo = current.Logo
 		}
-		command, _ := billing.Command() // a value that does not fit the others differs
+		command, _ := billing.Command() // a value that makes the settings invalid counts as different
 		return command
 	}
 	given := f.settings.Table("billing")

@@ -14,10 +14,11 @@ import (
 //go:embed countries.txt
 var countries string
 
-// country has what is proposed for one. What cannot be proposed is empty.
+// country holds the values that "init" proposes for a country. A field is empty if there is no
+// proposal.
 type country struct {
 	currency, timeZone, callingCode, language string
-	// letters are those beyond ASCII, or the tag of a built-in IDN table.
+	// letters are the language's non-ASCII letters, or the tag of a built-in IDN table.
 	letters string
 }
 
