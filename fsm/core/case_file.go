@@ -12,17 +12,17 @@ import (
 )
 
 const (
-	// maxCaseNames bounds the names that one command adds to a case; an order with thousands comes
-	// in several.
+	// maxCaseNames limits the names that one command adds to a case. An order that lists thousands
+	// of names is sent in several commands.
 	maxCaseNames = 500
 	// caseStep bounds the names of a case that one command or tick changes.
 	caseStep = 100
-	// maxRedirectServers is as many as a delegation has.
+	// maxRedirectServers is the same as the limit on the name servers of a delegation.
 	maxRedirectServers = 13
 )
 
-// caseOpen opens a case, or adds names to an open one. Names that nobody has are reserved until it
-// closes.
+// caseOpen opens a case, or adds names to an open case. Names that are not registered stay reserved
+// until the case closes.
 func (r *Context) caseOpen(c *fsmpb.CaseOpen) (*fsmpb.Result, error) {
 	file, found := r.tx.CaseFile(c.GetId())
 	switch {
@@ -69,7 +69,8 @@ func (r *Context) caseOpen(c *fsmpb.CaseOpen) (*fsmpb.Result, error) {
 	return result, nil
 }
 
-// caseAct does something for all names of a case, and for those that are added later.
+// caseAct applies one measure (lock, hold, renewal or redirect) to all names of a case, including
+// names that are added later.
 func (r *Context) caseAct(c *fsmpb.CaseAct) (*fsmpb.Result, error) {
 	file, err := r.openCase(c.GetId())
 	if err != nil {
@@ -96,8 +97,8 @@ func (r *Context) caseAct(c *fsmpb.CaseAct) (*fsmpb.Result, error) {
 	return OK(), nil
 }
 
-// redirectOf returns the delegation that a command lays over the names of a case. It has to meet
-// the rules of any other.
+// redirectOf builds the redirect that the command asks for: a delegation that is published for the
+// names of the case instead of their own. It must meet the same rules as any other delegation.
 func (r *Context) redirectOf(file *store.CaseFile, c *fsmpb.CaseAct) (*registry.Redirect, error) {
 	redirect := &registry.Redirect{At: r.now}
 	for _, name := range c.GetRedirect().GetNames() {
@@ -117,14 +118,15 @@ func (r *Context) redirectOf(file *store.CaseFile, c *fsmpb.CaseAct) (*registry.
 			return nil, err
 		}
 	}
-	var signed registry.Domain // a case spans TLDs, so the bounds are those of a TLD that sets none
+	var signed registry.Domain // a case spans TLDs, so the limits are those of a TLD without settings
 	err := r.addSecurity(&registry.TLD{}, &signed, c.GetDs(), nil)
 	redirect.DS = signed.DS
 	return redirect, err
 }
 
-// requireRedirectServer refuses a name server inside the registry that anybody could register, or
-// that could not be resolved: a redirect has no glue.
+// requireRedirectServer checks a name server of a redirect that lies inside the registry. It
+// refuses a server whose domain anybody could register, and a server that could not be resolved,
+// because a redirect has no glue.
 func (r *Context) requireRedirectServer(file *store.CaseFile, name registry.DomainName) error {
 	if _, isTLD := r.tx.TLD(name); isTLD {
 		return Refuse(registry.CodeParameterPolicy, "ns", string(name), "a TLD is not a host name")
@@ -153,8 +155,8 @@ func servesRedirect(name registry.DomainName, redirect *registry.Redirect) bool 
 	return redirect != nil && slices.ContainsFunc(redirect.NameServers, func(server registry.DomainName) bool { return isInOrBelow(server, name) })
 }
 
-// caseRelease takes names out of a case, or takes a measure back for all its names. A further year
-// stays.
+// caseRelease takes names out of a case, or undoes a measure for all its names. A renewal is not
+// undone.
 func (r *Context) caseRelease(c *fsmpb.CaseRelease) (*fsmpb.Result, error) {
 	file, err := r.openCase(c.GetId())
 	if err != nil {
@@ -184,12 +186,13 @@ func (r *Context) caseRelease(c *fsmpb.CaseRelease) (*fsmpb.Result, error) {
 	return OK(), nil
 }
 
-// changeOfCase is what registrars are told about the last thing that was done for a case.
+// changeOfCase returns the description of the latest action in a case, for the messages to
+// registrars.
 func changeOfCase(file *store.CaseFile) registry.Change {
 	return registry.Change{Operation: registry.ChangeUpdate, Who: file.Cause.Actor, Reason: file.Cause.Reason, Case: file.Reference()}
 }
 
-// caseClose takes away what a case laid over its names.
+// caseClose closes a case, which removes its locks, hold and redirect from its names.
 func (r *Context) caseClose(c *fsmpb.CaseClose) (*fsmpb.Result, error) {
 	file, err := r.openCase(c.GetId())
 	if err != nil {
@@ -200,6 +203,7 @@ func (r *Context) caseClose(c *fsmpb.CaseClose) (*fsmpb.Result, error) {
 	return OK(), nil
 }
 
+// openCase returns the case with the id. It refuses a case that does not exist or is closed.
 func (r *Context) openCase(id string) (*store.CaseFile, error) {
 	file, found := r.tx.CaseFile(id)
 	switch {
@@ -211,8 +215,8 @@ func (r *Context) openCase(id string) (*store.CaseFile, error) {
 	return file, nil
 }
 
-// putCase writes a case and has its names follow: the first ones now, the others with the next
-// ticks.
+// putCase writes a case and applies it to its names: to the first caseStep names now, and to the
+// others in the next ticks.
 func (r *Context) putCase(file *store.CaseFile) {
 	file.Cause = r.tx.Cause()
 	old, _ := r.tx.CaseFile(file.ID)
@@ -221,7 +225,7 @@ func (r *Context) putCase(file *store.CaseFile) {
 	r.applyCaseToNames(file, "")
 }
 
-// continueCases goes on with the names of one case.
+// continueCases applies one case to its next batch of names, if a case has names left to update.
 func (r *Context) continueCases() {
 	task, found := r.tx.FirstTask(store.TaskCase)
 	if !found {
@@ -242,6 +246,8 @@ func (r *Context) continueCases() {
 	r.applyCaseToNames(file, registry.DomainName(task.Cursor))
 }
 
+// applyCaseToNames applies the measures of a case to up to caseStep of its names that follow after.
+// If more names may be left, it stores a task for the next tick.
 func (r *Context) applyCaseToNames(file *store.CaseFile, after registry.DomainName) {
 	names := r.tx.CaseNamesAfter(file.ID, after, caseStep)
 	for i := range names {
@@ -258,7 +264,8 @@ func (r *Context) applyCaseToNames(file *store.CaseFile, after registry.DomainNa
 			if isRenewable {
 				d = r.renewForCase(file, r.WithStoppedTime(d))
 			}
-			if isRenewable || r.Has(registry.LevelCaseRules) { // one that is passed over is not charged at some later time
+			// a skipped name is marked too, so that it is not charged later
+			if isRenewable || r.Has(registry.LevelCaseRules) {
 				n.IsRenewed = true
 				r.tx.PutCaseName(file.ID, *n)
 			}
@@ -272,8 +279,10 @@ func (r *Context) applyCaseToNames(file *store.CaseFile, after registry.DomainNa
 	r.tx.PutTask(store.TaskCase, file.ID, string(names[len(names)-1].Name))
 }
 
-// layCases gives a domain what all open cases about it and its registry lock come to. Of several
-// redirects the newest shows.
+// layCases recomputes the statuses and the redirect that a domain gets from its open cases, its
+// registry lock and a verification hold, and writes the domain if they have changed. If several
+// cases redirect the domain, the newest redirect applies. The registrar is told unless isSecret is
+// set.
 func (r *Context) layCases(d *registry.Domain, change registry.Change, isSecret bool) {
 	var statuses registry.Statuses
 	var redirect *registry.Redirect
@@ -301,7 +310,9 @@ func (r *Context) layCases(d *registry.Domain, change registry.Change, isSecret 
 		}
 	}
 	if slices.Equal(statuses, d.CaseStatuses) && r.showsRedirect(d, redirect) {
-		if r.StandsStill(gracePeriods, d) == d.PausedAt.IsZero() || r.resumesDeletion(d) { // a case has come or gone that changes no status
+		// A case that changes no status may still have stopped or restarted the periods of the
+		// domain.
+		if r.StandsStill(gracePeriods, d) == d.PausedAt.IsZero() || r.resumesDeletion(d) {
 			d = r.WithStoppedTime(d)
 			next := *d
 			r.putDomain(d, &next)
@@ -325,8 +336,8 @@ func (r *Context) layCases(d *registry.Domain, change registry.Change, isSecret 
 	}
 }
 
-// showsRedirect reports whether the domain has the redirect already. Below registry.LevelCaseRules
-// other DS records alone made no other redirect.
+// showsRedirect reports whether the domain has the redirect already. Below registry.LevelCaseRules,
+// two redirects that differ only in their DS records count as the same.
 func (r *Context) showsRedirect(d *registry.Domain, redirect *registry.Redirect) bool {
 	if !r.Has(registry.LevelCaseRules) && redirect != nil && d.Redirect != nil {
 		return sameRedirectAtLevel5(redirect, d.Redirect)
@@ -342,8 +353,8 @@ func sameRedirect(a, b *registry.Redirect) bool {
 		slices.EqualFunc(a.DS, b.DS, func(x, y registry.DelegationSigner) bool { return x.SameAs(&y) })
 }
 
-// renewForCase adds the year that a winner may ask for, though the name is locked. Its registrar
-// pays.
+// renewForCase renews the domain by the one year that the winner of a case may ask for, even if the
+// name is locked. The domain's registrar pays.
 func (r *Context) renewForCase(file *store.CaseFile, d *registry.Domain) *registry.Domain {
 	tld, found := r.tx.TLD(d.TLD)
 	if !found {
@@ -351,7 +362,7 @@ func (r *Context) renewForCase(file *store.CaseFile, d *registry.Domain) *regist
 	}
 	until := policy.CapTerm(r.now, d.ExpiresAt, policy.AddYears(d.ExpiresAt, autoRenewYears))
 	next := r.renew(tld, d, until, autoRenewYears, policy.Price(r.tx, tld, policy.Renewal(d, autoRenewYears, r.now)).Amount, nil)
-	if !r.Has(registry.LevelCaseRules) { // the grace after expiry ran on
+	if !r.Has(registry.LevelCaseRules) { // at older levels, the grace period after expiry keeps running
 		next.ExpiryGraceEndsAt = d.ExpiryGraceEndsAt
 		next.ExpiryWaits = d.ExpiryWaits
 	}
@@ -363,8 +374,8 @@ func (r *Context) renewForCase(file *store.CaseFile, d *registry.Domain) *regist
 	return next
 }
 
-// IsRenewableByCase reports whether the domain would have all of the year for which its registrar
-// pays.
+// IsRenewableByCase reports whether a case may renew the domain. The domain must not be deleted,
+// and must be able to get the whole year for which its registrar pays.
 func IsRenewableByCase(d *registry.Domain, level uint32, now time.Time) bool {
 	if d.Phase != registry.PhaseNone || level < registry.LevelCaseRules {
 		return d.Phase == registry.PhaseNone

@@ -8,8 +8,8 @@ import (
 	"cadastre/store"
 )
 
-// Whoever makes a transfer code has seen it, and can take the name with it. The code therefore ends
-// with that person's access.
+// Whoever creates a transfer code has seen it, and can take the name with it. The code therefore
+// ends when that person loses access.
 
 // codeFrom returns a transfer code that the actor sets, without its expiry.
 func (r *Context) codeFrom(actor *fsmpb.Actor, a *fsmpb.AuthInfo) registry.AuthInfo {
@@ -20,8 +20,9 @@ func (r *Context) codeFrom(actor *fsmpb.Actor, a *fsmpb.AuthInfo) registry.AuthI
 	return code
 }
 
-// endCodesBeyondRoles ends the transfer codes that their makers could no longer make, now that a person
-// is set. hadTLDs are the TLDs to which that person was limited before. Losing one ends all their codes.
+// endCodesBeyondRoles is called after the roles of the person set have been written. It ends the
+// transfer codes whose makers would no longer be allowed to create them. hadTLDs are the TLDs to
+// which the person was limited before. If the person loses a TLD, all their codes end.
 func (r *Context) endCodesBeyondRoles(set *registry.Person, hadTLDs []registry.DomainName) {
 	if !r.Has(registry.LevelCodeMakers) {
 		return
@@ -45,8 +46,9 @@ func (r *Context) mayMakeCodes(maker store.CodeMaker) bool {
 	return found && keepsNames(person)
 }
 
-// endCodesMadeBy has the next ticks end the transfer codes of a person; registrar is empty for staff.
-// The command itself changes no object, and so stays in the audit log as one about that person.
+// endCodesMadeBy makes the next ticks end the transfer codes that a person has created. registrar
+// is empty for staff. The command itself thus changes no object, and appears in the audit log as a
+// command about that person.
 func (r *Context) endCodesMadeBy(registrar registry.RegistrarID, name string) {
 	if r.Has(registry.LevelCodeMakers) && len(r.tx.CodesMadeBy(store.CodeMaker{Registrar: registrar, Name: name}, 1)) > 0 {
 		r.tx.PutTask(store.TaskCodesOfPerson, joinFields(string(registrar), name), "")

@@ -32,9 +32,10 @@ const (
 	isAlwaysAudited
 	// isNeverAudited keeps a refusal about another registrar's object out of the audit log.
 	isNeverAudited
-	// isNoHouseOrder is for a registrar's command that staff cannot give for the house registrar.
+	// isNoHouseOrder is for a registrar's command that staff cannot send for the house registrar.
 	isNoHouseOrder
-	// isNeededInEveryTLD is for an order outside all TLDs that staff of some TLDs need for their names.
+	// isNeededInEveryTLD is for an order that belongs to no TLD, but that staff who are limited to
+	// some TLDs need for their names.
 	isNeededInEveryTLD
 )
 
@@ -49,15 +50,17 @@ type Description struct {
 	Traits
 	// Title says what was done, such as "Transfer requested".
 	Title string
-	// Request is the title of a proposal, which the subject follows. It is empty if the command never waits.
+	// Request is the title of a proposal of the command, to which the subject is appended. It is
+	// empty if the command never waits for approval.
 	Request string
 	// Event is the text in the cluster's events, with @ for the subject and # for a count.
 	Event string
-	// Kind is that of the object that the command is about, 0 for none.
+	// Kind is the kind of object that the command is about, or 0 if there is none.
 	Kind registry.ObjectKind
 }
 
-// Describe returns the description of the command that Verb and CauseVerb call so.
+// Describe returns the description of the command with the given name, as Verb and CauseVerb return
+// it.
 func (rules *Rules) Describe(verb string) Description {
 	row := rules.rowNamed(protoreflect.Name(verb))
 	return Description{Traits: row.Traits, Title: row.Title, Request: row.Second.Request, Event: row.Event.Text, Kind: row.Target.kind}
@@ -74,11 +77,11 @@ func (rules *Rules) TargetOf(body proto.Message) (subject string, isCommand bool
 	return "", false
 }
 
-// ClusterEvent is how a command appears among the events of the cluster. What is done to single
-// objects is in the audit log instead.
+// ClusterEvent describes how a command appears in the list of the cluster's events. Changes to
+// single objects appear in the audit log instead.
 type ClusterEvent struct {
 	Text string
-	// of is set where the event has other details than the command's subject.
+	// of returns the details of the event. If it is nil, the event has just the command's subject.
 	of func(Command) (subject string, count int, isEvent bool)
 }
 

@@ -5,21 +5,25 @@ import (
 	"cadastre/registry"
 )
 
-// Relay says which nodes may have the leader commit a command in the cluster's own name.
+// Relay says which nodes may forward a command to the leader when the command's actor is the
+// cluster itself.
 type Relay struct {
 	allows func(Command) bool
-	// node returns the node for which the command speaks, false if it speaks for none.
+	// node returns the id of the node on whose behalf the command is sent. isNamed is false if the
+	// command names no node.
 	node func(Command) (id string, isNamed bool)
 }
 
-// LeaderOnly is for what comes from the leader's own process. A replica holds no keys, and must not
-// be able to publish a zone or to move time.
+// LeaderOnly is for a command that only the leader's own process may send. A replica holds no keys,
+// and must not be able to publish a zone or to move time.
 func LeaderOnly() Relay { return Relay{allows: func(Command) bool { return false }} }
 
-// AnyNode is for a command that speaks for no node.
+// AnyNode is for a command that every node may send, and that is not on behalf of a particular
+// node.
 func AnyNode() Relay { return Relay{allows: func(Command) bool { return true }} }
 
-// OwnNode is for a command that a node may send in its own name.
+// OwnNode is for a command that a node may send only on its own behalf. node returns the id of the
+// node that the command's body names.
 func OwnNode[C any](node func(C) string) Relay {
 	return Relay{allows: AnyNode().allows, node: func(command Command) (string, bool) {
 		id := node(bodyOf[C](command))
@@ -38,8 +42,9 @@ func leaseHolder[C any](lease func(C) *fsmpb.OutboxLease) Relay {
 	}
 }
 
-// CheckForwarded refuses a command that the node may not have the leader commit. Nodes pass on all that
-// registrars and operators do, and nothing of the offline actor, who needs no role.
+// CheckForwarded refuses a command that the node may not forward to the leader. Nodes may forward
+// every command of registrars and operators. They may forward no command of the offline actor,
+// because that actor needs no role.
 func (command Command) CheckForwarded(nodeID string) error {
 	relay := command.row.Relay
 	isAllowed := false

@@ -19,7 +19,8 @@ func About[C proto.Message](kind registry.ObjectKind, name func(C) string) Targe
 	return Target{kind: kind, name: func(body proto.Message) string { return name(bodyAs[C](body)) }}
 }
 
-// Named is a target that lists and the audit log show, and from which no right follows.
+// Named returns a target that is only a name for lists and the audit log. No permission depends on
+// it.
 func Named[C proto.Message](name func(C) string) Target { return About(0, name) }
 
 func NoTarget() Target { return Target{name: func(proto.Message) string { return "" }} }
@@ -40,7 +41,7 @@ func storedTarget(tx *store.ReadTx, command Command) string {
 	return command.Target()
 }
 
-// roidOfTarget returns the object that a command is about, "" if there is none.
+// roidOfTarget returns the ROID of the object that a command is about, or "" if there is none.
 func roidOfTarget(tx *store.ReadTx, command Command) registry.ROID {
 	name := command.Target()
 	switch command.row.Target.kind {
@@ -77,8 +78,8 @@ func roidOfTarget(tx *store.ReadTx, command Command) registry.ROID {
 	return ""
 }
 
-// tldOf returns the one TLD that a command reaches, false if it reaches further: what belongs to no
-// TLD belongs to all.
+// tldOf returns the single TLD that a command affects. isAboutOne is false if there is no such TLD:
+// a command that belongs to no TLD counts as affecting all of them.
 func tldOf(tx *store.ReadTx, command Command) (tld registry.DomainName, isAboutOne bool) {
 	switch row := command.row; {
 	case row.tld != nil:

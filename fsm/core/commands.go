@@ -9,7 +9,7 @@ import (
 	"cadastre/store"
 )
 
-// Command is a command of the log together with its row.
+// Command is a command of the log together with its Row in the table of commands.
 type Command struct {
 	*fsmpb.Command
 	rules *Rules
@@ -23,7 +23,7 @@ type Command struct {
 // Lookup finds the row of a command.
 func (rules *Rules) Lookup(command *fsmpb.Command) Command {
 	message := command.ProtoReflect()
-	field := message.WhichOneof(message.Descriptor().Oneofs().Get(0)) // a command has this one only
+	field := message.WhichOneof(message.Descriptor().Oneofs().Get(0)) // the body is a command's only oneof
 	if field == nil {
 		return Command{Command: command, rules: rules, row: &Row{}}
 	}
@@ -40,22 +40,24 @@ func (rules *Rules) rowNamed(verb protoreflect.Name) *Row {
 // bodyOf returns the body of a command that is known to be a C.
 func bodyOf[C any](command Command) C { return bodyAs[C](command.body) }
 
-// Senders are those who may send a command. What is admitted by no row is refused; which objects a registrar may touch is
-// decided by each command from the sponsor.
+// Senders is a set of flags that says who may send a command. A sender that the command's row does
+// not admit is refused. Which objects a registrar may change is decided by each command, from the
+// object's sponsor.
 type Senders uint16
 
 const (
 	// FromCluster: the nodes themselves and the leader's own loops.
 	FromCluster Senders = 1 << iota
-	// FromOperatorCall: an operator, through a call that is for this command.
+	// FromOperatorCall: an operator, through an admin call that exists for this command.
 	FromOperatorCall
-	// viaExecute: the tools of operators and of registrars' people send the command as it is.
+	// viaExecute: the tools of operators and of registrars' people may send the command directly
+	// (see MayExecute).
 	viaExecute
-	// fromRegistrar: an active registrar, by its software or by those of its people who look after
-	// its names.
+	// fromRegistrar: an active registrar, through its software or through the people who manage its
+	// names.
 	fromRegistrar
-	// FromSuspended: a suspended one too, because nothing changes but its own queue or count of
-	// failures.
+	// FromSuspended: a suspended registrar too, because the command changes nothing but the
+	// registrar's own poll queue or count of failures.
 	FromSuspended
 
 	// FromPerson: one of a registrar's people.
@@ -65,16 +67,19 @@ const (
 
 	FromOperator = FromOperatorCall | viaExecute
 
-	// What an operator sends is for the staff of one role: keepers, unless the row names another.
+	// The For flags name the role that an operator needs to send the command. Without one of them,
+	// the role is keeper.
 	ForSupport Senders = 1 << 8
 	ForPolicy  Senders = 1 << 9
-	// ForAnyStaff: what is sent says itself which role it takes.
+	// ForAnyStaff: the row demands no role, because the content of the command decides which role
+	// is needed.
 	ForAnyStaff Senders = 1 << 10
 	ForFinance  Senders = 1 << 13
 )
 
-// Row says everything about a command that does not follow from its effects. It is zero for an
-// unknown one. TestTableOfCommands says which answers a row still lacks.
+// Row is a command's entry in the table of commands. It says everything about the command that does
+// not follow from its effects, and is zero for an unknown command. TestTableOfCommands reports the
+// fields that a row still lacks.
 type Row struct {
 	// Title says what was done, for the audit log and the history.
 	Title string
@@ -83,17 +88,19 @@ type Row struct {
 	From  Senders
 	// Relay tells when another node than the leader may send a command that is FromCluster.
 	Relay Relay
-	// roles replaces the role in From, where the roles depend on what the command says.
+	// roles replaces the role in From, for a command whose content decides which roles are needed.
 	roles func(Command) []registry.PersonRole
-	// Person reports whether one of a registrar's people may send the command. Without it, those who
-	// look after names may send what the registrar's software may.
+	// Person reports whether one of a registrar's people may send the command. If it is nil, the
+	// people who manage names may send whatever the registrar's software may send.
 	Person func(registry.RegistrarID, *registry.Person, Command) bool
 	Traits Traits
 
 	Target Target
-	// tld returns the one TLD that the command reaches, where that is not the TLD of its target.
+	// tld returns the single TLD that the command affects. It is set where that is not the TLD of
+	// the command's target.
 	tld func(*store.ReadTx, Command) registry.DomainName
-	// within reports whether staff of some TLDs may send a command that has no single TLD.
+	// within reports whether staff whose roles are limited to tlds may send a command that has no
+	// single TLD.
 	within func(tx *store.ReadTx, operator string, tlds []registry.DomainName, command Command) bool
 	// Event is set if the command changes how the registry as a whole behaves.
 	Event ClusterEvent
@@ -104,13 +111,14 @@ type Row struct {
 
 // Handler checks and applies the body of a command.
 type Handler struct {
-	// check finds what is wrong with the shape of a body: all that can be said without the state.
+	// check validates the shape of a body, which is everything that can be checked without the
+	// state.
 	check func(*Checker, proto.Message)
-	// apply does what a body says.
+	// apply carries out the command.
 	apply func(*Context, proto.Message, *Paid) (*fsmpb.Result, error)
 }
 
-// Handle returns the handler for a body that is a C. A nil check has nothing to look at.
+// Handle returns the handler for a body of type C. check is nil if the body needs no validation.
 func Handle[C proto.Message](check func(*Checker, C), apply func(*Context, C) (*fsmpb.Result, error)) Handler {
 	return handlePayable(check, func(r *Context, c C, _ *Paid) (*fsmpb.Result, error) { return apply(r, c) })
 }
@@ -130,7 +138,8 @@ func handlePayable[C proto.Message](check func(*Checker, C), apply func(*Context
 	}
 }
 
-// Using gives the function of a command what it needs of another subject.
+// Using binds the argument other of a command's apply function. It is how a subject passes its
+// handlers what they need from another subject.
 func Using[T, C any](other T, apply func(*Context, T, C) (*fsmpb.Result, error)) func(*Context, C) (*fsmpb.Result, error) {
 	return func(r *Context, c C) (*fsmpb.Result, error) { return apply(r, other, c) }
 }

@@ -8,16 +8,19 @@ import (
 	"cadastre/registry"
 )
 
-// The comparisons of contacts. TestEveryFieldOfAContactIsCompared fails for a field that they forget.
+// This file compares contacts. TestEveryFieldOfAContactIsCompared fails if the comparisons miss a
+// field.
 
-// hasSameData compares data, disclosure wishes and the statuses that the registry set.
+// hasSameData reports whether two contacts have the same data, disclosure preferences and server
+// statuses.
 func hasSameData(a, b *registry.Contact) bool {
 	return slices.EqualFunc(a.Postal, b.Postal, sameForm) && a.Voice == b.Voice && a.Fax == b.Fax &&
 		a.Email == b.Email && a.AdditionalEmail == b.AdditionalEmail && a.Kind == b.Kind && a.Identity == b.Identity &&
 		sameWishes(a.Disclose, b.Disclose) && slices.Equal(contactServerStatuses(a), contactServerStatuses(b))
 }
 
-// hasSameChecks reports whether the same was verified, requested and found wrong of two contacts.
+// hasSameChecks reports whether two contacts have the same verifications, requests for
+// verification, and values that were found wrong.
 func hasSameChecks(a, b *registry.Contact) bool {
 	return slices.Equal(a.Checks, b.Checks) && slices.Equal(a.WrongValues, b.WrongValues) &&
 		a.Verified.Until.Equal(b.Verified.Until) && bytes.Equal(a.Verified.EvidenceSHA256, b.Verified.EvidenceSHA256)
@@ -53,8 +56,9 @@ func contactServerStatuses(c *registry.Contact) registry.Statuses {
 	return own
 }
 
-// KeepsName reports whether a contact has exactly the names, the kind and the number that it had. What was
-// verified or given to the holder rests on these, whoever the person is.
+// KeepsName reports whether a contact has exactly the names, the kind and the identity number that
+// it had. Verifications, and whatever was granted to the holder, depend on these values, whether or
+// not the person is the same.
 func KeepsName(old, next *registry.Contact) bool {
 	return keepsKindAndNumber(old, next) && slices.EqualFunc(old.Postal, next.Postal, sameNames)
 }
@@ -70,8 +74,8 @@ func getsFirstNumber(old, next *registry.Contact) bool {
 	return old.Identity.IsZero() && !next.Identity.IsZero()
 }
 
-// isFirstNumberUnchecked reports whether the check verified a name without the number that the
-// contact gets now.
+// isFirstNumberUnchecked reports whether the check verified the contact's name while the contact
+// had no identity number, and the contact now gets one.
 func isFirstNumberUnchecked(old, next *registry.Contact, check registry.ContactCheck) bool {
 	return check.Field == registry.CheckedName && check.State == registry.CheckVerified && getsFirstNumber(old, next)
 }

@@ -12,24 +12,25 @@ import (
 	"cadastre/store"
 )
 
-// Where a TLD has contacts copied, a name that goes to another registrar gets contacts of that
-// registrar: else the former one could go on changing the holder's address, and the new one might
-// not even read it.
+// If a TLD's policy is registry.ContactsCopied, a domain that moves to another registrar gets
+// copies of its contacts, which belong to that registrar. Otherwise the former registrar could go
+// on changing the holder's address, and the new registrar might not even be able to read it.
 
 const (
-	// maxTriedIDs is far above how many identifiers of copies somebody can have taken beforehand.
+	// maxTriedIDs limits the attempts to find a free id for a copy. It is far above the number of
+	// such ids that somebody could have taken beforehand.
 	maxTriedIDs = 1000
-	// copyStep bounds the domains of a contact that one command rewrites, and copyWindow those of a
-	// TLD that it looks at.
+	// copyStep limits the domains that one command rewrites. copyWindow limits the domains that one
+	// command looks at when it goes through a TLD.
 	copyStep, copyWindow = 100, 1000
 )
 
-// copier returns the contact that is to stand for the given one at a registrar.
+// copier returns the id of the contact that replaces the given contact at a registrar.
 type copier func(registry.ContactID, registry.RegistrarID) registry.ContactID
 
-// takeContacts gives a domain that has a new sponsor the contacts that it is to have there: none
-// where that registrar keeps them itself, its own where the TLD has them copied, else those that it
-// had.
+// takeContacts sets the contacts of a domain that has a new sponsor. The domain gets no contacts if
+// that registrar keeps contact data itself (thin), and copies from own if the TLD has contacts
+// copied. Otherwise it keeps the contacts that it had.
 func (r *Context) takeContacts(tld *registry.TLD, d *registry.Domain, own copier) {
 	if sponsor, found := r.tx.Registrar(d.Sponsor); found && policy.IsThin(tld, sponsor) {
 		d.Contacts = nil
@@ -43,8 +44,9 @@ func (r *Context) takeContacts(tld *registry.TLD, d *registry.Domain, own copier
 	}
 }
 
-// copierForTransfer serves one transfer, of a name and its variants. It copies each contact once, and
-// nothing else uses those copies: names that share a contact, such as a privacy service, may be strangers'.
+// copierForTransfer returns the copier for one transfer of a name and its variants. It copies each
+// contact once, and no other transfer reuses these copies, because names that share a contact, such
+// as a privacy service, may belong to unrelated people.
 func (r *Context) copierForTransfer() copier {
 	if !r.Has(registry.LevelCopyForEachName) {
 		return r.ownContactFor
@@ -62,7 +64,8 @@ func (r *Context) copierForTransfer() copier {
 	}
 }
 
-// replaceContacts has the domain name other contacts. No role names one twice.
+// replaceContacts replaces the registrant and each contact of the domain with the result of other.
+// It drops duplicates, so that no role has the same contact twice.
 func replaceContacts(d *registry.Domain, other func(registry.ContactID) registry.ContactID) {
 	if d.Registrant != "" {
 		d.Registrant = other(d.Registrant)
@@ -77,8 +80,8 @@ func replaceContacts(d *registry.Domain, other func(registry.ContactID) registry
 	d.Contacts = links
 }
 
-// ownContactFor returns the contact that stands for the given one at a registrar: itself if it is
-// the registrar's, or else an earlier or a new copy.
+// ownContactFor returns the registrar's equivalent of a contact: the contact itself if the
+// registrar sponsors it, and otherwise an earlier or a new copy.
 func (r *Context) ownContactFor(id registry.ContactID, sponsor registry.RegistrarID) registry.ContactID {
 	contact, found := r.tx.Contact(id)
 	if !found || contact.Sponsor == sponsor {
@@ -90,8 +93,9 @@ func (r *Context) ownContactFor(id registry.ContactID, sponsor registry.Registra
 	return r.copyForReuse(contact, sponsor)
 }
 
-// earlierCopy returns the registrar's copy of this very contact if it can serve again, and otherwise "".
-// Equal data do not make two contacts one: the registrar may mean to change only one of them later.
+// earlierCopy returns the registrar's latest copy of this contact if the copy can be used again,
+// and otherwise "". Another contact with equal data does not qualify, because the registrar may
+// mean to change only one of the two later.
 func (r *Context) earlierCopy(c *registry.Contact, sponsor registry.RegistrarID) registry.ContactID {
 	if !r.Has(registry.LevelSeparateCopies) {
 		return r.findEqualContact(c, sponsor)
@@ -128,7 +132,7 @@ func (r *Context) copyContact(c *registry.Contact, sponsor registry.RegistrarID)
 	return id
 }
 
-// copyForReuse makes a copy that earlierCopy finds.
+// copyForReuse copies a contact and records the copy, so that earlierCopy finds it.
 func (r *Context) copyForReuse(c *registry.Contact, sponsor registry.RegistrarID) registry.ContactID {
 	id := r.copyContact(c, sponsor)
 	if id != c.ID && r.Has(registry.LevelSeparateCopies) {
@@ -137,8 +141,9 @@ func (r *Context) copyForReuse(c *registry.Contact, sponsor registry.RegistrarID
 	return id
 }
 
-// furtherID names an object that a command makes by the way: by the place of the command in the log
-// and a number. The contact id is made of the same; it is "" if all that were tried are taken.
+// furtherID returns a ROID and a contact id for an object that a command creates as a side effect.
+// Both are made of the command's position in the log and a counter. Both are "" if every id that
+// was tried is taken.
 func (r *Context) furtherID(letter, suffix string) (registry.ROID, registry.ContactID) {
 	at := r.tx.At()
 	place := unicode15.Upper(letter + strconv.FormatUint(at.Index, 36) + "_" + strconv.FormatUint(uint64(at.InEntry), 36) + "_")
@@ -163,8 +168,8 @@ func (r *Context) shortID(unique string) string {
 	return unique[:1] + base32.StdEncoding.EncodeToString(sum[:])[:registry.MaxClientIDChars-1]
 }
 
-// forgetCopies deletes the copies that the command took out of the last domain that used them,
-// unless their registrar has made them its own.
+// forgetCopies deletes the copied contacts that the command has removed from the last domain that
+// used them. A copy that its registrar has adopted, so that IsCopy is false, stays.
 func (r *Context) forgetCopies() {
 	for _, id := range slices.Clone(r.tx.LeftContacts()) {
 		r.forgetUnusedCopy(id)
@@ -177,11 +182,11 @@ func (r *Context) forgetUnusedCopy(id registry.ContactID) {
 	}
 }
 
-// keepCopy notes that a registrar names a contact in something that is no domain: the contact stays
-// from then on.
+// keepCopy is called when a registrar refers to a contact from something other than a domain. If
+// the contact is a copy, it is from then on no longer deleted automatically.
 func (r *Context) keepCopy(id registry.ContactID) {
 	if contact, found := r.tx.Contact(id); found && contact.IsCopy {
-		if r.party == byRegistrar { // its data stay, so the freeze of another TLD is no obstacle
+		if r.party == byRegistrar { // the data stay the same, so another TLD's freeze must not block this
 			defer r.As(ByRegistry)()
 		}
 		next := *contact
@@ -190,9 +195,9 @@ func (r *Context) keepCopy(id registry.ContactID) {
 	}
 }
 
-// replaceLeftContact has the names that a contact served at its former registrar keep one of that
-// registrar, with the data of now, where their TLD has contacts copied. What is too much for one
-// command the next ticks do.
+// replaceLeftContact is for a contact that leaves its registrar. In TLDs that have contacts copied,
+// that registrar's domains which use the contact get a copy with the current data instead. If there
+// are too many domains for one command, the next ticks do the rest.
 func (r *Context) replaceLeftContact(c *registry.Contact) {
 	if !slices.ContainsFunc(r.tx.TLDs(), func(tld *registry.TLD) bool { return tld.Policy.ContactsAtTransfer == registry.ContactsCopied }) ||
 		len(r.tx.ContactUsers(c.ID, 1)) == 0 {
@@ -205,7 +210,7 @@ func (r *Context) replaceLeftContact(c *registry.Contact) {
 	r.replaceInUsers(c.ID, c.Sponsor, replacement, "")
 }
 
-// continueLeftContacts goes on with the names of one contact.
+// continueLeftContacts continues the work of replaceLeftContact for one contact.
 func (r *Context) continueLeftContacts() {
 	task, found := r.tx.FirstTask(store.TaskContactLeft)
 	if !found {
@@ -215,10 +220,11 @@ func (r *Context) continueLeftContacts() {
 	r.replaceInUsers(registry.ContactID(task.Subject), registry.RegistrarID(fields[0]), registry.ContactID(fields[1]), fields[2])
 }
 
-// replaceInUsers puts one contact in the place of another in the names of a registrar, from the one
-// after the given on.
+// replaceInUsers replaces the contact left with replacement in the sponsor's domains, beginning
+// with the domain that follows after. If more domains may be left, it stores a task for the next
+// tick.
 func (r *Context) replaceInUsers(left registry.ContactID, sponsor registry.RegistrarID, replacement registry.ContactID, after string) {
-	r.isSharingRegistrant = true // the variants of a user are users too
+	r.isSharingRegistrant = true // the variants of these domains use the contact too
 	defer func() { r.isSharingRegistrant = false }()
 	var users []registry.DomainName
 	r.tx.EachContactUser(left, after, func(name registry.DomainName) bool {
@@ -250,8 +256,8 @@ func (r *Context) replaceInUsers(left registry.ContactID, sponsor registry.Regis
 	r.tx.PutTask(store.TaskContactLeft, left.Key(), joinFields(string(sponsor), string(replacement), string(users[len(users)-1])))
 }
 
-// continueContactCopies gives further names of a TLD that has contacts copied from now on those of
-// their own registrar.
+// continueContactCopies works through a TLD whose policy has been changed to have contacts copied.
+// It gives the next batch of domains contacts that belong to their own registrar.
 func (r *Context) continueContactCopies() {
 	task, found := r.tx.FirstTask(store.TaskContactsCopy)
 	if !found {
@@ -267,7 +273,7 @@ func (r *Context) continueContactCopies() {
 	}
 	changed := 0
 	for _, d := range domains {
-		if changed == r.Bound(copyStep) || r.HasVersion(d.ROID) { // the next tick goes on with this one
+		if changed == r.Bound(copyStep) || r.HasVersion(d.ROID) { // the next tick continues with this domain
 			return
 		}
 		if d.TLD == tld.Name && r.repairContacts(tld, d) {
@@ -280,8 +286,8 @@ func (r *Context) continueContactCopies() {
 	}
 }
 
-// repairContacts replaces contacts that an earlier transfer left with another registrar, and tells
-// the sponsor.
+// repairContacts replaces the contacts that an earlier transfer left with another registrar, and
+// tells the sponsor. It reports whether it changed the domain.
 func (r *Context) repairContacts(tld *registry.TLD, d *registry.Domain) bool {
 	next := *d
 	r.takeContacts(tld, &next, r.ownContactFor)

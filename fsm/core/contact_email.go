@@ -8,9 +8,10 @@ import (
 	"cadastre/store"
 )
 
-// The e-mail address of a contact of the house registrar opens the contact's names on the site. It
-// does so only if that registrar, staff or the holder set or confirmed it. An address that came from
-// another registrar is marked, so a contact from before this rule keeps its rights.
+// For a contact of the house registrar, the e-mail address gives control of the contact's names on
+// the site for registrants. It does so only if that registrar, staff or the holder set or confirmed
+// the address. The flag HasUnconfirmedEmail marks an address that came from another registrar, so a
+// contact that is older than this rule keeps its rights.
 
 // ActsFor reports whether the contact's address gives control of the names of the house registrar
 // in which the contact has a role.
@@ -35,8 +36,8 @@ func (r *Context) isEmailUnconfirmedAt(c *registry.Contact, sponsor registry.Reg
 	return r.Has(registry.LevelConfirmedEmail) && r.isHouse(sponsor) && !ActsFor(c, sponsor)
 }
 
-// recordEmailOrigin marks the address of a contact that comes to the house registrar, and takes the
-// mark away when that registrar sets an address of its own. An import brings the mark as it is.
+// recordEmailOrigin sets HasUnconfirmedEmail on a contact that moves to the house registrar, and
+// clears it when that registrar sets an address of its own. An import keeps the flag as imported.
 func (r *Context) recordEmailOrigin(old, next *registry.Contact) {
 	switch {
 	case r.party == ByImport:
@@ -47,8 +48,9 @@ func (r *Context) recordEmailOrigin(old, next *registry.Contact) {
 	}
 }
 
-// changeUnconfirmedEmail completes the change of a contact whose address is marked. Staff confirm or
-// replace the first address, so an additional one of the former registrar then stops being the primary one.
+// changeUnconfirmedEmail completes the change of a contact that has HasUnconfirmedEmail. When staff
+// confirm or replace the contact's first address, an additional address that the former registrar
+// set stops being the primary address.
 func (r *Context) changeUnconfirmedEmail(old, next *registry.Contact) {
 	isReplaced := r.party == byRegistrar && r.tx.AddressKeyOf(old.Email) != r.tx.AddressKeyOf(next.Email)
 	if (isReplaced || !next.HasUnconfirmedEmail) && next.AdditionalEmail == old.AdditionalEmail {
@@ -60,8 +62,9 @@ func (r *Context) changeUnconfirmedEmail(old, next *registry.Contact) {
 	}
 }
 
-// replacesMailbox reports whether a new first address also takes the place of a primary additional one.
-// Only EPP can change that one, and whoever replaces the address means to shut out the former mailbox.
+// replacesMailbox reports whether a new first address also replaces an additional address that is
+// the primary one. Only EPP can change the additional address, and whoever replaces the first
+// address means to shut out the former mailbox.
 func (r *Context) replacesMailbox(old *registry.Contact, email string) bool {
 	if !old.AdditionalEmail.Primary || !r.Has(registry.LevelConfirmedEmail) || r.tx.AddressKeyOf(old.Email) == r.tx.AddressKeyOf(email) {
 		return false
@@ -70,13 +73,14 @@ func (r *Context) replacesMailbox(old *registry.Contact, email string) bool {
 }
 
 // confirmsEmail reports whether a check by staff or the registrar confirms an address for the site.
-// It has to name the field, so that nobody hands out control in passing.
+// The check must name the e-mail field explicitly, so that nobody hands out control by accident.
 func confirmsEmail(report *fsmpb.CheckReport) bool {
 	return !report.GetFailed() && slices.Contains(report.GetFields(), string(registry.CheckedEmail))
 }
 
-// requireNamedEmail refuses a check or a withdrawal that names no fields while the contact's address
-// is found wrong. It would be about all that is due, and so show the contact's data to that mailbox.
+// requireNamedEmail refuses a check or a withdrawal that names no fields while staff have found the
+// contact's e-mail address wrong. Such a command would cover all fields that are due, including the
+// address, and so would let that mailbox see the contact's data again.
 func (r *Context) requireNamedEmail(command Command) error {
 	var id string
 	if c := command.GetContactVerify(); c != nil && !c.GetCheck().GetFailed() && len(c.GetCheck().GetFields()) == 0 {

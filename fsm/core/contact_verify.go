@@ -55,11 +55,11 @@ func (r *Context) contactVerify(c *fsmpb.ContactVerify) (*fsmpb.Result, error) {
 }
 
 // skipsReview reports whether the check has an end date, until which its contact may skip manual
-// review. Below registry.LevelVerification every check has.
+// review. Below registry.LevelVerification every check has an end date.
 func skipsReview(c *fsmpb.ContactVerify) bool { return c.GetCheck() == nil || c.GetUntilMs() != 0 }
 
-// fieldsMeant returns what a check that names no fields is about: those that are requested, or else
-// the name.
+// fieldsMeant returns the fields that a check covers if it names none: the fields for which a check
+// is requested. The name is added if there are no such fields, or if the check has an end date.
 func (r *Context) fieldsMeant(contact *registry.Contact, c *fsmpb.ContactVerify) []registry.CheckedField {
 	open := DueFields(&r.tx.ReadTx, contact)
 	if len(open) == 0 || skipsReview(c) && !slices.Contains(open, registry.CheckedName) {
@@ -119,7 +119,8 @@ func (r *Context) tellReason(c *registry.Contact) {
 	r.NotifyState(c.Sponsor, registry.KindContact, c.ROID, string(c.ID), change)
 }
 
-// requestChecks opens a request for the fields. One that is open keeps its time.
+// requestChecks opens a request to verify each of the fields. A request that is already open keeps
+// its original time.
 func (r *Context) requestChecks(next *registry.Contact, fields []registry.CheckedField, by string) {
 	for _, field := range fields {
 		if !next.Checks.Of(field).IsOpen() {
@@ -131,8 +132,9 @@ func (r *Context) requestChecks(next *registry.Contact, fields []registry.Checke
 	}
 }
 
-// recordCheck writes the result of a check into the new version of a contact. A failure leaves a
-// request open, and opens none: a registrar could otherwise take a locked name out of the zone.
+// recordCheck writes the result of a check into the new version of a contact. A failed check leaves
+// an open request open, but opens no new request, because a registrar could otherwise take a locked
+// name out of the zone.
 func (r *Context) recordCheck(next *registry.Contact, fields []registry.CheckedField, report *fsmpb.CheckReport) error {
 	for _, field := range fields {
 		check := registry.ContactCheck{
@@ -181,8 +183,8 @@ func (r *Context) RecordReports(next *registry.Contact, reports []*fsmpb.CheckRe
 	return r.requireUnfrozen(&reach{links: []registry.ObjectLink{contactLink(next)}})
 }
 
-// onlyReports reports whether an update does nothing but report checks, which no status forbids: a
-// lock must not keep a name on hold.
+// onlyReports reports whether an update does nothing but report checks. No status forbids such an
+// update, because a lock on the contact must not keep a name on hold.
 func onlyReports(c *fsmpb.ContactUpdate) bool {
 	return len(c.GetChecks()) > 0 && proto.Equal(c, &fsmpb.ContactUpdate{Id: c.GetId(), Checks: c.GetChecks()})
 }
@@ -192,8 +194,8 @@ func checkedFields(names []string) []registry.CheckedField {
 	return slices.DeleteFunc(registry.CheckedFields(), func(field registry.CheckedField) bool { return !slices.Contains(names, string(field)) })
 }
 
-// effectsOfCheck returns what a request, its withdrawal or a check by staff can come to for the names
-// of the contact.
+// effectsOfCheck returns the effects that a verification request, its withdrawal or a check by
+// staff can have on the domains of the contact.
 func (r *Context) effectsOfCheck(command Command) Effect {
 	request := command.GetContactVerificationRequest()
 	if request.GetWithdraw() || request == nil && !command.GetContactVerify().GetCheck().GetFailed() {
@@ -220,8 +222,8 @@ func ContactReach(tx *store.ReadTx, id registry.ContactID, tlds []registry.Domai
 }
 
 // checkStaysWithin reports whether staff whose roles are limited to the TLDs may send a command
-// about the checks of a contact. What starts or withdraws a deadline, or gives control of names,
-// must reach no name elsewhere.
+// about the checks of a contact. If the command starts or withdraws a deadline, or gives control of
+// names, all domains of the contact must be in these TLDs. Otherwise one such domain is enough.
 func checkStaysWithin(tx *store.ReadTx, _ string, tlds []registry.DomainName, command Command) bool {
 	if tx.FeatureLevel() < registry.LevelVerification {
 		return false
@@ -255,7 +257,8 @@ func (k *Checker) contactVerificationRequest(c *fsmpb.ContactVerificationRequest
 	k.Require(k.Reason != "", "reason", "", "a change by the registry needs a reason, which the registrar is told")
 }
 
-// checkReports checks what a registrar reports. Each report names its fields, and each field has one.
+// checkReports validates the checks that a registrar reports. Each report must name its fields, and
+// no field may be in two reports.
 func (k *Checker) checkReports(reports []*fsmpb.CheckReport) {
 	k.Count("check", len(reports), len(registry.CheckedFields()))
 	var fields []string
