@@ -11,7 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// Context is what the rules of one command work with: the transaction, the time, the actor, and the gated writes.
+// Context holds what the rules need while one command is applied: the transaction, the time and the
+// actor. Its methods write objects through the gate (gate.go).
 type Context struct {
 	rules *Rules
 	tx    *store.Tx
@@ -19,15 +20,15 @@ type Context struct {
 	// level is the cluster's feature level.
 	level  uint32
 	actor  *fsmpb.Actor
-	reason string // why an operator does it
-	// behalf is the registrar for whom an operator acts; "": the actor acts for itself.
+	reason string // the reason that an operator gave for the command
+	// behalf is the registrar for which an operator acts. It is "" if the actor acts for itself.
 	behalf  registry.RegistrarID
 	clTRID  string
 	effects *Effects
 	watched []watchedBalance
 	// extraWork is the work that a due item took beyond the usual amount.
 	extraWork int
-	// parts is over how many entries the running job spreads its step; 0 means 1.
+	// parts is the number of log entries over which the running job spreads its step. 0 means 1.
 	parts int
 	// createdCount counts the objects that the command created as a side effect, which keeps their
 	// identifiers distinct.
@@ -38,20 +39,24 @@ type Context struct {
 	proposedOn time.Time
 	// isDeferred is set if a due item can only continue with the next tick.
 	isDeferred bool
-	// isSecret keeps change messages from registrars, because the command is about a secret case.
+	// isSecret suppresses change messages to registrars, because the command is about a secret
+	// case.
 	isSecret bool
 
-	// party is on whose authority objects are changed at the moment.
+	// party says on whose authority objects are being changed at the moment.
 	party Party
-	// isMirroring is set for an import into a following TLD, which decides itself what it may change.
+	// isMirroring is set during an import into a following TLD. Such an import decides itself what
+	// it may change.
 	isMirroring bool
-	// obeysLocks is set while staff undo changes, which passes no lock.
+	// obeysLocks is set while staff undo changes. Unlike other commands of staff, an undo does not
+	// override locks.
 	obeysLocks bool
-	// isCorrection is set while a contact is written of which the house registrar says that it is the same customer.
+	// isCorrection is set while a contact is written if the house registrar has declared that the
+	// contact stays the same customer.
 	isCorrection bool
-	// refusal is the first one of the gate.
+	// refusal is the first refusal by the gate in this command. run returns it.
 	refusal error
-	// staffEffects are the effects of all that staff has changed.
+	// staffEffects accumulates the effects of all changes that staff have made in this command.
 	staffEffects Effect
 	// counted holds the names that have counted against a change limit.
 	counted map[registry.DomainName]bool
@@ -65,7 +70,8 @@ type Context struct {
 	observe func(change)
 }
 
-// Has reports whether the rule of the feature level holds.
+// Has reports whether the cluster has reached the feature level, so that the rules of that level
+// apply.
 func (r *Context) Has(level uint32) bool { return r.level >= level }
 
 // setLevel raises the feature level.
@@ -121,8 +127,9 @@ func (rules *Rules) TrialContext(trial *store.Tx, now time.Time) *Context {
 	return &Context{rules: rules, tx: trial, now: now, level: trial.FeatureLevel(), effects: &Effects{}}
 }
 
-// apply checks the command's shape and the actor's kind, and does what it says. A
-// *registry.Error means that the rules refuse it; whatever was written is dropped then.
+// apply validates the command, checks that the actor may send it, and carries it out or turns it
+// into a proposal. A *registry.Error means that the rules refuse the command, and the caller then
+// drops whatever was written.
 func (r *Context) apply(command Command) (*fsmpb.Result, error) {
 	if len(command.ProtoReflect().GetUnknown()) > 0 || command.GetBody() == nil {
 		panic(&Halt{Index: r.tx.At().Index, Reason: "it holds a command that this program does not know"})
@@ -148,7 +155,8 @@ func (r *Context) apply(command Command) (*fsmpb.Result, error) {
 	return r.run(command)
 }
 
-// run does what a command says, unless it or the gate refuses.
+// run calls the command's handler. It returns the handler's error or, if there is none, the gate's
+// refusal.
 func (r *Context) run(command Command) (*fsmpb.Result, error) {
 	result, err := command.row.Handler.apply(r, command.body, command.paid)
 	if err == nil {
@@ -179,10 +187,11 @@ func Refusal(err error) *fsmpb.Result {
 	return &fsmpb.Result{Code: uint32(refused.Code), Errors: []*fsmpb.FieldError{detail}}
 }
 
-// OK returns a result that says only that it is done.
+// OK returns a result that reports success and nothing else.
 func OK() *fsmpb.Result { return &fsmpb.Result{Code: uint32(registry.CodeOK)} }
 
-// Refuse makes a refusal by the rules.
+// Refuse returns the error with which a rule refuses a command. reason and args are formatted as by
+// fmt.Sprintf.
 func Refuse(code registry.Code, field, value, reason string, args ...any) error {
 	return &registry.Error{Code: code, Field: field, Value: value, Reason: fmt.Sprintf(reason, args...)}
 }
@@ -194,7 +203,7 @@ type Effects struct {
 	// HashComparedIndex is the index at which the state hash was last found equal to the
 	// leader's, 0 if no entry compared them.
 	HashComparedIndex uint64
-	// LeaderNow is the latest stamp in the state afterwards.
+	// LeaderNow is the leader's latest timestamp in the state after the batch.
 	LeaderNow time.Time
 	// Job is the job of a tick that is running, so that a panic can name it.
 	Job string

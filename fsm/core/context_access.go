@@ -25,16 +25,17 @@ func (r *Context) Level() uint32 { return r.level }
 // Actor returns who has sent the command.
 func (r *Context) Actor() *fsmpb.Actor { return r.actor }
 
-// Reason returns why an operator has sent it.
+// Reason returns the reason that an operator gave for the command.
 func (r *Context) Reason() string { return r.reason }
 
 // Party returns on whose authority objects are changed.
 func (r *Context) Party() Party { return r.party }
 
-// ProposedOn returns the day on which an approved command was proposed, and zero for any other.
+// ProposedOn returns the day on which the command was proposed, if it runs after an approval.
+// Otherwise it returns the zero time.
 func (r *Context) ProposedOn() time.Time { return r.proposedOn }
 
-// Effects returns what the node is to be told of the entry.
+// Effects returns the record through which the node learns what the entry has made necessary.
 func (r *Context) Effects() *Effects { return r.effects }
 
 // Rules returns the core with all its subjects.

@@ -12,8 +12,9 @@ import (
 	"cadastre/store"
 )
 
-// CurrencyOfNewAccount returns the currency of a new registrar for which none was given: that of the
-// first TLD that it is accredited for or, without one, that of all TLDs. served has the currency of each TLD.
+// CurrencyOfNewAccount returns the currency for a new registrar that was given none. It is the
+// currency of the first TLD in tlds, for which the registrar is accredited. If tlds is empty, it is
+// the currency that all TLDs share. served maps each TLD to its currency.
 func CurrencyOfNewAccount(served map[string]string, tlds []string) (string, error) {
 	if len(tlds) > 0 {
 		if currency, found := served[tlds[0]]; found {
@@ -36,7 +37,8 @@ func TLDCurrencies(tx *store.ReadTx) map[string]string {
 	return served
 }
 
-// requireCurrency refuses a code that is not on the list, unless a TLD had it before codes were checked.
+// requireCurrency refuses an unknown currency code, unless a TLD already uses the code from the
+// time before codes were checked.
 func requireCurrency(tx *store.ReadTx, level uint32, code string) error {
 	if err := policy.CheckCurrency(code); err != nil || level < registry.LevelListedCodes {
 		return err
@@ -48,8 +50,9 @@ func requireCurrency(tx *store.ReadTx, level uint32, code string) error {
 	return err
 }
 
-// requireWholePrices refuses prices of a policy that are finer than its currency. Those that the
-// policy had before may stay, so that no other change has to wait for new prices. old is nil for a new TLD.
+// requireWholePrices refuses prices in a policy that are not a multiple of the currency's smallest
+// unit. Amounts that the old policy had may stay, so that other changes do not have to wait for new
+// prices. old is nil for a new TLD.
 func (r *Context) requireWholePrices(old, next *registry.TLD) error {
 	unit := r.Unit(next.Policy.Currency)
 	had := map[int64]bool{}
@@ -66,8 +69,8 @@ func (r *Context) requireWholePrices(old, next *registry.TLD) error {
 	return nil
 }
 
-// RequireWholeChange refuses a change of a balance that is finer than the currency, unless it settles
-// a fraction that the account has from earlier prices or tax.
+// RequireWholeChange refuses a change of a balance that is not a multiple of the currency's
+// smallest unit, unless it settles a fraction that the account has from earlier prices or tax.
 func (r *Context) RequireWholeChange(id registry.RegistrarID, currency, field string, change money.Amount) error {
 	unit := r.Unit(currency)
 	err := unit.Check(field, change.Minor())

@@ -6,7 +6,7 @@ import "strings"
 
 func joinFields(fields ...string) string { return strings.Join(fields, "\x00") }
 
-// splitFields returns as many fields as are asked for; those that are not there are empty.
+// splitFields splits a cursor into exactly count fields. Missing fields are empty.
 func splitFields(cursor string, count int) []string {
 	fields := strings.SplitN(cursor, "\x00", count)
 	for len(fields) < count {

@@ -30,7 +30,8 @@ var delegationCommands = map[protoreflect.Name]Row{
 	},
 }
 
-// reportingNode returns the node that sends a report. The others that it names have helped.
+// reportingNode returns the node that sends a report, which is the first node listed. The other
+// listed nodes helped with the test.
 func reportingNode(c *fsmpb.DelegationReport) string {
 	if nodes := c.GetNodes(); len(nodes) > 0 {
 		return nodes[0]

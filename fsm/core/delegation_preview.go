@@ -8,20 +8,22 @@ import (
 	"cadastre/store"
 )
 
-// A registrar's command is tried before it is proposed, so that the delegations which it would make
-// can be tested. The gate says which names it affects. This is no part of Apply.
+// A registrar's command is tried out before it is proposed, so that the delegations that it would
+// create can be tested. The changes that pass the gate show which names it affects. This is not
+// part of Apply.
 
-// maxPreviewed bounds the users of a host that stand for all of them in a test. One would let a
-// single broken name keep its provider from changing the host.
+// maxPreviewed is the number of domains that are tested on behalf of all domains that use a changed
+// host. With only one, a single broken domain could keep its provider from changing the host.
 const maxPreviewed = 3
 
-// testedEffects are those that give a name a delegation which it did not have.
+// testedEffects are the effects that give a name a new or different delegation.
 const testedEffects = effectCreate | effectDelegation | effectDS
 
-// PreviewDelegations tries a registrar's command at the leader's time now, as if staff had agreed to
-// it. It returns the state afterwards, which is good for as long as tx is, and the registrar's names
-// whose delegation changes and is to be tested. That is the name of the command, or the one above its
-// host, and otherwise some users of the host. There are none if the command would be refused.
+// PreviewDelegations tries a registrar's command at the leader's time now, as if staff had approved
+// it. It returns the resulting state, which is valid for as long as tx is, and the registrar's
+// names whose delegation changes and is to be tested. These are the command's domain or the domain
+// above its host, and otherwise a few domains that use the host. It returns no names if the command
+// would be refused.
 func PreviewDelegations(tx *store.ReadTx, command Command, now time.Time) (after *store.ReadTx, names []registry.DomainName) {
 	trial := tx.Trial()
 	r := &Context{
@@ -30,18 +32,21 @@ func PreviewDelegations(tx *store.ReadTx, command Command, now time.Time) (after
 	}
 	var affected affectedNames
 	r.observe = func(c change) { affected.add(r, c) }
-	if _, err := r.apply(command); err != nil || affected.effects.has(effectEnd) { // a deletion is never held up
+	// a deletion is never delayed by a test
+	if _, err := r.apply(command); err != nil || affected.effects.has(effectEnd) {
 		return nil, nil
 	}
 	return &r.tx.ReadTx, affected.toTest(r)
 }
 
-// affectedNames gathers what passes the gate during one command.
+// affectedNames collects the names that are affected by the changes that pass the gate during one
+// command.
 type affectedNames struct {
 	effects Effect
-	// subject is the domain of the first change, or the one above its host. It may be "".
+	// subject is the domain of the first change or, for a host, the domain above the host. It may
+	// be "".
 	subject registry.DomainName
-	// names are those whose delegation changes. One may be listed twice.
+	// names are the domains whose delegation changes. A name may be listed twice.
 	names []registry.DomainName
 }
 
@@ -64,8 +69,9 @@ func (a *affectedNames) add(r *Context, c change) {
 	}
 }
 
-// toTest chooses among the names by the state after the command. Of the users of a host it takes
-// those that are in the zone, from the TLDs with the strictest setting.
+// toTest selects the names to test, judging by the state after the command. It prefers the subject.
+// Otherwise it picks, among the domains that use a changed host, some that are in the zone and
+// belong to the TLDs with the strictest setting.
 func (a *affectedNames) toTest(r *Context) (names []registry.DomainName) {
 	if slices.Contains(a.names, a.subject) {
 		if _, before := r.testOf(a.subject); before != registry.BeforeOff {
@@ -89,8 +95,9 @@ func (a *affectedNames) toTest(r *Context) (names []registry.DomainName) {
 	return names
 }
 
-// testOf returns a domain, and what its TLD does before a change. Nothing is tested for a name without
-// name servers, or for that of another registrar, of which the sender is to learn nothing.
+// testOf returns a domain and its TLD's setting for tests before a change. It returns BeforeOff for
+// a name without name servers, and for a name of another registrar, about which the sender must
+// learn nothing.
 func (r *Context) testOf(name registry.DomainName) (*registry.Domain, registry.BeforeChange) {
 	tld, found := r.tx.TLD(name.Parent())
 	if !found || tld.Policy.Automation.Before == registry.BeforeOff {

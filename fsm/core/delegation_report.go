@@ -12,9 +12,9 @@ import (
 	"cadastre/registry"
 )
 
-// Nodes test delegations outside the state machine. This file takes their results.
+// Nodes test delegations outside the state machine. This file records their results.
 
-// maxReportingNodes is the node that found the failures and one that confirmed them.
+// maxReportingNodes allows for the node that found the failures and one node that confirmed them.
 const maxReportingNodes = 2
 
 func (k *Checker) delegationReport(c *fsmpb.DelegationReport) {
@@ -59,8 +59,9 @@ func (k *Checker) findings(list []*fsmpb.DelegationFinding) {
 	}
 }
 
-// delegationReport records that a delegation keeps failing or, without findings, that it no longer
-// does. It sets a state and counts nothing, so a report that comes twice changes nothing more.
+// delegationReport records that a delegation keeps failing or, if the report has no findings, that
+// it works again. It sets a state and increments no counter, so a repeated report changes nothing
+// more.
 func (r *Context) delegationReport(c *fsmpb.DelegationReport) (*fsmpb.Result, error) {
 	d, found := r.tx.Domain(registry.DomainName(c.GetName()))
 	if !found {
@@ -103,8 +104,8 @@ func (r *Context) delegationReport(c *fsmpb.DelegationReport) (*fsmpb.Result, er
 	return OK(), nil
 }
 
-// updateFailing keeps the record of a failing delegation true when its domain is written. It ends
-// with the delegation that it is about, and goes with the domain to another registrar.
+// updateFailing updates the record of a failing delegation when its domain is written. The record
+// is deleted when the delegation changes, and moves with the domain to another registrar.
 func (r *Context) updateFailing(old, next *registry.Domain) {
 	if old == nil || !r.Has(registry.LevelDelegationChecks) {
 		return
@@ -126,7 +127,8 @@ func (r *Context) updateFailing(old, next *registry.Domain) {
 	}
 }
 
-// warnOfDelegation tells the registrar of a command that was accepted what the test before it found.
+// warnOfDelegation sends the registrar a poll message with the findings of the test that was made
+// before its command, once the command has been accepted.
 func (r *Context) warnOfDelegation(w *fsmpb.DelegationWarning) {
 	if w == nil {
 		return
@@ -165,7 +167,7 @@ func automationFromProto(a *fsmpb.Automation) (out registry.Automation) {
 
 func automationToProto(a *registry.Automation) *fsmpb.Automation {
 	if a.IsOff() {
-		return nil // older nodes do not know it
+		return nil // older nodes do not know this field
 	}
 	out := &fsmpb.Automation{}
 	copyMatchingFields(out, a)

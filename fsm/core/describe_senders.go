@@ -8,9 +8,10 @@ import (
 	"cadastre/registry"
 )
 
-// StaffSenders says which staff can send a command with a body of this type: the role that they need,
-// and whether roles for some TLDs only can be enough. The role is 0 if staff cannot send it. What a
-// command says may ask for more, which is judged when it is applied.
+// StaffSenders says which staff can send a command with a body of this type. role is the role that
+// they need, or 0 if staff cannot send the command. ofSomeTLDs reports whether a role that is
+// limited to some TLDs can be enough. The content of a command may require more, which is checked
+// when it is applied.
 func (rules *Rules) StaffSenders(body proto.Message) (role registry.PersonRole, ofSomeTLDs bool) {
 	command := (&fsmpb.Command{}).ProtoReflect()
 	bodies := command.Descriptor().Oneofs().Get(0).Fields()

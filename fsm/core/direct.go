@@ -10,8 +10,8 @@ func BillsCustomers(tx *store.ReadTx, tld *registry.TLD) bool {
 	return tld.Policy.DirectEnabled && tx.Books().IssuesInvoices
 }
 
-// IsBilledDirectly reports whether the name is renewed only if its registrant pays. One on which the
-// TLD's own zone depends never is.
+// IsBilledDirectly reports whether the name is renewed only if its registrant pays. This is never
+// so for a name on which the TLD's own zone depends.
 func IsBilledDirectly(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain) bool {
 	return d.Registrant != "" && BillsCustomers(tx, tld) && isOfHouse(tx, d) && !isOwnName(tx, d.Name)
 }
@@ -21,10 +21,11 @@ func isOfHouse(tx *store.ReadTx, d *registry.Domain) bool {
 	return found && d.Sponsor == house.ID
 }
 
-// isGift reports whether an order gives a billed name time for which its registrant has not paid.
+// isGift reports whether an order adds time to a directly billed name without a payment by its
+// registrant.
 func (r *Context) isGift(tld *registry.TLD, d *registry.Domain, paid *Paid) bool {
 	return paid == nil && r.Has(registry.LevelCustomers) && IsBilledDirectly(&r.tx.ReadTx, tld, d)
 }
 
-// GiftNote is what front ends say of such an order.
+// GiftNote is the text that front ends show for an order that is a gift (see isGift).
 const GiftNote = "This is a gift: the customer is not asked to pay, and gets no invoice. To sell instead, make a payment request."

@@ -9,10 +9,11 @@ import (
 	"cadastre/registry"
 )
 
-// Staff dismiss many abuse reports or applications at once after a flood. A reference that cannot be
-// dismissed is left out and named in the result, since the queues move while staff choose.
+// After a flood, staff dismiss many abuse reports or applications at once. An id that cannot be
+// dismissed is skipped and listed in the result, because the queues change while staff make their
+// choice.
 
-// MaxDismissed bounds the references of one command, each of which writes a few rows.
+// MaxDismissed limits the ids in one command. Each id writes a few rows.
 const MaxDismissed = 500
 
 // DismissedText is the subject of a dismissal in the audit log.
@@ -30,7 +31,8 @@ func DismissedText[C interface {
 	}
 }
 
-// DismissEach calls dismiss for each reference. That returns why it leaves one out, or "".
+// DismissEach calls dismiss for each id. dismiss returns the reason why it skipped the id, or "" on
+// success. The result lists the skipped ids with their reasons.
 func DismissEach(ids []string, dismiss func(id string) (obstacle string)) *fsmpb.Result {
 	result := OK()
 	for _, id := range ids {

@@ -9,23 +9,24 @@ import (
 	"cadastre/store"
 )
 
-// The steps in the life of a name. Registrars, staff, cases, ticks and imports all take them
-// through these functions.
+// This file has the steps in the life of a domain: renewal, change of sponsor, deletion and
+// restore. Registrars, staff, cases, ticks and imports all use these functions.
 
-// extension is a further term of a registration.
+// extension describes a period that is added to a registration.
 type extension struct {
 	until time.Time
 	years uint32
 	// row is the ledger row that paid for it, 0 if it was free.
 	row uint64
-	// grace is the period, from at on, in which a deletion takes it back; 0 for none.
+	// grace is the kind of grace period, starting at the time at, in which a deletion undoes the
+	// extension. It is 0 if there is none.
 	grace registry.GraceKind
 	at    time.Time
 	paid  *Paid
 }
 
-// extendTerm gives the new version of a domain a later expiry. A name that had expired no longer
-// has.
+// extendTerm gives the new version of a domain a later expiry. If the name had expired, it normally
+// stops counting as expired.
 func (r *Context) extendTerm(tld *registry.TLD, next *registry.Domain, by extension) {
 	if by.grace != 0 && by.paid == nil {
 		next.Graces = append(runningGraces(next.Graces, by.at), registry.Grace{
@@ -35,7 +36,7 @@ func (r *Context) extendTerm(tld *registry.TLD, next *registry.Domain, by extens
 	}
 	next.ExpiresAt = by.until
 	if by.grace == registry.GraceRenew && !by.until.After(r.now) && r.Has(registry.LevelPausedPeriods) {
-		return // it had expired for longer, under a lock, and still has
+		return // the name expired long ago under a lock, and is still expired
 	}
 	next.ExpiryGraceEndsAt = time.Time{}
 	next.ExpiryWaits = false
@@ -44,7 +45,8 @@ func (r *Context) extendTerm(tld *registry.TLD, next *registry.Domain, by extens
 	}
 }
 
-// giveTimeToRenew is for a name that is back, or with a new registrar, although its term has ended.
+// giveTimeToRenew gives the registrar time to renew a name that has been restored or transferred
+// although its term has ended.
 func (r *Context) giveTimeToRenew(tld *registry.TLD, next *registry.Domain, at time.Time) {
 	if ExpiryOf(&r.tx.ReadTx, tld, next).Action == ExpiryRenews {
 		next.PeriodsAsOf = at // the grace period of the next tick's renewal begins then
@@ -78,8 +80,9 @@ func (r *Context) renew(tld *registry.TLD, d *registry.Domain, until time.Time, 
 	return &next
 }
 
-// changeSponsor gives a domain and the hosts below it to another registrar. What the former one
-// asked for ends, and its transfer code is void. finish completes the new version.
+// changeSponsor gives a domain and the hosts below it to another registrar. The former registrar's
+// pending requests end, and the transfer code is cleared. finish makes the caller's own changes to
+// the new version before it is written.
 func (r *Context) changeSponsor(old *registry.Domain, to registry.RegistrarID, at time.Time, finish func(next *registry.Domain)) *registry.Domain {
 	old = r.voidUpdate(old)
 	r.tellHolderOfEvent(old, registry.NoticeTransferred, registry.NoticeEvent{Losing: old.Sponsor, Gaining: to, Date: at})
@@ -97,15 +100,16 @@ func (r *Context) changeSponsor(old *registry.Domain, to registry.RegistrarID, a
 	return &next
 }
 
-// ending says how a name ends.
+// ending holds the options of endName.
 type ending struct {
 	at time.Time
-	// refunds gives back what the running grace periods allow. In that of the create, the name is
-	// purged.
+	// refunds refunds the charges whose grace periods are still running. If the add grace period is
+	// among them, the name is also purged.
 	refunds bool
 	// purges skips the redemption period.
 	purges bool
-	// atOnce purges in this command where no hosts lie below the name. Otherwise the next ticks do.
+	// atOnce purges the name in this command if no hosts lie below it. Otherwise the next ticks
+	// purge it.
 	atOnce bool
 }
 
@@ -155,14 +159,15 @@ func (r *Context) countEndedTerm(tld registry.DomainName, endsAt time.Time, by i
 	}
 }
 
-// hasServersBelow reports whether the purge of a domain has hosts, or delegations of others, to see
-// to.
+// hasServersBelow reports whether hosts lie below the domain, or other domains use name servers
+// below it. A purge has to deal with both.
 func (r *Context) hasServersBelow(d *registry.Domain) bool {
 	return len(r.tx.SubordinateHosts(d.Name, 1)) > 0 || r.Has(registry.LevelGate) && len(r.usersBelow(d, 1)) > 0
 }
 
-// hasOnlyWaitingHosts reports whether nothing hangs on a name that was never granted. Hosts that
-// were known before it, without addresses, go on waiting for its next holder.
+// hasOnlyWaitingHosts reports whether nothing depends on a name whose registration was never
+// granted. Hosts without addresses that existed before the name do not count: they go on waiting
+// for the name's next holder.
 func (r *Context) hasOnlyWaitingHosts(d *registry.Domain) bool {
 	hosts := r.tx.SubordinateHosts(d.Name, purgeSubordinateLimit)
 	if len(hosts) == 0 {
@@ -177,7 +182,8 @@ func (r *Context) hasOnlyWaitingHosts(d *registry.Domain) bool {
 	return waits
 }
 
-// redeem takes the domain out of the zone. It can be restored until the redemption period ends.
+// redeem starts the redemption period of a deleted domain, which takes the domain out of the zone.
+// It can be restored until that period ends.
 func (r *Context) redeem(tld *registry.TLD, domain *registry.Domain, expiresAt, at time.Time) {
 	next := *domain
 	next.ExpiresAt = expiresAt
@@ -195,8 +201,9 @@ func (r *Context) redeem(tld *registry.TLD, domain *registry.Domain, expiresAt, 
 	r.setDelegation(domain, &next)
 }
 
-// restored returns the new version of a deleted domain that is back. One that has expired is
-// renewed by the next tick where its TLD does that, and can otherwise be renewed for some days.
+// restored returns the new version of a deleted domain that is being restored. renewal may be nil.
+// If the domain has expired, the next tick renews it where its TLD renews automatically. Elsewhere
+// the registrar gets some days to renew it.
 func (r *Context) restored(tld *registry.TLD, d *registry.Domain, renewal *extension) *registry.Domain {
 	next := *d
 	r.countEndedTerm(d.TLD, d.ExpiresAt, -1)

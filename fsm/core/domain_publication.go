@@ -7,9 +7,9 @@ import (
 	"cadastre/registry"
 )
 
-// markChangedDomain asks for everything to be published again that differs between two versions of
-// a domain. Either is nil where there is none. Every write of a domain comes here, so that no
-// command has to know what its change means for the zone.
+// markChangedDomain marks for publication every name whose records differ between two versions of a
+// domain. old is nil for a new domain, and next for a removed one. It is called for every write of
+// a domain, so that no command has to know what its change means for the zone.
 func (r *Context) markChangedDomain(old, next *registry.Domain) {
 	if old == nil || next == nil {
 		r.markDelegationDirty(cmp.Or(next, old), nil)
@@ -23,8 +23,8 @@ func (r *Context) markChangedDomain(old, next *registry.Domain) {
 	}
 }
 
-// markChangedHost does the same for the glue of a host. A new host has no users yet, except for
-// domains of other TLDs that have its name as an attribute.
+// markChangedHost marks a host for publication if its glue differs between two versions. No domain
+// uses a new host yet, except domains of other TLDs that have its name as a host attribute.
 func (r *Context) markChangedHost(old, next *registry.Host) {
 	switch {
 	case old == nil:
@@ -47,8 +47,8 @@ func samePublication(old, next *registry.Domain) bool {
 		old.AutomaticDSAt.IsZero() == next.AutomaticDSAt.IsZero() && sameRedirect(old.Redirect, next.Redirect)
 }
 
-// markDelegationDirty asks for the domain to be published again, with the glue of the name servers
-// that it has and that its old version, which may be nil, had.
+// markDelegationDirty marks the domain for publication, together with the glue of its name servers
+// and of the name servers of its old version. old may be nil.
 func (r *Context) markDelegationDirty(domain, old *registry.Domain) {
 	r.MarkDirty(domain.TLD, domain.Name)
 	for _, d := range []*registry.Domain{domain, old} {
@@ -65,7 +65,8 @@ func (r *Context) markDelegationDirty(domain, old *registry.Domain) {
 	}
 }
 
-// setDelegation is putDomain for the commands that are older than registry.LevelDerivedPublication. New ones call putDomain.
+// setDelegation is putDomain for the commands that are older than registry.LevelDerivedPublication.
+// Newer commands call putDomain directly.
 func (r *Context) setDelegation(old, next *registry.Domain) {
 	r.putDomain(old, next)
 	if !r.Has(registry.LevelDerivedPublication) {

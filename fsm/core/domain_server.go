@@ -51,9 +51,10 @@ func (r *Context) domainServerUpdate(c *fsmpb.DomainServerUpdate) (*fsmpb.Result
 	return OK(), nil
 }
 
-// domainServerDelete deletes a domain because an operator decided so, past all locks: as its
-// registrar would, with the refunds of its grace periods. What the hosts below it serve goes on as
-// after an expiry. A deleted domain can only be purged sooner.
+// domainServerDelete deletes a domain on an operator's decision, regardless of locks. It works like
+// a deletion by the registrar, with the refunds of the grace periods. Domains that use hosts below
+// the name are treated as after an expiry. For a domain that is already deleted, the command can
+// only bring the purge forward.
 func (r *Context) domainServerDelete(c *fsmpb.DomainServerDelete) (*fsmpb.Result, error) {
 	domain, tld, err := r.pendingDomain(c.GetName())
 	if err != nil {
@@ -73,15 +74,15 @@ func (r *Context) domainServerDelete(c *fsmpb.DomainServerDelete) (*fsmpb.Result
 		result.Purges = !found || left.Phase == registry.PhasePendingDelete && !left.PhaseEndsAt.After(r.now)
 	}
 	if isGone {
-		return result, nil // it was never granted, which its registrar is told
+		return result, nil // the name was never granted, and its registrar is told so
 	}
 	r.notifyChangeBy(registry.KindDomain, &domain.Provenance, string(domain.Name), r.changeBy(registry.ChangeDelete, c.GetCase()))
 	result.Code = uint32(registry.CodeOKPending)
 	return result, nil
 }
 
-// domainServerRestore takes back the deletion of a domain because an operator decided so, past all
-// locks and free of charge.
+// domainServerRestore restores a deleted domain on an operator's decision, regardless of locks and
+// free of charge.
 func (r *Context) domainServerRestore(c *fsmpb.DomainServerRestore) (*fsmpb.Result, error) {
 	old, tld, err := r.pendingDomain(c.GetName())
 	if err != nil {
@@ -105,8 +106,8 @@ func (r *Context) domainServerRestore(c *fsmpb.DomainServerRestore) (*fsmpb.Resu
 	return result, nil
 }
 
-// domainServerRenew extends a registration because an operator decided so, past all locks. Unless
-// it is free, the registrar pays its usual price.
+// domainServerRenew extends a registration on an operator's decision, regardless of locks. Unless
+// the command says that it is free, the registrar pays its usual price.
 func (r *Context) domainServerRenew(c *fsmpb.DomainServerRenew) (*fsmpb.Result, error) {
 	old, tld, err := r.pendingDomain(c.GetName())
 	if err != nil {
@@ -155,8 +156,8 @@ func (k *Checker) domainServerRenew(c *fsmpb.DomainServerRenew) {
 	k.decisionInCase(c.GetCase())
 }
 
-// domainServerSet replaces the registrant, name servers, DS records or price class of a domain
-// because an operator decided so, past all locks.
+// domainServerSet replaces the registrant, name servers, DS records or price class of a domain on
+// an operator's decision, regardless of locks.
 func (r *Context) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, error) {
 	old, tld, err := r.pendingDomain(c.GetName())
 	if err != nil {
@@ -170,7 +171,7 @@ func (r *Context) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, erro
 	}
 	old = r.voidUpdate(old)
 	next := *old
-	r.behalf = old.Sponsor // whose contacts and hosts the domain names
+	r.behalf = old.Sponsor // the domain refers to this registrar's contacts and hosts
 	if c.Registrant != nil {
 		if err := r.setRegistrant(tld, &next, c.GetRegistrant()); err != nil {
 			return nil, err
@@ -216,8 +217,8 @@ func (r *Context) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, erro
 	return result, nil
 }
 
-// replaceNameServers gives a domain other name servers. Hosts outside the TLDs that nobody has made
-// yet, such as those of a court's provider, are made for its sponsor.
+// replaceNameServers gives a domain other name servers. Hosts outside the registry's TLDs that do
+// not exist yet, such as those of a court's provider, are created for the domain's sponsor.
 func (r *Context) replaceNameServers(tld *registry.TLD, domain *registry.Domain, names []string) error {
 	had := domain.HostAttributes
 	domain.NameServers = nil
@@ -235,7 +236,8 @@ func (r *Context) replaceNameServers(tld *registry.TLD, domain *registry.Domain,
 	return r.addNameServers(tld, domain, names)
 }
 
-// createExternalHosts makes those of the hosts that lie outside the TLDs and do not exist.
+// createExternalHosts creates each of the named hosts that lies outside the registry's TLDs and
+// does not exist yet.
 func (r *Context) createExternalHosts(names []string) error {
 	for _, s := range names {
 		name := registry.DomainName(s)
@@ -260,8 +262,8 @@ func attributeAddresses(attributes []registry.HostAttribute, name registry.Domai
 	return attributes[at].Addresses
 }
 
-// domainServerTransfer gives a domain, with its variants, to another registrar because an operator
-// decided so: past all locks, which stay, and in any state.
+// domainServerTransfer gives a domain, with its variants, to another registrar on an operator's
+// decision. It works in any state of the domain and regardless of locks, which stay in place.
 func (r *Context) domainServerTransfer(c *fsmpb.DomainServerTransfer) (*fsmpb.Result, error) {
 	domain, tld, err := r.pendingDomain(c.GetName())
 	if err != nil {
@@ -312,8 +314,9 @@ func (r *Context) domainServerTransfer(c *fsmpb.DomainServerTransfer) (*fsmpb.Re
 	return result, nil
 }
 
-// variantsGoingAlong names the variants that staff transfer with a domain. It refuses to give a
-// locked one another registrant through a name that shows no lock.
+// variantsGoingAlong returns the names of the variants that staff transfer together with the domain
+// named. If the transfer sets a new registrant (isNewHolder), it refuses to change a locked variant
+// through a named domain that has no lock.
 func (r *Context) variantsGoingAlong(
 	named *registry.Domain, variants []*registry.Domain, to registry.RegistrarID, isNewHolder bool,
 ) (names []string, err error) {
@@ -334,7 +337,8 @@ func (r *Context) variantsGoingAlong(
 	return names, nil
 }
 
-// requireNewSponsor reports whether a registrar can be given names under the TLD. d is nil unless it is about one name.
+// requireNewSponsor refuses a registrar that cannot be given names under the TLD. d is the domain
+// if the question is about one name, and nil otherwise.
 func (r *Context) requireNewSponsor(to registry.RegistrarID, tld *registry.TLD, d *registry.Domain) error {
 	registrar, found := r.tx.Registrar(to)
 	switch {
@@ -345,10 +349,11 @@ func (r *Context) requireNewSponsor(to registry.RegistrarID, tld *registry.TLD, 
 	case !slices.Contains(registrar.TLDs, tld.Name):
 		return Refuse(registry.CodeNotTransferable, "to", string(to), "the registrar is not accredited for .%s; see: cadastre registrar set --add-tld", tld.Name)
 	}
-	return r.requireCredit(tld, registrar, money.Amount{}) // its account is in the currency of the TLD
+	return r.requireCredit(tld, registrar, money.Amount{}) // checks that it has an account in the TLD's currency
 }
 
-// isReturnTo reports whether a registrar that is shut out, as after a theft, gets back a name that it once had.
+// isReturnTo reports whether a registrar that is not active, for example after a theft, would get
+// back a name that it once sponsored.
 func (r *Context) isReturnTo(registrar *registry.Registrar, d *registry.Domain) (hadIt bool) {
 	if _, isMoving := r.tx.RegistrarMove(registrar.ID); isMoving || d == nil || registrar.State == registry.RegistrarTesting || !r.Has(registry.LevelPlans) {
 		return false
@@ -362,8 +367,8 @@ func (r *Context) isReturnTo(registrar *registry.Registrar, d *registry.Domain) 
 	return hadIt
 }
 
-// decideTransfer hands one domain over. What was the losing registrar's as the domain's
-// organisation has no part in it any more.
+// decideTransfer transfers one domain on an operator's decision and tells both registrars. The
+// domain loses its links to organisations, which were the losing registrar's.
 func (r *Context) decideTransfer(
 	tld *registry.TLD, d *registry.Domain, to registry.RegistrarID, registrant registry.ContactID, change registry.Change,
 ) *registry.Transfer {

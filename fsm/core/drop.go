@@ -11,24 +11,25 @@ import (
 	"cadastre/store"
 )
 
-// What happens to a name at the end of its deletion, from registry.LevelDrops on: it is free at its
-// announced time, unless it is held for an auction, and then has a falling price.
+// This file handles the drop of a name at the end of its deletion, from registry.LevelDrops on. The
+// name becomes free at its announced time, unless it is held for an auction. After that it has a
+// drop fee, which falls over time.
 
-// purgeStepsOfCreate bounds the steps of a purge that a create takes, and with them the delegations
-// that it changes. Ticks do the rest of a larger purge within a second.
+// purgeStepsOfCreate limits the purge steps that a create performs itself, and so the delegations
+// that it changes. Ticks finish a larger purge within a second.
 const purgeStepsOfCreate = 10
 
-// announcedPurgeWork is what a purge in a TLD with a drop list counts in a tick beyond the usual. Such
-// purges come all at once and at the busiest moment, and creates do not wait for them, so that short
-// ticks serve better than few.
+// announcedPurgeWork is the extra work that a purge counts against a tick's budget in a TLD with a
+// drop list. Such purges all fall due at once and at the busiest moment, and creates do not wait
+// for them, so many short ticks are better than a few long ones.
 const announcedPurgeWork = 19
 
-// waitingVariants is how many registered variants of a released name are looked at. If there are that
-// many, the record of the release is kept as if one of them waited for review.
+// waitingVariants limits how many registered variants of a released name are examined. If the limit
+// is reached, the record of the release is kept as if one of the variants waited for review.
 const waitingVariants = 100
 
-// checkName is policy.CheckName for one who takes the name. If the time of its purge has come and no
-// tick has done that yet, it is done first.
+// checkName is policy.CheckName for a command that takes the name. If the name is due to be purged
+// and no tick has purged it yet, checkName purges it first.
 func (r *Context) checkName(request *policy.NameRequest) (registry.IDN, error) {
 	named, err := r.checkFreeName(request)
 	if policy.ReasonOf(err) != policy.UnavailableRegistered || !r.Has(registry.LevelDrops) {
@@ -46,9 +47,9 @@ func (r *Context) checkName(request *policy.NameRequest) (registry.IDN, error) {
 	return r.checkFreeName(request)
 }
 
-// purgeAsTick purges the domain on the registry's own authority, so that neither the rules for
-// registrars apply nor the history of the former holder names the next one. It reports whether the
-// domain is gone.
+// purgeAsTick purges the domain on the registry's own authority, as a tick would. That way the
+// rules for registrars do not apply, and the former holder's history does not name the next holder.
+// It reports whether the domain is gone.
 func (r *Context) purgeAsTick(tld *registry.TLD, d *registry.Domain, at time.Time) bool {
 	const mostUsers = purgeStepsOfCreate * releaseStep
 	if len(r.usersBelow(d, mostUsers+1)) > mostUsers {
@@ -68,8 +69,9 @@ func (r *Context) purgeAsTick(tld *registry.TLD, d *registry.Domain, at time.Tim
 	return false
 }
 
-// releaseName purges a domain whose deletion ended at a time, and begins what its TLD has for names
-// that become free. A name that was purged early, or that nobody could register, has no auction.
+// releaseName purges a domain whose deletion period ended at the time at, and starts the auction or
+// the drop fees that its TLD has for released names. A name that was purged early, or that nobody
+// could register, has no auction.
 func (r *Context) releaseName(tld *registry.TLD, d *registry.Domain, at time.Time) {
 	p := &tld.Policy
 	if p.DropList {
@@ -90,11 +92,12 @@ func (r *Context) releaseName(tld *registry.TLD, d *registry.Domain, at time.Tim
 	r.purgeDomain(d)
 }
 
-// awardName makes the token the only one that opens a name which is held for an auction. The name
-// stays held for as long as the token is valid, and never becomes free earlier than was announced.
+// awardName makes the token the only one with which a name that is held for an auction can be
+// registered. The name stays held for as long as the token is valid, and never becomes free earlier
+// than was announced.
 func (r *Context) awardName(token *registry.AllocationToken) error {
 	name := token.Name
-	tld, _ := r.tx.TLDOf(name) // the caller has seen that there is one
+	tld, _ := r.tx.TLDOf(name) // the caller has checked that the TLD exists
 	held, until := policy.AuctionName(r.tx, name)
 	switch {
 	case r.tx.HasDomain(name):
@@ -150,14 +153,16 @@ func (r *Context) chargeDropFee(tld *registry.TLD, d *registry.Domain, amount mo
 	}
 }
 
-// postponeRelease gives the auction of a name, or its drop fee and that of its variants, back the time
-// for which a create has waited that now comes to nothing. Nobody else could register them meanwhile.
+// postponeRelease is called when a create that waited for review comes to nothing. It extends the
+// name's auction, or the drop fee of the name and its variants, by the time that the create waited,
+// because nobody else could register these names meanwhile.
 func (r *Context) postponeRelease(d *registry.Domain) {
 	if d.Pending.Need != registry.NeedCreate || !r.Has(registry.LevelDropFeeWaits) {
 		return
 	}
 	withFreezes, _ := r.tx.Postponed(d.TLD, d.CreatedAt, r.now)
-	waited := max(0, r.now.Sub(d.CreatedAt)-withFreezes.Sub(r.now)) // a freeze postpones both by itself
+	// a freeze already postpones the auction and the fee
+	waited := max(0, r.now.Sub(d.CreatedAt)-withFreezes.Sub(r.now))
 	if won, found := r.tx.ReleasedName(d.Name); found && len(won.WinnerSHA256) > 0 && !d.CreatedAt.Before(won.PurgedAt) {
 		if until, _ := policy.AuctionUntil(r.tx, won); until.After(d.CreatedAt) {
 			won.FreeAt = won.FreeAt.Add(waited)
@@ -180,7 +185,8 @@ func (r *Context) postponeRelease(d *registry.Domain) {
 	}
 }
 
-// delaysDropFee reports whether a create of the name or of a variant waits, so that its fee may go on.
+// delaysDropFee reports whether a create of the released name or of a variant waits for review, so
+// that postponeRelease may yet extend the drop fee.
 func (r *Context) delaysDropFee(n *registry.ReleasedName) bool {
 	if !r.Has(registry.LevelDropFeeWaits) {
 		return false
@@ -192,7 +198,8 @@ func (r *Context) delaysDropFee(n *registry.ReleasedName) bool {
 	})
 }
 
-// forgetReleases goes on with the daily walk over released names, and reports whether there are more.
+// forgetReleases continues the daily walk over released names, and deletes the records that are no
+// longer needed. It reports whether the walk has more to do.
 func (r *Context) forgetReleases() (more bool) {
 	return r.tx.WalkReleasedNames(r.now, tickRetentionLimit, func(n *registry.ReleasedName) {
 		if tld, found := r.tx.TLD(n.Name.Parent()); !found || policy.ForgetsRelease(r.tx, tld, n) && !r.delaysDropFee(n) {
