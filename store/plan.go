@@ -16,26 +16,30 @@ const (
 
 const counterPlans = "plans"
 
-// Plan is one change to many objects, which ticks make in steps.
+// Plan is one change to many objects, which ticks carry out in steps.
 type Plan struct {
 	Number uint64
 	State  registry.PlanState
-	// Action is a marshalled fsmpb.PlanAction. Digest covers it and the items, as they were added.
+	// Action is a marshalled fsmpb.PlanAction. Digest covers the action and the items, as they were
+	// added.
 	Action, Digest []byte
-	// TLDs are those of its objects. A plan that reaches beyond single TLDs has none.
+	// TLDs are the TLDs of the plan's objects. The list is empty for a plan that reaches beyond
+	// single TLDs.
 	TLDs []registry.DomainName
-	// Groups are the two-person rules by which its start was judged.
+	// Groups are the two-person rules by which the start of the plan was judged.
 	Groups []registry.ApprovalGroup
 	Counts registry.PlanCounts
-	// Next is the position of the first item that no step has reached, and LastStep the entry of the latest step.
+	// Next is the position of the first item that no step has reached. LastStep is the index of the
+	// log entry of the latest step.
 	Next, LastStep uint64
 	// Forgotten counts the items that have been deleted because the plan is old.
 	Forgotten                                    uint64
 	Author, Approver, Reason, CLTRID, SecretCase string
-	// StoppedBy is empty if the registry stopped it.
+	// StoppedBy names who stopped the plan. It is empty if the registry itself stopped it.
 	StoppedBy          string
 	CreatedAt, EndedAt time.Time
-	// AuthorizedAt is its start by the leaders' time, with which revocations are compared.
+	// AuthorizedAt is when the plan started, by the leaders' time. Revocations are compared with
+	// this time.
 	AuthorizedAt time.Time
 }
 
@@ -93,7 +97,8 @@ func (tx *Tx) PutPlan(p *Plan) {
 	}
 }
 
-// PlansBack calls fn for the plans below a number, the latest first, until it returns false. 0 stands for all.
+// PlansBack calls fn for the plans whose number is less than before, the latest first, until fn
+// returns false. If before is 0, all plans are visited.
 func (tx *ReadTx) PlansBack(before uint64, fn func(*Plan) bool) {
 	var end key
 	if before != 0 {
@@ -132,7 +137,8 @@ func (tx *ReadTx) EachPlanItem(plan, from uint64, fn func(position uint64, item 
 	})
 }
 
-// ForgetPlan deletes up to limit items of a plan that does not run, and the plan with its last item.
+// ForgetPlan deletes up to limit items of a plan that is not running. With the last item, it
+// deletes the plan itself.
 func (tx *Tx) ForgetPlan(p *Plan, limit uint64) {
 	for end := min(p.Forgotten+limit, p.Counts.Total()); p.Forgotten < end; p.Forgotten++ {
 		tx.del(tablePlanItem.key().uint(p.Number).uint(p.Forgotten))
@@ -144,8 +150,9 @@ func (tx *Tx) ForgetPlan(p *Plan, limit uint64) {
 	tx.del(tablePlan.key().uint(p.Number))
 }
 
-// StagedObjects returns how many objects have been changed since the last Keep, and reports whether the
-// present command has kept a version of one of them already. It can have only one of each.
+// StagedObjects returns how many objects have been changed since the last Keep. isRepeated reports
+// whether the current command has already kept a version of one of these objects. A command may
+// write only one version of each object.
 func (tx *Tx) StagedObjects() (count int, isRepeated bool) {
 	p := &tx.cache.packed
 	for i := len(p.changes) - 1; i >= 0 && p.changes[i].InEntry == tx.at.InEntry; i-- {

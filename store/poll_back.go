@@ -2,7 +2,8 @@ package store
 
 import "cadastre/registry"
 
-// MaxAcknowledged bounds the messages that one command takes out of a queue: some milliseconds' work.
+// MaxAcknowledged bounds the messages that one command takes out of a poll queue, to a few
+// milliseconds of work.
 const MaxAcknowledged = 2000
 
 // EachPollNumberBefore calls fn for the numbers of the registrar's messages below the given one, the

@@ -10,8 +10,8 @@ import (
 const (
 	tablePortalSession table = 0x67 // session key → when it ends
 	tablePortalRequest table = 0x68 // id → request
-	tablePortalIndex   table = 0x69 // one of the marks below, what it says, id of a request
-	tablePortalLogout  table = 0x6b // when it ends, session key
+	tablePortalIndex   table = 0x69 // one of the marks below, the value that the mark indexes, id of a request
+	tablePortalLogout  table = 0x6b // when the session ends, session key
 )
 
 // The parts of tablePortalIndex.
@@ -23,13 +23,13 @@ const (
 	requestsByState   = 's' // state, time of creation
 )
 
-// metaPromptMail is when a notice was last queued that somebody waits for.
+// metaPromptMail is the row that holds the time of PromptMailAt.
 const metaPromptMail = "prompt-mail"
 
-// PromptMailAt returns when a notice was last queued that somebody waits for.
+// PromptMailAt returns the last time at which a notice that somebody is waiting for was queued.
 func (tx *ReadTx) PromptMailAt() time.Time { return tx.metaTime(metaPromptMail) }
 
-// SetPromptMailAt sets that time.
+// SetPromptMailAt sets the time that PromptMailAt returns.
 func (tx *Tx) SetPromptMailAt(at time.Time) { tx.setMetaTime(metaPromptMail, at) }
 
 // PortalSession is a login to the site.
@@ -50,7 +50,7 @@ func decodePortalSession(rest, value []byte) PortalSession {
 	return s
 }
 
-// PortalSession returns a session, whose time may be over.
+// PortalSession returns the session with the key. The session may have expired.
 func (tx *ReadTx) PortalSession(k registry.SessionKey) (PortalSession, bool) {
 	value, found := tx.get(tablePortalSession.key().bytes(k[:]))
 	return decodePortalSession(k[:], value), found
@@ -156,7 +156,8 @@ func (tx *ReadTx) CountQueuedRequests(queue string, state registry.RequestState,
 	return tx.countRows(requestQueue(queue, state), limit)
 }
 
-// OldestQueuedRequest returns the first of those requests, nil if there is none.
+// OldestQueuedRequest returns the oldest open request of a queue that is in the given state, or nil
+// if there is none.
 func (tx *ReadTx) OldestQueuedRequest(queue string, state registry.RequestState) (oldest *registry.PortalRequest) {
 	tx.eachPortalRequest(requestQueue(queue, state), func(r *registry.PortalRequest) bool {
 		oldest = r

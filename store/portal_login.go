@@ -20,9 +20,10 @@ func (tx *ReadTx) EachLoginNoticeOf(id registry.ContactID, fn func(*registry.Not
 	}
 }
 
-// endPortalSessions ends the sessions and login links of an address when its last contact gives it up or
-// is deleted. It does so too when a contact of the house registrar gets another address, which is how
-// staff shut out whoever has got into a mailbox. c is nil for a deletion, and old for a new contact.
+// endPortalSessions ends the sessions and login links of an e-mail address when the last contact
+// with that address changes it or is deleted. It also ends them whenever a contact of the house
+// registrar gets another address, which is how staff shut out somebody who has broken into a
+// mailbox. c is nil for a deletion, and old is nil for a new contact.
 func (tx *Tx) endPortalSessions(old, c *registry.Contact) {
 	if old == nil || tx.FeatureLevel() < registry.LevelPortal || c != nil && tx.AddressKey(c) == tx.AddressKey(old) {
 		return

@@ -6,8 +6,9 @@ import (
 	"cadastre/registry"
 )
 
-// tablePremiumChanges: TLD, midnight before the changes → by how many entries the list of premium
-// names grew that day, in two's complement.
+// tablePremiumChanges maps a TLD and a day, given as the midnight at its start, to the number of
+// entries by which the list of premium names grew on that day. A negative number is stored in two's
+// complement.
 const tablePremiumChanges table = 0x45
 
 func premiumChangesKey(tld registry.DomainName, at time.Time) key {

@@ -6,24 +6,27 @@ import (
 	"cadastre/registry"
 )
 
-// From registry.LevelProposalLife on, open proposals are found without reading those that have
-// ended, and only the latter are ever forgotten.
+// From registry.LevelProposalLife on, these tables let open proposals be found without reading
+// those that have ended. Only ended proposals are ever deleted.
 const (
-	tableOpenProposal  table = 0xe8 // queue, number
-	tableProposalCount table = 0xe9 // whether a registrar, author → how many of its proposals are open
-	tableEndedProposal table = 0xea // the registrar if it is a request of one, place in the order of ending → number
+	tableOpenProposal table = 0xe8 // queue, number
+	// whether the author is a registrar, author → how many of the author's proposals are open
+	tableProposalCount table = 0xe9
+	// registrar (only for a registrar's request), position in the order of ending → number
+	tableEndedProposal table = 0xea
 )
 
 const counterEndedProposals = "ended-proposals"
 
-// maxEndedProposals is the number of ended proposals that are kept. The audit trail keeps what came
-// of older ones.
+// maxEndedProposals is the number of ended proposals that are kept. The outcome of older proposals
+// remains in the audit trail.
 const maxEndedProposals = 10_000
 
-// maxEndedRequests is that number for the reviewed requests of each registrar, which are counted apart.
+// maxEndedRequests is the number of reviewed requests that are kept for each registrar. They do not
+// count towards maxEndedProposals.
 const maxEndedRequests = 2000
 
-// ProposalQueue is a kind of open proposals. Stored.
+// ProposalQueue is a kind of open proposals. Its values are stored on disk.
 type ProposalQueue uint8
 
 // The queues.
@@ -32,7 +35,8 @@ const (
 	QueueOfStaff ProposalQueue = 1
 	// QueueOfRegistrars has registrars' changes that wait for review.
 	QueueOfRegistrars ProposalQueue = 2
-	// QueueOfUnsettled has what was done at once, and is neither confirmed nor undone.
+	// QueueOfUnsettled has the proposals that were carried out at once, and are neither confirmed
+	// nor undone yet.
 	QueueOfUnsettled ProposalQueue = 3
 )
 
@@ -111,7 +115,8 @@ func (tx *ReadTx) ProposalsAfter(after uint64, fn func(*registry.Proposal) bool)
 	})
 }
 
-// proposalCountKey keeps a registrar apart from an operator of the same name.
+// proposalCountKey returns the key of the count of open proposals by the author of p. A registrar
+// and an operator of the same name have different keys.
 func proposalCountKey(p *registry.Proposal) key {
 	kind := QueueOfStaff
 	if p.Group == registry.ApproveRegistration {
@@ -126,7 +131,8 @@ func (tx *ReadTx) OpenProposalsOfAuthor(p *registry.Proposal) uint64 {
 	return tx.uintOrZero(proposalCountKey(p), "count of proposals")
 }
 
-// requeueProposal follows a change of state. old is nil for a proposal that is in no index yet.
+// requeueProposal updates the queues and the author's count after the state of a proposal has
+// changed. old is nil for a proposal that is in no index yet.
 func (tx *Tx) requeueProposal(old, next *registry.Proposal) {
 	from := proposalQueue(old)
 	to := proposalQueue(next)
@@ -151,8 +157,9 @@ func (tx *Tx) requeueProposal(old, next *registry.Proposal) {
 	}
 }
 
-// keepEndedProposal notes that a proposal has ended, and forgets the one that ended longest ago if
-// there are too many, of all or of its author.
+// keepEndedProposal records that a proposal has ended, and deletes the proposal that ended longest
+// ago if too many are kept. If byAuthor is true, the proposal counts towards its author's
+// maxEndedRequests, and otherwise towards the common maxEndedProposals.
 func (tx *Tx) keepEndedProposal(p *registry.Proposal, byAuthor bool) {
 	prefix := tableEndedProposal.key()
 	counter := counterEndedProposals
@@ -174,8 +181,9 @@ func (tx *Tx) keepEndedProposal(p *registry.Proposal, byAuthor bool) {
 	}
 }
 
-// BeginProposalQueues indexes the proposals from below registry.LevelProposalLife, whose number was
-// bounded. Those that have ended keep the common bound, so that none is forgotten by the upgrade.
+// BeginProposalQueues indexes the proposals from below registry.LevelProposalLife, of which there
+// is a bounded number. The ended ones count towards the common maxEndedProposals, so that the
+// upgrade deletes none of them.
 func (tx *Tx) BeginProposalQueues() {
 	tx.EachProposal(func(p *registry.Proposal) bool {
 		if proposalQueue(p) == 0 {

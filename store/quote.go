@@ -34,7 +34,7 @@ type Quote struct {
 	Subject string
 	At      time.Time
 	By      string
-	// Texts are those of the record that quote the contact.
+	// Texts are the record's texts that quote the contact.
 	Texts []string
 	// Case is the id of the case for which the record was made, if it says so.
 	Case string
@@ -42,7 +42,8 @@ type Quote struct {
 	IsOfRequest bool
 	// isRelated reports whether the record is about the contact, or about something that named it.
 	isRelated func() bool
-	// cause is that of the change whose reason the record has, nil for other records.
+	// cause is the cause of a change if the record holds that change's reason. It is nil for other
+	// records.
 	cause *Cause
 }
 
@@ -55,7 +56,8 @@ type Redaction struct {
 	level  uint32
 }
 
-// HasLevel reports whether the cluster has the feature level from which on some text is redacted.
+// HasLevel reports whether the cluster has reached a feature level. Some texts are redacted only
+// from a certain level on.
 func (r *Redaction) HasLevel(level uint32) bool { return r.level >= level }
 
 // Words replaces each personal value in a text.
@@ -70,8 +72,8 @@ func (r *Redaction) Words(text *string) {
 	}
 }
 
-// Whole replaces all of a text that has a personal value. It is for copies of registration data,
-// which may hold more in other spellings, and for texts that must not grow.
+// Whole replaces the entire text if it contains a personal value. It is for copies of registration
+// data, which may hold more personal data in other spellings, and for texts that must not grow.
 func (r *Redaction) Whole(text *string) {
 	if r.values.Redact(*text) != *text {
 		r.texts = append(r.texts, *text)
@@ -104,27 +106,28 @@ type search struct {
 	tx   *ReadTx
 	id   registry.ContactID
 	roid registry.ROID
-	// since is when the contact was made, and containsID is set while it exists. At other times its id
-	// may be another contact's.
+	// since is when the contact was made, and containsID is true while the contact exists. At other
+	// times, the id may belong to another contact.
 	since      time.Time
 	containsID bool
 	values     *registry.PersonalValues
-	// isWide adds the cases and textTables, which are read from end to end.
+	// isWide extends the search to the cases and to textTables, which are read from end to end.
 	isWide bool
-	// isWhole has the notes about the contact count whatever they say.
+	// isWhole makes every note about the contact a match, whatever the note says.
 	isWhole bool
-	// closed is set in the search for what a case has kept.
+	// closed is set in the search for the texts that a case has kept from an erasure until it
+	// closed.
 	closed    *closedCase
 	level     uint32
 	proposals RedactProposal
-	// Either write or report is set.
+	// Either write or report is set: write to rewrite the records, and report to list them.
 	write  *Tx
 	report func(*Quote) bool
 	budget *int
 }
 
-// newSearch returns a search for the contact, still without values. Its id is empty if there never
-// was such a contact.
+// newSearch returns a search for the contact, still without values to search for. The search's id
+// is empty if there never was such a contact.
 func (tx *ReadTx) newSearch(roid registry.ROID, proposals RedactProposal, budget *int) *search {
 	s := &search{tx: tx, roid: roid, values: registry.NewPersonalValues(tx.FeatureLevel()), level: tx.FeatureLevel(), proposals: proposals, budget: budget}
 	if first := tx.FirstVersionOf(roid); first != nil && first.Kind == registry.KindContact {
@@ -136,14 +139,16 @@ func (tx *ReadTx) newSearch(roid registry.ROID, proposals RedactProposal, budget
 	return s
 }
 
-// searchProgress is where a search goes on: at a row of a part of a subject of a stage. Stored.
+// searchProgress is the position at which a search continues. A search consists of stages, a stage
+// of subjects, a subject of parts (see searchPart), and a part of rows. The position is stored on
+// disk.
 type searchProgress struct {
 	stage, part  uint8
 	subject, row string
 }
 
-// The stages of a search, by where their subjects come from. A name that stops using the contact
-// meanwhile moves to a later stage.
+// The stages of a search, named after where their subjects come from. A name that stops using the
+// contact during the search moves to a later stage.
 const (
 	stageContact = iota
 	stageUsers
@@ -159,8 +164,8 @@ const (
 // the position at which to go on.
 type searchPart func(from string) (next string, isDone bool)
 
-// EachQuote calls fn for the records that an erasure of the contact would change, until it returns false.
-// isOwn reports which other contacts are the same person's.
+// EachQuote calls fn for the records that an erasure of the contact would change, until fn returns
+// false. isOwn reports whether another contact belongs to the same person.
 func (tx *ReadTx) EachQuote(roid registry.ROID, isOwn func(registry.ContactID) bool, proposals RedactProposal, fn func(*Quote) bool) {
 	budget := int(^uint(0) >> 1)
 	s := tx.newSearch(roid, proposals, &budget)
@@ -176,7 +181,8 @@ func (tx *ReadTx) EachQuote(roid registry.ROID, isOwn func(registry.ContactID) b
 	s.run(&searchProgress{})
 }
 
-// share has the values that other people's contacts have no longer say whom a text is about.
+// share marks the values that other people's contacts have too, so that such a value alone no
+// longer shows whom a text is about. isOwn reports whether a contact belongs to the same person.
 func (s *search) share(isOwn func(registry.ContactID) bool) {
 	switch {
 	case s.level >= registry.LevelConfirmedErasure:
@@ -202,7 +208,8 @@ func eachOnce(fn func(*Quote) bool) func(*Quote) bool {
 	}
 }
 
-// run goes on until the budget ends, and reports whether the search is complete.
+// run continues the search from p until the budget is used up, and reports whether the search is
+// complete.
 func (s *search) run(p *searchProgress) bool {
 	for ; p.stage < stageEnd; p.stage, p.subject = p.stage+1, "" {
 		for {
@@ -231,8 +238,8 @@ func (s *search) run(p *searchProgress) bool {
 	return true
 }
 
-// subjectFrom returns the first subject of a stage from a position on: its position, and what is to
-// be searched for it.
+// subjectFrom returns the first subject of a stage at or after the position from. at is the
+// subject's position, and parts is what has to be searched for the subject.
 func (s *search) subjectFrom(stage uint8, from string) (at string, parts []searchPart, found bool) {
 	first := func(prefix key, partsOf func(rest, value []byte) []searchPart) {
 		*s.budget -= costScan
@@ -296,7 +303,7 @@ func (s *search) partsOfObject(name string, roid registry.ROID) []searchPart {
 func (s *search) partsOfVersions(roid registry.ROID, isRelated func() bool) []searchPart {
 	return []searchPart{
 		once(func() {
-			*s.budget -= costWrite // the row has all that its entry made
+			*s.budget -= costWrite // the row holds all first versions that its log entry made
 			if first := s.tx.firstVersion(roid); first != nil {
 				s.version(roid, first, isRelated)
 			}
@@ -309,16 +316,16 @@ func (s *search) partsOfVersions(roid registry.ROID, isRelated func() bool) []se
 
 func (s *search) partsOfCase(file *CaseFile) []searchPart {
 	isRelated := s.aboutCase(file)
-	// An open case about other names keeps its records. One about the contact's own names has not
-	// prevented the erasure, so it was closed then and a restore has brought it back.
-	// From registry.LevelKeptTexts on, takes notes what is kept.
+	// An open case about other names keeps its records. An open case about the contact's own names
+	// did not prevent the erasure, so the case was closed at that time and a restore has reopened
+	// it. From registry.LevelKeptTexts on, the method takes decides and records what is kept.
 	if s.write != nil && s.level < registry.LevelKeptTexts && file.ClosedAt.IsZero() && !isRelated() {
 		return nil
 	}
 	return append(s.partsOfVersions(CaseROID(file.ID), isRelated), once(func() { s.caseFile(file, isRelated) }))
 }
 
-// once makes a part of what takes one step.
+// once returns a searchPart that calls fn and is done in one step.
 func once(fn func()) searchPart {
 	return func(string) (string, bool) {
 		fn()
@@ -326,7 +333,7 @@ func once(fn func()) searchPart {
 	}
 }
 
-// rows makes a part of the rows whose keys begin with the prefix.
+// rows returns a searchPart that calls fn for the rows whose keys begin with the prefix.
 func (s *search) rows(prefix key, fn func(k key, value []byte)) searchPart {
 	return func(from string) (next string, isDone bool) {
 		isDone = true
@@ -349,10 +356,17 @@ func (s *search) rows(prefix key, fn func(k key, value []byte)) searchPart {
 
 func (s *search) redaction() *Redaction { return &Redaction{values: s.values, level: s.level} }
 
-// takes has the one rule for what is the person's, in her copy and in her erasure. A record that quotes her is
-// hers if it is about her contact, or about a name while she was its contact, or if it has a value that
-// only her contacts have. It reports whether the caller is to write the redacted record. An open case keeps
-// the last kind as it is until it closes, and so does one for which the change was made.
+// takes is the single rule for which records belong to the person, both for the copy of their data
+// and for their erasure. A record that quotes the person belongs to them if:
+//   - it is about their contact, or
+//   - it is about a name at a time when they were a contact of that name, or
+//   - it has a value that only their contacts have.
+//
+// An open case keeps a record of the last kind unchanged until the case closes. So does an open
+// case for which the recorded change was made.
+//
+// takes reports whether the caller is to write the redacted record. In a search that only reports,
+// it passes the record to s.report and returns false.
 func (s *search) takes(r *Redaction, q Quote, isAbout func() bool) bool {
 	if len(r.texts) == 0 || s.closed != nil && !s.closed.covers(s.tx, &q) {
 		return false
@@ -360,7 +374,8 @@ func (s *search) takes(r *Redaction, q Quote, isAbout func() bool) bool {
 	isRelated := func() bool {
 		return isAbout() && !s.isOfLaterRegistration(&q) && !s.isOfOtherHolder(&q) && !s.isOfOtherTime(&q)
 	}
-	// Nobody confirms what a retention period removes, and a registrar chooses the values, so it keeps to the contact's names.
+	// Nobody confirms what a retention period removes, and a registrar chooses the values, so a
+	// search for retention keeps to the contact's own names.
 	isIdentified := slices.ContainsFunc(r.texts, s.values.Identify) &&
 		(s.isWide || s.level >= registry.LevelConfirmedErasure && isAbout() && !s.isOfLaterRegistration(&q) && !s.isOfOtherHolder(&q))
 	if id := s.openCaseOf(q.cause); id != "" && (isIdentified || isRelated()) {
@@ -419,7 +434,8 @@ func (s *search) about(subject string) func() bool {
 	}
 }
 
-// neverRelated takes the place of about for the records that are never about a contact or its names.
+// neverRelated is passed instead of the result of search.about for records that are never about a
+// contact or its names.
 func neverRelated() bool { return false }
 
 // namesOtherThanContact reports whether an object of another kind has or had the name. Notes and

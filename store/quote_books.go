@@ -11,11 +11,12 @@ import (
 // An erasure changes no amount, date or reference in the books. It takes a person's values out of the
 // reason for a booking, unless an issued invoice or credit note prints that reason.
 
-// tableLedgerText lets a search pass over the many rows that have no reason.
+// tableLedgerText indexes the ledger rows that have a reason, so that a search can skip the many
+// rows that have none.
 const tableLedgerText table = 0x7d // number of a ledger row that has a text
 
-// TaskLedgerTexts indexes the rows from before registry.LevelAllTexts. Its cursor is the key in
-// tablePostings, without the table, from which on they are left.
+// TaskLedgerTexts indexes the ledger rows from before registry.LevelAllTexts. Its cursor is the
+// first key in tablePostings that is not indexed yet, without the byte of the table.
 const TaskLedgerTexts TaskKind = 118
 
 // ledgerTextsBudget is how many ledger rows one tick indexes: some milliseconds' worth.
@@ -27,14 +28,14 @@ func (tx *Tx) indexLedgerText(row *LedgerRow) {
 	}
 }
 
-// BeginLedgerTexts has ticks index the rows that the ledger has by now.
+// BeginLedgerTexts starts the task with which ticks index the ledger rows that exist so far.
 func (tx *Tx) BeginLedgerTexts() {
 	if tx.LedgerLength() > 0 {
 		tx.PutTask(TaskLedgerTexts, "", "")
 	}
 }
 
-// BackfillLedgerTexts does one step of that.
+// BackfillLedgerTexts does one step of TaskLedgerTexts.
 func (tx *Tx) BackfillLedgerTexts() {
 	cursor, found := tx.Task(TaskLedgerTexts, "")
 	if !found {
@@ -61,8 +62,8 @@ func (tx *Tx) BackfillLedgerTexts() {
 	tx.PutTask(TaskLedgerTexts, "", next)
 }
 
-// unindexedPostings covers the rows that the index does not have yet. It must come before the search
-// of the index, which gets those that it passes over.
+// unindexedPostings searches the ledger rows that tableLedgerText does not have yet. It must run
+// before the search of that index, which covers the rows that unindexedPostings skips.
 func (s *search) unindexedPostings(from string) (next string, isDone bool) {
 	cursor, found := s.tx.Task(TaskLedgerTexts, "")
 	if !found {
@@ -71,7 +72,8 @@ func (s *search) unindexedPostings(from string) (next string, isDone bool) {
 	return s.rows(tablePostings.key(), s.postings)(max(from, cursor))
 }
 
-// indexedPostings finds no postings for a row of the present entry, which is later than the erasure.
+// indexedPostings searches the postings to which a row of tableLedgerText points. It finds no
+// postings for a row of the current log entry, but such a row is later than the erasure.
 func (s *search) indexedPostings(k key, _ []byte) {
 	var postings storedRow
 	*s.budget -= costScan
@@ -102,7 +104,8 @@ func (s *search) booking(row *LedgerRow) bool {
 	redacted := row.Text
 	r.Words(&redacted)
 	registrar, _ := row.Registrar()
-	// A row with an invoice has the text of its credit note, which is found by itself.
+	// A row with an invoice has the text of its credit note, and the search finds the credit note
+	// separately.
 	if row.Invoice != "" || !s.takes(r, Quote{Kind: QuoteBooking, Subject: string(registrar), At: row.At}, neverRelated) {
 		return false
 	}
@@ -137,8 +140,8 @@ func (s *search) creditNote(_ key, value []byte) {
 	}
 }
 
-// waitingPayment changes nothing: staff need the payer to assign or return the money, and either
-// decision removes the texts.
+// waitingPayment searches a bank payment that waits for staff, but does not change it. Staff need
+// the payer to assign or return the money, and either decision removes the texts.
 func (s *search) waitingPayment(k key, _ []byte) {
 	payment, found := s.tx.BankPayment(decodeUint("waiting payment", k[1:]))
 	if !found {

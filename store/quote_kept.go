@@ -8,11 +8,13 @@ import (
 	"cadastre/registry/idn/unicode15"
 )
 
-// An open case keeps its texts from an erasure. The erasure destroys the versions whose values would
-// find those texts again, so it notes the values that they quote, and no others. When the case
-// closes, ticks search for these values and then delete the note.
+// The texts of an open case are exempt from an erasure. The erasure destroys the contact's
+// versions, whose values would be needed to find those texts again. It therefore records the values
+// that the texts quote, and no others. When the case closes, ticks search for these values and then
+// delete the record of them.
 
-// tableKeptValues holds nothing that the records of the case do not hold as well.
+// tableKeptValues holds the values that the texts of an open case quote. It holds nothing that the
+// records of the case do not hold as well.
 const tableKeptValues table = 0x7e // open case, ROID of an erased contact → keptValues
 
 // TaskKeptTexts erases what a closed case has kept. Its subject is the case, its cursor a keptTextsJob.
@@ -21,7 +23,7 @@ const TaskKeptTexts TaskKind = 119
 // keptValues are the values of one erased contact that the texts of one case quote.
 type keptValues struct {
 	terms []registry.PersonalTerm
-	// until is when the erasure last passed over such a text.
+	// until is when the erasure last skipped such a text.
 	until time.Time
 }
 
@@ -34,7 +36,8 @@ func keptValuesFields(f *fields, kept *keptValues) {
 }
 
 type keptTextsJob struct {
-	// closedIn is the entry that closed the case, and contact the one that is being searched for.
+	// closedIn is the log entry that closed the case, and contact is the contact that is being
+	// searched for.
 	closedIn uint64
 	contact  registry.ROID
 	search   searchProgress
@@ -55,14 +58,16 @@ type closedCase struct {
 	until time.Time
 }
 
-// covers reports whether a record belongs to the case or was there at the erasure, as those of a name
-// that has left the case were. Other records may be about the person's later dealings.
+// covers reports whether a record belongs to the case, or already existed at the erasure. The
+// second condition covers the records of a name that has since left the case. Other records may be
+// about the person's later dealings.
 func (c *closedCase) covers(tx *ReadTx, q *Quote) bool {
 	return !q.At.After(c.until) || q.Subject == c.id || tx.HasCaseName(c.id, registry.DomainName(unicode15.Lower(q.Subject)))
 }
 
-// OpenCaseAbout returns an open case that has the id or the name, or that forbids the erasure of a contact
-// which has had the id. It returns nil if there is none.
+// OpenCaseAbout returns an open case about subject, or nil if there is none. subject may be the id
+// of the case, a name in the case, or a present or former id of a contact whose erasure the case
+// forbids.
 func (tx *ReadTx) OpenCaseAbout(subject string) *CaseFile {
 	if subject == "" {
 		return nil
@@ -97,8 +102,9 @@ func (tx *ReadTx) caseThatKeeps(subject string) (id string, isKept bool) {
 	return "", false
 }
 
-// openCaseOf returns the id of the open case for which a change was made, "" if there is none. A case about
-// the contact's own names keeps nothing: only a restore can bring it back after the erasure.
+// openCaseOf returns the id of the open case for which a change was made, or "" if there is none. A
+// case about the contact's own names keeps nothing, because such a case can be open after the
+// erasure only if a restore has brought it back.
 func (s *search) openCaseOf(cause *Cause) string {
 	if cause == nil || s.write == nil || s.level < registry.LevelKeptTexts {
 		return ""
@@ -111,7 +117,7 @@ func (s *search) openCaseOf(cause *Cause) string {
 	return ""
 }
 
-// keepFor notes the values in texts that stay as they are until the case closes.
+// keepFor records the personal values in texts, which stay as they are until the case closes.
 func (s *search) keepFor(caseID string, texts []string) {
 	k := tableKeptValues.key().str(caseID).tail(string(s.roid))
 	value, _ := s.tx.get(k)
@@ -133,14 +139,15 @@ func (s *search) keepFor(caseID string, texts []string) {
 	s.leave(LeftInCase, caseID)
 }
 
-// beginKeptTexts has ticks erase what a case that closes now has kept.
+// beginKeptTexts starts TaskKeptTexts for a case that is closing, if the case has kept any texts
+// from an erasure.
 func (tx *Tx) beginKeptTexts(caseID string) {
 	if tx.anyRow(tableKeptValues.key().str(caseID)) {
 		tx.PutTask(TaskKeptTexts, caseID, string(writeRow(&keptTextsJob{closedIn: tx.at.Index}, keptTextsJobFields)))
 	}
 }
 
-// ContinueKeptTexts does about as much of that work as reading budget rows.
+// ContinueKeptTexts continues TaskKeptTexts with about as much work as reading budget rows.
 func (tx *Tx) ContinueKeptTexts(budget int, proposals RedactProposal) {
 	task, found := tx.FirstTask(TaskKeptTexts)
 	if !found {
@@ -174,8 +181,9 @@ func (tx *Tx) ContinueKeptTexts(budget int, proposals RedactProposal) {
 	tx.PutTask(TaskKeptTexts, task.Subject, string(writeRow(&job, keptTextsJobFields)))
 }
 
-// firstKeptValues returns the first contact whose values the case has kept, "" if there is none. They include those
-// of the person's other contacts, because a text no longer says whom it is about once the shared value is erased.
+// firstKeptValues returns the first contact whose values the case has kept, or "" if there is none.
+// kept includes the values of the same person's other contacts, because a text no longer says whom
+// it is about once the value that the contacts share is erased.
 func (tx *ReadTx) firstKeptValues(caseID string) (contact registry.ROID, kept keptValues) {
 	isShared := func(term registry.PersonalTerm) bool {
 		return term.Identifies != "" && slices.Contains(kept.terms, term)

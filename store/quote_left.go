@@ -10,7 +10,7 @@ import (
 // tableLeft says where erasures have had to leave personal data.
 const tableLeft table = 0x7f // ROID of an erased contact, LeftKind, id
 
-// LeftKind is a kind of record that keeps its texts from an erasure. The values are stored.
+// LeftKind is a kind of record whose texts an erasure has to leave. The values are stored on disk.
 type LeftKind string
 
 // The kinds.
@@ -19,18 +19,20 @@ const (
 	LeftInCase LeftKind = "case"
 	// LeftInPayment lasts until staff assign or dismiss the payment.
 	LeftInPayment LeftKind = "bank payment"
-	// LeftInInvoice lasts, because an issued invoice or credit note never changes. That of a direct
-	// customer lasts until DirectSale.KeepUntil.
+	// LeftInInvoice is permanent, because an issued invoice or credit note never changes. For a
+	// direct customer's document, it lasts until DirectSale.KeepUntil.
 	LeftInInvoice LeftKind = "invoice"
 )
 
-// maxLeftListed keeps the list of erasures short. A last entry says that there are more.
+// maxLeftListed bounds the records that LeftOf names, to keep the list of erasures short. If there
+// are more, a last entry says so.
 const maxLeftListed = 20
 
 func leftKey(contact registry.ROID, kind LeftKind, id string) key {
 	return tableLeft.key().str(string(contact)).str(string(kind)).tail(id)
 }
 
+// leave records in tableLeft that the record with the id still quotes the contact.
 func (s *search) leave(kind LeftKind, id string) { s.write.set(leftKey(s.roid, kind, id), nil) }
 
 // LeftOf names the records that still quote an erased contact, such as "case C-1". It does not give

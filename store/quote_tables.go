@@ -106,7 +106,8 @@ func (s *search) disclosure(k key, value []byte) {
 		r.Whole(&entry.Requester)
 	}
 	subject := entry.Key
-	if s.values.Identify(subject) && !s.about(subject)() { // what was searched for, and no name or id
+	// the key is what somebody searched for, and not a name or id
+	if s.values.Identify(subject) && !s.about(subject)() {
 		r.Whole(&entry.Key)
 	}
 	if s.takes(r, Quote{Kind: QuoteDisclosure, Subject: subject, At: entry.At, By: entry.Requester, IsOfRequest: entry.Via == registry.ViaRequest},
@@ -144,7 +145,8 @@ func (s *search) registrarMove(k key, value []byte) {
 	}
 }
 
-// portalRequest covers the reason for a refusal. The person's own requests are deleted as a whole.
+// portalRequest searches the reason for which a request was refused. The person's own requests are
+// deleted as a whole.
 func (s *search) portalRequest(k key, value []byte) {
 	request := readValue("request on the site", value, portalRequestFields)
 	r := s.redaction()
@@ -157,7 +159,8 @@ func (s *search) portalRequest(k key, value []byte) {
 
 func (s *search) indexedReasons(k key, _ []byte) { s.reasons(decodeUint("reason", k[len(k)-8:])) }
 
-// reasons covers what an entry recorded beside its versions, such as the decision on a proposal.
+// reasons searches what a log entry recorded beside its versions, such as the decision on a
+// proposal.
 func (s *search) reasons(index uint64) {
 	k := tableChanges.key().uint(index)
 	entry := s.tx.changesOfEntry(index)
@@ -179,7 +182,8 @@ func (s *search) reasons(index uint64) {
 	}
 }
 
-// caseOfProposal returns the case that a proposal cites, which only reports need.
+// caseOfProposal returns the case that a proposal cites. Only a search that reports needs the case,
+// so a search that writes gets "".
 func (s *search) caseOfProposal(number uint64) string {
 	if s.write != nil || s.proposals == nil {
 		return ""
@@ -191,8 +195,8 @@ func (s *search) caseOfProposal(number uint64) string {
 	return r.Case
 }
 
-// subjectOf returns what a change is about. A decision names only its proposal, which may be
-// forgotten by now; then the objects that it changed have to tell.
+// subjectOf returns what a change is about. A decision names only its proposal, which may have been
+// deleted since. In that case the subject is taken from the objects that the decision changed.
 func (s *search) subjectOf(c *Change, ofEntry []Change) string {
 	if c.Key != "" {
 		return s.tx.subjectOfReason(c)
@@ -258,8 +262,8 @@ func (s *search) version(roid registry.ROID, v *Version, isRelated func() bool) 
 	}
 }
 
-// replaceReason gives the other versions that an entry made for the same reason the redacted one:
-// those of hosts that followed a domain, for example.
+// replaceReason puts the redacted reason into the other versions that a log entry made for the same
+// reason, for example the versions of hosts that followed a domain.
 func (s *search) replaceReason(index uint64, reason, redacted string) {
 	replace := func(roid registry.ROID, v *Version) bool {
 		*s.budget--
@@ -322,7 +326,7 @@ func (r *Redaction) application(a *registry.Application) {
 	}
 }
 
-// waitingCommand covers the transaction id of a command that waits for staff.
+// waitingCommand redacts the transaction id of a command that waits for staff.
 func (r *Redaction) waitingCommand(d *registry.Domain) {
 	if d.Pending != nil && r.HasLevel(registry.LevelAllTexts) {
 		r.Whole(&d.Pending.Action.CLTRID)

@@ -21,7 +21,7 @@ func (s *search) markContent(k key, value []byte) {
 	}
 }
 
-// markOf is markContent for an application that may have none.
+// markOf calls markContent for the mark of an application, if the application has a mark.
 func (s *search) markOf(application string) {
 	k := tableMarkContent.key().tail(application)
 	if value, found := s.tx.get(k); found {
@@ -40,8 +40,8 @@ func withoutEntities(document string) string {
 	return strings.NewReplacer("&amp;", "&", "&lt;", "<", "&gt;", ">", "&quot;", `"`, "&apos;", "'").Replace(document)
 }
 
-// notices redacts the ids of claims notices. Those of the clearinghouse are numbers; those of other
-// validators are free text.
+// notices redacts the ids of claims notices. The ids of the Trademark Clearinghouse are numbers and
+// stay, but the ids of other validators are free text.
 func (r *Redaction) notices(d *registry.Domain) {
 	for i := range d.ClaimsNotices {
 		if n := &d.ClaimsNotices[i]; !n.IsOfClearinghouse() {
@@ -51,8 +51,8 @@ func (r *Redaction) notices(d *registry.Domain) {
 	}
 }
 
-// noticesOf redacts the notices and the waiting command of a registered domain. Its
-// versions are searched apart from that.
+// noticesOf redacts the claims notices and the waiting command of a registered domain. The domain's
+// versions are searched separately.
 func (s *search) noticesOf(name string, roid registry.ROID) {
 	d, found := s.tx.Domain(registry.DomainName(name))
 	if !found || d.ROID != roid {

@@ -27,7 +27,8 @@ func OpenReadOnly(baseDir string, sizes Sizes) (*Store, error) {
 	return OpenSized(InMemory, sizes)
 }
 
-// unlockedFS leaves the lock of the database to the node.
+// unlockedFS is a file system whose Lock does nothing, which leaves the lock of the database to the
+// node.
 type unlockedFS struct{ vfs.FS }
 
 func (unlockedFS) Lock(string) (io.Closer, error) { return io.NopCloser(nil), nil }

@@ -1,8 +1,8 @@
 package store
 
-// tableRefusalText has this node's texts for the commands that an entry refused: entry → Words.
-// Other programs may put it in other words, so that no rule reads it and no hash covers it. A row
-// goes with that of the entry in tableResults.
+// tableRefusalText maps a log entry to this node's texts for the commands that the entry refused.
+// Other builds of the program may word a refusal differently, so no rule reads the table and no
+// hash covers it. A row is deleted together with the entry's row in tableResults.
 const tableRefusalText table = 0x02
 
 // isLocal reports whether the table's rows are a node's own and not part of the state hash.
@@ -47,7 +47,8 @@ func (tx *ReadTx) refusalText(index uint64, place int) []byte {
 	return nil
 }
 
-// purgeRefusalTexts removes the words for entries from the first on whose results are gone.
+// purgeRefusalTexts deletes the refusal texts of the log entries, from the index first on, whose
+// results have been deleted.
 func (tx *Tx) purgeRefusalTexts(first uint64) {
 	var indexes []uint64
 	tx.scan(tableRefusalText.key(), tableRefusalText.key().uint(first), func(rest, _ []byte) bool {

@@ -32,8 +32,8 @@ func (tx *ReadTx) NamesOfContact(tld registry.DomainName, id registry.ContactID)
 	return tx.counted(contactCountKey(tld, id))
 }
 
-// NamesOfRegistrant returns how many names under the TLD belong to the contacts that have this
-// one's identity number, or to the contact itself if it has none.
+// NamesOfRegistrant returns how many names under the TLD belong to the contacts that have the same
+// identity number as c, or to c alone if it has no identity number.
 func (tx *ReadTx) NamesOfRegistrant(tld registry.DomainName, c *registry.Contact) uint64 {
 	if c.Identity.IsZero() {
 		return tx.NamesOfContact(tld, c.ID)
@@ -62,7 +62,8 @@ func (tx *ReadTx) registrantCountKeys(d *registry.Domain) []key {
 	return keys
 }
 
-// countRegistrant counts a domain with its registrant; old or d is nil where there is none.
+// countRegistrant updates the registrants' counts of names for a change from old to d. old is nil
+// for a new domain, and d is nil for a removed one.
 func (tx *Tx) countRegistrant(old, d *registry.Domain) {
 	if old != nil && d != nil && old.Registrant == d.Registrant {
 		return
@@ -75,7 +76,8 @@ func (tx *Tx) countRegistrant(old, d *registry.Domain) {
 	}
 }
 
-// moveIdentityCounts counts the names of a contact with its new identity number.
+// moveIdentityCounts moves the names of a contact from the count of its old identity number to the
+// count of its new one.
 func (tx *Tx) moveIdentityCounts(old, c *registry.Contact) {
 	if old == nil || old.Identity == c.Identity {
 		return
@@ -113,8 +115,10 @@ func (tx *Tx) CountRegistrants(task Task, limit int) {
 	}
 }
 
-// registrantSumsAgree reports whether the counts are right, from a sum of hashes of their keys. It needs
-// no memory for registrants, and reads contacts in their order.
+// registrantSumsAgree reports whether the counts of names by registrant are right. It adds a hash
+// of the count's key for every name that should be counted, and subtracts it for every name that is
+// counted, so the sum must be zero. This needs no memory per registrant, and reads the contacts in
+// their stored order.
 func (c *counterCheck) registrantSumsAgree() bool {
 	seed := maphash.MakeSeed()
 	sum := uint64(0)
@@ -138,7 +142,8 @@ func (c *counterCheck) registrantSumsAgree() bool {
 	return sum == 0
 }
 
-// registrants counts the names of each registrant again.
+// registrants recounts the names of each registrant, and compares the results with the stored
+// counts.
 func (c *counterCheck) registrants() {
 	actual := map[string]uint64{}
 	for _, tld := range c.tx.TLDs() {
