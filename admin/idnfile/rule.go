@@ -41,7 +41,7 @@ func (c *compiler) namedRule(e *element, attribute string) (uint32, error) {
 	return node, nil
 }
 
-// node compiles a match operator and returns its index.
+// node compiles a match operator into a node of the ruleset, and returns the node's index.
 func (c *compiler) node(e *element) (index uint32, err error) {
 	n := idn.Node{Name: e.attribute("name")}
 	if n.Min, n.Max, err = parseCount(e); err != nil {
@@ -61,7 +61,9 @@ func (c *compiler) node(e *element) (index uint32, err error) {
 	case "choice":
 		n.Kind = idn.NodeChoice
 		n.Children, err = c.operands(e)
-	case "rule", "look-behind", "look-ahead": // the anchor ties what stands around it to its place
+	case "rule", "look-behind", "look-ahead":
+		// look-behind and look-ahead compile like a plain rule, because the anchor between them
+		// fixes where they match.
 		n.Children, err = c.operands(e)
 	default:
 		n.Kind = idn.NodeClass

@@ -10,23 +10,26 @@ import (
 	"cadastre/registry/idn"
 )
 
-// maxTags bounds the tags of one code point. ICANN's tables give it up to about five.
+// maxTags bounds the tags of one code point. In ICANN's tables a code point has up to about five.
 const maxTags = 32
 
 // compiler turns the elements of an RFC 7940 file into a ruleset.
 type compiler struct {
 	out *idn.Ruleset
-	// sources has the element of each entry.
+	// sources[i] is the element that defines out.Entries[i].
 	sources []*element
-	// codePoints are all that labels can have, in order. A class is a set of places in it.
+	// codePoints are all the code points that labels can have, sorted. A class is a bit set of
+	// indexes into this slice.
 	codePoints []rune
 	tagged     map[string][]rune
-	// classes has the named classes, and selections those of tags and properties.
+	// classes has the named classes. selections caches the classes that are made from a tag or a
+	// Unicode property.
 	classes, selections map[string]*big.Int
 	rules               map[string]uint32
-	// hasAnchor tells for each node whether it is a rule of context.
+	// hasAnchor tells for each node whether it is or contains an <anchor>, which makes it a context
+	// rule.
 	hasAnchor []bool
-	ranges    int // in all nodes
+	ranges    int // the number of ranges in all nodes
 	types     map[string]idn.Types
 }
 
@@ -83,7 +86,8 @@ func (c *compiler) readRepertoire(data *element) (err error) {
 	return nil
 }
 
-// completeEntry adds the context and the variants, which refer to rules.
+// completeEntry adds an entry's context rule and its variants. Both refer to rules, so they can be
+// read only after the rules.
 func (c *compiler) completeEntry(entry *idn.Entry, source *element) (err error) {
 	if entry.When, err = c.condition(source, "when"); err != nil {
 		return err
@@ -111,14 +115,15 @@ func (c *compiler) completeEntry(entry *idn.Entry, source *element) (err error) 
 	return nil
 }
 
-// isSwitchedOff reports whether a condition asks for the empty label, by which ICANN's tables mark
-// what is optional and not in use.
+// isSwitchedOff reports whether a condition matches only the empty label. ICANN's tables use such a
+// condition to mark what is optional and not in use.
 func (c *compiler) isSwitchedOff(when idn.Condition) bool {
 	return when.Rule != 0 && !when.IsNegated && slices.EqualFunc(c.out.Nodes[when.Rule-1].Children, []idn.NodeKind{idn.NodeStart, idn.NodeEnd},
 		func(child uint32, kind idn.NodeKind) bool { return c.out.Nodes[child].Kind == kind })
 }
 
-// condition reads an attribute that names a rule, or its negation.
+// condition reads an attribute that names a rule, or the negated form of that attribute, such as
+// "not-when" for "when".
 func (c *compiler) condition(e *element, attribute string) (idn.Condition, error) {
 	given, err := e.oneOf(attribute, "not-"+attribute)
 	if given == "" {

@@ -8,7 +8,7 @@ import (
 	"cadastre/registry/policy"
 )
 
-// AllocationToken is an allocation token without the token.
+// AllocationToken describes an allocation token, without the secret token itself.
 type AllocationToken struct {
 	ID              string `json:"id"`
 	SHA256          string `json:"sha256"`

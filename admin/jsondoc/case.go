@@ -6,7 +6,7 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-// Case is a case as JSON has it.
+// Case is the JSON form of a case.
 type Case struct {
 	ID       string   `json:"id"`
 	Type     string   `json:"type"`
@@ -37,7 +37,7 @@ func CaseOf(c *clusterpb.CaseFile) Case {
 	return d
 }
 
-// LeftOut is a name that did not go into a case, with the reason.
+// LeftOut is a name that could not be added to a case, with the reason.
 type LeftOut struct {
 	Name    string `json:"name"`
 	Message string `json:"message"`

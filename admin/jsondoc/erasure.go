@@ -32,8 +32,8 @@ func ErasureOf(r *clusterpb.ErasureRecord) Erasure {
 	}
 }
 
-// ErasureExtent returns how much of a contact an erasure removes. A node of an earlier release says
-// only whether the contact stays.
+// ErasureExtent returns how much of a contact an erasure removes. A node of an earlier release
+// reports only whether the contact stays, and the extent is then derived from that.
 func ErasureExtent(p *clusterpb.PlannedErasure) string {
 	if p.GetExtent() == "" && p.GetStays() {
 		return string(privacy.ErasesFormer)

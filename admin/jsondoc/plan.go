@@ -47,21 +47,22 @@ type PlanObject struct {
 	Left    []PlanRemark `json:"left" doc:"What stays as it is."`
 }
 
-// PlanChange is the change of one part. It has no values of contacts.
+// PlanChange is the change of one part of an object, such as its name servers. It never has the
+// values of a contact's data.
 type PlanChange struct {
 	Part string `json:"part"`
 	From string `json:"from,omitempty"`
 	To   string `json:"to,omitempty"`
 }
 
-// PlanRemark says why a part, or the whole object, stays.
+// PlanRemark says why a part of an object, or the whole object, stays unchanged.
 type PlanRemark struct {
 	Part    string `json:"part,omitempty"`
 	Why     string `json:"why" enum:"conflict,refused,locked,transferred,gone,erased,new,money,uncovered"`
 	Message string `json:"message"`
 }
 
-// PlanObjectsOf converts rows.
+// PlanObjectsOf converts the rows of a plan.
 func PlanObjectsOf(rows []*clusterpb.PlanRow) []PlanObject {
 	objects := make([]PlanObject, 0, len(rows))
 	for _, row := range rows {

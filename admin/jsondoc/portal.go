@@ -22,7 +22,7 @@ type PortalRequest struct {
 	CreatedAt string `json:"created_at"`
 	EndsAt    string `json:"ends_at,omitempty" doc:"When it lapses or is deleted."`
 	DecidedBy string `json:"decided_by,omitempty"`
-	// ContactROID tells the contact from a later one with the same id.
+	// ContactROID distinguishes the contact from a later contact with the same id.
 	ContactROID string `json:"contact_roid,omitempty" doc:"The ROID of the contact to erase. Its id may be another person's by now."`
 	// Person is left out of lists.
 	Person *RequestPerson `json:"person,omitempty" doc:"Only a single request has its personal data."`
@@ -40,7 +40,7 @@ type RequestPerson struct {
 	Reason       string   `json:"reason,omitempty" doc:"Why the request was refused."`
 }
 
-// PortalRequestOf returns a request as programs get it.
+// PortalRequestOf converts a request to its JSON form.
 func PortalRequestOf(r *clusterpb.PortalRequest) PortalRequest {
 	out := PortalRequest{
 		ID: r.GetId(), Kind: r.GetKind(), State: r.GetState(), Name: r.GetName(), Contact: r.GetContact(), Years: r.GetYears(), Currency: r.GetCurrency(),

@@ -6,7 +6,7 @@ import (
 	"cadastre/registry"
 )
 
-// Proposal is a proposal as JSON has it.
+// Proposal is the JSON form of a proposal.
 type Proposal struct {
 	Number    uint64 `json:"number"`
 	State     string `json:"state"`
@@ -18,7 +18,7 @@ type Proposal struct {
 	Details   string `json:"details"`
 	DecidedBy string `json:"decided_by"`
 	DecidedAt string `json:"decided_at"`
-	// Cause says why it failed or is void.
+	// Cause says why the proposal failed or is void.
 	Cause string `json:"cause,omitempty"`
 	// Obstacle says why an approval would be refused now, if a rule on labels is in its way.
 	Obstacle string `json:"obstacle,omitempty"`

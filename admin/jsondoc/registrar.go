@@ -24,7 +24,8 @@ type Registrar struct {
 	CreditLimit  string   `json:"credit_limit"`
 	LowBalance   string   `json:"low_balance"`
 	Certificates []string `json:"certificate_sha256"`
-	// PinsCertificates says that no other certificates admit it, none if there are none.
+	// PinsCertificates is true if the registrar can log in only with the listed Certificates. If
+	// that list is empty, no certificate admits it.
 	PinsCertificates bool     `json:"pins_certificates"`
 	Sources          []string `json:"sources"`
 	ThinTLDs         []string `json:"thin_tlds"`

@@ -15,7 +15,7 @@ type Secret struct {
 	ExpiresAt string `json:"expires_at,omitempty" format:"date-time"`
 }
 
-// SecretOf returns a secret as programs get it.
+// SecretOf converts the description of a secret to its JSON form.
 func SecretOf(s *clusterpb.Secret) Secret {
 	return Secret{
 		ID: s.GetId(), Kind: s.GetKind(), Holder: s.GetHolder(), Registrar: s.GetRegistrar(), Purpose: s.GetPurpose(),

@@ -1,12 +1,12 @@
-// Package jsondoc has the shapes in which programs get registry data: from the command line with
-// --json, and from the HTTP API. Their keys are kept from release to release.
+// Package jsondoc defines the JSON documents in which programs get registry data: from the command
+// line with --json, and from the HTTP API. Their keys do not change from release to release.
 //
 // Start with registrar.go.
 package jsondoc
 
 import "time"
 
-// Time writes Unix milliseconds by RFC 3339, and 0, which stands for never, as "".
+// Time formats Unix milliseconds as in RFC 3339. It returns "" for 0, which stands for never.
 func Time(ms int64) string {
 	if ms == 0 {
 		return ""

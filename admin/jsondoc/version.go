@@ -28,7 +28,7 @@ type Version struct {
 	Note      uint64 `json:"note,omitempty" doc:"The number of a note."`
 }
 
-// Fact is one thing that holds for an object.
+// Fact is one property of an object, as a name and a value.
 type Fact struct {
 	Name  string `json:"name"`
 	Value string `json:"value"`

@@ -8,7 +8,7 @@ import (
 	"cadastre/registry"
 )
 
-// Webhook is a webhook with how its deliveries stand.
+// Webhook is a webhook with the state of its deliveries.
 type Webhook struct {
 	Name         string            `json:"name"`
 	Registrar    string            `json:"registrar,omitempty" doc:"The owner; absent for a webhook of the staff."`
@@ -57,8 +57,8 @@ func WebhookOf(w *clusterpb.Webhook) *Webhook {
 	return doc
 }
 
-// LastTest returns the attempt at the test event that was ordered last, or nil if it is still to come
-// or has left the delivery log.
+// LastTest returns the delivery attempt for the most recently ordered test event. It returns nil if
+// that attempt is still to come, or is no longer in the delivery log.
 func (w *Webhook) LastTest() *WebhookDelivery {
 	at := slices.IndexFunc(w.Deliveries, func(d WebhookDelivery) bool { return d.EventType == events.TestType })
 	if at < 0 || w.TestWaits {

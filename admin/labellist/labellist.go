@@ -18,12 +18,13 @@ import (
 const (
 	// Batch is the number of labels in one command.
 	Batch = 500
-	// MaxNames bounds what one file may hold, which is read into memory.
+	// MaxNames bounds the labels in one file, because the whole file is read into memory.
 	MaxNames = 1000000
 )
 
-// Batches yields where the parts of so many labels begin and end. They are of equal size: a short
-// last one would pass below the number of rows from which a second person is asked.
+// Batches divides count labels into batches, and yields the start and end index of each. The
+// batches are of about equal size, because a short last batch could stay below the number of rows
+// from which a second person must approve.
 func Batches(count int) iter.Seq2[int, int] {
 	return func(yield func(from, to int) bool) {
 		batches := (count + Batch - 1) / Batch
@@ -43,7 +44,8 @@ var premiumColumns = []rowfile.Column{
 	{Name: "restore", Others: []string{"restoreprice"}, IsAmount: true},
 }
 
-// ReadPremium reads labels with their prices, and returns notes for the user; file is for messages.
+// ReadPremium reads labels with their prices. It also returns notes for the user. file is the
+// file's name, for use in messages.
 func ReadPremium(in io.Reader, file string, tld registry.DomainName, currency string) ([]*fsmpb.PremiumName, []string, error) {
 	rows, err := rowfile.NewReader(in, premiumColumns)
 	if err != nil {
@@ -98,7 +100,8 @@ func premiumOfRow(row []string, tld registry.DomainName, currency string) (*fsmp
 	}, nil
 }
 
-// ReadReserved reads labels, each once, and returns notes for the user; file is for messages.
+// ReadReserved reads labels, and returns them without duplicates. It also returns notes for the
+// user. file is the file's name, for use in messages.
 func ReadReserved(in io.Reader, file string, tld registry.DomainName) ([]string, []string, error) {
 	rows, err := rowfile.NewReader(in, []rowfile.Column{{Name: "label", Others: []string{"name", "domain", "domainname"}, IsWord: true}})
 	if err != nil {

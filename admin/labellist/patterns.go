@@ -8,7 +8,8 @@ import (
 )
 
 // CheckRoom refuses reserved labels with which the TLD would have too many patterns. The state
-// machine judges each batch alone, and would refuse a list only when part of it is loaded.
+// machine checks one batch at a time, so it would refuse such a list only after part of the list is
+// loaded.
 func CheckRoom(tld *registry.TLD, labels []string) error {
 	listed := map[string]bool{}
 	for _, pattern := range tld.ReservedPatterns {

@@ -1,5 +1,6 @@
-// Package plans is what the command line, the console and the API share of changes to many names:
-// how a plan is previewed and awaited, and the words for what it does.
+// Package plans has the code that the command line, the console and the API share for plans, which
+// are changes to many names. It previews a plan, waits for its end, and describes in words what it
+// does.
 //
 // Start with client.go.
 package plans
@@ -34,7 +35,7 @@ type Preview struct {
 	Warning string
 }
 
-// NewPreview asks what the action would do to the names, which an undo has none of.
+// NewPreview asks the service what the action would do to the names. For an undo, names is empty.
 func NewPreview(ctx context.Context, admin clusterpb.AdminClient, action *fsmpb.PlanAction, names []string) (*Preview, error) {
 	names = slices.Compact(slices.Sorted(slices.Values(names)))
 	if len(names) > registry.MaxPlanItems {
@@ -58,8 +59,9 @@ func NewPreview(ctx context.Context, admin clusterpb.AdminClient, action *fsmpb.
 	}
 }
 
-// Sample returns at most limit rows that go as planned, and as many of which something stays. An
-// undo's objects that need nothing are left out, since a repeated undo has little else.
+// Sample returns at most limit rows that go as planned, and at most limit rows of which something
+// stays unchanged. For an undo it leaves out the objects that need no change, since a repeated undo
+// consists mostly of them.
 func (p *Preview) Sample(limit int) (rows []*clusterpb.PlanRow) {
 	taken := map[bool]int{}
 	for _, row := range p.Rows {
@@ -88,7 +90,7 @@ func Get(ctx context.Context, admin clusterpb.AdminClient, number uint64) (*clus
 	return response.GetPlans()[0], nil
 }
 
-// Await returns a plan once it no longer runs. progress sees it meanwhile.
+// Await returns a plan once it no longer runs. Until then it calls progress with the plan's counts.
 func Await(ctx context.Context, admin clusterpb.AdminClient, number uint64, progress func(registry.PlanCounts)) (*clusterpb.Plan, error) {
 	for {
 		p, err := Get(ctx, admin, number)

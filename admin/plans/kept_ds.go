@@ -16,7 +16,8 @@ func KeepsFormerDS(d *registry.Domain, c *fsmpb.DomainServerSet) bool {
 		!slices.ContainsFunc(d.NameServerNames(), func(name registry.DomainName) bool { return slices.Contains(servers, string(name)) })
 }
 
-// FormerDSWarning warns of the names for which KeepsFormerDS holds, if there are any.
+// FormerDSWarning returns the warning about names for which KeepsFormerDS is true, or "" if there
+// are none.
 func FormerDSWarning(names []string) string {
 	return either(len(names) == 0, "", fmt.Sprintf("All name servers of %s%s are replaced, but the DS records stay. "+
 		"Unless the new servers sign with the same keys, validating resolvers fail: replace the DS records too, or remove them (--ds '').",

@@ -1,6 +1,7 @@
 package plans
 
-// HostsInWarning returns the first hosts of a list, as many as a warning names, followed by a mark if there are more.
+// HostsInWarning shortens a list of hosts to the number that a warning names, and appends "and
+// others" if it has left some out.
 func HostsInWarning(hosts []string) []string {
 	if len(hosts) <= maxNamesInWarning {
 		return hosts

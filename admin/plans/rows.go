@@ -12,7 +12,7 @@ import (
 	"cadastre/store"
 )
 
-// RowOf describes an item. A stored one comes without the other fields of tried.
+// RowOf describes an item of a plan. For an item of a stored plan, only tried.Item is set.
 func RowOf(tx *store.ReadTx, tried *core.Tried) *clusterpb.PlanRow {
 	row := &clusterpb.PlanRow{Item: tried.Item}
 	for _, remark := range tried.Item.GetRemarks() {
@@ -38,6 +38,7 @@ func changeOf(part, from, to string) *clusterpb.PlanChange {
 	return &clusterpb.PlanChange{Part: part, From: cmp.Or(from, "none"), To: cmp.Or(to, "none")}
 }
 
+// undoneChange describes what an undo does to one part of an object, such as its name servers.
 func undoneChange(tx *store.ReadTx, item *fsmpb.PlanItem, part *fsmpb.UndoPart) *clusterpb.PlanChange {
 	name := part.GetPart()
 	if core.IsVariantPart(part) {
@@ -68,7 +69,8 @@ func undoneChange(tx *store.ReadTx, item *fsmpb.PlanItem, part *fsmpb.UndoPart) 
 	return &clusterpb.PlanChange{Part: name}
 }
 
-// valueIn shows nothing of a contact.
+// valueIn returns the value of one part of an object in a version, as text. isShown is false for a
+// part whose value is not shown, which includes all parts of a contact.
 func valueIn(v *store.Version, part string) (value string, isShown bool) {
 	switch {
 	case v.Kind == registry.KindDomain:

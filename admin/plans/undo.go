@@ -13,15 +13,17 @@ import (
 
 const day = 24 * time.Hour
 
-// ParseUndo reads the choice of an undo. A time may also be a span before now, which is the registry's
-// time. A day or a minute that is given as the end is included.
+// ParseUndo builds the action that undoes an actor's changes between two times. Each time may also
+// be a span before now, where now is the registry's time. If until is a day or a minute, all of
+// that day or minute is included.
 func ParseUndo(actor, since, until string, now time.Time) (*fsmpb.PlanAction, error) {
 	sinceMs, _, sinceErr := parseTime("since", since, now)
 	_, untilMs, untilErr := parseTime("until", until, now)
 	return &fsmpb.PlanAction{Body: &fsmpb.PlanAction_Undo{Undo: &fsmpb.Undo{Actor: actor, SinceMs: sinceMs, UntilMs: untilMs}}}, cmp.Or(sinceErr, untilErr)
 }
 
-// parseTime returns the first and the last millisecond that a text stands for, 0 for an empty one.
+// parseTime returns the first and the last millisecond that a text stands for. Both are 0 for an
+// empty text.
 func parseTime(field, text string, now time.Time) (first, last int64, err error) {
 	if text == "" {
 		return 0, 0, nil
@@ -47,7 +49,7 @@ func parseTime(field, text string, now time.Time) (first, last int64, err error)
 	return max(at.UnixMilli(), 1), max(at.Add(length).UnixMilli()-1, 1), nil
 }
 
-// parseSpan returns 0 for a text that is no span.
+// parseSpan reads a span such as "2h" or "2d". It returns 0 for any other text.
 func parseSpan(text string) time.Duration {
 	number, isDays := strings.CutSuffix(text, "d")
 	if days, err := strconv.ParseUint(number, 10, 16); isDays && err == nil {

@@ -81,7 +81,7 @@ func KindText(item *fsmpb.PlanItem) string {
 // PartText names a part of an object.
 func PartText(part string) string { return strings.ReplaceAll(part, "_", " ") }
 
-// ChangesText has the changes of a row in one line.
+// ChangesText returns the changes of a row in one line.
 func ChangesText(row *clusterpb.PlanRow) string {
 	var parts []string
 	for _, c := range row.GetChanges() {
@@ -101,10 +101,10 @@ var reasons = map[string]string{
 	registry.LeftUncovered:   "an undo does not cover this",
 }
 
-// Reasons lists why something can stay.
+// Reasons lists the reasons for which a plan can leave something unchanged.
 func Reasons() []string { return append(slices.Sorted(maps.Keys(reasons)), registry.LeftRefused) }
 
-// ReasonsOf returns why something of a row stays.
+// ReasonsOf returns the reasons for which the plan leaves parts of a row unchanged.
 func ReasonsOf(row *clusterpb.PlanRow) (all []string) {
 	for _, remark := range row.GetItem().GetRemarks() {
 		if !slices.Contains(all, remark.GetWhy()) {
@@ -117,21 +117,25 @@ func ReasonsOf(row *clusterpb.PlanRow) (all []string) {
 // maxNamesInWarning bounds the names that a warning spells out.
 const maxNamesInWarning = 10
 
-// WarningText warns of the names that an undo takes out of the DNS, and of changes that it does not reach.
+// WarningText warns of the names that an undo takes out of the DNS (leaving), and of the changes
+// that its actor made shortly before the undone period. earlier is the number of those changes, and
+// firstMs is the time of the first.
 func WarningText(leaving []string, earlier uint64, firstMs int64) string {
 	text := fmt.Sprintf("This undo takes %d %s out of the DNS: %s%s. ", len(leaving), either(len(leaving) == 1, "name", "names"),
 		strings.Join(leaving[:min(len(leaving), maxNamesInWarning)], ", "), either(len(leaving) > maxNamesInWarning, " and others", ""))
 	return strings.TrimSpace(either(len(leaving) == 0, "", text) + earlierText(earlier, firstMs))
 }
 
-// earlierText warns of the changes that an undo's actor made shortly before its time, if there are any.
+// earlierText warns of the changes that an undo's actor made shortly before the undone period, if
+// there are any.
 func earlierText(count uint64, firstMs int64) string {
 	return either(count == 0, "",
 		fmt.Sprintf("The actor also made %d %s in the 24 hours before that time, the first at %s. This undo does not reach so far: check when the theft or mistake began.",
 			count, either(count == 1, "change", "changes"), instant(firstMs)))
 }
 
-// remarkText uses the words of a refusal where a preview has them. The state keeps only its code.
+// remarkText says why an item, or a part of it, stays unchanged. It uses the text of the refusal if
+// there is one. Only a preview has that text, because the state keeps just the refusal's code.
 func remarkText(item *fsmpb.PlanItem, remark *fsmpb.PlanRemark, refusal string) string {
 	text := remark.GetWhy() + ": " + cmp.Or(reasons[remark.GetWhy()], refusal, registry.Code(remark.GetCode()).String())
 	switch {
@@ -150,6 +154,7 @@ func remarkText(item *fsmpb.PlanItem, remark *fsmpb.PlanRemark, refusal string) 
 	}
 }
 
+// clause returns before followed by value, or "" if value is empty.
 func clause(before, value string) string { return either(value == "", "", before+value) }
 
 func either(condition bool, yes, no string) string {

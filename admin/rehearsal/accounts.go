@@ -10,7 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// addAccounts adds the accounts that the report lacks. Those that a change opens begin at zero.
+// addAccounts adds the accounts that the report lacks. An account that a tried change opens begins
+// with a balance of zero.
 func (r *run) addAccounts() {
 	r.view(func(tx *store.ReadTx) {
 		for _, registrar := range tx.Registrars() {
@@ -43,14 +44,15 @@ func (r *run) endDayOfAccounts() {
 			spendable, _ := tx.Spendable(registrar, account, money.Amount{})
 			a.CreditLimitMinor, a.LeastCoverMinor = account.CreditLimitMinor, money.Min(money.Of(a.LeastCoverMinor),
 				spendable.Minus(money.Of(account.CreditLimitMinor))).Minor()
-			if spendable.IsNegative() && a.OutOfCredit == "" && !registrar.House { // which needs no credit
+			// The house registrar needs no credit.
+			if spendable.IsNegative() && a.OutOfCredit == "" && !registrar.House {
 				a.OutOfCredit = calendar.Date(r.now)
 			}
 		}
 	})
 }
 
-// endAccounts reports those that run out of credit. Automatic renewals are charged all the same,
+// endAccounts reports the accounts that run out of credit. Automatic renewals are still charged,
 // but the registrar's own commands are refused from then on.
 func (r *run) endAccounts() {
 	for _, a := range r.report.Accounts {

@@ -15,12 +15,12 @@ import (
 	"cadastre/store"
 )
 
-// Certificate is one whose end the state does not know.
+// Certificate describes a certificate whose expiry is not recorded in the state.
 type Certificate struct {
 	Object    string
 	ExpiresAt time.Time
-	// NoticeDays is how soon after the start its end must be to need attention. A later end is routine,
-	// and only in the calendar.
+	// NoticeDays is the number of days after the start of the rehearsal within which an expiry
+	// needs attention. A later expiry is routine, and appears only in the calendar.
 	NoticeDays int
 	Fix        string
 }
@@ -28,7 +28,8 @@ type Certificate struct {
 // isAhead reports whether a time is within the days that are rehearsed.
 func (r *run) isAhead(at time.Time) bool { return at.After(r.report.From) && !at.After(r.report.Until) }
 
-// listEnds puts what ends by itself into the calendar.
+// listEnds adds the dates that pass by themselves to the calendar: the expiry of certificates,
+// tokens and grants, the reviews of cases, and the start of maintenance.
 func (r *run) listEnds() {
 	r.view(func(tx *store.ReadTx) {
 		r.listCertificates(tx)
@@ -51,14 +52,15 @@ func (r *run) listCertificates(tx *store.ReadTx) {
 	certificates := slices.Clone(r.job.Certificates)
 	_, authorities := tx.Trust()
 	for _, der := range authorities {
-		if ca, err := x509.ParseCertificate(der); err == nil { // the state machine admits no other
+		// The state machine admits only certificates that parse.
+		if ca, err := x509.ParseCertificate(der); err == nil {
 			certificates = append(certificates, Certificate{
 				Object: "CA " + ca.Subject.CommonName, ExpiresAt: ca.NotAfter, NoticeDays: MaxDays, Fix: "replace the CA before that day: cadastre ca rotate",
 			})
 		}
 	}
 	for _, c := range certificates {
-		at := c.ExpiresAt.Add(-r.lead) // certificates end by the machines' clocks
+		at := c.ExpiresAt.Add(-r.lead) // Certificates expire by the machines' clocks, so convert to registry time.
 		switch {
 		case !at.After(r.report.From):
 			r.find("", calendar.Date(r.report.From), calendar.KindCertificate, c.Object, "the certificate has expired", c.Fix)
@@ -98,7 +100,8 @@ func (r *run) listTokens(tx *store.ReadTx) {
 	}
 }
 
-// listPolicyDates puts the dates since start into the calendar, of the policies as they are now.
+// listPolicyDates adds to the calendar the dates between start and now at which prices, promotions
+// or launch phases change. It uses the policies as they are now.
 func (r *run) listPolicyDates(start time.Time) {
 	r.view(func(tx *store.ReadTx) {
 		for _, tld := range tx.TLDs() {
@@ -131,7 +134,7 @@ func (r *run) listPolicyDates(start time.Time) {
 // auctionsAtOnce bounds the auctions that are in memory.
 const auctionsAtOnce = 10_000
 
-// listAuctions puts the auctions into the calendar that end from now until the end of the day.
+// listAuctions adds to the calendar the auctions that end between now and end, the end of the day.
 func (r *run) listAuctions(end time.Time) {
 	r.view(func(tx *store.ReadTx) {
 		for _, z := range r.zones {
