@@ -42,7 +42,7 @@ func (r *Context) beginRekeying(old, next *registry.TLD) {
 	if cursor, _ := r.tx.Task(store.TaskVariantKeys, string(next.Name)); strings.HasPrefix(cursor, originsPhase) {
 		return // The task is still in its first phase, and rewrites the keys after that.
 	}
-	next, _ = r.tx.TLD(next.Name) // as it was stored, which keeps its compiled tables
+	next, _ = r.tx.TLD(next.Name) // The stored TLD keeps its compiled tables.
 	if stale := r.findStaleKeys(next, joinFields("", "", "")); stale.hasMore || len(stale.domains)+len(stale.released)+len(stale.reserved)+len(stale.inCases) > 0 {
 		r.tx.PutTask(store.TaskVariantKeys, string(next.Name), joinFields("", "", ""))
 	}
