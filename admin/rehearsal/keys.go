@@ -22,10 +22,11 @@ import (
 // keyIDBytes is the length of a key's id.
 const keyIDBytes = 16
 
-// Vault has the private keys of the stand-ins by id, in memory only.
+// Vault holds the private keys of the stand-in keys by id, in memory only. A stand-in key is a
+// newly made key that signs in place of a real key during the rehearsal.
 type Vault map[string]crypto.Signer
 
-// Enabled reports that it makes keys.
+// Enabled reports that the vault can make keys.
 func (Vault) Enabled() bool { return true }
 
 // Generate makes a key.
@@ -60,7 +61,8 @@ func errPrivateKeys() error {
 	return &registry.Error{Code: registry.CodeStatusProhibits, Reason: "a rehearsal signs only with stand-in keys"}
 }
 
-// Put refuses a real key: it would sign records of the future, which resolvers accept.
+// Put refuses to store a real key. The rehearsal would use it to sign records of the future, and
+// resolvers would accept those signatures.
 func (Vault) Put(*registry.ZoneKey, []byte) error { return errPrivateKeys() }
 
 // Private refuses to give a key away.
@@ -79,13 +81,14 @@ type knownKey struct {
 	// label is the real key tag, or "new 1" and so on for a key that does not exist yet.
 	label string
 	role  registry.KeyRole
-	tag   uint16 // of the stand-in
+	tag   uint16 // the tag of the stand-in key
 	state registry.KeyState
 }
 
 func (k *knownKey) String() string { return strings.ToUpper(k.role.String()) + " " + k.label }
 
-// replaceKeys gives each key a stand-in of its role and algorithm, which keeps its state and times.
+// replaceKeys replaces each key with a stand-in key of the same role and algorithm. The stand-in
+// keeps the state and the times of the real key.
 func (r *run) replaceKeys() {
 	var standIns []registry.ZoneKey
 	r.view(func(tx *store.ReadTx) {
@@ -117,7 +120,7 @@ func (r *run) replaceKeys() {
 	}
 }
 
-// listKeySteps puts the keys that are new, or in another state, into the calendar.
+// listKeySteps adds to the calendar the keys that are new or have changed their state.
 func (r *run) listKeySteps(tx *store.ReadTx, z *zoneWatch) {
 	steps := map[registry.KeyState]string{
 		registry.KeySigning: "begins to sign the zone", registry.KeyPublished: "is published", registry.KeyReady: "is ready for the parent",
@@ -143,7 +146,8 @@ func (r *run) listKeySteps(tx *store.ReadTx, z *zoneWatch) {
 	}
 }
 
-// withRealTags replaces the tags of stand-ins in a message of the keeper or the publisher.
+// withRealTags replaces the tags of stand-in keys in a message of the keeper or the publisher with
+// the labels by which the report names the keys.
 func (r *run) withRealTags(tld registry.DomainName, text string) string {
 	if r.zone(tld) == nil {
 		return text
@@ -159,7 +163,8 @@ func (r *run) withRealTags(tld registry.DomainName, text string) string {
 	})
 }
 
-// keyTimes returns when a key of the zone, or its parent, may next take a step.
+// keyTimes returns the times at which a key of the zone, or the zone's parent, may take its next
+// step.
 func (r *run) keyTimes(tx *store.ReadTx, z *zoneWatch) []time.Time {
 	tld, found := tx.TLD(z.name)
 	if !found || tld.Policy.Signing.Denial == registry.DenialNone {
@@ -179,8 +184,8 @@ func (r *run) keyTimes(tx *store.ReadTx, z *zoneWatch) []time.Time {
 	return times
 }
 
-// withStandInTag returns the arguments of a "key" command, with the stand-in's tag for a real one
-// that follows the TLD.
+// withStandInTag returns the arguments of a change. If it is a "key" command in which a real key
+// tag follows the TLD, that tag is replaced by the stand-in key's tag.
 func (r *run) withStandInTag(c *Change) []string {
 	args := slices.Clone(c.Args)
 	z := r.zone(c.TLD)

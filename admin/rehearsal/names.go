@@ -13,13 +13,13 @@ import (
 )
 
 const (
-	// fineStep is the step of the clock while so many names are due that the publication guard,
-	// which counts by the hour, could hold the zone.
+	// fineStep is the step of the clock while so many names are due that the publication guard
+	// could pause the zone. The guard counts the names that leave the zone per hour.
 	fineStep = 5 * time.Minute
-	// waveShare: a day is in the calendar if one in so many of a TLD's names is affected.
+	// A day is listed in the calendar if at least one in waveShare of a TLD's names is affected.
 	waveShare = 100
-	// purgeShare: it needs attention if one in so many names is purged by a change, or within
-	// purgeDays. The latter holds for TLDs of at least minNamesForPurge names.
+	// A purge needs attention if one in purgeShare of a TLD's names is purged by a tried change, or
+	// within purgeDays. The second rule applies only to TLDs with at least minNamesForPurge names.
 	purgeShare, purgeDays, minNamesForPurge = 10, 7, 100
 )
 
@@ -57,7 +57,8 @@ func (r *run) namesByTLD(tx *store.ReadTx) map[registry.DomainName]int64 {
 				counts[z.name] += int64(tx.NamesOf(z.name, registrar.ID))
 			}
 		}
-		tx.EachApplication(func(a *registry.Application) bool { // which those counts include
+		// The counts above include open applications, so subtract them.
+		tx.EachApplication(func(a *registry.Application) bool {
 			if !a.Status.IsFinal() {
 				counts[a.Domain.TLD]--
 			}
@@ -72,7 +73,8 @@ func (r *run) namesByTLD(tx *store.ReadTx) map[registry.DomainName]int64 {
 	return counts
 }
 
-// countChange makes a change, and adds to today's figures by how much it changes the TLDs and zones.
+// countChange calls change, and adds to today's figures the names that it has added, purged or
+// taken out of the zones.
 func (r *run) countChange(change func()) {
 	var names map[registry.DomainName]int64
 	delegations := map[registry.DomainName]int64{}
@@ -94,8 +96,9 @@ func (r *run) countChange(change func()) {
 	})
 }
 
-// stopForGuard returns the end of a step from start that is short enough for the publication guard to
-// count as it would if every name were published at its own time.
+// stopForGuard returns the end of a step that begins at start, and ends at end or earlier. The step
+// is short enough for the publication guard to count as it would if every name were published at
+// its own time.
 func (r *run) stopForGuard(tx *store.ReadTx, start, end time.Time) time.Time {
 	for _, stop := range []time.Time{end, earliest(end, start.Add(policy.PublicationWindow))} {
 		room := map[registry.DomainName]uint64{}
@@ -118,11 +121,11 @@ func (r *run) stopForGuard(tx *store.ReadTx, start, end time.Time) time.Time {
 	return earliest(end, start.Add(fineStep))
 }
 
-// readDue returns the names for which something is due until then.
+// readDue returns the names for which something is due between now and until.
 func (r *run) readDue(until time.Time) (due []dueName) {
 	from := r.now
 	if until.Equal(r.report.From) {
-		from = time.UnixMilli(0) // the copy may have been behind
+		from = time.UnixMilli(0) // The copied state may have work that was already overdue.
 	}
 	r.view(func(tx *store.ReadTx) {
 		tx.EachDueDomain(from, "", func(at time.Time, name registry.DomainName) bool {
@@ -206,7 +209,7 @@ func (r *run) endDayOfNames(z *zoneWatch) {
 	} {
 		switch {
 		case wave.count == 0 || wave.count*waveShare < f.NamesAtStart:
-		case z.examples[wave.event] == "": // a change did it
+		case z.examples[wave.event] == "": // There is no example if a tried change was the cause.
 			r.event(r.now, calendar.KindNames, f.TLD, "%s of %s", wave.text, counted(wave.count, "name"))
 		case wave.count == 1:
 			r.event(r.now, calendar.KindNames, f.TLD, "%s of %s", wave.text, z.examples[wave.event])
@@ -242,8 +245,8 @@ func (r *run) endNames() {
 	}
 }
 
-// comparePurges finds the day by which the changes have purged a tenth of a TLD's names that would
-// still be there without them.
+// comparePurges adds a finding for the day by which the changes have purged a tenth of a TLD's
+// names, counting only names that would still exist without the changes.
 func (r *run) comparePurges(without *calendar.Report) {
 	for _, z := range r.report.Zones {
 		other := without.Zone(z.TLD)

@@ -16,27 +16,29 @@ import (
 	"cadastre/zone/dnssec"
 )
 
-// parentAskedAfter is how soon the keeper asks a parent again for which a key waits.
+// parentAskedAfter is how soon the keeper asks a parent again while a key waits for that parent.
 const parentAskedAfter = 10 * time.Minute
 
-// parent stands in for the zone above a TLD, and for who runs it.
+// parent simulates the zone above a TLD, and the people who run that zone.
 type parent struct {
-	// pointsTo are the ids of the keys that it has DS records of, since changedAt.
+	// pointsTo are the ids of the keys for which the parent has had DS records since changedAt.
 	pointsTo  []string
 	changedAt time.Time
-	// wanted are those that it should point to instead, since wantedAt; nil if there is nothing to do.
+	// wanted are the ids of the keys that the parent should have pointed to instead since wantedAt.
+	// It is nil if there is nothing to do.
 	wanted    []string
 	wantedAt  time.Time
 	isStopped bool
 }
 
-// times returns when it acts, and when that is noticed.
+// times returns when the parent next acts, and when its last change is noticed.
 func (p *parent) times(delay, propagation time.Duration) []time.Time {
 	return []time.Time{p.wantedAt.Add(delay), p.changedAt.Add(parentAskedAfter), p.changedAt.Add(propagation)}
 }
 
-// entryKeys returns those of a zone's keys that the parent may point to and that fit, by the first
-// state that has any: a key that is ready takes the place of the active one.
+// entryKeys returns the keys that the parent may point to and for which fits is true. It returns
+// the ready keys if there are any, and otherwise the active keys, because a ready key takes the
+// place of the active key.
 func entryKeys(keys []registry.ZoneKey, fits func(*registry.ZoneKey) bool) (found []registry.ZoneKey) {
 	for _, state := range []registry.KeyState{registry.KeyReady, registry.KeyActive} {
 		for _, k := range keys {
@@ -66,7 +68,8 @@ func (z *zoneWatch) describeKeys(ids []string) string {
 	return strings.Join(names, " and ")
 }
 
-// beginParent has the parent point to the keys that the state says it does.
+// beginParent sets up the simulated parent with the DS records that the state says the real parent
+// has.
 func (r *run) beginParent(tx *store.ReadTx, z *zoneWatch, tld *registry.TLD) {
 	if _, isServedHere := tx.TLDOf(z.name); isServedHere || !tx.ZoneGuard(z.name).DSGoneAt.IsZero() {
 		return
@@ -118,8 +121,8 @@ func (r *run) tendParent(tx *store.ReadTx, z *zoneWatch, tld *registry.TLD) (act
 	return true
 }
 
-// confirmations returns what an operator sends once all servers of a parent that the keeper does not
-// ask point to a key.
+// confirmations returns the commands with which an operator confirms a key's DS record once all
+// servers of the parent have it. They are needed only if the keeper does not ask the parent itself.
 func (r *run) confirmations(tx *store.ReadTx, z *zoneWatch, tld *registry.TLD) (commands []*fsmpb.Command) {
 	if tld.Policy.Signing.ParentServer != "" || r.now.Before(z.parent.changedAt.Add(policy.Propagation(tld))) {
 		return nil
@@ -138,7 +141,7 @@ func (r *run) askParent(_ context.Context, _ string, tld *registry.TLD, _ []regi
 	return r.zone(tld.Name).parent.pointsTo, nil
 }
 
-// steerParent does what a script says of a parent.
+// steerParent carries out a script's action on the simulated parent of a zone.
 func (r *run) steerParent(c *Change) (err error) {
 	z := r.zone(c.TLD)
 	if z == nil {

@@ -1,6 +1,7 @@
-// Package rehearsal runs a copy of the state forward and reports what will happen. The state
-// machine, the publisher and the keeper of keys are the real ones. The clock, the private keys and
-// the parents of zones are stand-ins, and nothing that sends is started.
+// Package rehearsal runs a copy of the state forward in time and reports what will happen. The
+// state machine, the publisher and the keeper (which rolls DNSSEC keys) are the real ones. The
+// clock, the private keys and the parents of zones are simulated by stand-ins, and no service that
+// sends anything is started.
 //
 // Start with rehearsal.go.
 package rehearsal
@@ -35,16 +36,18 @@ const (
 
 // Job says what to rehearse.
 type Job struct {
-	// Dir holds the copy, as store.Open wants it. The copy is changed, and the caller removes it.
+	// Dir holds the copy of the state, in the layout that store.Open expects. The rehearsal changes
+	// the copy, and the caller removes it.
 	Dir string
-	// Source says for people what it is a copy of.
+	// Source tells people what the copy was made from.
 	Source string
 	Days   int
 	// ParentDelay is how long a parent takes to change its DS records.
 	ParentDelay time.Duration
-	// RenewalPercent of the names that expire in a TLD without auto_renew are renewed by their registrars.
+	// RenewalPercent is the share of the expiring names that registrars renew in a TLD without
+	// auto_renew.
 	RenewalPercent int
-	// Changes are tried, and the report compares that with a run without them.
+	// Changes are the changes to try. The report compares the outcome with a run without them.
 	Changes      []Change
 	Certificates []Certificate
 	Disks        []Disk
@@ -62,7 +65,7 @@ type Job struct {
 // Progress is how far a rehearsal has come.
 type Progress struct {
 	Step string
-	// Done and Total are days, of both runs if there are two.
+	// Done and Total count days. If there are two runs, they count the days of both.
 	Done, Total int
 }
 
@@ -70,11 +73,12 @@ type Progress struct {
 type Disk struct {
 	Node      string
 	FreeBytes uint64
-	// LowWaterBytes must stay free, and the log may grow by LogRoomBytes.
+	// LowWaterBytes is the space that must stay free. LogRoomBytes is how much the log may grow.
 	LowWaterBytes, LogRoomBytes uint64
 }
 
-// Run rehearses. It returns the error of ctx if that ends first.
+// Run carries out a rehearsal and returns its report. It returns the error of ctx if ctx ends
+// first.
 func Run(ctx context.Context, job *Job, newNode NewNode) (_ *calendar.Report, err error) {
 	if job.Days > MaxDays || job.Days < 0 || job.Days == 0 && job.Upgrade == nil {
 		return nil, fmt.Errorf("%d days cannot be rehearsed: give 1 to %d", job.Days, MaxDays)
@@ -136,7 +140,7 @@ func runWithout(ctx context.Context, job Job, dir string, newNode NewNode) (_ *c
 	return r.finish()
 }
 
-// finish puts the report in order.
+// finish sorts the events and findings by date and returns the report, or the run's error.
 func (r *run) finish() (*calendar.Report, error) {
 	if r.err != nil {
 		return nil, r.err

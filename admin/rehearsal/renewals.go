@@ -15,7 +15,8 @@ import (
 	"cadastre/store"
 )
 
-// ampleMinor is a fee and a credit limit that no renewal exceeds.
+// ampleMinor is an amount that no renewal exceeds. It serves as the accepted fee and as a credit
+// limit.
 const ampleMinor = 1 << 56
 
 // checkRenewalRate refuses a rate that would have no effect.
@@ -30,8 +31,8 @@ func (r *run) checkRenewalRate() {
 	})
 }
 
-// isRenewedAt reports whether a name is among the given percentage. The choice differs from year to
-// year, and is the same in the runs with and without changes.
+// isRenewedAt reports whether the name is among the given percentage of names that are renewed. The
+// choice differs from year to year, and is the same in the runs with and without changes.
 func (d *dueName) isRenewedAt(percent int) bool {
 	sum := sha256.Sum256(fmt.Append(nil, d.name, d.expiresAt.Year()))
 	return int(binary.BigEndian.Uint32(sum[:])%100) < percent
@@ -78,13 +79,14 @@ func (r *run) renew(due []dueName) {
 	}
 }
 
-// liftCreditLimit returns the command that puts the limit back, or nil if it could not be lifted.
+// liftCreditLimit raises a registrar's credit limit to ampleMinor. It returns the command that puts
+// the old limit back, or nil if the limit could not be lifted.
 func (r *run) liftCreditLimit(id registry.RegistrarID, currency string) (restore *fsmpb.Command) {
 	r.view(func(tx *store.ReadTx) {
 		registrar, _ := tx.Registrar(id)
 		account, found := registrar.Account(currency)
 		if currency == registrar.Currency {
-			currency = "" // which every feature level understands
+			currency = "" // Every feature level understands "" as the registrar's main currency.
 		}
 		if found {
 			restore = setCreditLimit(id, currency, account.CreditLimitMinor)

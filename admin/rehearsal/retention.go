@@ -12,8 +12,8 @@ type retentionLine struct {
 	count int64
 }
 
-// listRetention puts what the retention periods have deleted today into the calendar. They delete
-// something on most days, so each kind of data has one line for a month.
+// listRetention adds to the calendar what was deleted today because its retention period ended.
+// Something is deleted on most days, so each kind of data has only one line per month.
 func (r *run) listRetention() {
 	counts := r.store.TakeRetentionCounts()
 	date := calendar.Date(r.now)

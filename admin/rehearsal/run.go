@@ -24,14 +24,15 @@ import (
 )
 
 const (
-	// maxRounds bounds the turns of ticks and publications at one instant. A task over all names
-	// takes a turn for some thousands of them.
+	// maxRounds bounds the rounds of ticks and publications at one instant. A task over all names
+	// takes one round for every few thousand names.
 	maxRounds = 100_000
 	// maxCheckProblems bounds the problems of "cadastre check" that become findings.
 	maxCheckProblems = 50
 )
 
-// run is one pass over the days. Its first error stays in err, and makes all further steps do nothing.
+// run is one pass over the rehearsed days. Its first error stays in err, and makes all further
+// steps do nothing.
 type run struct {
 	ctx    context.Context
 	job    *Job
@@ -40,11 +41,12 @@ type run struct {
 	report *calendar.Report
 	err    error
 
-	// now is registry time. The leaders' time is ahead of it by lead, which only a manual clock
-	// makes other than zero.
+	// now is the registry time. The leader's time is ahead of it by lead, which is zero unless the
+	// clock is manual.
 	now  time.Time
 	lead time.Duration
-	// daysBefore and daysAfter are those of the other run.
+	// daysBefore and daysAfter are the days of the other run, if one comes before or after this
+	// run. They are used to report progress.
 	daysBefore, daysAfter int
 
 	node              Node
@@ -53,20 +55,21 @@ type run struct {
 	keeper            *publisher.Keeper
 	alarms, keyAlarms publisher.Alarms
 	zones             []*zoneWatch
-	changes           []Change // those still to come, the first first
+	changes           []Change // the changes still to come, in order of time
 	names             *csv.Writer
 	// logBytes is what was written to the log today.
 	logBytes int64
-	// found has the keys of the findings.
+	// found has the keys of the findings so far, so that none is reported twice.
 	found map[string]bool
-	// lastSeen has when the status last had a finding, by its subject.
+	// lastSeen has, for each subject, the time when "cadastre status" last had a finding about it.
 	lastSeen map[string]time.Time
 	// retention has the calendar's lines about retention, by month and kind of data.
 	retention map[string]retentionLine
 	// journalBytes is the size of the zones' journals at the start, and after each day.
 	journalBytes []uint64
 
-	// commitMu lets one of the commands that a change sends in parallel use the run at a time.
+	// commitMu serialises the commands that a change sends in parallel, so that only one uses the
+	// run at a time.
 	commitMu sync.Mutex
 }
 
@@ -108,7 +111,7 @@ func (r *run) live() {
 	r.addAccounts()
 	r.beginZones()
 	r.readStatus()
-	r.store.TakeRetentionCounts() // those of an upgrade's replay
+	r.store.TakeRetentionCounts() // Discard the counts from an upgrade's replay.
 	r.listEnds()
 	r.measureJournals()
 	r.measure()
@@ -125,7 +128,8 @@ func (r *run) live() {
 	r.report.Assumptions = r.assumptions()
 }
 
-// liveDay goes on to the last millisecond of a day, so that all that a step does has one date.
+// liveDay runs the day with the given number. It stops at the day's last millisecond, so that
+// everything that a step does has the same date.
 func (r *run) liveDay(number int) {
 	midnight := r.report.From.Truncate(day).AddDate(0, 0, number)
 	end := earliest(midnight.Add(day-time.Millisecond), r.report.Until)
@@ -175,7 +179,7 @@ func (r *run) nextStop(midnight, end time.Time) time.Time {
 	return end
 }
 
-// step moves the clock, and does all that can be done then.
+// step moves the clock forward to the given time, and does all that is due by then.
 func (r *run) step(to time.Time) {
 	due := r.readDue(to)
 	r.renew(due)
@@ -196,7 +200,7 @@ func (r *run) step(to time.Time) {
 func (r *run) settle() {
 	for range maxRounds {
 		r.tick()
-		// What stops these two shows in their alarms.
+		// The errors of the keeper and the publisher show in their alarms.
 		moved, _ := r.keeper.Step(r.ctx)
 		before := r.logBytes
 		_ = r.publisher.Settle(r.ctx)
@@ -215,8 +219,8 @@ func (r *run) settle() {
 	r.fail(fmt.Errorf("the work of %s does not end", r.now.Format(time.RFC3339)))
 }
 
-// tick lets the state machine do all that is due. Work that changes nothing waits for something
-// else, such as a publication.
+// tick lets the state machine do all that is due. It stops if a tick changes nothing, because the
+// remaining work then waits for something else, such as a publication.
 func (r *run) tick() {
 	var last []byte
 	for waits := true; r.goesOn(); {
@@ -231,7 +235,8 @@ func (r *run) tick() {
 	}
 }
 
-// apply applies a command, as an operator's unless it names its actor, and returns its refusal.
+// apply applies a command. If the command names no actor, it is applied as an operator's. A refusal
+// is returned as the error.
 func (r *run) apply(c *fsmpb.Command) (*fsmpb.Result, error) {
 	if r.err != nil {
 		return nil, r.err
@@ -273,7 +278,8 @@ func (r *run) fail(err error) {
 	}
 }
 
-// goesOn is for long walks over the state.
+// goesOn reports whether the run has neither failed nor been cancelled. Long walks over the state
+// call it.
 func (r *run) goesOn() bool {
 	r.fail(r.ctx.Err())
 	return r.err == nil
@@ -289,7 +295,8 @@ func (r *run) event(at time.Time, kind calendar.Kind, object, format string, arg
 	r.report.Events = append(r.report.Events, calendar.Event{Date: calendar.Date(at), Kind: kind, Object: object, Text: fmt.Sprintf(format, args...)})
 }
 
-// find adds a finding and returns it, unless there is one of that kind and object with the same key.
+// find adds a finding and returns it. If there already is a finding with the same key, kind and
+// object, it adds nothing and returns nil.
 func (r *run) find(key, date string, kind calendar.Kind, object, text, fix string) *calendar.Finding {
 	if key = fmt.Sprint(kind, "\x00", object, "\x00", key); !r.found[key] {
 		r.found[key] = true
@@ -299,7 +306,8 @@ func (r *run) find(key, date string, kind calendar.Kind, object, text, fix strin
 	return nil
 }
 
-// check runs "cadastre check", without the state hash: that follows from the writes, and reads all history.
+// check runs "cadastre check" and reports its problems as findings. It skips the state hash, which
+// follows from the writes and whose check reads all history.
 func (r *run) check() {
 	problems := 0
 	date := calendar.Date(r.now)
@@ -316,7 +324,7 @@ func (r *run) check() {
 	}
 }
 
-// zone returns the watch of a TLD, nil if there is none.
+// zone returns the zoneWatch of a TLD, or nil if there is none.
 func (r *run) zone(tld registry.DomainName) *zoneWatch {
 	for _, z := range r.zones {
 		if z.name == tld {

@@ -31,8 +31,8 @@ const (
 	commandTimeout = 2 * time.Hour
 )
 
-// What a rehearsal does without the command line: it applies the policy of --policy or of the console,
-// and plays the parents of zones.
+// These are the actions that a rehearsal carries out without the command line. It applies the
+// policy that comes from --policy or from the console, and it simulates the parents of zones.
 const (
 	actionPolicy       = "tld apply"
 	actionDSGone       = "key ds-gone"
@@ -46,8 +46,8 @@ var parentActions = []string{actionParentStop, actionParentResume, actionParentD
 
 // Commands is the program's command line.
 type Commands interface {
-	// Check finds the mistakes in a command that show without a registry. It returns the command's first
-	// argument, if there is one.
+	// Check finds those mistakes in a command that can be found without a registry. It returns the
+	// command's first argument, if there is one.
 	Check(ctx context.Context, args []string) (object string, err error)
 	// Run runs a command against the service.
 	Run(ctx context.Context, service clusterpb.AdminClient, args []string) error
@@ -57,7 +57,8 @@ var errNoTLD = errors.New("there is no such TLD")
 
 // Change is something that a rehearsal tries.
 type Change struct {
-	// At is when; if it is zero, AfterDays after the start.
+	// At is the time of the change. If it is zero, the change is made AfterDays days after the
+	// start.
 	At        time.Time
 	AfterDays int
 	// Text is the command, for the report.
@@ -72,7 +73,7 @@ type Change struct {
 	Object string
 }
 
-// PolicyChange returns the change that applies a policy document at the start. name says for people
+// PolicyChange returns the change that applies a policy document at the start. name tells people
 // where the document is from.
 func PolicyChange(name, text string) (Change, error) {
 	tld, err := document.Read(strings.NewReader(text), name)
@@ -135,8 +136,8 @@ func parseLine(ctx context.Context, line string, commands Commands) (c Change, e
 	return c, err
 }
 
-// splitWords returns the words before a comment, without their quotes and as they are written. Single
-// or double quotes keep spaces and # within a word.
+// splitWords splits a line into words, up to a comment. words has them without their quotes, and
+// written has them as they are written. Single or double quotes keep spaces and # within a word.
 func splitWords(line string) (words, written []string, err error) {
 	var word, raw []rune
 	var quote rune
@@ -237,7 +238,8 @@ func (r *run) runCommand(c *Change) error {
 	return err
 }
 
-// commit applies a command that the present change sends, and does the work that it may wait for.
+// commit applies a command that the current change sends, and then does the background work that
+// the change may wait for.
 func (r *run) commit(c *fsmpb.Command) (*fsmpb.Result, error) {
 	r.commitMu.Lock()
 	defer r.commitMu.Unlock()

@@ -23,11 +23,13 @@ func (r *run) measure() {
 	})
 }
 
-// countResigning counts the routine renewals of signatures in a span, and what they write to the log.
+// countResigning estimates how many signatures of a zone are routinely renewed during span, and how
+// many bytes that writes to the log. It adds both to the run's figures.
 func (r *run) countResigning(z *zoneWatch, span time.Duration) {
 	r.view(func(tx *store.ReadTx) {
 		if tld, found := tx.TLD(z.name); found {
-			// The signer spreads the ends of signatures over a further quarter of their validity.
+			// The signer spreads the expiry of signatures over a further quarter of their validity,
+			// which adds an eighth on average.
 			interval := policy.SignatureValidity(tld)/8*9 - policy.SignatureRefresh(tld)
 			share := float64(span) / float64(interval)
 			z.resigned += share * float64(z.signatures)
@@ -41,8 +43,9 @@ func (r *run) measureJournals() {
 	r.view(func(tx *store.ReadTx) { r.journalBytes = append(r.journalBytes, tx.JournalBytes()) })
 }
 
-// checkDisks finds the nodes whose free space falls below their low-water mark. It counts the largest
-// size that the journals have had, and a log that is cut only for its size.
+// checkDisks finds the nodes whose free space falls below their low-water mark. It counts the
+// largest size that the journals have had, and assumes that the log is truncated only when it
+// reaches its size limit.
 func (r *run) checkDisks() {
 	if r.err != nil {
 		return

@@ -27,15 +27,15 @@ type Copy struct {
 type Node interface {
 	// Admin is the service that the command line talks to.
 	Admin() clusterpb.AdminClient
-	// Findings returns those of "cadastre status" that follow from the state as it is now.
+	// Findings returns the findings of "cadastre status" that follow from the state as it is now.
 	Findings(ctx context.Context) ([]health.Finding, error)
 }
 
 // NewNode makes the stand-in node of a copy.
 type NewNode func(Copy) Node
 
-// falseAlerts would fire only because a rehearsal sends and fetches nothing, its registrars read
-// no messages, and its staff import no bank statements.
+// falseAlerts are the alerts that would fire only because a rehearsal sends and fetches nothing,
+// its registrars read no messages, and its staff import no bank statements.
 var falseAlerts = []string{
 	"CadastreWebhooksNotSent", "CadastreTrademarkListStale", "CadastreTrademarkReportsLate", "CadastrePollQueueUnread",
 	"CadastreNamesWaitForBooks",
@@ -57,8 +57,9 @@ func kindOf(f *health.Finding) calendar.Kind {
 	}
 }
 
-// quietTime is how long a finding must have been gone to be reported again, so that one which comes and
-// goes does not fill the report. Each hold of a zone is reported, because it needs a person.
+// quietTime is how long a finding must have been gone before it is reported again, so that a
+// finding that comes and goes does not fill the report. Every pause (hold) of a zone is reported,
+// because it needs a person.
 const quietTime = 7 * day
 
 // readStatus reports the findings of "cadastre status" that are new.
@@ -70,7 +71,7 @@ func (r *run) readStatus() {
 	r.fail(err)
 	before := maps.Clone(r.lastSeen) // several findings may have one subject
 	for _, f := range findings {
-		words := f.Text // without the figures and details, which change from day to day
+		words := f.Text // The subject leaves out the figures and details, which change from day to day.
 		if at := strings.IndexAny(words, ":0123456789"); at >= 0 {
 			words = words[:at]
 		}
@@ -94,10 +95,10 @@ func (r *run) reportStatus(f *health.Finding) {
 	key := date + text
 	fix := cmp.Or(f.Command, "deal with it before that day")
 	switch kind {
-	case calendar.KindHold: // one for a day, however often staff have to release the zone
+	case calendar.KindHold: // Report one finding per day, however often staff have to release the zone.
 		key = date
 		fix = "have the names renewed, raise the limits under [publication] before that day, or be there to run " + fix
-	case calendar.KindKey: // the keeper's alarm has the same text
+	case calendar.KindKey: // Use the same key as for the keeper's alarm, which has the same text.
 		key = text
 	}
 	if added := r.find(key, date, kind, f.About, text, fix); added != nil {

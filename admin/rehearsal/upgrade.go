@@ -20,14 +20,16 @@ import (
 	"cadastre/store"
 )
 
-// maxSuspects bounds the entries since the last equal state hash that are remembered. A node knows
-// its hash for no more.
+// maxSuspects bounds how many entries are remembered since the state hashes were last equal. A node
+// does not know its hash for more entries than this.
 const maxSuspects = 8192
 
-// Upgrade is the log of a node that runs another release.
+// Upgrade gives access to the log of a node that runs another release, so that this program can
+// replay the log.
 type Upgrade struct {
 	Log *raftnode.LogReader
-	// Until is an entry that the node has applied, and Hash its state hash then.
+	// Until is the index of an entry that the node has applied, and Hash is the node's state hash
+	// after that entry.
 	Until uint64
 	Hash  []byte
 	// HashAt asks the node for its state hash at an entry. It returns nil if the node no longer knows it.
@@ -44,7 +46,8 @@ type suspect struct {
 	ticks int
 }
 
-// upgrade replays the log, raises the feature level, lets the work end that this begins, and checks.
+// upgrade replays the log, raises the feature level, finishes the work that raising the level
+// starts, and checks the state.
 func (r *run) upgrade() {
 	r.report.Upgrade = &calendar.Upgrade{LastIndex: r.report.Index}
 	outcome := r.report.Upgrade
@@ -94,7 +97,8 @@ func (r *run) replay(outcome *calendar.Upgrade) {
 		case halt != nil:
 			r.find("", calendar.Date(s.at), calendar.KindUpgrade, fmt.Sprint("entry ", index), "this program cannot apply it: "+halt.Reason, fixUpgrade)
 			return
-		case effects.HashComparedIndex > r.report.Index: // a tick carried the hash of the release that led
+		case effects.HashComparedIndex > r.report.Index:
+			// A tick carried the state hash of the leader, which ran the other release.
 			outcome.Comparisons++
 			suspects = slices.DeleteFunc(suspects, func(s suspect) bool { return s.index <= effects.HashComparedIndex })
 		}
@@ -139,8 +143,8 @@ func applyEntry(machine *fsm.Machine, entry fsm.Entry) (effects core.Effects, ha
 
 const fixUpgrade = "do not upgrade to this program: a node that runs it would stop. Keep a backup, and report this as a bug"
 
-// findDifference narrows the suspects down to the first after which the states differ, as far as the
-// node still knows its hashes.
+// findDifference reports that the states differ. It narrows the suspects down to the first entry
+// after which they differ, as far as the node still knows its hashes.
 func (r *run) findDifference(suspects []suspect) {
 	for i := 0; i < len(suspects) && r.err == nil; i++ {
 		theirs, err := r.job.Upgrade.HashAt(r.ctx, suspects[i].index)

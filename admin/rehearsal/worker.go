@@ -14,7 +14,7 @@ import (
 	"cadastre/admin/calendar"
 )
 
-// workerNiceness lets a rehearsal have only the processor time that its node leaves.
+// workerNiceness lets a rehearsal use only the processor time that its node does not need.
 const workerNiceness = 19
 
 // message is a line that a worker writes.
@@ -23,8 +23,9 @@ type message struct {
 	Report   *calendar.Report `json:",omitempty"`
 }
 
-// Work is the process in which a node has a rehearsal run. It reads the job from in, and writes its
-// progress and then the report to out. It ends when in is closed, as it is when the node ends.
+// Work is the main function of the worker process that runs a rehearsal for a node. It reads the
+// job from in, and writes its progress and then the report to out. It ends when in is closed, which
+// happens when the node ends.
 func Work(ctx context.Context, in io.Reader, out io.Writer, newNode NewNode) error {
 	var job Job
 	if err := json.NewDecoder(in).Decode(&job); err != nil {
@@ -33,11 +34,13 @@ func Work(ctx context.Context, in io.Reader, out io.Writer, newNode NewNode) err
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
-		_, _ = io.Copy(io.Discard, in) // whatever ends it, nobody waits any more
+		// Whether the input ends with an error or not, nobody waits for the report any more.
+		_, _ = io.Copy(io.Discard, in)
 		cancel()
 	}()
 	lines := json.NewEncoder(out)
-	job.Progress = func(p Progress) { _ = lines.Encode(message{Progress: &p}) } // the report's line has the error too
+	// A write error shows again when the report is written.
+	job.Progress = func(p Progress) { _ = lines.Encode(message{Progress: &p}) }
 	report, err := Run(ctx, &job, newNode)
 	if err != nil {
 		return err
@@ -45,8 +48,9 @@ func Work(ctx context.Context, in io.Reader, out io.Writer, newNode NewNode) err
 	return lines.Encode(message{Report: report})
 }
 
-// RunInProcess is Run in another process, of a command line that calls Work. Whatever goes wrong
-// there, such as a lack of memory, does not end the caller.
+// RunInProcess is like Run, but runs the rehearsal in another process. program and args must be a
+// command line that calls Work. Whatever goes wrong in that process, such as a lack of memory, does
+// not end the caller.
 func RunInProcess(ctx context.Context, job *Job, program string, args ...string) (*calendar.Report, error) {
 	worker := exec.CommandContext(ctx, program, args...)
 	var stderr bytes.Buffer
@@ -61,7 +65,8 @@ func RunInProcess(ctx context.Context, job *Job, program string, args ...string)
 	if err := worker.Start(); err != nil {
 		return nil, fmt.Errorf("start the rehearsal's process: %w", err)
 	}
-	// For the group, because Linux has a priority for each thread. If it is refused, the usual one does too.
+	// The priority is set for the process group, because Linux keeps a priority for each thread. If
+	// that is refused, the usual priority will do.
 	_ = syscall.Setpriority(syscall.PRIO_PGRP, worker.Process.Pid, workerNiceness)
 	err := json.NewEncoder(in).Encode(job)
 	var report *calendar.Report
@@ -73,7 +78,7 @@ func RunInProcess(ctx context.Context, job *Job, program string, args ...string)
 		}
 		report = line.Report
 	}
-	_ = in.Close() // which ends a worker that still runs
+	_ = in.Close() // Closing its input ends a worker that still runs.
 	if ended := worker.Wait(); ended != nil {
 		reason, _, _ := strings.Cut(strings.TrimPrefix(stderr.String(), "cadastre: "), "\n")
 		err = fmt.Errorf("%s (%w)", reason, ended)

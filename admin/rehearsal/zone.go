@@ -16,19 +16,20 @@ import (
 	"cadastre/zone/caches"
 )
 
-// sampleOwners is how many signed names of a zone, and how many records of its NSEC3 chain, are
-// re-signed as usual and shown to the model of caches. As many again are taken if each has a longer
-// TTL than those before it.
+// sampleOwners sets the size of a zone's sample: this many signed names, and this many records of
+// its NSEC3 chain. Only the sample is re-signed as usual and shown to the model of caches. Up to as
+// many again are added if each has a longer TTL than those before it.
 const sampleOwners = 6
 
-// changeBytes is about what the log has for an owner beside its records: its name, a time and lengths.
+// changeBytes is the approximate size of what the log stores for an owner besides its records: its
+// name, a time and lengths.
 const changeBytes = 40
 
-// zoneWatch follows one TLD.
+// zoneWatch holds what a run tracks about one TLD.
 type zoneWatch struct {
 	name    registry.DomainName
 	figures *calendar.Zone
-	// examples has a name for each thing that happened to names today.
+	// examples has, for each kind of event that happened to names today, one such name.
 	examples map[string]registry.DomainName
 	// unverifiedPurges counts, for each day, the purged names whose registrant was not verified in time.
 	unverifiedPurges []int64
@@ -38,14 +39,16 @@ type zoneWatch struct {
 	// model is nil until the stand-in keys have signed the zone.
 	model  *caches.Model
 	parent parent
-	// keys has how people know each key, by its id.
+	// keys has, by key id, how the report names each key.
 	keys map[string]*knownKey
-	// surveyed are the tags of the DNSKEY set when the whole zone was last looked at. It had so many
-	// signatures then, whose renewal writes so many bytes to the log.
+	// surveyed are the key tags of the DNSKEY set at the last survey of the whole zone. signatures
+	// is the number of signatures that the zone had then, and signedBytes is what renewing them
+	// writes to the log.
 	surveyed                []uint16
 	signatures, signedBytes int64
 	resigned                float64
-	// unsafeAt is when a signature by the real keys is first too near its end; zero: none is.
+	// unsafeAt is when a signature by the real keys first comes too near its expiry. It is zero if
+	// none does.
 	unsafeAt time.Time
 }
 
@@ -73,7 +76,7 @@ func (r *run) beginZones() {
 	})
 	r.replaceKeys()
 	if r.err == nil {
-		_ = r.publisher.Settle(r.ctx) // what stops it shows in its alarms
+		_ = r.publisher.Settle(r.ctx) // The publisher's errors show in its alarms.
 	}
 	r.logBytes = 0
 	for _, z := range r.zones {
@@ -107,11 +110,11 @@ func (r *run) Propose(_ context.Context, c *fsmpb.Command) (*fsmpb.Result, error
 	if err == nil && len(sampled) > 0 {
 		r.published(z, sampled)
 	}
-	return result, nil // which has the refusal
+	return result, nil // A refusal is in the result.
 }
 
-// pick returns the changes of a publication that belong to the sample. The others are taken out of
-// the routine re-signing.
+// pick returns the changes of a publication that belong to the sample. It clears ResignAtMs in the
+// other changes, which takes them out of the routine re-signing.
 func (z *zoneWatch) pick(tx *store.ReadTx, p *fsmpb.ZonePublish) (sampled []*fsmpb.OwnerChange) {
 	added := map[bool]int{}
 	for _, change := range p.GetChanges() {
@@ -139,7 +142,8 @@ func (z *zoneWatch) pick(tx *store.ReadTx, p *fsmpb.ZonePublish) (sampled []*fsm
 	return sampled
 }
 
-// withRecords returns the owner and records of a change, which may carry only new signatures.
+// withRecords returns a change with the full records of its owner. The given change may carry only
+// new signatures.
 func withRecords(tx *store.ReadTx, tld registry.DomainName, c *fsmpb.OwnerChange) *fsmpb.OwnerChange {
 	o := store.OwnerRecords{Owner: registry.DomainName(c.GetOwner()), ChainKey: c.GetChainKey(), NSEC3: c.GetNsec3()}
 	if len(c.GetSignatures()) == 0 || !store.Resign(tx, tld, &o, c.GetSignatures()) {
@@ -159,7 +163,8 @@ func (r *run) published(z *zoneWatch, sampled []*fsmpb.OwnerChange) {
 	})
 }
 
-// tend does for a zone what staff and its parent would do now, and reports whether that was anything.
+// tend does for a zone what staff and the zone's parent would do now, and reports whether it did
+// anything.
 func (r *run) tend(z *zoneWatch) (moved bool) {
 	var commands []*fsmpb.Command
 	isHeld := false
@@ -179,7 +184,7 @@ func (r *run) tend(z *zoneWatch) (moved bool) {
 		moved = r.tendParent(tx, z, tld)
 		commands = append(commands, r.confirmations(tx, z, tld)...)
 	})
-	if isHeld { // which does not last until the end of the day
+	if isHeld { // Read the status now, because the zone is released before the end of the day.
 		r.readStatus()
 	}
 	for _, c := range commands {
@@ -233,8 +238,8 @@ func (r *run) findFault(z *zoneWatch, f caches.Fault) {
 	r.find(date+text, date, calendar.KindValidation, string(z.name), text, fixValidation)
 }
 
-// checkRealSignatures looks at the oldest signatures of the real keys, because those of the
-// stand-ins are all new.
+// checkRealSignatures sets z.unsafeAt from the oldest signatures of the real keys. The signatures
+// of the stand-in keys would not show the problem, because they are all new.
 func (r *run) checkRealSignatures(tx *store.ReadTx, z *zoneWatch) {
 	tld, _ := tx.TLD(z.name)
 	owners, _ := tx.ResignDue(z.name, r.report.Until.AddDate(1, 0, 0), 2*sampleOwners)
@@ -246,7 +251,7 @@ func (r *run) checkRealSignatures(tx *store.ReadTx, z *zoneWatch) {
 	z.unsafeAt = oldest.FirstUnsafe(r.now, policy.Propagation(tld), policy.SignatureRefresh(tld))
 }
 
-// checkSignatures finds signatures that were too near their end by now.
+// checkSignatures adds a finding if signatures have come too near their expiry by now.
 func (r *run) checkSignatures(z *zoneWatch) {
 	r.view(func(tx *store.ReadTx) {
 		tld, found := tx.TLD(z.name)
@@ -255,7 +260,7 @@ func (r *run) checkSignatures(z *zoneWatch) {
 		}
 		at := z.sample.FirstUnsafe(r.now, policy.Propagation(tld), policy.SignatureRefresh(tld))
 		if at.IsZero() {
-			z.unsafeAt = time.Time{} // the policy has become one under which none is
+			z.unsafeAt = time.Time{} // The policy has changed so that no signature comes too near its expiry.
 			return
 		}
 		if !z.unsafeAt.IsZero() {
