@@ -11,6 +11,7 @@ import (
 	"cadastre/store"
 )
 
+// HasLink reports whether a mail of the notice, sent to address, had a link with this secret.
 func HasLink(n *registry.Notice, secret, address string) bool {
 	hash := registry.LinkHash(secret, address)
 	return slices.ContainsFunc(n.Links, func(link []byte) bool { return bytes.Equal(link, hash) })

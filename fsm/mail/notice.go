@@ -11,14 +11,17 @@ import (
 )
 
 const (
-	// MaxNoticesOfStep bounds the notices that one command or tick changes, and so those in one mail.
+	// MaxNoticesOfStep bounds the notices that one command or tick changes, and therefore the
+	// notices in one mail.
 	MaxNoticesOfStep = 500
-	// sendingTime is how long no other node tries a mail that one has begun. It is above the time
-	// that a conversation with the relay may take.
+	// sendingTime is how long other nodes leave a mail alone after one node has begun to send it.
+	// It is longer than a conversation with the relay may take.
 	sendingTime = 15 * time.Minute
-	// maxLinksOfNotice is how many attempts keep their links. One that got no answer may have arrived.
+	// maxLinksOfNotice is the number of sending attempts whose links stay valid. The mail of an
+	// attempt that got no answer may still have arrived.
 	maxLinksOfNotice = 4
-	// maxNoticeDelay is above the longest wait, which is that for the daily bound.
+	// maxNoticeDelay is above the longest delay of a notice, which is the wait for the daily limit
+	// on mails.
 	maxNoticeDelay = 2 * core.Day
 )
 
@@ -41,6 +44,8 @@ func mailStep(ctx *core.Context, c *fsmpb.MailStep) (*fsmpb.Result, error) {
 	return core.OK(), nil
 }
 
+// advanceNotice changes the state of a notice according to the step that the sending node reports.
+// link is the hash of the link in the mail, if there is one.
 func advanceNotice(ctx *core.Context, n *registry.Notice, c *fsmpb.MailStep, link []byte) {
 	now := ctx.Tx().LeaderNow()
 	n.At = now
@@ -71,8 +76,9 @@ func advanceNotice(ctx *core.Context, n *registry.Notice, c *fsmpb.MailStep, lin
 	}
 }
 
-// hasTriedEnough reports whether a notice that has waited since then is given up. Its time begins
-// anew after a hold, during which nobody could send it.
+// hasTriedEnough reports whether a notice that has waited from the time since should be given up.
+// Its lifetime starts again when a hold of the outbox ends, because nobody could send it during the
+// hold.
 func hasTriedEnough(ctx *core.Context, since time.Time) bool {
 	o := ctx.Tx().Outbox()
 	return !o.IsHeld() && ctx.Tx().LeaderNow().Sub(core.Later(since, o.ResumedAt)) >= registry.NoticeLifetime
@@ -128,7 +134,8 @@ func sweepNotices(ctx *core.Context) bool {
 	return len(old) == MaxNoticesOfStep
 }
 
-// mailDecide has failed notices tried again, or drops those and the waiting ones.
+// mailDecide queues failed notices again. With Drop, it drops the failed and the waiting notices
+// instead.
 func mailDecide(ctx *core.Context, c *fsmpb.MailDecide) (*fsmpb.Result, error) {
 	var chosen []*registry.Notice
 	choose := func(n *registry.Notice) bool {

@@ -9,13 +9,13 @@ import (
 	"cadastre/registry/policy"
 )
 
-// maxPlainName is the length of the name of a job or a webhook.
+// maxPlainName is the maximum length of the name of a job or a webhook.
 const maxPlainName = 40
 
 // catchUpTime is how long a restored registry may take to queue again what fell due since its backup.
 const catchUpTime = time.Hour
 
-// isPlainName reports whether a name can stand in an address and on a command line as it is.
+// isPlainName reports whether a name can be used in a URL and on a command line without escaping.
 func isPlainName(name string) bool {
 	for i, c := range []byte(name) {
 		if isWord := c >= 'a' && c <= 'z' || c >= '0' && c <= '9'; !isWord && (i == 0 || c != '-' && c != '_') {
@@ -31,8 +31,8 @@ func checkOutboxLease(k *core.Checker, c *fsmpb.OutboxLease) {
 	k.Require(c.GetNode() != "", "node", "", "only a node can have a lease")
 }
 
-// outboxLease gives a job to a node, extends its lease or ends it. The rules are those of the lease
-// for deposits.
+// outboxLease gives a node the lease for a sending job, extends the lease, or ends it. The rules
+// are the same as for the lease for escrow deposits.
 func outboxLease(ctx *core.Context, c *fsmpb.OutboxLease) (*fsmpb.Result, error) {
 	now := ctx.Tx().LeaderNow()
 	attempt := c.GetAttempt()
@@ -86,6 +86,6 @@ func outboxHold(ctx *core.Context, c *fsmpb.OutboxHold) (*fsmpb.Result, error) {
 	return core.OK(), nil
 }
 
-// stopOutbox keeps a restored registry from sending: it may be a drill beside the real one, and
-// would in any case repeat what was sent since its backup.
+// stopOutbox keeps a restored registry from sending. The restored registry may be a drill that runs
+// beside the real one, and it would in any case repeat what was sent since its backup.
 func stopOutbox(ctx *core.Context) { ctx.Tx().PutOutbox(registry.Outbox{HeldAt: ctx.Tx().LeaderNow()}) }

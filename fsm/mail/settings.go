@@ -30,8 +30,9 @@ func mailSet(ctx *core.Context, c *fsmpb.MailSet) (*fsmpb.Result, error) {
 	return core.OK(), nil
 }
 
-// requireRightToSetMail lets all staff set their own mail, keepers that of other staff, and the
-// policy role that of registrars. A registrar's manager has been admitted already.
+// requireRightToSetMail checks who may change mail settings. All staff may change their own,
+// keepers may change those of other staff, and the policy role may change those of registrars. A
+// registrar's manager has been authorised before this point.
 func requireRightToSetMail(ctx *core.Context, c *fsmpb.MailSet) error {
 	to := registry.Recipient(c.GetRecipient())
 	if ctx.Actor().GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR || to == registry.StaffRecipient(ctx.Actor().GetId()) {

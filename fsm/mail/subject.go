@@ -30,8 +30,8 @@ func Subject(customers Payers) core.Subject {
 // Payers are the holders who pay the registry themselves. They get a request to pay in place of a
 // notice of expiry.
 type Payers interface {
-	// IsPayable reports whether its holder can pay to keep the name.
+	// IsPayable reports whether the holder of the name can pay to keep it.
 	IsPayable(tx *store.ReadTx, name registry.DomainName) bool
-	// Remind asks her to.
+	// Remind asks the holder of the name to pay.
 	Remind(ctx *core.Context, name registry.DomainName)
 }

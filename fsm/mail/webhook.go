@@ -14,7 +14,7 @@ import (
 const (
 	// maxWebhookURL is what web servers commonly accept.
 	maxWebhookURL = 2000
-	// maxWebhookTypes is above the number of types that there are.
+	// maxWebhookTypes is above the number of event types that exist.
 	maxWebhookTypes = 100
 	// maxEventText bounds the id and the type of an event, and the id of a key.
 	maxEventText = 64
@@ -70,8 +70,8 @@ func requireWebhook(ctx *core.Context, registrar, name string) (*registry.Webhoo
 	return w, requirePaymentRight(ctx, w)
 }
 
-// requirePaymentRight keeps a webhook that gets payments from those of a registrar's people who may
-// not see them.
+// requirePaymentRight refuses access to a webhook that receives payment events if the actor is a
+// registrar's employee who may not see payments.
 func requirePaymentRight(ctx *core.Context, w *registry.Webhook) error {
 	if ctx.Actor().GetPerson() == "" || !w.NamesPayments() {
 		return nil
@@ -83,7 +83,7 @@ func requirePaymentRight(ctx *core.Context, w *registry.Webhook) error {
 		"a webhook that gets payments or invoices also needs the role billing or manager")
 }
 
-// newWebhook returns one that begins with the present entry.
+// newWebhook returns a new webhook that receives the events from the present log entry on.
 func newWebhook(ctx *core.Context, c *fsmpb.WebhookSet) (*registry.Webhook, error) {
 	owner := registry.RegistrarID(c.GetRegistrar())
 	if _, found := ctx.Tx().Registrar(owner); !found && owner != "" {
@@ -92,7 +92,8 @@ func newWebhook(ctx *core.Context, c *fsmpb.WebhookSet) (*registry.Webhook, erro
 	if _, found := ctx.Tx().Webhook(owner, c.GetName()); found {
 		return nil, core.Refuse(registry.CodeObjectExists, "name", c.GetName(), "there is a webhook of this name; change it with: cadastre webhook set")
 	}
-	sharesTotal := owner != "" || !ctx.Has(registry.LevelSharedBounds) // registrars do not keep staff out
+	// Staff are exempt from the total, so that registrars cannot use it up for them.
+	sharesTotal := owner != "" || !ctx.Has(registry.LevelSharedBounds)
 	if len(ctx.Tx().WebhooksOf(owner)) >= registry.MaxWebhooksPerOwner || sharesTotal && len(ctx.Tx().Webhooks()) >= registry.MaxWebhooks {
 		return nil, core.Refuse(registry.CodeParameterPolicy, "name", c.GetName(),
 			"an owner can have %d webhooks and the registry %d: remove one first", registry.MaxWebhooksPerOwner, registry.MaxWebhooks)
@@ -102,8 +103,8 @@ func newWebhook(ctx *core.Context, c *fsmpb.WebhookSet) (*registry.Webhook, erro
 	return w, nil
 }
 
-// webhookSet creates a webhook or changes what the command names. Any change has a failing one
-// tried again at once.
+// webhookSet creates a webhook, or changes the fields that the command sets. After any change, a
+// failing webhook is tried again at once.
 func webhookSet(ctx *core.Context, c *fsmpb.WebhookSet) (_ *fsmpb.Result, err error) {
 	var w *registry.Webhook
 	if c.GetCreate() {
@@ -145,7 +146,7 @@ func eventPlace(p *fsmpb.EventPlace) registry.EventPlace {
 	return registry.EventPlace{Index: p.GetIndex(), Count: p.GetCount()}
 }
 
-// EventPlaceToProto returns a place as commands carry it.
+// EventPlaceToProto converts a position in the feed of events to its protobuf form.
 func EventPlaceToProto(p registry.EventPlace) *fsmpb.EventPlace {
 	return &fsmpb.EventPlace{Index: p.Index, Count: p.Count}
 }
@@ -173,8 +174,8 @@ func webhookTest(ctx *core.Context, c *fsmpb.WebhookName) (*fsmpb.Result, error)
 	return core.OK(), requireSending(ctx)
 }
 
-// webhookProgress notes how far the sending node has come. It passes over webhooks that were changed
-// or removed meanwhile.
+// webhookProgress records how far the sending node has come with each webhook. It skips webhooks
+// that were changed or removed meanwhile.
 func webhookProgress(ctx *core.Context, c *fsmpb.WebhookProgress) (*fsmpb.Result, error) {
 	if err := ctx.RequireLease(&fsmpb.OutboxLease{Job: registry.WebhooksJob, Node: c.GetNode(), Attempt: c.GetAttempt()}); err != nil {
 		return nil, err

@@ -69,7 +69,7 @@ func commands(site SiteRequests) map[protoreflect.Name]core.Row {
 		"retention_set": {
 			Title: "Retention periods set", Since: 6, From: core.FromOperator | core.ForPolicy,
 			Target: core.NoTarget(),
-			// A short period erases as well.
+			// A short period erases data too, so the approval rule for erasures also applies.
 			Second: core.SecondPerson{
 				Request: "Set the retention periods", Groups: core.Always(registry.ApproveTLD, registry.ApproveNames),
 				Version: core.Whole(versionOfRetention),
@@ -80,6 +80,7 @@ func commands(site SiteRequests) map[protoreflect.Name]core.Row {
 }
 
 func versionOfErasure(tx *store.ReadTx, command core.Command) string {
-	roid, _ := namedContact(tx, command.GetContactErase()) // none is a version too
+	// If no contact is found, that counts as a version too.
+	roid, _ := namedContact(tx, command.GetContactErase())
 	return core.LastVersionOf(tx, roid)
 }

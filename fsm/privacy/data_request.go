@@ -15,7 +15,8 @@ const (
 	maxDataRequestAge = 366 * core.Day
 )
 
-// dataRequestAdd records a request for withheld data, whose time runs from its receipt.
+// dataRequestAdd records a request for withheld personal data. The time to answer it runs from its
+// receipt.
 func dataRequestAdd(ctx *core.Context, c *fsmpb.DataRequestAdd) (*fsmpb.Result, error) {
 	if _, found := ctx.Tx().DataRequest(c.GetId()); found {
 		return nil, core.Refuse(registry.CodeObjectExists, "id", c.GetId(), "there is a request with this reference; choose another")
@@ -39,8 +40,8 @@ func dataRequestAdd(ctx *core.Context, c *fsmpb.DataRequestAdd) (*fsmpb.Result, 
 	return core.OK(), nil
 }
 
-// dataRequestAnswer records that a request was answered. Data that were given out are on record
-// with all other disclosures.
+// dataRequestAnswer records that a request was answered. If data were given out, it adds an entry
+// to the disclosure log.
 func dataRequestAnswer(ctx *core.Context, c *fsmpb.DataRequestAnswer) (*fsmpb.Result, error) {
 	old, found := ctx.Tx().DataRequest(c.GetId())
 	switch {

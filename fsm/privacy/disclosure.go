@@ -11,11 +11,12 @@ import (
 )
 
 const (
-	// maxGrants bounds the grants that are kept. The oldest of those that ended make room.
+	// maxGrants bounds the grants that are stored. At the limit, the oldest ended grants are
+	// dropped to make room.
 	maxGrants = 10_000
 	// MaxGrantDays keeps a grant from outliving the reasons for which it was given.
 	MaxGrantDays = 366
-	// maxPurposeOctets is a paragraph.
+	// maxPurposeOctets leaves room for a paragraph.
 	maxPurposeOctets = 1024
 )
 
@@ -82,8 +83,8 @@ func checkDisclosureRecord(k *core.Checker, c *fsmpb.DisclosureRecord) {
 		"key", "", "the parts of a record have at most %d octets", core.MaxTextChars)
 }
 
-// checkRequester checks that the grant says who proves to be the requester, and how: a certificate or an OpenID
-// provider.
+// checkRequester checks that the grant says how the requester authenticates: with a certificate or
+// through an OpenID provider.
 func checkRequester(k *core.Checker, c *fsmpb.DisclosureGrant) {
 	o := c.GetOpenid()
 	if o == nil {
@@ -107,8 +108,8 @@ func checkGrantID(k *core.Checker, id string) {
 	}
 }
 
-// disclosureRecord notes that personal data are about to be shown under a grant, or to staff. A node
-// asks for it before it answers, so that nothing is shown that is not on record.
+// disclosureRecord records that personal data are about to be shown under a grant, or to staff. A
+// node proposes this command before it answers, so that nothing is shown without being on record.
 func disclosureRecord(ctx *core.Context, c *fsmpb.DisclosureRecord) (*fsmpb.Result, error) {
 	if c.GetStaff() != "" {
 		ctx.Tx().AddDisclosure(&registry.Disclosure{

@@ -17,7 +17,7 @@ import (
 const tickErasureBudget = 1000
 
 // CountUnrelatedQuotes returns how many notes, reasons and cases about other objects a plan would
-// change.
+// change because they quote the erased data.
 func CountUnrelatedQuotes(rules *core.Rules, tx *store.ReadTx, plan []PlannedErasure) uint64 {
 	var erasures []registry.Erasure
 	for _, planned := range plan {
@@ -79,7 +79,8 @@ func contactErase(ctx *core.Context, site SiteRequests, c *fsmpb.ContactErase) (
 			site.EraseOfContact(ctx, planned.ROID, erase)
 		}
 	}
-	if len(spared) > 0 && !c.GetFormer() && !plan[0].leavesLatest { // or else the contact now stands for somebody else
+	// Otherwise the contact now stands for somebody else.
+	if len(spared) > 0 && !c.GetFormer() && !plan[0].leavesLatest {
 		ctx.Tx().PutSparedVersions(plan[0].ROID, spared)
 	}
 	result := core.OK()
@@ -114,12 +115,13 @@ func continueErasures(ctx *core.Context) {
 	ctx.Tx().ContinueErasures(tickErasureBudget, proposalRedactor(ctx.Rules()))
 }
 
-// EachQuote is store.ReadTx.EachQuote with the proposals.
+// EachQuote calls store.ReadTx.EachQuote so that it also searches the commands in proposals.
 func EachQuote(rules *core.Rules, tx *store.ReadTx, roid registry.ROID, isOwn func(registry.ContactID) bool, fn func(*store.Quote) bool) {
 	tx.EachQuote(roid, isOwn, proposalRedactor(rules), fn)
 }
 
-// proposalRedactor returns what redacts a proposed command. Calls are about nodes and keys, and have no free text.
+// proposalRedactor returns the function that redacts the command in a proposal. Proposals of admin
+// calls are skipped: they are about nodes and keys, and have no free text.
 func proposalRedactor(rules *core.Rules) store.RedactProposal {
 	return func(p *registry.Proposal, r *store.Redaction) (subject string) {
 		if p.Method != "" {
@@ -195,8 +197,8 @@ func effectsOfErasure(ctx *core.Context, command core.Command) core.Effect {
 	}), core.EffectUnlock)
 }
 
-// EraseRequest deletes a request from the site and lists that by itself, because a backup may have the request
-// without the contact that leads to it.
+// EraseRequest deletes a request that was made on the site for registrants, and lists this as an
+// erasure of its own. A backup may have the request without the contact that leads to it.
 func EraseRequest(ctx *core.Context, request *registry.PortalRequest) {
 	ctx.Tx().EraseRecord(&registry.Erasure{Kind: registry.ErasureOfPortalRequest, Subject: request.ID, At: core.Later(ctx.Now(), request.CreatedAt)},
 		ctx.Actor().GetId())

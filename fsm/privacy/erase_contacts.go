@@ -22,8 +22,8 @@ type ContactVersion struct {
 	IsOwn   bool
 }
 
-// LatestVersions returns the latest versions of a contact without its deletion, the latest first, and
-// whether those are all.
+// LatestVersions returns up to maxRelatedVersions versions of a contact, latest first, leaving out
+// the version that records its deletion. isComplete reports whether there are no older versions.
 func LatestVersions(tx *store.ReadTx, roid registry.ROID) (versions []ContactVersion, isComplete bool) {
 	isComplete = true
 	tx.VersionsBack(roid, math.MaxUint64, 0, func(v *store.Version) bool {
@@ -72,7 +72,8 @@ func FindContact(tx *store.ReadTx, field, name string) (registry.ROID, error) {
 	}
 }
 
-// ContactsToKeep returns the related contacts that ids or ROIDs stand for.
+// ContactsToKeep resolves names, which are ids or ROIDs, to contacts in related. It refuses a name
+// that matches none of them.
 func ContactsToKeep(tx *store.ReadTx, related []registry.ROID, names []string) (kept []registry.ROID, err error) {
 	for _, name := range names {
 		hadID := tx.ROIDsOf(registry.KindContact, registry.ContactID(name).Key())

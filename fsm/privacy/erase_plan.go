@@ -17,27 +17,33 @@ type PlannedErasure struct {
 	ROID    registry.ROID
 	Sponsor registry.RegistrarID
 	Extent  ErasureExtent
-	// IsDeleted is set if the contact still exists and is deleted, and Stays if it keeps its present
-	// values. If neither is, it was deleted before.
+	// IsDeleted is set if the contact still exists and the erasure deletes it. Stays is set if the
+	// contact keeps its present values. If neither is set, the contact was deleted earlier.
 	IsDeleted, Stays bool
-	// IsKept is set if staff have left it out, and isDone if the person's versions are erased already.
+	// IsKept is set if staff have left the contact out of the erasure. isDone is set if the
+	// person's versions are already erased.
 	IsKept, isDone bool
 	// leavesLatest is set if the latest version is not the person's.
 	leavesLatest bool
 	// Own has the versions that are taken for the person's, the oldest first.
 	Own []*registry.Contact
-	// numbers are those of the person's versions. The oldest is 1.
+	// numbers are the numbers of the person's versions. The contact's oldest version has the number
+	// 1.
 	numbers []int
-	// otherVersions counts the rest that have personal data.
+	// otherVersions counts the versions that are not the person's and have personal data. versions
+	// counts all versions.
 	otherVersions, versions int
 	// Remark says why versions are taken for the person's, or why they stay.
 	Remark string
-	// spared has the last version of each of the person's tenures that the erasure leaves.
+	// spared has the last version of each of the person's tenures that the erasure leaves in place.
+	// A tenure is a series of consecutive versions that describe one person.
 	spared []store.SparedVersion
-	// erasures lack their time, and have untilDeletion for the place of a deletion that is to come.
+	// erasures are the erasures to begin. Their time is not set yet, and they use untilDeletion for
+	// the log position of a deletion that has yet to happen.
 	erasures []registry.Erasure
 }
 
+// untilDeletion is a placeholder for the log index at which contactErase deletes the contact.
 const untilDeletion = math.MaxUint64
 
 // PlanErasure returns what the command does to each contact, beginning with the one that it names, or why it
@@ -73,7 +79,7 @@ func PlanErasure(tx *store.ReadTx, c *fsmpb.ContactErase) (plan []PlannedErasure
 	return plan, nil
 }
 
-// limitToConfirmed reduces the plan to the person's versions.
+// limitToConfirmed reduces the plan to the versions that staff have confirmed as the person's.
 func (p *PlannedErasure) limitToConfirmed(tx *store.ReadTx, confirmed *fsmpb.ConfirmedContact) {
 	versions, _ := LatestVersions(tx, p.ROID)
 	hasData := false
@@ -97,7 +103,8 @@ func (p *PlannedErasure) limitToConfirmed(tx *store.ReadTx, confirmed *fsmpb.Con
 	}
 }
 
-// planErasureOf also returns what keeps the contact from being deleted, if it was to be.
+// planErasureOf plans the erasure of one contact, or only of its former values if onlyFormer is
+// set. If the contact should be deleted but cannot be, obstacle says why.
 func planErasureOf(tx *store.ReadTx, roid registry.ROID, onlyFormer bool) (planned PlannedErasure, obstacle string) {
 	last := tx.LastVersionOf(roid)
 	planned = PlannedErasure{ID: registry.ContactID(last.Key), ROID: roid, Extent: ErasesAll}
@@ -143,7 +150,8 @@ func RequireSomethingToErase(id string, plan []PlannedErasure) error {
 		"there is nothing to erase: the contact has no former values, or is erased already%s", whatStays(plan))
 }
 
-// whatStays names the first contact with versions that are not taken for the person's.
+// whatStays returns a suffix for an error message. The suffix names the first contact with versions
+// that are not taken for the person's.
 func whatStays(plan []PlannedErasure) string {
 	for i, p := range plan {
 		switch {
@@ -223,8 +231,9 @@ func (p *PlannedErasure) count(versions []ContactVersion) {
 	}
 }
 
-// limitToVersions plans one erasure for each stretch of the person's versions, given the oldest
-// first. If the last version is theirs, it is treated like a contact that was always theirs.
+// limitToVersions plans one erasure for each stretch of consecutive versions that are the person's.
+// versions is ordered oldest first. If the latest version is the person's, the last stretch is
+// treated like a contact that was always theirs.
 func (p *PlannedErasure) limitToVersions(versions []ContactVersion) {
 	var stretches []registry.Erasure
 	var from registry.LogPlace

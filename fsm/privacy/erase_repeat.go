@@ -11,8 +11,9 @@ import (
 	"cadastre/store"
 )
 
-// erasureRepeat does again what a backup does not know of. Cases are no obstacle, since they were none
-// when it was ordered.
+// erasureRepeat repeats, after a restore, an erasure that the backup lacks. Open cases do not block
+// it, since they did not block it when it was ordered. A command without an erasure does one step
+// of the erasures that are under way.
 func erasureRepeat(ctx *core.Context, site SiteRequests, c *fsmpb.ErasureRepeat) (*fsmpb.Result, error) {
 	if c.GetErasure() == nil {
 		ctx.Tx().BackfillFormerUses()
@@ -30,8 +31,9 @@ func erasureRepeat(ctx *core.Context, site SiteRequests, c *fsmpb.ErasureRepeat)
 	return core.OK(), nil
 }
 
-// eraseContactAgain meets a state in which the contact may still be in use, or have the erased values
-// as its present ones. It then gets placeholders, and its registrar is asked for the data.
+// eraseContactAgain repeats the erasure of a contact. In the restored state the contact may still
+// be in use, or still have the erased values as its present ones. It then gets placeholders, and
+// its registrar is asked for the data.
 func eraseContactAgain(ctx *core.Context, site SiteRequests, e *registry.Erasure) {
 	ctx.Tx().AvoidROID(e.ROID)
 	extended := extendOverRepeats(ctx, e)
@@ -57,8 +59,9 @@ func eraseContactAgain(ctx *core.Context, site SiteRequests, e *registry.Erasure
 	ctx.Tx().BeginExtendedErasure(e, extended, ctx.Actor().GetId())
 }
 
-// extendOverRepeats makes an erasure treat the versions that other repeated erasures have just written like the
-// backup's last version. They have its values, but stand where the lost log may have had other versions.
+// extendOverRepeats returns e with its ranges adjusted so that versions which other repeated
+// erasures have just written are treated like the backup's last version. Those versions have the
+// same values, but are at log positions where the lost log may have had other versions.
 func extendOverRepeats(ctx *core.Context, e *registry.Erasure) *registry.Erasure {
 	last := ctx.Tx().SubjectOf(e)
 	if last == nil || !ctx.Has(registry.LevelListedErasures) {

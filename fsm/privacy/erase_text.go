@@ -11,7 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// textErase erases one note or reason. Who wrote it and when stay, and so does what was changed.
+// textErase erases the text of one note or reason. The author, the time and the change that the
+// text belongs to all stay.
 func textErase(ctx *core.Context, c *fsmpb.TextErase) (*fsmpb.Result, error) {
 	e := erasureOfText(c, ctx.Now())
 	if !ctx.Tx().HasRecordToErase(e) || e.From.Index >= ctx.Tx().Place().Index {
@@ -55,7 +56,8 @@ func erasureOfText(c *fsmpb.TextErase, at time.Time) *registry.Erasure {
 	}
 }
 
-// versionOfText is what a proposal to erase a text is bound to. Only an erasure changes a text.
+// versionOfText returns the version to which a proposal to erase a text is bound. Only an erasure
+// changes a text, so the version just says whether the text is still there.
 func versionOfText(tx *store.ReadTx, command core.Command) string {
 	if tx.HasRecordToErase(erasureOfText(command.GetTextErase(), time.UnixMilli(math.MaxInt64))) {
 		return "written"
@@ -63,8 +65,8 @@ func versionOfText(tx *store.ReadTx, command core.Command) string {
 	return core.NoObject
 }
 
-// ReasonErase returns the command that erases the reason of the version which the history of an
-// object lists with the svTRID.
+// ReasonErase returns the command that erases the reason given for one change. The change is named
+// by the object's ROID and by the svTRID that the history shows.
 func ReasonErase(roid, svTRID string) (*fsmpb.TextErase, error) {
 	var term uint64
 	c := &fsmpb.TextErase{Subject: roid}

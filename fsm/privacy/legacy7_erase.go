@@ -13,8 +13,9 @@ import (
 // Below registry.LevelConfirmedErasure a command names one contact, and Apply looks for the person in its
 // versions and its copies.
 
-// planUnlisted plans such a command. A proposal or a program of that time may still bring one. It then
-// passes if there is nothing to guess.
+// planUnlisted plans an erasure whose command does not list its contacts. From
+// registry.LevelConfirmedErasure on, an older proposal or program may still send such a command. It
+// is then accepted only if Apply does not have to guess which versions are the person's.
 func planUnlisted(tx *store.ReadTx, c *fsmpb.ContactErase, named registry.ROID) ([]PlannedErasure, error) {
 	related, isComplete := tx.RelatedContacts(named)
 	if !isComplete {
@@ -46,7 +47,8 @@ func hasChangedName(tx *store.ReadTx, roid registry.ROID) bool {
 	})
 }
 
-// planErasureOfAll is given the named contact first.
+// planErasureOfAll plans the erasure of each of the contacts. The first one must be the contact
+// that the command names.
 func planErasureOfAll(tx *store.ReadTx, c *fsmpb.ContactErase, contacts, kept []registry.ROID) (plan []PlannedErasure, err error) {
 	named, isLimited := contacts[0], tx.FeatureLevel() >= registry.LevelOwnVersions
 	person, versions, isComplete := personToErase(tx, named, c.GetFormer())
@@ -78,8 +80,9 @@ func planErasureOfAll(tx *store.ReadTx, c *fsmpb.ContactErase, contacts, kept []
 	return plan, nil
 }
 
-// limitNamed reduces the plan for the contact that staff have named to the person's versions, given the
-// latest first. Former values go whoever's they were: that is the way to erase the other versions.
+// limitNamed reduces the plan for the contact that staff have named to the person's versions.
+// versions is ordered latest first. With onlyFormer, the former values are erased no matter whose
+// they were, because this is the way to erase the other versions.
 func (p *PlannedErasure) limitNamed(versions []ContactVersion, isComplete, onlyFormer bool) {
 	p.count(versions)
 	switch {
@@ -106,7 +109,9 @@ func (p *PlannedErasure) limitNamed(versions []ContactVersion, isComplete, onlyF
 func (p *PlannedErasure) limitRelated(tx *store.ReadTx, person *registry.KnownPerson) error {
 	versions, isComplete := LatestVersions(tx, p.ROID)
 	if p.IsKept {
-		person = person.Clone() // staff may know that it is somebody else's
+		// Staff may know that the contact is somebody else's, so its values must not be added to
+		// the person.
+		person = person.Clone()
 	} else if !isComplete {
 		return core.Refuse(registry.CodeParameterPolicy, "keep", string(p.ID),
 			"this related contact has more than %d versions, which is more than one erasure compares: leave it out with --keep, and erase it by itself",
@@ -135,7 +140,8 @@ func (p *PlannedErasure) limitRelated(tx *store.ReadTx, person *registry.KnownPe
 	return nil
 }
 
-// contactAtLevel6 chooses among the contacts that have had the id, of which there is one at least.
+// contactAtLevel6 chooses the contact to erase among all, the contacts that have had the id. all
+// must not be empty.
 func contactAtLevel6(tx *store.ReadTx, c *fsmpb.ContactErase, all []registry.ROID) (registry.ROID, error) {
 	if present, found := tx.Contact(registry.ContactID(c.GetId())); found && c.GetFormer() {
 		return present.ROID, nil
