@@ -28,18 +28,20 @@ import (
 // maxNameServers is how many name servers a TLD may have.
 const maxNameServers = 13
 
-// File is a registry.toml without mistakes.
+// File is a registry.toml that has been read and found to have no mistakes.
 type File struct {
 	// Text is the file as it was written.
 	Text string
 	TLD  *registry.TLD
 	// Nodes are in the order of the file. The first founds the cluster.
 	Nodes []Node
-	// Shared has what the settings of all nodes have in common. The names of its files are as written.
+	// Shared holds the settings that all nodes have in common. File names in it are as written in
+	// registry.toml.
 	Shared *node.Config
 	// Dir is the directory to which the names of files are relative.
 	Dir string
-	// Attachments are the files that the node settings name by a relative path, by that path.
+	// Attachments holds the contents of the files that the node settings name by a relative path,
+	// keyed by that path.
 	Attachments map[string][]byte
 
 	secondLevels []secondLevel
@@ -53,10 +55,11 @@ type Node struct {
 	Addresses []netip.Addr
 }
 
-// Purpose says how much of what a file names is read.
+// Purpose says whether Read also reads the attachments, the files that the node settings name.
 type Purpose int
 
-// A trial needs no attachments, which may be secrets.
+// ForSetup reads the attachments. ForTrial does not: a trial on one machine needs none, and they
+// may be secrets.
 const (
 	ForSetup Purpose = iota
 	ForTrial
@@ -69,7 +72,7 @@ func Read(a *cli.App, path string, purpose Purpose) (*File, error) {
 		return nil, err
 	}
 	defer closeInput()
-	path = cli.InputName(path) // whose directory is then the working one
+	path = cli.InputName(path) // for standard input, Dir then is the working directory
 	text, err := io.ReadAll(textfile.Reader(textfile.Limit(input, document.MaxBytes)))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
@@ -113,7 +116,7 @@ func parse(path, text string, purpose Purpose) (*File, []string) {
 	return f, d.Mistakes()
 }
 
-// readTop reads the keys before the tables, and returns the model.
+// readTop checks the top-level keys, and returns the name of the model policy, or "".
 func (f *File) readTop(d *tomlfile.Draft) (model string) {
 	for _, key := range d.Settings.Keys() {
 		table, _, isInTable := strings.Cut(key, ".")
@@ -173,7 +176,7 @@ func (f *File) readNodes(d *tomlfile.Draft) {
 	if len(ids) == 0 && d.Line("nodes") == 0 {
 		d.Report("nodes", "there is no node: above the first table, add a line such as nodes.n1 = ['192.0.2.1']")
 	}
-	if len(f.Nodes) == 0 { // so that the rest can be checked
+	if len(f.Nodes) == 0 { // a placeholder, so that the rest of the file can be checked
 		f.Nodes = []Node{{ID: "n1", Addresses: []netip.Addr{netip.AddrFrom4([4]byte{192, 0, 2, 1})}}}
 	}
 }
@@ -227,7 +230,8 @@ func (f *File) decodeBilling(settings tomlfile.Settings) (*billingcmd.SettingsFi
 	return billing, billing.ReadFiles(f.Dir)
 }
 
-// checkNeeds reports the keys that the TLD's customers need in the other tables.
+// checkNeeds reports the keys in other tables that are missing for direct customers or for the
+// registrants' site, if a TLD enables these.
 func (f *File) checkNeeds(d *tomlfile.Draft) {
 	isOn := func(key string) bool {
 		isOnInLevel := func(level secondLevel) bool { return level.settings[strings.TrimPrefix(key, "tld.")] == true }
@@ -247,7 +251,7 @@ func (f *File) checkNeeds(d *tomlfile.Draft) {
 	}
 }
 
-// checkTogether tries tables that are right by themselves as one registry.
+// checkTogether checks that tables that are each valid also work together as one registry.
 func (f *File) checkTogether(d *tomlfile.Draft) {
 	for _, tld := range f.TLDs() {
 		takesPrices := func(account invoice.BillingBankAccount) bool {

@@ -16,7 +16,7 @@ import (
 	"cadastre/registry/policy/document"
 )
 
-// answers are what "cadastre init" is told, by flags or at a terminal.
+// answers holds what "cadastre init" is told, by flags or at a terminal.
 type answers struct {
 	tld, country, currency, timeZone, callingCode, letters string
 	name, address, email, registrationNumber               string
@@ -26,11 +26,13 @@ type answers struct {
 	secondLevels, atExpiry, nameServers                    string
 }
 
-// A question fills one answer.
+// question is one question of "cadastre init". It fills one field of answers, and a flag can answer
+// it.
 type question struct {
 	flag, text string
 	answer     *string
-	// propose returns the answer that follows from the earlier ones, and whether that makes the question unnecessary.
+	// propose returns the answer that follows from the earlier answers. isSettled is set if the
+	// question then need not be asked.
 	propose func() (proposal string, isSettled bool)
 }
 
@@ -81,7 +83,8 @@ func (w *answers) questions() []question {
 	}
 }
 
-// optionalQuestions follow the others. Where the input has ended, each takes its proposal.
+// optionalQuestions returns the questions that are asked last. If the input has ended, each takes
+// its proposal.
 func (w *answers) optionalQuestions() []question {
 	proposeNone := func() (string, bool) { return none, false }
 	return []question{
@@ -97,7 +100,7 @@ func (w *answers) optionalQuestions() []question {
 
 func (w *answers) allQuestions() []question { return append(w.questions(), w.optionalQuestions()...) }
 
-// countryOfTLD returns "" for a TLD that is no country's code.
+// countryOfTLD returns the country code of the TLD, or "" if it is not a country-code TLD.
 func (w *answers) countryOfTLD() string {
 	name, err := registry.ParseTypedName(strings.TrimPrefix(w.tld, "."))
 	if err != nil {
@@ -137,7 +140,8 @@ code and the letters of names. It connects to nothing, and overwrites no file.`,
 	return cmd
 }
 
-// complete asks what the flags leave open, or names the missing flags if nobody can be asked.
+// complete asks the questions that the flags leave open. If canAsk is false, it takes the
+// proposals, and returns an error that names the flags that are still missing.
 func (w *answers) complete(a *cli.App, canAsk bool) error {
 	var missing []string
 	input := bufio.NewScanner(a.Stdin)
@@ -171,7 +175,7 @@ func (w *answers) complete(a *cli.App, canAsk bool) error {
 	return nil
 }
 
-// ask repeats a question until its answer works. It also checks one that a flag has given.
+// ask repeats a question until its answer is valid. It also checks an answer that a flag has given.
 func (w *answers) ask(a *cli.App, input *bufio.Scanner, q question, proposal string) error {
 	prompt := strings.ToUpper(q.text[:1]) + q.text[1:]
 	if proposal != "" {
@@ -194,7 +198,8 @@ func (w *answers) ask(a *cli.App, input *bufio.Scanner, q question, proposal str
 	}
 }
 
-// write keeps a file with mistakes too, so that nobody has to answer again.
+// write writes registry.toml from the answers and checks it. A file with mistakes is kept too, so
+// that nobody has to answer again.
 func (w *answers) write(a *cli.App, path string) error {
 	if w.atExpiry != renews && w.atExpiry != expires {
 		return &cli.UsageError{Reason: "--at-expiry: " + w.mistakeIn("at-expiry")}

@@ -11,12 +11,12 @@ import (
 	"cadastre/registry/idn"
 )
 
-// page is a file that is being written.
+// page collects the text of a TOML file, line by line.
 type page struct{ strings.Builder }
 
 func (p *page) line(text string) { p.WriteString(text + "\n") }
 
-// set writes a line of which each verb is a value in TOML.
+// set writes a line like Printf, with each argument formatted as a TOML value.
 func (p *page) set(format string, values ...any) {
 	for i := range values {
 		values[i] = tomlfile.Format(values[i])
@@ -43,7 +43,8 @@ func (w *answers) text() string {
 	return p.String()
 }
 
-// addressesByNode begins a node at each address, except at an IPv6 address that follows an IPv4 address.
+// addressesByNode groups a list of addresses by node. Each address begins a new node, except an
+// IPv6 address that follows an IPv4 address.
 func addressesByNode(text string) (nodes [][]string) {
 	previous := ":"
 	for _, address := range strings.Fields(strings.ReplaceAll(text, ",", " ")) {
@@ -172,7 +173,7 @@ func (w *answers) writeNode(p *page) {
 	}
 	w.writeBackup(p)
 	p.line("\n[node.mail]")
-	at := strings.LastIndexByte(w.relay, '@') // a user's name may have one too
+	at := strings.LastIndexByte(w.relay, '@') // the user name may contain an @ too
 	p.set("relay = %s", w.relay[at+1:])
 	if strings.HasSuffix(w.relay, ":465") {
 		p.line("tls = 'implicit'")

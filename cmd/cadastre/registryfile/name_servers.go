@@ -13,7 +13,8 @@ import (
 	"cadastre/registry"
 )
 
-// serverOf finds a node's name server by address, since the order of the nodes changes.
+// serverOf returns the TLD's name server that runs on a node. It matches by address, since the
+// order of the nodes can change.
 func serverOf(n Node, tld *registry.TLD) (registry.ApexServer, bool) {
 	for _, server := range tld.Policy.ApexServers {
 		if slices.ContainsFunc(server.Addresses, func(a netip.Addr) bool { return slices.Contains(n.Addresses, a) }) {
@@ -39,7 +40,8 @@ func (f *File) nameServerDifferences(current *registry.TLD) (differences []strin
 	return differences
 }
 
-// NameServerAdvice says what added and removed nodes mean for the delegation, or returns "".
+// NameServerAdvice returns advice on how to change the delegation after nodes were added or
+// removed, or "" if there is none.
 func (f *File) NameServerAdvice(ctx context.Context, client *cli.Client) (string, error) {
 	current, err := tldcmd.ReadCurrentPolicy(ctx, client, f.TLD.Name)
 	if err != nil || current.TLD() == nil {

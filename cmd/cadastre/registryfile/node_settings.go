@@ -22,7 +22,8 @@ const MaxAttachmentBytes = 16 << 20
 // The ports at which nodes reach each other.
 const adminPort, gossipPort = 7947, 7948
 
-// ownSettings returns the keys that setup decides on each node, with values that only serve to check the others.
+// ownSettings returns the keys that setup decides for each node. The values are placeholders, which
+// only serve to check the other settings.
 func ownSettings() tomlfile.Settings {
 	return tomlfile.Settings{
 		"backup.recipient": "",
@@ -42,7 +43,8 @@ func isNodeSetting(key string, value any) bool {
 	return tomlfile.Settings{key: value}.Decode(&node.Config{}) == nil
 }
 
-// withServices switches on each web service that has a base_url, at that URL's port.
+// withServices adds the settings that follow from the given settings and from the rest of the file.
+// In particular, it switches on each web service that has a base_url, at that URL's port.
 func (f *File) withServices(given tomlfile.Settings) tomlfile.Settings {
 	derived := tomlfile.Settings{"rdap.listen": ":443"}
 	for _, service := range []string{"rdap", "console", "portal", "api"} {
@@ -58,7 +60,7 @@ func (f *File) withServices(given tomlfile.Settings) tomlfile.Settings {
 		derived["portal.name"] = name
 	}
 	host, _ := f.settings["epp_host"].(string)
-	if name, err := registry.ParseTypedName(host); err == nil { // readTop reports a wrong one
+	if name, err := registry.ParseTypedName(host); err == nil { // readTop reports an invalid epp_host
 		derived["epp.host"] = string(name)
 	}
 	return derived.With(given)
@@ -71,6 +73,7 @@ func (f *File) readShared(settings tomlfile.Settings, purpose Purpose) (err erro
 		}
 	}
 	f.Shared, err = node.ConfigOf(f.withServices(settings).With(ownSettings()))
+	// Of joined errors, keep only the first.
 	for joined, isJoined := err.(interface{ Unwrap() []error }); isJoined; joined, isJoined = err.(interface{ Unwrap() []error }) {
 		err = joined.Unwrap()[0]
 	}
@@ -123,7 +126,7 @@ func (f *File) attach(path string) error {
 	})
 }
 
-// NodeSettings returns what a node's configuration has beyond that of a node which was set up by flags.
+// NodeSettings returns the settings that a node gets in addition to those of a setup by flags.
 func (f *File) NodeSettings(n Node) tomlfile.Settings {
 	dns := []any{}
 	seeds := []any{}
@@ -142,7 +145,8 @@ func (f *File) NodeSettings(n Node) tomlfile.Settings {
 	return own.With(f.withServices(f.settings.Table("node")))
 }
 
-// CopyLook gives a trial's node the names, languages and texts of the file's site and mail, and no other setting.
+// CopyLook copies the appearance of the file's site and mail (names, languages and texts) into the
+// configuration of a trial node. It copies no other setting.
 func (f *File) CopyLook(cfg *node.Config) (err error) {
 	site := f.Shared.Portal
 	mail := &f.Shared.Mail

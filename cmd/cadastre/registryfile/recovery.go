@@ -39,10 +39,10 @@ func (f *File) Storage() (storage.Config, error) {
 	return to, nil
 }
 
-// ErrMistakes is matched by the error that Check has found some.
+// ErrMistakes is wrapped by the error that Check returns if the file has mistakes.
 var ErrMistakes = errors.New("a restore would refuse the settings")
 
-// Check is Read for a file that a restore would write. It prints nothing.
+// Check checks a file that a restore would write, as Read does, but prints nothing.
 func Check(path string) error {
 	text, err := textfile.ReadFile(path)
 	if err != nil {
@@ -55,7 +55,8 @@ func Check(path string) error {
 	return fmt.Errorf("%w: %s", ErrMistakes, strings.ReplaceAll(strings.Join(mistakes, "; "), path, filepath.Base(path)))
 }
 
-// NodeIn returns a node from the settings of a registry's file, unless it has no valid address there.
+// NodeIn returns the node with this id from the settings of a registry.toml. isListed is false if
+// the node has no valid address there.
 func NodeIn(file tomlfile.Settings, id string) (n Node, isListed bool) {
 	n.ID = id
 	texts, _ := file["nodes."+id].([]any)
@@ -67,7 +68,7 @@ func NodeIn(file tomlfile.Settings, id string) (n Node, isListed bool) {
 	return n, len(n.Addresses) > 0
 }
 
-// AddressesIn returns those of all nodes in the settings of a registry's file.
+// AddressesIn returns the addresses of all nodes in the settings of a registry.toml.
 func AddressesIn(file tomlfile.Settings) (addresses []netip.Addr) {
 	for _, id := range file.Table("nodes").Keys() {
 		n, _ := NodeIn(file, id)
@@ -76,19 +77,21 @@ func AddressesIn(file tomlfile.Settings) (addresses []netip.Addr) {
 	return addresses
 }
 
-// SettingsFor is NodeSettings, without the seeds, for the settings of a registry's file that is not checked yet.
+// SettingsFor is like NodeSettings, but works on the settings of a registry.toml that has not been
+// checked yet. Its list of gossip seeds is empty.
 func SettingsFor(file tomlfile.Settings, n Node) tomlfile.Settings {
 	return (&File{settings: file}).NodeSettings(n)
 }
 
-// AdoptMembers makes the voters of a cluster the nodes in the settings of a registry's file.
+// AdoptMembers replaces the nodes in the settings of a registry.toml with the voters among the
+// members.
 func AdoptMembers(file tomlfile.Settings, members []offsite.Member) {
 	listed := takeNodes(file)
 	for _, m := range members {
 		if !m.IsVoter {
 			continue
 		}
-		host, _, _ := net.SplitHostPort(m.Address) // a wrong one is reported when the file is read
+		host, _, _ := net.SplitHostPort(m.Address) // an invalid address is reported when the file is read
 		addresses, _ := listed[m.ID].([]any)
 		if len(addresses) == 0 || addresses[0] != host {
 			addresses = []any{host}

@@ -9,8 +9,8 @@ import (
 	"cadastre/cmd/cadastre/cli"
 )
 
-// triedCommands get their dry run from cli.App.OfferDryRun. Whatever cannot be undone belongs here,
-// unless it has a --dry-run of its own that covers all its uses.
+// triedCommands are the commands that get --dry-run from cli.App.OfferDryRun. Every command that
+// cannot be undone belongs here, unless it has a --dry-run of its own that covers all its uses.
 var triedCommands = []string{
 	"cluster remove", "cluster raise-level", "cluster recover", "node skip-entry", "operator revoke", "ca rotate",
 	"clock advance", "clock set", "clock confirm", "periods resume",

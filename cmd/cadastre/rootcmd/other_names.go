@@ -10,14 +10,16 @@ import (
 	"cadastre/cmd/cadastre/cli"
 )
 
-// otherNames are the commands that people guess, each with the one that it stands for. The longer come first.
+// otherNames maps command names that people guess to the real commands. Longer names come first,
+// since the first match wins.
 var otherNames = []struct{ guessed, command string }{
 	{"domain show", "domain status"}, {"contact show", "contact status"}, {"host show", "host status"},
 	{"invoice list", "billing invoices"}, {"invoice show", "billing invoices"}, {"invoice", "billing invoices"},
 	{"application", "portal"},
 }
 
-// withUsualName replaces one of otherNames at the beginning of a command line.
+// withUsualName replaces a guessed name from otherNames at the beginning of a command line with the
+// real command.
 func withUsualName(args []string) []string {
 	if len(args) > 0 && (args[0] == "--json" || args[0] == "help") {
 		return slices.Concat(args[:1], withUsualName(args[1:]))
@@ -37,7 +39,9 @@ func unknownCommand(group *cobra.Command, word string) error {
 	return &cli.UsageError{Reason: fmt.Sprintf("unknown command %q for %q%s", word, group.CommandPath(), suggest(group, word))}
 }
 
-// blameCommandFirst reports a mistyped command in place of its flags, which the group does not know.
+// blameCommandFirst replaces an error about flags with "unknown command" if a group was given a
+// mistyped subcommand. The group does not know the subcommand's flags, but they are not the
+// mistake.
 func blameCommandFirst(cmd *cobra.Command, err error) error {
 	if cmd.HasSubCommands() && !strings.Contains(cmd.Use, " ") && cmd.Flags().NArg() > 0 {
 		return unknownCommand(cmd, cmd.Flags().Arg(0))
@@ -45,8 +49,9 @@ func blameCommandFirst(cmd *cobra.Command, err error) error {
 	return err
 }
 
-// suggest returns the end of the message about a word that is none of the group's commands. It names those
-// with a similar name, or else those of that name elsewhere.
+// suggest returns the "did you mean" part of the message about a word that is not a command of the
+// group. It names the group's commands with a similar name, or else commands elsewhere that have
+// the same words.
 func suggest(group *cobra.Command, word string) string {
 	var paths []string
 	group.SuggestionsMinimumDistance = 2
@@ -62,8 +67,8 @@ func suggest(group *cobra.Command, word string) string {
 	return `; did you mean "` + strings.Join(paths[:min(len(paths), maxSuggestions)], `" or "`) + `"?`
 }
 
-// commandsWithWords returns the commands that have all the words in any order, as "house create domain" has
-// those of "domain create".
+// commandsWithWords returns the commands whose paths contain all the words, in any order. For
+// example, "domain create" finds "house create domain".
 func commandsWithWords(cmd *cobra.Command, words []string) (paths []string) {
 	own := strings.Fields(cmd.CommandPath())
 	if !slices.ContainsFunc(words, func(word string) bool { return !slices.Contains(own, word) }) {

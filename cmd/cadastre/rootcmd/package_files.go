@@ -17,8 +17,8 @@ import (
 	"cadastre/node"
 )
 
-// newPackageFilesCommand is for `make package` and `make install`: only the program knows its
-// verbs.
+// newPackageFilesCommand returns a hidden command for `make package` and `make install`. The
+// program writes these files because only it knows its commands.
 func newPackageFilesCommand(a *cli.App) *cobra.Command {
 	var date string
 	cmd := &cobra.Command{

@@ -62,7 +62,8 @@ CADASTRE_CONTEXTS names. The examples in this help assume a default context:
   key = "alice.key"
 `
 
-// addConnectionHelp ends the help of the root with what people need only once.
+// addConnectionHelp appends connectionHelp to the help of the root command only, since people need
+// it only once.
 func addConnectionHelp(root *cobra.Command) {
 	usual := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
@@ -80,7 +81,8 @@ var urgentCommands = []string{
 	"key generate", "key roll", "key retire", "key ds-seen", "key ds-gone", "key ds-removed", "key import",
 }
 
-// unusedFlags lists, by command, the other flags that the command inherits but ignores.
+// unusedFlags lists, by command, the flags other than --urgent that the command inherits but
+// ignores.
 func unusedFlags() map[string]string {
 	const connection = "dev node context addr ca cert key"
 	return map[string]string{
@@ -117,7 +119,8 @@ func hideFlag(cmd *cobra.Command, name string) {
 		flag.Hidden = true
 		return
 	}
-	// Other commands share the flag. A copy sets the same value and takes its place here.
+	// Other commands share the flag, so it is shadowed here by a hidden copy that sets the same
+	// value.
 	hidden := *flag
 	hidden.Hidden = true
 	cmd.Flags().AddFlag(&hidden)

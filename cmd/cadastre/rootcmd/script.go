@@ -17,13 +17,14 @@ import (
 	"cadastre/cmd/cadastre/cli"
 )
 
-// ScriptCommands returns the command line for a rehearsal's script. While a command runs, dir is the
-// working directory of the process, unless it is empty.
+// ScriptCommands returns the command line interface that runs the lines of a rehearsal's script.
+// While a command runs, dir is the working directory of the process, unless dir is empty.
 func ScriptCommands(dir string) rehearsal.Commands { return scriptCommands{dir} }
 
 type scriptCommands struct{ dir string }
 
-// Check runs the command up to where it connects, by when it has read its flags and most files.
+// Check runs the command up to the point where it connects. By then it has read its flags and most
+// of its files. object is the command's first argument.
 func (s scriptCommands) Check(ctx context.Context, args []string) (object string, err error) {
 	connects := false
 	object, err = s.run(ctx, args, func() (clusterpb.AdminClient, error) {
@@ -68,7 +69,9 @@ func (s scriptCommands) run(ctx context.Context, args []string, connect func() (
 		return "", err
 	}
 	if err := cmd.ParseFlags(rest); err != nil {
-		return "", errors.New(err.Error()) // as it is, the error for --help would show the help of rehearse, with status 0
+		// drop the error's identity: that of --help would show the help of rehearse and exit with
+		// status 0
+		return "", errors.New(err.Error())
 	}
 	if err := admitToScript(cmd); err != nil {
 		return "", err
@@ -82,7 +85,8 @@ func (s scriptCommands) run(ctx context.Context, args []string, connect func() (
 	return cmd.Flags().Arg(0), cmd.RunE(cmd, operands)
 }
 
-// admitToScript refuses the commands that would reach beyond the copy.
+// admitToScript refuses the commands that would have an effect outside the rehearsal's copy of the
+// state.
 func admitToScript(cmd *cobra.Command) error {
 	if !cmd.HasParent() {
 		return fmt.Errorf("%q is not a command: see cadastre --help", cmd.Flags().Arg(0))
@@ -108,8 +112,8 @@ func admitToScript(cmd *cobra.Command) error {
 	return nil
 }
 
-// setScriptFlags answers questions and gives a reason, unless the script does. An import writes its
-// report to temp, and does not wait for the zone.
+// setScriptFlags sets --yes and --reason, unless the script sets them. It makes an import write its
+// report to temp and not wait for the zone.
 func setScriptFlags(cmd *cobra.Command, temp string) (err error) {
 	values := map[string]string{"yes": "true", "reason": "a rehearsal"}
 	if cmd.Parent().Name() == "import" {

@@ -52,7 +52,8 @@ func encodeTLDFlag(value pflag.Value) error {
 	return value.Set(tld)
 }
 
-// encodeTLD leaves ASCII for the command to judge.
+// encodeTLD converts a TLD with non-ASCII characters to its ASCII form. An ASCII value is left as
+// it is, for the command to validate.
 func encodeTLD(tld *string) (err error) {
 	if strings.ContainsFunc(*tld, func(r rune) bool { return r >= utf8.RuneSelf }) {
 		*tld, err = cli.ParseName(strings.TrimPrefix(*tld, "."))

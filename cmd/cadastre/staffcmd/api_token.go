@@ -88,7 +88,8 @@ If the rule "people" asks for a second person, a token for somebody else works o
 	return cmd
 }
 
-// findTokenOwner fills in the registrar of a person who is given by name alone. Staff come first.
+// findTokenOwner fills in the registrar of a person who is given by name alone. If a staff user and
+// a registrar's user have the same name, the staff user is meant.
 func findTokenOwner(ctx context.Context, client *cli.Client, create *fsmpb.APITokenCreate) error {
 	listed, err := client.APITokens(ctx, &clusterpb.APITokensRequest{})
 	switch {
@@ -121,7 +122,8 @@ func findTokenOwner(ctx context.Context, client *cli.Client, create *fsmpb.APITo
 	return nil
 }
 
-// createAPIToken prints the token also if it waits for a second person: nobody can print it later.
+// createAPIToken creates a token and prints it. It prints the token even if that still needs a
+// second person's approval, because it cannot be printed later.
 func createAPIToken(ctx context.Context, a *cli.App, client *cli.Client, create *fsmpb.APITokenCreate, reason string) error {
 	var secret [registry.LoginSecretOctets]byte
 	_, _ = rand.Read(secret[:]) // never fails: crypto/rand ends the process instead
