@@ -8,11 +8,12 @@ import (
 	"cadastre/store"
 )
 
-// tenure is the versions of a contact that follow one another and describe one person, the latest first.
+// tenure is a series of consecutive versions of a contact that describe one person, latest first.
 type tenure []ContactVersion
 
-// tenuresOf cuts the versions, given the latest first, wherever the person may have changed. A version
-// whose name is erased has only values that the next one has too, so it goes with that.
+// tenuresOf splits the versions, given latest first, wherever the person may have changed. A
+// version whose name is erased has only values that the next version has too, so it joins that
+// version's tenure.
 func tenuresOf(versions []ContactVersion) (tenures []tenure) {
 	for len(versions) > 0 {
 		person := &registry.KnownPerson{}
@@ -30,7 +31,8 @@ func tenuresOf(versions []ContactVersion) (tenures []tenure) {
 	return tenures
 }
 
-// giveTo marks the versions as the person's, who is then known by their values too.
+// giveTo marks the versions as the person's, and adds their values to those by which the person is
+// recognised.
 func (t tenure) giveTo(person *registry.KnownPerson) {
 	for i := range t {
 		t[i].IsOwn = true
@@ -63,9 +65,9 @@ func recognise(person *registry.KnownPerson, tenures []tenure) (grounds string) 
 	return cmp.Or(found, doubt)
 }
 
-// personToErase returns the person whom a contact describes now, or did when it was deleted, and the
-// contact's versions with theirs marked. Once those are erased, the person is known by the versions
-// that the erasure has spared in related contacts.
+// personToErase returns the person whom a contact describes now, or described when it was deleted.
+// It also returns the contact's versions, with IsOwn set on the person's. Once those versions are
+// erased, the person is recognised by the versions that the erasure has spared in related contacts.
 func personToErase(tx *store.ReadTx, roid registry.ROID, onlyFormer bool) (person *registry.KnownPerson, versions []ContactVersion, isComplete bool) {
 	person = &registry.KnownPerson{}
 	versions, isComplete = LatestVersions(tx, roid)
@@ -73,7 +75,7 @@ func personToErase(tx *store.ReadTx, roid registry.ROID, onlyFormer bool) (perso
 		tenures[0].giveTo(person)
 		recognise(person, tenures)
 	}
-	if onlyFormer { // which may be meant for an earlier person of the contact
+	if onlyFormer { // An erasure of former values may be meant for an earlier person of the contact.
 		return person, versions, isComplete
 	}
 	for _, spared := range tx.SparedVersions(roid) {

@@ -9,7 +9,7 @@ import (
 	"cadastre/store"
 )
 
-// The work of the daily walk for retention, in rows read.
+// These constants measure the work of the daily walk for retention, in rows read.
 const (
 	// tickRetentionBudget is about a millisecond, so that few commands of registrars wait for a tick.
 	tickRetentionBudget = 600
@@ -47,7 +47,8 @@ func RetentionToProto(r registry.Retention) *fsmpb.RetentionSet {
 	}
 }
 
-// versionOfRetention names all periods, for proposals and the audit log. It is stored.
+// versionOfRetention returns all retention periods as one text, for proposals and the audit log.
+// The text is stored in the state.
 func versionOfRetention(tx *store.ReadTx) string {
 	r := tx.Retention()
 	return "unused-contacts=" + r.UnusedContacts.String() + ",history=" + r.History.String() +
@@ -90,7 +91,7 @@ func UnusedUntil(tx *store.ReadTx, c *registry.Contact, period registry.Retentio
 }
 
 // retireContact announces the deletion of an unused contact, or deletes it once the announced time
-// has come. It returns the cost of that.
+// has come. It returns the cost of its work, in the unit of tickRetentionBudget.
 func retireContact(ctx *core.Context, c *registry.Contact, period registry.RetentionPeriod) (cost int) {
 	horizon := ctx.Now().Add(period.Notice())
 	end, isDue := UnusedUntil(ctx.Read(), c, period, horizon)
@@ -112,8 +113,8 @@ func retireContact(ctx *core.Context, c *registry.Contact, period registry.Reten
 	return 3*costUnusedLook + costUnusedChange
 }
 
-// afterFreezes extends a notice that ends at the given time by the time in which its registrar could
-// not act on it.
+// afterFreezes returns the end of a notice period, extended by the time in which the registrar
+// could not act on the notice. end is the original end, and notice is the length of the period.
 func afterFreezes(ctx *core.Context, end time.Time, notice time.Duration) time.Time {
 	begin := end.Add(-notice)
 	if !ctx.Has(registry.LevelRestoreHolds) {

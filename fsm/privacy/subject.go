@@ -34,7 +34,8 @@ func Subject(site SiteRequests) core.Subject {
 type SiteRequests interface {
 	// EraseOfContact finds the requests of a contact that was always the same person's.
 	EraseOfContact(ctx *core.Context, contact registry.ROID, erase func(*registry.PortalRequest))
-	// EraseOfVersions finds those of one of the several people whose contact it has been.
+	// EraseOfVersions finds the requests of one person, for a contact that has stood for several
+	// people.
 	EraseOfVersions(ctx *core.Context, e *registry.Erasure, erase func(*registry.PortalRequest))
 	// EraseOrigin finds the application from which a contact was made, if only backups still have it.
 	EraseOrigin(ctx *core.Context, planned *PlannedErasure, erase func(*registry.PortalRequest))

@@ -9,14 +9,15 @@ import (
 	"cadastre/store"
 )
 
-// Operator is the person who may do everything in a prepared copy, without a second one.
+// Operator is the staff user who may do everything in a prepared copy, without a second person's
+// approval.
 const Operator = "cadastre-rehearse"
 
 // Node is the only node of a prepared copy. It has all private keys.
 const Node = "rehearsal"
 
-// Prepare gives the copy a manual clock, its Node and its Operator, and replaces the zones' keys
-// that have the ids of the given ones. The publisher then signs those zones anew.
+// Prepare gives the copy a manual clock, its Node and its Operator. Each of keys replaces the zone
+// key with the same id, and the publisher then signs those zones anew.
 func Prepare(scratch *store.Store, keys []registry.ZoneKey) error {
 	return scratch.Update(func(tx *store.Tx) error {
 		index, term := tx.Applied()

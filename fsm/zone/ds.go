@@ -11,10 +11,12 @@ import (
 	"cadastre/store"
 )
 
-// parentWordLifetime is how long it counts that the parent was asked and has no DS record: a few questions may fail.
+// parentWordLifetime is how long the parent's answer that it has no DS record stays valid. It is
+// long enough for a few queries to fail in between.
 const parentWordLifetime = time.Hour
 
-// zoneDSGone notes that the parent points to no key of the zone any more: the first step out of signing.
+// zoneDSGone records that the parent no longer has a DS record for any key of the zone. This is the
+// first step towards an unsigned zone.
 func zoneDSGone(ctx *core.Context, c *fsmpb.ZoneDSGone) (*fsmpb.Result, error) {
 	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
@@ -48,7 +50,8 @@ func zoneDSGone(ctx *core.Context, c *fsmpb.ZoneDSGone) (*fsmpb.Result, error) {
 	return core.OK(), nil
 }
 
-// noteDSLeft has the wait for caches begin anew for TLDs whose DS records a publication of the zone above takes away.
+// noteDSLeft restarts the wait for caches (DSGoneAt) of each TLD whose DS records are removed by
+// this publication of its parent zone.
 func noteDSLeft(ctx *core.Context, parent *registry.TLD, owners []store.OwnerRecords) {
 	for _, tld := range ctx.Tx().TLDs() {
 		if tld.Name.Parent() != parent.Name {
@@ -69,8 +72,9 @@ func hasPublishedDS(ctx *core.Context, parent, tld *registry.TLD) bool {
 	return store.IsSecure(rrs)
 }
 
-// checkSigningChange refuses a change of signing that would break validation. Resolvers that have the parent's DS
-// record expect signatures, so that they may end only after it has left caches.
+// checkSigningChange refuses a change of the signing policy that would break validation. Resolvers
+// that have the parent's DS record expect signatures, so signing may end only after that record has
+// left the caches.
 func checkSigningChange(ctx *core.Context, old, next *registry.TLD) error {
 	if err := keepImportedLayout(ctx, old, next); err != nil {
 		return err
@@ -123,7 +127,7 @@ func checkSigningChange(ctx *core.Context, old, next *registry.TLD) error {
 	return nil
 }
 
-// changeSigning has the keys of a zone follow a change of how it is signed.
+// changeSigning adjusts the keys of a zone after its signing policy has changed.
 func changeSigning(ctx *core.Context, old, tld *registry.TLD) {
 	if old == nil || tld == nil {
 		return
@@ -142,8 +146,10 @@ func changeSigning(ctx *core.Context, old, tld *registry.TLD) {
 	}
 }
 
-// dropKeys removes the keys of a zone that is not signed or is to be signed by keys of other roles, but for those that it
-// can begin with. The parent points to none, and what comes later may need others: private halves get lost.
+// dropKeys removes the keys of a zone that is unsigned, or that is to be signed by keys of other
+// roles. It keeps only unused standby keys with which signing could begin. The parent points to
+// none of the removed keys, and keeping them for later would be unsafe, because private keys get
+// lost.
 func dropKeys(ctx *core.Context, tld *registry.TLD) {
 	keys := ctx.Tx().ZoneKeys(tld.Name)
 	for i := range keys {
@@ -159,8 +165,9 @@ func dropKeys(ctx *core.Context, tld *registry.TLD) {
 	}
 }
 
-// resumeSigning begins to sign a zone again: its keys ask the parent for a DS record as new ones do, and those of
-// another layout give way to new ones. From level 5 on there are none left but those that were never used.
+// resumeSigning prepares the keys of a zone that is to be signed again. The keys ask the parent for
+// a DS record as new keys do. Keys of another layout are removed, so that new ones are made. From
+// feature level 5 on, only keys that were never used are left at this point.
 func resumeSigning(ctx *core.Context, tld *registry.TLD) {
 	if !forgetDSGone(ctx, tld) {
 		return
@@ -184,7 +191,8 @@ func resumeSigning(ctx *core.Context, tld *registry.TLD) {
 	}
 }
 
-// forgetDSGone takes back that the parent points to no key and reports whether it was so.
+// forgetDSGone clears the record that the parent points to no key of the zone, and reports whether
+// there was such a record.
 func forgetDSGone(ctx *core.Context, tld *registry.TLD) bool {
 	guard := ctx.Tx().ZoneGuard(tld.Name)
 	if guard.DSGoneAt.IsZero() {
@@ -196,9 +204,9 @@ func forgetDSGone(ctx *core.Context, tld *registry.TLD) bool {
 	return true
 }
 
-// zoneDSMissing notes what the parent answered when it was asked: that it does not point to a key
-// to which it did, or to no key at all. The zone then tells its parent of the key again, and a
-// rollover that rests on the record waits.
+// zoneDSMissing records the parent's answer that it lacks the DS record of a key to which it once
+// pointed. The zone then announces the key to its parent again, and a rollover that depends on the
+// record waits. Without a key id, the answer is that the parent points to no key at all.
 func zoneDSMissing(ctx *core.Context, c *fsmpb.ZoneDSMissing) (*fsmpb.Result, error) {
 	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
@@ -226,8 +234,9 @@ func zoneDSMissing(ctx *core.Context, c *fsmpb.ZoneDSMissing) (*fsmpb.Result, er
 	return core.OK(), nil
 }
 
-// parentPointsTo reports whether the parent has the DS record of a successor. A parent that is served
-// here has it before anybody has seen it there.
+// parentPointsTo reports whether the parent has the DS record of k, a successor in a rollover. If
+// this registry serves the parent zone too, the record can be there before anybody has reported
+// seeing it.
 func parentPointsTo(ctx *core.Context, k *registry.ZoneKey) bool {
 	if !k.DSSeenAt.IsZero() {
 		return true

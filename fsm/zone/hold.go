@@ -10,8 +10,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// zoneHold marks a zone as paused, since too many names would be missing. A zone that was published since the
-// limit was looked at is not held: its publisher looks again.
+// zoneHold marks a zone as paused, because too many names would be missing. It refuses if the zone
+// was published since the publisher checked the limit; the publisher then checks again.
 func zoneHold(ctx *core.Context, c *fsmpb.ZoneHold) (*fsmpb.Result, error) {
 	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
@@ -31,8 +31,8 @@ func zoneHold(ctx *core.Context, c *fsmpb.ZoneHold) (*fsmpb.Result, error) {
 	return core.OK(), nil
 }
 
-// zoneRelease ends a pause. The leader does so when too few names are missing. After an operator's release
-// nothing is withheld for a while.
+// zoneRelease ends the pause of a zone. The leader sends it when the number of missing names is
+// within the limit again. After an operator's release, no removal is withheld for a while.
 func zoneRelease(ctx *core.Context, c *fsmpb.ZoneRelease) (*fsmpb.Result, error) {
 	isOperator := ctx.Actor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR
 	if !isOperator && !ctx.Has(registry.LevelWithheldRemovals) {

@@ -11,8 +11,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// zoneKeyAdd makes the public half of a new key known, or has one that stands by come into use. Repeating it changes
-// nothing.
+// zoneKeyAdd stores the public half of a new key, or brings a known standby key into use. Repeating
+// the command changes nothing.
 func zoneKeyAdd(ctx *core.Context, c *fsmpb.ZoneKeyAdd) (*fsmpb.Result, error) {
 	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
@@ -32,7 +32,7 @@ func zoneKeyAdd(ctx *core.Context, c *fsmpb.ZoneKeyAdd) (*fsmpb.Result, error) {
 	}
 	keys = append(keys, ctx.Tx().ForeignKeys(tld.Name)...)
 	for i := range keys {
-		if keys[i].Tag == k.Tag { // of whatever algorithm: validators may look at the tag first
+		if keys[i].Tag == k.Tag { // The algorithm does not matter, because validators may look at the tag first.
 			return nil, core.Refuse(registry.CodeKeyTagTaken, "tag", fmt.Sprint(k.Tag), "key %s of the zone has the same tag; make another key", keys[i].ID)
 		}
 	}
@@ -45,7 +45,8 @@ func zoneKeyAdd(ctx *core.Context, c *fsmpb.ZoneKeyAdd) (*fsmpb.Result, error) {
 	return core.OK(), nil
 }
 
-// checkReplaces sees that there is at most one rollover of a key at a time, and no first key beside another.
+// checkReplaces checks a key that is to come into use. There may be only one rollover for each role
+// at a time. A key that replaces none is refused if its role already has an active key.
 func checkReplaces(ctx *core.Context, keys []registry.ZoneKey, k *registry.ZoneKey) error {
 	if !k.Rolling {
 		return nil
@@ -77,7 +78,8 @@ func checkReplaces(ctx *core.Context, keys []registry.ZoneKey, k *registry.ZoneK
 	return nil
 }
 
-// useStandby asks for a key that is known to come into use.
+// useStandby handles zoneKeyAdd for a key that is already stored. It starts the rollover to a
+// standby key, or turns a running rollover into an emergency.
 func useStandby(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey, c *fsmpb.ZoneKeyAdd) (*fsmpb.Result, error) {
 	if ctx.Has(registry.LevelEmergencyRollover) && k.IsSuccessor() && c.GetEmergency() && !k.Emergency {
 		k.Emergency = true // a rollover that is under way becomes urgent
@@ -98,7 +100,8 @@ func useStandby(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey, c *fs
 	return core.OK(), nil
 }
 
-// forgetRemoved drops the keys that have been gone for long and returns the others.
+// forgetRemoved deletes the keys that were removed more than policy.RemovedKeyLifetime ago, and
+// returns the zone's other keys.
 func forgetRemoved(ctx *core.Context, tld *registry.TLD) []registry.ZoneKey {
 	return slices.DeleteFunc(ctx.Tx().ZoneKeys(tld.Name), func(k registry.ZoneKey) bool {
 		gone := k.State == registry.KeyRemoved && !k.AwaitsDSRemoval && ctx.Now().Sub(k.StateAt) > policy.RemovedKeyLifetime
@@ -147,8 +150,9 @@ func zoneKeyDSSeen(ctx *core.Context, c *fsmpb.ZoneKeyDSSeen) (*fsmpb.Result, er
 	return core.OK(), nil
 }
 
-// parentWentBack has the successor of a key wait for the parent again: an operator says that it points to the old key. A parent that is
-// served here does so from then on.
+// parentWentBack is called when an operator confirms that the parent points to the old key. It
+// makes the successor of that key wait for the parent again. If this registry serves the parent
+// zone, the parent points to the old key from then on.
 func parentWentBack(ctx *core.Context, tld *registry.TLD, old *registry.ZoneKey) {
 	if old.State != registry.KeyActive {
 		return
@@ -177,8 +181,9 @@ func checkZoneKeyImport(k *core.Checker, c *fsmpb.ZoneKeyImport) {
 	}
 }
 
-// zoneKeyImport has a zone that moves here signed with the keys that it had, or publishes them
-// beside its own. Repeating it changes nothing.
+// zoneKeyImport imports the keys of a zone that moves to this registry. The zone is either signed
+// with the keys that it had, or publishes them as foreign keys beside its own. Repeating the
+// command changes nothing.
 func zoneKeyImport(ctx *core.Context, c *fsmpb.ZoneKeyImport) (*fsmpb.Result, error) {
 	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
@@ -217,8 +222,8 @@ func presentKeys(ctx *core.Context, tld *registry.TLD) []registry.ZoneKey {
 	return slices.DeleteFunc(ctx.Tx().ZoneKeys(tld.Name), func(k registry.ZoneKey) bool { return k.State == registry.KeyRemoved })
 }
 
-// takeOverKeys makes the keys the first ones of the zone. As others, they sign once a majority of
-// the voters has them.
+// takeOverKeys makes the imported keys the first keys of the zone. Like any other keys, they begin
+// to sign once a majority of the voters has them.
 func takeOverKeys(ctx *core.Context, tld *registry.TLD, keys []registry.ZoneKey, replace bool) error {
 	if err := adoptLayout(ctx, tld, keys); err != nil {
 		return err
@@ -245,8 +250,9 @@ func takeOverKeys(ctx *core.Context, tld *registry.TLD, keys []registry.ZoneKey,
 	return nil
 }
 
-// adoptLayout gives the policy the layout of the keys, which must be all that the zone is signed
-// with: one that was made here beside them would be unknown to caches.
+// adoptLayout sets the key layout in the TLD's policy to that of the imported keys. They must be a
+// complete set for signing the zone, because a further key that was made here would be unknown to
+// caches.
 func adoptLayout(ctx *core.Context, tld *registry.TLD, keys []registry.ZoneKey) error {
 	var roles []registry.KeyRole
 	for i := range keys {
@@ -274,8 +280,8 @@ func adoptLayout(ctx *core.Context, tld *registry.TLD, keys []registry.ZoneKey) 
 	return policy.CheckPolicy(next.Name, &next.Policy)
 }
 
-// keepImportedLayout refuses another layout while imported keys wait to sign: others would be made,
-// to which the parent does not point.
+// keepImportedLayout refuses a change of the key layout while imported keys are waiting to sign.
+// The change would cause new keys to be made, to which the parent does not point.
 func keepImportedLayout(ctx *core.Context, old, next *registry.TLD) error {
 	was := old.Policy.Signing.Layout
 	is := next.Policy.Signing.Layout
@@ -373,8 +379,8 @@ func zoneKeyRetire(ctx *core.Context, c *fsmpb.ZoneKeyRetire) (*fsmpb.Result, er
 	return giveUp(ctx, tld, k)
 }
 
-// giveUp ends the rollover to a key in whatever state it is. Keys of a new algorithm are of use together only, and go
-// together.
+// giveUp cancels the rollover to a key, in whatever state the rollover is. The keys of a new
+// algorithm are only useful together, so they are given up together.
 func giveUp(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey) (*fsmpb.Result, error) {
 	keys := ctx.Tx().ZoneKeys(tld.Name)
 	entry := k
@@ -416,7 +422,8 @@ func abandonedWith(ctx *core.Context, keys []registry.ZoneKey, k *registry.ZoneK
 	return abandoned
 }
 
-// abandon takes a successor out of the zone, with those that are of no use without it.
+// abandon takes a successor key out of the zone, together with the successors that are of no use
+// without it.
 func abandon(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey) {
 	keys := ctx.Tx().ZoneKeys(tld.Name)
 	isNew := policy.IsNewAlgorithm(keys, k.Algorithm)
@@ -431,8 +438,8 @@ func abandon(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey) {
 	ctx.MarkDirty(tld.Name, tld.Name)
 }
 
-// makeWay gives up the successors on their way when another replaces the same key in an emergency: they were of no use, and
-// the zone may have no key that signs it.
+// makeWay abandons the rollovers of the same role that are under way, if k replaces a key in an
+// emergency. Their successors were of no use, and the zone may have no key that signs it.
 func makeWay(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey) {
 	if !ctx.Has(registry.LevelEmergencyRollover) || !k.Emergency || k.Replaces == "" {
 		return
@@ -444,8 +451,8 @@ func makeWay(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey) {
 	}
 }
 
-// zoneKeyStep takes keys one step further, all or none. That the waits are over is the leader's word; that the zone
-// keeps a chain of trust is seen to here.
+// zoneKeyStep moves keys to their next states, either all of them or none. It trusts the leader
+// that the waiting times are over, but checks itself that the zone keeps a chain of trust.
 func zoneKeyStep(ctx *core.Context, c *fsmpb.ZoneKeyStep) (*fsmpb.Result, error) {
 	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
@@ -496,7 +503,8 @@ func zoneKeyStep(ctx *core.Context, c *fsmpb.ZoneKeyStep) (*fsmpb.Result, error)
 	return core.OK(), nil
 }
 
-// noteActive notes of a key that became active before the parent pointed to it whether the parent should do so now.
+// noteActive handles a KSK or CSK that became active before the parent pointed to it. It records
+// whether the parent should point to the key right away.
 func noteActive(ctx *core.Context, k *registry.ZoneKey) {
 	if !ctx.Has(registry.LevelKeyAnnouncement) || k.State != registry.KeyActive || !k.Role.IsEntryPoint() || !k.DSSeenAt.IsZero() {
 		return

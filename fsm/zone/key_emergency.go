@@ -28,7 +28,7 @@ func mayHaveSpareDS(ctx *core.Context, k *registry.ZoneKey) bool {
 	return hasOutsideDS(ctx, k.TLD) && !policy.IsNewAlgorithm(ctx.Tx().ZoneKeys(k.TLD), k.Algorithm)
 }
 
-// noteSpareDS notes that it does, which changes nothing in the zone.
+// noteSpareDS records that the parent points to a standby key. This changes nothing in the zone.
 func noteSpareDS(ctx *core.Context, k *registry.ZoneKey) {
 	if k.DSSeenAt.IsZero() {
 		k.DSSeenAt = ctx.Now()
@@ -36,8 +36,8 @@ func noteSpareDS(ctx *core.Context, k *registry.ZoneKey) {
 	}
 }
 
-// awaitDSRemovals marks those of the moved keys that another has just replaced in an emergency. The
-// caller writes them.
+// awaitDSRemovals sets AwaitsDSRemoval on each of the moved keys that another has just replaced in
+// an emergency. The caller writes the keys.
 func awaitDSRemovals(ctx *core.Context, moved []*registry.ZoneKey) {
 	if !ctx.Has(registry.LevelKeyEmergencySteps) {
 		return

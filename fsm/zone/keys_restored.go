@@ -10,8 +10,9 @@ import (
 	"cadastre/registry/policy"
 )
 
-// A restored state does not say which key the parent points to by now, or which ones resolvers know. So
-// every key gets published, and stays until an operator has confirmed the parent's.
+// A restored state does not say which key the parent points to by now, or which keys resolvers
+// know. So every key is published, and stays in the zone until an operator has confirmed which key
+// the parent points to.
 
 func checkZoneKeysAdopt(k *core.Checker, c *fsmpb.ZoneKeysAdopt) {
 	k.Name("tld", c.GetTld())
@@ -70,8 +71,9 @@ func zoneKeysAdopt(ctx *core.Context, c *fsmpb.ZoneKeysAdopt) (*fsmpb.Result, er
 		switch k := &keys[i]; {
 		case k == entry || k == signer:
 			activate(ctx, k, before)
-		case isHere(k) || hasMovedOn: // or else it is a lost key like any other
-			k.SignsAll = k.SignsAll || k.Algorithm != entry.Algorithm || k.Role.SignsZone() && !isSignerKnown || !isHere(k) // its file may still be brought
+		case isHere(k) || hasMovedOn: // Otherwise the key is treated like any other lost key.
+			// The file of a missing key may still be supplied.
+			k.SignsAll = k.SignsAll || k.Algorithm != entry.Algorithm || k.Role.SignsZone() && !isSignerKnown || !isHere(k)
 			keepRestored(ctx, k)
 			if !isHere(k) && k.Algorithm != entry.Algorithm { // nothing signs with its algorithm, so no DS record may have it (RFC 4035 section 2.2)
 				k.DSMissingAt = ctx.Now()
@@ -129,8 +131,9 @@ func moveKey(ctx *core.Context, k *registry.ZoneKey, to registry.KeyState) {
 	ctx.MarkDirty(k.TLD, k.TLD)
 }
 
-// signWith returns the TLD with a policy under which the key signs its zone. The lost policy's way
-// of denial is not known, and resolvers accept any, so it is that of a new TLD.
+// signWith changes the TLD's policy so that the key entry can sign the zone, and returns the
+// changed TLD. The lost policy's method of denial (NSEC or NSEC3) is not known. Resolvers accept
+// either, so an unsigned zone gets the default of a new TLD.
 func signWith(ctx *core.Context, old *registry.TLD, entry *registry.ZoneKey) *registry.TLD {
 	tld := *old
 	signing := &tld.Policy.Signing
@@ -154,8 +157,9 @@ func signWith(ctx *core.Context, old *registry.TLD, entry *registry.ZoneKey) *re
 	return &tld
 }
 
-// rollToRestored begins an ordinary rollover to the restored key that the parent points to, and to a ZSK
-// of its algorithm if that is another. It takes the place of any that is under way.
+// rollToRestored begins an ordinary rollover to the restored key that the parent points to. If that
+// key has a new algorithm, it also begins one to a ZSK of that algorithm. Any rollover that is
+// under way is cancelled.
 func rollToRestored(ctx *core.Context, tld *registry.TLD, entry *registry.ZoneKey) error {
 	keys := presentKeys(ctx, tld)
 	successors := []*registry.ZoneKey{entry}

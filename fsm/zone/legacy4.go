@@ -9,7 +9,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// keepAnnounced notes of keys that parents were told of before feature level 5 that they may point to them.
+// keepAnnounced runs when the feature level is raised from below 5. It marks the active KSKs and
+// CSKs as announced, because their parents were already told of them and may point to them.
 func keepAnnounced(ctx *core.Context, formerLevel uint32) {
 	if formerLevel >= registry.LevelTickTasks {
 		return
@@ -24,7 +25,8 @@ func keepAnnounced(ctx *core.Context, formerLevel uint32) {
 	}
 }
 
-// retireAtLevel4 removes only a key on which nothing rests yet.
+// retireAtLevel4 is zoneKeyRetire at feature level 4. It removes only a key on which nothing
+// depends yet.
 func retireAtLevel4(ctx *core.Context, tld *registry.TLD, k *registry.ZoneKey, c *fsmpb.ZoneKeyRetire) (*fsmpb.Result, error) {
 	switch {
 	case k.State == registry.KeyStandby, k.State == registry.KeyPublished && !policy.IsNewAlgorithm(ctx.Tx().ZoneKeys(tld.Name), k.Algorithm):

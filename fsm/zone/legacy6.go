@@ -7,7 +7,7 @@ import (
 	"cadastre/store"
 )
 
-// moveWindowAtLevel6 begins one window when the other has ended.
+// moveWindowAtLevel6 starts a new window for counting removals when the previous window has ended.
 func moveWindowAtLevel6(guard *store.ZoneGuard, now time.Time) {
 	if now.Sub(guard.WindowAt) >= policy.PublicationWindow {
 		guard.WindowAt = now

@@ -9,10 +9,14 @@ import (
 	"cadastre/registry"
 )
 
-// adoptAtLevel7 brings the keys of a restored zone to where the private keys on the disk show that
-// they had come. A private key is deleted when its rollover has ended, so a missing key with a
-// successor on the disk was replaced. Where both are there, the parent may point to either, and both
-// sign the DNSKEY set. A zone whose first keys are there is signed, because the parent may point to them.
+// adoptAtLevel7 is zoneKeysAdopt below registry.LevelRestoredKeys. It infers from the private keys
+// on the disk how far the rollovers of a restored zone had come, and moves the keys to those
+// states.
+//
+// A private key is deleted when its rollover has ended, so a missing key whose successor is on the
+// disk was replaced. If both keys are on the disk, the parent may point to either, and both sign
+// the DNSKEY set. If the first keys of a zone are on the disk, the zone is signed, because the
+// parent may point to them.
 func adoptAtLevel7(ctx *core.Context, tld *registry.TLD, c *fsmpb.ZoneKeysAdopt) (*fsmpb.Result, error) {
 	a := &keyAdoption{now: ctx.Now(), keys: presentKeys(ctx, tld), missing: c.GetMissing(), isSigned: tld.Policy.Signing.Denial != registry.DenialNone}
 	before := slices.Clone(a.keys)
@@ -50,11 +54,12 @@ func adoptAtLevel7(ctx *core.Context, tld *registry.TLD, c *fsmpb.ZoneKeysAdopt)
 // keyAdoption is the work on the keys of one zone.
 type keyAdoption struct {
 	now time.Time
-	// keys are those that the state had, followed by those that were found, the oldest first.
+	// keys are the keys that the restored state had, followed by those found on the disk, oldest
+	// first.
 	keys           []registry.ZoneKey
 	found, missing []string
 	isSigned       bool
-	// algorithm is that of an entry point that has taken over, 0 if none has.
+	// algorithm is the algorithm of a KSK or CSK that has taken over, or 0 if none has.
 	algorithm uint8
 }
 
@@ -95,8 +100,8 @@ func (a *keyAdoption) firstKeys() []*registry.ZoneKey {
 	return nil
 }
 
-// begin makes the first keys active. Other keys that were to be the first are given up, and only those
-// found after an active one may follow it.
+// begin makes the first keys active. It gives up other keys that were meant to be the first. Only
+// keys that come after an active key in a.found may become its successor.
 func (a *keyAdoption) begin(first []*registry.ZoneKey) {
 	for _, k := range first {
 		a.move(k, registry.KeyActive)

@@ -10,7 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// zonePublish puts a publication in force if it builds on the serial that is current.
+// zonePublish applies a publication, which is one update of a zone, if it builds on the current
+// serial.
 func zonePublish(ctx *core.Context, c *fsmpb.ZonePublish) (*fsmpb.Result, error) {
 	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
@@ -51,8 +52,8 @@ func zonePublish(ctx *core.Context, c *fsmpb.ZonePublish) (*fsmpb.Result, error)
 	return result, nil
 }
 
-// keepsContent reports whether a publication leaves what the zone says of the registry as it is: only the zone's keys,
-// signatures and denial records go on.
+// keepsContent reports whether a publication leaves the registry's data in the zone unchanged, and
+// touches only the zone's keys, signatures and denial records.
 func keepsContent(ctx *core.Context, tld *registry.TLD, c *fsmpb.ZonePublish, owners []store.OwnerRecords) bool {
 	for i := range owners {
 		o := &owners[i]
@@ -64,7 +65,9 @@ func keepsContent(ctx *core.Context, tld *registry.TLD, c *fsmpb.ZonePublish, ow
 	return len(c.GetCleaned()) == 0
 }
 
-// publishWithin puts a publication in force unless it has new content for a zone that keeps its own, and counts the delegations.
+// publishWithin applies a publication and counts the zone's delegations. It refuses a publication
+// with new content if the zone is paused in a way that keeps its content. first says that the zone
+// has never been published.
 func publishWithin(ctx *core.Context, tld *registry.TLD, c *fsmpb.ZonePublish, first bool, owners []store.OwnerRecords) error {
 	guard := ctx.Tx().ZoneGuard(tld.Name)
 	if guard.KeepsContent() && !keepsContent(ctx, tld, c, owners) {
@@ -136,5 +139,6 @@ func checkZonePublish(k *core.Checker, c *fsmpb.ZonePublish) {
 // maxPublicationOwners bounds the names of one publication.
 const maxPublicationOwners = 10000
 
-// maxChainKeyOctets bounds a place in a denial chain: one octet, and a name or a hash.
+// maxChainKeyOctets bounds the key that gives a record its position in the NSEC or NSEC3 chain: one
+// octet, and a name or a hash.
 const maxChainKeyOctets = 256

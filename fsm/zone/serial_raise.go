@@ -6,9 +6,9 @@ import (
 	"cadastre/registry"
 )
 
-// zoneSerialRaise has the serials of a zone go on behind one that others have seen: after a
-// restore, or where the zone was served elsewhere before. A zone that is published already is
-// published again, so that its secondaries follow at once.
+// zoneSerialRaise makes the serials of a zone continue above a serial that others have seen. This
+// is needed after a restore, or if the zone was served elsewhere before. A zone that is already
+// published is published again, so that its secondaries follow at once.
 func zoneSerialRaise(ctx *core.Context, c *fsmpb.ZoneSerialRaise) (*fsmpb.Result, error) {
 	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {

@@ -13,7 +13,8 @@ const (
 	maxZoneKeyOctets = 600
 	// maxZoneKeys bounds the keys of a zone: a few rollovers at once, and those just removed.
 	maxZoneKeys = 64
-	// maxKeyMoves is as many as change state at once: two of a new and two of an old algorithm, and room.
+	// maxKeyMoves bounds the keys that change state in one step. It has room for more than the two
+	// keys of a new algorithm and the two of an old one.
 	maxKeyMoves = 16
 	// maxLimitOctets has room for a sentence.
 	maxLimitOctets = 512
@@ -28,7 +29,7 @@ func checkZoneKeyAdd(k *core.Checker, c *fsmpb.ZoneKeyAdd) {
 	checkPublicHalf(k, c)
 }
 
-// publicHalf is a key of a zone as commands name it.
+// publicHalf is the public half of a zone key, as commands carry it.
 type publicHalf interface {
 	GetRole() uint32
 	GetAlgorithm() uint32

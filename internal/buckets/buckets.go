@@ -1,5 +1,5 @@
-// Package buckets has the upper bounds that Cadastre's Prometheus histograms share. They are
-// released with the metrics.
+// Package buckets has the upper bounds that Cadastre's Prometheus histograms share. Like the
+// metrics, the bounds are part of a release's interface.
 package buckets
 
 // Seconds returns bounds for durations, from what a fast disk takes to what makes a watchdog end
