@@ -34,7 +34,7 @@ may approve it, except its author.`,
 	return cmd
 }
 
-// ApprovalRulesDocument is the file that says for what a second person is asked.
+// ApprovalRulesDocument is the file that says which commands need the approval of a second person.
 type ApprovalRulesDocument struct {
 	SecondPerson []string `toml:"second_person" json:"second_person"`
 	ListRows     uint32   `toml:"list_rows" json:"list_rows"`
@@ -175,7 +175,9 @@ It then stays on the list until it is undone: a hold until it is lifted, anythin
 			var decided []uint64
 			var lines []string
 			for _, number := range numbers {
-				ctx, cancel := context.WithTimeout(cmd.Context(), cli.AdminTimeout) // a long list has thousands of parts
+				// Each proposal gets its own time limit, because a proposal for a long list has
+				// thousands of parts.
+				ctx, cancel := context.WithTimeout(cmd.Context(), cli.AdminTimeout)
 				response, err := client.DecideProposal(ctx, &clusterpb.DecideProposalRequest{Number: number, Approve: approve, Reason: reason, Undone: undone})
 				cancel()
 				if err != nil {
@@ -194,7 +196,7 @@ It then stays on the list until it is undone: a hold until it is lifted, anythin
 	return cmd
 }
 
-// decisionText says what a decision has come to.
+// decisionText describes the outcome of a decision.
 func decisionText(number uint64, approve bool, state registry.ProposalState) string {
 	switch {
 	case state == registry.ProposalDisputed:

@@ -35,7 +35,7 @@ func proposalText(verb, details string) string {
 	text := strings.ReplaceAll(verb, "_", " ")
 	var fields map[string]any
 	decoder := json.NewDecoder(strings.NewReader(details))
-	decoder.UseNumber() // or large numbers get an exponent
+	decoder.UseNumber() // otherwise large numbers are printed with an exponent
 	if decoder.Decode(&fields) != nil {
 		return text + " " + details
 	}
@@ -55,7 +55,7 @@ func fieldTexts(fields map[string]any) (texts []string) {
 	return texts
 }
 
-// valueText writes a value of JSON for people.
+// valueText formats a JSON value for people.
 func valueText(value any) string {
 	switch v := value.(type) {
 	case []any:

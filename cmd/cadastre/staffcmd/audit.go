@@ -41,7 +41,8 @@ history".`,
 		Example: "  cadastre audit --since 24h --actor alice\n  cadastre audit --object example.example --since 2026-12-01\n  cadastre audit --kind cluster",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := setAuditTimes(req, since, until, time.Now()); err != nil { // wrong flags need no connection
+			// report invalid flags before connecting
+			if err := setAuditTimes(req, since, until, time.Now()); err != nil {
 				return err
 			}
 			req.Cluster = kind == "cluster"
@@ -89,7 +90,8 @@ func setAuditTimes(req *clusterpb.AuditRequest, since, until string, now time.Ti
 	return err
 }
 
-// auditTime reads a time, a date, or how long ago it was.
+// auditTime parses a time, a date, or a span before now such as 24h, into Unix milliseconds. It
+// returns 0 for an empty text.
 func auditTime(flag, text string, now time.Time) (int64, error) {
 	if text == "" {
 		return 0, nil

@@ -91,8 +91,8 @@ are added to it and --type is not needed. With --secret, registrars get no messa
 	return cmd
 }
 
-// readCaseNames reads names, one a line or in the column "name" of a CSV, as they are: each that
-// does not fit is told by itself.
+// readCaseNames reads names, one per line or from the column "name" of a CSV file. It does not
+// validate them, so that the caller can report each invalid name separately.
 func readCaseNames(a *cli.App, file string) (names []string, err error) {
 	in, closeFile, err := a.OpenList(file)
 	if err != nil {
@@ -221,7 +221,7 @@ func newCaseListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	return cmd
 }
 
-// namesOfCase returns how all names of a case stand.
+// namesOfCase returns all names of a case with their current state.
 func namesOfCase(ctx context.Context, client *cli.Client, id string) (names []*clusterpb.CaseName, err error) {
 	for request := (&clusterpb.CaseNamesRequest{Id: id}); ; {
 		page, err := client.CaseNames(ctx, request)
@@ -236,7 +236,7 @@ func namesOfCase(ctx context.Context, client *cli.Client, id string) (names []*c
 	}
 }
 
-// noteRemainingHosts names the hosts that a hold on the names leaves in the zone.
+// noteRemainingHosts prints the hosts that stay in the zone although the names are on hold.
 func noteRemainingHosts(a *cli.App, names []*clusterpb.CaseName) {
 	for _, n := range names {
 		a.NoteRemainingHosts(n.GetName(), n.GetRemainingHosts())
@@ -322,7 +322,7 @@ renew     the names get a further year, which their registrars pay, once in a ca
 					return err
 				}
 				if act.GetHold() {
-					held, _ := namesOfCase(ctx, client, act.GetId()) // it is only advice
+					held, _ := namesOfCase(ctx, client, act.GetId()) // an error is ignored, since the note is only advice
 					noteRemainingHosts(a, held)
 				}
 				return a.PrintResult(map[string]any{"case": act.GetId(), "names": len(names), "skipped": skipped, "leave_zone": leave, "raft_index": result.GetIndex()},
@@ -389,7 +389,7 @@ func newCaseCloseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	return cmd
 }
 
-// caseActText confirms an action of "cadastre case act".
+// caseActText returns the message that confirms an action of "cadastre case act".
 func caseActText(action string, names int, skipped []string, id string) string {
 	done := map[string]string{"lock": "locked", "hold": "put on hold", "redirect": "redirected", "renew": "renewed"}[action]
 	text := fmt.Sprintf("%s %s (case %s).", countedNames(names-len(skipped)), done, id)

@@ -12,7 +12,8 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// previewWidening returns the names that are not in a case yet, and what adding them would involve.
+// previewWidening previews adding names to a case. It returns the names that are not in the case
+// yet, and sentences on what adding them would involve.
 func previewWidening(ctx context.Context, client *cli.Client, id string, names []string, reason string) (fresh, findings []string, err error) {
 	listed, err := client.ListCases(ctx, &clusterpb.ListCasesRequest{})
 	if err != nil {

@@ -69,7 +69,8 @@ func liftMeasure(ctx context.Context, a *cli.App, client *cli.Client, id, measur
 	return a.PrintResult(map[string]any{"case": id, "lifted": measure, "raft_index": result.GetIndex()}, fmt.Sprintf("Lifted the %s of the case %s.", measure, id))
 }
 
-// releaseNames checks all names first, since a long list is sent in parts.
+// releaseNames takes names out of a case. It checks all names before it sends any, since a long
+// list is sent in parts.
 func releaseNames(ctx context.Context, a *cli.App, client *cli.Client, id string, typed []string, reason string) error {
 	inCase, err := namesOfCase(ctx, client, id)
 	if err != nil {

@@ -64,8 +64,8 @@ certificate with that person's roles: give it to nobody else. Then add a passkey
 	return cmd
 }
 
-// asDevPerson returns the flags with which a person of a dev cluster connects; "" leaves them as
-// they are.
+// asDevPerson returns the flags with which the named person of a dev cluster connects. If name is
+// empty, it returns f.
 func asDevPerson(f *cli.ConnFlags, name string) (*cli.ConnFlags, error) {
 	if name == "" {
 		return f, nil

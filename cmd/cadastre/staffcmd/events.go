@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	// eventsPerCall is the most that a node gives.
+	// eventsPerCall is the maximum number of events that a node returns in one call.
 	eventsPerCall = 1000
 	// followWaitSeconds is how long each call of --follow waits, and so how soon a dead node is noticed.
 	followWaitSeconds = 10
@@ -75,7 +75,8 @@ With --zone, it prints the changes of the published zone instead, with their ser
 	return cmd
 }
 
-// eventPrinter prints a feed. Its request always asks for what has not been printed.
+// eventPrinter prints a feed of events. Its request is kept pointing at the first event that has
+// not been printed.
 type eventPrinter struct {
 	app       *cli.App
 	flags     *cli.ConnFlags
@@ -102,7 +103,7 @@ func (r *eventPrinter) run(ctx context.Context) error {
 	}
 }
 
-// nodeFailure is an error that another node, or a later call, may not have.
+// nodeFailure marks an error that may not occur with another node or in a later call.
 type nodeFailure struct{ error }
 
 func (f *nodeFailure) Unwrap() error { return f.error }

@@ -15,7 +15,7 @@ import (
 	"cadastre/registry"
 )
 
-// othersName is the name in tables for all operators without an entry of their own.
+// othersName is the name that tables show for all staff users without an entry of their own.
 const othersName = "(others)"
 
 // NewPersonCommand returns the command "person".
@@ -40,7 +40,8 @@ A person can have several. People of a registrar are technical (names and messag
 	return cmd
 }
 
-// PersonDocument is somebody with roles. An empty name stands for all others.
+// PersonDocument describes a person with roles. An empty name stands for all staff users without an
+// entry of their own.
 type PersonDocument struct {
 	Name          string   `json:"name"`
 	Registrar     string   `json:"registrar"`

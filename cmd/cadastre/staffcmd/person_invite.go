@@ -90,7 +90,7 @@ func invite(ctx context.Context, a *cli.App, client *cli.Client, set *fsmpb.Pers
 	return a.PrintResult(map[string]any{"name": set.GetName(), "raft_index": response.GetResult().GetIndex()}, text)
 }
 
-// invitationText tells an approver whom an invitation lets in.
+// invitationText describes an invitation for its approver: who is invited, and with which roles.
 func invitationText(set *fsmpb.PersonSet) string {
 	var roles []string
 	for _, role := range set.GetRoles() {
