@@ -36,7 +36,8 @@ type State struct {
 	// Until is the last day for a renewal or a restore, as on the name's payment requests. It is zero
 	// if there is none, or if it has passed.
 	Until time.Time
-	// IsLate reports whether that day has passed and will not move. The name may then be lost at any time.
+	// IsLate reports whether the last day has passed and will not be postponed. The name may then
+	// be lost at any time.
 	IsLate bool
 	// ForStaff is the state in English, with details for staff and the registrar.
 	ForStaff string
