@@ -6,8 +6,10 @@ import (
 	"cadastre/store"
 )
 
-// tryAfterSkip refuses a command that would halt the nodes again, from a skipped entry until an operator resumes.
-// The nodes repeat their own commands, such as the publication of a zone, and so do staff.
+// tryAfterSkip makes a trial run of a command, and refuses the command if it would halt the nodes
+// again. It does so only from the skipping of an entry until an operator resumes. The command that
+// was skipped is likely to come again: the nodes repeat their own commands, such as the publication
+// of a zone, and staff repeat theirs.
 func (n *Node) tryAfterSkip(command *fsmpb.Command) error {
 	return n.cfg.Store.View(func(tx *store.ReadTx) error {
 		if hold, _ := tx.PeriodHold(); hold.SkippedEntry == 0 {

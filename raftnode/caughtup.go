@@ -12,9 +12,10 @@ import (
 // caughtUpInterval is how often a starting node looks whether its log is applied.
 const caughtUpInterval = 20 * time.Millisecond
 
-// CaughtUp returns once the state has all that it had before the node was opened, as far as its log
-// tells: all that was ever applied is in the log, beside entries of which only a leader knows
-// whether they are committed. What a leader cuts off is not waited for.
+// CaughtUp waits until the state has everything that it had before the node was opened, as far as
+// the log can tell. The log holds every entry that was ever applied, but also entries of which only
+// a leader knows whether they are committed. CaughtUp does not wait for entries that a leader cuts
+// off.
 func (n *Node) CaughtUp(ctx context.Context) error {
 	ticker := time.NewTicker(caughtUpInterval)
 	defer ticker.Stop()
@@ -40,7 +41,7 @@ func (n *Node) leftToApply() (uint64, error) {
 	}
 	applied := n.applied.get()
 	goal, err := n.log.visibleUpTo(min(last, n.openedUpTo), applied)
-	if errors.Is(err, raft.ErrLogNotFound) { // cut since the bounds were read
+	if errors.Is(err, raft.ErrLogNotFound) { // the log was cut after its bounds were read
 		return 1, nil
 	}
 	return goal - applied, err

@@ -6,7 +6,8 @@ import (
 	"cadastre/store"
 )
 
-// CheckLog returns what Open would refuse in the log of a stopped node. It changes no file.
+// CheckLog returns the error with which Open would refuse the log of a stopped node, or nil. It
+// changes no file.
 func CheckLog(dir string, st *store.Store) error {
 	_, errSkips := readSkips(dir)
 	_, err := InspectLocal(dir, st)

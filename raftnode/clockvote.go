@@ -11,26 +11,29 @@ import (
 	"cadastre/store"
 )
 
-// A leader that followed the one before it knows the time from that one's stamps. After a stop of
-// all nodes, or after a leader that could not stamp, there is only the machine's clock, which may
-// be wrong by years, and no way back for registry time. Then the clocks of the voters decide.
+// A new leader that was a follower of the previous leader knows the time from that leader's stamps,
+// the times in the log entries. After a stop of all nodes, or after a leader that could not stamp,
+// it has only its machine's clock. That clock may be wrong by years, and registry time can never go
+// back. In this case the clocks of the voters decide.
 
 const (
-	// clockTimeout is the longest that a new leader waits for the others' clocks, serving nothing.
-	// After a stop of all nodes it must connect first. AskClock gives a near voter up sooner.
+	// clockTimeout is the longest time that a new leader waits for the other voters' clocks; it
+	// serves nothing meanwhile. The time allows for connecting first, as is needed after a stop of
+	// all nodes. AskClock gives up sooner on a near voter.
 	clockTimeout = dialTimeout
 	// clockInterval is how often a leader that is in doubt about the time asks again.
 	clockInterval = 5 * time.Second
-	// clockTries is how often a majority is asked for before this machine's clock alone is
-	// believed, within maxUnconfirmedLeap: after a power cut the others may come up later.
+	// clockTries is how often the leader asks for a majority before it believes this machine's
+	// clock alone, within maxUnconfirmedLeap. After a power cut the other voters may come up later.
 	clockTries = 3
-	// agreedLagEntries is how far the state may be behind what is committed for the latest stamp
-	// in it to tell the time.
+	// agreedLagEntries is the most entries by which the state may be behind the commit index if its
+	// latest stamp is to be trusted as the time.
 	agreedLagEntries = 8
 )
 
-// recordStamp is called when a stamp of the term is in the state. One of an earlier term tells
-// nothing about the time: it is applied late, by a node that was away.
+// recordStamp is called when an entry of the given term has been applied, with the entry's stamp.
+// It ignores a stamp of an earlier term, which tells nothing about the time: such an entry is
+// applied late, by a node that was away.
 func (n *Node) recordStamp(term uint64, stamp time.Time) {
 	if r := n.raft.Load(); r != nil && r.CurrentTerm() == term {
 		n.clock.noteStamp(stamp)
@@ -62,7 +65,8 @@ func (n *Node) beginClock(r *raft.Raft) {
 	}
 }
 
-// watchClock has a leader that is in doubt about the time ask until a majority tells it.
+// watchClock runs until the node stops. While the node leads and is in doubt about the time, it
+// asks the voters for their clocks every clockInterval, until a majority agrees.
 func (n *Node) watchClock(r *raft.Raft) {
 	ticker := time.NewTicker(clockInterval)
 	defer ticker.Stop()
@@ -135,12 +139,13 @@ func (n *Node) askClock(ctx context.Context, nodeID string) clockAnswer {
 	if err != nil {
 		n.cfg.Logger.Debug("a voter did not report its time", "node_id", nodeID, "error", err)
 	}
-	// It was read half-way, as far as one can know.
+	// The best guess is that the voter read its clock half-way through the round trip.
 	return clockAnswer{offset: at.Round(0).Sub(sentAt.Add(time.Since(start) / 2)), err: err}
 }
 
-// majorityOffset returns the offset of clocks that are a majority of the voters' and no further
-// apart than maxClockStep: none if this machine's is one of them, else that in their middle.
+// majorityOffset looks for a majority of the voters whose clocks are at most maxClockStep apart. It
+// returns 0 if this machine's clock is in that majority, and otherwise the majority's median
+// offset. agreed is false if there is no such majority.
 func majorityOffset(offsets []time.Duration, voters int) (offset time.Duration, agreed bool) {
 	needed := voters/2 + 1
 	sorted := slices.Sorted(slices.Values(offsets))
@@ -158,9 +163,10 @@ func majorityOffset(offsets []time.Duration, voters int) (offset time.Duration, 
 	return offset, agreed
 }
 
-// settle takes up the time of clocks that are ahead of this machine's by the offset: those of a
-// majority, or its own alone. What is known from a leader before, or from a majority, holds against
-// clocks that all jump together, as a wrong time server makes them.
+// settle decides whether to adopt the time of clocks that are ahead of this machine's by offset.
+// They are the clocks of a majority if isMajority is set, and otherwise this machine's alone. A
+// time that is known from a previous leader or from a majority (isSure) is kept against clocks that
+// all jump far together, as a wrong time server makes them do.
 func (c *leaderClock) settle(offset time.Duration, isMajority bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -186,8 +192,8 @@ func (c *leaderClock) settle(offset time.Duration, isMajority bool) {
 	}
 }
 
-// move sets the time. Stamps never go back: they go on from where they are, slower, until the time
-// has come up with them.
+// move sets the time to target. Stamps never go back: if they are ahead of target, they go on from
+// where they are, more slowly, until the time has caught up with them.
 func (c *leaderClock) move(target time.Time) {
 	at := c.elapsed()
 	stamped := c.base.Add(at - c.baseAt).Add(c.excess)
@@ -196,8 +202,8 @@ func (c *leaderClock) move(target time.Time) {
 	c.isWrong = false
 }
 
-// ConfirmClock has registry time follow this machine's clock, however far they are apart, and
-// returns by how much it is moved. Only on the leader.
+// ConfirmClock makes registry time follow this machine's clock, however far apart they are, and
+// returns by how much the time is moved. It fails unless this node is the leader.
 func (n *Node) ConfirmClock() (moved time.Duration, err error) {
 	if _, err := n.leading(); err != nil {
 		return 0, err
@@ -224,16 +230,16 @@ func (c *leaderClock) open(term uint64) {
 	c.opened = make(chan struct{})
 }
 
-// openFor returns the term in which commands may be stamped, and a channel that is closed at the
-// next one.
+// openFor returns the term in which commands may be stamped, and a channel that is closed when open
+// is next called.
 func (c *leaderClock) openFor() (term uint64, changed <-chan struct{}) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.term, c.opened
 }
 
-// stampCommands returns the time for an entry with commands. A new leader that is still finding out
-// the time has them wait.
+// stampCommands returns the time for an entry with commands. On a new leader that is still finding
+// out the time, it blocks until beginClock is done.
 func (n *Node) stampCommands() time.Time {
 	for {
 		r := n.raft.Load()

@@ -10,18 +10,21 @@ import (
 )
 
 const (
-	// slowestLineBytesPerSecond is the slowest line to a peer over which it is kept up to date.
+	// slowestLineBytesPerSecond is the speed of the slowest link over which a peer can be kept up
+	// to date.
 	slowestLineBytesPerSecond = 100_000
 	// installTimeout is the time that a peer has, beyond rpcTimeout, to install the state that it
-	// was referred to. Together they are less than fetchHoldFor: the next attempt renews the hold
-	// on the log, without which the peer would be behind it again.
+	// was referred to. The sum of the two is less than fetchHoldFor, so that the next attempt
+	// renews the hold on the log in time. Without that hold, the peer would fall behind the log
+	// again.
 	installTimeout = 40 * time.Second
-	// installMark ends the dial target of an exchange that gets installTimeout.
+	// installMark is the suffix of the dial target of an exchange that gets installTimeout.
 	installMark = "@install"
 )
 
-// exchangeConn is a connection to a peer. raft gives every exchange the same time, whatever it
-// carries: here it gets more by what is sent, and by what the peer has to do.
+// exchangeConn is a connection to a peer. raft gives every exchange of a request and its answer the
+// same time, whatever it carries. exchangeConn extends the deadline according to the bytes that are
+// sent, and by timeout for the work that the peer has to do.
 type exchangeConn struct {
 	net.Conn
 	timeout  time.Duration
@@ -43,12 +46,13 @@ func (c *exchangeConn) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-// dialTarget joins a node's id to its address for Dial; neither holds an at sign.
+// dialTarget joins a node's id and its address with an at sign, for Dial. Neither contains an at
+// sign.
 func dialTarget(id raft.ServerID, address raft.ServerAddress) raft.ServerAddress {
 	return raft.ServerAddress(string(id) + "@" + string(address))
 }
 
-// installTarget is dialTarget for an exchange that has the peer put a state in place.
+// installTarget is like dialTarget, for an exchange in which the peer installs a state.
 func installTarget(id raft.ServerID, address raft.ServerAddress) raft.ServerAddress {
 	return dialTarget(id, address) + installMark
 }

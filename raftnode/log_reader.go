@@ -10,8 +10,8 @@ import (
 	"cadastre/raftnode/segments"
 )
 
-// openAttempts is how often a log is opened that seems damaged: its node may have been writing to
-// the part that was read.
+// openAttempts is how often OpenLogReader tries to open a log that seems damaged. The running node
+// may have been writing to the part that was read.
 const openAttempts = 3
 
 // LogReader reads the log of a node that may be running. It changes nothing, and has the entries
@@ -43,8 +43,8 @@ func OpenLogReader(dir string) (r *LogReader, err error) {
 	return r, nil
 }
 
-// Entry returns an entry as the state machine gets it. isApplied is false for those that Raft keeps
-// to itself.
+// Entry returns an entry as the state machine gets it. isApplied is false for Raft's internal
+// entries, which the state machine never gets.
 func (r *LogReader) Entry(index uint64) (entry fsm.Entry, isApplied bool, err error) {
 	var stored raft.Log
 	if err := r.log.entries.Read(index, &stored); err != nil {

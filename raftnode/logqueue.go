@@ -22,19 +22,20 @@ import (
 //     counts an entry that is only queued here. Changes of the configuration are never queued.
 
 const (
-	// Queued entries are read from the cache, so the queue holds only a part of what that does.
+	// Queued entries are read from the cache, so the queue must hold only a fraction of what the
+	// cache holds.
 	maxQueuedEntries    = cacheEntries / 4
 	maxQueuedEntryBytes = minCacheBytes / 2
 )
 
-// logQueue holds the entries that raft takes for stored and that are not on the disk yet.
+// logQueue holds the entries that raft believes to be stored and that are not on the disk yet.
 type logQueue struct {
 	mu sync.Mutex
 	// write makes entries durable.
 	write   func([]*raft.Log) error
 	entries []*raft.Log // oldest first; a goroutine writes them for as long as there are any
 	bytes   int
-	err     error         // of a write; its entries stay in the queue for ever
+	err     error         // the error of a failed write, whose entries stay in the queue for ever
 	written chan struct{} // closed when the present write ends; nil if nobody waits
 }
 
@@ -57,13 +58,14 @@ func (q *logQueue) add(entries []*raft.Log) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if len(q.entries) == 0 {
-		go q.run() // joined by flush
+		go q.run() // flush waits for this goroutine's writes
 	}
 	q.entries = append(q.entries, entries...)
 	q.bytes += entryBytes(entries)
 }
 
-// run writes until the queue is empty. What is added during one write shares the next.
+// run writes until the queue is empty. All entries that are added during one write go into the next
+// write together.
 func (q *logQueue) run() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -95,7 +97,8 @@ func (q *logQueue) bounds() (first, last uint64) {
 	return q.entries[0].Index, q.entries[len(q.entries)-1].Index
 }
 
-// await returns when no entry up to index is queued any more, or with the error of its write.
+// await waits until no entry up to index is queued any more. If a write has failed, it returns the
+// error.
 func (q *logQueue) await(index uint64) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -128,8 +131,9 @@ func (l *logStore) onDisk(index uint64) uint64 {
 	return index
 }
 
-// mayQueue reports whether entries that raft stores may reach the disk later. raft calls StoreLogs
-// from the one goroutine that also ends its leadership, so the entries of a leader are its own.
+// mayQueue reports whether the entries that raft stores may reach the disk later, which is so only
+// for the commands of a leader. raft calls StoreLogs from the same goroutine that ends its
+// leadership, so if the node leads, the entries are its own.
 func (l *logStore) mayQueue(entries []*raft.Log) bool {
 	isOther := func(entry *raft.Log) bool { return entry.Type != raft.LogCommand }
 	return len(entries) > 0 && l.leads != nil && l.leads() && !slices.ContainsFunc(entries, isOther) && l.queue.hasRoom(entries)

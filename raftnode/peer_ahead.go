@@ -2,13 +2,13 @@ package raftnode
 
 import "github.com/hashicorp/raft"
 
-// confirmAhead turns a refusal into a success where the peer holds the entries already, in a state
-// that it fetched: a node that joins gets a state from after the leader began to send. Its log has
-// no entry to compare, and raft, which only ever goes back, would try its whole log entry by entry,
-// for minutes, and then send a checkpoint.
+// confirmAhead turns a peer's refusal into a success if the peer already has the entries, in a
+// state that it fetched. That happens when a joining node gets a state from after the leader began
+// to send. The peer's log then has no entry to compare. raft only ever searches backwards, so it
+// would try its whole log entry by entry, for minutes, and then send a checkpoint.
 //
-// So the peer is asked whether its last entry is the leader's. If it is, all before it are too
-// (Raft's log matching).
+// So confirmAhead asks the peer whether its last entry matches the leader's. If it does, all
+// entries before it match too (Raft's log matching property).
 func (t *peerTransport) confirmAhead(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	var last raft.Log
 	if resp.Success || resp.Term != args.Term || len(args.Entries) == 0 || resp.LastLog <= args.PrevLogEntry || !t.holds(resp.LastLog, &last) {

@@ -13,7 +13,8 @@ import (
 )
 
 const (
-	// appendEntriesType is the byte with which raft's network transport begins such a message.
+	// appendEntriesType is the byte with which raft's network transport begins an AppendEntries
+	// message.
 	appendEntriesType = 0
 	// pipelineBufferBytes holds a usual message, so that it leaves in one write.
 	pipelineBufferBytes = 64 << 10
@@ -60,7 +61,8 @@ type pipeline struct {
 	reading   sync.WaitGroup
 }
 
-// pipelined is a message and its answer. raft gets it only once that is there.
+// pipelined is a message and its answer. It is a raft.AppendFuture, which raft gets only after the
+// answer has arrived.
 type pipelined struct {
 	args  *raft.AppendEntriesRequest
 	resp  *raft.AppendEntriesResponse
@@ -88,11 +90,12 @@ func newPipeline(t *peerTransport, id raft.ServerID, target raft.ServerAddress, 
 	return p
 }
 
-// AppendEntries sends as many of the entries as a message holds, and leaves only those in args,
-// where raft reads how to go on. It returns no future: raft takes those from Consumer.
+// AppendEntries sends as many of the entries as fit into a message, and leaves only those in args,
+// from which raft learns where to go on. It returns no future: raft takes the futures from
+// Consumer.
 //
 // It waits for room in the window after it has sent, not before. raft then builds the next message
-// from all that has come meanwhile, so that a full window makes messages larger.
+// from all entries that have come meanwhile, so that a full window makes messages larger.
 func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	if now := p.transport.dialer.addressOf(p.id); now != "" && now != p.target {
 		p.end(fmt.Errorf("the peer has moved to %s", now))
@@ -115,7 +118,9 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	p.lastSent = m.start
 	p.lastCommit = args.LeaderCommitIndex
 	p.window.add(m)
-	p.sent <- m // has room, as the window had; from here on the reader's deadline also bounds the write
+	// cannot block, because the window had room; from here on the reader's deadline also bounds the
+	// write
+	p.sent <- m
 	if err := p.write(args); err != nil {
 		p.end(err)
 		return nil, p.cause
@@ -174,7 +179,8 @@ func (p *pipeline) read() {
 	}
 }
 
-// readAnswer gives the message the time of one that is sent alone: those before it have arrived.
+// readAnswer reads the answer to m. It allows as much time as for a message that is sent alone,
+// because the messages before m have already arrived.
 func (p *pipeline) readAnswer(decoder *codec.Decoder, m *pipelined) error {
 	allowed := rpcTimeout + time.Duration(m.bytes)*time.Second/slowestLineBytesPerSecond
 	if err := p.conn.SetReadDeadline(time.Now().Add(allowed)); err != nil {

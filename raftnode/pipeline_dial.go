@@ -12,9 +12,11 @@ import (
 // long a connection waits for raft to take it, which it does with its next message.
 const pipelineRedial = 2 * time.Second
 
-// AppendEntriesPipeline returns a pipeline to a distant peer. raft asks after every single message
-// that succeeded, and goes on with single messages while it is declined. That is so for near peers,
-// and until the connection is made: two round trips without replication would follow every election.
+// AppendEntriesPipeline returns a pipeline to a distant peer. raft asks for one after every single
+// message that succeeded, and goes on with single messages while it gets none.
+//
+// A near peer gets no pipeline. A distant peer gets none until its connection has been made in the
+// background: waiting here would stop replication for two round trips after every election.
 func (t *peerTransport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
 	if t.trips.to(id) > nearRoundTrip {
 		if conn := t.dialer.take(id, target); conn != nil {
@@ -31,8 +33,9 @@ type pipelineDialer struct {
 
 	mu       sync.Mutex
 	attempts map[raft.ServerID]*dialAttempt
-	// addresses are where raft sent the latest heartbeats. It does not end a pipeline when a peer
-	// moves, and a copy of the peer may go on answering at the old address.
+	// addresses are where raft sent the latest heartbeats. They are needed because raft does not
+	// end a pipeline when a peer moves, and a copy of the peer may go on answering at the old
+	// address.
 	addresses map[raft.ServerID]raft.ServerAddress
 }
 
@@ -42,7 +45,8 @@ type dialAttempt struct {
 	conn    net.Conn  // nil if it failed or was taken
 }
 
-// take returns a connection that is ready, or nil. Then it may begin to make one.
+// take returns a connection to the peer if one is ready. Otherwise it returns nil, and starts to
+// dial in the background unless an attempt is under way or has just ended.
 func (d *pipelineDialer) take(id raft.ServerID, target raft.ServerAddress) (conn net.Conn) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

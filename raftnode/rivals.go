@@ -9,10 +9,12 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Turns keep voters apart only in the first round of an election, and only if all know the same
-// order. So a voter also gives way to a rival whose request for a pre-vote it has granted: always if
-// that came before its own was sent, and by log and id if the two crossed. Of two voters that stand
-// at once, one then asks for real votes first. Like turns, this only delays messages.
+// Voters take turns to stand for election (see turnAfter in contact.go). Turns keep voters apart
+// only in the first round of an election, and only if all know the same order. So a voter also
+// gives way to a rival whose request for a pre-vote it has granted. It always does so if the
+// rival's request came before its own was sent. If the two requests crossed, the logs and then the
+// ids decide. Of two voters that stand at once, one thus asks for real votes first. Like turns,
+// this only delays messages.
 
 // rivals holds the latest request for a pre-vote from each other voter.
 type rivals struct {
@@ -34,8 +36,9 @@ func (rs *rivals) note(request raft.RequestPreVoteRequest, at time.Time) {
 	rs.latest[string(request.ID)] = rival{request: request, at: at}
 }
 
-// ahead returns when the latest rival asked who goes before this node's request, which was or will
-// be sent at sentAt. It is the zero time if there is none.
+// ahead returns the time of the latest request from a rival that has precedence over own, this
+// node's request, which was or will be sent at sentAt. It returns the zero time if there is no such
+// rival.
 func (rs *rivals) ahead(own *raft.RequestPreVoteRequest, sentAt time.Time) (at time.Time) {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
@@ -49,8 +52,9 @@ func (rs *rivals) ahead(own *raft.RequestPreVoteRequest, sentAt time.Time) (at t
 	return at
 }
 
-// watchRivals notes the requests for pre-votes that raft does not refuse for having a leader. The
-// filter of an observer runs in raft's main thread, just before it answers.
+// watchRivals notes the requests for pre-votes that come while this node knows no leader; raft
+// refuses the others. It uses the filter of an observer, which runs in raft's main thread just
+// before raft answers.
 func (n *Node) watchRivals(r *raft.Raft) {
 	r.RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
 		request, isPreVote := o.Data.(raft.RequestPreVoteRequest)
@@ -71,6 +75,8 @@ func (n *Node) askInTurn(own *raft.RequestPreVoteRequest, ask func() (isGranted 
 		return true
 	}
 	heard := r.LastContact()
+	// standsAt waits until the given time, and reports false if the node is no longer a candidate
+	// in this election after the wait.
 	standsAt := func(at time.Time) bool {
 		left := time.Until(at)
 		return left <= 0 || !n.transport.Load().isClosed(left) && r.State() == raft.Candidate && r.LastContact().Equal(heard)

@@ -9,17 +9,20 @@ import (
 )
 
 const (
-	// roundTripSamples is of how many measurements the shortest counts. That leaves out lost
-	// packets, handshakes and a peer's disk, and shows a longer route within 16 seconds.
+	// roundTripSamples is the number of latest measurements of which the shortest is taken as the
+	// round trip. That leaves out lost packets, handshakes and a peer's disk, and shows a longer
+	// route within 16 seconds.
 	roundTripSamples = 32
-	// minRoundTripSamples is how many it takes to have one without a handshake.
+	// minRoundTripSamples is the number of measurements needed to have one that includes no
+	// handshake.
 	minRoundTripSamples = 3
 	// roundTripMaxAge is how long after the latest answer a round trip is still reported.
 	roundTripMaxAge = 10 * time.Second
 	// warmConnections is how many connections a follower keeps to each other voter: as a new leader
 	// it needs one for heartbeats and one for entries.
 	warmConnections = 2
-	// electionTimeouts is after how many heartbeat timeouts of silence every voter has had its turn.
+	// electionTimeouts is the number of heartbeat timeouts of silence after which every voter has
+	// had its turn to stand for election.
 	electionTimeouts = 5
 )
 
@@ -35,7 +38,7 @@ func (d *durations) add(value time.Duration, keep int) {
 	d.latest = append(d.latest, value)
 }
 
-// roundTrips holds how far away the peers are.
+// roundTrips holds the measured round-trip times to the peers.
 type roundTrips struct {
 	mu     sync.Mutex
 	byPeer map[raft.ServerID]*measuredLink
@@ -77,7 +80,7 @@ func (m *roundTrips) to(id raft.ServerID) time.Duration {
 func (n *Node) RoundTrips() map[string]time.Duration {
 	servers, err := n.Servers()
 	if err != nil {
-		return nil // it does not run
+		return nil // the node is not running
 	}
 	measured := make(map[string]time.Duration, len(servers))
 	for _, s := range servers {
@@ -88,8 +91,9 @@ func (n *Node) RoundTrips() map[string]time.Duration {
 	return measured
 }
 
-// pingVoters has a voter that does not lead measure the way to the other voters. That also keeps
-// connections to them open and replaces broken ones, so that an election needs no handshakes.
+// pingVoters measures the round trips to the other voters while this node is a voter and not the
+// leader. The pings also keep connections to the voters open and replace broken ones, so that an
+// election needs no handshakes.
 func (n *Node) pingVoters(r *raft.Raft, t *peerTransport) {
 	var pinging sync.WaitGroup
 	defer pinging.Wait()
@@ -100,7 +104,8 @@ func (n *Node) pingVoters(r *raft.Raft, t *peerTransport) {
 			clear(open)
 			continue
 		}
-		// Pings occupy the open connections. A request for a vote would have to make a new one, and lose its turn.
+		// Send no pings around an election. They occupy the open connections, so a request for a
+		// vote would have to make a new connection, and would lose its turn.
 		if silence, timeout := time.Since(r.LastContact()), n.cfg.Timeouts.Heartbeat; silence > timeout/2 && silence < electionTimeouts*timeout {
 			continue
 		}
@@ -120,8 +125,9 @@ func (n *Node) pingVoters(r *raft.Raft, t *peerTransport) {
 	}
 }
 
-// ping sends a message without a protocol version. raft, also that of older programs, refuses it
-// before it looks at anything else, so that it changes nothing there.
+// ping measures the round trip to a peer with a message that has no protocol version. The peer's
+// raft, even in older programs, refuses such a message before it looks at anything else, so the
+// ping changes nothing there.
 func (t *peerTransport) ping(id raft.ServerID, target raft.ServerAddress) {
 	began := time.Now()
 	err := t.NetworkTransport.AppendEntries(id, dialTarget(id, target), &raft.AppendEntriesRequest{}, &raft.AppendEntriesResponse{})

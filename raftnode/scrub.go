@@ -11,8 +11,8 @@ import (
 // none. It may be older than the log's first index.
 func (n *Node) OldestStoredEntry() uint64 { return n.log.entries.OldestStored() }
 
-// SealLog ends the file that holds the entry, so that ScrubLog later leaves the entries that come
-// from now on. It reports whether the next file has begun.
+// SealLog ends the file that holds the entry at index, so that later entries go into a new file,
+// which ScrubLog will leave alone. It reports whether the new file has begun.
 func (n *Node) SealLog(index uint64) bool {
 	_, found := n.log.entries.Seal(index)
 	return found

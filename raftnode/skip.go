@@ -16,21 +16,25 @@ import (
 )
 
 const (
-	// skipsFile, beside the log, has the entries that an operator has the node skip.
+	// skipsFile is the file beside the log that lists the entries that an operator has told the
+	// node to skip.
 	skipsFile = "skipped-entries.json"
-	// maxSkips is far above the outages that a log can remember.
+	// maxSkips limits the entries in skipsFile. It is far above the number of outages that one log
+	// can span.
 	maxSkips = 1000
 )
 
 // Skip names an entry of the log that every node passes over, because applying it panics.
 type Skip struct {
 	Index uint64 `json:"index"`
-	// Digest is fsm.EntryDigest of its data: an entry of another one is applied.
+	// Digest is the fsm.EntryDigest of the entry's data. An entry at Index with another digest is
+	// applied as usual.
 	Digest string `json:"digest"`
 }
 
-// AddSkip has the node with the log in dir skip the entry from its next start on, also if the entry
-// has yet to come. It may be repeated. No node may be open on dir.
+// AddSkip makes the node whose log is in dir skip the entry from its next start on, even if the
+// entry has not arrived yet. Calling it again for the same entry does nothing. No node may be open
+// on dir.
 func AddSkip(dir string, skip Skip) error {
 	skips, err := readSkips(dir)
 	if err != nil || slices.Contains(skips, skip) {
@@ -61,8 +65,9 @@ func readSkips(dir string) (skips []Skip, err error) {
 	return skips, nil
 }
 
-// passOver puts what is applied in its place into an entry that is skipped. Followers get it like
-// that too, whether they were told or not.
+// passOver replaces the data of an entry that is to be skipped with fsm.SkippedEntry, which is
+// applied in its place. Followers get the entry in that form too, whether or not they were told to
+// skip it.
 func (l *logStore) passOver(entry *raft.Log) {
 	if len(l.skips) == 0 || entry.Type != raft.LogCommand {
 		return
@@ -74,8 +79,8 @@ func (l *logStore) passOver(entry *raft.Log) {
 	}
 }
 
-// ReadCommands returns the data of an entry in the log in dir, found false if it is not there. No
-// node may be open on dir.
+// ReadCommands returns the data of an entry of the log in dir. found is false if the log does not
+// have the entry. No node may be open on dir.
 func ReadCommands(dir string, index uint64) (data []byte, found bool, err error) {
 	path := (&Config{Dir: dir}).logPath()
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {

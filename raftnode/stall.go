@@ -8,16 +8,18 @@ import (
 	"time"
 )
 
-// While a storage call is stalled, the node has no connections of raft and does not act as a leader.
-// The others see a node that is cut off, and elect a leader without it. raft itself keeps running and
-// the call is never given up, so to the protocol this is a partition and a slow write. Neither bears
-// on its safety.
+// While a storage call is stalled, the node has no Raft connections and does not act as a leader.
+// The other nodes see a node that is cut off, and elect a leader without it. raft itself keeps
+// running and the call is never given up, so to the protocol this is a partition and a slow write.
+// Neither affects Raft's safety.
 
-// minStallElections is for how many election timeouts a node stays away at least. A leader that came
-// back sooner could keep its place, and block the cluster again with each slow write.
+// minStallElections is the least number of election timeouts for which a stalled node stays out of
+// Raft. A leader that came back sooner could keep its place, and block the cluster again with each
+// slow write.
 const minStallElections = 3
 
-// maxSlowAppends is how many appends in a row may each take a leader longer than a heartbeat timeout.
+// maxSlowAppends is the number of appends in a row, each longer than a heartbeat timeout, at which
+// a leader counts as stalled.
 const maxSlowAppends = 3
 
 // diskHangs begins the reason of every stall.
@@ -47,13 +49,15 @@ func (n *Node) Stall() (reason string, total uint64) {
 	return reason, s.total
 }
 
-// WatchDisk counts a storage call of another package as a stall unless done is called in time.
+// WatchDisk watches a storage call of another package. The call counts as a stall unless done is
+// called in time.
 func (n *Node) WatchDisk(what string) (done func()) {
 	return n.dog.watch(what, stateWriteBound, noProgress)
 }
 
-// noteAppend makes a leader give way whose appends stay within their bound, but are all slow. Every
-// command of the cluster waits for them.
+// noteAppend records how long an append to the log took. It makes a leader give way whose appends
+// all stay within their time limit but are all slow, because every command of the cluster waits for
+// them.
 func (n *Node) noteAppend(took time.Duration) {
 	slow := max(n.cfg.Timeouts.Heartbeat, defaultHeartbeat)
 	if took <= slow || !n.IsLeader() || len(votersOf(n.raft.Load())) == 1 {
@@ -63,7 +67,8 @@ func (n *Node) noteAppend(took time.Duration) {
 	}
 }
 
-// beginStall takes the node out of Raft until the function that it returns is called.
+// beginStall takes the node out of Raft until ended is called, and for at least minStallElections
+// election timeouts.
 func (n *Node) beginStall(reason string) (ended func()) {
 	until := time.Now().Add(minStallElections * n.cfg.Timeouts.Election)
 	s := &n.stalls
@@ -97,7 +102,8 @@ func (n *Node) updateAbsence() {
 	signal(n.stalls.changed)
 }
 
-// logStalls has a goroutine of its own, because the log may be written to the disk that hangs.
+// logStalls logs when the node leaves and rejoins Raft. It runs in a goroutine of its own, because
+// the logger may write to the disk that hangs.
 func (n *Node) logStalls() {
 	var since time.Time
 	for {

@@ -13,10 +13,12 @@ import (
 )
 
 const (
-	// catchUpElections is how many election timeouts a voter has to catch up before a transfer.
-	// Commands go on meanwhile, so it may be longer than the one that raft allows.
+	// catchUpElections is how many election timeouts a voter has to catch up before leadership is
+	// transferred to it. Commands go on meanwhile, so this may be longer than the one timeout that
+	// raft allows.
 	catchUpElections = 2
-	// catchUpPollInterval is short beside the time between two heartbeats.
+	// catchUpPollInterval is how often awaitCaughtUp checks. It is short compared with the time
+	// between two heartbeats.
 	catchUpPollInterval = 5 * time.Millisecond
 )
 
@@ -40,7 +42,8 @@ func (n *Node) Succession() []string {
 	return n.inSuccession(r)
 }
 
-// inSuccession puts the voters that SetSuccession has not named behind the others, by id.
+// inSuccession returns the voters in the order that SetSuccession gave, followed by the remaining
+// voters by id.
 func (n *Node) inSuccession(r *raft.Raft) (order []string) {
 	var rest []string
 	for _, s := range votersOf(r) {
@@ -58,9 +61,10 @@ func (n *Node) inSuccession(r *raft.Raft) (order []string) {
 	return append(order, rest...)
 }
 
-// successor returns the voter that is to lead next: the first in the succession that has room on its
-// disk, answers and keeps up, or else the most up to date with room. "" leaves the choice to raft,
-// which asks for the log only.
+// successor returns the voter that is to lead next: the first in the succession that has room on
+// its disk, answers and keeps up. Failing that, and if some voter is short of room, it returns the
+// most up-to-date voter with room. The result "" leaves the choice to raft, which considers only
+// the logs.
 func (n *Node) successor() string {
 	status, err := n.Status()
 	if err != nil {
@@ -89,9 +93,10 @@ func (n *Node) successor() string {
 	return best
 }
 
-// awaitCaughtUp waits until the voter, or any other if none is named, answers and has all that
-// the log holds now. raft must not do this waiting. It refuses all commands meanwhile, and if the
-// term ends during a second wait for the same voter, it refuses them in all later terms too.
+// awaitCaughtUp waits until the voter toID, or any other voter if toID is empty, answers and has
+// all that the log holds now. raft must not do this waiting itself: raft refuses all commands
+// meanwhile, and if the term ends during a second wait for the same voter, it refuses commands in
+// all later terms too.
 func (n *Node) awaitCaughtUp(ctx context.Context, r *raft.Raft, toID string) error {
 	ctx, cancel := context.WithTimeout(ctx, catchUpElections*n.cfg.Timeouts.Election)
 	defer cancel()

@@ -11,7 +11,8 @@ import (
 // TLDs see any. It has no personal data unless OpenSiteRequest has returned it.
 type SiteRequest struct {
 	registry.PortalRequest
-	// IsTaken is set if it is an open application for a name that is registered by now.
+	// IsTaken is set if the request is an open application for a name that has been registered
+	// meanwhile.
 	IsTaken bool
 }
 
@@ -35,8 +36,8 @@ func (v *View) SiteRequest(id string) (*SiteRequest, bool) {
 	return v.siteRequestOf(stored), true
 }
 
-// SiteRequests yields the requests of each state in turn, the oldest first. It ends early if the
-// viewer's context does.
+// SiteRequests yields the requests of each state in turn, the oldest first. It stops early if the
+// viewer's context is done.
 func (v *View) SiteRequests(states ...registry.RequestState) iter.Seq[*SiteRequest] {
 	return func(yield func(*SiteRequest) bool) {
 		goesOn := v.seesAllTLDs()
@@ -65,7 +66,8 @@ func (v *View) CountWaitingSiteRequests(limit int) (count int) {
 	return min(count, limit)
 }
 
-// OpenSiteRequest records the look at a request, and then returns it with its personal data.
+// OpenSiteRequest records in the disclosure log that the viewer reads a request, and then returns
+// the request with its personal data.
 func (v *View) OpenSiteRequest(id string) (*SiteRequest, error) {
 	stored, found := v.tx.PortalRequest(id)
 	if !found || !v.seesAllTLDs() {

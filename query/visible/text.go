@@ -12,7 +12,7 @@ import (
 type Text struct {
 	kind    registry.ObjectKind
 	subject string
-	// words is a pointer, so that formatting a Text with package fmt does not print them.
+	// words is a pointer, so that formatting a Text with package fmt does not print the words.
 	words *string
 }
 
@@ -21,15 +21,16 @@ func textAbout(kind registry.ObjectKind, subject, words string) Text {
 	return Text{kind: kind, subject: subject, words: &words}
 }
 
-// takeText moves the words out of a field of a copied record.
+// takeText returns the content of a field as a Text, and empties the field. The field must belong
+// to a copy of the stored record.
 func takeText(kind registry.ObjectKind, subject string, field *string) Text {
 	t := textAbout(kind, subject, *field)
 	*field = ""
 	return t
 }
 
-// Contains reports whether the text has the search, whatever their case. It lets a list read, and so
-// record, only the rows that it shows.
+// Contains reports whether the text contains search, ignoring case. It records nothing, so a list
+// can filter first, and then read and record only the rows that it shows.
 func (t Text) Contains(search string) bool {
 	return t.words != nil && strings.Contains(strings.ToLower(*t.words), strings.ToLower(search))
 }
@@ -43,7 +44,8 @@ func (v *View) Read(t Text) string {
 	return v.texts().Show(v.tx, t.kind, t.subject, *t.words)
 }
 
-// texts returns nil where nothing is recorded: for a registrar, and at old feature levels.
+// texts returns the viewer's recorder of the texts that are read. It returns nil where nothing is
+// recorded: for a registrar, and at old feature levels.
 func (v *View) texts() *history.Texts {
 	w := v.viewer
 	if w.texts == nil && v.person.Registrar == "" {

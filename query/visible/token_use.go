@@ -2,10 +2,11 @@ package visible
 
 import "cadastre/registry"
 
-// KeepsReminders reports whether the state records the use of tokens and the ends of issued certificates.
+// KeepsReminders reports whether the state records when tokens are used and when issued
+// certificates expire.
 func (v *View) KeepsReminders() bool { return v.tx.FeatureLevel() >= registry.LevelEndReminders }
 
-// UsedTokensOf returns the tokens in use that a member of staff has or has made.
+// UsedTokensOf returns the API tokens in use that a member of staff owns or has created.
 func (v *View) UsedTokensOf(staff string) (used []registry.Secret) {
 	if !v.seesAllTLDs() {
 		return nil

@@ -14,8 +14,8 @@ type APIToken struct {
 	Registrar registry.RegistrarID
 }
 
-// APITokens returns the tokens that the viewer sees, by registrar and person: a person's own, for a
-// manager those of the registrar, and for staff of all TLDs everybody's.
+// APITokens returns the tokens that the viewer sees, sorted by registrar and person. Everybody sees
+// their own, a manager sees the registrar's, and staff of all TLDs see all.
 func (v *View) APITokens() (tokens []APIToken) {
 	v.tx.EachLogins(func(l *registry.Logins) {
 		if v.person.IsOutsider() || !v.person.SeesLoginsOf(l.Registrar, l.Name) {

@@ -1,11 +1,14 @@
 // Package visible reads the records that not everybody may see, as one person may see them: cases,
 // abuse reports, proposals, API tokens, webhooks, requests from the site for registrants, requests
 // for data, launch applications, bank payments, messages, notes and reasons. The command line, the
-// API and the console get them only here, which test/archtest checks.
+// API and the console get these records only here, which test/archtest checks.
 //
 // A View leaves out what belongs to another registrar, lies outside the person's TLDs or is part of
 // a hidden case. Whether the person's roles allow a call at all is decided where the call is
-// admitted. Free text comes as a Text, whose words only View.Read gives, after recording the look.
+// admitted.
+//
+// A "look" is one reading of personal data by staff, which is recorded in the disclosure log. Free
+// text comes as a Text, and only View.Read gives its words, after recording the look.
 //
 // Start with view.go.
 package visible
@@ -24,9 +27,10 @@ type Viewer struct {
 	person  *registry.Person
 	cluster history.Proposer
 	node    string
-	// texts remembers what the call has recorded. It is nil until a text is read.
+	// texts remembers which looks the call has already recorded. It is nil until a text is read.
 	texts *history.Texts
-	// HasNoLeader withholds at once the texts whose record would only time out.
+	// HasNoLeader is set if the cluster has no leader. Texts whose reading must be recorded are
+	// then withheld at once, because the attempt to record would only time out.
 	HasNoLeader bool
 }
 
@@ -57,25 +61,28 @@ func (v *View) seesAccount(id registry.RegistrarID) bool {
 	return v.seesAllTLDs() || id != "" && id == v.person.Registrar
 }
 
-// Reader returns the viewer, who is of the staff, as somebody who reads personal data.
+// Reader returns a history.Reader that records the viewer's looks at personal data. The viewer must
+// be a member of staff.
 func (v *View) Reader() *history.Reader {
 	return &history.Reader{Cluster: v.viewer.cluster, Node: v.viewer.node, Staff: v.person.Name, Level: v.tx.FeatureLevel()}
 }
 
-// OpenContact records that staff read a contact, and returns the look. A registrar needs no record,
-// and its look opens only its own contacts. After an error the look opens nothing.
+// OpenContact records that staff read a contact, and returns the Look that gives access to its
+// personal data. For a registrar nothing is recorded, and the Look gives access only to its own
+// contacts. After an error the Look gives access to nothing.
 func (v *View) OpenContact(id registry.ContactID, via registry.Via) (history.Look, error) {
 	return v.OpenContactOf(id, "", via)
 }
 
-// OpenContactOf is OpenContact for the one with the ROID among the contacts that have had the id.
+// OpenContactOf is like OpenContact, but roid says which of the contacts that have had the id is
+// meant.
 func (v *View) OpenContactOf(id registry.ContactID, roid registry.ROID, via registry.Via) (history.Look, error) {
 	if v.person.Registrar != "" {
 		return history.SponsorLook(v.person.Registrar), nil
 	}
 	key := history.KeyOfLook(v.tx, id, roid)
 	look, err := v.Reader().OpenAs(v.viewer.ctx, id, key, via)
-	if via == registry.ViaHistory { // that record covers the reasons and notes too
+	if via == registry.ViaHistory { // the record of a look at the history covers the reasons and notes too
 		v.texts().Opened(v.tx, id, key, look)
 	}
 	return look, err

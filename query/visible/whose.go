@@ -15,16 +15,18 @@ import (
 	"cadastre/store"
 )
 
-// Staff see the name and town of whom they act on. Each look is recorded before it is given.
+// Staff see the name and town of the person on whom they are about to act. Each look is recorded
+// before the data is returned.
 
 const (
 	// maxNamesShown bounds the different names of one customer or contact that are shown.
 	maxNamesShown = 5
-	// maxRequestsRead bounds the requests of a customer from which her name or her money is taken.
+	// maxRequestsRead limits the payment requests that are read to find a customer's name or money.
 	maxRequestsRead = 50
 )
 
-// seesNames reports whether the viewer can act on customers, and can be put on record.
+// seesNames reports whether the viewer may act on customers, and the cluster can record the
+// viewer's looks.
 func (v *View) seesNames() bool {
 	hasRole := v.person.Has(registry.SupportRole) || v.person.Has(registry.FinanceRole)
 	return v.seesAllTLDs() && hasRole && !v.viewer.HasNoLeader
@@ -71,7 +73,7 @@ func (v *View) WhoIsErased(p *privacy.PlannedErasure) (string, error) {
 		return "", nil
 	}
 	versions := slices.Clone(p.Own)
-	if len(versions) == 0 { // it goes by no person
+	if len(versions) == 0 { // no version is marked as the person's, so show all
 		all, _ := privacy.LatestVersions(v.tx, p.ROID)
 		for _, version := range slices.Backward(all) {
 			versions = append(versions, version.Contact)
@@ -81,7 +83,8 @@ func (v *View) WhoIsErased(p *privacy.PlannedErasure) (string, error) {
 	return v.namesOf(versions, "preview of an erasure")
 }
 
-// MoneyOfErased warns of the money of those customers whose contact it is or was. It returns "" if they have none.
+// MoneyOfErased returns a warning about the money of the customers to whom the contact of the
+// erasure belongs or belonged. It returns "" if they have no money.
 func (v *View) MoneyOfErased(p *privacy.PlannedErasure) string {
 	if p.Extent == privacy.ErasesNone {
 		return ""
@@ -157,8 +160,9 @@ func (v *View) WhoIs(c *invoice.Customer, purpose string) (string, error) {
 	return "", nil
 }
 
-// contactWhenAsked returns the contact of a request as it was then, since it may be somebody else by now.
-// An applicant's contact is younger than her request. It returns nil if there is none.
+// contactWhenAsked returns the contact of a payment request as it was when the request was made,
+// since it may describe somebody else by now. An applicant's contact is created after their
+// request; for it, the first version is returned. The result is nil if there is no contact.
 func (v *View) contactWhenAsked(p *registry.PaymentRequest) (then *registry.Contact) {
 	if p.Customer == "" {
 		return nil
@@ -175,7 +179,8 @@ func (v *View) contactWhenAsked(p *registry.PaymentRequest) (then *registry.Cont
 	return then
 }
 
-// CustomerToJoin describes a customer by her names, towns and money.
+// CustomerToJoin describes a customer by their names, towns and money, for the preview of joining
+// two customers.
 func (v *View) CustomerToJoin(number uint64) (string, error) {
 	c, err := v.Customer(number, "")
 	if err != nil {
@@ -189,7 +194,8 @@ func (v *View) CustomerToJoin(number uint64) (string, error) {
 	return fmt.Sprintf("Customer %d: %s, with %s", c.Number, cmp.Or(who, "name not shown"), has), nil
 }
 
-// EqualCustomers maps up to limit customers to an older one with the same person, organisation and confirmed address.
+// EqualCustomers finds up to limit customers that have the same person, organisation and confirmed
+// address as an older customer. It maps the number of each to the number of the older one.
 func (v *View) EqualCustomers(limit int) (map[uint64]uint64, error) {
 	older := map[uint64]uint64{}
 	if !v.seesAllTLDs() {
@@ -197,7 +203,7 @@ func (v *View) EqualCustomers(limit int) (map[uint64]uint64, error) {
 	}
 	isCompared := map[string]bool{} // a customer may have thousands of equal contacts
 	v.tx.EachCustomerLink(func(link store.CustomerLink) bool {
-		contact, _ := v.tx.Contact(link.Contact) // a link goes with its contact
+		contact, _ := v.tx.Contact(link.Contact) // a link is removed with its contact, so the contact exists
 		key := fmt.Sprint(link.Customer, contact.MailAddress(), contact.HasUnconfirmedEmail, contact.Postal)
 		if isCompared[key] {
 			return true
