@@ -11,12 +11,13 @@ import (
 	"cadastre/raftnode/segments"
 )
 
-// After a sync that failed, the kernel keeps what was to be written in memory and takes it for
-// written: the next sync succeeds and writes nothing. A node that was started again would vouch
-// to its peers for entries, or keep to a vote, that a power loss then takes away. So at each
-// start, what a process before may have failed to write is written once more.
+// After a failed sync, the kernel keeps the unwritten data in memory and treats it as written: the
+// next sync succeeds and writes nothing. A restarted node would then confirm entries to its peers,
+// or rely on a vote, that a power loss could still take away. So at each start, whatever an earlier
+// process may have failed to write is written once more.
 
-// writeVariablesAgain does that for the file of bbolt at path, before anything is changed in it.
+// writeVariablesAgain writes the whole bbolt file at path, which holds raft's variables, to disk
+// once more. It must run before anything in the file is changed.
 func writeVariablesAgain(path string) (err error) {
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -35,7 +36,8 @@ func writeVariablesAgain(path string) (err error) {
 	if err != nil {
 		return fmt.Errorf("read the log %s: %w", path, err)
 	}
-	// The two pages that bbolt begins with say which of the others count: they come last.
+	// The first two pages of a bbolt file say which of the other pages count, so they are written
+	// last.
 	heads := min(len(content), 2*lock.Info().PageSize)
 	if _, err = file.WriteAt(content[heads:], int64(heads)); err == nil {
 		err = file.Sync()

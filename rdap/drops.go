@@ -23,10 +23,11 @@ import (
 )
 
 const (
-	// dropListReuse is how many times longer than it took to make a list is served again although
-	// the state has changed. However many ask, a list then takes about 2 % of a processor.
+	// dropListReuse says how long a list is served again although the state has changed: this many
+	// times as long as it took to make the list. However many clients ask, a list then takes about
+	// 2 % of a processor.
 	dropListReuse = 50
-	// maxDropListTime bounds making a list: the longest takes less than half of it.
+	// maxDropListTime limits the time to make a list. The longest list takes less than half of it.
 	maxDropListTime = 2 * time.Minute
 	// dropTimeLayout has milliseconds, because a name is free at that very instant.
 	dropTimeLayout = "2006-01-02T15:04:05.000Z"
@@ -71,11 +72,13 @@ func (s *Server) routeDrops(parts []string) query {
 	}}
 }
 
-// dropFile returns the TLD's list, and makes it unless the last one is recent enough.
+// dropFile returns the TLD's drop list in the format. It makes the list anew unless the cached one
+// is recent enough.
 func (s *Server) dropFile(ctx context.Context, name registry.DomainName, format string) (*dropFile, error) {
 	s.drops.mu.Lock()
 	defer s.drops.mu.Unlock()
-	// A client that hangs up does not stop the work, or it could have it begun again and again.
+	// A client that hangs up does not stop the work. Otherwise it could make the server begin again
+	// and again.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), maxDropListTime)
 	defer cancel()
 	key := string(name) + format
@@ -153,7 +156,7 @@ func newDropFile(tld registry.DomainName, drops []policy.Drop, format string) (*
 
 func (s *Server) sendDropFile(rw http.ResponseWriter, r *http.Request, file *dropFile, format string) {
 	head := rw.Header()
-	head.Set("Cache-Control", "no-cache") // to be asked for again, with the tag
+	head.Set("Cache-Control", "no-cache") // clients are to ask again each time, with the ETag
 	head.Set("Etag", file.tag)
 	head.Set("Vary", "Accept-Encoding")
 	if isMatch(r.Header["If-None-Match"], file.tag) {
@@ -174,7 +177,8 @@ func (s *Server) sendDropFile(rw http.ResponseWriter, r *http.Request, file *dro
 	control := http.NewResponseController(rw)
 	end := time.Now().Add(maxReportTime)
 	for piece := range slices.Chunk(body, reportBytes) {
-		_ = control.SetWriteDeadline(time.Now().Add(min(writeTimeout, time.Until(end)))) // a connection that fails has ended
+		// an error means that the connection has ended
+		_ = control.SetWriteDeadline(time.Now().Add(min(writeTimeout, time.Until(end))))
 		if _, err := rw.Write(piece); err != nil {
 			s.cfg.Logger.Debug("drop list not delivered", "error", err)
 			return

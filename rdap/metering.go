@@ -7,8 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// countActivity counts a question that is answered for the monthly reports; path is one that was
-// routed.
+// countActivity counts an answered query for the monthly reports. path must have passed the
+// routing, which checks its length.
 func (s *Server) countActivity(r *http.Request, path []string) {
 	meter := s.cfg.Meter
 	switch path[0] {

@@ -18,13 +18,15 @@ import (
 )
 
 const (
-	// maxReports is few, because each keeps a processor busy, and more than one, so that a registrar
-	// that reads slowly does not keep the others waiting.
+	// maxReports limits the reports that are made at once. It is low, because each keeps a
+	// processor busy, and above one, so that a registrar that reads slowly does not keep the others
+	// waiting.
 	maxReports = 2
 	// maxReportTime bounds a report: ten million names over 20 Mbit/s take a quarter of it when
 	// they are compressed.
 	maxReportTime = 10 * time.Minute
-	// reportBytes are written at a time, each within writeTimeout.
+	// reportBytes is the size of the pieces in which a report is written. Each piece must be
+	// written within writeTimeout.
 	reportBytes = 64 << 10
 	// reportRetry is the delay after which a waiting client may ask again: a report takes seconds.
 	reportRetry = 30 * time.Second
@@ -40,7 +42,8 @@ func (s *Server) routeReport(path []string) query {
 	return query{report: s.reportDomains, cost: searchCost}
 }
 
-// reportDomains sends a registrar the list of its names. Each may have one at a time.
+// reportDomains sends a registrar the list of its names. Each registrar may fetch one report at a
+// time.
 func (s *Server) reportDomains(rw http.ResponseWriter, r *http.Request) {
 	var filter *listing.Filter
 	var registrar registry.RegistrarID
@@ -69,7 +72,8 @@ func (s *Server) reportDomains(rw http.ResponseWriter, r *http.Request) {
 	switch {
 	case err == nil:
 	case out.begun:
-		_ = out.control.SetWriteDeadline(time.Unix(1, 0)) // cuts the answer off: the client is not to take it for whole
+		// cut the answer off, so that the client does not take it for complete
+		_ = out.control.SetWriteDeadline(time.Unix(1, 0))
 		s.cfg.Logger.Info("report not delivered", "client", r.RemoteAddr, "error", err)
 	default:
 		s.reportFailed(rw, r, err)
@@ -127,8 +131,8 @@ func reportFilter(r *http.Request, registrar registry.RegistrarID) (*listing.Fil
 	return filter, filter.Set("registrar", string(registrar))
 }
 
-// pinnedRegistrar returns the registrar that asks. There is no password here: a certificate proves
-// who it is of only if it is pinned in the record of the registrar.
+// pinnedRegistrar returns the registrar that makes the request. There is no password here, so a
+// client certificate identifies a registrar only if it is pinned in the registrar's record.
 func (s *Server) pinnedRegistrar(tx *store.ReadTx, r *http.Request) (registry.RegistrarID, error) {
 	const rule = "this list is for registrars, who are known here by a certificate that is pinned in their record: ask the registry to pin yours; "
 	if r.TLS == nil || len(r.TLS.PeerCertificates) == 0 || s.cfg.Identify == nil {
@@ -153,13 +157,15 @@ func (s *Server) pinnedRegistrar(tx *store.ReadTx, r *http.Request) (registry.Re
 	return registrar.ID, nil
 }
 
-// report is an answer that may take longer than others: only each piece has to be out within writeTimeout.
+// report writes an HTTP answer that may take longer than others: only each piece of it has to be
+// written within writeTimeout.
 type report struct {
 	rw      http.ResponseWriter
 	control *http.ResponseController
-	isHead  bool // only the head is wanted
+	isHead  bool // the request is a HEAD request
 	begun   bool
-	// lines are gathered, compressed by zip if the client takes that, and gathered again in pieces.
+	// lines buffers the output before zip compresses it, and pieces buffers it afterwards. If the
+	// client does not accept gzip, zip is nil and the two are the same writer.
 	lines, pieces *bufio.Writer
 	zip           *gzip.Writer
 }
@@ -195,7 +201,7 @@ func (o *report) Write(p []byte) (int, error) {
 	if !o.begun {
 		o.begin()
 	}
-	_ = o.control.SetWriteDeadline(time.Now().Add(writeTimeout)) // a connection that fails has ended
+	_ = o.control.SetWriteDeadline(time.Now().Add(writeTimeout)) // an error means that the connection has ended
 	return o.rw.Write(p)
 }
 

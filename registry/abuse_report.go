@@ -39,14 +39,15 @@ type AbuseReport struct {
 	// Details and Reporter are what the reporter wrote. Nobody has checked them.
 	Details, Reporter string
 	ReceivedAt        time.Time
-	// RecordedBy is the member of staff who entered it, "" if it came through the public form.
+	// RecordedBy is the member of staff who entered the report, or "" if it came through the public
+	// form.
 	RecordedBy string
 	// Decision is "" until there is one.
 	Decision  string
 	DecidedAt time.Time
 	DecidedBy string
 	Reason    string
-	// CaseID is the case that deals with it.
+	// CaseID is the case that deals with the report.
 	CaseID string
 }
 

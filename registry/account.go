@@ -50,8 +50,8 @@ func (r *Registrar) RequireAccount(currency string) (Account, error) {
 }
 
 // PaymentReference returns the creditor reference (ISO 11649) that a registrar quotes with every
-// payment. It follows from the id alone, so it never changes. With 16 digits, the chance that two of
-// ten thousand registrars share one is below one in a hundred million.
+// payment. It follows from the id alone, so it never changes. With 16 digits, the chance that two
+// of ten thousand registrars have the same reference is below one in a hundred million.
 func PaymentReference(id RegistrarID) string {
 	return creditorReference("payment reference " + string(id))
 }
@@ -82,11 +82,11 @@ func Mod97(text string) int {
 	return rest
 }
 
-// minIBANChars is the length of Norway's, which are the shortest.
+// minIBANChars is the length of Norway's IBANs, which are the shortest.
 const minIBANChars = 15
 
-// IsMistypedIBAN reports whether an account has wrong check digits, although it begins with a country
-// or has the form of an IBAN. A national account number cannot be checked.
+// IsMistypedIBAN reports whether an account number begins with a country code or has the form of an
+// IBAN, and yet has wrong check digits. A national account number cannot be checked.
 func IsMistypedIBAN(account string) bool {
 	hasForm := len(account) >= minIBANChars && min(account[0], account[1]) >= 'A' && max(account[2], account[3]) <= '9' && Mod97(account) >= 0
 	return (hasForm || IsContactCountry(account[:min(2, len(account))])) && Mod97(account) != 1

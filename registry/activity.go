@@ -50,7 +50,7 @@ const (
 // written.
 const MaxActivityCounts = 500
 
-// ReportKind names a monthly report. Stored.
+// ReportKind names a monthly report. The values are stored.
 type ReportKind uint8
 
 // The reports.

@@ -5,13 +5,14 @@ import (
 	"strconv"
 )
 
-// An amount of money is an int64 that counts hundredths, whatever its currency is. Only one whose third
-// decimal is not 0 is written otherwise: as thousandthsMark plus its thousandths, and negated if it is
-// negative. So 1.250 is 125, and 1.255 is 7000000000000001255.
+// An amount of money is an int64 that counts hundredths, whatever its currency is. The exception is
+// an amount whose third decimal is not 0. It is encoded as thousandthsMark plus its thousandths,
+// and negated if it is negative. So 1.250 is 125, and 1.255 is 7000000000000001255.
 //
-// Each amount thus carries its own scale and has one form, which is the same in memory, in the store
-// and in the log. It may be copied, negated, tested for equality and compared with 0. All else goes
-// through the functions of this file and of Unit. Outside this package, convert it to a money.Amount instead.
+// Each amount thus carries its own scale and has one form, which is the same in memory, in the
+// store and in the log. It may be copied, negated, tested for equality and compared with 0. All
+// other arithmetic goes through the functions of this file and of Unit. Outside this package,
+// convert it to a money.Amount instead.
 const (
 	thousandthsMark int64 = 7e18
 	// maxThousandths is twice the most that ParseAmount reads. Larger sums have no third decimal.
@@ -46,7 +47,7 @@ func joinAmount(hundredths, thousandths int64) (minor int64) {
 	return thousandths + thousandthsMark
 }
 
-// FromThousandths returns the amount of so many thousandths.
+// FromThousandths converts a plain number of thousandths to an amount.
 func FromThousandths(thousandths int64) (minor int64) { return joinAmount(0, thousandths) }
 
 // InThousandths returns an amount as a plain number of thousandths.
@@ -55,7 +56,7 @@ func InThousandths(minor int64) int64 {
 	return hundredths*10 + third
 }
 
-// InHundredths returns an amount as a plain number, without its third decimal.
+// InHundredths returns an amount as a plain number of hundredths, without its third decimal.
 func InHundredths(minor int64) int64 {
 	hundredths, _ := splitAmount(minor)
 	return hundredths

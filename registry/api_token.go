@@ -14,13 +14,14 @@ import (
 const (
 	// apiTokenPrefix lets people and scanners of source code recognise a token.
 	apiTokenPrefix = "cadastre_"
-	// apiTokenIDBytes is how much of its hash names a token.
+	// apiTokenIDBytes is the number of bytes of a token's hash that make up its id.
 	apiTokenIDBytes = 8
 	// DefaultAPITokenDays and MaxAPITokenDays say how long a token lasts.
 	DefaultAPITokenDays, MaxAPITokenDays = 90, 5 * 366
 )
 
-// APIToken lets a program call the HTTP API as a person. Its times are the leaders'.
+// APIToken lets a program call the HTTP API as a person. Its times go by the leaders' clock, which
+// a manual registry clock does not affect.
 type APIToken struct {
 	SHA256 []byte
 	// Label says what it is for.
@@ -30,12 +31,13 @@ type APIToken struct {
 	IsReadOnly bool
 	// IsSuspended is set by a restore: the token may have been revoked after the backup was made.
 	IsSuspended bool
-	// CreatedBy has seen the token: a member of staff if IsByStaff, and otherwise one of the
-	// registrar's own people.
+	// CreatedBy is who created the token, and so has seen it: a member of staff if IsByStaff, and
+	// otherwise one of the registrar's own people.
 	CreatedBy            string
 	IsByStaff            bool
 	CreatedAt, ExpiresAt time.Time
-	// UsedAt is up to a day before its last use. It is recorded from LevelEndReminders on.
+	// UsedAt is when the token was last used, or up to a day earlier. It is recorded from
+	// LevelEndReminders on.
 	UsedAt time.Time
 }
 
@@ -49,7 +51,8 @@ func APITokenID(sum []byte) string { return hex.EncodeToString(sum[:apiTokenIDBy
 // are sent with the token.
 const APITokenTransaction = "api-"
 
-// IsCreatedBy reports whether that person created this token of the owner.
+// IsCreatedBy reports whether the person with the given registrar and name created the token, which
+// belongs to owner. An empty registrar means a member of staff.
 func (t *APIToken) IsCreatedBy(owner *Logins, registrar RegistrarID, name string) bool {
 	return t.CreatedBy == name && (t.IsByStaff && registrar == "" || !t.IsByStaff && registrar == owner.Registrar)
 }
@@ -88,13 +91,15 @@ func (l *Logins) APIToken(sum []byte) *APIToken {
 	return nil
 }
 
-// ManagesLoginsOf reports whether p may make and end the ways in of another person: a keeper of all
-// TLDs those of everybody, and a manager those of the colleagues.
+// ManagesLoginsOf reports whether p may create and revoke the means of logging in of the person
+// with the given registrar and name. Everybody manages their own, a manager manages those of the
+// colleagues, and a keeper of all TLDs manages everybody's.
 func (p *Person) ManagesLoginsOf(registrar RegistrarID, name string) bool {
 	return p.Registrar == registrar && (p.Name == name || p.Has(ManagerRole)) || p.Has(KeeperRole) && len(p.TLDs) == 0
 }
 
-// SeesLoginsOf is ManagesLoginsOf for reading, which all staff of all TLDs may.
+// SeesLoginsOf reports whether p may see a person's means of logging in. Whoever manages them may,
+// and so may all staff of all TLDs.
 func (p *Person) SeesLoginsOf(registrar RegistrarID, name string) bool {
 	return p.ManagesLoginsOf(registrar, name) || p.Registrar == "" && len(p.TLDs) == 0
 }
@@ -111,7 +116,8 @@ func (t *APIToken) State(now time.Time) string {
 	}
 }
 
-// apiTokenUseLasts is how long a token counts as in use, which covers a monthly job.
+// apiTokenUseLasts is how long after its last use a token counts as in use. It is long enough for a
+// monthly job.
 const apiTokenUseLasts = 35 * 24 * time.Hour
 
 // IsInUse reports whether the token has not expired, and was used lately.
@@ -119,8 +125,8 @@ func (t *APIToken) IsInUse(now time.Time) bool {
 	return now.Before(t.ExpiresAt) && now.Sub(t.UsedAt) < apiTokenUseLasts
 }
 
-// NeedsSuccessor reports whether a token in use is in the last third of its life. Before that, one that
-// was made for a few days is no reason for a reminder.
+// NeedsSuccessor reports whether a token is in use and in the last third of its life. The rule
+// keeps a token that was made for only a few days from causing a reminder right away.
 func (t *APIToken) NeedsSuccessor(now time.Time) bool {
 	return t.IsInUse(now) && t.ExpiresAt.Sub(now) <= t.ExpiresAt.Sub(t.CreatedAt)/3
 }

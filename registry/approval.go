@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// ApprovalGroup is a kind of operators' commands for which a second person can be asked. Stored.
+// ApprovalGroup is a group of operators' commands for which the approval of a second person can be
+// required. The values are stored.
 type ApprovalGroup uint8
 
 // The groups.
@@ -14,17 +15,17 @@ const (
 	ApproveHold   ApprovalGroup = 2 // taking a name out of the zone
 	ApproveNames  ApprovalGroup = 3 // transfer, deletion and changes of domains, moves of registrars
 	ApproveTLD    ApprovalGroup = 4 // policies
-	ApproveLists  ApprovalGroup = 5 // lists of labels, from a number of rows on
-	ApproveMoney  ApprovalGroup = 6 // deposits and credit, from an amount on
+	ApproveLists  ApprovalGroup = 5 // lists of labels with at least ApprovalRules.ListRows rows
+	ApproveMoney  ApprovalGroup = 6 // deposits and credit of at least ApprovalRules.MoneyMinor
 	ApprovePeople ApprovalGroup = 7 // people, and these rules
 	ApproveKeys   ApprovalGroup = 8 // keys of zones
 	ApproveNodes  ApprovalGroup = 9 // nodes, authorities, revocations
-	// ApproveRegistration is the group of the registrars' requests: it is no rule, but follows from
-	// the policy of the TLD.
+	// ApproveRegistration is the group of the registrars' requests. It is not set in ApprovalRules,
+	// but follows from the policy of the TLD.
 	ApproveRegistration ApprovalGroup = 10
 )
 
-// ApprovalGroups lists them in the order of their numbers.
+// ApprovalGroups lists the groups that ApprovalRules can name, in the order of their numbers.
 func ApprovalGroups() []ApprovalGroup {
 	return []ApprovalGroup{ApproveUnlock, ApproveHold, ApproveNames, ApproveTLD, ApproveLists, ApproveMoney, ApprovePeople, ApproveKeys, ApproveNodes}
 }
@@ -51,7 +52,7 @@ func ParseApprovalGroup(text string) (ApprovalGroup, error) {
 	}
 }
 
-// Role is whose commands the group has.
+// Role returns the role that the commands of the group belong to.
 func (g ApprovalGroup) Role() PersonRole {
 	switch g {
 	case ApproveUnlock, ApproveHold, ApproveNames, ApproveRegistration:
@@ -68,7 +69,8 @@ func (g ApprovalGroup) Role() PersonRole {
 // ApprovalRules lists the changes that require a second person. The zero value asks nobody.
 type ApprovalRules struct {
 	Groups []ApprovalGroup
-	// ListRows and MoneyMinor are from how many rows, and from which amount on.
+	// ListRows is the number of rows from which ApproveLists applies, and MoneyMinor the amount
+	// from which ApproveMoney applies.
 	ListRows   uint32
 	MoneyMinor int64
 	// LapseDays is how long a proposal waits.
@@ -78,7 +80,7 @@ type ApprovalRules struct {
 // Asks reports whether a second person is asked for commands of the group.
 func (r *ApprovalRules) Asks(g ApprovalGroup) bool { return slices.Contains(r.Groups, g) }
 
-// ProposalState is the state of a proposal. Stored.
+// ProposalState is the state of a proposal. The values are stored.
 type ProposalState uint8
 
 // The states.
@@ -86,11 +88,13 @@ const (
 	ProposalWaits    ProposalState = 1
 	ProposalApproved ProposalState = 2
 	ProposalRefused  ProposalState = 3
-	// ProposalUrgent: what it asks for was done at once, and a second person is to confirm it.
+	// ProposalUrgent means that the change was made at once, and that a second person has yet to
+	// confirm it.
 	ProposalUrgent ProposalState = 4
 	// ProposalLapsed means that nobody decided in time.
 	ProposalLapsed ProposalState = 5
-	// ProposalVoid means that its object changed or went, or that its author lost the right to it.
+	// ProposalVoid means that its object was changed or removed, or that its author lost the right
+	// to make the change.
 	ProposalVoid ProposalState = 6
 	// ProposalFailed means that it was approved or urgent, and could not be done. An approved call
 	// can be tried again.
@@ -117,7 +121,8 @@ type Proposal struct {
 	Group  ApprovalGroup
 	State  ProposalState
 	Author string
-	// TokenCreator is who created the API token with which it was made, if that was not its author.
+	// TokenCreator is who created the API token with which the proposal was made, if that was not
+	// the proposal's author.
 	TokenCreator string
 	Reason       string
 	At           time.Time
@@ -133,8 +138,8 @@ type Proposal struct {
 	// NodeID and TLD say what a call is about, if it is about either.
 	NodeID string
 	TLD    DomainName
-	// DecidedBy and DecidedAt say who last changed its state, and when. DecidedBy is empty where
-	// time did.
+	// DecidedBy and DecidedAt say who last changed the proposal's state, and when. DecidedBy is
+	// empty if the state changed through the passing of time.
 	DecidedBy string
 	DecidedAt time.Time
 	// Code is the reason why it failed or is void.
@@ -147,12 +152,13 @@ func (p *Proposal) IsOpen() bool {
 	return p.State == ProposalWaits || p.State == ProposalRunning || p.IsUnsettled() || canBeRetried
 }
 
-// FailedAtOnce reports whether it is an urgent call that failed, so that nobody has approved it.
+// FailedAtOnce reports whether the proposal is an urgent call that failed, so that nobody has
+// approved it.
 func (p *Proposal) FailedAtOnce() bool {
 	return p.State == ProposalFailed && p.Method != "" && p.DecidedBy == p.Author
 }
 
-// IsUnsettled reports whether it was done at once, and is neither confirmed nor undone.
+// IsUnsettled reports whether the change was made at once, and is neither confirmed nor undone.
 func (p *Proposal) IsUnsettled() bool {
 	return p.State == ProposalUrgent || p.State == ProposalDisputed
 }

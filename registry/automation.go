@@ -1,6 +1,7 @@
 package registry
 
-// BeforeChange says what happens to a registrar's command whose delegation would not work. Stored.
+// BeforeChange says what happens to a registrar's command whose delegation would not work. The
+// values are stored.
 type BeforeChange uint8
 
 // The choices.
@@ -34,8 +35,8 @@ func ParseBeforeChange(text string) (BeforeChange, error) {
 	return 0, &Error{Code: CodeParameterSyntax, Field: "before", Value: text, Reason: "the choices are off, warn and refuse"}
 }
 
-// Automation says for which purposes the registry asks the name servers of a TLD's domains. With
-// the zero value it asks nobody. Its tags are as those of TLDPolicy.
+// Automation says for which purposes the registry queries the name servers of a TLD's domains. With
+// the zero value it queries none. Its struct tags have the same meaning as those of TLDPolicy.
 type Automation struct {
 	Before  BeforeChange `toml:"before" range:"off, warn, refuse" label:"Test before a change" doc:"With refuse, a registrar's command is refused if its name servers or DS records would not work. With warn, the command is accepted and the registrar gets a poll message."`
 	Checks  bool         `toml:"checks" label:"Test every week" doc:"If true, every delegation is tested about once a week, and registrars are told of those that keep failing."`

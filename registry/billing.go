@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// TaxCategory is a code of UNTDID 5305. Stored.
+// TaxCategory is a code of UNTDID 5305. The values are stored.
 type TaxCategory string
 
 // The categories.
@@ -20,7 +20,7 @@ const (
 	TaxOutside       TaxCategory = "O"
 )
 
-// TaxCategories lists them.
+// TaxCategories lists all tax categories.
 func TaxCategories() []TaxCategory {
 	return []TaxCategory{TaxStandard, TaxZeroRated, TaxExempt, TaxReverseCharge, TaxOutside}
 }
@@ -40,7 +40,7 @@ type Tax struct {
 // On returns the tax on a net amount, with half a hundredth rounded away from zero.
 func (t Tax) On(netMinor int64) int64 { return t.InUnit(netMinor, Hundredths) }
 
-// InUnit is On for a currency whose unit may be another.
+// InUnit is like On, but rounds to the given unit of a currency instead of to hundredths.
 func (t Tax) InUnit(netMinor int64, unit Unit) int64 {
 	return unit.Share(netMinor, int64(t.Rate), WholeTaxRate)
 }
@@ -54,14 +54,14 @@ type BillingDetails struct {
 	TermsDays uint32
 	// BuyerReference is what the registrar wants quoted, such as an order number.
 	BuyerReference string
-	// TaxChanges take the place of Tax from their days on, and are in the order of those.
+	// TaxChanges each replace Tax from their day on. They are sorted by day.
 	TaxChanges []TaxChange
 }
 
 // BankAccount is where the registry receives one currency.
 type BankAccount struct {
 	Currency string
-	// IBAN may be another account number in countries that have none.
+	// IBAN may be another kind of account number in countries that have no IBANs.
 	IBAN, BIC string
 }
 
@@ -76,9 +76,10 @@ type BillingSettings struct {
 	TermsDays uint32
 	// NumberPrefix stands before the number of an invoice; YearMark in it becomes the year of issue.
 	NumberPrefix string
-	// FirstNumber is that of the first invoice.
+	// FirstNumber is the number of the first invoice.
 	FirstNumber uint64
-	// CloseOnDay is the day of the month on which the month before closes by itself; 0: never.
+	// CloseOnDay is the day of the month on which the previous month is closed automatically. 0
+	// means never.
 	CloseOnDay uint32
 	// TimeZone is the name of the zone that the Calendar follows; "" is UTC.
 	TimeZone string
@@ -87,15 +88,17 @@ type BillingSettings struct {
 	Footer     []string
 	// Logo is a PNG or JPEG file.
 	Logo []byte
-	// Language is that of the invoices; "" is English. Texts take the place of its built-in ones.
+	// Language is the language of the invoices; "" is English. Texts replace the built-in texts of
+	// that language.
 	Language string
 	Texts    []InvoiceText
-	// TaxChanges take the place of Tax from their days on, and are in the order of those.
+	// TaxChanges each replace Tax from their day on. They are sorted by day.
 	TaxChanges []TaxChange
 	// CountTaxFrom is the month from which the credit check counts accrued tax, and from which tax is
 	// taken even with NoInvoices. Zero stands for always in a new registry, and for never in an older one.
 	CountTaxFrom Month
-	// TaxCurrency is that in which invoices state their tax too, by the ExchangeRates.
+	// TaxCurrency is a second currency in which invoices state their tax, converted at the
+	// ExchangeRates.
 	TaxCurrency   string
 	ExchangeRates []ExchangeRate
 }
@@ -111,7 +114,8 @@ func (s *BillingSettings) InvoiceNumber(sequence uint64, issuedAt time.Time) str
 	return strings.ReplaceAll(s.NumberPrefix, YearMark, strconv.Itoa(issuedAt.UTC().Year())) + fmt.Sprintf("%06d", sequence)
 }
 
-// InvoiceSequence returns the place in the sequence with which a number ends, 0 if there is none.
+// InvoiceSequence returns the place in the sequence of an invoice number, which is the digits at
+// its end, or 0 if it has none.
 func InvoiceSequence(number string) uint64 {
 	sequence, err := strconv.ParseUint(number[len(strings.TrimRight(number, "0123456789")):], 10, 63)
 	if err != nil {
@@ -120,8 +124,9 @@ func InvoiceSequence(number string) uint64 {
 	return sequence
 }
 
-// DetailsOf returns all that an invoice to the registrar says of it, with the tax before any change.
-// missing is what an invoice lacks by the rules before LevelTaxOfSale; see Lacks.
+// DetailsOf returns all that an invoice says about the registrar, with the tax that applies before
+// any of the TaxChanges. missing is what an invoice lacks by the rules before LevelTaxOfSale; see
+// Lacks.
 func (s *BillingSettings) DetailsOf(r *Registrar) (d BillingDetails, missing string) {
 	if r.Billing != nil {
 		d = *r.Billing

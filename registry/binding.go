@@ -1,11 +1,13 @@
 package registry
 
-// Binding ties something that waits to one object that it names, as that object was then.
+// Binding ties something that waits, such as a proposal, to one object that it names, as that
+// object was when the waiting began.
 type Binding struct {
 	// ObjectLink says which object it was. A link to a domain may have the name of a name server as
 	// its ID, and then has the ROID of the registration above that server.
 	ObjectLink
-	// Covers says which parts of the object must stay the same, and Digest sums them up.
+	// Covers says which parts of the object must stay the same, and Digest is a hash of those
+	// parts.
 	Covers ObjectParts
 	Digest []byte
 }
@@ -14,7 +16,8 @@ type Binding struct {
 type ObjectParts uint16
 
 const (
-	// PartExistence is covered unless what waits can do without the object.
+	// PartExistence means that the object must still exist. It is covered unless the waiting action
+	// can do without the object.
 	PartExistence ObjectParts = 1 << iota
 	// PartSponsor is the registrar of a domain or contact.
 	PartSponsor
@@ -30,7 +33,7 @@ const (
 	PartNumber
 	// PartMailAddress is the address with which a contact logs in to the site for registrants.
 	PartMailAddress
-	// PartCode is the transfer code of a contact, which opens its names too.
+	// PartCode is the transfer code of a contact, which is valid for the contact's names too.
 	PartCode
 )
 

@@ -15,8 +15,8 @@ type Offset struct {
 	Seconds int64
 }
 
-// Calendar says where the days and months of the books end. It is the changes of local time, the
-// oldest first; before the first one local time is UTC. The date never goes back, even where the
+// Calendar says where the days and months of the books end. It lists the changes of local time, the
+// oldest first; before the first change local time is UTC. The date never goes back, even where the
 // clock does, so each instant is in exactly one day and one month.
 //
 // A day is given as midnight in UTC of its date, which is how time.Parse reads a date.
@@ -27,7 +27,8 @@ func (c Calendar) begun(at time.Time) int {
 	return sort.Search(len(c), func(i int) bool { return c[i].From.After(at) })
 }
 
-// shift returns the difference from UTC once so many offsets have begun.
+// shift returns the difference of local time from UTC after the first begun offsets have taken
+// effect.
 func (c Calendar) shift(begun int) time.Duration {
 	if begun == 0 {
 		return 0
@@ -46,6 +47,7 @@ func (c Calendar) In(at time.Time) time.Time {
 func (c Calendar) Day(at time.Time) time.Time {
 	n := c.begun(at)
 	latest := at.Add(c.shift(n))
+	// If the clock was put back recently, keep the latest date that it had shown before.
 	for ; n > 0 && at.Sub(c[n-1].From) < 2*MaxOffset; n-- {
 		if shown := c[n-1].From.Add(c.shift(n-1) - time.Millisecond); shown.After(latest) {
 			latest = shown
@@ -54,8 +56,8 @@ func (c Calendar) Day(at time.Time) time.Time {
 	return dateOf(latest)
 }
 
-// DayAsOf returns the day of an instant as it was foreseen at an earlier one, by the offset of then.
-// No later change of the time zone alters that.
+// DayAsOf returns the day of the instant at as it was foreseen at the earlier instant asOf, by the
+// offset in force at asOf. No later change of the time zone alters the result.
 func (c Calendar) DayAsOf(at, asOf time.Time) time.Time {
 	if !at.After(asOf) {
 		return c.Day(at)
@@ -85,8 +87,8 @@ func (c Calendar) Begin(m Month) time.Time { return c.DayBegin(m.Begin()) }
 // End returns the first instant after a month.
 func (c Calendar) End(m Month) time.Time { return c.DayBegin(m.End()) }
 
-// ChangedAfter returns the calendar that is the same up to and including an instant, and then follows
-// a time zone. The zone's first offset also holds before its time.
+// ChangedAfter returns a calendar that equals c up to and including now, and follows zone
+// afterwards. The first offset of zone is taken to hold even before its From.
 func (c Calendar) ChangedAfter(now time.Time, zone Calendar) Calendar {
 	next := slices.Clone(c[:c.begun(now)])
 	from := now.Add(time.Millisecond)

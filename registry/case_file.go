@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Types of case files. Those of RFC 8590 are beside them; to registrars these are custom cases.
+// These are the types of case files besides those of RFC 8590. To registrars they are custom cases.
 const (
 	CaseCourt = "court"
 	CaseAbuse = "abuse"
@@ -13,19 +13,20 @@ const (
 	CaseDispute = "dispute"
 )
 
-// CaseFile is a dispute, an order or a report, with what was done for it. What it does lies over
-// the names and goes when it closes.
+// CaseFile is a dispute, an order or a report, with the measures taken for it. The measures are
+// applied on top of the names' own settings, and end when the case is closed.
 type CaseFile struct {
 	ID   string
 	Type string // CaseUDRP, CaseURS, CaseDispute, CaseCourt or CaseAbuse
-	// IsSecret keeps messages from registrars.
+	// IsSecret is set if registrars get no messages about the case.
 	IsSecret                     bool
 	Reason                       string
 	OpenedBy                     string
 	OpenedAt, ReviewAt, ClosedAt time.Time
-	// Locks and Holds say that the names are locked, and that they are out of the zone.
+	// Locks is set if the case's names are locked, and Holds if they are taken out of the zone.
 	Locks, Holds bool
-	// Redirect is to whose name servers they point, nil for their own.
+	// Redirect has the name servers to which the case points its names. It is nil if they keep
+	// their own.
 	Redirect *Redirect
 	// Renews is set if each name gets a further year.
 	Renews bool
@@ -47,16 +48,17 @@ func CaseLocks() Statuses {
 	return Statuses{StatusServerDeleteProhibited, StatusServerTransferProhibited, StatusServerUpdateProhibited}
 }
 
-// Redirect is a delegation that a case lays over that of a domain. A value is never changed once it
-// belongs to one.
+// Redirect is a delegation that a case publishes in place of a domain's own. A Redirect is never
+// changed once it belongs to a domain.
 type Redirect struct {
 	At          time.Time
 	NameServers []DomainName
 	DS          []DelegationSigner
 }
 
-// Shown returns the domain as the public and its registrar see it: with the name servers to which a
-// case redirects it, and no hold, which would keep a notice from being seen.
+// Shown returns the domain as the public and its registrar see it. If a case redirects the domain,
+// the result has the name servers of the redirect and no hold status, since a hold would keep a
+// notice from being seen.
 func (d *Domain) Shown() *Domain {
 	if d.Redirect == nil {
 		return d
@@ -71,7 +73,7 @@ func (d *Domain) Shown() *Domain {
 	return &shown
 }
 
-// IsLocked reports whether the name is under registry lock, lifted for a while or not.
+// IsLocked reports whether the name has a registry lock, even if the lock is lifted for a while.
 func (d *Domain) IsLocked() bool { return d.HasRegistryLock }
 
 // IsLockInForce reports whether a case locks the name, or a registry lock that is not lifted.
@@ -101,8 +103,8 @@ func (d *Domain) SetStatuses(own, ofCases Statuses) {
 	}
 }
 
-// UnlockAsk is the wish of one person of a registrar to lift a registry lock for a while, which
-// takes a second one. A value is never changed.
+// UnlockAsk is a request by one of a registrar's people to lift a registry lock for a while, which
+// needs a second person. An UnlockAsk is never changed.
 type UnlockAsk struct {
 	Registrar RegistrarID
 	Person    string

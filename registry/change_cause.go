@@ -6,7 +6,7 @@ import "fmt"
 // and append-only; the words are made when somebody reads them.
 type ChangeCause uint8
 
-// The causes, with the names that each comes with.
+// The causes. The comment beside a cause lists what it has in Change.Names.
 const (
 	CauseServersLeft  ChangeCause = 1 // the domain that was purged
 	CauseServersMoved ChangeCause = 2 // the domain that was purged, the sacrificial domain
@@ -46,8 +46,8 @@ func (c *Change) By() string {
 	return c.Who
 }
 
-// Why returns the operator's reason or, for what the registry did by itself, a sentence.
-// Clusters below Level5 have these sentences in their state, where they must stay as they are.
+// Why returns the operator's reason or, for what the registry did by itself, a sentence. Clusters
+// below Level5 store these sentences in their state, so their wording must not change.
 func (c *Change) Why() string {
 	name := func(i int) DomainName {
 		if i < len(c.Names) {

@@ -31,7 +31,7 @@ func (d *Domain) HasStaleExpiry(now time.Time) bool {
 	return d.Phase == PhaseNone && d.ExpiresAt.After(now) && (d.ExpiryWaits || !d.ExpiryGraceEndsAt.IsZero())
 }
 
-// IsUpdate reports whether what waits for staff is an update. It is false for nil.
+// IsUpdate reports whether the action that waits for staff is an update. It is false for nil.
 func (p *PendingAction) IsUpdate() bool {
 	return p != nil && p.Need != NeedCreate && p.Need != NeedTransfer
 }

@@ -78,7 +78,7 @@ func toCapital(c rune) rune {
 	return c
 }
 
-// Key is the same for all spellings of a number, and "" for none.
+// Key returns a text that is the same for all spellings of a number, and "" for the zero value.
 func (n IdentityNumber) Key() string {
 	if n.IsZero() {
 		return ""

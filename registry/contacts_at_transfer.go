@@ -1,18 +1,19 @@
 package registry
 
-// ContactsAtTransfer is the rule for the contacts of a domain that goes to another registrar.
-// Stored.
+// ContactsAtTransfer is the rule for the contacts of a domain that goes to another registrar. The
+// values are stored.
 type ContactsAtTransfer uint8
 
-// The ways. Without any of them contacts stay.
+// The rules. With the zero value, contacts stay.
 const (
-	// ContactsStay with the registrar that holds them, which can go on changing them.
+	// ContactsStay leaves the contacts with the registrar that holds them, which can go on changing
+	// them.
 	ContactsStay ContactsAtTransfer = 1
-	// ContactsCopied become contacts of the new registrar, with the same data.
+	// ContactsCopied gives the new registrar contacts of its own, with the same data.
 	ContactsCopied ContactsAtTransfer = 2
 )
 
-// String returns the way as policies name it, "" for none.
+// String returns the rule as policies name it, and "" for the zero value.
 func (c ContactsAtTransfer) String() string {
 	switch c {
 	case ContactsStay:

@@ -16,8 +16,8 @@ func IsAssignedCountry(code string) bool {
 	return len(code) == 2 && !strings.Contains(code, " ") && strings.Contains(countryCodes, code)
 }
 
-// Kosovo has no code in ISO 3166-1. Banks and the European Union use this one, which the standard
-// leaves to its users.
+// Kosovo is the country code that banks and the European Union use for Kosovo, which has no code in
+// ISO 3166-1. It is one of the codes that the standard leaves to its users.
 const Kosovo = "XK"
 
 // IsContactCountry reports whether the address or identity number of a contact can have the code.

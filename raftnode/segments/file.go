@@ -7,7 +7,8 @@ import (
 	"os"
 )
 
-// ReadAll reads a file of the log, which is never longer than an offset of four bytes says.
+// ReadAll reads a whole file of the log. It refuses a file that is too long for offsets of four
+// bytes, which no such file ever is.
 func ReadAll(file *os.File) ([]byte, error) {
 	info, err := file.Stat()
 	if err != nil {
@@ -21,7 +22,8 @@ func ReadAll(file *os.File) ([]byte, error) {
 	return content, err
 }
 
-// WriteAgain writes to the file the content that it has, and returns when it is durable.
+// WriteAgain overwrites the start of the file with content, which is what the file already has
+// there, and syncs the file.
 func WriteAgain(file *os.File, content []byte) error {
 	if _, err := file.WriteAt(content, 0); err != nil {
 		return err

@@ -6,8 +6,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// ReadHead reads an entry without its data if it is a command of at least so many bytes; ok is
-// false if it is none, or not readable.
+// ReadHead reads an entry without its data into out, if the entry is a command of at least size
+// bytes. It returns false for any other entry, and for one that cannot be read.
 func (l *Log) ReadHead(index uint64, size int64, out *raft.Log) (ok bool) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
