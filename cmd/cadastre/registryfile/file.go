@@ -204,6 +204,8 @@ func (f *File) readTLD(model string, settings tomlfile.Settings) error {
 	return cmp.Or(courier.CheckRecipients(nil, f.TLD.Policy.Escrow), node.TryInit(tldCommand(f.TLD)))
 }
 
+// billingStandIns returns valid placeholders for the required billing settings.
+// tomlfile.Draft.Check puts them in place of faulty settings, so that it can check the rest.
 func billingStandIns() tomlfile.Settings {
 	return tomlfile.Settings{
 		"seller.name": "x", "seller.street": []any{"x"}, "seller.city": "x", "seller.country": "LI", "seller.registration_number": "1",

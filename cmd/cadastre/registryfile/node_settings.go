@@ -33,6 +33,8 @@ func ownSettings() tomlfile.Settings {
 	}
 }
 
+// nodeStandIns returns valid placeholders for node settings that cannot be left out.
+// tomlfile.Draft.Check puts them in place of faulty settings, so that it can check the rest.
 func nodeStandIns() tomlfile.Settings {
 	return tomlfile.Settings{
 		"mail.relay": "relay.invalid:587", "mail.from": "x@from.invalid", "acme.directory": "https://acme.invalid/", "acme.agree_to_terms": true,
