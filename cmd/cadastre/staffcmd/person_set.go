@@ -71,7 +71,8 @@ by OpenID.`,
 	return cmd
 }
 
-// request returns the command, with the parts of the person of which the flags say nothing.
+// request builds the request from the flags. Its Keep field names the parts of the person that no
+// flag mentions, which stay as they are.
 func (p *personFlags) request(flags *pflag.FlagSet) (*clusterpb.ExecuteRequest, error) {
 	hasTLDs := len(p.person.GetTlds()) > 0
 	hasOpenID := p.person.GetOpenidIssuer()+p.person.GetOpenidSubject() != ""

@@ -72,7 +72,7 @@ again goes on where it stopped. After --new-secret, requests carry both signatur
 	return cmd
 }
 
-// setter completes "add" or "set".
+// setter adds to cmd the flags and the action that "webhook add" and "webhook set" share.
 func (w *webhookCommands) setter(request *clusterpb.SetWebhookRequest, cmd *cobra.Command) *cobra.Command {
 	var url string
 	var types []string
@@ -83,7 +83,8 @@ func (w *webhookCommands) setter(request *clusterpb.SetWebhookRequest, cmd *cobr
 	f.StringVar(&request.Reason, "reason", "", "why, for the audit log")
 	cmd.Args = cobra.ExactArgs(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		isSet := func(name string) bool { on, _ := f.GetBool(name); return on } // "add" has none of these
+		// false for "add", which lacks these flags
+		isSet := func(name string) bool { on, _ := f.GetBool(name); return on }
 		request.Name = args[0]
 		request.RegistrarId = w.registrar
 		switch {
@@ -198,7 +199,8 @@ func (w *webhookCommands) readOne(ctx context.Context, client *cli.Client, reque
 	return docs[0], nil
 }
 
-// named returns a webhook's name with its owner, which only the node knows for a registrar's people.
+// named returns a webhook's name together with its owner. It asks the node, because only the node
+// knows the owner when the caller is a registrar's employee.
 func (w *webhookCommands) named(ctx context.Context, client *cli.Client, name string) (*fsmpb.WebhookName, error) {
 	d, err := w.readOne(ctx, client, &clusterpb.WebhooksRequest{Name: name})
 	if err != nil {

@@ -72,7 +72,8 @@ func parseSettings(name registry.DomainName, args []string) (map[string]string, 
 	return values, nil
 }
 
-// tablesWith helps somebody who has left out the table of a key.
+// tablesWith returns the end of the message about an unknown key. It suggests the full keys in case
+// the user left out the name of the table.
 func tablesWith(entries []document.Entry, key string) string {
 	var keys []string
 	for _, e := range entries {

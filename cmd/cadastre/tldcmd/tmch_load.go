@@ -48,7 +48,7 @@ more than a tenth of its entries, needs --force.`,
 			case hasLists && files.isUnsigned == (files.key != ""):
 				return &cli.UsageError{Reason: "give either --pgp-key FILE with the clearinghouse's key, or --unsigned for test lists without a signature"}
 			}
-			client, err := flags.Dial(cmd.Context()) // without the timeout of one call: a first load takes many
+			client, err := flags.Dial(cmd.Context()) // without the timeout of one call: a first load takes many calls
 			if err != nil {
 				return err
 			}
@@ -120,7 +120,8 @@ func newListLoader(client *cli.Client, force bool) *tmch.Loader {
 	}
 }
 
-// read checks all files. authority is the CA that the registry has.
+// read reads and checks all files. authority is the CA certificate that the registry has, which
+// --ca replaces.
 func (f *tmchFiles) read(authority []byte) (ca *x509.Certificate, lists []*tmch.List, err error) {
 	if f.ca != "" {
 		if authority, err = readListFile(f.ca); err != nil {
@@ -189,7 +190,8 @@ func (f *tmchFiles) checkSignature(path string, content []byte) error {
 	return nil
 }
 
-// readListFile returns the bytes as they are, since signatures cover them.
+// readListFile returns a file's bytes without any conversion, since the signatures cover the exact
+// bytes.
 func readListFile(path string) ([]byte, error) {
 	file, err := os.Open(path)
 	if err != nil {
