@@ -37,7 +37,8 @@ func abuseCrumbs() []link { return []link{{Text: "Abuse reports", URL: abusePath
 
 func abuseReportURL(r *visible.AbuseReport) string { return pathTo("abuse", "reports", r.ID) }
 
-// openCaseURL leads to the preview of a case for the report, which one click then opens.
+// openCaseURL returns the URL of the preview of a case for the report. One click there opens the
+// case.
 func openCaseURL(r *visible.AbuseReport) string {
 	return withQuery(abuseReportURL(r)+"/decide", "decision", registry.AbuseCase, "preview", "1")
 }
@@ -133,7 +134,8 @@ func listAbuseFigures(req *request) (*list, error) {
 	})
 }
 
-// viewAbuseReport reads the report that the path names.
+// viewAbuseReport returns the report that the URL's path names, and calls read with it in the same
+// transaction.
 func (req *request) viewAbuseReport(read func(*visible.View, *visible.AbuseReport)) (r *visible.AbuseReport, err error) {
 	err = req.readVisible(func(v *visible.View) error {
 		if r, _ = v.AbuseReport(req.path("id")); r == nil {

@@ -16,23 +16,24 @@ import (
 )
 
 const (
-	// bookStepRows is the number of ledger rows added up in one step, which takes some
-	// milliseconds. A page takes up to bookPageSteps such steps.
+	// bookStepRows is the number of ledger rows that are added up in one step, which takes some
+	// milliseconds. A request for a page runs up to bookPageSteps such steps.
 	bookStepRows, bookPageSteps = 5000, 20
-	// bookStepPause leaves most of a processor to the services while a long ledger is read after a
-	// start.
+	// bookStepPause is the pause between two steps while a long ledger is read after a start. It
+	// leaves most of a processor to the services. bookIdlePause is the pause once all rows are
+	// read.
 	bookStepPause, bookIdlePause = 10 * time.Millisecond, time.Second
-	// accountRows is the number of entries, and accountTransfers the number of transfers, on a
-	// registrar's first page.
+	// accountRows is the number of ledger entries, and accountTransfers the number of transfers,
+	// that a registrar's overview page shows.
 	accountRows, accountTransfers = 16, 5
 )
 
-// updateLedger follows the ledger until ctx ends.
+// updateLedger adds new ledger rows to the server's sums in the background, until ctx ends.
 func (s *Server) updateLedger(ctx context.Context) {
 	for wait := time.Duration(0); pause.For(ctx, wait) == nil; {
 		wait = bookStepPause
 		isComplete, err := s.advanceLedger()
-		if isComplete || err != nil { // pages tell of a state that cannot be read
+		if isComplete || err != nil { // the pages report the error if the state cannot be read
 			wait = bookIdlePause
 		}
 		if isComplete {
@@ -59,7 +60,8 @@ func (req *request) account(r *registry.Registrar) (*ledger.Account, error) {
 	return req.server.ledger.Account(r), nil
 }
 
-// awaitLedger returns when the sums have all rows of the ledger.
+// awaitLedger brings the sums up to the last row of the ledger. It fails if that takes more than
+// bookPageSteps steps.
 func (req *request) awaitLedger() error {
 	for range bookPageSteps {
 		if isComplete, err := req.server.advanceLedger(); isComplete || err != nil {
@@ -73,17 +75,20 @@ func (req *request) awaitLedger() error {
 type accountView struct {
 	*registry.Registrar
 	Home string
-	// Money and Connection are nil for those whose roles do not cover them.
+	// Money and Connection are nil if the viewer's roles do not cover them. Asked has the domains
+	// with a pending transfer to another registrar.
 	Money      *accountMoney
 	Connection *registrarConnection
 	Asked      []*registry.Domain
-	// Requesters has the names of the registrars that ask for those.
+	// Requesters has the names of the registrars that have requested the transfers in Asked.
 	Requesters map[registry.RegistrarID]string
 	Names      []link
 	Messages   uint64
-	// Restored asks the registrar to repeat its lost changes while a restore holds the periods.
+	// Restored is a notice that asks the registrar to repeat its lost changes. It is shown while
+	// periods are held after a restore.
 	Restored link
-	// The viewer may send orders, change access, set the warning, and the credit limit.
+	// These say whether the viewer may send orders, change the registrar's access, set the warning
+	// level and set the credit limit.
 	MayOrder, MayAccess, MayWarn, MayCredit bool
 }
 
@@ -94,7 +99,8 @@ type accountMoney struct {
 	Month    monthSums
 	Previous report.Month
 	Warning  string
-	// Others are the accounts in further currencies, and Tasks what else the viewer may do with money.
+	// Others are the accounts in further currencies. Tasks are links to the other things that the
+	// viewer may do with money.
 	Others []otherAccount
 	Tasks  []link
 }
@@ -153,7 +159,8 @@ func (req *request) accountActions(r *registry.Registrar) []link {
 	}
 }
 
-// readNames adds the registrar's names and what waits for it, and returns how many names it has.
+// readNames fills in the registrar's counts of names, its waiting messages and its pending
+// transfers. It returns the total number of its names.
 func (page *accountView) readNames(req *request, tx *store.ReadTx) (sum uint64) {
 	for _, tld := range tx.TLDs() {
 		if count := tx.NamesOf(tld.Name, page.ID); count > 0 || slices.Contains(page.TLDs, tld.Name) {
@@ -256,6 +263,7 @@ func accountPayIn(req *request) error {
 	if err != nil {
 		return err
 	}
-	page.Details = cmp.Or(page.Details, req.server.cfg.PayIn) // the accounts on the invoices come first
+	// the bank accounts in the billing settings take precedence
+	page.Details = cmp.Or(page.Details, req.server.cfg.PayIn)
 	return req.render("account_pay_in.html", h, page)
 }

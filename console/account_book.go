@@ -16,8 +16,8 @@ import (
 	"cadastre/store"
 )
 
-// inCurrency returns the registrar as the pages about one of its accounts need it: a copy in which
-// that account takes the place of the main one.
+// inCurrency returns a copy of the registrar in which the account in the given currency takes the
+// place of the main account. The pages about one account work on this copy.
 func inCurrency(r *registry.Registrar, currency string) (*registry.Registrar, error) {
 	account, found := r.Account(currency)
 	if !found {
@@ -30,7 +30,8 @@ func inCurrency(r *registry.Registrar, currency string) (*registry.Registrar, er
 	return &view, nil
 }
 
-// otherCurrency returns the currency of such a copy, "" for the main account.
+// otherCurrency returns the currency of a registrar copy from inCurrency, or "" if the copy is for
+// the main account.
 func otherCurrency(r *registry.Registrar) string {
 	if slices.ContainsFunc(r.OtherAccounts, func(a registry.Account) bool { return a.Currency == r.Currency }) {
 		return r.Currency
@@ -38,7 +39,8 @@ func otherCurrency(r *registry.Registrar) string {
 	return ""
 }
 
-// ofAccount is ofRegistrar for the account that ?currency= names.
+// ofAccount is like ofRegistrar, but passes the copy of the registrar for the account that
+// ?currency= names (see inCurrency).
 func ofAccount[T any](describe func(*request, *registry.Registrar) (*T, error)) func(*request) (*T, error) {
 	return ofRegistrar(func(req *request, r *registry.Registrar) (*T, error) {
 		view, err := inCurrency(r, req.value("currency"))
@@ -49,7 +51,8 @@ func ofAccount[T any](describe func(*request, *registry.Registrar) (*T, error)) 
 	})
 }
 
-// currencyFields carry the account through a form or a filter.
+// currencyFields adds a hidden field that carries the account's currency through a form or a
+// filter, unless it is the main account.
 func currencyFields(r *registry.Registrar, fields ...field) []field {
 	if otherCurrency(r) == "" {
 		return fields
@@ -57,7 +60,8 @@ func currencyFields(r *registry.Registrar, fields ...field) []field {
 	return append(fields, field{Name: "currency", Kind: fieldHidden, Value: r.Currency})
 }
 
-// currencyFlags add the account to the flags of a command.
+// currencyFlags adds --currency to the flags of a command line, unless the account is the main
+// account.
 func currencyFlags(r *registry.Registrar, flags ...string) []string {
 	if otherCurrency(r) == "" {
 		return flags
@@ -65,7 +69,7 @@ func currencyFlags(r *registry.Registrar, flags ...string) []string {
 	return append(flags, "--currency", r.Currency)
 }
 
-// otherAccount is an account in a further currency on a registrar's first page.
+// otherAccount is an account in a further currency, as a registrar's overview page shows it.
 type otherAccount struct {
 	Balance string
 	Links   []link
@@ -176,7 +180,7 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 			{Name: "text", Label: "Why", Hint: "The registrar sees this. Put no personal data here.", Required: true},
 		},
 		Plan: func() (p *plan, err error) {
-			number, _ := strconv.ParseUint(req.value("row"), 10, 63) // no row has the number 0
+			number, _ := strconv.ParseUint(req.value("row"), 10, 63) // a parse error gives a number that no row has
 			err = req.view(func(tx *store.ReadTx) error {
 				row, found := tx.LedgerRow(number)
 				if account := store.RegistrarAccount(r.ID); !found || row.From != account && row.To != account || !row.IsReversible() {

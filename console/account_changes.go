@@ -52,7 +52,9 @@ func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 			flags = append(flags, more...)
 			p := registrarPlan(r, update, "Book "+amount, "Booked "+amount+".", rows, flags...)
 			p.Dangerous = true
-			return p, req.view(func(tx *store.ReadTx) error { // not a row, or every registration meanwhile would be a conflict
+			// The balance is a note and not one of the plan's rows. As a row, any registration
+			// between preview and confirmation would cause a conflict.
+			return p, req.view(func(tx *store.ReadTx) error {
 				balance := tx.AccountBalance(store.RegistrarAccount(r.ID), r.Currency)
 				p.Notes = []string{"The balance goes from " + formatAmount(balance, r.Currency) + " to " + formatAmount(balance.Plus(money.Of(minor)), r.Currency) + "."}
 				return nil
@@ -72,7 +74,8 @@ func accountWarning(req *request, r *registry.Registrar) (*change, error) {
 		"--low-balance", update, update.LowBalanceMinor), nil
 }
 
-// accountLimit changes the one amount that the update has.
+// accountLimit returns the form that changes the credit limit or the warning level. minor points to
+// that amount in update, and holds its current value at the call.
 func (req *request) accountLimit(r *registry.Registrar, what, subtitle, flag string, update *fsmpb.RegistrarUpdate, minor *int64) *change {
 	beforeMinor := *minor
 	update.AccountCurrency = otherCurrency(r)

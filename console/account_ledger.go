@@ -13,13 +13,15 @@ import (
 )
 
 const (
-	// maxAccountScan is after how many rows a search of an account stops, and offers to go on.
+	// maxAccountScan is the number of rows after which a search of an account's ledger stops and
+	// offers to continue.
 	maxAccountScan = 100_000
 	// statementRows is the number of entries in one part of a statement: about four sheets of A4.
 	statementRows = 200
 )
 
-// ledgerKindNames names one entry of a kind, and all of a month.
+// ledgerKindNames returns the labels of a kind of ledger entry: for a single entry, and for all
+// such entries of a month.
 func ledgerKindNames(kind store.LedgerKind) (one, all string) {
 	switch kind {
 	case store.LedgerDeposit:
@@ -64,7 +66,8 @@ func signedAmount(amount money.Amount, currency string) string {
 	return formatAmount(amount, currency)
 }
 
-// entryColumns are named as in the statement of the command line.
+// entryColumns returns the columns of a table of ledger entries. They have the same names as in the
+// command line's statement.
 func entryColumns() []column {
 	return []column{
 		{Name: "number", Label: "No."}, {Name: "at", Label: "Time"}, {Name: "kind", Label: "What"}, {Name: "object", Label: "Name"}, {Name: "years", Label: "For"},
@@ -73,7 +76,8 @@ func entryColumns() []column {
 	}
 }
 
-// accountNameCell leads to the domain only for those who may open it.
+// accountNameCell returns the cell for a domain name. isLinked makes it a link, and is set only for
+// viewers who may open the domain.
 func accountNameCell(name string, isLinked bool) cell {
 	c := objectCell(registry.KindDomain, name)
 	if !isLinked {
@@ -82,8 +86,8 @@ func accountNameCell(name string, isLinked bool) cell {
 	return c
 }
 
-// seesChargedName is false for a name that was only applied for, is gone, or is another registrar's
-// by now.
+// seesChargedName reports whether the viewer may open the domain that an entry is about. It is
+// false for a name that was only applied for, no longer exists, or has gone to another registrar.
 func (req *request) seesChargedName(tx *store.ReadTx, e *report.Entry) bool {
 	d, found := tx.Domain(registry.DomainName(e.Object))
 	return found && req.seesRegistrar(d.Sponsor)
@@ -114,7 +118,7 @@ func entryRow(tz timeZone, e *report.Entry, isLinked bool) row {
 	}}
 }
 
-// numberCursor reads a cursor that is a number; none stands for first.
+// numberCursor parses a cursor that is a number. It returns first if the cursor is empty.
 func numberCursor(after string, first uint64) (uint64, error) {
 	if after == "" {
 		return first, nil
@@ -186,7 +190,7 @@ func (req *request) searchLedger(a *ledger.Account, after string, yield func(row
 	})
 }
 
-// monthSums is a month by kind of entry.
+// monthSums holds the sums of a month, by kind of entry.
 type monthSums struct {
 	ledger.Month
 	Kinds    []kindSum

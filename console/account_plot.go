@@ -13,7 +13,7 @@ import (
 const (
 	// The plot of the balance looks three months back, and ahead far enough to pay in time.
 	balancePastDays, balanceComingDays = 90, 20
-	// Its area within the picture.
+	// The plot's area within the SVG picture.
 	balanceWidth, balanceTop, balanceBottom = 880, 14, 128
 )
 
@@ -23,11 +23,11 @@ type balancePlot struct {
 	Today                       int
 	Levels, Months              []balanceMark
 	Warning                     *balanceMark
-	// Weeks has the same in figures.
+	// Weeks shows the same data as a table.
 	Weeks table
 }
 
-// balanceMark is a text at a place of an axis.
+// balanceMark is a label at a position on an axis.
 type balanceMark struct {
 	At   int
 	Text string
@@ -88,7 +88,7 @@ func daysCovered(amount, daily money.Amount) int64 {
 	return amount.Hundredths() / max(1, daily.Hundredths())
 }
 
-// roundBalanceUp returns the next number with one digit before its zeros.
+// roundBalanceUp rounds n up to one significant digit, for example 1234 to 2000.
 func roundBalanceUp(n int64) int64 {
 	unit := int64(1)
 	for n/unit >= 10 {

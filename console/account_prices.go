@@ -15,7 +15,7 @@ import (
 // renewalDays is the default period of the list of upcoming renewals.
 const renewalDays = 60
 
-// dayFilter reads a field with a date; an empty one stands for fallback.
+// dayFilter parses a filter field with a date. It returns fallback if the field is empty.
 func (req *request) dayFilter(name string, fallback time.Time) (time.Time, error) {
 	if req.value(name) == "" {
 		return fallback, nil
@@ -39,7 +39,7 @@ func accountPrices(req *request, r *registry.Registrar) (*list, error) {
 			if err != nil {
 				return err
 			}
-			if from.Before(req.now) { // the policy does not keep what held before
+			if from.Before(req.now) { // the policy does not keep past prices
 				from = req.now
 			}
 			return req.view(func(tx *store.ReadTx) error {
@@ -104,7 +104,7 @@ func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
 				if d.Transfer.IsPending() && !d.Transfer.ActAt.After(d.ExpiresAt) {
 					return true // unless the transfer is refused, another registrar renews it
 				}
-				tld, _ := tx.TLD(d.TLD) // none with names is removed
+				tld, _ := tx.TLD(d.TLD) // a TLD that has names always exists
 				if tld.Policy.Currency != r.Currency {
 					return true
 				}

@@ -15,7 +15,8 @@ import (
 	"cadastre/store"
 )
 
-// statementView is the data for account_statement.html: a part of a month, which adds up by itself.
+// statementView is the data for account_statement.html. It shows one part of a month's statement,
+// with its own opening and closing balance.
 type statementView struct {
 	Registrar  *registry.Registrar
 	Month      monthSums
@@ -23,16 +24,17 @@ type statementView struct {
 	Path, Next string
 	// Issuer is nil without billing settings.
 	Issuer *registry.BillingSettings
-	// Number is the same each time that the statement is shown.
+	// Number identifies the statement. It is the same each time that the statement is shown.
 	Number string
 }
 
-// statementPath ends like 2027-03, or like 2027-03_USD for an account in a further currency.
+// statementPath returns the path of a month's statement. It ends like 2027-03, or like 2027-03_USD
+// for an account in a further currency.
 func statementPath(r *registry.Registrar, month report.Month) string {
 	return accountPath(r, "statements", strings.TrimSuffix(month.String()+"_"+otherCurrency(r), "_"))
 }
 
-// calendar returns where the months of the books end.
+// calendar returns the calendar that determines where the months of the books end.
 func (req *request) calendar() (calendar registry.Calendar, err error) {
 	err = req.view(func(tx *store.ReadTx) error { calendar = tx.Calendar(); return nil })
 	return calendar, err
@@ -130,7 +132,7 @@ func (page *statementView) readEntries(req *request, a *ledger.Account, currency
 	return err
 }
 
-// sendStatement answers with the very file that the command line writes.
+// sendStatement answers with exactly the same file that the command line writes.
 func (req *request) sendStatement(r *registry.Registrar, month report.Month) error {
 	in := &report.Request{Kind: report.AccountStatement, Registrar: r.ID, Month: month, Currency: otherCurrency(r)}
 	stream, err := req.admin.ReportShow(req.ctx,

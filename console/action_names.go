@@ -28,7 +28,8 @@ func actionName(verb string, kind registry.ObjectKind) string {
 
 func describeCause(c *store.Cause) core.Description { return fsm.Rules().Describe(core.CauseVerb(c)) }
 
-// caseStepName words a step of a case itself. One command both opens and extends it.
+// caseStepName returns the title of a step in the history of a case. The same command opens a case
+// and extends it, so the two are told apart by whether the case has an earlier version.
 func caseStepName(tx *store.ReadTx, roid registry.ROID, step *store.Version) string {
 	switch verb := core.CauseVerb(&step.Cause); {
 	case verb != "case_open":

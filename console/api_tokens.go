@@ -72,8 +72,9 @@ func apiTokenHead(title, subtitle string) head {
 	return head{Title: title, Subtitle: subtitle, Crumbs: []link{{Text: "API tokens", URL: "/api-tokens"}}}
 }
 
-// apiTokenOwners returns the viewer, and then the others for whom the viewer may create tokens. A
-// value is the registrar, a space and the name.
+// apiTokenOwners returns the options for a token's owner: the viewer, and then the other people for
+// whom the viewer may create tokens. An option's value is "of:", the registrar, a space and the
+// name.
 func (req *request) apiTokenOwners() (owners []option, err error) {
 	owners = []option{{string(req.Registrar) + " " + req.Name, req.Name + " (you)"}}
 	err = req.view(func(tx *store.ReadTx) error {

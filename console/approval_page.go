@@ -20,7 +20,7 @@ import (
 	"cadastre/store"
 )
 
-// proposalView is a proposal with how it stands.
+// proposalView is a proposal with its current state, as the viewer may see it.
 type proposalView struct {
 	*registry.Proposal
 	reason, obstacle        string
@@ -51,7 +51,7 @@ func (req *request) readProposal() (*proposalView, error) {
 		}
 		if view.isUndecided && p.State == registry.ProposalWaits {
 			view.effects = commandEffects(req.zone, tx, v, body)
-		} else { // the state of today is not the one that it was to change
+		} else { // Today's state is not the state that the proposal was to change, so no comparison is shown.
 			view.effects = fieldDifferences(req.zone, nil, body)
 		}
 		for _, name := range history.ProposedSecrets(p) {
@@ -78,8 +78,8 @@ func secretText(field string) string {
 	return keyText(field)
 }
 
-// blockingReason returns the reason why the viewer cannot make this decision, or "". The same is
-// judged again where the decision is applied.
+// blockingReason returns the reason why the viewer cannot make this decision, or "". The state
+// machine checks the same again when it applies the decision.
 func (p *proposalView) blockingReason(req *request, approves bool) string {
 	switch {
 	case !p.isUndecided:
@@ -103,8 +103,8 @@ func (p *proposalView) blockingReason(req *request, approves bool) string {
 	}
 }
 
-// resubmitURL returns the form that proposes the same again, filled in; where there is none, the
-// page of the object.
+// resubmitURL returns the URL of a filled-in form that proposes the same change again. If there is
+// no such form, it returns the URL of the object's page.
 func (p *proposalView) resubmitURL() string {
 	form := ""
 	query := url.Values{"reason": {p.reason}, "preview": {"1"}}
