@@ -3,9 +3,12 @@ package store
 import "cadastre/registry"
 
 // tableRegistrarMove has the moves that are under way.
-const tableRegistrarMove table = 0x96 // registrar whose objects go → to whom, why and how far
+// registrar whose objects are moved → to whom, why, and how far the move is
+const tableRegistrarMove table = 0x96
 
-// RegistrarMove is a move with who wants it and why, which the history of all that it changes says.
+// RegistrarMove is a move of a registrar's objects to another registrar, together with its Cause:
+// who ordered the move and why. The history of every object that the move changes records that
+// cause.
 type RegistrarMove struct {
 	registry.RegistrarMove
 	Cause Cause
@@ -16,7 +19,8 @@ func (tx *ReadTx) RegistrarMove(from registry.RegistrarID) (*RegistrarMove, bool
 	return getRow(tx, tableRegistrarMove.key().tail(string(from)), func(value []byte) *RegistrarMove { return decodeMove(from, value) })
 }
 
-// FirstRegistrarMove returns the first move that is under way, by the registrar whose objects go.
+// FirstRegistrarMove returns the first move that is under way, in the order of the registrars whose
+// objects are moved.
 func (tx *ReadTx) FirstRegistrarMove() (first *RegistrarMove, found bool) {
 	tx.EachRegistrarMove(func(m *RegistrarMove) bool {
 		first = m
@@ -61,8 +65,8 @@ func moveFields(f *fields, m *RegistrarMove) {
 	number(f, 1140, &m.Cause.Plan)
 }
 
-// The walks below call fn for what comes after the given name or key, in its order, until it
-// returns false.
+// The methods below call fn for the objects that come after the given name or key, in key order,
+// until fn returns false.
 
 // EachDomainAfter walks over the domains.
 func (tx *ReadTx) EachDomainAfter(after string, fn func(*registry.Domain) bool) {
@@ -103,7 +107,8 @@ func (tx *ReadTx) EachOrgUser(id registry.OrgID, fn func(kind registry.ObjectKin
 	})
 }
 
-// recordLeftContact notes that a domain no longer names a contact, where the row says so.
+// recordLeftContact adds a contact to LeftContacts if row is a key of tableContactUse, which links
+// the contact to a domain. It ignores the keys of other tables.
 func (tx *Tx) recordLeftContact(row key) {
 	if table(row[0]) != tableContactUse {
 		return
@@ -120,5 +125,5 @@ func (tx *Tx) recordLeftContact(row key) {
 // LeftContacts returns the contacts that the present command took out of domains.
 func (tx *Tx) LeftContacts() []registry.ContactID { return tx.leftContacts }
 
-// Cause returns what the writes that follow are caused by.
+// Cause returns the cause that is recorded with the writes that follow.
 func (tx *Tx) Cause() Cause { return tx.cause }

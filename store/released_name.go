@@ -19,8 +19,8 @@ const (
 	TaskOldReleases TaskKind = 220
 	// taskOrderedPurge notes the ROID of a domain that is purged without waiting for its periods.
 	taskOrderedPurge TaskKind = 221
-	// taskHadAuction notes a TLD in which a name was ever held. Creates in all others then need not
-	// look for their name.
+	// taskHadAuction notes a TLD in which a name was ever held for an auction. In all other TLDs, a
+	// create need not check whether its name is held.
 	taskHadAuction TaskKind = 222
 )
 
@@ -31,8 +31,8 @@ func deletedDomainKeys(d *registry.Domain) []key {
 	return []key{tableDeletedDomain.key().str(string(d.TLD)).tail(string(d.Name))}
 }
 
-// HasDeletedDomainIndex reports whether EachDeletedDomain finds all, which it does soon after the
-// level was raised.
+// HasDeletedDomainIndex reports whether the index behind EachDeletedDomain is complete. It becomes
+// complete soon after the level is raised.
 func (tx *ReadTx) HasDeletedDomainIndex() bool { return tx.hasGateIndexes() }
 
 // EachDeletedDomain calls fn for the names of the TLD that are deleted and not yet purged, until it
@@ -72,7 +72,8 @@ func (tx *ReadTx) ReleasedName(name registry.DomainName) (*registry.ReleasedName
 	return getRow(tx, releasedNameKey(name), decodeReleasedName)
 }
 
-// EachReleasedName calls fn for those of the TLD that sort after a name, until it returns false.
+// EachReleasedName calls fn for the released names of the TLD that sort after the name after, until
+// fn returns false.
 func (tx *ReadTx) EachReleasedName(tld, after registry.DomainName, fn func(*registry.ReleasedName) bool) {
 	start := append(tableReleasedName.key().str(string(tld)).tail(string(after)), 0)
 	tx.scan(tableReleasedName.key().str(string(tld)), start, func(_, value []byte) bool { return fn(decodeReleasedName(value)) })
@@ -130,13 +131,15 @@ func policyDropFields(f *fields, p *registry.TLDPolicy) {
 	f.flag(1103, &p.RefundDropFee)
 }
 
-// WithPresentEnd returns a token as it is judged now: that of an auction's winner which was to last for the
-// name's hold ends with that, also if a freeze or a restore has moved it. The result is not for writing, and nil for nil.
+// WithPresentEnd returns an allocation token with the end that applies to it now. If the token
+// belongs to the winner of an auction and was meant to last for as long as the name is held, it
+// ends when the hold ends, even if a freeze or a restore has postponed the hold. The result must
+// not be written to the store. It is nil if t is nil.
 func (tx *ReadTx) WithPresentEnd(t *registry.AllocationToken) *registry.AllocationToken {
 	return tx.WithEndAsOf(t, tx.Now())
 }
 
-// WithEndAsOf is WithPresentEnd for the freezes up to an instant.
+// WithEndAsOf is like WithPresentEnd, but counts the freezes only up to the instant at.
 func (tx *ReadTx) WithEndAsOf(t *registry.AllocationToken, at time.Time) *registry.AllocationToken {
 	if t == nil || t.Name == "" || tx.FeatureLevel() < registry.LevelRestoreHolds {
 		return t

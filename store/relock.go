@@ -7,8 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// The subject of a TaskRelock is a time, as eight bytes, and a name, so that the first one is due
-// first.
+// The subject of a TaskRelock is a time, as eight bytes, followed by a name. The tasks therefore
+// sort in the order in which they are due.
 
 func relockSubject(at time.Time, name registry.DomainName) string {
 	return string(binary.BigEndian.AppendUint64(nil, uint64(at.UnixMilli()))) + string(name)
@@ -24,12 +24,12 @@ func (tx *ReadTx) NextRelock(until time.Time) (at time.Time, name registry.Domai
 	return at, registry.DomainName(task.Subject[8:]), !at.After(until)
 }
 
-// PutRelock has the lock of a name come back at the time.
+// PutRelock schedules the registry lock of a name to come back at the given time.
 func (tx *Tx) PutRelock(at time.Time, name registry.DomainName) {
 	tx.PutTask(TaskRelock, relockSubject(at, name), "")
 }
 
-// EndRelock forgets that.
+// EndRelock deletes the task that PutRelock wrote.
 func (tx *Tx) EndRelock(at time.Time, name registry.DomainName) {
 	tx.EndTask(TaskRelock, relockSubject(at, name))
 }

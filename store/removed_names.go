@@ -6,13 +6,15 @@ import (
 	"cadastre/registry"
 )
 
-// tableRemovedNames counts the names that left the register. The ledger has those that came, so a
-// create writes nothing here. A row without a TLD marks the month in which the counting began.
+// tableRemovedNames counts the names that left the register. The names that were added are known
+// from the ledger, so a create writes nothing here. A row without a TLD marks the month in which
+// the counting began.
 const tableRemovedNames table = 0x5f // month, TLD → count
 
 func removedNamesKey(month registry.Month) key { return tableRemovedNames.key().uint32(uint32(month)) }
 
-// countRemoval leaves out a name that was only requested.
+// countRemoval counts the removal of a domain, unless its name was only requested and never
+// registered.
 func (tx *Tx) countRemoval(d *registry.Domain) {
 	if tx.FeatureLevel() >= registry.LevelRemovedNames && d.WasRegistered() {
 		tx.count(removedNamesKey(registry.MonthOf(tx.Now())).tail(string(d.TLD)), 1)
@@ -50,15 +52,16 @@ func (tx *ReadTx) EachNameCount(fn func(tld registry.DomainName, registrar regis
 	})
 }
 
-// checkedRemovalMonths are the months that the overview shows. Earlier counts are not checked, so
-// that the check does not grow with the registry's age.
+// checkedRemovalMonths is the number of months whose counts are checked, which are the months that
+// the overview shows. Earlier counts are not checked, so that the check does not take longer as the
+// registry ages.
 const checkedRemovalMonths = 12
 
 // removedNames counts the removals again from the history of the domains that lost their names.
 func (c *counterCheck) removedNames() {
 	first := registry.MonthOf(c.tx.Now()).Add(1 - checkedRemovalMonths)
 	actual := map[string]uint64{}
-	var firstEntry uint64 // it is read whole, since its rows are in the order of names and not of time
+	var firstEntry uint64 // this entry is read whole, since its rows are ordered by name and not by time
 	c.tx.scanBack(tableEndedName.key(), nil, func(rest, _ []byte) bool {
 		entry := decodeUint("ended name", rest[:8])
 		_, roid := cutKey("ended name", skipBytes(rest, 8+1))
@@ -80,8 +83,9 @@ func (c *counterCheck) removedNames() {
 		return c.next() && entry >= firstEntry
 	})
 	c.tx.scan(tableRemovedNames.key(), removedNamesKey(first), func(rest, _ []byte) bool {
-		if len(rest) > 4 { // not the mark of the beginning
-			actual[string(tableRemovedNames.key().bytes(rest))] += 0 // so that a counter of nothing is compared too
+		if len(rest) > 4 { // skip the row that marks the beginning of the counting
+			// so that a stored count without any removals is compared too
+			actual[string(tableRemovedNames.key().bytes(rest))] += 0
 		}
 		return c.next()
 	})

@@ -31,8 +31,9 @@ func (tx *ReadTx) CaseFilesAfter(after string, limit int) (files []*CaseFile) {
 	return files
 }
 
-// ReservedRowsAfter returns up to limit rows of the reserved account after the one of the number.
-// Unlike AccountRowsAfter, it includes those of the entry that is being applied.
+// ReservedRowsAfter returns up to limit ledger rows of the reserved account whose number is greater
+// than number. Unlike AccountRowsAfter, it includes the rows of the log entry that is being
+// applied.
 func (tx *Tx) ReservedRowsAfter(number uint64, limit int) (rows []LedgerRow) {
 	tx.AccountRowsAfter(AccountReserved, number, func(row *LedgerRow) bool {
 		rows = append(rows, *row)
@@ -46,8 +47,8 @@ func (tx *Tx) ReservedRowsAfter(number uint64, limit int) (rows []LedgerRow) {
 	return rows
 }
 
-// ForgetFormerParents removes the index rows that have a host below a domain which is not its
-// parent any more. Below registry.LevelRepair they stayed when a host got another parent.
+// ForgetFormerParents removes the index rows that list a host under a domain which is no longer its
+// parent. Below registry.LevelRepair, such rows stayed when a host got another parent.
 func (tx *Tx) ForgetFormerParents(h *registry.Host) {
 	for name := h.Name; name.Labels() > 1; name = name.Parent() {
 		if row := tableSubordinate.key().str(string(name)).tail(string(h.Name)); name != h.Superordinate && tx.has(row) {
@@ -65,8 +66,9 @@ func (tx *Tx) EnsureDue(d *registry.Domain) {
 	}
 }
 
-// DropStaleDue looks at up to limit rows of the due index after the cursor, and removes those that
-// do not stand for their domain. It returns the next cursor, "" after the last row.
+// DropStaleDue looks at up to limit rows of the due index after the cursor, and removes the rows
+// whose domain is gone or is due at another time. It returns the next cursor, or "" after the last
+// row.
 func (tx *Tx) DropStaleDue(cursor string, limit int) string {
 	var rows []string
 	tx.eachRowAfter(tableDue, cursor, func(rest string, _ []byte) bool {

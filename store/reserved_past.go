@@ -12,8 +12,8 @@ import (
 // had on the list at that midnight.
 const tableReservedWas table = 0xc3
 
-// recordReserved keeps what held for a label when the day began, before it gets another class, from
-// registry.LevelReservedHistory on.
+// recordReserved records the class that a label had when the day began. It is called before the
+// label gets the class becomes, and does nothing below registry.LevelReservedHistory.
 func (tx *Tx) recordReserved(tld registry.DomainName, label string, becomes registry.ReservedClass) {
 	if tx.FeatureLevel() < registry.LevelReservedHistory {
 		return
@@ -45,7 +45,8 @@ func (p *Past) EachReserved(tld registry.DomainName, after string, fn func(regis
 	}
 }
 
-// changedLabels yields the labels that have changed since, with the class that they had.
+// changedLabels yields the labels whose class has changed since the instant, with the class that
+// they had at the instant.
 func (p *Past) changedLabels(tld registry.DomainName, after string) iter.Seq[registry.ReservedLabel] {
 	return func(yield func(registry.ReservedLabel) bool) {
 		p.tx.scan(tableReservedWas.key().str(string(tld)), nil, func(rest, value []byte) bool {

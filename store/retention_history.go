@@ -6,14 +6,16 @@ import "cadastre/registry"
 // ROID.
 const taskKeptHistory TaskKind = 184
 
-// historyWalk is how far the retention of history has come. The first walk under some periods looks at
-// all contacts that there ever were. Later ones follow tableChanges as its versions grow old.
+// historyWalk records how far the retention period for history has been applied. The first walk
+// after the periods were set looks at all contacts that ever existed. Later walks follow
+// tableChanges, as the versions listed there grow old.
 type historyWalk struct {
-	// row is the key in tableChanges, without the table, from which on versions may be left, and done
-	// the number of its changes that are dealt with. It is empty if that is not known.
+	// row is the first key in tableChanges, without the byte of the table, whose versions may not
+	// have been dealt with. It is empty if that key is not known. done is the number of that row's
+	// changes that have been dealt with.
 	row  string
 	done uint32
-	// isCaughtUp is set once all before that are dealt with.
+	// isCaughtUp is set once all versions before row have been dealt with.
 	isCaughtUp bool
 }
 
@@ -29,8 +31,9 @@ func (tx *Tx) eraseOldHistory(walk *retentionWalk, period registry.RetentionPeri
 		return tx.visitOldChanges(&walk.history, period, budget)
 	}
 	if walk.row == "" && tx.IsAuditComplete() {
-		// The walk leaves nothing that is old as it begins. Two more days allow for those that some
-		// years lack, and one more entry for a tick that passed through some time.
+		// The walk deals with every version that is old when the walk begins. Two more days allow
+		// for the days that some years lack, and one more entry allows for a tick that covered a
+		// span of time.
 		surelyOld := tx.Now().AddDate(-int(period.Years), 0, -int(period.Days)-2)
 		walk.history.row = string(uintRow(max(tx.EntryAfter(surelyOld), 1) - 1))
 	}
@@ -41,11 +44,13 @@ func (tx *Tx) eraseOldHistory(walk *retentionWalk, period registry.RetentionPeri
 	return isDone
 }
 
-// visitOldChanges looks at the contacts of the versions that have stood for the period by now.
+// visitOldChanges follows tableChanges, and calls eraseOldVersions for the contacts whose versions
+// have become older than the period. isDone is false if it has to be called again.
 func (tx *Tx) visitOldChanges(walk *historyWalk, period registry.RetentionPeriod, budget *int) (isDone bool) {
 	for ; *budget > 0; walk.row, walk.done = walk.row+"\x00", 0 {
 		*budget -= costScan
-		row, changes := "", []Change(nil) // an erasure rewrites such rows, and is not to disturb the scan
+		// copied out, because an erasure rewrites such rows and must not disturb the scan
+		row, changes := "", []Change(nil)
 		tx.scan(tableChanges.key(), tableChanges.key().tail(walk.row), func(rest, value []byte) bool {
 			row, changes = string(rest), changesOfRow(entryRow{rest: skipBytes(rest, 8), value: value})
 			return false
@@ -73,7 +78,8 @@ func (tx *Tx) visitOldChanges(walk *historyWalk, period registry.RetentionPeriod
 	return false
 }
 
-// noteKeptHistory records whether a contact has to be looked at each day.
+// noteKeptHistory records whether an open case keeps the old versions of a contact. Such a contact
+// has to be looked at each day.
 func (tx *Tx) noteKeptHistory(roid registry.ROID, isHeld bool) {
 	switch _, wasHeld := tx.Task(taskKeptHistory, string(roid)); {
 	case isHeld && !wasHeld:

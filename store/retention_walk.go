@@ -16,7 +16,7 @@ func (tx *ReadTx) Retention() registry.Retention {
 	return valueOrZero(tx, tableMeta.key().tail(metaRetention), "retention", retentionFields)
 }
 
-// PutRetention replaces the periods. The next tick begins a walk under them.
+// PutRetention replaces the retention periods. The next tick begins a new walk with them.
 func (tx *Tx) PutRetention(r *registry.Retention) {
 	tx.set(tableMeta.key().tail(metaRetention), writeRow(r, retentionFields))
 	tx.EndTask(TaskRetention, "")
@@ -33,12 +33,14 @@ func retentionFields(f *fields, r *registry.Retention) {
 	message(f, 4, &r.Messages, r.Messages.IsSet(), period)
 }
 
-// retentionWalk is the cursor of TaskRetention: the walk that began on a day, and how far it is.
+// retentionWalk is the cursor of TaskRetention. A walk is the daily pass that deletes what is older
+// than the retention periods allow. The cursor holds the day on which the walk began, and how far
+// it has come.
 type retentionWalk struct {
 	day   time.Time
 	stage uint8
 	row   string
-	// history goes on from one day to the next.
+	// history is carried over from one day's walk to the next.
 	history historyWalk
 }
 
@@ -67,8 +69,8 @@ func (tx *ReadTx) IsRetentionDue() bool {
 	return isDue
 }
 
-// dueRetentionWalk returns the walk that is to go on or to begin. One begins each day, unless the
-// last one is still under way.
+// dueRetentionWalk returns the walk that has to continue or to begin. A new walk begins each day,
+// unless the last one is still under way.
 func (tx *ReadTx) dueRetentionWalk() (walk retentionWalk, isDue bool) {
 	if tx.Retention() == (registry.Retention{}) {
 		return walk, false
@@ -82,8 +84,8 @@ func (tx *ReadTx) dueRetentionWalk() (walk retentionWalk, isDue bool) {
 	return retentionWalk{day: today, history: walk.history}, true
 }
 
-// ContinueRetention does about as much of today's walk as reading budget rows. It calls unused for
-// each contact, which returns the cost of what it did.
+// ContinueRetention continues today's walk with about as much work as reading budget rows. It calls
+// unused for each contact, and unused returns the cost of what it did.
 func (tx *Tx) ContinueRetention(budget int, unused func(*registry.Contact) (cost int)) {
 	walk, isDue := tx.dueRetentionWalk()
 	if !isDue || !tx.KnowsFormerUses() || tx.IsIndexingForErasures() || tx.IsErasing() {
@@ -122,7 +124,8 @@ func (tx *Tx) ContinueRetention(budget int, unused func(*registry.Contact) (cost
 	tx.PutTask(TaskRetention, "", string(writeRow(&walk, retentionWalkFields)))
 }
 
-// contactROIDsPrefix begins a row for each contact that there ever was, whose value is its ROID.
+// contactROIDsPrefix returns the key prefix under which there is a row for each contact that ever
+// existed. The value of the row is the contact's ROID.
 func contactROIDsPrefix() key { return append(tableNameROID.key(), byte(registry.KindContact)) }
 
 // walkRows calls fn for the rows from a position on, until the budget ends or fn reports that it
@@ -169,9 +172,10 @@ func (tx *Tx) dropOldDisclosures(period registry.RetentionPeriod, budget *int) (
 	return isDone
 }
 
-// oldVersion returns the latest version of a contact that has stood for the whole period, among the
-// next ones that have not been dealt with. What came before it is due. It returns nil if there is
-// none, or an open case keeps the history.
+// oldVersion returns the latest version of a contact that is older than the period, among the next
+// maxComparedVersions versions that have not been dealt with. The versions before it are due for
+// erasure. old is nil if there is no such version, or if an open case keeps the history. seen
+// counts the versions that were found to be older than the period.
 func (tx *ReadTx) oldVersion(roid registry.ROID, period registry.RetentionPeriod, now time.Time) (old *Version, seen int) {
 	from := tx.erasedMark(roid).through
 	from.InEntry++
@@ -192,7 +196,8 @@ func (tx *ReadTx) oldVersion(roid registry.ROID, period registry.RetentionPeriod
 	return old, seen
 }
 
-// eraseOldVersions reports false if the contact has to be looked at again.
+// eraseOldVersions erases the former values from the versions of a contact that are due according
+// to oldVersion. It reports false if the contact has to be looked at again.
 func (tx *Tx) eraseOldVersions(roid registry.ROID, period registry.RetentionPeriod, budget *int) (isDone bool) {
 	old, seen := tx.oldVersion(roid, period, tx.Now())
 	*budget -= 1 + costScan + seen
@@ -217,17 +222,19 @@ func (tx *Tx) eraseOldVersions(roid registry.ROID, period registry.RetentionPeri
 	return true
 }
 
-// UnusedNotice returns when the registrar of a contact was told that it would be deleted.
+// UnusedNotice returns the time of deletion that was announced to the registrar of an unused
+// contact.
 func (tx *ReadTx) UnusedNotice(id registry.ContactID) (deletedAt time.Time, found bool) {
 	return tx.getTime(tableUnusedNotice.key().tail(id.Key()), "notice about an unused contact")
 }
 
-// PutUnusedNotice records that time. The row goes with the contact.
+// PutUnusedNotice records the time that UnusedNotice returns. The row is deleted together with the
+// contact.
 func (tx *Tx) PutUnusedNotice(id registry.ContactID, deletedAt time.Time) {
 	tx.set(tableUnusedNotice.key().tail(id.Key()), timeRow(deletedAt))
 }
 
-// OldData counts what is older than the retention periods allow, but for unused contacts.
+// OldData counts what is older than the retention periods allow, except for unused contacts.
 type OldData struct{ ContactsWithOldVersions, Disclosures, Messages uint64 }
 
 // CountOldData counts what a walk under the periods would remove now. It calls next for each row

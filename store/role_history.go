@@ -9,7 +9,8 @@ import (
 )
 
 // tableRoleChange has which roles people were given, and lost.
-const tableRoleChange table = 0xD1 // registrar or nothing, name, place in the log → roles from then on
+// registrar (empty for staff), name, place in the log → roles from then on
+const tableRoleChange table = 0xD1
 
 // RoleChange records a person's roles from a given time on.
 type RoleChange struct {
@@ -19,11 +20,13 @@ type RoleChange struct {
 	TLDs      []registry.DomainName
 	IsRemoved bool
 	At        time.Time
-	// By made the change for the Reason, and Approver was the second person, where one was asked.
+	// By is who made the change, and Reason says why. Approver is the second person, if one was
+	// asked.
 	By, Approver, Reason string
 }
 
-// recordRoles keeps the roles that somebody is about to get, unless they stay the same.
+// recordRoles records in tableRoleChange the roles that a person is about to get, unless they stay
+// the same.
 func (tx *Tx) recordRoles(p *registry.Person, isRemoved bool) {
 	old, found := tx.Person(p.Registrar, p.Name)
 	if found && !isRemoved && slices.Equal(old.Roles, p.Roles) && slices.Equal(old.TLDs, p.TLDs) {
@@ -40,8 +43,9 @@ func roleChangesKey(registrar registry.RegistrarID, name string) key {
 	return tableRoleChange.key().str(string(registrar)).str(name)
 }
 
-// RoleChangeAt returns what the command at a place of the log did to somebody's roles, nil for
-// nothing, with the change before it, if there is one, and whether none came later.
+// RoleChangeAt returns in at what the command at a place in the log did to a person's roles, or nil
+// if it did nothing to them. before is the previous change, if there is one. isLatest reports that
+// no change came later.
 func (tx *ReadTx) RoleChangeAt(registrar registry.RegistrarID, name string, index uint64, inEntry uint32) (before, at *RoleChange, isLatest bool) {
 	place := roleChangesKey(registrar, name).uint(index).uint32(inEntry)
 	value, found := tx.get(place)

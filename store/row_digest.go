@@ -8,24 +8,27 @@ import (
 	"cadastre/registry"
 )
 
-// Digests stand for the versions of what has no history: they differ once the rows do.
+// For data that has no history, a digest serves as the version: it changes whenever the rows
+// change.
 
-// PersonDigest stands for somebody's roles and ways to log in, or for there being no such person.
+// PersonDigest returns a digest of a person's roles and ways to log in. There is also a digest for
+// a person who does not exist.
 func (tx *ReadTx) PersonDigest(registrar registry.RegistrarID, name string) string {
 	return tx.digestRows(personKey(registrar, name))
 }
 
-// ApprovalRulesDigest stands for the approval rules.
+// ApprovalRulesDigest returns a digest of the approval rules.
 func (tx *ReadTx) ApprovalRulesDigest() string {
 	return tx.digestRows(tableMeta.key().tail(metaApprovalRules))
 }
 
-// PremiumDigest stands for what the premium list of a TLD says of the labels.
+// PremiumDigest returns a digest of the entries that the premium list of a TLD has for the labels.
 func (tx *ReadTx) PremiumDigest(tld registry.DomainName, labels []string) string {
 	return tx.digestLabels(tablePremium, tld, labels)
 }
 
-// ReservedDigest stands for which of the labels are on the reserved list of a TLD.
+// ReservedDigest returns a digest of the entries that the reserved list of a TLD has for the
+// labels.
 func (tx *ReadTx) ReservedDigest(tld registry.DomainName, labels []string) string {
 	return tx.digestLabels(tableReserved, tld, labels)
 }

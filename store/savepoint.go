@@ -2,8 +2,8 @@ package store
 
 import "slices"
 
-// Try runs a part of the current command. If that returns an error, what it wrote is forgotten, and
-// what the command wrote before stays. The part must not call Try, Keep or Drop.
+// Try runs a part of the current command. If part returns an error, its writes are discarded, while
+// the command's earlier writes stay. part must not call Try, Keep or Drop.
 func (tx *Tx) Try(part func() error) error {
 	s := &tx.staged
 	p := &tx.cache.packed

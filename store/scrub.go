@@ -23,31 +23,33 @@ import (
 // tableErasureDay tells each node what it has to scrub, however long it was down.
 const tableErasureDay table = 0x79 // day → last entry that removed personal data on it
 
-// localScrubbed is the entry up to which removed data has left the files. It is a row, so that it
-// goes with the files into checkpoints.
+// localScrubbed is the row that holds the log entry up to which removed data has left the files. It
+// is stored as a row, so that checkpoints take it along with the files.
 const localScrubbed = "scrubbed"
 
 // The times count from the beginning of the day of an erasure, in registry time.
 const (
-	// scrubSettle lets kept results end, and lets nodes that were down catch up from the log.
+	// scrubSettle gives the stored results of requests time to expire, and gives nodes that were
+	// down time to catch up from the log.
 	scrubSettle = 2 * 24 * time.Hour
-	// scrubWait gathers the erasures of several days for one scrub, and leaves it two days until
-	// registry.ScrubDeadline.
+	// scrubWait gathers the erasures of several days for one scrub, and leaves the scrub two days
+	// until registry.ScrubDeadline.
 	scrubWait = 5 * 24 * time.Hour
 )
 
 const (
-	// scrubSliceBytes is about how much is merged at once, which takes as much free space.
+	// scrubSliceBytes is about how much data is merged at once. A merge needs the same amount of
+	// free space.
 	scrubSliceBytes = 256 << 20
-	// scrubPoll is how often a scrub looks whether readers have let go of old files.
+	// scrubPoll is how often a scrub checks whether readers have released old files.
 	scrubPoll = 20 * time.Millisecond
 	// maxScrubRounds bounds the merges of all files. One is enough unless a merge in the background
 	// moves a file out of its way.
 	maxScrubRounds = 3
 )
 
-// NoteErased records that personal data was removed at the time. The zero time has it scrubbed at
-// once.
+// NoteErased records that personal data was removed at the given time. The zero time makes a scrub
+// due at once.
 func (tx *Tx) NoteErased(at time.Time) {
 	tx.set(tableErasureDay.key().uint(uint64(max(0, at.Truncate(24*time.Hour).UnixMilli()))), uintRow(tx.at.Index))
 }
@@ -56,11 +58,13 @@ func (tx *Tx) NoteErased(at time.Time) {
 type ScrubNeed struct {
 	// Through is the entry up to which a scrub that begins now removes everything.
 	Through uint64
-	// IsDue is set once it should begin, and IsOverdue once registry.ScrubDeadline may have passed.
+	// IsDue is set once a scrub should begin, and IsOverdue once registry.ScrubDeadline may have
+	// passed.
 	IsDue, IsOverdue bool
 }
 
-// ScrubNeed returns what files need that hold nothing which was removed up to the given entry.
+// ScrubNeed reports whether a set of files needs a scrub. scrubbed is the log entry up to which
+// removed data has already left those files.
 func (tx *ReadTx) ScrubNeed(scrubbed uint64) (need ScrubNeed) {
 	now := tx.Now()
 	tx.scan(tableErasureDay.key(), nil, func(rest, value []byte) bool {
@@ -81,10 +85,11 @@ func (tx *ReadTx) Scrubbed() uint64 {
 	return tx.uintOrZero(tableLocal.key().tail(localScrubbed), "scrubbed entry")
 }
 
-// Scrub writes all files anew if that is due, so that nothing is left in them of removed rows, and
-// reports whether it did. Entries are applied meanwhile. It ends early when ctx does or the state is
-// replaced, and then has to be repeated. It also ends before a slice that needs more space than
-// spareBytes returns: while a checkpoint holds the old files, merging them frees nothing.
+// Scrub rewrites all files if a scrub is due, so that nothing of removed rows is left in them, and
+// reports whether it did. Log entries are applied meanwhile. Scrub ends early when ctx ends or the
+// state is replaced, and then has to be repeated. It also ends before a slice of keys that needs
+// more space than spareBytes returns: while a checkpoint holds the old files, merging them frees
+// nothing.
 func (s *Store) Scrub(ctx context.Context, spareBytes func() (uint64, error)) (isDone bool, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -115,8 +120,9 @@ func (s *Store) Scrub(ctx context.Context, spareBytes func() (uint64, error)) (i
 	return true, nil
 }
 
-// touch writes something that changes no row but covers the keys between the two, so that a merge
-// of that range rewrites all of its files. The store has no range keys.
+// touch writes a deletion of range keys between from and to, so that a merge of that range rewrites
+// all of its files. The write changes no row, because the store has no range keys. touch returns
+// the sequence number of the write.
 func (s *Store) touch(from, to []byte) (pebble.SeqNum, error) {
 	batch := pebbleDB(s.db).NewBatch()
 	err := batch.RangeKeyDelete(from, to, nil)
@@ -127,12 +133,13 @@ func (s *Store) touch(from, to []byte) (pebble.SeqNum, error) {
 	return written, errors.Join(err, batch.Close())
 }
 
-// touchNothing is touch for keys behind all tables.
+// touchNothing calls touch for a range of keys behind all tables.
 func (s *Store) touchNothing() (pebble.SeqNum, error) {
 	return s.touch((lastTable + 1).key(), (lastTable + 2).key())
 }
 
-// awaitOlderViews waits for the views that are open: merges keep the rows that they show.
+// awaitOlderViews waits until the views that are open now have been closed, because a merge keeps
+// the rows that an open view shows.
 func (s *Store) awaitOlderViews(ctx context.Context) error {
 	now, err := s.touchNothing()
 	s.snapshots.pass()
@@ -144,7 +151,8 @@ func (s *Store) awaitOlderViews(ctx context.Context) error {
 	return err
 }
 
-// rewriteTables returns when all table files that were there at its beginning are deleted.
+// rewriteTables merges all of Pebble's table files, and returns when the files that existed at the
+// start have been deleted.
 func (s *Store) rewriteTables(ctx context.Context, spareBytes func() (uint64, error)) error {
 	if err := pebbleDB(s.db).Flush(); err != nil {
 		return err
@@ -173,7 +181,7 @@ func (s *Store) rewriteTables(ctx context.Context, spareBytes func() (uint64, er
 	return s.awaitDeletion(ctx, func(name string) bool { return names[name] }, func() error { return nil })
 }
 
-// tableFiles returns those of all levels, by their first keys.
+// tableFiles returns the table files of all of Pebble's levels, sorted by their first keys.
 func (s *Store) tableFiles() ([]pebble.SSTableInfo, error) {
 	levels, err := pebbleDB(s.db).SSTables()
 	files := slices.Concat(levels...)
@@ -181,7 +189,8 @@ func (s *Store) tableFiles() ([]pebble.SSTableInfo, error) {
 	return files, err
 }
 
-// mergeAll merges all keys, a slice at a time, and rests after each as long as it took.
+// mergeAll merges all keys, one slice at a time. After each slice it pauses for as long as that
+// slice took.
 func (s *Store) mergeAll(ctx context.Context, files []pebble.SSTableInfo, spareBytes func() (uint64, error)) error {
 	bounds := append(sliceBounds(files), (lastTable + 2).key())
 	for i := 1; i < len(bounds); i++ {
@@ -202,7 +211,7 @@ func (s *Store) mergeAll(ctx context.Context, files []pebble.SSTableInfo, spareB
 	return nil
 }
 
-// checkRoom returns an error unless a second copy of the keys between the two fits on the disk.
+// checkRoom returns an error unless a second copy of the keys between from and to fits on the disk.
 func (s *Store) checkRoom(from, to key, spareBytes func() (uint64, error)) error {
 	needed, err := pebbleDB(s.db).EstimateDiskUsage(from, to)
 	if err != nil {
@@ -216,15 +225,17 @@ func (s *Store) checkRoom(from, to key, spareBytes func() (uint64, error)) error
 	return err
 }
 
-// largeTables are those that can exceed a slice and whose keys hold nothing that is ever erased.
+// largeTables are the tables that can exceed a slice and whose keys hold nothing that is ever
+// erased.
 var largeTables = []table{
 	tableContact, tableHost, tableDomain, tableContactUse, tableHostUse, tableDue, tableHistory, tableNameROID, tableZone, tableJournal,
 	tablePollMessage, tableFormerUse, tableZoneChain, tableResign, tableResignOf, tableVersions, tablePostings, tablePostingsByAcc,
 	tableChanges, tableSponsored, tableArchive,
 }
 
-// sliceBounds returns where the slices of the files begin. These keys are written to new files, so
-// only those of largeTables may be whole.
+// sliceBounds returns the keys at which the slices of the files begin. These keys get written to
+// new files, so only keys of largeTables may be used whole. Other keys are cut down to the byte of
+// their table.
 func sliceBounds(files []pebble.SSTableInfo) []key {
 	bounds := []key{tableLocal.key()}
 	size := uint64(0)
@@ -242,8 +253,9 @@ func sliceBounds(files []pebble.SSTableInfo) []key {
 	return bounds
 }
 
-// replaceLogs returns when the present write-ahead logs and manifests are deleted. The former have
-// rows, and the latter the first and last key of each former file. Flushes bring new ones of both.
+// replaceLogs returns when the present write-ahead logs and manifests have been deleted.
+// Write-ahead logs contain rows, and manifests contain the first and last key of each former file.
+// Flushes make Pebble start new ones of both.
 func (s *Store) replaceLogs(ctx context.Context) error {
 	entries, err := os.ReadDir(filepath.Join(s.baseDir, stateDirName))
 	if err != nil {
@@ -261,7 +273,8 @@ func (s *Store) replaceLogs(ctx context.Context) error {
 	})
 }
 
-// awaitDeletion calls hasten from time to time, until no old file is left.
+// awaitDeletion waits until no file for which isOld returns true is left. Meanwhile it calls hasten
+// from time to time.
 func (s *Store) awaitDeletion(ctx context.Context, isOld func(name string) bool, hasten func() error) error {
 	for {
 		entries, err := os.ReadDir(filepath.Join(s.baseDir, stateDirName))

@@ -106,8 +106,8 @@ func appendContactTexts(texts [][]byte, row []byte) [][]byte {
 // EachCaseID calls fn for the ids of all cases, in order, until it returns false.
 func (tx *ReadTx) EachCaseID(fn func(id []byte) bool) { tx.scanKeys(tableCase.key(), "", fn) }
 
-// EachOpenCaseFile calls fn for the open cases, by id. It passes over closed ones without decoding
-// them, and ends with the last open one.
+// EachOpenCaseFile calls fn for the open cases, by id. It skips closed cases without decoding them,
+// and stops after the last open case.
 func (tx *ReadTx) EachOpenCaseFile(fn func(*CaseFile)) {
 	left := tx.OpenCases()
 	withIterator(tx, tableCase.key(), "", func(cases *pebble.Iterator) {
@@ -121,7 +121,8 @@ func (tx *ReadTx) EachOpenCaseFile(fn func(*CaseFile)) {
 	})
 }
 
-// isClosedCase picks one field of caseFields out of a row.
+// isClosedCase reports whether the row is of a closed case. It decodes only one field of
+// caseFields.
 func isClosedCase(row []byte) bool {
 	const closedAt = 7
 	for d := (decoder{b: row}); d.next(); {
@@ -132,14 +133,15 @@ func isClosedCase(row []byte) bool {
 	return false
 }
 
-// EachPastContact calls fn for the contacts that were changed or deleted, by id from the given one on, with the
-// versions that no longer hold. It also calls it without versions for the others, and stops when it returns false.
+// EachPastContact calls fn for every contact that ever existed, by id from fromID on, until fn
+// returns false. past has the versions that are no longer current, and is empty for a contact that
+// was never changed or deleted.
 func (tx *ReadTx) EachPastContact(fromID string, fn func(id string, roid registry.ROID, past []*registry.Contact) bool) {
 	tx.scan(contactROIDsPrefix(), contactROIDsPrefix().tail(fromID), func(rest, value []byte) bool {
 		id, _ := cutKey("ROIDs of a contact id", rest)
 		roid := registry.ROID(value)
 		var past []*registry.Contact
-		if tx.anyRow(tableHistory.key().str(string(roid))) { // which lacks most first versions
+		if tx.anyRow(tableHistory.key().str(string(roid))) { // tableHistory lacks most first versions
 			var before *Version
 			tx.History(roid, func(v *Version) bool {
 				if before != nil && !before.Deleted {

@@ -2,22 +2,23 @@ package store
 
 import "sync/atomic"
 
-// settled knows whether the zones of the state are on disk. Commits are not synced, and a node that
-// crashed goes on from what the disk has until it has replayed its log, for which it may need a
-// leader. A zone that resolvers and secondaries have seen must be there then: they never follow a
-// serial that goes back (RFC 1034 section 4.3.5).
+// settled tracks whether the zones of the state are on disk. Commits are not synced, and a node
+// that crashed continues from what the disk has until it has replayed its log, for which it may
+// need a leader. A zone that resolvers and secondaries have seen must be on the disk at that point,
+// because they never follow a serial that goes back (RFC 1034 section 4.3.5).
 type settled struct {
-	// started and committed count the commits that changed a zone, synced how many of them are on
-	// disk.
+	// started and committed count the commits that changed a zone. synced is how many of those
+	// commits are on disk.
 	started, committed, synced atomic.Uint64
 }
 
-// commit runs the commit of a transaction that changes a zone or does not.
+// commit calls the function commit, which commits a transaction, and counts the commit if the
+// transaction changes a zone.
 func (s *settled) commit(m *txCache, commit func() error) error {
 	if len(m.byTable[tableZoneState]) == 0 {
 		return commit()
 	}
-	started := s.started.Add(1) // first: a view may show the zone before the commit has returned
+	started := s.started.Add(1) // counted first, because a view may show the zone before the commit has returned
 	if err := commit(); err != nil {
 		return err
 	}
@@ -25,15 +26,15 @@ func (s *settled) commit(m *txCache, commit func() error) error {
 	return nil
 }
 
-// SettleZones returns once the zones that any view has shown so far are on disk. That costs nothing
-// where they are.
+// SettleZones returns once the zones that any view has shown so far are on disk. The call costs
+// nothing if they are on disk already.
 func (s *Store) SettleZones() error {
 	s.dbMu.RLock()
 	defer s.dbMu.RUnlock()
 	return s.settleZones()
 }
 
-// settleZones is SettleZones for those who hold dbMu.
+// settleZones is SettleZones for callers that hold dbMu.
 func (s *Store) settleZones() error {
 	if s.settled.synced.Load() >= s.settled.started.Load() {
 		return nil

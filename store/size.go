@@ -1,8 +1,8 @@
 package store
 
-// DataBytes returns the size of all rows, with those of the archive as the blocks that they are in, and
-// without the journals of zones, which are bounded. It reads the whole state, and stops early when next
-// returns false.
+// DataBytes returns the size of all rows. Archived rows count with the size of the blocks that they
+// are in. The journals of zones, whose size is bounded, are left out. DataBytes reads the whole
+// state, and stops early when next returns false.
 func (tx *ReadTx) DataBytes(next func() bool) (total uint64) {
 	for t := tableMeta; t <= lastTable && next(); t++ {
 		if t == tableJournal {

@@ -7,14 +7,14 @@ import (
 )
 
 // tableSponsored has the domains of each registrar in the order of their creation, from
-// registry.LevelSponsorIndex on. A new row comes at the end of its registrar's, which costs a
-// create far less than one in the order of names. Domains whose ROIDs were made elsewhere have no
-// place in the log and come first.
+// registry.LevelSponsorIndex on. A new row comes at the end of its registrar's rows, which costs a
+// create far less than inserting a row in the order of names. Domains whose ROIDs were made by
+// another registry have no place in the log and come first.
 const tableSponsored table = 0xD0 // registrar, place in the log, name
 
 const (
-	// sponsoredStep bounds the domains from before that one tick adds. With five ticks a second a
-	// million take seven minutes.
+	// sponsoredStep bounds the existing domains that one tick adds to tableSponsored. With five
+	// ticks a second, a million domains take seven minutes.
 	sponsoredStep = 500
 	// placeBytes is the length of a place in the log in a key: the entry, and the command in it.
 	placeBytes = 12
@@ -31,7 +31,8 @@ func sponsoredKey(d *registry.Domain) key {
 	return tableSponsored.key().str(string(d.Sponsor)).uint(index).uint32(inEntry).tail(string(d.Name))
 }
 
-// moveSponsored keeps the row of a domain with its sponsor; old or d is nil where there is none.
+// moveSponsored updates a domain's row in tableSponsored for a change from old to d. old is nil for
+// a new domain, and d is nil for a removed one.
 func (tx *Tx) moveSponsored(old, d *registry.Domain) {
 	if old != nil && d != nil && old.Sponsor == d.Sponsor && old.ROID == d.ROID || tx.FeatureLevel() < registry.LevelSponsorIndex {
 		return
@@ -46,21 +47,22 @@ func (tx *Tx) moveSponsored(old, d *registry.Domain) {
 	}
 }
 
-// BeginSponsored has the following ticks add the domains that are there when the level is raised.
+// BeginSponsored starts the task with which the following ticks index the domains that exist when
+// the level is raised.
 func (tx *Tx) BeginSponsored() {
 	if tx.anyRow(tableDomain.key()) {
 		tx.PutTask(TaskSponsored, "", "")
 	}
 }
 
-// BackfillSponsored adds further ones. Those that came or moved meanwhile have their row already,
-// and get the same again.
+// BackfillSponsored adds up to sponsoredStep more domains to tableSponsored. A domain that was
+// created or moved in the meantime already has its row, and gets the same row again.
 func (tx *Tx) BackfillSponsored() {
 	cursor, found := tx.Task(TaskSponsored, "")
 	if !found {
 		return
 	}
-	var rows []key // what is written is not to disturb the scan
+	var rows []key // collected first, so that writes do not disturb the scan
 	tx.EachDomainAfter(cursor, func(d *registry.Domain) bool {
 		rows = append(rows, sponsoredKey(d))
 		cursor = string(d.Name)
@@ -76,16 +78,16 @@ func (tx *Tx) BackfillSponsored() {
 	tx.PutTask(TaskSponsored, "", cursor)
 }
 
-// HasNamesByRegistrar reports whether EachNameOf knows all domains, which it does some time after
-// the level was raised.
+// HasNamesByRegistrar reports whether the index behind EachNameOf is complete. It becomes complete
+// some time after the level is raised.
 func (tx *ReadTx) HasNamesByRegistrar() bool {
 	_, underway := tx.Task(TaskSponsored, "")
 	return tx.FeatureLevel() >= registry.LevelSponsorIndex && !underway
 }
 
-// EachNameOf calls fn for the domains of a registrar in the order of their creation, until it
-// returns false. It begins after a place that fn was given; what is no such place stands for the
-// beginning.
+// EachNameOf calls fn for the domains of a registrar in the order of their creation, until fn
+// returns false. To continue a walk, pass as after a place that fn was given. A string that is no
+// such place starts the walk at the beginning.
 func (tx *ReadTx) EachNameOf(id registry.RegistrarID, after string, fn func(place string, name registry.DomainName) bool) {
 	var start key
 	if len(after) > PlaceDigits {

@@ -14,8 +14,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// EachStoredRow calls fn with all rows of a view as they are stored, by key, until it returns false.
-// Those of the node's own bookkeeping are among them. What fn gets is good until it returns.
+// EachStoredRow calls fn with all rows of a view as they are stored, by key, until fn returns
+// false. The rows of the node's own bookkeeping are included. The key and the value are valid only
+// until fn returns.
 func (tx *ReadTx) EachStoredRow(fn func(key, value []byte) bool) {
 	tx.eachStoredRowIn(nil, nil, fn)
 }
@@ -42,7 +43,8 @@ func (h *StateHash) AddStored(key, value []byte) {
 	}
 }
 
-// Build makes a state in baseDir, which holds none, from the rows that EachStoredRow gave.
+// Build creates a state in baseDir, which must not hold one yet, from the rows that EachStoredRow
+// gave.
 func Build(baseDir string, rows iter.Seq2[[]byte, []byte]) (err error) {
 	s, err := Open(baseDir)
 	if err != nil {
@@ -61,8 +63,8 @@ func Build(baseDir string, rows iter.Seq2[[]byte, []byte]) (err error) {
 	return nil
 }
 
-// builder writes whole files of the last level, which is faster than a merge and leaves them
-// compressed.
+// builder writes whole table files for Pebble's last level, which is faster than a merge and leaves
+// the files compressed.
 type builder struct {
 	db    *pebble.DB
 	path  string
@@ -92,7 +94,8 @@ func (b *builder) add(k, value []byte) error {
 	return b.file.Set(k, value)
 }
 
-// endFile hands the file that is being written to the database, which takes it away.
+// endFile closes the file that is being written and has the database ingest it, which removes the
+// file from b.path.
 func (b *builder) endFile() error {
 	if b.file == nil {
 		return nil

@@ -12,7 +12,7 @@ func (tx *ReadTx) DelegationPace(id registry.RegistrarID) registry.DelegationPac
 	return pace
 }
 
-// PutDelegationPace writes them.
+// PutDelegationPace writes the counts of a registrar's changes to delegations.
 func (tx *Tx) PutDelegationPace(pace *registry.DelegationPace) {
 	tx.set(tableDelegationPace.key().tail(string(pace.Registrar)), writeRow(pace, delegationPaceFields))
 }

@@ -12,14 +12,14 @@ import (
 
 const tableTaxedMonth table = 0xbe // registrar, currency, month → how its sales were taxed
 
-// TaxedSum is a net amount of the sales of one month at one tax, with the tax on it. Both are
-// negative for what is taken back.
+// TaxedSum is the net amount of the sales of one month at one tax, with the tax on that amount.
+// Both amounts are negative for sales that are taken back.
 type TaxedSum struct {
 	SoldIn registry.Month
 	// Tax is empty for sales that the registry neither invoiced nor taxed.
 	Tax            registry.Tax
 	Net, TaxAmount money.Amount
-	// Invoice is the place in the sequence of the document that has it, 0 if none has.
+	// Invoice is the Sequence of the document that contains this sum, or 0 if no document does.
 	Invoice uint64
 }
 
@@ -38,7 +38,8 @@ func (sums TaxedSums) index(soldIn registry.Month, tax registry.Tax) int {
 	return slices.IndexFunc(sums, func(s TaxedSum) bool { return s.SoldIn == soldIn && s.Tax.IsSame(tax) })
 }
 
-// Add adds to the sum of the same month and tax, which keeps its document.
+// Add adds more to the sum with the same month and tax, or appends it if there is no such sum. An
+// existing sum keeps its Invoice, if it has one.
 func (sums *TaxedSums) Add(more TaxedSum) {
 	at := sums.index(more.SoldIn, more.Tax)
 	if at < 0 {
@@ -52,7 +53,7 @@ func (sums *TaxedSums) Add(more TaxedSum) {
 	}
 }
 
-// Total adds them up.
+// Total returns the total net amount and the total tax of all sums.
 func (sums TaxedSums) Total() (net, tax money.Amount) {
 	for _, s := range sums {
 		net = net.Plus(s.Net)
@@ -67,10 +68,12 @@ type TaxedMonth struct {
 	Registrar registry.RegistrarID
 	Currency  string
 	Month     registry.Month
-	// Taxes were in force from their days on. There are none if the month's sales were not taxed.
+	// Taxes lists the taxes of the month, each with the day from which it was in force. It is empty
+	// if the month's sales were not taxed.
 	Taxes []registry.TaxChange
-	// Left is what was taxed and has not been taken back since, with the invoices that first had it.
-	// Its sum without a tax is what refunds gave back when credit notes had left nothing.
+	// Left is what was taxed and has not been taken back since. Each sum names the invoice that
+	// first contained it. The sum without a tax is what refunds gave back when credit notes had
+	// left nothing.
 	Left TaxedSums
 	// Booked is what closing the month booked: its own sales, and the undoing of earlier ones. It is
 	// empty for a month that was closed before registry.LevelTaxOfSale.
@@ -89,8 +92,8 @@ func taxedMonthKey(id registry.RegistrarID, currency string, month registry.Mont
 	return tableTaxedMonth.key().str(string(id)).str(currency).uint32(uint32(month))
 }
 
-// TaxedMonth returns a month of an account. For one that was closed before registry.LevelTaxOfSale
-// it follows from the invoice.
+// TaxedMonth returns how the sales of an account in a month were taxed. For a month that was closed
+// before registry.LevelTaxOfSale, the result is derived from the month's invoice.
 func (tx *ReadTx) TaxedMonth(id registry.RegistrarID, currency string, month registry.Month) *TaxedMonth {
 	m := &TaxedMonth{Registrar: id, Currency: currency, Month: month}
 	if value, found := tx.get(taxedMonthKey(id, currency, month)); found {
@@ -106,7 +109,7 @@ func (tx *ReadTx) TaxedMonth(id registry.RegistrarID, currency string, month reg
 	return m
 }
 
-// EachTaxedMonth calls fn for those that are stored, until it returns false.
+// EachTaxedMonth calls fn for each stored TaxedMonth, until fn returns false.
 func (tx *ReadTx) EachTaxedMonth(fn func(*TaxedMonth) bool) {
 	tx.scan(tableTaxedMonth.key(), nil, func(_, value []byte) bool {
 		m := readValue("taxed month", value, taxedMonthFields)
@@ -114,12 +117,13 @@ func (tx *ReadTx) EachTaxedMonth(fn func(*TaxedMonth) bool) {
 	})
 }
 
-// PutTaxedMonth writes one.
+// PutTaxedMonth writes a TaxedMonth.
 func (tx *Tx) PutTaxedMonth(m *TaxedMonth) {
 	tx.set(taxedMonthKey(m.Registrar, m.Currency, m.Month), writeRow(m, taxedMonthFields))
 }
 
-// TaxedSums returns the parts of a document, of which one from before registry.LevelTaxOfSale has one.
+// TaxedSums returns the amounts of a document, split by tax. A document from before
+// registry.LevelTaxOfSale has a single sum.
 func (i *Invoice) TaxedSums() TaxedSums {
 	sums := slices.Clone(i.Sums)
 	if len(sums) == 0 {
@@ -172,7 +176,8 @@ func (tx *ReadTx) IsMonthCorrected(m *TaxedMonth) (is bool) {
 	return is
 }
 
-// uncorrectedSums returns the parts of an invoice less the credit notes of staff alone.
+// uncorrectedSums returns the TaxedSums of an invoice, less only those credit notes that staff
+// issued.
 func (tx *ReadTx) uncorrectedSums(invoice *Invoice) TaxedSums {
 	left := invoice.TaxedSums()
 	tx.InvoicesBack(invoice.Registrar, func(later *Invoice) bool {
@@ -193,7 +198,7 @@ type SalesFrom struct {
 	Net money.Amount
 }
 
-// Add counts a line of the account that is under way.
+// Add counts a billing line of the account that is being closed.
 func (c *Closing) Add(line *BillingLine) {
 	c.Account.Add(line)
 	switch {
