@@ -12,18 +12,21 @@ import (
 	"cadastre/store"
 )
 
-// Nodes read and verify what a domain's own zone asks for, outside the state machine. This file
-// and servers_follow.go decide whether it is done.
+// A domain's own zone can ask for other DS records or name servers, through CDS, CDNSKEY and CSYNC
+// records. Nodes read and verify these records outside the state machine. This file and
+// servers_follow.go decide whether the registry follows the request.
 
 const (
 	// dsChangesStep bounds the domains whose DS records get their usual TTL back in one tick.
 	dsChangesStep = 100
-	// maxAutomaticPerDay bounds the automatic changes of a domain in any 24 hours. Whoever runs its zone
-	// could otherwise fill its history and its registrar's poll queue. No rollover needs half as many.
+	// maxAutomaticPerDay limits the automatic changes of a domain in any 24 hours. Whoever runs the
+	// domain's zone could otherwise fill its history and its registrar's poll queue. No key
+	// rollover needs even half as many.
 	maxAutomaticPerDay = 10
-	// maxVersionsRead bounds the history that is searched for those changes.
+	// maxVersionsRead limits how many versions of a domain are searched for automatic changes.
 	maxVersionsRead = 100
-	// maxSignedAhead is by how much the clock of a node that has verified a signature may be ahead.
+	// maxSignedAhead is how far the clock of the node that verified a signature may be ahead of
+	// registry time.
 	maxSignedAhead = 24 * time.Hour
 )
 
@@ -42,8 +45,9 @@ func (k *Checker) dsRollback(c *fsmpb.DSRollback) {
 	k.SHA256("digest", c.GetDigest())
 }
 
-// scannedDomain returns a domain if it still has the delegation that a node has asked, so that a
-// command that comes twice or late changes nothing. A freeze refuses even such a command.
+// scannedDomain returns a domain with its TLD and sponsor, if the domain still has the delegation
+// whose name servers a node has queried. digest identifies that delegation, so a repeated or late
+// command changes nothing. A freeze refuses these commands too.
 func (r *Context) scannedDomain(name string, digest []byte) (*registry.Domain, *registry.TLD, *registry.Registrar, error) {
 	d, tld, err := r.pendingDomain(name)
 	if err != nil {
@@ -59,8 +63,8 @@ func (r *Context) scannedDomain(name string, digest []byte) (*registry.Domain, *
 	return d, tld, sponsor, nil
 }
 
-// CheckNotReplayed refuses records that were signed before those that were followed last
-// (RFC 7344 section 6.2).
+// CheckNotReplayed refuses records that were signed before the records that the registry followed
+// last (RFC 7344 section 6.2).
 func CheckNotReplayed(d *registry.Domain, signedAt, last time.Time) error {
 	if signedAt.Before(last) {
 		return Refuse(registry.CodeConflict, "name", string(d.Name), "the records were signed before those that the registry followed last")
@@ -68,7 +72,8 @@ func CheckNotReplayed(d *registry.Domain, signedAt, last time.Time) error {
 	return nil
 }
 
-// CheckMayFollowNow returns why a domain cannot follow its zone for the time being.
+// CheckMayFollowNow refuses an automatic change for the time being if the domain's TLD is frozen or
+// the domain has reached maxAutomaticPerDay.
 func CheckMayFollowNow(tx *store.ReadTx, d *registry.Domain) error {
 	if tx.IsFrozen(d.TLD) {
 		return errFrozen(string(d.Name))
@@ -92,8 +97,8 @@ func CheckMayFollowNow(tx *store.ReadTx, d *registry.Domain) error {
 	return nil
 }
 
-// requireTimely refuses a change that comes too often, or from records that are too old. A date in
-// the future is refused too, because all later records would count as older.
+// requireTimely refuses a change that comes too often, or whose records are too old. A signing time
+// in the future is refused too, because all later records would then count as older.
 func (r *Context) requireTimely(d *registry.Domain, signedAt, last time.Time) error {
 	if signedAt.After(r.now.Add(maxSignedAhead)) {
 		return Refuse(registry.CodeConflict, "name", string(d.Name), "the signature of the records begins in the future; check the node's clock")
@@ -166,8 +171,8 @@ func (r *Context) putAutomaticChange(old, next *registry.Domain, cause registry.
 	r.notifyRegistryChange(registry.KindDomain, &next.Provenance, string(next.Name), cause)
 }
 
-// judgeAutomation applies the rules of the gate that hold for a change which a domain's own zone
-// asks for. Nobody is there to wait for staff, so what needs manual review is refused.
+// judgeAutomation applies the gate's rules for a change that a domain's own zone asks for. Such a
+// change cannot wait for staff, so it is refused if it needs manual review.
 func (r *Context) judgeAutomation(reached reach) error {
 	if err := cmp.Or(r.requireUnfrozen(&reached), r.requireUnlocked(&reach{links: reached.links})); err != nil {
 		return err
@@ -185,7 +190,8 @@ func (r *Context) noteManualDS(old, next *registry.Domain) {
 	if old == nil || next == nil || r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_SYSTEM {
 		return
 	}
-	if !slices.Equal(old.NameServerNames(), next.NameServerNames()) { // another operator may have signed earlier
+	// the new DNS operator's signatures may be older
+	if !slices.Equal(old.NameServerNames(), next.NameServerNames()) {
 		next.CDSSignedAt = time.Time{}
 		next.CSYNCSignedAt = time.Time{}
 	}

@@ -7,8 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// Effect is a set of consequences that a change has for a domain. Rules are attached to effects, so
-// that they hold whichever command has them.
+// Effect is a set of consequences that a change has for a domain. Rules are attached to effects
+// rather than to commands, so that a rule applies whichever command causes the effect.
 type Effect uint16
 
 const (
@@ -21,19 +21,19 @@ const (
 	effectDelegation                      // its name servers or their addresses change
 	effectDS                              // its DS records or keys change
 	effectRegistrant                      // it gets another holder
-	effectTransferCode                    // a code is set that opens it
+	effectTransferCode                    // a transfer code is set for it
 	effectClientHold                      // its registrar sets or lifts a hold
 	effectDetails                         // anything else changes that a registrar can set
 	effectHold                            // it leaves the zone, or is kept out of it by the registry
-	EffectUnlock                          // a lock or hold of the registry goes
+	EffectUnlock                          // a lock or hold of the registry is lifted
 	effectRedirect                        // a case points it to other name servers
 	effectLogin                           // other addresses can log in for it on the site for registrants
 
-	// updateEffects are those that a lock against updates forbids.
+	// updateEffects are the effects that a lock against updates forbids.
 	updateEffects = effectRestore | effectDelegation | effectDS | effectRegistrant | effectTransferCode | effectClientHold | effectDetails
-	// limitedEffects are those that count against a registrar's change limit.
+	// limitedEffects are the effects that count against a registrar's change limit.
 	limitedEffects = effectEnd | effectSponsor | effectDelegation | effectDS | effectRegistrant | effectTransferCode | effectClientHold
-	// decisionEffects are those for which the rule "names" asks a second person.
+	// decisionEffects are the effects for which the approval rule "names" requires a second person.
 	decisionEffects = effectEnd | effectRestore | effectTerm | effectSponsor | effectDelegation | effectDS | effectRegistrant | effectRedirect
 )
 
@@ -47,7 +47,8 @@ func When(condition bool, e Effect) Effect {
 	return 0
 }
 
-// domainEffects compares two versions of a domain. Either is nil where there is none.
+// domainEffects returns the effects of changing a domain from old to next. old is nil for a new
+// domain, and next is nil for a removed one.
 func domainEffects(old, next *registry.Domain) Effect {
 	switch {
 	case old == nil && IsUngranted(next):
@@ -60,7 +61,9 @@ func domainEffects(old, next *registry.Domain) Effect {
 		return effectRestore
 	case IsUngranted(old) && !IsUngranted(next):
 		return effectCreate
-	case old.Sponsor != next.Sponsor: // with all that a transfer brings about; a new registrant can bring or end a hold
+	case old.Sponsor != next.Sponsor:
+		// effectSponsor covers all that a transfer changes, except that a new registrant can start
+		// or end a verification hold.
 		wasHeld := old.Verification.Holds()
 		isHeld := next.Verification.Holds()
 		return effectSponsor | When(wasHeld && !isHeld, EffectUnlock) | When(isHeld && !wasHeld, effectHold)
@@ -79,7 +82,8 @@ func domainEffects(old, next *registry.Domain) Effect {
 		When(old.Redirect != nil && next.Redirect == nil, EffectUnlock)
 }
 
-// IsUngranted reports whether the registration still waits for staff.
+// IsUngranted reports whether the domain's registration still waits for manual review
+// (pendingCreate).
 func IsUngranted(d *registry.Domain) bool { return d.Statuses.Has(registry.StatusPendingCreate) }
 
 func sameDetails(old, next *registry.Domain) bool {
@@ -87,7 +91,8 @@ func sameDetails(old, next *registry.Domain) bool {
 		slices.Equal(old.Orgs, next.Orgs) && old.MaxSigLifeSeconds == next.MaxSigLifeSeconds
 }
 
-// hostEffects compares two versions of a host. effectDelegation stands for the domains that use it.
+// hostEffects returns the effects of changing a host from old to next. effectDelegation is the
+// effect on the domains that use the host.
 func hostEffects(old, next *registry.Host) Effect {
 	if old == nil || next == nil {
 		return effectDetails
@@ -97,8 +102,9 @@ func hostEffects(old, next *registry.Host) Effect {
 		When(!slices.Equal(old.TTLs, next.TTLs) || old.Sponsor == next.Sponsor && !slices.Equal(old.Orgs, next.Orgs), effectDetails)
 }
 
-// contactEffects compares two versions of a contact. effectRegistrant stands for the domains that
-// it holds. Nobody uses a contact that is created or deleted.
+// contactEffects returns the effects of changing a contact from old to next. effectRegistrant is
+// the effect on the domains whose registrant it is. Creating or deleting a contact has no effect,
+// because no domain uses it then.
 func contactEffects(old, next *registry.Contact) Effect {
 	switch {
 	case old == nil || next == nil:
@@ -134,7 +140,8 @@ func statusEffects(kind registry.ObjectKind, old, next registry.Statuses) Effect
 	return e
 }
 
-// codeEffects compares authorisation information. Removing it opens nothing.
+// codeEffects returns the effects of changing a transfer code. Removing the code gives nobody
+// access, so it is only effectDetails.
 func codeEffects(old, next registry.AuthInfo) Effect {
 	switch {
 	case bytes.Equal(old.Hash, next.Hash) && old.ExpiresAt.Equal(next.ExpiresAt):

@@ -6,11 +6,12 @@ import (
 	"cadastre/registry"
 )
 
-// Full lists of what operators give out and announce let go of what is over. What was shown by a
-// grant stays on record.
+// When a list of things that operators issue or announce is full, entries that are over are evicted
+// from it. The record of what a grant has disclosed is kept.
 
-// dropCancelledMaintenance forgets the maintenance that was cancelled first, and reports whether
-// there was one: one that was announced for a wrong year would keep its place until then.
+// dropCancelledMaintenance evicts the maintenance that was cancelled first, and reports whether
+// there was one. Without this, a maintenance that was announced for a wrong year would keep its
+// place in the list until that year.
 func (r *Context) dropCancelledMaintenance() bool {
 	if !r.Has(registry.LevelEviction) {
 		return false

@@ -8,20 +8,21 @@ import (
 	"cadastre/store"
 )
 
-// noticeStep bounds the names at which one step of the daily look for notices looks.
+// noticeStep limits the names that one step of the daily scan for expiry notices examines.
 const noticeStep = 200
 
 const Day = 24 * time.Hour
 
-// beginNotices has registrars told from the next midnight on which of their names expire soon, if
-// the TLD wants it.
+// beginNotices schedules the daily scan that tells registrars which of their names expire soon, if
+// the TLD's policy asks for such notices. The first scan is at the next midnight.
 func (r *Context) beginNotices(tld *registry.TLD) {
 	if _, found := r.tx.NoticeScan(); !found && len(tld.Policy.ExpiryNoticeDays) > 0 {
 		r.tx.PutNoticeScan(&store.NoticeScan{Day: r.now.UTC().Truncate(Day).Add(Day)})
 	}
 }
 
-// noticesDue returns the look that comes before the next thing that is due, nil if none does.
+// noticesDue returns the scan for expiry notices if it is due by the time goal and no later than
+// the first item of next. Otherwise it returns nil.
 func (r *Context) noticesDue(goal time.Time, next []store.Due) *store.NoticeScan {
 	look, found := r.tx.NoticeScan()
 	if !found || look.Day.After(goal) || len(next) > 0 && look.Day.After(next[0].At) {
@@ -30,8 +31,9 @@ func (r *Context) noticesDue(goal time.Time, next []store.Due) *store.NoticeScan
 	return &look
 }
 
-// giveNotices goes on with a look. At midnight names are looked for that expire on the day that
-// lies as many days ahead as a TLD says. It returns how many it saw.
+// giveNotices does one step of the daily scan, whose progress is in look. For each number of days
+// in a TLD's ExpiryNoticeDays, the scan finds the names that expire on the day that lies so many
+// days ahead. It returns the amount of work done, counted in names.
 func (r *Context) giveNotices(look *store.NoticeScan) int {
 	r.passTo(look.Day)
 	days := r.noticeDays()
@@ -40,7 +42,7 @@ func (r *Context) giveNotices(look *store.NoticeScan) int {
 		r.tx.EndTask(store.TaskExpiryNotices, "")
 		return 0
 	}
-	if at < 0 { // the look begins, or the notice is given no more
+	if at < 0 { // the scan begins, or no TLD gives this notice any more
 		at = 0
 		look.Days = days[0]
 		look.After = store.Due{}
@@ -49,7 +51,8 @@ func (r *Context) giveNotices(look *store.NoticeScan) int {
 	most := r.Share(r.Bound(noticeStep))
 	due := r.tx.DomainsDueBetween(from, from.Add(Day), look.After, most)
 	for _, next := range due {
-		if d, found := r.tx.Domain(next.Domain); found && d.ExpiresAt.Equal(next.At) { // not the end of a transfer
+		// the due time could also be the end of a transfer
+		if d, found := r.tx.Domain(next.Domain); found && d.ExpiresAt.Equal(next.At) {
 			r.giveNotice(d, look.Days)
 		}
 		if r.extraWork >= most { // payment requests take longer than notices
@@ -74,7 +77,8 @@ func (r *Context) giveNotices(look *store.NoticeScan) int {
 	return work
 }
 
-// noticeDays are the days at which any TLD has notices given, the most first.
+// noticeDays returns every number of days before expiry at which some TLD gives notices, largest
+// first.
 func (r *Context) noticeDays() []uint32 {
 	var all []uint32
 	for _, tld := range r.tx.TLDs() {
@@ -88,8 +92,9 @@ func (r *Context) noticeDays() []uint32 {
 	return all
 }
 
-// giveNotice tells the sponsor, unless it is too late or the next notice is due as well, as after
-// an outage.
+// giveNotice sends the sponsor the notice that is due the given number of days before expiry. It
+// sends nothing if the name has expired or is deleted, or if a later notice is due as well, as
+// happens after an outage.
 func (r *Context) giveNotice(d *registry.Domain, days uint32) {
 	if d.Phase != registry.PhaseNone || !d.ExpiryGraceEndsAt.IsZero() || !d.ExpiresAt.After(r.now) {
 		return
@@ -104,8 +109,8 @@ func (r *Context) giveNotice(d *registry.Domain, days uint32) {
 	}
 }
 
-// giveMissedNotice gives the notice of a name that a transfer kept from being found while it was
-// pending.
+// giveMissedNotice sends a notice that fell due after since, while a pending transfer kept the
+// daily scan from finding the name.
 func (r *Context) giveMissedNotice(d *registry.Domain, since time.Time) {
 	tld, found := r.tx.TLD(d.TLD)
 	if !found || !r.Has(registry.LevelExpiryNotices) {
@@ -118,7 +123,8 @@ func (r *Context) giveMissedNotice(d *registry.Domain, since time.Time) {
 	}
 }
 
-// noticeAt is the midnight at which the notice of so many days is given.
+// noticeAt returns the midnight at which the notice is due that comes the given number of days
+// before expiry.
 func noticeAt(d *registry.Domain, days uint32) time.Time {
 	return d.ExpiresAt.Add(-time.Duration(days) * Day).Truncate(Day)
 }

@@ -7,11 +7,12 @@ import (
 	"cadastre/store"
 )
 
-// The contacts of a name of the house registrar have rights on the site. So a new holder takes the
-// place of those that the former one chose.
+// The contacts of a domain of the house registrar have rights on the site for registrants. So when
+// the domain gets a new holder, that holder replaces the contacts that the former holder chose.
 
-// replaceFormerContacts does that for a name that gets another registrant. Contacts that come with the
-// same change stay. An import and an undo set all of them.
+// replaceFormerContacts gives the roles of a domain's former contacts to its new registrant.
+// Contacts that the same change adds stay. It does nothing for an import or an undo, which set all
+// contacts themselves.
 func (r *Context) replaceFormerContacts(old, next *registry.Domain) {
 	if r.party != ByImport && !r.obeysLocks && GetsNewHolder(r.Read(), old, next.Registrant) {
 		giveRolesToHolder(next, func(link registry.DomainContact) bool { return slices.Contains(old.Contacts, link) })
@@ -29,10 +30,13 @@ func GetsNewHolder(tx *store.ReadTx, d *registry.Domain, registrant registry.Con
 		return false
 	}
 	former, found := tx.Contact(d.Registrant)
-	// The address alone shows nothing, since an agency gives its own to many.
+	// The e-mail address alone does not show the same holder, since an agency uses its own address
+	// for many.
 	return !found || tx.AddressKey(former) != tx.AddressKey(holder) || !KeepsName(former, holder)
 }
 
+// giveRolesToHolder puts the domain's registrant into each role for which ends returns true, and
+// drops duplicates.
 func giveRolesToHolder(d *registry.Domain, ends func(registry.DomainContact) bool) {
 	var links []registry.DomainContact
 	for _, link := range d.Contacts {
@@ -46,7 +50,8 @@ func giveRolesToHolder(d *registry.Domain, ends func(registry.DomainContact) boo
 	d.Contacts = links
 }
 
-// endRolesOfTaker leaves a name that goes back to its holder only such contacts as she had herself.
+// endRolesOfTaker is for an undo that returns a name to its former holder. It keeps only the
+// contacts that this holder had, and gives the other roles to the holder.
 func (u *domainUndo) endRolesOfTaker() {
 	if u.Has(registry.LevelWholeHandover) && GetsNewHolder(u.Read(), u.old, u.next.Registrant) &&
 		findPart(u.undone, partContacts) == nil {
@@ -56,8 +61,9 @@ func (u *domainUndo) endRolesOfTaker() {
 	}
 }
 
-// EndFormerRoles is for a contact into which the house registrar has written somebody else. It does
-// nothing for an import or an undo, which set the contacts of names themselves.
+// EndFormerRoles is called when the house registrar has overwritten a contact with another person's
+// data. The contact then takes over all roles in the domains whose registrant it is. It does
+// nothing for an import or an undo, which set the contacts of domains themselves.
 func (r *Context) EndFormerRoles(holder *registry.Contact) {
 	if r.Has(registry.LevelWholeHandover) && r.party == byRegistrar && r.isHouse(holder.Sponsor) {
 		r.endFormerRoles(store.Task{Subject: holder.ID.Key()})
@@ -70,7 +76,8 @@ func (r *Context) continueFormerRoles() {
 	}
 }
 
-// endFormerRoles leaves the names that are too many for one command to the next ticks.
+// endFormerRoles does the work of EndFormerRoles for one batch of domains. The next ticks continue
+// with the rest.
 func (r *Context) endFormerRoles(task store.Task) {
 	defer r.As(ByRegistry)()
 	id := registry.ContactID(task.Subject)

@@ -8,8 +8,8 @@ import (
 	"cadastre/store"
 )
 
-// freeze stops what registrars change, under one TLD or everywhere, and with it what falls due.
-// Reading and the name service go on.
+// freeze starts or lifts a freeze, for one TLD or for all. A freeze stops registrars' changes and
+// the events that fall due. Reading and the name service go on.
 func (r *Context) freeze(c *fsmpb.Freeze) (*fsmpb.Result, error) {
 	tld := registry.DomainName(c.GetTld())
 	if tld != "" {
@@ -45,10 +45,10 @@ func (r *Context) freeze(c *fsmpb.Freeze) (*fsmpb.Result, error) {
 }
 
 const (
-	// maxFreezes bounds the freezes that are remembered. Beyond it the oldest one that has ended
-	// goes.
+	// maxFreezes limits the freezes that are remembered. Beyond it, the oldest freeze that has
+	// ended is forgotten.
 	maxFreezes = 500
-	// thawStep bounds the parked objects at which one command looks.
+	// thawStep limits how many objects that were parked during a freeze one command examines.
 	thawStep = 1000
 )
 
@@ -66,7 +66,7 @@ func addFreeze(tx *store.Tx, freezes []store.Freeze, begun store.Freeze) {
 		freezes = slices.Delete(freezes, at, at+1)
 	}
 	freezes = append(freezes, begun)
-	if begun.IsAutomatic { // it begins in the past
+	if begun.IsAutomatic { // an automatic freeze begins in the past
 		slices.SortStableFunc(freezes, func(a, b store.Freeze) int { return a.From.Compare(b.From) })
 	}
 	tx.PutFreezes(freezes)
@@ -85,7 +85,8 @@ func (r *Context) endFreeze(matches func(store.Freeze) bool) {
 	r.continueThaw()
 }
 
-// continueThaw makes further objects due again that were parked during a freeze.
+// continueThaw takes the next batch of objects whose due events were set aside (parked) during a
+// freeze, and makes them due again.
 func (r *Context) continueThaw() {
 	cursor, found := r.tx.Task(store.TaskThaw, "")
 	if !found {

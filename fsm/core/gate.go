@@ -9,23 +9,26 @@ import (
 	"cadastre/store"
 )
 
-// Party is on whose authority objects are changed, which decides the rules that apply.
+// Party says on whose authority objects are changed. It decides which rules of the gate apply.
 type Party uint8
 
 const (
-	// ByRegistry covers what time brings, and what follows from a change that was judged already.
+	// ByRegistry is for changes that time brings, and for consequences of a change that the gate
+	// has already checked. No rules apply.
 	ByRegistry Party = iota
 	// byRegistrar is subject to locks, freezes, manual review and its change limit.
 	byRegistrar
-	// byStaff passes those, and is subject to the two-person rule.
+	// byStaff is exempt from the rules for registrars, and is subject to the two-person rule.
 	byStaff
-	// ByImport brings new objects, and completes those that nothing protects.
+	// ByImport creates new objects, and completes existing objects that nothing protects.
 	ByImport
-	// byAutomation follows what a domain's own zone asks for. It passes no freeze and no manual
-	// review, and the domain's locks only as far as policy.CheckFollowDS and its neighbours allow.
+	// byAutomation follows what a domain's own zone asks for. A freeze or the need for manual
+	// review stops it. The domain's locks stop it unless policy.CheckFollowDS and the related
+	// checks allow the change.
 	byAutomation
-	// byRollback undoes such a change that broke the name, and is judged like it. What comes back need
-	// not meet today's rules on DS records, or the name would stay broken.
+	// byRollback undoes an automatic change that broke the name, and is checked like byAutomation.
+	// The restored DS records need not meet the current rules, because the name would otherwise
+	// stay broken.
 	byRollback
 )
 
@@ -40,15 +43,16 @@ func partyOf(actor *fsmpb.Actor) Party {
 	}
 }
 
-// As has another party make the changes that follow, until the returned function is called.
+// As makes p the party of the changes that follow, until the returned function is called.
 func (r *Context) As(p Party) (end func()) {
 	own := r.party
 	r.party = p
 	return func() { r.party = own }
 }
 
-// asSideEffect lets the registry make the changes that a registrar's command entails for other objects,
-// whose data stay the same. The freeze of another TLD that uses them is then no obstacle.
+// asSideEffect makes the registry the party of the changes that a registrar's command entails for
+// other objects, whose data stay the same. The freeze of another TLD that uses these objects then
+// does not block the command.
 func (r *Context) asSideEffect() (end func()) {
 	if r.party != byRegistrar || !r.Has(registry.LevelWholeFreeze) {
 		return func() {}
@@ -56,31 +60,34 @@ func (r *Context) asSideEffect() (end func()) {
 	return r.As(ByRegistry)
 }
 
-// change is the old and the new version of a domain, host, contact, organisation or launch application.
+// change is one write that passes the gate. It holds the old and the new version of a domain, host,
+// contact, organisation or launch application.
 type change interface {
 	effects() Effect
 	// validate refuses a new version that nobody may write.
 	validate(r *Context) error
-	// reach returns the domains for which the change, with the effects e, counts.
+	// reach returns the domains that the change affects. e is the result of effects.
 	reach(r *Context, e Effect) reach
 	write(tx *store.Tx)
 }
 
 // reach describes the domains that a change affects.
 type reach struct {
-	// domain is the one that is changed, as it was, or the one above a host. It may be nil.
+	// domain is the changed domain in its old version, or the domain above a changed host. It may
+	// be nil.
 	domain *registry.Domain
 	// isIndirect reports that a host or contact is changed, not domain itself.
 	isIndirect bool
 	// isHarmless reports that the host has no address, so that it cannot lead anybody anywhere.
 	isHarmless bool
-	// effects are those on domain, and registrant is its holder afterwards.
+	// effects are the effects on domain. registrant is the domain's registrant after the change.
 	effects    Effect
 	registrant registry.ContactID
-	// links are the hosts, the contact or the parent of name servers through which other domains
-	// are affected.
+	// links are the objects through which other domains, their users, are affected: hosts, a
+	// contact, or a domain that has name servers below it.
 	links []registry.ObjectLink
-	// userEffects is the most that can happen to such a domain, and effectsOn what happens to one.
+	// userEffects are all effects that the change can have on a user of links. effectsOn returns
+	// the effects on one particular user.
 	userEffects Effect
 	effectsOn   func(*registry.Domain) Effect
 }
@@ -102,6 +109,7 @@ func (r *Context) gate(c change) {
 	c.write(r.tx)
 }
 
+// judge validates a change and applies the rules of the acting party to it.
 func (r *Context) judge(c change) error {
 	e := c.effects()
 	if e == 0 {
@@ -120,7 +128,7 @@ func (r *Context) judge(c change) error {
 			return checkImportMayChange(&r.tx.ReadTx, reached.domain)
 		}
 	default:
-		// Staff pass these rules, and meet those of judgeSecondPerson.
+		// Staff are exempt from these rules. judgeSecondPerson applies the rules for staff.
 		if r.obeysLocks {
 			return r.judgeUndo(c, c.reach(r, e))
 		}
@@ -131,8 +139,8 @@ func (r *Context) judge(c change) error {
 // importWindow is how long after importing a name a further import counts as part of the same move.
 const importWindow = 24 * time.Hour
 
-// checkImportMayChange refuses an import's change of an existing domain, or of a host below it,
-// that is protected. An import has no second person and sends no message.
+// checkImportMayChange refuses an import's change of a protected existing domain, or of a host
+// below it. The reason is that an import asks no second person and sends no message.
 func checkImportMayChange(tx *store.ReadTx, d *registry.Domain) error {
 	if tx.FeatureLevel() < registry.LevelGate || !tx.HasDomain(d.Name) {
 		return nil

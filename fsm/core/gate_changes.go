@@ -8,12 +8,14 @@ import (
 	"cadastre/store"
 )
 
-// The changes of domains, hosts and contacts. Only their write methods call the store's.
+// This file implements the change interface for domains, hosts and contacts. Only their write
+// methods call the store to write these objects.
 
 // putDomain writes a domain. old is nil for a new one, and next is nil for one that is removed.
 func (r *Context) putDomain(old, next *registry.Domain) { r.putDomainOn(OnAnyOther, old, next) }
 
-// putDomainOn is putDomain for an occasion that subjects need to know.
+// putDomainOn is putDomain with an Occasion, which is passed to the DomainChanged hooks of the
+// subjects.
 func (r *Context) putDomainOn(on Occasion, old, next *registry.Domain) {
 	if r.Has(registry.LevelVerification) && next != nil {
 		r.inheritDeadline(old, next)
@@ -24,7 +26,8 @@ func (r *Context) putDomainOn(on Occasion, old, next *registry.Domain) {
 	r.noteManualDS(old, next)
 	r.endSecretsOfName(old, next)
 	if old != nil && old.Pending != nil && (next == nil || next.Pending == nil || next.Pending.Proposal != old.Pending.Proposal) {
-		r.endProposal(old.Pending.Proposal, registry.ProposalVoid, registry.CodeConflict) // unless it has ended
+		// does nothing if the proposal has already ended
+		r.endProposal(old.Pending.Proposal, registry.ProposalVoid, registry.CodeConflict)
 	}
 	r.noteVariantOrigin(old, next)
 	r.gate(&domainChange{old: old, next: next})
@@ -88,7 +91,7 @@ func (c *domainChange) reach(_ *Context, e Effect) reach {
 	return reached.through(effectDelegation, servers...)
 }
 
-// through adds the domains that use the name servers.
+// through adds the domains that use the name servers to the reach, with the effects e on each.
 func (reached reach) through(e Effect, servers ...registry.DomainName) reach {
 	for _, server := range servers {
 		reached.links = append(reached.links, registry.ObjectLink{Kind: registry.KindHost, ID: string(server)})
@@ -114,8 +117,8 @@ func (r *Context) putHost(old, next *registry.Host) {
 	}
 }
 
-// addHostName writes a host under a second name. Both stand until removeHostName, so that no
-// delegation is without its host while its users are changed in steps.
+// addHostName writes a host under a second name. Both names exist until removeHostName, so that no
+// delegation lacks its host while the domains that use it are changed in steps.
 func (r *Context) addHostName(next *registry.Host) { r.gate(&hostChange{next: next}) }
 
 // removeHostName removes the name that a host had before addHostName.
@@ -123,7 +126,8 @@ func (r *Context) removeHostName(old *registry.Host) { r.gate(&hostChange{old: o
 
 type hostChange struct {
 	old, next *registry.Host
-	livesOn   bool
+	// livesOn is set if only the old name is removed, and the host continues under its second name.
+	livesOn bool
 }
 
 func (c *hostChange) effects() Effect { return hostEffects(c.old, c.next) }
@@ -149,7 +153,8 @@ func (r *Context) requireGranted(field string, name registry.DomainName) error {
 
 func (c *hostChange) reach(r *Context, e Effect) reach {
 	reached := reach{isIndirect: true, isHarmless: c.next != nil && len(c.next.Addresses) == 0, effects: effectDetails}
-	for _, host := range []*registry.Host{c.next, c.old} { // of a rename, the parent that is protected
+	// for a rename, prefer the parent that is locked or frozen
+	for _, host := range []*registry.Host{c.next, c.old} {
 		if host == nil || host.Superordinate == "" {
 			continue
 		}
@@ -191,8 +196,8 @@ func (c *hostChange) write(tx *store.Tx) {
 
 type contactChange struct {
 	old, next *registry.Contact
-	// changesLogin is set if another mailbox can act as the contact on the site, which for its names
-	// is a change of registrant.
+	// changesLogin is set if another mailbox can act as the contact on the site. For the contact's
+	// domains, that counts as a change of registrant.
 	changesLogin bool
 }
 
@@ -202,8 +207,8 @@ func (c *contactChange) effects() Effect {
 
 func (c *contactChange) validate(r *Context) error { return r.requireEligibleUsers(c.old, c.next) }
 
-// reach counts a new identity for the names that the contact holds, and a new code for those that
-// it opens (requireDomainProof).
+// reach counts a change of identity for the domains whose registrant the contact is. It counts a
+// new transfer code for the domains that the code gives access to (see requireDomainProof).
 func (c *contactChange) reach(_ *Context, e Effect) reach {
 	return reach{
 		isIndirect:  true,

@@ -9,11 +9,12 @@ import (
 	"cadastre/store"
 )
 
-// What a change of a contact means for its checks and for the deadlines of its names follows from
-// its two versions, whichever command made it. inheritDeadline does the same for a domain.
+// This file works out how a change of a contact affects its checks and the verification deadlines
+// of its domains. It compares the two versions of the contact, so the result is the same whichever
+// command made the change. inheritDeadline does the same for a domain.
 
 // PutContact writes a contact. old is nil for a new one, and next is nil for one that is deleted.
-// The reports are about the values of next. An import brings checks and deadlines as they are.
+// reports are checks of the values in next. An import's checks and deadlines are taken as they are.
 func (r *Context) PutContact(old, next *registry.Contact, reports ...*fsmpb.CheckReport) {
 	if old == nil || next == nil || r.party == ByImport {
 		r.WriteContact(old, next)
@@ -25,7 +26,7 @@ func (r *Context) PutContact(old, next *registry.Contact, reports ...*fsmpb.Chec
 	}
 	recheck := r.fieldsToRecheck(old, next)
 	for _, field := range recheck {
-		if next.Checks.Of(field).Answers(r.now) { // one of this very instant would settle the new request
+		if next.Checks.Of(field).Answers(r.now) { // a check made at this very instant would settle the new request
 			next.Checks = next.Checks.With(registry.ContactCheck{Field: field})
 		}
 	}
@@ -39,7 +40,8 @@ func (r *Context) PutContact(old, next *registry.Contact, reports ...*fsmpb.Chec
 	r.contactChanged(old, next)
 }
 
-// WriteContact passes a contact through the gate, and leaves its checks and its names as they are.
+// WriteContact writes a contact through the gate. Unlike PutContact, it does not update the
+// contact's checks or the deadlines of its domains.
 func (r *Context) WriteContact(old, next *registry.Contact) {
 	if old != nil && next != nil {
 		r.changeContact(old, next)
@@ -62,8 +64,8 @@ func (r *Context) completeChecks(old, next *registry.Contact, reports []*fsmpb.C
 	return r.RecordReports(next, reports)
 }
 
-// endChangedChecks ends the checks of the values that an update has changed. A field that was
-// requested is requested again as long as the rest of its request is open.
+// endChangedChecks ends the checks of the values that an update has changed. If such a check
+// answered a request of which other fields are still open, its field is requested again.
 func endChangedChecks(tx *store.ReadTx, old, next *registry.Contact) {
 	open, _ := old.Checks.Open()
 	_, isFollowed := tx.Task(store.TaskVerification, old.ID.Key())
@@ -71,13 +73,15 @@ func endChangedChecks(tx *store.ReadTx, old, next *registry.Contact) {
 		if check.State == registry.CheckRequested || check.State == registry.CheckEnded || outlivesChange(tx, old, next, check) {
 			continue
 		}
-		ended := registry.ContactCheck{Field: check.Field} // so that it ends the deadline of no name that comes later
+		// an empty check, so that it ends no deadline of a domain that comes later
+		ended := registry.ContactCheck{Field: check.Field}
 		switch {
 		case len(open) > 0 && !check.RequestedAt.IsZero():
 			ended.State = registry.CheckRequested
 			ended.At = check.RequestedAt
 			ended.RequestedAt = check.RequestedAt
-		case isFollowed && check.State == registry.CheckVerified: // some names have yet to learn of it
+		case isFollowed && check.State == registry.CheckVerified:
+			// some domains have not been updated for this check yet
 			ended.State = registry.CheckEnded
 			ended.At = check.At
 		}

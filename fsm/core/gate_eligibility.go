@@ -9,8 +9,9 @@ import (
 )
 
 // A TLD's rules on who may hold a name bind registrars and staff. A new name and a new registrant
-// must meet all of them. Any other change must not break a rule that the name meets, so that names
-// from before a rule stay usable and can leave their registrar. Imports bring names as they are.
+// must meet all of the rules. Any other change only must not break a rule that the name meets so
+// far, so that names that are older than a rule stay usable and can leave their registrar. Imported
+// names are accepted as they are.
 
 // registrantCountStep bounds the domains that one command looks at to count them by registrant.
 const registrantCountStep = 1000
@@ -41,8 +42,9 @@ func (r *Context) requireEligible(old, next *registry.Domain) error {
 	return policy.CheckNamesOfRegistrant(tld, registrant.ID, r.tx.NamesOfRegistrant(tld.Name, registrant)+1)
 }
 
-// requireStillEligible refuses a registration that has waited for staff if it does not meet the rules
-// of now. It has counted against the registrant's limit since it was requested.
+// requireStillEligible refuses a registration that has waited for staff if it does not meet the
+// current rules. The limit of names per registrant is not checked, because the name has counted
+// against it since it was requested.
 func (r *Context) requireStillEligible(d *registry.Domain) error {
 	if tld, found := r.tx.TLD(d.TLD); found {
 		if refused := policy.FirstNew(nil, policy.Violations(r.tx, tld, d)); refused != nil {
@@ -68,7 +70,7 @@ func (r *Context) toleratedViolations(tld *registry.TLD, old, next *registry.Dom
 }
 
 // changesHolder reports whether a domain gets another registrant. The copy that a transfer makes of
-// the contact is the same one.
+// the contact counts as the same registrant.
 func (r *Context) changesHolder(old, next *registry.Domain) bool {
 	if old.Registrant.Key() == next.Registrant.Key() {
 		return false
@@ -87,8 +89,9 @@ func (r *Context) hasIdentityOf(id registry.ContactID, other *registry.Contact) 
 	return found && !c.Identity.IsZero() && c.Identity.Key() == other.Identity.Key()
 }
 
-// requireEligibleUsers refuses a new version of a contact with which one of its domains would break
-// a further rule. It looks at the domains only in TLDs where the contact itself becomes worse.
+// requireEligibleUsers refuses a new version of a contact if one of its domains would then break a
+// rule that it has met so far. It examines domains only in TLDs where the contact itself newly
+// breaks a rule.
 func (r *Context) requireEligibleUsers(old, next *registry.Contact) error {
 	if r.party == ByImport {
 		return nil
@@ -161,8 +164,9 @@ func (w withContact) Contact(id registry.ContactID) (*registry.Contact, bool) {
 	return w.Contacts.Contact(id)
 }
 
-// requireRoomForNames refuses an identity number that would join the names of a contact with those
-// of others, if they are too many together. A first number only shows whose the names were all along.
+// requireRoomForNames refuses a new identity number for a contact if the contact's names, together
+// with the names of others who have that number, would exceed the TLD's limit. A first number is
+// allowed, because it only shows whose the names were all along.
 func (r *Context) requireRoomForNames(tld *registry.TLD, old, next *registry.Contact) error {
 	if tld.Policy.MaxDomainsPerRegistrant == 0 || next.Identity.IsZero() || old.Identity.Key() == next.Identity.Key() {
 		return nil
@@ -178,8 +182,8 @@ func (r *Context) requireRoomForNames(tld *registry.TLD, old, next *registry.Con
 	return policy.CheckNamesOfRegistrant(tld, next.ID, own+others)
 }
 
-// takeEligibility gives the next version of a TLD what its rules keep beside the policy, and checks
-// its patterns. old is nil for a new TLD.
+// takeEligibility carries the eligibility data that is stored outside the policy over to the next
+// version of a TLD, and checks the TLD's label patterns. old is nil for a new TLD.
 func (r *Context) takeEligibility(old, next *registry.TLD) error {
 	if !r.Has(registry.LevelLabelPatterns) {
 		return nil

@@ -40,8 +40,8 @@ func usedObject(c change) (link registry.ObjectLink, exists bool) {
 	return link, false
 }
 
-// frozenTimesOfContact returns when a freeze kept registrars from changing the contact. One that more
-// names use than a command looks at is stopped by every freeze.
+// frozenTimesOfContact returns the freezes that kept registrars from changing the contact after
+// since. If more domains use the contact than one command examines, every freeze counts.
 func (r *Context) frozenTimesOfContact(c *registry.Contact, since time.Time) []store.Freeze {
 	all := r.tx.FrozenTimesOf(func(registry.DomainName) bool { return true }, since, r.now)
 	if len(all) == 0 || !r.Has(registry.LevelWholeFreeze) {

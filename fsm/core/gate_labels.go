@@ -8,10 +8,11 @@ import (
 	"cadastre/store"
 )
 
-// The rules on labels hold at the moment when a name is granted, however long ago it was asked for.
-// Imports bring names that were granted elsewhere.
+// The rules on labels apply at the moment when a name is granted, however long ago it was
+// requested. They do not apply to imports, whose names were granted elsewhere.
 
-// checkFreeName is policy.CheckName, and notes a name that passes for the gate.
+// checkFreeName is policy.CheckName. It also remembers a name that passes, so that the gate need
+// not check it again.
 func (r *Context) checkFreeName(request *policy.NameRequest) (registry.IDN, error) {
 	named, err := policy.CheckName(r.tx, request)
 	if err == nil {
@@ -29,8 +30,9 @@ func (r *Context) requireLabelAllowed(old, next *registry.Domain) error {
 	return checkLabel(&r.tx.ReadTx, next, old != nil && opensReserved(&r.tx.ReadTx, old.Pending))
 }
 
-// Obstacle returns why a request under review cannot be approved now, if a rule on labels is in its
-// way or an object that it names has changed, and otherwise "".
+// Obstacle returns why a request under review cannot be approved now: a rule on labels forbids the
+// name, or an object that the request names has changed. It returns "" if there is no such
+// obstacle.
 func Obstacle(tx *store.ReadTx, p *registry.Proposal) string {
 	if p.Group != registry.ApproveRegistration || !p.IsOpen() {
 		return ""
@@ -61,8 +63,9 @@ func checkLabel(tx *store.ReadTx, d *registry.Domain, opensReserved bool) error 
 	return err
 }
 
-// opensReserved reports whether a registration that waits came with a token for reserved labels. One
-// from before registry.LevelLabelsAtGrant has only the token to show it.
+// opensReserved reports whether a waiting registration came with an allocation token that unlocks
+// reserved labels. A registration from before registry.LevelLabelsAtGrant has no flag for this, so
+// the token itself is looked up.
 func opensReserved(tx *store.ReadTx, pending *registry.PendingAction) bool {
 	if pending == nil {
 		return false

@@ -8,6 +8,8 @@ import (
 	"cadastre/store"
 )
 
+// ErrMirror returns the refusal of a change in a following TLD, which is a copy of another
+// registry's TLD and which only imports change.
 func ErrMirror(tld registry.DomainName) error {
 	return Refuse(registry.CodeStatusProhibits, "tld", string(tld), "the TLD is a copy that follows another registry: make the change there")
 }
@@ -36,8 +38,8 @@ func (r *Context) requireLiveTLD(command Command, from Senders) error {
 	return nil
 }
 
-// requireNotMirrored refuses a change of what belongs to a following TLD. No differential deposit
-// would take it back.
+// requireNotMirrored refuses a change of an object that belongs to a following TLD, because no
+// differential deposit from the other registry would revert the change.
 func (r *Context) requireNotMirrored(c change) error {
 	if !hasMirrorTLD(&r.tx.ReadTx) {
 		return nil
@@ -73,8 +75,9 @@ func (r *Context) requireNotMirrored(c change) error {
 	return nil
 }
 
-// onlyMirrorTLD returns a TLD of the acting registrar if all of them follow, else "". A host or
-// contact that it created would only take the name from one that the source may bring.
+// onlyMirrorTLD returns one of the acting registrar's TLDs if all of them are following TLDs, and
+// otherwise "". A host or contact that such a registrar created would only occupy a name that an
+// import from the other registry may need.
 func (r *Context) onlyMirrorTLD() registry.DomainName {
 	if r.party != byRegistrar {
 		return ""

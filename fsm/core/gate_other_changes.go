@@ -7,7 +7,8 @@ import (
 	"cadastre/store"
 )
 
-// The changes that pass the gate without changing a registered name.
+// This file has the changes that pass the gate without changing a registered name: launch
+// applications and organisations.
 
 // putApplication writes a launch application. old is nil for a new one, and next is nil for one that
 // is removed.
@@ -17,11 +18,13 @@ func (r *Context) putApplication(old, next *registry.Application) {
 
 type applicationChange struct{ old, next *registry.Application }
 
-// effects are those of a registration that waits: no name is granted, and no delegation changes.
+// effects returns the same as for a registration that waits: no name is granted, and no delegation
+// changes.
 func (*applicationChange) effects() Effect { return effectDetails }
 
-// validate holds the applicant to the rules on registrants. Staff can decide on an application that
-// breaks them, because its allocation passes the gate as a new domain.
+// validate applies the rules on registrants to a registrar's change of an application. Staff may
+// decide on an application that breaks these rules, because its allocation passes the gate again as
+// a new domain.
 func (c *applicationChange) validate(r *Context) error {
 	switch {
 	case c.next == nil || r.party != byRegistrar:

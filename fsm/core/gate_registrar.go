@@ -9,19 +9,20 @@ import (
 )
 
 const (
-	// MaxAffected bounds the users of a host or contact whose names one change looks at, and only
-	// while a freeze, manual review or a change limit is in force. That takes tens of milliseconds.
+	// MaxAffected limits how many users of a host or contact one change lists by name. They are
+	// listed only while a freeze, manual review or a change limit is in force. Listing this many
+	// takes tens of milliseconds.
 	MaxAffected = 50_000
-	// maxAffectedRead bounds those that it loads. The others count as affected in full.
+	// maxAffectedRead limits how many of these domains are loaded. The others are assumed to get
+	// all possible effects.
 	maxAffectedRead = 2000
-	// changeWindow is the time in which a registrar with a change limit changes at most so many
-	// names.
+	// changeWindow is the period to which a registrar's change limit applies.
 	changeWindow = time.Hour
 )
 
 // judgeRegistrar applies locks, freezes, manual review and the change limit to a registrar's
-// change. A command that can wait for staff asks reviewOf first, and then writes only that it
-// waits.
+// change. It refuses a change that needs review. A command that can wait for staff therefore calls
+// reviewOf first, and then writes only the fact that it waits.
 func (r *Context) judgeRegistrar(reached reach) error {
 	if err := r.requireUnlocked(&reached); err != nil {
 		return err
@@ -48,12 +49,13 @@ func (r *Context) judgeRegistrar(reached reach) error {
 	return nil
 }
 
-// requireUnlocked refuses what a status of the registry forbids. Only a registry lock or a case's
-// lock reaches the hosts and contacts of a domain.
+// requireUnlocked refuses a change that a server status forbids. Only a registry lock or a case's
+// lock also protects the hosts and contacts of a domain.
 func (r *Context) requireUnlocked(reached *reach) error {
 	if d, e := reached.domain, reached.effects; d != nil {
 		statuses := d.Statuses
-		if reached.isIndirect || d.Phase == registry.PhasePendingRestore { // a report only completes what is paid for
+		// a restore report only completes what has been paid for
+		if reached.isIndirect || d.Phase == registry.PhasePendingRestore {
 			statuses = d.CaseStatuses
 		}
 		forbidden := When(statuses.Has(registry.StatusServerUpdateProhibited), updateEffects) |
@@ -69,7 +71,7 @@ func (r *Context) requireUnlocked(reached *reach) error {
 		if !found {
 			continue
 		}
-		user := "a name of another registrar" // whose names they are is for the registry alone to know
+		user := "a name of another registrar" // only the registry may know other registrars' names
 		if d, found := r.tx.Domain(name); found && d.Sponsor == r.RegistrarID() {
 			user = string(name)
 		}
@@ -96,7 +98,8 @@ func (r *Context) requireUnfrozen(reached *reach) error {
 	return nil
 }
 
-// usersOf returns up to MaxAffected domains that use the objects, and whether those are all.
+// usersOf returns the domains that use the objects. It stops after about MaxAffected domains, and
+// isComplete is then false.
 func (r *Context) usersOf(links []registry.ObjectLink) (users []registry.DomainName, isComplete bool) {
 	for _, link := range links {
 		if link.Kind != registry.KindDomain {
@@ -118,9 +121,11 @@ func (r *Context) usersOf(links []registry.ObjectLink) (users []registry.DomainN
 	return slices.Compact(users), true
 }
 
-// review is what stands between a registrar and a change that nothing forbids.
+// review says what may hold up a registrar's change that no lock or freeze forbids: manual review
+// or the change limit.
 type review struct {
-	// need is the part for which a TLD's policy asks staff, 0 for none.
+	// need is the kind of change for which a TLD's policy requires manual review, or 0 if no review
+	// is needed.
 	need registry.StaffNeed
 	// counted are the names that count against the registrar's change limit, if it has one.
 	counted     []registry.DomainName
@@ -170,8 +175,8 @@ func (r *Context) reviewOf(reached *reach) review {
 	return found
 }
 
-// effectsOnUser returns what a change does to a domain that it reaches, and the registrant whose
-// verification may spare it the review.
+// effectsOnUser returns the effects of a change on a domain that uses the changed object. It also
+// returns the registrant whose verification may exempt the domain from review.
 func (r *Context) effectsOnUser(reached *reach, name registry.DomainName) (Effect, registry.ContactID) {
 	d, found := r.tx.Domain(name)
 	if !found {
@@ -179,13 +184,14 @@ func (r *Context) effectsOnUser(reached *reach, name registry.DomainName) (Effec
 	}
 	e := reached.effectsOn(d)
 	if e.has(effectRegistrant) {
-		return e, "" // it is no longer the one who was verified
+		return e, "" // the registrant is no longer the person who was verified
 	}
 	return e, d.Registrant
 }
 
-// needOfUnseenUsers takes the users beyond MaxAffected to lie in a reviewing TLD if the registrar
-// can have names there.
+// needOfUnseenUsers returns the review that is needed for the users beyond MaxAffected, which were
+// not listed. It assumes that they lie in a TLD with manual review if the registrar can have names
+// there.
 func (r *Context) needOfUnseenUsers(reached *reach, reviewed []registry.DomainName) registry.StaffNeed {
 	for _, tld := range reviewed {
 		if _, err := r.requireAccredited(tld); err == nil {
@@ -195,8 +201,8 @@ func (r *Context) needOfUnseenUsers(reached *reach, reviewed []registry.DomainNa
 	return 0
 }
 
-// needOf returns for which of the effects the TLD asks staff, 0 for none. Transfers are reviewed by
-// sendTransferToReview.
+// needOf returns the kind of manual review that the TLD with the given name requires for the
+// effects, or 0 for none. Transfers are reviewed by sendTransferToReview instead.
 func (r *Context) needOf(name registry.DomainName, e Effect, registrant registry.ContactID) registry.StaffNeed {
 	tld, found := r.tx.TLD(name)
 	switch {
@@ -212,7 +218,8 @@ func (r *Context) needOf(name registry.DomainName, e Effect, registrant registry
 	return 0
 }
 
-// reviewingTLDs returns the TLDs that ask staff about what may happen to the users of the change.
+// reviewingTLDs returns the TLDs that require manual review for effects that the change can have on
+// the users of the changed object.
 func (r *Context) reviewingTLDs(reached *reach) (reviewed []registry.DomainName) {
 	if len(reached.links) == 0 || !reached.userEffects.has(effectRegistrant|effectDelegation) {
 		return nil
@@ -233,7 +240,8 @@ func (r *Context) changeLimit(id registry.RegistrarID) int {
 	return 0
 }
 
-// exceedsLimit reports whether so many further names are too many for the last changeWindow.
+// exceedsLimit reports whether changing the given number of further names would exceed the
+// registrar's limit within the last changeWindow.
 func (r *Context) exceedsLimit(id registry.RegistrarID, limit, names int) bool {
 	if limit == 0 || names == 0 {
 		return false
@@ -249,8 +257,9 @@ func (r *Context) recentChanges(id registry.RegistrarID) []store.ChangeCount {
 	return slices.DeleteFunc(r.tx.RecentChanges(id), func(count store.ChangeCount) bool { return r.now.Sub(count.Since) >= changeWindow })
 }
 
-// countChanges counts names that a registrar with a limit has changed. Those of one minute count
-// together, as if all were changed with the last, which bounds the list.
+// countChanges adds to the count of names that a registrar with a change limit has changed. To keep
+// the list short, changes within one minute are merged, as if all were made at the time of the
+// last.
 func (r *Context) countChanges(id registry.RegistrarID, names int) {
 	if names == 0 || r.changeLimit(id) == 0 {
 		return

@@ -8,15 +8,17 @@ import (
 	"cadastre/store"
 )
 
-// The two-person rules follow the effects of what staff do, whether they act as the registry or give
-// an order for the house registrar. groupsOfEffects names the rules for both. A command of the
-// registry is held as a whole once it is done (second_person.go). An order that updates a name waits
-// like one under manual review, and any other order cannot wait and is refused.
+// The two-person rules depend on the effects of what staff do, whether they act as the registry or
+// give an order for the house registrar. groupsOfEffects maps effects to rules in both cases. A
+// command that staff send as the registry is run first and then, if a rule applies, held back as a
+// whole (second_person.go). An order that updates a name waits like an update under manual review.
+// Any other order cannot wait, and is refused.
 
 const (
 	// accessEffects let somebody else take a name. Only a registrar's commands are meant to have them.
 	accessEffects = effectTransferCode | effectLogin
-	// routineEffects are those of orders that take nothing from a holder.
+	// routineEffects are the effects of orders that take nothing from a holder, and so need no
+	// second person.
 	routineEffects = effectTerm | effectRestore
 )
 
@@ -54,20 +56,21 @@ func (r *Context) orderNeedsSecondPerson(c change) bool {
 	return r.orderNeedsApprovalFor(r.effectsOfOrder(c))
 }
 
-// orderNeedsApprovalFor reports whether a rule is on that is for one of the effects of an order.
+// orderNeedsApprovalFor reports whether an enabled two-person rule covers one of the effects of an
+// order.
 func (r *Context) orderNeedsApprovalFor(e Effect) bool {
 	rules := r.tx.ApprovalRules()
 	return slices.ContainsFunc(groupsOfEffects(e&^routineEffects), rules.Asks) || e.has(accessEffects) && rules.Asks(registry.ApproveNames)
 }
 
-// effectsOfOrder returns what a change does to the names that somebody holds already.
+// effectsOfOrder returns the effects of a change on names that are already granted to somebody.
 func (r *Context) effectsOfOrder(c change) Effect {
 	e := c.effects()
 	if e == 0 {
 		return r.effectsInState(c)
 	}
 	switch reached := c.reach(r, e); {
-	case e.has(effectSponsor): // a transfer has the holder's code
+	case e.has(effectSponsor): // a transfer is authorised by the holder's code
 		return 0
 	case !reached.isIndirect && reached.domain != nil && IsUngranted(reached.domain):
 		return 0
@@ -88,9 +91,9 @@ func (r *Context) hasUser(link registry.ObjectLink) (found bool) {
 	return found
 }
 
-// effectsInState returns the effects that the two versions of an object do not show by themselves: a
-// parked name leaves the DNS, or a deadline for a check of a registrant begins or is settled. They are
-// apart from the others because no lock is to stop them.
+// effectsInState returns the effects that the two versions of an object do not show by themselves:
+// a parked name leaves the DNS, or a deadline for the verification of a registrant begins or is
+// settled. They are kept apart from change.effects because locks must not block them.
 func (r *Context) effectsInState(c change) Effect {
 	if !r.Has(registry.LevelOrdersAtGate) {
 		return 0
@@ -108,7 +111,8 @@ func (r *Context) effectsInState(c change) Effect {
 	return 0
 }
 
-// deadlineEffects returns what the end of a domain's deadline comes to, or what a new one will.
+// deadlineEffects returns the effects of ending a domain's verification deadline, or the future
+// effects of a new deadline.
 func deadlineEffects(old, next *registry.Domain) Effect {
 	switch {
 	case next == nil || (old.Verification == nil) == (next.Verification == nil):
@@ -128,7 +132,8 @@ func (r *Context) settlesCheck(old, next *registry.Contact) bool {
 	})
 }
 
-// recheckEffects returns what can become of the names of a contact if a TLD has it checked again.
+// recheckEffects returns the effects that a change of a contact can have on its domains, if a TLD
+// then requires the contact to be verified again.
 func (r *Context) recheckEffects(old, next *registry.Contact) (e Effect) {
 	fields := r.fieldsToRecheck(old, next)
 	if len(fields) == 0 {
@@ -151,9 +156,9 @@ func parkingEffects(tx *store.ReadTx, old, next *registry.Domain) Effect {
 	return When(found && policy.IsParked(tld, old), effectHold)
 }
 
-// withComingDeadline returns the next version of a domain with the deadline and the hold that its
-// new registrant is going to bring, so that an order can wait for what the gate would refuse. Unlike
-// inheritDeadline, it writes nothing.
+// withComingDeadline returns the next version of a domain with the verification deadline and the
+// hold that its new registrant would bring. This lets an order wait for approval, where the gate
+// would otherwise refuse it. Unlike inheritDeadline, it writes nothing.
 func (r *Context) withComingDeadline(tld *registry.TLD, old, next *registry.Domain) *registry.Domain {
 	if r.actor.GetStaff() == "" || !r.Has(registry.LevelOrdersAtGate) || old.Registrant.Key() == next.Registrant.Key() {
 		return next
