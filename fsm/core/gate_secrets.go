@@ -10,24 +10,28 @@ import (
 	"cadastre/store"
 )
 
-// A transfer code, an offer of a name and an order from the site that waits for staff rest on who
-// held the name when they were made. The gate ends them when that changes, whichever command changes
-// it. They are removed from the state, so they stay ended when the former values come back.
+// A transfer code, an offer of a name, and an order from the site that waits for staff are valid
+// only for whoever held the name when they were made. The gate ends these secrets when the holder
+// changes, whichever command causes that. They are removed from the state, so they stay ended even
+// if the former values come back.
 
 // SecretStep bounds the names, or the codes, that one command or tick looks at to end secrets.
 const SecretStep = 200
 
 // endSecretsOfName ends the offer and the transfer code of a name that changes hands. A code that
-// comes with the same change stays. next is nil for a name that is removed.
+// the same change sets is kept. next is nil for a name that is removed.
 func (r *Context) endSecretsOfName(old, next *registry.Domain) {
 	if old == nil || !r.Has(registry.LevelSecretsFollowHolder) {
 		return
 	}
 	isReplaced := next != nil && old.Registrant != "" && old.Registrant.Key() != next.Registrant.Key()
-	if isReplaced && r.party != ByRegistry && isSameCode(old.AuthInfo, next.AuthInfo) { // the registry itself only puts a copy in a contact's place
+	// The registry itself only ever replaces a contact with its copy, which is no new holder.
+	if isReplaced && r.party != ByRegistry && isSameCode(old.AuthInfo, next.AuthInfo) {
 		next.AuthInfo = registry.AuthInfo{}
 	}
-	isOfHouse := func() bool { return r.isHouse(old.Sponsor) || next != nil && r.isHouse(next.Sponsor) } // a lower level kept the offer of a name that left
+	// The new sponsor counts too, because lower feature levels kept the offer of a name that left
+	// the house registrar.
+	isOfHouse := func() bool { return r.isHouse(old.Sponsor) || next != nil && r.isHouse(next.Sponsor) }
 	if isReplaced && r.party != ByRegistry && old.Sponsor == next.Sponsor && isOfHouse() {
 		r.removeContactCodes(next, next.Registrant)
 		r.replaceFormerContacts(old, next)
@@ -39,8 +43,9 @@ func (r *Context) endSecretsOfName(old, next *registry.Domain) {
 	}
 }
 
-// endRequestsOfHolder ends what is pending for a name that is about to get another registrant, and
-// returns the name without it. A transfer would take the name from the one whom staff have chosen.
+// endRequestsOfHolder ends the pending requests of a name that is about to get another registrant,
+// and returns the name without them. If staff make the change, a pending transfer ends too, because
+// it would take the name from the registrant whom they have chosen.
 func (r *Context) endRequestsOfHolder(d *registry.Domain) *registry.Domain {
 	if d.Transfer.IsPending() && r.party == byStaff && r.Has(registry.LevelSecretsFollowHolder) {
 		d = r.FailDomainTransfer(d, registry.TransferServerCancelled, r.now)
@@ -58,8 +63,9 @@ func (r *Context) EndOffer(offer *registry.PortalRequest) {
 	r.tx.DeletePortalRequest(offer)
 }
 
-// changeContact passes a new version of a contact through the gate. A contact of the house registrar
-// that gets another name or mailbox, or whose mailbox is found wrong, counts as somebody else, whose secrets end.
+// changeContact writes a new version of a contact through the gate. If a contact of the house
+// registrar gets another name or mailbox, or its mailbox is found wrong, the contact counts as
+// another person, and its secrets end.
 func (r *Context) changeContact(old, next *registry.Contact) {
 	r.recordEmailOrigin(old, next)
 	isFollowed := r.Has(registry.LevelSecretsFollowHolder) && r.isHouse(old.Sponsor)
@@ -88,8 +94,9 @@ func (r *Context) continueSecretsOfContact() {
 	}
 }
 
-// endSecretsOfContact ends the transfer codes of the names that a contact holds at the house registrar,
-// and its orders that wait for staff. Ticks go on with the names that are too many for one command.
+// endSecretsOfContact ends the transfer codes of the names that a contact holds at the house
+// registrar, and the contact's orders that wait for staff. If there are too many names for one
+// command, ticks continue with the rest.
 func (r *Context) endSecretsOfContact(task store.Task) {
 	defer r.As(ByRegistry)()
 	id := registry.ContactID(task.Subject)
@@ -116,13 +123,15 @@ func (r *Context) waitsWithOrderOf(d *registry.Domain, id registry.ContactID) bo
 	return found && agentOf(ProposedCommand(p).GetActor()).Contact.Key() == id.Key()
 }
 
-// isEndOfCodeOnSite reports whether an update is a holder's order that does nothing but end the code.
+// isEndOfCodeOnSite reports whether an update is a holder's order from the site that does nothing
+// but remove the transfer code.
 func (r *Context) isEndOfCodeOnSite(c *fsmpb.DomainUpdate) bool {
 	return r.actor.GetContact() != "" && r.Has(registry.LevelHolderStopsTransfer) && c.AuthInfo != nil && len(c.GetAuthInfo().GetHash()) == 0 &&
 		proto.Equal(c, &fsmpb.DomainUpdate{Name: c.GetName(), AuthInfo: c.GetAuthInfo()})
 }
 
-// RemoveCodesThatOpen removes the code of a name, an order for one that waits, and the codes of its contacts.
+// RemoveCodesThatOpen removes every transfer code that gives access to a name: its own code, a
+// waiting update that would set one, and the codes of its contacts.
 func (r *Context) RemoveCodesThatOpen(d *registry.Domain) {
 	defer r.As(ByRegistry)()
 	if d.Pending.IsUpdate() && len(pendingUpdate(d).GetAuthInfo().GetHash()) > 0 {
@@ -132,7 +141,8 @@ func (r *Context) RemoveCodesThatOpen(d *registry.Domain) {
 	r.removeContactCodes(d, "")
 }
 
-// removeContactCodes removes the codes of a name's contacts, except that of one.
+// removeContactCodes removes the transfer codes of a name's contacts, apart from the contact
+// except.
 func (r *Context) removeContactCodes(d *registry.Domain, except registry.ContactID) {
 	defer r.As(ByRegistry)()
 	for _, c := range r.tx.ContactsWithCode(d) {
@@ -142,12 +152,14 @@ func (r *Context) removeContactCodes(d *registry.Domain, except registry.Contact
 	}
 }
 
-// HasCodeAtHouse reports whether a contact must not stand in for a customer, since whoever knows its code could take the name.
+// HasCodeAtHouse reports whether a contact of the house registrar has a transfer code. Such a
+// contact must not be reused for a customer, since whoever knows its code could take the name.
 func (r *Context) HasCodeAtHouse(c *registry.Contact) bool {
 	return len(c.AuthInfo.Hash) > 0 && r.Has(registry.LevelSecretsFollowHolder) && r.isHouse(c.Sponsor)
 }
 
-// removeDomainCode removes the transfer code of a name. That opens nothing, so no lock stops it.
+// removeDomainCode removes the transfer code of a name. That gives nobody access, so no lock
+// prevents it.
 func (r *Context) removeDomainCode(d *registry.Domain) {
 	if len(d.AuthInfo.Hash) == 0 {
 		return

@@ -7,11 +7,13 @@ import (
 	"cadastre/registry/policy"
 )
 
-// A set of variants has one registrant: a new name must have that of the others, and a new registrant
-// of one name becomes that of all. Imports bring names as they were granted elsewhere.
+// All names in a set of IDN variants have the same registrant. A new name must have the registrant
+// of the others, and a new registrant of one name becomes the registrant of all. Imported names are
+// accepted as they were granted elsewhere.
 
-// requireOneRegistrant refuses a name that would join the variants of another holder, and a new
-// registrant while the variants are not known.
+// requireOneRegistrant refuses a new name that is a variant of another holder's names. It also
+// refuses a new name or registrant while the name's variants are not known (see
+// policy.CheckVariantsKnown).
 func (r *Context) requireOneRegistrant(old, next *registry.Domain) error {
 	isNew := old == nil || IsUngranted(old) && !IsUngranted(next) && next.Phase == registry.PhaseNone
 	if !r.Has(registry.LevelVariantSets) || r.party == ByImport || !isNew && !changesRegistrantOnly(old, next) {
@@ -33,8 +35,9 @@ func (r *Context) requireOneRegistrant(old, next *registry.Domain) error {
 	return nil
 }
 
-// noteVariantOrigin records that a name is registered as a variant of others, or had their registrant
-// before it lost that. Nothing else shows that names without a registrant have one holder.
+// noteVariantOrigin records that a name is registered as a variant of other names, or that it
+// shared their registrant before its own was removed. Nothing else shows that names without a
+// registrant have the same holder.
 func (r *Context) noteVariantOrigin(old, next *registry.Domain) {
 	switch {
 	case !r.Has(registry.LevelVariantSets):
@@ -53,7 +56,8 @@ func (r *Context) noteVariantOrigin(old, next *registry.Domain) {
 	}
 }
 
-// requireLockNamed keeps staff from passing the lock of a variant through a name that shows no lock.
+// requireLockNamed refuses a change by staff if the variant is locked and the domain that they
+// named is not. Staff would otherwise override a lock that they have not seen.
 func requireLockNamed(named, variant *registry.Domain) error {
 	const lock = registry.StatusServerUpdateProhibited
 	if named.Statuses.Has(lock) || !variant.Statuses.Has(lock) {
@@ -69,7 +73,7 @@ func changesRegistrantOnly(old, next *registry.Domain) bool {
 }
 
 // shareRegistrant gives the variants of a domain the registrant that a registrar or staff has just
-// given it. Each passes the gate, so its own locks and limits hold.
+// given the domain. Each variant passes the gate, so its own locks and limits apply.
 func (r *Context) shareRegistrant(old, next *registry.Domain) {
 	if !changesRegistrantOnly(old, next) || r.isSharingRegistrant || r.party != byRegistrar && r.party != byStaff {
 		return
@@ -79,7 +83,8 @@ func (r *Context) shareRegistrant(old, next *registry.Domain) {
 	for _, variant := range policy.VariantsOfSameHolder(r.tx, old) {
 		variant = r.endRequestsOfHolder(r.WithStoppedTime(variant))
 		changed := *variant
-		changed.Registrant, changed.AuthInfo = next.Registrant, registry.AuthInfo{} // the former holder's code would open the whole set
+		// the former holder's code would give access to all variants
+		changed.Registrant, changed.AuthInfo = next.Registrant, registry.AuthInfo{}
 		if sponsor, found := r.tx.Registrar(next.Sponsor); found && sponsor.House {
 			changed.Contacts = next.Contacts // they have rights on the site
 		}
@@ -93,7 +98,7 @@ func (r *Context) shareRegistrant(old, next *registry.Domain) {
 }
 
 // RequireVariantsUpdatable refuses a registrar's change of registrant that a status of a variant
-// forbids. The registrar cannot lift those of a deleted variant, so they do not count.
+// forbids. The statuses of a deleted variant do not count, because the registrar cannot lift them.
 func (r *Context) RequireVariantsUpdatable(d *registry.Domain) error {
 	for _, variant := range policy.VariantsOfSameHolder(r.tx, d) {
 		if err := r.requireUpdatable(variant.Statuses, false, nil, nil); err != nil && variant.Phase == registry.PhaseNone {

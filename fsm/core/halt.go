@@ -7,12 +7,13 @@ import "fmt"
 type Halt struct {
 	Index  uint64
 	Reason string
-	// Digest is EntryDigest of an entry that every node can skip, "" where that is no way out.
+	// Digest is the fsm.EntryDigest of an entry that all nodes can skip. It is "" if skipping would
+	// not help.
 	Digest string
-	// Stack is where applying it panicked, for the log.
+	// Stack is the stack trace of the panic, for the node's log.
 	Stack []byte
-	// Diverged says that the state itself is wrong, not only this entry: starting again
-	// changes nothing.
+	// Diverged says that the state itself is wrong, not only this entry, so a restart does not
+	// help.
 	Diverged bool
 }
 

@@ -5,9 +5,9 @@ import (
 	"cadastre/store"
 )
 
-// handedOver is the transfer that stands for a change of sponsor by the registry. That costs
-// nothing and adds nothing to the term. Grace periods run on, and give what they refund to whoever
-// paid.
+// handedOver returns the transfer record for a change of sponsor that the registry decides. Such a
+// transfer costs nothing and adds nothing to the term. Grace periods keep running, and their
+// refunds go to the registrar that paid.
 func (r *Context) handedOver(old *registry.Domain, to registry.RegistrarID) *registry.Transfer {
 	return &registry.Transfer{
 		Status: registry.TransferServerApproved, Requester: to, RequestedAt: r.now, Losing: old.Sponsor, ActAt: r.now, ExpiresAt: old.ExpiresAt,
@@ -23,8 +23,9 @@ func (r *Context) notifyTransfer(d *registry.Domain, t *registry.Transfer) {
 	}
 }
 
-// actAs has the writes of a tick caused by whoever began what it finishes, until the returned
-// function is called.
+// actAs makes the history attribute the following writes to cause, until the returned function is
+// called. A tick uses it when it finishes work that somebody else began. A nil cause changes
+// nothing.
 func (r *Context) actAs(cause *store.Cause) (end func()) {
 	own := r.tx.Cause()
 	if cause == nil {
@@ -37,8 +38,8 @@ func (r *Context) actAs(cause *store.Cause) (end func()) {
 	return func() { r.tx.SetCause(own) }
 }
 
-// causeOfSponsor returns who gave the domain to its sponsor, nil if it always was with that
-// registrar or that is long ago.
+// causeOfSponsor returns the cause of the version in which the domain came to its current sponsor.
+// It returns nil if that lies MaxLaterVersions or more versions back.
 func (r *Context) causeOfSponsor(d *registry.Domain) *store.Cause {
 	var cause *store.Cause
 	examined := 0
@@ -56,8 +57,9 @@ func (r *Context) causeOfSponsor(d *registry.Domain) *store.Cause {
 	return cause
 }
 
-// withSuccessor returns the domain as it is once the registrar that asked for it has been replaced
-// by the one to which its objects are moving.
+// withSuccessor checks whether the objects of the registrar that requested the domain's pending
+// transfer are moving to another registrar. If so, it makes that successor the requester. It
+// returns the resulting domain.
 func (r *Context) withSuccessor(d *registry.Domain) *registry.Domain {
 	if d.Transfer.IsPending() && r.Has(registry.LevelRegistrarMove) {
 		if move, found := r.tx.RegistrarMove(d.Transfer.Requester); found && move.Concerns(d.TLD) {
@@ -67,9 +69,9 @@ func (r *Context) withSuccessor(d *registry.Domain) *registry.Domain {
 	return d
 }
 
-// requestInstead puts the successor of a registrar into its request for a domain: the former gets
-// back what it had set aside, the latter pays. If the domain is the successor's, the request is
-// void.
+// requestInstead makes a registrar's successor the requester of a pending transfer. The former
+// requester gets back the amount that was reserved, and the successor pays it. If the successor
+// already sponsors the domain, the transfer is cancelled.
 func (r *Context) requestInstead(move *store.RegistrarMove, d *registry.Domain) *registry.Domain {
 	if d.Sponsor == move.To {
 		return r.FailDomainTransfer(d, registry.TransferServerCancelled, r.now)
@@ -84,7 +86,8 @@ func (r *Context) requestInstead(move *store.RegistrarMove, d *registry.Domain) 
 	return &next
 }
 
-// reserveInstead sets aside for one registrar what another had set aside before.
+// reserveInstead reserves the amount of a released reservation on the account of the registrar to.
+// It returns the new ledger row, or 0 if nothing was released.
 func (r *Context) reserveInstead(released store.LedgerRow, to registry.RegistrarID) uint64 {
 	if released.Number == 0 {
 		return 0

@@ -5,22 +5,23 @@ import (
 	"cadastre/registry"
 )
 
-// Hooks are the only way in which the core calls a subject. Each may be nil. They run in the order of
-// the subjects, up to the first that returns an error or an answer.
+// Hooks are the only way in which the core calls a subject. Each hook may be nil. Hooks run in the
+// order of the subjects, and stop at the first one that returns an error or a non-nil result.
 type Hooks struct {
-	// PolicyChanging may refuse the next policy of a TLD, before the core looks at its currency and
-	// its own names.
+	// PolicyChanging may refuse the next policy of a TLD. It runs before the core checks the
+	// policy's currency and the TLD's own names.
 	PolicyChanging func(ctx *Context, old, next *registry.TLD) error
 	// TLDChanging may refuse a TLD that is about to be written. old is nil for a new one, and next is
 	// nil if staff begin to remove it with its names.
 	TLDChanging func(ctx *Context, old, next *registry.TLD) error
-	// TLDChanged comes after a TLD is written. old is nil for a new one, and next is nil if the
-	// registry no longer runs it: it is removed, or mirrors another registry from now on.
+	// TLDChanged is called after a TLD is written. old is nil for a new one. next is nil if the
+	// registry no longer runs the TLD, because it is removed or mirrors another registry from now
+	// on.
 	TLDChanged func(ctx *Context, old, next *registry.TLD)
 	// RegistrarChanging may refuse an update of a registrar.
 	RegistrarChanging func(ctx *Context, old, next *registry.Registrar) error
-	// RegistrarChanged comes after a registrar is written, and may still refuse. For a new one, the
-	// update has only its first deposit.
+	// RegistrarChanged is called after a registrar is written, and may still refuse. For a new
+	// registrar, update has only the first deposit.
 	RegistrarChanged func(ctx *Context, next *registry.Registrar, update *fsmpb.RegistrarUpdate) error
 	// DomainChanged comes after each write of a domain. old is nil for a new one, and next is nil for
 	// one that is removed.
@@ -30,29 +31,33 @@ type Hooks struct {
 	ContactWritten func(ctx *Context, old, next *registry.Contact)
 	// ContactChanged comes after an update of a contact, unless an import or an erasure made it.
 	ContactChanged func(ctx *Context, old, next *registry.Contact)
-	// ReviewEnded comes after the manual review of the request that d still has.
+	// ReviewEnded is called when a manual review has ended. d still has the reviewed request.
 	ReviewEnded func(ctx *Context, d *registry.Domain, isGranted bool)
-	// OfferEnded comes before the core deletes a holder's offer of her name that has become void.
+	// OfferEnded is called before the core deletes a holder's offer of their name because the offer
+	// has become void.
 	OfferEnded func(ctx *Context, offer *registry.PortalRequest)
-	// Polled comes before a message goes into a registrar's queue. d is set for the events in the life
-	// of a name.
+	// Polled is called before a message goes into a registrar's poll queue. d is set if the message
+	// is about an event in the life of a name.
 	Polled func(ctx *Context, m *registry.PollMessage, d *registry.Domain)
-	// TellHolder comes for what the holder of d should learn whatever the registrars are told: a
-	// deadline for her verification, and a new sponsor.
+	// TellHolder is called for events that the holder of d should learn of, whatever the registrars
+	// are told: a deadline for their verification, and a new sponsor.
 	TellHolder func(ctx *Context, d *registry.Domain, kind string, event registry.NoticeEvent)
-	// Restored comes once after a restore, which may have lost changes that others have seen.
+	// Restored is called once after a restore from a backup, which may have lost changes that
+	// others have seen.
 	Restored func(ctx *Context)
 	// LevelRaised comes as soon as the new feature level holds.
 	LevelRaised func(ctx *Context, formerLevel uint32)
-	// KeepName is asked before time deletes a name or ends its redemption period. It writes nothing, and
-	// returns nil or what the core does instead.
+	// KeepName is called before a tick deletes a name or ends its redemption period. It writes
+	// nothing. It returns nil to let that happen, or a function that the core calls instead.
 	KeepName func(ctx *Context, tld *registry.TLD, d *registry.Domain) func()
-	// ContactOrder is asked whether a contact may give a command for the house registrar. It writes
-	// nothing, and returns nil for no, or what the core calls once the command has succeeded.
+	// ContactOrder decides whether a contact may give a command for the house registrar. It writes
+	// nothing. It returns nil to refuse, or a function that the core calls once the command has
+	// succeeded.
 	ContactOrder func(ctx *Context, house *registry.Registrar, by registry.ContactID, command Command) func(*fsmpb.Result)
 }
 
-// Occasion tells some writes of a domain from the rest.
+// Occasion tells the DomainChanged hook why a domain is written, in the few cases where that
+// matters.
 type Occasion uint8
 
 // The occasions.

@@ -9,24 +9,25 @@ import (
 	"cadastre/store"
 )
 
-// A name server can be known before its TLD is served here, and before the domain above it is
-// registered: as a host outside the TLDs, without addresses. From registry.LevelHostAdoption on it
-// lies below that domain as soon as both are there, belongs to its sponsor and takes addresses (RFC
-// 5732 section 1.1).
+// A host can exist before its TLD is served here, and before the domain above it is registered. It
+// is then an external host without addresses. From registry.LevelHostAdoption on, the domain adopts
+// the host as soon as both the TLD and the domain exist: the host becomes subordinate to the
+// domain, belongs to its sponsor and can have addresses (RFC 5732 section 1.1).
 
 // adoptStep bounds the hosts that one tick looks at.
 const adoptStep = 500
 
-// isExternal reports whether a host counts as one outside the TLDs: it does until it has an
-// address.
+// isExternal reports whether a host is treated as external to the registry's TLDs. A host inside
+// them is treated so until it has an address.
 func (r *Context) isExternal(h *registry.Host) bool {
 	return h.Superordinate == "" || len(h.Addresses) == 0 && r.Has(registry.LevelHostAdoption)
 }
 
-// seekAdoption has the following ticks look for hosts that lie in a TLD by now.
+// seekAdoption makes the following ticks look for external hosts that have come to lie in one of
+// the registry's TLDs.
 func (r *Context) seekAdoption() { r.tx.PutTask(store.TaskHostsAdopt, "", "") }
 
-// continueAdoption looks at further hosts.
+// continueAdoption examines the next batch of hosts for seekAdoption.
 func (r *Context) continueAdoption() {
 	continueWalk(r, store.TaskHostsAdopt, r.Bound(adoptStep), r.allHosts, func(host *registry.Host) bool {
 		if _, isTLD := r.tx.TLD(host.Superordinate); isTLD || host.Superordinate == "" {
@@ -36,7 +37,8 @@ func (r *Context) continueAdoption() {
 	})
 }
 
-// place has a host lie below its domain, or wait for it, if it is in a TLD with host objects.
+// place makes a host subordinate to the domain above it, if the host lies in a TLD with host
+// objects. If that domain is not granted yet, the host waits for it.
 func (r *Context) place(host *registry.Host) {
 	tld, inside := r.tx.TLDOf(host.Name)
 	if !inside || tld.Policy.HostAttributes || r.tx.IsBeingRemoved(tld.Name) {
@@ -73,8 +75,8 @@ func (r *Context) adoptable(tld *registry.TLD, name registry.DomainName) (*regis
 	return host, found && len(host.Addresses) == 0
 }
 
-// adopt gives a host its addresses, its domain and the acting registrar, and leaves it its
-// identifier.
+// adopt returns the new version of a host with its addresses, its superordinate domain, and the
+// acting registrar as sponsor. The host keeps its ROID.
 func (r *Context) adopt(host *registry.Host, superordinate registry.DomainName, addresses []netip.Addr) *registry.Host {
 	next := *host
 	slices.SortFunc(addresses, netip.Addr.Compare)
@@ -89,8 +91,8 @@ func (r *Context) adopt(host *registry.Host, superordinate registry.DomainName, 
 	return &next
 }
 
-// adoptByCreate is the create of a host that was known before its domain: for the domain's sponsor
-// it is a new one.
+// adoptByCreate handles the create of a host that already exists from before its domain did. To the
+// domain's sponsor it looks like the create of a new host.
 func (r *Context) adoptByCreate(c *fsmpb.HostCreate) (*fsmpb.Result, error) {
 	name := registry.DomainName(c.GetName())
 	exists := Refuse(registry.CodeObjectExists, "name", c.GetName(), "there is a host of this name")
@@ -124,9 +126,9 @@ func (r *Context) adoptByCreate(c *fsmpb.HostCreate) (*fsmpb.Result, error) {
 	return result, nil
 }
 
-// requireResolvable reports whether a domain of the TLD can be delegated to the host: to one inside
-// the TLDs only if it has an address. A host that was known before its own TLD goes on serving
-// domains of others.
+// requireResolvable refuses to delegate a domain of the TLD to a host that lies inside the
+// registry's TLDs and has no address. A host that existed before its own TLD may go on serving
+// domains of other TLDs.
 func (r *Context) requireResolvable(tld *registry.TLD, host *registry.Host) error {
 	if !r.Has(registry.LevelHostAdoption) || len(host.Addresses) > 0 {
 		return nil

@@ -6,7 +6,8 @@ import (
 	"cadastre/registry"
 )
 
-// requireHostName refuses a name that no name server can have. An import brings what there was.
+// requireHostName refuses a name that no name server can have. An import is exempt, because it
+// takes over existing names.
 func (r *Context) requireHostName(field string, name registry.DomainName) error {
 	if !r.Has(registry.LevelHostNames) || r.party == ByImport {
 		return nil
@@ -14,8 +15,8 @@ func (r *Context) requireHostName(field string, name registry.DomainName) error 
 	return registry.CheckHostName(field, name)
 }
 
-// requireHostNames judges only the names of name servers that a change brings, so that an object
-// which has a wrong one from before can still be changed.
+// requireHostNames checks only the name server names that a change adds, so that an object that
+// already has an invalid name can still be changed.
 func (r *Context) requireHostNames(c change) error {
 	switch c := c.(type) {
 	case *hostChange:

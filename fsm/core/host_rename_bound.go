@@ -10,11 +10,12 @@ import (
 	"cadastre/store"
 )
 
-// A rename of a host takes all delegations to it along at once, which costs as much as thousands of
-// other commands. While it is applied no node does anything else, so that renames of many hosts at
-// the same time would hold up the registry.
+// Renaming a host rewrites all delegations to it at once, which can cost as much as thousands of
+// other commands. No node does anything else meanwhile, so many renames at the same time would hold
+// up the registry. These constants limit their rate.
 const (
-	// fewRenameUsers are not counted: such a rename costs little more than other commands.
+	// A rename of a host with at most fewRenameUsers domains is not counted, because it costs
+	// little more than other commands.
 	fewRenameUsers = 100
 	// renameWindow is the time in which renames rewrite at most maxRenamedInWindow domains, which
 	// takes a second or two.
@@ -22,14 +23,15 @@ const (
 	maxRenamedInWindow = 5 * maxRenameUsers
 )
 
-// requireRenameCapacity refuses the rename of a host with so many users while others of the kind
-// have just been done, and counts it.
+// requireRenameCapacity counts the rename of a host that the given number of domains use. It
+// refuses the rename if too many domains have been rewritten in the current renameWindow.
 func (r *Context) requireRenameCapacity(host *registry.Host, users int) error {
 	if users <= fewRenameUsers || !r.Has(registry.LevelRenameRules) {
 		return nil
 	}
 	window := r.tx.LeaderNow().Truncate(renameWindow).Unix()
-	note, _ := r.tx.Task(store.TaskHostsRenamed, "") // the window, the count, and a space before each registrar
+	// The note has the form "window/count", followed by the ids of registrars, each after a space.
+	note, _ := r.tx.Task(store.TaskHostsRenamed, "")
 	counts, _, _ := strings.Cut(note, " ")
 	registrars := note[len(counts):]
 	start := int64(0)
@@ -40,7 +42,7 @@ func (r *Context) requireRenameCapacity(host *registry.Host, users int) error {
 	}
 	room := maxRenamedInWindow
 	if slices.Contains(strings.Split(registrars, " "), string(host.Sponsor)) {
-		room -= maxRenameUsers // which is kept for a registrar that has had no turn
+		room -= maxRenameUsers // this room is kept for a registrar that has had no turn
 	} else if r.Has(registry.LevelSharedBounds) {
 		registrars += " " + string(host.Sponsor)
 	}

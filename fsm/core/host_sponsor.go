@@ -5,15 +5,15 @@ import (
 	"cadastre/store"
 )
 
-// From registry.LevelHostsFollow on the hosts below a domain follow it to its sponsor (RFC 5732
-// section 2) in steps: a hosting company may have as many as it likes. The rights to a host are
-// those to the domain above it all the while.
+// From registry.LevelHostsFollow on, the hosts below a domain follow it to its new sponsor (RFC
+// 5732 section 2) in steps, because a hosting company may have any number of them. Meanwhile, the
+// rights to a host are those to the domain above it.
 
 // hostSponsorStep bounds the hosts that one command gives to the sponsor of the domain above them.
 const hostSponsorStep = 100
 
-// passSponsorToHosts gives the hosts below the domain, from the one after the given on, to its
-// sponsor. What is too much for one command the next ticks do.
+// passSponsorToHosts gives the hosts below the domain to its sponsor, beginning with the host that
+// follows after. If there are too many for one command, the next ticks do the rest.
 func (r *Context) passSponsorToHosts(d *registry.Domain, after registry.DomainName) {
 	hosts := listOfNames(func(after registry.DomainName, most int) []registry.DomainName {
 		return r.tx.SubordinateHostsAfter(d.Name, after, most)
@@ -51,7 +51,8 @@ func (r *Context) inheritSponsor(d *registry.Domain, host *registry.Host) *regis
 	return &next
 }
 
-// withInheritedSponsor returns a host that may not have followed its domain yet as it has to be.
+// withInheritedSponsor returns the host with the sponsor of the domain above it. If the host has
+// not followed its domain yet, it is written now.
 func (r *Context) withInheritedSponsor(host *registry.Host) *registry.Host {
 	if host.Superordinate == "" || !r.Has(registry.LevelHostsFollow) {
 		return host

@@ -19,7 +19,8 @@ const (
 	maxLoadedTables = 256
 )
 
-// IDNTableParts returns what loads a compiled table, in the order in which it is sent.
+// IDNTableParts splits a compiled IDN table into the commands that load it, in the order in which
+// they must be sent.
 func IDNTableParts(tag, compiled string) (parts []*fsmpb.IDNTableLoad) {
 	data := []byte(compiled)
 	sum := sha256.Sum256(data)
@@ -62,8 +63,8 @@ func CheckIDNTagFree(tx *store.ReadTx, tag string, sum []byte) error {
 	return nil
 }
 
-// idnTableLoad stores a part. The first replaces an incomplete table, and the last is accepted only if
-// the whole table is sound.
+// idnTableLoad stores one part of an IDN table. The first part replaces an incomplete table with
+// the same tag. The last part is accepted only if the whole table is valid.
 func (r *Context) idnTableLoad(c *fsmpb.IDNTableLoad) (*fsmpb.Result, error) {
 	if err := CheckIDNTagFree(&r.tx.ReadTx, c.GetTag(), c.GetSha256()); err != nil {
 		return nil, err

@@ -50,7 +50,8 @@ var importCommands = map[protoreflect.Name]Row{
 	},
 }
 
-// tldOfImport is none, since an import can reach any TLD. Older levels took the registrar's id for a name.
+// tldOfImport returns no TLD, since an import can reach any TLD. Below
+// registry.LevelStatedSubjects, it treats the command's target, a registrar's id, as a domain name.
 func tldOfImport(tx *store.ReadTx, command Command) registry.DomainName {
 	if tx.FeatureLevel() >= registry.LevelStatedSubjects {
 		return ""

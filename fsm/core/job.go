@@ -8,13 +8,14 @@ import (
 	"cadastre/store"
 )
 
-// Job is one kind of work that ticks do, a bounded step in each.
+// Job is one kind of background work. Each tick does a bounded step of it.
 type Job struct {
 	// Name identifies the job in the output of "cadastre status --json", so it stays once released.
 	Name string
-	// Title tells an operator what the registry is doing. It continues "Still working on".
+	// Title tells an operator what the registry is doing. It completes the sentence "Still working
+	// on ...".
 	Title string
-	// After is the name of the job of the core that a job of a subject follows.
+	// After is for a subject's job. It names the core's job after which this job runs.
 	After string
 	// Since is the feature level from which on the job runs.
 	Since uint32
@@ -23,18 +24,18 @@ type Job struct {
 	Tasks []store.TaskKind
 	// Pending reports whether work remains, for a job whose tasks do not tell.
 	Pending func(*store.ReadTx) bool
-	// Routine is the reason why the job never asks for a tick, and why nobody has to wait for it. It
-	// makes do with the ticks that come every few seconds anyway, and needs no title.
+	// Routine, if set, is the reason why the job never asks for a tick and nobody has to wait for
+	// it. Such a job uses the ticks that come every few seconds anyway, and needs no title.
 	Routine string
 	// changesNoAnswer marks work that no reader of the state can notice.
 	changesNoAnswer bool
-	// PrecedesDue marks pending work that must be done before anything else falls due. Whoever leaves
-	// some calls Context.StopClock.
+	// PrecedesDue marks a job whose pending work must be finished before anything else falls due.
+	// Code that leaves such work pending calls Context.StopClock.
 	PrecedesDue bool
 	// InEveryPart marks a job that runs in each part of a divided tick, and takes its bounds from
 	// Context.Share. Any other job does its whole step in one of the parts.
 	InEveryPart bool
-	// onlyIf, if set, makes the job sit out the ticks for which it reports false.
+	// onlyIf, if set, skips the job in the ticks for which it returns false.
 	onlyIf func(*Tick) bool
 	// Run does one step. It is called whether or not work remains.
 	Run func(*Tick)
@@ -45,10 +46,11 @@ const EveryLevel = registry.MinFeatureLevel
 
 func Tasks(kinds ...store.TaskKind) []store.TaskKind { return kinds }
 
-// Tick is one tick on its way through the jobs.
+// Tick holds the state of one tick while its jobs run.
 type Tick struct {
 	*Context
-	// dueDone counts what had fallen due and was handled, and isDueLeft is set if that was not all.
+	// dueDone counts the due items that this tick has handled. isDueLeft is set if more items are
+	// due.
 	dueDone   int
 	isDueLeft bool
 	// more asks for the next tick at once.
@@ -58,19 +60,20 @@ type Tick struct {
 	err    error
 }
 
-// isAllDueDone is Job.onlyIf for a job that must not overtake what fell due before.
+// isAllDueDone is Job.onlyIf for a job that must not run before all items that are already due.
 func isAllDueDone(t *Tick) bool { return !t.isDueLeft }
 
-// wasNothingDue is Job.onlyIf for a job that writes objects without asking HasVersion: the history
-// keeps one version of an object for each command.
+// wasNothingDue is Job.onlyIf for a job that writes objects without calling HasVersion. The history
+// keeps only one version of an object for each command, so the job must not share a tick with due
+// items.
 func wasNothingDue(t *Tick) bool { return t.dueDone == 0 }
 
-// Step is Job.Run for a job whose steps the ticker spaces out.
+// Step adapts run to Job.Run, for a job whose steps follow at the ticker's normal pace.
 func Step(run func(*Context)) func(*Tick) {
 	return func(t *Tick) { run(t.Context) }
 }
 
-// storeStep is step for a job that has no rules and so lives in the store.
+// storeStep is Step for a job that needs no rules and is therefore implemented in the store.
 func storeStep(run func(*store.Tx)) func(*Tick) {
 	return func(t *Tick) { run(t.tx) }
 }
@@ -123,8 +126,8 @@ func (rules *Rules) runningJobs(tx *store.ReadTx) []*Job {
 // less than its entry does.
 const MaxTickParts = 16
 
-// Share returns how much of a step's bound falls to this part of the tick. It lowers none below 2,
-// with which every job still makes progress.
+// Share returns the share of a step's bound that this part of the tick may use. It never lowers a
+// bound below 2, with which every job still makes progress.
 func (r *Context) Share(bound int) int { return max(min(bound, 2), bound/max(1, r.parts)) }
 
 // runJobs gives the jobs of one part of a tick their turn, and reports whether the next tick should
@@ -148,8 +151,8 @@ func (r *Context) runJobs(part, parts int) (more bool, err error) {
 	return t.more, t.err
 }
 
-// part returns the part of a tick in which the job runs. It follows from the name, so that a new row
-// in the table moves no other job, and old entries replay alike.
+// part returns the part of a tick in which the job runs. It depends only on the job's name, so that
+// adding a job moves no other job, and old entries replay the same way.
 func (j *Job) part(parts int) int { return int(crc32.ChecksumIEEE([]byte(j.Name)) % uint32(parts)) }
 
 func (j *Job) hasWork(tx *store.ReadTx) bool {
@@ -187,8 +190,8 @@ func (rules *Rules) HasWork(tx *store.ReadTx) bool {
 	return slices.ContainsFunc(rules.runningJobs(tx), func(j *Job) bool { return j.hasWork(tx) })
 }
 
-// IsSettled reports whether ticks have nothing left to do that changes an answer. Compressing the
-// history, which can take hours, changes none.
+// IsSettled reports whether ticks have no work left that a reader of the state could notice.
+// Compressing the history, which can take hours, is not such work.
 func (rules *Rules) IsSettled(tx *store.ReadTx) bool {
 	return !slices.ContainsFunc(rules.runningJobs(tx), func(j *Job) bool { return !j.changesNoAnswer && j.hasWork(tx) })
 }

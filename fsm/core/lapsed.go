@@ -28,8 +28,9 @@ func deletionBar(tx *store.ReadTx, d *registry.Domain) registry.Status {
 	return FirstOf(d.Statuses, registry.StatusPendingDelete)
 }
 
-// MissedDeadline returns by when a name had to be renewed that expiry has deleted. It is zero for any
-// other name. An import does not say why a name was deleted. Where renewals restore, one counts that
+// MissedDeadline returns the time by which a name had to be renewed, if the name was deleted
+// because it expired. It returns zero for any other name. An import does not say why a name was
+// deleted. So in a TLD where a renewal restores, an imported name counts as deleted by expiry if it
 // had expired when it arrived.
 func MissedDeadline(tx *store.ReadTx, d *registry.Domain) time.Time {
 	before, deletion := lastDeletion(tx, d)
@@ -54,8 +55,9 @@ func MissedDeadline(tx *store.ReadTx, d *registry.Domain) time.Time {
 	return end
 }
 
-// MaxWaitingVersions covers over 15 years in which a deleted name waits for the bank's statements.
-// Each look at it adds a version.
+// MaxWaitingVersions is how many versions back the deletion of a name is looked for. A deleted name
+// can wait for the bank's statements, and each check of it adds a version. The limit covers over 15
+// years of such waiting.
 const MaxWaitingVersions = 1000
 
 // maxVersionsSinceDeletion returns how far back the deletion of a name is looked for.
@@ -66,8 +68,9 @@ func maxVersionsSinceDeletion(tx *store.ReadTx) int {
 	return MaxWaitingVersions
 }
 
-// lastDeletion returns the version since which a name is deleted, and the name as it was before. That is
-// nil if it arrived deleted, or lies more than maxVersionsSinceDeletion back.
+// lastDeletion returns the name as it was before its deletion, and the first version in which it is
+// deleted. before is nil if the name was imported as deleted, or if the deletion lies more than
+// maxVersionsSinceDeletion versions back.
 func lastDeletion(tx *store.ReadTx, d *registry.Domain) (before *registry.Domain, deletion *store.Version) {
 	seen := 0
 	limit := maxVersionsSinceDeletion(tx)

@@ -44,7 +44,7 @@ func (r *Context) launchApplicationCreate(c *fsmpb.LaunchApplicationCreate) (*fs
 		ID: string(id), Phase: phase.Phase, Status: policy.FirstStatus(len(c.GetCodes())), StatusAt: r.now, Domain: *o.domain, PeriodYears: o.years,
 		Action:      registry.Action{CLTRID: r.clTRID, Term: at.Term, Index: at.Index, InEntry: at.InEntry},
 		ReservedRow: r.reserve(o.tld, o.domain, o.years, o.price, nil),
-		// Written down only where an allocation looks at it.
+		// Stored only at the levels at which an allocation reads it.
 		OpensReserved: r.Has(registry.LevelApplicationLinks) && o.token != nil && o.token.UnlocksReserved,
 	}
 	a.Domain.ExpiresAt = time.Time{} // the years begin when the name is allocated
@@ -64,8 +64,8 @@ func (r *Context) launchApplicationCreate(c *fsmpb.LaunchApplicationCreate) (*fs
 	return result, nil
 }
 
-// launchApplicationUpdate changes what an application that is not decided asks for (RFC 8334
-// section 3.4). Statuses come with the domain.
+// launchApplicationUpdate changes an application that is not decided yet (RFC 8334 section 3.4).
+// Statuses cannot be set until the domain is allocated.
 func (r *Context) launchApplicationUpdate(c *fsmpb.LaunchApplicationUpdate) (*fsmpb.Result, error) {
 	change := c.GetChange()
 	a, err := r.ownApplication(c.GetApplicationId(), c.GetLaunchPhase(), change.GetName())
@@ -104,9 +104,9 @@ func (r *Context) launchApplicationUpdate(c *fsmpb.LaunchApplicationUpdate) (*fs
 	return r.accounted(OK(), tld, r.balance(tld)), nil
 }
 
-// launchApplicationDecide moves an application on for an operator and tells the applicant
-// (RFC 8334 sections 2.4 and 2.5). Allocated, it becomes a domain and is paid for; invalid
-// or rejected, the price is given back.
+// launchApplicationDecide sets the status of an application on an operator's decision, and tells
+// the applicant (RFC 8334 sections 2.4 and 2.5). An allocated application becomes a domain and is
+// paid for. For an invalid or rejected application, the reserved price is given back.
 func (r *Context) launchApplicationDecide(c *fsmpb.LaunchApplicationDecide) (*fsmpb.Result, error) {
 	a, found := r.tx.Application(c.GetApplicationId())
 	if !found {
@@ -136,7 +136,8 @@ func (r *Context) launchApplicationDecide(c *fsmpb.LaunchApplicationDecide) (*fs
 	return result, nil
 }
 
-// allocate makes the domain that the application is for. What it names may have gone since.
+// allocate creates the domain that the application is for. It checks the objects that the
+// application names again, because they may have been deleted since.
 func (r *Context) allocate(a *registry.Application) error {
 	domain := a.Domain
 	if r.tx.HasDomain(domain.Name) {
@@ -175,7 +176,8 @@ func (r *Context) allocate(a *registry.Application) error {
 	return nil
 }
 
-// requireStillFree says whether the name can be had by the rules that hold now, not when it was applied for.
+// requireStillFree refuses a name that is not available under the current rules, whatever the rules
+// were when it was applied for.
 func (r *Context) requireStillFree(tld *registry.TLD, a *registry.Application, domain *registry.Domain) error {
 	if !r.Has(registry.LevelApplicationLinks) {
 		return r.requireNoOtherVariant(tld, domain)

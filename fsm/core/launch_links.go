@@ -9,14 +9,16 @@ import (
 	"cadastre/registry"
 )
 
-// An application holds nothing of what it names: contacts, hosts and organisations can be deleted
-// meanwhile, and be made anew, also by somebody else. From registry.LevelApplicationLinks on it keeps
-// which objects were meant. It is not bound to their versions, since the applicant may change the
-// application itself at any time.
+// An application does not protect the objects that it names. Contacts, hosts and organisations can
+// be deleted meanwhile and created again, even by somebody else. From
+// registry.LevelApplicationLinks on, an application therefore stores the ROIDs of the objects that
+// were meant. It is not bound to their versions, since the applicant may change the application
+// itself at any time.
 
-// linksOf returns the objects that the wish of an application names by now. Those in the input, a
-// command of the applicant, are the ones that have the names today; the others stay what they were.
-// So does the registration above a name server, until the server is removed.
+// linksOf returns the links to store for wish, the domain that an application asks for. An object
+// that input, the applicant's command, names is linked as it exists now. The other links keep
+// pointing to the objects that they meant before. So does the link to the domain above a name
+// server, until that server is removed from the application.
 func (r *Context) linksOf(a *registry.Application, wish *registry.Domain, input proto.Message) (links []registry.ObjectLink) {
 	if !r.Has(registry.LevelApplicationLinks) {
 		return nil
@@ -53,7 +55,7 @@ func (r *Context) objectsOfWish(wish *registry.Domain) []registry.Binding {
 	})
 }
 
-// knownLink returns what an application has kept of the object with the name of the link.
+// knownLink returns the application's stored link with the same kind and name as link.
 func knownLink(a *registry.Application, link registry.ObjectLink) (registry.ObjectLink, bool) {
 	for _, known := range a.Links {
 		if known.Kind == link.Kind && known.ID == link.ID {
@@ -63,8 +65,9 @@ func knownLink(a *registry.Application, link registry.ObjectLink) (registry.Obje
 	return registry.ObjectLink{}, false
 }
 
-// isSameObject reports whether the object that has the name of the link today is the one that the
-// application names. Of an application from below registry.LevelApplicationLinks only the time can tell.
+// isSameObject reports whether the object that currently has the link's name is the object that the
+// application meant. An application from below registry.LevelApplicationLinks has no stored links,
+// so the object's creation time decides.
 func (r *Context) isSameObject(a *registry.Application, link registry.ObjectLink) bool {
 	p, found := provenanceOf(&r.tx.ReadTx, link)
 	if !found || !r.Has(registry.LevelApplicationLinks) {
@@ -76,9 +79,9 @@ func (r *Context) isSameObject(a *registry.Application, link registry.ObjectLink
 	return link.Kind == registry.KindDomain || !p.CreatedAt.After(a.Domain.CreatedAt) || !p.CreatedAt.After(a.Domain.UpdatedAt)
 }
 
-// requireLinksOf refuses an allocation if an object that the application names is gone or is another
-// one, or if the applicant could not ask for the same today. Else the delegation might point to a
-// name that somebody registers next (RFC 9874).
+// requireLinksOf refuses an allocation if an object that the application names has been deleted or
+// replaced, or if the applicant could not make the same request now. Otherwise the delegation might
+// point to a name that somebody else registers next (RFC 9874).
 func (r *Context) requireLinksOf(tld *registry.TLD, a *registry.Application, d *registry.Domain) error {
 	if !r.Has(registry.LevelBindings) {
 		return r.requireLinksAtLevel6(tld, a, d)

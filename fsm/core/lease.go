@@ -5,7 +5,8 @@ import (
 	"cadastre/registry"
 )
 
-// RequireLease refuses what a node reports after another has taken over its job.
+// RequireLease refuses a node's report about a job if the node no longer holds the job's lease,
+// because another node has taken over.
 func (r *Context) RequireLease(c *fsmpb.OutboxLease) error {
 	if lease := r.tx.OutboxLease(c.GetJob()); lease.Attempt == 0 || lease.Node != c.GetNode() || lease.Attempt != c.GetAttempt() {
 		return Refuse(registry.CodeStatusProhibits, "node", c.GetNode(), "another node has taken over sending")

@@ -13,8 +13,8 @@ import (
 // begins. Logs of that level are still replayed, and a cluster stays there until its operators
 // raise the level.
 
-// returnHosts has the hosts of a domain come back that its registrar left behind when the
-// domain was purged, below registry.LevelHostReturnByOrder.
+// returnHosts schedules the return of the hosts that were moved away when the name was purged, if
+// they belong to the domain's new sponsor. It is used below registry.LevelHostReturnByOrder.
 func (r *Context) returnHosts(d *registry.Domain) {
 	for _, name := range r.tx.MovedHosts(d.Name) {
 		if host, found := r.tx.Host(name); found && host.Sponsor == d.Sponsor {
@@ -99,8 +99,9 @@ func (r *Context) repairPrices(d *registry.Domain) {
 	r.putDomain(d, &next)
 }
 
-// agreedBefore finds what a premium name cost when it was registered; nothing for one that was
-// imported free of charge or is no longer on the list, which costs what others do.
+// agreedBefore works out the prices of a premium name at the time when it was registered. It
+// returns zero prices for a name that was imported free of charge or is no longer on the premium
+// list. Such a name costs the usual prices.
 func (r *Context) agreedBefore(d *registry.Domain) registry.AgreedPrices {
 	tld, found := r.tx.TLD(d.TLD)
 	if !found {
@@ -136,20 +137,22 @@ func (r *Context) paidAtFirst(d *registry.Domain) *store.LedgerRow {
 	return paid
 }
 
-// repairZones has what programs before registry.LevelGlueOfOtherTLDs published wrongly recomputed:
-// addresses of hosts below domains that are not delegated, those that only names of other TLDs
-// need, and those of TLDs' own servers in other zones.
+// repairZones schedules the republication of the records that programs before
+// registry.LevelGlueOfOtherTLDs published wrongly. These are the addresses of hosts below domains
+// that are not delegated, the addresses that only names of other TLDs need, and the addresses of
+// TLDs' own servers in other zones.
 func (r *Context) repairZones() {
 	r.tx.PutTask(store.TaskHostsPublish, "", "")
 	for _, tld := range r.tx.TLDs() {
 		r.markApexDirty(tld)
-		if tld.Policy.HostAttributes { // there are no hosts to be found
+		if tld.Policy.HostAttributes { // such a TLD has no host objects to walk over
 			r.tx.PutTask(store.TaskRepublish, string(tld.Name), "")
 		}
 	}
 }
 
-// markGlueAtLevel4 has a name server's addresses published only in the zone that names it.
+// markGlueAtLevel4 marks a name server's addresses for publication only if the server lies in the
+// TLD of the domain that uses it.
 func (r *Context) markGlueAtLevel4(tld, server registry.DomainName) {
 	if server.IsBelow(tld) {
 		r.MarkDirty(tld, server)
@@ -160,7 +163,7 @@ func (r *Context) markGlueAtLevel4(tld, server registry.DomainName) {
 // second a million take seven minutes.
 const hostsStep = 500
 
-// republishHosts has the addresses of further hosts published again.
+// republishHosts marks the addresses of the next batch of hosts for publication.
 func (r *Context) republishHosts() {
 	continueWalk(r, store.TaskHostsPublish, hostsStep, r.allHosts, func(host *registry.Host) bool {
 		if len(host.Addresses) > 0 {
