@@ -31,7 +31,8 @@ func allocationTokenRoutes() []route {
 	}
 }
 
-// eachAllocationToken calls fn for the tokens whose hashes sort after some bytes, in that order, until it returns false.
+// eachAllocationToken calls fn for each token whose hash sorts after the given bytes, in the order
+// of the hashes, until fn returns false.
 func (c *call) eachAllocationToken(after []byte, fn func(*clusterpb.AllocationToken) bool) error {
 	stream, err := c.admin().AllocationTokens(c.ctx, &clusterpb.AllocationTokensRequest{After: after})
 	if err != nil {
@@ -68,7 +69,7 @@ type createAllocationTokenInput struct {
 	Reason          string               `json:"reason,omitempty"`
 }
 
-// NewAllocationToken is the only answer that has the token itself.
+// NewAllocationToken is the answer to creating a token. No other answer contains the token itself.
 type NewAllocationToken struct {
 	Outcome
 	ID    string `json:"id"`
@@ -100,7 +101,7 @@ type revokeAllocationTokenInput struct {
 
 func revokeAllocationToken(c *call, in *revokeAllocationTokenInput) (*Outcome, error) {
 	revoke := &fsmpb.AllocationTokenRevoke{}
-	beginning, _ := hex.DecodeString(in.ID) // it has matched its pattern
+	beginning, _ := hex.DecodeString(in.ID) // The id is valid hex, since it has matched its pattern.
 	err := c.eachAllocationToken(beginning, func(t *clusterpb.AllocationToken) bool {
 		if policy.TokenID(t.GetTokenSha256()) == in.ID {
 			revoke.TokenSha256 = t.GetTokenSha256()

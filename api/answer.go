@@ -17,10 +17,11 @@ import (
 
 const jsonType = "application/json"
 
-// File is an answer that is not JSON. Its route names its type.
+// File is an answer that is not JSON. Its route gives the content type.
 type File struct {
 	Name string
-	// Write writes the content. Until its first byte it can still fail with a proper error.
+	// Write writes the content. If it fails before the first byte, the client still gets a proper
+	// error response.
 	Write func(io.Writer) error
 }
 
@@ -59,10 +60,10 @@ func (c *call) answer(output any) error {
 func writeJSON(w http.ResponseWriter, status int, contentType string, content []byte) {
 	w.Header().Set("Content-Type", contentType)
 	w.WriteHeader(status)
-	_, _ = fmt.Fprintf(w, "%s\n", content) // nobody is left to tell
+	_, _ = fmt.Fprintf(w, "%s\n", content) // If the write fails, there is no client left to tell.
 }
 
-// fillLists makes nil slices and maps empty ones, so that no answer has null for a list.
+// fillLists replaces nil slices and maps with empty ones, so that no answer has null for a list.
 func fillLists(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Pointer:

@@ -65,8 +65,8 @@ type decisionInput struct {
 	Reason string `json:"reason,omitempty" example:"checked by phone"`
 }
 
-// decideProposal returns the function of a route. A proposal about nodes or keys is made by a call,
-// and is left to the command line and the console.
+// decideProposal returns the handler that approves or refuses a proposal. Proposals about nodes or
+// keys are made by an admin call. The handler leaves them to the command line and the console.
 func decideProposal(approves bool) func(*call, *decisionInput) (*Outcome, error) {
 	return func(c *call, in *decisionInput) (*Outcome, error) {
 		err := c.readVisible(func(v *visible.View) error {
@@ -81,7 +81,7 @@ func decideProposal(approves bool) func(*call, *decisionInput) (*Outcome, error)
 		if _, err := c.admin().DecideProposal(c.ctx, &clusterpb.DecideProposalRequest{Number: in.Number, Approve: approves, Reason: in.Reason}); err != nil {
 			return nil, err
 		}
-		result, err := c.firstResult() // the call has waited for this node to apply it
+		result, err := c.firstResult() // DecideProposal has waited until this node applied the command.
 		if err != nil {
 			return nil, err
 		}

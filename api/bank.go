@@ -59,6 +59,7 @@ type BankStatementPlan struct {
 	Notes []string `json:"notes" doc:"What was checked, and what was left out."`
 }
 
+// plan reads the statement in the request, and works out what importing it would book.
 func (in *bankStatementInput) plan(c *call) (file *bankfile.File, plan *invoice.ImportPlan, err error) {
 	content, err := base64.StdEncoding.DecodeString(in.File)
 	if err != nil {
@@ -235,7 +236,8 @@ func getRevenue(c *call, in *revenueInput) (*ledger.RevenueReport, error) {
 	return askBilling[ledger.RevenueReport](c, invoice.WhatRevenue, in.Month)
 }
 
-// askBilling returns an answer about a month that may take long to work out.
+// askBilling sends a Billing request about a month to the admin service, and decodes the JSON
+// answer. The answer may take long to compute.
 func askBilling[T any](c *call, what, month string) (*T, error) {
 	stream, err := c.admin().Billing(c.ctx, &clusterpb.BillingRequest{What: what, Month: month})
 	if err != nil {

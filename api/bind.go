@@ -23,7 +23,7 @@ import (
 	"cadastre/registry"
 )
 
-// maxDepth is deeper than any input is nested.
+// maxDepth bounds the nesting of a body. No input type is nested that deeply.
 const maxDepth = 16
 
 // readBody returns the request's JSON object, which is empty if there is no body.
@@ -35,7 +35,8 @@ func (c *call) readBody() (map[string]any, error) {
 	if err != nil {
 		return nil, invalid("", fmt.Sprintf("the body did not arrive within %s", bodyTimeout))
 	}
-	_ = http.NewResponseController(c.w.ResponseWriter).SetReadDeadline(time.Time{}) // fails only if the connection has
+	// This fails only if the connection has failed.
+	_ = http.NewResponseController(c.w.ResponseWriter).SetReadDeadline(time.Time{})
 	if len(content) == 0 {
 		return map[string]any{}, nil
 	}
@@ -45,8 +46,8 @@ func (c *call) readBody() (map[string]any, error) {
 	return parseObject(content)
 }
 
-// parseObject is stricter than encoding/json: it refuses a member that is given twice, and bytes
-// that are not UTF-8.
+// parseObject parses a JSON object. It is stricter than encoding/json: it refuses a member that is
+// given twice, and bytes that are not UTF-8.
 func parseObject(content []byte) (map[string]any, error) {
 	if !utf8.Valid(content) || !json.Valid(content) {
 		return nil, invalid("", "the body is not valid JSON in UTF-8")
@@ -61,7 +62,7 @@ func parseObject(content []byte) (map[string]any, error) {
 	return object, err
 }
 
-// parseValue reads from valid JSON.
+// parseValue reads the next value from a decoder whose input is known to be valid JSON.
 func parseValue(decoder *json.Decoder, depth int) (any, error) {
 	token, err := decoder.Token()
 	opening, isNested := token.(json.Delim)
@@ -113,7 +114,7 @@ func bindRequest(r *http.Request, body map[string]any, input reflect.Value) erro
 // parameter holds the values that a path or a query has for one name.
 type parameter []string
 
-// as returns the value as JSON would have it for the type.
+// as converts the parameter to the value that a JSON body would have for a field of type t.
 func (p parameter) as(t reflect.Type, name string) (any, error) {
 	switch {
 	case t.Kind() == reflect.Slice:
@@ -131,6 +132,8 @@ func (p parameter) as(t reflect.Type, name string) (any, error) {
 	}
 }
 
+// bindMembers stores the given values in the struct's members of one place (path, query or body).
+// It refuses unknown members and missing required ones. prefix precedes the member names in errors.
 func bindMembers(given map[string]any, into reflect.Value, place, prefix string) error {
 	members := membersIn(into.Type(), place)
 	known := converted(members, func(m member) string { return m.name })
@@ -155,7 +158,8 @@ func bindMembers(given map[string]any, into reflect.Value, place, prefix string)
 	return nil
 }
 
-// bind checks a value and stores it. Errors do not quote it, since it may be a secret.
+// bind checks a value against the rules and stores it in into. Errors do not quote the value, since
+// it may be a secret.
 func bind(value any, into reflect.Value, r rules, name string) (err error) {
 	if into.Kind() == reflect.Pointer {
 		into.Set(reflect.New(into.Type().Elem()))
@@ -197,7 +201,8 @@ func bind(value any, into reflect.Value, r rules, name string) (err error) {
 	}
 }
 
-// bindList leaves a slice that is not nil, so that an empty list differs from none.
+// bindList checks a list and stores it. The stored slice is never nil, so that an empty list
+// differs from a list that was left out.
 func bindList(value any, into reflect.Value, r rules, name string) error {
 	items, isList := value.([]any)
 	switch limit := cmp.Or(r.limit, defaultMaxItems); {

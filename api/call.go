@@ -23,19 +23,23 @@ type call struct {
 	r      *http.Request
 	ctx    context.Context
 
-	// person is the caller with the present roles, and token nil if a certificate proves who it is.
+	// person is the caller, with their current roles. token (below) is nil if the caller was
+	// identified by a certificate.
 	person *registry.Person
-	// ordersFor is the registrar for which the caller gives orders: its own, or the house registrar.
+	// ordersFor is the registrar on whose behalf the caller gives orders (EPP commands): the
+	// caller's own registrar or, for staff, the house registrar.
 	ordersFor registry.RegistrarID
 	token     *registry.APIToken
 
-	// requestID is that of a write's first command, and seen the version on which it builds.
+	// requestID is the id of a write's first command. seen is the version of the object on which
+	// the write is based.
 	requestID *fsmpb.RequestID
 	seen      *fsmpb.Seen
-	// isUrgent, if set before the first use of admin, has a second person confirm afterwards.
+	// isUrgent makes the change take effect at once, with a second person confirming it afterwards.
+	// It must be set before the first call of c.admin.
 	isUrgent bool
 	client   clusterpb.AdminClient
-	// version is that of the object that a read shows.
+	// version is the version of the object that a read shows. It goes into the ETag.
 	version *fsmpb.Seen
 }
 
@@ -81,8 +85,8 @@ func (c *call) serve() (err error) {
 	return c.answer(output)
 }
 
-// read answers a request that changes nothing. It fails if the caller loses a right before it has
-// answered, or during a download.
+// read answers a request that changes nothing. It fails if the caller loses a right before the
+// answer is written, or during a download.
 func (c *call) read(input any) error {
 	admitted := *c
 	return recheck.Run(c.ctx, admitted.reauthenticate, func(ctx context.Context) error {
@@ -110,7 +114,7 @@ func (c *call) reauthenticate() (err error) {
 
 func (c *call) isStaff() bool { return c.person.Registrar == "" }
 
-// view reads the node's state. It must not be called within itself, and neither must admin.
+// view calls read with the node's state. read must call neither view nor the admin service.
 func (c *call) view(read func(tx *store.ReadTx) error) error { return c.server.cfg.State.View(read) }
 
 // visibleIn returns the state as the caller may see it.
@@ -138,13 +142,14 @@ func (c *call) admin() clusterpb.AdminClient {
 	return c.client
 }
 
-// admit refuses a caller who may not make the admin call. A route that reads the state itself, to
-// read only one page of it, asks this first.
+// admit refuses a caller who may not make the given admin call. A route that reads the state
+// directly, in order to read only one page, calls admit first.
 func (c *call) admit(method string, request any) error {
 	return c.server.cfg.Cluster.Admit(c.ctx, c.adminCaller(), method, request)
 }
 
-// clTRID shows in the history that a change came through the API, and with which token.
+// clTRID returns the client transaction id for the caller's commands. It shows in the history that
+// a change came through the API, and with which token.
 func (c *call) clTRID() string {
 	if c.token == nil {
 		return "api"
@@ -152,7 +157,7 @@ func (c *call) clTRID() string {
 	return registry.APITokenTransaction + c.token.ID()
 }
 
-// execute has the command done in the caller's name.
+// execute has the admin service carry out a command in the caller's name.
 func (c *call) execute(reason string, command *fsmpb.Command) (*Outcome, error) {
 	command.Reason, command.Cltrid = reason, c.clTRID()
 	response, err := c.admin().Execute(c.ctx, &clusterpb.ExecuteRequest{Command: command})

@@ -36,9 +36,9 @@ func getCaller(c *call, _ *struct{}) (*Caller, error) {
 	return out, nil
 }
 
-// authenticate finds out who calls. It looks at a state that has all that was acknowledged anywhere,
-// so that a revocation holds at once on every node. Strangers cost the leader nothing beyond their
-// rate.
+// authenticate finds out who the caller is. It first waits until the node's state has all that was
+// acknowledged anywhere, so that a revocation takes effect at once on every node. That wait
+// involves the leader, so callers without valid credentials are rate-limited before it.
 func (c *call) authenticate() error {
 	if c.identify() != nil {
 		if err := c.server.limits.admitStranger(c.r); err != nil {
@@ -55,7 +55,8 @@ func (c *call) authenticate() error {
 	return c.identify()
 }
 
-// identify takes the token if there is one, and otherwise the certificate.
+// identify sets c.person from the bearer token if the request has one, and otherwise from the
+// client certificate.
 func (c *call) identify() error {
 	var holder *fsmpb.SessionOpen
 	header := c.r.Header.Get("Authorization")

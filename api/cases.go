@@ -38,7 +38,8 @@ type casePath struct {
 	ID string `path:"id" example:"A-2027-1"`
 }
 
-// reasoned is the part of an input by which staff say why they change what is a registrar's.
+// reasoned is the part of an input in which staff give their reason for changing something that
+// belongs to a registrar.
 type reasoned struct {
 	Reason string `json:"reason" example:"phishing" doc:"The history keeps it, and registrars see it unless it is about a secret case."`
 }
@@ -66,7 +67,8 @@ func listCases(c *call, in *listCasesInput) (*Page[jsondoc.Case], error) {
 }
 
 func getCase(c *call, in *casePath) (*jsondoc.Case, error) {
-	// The version is read first: with a change in between, If-Match fails rather than passes.
+	// The version is read before the case, so that a change in between makes If-Match fail rather
+	// than pass.
 	if err := c.view(func(tx *store.ReadTx) error { c.version = versionOf(tx, store.CaseROID(in.ID)); return nil }); err != nil {
 		return nil, err
 	}
@@ -144,7 +146,8 @@ type addCaseNamesInput struct {
 }
 
 func addCaseNames(c *call, in *addCaseNamesInput) (*Outcome, error) {
-	if _, err := c.admin().CaseNames(c.ctx, &clusterpb.CaseNamesRequest{Id: in.ID, After: "~"}); err != nil { // asks only whether there is such a case
+	// This call only checks that the case exists: no name sorts after "~".
+	if _, err := c.admin().CaseNames(c.ctx, &clusterpb.CaseNamesRequest{Id: in.ID, After: "~"}); err != nil {
 		return nil, err
 	}
 	c.isUrgent = in.Urgent

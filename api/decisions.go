@@ -6,7 +6,7 @@ import (
 	"cadastre/registry"
 )
 
-// decisionRoutes are what staff do to a domain over its registrar's head.
+// decisionRoutes are the routes with which staff act on a domain without its registrar.
 func decisionRoutes() []route {
 	const kind = registry.KindDomain
 	return []route{
@@ -21,7 +21,8 @@ func decisionRoutes() []route {
 	}
 }
 
-// decision is the part of an input that says why staff decide so.
+// decision is the part of an input that gives the reason for a decision of staff, and the case that
+// it belongs to.
 type decision struct {
 	CaseID string `json:"case_id,omitempty" doc:"The id of the open case that this belongs to."`
 	reasoned

@@ -13,8 +13,9 @@ import (
 )
 
 // An ETag has two parts: one for the version of the object, and one for the content of the answer.
-// The content also changes with what is derived, such as a grace period or a balance. A cache has
-// to notice that, and If-Match must not fail for it.
+// The content also changes with derived data, such as a grace period or a balance. A cache has to
+// notice such a change, but If-Match must not fail because of it, so If-Match compares only the
+// first part.
 
 func entityTag(version *fsmpb.Seen, content []byte) string {
 	sum := sha256.Sum256(content)
@@ -56,7 +57,8 @@ func (c *call) checkIfMatch() error {
 	return c.view(func(tx *store.ReadTx) error {
 		tags := entityTags(c.r, "If-Match")
 		roid := c.subjectROID(tx)
-		if slices.Contains(tags, "*") { // every route with a subject needs it to exist
+		// "*" asks only that the object exists, which every route with a subject requires anyway.
+		if slices.Contains(tags, "*") {
 			return nil
 		}
 		c.seen = versionOf(tx, roid)
@@ -71,10 +73,10 @@ func errChanged() error {
 	return &Problem{Status: http.StatusPreconditionFailed, Code: "changed", Field: "If-Match", Detail: "the object is not as you have read it; read it again"}
 }
 
-// subjectROID returns the object in the path, "" if there is none.
+// subjectROID returns the ROID of the object in the path, or "" if there is no such object.
 func (c *call) subjectROID(tx *store.ReadTx) registry.ROID {
 	id := c.r.PathValue("id")
-	name, _ := registry.ParseTypedName(c.r.PathValue("name")) // it was checked, if the path has one
+	name, _ := registry.ParseTypedName(c.r.PathValue("name")) // If the path has a name, it was checked already.
 	switch c.route.subject {
 	case registry.KindDomain:
 		if d, found := tx.Domain(name); found {

@@ -62,7 +62,8 @@ func listEvents(c *call, in *listEventsInput) (*EventFeed, error) {
 	return out, nil
 }
 
-// goneOr gives the refusal of a cursor that was good once its own status.
+// goneOr turns the refusal of a cursor that was once valid into a problem with status 410. It
+// returns other errors unchanged.
 func goneOr(err error) error {
 	refused, _ := errors.AsType[*registry.Error](err)
 	if code := events.Gone(err); code != "" {

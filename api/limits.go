@@ -15,12 +15,13 @@ import (
 )
 
 const (
-	// DefaultRequestsPerSecond is the lasting rate of one person at one node.
+	// DefaultRequestsPerSecond is the sustained rate of requests that one person may make at one
+	// node.
 	DefaultRequestsPerSecond = 100
 	// burstSeconds is how many seconds' worth of requests may come at once after a rest.
 	burstSeconds = 10
-	// maxRequests bounds the requests under way, and with them the bodies in memory.
-	// maxRequestsOfParty is the share of one registrar, or of one member of staff.
+	// maxRequests bounds the requests in progress, and with them the bodies in memory.
+	// maxRequestsOfParty bounds those of one party, which is one registrar or one member of staff.
 	maxRequests, maxRequestsOfParty = 512, 32
 	// strangersPerSecond and strangersAtOnce bound the requests from one address without credentials.
 	strangersPerSecond, strangersAtOnce = 10, 200
@@ -34,7 +35,8 @@ const (
 	requestTimeout = 2 * time.Minute
 )
 
-// limits keeps one caller from using up a node. Its maps have an entry for each person at most.
+// limits keeps one caller from using up a node's capacity. Its maps have at most one entry for each
+// person.
 type limits struct {
 	perSecond int
 	strangers *prefixlimit.Limiter
@@ -52,6 +54,7 @@ func newLimits(perSecond int) *limits {
 	}
 }
 
+// admitStranger applies the rate limit for an address whose request has no valid credentials.
 func (l *limits) admitStranger(r *http.Request) error {
 	if isAllowed, _ := l.strangers.Allow(webserver.ClientAddr(r.RemoteAddr), 1, time.Now()); !isAllowed {
 		return tooMany(fmt.Sprintf("an address may make %d requests a second without valid credentials", strangersPerSecond))
@@ -59,7 +62,7 @@ func (l *limits) admitStranger(r *http.Request) error {
 	return nil
 }
 
-// enter counts a request of the person in, until leave is called.
+// enter checks the person's limits, and counts a request as in progress until leave is called.
 func (l *limits) enter(p *registry.Person) (leave func(), err error) {
 	person := string(p.Registrar) + "/" + p.Name
 	party := cmp.Or(string(p.Registrar), person)
@@ -71,7 +74,8 @@ func (l *limits) enter(p *registry.Person) (leave func(), err error) {
 	switch {
 	case l.running[party] >= maxRequestsOfParty:
 		return nil, tooMany(fmt.Sprintf("you may have %d requests under way at one node", maxRequestsOfParty))
-	case l.total >= maxRequests && p.Registrar != "": // registrars do not keep staff out
+	case l.total >= maxRequests && p.Registrar != "":
+		// Staff are exempt from this limit, so that registrars cannot keep them out.
 		return nil, refuse(registry.CodeOverloaded, "", "", "this node is answering too many requests; try again, or ask another node")
 	case !l.rates[person].Allow():
 		return nil, tooMany(fmt.Sprintf("a person may make %d requests a second at one node", l.perSecond))
