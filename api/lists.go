@@ -12,7 +12,7 @@ import (
 	"cadastre/store"
 )
 
-// maxScannedRows bounds what is read for one page, to about a tenth of a second.
+// maxScannedRows bounds the rows that are read for one page, to about a tenth of a second's work.
 const maxScannedRows = 50_000
 
 func listRoutes() []route {
@@ -33,7 +33,7 @@ func listRoutes() []route {
 	}
 }
 
-// The filters of lists are those of package listing, which reads and checks them.
+// The filters of lists are defined by package listing, which also reads and checks them.
 
 type registrarFilter struct {
 	Registrar string `query:"registrar" doc:"Only those of this registrar."`
@@ -104,7 +104,7 @@ func listHosts(c *call, in *struct {
 	name := func(item Host) string { return item.Name }
 	return pageOfNames(c, in.namePaging, name, func(step paging) (*Page[Host], error) {
 		return listObjects(c, registry.KindHost, step, func(tx *store.ReadTx, row *listing.Row) Host {
-			h, _ := tx.Host(registry.DomainName(row.Cells[0])) // the row was made from it
+			h, _ := tx.Host(registry.DomainName(row.Cells[0])) // The host exists, since the row was made from it.
 			return hostOf(tx, h)
 		})
 	})
@@ -118,7 +118,8 @@ type listContactsInput struct {
 
 func listContacts(c *call, in *listContactsInput) (*Page[Contact], error) {
 	return listObjects(c, registry.KindContact, in.paging, func(tx *store.ReadTx, row *listing.Row) Contact {
-		contact, _ := tx.Contact(registry.ContactID(row.Cells[0])) // the row was made from it
+		// The contact exists, since the row was made from it.
+		contact, _ := tx.Contact(registry.ContactID(row.Cells[0]))
 		return contactOf(tx, contact, history.Look{})
 	})
 }

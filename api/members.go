@@ -33,9 +33,9 @@ const (
 )
 
 const (
-	// defaultMaxChars bounds a text whose member names no bound; a long DNSKEY record fits.
+	// defaultMaxChars bounds a text whose member has no max tag. A long DNSKEY record fits.
 	defaultMaxChars = 1024
-	// defaultMaxItems bounds a list whose member names no bound.
+	// defaultMaxItems bounds a list whose member has no max tag.
 	defaultMaxItems = 100
 )
 
@@ -85,7 +85,8 @@ func (m *member) rules() rules {
 	return rules{
 		enum:    strings.FieldsFunc(m.Tag.Get("enum"), func(r rune) bool { return r == ',' }),
 		pattern: m.Tag.Get("pattern"), limit: limit, hasLines: m.Tag.Get("lines") != "",
-		// An empty filter would select everything. Only the cursor of the first page is empty.
+		// A query parameter must not be empty, because an empty filter would select everything. The
+		// exception is the cursor, which is empty for the first page.
 		needsValue: m.isRequired || m.place == inQuery && m.name != "after",
 	}
 }
@@ -94,7 +95,8 @@ func (r rules) ofItems() rules {
 	return rules{enum: r.enum, pattern: r.pattern, needsValue: true, hasLines: r.hasLines}
 }
 
-// largest returns the bound of an integer of the type. JSON is exact up to 2^53.
+// largest returns the largest value allowed for an integer of type t. JSON numbers are exact only
+// up to 2^53.
 func (r rules) largest(t reflect.Type) int64 {
 	bits := min(t.Bits(), 53)
 	if t.Kind() == reflect.Int32 {
@@ -124,7 +126,8 @@ func (a *amount) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// in reads the amount of a member in a currency. It returns nil if the member was left out.
+// in parses the amount in a currency. member names the input's member in errors. It returns nil if
+// the amount was left out.
 func (a *amount) in(member, currency string) (*int64, error) {
 	if a == nil {
 		return nil, nil

@@ -9,11 +9,14 @@ import (
 )
 
 const (
-	// A sorted page reads its whole list, in up to maxSortedPages steps of a tenth of a second at most.
+	// A sorted page reads its whole list, in up to maxSortedPages steps of sortedPageSize items.
+	// Each step takes at most a tenth of a second.
 	maxSortedPages, sortedPageSize = 100, 1000
-	// maxSorts bounds the sorted pages under way at a node, and maxSortsOfParty those of one registrar or of staff.
+	// maxSorts bounds the sorted pages in progress at a node, and maxSortsOfParty those of one
+	// registrar or of staff.
 	maxSorts, maxSortsOfParty = 4, 2
-	// writtenCursor begins the cursors of the written order, so that no other is taken for one.
+	// writtenCursor is the prefix of the cursors for sort=written, so that no other cursor is
+	// mistaken for such a cursor.
 	writtenCursor = "written "
 )
 
@@ -24,7 +27,8 @@ type namePaging struct {
 	paging
 }
 
-// pageOfNames returns a page in the order that was asked for. read returns pages in the stored order.
+// pageOfNames returns a page of a list, in the stored order or, with sort=written, in the order of
+// a dictionary. read returns pages in the stored order, and name returns the name of an item.
 func pageOfNames[T any](c *call, in namePaging, name func(T) string, read func(paging) (*Page[T], error)) (*Page[T], error) {
 	key, err := in.key()
 	after, isWrittenCursor := strings.CutPrefix(key, writtenCursor)

@@ -175,8 +175,9 @@ func contactOf(tx *store.ReadTx, contact *registry.Contact, look history.Look) C
 	}
 }
 
-// readObject shows one object. find returns the record within the answer, nil if there is no such
-// object.
+// readObject checks that the caller may see an object, and has find build the answer for it. find
+// returns the record that is embedded in the answer, or nil if there is no such object. For staff,
+// readObject adds the object's facts to that record.
 func (c *call) readObject(kind registry.ObjectKind, key string, find func(*store.ReadTx, history.Look) *record) error {
 	look := history.SponsorLook(c.person.Registrar)
 	if c.isStaff() {
@@ -279,7 +280,7 @@ func (c *call) history(kind registry.ObjectKind, key string, in *historyQuery) (
 	err = streams.Each(stream, func(chunk *clusterpb.HistoryChunk) bool {
 		for _, v := range chunk.GetVersions() {
 			place := fmt.Sprintf("%s %020d %010d", jsondoc.Time(v.GetAtMs()), v.GetIndex(), v.GetInEntry())
-			if v.GetKind() == 0 { // a note has no place in the log
+			if v.GetKind() == 0 { // This is a note, which has no position in the log.
 				notes++
 				place = fmt.Sprintf("%s note %010d", jsondoc.Time(v.GetAtMs()), notes)
 			} else if v.GetKind() != uint32(kind) {

@@ -15,11 +15,11 @@ import (
 	"cadastre/store"
 )
 
-// EPPService is the node's EPP server, through which the people of registrars act: with its checks,
-// its rates and its count of wrong transfer codes.
+// EPPService is the node's EPP server. The API sends the commands of registrars' users through it,
+// so that its checks, its rate limits and its count of wrong transfer codes apply to them too.
 type EPPService interface {
-	// Exchange answers an EPP frame. It also returns what the log answered if the command got that
-	// far, and why the command failed if it did.
+	// Exchange answers an EPP frame. It also returns the result from the Raft log if the command
+	// got that far, and the reason if the command failed.
 	Exchange(ctx context.Context, from *Sender, frame []byte) (response []byte, result *fsmpb.Result, refusal error)
 	// ResultCode returns the code of RFC 5730 for a refusal.
 	ResultCode(registry.Code) int
@@ -27,18 +27,20 @@ type EPPService interface {
 	Message(tx *store.ReadTx, m *registry.PollMessage) (text string, frame []byte, err error)
 }
 
-// Sender is the sender of an EPP command, with the reason. Request, if set, makes it happen once,
-// and Seen only to that version of an object.
+// Sender describes who sends an EPP command, and why. If Request is set, the command is carried out
+// only once for that id. If Seen is set, it is carried out only on that version of the object.
 type Sender struct {
 	Registrar registry.RegistrarID
-	// Name is that of the registrar's person. Staff takes its place for the house registrar.
+	// Name is the name of the registrar's user. For the house registrar, Staff names the member of
+	// staff instead.
 	Name, Staff string
 	Reason      string
 	Request     *fsmpb.RequestID
 	Seen        *fsmpb.Seen
 }
 
-// ordered is the part of an order that says why.
+// ordered is the part of an order's input that gives the reason. An order is an EPP command that
+// the API sends for a registrar.
 type ordered struct {
 	Reason string `json:"reason,omitempty" max:"256" doc:"The history keeps it."`
 }
@@ -78,7 +80,8 @@ func (c *call) isOutsideRoles(tx *store.ReadTx, kind registry.ObjectKind, key st
 	return kind == registry.KindContact || !found || !slices.Contains(c.person.TLDs, tld.Name)
 }
 
-// order sends a registrar's command, once for the request's key.
+// order sends an EPP command for the caller's registrar. The command is carried out only once for
+// the request's Idempotency-Key.
 func (c *call) order(why ordered, body eppxml.Body, extensions ...[]byte) (*Outcome, error) {
 	_, result, err := c.exchange(&Sender{Reason: why.Reason, Request: c.requestID, Seen: c.seen}, body, extensions...)
 	if err != nil {
@@ -106,7 +109,8 @@ func (c *call) exchange(from *Sender, body eppxml.Body, extensions ...[]byte) (*
 	return nil, nil, orderProblem(&answer.Results[0], refusal)
 }
 
-// orderProblem has the words of the EPP answer, which say no more than a registrar may learn.
+// orderProblem converts a failed EPP result to a Problem. It uses the text of the EPP answer, which
+// says no more than a registrar may learn.
 func orderProblem(result *eppxml.ParsedResult, refusal error) *Problem {
 	// Result codes of RFC 5730 section 3.
 	const lastSyntaxError, commandFailed, failedClosing, limitExceeded = 2005, 2400, 2500, 2502
@@ -133,8 +137,8 @@ func orderProblem(result *eppxml.ParsedResult, refusal error) *Problem {
 	return p
 }
 
-// own refuses an object that is missing or another registrar's, and has the order build on the
-// version that is read now.
+// own refuses an object that is missing or belongs to another registrar. Otherwise it makes the
+// order depend on the version of the object that is read now, unless If-Match has set a version.
 func (c *call) own(tx *store.ReadTx, kind registry.ObjectKind, key string, p *registry.Provenance) error {
 	if p.Sponsor != c.ordersFor || c.isOutsideRoles(tx, kind, key) {
 		return notFound(kind.String(), key)
@@ -143,8 +147,8 @@ func (c *call) own(tx *store.ReadTx, kind registry.ObjectKind, key string, p *re
 	return nil
 }
 
-// orderForOwn is order for an object that only its sponsor can act on. To a registrar's people,
-// another's looks like none.
+// orderForOwn is order for an object that only its sponsor can act on. A registrar's users are told
+// that another registrar's object does not exist.
 func (c *call) orderForOwn(kind registry.ObjectKind, key string, why ordered, body eppxml.Body, extensions ...[]byte) (*Outcome, error) {
 	var sponsor registry.RegistrarID
 	err := c.view(func(tx *store.ReadTx) error {
@@ -162,7 +166,7 @@ func (c *call) orderForOwn(kind registry.ObjectKind, key string, why ordered, bo
 	return c.order(why, body, extensions...)
 }
 
-// sponsorOf returns "" for an object that does not exist.
+// sponsorOf returns the registrar of an object, or "" if the object does not exist.
 func sponsorOf(tx *store.ReadTx, kind registry.ObjectKind, key string) registry.RegistrarID {
 	switch kind {
 	case registry.KindDomain:
@@ -181,8 +185,8 @@ func sponsorOf(tx *store.ReadTx, kind registry.ObjectKind, key string) registry.
 	return ""
 }
 
-// changedStatuses compares the client statuses of a host or a contact with those that are wanted;
-// nil wants no change.
+// changedStatuses returns the client statuses to add to and remove from a host or a contact, so
+// that it has the wanted ones. A nil want means no change.
 func changedStatuses(kind registry.ObjectKind, all registry.Statuses, want []string) (add, remove []eppxml.Status) {
 	if want == nil {
 		return nil, nil
@@ -191,5 +195,5 @@ func changedStatuses(kind registry.ObjectKind, all registry.Statuses, want []str
 	return eppxml.StatusesOf(orders.Missing(have, want)), eppxml.StatusesOf(orders.Missing(want, have))
 }
 
-// unchanged answers an update that asks for what is so already.
+// unchanged returns the answer to an update that would change nothing.
 func unchanged() *Outcome { return &Outcome{Status: statusDone} }

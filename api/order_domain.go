@@ -35,7 +35,7 @@ type fee struct {
 	Currency string `json:"currency" pattern:"^[A-Z]{3}$"`
 }
 
-// priced is the part of an order that costs money.
+// priced is the part of the input for an order that costs money.
 type priced struct {
 	Fee *fee `json:"fee,omitempty" doc:"The order is refused if it costs more. A premium name needs this."`
 }
@@ -53,7 +53,7 @@ type domainLists struct {
 	DNSSEC      []string        `json:"dnssec,omitempty" lines:"true" doc:"DS records, or DNSKEY records where the TLD takes keys, as in a zone file."`
 }
 
-// replace puts the lists that are given in the place of those in the parts.
+// replace overwrites the lists in parts with the lists that the input has. The other lists stay.
 func (l *domainLists) replace(parts *orders.Parts, name registry.DomainName, tld *registry.TLD) error {
 	if l.Contacts != nil {
 		parts[orders.Contacts] = converted(l.Contacts, func(c DomainContact) string { return c.Role + ":" + string(c.ID) })
@@ -75,8 +75,8 @@ func (l *domainLists) replace(parts *orders.Parts, name registry.DomainName, tld
 	return nil
 }
 
-// createHosts makes the name servers that are missing. A second try finds them there, so they need
-// no request ids.
+// createHosts creates the missing host objects of name servers. The commands need no request ids,
+// because a repeated request finds that the hosts exist.
 func (c *call) createHosts(why ordered, names []string) error {
 	for _, name := range names {
 		if _, _, err := c.exchange(&Sender{Reason: why.Reason}, &eppxml.HostCreate{Name: name}); err != nil && !errors.Is(err, registry.CodeObjectExists) {

@@ -7,9 +7,10 @@ import (
 	"cadastre/registry"
 )
 
-// keepOwnDelegation keeps a program that writes back what it has read from replacing the delegation
-// of a redirected domain, which it cannot see, with that of the redirect. Lists in want that are as
-// the domain shows them become its own again, and those that may be meant either way are refused.
+// keepOwnDelegation protects the delegation of a domain that the registry has redirected. A program
+// sees only the redirect's name servers and DS records. If it wrote back what it has read, it would
+// replace the domain's own delegation with the redirect's. So a list in want that equals the shown
+// list is set back to the domain's own list, and a list that could be meant either way is refused.
 func keepOwnDelegation(d *registry.Domain, want *orders.Parts) error {
 	own := orders.PartsOf(d)
 	shown := orders.PartsOf(d.Shown())

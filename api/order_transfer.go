@@ -21,13 +21,14 @@ func transferRoutes() []route {
 	}
 }
 
-// TransferCode is the only answer that has the code. It replaces any earlier one.
+// TransferCode is the answer to making a transfer code. No other answer contains the code. The code
+// replaces any earlier code.
 type TransferCode struct {
 	Outcome
 	Code string `json:"code"`
 }
 
-// makeTransferCode makes a code that is good for all TLDs.
+// makeTransferCode gives an object a new transfer code that meets the rules of all TLDs.
 func (c *call) makeTransferCode(kind registry.ObjectKind, key string, why ordered) (*TransferCode, error) {
 	var tlds []*registry.TLD
 	if err := c.view(func(tx *store.ReadTx) error { tlds = tx.TLDs(); return nil }); err != nil {
@@ -84,8 +85,8 @@ type transferStep struct {
 	ordered
 }
 
-// answerTransfer ends a transfer. Another registrar's object looks like none, except to the one that
-// cancels what it has asked for.
+// answerTransfer approves, rejects or cancels a transfer. A registrar is told that another
+// registrar's object does not exist, unless it cancels a transfer that it has requested itself.
 func (c *call) answerTransfer(kind registry.ObjectKind, key string, in transferStep) (*Outcome, error) {
 	var latest *registry.Transfer
 	err := c.view(func(tx *store.ReadTx) error {

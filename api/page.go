@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// defaultPageSize is the number of items on a page unless the caller asks for another.
+// defaultPageSize is the number of items on a page unless the caller asks for another number.
 const defaultPageSize = 100
 
 // Page is a part of a list.
@@ -35,7 +35,7 @@ func (p paging) key() (string, error) {
 	return string(key), nil
 }
 
-// number is key for lists whose keys are numbers.
+// number is like key, for lists whose keys are numbers.
 func (p paging) number() (uint64, error) {
 	key, err := p.key()
 	if err != nil {
@@ -61,7 +61,8 @@ type pager[T any] struct {
 	last any
 }
 
-// add reports whether there was room for the item.
+// add appends an item and reports whether there was room for it. If the page is full, it sets the
+// cursor for the next page instead.
 func (p *pager[T]) add(key any, item T) bool {
 	if len(p.Items) == p.size {
 		p.Next = cursorOf(p.last)

@@ -98,7 +98,9 @@ func (in *requestPaymentInput) book(c *call, isRepayment bool) (*Outcome, error)
 		return nil, invalid("reference", "give the reference of the payment, so that a repeated call books nothing twice")
 	}
 	r := &invoice.PaymentRequest{Reference: invoice.TypedPayer(in.Request)}
-	if !registry.IsRequestReference(r.Reference) { // the state machine knows what to do with one that it does not have
+	// Only the form is checked here. The state machine handles a well-formed reference that it does
+	// not know.
+	if !registry.IsRequestReference(r.Reference) {
 		return nil, notFound("payment request", in.Request)
 	}
 	command, err := r.Booking(&fsmpb.BillingBook{Currency: in.Currency, Reference: in.Reference, BookedOn: in.BookedOn, DiffersFromRow: in.DiffersFrom},
