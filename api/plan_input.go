@@ -111,7 +111,8 @@ func (in *planInput) fill(set *fsmpb.DomainServerSet) error {
 	return nil
 }
 
-// filteredNames refuses a filter with an empty value, which would choose more names than were meant.
+// filteredNames returns the names of the domains that pass a filter. It refuses a filter with an
+// empty value, which would select more names than were meant.
 func (c *call) filteredNames(filter string) (names []string, err error) {
 	query, err := url.ParseQuery(filter)
 	if err != nil || len(query) == 0 {

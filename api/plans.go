@@ -60,7 +60,9 @@ func startPlan(c *call, in *startPlanInput) (*Outcome, error) {
 		return unchanged(), nil
 	}
 	caller := c.adminCaller()
-	caller.FirstRequest = nil // a repeated request is to get the answer of the start, and a second draft does no harm
+	// The request id is kept for the command that starts the plan, so that a repeated request gets
+	// that command's answer. Storing the draft a second time does no harm.
+	caller.FirstRequest = nil
 	admin := c.server.cfg.Cluster.Admin(caller)
 	_, start, err := preview.Store(in.Reason, func(command *fsmpb.Command) (*fsmpb.Result, error) {
 		command.Cltrid = c.clTRID()

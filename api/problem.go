@@ -12,7 +12,7 @@ import (
 
 const problemType = "application/problem+json"
 
-// Problem is an error as RFC 9457 has it.
+// Problem is an error in the form of RFC 9457.
 type Problem struct {
 	Type    string `json:"type" doc:"A URI that ends with the code."`
 	Title   string `json:"title"`
@@ -23,7 +23,7 @@ type Problem struct {
 	Value   string `json:"value,omitempty"`
 	EPPCode int    `json:"epp_code,omitempty" doc:"The result code of RFC 5730 for a registrar's order."`
 
-	// cause is the refusal that it stands for, if any.
+	// cause is the refusal that the problem stands for, if any.
 	cause error
 }
 
@@ -38,7 +38,8 @@ type problemKind struct {
 	code   string
 }
 
-// problemKinds says how refusals are answered. Any other is "refused", with status 422.
+// problemKinds gives the HTTP status and the problem code for each kind of refusal. Any other
+// refusal gets the code "refused" and status 422.
 var problemKinds = map[registry.Code]problemKind{
 	registry.CodeParameterSyntax:    {http.StatusBadRequest, "invalid"},
 	registry.CodeParameterRange:     {http.StatusBadRequest, "invalid"},
@@ -64,7 +65,8 @@ var problemKinds = map[registry.Code]problemKind{
 	registry.CodeOutcomeUnknown:     {http.StatusServiceUnavailable, "outcome_unknown"},
 }
 
-// problemOf converts an error. Of one that is no refusal, only the log learns more.
+// problemOf converts an error to a Problem. If the error is not a refusal, the Problem has only a
+// general text, and the details go only to the node's log.
 func problemOf(err error) *Problem {
 	if problem, is := errors.AsType[*Problem](err); is {
 		return problem
@@ -78,7 +80,8 @@ func problemOf(err error) *Problem {
 		refused = &registry.Error{Code: registry.CodeInternal, Reason: "something went wrong on the server; the node's log has the details"}
 	}
 	kind := cmp.Or(problemKinds[refused.Code], problemKind{http.StatusUnprocessableEntity, "refused"})
-	if refused.Code == registry.CodeBilling && refused.Field == "currency" { // money would not help
+	// The account in that currency is missing, so paying would not help.
+	if refused.Code == registry.CodeBilling && refused.Field == "currency" {
 		kind = problemKind{http.StatusUnprocessableEntity, "no_account"}
 	}
 	p := &Problem{
@@ -119,7 +122,8 @@ func invalid(field, reason string) error {
 
 func forbidden(reason string) error { return refuse(registry.CodeAuthorization, "", "", reason) }
 
-// notFound is also the answer for what exists and is not the caller's to see.
+// notFound returns the error for a missing object. It is also the answer for an object that exists
+// but that the caller may not see.
 func notFound(what, key string) error {
 	return refuse(registry.CodeObjectDoesNotExist, what, key, "there is no such "+what)
 }

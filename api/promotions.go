@@ -105,7 +105,8 @@ type putPromotionInput struct {
 
 func putPromotion(c *call, in *putPromotionInput) (*Outcome, error) {
 	switch {
-	case (in.Price == nil) == (in.DiscountPercent == 0): // or a forgotten price would be 0.00
+	case (in.Price == nil) == (in.DiscountPercent == 0):
+		// One of the two is required, or a forgotten price would be taken as 0.00.
 		return nil, invalid("price", "give either price or discount_percent")
 	case in.Registrars != nil && len(in.Registrars) == 0:
 		return nil, invalid("registrars", "name at least one, or leave the list out to mean all registrars")
@@ -131,8 +132,9 @@ func deletePromotion(c *call, in *struct {
 	return in.replace(c, in.Reason, nil)
 }
 
-// replace puts p in the place of the promotion, or removes that if p is nil. The revision keeps it
-// from undoing a change of the policy that comes in between.
+// replace puts p in the place of the named promotion, or removes the promotion if p is nil. The
+// command carries the policy's revision, so that it cannot undo another change of the policy that
+// comes in between.
 func (in *promotionPath) replace(c *call, reason string, p *fsmpb.Promotion) (*Outcome, error) {
 	tld, err := c.admin().GetTLD(c.ctx, &clusterpb.GetTLDRequest{Name: string(in.TLD)})
 	if err != nil {

@@ -72,7 +72,8 @@ func (c *call) withRegistrar(id registry.RegistrarID, fn func(*store.ReadTx, *re
 }
 
 func getRegistrar(c *call, in *registrarPath) (*jsondoc.Registrar, error) {
-	// The version is read first: with a change in between, If-Match fails rather than passes.
+	// The version is read before the registrar, so that a change in between makes If-Match fail
+	// rather than pass.
 	if err := c.withRegistrar(in.ID, func(*store.ReadTx, *registry.Registrar) {}); err != nil {
 		return nil, err
 	}
@@ -96,7 +97,7 @@ type createRegistrarInput struct {
 	Reason   string                `json:"reason,omitempty"`
 }
 
-// NewRegistrar is the only answer that has the password.
+// NewRegistrar is the answer to creating a registrar. No other answer contains the password.
 type NewRegistrar struct {
 	Outcome
 	Password string `json:"epp_password"`
@@ -131,7 +132,7 @@ func createRegistrar(c *call, in *createRegistrarInput) (*NewRegistrar, error) {
 	return &NewRegistrar{Outcome: *outcome, Password: password}, nil
 }
 
-// hashPassword makes one hash at a time, since each takes 19 MiB.
+// hashPassword hashes a password. It computes only one hash at a time, since each takes 19 MiB.
 func (s *Server) hashPassword(password string) string {
 	s.hashing.Lock()
 	defer s.hashing.Unlock()
@@ -175,7 +176,7 @@ type Account struct {
 	LowBalance  string `json:"low_balance" doc:"The registrar is warned below this balance. With 0 it is never warned."`
 }
 
-// Accounts are those of one registrar, the main one first.
+// Accounts lists the accounts of one registrar, the main account first.
 type Accounts struct {
 	Accounts []Account `json:"accounts"`
 }
@@ -252,8 +253,8 @@ type listLedgerInput struct {
 	paging
 }
 
-// listLedger has the balance and the number of the last entry in its cursor, so that a page reads
-// nothing of the pages before.
+// listLedger returns a page of a registrar's ledger. Its cursor holds the balance and the number of
+// the last entry, so that a page need not read the pages before it.
 func listLedger(c *call, in *listLedgerInput) (*Page[jsondoc.LedgerEntry], error) {
 	key, err := in.key()
 	var balance int64

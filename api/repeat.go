@@ -11,25 +11,27 @@ import (
 	"cadastre/registry"
 )
 
-// A repeated request gets the stored result of its first command. An answer that no command has given,
-// such as "nothing to change" or "there is no such domain", is put into the log for that purpose.
+// A repeated request gets the stored result of its first command. Some answers come from no
+// command, such as "nothing to change" or "there is no such domain". Those are written to the log
+// by an AnswerKeep command, so that a repeated request gets them too.
 
-// keepAnswer makes sure that a repeat gets the answer too. If another request with the same key has
-// come first meanwhile, it returns the answer of that one.
+// keepAnswer stores the answer to a write, if necessary, so that a repeated request gets the same
+// answer. If another request with the same Idempotency-Key has come first meanwhile, keepAnswer
+// returns that request's answer.
 func (c *call) keepAnswer(output any, failure error) (any, error) {
 	keep := answerToKeep(output, failure)
 	if keep == nil || c.r.Header.Get("Idempotency-Key") == "" {
 		return output, failure
 	}
 	if first, err := c.firstResult(); err == nil && first != nil && failure != nil && !isSuccess(first) {
-		return output, failure // it is the refusal of a command
+		return output, failure // A command was refused, and the log has that result already.
 	}
 	first, err := c.server.cfg.Cluster.Propose(c.ctx, &fsmpb.Command{
 		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "api"}, RequestId: c.requestID,
 		Body: &fsmpb.Command_AnswerKeep{AnswerKeep: keep},
 	})
 	switch {
-	case errors.Is(err, registry.CodeFeatureLevel): // the log has no such command yet
+	case errors.Is(err, registry.CodeFeatureLevel): // The cluster's feature level does not have AnswerKeep yet.
 		return output, failure
 	case err != nil:
 		return nil, err
@@ -44,8 +46,8 @@ func (c *call) keepAnswer(output any, failure error) (any, error) {
 
 func isSuccess(result *fsmpb.Result) bool { return fsm.ResultError(result) == nil }
 
-// answerToKeep returns nil for a success that a command has given, and for a failure after which the
-// caller is to try again with the same key.
+// answerToKeep returns the command body that stores an answer. It returns nil for a success that
+// came from a command, and for a failure after which the caller should try again with the same key.
 func answerToKeep(output any, failure error) *fsmpb.AnswerKeep {
 	if failure == nil {
 		if o, isOutcome := output.(*Outcome); isOutcome && o.Status == statusDone && o.RaftIndex == 0 {
@@ -93,5 +95,6 @@ func keptAnswer(first *fsmpb.Result) (*Outcome, error) {
 	if p, words := new(Problem), first.GetErrors(); len(words) > 0 && json.Unmarshal([]byte(words[0].GetReason()), p) == nil {
 		return nil, p
 	}
-	return nil, &registry.Error{Code: registry.Code(first.GetCode())} // a node that got its state by a copy may lack the words
+	// A node that got its state as a copy may lack the text of the error.
+	return nil, &registry.Error{Code: registry.Code(first.GetCode())}
 }

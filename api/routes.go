@@ -31,13 +31,14 @@ type route struct {
 	// id names the operation in generated clients.
 	id, summary, description string
 	access                   access
-	// status is that of a success.
+	// status is the HTTP status of a success.
 	status int
 	// subject is the kind of the object in the path, if the route takes If-Match.
 	subject registry.ObjectKind
-	// hasSecret is set if the answer has a secret that is not kept, and so cannot be repeated.
+	// hasSecret is set if the answer contains a secret that is not stored, so that the answer
+	// cannot be repeated.
 	hasSecret bool
-	// contentType is that of a *File.
+	// contentType is the content type of an answer that is a *File.
 	contentType string
 
 	input, output reflect.Type
@@ -83,7 +84,8 @@ func (r route) explained(description string) route {
 
 func (r route) isWrite() bool { return r.method != http.MethodGet }
 
-// access says who may call a route. Admin calls and commands are judged again where they are carried out.
+// access says who may call a route. The rights for admin calls and commands are checked again where
+// they are carried out.
 type access = calls.Access
 
 // checkAccess returns why the person may not call the route, or nil.

@@ -15,13 +15,14 @@ type object = map[string]any
 // schemas collects the named schemas of the OpenAPI file.
 type schemas struct {
 	named object
-	// types finds two types of one name, and err reports them.
+	// types has the Go type behind each name. It detects two types with the same name, which err
+	// then reports.
 	types map[string]reflect.Type
 	err   error
 }
 
-// of describes a type. The schemas of inputs have the bounds that bind checks, and are closed.
-// Those of answers are open, since later releases add members.
+// of returns the schema of a type. The schema of an input has the bounds that bind checks, and
+// allows no further members. The schema of an answer allows them, since later releases add members.
 func (s *schemas) of(t reflect.Type, r rules, isInput bool) object {
 	switch {
 	case t.Kind() == reflect.Pointer:
@@ -88,7 +89,7 @@ func textSchema(t reflect.Type, r rules, isInput bool) object {
 	return schema
 }
 
-// schemaName returns the name of a type; Page[jsondoc.Case] is CasePage.
+// schemaName returns the name of a type's schema. For example, Page[jsondoc.Case] is CasePage.
 func schemaName(t reflect.Type) string {
 	name, argument, _ := strings.Cut(strings.TrimSuffix(t.Name(), "]"), "[")
 	return upperFirst(argument[strings.LastIndexByte(argument, '.')+1:]) + upperFirst(name)
@@ -99,7 +100,8 @@ func upperFirst(name string) string {
 	return strings.ToUpper(name[:first]) + name[first:]
 }
 
-// reference describes a struct under a name, and refers to it.
+// reference adds the schema of a struct under a name, if it is not there yet, and returns a $ref to
+// it.
 func (s *schemas) reference(name string, t reflect.Type, isInput bool) object {
 	switch known := s.types[name]; {
 	case name == "" || known != nil && known != t:
@@ -133,7 +135,7 @@ func (s *schemas) ofStruct(t reflect.Type, isInput bool) object {
 func (s *schemas) ofMember(m *member, isInput bool) object {
 	schema := s.of(m.Type, m.rules(), isInput)
 	isNullable := !isInput && m.isRequired && m.Type.Kind() == reflect.Pointer
-	if schema["$ref"] != nil && (isNullable || m.Tag.Get("doc") != "") { // a reference has no siblings
+	if schema["$ref"] != nil && (isNullable || m.Tag.Get("doc") != "") { // A $ref cannot have sibling keys.
 		schema = object{"allOf": []any{schema}}
 	}
 	if isNullable {

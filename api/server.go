@@ -27,18 +27,20 @@ type State interface {
 	View(func(*store.ReadTx) error) error
 }
 
-// Cluster is the way to the admin service and to the log.
+// Cluster gives the API access to the admin service and to the Raft log.
 type Cluster interface {
-	// Admin returns the Admin service as it is to the caller.
+	// Admin returns a client of the Admin service that calls with the caller's rights.
 	Admin(AdminCaller) clusterpb.AdminClient
-	// Admit judges a call of the Admin service without making it.
+	// Admit checks whether the caller may make a call of the Admin service, without making the
+	// call.
 	Admit(ctx context.Context, caller AdminCaller, method string, request any) error
 	// CatchUp returns once the state holds all that was acknowledged anywhere.
 	CatchUp(context.Context) error
 	// Identify returns the owner of a certificate that TLS has verified.
 	Identify(context.Context, *x509.Certificate) (*fsmpb.SessionOpen, error)
-	// Propose commits the record that somebody reads personal data or uses a token, or an answer to keep.
-	// All else goes through Admin.
+	// Propose commits a command directly. It is used only to record that somebody reads personal
+	// data or uses a token, and to store an answer for repeated requests. All else goes through
+	// Admin.
 	Propose(context.Context, *fsmpb.Command) (*fsmpb.Result, error)
 }
 
@@ -46,10 +48,11 @@ type Cluster interface {
 type AdminCaller struct {
 	Registrar registry.RegistrarID
 	Name      string
-	// ReadsLocally has reads take the node's state as it is.
+	// ReadsLocally makes reads use the node's state as it is, without catching up with the leader.
 	ReadsLocally bool
 	IsUrgent     bool
-	// FirstRequest, if set, is the id of the first command; the others count on from it.
+	// FirstRequest, if set, is the id of the first command. The ids of further commands count on
+	// from it.
 	FirstRequest *fsmpb.RequestID
 	// Seen is the version that the first command is based on, if any.
 	Seen *fsmpb.Seen
@@ -60,7 +63,7 @@ type AdminCaller struct {
 // Config holds the dependencies and settings of a Server.
 type Config struct {
 	NodeID string
-	// RequestsPerSecond is the lasting rate of one person; 0 means DefaultRequestsPerSecond.
+	// RequestsPerSecond is the sustained rate of one person; 0 means DefaultRequestsPerSecond.
 	RequestsPerSecond int
 
 	State   State
@@ -112,16 +115,20 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	control := http.NewResponseController(w)
-	_ = control.SetWriteDeadline(time.Now().Add(requestTimeout + webserver.TransferTimeout)) // fails only if the connection has
+	// This fails only if the connection has failed.
+	_ = control.SetWriteDeadline(time.Now().Add(requestTimeout + webserver.TransferTimeout))
 	if r.ContentLength != 0 {
 		_ = control.SetReadDeadline(time.Now().Add(bodyTimeout))
 	}
-	// A browser shows its certificate whichever page makes the request.
+	// A browser sends its client certificate whichever page makes the request, so requests from the
+	// pages of other sites must be refused.
 	if err := new(http.CrossOriginProtection).Check(r); err != nil {
 		s.fail(w, r, forbidden("the pages of other sites may not call the API"))
 		return
 	}
-	if strings.HasPrefix(r.URL.Path, "//") { // a base URL that ends in a slash, and then a path of the OpenAPI file
+	// Such a path comes from joining a base URL that ends in a slash with a path from the OpenAPI
+	// file.
+	if strings.HasPrefix(r.URL.Path, "//") {
 		r = r.Clone(r.Context())
 		r.URL.Path, r.URL.RawPath = r.URL.Path[1:], strings.TrimPrefix(r.URL.RawPath, "/")
 	}
@@ -132,7 +139,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mux.ServeHTTP(w, r)
 }
 
-// hasRoute is false too for a path that http.ServeMux would redirect.
+// hasRoute reports whether a route matches the method and the path. It returns false for a path
+// that http.ServeMux would redirect.
 func (s *Server) hasRoute(method string, address *url.URL) bool {
 	_, pattern := s.mux.Handler(&http.Request{Method: method, URL: address})
 	return pattern != "" && path.Clean(address.EscapedPath()) == address.EscapedPath()

@@ -54,7 +54,8 @@ type Prices struct {
 	Restore  string `json:"restore,omitempty"`
 }
 
-// priceUnder reads the member "price" in the currency of a TLD or a name. It returns nil if that was left out.
+// priceUnder parses the member "price" in the currency of the given TLD, or of the given name's
+// TLD. It returns nil if the price was left out.
 func (c *call) priceUnder(name registry.DomainName, price *amount) (minor *int64, err error) {
 	err = c.view(func(tx *store.ReadTx) error {
 		minor, err = price.in("price", tx.CurrencyOf(name))
@@ -160,7 +161,8 @@ func tldOf(tx *store.ReadTx, name registry.DomainName) (*registry.TLD, error) {
 	return tld, nil
 }
 
-// quote asks the EPP server, so that a registrar learns what its own commands would be charged.
+// quote fills in the availability and the prices by asking the EPP server, so that a registrar
+// learns what its own commands would be charged.
 func (c *call) quote(out *Availability) error {
 	body, fees := orders.CheckWithFees([]string{out.Name}, out.Years, eppxml.FeeCreate, eppxml.FeeRenew, eppxml.FeeTransfer, eppxml.FeeRestore)
 	answer, _, err := c.exchange(&Sender{}, body, fees)
@@ -229,7 +231,7 @@ type getReportInput struct {
 }
 
 func getReport(c *call, in *getReportInput) (*Report, error) {
-	var content strings.Builder // a line for each registrar
+	var content strings.Builder // The report is small enough to buffer: it has one line for each registrar.
 	summary, err := c.writeReport(&content, &clusterpb.ReportRequest{Kind: in.Kind, Tld: string(in.TLD), Month: in.Month})
 	return &Report{
 		FileName: summary.GetFileName(), CSV: content.String(), Partial: summary.GetIsPartial(),
@@ -239,7 +241,9 @@ func getReport(c *call, in *getReportInput) (*Report, error) {
 
 func (c *call) writeReport(w io.Writer, request *clusterpb.ReportRequest) (summary *clusterpb.ReportSummary, err error) {
 	caller := c.adminCaller()
-	caller.ReadsLocally = false // a report has the nodes log their latest counts, and then waits for those
+	// A report has the nodes write their latest counts to the log, and must then wait for those
+	// entries.
+	caller.ReadsLocally = false
 	stream, err := c.server.cfg.Cluster.Admin(caller).ReportShow(c.ctx, request)
 	if err != nil {
 		return nil, err

@@ -8,11 +8,11 @@ import (
 	"cadastre/query/visible"
 )
 
-// tokenUseInterval is how often, at most, the log is told that a token is in use.
+// tokenUseInterval is the shortest time between two records in the Raft log that a token is in use.
 const tokenUseInterval = 24 * time.Hour
 
-// noteTokenUse has the owner of a token reminded before it ends. A failure is no reason to refuse the
-// request, and the next one tries again.
+// noteTokenUse records that the caller's token is in use, so that its owner is reminded before it
+// expires. A failure is no reason to refuse the request; the next request tries again.
 func (c *call) noteTokenUse() {
 	if c.token == nil || time.Since(c.token.UsedAt) < tokenUseInterval {
 		return
