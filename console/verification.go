@@ -105,7 +105,9 @@ func (req *request) eachDeadline(after string, yield func(row) bool) error {
 	})
 }
 
-// reportingLink leads to the form in which the viewer reports a check of a name's registrant.
+// reportingLink returns a link to the form in which the viewer reports a check of a domain's
+// registrant. If the viewer cannot use that form, it returns a text that says what can be done
+// instead.
 func (req *request) reportingLink(tx *store.ReadTx, d *registry.Domain) link {
 	contact, found := tx.Contact(d.Registrant)
 	if !found || d.Verification == nil {
@@ -126,7 +128,8 @@ func (req *request) reportingLink(tx *store.ReadTx, d *registry.Domain) link {
 	}
 }
 
-// deadlineAttributes says on the page of a name what its registrant still has to do.
+// deadlineAttributes returns the attribute of a domain's page that says which data of the
+// registrant must be verified, and by when.
 func (p *recordPage) deadlineAttributes() []recordAttribute {
 	d := p.r.Domain
 	if d.Verification == nil {
@@ -199,8 +202,9 @@ func (p *recordPage) addChecks() {
 	p.Sections = append(p.Sections, section)
 }
 
-// checking is recordKind.changing for the checks of a contact, which staff of some TLDs make for the
-// contacts of their names too.
+// checking is like recordKind.changing, for the forms about the verification of a contact. Unlike
+// changing, it also lets staff who are limited to some TLDs reach the contacts of the domains in
+// those TLDs.
 func checking(describe func(*request, *registry.Contact) *change) func(*request) (*change, error) {
 	return func(req *request) (*change, error) {
 		var contact *registry.Contact
@@ -237,15 +241,16 @@ func checkedFieldsField(label string, ticked []registry.CheckedField) field {
 	return f
 }
 
-// withoutFailedEmail leaves out an e-mail address whose check has failed, so that no form ends that
-// finding unless somebody ticks the field.
+// withoutFailedEmail returns the fields to tick by default. It leaves out the e-mail address if its
+// check has failed, so that no form clears that failure unless somebody ticks the field on purpose.
 func withoutFailedEmail(c *registry.Contact, fields []registry.CheckedField) []registry.CheckedField {
 	return slices.DeleteFunc(slices.Clone(fields), func(f registry.CheckedField) bool {
 		return f == registry.CheckedEmail && c.Checks.Of(f).State == registry.CheckFailed
 	})
 }
 
-// wrongEmailNotes says what a check or a withdrawal of these fields does to an address that staff found wrong.
+// wrongEmailNotes returns a note for the preview if staff have found the contact's e-mail address
+// to be wrong. The note says whether a check or a withdrawal of the given fields ends that finding.
 func (req *request) wrongEmailNotes(c *registry.Contact, fields []string) (notes []string, err error) {
 	err = req.view(func(tx *store.ReadTx) error {
 		switch {
@@ -260,7 +265,8 @@ func (req *request) wrongEmailNotes(c *registry.Contact, fields []string) (notes
 	return notes, err
 }
 
-// checkFormFields are those of a report of a check, by staff or by a registrar.
+// checkFormFields returns the fields of the form in which staff or a registrar report a check of a
+// contact.
 func checkFormFields(c *registry.Contact) []field {
 	open, _ := c.Checks.Open()
 	methods := []option{{"", "Choose"}}
@@ -283,8 +289,8 @@ func (req *request) tickedFields() ([]registry.CheckedField, error) {
 	return fields, nil
 }
 
-// checkReport reads checkFormFields. It returns the report and a row for each field, with the value
-// that the check is about.
+// checkReport reads the form that checkFormFields made. It returns the report, and for each checked
+// field a preview row that shows the value which was checked.
 func (req *request) checkReport(c *registry.Contact, look history.Look) (*fsmpb.CheckReport, []difference, error) {
 	fields, err := req.tickedFields()
 	if err != nil {
@@ -351,7 +357,8 @@ func verifyContact(req *request, c *registry.Contact) *change {
 	}
 }
 
-// deadlineNotes says what a request means for names under each TLD that the viewer sees.
+// deadlineNotes returns notes that say, for each TLD that the viewer may see, when a request for
+// verification would put the contact's domains on hold or delete them.
 func (req *request) deadlineNotes() (notes []string, err error) {
 	err = req.view(func(tx *store.ReadTx) error {
 		for _, tld := range tx.TLDs() {

@@ -33,8 +33,9 @@ func (w *viewer) seesTLD(tld registry.DomainName) bool {
 	return len(w.TLDs) == 0 || slices.Contains(w.TLDs, tld)
 }
 
-// seesRegistrar reports whether the viewer may see what is the registrar's.
+// seesRegistrar reports whether the viewer may see the registrar's data.
 func (w *viewer) seesRegistrar(id registry.RegistrarID) bool { return w.isStaff() || w.Registrar == id }
 
-// orderer returns the registrar for which the viewer's orders are: its own, or the house registrar.
+// orderer returns the registrar for which the viewer gives orders: their own registrar, or the
+// house registrar if they are staff.
 func (w *viewer) orderer() registry.RegistrarID { return cmp.Or(w.Registrar, w.house) }

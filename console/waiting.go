@@ -7,20 +7,20 @@ import (
 	"cadastre/store"
 )
 
-// queue is a kind of work that waits for staff. It is shown to those whom the route of URL admits.
+// queue is a kind of work that waits for staff. It is shown to the viewers who may open its URL.
 type queue struct {
 	URL string
-	// One and Many follow the count.
+	// One and Many are the singular and the plural of the text that follows the count.
 	One, Many string
-	// Class is "stop" or "warn" for what cannot wait.
+	// Class is the CSS class: "stop" or "warn" for urgent work, and otherwise empty.
 	Class string
-	// count is as in a menuItem.
+	// count returns how many items wait, like the count function of a menuItem.
 	count func(*request, *store.ReadTx) int
-	// most, if set, is where count stops.
+	// most, if set, is the number at which count stops counting.
 	most int
 }
 
-// queues has the most urgent first.
+// queues lists all kinds of waiting work, the most urgent first.
 var queues = []queue{
 	{URL: surgesPath, One: "registrar has changed unusually many delegations", Many: "registrars have changed unusually many delegations", Class: "stop", count: countSurges},
 	{URL: "/cases", One: "case is overdue for review", Many: "cases are overdue for review", Class: "stop", count: countOverdueCases},

@@ -15,7 +15,8 @@ import (
 	"cadastre/store"
 )
 
-// webhookRoutes has the same pages for the staff's webhooks and for those of each registrar.
+// webhookRoutes returns the routes for webhooks. The staff's webhooks and those of each registrar
+// have the same pages, under different paths.
 func webhookRoutes() (all []route) {
 	keepers := access{Staff: registry.KeeperRole}
 	for base, who := range map[string]access{"/webhooks": keepers, "/registrars/{registrar}/webhooks": forTechnicians(registry.KeeperRole)} {
@@ -179,7 +180,9 @@ func webhookFields(w *registry.Webhook) []field {
 	}
 }
 
-// planWebhook reads the fields that both forms have, and returns the request and its flags.
+// planWebhook reads the fields that the forms for adding and for changing a webhook share. It
+// returns the beginning of the plan, the request for the admin API and the equivalent command-line
+// flags.
 func (req *request) planWebhook(old *registry.Webhook) (*plan, *clusterpb.SetWebhookRequest, []string, error) {
 	next := &registry.Webhook{Registrar: old.Registrar, URL: req.value("url"), Types: strings.Fields(strings.ReplaceAll(req.value("type"), ",", " "))}
 	set := &clusterpb.SetWebhookRequest{Name: old.Name, RegistrarId: string(old.Registrar), Url: &next.URL, Types: &fsmpb.EventTypes{Types: next.Types}}
@@ -273,7 +276,7 @@ func testWebhook(req *request, w *registry.Webhook) *change {
 			return nil, err
 		}
 		done := &outcome{Message: "The test event is ordered. Its result will appear in this log."}
-		// it is ordered in any case
+		// The error is ignored, because the test has been queued in any case.
 		response, _ := req.admin.Webhooks(req.ctx, &clusterpb.WebhooksRequest{RegistrarId: string(w.Registrar), Name: w.Name, AwaitTest: true})
 		for _, hook := range response.GetWebhooks() {
 			log := hook.GetLog()

@@ -35,11 +35,13 @@ func offeredTLDs(tx *store.ReadTx) []*registry.TLD {
 // offer is a name that the public can apply for.
 type offer struct {
 	tld *registry.TLD
-	// terms has the years as values, each with its price.
+	// terms are the periods to choose from. The value of each option is a number of years, and its
+	// label includes the price.
 	terms []option
 }
 
-// offerOf returns nil for a name that is taken, reserved, claimed or not allowed.
+// offerOf returns the offer for a name. It returns nil if the name is taken, reserved, subject to a
+// trademark claim or not allowed.
 func (v *visit) offerOf(name registry.DomainName) (o *offer, err error) {
 	err = v.view(func(tx *store.ReadTx) error {
 		tld, found := tx.TLDOf(name)
@@ -62,9 +64,9 @@ func (v *visit) offerOf(name registry.DomainName) (o *offer, err error) {
 	return o, err
 }
 
-// isOpenWithoutNotice reports whether the name can be had without naming a phase and without a
-// claims notice, which the site cannot show. A label that was just listed needs one by the time that
-// the payment comes.
+// isOpenWithoutNotice reports whether the name can be registered without naming a launch phase and
+// without a trademark claims notice, which the site cannot show. A label that was only just put on
+// the claims list counts too, because it needs a notice by the time that the payment arrives.
 func isOpenWithoutNotice(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) bool {
 	phase, err := policy.OpenPhase(tld, tx.Now())
 	if err != nil || phase.NoticeRequired {
@@ -100,7 +102,8 @@ func showSearch(v *visit) (*page, error) {
 	return p, nil
 }
 
-// searchedNames returns the name in the entry, or a single label under each TLD.
+// searchedNames returns the name that the visitor typed. If they typed a single label, it returns
+// that label under each TLD that takes applications.
 func (v *visit) searchedNames() (names []registry.DomainName, err error) {
 	typed, err := v.nameIn("q", hostIn(v.value("q")))
 	if err != nil {
@@ -141,7 +144,8 @@ func (v *visit) search() (results []item, err error) {
 	return results, nil
 }
 
-// notOffered is the result of a search for a name without an offer. A registered one links to its public data.
+// notOffered returns the search result for a name that cannot be applied for. The result for a
+// registered name links to its public data.
 func (v *visit) notOffered(name registry.DomainName) (result item, err error) {
 	result = item{Title: idn.Display(string(name)), Lines: []string{v.text("search.taken"), v.text("search.hint", "endings", endingsOf(v.tlds))}}
 	err = v.view(func(tx *store.ReadTx) error {
@@ -177,7 +181,7 @@ func (v *visit) termField(o *offer) field {
 }
 
 func showApplication(v *visit) (*page, error) {
-	if v.r.Method != http.MethodPost { // it shows whether the name is free
+	if v.r.Method != http.MethodPost { // the page reveals whether the name is free, so it counts as a search
 		if err := v.allow(limitSearches); err != nil {
 			return nil, err
 		}
@@ -204,7 +208,7 @@ func apply(v *visit) (*page, error) {
 	if err := v.checkEntries([]field{v.termField(o)}); err != nil {
 		return nil, err
 	}
-	years, _ := strconv.Atoi(v.value("years")) // it is one of the options
+	years, _ := strconv.Atoi(v.value("years")) // checkEntries has made sure that it is one of the options
 	request := &fsmpb.PortalRequest{Name: string(name), Years: uint32(years)}
 	if request.Holder, err = v.parseHolder(o.tld); err != nil {
 		return nil, err
@@ -215,13 +219,14 @@ func apply(v *visit) (*page, error) {
 	return v.message("apply.sent", "apply.sent_text", "email", request.GetAddress()), v.request(registry.RequestApplication, request)
 }
 
-// linkedRequest returns the request of a link that works, with its TLD.
+// linkedRequest returns the request that a mailed link refers to, and the TLD of its name. It fails
+// if the link is not valid, or is for another kind of request.
 func (v *visit) linkedRequest(kind registry.RequestKind) (r *registry.PortalRequest, tld *registry.TLD, err error) {
 	err = v.view(func(tx *store.ReadTx) error {
 		if r = house.RequestWithLink(tx, v.value("id"), v.value("code"), v.now); r == nil || r.Kind != kind {
 			return v.deadLink()
 		}
-		tld, _ = tx.TLDOf(r.Name) // it has the site
+		tld, _ = tx.TLDOf(r.Name) // found, since the TLD of a request has the site
 		return nil
 	})
 	return r, tld, err

@@ -23,16 +23,16 @@ var builtIn embed.FS
 
 const styleFile = "style.css"
 
-// maxLogoBytes keeps the first page quick on a phone.
+// maxLogoBytes limits the size of the logo, so that the first page loads quickly on a phone.
 const maxLogoBytes = 512 << 10
 
 var imageTypes = map[string]string{".png": "image/png", ".jpg": "image/jpeg", ".jpeg": "image/jpeg", ".webp": "image/webp", ".svg": "image/svg+xml"}
 
-// assets are the files that pages load. Their directory is a digest of all of them, so that browsers
-// keep them until one changes.
+// assets are the static files that pages load. Their URLs contain version, a digest of all the
+// files, so that browsers can cache them until one of them changes.
 type assets struct {
 	version string
-	// logo is the name of that file, "" if there is none.
+	// logo is the name of the logo's file, or "" if there is no logo.
 	logo  string
 	files map[string][]byte
 }
@@ -68,7 +68,7 @@ func loadAssets(logoFile string) (*assets, error) {
 	return a, errors.Join(errs...)
 }
 
-// url returns the address of a file, "" for "".
+// url returns the URL path of a file, or "" if name is empty.
 func (a *assets) url(name string) string {
 	if name == "" {
 		return ""

@@ -2,10 +2,12 @@ package portal
 
 import "net/http"
 
-// The RDAP service shows the lookup page at its own address, also in a registry without the site.
-// It limits and counts these requests itself. No session and no other page is reachable there.
+// The RDAP service also shows the lookup page under its own URL, even in a registry that does not
+// run the site. The RDAP service limits and counts these requests itself. No session and no other
+// page of the site can be reached that way.
 
-// rdapPages are by their names below the address of the RDAP service.
+// rdapPages returns the pages that the RDAP service shows, keyed by their paths relative to the
+// service's URL.
 func rdapPages() map[string]func(*visit) (*page, error) {
 	return map[string]func(*visit) (*page, error){"": showLookupForm, "lookup": showLookup, "terms": showLookupTerms}
 }
@@ -15,7 +17,8 @@ func (s *Server) HasPage(name string) bool {
 	return rdapPages()[name] != nil || s.assets.files[name] != nil
 }
 
-// ServePage answers for the RDAP service, whose address has the path root.
+// ServePage serves the named page or file on behalf of the RDAP service. root is the path of that
+// service's URL.
 func (s *Server) ServePage(w http.ResponseWriter, r *http.Request, root, name string) {
 	if show := rdapPages()[name]; show != nil {
 		s.serveAtRDAP(w, r, root, show)
@@ -26,7 +29,7 @@ func (s *Server) ServePage(w http.ResponseWriter, r *http.Request, root, name st
 	s.assets.serve(w, name)
 }
 
-// ServeLimited answers a request that the RDAP service has found to be one too many.
+// ServeLimited serves the error page for a request that has exceeded the RDAP service's rate limit.
 func (s *Server) ServeLimited(w http.ResponseWriter, r *http.Request, root string) {
 	s.serveAtRDAP(w, r, root, func(v *visit) (*page, error) { return nil, v.fail(http.StatusTooManyRequests, "error.too_many") })
 }
@@ -47,7 +50,8 @@ func (s *Server) serveAtRDAP(w http.ResponseWriter, r *http.Request, root string
 	v.render(p)
 }
 
-// frameAtRDAP has the frame use the files at the RDAP service's address, and link to the site if there is one.
+// frameAtRDAP adapts the frame of a page that the RDAP service shows. The frame then loads its
+// files from that service's URL, and links to the site if there is one.
 func (v *visit) frameAtRDAP(f *frame) {
 	s := v.server
 	f.Home = v.rdapRoot

@@ -21,7 +21,8 @@ func (v *visit) roleText(role registry.ContactRole) string {
 	return v.text("role." + string(disclose.RoleOf(role)))
 }
 
-// newContactFields are about somebody else, so browsers do not fill them in.
+// newContactFields returns the fields for adding a contact. They describe somebody other than the
+// visitor, so autocomplete is turned off.
 func (v *visit) newContactFields() []field {
 	role := field{Name: "role", Label: v.text("contacts.role"), IsRequired: true}
 	for _, r := range []registry.ContactRole{registry.RoleTech, registry.RoleAdmin, registry.RoleBilling} {
@@ -34,7 +35,8 @@ func (v *visit) newContactFields() []field {
 	return fields
 }
 
-// showContacts names the other contacts, so that one can tell whom one removes.
+// showContacts shows the domain's contacts and the form for adding one. It gives the contacts'
+// names, so that the visitor can tell whom they are removing.
 func showContacts(v *visit) (*page, error) {
 	present := section{Text: v.texts("contacts.about")}
 	err := v.view(func(tx *store.ReadTx) error {
@@ -68,7 +70,8 @@ func changeContacts(v *visit) (*page, error) {
 	if err := v.update(orders.Contacts, want); err != nil {
 		return nil, err
 	}
-	if strings.HasSuffix(v.value("remove"), ":"+string(v.rights.Contact)) && !v.isPending { // the name may not be theirs any more
+	// the visitor removed their own contact, and may have lost access to the domain
+	if strings.HasSuffix(v.value("remove"), ":"+string(v.rights.Contact)) && !v.isPending {
 		return seeOther("/names?done=saved"), nil
 	}
 	return v.saved(), nil
@@ -83,7 +86,8 @@ func (v *visit) createContact() (id string, err error) {
 	if create.Email, err = v.parseAddress("email"); err != nil {
 		return "", err
 	}
-	if !unicode15.IsASCII(create.Email) { // EPP has no room for it in a contact's first address
+	// EPP does not allow a non-ASCII address as a contact's primary address
+	if !unicode15.IsASCII(create.Email) {
 		return "", v.invalid("email", "contacts.email_ascii")
 	}
 	if voice != "" {

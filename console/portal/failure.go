@@ -11,7 +11,7 @@ import (
 // failure is an error in the visitor's language.
 type failure struct {
 	Status int
-	// Field is the entry that it is about, if any.
+	// Field is the name of the form field that the error is about, if any.
 	Field, Text string
 	// Rule says what a rule of the registry demands.
 	Rule string
@@ -27,13 +27,14 @@ func (v *visit) notFound() error { return v.fail(http.StatusNotFound, "error.not
 
 func (v *visit) deadLink() error { return v.fail(http.StatusNotFound, "error.link") }
 
-// invalid refuses an entry.
+// invalid returns the error for a form field with an invalid value. key and pairs select its text,
+// as for visit.text.
 func (v *visit) invalid(field, key string, pairs ...string) error {
 	return &failure{Status: http.StatusUnprocessableEntity, Field: field, Text: v.text(key, pairs...)}
 }
 
-// failureOf says what a visitor may know of an error. Why a name is locked is left out, because the
-// reason may be a case against its holder.
+// failureOf turns an error into what a visitor may be told about it. It does not say why a name is
+// locked, because the reason may be a case against its holder.
 func (v *visit) failureOf(err error) *failure {
 	if f, is := errors.AsType[*failure](err); is {
 		return f

@@ -21,9 +21,11 @@ import (
 )
 
 const (
-	// sessionCookie has the key of the address in hexadecimal, a dot, and a secret.
+	// sessionCookie is the name of the session cookie. Its value is the key of the e-mail address
+	// (registry.AddressKey) in hexadecimal, a dot, and a secret.
 	sessionCookie = "__Host-registrant"
-	// maxLinkRequests bounds the addresses that wait to be looked up. One network may send 80 at once.
+	// maxLinkRequests limits how many requests for a login link can wait for their address to be
+	// looked up. One network may send 80 at once.
 	maxLinkRequests = 1024
 	// linkTimeout bounds the search for an address, and the command that queues its link.
 	linkTimeout = 10 * time.Second
@@ -51,9 +53,10 @@ func (v *visit) sessionCookie() (key registry.SessionKey, found bool) {
 	return registry.NewSessionKey(registry.AddressKey(address), secret), true
 }
 
-// eachContactOf calls fn for the contacts of an address that are wanted and that the site serves, by
-// id, until it returns false. Any registrar can make contacts with the address, so it passes over any
-// number of others, for as long as ctx lasts.
+// eachContactOf calls fn, in the order of their ids, for the contacts with an e-mail address that
+// pass isWanted and that the site serves. It stops when fn returns false. Any registrar can create
+// contacts with the address, so there is no limit on how many other contacts it skips; only the end
+// of ctx stops it.
 func eachContactOf(ctx context.Context, tx *store.ReadTx, address registry.AddressKey, isWanted, fn func(*registry.Contact) bool) error {
 	tx.EachContactWithAddress(address, func(c *registry.Contact) bool {
 		return ctx.Err() == nil && (!isWanted(c) || !house.PortalServes(tx, c) || fn(c))
@@ -61,7 +64,8 @@ func eachContactOf(ctx context.Context, tx *store.ReadTx, address registry.Addre
 	return ctx.Err()
 }
 
-// firstContactOf returns nil if the site serves no contact of the address.
+// firstContactOf returns the first contact with the e-mail address that the site serves, or nil if
+// there is none.
 func firstContactOf(ctx context.Context, tx *store.ReadTx, address registry.AddressKey) (first *registry.Contact, err error) {
 	err = eachContactOf(ctx, tx, address, func(*registry.Contact) bool { return true }, func(c *registry.Contact) bool {
 		first = c
@@ -70,8 +74,10 @@ func firstContactOf(ctx context.Context, tx *store.ReadTx, address registry.Addr
 	return first, err
 }
 
-// contactInOtherCase returns a contact whose address differs only in capitals beyond ASCII. A mail server may
-// take that for another mailbox, so the link goes to the address as it is stored, and opens only that one's contacts.
+// contactInOtherCase returns a contact whose e-mail address differs from the given one only in the
+// case of non-ASCII letters. A mail server may treat the two as different mailboxes. So the login
+// link is sent to the address as it is stored, and gives access only to the contacts with that
+// stored address.
 func contactInOtherCase(ctx context.Context, tx *store.ReadTx, address string) (found *registry.Contact) {
 	tx.EachContactWithValue(address, func(c *registry.Contact) bool {
 		if registry.AddressKeyOf(unicode15.Lower(c.MailAddress())) == registry.AddressKeyOf(unicode15.Lower(address)) && house.PortalServes(tx, c) {
@@ -94,8 +100,8 @@ func showLogin(v *visit) (*page, error) {
 // linkRequest asks for a login link.
 type linkRequest struct{ address, language string }
 
-// askForLink answers before the address is looked up, so that neither the answer nor its time shows
-// whether the address is known.
+// askForLink queues the request for a login link. It responds before the address is looked up, so
+// that neither the response nor its timing reveals whether the address is known.
 func askForLink(v *visit) (*page, error) {
 	address, err := v.parseAddress("email")
 	if err != nil {
@@ -118,8 +124,9 @@ func askForLink(v *visit) (*page, error) {
 	}
 }
 
-// sendLinks works through all that waits at once, so that a crowd takes hardly longer than one visitor.
-// The requests for one address follow each other, so that none is proposed beyond its limit.
+// sendLinks handles requests for login links until ctx ends. It handles all waiting requests
+// concurrently, so that a crowd takes hardly longer than one visitor. The requests for one address
+// are handled one after the other, so that no link is proposed beyond that address's limit.
 func (s *Server) sendLinks(ctx context.Context) {
 	for {
 		byAddress := map[registry.AddressKey][]linkRequest{}
@@ -152,8 +159,9 @@ func (s *Server) sendLinks(ctx context.Context) {
 	}
 }
 
-// sendLink tries both forms of an internationalised domain, which have different keys below
-// registry.LevelMailboxKeys.
+// sendLink proposes a login link if the site serves a contact with the address. It tries both the
+// ASCII and the Unicode form of an internationalised mail domain, because they have different keys
+// below registry.LevelMailboxKeys.
 func (s *Server) sendLink(ctx context.Context, asked linkRequest) (err error) {
 	defer s.cfg.Panics.Catch(&err, "route", "login link")
 	var link *fsmpb.PortalLink
@@ -178,12 +186,14 @@ func (s *Server) sendLink(ctx context.Context, asked linkRequest) (err error) {
 	return err
 }
 
-// linkedContact returns the contact of a link that works, or the first one of its address. Nothing is
-// proposed for any other link, so strangers cannot write to the log.
+// linkedContact returns the contact that a mailed link names or, if the link names an e-mail
+// address, the first contact with that address. It fails unless works accepts the link for the
+// contact. Nothing is proposed for a link that fails here, so strangers cannot write to the log.
 func (v *visit) linkedContact(works func(*store.ReadTx, *registry.Contact) bool) (c *registry.Contact, err error) {
 	err = v.view(func(tx *store.ReadTx) error {
 		var err error
-		if address, isAddress := registry.Recipient(registry.ToAddress + ":" + v.value("id")).Address(); isAddress { // too long for the id of a contact
+		// the key of an address is too long to be a contact's id
+		if address, isAddress := registry.Recipient(registry.ToAddress + ":" + v.value("id")).Address(); isAddress {
 			c, err = firstContactOf(v.ctx, tx, address)
 		} else {
 			c, _ = tx.Contact(registry.ContactID(v.value("id")))
@@ -196,8 +206,8 @@ func (v *visit) linkedContact(works func(*store.ReadTx, *registry.Contact) bool)
 	return c, err
 }
 
-// linkForm has the button that spends a link. Opening the link does nothing, because scanners open
-// the links in mail.
+// linkForm returns the form whose button uses up a mailed link. Merely opening the link changes
+// nothing, because mail scanners open the links in mail.
 func (v *visit) linkForm(button string, fields ...field) *form {
 	return &form{Button: v.text(button), Fields: append(fields, hidden("id", v.value("id")), hidden("code", v.value("code")))}
 }
@@ -242,7 +252,8 @@ func logOut(v *visit) (*page, error) {
 	return seeOther("/login?done=logged_out"), err
 }
 
-// isAddressLink is about the link in a mail about verification.
+// isAddressLink reports whether the request comes from a valid link in a mail that asks the contact
+// to confirm their e-mail address.
 func (v *visit) isAddressLink(tx *store.ReadTx, c *registry.Contact) bool {
 	return mail.NoticeWithLink(tx, c, v.value("code"), v.now) != nil && core.MayConfirmByLink(tx, c)
 }
