@@ -11,7 +11,7 @@ import (
 	"cadastre/registry"
 )
 
-// maxLookupBytes is enough for a pasted address of a page.
+// maxLookupBytes limits the text to look up. It is enough for a pasted URL.
 const maxLookupBytes = 1024
 
 func lookupRoutes() []route {
@@ -57,7 +57,8 @@ func showLookup(v *visit) (*page, error) {
 	return p, err
 }
 
-// lookupPage has the form, the answer for the name unless that is "", and the notices.
+// lookupPage returns the lookup page: the form, the answer for the name unless name is "", and the
+// notices. isAddress says whether the name was taken from a pasted URL or e-mail address.
 func (v *visit) lookupPage(name registry.DomainName, isAddress bool) (*page, error) {
 	a, err := lookup.Read(v.server.cfg.State, name, v.now)
 	if err != nil {
@@ -69,7 +70,8 @@ func (v *visit) lookupPage(name registry.DomainName, isAddress bool) (*page, err
 		}}}}}
 	switch {
 	case name == "":
-	case a.Domain == nil || a.Registrable != name && !isAddress: // nobody who pastes an address means the name of the server in it
+	case a.Domain == nil || a.Registrable != name && !isAddress:
+		// somebody who pastes an address means the registered domain, not the host name in it
 		p.Status, p.Sections = http.StatusNotFound, append(p.Sections, v.notRegistered(a, name))
 	default:
 		p.Sections = append(p.Sections, v.publicDomain(a)...)
@@ -81,7 +83,8 @@ func (v *visit) lookupPage(name registry.DomainName, isAddress bool) (*page, err
 	return p, nil
 }
 
-// lookedUpName reads the entry, which may be the address of a page or of a mailbox.
+// lookedUpName parses the name that the visitor typed. They may also paste a URL or an e-mail
+// address, and isAddress is then true.
 func (v *visit) lookedUpName() (name registry.DomainName, isAddress bool, err error) {
 	typed := v.value("name")
 	switch {

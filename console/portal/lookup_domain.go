@@ -11,7 +11,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// publicDomain shows what RDAP and WHOIS tell the public of a domain.
+// publicDomain returns the sections with the data of a domain that RDAP and WHOIS give to the
+// public.
 func (v *visit) publicDomain(a *lookup.Answer) []section {
 	d, l := a.Domain, v.locale()
 	var servers []string
@@ -38,7 +39,8 @@ func (v *visit) publicDomain(a *lookup.Answer) []section {
 	return sections
 }
 
-// statusTexts explains the statuses of EPP. Their English codes go with ICANN's list of them.
+// statusTexts explains the domain's EPP statuses in words. If the page links to ICANN's list of
+// statuses, each line also has the English code by which that list knows it.
 func (v *visit) statusTexts(a *lookup.Answer) (lines []string) {
 	for _, status := range a.Domain.Statuses {
 		text := v.text("status." + strings.ToLower(strings.TrimPrefix(strings.TrimPrefix(status, "client"), "server")))

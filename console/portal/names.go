@@ -18,11 +18,12 @@ import (
 )
 
 const (
-	// namesOfPage is how many names a page lists.
+	// namesOfPage is the number of names that a page lists.
 	namesOfPage = 50
 	// maxNamesLookedAt bounds the names of one contact that are read for a page.
 	maxNamesLookedAt = 5000
-	// maxContactsOfRegistrar bounds the contacts of one address and one registrar whose names are listed.
+	// maxContactsOfRegistrar limits, for each registrar, how many contacts with the session's
+	// e-mail address have their names listed.
 	maxContactsOfRegistrar = 1000
 )
 
@@ -33,7 +34,8 @@ func nameRoutes() []route {
 	}
 }
 
-// namesOf returns a page of the contacts' names, and where the next one begins; "" after the last.
+// namesOf returns one page of the domains that use the contacts, in stored order. next is the value
+// of after for the following page, or "" on the last page.
 func namesOf(tx *store.ReadTx, contacts []*registry.Contact, after string) (names []registry.DomainName, next registry.DomainName) {
 	for _, c := range contacts {
 		seen := 0
@@ -61,8 +63,9 @@ func namesOf(tx *store.ReadTx, contacts []*registry.Contact, after string) (name
 	return names, next
 }
 
-// pageOfNames is namesOf in the order of the visitor's alphabet. That takes all the names, so an
-// address with more than maxNamesLookedAt gets them in the order in which they are stored.
+// pageOfNames is like namesOf, but sorts by the alphabet of the visitor's language. Sorting needs
+// all the names, so a visitor with more than maxNamesLookedAt names gets them in stored order
+// instead.
 func (v *visit) pageOfNames(tx *store.ReadTx, contacts []*registry.Contact, after string) (names []registry.DomainName, next registry.DomainName) {
 	for _, c := range contacts {
 		tx.EachContactUser(c.ID, "", func(name registry.DomainName) bool {
@@ -76,8 +79,9 @@ func (v *visit) pageOfNames(tx *store.ReadTx, contacts []*registry.Contact, afte
 	return v.alphabeticalPage(slices.DeleteFunc(names, func(name registry.DomainName) bool { return !house.IsOnPortal(tx, name) }), after)
 }
 
-// listedContacts returns the contacts of the session. Each registrar has a share, so that none can
-// crowd out another's names.
+// listedContacts returns the contacts that have the session's e-mail address. It takes at most
+// maxContactsOfRegistrar from each registrar, so that no registrar can crowd out the names of
+// another. isAll is false if it left any out.
 func (v *visit) listedContacts(tx *store.ReadTx) (contacts []*registry.Contact, isAll bool, err error) {
 	seen := map[registry.RegistrarID]int{}
 	hasRoom := func(c *registry.Contact) bool { return seen[c.Sponsor] <= maxContactsOfRegistrar }
@@ -157,7 +161,8 @@ func expiryLabel(expiry, now time.Time) string {
 	return "name.expires"
 }
 
-// states describes the name's states. One is urgent if the name is lost unless it is renewed or restored.
+// states describes the domain's states in the visitor's language. A state is urgent if the name
+// will be lost unless it is renewed or restored.
 func (v *visit) states(tx *store.ReadTx, d *registry.Domain) (urgent string, others []string) {
 	all := namestate.Of(tx, d)
 	for i, text := range namestate.InLanguage(v.locale(), all) {
@@ -181,7 +186,7 @@ func (v *visit) locks(d *registry.Domain) []string {
 	return v.texts(keys...)
 }
 
-// ownRoles returns the roles that the session's contacts have for the route's name.
+// ownRoles returns the roles that the session's contacts have for the domain in the URL path.
 func (v *visit) ownRoles(tx *store.ReadTx) (roles []disclose.Role) {
 	add := func(id registry.ContactID, role disclose.Role) {
 		if c, found := tx.Contact(id); found && tx.AddressKey(c) == v.session.Address() && !slices.Contains(roles, role) {
@@ -265,7 +270,8 @@ func (v *visit) actions(tx *store.ReadTx) section {
 	return s
 }
 
-// publicData shows what RDAP and WHOIS tell the public about these roles.
+// publicData returns the section that shows what RDAP and WHOIS tell the public about the domain's
+// contacts in the given roles.
 func (v *visit) publicData(tx *store.ReadTx, roles []disclose.Role) section {
 	s := section{Title: v.text("name.public")}
 	if shown, found := disclose.DomainOf(tx, v.domain.Name, disclose.Audience{}); found {
@@ -285,12 +291,13 @@ func (v *visit) publicData(tx *store.ReadTx, roles []disclose.Role) section {
 	return s
 }
 
-// namePage is a page below that of the route's name.
+// namePage returns a subpage of the page of the domain in the URL path.
 func (v *visit) namePage(title string, sections ...section) *page {
 	return &page{Title: v.text(title), Back: &link{Text: idn.Display(string(v.domain.Name)), URL: v.namePath()}, Sections: sections}
 }
 
-// requireUnlocked refuses a change that takes several orders before the first of them.
+// requireUnlocked returns an error if the domain cannot be updated now. A change that takes several
+// EPP commands calls it before sending the first.
 func (v *visit) requireUnlocked() error {
 	d := v.domain
 	if d.Phase != registry.PhaseNone || d.Pending != nil || d.Transfer.IsPending() ||
@@ -300,7 +307,8 @@ func (v *visit) requireUnlocked() error {
 	return nil
 }
 
-// update gives the route's name other parts, unless it has them.
+// update sets one part of the domain in the URL path, such as orders.Servers, to want. It sends
+// nothing if the part would not change.
 func (v *visit) update(part int, want []string) error {
 	have := orders.PartsOf(v.domain)
 	parts := orders.PartsOf(v.domain)

@@ -8,7 +8,8 @@ import (
 	"cadastre/registry"
 )
 
-// alphabeticalPage returns the page of names that follows after, and where the next one begins; "" after the last.
+// alphabeticalPage sorts the names by the visitor's alphabet, and returns the page that follows the
+// name after. next is the value of after for the following page, or "" on the last page.
 func (v *visit) alphabeticalPage(names []registry.DomainName, after string) (listed []registry.DomainName, next registry.DomainName) {
 	alphabet := listing.NewAlphabet(v.language)
 	keys := map[registry.DomainName]string{}

@@ -13,7 +13,7 @@ import (
 	"cadastre/store"
 )
 
-// contactsOfPage is how many contacts a page shows.
+// contactsOfPage is the number of contacts that a page shows.
 const contactsOfPage = 20
 
 func ownDataRoutes() []route {
@@ -71,7 +71,9 @@ func (v *visit) contactSection(tx *store.ReadTx, c *registry.Contact) section {
 	return s
 }
 
-// isEditable reports whether the contact can act for the house registrar, and has one form of its address.
+// isEditable reports whether the visitor can edit the contact on the site. The contact must belong
+// to the house registrar, must not have an unconfirmed e-mail address, and must have exactly one
+// form of its postal address.
 func isEditable(tx *store.ReadTx, c *registry.Contact) bool {
 	sponsor, found := tx.Registrar(c.Sponsor)
 	return found && sponsor.House && !c.HasUnconfirmedEmail && len(c.Postal) == 1
@@ -111,8 +113,9 @@ func showDetails(v *visit) (*page, error) {
 		section{Text: v.texts("details.about"), Form: &form{Button: v.text("site.save"), Fields: v.addressFields(v.contact, nil)}}), v.requireEditable()
 }
 
-// changeDetails leaves the name and the e-mail address alone: another name is another holder, and the
-// address is what logs in.
+// changeDetails changes a contact's postal address and telephone number. It changes neither the
+// name, since another name means another holder, nor the e-mail address, since that is what the
+// visitor logs in with.
 func changeDetails(v *visit) (*page, error) {
 	if err := v.requireEditable(); err != nil {
 		return nil, err
@@ -125,7 +128,7 @@ func changeDetails(v *visit) (*page, error) {
 	change := &eppxml.ContactChg{}
 	change.PostalInfos = []eppxml.PostalInfoChg{{Type: old.Type, Addr: &postal.Addr}}
 	if old.Type == eppxml.PostalInt && postal.Type != old.Type {
-		// which removes it
+		// The second, empty entry removes the old form of the address.
 		change.PostalInfos = []eppxml.PostalInfoChg{{Type: postal.Type, Name: old.Name, Org: &old.Organization, Addr: &postal.Addr}, {Type: old.Type}}
 	}
 	if voice != v.contact.Voice.Number {
@@ -161,12 +164,13 @@ func (v *visit) customerIn(tx *store.ReadTx) invoice.SiteCustomer {
 	return invoice.CustomerAt(tx, v.session.Address())
 }
 
-// viewOwn reads the payments of who is logged in.
+// viewOwn calls read, in a read transaction, with access to the payments of the logged-in visitor.
 func (v *visit) viewOwn(read func(invoice.SiteCustomer) error) error {
 	return v.view(func(tx *store.ReadTx) error { return read(v.customerIn(tx)) })
 }
 
-// viewOwnContacts is viewOwn with the contacts that the site lists for her.
+// viewOwnContacts is like viewOwn, and also passes the contacts that the site lists for the
+// visitor.
 func (v *visit) viewOwnContacts(read func(invoice.SiteCustomer, []*registry.Contact)) error {
 	return v.view(func(tx *store.ReadTx) error {
 		contacts, _, err := v.listedContacts(tx)

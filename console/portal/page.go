@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// page describes what page.html shows. Its texts are translated already. The template writes
-// the domain names in them as people do.
+// page describes what page.html shows. Its texts are translated already. The template converts the
+// domain names in them to their Unicode form.
 type page struct {
 	Title string
 	// Status is 0 for 200.
@@ -21,19 +21,19 @@ type page struct {
 	Back     *link
 	Sections []section
 
-	// In the place of a page, the answer is a redirect or a file if one of these is set.
+	// If location or download is set, the response is a redirect or a file instead of a page.
 	location string
 	download []byte
 	// fileName and fileType are those of the download.
 	fileName, fileType string
 }
 
-// section shows its parts in this order.
+// section is a block of a page. Its fields are shown in the order in which they are declared.
 type section struct {
 	// Urgent says that a name is about to be lost.
 	Title, Urgent, Warning string
 	Text                   []string
-	// Transfer is what the visitor enters at her bank.
+	// Transfer holds the details that the visitor enters at their bank to make a transfer.
 	Transfer []entry
 	// Code is for the visitor to copy.
 	Code  string
@@ -44,7 +44,8 @@ type section struct {
 	Links []link
 }
 
-// entry is a value in large print, which one tap selects. Its groups stand apart, but a copy has neither spaces nor the unit.
+// entry is a value in large print that one tap selects. Its Groups are shown apart from each other,
+// but when the value is copied it has neither spaces nor the Unit.
 type entry struct {
 	Label, Unit string
 	Groups      []string
@@ -57,7 +58,7 @@ type fact struct {
 	URL string
 }
 
-// item is an entry of a list, which leads somewhere or has a button.
+// item is an element of a list, with a link or a button.
 type item struct {
 	Title, URL, Urgent string
 	Lines              []string
@@ -81,8 +82,9 @@ type form struct {
 
 type field struct {
 	Name, Label, Hint, Value, Placeholder string
-	// Type is that of an input, or "textarea"; it is empty for text. Complete is its autocomplete.
-	// "email" becomes text with a keyboard for addresses, because browsers refuse internationalised ones.
+	// Type is the type attribute of an input element, or "textarea". It is empty for text. The type
+	// "email" is rendered as text with a keyboard for addresses, because browsers refuse
+	// internationalised addresses. Complete is the autocomplete attribute.
 	Type, Complete        string
 	Options               []option
 	IsRequired, IsInvalid bool
@@ -99,12 +101,13 @@ func hidden(name, value string) field { return field{Name: name, Value: value, T
 
 func seeOther(location string) *page { return &page{location: location} }
 
-// message is a page with one paragraph. The pairs fill both texts.
+// message returns a page with one paragraph. title and text are keys of the catalogue, and pairs
+// fills the placeholders of both.
 func (v *visit) message(title, text string, pairs ...string) *page {
 	return &page{Title: v.text(title, pairs...), Sections: []section{{Text: []string{v.text(text, pairs...)}}}}
 }
 
-// facts leaves out those without a value.
+// facts returns the given facts without those that have no value.
 func facts(all ...fact) []fact {
 	return slices.DeleteFunc(all, func(f fact) bool { return len(f.Values) == 0 })
 }
@@ -113,7 +116,7 @@ func (v *visit) fact(key string, values ...string) fact {
 	return fact{Label: v.text(key), Values: slices.DeleteFunc(slices.Clone(values), func(value string) bool { return value == "" })}
 }
 
-// frame is a page with what surrounds it.
+// frame is the data for page.html: a page together with the menu and all else that surrounds it.
 type frame struct {
 	*page
 	Language, Site    string
@@ -165,7 +168,7 @@ func (v *visit) render(p *page) {
 	v.w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	v.w.WriteHeader(cmp.Or(p.Status, http.StatusOK))
 	if v.r.Method != http.MethodHead {
-		_, _ = v.w.Write(out.Bytes()) // as above
+		_, _ = v.w.Write(out.Bytes()) // a browser that has left needs no answer
 	}
 }
 
@@ -182,8 +185,9 @@ func (v *visit) menu() (links []link) {
 	return links
 }
 
-// languages links to this page in each language. The answer to a form cannot be asked for again, so
-// there they lead to the first page. A site with one language has no such links.
+// languages returns a link to this page in each language. The response to a POST cannot be
+// requested again, so on such a page the links lead to the home page. A site with one language has
+// no such links.
 func (v *visit) languages() (links []link) {
 	if len(v.server.offered) == 1 {
 		return nil
@@ -202,5 +206,5 @@ func (v *visit) languages() (links []link) {
 	return links
 }
 
-// Isolate keeps the order of a title that may be a name.
+// Isolate protects a title that may be a domain name from being reordered in right-to-left text.
 func (f *frame) Isolate(title string) string { return f.visit.locale().Isolate(title) }

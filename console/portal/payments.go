@@ -49,7 +49,8 @@ func listPayments(v *visit) (*page, error) {
 	return &page{Title: v.text("payments.title"), Sections: []section{s}}, err
 }
 
-// listedRequest goes by the number of its invoice, once it has one.
+// listedRequest returns the list item for a payment request. Once the request has an invoice, the
+// item's title is the invoice's number.
 func (v *visit) listedRequest(own invoice.SiteCustomer, p *registry.PaymentRequest) item {
 	b := own.Bill(p)
 	listed := item{
@@ -61,7 +62,9 @@ func (v *visit) listedRequest(own invoice.SiteCustomer, p *registry.PaymentReque
 	return listed
 }
 
-// itemTexts describes what is to be paid, or else what was bought, or else what was asked for.
+// itemTexts describes the items of a payment request that are still to be paid. If there are none,
+// it describes the items that were bought, and if there are none of those either, all that were
+// asked for.
 func (v *visit) itemTexts(p *registry.PaymentRequest, b *invoice.Bill) (lines []string) {
 	for _, item := range p.Items {
 		if slices.Contains(b.Items, item) || len(b.Items) == 0 && (item.State == registry.ItemDone || !p.Has(registry.ItemDone)) {
@@ -111,7 +114,8 @@ func (v *visit) billSection(p *registry.PaymentRequest, b *invoice.Bill) section
 	return s
 }
 
-// qrCode is drawn into the page, so that it needs no address of its own.
+// qrCode is a QR code as an SVG path. It is drawn inside the page, so that it needs no URL of its
+// own.
 type qrCode struct {
 	Label, Path string
 	Size        int
@@ -151,7 +155,9 @@ func showPayment(v *visit) (*page, error) {
 	return &page{Title: v.text("invoice.request"), Back: &link{Text: v.text("payments.title"), URL: "/payments"}, Sections: []section{s}}, err
 }
 
-// downloadDocument answers with an invoice of the route's request or, if none is named, with the request itself.
+// downloadDocument sends a PDF of the invoice in the parameter "invoice", which must belong to the
+// payment request in the URL path. Without that parameter, it sends a PDF of the payment request
+// itself.
 func downloadDocument(v *visit) (*page, error) {
 	if err := v.allow(limitDocuments); err != nil {
 		return nil, err
@@ -170,7 +176,8 @@ func downloadDocument(v *visit) (*page, error) {
 	return &page{download: content, fileName: d.FileName() + ".pdf", fileType: "application/pdf"}, err
 }
 
-// keptInvoices says, if the route's contact has invoices, that an erasure leaves them.
+// keptInvoices returns a text which says that an erasure does not remove the contact's invoices,
+// and until when they are kept. It returns nil if the contact has no invoices.
 func (v *visit) keptInvoices(own invoice.SiteCustomer) []string {
 	until := own.KeptUntil(v.contact, maxRequestsListed)
 	if until.IsZero() {

@@ -12,10 +12,11 @@ import (
 	"cadastre/registry"
 )
 
-// The lengths of RFC 5733 section 4.
+// The maximum lengths of a postal line and a postal code (RFC 5733 section 4).
 const maxLineChars, maxPostalCodeChars = 255, 16
 
-// addressFields ask for a postal address and a telephone number. required has values of the policy's required_fields.
+// addressFields returns the form fields for a postal address and a telephone number, filled in from
+// c. required is the policy's required_fields.
 func (v *visit) addressFields(c *registry.Contact, required []string) []field {
 	p := postalOf(c)
 	street := make([]string, 3)
@@ -47,13 +48,15 @@ func (v *visit) emailField(hint string) field {
 	return field{Name: "email", Label: v.text("person.email"), Hint: v.text(hint), Type: "email", Complete: "email", IsRequired: true}
 }
 
-// personFields ask for who somebody is and where.
+// personFields returns the form fields for a person's name and organisation, followed by
+// addressFields.
 func (v *visit) personFields(required []string) []field {
 	return append([]field{v.personField("person", "name", "", true), v.personField("org", "organization", "", slices.Contains(required, "org"))},
 		v.addressFields(&registry.Contact{}, required)...)
 }
 
-// holderFields add what the TLD wants to know of a registrant.
+// holderFields returns personFields together with the further fields that the TLD requires of a
+// registrant.
 func (v *visit) holderFields(tld *registry.TLD) []field {
 	p := &tld.Policy
 	kind := field{Name: "kind", Label: v.text("person.kind"), IsRequired: true}
@@ -78,7 +81,8 @@ func (v *visit) holderFields(tld *registry.TLD) []field {
 	return fields
 }
 
-// checkEntries refuses what is missing, too long, or none of a field's options.
+// checkEntries validates the submitted values of the fields. It refuses a value that is missing,
+// too long, or not among the field's options.
 func (v *visit) checkEntries(fields []field) error {
 	for _, f := range fields {
 		longest := maxLineChars
@@ -88,7 +92,9 @@ func (v *visit) checkEntries(fields []field) error {
 		switch value := v.value(f.Name); {
 		case value == "" && f.IsRequired, f.Options != nil && !slices.ContainsFunc(f.Options, func(o option) bool { return o.Value == value }):
 			return v.invalid(f.Name, "error.missing", "label", f.Label)
-		case f.Name == "voice": // address books put invisible marks around a number, which its parser drops
+		case f.Name == "voice":
+			// not checked here: address books put invisible marks around a number, and the number's
+			// parser drops them
 		case utf8.RuneCountInString(value) > longest || strings.ContainsFunc(value, registry.IsDeceptive):
 			return v.invalid(f.Name, "error.text", "label", f.Label)
 		case strings.HasSuffix(f.Name, "country") && !registry.IsContactCountry(strings.ToUpper(value)):
@@ -136,7 +142,7 @@ func (v *visit) parseHolder(tld *registry.TLD) (*fsmpb.PortalHolder, error) {
 	return holder, v.checkTerms(tld)
 }
 
-// postalOf returns the form in the contact's own script, or the only one.
+// postalOf returns the contact's localised postal information, or else the only form that it has.
 func postalOf(c *registry.Contact) (shown registry.PostalInfo) {
 	for _, p := range c.Postal {
 		shown = p

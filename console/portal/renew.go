@@ -10,7 +10,8 @@ import (
 	"cadastre/registry/money"
 )
 
-// renewalTerms returns the periods for which the route's name can be renewed, or the one choice of its restore.
+// renewalTerms returns the periods for which the domain in the URL path can be renewed. If the
+// domain needs a restore instead, that is the only option.
 func (v *visit) renewalTerms(own invoice.SiteCustomer) (terms []option) {
 	currency := v.tld.Policy.Currency
 	for years := v.tld.Policy.MinPeriodYears; years <= v.tld.Policy.MaxPeriodYears; years++ {
@@ -37,7 +38,8 @@ func renewalTitle(d *registry.Domain) string {
 	return "renew.title"
 }
 
-// renewalLinks returns Renew or Restore, or nothing if the visitor can do neither here.
+// renewalLinks returns the link that renews or restores the domain, or nil if the visitor can do
+// neither on the site.
 func (v *visit) renewalLinks(own invoice.SiteCustomer, d *registry.Domain) []link {
 	if !own.MayRenew(d) {
 		return nil
@@ -69,7 +71,8 @@ func renew(v *visit) (*page, error) {
 	return v.askForRequest(&fsmpb.BillingRequest{Names: []string{string(v.domain.Name)}, Years: uint32(years)})
 }
 
-// renewSeveral leaves it to the state machine to judge whether the names are the session's.
+// renewSeveral asks for one payment request that renews several names. It leaves it to the state
+// machine to check that the names belong to the session.
 func renewSeveral(v *visit) (*page, error) {
 	return v.askForRequest(&fsmpb.BillingRequest{Names: strings.Fields(v.value("names"))})
 }
@@ -81,7 +84,8 @@ func (v *visit) askForRequest(r *fsmpb.BillingRequest) (*page, error) {
 	return seeOther(pathTo("payments", result.GetPaymentRequest())), err
 }
 
-// dueNames offers one request for all of a customer's names that are due, if there are several.
+// dueNames returns an item that offers to renew all of a customer's due names with one payment
+// request. It returns nil unless several names are due.
 func (v *visit) dueNames(own invoice.SiteCustomer, c *registry.Contact) []item {
 	var names, lines []string
 	items, currency := own.DueRenewals(c, maxNamesLookedAt)

@@ -61,9 +61,10 @@ func sendReport(v *visit) (*page, error) {
 	return v.message("report.done", "report.done_text", "id", result.GetAbuseReport(), "name", string(name)), nil
 }
 
-// hostIn returns the name in an entry that may be a pasted address of a page or of a mailbox.
+// hostIn returns the host name in typed text, which may be a pasted URL or e-mail address.
 func hostIn(text string) string {
-	host := strings.ReplaceAll(text, "[.]", ".") // security teams write dots so, to keep addresses from becoming links
+	// security teams write dots this way to keep addresses from becoming links
+	host := strings.ReplaceAll(text, "[.]", ".")
 	if _, rest, isURL := strings.Cut(host, "://"); isURL {
 		host = rest
 	}
@@ -74,7 +75,8 @@ func hostIn(text string) string {
 	return host
 }
 
-// reportedName returns the registered name that the entry is, or lies below.
+// reportedName returns the registered domain that the visitor typed, or that the typed name is
+// under.
 func (v *visit) reportedName() (registered registry.DomainName, err error) {
 	name, err := v.nameIn("name", hostIn(v.value("name")))
 	if err != nil {

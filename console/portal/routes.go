@@ -17,9 +17,10 @@ import (
 )
 
 const (
-	// maxFormBytes is above a form with a dozen DNSKEY records.
+	// maxFormBytes limits the size of a form. A form with a dozen DNSKEY records fits.
 	maxFormBytes = 64 << 10
-	// formTimeout bounds the upload of a form, and requestTimeout its answer with a test of name servers.
+	// formTimeout limits the time for uploading a form. requestTimeout limits the time for
+	// answering a request, which may include a test of name servers.
 	formTimeout, requestTimeout = 30 * time.Second, time.Minute
 )
 
@@ -29,28 +30,31 @@ type access uint8
 const (
 	public access = iota + 1
 	loggedIn
-	// ownContact is for an address that the contact {id} has.
+	// ownContact admits a session whose e-mail address is that of the contact {id}.
 	ownContact
 	// ownRequest is for the customer of the payment request {reference}.
 	ownRequest
-	// The others are for contacts of the domain {name}: any of them, or those with a right.
+	// The remaining values admit contacts of the domain {name}: anyRole admits all of them, and the
+	// others admit those with the named right.
 	anyRole
 	changesServers
 	changesContacts
 	holder
 )
 
-// route is a page. Show never changes anything.
+// route is a page of the site. Show answers GET and never changes anything. Submit answers POST.
 type route struct {
 	Path   string
 	Access access
 	// IsAlwaysOn is for a public page that needs neither a leader nor a TLD with the site.
 	IsAlwaysOn bool
-	// Menu is the key of its text in the menu, if it is there.
+	// Menu is the catalogue key of the page's text in the menu. It is empty for a page that is not
+	// in the menu.
 	Menu string
-	// Limit is for Submit; limitChanges if it is zero.
+	// Limit is the rate limit for Submit. Its zero value is limitChanges.
 	Limit limit
-	// Show is also called when Submit fails, for the form with its entries and the error.
+	// Show is also called when Submit fails, to show the form again with the visitor's entries and
+	// the error.
 	Show, Submit func(*visit) (*page, error)
 }
 
@@ -59,8 +63,8 @@ func routes() []route {
 		contactRoutes(), holderRoutes(), paymentRoutes(), ownDataRoutes(), reportRoutes(), loginRoutes())
 }
 
-// limit is how often a client may do something: an IPv4 address or an IPv6 /64, at one node. The
-// network around it may do eight times as much.
+// limit identifies a rate limit. Each node counts for itself, and a client is one IPv4 address or
+// one IPv6 /64. The wider network that contains a client may do eight times as much.
 type limit uint8
 
 const (
@@ -76,7 +80,8 @@ const (
 	limitReports
 )
 
-// limits has how many requests a client may make at once, and then in an hour.
+// limits gives two numbers for each limit: how many requests a client may make at once, and how
+// many per hour after that.
 var limits = map[limit][2]float64{
 	limitChanges:      {30, 120},
 	limitPages:        {120, 7200},
@@ -133,7 +138,7 @@ func (v *visit) answer(rt *route) (p *page, err error) {
 		v.r.Body = http.MaxBytesReader(v.w, v.r.Body, maxFormBytes)
 	}
 	badForm := v.r.ParseForm()
-	_ = http.NewResponseController(v.w).SetReadDeadline(time.Time{}) // as above
+	_ = http.NewResponseController(v.w).SetReadDeadline(time.Time{}) // if that fails, so does the read
 	v.chooseLanguage()
 	if _, isTooLarge := errors.AsType[*http.MaxBytesError](badForm); isTooLarge {
 		return nil, v.invalid("", "error.form_size", "most", strconv.Itoa(maxFormBytes>>10))
@@ -161,11 +166,12 @@ func (v *visit) answer(rt *route) (p *page, err error) {
 	return again, nil
 }
 
-// errLogIn leads to the login.
+// errLogIn makes errorPage redirect to the login page.
 var errLogIn = errors.New("not logged in")
 
-// admit finds the session and what the path names, and refuses what is not the session's. A name of
-// somebody else looks like one that does not exist.
+// admit loads the session and the object that the URL path names, and refuses the request if the
+// session has no right to that object. Somebody else's name gets the same error as a name that does
+// not exist.
 func (v *visit) admit(rt *route) error {
 	if err := v.allow(limitPages); err != nil {
 		return err
@@ -225,7 +231,7 @@ func (v *visit) reaches(tx *store.ReadTx, needed access) (found bool) {
 	if v.domain, found = tx.Domain(registry.DomainName(strings.ToLower(v.r.PathValue("name")))); !found {
 		return false
 	}
-	v.tld, _ = tx.TLD(v.domain.TLD) // a name has its TLD
+	v.tld, _ = tx.TLD(v.domain.TLD) // the TLD of a domain always exists
 	v.rights = house.RightsOn(tx, v.domain, v.session.Address())
 	return map[access]bool{
 		anyRole: v.rights.Contact != "", changesServers: v.rights.ChangesServers, changesContacts: v.rights.ChangesContacts, holder: v.rights.IsHolder,

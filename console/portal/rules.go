@@ -10,7 +10,7 @@ import (
 	"cadastre/registry/policy"
 )
 
-// ruleOfField has the text for all refusals of a field that name no rule.
+// ruleOfField maps a field to the catalogue key of the text for all its refusals that name no rule.
 var ruleOfField = map[string]string{
 	"addr": "rule.address", "hostAttr": "rule.server", "ns": "rule.server", "alg": "rule.algorithm", "digestType": "rule.digest_type", "digest": "rule.digest",
 	"flags": "rule.key", "protocol": "rule.key", "pubKey": "rule.key", "dsData": "rule.signers", "keyData": "rule.signers",
@@ -30,7 +30,8 @@ func (v *visit) ruleText(refusal *registry.Error) string {
 	return v.text("rule.other")
 }
 
-// namedRuleText also translates the values that are codes.
+// namedRuleText returns the text for a refusal by a named rule. It also translates the rule's
+// values that are codes, such as roles and countries.
 func (v *visit) namedRuleText(rule *registry.Rule) string {
 	key := "rule." + rule.Key
 	values := map[string]string{}
@@ -64,8 +65,8 @@ func (v *visit) namedRuleText(rule *registry.Rule) string {
 	return v.text(key, rule.Values...)
 }
 
-// whyUnavailable puts a refusal of policy.CheckName into words. It tells no more than a check over EPP
-// does, so a name that a case keeps is called reserved.
+// whyUnavailable puts a refusal of policy.CheckName into words. It reveals no more than an EPP
+// check does, so a name that is withheld because of a case is called reserved.
 func (v *visit) whyUnavailable(tld *registry.TLD, name registry.DomainName, refusal error) string {
 	if name != tld.Name && name.Parent() != tld.Name {
 		return v.text("unavailable.below", "ending", "."+string(tld.Name))

@@ -26,10 +26,10 @@ import (
 	"cadastre/store"
 )
 
-// Cluster is the way to the log.
+// Cluster gives the site access to the replicated log.
 type Cluster interface {
 	Propose(context.Context, *fsmpb.Command) (*fsmpb.Result, error)
-	// CatchUp returns once this node's state holds all that was acknowledged anywhere.
+	// CatchUp returns once this node's state includes every change that any node has acknowledged.
 	CatchUp(context.Context) error
 }
 
@@ -57,19 +57,21 @@ type Config struct {
 	Panics *panics.Guard
 }
 
-// Look is what an operator chooses of the site's appearance. All of it may be empty.
+// Look holds the operator's settings for the site's appearance. All of them are optional.
 type Look struct {
 	// Name is the registry's, and LogoFile a PNG, JPEG, WebP or SVG file.
 	Name, LogoFile string
 	// Language is for visitors who ask for none that the catalogue has.
 	Language string
-	// Languages are those that visitors get, if not all of the catalogue.
+	// Languages are the languages offered to visitors. If it is empty, all languages of the
+	// catalogue are offered.
 	Languages []string
 	// TextDir has files LANGUAGE/NAME.toml that replace or add to the built-in texts.
 	TextDir string
-	// CallingCode, such as +354, stands in an empty field for a telephone number.
+	// CallingCode, such as +354, is the placeholder in an empty field for a telephone number.
 	CallingCode string
-	// TimeZone is that of dates; nil stands for that of the books.
+	// TimeZone is the time zone in which dates are shown. If it is nil, the time zone of the
+	// registry's bookkeeping is used.
 	TimeZone *time.Location
 }
 
@@ -91,7 +93,8 @@ type Server struct {
 // UsualLanguage returns the language that the operator has chosen for visitors who ask for none, or "".
 func (l *Look) UsualLanguage() string { return cmp.Or(l.Language, cmp.Or(l.Languages...)) }
 
-// Check reports what is wrong with the files of a look.
+// Check returns an error if the texts, the languages or the logo that the settings name cannot be
+// loaded.
 func (l *Look) Check() error {
 	c, badTexts := loadCatalogue(l.TextDir, l.Language)
 	_, badList := l.offeredOf(c)
@@ -128,7 +131,7 @@ func (l *Look) offeredOf(c texts.Catalogue) (texts.Catalogue, error) {
 	return offered, nil
 }
 
-// New reads the catalogue and the logo.
+// New returns a Server that does not serve yet. It loads the catalogue of texts and the logo.
 func New(cfg Config) (s *Server, err error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now

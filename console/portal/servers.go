@@ -21,7 +21,8 @@ func serverRoutes() []route {
 	}
 }
 
-// isGlued reports whether a name server lies in the route's name, so that the zone needs its addresses.
+// isGlued reports whether a name server is in or under the domain in the URL path, so that the zone
+// needs its addresses as glue.
 func (v *visit) isGlued(server registry.DomainName) bool {
 	return strings.HasSuffix("."+string(server), "."+string(v.domain.Name))
 }
@@ -76,7 +77,9 @@ func (v *visit) parseServers() (servers []registry.HostAttribute, err error) {
 	return servers, policy.CheckNameServerCount(v.tld, len(servers))
 }
 
-// hostOrders returns the orders that create the host objects, or give them their addresses.
+// hostOrders returns the EPP commands that the name servers need before the domain can use them.
+// outside creates the missing hosts outside the registry. glued creates the hosts under the domain,
+// or updates their addresses.
 func (v *visit) hostOrders(servers []registry.HostAttribute) (outside, glued []eppxml.Body, err error) {
 	addresses := func(name registry.DomainName, all []netip.Addr) []string {
 		return strings.Fields(orders.Server(name, all))[1:]
@@ -151,7 +154,8 @@ func setServers(v *visit) (*page, error) {
 	}
 	for _, name := range v.domain.NameServers {
 		if v.isGlued(name) && !slices.Contains(want, string(name)) && !v.isPending {
-			_ = v.order(&eppxml.HostDelete{Name: string(name)}) // it stays if another name uses it
+			// this fails, and the host stays, if another domain uses it
+			_ = v.order(&eppxml.HostDelete{Name: string(name)})
 		}
 	}
 	return v.saved(), nil

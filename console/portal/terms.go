@@ -5,8 +5,8 @@ import (
 	"cadastre/registry/idn"
 )
 
-// termsFields show the TLD's terms and privacy notice, and ask for acceptance. The box sends the
-// version that was shown.
+// termsFields returns the checkbox with which the visitor accepts the TLD's terms, with links to
+// the terms and the privacy notice. The box's value is the version of the terms that was shown.
 func (v *visit) termsFields(tld *registry.TLD) []field {
 	p := &tld.Policy
 	if p.PortalTermsVersion == "" {

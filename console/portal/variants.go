@@ -8,7 +8,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// tellOfVariants adds to a section which variants go along when the name gets another holder or registrar.
+// tellOfVariants adds a paragraph to the section that lists the variants which move together with
+// the name when it gets another holder or registrar.
 func (v *visit) tellOfVariants(state policy.Names, s *section, name registry.DomainName) {
 	var names []string
 	if d, found := state.Domain(name); found {
