@@ -7,7 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// zoneNumber stands for all versions of a zone in the tallies of a server; 0 for none of its zones.
+// zoneNumber identifies a zone, across all its versions, in a server's query counts. 0 stands for a
+// query about none of the server's zones.
 type zoneNumber uint32
 
 func (z *Zone) countsAs() zoneNumber {
@@ -23,8 +24,8 @@ func (q *slowQuery) countsAs() zoneNumber {
 	return a.zone.countsAs()
 }
 
-// zoneCount is small, so that those of many zones stay in the processor's cache; it is drained
-// every second.
+// zoneCount counts the queries about one zone. It is small, so that the counts of many zones stay
+// in the processor's cache. 32 bits are enough because it is drained every second.
 type zoneCount struct{ received, responded uint32 }
 
 // tally counts the queries of one socket by zone. One lock for a batch costs less than an atomic
@@ -34,7 +35,8 @@ type tally struct {
 	zones []zoneCount // by zoneNumber
 }
 
-// record counts a query for each number.
+// record counts one query for each of the zone numbers. isResponded says whether the queries were
+// answered.
 func (t *tally) record(isResponded bool, numbers ...zoneNumber) {
 	if len(numbers) == 0 {
 		return
@@ -61,7 +63,7 @@ func (t *tally) drain() []zoneCount {
 	return counts
 }
 
-// zoneNumbers has the zones that a server ever had, from number 1 on.
+// zoneNumbers lists all zones that a server has ever had. The zone tlds[i] has the number i+1.
 type zoneNumbers struct {
 	mu   sync.Mutex
 	tlds []string
@@ -82,8 +84,8 @@ func (n *zoneNumbers) assign(view *View) {
 	}
 }
 
-// DrainActivity hands over how many queries about each zone were received and responded to since
-// the last call. It may be called at any time after Listen.
+// DrainActivity calls add with the numbers of queries about each zone that were received and
+// responded to since the last call. It may be called at any time after Listen.
 func (s *Server) DrainActivity(add func(tld string, activity registry.Activity, count uint64)) {
 	s.numbers.mu.Lock()
 	defer s.numbers.mu.Unlock()

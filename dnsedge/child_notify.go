@@ -17,7 +17,7 @@ func (ChildNotified) takes(k peeked) bool {
 	return k.opcode == opcodeNotify && k.qclass == classIN && (k.qtype == dns.TypeCDS || k.qtype == dns.TypeCSYNC)
 }
 
-// serve acknowledges a notification with a reply that is no longer than it.
+// serve answers a notification. The reply is never longer than the notification.
 func (notified ChildNotified) serve(_ context.Context, q *slowQuery, send func([]byte) error) bool {
 	m := new(dns.Msg)
 	var r *dns.Msg

@@ -10,13 +10,15 @@ import (
 const (
 	// A bin's chunks double in size from binChunkMin to binChunkMax, so that a small zone takes little.
 	binChunkMin, binChunkMax = 1 << 10, 256 << 10
-	// binHead is what stands before a name in a bin: hash(8) length of the records(4) length of the key(1).
+	// binHead is the size of the header before each name in a bin: hash(8) length of the records(4)
+	// length of the key(1).
 	binHead = 13
 )
 
-// bin holds names one after the other until all are known. Their hashes end in the same bits, and so
-// do the numbers of their pages: the pages of a group are made from its bins alone, which are then
-// dropped. So the groups are made side by side, and a zone is never in memory twice.
+// bin is a buffer that holds names, one after the other, until all names of a zone are loaded. The
+// hashes of the names in one bin end in the same bits, and so do the numbers of their pages. A
+// group of pages can therefore be built from its own bins alone, which are then dropped. So the
+// groups are built in parallel, and a zone is never in memory twice.
 type bin struct {
 	chunks        [][]byte
 	names, octets int
@@ -36,7 +38,7 @@ func (b *bin) add(hash uint64, key []byte, rrs records) {
 	b.octets += size
 }
 
-// binned is a name in a bin.
+// binned is one entry of a bin: the header, the name's key and its records.
 type binned []byte
 
 func (n binned) hash() uint64 { return binary.LittleEndian.Uint64(n) }
@@ -57,7 +59,8 @@ func (b *bin) each(fn func(n binned)) {
 type namesPart struct {
 	seed tableSeed
 	bins [maxGroups]bin
-	// belowApex counts the names right below the apex, and children those below other keys.
+	// belowApex counts the names directly below the apex. children counts the names directly below
+	// each other name, by that name's key.
 	belowApex uint32
 	children  map[string]uint32
 }
@@ -75,13 +78,14 @@ func (p *namesPart) add(key []byte, rrs records) {
 	}
 }
 
-// parent is a name that others lie below: an empty non-terminal unless it is an owner.
+// parent is a name that has other names below it. It is an empty non-terminal unless it has records
+// of its own (isOwner).
 type parent struct {
 	children uint32
 	isOwner  bool
 }
 
-// tableLoad makes a table of names that come once each.
+// tableLoad builds a table from loaded names. Each name must occur only once.
 type tableLoad struct {
 	table *table
 	parts []*namesPart
@@ -89,7 +93,8 @@ type tableLoad struct {
 	parents map[string]*parent
 }
 
-// buildTable makes the pages of the parts' names, in groups of about so many octets, and empties the parts.
+// buildTable builds a table from the names in the parts, and empties the parts. It builds the pages
+// in groups of about groupOctets octets each.
 func buildTable(seed tableSeed, parts []*namesPart, groupOctets int) (*table, error) {
 	l := &tableLoad{table: &table{seed: seed}, parts: parts, parents: map[string]*parent{"": {}}}
 	if err := l.join(); err != nil {
@@ -117,7 +122,8 @@ func buildTable(seed tableSeed, parts []*namesPart, groupOctets int) (*table, er
 	return t, nil
 }
 
-// parent returns the entry of a key, and makes known all that lie above it.
+// parent returns the entry of l.parents for a key. If there is none, it creates entries for the key
+// and for all its ancestors.
 func (l *tableLoad) parent(key string) *parent {
 	p := l.parents[key]
 	if p == nil {
@@ -128,7 +134,8 @@ func (l *tableLoad) parent(key string) *parent {
 	return p
 }
 
-// join counts what lies below each name and adds those that exist only by it.
+// join merges the parts' counts of children, and adds the empty non-terminals: the names that exist
+// only because other names lie below them.
 func (l *tableLoad) join() error {
 	for _, p := range l.parts {
 		l.parents[""].children += p.belowApex
@@ -159,7 +166,8 @@ func (l *tableLoad) join() error {
 	return err
 }
 
-// eachIn calls fn for the names of one of so many groups.
+// eachIn calls fn for the names in one group, when the bins are divided into the given number of
+// groups.
 func (l *tableLoad) eachIn(group, groups int, fn func(n binned)) {
 	for _, p := range l.parts {
 		for i := group; i < maxGroups; i += groups {
@@ -168,11 +176,14 @@ func (l *tableLoad) eachIn(group, groups int, fn func(n binned)) {
 	}
 }
 
-// byPage sorts the names of a group by page, and empties its bins. Those of its i-th page end where ends[i] says.
+// byPage returns the names of a group sorted by page, and empties the group's bins. The names of
+// the group's i-th page end at index ends[i].
 func (l *tableLoad) byPage(group, groups int) (names []binned, ends []int) {
 	pages, shift := l.table.pages, bits.TrailingZeros(uint(groups))
 	own := (pages - group + groups - 1) / groups
-	next := make([]int, own+1) // where the next name of the page before goes
+	// a counting sort: next[i+1] first counts the names of page i, and next[i] is later where its
+	// next name goes
+	next := make([]int, own+1)
 	l.eachIn(group, groups, func(n binned) { next[address(n.hash(), pages)>>shift+1]++ })
 	for i := range own {
 		next[i+1] += next[i]

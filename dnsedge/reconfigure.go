@@ -42,7 +42,7 @@ func (p *primary) newAccess(cfg TransferConfig) (*transferAccess, error) {
 	return &transferAccess{keys: keys, allow: cfg.Allow, notifier: notifier, transfers: cfg.MaxTransfers, ofOneClient: cfg.MaxTransfersPerClient}, nil
 }
 
-// setAccess has the next query use it. Transfers under way go on.
+// setAccess makes the settings apply from the next query on. Transfers that are under way continue.
 func (p *primary) setAccess(next *transferAccess) {
 	next.notifier.takeOver(p.access.Load().notifier)
 	p.slots.bound(next.transfers, next.ofOneClient)
@@ -53,7 +53,8 @@ func (p *primary) setAccess(next *transferAccess) {
 	}
 }
 
-// takeOver keeps what is known of those secondaries that stay as they were.
+// takeOver carries over from the old notifier the state of the secondaries whose configuration has
+// not changed.
 func (n *notifier) takeOver(old *notifier) {
 	for i, f := range n.followers {
 		same := func(o *follower) bool {
@@ -92,7 +93,8 @@ func (p *primary) notifySecondaries(ctx context.Context) {
 	}
 }
 
-// recordSerials lets the secondaries' followers know what is served.
+// recordSerials tells the notifier, which keeps track of the secondaries, which serials are being
+// served.
 func (s *Server) recordSerials() {
 	if s.primary == nil {
 		return
@@ -118,8 +120,9 @@ func (l *limiter) isSame(other *limiter) bool {
 	return l.intervalMicros == other.intervalMicros && l.burstMicros == other.burstMicros && l.slip == other.slip && slices.Equal(l.exempt, other.exempt)
 }
 
-// Prepare checks another limit and other transfers for a server that runs, of which the source and
-// the timeout stay. It changes nothing; apply does, and cannot fail. Call both from one goroutine.
+// Prepare validates a new rate limit and new transfer settings for a running server. The source and
+// the timeout of transfers cannot be changed. Prepare itself changes nothing: the returned apply
+// puts the settings into effect, and cannot fail. Call both from one goroutine.
 func (s *Server) Prepare(limit RateLimit, transfers TransferConfig) (apply func(), err error) {
 	if s.primary == nil {
 		return nil, errors.New("dns: the server was made without transfers")
@@ -133,7 +136,7 @@ func (s *Server) Prepare(limit RateLimit, transfers TransferConfig) (apply func(
 		return nil, err
 	}
 	return func() {
-		if !limiter.isSame(s.limiter.Load()) { // else clients keep their counts
+		if !limiter.isSame(s.limiter.Load()) { // an unchanged limiter is kept, so that clients keep their counts
 			s.setLimiter(limiter)
 		}
 		s.primary.setAccess(access)

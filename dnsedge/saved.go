@@ -18,18 +18,20 @@ import (
 	"cadastre/internal/pause"
 )
 
-// SaveConfig has large zones saved in files. A start reads those and the journal from there on,
-// which is many times faster than loading them from the source.
+// SaveConfig configures the saving of large zones in files. At start, the server reads such a file
+// and applies the journal from the file's serial on, which is many times faster than loading the
+// zone from the source.
 type SaveConfig struct {
 	// Dir holds the files. It is made when the first is written.
 	Dir string
-	// Mark returns a text that identifies the publication of a serial, and the program: a file is
-	// used only while its mark is the one that it was written with. It is empty if the journal does not
-	// have the serial.
+	// Mark returns a text that identifies both the publication of a serial and the program. A file
+	// is used only if Mark still returns the text that the file was written with. The text is empty
+	// if the journal does not have the serial.
 	Mark func(tld string, serial uint32) (string, error)
 	// HasRoom reports whether a file of that size may be written.
 	HasRoom func(bytes uint64) bool
-	// InTurn calls fn when the node may do heavy work. The files of all nodes get stale at the same time.
+	// InTurn calls fn when it is this node's turn to do heavy work. Nodes need to take turns
+	// because their files all become stale at the same time.
 	InTurn func(ctx context.Context, what string, fn func(context.Context) error) error
 }
 
@@ -40,33 +42,38 @@ const (
 	// saveInterval is how often the files are compared with the zones, and saveRetry the wait after a failure.
 	saveInterval = 5 * time.Second
 	saveRetry    = 10 * time.Minute
-	// savedBytesPerSecond leaves most of the disk to the log and the database.
+	// savedBytesPerSecond limits how fast a file is written, which leaves most of the disk's
+	// bandwidth to the log and the database.
 	savedBytesPerSecond = 64 << 20
 	// A file is written anew when one in staleShare of the zone's owners has changed, and at least
 	// minStaleOwners. That bounds what a start reads of the journal.
 	staleShare     = 128
 	minStaleOwners = 20_000
-	// While more than one in busyShare of that many change in a saveInterval, as during an import, a
-	// file would be stale as soon as it is written.
+	// A zone is not saved while it is busy, as during an import, because the file would be stale as
+	// soon as it is written. A zone is busy if, within one saveInterval, it has more than
+	// 1/busyShare of the changes that make a file stale.
 	busyShare = 16
-	// uselessTimes that many changes take about as long to follow as the zone takes to load.
+	// A file is useless after uselessTimes as many changes as make it stale. Applying that many
+	// from the journal takes about as long as loading the zone.
 	uselessTimes = 32
-	// A file is freed in steps, because a disk that is told what is free is busy with that.
+	// A file is truncated in steps of freedBytes, with freedPause between them, because telling a
+	// disk about freed blocks keeps it busy.
 	freedBytes = 32 << 20
 	freedPause = 50 * time.Millisecond
 )
 
 var errZoneMovedOn = errors.New("the zone changed too much meanwhile")
 
-// zoneVersion tells how far a zone has come, without holding on to its pages.
+// zoneVersion identifies a version of a zone without keeping its pages in memory.
 type zoneVersion struct {
-	seed    tableSeed // each load from the source has its own
+	seed    tableSeed // differs for each load from the source
 	changes int
 }
 
 func (z *Zone) version() zoneVersion { return zoneVersion{z.names.seed, z.changes} }
 
-// isWithin reports whether the zone came from the version by at most so many changes of owners.
+// isWithin reports whether z was derived from the version of by at most the given number of changes
+// of owners.
 func (z *Zone) isWithin(changes int, of zoneVersion) bool {
 	return z != nil && z.names.seed == of.seed && z.changes-of.changes <= changes
 }
@@ -78,21 +85,22 @@ func (z *Zone) staleAfter() int {
 
 func (z *Zone) octets() int { return z.names.octets + z.chain.octets }
 
-// savedFile is what a file holds.
+// savedFile describes the version of a zone that a file holds.
 type savedFile struct {
 	zoneVersion
 	serial uint32
 	mark   string
 }
 
-// saver reads the files at the start and then keeps them recent. One goroutine at a time uses it.
+// saver reads the zones' files at start, and then keeps the files up to date. It must be used by
+// one goroutine at a time.
 type saver struct {
 	SaveConfig
 	log       *slog.Logger
 	served    func() *View
 	minOctets int
-	files     map[string]savedFile   // those that a start could use, by TLD
-	seen      map[string]zoneVersion // the zones at the last look
+	files     map[string]savedFile   // the files that a start could use, by TLD
+	seen      map[string]zoneVersion // the versions of the zones when due last ran
 }
 
 func newSaver(cfg SaveConfig, log *slog.Logger, served func() *View) *saver {
@@ -101,7 +109,8 @@ func newSaver(cfg SaveConfig, log *slog.Logger, served func() *View) *saver {
 
 func (s *saver) path(tld string) string { return filepath.Join(s.Dir, tld+savedSuffix) }
 
-// restore adds to a view the zones that their files and the journal bring up to date.
+// restore returns the view with those zones added that can be read from their files and brought up
+// to date from the journal.
 func (s *saver) restore(ctx context.Context, source Source, view *View) *View {
 	states, _ := source.Zones(ctx) // the refresh that follows reports an error
 	for _, state := range states {
@@ -133,7 +142,8 @@ func (s *saver) restoreZone(ctx context.Context, source Source, state ZoneState)
 	return zone, nil
 }
 
-// read returns a zone as it was saved, if the source has published just that.
+// read returns a zone as it was saved. It fails unless the file's mark shows that the source has
+// published exactly that version.
 func (s *saver) read(ctx context.Context, tld string) (*Zone, savedFile, error) {
 	f, err := os.Open(s.path(tld))
 	if err != nil {
@@ -221,7 +231,8 @@ func (s *saver) due() (tlds []string, err error) {
 	return tlds, nil
 }
 
-// sweep removes all files but the useful ones, and so those that a crash left half written.
+// sweep removes all zone files that are not in s.files, including any that a crash left half
+// written.
 func (s *saver) sweep(ctx context.Context) error {
 	entries, err := os.ReadDir(s.Dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -267,7 +278,9 @@ func (s *saver) write(ctx context.Context, tld string) error {
 	stale := zone.staleAfter()
 	file := savedFile{version, zone.serial, mark}
 	err = zone.save(writerFunc(func(p []byte) (int, error) {
-		if !s.served().Zone(tld).isWithin(stale, version) { // the pages that were replaced since cannot be freed meanwhile
+		// give up: until the write ends, it keeps the pages that were replaced since from being
+		// freed
+		if !s.served().Zone(tld).isWithin(stale, version) {
 			return 0, errZoneMovedOn
 		}
 		if err := pause.For(ctx, time.Duration(len(p))*time.Second/savedBytesPerSecond); err != nil {

@@ -5,13 +5,16 @@ import (
 	"time"
 )
 
-// SecondaryRole says what a secondary does to a zone before it serves it. It is empty for an ordinary one.
+// SecondaryRole says what a secondary does to a zone before serving it. It is empty for an ordinary
+// secondary.
 type SecondaryRole string
 
 const (
-	// RoleValidator may refuse what it has fetched, so only its answers tell which serial it serves.
+	// RoleValidator is a secondary that may reject a zone that it has fetched, so only its answers
+	// tell which serial it serves.
 	RoleValidator SecondaryRole = "validator"
-	// RoleSigner serves serials of its own, which cannot be compared with those here.
+	// RoleSigner is a secondary that serves serials of its own, which cannot be compared with this
+	// server's.
 	RoleSigner SecondaryRole = "signer"
 )
 
@@ -23,8 +26,9 @@ func (s *SecondaryStatus) HeldBack() time.Duration {
 	return time.Since(s.HeldBackSince).Truncate(time.Second)
 }
 
-// watchValidator takes note of the answer to a query for the serial, before Held is set. The validator
-// of a busy zone is always a little behind, so the time begins anew with each update that it takes.
+// watchValidator updates HeldBackSince from the result of asking a validator for its serial. It
+// must be called before z.Held is updated. The validator of a busy zone is always a little behind,
+// so the timer restarts with each update that the validator accepts.
 func (z *followedZone) watchValidator(serial uint32, hasAnswered bool, now time.Time) {
 	if !hasAnswered {
 		serial = z.Held

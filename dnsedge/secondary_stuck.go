@@ -10,9 +10,9 @@ func (s *SecondaryStatus) Stuck() time.Duration {
 	return time.Since(s.StuckSince)
 }
 
-// watchProgress takes note of the serial in an answer. The secondary of a busy zone is always a little
-// behind, so the time begins anew with each update that it serves. A transfer does not count, since
-// the secondary may have thrown it away.
+// watchProgress updates StuckSince from the serial in a secondary's answer. The secondary of a busy
+// zone is always a little behind, so the timer restarts with each update that it serves. A transfer
+// does not count as progress, since the secondary may have discarded it.
 func (z *followedZone) watchProgress(serial uint32, now time.Time) {
 	switch {
 	case int32(serial-z.Serial) >= 0:

@@ -32,7 +32,8 @@ func (r *refusalLog) admit(client netip.Addr, now time.Time) bool {
 	return true
 }
 
-// refusalLevel returns the level at which to log which address and key a refused secondary has used.
+// refusalLevel returns the level at which to log the address and key of a refused secondary. It is
+// Debug once refusalLog's limits are reached.
 func (p *primary) refusalLevel(client netip.AddrPort) slog.Level {
 	if p.refusals.admit(client.Addr(), time.Now()) {
 		return slog.LevelInfo

@@ -14,14 +14,16 @@ import (
 )
 
 const (
-	// maxRecentRefusals is the size of a registrar's ring, some 50 KB. Each has its own, so that
-	// none pushes out those of another.
+	// maxRecentRefusals is the size of the ring buffer of a registrar's refusals, which takes about
+	// 50 KB. Each registrar has its own buffer, so that none pushes out the refusals of another.
 	maxRecentRefusals = 200
 	// maxStoredTextBytes bounds each text of a refusal; a domain name fits.
 	maxStoredTextBytes = 256
-	// maxRecentCertificates is as many as a registrar can pin.
+	// maxRecentCertificates is the number of used certificates that are remembered for a registrar.
+	// It is as many as a registrar can pin.
 	maxRecentCertificates = 16
-	// maxActivities is more registrars than ICANN has accredited.
+	// maxActivities limits the number of registrars whose activity is recorded. It is more than
+	// ICANN has accredited.
 	maxActivities = 5000
 )
 
@@ -31,11 +33,11 @@ type Refusal struct {
 	Code                 int
 	Verb, Object, Reason string
 	ClTRID, SvTRID       string
-	// Sender is the client's address, or the person.
+	// Sender is the client's IP address, or the name of the person who sent the command.
 	Sender string
 }
 
-// UsedCertificate is one with which a registrar logged in.
+// UsedCertificate is a certificate with which a registrar has logged in.
 type UsedCertificate struct {
 	SHA256            []byte
 	ExpiresAt, UsedAt time.Time
@@ -57,7 +59,7 @@ type activity struct {
 	oldest       int
 	day          time.Time
 	byCode       map[int]uint64
-	certificates []UsedCertificate // the last used last
+	certificates []UsedCertificate // the most recently used comes last
 }
 
 type activities struct {
@@ -65,7 +67,8 @@ type activities struct {
 	byRegistrar map[registry.RegistrarID]*activity // guarded by mu
 }
 
-// with runs fn on the activity of a registrar, unless there is no room for another.
+// with calls fn, under the lock, with the activity of a registrar. It does nothing if the registrar
+// has no record yet and maxActivities is reached.
 func (all *activities) with(id registry.RegistrarID, now time.Time, fn func(*activity)) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -111,8 +114,8 @@ func (s *Server) Activity(id registry.RegistrarID) Activity {
 	return out
 }
 
-// recordActivity keeps logins and refusals. Before a login they go to the registrar of the certificate,
-// whomever the client claims to be.
+// recordActivity records successful logins and refused commands. Before a login, a refusal is
+// attributed to the registrar of the client certificate, whomever the client claims to be.
 func (s *session) recordActivity(c *call, verb eppxml.Verb, a *commandResult) {
 	isRefused := a.code >= codeUnknownCommand
 	if !isRefused && verb != eppxml.VerbLogin {
@@ -128,7 +131,7 @@ func (s *session) recordActivity(c *call, verb eppxml.Verb, a *commandResult) {
 		At: now, Code: a.code, Verb: boundedCopy(string(verb)), Object: boundedCopy(c.object.Text), Reason: message(a.code),
 		ClTRID: boundedCopy(c.clTRID), SvTRID: a.svTRID, Sender: s.source.String(),
 	}
-	if len(a.extValues) > 0 { // not its value, which may be a password or a holder's data
+	if len(a.extValues) > 0 { // only the reason is kept, since the value may be a password or a holder's data
 		r.Reason = boundedCopy(a.extValues[0].Reason)
 	}
 	if s.person != nil {
@@ -137,7 +140,8 @@ func (s *session) recordActivity(c *call, verb eppxml.Verb, a *commandResult) {
 	s.server.activities.with(id, now, func(own *activity) { own.refused(r) })
 }
 
-// boundedCopy returns a bounded copy: a part of a frame would keep all of it in memory.
+// boundedCopy returns a copy of at most maxStoredTextBytes of the text. It copies because a
+// substring of a frame would keep the whole frame in memory.
 func boundedCopy(text string) string {
 	return strings.Clone(strings.ToValidUTF8(text[:min(len(text), maxStoredTextBytes)], ""))
 }

@@ -40,13 +40,14 @@ type delegationChange struct {
 
 	test *registry.DelegationTest
 	err  error
-	// failures are all that the test found, and refusing those for which the command is refused.
+	// failures are all failures that the test found. refusing are those among them for which the
+	// command is refused.
 	failures, refusing []registry.Finding
 }
 
 // checkDelegation tests the delegations that a command would make, if the TLD's policy says so. It
-// refuses the command, or adds the warning that the registrar gets if the command succeeds. A
-// registry that cannot test does not keep its registrars from working.
+// refuses the command, or adds the warning that the registrar gets if the command succeeds. If the
+// test cannot be completed, the command goes ahead, so that registrars can keep working.
 func (c *call) checkDelegation(ctx context.Context, command *fsmpb.Command) error {
 	if c.server.cfg.Prober == nil || c.standing == nil || !slices.ContainsFunc(c.standing.TLDs, testsBeforeChanges) {
 		return nil
@@ -64,7 +65,8 @@ func (c *call) checkDelegation(ctx context.Context, command *fsmpb.Command) erro
 		tests.Go(func() { change.runTest(testing, c.server.cfg.Prober) })
 	}
 	tests.Wait()
-	// A host that works for one of its users is not to blame for the failure of another.
+	// A host update can change several delegations, and is refused only if all of them fail: a host
+	// that works for one domain is not to blame for the failure of another.
 	isRefused := !slices.ContainsFunc(changes, func(change *delegationChange) bool { return len(change.refusing) == 0 })
 	change := changes[max(0, slices.IndexFunc(changes, func(change *delegationChange) bool { return len(change.failures) > 0 }))]
 	name := change.next.Name
@@ -118,7 +120,8 @@ func firstFindings(findings []registry.Finding) []registry.Finding {
 	return findings[:min(len(findings), registry.MaxStoredFindings)]
 }
 
-// changesOf returns none if there is nothing to test, or if the command will be refused anyway.
+// changesOf returns the changes of delegations that the command would make. It returns none if
+// there is nothing to test, or if the command will be refused anyway.
 func changesOf(tx *store.ReadTx, command *fsmpb.Command, now time.Time) (changes []*delegationChange) {
 	after, names := core.PreviewDelegations(tx, fsm.Lookup(command), now)
 	for _, name := range names {
@@ -130,7 +133,7 @@ func changesOf(tx *store.ReadTx, command *fsmpb.Command, now time.Time) (changes
 		}
 		if !change.addsServer() && !change.addsDS() && len(change.next.DS) < len(change.old.DS) {
 			if len(change.next.DS) == 0 {
-				continue // the way out of an outage does not wait
+				continue // removing all DS records is the way out of an outage, so it does not wait for a test
 			}
 			change.before = min(change.before, registry.BeforeWarn)
 		}
@@ -139,8 +142,9 @@ func changesOf(tx *store.ReadTx, command *fsmpb.Command, now time.Time) (changes
 	return changes
 }
 
-// ownDelegation returns the delegation that the registrar has given a name. A case's servers are not
-// the registrar's to test or to know.
+// ownDelegation returns the delegation that the registrar has given a domain. It ignores name
+// servers to which a case has redirected the domain, because the registrar is not to test them or
+// learn of them.
 func ownDelegation(tx *store.ReadTx, d *registry.Domain) *registry.Delegation {
 	own := *d
 	own.Redirect = nil
@@ -169,9 +173,10 @@ func (c *delegationChange) addsDS() bool {
 	})
 }
 
-// caused returns the failures for which the command is refused: those of what it adds, or all if no
-// server would be left that works. So a fault that was there before does not block a step towards
-// its repair, or a key rollover.
+// caused returns the failures for which the command is refused. These are the failures of the
+// servers, addresses and DS records that the command adds, or all failures if no working server
+// would be left. So a fault that was there before blocks neither a step towards its repair nor a
+// key rollover.
 func (c *delegationChange) caused(test *registry.DelegationTest) []registry.Finding {
 	failures := test.Failures()
 	works := func(a registry.ServerAnswer) bool {

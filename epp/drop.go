@@ -12,14 +12,15 @@ import (
 const (
 	reasonAuction = "Held for an auction"
 	reasonDropFee = "Drop fee; needs fee extension"
-	// reasonFreeAt is a layout of package time. With milliseconds it has all 32 characters.
+	// reasonFreeAt is a layout for time.Format. With milliseconds, the result has 32 characters,
+	// the most that EPP allows for a reason.
 	reasonFreeAt = "Free at 2006-01-02T15:04:05.999Z"
 
 	feeDrop = "Drop fee"
 )
 
-// dropReason says when a name that cannot be had becomes free, "" if its TLD does not tell or there
-// is no such time.
+// dropReason returns the reason for a check response that says when an unavailable name becomes
+// free. It returns "" if the TLD does not publish that time, or if there is no such time.
 func dropReason(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) string {
 	if !tld.Policy.DropList {
 		return ""
@@ -40,8 +41,8 @@ func isDropped(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) bo
 	return !at.IsZero() && !policy.AddDays(at, tld.Policy.AuctionDays).After(tx.Now())
 }
 
-// dropFee returns what the command's create would cost on top of its price. Applications take
-// part in no race.
+// dropFee returns the drop fee that a create of the name would cost on top of its price. An
+// application pays no drop fee, because applications do not race for a name.
 func (c *call) dropFee(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) money.Amount {
 	if len(tld.Policy.DropFees) == 0 || c.applies(tx, tld) {
 		return money.Amount{}
@@ -49,7 +50,8 @@ func (c *call) dropFee(tx *store.ReadTx, tld *registry.TLD, name registry.Domain
 	return policy.DropFee(tx, tld, name)
 }
 
-// dropFees returns the drop fee as a fee of its own, none for 0.
+// dropFees returns the drop fee as a separate fee for the fee extension, or nil if the amount is
+// zero.
 func dropFees(p *registry.TLDPolicy, amount money.Amount) []eppxml.Fee {
 	switch {
 	case amount.IsZero():

@@ -10,21 +10,23 @@ import (
 )
 
 const (
-	// lingerTime and lingerBytes bound what is still read from a client after the last answer: time
-	// for a bulk command on a slow line, and more than any client sends before it looks at what
-	// comes back.
+	// lingerTime and lingerBytes limit how long and how much the server still reads from a client
+	// after the last answer. The time is enough for a bulk command on a slow line, and the bytes
+	// are more than any client sends before it reads an answer.
 	lingerTime  = 5 * time.Second
 	lingerBytes = 16 << 20
-	// lingerStopping is lingerTime while the server stops: idle clients may not look at the
-	// connection for long, but what they had sent is there after a trip around the globe. On
-	// loopback it is there at once.
+	// lingerStopping replaces lingerTime while the server stops. Idle clients may not look at the
+	// connection for a long time, so the server waits only for data that are already under way,
+	// which arrive within one trip around the globe. On loopback they arrive at once, so
+	// lingerLoopback applies there.
 	lingerStopping = 500 * time.Millisecond
 	lingerLoopback = 5 * time.Millisecond
 )
 
-// linger ends the server's side of the connection and drops what the client still sends, until that
-// ends too. Closing a connection with something unread resets it, and the client would lose the
-// answer that says why (RFC 9112 section 9.6 has the same for HTTP).
+// linger closes the server's side of the connection for writing, and discards what the client still
+// sends until the client closes too. Closing a connection with unread data resets it, and the
+// client would lose the answer that says why it was closed (RFC 9112 section 9.6 describes the same
+// for HTTP).
 func linger(serving context.Context, conn *tls.Conn, raw net.Conn, client netip.Addr) {
 	if conn.SetDeadline(time.Now().Add(lingerTime)) != nil || conn.CloseWrite() != nil {
 		return

@@ -9,7 +9,7 @@ import (
 )
 
 // countActivity counts an answered command for the monthly reports, whatever its result. A frame
-// that could not be decoded counts if it shows which command it was to be.
+// that could not be decoded counts too, if the error shows which command it was meant to be.
 func (c *call) countActivity(request *eppxml.Request, err error) {
 	meter := c.server.cfg.Meter
 	if bad, is := errors.AsType[*eppxml.Error](err); is {
@@ -61,8 +61,8 @@ func (c *call) countTime(verb eppxml.Verb, took time.Duration) {
 	}
 }
 
-// verbActivity returns as what a command other than a transfer counts, 0 for one that is not
-// reported.
+// verbActivity returns the activity under which a command other than a transfer is counted, or 0 if
+// the reports do not count the command.
 func verbActivity(ns string, verb eppxml.Verb) registry.Activity {
 	of := func(domain, host, contact registry.Activity) registry.Activity {
 		switch ns {

@@ -112,9 +112,8 @@ func orgUnavailable(tx *store.ReadTx, given string) string {
 	}
 }
 
-// orgInfo is <info> of an organisation (RFC 8543 section 4.1.2). Its sponsor sees all of it,
-// every other registrar who it is and in which roles it acts, but neither its addresses nor
-// its contacts.
+// orgInfo is <info> of an organisation (RFC 8543 section 4.1.2). Its sponsor sees all of it. Other
+// registrars see who it is and in which roles it acts, but neither its addresses nor its contacts.
 func (c *call) orgInfo(ctx context.Context, q *eppxml.OrgInfo) (*commandResult, error) {
 	var info *eppxml.OrgInfData
 	err := c.view(ctx, func(tx *store.ReadTx) error {
@@ -168,13 +167,13 @@ func addFullOrg(info *eppxml.OrgInfData, org *registry.Org) {
 	info.UpID = string(org.Updater)
 }
 
-// orgStatuses returns the statuses of an organisation or role for an info, as shownStatuses
-// has them.
+// orgStatuses returns the statuses of an organisation or role for an info response. They are
+// computed by shownStatuses.
 func orgStatuses(explicit registry.Statuses, linked bool) []string {
 	return statusValues(shownStatuses(explicit, linked, false))
 }
 
-// checkURL admits what a browser can open.
+// checkURL accepts an empty URL, or an http or https URL with a host.
 func checkURL(given string) error {
 	parsed, err := url.Parse(given)
 	if given != "" && (err != nil || parsed.Host == "" || parsed.Scheme != "http" && parsed.Scheme != "https") {
@@ -242,7 +241,8 @@ func (c *call) orgDelete(ctx context.Context, q *eppxml.OrgDelete) (*commandResu
 	return c.transform(ctx, &fsmpb.Command{Body: &fsmpb.Command_OrgDelete{OrgDelete: &fsmpb.OrgDelete{Id: q.ID}}})
 }
 
-// orgExtElements are what commands carry of organisations (RFC 8544 section 4).
+// orgExtElements returns the elements of the organisation extension that commands may carry (RFC
+// 8544 section 4).
 func orgExtElements() []extensionElement {
 	isCreate := func(b eppxml.Body) bool {
 		return isBody[*eppxml.DomainCreate](b) || isBody[*eppxml.HostCreate](b) || isBody[*eppxml.ContactCreate](b)
@@ -262,7 +262,8 @@ func orgExtElements() []extensionElement {
 	}
 }
 
-// orgLinks returns links as the registry takes them.
+// orgLinks converts links to organisations from their EPP form to that of the state machine's
+// commands.
 func orgLinks(given []eppxml.OrgLink) []*fsmpb.OrgLink {
 	links := make([]*fsmpb.OrgLink, 0, len(given))
 	for _, link := range given {
@@ -280,8 +281,9 @@ func (c *call) changedOrgs() (add, remove, change []*fsmpb.OrgLink) {
 	return orgLinks(u.Add), orgLinks(u.Rem), orgLinks(u.Chg)
 }
 
-// shownOrgs is what an info says of organisations to those who see all of the object. That
-// there is none is said to clients only that use the extension.
+// shownOrgs returns the organisation extension of an info response, for clients that may see all of
+// the object. If the object has no organisations, only clients that use the extension get the empty
+// element.
 func (c *call) shownOrgs(links []registry.OrgLink) []extensionData {
 	if len(links) == 0 && (c.services == nil || !c.services.hasExtension(eppxml.NSOrgExt)) {
 		return nil

@@ -17,13 +17,13 @@ const (
 	// passwordCacheTime is for how long the result of a password's hash is cached, for clients that
 	// log in for each command.
 	passwordCacheTime = 5 * time.Minute
-	// passwordCacheEntries bounds what is known, at some 100 bytes each; the entry that gives way
-	// is an arbitrary one.
+	// passwordCacheEntries limits the number of cached results, which take about 100 bytes each.
+	// When the cache is full, an arbitrary entry is evicted.
 	passwordCacheEntries = 10_000
 )
 
-// passwordDigest stands for a password that a party showed for a stored hash. Nothing can be
-// learned from it without the key of the process.
+// passwordDigest is the cache key for a password that a party presented for a stored hash. It is an
+// HMAC, so it reveals nothing without this process's key.
 type passwordDigest [sha256.Size]byte
 
 // passwordChecks compares passwords, a few at a time, because each takes memory and a core.
@@ -48,8 +48,8 @@ func newPasswordChecks(atOnce int) (*passwordChecks, error) {
 	return &passwordChecks{semaphore: shares.NewSemaphore(atOnce), key: key, known: map[passwordDigest]passwordOutcome{}}, nil
 }
 
-// digest is another one for each party, so that no party finds out from a quick answer what another
-// one showed.
+// digest returns the cache key for a password. The key differs for each party, so that no party can
+// learn from a quick answer which password another party has presented.
 func (p *passwordChecks) digest(party, hash, password string) (d passwordDigest) {
 	mac := hmac.New(sha256.New, p.key)
 	_, _ = fmt.Fprintf(mac, "%d %s%d %s%s", len(party), party, len(hash), hash, password) // a hash never fails
@@ -67,7 +67,8 @@ func (p *passwordChecks) verify(ctx context.Context, party, hash, password strin
 		return false, presented, fmt.Errorf("wait for a password check: %w", err)
 	}
 	defer p.semaphore.Release()
-	if outcome, known := p.outcome(presented, time.Now()); known { // while it waited, for another session
+	// another session may have checked it during the wait
+	if outcome, known := p.outcome(presented, time.Now()); known {
 		return outcome, presented, nil
 	}
 	if matches, err = argon2id.Verify(hash, password); err != nil {

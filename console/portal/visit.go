@@ -28,7 +28,7 @@ import (
 // languageCookie keeps a visitor's choice until the browser is closed.
 const languageCookie = "__Host-language"
 
-// visit is one request.
+// visit holds the state of one HTTP request to the site.
 type visit struct {
 	server   *Server
 	ctx      context.Context
@@ -40,7 +40,8 @@ type visit struct {
 	// rdapRoot is the path of the RDAP service if the request came in there, and otherwise empty.
 	rdapRoot string
 
-	// isOn is set if a TLD has the site, and tlds are those that take applications.
+	// isOn is set if the site is enabled for at least one TLD. tlds are the TLDs that take
+	// applications.
 	isOn bool
 	tlds []*registry.TLD
 	// hasPayments is set if the registry bills direct customers, or has done so.
@@ -49,7 +50,7 @@ type visit struct {
 	deskEmail string
 	// session is nil for the public.
 	session *registry.SessionKey
-	// These are set as the route's access says.
+	// admit sets those of the following fields that the route's Access refers to.
 	contact *registry.Contact
 	payment *registry.PaymentRequest
 	domain  *registry.Domain
@@ -58,7 +59,8 @@ type visit struct {
 
 	// isPending is set once an order waits for manual review.
 	isPending bool
-	// isPartlyDone is set once a change has taken effect, for the case that a later one fails.
+	// isPartlyDone is set once one step of a change has taken effect, so that the visitor can be
+	// told if a later step fails.
 	isPartlyDone bool
 }
 
@@ -110,12 +112,13 @@ func (v *visit) price(amount money.Amount, currency string) string {
 
 func (v *visit) date(at time.Time) string { return v.locale().LongDate(at) }
 
-// value returns an entry as one line.
+// value returns the value of a form field as one line, with each run of white space reduced to a
+// single space.
 func (v *visit) value(name string) string {
 	return strings.Join(strings.Fields(strings.ToValidUTF8(v.r.Form.Get(name), "\uFFFD")), " ")
 }
 
-// parseName reads an entry as a domain name.
+// parseName parses the value of a form field as a domain name.
 func (v *visit) parseName(field string) (registry.DomainName, error) {
 	return v.nameIn(field, v.value(field))
 }
@@ -168,7 +171,8 @@ func (s *Server) propose(ctx context.Context, command *fsmpb.Command) (*fsmpb.Re
 	return result, fsm.ResultError(result)
 }
 
-// request records a request under a new reference.
+// request proposes an application, a handover or a request for erasure, under a new random
+// reference.
 func (v *visit) request(kind registry.RequestKind, r *fsmpb.PortalRequest) error {
 	r.Id = newReference()
 	r.Kind = string(kind)
@@ -197,8 +201,8 @@ func newReference() string {
 // The result codes of EPP that the site tells apart (RFC 5730 section 3).
 const eppPending, eppFirstError, eppStatusProhibits, eppFailed = 1001, 2000, 2304, 2400
 
-// order sends an EPP command for the house registrar, as the route's contact. The state machine
-// judges that contact's rights again.
+// order sends an EPP command for the house registrar, on behalf of the contact through which the
+// visitor was admitted to the route. The state machine checks that contact's rights again.
 func (v *visit) order(body eppxml.Body, extensions ...[]byte) error {
 	order := &Order{Contact: v.rights.Contact}
 	if v.domain != nil {
@@ -237,12 +241,13 @@ func pathTo(parts ...string) (path string) {
 	return path
 }
 
-// namePath returns the page of the route's name, or one below it.
+// namePath returns the URL path of the page of the route's domain, or of one of its subpages.
 func (v *visit) namePath(below ...string) string {
 	return pathTo(append([]string{"names", string(v.domain.Name)}, below...)...)
 }
 
-// saved leads back to the name's page.
+// saved redirects to the domain's page, with a message that the change is saved or waits for
+// review.
 func (v *visit) saved() *page {
 	if v.isPending {
 		return seeOther(v.namePath() + "?done=pending")
