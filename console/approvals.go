@@ -20,7 +20,8 @@ import (
 	"cadastre/store"
 )
 
-// maxCountedProposals is how many proposals of a queue the menu and the page of a record read.
+// maxCountedProposals is the maximum number of undecided proposals that are read for the count in
+// the menu and for the page of a record.
 const maxCountedProposals = 200
 
 func approvalRoutes() []route {
@@ -38,8 +39,8 @@ func proposalAddress(number uint64) string { return pathTo("approvals", fmt.Spri
 
 func (w *viewer) isAuthorOf(p *registry.Proposal) bool { return core.IsAuthor(p, w.Name) }
 
-// queueOf returns under which tab the viewer finds a proposal; "" is for those that the viewer can
-// decide.
+// queueOf returns the tab under which the viewer finds a proposal. "" is the tab of the proposals
+// that the viewer can decide.
 func (req *request) queueOf(tx *store.ReadTx, p *visible.Proposal) string {
 	switch {
 	case !req.visibleIn(tx).IsUndecided(p):
@@ -61,8 +62,8 @@ func (req *request) countQueues(tx *store.ReadTx, limit int) map[string]int {
 	return counts
 }
 
-// waitingProposals describes the recent proposals that concern the record, so that nobody proposes
-// the same again or invalidates them by a change.
+// waitingProposals describes the undecided proposals that concern the record, so that nobody
+// proposes the same again or invalidates them by a change.
 func (p *recordPage) waitingProposals() (text phrase) {
 	if !p.v.isStaff() {
 		return nil
@@ -108,7 +109,8 @@ func listProposals(req *request) (*list, error) {
 	})
 }
 
-// beginsAny reports whether one of the texts begins with the search, in whichever case.
+// beginsAny reports whether one of the texts begins with search, ignoring case. An
+// internationalised name also matches in its Unicode form.
 func beginsAny(search string, texts ...string) bool {
 	begins := func(s string) bool { return len(s) >= len(search) && strings.EqualFold(s[:len(search)], search) }
 	return slices.ContainsFunc(texts, func(s string) bool {
@@ -148,7 +150,8 @@ func proposalSubject(p *visible.Proposal) string {
 	return calls.Of(p.Method).Subject(request).String()
 }
 
-// proposalTitle says what a proposal asks for. The method is empty unless it is that of a call.
+// proposalTitle says what a proposal asks for. method is set if the proposal is for an admin call,
+// and empty if it is for a command.
 func proposalTitle(method, verb string, body proto.Message) string {
 	if method != "" {
 		return cmp.Or(calls.Of(method).Title(body), keyText(verb))

@@ -17,8 +17,8 @@ var templateFiles embed.FS
 //go:embed assets
 var assetFiles embed.FS
 
-// assets are the files that pages load. Their addresses have a digest of all of them, so that
-// browsers keep them until one changes.
+// assets are the files that pages load. Their URLs contain version, a digest of all the files, so
+// that browsers can cache them until any file changes.
 type assets struct {
 	version string
 	files   map[string][]byte
@@ -62,7 +62,8 @@ func (a *assets) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		".svg": "image/svg+xml", ".woff2": "font/woff2", ".txt": "text/plain; charset=utf-8",
 	}
 	w.Header().Set("Content-Type", types[path.Ext(r.PathValue("file"))])
-	if r.PathValue("version") == a.version { // during an upgrade the page may be another node's
+	// during an upgrade the page may have come from a node with another version
+	if r.PathValue("version") == a.version {
 		w.Header().Set("Cache-Control", "max-age=31536000, immutable")
 	}
 	_, _ = w.Write(content) // a browser that has left needs no answer

@@ -26,7 +26,8 @@ func auditRoutes() []route {
 	}
 }
 
-// auditTabs lead to all that an auditor asks.
+// auditTabs returns the tabs of the audit pages, which cover the questions that an auditor asks.
+// Only staff get them.
 func (req *request) auditTabs() []link {
 	if !req.isStaff() {
 		return nil
@@ -46,8 +47,8 @@ var auditedKinds = []registry.ObjectKind{
 	registry.KindDomain, registry.KindHost, registry.KindContact, registry.KindOrg, registry.KindRegistrar, registry.KindTLD, registry.KindCase,
 }
 
-// kindOption has a kind of object as the command line names it, and in words. 0 stands for what
-// changes no object.
+// kindOption returns the option for a kind of object: the value is its name on the command line,
+// and the label is for people. Kind 0 stands for changes that affect no object.
 func kindOption(kind registry.ObjectKind) option {
 	if kind == 0 {
 		return option{"cluster", "other"}
@@ -114,7 +115,7 @@ func (req *request) auditQuery(after string) (q *history.Query, err error) {
 		return nil, err
 	}
 	if !q.Since.IsZero() {
-		q.Since = q.Since.Add(-time.Millisecond) // the day's first instant belongs to it
+		q.Since = q.Since.Add(-time.Millisecond) // include the first instant of the day
 	}
 	q.Until, err = req.endOfDay("until")
 	return q, err
@@ -160,16 +161,17 @@ func (req *request) eachChange(after string, yield func(row) bool) error {
 	})
 }
 
-// auditReader words the changes that one view of the state has.
+// auditReader builds the cells that describe the changes in the audit log, within one read
+// transaction.
 type auditReader struct {
 	v  *request
 	tx *store.ReadTx
-	// registrar is the last change of a registrar that was read.
+	// registrar caches the last result of registrarStepOf.
 	registrar *registrarStep
 }
 
 // actionCell returns the cell that describes what was done or proposed. A registrar is not told
-// that it was for a case.
+// that a change was made for a case.
 func (a *auditReader) actionCell(c *store.Change) cell {
 	switch verb, step := core.CauseVerb(&c.Cause), a.roleStepOf(c); {
 	case c.Proposal != 0 && verb == "approval_decide":
@@ -195,9 +197,12 @@ func (a *auditReader) actionCell(c *store.Change) cell {
 	}
 }
 
-// sees reports whether the viewer sees the object as the change left it, or lost it by that change.
-// A registrar cannot ask for who else made it. Of changes to the registrar itself and to its
-// people, managers see all and the others their own.
+// sees reports whether the viewer may see a change. They may if they can see the object as the
+// change left it, or if they lost the object by that change.
+//
+// isActorRequested is set if the list is filtered by actor. A registrar then sees only its own
+// changes, so it cannot ask who else made a change. Of the changes to the registrar itself and to
+// its people, managers see all, and other people see their own.
 func (a *auditReader) sees(c *store.Change, isActorRequested bool) bool {
 	w := a.v.viewer
 	if w.seesEverything() {

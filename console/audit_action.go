@@ -9,7 +9,8 @@ import (
 	"cadastre/store"
 )
 
-// automaticAction says what time did to an object, and returns "" for other changes.
+// automaticAction describes a change that the registry made by itself as time passed (a tick). It
+// returns "" for other changes.
 func automaticAction(tx *store.ReadTx, c *store.Change) string {
 	switch {
 	case core.CauseVerb(&c.Cause) != "tick" || c.Kind == 0 || c.IsFirst:

@@ -55,7 +55,8 @@ func (req *request) eachDisclosure(after string, yield func(row) bool) error {
 	})
 }
 
-// rowsAsOf is list.Each for rows that depend on the date in the filter "at".
+// rowsAsOf returns a list.Each function for rows that depend on the date in the filter "at". usual
+// is the time to use if the filter is empty.
 func (req *request) rowsAsOf(usual time.Time, read func(tx *store.ReadTx, at time.Time) []row) func(string, func(row) bool) error {
 	return func(after string, yield func(row) bool) error {
 		at, err := req.endOfDay("at")

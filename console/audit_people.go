@@ -17,7 +17,7 @@ type roleStep struct {
 	isLatest bool
 }
 
-// roleStepOf returns what the change did to somebody's roles, nil for nothing.
+// roleStepOf returns what the change did to somebody's roles, or nil if it changed no roles.
 func (a *auditReader) roleStepOf(c *store.Change) *roleStep {
 	if c.Kind != 0 || c.Proposal != 0 || !describeCause(&c.Cause).Has(core.ChangesRoles) {
 		return nil
@@ -59,8 +59,8 @@ func (s *roleStep) action() string {
 	return action
 }
 
-// undoHint fills in the former roles. A removal ends the person's ways to log in for good: they are
-// entered again.
+// undoHint links to a form that is filled in with the former roles. A removal has ended the
+// person's ways to log in for good, so these must be entered again.
 func (s *roleStep) undoHint() undoHint {
 	switch {
 	case !s.isLatest:

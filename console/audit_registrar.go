@@ -13,16 +13,16 @@ import (
 	"cadastre/store"
 )
 
-// laterVersionsRead bounds how far a row of the audit log looks for later changes of the same
-// thing.
+// laterVersionsRead is how many versions of a registrar a row of the audit log reads at most, when
+// it looks for later changes of the same setting.
 const laterVersionsRead = 30
 
-// registrarPart is something of a registrar that a form changes.
+// registrarPart is one setting of a registrar, with the form and the role needed to change it.
 type registrarPart struct {
 	label string
 	role  registry.PersonRole
-	// page has the form, below the registrar's address. field is "" where the former values cannot
-	// be filled in.
+	// page is the path of the form, below the registrar's URL. field is the form's field, or "" if
+	// the former values cannot be filled in.
 	page, field string
 	values      []string
 }
@@ -47,8 +47,8 @@ func registrarParts(r *registry.Registrar) []registrarPart {
 	return parts
 }
 
-// changedParts returns the parts in which two versions of a registrar differ, as they were before.
-// A payment changes none.
+// changedParts returns the parts in which two versions of a registrar differ, with their earlier
+// values. A payment changes no part.
 func changedParts(before, after *store.Version) (changed []registrarPart) {
 	now := registrarParts(after.Registrar())
 	for i, part := range registrarParts(before.Registrar()) {
@@ -68,8 +68,9 @@ type registrarStep struct {
 	paid      []money.Amount
 }
 
-// registrarStepOf reads the step once for both its action and its way back: finding a payment in
-// the ledger takes twenty look-ups.
+// registrarStepOf returns what a change did to a registrar, or nil if it is about something else or
+// deleted the registrar. The result is cached, because both the action cell and the undo cell need
+// it, and finding a payment in the ledger takes twenty look-ups.
 func (a *auditReader) registrarStepOf(c *store.Change) *registrarStep {
 	if c.Kind != registry.KindRegistrar || c.Deleted {
 		return nil
@@ -86,7 +87,8 @@ func (a *auditReader) registrarStepOf(c *store.Change) *registrarStep {
 	return s
 }
 
-// action is "" where the command says enough.
+// action describes the step. It returns "" if no part changed and nothing was paid, so that the
+// command's name is shown instead.
 func (s *registrarStep) action() string {
 	r := s.registrar
 	actions := []string{}
@@ -103,14 +105,14 @@ func (s *registrarStep) action() string {
 	switch paid := s.paid; {
 	case len(paid) == 1:
 		actions = append(actions, "Payment of "+signedAmount(paid[0], r.Currency)+" booked")
-	case len(paid) > 1: // the ledger does not say which command of an entry made a row
+	case len(paid) > 1: // the ledger does not say which command of a log entry made a row
 		actions = append(actions, "Payment booked")
 	}
 	return strings.Join(actions, ". ")
 }
 
-// undoHint fills in the form with the values from before, unless that would take back a later
-// change too.
+// undoHint links to a form that is filled in with the earlier values, unless that would take back a
+// later change too.
 func (s *registrarStep) undoHint(tx *store.ReadTx) undoHint {
 	r := s.registrar
 	changed := s.changed
@@ -142,8 +144,9 @@ func (s *registrarStep) undoHint(tx *store.ReadTx) undoHint {
 	return byForm(changed[0].role, addressWith(form, back))
 }
 
-// isChangedAgain reports whether a later version changed one of the parts or, if there are none,
-// booked another payment.
+// isChangedAgain reports whether a version after c changed one of the parts again or, if parts is
+// empty, booked another payment. isKnown is set if the search reached c itself, which it may not
+// within laterVersionsRead versions.
 func isChangedAgain(tx *store.ReadTx, c *store.Change, parts []registrarPart) (isAgain, isKnown bool) {
 	var later *store.Version
 	read := 0
@@ -162,8 +165,8 @@ func isChangedAgain(tx *store.ReadTx, c *store.Change, parts []registrarPart) (i
 	return isAgain, isKnown
 }
 
-// paymentAmounts returns what an entry of the log paid into the registrar's account; a correction
-// is negative.
+// paymentAmounts returns the amounts that the log entry at index paid into the registrar's account.
+// A correction is negative.
 func paymentAmounts(tx *store.ReadTx, r *registry.Registrar, index uint64) (amounts []money.Amount) {
 	for _, row := range tx.PostingsOf(index) {
 		switch account := store.RegistrarAccount(r.ID); {

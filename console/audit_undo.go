@@ -10,7 +10,7 @@ import (
 	"cadastre/store"
 )
 
-// changedAgain stands where a link would take back a later change too.
+// changedAgain is shown instead of an undo link that would take back a later change too.
 const changedAgain = "Changed again since"
 
 // undoHint names who can undo a change, and on which page. The zero value says that nobody can.
@@ -19,7 +19,8 @@ type undoHint struct {
 	text    string
 	role    registry.PersonRole
 	address string
-	// form is the page whose rights count, where address only leads to it.
+	// form is set if address only leads to a list. It is the page that the viewer must be allowed
+	// to open.
 	form string
 }
 
@@ -31,8 +32,9 @@ func byList(role registry.PersonRole, address, form string) undoHint {
 	return undoHint{text: "Go to the list", role: role, address: address, form: form}
 }
 
-// undoCell leads from a row of the audit log to where its change is undone, or says who can do
-// that. Records, cases and policies have their own past on their pages.
+// undoCell returns a link from a row of the audit log to the page where its change can be undone,
+// or a text that says who can undo it. Records, cases and policies show their history on their own
+// pages, so the link leads there.
 func (a *auditReader) undoCell(c *store.Change) cell {
 	req, hint := a.v, undoByCommand(c)
 	if step := a.registrarStepOf(c); step != nil {
@@ -42,7 +44,7 @@ func (a *auditReader) undoCell(c *store.Change) cell {
 	}
 	switch page := objectAddress(c.Kind, c.Key); {
 	case c.Proposal != 0 && req.isStaff():
-		return cell{} // its action leads to the proposal
+		return cell{} // the action cell already links to the proposal
 	case hint.role == 0 && c.Kind != registry.KindRegistrar && page != "" && (c.IsFirst || c.Deleted || core.CauseVerb(&c.Cause) == "tick"):
 		return cell{}
 	case hint.role == 0 && c.Kind != registry.KindRegistrar && page != "":
@@ -60,8 +62,8 @@ func (a *auditReader) undoCell(c *store.Change) cell {
 	}
 }
 
-// hasLeft reports whether the record is another registrar's by now, so that the viewer cannot open
-// its page.
+// hasLeft reports whether the changed record has since gone to another registrar, so that the
+// viewer cannot open its page.
 func (a *auditReader) hasLeft(c *store.Change) bool {
 	if a.v.isStaff() || c.Kind == 0 {
 		return false
@@ -70,7 +72,8 @@ func (a *auditReader) hasLeft(c *store.Change) bool {
 	return now != nil && !a.v.seesRecord(now)
 }
 
-// undoByCommand is for changes of what has no page with its own past.
+// undoByCommand returns the undo hint for a change by its command. It covers the things that have
+// no page with their own history.
 func undoByCommand(c *store.Change) undoHint {
 	switch core.CauseVerb(&c.Cause) {
 	case "person_set", "passkey_add":

@@ -98,7 +98,8 @@ func paymentRow(p *invoice.BankPayment, mayDecide bool) row {
 	return r
 }
 
-// onlySuggestion returns the request that a mistyped reference is close to, "" if there are several.
+// onlySuggestion returns the payment request that a mistyped reference is close to, or "" unless
+// there is exactly one.
 func onlySuggestion(p *invoice.BankPayment) string {
 	if len(p.Suggested) != 1 || p.Registrar != "" {
 		return ""
@@ -106,7 +107,8 @@ func onlySuggestion(p *invoice.BankPayment) string {
 	return p.Suggested[0].To
 }
 
-// notePayee says whose a reference or a name is, and what she was asked for.
+// notePayee adds a note that says whom a reference or a name belongs to, and what they were asked
+// to pay.
 func (p *plan) notePayee(v *visible.View, payee string) error {
 	sentence, err := v.Payee(payee)
 	if sentence != "" {
@@ -211,7 +213,8 @@ func decisionDifference(p *invoice.BankPayment, registrar string) difference {
 	return d
 }
 
-// bankEffects shows a second person what a proposed import or decision does, nil for other commands.
+// bankEffects returns the rows that show an approver what a proposed bank import, waiver or
+// decision on a payment does. It returns nil for other commands.
 func bankEffects(tx *store.ReadTx, v *visible.View, body any) []difference {
 	switch c := body.(type) {
 	case *fsmpb.BillingImport:
@@ -237,12 +240,14 @@ func bankEffects(tx *store.ReadTx, v *visible.View, body any) []difference {
 	return nil
 }
 
-// differsFromField lets staff book by hand what looks like a payment from a statement.
+// differsFromField returns the field with which staff confirm that a payment booked by hand is not
+// the similar payment from a bank statement.
 func differsFromField() field {
 	return field{Name: "differs-from", Label: "Differs from entry", Hint: "Only after a refusal: the number that it names, if that entry is another payment."}
 }
 
-// differsFrom reads that field, and returns the flags that say the same.
+// differsFrom reads the field of differsFromField. It returns the ledger row, and the equivalent
+// flags for the command line.
 func (req *request) differsFrom() (row uint64, flags []string, err error) {
 	text := req.value("differs-from")
 	if text == "" {
@@ -301,7 +306,7 @@ func (req *request) planDecisions(verb, registrar string) (*plan, error) {
 	}
 	return p, req.readVisible(func(v *visible.View) error {
 		for _, key := range keys {
-			number, _ := strconv.ParseUint(key, 10, 63) // no payment has the number 0
+			number, _ := strconv.ParseUint(key, 10, 63) // a parse error gives a number that no payment has
 			payment, err := v.Payment(number)
 			if err != nil {
 				return err

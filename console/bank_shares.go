@@ -12,7 +12,8 @@ import (
 	"cadastre/registry/money"
 )
 
-// changeOfPayment returns a form about the payment that the address names. complete adds what depends on that.
+// changeOfPayment returns a form about the payment that the URL's "key" names. complete adds the
+// parts of the form that depend on the payment.
 func (req *request) changeOfPayment(title string, complete func(*change, *invoice.BankPayment)) (*change, error) {
 	c := &change{
 		Head: head{Title: title, Crumbs: paymentCrumbs()}, Back: paymentsPath,
@@ -22,7 +23,7 @@ func (req *request) changeOfPayment(title string, complete func(*change, *invoic
 	if req.value("key") == "" {
 		return c, nil
 	}
-	number, _ := strconv.ParseUint(req.value("key"), 10, 63) // no payment has the number 0
+	number, _ := strconv.ParseUint(req.value("key"), 10, 63) // a parse error gives a number that no payment has
 	return c, req.readVisible(func(v *visible.View) error {
 		p, err := v.Payment(number)
 		if err != nil {

@@ -47,7 +47,8 @@ func billingRoutes() []route {
 	}
 }
 
-// countBillingWaits is 1 while a closing or a restored registry waits for a bookkeeper.
+// countBillingWaits returns 1 while a month's closing, or the invoicing after a restore, waits for
+// a bookkeeper, and otherwise 0.
 func countBillingWaits(_ *request, tx *store.ReadTx) int {
 	if books := tx.Books(); books.AwaitsResume() || books.Closing != nil && books.Closing.WaitsFor != "" {
 		return 1
@@ -117,7 +118,7 @@ func listIncomplete(req *request) (*list, error) {
 	return l, nil
 }
 
-// downloadExport answers with the very file that the command line writes.
+// downloadExport answers with exactly the same file that the command line writes.
 func downloadExport(req *request) error {
 	in := &clusterpb.BillingRequest{What: cmp.Or(req.value("what"), "lines"), Month: req.value("month")}
 	if !slices.Contains(invoice.Exports(), in.GetWhat()) {
@@ -132,7 +133,7 @@ func downloadExport(req *request) error {
 	var out io.Writer
 	var unsent error
 	err = streams.Each(stream, func(chunk *clusterpb.ReportChunk) bool {
-		if out == nil { // a refusal is still a page
+		if out == nil { // start the download only now, so that a refusal can be shown as a page
 			out = req.download(in.GetWhat()+"-"+cmp.Or(in.GetMonth(), "last")+".csv", "text/csv; charset=utf-8")
 		}
 		_, unsent = out.Write(chunk.GetData())
@@ -180,7 +181,8 @@ func resumeInvoices(req *request) (*change, error) {
 	}, nil
 }
 
-// unpackUBL returns the XML files of an archive, or else the upload itself, if there is one.
+// unpackUBL returns the XML files of an uploaded ZIP archive, by name. Any other upload that is not
+// empty is returned as a single file.
 func unpackUBL(upload []byte) (map[string][]byte, error) {
 	files := map[string][]byte{}
 	left := int64(maxUnpackedBytes)

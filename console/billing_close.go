@@ -28,7 +28,7 @@ func closeMonth(req *request) (*change, error) {
 	}, nil
 }
 
-// closingPlan shows the totals of a dry run.
+// closingPlan returns the plan for closing a month, with the totals of a dry run.
 func (req *request) closingPlan(status *invoice.BillingStatus) (*plan, error) {
 	month, err := registry.ParseMonth(req.value("month"))
 	if err != nil {
@@ -50,7 +50,9 @@ func (req *request) closingPlan(status *invoice.BillingStatus) (*plan, error) {
 		Warnings: totals.Warnings, Lines: []string{commandLine(line...)},
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_BillingClose{BillingClose: closing}}},
 	}
-	for _, t := range totals.Totals { // not rows, or a payment that arrives meanwhile would be a conflict
+	// The totals are notes and not the plan's rows. As rows, a payment between preview and
+	// confirmation would cause a conflict.
+	for _, t := range totals.Totals {
 		p.Notes = append(p.Notes, fmt.Sprintf("In %s: payments of %s and charges of %s. The invoices are for %s with %s of tax, and ask for %s.",
 			t.Currency, t.Payments, t.Charges, t.Invoiced, t.Tax, t.Due))
 	}
