@@ -15,7 +15,7 @@ import (
 	"cadastre/store"
 )
 
-// textFields returns a field for each text. That for the street follows the first.
+// textFields returns a field for each text, with a field for the street inserted after the first.
 func textFields(texts []invoice.Text, street []string) (fields []field) {
 	for _, t := range texts {
 		fields = append(fields, field{Name: t.Name, Label: t.Label, Hint: strings.ToUpper(t.Help[:1]) + t.Help[1:] + ".", Value: *t.Value})
@@ -52,7 +52,7 @@ func (req *request) wholeNumbers(names ...string) ([]uint32, error) {
 	return numbers, nil
 }
 
-// changedFields has a row for each field whose value the form changes.
+// changedFields returns a preview row for each field whose value the form changes.
 func (req *request) changedFields(fields []field) (rows []difference) {
 	for _, f := range fields {
 		if after := req.value(f.Name); after != f.Value && f.Kind != fieldFile {
@@ -83,7 +83,8 @@ func changeBillingDetails(req *request, r *registry.Registrar) (*change, error) 
 			}
 			next := &invoice.BillingDetails{Party: invoice.BillingParty{Street: req.linesOf("street")}, TermsDays: days[0]}
 			req.readTexts(next.Texts())
-			next.TaxChanges = append(details.Own.TaxChanges[:0:0], req.taxChanges()...) // empty and not nil removes them
+			// an empty slice that is not nil removes the tax changes
+			next.TaxChanges = append(details.Own.TaxChanges[:0:0], req.taxChanges()...)
 			line := []string{"billing", "details", string(r.ID), "--terms-days", fmt.Sprint(next.TermsDays), "--street="}
 			for _, street := range next.Party.Street {
 				line = append(line, "--street="+street)
@@ -171,7 +172,8 @@ func settingsFields(s *invoice.BillingSettings) []field {
 	)
 }
 
-// readSettings returns what the form says. The logo is kept unless the form has another or removes it.
+// readSettings returns the billing settings that the form describes. logo is the current logo,
+// which is kept unless the form uploads another or removes it.
 func (req *request) readSettings(logo []byte) (*invoice.BillingSettings, error) {
 	numbers, err := req.wholeNumbers("terms-days", "day")
 	first, notNumber := strconv.ParseUint(cmp.Or(req.value("first"), "0"), 10, 64)
@@ -240,7 +242,8 @@ func changeBillingSettings(req *request) (*change, error) {
 	}, nil
 }
 
-// describeFile tells files apart that cannot be shown.
+// describeFile describes a file that cannot be shown by its size and hash, so that different files
+// can be told apart.
 func describeFile(content []byte) string {
 	sum := sha256.Sum256(content)
 	return fmt.Sprintf("A file of %s bytes whose SHA-256 begins with %x", formatCount(len(content)), sum[:4])

@@ -125,7 +125,7 @@ func downloadInvoice(req *request) error {
 	if ending != ".pdf" && ending != ".xml" {
 		return notFound("An invoice is a .pdf or an .xml file")
 	}
-	if !req.server.exports.Take(req.Registrar) { // drawing takes a processor for a moment
+	if !req.server.exports.Take(req.Registrar) { // rendering an invoice occupies a processor for a moment
 		return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many downloads are under way. Try again when one has ended"}
 	}
 	defer req.server.exports.Release(req.Registrar)

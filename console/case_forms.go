@@ -12,7 +12,8 @@ import (
 	"cadastre/store"
 )
 
-// changingCase makes the form of a route out of one for the case that the path names.
+// changingCase turns a function that describes a form for a case into a route's Change function. It
+// loads the case that the URL's path names.
 func changingCase(describe func(*request, *visible.Case) *change) func(*request) (*change, error) {
 	return func(req *request) (*change, error) {
 		var file *visible.Case
@@ -52,8 +53,9 @@ func openCase(req *request) (*change, error) {
 	}, nil
 }
 
-// lockForCase asks for the case beside the reason. Where that is an open one that changes what will
-// happen, the preview comes again.
+// lockForCase returns the form that locks a record for a case. The case's fields stand below the
+// preview, beside the reason. If they name an open case that changes what will happen, the preview
+// is shown again.
 func lockForCase(req *request, r *record) *change {
 	fields := newCaseFields()
 	for i := range fields {
@@ -83,7 +85,8 @@ func extendCase(req *request, c *visible.Case) *change {
 	}
 }
 
-// planCase opens a case or adds to it.
+// planCase returns the plan that opens a case or adds names to it. If locks is set, the plan also
+// makes the case lock its names.
 func (req *request) planCase(button, id string, names []string, locks bool) (*plan, error) {
 	open, flags, err := req.caseOpening(id, names)
 	if err != nil {
@@ -220,7 +223,8 @@ func releaseNames(req *request, c *visible.Case) *change {
 	}
 }
 
-// measuresInForce are those of a case that can be taken back. A renewal cannot.
+// measuresInForce returns the actions of a case that are in force and can be taken back. A renewal
+// cannot be taken back.
 func measuresInForce(c *visible.Case) (measures []option) {
 	if c.Locks {
 		measures = append(measures, option{"lock", "The lock"})

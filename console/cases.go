@@ -15,7 +15,8 @@ import (
 	"cadastre/store"
 )
 
-// openCasePath has two segments below /cases, since a case may have any number.
+// openCasePath has two segments below /cases, because any single segment could be the number of a
+// case.
 const openCasePath = "/cases/-/open"
 
 func caseRoutes() []route {
@@ -74,7 +75,8 @@ func isOverdue(c *visible.Case, now time.Time) bool {
 	return c.ClosedAt.IsZero() && !c.ReviewAt.IsZero() && !c.ReviewAt.After(now)
 }
 
-// countOpenCases counts for staff of all TLDs only: no counter tells the cases of some.
+// countOpenCases returns the number of open cases, but only for staff of all TLDs: there is no
+// counter for the cases of single TLDs.
 func countOpenCases(req *request, tx *store.ReadTx) int { return req.visibleIn(tx).CountOpenCases() }
 
 func listCases(req *request) (*list, error) {

@@ -13,35 +13,39 @@ import (
 	"cadastre/store"
 )
 
-// routineReason spares a registrar's people typing one for each order.
+// routineReason is the default reason for a registrar's people, so that they need not type a reason
+// for each order.
 const routineReason = "Ordered in the console"
 
-// change is a form that shows what it will do before it does it. Without fields to fill in first,
-// or with ?preview=1, it opens with the preview. The query, or a form of another page, fills in
-// fields of the same names.
+// change is a form that shows a preview of what it will do, and does it after a confirmation. It
+// opens with the preview if it has no fields to fill in first, or if the URL has ?preview=1. The
+// URL's query, or a form of another page, fills in the fields of the same names.
 type change struct {
 	Head   head
 	Fields []field
 	// Back is the page to return to when the change is done or cancelled.
 	Back string
-	// Subject is the object that is changed, and BaseVersion any text that stands for the version
-	// of what has no history. Whoever opened the form before either changed is told so.
+	// Subject is the object that is changed. For data without a history, BaseVersion is any text
+	// that identifies its version. If either has changed since the form was opened, the user is
+	// told so.
 	Subject     registry.ROID
 	BaseVersion string
-	// Plan reads the form and the state, and changes nothing. It is called for the preview and
-	// again before the change, which is made only if the rows are the same. Its error is shown
-	// above the form.
+	// Plan reads the form and the state, and changes nothing. It is called for the preview, and
+	// again on confirmation. The change is made only if both calls give the same rows. An error is
+	// shown above the form.
 	Plan func() (*plan, error)
 }
 
 // plan describes the effects of a change before it is made.
 type plan struct {
-	// Button names the action: "Lock 214 names". Without one there is nothing to do.
+	// Button is the label of the button that confirms, such as "Lock 214 names". If it is empty,
+	// there is nothing to do.
 	Button string
 	Rows   []difference
 	// StartsUnticked leaves the boxes of the rows empty at first.
 	StartsUnticked bool
-	// Identity stands for what the rows do not show, and must not change before the confirmation either.
+	// Identity stands for inputs that the rows do not show. Like the rows, it must not change
+	// between preview and confirmation.
 	Identity string
 	// Notes describe who is affected, from when, and what it costs.
 	Notes []string
@@ -52,28 +56,29 @@ type plan struct {
 	Data     any
 	// Rehearse is a policy document that can be tried on a copy first.
 	Rehearse string
-	// Lines do the same on the command line; see commandLine.
+	// Lines are the command lines that do the same; see commandLine.
 	Lines []string
-	// Reason is offered as the reason, which everybody must give unless NoReason is set. A
-	// registrar's people are offered routineReason if it is empty.
+	// Reason is the suggested reason. Everybody must give a reason unless NoReason is set. If
+	// Reason is empty, a registrar's people are offered routineReason.
 	Reason   string
 	NoReason bool
-	// Dangerous has those who own a passkey confirm with it.
+	// Dangerous makes users who own a passkey confirm the change with it.
 	Dangerous bool
-	// UrgentUnder is the rule under which it may be done now, and be confirmed by the second person
-	// later. That is offered only while the rule is in force.
+	// UrgentUnder is the approval rule under which the change may be made at once and confirmed by
+	// the second person later. That choice is offered only while the rule is in force.
 	UrgentUnder registry.ApprovalGroup
-	// Commands are executed in turn, and then Done is said.
+	// Commands are executed in order, and then the message Done is shown.
 	Commands []*fsmpb.Command
 	Done     string
-	// Next, if set, is the page that follows in the place of the change's Back.
+	// Next, if set, is the page to go to afterwards, instead of the change's Back.
 	Next string
-	// Do stands in the place of Commands. What it proposes through the visit, one after the other,
-	// is done once however often the form is sent.
+	// Do, if set, is called instead of executing Commands. The commands that it proposes through
+	// the request, one after the other, take effect once however often the form is sent.
 	Do func() (*outcome, error)
 }
 
-// harmfulVerbs begin the buttons of changes that take something away from somebody.
+// harmfulVerbs are the first words of the buttons of changes that take something away from
+// somebody.
 var harmfulVerbs = []string{"Delete", "Drop", "Empty", "Erase", "Hold", "Redirect", "Reject", "Remove", "Retire", "Revoke", "Shut", "Suspend"}
 
 // IsHarmful reports whether the preview is shown in the colour of a warning.
@@ -85,20 +90,21 @@ func (p *plan) IsHarmful() bool {
 // difference is a row of a preview.
 type difference struct {
 	Subject, Before, After string
-	// Key gives the row a box that can be unticked: see visit.isTicked.
+	// Key, if set, gives the row a checkbox that can be unticked; see request.isTicked.
 	Key string
 	// Problem is the reason why this item will be left out.
 	Problem string
 }
 
-// outcome is the result of a change. With nothing but a sentence, that is said on the next page.
+// outcome is the result of a change. If it has no Secret, Results or Template, its Message is shown
+// on the next page. Otherwise it gets a page of its own.
 type outcome struct {
 	Message string
-	// Next stands in the place of the change's Back.
+	// Next, if set, is the page to go to afterwards, instead of the change's Back.
 	Next string
-	// Secret is shown this once.
+	// Secret is shown on this page only, and never again.
 	Secret string
-	// Results has a row for each of many things.
+	// Results has a row for each object of a change to many objects.
 	Results *table
 	// Template, if any, is executed with Data.
 	Template string
@@ -111,23 +117,26 @@ type changePage struct {
 	Early, Late           []field
 	Plan                  *plan
 	More                  template.HTML
-	// Version, Entries and Rows are digests of what the viewer has before the eyes; Once names the
-	// attempt.
+	// Version, Entries and Rows are digests of what the viewer is shown: the object's version, the
+	// form's values and the preview's rows. Once identifies this attempt.
 	Version, Entries, Rows, Once string
 	Unticked                     map[string]bool
-	// Passkey has the options for the passkey that confirms it, if one does.
+	// Passkey holds the options for the passkey prompt, if the change must be confirmed with a
+	// passkey.
 	Passkey string
 	// HasForm is set if there are fields to fill in before the preview.
 	HasForm, HasFile, MayBeUrgent, IsUrgent bool
 }
 
-// isTicked says, within plan.Do, whether the row of the preview was left ticked.
+// isTicked reports whether the preview's row with this key was left ticked. It is for use within
+// plan.Do.
 func (req *request) isTicked(key string) bool { return slices.Contains(req.values("_tick"), key) }
 
 // isConfirmed reports whether the button below a preview was pressed.
 func (req *request) isConfirmed() bool { return req.r.PostForm.Has("_do") }
 
-// serveChange takes a change one step further.
+// serveChange answers one request of a change's flow. Depending on the request, it shows the form,
+// shows the preview, or carries out the confirmed change.
 func (req *request) serveChange(describe func(*request) (*change, error)) error {
 	if req.isConfirmed() {
 		release, err := req.server.attempts.enter(req.ctx, string(req.Registrar)+" "+req.r.URL.RequestURI())
@@ -161,7 +170,7 @@ func (req *request) serveChange(describe func(*request) (*change, error)) error 
 	}
 	done, err := req.carryOut(page.Plan)
 	if errors.Is(err, registry.CodeOutcomeUnknown) {
-		page.Once = req.value("_once") // another click asks for the same action
+		page.Once = req.value("_once") // so that another click repeats this attempt instead of starting a new one
 	}
 	if err != nil {
 		return req.showChange(c, page, err)
@@ -170,8 +179,8 @@ func (req *request) serveChange(describe func(*request) (*change, error)) error 
 	return req.showOutcome(c.Head.Crumbs, done)
 }
 
-// openChange fills in the form. conflict says that somebody else has changed the object since the
-// form was opened.
+// openChange builds the page of a change and fills in its form. conflict is set if somebody else
+// has changed the object since the form was opened.
 func (req *request) openChange(c *change) (page *changePage, conflict, err error) {
 	isVisible := req.r.PostForm.Has("_version")
 	if !isVisible {
@@ -180,7 +189,7 @@ func (req *request) openChange(c *change) (page *changePage, conflict, err error
 	query := req.r.URL.Query()
 	page = &changePage{Back: cmp.Or(c.Back, "/"), Once: newOnce(), IsUrgent: req.r.PostForm.Has("_urgent")}
 	for _, f := range req.filled(c.Fields) {
-		query.Del(f.Name) // or a box could not be unticked
+		query.Del(f.Name) // otherwise the query would tick an unticked box again
 		page.HasFile = page.HasFile || f.Kind == fieldFile
 		if f.Late {
 			page.Late = append(page.Late, f)

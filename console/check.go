@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// maxShownProblems bounds the page; the others are counted.
+	// maxShownProblems is how many problems the page lists. Further problems are only counted.
 	maxShownProblems = 200
 	// maxCheckWait is how long a browser is kept waiting. Larger registries use the command line.
 	maxCheckWait = 4 * time.Minute
@@ -24,7 +24,7 @@ func showCheck(req *request) error {
 	return req.render("check.html", checkHead("Check the data", subtitle), table{})
 }
 
-// runCheck is `cadastre check` for the node that serves the console.
+// runCheck does what `cadastre check` does, for the node that serves the console.
 func runCheck(req *request) error {
 	ctx, cancel := context.WithTimeout(req.ctx, maxCheckWait)
 	defer cancel()

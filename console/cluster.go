@@ -16,8 +16,8 @@ import (
 	"cadastre/store"
 )
 
-// inStepEntries is how far a node may be behind and count as in step: the nodes do not answer at
-// the same instant.
+// inStepEntries is by how many log entries a node may be behind and still count as up to date. Some
+// slack is needed because the nodes do not answer at the same instant.
 const inStepEntries = 1000
 
 func clusterRoutes() []route {
@@ -36,8 +36,8 @@ func clusterRoutes() []route {
 	}
 }
 
-// clusterState holds the nodes' reports about themselves. Its times are those of the machines,
-// which a test registry's clock does not follow.
+// clusterState holds the nodes' reports about themselves. Its times are the machines' real times,
+// not those of a test registry's clock.
 type clusterState struct {
 	health.Reading
 	findings []health.Finding
@@ -154,7 +154,8 @@ func (c *clusterState) behind(m *clusterpb.Member) uint64 {
 	return c.NewestIndex() - min(c.NewestIndex(), m.GetAppliedIndex())
 }
 
-// silence returns how long ago the member at an index was last heard from, if it ever was.
+// silence returns a text such as " for 5 min" that says how long the member at an index has not
+// been heard from. It returns "" if the member was never heard.
 func (c *clusterState) silence(place int) string {
 	if at := c.hours[place].GetHeardAtMs(); at != 0 {
 		return " for " + roughSpan(c.now.Sub(time.UnixMilli(at)))
@@ -162,7 +163,7 @@ func (c *clusterState) silence(place int) string {
 	return ""
 }
 
-// roughSpan writes a time in its largest unit.
+// roughSpan formats a duration roughly, in a single unit from seconds to days.
 func roughSpan(d time.Duration) string {
 	switch {
 	case d < 2*time.Minute:

@@ -120,7 +120,8 @@ func renewNodeCertificate(req *request) (*change, error) {
 				Text: commandLine("ca", "node", id, "--dir", "CA", "--out", "signed", "--request", id+".csr"), URL: pathTo("cluster", "nodes", id, "request"),
 			},
 			Do: func() (*outcome, error) {
-				// A field of one line has lost the line ends that PEM needs.
+				// A single-line input field has dropped the line ends that PEM needs, so put them
+				// back.
 				text := strings.NewReplacer(
 					"CERTIFICATE-----", "CERTIFICATE-----\n", "-----BEGIN", "\n-----BEGIN", "-----END", "\n-----END",
 				).Replace(req.value("certificate"))

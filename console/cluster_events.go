@@ -12,15 +12,16 @@ import (
 )
 
 const (
-	// sidebarEventCount is the number of events beside the plots, and of further ones if they have
-	// letters.
+	// sidebarEventCount is how many of the latest events are listed beside the plots. Up to as many
+	// older events are added if they have a letter in the plots.
 	sidebarEventCount = 7
-	// letterSpan is the time that a letter takes up in a plot: events that are closer share one.
+	// letterSpan is the width of a letter in a plot, as a span of time. Events that are closer
+	// together share a letter.
 	letterSpan = 150 * time.Second
 )
 
-// clusterEvent is an event in words. One that may show in the figures has a letter, which marks it
-// in the plots.
+// clusterEvent is an event of the cluster, described for people. An event that may have affected
+// the figures has a letter, which marks it in the plots.
 type clusterEvent struct {
 	At                  time.Time
 	Clock, Letter, Text string

@@ -61,7 +61,7 @@ func (c *clusterState) memberState(place int) cell {
 	return cell{Text: "Up to date", Class: "st nw"}
 }
 
-// memberStats are the last that the node gave.
+// memberStats returns the cells with the figures that a node last reported.
 func (c *clusterState) memberStats(req *request, hour *clusterpb.NodeHour) []cell {
 	m := hour.GetHeard()
 	if m == nil {
@@ -104,7 +104,8 @@ func formatBytes(n uint64) string {
 	return formatFigure(size) + []string{" kB", " MB", " GB", " TB"}[unit]
 }
 
-// readNode returns the cluster, and the place among its members of the node of the address.
+// readNode returns the state of the cluster, and the index among its members of the node that the
+// URL's path names.
 func (req *request) readNode() (c *clusterState, place int, err error) {
 	if c, err = req.readCluster(); err != nil {
 		return nil, 0, err
@@ -163,7 +164,8 @@ func mayLead(m *clusterpb.Member) bool {
 	return m.GetVotes() && m.GetReachable() && !m.GetIsLeader() && !m.GetRaftSilent() && !m.GetDiskLow()
 }
 
-// successor is the most current voter that could take over, "" for none.
+// successor returns the id of the most up-to-date voter that could take over as leader, or "" if
+// there is none.
 func (c *clusterState) successor() string {
 	var best *clusterpb.Member
 	for _, m := range c.Members.GetMembers() {

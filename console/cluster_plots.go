@@ -19,11 +19,11 @@ const (
 	recentSteps = 4
 )
 
-// hourSeries is one of the figures of the last hour.
+// hourSeries describes one of the metrics that are plotted for the last hour.
 type hourSeries struct {
 	name, title, unit string
 	of                func(*health.Point) float64
-	// isOverlay draws it into the plot before.
+	// isOverlay draws the series into the plot of the preceding series.
 	isOverlay bool
 }
 
@@ -49,12 +49,12 @@ func (f *hourSeries) series(points []health.Point) (values []float64, peak float
 	return values, peak
 }
 
-// hourPlot is a figure as the paths of a picture.
+// hourPlot is the plot of one metric, as SVG paths and labels.
 type hourPlot struct {
 	Title, Unit, Now, Max, Top      string
 	Line, Area, Beside, BesideTitle string
 	From, Middle, To                string
-	Marks                           map[string]int // by letter: where
+	Marks                           map[string]int // the x position of each event letter
 }
 
 func hourPlots(tz timeZone, points []health.Point, events []clusterEvent) (plots []hourPlot) {
@@ -90,7 +90,8 @@ func hourPlots(tz timeZone, points []health.Point, events []clusterEvent) (plots
 
 func stepX(step int) int { return step * hourPlotWidth / (health.Steps - 1) }
 
-// hourPaths draws a line and the area below it, with gaps where nothing was measured.
+// hourPaths returns the SVG paths of a line and of the area below it, with gaps where nothing was
+// measured.
 func hourPaths(values []float64, top float64) (line, area string) {
 	var run []byte
 	begin := 0
@@ -101,7 +102,7 @@ func hourPaths(values []float64, top float64) (line, area string) {
 		}
 		run = fmt.Appendf(run, " %d %.3g", stepX(i), hourPlotBase-value/top*(hourPlotBase-hourPlotTop))
 		if i+1 == len(values) || math.IsNaN(values[i+1]) {
-			line += "M" + string(run[1:]) + "h1" // a single point shows too
+			line += "M" + string(run[1:]) + "h1" // "h1" makes a single point visible too
 			area += fmt.Sprintf("M%sh1V%dH%dZ", run[1:], hourPlotBase, stepX(begin))
 			run = run[:0]
 		}
@@ -129,7 +130,8 @@ func presentFigure(values []float64) float64 {
 	return math.NaN()
 }
 
-// formatFigure writes 5.4 and 9,840, and a dash for what was not measured.
+// formatFigure formats a number like 5.4 or 9,840. It returns a dash for NaN, which means that
+// nothing was measured.
 func formatFigure(value float64) string {
 	switch {
 	case math.IsNaN(value):
@@ -140,7 +142,7 @@ func formatFigure(value float64) string {
 	return groupDigits(fmt.Sprintf("%.0f", value))
 }
 
-// listStats is the table of the plots, of all nodes or of ?node=.
+// listStats lists the data of the plots as a table, for all nodes or for the node in ?node=.
 func listStats(req *request) (*list, error) {
 	c, err := req.readCluster()
 	if err != nil {
