@@ -12,7 +12,8 @@ const TaskRemoveTLD TaskKind = 168
 // taskFrozenChange notes when a domain or host of a frozen TLD was last changed.
 const taskFrozenChange TaskKind = 169
 
-// taskRemovedTLD notes the ROID of a TLD that is gone, by which the past finds it.
+// taskRemovedTLD notes the ROID of a TLD that was removed, so that readers of the past can find the
+// TLD's history.
 const taskRemovedTLD TaskKind = 193
 
 // IsBeingRemoved reports whether ticks are deleting the TLD with its names.
@@ -43,19 +44,19 @@ func (tx *ReadTx) UnchangedSince(tld registry.DomainName) (since time.Time, isFr
 	return since, isFrozen
 }
 
-// HasNames reports whether anybody has a name under the TLD, or has applied for one, as far as
-// names are counted.
+// HasNames reports whether anybody has a name under the TLD, or has applied for one. It relies on
+// the counts of names (see HasNameCounts).
 func (tx *ReadTx) HasNames(tld registry.DomainName) bool {
 	return tx.anyRow(tableNameCount.key().str(string(tld)))
 }
 
-// CountPublished returns how many owners the zone has, up to limit.
+// CountPublished returns how many owner names the zone has, up to limit.
 func (tx *ReadTx) CountPublished(tld registry.DomainName, limit int) int {
 	return tx.countRows(tableZone.key().str(string(tld)), limit)
 }
 
-// RemoveTLD forgets a TLD and its zone. How far its serials came stays: made again, the zone goes
-// on there.
+// RemoveTLD deletes a TLD and its zone. The zone's last serial is kept, so that the zone continues
+// from that serial if the TLD is created again.
 func (tx *Tx) RemoveTLD(t *registry.TLD) {
 	tx.del(tableTLD.key().tail(string(t.Name)))
 	tx.addHistory(registry.KindTLD, t.ROID, string(t.Name), nil)
@@ -70,7 +71,8 @@ func (tx *Tx) RemoveTLD(t *registry.TLD) {
 	tx.PutZoneGuard(t.Name, &ZoneGuard{})
 }
 
-// TLDBefore returns a TLD as it was before a place of the log, also one that was removed since.
+// TLDBefore returns a TLD as it was before a place in the log, even if the TLD has been removed
+// since.
 func (tx *ReadTx) TLDBefore(name registry.DomainName, index uint64, inEntry uint32) (tld *registry.TLD, found bool) {
 	lookAt := func(roid registry.ROID) {
 		tx.VersionsBack(roid, index, inEntry, func(v *Version) bool {
@@ -92,8 +94,9 @@ func (tx *ReadTx) TLDBefore(name registry.DomainName, index uint64, inEntry uint
 	return tld, tld != nil
 }
 
-// ForgetLists deletes up to limit rows of the lists of labels of a TLD that is gone, of its zone, of its names
-// that wait for publication, and some of what is left of a long journal. It reports whether there are more.
+// ForgetLists deletes part of what a removed TLD has left behind: up to limit rows each of its
+// lists of labels, of its zone and of its names that wait for publication, and some rows of a long
+// journal. It reports whether there may be more.
 func (tx *Tx) ForgetLists(tld registry.DomainName, limit int) (more bool) {
 	for _, list := range []table{tablePremium, tablePremiumChanges, tableReserved, tableReservedWas, tableReservedVariant} {
 		more = tx.delSome(list.key().str(string(tld)), limit) == limit || more

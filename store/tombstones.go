@@ -9,15 +9,17 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// A deleted row stays in the database until it merges files, and every scan of its range steps over
-// it. Queues, whose rows go at the front, and a denial chain that was given up would have each look
-// for the next row go past all that ever was there. So a scan that has passed many has them merged
-// away.
+// A deleted row stays in the database as a tombstone until Pebble merges its files, and every scan
+// of its range steps over it. In a queue, whose rows are deleted at the front, or in a denial chain
+// that was given up, each search for the next row would step over all rows that ever existed. A
+// scan that has passed many tombstones therefore starts a merge that removes them.
 const (
-	// maxTombstones is how many deleted rows a scan may pass before that: a tenth of a millisecond.
+	// maxTombstones is how many deleted rows a scan may pass before it starts a merge. Passing them
+	// takes a tenth of a millisecond.
 	maxTombstones = 1000
-	// mergeRest is how much longer than a merge the pause after it is at least, so that they never
-	// take much of the disk: rows that an open view still shows cannot be merged away.
+	// mergeRest is the factor by which the pause after a merge is at least longer than the merge.
+	// It keeps merges from taking much of the disk's time, which matters because rows that an open
+	// view still shows cannot be merged away.
 	mergeRest = 10
 )
 
@@ -25,13 +27,14 @@ const (
 type merger struct {
 	mu      sync.Mutex
 	isBusy  bool
-	rests   time.Time // until then
+	rests   time.Time // no merge begins before this time
 	cancel  context.CancelFunc
 	done    sync.WaitGroup
 	stopped int
 }
 
-// passed looks at how many deleted rows an iterator has stepped over between two keys.
+// passed checks how many deleted rows an iterator has stepped over between the keys from and to. If
+// there were many, it starts a merge of that range in the background.
 func (s *Store) passed(iter iterator, from, to []byte) {
 	stats := iter.Stats()
 	steps := func(kind pebble.IteratorStatsKind) int {
@@ -71,7 +74,8 @@ func (s *Store) passed(iter iterator, from, to []byte) {
 	})
 }
 
-// merge has no result: what fails is noted by those who write.
+// merge compacts a range of keys. It returns no error, because a failure is noticed by the code
+// that writes to the database.
 func (s *Store) merge(ctx context.Context, from, to []byte) {
 	s.dbMu.RLock()
 	defer s.dbMu.RUnlock()

@@ -7,7 +7,8 @@ const (
 	tableTrademarkEntry table = 0x4a // list, key → entry
 	tableLordnLine      table = 0x4b // TLD, kind, stage, time of the registration, ROID → line
 	tableLordnSeries    table = 0x4c // TLD, kind → series
-	// tableMarkContent has no history, so that a holder's data goes with the application.
+	// tableMarkContent has no history, so that the data of a mark's holder is deleted together with
+	// the application.
 	tableMarkContent table = 0x4d // application → its mark
 
 	metaTrademarkAuthority = "tmch/ca"
@@ -20,7 +21,7 @@ func (tx *ReadTx) TrademarkAuthority() []byte {
 	return value
 }
 
-// PutTrademarkAuthority replaces that certificate.
+// PutTrademarkAuthority replaces the certificate of the clearinghouse's CA.
 func (tx *Tx) PutTrademarkAuthority(certificate []byte) {
 	tx.set(tableMeta.key().tail(metaTrademarkAuthority), certificate)
 }
@@ -44,8 +45,8 @@ func (tx *ReadTx) TrademarkList(list registry.TrademarkList) registry.TrademarkL
 	return valueOrZero(tx, trademarkListKey(list), "trademark list", trademarkListFields)
 }
 
-// HasTrademarkList reports whether a file of the list was ever loaded to its end. Each create of a
-// claims phase asks, so the answer is kept.
+// HasTrademarkList reports whether a file of the list was ever loaded to its end. Each create in a
+// claims phase calls it, so the decoded answer is cached.
 func (tx *ReadTx) HasTrademarkList(list registry.TrademarkList) bool {
 	k := tableMeta.key().tail(metaTrademarkList).tail(string(list))
 	value, found := tx.get(k)
@@ -163,7 +164,7 @@ func (tx *ReadTx) EachLordnLine(s *registry.LordnSeries, stage registry.LordnSta
 
 // LordnLines returns the oldest lines in a stage, up to limit.
 func (tx *ReadTx) LordnLines(s *registry.LordnSeries, stage registry.LordnStage, limit int) (lines []*registry.LordnLine) {
-	if *s.Count(stage) == 0 { // spares the walk over deleted rows
+	if *s.Count(stage) == 0 { // avoids a scan over deleted rows
 		return nil
 	}
 	tx.EachLordnLine(s, stage, func(line *registry.LordnLine) bool {

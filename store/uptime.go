@@ -36,8 +36,8 @@ func uptimeBegin(rest []byte) uint64 {
 	return binary.BigEndian.Uint64(rest)
 }
 
-// EachUptime calls fn for the periods of the month in which a node offered the service, by node and
-// beginning. Those of one node may overlap if its clock was set back.
+// EachUptime calls fn for the periods of the month in which a node offered the service, ordered by
+// node and beginning. The periods of one node may overlap if its clock was set back.
 func (tx *ReadTx) EachUptime(month time.Time, service registry.Service, fn func(nodeID string, from, to time.Time)) {
 	tx.scan(uptimePrefix(month, service), nil, func(rest, value []byte) bool {
 		nodeID, begin := cutKey("uptime", rest)

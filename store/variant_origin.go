@@ -7,7 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// tableVariantOrigin keeps its past, like the history, because deposits are of a past midnight.
+// tableVariantOrigin keeps the former origins of a domain too, as the history does, because a
+// deposit shows the state at a past midnight.
 const tableVariantOrigin table = 0x5e // ROID of a domain that was registered as a variant → variantOrigins
 
 // metaVariantsRelinked is when a domain that already existed last got another origin, in Unix milliseconds.
@@ -49,7 +50,7 @@ func (tx *ReadTx) VariantOrigin(d *registry.Domain) registry.ROID {
 	return cmp.Or(tx.variantOrigins(d).before(time.Time{}), d.ROID)
 }
 
-// VariantOrigin returns the origin that the domain had then.
+// VariantOrigin returns the origin that the domain had at the instant. See ReadTx.VariantOrigin.
 func (p *Past) VariantOrigin(d *registry.Domain) registry.ROID {
 	return cmp.Or(p.tx.variantOrigins(d).before(p.before), d.ROID)
 }
@@ -76,7 +77,8 @@ func (tx *ReadTx) HasRelinkedVariantsSince(instant time.Time) bool {
 // HasVariantOrigins reports whether any domain has or had an origin other than itself.
 func (tx *ReadTx) HasVariantOrigins() bool { return tx.anyRow(tableVariantOrigin.key()) }
 
-// EachVariantOrigin calls fn for each domain that has had an origin, with the present one, until it returns false.
+// EachVariantOrigin calls fn for each domain that has ever had an origin, with its present origin,
+// until fn returns false.
 func (tx *ReadTx) EachVariantOrigin(fn func(domain, origin registry.ROID) bool) {
 	tx.scan(tableVariantOrigin.key(), nil, func(roid, value []byte) bool {
 		return fn(registry.ROID(roid), readValue("origin of a variant", value, variantOriginsFields).before(time.Time{}))

@@ -2,7 +2,7 @@ package store
 
 import "cadastre/registry"
 
-// TaskVerification brings the names of a contact in line with its checks.
+// TaskVerification brings the domains of a contact in line with the contact's verification checks.
 const TaskVerification TaskKind = 210
 
 func contactCheckFields(f *fields, c *registry.ContactCheck) {

@@ -38,9 +38,11 @@ func (c *counterCheck) countRows(prefix key) (rows uint64) {
 	return rows
 }
 
-// VerifyCounters counts again what the state keeps counts of. It calls next for each row that it
-// reads, and stops when that returns false. It keeps one number for each registrar in each TLD, one
-// for each name with an open application, and, if a count of theirs is wrong, one for each registrant.
+// VerifyCounters recounts everything that the state keeps a count of, and calls report for each
+// count that differs. It calls next for each row that it reads, and stops when next returns false.
+//
+// In memory, it keeps one number for each registrar in each TLD, one for each name with an open
+// application and, only if the count of some registrant is wrong, one for each registrant.
 func (tx *ReadTx) VerifyCounters(next func() bool, report func(CounterMismatch)) {
 	c := &counterCheck{tx: tx, next: next, report: report}
 	if tx.HasNameCounts() {
@@ -68,11 +70,12 @@ func (tx *ReadTx) VerifyCounters(next func() bool, report func(CounterMismatch))
 	}
 }
 
-// compareTables compares the counters in the tables with what was counted again, by key.
+// compareTables compares the stored counters in the tables with actual, which holds the recounted
+// values by key. describe returns the description of the counter with a key.
 func (c *counterCheck) compareTables(actual map[string]uint64, describe func(k string) string, tables ...table) {
 	for _, t := range tables {
 		c.tx.scan(t.key(), nil, func(rest, _ []byte) bool {
-			actual[string(t.key().bytes(rest))] += 0 // so that a counter of nothing is compared too
+			actual[string(t.key().bytes(rest))] += 0 // so that a stored counter with nothing to count is compared too
 			return c.next()
 		})
 	}

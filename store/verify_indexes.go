@@ -174,7 +174,8 @@ func afterSeparator(b []byte) []byte {
 	return after
 }
 
-// indexedTable is a table of objects, with the index rows that one of its rows accounts for.
+// indexedTable is a table of objects. keys returns the index rows that should exist for one of the
+// table's rows.
 type indexedTable struct {
 	table table
 	kind  registry.ObjectKind
@@ -258,10 +259,11 @@ func (tx *ReadTx) awaitsThaw(row key, due Due) bool {
 }
 
 // VerifyIndexes compares the indexes with the objects in both directions. It calls next for each
-// row that it reads, and stops when that returns false.
+// row that it reads, and stops when next returns false.
 //
-// It needs no memory for rows, and on a sound state no look-ups: it sums up hashes of the keys that
-// the objects account for and of those that are there. Only the keys whose sum differs are looked up.
+// It needs no memory for rows and, on a sound state, no look-ups: it compares sums of the hashes of
+// the keys that the objects should have with sums for the keys that exist. Only the keys whose sum
+// differs are looked up.
 func (tx *ReadTx) VerifyIndexes(next func() bool, report func(IndexMismatch)) {
 	seed := maphash.MakeSeed()
 	objects := tx.indexedTables()
@@ -340,7 +342,8 @@ func containsKey(keys []key, k key) bool {
 	return slices.ContainsFunc(keys, func(other key) bool { return bytes.Equal(other, k) })
 }
 
-// searchIndex reports the rows in which an index differs from the objects.
+// searchIndex reports the rows in which an index differs from the objects. It looks up only the
+// keys for which isDoubtful returns true.
 func (tx *ReadTx) searchIndex(in index, objects []indexedTable, isDoubtful func(rest []byte) bool, next func() bool, report func(IndexMismatch)) {
 	tx.eachExpectedIndexRow(objects, next, func(k key) {
 		if table(k[0]) == in.table && isDoubtful(k[1:]) && !tx.has(k) {

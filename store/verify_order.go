@@ -34,18 +34,19 @@ type orderedSource struct {
 	cursors map[string]*orderedCursor
 }
 
-// orderedCursor stands at the first row from the key sought on.
+// orderedCursor is an iterator that is positioned at the first row at or after the key sought.
 type orderedCursor struct {
 	rows   *pebble.Iterator
 	sought []byte
 }
 
-// cursorPrefix returns what the keys of one cursor begin with, nil if the key has none.
+// cursorPrefix returns the prefix that k shares with the other keys of its cursor, or nil if k is
+// looked up without a cursor.
 func cursorPrefix(k []byte) []byte {
 	switch table(k[0]) {
 	case tableDomain, tableHost, tableContact, tableBacklogCount:
 		return k[:1]
-	case tableTask: // the same few are asked for with each object
+	case tableTask: // the same few tasks are looked up for each object
 		return k[:min(2, len(k))]
 	case tableZone:
 		return k[:bytes.IndexByte(k, separator)+1]
@@ -92,7 +93,7 @@ func (c *orderedCursor) seek(k []byte) error {
 	return c.rows.Error()
 }
 
-// Close ends the use of a value, for which nothing is to be done.
+// Close implements the io.Closer that Get returns with a value. There is nothing to release.
 func (*orderedCursor) Close() error { return nil }
 
 func (s *orderedSource) closeCursors() {
@@ -101,7 +102,8 @@ func (s *orderedSource) closeCursors() {
 	}
 }
 
-// walk is scan of a table that is not archived, without copies: what fn gets is good until it returns.
+// walk is like scan for a whole table that is not archived, but makes no copies: the arguments of
+// fn are valid only until fn returns.
 func (tx *ReadTx) walk(t table, fn func(rest, value []byte) bool) {
 	if tx.cache != nil {
 		tx.scan(t.key(), nil, fn)
@@ -110,8 +112,8 @@ func (tx *ReadTx) walk(t table, fn func(rest, value []byte) bool) {
 	tx.eachStoredRowIn(t.key(), (t + 1).key(), func(k, value []byte) bool { return fn(k[1:], value) })
 }
 
-// WalkDomains is EachDomain for a caller that keeps neither the domain nor its lists, which are used
-// again for the next one.
+// WalkDomains is like EachDomain, but reuses the domain and its slices for the next call of fn, so
+// the caller must keep neither.
 func (tx *ReadTx) WalkDomains(fn func(*registry.Domain) bool) {
 	d := &registry.Domain{}
 	tx.walk(tableDomain, func(_, value []byte) bool { return fn(decodeDomainInto(d, value)) })

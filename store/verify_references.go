@@ -8,13 +8,15 @@ import (
 	"cadastre/registry"
 )
 
-// referenceGroups is the number of sums of a ReferenceCheck. One missing object makes the
-// references of one group doubtful.
+// referenceGroups is the number of sums in a ReferenceCheck. One missing object casts doubt on all
+// references that share its sum.
 const referenceGroups = 1024
 
-// ReferenceCheck proves without a lookup for each domain that the contacts and hosts of domains exist.
-// It sums up hashes of their references, and subtracts those of the index rows whose object exists.
-// The indexes have the order of those objects. A damaged index causes doubt, and hides nothing.
+// ReferenceCheck proves that the contacts and hosts of domains exist, without a lookup for each
+// domain. It adds up hashes of the domains' references, and subtracts the hashes of the index rows
+// whose contact or host exists. The indexes are sorted by contact or host, so each of those is
+// looked up once and in order. A damaged index can cause needless doubt, but cannot hide a missing
+// object.
 type ReferenceCheck struct {
 	seed maphash.Seed
 	sums [referenceGroups]uint64
@@ -84,7 +86,7 @@ func (r *ReferenceCheck) DoubtsContact(id registry.ContactID) bool {
 	return r.sums[r.target(tableContact, id.Key())%referenceGroups] != 0
 }
 
-// DoubtsHost reports the same for a name server.
+// DoubtsHost reports whether a name server of a domain must be looked up after Resolve.
 func (r *ReferenceCheck) DoubtsHost(name registry.DomainName) bool {
 	return r.sums[r.target(tableHost, string(name))%referenceGroups] != 0
 }

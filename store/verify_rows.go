@@ -6,8 +6,9 @@ import (
 	"cadastre/registry"
 )
 
-// CatchFault runs fn, which reads from a transaction, and returns the *Fault that it meets. Unlike
-// a fault that ends a view, this one does not end the node.
+// CatchFault runs fn, which reads from a transaction, and returns the *Fault with which a read
+// panics, if any. Unlike a fault that ends a view, a fault that is caught here does not end the
+// node.
 func CatchFault(fn func()) error {
 	return catchFault(func() error { fn(); return nil })
 }
@@ -79,7 +80,8 @@ func (tx *ReadTx) EachUnindexedAccount(next func() bool, fn func(Account)) {
 	}
 }
 
-// EachCaseLink calls fn for each name and case that counts for it, until fn returns false.
+// EachCaseLink calls fn for each pair of a name and a case that counts for the name, until fn
+// returns false.
 func (tx *ReadTx) EachCaseLink(fn func(name registry.DomainName, id string) bool) {
 	tx.scan(tableNameCase.key(), nil, func(rest, _ []byte) bool {
 		name, id := cutKey("case of a name", rest)
@@ -114,7 +116,8 @@ func (tx *ReadTx) IsStillReserved(row *LedgerRow) (held bool) {
 	return held
 }
 
-// HostMayLag reports whether ticks may still be giving a host to the sponsor of its parent.
+// HostMayLag reports whether a host may have another sponsor than its parent domain because ticks
+// are still moving one of the two.
 func (tx *ReadTx) HostMayLag(host *registry.Host, parent *registry.Domain) bool {
 	_, isFollowing := tx.Task(TaskHostsFollow, string(parent.Name))
 	_, hostMoves := tx.RegistrarMove(host.Sponsor)

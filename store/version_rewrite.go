@@ -33,7 +33,8 @@ func historyKey(roid registry.ROID, at registry.LogPlace) key {
 	return tableHistory.key().str(string(roid)).uint(at.Index).uint32(at.InEntry)
 }
 
-// versionsFrom calls fn for the versions of an object from a place on, until it returns false.
+// versionsFrom calls fn for the versions of an object from a place in the log on, until fn returns
+// false.
 func (tx *ReadTx) versionsFrom(roid registry.ROID, from registry.LogPlace, fn func(*Version) bool) {
 	if index, inEntry, ok := placeOf(roid); ok && !(registry.LogPlace{Index: index, InEntry: inEntry}).Precedes(from) {
 		if first := tx.firstVersion(roid); first != nil && !fn(first) {
@@ -59,8 +60,8 @@ func (tx *Tx) rewriteVersion(roid registry.ROID, v *Version) int {
 	return len(row)
 }
 
-// replaceFirstVersion returns the row of an entry with one of its items replaced. The others are
-// copied as they are.
+// replaceFirstVersion takes value, a log entry's row of first versions, and returns it with the
+// version of roid replaced by v. The other versions are copied as they are.
 func replaceFirstVersion(value []byte, roid registry.ROID, v *Version) (row []byte) {
 	decodeRow("first versions of an entry", value, func(d *decoder) {
 		for from := 0; row == nil && d.next(); from = len(value) - len(d.b) {

@@ -10,9 +10,10 @@ import (
 // walSuffix ends the names of Pebble's write-ahead logs.
 const walSuffix = ".log"
 
-// vitalFile is a write-ahead log, a manifest, its marker or their directory. When a call on one of
-// them fails, Pebble panics, or reports it while it holds the lock that every reader needs. So the
-// failure is reported here, and the call never returns to Pebble.
+// vitalFile wraps a write-ahead log, a manifest, the manifest's marker file or their directory.
+// When a call on one of these fails, Pebble either panics, or reports the failure while it holds
+// the lock that every reader needs. vitalFile therefore reports the failure itself, and the call
+// never returns to Pebble.
 type vitalFile struct {
 	vfs.File
 	name   string
@@ -23,8 +24,8 @@ func (n *notedFS) isWAL(name string) bool {
 	return filepath.Dir(name) == n.dir && strings.HasSuffix(name, walSuffix)
 }
 
-// ReuseForWrite makes a file out of an old one, which keeps what is not overwritten. During a scrub
-// it deletes the old one instead.
+// ReuseForWrite recycles an old file, which keeps the bytes that are not overwritten. During a
+// scrub, it deletes the old file and creates a new one instead.
 func (n *notedFS) ReuseForWrite(from, to string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	if n.isScrubbing.Load() {
 		if err := n.FS.Remove(from); err != nil {
@@ -36,7 +37,9 @@ func (n *notedFS) ReuseForWrite(from, to string, category vfs.DiskWriteCategory)
 	return n.asVital(to, file, err)
 }
 
-// asVital returns what creating the file returned, prepared for failures if it is vital.
+// asVital takes the results of creating a file. If the file is vital, it wraps the file in a
+// vitalFile, or reports the error as a vitalFile would. For other files it returns the results
+// unchanged.
 func (n *notedFS) asVital(name string, file vfs.File, err error) (vfs.File, error) {
 	isMarker := filepath.Dir(name) == n.dir && strings.HasPrefix(filepath.Base(name), manifestMarker)
 	if !n.isWAL(name) && !n.isManifest(name) && !isMarker {

@@ -3,25 +3,25 @@ package store
 import "cadastre/registry"
 
 const (
-	tableWebhook    table = 0x3d // registrar or nothing, name → webhook
-	tableWebhookLog table = 0x3e // the same key → its latest attempts
+	tableWebhook    table = 0x3d // registrar (empty for staff), name → webhook
+	tableWebhookLog table = 0x3e // the same key as in tableWebhook → the webhook's latest attempts
 )
 
 func webhookKey(t table, owner registry.RegistrarID, name string) key {
 	return t.key().str(string(owner)).tail(name)
 }
 
-// Webhook returns a webhook of a registrar or, without one, of the staff.
+// Webhook returns a webhook of a registrar or, if owner is empty, of the staff.
 func (tx *ReadTx) Webhook(owner registry.RegistrarID, name string) (*registry.Webhook, bool) {
 	return getRow(tx, webhookKey(tableWebhook, owner, name), decodeWebhook)
 }
 
-// Webhooks returns all of them, by owner and name.
+// Webhooks returns all webhooks, ordered by owner and name.
 func (tx *ReadTx) Webhooks() []*registry.Webhook {
 	return allRows(tx, tableWebhook.key(), decodeWebhook)
 }
 
-// WebhooksOf returns those of a registrar or, without one, of the staff.
+// WebhooksOf returns the webhooks of a registrar or, if owner is empty, of the staff.
 func (tx *ReadTx) WebhooksOf(owner registry.RegistrarID) []*registry.Webhook {
 	return allRows(tx, tableWebhook.key().str(string(owner)), decodeWebhook)
 }

@@ -6,8 +6,9 @@ import (
 	"cadastre/registry"
 )
 
-// ChainReader finds neighbours in a zone's denial chain. Its searches share one iterator, which keeps
-// the blocks of the last one at hand. It is for views: rows of the entry being applied are not seen.
+// ChainReader finds neighbours in a zone's denial chain (NSEC or NSEC3). Its searches share one
+// iterator, which keeps the blocks of the last search at hand. It is for views only: it does not
+// see the rows of the log entry that is being applied.
 type ChainReader struct {
 	tx          *ReadTx
 	prefix, end key

@@ -9,8 +9,9 @@ import (
 // tableJournalSpan says how far a zone's journal reaches back, from registry.LevelLargeZones on.
 const tableJournalSpan table = 0x1d
 
-// A zone's journal keeps the last journalWindow publications, and before those the ones of the last
-// journalAge as far as all fit in journalBytes. A reader that is further behind loads the zone anew.
+// A zone's journal keeps the last journalWindow publications. It also keeps earlier publications
+// from the last journalAge, as long as the whole journal fits in journalBytes. A reader that is
+// further behind loads the whole zone again.
 const (
 	journalWindow = 8192
 	journalAge    = 24 * time.Hour
@@ -24,10 +25,12 @@ const (
 
 // journalSpan describes the rows of a zone's journal.
 type journalSpan struct {
-	// first is the number of the oldest. firstAt is its time, zero if that has not been read.
+	// first is the number of the oldest publication. firstAt is its time, or zero if that has not
+	// been read.
 	first   uint64
 	firstAt time.Time
-	// bytes is the size of those from number counted on; earlier ones are from a lower level.
+	// bytes is the size of the rows from the number counted on. Earlier rows were written at a
+	// lower feature level, and are not included.
 	bytes, counted uint64
 }
 
@@ -95,8 +98,9 @@ func publicationTime(row []byte) (at time.Time) {
 	return at
 }
 
-// Journal returns the publications after number after, oldest first, and whether the journal
-// reaches back that far. If they are very many, it returns the first of them.
+// Journal returns the publications whose number is greater than after, oldest first, and whether
+// the journal reaches back that far. If they exceed journalReadBytes, it returns only the first
+// ones.
 func (tx *ReadTx) Journal(tld registry.DomainName, after uint64) (pubs []Publication, reaches bool) {
 	size := 0
 	reaches = tx.EachPublication(tld, after, func(p Publication) bool {

@@ -14,7 +14,8 @@ const (
 	tableZoneMoveCount table = 0x3a // MoveKind, zone or host → number of moves
 )
 
-// MoveKind says how the place of a name in its zone has changed within the last hour. Stored.
+// MoveKind says how the place of a name in its zone has changed within the last hour. Its values
+// are stored on disk.
 type MoveKind uint8
 
 // The kinds.
@@ -23,7 +24,8 @@ const (
 	MoveLeft    MoveKind = 2
 	// MoveWithheld is for a name that would have left, and stays while its zone is paused.
 	MoveWithheld MoveKind = 3
-	// usesHost counts the withheld names that have a name server.
+	// usesHost is not a kind of move. It marks the counter of the withheld names that use a certain
+	// name server.
 	usesHost MoveKind = 4
 )
 
@@ -68,7 +70,7 @@ func (tx *ReadTx) ZoneMove(name registry.DomainName) (ZoneMove, bool) {
 	return getValue(tx, tableZoneMove.key().tail(string(name)), "zone move", zoneMoveFields)
 }
 
-// PutZoneMove writes the move of a name that has none.
+// PutZoneMove writes the move of a name. The name must not have a move yet.
 func (tx *Tx) PutZoneMove(m ZoneMove) {
 	tx.set(tableZoneMove.key().tail(string(m.Name)), writeRow(&m, zoneMoveFields))
 	tx.set(m.orderKey(), writeRow(&m, zoneMoveFields))
@@ -77,7 +79,7 @@ func (tx *Tx) PutZoneMove(m ZoneMove) {
 	}
 }
 
-// DeleteZoneMove forgets a move as it was read.
+// DeleteZoneMove deletes a move. m must be the move as it was read.
 func (tx *Tx) DeleteZoneMove(m ZoneMove) {
 	tx.del(tableZoneMove.key().tail(string(m.Name)))
 	tx.del(m.orderKey())
@@ -104,7 +106,7 @@ func (tx *ReadTx) WithholdingZones() (zones []registry.DomainName) {
 	return zones
 }
 
-// WithheldNames returns the first of a zone's withheld names.
+// WithheldNames returns up to limit of a zone's withheld names.
 func (tx *ReadTx) WithheldNames(zone registry.DomainName, limit int) (moves []ZoneMove) {
 	tx.scan(zoneMoveOrder(time.Time{}).str(string(zone)), nil, func(_, value []byte) bool {
 		moves = append(moves, readValue("zone move", value, zoneMoveFields))
@@ -113,7 +115,8 @@ func (tx *ReadTx) WithheldNames(zone registry.DomainName, limit int) (moves []Zo
 	return moves
 }
 
-// ZoneMovesUntil returns the first of the moves that are to be forgotten by a time.
+// ZoneMovesUntil returns up to limit moves that are to be forgotten by the time until, the earliest
+// first.
 func (tx *ReadTx) ZoneMovesUntil(until time.Time, limit int) (moves []ZoneMove) {
 	tx.scan(tableZoneMoveOrder.key(), zoneMoveOrder(time.UnixMilli(1)), func(_, value []byte) bool {
 		m := readValue("zone move", value, zoneMoveFields)
@@ -165,7 +168,7 @@ func nameOfWire(wire []byte) registry.DomainName {
 	return registry.DomainName(strings.Join(labels, "."))
 }
 
-// zoneMoves counts the moves again.
+// zoneMoves recounts the zone moves, and compares the results with the stored counts.
 func (c *counterCheck) zoneMoves() {
 	counts := map[string]uint64{}
 	var moves uint64
