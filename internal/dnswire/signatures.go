@@ -7,8 +7,9 @@ const (
 	sigTimes, sigSigner = 8, 18
 )
 
-// Signatures returns what signing records again changes in them: the expiration, inception, key tag
-// and signature of each RRSIG record. It returns nil if they have none or are malformed.
+// Signatures returns the bytes of rrs that change when the records are signed again: the
+// expiration, inception, key tag and signature of each RRSIG record. It returns nil if the records
+// are malformed or include no RRSIG.
 func Signatures(rrs []byte) (signatures []byte) {
 	if !eachSignaturePart(rrs, func(part []byte) { signatures = append(signatures, part...) }) {
 		return nil
@@ -16,7 +17,8 @@ func Signatures(rrs []byte) (signatures []byte) {
 	return signatures
 }
 
-// WithSignatures returns a copy of the records with other Signatures, and whether those fit.
+// WithSignatures returns a copy of rrs in which the bytes that Signatures extracts are replaced by
+// signatures. It reports false if signatures has the wrong length or the records are malformed.
 func WithSignatures(rrs, signatures []byte) ([]byte, bool) {
 	out := append([]byte(nil), rrs...)
 	size := 0

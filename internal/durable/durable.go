@@ -1,4 +1,5 @@
-// Package durable writes files so that after a crash the old or the new content is there, whole.
+// Package durable writes files so that, after a crash, a file has either its whole old content or
+// its whole new content.
 package durable
 
 import (
@@ -45,7 +46,8 @@ func replaceFile(dir string, f File) error {
 	return nil
 }
 
-// SyncDir makes durable which files a directory has.
+// SyncDir flushes a directory to disk, so that the creation, renaming and removal of its files
+// survive a crash.
 func SyncDir(dir string) error {
 	f, err := os.Open(dir)
 	if err != nil {

@@ -1,9 +1,10 @@
-// Package pace decides when the next batch of commands is sent, so that batches are large under
-// load and a command does not wait for a distant answer.
+// Package pace decides when the next batch of commands is sent. Batches should be large under load,
+// but a command should not have to wait for a distant node to answer the previous batch.
 //
-// A batch goes at once if none is under way. Otherwise it goes when the last of those has ended, or
-// after a gap that grows with the size of the batch before it, whichever is first. The gap does not
-// depend on the round trip: it stands for the time in which the processors are busy anyway.
+// A batch is sent at once if no other is under way. Otherwise it is sent when all batches under way
+// have ended, or after a gap that grows with the size of the previous batch, whichever comes first.
+// The gap does not depend on the round trip: it stands for the time in which the processors are
+// busy anyway.
 //
 // Start with pace.go.
 package pace
@@ -19,7 +20,7 @@ const (
 	// gapPerCommand is about the processor time that a command costs a cluster. Batches grow only
 	// while commands come faster than that.
 	gapPerCommand = 500 * time.Microsecond
-	// maxGap is what a command waits at most, under any load and at any distance.
+	// maxGap is the longest that a command waits, under any load and at any distance.
 	maxGap = 20 * time.Millisecond
 )
 
@@ -53,7 +54,8 @@ func (p *Pacer) Wait(stop <-chan struct{}) {
 	}
 }
 
-// Begin records that a batch of so many commands is sent. End must follow.
+// Begin records that a batch with the given number of commands is being sent. The caller must call
+// End afterwards.
 func (p *Pacer) Begin(commands int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

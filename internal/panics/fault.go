@@ -17,8 +17,8 @@ func (f *Fault) Error() string {
 	return fmt.Sprintf("internal error, see the log: %v", f.value)
 }
 
-// Return has a goroutine that defers it return a panic as an error, to whoever waits for it and
-// then gives it to Guard.Report.
+// Return recovers a panic and stores it in *err as a *Fault. A goroutine defers it, and whoever
+// waits for that goroutine passes the error to Guard.Report.
 func Return(err *error) {
 	failed := recover()
 	if failed == nil {

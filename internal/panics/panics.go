@@ -1,5 +1,5 @@
-// Package panics keeps a panic at one piece of work, such as the answer to one query, from ending
-// the node: the same query would end one node after the other.
+// Package panics keeps a panic in one piece of work, such as answering one query, from ending the
+// node. Otherwise the same query would end one node after the other.
 package panics
 
 import (
@@ -11,28 +11,29 @@ import (
 	"time"
 )
 
-// logInterval spaces the lines in the log, each with some kilobytes of stack: who knows a query
-// that panics may send it all day.
+// logInterval is the least time between two logged panics. Each log line has some kilobytes of
+// stack, and somebody who knows a query that panics may send it all day.
 const logInterval = 5 * time.Second
 
 // final is implemented by panic values that must still end the node, such as a storage failure.
 type final interface{ EndsNode() }
 
-// Guard ends panics, logs and counts them. It may be used by several goroutines.
+// Guard recovers, logs and counts panics. It may be used by several goroutines.
 type Guard struct {
 	log      *slog.Logger
 	count    atomic.Uint64
 	loggedAt atomic.Int64 // Unix nanoseconds
 }
 
-// New returns a guard that logs there.
+// New returns a guard that logs to log.
 func New(log *slog.Logger) *Guard { return &Guard{log: log} }
 
-// Count returns how many panics were ended.
+// Count returns how many panics were recovered.
 func (g *Guard) Count() uint64 { return g.count.Load() }
 
-// Catch ends a panic of the function that defers it. What was under way is over; err, if it is not
-// nil, takes the reason. The attributes say in the log whose work it was.
+// Catch recovers a panic of the function that defers it, which then returns. If err is not nil,
+// *err is set to an error that describes the panic. The attributes are logged to say whose work it
+// was.
 func (g *Guard) Catch(err *error, attributes ...any) {
 	failed := recover()
 	if failed == nil {
@@ -44,7 +45,7 @@ func (g *Guard) Catch(err *error, attributes ...any) {
 	fault := &Fault{value: failed, stack: debug.Stack()}
 	g.record(fault, attributes)
 	if err != nil {
-		*err = errors.New(fault.Error()) // it is reported
+		*err = errors.New(fault.Error()) // Not a *Fault, so that Report does not count the panic again.
 	}
 }
 

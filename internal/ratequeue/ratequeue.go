@@ -1,5 +1,5 @@
-// Package ratequeue gives those who go faster than their rate a later turn, and refuses them only
-// if that would be far off.
+// Package ratequeue limits request rates. It delays the requests of a client that exceeds its rate,
+// and refuses them only if the delay would be long.
 package ratequeue
 
 import (
@@ -11,17 +11,18 @@ import (
 )
 
 const (
-	// BurstSeconds is for how long one who was quiet may go at twice the rate.
+	// BurstSeconds is how long a client that has been idle may go at twice the rate.
 	BurstSeconds = 2
-	// MaxWait is how long a turn may be off before it is refused instead: clients that are a little
-	// too fast are slowed down and need not know.
+	// MaxWait is the longest delay of a request. A request that would have to wait longer is
+	// refused. Clients that are only a little too fast are slowed down without getting an error.
 	MaxWait = 2 * time.Second
 )
 
 // Queues holds a token bucket for each key that it has seen, so the caller bounds the keys. The
 // zero value is ready for use.
 type Queues[K comparable] struct {
-	// Burst is the time whose turns can be saved up and taken at once; 0 means BurstSeconds.
+	// Burst is the length of time whose tokens can be saved up and spent at once; 0 means
+	// BurstSeconds.
 	Burst time.Duration
 
 	mu      sync.Mutex

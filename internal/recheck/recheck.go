@@ -50,7 +50,8 @@ func Run(ctx context.Context, check func() error, work func(context.Context) err
 	return nil
 }
 
-// Err returns why the right to the request of a context has ended, and nil while it has not.
+// Err returns the error with which the check of Run failed for the request of ctx, or nil if the
+// check has not failed.
 func Err(ctx context.Context) error {
 	if w, found := ctx.Value(watchKey{}).(*watch); found {
 		if refusal := w.refusal.Load(); refusal != nil {

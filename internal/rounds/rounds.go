@@ -1,5 +1,5 @@
-// Package rounds lets concurrent callers share the answer to a question that must be asked after
-// they have arrived, such as for a read index.
+// Package rounds lets concurrent callers share the answer to one question, such as the request for
+// a Raft read index. The question is always asked after each of the callers has arrived.
 package rounds
 
 import (
@@ -10,8 +10,8 @@ import (
 	"cadastre/internal/pace"
 )
 
-// maxRunning bounds the rounds under way. At their closest pace that covers a round trip of 600 ms;
-// beyond it more callers share each round.
+// maxRunning bounds the rounds under way. With rounds starting as often as package pace allows,
+// this covers a round trip of 600 ms. With longer round trips, more callers share each round.
 const maxRunning = 256
 
 // ErrStopped is the result of rounds that were not started before Run ended.
@@ -38,8 +38,8 @@ func (r *Round) finish(answer uint64, err error) {
 }
 
 // Queue gathers callers into rounds. A caller only ever joins a round that has not started, because
-// one that is under way may have got its answer before the caller arrived. It does not wait for
-// the rounds under way either: its own starts beside them, as soon as package pace allows.
+// a running round may have got its answer before the caller arrived. The caller does not wait for
+// the running rounds either: its round starts beside them, as soon as package pace allows.
 type Queue struct {
 	wake chan struct{} // a round waits
 
@@ -67,7 +67,8 @@ func (q *Queue) Join() *Round {
 		return r
 	}
 	q.next = r
-	q.wake <- struct{}{} // has room: the signal of the round before was taken before that round
+	// This never blocks: Run received the previous signal before it took the previous round.
+	q.wake <- struct{}{}
 	return r
 }
 

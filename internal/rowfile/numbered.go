@@ -6,10 +6,11 @@ import (
 	"strconv"
 )
 
-// NewNumberedTable reads up to the first row of a table without headings, and names its columns 1, 2 and
-// so on. The first line that passes isRow gives the separator and the number of columns. The lines above
-// it are a title, up to one that passes mayBeRow: a damaged row has to be refused, and not passed over.
-// The error is ErrNoHeadings if no row is found.
+// NewNumberedTable reads up to the first row of a table without headings, and names its columns 1,
+// 2 and so on. The first line for which isRow is true determines the separator and the number of
+// columns. The lines above it are skipped as a title, but only up to the first one for which
+// mayBeRow is true, because a damaged row must be refused and not skipped. The error is
+// ErrNoHeadings if no row is found.
 func NewNumberedTable(text io.Reader, isRow, mayBeRow func(cells []string) bool) (*Table, error) {
 	t := &Table{text: scanner{in: bufio.NewReader(text)}}
 	first, err := t.findHeadings(func(cells []string) int {

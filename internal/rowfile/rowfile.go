@@ -17,7 +17,7 @@ import (
 // Column is a column of a list.
 type Column struct {
 	Name     string
-	Others   []string // that people and their programs call it, in lower case without spaces
+	Others   []string // other headings for the column, in lower case without spaces
 	IsAmount bool
 	// IsOptional is set if a file, or a row without headings, may lack the last columns.
 	IsOptional bool
@@ -51,10 +51,11 @@ func isScaled(heading string) bool {
 type Reader struct {
 	table   Table
 	columns []Column
-	place   []int // of each column in the file, -1 if it has none
+	place   []int // the index of each column in the file, or -1 if the file lacks it
 	// hasValues tells for each heading whether a row had a value under it.
 	hasValues []bool
-	// firstWord says how a word was read that could be the heading or a value.
+	// firstWord is a note for the user, set if the first word could be either the heading or a
+	// value. It says how the word was read.
 	firstWord string
 }
 
@@ -94,7 +95,8 @@ func NewReader(text io.Reader, columns []Column) (*Reader, error) {
 	return r, nil
 }
 
-// places returns where the headings have each column, and the first required one that they lack.
+// places returns the index of each column among the headings, or -1, and the name of the first
+// required column that the headings lack.
 func (r *Reader) places(headings []string) (place []int, missing string) {
 	for i := range r.columns {
 		c := &r.columns[i]
@@ -107,8 +109,9 @@ func (r *Reader) places(headings []string) (place []int, missing string) {
 	return place, missing
 }
 
-// isValue decides whether a single word that could be the heading is the first value, and notes the
-// decision. It is one if it is written like a value: in lower case, above other plain words.
+// isValue reports whether a single word that could be the heading is really the first value, and
+// records the decision in r.firstWord. The word counts as a value if it is written like one: in
+// lower case, above other plain words.
 func (r *Reader) isValue(h headings) bool {
 	c := &r.columns[0]
 	word := h.cells[h.key]
@@ -124,8 +127,9 @@ func (r *Reader) isValue(h headings) bool {
 	return false
 }
 
-// beginWithoutHeadings takes the first separator that occurs, since no value of the first column
-// holds one. Excel may name it in a line of its own: sep=;
+// beginWithoutHeadings prepares to read a list without headings. It takes the first separator that
+// occurs in the text, since no value of the first column contains a separator. Excel may instead
+// name the separator in a line of its own, as in "sep=;".
 func (r *Reader) beginWithoutHeadings() error {
 	t := &r.table
 	t.hashIsComment = true
@@ -143,7 +147,7 @@ func (r *Reader) beginWithoutHeadings() error {
 	if len(rows) == 0 {
 		return nil
 	}
-	isText := func(at int) bool { // where an amount should be
+	isText := func(at int) bool { // whether the first row has text where an amount should be
 		return r.columns[at].IsAmount && at < len(rows[0]) && rows[0][at] != "" && !strings.ContainsAny(rows[0][at], "0123456789")
 	}
 	if _, missing := r.places(rows[0]); missing != "" && slices.ContainsFunc(r.place, isText) {

@@ -23,18 +23,20 @@ func (e *RowError) Error() string { return fmt.Sprintf("line %d: %s", e.Line, e.
 // line a second time with another separator or without quoting.
 type scanner struct {
 	in *bufio.Reader
-	// ahead holds the lines that were read and not yet used; used counts those before them.
+	// ahead holds the lines that were read but not yet consumed. used is the number of lines before
+	// them.
 	ahead []string
 	used  int
 	// err is what follows the lines in ahead: io.EOF or a failure.
 	err error
 	// isStrict allows quotation marks only as RFC 4180 does.
 	isStrict bool
-	// isUnquoted makes them text.
+	// isUnquoted makes quotation marks ordinary text.
 	isUnquoted bool
 }
 
-// peek returns the line that lies so many lines ahead.
+// peek returns the line at offset at from the current line, without consuming it. It reports false
+// if there is no such line.
 func (s *scanner) peek(at int) (string, bool) {
 	for at >= len(s.ahead) && s.err == nil {
 		var line []byte
@@ -66,10 +68,10 @@ type row struct {
 	problem string
 }
 
-// split returns the row that begins so many lines ahead, which must exist.
+// split returns the row that begins at offset at from the current line. That line must exist.
 //
-// Databases write tables with tabs without any quoting. There, a cell that begins with a quotation
-// mark and is not properly quoted is taken as it stands.
+// Databases write tab-separated tables without any quoting. So in such a table, a cell that begins
+// with a quotation mark and is not properly quoted is taken literally.
 func (s *scanner) split(at int, separator string) row {
 	rest, _ := s.peek(at)
 	r := row{lines: 1, cells: make([]string, 0, strings.Count(rest, separator)+1)}
@@ -106,8 +108,10 @@ func (s *scanner) split(at int, separator string) row {
 	return r
 }
 
-// quoted reads from behind an opening quotation mark up to the closing one. It continues with the
-// line that lies next lines ahead, for at most room bytes, and returns how many such lines it took.
+// quoted reads a quoted cell. rest is the text after the opening quotation mark. If the cell does
+// not end in rest, quoted continues with the line at offset next, for at most room bytes. It
+// returns the cell's text, what follows the closing mark, and the number of further lines that it
+// read.
 func (s *scanner) quoted(rest string, next, room int) (text, after string, lines int, isClosed bool) {
 	var b strings.Builder
 	for {
@@ -131,8 +135,8 @@ func (s *scanner) quoted(rest string, next, room int) (text, after string, lines
 	}
 }
 
-// EachRow calls fn for the rows of a text that a program wrote to a specification: it follows RFC
-// 4180, has no headings and no comments, and has so many cells in every row.
+// EachRow calls fn for each row of a text that a program wrote to a specification. The text must
+// follow RFC 4180, have no headings and no comments, and have width cells in every row.
 func EachRow(text io.Reader, separator rune, width int, fn func(cells []string, line int) error) error {
 	if strings.ContainsRune("\"\r\n", separator) {
 		return fmt.Errorf("%q cannot separate cells", separator)

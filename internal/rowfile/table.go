@@ -23,10 +23,10 @@ const (
 // ErrNoHeadings reports a file in whose first lines the wanted headings are not found.
 var ErrNoHeadings = errors.New("none of the first lines has the headings")
 
-// Table reads rows that stand under headings. It finds the separator, passes over a title, empty
-// rows, comments and repeated headings, and holds each row against the headings.
+// Table reads rows that stand under headings. It detects the separator, skips a title, empty rows,
+// comments and repeated headings, and checks each row against the headings.
 type Table struct {
-	// Headings end with the last one that is not empty.
+	// Headings are the column headings, without empty ones at the end.
 	Headings []string
 
 	text      scanner
@@ -68,14 +68,16 @@ func (t *Table) ColumnName(at int) string {
 	return fmt.Sprintf("%.*q", maxHeadingChars, t.Headings[at])
 }
 
-// headings is a row that was recognised as the headings, so many lines ahead.
+// headings is a row that was recognised as the headings. at is its offset from the current line,
+// and key is the index of the column that identifies a row.
 type headings struct {
 	row
 	at, key   int
 	separator string
 }
 
-// findHeadings uses up only the comments and empty lines with which the text begins.
+// findHeadings searches the first lines for the headings, trying each separator. It consumes only
+// the comments and empty lines at the start of the text.
 func (t *Table) findHeadings(key func([]string) int) (headings, error) {
 	for at := 0; at < sampleLines; {
 		line, exists := t.text.peek(at)
@@ -107,13 +109,15 @@ func (t *Table) findHeadings(key func([]string) int) (headings, error) {
 	return headings{}, ErrNoHeadings
 }
 
-// fitsNextRow tells headings whose first is "#" or "# of years" from a comment.
+// fitsNextRow reports whether the next row has as many cells as h. This tells headings that begin
+// with "#" or "# of years" from a comment.
 func (t *Table) fitsNextRow(h headings) bool {
 	next := t.sample(h.at+h.lines, h.separator)
 	return len(h.cells) > 1 && len(next) > 0 && len(next[0]) == len(h.cells)
 }
 
-// sample returns the rows in the lines from so many ahead, without comments and empty rows.
+// sample returns the rows in the sampleLines lines that begin at offset from, without comments and
+// empty rows. It consumes nothing.
 func (t *Table) sample(from int, separator string) (rows [][]string) {
 	for at := from; at < from+sampleLines; {
 		line, exists := t.text.peek(at)
@@ -129,7 +133,8 @@ func (t *Table) sample(from int, separator string) (rows [][]string) {
 	return rows
 }
 
-// firstSeparator returns the first one that occurs outside comments, or a comma.
+// firstSeparator returns the first separator that occurs outside comments, or a comma if there is
+// none.
 func (t *Table) firstSeparator() string {
 	for at := range sampleLines {
 		line, _ := t.text.peek(at)
@@ -157,7 +162,7 @@ func (t *Table) checkTitle(h headings) error {
 	return nil
 }
 
-// begin uses up the lines up to the first row.
+// begin adopts h as the headings, and consumes the lines before the first row.
 func (t *Table) begin(h headings) {
 	t.text.skip(h.at + h.lines)
 	t.Headings = withoutPadding(h.cells)
@@ -170,7 +175,8 @@ func (t *Table) begin(h headings) {
 	}
 }
 
-// cells returns the row that begins so many lines ahead, without space around its cells.
+// cells returns the row that begins at offset at from the current line, with the space around its
+// cells trimmed.
 func (t *Table) cells(at int, separator string) row {
 	r := t.text.split(at, separator)
 	if r.lines > 1 && separator == "\t" && t.areWholeRows(at, r.lines) {
@@ -191,8 +197,9 @@ func (t *Table) areWholeRows(from, lines int) bool {
 	})
 }
 
-// Next returns the next row, with a cell for each heading, and its line; io.EOF after the last. With
-// a *RowError come the cells that could be read, which may be in the wrong columns.
+// Next returns the next row, with a cell for each heading, and its line number. After the last row
+// it returns io.EOF. With a *RowError it also returns the cells that could be read, which may be in
+// the wrong columns.
 func (t *Table) Next() (cells []string, line int, err error) {
 	for {
 		text, exists := t.text.peek(0)
@@ -238,8 +245,8 @@ func (t *Table) mismatch(r row) string {
 
 func isComment(line string) bool { return strings.HasPrefix(strings.TrimLeft(line, " "), "#") }
 
-// isBlank includes what cannot be seen: a zero-width space, and the byte-order mark of a file that
-// was appended to another.
+// isBlank reports whether c is white space or one of two invisible characters: a zero-width space,
+// or the byte-order mark of a file that was appended to another.
 func isBlank(c rune) bool { return unicode.IsSpace(c) || c == '\u200b' || c == '\ufeff' }
 
 // withoutPadding drops the empty cells with which spreadsheets fill rows up.

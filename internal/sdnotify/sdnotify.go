@@ -1,4 +1,4 @@
-// Package sdnotify tells the service manager how the process is (sd_notify(3)).
+// Package sdnotify reports the state of the process to the service manager (sd_notify(3)).
 package sdnotify
 
 import (
@@ -8,15 +8,15 @@ import (
 	"os"
 )
 
-// What can be told.
+// These are the states that Send can report.
 const (
 	Ready     = "READY=1"
 	Reloading = "RELOADING=1"
 	Stopping  = "STOPPING=1"
 )
 
-// Send notifies the service manager that started this process. If none wants to know, it does
-// nothing.
+// Send notifies the service manager that started this process. It does nothing if NOTIFY_SOCKET is
+// not set.
 func Send(state string) error {
 	socket := os.Getenv("NOTIFY_SOCKET")
 	if socket == "" {

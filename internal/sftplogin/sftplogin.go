@@ -20,9 +20,9 @@ func (e *HostKeyError) Error() string {
 	return fmt.Sprintf("the server has the key %s, which is not the host_key", e.Fingerprint)
 }
 
-// ParseHostKeys reads lines of a .pub file, of known_hosts or of ssh-keyscan. There are two while a
-// server changes its key. A DSA key, which the library cannot read, is passed over, so that a list
-// of all the keys of an old server is still of use.
+// ParseHostKeys reads host keys from lines of a .pub file, of known_hosts or of ssh-keyscan. There
+// are two keys while a server changes its key. A DSA key, which the library cannot read, is
+// skipped, so that a list of all the keys of an old server still works.
 func ParseHostKeys(text string) (keys []ssh.PublicKey, _ error) {
 	hasDSA := false
 	for line := range strings.Lines(text) {
@@ -63,7 +63,8 @@ func Begin(conn net.Conn, hostPort, user string, own ssh.Signer, hostKeys []ssh.
 	return client, nil
 }
 
-// pinHostKeys has the server show one of the keys, of all that it may have.
+// pinHostKeys makes config accept only the given host keys. It also asks for their algorithms, so
+// that a server with several keys presents one of them.
 func pinHostKeys(config *ssh.ClientConfig, keys []ssh.PublicKey) {
 	for _, key := range keys {
 		if key.Type() == ssh.KeyAlgoRSA {

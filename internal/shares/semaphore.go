@@ -6,8 +6,8 @@ import (
 	"sync"
 )
 
-// Semaphore is a counting semaphore that is fair among parties: whoever waits is served in turn
-// with the other parties, so that one which comes often delays itself.
+// Semaphore is a counting semaphore that is fair among parties. Waiting parties are served in turn,
+// so a party that makes many requests delays only itself.
 type Semaphore struct {
 	mu      sync.Mutex // guards what follows
 	free    int
@@ -15,7 +15,7 @@ type Semaphore struct {
 	order   []string // the parties that wait, next one first
 }
 
-// NewSemaphore returns one with so many free slots.
+// NewSemaphore returns a semaphore with the given number of free slots.
 func NewSemaphore(slots int) *Semaphore {
 	return &Semaphore{free: slots, waiting: map[string][]chan struct{}{}}
 }
@@ -32,20 +32,20 @@ func (t *Semaphore) Acquire(ctx context.Context, party string) error {
 	if len(t.waiting[party]) == 0 {
 		t.order = append(t.order, party)
 	}
-	t.waiting[party] = append(t.waiting[party], place) // as many as there are connections
+	t.waiting[party] = append(t.waiting[party], place) // bounded by the number of connections
 	t.mu.Unlock()
 	select {
 	case <-place:
 		return nil
 	case <-ctx.Done():
 		if !t.leave(party, place) {
-			t.Release() // it came at the same moment
+			t.Release() // The place was granted at the same moment.
 		}
 		return ctx.Err()
 	}
 }
 
-// leave reports whether the party was still waiting for the place.
+// leave removes place from the party's queue, and reports whether it was still there.
 func (t *Semaphore) leave(party string, place chan struct{}) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

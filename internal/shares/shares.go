@@ -4,7 +4,7 @@ package shares
 import "sync"
 
 // Places is a semaphore with a limit for each party, so that no registrar or address can take all
-// places. The zero party stands for staff, whom the others do not keep out.
+// places. The zero value of K stands for staff, whom the other parties cannot lock out.
 type Places[K comparable] struct {
 	total, ofParty, ofStaff int
 
@@ -13,8 +13,8 @@ type Places[K comparable] struct {
 	taken map[K]int
 }
 
-// New returns so many places in total, of which one party may have ofParty. Staff may have ofStaff,
-// also beyond the total.
+// New returns a semaphore with total places, of which one party may have ofParty. Staff may have
+// ofStaff places, even beyond the total.
 func New[K comparable](total, ofParty, ofStaff int) *Places[K] {
 	return &Places[K]{total: total, ofParty: ofParty, ofStaff: ofStaff, taken: map[K]int{}}
 }

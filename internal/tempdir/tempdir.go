@@ -16,11 +16,12 @@ import (
 	"cadastre/internal/evenwrite"
 )
 
-// lockName is a file that is locked while its directory is in use. It is removed last, in the order
-// of names, so that a directory which is half removed is still recognised.
+// lockName is the name of a file that is locked while its directory is in use. The name sorts last,
+// so the file is removed last, and a half-removed directory is still recognised.
 const lockName = "~cadastre-temporary"
 
-// cleanerScript waits until its input ends, as it does when this process ends.
+// cleanerScript removes the directory when its standard input is closed, which happens when this
+// process ends.
 const cleanerScript = `trap '' HUP INT TERM; read -r _; rm -rf -- "$1"`
 
 // Make creates a private directory in parent, or in the system's temporary directory if that is "".
@@ -49,8 +50,8 @@ func Make(parent, pattern string) (dir string, remove func() error, err error) {
 	}, nil
 }
 
-// markInUse gives the lock its name only once it is held. On a file system without locks it gets
-// none, and nobody takes the directory for abandoned.
+// markInUse creates and locks a file in dir, and only then renames it to lockName. On a file system
+// without locks the file is not renamed, so nobody takes the directory for abandoned.
 func markInUse(dir string) (*os.File, error) {
 	lock, err := os.CreateTemp(dir, "")
 	if err != nil || !tryLock(lock) {
@@ -66,7 +67,8 @@ func tryLock(f *os.File) bool {
 	return syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) == nil
 }
 
-// startCleaner returns a function that ends the cleaner and waits for it.
+// startCleaner starts the process that runs cleanerScript. It returns a function that ends the
+// process and waits for it.
 func startCleaner(dir string) (end func()) {
 	cleaner := exec.Command("/bin/sh", "-c", cleanerScript, "cadastre-cleaner", dir)
 	cleaner.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // out of reach of the terminal's signals

@@ -18,7 +18,8 @@ import (
 // sampleBytes is how much of a file is examined to see whether it is UTF-8 after all.
 const sampleBytes = 64 << 10
 
-// Legacy returns the encoding of that name, or nil for those that Reader recognises by itself.
+// Legacy returns the encoding with the given name, or nil for the encodings that Reader recognises
+// by itself.
 func Legacy(name string) (encoding.Encoding, error) {
 	plain := strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.ToLower(name))
 	switch plain {
@@ -37,13 +38,13 @@ func Legacy(name string) (encoding.Encoding, error) {
 	return nil, fmt.Errorf("the encoding %q is not known; examples are utf-8, windows-1250, iso-8859-2, koi8-r, cp850 and shift_jis", name)
 }
 
-// NamedReader is Reader for a command with the flag --encoding, whose value name may be "". A
-// byte-order mark overrules the name.
+// NamedReader is like Reader, for a command with the flag --encoding. name is the value of that
+// flag, and may be "". A byte-order mark overrules the name.
 func NamedReader(r io.Reader, name string) (io.Reader, error) {
 	return readerIn(r, name, "give its encoding, as in --encoding windows-1252")
 }
 
-// ChosenReader is NamedReader for a form with a list of encodings.
+// ChosenReader is like NamedReader, but words its errors for a web form with a list of encodings.
 func ChosenReader(r io.Reader, name string) (io.Reader, error) {
 	return readerIn(r, name, "choose its encoding")
 }
@@ -66,8 +67,8 @@ func readerIn(r io.Reader, name, howToName string) (io.Reader, error) {
 	return transform.NewReader(buffered, transform.Chain(unicode.BOMOverride(decoder), check)), nil
 }
 
-// isUnmarkedUTF8 reports whether the sample is UTF-8 with characters beyond ASCII, which a text in
-// another encoding hardly ever is, and has no byte-order mark.
+// isUnmarkedUTF8 reports whether the sample has no byte-order mark and is valid UTF-8 with
+// characters beyond ASCII. A text in another encoding is hardly ever that by chance.
 func isUnmarkedUTF8(sample []byte) bool {
 	if len(sample) == sampleBytes { // it may end within a character
 		sample = sample[:bytes.LastIndexAny(sample, "\r\n")+1]

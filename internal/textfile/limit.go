@@ -5,8 +5,8 @@ import (
 	"io"
 )
 
-// Limit returns a reader that fails after so many bytes. With io.LimitReader the text would end
-// there, and a part would pass for the whole.
+// Limit returns a reader that fails if r has more than the given number of bytes. With
+// io.LimitReader the text would just end there, and a part would be taken for the whole.
 func Limit(r io.Reader, bytes int) io.Reader { return &limited{from: r, limit: bytes} }
 
 type limited struct {

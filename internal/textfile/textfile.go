@@ -44,13 +44,13 @@ func Reader(r io.Reader) io.Reader {
 		transform.Chain(unicode.BOMOverride(guess(buffered)), &plainText{line: 1, wrong: EncodingError{format: binaryFormat(buffered)}}))
 }
 
-// Text is Reader for what is in memory.
+// Text converts content as Reader does.
 func Text(content []byte) (string, error) {
 	text, err := io.ReadAll(Reader(bytes.NewReader(content)))
 	return string(text), err
 }
 
-// ReadFile is Text for a file, which the error names.
+// ReadFile reads a file and converts it as Reader does. Its errors name the file.
 func ReadFile(path string) (string, error) {
 	content, err := os.ReadFile(path)
 	if err != nil {
@@ -63,7 +63,8 @@ func ReadFile(path string) (string, error) {
 	return text, nil
 }
 
-// binaryFormat recognises the files that people mistake for text, and returns "" for all others.
+// binaryFormat recognises the binary formats that people mistake for text, and returns a
+// description with advice. It returns "" for all other files.
 func binaryFormat(r *bufio.Reader) string {
 	switch start, _ := r.Peek(4); { // a failure shows when it is read
 	case string(start) == "PK\x03\x04", string(start) == "\xd0\xcf\x11\xe0":
@@ -89,17 +90,17 @@ func guess(r *bufio.Reader) transform.Transformer {
 	}
 }
 
-// plainText lets UTF-8 through with the line ends made one.
+// plainText is a transformer that checks that a text is UTF-8, and converts all line ends to \n.
 type plainText struct {
 	line  int
-	wrong EncodingError // all but its line
+	wrong EncodingError // the error to return, complete except for its line
 	endCR bool          // the byte before was a carriage return, written as a line end
 }
 
 // Reset begins a new text.
 func (p *plainText) Reset() { *p = plainText{line: 1, wrong: p.wrong} }
 
-// Transform is of transform.Transformer.
+// Transform implements transform.Transformer.
 func (p *plainText) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
 	for read < len(src) {
 		c := src[read]

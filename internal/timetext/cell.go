@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// ParseCell reads a time as spreadsheets and databases write it. Its date has the layout, which may
-// be "", or one in which day and month cannot be confused.
+// ParseCell parses a time as spreadsheets and databases write it. The date may have the given
+// layout, which may be "", or any common layout in which day and month cannot be confused.
 func ParseCell(value, layout string, place *time.Location) (time.Time, bool) {
 	for _, date := range [...]string{layout, "2006-1-2", "2006/1/2", "20060102", "2-Jan-2006", "2 Jan 2006", "Jan 2, 2006", "2 January 2006", "January 2, 2006"} {
 		if date == "" {
@@ -19,8 +19,8 @@ func ParseCell(value, layout string, place *time.Location) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// ParseLayout reads a date of the layout, with or without a time of day, which is one of the place
-// unless it says otherwise.
+// ParseLayout parses a date in the layout date, with or without a time of day. A time without a
+// zone is taken to be in place.
 func ParseLayout(value, date string, place *time.Location) (time.Time, bool) {
 	if at, err := time.Parse(time.RFC3339, value); err == nil {
 		return at, true

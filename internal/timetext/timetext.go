@@ -33,7 +33,7 @@ func (t *Value) UnmarshalTOML(value []byte) error {
 	switch given := document.Value.(type) {
 	case time.Time:
 		*t = Value(given.Format(time.RFC3339Nano))
-	default: // a date, a text, or what is refused as none
+	default: // a date, a string, or another value, which is refused later
 		*t = Value(fmt.Sprint(given))
 	}
 	return nil

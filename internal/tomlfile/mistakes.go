@@ -15,7 +15,8 @@ const maxMistakes = 50
 
 // A Draft is a document whose mistakes are all to be reported at once.
 type Draft struct {
-	// Settings lacks those whose lines could not be read. It is nil if a mistake hides the rest of the document.
+	// Settings has the settings of the document, without those whose lines could not be read. It is
+	// nil if a mistake hides the rest of the document.
 	Settings Settings
 
 	name     string
@@ -121,9 +122,10 @@ func (d *Draft) Mistakes() (list []string) {
 	return list
 }
 
-// Check reports every mistake in a table, although check returns only the first. It looks for the
-// setting without which that error goes away, reports it at that line, and checks the rest. standIns
-// has valid values for the settings that cannot simply be left out.
+// Check reports every mistake in a table, although the function check returns only the first error.
+// Check looks for the setting whose removal makes that error go away, reports the error at that
+// setting's line, and checks the rest again. standIns has valid values for the settings that cannot
+// simply be left out.
 func (d *Draft) Check(table string, standIns Settings, check func(Settings) error) {
 	settings := d.Settings.Table(table)
 	repaired := map[string]bool{}
@@ -154,7 +156,8 @@ func (d *Draft) Check(table string, standIns Settings, check func(Settings) erro
 	}
 }
 
-// repair returns the settings without one of them, or with its stand-in.
+// repair returns a copy of settings in which key is removed, or has its value from standIns if
+// there is one.
 func repair(settings, standIns Settings, key string) Settings {
 	repaired := settings.With(Settings{key: standIns[key]})
 	if standIns[key] == nil {

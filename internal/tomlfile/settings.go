@@ -91,7 +91,7 @@ func (s Settings) TOML() (string, error) {
 	return string(text), err
 }
 
-// Decode is the function Decode for settings. Its errors name the key, but no position.
+// Decode decodes the settings like the function Decode. Its errors name the key, but no position.
 func (s Settings) Decode(into any) error {
 	text, err := s.TOML()
 	if err != nil {

@@ -34,7 +34,8 @@ func decode(from io.Reader, into any) error {
 	return toml.NewDecoder(from).DisallowUnknownFields().EnableUnmarshalerInterface().Decode(into)
 }
 
-// describe puts an error of the library into the words of a document. What it cannot tell of the position is 0.
+// describe rewords an error of the TOML library for the author of the document. line and column are
+// 0 if they are not known.
 func describe(err error) (line, column int, problem string) {
 	if strict, ok := errors.AsType[*toml.StrictMissingError](err); ok && len(strict.Errors) > 0 {
 		first := strict.Errors[0]

@@ -9,16 +9,17 @@ import (
 	"cadastre/internal/prefixlimit"
 )
 
-// Proxies are the networks of reverse proxies, each of which appends the address that it was asked
-// from to X-Forwarded-For.
+// Proxies are the networks of trusted reverse proxies. Each such proxy appends the address of its
+// client to X-Forwarded-For.
 type Proxies []netip.Prefix
 
 func (p Proxies) contain(address netip.Addr) bool {
 	return slices.ContainsFunc(p, func(network netip.Prefix) bool { return network.Contains(address.WithZone("")) })
 }
 
-// forward gives each request of a proxy the remote address of its client, so that no handler has to
-// know of proxies. Since that client has no connections of its own, its requests are counted instead.
+// forward sets RemoteAddr in each request from a proxy to the address of the proxy's client, so
+// that no handler has to know of proxies. That client has no connections of its own to limit, so
+// its concurrent requests are limited instead.
 func (p Proxies) forward(next http.Handler) http.Handler {
 	underWay := prefixlimit.NewConnections(maxConnectionsOfClient)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -40,8 +41,9 @@ func (p Proxies) forward(next http.Handler) http.Handler {
 	})
 }
 
-// clientOf reads X-Forwarded-For from the right, for as long as a proxy has written it. What stands
-// to the left of the first other address is that client's own claim.
+// clientOf returns the client's address. It reads X-Forwarded-For from the right, for as long as
+// the entries were written by trusted proxies. Anything further left is only the client's own
+// claim. isKnown is false if an entry is not an IP address.
 func (p Proxies) clientOf(r *http.Request) (client netip.Addr, isKnown bool) {
 	client = ClientAddr(r.RemoteAddr)
 	for rest := strings.Join(r.Header.Values("X-Forwarded-For"), ","); rest != "" && p.contain(client); {
