@@ -80,7 +80,8 @@ func (s *webService) hasPublicHost() bool {
 	return strings.Contains(s.host, ".") && !strings.HasSuffix(s.host, ".localhost")
 }
 
-// acmeWarnings says where [acme] may not do what its author expects.
+// acmeWarnings returns warnings about settings with which [acme] may not do what the operator
+// expects.
 func (c *Config) acmeWarnings() (warnings []string) {
 	if c.ACME.Directory == "" {
 		return nil

@@ -11,10 +11,11 @@ import (
 	"cadastre/registry"
 )
 
-// announcement has the addresses that the cluster keeps of the node.
+// announcement returns the addresses that the node reports to the cluster.
 func (c *Config) announcement() *clusterpb.AnnounceRequest {
 	own := &clusterpb.AnnounceRequest{RaftAddress: c.advertisedRaft(), GrpcAddress: c.advertisedGRPC()}
-	raft, _ := netip.ParseAddrPort(own.GetRaftAddress()) // a host name equals no address
+	// A host name does not parse, and then equals no address.
+	raft, _ := netip.ParseAddrPort(own.GetRaftAddress())
 	for _, address := range c.DNS.publicAddresses() {
 		if address != raft.Addr() && len(own.GetDnsAddresses()) < registry.MaxNodeDNSAddresses {
 			own.DnsAddresses = append(own.DnsAddresses, address.WithZone("").String())
@@ -38,7 +39,8 @@ func (c *DNSConfig) publicAddresses() []netip.Addr {
 	return addresses
 }
 
-// hint returns the address at which commands ask this name server, or "" if it is off.
+// hint returns the address at which command-line tools can query this node's name server, or "" if
+// it is off.
 func (c *DNSConfig) hint() string {
 	if len(c.Listen) == 0 {
 		return ""

@@ -15,7 +15,7 @@ import (
 	"cadastre/zone/publisher"
 )
 
-// AdoptedKey is a key of a zone whose state a restore has changed.
+// AdoptedKey is a zone key whose state was changed by a restore.
 type AdoptedKey struct {
 	TLD   registry.DomainName `json:"tld"`
 	Tag   uint16              `json:"tag"`
@@ -23,7 +23,8 @@ type AdoptedKey struct {
 	State string              `json:"state"`
 }
 
-// keyAdopter makes the zone keys of a restored state fit a keys directory or an HSM that is newer.
+// keyAdopter brings the zone keys of a restored state in line with a keys directory or an HSM that
+// is newer than the backup.
 type keyAdopter struct {
 	*takeover
 	keys   *keystore.Keys
@@ -99,7 +100,7 @@ func (a *keyAdopter) run(ctx context.Context) error {
 	return a.listMissing(a.keys.Lacks)
 }
 
-// listMissing reports the keys in use whose private keys are lacking.
+// listMissing adds to the report the keys in use whose private keys are missing.
 func (a *keyAdopter) listMissing(lacks func(*registry.ZoneKey) bool) error {
 	zones, order, err := a.zones()
 	for _, name := range order {
@@ -117,11 +118,13 @@ func (a *keyAdopter) listMissing(lacks func(*registry.ZoneKey) bool) error {
 	return err
 }
 
+// adopt tells the state machine which private keys of a zone are missing and which were made after
+// the backup (newer). It then has the zone signed again.
 func (a *keyAdopter) adopt(ctx context.Context, zone restoredZone, newer []registry.ZoneKey) error {
 	name := zone.tld.Name
 	command := &fsmpb.ZoneKeysAdopt{Tld: string(name)}
-	var lost []registry.KeyRole // of active keys
-	hasOthers := false          // than active ones
+	var lost []registry.KeyRole // the roles of active keys whose private keys are missing
+	hasOthers := false          // whether a key that is not active has its private key here
 	for _, k := range zone.keys {
 		switch {
 		case k.State == registry.KeyRemoved:
@@ -173,7 +176,9 @@ func (a *keyAdopter) adopt(ctx context.Context, zone restoredZone, newer []regis
 
 func isSigned(tld *registry.TLD) bool { return tld.Policy.Signing.Denial != registry.DenialNone }
 
-// guessRole returns the role of a key without a note, or 0 if nothing tells it.
+// guessRole returns the likely role of a key whose role is not recorded beside it, or 0 if there is
+// no clue. lost has the roles of the missing active keys, and newer is the number of keys made
+// after the backup.
 func guessRole(tld *registry.TLD, lost []registry.KeyRole, newer int) registry.KeyRole {
 	switch signing := &tld.Policy.Signing; {
 	case signing.Layout == registry.LayoutCSK && (signing.Denial != registry.DenialNone || newer == 1):

@@ -16,8 +16,9 @@ import (
 	"cadastre/registry"
 )
 
-// drainedFile marks a node from which resolvers are to be led away. As a file, the mark needs
-// neither a running node nor a majority, and outlasts restarts and rebuilds.
+// drainedFile returns the path of the file that marks the node as drained, which means that
+// resolvers are to be led away from it. As a file, the mark needs neither a running node nor a
+// majority, and outlasts restarts and rebuilds.
 func (c *Config) drainedFile() string { return filepath.Join(c.DataDir, "DRAINED") }
 
 func (c *Config) isDrained() (bool, error) {
@@ -28,7 +29,8 @@ func (c *Config) isDrained() (bool, error) {
 	return err == nil, err
 }
 
-// checkDrained looks for the mark. If the disk fails, what was last known holds.
+// checkDrained reports whether drainedFile exists. If the disk fails, it returns the last known
+// answer.
 func (n *node) checkDrained() bool {
 	isDrained, err := n.cfg.isDrained()
 	if err != nil {
@@ -38,7 +40,7 @@ func (n *node) checkDrained() bool {
 	return isDrained
 }
 
-// drainInterval is how often a node looks for the mark on behalf of its status.
+// drainInterval is how often a node looks for drainedFile to keep its status up to date.
 const drainInterval = time.Second
 
 // watchDrain keeps n.isDrained up to date, so that the node's status does not wait for a disk that hangs.
@@ -49,8 +51,8 @@ func (n *node) watchDrain(ctx context.Context) error {
 	return nil
 }
 
-// SetDrained makes the node's /dnsz fail, or ends that, whether or not the node runs. It reports
-// whether that was a change.
+// SetDrained makes the node's health check /dnsz fail, or pass again, whether or not the node is
+// running. It reports whether that was a change.
 func SetDrained(cfg *Config, drained bool) (changed bool, err error) {
 	if _, err := os.Stat(cfg.storeDir()); errors.Is(err, fs.ErrNotExist) {
 		return false, fmt.Errorf("%s holds no data of node %s: run this on the node's own machine", cfg.DataDir, cfg.NodeID)

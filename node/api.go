@@ -13,7 +13,7 @@ import (
 	"cadastre/registry"
 )
 
-// APIConfig is about the registry as JSON over HTTPS.
+// APIConfig configures the HTTP API, which serves the registry as JSON over HTTPS.
 type APIConfig struct {
 	Listen            string         `toml:"listen" is:"address" doc:"The node serves the API over HTTPS at this address. If it is empty, the API is off."`
 	BaseURL           string         `toml:"base_url,omitempty" doc:"Programs reach the API at this URL, which has no path. Its host name is needed to share an address with other services, and for [acme]."`
@@ -65,7 +65,8 @@ func (c apiCluster) Admit(ctx context.Context, caller api.AdminCaller, method st
 	return c.n.server.AdmitLocal(ctx, cluster.LocalCaller(caller), method, request)
 }
 
-// CatchUp waits for an election to end, since a program has no page to look at meanwhile.
+// CatchUp waits until the node has applied all that the leader has committed. It waits through an
+// election too, since a program, unlike a person, has no page to look at meanwhile.
 func (c apiCluster) CatchUp(ctx context.Context) error { return c.n.forwarder.Linearizable(ctx) }
 
 // apiEPPService is the EPP server as the API sees it.

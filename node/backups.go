@@ -22,14 +22,14 @@ import (
 const (
 	// defaultKeptBackups keeps the backups of two weeks.
 	defaultKeptBackups = 14
-	// backupRetry is the wait after one that failed; backupCheckInterval bounds the sleep until the
-	// next, so that a clock that was set is noticed.
+	// backupRetry is the wait after a failed backup. backupCheckInterval bounds the sleep until the
+	// next backup, so that a change of the clock is noticed.
 	backupRetry         = 15 * time.Minute
 	backupCheckInterval = 10 * time.Minute
 	// backupDirRetry is the wait for a directory that is not there, or not mounted yet.
 	backupDirRetry = time.Minute
-	// backupDirTimeout is when a directory that does not answer is reported, and backupStopTimeout how
-	// long a node that stops waits for it.
+	// backupDirTimeout is the time after which a backup directory that does not answer is reported.
+	// backupStopTimeout is how long a stopping node waits for that directory.
 	backupDirTimeout, backupStopTimeout = 30 * time.Second, 3 * time.Second
 	// backupSpaceFactor is the number of times the state must fit into the free space: it is
 	// written, and unpacked to be checked.
@@ -39,7 +39,8 @@ const (
 	backupCatchUp, backupCatchUpPoll = 10 * time.Minute, 5 * time.Second
 )
 
-// BackupConfig is about copies of the registry that this node saves once a day, or sends away.
+// BackupConfig configures the backups that this node saves once a day, and the copies that it sends
+// to a remote storage.
 type BackupConfig struct {
 	Folder string `toml:"folder" is:"file" doc:"The node saves its backups in this directory, ideally on another machine's disk. The directory must exist and have free space for twice the database. If it is empty, the node saves no backups."`
 	Hour   int    `toml:"hour" range:"0 to 23" doc:"The daily backup starts at this hour, in UTC."`
@@ -67,7 +68,7 @@ func (c *BackupConfig) validate() error {
 	return c.validateDestination()
 }
 
-// backups saves the registry once a day, and catches up what was missed.
+// backups saves a backup of the registry once a day, and makes up for a backup that was missed.
 type backups struct {
 	cfg                  BackupConfig
 	nodeID, clusterID    string
@@ -156,8 +157,8 @@ func (b *backups) runOnce(ctx context.Context) (wait time.Duration, err error) {
 	return b.untilNextLook(), nil
 }
 
-// tidy removes old and interrupted backups, and returns what is left. That is nil only if the directory
-// cannot be read.
+// tidy removes old and interrupted backups, and returns a listing of what is left. The listing is
+// nil only if the directory cannot be read.
 func (b *backups) tidy() (*backupListing, error) {
 	found, err := b.list()
 	if err != nil {
@@ -183,7 +184,8 @@ func (b *backups) untilNext(last *backupFile) (time.Duration, error) {
 	if err := b.view(func(tx *store.ReadTx) error {
 		index, _ = tx.Applied()
 		stateAt = tx.LeaderNow()
-		if floor := tx.NumberFloor().Floor; floor > 0 { // its At is registry time, which may be manual
+		// The floor's field At is not used, because it is registry time, which may be manual.
+		if floor := tx.NumberFloor().Floor; floor > 0 {
 			restoredAt = timeOfFloor(floor)
 		}
 		return nil
@@ -191,7 +193,8 @@ func (b *backups) untilNext(last *backupFile) (time.Duration, error) {
 		return backupRetry, fmt.Errorf("read the state: %w", err)
 	}
 	now := b.now()
-	isBehind := now.Sub(stateAt) > health.StaleBackup/2 // with a margin, so that no stale backup is repeated by another
+	// The margin makes sure that a stale backup is not replaced by another stale one.
+	isBehind := now.Sub(stateAt) > health.StaleBackup/2
 	isDue := last == nil || last.TakenAt.Before(b.dueAt(now)) || last.isStale() && !isBehind
 	// A backup from before a restore holds the history that was given up.
 	isDue = isDue || last.TakenAt.Before(restoredAt.Truncate(time.Second)) && restoredAt.Before(now)
@@ -205,19 +208,21 @@ func (b *backups) untilNext(last *backupFile) (time.Duration, error) {
 		return b.untilNextLook(), nil
 	case isBehind && now.Sub(b.behindSince) < backupCatchUp:
 		return backupCatchUpPoll, nil
-	case isBehind && last != nil && last.AppliedIndex == index: // copies of one state would push out the earlier days
+	case isBehind && last != nil && last.AppliedIndex == index:
+		// Repeated backups of the same state would push out those of earlier days.
 		return backupRetry, fmt.Errorf("its data is still that of %s, which its last backup has: check that it reaches the leader",
 			stateAt.Format(time.RFC3339))
 	}
 	return 0, nil
 }
 
+// untilNextLook returns how long to sleep when no backup is due.
 func (b *backups) untilNextLook() time.Duration {
 	now := b.now()
 	return max(time.Second, min(backupCheckInterval, b.dueAt(now).AddDate(0, 0, 1).Sub(now)))
 }
 
-// dueAt returns since when a backup is due: the latest time of the day that is configured.
+// dueAt returns the latest time, not after now, at which a daily backup became due.
 func (b *backups) dueAt(now time.Time) time.Time {
 	now = now.UTC()
 	due := time.Date(now.Year(), now.Month(), now.Day(), b.cfg.Hour, 0, 0, 0, time.UTC)
@@ -227,7 +232,8 @@ func (b *backups) dueAt(now time.Time) time.Time {
 	return due
 }
 
-// save is all the heavy work of a day: it checks earlier backups, writes a new one and reads it back.
+// save does all the heavy work of a day: it checks earlier backups, writes a new one and reads it
+// back.
 func (b *backups) save(ctx context.Context, found *backupListing) (err error) {
 	if err := b.requireDiskSpace(); err != nil {
 		return err
@@ -316,7 +322,8 @@ func stateBytes(dir string) (size uint64, _ error) {
 	return size, nil
 }
 
-// requireDiskSpace refuses a backup that would fill the disk: it may be that of the state.
+// requireDiskSpace refuses a backup that would fill the disk, which may be the disk that holds the
+// state.
 func (b *backups) requireDiskSpace() error {
 	size, err := stateBytes(b.stateDir)
 	if err != nil {

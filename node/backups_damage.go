@@ -15,15 +15,17 @@ import (
 )
 
 const (
-	// backupDamageFile is in the data directory, so that a restart does not end a finding.
+	// backupDamageFile lists the damaged backups. It is in the data directory, so that a restart
+	// does not make the node forget them.
 	backupDamageFile = "damaged-backups.json"
 	// backupRecheckDays is the age at which a backup is compared with its checksums for the second time.
 	// Reading all of them each day would be many times the work of saving one.
 	backupRecheckDays = 7
 )
 
-// checkEarlier compares the last backup and that of a week ago with their checksums. Once one backup is
-// damaged it compares all, since they share a disk and perhaps parts. It updates own.
+// checkEarlier compares the last backup and the backup of a week ago with their checksums. If any
+// backup is damaged it compares all of them, since they share a disk and perhaps files. It updates
+// isDamaged in own.
 func (b *backups) checkEarlier(ctx context.Context, checker *backup.Checker, own []backupFile) error {
 	damage := map[string]string{}
 	isChecked := map[int]bool{}

@@ -39,11 +39,13 @@ func (f *backupFile) isStale() bool {
 
 // backupListing is what a node finds in its directory of backups.
 type backupListing struct {
-	// own are its daily backups, the oldest first, without those that are dated in the future.
+	// own are the node's daily backups, oldest first, without those that are dated in the future.
 	own []backupFile
-	// renamed are its daily backups under other names, which makes them the operator's.
+	// renamed are the node's daily backups that have been given other names. Renaming a backup
+	// makes it the operator's.
 	renamed []backupFile
-	// unusable describes the files that are findings, by reason.
+	// unusable has, for each reason, descriptions of the files that cannot be relied on. Status
+	// reports them as findings.
 	unusable map[string][]string
 }
 
@@ -75,7 +77,8 @@ func (b *backups) hasDailyName(path, ending string) bool {
 	return hasPrefix && hasSuffix && err == nil
 }
 
-// isOwn reports whether this node saved a backup of its cluster, and under this very name.
+// isOwn reports whether this node saved the backup, and under the name that it has now. The caller
+// has checked the cluster id.
 func (b *backups) isOwn(f backupFile) bool {
 	// Up to release 0.3.0 a manifest has neither the node nor the time of the state. Only daily backups
 	// were dated to a whole second then.

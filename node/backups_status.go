@@ -64,7 +64,7 @@ func (b *backups) state() *clusterpb.BackupState {
 	return out
 }
 
-// backupDescs describes the numbers about daily backups, which only nodes that make some have.
+// backupDescs describes the metrics about daily backups. Only nodes that make backups export them.
 type backupDescs struct {
 	last, state, failed, unusable *prometheus.Desc
 	offsite                       offsiteDescs

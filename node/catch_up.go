@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// catchUpTimeout is how long services that tell the public of registrations wait for a node to have
-// what it had before it was restarted: an election and some seconds of work. Without a leader,
-// older answers are better than none after that.
+// catchUpTimeout is how long the public lookup services wait for a restarted node to regain the
+// state that it had before. It covers an election and some seconds of work. After that time without
+// a leader, old answers are better than none.
 const catchUpTimeout = 10 * time.Second
 
-// afterCatchingUp runs a service once the node has what it had before it was restarted: after a
-// crash the state on disk is older than the one that was shown. The port is open already, so that
-// clients wait instead of being refused.
+// afterCatchingUp wraps a service so that it starts only when the node has regained the state that
+// it had before its restart. After a crash, the state on disk is older than the state that clients
+// have seen. The port is already open, so clients wait instead of being refused.
 func (n *node) afterCatchingUp(service string, run func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
 		waiting, cancel := context.WithTimeout(ctx, catchUpTimeout)

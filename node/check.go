@@ -22,13 +22,13 @@ const certificateNotice = 30 * 24 * time.Hour
 type Checked struct {
 	// Running is set if a node runs on the data directory now.
 	Running bool `json:"running"`
-	// Errors keep the node from starting, Odd does not.
+	// Errors are problems that keep the node from starting. Odd are warnings.
 	Errors []string `json:"errors"`
 	Odd    []string `json:"odd"`
 }
 
-// Check reports whether a node would start with the configuration. It keeps no port and leaves the
-// data directory alone, so that it can be asked beside a running node.
+// Check reports whether a node would start with the configuration. It keeps no port open and does
+// not change the data directory, so it can be used while the node is running.
 func Check(cfg *Config) *Checked {
 	c := &Checked{Errors: []string{}, Odd: []string{}}
 	n := nodeToCheck(cfg)
@@ -59,8 +59,9 @@ func (c *Checked) checkSettings(n *node) {
 	c.checkAddresses(cfg)
 }
 
-// CheckElsewhere is the part of Check that another machine can do: the node's own ports, and the site's look
-// unless that names an absolute path. Relative paths are below dir.
+// CheckElsewhere is the part of Check that can run on another machine. It checks the node's ports
+// against each other, and the logo and texts of the site unless one of them has an absolute path.
+// Relative paths are resolved against dir.
 func CheckElsewhere(cfg *Config, dir string) error {
 	if err := cfg.checkOwnPorts(); err != nil || filepath.IsAbs(cfg.Portal.Logo) || filepath.IsAbs(cfg.Portal.TextDir) {
 		return err
@@ -105,7 +106,8 @@ func (c *Checked) checkKeys(cfg *Config) {
 	if !keystore.HasTokens {
 		c.fail(fmt.Errorf("key %q: this program was built without cgo and cannot use an HSM", "keys.pkcs11"))
 	}
-	for _, path := range []string{cfg.Keys.PKCS11.Module, cfg.Keys.PKCS11.PINFile} { // a login could cost one of few tries
+	// Only check that the files exist: a login to the HSM could use up one of few tries.
+	for _, path := range []string{cfg.Keys.PKCS11.Module, cfg.Keys.PKCS11.PINFile} {
 		if _, err := os.Stat(path); err != nil {
 			c.fail(fmt.Errorf("key %q: %w", "keys.pkcs11", err))
 		}

@@ -11,7 +11,7 @@ import (
 	"cadastre/raftnode"
 )
 
-// CheckSettings is Check without the data and the seal key, which no reload reads.
+// CheckSettings is like Check, but skips the data and the seal key, which a reload does not read.
 func CheckSettings(cfg *Config) *Checked {
 	c := &Checked{Errors: []string{}, Odd: []string{}}
 	n := nodeToCheck(cfg)
@@ -30,8 +30,9 @@ func nodeToCheck(cfg *Config) *node {
 	return &node{cfg: cfg, logger: slog.New(slog.DiscardHandler), published: published}
 }
 
-// Changed returns the configuration that its file would have with other settings. Relative paths that
-// are keys of staged stand for their values, so that new files can be checked before they are in place.
+// Changed returns the configuration that would result if its file had the given settings. A
+// relative path that is a key of staged is replaced by the value for that key, so that new files
+// can be checked before they are in place.
 func (c *Config) Changed(settings tomlfile.Settings, staged map[string]string) (*Config, error) {
 	next, err := ConfigOf(settings)
 	if err != nil {
@@ -58,8 +59,8 @@ func (c *Config) Files() map[string][]string {
 	return files
 }
 
-// NeedsRestart returns the keys whose change no reload applies. newFiles are the keys that name a
-// file with new content.
+// NeedsRestart returns the keys that differ in next and that a reload cannot apply. newFiles are
+// the keys that name a file with new content.
 func (c *Config) NeedsRestart(next *Config, newFiles []string) []string {
 	running := *c
 	_, keys := takeOver(reflect.ValueOf(&running).Elem(), reflect.ValueOf(next).Elem(), "", false)

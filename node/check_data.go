@@ -15,7 +15,8 @@ import (
 	"cadastre/store"
 )
 
-// stateAttempts is how often Check opens the state of a running node, which replaces files meanwhile.
+// stateAttempts is how many times Check tries to open the state of a running node, which keeps
+// replacing its files.
 const stateAttempts = 3
 
 // checkData looks at the data directory, and reports whether the start would go on to open the state.
@@ -36,8 +37,9 @@ func (c *Checked) checkData(cfg *Config) bool {
 	return err == nil
 }
 
-// checkFileRights refuses the first file below a directory that the node could not use, such as one that
-// a command of root has left. Root judges for the directory's owner, because the node has made it.
+// checkFileRights returns an error for the first file below dir that the node could not use, such
+// as a file left by a command that ran as root. When it runs as root, it checks the rights of the
+// directory's owner, because the node created the directory.
 func checkFileRights(dir string) error {
 	var top unix.Stat_t
 	isForOwner := os.Geteuid() == 0 && unix.Stat(dir, &top) == nil && top.Uid != 0
@@ -69,7 +71,8 @@ func rightsOf(dir, file *unix.Stat_t) uint32 {
 	return uint32(fs.FileMode(file.Mode).Perm()>>shift) & 0o7
 }
 
-// checkState runs the start's checks on the state, which it only reads. A running node has its log locked.
+// checkState runs the checks that the node's start does on the state, without writing to it. The
+// Raft log is checked only if the node is not running, because a running node has it locked.
 func (c *Checked) checkState(n *node) {
 	var err error
 	for range stateAttempts {

@@ -13,7 +13,8 @@ import (
 // usualUnprivilegedPort is the lowest port that needs no right, unless the system says otherwise.
 const usualUnprivilegedPort = 1024
 
-// portSurvey has what is needed to tell whether the start would fare with a port as Check does.
+// portSurvey has what is needed to tell whether the node's start could open a port, given how the
+// attempt of Check went.
 type portSurvey struct {
 	// unit is nil unless systemd starts the node.
 	unit              *serviceUnit

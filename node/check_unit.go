@@ -14,7 +14,8 @@ import (
 // systemctlTimeout keeps a systemd that hangs from holding up the check.
 const systemctlTimeout = 5 * time.Second
 
-// serviceUnit is the systemd unit that starts a node. Its rights are not those of whoever runs Check.
+// serviceUnit is the systemd unit that starts a node. Its rights may differ from those of the user
+// who runs Check.
 type serviceUnit struct {
 	name            string
 	mayBindLowPorts bool
@@ -35,7 +36,7 @@ func findUnit(configFile string) *serviceUnit {
 
 // parseUnit reads the output of "systemctl show", which has a paragraph for each unit.
 func parseUnit(shown, configFile string) *serviceUnit {
-	config, _ := os.Stat(configFile) // no file is the same as a missing one
+	config, _ := os.Stat(configFile) // On an error, config matches no file.
 	isConfig := func(argument string) bool {
 		named, err := os.Stat(strings.TrimPrefix(argument, "--config="))
 		return err == nil && os.SameFile(named, config)

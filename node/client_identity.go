@@ -24,8 +24,9 @@ func (n *node) ownCertificates() (owners map[string]registry.RegistrarID) {
 	return owners
 }
 
-// identifyEPPClient returns the registrar of a certificate that registrarTLS has accepted. That
-// accepts no own certificate which claims an identity in the cluster.
+// identifyEPPClient returns the registrar of a certificate that registrarTLS has accepted. It can
+// trust an identity in the certificate, because registrarTLS refuses a registrar's own certificate
+// that claims an identity in the cluster.
 func (n *node) identifyEPPClient(state tls.ConnectionState) (registrarID string, fingerprintSHA256 []byte, err error) {
 	if registrarID, fingerprintSHA256, err = identifyRegistrar(state); err == nil || len(state.PeerCertificates) == 0 {
 		return registrarID, fingerprintSHA256, err

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// eachText goes over the texts of a table of the configuration, those in lists too, with their keys
-// and the tags of their fields.
+// eachText calls visit for each string in a table of the configuration, including the strings in
+// lists and nested tables. It passes the key and the struct tag of the string's field.
 func eachText(table reflect.Value, prefix string, visit func(key string, tag reflect.StructTag, text *string)) {
 	for i := range table.NumField() {
 		tag, values := table.Type().Field(i).Tag, []reflect.Value{table.Field(i)}
@@ -33,7 +33,7 @@ func eachText(table reflect.Value, prefix string, visit func(key string, tag ref
 	}
 }
 
-// resolvePaths makes the names of files in the configuration those that they have for the process.
+// resolvePaths resolves the relative file names in the configuration against dir.
 func (c *Config) resolvePaths(dir string) {
 	eachText(reflect.ValueOf(c).Elem(), "", func(_ string, tag reflect.StructTag, text *string) {
 		if tag.Get("is") == "file" && *text != "" && !filepath.IsAbs(*text) {
@@ -53,7 +53,7 @@ func (c *Config) RelativeFiles() map[string][]string {
 	return files
 }
 
-// validateTexts reports whether the required keys are there and the addresses are some.
+// validateTexts checks that the required keys are set and that addresses have the form host:port.
 func (c *Config) validateTexts() error {
 	var missing, errs error
 	eachText(reflect.ValueOf(c).Elem(), "", func(key string, tag reflect.StructTag, text *string) {

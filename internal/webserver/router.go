@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	// maxUnrouted bounds the connections that have not named a host yet. The oldest gives way to a
-	// new one, so silent connections keep nobody out.
+	// maxUnrouted bounds the connections that have not sent a host name yet. At the limit the
+	// oldest is closed to make room, so silent connections cannot lock anybody out.
 	maxUnrouted = 2048
 	// maxBacklog bounds the connections that wait for one service, as the kernel does for a port.
 	maxBacklog = 1024
@@ -29,8 +29,8 @@ const (
 	challengeProtocol = "acme-tls/1"
 )
 
-// Router shares a port among services by the host name in the TLS handshake. It does not end TLS,
-// so each service keeps its certificate, its rules for clients' certificates and its limits.
+// Router shares a port among services by the host name in the TLS handshake. It does not terminate
+// TLS, so each service keeps its certificate, its rules for client certificates and its limits.
 type Router struct {
 	// Challenge returns the certificate that answers an ACME challenge. It may be nil.
 	Challenge func(ctx context.Context, host string) (*tls.Certificate, error)
@@ -49,8 +49,9 @@ func NewRouter(port net.Listener) *Router {
 	return &Router{port: port, routes: map[string]*route{}, shares: prefixlimit.NewConnections(maxConnectionsOfClient)}
 }
 
-// Route returns the listener for a host name. The empty name gets all that no other route does.
-// The service's proxies may begin any number of handshakes. Call it before Run.
+// Route returns the listener for a host name. The empty name gets all connections that match no
+// other route. The service's proxies are exempt from the limit on concurrent handshakes. Call Route
+// before Run.
 func (r *Router) Route(host string, proxies Proxies) net.Listener {
 	r.proxies = append(r.proxies, proxies...)
 	r.routes[host] = &route{address: r.port.Addr(), backlog: make(chan net.Conn, maxBacklog)}
@@ -81,6 +82,8 @@ func (r *Router) Run(ctx context.Context) error {
 	return nil
 }
 
+// admit registers a new connection as unrouted, unless its client has too many. The caller calls
+// leave when it has routed the connection.
 func (r *Router) admit(conn net.Conn) (leave func(), isAdmitted bool) {
 	client := ClientAddr(conn.RemoteAddr().String())
 	isCounted := !r.proxies.contain(client)
@@ -103,6 +106,8 @@ func (r *Router) admit(conn net.Conn) (leave func(), isAdmitted bool) {
 	}, true
 }
 
+// pass reads the ClientHello and hands the connection to the route for its host name. It answers
+// ACME challenges and unknown names itself.
 func (r *Router) pass(ctx context.Context, conn net.Conn, leave func()) {
 	ctx, cancel := context.WithTimeout(ctx, headerTimeout)
 	defer cancel()
@@ -134,7 +139,8 @@ type route struct {
 	isClosed bool
 }
 
-// offer never waits, so a service that is full holds up no other.
+// offer puts a connection into the backlog, and reports whether there was room. It never waits, so
+// a service that is full holds up no other.
 func (r *route) offer(conn net.Conn) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -1,5 +1,5 @@
-// Package webserver serves HTTPS on open ports, with bounds on what strangers can hold.
-// Services can share a port by host name.
+// Package webserver serves HTTPS on open ports, with limits on the resources that strangers can tie
+// up. Services can share a port by host name.
 //
 // Start with webserver.go.
 package webserver
@@ -23,14 +23,14 @@ import (
 )
 
 const (
-	// maxConnections bounds a port.
+	// maxConnections bounds the connections of one port.
 	maxConnections = 2048
 	// maxConnectionsOfClient is enough for an office behind one address. A client of a trusted proxy
 	// may have as many requests under way.
 	maxConnectionsOfClient = 128
 	// maxStreams bounds the requests of one connection; a page loads five files.
 	maxStreams = 16
-	// headerTimeout and maxHeaderBytes bound what a stranger can hold.
+	// headerTimeout and maxHeaderBytes bound the time and memory that a stranger can tie up.
 	headerTimeout  = 10 * time.Second
 	maxHeaderBytes = 64 << 10
 	// TransferTimeout bounds an upload, each write of an answer, and the silence between requests.
@@ -43,7 +43,8 @@ const (
 type Port struct {
 	Listener net.Listener
 	TLS      *tls.Config
-	// TrustedProxies may say for which client they ask. Handlers find that client in RemoteAddr.
+	// TrustedProxies may name the client on whose behalf they send a request. Handlers find that
+	// client in RemoteAddr.
 	TrustedProxies Proxies
 	// OtherHosts is empty unless the listener is a route of a shared port.
 	OtherHosts OtherHosts
@@ -81,8 +82,9 @@ func Serve(ctx context.Context, handler http.Handler, ports []Port, logger *slog
 	return group.Wait()
 }
 
-// shareConnections closes the connections of a client that has too many. Those of a trusted proxy
-// carry the requests of many clients, and are not counted.
+// shareConnections returns a ConnState hook that closes the new connections of a client that has
+// too many. The connections of a trusted proxy carry the requests of many clients, and are not
+// counted.
 func shareConnections(proxies Proxies) func(net.Conn, http.ConnState) {
 	shares := prefixlimit.NewConnections(maxConnectionsOfClient)
 	var admitted sync.Map
@@ -104,12 +106,12 @@ func shareConnections(proxies Proxies) func(net.Conn, http.ConnState) {
 
 // ClientAddr returns the IP address in the remote address of a request or a TCP connection.
 func ClientAddr(hostPort string) netip.Addr {
-	address, _ := netip.ParseAddrPort(hostPort) // that of a TCP connection
+	address, _ := netip.ParseAddrPort(hostPort) // The address of a TCP connection always parses.
 	return address.Addr().Unmap()
 }
 
-// Writer gives each write its time, however long a download is, and knows whether the answer has
-// begun.
+// Writer is a ResponseWriter that renews the write deadline for each write, so that a download may
+// take any time. HasStarted says whether the response has begun.
 type Writer struct {
 	http.ResponseWriter
 	HasStarted bool
