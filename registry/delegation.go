@@ -11,7 +11,8 @@ import (
 // Delegation is what a TLD's zone has, or would have, for a domain.
 type Delegation struct {
 	Name DomainName
-	// Servers have the addresses that the registry knows. The others are looked up in the DNS.
+	// Servers are the name servers, with the addresses that the registry knows. Other addresses are
+	// looked up in the DNS.
 	Servers []HostAttribute
 	DS      []DelegationSigner
 	// AskedBy is the registrar that waits for a test, if one does. Registrars take turns at a busy prober.
@@ -20,7 +21,7 @@ type Delegation struct {
 
 // DelegationTest is the result of asking the name servers of a delegation.
 type DelegationTest struct {
-	// Node is the one that asked.
+	// Node is the node that made the test.
 	Node string
 	// Answers lists the addresses that answered authoritatively.
 	Answers []ServerAnswer
@@ -41,8 +42,8 @@ func (t *DelegationTest) Failures() []Finding {
 	return slices.DeleteFunc(slices.Clone(t.Findings), func(f Finding) bool { return f.Fault.Severity() != SeverityFailure })
 }
 
-// IsComplete reports whether every question could be asked. If not, the lack of failures proves
-// nothing.
+// IsComplete reports whether every query of the test could be made. If not, the lack of failures
+// proves nothing.
 func (t *DelegationTest) IsComplete() bool {
 	return !slices.ContainsFunc(t.Findings, func(f Finding) bool { return f.Fault == FaultNotTested })
 }
@@ -70,13 +71,15 @@ const (
 	FailingNoticeGap = 31 * 24 * time.Hour
 )
 
-// FailingDelegation is the record of a delegation that keeps failing. A healthy one has none.
+// FailingDelegation is the record of a delegation that keeps failing. A healthy delegation has no
+// record.
 type FailingDelegation struct {
 	Name    DomainName
 	Sponsor RegistrarID
 	// Since is when it first failed, and TestedAt when the findings were made.
 	Since, TestedAt time.Time
-	// Nodes are those that saw the failures: the one that found them, then one that confirmed them.
+	// Nodes are the nodes that saw the failures: first the node that found them, then a node that
+	// confirmed them.
 	Nodes    []string
 	Findings []Finding
 }

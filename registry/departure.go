@@ -22,6 +22,7 @@ type Departures struct {
 	Names uint64
 	// Example is the first of the names.
 	Example DomainName
-	// Delegations is the largest size that the zone had when one of them left.
+	// Delegations is the largest number of delegations that the zone had when one of the names
+	// left.
 	Delegations uint64
 }

@@ -8,30 +8,32 @@ import (
 	"cadastre/registry/idn/unicode15"
 )
 
-// Directory leads from what registrars are known by in RDAP and WHOIS to registrars. It is made of
-// all of them, because whether a number or an id tells one from the others depends on the others.
+// Directory finds registrars by the handles and names under which RDAP and WHOIS know them. It is
+// built from all registrars, because whether an IANA number or an id is unique depends on the
+// others.
 type Directory struct {
 	// ByName and ByHandle have every registrar, sorted by its place in the results of a search.
 	ByName, ByHandle []DirectoryEntry
 	// House is the house registrar, nil if there is none.
 	House *Registrar
-	// OwnCertificates has the registrars by the fingerprints of their own certificates.
+	// OwnCertificates maps the fingerprints of the registrars' own certificates to the registrars.
 	OwnCertificates map[string]RegistrarID
 
 	handles  map[RegistrarID]string
 	byHandle map[string]*Registrar
 	byID     map[RegistrarID]*Registrar
-	byName   map[string]*Registrar // folded; the first by id
+	byName   map[string]*Registrar // by folded name; of several with one name, the first by id
 	ofNumber map[uint32][]RegistrarID
 }
 
-// DirectoryEntry is a registrar and where it stands in the order of results.
+// DirectoryEntry is a registrar with Place, the key by which search results are sorted.
 type DirectoryEntry struct {
 	Place     string
 	Registrar *Registrar
 }
 
-// NewDirectory makes a directory of all registrars, which come by id and are not changed any more.
+// NewDirectory makes a directory of all registrars. They must be sorted by id, and must not be
+// changed afterwards.
 func NewDirectory(all []*Registrar) *Directory {
 	d := &Directory{
 		handles: map[RegistrarID]string{}, byHandle: map[string]*Registrar{}, byID: map[RegistrarID]*Registrar{}, byName: map[string]*Registrar{},
@@ -57,7 +59,7 @@ func NewDirectory(all []*Registrar) *Directory {
 	for _, r := range all {
 		handle := string(r.ID)
 		switch other, isROID := roids[handle]; {
-		case len(d.ofNumber[r.IANAID]) == 1: // registrars without a number are not there
+		case len(d.ofNumber[r.IANAID]) == 1: // the number is unique; ofNumber has no entry for 0
 			handle = formatNumber(r.IANAID)
 		case isROID && other != r.ID || len(d.ofNumber[numberOf(handle)]) > 0:
 			handle = string(r.ROID)
@@ -73,8 +75,9 @@ func NewDirectory(all []*Registrar) *Directory {
 	return d
 }
 
-// Handle returns what names the registrar and no other: its IANA number, its id if it has no number
-// or shares it, or its object identifier if its id is what another one is known by.
+// Handle returns the text that names the registrar and no other. That is its IANA number, or its id
+// if it has no number or shares the number. If the id is the IANA number or the ROID of a
+// registrar, the handle is the ROID instead.
 func (d *Directory) Handle(id RegistrarID) string {
 	if handle, found := d.handles[id]; found {
 		return handle
@@ -87,21 +90,22 @@ func (d *Directory) Find(text string) (*Registrar, bool) {
 	if r := d.byHandle[text]; r != nil {
 		return r, true
 	}
-	if len(d.ofNumber[numberOf(text)]) > 0 { // several have it
+	if len(d.ofNumber[numberOf(text)]) > 0 { // several registrars share this IANA number
 		return nil, false
 	}
 	r, found := d.byID[RegistrarID(text)]
 	return r, found
 }
 
-// Named returns the registrar of the name, in any case; the first by id if there are several.
+// Named returns the registrar with the name, ignoring case. If there are several, it returns the
+// first by id.
 func (d *Directory) Named(name string) (*Registrar, bool) {
 	r := d.byName[FoldName(name)]
 	return r, r != nil
 }
 
-// Sharing returns the handles of the registrars that share the IANA number, none if it tells one
-// from the others.
+// Sharing returns the handles of the registrars that share the IANA number. It returns nil unless
+// several have the number.
 func (d *Directory) Sharing(number string) (handles []string) {
 	if sharing := d.ofNumber[numberOf(number)]; len(sharing) > 1 {
 		for _, id := range sharing {

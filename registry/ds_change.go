@@ -7,8 +7,8 @@ const (
 	// DSTrialTime is for how long such a change can be undone. It is short, because whoever has a
 	// replaced key must not be able to bring it back.
 	DSTrialTime = 10 * time.Minute
-	// ShortDSTTLSeconds is the most that the new records have as their TTL, for ShortDSTime, so that
-	// a correction takes effect soon (RFC 10026). Two days outlast the old records in any cache.
+	// ShortDSTTLSeconds limits the TTL of the new records for ShortDSTime, so that a correction
+	// takes effect soon (RFC 10026). Two days outlast the old records in any cache.
 	ShortDSTTLSeconds = 600
 	ShortDSTime       = 48 * time.Hour
 )
@@ -17,7 +17,7 @@ const (
 type DSChange struct {
 	At   time.Time
 	Name DomainName
-	// Node is the one that made the change, and watches it.
+	// Node is the node that made the change and watches its effect.
 	Node string
 	// DS and Keys are what the domain had before.
 	DS       []DelegationSigner
@@ -25,7 +25,8 @@ type DSChange struct {
 	IsUndone bool
 }
 
-// IsOnTrial reports whether the change is the last of the domain's DS records, and can be undone.
+// IsOnTrial reports whether the change is the latest change of the domain's DS records, and can
+// still be undone.
 func (c *DSChange) IsOnTrial(d *Domain, now time.Time) bool {
 	return !c.IsUndone && d.AutomaticDSAt.Equal(c.At) && now.Sub(c.At) < DSTrialTime
 }

@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// ScrubDeadline is the time within which erased data leaves the files of every running node.
+// ScrubDeadline is the time within which erased data is removed from the files of every running
+// node.
 const ScrubDeadline = 7 * 24 * time.Hour
 
 // LogPlace is where a command stands in the log.
@@ -33,16 +34,17 @@ const (
 	ErasureOfReason        ErasureKind = "reason"
 )
 
-// Erasure says which fields leave which versions of a contact, or which other record is erased. It
-// holds no personal data, so that it can be kept beside backups and repeated after a restore.
+// Erasure says which fields are erased from which versions of a contact, or which other record is
+// erased. It holds no personal data, so that it can be kept beside backups and repeated after a
+// restore.
 type Erasure struct {
 	Kind ErasureKind `json:"kind,omitempty"`
-	// ROID and Fields are those of a contact.
+	// ROID and Fields are set for the erasure of a contact.
 	ROID   ROID          `json:"roid"`
 	At     time.Time     `json:"at"`
 	Fields []ErasedField `json:"fields"`
-	// From is the first version that is erased, if the contact has been other people's too. Of a
-	// reason it is the version that has it.
+	// From is the first version that is erased, if the contact has described other people too. For
+	// ErasureOfReason, it is the version that has the reason.
 	From LogPlace `json:"from,omitzero"`
 	// Subject is the reference of a report or a request, what a note is about, or the ROID of the
 	// object whose version has the reason.
@@ -82,12 +84,13 @@ func (e *Erasure) IsWhole() bool {
 // IsOfSomeVersions reports whether the contact has versions of other people, which stay.
 func (e *Erasure) IsOfSomeVersions() bool { return e.Kind == ErasureOfContact && e.From != LogPlace{} }
 
-// Covers reports whether one of the erasure's fields leaves the version of that place.
+// Covers reports whether the erasure removes f, one of its fields, from the version made at place.
 func (e *Erasure) Covers(f ErasedField, place LogPlace) bool {
 	return !place.Precedes(e.From) && !place.Precedes(f.From) && place.Precedes(f.Before)
 }
 
-// EndsBefore reports whether the erasure leaves the version of that place and all later ones.
+// EndsBefore reports whether the erasure leaves the version made at place, and all later versions,
+// untouched.
 func (e *Erasure) EndsBefore(place LogPlace) bool {
 	return !slices.ContainsFunc(e.Fields, func(f ErasedField) bool { return place.Precedes(f.Before) })
 }
@@ -103,7 +106,7 @@ func (e *Erasure) FieldNames() []string {
 	return names
 }
 
-// FieldsAt returns the fields that are erased in the version of that place.
+// FieldsAt returns the fields that are erased in the version made at place.
 func (e *Erasure) FieldsAt(place LogPlace) (fields []PersonalField) {
 	for _, f := range e.Fields {
 		if e.Covers(f, place) {

@@ -32,12 +32,12 @@ type DepositKey struct {
 	Day time.Time
 }
 
-// Key returns that of the recipient's deposit of a day.
+// Key returns the key of the recipient's deposit for a TLD and a day.
 func (r *EscrowRecipient) Key(tld DomainName, day time.Time) DepositKey {
 	return DepositKey{TLD: tld, To: r.To, IsThin: r.Type == DepositThin, Day: day}
 }
 
-// Is reports whether both are of the same deposit.
+// Is reports whether both keys identify the same deposit.
 func (k DepositKey) Is(other DepositKey) bool {
 	return k.TLD == other.TLD && k.To == other.To && k.IsThin == other.IsThin && k.Day.Equal(other.Day)
 }
@@ -48,8 +48,8 @@ type DepositStage uint8
 // The stages.
 const (
 	DepositWaiting  DepositStage = 1
-	DepositUploaded DepositStage = 2 // all files lie whole at the recipient, under provisional names
-	DepositArrived  DepositStage = 3 // they have their names; ICANN is yet to be told
+	DepositUploaded DepositStage = 2 // all files are complete at the recipient, under provisional names
+	DepositArrived  DepositStage = 3 // the files have their final names; ICANN is yet to be told
 	DepositDone     DepositStage = 4
 	DepositGivenUp  DepositStage = 5
 )
@@ -72,11 +72,13 @@ const (
 	ProblemICANN
 	ProblemICANNLogin
 	ProblemICANNRefusal
-	// ProblemName: the recipient has, or may have, files of these names.
+	// ProblemName means that the recipient already has, or may have, files with these names.
 	ProblemName
-	// ProblemNodeLost: the node ended or fell silent in the middle. No node reports it.
+	// ProblemNodeLost means that the node stopped or fell silent during the attempt. No node
+	// reports this problem itself.
 	ProblemNodeLost
-	// ProblemNoNames: every name would be left out. From LevelWholeDeposits on.
+	// ProblemNoNames means that every name would be left out of the deposit. It exists from
+	// LevelWholeDeposits on.
 	ProblemNoNames
 )
 
@@ -89,12 +91,13 @@ type Deposit struct {
 	Resend        uint32
 	AllRegistrars bool
 	Stage         DepositStage
-	// ArrivedAt stays while the deposit is sent again.
+	// ArrivedAt keeps its value while the deposit is sent again.
 	DueAt, ArrivedAt, ReportedAt time.Time
 	Upload                       DepositUpload
 
-	// Node made the last attempt. Failures counts those that failed in a row, the last for Problem,
-	// with ICANN's code if it gave one.
+	// Node is the node that made the last attempt. Failures counts the attempts that failed in a
+	// row. Problem is why the last one failed, and ICANNCode is ICANN's code for that, if ICANN
+	// gave one.
 	Node      string
 	Failures  uint32
 	Problem   DepositProblem
@@ -108,17 +111,17 @@ func (d *Deposit) IsOpen() bool { return d.Stage != DepositDone && d.Stage != De
 
 // DepositUpload holds what another node needs to finish a deposit whose files are at the recipient.
 type DepositUpload struct {
-	// Attempt is in their provisional names.
+	// Attempt is the number in the provisional names of the files.
 	Attempt uint64
 	At      time.Time
 	Parts   uint32
 	Octets  uint64
 	Counts  []DepositCount
-	// Omitted are the names left out because their registrars have no number of IANA.
+	// Omitted counts the names that were left out because their registrars have no IANA ID.
 	Omitted uint64
 }
 
-// Domains returns how many the deposit has; they are counted first.
+// Domains returns the number of domains in the deposit, which is the first of Counts.
 func (u *DepositUpload) Domains() uint64 {
 	if len(u.Counts) == 0 {
 		return 0
@@ -132,12 +135,12 @@ type DepositCount struct {
 	Objects uint64
 }
 
-// EscrowLease is the right of a node to work on a deposit. A cluster has one, so that deposits go
-// one after another.
+// EscrowLease is the right of a node to work on a deposit. A cluster has only one such lease, so
+// that deposits are made one after another.
 type EscrowLease struct {
 	DepositKey
 	Node string
-	// Attempt is the index of the entry that gave it.
+	// Attempt is the index of the log entry that granted the lease.
 	Attempt uint64
 	// Until is when another node may take over, by the leader's clock.
 	Until time.Time

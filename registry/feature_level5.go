@@ -2,14 +2,14 @@ package registry
 
 // Rules of feature level 5. Each constant is the level from which its rule holds.
 const (
-	// LevelAccountInResults gives the account with every transform, and counts only the acting
-	// registrar's refunds.
+	// LevelAccountInResults puts the account into the result of every transform command, and counts
+	// only the acting registrar's refunds.
 	LevelAccountInResults uint32 = 5
 	// LevelAgreedPrices keeps the prices to which a registrar agreed for a premium name or a
 	// restore.
 	LevelAgreedPrices uint32 = 5
-	// LevelApplicationLinks judges an application again when it is allocated, against the objects
-	// that it meant.
+	// LevelApplicationLinks checks an application again when it is allocated, against the objects
+	// that it referred to when it was made.
 	LevelApplicationLinks uint32 = 5
 	// LevelAuditIndex records for each log entry which objects it changed, so that changes can be
 	// listed by time.
@@ -78,8 +78,8 @@ const (
 	LevelPasswordCompare uint32 = 5
 	// LevelPolicyLeftOut keeps the settings that a new policy does not mention.
 	LevelPolicyLeftOut uint32 = 5
-	// LevelPurgeInSteps finds the deletion of a purged domain with bounded work, and its users in
-	// other TLDs.
+	// LevelPurgeInSteps bounds the work with which the purge of a domain finds the domain's
+	// deletion in the history, and has the purge find the domain's users in other TLDs.
 	LevelPurgeInSteps uint32 = 5
 	// LevelRegistrarMove adds the command that gives a registrar's objects to another.
 	LevelRegistrarMove uint32 = 5

@@ -2,11 +2,12 @@ package registry
 
 // Rules of feature level 6. Each constant is the level from which its rule holds.
 const (
-	// LevelGate makes every change of a domain, host or contact pass one function, which applies
-	// locks, freeze, change limits, manual review and the two-person rule to its effects.
+	// LevelGate makes every change of a domain, host or contact pass one function, the gate, which
+	// applies locks, freeze, change limits, manual review and the two-person rule to the change's
+	// effects.
 	LevelGate uint32 = 6
-	// LevelRequestLife judges a registrar's request again when staff approves it, and ends it when
-	// its name ends or goes to another registrar.
+	// LevelRequestLife checks a registrar's request again when staff approve it, and ends the
+	// request when its name ends or goes to another registrar.
 	LevelRequestLife uint32 = 6
 	// LevelDelegationChecks keeps records of delegations that fail the prober's tests.
 	LevelDelegationChecks uint32 = 6
@@ -15,11 +16,11 @@ const (
 	LevelPausedPeriods uint32 = 6
 	// LevelAgreedRestore charges a renewal with a restore only if the fee of the request covered it.
 	LevelAgreedRestore uint32 = 6
-	// LevelCaseRules gives a case's redirect and renewal the rules of any other delegation and
-	// renewal, and keeps decisions for a secret case from registrars.
+	// LevelCaseRules applies to a case's redirect and renewal the rules of any other delegation and
+	// renewal, and hides decisions for a secret case from registrars.
 	LevelCaseRules uint32 = 6
-	// LevelRepair repairs, once, what earlier levels left behind, and takes a host that gets another
-	// parent out of the index of its former one.
+	// LevelRepair repairs, once, what earlier levels left behind, and takes a host that gets
+	// another parent out of the index of its former parent.
 	LevelRepair uint32 = 6
 	// LevelWebAddress refuses a registrar's URL that is no web address.
 	LevelWebAddress uint32 = 6
@@ -61,27 +62,27 @@ const (
 	// LevelVerification keeps a check for each field of a contact, gives the names of a contact with
 	// an open request a deadline, and lets staff of some TLDs verify the contacts of their names.
 	LevelVerification uint32 = 6
-	// LevelEvents has the feed of events and the outbox, records the time of each publication of a zone,
-	// and knows the role that reads only the changes of zones.
+	// LevelEvents adds the feed of events, the outbox and the role that reads only the changes of
+	// zones, and records the time of each publication of a zone.
 	LevelEvents uint32 = 6
 	// LevelRecordedLooks records every reading of personal data by staff.
 	LevelRecordedLooks uint32 = 6
 	// LevelIDNRefusal refuses an internationalised name in a TLD without IDN tables for that reason,
 	// and not for the hyphens of its ASCII form.
 	LevelIDNRefusal uint32 = 6
-	// LevelDerivedPublication has a domain or host published again whenever its old and new version differ
-	// in what the zone shows, and only then.
+	// LevelDerivedPublication publishes a domain or host again whenever its old and new version
+	// differ in what the zone shows, and only then.
 	LevelDerivedPublication uint32 = 6
-	// LevelDisputeCase has the type of case for a country's own dispute procedure.
+	// LevelDisputeCase adds the type of case for a country's own dispute procedure.
 	LevelDisputeCase uint32 = 6
-	// LevelImportedPeriods lets what is overdue for an imported name begin at the import, so that no
-	// name leaves the zone or is purged by being imported.
+	// LevelImportedPeriods lets the periods that are overdue for an imported name begin at the
+	// import, so that no name leaves the zone or is purged by being imported.
 	LevelImportedPeriods uint32 = 6
 	// LevelImportCorrection gives objects that only imports have touched the values of a corrected
 	// file, and imported names their price classes.
 	LevelImportCorrection uint32 = 6
-	// LevelWholeDeposits records which names cases kept at each midnight, for deposits of past days,
-	// and knows the failure of a deposit that would have no names.
+	// LevelWholeDeposits records which names cases kept at each midnight, for deposits of past
+	// days, and adds ProblemNoNames, the failure of a deposit that would have no names.
 	LevelWholeDeposits uint32 = 6
 	// LevelLabelPatterns takes reserved labels with wildcards as patterns.
 	LevelLabelPatterns uint32 = 6
@@ -97,16 +98,17 @@ const (
 	// LevelLargeZones keeps a zone's journal by time and bytes, keeps a long list of names that wait
 	// for publication on disk, and lets a renewal carry only the new signatures.
 	LevelLargeZones uint32 = 6
-	// LevelDrops lets a create purge a name whose time has come, indexes deleted domains, has auctions
-	// and drop fees, and counts a registrar's creates over all nodes.
+	// LevelDrops lets a create purge a name whose purge is due, indexes deleted domains, adds
+	// auctions and drop fees, and counts a registrar's creates over all nodes.
 	LevelDrops uint32 = 6
 	// LevelArchive moves the rows of the past into compressed blocks, and indexes by time the names
 	// that objects lose.
 	LevelArchive uint32 = 6
-	// LevelRegistrarIndex indexes hosts, organisations, applications and requested transfers by registrar,
-	// and has the move of a registrar go by the indexes.
+	// LevelRegistrarIndex indexes hosts, organisations, applications and requested transfers by
+	// registrar, and makes the move of a registrar use these indexes.
 	LevelRegistrarIndex uint32 = 6
-	// LevelIdleUsers keeps apart, in the indexes by name server, the domains that need no addresses of it.
+	// LevelIdleUsers marks, in the indexes by name server, the domains whose own name servers are
+	// not in the zone, and that therefore need no addresses of the server.
 	LevelIdleUsers uint32 = 6
 	// LevelLongPlaces names a copied contact by a hash where its place in the log is too long for an
 	// id, as it can be after a restore.
@@ -115,14 +117,15 @@ const (
 	LevelServiceLevels uint32 = 6
 	// LevelImportPlaces gives a domain from a zone file the ROID of its place in the log, as a create does.
 	LevelImportPlaces uint32 = 6
-	// LevelAPI has the tokens of the HTTP API, and tells a repeated request from another one that
-	// carries the same id.
+	// LevelAPI adds the tokens of the HTTP API, and distinguishes a repeated request from another
+	// request that carries the same id.
 	LevelAPI uint32 = 6
-	// LevelHouse has the house registrar, for which staff and registrants give orders.
+	// LevelHouse adds the house registrar, for which staff and registrants give orders.
 	LevelHouse uint32 = 6
 	// LevelMail keeps the notices that go out by mail, and the addresses of staff and registrars.
 	LevelMail uint32 = 6
-	// LevelOnboarding has the state testing, certificates of other issuers, and invitations.
+	// LevelOnboarding adds the registrar state "testing", certificates of other issuers, and
+	// invitations.
 	LevelOnboarding uint32 = 6
 	// LevelPortal keeps the sessions and requests of the site for registrants, and finds contacts by
 	// their e-mail address.

@@ -3,20 +3,23 @@ package registry
 // This file has the rules of feature level 8, that of release 0.5.0. Each has a constant: the level
 // from which it holds.
 
-// LevelReversalNeedsRequest refuses to reverse a direct customer's payment once her request is forgotten.
-// Before, the money went to the house registrar's account, where it was nobody's.
+// LevelReversalNeedsRequest refuses to reverse a direct customer's payment once their payment
+// request is forgotten. Below this level, the money goes to the house registrar's account, where it
+// is nobody's.
 const LevelReversalNeedsRequest uint32 = 8
 
-// LevelCustomers stores direct customers and keeps their money in accounts, and has a billed name
-// wait for the bank statements. Before, money lay on payment requests.
+// LevelCustomers stores direct customers and keeps their money in accounts, and makes a billed name
+// wait for the bank statements. Below this level, money is kept on payment requests.
 const LevelCustomers uint32 = 8
 
-// LevelFiveDayTwins compares a payment with all of its payer and amount within five days. Before,
-// statements were compared by the day, and a reference in the bank's form overrode a doubt.
+// LevelFiveDayTwins looks for duplicates of a payment among all payments with the same payer and
+// amount within five days. Below this level, statements are compared by the day, and a reference in
+// the bank's form overrides a doubt.
 const LevelFiveDayTwins uint32 = 8
 
-// LevelKeptFreezes remembers a freeze or a hold however long ago it ended. Before, it was forgotten
-// after two years, although further ones may have kept a period from running meanwhile.
+// LevelKeptFreezes remembers a freeze or a hold however long ago it ended. Below this level, it is
+// forgotten after two years, although further freezes may have kept a period from running
+// meanwhile.
 const LevelKeptFreezes uint32 = 8
 
 // LevelOneImport lets one import correct what zone files and tables have brought, and knows a contact by
@@ -30,28 +33,33 @@ const LevelOutages uint32 = 8
 // LevelSkipHold holds the periods after a skipped entry, and stops what may have caused the halt.
 const LevelSkipHold uint32 = 8
 
-// LevelWithheldRemovals counts the names that are missing from a zone, and has a pause withhold only
-// removals. Before, every removal counted, and a pause kept the whole zone as it was.
+// LevelWithheldRemovals counts the names that are missing from a zone, and makes a paused zone
+// withhold only removals. Below this level, every removal counts, and a pause keeps the whole zone
+// as it is.
 const LevelWithheldRemovals uint32 = 8
 
-// LevelRestoredKeys has a restore publish all keys that it finds until the parent's is confirmed. Before,
-// it concluded from them how far their rollovers had come.
+// LevelRestoredKeys makes a restore publish all DNSSEC keys that it finds, until it is confirmed
+// which key the parent points to. Below this level, a restore concludes from the keys how far their
+// rollovers had come.
 const LevelRestoredKeys uint32 = 8
 
-// LevelUndoServerStatuses has an undo take back the server statuses that staff gave a domain or took
-// from it. Before, it only listed them.
+// LevelUndoServerStatuses makes an undo take back the server statuses that staff gave a domain or
+// took from it. Below this level, an undo only lists them.
 const LevelUndoServerStatuses uint32 = 8
 
-// LevelUndoRenamedHosts has an undo follow a former name server that somebody else has renamed since,
-// or list the domain. Before, it silently delegated to the name that was given up.
+// LevelUndoRenamedHosts makes an undo follow a former name server that somebody else has renamed
+// since, or list the domain. Below this level, an undo silently delegates to the name that was
+// given up.
 const LevelUndoRenamedHosts uint32 = 8
 
-// LevelNewHolder has a new holder of a name of the house registrar take the place of its other contacts, by
-// whichever command. Before, only a handover and a transfer did that.
+// LevelNewHolder makes the new holder of a name of the house registrar replace the name's other
+// contacts, whichever command changed the holder. Below this level, only a handover and a transfer
+// do that.
 const LevelNewHolder uint32 = 8
 
-// LevelConfirmedErasure has an erasure list the contacts and versions that staff confirm, and gives one rule for
-// the records that are a person's. Before, Apply guessed the versions, and took requests on the site by address.
+// LevelConfirmedErasure makes an erasure list the contacts and versions that staff confirm, and
+// gives one rule for which records are a person's. Below this level, Apply guesses the versions,
+// and selects requests on the site by address.
 const LevelConfirmedErasure uint32 = 8
 
 // LevelUnkeyedVariants loads an IDN table whose variants would join ASCII labels only in some contexts, as those of
@@ -66,6 +74,7 @@ const LevelRegistrationTerm uint32 = 8
 // parted at a registrar that sends contacts, if another of its names had a registrant.
 const LevelVariantsByOrigin uint32 = 8
 
-// LevelKeptValuesOfPerson erases the values of all of a person's contacts at once from what a closed case has kept.
-// Before, the search for one contact could remove the address by which that for the next would have found the text.
+// LevelKeptValuesOfPerson erases the values of all of a person's contacts at once from the texts
+// that a closed case has kept. Below this level, the search for one contact can remove the address
+// by which the search for the next contact would have found the text.
 const LevelKeptValuesOfPerson uint32 = 8

@@ -129,7 +129,8 @@ type Finding struct {
 	Got, Want string
 }
 
-// SameAs reports whether both are the same fault in the same place, whatever the evidence.
+// SameAs reports whether both findings are the same fault at the same server and address, whatever
+// their evidence.
 func (f Finding) SameAs(other Finding) bool {
 	return f.Fault == other.Fault && f.Server == other.Server && f.Address == other.Address
 }

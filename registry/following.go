@@ -7,17 +7,20 @@ type Following struct {
 	Since time.Time
 	// Run counts the imports that have begun. Only the latest may write.
 	Run uint64
-	// RunAsOf is the time of the source of an import that has begun and not ended; otherwise zero.
+	// RunAsOf is the time of the source data of an import that has begun and not ended. It is zero
+	// if there is no such import.
 	RunAsOf time.Time
-	// AsOf is the time of the source of the last import that ended.
+	// AsOf is the time of the source data of the last import that ended.
 	AsOf time.Time
-	// Deposit is the id of the deposit that a differential one can continue, "" if there is none.
+	// Deposit is the id of the deposit that a differential deposit can continue, "" if there is
+	// none.
 	Deposit string
 	// Resend is how often that deposit had been made again.
 	Resend uint32
 	// Misfits counts what did not fit in the last import.
 	Misfits uint64
-	// Transient is how many of those were about dates, the policy or the zone, which each import judges anew.
+	// Transient is how many of the Misfits were about dates, the policy or the zone, which each
+	// import judges anew.
 	Transient uint64
 }
 

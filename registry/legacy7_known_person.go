@@ -8,14 +8,14 @@ import (
 	"cadastre/registry/idn/unicode15"
 )
 
-// KnownPerson is for erasures below LevelConfirmedErasure. It recognises one person in the versions of a
-// contact, and of those that were copied from each other.
-// A registrar may write somebody else into a contact, so a common origin alone proves nothing. The
-// zero value recognises nobody.
+// KnownPerson is for erasures below LevelConfirmedErasure. It recognises one person in the versions
+// of a contact, and of contacts that were copied from each other. A registrar may write somebody
+// else into a contact, so a common origin alone proves nothing. The zero value recognises nobody.
 type KnownPerson struct{ signs map[personSign]bool }
 
-// personSign is enough to take two related versions for the same person. A postal address, a telephone
-// number or an e-mail address alone is not, since resellers enter their own.
+// personSign is a value that, if two related versions share it, is enough to take them for the same
+// person. A postal address, a telephone number or an e-mail address alone is not enough, since
+// resellers enter their own.
 type personSign struct{ kind, value string }
 
 // The kinds of signs, as staff read them.
@@ -60,7 +60,7 @@ func wordsOfMailbox(c *Contact) []string {
 	return strings.FieldsFunc(mailbox, func(r rune) bool { return strings.ContainsRune(" .-_+0123456789", r) })
 }
 
-// Add takes the contact to describe the person.
+// Add adds the signs of a contact that describes the person.
 func (p *KnownPerson) Add(c *Contact) {
 	if p.signs == nil {
 		p.signs = map[personSign]bool{}
@@ -73,10 +73,11 @@ func (p *KnownPerson) Add(c *Contact) {
 	}
 }
 
-// Clone returns a copy that learns by itself.
+// Clone returns an independent copy of p.
 func (p *KnownPerson) Clone() *KnownPerson { return &KnownPerson{signs: maps.Clone(p.signs)} }
 
-// SignIn says what the contact has that is the person's, such as "name", or "" if it has nothing.
+// SignIn returns the kind of a sign that the contact shares with the person, such as "name", or ""
+// if they share none.
 func (p *KnownPerson) SignIn(c *Contact) string {
 	for _, sign := range signsOf(c) {
 		if p.signs[sign] {

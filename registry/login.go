@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// How long the ways into the console hold, by the leaders' time.
+// How long tickets and sessions of the console last, by the leaders' time.
 const (
 	TicketLifetime  = time.Minute
 	SessionLifetime = 12 * time.Hour
@@ -20,13 +20,13 @@ const (
 	LoginSecretOctets = 32
 )
 
-// LoginWay is the method by which a person logged in. Stored.
+// LoginWay is the method by which a person logged in. The values are stored.
 type LoginWay uint8
 
 // The ways.
 const (
 	LoginByCertificate LoginWay = 1
-	LoginByTicket      LoginWay = 2 // which the holder of a certificate has asked for
+	LoginByTicket      LoginWay = 2 // with a ticket that the holder of a certificate has asked for
 	LoginByOpenID      LoginWay = 3
 	LoginByPasskey     LoginWay = 4
 	LoginByInvitation  LoginWay = 5
@@ -45,10 +45,11 @@ type Logins struct {
 	Sessions  []Session
 	Passkeys  []Passkey
 	APITokens []APIToken
-	// Invitation is nil once it is accepted.
+	// Invitation is the person's invitation to the console. It is nil once the invitation is
+	// accepted.
 	Invitation *Invitation
-	// IsRevoked keeps out, at OpenID too, an operator all of whose certificates were revoked, until
-	// the OpenID identity is removed or replaced.
+	// IsRevoked is set for an operator all of whose certificates were revoked. It bars their login
+	// with OpenID too, until the OpenID identity is removed or replaced.
 	IsRevoked bool
 }
 
@@ -57,7 +58,7 @@ type Session struct {
 	TokenSHA256 []byte
 	IsTicket    bool
 	Way         LoginWay
-	// PasskeyID is of the passkey that opened it.
+	// PasskeyID is the ID of the passkey that opened the session.
 	PasskeyID       []byte
 	Address         string
 	BeganAt, UsedAt time.Time
@@ -89,8 +90,8 @@ type Passkey struct {
 	IsBackupEligible bool
 	SignCount        uint32
 	AddedAt          time.Time
-	// ChallengedAt is when the challenge of its last login was made. Only later ones count, so that
-	// no answer opens two sessions.
+	// ChallengedAt is when the challenge of its last login was made. Only later challenges are
+	// accepted, so that no answer opens two sessions.
 	ChallengedAt time.Time
 }
 

@@ -7,7 +7,7 @@ import (
 )
 
 // Recipient names whom mail is for, without the address: "contact:ID", "registrar:ID",
-// "staff:NAME", "request:ID" or "address:KEY". Stored.
+// "staff:NAME", "request:ID" or "address:KEY". The values are stored.
 type Recipient string
 
 // The kinds of recipients.
@@ -62,7 +62,7 @@ type MailSettings struct {
 	Recipient Recipient
 	// Address is empty for a registrar that gets mail at Registrar.Email.
 	Address string
-	// Language is empty for that of the sending node.
+	// Language is the language of the mail. If it is empty, the sending node's language is used.
 	Language string
 	// WantsDigest is set for a registrar that gets a daily list of its poll messages.
 	WantsDigest bool
@@ -94,13 +94,14 @@ const (
 	NoticeLowBalance        = "low_balance"
 )
 
-// NoticeState is how far a notice has come. Stored.
+// NoticeState is how far a notice has come. The values are stored.
 type NoticeState string
 
 // The states.
 const (
 	NoticeWaiting NoticeState = "waiting"
-	// NoticeSending means that a node is handing the mail to the relay, or ended while it did.
+	// NoticeSending means that a node is handing the mail to the relay, or stopped while it was
+	// doing so.
 	NoticeSending NoticeState = "sending"
 	NoticeSent    NoticeState = "sent"
 	NoticeFailed  NoticeState = "failed"
@@ -113,7 +114,7 @@ const (
 type Notice struct {
 	Recipient Recipient
 	Kind      string
-	// Key tells it from the recipient's other notices of the kind.
+	// Key distinguishes the notice from the recipient's other notices of the same kind.
 	Key string
 	// Subject is what it is about, such as a domain name.
 	Subject  string
@@ -134,7 +135,8 @@ type Notice struct {
 
 // NoticeEvent is what a notice keeps of the event that it tells of.
 type NoticeEvent struct {
-	// Contact and Place find the recipient in the history: the contact's version from before that command.
+	// Contact and Place locate the recipient in the history: it is the contact's version from
+	// before the command at Place.
 	Contact ROID
 	Place   LogPlace
 	// Losing and Gaining are the registrars of a transfer, and Date is when it was made or is to be decided.
@@ -200,8 +202,9 @@ func (n *Notice) ReplyCode() uint32 {
 	return n.Code
 }
 
-// LinkHash is what the state keeps of a link. It covers the address, so the link ends with a change
-// of that, and it reveals nothing about the address to somebody without the link.
+// LinkHash returns what the state keeps of a link. The hash covers the address, so the link stops
+// working when the address changes. The hash reveals nothing about the address to somebody without
+// the link.
 func LinkHash(secret, address string) []byte {
 	sum := sha256.Sum256([]byte(secret + "\x00" + address))
 	return sum[:]
