@@ -26,16 +26,16 @@ func ParseMonth(text string) (Month, error) {
 // Add returns the month that many months later.
 func (m Month) Add(months int) Month { return m + Month(months) }
 
-// Begin returns its first instant.
+// Begin returns the first instant of the month.
 func (m Month) Begin() time.Time { return time.Date(0, time.Month(m+1), 1, 0, 0, 0, 0, time.UTC) }
 
-// End returns the first instant after it.
+// End returns the first instant after the month.
 func (m Month) End() time.Time { return m.Add(1).Begin() }
 
 // reportDueDays is how long after a month ICANN waits for its reports.
 const reportDueDays = 20
 
-// DueAt returns when its reports must be with ICANN.
+// DueAt returns when the month's reports must be with ICANN.
 func (m Month) DueAt() time.Time { return m.End().AddDate(0, 0, reportDueDays) }
 
 // String returns the month as ParseMonth reads it.

@@ -10,7 +10,7 @@ import (
 )
 
 // PinnedCertificate describes a certificate whose fingerprint is in Registrar.CertificateSHA256.
-// Only the EPP ports accept one that the cluster's CA did not issue.
+// Only the EPP ports accept a certificate that the cluster's CA did not issue.
 type PinnedCertificate struct {
 	SHA256    []byte
 	Subject   string
@@ -25,12 +25,12 @@ func (r *Registrar) OwnCertificate(fingerprint []byte) *PinnedCertificate {
 	return nil
 }
 
-// DatedCertificates returns the pinned certificates whose ends are known.
+// DatedCertificates returns the pinned certificates whose expiry dates are known.
 func (r *Registrar) DatedCertificates() []PinnedCertificate {
 	return slices.Concat(r.OwnCertificates, r.IssuedCertificates)
 }
 
-// TestOperation is an EPP operation of a registrar's technical test. Stored.
+// TestOperation is an EPP operation of a registrar's technical test. The values are stored.
 type TestOperation string
 
 // The operations.

@@ -2,32 +2,33 @@ package registry
 
 import "time"
 
-// Lease gives work that only one node may do to that node, for as long as it keeps renewing it.
+// Lease assigns to one node a job that only one node may do, for as long as that node keeps
+// renewing the lease.
 type Lease struct {
 	Node string
-	// Attempt is the index of the entry that gave the lease.
+	// Attempt is the index of the log entry that granted the lease.
 	Attempt uint64
 	// Until is by the leaders' time.
 	Until time.Time
 }
 
-// Bars reports whether another node has the lease at that time. A node may replace its own, as it
-// does after a restart.
+// Bars reports whether the lease keeps node from the job, because another node has it at the time
+// now. A node may replace its own lease, as it does after a restart.
 func (l Lease) Bars(node string, now time.Time) bool { return l.Node != node && now.Before(l.Until) }
 
 // Lease returns the lease without the deposit that it is for.
 func (l *EscrowLease) Lease() Lease { return Lease{Node: l.Node, Attempt: l.Attempt, Until: l.Until} }
 
-// Outbox reports whether webhooks and mail may be sent.
+// Outbox is the state that says whether webhooks and mail may be sent.
 type Outbox struct {
 	// HeldAt is since when nothing is sent, by the leaders' time; zero while sending goes on.
 	HeldAt time.Time
-	// HeldBy is the operator who stopped it, or "" if a restore or a recovery did.
+	// HeldBy is the operator who stopped the sending, or "" if a restore or a recovery did.
 	HeldBy string
 	// ResumedAt is when the last hold ended.
 	ResumedAt time.Time
-	// RepeatsUntil is set when sending goes on after a restore or a recovery. The lost part of the log
-	// may have mailed the notices that are queued before it.
+	// RepeatsUntil is set when sending resumes after a restore or a recovery. Notices that were
+	// queued before this time may already have been mailed, in the part of the log that was lost.
 	RepeatsUntil time.Time
 }
 

@@ -14,7 +14,7 @@ type Party struct {
 	Country string
 	// TaxNumber counts as a VAT identifier if it begins with the code of a country.
 	TaxNumber string
-	// RegistrationNumber is that in a register of companies.
+	// RegistrationNumber is the party's number in a register of companies.
 	RegistrationNumber string
 	Email              string
 	// ElectronicAddress is a scheme and an identifier, such as 0208:0123456749.
@@ -120,7 +120,8 @@ func (p *Party) hasUnlistedAddress() bool {
 	return p.ElectronicAddress != "" && (!slices.Contains(strings.Split(addressSchemes, " "), scheme) || strings.TrimFunc(id, isBlank) == "")
 }
 
-// hasTwoOtherNumbers reports whether a buyer has two numbers for the one place that an electronic invoice has.
+// hasTwoOtherNumbers reports whether a buyer has both a registration number and a tax number that
+// is no VAT number. An electronic invoice has only one field for the two.
 func (p *Party) hasTwoOtherNumbers() bool {
 	return p.TaxNumber != "" && !p.HasVATNumber() && p.RegistrationNumber != ""
 }
@@ -150,7 +151,8 @@ func (p *Party) hasOtherNumberInUnion() bool {
 	return p.TaxNumber != "" && !p.HasVATNumber() && vatForms(p.Country) != nil
 }
 
-// CheckBuyer refuses numbers of a buyer that an electronic invoice could not state as what they are.
+// CheckBuyer refuses a buyer's tax and registration numbers if an electronic invoice could not
+// state them correctly.
 func (p *Party) CheckBuyer(category TaxCategory) error {
 	switch {
 	case category == TaxReverseCharge && p.hasOtherNumberInUnion():

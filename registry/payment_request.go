@@ -14,11 +14,13 @@ const (
 	NoticeReceipt = "receipt"
 )
 
-// RequestReferenceLength is more than the id of a registrar can have.
+// RequestReferenceLength is the length of a payment request's reference. No registrar's id can be
+// that long.
 const RequestReferenceLength = 20
 
 // RequestReference returns the creditor reference (ISO 11649) of a payment request. It follows from
-// what is asked for, so a request that a restore has lost gets the same one when it is made again.
+// subject, which describes what is asked for, so a request that a restore has lost gets the same
+// reference when it is made again.
 func RequestReference(subject string) string {
 	return creditorReference("payment request " + subject)
 }
@@ -28,7 +30,7 @@ func IsRequestReference(text string) bool {
 	return len(text) == RequestReferenceLength && strings.HasPrefix(text, "RF") && Mod97(text) == 1
 }
 
-// ItemState is how far an item of a payment request has come. Stored.
+// ItemState is how far an item of a payment request has come. The values are stored.
 type ItemState string
 
 // The states.
@@ -41,17 +43,17 @@ const (
 	ItemVoid ItemState = "void"
 )
 
-// Want is how clearly a customer has shown that she wants an item. Stored.
+// Want is how clearly a customer has shown that they want an item. The values are stored.
 type Want uint8
 
 // The degrees, in rising order.
 const (
 	WantUnknown Want = iota
-	// WantOrdered is for what she or staff have asked for.
+	// WantOrdered is for an item that the customer or staff have asked for.
 	WantOrdered
 	// WantQuoted is for a name whose reference a payment has quoted.
 	WantQuoted
-	// WantPaid is the same for a payment of all that was asked.
+	// WantPaid is like WantQuoted, where the payment was for the whole amount that was asked.
 	WantPaid
 )
 
@@ -68,25 +70,28 @@ type PaymentItem struct {
 	// GrossMinor is the price with tax. FeeMinor is the part of it that pays for a restore itself.
 	GrossMinor, FeeMinor int64
 	State                ItemState
-	// NetMinor is what the ledger was charged, and Invoice the place in the sequence of its invoice.
+	// NetMinor is the amount that was charged in the ledger. Invoice is the place of the item's
+	// invoice in the sequence of invoices.
 	NetMinor int64
 	Invoice  uint64
 	// Refusal is why the rules refused an item that was paid.
 	Refusal Code
 	Want    Want
-	// LastDay is the deadline of a name that has outlasted it, and DaysWaited for how long it has since
-	// waited for the books.
+	// LastDay is set for a name that is past its deadline for payment, and is that deadline.
+	// DaysWaited is for how many days the name has since waited for the books.
 	LastDay    time.Time
 	DaysWaited uint32
-	// Warnings is how often the deadline was moved because the amount was new to her.
+	// Warnings is how often the deadline was moved because the amount was new to the customer.
 	Warnings uint32
 	// PaidOn is the bank's day of the payment that completed the price of a new name.
 	PaidOn time.Time
-	// MissedAt is when expiry deleted the name of a restore. It is zero until that matters.
+	// MissedAt is, for a restore, when the name was deleted because it had expired. It is zero
+	// until that matters.
 	MissedAt time.Time
 	// WaivedMinor is what staff have taken off its price.
 	WaivedMinor int64
-	// IsReleased is set once staff have let the name leave redemption ahead of the books.
+	// IsReleased is set once staff have let the name leave redemption although the books are not
+	// complete.
 	IsReleased bool
 	// RefusedAt is when the rules first refused a restore that was paid.
 	RefusedAt time.Time
@@ -111,24 +116,28 @@ type PaymentRequest struct {
 	Language    string
 	Currency    string
 	Items       []PaymentItem
-	// Tax is that of the sales that wait for an invoice.
+	// Tax is the tax on the items that are sold and wait for an invoice.
 	Tax Tax
-	// AskedMinor is the amount that she was last told to pay. AskedAt is when that last rose, or when
-	// she last paid into her account.
+	// AskedMinor is the amount that the customer was last told to pay. AskedAt is when that amount
+	// last rose, or when the customer last paid into their account.
 	AskedMinor int64
 	AskedAt    time.Time
-	// ShowsAccount is set on the one request with which her balance is listed: the last that had a
-	// payment or a credit note. ShowsDebt is set if that is all it asks for.
+	// ShowsAccount is set on the one request with which the customer's balance is listed: the last
+	// that had a payment or a credit note. ShowsDebt is set if the request asks for nothing but
+	// that balance.
 	ShowsAccount, ShowsDebt bool
-	// DebtMinor is what was bought with a payment that staff had assigned to it and have taken back. It is
-	// no part of her balance, and no other request asks for it.
+	// DebtMinor is the price of what was bought with a payment that staff had assigned to the
+	// request and have taken back. It is no part of the customer's balance, and no other request
+	// asks for it.
 	DebtMinor int64
-	// The next four sums are 0 once it has a CustomerNumber.
+	// The next four sums are 0 once the request has a CustomerNumber.
 	//
-	// PaidMinor is the sum of its payments, less repayments. MovedMinor is the credit that it took from
-	// the customer's other requests, less what it gave them. CreditedMinor is the sum of its credit notes.
+	// PaidMinor is the sum of its payments, less repayments. MovedMinor is the credit that it took
+	// from the customer's other requests, less what it gave them. CreditedMinor is the sum of its
+	// credit notes.
 	PaidMinor, MovedMinor, CreditedMinor int64
-	// RefundMinor is the part of the balance that buys nothing, and waits to be paid back, such as that of credit notes.
+	// RefundMinor is the part of the balance that cannot be spent and waits to be paid back, such
+	// as money from credit notes.
 	RefundMinor int64
 	// HasNewPayment is set until the customer has been told what became of a payment.
 	HasNewPayment bool
@@ -156,7 +165,7 @@ func (p *PaymentRequest) SumMinor(state ItemState) (minor int64) {
 	return minor
 }
 
-// AwaitsInvoice reports whether any item does.
+// AwaitsInvoice reports whether any item is sold and on no invoice yet.
 func (p *PaymentRequest) AwaitsInvoice() bool {
 	return slices.ContainsFunc(p.Items, func(i PaymentItem) bool { return i.AwaitsInvoice() })
 }

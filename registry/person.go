@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// PersonRole is a duty that somebody has in the registry. Stored.
+// PersonRole is a duty that somebody has in the registry. The values are stored.
 type PersonRole uint8
 
 // The roles of staff, and those of a registrar's people.
@@ -16,24 +16,24 @@ const (
 	SupportRole PersonRole = 2
 	// PolicyRole makes the rules: TLDs, lists, tokens, launches, registrars.
 	PolicyRole PersonRole = 3
-	// FinanceRole has the money.
+	// FinanceRole is in charge of the money.
 	FinanceRole PersonRole = 4
-	// KeeperRole has people, keys, nodes, the clock, and all that nobody else has.
+	// KeeperRole is in charge of people, keys, nodes, the clock, and all that no other role covers.
 	KeeperRole PersonRole = 5
-	// ZoneRole is for outsiders, such as abuse researchers. It stands alone, and reads nothing but the
-	// changes of zones.
+	// ZoneRole is for outsiders, such as abuse researchers. It cannot be combined with other roles,
+	// and reads nothing but the changes of zones.
 	ZoneRole PersonRole = 6
-	// AuctionRole is for an outside auction service. It stands alone, follows the names that are held
-	// for an auction, and asks for their winners' tokens.
+	// AuctionRole is for an outside auction service. It cannot be combined with other roles. It
+	// follows the names that are held for an auction, and asks for their winners' tokens.
 	AuctionRole PersonRole = 7
-	// TechnicalRole has the names and messages of a registrar, BillingRole its money, ManagerRole
-	// both and its people.
+	// TechnicalRole is in charge of a registrar's names and messages, and BillingRole of its money.
+	// ManagerRole is in charge of both, and of the registrar's people.
 	TechnicalRole PersonRole = 10
 	BillingRole   PersonRole = 11
 	ManagerRole   PersonRole = 12
 )
 
-// StaffRoles and RegistrarRoles are the roles that staff and a registrar's people can have.
+// StaffRoles returns the roles that staff can have.
 func StaffRoles() []PersonRole {
 	return []PersonRole{ViewerRole, SupportRole, PolicyRole, FinanceRole, KeeperRole}
 }
@@ -82,12 +82,13 @@ func ParsePersonRole(text string) (PersonRole, error) {
 	}
 }
 
-// Others is the name under which it is kept what staff may do of whom the registry knows nothing.
+// Others is the name of the Person whose roles apply to staff who have no Person record of their
+// own.
 const Others = ""
 
 // Person is somebody who works for the registry or, with Registrar set, for a registrar.
 type Person struct {
-	// Name is, of staff, the one in the certificate.
+	// Name is the person's name. For staff, it is the name in their certificate.
 	Name      string
 	Registrar RegistrarID
 	Roles     []PersonRole
@@ -96,10 +97,11 @@ type Person struct {
 	// CertificateSHA256 is the fingerprint of a requester's certificate by which a registrar's
 	// person is known.
 	CertificateSHA256 []byte
-	// OpenID is by whom a provider knows the person.
+	// OpenID is the identity under which an OpenID provider knows the person.
 	OpenID OpenIDRequester
-	// UnlocksFrom is when somebody whom a registrar's manager named counts for registry locks, so
-	// that no manager is two people at once. Zero: always.
+	// UnlocksFrom is the time from which a person whom a registrar's manager has added counts for
+	// lifting registry locks. The delay keeps a manager from acting as two people at once. Zero
+	// means that the person always counts.
 	UnlocksFrom time.Time
 }
 

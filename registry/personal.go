@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// What stands in the place of erased data, where the protocols require a value. Deposits and
+// These are the placeholders for erased data, where the protocols require a value. Deposits and
 // messages that show an erased version thus stay valid.
 const (
 	ErasedText  = "[erased]"
@@ -15,7 +15,7 @@ const (
 // PersonalField names a part of a contact that is personal data. The names are stored.
 type PersonalField string
 
-// The fields with a meaning outside the table below.
+// These fields have constants because code outside the table personalFields refers to them.
 const (
 	// AllFields stands for every personal field.
 	AllFields PersonalField = "all"
@@ -37,8 +37,8 @@ type personalField struct {
 	erase func(*Contact)
 }
 
-// personalFields is all that an erasure removes from a contact. The country stays: deposits need
-// one, and the public sees it anyway.
+// personalFields is all that an erasure removes from a contact. The country stays: deposits need a
+// country, and the public sees it anyway.
 var personalFields = []personalField{
 	{fieldName, namesOf, eraseNames},
 	{fieldAddress, addressesOf, eraseAddresses},

@@ -6,8 +6,9 @@ import (
 	"unicode/utf8"
 )
 
-// RedactWithoutFragments is Redact, but also removes the rest of each e-mail address and each staying
-// value that it cuts into. No later erasure would recognise "[erased].berg@example.net".
+// RedactWithoutFragments is like Redact, but where it removes a part of an e-mail address or of a
+// value in p.staying, it removes the whole. No later erasure would recognise a fragment such as
+// "[erased].berg@example.net".
 func (p *PersonalValues) RedactWithoutFragments(text string) string {
 	lower := p.rules.fold(text)
 	covered := p.cover(lower)
@@ -39,8 +40,9 @@ func (p *PersonalValues) RedactWithoutFragments(text string) string {
 	return replaceCovered(text, lower, covered)
 }
 
-// isAddressRune reports whether a character in lower case is usual on either side of an "@". Beyond ASCII
-// these are the alphabets from Latin to Arabic; in later scripts no space may show where an address ends.
+// isAddressRune reports whether a character in lower case is usual on either side of an "@". Beyond
+// ASCII these are the alphabets from Latin to Arabic. Scripts later in Unicode are left out,
+// because they may have no space to show where an address ends.
 func isAddressRune(r rune) bool {
 	return r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || strings.ContainsRune("._+-", r) || r >= 'À' && utf8.RuneLen(r) == 2
 }

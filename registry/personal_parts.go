@@ -6,8 +6,8 @@ import (
 	"cadastre/registry/idn/unicode15"
 )
 
-// postalParts divides the name and the address into what a registrar can change separately. The names
-// are stored, and begin with that of the field.
+// postalParts divides the name and the address into the parts that a registrar can change
+// separately. The parts' names are stored, and begin with the name of their field.
 var postalParts = []struct {
 	name  PersonalField
 	field personalField
@@ -20,7 +20,9 @@ var postalParts = []struct {
 	{"address/loc", inForm(true, fieldAddress, addressesOf, eraseAddresses)},
 }
 
-// inForm limits a field to one form of the postal data. The functions get a contact with only that form.
+// inForm returns a field that is limited to one form of the postal data: the localised form if
+// isLocal is set, and otherwise the international one. values and erase are called with a contact
+// that has only that form.
 func inForm(isLocal bool, name PersonalField, values func(*Contact) []string, erase func(*Contact)) personalField {
 	each := func(c *Contact, fn func(*Contact)) {
 		for i := range c.Postal {

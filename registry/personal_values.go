@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// minTermBytes keeps initials and house numbers from being taken for personal data wherever
-	// they stand.
+	// minTermBytes is the least length of a term. It keeps initials and house numbers from being
+	// taken for personal data wherever they occur.
 	minTermBytes = 3
 	// minIdentifyingBytes is the length from which a value can say whom a text is about.
 	minIdentifyingBytes = 8
@@ -23,7 +23,7 @@ type PersonalValues struct {
 	terms []searchTerm
 	// staying are the values of the contacts that were given to Remove.
 	staying []searchTerm
-	// isShared is what Share was given, if anything.
+	// isShared is the function that was given to Share, or nil.
 	isShared func(value string, isName bool) bool
 }
 
@@ -104,7 +104,7 @@ func (p *PersonalValues) identifiesPerson(c *Contact, field PersonalField, value
 	}
 }
 
-// Add has the values found that the contact has in the fields.
+// Add adds the contact's values in the given fields to the values that are looked for.
 func (p *PersonalValues) Add(c *Contact, fields ...PersonalField) {
 	for _, term := range p.termsOf(c, fields) {
 		if !slices.Contains(p.terms, term) {
@@ -113,7 +113,7 @@ func (p *PersonalValues) Add(c *Contact, fields ...PersonalField) {
 	}
 }
 
-// Remove has the values of the contact no longer found.
+// Remove takes all values of the contact out of the values that are looked for.
 func (p *PersonalValues) Remove(c *Contact) {
 	for _, kept := range p.termsOf(c, []PersonalField{AllFields}) {
 		p.terms = slices.DeleteFunc(p.terms, func(t searchTerm) bool { return t.folded == kept.folded })
@@ -121,7 +121,8 @@ func (p *PersonalValues) Remove(c *Contact) {
 	}
 }
 
-// Share has the names, addresses and numbers for which isShared reports true no longer say whom a text is about.
+// Share marks the names, addresses and numbers for which isShared reports true as shared with other
+// people. They are still found, but no longer identify whom a text is about.
 func (p *PersonalValues) Share(isShared func(value string, isName bool) bool) {
 	p.isShared = isShared
 	for i := range p.terms {
@@ -146,7 +147,7 @@ func (p *PersonalValues) TermsIn(texts []string) (terms []PersonalTerm) {
 	return terms
 }
 
-// ValuesOfTerms returns values that find the terms of TermsIn again.
+// ValuesOfTerms returns PersonalValues that look for terms that TermsIn has returned.
 func ValuesOfTerms(terms []PersonalTerm) *PersonalValues {
 	p := &PersonalValues{}
 	for _, t := range terms {
@@ -166,13 +167,15 @@ func (p *PersonalValues) Identify(text string) bool {
 		if t.Identifies == "" {
 			return false
 		}
-		// A number may follow its country code at once, but a longer name or address is another's.
+		// A number may directly follow its country code, so it may be part of a longer word. A
+		// longer name or address is another person's.
 		isNumber := t.Identifies == fieldVoice || t.Identifies == fieldFax || t.Identifies == fieldIdentity
 		at := p.rules.find(lower, t.folded, 0, isNumber)
 		if at < 0 || t.Identifies != fieldName || p.isShared == nil {
 			return at >= 0
 		}
-		// The index of names tells some spellings apart that are found here, so a namesake may have this one.
+		// Some spellings that match here are different names in the index of names, so the spelling
+		// in the text may be that of a namesake.
 		written := string([]rune(unicode15.Lower(text))[utf8.RuneCountInString(lower[:at]):][:utf8.RuneCountInString(t.folded)])
 		return written == t.Text || !p.isShared(written, true)
 	})

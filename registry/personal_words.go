@@ -10,12 +10,12 @@ import (
 const (
 	// minEmbeddedTermChars is the length from which a value is also found inside a longer word.
 	minEmbeddedTermChars = 8
-	// lostInCapitals has the Turkish and Greek letters that a text in capitals does not tell from another
-	// one, each before that other one.
+	// lostInCapitals lists pairs of Turkish and Greek letters that look the same in a text in
+	// capitals. fold replaces the first letter of each pair with the second.
 	lostInCapitals = "ıiάαέεήηίιόούυώωΐϊΰϋ"
 	// attachedPrefixes are the words of one letter that Hebrew and Arabic join to the next word.
 	attachedPrefixes = "\u05d1\u05d4\u05d5\u05db\u05dc\u05de\u05e9\u0628\u0641\u0643\u0644\u0648"
-	// firstUnspaced begins Thai, the first of the scripts in isUnspaced.
+	// firstUnspaced is the first code point of Thai, the first of the scripts in isUnspaced.
 	firstUnspaced = 0x0E00
 )
 

@@ -7,8 +7,9 @@ import (
 	"cadastre/registry/idn"
 )
 
-// The lengths of E.164 in digits. A number without any marks must be as long as the shortest ones,
-// which are those of small islands, or it may be an amount.
+// These are the lengths of E.164 in digits. A number that is typed without any separators must have
+// minPhoneDigits, the length of the shortest numbers, which are those of small islands. A shorter
+// one may be an amount.
 const maxCountryDigits, minPhoneDigits, maxPhoneDigits = 3, 7, 15
 
 // IsPhoneNumber reports whether the text matches the pattern of EPP (RFC 5733 section 2.5): a plus,
@@ -34,7 +35,9 @@ func ParsePhoneNumber(text string) (string, error) {
 	rest = strings.ReplaceAll(strings.ReplaceAll(rest, "( ", "("), " )", ")")
 	before, after, hasTrunkZero := strings.Cut(rest, "(0)")
 	if hasTrunkZero && (phoneDigits(before) == "" || phoneDigits(before) == "39" || len(phoneDigits(before)) > maxCountryDigits) {
-		after = "0" + after // only the zero behind a country's code is left out, and Italy's is dialled from abroad too
+		// "(0)" is left out only directly after a country code, and not for Italy, whose zero is
+		// dialled from abroad too
+		after = "0" + after
 	}
 	digits := phoneDigits(before + after)
 	switch {
@@ -59,7 +62,7 @@ const maxAreaDigits = 6
 // PhoneNumberDoubt says why ParsePhoneNumber may misread a text that it accepts, or returns "".
 // A number in the form of EPP is taken as it is.
 func PhoneNumberDoubt(text string) string {
-	number, _ := ParsePhoneNumber(text) // a refused one is empty
+	number, _ := ParsePhoneNumber(text) // the number is empty if the text is refused
 	if number == "" || number == text {
 		return ""
 	}
@@ -103,7 +106,7 @@ func phoneDigits(text string) string {
 }
 
 // countryDigits returns the length of the country code with which a number begins. In the plan of
-// ITU-T E.164 no code begins another.
+// ITU-T E.164, no code is a prefix of another.
 func countryDigits(digits string) int {
 	const twoDigits = "20 27 30 31 32 33 34 36 39 40 41 43 44 45 46 47 48 49 51 52 53 54 55 56 57 58 60 61 62 63 64 65 66 81 82 84 86 90 91 92 93 94 95 98"
 	switch {

@@ -51,7 +51,7 @@ const (
 	NoticeOutcome  = "outcome"
 )
 
-// RequestKind is what somebody asks for on the site. Stored.
+// RequestKind is what somebody asks for on the site. The values are stored.
 type RequestKind string
 
 // The kinds.
@@ -64,7 +64,7 @@ const (
 	RequestErasure RequestKind = "erasure"
 )
 
-// RequestState is how far a request has come. Stored.
+// RequestState is how far a request has come. The values are stored.
 type RequestState string
 
 // The states.
@@ -88,11 +88,12 @@ func RequestStates() []RequestState {
 // RequestStatesForStaff lists the states in which a request waits for staff.
 func RequestStatesForStaff() []RequestState { return []RequestState{RequestWaiting, RequestRefundDue} }
 
-// RequestIDLetters are those of a request's id, which people copy into a bank transfer. None can be
-// taken for another.
+// RequestIDLetters are the characters of a request's id, which people copy into a bank transfer.
+// None of them can be mistaken for another.
 const RequestIDLetters = "23456789ABCDEFGHJKMNPQRSTUVWXYZ"
 
-// RequestIDLength makes it unlikely that an id ever comes twice, also after a restore.
+// RequestIDLength is the length of a request's id. It makes it unlikely that an id ever comes
+// twice, even after a restore.
 const RequestIDLength = 10
 
 // IsRequestID reports whether the text has the form of a request's id.
@@ -100,7 +101,7 @@ func IsRequestID(text string) bool {
 	return len(text) == RequestIDLength && strings.Trim(text, RequestIDLetters) == ""
 }
 
-// Holder is who applies for a name.
+// Holder is the data of somebody who applies for a name.
 type Holder struct {
 	Postal   PostalInfo
 	Voice    Phone
@@ -116,12 +117,12 @@ type PortalRequest struct {
 	ID    string
 	Kind  RequestKind
 	State RequestState
-	// Queue names the requests with which it shares a bound while it is open. It is empty for a
-	// handover, and below LevelRequestQueues.
+	// Queue names the group of open requests that share one limit on their number. It is empty for
+	// a handover, and below LevelRequestQueues.
 	Queue string
 	// Name is empty for an erasure.
 	Name DomainName
-	// Address and Language are those of its mail.
+	// Address and Language are the e-mail address and the language of the mail about the request.
 	Address, Language string
 	// Years and the price are those of an application, as the applicant was told.
 	Years      uint32
@@ -131,9 +132,10 @@ type PortalRequest struct {
 	Payment string
 	// Holder is set until an application is decided.
 	Holder *Holder
-	// Contact is the one to erase, the registrant who offers a name, or the one that an approval gave the name to.
+	// Contact is the contact to erase, the registrant who offers a name, or the contact that an
+	// approval gave the name to.
 	Contact ContactID
-	// ContactROID is that of the contact to erase, from LevelErasureOfROID on.
+	// ContactROID is the ROID of the contact to erase, from LevelErasureOfROID on.
 	ContactROID ROID
 	// Bindings are the objects that it names. Below LevelBindings, a handover has Basis instead, a
 	// digest of the name and its registrant.
@@ -168,7 +170,7 @@ func (r *PortalRequest) WaitsForStaff() bool {
 // WaitsForPayment reports whether it is an application that its payment will approve, so that staff need not be told.
 func (r *PortalRequest) WaitsForPayment() bool { return r.State == RequestWaiting && r.Payment != "" }
 
-// Outcome is how an offer, or an order that waited for review, has ended. Stored.
+// Outcome is how an offer, or an order that waited for review, has ended. The values are stored.
 type Outcome string
 
 // The outcomes.
@@ -182,7 +184,7 @@ const (
 
 // SiteChange is what a registrant is told of a change that was made on the site.
 type SiteChange struct {
-	// Place tells it from other changes.
+	// Place distinguishes the change from other changes.
 	Place string
 	// Parts are some of servers, addresses, dnssec, contacts, details, code, offer, holder, transfer and deleted.
 	Parts []string

@@ -2,7 +2,7 @@ package registry
 
 import "time"
 
-// Operation is something for which a name has a price. Stored.
+// Operation is something for which a name has a price. The values are stored.
 type Operation string
 
 // The operations. OperationRenew covers automatic renewals, those by staff and cases, and the one

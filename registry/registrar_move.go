@@ -1,9 +1,11 @@
 package registry
 
-// MovePart is one part of what goes from a registrar to another. Stored.
+// MovePart is one kind of object that goes from one registrar to another in a RegistrarMove. The
+// values are stored.
 type MovePart uint8
 
-// The parts, in the order in which they go: links of a domain follow what they lead to.
+// The parts, in the order in which they are moved. A domain's links follow the objects that they
+// lead to.
 const (
 	MoveOrgs         MovePart = 0
 	MoveDomains      MovePart = 1
@@ -16,12 +18,13 @@ const (
 // RegistrarMove is the work of giving the objects of a registrar to another one.
 type RegistrarMove struct {
 	From, To RegistrarID
-	// TLD is the one whose names go; "": all do, and everything else of the registrar.
+	// TLD is the TLD whose names are moved. If it is empty, all names are moved, and everything
+	// else of the registrar.
 	TLD DomainName
 	// Part and Cursor say how far it has come.
 	Part   MovePart
 	Cursor string
 }
 
-// Concerns reports whether names under the TLD go.
+// Concerns reports whether the move includes the names under the TLD.
 func (m *RegistrarMove) Concerns(tld DomainName) bool { return m.TLD == "" || m.TLD == tld }

@@ -22,7 +22,7 @@ type Retention struct {
 	DisclosureLog, Messages RetentionPeriod
 }
 
-// IsBounded reports whether the data of contacts goes by itself in the end.
+// IsBounded reports whether the data of contacts is removed automatically in the end.
 func (r *Retention) IsBounded() bool { return r.UnusedContacts.IsSet() && r.History.IsSet() }
 
 // RetentionPeriod is a number of either years or days. The zero value means for ever.

@@ -115,7 +115,8 @@ func (r *PortalRequest) SecretID() SecretID {
 	return SecretApplicationLink.ID(r.ID)
 }
 
-// KeepsRightsOf reports whether p may still do and see all that the same person could before.
+// KeepsRightsOf reports whether p may still do and see all that before could, which is an earlier
+// version of the same person.
 func (p *Person) KeepsRightsOf(before *Person) bool {
 	lacksRole := func(role PersonRole) bool {
 		return !p.Has(role) && !p.Has(ManagerRole) && (role != ViewerRole || p.IsOutsider())

@@ -22,12 +22,13 @@ const (
 const (
 	// MaxUptimes bounds the periods of availability that one tick carries.
 	MaxUptimes = 200
-	// UptimeInterval is the longest that a node keeps a period of availability to itself.
+	// UptimeInterval is the longest time that a node keeps a period of availability before it
+	// reports the period.
 	UptimeInterval = time.Minute
 )
 
-// Timing is a kind of wait whose durations are counted, each as the Activity of its class. The
-// numbers are stored and append-only.
+// Timing is a kind of wait whose durations are counted. The durations are sorted into classes, and
+// each class is counted as an Activity of its own. The numbers are stored and append-only.
 type Timing uint8
 
 // The kinds of wait.
@@ -72,7 +73,7 @@ func TimingBound(class int) (time.Duration, bool) {
 	return timingBounds[class], true
 }
 
-// Activity returns as what the waits of a class are counted.
+// Activity returns the Activity under which the waits of this kind and class are counted.
 func (t Timing) Activity(class int) Activity {
 	return Activity(firstTimingActivity + int(t)*TimingClasses + class)
 }
