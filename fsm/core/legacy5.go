@@ -46,15 +46,16 @@ func (r *Context) exceedsChangeLimit(id registry.RegistrarID) bool {
 	return count.Changes > uint64(registrar.ChangeLimit)
 }
 
-// widensHold reports whether names come into a case that takes its names out of the zone, or
-// redirects them.
+// widensHold reports whether the command adds names to a case that takes its names out of the zone,
+// or redirects them.
 func (r *Context) widensHold(c *fsmpb.CaseOpen) bool {
 	file := r.widenedCase(c)
 	return file != nil && (file.Holds || file.Redirect != nil)
 }
 
-// withPending returns the version that level 5 took for the old one when it held a transfer back.
-// It was never stored, so the due row of the stored one could stay behind.
+// withPending returns a copy of d with the pending action. Level 5 used this copy as the old
+// version when it held a transfer back. The copy was never stored, so the stored version's row in
+// the due index could be left behind.
 func withPending(d *registry.Domain, pending *registry.PendingAction) *registry.Domain {
 	held := *d
 	held.Pending = pending
@@ -62,7 +63,7 @@ func withPending(d *registry.Domain, pending *registry.PendingAction) *registry.
 }
 
 // requireCase refuses a command that names an unknown case by its id alone. From
-// registry.LevelCitedCase on, requireCitedCase has done so before.
+// registry.LevelCitedCase on, requireCitedCase has already refused such a command.
 func (r *Context) requireCase(about *fsmpb.Case) error {
 	if about == nil || about.GetType() != "" {
 		return nil
@@ -89,7 +90,7 @@ func withUncheckedDS(redirect *registry.Redirect, c *fsmpb.CaseAct) *registry.Re
 	return redirect
 }
 
-// sameRedirectAtLevel5 does not look at DS records.
+// sameRedirectAtLevel5 is sameRedirect without the comparison of DS records.
 func sameRedirectAtLevel5(a, b *registry.Redirect) bool {
 	return a.At.Equal(b.At) && slices.Equal(a.NameServers, b.NameServers)
 }

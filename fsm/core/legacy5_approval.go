@@ -57,8 +57,8 @@ func (r *Context) approvalDecideAtLevel5(c *fsmpb.ApprovalDecide) (*fsmpb.Result
 	return result, nil
 }
 
-// versionAtLevel5 is baseVersion below registry.LevelProposalLife, where only some commands had
-// one.
+// versionAtLevel5 is baseVersion below registry.LevelProposalLife, where only some commands had a
+// base version.
 func versionAtLevel5(tx *store.ReadTx, command Command) string {
 	switch command.GetBody().(type) {
 	case *fsmpb.Command_DomainServerUpdate, *fsmpb.Command_DomainServerTransfer, *fsmpb.Command_DomainServerDelete, *fsmpb.Command_DomainServerSet,

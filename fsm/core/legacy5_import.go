@@ -9,8 +9,9 @@ import (
 
 // Below registry.LevelImportCorrection an import corrects nothing.
 
-// domainAgainAtLevel5 finds that a domain is here, or gives one that nobody has touched since the
-// contacts and name servers that it came without.
+// domainAgainAtLevel5 imports a domain that already exists. If only imports have touched the
+// domain, it adds the contacts and name servers that the earlier import lacked. Otherwise it
+// changes nothing.
 func (m *importer) domainAgainAtLevel5(first *store.Version, have, d *registry.Domain) ImportOutcome {
 	isSame := func(other *registry.Domain) bool { return isPartOf(other, d) && isPartOf(d, other) }
 	if isSame(have) || isSame(first.Domain()) {
@@ -30,8 +31,8 @@ func (m *importer) domainAgainAtLevel5(first *store.Version, have, d *registry.D
 	return ImportCreated
 }
 
-// isPartOf reports whether whole is the same domain with at most more contacts, name servers and
-// glue.
+// isPartOf reports whether whole equals part, except that whole may have more contacts, name
+// servers and glue.
 func isPartOf(part, whole *registry.Domain) bool {
 	lacksGlue := func(a registry.HostAttribute) bool {
 		at := slices.IndexFunc(whole.HostAttributes, isHostAttribute(a.Name))

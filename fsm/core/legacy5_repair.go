@@ -12,9 +12,10 @@ import (
 	"cadastre/store"
 )
 
-// Feature levels below registry.LevelRepair could leave hosts without their domain, money set aside
-// for nothing, and requests that outlived their sponsor or proposal. After the raise, ticks walk
-// over the state once and repair these. Package check lists the same things.
+// Feature levels below registry.LevelRepair could leave behind hosts without their domain, money
+// that is reserved for nothing, and requests that outlived their sponsor or proposal. After the
+// level is raised, ticks walk over the state once and repair these defects. Package check reports
+// the same defects.
 
 const (
 	// repairStep bounds the rows that one tick looks at. With five ticks a second, a million take
@@ -24,8 +25,9 @@ const (
 	repairRefundStep = 100
 )
 
-// repairStages returns the stages in order. Each goes on after a cursor, and returns the next one
-// and whether it has finished. The cursor of the task begins with the position in this list.
+// repairStages returns the stages of the repair in order. Each stage continues after a cursor, and
+// returns the next cursor and whether it has finished. The first byte of the task's cursor is the
+// index of the current stage in this list.
 func (r *Context) repairStages() []func(cursor string) (next string, isDone bool) {
 	return []func(string) (string, bool){r.repairCases, r.repairDomains, r.repairDueRows, r.repairHosts, r.repairReservations}
 }
@@ -113,13 +115,15 @@ func (r *Context) repairDomains(cursor string) (string, bool) {
 	return cursor, len(domains) < repairStep
 }
 
-// repairDueRows removes what a transfer that was held for a change limit left in the due index.
+// repairDueRows removes the stale rows that transfers held back by a change limit left in the due
+// index.
 func (r *Context) repairDueRows(cursor string) (string, bool) {
 	next := r.tx.DropStaleDue(cursor, repairStep)
 	return next, next == ""
 }
 
-// repairRequest ends a request that should have ended, or has staff see it again.
+// repairRequest ends a domain's pending request if it should have ended. If the request has no open
+// proposal, it makes a new proposal, so that staff see the request again.
 func (r *Context) repairRequest(d *registry.Domain) {
 	tld, found := r.tx.TLD(d.TLD)
 	if !found {
@@ -158,8 +162,8 @@ func (r *Context) requesterOf(d *registry.Domain) registry.RegistrarID {
 	return d.Sponsor
 }
 
-// proposeAgain gives a request a new proposal, since nobody can decide on one that has none. The
-// bound on open proposals is for new requests, and does not apply.
+// proposeAgain gives a request a new proposal, since nobody can decide on a request without one.
+// The limit on open proposals is for new requests, and does not apply here.
 func (r *Context) proposeAgain(d *registry.Domain, requester registry.RegistrarID) {
 	request := &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(requester)}}
 	name := string(d.Name)
@@ -177,7 +181,7 @@ func (r *Context) proposeAgain(d *registry.Domain, requester registry.RegistrarI
 		if err := proto.Unmarshal(d.Pending.Update, update); err != nil {
 			panic(&store.Fault{Op: "read a pending update", Err: err})
 		}
-		update.Name = name // an import does not bring what was asked for
+		update.Name = name // an imported request does not say what was asked for
 		request.Body = &fsmpb.Command_DomainUpdate{DomainUpdate: update}
 	}
 	p := &registry.Proposal{
@@ -190,9 +194,11 @@ func (r *Context) proposeAgain(d *registry.Domain, requester registry.RegistrarI
 	r.putDomain(d, &next)
 }
 
-// repairReservations reads the reserved account to its end, noting each reservation that nothing
-// holds until the row comes that gave it back. Those that remain are given back now. Nothing else
-// can do that in between, since nothing refers to them.
+// repairReservations gives back money that is reserved for nothing. It reads the ledger rows of the
+// reserved account to the end. It notes each reservation that no object refers to, and drops the
+// note when it reaches the row that released the reservation. The reservations that are still noted
+// at the end are given back. Nothing else can release them in the meantime, since nothing refers to
+// them.
 func (r *Context) repairReservations(cursor string) (string, bool) {
 	last, _ := strconv.ParseUint(cursor, 10, 64) // 0 at the beginning
 	rows := r.tx.ReservedRowsAfter(last, repairStep)

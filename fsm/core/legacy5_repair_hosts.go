@@ -9,7 +9,7 @@ import (
 
 func (r *Context) repairHosts(cursor string) (string, bool) {
 	hosts := r.tx.HostsAfter(registry.DomainName(cursor), repairStep)
-	budget := releaseStep // of delegations that this tick may still change
+	budget := releaseStep // the number of delegations that this tick may still change
 	for _, host := range hosts {
 		r.tx.ForgetFormerParents(host)
 		r.tx.IndexExternalHost(host)
@@ -32,7 +32,7 @@ func (r *Context) repairHost(host *registry.Host, budget *int) bool {
 		return true
 	}
 	parent, found := r.tx.Domain(host.Superordinate)
-	isMoving := r.hasAnotherName(host) // since an earlier step, or by the purge of its parent
+	isMoving := r.hasAnotherName(host) // moving since an earlier step, or since its parent's purge
 	switch {
 	case found && isMoving && parent.Phase == registry.PhasePendingDelete:
 		return true
@@ -41,7 +41,7 @@ func (r *Context) repairHost(host *registry.Host, budget *int) bool {
 	case r.HasVersion(host.ROID):
 		return false
 	case found && !isMoving && (host.CreatedAt.After(parent.CreatedAt) || slices.Contains(parent.NameServers, host.Name)):
-		r.inheritSponsor(parent, host) // it is of this registration, or its holder has chosen it
+		r.inheritSponsor(parent, host) // the host was created under this registration, or the holder uses it
 		return true
 	}
 	tld, inside := r.tx.TLDOf(host.Name)
@@ -57,7 +57,8 @@ func (r *Context) repairHost(host *registry.Host, budget *int) bool {
 }
 
 // purgeHost does to one host what the purge of its parent would have done, and reports whether it
-// has finished. Other hosts below the name may belong to its present holder, and stay.
+// has finished. Other hosts below the same name stay, because they may belong to its present
+// holder.
 func (r *Context) purgeHost(tld *registry.TLD, host *registry.Host, budget *int) bool {
 	for _, user := range r.tx.HostUsers(host.Name, *budget+1) {
 		old, found := r.tx.Domain(user)

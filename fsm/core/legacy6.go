@@ -11,7 +11,8 @@ import (
 
 // Rules of feature level 6 that level 7 has replaced.
 
-// targetAtLevel6 takes the first field of any command for its target.
+// targetAtLevel6 is Command.Target as level 6 had it, which took the first field of any command as
+// its target.
 func targetAtLevel6(command Command) string {
 	return cmp.Or(command.Target(), command.GetRegistrarPassword().GetPasswordHash(), command.GetRetentionSet().GetUnusedContacts())
 }
@@ -30,7 +31,8 @@ func (r *Context) requireNoVariants(tld *registry.TLD, d *registry.Domain) error
 	return nil
 }
 
-// partyBeforeLists has the rules of the levels below registry.LevelListedCodes, by which old entries replay.
+// partyBeforeLists validates a billing party by the rules below registry.LevelListedCodes, so that
+// old entries replay.
 func (k *Checker) partyBeforeLists(p *fsmpb.BillingParty) {
 	hasAddress := len(p.GetStreet()) > 0 || p.GetPostalCode()+p.GetCity()+p.GetRegion()+p.GetCountry() != ""
 	k.Require(!hasAddress || registry.IsAssignedCountry(p.GetCountry()), "country", p.GetCountry(),

@@ -10,11 +10,13 @@ import (
 	"cadastre/store"
 )
 
-// What waited was bound to a few chosen objects and fields below registry.LevelBindings. These
-// functions serve the old log, and what was waiting when the level was raised.
+// Below registry.LevelBindings, a waiting command was bound to only a few selected objects and
+// fields. The functions in this file replay old logs, and serve the commands that were waiting when
+// the level was raised.
 
-// digestOfLinks sums up who and where the registrant and the name servers are that a request names.
-// No domain uses them yet, so nothing else keeps them from changing after staff has looked.
+// digestOfLinks hashes the identity of the registrant, and the identity and addresses of the name
+// servers, that a request names. No domain uses these objects yet, so nothing else keeps them from
+// changing after staff have reviewed them.
 func (r *Context) digestOfLinks(command Command) []byte {
 	if !r.Has(registry.LevelRequestLife) || r.party == ByImport {
 		return nil
@@ -37,7 +39,8 @@ func (r *Context) digestOfLinks(command Command) []byte {
 			}
 		}
 	}
-	for _, attribute := range update.GetAddHostAttributes() { // those of a create leave it when their domain is purged
+	// not for a create, which loses an attribute when the domain above it is purged
+	for _, attribute := range update.GetAddHostAttributes() {
 		if above, found := domainAbove(&r.tx.ReadTx, registry.DomainName(attribute.GetName())); found {
 			sum.Write([]byte("\x00" + above.ROID))
 		}
@@ -96,7 +99,8 @@ func (r *Context) orderNeededSecondPersonAtLevel6(c change) bool {
 	asksNames := rules.Asks(registry.ApproveNames)
 	switch c := c.(type) {
 	case *domainChange:
-		if c.old == nil || IsUngranted(c.old) || e.has(effectSponsor) { // a transfer has the holder's code
+		// a transfer is authorised by the holder's code
+		if c.old == nil || IsUngranted(c.old) || e.has(effectSponsor) {
 			return false
 		}
 		return rules.Asks(registry.ApproveHold) && e.has(effectHold) ||
@@ -109,8 +113,9 @@ func (r *Context) orderNeededSecondPersonAtLevel6(c change) bool {
 	return false
 }
 
-// identitiesAtLevel6 returns what the version of a proposal ended with: the ROIDs of the registrant
-// that its command sets and of the domains above the name servers that it sets, each after a space.
+// identitiesAtLevel6 returns the suffix that the version of a proposal had at level 6. It consists
+// of the ROIDs of the registrant that the command sets and of the domains above the name servers
+// that it sets, each after a space.
 func identitiesAtLevel6(tx *store.ReadTx, command Command) string {
 	set := command.GetDomainServerSet()
 	var roids strings.Builder

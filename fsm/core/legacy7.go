@@ -11,10 +11,11 @@ import (
 // freezeMemoryYears is how long a freeze is remembered: longer than any period that it extends.
 const freezeMemoryYears = 2
 
-// recentFreezes returns those that are remembered below registry.LevelKeptFreezes.
+// recentFreezes returns the freezes that are remembered below registry.LevelKeptFreezes.
 func (r *Context) recentFreezes() []store.Freeze {
 	hasEnded := func(f store.Freeze) bool { return !f.Until.IsZero() }
-	// Names that another freeze has stopped ever since have yet to get their time back for an old one.
+	// While a freeze is in force, old freezes are kept: names that have been stopped ever since
+	// have yet to get their time back for them.
 	isOwed := r.Has(registry.LevelOwedFreezes) && slices.ContainsFunc(r.tx.Freezes(), func(f store.Freeze) bool { return !hasEnded(f) })
 	return slices.DeleteFunc(r.tx.Freezes(), func(f store.Freeze) bool {
 		return !isOwed && hasEnded(f) && policy.AddYears(f.Until, freezeMemoryYears).Before(r.now)
@@ -33,8 +34,8 @@ func (r *Context) withOutageAtLevel7(hold store.PeriodHold) store.PeriodHold {
 	return hold
 }
 
-// expectRemoval has a delegation that leaves the zone by a decision not count as one that leaves by
-// mistake, below registry.LevelWithheldRemovals.
+// expectRemoval tells the zone guard that a delegation leaves the zone on purpose, so that it does
+// not count as a mistaken removal. It does nothing from registry.LevelWithheldRemovals on.
 func (r *Context) expectRemoval(tld registry.DomainName) {
 	if !r.Has(registry.LevelWithheldRemovals) {
 		guard := r.tx.ZoneGuard(tld)

@@ -8,16 +8,19 @@ import (
 
 // Below registry.LevelOneImport, an import scores how alike two contacts are.
 
-// How much a contact of a file has in common with one that is or was here.
+// These scores say how much a contact in an imported file has in common with a contact that exists
+// or existed here.
 const (
 	unlike = iota
-	// perhapsAlike is for the same registrar, and for an erased contact, which must not come back as a new one.
+	// perhapsAlike is for a contact of the same registrar, and for an erased contact, which must
+	// not come back as a new contact.
 	perhapsAlike
 	alike
 )
 
-// isStrangerByLikeness reports whether a contact without a date is another than the one that has its id and ROID
-// here. Two registries that run the same software give out the same ones.
+// isStrangerByLikeness reports whether an imported contact without a date is different from the
+// contact that has the same id and ROID here. This happens because two registries that run the same
+// software give out the same identifiers.
 func (m *importer) isStrangerByLikeness(o *fsmpb.ImportedObject, suffix string) bool {
 	if !m.has(registry.LevelImportedStrangers) {
 		return false
@@ -42,14 +45,16 @@ func (m *importer) likeness(o *fsmpb.ImportedObject, roid registry.ROID) int {
 	return best
 }
 
-// isOtherPerson reports whether the contact of the file is another one even if id and e-mail address are
-// the same, as those of a reseller's customers are. That takes two differences among name, registrar and
-// date of creation. A corrected time zone is none, and the very same date outweighs both others.
+// isOtherPerson reports whether the imported contact o is a different person from c even if id and
+// e-mail address are the same, as they can be for a reseller's customers. That takes two
+// differences among name, registrar and date of creation. A date that differs only by a corrected
+// time zone is no difference, and an identical date outweighs both other differences.
 func (m *importer) isOtherPerson(c *registry.Contact, o *fsmpb.ImportedObject) bool {
 	if !m.has(registry.LevelImportedStrangers) {
 		return false
 	}
-	isDated := o.GetCreatedAtMs() != 0 && !c.CreatedAt.Equal(m.firstVersion(c.ROID).At) // otherwise it has that of its import
+	// otherwise c only has the date of its import
+	isDated := o.GetCreatedAtMs() != 0 && !c.CreatedAt.Equal(m.firstVersion(c.ROID).At)
 	gap := c.CreatedAt.Sub(importedTime(o.GetCreatedAtMs())).Abs()
 	hasOtherName := !hasImportedName(c, o) && !m.hasErasedVersion(c.ROID)
 	hasOtherSponsor := string(c.Sponsor) != o.GetSponsor()
@@ -59,10 +64,11 @@ func (m *importer) isOtherPerson(c *registry.Contact, o *fsmpb.ImportedObject) b
 	return hasOtherName && hasOtherSponsor && (!isDated || gap != 0)
 }
 
-// earlierContactByLikeness returns the ROID of the contact that an earlier file had under the same id, or "",
-// and whether that contact is still here. The e-mail address tells it from a stranger of another
-// registry. Where that is erased, a deleted contact counts as the same, and so does one with the
-// same registrar or date.
+// earlierContactByLikeness returns the ROID of the contact that an earlier import had under the
+// same id, or "" if there is none. isHere reports whether that contact still exists. The e-mail
+// address distinguishes it from an unrelated contact of another registry. If the address has been
+// erased, a deleted contact counts as the same, and so does a contact with the same registrar or
+// date.
 func (m *importer) earlierContactByLikeness(o *fsmpb.ImportedObject) (_ registry.ROID, isHere bool) {
 	id := registry.ContactID(o.GetKey())
 	for _, roid := range m.earlierImports(o, id.Key()) {

@@ -18,11 +18,13 @@ func (r *Context) isFromZoneFile(roid registry.ROID) (is bool) {
 	return is
 }
 
-// correctImport gives a domain the delegation of a corrected zone file. Without name servers in the
-// command it keeps its own, unless it is undelegated: those below other domains come with a later
-// command. The result has ImportCorrected if anything was replaced.
+// correctImport gives a domain the delegation from a corrected zone file. If the command has no
+// name servers and does not mark the domain as undelegated, the domain keeps its name servers,
+// because servers below other domains arrive in a later command. The result has ImportCorrected if
+// anything was replaced.
 func (r *Context) correctImport(tld *registry.TLD, domain *registry.Domain, c *fsmpb.DomainImport) (*fsmpb.Result, error) {
-	// The DS records change with the name servers and their addresses, which the later command may fail to bring.
+	// The DS records change only together with the name servers and their addresses, which the
+	// later command may fail to bring.
 	keepsDS := len(c.GetNameServers()) == 0 && !c.GetUndelegated() && (len(c.GetDs()) == 0 || domain.HasNameServers()) && r.Has(registry.LevelWholeCorrections)
 	hosts := slices.DeleteFunc(slices.Clone(c.GetHosts()), func(h *fsmpb.ImportedHost) bool {
 		return keepsDS && !sameSigners(domain.DS, c.GetDs()) && slices.Contains(domain.NameServers, registry.DomainName(h.GetName()))
@@ -76,8 +78,8 @@ func (r *Context) correctImport(tld *registry.TLD, domain *registry.Domain, c *f
 	return result, nil
 }
 
-// glueLeftOut returns the attributes of a domain whose addresses other names need and the command would take
-// away. Its file may be only a part of the zone.
+// glueLeftOut returns the host attributes of a domain whose addresses other names need, and which
+// the command would remove. The imported file may be only a part of the zone.
 func (r *Context) glueLeftOut(domain *registry.Domain, c *fsmpb.DomainImport) []registry.HostAttribute {
 	if !r.Has(registry.LevelWholeCorrections) {
 		return nil
@@ -95,7 +97,7 @@ func (r *Context) glueLeftOut(domain *registry.Domain, c *fsmpb.DomainImport) []
 	})
 }
 
-// hasSameServers is sameNameServers in any order.
+// hasSameServers is like sameNameServers, but ignores the order.
 func hasSameServers(a, b *registry.Domain) bool {
 	names := a.NameServerNames()
 	return len(names) == len(b.NameServerNames()) && containsAll(b.NameServerNames(), names) && !slices.ContainsFunc(names, func(name registry.DomainName) bool {
@@ -103,8 +105,8 @@ func hasSameServers(a, b *registry.Domain) bool {
 	})
 }
 
-// correctImportedHosts makes the hosts below a domain that are missing, and reports whether others
-// got other addresses.
+// correctImportedHosts creates the hosts below a domain that are missing, and corrects the
+// addresses of existing hosts. It reports whether it corrected any.
 func (r *Context) correctImportedHosts(tld *registry.TLD, domain registry.DomainName, hosts []*fsmpb.ImportedHost) (isCorrected bool, _ error) {
 	var missing []*fsmpb.ImportedHost
 	for _, h := range hosts {

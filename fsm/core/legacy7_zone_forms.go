@@ -8,16 +8,18 @@ import (
 	"cadastre/registry/policy"
 )
 
-// A zone says what is delegated, not how registrars write it: from registry.LevelLenientImport on,
-// what a TLD asks of the form of their commands is no reason to refuse an import. Name servers
-// become hosts or attributes, whichever the TLD has, and may be few, DS records stay DS records,
-// and the IDN table is deduced.
+// A zone file says what is delegated, but not in which form registrars send it. So from
+// registry.LevelLenientImport on, an import is not refused for breaking a TLD's rules on the form
+// of registrars' commands. Name servers become host objects or host attributes, whichever the TLD
+// uses, and may be fewer than it requires. DS records stay DS records, and the IDN table is
+// deduced.
 
-// importedForm gives the create that an import stands for the form that the TLD asks for, and
-// returns the TLD without what is asked of registrars alone.
+// importedForm converts create, the command that an import is turned into, to the form that the TLD
+// requires. It returns a copy of the TLD without the rules that apply only to registrars.
 func importedForm(tld *registry.TLD, c *fsmpb.DomainImport, create *fsmpb.DomainCreate) *registry.TLD {
 	lenient := lenientForm(tld)
-	if named, err := policy.IDNOf(lenient, registry.DomainName(c.GetName()), "", ""); err == nil { // offer says what is wrong otherwise
+	// otherwise the offer reports the error
+	if named, err := policy.IDNOf(lenient, registry.DomainName(c.GetName()), "", ""); err == nil {
 		create.IdnTable = named.Table
 	}
 	if tld.Policy.HostAttributes {
@@ -26,8 +28,8 @@ func importedForm(tld *registry.TLD, c *fsmpb.DomainImport, create *fsmpb.Domain
 	return lenient
 }
 
-// completeImport adds to a domain what it lacks of its delegation: hosts below it, name servers, DS
-// records. One that has something else is not changed.
+// completeImport adds the missing parts of its delegation to a domain: hosts below it, name servers
+// and DS records. It refuses a domain that has values that the import lacks.
 func (r *Context) completeImport(tld *registry.TLD, domain *registry.Domain, c *fsmpb.DomainImport) (*fsmpb.Result, error) {
 	exists := func(reason string) error { return Refuse(registry.CodeObjectExists, "name", c.GetName(), "%s", reason) }
 	var hosts []*fsmpb.ImportedHost
@@ -67,8 +69,8 @@ func (r *Context) completeImport(tld *registry.TLD, domain *registry.Domain, c *
 	return OK(), nil
 }
 
-// importedAttributes returns the name servers of an import as attributes. Without a list of them
-// these are the hosts below the domain.
+// importedAttributes returns the name servers of an import as host attributes. If the import lists
+// no name servers, it returns the hosts below the domain instead.
 func importedAttributes(c *fsmpb.DomainImport) []*fsmpb.HostAttribute {
 	var attributes []*fsmpb.HostAttribute
 	for _, ns := range c.GetNameServers() {
@@ -87,8 +89,9 @@ func importedAttributes(c *fsmpb.DomainImport) []*fsmpb.HostAttribute {
 	return attributes
 }
 
-// holdUndelegated keeps a name out of the zone that has attributes only because others need their
-// addresses, and lets it in once a file delegates it. Only imports have touched the name.
+// holdUndelegated sets clientHold on an undelegated name that has host attributes only because
+// other names need their addresses. It lifts the hold once a file delegates the name. The caller
+// ensures that only imports have touched the name.
 func holdUndelegated(d *registry.Domain, c *fsmpb.DomainImport) {
 	if c.GetUndelegated() && len(d.HostAttributes) > 0 {
 		d.Statuses = d.Statuses.With(registry.StatusClientHold)
@@ -112,7 +115,8 @@ func (r *Context) importAttributesAgain(tld *registry.TLD, domain *registry.Doma
 		switch {
 		case isGiven(have):
 			missing--
-		case !isInOrBelow(have.Name, domain.Name): // those below it may only have been there for others
+		case !isInOrBelow(have.Name, domain.Name):
+			// servers below the domain may only have been there for other names
 			others++
 		case r.Has(registry.LevelWholeCorrections) &&
 			!slices.ContainsFunc(c.GetHosts(), func(h *fsmpb.ImportedHost) bool { return h.GetName() == string(have.Name) }):
@@ -135,8 +139,8 @@ func (r *Context) importAttributesAgain(tld *registry.TLD, domain *registry.Doma
 	return OK(), nil
 }
 
-// isOtherRegistrant reports whether an import names another registrant than the domain has. Ids
-// have no case.
+// isOtherRegistrant reports whether an import names another registrant than the domain has. Contact
+// ids are case-insensitive.
 func (r *Context) isOtherRegistrant(domain *registry.Domain, input string) bool {
 	if !r.Has(registry.LevelLenientImport) {
 		return string(domain.Registrant) != input

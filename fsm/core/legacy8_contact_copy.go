@@ -5,7 +5,7 @@ import (
 	"cadastre/store"
 )
 
-// maxEqualContacts bounds the contacts of a name among which one with the same data is looked for.
+// maxEqualContacts limits how many contacts with the same name findEqualContact examines.
 const maxEqualContacts = 50
 
 // findEqualContact returns any contact of the registrar that can stand for a copy of the given one,

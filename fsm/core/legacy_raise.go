@@ -6,10 +6,11 @@ import (
 	"cadastre/store"
 )
 
-// What a state needs that is raised from a level below 8. Most of it is backfills, which ticks do
-// afterwards.
+// This file has the migrations that run when the feature level is raised from a level below 8. Most
+// of them are backfills, which ticks do afterwards.
 
-// beforeRaiseFromOlder still runs under the rules of the former level.
+// beforeRaiseFromOlder starts the migrations that must begin while the rules of the former level
+// still apply.
 func (r *Context) beforeRaiseFromOlder(next uint32) {
 	begins := func(level uint32) bool { return !r.Has(level) && next >= level }
 	if begins(registry.LevelTickTasks) {
@@ -111,10 +112,10 @@ func (r *Context) beginGate() {
 	}
 }
 
-// beginProposalLife indexes the proposals of earlier levels. It ends those of registrars for which
-// nothing waits any more, and ties those of staff that had no version to the present one.
-// Calls that wait are void: what they were about when they were proposed is not known. The call that
-// raises the level is approved or urgent by now, so it is not among them.
+// beginProposalLife indexes the proposals of earlier levels. It ends registrars' proposals whose
+// request no longer waits, and binds staff proposals that had no version to the current version.
+// Waiting calls become void, because the state for which they were proposed is not known. The call
+// that raises the level is approved or urgent by now, so it is not among them.
 func (r *Context) beginProposalLife() {
 	tx := &r.tx.ReadTx
 	r.tx.BeginProposalQueues()
@@ -141,8 +142,8 @@ func (r *Context) beginProposalLife() {
 // lockedNamesStep bounds the domains at which one tick looks after the level was raised.
 const lockedNamesStep = 1000
 
-// backfillLockedNames adds the indexes of registry.LevelGate for further names, and pauses those
-// that were locked before it.
+// backfillLockedNames adds the indexes of registry.LevelGate for the next batch of names, and
+// pauses the periods of names that were locked before that level.
 func (r *Context) backfillLockedNames() {
 	continueWalk(r, store.TaskLockedNames, r.Bound(lockedNamesStep), r.allDomains, func(d *registry.Domain) bool {
 		if r.StandsStill(gracePeriods, d) && d.PausedAt.IsZero() {

@@ -2,8 +2,8 @@ package core
 
 import "cadastre/registry"
 
-// requireListBound reports whether a list of an object may have so many entries after an update.
-// One that was longer before can be changed, but does not grow.
+// requireListBound refuses an update after which a list of an object would have more than limit
+// entries. A list that was already longer can be changed, but cannot grow.
 func (r *Context) requireListBound(field string, before, after, limit int) error {
 	if after <= max(before, limit) || !r.Has(registry.LevelListBounds) {
 		return nil

@@ -10,25 +10,26 @@ import (
 	"cadastre/registry/policy"
 )
 
-// The clearinghouse is told of each sunrise and claims registration (RFC 9361, LORDN). A line waits
-// until the log puts it into a file. The file is then fixed, so that whichever node sends it, and
-// however often, sends the same bytes. Its lines leave when the clearinghouse's log accepts them.
+// The Trademark Clearinghouse is told of each sunrise and claims registration (RFC 9361, LORDN).
+// Each registration is a line, which waits until a command in the Raft log puts it into a file. The
+// file's content is then fixed, so every attempt by any node sends the same bytes. The lines are
+// removed when the clearinghouse's LORDN log, its answer to the file, accepts them.
 
 const (
 	// MaxLordnLines bounds a file, and with it the rows that one command moves. A full file is
 	// followed by the next as soon as its log has come.
 	MaxLordnLines = 4000
-	// maxWarnedLines are kept for operators to look at.
+	// maxWarnedLines is how many lines with warnings are kept for operators to look at.
 	maxWarnedLines = 20
-	// MaxLogPathBytes is far more than the address of a log has.
+	// MaxLogPathBytes limits the path of a LORDN log. Real paths are far shorter.
 	MaxLogPathBytes = 1024
-	// FirstLordnWarning is the result code from which on a line is warned of, and firstRejection that
-	// from which on its file is rejected.
+	// A result code from FirstLordnWarning on is a warning about a line. A code from firstRejection
+	// on rejects the line's file.
 	FirstLordnWarning, firstRejection = 3000, 4000
 )
 
-// queueLordn has a name reported that is registered now, if it was given on a mark or a notice.
-// appliedAt is zero unless it has waited for staff.
+// queueLordn queues a line for a name that is being registered, if it was granted with a mark or a
+// claims notice. appliedAt is zero unless the name has waited for staff.
 func (r *Context) queueLordn(d *registry.Domain, appliedAt time.Time) {
 	if d.Trademark == nil {
 		return
@@ -50,7 +51,7 @@ func (k *Checker) lordnStep(c *fsmpb.LordnStep) {
 	k.clearinghouseProblem(c.GetStep() == fsmpb.LordnStep_FAILED, c.GetProblem())
 }
 
-// lordnStep notes how far the node with the lease has come with a series of reports.
+// lordnStep records the progress that the node with the lease has made with a series of reports.
 func (r *Context) lordnStep(c *fsmpb.LordnStep) (*fsmpb.Result, error) {
 	if err := r.RequireLease(c.GetLease()); err != nil {
 		return nil, err
@@ -84,8 +85,9 @@ func (r *Context) lordnStep(c *fsmpb.LordnStep) (*fsmpb.Result, error) {
 	return OK(), nil
 }
 
-// passTurnForLog follows a request for a log, of which the clearinghouse allows a TLD one in a minute.
-// The TLD's other reports that await a log wait for that minute, and then have their turns before this one.
+// passTurnForLog is called after a node has asked for the LORDN log of the series asked. The
+// clearinghouse allows a TLD one such request a minute. The TLD's other series that await a log
+// therefore wait for that minute, and then have their turns before this series asks again.
 func (r *Context) passTurnForLog(asked *registry.LordnSeries) {
 	for _, other := range r.tx.AllLordnSeries() {
 		if other.TLD != asked.TLD || other.Kind == asked.Kind || other.LogPath == "" {
@@ -99,8 +101,8 @@ func (r *Context) passTurnForLog(asked *registry.LordnSeries) {
 	}
 }
 
-// openLordnFile fixes the lines of the next file. One whose registrar has no IANA ID would have the
-// whole file rejected, and is set aside at once.
+// openLordnFile fixes the lines of the next file. A line whose registrar has no IANA ID would get
+// the whole file rejected, so it is set aside as rejected at once.
 func (r *Context) openLordnFile(s *registry.LordnSeries) {
 	for _, line := range r.tx.LordnLines(s, registry.LordnWaiting, MaxLordnLines) {
 		r.tx.RemoveLordnLine(s, registry.LordnWaiting, line)
@@ -119,8 +121,9 @@ func (r *Context) openLordnFile(s *registry.LordnSeries) {
 	}
 }
 
-// closeLordnFile follows the log of the open file. Of a rejected file, the lines at fault wait for
-// an operator and the others go into the next file, so that they still keep their deadline.
+// closeLordnFile processes the clearinghouse's log for the open file. If the file was rejected, the
+// lines at fault wait for an operator, and the other lines go into the next file, so that they
+// still meet their deadline.
 func (r *Context) closeLordnFile(s *registry.LordnSeries, c *fsmpb.LordnStep) {
 	codes := map[registry.ROID]uint32{}
 	for _, result := range c.GetResults() {
@@ -163,7 +166,7 @@ func (k *Checker) lordnDecide(c *fsmpb.LordnDecide) {
 	k.Require(c.GetFile() == "" || c.GetDismiss() || len(c.GetNames()) == 0, "name", "", "a file is sent again as a whole, so give no names")
 }
 
-// lordnDecide has rejected lines sent again, or gives them up.
+// lordnDecide queues rejected lines to be sent again, or dismisses them.
 func (r *Context) lordnDecide(c *fsmpb.LordnDecide) (*fsmpb.Result, error) {
 	if c.GetFile() != "" {
 		return r.withdrawLordnFile(c)
@@ -201,7 +204,8 @@ func (r *Context) lordnDecide(c *fsmpb.LordnDecide) (*fsmpb.Result, error) {
 	return result, nil
 }
 
-// withdrawLordnFile ends an open file without its log. The lines that are not given up go into a new file.
+// withdrawLordnFile closes an open file without waiting for its log. The lines that are not
+// dismissed go into a new file.
 func (r *Context) withdrawLordnFile(c *fsmpb.LordnDecide) (*fsmpb.Result, error) {
 	s := r.tx.LordnSeries(registry.DomainName(c.GetTld()), registry.LordnKind(c.GetFile()))
 	if s.InFile == 0 {
@@ -223,7 +227,8 @@ func (r *Context) withdrawLordnFile(c *fsmpb.LordnDecide) (*fsmpb.Result, error)
 	if at := slices.IndexFunc(c.GetNames(), func(name string) bool { return !isFound[name] }); at >= 0 {
 		return nil, Refuse(registry.CodeObjectDoesNotExist, "name", c.GetNames()[at], "the open file has no line of this name")
 	}
-	// The next file needs another creation time, so that nothing that is said of this one counts for it.
+	// The next file needs another creation time, so that no report about this file is taken to be
+	// about the next.
 	s.LogPath, s.NextAt, s.DeliveryFailures = "", s.FileAt.Add(policy.LordnPollInterval), registry.DeliveryFailures{}
 	r.tx.PutLordnSeries(s)
 	return OK(), nil

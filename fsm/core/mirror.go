@@ -10,18 +10,20 @@ import (
 	"cadastre/store"
 )
 
-// mirror is an importer for a following TLD. Unlike other imports it replaces and deletes objects,
-// passes the locks that the source has set, and takes dates as they are, even if they have passed.
+// mirror is an importer for a following TLD, which is a copy of a TLD that another registry, the
+// source, still runs. Unlike other imports it replaces and deletes objects, ignores the locks that
+// the source has set, and takes dates as they are, even if they have passed.
 type mirror struct {
 	*importer
 	tld *registry.TLD
 	// asOf is the time that the source describes.
 	asOf time.Time
-	// isDryRun is set if what the import would have written before is not there.
+	// isDryRun is set in a dry run, in which the import's earlier objects have not been written.
 	isDryRun bool
 	// isZoneFile is set if the source is a zone file alone.
 	isZoneFile bool
-	// trial is where a check rehearses names. It is made when the first one needs it.
+	// trial is the transaction in which a check runs names forward in time (see rehearse). It is
+	// created on first use.
 	trial *store.Tx
 }
 
@@ -45,7 +47,7 @@ func (m *importer) beginMirror(source *fsmpb.FollowedSource) error {
 	return nil
 }
 
-// assumesLinks reports whether the hosts and contacts that a domain names are taken for granted.
+// assumesLinks reports whether the hosts and contacts that a domain names are assumed to exist.
 func (m *importer) assumesLinks() bool {
 	return m.writer == nil && !m.isReadBack && (m.mirror == nil || m.mirror.isDryRun)
 }
@@ -75,7 +77,8 @@ func (m *mirror) mirrored(o *fsmpb.ImportedObject) (store.Mirrored, bool) {
 	return m.tx.Mirrored(m.tld.Name, registry.ObjectKind(o.GetKind()), o.GetKey())
 }
 
-// recordMirrored records what stands for the object here. That counts as a correction if nothing else does.
+// recordMirrored records which local object stands for the source's object o. If that record
+// changes, the outcome ImportPresent becomes ImportCorrected.
 func (m *mirror) recordMirrored(o *fsmpb.ImportedObject, as store.Mirrored, outcome ImportOutcome) ImportOutcome {
 	if known, found := m.mirrored(o); found && known == as {
 		return outcome
@@ -96,8 +99,8 @@ func (m *mirror) forget(o *fsmpb.ImportedObject) ImportOutcome {
 	return ImportRemoved
 }
 
-// isSuccessor reports whether the source has deleted the object that is here, and has created
-// another of the same name, which would get the ROID.
+// isSuccessor reports whether the source has deleted the object have and has created o under the
+// same name. roid is the ROID that o would get here.
 func isSuccessor(o *fsmpb.ImportedObject, roid registry.ROID, have *registry.Provenance) bool {
 	if o.GetRoid() != "" {
 		return have.ROID != roid && string(have.ROID) != o.GetRoid()
@@ -105,8 +108,8 @@ func isSuccessor(o *fsmpb.ImportedObject, roid registry.ROID, have *registry.Pro
 	return have.ROID != roid && importedTime(o.GetCreatedAtMs()).After(have.CreatedAt)
 }
 
-// mirrored is like corrected, but once anything differs it takes all that the source tells, including
-// details that no comparison looks at.
+// mirrored is like corrected, but as soon as any fact differs, it copies all facts that the source
+// provides, including details that no comparison looks at.
 func mirrored[T any](facts []fact[T], have, told *T, untold ImportFacts) (next *T, changed ImportFacts) {
 	next, changed = corrected(facts, have, told, untold)
 	for _, f := range facts {
@@ -117,7 +120,8 @@ func mirrored[T any](facts []fact[T], have, told *T, untold ImportFacts) (next *
 	return next, changed
 }
 
-// takeReserved reserves or releases a name. A label that staff have reserved is left to them.
+// takeReserved reserves or releases a name as the source says. It leaves alone a label that staff
+// have reserved here.
 func (m *mirror) takeReserved(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	label := registry.DomainName(o.GetKey()).FirstLabel()
 	class := registry.ReservedClass(o.GetReservedClass())
@@ -151,7 +155,8 @@ func (m *mirror) takeReserved(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	return m.recordMirrored(o, store.Mirrored{IsPattern: o.GetIsPattern()}, outcome), nil
 }
 
-// isOnlyName reports whether the object has no data, which only a mirror can take.
+// isOnlyName reports whether the object consists of a name without data: it is removed, unchanged
+// or a reserved name. Only a mirror accepts such objects.
 func isOnlyName(o *fsmpb.ImportedObject) bool {
 	return o.GetIsRemoved() || o.GetIsUnchanged() || o.GetKind() == uint32(registry.KindReservedName)
 }

@@ -54,8 +54,8 @@ func (m *mirror) takeContact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	return m.recordMirrored(o, as, ImportCreated), nil
 }
 
-// identifyContact returns the ROID that the contact has or gets here. If the source has given the id
-// to a new contact, it also returns the former one, unless that must stay.
+// identifyContact returns the ROID that the contact has or gets here. If the source has given the
+// id to a new contact, replaced is the former contact, unless that contact must be kept.
 func (m *mirror) identifyContact(o *fsmpb.ImportedObject) (_ registry.ROID, replaced *registry.Contact, _ error) {
 	known, isKnown := m.mirrored(o)
 	if isKnown && string(known.ROID) == o.GetRoid() {
@@ -83,15 +83,17 @@ func (m *mirror) identifyContact(o *fsmpb.ImportedObject) (_ registry.ROID, repl
 	return roid, replaced, nil
 }
 
-// mayUnlink reports whether one command can take a contact from all its users, and all are this TLD's.
+// mayUnlink reports whether one command can remove a contact from all domains that use it, and
+// whether all of them are in this TLD.
 func (m *mirror) mayUnlink(c *registry.Contact) bool {
 	users := m.tx.ContactUsers(c.ID, maxRenameUsers+1)
 	return len(users) <= maxRenameUsers && !m.tx.ContactIsOfOrg(c.ID) &&
 		!slices.ContainsFunc(users, func(user registry.DomainName) bool { return user.Parent() != m.tld.Name })
 }
 
-// removeReplaced deletes a contact whose id goes to a new one. Names link to the id, so they lose it
-// first. Those that have the new contact in the source get it with their own rows.
+// removeReplaced deletes a contact whose id the source has given to a new contact. Domains link to
+// contacts by id, so their links are removed first. Domains that use the new contact in the source
+// get it when their own rows are imported.
 func (m *mirror) removeReplaced(c *registry.Contact) {
 	r := m.writer
 	for _, user := range m.tx.ContactUsers(c.ID, maxRenameUsers) {
@@ -131,7 +133,8 @@ func (m *mirror) isOnlyOurs(c *registry.Contact) bool {
 	return m.cameByMirror(c.ROID) && len(m.tx.Followers(registry.KindContact, string(c.ID), c.ROID)) == 1 && !mayHaveLiveUser(m.tx, contactLink(c))
 }
 
-// cameByMirror reports whether an import brought the object since a TLD began to follow.
+// cameByMirror reports whether an import created the object after one of the following TLDs began
+// to follow.
 func (m *mirror) cameByMirror(roid registry.ROID) bool {
 	first := m.firstVersion(roid)
 	for _, tld := range m.tx.TLDs() {

@@ -88,7 +88,7 @@ func (m *mirror) updateDomain(o *fsmpb.ImportedObject, have, told *registry.Doma
 		next.Verification = nil
 	}
 	if changed&(FactState|FactSponsor) != 0 {
-		next.Pending = nil // putImportedDomain makes a request for what waits now
+		next.Pending = nil // putImportedDomain makes a new request for whatever is pending now
 	}
 	if err := m.writer.putImportedDomain(m.tld, have, next); err != nil {
 		return 0, err
@@ -99,7 +99,8 @@ func (m *mirror) updateDomain(o *fsmpb.ImportedObject, have, told *registry.Doma
 	return ImportCorrected, nil
 }
 
-// reportOverdue says what going live would do to a name that the source has kept past its dates.
+// reportOverdue reports what would happen, if the TLD went live, to a name that the source has kept
+// past its due dates.
 func (m *mirror) reportOverdue(d *registry.Domain) {
 	if at := d.FirstDueAt(); at.IsZero() || !at.Before(m.asOf) {
 		return
@@ -112,8 +113,8 @@ func (m *mirror) reportOverdue(d *registry.Domain) {
 	}
 }
 
-// keepEstimates leaves a period the end that was worked out when it was first seen. A later estimate
-// would move with each import.
+// keepEstimates keeps the end of a period as it was estimated when the period was first imported. A
+// new estimate would move with each import.
 func keepEstimates(o *fsmpb.ImportedObject, have, told *registry.Domain) {
 	for _, p := range o.GetPeriods() {
 		kind, phase := importedPeriod(p)
@@ -128,7 +129,8 @@ func keepEstimates(o *fsmpb.ImportedObject, have, told *registry.Domain) {
 	}
 }
 
-// removeDomain leaves the hosts below the name to their own deletions. Until then they wait for it.
+// removeDomain deletes a domain but not the hosts below it, which the source deletes separately.
+// Until then the hosts wait for a domain of that name.
 func (m *mirror) removeDomain(d *registry.Domain) {
 	r := m.writer
 	if r == nil {
@@ -142,8 +144,9 @@ func (m *mirror) removeDomain(d *registry.Domain) {
 	}
 }
 
-// contactOf returns the id here of a contact of the source, "" if it is not here. An id in another
-// case may be a stranger's, so it only keeps a link that the domain has already.
+// contactOf returns the local id of a contact of the source, or "" if the contact is not here. An
+// id that differs in letter case may belong to an unrelated contact, so it matches only if the
+// domain already links to that contact.
 func (m *mirror) contactOf(domain registry.DomainName, id string) registry.ContactID {
 	known, found := m.tx.Mirrored(m.tld.Name, registry.KindContact, id)
 	contact, isHere := m.tx.Contact(cmp.Or(known.OtherID, registry.ContactID(id)))
