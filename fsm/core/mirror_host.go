@@ -8,14 +8,15 @@ import (
 	"cadastre/store"
 )
 
-// The source decides about all hosts below the following TLD. Of the others it decides only about
-// those that it brought, and that no live TLD uses.
+// The source registry controls all hosts below the following TLD. Of the other hosts, it controls
+// only those that its imports created and that no live TLD uses.
 
 func (m *mirror) isInside(h *registry.Host) bool { return h.Superordinate.Parent() == m.tld.Name }
 
 func (m *mirror) takeHost(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	have, found := m.tx.Host(registry.DomainName(o.GetKey()))
-	if found && ImportFacts(o.GetUntold()) == AllFacts { // a domain only names it
+	// the source has only the name, from a domain that uses the host
+	if found && ImportFacts(o.GetUntold()) == AllFacts {
 		return ImportPresent, nil
 	}
 	told, _, err := m.sourceHost(o, m.identifyHost)
@@ -30,7 +31,7 @@ func (m *mirror) takeHost(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		if found {
 			return ImportPresent, nil
 		}
-		told.Addresses, told.TTLs, told.Statuses = nil, nil, nil // they are for its own TLD to say
+		told.Addresses, told.TTLs, told.Statuses = nil, nil, nil // only imports of the host's own TLD set these
 	}
 	if !found {
 		return m.addHost(o, told), nil
@@ -60,7 +61,8 @@ func (m *mirror) takeHost(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	return m.recordMirrored(o, store.Mirrored{ROID: have.ROID}, outcome), nil
 }
 
-// identifyHost lets a host keep its ROID under another name, unless it has to stay under the former.
+// identifyHost returns the ROID for a host of the source. A host that the source has renamed keeps
+// its ROID, unless the host here has to stay under its former name.
 func (m *mirror) identifyHost(o *fsmpb.ImportedObject, suffix string) (registry.ROID, *store.Version, error) {
 	roid := registry.ROID(o.GetRoid())
 	if IsImportableROID(o.GetRoid()) {
@@ -86,7 +88,8 @@ func (m *mirror) hostByROID(roid registry.ROID) (host *registry.Host) {
 	return host
 }
 
-// mayRename reports whether one command can move all users of a host, and all are this TLD's.
+// mayRename reports whether one command can move all domains that use a host to its new name, and
+// whether all of them are in this TLD.
 func (m *mirror) mayRename(h *registry.Host) bool {
 	users := m.tx.HostUsers(h.Name, maxRenameUsers+1)
 	return slices.Equal(m.tx.Followers(registry.KindHost, string(h.Name), h.ROID), []registry.DomainName{m.tld.Name}) && m.isOwnHost(h) &&
@@ -98,8 +101,8 @@ func (m *mirror) isOwnHost(h *registry.Host) bool {
 	return m.isInside(h) || len(h.Addresses) == 0 && m.cameByMirror(h.ROID)
 }
 
-// addHost writes a host under a name that is free. If it had another name, its users move with it:
-// a differential deposit need not list them.
+// addHost writes a host under a name that is free. If the host had another name, the domains that
+// use it are updated too, because a differential deposit need not list them.
 func (m *mirror) addHost(o *fsmpb.ImportedObject, host *registry.Host) ImportOutcome {
 	former := m.hostByROID(host.ROID)
 	outcome := ImportCreated
@@ -156,8 +159,8 @@ func (m *mirror) staysInUse(h *registry.Host) bool {
 	return len(m.tx.HostUsers(h.Name, 1)) > 0
 }
 
-// keepUsedHost keeps a host that domains name although the source has no such object. It loses its
-// addresses, unless the source has no hosts at all and its domain is still there.
+// keepUsedHost keeps a host that domains use although the source has no such object. The host loses
+// its addresses, unless the source has no hosts at all and the domain above the host still exists.
 func (m *mirror) keepUsedHost(o *fsmpb.ImportedObject, have *registry.Host) ImportOutcome {
 	if len(have.Addresses) == 0 || ImportFacts(o.GetUntold())&FactAddresses != 0 && m.tx.HasDomain(have.Superordinate) {
 		return ImportPresent
@@ -167,7 +170,7 @@ func (m *mirror) keepUsedHost(o *fsmpb.ImportedObject, have *registry.Host) Impo
 	next.TTLs = nil
 	m.putHost(have, &next)
 	const text = "the source no longer has it; it stays without addresses for as long as names use it"
-	if m.isDryRun && m.dryRun == nil { // the import may take it from all its users first
+	if m.isDryRun && m.dryRun == nil { // the real import may first remove it from all its users
 		m.remark(text)
 	} else {
 		m.lose(LossAddresses, text)

@@ -10,14 +10,16 @@ import (
 	"cadastre/store"
 )
 
-// The check before an import into a following TLD finds where the policy here would have decided
-// otherwise than the old registry did. This is no part of Apply.
+// The check before an import into a following TLD finds the names for which the policy here would
+// have decided differently from the old registry. This is not part of Apply.
 
-// maxRehearsedSteps bounds what time does to one name: a century of renewals.
+// maxRehearsedSteps limits the steps that rehearse simulates for one name. It allows for a century
+// of renewals.
 const maxRehearsedSteps = 100
 
-// comparePolicy reports a name whose expiry or phase does not follow from its previous state. have
-// is nil for a new name, and told for one that is gone.
+// comparePolicy reports a name whose expiry or phase in the source does not follow from its
+// previous state under the policy here. have is the previous state, and is nil for a new name. told
+// is the state in the source, and is nil for a name that is gone.
 func (m *mirror) comparePolicy(o *fsmpb.ImportedObject, have, told *registry.Domain) {
 	if m.isReadBack || m.isZoneFile || m.isZoneOnly(o) { // a zone file has no dates
 		return
@@ -38,7 +40,8 @@ func (m *mirror) comparePolicy(o *fsmpb.ImportedObject, have, told *registry.Dom
 	}
 }
 
-// waitsForSomebody reports whether more than time and the policy decide what becomes of the name.
+// waitsForSomebody reports whether the name's future depends on somebody's action, and not only on
+// time and the policy.
 func waitsForSomebody(d *registry.Domain) bool {
 	return d != nil && (d.Transfer.IsPending() || IsUngranted(d) || d.Pending != nil || d.Verification != nil || !d.PausedAt.IsZero())
 }
@@ -88,8 +91,9 @@ func describeFate(d *registry.Domain) string {
 	}
 }
 
-// isRegistrarsAct reports whether a command explains why the name is not as rehearsed. Sources do not
-// say who deleted a name, so the deletion of an expired one is never put down to its registrar.
+// isRegistrarsAct reports whether a registrar's command can explain why the name in the source
+// (told) differs from the rehearsed name (ours). Sources do not say who deleted a name, so the
+// deletion of an expired name is never attributed to its registrar.
 func (m *mirror) isRegistrarsAct(have, ours, told *registry.Domain) bool {
 	p := &m.tld.Policy
 	since := m.tld.Following.AsOf
@@ -152,7 +156,7 @@ func (m *mirror) comparePeriods(o *fsmpb.ImportedObject, have, told *registry.Do
 	}
 }
 
-// endOf returns when a period would end here that begins at the given time.
+// endOf returns when the period p would end under the policy here if it began at start.
 func (m *mirror) endOf(p *fsmpb.ImportedPeriod, start time.Time) time.Time {
 	switch grace, phase := importedPeriod(p); phase {
 	case registry.PhaseNone:

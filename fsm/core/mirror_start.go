@@ -10,8 +10,9 @@ import (
 	"cadastre/store"
 )
 
-// A following TLD is a copy of one that another registry still runs. This file begins and ends that
-// state. mirror.go makes the copy, and gate_mirror.go keeps everybody else from changing it.
+// A following TLD is a copy of a TLD that another registry still runs. This file has the commands
+// that begin and end the following. mirror.go makes the copy, and gate_mirror.go keeps everybody
+// else from changing it.
 
 // forgetMirroredStep bounds the rows that one tick deletes after a TLD has stopped following.
 const forgetMirroredStep = 2000
@@ -64,7 +65,8 @@ func errOtherRun(tld *registry.TLD) error {
 	return Refuse(registry.CodeStatusProhibits, "tld", string(tld.Name), "another import has begun or ended meanwhile; see: cadastre import status")
 }
 
-// importRun begins or ends an import. One that begins takes the place of any that has not ended.
+// importRun begins or ends one run of an import. A run that begins replaces any run that has not
+// ended.
 func (r *Context) importRun(c *fsmpb.ImportRun) (*fsmpb.Result, error) {
 	tld, err := MirrorTLD(&r.tx.ReadTx, c.GetTld())
 	if err != nil {
@@ -93,7 +95,8 @@ func (r *Context) importRun(c *fsmpb.ImportRun) (*fsmpb.Result, error) {
 	return OK(), nil
 }
 
-// importFinish does no work for each name: ticks deal with those that are overdue.
+// importFinish makes a following TLD live. It does no work for single names: ticks deal with the
+// names that are overdue.
 func (r *Context) importFinish(c *fsmpb.ImportFinish) (*fsmpb.Result, error) {
 	tld, err := MirrorTLD(&r.tx.ReadTx, c.GetTld())
 	switch {
@@ -131,8 +134,8 @@ func (r *Context) forgetMirrored() {
 }
 
 // takeOverOverdue treats a name that fell due while its TLD followed as if it were imported now, so
-// that going live purges nothing. It reports whether the name is such a one; it is then due anew.
-// The imports have announced this with reportOverdue.
+// that going live purges nothing. It reports whether the name was such a name, which then has a new
+// due time. The imports have announced this with reportOverdue.
 func (r *Context) takeOverOverdue(tld *registry.TLD, d *registry.Domain, due store.Due) bool {
 	if !due.At.Before(tld.FollowedUntil) || !d.PeriodsAsOf.Before(tld.FollowedUntil) {
 		return false

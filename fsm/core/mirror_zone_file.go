@@ -7,20 +7,22 @@ import (
 	"cadastre/registry"
 )
 
-// A zone file knows delegations, and not which names are registered. So it deletes only the domains and
-// hosts that no other source has had.
+// A zone file shows delegations, but not which names are registered. So an import of a zone file
+// deletes only the domains and hosts that no other kind of source has had.
 
 func (m *mirror) isZoneOnly(o *fsmpb.ImportedObject) bool {
 	return m.tx.IsZoneOnly(m.tld.Name, registry.ObjectKind(o.GetKind()), o.GetKey())
 }
 
-// isOfFullerSource reports whether the source is a zone file, and tables or a deposit have had the object.
+// isOfFullerSource reports whether the current source is a zone file, and the object has also been
+// in tables or a deposit.
 func (m *mirror) isOfFullerSource(o *fsmpb.ImportedObject) bool {
 	return m.isZoneFile && !m.isZoneOnly(o)
 }
 
-// recordSource keeps track of the objects that only zone files have had. A change of that counts as a
-// correction if nothing else does, because an import writes only what a check calls changed.
+// recordSource keeps track of which objects only zone files have had. If that flag changes, the
+// outcome ImportPresent becomes ImportCorrected, because an import writes only the objects that its
+// check reports as changed.
 func (m *mirror) recordSource(o *fsmpb.ImportedObject, outcome ImportOutcome) ImportOutcome {
 	kind := registry.ObjectKind(o.GetKind())
 	if kind != registry.KindDomain && kind != registry.KindHost || isOnlyName(o) && outcome != ImportRemoved {
@@ -57,8 +59,9 @@ func (m *mirror) undelegate(have *registry.Domain) (ImportOutcome, error) {
 	return ImportCorrected, m.writer.putImportedDomain(m.tld, have, &next)
 }
 
-// isEquallyUndelegated reports whether a name is delegated neither here nor in a zone file, and has the
-// glue of that file. The file cannot show its name servers, or why it is out of the zone.
+// isEquallyUndelegated reports whether a name is delegated neither here nor in a zone file, and
+// already has the glue from that file. The file cannot show such a name's name servers, or why the
+// name is out of the zone.
 func isEquallyUndelegated(have, inFile *registry.Domain) bool {
 	for _, glue := range inFile.HostAttributes {
 		isSame := func(a registry.HostAttribute) bool {

@@ -5,8 +5,9 @@ import (
 	"cadastre/store"
 )
 
-// Whoever has the name above a name server decides where that server leads. So whatever waits with
-// the name of a server also keeps the registration above it, and compares that when it takes effect.
+// Whoever holds the domain above a name server decides where that server points. So a waiting
+// command that names a server also records the registration above it, and compares that
+// registration when the command takes effect.
 
 // NameAbove returns the registrable name that a name server is in or below. It reports false for a
 // server outside the TLDs of this registry.

@@ -7,11 +7,12 @@ import (
 	"cadastre/registry"
 )
 
-// nodeJoin makes the node a member if its token is good. The same node may ask again with
-// the same token, so that a lost answer can be asked for again.
+// nodeJoin makes the node a member if its token is valid. The same node may repeat the request with
+// the same token, in case the answer was lost.
 func (r *Context) nodeJoin(c *fsmpb.NodeJoin) (*fsmpb.Result, error) {
 	node := nodeFromProto(c.GetNode())
-	supported := max(1, c.GetNode().GetMaxFeatureLevel()) // the text with it is part of kept results
+	// the refusal below has this number, and is part of stored results
+	supported := max(1, c.GetNode().GetMaxFeatureLevel())
 	if level := r.tx.FeatureLevel(); level > supported {
 		return nil, Refuse(registry.CodeFeatureLevel, "node", node.ID,
 			"the cluster is at feature level %d, the node's program supports %d: install a newer one", level, supported)
@@ -64,15 +65,15 @@ func (r *Context) nodeUpdate(c *fsmpb.NodeUpdate) (*fsmpb.Result, error) {
 	node.GRPCAddress = c.GetGrpcAddress()
 	node.DNSAddresses = nil
 	for _, text := range c.GetDnsAddresses() {
-		address, _ := netip.ParseAddr(text) // the Checker has tried it
+		address, _ := netip.ParseAddr(text) // the Checker has validated it
 		node.DNSAddresses = append(node.DNSAddresses, address)
 	}
 	r.tx.PutNode(node)
 	return OK(), nil
 }
 
-// nodeDeed changes nothing: like every command of an operator it leaves who, when and why in the
-// audit log.
+// nodeDeed changes nothing. The command exists because, like every command of an operator, it
+// records who acted, when and why in the audit log.
 func (r *Context) nodeDeed(c *fsmpb.NodeDeed) (*fsmpb.Result, error) {
 	if _, found := r.tx.Node(c.GetId()); !found {
 		return nil, Refuse(registry.CodeObjectDoesNotExist, "node", c.GetId(), "there is no such node; see: cadastre cluster members")
@@ -80,8 +81,9 @@ func (r *Context) nodeDeed(c *fsmpb.NodeDeed) (*fsmpb.Result, error) {
 	return OK(), nil
 }
 
-// nodeRemove ends a node's membership; from here on its certificate admits it no more. A revocation
-// makes that last when the name returns. It can also follow later, as for a node that a restore dropped.
+// nodeRemove ends a node's membership, so that its certificate is no longer accepted. If the
+// command also revokes, the certificate stays invalid even when a node of the same name joins
+// again. The revocation can also be sent later, for example for a node that a restore has dropped.
 func (r *Context) nodeRemove(c *fsmpb.NodeRemove) (*fsmpb.Result, error) {
 	revokes := c.GetRevoke() && r.Has(registry.LevelNodeRevocation)
 	if revokes && r.tx.NodeLeftUnrevoked(c.GetNodeId()) {
@@ -114,7 +116,8 @@ func (r *Context) nodeRemove(c *fsmpb.NodeRemove) (*fsmpb.Result, error) {
 	return OK(), nil
 }
 
-// nodeRole records whether the member is to vote. Who votes is for Raft's configuration.
+// nodeRole records whether the member is meant to vote. Raft's configuration decides who actually
+// votes.
 func (r *Context) nodeRole(c *fsmpb.NodeRole) (*fsmpb.Result, error) {
 	node, found := r.tx.Node(c.GetNodeId())
 	if !found {

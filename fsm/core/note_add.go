@@ -5,7 +5,7 @@ import (
 	"cadastre/registry"
 )
 
-// maxNoteBytes is a page.
+// maxNoteBytes limits a note to about a page of text.
 const maxNoteBytes = 4096
 
 // noteAdd keeps what staff wrote about a name or an id.

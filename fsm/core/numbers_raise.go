@@ -18,8 +18,9 @@ func (k *Checker) numbersRaise(c *fsmpb.NumbersRaise) {
 	}
 }
 
-// numbersRaise skips the numbers that a lost part of the log may have given out, and begins the
-// holds. Each of those has a row in the table of query/holds.
+// numbersRaise runs after a restore. It skips the numbers that the lost part of the log may have
+// given out, and begins the holds that follow a restore. Each hold has a row in the table of
+// query/holds.
 func (r *Context) numbersRaise(c *fsmpb.NumbersRaise) (*fsmpb.Result, error) {
 	if !r.tx.RaiseNumbers(c.GetFloor(), r.now) {
 		return nil, Refuse(registry.CodeConflict, "floor", fmt.Sprint(c.GetFloor()), "the ledger is being written in the same entry; send the command alone")
@@ -27,8 +28,8 @@ func (r *Context) numbersRaise(c *fsmpb.NumbersRaise) (*fsmpb.Result, error) {
 	if c.GetPeriods() != nil && r.Has(registry.LevelRestoreHolds) {
 		r.holdPeriods(c.GetPeriods())
 	}
-	r.tx.RecordRestore(c.GetFloor()) // which ends the cursors of the feed
-	r.suspendAPITokens(true)         // the lost part may have revoked some
+	r.tx.RecordRestore(c.GetFloor()) // this invalidates the cursors of the event feed
+	r.suspendAPITokens(true)         // the lost part of the log may have revoked some
 	r.endInvitations()
 	r.stopRestoredPlans()
 	r.onRestored()

@@ -12,9 +12,9 @@ import (
 	"cadastre/store"
 )
 
-// What exists in another registry is taken over as it is: a rule for new objects gives a remark and
-// refuses nothing. What anything but an import has changed here is never replaced. Nothing is
-// charged and nobody gets a message.
+// An import takes over the objects of another registry as they are. If an object breaks a rule for
+// new objects, it gets a remark and is not refused. An object that anything but an import has
+// changed here is never replaced. Nothing is charged and nobody gets a message.
 
 // ImportOutcome is the outcome of importing one object. The numbers are stored.
 type ImportOutcome uint8
@@ -33,27 +33,30 @@ const (
 	ImportOtherID ImportOutcome = 0x80
 )
 
-// objectImportVerb is the number of the command in the language of the log.
+// objectImportVerb is the protobuf field number of the object_import command.
 const objectImportVerb = 310
 
 func isImported(v *store.Version) bool { return v.VerbNumber == objectImportVerb }
 
-// wrote reports whether an import wrote the version, so that another may replace it.
+// wrote reports whether an import wrote the version, so that another import may replace it.
 func (m *importer) wrote(v *store.Version) bool {
 	return isImported(v) || m.has(registry.LevelOneImport) && (isByAnyImport(v) || CauseVerb(&v.Cause) == "host_import")
 }
 
-// importer looks at one object after another. It decides first and writes last, so that a refused
-// one leaves nothing behind.
+// importer imports or checks the objects of one command, one after another. For each object it
+// decides first and writes last, so that a refused object leaves nothing behind.
+//
+// In the import code, have is the object as it is stored here, and told is the object as the source
+// has it.
 type importer struct {
 	// rules are needed only to import into a following TLD.
 	rules *Rules
 	tx    *store.ReadTx
 	now   time.Time
-	// writer is nil in a check, which takes for granted that what an object names will have been
-	// imported before it.
+	// writer is nil in a check, which writes nothing. A check assumes that the objects that an
+	// object refers to will have been imported before it.
 	writer *Context
-	// isReadBack is set in the check at the end of an import, which takes nothing for granted.
+	// isReadBack is set in the check at the end of an import, which makes no such assumption.
 	isReadBack bool
 	result     *fsmpb.Result
 	// mirror is set for a following TLD.
@@ -73,8 +76,8 @@ func (rules *Rules) CheckImport(tx *store.ReadTx, c *fsmpb.ObjectImport) *fsmpb.
 	return (&importer{rules: rules, tx: tx, now: tx.Now()}).check(c)
 }
 
-// ReadBackImport compares the objects of a command with those that are stored. One that it would create,
-// correct or remove is not as the source has it.
+// ReadBackImport compares the objects of a command with the stored objects. If the result says that
+// an object would be created, corrected or removed, the stored state differs from the source.
 func (rules *Rules) ReadBackImport(tx *store.ReadTx, c *fsmpb.ObjectImport) *fsmpb.Result {
 	return (&importer{rules: rules, tx: tx, now: tx.Now(), isReadBack: true}).check(c)
 }
@@ -148,7 +151,8 @@ func (m *importer) remark(format string, args ...any) *fsmpb.FieldError {
 	return remark
 }
 
-// lose records a way in which the current object is not here as it was there.
+// lose records a loss: a way in which the current object differs here from what it was in the
+// source.
 func (m *importer) lose(loss ImportLoss, format string, args ...any) *fsmpb.FieldError {
 	finding := m.remark(format, args...)
 	finding.Field = string(loss)
@@ -158,7 +162,8 @@ func (m *importer) lose(loss ImportLoss, format string, args ...any) *fsmpb.Fiel
 
 func (m *importer) has(level uint32) bool { return m.tx.FeatureLevel() >= level }
 
-// tolerate notes a rule that a new object would have to keep.
+// tolerate adds a remark if the current object breaks a rule that a new object would have to keep.
+// broken may be nil.
 func (m *importer) tolerate(broken error) {
 	if broken != nil {
 		m.remark("taken over although %s", errorRule(broken))
@@ -205,7 +210,8 @@ func (m *importer) provenance(o *fsmpb.ImportedObject, roid registry.ROID) regis
 	}
 }
 
-// statuses returns those that somebody can take away again here.
+// statuses returns the statuses of an imported object that are kept, which are those that somebody
+// can remove again here. It reports the others as a loss.
 func (m *importer) statuses(o *fsmpb.ImportedObject) registry.Statuses {
 	var kept registry.Statuses
 	kind := registry.ObjectKind(o.GetKind())
@@ -215,7 +221,8 @@ func (m *importer) statuses(o *fsmpb.ImportedObject) registry.Statuses {
 	}
 	for _, s := range o.GetStatuses() {
 		switch status := registry.Status(s); {
-		case status == registry.StatusPendingTransfer && (kind == registry.KindHost || isRequested): // that of a host is its domain's
+		case status == registry.StatusPendingTransfer && (kind == registry.KindHost || isRequested):
+			// a host has this status only through its domain
 		case status == registry.StatusPendingUpdate && kind == registry.KindDomain && !isRequested && !isCreateOrDeletePending(o):
 			kept = kept.With(status)
 			m.remark("no file says what its pending update would change: it waits for staff and ends as refused, and its registrar sends it again")
@@ -235,8 +242,8 @@ func isCreateOrDeletePending(o *fsmpb.ImportedObject) bool {
 	return slices.Contains(o.GetStatuses(), string(registry.StatusPendingCreate)) || slices.ContainsFunc(o.GetPeriods(), isPhase)
 }
 
-// isTransferLocked reports whether the registry forbids transfers of the object. One that is
-// pending all the same would end by itself.
+// isTransferLocked reports whether the registry forbids transfers of the object. If a transfer were
+// imported as pending all the same, it would complete by itself.
 func isTransferLocked(o *fsmpb.ImportedObject) bool {
 	return o.GetHasRegistryLock() || slices.Contains(o.GetStatuses(), string(registry.StatusServerTransferProhibited))
 }
@@ -250,7 +257,7 @@ func (m *importer) transfer(o *fsmpb.ImportedObject) *registry.Transfer {
 		Status: registry.TransferStatus(t.GetStatus()), Requester: registry.RegistrarID(t.GetRequester()), RequestedAt: importedTime(t.GetRequestedAtMs()),
 		Losing: registry.RegistrarID(t.GetLosing()), ActAt: importedTime(t.GetActAtMs()), ExpiresAt: importedTime(t.GetExpiresAtMs()),
 	}
-	// A deposit names who acted, and who cancels is the requester.
+	// A deposit names the registrar that acted, and for a cancelled transfer that is the requester.
 	if transfer.IsPending() || transfer.Losing == "" || transfer.Losing == transfer.Requester {
 		transfer.Losing = registry.RegistrarID(o.GetSponsor())
 	}
@@ -271,7 +278,8 @@ func (m *importer) isTransferToSponsor(o *fsmpb.ImportedObject) bool {
 	return o.GetTransfer().GetRequester() == o.GetSponsor() && (m.tx == nil || m.tx.FeatureLevel() >= registry.LevelGate)
 }
 
-// ttls returns those that the TLD admits: rollovers and signatures count on its bounds.
+// ttls returns the imported TTLs if the TLD allows them, and otherwise reports a loss. Key
+// rollovers and signatures rely on the TLD's bounds.
 func (m *importer) ttls(tld *registry.TLD, kind registry.ObjectKind, input []*fsmpb.TTL) registry.TTLs {
 	ttls, err := changeTTLs(tld, kind, nil, input)
 	if err != nil {
@@ -280,8 +288,8 @@ func (m *importer) ttls(tld *registry.TLD, kind registry.ObjectKind, input []*fs
 	return ttls
 }
 
-// registrar makes one that can do nothing until an operator has given it credentials and enabled
-// it.
+// registrar imports a registrar. A new registrar can do nothing until an operator has given it
+// credentials and enabled it.
 func (m *importer) registrar(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	id := registry.RegistrarID(o.GetKey())
 	c := o.GetRegistrar()

@@ -7,15 +7,15 @@ import (
 	"cadastre/registry"
 )
 
-// mayOpenAccount reports whether imports may give the registrar another account: one of them made it,
-// and staff have not taken it over.
+// mayOpenAccount reports whether an import may give the registrar another account. It may if an
+// import created the registrar and staff have not activated it yet.
 func (m *importer) mayOpenAccount(r *registry.Registrar) bool {
 	return m.has(registry.LevelBilling) && r.AwaitsActivation && len(r.OtherAccounts)+1 < MaxAccounts
 }
 
-// openAccount gives a registrar the account that pays for the imported TLDs, and returns the
-// registrar with it; nil if it gets none. Each deposit names only that account, so a registry with
-// TLDs in several currencies gets its accounts back one by one.
+// openAccount gives a registrar an account in the currency of the imported TLDs, and returns the
+// changed registrar. It returns nil if it opens no account. Each deposit names only the account for
+// its own TLD, so a registry with TLDs in several currencies gets its accounts back one by one.
 func (m *importer) openAccount(have *registry.Registrar, c *fsmpb.RegistrarCreate) *registry.Registrar {
 	isNeeded := slices.ContainsFunc(c.GetTlds(), func(name string) bool {
 		tld, found := m.tx.TLD(registry.DomainName(name))

@@ -7,8 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// A fact is replaced as a whole, but a table may have only some of its columns. So what a source
-// tells is first completed with the values that the object has here.
+// A fact (see ImportFacts) is replaced as a whole, but a table may have only some of the fact's
+// columns. So the source's values are first completed with the values that the object has here.
 
 // ImportColumns is a set of values that are each a part of one of the ImportFacts. The numbers are
 // in the log, from registry.LevelImportColumns on.
@@ -64,7 +64,7 @@ func keepIfOmitted[V any](o *fsmpb.ImportedObject, column ImportColumns, told *V
 }
 
 func completeProvenance(o *fsmpb.ImportedObject, have, told *registry.Provenance) {
-	if have.Creator != have.Sponsor { // otherwise it may only be the default, which follows the sponsor
+	if have.Creator != have.Sponsor { // otherwise the creator may be just the default, which follows the sponsor
 		keepIfOmitted(o, ColumnCreator, &told.Creator, have.Creator)
 	}
 	keepIfOmitted(o, ColumnUpdater, &told.Updater, have.Updater)
@@ -135,11 +135,13 @@ func completedContact(o *fsmpb.ImportedObject, have, told *registry.Contact) *re
 	keepIfOmitted(o, ColumnKind, &c.Kind, have.Kind)
 	keepIfOmitted(o, ColumnIdentity, &c.Identity, have.Identity)
 	keepIfOmitted(o, ColumnCheck, &c.Checks, have.Checks)
-	// An additional address ends with the first one, or it could keep getting the mail.
+	// The additional address is dropped when the first address changes, because it could otherwise
+	// keep getting the mail.
 	if c.AdditionalEmail.Address == "" && c.Email == have.Email {
 		keepIfOmitted(o, ColumnAdditionalEmail, &c.AdditionalEmail, have.AdditionalEmail)
 	}
-	if !c.HasUnconfirmedEmail && have.Email != o.GetStandInEmail() { // the mark of a stand-in comes and goes with it
+	// a placeholder address is marked only for as long as it is in use
+	if !c.HasUnconfirmedEmail && have.Email != o.GetStandInEmail() {
 		keepIfOmitted(o, ColumnUnconfirmedEmail, &c.HasUnconfirmedEmail, have.HasUnconfirmedEmail)
 	}
 	c.Disclose, _ = completedWishes(o, have.Disclose, c.Disclose)
@@ -153,8 +155,9 @@ func completePhone(o *fsmpb.ImportedObject, number, extension ImportColumns, hav
 	}
 }
 
-// completedWishes keeps the list for which the source has no column. A contact has one list (RFC 5733
-// section 2.9), so of two it keeps the withheld fields, and reports that the other is lost.
+// completedWishes merges disclosure preferences, and keeps the stored list if the source has no
+// column for it. A contact has only one list (RFC 5733 section 2.9). So if there would be two, it
+// keeps the list of withheld fields, and isLoss reports that the other list is lost.
 func completedWishes(o *fsmpb.ImportedObject, have, told *registry.Disclose) (_ *registry.Disclose, isLoss bool) {
 	switch {
 	case have == nil, have.Flag && !lacksColumn(o, ColumnDisclosed), !have.Flag && !lacksColumn(o, ColumnNotDisclosed):

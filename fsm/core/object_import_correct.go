@@ -14,21 +14,22 @@ import (
 )
 
 // From registry.LevelImportCorrection on, an object that only imports have touched takes the values
-// of a corrected file. Its ROID stays, and so does what the file says nothing about.
+// of a corrected file. It keeps its ROID, and the values that the file does not mention.
 
 func omittedFacts(o *fsmpb.ImportedObject) ImportFacts {
 	untold := ImportFacts(o.GetUntold())
 	if o.GetCreatedAtMs() == 0 {
 		untold |= FactCreation
 	}
-	if untold&FactState == 0 { // which includes it
+	if untold&FactState == 0 { // FactState includes the hold
 		untold |= FactHold
 	}
 	return untold
 }
 
-// partlyTaken returns the facts that a domain keeps because some of the file's values for them were
-// left out. The remainder must not replace a live delegation that works. A following name takes it.
+// partlyTaken returns the facts that a domain keeps unchanged because some of the file's values for
+// them could not be imported. The remaining values must not replace a live delegation that works. A
+// name in a following TLD takes the remaining values all the same.
 func (m *importer) partlyTaken(o *fsmpb.ImportedObject, have, told *registry.Domain) (kept ImportFacts) {
 	if !m.has(registry.LevelWholeCorrections) || m.mirror != nil && m.has(registry.LevelOneImport) {
 		return 0
@@ -61,8 +62,8 @@ func (m *importer) isImportedObject(roid registry.ROID) bool {
 	return first != nil && m.wrote(first)
 }
 
-// wasImportedAs reports whether an import once made the object as it is told now, so that what
-// differs has happened since.
+// wasImportedAs reports whether an import once wrote the object as the source has it now, so that
+// any difference has arisen since.
 func wasImportedAs[T any](m *importer, roid registry.ROID, isAsTold func(*T) bool, read func(*store.Version) *T) (was bool) {
 	m.tx.History(roid, func(v *store.Version) bool {
 		was = m.wrote(v) && isAsTold(read(v))
@@ -71,7 +72,8 @@ func wasImportedAs[T any](m *importer, roid registry.ROID, isAsTold func(*T) boo
 	return was
 }
 
-// stays is the outcome for an object that is protected against a correction.
+// stays reports as a loss that an object is protected against a correction, and returns its
+// outcome.
 func (m *importer) stays(changed ImportFacts, why string) ImportOutcome {
 	m.lose(LossOtherData, "it is here already with other data (%s), which stays: %s", changed, why)
 	return ImportPresent
@@ -80,8 +82,9 @@ func (m *importer) stays(changed ImportFacts, why string) ImportOutcome {
 // versionComparison returns the facts in which a version of an object differs from the source.
 type versionComparison func(*store.Version) ImportFacts
 
-// untakenFacts returns those of the facts in which the source differs from every version of the object.
-// No change made here explains them. Only checks ask, since theirs are the findings that count.
+// untakenFacts returns those of the facts in which the source differs from every version of the
+// object, so that no change made here explains the difference. Only checks compute this, since
+// their findings are the ones that count.
 func (m *importer) untakenFacts(roid registry.ROID, facts ImportFacts, differing versionComparison) ImportFacts {
 	if m.writer != nil {
 		return 0
@@ -90,7 +93,7 @@ func (m *importer) untakenFacts(roid registry.ROID, facts ImportFacts, differing
 		if !v.Deleted {
 			facts &= differing(v)
 		}
-		if v.IsErased { // nothing shows what it had
+		if v.IsErased { // an erased version no longer shows its values
 			facts &= FactTerm | FactRegistrant
 		}
 		return facts != 0
@@ -98,7 +101,8 @@ func (m *importer) untakenFacts(roid registry.ROID, facts ImportFacts, differing
 	return facts
 }
 
-// endsTransfer reports whether the source has another registrar than the one that a pending transfer leaves.
+// endsTransfer reports whether the domain has a pending transfer here, and the source has a
+// different sponsor for it.
 func (m *importer) endsTransfer(o *fsmpb.ImportedObject, have *registry.Domain) bool {
 	if omittedFacts(o)&FactSponsor != 0 && m.has(registry.LevelSourceLimits) {
 		return false
@@ -106,8 +110,8 @@ func (m *importer) endsTransfer(o *fsmpb.ImportedObject, have *registry.Domain) 
 	return have.Transfer.IsPending() && string(have.Sponsor) != o.GetSponsor()
 }
 
-// changedHere is the outcome for an object that something else than an import has changed. The values
-// of the source that it never had are a loss.
+// changedHere returns the outcome for an object that something other than an import has changed.
+// Values of the source that the object never had are reported as a loss.
 func (m *importer) changedHere(roid registry.ROID, changed ImportFacts, differing versionComparison) ImportOutcome {
 	wasAsTold := false
 	m.tx.History(roid, func(v *store.Version) bool {
@@ -125,7 +129,7 @@ func (m *importer) changedHere(roid registry.ROID, changed ImportFacts, differin
 			"from the files; have its registrar or staff set them")
 	}
 	text := "it has been changed here since it was imported, and differs from the files in: %s"
-	if !wasAsTold && m.writer != nil { // stored results keep their words
+	if !wasAsTold && m.writer != nil { // the text in stored results must not change
 		text += "; the files have values that it never had, and those are not taken either"
 	}
 	m.remark(text, changed).Field = RemarkChangedHere
@@ -144,7 +148,8 @@ func (m *importer) reportKeptROID(o *fsmpb.ImportedObject, have, told registry.R
 	}
 }
 
-// correctDomain finds that a domain is here as told, or makes it so.
+// correctDomain compares an existing domain with the source, and corrects it unless it is
+// protected.
 func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, have, told *registry.Domain) (ImportOutcome, error) {
 	m.reportKeptROID(o, have.ROID, told.ROID)
 	m.keepDeadline(have, told)
@@ -164,7 +169,8 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 		m.reportUnpriced(tld, o, have)
 		m.reportMissingHolder(tld, have)
 		if !have.ExpiryGraceEndsAt.IsZero() && !have.ExpiryGraceEndsAt.Equal(told.ExpiryGraceEndsAt) && told.PausedAt.IsZero() && m.isUntouched(have.ROID) {
-			m.reportExpired(tld, have, have.ExpiryGraceEndsAt) // as the first run did, whose report this one replaces
+			// repeat the first run's finding, since this report replaces that run's
+			m.reportExpired(tld, have, have.ExpiryGraceEndsAt)
 		}
 		if o.GetVariantOrigin() != "" && m.isUntouched(have.ROID) && checkImportMayChange(m.tx, have) == nil && m.linkVariants(o, have) {
 			return m.wasCorrected(FactIDN), nil
@@ -226,7 +232,8 @@ func checkOnePersonMayCorrect(tx *store.ReadTx, tld *registry.TLD, have, next *r
 	unmoved.Sponsor = have.Sponsor // the effect of a transfer would hide the others
 	effects := domainEffects(have, &unmoved) | parkingEffects(tx, have, next)
 	rules := tx.ApprovalRules()
-	if registrant, found := tx.Contact(next.Registrant); found && have.Registrant.Key() != next.Registrant.Key() { // its checks can bring or end a hold
+	// the new registrant's checks can start or end a hold
+	if registrant, found := tx.Contact(next.Registrant); found && have.Registrant.Key() != next.Registrant.Key() {
 		wasHeld := have.Verification.Holds()
 		isHeld := policy.DeadlineOf(tld, next.Verification, registrant.Checks, tx.Now()).Holds()
 		effects |= When(wasHeld && !isHeld, EffectUnlock) | When(isHeld && !wasHeld, effectHold)
@@ -256,7 +263,8 @@ func checkUsersMayChange(tx *store.ReadTx, link registry.ObjectLink) (err error)
 	return err
 }
 
-// correctContact finds that a contact is here as told, or makes it so.
+// correctContact compares an existing contact with the source, and corrects it unless it is
+// protected.
 func (m *importer) correctContact(o *fsmpb.ImportedObject, have, told *registry.Contact) ImportOutcome {
 	m.reportLostWishes(o, have, told)
 	facts := contactFacts(o)
@@ -291,17 +299,19 @@ func (m *importer) correctContact(o *fsmpb.ImportedObject, have, told *registry.
 	return m.wasCorrected(changed)
 }
 
-// isCorrectionOf reports whether a host of the file stands for the one that is here. One without
-// addresses under another ROID may be another registry's note of the same server.
+// isCorrectionOf reports whether the host in the file is a correction of the host that is here. A
+// host without addresses and with another ROID is not, because it may be another registry's
+// external host for the same server.
 func (m *importer) isCorrectionOf(have, told *registry.Host) bool {
 	return m.has(registry.LevelImportCorrection) && (have.ROID == told.ROID || len(have.Addresses) > 0 && len(told.Addresses) > 0) &&
 		have.Superordinate == told.Superordinate && (len(have.Addresses) > 0 || len(told.Addresses) == 0) && m.isUntouched(have.ROID)
 }
 
-// correctHost finds that a host is here as told, or makes it so. It never takes all addresses
-// away: a registry of another TLD knows the same host without any.
+// correctHost compares an existing host with the source, and corrects it unless it is protected. It
+// never removes all addresses, because the registry of another TLD has the same host without any.
 func (m *importer) correctHost(o *fsmpb.ImportedObject, have, told *registry.Host) ImportOutcome {
-	// One that began without addresses is another registry's note of the server, of which sharedHost has told.
+	// A host that was first imported without addresses was another registry's external host for the
+	// server. sharedHost has reported that already.
 	if m.has(registry.LevelOneImport) && have.ROID != told.ROID && len(m.firstVersion(have.ROID).Host().Addresses) > 0 {
 		m.reportKeptROID(o, have.ROID, told.ROID)
 	}
@@ -331,8 +341,9 @@ func (m *importer) correctHost(o *fsmpb.ImportedObject, have, told *registry.Hos
 	return m.wasCorrected(changed)
 }
 
-// correctRegistrar gives a registrar that an import made, and nobody has changed, what the file has
-// about it. It takes nothing away: most registrars are only named by their objects.
+// correctRegistrar updates a registrar from the file, if an import created the registrar and nobody
+// has changed it. It never clears a value, because for most registrars the files have only the id
+// that their objects name.
 func (m *importer) correctRegistrar(have *registry.Registrar, c *fsmpb.RegistrarCreate) ImportOutcome {
 	next := *have
 	next.Name = cmp.Or(c.GetName(), have.Name)
