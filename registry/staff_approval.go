@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// StaffNeed is a change by a registrar that waits for the staff of the registry, where the TLD's
-// policy says so. Stored.
+// StaffNeed is a kind of change by a registrar that waits for review by the registry's staff, where
+// the TLD's policy says so. The values are stored.
 type StaffNeed uint8
 
 // The changes.
@@ -17,7 +17,7 @@ const (
 	NeedDelegation StaffNeed = 4
 )
 
-// StaffNeeds lists them.
+// StaffNeeds lists all kinds of changes that can need review.
 func StaffNeeds() []StaffNeed {
 	return []StaffNeed{NeedCreate, NeedTransfer, NeedRegistrant, NeedDelegation}
 }
@@ -41,8 +41,8 @@ func ParseStaffNeed(text string) (StaffNeed, error) {
 	return 0, &Error{Code: CodeParameterSyntax, Field: "needed_for", Value: text, Reason: "staff can be asked for create, transfer, registrant and delegation"}
 }
 
-// StaffApproval lists the registrars' actions under a TLD that require the registry's approval. The
-// zero value is nothing. Its tags are as those of TLDPolicy.
+// StaffApproval lists the registrars' actions under a TLD that require the registry's approval.
+// With the zero value, none does. Its struct tags have the same meaning as those of TLDPolicy.
 type StaffApproval struct {
 	NeededFor      []StaffNeed `toml:"needed_for" range:"create, transfer, registrant, delegation" label:"Commands to review" doc:"These changes wait for review: new registrations (create), transfers (transfer), changes of registrant (registrant), and changes of the delegation (delegation)."`
 	People         uint32      `toml:"people" zero:"1" label:"Approvals needed" doc:"This many different staff users must approve a request."`
@@ -52,7 +52,7 @@ type StaffApproval struct {
 	IsGiven bool `toml:"-"`
 }
 
-// IsZero reports whether a policy does not mention it.
+// IsZero reports whether the policy leaves these settings out.
 func (a *StaffApproval) IsZero() bool {
 	return !a.IsGiven && len(a.NeededFor) == 0 && a.People == 0 && a.Days == 0 && !a.VerifiedPasses
 }
@@ -68,18 +68,18 @@ type PendingAction struct {
 	EndsAt   time.Time
 	// Action is the registrar's command.
 	Action Action
-	// Years and ReservedRow are, of a create, the period and the ledger row that set the price
-	// aside.
+	// Years and ReservedRow are set for a create. They are the period, and the ledger row that
+	// reserved the price.
 	Years       uint32
 	ReservedRow uint64
-	// DropFeeMinor is the part of that price which is a drop fee.
+	// DropFeeMinor is the part of the reserved price that is a drop fee.
 	DropFeeMinor int64
 	// OpensReserved is set for a create whose allocation token opens reserved labels.
 	OpensReserved bool
-	// Update is, of an update, the command.
+	// Update is the registrar's command, if the change is an update.
 	Update []byte
 	// Links is a digest of the registrant and the name servers that the command names, as they were
-	// then.
+	// when the command was sent.
 	Links []byte
 	// IsDue is set for a transfer that the losing registrar has approved, or not answered in time.
 	IsDue bool

@@ -8,14 +8,16 @@ import (
 const (
 	// A surge is at least surgeMinimum changes in an hour, and more than surgeFactor times the usual number.
 	surgeMinimum, surgeFactor = 100, 5
-	// The usual number is that of the busiest hour on the usualRank-th busiest day within usualSpan. So a
-	// weekly job is usual, and one earlier attack is not.
+	// The usual number of changes is that of the busiest hour on the usualRank-th busiest day
+	// within usualSpan. So a weekly job is usual, and one earlier attack is not.
 	usualRank, usualSpan = 3, 30 * 24 * time.Hour
-	// surgeSlot is the time whose changes are counted together, which bounds the list.
+	// surgeSlot is the span of time whose changes share one count, which bounds the length of
+	// DelegationPace.Recent.
 	surgeSlot = 5 * time.Minute
 	// surgeMemory is how long a surge that nobody dismisses is reported after its last change.
 	surgeMemory = 7 * 24 * time.Hour
-	// dismissalSpan is how long the size of a dismissed surge counts as usual, so that the job can finish.
+	// dismissalSpan is how long the size of a dismissed surge counts as usual, so that the
+	// registrar's job that caused it can finish.
 	dismissalSpan = 24 * time.Hour
 )
 
@@ -93,7 +95,8 @@ func (p *DelegationPace) NoteUndo(now time.Time) (isChanged bool) {
 	return isChanged
 }
 
-// endAllowance also forgets the last hour, or the next change would report the dismissed surge again.
+// endAllowance keeps the size of the dismissed surge from counting as usual any longer. It also
+// forgets the last hour, or the next change would report the dismissed surge again.
 func (p *DelegationPace) endAllowance() { p.Dismissed, p.Recent = ChangesAt{}, nil }
 
 func (p *DelegationPace) usual(now time.Time) uint64 {
@@ -109,7 +112,8 @@ func (p *DelegationPace) usual(now time.Time) uint64 {
 	return usual
 }
 
-// withSlot drops the counts that are older than span, and makes the last one that of the present slot.
+// withSlot drops the counts that are older than span, and appends an empty count unless the last
+// count is already that of the present slot.
 func withSlot(counts []ChangesAt, now time.Time, slot, span time.Duration) []ChangesAt {
 	counts = slices.DeleteFunc(counts, func(c ChangesAt) bool { return now.Sub(c.At) >= span })
 	if len(counts) == 0 || !counts[len(counts)-1].At.Truncate(slot).Equal(now.Truncate(slot)) {

@@ -22,7 +22,8 @@ type ExchangeRate struct {
 	Rate string
 }
 
-// IsSame reports whether a document adds up what is sold under the two taxes.
+// IsSame reports whether two taxes have the same category and rate, so that a document adds up
+// their sales in one sum.
 func (t Tax) IsSame(other Tax) bool { return t.Category == other.Category && t.Rate == other.Rate }
 
 // Allows reports whether EN 16931 accepts an amount as the tax on a net amount: it may be off by less
@@ -33,7 +34,7 @@ func (t Tax) Allows(netMinor, taxMinor int64) bool {
 	return offMinor == 0 || t.Rate != 0 && IsMore(offMinor, -whole) && IsLess(offMinor, whole)
 }
 
-// ChangeOn returns the change that is in force on a day, among those in the order of their dates.
+// ChangeOn returns the change that is in force on a day. changes must be sorted by date.
 func ChangeOn(changes []TaxChange, day time.Time) (change TaxChange, found bool) {
 	for _, c := range changes {
 		if !c.From.After(day) {
@@ -44,7 +45,7 @@ func ChangeOn(changes []TaxChange, day time.Time) (change TaxChange, found bool)
 	return change, found
 }
 
-// TaxChanges returns those of the registrar's own details.
+// TaxChanges returns the changes of tax in the registrar's own billing details.
 func (r *Registrar) TaxChanges() []TaxChange {
 	if r.Billing == nil {
 		return nil
@@ -84,7 +85,8 @@ func (s *BillingSettings) TaxesIn(r *Registrar, month Month) []TaxChange {
 	return taxes
 }
 
-// HighestTaxIn returns the one of TaxesIn that has the highest rate. It allocates nothing.
+// HighestTaxIn returns the tax with the highest rate among those that TaxesIn would return. It
+// allocates nothing.
 func (s *BillingSettings) HighestTaxIn(r *Registrar, month Month) Tax {
 	highest := s.TaxOn(r, month.Begin())
 	for _, changes := range [...][]TaxChange{s.TaxChanges, r.TaxChanges()} {
@@ -130,8 +132,9 @@ func (s *BillingSettings) LacksIn(r *Registrar, month Month) string {
 	return ""
 }
 
-// ExchangeRateOf returns the rate at which the invoices for a month state their tax in the
-// TaxCurrency too. It is empty if they need none, or if isMissing is set.
+// ExchangeRateOf returns the rate at which the invoices in a currency for a month convert their tax
+// to the TaxCurrency. The rate is empty if they need no conversion. If they need a rate and the
+// settings have none, isMissing is set.
 func (s *BillingSettings) ExchangeRateOf(currency string, month Month) (rate string, isMissing bool) {
 	if s.TaxCurrency == "" || s.TaxCurrency == currency {
 		return "", false

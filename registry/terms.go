@@ -13,5 +13,5 @@ func (t AcceptedTerms) String() string {
 	return "version " + t.Version + " for ." + string(t.TLD) + " at " + t.At.UTC().Format(time.RFC3339)
 }
 
-// NoticeDetails is the yearly notice that shows a holder her data.
+// NoticeDetails is the yearly notice that shows a holder their data.
 const NoticeDetails = "details"

@@ -33,15 +33,15 @@ type TLDPolicy struct {
 	PendingDeleteDays   uint32 `toml:"pending_delete_days" max:"365" label:"Pending delete period" doc:"After the redemption period, a deleted domain stays blocked for this many days. Then anybody can register the name."`
 	TransferPendingDays uint32 `toml:"transfer_pending_days" zero:"5" range:"1 to 365" label:"Time to answer a transfer" doc:"The losing registrar has this many days to answer a transfer request. If it does not answer, the transfer is approved."`
 
-	// Two name servers, so that one may fail (RFC 1034 section 4.1), and no more than fit a
-	// referral.
+	// The defaults ask for two name servers, so that one may fail (RFC 1034 section 4.1), and allow
+	// no more than fit into a referral.
 	MinNameServers        uint32    `toml:"min_name_servers" default:"2" range:"0 to 13" label:"Minimum name servers" doc:"A delegated domain must have at least this many name servers. A domain without any name server is always allowed."`
 	MaxNameServers        uint32    `toml:"max_name_servers" default:"13" range:"0 to 13" label:"Maximum name servers" doc:"A domain may have at most this many name servers."`
 	MaxContacts           uint32    `toml:"max_contacts" label:"Maximum contacts" doc:"A domain may have at most this many admin, tech and billing contacts in total. The registrant is not counted."`
 	RegistrantRequired    bool      `toml:"registrant_required" label:"Registrant required" doc:"If true, every domain must have a registrant."`
 	AllowPrivateAddresses bool      `toml:"allow_private_addresses" label:"Allow private glue addresses" doc:"If true, hosts may have private and documentation IP addresses as glue. This is meant for tests."`
 	DataModel             DataModel `toml:"data_model" range:"thick, thin, per-registrar" label:"Data model" doc:"With thick, domains have contacts. With thin, they have none. With per-registrar, each registrar's record decides."`
-	// ContactsAtTransfer is, where a policy does not say it, what it was.
+	// ContactsAtTransfer keeps its previous value if a new policy leaves it out.
 	ContactsAtTransfer ContactsAtTransfer `toml:"contacts_at_transfer" range:"copy, stay" omitted:"unchanged; stay for a new TLD" label:"Contacts at a transfer" doc:"With copy (recommended), the new registrar gets its own copies of a transferred domain's contacts. With stay, the domain keeps the old registrar's contacts, which that registrar can still edit. An empty value keeps the current setting."`
 	ReservedLabels     []string           `toml:"reserved_labels" label:"Reserved labels in the policy" doc:"These labels can be registered only with an allocation token. In a pattern such as bank* or ??, * stands for any number of characters of the ASCII form and ? for one. Load long lists with \"cadastre reserved\" instead."`
 
@@ -59,7 +59,7 @@ type TLDPolicy struct {
 	RequireDS                bool     `toml:"require_ds" label:"Delegations need DNSSEC" doc:"If true, a domain that has name servers must also have a DS record or a key."`
 	OfferRegistrantExtension bool     `toml:"offer_registrant_extension" label:"Offer the registrant extension" doc:"If true, the EPP greeting offers Cadastre's own extension for the kind and identity number of contacts. It also does if a rule of any TLD uses them. ICANN's tests allow only standard extensions."`
 
-	// TransferCodes is, where a policy does not say it, what it was.
+	// TransferCodes keeps its previous value if a new policy leaves it out.
 	TransferCodes TransferCodes `toml:"transfer_codes" range:"own, contacts" omitted:"unchanged; contacts for a new TLD" label:"Codes that open a name" doc:"With own (recommended), only a domain's own transfer code opens it. With contacts, so does the code of any of its contacts (RFC 5731), and one code can take all names of that contact. An empty value keeps the current setting."`
 
 	AllowWeakAuthInfo    bool     `toml:"allow_weak_auth_info" label:"Allow weak transfer codes" doc:"If true, registrars may set transfer codes (authInfo) that are easy to guess, contrary to RFC 9154 section 4.1."`
@@ -80,8 +80,8 @@ type TLDPolicy struct {
 	HostAttributes    bool       `toml:"host_attributes" label:"Name servers as attributes" doc:"If true, name servers are attributes of domains (hostAttr) instead of host objects. This cannot be changed later."`
 	ExpiryNoticeDays  []uint32   `toml:"expiry_notices" range:"up to 10 numbers from 1 to 365, largest first" label:"Expiry notices (days before)" doc:"The registrar gets a poll message this many days before a domain expires, for example [30, 7]."`
 	SacrificialDomain DomainName `toml:"sacrificial_domain" range:"a name directly under the TLD" omitted:"unchanged; sacrificial.TLD for a new TLD" label:"Sacrificial domain" doc:"When a domain is purged, its hosts that other domains still use are renamed into this domain (RFC 9874). If it is empty, they are deleted, and the other domains lose these name servers."`
-	// NoSacrificialDomain is set if the TLD is to have none, as opposed to a policy that leaves the
-	// setting out.
+	// NoSacrificialDomain is set if the TLD is to have no sacrificial domain, as opposed to a
+	// policy that leaves the setting out.
 	NoSacrificialDomain bool `toml:"-"`
 
 	DropList      bool      `toml:"drop_list" label:"Publish a drop list" doc:"If true, everybody can see when deleted names become free: at /drops/TLD.csv and /drops/TLD.json on the RDAP port, and in the answer to an EPP check."`

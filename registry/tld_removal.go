@@ -1,5 +1,5 @@
 package registry
 
-// HeldForRemoval stands in the place of the broken limit for a zone whose publication is paused
-// because its TLD is being removed. Stored.
+// HeldForRemoval is the reason recorded for a zone whose publication is paused because its TLD is
+// being removed. Other paused zones record the limit that they broke. The value is stored.
 const HeldForRemoval = "removal"

@@ -2,7 +2,7 @@ package registry
 
 import "time"
 
-// TrademarkList names a list of the Trademark Clearinghouse (RFC 9361). Stored.
+// TrademarkList names a list of the Trademark Clearinghouse (RFC 9361). The values are stored.
 type TrademarkList string
 
 // The lists.
@@ -52,9 +52,9 @@ type TrademarkListState struct {
 	CreatedAt, LoadedAt time.Time
 	LoadedEntries       uint64
 	IsSigned            bool
-	// Entries is the number that the state has now.
+	// Entries is the number of entries that the state has now.
 	Entries uint64
-	// Load is the index of the entry that began the load under way, 0 if there is none.
+	// Load is the index of the log entry that began the load that is under way, 0 if there is none.
 	Load uint64
 	// FetchedAt is when a node last loaded a download.
 	FetchedAt time.Time
@@ -111,8 +111,9 @@ type SignedMark struct {
 	ID                  string
 	NotBefore, NotAfter time.Time
 	Labels              []string
-	// SignerSerial is that of the validator's certificate. The two times bound when both that
-	// certificate and the one of its CA are valid.
+	// SignerSerial is the serial number of the validator's certificate. SignerNotBefore and
+	// SignerNotAfter bound the time in which both that certificate and its CA's certificate are
+	// valid.
 	SignerSerial                    string
 	SignerNotBefore, SignerNotAfter time.Time
 	// AuthoritySHA256 is the digest of the CA's certificate.
@@ -127,8 +128,8 @@ type MarkContent struct {
 	Document []byte
 }
 
-// LordnKind names a series of reports to the clearinghouse, as the end of its address does. LORDN is
-// the list of registered domain names of RFC 9361. Stored.
+// LordnKind names a series of reports to the clearinghouse, and is the end of the address to which
+// they are sent. LORDN is the list of registered domain names of RFC 9361. The values are stored.
 type LordnKind string
 
 // The kinds. Those with QLP are for a qualified launch program.
@@ -142,11 +143,13 @@ const (
 // IsClaims reports whether the lines of the kind are about notices, and not about marks.
 func (k LordnKind) IsClaims() bool { return k == LordnClaims || k == LordnClaimsQLP }
 
-// What RFC 9361 has reported in place of an id.
+// These are the values that RFC 9361 prescribes in a report in place of an id.
 const (
-	// RecentlyListed stands for the notice that a label did not need yet.
+	// RecentlyListed replaces the id of a claims notice, for a label that was listed too recently
+	// to need a notice.
 	RecentlyListed = "recent-dnl-insertion"
-	// NoSignedMark stands for the mark that a name of a qualified launch came without.
+	// NoSignedMark replaces the id of a signed mark, for a name of a qualified launch that came
+	// without a mark.
 	NoSignedMark = "99999-99999"
 )
 
@@ -154,11 +157,11 @@ const (
 type TrademarkProof struct {
 	Kind LordnKind
 	ID   string
-	// AcceptedAt is that of a notice.
+	// AcceptedAt is when the claims notice was accepted.
 	AcceptedAt time.Time
 }
 
-// SignedMarkID returns the id of the mark, "" if the proof is nil or another one.
+// SignedMarkID returns the id of the signed mark, or "" if the proof is nil or is no signed mark.
 func (p *TrademarkProof) SignedMarkID() string {
 	if p == nil || p.Kind.IsClaims() || p.ID == NoSignedMark {
 		return ""
@@ -166,7 +169,7 @@ func (p *TrademarkProof) SignedMarkID() string {
 	return p.ID
 }
 
-// LordnStage tells how far the report of a registration has come. Stored.
+// LordnStage tells how far the report of a registration has come. The values are stored.
 type LordnStage uint8
 
 // The stages. A line that the clearinghouse has accepted is forgotten.
@@ -195,11 +198,13 @@ type LordnLine struct {
 type LordnSeries struct {
 	TLD  DomainName
 	Kind LordnKind
-	// These count the lines in each stage, and those that have left.
+	// These count the lines in each stage, and the lines that were accepted or dismissed and so
+	// have left the series.
 	Waiting, InFile, Rejected, Accepted, Dismissed uint64
 	// FileAt is the creation time of the last file, by which the clearinghouse recognises it.
 	FileAt time.Time
-	// LogPath is where the log of the open file will be; "" until the clearinghouse has taken it.
+	// LogPath is where the clearinghouse's log of the open file will be. It is "" until the
+	// clearinghouse has taken the file.
 	LogPath string
 	// NextAt is the earliest time for the next step.
 	NextAt time.Time
@@ -213,7 +218,7 @@ func (s *LordnSeries) IsDue(now time.Time) bool {
 	return s.Waiting+s.InFile > 0 && !now.Before(s.NextAt) && !now.Before(s.RetryAt)
 }
 
-// Count returns the place of the number of lines in a stage.
+// Count returns a pointer to the field that counts the lines in a stage.
 func (s *LordnSeries) Count(stage LordnStage) *uint64 {
 	switch stage {
 	case LordnWaiting:

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// CheckedField is a part of a contact that is verified by itself. Stored.
+// CheckedField is a part of a contact that is verified separately. The values are stored.
 type CheckedField string
 
 // The fields. The name includes the organisation, the kind and the identity number.
@@ -29,7 +29,7 @@ func CheckMethods() []string {
 	return []string{"electronic_id", "document", "register", "reachability", "payment", "in_person", "other"}
 }
 
-// CheckState is how far the verification of a field has come. Stored.
+// CheckState is how far the verification of a field has come. The values are stored.
 type CheckState string
 
 // The states.
@@ -46,8 +46,8 @@ const (
 type ContactCheck struct {
 	Field CheckedField
 	State CheckState
-	// At is when the state was reported or requested, and By is by which registrar or member of
-	// staff. By is empty for a request that a TLD's policy made.
+	// At is when the state was reported or requested, and By is the registrar or member of staff
+	// who did that. By is empty for a request that a TLD's policy made.
 	At time.Time
 	By string
 	// Method is one of CheckMethods, and Reference is where whoever checked keeps the evidence.
@@ -82,7 +82,7 @@ func (checks ContactChecks) Of(field CheckedField) ContactCheck {
 	return ContactCheck{Field: field}
 }
 
-// With returns the checks with the given one in the place of that of its field.
+// With returns a copy of the checks in which check replaces the check of the same field.
 func (checks ContactChecks) With(check ContactCheck) ContactChecks {
 	var all ContactChecks
 	for _, field := range CheckedFields() {
@@ -115,8 +115,8 @@ func (checks ContactChecks) Open() (fields []CheckedField, since time.Time) {
 // personal data itself.
 type WrongValue struct {
 	Field CheckedField
-	// ROID and Version name the last version in the history that had the value. For a copy, it may
-	// be one of the original.
+	// ROID and Version name the last version in the history that had the value. For a copied
+	// contact, that may be a version of the original.
 	ROID    ROID
 	Version LogPlace
 }
@@ -129,18 +129,20 @@ func (c *Contact) FilledFields() []CheckedField {
 // VerificationDeadline is what becomes of a name unless its registrant is verified. A value is never
 // changed once it belongs to a domain.
 type VerificationDeadline struct {
-	// Fields are those of the registrant that need a check from RequestedAt or later.
+	// Fields are the registrant's fields that need a check made at RequestedAt or later.
 	Fields      []CheckedField
 	RequestedAt time.Time
 	// SetAt is when the name got the deadline.
 	SetAt time.Time
-	// HoldAt is when the name leaves the zone, and DeleteAt when it is deleted; zero: never.
+	// HoldAt is when the name leaves the zone, and DeleteAt when it is deleted. The zero time means
+	// never.
 	HoldAt, DeleteAt time.Time
 	IsHeld           bool
 	// DeletionWaits is set if DeleteAt has come, and a case, a lock, a review or the state of the name
 	// keeps it from being deleted.
 	DeletionWaits bool
-	// PutOffFor is the request under review for which the deadline was put off. No later one does that.
+	// PutOffFor is the number of the request under review for which the deadline was postponed. No
+	// later request postpones it again.
 	PutOffFor uint64
 }
 
@@ -164,7 +166,8 @@ func (v *VerificationDeadline) DueAt() time.Time {
 	}
 }
 
-// PutOff returns the deadline with its next step at the given time. A later step moves as far.
+// PutOff returns a copy of the deadline with its next step postponed to until. A later step is
+// postponed by the same amount.
 func (v *VerificationDeadline) PutOff(until time.Time) *VerificationDeadline {
 	moved := *v
 	if !v.IsHeld {
@@ -188,7 +191,7 @@ func (d *Domain) FirstDueAt() time.Time {
 }
 
 // HoldDelay is the number of days from a request for verification to the hold, as a policy stores
-// it: 0 stands for the default, so no days have a value of their own.
+// it. 0 stands for the default, so a delay of zero days is stored as the special value holdAtOnce.
 type HoldDelay uint32
 
 const (

@@ -21,7 +21,7 @@ func (p EventPlace) Compare(other EventPlace) int {
 
 // Bounds of webhooks.
 const (
-	// MaxWebhooksPerOwner is for each registrar, and for the staff as a whole.
+	// MaxWebhooksPerOwner limits the webhooks of each registrar, and those of the staff as a whole.
 	MaxWebhooksPerOwner = 20
 	// MaxWebhooks keeps the sending node within its limit of open files.
 	MaxWebhooks = 2000
@@ -46,13 +46,14 @@ type WebhookSecret struct {
 
 // Webhook is an address to which events are sent.
 type Webhook struct {
-	// Registrar owns it; "" for the staff. Name is unique for an owner.
+	// Registrar is the owner of the webhook, or "" for the staff. Name is unique among an owner's
+	// webhooks.
 	Registrar RegistrarID
 	Name      string
 	// URL may hold a password of the receiver, so it is never logged.
 	URL string
-	// Types are those of the events that it gets, such as "domain.created" or "domain.*"; empty for
-	// all.
+	// Types are the types of the events that the webhook gets, such as "domain.created" or
+	// "domain.*". If it is empty, the webhook gets all.
 	Types []string
 	// Revision is the place in the log of the last change of these settings. Progress that was made
 	// under other settings does not count.
@@ -96,8 +97,8 @@ func (w *Webhook) State() string {
 	}
 }
 
-// NamesPayments reports whether the types ask for payments or invoices by name. A registrar's webhook gets them
-// only then, since not all of its people may see its money.
+// NamesPayments reports whether Types explicitly asks for events of payments or invoices. A
+// registrar's webhook gets those events only then, since not all of its people may see its money.
 func (w *Webhook) NamesPayments() bool {
 	return slices.ContainsFunc(w.Types, func(t string) bool { return strings.HasPrefix(t, "payment.") || strings.HasPrefix(t, "invoice.") })
 }

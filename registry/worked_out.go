@@ -2,14 +2,15 @@ package registry
 
 import "sync"
 
-// WorkedOut keeps what others work out from one version of a record, so that it is done once for
-// each. The zero value is ready; nil keeps nothing.
+// WorkedOut caches a value that other packages derive from one version of a record, so that it is
+// computed once for each version. The zero value is ready to use. A nil WorkedOut caches nothing.
 type WorkedOut struct {
 	once  sync.Once
 	value any
 }
 
-// Get returns what work made when it was called first. It must give the same whenever it is called.
+// Get returns the result of work, which it calls only the first time. work must give the same
+// result whenever it is called.
 func (w *WorkedOut) Get(work func() any) any {
 	if w == nil {
 		return work()
@@ -18,5 +19,5 @@ func (w *WorkedOut) Get(work func() any) any {
 	return w.value
 }
 
-// Equal reports whether records do not differ by what was worked out from them.
+// Equal always returns true, so that two records never differ by what is cached in them.
 func (w *WorkedOut) Equal(*WorkedOut) bool { return true }

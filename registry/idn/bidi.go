@@ -5,7 +5,7 @@ import "cadastre/registry/idn/unicode15"
 // isRightToLeft reports whether the label makes a name one to which the Bidi rule applies (RFC 5893
 // section 1.4).
 func isRightToLeft(u string) bool {
-	if unicode15.IsASCII(u) { // every create asks this of its TLD
+	if unicode15.IsASCII(u) { // a fast path: every create asks this about its TLD
 		return false
 	}
 	for _, r := range u {
@@ -17,9 +17,9 @@ func isRightToLeft(u string) bool {
 	return false
 }
 
-// keepsBidiRule reports whether the label is one that can be read in one way only (RFC 5893 section
-// 2). Its first character says in which direction it reads; that decides what it may hold and how
-// it may end.
+// keepsBidiRule reports whether the label satisfies the Bidi rule, so that it can be read in only
+// one way (RFC 5893 section 2). Its first character gives its direction, which decides what it may
+// contain and how it may end.
 func keepsBidiRule(label string) bool {
 	rightToLeft := false
 	isEnd := false
@@ -46,7 +46,7 @@ func keepsBidiRule(label string) bool {
 			isEnd = true
 		case unicode15.BidiEN:
 			isEnd = true
-		case unicode15.BidiNSM: // an end stays one
+		case unicode15.BidiNSM: // a mark does not change whether the label may end here
 		case unicode15.BidiNeutral:
 			isEnd = false
 		default:

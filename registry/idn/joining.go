@@ -6,9 +6,10 @@ import (
 	"cadastre/registry/idn/unicode15"
 )
 
-// joiningBounds has Unicode 14.0.0's Joining_Type, as Perl's Unicode::UCD::prop_invlist gives it: a type
-// holds from each first value up to, but not including, each second. Package unicode15 cannot serve
-// here, because it counts non-joining letters such as U+0621 as joining.
+// joiningBounds has Unicode 14.0.0's Joining_Type, as Perl's Unicode::UCD::prop_invlist gives it.
+// Each list consists of pairs: the type holds from the first value of a pair up to, but not
+// including, the second. Package unicode15 cannot serve here, because it counts non-joining letters
+// such as U+0621 as joining.
 var joiningBounds = map[string][]rune{
 	"C": {
 		0x0640, 0x0641, 0x07FA, 0x07FB, 0x0883, 0x0886, 0x180A, 0x180B, 0x200D, 0x200E,

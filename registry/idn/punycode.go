@@ -40,7 +40,7 @@ func decodePunycode(encoded string) (label string, valid bool) {
 			return "", false
 		}
 	}
-	if deltas == "" { // what is all ASCII has no A-label
+	if deltas == "" { // a label that is all ASCII has no A-label
 		return "", false
 	}
 	out := []rune(basic)
@@ -67,10 +67,10 @@ func decodePunycode(encoded string) (label string, valid bool) {
 	return string(out), true
 }
 
-// decodeDelta reads a number of variable length and returns how many digits it has, 0 if it is
-// none.
+// decodeDelta reads a variable-length number from the start of digits. used is the number of digits
+// read, or 0 if there is no valid number.
 func decodeDelta(digits string, bias int) (delta, used int) {
-	const maxDelta = (utf8.MaxRune + 1) * (maxLabelOctets + 1) // beyond it lies no code point
+	const maxDelta = (utf8.MaxRune + 1) * (maxLabelOctets + 1) // a larger delta leads to no code point
 	weight := 1
 	for k := punycodeBase; used < len(digits); k += punycodeBase {
 		digit := strings.IndexByte(punycodeDigits, lowerASCII(digits[used]))

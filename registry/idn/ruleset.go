@@ -28,7 +28,7 @@ const (
 	Unbounded = 64
 
 	maxActions    = 256
-	maxRuleSteps  = 20_000 // of one rule with its references and counts written out
+	maxRuleSteps  = 20_000 // the steps of one rule, with its references and counts written out
 	maxTitleBytes = 200    // of the name and version of a table, and of the name of a rule
 )
 
@@ -37,9 +37,9 @@ const (
 type Ruleset struct {
 	Tag, Name, Version string
 	Entries            []Entry
-	// Nodes are the elements of all rules. Each refers only to earlier ones.
+	// Nodes are the elements of all rules. Each node refers only to earlier nodes.
 	Nodes []Node
-	// Actions are tried in order. A label that sets off none is allowed.
+	// Actions are tried in order. A label that triggers no action is allowed.
 	Actions []Action
 }
 
@@ -158,8 +158,9 @@ func LoadRuleset(data string) (*Table, error) {
 type indexedRuleset struct {
 	*Ruleset
 	entries map[string]*Entry
-	longest int // code points of an entry
-	// unkeyed are the variants that keys leave out. A label in which one of them holds is not offered.
+	longest int // the number of code points in the longest entry
+	// unkeyed are the variants that are ignored when a label's variant key is computed (see
+	// unkeyedVariants). A label in which one of them applies is not offered.
 	unkeyed map[rewrite]bool
 }
 
