@@ -6,7 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// rulesetFormat begins a compiled ruleset. What follows it is part of the log and never changes.
+// rulesetFormat is the first byte of a compiled ruleset. The format that follows it is part of the
+// Raft log, and must never change.
 const rulesetFormat = 1
 
 // Encode returns the form in which a ruleset is stored.
@@ -80,7 +81,8 @@ func (c *codec) ruleset(r *Ruleset) {
 	})
 }
 
-// require notes damage unless the condition holds, and reports whether reading can go on.
+// require records that the data is damaged unless the condition holds, and reports whether reading
+// can go on.
 func (c *codec) require(condition bool) bool {
 	if !condition && c.err == nil {
 		c.err = errDamaged()
@@ -88,6 +90,7 @@ func (c *codec) require(condition bool) bool {
 	return c.err == nil
 }
 
+// number writes or reads *n as a varint. When reading, a value above most counts as damage.
 func number[N ~uint8 | ~uint32 | ~uint64 | ~int32 | ~int](c *codec, n *N, most N) {
 	if c.isWriting {
 		c.data = binary.AppendUvarint(c.data, uint64(*n))
@@ -115,6 +118,8 @@ func (c *codec) text(s *string) {
 	}
 }
 
+// list writes or reads the length of *items, and then calls each for every item. When reading, it
+// refuses more than most items; what names them in the error.
 func list[T any](c *codec, items *[]T, most int, what string, each func(*T)) {
 	count := len(*items)
 	number(c, &count, len(c.data))

@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// derivation records how the beginning of a label was made from the original label.
+// derivation records how the beginning of a variant label was derived from the original label.
 type derivation struct {
-	bytes int // of the label that is made
+	bytes int // the length of the part of the variant that is derived so far
 	types Types
 	// hasUnmapped is set if a code point was kept that has no reflexive variant.
 	hasUnmapped bool
@@ -82,7 +82,8 @@ func (m *matcher) longestEntry(from int) (*Entry, int, error) {
 		codePoints(misplaced.Text), m.rules.Nodes[misplaced.When.Rule-1].Name, m.rules.Tag)
 }
 
-// decide returns the first action that the label sets off.
+// decide returns the first action that the label triggers, or an action that allows the label if
+// there is none.
 func (m *matcher) decide(d derivation) Action {
 	for _, a := range m.rules.Actions {
 		hasAny := d.types&a.Types != 0
@@ -96,7 +97,8 @@ func (m *matcher) decide(d derivation) Action {
 }
 
 // allocates reports whether the holder of the original label may have the variant. It follows only
-// the replacements that lead to that one label. If there are several ways, one that allows it is enough.
+// the replacements that lead to that variant. If there are several ways to derive it, one way that
+// allows it is enough.
 func (r *indexedRuleset) allocates(original, variant string) bool {
 	source := matcher{rules: r}
 	target := matcher{rules: r}
@@ -119,7 +121,8 @@ func (r *indexedRuleset) allocates(original, variant string) bool {
 	return isAllowed && !source.isExhausted() && !target.isExhausted()
 }
 
-// replace continues the derivations that have reached an entry with all that it can become.
+// replace extends each derivation in reached[from] with every variant of the entry e that continues
+// the wanted label, and adds the results to reached[to].
 func (m *matcher) replace(e *Entry, from, to int, wanted string, reached [][]derivation) {
 	extend := func(v Variant, isUnmapped bool) {
 		for _, d := range reached[from] {

@@ -17,7 +17,7 @@ type positions uint64
 type matcher struct {
 	rules *indexedRuleset
 	label string
-	// length counts the code points, and offsets has the byte at which each position lies.
+	// length is the number of code points, and offsets has the byte offset of each position.
 	length  int
 	runes   [maxLabelOctets]rune
 	offsets [maxLabelOctets + 1]uint8
@@ -26,7 +26,7 @@ type matcher struct {
 	steps                int
 }
 
-// read sets the label, and reports whether it is short enough to be one.
+// read sets the label to match, and reports whether it is short enough to be a label.
 func (m *matcher) read(label string) bool {
 	for at, r := range label {
 		if m.length == len(m.runes) {
@@ -58,7 +58,7 @@ func (m *matcher) matches(c Condition, from, to int) bool {
 	return m.match(c.Rule-1, m.all()) != 0 != c.IsNegated
 }
 
-// match returns where a node can end that begins at one of the positions.
+// match returns the positions at which a node can end if it begins at any of the positions in from.
 func (m *matcher) match(node uint32, from positions) (ends positions) {
 	n := &m.rules.Nodes[node]
 	m.steps++

@@ -28,7 +28,7 @@ type variantIndex struct {
 	// lowest maps a code point to the lowest of the code points that are its variants.
 	lowest   map[rune]rune
 	isLowest map[rune]bool
-	// rewrites are applied afterwards, until none fits.
+	// rewrites are applied after the mapping by lowest, until none matches.
 	rewrites []rewrite
 }
 
@@ -72,8 +72,9 @@ func (t *Table) variantPairs() (pairs []rewrite) {
 	return pairs
 }
 
-// unkeyedVariants returns the variants that hold only in some context, and that would give two ASCII labels one key
-// if they held in all. In ICANN's Myanmar table, those of the letter WA and the digit zero would join "o" and "0".
+// unkeyedVariants returns the variants that hold only in some context, and that would give two
+// ASCII labels the same key if they held in all contexts. In ICANN's Myanmar table, the variants of
+// the letter WA and the digit zero would join "o" and "0".
 func unkeyedVariants(r *Ruleset) map[rewrite]bool {
 	x := &variantIndex{lowest: map[rune]rune{}}
 	unkeyed := map[rewrite]bool{}
@@ -91,10 +92,12 @@ func unkeyedVariants(r *Ruleset) map[rewrite]bool {
 	return unkeyed
 }
 
-// HasUnkeyedVariants reports whether the table has variants that keys leave out.
+// HasUnkeyedVariants reports whether the table has variants that are ignored when variant keys are
+// computed.
 func (t *Table) HasUnkeyedVariants() bool { return t.rules != nil && len(t.rules.unkeyed) > 0 }
 
-// join makes two code points variants, or reports false if that would make two of ASCII variants.
+// join makes two code points variants of each other. It reports false, and joins nothing, if that
+// would make two ASCII characters variants of each other.
 func (x *variantIndex) join(a, b rune) bool {
 	if a, b = x.root(a), x.root(b); a != b {
 		if max(a, b) < utf8.RuneSelf {
@@ -114,7 +117,8 @@ func errASCIIVariants(a, b string) error {
 	return wrong("%s and %s would be variants of each other, which ASCII labels cannot be", unicode15.Quote(a), unicode15.Quote(b))
 }
 
-// root follows lowest to its end, and shortens the way for the next time.
+// root follows x.lowest from r to the end of the chain, and shortens the chain for the next call,
+// as in union-find.
 func (x *variantIndex) root(r rune) rune {
 	for next := x.lowest[r]; next != 0; next = x.lowest[r] {
 		next = cmp.Or(x.lowest[next], next)
@@ -153,8 +157,9 @@ func (x *variantIndex) complete(pairs []rewrite) error {
 	return nil
 }
 
-// oriented decides which of two variants is rewritten to the other: a single code point is spelled
-// out, and otherwise the result has less beyond ASCII, is shorter or sorts first.
+// oriented decides which of two variants is rewritten to the other. A single code point beyond
+// ASCII is rewritten to the sequence that spells it out. Otherwise the result is the variant that
+// has fewer code points beyond ASCII, is shorter, or sorts first.
 func oriented(a, b string) rewrite {
 	weight := func(s, other string) (beyondASCII int) {
 		if r, isSingle := single(s); isSingle && r >= utf8.RuneSelf && !strings.Contains(other, s) {
@@ -173,7 +178,8 @@ func oriented(a, b string) rewrite {
 	return rewrite{a, b}
 }
 
-// appendOverlaps adds both results for each text in which the end of a is the beginning of b.
+// appendOverlaps finds each text in which the end of a.from is the beginning of b.from, and appends
+// the pair of results that applying a or b to that text gives.
 func appendOverlaps(pairs []rewrite, a, b rewrite) []rewrite {
 	for at := range a.from {
 		if rest, overlaps := strings.CutPrefix(b.from, a.from[at:]); overlaps && at > 0 {

@@ -12,13 +12,14 @@ import (
 	"cadastre/registry"
 )
 
-// Amount is a sum of money, without its currency. The zero value is nothing, and == compares two.
+// Amount is a sum of money, without its currency. The zero value is an amount of zero. Amounts can
+// be compared with ==.
 type Amount struct{ minor int64 }
 
 // Of converts a field whose name ends in Minor.
 func Of(minor int64) Amount { return Amount{minor} }
 
-// Minor returns the value for such a field.
+// Minor returns a in the form for a field whose name ends in Minor.
 func (a Amount) Minor() int64 { return a.minor }
 
 // Plus returns a + b.
@@ -127,10 +128,10 @@ func (a Amount) FormatWithCurrency(currency string) string {
 // FormatIn is Format for a document that keeps the unit in which it was issued.
 func (a Amount) FormatIn(unit registry.Unit) string { return unit.Format(a.minor) }
 
-// Hundredths returns a as a plain number, without its third decimal.
+// Hundredths returns a as a plain number of hundredths, without its third decimal.
 func (a Amount) Hundredths() int64 { return registry.InHundredths(a.minor) }
 
-// Thousandths returns a as a plain number.
+// Thousandths returns a as a plain number of thousandths.
 func (a Amount) Thousandths() int64 { return registry.InThousandths(a.minor) }
 
 // HundredthsText writes a exactly as a number of hundredths: 125 for 1.250, 125.5 for 1.255.

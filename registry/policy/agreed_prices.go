@@ -9,13 +9,14 @@ import (
 	"cadastre/registry/money"
 )
 
-// Agreed returns what a name that is registered now at these prices costs later.
+// Agreed returns the prices for renewal and restore that a name keeps if it is registered now at
+// these prices.
 func (p *Prices) Agreed(now time.Time) registry.AgreedPrices {
 	return registry.AgreedPrices{RenewMinor: p.renew.Minor(), RestoreMinor: p.restore.Minor(), At: now}
 }
 
-// agreedPrices returns the prices of a premium name that was registered with them. A change for its
-// class that was announced since applies from its date on.
+// agreedPrices returns the prices that were agreed when a premium name was registered. A change of
+// prices for its class that is dated after the agreement applies instead from its date on.
 func agreedPrices(tld *registry.TLD, d *registry.Domain, at time.Time) Prices {
 	p := Prices{
 		Class: d.PriceClass, create: money.Of(d.Agreed.RenewMinor), renew: money.Of(d.Agreed.RenewMinor),
@@ -27,8 +28,8 @@ func agreedPrices(tld *registry.TLD, d *registry.Domain, at time.Time) Prices {
 	return p
 }
 
-// CheckPricesTakeEffect refuses prices of a new policy that would have no effect, because a change of
-// prices holds in their place. Those that are as before are left alone.
+// CheckPricesTakeEffect refuses prices of a new policy that would have no effect, because an entry
+// of price_changes overrides them. Prices that are the same as in the old policy are not checked.
 func CheckPricesTakeEffect(old, next *registry.TLD, now time.Time) error {
 	o := &old.Policy
 	n := &next.Policy
@@ -59,8 +60,8 @@ func CheckPricesTakeEffect(old, next *registry.TLD, now time.Time) error {
 	return nil
 }
 
-// checkChangeTakesEffect refuses a new change of prices that another one, dated later, has replaced
-// already.
+// checkChangeTakesEffect refuses a new change of prices if another change, with a later date, is
+// already in force.
 func checkChangeTakesEffect(old, next *registry.TLD, c *registry.PriceChange, now time.Time) error {
 	holds := priceChange(next, c.Class, now)
 	if holds == nil || !c.From.Before(holds.From) || slices.ContainsFunc(old.Policy.PriceChanges, func(known registry.PriceChange) bool {
@@ -74,8 +75,8 @@ func checkChangeTakesEffect(old, next *registry.TLD, c *registry.PriceChange, no
 			holds.From.Format(time.RFC3339))}
 }
 
-// CheckPremiumTakesEffect refuses prices of a premium name that would have no effect, because a change of
-// prices for its class holds in their place.
+// CheckPremiumTakesEffect refuses prices of a premium name that would have no effect, because a
+// change of prices for its class overrides them.
 func CheckPremiumTakesEffect(tld *registry.TLD, p *registry.PremiumName, now time.Time) error {
 	c := priceChange(tld, p.Class, now)
 	if c == nil || c.CreatePriceMinor == p.CreatePriceMinor && c.RenewPriceMinor == p.RenewPriceMinor && c.RestorePriceMinor == p.RestorePriceMinor {

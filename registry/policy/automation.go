@@ -29,7 +29,7 @@ func checkAutomation(a *registry.Automation) string {
 }
 
 // MayProbe reports whether the registry may send queries to the address of a name server under the
-// TLD. It must be one that the TLD would accept as glue, and none that stands for another address,
+// TLD. The TLD must accept the address as glue, and the address must not stand for another address,
 // as those of NAT64, 6to4 and Teredo do.
 func MayProbe(tld *registry.TLD, addr netip.Addr) bool {
 	switch {

@@ -17,25 +17,29 @@ type Names interface {
 	HasDomain(name registry.DomainName) bool
 	TLD(name registry.DomainName) (*registry.TLD, bool)
 	TLDs() []*registry.TLD
-	// RegisteredVariants returns up to limit other names with the same key.
+	// RegisteredVariants returns up to limit other registered names whose variant key is common.
 	RegisteredVariants(tld, name registry.DomainName, common string, limit int) []registry.DomainName
-	// VariantOrigin is the same for names that were registered as variants of each other.
+	// VariantOrigin returns a ROID that is the same for names that were registered as variants of
+	// each other.
 	VariantOrigin(d *registry.Domain) registry.ROID
-	// ReservedVariantClass returns the strictest class of the listed internationalised labels with the key.
+	// ReservedVariantClass returns the strictest class of the listed internationalised labels whose
+	// variant key is common.
 	ReservedVariantClass(tld registry.DomainName, common string) registry.ReservedClass
 	// IsRekeying reports whether RegisteredVariants and VariantsInCases may miss names, because the tables have just changed.
 	IsRekeying(tld registry.DomainName) bool
 	Registrar(id registry.RegistrarID) (*registry.Registrar, bool)
-	// IsAppliedFor reports whether an application for a name of the key is not decided.
+	// IsAppliedFor reports whether there is an undecided application for a name whose variant key
+	// is common.
 	IsAppliedFor(tld registry.DomainName, common string) bool
 	// IsInCase reports whether an open case is about the name.
 	IsInCase(name registry.DomainName) bool
-	// IsInKnownCase leaves out the secret ones.
+	// IsInKnownCase is like IsInCase, but leaves out secret cases.
 	IsInKnownCase(name registry.DomainName) bool
 	HasOpenCases() bool
-	// VariantsInCases returns up to limit internationalised names of open cases that have the key.
+	// VariantsInCases returns up to limit internationalised names of open cases whose variant key
+	// is common.
 	VariantsInCases(tld registry.DomainName, common string, limit int) []registry.DomainName
-	// FeatureLevel returns the level by whose rules it is decided.
+	// FeatureLevel returns the feature level whose rules apply.
 	FeatureLevel() uint32
 }
 
@@ -45,13 +49,13 @@ type NameRequest struct {
 	Name registry.DomainName
 	// Registrar is the requesting registrar; "" for none in particular.
 	Registrar registry.RegistrarID
-	// PeriodYears is for how long, 0 for the minimum of the TLD.
+	// PeriodYears is the period of the registration, or 0 for the minimum of the TLD.
 	PeriodYears uint32
-	// IDNTable and UName are the registrar's data for an internationalised name, or "". OnlyAsks
-	// says that it may leave out the table where one is required.
+	// IDNTable and UName are the registrar's data for an internationalised name, or "". OnlyAsks is
+	// set for a mere query, which may leave out the table even where the TLD requires it.
 	IDNTable, UName string
 	OnlyAsks        bool
-	// OpensReserved is set if a token, or an operator, opens reserved labels to it.
+	// OpensReserved is set if a token or an operator allows the request to have a reserved label.
 	OpensReserved bool
 	// Token is an allocation token that CheckToken has accepted, or nil.
 	Token *registry.AllocationToken
@@ -65,8 +69,8 @@ type NameRequest struct {
 	// IsImport is set if the name is registered already, in the registry that it comes from. The
 	// rules of CheckLabelRules are for new names only.
 	IsImport bool
-	// IsTaken is set if the name is kept for the registrar already, as while its registration waits for
-	// staff. Only the rules on its label are asked then.
+	// IsTaken is set if the name is already kept for the registrar, as it is while its registration
+	// waits for staff. Only the rules on its label are checked then.
 	IsTaken bool
 }
 
@@ -102,7 +106,7 @@ type unavailable struct {
 func (u *unavailable) Error() string { return u.err.Error() }
 func (u *unavailable) Unwrap() error { return u.err }
 
-// ReasonOf returns what CheckName found, Available for nil.
+// ReasonOf returns the reason in an error of CheckName, and Available for nil.
 func ReasonOf(err error) UnavailableReason {
 	if u, found := errors.AsType[*unavailable](err); found {
 		return u.reason
@@ -110,9 +114,10 @@ func ReasonOf(err error) UnavailableReason {
 	return Available
 }
 
-// CheckName reports whether the name can be had, and what it is registered as. Registrations,
-// applications, allocations and all who only ask come here; imports of objects call only
-// CheckRegistrable. When the phases of the TLD's launch give out names is another question.
+// CheckName returns an error unless the name can be registered, and otherwise the IDN data with
+// which it would be registered. Registrations, applications, allocations and mere queries all call
+// it; imports of objects call only CheckRegistrable. It does not check whether the present phase of
+// the TLD's launch gives out names.
 func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 	hinder := func(reason UnavailableReason, err error) (registry.IDN, error) {
 		return registry.IDN{}, &unavailable{reason: reason, err: err}
@@ -182,8 +187,8 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 	return named, nil
 }
 
-// checkNotInCase refuses a name that an open case keeps. A secret case shows only to somebody who
-// would otherwise get the name.
+// checkNotInCase refuses a name that an open case keeps. A secret case causes this refusal only for
+// somebody who would otherwise get the name.
 func checkNotInCase(names Names, req *NameRequest) error {
 	kept := KeptByCases(names, req.TLD, req.Name)
 	if len(kept) == 0 || req.IsImport && kept[0] != req.Name {
@@ -199,8 +204,9 @@ func checkNotInCase(names Names, req *NameRequest) error {
 	}
 }
 
-// KeptByCases returns the name if an open case keeps it, and then its unregistered variants that one keeps.
-// Whoever registered the name would keep everybody from those.
+// KeptByCases returns the name if an open case keeps it, followed by the name's unregistered
+// variants that an open case keeps. The variants count because whoever registered the name would
+// keep everybody else from them.
 func KeptByCases(names Names, tld *registry.TLD, name registry.DomainName) (kept []registry.DomainName) {
 	if names.IsInCase(name) {
 		kept = append(kept, name)
@@ -236,8 +242,8 @@ func checkLabelOffered(names Names, req *NameRequest) error {
 	}
 }
 
-// maxVariants bounds how many variants are looked at: one that is not the registrar's own
-// settles the matter, and who holds hundreds of one label gets no more.
+// maxVariants limits how many variants are looked at. A single variant that is not the registrar's
+// own settles the matter, and whoever holds hundreds of variants of one label gets no more.
 const maxVariants = 256
 
 // VariantsOf returns the registered variants of a name, the oldest first.

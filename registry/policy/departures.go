@@ -11,8 +11,9 @@ import (
 const (
 	// LossDays is how many days, today included, the names that leave a zone are counted together.
 	LossDays = 7
-	// A loss is large from one in lossShare delegations on: expiries take about one in 50 a week even
-	// if nobody renews. In a zone below minZoneForLoss, one customer's names are that many.
+	// A loss is large if it is at least one in lossShare delegations. Expiries take only about one
+	// in 50 a week, even if nobody renews. Zones with fewer than minZoneForLoss delegations are
+	// exempt, because there one customer's names can be that share.
 	lossShare, minZoneForLoss = 10, 100
 )
 
@@ -55,7 +56,8 @@ func mergeDepartures(counts []registry.Departures, more registry.Departures) []r
 	return append(counts, more)
 }
 
-// ZoneLoss says that a zone lacks Lost of the delegations that it had Before.
+// ZoneLoss describes a large loss of delegations: the zone had Before delegations, and has lost
+// Lost of them.
 type ZoneLoss struct {
 	Lost, Before uint64
 	// Causes has the sum for each cause, without a day, the largest first. It includes names that
@@ -63,8 +65,8 @@ type ZoneLoss struct {
 	Causes []registry.Departures
 }
 
-// LargeLoss returns what a zone that now has so many delegations has lost within LossDays, or zero if
-// that is not a large part of it.
+// LargeLoss returns what a zone has lost within LossDays, given its present number of delegations.
+// It returns the zero value unless the loss is a large part of the zone.
 func LargeLoss(counts []registry.Departures, delegations uint64, now time.Time) (loss ZoneLoss) {
 	for _, d := range recentDepartures(counts, now) {
 		d.Day = time.Time{}

@@ -10,11 +10,13 @@ import (
 )
 
 const (
-	// defaultInvoiceYears is the longest period that is common in Europe.
+	// defaultInvoiceYears is the default for how long an invoice keeps its buyer: the longest
+	// period that is common in Europe.
 	defaultInvoiceYears = 10
 	// maxInvoiceYears is above what any tax law asks.
 	maxInvoiceYears = 30
-	// maxRetailMinor keeps the sum of a request far from the end of an int64.
+	// maxRetailMinor limits a retail price, so that the sum of a payment request is far from
+	// overflowing an int64.
 	maxRetailMinor = 1e12
 )
 
@@ -50,7 +52,8 @@ func fillPaymentLink(link, reference string, amount money.Amount, currency strin
 	return strings.NewReplacer("{reference}", reference, "{amount}", amount.Format(currency), "{currency}", currency).Replace(link)
 }
 
-// InvoiceYears returns for how many years after that of its issue an invoice keeps its buyer. tld is nil if it was removed.
+// InvoiceYears returns for how many years after the year of its issue an invoice keeps its buyer's
+// data. tld is nil if the TLD was removed.
 func InvoiceYears(tld *registry.TLD) int {
 	if tld == nil {
 		return defaultInvoiceYears

@@ -33,8 +33,8 @@ type Releases interface {
 // Clock is registry time, which stands still for a frozen TLD; *store.ReadTx implements it.
 type Clock interface {
 	Now() time.Time
-	// Postponed returns the end of a period that did not run during the freezes since a time, and
-	// whether there were any.
+	// Postponed returns end, the end of a period, postponed by the freezes since the time since,
+	// during which the period did not run. It also reports whether there were any such freezes.
 	Postponed(tld registry.DomainName, since, end time.Time) (time.Time, bool)
 }
 
@@ -53,9 +53,9 @@ func PurgeTime(tld *registry.TLD, d *registry.Domain) time.Time {
 	}
 }
 
-// ScheduledPurge is PurgeTime with the freezes that ticks have not yet written into the domain, as
-// they will write them. A freeze that lasts counts until now. It is zero for an ordered purge, which
-// has no announced time.
+// ScheduledPurge is like PurgeTime, but includes the freezes that ticks have not yet written into
+// the domain, in the way that the ticks will write them. A freeze that is still in force counts up
+// to now. The result is zero for an ordered purge, which has no announced time.
 func ScheduledPurge(names Names, tld *registry.TLD, d *registry.Domain) time.Time {
 	if d.Phase == registry.PhaseNone || names.IsPurgeOrdered(d) {
 		return time.Time{}
@@ -92,8 +92,9 @@ type Drop struct {
 	IsRestorable bool
 }
 
-// DropOf returns when a deleted or held name becomes free. There is no such time for a name that a
-// lock keeps, or that nobody could register then.
+// DropOf returns when a name that is deleted, or held for an auction, becomes free. It reports
+// false if there is no such time, as for a name that a lock keeps, or that nobody could register
+// then.
 func DropOf(names Names, tld *registry.TLD, name registry.DomainName) (Drop, bool) {
 	drop := Drop{Name: name}
 	if d, found := names.Domain(name); found {
@@ -144,8 +145,8 @@ func AuctionUntil(clock Clock, n *registry.ReleasedName) (time.Time, bool) {
 	return until, until.After(clock.Now())
 }
 
-// afterFree returns when so many days have passed since the name became free, without those of a
-// freeze or of a create that waited for review.
+// afterFree returns when the given number of days have passed since the name became free. The time
+// of a freeze, or of a create that waited for review, does not count.
 func afterFree(clock Clock, n *registry.ReleasedName, days uint32) time.Time {
 	end := AddDays(n.FreeAt, days)
 	if days > 0 {
@@ -185,8 +186,9 @@ func checkNotInAuction(names Names, req *NameRequest, named registry.IDN) (err e
 	return err
 }
 
-// DropFee returns what a create of the name costs now on top of its price. The winner of an
-// auction pays none. For a deleted domain it is what the first to register it will pay.
+// DropFee returns what a create of the name costs now on top of its price. The winner of an auction
+// pays no fee. For a domain that is deleted and not yet purged, it is the fee that the first to
+// register the name will pay.
 func DropFee(names Names, tld *registry.TLD, name registry.DomainName) money.Amount {
 	fees := tld.Policy.DropFees
 	if len(fees) == 0 {
@@ -202,7 +204,9 @@ func DropFee(names Names, tld *registry.TLD, name registry.DomainName) money.Amo
 		return money.Amount{}
 	}
 	most := feeSinceRelease(names, fees, name)
-	if OffersIDNs(tld) { // whoever has a variant keeps all others from the name until its fee has ended
+	// a variant's fee counts too, because whoever registers this name keeps all others from the
+	// variant
+	if OffersIDNs(tld) {
 		names.EachReleasedVariant(tld.Name, VariantKeyOf(tld, name), func(other registry.DomainName) bool {
 			if _, isTaken := names.Domain(other); !isTaken {
 				most = money.Max(most, feeSinceRelease(names, fees, other))
@@ -213,7 +217,8 @@ func DropFee(names Names, tld *registry.TLD, name registry.DomainName) money.Amo
 	return most
 }
 
-// feeSinceRelease returns the step of the table that the name has reached, 0 for none.
+// feeSinceRelease returns the fee of the step that the name has reached since it became free, or
+// zero if no step applies.
 func feeSinceRelease(names Names, fees []registry.DropFee, name registry.DomainName) money.Amount {
 	released, found := names.ReleasedName(name)
 	if !found || names.Now().Before(afterFree(names, released, 0)) {

@@ -6,8 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// lowerTable has an upper-case code point and its lower-case one, in records of pairRecordBytes
-// like the others.
+// lowerTable maps upper-case code points to lower case, in records of pairRecordBytes like the
+// tables in normalize.go.
 //
 //go:embed lower.bin
 var lowerTable string

@@ -9,8 +9,8 @@ import (
 const (
 	// pairRecordBytes is the size of a record of both tables below: three code points.
 	pairRecordBytes = 9
-	// maxNonStarters is how many code points may follow each other that do not begin a character
-	// (UAX #15, stream-safe text format); a text with more is not taken for normal.
+	// maxNonStarters is how many code points that do not begin a character may follow each other
+	// (UAX #15, stream-safe text format). IsNFC reports false for a text with more.
 	maxNonStarters = 30
 )
 
@@ -111,7 +111,7 @@ func lookUp(table string, r rune) (first, second rune, found bool) {
 	return codePointAt(table, i*pairRecordBytes+3), codePointAt(table, i*pairRecordBytes+6), true
 }
 
-// compose puts together what can be (Unicode, section 3.11, definition D117).
+// compose applies the canonical composition algorithm (Unicode, section 3.11, definition D117).
 func compose(runes []rune) []rune {
 	out := runes[:0:0]
 	starter, last := -1, uint8(0) // the place of the last starter in out, and the class of what came last

@@ -14,15 +14,16 @@ import (
 	"strings"
 )
 
-// propertyRecordBytes is the size of a record: the first code point of a range in three bytes,
-// big-endian, and what holds up to the next record: flags, bidirectional class and joining type,
-// combining class, script.
+// propertyRecordBytes is the size of a record of propertyTable. A record has the first code point
+// of a range in three bytes, big-endian. Four bytes follow with the properties that hold up to the
+// next record: the flags, the bidirectional class and joining type, the combining class, and the
+// script.
 const propertyRecordBytes = 7
 
 //go:embed properties.bin
 var propertyTable string
 
-// scriptNames has a script a line, in the order of their numbers.
+// scriptNames has the name of one script on each line, in the order of the scripts' numbers.
 //
 //go:embed scripts.txt
 var scriptNames string
@@ -114,7 +115,8 @@ func HasScript(name string) bool {
 	return found
 }
 
-// scriptNumber counts from 1: 0 is that of code points without a script.
+// scriptNumber returns the number of a script, and whether the script exists. Numbers begin at 1,
+// because 0 is for code points without a script.
 func scriptNumber(name string) (uint8, bool) {
 	before, _, found := strings.Cut("\n"+scriptNames, "\n"+name+"\n")
 	return uint8(strings.Count(before, "\n") + 1), found && name != ""
