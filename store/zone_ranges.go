@@ -7,19 +7,20 @@ import (
 	"cadastre/registry"
 )
 
-// chainRanges is into how many ranges an NSEC3 chain is cut, by the first bits of its hashes.
+// chainRanges is the number of ranges into which an NSEC3 chain is cut, by the first bits of its
+// hashes.
 const chainRanges = 16
 
-// ZoneRange is a part of a published zone that can be read beside the others.
+// ZoneRange is a part of a published zone that can be read in parallel with the other parts.
 type ZoneRange struct {
-	// NSEC3 is set if it has records of the NSEC3 chain, and not names of the zone proper.
+	// NSEC3 is set if the range has records of the NSEC3 chain, and not names of the zone proper.
 	NSEC3        bool
 	prefix       int // bytes of a key before the name or hash
 	lower, upper key
 }
 
-// ZoneRanges cuts a zone into ranges, its names where the database's files begin. Together the
-// ranges hold all of the zone in any view.
+// ZoneRanges cuts a zone into ranges. The zone's names are cut at the keys where the database's
+// files begin. Together, the ranges hold all of the zone in any view.
 func (s *Store) ZoneRanges(tld registry.DomainName) ([]ZoneRange, error) {
 	s.dbMu.RLock()
 	defer s.dbMu.RUnlock()
@@ -55,15 +56,16 @@ func (s *Store) ZoneRanges(tld registry.DomainName) ([]ZoneRange, error) {
 	return ranges, nil
 }
 
-// EachInRange calls fn with the name or hash and the records of each owner in the range, and returns
-// its first error. Both are valid only during the call. Several goroutines may read ranges of one view.
+// EachInRange calls fn with the name or hash and the records of each owner in the range, and
+// returns the first error of fn. The arguments of fn are valid only during the call. Several
+// goroutines may read ranges of one view.
 func (tx *ReadTx) EachInRange(r ZoneRange, fn func(owner, rrs []byte) error) (err error) {
 	iter, err := newIter(tx.source, r.lower, r.upper)
 	if err != nil {
 		return fault("scan", err)
 	}
 	defer func() {
-		if failed := iter.Close(); failed != nil { // also one that ended the loop
+		if failed := iter.Close(); failed != nil { // Close also returns an error that ended the loop
 			err = fault("scan", failed)
 		}
 	}()

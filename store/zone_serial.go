@@ -6,9 +6,9 @@ import (
 	"cadastre/registry"
 )
 
-// NextSerial returns the serial of the next publication: one more than the last, or than Beyond
-// where that lies ahead. A zone that was never published begins with first, if Beyond does not lie
-// ahead of that.
+// NextSerial returns the serial of the next publication, which is one more than the last serial, or
+// first for a zone that was never published. If Beyond is set and Beyond+1 is later than that, it
+// returns Beyond+1 instead.
 func (z *ZoneState) NextSerial(first uint32) uint32 {
 	next := z.Serial + 1
 	if z.Publications == 0 {
@@ -23,8 +23,8 @@ func (z *ZoneState) NextSerial(first uint32) uint32 {
 // isLater reports whether a serial lies ahead of another (RFC 1982 section 3.2).
 func isLater(a, b uint32) bool { return int32(a-b) > 0 }
 
-// RaiseSerial has the next serial of the zone lie behind one that others have seen, and reports
-// whether that makes a difference to a zone that is published.
+// RaiseSerial makes the zone's next serial later than beyond, a serial that others have seen. It
+// reports whether the zone has been published and its next serial has changed.
 func (tx *Tx) RaiseSerial(tld registry.DomainName, beyond uint32) bool {
 	z := tx.ZoneState(tld)
 	raised := z
@@ -49,9 +49,9 @@ func zoneStateFields(f *fields, z *ZoneState) {
 	number(f, 4, &z.Beyond)
 }
 
-// PublicationOf returns the number of the publication that brought the serial, false if the journal
-// does not have it: serials of a state that was lost are of no publication. Numbers grow by one,
-// serials by one and sometimes by a jump.
+// PublicationOf returns the number of the publication that introduced the serial. found is false if
+// the journal does not have the serial, as for a serial of a state that was lost. Numbers grow by
+// one with each publication, while serials grow by one and sometimes jump.
 func (tx *ReadTx) PublicationOf(tld registry.DomainName, serial uint32) (number uint64, found bool) {
 	z := tx.ZoneState(tld)
 	behind := uint64(z.Serial - serial)
@@ -65,7 +65,7 @@ func (tx *ReadTx) PublicationOf(tld registry.DomainName, serial uint32) (number 
 		}
 		return publicationSerial(row), true
 	}
-	if behind < z.Publications { // there was no jump since, as nearly always
+	if behind < z.Publications { // nearly always, the serial has not jumped since
 		if known, ok := serialOf(z.Publications - behind); ok && known == serial {
 			return z.Publications - behind, true
 		}
@@ -83,7 +83,7 @@ func (tx *ReadTx) PublicationOf(tld registry.DomainName, serial uint32) (number 
 	return first + uint64(at), ok && known == serial
 }
 
-// publicationSerial reads the serial of a row of the journal, which begins with it.
+// publicationSerial reads the serial from a row of the journal, where it is the first field.
 func publicationSerial(row []byte) (serial uint32) {
 	decodeRow("journal", row, func(d *decoder) {
 		if d.next() && d.num == 1 {

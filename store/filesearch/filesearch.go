@@ -13,8 +13,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/sstable"
 )
 
-// Find returns a line for each text that a file below the directory holds, in any case. Table files
-// of Pebble are decoded, with the rows that later ones have replaced or deleted.
+// Find returns one line for each file below the directory and each of the texts that the file
+// contains, ignoring upper and lower case. Pebble's table files are decoded, including the rows
+// that later files have replaced or deleted.
 func Find(dir string, texts ...string) (found []string, err error) {
 	err = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		var content []byte

@@ -1,5 +1,6 @@
 // Package acmetest runs the Pebble ACME server on loopback. Every name resolves to a load balancer,
-// which passes the connections of a challenge to its targets in turn. Pebble makes three for each.
+// which passes the connections of a challenge to its targets in turn. Pebble makes three
+// connections for each challenge.
 package acmetest
 
 import (
@@ -33,7 +34,8 @@ const (
 
 // Server is a running CA.
 type Server struct {
-	// Directory is its URL, and CAFile verifies that.
+	// Directory is the URL of the ACME directory. CAFile is the file with the certificate that
+	// verifies the server at that URL.
 	Directory, CAFile string
 	// Roots verify the server and what it issues.
 	Roots *x509.CertPool
@@ -44,7 +46,7 @@ type Server struct {
 	targets atomic.Pointer[[]string]
 }
 
-// Start runs a CA whose certificates have the lifetime, until the test ends.
+// Start runs a CA until the test ends. The certificates that it issues have the given lifetime.
 func Start(t testing.TB, lifetime time.Duration) *Server {
 	t.Helper()
 	check := func(err error) {

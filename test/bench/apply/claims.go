@@ -14,8 +14,8 @@ import (
 
 const claimedLabels = 1_000_000
 
-// addClaims loads a claims list and runs a claims phase, so that every create asks the list. The
-// labels lie among the names that are created, and match none of them.
+// addClaims loads a claims list and starts a claims phase, so that every create looks its name up
+// in the list. The labels sort among the names that are created, and match none of them.
 func addClaims(n *node) error {
 	p := defaultPolicy(tld)
 	p.LaunchPhases = []registry.LaunchPhase{{Phase: registry.Phase{Type: registry.PhaseClaims}}, {Phase: registry.Phase{Type: registry.PhaseOpen}}}

@@ -25,24 +25,25 @@ import (
 
 const (
 	otherTLDs = 300
-	// listedLabels is the number of premium labels, and of reserved ones; some of the latter are in
-	// another script.
+	// listedLabels is the number of premium labels, and also the number of reserved labels.
+	// foreignLabels of the reserved labels are in another script.
 	listedLabels  = 10_000
 	foreignLabels = 500
 	// loadedLabels and loadedPatterns are on the reserved list of the state with patterns.
 	loadedLabels, loadedPatterns = 100_000, 1000
 	// stateRounds is the number of times each measurement is made. The states take turns, and the
-	// median counts.
+	// median is reported.
 	stateRounds = 9
 )
 
-// state is a registry whose policies differ from those of a plain one in what the creates measured
-// do not ask for.
+// state is a registry whose policies differ from those of a plain registry, but only in features
+// that the measured creates do not use.
 type state struct {
 	name   string
 	change func(*node) error
 	node   *node
-	// process is the processor time of the whole process, and thread that of the thread that applies.
+	// process is the processor time of the whole process, and thread is the processor time of the
+	// thread that applies the commands.
 	process, thread times
 }
 
@@ -57,8 +58,8 @@ type kind struct {
 
 var kinds = []kind{{"domain", (*node).create}, {"contact", (*node).contact}, {"host", (*node).host}}
 
-// compareStates prints what creates cost in each state, and how many times as much as in a plain
-// one.
+// compareStates prints what creates cost in each state, and the ratio to their cost in the plain
+// state.
 func compareStates(ctx context.Context, dir string, creates int) (err error) {
 	states := []*state{{name: "plain"}, {name: fmt.Sprint(otherTLDs, " more TLDs"), change: addTLDs},
 		{name: "long lists", change: addLists}, {name: "patterns", change: addPatterns},
@@ -103,8 +104,9 @@ func compareStates(ctx context.Context, dir string, creates int) (err error) {
 			}
 		}
 	}
-	// The database writes its memory table to disk in the background every few turns. The same rows are written in all
-	// states, but in other turns, and the first table counts that work for the turn into which it falls.
+	// The database writes its memory table to disk in the background every few turns. All states
+	// write the same rows, but do so in different turns. The first table that is printed counts
+	// this work for the turn in which it happens.
 	perTurn := batches * commandsPerEntry * entriesPerBatch
 	printCosts("CPU of a create", states, perTurn, func(s *state) times { return s.process })
 	printCosts("applying alone", states, perTurn, func(s *state) times { return s.thread })
@@ -139,7 +141,7 @@ func median(all []time.Duration) time.Duration {
 	return slices.Sorted(slices.Values(all))[len(all)/2]
 }
 
-// applyAll applies one batch of commands, which cannot be refused.
+// applyAll applies one batch of commands from newCommand, and panics if one is refused.
 func (n *node) applyAll(newCommand func(*node) *fsmpb.Command) {
 	entries := make([][]*fsmpb.Command, entriesPerBatch)
 	for i := range entries {
@@ -205,8 +207,8 @@ func addLists(n *node) error {
 	return nil
 }
 
-// addPatterns loads a reserved list of labels and of prefixes, suffixes and words, and sets rules on
-// labels. The entries lie among the names that are created, and match none of them.
+// addPatterns loads a reserved list of labels and of prefixes, suffixes and words, and sets rules
+// on labels. The entries sort among the names that are created, and match none of them.
 func addPatterns(n *node) error {
 	p := defaultPolicy(tld)
 	p.MinLabelLength = 3

@@ -11,8 +11,9 @@ import (
 	"cadastre/store"
 )
 
-// FillContacts makes contacts that nothing uses in the state of a node that does not run. Their ids
-// are ContactID(0), ContactID(1) and so on. Each has had another e-mail address.
+// FillContacts creates contacts that nothing uses, directly in the state of a stopped node. Their
+// ids are ContactID(0), ContactID(1) and so on. Each contact changes its e-mail address once, so
+// that it has an older version.
 func FillContacts(ctx context.Context, storeDir string, contacts int) (err error) {
 	st, err := store.Open(storeDir)
 	if err != nil {

@@ -32,7 +32,7 @@ const (
 	minKeptShare    = 0.95
 )
 
-// runs is of how many measurements the median counts.
+// runs is the number of measurements of which the median is taken.
 const runs = 5
 
 // bench is a running cluster, of which the first node gets all requests.
@@ -40,7 +40,7 @@ type bench struct {
 	info             *devcluster.Info
 	node             devcluster.Node
 	staff, registrar *user
-	// domains is how many of the names of package bulk there are.
+	// domains is the number of names from package bulk that the cluster has.
 	domains int
 	missed  int
 }
@@ -120,7 +120,8 @@ func prepare(ctx context.Context, c *devcluster.Cluster) (*bench, error) {
 
 func (b *bench) name(i int) string { return bulk.Name(i) + "." + b.info.TLDs[0] }
 
-// verdict counts and marks what misses its bound.
+// verdict returns the mark to print beside a measurement: "" if its bound holds, and otherwise
+// "MISSED". It also counts the misses.
 func (b *bench) verdict(holds bool) string {
 	if holds {
 		return ""
@@ -129,7 +130,7 @@ func (b *bench) verdict(holds bool) string {
 	return "  MISSED"
 }
 
-// user is somebody with a certificate.
+// user is a member of staff or of a registrar who uses the console with a client certificate.
 type user struct {
 	kind, origin string
 	client       *http.Client
@@ -163,7 +164,7 @@ func (u *user) get(ctx context.Context, address string, to io.Writer) error {
 		return err
 	}
 	defer func() { _ = response.Body.Close() }() // only read
-	// A form that cannot be used just now is a page all the same.
+	// A page with a form that cannot be used just now still counts as a page.
 	if _, err = io.Copy(to, response.Body); err == nil &&
 		!slices.Contains([]int{http.StatusOK, http.StatusConflict, http.StatusUnprocessableEntity}, response.StatusCode) {
 		return fmt.Errorf("%s as %s: %s", address, u.kind, response.Status)

@@ -16,13 +16,15 @@ import (
 // maxPages bounds how many kinds of pages are measured for one person.
 const maxPages = 400
 
-// scans are lists whose filters nothing passes, so that they read as much as they may.
+// scans are lists with filters that match nothing, so that the console reads as many rows as it is
+// allowed to.
 var scans = []string{
 	"/domains?status=serverHold", "/domains?status=serverHold&order=name",
 	"/domains?ns=ns1.bulk-hosting.test&status=serverHold", "/audit?actor=nobody", "/audit?q=nothing",
 }
 
-// searches find everything, nothing, and one contact at the end, so that they read all names and contacts.
+// searches find everything, nothing, or one contact at the end, so that they read all names and
+// contacts.
 var searches = []string{"/search?q=bulk", "/search?q=nothing", "/search?q=holder-99999@bulk-holdings.test", "/domains?contains=nothing"}
 
 // readsWholeList reports whether the page sorts or counts a list, which measureDesk times.
@@ -50,8 +52,8 @@ func (b *bench) measureDesk(ctx context.Context) {
 	fmt.Printf("sorting all names: %.1f s\n", time.Since(start).Seconds())
 }
 
-// measurePages times one page of each kind that links lead to. The time is that from request to
-// last byte on the same machine, and so a little more than the server's.
+// measurePages follows the console's links, and times one page of each kind. It measures from the
+// request to the last byte on the same machine, which is a little more than the server's own time.
 func (b *bench) measurePages(ctx context.Context) {
 	links := regexp.MustCompile(`<a [^>]*href="(/[^"#]*)"[^>]*>`)
 	identifiers := regexp.MustCompile(`[^/?&=]*[0-9.][^/?&=]*`)

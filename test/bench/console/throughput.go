@@ -23,13 +23,13 @@ const (
 	// Each of the simulatedUsers opens a page every thinkTime, which is faster than people read.
 	simulatedUsers = 10
 	thinkTime      = 4 * time.Second
-	// turnTime is the time in which one of them opens a page.
+	// turnTime is the time in which one of the users opens a page.
 	turnTime = thinkTime / simulatedUsers
 	// workers is the number of concurrent queries or creates.
 	workers = 16
 )
 
-// worker asks once and waits for the answer.
+// worker sends one request and waits for the answer.
 type worker func() error
 
 func (b *bench) measureThroughput(ctx context.Context, span time.Duration) error {
@@ -93,9 +93,9 @@ func (b *bench) compare(ctx context.Context, label string, all []worker, span ti
 	return nil
 }
 
-// rates returns the answers a second without and with users. The two take short turns while the
-// workers go on: merges of the database halve the rate for seconds, and would decide a comparison
-// of longer ones.
+// rates returns the answers per second without and with console users. The two conditions alternate
+// in short turns while the workers keep running. Merges of the database halve the rate for seconds,
+// and would decide a comparison of longer turns.
 func (b *bench) rates(ctx context.Context, all []worker, span time.Duration) (without, with float64, err error) {
 	running, stop := context.WithCancel(ctx)
 	var group sync.WaitGroup
@@ -111,7 +111,9 @@ func (b *bench) rates(ctx context.Context, all []worker, span time.Duration) (wi
 	var counts [2]int64
 	var took [2]time.Duration
 	for turn := 0; turn < int(span/turnTime) && err == nil; turn++ {
-		side := (turn + 1) / 2 % 2 // each pair in the other order than the last, so that a drift favours neither
+		// each pair of turns in the opposite order to the last, so that a drift favours neither
+		// side
+		side := (turn + 1) / 2 % 2
 		before := answers.Load()
 		start := time.Now()
 		if side == 1 {
@@ -125,7 +127,8 @@ func (b *bench) rates(ctx context.Context, all []worker, span time.Duration) (wi
 	return float64(counts[0]) / took[0].Seconds(), float64(counts[1]) / took[1].Seconds(), cmp.Or(append(failures, err)...)
 }
 
-// browse opens the page that the nth user works with: six are of the staff, four of a registrar.
+// browse opens the page that the nth user works with. Six users are staff, and four work for a
+// registrar.
 func (b *bench) browse(ctx context.Context, n int) error {
 	name := b.name(rand.IntN(b.domains))
 	staff := []string{"/", "/search?q=" + name, "/domains/" + name, "/domains?q=" + name[:len("bulk-00000")], "/hosts/ns1.bulk-hosting.test", "/audit"}

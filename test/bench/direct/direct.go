@@ -23,7 +23,7 @@ import (
 const (
 	// The goals: what the requests may add to the p99 of a create, and to the slowest login link.
 	maxCreateDelay, maxLinkDelay = 100 * time.Millisecond, 2 * time.Second
-	// createPause keeps the creates from using the processors up themselves.
+	// createPause keeps the creates from using up the processors themselves.
 	createPause = 10 * time.Millisecond
 )
 
@@ -36,7 +36,8 @@ bank_account = [{currency = "EUR", iban = "NL91ABNA0417164300"}]
 type bench struct {
 	c    *devcluster.Cluster
 	info *devcluster.Info
-	// creates, logins and mailed count the names registered, the links asked for and the requests received.
+	// names is the number of names that fall due. creates, logins and mailed count the names
+	// registered, the links asked for and the payment requests received.
 	names, creates, logins, mailed int
 }
 
@@ -76,7 +77,8 @@ func (b *bench) cli(ctx context.Context, args ...string) (string, error) {
 	return b.c.Run(ctx, append(args, "--dev", b.c.Dir())...)
 }
 
-// billCustomers stops the clock a few days before the requests are due.
+// billCustomers sets up the billing of direct customers, and advances the manual clock to a few
+// days before the payment requests are due.
 func (b *bench) billCustomers(ctx context.Context, dir string) error {
 	policy, err := b.cli(ctx, "tld", "show", b.info.TLDs[0])
 	policy = regexp.MustCompile(`(?m)^expiry_(notices|grace_days) =.*\n|^\[(portal|direct)\]\n(([^\[\n].*)?\n)*`).ReplaceAllString(policy, "")
@@ -97,7 +99,8 @@ func (b *bench) billCustomers(ctx context.Context, dir string) error {
 	return errors.Join(load.MakeHost(ctx, b.info), load.AwaitQuiet(ctx, b.c))
 }
 
-// makeRequests returns once the last customer has her request.
+// makeRequests advances the clock so that the payment requests are made, and returns once the last
+// customer has their request.
 func (b *bench) makeRequests(ctx context.Context) error {
 	began := time.Now()
 	if _, err := b.cli(ctx, "clock", "advance", "4d"); err != nil {

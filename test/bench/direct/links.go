@@ -19,13 +19,15 @@ import (
 )
 
 const (
-	// linksOfRound keeps three rounds within what three nodes allow one visitor.
+	// linksOfRound is the number of login links in one measurement. Three measurements stay within
+	// what three nodes allow one visitor.
 	linksOfRound = 9
 	// linkPause spreads a round over ten seconds or more.
 	linkPause = 1100 * time.Millisecond
 )
 
-// timeLinks adds the times from sending the login form until the mail is there.
+// timeLinks asks for a round of login links, and appends to times how long each took from sending
+// the form until the mail arrived.
 func (b *bench) timeLinks(ctx context.Context, times *load.Samples) error {
 	authority, err := os.ReadFile(b.info.CA)
 	if err != nil {

@@ -27,12 +27,14 @@ type Node struct {
 	bin, dir string
 	zone     Zone
 	info     *devcluster.Info
-	// bytesRead and bytesWritten are those of the import, in files and sockets.
+	// bytesRead and bytesWritten are what the node read and wrote during the import, in files and
+	// sockets.
 	bytesRead, bytesWritten int64
 }
 
-// Import makes a node in a new directory, has it import and publish the zone, and stops it. The
-// rate is that of names, its latency the whole time, and its processor time and memory are the node's.
+// Import makes a node in a new directory, has it import and publish the zone, and stops it. rate
+// counts names per second. Its latency is the whole time of the import, and its processor time and
+// memory are the node's.
 func Import(ctx context.Context, bin, dir string, basePort int, zone Zone) (n *Node, rate load.Rate, err error) {
 	n = &Node{bin: bin, dir: dir, zone: zone}
 	file := filepath.Join(dir, "imported.zone")
@@ -123,7 +125,8 @@ func (n *Node) Serve(ctx context.Context, name string) (*Server, error) {
 	if err := toml.Unmarshal(content, &settings); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	// In these tables a dev cluster exempts loopback from the limit, and has shorter intervals.
+	// These tables of the configuration are where a dev cluster exempts loopback from the rate
+	// limit, and sets shorter intervals.
 	for _, table := range []string{"dns", "autopilot", "mail"} {
 		delete(settings, table)
 	}

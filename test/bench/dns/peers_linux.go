@@ -11,7 +11,7 @@ import (
 	"cadastre/test/nameserver"
 )
 
-// The configurations take the rate limit and the zone file.
+// The configurations are format strings, whose arguments are the rate limit and the zone file.
 const (
 	nsdConfig = `server:
   ip-address: 127.0.0.1@PORT
@@ -83,7 +83,8 @@ func startPeer(ctx context.Context, name, file string, s *settings) (*Server, er
 	return start(ctx, config, s.zone)
 }
 
-// startEcho starts this program as an echo whose answers have the mean size of the model's.
+// startEcho starts this program as an echo server, whose answers have the mean size of the answers
+// of the server model.
 func startEcho(ctx context.Context, model *Server, s *settings) (*Server, error) {
 	self, err := os.Executable()
 	if err != nil {

@@ -19,14 +19,16 @@ import (
 
 const (
 	serverCPU, loadCPU = "0", "1"
-	// startTimeout is for each million delegations, which take NSD half a minute.
+	// startTimeout is the time allowed for each million delegations, which NSD takes half a minute
+	// to load.
 	startTimeout = 3 * time.Minute
-	// lowLimit is a rate limit, in answers a second, that probeQueries in a row exceed.
+	// lowLimit is a rate limit, in answers per second, that is exceeded by probeQueries queries in
+	// a row.
 	lowLimit, probeQueries = 1, 100
-	// highLimit is one that no turn reaches. Knot 3.2 keeps four times the limit in 16 bits, so it
-	// lets a new client have only 36,000 answers of a kind at once.
+	// highLimit is a rate limit that no turn reaches. Knot 3.2 keeps four times the limit in 16
+	// bits, so it lets a new client have only 36,000 answers of a kind at once.
 	highLimit = 15<<16 + 9000
-	// quietTime is how long a server must be silent or idle to count as such.
+	// quietTime is how long a server must stay silent or idle before it is considered to be so.
 	quietTime = 300 * time.Millisecond
 )
 
@@ -64,7 +66,8 @@ func askSOA(ctx context.Context, from net.IP, address string) error {
 	return err
 }
 
-// checkLimit starts a server whose limit is low, and makes sure that it applies to the load's address.
+// checkLimit starts a server with a low rate limit, and makes sure that the limit applies to the
+// address from which the load comes.
 func checkLimit(ctx context.Context, config nameserver.Config, zone Zone) error {
 	s, err := start(ctx, config, zone)
 	if err != nil {
@@ -102,7 +105,8 @@ func (s *Server) awaitIdle(ctx context.Context) error {
 func (s *Server) pids() []int {
 	pids := []int{s.PID()}
 	for i := 0; i < len(pids); i++ {
-		list, _ := os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/children", pids[i])) // one that has ended has none
+		// a process that has ended has no children
+		list, _ := os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/children", pids[i]))
 		for field := range strings.FieldsSeq(string(list)) {
 			if pid, err := strconv.Atoi(field); err == nil {
 				pids = append(pids, pid)

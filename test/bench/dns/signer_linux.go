@@ -15,7 +15,8 @@ import (
 	"cadastre/test/bench/load"
 )
 
-// signerConfig signs as a dev cluster does. It takes Knot's directory and the zone file.
+// signerConfig makes Knot sign as a dev cluster does. It is a format string, whose arguments are
+// Knot's directory and the zone file.
 const signerConfig = `database:
   storage: %q
 policy:
@@ -81,7 +82,8 @@ func RunSigner(ctx context.Context, args []string) (err error) {
 	return nil
 }
 
-// importTurn has a new node of the program import the zone, and prints what that took.
+// importTurn returns a turn in which a new node of the program bin imports the zone. The turn
+// prints what the import took.
 func (z Zone) importTurn(bin string, basePort int) load.Turn {
 	return inNewDirectory(func(ctx context.Context, dir string) (load.Rate, error) {
 		n, rate, err := Import(ctx, bin, dir, basePort, z)
@@ -106,7 +108,7 @@ func inNewDirectory(turn func(ctx context.Context, dir string) (load.Rate, error
 	}
 }
 
-// signWithKnot has kzonesign replace the zone's file by a signed one, and validate that.
+// signWithKnot has kzonesign replace the zone's file with a signed one, and validate the result.
 func (z Zone) signWithKnot(ctx context.Context, dir string) (load.Rate, error) {
 	file := filepath.Join(dir, "example.zone")
 	config := filepath.Join(dir, "knot.conf")

@@ -15,7 +15,8 @@ import (
 	"cadastre/test/bench/load"
 )
 
-// Queries are what dnsperf sends in a turn. Their count keeps those that get NXDOMAIN within what Knot allows; see highLimit.
+// Queries describes what dnsperf sends in a turn. The count keeps the queries that get NXDOMAIN
+// within what Knot allows; see highLimit.
 type Queries struct {
 	name, transport string
 	count           int
@@ -25,7 +26,7 @@ type Queries struct {
 // Mixed returns the queries of an ordinary day.
 func Mixed() Queries { return Queries{"mixed", "udp", 100_000, false} }
 
-// allQueries also has floods of random names.
+// allQueries returns the mixed queries and two floods of random names, over UDP and over TCP.
 func allQueries() []Queries {
 	return []Queries{Mixed(), {"denials", "udp", 30_000, true}, {"tcp-denials", "tcp", 30_000, true}}
 }
@@ -33,8 +34,9 @@ func allQueries() []Queries {
 // clientAddress is the source of a turn's queries. Each turn has a /24 of the loopback network.
 func clientAddress(turn int) net.IP { return net.IPv4(127, byte(turn>>8), byte(turn), 1) }
 
-// Turns returns the server's turns with the queries. In each, dnsperf asks as fast as it can, which gives the rates, and then at
-// half of that rate, which gives the latency. A turn fails unless all queries are answered.
+// Turns returns the function that runs one turn of the server with the queries. In each turn,
+// dnsperf first asks as fast as it can, which gives the rates, and then at half of that rate, which
+// gives the latency. A turn fails unless all queries are answered.
 func (s *Server) Turns(q Queries) load.Turn {
 	return func(ctx context.Context) (load.Rate, error) {
 		full, err := s.ask(ctx, q)
