@@ -25,9 +25,9 @@ const (
 	postgresServers = 3
 	// postgresTimeout is how long a server may take to start or to stop.
 	postgresTimeout = 30 * time.Second
-	// postgresSettings leave durability as it is: a commit is on the disks of the primary and of one
-	// standby. All data stays in memory, no checkpoint falls into a run, and no plan that was made for
-	// an empty table goes on to read all of it.
+	// postgresSettings leave durability intact: a commit is on the disks of the primary and of one
+	// standby. They keep all data in memory, keep checkpoints out of a run, and prevent a query
+	// plan that was made for an empty table from scanning the whole table later.
 	postgresSettings = `
 listen_addresses = '127.0.0.1'
 unix_socket_directories = ''
@@ -55,7 +55,8 @@ type postgresCluster struct {
 	logs          [postgresServers]strings.Builder
 }
 
-// startPostgres is the starter of a fresh PostgreSQL cluster, which takes two kinds of load.
+// startPostgres starts a fresh PostgreSQL cluster, and calls use with two systems on it, one for
+// each kind of load.
 func startPostgres(ctx context.Context, o *options, use func(...system) error) (err error) {
 	c := &postgresCluster{bin: o.postgres}
 	if c.dir, err = os.MkdirTemp("", "postgres-bench-"); err != nil {
@@ -98,7 +99,8 @@ func startPostgres(ctx context.Context, o *options, use func(...system) error) (
 	return use(&postgresLoad{c, systemPostgres, o.registrars}, &postgresLoad{c, systemPostgresUnshared, maxPostgresSessions})
 }
 
-// chooseOwner hands the directory to nobody if this process is root's, as whom PostgreSQL does not run.
+// chooseOwner hands the directory to the user "nobody" if this process runs as root, because
+// PostgreSQL refuses to run as root.
 func (c *postgresCluster) chooseOwner() error {
 	if os.Getuid() != 0 {
 		return nil
@@ -115,8 +117,8 @@ func (c *postgresCluster) chooseOwner() error {
 	return filepath.WalkDir(c.dir, func(path string, _ fs.DirEntry, err error) error { return errors.Join(err, os.Lchown(path, id, id)) })
 }
 
-// command prepares one of PostgreSQL's programs for one of the servers. It inherits no setting that
-// could point it elsewhere.
+// command prepares one of PostgreSQL's programs for one of the servers. The program inherits no
+// environment variable that could point it to another server.
 func (c *postgresCluster) command(ctx context.Context, server int, name string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, filepath.Join(c.bin, name), args...)
 	cmd.Dir = c.dir
@@ -140,7 +142,7 @@ func (c *postgresCluster) query(ctx context.Context, server int, sql string) (st
 	return c.run(ctx, server, "psql", "-XqAt", "-c", sql)
 }
 
-// await asks until the answer is true.
+// await repeats the query until its answer is true, for at most postgresTimeout.
 func (c *postgresCluster) await(ctx context.Context, server int, sql string) (err error) {
 	for began := time.Now(); ctx.Err() == nil && time.Since(began) < postgresTimeout; load.Pause(ctx, 50*time.Millisecond) {
 		var answer string

@@ -17,12 +17,13 @@ import (
 )
 
 const (
-	// systemPostgres has as many accounts as Cadastre has registrars. A balance stays locked until a
-	// standby has the commit, so its sessions take turns. In systemPostgresUnshared each session has an
-	// account of its own, and none waits for a lock.
+	// systemPostgres has as many accounts as Cadastre has registrars. A balance stays locked until
+	// a standby has the commit, so the sessions that share an account take turns. In
+	// systemPostgresUnshared, each session has an account of its own, and none waits for a lock.
 	systemPostgres         = "postgres"
 	systemPostgresUnshared = "postgres-unshared"
-	// maxPostgresSessions is the most with which PostgreSQL is loaded; more would share a pool.
+	// maxPostgresSessions is the largest number of sessions with which PostgreSQL is measured. More
+	// callers would share a connection pool.
 	maxPostgresSessions = 64
 	postgresScript      = "\\set account :client_id % :accounts\nSELECT create_domain(:account);\n"
 )
@@ -61,7 +62,8 @@ func (l *postgresLoad) measureWrites(ctx context.Context, n int, o *options) (r 
 	began := time.Now()
 	load.Pause(ctx, o.measured)
 	ended := time.Now()
-	err = errors.Join(err, w.end(), command.Process.Signal(syscall.SIGALRM)) // it ends as if its time were up
+	// pgbench ends as if its time were up
+	err = errors.Join(err, w.end(), command.Process.Signal(syscall.SIGALRM))
 	rest, readErr := io.ReadAll(messages)
 	if err := errors.Join(err, readErr, command.Wait()); err != nil {
 		return r, fmt.Errorf("pgbench: %w: %s%s", err, first, rest)
@@ -79,7 +81,8 @@ func (l *postgresLoad) measureWrites(ctx context.Context, n int, o *options) (r 
 	return r, l.await(ctx, 0, "SELECT count(*) = 2 FROM pg_stat_replication WHERE replay_lsn = flush_lsn AND flush_lsn = sent_lsn")
 }
 
-// processes returns the ids of all servers' processes that last for a turn.
+// processes returns the ids of the processes of all servers, except those that do not last for a
+// whole turn.
 func (l *postgresLoad) processes(ctx context.Context) (pids []int, err error) {
 	for server := range l.servers {
 		out, err := l.query(ctx, server, "SELECT pid FROM pg_stat_activity WHERE application_name <> 'psql' AND backend_type <> 'autovacuum worker'")
@@ -97,7 +100,8 @@ func (l *postgresLoad) processes(ctx context.Context) (pids []int, err error) {
 	return pids, nil
 }
 
-// readLatencies returns those of the transactions in a log of pgbench that ended between two times.
+// readLatencies reads a log of pgbench, and returns the latencies of the transactions that ended
+// between from and until.
 func readLatencies(path string, from, until time.Time) (samples load.Samples, err error) {
 	log, err := os.ReadFile(path)
 	if err != nil {

@@ -7,8 +7,9 @@ import (
 	"cadastre/test/bench/load"
 )
 
-// WithTurns starts three nodes of the program, and calls use with their turns of creates and of
-// checks. Each turn has so many sessions and is measured for the given time.
+// WithTurns starts three nodes of the program, and calls use with one function that runs a turn of
+// creates and one that runs a turn of checks. Each turn has the given number of sessions and is
+// measured for the given time.
 func WithTurns(ctx context.Context, bin string, sessions int, measured time.Duration, use func(creates, checks load.Turn) error) error {
 	o := &options{concurrency: []int{sessions}, reads: sessions, measured: measured, registrars: defaultRegistrars}
 	rate := func(r result) load.Rate {

@@ -10,7 +10,8 @@ import (
 	"cadastre/test/bench/load"
 )
 
-// compareImports has the program and that of a commit import the same deposit in alternating turns.
+// compareImports has the program bin and the program built from a commit import the same deposit,
+// in alternating turns.
 func compareImports(ctx context.Context, bin, commit string, domains, rounds int) (err error) {
 	if rounds < 1 {
 		return fmt.Errorf("-runs %d: want at least 1", rounds)

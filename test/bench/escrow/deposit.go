@@ -10,8 +10,8 @@ import (
 const (
 	watermark = "2027-03-01T00:00:00Z"
 	nextDay   = "2027-03-02"
-	// Each domain has a contact of its own and two servers of a provider; some are signed, some
-	// have a server of their own.
+	// Each domain has a contact of its own and two name servers of a provider. One in signedEvery
+	// is signed, and one in glueEvery has a name server of its own.
 	registrars  = 20
 	providers   = 500
 	signedEvery = 10
@@ -52,7 +52,7 @@ func domainName(i int) string {
 	return fmt.Sprintf("n%08x.example", uint32(i)*2654435761) // odd, so that all differ
 }
 
-// domain writes one with its contact and its own host.
+// domain writes the i-th domain with its contact and, if it has one, its own host.
 func (w depositWriter) domain(i, expiryYear int) {
 	server := fmt.Sprintf("ns2.provider%d.test", i%providers)
 	signed := ""
@@ -67,7 +67,8 @@ func (w depositWriter) domain(i, expiryYear int) {
 	w.line(contactXML, i, made("rdeContact", i))
 }
 
-// writeDocument writes a deposit around a body, which leaves the contents open.
+// writeDocument writes a deposit around what body writes. body must open the element rde:contents
+// and leave it open.
 func writeDocument(path, attributes, at string, domains int, body func(depositWriter)) error {
 	f, err := os.Create(path)
 	if err != nil {
@@ -85,8 +86,8 @@ func writeDocument(path, attributes, at string, domains int, body func(depositWr
 	return errors.Join(w.Flush(), f.Close())
 }
 
-// writeDeposit writes one as another registry might: in the order in which the names were
-// registered.
+// writeDeposit writes a full deposit as another registry might: in the order in which the names
+// were registered.
 func writeDeposit(path string, domains int) error {
 	return writeDocument(path, `type="FULL" id="1"`, watermark, domains, func(w depositWriter) {
 		w.line(`<rde:contents>`)
@@ -102,7 +103,7 @@ func writeDeposit(path string, domains int) error {
 	})
 }
 
-// writeNextDay writes the differential deposit that follows that of writeDeposit.
+// writeNextDay writes the differential deposit that follows the full deposit of writeDeposit.
 func writeNextDay(path string, domains int) error {
 	return writeDocument(path, `type="DIFF" id="2" prevId="1"`, nextDay+"T00:00:00Z", domains, func(w depositWriter) {
 		w.line(`<rde:deletes>`)

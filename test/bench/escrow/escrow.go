@@ -1,4 +1,5 @@
-// Package escrow measures how long a deposit takes into one node and out again, and how much memory.
+// Package escrow measures the time and the memory that it takes to import a deposit into one node
+// and to write it out again.
 //
 // Start with escrow.go.
 package escrow
@@ -25,11 +26,13 @@ import (
 )
 
 const (
-	// probeBytes is after how much of a deposit the writer's memory is looked at again.
+	// probeBytes is the number of bytes of a deposit between two measurements of the writer's
+	// memory.
 	probeBytes = 1 << 20
-	// A process is idle that hardly runs for idleSpan. mergeTimeout is for a slow disk.
+	// A process counts as idle if it hardly runs for idleSpan. mergeTimeout allows for a slow disk.
 	idleSpan, mergeTimeout = 2 * time.Second, 5 * time.Minute
-	// The goals, for goalDomains: memory may be goalGrowth times that for a tenth of them.
+	// The goals for goalDomains domains. Memory may be goalGrowth times as much as for a tenth of
+	// the domains.
 	goalDomains = 1_000_000
 	goalIn      = 10 * time.Minute
 	goalOut     = 5 * time.Minute
@@ -37,7 +40,7 @@ const (
 	smallPart   = 10
 )
 
-// roundTrip is the way of a deposit of one size.
+// roundTrip is the import and export of a deposit of one size, with the measurements.
 type roundTrip struct {
 	domains          int
 	isImportOnly     bool
@@ -72,7 +75,8 @@ func Run(ctx context.Context, args []string) error {
 			return err
 		}
 	}
-	// Last, because the memory of this process counts as that of those which it starts.
+	// This comes last, because the memory of this process is also counted for the processes that it
+	// starts.
 	if err := cmp.Or(small.measureWriter(ctx), large.measureWriter(ctx)); err != nil {
 		return err
 	}
@@ -86,7 +90,7 @@ func Run(ctx context.Context, args []string) error {
 }
 
 // throughNode imports a deposit into a cluster of one node, which signs and publishes meanwhile,
-// and has it write that of the next midnight.
+// and then has the node write the deposit of the next midnight.
 func (t *roundTrip) throughNode(ctx context.Context, bin string, all bool) (err error) {
 	file := filepath.Join(t.dir, "in.xml")
 	port, err := devcluster.FreeBasePort()
@@ -139,9 +143,10 @@ func (t *roundTrip) throughNode(ctx context.Context, bin string, all bool) (err 
 	return err
 }
 
-// measureWriter writes the deposit from the state of the stopped node: within a node its memory
-// cannot be told from the rest. What the open state holds before is not the writer's; it grows with
-// the results of the import's commands, which a node keeps for a while.
+// measureWriter writes the deposit from the state of the stopped node, because within a running
+// node the writer's memory cannot be told from the rest. The memory that the open state holds
+// beforehand is subtracted. That memory grows with the results of the import's commands, which a
+// node keeps for a while.
 func (t *roundTrip) measureWriter(ctx context.Context) error {
 	st, err := store.Open(filepath.Join(t.data, "store"))
 	if err != nil {
@@ -162,7 +167,8 @@ func (t *roundTrip) measureWriter(ctx context.Context) error {
 		}
 		return err
 	})
-	stateMB = min(stateMB, liveHeapMB()) // what the state held only at first would be taken off the writer's
+	// or memory that the state held only at first would be subtracted from the writer's
+	stateMB = min(stateMB, liveHeapMB())
 	t.heapMB = probe.maxMB - stateMB
 	fmt.Printf("%d domains out: the writer held at most %.2f MB, beside %.2f MB of the open state\n", t.domains, t.heapMB, stateMB)
 	return err
@@ -182,7 +188,8 @@ func awaitMerges(ctx context.Context) error {
 	return cmp.Or(ctx.Err(), fmt.Errorf("the state still merges tables after %v", mergeTimeout))
 }
 
-// heapProbe throws a deposit away, and weighs the heap while its writer stands still.
+// heapProbe is an io.Writer that discards a deposit, and measures the heap while the deposit's
+// writer waits in Write.
 type heapProbe struct {
 	bytes int
 	maxMB float64
@@ -195,8 +202,8 @@ func (p *heapProbe) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// liveHeapMB leaves garbage out, of which there is more or less by when the collector last ran.
-// Pools are emptied by the second collection.
+// liveHeapMB returns the size of the heap without garbage, whose amount depends on when the
+// collector last ran. The second collection empties the pools.
 func liveHeapMB() float64 {
 	runtime.GC()
 	runtime.GC()

@@ -15,7 +15,8 @@ import (
 	"cadastre/test/bench/load"
 )
 
-// goalSwitch is for the last import and the finish together, at goalDomains.
+// goalSwitch is the time that the last import and "import finish" may take together, at
+// goalDomains.
 const goalSwitch = time.Minute
 
 // RunFollow is the subcommand "follow"; args are its flags.

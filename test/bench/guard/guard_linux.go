@@ -74,7 +74,8 @@ func (o *options) compareEPP(ctx context.Context) error {
 	})
 }
 
-// compareZone imports a zone into a new node in each turn, and then has the last two serve it.
+// compareZone imports a zone into a new node in each turn, and then has the last node of each
+// program serve the zone.
 func (o *options) compareZone(ctx context.Context) error {
 	var nodes [2]*dns.Node
 	var turns [2]load.Turn
@@ -108,7 +109,7 @@ func (o *options) compareZone(ctx context.Context) error {
 	return o.compare(ctx, "DNS answers", turns[0], turns[1])
 }
 
-// compare takes the turns of one load and prints its row.
+// compare runs the turns of both programs with one load, and prints the load's row of the table.
 func (o *options) compare(ctx context.Context, what string, build, release load.Turn) error {
 	rates, err := load.Alternate(ctx, o.rounds, build, release)
 	if err != nil {

@@ -23,7 +23,7 @@ func lastRelease(changelog string) (version, commit string, err error) {
 	return string(row[1]), string(row[2]), nil
 }
 
-// buildLastRelease compiles it into the directory and returns the program's path.
+// buildLastRelease compiles the last release into the directory, and returns the program's path.
 func buildLastRelease(ctx context.Context, dir string) (string, error) {
 	version, commit, err := lastRelease("CHANGELOG.md")
 	if err != nil {

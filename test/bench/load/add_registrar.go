@@ -8,7 +8,8 @@ import (
 	"cadastre/internal/devcluster"
 )
 
-// AddRegistrar makes a registrar of the first TLD; flags are further ones of "registrar create".
+// AddRegistrar creates a registrar for the first TLD. flags are further flags for "registrar
+// create".
 func AddRegistrar(ctx context.Context, c *devcluster.Cluster, info *devcluster.Info, id string, flags ...string) (devcluster.Registrar, error) {
 	files := filepath.Join(c.Dir(), id, id)
 	r := devcluster.Registrar{ID: id, Password: "load-password-1", Files: devcluster.Files{Cert: files + ".crt", Key: files + ".key"}}

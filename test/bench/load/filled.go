@@ -22,9 +22,9 @@ const (
 	quietTime = 5 * time.Second
 )
 
-// AwaitQuiet waits until the cluster has published all names and its first node has stopped
-// growing: after a start a node fills its filter and adds up the ledger, which is no cost of what
-// is measured next.
+// AwaitQuiet waits until the cluster has published all names and the memory of its first node has
+// stopped growing. After a start, a node fills its key filter and adds up the ledger, and that work
+// must not count towards the next measurement.
 func AwaitQuiet(ctx context.Context, c *devcluster.Cluster) error {
 	node, err := c.Node("")
 	if err != nil {
@@ -58,7 +58,8 @@ func AwaitQuiet(ctx context.Context, c *devcluster.Cluster) error {
 	}
 }
 
-// WatchMemory returns the resident memory of a process before some work, and the most during it.
+// WatchMemory runs work, and returns the resident memory of a process before the work and its
+// highest value during the work.
 func WatchMemory(pid int, work func() error) (beforeKB, highestKB int64, err error) {
 	if beforeKB, err = MemoryKB(pid); err != nil {
 		return 0, 0, err
@@ -79,7 +80,8 @@ func WatchMemory(pid int, work func() error) (beforeKB, highestKB int64, err err
 	return beforeKB, highestKB, err
 }
 
-// LargestMB returns the resident memory of the largest of the processes. One that has ended has none.
+// LargestMB returns the resident memory of the largest of the processes. Processes that have ended
+// are ignored.
 func LargestMB(pids ...int) (mb float64) {
 	for _, pid := range pids {
 		if kb, err := MemoryKB(pid); err == nil {

@@ -11,10 +11,10 @@ import (
 )
 
 const (
-	// The pause between two looks at a zone's status is a tenth of the wait so far, within these
-	// bounds. Each look starts a program.
+	// The pause between two polls of a zone's status is a tenth of the wait so far, within these
+	// bounds. Each poll starts a process.
 	minStatusInterval, maxStatusInterval = 100 * time.Millisecond, time.Second
-	// maxUnchangedTime is for how long a zone may be unpublished without a new serial.
+	// maxUnchangedTime is how long AwaitPublished waits while the zone's status does not change.
 	maxUnchangedTime = 10 * time.Minute
 )
 

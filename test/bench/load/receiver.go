@@ -72,7 +72,7 @@ func (r *Receiver) Close() {
 	r.server.Close()
 }
 
-// Add creates a webhook of the staff that leads here.
+// Add creates a webhook of the staff whose URL points to the receiver.
 func (r *Receiver) Add(ctx context.Context, name string, flags ...string) error {
 	out, err := r.cluster.Run(ctx, append([]string{"webhook", "add", name, "--url", r.server.URL + "/" + name, "--json", "--dev", r.cluster.Dir()}, flags...)...)
 	if err != nil {

@@ -6,20 +6,22 @@ import (
 	"slices"
 )
 
-// Rate is how much a system did in a second and in a second of its processor time, and what that cost otherwise.
+// Rate is how much a system did per second and per second of its processor time, together with its
+// latency and memory.
 type Rate struct {
 	PerSecond, PerCPUSecond float64
 	// LatencyMicros is the median time of an operation, and MemoryMB the resident memory of the system's largest process.
 	LatencyMicros, MemoryMB float64
 }
 
-// Turn loads a system once.
+// Turn puts load on a system once, and returns the measurement.
 type Turn func(ctx context.Context) (Rate, error)
 
-// Rates are those of one system's turns.
+// Rates are the results of one system's turns.
 type Rates []Rate
 
-// Alternate gives each system so many turns, in the opposite order in every second round.
+// Alternate gives each system one turn per round, in the opposite order in every second round. It
+// returns the rates of each system.
 func Alternate(ctx context.Context, rounds int, systems ...Turn) ([]Rates, error) {
 	rates := make([]Rates, len(systems))
 	for round := range rounds {
@@ -37,7 +39,8 @@ func Alternate(ctx context.Context, rounds int, systems ...Turn) ([]Rates, error
 	return rates, nil
 }
 
-// Over divides each figure by the other system's of the same round, which met about the same machine.
+// Over divides each figure by the other system's figure from the same round, in which the machine
+// was in about the same condition.
 func (r Rates) Over(other Rates) Rates {
 	ratios := make(Rates, len(r))
 	for i, o := range other {
@@ -46,10 +49,10 @@ func (r Rates) Over(other Rates) Rates {
 	return ratios
 }
 
-// ByClock summarises the rates for each second. There must be at least one.
+// ByClock summarises the rates per second. There must be at least one rate.
 func (r Rates) ByClock() Spread { return r.spread(func(r Rate) float64 { return r.PerSecond }) }
 
-// ByCPU summarises the rates for each second of processor time. There must be at least one.
+// ByCPU summarises the rates per second of processor time. There must be at least one rate.
 func (r Rates) ByCPU() Spread { return r.spread(func(r Rate) float64 { return r.PerCPUSecond }) }
 
 // Latency summarises the latencies. There must be at least one.

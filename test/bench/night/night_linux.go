@@ -13,7 +13,7 @@ import (
 	"cadastre/test/faults"
 )
 
-// limit ends the program, whatever hangs.
+// limit is the time after which the run is ended, whatever hangs.
 const limit = 14 * time.Minute
 
 // Run is the subcommand "night"; args are its flags.

@@ -16,7 +16,8 @@ import (
 func newCadastre(c *faults.Cluster) *system {
 	s := &system{
 		name: "Cadastre", process: leader,
-		// A node keeps a command until there is a leader, so that one patient client is enough.
+		// A node holds a command until there is a leader, so one client with a long timeout is
+		// enough.
 		probes: 1, probeTimeout: 40 * time.Second,
 		connect: func(ctx context.Context, id string) (client, error) { return login(ctx, c, id) },
 		lead:    func(ctx context.Context) error { return c.Lead(ctx, leader) },

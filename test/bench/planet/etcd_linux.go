@@ -46,7 +46,8 @@ func startEtcd(ctx context.Context, w *world, binary string) (*system, error) {
 	first := connect(leader)
 	s := &system{
 		name: "etcd", nodes: w.voters(), process: "etcd-" + leader,
-		// A put that went to a dead leader is lost until its timeout, so that new ones are sent all the time.
+		// A put that went to a dead leader is lost until its timeout, so many clients keep sending
+		// new puts.
 		probes: 16, probeTimeout: 800 * time.Millisecond,
 		connect: func(_ context.Context, id string) (client, error) { return connect(id), nil },
 		leads: func(ctx context.Context) bool {

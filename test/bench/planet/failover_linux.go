@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	// failoversPerWorld keeps the row short: more failovers get more worlds, side by side, up to maxFailoverWorlds.
+	// failoversPerWorld keeps the measurement short. More failovers are spread over more worlds,
+	// which run side by side, up to maxFailoverWorlds.
 	failoversPerWorld, maxFailoverWorlds = 8, 3
 	// settleTime is the least time for which the leader has led when it is killed.
 	settleTime = 3 * time.Second
@@ -25,8 +26,8 @@ const (
 	refusalPause = 20 * time.Millisecond
 )
 
-// measureFailovers kills the leader again and again. It is always the best placed voter, so that
-// the two that are farthest apart must elect.
+// measureFailovers kills the leader again and again. The leader is always the best placed voter, so
+// that the two voters that are farthest apart must hold the election.
 func measureFailovers(ctx context.Context, o *options, name string) ([]row, error) {
 	layout, err := faults.NamedLayout(name)
 	if err != nil {

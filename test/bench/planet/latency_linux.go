@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// The light load has so many clients on each node that create, and as many that check. Each
-	// pauses for a random time with this mean before a request.
+	// The light load has lightClients clients on each node that create, and as many that check.
+	// Before each request, a client pauses for a random time whose mean is lightPause.
 	lightClients = 4
 	lightPause   = 500 * time.Millisecond
 	// manyTLDs is the number of busy TLDs in the second measurement of the publication.
@@ -47,7 +47,7 @@ func (t *times) add(what, node string, took time.Duration) {
 
 func (t *times) median(what, node string) time.Duration { return t.of[key{what, node}].Quantile(0.5) }
 
-// subject is a system with the clients of the light load, and the median of each run.
+// subject is a system under test, with the clients of the light load and the medians of each run.
 type subject struct {
 	*system
 	clients map[string][]client
@@ -148,7 +148,8 @@ func (s *subject) run(ctx context.Context, o *options, w *world) error {
 	return nil
 }
 
-// lightLoad creates in so many TLDs and checks through all nodes until the end.
+// lightLoad sends creates and checks through all nodes until the time end. The creates are spread
+// over tlds TLDs.
 func (s *subject) lightLoad(ctx context.Context, end time.Time, tlds int, t *times) error {
 	group, ctx := errgroup.WithContext(ctx)
 	for id, clients := range s.clients {
@@ -174,7 +175,8 @@ func (s *subject) lightLoad(ctx context.Context, end time.Time, tlds int, t *tim
 	return group.Wait()
 }
 
-// pauseUntil pauses for a random time with the mean, and reports whether that was over before the end.
+// pauseUntil pauses for a random time with the given mean, and reports whether the pause was over
+// before end.
 func pauseUntil(ctx context.Context, mean time.Duration, end time.Time) bool {
 	load.Pause(ctx, min(time.Duration(rand.ExpFloat64()*float64(mean)), time.Until(end)))
 	return ctx.Err() == nil && time.Now().Before(end)

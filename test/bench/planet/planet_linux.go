@@ -41,7 +41,7 @@ type row struct {
 	figures []string
 }
 
-// part measures some rows in a world of its own.
+// part measures some rows of the table in a world (a cluster with its network) of its own.
 type part func(ctx context.Context) ([]row, error)
 
 // Run is the subcommand "planet"; args are its flags.

@@ -19,7 +19,8 @@ const reachTimeout = 100 * time.Second
 // reachTrips are the round trips that are tried, in ascending order.
 var reachTrips = []time.Duration{300 * time.Millisecond, 450 * time.Millisecond, 600 * time.Millisecond, 900 * time.Millisecond}
 
-// measureReach puts a replica at each distance from one voter, and finds up to which all of them work.
+// measureReach puts a replica at each of the reachTrips from a single voter, and finds the greatest
+// round trip up to which all replicas work.
 func measureReach(ctx context.Context, o *options) (rows []row, err error) {
 	cfg := faults.Config{Layout: faults.Layout{Voters: 1, Replicas: len(reachTrips)}, ReplicasWait: true}
 	replica := func(i int) string { return fmt.Sprintf("n%d", i+2) }
@@ -51,7 +52,8 @@ func measureReach(ctx context.Context, o *options) (rows []row, err error) {
 	return []row{{fmt.Sprintf("greatest round trip of %v at which a replica and an operator work", reachTrips), []string{figure}}}, nil
 }
 
-// tryReplica has the replica join, register a name and serve it. Then an operator at its site asks the leader about it.
+// tryReplica has the replica join, register a name and serve it. Then an operator at the replica's
+// site asks the leader whether the replica is reachable.
 func tryReplica(ctx context.Context, w *world, id string) error {
 	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
