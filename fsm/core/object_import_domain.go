@@ -29,7 +29,7 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		return m.correctDomain(tld, o, have, d)
 	case first != nil && !found && m.has(registry.LevelRecreatedTLDLoss) && m.predatesTLD(first, tld.Name):
 		help := " --help"
-		if m.writer != nil { // stored results keep their words
+		if m.writer != nil { // the text in stored results must not change
 			help = ""
 		}
 		m.lose(LossOtherData, "it was here before its TLD was removed, and comes back only into a following TLD: see cadastre import follow%s", help)
@@ -57,8 +57,8 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	return ImportCreated, nil
 }
 
-// requireOwnRegistrant refuses a new name whose registrant does not come from the source, unless that is
-// a contact of its registrar. No later run would correct it.
+// requireOwnRegistrant checks the registrant of a new name if the source does not provide it. That
+// registrant must be a contact of the name's registrar, because no later run would correct it.
 func (m *importer) requireOwnRegistrant(o *fsmpb.ImportedObject) error {
 	id := o.GetDomain().GetRegistrant()
 	if id == "" || omittedFacts(o)&FactRegistrant == 0 || !m.has(registry.LevelOneImport) {
@@ -93,8 +93,9 @@ func (m *importer) chargeCreate(tld *registry.TLD, o *fsmpb.ImportedObject, d *r
 	return nil
 }
 
-// deletedDomain is the outcome for a name that has been here. If an import deleted it, its files
-// contradict these, and nobody here has decided which are right.
+// deletedDomain returns the outcome for a name that existed here and has been deleted. If an import
+// deleted it, that import's files contradict the current files, and nobody here has decided which
+// are right.
 func (m *importer) deletedDomain(o *fsmpb.ImportedObject, told *registry.Domain) ImportOutcome {
 	if last := m.tx.LastVersionOf(told.ROID); last == nil || !last.Deleted || !isImported(last) {
 		untaken := m.untakenFacts(told.ROID, FactTerm|FactRegistrant, func(v *store.Version) ImportFacts {
@@ -127,7 +128,8 @@ func (m *importer) sourceDomain(tld *registry.TLD, o *fsmpb.ImportedObject, have
 	if err := m.setPeriods(tld, d, o); err != nil {
 		return nil, nil, err
 	}
-	if d.HasRegistryLock = o.GetHasRegistryLock(); d.HasRegistryLock { // one that was lifted for a while holds again
+	// a lock that the source had lifted for a while applies again
+	if d.HasRegistryLock = o.GetHasRegistryLock(); d.HasRegistryLock {
 		locks := registry.CaseLocks()
 		d.SetStatuses(slices.DeleteFunc(d.Statuses, func(s registry.Status) bool { return locks.Has(s) }), locks)
 	}
@@ -141,8 +143,8 @@ func (m *importer) sourceDomain(tld *registry.TLD, o *fsmpb.ImportedObject, have
 	return d, first, nil
 }
 
-// identifyDomain is identify, except that a read-back spares itself the history of a name that is here
-// under its ROID. That search was more than half of its work.
+// identifyDomain is identify, except that a read-back skips reading the history of a name that is
+// here under its ROID. That search would be more than half of a read-back's work.
 func (m *importer) identifyDomain(o *fsmpb.ImportedObject, suffix string, have *registry.Domain) (registry.ROID, *store.Version, error) {
 	if m.isReadBack && m.has(registry.LevelImportCorrection) && have != nil && string(have.ROID) == cmp.Or(o.GetRoid(), derivedID(o)+"-"+suffix) {
 		return have.ROID, nil, nil
@@ -150,8 +152,9 @@ func (m *importer) identifyDomain(o *fsmpb.ImportedObject, suffix string, have *
 	return m.identify(o, suffix)
 }
 
-// label returns what the name is registered as. One that fits no table still keeps others from its
-// variants.
+// label returns the IDN data under which the name is registered, and remarks on the rules for
+// labels that the name breaks. A name that fits no IDN table still gets a variant key, so that
+// others cannot register its variants.
 func (m *importer) label(tld *registry.TLD, name registry.DomainName, table string) registry.IDN {
 	m.tolerate(policy.CheckRegistrable(m.tx, m.tx.FeatureLevel(), tld, name))
 	for _, other := range m.tx.TLDs() {
@@ -182,7 +185,8 @@ func (m *importer) label(tld *registry.TLD, name registry.DomainName, table stri
 // requireCurrency refuses a name for a registrar that could not pay for its renewals.
 func (m *importer) requireCurrency(tld *registry.TLD, sponsor registry.RegistrarID) error {
 	registrar, found := m.tx.Registrar(sponsor)
-	if found && m.writer == nil && m.mayOpenAccount(registrar) { // a dry run has not opened it
+	// a dry run has not opened the account that the import would open
+	if found && m.writer == nil && m.mayOpenAccount(registrar) {
 		return nil
 	}
 	if found && !registrar.HasAccount(tld.Policy.Currency) && m.tx.FeatureLevel() >= registry.LevelGate {
@@ -239,7 +243,8 @@ func importedPeriod(p *fsmpb.ImportedPeriod) (grace registry.GraceKind, phase re
 	return grace, phase
 }
 
-// setPeriods sets what runs. The grace periods have no charge here that a deletion would give back.
+// setPeriods sets the domain's running grace periods and deletion phase from the source. The grace
+// periods have no charge here, so a deletion refunds nothing.
 func (m *importer) setPeriods(tld *registry.TLD, d *registry.Domain, o *fsmpb.ImportedObject) error {
 	before := d.ExpiresAt // a transfer undoes automatic renewals
 	for _, p := range o.GetPeriods() {
@@ -247,7 +252,8 @@ func (m *importer) setPeriods(tld *registry.TLD, d *registry.Domain, o *fsmpb.Im
 		switch {
 		case grace != 0:
 			d.Graces = append(d.Graces, registry.Grace{Kind: grace, EndsAt: importedTime(p.GetEndsAtMs())})
-		case d.Phase == registry.PhaseNone || d.Phase == registry.PhasePendingDelete || phase == registry.PhasePendingRestore: // of several, the mildest
+		case d.Phase == registry.PhaseNone || d.Phase == registry.PhasePendingDelete || phase == registry.PhasePendingRestore:
+			// of several phases, take the mildest
 			d.Phase, d.PhaseEndsAt = phase, importedTime(p.GetEndsAtMs())
 		}
 		if grace == registry.GraceAutoRenew {
@@ -275,8 +281,9 @@ func (m *importer) setPeriods(tld *registry.TLD, d *registry.Domain, o *fsmpb.Im
 	return nil
 }
 
-// reportAddedYear reports a transfer that would not have extended the term, unless the longest term explains that.
-// It is no loss: the date is a forecast from the time of the request, and the source may add the year too.
+// reportAddedYear remarks on a pending transfer that adds no year in the source, unless the maximum
+// term explains that. This is not a loss: the date is a forecast from the time of the request, and
+// the source may add the year too.
 func (m *importer) reportAddedYear(expiry time.Time, t *registry.Transfer) {
 	isCapped := expiry.After(policy.AddYears(t.RequestedAt, policy.MaxTermYears-1))
 	if m.has(registry.LevelImportedTransferYear) && !t.ExpiresAt.IsZero() && t.ExpiresAt.Year() <= expiry.Year() && !isCapped {
@@ -284,13 +291,14 @@ func (m *importer) reportAddedYear(expiry time.Time, t *registry.Transfer) {
 	}
 }
 
-// yearsBetween is the period that leads from one expiry to another: a year at least.
+// yearsBetween returns the number of years from one expiry to another, at least 1 and at most
+// policy.MaxTermYears.
 func yearsBetween(from, to time.Time) uint32 {
 	return uint32(min(max(1, to.Year()-from.Year()), policy.MaxTermYears))
 }
 
-// setSecurity keeps DS records of algorithms that new delegations cannot have, but none at which
-// secondaries would refuse the zone.
+// setSecurity sets the domain's DS records and keys. It keeps DS records with algorithms that new
+// delegations may not use, but drops records that would make secondaries refuse the zone.
 func (m *importer) setSecurity(tld *registry.TLD, d *registry.Domain, c *fsmpb.DomainCreate) {
 	d.MaxSigLifeSeconds = c.GetMaxSigLifeSeconds()
 	for _, input := range c.GetDs() {
@@ -310,8 +318,8 @@ func (m *importer) setSecurity(tld *registry.TLD, d *registry.Domain, c *fsmpb.D
 	}
 }
 
-// putImportedDomain writes a domain; old is nil for a new one. What waited for the staff of the
-// other registry waits for ours.
+// putImportedDomain writes a domain; old is nil for a new one. A request that waited for the staff
+// of the other registry gets a proposal, so that it waits for the staff here.
 func (r *Context) putImportedDomain(tld *registry.TLD, old, d *registry.Domain) (err error) {
 	pend := func(need registry.StaffNeed, by registry.RegistrarID, request *fsmpb.Command) {
 		r.behalf = by
@@ -320,7 +328,7 @@ func (r *Context) putImportedDomain(tld *registry.TLD, old, d *registry.Domain) 
 		r.behalf = ""
 	}
 	switch {
-	case r.isMirroring && d.Pending != nil: // it waits as before
+	case r.isMirroring && d.Pending != nil: // the existing request goes on waiting
 	case d.Statuses.Has(registry.StatusPendingCreate):
 		create := &fsmpb.DomainCreate{Name: string(d.Name), Registrant: string(d.Registrant), PeriodYears: yearsBetween(d.CreatedAt, d.ExpiresAt)}
 		pend(registry.NeedCreate, d.Sponsor, &fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: create}})
@@ -336,7 +344,8 @@ func (r *Context) putImportedDomain(tld *registry.TLD, old, d *registry.Domain) 
 	if err != nil {
 		return err
 	}
-	if len(r.FrozenTimes(d.TLD, d.CreatedAt)) > 0 { // it was not here then
+	// earlier freezes do not extend its periods: it was not here then
+	if len(r.FrozenTimes(d.TLD, d.CreatedAt)) > 0 {
 		d.PeriodsAsOf = r.now
 	}
 	r.tx.AvoidROID(d.ROID)
@@ -344,7 +353,8 @@ func (r *Context) putImportedDomain(tld *registry.TLD, old, d *registry.Domain) 
 	if old != nil && old.Sponsor != d.Sponsor {
 		r.passSponsorToHosts(d, "")
 	}
-	if _, waited := r.tx.Task(store.TaskHostsWait, string(d.Name)); !waited || IsUngranted(d) && r.Has(registry.LevelGate) { // they wait for staff too
+	// The hosts of a name that waits for staff go on waiting too.
+	if _, waited := r.tx.Task(store.TaskHostsWait, string(d.Name)); !waited || IsUngranted(d) && r.Has(registry.LevelGate) {
 		return nil
 	}
 	r.adoptHosts(d)
@@ -354,8 +364,8 @@ func (r *Context) putImportedDomain(tld *registry.TLD, old, d *registry.Domain) 
 	return nil
 }
 
-// ImportedDelegation returns as much of a domain that is taken over as decides what the zone has of
-// it. A dry run has nothing else to compare with the old zone.
+// ImportedDelegation returns an imported domain with only the fields that determine its records in
+// the zone. A dry run has nothing else to compare with the old zone.
 func ImportedDelegation(tld *registry.TLD, o *fsmpb.ImportedObject) *registry.Domain {
 	m := &importer{result: OK()}
 	d := &registry.Domain{Name: registry.DomainName(o.GetKey()), Statuses: m.statuses(o)}
@@ -366,8 +376,8 @@ func ImportedDelegation(tld *registry.TLD, o *fsmpb.ImportedObject) *registry.Do
 	return d
 }
 
-// lenientForm returns the TLD without what is asked of registrars alone. A name that works with one
-// name server goes on working.
+// lenientForm returns a copy of the TLD without the rules that apply only to registrars' commands.
+// For example, a name that works with one name server goes on working.
 func lenientForm(tld *registry.TLD) *registry.TLD {
 	lenient := *tld
 	lenient.Policy.KeyDataInterface = false

@@ -9,9 +9,10 @@ import (
 	"cadastre/registry/policy"
 )
 
-// Another registry may have kept a name past its dates. Counted from those, the next ticks would
-// take it through all its periods at once. From registry.LevelImportedPeriods on, what is overdue
-// begins at the import instead, and the result says what time will do.
+// Another registry may have kept a name past its due dates. If periods were counted from those
+// dates, the next ticks would take the name through all of them at once. From
+// registry.LevelImportedPeriods on, an overdue period begins at the import instead, and the result
+// of the import says what will happen to the name.
 
 // importHorizon is how far an import looks ahead: what falls due within it counts as overdue.
 const importHorizon = time.Minute
@@ -20,8 +21,8 @@ func (m *importer) isOverdue(end time.Time) bool {
 	return !end.IsZero() && !end.After(m.now.Add(importHorizon))
 }
 
-// beginOverdue gives a domain new time for what would take it out of the zone or purge it at once,
-// and reports that and all else that is due.
+// beginOverdue gives a domain more time if an overdue date would otherwise take it out of the zone
+// or purge it at once. It reports this, and everything else that is due.
 func (m *importer) beginOverdue(tld *registry.TLD, d *registry.Domain) {
 	if !m.has(registry.LevelImportedPeriods) {
 		m.reportOverdueAtLevel5(d)
@@ -49,7 +50,7 @@ func (m *importer) beginOverdue(tld *registry.TLD, d *registry.Domain) {
 		m.reportExpired(tld, d, until)
 		d.ExpiryGraceEndsAt = until.Add(-paused)
 	case d.ExpiryGraceEndsAt.IsZero() && m.isOverdue(d.ExpiresAt):
-		d.PeriodsAsOf = m.now // a deletion takes the renewals back for a whole grace period
+		d.PeriodsAsOf = m.now // so that a deletion can undo the renewals for a whole grace period
 		if !m.isExtendedByTransfer(d) {
 			m.reportRenewals(tld, d)
 		}
@@ -106,8 +107,8 @@ func (m *importer) reportExpired(tld *registry.TLD, d *registry.Domain, until ti
 	}
 }
 
-// reportRenewals says what the next ticks charge. The value of the finding is the amount in
-// hundredths, a space and the currency.
+// reportRenewals reports what the next ticks will charge for renewing an expired name. The
+// finding's Value is the amount in hundredths, a space and the currency.
 func (m *importer) reportRenewals(tld *registry.TLD, d *registry.Domain) {
 	var amount money.Amount
 	expiry := ExpiryOf(m.tx, tld, d)

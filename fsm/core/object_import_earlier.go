@@ -11,11 +11,12 @@ import (
 )
 
 // An import recognises an object by its ROID, registrar and date of creation, and a corrected file
-// may change each of them. So from registry.LevelImportCorrection on, it also looks among the objects
-// that earlier imports brought under the same name, including those that have been deleted since.
+// may change each of them. So from registry.LevelImportCorrection on, the import also looks among
+// the objects that earlier imports created under the same name, including objects that have been
+// deleted since.
 
-// earlierImports returns the ROIDs of the imported objects that had the name, the latest first. It
-// leaves out those that came with another ROID than the file has now.
+// earlierImports returns the ROIDs of the imported objects that had the name key, the latest first.
+// It leaves out objects that were imported with a different ROID from the one in the current file.
 func (m *importer) earlierImports(o *fsmpb.ImportedObject, key string) []registry.ROID {
 	if !m.has(registry.LevelImportCorrection) {
 		return nil
@@ -34,8 +35,8 @@ func isDerivedROID(roid registry.ROID) bool {
 	return len(unique) == 1+derivedROIDChars && unique[0] == 'I'
 }
 
-// existedAt reports whether the object of the file can be the one that was imported under the ROID:
-// it cannot if the other registry created it only after that import.
+// existedAt reports whether the object in the file can be the object that was imported under the
+// ROID. It cannot if the other registry created it only after that import.
 func (m *importer) existedAt(o *fsmpb.ImportedObject, roid registry.ROID) bool {
 	return !importedTime(o.GetCreatedAtMs()).After(m.firstVersion(roid).At)
 }
@@ -45,16 +46,19 @@ func (m *importer) wasImportedAndDeleted(o *fsmpb.ImportedObject) bool {
 	return slices.ContainsFunc(m.earlierImports(o, o.GetKey()), func(roid registry.ROID) bool { return m.existedAt(o, roid) })
 }
 
-// staysDeleted is the outcome for an object that only its name connects with a deleted one. That
-// may be wrong, so it is a loss and not only a remark.
+// staysDeleted returns the outcome for an object that matches a deleted object only by its name.
+// The match may be wrong, so it is reported as a loss and not only as a remark.
 func (m *importer) staysDeleted() ImportOutcome {
 	m.lose(LossOtherData, "it was imported before, with another registrar, ROID or date, and has been deleted since: it is not imported again")
 	return ImportDeleted
 }
 
-// earlierContact returns the ROID of the contact that an earlier file had under the same id, or "", and
-// whether that contact is still here. If the rest of its key differs, it is the same one with the same
-// name and e-mail address, and another if both differ. In between, and after an erasure, nobody can tell.
+// earlierContact returns the ROID of the contact that an earlier file had under the same id, or ""
+// if there is none. isHere reports whether that contact still exists.
+//
+// If the registrar or the date of creation differs, it is the same contact if name and e-mail
+// address both match, and another contact if both differ. If only one matches, or after an erasure,
+// nobody can tell, and doubt is the refusal that says so.
 func (m *importer) earlierContact(o *fsmpb.ImportedObject) (_ registry.ROID, isHere bool, doubt error) {
 	if !m.has(registry.LevelOneImport) {
 		roid, isHere := m.earlierContactByLikeness(o)
@@ -106,15 +110,16 @@ func (m *importer) hasErasedVersion(roid registry.ROID) (has bool) {
 	return has
 }
 
-// scrubAgain has this entry leave the log as an erasure does, if it may bring a contact's erased values.
+// scrubAgain arranges for this entry to be removed from the log, as after an erasure, if the entry
+// may contain a contact's erased values.
 func (m *importer) scrubAgain(roid registry.ROID) {
 	if m.writer != nil && m.has(registry.LevelErasure) && (m.hasErasedVersion(roid) || len(m.tx.UnmetErasures(roid)) > 0) {
 		m.writer.tx.NoteErased(m.now)
 	}
 }
 
-// staysErased reports whether a contact that is new to this state was imported and erased in a log that
-// a restore has lost, and makes the remark if so.
+// staysErased reports whether a contact that is new to this state was imported and erased in a part
+// of the log that a restore has lost. If so, it adds a remark.
 func (m *importer) staysErased(roid registry.ROID) bool {
 	isErased := slices.ContainsFunc(m.tx.UnmetErasures(roid), func(e registry.Erasure) bool { return e.IsWhole() })
 	if isErased {
@@ -123,8 +128,9 @@ func (m *importer) staysErased(roid registry.ROID) bool {
 	return isErased
 }
 
-// redactImported puts placeholders into the fields of which such a log has erased values, as a restore
-// does. Nothing tells which values those were, so only a row that is newer than the erasure is spared.
+// redactImported handles erasures that were made in a part of the log that a restore has lost. Like
+// a restore, it puts placeholders into the fields in which values were erased. Nothing tells which
+// values those were, so only a row that is newer than the erasure is spared.
 func (m *importer) redactImported(imported *registry.Contact) *registry.Contact {
 	for _, e := range m.tx.UnmetErasures(imported.ROID) {
 		var fields []registry.PersonalField

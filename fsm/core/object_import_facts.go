@@ -18,7 +18,8 @@ const (
 	FactSponsor ImportFacts = 1 << iota
 	FactCreation
 	FactUpdate
-	// FactState is what depends on each other: statuses, periods, transfer and registry lock.
+	// FactState covers values that depend on each other: statuses, periods, transfer and registry
+	// lock.
 	FactState
 	FactTerm
 	FactRegistrant
@@ -36,10 +37,10 @@ const (
 	FactDisclosure
 	FactIdentity
 	FactChecks
-	// FactHold is clientHold alone, which a zone file tells without the rest of FactState.
+	// FactHold is clientHold alone, which a zone file provides without the rest of FactState.
 	FactHold
 
-	// AllFacts has those of later versions too.
+	// AllFacts has every bit set, so it includes the facts that later versions add.
 	AllFacts = ^ImportFacts(0)
 )
 
@@ -57,7 +58,7 @@ func (f ImportFacts) String() string {
 	return strings.Join(words, ", ")
 }
 
-// fact says how one is compared and replaced in objects of a kind.
+// fact says how one of the ImportFacts is compared (same) and copied (take) for objects of type T.
 type fact[T any] struct {
 	name ImportFacts
 	same func(have, told *T) bool
@@ -74,7 +75,8 @@ func listFact[T any, L ~[]V, V comparable](name ImportFacts, field func(*T) *L) 
 	return fact[T]{name, func(a, b *T) bool { return slices.Equal(*field(a), *field(b)) }, func(a, b *T) { *field(a) = *field(b) }}
 }
 
-// corrected returns the object with the facts that the source tells, and those that change.
+// corrected returns a copy of have with the facts from told, except for the facts in untold.
+// changed is the set of facts that differed.
 func corrected[T any](facts []fact[T], have, told *T, untold ImportFacts) (_ *T, changed ImportFacts) {
 	next := *have
 	for _, f := range facts {
@@ -114,12 +116,14 @@ func sameImportedTransfer(a, b *registry.Transfer) bool {
 		(!a.IsPending() || a.ActAt.Equal(b.ActAt) && a.ExpiresAt.Equal(b.ExpiresAt)) // an import may have ended it
 }
 
-// sameEnd reports whether a period ends as told, or was given another end by the import.
+// sameEnd reports whether a period ends when the source says, or has another end only because the
+// import moved it.
 func (m *importer) sameEnd(have, told time.Time, of *registry.Domain) bool {
 	return have.Equal(told) || m.mirror == nil && (told.IsZero() || m.isOverdue(told)) || !of.PausedAt.IsZero()
 }
 
-// sameTransfer reports whether a domain's transfer is as told, or was given a later date by the import.
+// sameTransfer reports whether a domain's transfer is as the source has it, or differs only by a
+// later date that the import gave it.
 func (m *importer) sameTransfer(have, told *registry.Transfer) bool {
 	if m.mirror == nil && have.IsPending() && told.IsPending() && m.isOverdue(have.ActAt) && have.ActAt.After(told.ActAt) {
 		moved := *told

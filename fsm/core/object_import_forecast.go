@@ -7,8 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// A dry run passes the rules of the import, and gets back what they would leave of each domain and host.
-// From that it works out the zone. This is no part of Apply.
+// A dry run sends its objects through the rules of the import, and gets back each domain and host
+// as it would be afterwards. From these it works out the zone. This is not part of Apply.
 
 // plannedObject is what the rules would write for the current object, if anything.
 type plannedObject struct {
@@ -16,8 +16,8 @@ type plannedObject struct {
 	host   *registry.Host
 }
 
-// forecast returns as much of an object as would decide its records after the import. The result is
-// empty for an object that would not be here.
+// forecast returns the parts of an object that would determine its records after the import. The
+// result is empty for an object that would not be here.
 func (m *importer) forecast(o *fsmpb.ImportedObject, outcome ImportOutcome) *fsmpb.ImportedObject {
 	name := registry.DomainName(o.GetKey())
 	switch kind := registry.ObjectKind(o.GetKind()); {
@@ -37,7 +37,8 @@ func (m *importer) forecast(o *fsmpb.ImportedObject, outcome ImportOutcome) *fsm
 	return &fsmpb.ImportedObject{}
 }
 
-// delegationToProto is the reverse of ImportedDelegation. A hold stands for all that keeps a name out of the zone.
+// delegationToProto is the reverse of ImportedDelegation. It uses serverHold to represent every
+// reason that keeps a name out of the zone.
 func delegationToProto(d *registry.Domain) *fsmpb.ImportedObject {
 	c := &fsmpb.DomainCreate{Ds: SignersToProto(d.DS)}
 	for _, server := range d.NameServerNames() {

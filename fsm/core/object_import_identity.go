@@ -13,17 +13,21 @@ import (
 )
 
 const (
-	// derivedROIDChars of a hash are 120 bits.
+	// derivedROIDChars is the length of the hash in a derived ROID, in base32 characters. That is
+	// 120 bits.
 	derivedROIDChars = 24
-	// maxROIDUniqueChars and maxROIDSuffixChars are those of roidType (RFC 5730 section 4.2).
+	// maxROIDUniqueChars and maxROIDSuffixChars are the limits on the two parts of roidType (RFC
+	// 5730 section 4.2).
 	maxROIDUniqueChars = 80
 	maxROIDSuffixChars = 8
-	// maxROIDZeros bounds the zeros that an imported ROID can make new ones begin with, which
-	// leaves room for a place in the log.
+	// maxROIDZeros limits the leading zeros of an imported ROID. An imported ROID can force new
+	// ROIDs to begin with zeros, and the limit leaves them room for a position in the log.
 	maxROIDZeros = 48
 )
 
-// derivedID is the same whenever the object is imported, and looks like no place in the log.
+// derivedID returns the unique part of a ROID for an imported object that cannot use a ROID of its
+// own. It is the same whenever the object is imported, and cannot be mistaken for an id made from a
+// position in the log.
 func derivedID(o *fsmpb.ImportedObject) string {
 	owner := o.GetRoid()
 	if owner == "" {
@@ -33,8 +37,8 @@ func derivedID(o *fsmpb.ImportedObject) string {
 	return "I" + base32.StdEncoding.EncodeToString(sum[:])[:derivedROIDChars]
 }
 
-// OtherContactID is the id of an imported contact whose own is taken here, or is none by the rules
-// of EPP.
+// OtherContactID returns the id for an imported contact whose own id is taken here, or is not valid
+// by the rules of EPP.
 func OtherContactID(o *fsmpb.ImportedObject) registry.ContactID {
 	return registry.ContactID(derivedID(o)[:registry.MaxClientIDChars])
 }
@@ -48,7 +52,8 @@ func IsImportableROID(s string) bool {
 }
 
 // identify returns the ROID that the object has here, and its first version if it has been here
-// before. It keeps its own unless another object ever had that: two would share a history.
+// before. The object keeps its own ROID unless another object has ever had that ROID, because the
+// two would then share a history.
 func (m *importer) identify(o *fsmpb.ImportedObject, suffix string) (registry.ROID, *store.Version, error) {
 	isContested := false
 	if IsImportableROID(o.GetRoid()) {
@@ -73,8 +78,9 @@ func (m *importer) identify(o *fsmpb.ImportedObject, suffix string) (registry.RO
 	return roid, first, nil
 }
 
-// isStranger reports whether a contact without a date may be another than the one that has its id and
-// ROID here. Two registries that run the same software give out the same ones.
+// isStranger reports whether an imported contact without a date may be different from the contact
+// that has the same id and ROID here. This happens because two registries that run the same
+// software give out the same identifiers.
 func (m *importer) isStranger(o *fsmpb.ImportedObject, suffix string) bool {
 	if o.GetKind() != uint32(registry.KindContact) || o.GetCreatedAtMs() != 0 {
 		return false
@@ -85,7 +91,8 @@ func (m *importer) isStranger(o *fsmpb.ImportedObject, suffix string) bool {
 	return !m.hadKey(o, registry.ROID(o.GetRoid())) || m.wasSamePerson(o, registry.ROID(derivedID(o)+"-"+suffix))
 }
 
-// isThirdContact reports whether a stranger is also another than the one that has its derived ROID.
+// isThirdContact reports whether a stranger (see isStranger) also differs from the contact that has
+// its derived ROID here.
 func (m *importer) isThirdContact(o *fsmpb.ImportedObject, derived registry.ROID) bool {
 	if !m.has(registry.LevelOneImport) {
 		return m.likeness(o, derived) == unlike
@@ -110,8 +117,9 @@ func (m *importer) hadKey(o *fsmpb.ImportedObject, roid registry.ROID) (had bool
 	return had
 }
 
-// hasImportedEmail reports whether the contact has the e-mail address of the file. Strangers share a
-// stand-in, so with that the name must be the same too.
+// hasImportedEmail reports whether the contact has the e-mail address of the file. Unrelated
+// contacts share the placeholder address (StandInEmail), so for that address the name must match
+// too.
 func hasImportedEmail(c *registry.Contact, o *fsmpb.ImportedObject) bool {
 	isStandIn := o.GetStandInEmail() != "" && c.Email == o.GetStandInEmail()
 	return c.Email == o.GetContact().GetEmail() && (!isStandIn || hasImportedName(c, o))
@@ -141,7 +149,7 @@ func isVersionOf(v *store.Version, o *fsmpb.ImportedObject) bool {
 	}
 }
 
-// isUntouched reports whether nothing but imports made the object what it is.
+// isUntouched reports whether imports wrote every version of the object.
 func (m *importer) isUntouched(roid registry.ROID) (untouched bool) {
 	m.tx.History(roid, func(v *store.Version) bool {
 		untouched = m.wrote(v)

@@ -88,8 +88,8 @@ func (m *importer) sourceContact(o *fsmpb.ImportedObject, roid registry.ROID, id
 	return m.redactImported(contact)
 }
 
-// host comes before the domain above it, which may be delegated to it, and waits for that like one
-// known before its TLD.
+// host imports a host. A host is imported before the domain above it, which may be delegated to it.
+// Until then it waits for that domain, like a host that existed before its TLD.
 func (m *importer) host(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	host, first, err := m.sourceHost(o, m.identify)
 	if err != nil {
@@ -134,8 +134,8 @@ func (m *importer) wasReaddressedHere(have, told *registry.Host) bool {
 		wasImportedAs(m, have.ROID, func(h *registry.Host) bool { return len(h.Addresses) > 0 }, (*store.Version).Host)
 }
 
-// reportMissingGlue reports, in a check, a host inside a TLD that names use, that the source does not
-// have, and that has no addresses here.
+// reportMissingGlue reports a loss, in a check, for a host that domains use but that gets no glue:
+// it lies inside a TLD, the source does not have it, and it has no addresses here.
 func (m *importer) reportMissingGlue(o *fsmpb.ImportedObject) {
 	isOnlyNamed := ImportFacts(o.GetUntold()) == AllFacts && len(o.GetHost().GetAddresses()) == 0
 	if m.writer != nil || o.GetKind() != uint32(registry.KindHost) || !isOnlyNamed && !o.GetIsRemoved() {
@@ -205,8 +205,8 @@ func (m *importer) sourceHost(o *fsmpb.ImportedObject, identify identifier) (*re
 	return host, first, nil
 }
 
-// sharedHost lets a host that is here serve for one of its name. It gets addresses only if it has
-// none.
+// sharedHost uses the existing host have in the place of the imported host of the same name. The
+// existing host gets the imported addresses only if it has none.
 func (m *importer) sharedHost(o *fsmpb.ImportedObject, have, host *registry.Host) ImportOutcome {
 	if o.GetRoid() != "" && have.ROID != host.ROID {
 		m.remark("the host %s of this name is here already and serves in its place", have.ROID)
@@ -228,18 +228,18 @@ func (m *importer) sharedHost(o *fsmpb.ImportedObject, have, host *registry.Host
 	return ImportCreated
 }
 
-// yieldToDomain keeps an import from giving addresses to names below a domain that somebody else
-// has here, or that is locked.
+// yieldToDomain keeps an import from giving addresses to a host below a domain that is locked, or
+// that another registrar sponsors here.
 func (m *importer) yieldToDomain(host *registry.Host) {
 	above, found := m.tx.Domain(host.Superordinate)
 	if !found || above.Sponsor == host.Sponsor && !above.IsLocked() && checkImportMayChange(m.tx, above) == nil {
 		return
 	}
 	if IsUngranted(above) && len(host.Addresses) == 0 && m.has(registry.LevelGate) {
-		return // it gets the hosts when it is granted
+		return // the domain gets its hosts when it is granted
 	}
 	if m.has(registry.LevelImportCorrection) && checkImportMayChange(m.tx, above) == nil && m.isUntouched(above.ROID) {
-		host.Sponsor = above.Sponsor // the file may be about to correct the domain's
+		host.Sponsor = above.Sponsor // the file may be about to correct the domain's sponsor
 		return
 	}
 	if len(host.Addresses) > 0 {
@@ -278,8 +278,9 @@ func (m *importer) addresses(tld *registry.TLD, input [][]byte) []netip.Addr {
 	return addresses
 }
 
-// linkContacts gives a domain the contacts that are there. One of another registrar must have been
-// imported: nobody gets to a stranger's data by an id that happens to be the same.
+// linkContacts links a domain to those of its contacts that exist here. A contact of another
+// registrar must have been imported, so that nobody gets at a stranger's data through an id that
+// happens to be the same.
 func (m *importer) linkContacts(tld *registry.TLD, d *registry.Domain, c *fsmpb.DomainCreate) {
 	find := func(id string) registry.ContactID {
 		if id != "" && m.mirror != nil {

@@ -1,7 +1,8 @@
 package core
 
-// ImportLoss names a way in which an object is not here as it was in the other registry. It is the
-// field of a finding in the result of an import, and operators accept losses by these names.
+// ImportLoss names a way in which an imported object differs from what it was in the other
+// registry. It is the Field of a finding in the result of an import, and operators accept losses by
+// these names.
 type ImportLoss string
 
 // RemarkChangedHere is the field of the remark that an object differs from the source because it has been

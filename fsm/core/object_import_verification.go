@@ -17,7 +17,8 @@ func importedChecks(o *fsmpb.ImportedObject) (checks registry.ContactChecks) {
 	return checks
 }
 
-// importDeadline gives a domain the deadline that it had, so that a check can lift its hold here too.
+// importDeadline gives a domain the verification deadline that it had in the source, so that a
+// check can lift its hold here too.
 func (m *importer) importDeadline(d *registry.Domain, v *fsmpb.ImportedDeadline) {
 	if v == nil {
 		return
@@ -40,19 +41,21 @@ func (m *importer) importDeadline(d *registry.Domain, v *fsmpb.ImportedDeadline)
 	d.SetStatuses(own, d.CaseStatuses.With(registry.StatusServerHold))
 }
 
-// sameDeadline reports whether a deadline is as told, or was given later dates by the import.
+// sameDeadline reports whether a deadline is as the source has it, or differs only by later dates
+// that the import gave it.
 func (m *importer) sameDeadline(have, told *registry.VerificationDeadline) bool {
 	if have == nil || told == nil || !m.has(registry.LevelWholeCorrections) {
 		return (have == nil) == (told == nil)
 	}
 	isPutOff := m.mirror == nil && m.isOverdue(told.DueAt()) && have.DueAt().After(told.DueAt())
-	isResumed := told.DeletionWaits && !have.DeletionWaits && have.DeleteAt.After(told.DeleteAt) // what it waits for is not here
+	// whatever the deletion waited for in the source is not here
+	isResumed := told.DeletionWaits && !have.DeletionWaits && have.DeleteAt.After(told.DeleteAt)
 	return slices.Equal(have.Fields, told.Fields) && have.RequestedAt.Equal(told.RequestedAt) && have.IsHeld == told.IsHeld &&
 		(isPutOff || isResumed || have.HoldAt.Equal(told.HoldAt) && have.DeleteAt.Equal(told.DeleteAt) && have.DeletionWaits == told.DeletionWaits)
 }
 
-// keepDeadline adds to what a file tells of a name the deadline that the name has here, as long as
-// the request behind it is open.
+// keepDeadline copies the verification deadline that a name has here into told, the source's
+// version, as long as the request behind the deadline is open.
 func (m *importer) keepDeadline(have, told *registry.Domain) {
 	if have.Verification == nil || told.Verification != nil || told.Registrant == "" {
 		return

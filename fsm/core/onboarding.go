@@ -47,8 +47,8 @@ func withOwnFingerprints(fingerprints [][]byte, own []*fsmpb.PinnedCertificate) 
 	return fingerprints
 }
 
-// describeOwnCertificates follows a change of the registrar's fingerprints. An own certificate does
-// not name its registrar, so only one registrar can have it.
+// describeOwnCertificates updates the registrar's OwnCertificates after its fingerprints have
+// changed. Such a certificate does not name its registrar, so only one registrar can have it.
 func (r *Context) describeOwnCertificates(registrar *registry.Registrar, added []*fsmpb.PinnedCertificate) error {
 	registrar.OwnCertificates = slices.DeleteFunc(slices.Clone(registrar.OwnCertificates), func(c registry.PinnedCertificate) bool {
 		return !hasFingerprint(registrar.CertificateSHA256, c.SHA256)
@@ -72,7 +72,8 @@ func (r *Context) describeOwnCertificates(registrar *registry.Registrar, added [
 	return nil
 }
 
-// describeIssuedCertificates keeps the ends of the pinned certificates that the cluster's CA has issued.
+// describeIssuedCertificates records the expiry times of the pinned certificates that the cluster's
+// CA has issued.
 func describeIssuedCertificates(registrar *registry.Registrar, added []*fsmpb.PinnedCertificate) {
 	known := slices.Clone(registrar.IssuedCertificates)
 	for _, c := range added {
@@ -131,7 +132,8 @@ func IsInvitedBy(tx *store.ReadTx, logins *registry.Logins, linkSHA256 []byte, n
 	return found && hasFingerprint(n.Links, linkSHA256)
 }
 
-// endInvitations ends all invitations after a restore, whose lost part may have used or replaced them.
+// endInvitations ends all invitations after a restore, because they may have been used or replaced
+// in the lost part of the log.
 func (r *Context) endInvitations() {
 	r.changeLogins(func(l *registry.Logins) { l.Invitation = nil })
 }

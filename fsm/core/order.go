@@ -7,13 +7,14 @@ import (
 	"cadastre/registry/policy"
 )
 
-// Paid is what a direct customer has paid for an order. The order costs just that, and has no grace
-// period: only a credit note undoes what she was invoiced. It is nil for any other command.
+// Paid is what a direct customer has paid for an order. The order costs exactly that amount and has
+// no grace period, because only a credit note undoes what the customer was invoiced. A *Paid is nil
+// for any other command.
 type Paid struct {
-	// Reference is that of her payment request.
+	// Reference is the reference of the customer's payment request.
 	Reference string
 	Years     uint32
-	// Net is the whole price without tax, and Fee the part of it for a restore itself.
+	// Net is the whole price without tax. Fee is the part of Net that pays for a restore itself.
 	Net, Fee money.Amount
 }
 
@@ -37,7 +38,8 @@ func (r *Context) price(tld *registry.TLD, sale policy.Sale, paid *Paid) policy.
 	return quote
 }
 
-// Order applies a command of the acting registrar as a part of the present one.
+// Order applies a command of the acting registrar as a part of the current command. paid is nil
+// unless a direct customer has paid for the order.
 func (r *Context) Order(order *fsmpb.Command, paid *Paid) (*fsmpb.Result, error) {
 	order.Actor = &fsmpb.Actor{Kind: r.actor.GetKind(), Id: r.actor.GetId()}
 	command := r.rules.Lookup(order)
