@@ -8,8 +8,9 @@ import (
 	"cadastre/registry"
 )
 
-// maxOrgAncestors bounds the generations above a new parent's child, so that looking for a
-// cycle ends soon: a registrar, its resellers and theirs are three generations.
+// maxOrgAncestors limits the ancestors of an organisation that gets a new parent, so that the
+// search for a cycle ends soon. A registrar, its resellers and their resellers are only three
+// generations.
 const maxOrgAncestors = 15
 
 // orgCreate makes an organisation (RFC 8543 section 4.2.1).
@@ -131,8 +132,9 @@ func (r *Context) changeOrgContacts(have []registry.OrgContact, add, remove []*f
 	return next, nil
 }
 
-// orgParent returns the parent that an organisation may have: one of the acting registrar's
-// own that takes links and does not stand below the organisation (RFC 8543 section 3.6).
+// orgParent checks the given parent for the organisation child, and returns the parent's id. The
+// parent must belong to the acting registrar, must accept links, and must not be a descendant of
+// child (RFC 8543 section 3.6).
 func (r *Context) orgParent(child registry.OrgID, given string) (registry.OrgID, error) {
 	if registry.OrgID(given).Key() == child.Key() {
 		return "", Refuse(registry.CodeParameterPolicy, "parentId", given, "an organisation is not its own parent (RFC 8543 section 3.6)")
@@ -224,8 +226,8 @@ func (r *Context) existingOrg(field, id string) (*registry.Org, error) {
 	return org, nil
 }
 
-// requireOrgUpdatable says whether the statuses admit an update. One that is on hold or
-// terminated is for operators only.
+// requireOrgUpdatable refuses an update that the organisation's statuses forbid. Only operators can
+// change an organisation that is on hold or terminated.
 func (r *Context) requireOrgUpdatable(old *registry.Org, c *fsmpb.OrgUpdate) error {
 	if err := requireOrgInForce(old.Statuses); err != nil {
 		return err
@@ -244,8 +246,9 @@ func requireOrgInForce(have registry.Statuses) error {
 	return nil
 }
 
-// changeOrgPostal puts what is given in the place of the form of that type (RFC 8543 section 4.2.5): an empty one removes
-// it. A name cannot be taken away, because every form has one, so that an address alone leaves it.
+// changeOrgPostal replaces the postal info of the change's type (RFC 8543 section 4.2.5). An empty
+// change removes that postal info. Every postal info has a name, so a change with only an address
+// keeps the old name.
 func (r *Context) changeOrgPostal(forms []registry.PostalInfo, change *fsmpb.PostalInfoChange) ([]registry.PostalInfo, error) {
 	at := slices.IndexFunc(forms, func(p registry.PostalInfo) bool { return p.Type == change.GetType() })
 	if at >= 0 && change.Name == nil && change.GetAddress() == nil {
@@ -349,13 +352,14 @@ func (r *Context) changeOrgs(have []registry.OrgLink, c orgChanges) ([]registry.
 	return r.addOrgs(next, c.GetAddOrgs())
 }
 
-// refuseOrgRelation refuses a link for those that the object has or lacks (RFC 8544 section 4.2.5).
+// refuseOrgRelation refuses a change of a link because of the links that the object already has or
+// lacks (RFC 8544 section 4.2.5).
 func (r *Context) refuseOrgRelation(link *fsmpb.OrgLink, format string) error {
 	return Refuse(registry.CodeAssociationForbids, orgExtField, link.GetId(), format, link.GetRole())
 }
 
-// orgExtField is how refusals name an organisation of the extension, whose element has the
-// name of another schema's.
+// orgExtField is the field by which refusals name an organisation of the EPP extension. The
+// extension's element has the same name as an element of another schema.
 const orgExtField = "orgext"
 
 func orgInRole(links []registry.OrgLink, role string) int {
@@ -378,8 +382,8 @@ func (r *Context) newOrgLink(given *fsmpb.OrgLink) (registry.OrgLink, error) {
 	return registry.OrgLink{Role: role.Type, ID: org.ID}, nil
 }
 
-// linkableOrg returns an organisation to which the acting registrar may link objects: one of
-// its own, so that nobody keeps another's organisation from being deleted.
+// linkableOrg returns an organisation to which the acting registrar may link objects. It must be
+// the registrar's own, so that nobody can keep another registrar's organisation from being deleted.
 func (r *Context) linkableOrg(field, id string) (*registry.Org, error) {
 	org, err := r.existingOrg(field, id)
 	if err != nil {

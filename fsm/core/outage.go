@@ -8,11 +8,13 @@ import (
 	"cadastre/store"
 )
 
-// Ticks come every few seconds while registrars can act. A long gap between them is an outage, whether
-// the nodes were down, had no leader or refused all changes. It is recorded like a freeze of everything,
-// so periods.go gives its time back. A manual clock has no outages.
+// Ticks come every few seconds while registrars can act. A long gap between ticks is an outage,
+// whether the nodes were down, had no leader or refused all changes. An outage is recorded like a
+// freeze of all TLDs, so periods.go extends the running periods by its length. A manual clock has
+// no outages.
 
-// minOutage is the shortest gap that counts. An election or a restart takes far less.
+// minOutage is the shortest gap between ticks that counts as an outage. An election or a restart
+// takes far less.
 const minOutage = 5 * time.Minute
 
 // outageStart returns when the present outage began, and reports whether there is one.
@@ -21,8 +23,8 @@ func outageStart(tx *store.ReadTx) (time.Time, bool) {
 	return since, !since.IsZero() && tx.ClockMode() == registry.ClockSystem && tx.Now().Sub(since) >= minOutage
 }
 
-// recordOutage records the present outage up to now. It comes before the commands of each entry, since
-// a registrar may be quicker than the first tick.
+// recordOutage records the current outage, if any, up to now. It runs before the commands of each
+// entry, since a registrar's command may arrive before the first tick.
 func recordOutage(tx *store.Tx) {
 	if since, isOut := outageStart(&tx.ReadTx); isOut {
 		isRecorded := func(f store.Freeze) bool { return f.IsAutomatic && f.From.Equal(since) && !f.Until.IsZero() }
@@ -33,8 +35,8 @@ func recordOutage(tx *store.Tx) {
 	}
 }
 
-// noteOpen notes that registrars can act now, which ends an outage. Unless isWatched is set, no gap after
-// this counts as one.
+// noteOpen notes that registrars can act now, which ends an outage. If isWatched is false, the gap
+// that follows this moment does not count as an outage.
 func (r *Context) noteOpen(isWatched bool) {
 	if !r.Has(registry.LevelOutages) || r.tx.ClockMode() != registry.ClockSystem {
 		return

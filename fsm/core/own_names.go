@@ -5,9 +5,9 @@ import (
 	"cadastre/registry/policy"
 )
 
-// checkOwnNames reports whether the TLD can depend on the names of its new policy: nobody may have
-// registered the name above a name server that is new, unless the registry has locked it as its
-// own.
+// checkOwnNames refuses a policy that would make the TLD depend on a name that somebody else holds.
+// The domain above a new name server of the TLD must not be registered, unless the registry has
+// locked it as its own.
 func (r *Context) checkOwnNames(old, next *registry.TLD) error {
 	if !r.Has(registry.LevelOwnNames) {
 		return nil

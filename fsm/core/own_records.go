@@ -9,8 +9,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// checkOwnRecords refuses a new record of the zone's own under a label that a registrar has or
-// could get. Once the record is there, nobody can register its label.
+// checkOwnRecords refuses a new record in the TLD's policy under a label that a registrar has
+// registered or could register. Once the record is there, nobody can register its label.
 func (r *Context) checkOwnRecords(old, next *registry.TLD) error {
 	for _, record := range next.Policy.Records {
 		name := record.Name.AncestorWithLabels(next.Name.Labels() + 1)

@@ -12,14 +12,15 @@ import (
 // five ticks a second a million take under four minutes.
 const parkingStep = 1000
 
-// republishParked has all names without name servers published again if their records change.
+// republishParked schedules all names without name servers for publication if a change of the TLD
+// changes their parking records.
 func (r *Context) republishParked(old, next *registry.TLD) {
 	if policy.ChangesParking(old, next) {
 		r.tx.PutTask(store.TaskParking, string(next.Name), "")
 	}
 }
 
-// markParkedDirty asks for a parked name to be published again, with the one below it.
+// markParkedDirty marks a parked name and its www name for publication.
 func (r *Context) markParkedDirty(d *registry.Domain) {
 	r.MarkDirty(d.TLD, d.Name)
 	r.MarkDirty(d.TLD, registry.ParkedWWW(d.Name))
@@ -34,9 +35,9 @@ func (r *Context) mayHaveParked(name registry.DomainName) bool {
 	return isChanging
 }
 
-// continueParking goes on with one zone whose parking has changed. Like republish, it passes over
-// those whose publisher is behind. The cursor holds the last name that was looked at and the last
-// that was marked.
+// continueParking marks the next batch of names in one zone whose parking has changed. Like
+// republish, it skips zones whose publisher is behind. The cursor holds the last name that was
+// examined and the last name that was marked.
 func (r *Context) continueParking() {
 	for _, task := range r.tx.Tasks(store.TaskParking, maxWaitingZones) {
 		tld := registry.DomainName(task.Subject)

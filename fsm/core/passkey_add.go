@@ -6,7 +6,7 @@ import (
 )
 
 const (
-	// maxPasskeys is more devices than a person has.
+	// maxPasskeys limits the passkeys of one person. It is more than a person has devices.
 	maxPasskeys = 8
 	// maxPasskeyBytes bounds the id of a passkey, as WebAuthn section 4 does, and has room for the
 	// public half of an RSA key of 4096 bits.
@@ -21,7 +21,8 @@ func (r *Context) passkeyAdd(c *fsmpb.PasskeyAdd) (*fsmpb.Result, error) {
 	}
 	logins := r.tx.LoginsOf(person.Registrar, person.Name)
 	switch {
-	case logins.Session(c.GetTokenSha256(), r.tx.LeaderNow()) == nil: // so that none is added behind a revocation
+	case logins.Session(c.GetTokenSha256(), r.tx.LeaderNow()) == nil:
+		// so that no passkey is added after a revocation
 		return nil, Refuse(registry.CodeAuthentication, "session", "", "the login has ended")
 	case logins.Passkey(c.GetId()) != nil:
 		return nil, Refuse(registry.CodeObjectExists, "passkey", "", "this passkey was added before")

@@ -9,17 +9,17 @@ import (
 	"cadastre/store"
 )
 
-// After a restore or a recovery, periods stand still from the time of the restored state until
-// registrars have had time to repeat the changes that were lost. periods.go treats that time like
-// a freeze.
+// After a restore or a recovery, a hold stops all periods, from the time of the restored state
+// until registrars have had time to repeat the changes that were lost. periods.go treats that time
+// like a freeze.
 
 const (
 	// RestoreHoldHours is how long a restore holds periods: long enough to span a weekend.
 	RestoreHoldHours = 72
 	// MaxHoldHours keeps a typing error from stopping all renewals for more than 30 days.
 	MaxHoldHours = 30 * 24
-	// PeriodsResumed is the subject in the audit log of the change that ends a hold. The subject of
-	// one that begins or moves a hold is the time of its end.
+	// PeriodsResumed is the subject in the audit log of the change that ends a hold. A change that
+	// begins or moves a hold has the hold's end time as its subject.
 	PeriodsResumed = "periods"
 )
 
@@ -29,8 +29,8 @@ func (k *Checker) periodsHold(c *fsmpb.PeriodsHold) {
 	k.Require(c.GetHours() > 0 && c.GetHours() <= MaxHoldHours, "hours", fmt.Sprint(c.GetHours()), "a hold lasts 1 to %d hours", MaxHoldHours)
 }
 
-// holdPeriods begins the hold. A state that was saved during an earlier hold keeps its beginning,
-// and any longer time that an operator had given.
+// holdPeriods begins the hold. If the restored state was saved during an earlier hold, the hold
+// keeps that beginning, and any later end that an operator had set.
 func (r *Context) holdPeriods(c *fsmpb.PeriodsHold) {
 	hold, isHeld := r.tx.PeriodHold()
 	if !isHeld {
@@ -40,7 +40,7 @@ func (r *Context) holdPeriods(c *fsmpb.PeriodsHold) {
 	if hold.SkippedEntry == 0 {
 		r.holdUntil(hold, Later(hold.Until, r.now.Add(time.Duration(c.GetHours())*time.Hour)))
 	}
-	r.noteOpen(true) // so that the time until the node is started is an outage
+	r.noteOpen(true) // so that the time until the node is started counts as an outage
 }
 
 func (k *Checker) periodsResume(c *fsmpb.PeriodsResume) {
@@ -104,8 +104,8 @@ func (r *Context) endPeriodHoldIfOver() (hasEnded bool) {
 	return true
 }
 
-// restartPeriodHold gives a hold its whole time again. During a freeze of everything or an outage,
-// nobody can repeat a change.
+// restartPeriodHold gives a hold its full length again, because nobody can repeat a change during a
+// freeze of all TLDs or an outage.
 func (r *Context) restartPeriodHold() {
 	if hold, _ := r.tx.PeriodHold(); !hold.Until.IsZero() {
 		hold.Until = Later(hold.Until, r.now.Add(RestoreHoldHours*time.Hour))

@@ -9,12 +9,13 @@ import (
 	"cadastre/store"
 )
 
-// From registry.LevelPausedPeriods on, a period does not run while its owner cannot act: during a
-// freeze, and under a lock. A hold (period_hold.go) and an outage (outage.go) count as freezes here.
-// standstill.go says when a period stands still, and this file gives it the time back.
+// From registry.LevelPausedPeriods on, a period does not run while the registrar cannot act: during
+// a freeze, and under a lock. A hold (period_hold.go) and an outage (outage.go) count as freezes
+// here. standstill.go says when a period stands still, and this file extends the period by that
+// time.
 
-// timeToRenew is how long a name can be renewed whose term ended during a freeze or under a lock.
-// After a shorter freeze it is as long as that lasted.
+// timeToRenew is how long a name can still be renewed if its term ended during a freeze or under a
+// lock. After a freeze that was shorter than this, the name gets only the length of the freeze.
 const timeToRenew = 7 * Day
 
 func Later(a, b time.Time) time.Time {
@@ -36,8 +37,9 @@ func (r *Context) FrozenTimes(tld registry.DomainName, since time.Time) []store.
 	return r.tx.FrozenTimes(tld, since, r.now)
 }
 
-// WithStoppedTime gives the periods of a domain the time back for which a freeze or a lock has
-// stopped them so far. Every command that decides by those periods loads the domain through it.
+// WithStoppedTime returns the domain with its periods extended by the time for which a freeze or a
+// lock has stopped them so far, and writes it if that changes them. Every command that depends on
+// these periods loads the domain through this function.
 func (r *Context) WithStoppedTime(d *registry.Domain) *registry.Domain {
 	freezes := r.tx.StoppedTimes(d, r.now)
 	isPaused := !d.PausedAt.IsZero()
@@ -51,7 +53,7 @@ func (r *Context) WithStoppedTime(d *registry.Domain) *registry.Domain {
 		isChanged = postponeRequests(&next, freezes)
 		isChanged = postponeDeadline(&next, freezes) || isChanged
 	}
-	if isPaused { // which covers any freeze meanwhile
+	if isPaused { // the pause includes any freeze in the meantime
 		freezes = []store.Freeze{{From: d.PausedAt, Until: r.now}}
 		next.PausedAt = r.now
 	}
@@ -62,7 +64,7 @@ func (r *Context) WithStoppedTime(d *registry.Domain) *registry.Domain {
 }
 
 // postponeRequests extends the time to answer a transfer or to review a request, and reports
-// whether there was any.
+// whether it changed anything.
 func postponeRequests(d *registry.Domain, stops []store.Freeze) (isChanged bool) {
 	if d.Transfer.IsPending() {
 		transfer := *d.Transfer
@@ -75,8 +77,8 @@ func postponeRequests(d *registry.Domain, stops []store.Freeze) (isChanged bool)
 	return isChanged
 }
 
-// postponePeriods extends the grace periods and the phase of a deletion, and reports whether any
-// ran.
+// postponePeriods extends the grace periods and the phase of a deletion, and reports whether any of
+// them was running during one of the stops.
 func (r *Context) postponePeriods(d *registry.Domain, stops []store.Freeze) bool {
 	isChanged := postpone(&d.PhaseEndsAt, stops)
 	if tld, found := r.tx.TLD(d.TLD); found && isChanged && d.Phase == registry.PhasePendingDelete && d.PausedAt.IsZero() {
@@ -92,26 +94,27 @@ func (r *Context) postponePeriods(d *registry.Domain, stops []store.Freeze) bool
 	return isChanged
 }
 
-// postpone moves the end of a period, and reports whether that ran during one of the stops.
+// postpone extends the end of a period by the stops, and reports whether the period was running
+// during one of them.
 func postpone(end *time.Time, stops []store.Freeze) bool {
 	before := *end
 	*end = store.Postpone(before, stops)
 	return !end.Equal(before)
 }
 
-// isPurgeDecided reports whether the time of a purge came outside any freeze, or staff ordered it.
-// It then goes on in a frozen TLD.
+// isPurgeDecided reports whether a purge fell due outside any freeze, or staff ordered it. Such a
+// purge goes on even in a frozen TLD.
 func (r *Context) isPurgeDecided(d *registry.Domain) bool {
 	end := d.PhaseEndsAt
 	return d.Phase == registry.PhasePendingDelete && !postpone(&end, r.tx.StoppedTimes(d, r.now))
 }
 
-// stoppedTimeStep bounds the domains at which one tick looks after a freeze, and stoppedTimeWrites
-// those that it changes.
+// stoppedTimeStep limits the domains that one tick examines after a freeze. stoppedTimeWrites
+// limits the domains that it changes.
 const stoppedTimeStep, stoppedTimeWrites = 1000, 100
 
-// continueStoppedTime writes the extended periods into further domains after a freeze, so that EPP,
-// RDAP and deposits show them.
+// continueStoppedTime writes the extended periods into the next batch of domains after a freeze, so
+// that EPP, RDAP and deposits show them.
 func (r *Context) continueStoppedTime() {
 	written := 0
 	continueWalk(r, store.TaskStoppedTime, r.Bound(stoppedTimeStep), r.allDomains, func(d *registry.Domain) bool {
@@ -136,8 +139,8 @@ func (r *Context) RenewableUntil(tld registry.DomainName, expiry time.Time) time
 	return until
 }
 
-// pauseOrResume stops the periods of the new version of a domain, or lets them go on, as its locks
-// say.
+// pauseOrResume pauses or resumes the periods in the new version of a domain, depending on its
+// locks.
 func (r *Context) pauseOrResume(old, next *registry.Domain) {
 	if old != nil && old.Phase != next.Phase && !r.isMirroring {
 		next.PausedAt = time.Time{} // the period is a new one
@@ -150,7 +153,8 @@ func (r *Context) pauseOrResume(old, next *registry.Domain) {
 	}
 }
 
-// resume lets the periods go on. A name whose term ended meanwhile can be renewed for some days.
+// resume ends the pause of a domain's periods. A name whose term ended during the pause can be
+// renewed for timeToRenew.
 func (r *Context) resume(d *registry.Domain) {
 	pause := []store.Freeze{{From: d.PausedAt, Until: r.now}}
 	d.PausedAt = time.Time{}
@@ -166,8 +170,9 @@ func (r *Context) resume(d *registry.Domain) {
 	}
 }
 
-// postponesContact puts off the transfer of a contact while it reaches into a frozen TLD, and for
-// the time in which its registrar could not answer. It reports whether it did.
+// postponesContact postpones the pending transfer of a contact while a domain in a frozen TLD uses
+// the contact, and extends it by the time in which the contact's registrar could not answer. It
+// reports whether it postponed the transfer.
 func (r *Context) postponesContact(c *registry.Contact, due store.Due) bool {
 	if r.tx.HoldsPeriods() || ContactsMirroringTLD(&r.tx.ReadTx, c) != "" || r.requireUnfrozen(&reach{links: []registry.ObjectLink{contactLink(c)}}) != nil {
 		r.tx.Park(due)

@@ -12,7 +12,8 @@ import (
 // maxPeople is far above the staff of a registry and the people of all its registrars.
 const maxPeople = 20_000
 
-// personSet gives somebody roles. Until it is used, every operator may do everything.
+// personSet sets a person's roles. Until this command is first used, every operator may do
+// everything.
 func (r *Context) personSet(c *fsmpb.PersonSet) (*fsmpb.Result, error) {
 	person, err := r.personOf(c)
 	if err != nil {
@@ -54,7 +55,7 @@ func (r *Context) personSet(c *fsmpb.PersonSet) (*fsmpb.Result, error) {
 	return OK(), nil
 }
 
-// personOf reads and checks what the command says of somebody.
+// personOf builds the person that the command describes, and checks their roles and TLDs.
 func (r *Context) personOf(c *fsmpb.PersonSet) (*registry.Person, error) {
 	person := &registry.Person{
 		Name: c.GetName(), Registrar: registry.RegistrarID(c.GetRegistrar()), CertificateSHA256: c.GetCertificateSha256(),
@@ -95,7 +96,7 @@ func (r *Context) personOf(c *fsmpb.PersonSet) (*registry.Person, error) {
 	return person, nil
 }
 
-// requireEffect refuses settings that nothing would heed for this kind of person.
+// requireEffect refuses settings that would have no effect for this kind of person.
 func requireEffect(p *registry.Person) error {
 	switch {
 	case p.ReadsZoneOnly() && len(p.Roles) > 1:
@@ -147,7 +148,8 @@ func (r *Context) personRemove(c *fsmpb.PersonRemove) (*fsmpb.Result, error) {
 	return OK(), nil
 }
 
-// requirePeople reports whether these people can go on running the registry.
+// requirePeople refuses a set of people who could not go on running the registry, because it lacks
+// a keeper or the second person that a rule needs.
 func (r *Context) requirePeople(people []*registry.Person, name string) error {
 	if err := requireKeeper(people, name); err != nil {
 		return err
@@ -156,8 +158,8 @@ func (r *Context) requirePeople(people []*registry.Person, name string) error {
 	return requireSecond(people, &rules)
 }
 
-// requireKeeper refuses a change after which nobody could take back what the others may not do.
-// Whoever keeps some TLDs only could not.
+// requireKeeper refuses a change after which the roles of other staff are limited, and no keeper is
+// left who could lift the limits. A keeper of only some TLDs could not do so.
 func requireKeeper(people []*registry.Person, name string) error {
 	isLimited := slices.ContainsFunc(people, func(p *registry.Person) bool { return p.Registrar == "" && p.Name == registry.Others })
 	isKeeper := func(p *registry.Person) bool {
@@ -190,5 +192,6 @@ func (k *Checker) personRemove(c *fsmpb.PersonRemove) {
 	k.Require(len(c.GetName()) <= 64 && len(c.GetRegistrar()) <= 64, "name", "", "the name must have at most 64 bytes")
 }
 
-// MaxGrantTLDs is far above what one cluster serves.
+// MaxGrantTLDs limits the TLDs that a command can list for a person or grant. It is far above the
+// number that one cluster serves.
 const MaxGrantTLDs = 1000

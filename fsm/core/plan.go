@@ -14,18 +14,20 @@ import (
 	"cadastre/store"
 )
 
-// A plan is one change to many objects. Its items come from a preview (plan_preview.go) and are stored
-// as a draft. One command, which names their digest and may wait for a second person, starts it.
-// Ticks then make the changes (plan_step.go).
+// A plan is one change to many objects. Its items come from a preview (plan_preview.go) and are
+// stored as a draft. One command starts the plan. That command names the digest of the items, and
+// may wait for a second person. Ticks then make the changes (plan_step.go).
 
 const (
-	// maxRunningPlans bounds the plans that take turns, all of which each step reads.
+	// maxRunningPlans limits the plans that run at the same time. They take turns, and each step
+	// reads all of them.
 	maxRunningPlans = 64
 	// planDays is how long a plan and its results are kept: a month longer than a proposal can wait.
 	planDays = maxLapseDays + 30
 )
 
-// ActionOf returns the action that does to many names what the command does to one, nil if there is none.
+// ActionOf returns the plan action that does to many names what the command does to one name. It
+// returns nil if there is no such action.
 func ActionOf(command Command) *fsmpb.PlanAction {
 	action := &fsmpb.PlanAction{}
 	field := action.ProtoReflect().Descriptor().Fields().ByName(protoreflect.Name(command.Verb()))
@@ -36,7 +38,8 @@ func ActionOf(command Command) *fsmpb.PlanAction {
 	return action
 }
 
-// commandOfAction returns the command by whose row one object of a plan is judged.
+// commandOfAction returns the single command that the action stands for with the given name. That
+// command's Row decides the rules for the item.
 func (rules *Rules) commandOfAction(action *fsmpb.PlanAction, name string) Command {
 	command := &fsmpb.Command{}
 	message := action.ProtoReflect()
@@ -170,8 +173,8 @@ func (r *Context) runPlan(p *store.Plan) {
 	r.tx.PutPlan(p)
 }
 
-// startMove starts the plan of a registrar's move. It gets its items as it goes, since it has to take
-// along whatever the registrar has by then.
+// startMove starts the plan that moves a registrar's objects, and returns its number. This plan
+// gets its items while it runs, since it has to move whatever the registrar has by then.
 func (r *Context) startMove(c *fsmpb.RegistrarMove) (number uint64) {
 	p := r.newPlan(&fsmpb.PlanAction{Body: &fsmpb.PlanAction_RegistrarMove{RegistrarMove: c}})
 	if c.GetTld() != "" {
@@ -204,7 +207,7 @@ func (r *Context) planStop(c *fsmpb.PlanStop) (*fsmpb.Result, error) {
 	return planResult(p), nil
 }
 
-// voidStartsOf ends the requests to start a draft.
+// voidStartsOf ends the open proposals to start the draft p.
 func (r *Context) voidStartsOf(p *store.Plan) {
 	var numbers []uint64
 	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(proposal *registry.Proposal) bool {
@@ -242,7 +245,8 @@ func (r *Context) runningPlans() (plans []*store.Plan) {
 	return plans
 }
 
-// stopRestoredPlans stops the plans that a backup brings, since somebody may have stopped them later.
+// stopRestoredPlans stops the plans that are running in a restored state, since somebody may have
+// stopped them after the backup was made.
 func (r *Context) stopRestoredPlans() {
 	for _, p := range r.runningPlans() {
 		r.stopPlan(p)

@@ -64,7 +64,8 @@ func groupsOfPlan(command Command, _ *registry.ApprovalRules) []registry.Approva
 	return command.rules.groupsOfStart(bodyOf[*fsmpb.PlanStart](command))
 }
 
-// groupsOfStart returns the rules of the action and those that the preview found, in the order of groupsOfEffects.
+// groupsOfStart returns the approval groups of a plan's action, together with the groups that its
+// preview found, in the order of groupsOfEffects.
 func (rules *Rules) groupsOfStart(c *fsmpb.PlanStart) []registry.ApprovalGroup {
 	own := []registry.ApprovalGroup{registry.ApproveNames}
 	if command := rules.commandOfAction(c.GetAction(), ""); command.GetUndo() == nil {
@@ -75,7 +76,8 @@ func (rules *Rules) groupsOfStart(c *fsmpb.PlanStart) []registry.ApprovalGroup {
 	})
 }
 
-// effectsOfPlan keeps a plan that decides about names from passing as an urgent hold.
+// effectsOfPlan returns an effect for a plan that comes under the approval rule "names", so that
+// such a plan cannot be run as an urgent hold.
 func (*Context) effectsOfPlan(command Command) Effect {
 	return When(slices.Contains(groupsOfPlan(command, nil), registry.ApproveNames), effectDelegation)
 }
@@ -83,8 +85,8 @@ func (*Context) effectsOfPlan(command Command) Effect {
 // maxHoldsExamined bounds the names at which a tick looks to see whether the hold of a plan has been lifted.
 const maxHoldsExamined = 1000
 
-// isPlannedHoldInForce reports whether a plan still runs, or a name that it changed is on hold. Of a long
-// list it examines names at even distances.
+// isPlannedHoldInForce reports whether a plan still runs, or a name that it changed is on hold. In
+// a long list it examines only an evenly spaced sample of the names.
 func (r *Context) isPlannedHoldInForce(_ *registry.Proposal, command Command) bool {
 	p, found := r.tx.Plan(command.GetPlanStart().GetPlan())
 	if !found {
@@ -129,9 +131,9 @@ func SeesPlan(tx *store.ReadTx, operator string, tlds []registry.DomainName, p *
 }
 
 const (
-	// MaxItemsAdded bounds the items of one command, which then has less than a megabyte.
+	// MaxItemsAdded limits the items of one command, which keeps the command below a megabyte.
 	MaxItemsAdded = 500
-	// maxItemParts is more than any object has parts.
+	// maxItemParts limits the parts of an item. No object has that many.
 	maxItemParts = 32
 )
 
@@ -174,7 +176,8 @@ func (k *Checker) planAction(action *fsmpb.PlanAction) {
 	}
 }
 
-// plannedStatuses finds the mistakes that leaving out what a name has already would hide.
+// plannedStatuses checks the statuses of a plan's action. These mistakes would otherwise go
+// unnoticed, because narrowToMissing drops the statuses that already hold for a name.
 func (k *Checker) plannedStatuses(c *fsmpb.DomainServerUpdate) {
 	all := slices.Concat(c.GetAddStatuses(), c.GetRemoveStatuses())
 	k.Require(len(all) > 0, "status", "", "name a status to add or to remove")

@@ -16,39 +16,46 @@ import (
 // maxVersionsWalked bounds the versions of an object that one item looks through.
 const maxVersionsWalked = 200
 
-// staysError says why something stays as it is: one of registry.LeftConflict and its neighbours.
+// staysError says why a plan leaves an object, or a part of it, unchanged. Its value is
+// registry.LeftConflict or one of the other Left constants.
 type staysError string
 
 func (e staysError) Error() string { return string(e) }
 
-// itemChange changes one object in the name of a plan's author. Steps and previews both use it.
+// itemChange applies one item of a plan to its object, with the plan's author as the actor. Both
+// the steps of a running plan and previews use it.
 type itemChange struct {
 	*Context
 	plan   *store.Plan
 	action *fsmpb.PlanAction
 	item   *fsmpb.PlanItem
-	// past is where old versions are read. A preview reads them past its trial, which is faster.
+	// past is the state from which old versions are read. A preview reads them from the view
+	// beneath its trial transaction, which is faster.
 	past *store.ReadTx
 
 	isChanged bool
-	// wentAlong is set if the item of a variant has changed the name already.
+	// wentAlong is set if the plan has already changed the name, together with one of its variants.
 	wentAlong bool
-	// undone are the parts that an undo has taken back, or the variants that went along. left is what stays.
+	// undone are the parts that an undo has taken back, or the variants that were changed along
+	// with the name. left are the parts that stay unchanged.
 	undone []*fsmpb.UndoPart
 	left   []leftPart
 	// groups are the two-person rules under which the change comes.
 	groups []registry.ApprovalGroup
-	// bringsName is set if a host or contact has its name again, which later items may need.
+	// bringsName is set if a host or contact has got its former name back, which later items may
+	// need.
 	bringsName bool
 }
 
-// leftPart is a part that stays, or the whole object if part is empty.
+// leftPart is a part of an object that stays unchanged, with the reason. If part is empty, the
+// whole object stays unchanged.
 type leftPart struct {
 	part string
 	err  error
 }
 
-// tryItem stages the change of one item. Nothing else may be staged, since a refusal drops it.
+// tryItem stages the change of one item in the transaction. Nothing else may be staged at that
+// time, since a refusal drops all staged writes.
 func (r *Context) tryItem(p *store.Plan, action *fsmpb.PlanAction, item *fsmpb.PlanItem, past *store.ReadTx) *itemChange {
 	try := func(left ...leftPart) (*itemChange, error) {
 		c := &itemChange{Context: r.asAuthorOf(p), plan: p, action: action, item: item, past: past, left: left}
@@ -66,7 +73,9 @@ func (r *Context) tryItem(p *store.Plan, action *fsmpb.PlanAction, item *fsmpb.P
 	}
 	c, err := try()
 	if err != nil && len(item.GetParts()) > 1 && findPart(item.GetParts(), partRegistrant) != nil {
-		c, _ = try(leftPart{partRegistrant, err}) // the rules on registrants are not to keep a delegation wrong
+		// Try again without the registrant, so that the rules on registrants do not keep a
+		// delegation wrong.
+		c, _ = try(leftPart{partRegistrant, err})
 	}
 	return c
 }
@@ -140,20 +149,24 @@ func (c *itemChange) changeName(command Command) error {
 	return nil
 }
 
-// onlyProtects reports whether the action only locks or holds names. Changing a name does not escape that.
+// onlyProtects reports whether the action only locks or holds names. Such an action applies even to
+// a name that has changed since the preview.
 func onlyProtects(action *fsmpb.PlanAction) bool {
 	update := action.GetDomainServerUpdate()
 	return action.GetDomainLock() != nil || update != nil && len(update.GetRemoveStatuses()) == 0
 }
 
-// narrowToMissing takes out of a command what holds for the domain already, and reports whether anything remains.
+// narrowToMissing removes from a command whatever is already true of the domain, and reports
+// whether anything remains to be done.
 func narrowToMissing(command Command, d *registry.Domain) bool {
 	switch body := command.body.(type) {
 	case *fsmpb.DomainServerUpdate:
 		isOwn := func(status string) bool { return d.OwnStatuses().Has(registry.Status(status)) }
 		body.AddStatuses = slices.DeleteFunc(body.AddStatuses, isOwn)
 		body.RemoveStatuses = slices.DeleteFunc(body.RemoveStatuses, func(status string) bool { return !d.Statuses.Has(registry.Status(status)) })
-		if slices.ContainsFunc(body.RemoveStatuses, isOwn) { // otherwise the refusal names the case or lock that has set them
+		// If the domain has none of them as its own, they stay, so that the refusal names the case
+		// or lock that set them.
+		if slices.ContainsFunc(body.RemoveStatuses, isOwn) {
 			body.RemoveStatuses = slices.DeleteFunc(body.RemoveStatuses, func(status string) bool { return !isOwn(status) })
 		}
 		return len(body.AddStatuses)+len(body.RemoveStatuses) > 0
@@ -192,7 +205,8 @@ func (c *itemChange) walkBack(roid registry.ROID, fn func(*store.Version) bool) 
 	return walked <= maxVersionsWalked
 }
 
-// record writes into the item what was undone and what stays, and returns its outcome.
+// record writes into the item which parts were undone and which stay unchanged, and returns the
+// item's outcome.
 func (c *itemChange) record() (outcome string) {
 	c.item.Parts = c.undone
 	for _, left := range c.left {

@@ -11,7 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// A plan is made by trying each of its changes on a view of the state. This is no part of Apply.
+// A preview makes a plan by trying each of its changes on a view of the state. This is not part of
+// Apply.
 
 // Draft is a plan that has not been sent yet.
 type Draft struct {
@@ -28,11 +29,13 @@ type Draft struct {
 // Tried is what a preview has found for one item.
 type Tried struct {
 	Item *fsmpb.PlanItem
-	// Refusals has the words of the item's refusals, by their part.
+	// Refusals maps each refused part of the item to the text of the refusal.
 	Refusals map[string]string
-	// Before and After are set for a name of a list that would change. After is nil if it would be removed.
+	// Before and After are set if the item is a name from a list and would change. After is nil if
+	// the name would be removed.
 	Before, After *registry.Domain
-	// State is the state with the change, until the next item is tried. It is set with Before.
+	// State is the state with the change applied. It is valid until the next item is tried, and is
+	// set whenever Before is.
 	State *store.ReadTx
 }
 
@@ -41,9 +44,9 @@ type PlanRequest struct {
 	Operator string
 	Action   *fsmpb.PlanAction
 	Names    []string
-	// Interrupted is asked often, and ends the preview with its error.
+	// Interrupted is called often. If it returns an error, the preview ends with that error.
 	Interrupted func() error
-	// Each sees the items in their order.
+	// Each is called for every item, in order.
 	Each func(*Tried)
 }
 
@@ -109,7 +112,8 @@ func (rules *Rules) untriedDraft(tx *store.ReadTx, req *PlanRequest) (*Draft, er
 	return draft, k.Err
 }
 
-// note narrows an item to what its trial has done, so that the plan does no more than it has shown.
+// note records the trial of an item in the draft. It narrows the item to what the trial has done,
+// so that the plan does no more than its preview has shown.
 func (d *Draft) note(c *itemChange) *Tried {
 	tried := &Tried{Item: c.item, Refusals: map[string]string{}}
 	for _, left := range c.left {
@@ -154,7 +158,7 @@ func (d *Draft) Digest() []byte {
 	return digest
 }
 
-// Counts counts the items. Those that are to change are waiting.
+// Counts counts the items by outcome. Items that are to be changed count as waiting.
 func (d *Draft) Counts() (counts registry.PlanCounts) {
 	for _, item := range d.Items {
 		counts.Add(item.GetOutcome())
