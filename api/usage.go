@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// Use is a kind of request: an operation of the OpenAPI file, and "ok" or the code of its problem.
+// Use is a kind of request for the statistics: an operation of the OpenAPI file, and its result,
+// which is "ok" or the code of a problem.
 type Use struct{ Operation, Result string }
 
 // Tally is how many requests there were, and how long they took together.
@@ -34,7 +35,8 @@ func (u *usage) note(operation string, err error, took time.Duration) {
 	u.tallies[use] = Tally{Requests: before.Requests + 1, Took: before.Took + took}
 }
 
-// Usage returns what the routes have answered since the start, and how many requests are under way.
+// Usage returns the tallies of the requests answered since the start, and the number of requests in
+// progress.
 func (s *Server) Usage() (answered map[Use]Tally, underWay int) {
 	s.limits.mu.Lock()
 	underWay = s.limits.total

@@ -24,8 +24,8 @@ import (
 )
 
 const (
-	// requestOrigin stands in request ids where other commands have their node, and can be no node's
-	// name.
+	// requestOrigin is the origin in the API's request ids, where other request ids have the name
+	// of a node. No node can have this name.
 	requestOrigin = "/api"
 	// maxKeyBytes bounds an Idempotency-Key; a UUID has 36.
 	maxKeyBytes = 255
@@ -70,7 +70,7 @@ type hasOutcome interface{ outcome() *Outcome }
 
 func (o *Outcome) outcome() *Outcome { return o }
 
-// outcomeOf converts a command's result. A refusal is an error.
+// outcomeOf converts a command's result to an Outcome. A refusal is returned as an error.
 func (c *call) outcomeOf(result *fsmpb.Result) (*Outcome, error) {
 	if err := cmp.Or(fsm.ResultError(result), core.DecisionError(result)); err != nil {
 		return nil, err
@@ -130,13 +130,15 @@ func (c *call) write(input any, body map[string]any) (output any, err error) {
 	if c.answersWithOutcome() || c.route.hasSecret || first.GetIsKeptAnswer() {
 		return c.settle(c.repeat(first))
 	}
-	return c.settle(c.route.run(c, input)) // with the same request ids, commands get their first results
+	// The commands have the same request ids again, so they get their first results.
+	return c.settle(c.route.run(c, input))
 }
 
 func (c *call) answersWithOutcome() bool { return c.route.output == reflect.TypeFor[Outcome]() }
 
-// isRepeatOf reports whether the request is the one that got the result, and can get that again. Of a
-// request for a secret, only a refusal can be repeated.
+// isRepeatOf reports whether this request is the same as the request that got the result first, and
+// may get that result again. For a route whose answer has a secret, only a refusal can be repeated,
+// because the random bytes of the digest are ignored only then.
 func (c *call) isRepeatOf(first *fsmpb.Result) bool {
 	differs := first.GetRequestDigest() ^ c.requestID.GetDigest()
 	if c.route.hasSecret && !isSuccess(first) {
@@ -145,7 +147,9 @@ func (c *call) isRepeatOf(first *fsmpb.Result) bool {
 	return differs == 0
 }
 
-// settle turns the refusals that are about the request, and not about what it asks for, into their answers.
+// settle converts the refusals that are about the handling of the request, rather than its content:
+// the wait for a second person, a reused Idempotency-Key, and a failed If-Match. It passes all else
+// through.
 func (c *call) settle(output any, err error) (any, error) {
 	refused, isRefusal := errors.AsType[*registry.Error](err)
 	switch {
@@ -163,8 +167,10 @@ func (c *call) settle(output any, err error) (any, error) {
 	}
 }
 
-// newRequestID returns the same id on every node for the same person and key. Its digest stands for
-// what is asked. An answer with a secret is never the same, so neither is the end of its digest.
+// newRequestID returns the id of the request's first command. Every node computes the same id for
+// the same person and Idempotency-Key. The id's digest is a hash of the method, the URI and the
+// body. An answer with a secret is never the same twice, so for such a route the end of the digest
+// is random.
 func (c *call) newRequestID(body map[string]any) (*fsmpb.RequestID, error) {
 	key := rand.Text()
 	if given := c.r.Header.Values("Idempotency-Key"); len(given) > 0 {
@@ -184,7 +190,8 @@ func (c *call) newRequestID(body map[string]any) (*fsmpb.RequestID, error) {
 	}, err
 }
 
-// firstResult returns what the request's first command was answered before, nil if it is new.
+// firstResult returns the stored result of the request's first command, or nil if the request is
+// new.
 func (c *call) firstResult() (result *fsmpb.Result, err error) {
 	err = c.view(func(tx *store.ReadTx) error {
 		stored, found := tx.Result(fsm.RequestID(&fsmpb.Command{RequestId: c.requestID}))

@@ -16,17 +16,18 @@ import (
 )
 
 const (
-	// partsPerMerge is how many parts of changes become one. Each takes about 2 MB while it is open.
+	// partsPerMerge is how many parts of changes are merged into one. Each takes about 2 MB of
+	// memory while it is open.
 	partsPerMerge = 16
-	// MaxSeriesParts is the longest series that fits into one backup.
+	// MaxSeriesParts is the number of parts in the longest series that fits into one backup.
 	MaxSeriesParts = 1 + (maxParts-1)*partsPerMerge
 )
 
 // PartSource writes the bytes of one part.
 type PartSource func(to io.Writer) error
 
-// Assemble makes an incremental backup in the new directory dir from a series of parts, whose last
-// position info describes. Unpack checks its rows.
+// Assemble makes an incremental backup in the new directory dir from a series of parts. info
+// describes the state after the last part. Assemble does not check the rows; Unpack does.
 func Assemble(dir string, info Info, parts []PartSource) error {
 	if len(parts) == 0 || len(parts) > MaxSeriesParts {
 		return fmt.Errorf("%w: it cannot have %d parts", ErrBad, len(parts))
@@ -66,7 +67,8 @@ func receivePart(dir, name string, source PartSource) (raftnode.CheckpointFile, 
 	return raftnode.CheckpointFile{Name: name, Bytes: counted.done, SHA256: hex.EncodeToString(sum.Sum(nil))}, err
 }
 
-// mergeParts keeps the deletions, since they apply to earlier parts.
+// mergeParts merges several parts into one file. It keeps the deletions, since they apply to
+// earlier parts.
 func mergeParts(dir, name string, sources []PartSource) (merged raftnode.CheckpointFile, err error) {
 	files := make([]raftnode.CheckpointFile, len(sources))
 	for i, source := range sources {

@@ -10,11 +10,11 @@ import (
 )
 
 // MaxQuickBackups is how many backups in a row may read only the rows that have changed. The next
-// reads everything, which finds damage in rows that nobody has touched.
+// backup reads all rows, which finds damage in rows that nobody has touched.
 const MaxQuickBackups = 6
 
-// addChanges is addPart from the change log, with the reading back. The older parts are only compared
-// with their checksums, at the same time.
+// addChanges adds a part with the rows that the change log lists, and reads that part back.
+// Meanwhile it compares the older parts with their checksums, without reading their rows.
 func addChanges(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfig, dir string, previous, info *Info) error {
 	hash, err := hex.DecodeString(previous.StateHash)
 	if err != nil {
@@ -37,7 +37,7 @@ func addChanges(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfig, 
 	return errors.Join(err, <-checked)
 }
 
-// partDigest stands for the rows of one part.
+// partDigest is a hash of the rows of one part.
 type partDigest struct{ present, deleted store.StateHash }
 
 func (d *partDigest) add(key, value []byte, isDeleted bool) {

@@ -17,9 +17,10 @@ import (
 	"cadastre/raftnode"
 )
 
-// workPattern names the temporary directories in which a node makes backups, or a command if node is
-// "". Each node has its own pattern, because the locks of a shared disk may not reach other machines.
-// Operators exclude "*.partial" when they copy backups.
+// workPattern returns the name pattern of the temporary directories in which a node makes backups.
+// If node is "", it is the pattern for the command line. Each node has its own pattern, because the
+// locks on a shared disk may not reach other machines. Operators exclude "*.partial" when they copy
+// backups.
 func workPattern(node string) string {
 	if node == "" {
 		return "cadastre-saving-*.partial"
@@ -32,7 +33,8 @@ func RemoveInterrupted(dir, node string) error {
 	return tempdir.RemoveAbandoned(dir, workPattern(node))
 }
 
-// nameFile gives a finished file its name, unless that is taken. The old name may remain.
+// nameFile gives a finished file its final name, and fails if that name is taken. The old name may
+// remain as a second link.
 func nameFile(from, to string) error {
 	if err := os.Link(from, to); err == nil || errors.Is(err, fs.ErrExist) {
 		return err
@@ -48,8 +50,8 @@ func nameFile(from, to string) error {
 	return nil
 }
 
-// Remove removes the backup that info describes. Files that others have put into the directory
-// of an incremental backup stay, and so does the directory then.
+// Remove removes the backup that info describes. If others have put files into the directory of an
+// incremental backup, those files and the directory stay.
 func Remove(path string, info *Info) error {
 	if info.Increment == nil {
 		return os.Remove(path)
@@ -63,7 +65,7 @@ func Remove(path string, info *Info) error {
 	if err := os.Remove(filepath.Join(path, manifestName)); err != nil {
 		return err
 	}
-	if err := os.Remove(path); !errors.Is(err, fs.ErrExist) { // which also matches "not empty"
+	if err := os.Remove(path); !errors.Is(err, fs.ErrExist) { // fs.ErrExist also matches "directory not empty".
 		return err
 	}
 	return nil
@@ -79,7 +81,7 @@ func IsRemoved(path string) bool {
 }
 
 // CheckSizes returns an error if a part of an incremental backup is missing or has the wrong size.
-// ReadInfo has done that for a backup of one file.
+// It does nothing for a single-file backup, whose size ReadInfo has checked.
 func CheckSizes(path string, info *Info) error {
 	if info.Increment == nil {
 		return nil

@@ -24,12 +24,13 @@ type erasureList struct {
 	Erasures  []registry.Erasure `json:"erasures"`
 }
 
-// ErasureListPath returns where the list of a cluster lies in a directory of backups.
+// ErasureListPath returns the path of a cluster's list of erasures in a directory of backups.
 func ErasureListPath(dir, clusterID string) string {
 	return filepath.Join(dir, "cadastre-"+clusterID+".erasures")
 }
 
-// ReadErasureList reads a list of the cluster. The error wraps fs.ErrNotExist if there is no file.
+// ReadErasureList reads a list of erasures, which must be that of the given cluster. The error
+// wraps fs.ErrNotExist if there is no file.
 func ReadErasureList(path, clusterID string) ([]registry.Erasure, error) {
 	content, err := os.ReadFile(path)
 	if err != nil {
@@ -47,7 +48,7 @@ func ReadErasureList(path, clusterID string) ([]registry.Erasure, error) {
 	return list.Erasures, nil
 }
 
-// MissingErasures returns those of wanted that are not among have, each once.
+// MissingErasures returns the erasures in wanted that are not in have, without duplicates.
 func MissingErasures(have, wanted []registry.Erasure) (missing []registry.Erasure) {
 	known := map[string][]registry.Erasure{}
 	for _, e := range have {
@@ -61,8 +62,9 @@ func MissingErasures(have, wanted []registry.Erasure) (missing []registry.Erasur
 	return missing
 }
 
-// SaveErasureList adds the erasures to the cluster's list in the directory, or begins that list. A
-// state that lacks some, such as one restored without the list, takes none of them away.
+// SaveErasureList adds the erasures to the cluster's list in the directory, and creates the list if
+// there is none. It never removes an entry, even if the given erasures lack it, as those of a state
+// that was restored without the list do.
 func SaveErasureList(dir, clusterID string, erasures []registry.Erasure) (path string, err error) {
 	path = ErasureListPath(dir, clusterID)
 	have, err := ReadErasureList(path, clusterID)
@@ -71,7 +73,9 @@ func SaveErasureList(dir, clusterID string, erasures []registry.Erasure) (path s
 	}
 	missing := MissingErasures(have, erasures)
 	if err == nil && len(missing) == 0 {
-		_ = os.Chmod(path, erasureListMode) // earlier releases made it private; only its owner can change that
+		// Earlier releases made the file private. The error is ignored because only the file's
+		// owner can change its mode.
+		_ = os.Chmod(path, erasureListMode)
 		return path, nil
 	}
 	content, err := json.MarshalIndent(erasureList{ClusterID: clusterID, Erasures: append(append([]registry.Erasure{}, have...), missing...)}, "", " ")

@@ -17,33 +17,36 @@ import (
 	"cadastre/store"
 )
 
-// An incremental backup is a directory. Its first part has all rows of some day, and each further
-// part the rows that differ from those of the parts before it. All parts but the last are hard links
-// to those of the previous backup. So each directory is complete, and can be copied, restored or
-// deleted without regard to any other.
+// An incremental backup is a directory. Its first part has all rows as of some day, and each
+// further part has the rows that differ from the parts before it. All parts but the last are hard
+// links to the parts of the previous backup. So each directory is complete, and can be copied,
+// restored or deleted without regard to any other.
 //
-// Rows are compared, and not the files of the database: changes all over a table make it write most
-// of them anew.
+// Backups compare rows rather than the files of the database, because changes all over a table make
+// the database rewrite most of its files.
 const (
 	incrementalFormat = 2
-	// manifestName is the file with what ends a backup of one file.
+	// manifestName is the file that holds the manifest and the footer, with which a single-file
+	// backup ends.
 	manifestName = "manifest"
-	// maxParts has all rows written anew after four weeks, so that no file is relied on for ever.
+	// maxParts bounds the parts of a backup. It has all rows written anew after four weeks, so that
+	// no file is relied on for ever.
 	maxParts = 28
 )
 
-// Increment is what the manifest of an incremental backup has beside the rest.
+// Increment holds the fields that only the manifest of an incremental backup has.
 type Increment struct {
 	// Rows and RowBytes count the rows of the state, with their keys and values.
 	Rows     int64 `json:"rows"`
 	RowBytes int64 `json:"row_bytes"`
 	// WrittenBytes is the size of the last part, which no earlier backup has.
 	WrittenBytes int64 `json:"written_bytes"`
-	// ScrubbedIndex is the entry up to which erased data is in none of the parts.
+	// ScrubbedIndex is the log index up to which erasures are complete in this backup: the data
+	// that they erased is in none of the parts.
 	ScrubbedIndex uint64 `json:"scrubbed_index"`
 	// RestoreIndex is the entry of the state's last restore or recovery, 0 if there was none.
 	RestoreIndex uint64 `json:"restore_index"`
-	// QuickBackups counts the backups since the last that read all rows, this one included.
+	// QuickBackups counts the backups since the last backup that read all rows, including this one.
 	QuickBackups int `json:"quick_backups,omitempty"`
 }
 
@@ -55,7 +58,7 @@ func (b *Info) UnpackedBytes() int64 {
 	return b.ArchiveBytes
 }
 
-// Beside returns the directory in which a backup lies, also if its name ends with a slash.
+// Beside returns the directory that contains a backup, even if the backup's path ends with a slash.
 func Beside(path string) string { return filepath.Join(path, "..") }
 
 // SaveIncrementConfig says where to save an incremental backup.
@@ -65,12 +68,13 @@ type SaveIncrementConfig struct {
 	ProgramVersion string
 	Node           string
 	TakenAt        time.Time
-	// Unusable is told why Previous could not be built on, such as that it is damaged or that the file
-	// system has no hard links. All rows are written then.
+	// Unusable is called with the reason if Previous cannot be built on, for example because it is
+	// damaged or the file system has no hard links. All rows are written then.
 	Unusable func(error)
-	// MaxQuick is how many backups in a row may read only the rows that Changes lists. The other three
-	// are needed if it is above 0. Checker may know the parts of Previous already, and ChangesUnknown is told
-	// why all rows are read after all.
+	// MaxQuick is how many backups in a row may read only the rows that Changes lists. If it is
+	// above 0, Changes, Checker and ChangesUnknown must be set. Checker may already have checked
+	// the parts of Previous. ChangesUnknown is called with the reason if all rows have to be read
+	// after all.
 	MaxQuick       int
 	Changes        *store.ChangeLog
 	Checker        *Checker
@@ -102,9 +106,11 @@ func SaveIncrement(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfi
 	return saveIncrement(ctx, tx, cfg, nil)
 }
 
-// canBuildOn reports whether the parts of a backup are to be taken over. They hold all that the state
-// held since the first was written, so they are given up when the files of the database must have been
-// scrubbed. After a restore the state does not know what was erased in the time that it lost.
+// canBuildOn reports whether a new backup should reuse the parts of the previous backup. The parts
+// hold everything that the state has held since the first part was written, including data erased
+// since. So they are given up once that data must have been scrubbed from the files of the
+// database. They are also given up after a restore, because the state then does not know what was
+// erased in the time that it lost.
 func canBuildOn(tx *store.ReadTx, previous *Info) bool {
 	index, _ := tx.Applied()
 	isSamePast := previous.ClusterID == tx.ClusterID() && previous.AppliedIndex <= index && previous.Increment.RestoreIndex == lastRestore(tx)
@@ -121,7 +127,7 @@ func lastRestore(tx *store.ReadTx) (index uint64) {
 
 func partName(number int) string { return fmt.Sprintf("part-%02d.zst", number) }
 
-// saveIncrement writes all rows if previous is nil.
+// saveIncrement writes a backup that builds on previous, or that has all rows if previous is nil.
 func saveIncrement(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfig, previous *Info) (_ *Info, err error) {
 	info := describeState(tx)
 	info.FormatVersion, info.TakenAt, info.ProgramVersion, info.Node = incrementalFormat, cfg.TakenAt.UTC(), cfg.ProgramVersion, cfg.Node
@@ -179,7 +185,8 @@ func saveIncrement(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfi
 	return info, nil
 }
 
-// addPart writes a further part, with the rows that find puts into it. old has the parts so far.
+// addPart writes a further part, with the rows that find passes to put, and records it in info.
+// find also gets old, a reader of the merged parts so far.
 func addPart(ctx context.Context, dir string, info *Info, find func(old *layer, put func(store.ChangedRow) bool) error) error {
 	old, err := openLayers(dir, info.Files)
 	if err != nil {
@@ -214,13 +221,14 @@ func (i *Increment) count(row store.ChangedRow) {
 	}
 }
 
-// compareRows calls put for the rows in which the view differs from old, until that returns false or
-// a key is not wanted.
+// compareRows calls put for each row in which the view differs from old. It stops when put returns
+// false, or at the first key for which isWanted is false.
 func compareRows(tx *store.ReadTx, old *layer, isWanted func(key []byte) bool, put func(store.ChangedRow) bool) {
 	hasOld := old.next()
 	goesOn := true
 	oldBytes := func() int64 { return int64(len(old.key) + len(old.value)) }
-	deleteBefore := func(key []byte) { // nil is behind all keys
+	// deleteBefore reports the old rows before key as deleted. A nil key sorts after all keys.
+	deleteBefore := func(key []byte) {
 		for ; goesOn && hasOld && (key == nil || bytes.Compare(old.key, key) < 0) && isWanted(old.key); hasOld = old.next() {
 			goesOn = put(store.ChangedRow{Key: old.key, IsDeleted: true, OldBytes: oldBytes()})
 		}
@@ -261,8 +269,8 @@ func readIncrementInfo(dir string) (*Info, error) {
 	return info, nil
 }
 
-// eachRowOfIncrement calls fn for the rows of the state, and compares them with the manifest. It is
-// an error if fn stops it.
+// eachRowOfIncrement calls fn for each row of the backed-up state, and then compares the rows'
+// hash, number and size with the manifest. It returns an error if fn stops it early.
 func eachRowOfIncrement(dir string, info *Info, fn func(key, value []byte) bool) error {
 	rows, err := openLayers(dir, info.Files)
 	if err != nil {
@@ -320,7 +328,8 @@ func unpackIncrement(ctx context.Context, path, dir string) (_ *Info, err error)
 	return info, nil
 }
 
-// isDirectory leaves it to the opening of a file to say what is wrong with a path.
+// isDirectory reports whether path is a directory. It ignores errors, because opening the path as a
+// file will report them.
 func isDirectory(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()

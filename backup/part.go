@@ -21,11 +21,12 @@ import (
 	"cadastre/raftnode"
 )
 
-// A part of an incremental backup is a Zstandard stream of rows in the order of their keys. Each is
-// the length of its key, the key, the length of its value plus one, and the value. The lengths are
-// varints, and 0 in the place of the second says that the row was deleted.
+// A part of an incremental backup is a Zstandard stream of rows in the order of their keys. Each
+// row consists of the length of its key, the key, the length of its value plus one, and the value.
+// The lengths are varints. If the second length is 0, the row was deleted.
 const (
-	// partWindowBytes is what a decoder keeps, and a restore has one for each part.
+	// partWindowBytes is the Zstandard window, which a decoder keeps in memory. A restore has one
+	// decoder for each part.
 	partWindowBytes = 1 << 20
 	// maxRowBytes bounds what a damaged length can make this program allocate.
 	maxRowBytes = 256 << 20
@@ -55,7 +56,7 @@ func (w *partEncoder) put(key, value []byte, isDeleted bool) {
 		length = 0
 	}
 	head := append(binary.AppendUvarint(w.out.AvailableBuffer(), uint64(len(key))), key...)
-	_, _ = w.out.Write(binary.AppendUvarint(head, length)) // the next write returns its error too
+	_, _ = w.out.Write(binary.AppendUvarint(head, length)) // An error here is returned by the next write too.
 	_, w.err = w.out.Write(value)
 }
 
@@ -78,7 +79,7 @@ func createPart(path string) (*partWriter, error) {
 	return w, nil
 }
 
-// close makes the part durable.
+// close makes the part durable, and returns its name, size and checksum.
 func (w *partWriter) close() (raftnode.CheckpointFile, error) {
 	err := errors.Join(w.end(), w.file.Sync())
 	size, seekErr := w.file.Seek(0, io.SeekEnd)
@@ -86,7 +87,7 @@ func (w *partWriter) close() (raftnode.CheckpointFile, error) {
 	return written, errors.Join(err, seekErr, w.file.Close())
 }
 
-// partRow is where a reader stands. Its key is empty behind the last row, and after an error.
+// partRow is the current row of a reader. Its key is empty after the last row, and after an error.
 type partRow struct {
 	key, value []byte
 	isDeleted  bool
@@ -164,17 +165,20 @@ func (r *partReader) read(into []byte, length uint64) ([]byte, error) {
 	return into, err
 }
 
-// layer merges a part with the parts after it, whose rows replace its own. The oldest part, which has
-// nearly all rows, is the outermost, so that most rows cost one comparison however many parts there are.
+// layer reads one part merged with all newer parts, whose rows replace the part's own. Layers nest,
+// and the oldest part is the outermost. That part has nearly all rows, so most rows cost only one
+// comparison, however many parts there are.
 type layer struct {
 	partRow
 	part  *partReader
 	newer *layer // nil for the last part
-	// order says which of the two gave the present row: below 0 the part, above 0 newer, 0 both.
+	// order says where the current row came from: from part if it is below 0, from newer if it is
+	// above 0, and from both if it is 0.
 	order int
 }
 
-// openLayers returns the merged parts, before their first row. Without parts that is nil.
+// openLayers returns a reader of the merged parts, positioned before the first row. It returns nil
+// if there are no parts.
 func openLayers(dir string, parts []raftnode.CheckpointFile) (merged *layer, err error) {
 	for _, file := range slices.Backward(parts) {
 		part, err := openPart(dir, file)
@@ -186,8 +190,8 @@ func openLayers(dir string, parts []raftnode.CheckpointFile) (merged *layer, err
 	return merged, nil
 }
 
-// close returns what went wrong in reading. Only parts that were read to their end are known to be
-// whole.
+// close closes the parts and returns the errors from reading them. Only parts that were read to
+// their end are known to be intact.
 func (l *layer) close() (err error) {
 	for ; l != nil; l = l.newer {
 		l.part.close()
@@ -196,6 +200,7 @@ func (l *layer) close() (err error) {
 	return err
 }
 
+// advance moves to the next row of the merged parts, which may be a deletion.
 func (l *layer) advance() {
 	if l.order <= 0 {
 		l.part.next()

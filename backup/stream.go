@@ -11,8 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// Position is the state that a series of parts has reached. It is all that the next part needs, so the
-// earlier ones may be encrypted and far away.
+// Position is the state that a series of parts has reached. It is all that is needed to write the
+// next part, so the earlier parts may be encrypted and far away.
 type Position struct {
 	// Info has no Files.
 	Info *Info
@@ -33,8 +33,9 @@ func WriteAllRows(ctx context.Context, tx *store.ReadTx, to io.Writer) (*Positio
 	})
 }
 
-// WriteChanges writes the part that leads from the position to the view. Its error matches
-// store.ErrChangesUnknown if only a new series can go on.
+// WriteChanges writes the part with the changes from the position to the view, and returns the new
+// position. Its error matches store.ErrChangesUnknown if the series cannot be continued, so that a
+// new series must begin.
 func (p *Position) WriteChanges(ctx context.Context, tx *store.ReadTx, log *store.ChangeLog, to io.Writer) (*Position, error) {
 	hash, err := hex.DecodeString(p.Info.StateHash)
 	if err != nil {
@@ -78,7 +79,7 @@ func writeRows(ctx context.Context, tx *store.ReadTx, to io.Writer, counts Incre
 		}
 		return out.err == nil && ctx.Err() == nil
 	})
-	// A search that was stopped fails too, so its error counts last.
+	// find also fails when put has stopped it, so its error has the lowest priority.
 	if err := cmp.Or(ctx.Err(), out.end(), err); err != nil {
 		return nil, err
 	}

@@ -17,28 +17,31 @@ import (
 )
 
 const (
-	// chainLifetime bounds how long erased rows are carried along.
+	// chainLifetime bounds the age of a chain, and so how long it carries erased rows along.
 	chainLifetime = 24 * time.Hour
 	// chainSpread ends a chain up to this much sooner, so that voters do not send all rows together.
 	chainSpread = time.Hour
 )
 
-// chain is what a sender remembers of the chain that it writes.
+// chain is what a sender remembers about the chain that it is writing. A chain is a series of
+// copies, of which the first has all rows and each later one adds the changes.
 type chain struct {
 	name        string
 	endsAt      time.Time
 	earlyCopies int
-	// last is the newest copy, and unsent what the storage still lacks of it.
+	// last is the manifest of the newest copy. unsent (below) holds the objects of that copy that
+	// are not in the storage yet.
 	last     Manifest
 	position *backup.Position
 	unsent   *spool
-	// kit has the erasures, keys and settings of last, by the checksums of their content.
+	// kit has the blobs with the erasures, keys and settings of the newest copy, by the checksums
+	// of their content.
 	kit map[string]Blob
 }
 
 func (c *chain) isOver() bool { return time.Now().After(c.endsAt) }
 
-// capture puts the next copy into the spool, unless the state is that of the last one.
+// capture puts the next copy into the spool, unless the state has not changed since the last copy.
 func (s *Sender) capture(ctx context.Context) error {
 	log := s.cfg.Store.UnsentLog()
 	err := store.ErrChangesUnknown
@@ -59,8 +62,9 @@ func (s *Sender) capture(ctx context.Context) error {
 	if err != nil {
 		return errors.Join(err, os.RemoveAll(s.cfg.SpoolDir))
 	}
-	// This drops what was logged before the previous copy. What was logged just before this one may
-	// have been committed after its view.
+	// This trims the change log of what was logged before the previous copy. Later entries stay,
+	// because a change that was logged just before this copy may have been committed after the
+	// copy's view was taken.
 	return errors.Join(log.Trim(), log.Begin())
 }
 
@@ -75,7 +79,7 @@ func (s *Sender) beginChain(ctx context.Context, tx *store.ReadTx) error {
 
 // extend adds a copy of the view to c, which becomes the sender's chain if all goes well.
 func (s *Sender) extend(ctx context.Context, tx *store.ReadTx, c chain) (err error) {
-	if tx.Outbox().IsHeldByRestore() { // the state was replaced while this waited for its turn
+	if tx.Outbox().IsHeldByRestore() { // The state was replaced while this call waited for its turn.
 		return errors.New("the registry has been restored")
 	}
 	number := len(c.last.Parts)
@@ -119,7 +123,8 @@ func (s *Sender) extend(ctx context.Context, tx *store.ReadTx, c chain) (err err
 	return nil
 }
 
-// addKit adds what a restore needs beside the rows. What has not changed is not sent again.
+// addKit adds the kit to a copy: the erasures, keys and settings that a restore needs besides the
+// rows. An item that has not changed is not sent again.
 func (s *Sender) addKit(tx *store.ReadTx, c *chain) error {
 	sent := c.kit
 	c.kit = map[string]Blob{}
@@ -161,7 +166,8 @@ func (s *Sender) keys(tx *store.ReadTx) (keys []Key) {
 			if k.State == registry.KeyRemoved {
 				continue
 			}
-			private, err := s.cfg.Keys.Private(&k) // a voter that lacks a key has a finding of its own
+			// A key that a voter lacks is reported by a separate health finding.
+			private, err := s.cfg.Keys.Private(&k)
 			keys = append(keys, Key{
 				TLD: k.TLD, ID: k.ID, Tag: k.Tag, Role: k.Role, Algorithm: k.Algorithm, Public: k.PublicKey,
 				Private: private, InHSM: err != nil && s.cfg.Keys.IsShared(&k),

@@ -20,10 +20,11 @@ import (
 // a wrong clock would otherwise pass for the newest.
 const maxAhead = 10 * time.Minute
 
-// maxBadHeads is how many of a chain's newest manifests may fail before only its first is tried.
+// maxBadHeads is how many of a chain's newest manifests may fail before the search skips to the
+// chain's first manifest.
 const maxBadHeads = 3
 
-// ErrNoStorage is matched by the error that the storage cannot be opened or listed.
+// ErrNoStorage is wrapped by the errors that say that the storage cannot be opened or listed.
 var ErrNoStorage = errors.New("no access to the storage")
 
 // Choice says which copy is wanted. The zero value asks for the newest.
@@ -32,13 +33,14 @@ type Choice struct {
 	Before time.Time
 	// Copy names one copy, as CopyName does.
 	Copy string
-	// Excluded are nodes of which nothing is used.
+	// Excluded are nodes whose copies are not used.
 	Excluded []string
 	// TrustedCA is the SHA-256 of a CA that is newer than the recovery file.
 	TrustedCA string
 	// Progress is told how many bytes of a copy have been checked. It may be nil.
 	Progress func(done, total int64)
-	// Searching is told why the copy is of no use, since the search for another may take long. It may be nil.
+	// Searching is called with the reason when the wanted copy is unusable, since the search for
+	// another copy may take long. It may be nil.
 	Searching func(fault error)
 }
 
@@ -47,6 +49,7 @@ func (m *Manifest) CopyName() string {
 	return strings.TrimSuffix(strings.TrimPrefix(m.Name, m.Info.ClusterID+"/"), manifestSuffix)
 }
 
+// offer describes the copy for a message that suggests it, with the flag that selects it.
 func (m *Manifest) offer() string {
 	return fmt.Sprintf("%s from %s (--copy %s)", m.Info.StateAt.UTC().Format(time.RFC3339), m.Info.Node, m.CopyName())
 }
@@ -56,17 +59,19 @@ type finder struct {
 	*shelf
 	file   *RecoveryFile
 	choice Choice
-	// names are those of the manifests, the newest data first.
+	// names are the names of the manifests, the one with the newest data first.
 	names []string
-	// witnesses are the newest manifests of all chains.
+	// witnesses are the newest manifests of all chains. They tell which nodes have been revoked.
 	witnesses []*Manifest
-	// keys has the pieces that were found whole, and faults the objects that were not.
+	// keys has the decryption keys of the pieces that were found intact. faults has the errors of
+	// the objects that were not.
 	keys   fileKeys
 	faults map[string]error
 }
 
-// Find chooses a copy, and reads all of it to see that it is whole. It never takes another copy than
-// the one asked for: its error names the newest that is whole. It writes nothing.
+// Find chooses a copy, and reads all of it to check that it is intact. It never falls back to
+// another copy than the one asked for; instead its error names the newest intact copy. It writes
+// nothing.
 func Find(ctx context.Context, file *RecoveryFile, choice Choice) (*Found, error) {
 	from, err := file.Storage.OpenForRestore(ctx)
 	if err != nil {
@@ -124,7 +129,8 @@ func (f *finder) checkIsNewest(m *Manifest) error {
 		return fmt.Errorf("the copy of %s is dated in the future: check this machine's clock. "+
 			"If that is right, a node's was wrong: add --before %s", m.offer(), time.Now().UTC().Format(time.RFC3339))
 	}
-	// An interrupted upload leaves the rows of one further copy, but never of two.
+	// An interrupted upload can leave the rows of the next copy without a manifest. Rows of the
+	// copy after that mean that manifests have been lost.
 	afterNext := path.Join(m.chain(), piecePrefix(len(m.Parts)+1, "rows")+"0"+pieceSuffix)
 	if f.choice.Before.IsZero() && len(f.versions[afterNext]) > 0 {
 		return fmt.Errorf("the manifests of later copies are missing from %s. The newest whole state is that of %s",
@@ -213,8 +219,10 @@ func (f *finder) heads(ctx context.Context, names []string) (heads []*Manifest) 
 	return heads
 }
 
-// competing returns the newest copy of each history that went on beside the newest one, with that one
-// first. It returns nothing if all others had ended when the newest history began.
+// competing finds registries that ran side by side. A history is the series of copies with the same
+// RestoredAt. competing returns the newest copy of the newest history, followed by the newest copy
+// of each history that went on beside it. It returns nil if all other histories had ended when the
+// newest began.
 func competing(heads []*Manifest) (rivals []*Manifest) {
 	for _, m := range heads {
 		isListed := slices.ContainsFunc(rivals, func(r *Manifest) bool { return r.RestoredAt.Equal(m.RestoredAt) })
@@ -251,7 +259,8 @@ func (f *finder) wholeCopy(ctx context.Context, name string) (*Manifest, error) 
 	return m, f.checkPieces(ctx, m.chain(), m.pieces())
 }
 
-// checkPieces reads those that it has not seen yet, and notes their keys.
+// checkPieces reads and checks the pieces that it has not seen yet, and notes their decryption
+// keys.
 func (f *finder) checkPieces(ctx context.Context, chain string, pieces Blob) error {
 	var done, total int64
 	for _, piece := range pieces {

@@ -30,15 +30,16 @@ const (
 // Manifest describes one complete copy. Its JSON and that of its blobs are released formats.
 type Manifest struct {
 	Format int `json:"format"`
-	// Name is where it is stored. It is signed too, so that no copy can pass for another.
+	// Name is where the manifest is stored. The name is signed too, so that no copy can pass for
+	// another.
 	Name string      `json:"name"`
 	Info backup.Info `json:"info"`
 	// RestoredAt is the time of the state's last restore, zero if it had none. It tells histories apart.
 	RestoredAt time.Time `json:"restored_at,omitzero"`
 	Members    []Member  `json:"members"`
-	// Revoked says, by node, before when its certificates are revoked.
+	// Revoked has, by node, the time before which the node's certificates are revoked.
 	Revoked map[string]time.Time `json:"revoked,omitempty"`
-	// Parts has all rows, and then the changes in their order.
+	// Parts has the part with all rows, and then the parts with the changes in their order.
 	Parts []Blob `json:"parts"`
 	// These hold JSON: a list of registry.Erasure, a list of Key, and Settings.
 	Erasures Blob `json:"erasures"`
@@ -56,12 +57,12 @@ type Member struct {
 	IsVoter bool   `json:"voter"`
 }
 
-// Blob is content of any length, in the order of its pieces.
+// Blob is content of any length, stored as a sequence of pieces.
 type Blob []Piece
 
 // Piece is one encrypted object.
 type Piece struct {
-	// Name is that within the directory of the chain.
+	// Name is the piece's name within the directory of the chain.
 	Name   string `json:"name"`
 	Bytes  int64  `json:"bytes"`
 	SHA256 string `json:"sha256"`
@@ -97,9 +98,11 @@ type Settings struct {
 	Applied *Applied `json:"applied,omitempty"`
 }
 
-// Applied is what setup last asked of a node. Whatever differs from it was edited by hand.
+// Applied is the configuration that "cadastre setup" last applied to a node. Whatever differs from
+// it was edited by hand.
 type Applied struct {
-	// Written is when the workstation wrote the node's file, from the registry.toml whose text is Registry.
+	// Written is when the workstation wrote the node's file. Registry is the text of the
+	// registry.toml from which it was written.
 	Written  time.Time `json:"written"`
 	Registry string    `json:"registry,omitempty"`
 	// Settings are in TOML, by key. Files are the hashes of the attachments, by name.
@@ -111,7 +114,8 @@ func (m *Manifest) chain() string { return path.Dir(m.Name) }
 func (m *Manifest) kit() Blob     { return slices.Concat(m.Erasures, m.Keys, m.Settings) }
 func (m *Manifest) pieces() Blob  { return append(m.kit(), slices.Concat(m.Parts...)...) }
 
-// piecePrefix begins the names of the pieces that a copy adds to its chain.
+// piecePrefix returns the start of the names of the pieces that the copy with the given number adds
+// to its chain. content is their kind, such as "rows".
 func piecePrefix(number int, content string) string { return fmt.Sprintf("%03d-%s-", number, content) }
 
 // timeInName returns the time with which the last element of a name begins.
@@ -121,7 +125,7 @@ func timeInName(name string) (time.Time, bool) {
 	return at, err == nil
 }
 
-// nodeOfChain returns the node in the name of a chain, or "" if it is no such name.
+// nodeOfChain returns the node in the name of a chain, or "" if the name is not that of a chain.
 func nodeOfChain(chain string) string {
 	words := strings.Split(path.Base(chain), "-")
 	if _, hasTime := timeInName(chain); !hasTime || len(words) < 3 || strings.Count(chain, "/") != 1 {
@@ -130,7 +134,8 @@ func nodeOfChain(chain string) string {
 	return strings.Join(words[1:len(words)-1], "-")
 }
 
-// isOurs reports whether a node gives such names. All other objects are left alone.
+// isOurs reports whether a name has the form that nodes give their objects. All other objects are
+// left alone.
 func isOurs(name string) bool {
 	suffix := path.Ext(strings.TrimSuffix(name, storage.PartialSuffix))
 	return nodeOfChain(path.Dir(name)) != "" && (suffix == manifestSuffix || suffix == pieceSuffix)
@@ -144,7 +149,8 @@ func checksum(content []byte) string {
 // CheckRecipient returns an error unless the text is a public key of age.
 func CheckRecipient(text string) error {
 	//nolint:staticcheck // the nodes' settings have X25519 keys, which were released
-	if _, err := age.ParseX25519Recipient(text); err != nil { // which would quote a secret key
+	// This error is not passed on, because it would quote a secret key given by mistake.
+	if _, err := age.ParseX25519Recipient(text); err != nil {
 		return errors.New("it is no public key of the form age1…")
 	}
 	return nil
