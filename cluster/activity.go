@@ -17,14 +17,16 @@ import (
 const (
 	// activityInterval is how often the leader fetches the counts of queries and commands.
 	activityInterval = 5 * time.Second
-	// gatherTimeout bounds doing so; a node that takes longer keeps its counts for the next time.
+	// gatherTimeout bounds the fetching. A node that takes longer keeps its counts for the next
+	// time.
 	gatherTimeout = 3 * time.Second
-	// maxActivityBatches bounds the ticks for one node at a time.
+	// maxActivityBatches bounds the batches that are fetched from one node at a time. Each batch
+	// takes one tick.
 	maxActivityBatches = 16
 )
 
-// CarryActivity has ticks carry the counts of all nodes into the state, until ctx is done. It is
-// the leader's work.
+// CarryActivity regularly fetches the counts of queries and commands from all nodes, and writes
+// them into the state with ticks, until ctx is done. The leader runs it.
 func (s *Server) CarryActivity(ctx context.Context) {
 	for pause.For(ctx, activityInterval) == nil {
 		if _, err := s.gatherActivityAsLeader(ctx); err != nil && ctx.Err() == nil {
@@ -51,7 +53,8 @@ func (s *Server) GatherActivity(ctx context.Context) (silent []string, err error
 	return silent, err
 }
 
-// GatherActivity is asked of the leader by a node that is to make a report.
+// GatherActivity serves the call with which a node that is about to make a report asks the leader
+// to gather the counts.
 func (s *peerService) GatherActivity(ctx context.Context, _ *clusterpb.GatherActivityRequest) (*clusterpb.GatherActivityResponse, error) {
 	if err := s.requireLeader(ctx); err != nil {
 		return nil, err
@@ -106,8 +109,9 @@ func (s *Server) carryActivityOf(ctx context.Context, nodeID string) (err error)
 	return Refuse(registry.CodeOverloaded, "node", nodeID, "it has more counts than are taken at a time")
 }
 
-// activityTick copies what is known of a batch: a node speaks for itself alone, and brings no
-// unknown fields into the log.
+// activityTick returns the tick that carries a node's batch. It copies only the known fields and
+// sets the node id itself, so that a node can report only for itself and brings no unknown fields
+// into the log.
 func activityTick(nodeID string, offered *fsmpb.ActivityBatch) *fsmpb.Command {
 	batch := &fsmpb.ActivityBatch{NodeId: nodeID, Number: offered.GetNumber()}
 	for _, c := range offered.GetCounts() {
@@ -135,8 +139,8 @@ func (s *Server) askCounts(ctx context.Context, nodeID string) (*clusterpb.Activ
 	return client.Activity(ctx, &clusterpb.ActivityRequest{})
 }
 
-// Activity offers this node's next batch of counts. Whoever asks takes nothing away: only the state
-// says that a batch has arrived.
+// Activity returns this node's next batch of counts. The call does not remove the batch: the node
+// drops a batch only when the state shows that it has arrived.
 func (s *peerService) Activity(ctx context.Context, _ *clusterpb.ActivityRequest) (*clusterpb.ActivityResponse, error) {
 	return s.localCounts(ctx)
 }

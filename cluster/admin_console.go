@@ -34,8 +34,8 @@ func (s *Server) Identify(ctx context.Context, cert *x509.Certificate) (*fsmpb.S
 	return open, nil
 }
 
-// ConsoleTicket makes what lets the holder of the calling certificate into the console, once; the
-// state keeps only its hash.
+// ConsoleTicket makes a ticket that lets the holder of the calling certificate log in to the
+// console once. The state keeps only the ticket's hash.
 func (s *AdminService) ConsoleTicket(ctx context.Context, _ *clusterpb.ConsoleTicketRequest) (*clusterpb.ConsoleTicketResponse, error) {
 	cert, err := callerCertificate(ctx)
 	if err != nil {

@@ -17,8 +17,9 @@ import (
 	"cadastre/registry"
 )
 
-// No list has to fit one message. A client makes every call whose row says so through InParts, which
-// streams the answer in parts. Callers see none of this: Dial installs the client's side.
+// A list need not fit into one message. If a call's row in package calls has InParts set, the
+// client makes that call through the InParts method, which streams the answer in parts. Callers see
+// none of this, because Dial installs the client's side.
 
 const (
 	// PartBytes is the size of a part of an answer, and of the rows in a chunk of a stream. It
@@ -28,8 +29,8 @@ const (
 	maxAnswerBytes = 1 << 30
 )
 
-// InParts makes a call that lists rows, and streams its answers. The caller is admitted to that call
-// exactly as if it were made directly.
+// InParts makes a call that lists rows on the caller's behalf, and streams its answers in parts.
+// The caller's rights for that call are checked exactly as if it were made directly.
 func (s *AdminService) InParts(req *clusterpb.InPartsRequest, stream grpc.ServerStreamingServer[clusterpb.AnswerPart]) error {
 	if !calls.Of(req.GetMethod()).InParts {
 		return status.Error(codes.Unimplemented, "this call is not answered in parts")
@@ -74,7 +75,8 @@ func (p *partSender) SendMsg(answer any) error {
 	return p.ServerStream.SendMsg(&clusterpb.AnswerPart{Data: data, Last: true})
 }
 
-// callInParts makes a call with one answer through InParts, if it is a list.
+// callInParts is the client's interceptor for unary calls. It makes a call that lists rows as a
+// stream, which streamInParts then sends through InParts. Other calls pass unchanged.
 func callInParts(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
 	if !calls.Of(method).InParts {
 		return invoke(ctx, method, request, reply, conn, options...)
@@ -97,7 +99,8 @@ func callInParts(ctx context.Context, method string, request, reply any, conn *g
 	return nil
 }
 
-// streamInParts opens a stream through InParts, if it is a list.
+// streamInParts is the client's interceptor for streams. It opens the stream of a call that lists
+// rows through InParts. Other streams pass unchanged.
 func streamInParts(
 	ctx context.Context, desc *grpc.StreamDesc, conn *grpc.ClientConn, method string, open grpc.Streamer, options ...grpc.CallOption,
 ) (grpc.ClientStream, error) {
@@ -112,7 +115,8 @@ func streamInParts(
 	return &partReceiver{ClientStream: parts, method: method, openDirectly: direct}, nil
 }
 
-// partReceiver puts answers together again. It asks a node of an earlier release directly.
+// partReceiver puts the parts of each answer together again. If the node runs an earlier release
+// without InParts, it makes the call directly.
 type partReceiver struct {
 	grpc.ClientStream
 	method       string

@@ -22,11 +22,12 @@ import (
 	"cadastre/store"
 )
 
-// Commands wait for a second person in the state, where they are applied. Calls that do more than
-// one command wait as their requests, and are made by the node that is told of the approval.
+// A command that needs a second person's approval waits in the state, and the state machine applies
+// it. An admin call that does more than one command is stored as its request instead, and the node
+// that receives the approval makes the call.
 
-// UrgentKey is the metadata by which a client says that what it asks for cannot wait for a second
-// person.
+// UrgentKey is the gRPC metadata key by which a client says that its request cannot wait for a
+// second person.
 const UrgentKey = "cadastre-urgent"
 
 // approvedKey is the context key of a call that a second person has approved.
@@ -34,7 +35,7 @@ type approvedKey struct{}
 
 func isApproved(ctx context.Context) bool { return ctx.Value(approvedKey{}) != nil }
 
-// callEndTimeout bounds the recording of how a call ended; it covers an election.
+// callEndTimeout bounds the time for recording how a call ended. It is long enough for an election.
 const callEndTimeout = 30 * time.Second
 
 // IsUrgent reports whether the caller asks not to wait for a second person.
@@ -42,8 +43,9 @@ func IsUrgent(ctx context.Context) bool {
 	return len(metadata.ValueFromIncomingContext(ctx, UrgentKey)) > 0
 }
 
-// requireSecond keeps a call for a second person, if one is asked for it, and refuses it for now.
-// An urgent call may go on, and gets the number of its proposal.
+// requireSecond checks whether the approval rules require a second person for a call. If so, it
+// stores the call as a proposal and returns an error that says that the call waits. An urgent call
+// may go on instead, and requireSecond then returns the number of its proposal.
 func (s *Server) requireSecond(ctx context.Context, method string, request any) (urgent uint64, err error) {
 	group := calls.Of(method).Group(request)
 	if group == 0 || isApproved(ctx) {
@@ -101,8 +103,8 @@ func (s *Server) endFailedUrgent(ctx context.Context, number uint64, failure err
 	}
 }
 
-// certainRefusal returns the code of a failure, and whether a rule refused the call. A call that
-// was interrupted by another error may have done a part of its work.
+// certainRefusal returns the code of a failure, and whether it is certain that a rule refused the
+// call. A call that was interrupted by another error may have done a part of its work.
 func certainRefusal(failure error) (code registry.Code, isCertain bool) {
 	refused, isRefusal := errors.AsType[*registry.Error](failure)
 	if !isRefusal || refused.Err != nil {
@@ -112,7 +114,7 @@ func certainRefusal(failure error) (code registry.Code, isCertain bool) {
 	return code, code != registry.CodeOutcomeUnknown && code != registry.CodeUnavailable && code != registry.CodeInternal
 }
 
-// reportCallEnd records how a call ended, also if the caller has hung up.
+// reportCallEnd records how a call ended, even if the caller has hung up.
 func (s *Server) reportCallEnd(ctx context.Context, end *fsmpb.CallEnd) error {
 	endCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callEndTimeout)
 	defer cancel()
@@ -120,8 +122,8 @@ func (s *Server) reportCallEnd(ctx context.Context, end *fsmpb.CallEnd) error {
 	return err
 }
 
-// requireNoLockout refuses to propose a call that would shut its author out. Only now is the
-// author's certificate known.
+// requireNoLockout refuses to propose a call that would lock its author out. The check cannot wait
+// for the approval, because the author's certificate is known only now.
 func (s *Server) requireNoLockout(ctx context.Context, request any) error {
 	switch req := request.(type) {
 	case *clusterpb.RevokeOperatorRequest:
@@ -133,7 +135,8 @@ func (s *Server) requireNoLockout(ctx context.Context, request any) error {
 	}
 }
 
-// proposedCall returns a call as it waits in a cluster of the feature level.
+// proposedCall returns the form in which a call waits for approval, in a cluster at the given
+// feature level.
 func proposedCall(method string, request any, level uint32) (*fsmpb.CallPropose, error) {
 	message, isMessage := request.(proto.Message)
 	if !isMessage {
@@ -153,8 +156,8 @@ func waitsForSecond(number uint64) error {
 	return Refuse(registry.CodeSecondPerson, "proposal", fmt.Sprint(number), fmt.Sprintf("this takes a second person: cadastre approval approve %d", number))
 }
 
-// PendingError means that an operator's command waits for a second person, and is nil if it does
-// not.
+// PendingError returns the error that tells an operator that their command waits for a second
+// person, or nil if the command does not wait.
 func PendingError(ctx context.Context, result *fsmpb.Result) error {
 	switch number := result.GetProposal(); {
 	case number == 0:
@@ -169,8 +172,8 @@ func PendingError(ctx context.Context, result *fsmpb.Result) error {
 	}
 }
 
-// DecideProposal approves or refuses what somebody else proposed. An approved call is made here; if
-// it fails, it can be approved again.
+// DecideProposal approves or refuses what somebody else proposed. If it approves a call, this node
+// makes the call. A call that fails can be approved again.
 func (s *AdminService) DecideProposal(ctx context.Context, req *clusterpb.DecideProposalRequest) (*clusterpb.DecideProposalResponse, error) {
 	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
@@ -211,7 +214,7 @@ func (s *AdminService) DecideProposal(ctx context.Context, req *clusterpb.Decide
 	return response, err
 }
 
-// runApproved makes an approved call and records how it ended, also if the approver has hung up.
+// runApproved makes an approved call and records how it ended, even if the approver has hung up.
 func (s *AdminService) runApproved(ctx context.Context, p *registry.Proposal) error {
 	callCtx, cancel := context.WithTimeout(ctx, core.CallTimeout/2)
 	defer cancel()
@@ -223,7 +226,7 @@ func (s *AdminService) runApproved(ctx context.Context, p *registry.Proposal) er
 		end.Code = uint32(registry.CodeOutcomeUnknown)
 	}
 	if failure == nil && p.Method == clusterpb.Admin_Remove_FullMethodName && p.NodeID == s.nodeID {
-		return nil // the removal has recorded it, and this node can propose nothing any more
+		return nil // The removal has recorded the end, and this node can no longer propose anything.
 	}
 	if err := s.reportCallEnd(ctx, end); err != nil && failure == nil {
 		return &registry.Error{

@@ -12,8 +12,8 @@ import (
 // MaxStatusCalls bounds how many nodes are asked at once.
 const MaxStatusCalls = 16
 
-// askEach asks nodes side by side, and returns their answers in their order. That a node does not
-// answer is a finding, not an error: ask puts it into the answer.
+// askEach asks the nodes concurrently, and returns their answers in the order of the nodes. A node
+// that does not answer causes no error: ask has to put that fact into its answer.
 func askEach[Node, Answer any](nodes []Node, ask func(Node) Answer) []Answer {
 	answers := make([]Answer, len(nodes))
 	var asking errgroup.Group

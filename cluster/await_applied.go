@@ -11,21 +11,22 @@ import (
 	"cadastre/fsm/core"
 )
 
-// A follower gets the leader's answer to a command before it learns of the commit. Much is read from
-// the local state: who is admitted, the members, the feature level. So a node answers an admin call
-// only when it has applied what the call has changed.
+// A follower gets the leader's answer to a command before it learns of the commit. But much is read
+// from the local state: who is admitted, the members, the feature level. So a node answers an admin
+// call only when it has itself applied what the call has changed.
 
-// callChanges is what a call has had another node commit.
+// callChanges tracks the changes that another node has committed for one call.
 type callChanges struct {
 	mu    sync.Mutex
-	index uint64 // the highest
+	index uint64 // the highest log index of those changes
 	// isIndexUnknown is set by a change whose answer has no index.
 	isIndexUnknown bool
 }
 
 type callChangesKey struct{}
 
-// noteIndex has the call that ctx belongs to, if any, wait for the index before it is answered.
+// noteIndex makes the call that ctx belongs to, if any, wait until this node has applied the index
+// before it answers.
 func noteIndex(ctx context.Context, index uint64) {
 	if c, found := ctx.Value(callChangesKey{}).(*callChanges); found {
 		c.mu.Lock()
@@ -34,7 +35,8 @@ func noteIndex(ctx context.Context, index uint64) {
 	}
 }
 
-// noteMemberChange is noteIndex for a change of the members, which the leader makes in several entries.
+// noteMemberChange is like noteIndex, for a change of the members. The leader makes such a change
+// in several entries, so its index is not known.
 func noteMemberChange(ctx context.Context) {
 	if c, found := ctx.Value(callChangesKey{}).(*callChanges); found {
 		c.mu.Lock()
@@ -43,7 +45,8 @@ func noteMemberChange(ctx context.Context) {
 	}
 }
 
-// withChangesApplied makes an admitted call, and returns when this node has applied what it has changed.
+// withChangesApplied makes a call that has passed the access check, and returns when this node has
+// applied the call's changes.
 func (s *Server) withChangesApplied(ctx context.Context, request any, call func(context.Context, any) (any, error)) (any, error) {
 	// The console and the HTTP API catch up before each request instead.
 	if Caller(ctx).Kind == identity.KindNode || localConnFromContext(ctx) != nil || isBatch(request) {
@@ -67,8 +70,9 @@ func isBatch(request any) bool {
 	}
 }
 
-// awaitApplied has no error, because the changes are made even if the wait runs out. A node that is
-// far behind gives up before the caller does, who has to learn that.
+// awaitApplied waits until this node has applied the changes. It returns no error, because the
+// changes are made even if the wait runs out. It waits for at most half of the caller's remaining
+// time, so that the caller learns of the changes even from a node that is far behind.
 func (s *Server) awaitApplied(ctx context.Context, c *callChanges) {
 	c.mu.Lock()
 	index, asksLeader := c.index, c.isIndexUnknown && !s.raft.IsLeader()

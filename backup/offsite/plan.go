@@ -16,11 +16,13 @@ import (
 	"cadastre/registry"
 )
 
-// Plan lets a node fetch one copy. It opens no other, but has the storage's login and the DNSSEC keys.
+// Plan has what a node needs to fetch one copy. Its file keys decrypt no other copy, but it does
+// contain the storage's login and the DNSSEC keys.
 type Plan struct {
 	Storage storage.Config `json:"storage"`
-	// Copy gives the rows. Newest gives the erasures, keys and settings, since neither an erased person
-	// nor the parent's DS record goes back in time. Keys has those of both, since the parent may point to either.
+	// Copy is the source of the rows. Newest is the source of the erasures, keys and settings,
+	// because going back to an older copy undoes neither an erasure nor a change of the parent's DS
+	// record. Keys has the keys of both, since the parent may point to either.
 	Copy     *Manifest `json:"copy"`
 	Newest   *Manifest `json:"newest"`
 	Keys     []Key     `json:"keys"`
@@ -30,16 +32,17 @@ type Plan struct {
 // Found is a plan, with what a person should see before it is carried out.
 type Found struct {
 	Plan
-	// Senders have the newest settings of each voter, first those of the newest copy's sender.
-	// Unknown says of each other voter why they are missing.
+	// Senders has the newest settings of each voter, beginning with the voter that sent the newest
+	// copy. Unknown says, for each voter not in Senders, why its settings are missing.
 	Senders []SenderSettings
 	Unknown []string
 	// LaterErasures and LaterKeys are what the newest copy has beyond the chosen one.
 	LaterErasures []registry.Erasure
 	LaterKeys     []Key
-	// EndedKeys are those of the chosen copy that the newest no longer has.
+	// EndedKeys are the keys of the chosen copy that the newest copy no longer has.
 	EndedKeys []Key
-	// Skipped says why an even newer copy gave no erasures and keys. It is nil if there is none.
+	// Skipped says why the erasures and keys of an even newer copy could not be used. It is nil if
+	// there is no such copy.
 	Skipped error
 }
 
@@ -49,7 +52,7 @@ type SenderSettings struct {
 	Settings
 }
 
-// complete adds the newest erasures, keys and settings to a copy that is whole.
+// complete builds the result for an intact copy, and adds the newest erasures, keys and settings.
 func (f *finder) complete(ctx context.Context, chosen *Manifest) (*Found, error) {
 	found := &Found{Plan: Plan{Storage: f.file.Storage, Copy: chosen, Newest: chosen, FileKeys: fileKeys{}}}
 	heads := f.heads(ctx, f.names)
@@ -112,7 +115,8 @@ func (f *finder) readKit(ctx context.Context, found *Found) error {
 	}
 	found.Keys = slices.Concat(found.EndedKeys, found.Keys)
 	for _, key := range found.Keys {
-		if !filepath.IsLocal(string(key.TLD)) || !filepath.IsLocal(key.ID) { // they become a file's name
+		// The TLD and the id become parts of a file name.
+		if !filepath.IsLocal(string(key.TLD)) || !filepath.IsLocal(key.ID) {
 			return fmt.Errorf("%s has a key with the id %q in zone %q", found.Newest.Name, key.ID, key.TLD)
 		}
 		if !slices.ContainsFunc(oldKeys, func(old Key) bool { return old.ID == key.ID }) {
@@ -122,7 +126,7 @@ func (f *finder) readKit(ctx context.Context, found *Found) error {
 	return err
 }
 
-// readOtherSettings adds those of the voters that have not sent the newest copy.
+// readOtherSettings adds the settings of the voters other than the sender of the newest copy.
 func (f *finder) readOtherSettings(ctx context.Context, found *Found, heads []*Manifest) {
 	for _, member := range found.Newest.Members {
 		if !member.IsVoter || member.ID == found.Newest.Info.Node {
@@ -137,7 +141,8 @@ func (f *finder) readOtherSettings(ctx context.Context, found *Found, heads []*M
 	}
 }
 
-// newestSettings returns the last that a node has sent in the history of the newest copy.
+// newestSettings returns the last settings that a node has sent within the same history as the
+// newest copy, that is, since the same restore.
 func (f *finder) newestSettings(ctx context.Context, node string, newest *Manifest, heads []*Manifest) (settings Settings, err error) {
 	if slices.Contains(f.choice.Excluded, node) {
 		return settings, errors.New("it is excluded")
@@ -158,7 +163,8 @@ func (f *finder) newestSettings(ctx context.Context, node string, newest *Manife
 // IsMissing reports whether the private key is neither here nor in an HSM.
 func (k Key) IsMissing() bool { return len(k.Private) == 0 && !k.InHSM }
 
-// borrowKeys looks in other chains for private keys that the sender lacked, as a new voter does.
+// borrowKeys looks in other chains for the private keys that the sender lacked. A new voter may
+// lack some.
 func (f *finder) borrowKeys(ctx context.Context, keys []Key, heads []*Manifest) {
 	for _, m := range heads {
 		if !slices.ContainsFunc(keys, Key.IsMissing) {

@@ -15,12 +15,14 @@ import (
 const (
 	// pruneInterval is how often a node lists all chains of its cluster.
 	pruneInterval = time.Hour
-	// maxPruning is when a node leaves the rest for later, so that its next copy goes in time.
+	// maxPruning is the time after which a node leaves the rest of the pruning for later, so that
+	// its next copy is sent in time.
 	maxPruning = 2 * time.Minute
 )
 
-// prune removes the chains, of any node, to which nothing was added for the time of Retain before this
-// node's newest copy. Both times are by the storage's clock, and that copy must be complete.
+// prune removes the chains, of any node, whose last object is more than Retain older than this
+// node's newest copy. Both times are by the storage's clock. It removes nothing unless that newest
+// copy is complete.
 func (s *Sender) prune(ctx context.Context) error {
 	from, err := s.cfg.Open(ctx)
 	if err != nil {
@@ -38,7 +40,8 @@ func (s *Sender) prune(ctx context.Context) error {
 	if err := stored.checkSizes(&s.chain.last); err != nil {
 		return err
 	}
-	// After the time of Retain, another node may remove the copy on which this one relies.
+	// Once Retain has passed, another node may remove the copy on which this pruning relies, so
+	// stop well before.
 	deadline := time.Now().Add(min(maxPruning, s.cfg.Retain/2))
 	var failure error
 	for _, objects := range stored.chainsEndedBefore(own[0].StoredAt.Add(-s.cfg.Retain)) {
@@ -61,8 +64,8 @@ func (s *Sender) prune(ctx context.Context) error {
 	return failure
 }
 
-// chainsEndedBefore returns the objects of each such chain. Manifests come first, so that a removal
-// which is interrupted leaves no copy that lacks a piece.
+// chainsEndedBefore returns the objects of each chain to which nothing was added since limit.
+// Manifests come first, so that an interrupted removal leaves no copy that lacks a piece.
 func (s *shelf) chainsEndedBefore(limit time.Time) (ended [][]storage.Object) {
 	chains := map[string][]storage.Object{}
 	for _, suffix := range []string{manifestSuffix, pieceSuffix, storage.PartialSuffix} {

@@ -31,14 +31,16 @@ const (
 
 var errLaterRelease = errors.New("a later release has written this recovery file, so use the newest program")
 
-// RecoveryFile is all that brings a registry back from its storage. No node has its secrets.
+// RecoveryFile has all that is needed to restore a registry from its storage. No node has its
+// secrets.
 //
-// It is a released format that operators keep for years. A member keeps its name and its meaning, and
-// the zero value of a new member must mean what held before.
+// It is a released format that operators keep for years. A member keeps its name and its meaning,
+// and the zero value of a new member must mean what held before.
 type RecoveryFile struct {
 	Format    int    `json:"cadastre_recovery_file"`
 	ClusterID string `json:"cluster_id"`
-	// Secrets are private keys of age. Nodes encrypt for the last, and the others open older copies.
+	// Secrets are private keys of age. Nodes encrypt for the last key, and the other keys decrypt
+	// older copies.
 	Secrets []string       `json:"secrets"`
 	Storage storage.Config `json:"storage"`
 	// CA has the files of the CA's directory.
@@ -58,14 +60,16 @@ type RecoveryFile struct {
 // Authority is a CA whose nodes may sign copies.
 type Authority struct {
 	Certificate []byte `json:"certificate"`
-	// Until is when it was replaced. Whoever has stolen it can sign no later copy.
+	// Until is when the CA was replaced. Whoever has stolen the CA cannot sign a copy of a later
+	// time.
 	Until time.Time `json:"until,omitzero"`
 }
 
-// caFiles has the certificate last, because a directory without it is no CA yet.
+// caFiles are the files of a CA's directory. The certificate comes last, because a directory
+// without it does not count as a CA yet.
 var caFiles = []string{identity.CAKeyFile, identity.GossipKeyFile, identity.CACertFile}
 
-// NewRecoveryFile returns one with a new secret, for the CA in a directory.
+// NewRecoveryFile returns a recovery file with a new secret, for the CA in a directory.
 func NewRecoveryFile(caDir string) (*RecoveryFile, error) {
 	f := &RecoveryFile{Format: recoveryFormat}
 	return f, errors.Join(f.NewSecret(), f.TakeCA(caDir))
@@ -87,18 +91,19 @@ func (f *RecoveryFile) useKey(key *age.X25519Identity) {
 	f.recipient = key.Recipient().String()
 }
 
-// CanReplace reports whether the file opens all copies that the other does.
+// CanReplace reports whether f can decrypt all copies that other can.
 func (f *RecoveryFile) CanReplace(other *RecoveryFile) bool {
 	return !slices.ContainsFunc(other.Secrets, func(secret string) bool { return !slices.Contains(f.Secrets, secret) })
 }
 
-// HasReplaced reports whether the file has a later CA than this one.
+// HasReplaced reports whether the file knows the given CA and has a later one.
 func (f *RecoveryFile) HasReplaced(ca *identity.CA) bool {
 	_, isKnown := f.authority(ca.Certificate())
 	return isKnown && !bytes.Equal(f.Authorities[len(f.Authorities)-1].Certificate, ca.Certificate().Raw)
 }
 
-// TakeCA puts the CA of a directory into the file. Copies from the time of an earlier CA stay good.
+// TakeCA puts the CA of a directory into the file. Copies from the time of an earlier CA stay
+// valid.
 func (f *RecoveryFile) TakeCA(dir string) error {
 	ca, err := identity.LoadCA(dir)
 	if err != nil {
@@ -145,8 +150,8 @@ func (f *RecoveryFile) authority(ca *x509.Certificate) (Authority, bool) {
 	return Authority{}, false
 }
 
-// WriteCA makes a CA's directory, which also keeps the recovery file. One that is there already
-// stays if it has a newer secret.
+// WriteCA writes the CA's files into a directory, and the recovery file with them. A recovery file
+// that is already there stays if it has a secret that f lacks.
 func (f *RecoveryFile) WriteCA(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
@@ -182,10 +187,11 @@ func (f *RecoveryFile) Fingerprint() string {
 	return Fingerprint(trusted, f.Recipient(), f.Storage)
 }
 
-// Fingerprint returns that of the recovery file which fits a node with these CAs and settings.
+// Fingerprint returns the fingerprint of the recovery file that fits a node with these CAs and
+// settings.
 func Fingerprint(trusted [][]byte, recipient string, s storage.Config) string {
 	trusted = slices.SortedFunc(slices.Values(trusted), bytes.Compare)
-	login := strings.Fields(s.Login) // whatever ends its lines
+	login := strings.Fields(s.Login) // Splitting at white space makes the line endings irrelevant.
 	return checksum(fmt.Appendf(nil, "%x %q %q %q %q", trusted, recipient, s.Destination, login, s.HostKey))
 }
 
@@ -267,7 +273,7 @@ func decodeRecoveryFile(from io.Reader) (*RecoveryFile, error) {
 	}
 	f := &RecoveryFile{}
 	decoder := json.NewDecoder(bytes.NewReader(stored))
-	decoder.DisallowUnknownFields() // the next Write would lose them
+	decoder.DisallowUnknownFields() // Unknown fields are refused because the next Write would lose them.
 	if err := decoder.Decode(f); err != nil {
 		return nil, fmt.Errorf("%w: %w", errLaterRelease, err)
 	}

@@ -19,10 +19,11 @@ import (
 )
 
 const (
-	// lookInterval is how soon a new key, an erasure or the end of a hold is noticed.
+	// lookInterval is how often the sender checks for a new key, an erasure, or the end of the hold
+	// after a restore.
 	lookInterval = 5 * time.Second
-	// maxEarlyCopies is how many copies of a chain may go before their time. With 288 regular ones,
-	// the chain still lasts a day.
+	// maxEarlyCopies is how many copies of a chain may be sent before they are due. Together with
+	// 288 regular copies, they still let the chain last a day.
 	maxEarlyCopies = 144
 )
 
@@ -41,7 +42,8 @@ type SenderConfig struct {
 
 	Open      func(context.Context) (storage.Storage, error)
 	Recipient string
-	// Interval is the time between two copies, and Retain how long a chain outlasts its last one.
+	// Interval is the time between two copies. Retain is how long a chain is kept after its last
+	// copy.
 	Interval, Retain time.Duration
 
 	Store    *store.Store
@@ -54,18 +56,19 @@ type SenderConfig struct {
 	// ConfirmCurrent fails unless the node has all that the cluster has committed.
 	ConfirmCurrent func(context.Context) error
 
-	// SpoolDir holds a copy until it is sent, so that no view waits for the storage. SpareBytes says
-	// how much more it may take.
+	// SpoolDir holds a copy until it is sent, so that no view of the store stays open while waiting
+	// for the storage. SpareBytes returns how much more disk space the spool may take.
 	SpoolDir   string
 	SpareBytes func() (uint64, error)
 }
 
-// Status is how the sending goes.
+// Status describes the progress of the sending.
 type Status struct {
-	// IsVoter and IsHeld say whether the node is to send, and Since when either last changed.
+	// A node sends only if IsVoter is true and IsHeld, the hold after a restore, is false. Since is
+	// when either last changed.
 	IsVoter, IsHeld bool
 	Since           time.Time
-	// StateAt and AppliedIndex are those of the newest complete copy.
+	// StateAt and AppliedIndex describe the newest complete copy.
 	StateAt               time.Time
 	AppliedIndex          uint64
 	Problem               string
@@ -87,7 +90,7 @@ type Sender struct {
 // NewSender returns a sender that does nothing until it is run.
 func NewSender(cfg SenderConfig) *Sender { return &Sender{cfg: cfg} }
 
-// Status never waits for the storage.
+// Status returns the current status. It never waits for the storage.
 func (s *Sender) Status() Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -126,8 +129,9 @@ func (s *Sender) Run(ctx context.Context) {
 	}
 }
 
-// look returns a text that changes with the erasures and the keys, and whether this node is to send.
-// After a restore it is not, since the registry may be a trial beside the real one.
+// look reads the state and updates the status. mark is a text that changes whenever the erasures or
+// the keys change. maySend reports whether this node should send. It is false after a restore,
+// since the restored registry may be a trial beside the real one.
 func (s *Sender) look() (mark string, maySend bool) {
 	var isVoter, isHeld bool
 	err := s.cfg.Store.View(func(tx *store.ReadTx) error {
@@ -177,7 +181,7 @@ func (s *Sender) round(ctx context.Context) error {
 	if err := s.upload(ctx); err != nil {
 		return err
 	}
-	// A node that is cut off must not replace newer data with its own.
+	// A node that is cut off must not prune, or it would replace newer data with its own.
 	if !isCurrent || time.Since(s.prunedAt) < min(pruneInterval, s.cfg.Retain/4) {
 		return nil
 	}
@@ -187,7 +191,8 @@ func (s *Sender) round(ctx context.Context) error {
 	return nil
 }
 
-// upload sends what the spool holds, if anything. After an error it can go on where it was.
+// upload sends what the spool holds, if anything. After an error, the next call continues where it
+// stopped.
 func (s *Sender) upload(ctx context.Context) error {
 	c := s.chain
 	if c == nil || c.unsent == nil {

@@ -13,17 +13,18 @@ import (
 	"cadastre/backup/storage"
 )
 
-// maxFailedReads is after how many failures in a row the storage counts as gone, rather than single
-// objects as unreadable.
+// maxFailedReads is the number of failed reads in a row after which the whole storage counts as
+// unreachable, rather than single objects as unreadable.
 const maxFailedReads = 5
 
-// shelf is a storage with a listing of what nodes have put into one of its directories.
+// shelf is a storage together with a listing of the objects that nodes have put into one of its
+// directories.
 type shelf struct {
 	storage storage.Storage
-	// versions has those of each name, the oldest first.
+	// versions has the versions of each object by name, the oldest first.
 	versions    map[string][]storage.Object
 	failedReads int
-	// outage is set once reading is given up.
+	// outage is set once reading has been given up, and is returned by all further reads.
 	outage error
 }
 
@@ -53,8 +54,8 @@ func (s *shelf) checkSizes(m *Manifest) error {
 	return nil
 }
 
-// read returns the first version of an object that passes the check. So it finds a locked object that
-// an intruder has deleted or overwritten.
+// read returns the content of the oldest version of an object that passes the check. So it still
+// finds an object under Object Lock that an intruder has deleted or overwritten.
 func (s *shelf) read(ctx context.Context, name string, check func([]byte) error) ([]byte, error) {
 	problem := errors.New("it is missing")
 	for _, version := range s.versions[name] {
@@ -94,10 +95,11 @@ func (s *shelf) readPiece(ctx context.Context, chain string, piece Piece) ([]byt
 	})
 }
 
-// fileKeys has the keys that each open one piece, by its name in the storage.
+// fileKeys has the age file key of each piece, by the piece's name in the storage. A file key
+// decrypts only its own piece.
 type fileKeys map[string][]byte
 
-// readBlob writes the decrypted content.
+// readBlob decrypts the pieces of a blob and writes their content to the writer.
 func (s *shelf) readBlob(ctx context.Context, chain string, blob Blob, keys fileKeys, to io.Writer) error {
 	for _, piece := range blob {
 		sealed, err := s.readPiece(ctx, chain, piece)

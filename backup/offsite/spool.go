@@ -27,7 +27,8 @@ func newSpool(cfg *SenderConfig, number int) (*spool, error) {
 	return &spool{cfg: cfg, number: number}, os.Mkdir(cfg.SpoolDir, 0o700)
 }
 
-// add spools what write writes.
+// add calls write, and puts its output into the spool as encrypted pieces. It returns the list of
+// those pieces.
 func (s *spool) add(name string, write func(io.Writer) error) (Blob, error) {
 	w := &blobWriter{cfg: s.cfg, prefix: piecePrefix(s.number, name)}
 	if err := write(w); err != nil {
@@ -40,7 +41,7 @@ func (s *spool) add(name string, write func(io.Writer) error) (Blob, error) {
 	return w.blob, nil
 }
 
-// blobWriter cuts what it gets into pieces.
+// blobWriter cuts what is written to it into pieces, encrypts them, and stores them in the spool.
 type blobWriter struct {
 	cfg    *SenderConfig
 	prefix string
@@ -71,7 +72,8 @@ func (w *blobWriter) endPiece() error {
 	if err != nil {
 		return err
 	}
-	// A margin keeps the node from ever reaching the mark at which it refuses commands.
+	// The margin keeps the node from ever reaching the low-water mark, at which it refuses
+	// commands.
 	if spare < 4*uint64(len(sealed)) {
 		return fmt.Errorf("the disk of %s has no room for it above disk.low_water_mb", w.cfg.SpoolDir)
 	}

@@ -13,8 +13,9 @@ import (
 	"cadastre/cluster/identity"
 )
 
-// openManifest decrypts what is stored under a name, and checks that a node of the cluster put it
-// there. alsoTrusted may be the SHA-256 of a CA that the file does not have.
+// openManifest decrypts the manifest that is stored under a name, and checks that a node of the
+// cluster put it there. alsoTrusted may be the SHA-256 of a CA that the recovery file does not
+// have.
 func (f *RecoveryFile) openManifest(name string, sealed []byte, alsoTrusted string) (*Manifest, error) {
 	var plain bytes.Buffer
 	err := decrypt(sealed, &plain, f.keys...)
@@ -49,7 +50,8 @@ func (f *RecoveryFile) openManifest(name string, sealed []byte, alsoTrusted stri
 	return m, f.checkIssuer(issuer, m)
 }
 
-// belongsAt reports whether the name tells the truth, since copies are chosen by their names.
+// belongsAt reports whether the name under which the manifest is stored agrees with its content and
+// its signer. That matters because copies are chosen by their names.
 func (m *Manifest) belongsAt(name string, signer identity.Identity) bool {
 	stateAt, _ := timeInName(name)
 	isOfSigner := m.Info.ClusterID == signer.ClusterID && m.Info.Node == signer.Name && nodeOfChain(m.chain()) == signer.Name
@@ -69,8 +71,9 @@ func (f *RecoveryFile) checkIssuer(issuer *x509.Certificate, m *Manifest) error 
 	return nil
 }
 
-// checkRevocation returns an error if one of the witnesses says that the signer of a copy had been removed
-// by the time of its data. A discarded disk has both a node's key and the storage's login.
+// checkRevocation returns an error if one of the witnesses says that the signer of a copy had been
+// removed from the cluster by the time of the copy's data. The check is needed because a discarded
+// disk has both a node's key and the storage's login.
 func checkRevocation(m *Manifest, witnesses []*Manifest) error {
 	for _, witness := range witnesses {
 		at, isRevoked := witness.Revoked[m.Info.Node]

@@ -37,7 +37,9 @@ func (localFiles) ReadDir(name string) ([]fs.FileInfo, error) {
 }
 
 func (localFiles) write(name string, content []byte) error {
-	_ = os.Remove(name) // what a crash has left; O_EXCL then follows no link that somebody has laid
+	// Remove what a crash has left. O_EXCL then makes sure that no link that somebody has placed
+	// here is followed.
+	_ = os.Remove(name)
 	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	if err != nil {
 		return err

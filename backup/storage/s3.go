@@ -15,7 +15,8 @@ import (
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 )
 
-// s3Attempts gets a request over a hiccup. The caller deals with longer trouble.
+// s3Attempts is how often a request is tried, to get over brief failures. The caller deals with
+// longer trouble.
 const s3Attempts = 3
 
 // bucket is a storage that speaks S3.
@@ -26,8 +27,9 @@ type bucket struct {
 	prefix    string // empty, or with a slash at its end
 }
 
-// openBucket gives the library one fixed login, so that it asks neither the environment nor a metadata
-// service for another. It makes no request.
+// openBucket returns the storage for an S3 bucket, without making a request. It gives the library
+// one fixed login, so that the library asks neither the environment nor a metadata service for
+// credentials.
 func openBucket(address *url.URL, login string) (Storage, error) {
 	keys := strings.Fields(login)
 	if len(keys) == 1 {

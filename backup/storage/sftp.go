@@ -105,6 +105,6 @@ func (r *remoteFiles) replace(from, to string) error {
 	if _, canReplace := r.HasExtension("posix-rename@openssh.com"); canReplace {
 		return r.PosixRename(from, to)
 	}
-	_ = r.Remove(to) // it is there only if an upload was not acknowledged
+	_ = r.Remove(to) // The target exists only if an earlier upload was not acknowledged.
 	return r.Rename(from, to)
 }

@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// MaxObjectBytes lets an object fit into memory and into one request.
+	// MaxObjectBytes bounds an object, so that it fits into memory and into one request.
 	MaxObjectBytes = 9 << 20
-	// requestTimeout lets the largest object pass a link of 130 kbit/s.
+	// requestTimeout is long enough to send the largest object over a link of 130 kbit/s.
 	requestTimeout = 10 * time.Minute
 	// answerTimeout bounds connecting and logging in.
 	answerTimeout = 30 * time.Second
@@ -48,7 +48,7 @@ type Object struct {
 // Scope says which versions a listing has.
 type Scope int
 
-// Some servers take much longer to list all versions.
+// The scopes. Some servers take much longer to list all versions than only the present ones.
 const (
 	PresentVersions Scope = iota
 	AllVersions
@@ -61,7 +61,7 @@ type Storage interface {
 	Get(ctx context.Context, object Object) ([]byte, error)
 	// List returns the objects in a directory and in those directly below it.
 	List(ctx context.Context, dir string, scope Scope) ([]Object, error)
-	// Remove removes a version for good. One that is gone already is no error.
+	// Remove removes a version for good. It is no error if the version is gone already.
 	Remove(ctx context.Context, object Object) error
 	Close()
 }
@@ -76,7 +76,7 @@ const (
 	S3
 )
 
-// KindOf checks the form of a destination.
+// KindOf checks the form of a destination, and returns its kind.
 func KindOf(destination string) (Kind, error) {
 	kind, _, err := parse(destination)
 	return kind, err
@@ -91,7 +91,8 @@ func Host(destination string) string {
 	return address.Hostname()
 }
 
-// parse never quotes the destination, into which somebody may have put a password.
+// parse returns the kind of a destination and, unless it is a directory, its URL. Its errors never
+// quote the destination, into which somebody may have put a password.
 func parse(destination string) (Kind, *url.URL, error) {
 	if filepath.IsAbs(destination) {
 		return Directory, nil, nil
@@ -114,7 +115,7 @@ func parse(destination string) (Kind, *url.URL, error) {
 	return 0, nil, wrong
 }
 
-// Check finds the mistakes that show without a connection.
+// Check finds those mistakes in the configuration that can be found without a connection.
 func (c Config) Check() error {
 	kind, address, err := parse(c.Destination)
 	switch kind {

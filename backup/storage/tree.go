@@ -24,11 +24,12 @@ type files interface {
 	// write and replace are durable where the file system can promise that.
 	write(name string, content []byte) error
 	replace(from, to string) error
-	// hangUp makes calls that wait fail, where that is possible.
+	// hangUp makes pending calls fail, where that is possible.
 	hangUp()
 }
 
-// tree is a storage in a directory. That is never made, because a missing one may be a missing mount.
+// tree is a storage in a directory. It never creates that directory, because a missing directory
+// may mean a missing mount.
 type tree struct {
 	files files
 	root  string
@@ -44,7 +45,8 @@ func openTree(ctx context.Context, f files, root string) (Storage, error) {
 	return t, nil
 }
 
-// limit hangs up if the returned function is not called in time.
+// limit sets the time limit for one operation. It hangs up if ctx ends or requestTimeout passes
+// before done is called.
 func (t *tree) limit(ctx context.Context) (done func()) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	stop := context.AfterFunc(ctx, t.files.hangUp)
@@ -69,7 +71,7 @@ func (t *tree) Put(ctx context.Context, name string, content []byte) error {
 	}
 	file := path.Join(t.root, name)
 	if err := t.files.write(file+PartialSuffix, content); err != nil {
-		_ = t.files.Remove(file + PartialSuffix) // or else it goes with its directory
+		_ = t.files.Remove(file + PartialSuffix) // If this fails, the file is removed later with its directory.
 		return err
 	}
 	return t.files.replace(file+PartialSuffix, file)
@@ -118,6 +120,6 @@ func (t *tree) Remove(ctx context.Context, object Object) error {
 	if err := t.files.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	_ = t.files.Remove(path.Dir(file)) // it fails until the last file has gone
+	_ = t.files.Remove(path.Dir(file)) // Removing the directory fails until its last file has gone.
 	return nil
 }
