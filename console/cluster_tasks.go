@@ -11,10 +11,10 @@ import (
 	"cadastre/store"
 )
 
-// maxProposalsScanned bounds how many proposals of a queue /cluster reads.
+// maxProposalsScanned is the maximum number of undecided proposals that the page /cluster reads.
 const maxProposalsScanned = 5000
 
-// task is a task for an operator, with the page or the advice for it.
+// task is something that an operator has to do, with a link to the page for it or with advice.
 type task struct {
 	Class, Text, Advice string
 	Link                link
@@ -23,7 +23,7 @@ type task struct {
 func findingTasks(req *request, findings []health.Finding) (tasks []task) {
 	for _, f := range findings {
 		if f.Alert == health.AlertUnconfirmed {
-			continue // proposalTasks puts those on top
+			continue // proposalTasks lists unconfirmed changes at the top of the page
 		}
 		c := task{Text: findingMessage(&f), Link: mendingPage(&f)}
 		c.Class = map[string]string{health.Now: "stop", health.Soon: "warn", health.Note: "wait"}[f.Urgency]
@@ -59,6 +59,8 @@ func upperFirst(text string) string {
 	return strings.ToUpper(text[:1]) + text[1:]
 }
 
+// mendingPage returns a link to the page that helps to fix a finding, or an empty link if there is
+// none.
 func mendingPage(f *health.Finding) link {
 	switch f.Topic {
 	case health.TopicVoters:

@@ -23,23 +23,26 @@ import (
 )
 
 const (
-	// previewLifetime is shorter than the quarter of an hour for which the state keeps results, by
-	// which a repeated form is known.
+	// previewLifetime is how long a preview can be confirmed. It is shorter than the 15 minutes for
+	// which the state keeps the results of commands, because a repeated form is recognised by its
+	// stored result.
 	previewLifetime = 12 * time.Minute
-	// changeTimeout bounds a change of many objects, which goes on when the browser leaves.
+	// changeTimeout limits how long a change of many objects may take. The change continues if the
+	// browser disconnects.
 	changeTimeout = 5 * time.Minute
-	// formOrigin stands in request ids where other commands have their node, and can be no node's
-	// name.
+	// formOrigin is the origin in the request ids of a form's commands, where other commands have
+	// the name of their node. It is not a valid node name.
 	formOrigin = "/console"
 )
 
 func digest(parts ...any) string {
 	sum := sha256.New()
-	_, _ = fmt.Fprintf(sum, "%#v", parts) // a hash takes everything
+	_, _ = fmt.Fprintf(sum, "%#v", parts) // writing to a hash cannot fail
 	return base64.RawURLEncoding.EncodeToString(sum.Sum(nil)[:16])
 }
 
-// digestOfEntries is the same for the fields as they are shown and as a browser sends them back.
+// digestOfEntries returns a digest of the fields' values. It is the same for the fields as they are
+// shown and as a browser sends them back.
 func digestOfEntries(fields []field) string {
 	var entries []string
 	for _, f := range fields {
@@ -57,28 +60,31 @@ func digestOfEntries(fields []field) string {
 	return digest(entries)
 }
 
-// newOnce names one attempt at a change, and says when its preview was made.
+// newOnce returns a token that identifies one attempt at a change. It begins with the time at which
+// the preview was made.
 func newOnce() string { return fmt.Sprintf("%d-%s", time.Now().Unix(), rand.Text()) }
 
-// attempt is the same on every node for a form that this person sends again.
+// attempt returns a number that identifies this attempt at a change. It is the same on every node
+// if the same person sends the form again, so the form's commands get the same request ids.
 func (req *request) attempt() uint64 {
 	sum := sha256.Sum256([]byte(digest(req.Registrar, req.Name, req.r.URL.Path, req.value("_once"))))
 	return binary.BigEndian.Uint64(sum[:])
 }
 
-// requestID returns the id of a form's n-th command, from 1.
+// requestID returns the request id of a form's n-th command, counting from 1.
 func (req *request) requestID(n uint64) *fsmpb.RequestID {
 	id := &fsmpb.RequestID{OriginNode: formOrigin, BootEpoch: req.attempt(), Counter: n}
-	if req.hasSessions { // lower levels do not know the field
+	if req.hasSessions { // lower feature levels do not know the field
 		id.ViaNode = req.server.cfg.NodeID
 	}
 	return id
 }
 
-// attempts are the forms that this node is carrying out.
+// attempts tracks the forms that this node is carrying out.
 type attempts struct{ running sync.Map }
 
-// enter has a second click, or a colleague with the same form, wait for the first.
+// enter waits until no other request carries out the same form, so that a second click, or a
+// colleague with the same form, waits for the first. The caller calls release when it is done.
 func (a *attempts) enter(ctx context.Context, form string) (release func(), err error) {
 	ended := make(chan struct{})
 	for {
@@ -94,7 +100,8 @@ func (a *attempts) enter(ctx context.Context, form string) (release func(), err 
 	}
 }
 
-// answerRepeated answers a form whose first command has taken effect before.
+// answerRepeated detects a form that was sent before, by the stored success of its first command.
+// It answers such a form with a message and a redirect.
 func (req *request) answerRepeated() (isRepeated bool, err error) {
 	result := &fsmpb.Result{}
 	err = req.view(func(tx *store.ReadTx) error {
@@ -141,10 +148,11 @@ func errReadOnly() error {
 	return &registry.Error{Code: registry.CodeUnavailable, Reason: "Not done: the cluster has no leader. Try again when it has one"}
 }
 
-// checkConfirmed reports whether what would be done is what the viewer has seen and agreed to.
+// checkConfirmed returns an error unless what would be done is what the viewer has seen and agreed
+// to.
 func (req *request) checkConfirmed(page *changePage) error {
 	seconds, _, _ := strings.Cut(req.value("_once"), "-")
-	shownAt, _ := strconv.ParseInt(seconds, 10, 64) // what is no number is long ago
+	shownAt, _ := strconv.ParseInt(seconds, 10, 64) // an invalid token counts as too old
 	switch {
 	case req.isReadOnly:
 		return errReadOnly()

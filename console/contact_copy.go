@@ -23,7 +23,8 @@ type copySection struct {
 	Table        table
 }
 
-// exportContact makes the copy for the person, as a page to print.
+// exportContact returns the form that makes a printable copy of all that is stored about a contact,
+// to be given to the person.
 func exportContact(req *request) (*change, error) {
 	id := req.path("name")
 	back := withQuery(pathTo("contacts", id), "at", req.value("at"))

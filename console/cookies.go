@@ -8,10 +8,10 @@ import (
 )
 
 const (
-	// flashCookie carries a sentence from a change to the next page. In the address, anybody could
-	// put words into the console's mouth.
+	// flashCookie carries a message from a change to the next page. If the message were in the URL,
+	// anybody could make the console show a text of their choice.
 	flashCookie = "__Host-said"
-	// maxFlashBytes keeps it within what browsers store.
+	// maxFlashBytes keeps the cookie within the size that browsers store.
 	maxFlashBytes = 2000
 )
 
@@ -52,5 +52,5 @@ func (req *request) takeFlash() string {
 	return strings.ToValidUTF8(flash, "")
 }
 
-// isRefresh reports whether the script asks, not a person.
+// isRefresh reports whether the request is a refresh by the page's script, and not from a person.
 func (req *request) isRefresh() bool { return req.r.Header.Get("Console-Refresh") != "" }

@@ -24,12 +24,13 @@ func customerAddress(number uint64) string {
 	return withQuery(customerPath, "number", fmt.Sprint(number))
 }
 
-// customerPage has all that the registry has to do with one direct customer.
+// customerPage holds the data for the page of one direct customer, a registrant who buys from the
+// registry itself.
 type customerPage struct {
 	*request
 	v        *visible.View
 	customer *invoice.Customer
-	// requests and mail are the newest first.
+	// requests and mail are sorted newest first.
 	requests []invoice.PaymentRequest
 	mail     []*registry.Notice
 	events   []customerEvent
@@ -89,13 +90,14 @@ func (p *customerPage) load() (err error) {
 	return nil
 }
 
-// headline says who she is and what she owes.
+// headline returns the page's head, which says who the customer is and what they owe.
 func (p *customerPage) headline() (head, error) {
 	c := p.customer
 	if c.Number == 0 {
 		return head{Title: "Customer " + p.value("contact"), Crumbs: requestCrumbs()}, nil
 	}
-	h := head{Tab: fmt.Sprint("Customer ", c.Number), Crumbs: requestCrumbs()} // a browser keeps the titles of tabs
+	// no name here: browsers keep the titles of tabs
+	h := head{Tab: fmt.Sprint("Customer ", c.Number), Crumbs: requestCrumbs()}
 	if len(c.Contacts) > 0 {
 		h.Actions = append(h.Actions, correctionLink(c.Contacts[0], false))
 	}
@@ -116,7 +118,7 @@ func (p *customerPage) headline() (head, error) {
 }
 
 func isAboveZero(amount, currency string) bool {
-	minor, _ := registry.ParseAmount(amount, currency) // package invoice wrote it
+	minor, _ := registry.ParseAmount(amount, currency) // cannot fail: package invoice formatted the amount
 	return money.Of(minor).IsPositive()
 }
 
@@ -129,7 +131,8 @@ func (p *customerPage) unpaid() []invoice.PaymentRequest {
 	return slices.DeleteFunc(slices.Clone(p.requests), isSettled)
 }
 
-// owedText gives no sum of several requests, since they may be for the same name or the same debt.
+// owedText says what the customer is asked to pay. It does not add up several requests, since they
+// may be for the same name or the same debt.
 func (p *customerPage) owedText() string {
 	switch unpaid := p.unpaid(); len(unpaid) {
 	case 0:
@@ -239,7 +242,8 @@ func (p *customerPage) nameRow(d *registry.Domain, contact cell) row {
 	return row{Cells: []cell{name, contact, {Text: role}, {Text: p.zone.day(d.ExpiresAt), Class: "nw"}, state, ask}}
 }
 
-// customerAttributes lead from the page of a billed name to who pays for it.
+// customerAttributes returns the attributes that link the page of a name to the direct customer who
+// pays for it, and to its open payment request.
 func (p *recordPage) customerAttributes() []recordAttribute {
 	number, open := p.view().CustomerOfName(p.r.Domain)
 	var attrs []recordAttribute

@@ -18,7 +18,7 @@ type customerEvent struct {
 	reference, action cell
 }
 
-// historySection has her mail, invoices, payments and requests, the newest day first.
+// historySection lists the customer's mail, invoices, payments and requests, the newest day first.
 func (p *customerPage) historySection() recordSection {
 	events := append(p.mailEvents(), p.events...)
 	slices.SortStableFunc(events, func(a, b customerEvent) int { return cmp.Compare(b.day, a.day) })
@@ -45,7 +45,8 @@ func (p *customerPage) mailEvents() (events []customerEvent) {
 	return events
 }
 
-// eventsOfRequest returns the latest first.
+// eventsOfRequest returns the history rows for a payment request, its payments and its invoices,
+// the latest first.
 func (p *customerPage) eventsOfRequest(stored *registry.PaymentRequest, r *invoice.PaymentRequest) []customerEvent {
 	reference := cell{Text: r.Reference, URL: requestAddress(r.Reference), Class: "m nw"}
 	events := []customerEvent{{day: r.CreatedOn, what: "Request (" + r.State + "): " + itemsText(r), reference: reference}}
@@ -77,7 +78,8 @@ func requestAddress(reference string) string {
 	return withQuery(paymentRequestsPath, "reference", reference)
 }
 
-// longDay writes a day of the books as pages write dates.
+// longDay reformats a day such as 2027-03-01 in the way that pages show dates. Any other text is
+// returned as it is.
 func longDay(day string) string {
 	parsed, err := time.Parse(time.DateOnly, day)
 	if err != nil {

@@ -17,7 +17,8 @@ const (
 	joinPath      = customerPath + "/join"
 	joinEqualPath = customerPath + "/equal"
 	joinSubtitle  = "Do this only if they are the same person or company. It cannot be undone."
-	// maxJoinsOffered is as many as somebody compares in one sitting.
+	// maxJoinsOffered limits the joins on one page to as many as somebody can compare in one
+	// sitting.
 	maxJoinsOffered = 50
 )
 
@@ -36,7 +37,9 @@ func joinCustomers(req *request) (*change, error) {
 		field{Name: "into", Label: "Is the same as customer", Required: true}), nil
 }
 
-// joinEqualCustomers offers the customers who equal the one in "into", or else all who equal another.
+// joinEqualCustomers returns the form that joins equal customers, who have the same name and
+// confirmed e-mail address. It offers the customers who equal the customer in "into" or, without
+// that parameter, all who equal another customer.
 func joinEqualCustomers(req *request) (*change, error) {
 	return req.joinForm("Join equal customers", req.planEqualJoins), nil
 }
@@ -85,7 +88,8 @@ func (req *request) planJoin() (*plan, error) {
 	})
 }
 
-// offeredJoins maps customers to those whom they would join.
+// offeredJoins returns the joins to offer. It maps the number of a customer to the number of the
+// customer whom they would join.
 func (req *request) offeredJoins(v *visible.View) (map[uint64]uint64, error) {
 	if req.value("into") == "" {
 		return v.EqualCustomers(maxJoinsOffered)
@@ -109,7 +113,8 @@ func (req *request) planEqualJoins() (*plan, error) {
 		if err != nil {
 			return err
 		}
-		// The newest come first, so that nobody is to join a customer who has just joined an older one.
+		// The newest customers come first, so that no join targets a customer who has just been
+		// joined to an older customer.
 		for _, from := range slices.Backward(slices.Sorted(maps.Keys(joins))) {
 			if err := req.addJoin(v, p, from, joins[from]); err != nil {
 				return err

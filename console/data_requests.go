@@ -12,7 +12,7 @@ import (
 	"cadastre/store"
 )
 
-// maxCountedDataRequests is up to where the menu counts the open requests.
+// maxCountedDataRequests is the number at which the menu stops counting the open requests.
 const maxCountedDataRequests = 100
 
 func dataRequestRoutes() []route {

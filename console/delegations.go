@@ -28,7 +28,8 @@ func delegationRoutes() []route {
 	}
 }
 
-// failingDelegations is `cadastre zone health` for all TLDs and registrars that the viewer sees.
+// failingDelegations lists what `cadastre zone health` does, for all TLDs and registrars that the
+// viewer may see.
 func failingDelegations(req *request) (*list, error) {
 	l := &list{
 		Head: head{
@@ -116,7 +117,7 @@ func showDelegationTest(req *request) error {
 	return req.renderDelegationTest("Test a name", delegationTestIntro, &delegationTestPage{})
 }
 
-// runDelegationTest is `cadastre domain test`.
+// runDelegationTest does what `cadastre domain test` does.
 func runDelegationTest(req *request) error {
 	var response *clusterpb.TestDelegationResponse
 	asked, err := req.delegationToTest()
@@ -162,8 +163,8 @@ func (req *request) delegationToTest() (*clusterpb.TestDelegationRequest, error)
 	return asked, err
 }
 
-// addDelegationTest offers the test on a domain's page, and shows what the weekly tests have on
-// record.
+// addDelegationTest adds a link to the test of the name servers to a domain's page, and shows the
+// failures that the weekly tests have recorded.
 func (p *recordPage) addDelegationTest(inDNS *recordSection, failing *clusterpb.FailingDelegation) {
 	if d := p.r.Domain; !d.HasNameServers() || !p.v.seesRegistrar(d.Sponsor) {
 		return

@@ -12,7 +12,8 @@ import (
 	"cadastre/registry"
 )
 
-// dismissal is a queue of which staff can dismiss many entries at once.
+// dismissal describes a queue, such as that of abuse reports, in which staff can dismiss many
+// entries at once.
 type dismissal struct {
 	// List is the queue's page, and Verb its command on the command line.
 	List      link
@@ -61,7 +62,8 @@ func dismissApplications(req *request) (*change, error) {
 	}), nil
 }
 
-// dismissalForm holds at first what was ticked in the list.
+// dismissalForm returns the form for a dismissal. It starts with the references that were ticked in
+// the list.
 func (req *request) dismissalForm(d *dismissal) *change {
 	return &change{
 		Head: head{Title: "Dismiss " + d.Many, Crumbs: []link{d.List}}, Back: d.List.URL,

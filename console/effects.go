@@ -21,8 +21,8 @@ import (
 	"cadastre/store"
 )
 
-// withEffects gives a plan the rows of its command, so that its author sees what a second person
-// will.
+// withEffects sets a plan's rows to the effects of its command, so that the author sees the same
+// rows as an approver will.
 func (req *request) withEffects(body proto.Message, p *plan) (*plan, error) {
 	return p, req.view(func(tx *store.ReadTx) error {
 		p.Rows = commandEffects(req.zone, tx, req.visibleIn(tx), body)
@@ -30,8 +30,8 @@ func (req *request) withEffects(body proto.Message, p *plan) (*plan, error) {
 	})
 }
 
-// commandEffects compares what a command or call says with the state. Of one that it does not know
-// it shows every field.
+// commandEffects returns the preview rows of a command or call, by comparing it with the state. For
+// a message type that it does not know, it shows every field.
 func commandEffects(tz timeZone, tx *store.ReadTx, v *visible.View, body proto.Message) []difference {
 	switch c := body.(type) {
 	case *fsmpb.DomainServerUpdate:
@@ -209,7 +209,7 @@ func factDifferences(before, after history.Facts) (rows []difference) {
 // accountInUse is the key under which presentFields gives the currency of the amounts. No field has this name.
 const accountInUse = "account in use"
 
-// presentFields returns what the state has now for the fields of a message, by their names.
+// presentFields returns the current values in the state for the fields of a message, by field name.
 func presentFields(tx *store.ReadTx, body proto.Message) map[string]string {
 	present := map[string]string{}
 	switch c := body.(type) {
@@ -236,7 +236,8 @@ func presentFields(tx *store.ReadTx, body proto.Message) map[string]string {
 	return present
 }
 
-// fieldDifferences has a row for each field that says something, or takes away what is present.
+// fieldDifferences returns a row for each field of the message that is set, and for each unset
+// field that has a current value in present.
 func fieldDifferences(tz timeZone, present map[string]string, body proto.Message) (rows []difference) {
 	if body == nil {
 		return nil

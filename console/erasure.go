@@ -31,7 +31,7 @@ func erasureRoutes() []route {
 
 func erasureCrumbs() []link { return []link{{Text: "Erasure", URL: erasuresPath}} }
 
-// erasureLink leads from the page of a contact to its erasure.
+// erasureLink returns the link from the page of a contact to the form that erases it.
 func erasureLink(roid registry.ROID) link {
 	return link{Text: "Erase personal data", URL: withQuery(erasuresPath+"/new", "contact", string(roid))}
 }
@@ -41,7 +41,8 @@ type retentionSetting struct {
 	name, label, hint string
 	period            func(*fsmpb.RetentionSet) *string
 	older             func(*clusterpb.RetentionResponse) uint64
-	// one and many say what happens to what is older.
+	// one and many say what happens to data that is older than the period, in the singular and the
+	// plural.
 	one, many string
 }
 
@@ -62,7 +63,7 @@ var retentionSettings = []retentionSetting{
 
 // retentionText puts a period into words.
 func retentionText(text string) string {
-	switch period, _ := registry.ParseRetentionPeriod("", text); { // it comes from the state
+	switch period, _ := registry.ParseRetentionPeriod("", text); { // cannot fail: the text comes from the state
 	case period.Years > 0:
 		return counted(int(period.Years), "year", "years")
 	case period.Days > 0:
@@ -184,7 +185,8 @@ func (req *request) planErasure(erase *fsmpb.ContactErase, planned *person.Erasu
 	}
 }
 
-// addErasedContacts shows whose data goes, and what money she has.
+// addErasedContacts adds a row for each contact whose data is erased, and a warning if the person
+// has money left.
 func addErasedContacts(v *visible.View, p *plan, planned *person.Erasure) error {
 	for _, c := range planned.Contacts {
 		who, err := v.WhoIsErased(&c)
@@ -242,7 +244,7 @@ func (req *request) planRetention(periods *fsmpb.RetentionSet) (*plan, error) {
 		return &plan{Notes: []string{"Nothing: the periods are so already."}}, nil
 	}
 	p.Lines = []string{req.reasoned(line...)}
-	if req.isConfirmed() { // counting reads all contacts, and the preview has done that
+	if req.isConfirmed() { // skip the count: it reads all contacts, and the preview has shown it
 		return p, nil
 	}
 	counts, err := req.admin.Retention(req.ctx, &clusterpb.RetentionRequest{DryRun: set})

@@ -11,7 +11,7 @@ import (
 
 const eraseTextPath = erasuresPath + "/text"
 
-// eraseNoteAddress leads from a note to its erasure.
+// eraseNoteAddress returns the URL of the preview that erases a note.
 func eraseNoteAddress(n *visible.Note) string {
 	return withQuery(eraseTextPath, "name", n.Name, "which", strconv.FormatUint(n.Number, 10), "preview", "1")
 }

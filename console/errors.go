@@ -11,7 +11,8 @@ import (
 	"cadastre/registry"
 )
 
-// notFound is also the answer for what exists and is not the viewer's to see.
+// notFound returns the error for something that does not exist. It is also used for something that
+// exists but that the viewer may not see.
 func notFound(message string) error {
 	return &registry.Error{Code: registry.CodeObjectDoesNotExist, Reason: message}
 }
@@ -20,12 +21,13 @@ func forbidden(message string) error {
 	return &registry.Error{Code: registry.CodeAuthorization, Reason: message}
 }
 
-// invalid refuses what was typed into the field of that name.
+// invalid returns an error that refuses the value of the named form field.
 func invalid(fieldName, message string) error {
 	return &registry.Error{Code: registry.CodeParameterSyntax, Field: fieldName, Reason: message}
 }
 
-// invalidEntry returns a parser's refusal as one of the form's field, and any other error as it is.
+// invalidEntry attributes a parser's refusal (a *registry.Error) to a form field. Any other error
+// is returned as it is.
 func invalidEntry(fieldName string, err error) error {
 	if refused, isRefusal := errors.AsType[*registry.Error](err); isRefusal {
 		return &registry.Error{Code: refused.Code, Field: fieldName, Value: refused.Value, Reason: refused.Reason}
@@ -33,7 +35,8 @@ func invalidEntry(fieldName string, err error) error {
 	return err
 }
 
-// explain puts an error into a sentence. Of one that is not a refusal only the log learns more.
+// explain turns an error into a sentence for the viewer. An error that is not a refusal (a
+// *registry.Error) is logged, and the viewer gets only a general message.
 func (req *request) explain(err error) string {
 	refused, isRefusal := errors.AsType[*registry.Error](err)
 	if !isRefusal {
