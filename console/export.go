@@ -11,7 +11,8 @@ import (
 )
 
 const (
-	// rowsPerBatch is the number of an export's rows in memory: a megabyte or two.
+	// rowsPerBatch is how many rows of an export are in memory at a time, which is a megabyte or
+	// two.
 	rowsPerBatch = 2000
 	// maxExports limits the concurrent exports of a node, and maxExportsPerParty those of one
 	// registrar or of staff.
@@ -24,7 +25,7 @@ type rowWriter interface {
 	Flush() error
 }
 
-// export sends all rows of the filter.
+// export sends all rows that match the list's filter as a download. ending is ".csv" or ".json".
 func (req *request) export(l *list, ending string) error {
 	if !req.server.exports.Take(req.Registrar) {
 		return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many exports are under way. Try again when one has ended"}
@@ -62,7 +63,8 @@ func (req *request) export(l *list, ending string) error {
 	}
 }
 
-// exported returns a text for each column that exports have.
+// exported returns the result of text for each column that is exported, which is each column with a
+// Name.
 func (l *list) exported(text func(column int) string) []string {
 	texts := make([]string, 0, len(l.Columns))
 	for i := range l.Columns {
@@ -107,6 +109,6 @@ func (j *jsonRows) Write(cells []string) error {
 }
 
 func (j *jsonRows) Flush() error {
-	_, _ = j.out.WriteString("\n]\n") // Flush returns its error
+	_, _ = j.out.WriteString("\n]\n") // an error here is returned by Flush
 	return j.out.Flush()
 }

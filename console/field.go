@@ -10,25 +10,26 @@ type fieldKind string
 const (
 	fieldLines    fieldKind = "lines"
 	fieldSelect   fieldKind = "select"
-	fieldTicks    fieldKind = "checkbox" // any of Options: visit.values
-	fieldFile     fieldKind = "file"     // visit.file
-	fieldHidden   fieldKind = "hidden"   // carries all values of its name along
-	fieldPassword fieldKind = "password" // never sent back, so it has to be Late
+	fieldTicks    fieldKind = "checkbox" // any of Options; read with request.values
+	fieldFile     fieldKind = "file"     // read with request.file
+	fieldHidden   fieldKind = "hidden"   // carries along all values of its name
+	fieldPassword fieldKind = "password" // never sent back to the browser, so it has to be Late
 )
 
-// field is an entry of a form or a filter of a list.
+// field is an input of a form, or a filter of a list.
 type field struct {
 	Name, Label string
-	// Hint stands below the field of a form, and within that of a filter.
+	// Hint is shown below the field in a form, and inside the field in a filter.
 	Hint    string
 	Kind    fieldKind
 	Options []option
-	// Value, or Values for several, is what the field of a change holds until somebody changes it.
+	// Value, or Values for several, is the initial content of the field in a change's form.
 	Value    string
 	Values   []string
 	Required bool
 	Mono     bool
-	// Late is asked beside the reason, with the preview, and so must not alter the plan's rows.
+	// Late puts the field below the preview, beside the reason. Its value therefore must not alter
+	// the plan's rows.
 	Late bool
 	// IsWrong is set for the field that an error names.
 	IsWrong bool
@@ -40,7 +41,7 @@ type option struct{ Value, Label string }
 // Holds reports whether the option is chosen.
 func (f field) Holds(value string) bool { return slices.Contains(f.Values, value) }
 
-// filled returns the fields with what the request has for them.
+// filled returns a copy of the fields with the values from the request.
 func (req *request) filled(fields []field) []field {
 	fields = slices.Clone(fields)
 	for i := range fields {
@@ -49,8 +50,8 @@ func (req *request) filled(fields []field) []field {
 	return fields
 }
 
-// prefill gives a form that was not shown yet the first values of the fields that the request does
-// not name.
+// prefill adds each field's initial value to the request, unless the request has a value for that
+// field. It is for a form that has not been shown yet.
 func (req *request) prefill(fields []field) {
 	for _, f := range fields {
 		switch {

@@ -14,15 +14,16 @@ import (
 )
 
 const (
-	// maxUploadBytes is a list of some two hundred thousand labels; longer ones are for the
-	// command line.
+	// maxUploadBytes is the size limit of an uploaded file, enough for a list of some two hundred
+	// thousand labels. Longer lists need the command line.
 	maxUploadBytes = 4 << 20
-	// maxFormBytes has room for a file that is kept, and the one that takes its place.
+	// maxFormBytes has room for two files: one that is carried over from the preview, and a new
+	// upload that replaces it.
 	maxFormBytes = 10 << 20
-	// maxFormValues is above the rows that a preview has ticks for.
+	// maxFormValues is larger than the number of rows with a checkbox that a preview can have.
 	maxFormValues = 20_000
-	// keptFilePrefix is before the name of the value in which a file travels from the preview to
-	// the change, to whichever node.
+	// keptFilePrefix begins the name of the form value that carries an uploaded file from the
+	// preview to the confirmation, which may reach any node.
 	keptFilePrefix = "_file_"
 )
 
@@ -62,10 +63,12 @@ func (req *request) readForm(maxBytes int64) error {
 	return nil
 }
 
-// isNoText finds what the log cannot hold, and what ends a part of a key in the store.
+// isNoText reports whether a value has invalid UTF-8, which the log cannot hold, or a NUL byte,
+// which ends a part of a key in the store.
 func isNoText(value string) bool { return !utf8.ValidString(value) || strings.Contains(value, "\x00") }
 
-// readParts is used in the place of ParseMultipartForm, which takes a thousand values only.
+// readParts reads a multipart form. It replaces ParseMultipartForm, which accepts only a thousand
+// values.
 func readParts(parts *multipart.Reader, values, files url.Values) error {
 	for range maxFormValues {
 		part, err := parts.NextRawPart()

@@ -50,10 +50,10 @@ type integer interface {
 	~int | ~int32 | ~int64 | ~uint32 | ~uint64
 }
 
-// formatCount writes 1,204.
+// formatCount formats a number with thousands separators, such as 1,204.
 func formatCount[N integer](n N) string { return groupDigits(fmt.Sprint(n)) }
 
-// counted writes "1 name" and "1,204 names".
+// counted formats a number with the singular or the plural, such as "1 name" and "1,204 names".
 func counted[N integer](n N, one, many string) string {
 	if n == 1 {
 		return "1 " + one
@@ -72,7 +72,7 @@ func groupDigits(number string) string {
 	return number
 }
 
-// commandLine writes a call of cadastre so that a shell takes each argument as it is.
+// commandLine formats a call of cadastre, with each argument quoted for a shell where needed.
 func commandLine(arguments ...string) string {
 	line := "cadastre"
 	for _, argument := range arguments {

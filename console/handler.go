@@ -18,13 +18,14 @@ import (
 const (
 	contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; font-src 'self'; img-src 'self'; connect-src 'self'; " +
 		"form-action 'self'; base-uri 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types console"
-	// maxRequests bounds the pages that are being made, maxRequestsOfOne those for one registrar or
-	// for staff.
+	// maxRequests limits the requests that are served at once, and maxRequestsOfOne limits those of
+	// one registrar or of staff.
 	maxRequests, maxRequestsOfOne = 96, 32
-	// smallFormBytes is the most that is read of somebody who is not logged in, and maxStrangers
-	// of how many at once.
+	// smallFormBytes limits the size of a form from a stranger, a client that is not logged in.
+	// maxStrangers limits how many such forms are read at once.
 	smallFormBytes, maxStrangers = 128 << 10, 512
-	// maxUploads and maxUploadsOfOne bound the larger forms that are in memory.
+	// maxUploads limits how many forms larger than smallFormBytes are in memory at once, and
+	// maxUploadsOfOne limits those of one registrar or of staff.
 	maxUploads, maxUploadsOfOne = 6, 3
 	// leaderTimeout is how long a page waits for the leader's confirmation before it shows the
 	// node's own state.
@@ -40,18 +41,20 @@ func withHeaders(next http.Handler) http.Handler {
 		h.Set("Referrer-Policy", "same-origin")
 		h.Set("Cross-Origin-Opener-Policy", "same-origin")
 		h.Set("Cross-Origin-Resource-Policy", "same-origin")
-		// HSTS holds for all ports of a name, and so for every other server on the machine of whoever tries the console.
+		// HSTS applies to all ports of a host name. For localhost it would affect every other
+		// server on the machine of whoever tries the console, so it is left out there.
 		if host := (&url.URL{Host: strings.ToLower(r.Host)}).Hostname(); !strings.HasSuffix("."+strings.TrimSuffix(host, "."), ".localhost") {
 			h.Set("Strict-Transport-Security", "max-age=31536000")
 		}
 		if r.ContentLength != 0 {
-			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(webserver.TransferTimeout)) // fails only if the connection has
+			// fails only if the connection has failed
+			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(webserver.TransferTimeout))
 		}
 		next.ServeHTTP(&webserver.Writer{ResponseWriter: w}, r)
 	})
 }
 
-// add has the route served.
+// add registers the handlers of a route.
 func (s *Server) add(r *route) {
 	handle := func(pattern string, answer func(*request) error) {
 		s.routes[pattern] = r
@@ -72,7 +75,7 @@ func (s *Server) add(r *route) {
 		return
 	}
 	handle("GET "+r.Path, func(req *request) error { return req.answerList(r) })
-	if !strings.HasSuffix(r.Path, "}") { // a wildcard matches the ending too
+	if !strings.HasSuffix(r.Path, "}") { // a final wildcard already matches .csv and .json
 		handle("GET "+r.Path+".csv", func(req *request) error { return req.answerList(r) })
 		handle("GET "+r.Path+".json", func(req *request) error { return req.answerList(r) })
 	}
@@ -115,6 +118,8 @@ func (s *Server) handler(r *route, answer func(*request) error) http.Handler {
 	})
 }
 
+// serve identifies the viewer, checks the route's access and the limits, reads the form, and calls
+// answer.
 func (req *request) serve(r *route, answer func(*request) error) (err error) {
 	s := req.server
 	defer s.cfg.Panics.Catch(&err, "route", req.r.Pattern)
@@ -143,6 +148,7 @@ func (req *request) serve(r *route, answer func(*request) error) (err error) {
 	if err := req.readForm(maxFormBytes); err != nil {
 		return err
 	}
+	// Reading a body takes time, so check the viewer's login and rights again.
 	if req.r.ContentLength != 0 {
 		if err := req.requireSameViewer(); err != nil {
 			return err
@@ -162,7 +168,8 @@ func (req *request) serve(r *route, answer func(*request) error) (err error) {
 	return req.whileLoggedIn(answer)
 }
 
-// whileLoggedIn makes a page or a download, and ends it if the viewer loses a right meanwhile.
+// whileLoggedIn calls answer to make a page or a download, and cancels it if the viewer loses a
+// right meanwhile.
 func (req *request) whileLoggedIn(answer func(*request) error) error {
 	admitted := *req
 	person := req.Person
@@ -181,6 +188,7 @@ func (req *request) whileLoggedIn(answer func(*request) error) error {
 	})
 }
 
+// serveStranger serves a public route, or asks a client that is not logged in to log in.
 func (req *request) serveStranger(r *route, answer func(*request) error) error {
 	if req.r.ContentLength != 0 {
 		client := prefixlimit.Client(webserver.ClientAddr(req.r.RemoteAddr))
@@ -202,8 +210,9 @@ func errTooManyPages() error {
 	return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many pages are being made at once. Try again in a moment"}
 }
 
-// catchUp waits until the node has every change that was acknowledged, on whichever node: the
-// viewer's own, and the end of a login or a role.
+// catchUp waits until this node has applied every change that any node has acknowledged, such as
+// the viewer's own changes, or the end of a login or a role. If that fails within leaderTimeout,
+// the request is read-only. It also sets the request's time and time zone.
 func (req *request) catchUp() error {
 	ctx, cancel := context.WithTimeout(req.ctx, leaderTimeout)
 	defer cancel()

@@ -13,7 +13,7 @@ func helpRoutes() []route { return []route{{Path: helpPath, Access: everybody(),
 // helpTopic explains the pages below an item of the menu, and names the page of the manual.
 type helpTopic struct{ Text, Manual string }
 
-// helpTopics has the topics by the texts of the menu's items.
+// helpTopics maps the text of a menu item to its topic.
 var helpTopics = map[string]helpTopic{
 	"Overview": {"The overview shows what waits for your roles, and the figures of the last twelve months. A name counts as deleted when it leaves the register, not when its redemption period begins.", "staff/console.md"},
 	"Cluster":  {"This page shows whether the nodes are up and how many more may fail. “Worth doing” lists what needs an operator. A letter in a plot marks the event with that letter under “What happened”.", "operators/monitor.md"},
@@ -64,7 +64,7 @@ func helpAnchor(item string) string {
 	return "about-" + strings.ToLower(strings.NewReplacer(" ", "-", ",", "").Replace(item))
 }
 
-// helpAddress leads to the help for the current item of a menu.
+// helpAddress returns the URL of the help for the current item of a menu.
 func helpAddress(menu []menuGroup) string {
 	for _, group := range menu {
 		for _, item := range group.Items {

@@ -69,7 +69,8 @@ func (req *request) planInvitation(r *registry.Registrar) (*plan, error) {
 	})
 }
 
-// inviteByLink shows the link also if the invitation waits for a second person, since it is not kept.
+// inviteByLink makes the invitation and shows its link. It shows the link even if the invitation
+// still needs a second person's approval, since the link is not stored.
 func (req *request) inviteByLink(command *fsmpb.Command) (*outcome, error) {
 	set := command.GetPersonSet()
 	done := &outcome{Message: "Pass this link on to " + command.GetPersonSet().GetName()}
@@ -95,7 +96,8 @@ func proveInvitation(req *request) (open *fsmpb.SessionOpen, err error) {
 	return open, err
 }
 
-// invitationPage changes nothing, because scanners open the links in mail.
+// invitationPage shows an invitation. It changes nothing, because mail scanners open the links in
+// mail.
 func invitationPage(req *request) error {
 	open, err := proveInvitation(req)
 	if err != nil {

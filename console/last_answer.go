@@ -11,12 +11,13 @@ import (
 const (
 	// slowNodeTimeout is how long a page waits for distant or dead nodes, if it has an earlier answer.
 	slowNodeTimeout = 25 * time.Millisecond
-	// askingTimeout bounds the asking, which goes on after the page is sent.
+	// askingTimeout limits how long the other nodes are asked. The asking continues after the page
+	// is sent.
 	askingTimeout = time.Minute
 )
 
-// lastAnswer keeps what the other nodes last answered to one question, so that a page need not wait
-// for them. The zero value has no answer.
+// lastAnswer caches what the other nodes last answered to one question, so that a page need not
+// wait for them. The zero value has no answer.
 type lastAnswer[T any] struct {
 	asking singleflight.Group
 	last   atomic.Pointer[datedAnswer[T]]
@@ -27,8 +28,9 @@ type datedAnswer[T any] struct {
 	value T
 }
 
-// get returns the last answer if it is younger than freshFor. Otherwise it asks, and falls back on
-// an answer younger than usableFor if that is slow. The asking goes on when ctx ends.
+// get returns the cached answer if it is younger than freshFor. Otherwise it calls ask. If ask is
+// slow, get returns a cached answer that is younger than usableFor, if there is one. The call of
+// ask continues even when ctx ends.
 func (l *lastAnswer[T]) get(ctx context.Context, freshFor, usableFor time.Duration, ask func() (T, error)) (none T, _ error) {
 	last := l.last.Load()
 	if last != nil && time.Since(last.at) < freshFor {
@@ -55,7 +57,8 @@ func (l *lastAnswer[T]) get(ctx context.Context, freshFor, usableFor time.Durati
 	}
 }
 
-// detached returns a function that asks with a copy of the request, and may outlive it.
+// detached returns a function that calls ask with a copy of the request. The call may outlive the
+// request.
 func detached[T any](req *request, ask func(*request) (T, error)) func() (T, error) {
 	copied := *req
 	pattern := req.r.Pattern

@@ -21,10 +21,10 @@ import (
 const (
 	// launchRowsRead is the number of applications that one page scans for matches.
 	launchRowsRead = 4000
-	// maxCompetitorsListed bounds the applications that stand side by side, and those that are
-	// decided at once.
+	// maxCompetitorsListed limits the applications for one name that are shown side by side, and
+	// the applications that are decided at once.
 	maxCompetitorsListed = 50
-	// appliedNamesCounted bounds the number beside the menu's item.
+	// appliedNamesCounted is the highest count that the menu shows beside "Launch".
 	appliedNamesCounted = 999
 )
 
@@ -113,8 +113,9 @@ func listApplications(req *request) (*list, error) {
 	})
 }
 
-// eachApplication has cursors of name and identifier. Where it stops at another's application, the
-// cursor has the identifier alone.
+// eachApplication is the list.Each function for launch applications. A cursor has an application's
+// identifier and its name. If the scan stops at an application that it passes over, which may be
+// another registrar's, the cursor has only the identifier.
 func (req *request) eachApplication(tx *store.ReadTx, after string, yield func(row) bool) (stop error) {
 	status := req.value("status")
 	read := 0
@@ -151,7 +152,7 @@ func (req *request) applicationRow(a *registry.Application) row {
 		{Text: a.Phase.String()}, applicationState(a.Status, a.StatusName), req.zone.minuteCell(a.Domain.CreatedAt), {Text: a.ID, Class: "m soft"}}}
 }
 
-// competitor is an application among those for its name.
+// competitor is one of the applications that compete for a name.
 type competitor struct {
 	*registry.Application
 	State    cell
@@ -195,7 +196,8 @@ func showCompetitors(req *request) error {
 	return req.render("rivals.html", h, competitors)
 }
 
-// allocatedBy names who allocated the name; it is "" while the name is free.
+// allocatedBy returns a sentence that says who allocated the name, or only that it is registered.
+// It returns "" while the name is free.
 func allocatedBy(tx *store.ReadTx, name registry.DomainName) (message string) {
 	if d, found := tx.Domain(name); found {
 		message = "The name is registered."

@@ -11,7 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// launchDecision is a verb of cadastre launch.
+// launchDecision is a decision on an application. Its verb is also a subcommand of "cadastre
+// launch".
 type launchDecision struct {
 	verb, effect string
 	status       registry.ApplicationStatus

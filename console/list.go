@@ -15,52 +15,57 @@ import (
 const (
 	// rowsPerPage keeps a page of a list below 30 KB.
 	rowsPerPage = 50
-	// maxTrail is the number of pages that "Earlier" goes back one by one before it leads to the
-	// first.
+	// maxTrail is how many pages the link to the previous page can go back one by one. Beyond that,
+	// it leads to the first page.
 	maxTrail = 20
 )
 
-// list is rows that are shown page by page, and exported as a whole.
+// list describes rows that are shown page by page, and exported as a whole.
 type list struct {
 	Head head
-	// Tabs lead to other views of the same things.
+	// Tabs link to other views of the same things.
 	Tabs    []link
 	Filters []field
 	Columns []column
-	// Each yields the rows behind the cursor, "" for all, until yield returns false. It may end
-	// with a *scanStop. An export calls it again and again, so that no view of the state waits for
-	// a slow browser.
+	// Each yields the rows after the cursor, or from the start if it is "", until yield returns
+	// false. It may end with a *scanStop. An export calls it once for each batch, so that no read
+	// transaction waits for a slow browser.
 	Each func(after string, yield func(row) bool) error
-	// Rows stands in the place of Each for a short list. They need no cursors, and ?q= keeps those
-	// in which a word begins with it.
+	// Rows replaces Each for a short list. The rows need no cursors. ?q= keeps the rows that have a
+	// word beginning with its value.
 	Rows []row
 	// IsFiltered is set if ?q= has been applied to Rows already.
 	IsFiltered bool
-	// Sortable names the columns by which Each sorts if ?sort= asks for it. Rows can be sorted by all.
+	// Sortable names the columns by which Each sorts if ?sort= asks for it. A list with Rows can be
+	// sorted by every column.
 	Sortable []string
-	// IsByName says that the first column has names, in their stored order. They are then sorted as written.
+	// IsByName says that the first column has names, in the order of their stored ASCII form.
+	// sortNames can then sort them as they are written in Unicode.
 	IsByName bool
-	// downloadSort is the ?sort= that gives a download the order of the page, if it can have that.
+	// downloadSort is the value of ?sort= that gives a download the same order as the page, if that
+	// is possible.
 	downloadSort string
-	// Count returns the number of all rows of Each, or false if it would take long. It is then
-	// asked again with ?count=1.
+	// Count returns the number of all rows of Each. It may return isKnown false if counting would
+	// take long. The page then offers a link with ?count=1, which calls Count again.
 	Count func() (total int, isKnown bool, err error)
-	// NewestFirst is set if the next page is the earlier one.
+	// NewestFirst is set if the next page has the older rows.
 	NewestFirst bool
 	// Empty is the text for an empty list, and First links to the form that creates the first item.
 	Empty string
 	First link
-	// Bulk are changes that get the keys of the ticked rows as the values of "key".
+	// Bulk links to changes for several rows. They get the keys of the ticked rows as the values of
+	// "key".
 	Bulk []link
 	// Above and Below name templates that are executed with Data.
 	Above, Below string
 	Data         any
 }
 
-// column has a Name in exports and a Label on the screen, and is left out where it has none.
+// column is a column of a table. Name is its heading in exports, and Label its heading on the
+// screen. It is left out of exports if it has no Name, and off the screen if it has no Label.
 type column struct {
 	Name, Label string
-	// Right is for numbers.
+	// Right aligns the column to the right, for numbers.
 	Right bool
 }
 
@@ -70,17 +75,17 @@ type row struct {
 	Cells              []cell
 }
 
-// cell shows Text, and exports Value or, without one, Text.
+// cell is one cell of a table. Pages show Text. Exports have Value, or Text if Value is empty.
 type cell struct {
 	Text, Value, URL string
-	// Class is of the style sheet, such as "m", "soft", "nw" or "st warn".
+	// Class has the CSS classes, such as "m", "soft", "nw" or "st warn".
 	Class string
 	// Blank exports nothing, whatever Text says.
 	Blank bool
 }
 
-// scanStop ends a search that has read its share of rows. A page offers to go on behind Cursor; an
-// export does so.
+// scanStop is the error with which list.Each ends a search that has read as many rows as it may. A
+// page offers a link to continue after Cursor. An export continues by itself.
 type scanStop struct{ Cursor, Message string }
 
 func (s *scanStop) Error() string { return s.Message }
@@ -116,11 +121,11 @@ type listPage struct {
 	Top, Bottom      template.HTML
 }
 
-// batch is consecutive rows of a list.
+// batch holds consecutive rows of a list.
 type batch struct {
 	rows []row
-	// next is the cursor at which the list goes on, "" at its end; stopped is the sentence of a
-	// scanStop.
+	// next is the cursor at which the list continues, or "" at its end. stopped is the message of
+	// the scanStop that ended the batch, if any.
 	next, stopped string
 }
 
@@ -145,7 +150,8 @@ func (l *list) read(after string, limit int) (batch, error) {
 	return b, nil
 }
 
-// such is the word by which the sentence of an empty list admits that a filter is set.
+// such returns "such " if the URL has a query, and otherwise "". It turns the text of an empty list
+// from "There is no invoice" into "There is no such invoice" when a filter is set.
 func (req *request) such() string {
 	if req.r.URL.RawQuery == "" {
 		return ""
@@ -156,12 +162,13 @@ func (req *request) such() string {
 // nameFilter is the field for matchesPrefix.
 func nameFilter() field { return field{Name: "q", Label: "Begins with"} }
 
-// matchesPrefix reports whether a name or id begins with ?q=, in either of its forms.
+// matchesPrefix reports whether a name or id begins with ?q=, in its ASCII or its Unicode form.
 func (req *request) matchesPrefix(name string) bool {
 	return beginsAny(req.value("q"), name)
 }
 
-// eachOfRows is list.Each for rows in memory, whose cursors are their places.
+// eachOfRows returns a list.Each function for rows in memory. It yields the rows that have a word
+// beginning with search, and uses their positions as cursors.
 func eachOfRows(rows []row, search string) func(string, func(row) bool) error {
 	search = " " + strings.ToLower(search)
 	matches := func(c cell) bool {
@@ -288,8 +295,8 @@ func (req *request) totalOf(l *list, page *batch) (_ link, err error) {
 	return link{Text: counted(total, "row", "rows")}, nil
 }
 
-// linkPages adds the links to exports and neighbouring pages. Cursors only lead on, so the address
-// keeps the trail of those before.
+// linkPages adds the links to the exports and to the neighbouring pages. A cursor only leads
+// forward, so the URL keeps the cursors of the earlier pages in ?trail=.
 func (req *request) linkPages(page *listPage, next string) {
 	query := req.r.URL.Query()
 	query.Del("count") // counting is slow, so it is done only where it was asked for

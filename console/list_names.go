@@ -10,12 +10,14 @@ import (
 	"cadastre/registry/idn"
 )
 
-// Sorting, in memory, the lists that are stored by the ASCII form of the name in their first column.
+// This file sorts lists in memory that are stored in the order of the ASCII form of the name in
+// their first column.
 
 // maxSortedRows keeps one sorted list within about a hundred megabytes.
 const maxSortedRows = 100_000
 
-// sortedCursor begins the cursors of a sorted list, which are places. No stored cursor begins so.
+// sortedCursor begins the cursors of a list that is sorted in memory, which are positions. No
+// cursor of the stored order begins with it.
 const sortedCursor = "#"
 
 const storedOrderNote = " Internationalised names stand under xn-- until you click the heading of the first column."
@@ -26,7 +28,9 @@ func hasEncodedNames(rows []row) bool {
 	return slices.ContainsFunc(rows, func(r row) bool { return strings.Contains(r.name(), idn.Prefix) })
 }
 
-// sortNames sorts a list as ?sort= asks. Without that, it sorts the pages of a short list that needs it.
+// sortNames sorts a list as ?sort= asks. Without ?sort=, it sorts the pages of a short list that
+// has internationalised names. A long list stays in the stored order, and gets a note about that if
+// IDNs are offered.
 func (req *request) sortNames(l *list, o listOrder, isDownload bool) error {
 	if o.column != "" {
 		rows, err := req.readToSort(l)
@@ -52,7 +56,8 @@ func (req *request) sortNames(l *list, o listOrder, isDownload bool) error {
 	return err
 }
 
-// readToSort returns all rows of a list. It takes one of the viewer's places for exports.
+// readToSort returns all rows of a list. It counts against the viewer's limit of concurrent
+// exports.
 func (req *request) readToSort(l *list) (rows []row, err error) {
 	if !req.server.exports.Take(req.Registrar) {
 		return nil, errTooManyPages()
@@ -88,7 +93,7 @@ func (req *request) setSortedRows(l *list, rows []row, o listOrder) error {
 	l.Count = func() (int, bool, error) { return len(rows), true, nil }
 	l.Each = func(after string, yield func(row) bool) error {
 		place, isSorted := strings.CutPrefix(after, sortedCursor)
-		if after != "" && !isSorted { // the walk began in the stored order
+		if after != "" && !isSorted { // the paging began in the stored order
 			return stored(after, yield)
 		}
 		return eachOfRows(rows, "")(place, func(r row) bool { r.Cursor = sortedCursor + r.Cursor; return yield(r) })

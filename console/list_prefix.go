@@ -8,7 +8,7 @@ import (
 // nameScan calls visit for the stored names after the given one, in order, until it returns false.
 type nameScan func(after string, visit func(name string, makeRow func() row) bool)
 
-// eachWithPrefix is list.Each for the names of a scan that have a beginning.
+// eachWithPrefix does the work of list.Each for the names of a scan that match a prefix.
 func eachWithPrefix(prefix listing.Prefix, after string, yield func(row) bool, scan nameScan) (stop error) {
 	read := 0
 	wantsMore := true
@@ -31,8 +31,8 @@ func eachWithPrefix(prefix listing.Prefix, after string, yield func(row) bool, s
 	return stop
 }
 
-// storedName returns a whole name that was typed into a filter as it is stored. Any other text stays
-// as it is, and so matches no name.
+// storedName converts a whole name that was typed into a filter to its stored form. Any other text
+// stays as it is, and so matches no name.
 func storedName(typed string) registry.DomainName {
 	name, err := registry.ParseTypedName(typed)
 	if err != nil {

@@ -10,7 +10,8 @@ import (
 	"cadastre/query/listing"
 )
 
-// listOrder is ?sort=: the name of a column, after a minus for the descending order.
+// listOrder is the parsed value of ?sort=: the name of a column, preceded by a minus for the
+// descending order.
 type listOrder struct {
 	column       string
 	isDescending bool
@@ -23,7 +24,7 @@ type sortHeading struct {
 	State string
 }
 
-// listOrder refuses a column that is not among the sortable ones.
+// listOrder parses ?sort=, and refuses a column that is not in sortable.
 func (req *request) listOrder(sortable []string) (o listOrder, err error) {
 	if o.column, o.isDescending = strings.CutPrefix(req.value("sort"), "-"); req.value("sort") == "" || slices.Contains(sortable, o.column) {
 		return o, nil

@@ -19,7 +19,8 @@ import (
 const (
 	// loginTime is how long somebody may take at a provider, or to find a passkey.
 	loginTime = 10 * time.Minute
-	// A client may try so many logins: those of an office in the morning.
+	// The rate limit for one client's logins. It is enough for a whole office that logs in in the
+	// morning.
 	loginsPerSecond, loginsAtOnce = 2, 100
 )
 
@@ -46,7 +47,9 @@ func unproven(message string) error {
 	return &registry.Error{Code: registry.CodeAuthentication, Reason: message}
 }
 
-// logIn makes a page of one way in. With an error, prove may still name whom the login was for.
+// logIn returns the handler for one way of logging in. prove checks the credentials. Along with an
+// error, it may still return whom the login was for, so that the refusal is recorded with that
+// name.
 func logIn(method registry.LoginWay, prove func(*request) (*fsmpb.SessionOpen, error)) func(*request) error {
 	return func(req *request) error {
 		if err := req.admitLogin(); err != nil {
@@ -78,7 +81,8 @@ func (req *request) admitLogin() error {
 	return nil
 }
 
-// showLogin offers the ways in.
+// showLogin renders the login page with the available ways to log in, and with the problem if there
+// is one.
 func (req *request) showLogin(problem error) (err error) {
 	page := struct {
 		Problem, Next, Passkey, Certificate string
@@ -99,7 +103,8 @@ func (req *request) showLogin(problem error) (err error) {
 	return req.render("login.html", h, page)
 }
 
-// certificateOrigin returns where browsers are asked for a certificate, "" for nowhere.
+// certificateOrigin returns the origin at which browsers are asked for a client certificate, or ""
+// if there is none.
 func (s *Server) certificateOrigin() string {
 	if s.cfg.CertificatePort == "" {
 		return ""
@@ -107,8 +112,8 @@ func (s *Server) certificateOrigin() string {
 	return "https://" + net.JoinHostPort(s.base.Hostname(), s.cfg.CertificatePort)
 }
 
-// askToLogIn answers a stranger. A form that has outlasted its session is handed back, to be sent
-// again.
+// askToLogIn answers a client that is not logged in. If a form was posted after its session ended,
+// the values are handed back, so that the form can be sent again.
 func (req *request) askToLogIn() error {
 	if len(req.r.TLS.PeerCertificates) > 0 {
 		return certificatePage(req)
@@ -128,8 +133,8 @@ func (req *request) askToLogIn() error {
 		head{Title: "Your login has ended", Subtitle: "Nothing was done, and what you typed is kept.", Status: http.StatusForbidden}, page)
 }
 
-// confirmLogin asks for the click that opens the session: programs that fetch the links of messages
-// do not click.
+// confirmLogin asks for a click before the session is opened, because programs that fetch the links
+// in messages do not click.
 func (req *request) confirmLogin(open *fsmpb.SessionOpen) error {
 	h := head{Title: "Log in as " + open.GetName(), Subtitle: "You will act for the registry."}
 	if open.GetRegistrar() != "" {

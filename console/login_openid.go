@@ -17,8 +17,8 @@ const (
 	openIDCookie = "__Host-openid"
 	// providerTimeout bounds the wait for a provider.
 	providerTimeout = 15 * time.Second
-	// providerMaxAge is how old an authentication may be for a fresh login. It leaves most of
-	// freshLoginTime.
+	// providerMaxAge is how old the authentication at the provider may be for a fresh login. It is
+	// short, so that most of freshLoginTime is left.
 	providerMaxAge = time.Minute
 	// maxNextBytes keeps the cookie within what browsers store.
 	maxNextBytes = 1500
@@ -33,8 +33,8 @@ type openIDLogin struct {
 
 func (s *Server) callbackURL() string { return s.cfg.BaseURL + "login/callback" }
 
-// providerLinks are links, because the policy's form-action would forbid a form's redirect to the
-// provider.
+// providerLinks returns a link for each OpenID provider. They are links and not forms, because
+// form-action in the content security policy would forbid a form's redirect to the provider.
 func (s *Server) providerLinks(next string) (links []link) {
 	if s.cfg.OpenID == nil {
 		return nil
@@ -71,7 +71,8 @@ func goToProvider(req *request) error {
 	return nil
 }
 
-// beginOpenID lets a session at the provider do, unless the link asks for a fresh login.
+// beginOpenID starts a login at the provider. An existing session there is enough, unless the link
+// asks for a fresh login.
 func (req *request) beginOpenID(ctx context.Context) (address string, flow *openid.Flow, err error) {
 	if req.value("fresh") != "" {
 		return req.server.cfg.OpenID.BeginFreshLogin(ctx, req.value("issuer"), req.server.callbackURL(), providerMaxAge)
@@ -87,7 +88,8 @@ func (req *request) providerError(err error) error {
 	return unproven("The provider has not confirmed the login. Begin again")
 }
 
-// proveOpenID takes from the provider only who it is; the roles are the registry's.
+// proveOpenID finishes a login at an OpenID provider. The provider only says who the person is. The
+// roles come from the registry.
 func proveOpenID(req *request) (*fsmpb.SessionOpen, error) {
 	var login openIDLogin
 	if req.server.cfg.OpenID == nil || json.Unmarshal([]byte(req.cookie(openIDCookie)), &login) != nil {

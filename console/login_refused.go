@@ -16,10 +16,10 @@ import (
 )
 
 const (
-	// So many refusals of one client go into the state, and refusalsOfNode times as many of all, so
-	// that strangers cannot fill the log.
+	// The rate limit for recording one client's refused logins in the state. All clients together
+	// get refusalsOfNode times as many. This keeps strangers from filling the log.
 	refusalsPerSecond, refusalsAtOnce, refusalsOfNode = 1.0 / 60, 30, 5
-	// maxWhoBytes bounds what a stranger has written down.
+	// maxWhoBytes limits the recorded name, which a stranger can choose.
 	maxWhoBytes = 200
 )
 
@@ -30,8 +30,8 @@ func loginMethodText(method registry.LoginWay) string {
 	}[method]
 }
 
-// recordRefusal keeps a login that was refused, but none that the cluster or the provider had no
-// answer to.
+// recordRefusal records a login that was refused. It ignores a login that failed because the
+// cluster or the provider did not answer.
 func (req *request) recordRefusal(method registry.LoginWay, open *fsmpb.SessionOpen, cause error) {
 	refused, isRefusal := errors.AsType[*registry.Error](cause)
 	if !isRefusal || refused.Code != registry.CodeAuthentication && refused.Code != registry.CodeAuthorization {
@@ -50,7 +50,8 @@ func (req *request) recordRefusal(method registry.LoginWay, open *fsmpb.SessionO
 	if isAllowed, _ := s.refusalRate.Allow(netip.IPv4Unspecified(), 1.0/refusalsOfNode, time.Now()); !isAllowed {
 		return
 	}
-	_ = s.keepLogins(req.ctx, &fsmpb.Command{Body: &fsmpb.Command_LoginRefuse{LoginRefuse: &fsmpb.LoginRefuse{ // if it fails, the node's log has it
+	// if this fails, the node's log still has the refusal
+	_ = s.keepLogins(req.ctx, &fsmpb.Command{Body: &fsmpb.Command_LoginRefuse{LoginRefuse: &fsmpb.LoginRefuse{
 		Who: who, Way: uint32(method), Code: uint32(refused.Code), Address: client.String(), Node: s.cfg.NodeID,
 	}}})
 }
@@ -65,7 +66,7 @@ func refusedLogins(req *request) (*list, error) {
 			{Name: "reason", Label: "Why"}, {Name: "address", Label: "From"}, {Name: "node", Label: "Node"},
 		},
 		Each: func(after string, yield func(row) bool) error {
-			below, _ := strconv.ParseUint(after, 10, 64) // what is no number begins at the newest
+			below, _ := strconv.ParseUint(after, 10, 64) // a cursor that is not a number begins at the newest
 			return req.view(func(tx *store.ReadTx) error {
 				tx.EachRefusedLogin(below, func(r *registry.RefusedLogin) bool {
 					matches := strings.HasPrefix(strings.ToLower(r.Who), search) || strings.HasPrefix(r.Address, search)

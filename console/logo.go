@@ -7,8 +7,8 @@ import (
 	"cadastre/store"
 )
 
-// logoAddress returns where the logo of the registry's invoices is, "" if there is none. The address
-// changes with the settings, so that browsers can keep the file.
+// logoAddress returns the URL of the logo from the registry's invoices, or "" if there is none. The
+// URL changes with the settings, so that browsers can cache the file.
 func logoAddress(tx *store.ReadTx) string {
 	if settings, found := tx.BillingSettings(0); found && len(settings.Logo) > 0 {
 		return fmt.Sprint("/logo/", settings.Revision)
@@ -16,10 +16,10 @@ func logoAddress(tx *store.ReadTx) string {
 	return ""
 }
 
-// serveLogo needs no login, like the other files that pages load.
+// serveLogo serves the logo. It needs no login, like the other files that pages load.
 func (s *Server) serveLogo(w http.ResponseWriter, r *http.Request) {
 	var logo []byte
-	_ = s.cfg.State.View(func(tx *store.ReadTx) error { // fails only while the node ends
+	_ = s.cfg.State.View(func(tx *store.ReadTx) error { // fails only while the node shuts down
 		if r.URL.Path == logoAddress(tx) {
 			settings, _ := tx.BillingSettings(0)
 			logo = settings.Logo
