@@ -16,17 +16,18 @@ func (req *request) visibleIn(tx *store.ReadTx) *visible.View {
 	return req.visibleTo.In(tx)
 }
 
-// readVisible is view for a page that reads only through package visible.
+// readVisible is like view, for a page that reads only through package visible.
 func (req *request) readVisible(read func(*visible.View) error) error {
 	return req.view(func(tx *store.ReadTx) error { return read(req.visibleIn(tx)) })
 }
 
-// read returns free text on the page of a record, as the viewer may have it.
+// read returns a free text for the page of a record, in the form in which the viewer may see it.
 func (p *recordPage) read(text visible.Text) string { return p.view().Read(text) }
 
 func (p *recordPage) view() *visible.View { return p.v.visibleIn(p.tx) }
 
-// openContact records that the viewer reads a contact, and returns the look.
+// openContact records that the viewer reads a contact's personal data. It returns the history.Look,
+// which is the permission to see that data.
 func (req *request) openContact(id registry.ContactID, via registry.Via) (look history.Look, err error) {
 	var reader *history.Reader
 	if err := req.readVisible(func(v *visible.View) error { reader = v.Reader(); return nil }); err != nil {
@@ -35,8 +36,9 @@ func (req *request) openContact(id registry.ContactID, via registry.Via) (look h
 	return reader.Open(req.ctx, id, via)
 }
 
-// currentLook returns what the viewer may see of a contact without a further record: a registrar
-// its own, and staff with the role for it one for which they have just given a reason.
+// currentLook returns the viewer's permission to see a contact's personal data without a further
+// entry in the disclosure log. A registrar may see its own contacts. Staff with the support role
+// may see a contact for which they have just given a reason.
 func (req *request) currentLook(tx *store.ReadTx, c *registry.Contact) history.Look {
 	switch {
 	case !req.isStaff():
@@ -58,8 +60,9 @@ func viaText(via registry.Via) string {
 	}[via]
 }
 
-// formerContact returns the ROID and the history.KeyToDisclose of the contact that had the id on the date
-// in "at", if another has had the id since. Otherwise both are "".
+// formerContact looks up the contact that had the id on the date in the parameter "at". If another
+// contact has had the id since, it returns the former contact's ROID and its history.KeyToDisclose.
+// Otherwise both are "".
 func (req *request) formerContact(id registry.ContactID) (roid registry.ROID, key string, err error) {
 	at, err := req.endOfDay("at")
 	if err != nil {

@@ -114,7 +114,8 @@ func changeRegistrarMail(req *request, r *registry.Registrar) (*change, error) {
 	return req.changeMail(registry.RegistrarRecipient(r.ID), h, accountPath(r), "If this is empty, mail goes to "+cmp.Or(r.Email, "nobody")+".", []field{digest})
 }
 
-// changeMail is the form for mail settings. digest has the field for that, if the recipient can have one.
+// changeMail returns the form for a recipient's mail settings. digest holds the field for the daily
+// digest, or is nil if the recipient cannot have a digest.
 func (req *request) changeMail(to registry.Recipient, h head, back, hint string, digest []field) (*change, error) {
 	var old registry.MailSettings
 	err := req.view(func(tx *store.ReadTx) error {

@@ -16,7 +16,8 @@ import (
 	"cadastre/store"
 )
 
-// confirmationWords returns the language of the page that a registrant reaches by the link in a mail.
+// confirmationWords returns the texts, in the chosen language, for the page that a registrant
+// reaches by the link in a mail.
 func (req *request) confirmationWords() texts.Locale {
 	catalogue := req.server.cfg.Texts
 	return texts.Locale{Catalogue: catalogue, Language: cmp.Or(catalogue.Choose("", req.value("lang")), texts.English)}
@@ -27,7 +28,8 @@ type confirmationPage struct {
 	Language, Text, Address, Button, ID, Code string
 }
 
-// linkedAddress returns the address that the link of the request can verify, "" if it can verify none.
+// linkedAddress returns the e-mail address that the link in the request can verify, or "" if the
+// link is not valid.
 func (req *request) linkedAddress() (address string, err error) {
 	id, err := registry.ParseContactID(req.value("id"))
 	if err != nil {
@@ -47,7 +49,8 @@ func (req *request) renderConfirmation(status int, title string, page confirmati
 	return req.render("confirm_email.html", head{Title: title, Status: status}, page)
 }
 
-// showConfirmation changes nothing, because scanners open the links in mail.
+// showConfirmation asks the registrant to confirm the address. It changes nothing, because mail
+// scanners open the links in mail.
 func showConfirmation(req *request) error {
 	words := req.confirmationWords()
 	address, err := req.linkedAddress()
@@ -63,7 +66,8 @@ func showConfirmation(req *request) error {
 	}
 }
 
-// confirmEmail proposes nothing for a link that is not valid, so strangers cannot write to the log.
+// confirmEmail confirms the address. It proposes no command for a link that is not valid, so that
+// strangers cannot write to the log.
 func confirmEmail(req *request) error {
 	words := req.confirmationWords()
 	if address, err := req.linkedAddress(); err != nil || address == "" {

@@ -25,8 +25,8 @@ func maintenanceRoutes() []route {
 
 func maintenanceCrumbs() []link { return []link{{Text: "Maintenance", URL: "/maintenance"}} }
 
-// seesMaintenance reports whether it concerns the viewer's registrar, or a TLD that the viewer has
-// a role for.
+// seesMaintenance reports whether a maintenance concerns the viewer's registrar, or a TLD that the
+// viewer has a role for.
 func (req *request) seesMaintenance(tx *store.ReadTx, m *registry.Maintenance) bool {
 	if req.isStaff() {
 		return len(req.TLDs) == 0 || m.Concerns(req.TLDs)
@@ -35,7 +35,7 @@ func (req *request) seesMaintenance(tx *store.ReadTx, m *registry.Maintenance) b
 	return found && m.Concerns(registrar.TLDs)
 }
 
-// notifiedRegistrars lists the registrars that get messages about it.
+// notifiedRegistrars lists the registrars that get messages about a maintenance.
 func notifiedRegistrars(registrars []*registry.Registrar, m *registry.Maintenance) (names []string) {
 	for _, r := range registrars {
 		if m.Concerns(r.TLDs) {
@@ -111,13 +111,13 @@ func listMaintenance(req *request) (*list, error) {
 	})
 }
 
-// calendar is a month in weeks from Monday on.
+// calendar is a month, divided into weeks that begin on Monday.
 type calendar struct {
 	Month time.Time
 	Weeks [][7]calendarDay
 }
 
-// calendarDay has the number 0 outside the month.
+// calendarDay is one day of a calendar. Its Number is 0 for a day outside the month.
 type calendarDay struct {
 	Number  int
 	IsToday bool
@@ -147,7 +147,8 @@ func newCalendar(tz timeZone, month, now time.Time, all []*registry.Maintenance)
 	return c
 }
 
-// readMaintenance returns that of the address, and for staff of all TLDs who is told of it.
+// readMaintenance returns the maintenance that the URL's path names. For staff of all TLDs, it also
+// returns the registrars that are told of it.
 func (req *request) readMaintenance() (m *registry.Maintenance, notified []string, err error) {
 	err = req.view(func(tx *store.ReadTx) error {
 		found := false

@@ -38,13 +38,13 @@ func offeredSystems(m *registry.Maintenance) []registry.MaintenanceSystem {
 	return systems
 }
 
-// systemName is also how the command line names it.
+// systemName returns NAME or NAME@HOST, which is also how the command line names a system.
 func systemName(s registry.MaintenanceSystem) string {
 	return strings.TrimSuffix(s.Name+"@"+s.Host, "@")
 }
 
-// maintenanceForm changes a maintenance, or announces one that has no identifier yet. What the form
-// does not ask stays as it is.
+// maintenanceForm returns the form that changes a maintenance, or that announces it if it has no
+// identifier yet. Values for which the form has no field stay as they are.
 func (req *request) maintenanceForm(title string, old *registry.Maintenance) (*change, error) {
 	c := &change{Back: "/maintenance", Subject: old.ROID, Plan: func() (*plan, error) { return req.planMaintenance(old) },
 		Head: head{Title: title, Crumbs: maintenanceCrumbs(), Subtitle: "Registrars find a message in their queues now, before it begins and when it is over."},
@@ -88,7 +88,8 @@ func (req *request) maintenanceForm(title string, old *registry.Maintenance) (*c
 	})
 }
 
-// parseMaintenance returns what the form makes of a maintenance, and the flags that say the same.
+// parseMaintenance returns a copy of old with the form's values, and the equivalent flags for the
+// command line.
 func (req *request) parseMaintenance(old *registry.Maintenance) (m *registry.Maintenance, flags []string, err error) {
 	m = new(*old)
 	m.Name = req.value("name")
@@ -155,7 +156,7 @@ func (req *request) planMaintenance(old *registry.Maintenance) (*plan, error) {
 	p.Commands, p.Lines = []*fsmpb.Command{command}, []string{req.reasoned(append(line, flags...)...)}
 	return p, req.view(func(tx *store.ReadTx) error {
 		notified := notifiedRegistrars(tx.Registrars(), m)
-		if m.ID != "" { // also those whom it concerns no more
+		if m.ID != "" { // also tell the registrars that it no longer concerns
 			notified = slices.Compact(slices.Sorted(slices.Values(append(notified, notifiedRegistrars(tx.Registrars(), old)...))))
 		}
 		p.Button = "Tell " + counted(len(notified), "registrar", "registrars")

@@ -29,19 +29,21 @@ func (g menuGroup) HasCurrent() bool {
 	return slices.ContainsFunc(g.Items, func(item menuItem) bool { return item.IsCurrent })
 }
 
-// menuItem is shown to those whom the route of its URL admits.
+// menuItem is an item of the menu. It is shown only to viewers whom the route of its URL admits.
 type menuItem struct {
 	Text, URL string
-	// count is the number of items that wait there. Every page calls it, so its work is small and
-	// bounded.
+	// count returns the number of things that wait on the item's page. Every page calls it, so its
+	// work must be small and bounded.
 	count     func(*request, *store.ReadTx) int
 	Waiting   int
 	IsCurrent bool
-	// isUsed is set for an item that stands under "More" unless it is used or something waits there.
+	// isUsed, if set, reports whether the registry uses the item's feature. Such an item is folded
+	// under "More" unless the feature is used or something waits there.
 	isUsed func(*visible.View) bool
 }
 
-// onlyInEmergencies is isUsed for a page that is no part of any registry's routine.
+// onlyInEmergencies is the isUsed function of a page that is no part of any registry's routine, so
+// that its item is always folded.
 func onlyInEmergencies(*visible.View) bool { return false }
 
 var objectItems = []menuItem{
@@ -87,7 +89,7 @@ var staffMenu = []menuGroup{
 	}},
 }
 
-// registrarMenu returns the menu of the registrar whose first page is at home.
+// registrarMenu returns the menu of a registrar. home is the path of its overview page.
 func registrarMenu(home string) []menuGroup {
 	return []menuGroup{
 		{"", []menuItem{{Text: "Account", URL: home}, {Text: "Orders", URL: "/do"}}},
@@ -121,7 +123,8 @@ func registrarMenu(home string) []menuGroup {
 	}
 }
 
-// menu returns what the viewer may open, with the item marked that is nearest to the page.
+// menu returns the menu with the items that the viewer may open. The item whose URL is the longest
+// prefix of the page's path is marked as current.
 func (req *request) menu(tx *store.ReadTx) []menuGroup {
 	var allowed []menuGroup
 	groups := staffMenu
@@ -131,7 +134,7 @@ func (req *request) menu(tx *store.ReadTx) []menuGroup {
 	current := &menuItem{}
 	for _, group := range groups {
 		items := make([]menuItem, 0, len(group.Items))
-		for _, item := range group.Items { // a copy: the tables are shared
+		for _, item := range group.Items { // item is a copy: the menu's tables are shared
 			if !req.may(item.URL) {
 				continue
 			}
@@ -191,7 +194,8 @@ func foldMenu(view *visible.View, groups []menuGroup) (folded []menuGroup) {
 	return slices.DeleteFunc(append(folded, more), func(g menuGroup) bool { return len(g.Items) == 0 })
 }
 
-// firstPage leads to the first item of the viewer's menu, and those who only read to the audit log.
+// firstPage redirects to the first item of the viewer's menu. A viewer who has only the viewer role
+// is sent to the audit log.
 func firstPage(req *request) error {
 	if slices.Equal(req.Roles, []registry.PersonRole{registry.ViewerRole}) && req.may("/audit") {
 		return req.redirect("/audit")

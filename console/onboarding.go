@@ -62,7 +62,7 @@ func onboardingPage(req *request) error {
 	return req.render("onboarding.html", accountHead(r, "Onboarding", formatCount(done)+" of "+counted(len(steps), "step", "steps")+" are done."), page)
 }
 
-// onboardingLinks lead to where a step is taken.
+// onboardingLinks returns the links to the pages on which a step of the onboarding is done.
 func (req *request) onboardingLinks(r *registry.Registrar, step string) []link {
 	switch {
 	case step == onboarding.Details:
@@ -84,8 +84,9 @@ func (req *request) onboardingLinks(r *registry.Registrar, step string) []link {
 	}
 }
 
-// registrarActivation warns of open steps, and leaves the decision to staff: a registrar that works
-// only in the console needs no certificate and no test.
+// registrarActivation returns the form that activates a registrar. It warns of open steps but
+// leaves the decision to staff, because a registrar that works only in the console needs no
+// certificate and no test.
 func registrarActivation(req *request, r *registry.Registrar) (*change, error) {
 	return &change{
 		Head: accountHead(r, "Activate the registrar", "From then on it can register names, in the console and over EPP."),
@@ -110,7 +111,8 @@ func registrarActivation(req *request, r *registry.Registrar) (*change, error) {
 	}, nil
 }
 
-// registrarTabs lets staff, whose menu has no such items, go between the pages of one registrar.
+// registrarTabs returns the tabs with which staff move between the pages of one registrar. Their
+// menu has no items for these pages.
 func (req *request) registrarTabs() []link {
 	id := req.path("registrar")
 	if id == "" || req.viewer == nil || !req.isStaff() {

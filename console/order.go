@@ -14,50 +14,52 @@ import (
 	"cadastre/store"
 )
 
-// maxOrderNames is the largest number of names in one form: they are sent one after the other well
-// within changeTimeout, even with the leader on another continent.
+// maxOrderNames is the largest number of names in one form. That many can be sent one after the
+// other well within changeTimeout, even with the leader on another continent.
 const maxOrderNames = 1000
 
-// order is something that a registrar's people, or staff for the house registrar, have done to one
-// object or to many. Each becomes an EPP command.
+// order describes an action, such as a renewal, that a registrar's people, or staff for the house
+// registrar, can order for one object or for many. It becomes an EPP command for each object.
 type order struct {
 	kind registry.ObjectKind
-	// verb ends the address. action and done stand before the name, or the number of names.
+	// verb is the last segment of the URL. action and done are put before the object's name, or
+	// before the number of names.
 	verb, title, subtitle, action, done string
 	// line is the start of the equivalent command line, after "cadastre epp".
 	line string
 	// fee is the command whose price is shown and agreed to, "" for one that costs nothing.
 	fee eppxml.FeeCommandName
-	// isForeign admits objects that are not the registrar's; isEdit begins with one object as it
-	// is.
+	// isForeign admits objects that are not the registrar's. isEdit means that the form is about
+	// one existing object, and starts with its current values.
 	isForeign, isEdit, isDangerous bool
 	// isSingle takes one typed name, where other orders for domains take many.
 	isSingle bool
-	// fields returns the form's fields other than the names. The item is that of an edit, and else
-	// empty.
+	// fields returns the form's fields other than the names. If isEdit is set, it gets the item
+	// that is edited, and otherwise an empty item.
 	fields func(*ordering, *orderItem) []field
-	// find returns the names, where they are not typed.
+	// find, if set, returns the names, so that they are not typed.
 	find func(*ordering) ([]listing.NamedDomain, error)
-	// compose gives the item its command and its row, or a problem. Its error is about the form.
+	// compose sets the item's EPP command and its preview rows, or its problem. It returns an error
+	// only for a mistake in the form.
 	compose func(*ordering, *orderItem) error
 }
 
-// ordering is an order that somebody is filling in.
+// ordering is the state of one request in which somebody fills in an order.
 type ordering struct {
 	*request
 	*order
 	registrar *registry.Registrar
-	// own are the fields beside the names.
+	// own are the form's fields other than the names.
 	own []field
 	// tx is open while fields, find and compose run.
 	tx    *store.ReadTx
 	years uint32
-	// newHosts are name servers elsewhere that are created first.
+	// newHosts are name servers outside the registry, whose host objects are created first.
 	newHosts []string
 	// newContact is a registrant who is created first.
 	newContact *orderItem
 	notes      []string
-	// listNotes are about the file of names.
+	// listNotes are remarks about the file of names.
 	listNotes []string
 	// next is the page to go to afterwards, if not the object's.
 	next string
@@ -67,13 +69,13 @@ type ordering struct {
 type orderItem struct {
 	name   string
 	listed listing.NamedDomain
-	// What the state has, if it is the registrar's own.
+	// These fields hold the object from the state, but only if it is the registrar's own.
 	roid     registry.ROID
 	statuses registry.Statuses
 	domain   *registry.Domain
 	host     *registry.Host
 	contact  *registry.Contact
-	// transfer is a pending one, whoever's it is.
+	// transfer is the object's transfer. It is set even if the object is another registrar's.
 	transfer *registry.Transfer
 	tld      *registry.TLD
 
@@ -85,22 +87,26 @@ type orderItem struct {
 	problem    string
 	body       eppxml.Body
 	extensions [][]byte
-	// flags do the same on the command line, unless it has none for that.
+	// flags are the equivalent flags for the command line. hasNoLine is set if the command line
+	// cannot do the same.
 	flags     []string
 	hasNoLine bool
 	secret    string
 }
 
-// stateRow is about an object as a whole. Alone, it shows the object's name.
+// stateRow is the subject of a preview row about an object as a whole. If it is the only row, it
+// shows the object's name instead.
 const stateRow = "State"
 
+// shows adds a preview row to the item if before and after differ.
 func (i *orderItem) shows(what, before, after string) {
 	if before != after {
 		i.changes = append(i.changes, difference{Subject: what, Before: before, After: after})
 	}
 }
 
-// unless foretells the refusal that a status will bring.
+// unless sets the item's problem if the object has one of the statuses, since the command would
+// then be refused.
 func (i *orderItem) unless(statuses ...registry.Status) {
 	for _, status := range statuses {
 		if i.statuses.Has(status) {
@@ -156,6 +162,7 @@ func orderHead(title, subtitle string) head {
 	return head{Title: title, Subtitle: subtitle, Crumbs: []link{{Text: "Orders", URL: "/do"}}}
 }
 
+// within calls fn with o.tx set to a read transaction.
 func (o *ordering) within(fn func() error) error {
 	return o.view(func(tx *store.ReadTx) error {
 		o.tx = tx
@@ -163,8 +170,8 @@ func (o *ordering) within(fn func() error) error {
 	})
 }
 
-// entry is value for a field that only some forms have: an address cannot slip in what the form
-// does not show.
+// entry is like value, but returns "" unless this order's form has the field. So a URL cannot slip
+// in a value that the form does not show.
 func (o *ordering) entry(name string) string {
 	if !slices.ContainsFunc(o.own, func(f field) bool { return f.Name == name }) {
 		return ""
@@ -245,8 +252,8 @@ func (o *ordering) nameFields() []field {
 	}
 }
 
-// load finds the item's object. Another registrar's looks like none, and so does one outside the
-// TLDs to which the viewer's roles are limited.
+// load finds the item's object in the state. Another registrar's object is treated as missing, and
+// so is an object outside the TLDs to which the viewer's roles are limited.
 func (o *ordering) load(i *orderItem) {
 	if o.kind == registry.KindContact {
 		if c, found := o.tx.Contact(registry.ContactID(i.name)); found && len(o.TLDs) == 0 {

@@ -42,7 +42,8 @@ func blankContact() *registry.Contact {
 	return &registry.Contact{Postal: make([]registry.PostalInfo, 1)}
 }
 
-// contactFormFields has each form of the address, with its type before the names of its fields.
+// contactFormFields returns the fields for a contact. There is a set of fields for each form of the
+// postal address, and the form's type ("int" or "loc") begins their names.
 func contactFormFields(c *registry.Contact) (fields []field) {
 	for _, p := range c.Postal {
 		for _, f := range []field{
@@ -73,7 +74,8 @@ func (o *ordering) parsePostal(form string) eppxml.PostalInfo {
 	}}
 }
 
-// contactEntry returns what a field is to become. What is left as it was is not judged.
+// contactEntry returns the validated, normalised value of a contact's field from the form. A value
+// that is unchanged is not validated.
 func (o *ordering) contactEntry(f *field) (string, error) {
 	switch input := o.value(f.Name); {
 	case input == f.Value:
@@ -157,7 +159,8 @@ func (o *ordering) enteredContact(old *registry.Contact) (*registry.Contact, err
 	return &wanted, nil
 }
 
-// changeContact shows what differs in the wanted version of the item's contact. It returns nil if nothing does.
+// changeContact compares the item's contact with the wanted version, adds a preview row for each
+// difference, and returns the EPP change. It returns nil if nothing differs.
 func (i *orderItem) changeContact(wanted *registry.Contact) (chg *eppxml.ContactChg) {
 	after := contactFormFields(wanted)
 	for n, f := range contactFormFields(i.contact) {
@@ -182,8 +185,9 @@ func (i *orderItem) changeContact(wanted *registry.Contact) (chg *eppxml.Contact
 	return chg
 }
 
-// postalChanges sets all forms. The international one has only ASCII (RFC 5733 section 2.3), so where
-// it is the only one, a local one takes its place when other letters come in.
+// postalChanges returns the changes that set all forms of a postal address. The international form
+// may have only ASCII (RFC 5733 section 2.3). If it is the only form and gets other letters, it is
+// replaced by a local form.
 func postalChanges(forms []registry.PostalInfo) (changes []eppxml.PostalInfoChg) {
 	for _, p := range forms {
 		addr := eppxml.PostalAddr{Street: p.Street, City: p.City, SP: p.StateProvince, PC: p.PostalCode, CC: p.CountryCode}
@@ -191,7 +195,7 @@ func postalChanges(forms []registry.PostalInfo) (changes []eppxml.PostalInfoChg)
 		needed := orders.WithPostalType(eppxml.PostalInfo{Name: p.Name, Org: p.Organization, Addr: addr}).Type
 		if len(forms) == 1 && p.Type == eppxml.PostalInt && needed == eppxml.PostalLoc {
 			change.Type = needed
-			return []eppxml.PostalInfoChg{change, {Type: eppxml.PostalInt}} // an empty one is removed
+			return []eppxml.PostalInfoChg{change, {Type: eppxml.PostalInt}} // a form without values is removed
 		}
 		changes = append(changes, change)
 	}

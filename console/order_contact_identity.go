@@ -22,7 +22,8 @@ func identityFields(c *registry.Contact) []field {
 	}
 }
 
-// composeIdentity adds what the form changes of a contact's kind and number to a create or update.
+// composeIdentity adds the form's changes of a contact's kind and identity number to a create or an
+// update.
 func (o *ordering) composeIdentity(i *orderItem, verb string, old *registry.Contact) error {
 	var given eppxml.Registrant
 	if kind := o.value("contact_kind"); kind != string(old.Kind) {

@@ -24,15 +24,17 @@ func (o *ordering) isCorrection() bool {
 	return o.isStaff() && o.kind == registry.KindContact && o.verb == "update"
 }
 
-// correction is the change of one contact, and of the customer's others that have the old values.
+// correction is a change of one contact, together with the customer's other contacts that have the
+// same old values.
 type correction struct {
 	*ordering
 	old, wanted *registry.Contact
 	// items begin with the contact of the form.
 	items []*orderItem
-	// isPartial is set if she has more than maxCorrected of anything.
+	// isPartial is set if the customer has more contacts or names than the preview looks at
+	// (maxCorrected).
 	isPartial bool
-	// keepsCustomer is false while the feature level knows no corrections.
+	// keepsCustomer is false while the feature level is too low for corrections.
 	keepsCustomer bool
 }
 
@@ -153,7 +155,8 @@ func (c *correction) keysOfItems() map[string]bool {
 	return keys
 }
 
-// contactsWithRights lists the other contacts of the names that the corrected ones hold.
+// contactsWithRights lists the other contacts of the names whose registrant is one of the corrected
+// contacts.
 func (c *correction) contactsWithRights() (others []string) {
 	isListed := c.keysOfItems()
 	left := maxCorrected
@@ -175,7 +178,8 @@ func (c *correction) contactsWithRights() (others []string) {
 	return others
 }
 
-// contactsAtOldMailbox lists the contacts, such as another customer's, through which a replaced address still acts.
+// contactsAtOldMailbox lists the contacts, such as another customer's, that keep the replaced
+// e-mail address. Whoever has that mailbox can still act through them.
 func (c *correction) contactsAtOldMailbox() (others []string) {
 	isListed := c.keysOfItems()
 	all := person.AtOldMailbox(c.tx, c.old, c.wanted.Email)
@@ -189,7 +193,8 @@ func (c *correction) contactsAtOldMailbox() (others []string) {
 	return others
 }
 
-// send goes on after a refusal: a lock on one name must not leave her others to a lost mailbox.
+// send sends the changes. It continues after a refusal, because a lock on one name must not leave
+// the customer's other names with a lost mailbox.
 func (c *correction) send() (*outcome, error) {
 	if len(c.items) == 1 {
 		if err := c.sendItem(0); err != nil {
@@ -220,7 +225,7 @@ func (c *correction) sendItem(place int) error {
 	from := c.sender(c.requestID(uint64(place) + 1))
 	from.IsCorrection = c.keepsCustomer
 	if place > 0 {
-		from.Seen = nil // that is the version of the first, which has just been replaced
+		from.Seen = nil // Seen is the version of the first contact, which has just been replaced
 	}
 	_, err := c.exchangeFrom(from, c.items[place].body, c.items[place].extensions)
 	return err

@@ -30,7 +30,8 @@ func customerOrder() order {
 	}
 }
 
-// newCustomerFields has the identity number only where a TLD asks for it.
+// newCustomerFields returns the fields for a new registrant. They include the kind and the identity
+// number only if one of the registrar's TLDs needs them.
 func (o *ordering) newCustomerFields() []field {
 	fields := contactFormFields(blankContact())
 	fields[0].Label = "Registrant's name"
@@ -117,7 +118,7 @@ func composeForCustomer(o *ordering, i *orderItem) error {
 	return nil
 }
 
-// offerText tells the clerk whether the name that the form opens with is available, and at what price.
+// offerText says whether the name that the form opens with is available, and at what price.
 func (o *ordering) offerText() string {
 	i := &orderItem{name: o.value("name")}
 	retail := money.Amount{}
