@@ -25,7 +25,8 @@ func (n *node) openConsole() error {
 		return err
 	}
 	n.consolePort.TLS = n.creds.ConsoleServerTLS(getCertificate, false)
-	// This port trusts no proxy: one can only pass its TLS through, so the client writes all headers.
+	// This port trusts no proxy. A proxy could only pass the TLS through, so all headers would come
+	// from the client.
 	n.consoleCertPort.TLS = n.creds.ConsoleServerTLS(getCertificate, true)
 	tests, err := n.openTestRegistries()
 	if err != nil {
@@ -57,7 +58,7 @@ func (n *node) eppEndpoint() console.EPPEndpoint {
 	return endpoint
 }
 
-// listenConsole takes the ports of the console that cannot be shared.
+// listenConsole opens those ports of the console that cannot be shared with other services.
 func (n *node) listenConsole() (err error) {
 	if n.console == nil {
 		return nil

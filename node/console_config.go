@@ -10,7 +10,7 @@ import (
 	"cadastre/internal/openid"
 )
 
-// ConsoleConfig is about the registry in a browser.
+// ConsoleConfig configures the console, the web interface for staff and registrars.
 type ConsoleConfig struct {
 	Listen         string         `toml:"listen" is:"address" doc:"The node serves the console over HTTPS at this address. If it is empty, the console is off."`
 	CertListen     string         `toml:"cert_listen,omitempty" is:"address" doc:"The node serves the same pages at this second address to users who log in with a client certificate."`
@@ -25,7 +25,7 @@ type ConsoleConfig struct {
 	OpenID         []OpenIDConfig `toml:"openid,omitempty" doc:"Each entry is an OpenID provider at which console users log in. Each needs a client_id."`
 }
 
-// baseURL is "" on a node that has no console and knows of none.
+// baseURL returns the URL of the console, or "" on a node that has no console and knows of none.
 func (c *ConsoleConfig) baseURL() string {
 	if _, port, err := net.SplitHostPort(c.Listen); err == nil && c.BaseURL == "" {
 		return "https://localhost:" + port + "/"

@@ -21,8 +21,9 @@ import (
 	"cadastre/zone/dnssec"
 )
 
-// Drill fetches a copy into a temporary directory below tempDir, checks its data, takes the steps of a
-// restore on it, and signs with each key that is not in an HSM.
+// Drill is a trial restore. It fetches a copy from the backup storage into a temporary directory
+// below tempDir, checks its data, and runs the steps of a restore on it. It also signs with each
+// key that is not in an HSM.
 func Drill(ctx context.Context, plan *offsite.Plan, tempDir string) (err error) {
 	for _, key := range plan.Keys {
 		if err := trySigning(key); err != nil && !key.InHSM {

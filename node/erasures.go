@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// erasureListInterval is how soon an erasure is in the list beside the backups, and
-	// erasureListRefresh how soon a list that was lost is there again.
+	// erasureListInterval is how soon a new erasure is written to the list beside the backups.
+	// erasureListRefresh is how soon that list is written again if it was lost.
 	erasureListInterval, erasureListRefresh = time.Second, 10 * time.Minute
 	// maxOfflineErasing bounds how long repeated erasures delay a restore. The node does the rest
 	// once it runs.
@@ -52,7 +52,8 @@ func (n *node) keepErasureList(ctx context.Context) error {
 	return nil
 }
 
-// saveErasures adds to the list, and has the status show if that fails or hangs.
+// saveErasures adds erasures to the list beside the backups. If that fails or hangs, the node's
+// status shows it.
 func (b *backups) saveErasures(erasures []registry.Erasure) error {
 	b.mu.Lock()
 	b.listBegan = b.now()
@@ -68,14 +69,15 @@ func (b *backups) saveErasures(erasures []registry.Erasure) error {
 	return err
 }
 
-// erasureLists are the erasures that a state must have, and the files that say so.
+// erasureLists holds the erasures that a restored state must have, and the files from which they
+// were read.
 type erasureLists struct {
 	erasures []registry.Erasure
 	files    []string
 }
 
-// readErasureLists reads the named file, which must exist unless the name is empty, and the lists in
-// those of the directories that have one.
+// readErasureLists reads lists of erasures: the file named, which must exist unless named is empty,
+// and the list in each of dirs that has one.
 func readErasureLists(clusterID, named string, dirs ...string) (lists erasureLists, err error) {
 	paths := []string{named}
 	for _, dir := range dirs {
@@ -102,7 +104,8 @@ func readErasureLists(clusterID, named string, dirs ...string) (lists erasureLis
 	return lists, nil
 }
 
-// repeatErasures repeats those of the lists that the state does not have, and adds them to the report.
+// repeatErasures repeats the listed erasures that the restored state lacks, and adds them to the
+// report.
 func (t *takeover) repeatErasures(ctx context.Context, report *RecoveryReport) (err error) {
 	var missing []registry.Erasure
 	err = t.store.View(func(tx *store.ReadTx) error {

@@ -23,7 +23,7 @@ func (n *node) escrowConfig() admin.EscrowConfig {
 	return admin.EscrowConfig{Services: escrowServices(), Dir: n.cfg.DataDir, Packer: n.packer()}
 }
 
-// packer is nil on a node without the key that signs deposits.
+// packer returns the packer of deposits, or nil on a node without the key that signs deposits.
 func (n *node) packer() *courier.Packer {
 	if n.cfg.Escrow.PGPKeyFile == "" {
 		return nil
@@ -35,7 +35,7 @@ func (n *node) packer() *courier.Packer {
 	}
 }
 
-// startCourier has deposits sent, if this node has the key for them.
+// startCourier starts the sending of deposits, if this node has the key that signs them.
 func (n *node) startCourier(s *stage) {
 	packer := n.packer()
 	if packer == nil {
@@ -45,7 +45,7 @@ func (n *node) startCourier(s *stage) {
 		Packer: *packer, NodeID: n.cfg.NodeID, Cluster: n.forwarder, SSHKeyFile: n.cfg.Escrow.SSHKeyFile, ICANN: n.cfg.Escrow.icann(),
 		Log: n.logger.With("part", "escrow"), InTurn: n.inTurn,
 	}
-	if err := n.cfg.Escrow.checkKeys(); err != nil { // no reason to keep names from resolving
+	if err := n.cfg.Escrow.checkKeys(); err != nil { // This is no reason to stop the node, and with it DNS.
 		c.Log.Error("this node will fail to send deposits", "error", err)
 	}
 	s.start(func(ctx context.Context) error {
@@ -54,7 +54,7 @@ func (n *node) startCourier(s *stage) {
 	})
 }
 
-// checkKeys reports whether the keys that are named can be used now.
+// checkKeys returns an error if a configured key cannot be used now.
 func (c *EscrowConfig) checkKeys() (err error) {
 	if c.PGPKeyFile != "" {
 		_, err = sealed.ReadSigner(c.PGPKeyFile)

@@ -33,7 +33,7 @@ func (c *EscrowConfig) validate() error {
 	return nil
 }
 
-// icann returns what delivers reports, nil where they go nowhere.
+// icann returns the client that delivers reports to ICANN, or nil if no URL is configured.
 func (c *EscrowConfig) icann() *icann.Client {
 	if c.ICANNURL == "" {
 		return nil

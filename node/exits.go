@@ -20,8 +20,9 @@ import (
 )
 
 const (
-	// The file of exits has a line for each of the latest maxExits, and is padded to exitsBytes. It is
-	// overwritten in place, which needs no room on a full disk. Go writes a crash behind the padding.
+	// The exits file has one line for each of the latest maxExits exits, and is padded to
+	// exitsBytes. It is overwritten in place, which works on a full disk. The Go runtime writes the
+	// report of a crash after the padding.
 	maxExits        = 8
 	maxExitBytes    = 1024
 	exitsBytes      = maxExits * maxExitBytes
@@ -30,14 +31,14 @@ const (
 	// exitsShownFor lets an operator find on Monday what happened on Friday night.
 	exitsShownFor = 3 * 24 * time.Hour
 
-	// reasonRunning stands for the present run until it has a better reason.
+	// reasonRunning is the reason that is stored for the present run until the run ends.
 	reasonRunning = "running"
 	reasonStopped = "it was told to stop"
 	reasonKilled  = "it was killed, ran out of memory or lost power"
 )
 
-// exit is the end of one run of the node. That of a run which could not write it has the time of the
-// next start.
+// exit is the end of one run of the node. If a run could not record its own end, at is the time of
+// the next start.
 type exit struct {
 	at     time.Time
 	reason string
@@ -67,8 +68,8 @@ func (l *exitLog) open(path string, now time.Time) (err error) {
 	return errors.Join(err, l.file.Truncate(exitsBytes), l.write(exit{now, reasonRunning}), debug.SetCrashOutput(l.file, debug.CrashOptions{}))
 }
 
-// parseExits keeps the last of the exits that have the same reason, so that a node that fails at each
-// start does not push out the first cause.
+// parseExits parses the exits file. Of several exits with the same reason it keeps only the last,
+// so that a node that fails at each start does not push the original cause out of the file.
 func parseExits(content []byte, now time.Time) (exits []exit) {
 	lines := content[:min(len(content), exitsBytes)]
 	crash := content[min(len(content), exitsBytes):]
@@ -140,7 +141,8 @@ func (l *exitLog) findings(now time.Time) (findings []*clusterpb.NodeFinding) {
 	return findings
 }
 
-// openExits leaves a directory without a state as it is, because a restore or a join needs it empty.
+// openExits opens the exits file. It does nothing in a data directory without a state, because a
+// restore or a join needs that directory empty.
 func (n *node) openExits() {
 	if _, err := os.Stat(n.cfg.storeDir()); err != nil {
 		return

@@ -18,8 +18,9 @@ import (
 // answering DNS from memory, and exits only when another node is there to answer.
 
 const (
-	// A failed node asks the others every reliefInterval, and exits after reliefLooks good answers
-	// in a row. That is the time in which a shared cause reaches the others.
+	// A failed node asks the other nodes for their status every reliefInterval, and exits after
+	// reliefLooks good answers in a row. That is long enough for a shared cause to reach the
+	// others.
 	reliefInterval = time.Second
 	reliefLooks    = 4
 )
@@ -37,8 +38,8 @@ func (n *node) answersDNS() bool {
 	return n.dns != nil && !n.isExiting.Load() && !n.fenced.Load() && n.dns.HasZones()
 }
 
-// keepDNS returns when a failed node is to exit. It ends the given stages without waiting for them:
-// whatever touches the storage may hang.
+// keepDNS keeps a failed node answering DNS, and returns when the node should exit. It cancels the
+// stages in others without waiting for them, because whatever touches the storage may hang.
 func (n *node) keepDNS(ctx context.Context, cause error, dnsEnded <-chan error, others ...*stage) {
 	if n.dns == nil || n.fenced.Load() {
 		return
@@ -90,9 +91,9 @@ func clusterGoesOn(self string, others []*clusterpb.StatusResponse) bool {
 	})
 }
 
-// mayRestartFirst reports whether another node will answer DNS during a restart of this one. Nodes
-// that have all failed go in the order of their ids, and the last one stays until another is back.
-// Nobody counts on a drained node, so it need not wait for its turn.
+// mayRestartFirst reports whether another node will answer DNS during a restart of this one. If all
+// nodes have failed, they restart in the order of their ids, and the last one stays until another
+// is back. Nobody relies on a drained node, so it need not wait for its turn.
 func mayRestartFirst(self string, isDrained bool, others []*clusterpb.StatusResponse) bool {
 	answers := func(s *clusterpb.StatusResponse) bool {
 		return !s.GetNoDns() && (!s.GetFailed() || isDrained || s.GetNodeId() > self)

@@ -23,12 +23,13 @@ const (
 	heartbeatTimeout = 20 * time.Second
 )
 
-// MonitorConfig is about the service that notices when the registry cannot call for help.
+// MonitorConfig configures the outside monitor, which raises an alarm when the registry cannot
+// report trouble itself.
 type MonitorConfig struct {
 	HeartbeatURL string `toml:"heartbeat_url,omitempty" reload:"yes" doc:"The node sends a GET request without data to this URL every five minutes, while it has a leader, no finding is critical, no mail of findings is undelivered, and the outbox is not held."`
 }
 
-// validate does not quote the URL, which is usually a secret.
+// validate checks the URL. Its error does not quote the URL, which is usually a secret.
 func (c *MonitorConfig) validate() error {
 	if c.HeartbeatURL == "" {
 		return nil
@@ -59,7 +60,7 @@ func (n *node) startHeartbeat(s *stage, service *admin.Service) {
 // heartbeat calls the outside monitor while the registry is well. The zero value is ready.
 type heartbeat struct {
 	lastResult atomic.Pointer[error]
-	// newURL ends the wait for the next call.
+	// newURL is signalled when the URL has changed, and ends the wait for the next call.
 	newURL chan struct{}
 }
 
@@ -97,7 +98,8 @@ func (h *heartbeat) problem() string {
 	return ""
 }
 
-// callMonitor follows no redirect, which may lead to a login page that answers 200. Its errors lack the URL.
+// callMonitor sends one heartbeat. It follows no redirect, because that may lead to a login page
+// that answers 200. Its errors do not contain the URL.
 func callMonitor(ctx context.Context, address string) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, http.NoBody)
 	if err != nil {

@@ -7,7 +7,8 @@ import (
 	"cadastre/store"
 )
 
-// registryTime returns the time by which the periods in the state were last judged.
+// registryTime returns the registry time of the state, which is the time up to which its periods
+// have been processed.
 func (t *takeover) registryTime() (at time.Time, err error) {
 	err = t.store.View(func(tx *store.ReadTx) error {
 		at = tx.Now()
@@ -16,7 +17,8 @@ func (t *takeover) registryTime() (at time.Time, err error) {
 	return at, err
 }
 
-// reportPeriods adds the hold and its names to the report.
+// reportPeriods adds to the report until when periods are held after the restore, and which names
+// that protects.
 func (t *takeover) reportPeriods(report *RecoveryReport) error {
 	return t.store.View(func(tx *store.ReadTx) error {
 		report.Periods = holds.ReadPeriods(tx, "")

@@ -34,9 +34,9 @@ func (e *ClusterExistsError) Error() string {
 	return fmt.Sprintf("%s already holds a state of cluster %s; start the node with: cadastre server", e.DataDir, e.ClusterID)
 }
 
-// Init makes the state of a new cluster: it runs raft in this process until the
-// first command is applied. If an earlier attempt was interrupted, this one completes it.
-// Any further commands follow the first. An attempt that is interrupted among them cannot be completed.
+// Init creates the state of a new cluster. It runs Raft in this process until the first command is
+// applied, and then commits the given commands. If an earlier attempt was interrupted, Init
+// completes it, unless that attempt was interrupted among those further commands.
 func Init(ctx context.Context, cfg *Config, clock Clock, log io.Writer, commands ...*fsmpb.Command) (clusterID string, err error) {
 	n, err := openFirst(cfg, log)
 	if err != nil {
@@ -56,7 +56,7 @@ func Init(ctx context.Context, cfg *Config, clock Clock, log io.Writer, commands
 	return n.creds.ClusterID(), errors.Join(err, <-done)
 }
 
-// openFirst opens what the first node of a cluster needs to begin it, and makes it the only
+// openFirst opens what the first node needs to start a new cluster, and makes that node the only
 // voter.
 func openFirst(cfg *Config, log io.Writer) (_ *node, err error) {
 	logger, err := newLogger(&cfg.Log, log)
@@ -154,8 +154,8 @@ func waitLeading(ctx context.Context, n *node) error {
 	return nil
 }
 
-// correctAddress puts the node's present address in the place of that of an earlier
-// attempt.
+// correctAddress replaces the Raft address that an earlier attempt has stored with the node's
+// present address.
 func (n *node) correctAddress(ctx context.Context) error {
 	servers, err := n.raft.Servers()
 	if err != nil {

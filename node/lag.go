@@ -12,19 +12,19 @@ import (
 )
 
 const (
-	// lagInterval is how often a node asks how far the leader is. Raft does not tell a follower of
-	// entries beyond those that it has been sent.
+	// lagInterval is how often a node asks the leader for its applied index. Raft does not tell a
+	// follower about entries that have not been sent to it yet.
 	lagInterval = 2 * time.Second
 	// maxLag is how long a node that was up to date may take to apply what the leader has.
 	maxLag = 30 * time.Second
-	// minLag is the same for a node that has only just heard the leader, and so does not know how old
-	// its data is.
+	// minLag takes the place of maxLag for a node that has only just heard from the leader, and so
+	// does not know how old its data is.
 	minLag = 3 * time.Second
 	// lagTimeout is long because a node that is behind is often short of processor time or bandwidth.
 	lagTimeout = 15 * time.Second
 )
 
-// leaderProgress holds how far the leader was during the last maxLag, oldest first.
+// leaderProgress holds samples of the leader's applied index from the last maxLag, oldest first.
 type leaderProgress struct {
 	mu      sync.Mutex
 	samples []appliedAt
@@ -46,8 +46,9 @@ func (p *leaderProgress) forget(now time.Time) {
 	p.samples = slices.DeleteFunc(p.samples, func(s appliedAt) bool { return now.Sub(s.at) > maxLag })
 }
 
-// missing returns how many entries a node that is far behind lacks, and 0 for any other. Without a
-// leader nobody is behind, so that this cannot lead resolvers away from all nodes.
+// missing returns how many entries the node lacks if it is far behind the leader, and otherwise 0.
+// Without a leader no node counts as behind, so that this check cannot lead resolvers away from all
+// nodes.
 func (p *leaderProgress) missing(applied uint64, now time.Time) uint64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -70,7 +71,8 @@ func (n *node) watchLeaderProgress(ctx context.Context) error {
 	return nil
 }
 
-// askLeader asks all members if this node does not know who leads, as when it is out of Raft.
+// askLeader returns the status of the leader, or nil if this node leads. If the node does not know
+// who leads, as when it has left Raft, it returns the statuses of all other members that answer.
 func (n *node) askLeader(ctx context.Context) []*clusterpb.StatusResponse {
 	id, _ := n.raft.Leader()
 	if id == n.cfg.NodeID {

@@ -7,15 +7,15 @@ import (
 	"cadastre/internal/pause"
 )
 
-// partRetryMin and partRetryMax bound the wait, doubled each time, before a part of the leader's
-// work starts over after a fault of the program: what it met there is in the state, and every
-// leader would meet it.
+// partRetryMin and partRetryMax bound the wait before keepAt restarts work that has panicked. The
+// wait doubles each time, because the cause is in the state, and every leader would run into it.
 const (
 	partRetryMin = time.Second
 	partRetryMax = time.Minute
 )
 
-// keepAt does a part of the leader's work until ctx is done.
+// keepAt runs do, a long-running part of the node's work, and restarts it after a panic until ctx
+// is done. part names the work in the log.
 func (n *node) keepAt(ctx context.Context, part string, do func(ctx context.Context)) {
 	attempt := func() (err error) {
 		defer n.panics.Catch(&err, "part", part)

@@ -7,14 +7,14 @@ import (
 	"cadastre/store"
 )
 
-// beginLogLife has the log of a node that is alone, and does not run, go on from an index that no
-// log of the cluster has come to. Identifiers of objects and transactions are made of places in the
-// log. What was committed after a backup, or on nodes that are lost, is gone, but registrars,
-// escrow deposits and caches still have its identifiers: none may come to name anything else (RFC
+// beginLogLife makes the log of a stopped node that is alone continue from an index that no log of
+// the cluster has reached. Identifiers of objects and transactions are derived from log positions.
+// What was committed after a backup, or on nodes that are lost, is gone, but registrars, escrow
+// deposits and caches still have its identifiers. None of them may come to name anything else (RFC
 // 5730 section 2.8).
 //
-// The index is the time in microseconds. A log that began at one, or at such a time, never catches
-// up with the clock: that would take a million entries a second.
+// The new index is the time in microseconds. A log that began at index 1, or at such a time, never
+// catches up with the clock, because that would take a million entries a second.
 func (n *node) beginLogLife(now time.Time) error {
 	var index, term uint64
 	err := n.store.View(func(tx *store.ReadTx) error {

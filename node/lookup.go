@@ -5,8 +5,9 @@ import (
 	"cadastre/query/texts"
 )
 
-// usableLook leaves out what is wrong with the files of [portal]. Only the site itself refuses to start
-// without them: a node with only RDAP may share its configuration with others, and lack the files.
+// usableLook returns the appearance settings of [portal] for the lookup page, without a logo or
+// texts that cannot be used. Only the site itself refuses to start without those files: a node that
+// serves only RDAP may share its configuration with other nodes, and lack the files.
 func (n *node) usableLook() portal.Look {
 	look := *n.cfg.Portal.look()
 	if err := (&portal.Look{LogoFile: look.LogoFile}).Check(); err != nil {
@@ -26,12 +27,13 @@ func (n *node) usableLook() portal.Look {
 	return look
 }
 
-// usableTexts returns the catalogue for mail and the console, which likewise do without the operator's files.
+// usableTexts returns the catalogue of texts for mail and the console. It falls back to the
+// built-in texts if the operator's files cannot be loaded.
 func (n *node) usableTexts() texts.Catalogue {
 	catalogue, err := texts.Load(n.cfg.Portal.TextDir)
 	if err != nil {
 		n.logger.Warn("registrants get the built-in texts", "error", err)
-		catalogue, _ = texts.Load("") // a test reads them
+		catalogue, _ = texts.Load("") // A test makes sure that the built-in texts load.
 	}
 	return catalogue
 }

@@ -38,7 +38,7 @@ func (n *node) openMail() error {
 	return err
 }
 
-// mailTester is nil on a node that sends no mail.
+// mailTester returns the function that sends a test mail, or nil on a node that sends no mail.
 func (n *node) mailTester() func(ctx context.Context, address, language string) (string, error) {
 	if n.mailer == nil {
 		return nil
@@ -46,7 +46,8 @@ func (n *node) mailTester() func(ctx context.Context, address, language string) 
 	return n.mailer.Test
 }
 
-// startMail has this node compete for sending notices, and mail findings.
+// startMail makes this node compete for the job of sending notices, and starts mailing findings to
+// operators.
 func (n *node) startMail(s *stage, service *admin.Service) {
 	if n.mailer == nil {
 		return
@@ -68,7 +69,7 @@ func (n *node) startMail(s *stage, service *admin.Service) {
 		},
 	}
 	job := outbox.Job{Name: "mail", Run: func(ctx context.Context, _ *outbox.Turn) { sender.Run(ctx) }}
-	if n.cfg.Mail.Dir != "" { // a trial is spared the entries of the lease
+	if n.cfg.Mail.Dir != "" { // In a trial, take the lease only when there is work, which saves log entries.
 		job.Wanted = mail.HasWork
 	}
 	n.startOutboxJob(s, job)
@@ -90,8 +91,8 @@ func (n *node) startMail(s *stage, service *admin.Service) {
 	keepAt("mail of findings", reporter.Run)
 }
 
-// registrarCertificates returns the latest end of the certificates that each registrar has shown to
-// any node, as "cadastre status" judges it.
+// registrarCertificates returns, for each registrar, the latest expiry among the certificates that
+// it has presented to any node. "cadastre status" judges certificates the same way.
 func registrarCertificates(ctx context.Context, service *admin.Service) map[registry.RegistrarID]time.Time {
 	ctx, cancel := context.WithTimeout(ctx, findingsTimeout)
 	defer cancel()
@@ -107,8 +108,8 @@ func registrarCertificates(ctx context.Context, service *admin.Service) map[regi
 	return ends
 }
 
-// overviewToReport returns the overview for those who tell the outside of it, or an error while nothing
-// may be sent. It needs no leader.
+// overviewToReport returns the cluster overview for the heartbeat and the mail of findings, or an
+// error while nothing may be sent. It needs no leader.
 func (n *node) overviewToReport(ctx context.Context, service *admin.Service) (*clusterpb.OverviewResponse, error) {
 	err := n.store.View(func(tx *store.ReadTx) error {
 		if tx.ClusterID() == "" || tx.Outbox().IsHeld() {
@@ -124,7 +125,7 @@ func (n *node) overviewToReport(ctx context.Context, service *admin.Service) (*c
 	return service.Overview(ctx, &clusterpb.OverviewRequest{})
 }
 
-// mailStatus puts an overview into the terms of the reporter.
+// mailStatus converts an overview into the status that mail.Reporter reads.
 func mailStatus(overview *clusterpb.OverviewResponse) *mail.Status {
 	status := &mail.Status{
 		Mailed: map[string][]string{},
@@ -143,8 +144,8 @@ func mailStatus(overview *clusterpb.OverviewResponse) *mail.Status {
 	return status
 }
 
-// mailDescs describes the numbers about mail. Those of notices come from the state, so that every
-// node tells when no node sends.
+// mailDescs describes the metrics about mail. The metrics about notices come from the state, so
+// every node reports them even if no node sends.
 type mailDescs struct{ notices, refused, late, messages, broken *prometheus.Desc }
 
 func newMailDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *mailDescs {

@@ -13,7 +13,7 @@ import (
 	"cadastre/registry"
 )
 
-// MailConfig is about the mail that a node sends.
+// MailConfig configures the mail that a node sends.
 type MailConfig struct {
 	Relay        string   `toml:"relay,omitempty" reload:"yes" is:"address" doc:"The node hands all mail to the SMTP server at this address. If this and dir are empty, the node sends no mail."`
 	TLS          string   `toml:"tls,omitempty" reload:"yes" range:"starttls, implicit, none" omitted:"starttls" doc:"This says how TLS begins: starttls is usual on port 587, and implicit on port 465. Only a relay on a loopback address can have none."`
@@ -33,7 +33,8 @@ const minMailInterval, usualMailInterval, maxMailInterval = 100 * time.Milliseco
 
 func (c *MailConfig) isOn() bool { return c.Relay != "" || c.Dir != "" }
 
-// isRelayLocal takes only an address for local. A name could lead elsewhere later.
+// isRelayLocal reports whether the relay is a loopback IP address. A host name does not count,
+// because it could resolve to another address later.
 func (c *MailConfig) isRelayLocal() bool {
 	relay, err := netip.ParseAddrPort(c.Relay)
 	return err == nil && relay.Addr().IsLoopback()

@@ -17,11 +17,12 @@ import (
 const (
 	// minMemoryMB is what the smallest caches, the log's buffers and the program take together.
 	minMemoryMB = 512
-	// unknownMemoryBytes stands for the memory of a machine that does not tell it.
+	// unknownMemoryBytes is the memory assumed for a machine that does not report its own.
 	unknownMemoryBytes = 8 << 30
 	// programBytes are taken by the program's code and the like, outside the heap and the caches.
 	programBytes = 64 << 20
-	// logCacheShare divides memory_mb for the newest entries of the log, which lie on the heap.
+	// logCacheShare is the divisor of memory_mb that gives the size of the cache for the newest log
+	// entries. The cache is on the heap.
 	logCacheShare = 32
 	// memoryInterval is how often the node looks whether memory_mb is enough.
 	memoryInterval = time.Minute
@@ -42,7 +43,7 @@ func (c *Config) memoryBytes() int64 {
 	return max(minMemoryMB<<20, machineMemory(os.DirFS("/"))/2)
 }
 
-// HeapBytes returns the part of memory_mb that is the garbage collector's.
+// HeapBytes returns the part of memory_mb that is left for the Go heap.
 func (c *Config) HeapBytes() int64 {
 	memory := c.memoryBytes()
 	return memory - store.SizesFor(memory).OutsideHeap() - programBytes

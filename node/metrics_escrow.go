@@ -9,8 +9,8 @@ import (
 	"cadastre/store"
 )
 
-// escrowDescs describes the numbers about deposits. They come from the state, so that every node
-// tells when the sending one is dead.
+// escrowDescs describes the metrics about deposits. They come from the state, so every node reports
+// them even if the sending node is dead.
 type escrowDescs struct{ following, sender, open, failures, left, last, bytes, names, omitted *prometheus.Desc }
 
 func newEscrowDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *escrowDescs {

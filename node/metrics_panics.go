@@ -2,7 +2,7 @@ package node
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// collectPanics counts by service what faults of the program ended.
+// collectPanics reports the number of recovered panics for each service.
 func collectPanics(counter func(*prometheus.Desc, uint64, ...string), desc *prometheus.Desc, n *node) {
 	counter(desc, n.panics.Count(), "leader")
 	counter(desc, n.server.Panics(), "grpc")

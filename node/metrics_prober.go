@@ -4,7 +4,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// proberDescs describes the numbers about tests of delegations.
+// proberDescs describes the metrics about tests of delegations.
 type proberDescs struct{ has, queries, unanswered, visits, suspects, lag, commands *prometheus.Desc }
 
 func newProberDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *proberDescs {

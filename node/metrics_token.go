@@ -2,7 +2,7 @@ package node
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// tokenDescs describes the numbers about the token of zone keys.
+// tokenDescs describes the metrics about the HSM (the PKCS #11 token) that keeps the zone keys.
 type tokenDescs struct{ reached, barred *prometheus.Desc }
 
 func newTokenDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *tokenDescs {
