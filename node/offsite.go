@@ -23,14 +23,16 @@ import (
 	"cadastre/store"
 )
 
-// In the data directory, unsentDirName has the copy that is being sent, and drillFileName the last drill. Each node
-// that has ever had a destination has that file.
+// These are names in the data directory. unsentDirName holds the copy that is being sent, and
+// drillFileName records the last drill. That file exists on every node that has ever had a backup
+// destination.
 const (
 	unsentDirName = "unsent"
 	drillFileName = "drill.json"
 )
 
-// offsiteBackups sends this node's backups away, and remembers drills.
+// offsiteBackups sends this node's backups to the backup storage, and records drills (trial
+// restores).
 type offsiteBackups struct {
 	*offsite.Sender
 	cfg       BackupConfig
@@ -43,7 +45,8 @@ type offsiteBackups struct {
 	drill   drillRecord
 }
 
-// drillRecord is no replicated state: a cluster that loses it, as by a restore, asks for another drill.
+// drillRecord records the last successful drill. It is not replicated, so a cluster that loses it,
+// as in a restore, asks for another drill.
 type drillRecord struct {
 	Fingerprint string    `json:"fingerprint"`
 	At          time.Time `json:"at"`
@@ -86,7 +89,9 @@ func (n *node) newOffsite() *offsiteBackups {
 	return o
 }
 
-// readAllToSend leaves room for a local backup beside the copy, which may have to wait for the storage.
+// readAllToSend calls fn with a checkpoint of the state, to make a full copy. It first checks that
+// the disk has room for a local backup beside the copy, because the copy may have to wait for the
+// storage.
 func (n *node) readAllToSend(ctx context.Context, fn func(context.Context, *store.ReadTx) error) error {
 	size, err := stateBytes(n.cfg.storeDir())
 	if err != nil {
@@ -104,7 +109,8 @@ func (n *node) readAllToSend(ctx context.Context, fn func(context.Context, *stor
 	})
 }
 
-// startBackups starts those that the node has. None may keep it from stopping, as a dead mount would.
+// startBackups starts the kinds of backup that are configured. None of them may keep the node from
+// stopping, as one that hangs on a dead mount would.
 func (n *node) startBackups(base *stage) {
 	if n.backups != nil {
 		base.start(abandonAfter(backupStopTimeout, n.backups.log, n.backups.Run))
@@ -144,7 +150,8 @@ func (o *offsiteBackups) readLogin() (storage.Config, error) {
 	return to, err
 }
 
-// fingerprint returns that of the recovery file which fits this node. The caller holds mu.
+// fingerprint returns the fingerprint of the recovery file that fits this node. The caller holds
+// mu.
 func (o *offsiteBackups) fingerprint() string {
 	var authorities [][]byte
 	trusted, _ := o.creds.Authorities()
@@ -154,7 +161,9 @@ func (o *offsiteBackups) fingerprint() string {
 	return offsite.Fingerprint(authorities, o.cfg.Recipient, o.storage)
 }
 
-// recordDrill may be called on nil. A failure counts with any file, since that is the one which the operator keeps.
+// recordDrill records the result of a drill. o may be nil. A success counts only with a recovery
+// file that fits this node. A failure counts with any file, because that is the file that the
+// operator keeps.
 func (o *offsiteBackups) recordDrill(drill *clusterpb.RecordDrillRequest) error {
 	if o == nil {
 		return errors.New("this node has no backup.destination")
@@ -210,7 +219,7 @@ func (o *offsiteBackups) state() *clusterpb.OffsiteState {
 	return out
 }
 
-// offsiteDescs describes the numbers of a voter that sends backups away.
+// offsiteDescs describes the metrics of a voter that sends backups to the storage.
 type offsiteDescs struct{ state, failed, sent *prometheus.Desc }
 
 func newOffsiteDescs(desc func(name, help string, labels ...string) *prometheus.Desc) offsiteDescs {

@@ -57,7 +57,8 @@ func (c *BackupConfig) validateDestination() error {
 	return nil
 }
 
-// validateRecipient is for a node's own file. A registry's file has no recipient, since setup adds it.
+// validateRecipient checks the key backup.recipient in a node's own configuration file. A
+// registry's file has no recipient, because setup adds it.
 func (c *BackupConfig) validateRecipient() error {
 	if err := offsite.CheckRecipient(c.Recipient); err != nil && c.Destination != "" {
 		return fmt.Errorf(`key "backup.recipient": %w; set the destination in registry.toml, and "cadastre setup" adds it`, err)
@@ -65,7 +66,8 @@ func (c *BackupConfig) validateRecipient() error {
 	return nil
 }
 
-// storage reads the login anew each time, so that it can be changed without a restart.
+// storage returns the settings of the backup storage. It reads the login file each time, so that
+// the login can be changed without a restart.
 func (c *BackupConfig) storage() (to storage.Config, err error) {
 	to = storage.Config{Destination: c.Destination, HostKey: c.HostKey}
 	if c.LoginFile == "" {

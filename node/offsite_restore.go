@@ -13,11 +13,12 @@ import (
 	"cadastre/zone/keystore"
 )
 
-// fetchedDirName is the directory in the data directory that has a copy until it is restored.
+// fetchedDirName is the directory in the data directory that holds a fetched copy until it is
+// restored.
 const fetchedDirName = "fetched"
 
-// RestoreCopy is Restore for a copy in the storage, with its DNSSEC keys and erasures. The commands
-// follow those of the restore.
+// RestoreCopy is like Restore, for a copy in the backup storage, with its DNSSEC keys and erasures.
+// The given commands are applied after those of the restore.
 func RestoreCopy(ctx context.Context, cfg *Config, plan *offsite.Plan, log io.Writer, commands ...*fsmpb.Command,
 ) (report *RecoveryReport, err error) {
 	if err := clearForRestore(cfg); err != nil {
@@ -47,6 +48,7 @@ func RestoreCopy(ctx context.Context, cfg *Config, plan *offsite.Plan, log io.Wr
 	if _, report, err = Restore(ctx, cfg, fetched, "", log, commands...); err != nil {
 		return nil, err
 	}
-	report.ErasureLists[0] = plan.Storage.Destination // the fetched list is about to go
+	// The fetched list is about to be deleted, so name its source.
+	report.ErasureLists[0] = plan.Storage.Destination
 	return report, nil
 }

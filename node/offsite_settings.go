@@ -16,13 +16,16 @@ import (
 	"cadastre/internal/tomlfile"
 )
 
-// maxSettingsBytes bounds the files that go with the settings. Setup copies as much to a node.
+// maxSettingsBytes bounds the total size of the files that are backed up with the settings. Setup
+// has the same limit on what it copies to a node.
 const maxSettingsBytes = 16 << 20
 
-// SetupRecordFile lies beside the configuration. It has what setup last asked of the node.
+// SetupRecordFile is the name of a file beside the configuration. It records what setup last asked
+// of the node.
 const SetupRecordFile = "setup.json"
 
-// unsentFiles are the keys and tables whose files stay on the node: its own secrets, and what it writes.
+// unsentFiles lists the configuration keys and tables whose files are left out of backups: the
+// node's own secrets, and the files that it writes.
 var unsentFiles = []string{
 	"data_dir", "tls", "gossip", "keys", "backup.folder", "escrow.dir", "mail.dir", "dns.dnstap_socket",
 }
@@ -45,7 +48,7 @@ func newSettingsReader(file string) *settingsReader {
 	return r
 }
 
-// read returns the last good settings while the file has a mistake.
+// read reads the settings again. While the file has a mistake, it returns the last good settings.
 func (r *settingsReader) read() offsite.Settings {
 	text, err := textfile.ReadFile(r.file)
 	if err != nil {
@@ -122,7 +125,8 @@ func (r *settingsReader) add(cfg *Config, name string, room *int64) error {
 	return err
 }
 
-// isOwnSecret recognises these files also where another key names them.
+// isOwnSecret reports whether file is the node's TLS key, seal key or PIN file, even if another
+// configuration key names it.
 func (r *settingsReader) isOwnSecret(cfg *Config, file fs.FileInfo) bool {
 	return slices.ContainsFunc([]string{cfg.TLS.Key, cfg.Keys.SealFile, cfg.Keys.PKCS11.PINFile}, func(name string) bool {
 		secret, err := os.Stat(r.path(name))

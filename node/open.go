@@ -27,7 +27,7 @@ func newLogger(cfg *LogConfig, w io.Writer) (*slog.Logger, error) {
 	return newLoggerAt(level, cfg, w), nil
 }
 
-// newLoggerAt lets the level change.
+// newLoggerAt is like newLogger, but takes a level that can change later.
 func newLoggerAt(level slog.Leveler, cfg *LogConfig, w io.Writer) *slog.Logger {
 	options := &slog.HandlerOptions{Level: level}
 	if cfg.Format == "json" {
@@ -54,7 +54,7 @@ func loadIdentity(cfg *Config, logger *slog.Logger) (*identity.Credentials, erro
 	return creds, nil
 }
 
-// makeDataDir makes the directory; what is in it is nobody else's business.
+// makeDataDir creates the directory so that only its owner can read it.
 func makeDataDir(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("make the data directory: %w", err)
@@ -138,7 +138,7 @@ func (n *node) checkCluster() error {
 			return fmt.Errorf("%s is a data directory of another cluster: its state is of cluster %s, this node's certificate is of cluster %s",
 				n.cfg.DataDir, id, n.creds.ClusterID())
 		}
-		if _, isMember := tx.Node(n.cfg.NodeID); !isMember { // it will note its removal, and stop
+		if _, isMember := tx.Node(n.cfg.NodeID); !isMember { // The node will notice its removal, and stop.
 			return nil
 		}
 		return cluster.CheckNodeCertificate(tx, n.creds.Certificate())
@@ -175,7 +175,7 @@ func (n *node) markRemoved(reason string) {
 func (n *node) openRaft(confirmTerm func(ctx context.Context, nodeID string, term uint64) error) (err error) {
 	admission := &cluster.RaftAdmission{
 		Store: n.store,
-		// The port is bound before the node is there.
+		// The port is bound before n.raft is set.
 		Servers: func() ([]raftnode.Server, error) {
 			if n.raft == nil {
 				return nil, raftnode.ErrNotRunning

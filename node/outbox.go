@@ -24,8 +24,8 @@ func (n *node) startOutboxJob(s *stage, job outbox.Job) {
 	})
 }
 
-// outboxDescs describes the numbers about webhooks and the outbox. They come from the state, so that
-// every node tells when the sending one is dead.
+// outboxDescs describes the metrics about webhooks and the outbox. They come from the state, so
+// every node reports them even if the sending node is dead.
 type outboxDescs struct{ held, webhooks, unsent *prometheus.Desc }
 
 func newOutboxDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *outboxDescs {

@@ -16,7 +16,7 @@ const (
 	minMoveAfter = time.Second
 )
 
-// LeaderConfig is about which voter leads.
+// LeaderConfig configures which voter should lead.
 type LeaderConfig struct {
 	Priority  uint32   `toml:"priority,omitempty" doc:"Among the healthy voters, one with the highest priority leads. Round trips decide between voters of the same priority."`
 	MoveAfter Duration `toml:"move_after,omitempty" zero:"1m" range:"at least 1s" doc:"This node hands leadership over once another voter has been healthy and better placed for this long."`

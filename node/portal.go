@@ -14,7 +14,7 @@ import (
 	"cadastre/registry"
 )
 
-// PortalConfig is about the site for registrants.
+// PortalConfig configures the site for registrants.
 type PortalConfig struct {
 	Listen    string   `toml:"listen,omitempty" is:"address" doc:"The node serves the site over HTTPS at this address. If it is empty, the node does not serve it."`
 	BaseURL   string   `toml:"base_url,omitempty" doc:"Registrants reach the site at this URL, which has no path and another host name than the console. It is required with listen, and on every node that sends mail."`
@@ -39,7 +39,7 @@ func (c *PortalConfig) validate(consoleURL string) error {
 	switch {
 	case c.CallingCode != "" && !registry.IsPhoneNumber(c.CallingCode+".1"):
 		return errors.New(`key "portal.calling_code": give a plus and one to three digits, such as +354`)
-	case c.Listen+c.BaseURL+c.TLSCert+c.TLSKey == "": // the rest is also for the lookup page of RDAP
+	case c.Listen+c.BaseURL+c.TLSCert+c.TLSKey == "": // The other keys also apply to the lookup page of RDAP.
 		return nil
 	case (c.TLSCert == "") != (c.TLSKey == ""):
 		return errors.New(`keys "portal.tls_cert" and "portal.tls_key" must be set together`)

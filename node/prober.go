@@ -12,7 +12,7 @@ import (
 // maxProberQueries is more than a registry of a hundred million domains needs.
 const maxProberQueries = 100_000
 
-// ProberConfig is about the part of a node that asks the name servers of registered domains.
+// ProberConfig configures the prober, which queries the name servers of registered domains.
 type ProberConfig struct {
 	Resolver         string `toml:"resolver" is:"address" doc:"This is the IP address and port of a validating resolver, such as 127.0.0.1:53. The node trusts its answers, so it should run on the same machine. If it is empty, the node has no prober and asks nothing."`
 	QueriesPerSecond uint32 `toml:"queries_per_second" zero:"100" range:"10 to 100000" doc:"The prober sends at most this many queries in any second, including those to the resolver. The tests in the background use at most half of them."`
@@ -28,7 +28,8 @@ func (c *ProberConfig) validate() error {
 	return nil
 }
 
-// openProber gives the node its way to the cluster's probers, and its own if it is to have one.
+// openProber connects the node to the cluster's probers, and creates its own prober if one is
+// configured.
 func (n *node) openProber() {
 	n.probers = &cluster.Probers{NodeID: n.cfg.NodeID, Store: n.store, Peers: n.peers}
 	n.notices = probe.NewNotices(n.store, n.probers.Request)

@@ -10,12 +10,13 @@ import (
 	"cadastre/store"
 )
 
-// numberTick is the time in which the floor of numbers grows by one. No counter keeps up with that,
-// and the numbers stay within the 15 digits that spreadsheets keep for three centuries.
+// numberTick is the time in which numberFloor grows by one. No counter grows that fast, and for
+// three centuries the numbers stay within the 15 digits that spreadsheets keep.
 const numberTick = 10 * time.Microsecond
 
-// numberFloor returns a number above all that counters have given out by that time. It follows from
-// the clock alone, so it also lies above those of an earlier restore, of whatever backup.
+// numberFloor returns a number that is higher than any that the registry's counters have given out
+// by now. It depends only on the clock, so it is also higher than the numbers given out after an
+// earlier restore from any backup.
 func numberFloor(now time.Time) uint64 {
 	return uint64(max(0, now.Sub(timeOfFloor(0))/numberTick))
 }
@@ -25,8 +26,9 @@ func timeOfFloor(floor uint64) time.Time {
 	return time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC).Add(time.Duration(floor) * numberTick)
 }
 
-// raiseNumbers keeps the numbers of lost ledger rows, messages, proposals and deposits from naming
-// other things. The same command begins the holds, that of the periods as of lostFrom.
+// raiseNumbers raises the counters, so that the numbers of lost ledger rows, messages, proposals
+// and deposits are not used again. The same command begins the holds that follow a restore. The
+// hold of the periods counts from lostFrom.
 func (t *takeover) raiseNumbers(ctx context.Context, lostFrom time.Time) error {
 	stamped, err := t.stateTime()
 	if err != nil {

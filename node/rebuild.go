@@ -23,14 +23,14 @@ import (
 type Stopped struct {
 	cfg   *Config
 	creds *identity.Credentials
-	// Log is the node's own.
+	// Log is the node's own logger.
 	Log *slog.Logger
-	// release lets the node start again.
+	// Release lets the node start again.
 	Release func()
 }
 
-// HoldStopped keeps a node from starting, whose data directory may be damaged or empty. It fails if
-// the node runs.
+// HoldStopped keeps a node from starting until Release is called. The node's data directory may be
+// damaged or empty. It fails if the node is running.
 func HoldStopped(ctx context.Context, cfg *Config, log io.Writer, isDryRun bool) (*Stopped, error) {
 	logger, err := newLogger(&cfg.Log, log)
 	if err != nil {
@@ -94,8 +94,8 @@ func (s *Stopped) Rejoin(ctx context.Context, peer, token string, progress func(
 	return err
 }
 
-// dropUnsound removes a state that an earlier attempt put in place and that does not verify;
-// what only arrived in part stays and is used.
+// dropUnsound removes a state that an earlier attempt put in place and that did not pass
+// verification. A state that was only partly fetched stays, and is used again.
 func dropUnsound(cfg *Config) error {
 	st, err := store.Open(cfg.storeDir())
 	if err == nil {
@@ -133,7 +133,8 @@ func (s *Stopped) Verify() error {
 	return nil
 }
 
-// Finish removes what was set aside, unless it is to be kept, and the journal last.
+// Finish ends a rebuild. It removes the data that was set aside, unless keep is set, and then the
+// journal.
 func (j *RebuildJournal) Finish(cfg *Config, keep bool) error {
 	if !keep {
 		if err := os.RemoveAll(filepath.Join(cfg.DataDir, j.Aside)); err != nil {
@@ -146,8 +147,8 @@ func (j *RebuildJournal) Finish(cfg *Config, keep bool) error {
 	return durable.SyncDir(cfg.DataDir)
 }
 
-// requireStopped sees that nothing listens where the node would: a program without the lock on the
-// data directory may run on it.
+// requireStopped checks that nothing listens on the node's Raft and gRPC ports. A program that does
+// not hold the lock on the data directory may be running on it.
 func requireStopped(ctx context.Context, cfg *Config) error {
 	for _, a := range []addressKey{{"raft.listen", cfg.Raft.Listen}, {"grpc.listen", cfg.GRPC.Listen}} {
 		listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", a.address)

@@ -14,19 +14,21 @@ import (
 type RecoveryReport struct {
 	// StoppedPlans are the numbers of the plans that were running.
 	StoppedPlans []uint64
-	// removed are the nodes that were members and are not any more.
+	// Removed are the nodes that were members and are not any more.
 	Removed []string
-	// trusted is how many authorities of the CA file the state names now; 0: it fitted as it was.
+	// Trusted is the number of authorities from the CA file that the state trusts now, or 0 if the
+	// state needed no change.
 	Trusted int
-	// missingKeys are the keys in use, as people name them, whose private keys are not here.
+	// MissingKeys are the keys in use whose private keys are not here, each given as TLD and key
+	// tag.
 	MissingKeys []string
-	// AdoptedKeys are the keys whose states were changed to fit the keys directory, and KeyProblems
-	// say, in sentences, what in it could not be used.
+	// AdoptedKeys are the keys whose states were changed to fit the keys directory. KeyProblems
+	// says, in sentences, what in that directory could not be used.
 	AdoptedKeys []AdoptedKey
 	KeyProblems []string
 	// SignedZones were unsigned in the data, and are signed now because their keys are here.
 	SignedZones []string
-	// committed is how many entries of the log, beyond the state, became committed.
+	// Committed is the number of log entries beyond the state that became committed.
 	Committed uint64
 	// UnknownErased are the ROIDs of erased contacts that are newer than the state, so that no text was
 	// searched for their values.
@@ -38,8 +40,10 @@ type RecoveryReport struct {
 	Periods *holds.HeldPeriods
 }
 
-// fitFiles makes the state, which may be of another time than this node's files, fit them: a
-// voter keeps the keys of zones, and somebody must be let in.
+// fitFiles adjusts the state, which may be from another time than this node's files, to those
+// files. It makes the node a voter, because voters keep the keys of zones. It also makes the state
+// trust the CA file, because somebody must be able to connect. trusted is the number of authorities
+// that it put into the state.
 func (t *takeover) fitFiles(ctx context.Context) (trusted int, err error) {
 	var (
 		role    registry.NodeRole

@@ -42,8 +42,8 @@ func (n *node) registrarActivity(id registry.RegistrarID) *clusterpb.RegistrarAc
 	return out
 }
 
-// openEPPService gives the console, the API and staff the node's EPP server, or one without a port where
-// that service is off.
+// openEPPService sets n.desk, the EPP server through which the console, the API and staff send
+// commands. That is the node's EPP server, or one without a port if the EPP service is off.
 func (n *node) openEPPService() (err error) {
 	if n.desk = cmp.Or(n.desk, n.epp); n.desk == nil {
 		n.desk, err = epp.NewWithoutPort(n.eppConfig())

@@ -23,8 +23,8 @@ import (
 // files are mostly hard links to those of the state.
 const rehearsalDirName = "rehearsal"
 
-// rehearseRecovery finds what would stop a recovery halfway, before the log or the state is
-// changed.
+// rehearseRecovery tries a recovery on a scratch copy. It finds what would stop the recovery
+// halfway, before the log or the state is changed.
 func (n *node) rehearseRecovery(ctx context.Context) (err error) {
 	listener, err := net.Listen("tcp", n.cfg.Raft.Listen)
 	if err != nil {
@@ -110,8 +110,8 @@ func verifyBackup(ctx context.Context, path, tempDir string, freeBytes func(stri
 	return &VerifiedBackup{Info: info, RestoreTried: true}, nil
 }
 
-// rehearseRestore takes the longest way that a restore can take: to a node that the state does not
-// have, with certificate authorities that have to be put in again.
+// rehearseRestore tries a restore on the unpacked state. It picks the case with the most steps: the
+// node is not in the state, and the certificate authorities have to be stored again.
 func rehearseRestore(ctx context.Context, stateDir string, erasures erasureLists) (err error) {
 	scratch, err := store.Open(stateDir)
 	if err != nil {

@@ -23,13 +23,16 @@ import (
 )
 
 const (
-	// The weekly rehearsal covers the statusDays that "cadastre status" shows until the next one.
+	// The weekly rehearsal looks weekDays+statusDays ahead, so that "cadastre status" can show the
+	// next statusDays until the next rehearsal.
 	weekDays, statusDays = 7, 30
-	// maxRehearsedFindings bounds those in the status.
+	// maxRehearsedFindings bounds the findings of a rehearsal that the status shows.
 	maxRehearsedFindings = 20
-	// rehearsalPoll is how often the node looks whether a rehearsal is due, and at its disk during one.
+	// rehearsalPoll is how often the node checks whether a rehearsal is due, and how often it
+	// checks its disk during a rehearsal.
 	rehearsalPoll = time.Second
-	// maxRehearsalTime ends one that gets no processor time: its copy keeps old files on the disk.
+	// maxRehearsalTime ends a rehearsal that gets no processor time, because its copy of the state
+	// keeps old files on the disk.
 	maxRehearsalTime = 12 * time.Hour
 
 	rehearsalCopyDir = "rehearsal-copy"
@@ -38,7 +41,7 @@ const (
 	waitingStep = "waiting for other heavy work in the cluster"
 )
 
-// RehearsalConfig is about the rehearsals that a node runs by itself.
+// RehearsalConfig configures the rehearsals that a node runs by itself.
 type RehearsalConfig struct {
 	Weekly bool `toml:"weekly" doc:"If true, the node rehearses once a week, and \"cadastre status\" shows what needs attention in the next 30 days. While there is such a finding, it rehearses daily. One node is enough."`
 }
@@ -46,10 +49,11 @@ type RehearsalConfig struct {
 // LogDir returns the directory of the node's Raft log.
 func (c *Config) LogDir() string { return c.raftDir() }
 
-// rehearsals are those that a node runs, one at a time and in another process. The zero value is ready.
+// rehearsals tracks the rehearsals of a node. A rehearsal runs a copy of the state forward in time
+// to find trouble ahead. They run one at a time, in another process. The zero value is ready.
 type rehearsals struct {
 	mu sync.Mutex
-	// latest runs, or ran last.
+	// latest is the rehearsal that is running, or that ran last.
 	latest console.Rehearsal
 	// ordered is the job that the console has asked for, until it begins.
 	ordered *rehearsal.Job
@@ -63,14 +67,14 @@ type weekly struct {
 	Problem  string             `json:"problem,omitempty"`
 }
 
-// runRehearsals runs those of the console and the weekly ones until ctx ends.
+// runRehearsals runs the rehearsals that the console orders, and the weekly ones, until ctx ends.
 func (n *node) runRehearsals(ctx context.Context) error {
 	if err := evenwrite.RemoveAll(filepath.Join(n.cfg.DataDir, rehearsalCopyDir)); err != nil {
 		n.logger.Warn("the copy of an interrupted rehearsal could not be removed", "error", err)
 	}
 	var last weekly
 	if data, err := os.ReadFile(filepath.Join(n.cfg.DataDir, weeklyFile)); err == nil {
-		_ = json.Unmarshal(data, &last) // without it, one is due
+		_ = json.Unmarshal(data, &last) // Without a readable record, a rehearsal is due.
 	}
 	for pause.For(ctx, rehearsalPoll) == nil {
 		if job := n.rehearsals.takeOrder(); job != nil {
@@ -123,7 +127,8 @@ func (n *node) rehearseWeekly(ctx context.Context, last *weekly) {
 	}
 }
 
-// findings returns those for the next statusDays, except what the status shows by itself.
+// findings returns the rehearsal's findings for the next statusDays, except those that the status
+// already shows.
 func (w *weekly) findings(now time.Time) (findings []*clusterpb.NodeFinding) {
 	if w.Problem != "" {
 		return []*clusterpb.NodeFinding{
@@ -191,7 +196,8 @@ func (n *node) rehearse(ctx context.Context, job *rehearsal.Job) (report *calend
 // rehearseOnCopy makes the checkpoint, runs the job on it and removes it.
 func (n *node) rehearseOnCopy(ctx context.Context, job *rehearsal.Job) (report *calendar.Report, err error) {
 	job.Progress(rehearsal.Progress{Step: "copying the state", Total: 1})
-	defer job.Progress(rehearsal.Progress{Step: waitingStep, Total: 1}) // shown if it has given way
+	// shown if the rehearsal has given way to other work
+	defer job.Progress(rehearsal.Progress{Step: waitingStep, Total: 1})
 	program, err := os.Executable()
 	if err = errors.Join(err, makeDataDir(job.Dir)); err == nil {
 		err = n.store.Checkpoint(filepath.Join(job.Dir, seed.StateFolder))
@@ -208,7 +214,8 @@ func (r *rehearsals) update(change func()) {
 	change()
 }
 
-// begin takes the turn, and reports whether it was free.
+// begin marks a rehearsal as running unless one already is, and reports whether it did. order is
+// the job from the console, or nil for the weekly rehearsal.
 func (r *rehearsals) begin(by string, order *rehearsal.Job) (isFree bool) {
 	r.update(func() {
 		if isFree = !r.latest.IsRunning; isFree {

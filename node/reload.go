@@ -6,8 +6,9 @@ import (
 	"strings"
 )
 
-// reload applies the configuration file as far as a node that runs can, and names the other keys
-// that have changed. running is what the node goes by.
+// reload reads the configuration file again and applies the changes that a running node can apply.
+// It logs the changed keys that need a restart. running is the configuration in force, and is
+// updated.
 func (n *node) reload(running *Config) {
 	next, err := LoadConfig(running.file)
 	var apply func()
@@ -20,7 +21,8 @@ func (n *node) reload(running *Config) {
 	}
 	was := n.level.Level()
 	apply()
-	// Whoever makes the log quieter, or livelier, wants to read that it was done.
+	// Log the result at the more verbose of the old and the new level, so that whoever changed the
+	// level sees that it was done.
 	defer n.level.Set(n.level.Level())
 	n.level.Set(min(was, n.level.Level()))
 	changed, waiting := takeOver(reflect.ValueOf(running).Elem(), reflect.ValueOf(next).Elem(), "", false)
@@ -35,9 +37,9 @@ func (n *node) reload(running *Config) {
 	}
 }
 
-// prepare checks what the parts of the node would make of a configuration; apply, which cannot
-// fail, has them use it. The files of TSIG keys may have changed though no key of the configuration
-// has.
+// prepare checks that the parts of the node accept a configuration, and returns a function that
+// applies it and cannot fail. The files of TSIG keys are read again, because they may have changed
+// even if the configuration has not.
 func (n *node) prepare(next *Config) (apply func(), err error) {
 	level, err := next.Log.level()
 	if err != nil {
@@ -80,8 +82,9 @@ func (n *node) prepare(next *Config) (apply func(), err error) {
 // reloadedConfig returns the configuration that the node has read last. Only the keys with the tag reload are in force.
 func (n *node) reloadedConfig() *Config { return cmp.Or(n.reloaded.Load(), n.cfg) }
 
-// takeOver copies the changed values that a running node can take over, and names them and the
-// others that differ. inPlace says that it can take over the whole table.
+// takeOver compares two configurations, and copies into running the changed values that a running
+// node can apply. It returns their keys as changed, and the keys of the other differing values as
+// waiting. inPlace says that all keys of this table can be applied.
 func takeOver(running, next reflect.Value, prefix string, inPlace bool) (changed, waiting []string) {
 	for i := range running.NumField() {
 		tag := running.Type().Field(i).Tag

@@ -25,8 +25,8 @@ type reportSender struct {
 	service *admin.Service
 
 	mu sync.Mutex
-	// failed has the reports that this node could not deliver. While it waits, it gives up the job,
-	// and another node can try.
+	// failed has the reports that this node could not deliver. While the node waits to try again,
+	// it gives up the job, so that another node can try.
 	failed map[report.Request]reportRetry
 }
 
@@ -35,7 +35,7 @@ type reportRetry struct {
 	at       time.Time
 }
 
-// dueReports returns those that this node is set up to send.
+// dueReports returns the reports that are due and that this node is set up to send.
 func (n *node) dueReports(tx *store.ReadTx) []report.Request {
 	client := n.cfg.Escrow.icann()
 	if client == nil || n.cfg.Escrow.ManualReports {

@@ -22,10 +22,12 @@ const restoringDirName = "restoring"
 // restoreReason is what the audit log says about the commands of a restore.
 const restoreReason = "the cluster was restored from a backup"
 
-// Restore makes the node in a directory of its own within the data directory and moves it into
-// place when it is complete, the state last: without a state nothing starts. So a half-made node
-// can never meet what is left of the old cluster. erasureList may name a list of erasures besides
-// those beside the backup and in the directory of backups. The commands follow those of the restore.
+// Restore creates a node from the backup at from. It builds the node in a subdirectory of the data
+// directory, and moves it into place when it is complete. The state is moved last, and nothing
+// starts without a state, so a half-made node can never meet what is left of the old cluster.
+//
+// erasureList may name a list of erasures, in addition to the lists beside the backup and in the
+// directory of backups. The given commands are applied after those of the restore.
 func Restore(ctx context.Context, cfg *Config, from, erasureList string, log io.Writer, commands ...*fsmpb.Command,
 ) (info *backup.Info, report *RecoveryReport, err error) {
 	logger, err := newLogger(&cfg.Log, log)
@@ -65,7 +67,8 @@ func Restore(ctx context.Context, cfg *Config, from, erasureList string, log io.
 	return info, report, putInPlace(cfg, &making)
 }
 
-// restoreAlone makes the unpacked state that of a node which is alone and will run with cfg.
+// restoreAlone turns the unpacked state into the state of a single-node cluster that will run with
+// cfg.
 func (n *node) restoreAlone(ctx context.Context, cfg *Config) (report *RecoveryReport, err error) {
 	if err := n.prepareSpace(); err != nil {
 		return nil, err
@@ -77,8 +80,9 @@ func (n *node) restoreAlone(ctx context.Context, cfg *Config) (report *RecoveryR
 	return report, errors.Join(err, n.store.Close())
 }
 
-// clearForRestore refuses a data directory that is in use and removes the remains of an interrupted
-// restore: that directory, and a Raft log that was already in place without a state.
+// clearForRestore refuses a data directory that is in use. It removes the remains of an interrupted
+// restore: the directory restoringDirName, and a Raft log that was already moved into place without
+// a state.
 func clearForRestore(cfg *Config) error {
 	entries, err := os.ReadDir(cfg.DataDir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -86,7 +90,8 @@ func clearForRestore(cfg *Config) error {
 	}
 	var names []string
 	for _, e := range entries {
-		// Keys of zones and the backup may be here already; a file system of its own has the last.
+		// The zone keys and the fetched backup may be here already. The root of a file system has
+		// lost+found.
 		if e.Name() != filepath.Base(cfg.KeysDir()) && e.Name() != fetchedDirName && e.Name() != "lost+found" {
 			names = append(names, e.Name())
 		}

@@ -11,12 +11,14 @@ import (
 )
 
 const (
-	// scrubCheckInterval is how often a node looks whether erased data is to leave its files. It is
-	// also the least time that peers get to read the log before it is cut.
+	// scrubCheckInterval is how often a node checks whether a scrub is due, which removes erased
+	// data from its files. It is also the least time that peers get to read the log before it is
+	// cut.
 	scrubCheckInterval = 2 * time.Second
 	// scrubRetry is the wait after a scrub that failed.
 	scrubRetry = 10 * time.Minute
-	// scrubLogRetry keeps a node from taking one turn after another while a joining node holds its log.
+	// scrubLogRetry keeps a node from taking one turn at heavy work after another while a joining
+	// node prevents the log from being cut.
 	scrubLogRetry = 20 * time.Second
 )
 
@@ -77,7 +79,7 @@ func (n *node) scrubLog(ctx context.Context) error {
 	return nil
 }
 
-// scrubNeeds returns what the files of the database and those of the log need.
+// scrubNeeds returns whether the files of the database, and those of the log, need a scrub.
 func (n *node) scrubNeeds() (database, log store.ScrubNeed, err error) {
 	err = n.store.View(func(tx *store.ReadTx) error {
 		database = tx.ScrubNeed(tx.Scrubbed())
