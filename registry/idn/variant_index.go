@@ -25,7 +25,8 @@ const (
 // 8.5). It takes variants to be symmetric and transitive, and to hold in every context. An ASCII
 // label is its own key.
 type variantIndex struct {
-	// lowest maps a code point to the lowest of the code points that are its variants.
+	// lowest maps a code point to the lowest of the code points that are its variants. Computing a
+	// key begins with this mapping.
 	lowest   map[rune]rune
 	isLowest map[rune]bool
 	// rewrites are applied after the mapping by lowest, until none matches.
