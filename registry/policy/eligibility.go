@@ -38,7 +38,8 @@ func HasContactRules(p *registry.TLDPolicy) bool {
 	return len(p.RequiredContacts) > 0 || hasRegistrantRules(p)
 }
 
-// hasRegistrantRules reports whether a rule looks at the registrant, so that there must be one.
+// hasRegistrantRules reports whether any rule looks at the registrant, so that a domain must have a
+// registrant.
 func hasRegistrantRules(p *registry.TLDPolicy) bool {
 	return len(p.RequiredFields)+len(p.RegistrantCountries)+len(p.RegistrantKinds) > 0 || p.RequireRegistrantID || p.MaxDomainsPerRegistrant > 0 ||
 		p.VerifyOnCreate || p.VerifyDeleteAfterDays > 0
@@ -54,7 +55,8 @@ func UsesRegistrantExtension(tld *registry.TLD) bool {
 // violations collects what Violations returns.
 type violations []Violation
 
-// add returns the violation's rule, for the caller to add the values that its text needs.
+// add appends a violation, and returns its Rule so that the caller can add the values that the
+// rule's text needs.
 func (v *violations) add(key, item string, code registry.Code, field string, id registry.ContactID, format string, args ...any) *registry.Rule {
 	rule := registry.NewRule(key, "item", item)
 	*v = append(*v, Violation{

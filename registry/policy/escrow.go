@@ -14,20 +14,22 @@ import (
 )
 
 const (
-	// maxEscrowRecipients is an agent, its successor, ICANN, and some more.
+	// maxEscrowRecipients limits the recipients of a TLD. It leaves room for an agent, its
+	// successor, ICANN, and some more.
 	maxEscrowRecipients = 8
-	// Bounds of what a recipient has: keys with many signatures fit.
+	// These limit the address and the keys of a recipient. Keys with many signatures fit.
 	maxEscrowAddressBytes, maxHostKeyBytes, maxPGPKeyBytes = 400, 8 << 10, 64 << 10
 	// MaxDepositParts bounds the files of a deposit: ten million names fit in parts of one
 	// megabyte.
 	MaxDepositParts = 10_000
-	// MaxResend is the limit of the schema of deposits.
+	// MaxResend is the largest resend number that the schema of deposits allows.
 	MaxResend = 1<<16 - 1
-	// EscrowLease is how long a silent node keeps the deposit that it works on: longer than an
-	// election.
+	// EscrowLease is how long a silent node keeps the deposit that it works on. It is longer than
+	// an election takes.
 	EscrowLease = 20 * time.Second
-	// The wait after a failed attempt is doubled each time. Agents do not like to be pressed, and a
-	// day still has dozens of attempts.
+	// The wait after a failed attempt is doubled each time, from escrowRetryMin up to
+	// escrowRetryMax. Escrow agents do not like to be pressed, and a day still has dozens of
+	// attempts.
 	escrowRetryMin, escrowRetryMax = 5 * time.Second, 30 * time.Minute
 )
 
@@ -39,8 +41,8 @@ type EscrowAddress struct {
 	Dir string
 }
 
-// ParseEscrowAddress reads the address of a recipient. It does without net/url, whose verdicts
-// change with the version of Go.
+// ParseEscrowAddress reads the address of a recipient. It does not use net/url, because what that
+// package accepts changes with the version of Go.
 func ParseEscrowAddress(to string) (address EscrowAddress, ok bool) {
 	form := regexp.MustCompile(`^(?:file://|sftp://([\w.+@-]+)@([\w.-]+|\[[\w:.]+\])(?::(\d{1,5}))?)(/[^\x00-\x1f\x7f%?#]*)?$`)
 	match := form.FindStringSubmatch(to)
@@ -64,8 +66,8 @@ func ParseEscrowAddress(to string) (address EscrowAddress, ok bool) {
 	return EscrowAddress{User: user, HostPort: host + ":" + port, Dir: dir}, err == nil && number != 0
 }
 
-// checkEscrow checks the recipients but for what is in their keys. Errors repeat no value: a
-// password or private key may have been pasted.
+// checkEscrow checks the recipients, except for the content of their keys. Its errors quote no
+// value, because a password or private key may have been pasted.
 func checkEscrow(name registry.DomainName, recipients []registry.EscrowRecipient) error {
 	for i := range recipients {
 		r := &recipients[i]
@@ -107,7 +109,8 @@ func invalidRecipientKey(r *registry.EscrowRecipient) (key, reason string) {
 	}
 }
 
-// thinDay is negative if the recipient's is no day.
+// thinDay returns the weekday of the recipient's thin deposits. It is negative if r.Day names no
+// day.
 func thinDay(r *registry.EscrowRecipient) time.Weekday {
 	return time.Weekday(slices.Index([]string{"sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"}, cmp.Or(r.Day, "tuesday")))
 }
@@ -123,7 +126,7 @@ func DepositOn(r *registry.EscrowRecipient, day time.Time) (_ registry.DepositTy
 	return r.Type, r.Type != registry.DepositThin || day.UTC().Weekday() == thinDay(r)
 }
 
-// RecipientOf returns for whom a deposit of the TLD is.
+// RecipientOf returns the recipient that a deposit of the TLD is for.
 func RecipientOf(tld *registry.TLD, k registry.DepositKey) (*registry.EscrowRecipient, bool) {
 	for i := range tld.Policy.Escrow {
 		if r := &tld.Policy.Escrow[i]; r.Key(tld.Name, k.Day).Is(k) {
@@ -133,14 +136,14 @@ func RecipientOf(tld *registry.TLD, k registry.DepositKey) (*registry.EscrowReci
 	return nil, false
 }
 
-// IsReported reports whether ICANN hears of the deposit. It takes one report a day: that for the
-// first recipient of more than thin deposits.
+// IsReported reports whether the deposit is reported to ICANN. ICANN takes one report a day, which
+// is that for the first recipient whose deposits are not thin.
 func IsReported(tld *registry.TLD, k registry.DepositKey) bool {
 	first := slices.IndexFunc(tld.Policy.Escrow, func(r registry.EscrowRecipient) bool { return r.Type != registry.DepositThin })
 	return first >= 0 && tld.Policy.Escrow[first].Key(tld.Name, k.Day).Is(k)
 }
 
-// EscrowRetry returns the wait after so many failed attempts in a row.
+// EscrowRetry returns the wait after the given number of failed attempts in a row.
 func EscrowRetry(failures uint32) time.Duration {
 	return min(escrowRetryMin<<min(failures-1, 16), escrowRetryMax)
 }

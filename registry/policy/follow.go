@@ -2,8 +2,9 @@ package policy
 
 import "cadastre/registry"
 
-// CheckFollowDS reports whether the DS records of a domain may follow its CDS and CDNSKEY records.
-// Locks are no obstacle to new records, because a name whose keys roll would stop resolving (RFC 10026).
+// CheckFollowDS returns an error unless the DS records of a domain may follow its CDS and CDNSKEY
+// records. Locks are no obstacle to new records, because a name whose keys roll would stop
+// resolving (RFC 10026).
 func CheckFollowDS(tld *registry.TLD, sponsor *registry.Registrar, d *registry.Domain) error {
 	switch a := &tld.Policy.Automation; {
 	case !a.DS:
@@ -14,7 +15,8 @@ func CheckFollowDS(tld *registry.TLD, sponsor *registry.Registrar, d *registry.D
 	return checkFollow(sponsor, d)
 }
 
-// CheckRemoveDS reports whether a domain that may follow its CDS records can also give up DNSSEC by them.
+// CheckRemoveDS returns an error if a domain that may follow its CDS records must not use them to
+// give up DNSSEC.
 func CheckRemoveDS(level uint32, tld *registry.TLD, d *registry.Domain) error {
 	if isLockedAgainstAutomation(level, tld, d.Statuses) {
 		return refuseFollowing(d, "the registry has locked the name, so its zone cannot remove its DS records")
@@ -22,13 +24,14 @@ func CheckRemoveDS(level uint32, tld *registry.TLD, d *registry.Domain) error {
 	return nil
 }
 
-// isLockedAgainstAutomation reports whether staff have forbidden updates of an object, as every lock
-// does, and the TLD does not let its zone pass that.
+// isLockedAgainstAutomation reports whether staff have forbidden updates of an object, as every
+// lock does, and the TLD's policy does not let automatic changes override that.
 func isLockedAgainstAutomation(level uint32, tld *registry.TLD, statuses registry.Statuses) bool {
 	return level >= registry.LevelLockedAutomation && statuses.Has(registry.StatusServerUpdateProhibited) && !tld.Policy.Automation.OverrideLocks
 }
 
-// CheckFollowServers reports whether the name servers of a domain may follow its CSYNC record.
+// CheckFollowServers returns an error unless the name servers of a domain may follow its CSYNC
+// record.
 func CheckFollowServers(level uint32, tld *registry.TLD, sponsor *registry.Registrar, d *registry.Domain) error {
 	switch {
 	case !tld.Policy.Automation.CSYNC:
@@ -43,7 +46,8 @@ func CheckFollowServers(level uint32, tld *registry.TLD, sponsor *registry.Regis
 	return checkFollow(sponsor, d)
 }
 
-// CheckFollowGlue reports whether the addresses of a host may follow the CSYNC record of its domain.
+// CheckFollowGlue returns an error unless the addresses of a host may follow the CSYNC record of
+// its domain.
 func CheckFollowGlue(level uint32, tld *registry.TLD, h *registry.Host) error {
 	if isLockedAgainstAutomation(level, tld, h.Statuses) {
 		return &registry.Error{Code: registry.CodeStatusProhibits, Field: "ns", Value: string(h.Name),

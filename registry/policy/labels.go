@@ -51,7 +51,8 @@ func ReservedClassOf(lists Lists, level uint32, tld *registry.TLD, label string)
 	return class
 }
 
-// checkNotWithheld refuses a blocked label, and a reserved one unless those are open.
+// checkNotWithheld refuses a blocked label, and refuses a reserved label unless opensReserved is
+// set.
 func checkNotWithheld(name registry.DomainName, class registry.ReservedClass, opensReserved bool) error {
 	switch {
 	case class == registry.ClassBlocked:

@@ -2,13 +2,13 @@ package policy
 
 import "cadastre/registry"
 
-// defaultSacrificialLabel begins the name under which the hosts of purged domains live on in a TLD
-// whose policy names no other.
+// defaultSacrificialLabel is the first label of a TLD's default sacrificial domain, under which the
+// hosts of purged domains live on.
 const defaultSacrificialLabel = "sacrificial"
 
-// FillLeftOut keeps what a policy does not mention where forgetting it would hurt people:
-// registrars' delegations that a purge would take away, and holders' contacts and names. A new
-// TLD, for which old is nil, gets a sacrificial domain.
+// FillLeftOut copies from old to next those settings that the new policy does not mention and whose
+// loss would hurt people. They protect registrars' delegations that a purge would take away, and
+// holders' contacts and names. A new TLD, for which old is nil, gets a sacrificial domain.
 func FillLeftOut(old, next *registry.TLD) {
 	p := &next.Policy
 	if p.ContactsAtTransfer == 0 && old != nil {

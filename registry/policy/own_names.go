@@ -6,9 +6,10 @@ import (
 	"cadastre/registry"
 )
 
-// OwnName returns the name at or below the given one that the TLD itself depends on: that of a name
-// server of its zone, or the one in its SOA record; "" if there is none. Whoever has the name above
-// a name server answers for its address (RFC 2181 section 6.1), and thereby for the whole TLD.
+// OwnName returns a name at or below the given name that the TLD itself depends on: the name of one
+// of its zone's name servers, or the name in its SOA record. It returns "" if there is none.
+// Whoever has the name above a name server answers for its address (RFC 2181 section 6.1), and
+// thereby for the whole TLD.
 func OwnName(p *registry.TLDPolicy, name registry.DomainName) registry.DomainName {
 	isAbove := func(own registry.DomainName) bool { return own == name || own.IsBelow(name) }
 	for _, server := range p.ApexServers {
@@ -22,8 +23,8 @@ func OwnName(p *registry.TLDPolicy, name registry.DomainName) registry.DomainNam
 	return ""
 }
 
-// checkOwnName refuses a name that this TLD or another one here depends on, from
-// registry.LevelOwnNames on, unless reserved labels are open to who wants it.
+// checkOwnName refuses a name that this TLD or another TLD of the registry depends on, from
+// registry.LevelOwnNames on, unless the request may have reserved labels.
 func checkOwnName(names Names, req *NameRequest) error {
 	if names.FeatureLevel() < registry.LevelOwnNames || req.OpensReserved {
 		return nil

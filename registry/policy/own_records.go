@@ -12,9 +12,10 @@ import (
 )
 
 const (
-	// MaxOwnRecords is as many as BIND takes of one type at a name, so that no set is larger.
+	// MaxOwnRecords limits the own records of a TLD. It is the most records of one type that BIND
+	// takes at a name, so no record set can be too large for BIND.
 	MaxOwnRecords = 100
-	// maxTextBytes holds a DKIM key of 4096 bits with room to spare.
+	// maxTextBytes limits a TXT record. A DKIM key of 4096 bits fits with room to spare.
 	maxTextBytes = 2000
 	// maxOwnRecordBytes bounds the data of all records together, so that any answer and the apex
 	// with its keys fit a DNS message.
@@ -56,7 +57,8 @@ func isHostAddress(addr netip.Addr) bool {
 	return addr.IsValid() && !addr.IsUnspecified() && !addr.IsMulticast() && !addr.Is4In6() && addr.Zone() == ""
 }
 
-// parseService parses some numbers and a host name.
+// parseService parses the given count of numbers, followed by a host name. rule is the text of the
+// error for any other data.
 func parseService(data string, numbers int, rule string) (RecordData, error) {
 	words := slices.DeleteFunc(strings.Split(data, " "), func(word string) bool { return word == "" })
 	if len(words) != numbers+1 {
@@ -128,8 +130,8 @@ func checkNoOwnRecord(tld *registry.TLD, name registry.DomainName) error {
 	return nil
 }
 
-// checkOwnRecords checks what depends on the policy alone. Whether their labels are reserved and
-// free depends on the state.
+// checkOwnRecords checks the zone's own records as far as that depends on the policy alone. Whether
+// their labels are reserved and free depends on the state.
 func checkOwnRecords(tld registry.DomainName, p *registry.TLDPolicy) error {
 	total := 0
 	for i, r := range p.Records {

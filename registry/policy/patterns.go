@@ -12,7 +12,7 @@ import (
 // the TLD's record, which history keeps in each version.
 const MaxPatterns = 2000
 
-// maxLabelLength is that of the DNS (RFC 1035 section 2.3.4).
+// maxLabelLength is the DNS's limit on a label (RFC 1035 section 2.3.4).
 const maxLabelLength = 63
 
 // CheckReservedLabel refuses a text that is neither a label nor a pattern.
@@ -54,11 +54,12 @@ type patternSet struct {
 	hasAnchors [maxAnchorLength + 1]bool
 }
 
-// maxAnchorLength characters are rare enough that a label meets few patterns that it does not match.
+// maxAnchorLength is the longest anchor. Sequences of that many characters are rare enough that a
+// label is tried against few patterns that it does not match.
 const maxAnchorLength = 4
 
-// add files the pattern under the longest anchor that it has, and of those under the least used.
-// The anchor of a pattern of wildcards only is empty.
+// add files the pattern under its longest anchor, and among anchors of that length under the least
+// used. A pattern that has only wildcards gets the empty anchor.
 func (s *patternSet) add(pattern registry.ReservedLabel) {
 	anchor := ""
 	for literal := range strings.FieldsFuncSeq(pattern.Label, func(c rune) bool { return c == '*' || c == '?' }) {
@@ -96,8 +97,8 @@ func (s *patternSet) classOf(label string) registry.ReservedClass {
 	return class
 }
 
-// matchesPattern reports whether the whole label matches. Only the latest * is ever tried again,
-// so the work is at most the product of the two lengths.
+// matchesPattern reports whether the whole label matches the pattern. It backtracks only to the
+// latest *, so the work is at most the product of the two lengths.
 func matchesPattern(pattern, label string) bool {
 	p := 0
 	l := 0

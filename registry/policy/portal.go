@@ -7,7 +7,7 @@ import (
 	"cadastre/registry"
 )
 
-// maxPaymentBytes is what one value in a mail may have.
+// maxPaymentBytes limits the text on how to pay. It is the most that one value in a mail may have.
 const maxPaymentBytes = 1000
 
 // checkPortal returns the rule that the settings of the site for registrants break, or "".
@@ -23,7 +23,7 @@ func checkPortal(p *registry.TLDPolicy) string {
 	return checkTerms(p)
 }
 
-// maxTermsVersionBytes is above a date with a number.
+// maxTermsVersionBytes limits the version of the terms. It is more than a date with a number needs.
 const maxTermsVersionBytes = 40
 
 func checkTerms(p *registry.TLDPolicy) string {

@@ -12,10 +12,11 @@ import (
 )
 
 const (
-	// MaxPromotions and MaxPromotionRegistrars bound what every price is compared with.
+	// MaxPromotions and MaxPromotionRegistrars limit the promotions of a TLD and the registrars of
+	// a promotion, because every price is compared with all of them.
 	MaxPromotions          = 100
 	MaxPromotionRegistrars = 200
-	// maxPromotionMinor keeps the price of the longest term far from the end of an int64.
+	// maxPromotionMinor keeps the price of the longest term far from overflowing an int64.
 	maxPromotionMinor = 1e15
 )
 
@@ -24,8 +25,8 @@ func IsOfferedTo(p *registry.Promotion, id registry.RegistrarID) bool {
 	return len(p.Registrars) == 0 || slices.Contains(p.Registrars, id)
 }
 
-// PromotionsFor returns the promotions that run or are announced for a registrar. They do not tell
-// who else gets them.
+// PromotionsFor returns the promotions that run or are announced for a registrar. Their lists of
+// registrars are removed, so that they do not tell who else gets them.
 func PromotionsFor(p *registry.TLDPolicy, id registry.RegistrarID, now time.Time) (offers []registry.Promotion) {
 	for _, offer := range p.Promotions {
 		if IsOfferedTo(&offer, id) && now.Before(offer.Until) {

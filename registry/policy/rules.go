@@ -12,13 +12,14 @@ type rules struct {
 	patterns patternSet
 	premium  map[string]*registry.PremiumName
 	idns     *idn.Set
-	idnErr   error // of the tables
+	idnErr   error // the error from loading the IDN tables
 	// reservedKeys holds the variant keys of the reserved internationalised labels.
 	reservedKeys map[string]bool
 }
 
 func rulesOf(tld *registry.TLD) *rules {
-	built, _ := tld.Rules.Get(func() any { return newRules(tld) }).(*rules) // nobody else keeps anything there
+	// nobody else caches anything in tld.Rules
+	built, _ := tld.Rules.Get(func() any { return newRules(tld) }).(*rules)
 	return built
 }
 

@@ -27,7 +27,7 @@ type Quote struct {
 	Amount money.Amount
 	// List has the name's prices before tokens and promotions.
 	List Prices
-	// Promotion names the one that gave the price, if one did.
+	// Promotion is the name of the promotion that gave the price, or "".
 	Promotion string
 }
 
@@ -95,7 +95,7 @@ func covers(p *registry.Promotion, s *Sale) bool {
 		(len(p.Years) == 0 || slices.Contains(p.Years, s.Years)) && IsOfferedTo(p, s.Registrar)
 }
 
-// discounted rounds to the unit in the registrar's favour.
+// discounted takes a percentage off an amount, and rounds to the unit in the registrar's favour.
 func discounted(amount money.Amount, percent uint32, unit registry.Unit) money.Amount {
 	if percent == 0 {
 		return amount

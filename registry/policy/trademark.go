@@ -93,9 +93,10 @@ func CheckTrademarks(state TrademarkState, q *TrademarkRequest) (*registry.Trade
 	return nil, nil
 }
 
-// RequireTrademarkLists refuses to judge a name by a list that was never loaded, which would pass
-// every label and every mark. A stale list serves, so that an outage of the clearinghouse does not
-// close the TLD. A registry without any data of the clearinghouse runs its phases without lists.
+// RequireTrademarkLists returns an error if one of the lists was never loaded, because such a list
+// would let every label and every mark pass. A stale list is accepted, so that an outage of the
+// clearinghouse does not close the TLD. A registry without any data of the clearinghouse runs its
+// phases without lists.
 func RequireTrademarkLists(state TrademarkState, name string, lists ...registry.TrademarkList) error {
 	for _, list := range lists {
 		if !state.HasTrademarkList(list) && state.UsesClearinghouse() {
@@ -106,8 +107,9 @@ func RequireTrademarkLists(state TrademarkState, name string, lists ...registry.
 	return nil
 }
 
-// runningClaims returns the phase whose claims apply to a create in the named one, nil if none
-// does. A claims phase covers all phases that run beside it, or naming those would evade it.
+// runningClaims returns the phase whose claims apply to a create in the named phase, or nil if
+// there is none. A claims phase covers all phases that run at the same time, or a registrar could
+// evade it by naming one of those.
 func runningClaims(tld *registry.TLD, named *registry.LaunchPhase, now time.Time) *registry.LaunchPhase {
 	if named.Type == registry.PhaseClaims || named.IsQualifiedLaunch {
 		return named
@@ -147,8 +149,8 @@ func checkSignedMark(state TrademarkState, q *TrademarkRequest) error {
 	return RequireTrademarkLists(state, string(q.Name), registry.RevokedSigners, registry.RevokedMarks)
 }
 
-// checkClaims demands the clearinghouse's notice for a listed label. CheckNotices has checked the
-// form and the end of each notice.
+// checkClaims demands the clearinghouse's notice for a listed label. CheckNotices has already
+// checked the form and the expiry of each notice.
 func checkClaims(q *TrademarkRequest, entry *registry.TrademarkEntry, kind registry.LordnKind, hours uint32) (*registry.TrademarkProof, error) {
 	var proof *registry.TrademarkProof
 	for i := range q.Notices {
@@ -185,7 +187,8 @@ func hasChecksumOf(n *registry.ClaimsNotice, label string) bool {
 	return err == nil && uint32(given) == crc32.ChecksumIEEE([]byte(text))
 }
 
-// checkTrademarkSettings returns what is wrong with those of a phase, "" if nothing is.
+// checkTrademarkSettings returns what is wrong with the trademark settings of a phase, "" if
+// nothing is.
 func checkTrademarkSettings(p *registry.LaunchPhase) string {
 	switch {
 	case p.IsFirstComeSunrise && (p.Type != registry.PhaseSunrise || p.Applications):
@@ -245,7 +248,8 @@ func CheckReplacement(list registry.TrademarkList, s *registry.TrademarkListStat
 	}
 }
 
-// Bounds of the parts of a list's entry: a label, and twice the length of today's lookup keys.
+// These limit the parts of a list's entry. The key has at most the length of a label, and the
+// lookup key twice the length of today's lookup keys.
 const maxTrademarkKeyBytes, maxLookupKeyBytes = 63, 100
 
 // IsTrademarkKey reports whether a text can be a label, the id of a mark or a serial number.

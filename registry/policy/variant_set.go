@@ -59,8 +59,9 @@ func CheckVariantsKnown(names Names, tld *registry.TLD, name registry.DomainName
 		Reason: "the IDN tables of this TLD have just changed, and the variants of its names are being worked out: try again in a minute"}
 }
 
-// checkAllocatable refuses a variant that the tables block even for the holder of the others. It is
-// judged as a variant of the oldest.
+// checkAllocatable refuses a variant that the IDN tables block even for the holder of others, the
+// registered variants. The name is judged as a variant of the oldest of them. It is also refused if
+// all of them are being deleted, or if there are too many.
 func checkAllocatable(level uint32, req *NameRequest, named registry.IDN, others []*registry.Domain) error {
 	if level < registry.LevelVariantSets || req.IsImport {
 		return nil

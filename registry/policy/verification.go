@@ -44,9 +44,10 @@ func FieldsToVerify(tld *registry.TLD, c *registry.Contact) []registry.CheckedFi
 	})
 }
 
-// DeadlineOf returns the deadline that a name has with a registrant whose checks are given: the
-// running one, a new one, one with further fields, or nil. A running deadline keeps its dates, and
-// ends only by checks that are no older than its request, whoever the registrant is by then.
+// DeadlineOf returns the verification deadline that a name has with a registrant whose checks are
+// given. That is the running deadline, a new one, the running one with further fields, or nil. A
+// running deadline keeps its dates. It ends only by checks that are no older than its request,
+// whoever the registrant is by then.
 func DeadlineOf(tld *registry.TLD, running *registry.VerificationDeadline, checks registry.ContactChecks, now time.Time) *registry.VerificationDeadline {
 	open, since := checks.Open()
 	if running == nil {
@@ -68,8 +69,10 @@ func DeadlineOf(tld *registry.TLD, running *registry.VerificationDeadline, check
 	return &wider
 }
 
-// newDeadline lets a name that comes late join the time of the hold. It is still on hold for as long
-// as any other before it is deleted.
+// newDeadline returns the deadline for the open fields, which were requested at since, or nil if
+// there are none. A name that gets its deadline late goes on hold together with the registrant's
+// other names, or at once if that time has passed. It still stays on hold for as long as any other
+// name before it is deleted.
 func newDeadline(tld *registry.TLD, open []registry.CheckedField, since, now time.Time) *registry.VerificationDeadline {
 	if len(open) == 0 {
 		return nil

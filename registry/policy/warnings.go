@@ -10,7 +10,8 @@ import (
 	"cadastre/registry/money"
 )
 
-// Warnings names what is allowed in a policy and has hurt people all the same.
+// Warnings returns warnings about settings that are allowed in a policy, but are known to have hurt
+// people.
 func Warnings(tld *registry.TLD) []string {
 	p := &tld.Policy
 	all := IDNWarnings(tld)
@@ -56,7 +57,8 @@ func Warnings(tld *registry.TLD) []string {
 	return all
 }
 
-// SecondLevelWarnings names what a new zone below the parent has probably overlooked.
+// SecondLevelWarnings returns warnings about settings that were probably overlooked for tld, a new
+// zone below parent.
 func SecondLevelWarnings(parent, tld *registry.TLD) []string {
 	above := &parent.Policy
 	own := &tld.Policy
@@ -76,8 +78,8 @@ func SecondLevelWarnings(parent, tld *registry.TLD) []string {
 	}
 }
 
-// IDNWarnings names the patterns that keep a TLD from giving out any name of its IDN tables. Patterns
-// apply to the ASCII form, which always begins with xn--.
+// IDNWarnings returns a warning for each reserved pattern that keeps a TLD from giving out any name
+// of its IDN tables. Patterns apply to the ASCII form, which always begins with xn--.
 func IDNWarnings(tld *registry.TLD) (all []string) {
 	if !OffersIDNs(tld) {
 		return nil

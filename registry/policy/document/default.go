@@ -5,12 +5,12 @@ import (
 	"cadastre/registry/policy"
 )
 
-// defaultSOAExpireSeconds has a secondary that is cut off stop answering before a signature of its copy ends
-// (RFC 6781 section 4.4.1).
+// defaultSOAExpireSeconds makes a secondary that is cut off stop answering before a signature in
+// its copy expires (RFC 6781 section 4.4.1).
 const defaultSOAExpireSeconds = policy.DefaultSignatureRefreshDays * 24 * 60 * 60
 
-// Default returns a TLD with the rules of generic ones and a signed zone, on at least one name
-// server.
+// Default returns a TLD with the rules of generic TLDs and a signed zone. servers must have at
+// least one name server.
 func Default(name registry.DomainName, servers []registry.ApexServer) *registry.TLD {
 	return &registry.TLD{Name: name, Policy: registry.TLDPolicy{
 		ROIDSuffix: roidSuffix(name), Currency: "EUR",
@@ -28,7 +28,7 @@ func Default(name registry.DomainName, servers []registry.ApexServer) *registry.
 	}}
 }
 
-// roidSuffix makes an object identifier suffix of what the name offers.
+// roidSuffix makes a ROID suffix from the first eight letters and digits of the name, in capitals.
 func roidSuffix(name registry.DomainName) string {
 	var out []byte
 	for _, c := range []byte(name) {
