@@ -38,8 +38,8 @@ func (tx *ReadTx) AbuseReport(id string) (*registry.AbuseReport, bool) {
 	return getRow(tx, tableAbuseReport.key().tail(id), decodeAbuseReport)
 }
 
-// EachAbuseReport calls fn for the open or for the decided reports behind a cursor, oldest first,
-// until it returns false.
+// EachAbuseReport calls fn for the decided reports if isDecided is set, and otherwise for the open
+// ones, oldest first, until fn returns false. It begins after the report whose cursor is after.
 func (tx *ReadTx) EachAbuseReport(isDecided bool, after string, fn func(*registry.AbuseReport) bool) {
 	tx.scan(abuseQueue(isDecided), abuseQueue(isDecided).tail(after).bytes([]byte{separator + 1}), func(rest, _ []byte) bool {
 		id, _ := cutAbuseQueueKey(rest)
@@ -86,8 +86,9 @@ func abuseReportFields(f *fields, r *registry.AbuseReport) {
 	text(f, 13, &r.CaseID)
 }
 
-// dropOldAbuseReports deletes the decided reports whose period is over, in the order of their receipt,
-// and reports whether it is done. One that an open case rests on stays.
+// dropOldAbuseReports deletes the decided reports whose retention period is over, in the order of
+// their receipt, beginning after the cursor after. A report on which an open case rests is kept. If
+// the budget runs out, isDone is false, and cursor says where to go on.
 func (tx *Tx) dropOldAbuseReports(period registry.RetentionPeriod, after string, budget *int) (cursor string, isDone bool) {
 	var old []*registry.AbuseReport
 	isDone = true
@@ -140,7 +141,7 @@ func (s *search) abuseReport(k key, value []byte) {
 	r := s.redaction()
 	r.Words(&report.Details)
 	r.Words(&report.Reason)
-	if s.values.Identify(report.Reporter) { // the person has reported
+	if s.values.Identify(report.Reporter) { // the person who is searched for is the reporter
 		r.Whole(&report.Reporter)
 	}
 	name := string(report.Name)

@@ -9,16 +9,18 @@ import (
 	"cadastre/registry/money"
 )
 
-// The row of a registrar's balance goes on with the net amounts on which tax is still to be taken, so
-// that a sale writes no further row. Each is a month and an amount, in the order of the months.
+// The row of a registrar's balance also holds the net amounts on which tax is still to be taken, so
+// that a sale writes no further row. They follow the balance as pairs of a month and an amount,
+// sorted by month.
 
 const (
 	balanceBytes = 8
 	untaxedBytes = 4 + 8
-	// maxUntaxedMonths bounds the row where months are not closed. Beyond it the oldest month counts
-	// with the next.
+	// maxUntaxedMonths limits the size of the row when months are not closed. Beyond it, the oldest
+	// month's amount is added to the next month's.
 	maxUntaxedMonths = 13
-	// whileReserved stands for the month of money that is set aside, and will be charged in a later one.
+	// whileReserved is used as the month of money that is reserved, and will be charged in a later
+	// month.
 	whileReserved registry.Month = 0
 )
 
@@ -59,8 +61,9 @@ func addUntaxed(row []byte, month registry.Month, amount money.Amount) []byte {
 	return addUntaxed(slices.Delete(row, oldest, oldest+untaxedBytes), next, sum)
 }
 
-// accruesIn returns the month whose untaxed amount a row changes. What a registrar gets back counts
-// only if it undoes a sale of the same month: any other tax comes back with a closing, and at its own rate.
+// accruesIn returns the month whose untaxed amount a ledger row changes, and whether it changes
+// any. What a registrar gets back counts only if it undoes a sale of the same month. The tax on any
+// other refund comes back with a closing, and at its own rate.
 func (tx *Tx) accruesIn(row *LedgerRow) (month registry.Month, accrues bool) {
 	isReserved := row.From == AccountReserved || row.To == AccountReserved
 	isUndoing := row.From == AccountRevenue && row.Undoes != 0
@@ -68,7 +71,7 @@ func (tx *Tx) accruesIn(row *LedgerRow) (month registry.Month, accrues bool) {
 	case !isReserved && !isUndoing && row.To != AccountRevenue, tx.FeatureLevel() < registry.LevelAccruedTax, tx.sharedBooks().SettingsRevision == 0:
 		return 0, false
 	case row.Undoes != 0 && row.To != AccountRevenue && row.Undoes <= tx.sharedBooks().UncountedRows:
-		return 0, false // what was never counted must not hide the tax on something else
+		return 0, false // undoing a row that was never counted must not hide the tax on something else
 	case isReserved:
 		return whileReserved, true
 	}
@@ -81,7 +84,7 @@ func (tx *Tx) accruesIn(row *LedgerRow) (month registry.Month, accrues bool) {
 	return month, found && calendar.MonthOf(undone.At) == month
 }
 
-// moveBalances changes both balances of a row.
+// moveBalances changes the balances of both accounts of a ledger row.
 func (tx *Tx) moveBalances(r *LedgerRow) {
 	month, accrues := tx.accruesIn(r)
 	move := func(account Account, by money.Amount) {
@@ -121,7 +124,8 @@ func (tx *Tx) EndUntaxed(id registry.RegistrarID, currency string, closed regist
 	}
 }
 
-// sharedBooks is Books for those who do not change them, without decoding them each time.
+// sharedBooks is like Books, but does not decode the row each time. The caller must not change the
+// result.
 func (tx *ReadTx) sharedBooks() Books {
 	k := tableMeta.key().tail(metaBooks)
 	value, _ := tx.get(k)
@@ -137,8 +141,9 @@ func (b *Books) CountsTaxIn(settings *registry.BillingSettings, month registry.M
 	return month >= settings.CountTaxFrom
 }
 
-// Spendable returns the balance of an account with its credit limit, less the tax that closings
-// will take from it if it buys for a further net amount. It also returns that tax.
+// Spendable returns the balance of an account plus its credit limit, less the tax that closings
+// will take from it. The tax includes that on further, a net amount that the registrar is about to
+// spend. Spendable also returns the tax.
 func (tx *ReadTx) Spendable(r *registry.Registrar, account registry.Account, further money.Amount) (spendable, tax money.Amount) {
 	row, found := tx.get(balanceKey(RegistrarAccount(r.ID), account.Currency))
 	if found {
@@ -159,7 +164,9 @@ func (tx *ReadTx) LowBalance(r *registry.Registrar, account registry.Account) (b
 	return b, b.ThresholdMinor > 0 && money.Of(b.BalanceMinor).Minus(tax).Less(money.Of(b.ThresholdMinor))
 }
 
-// accruedTax takes each month at the highest rate that the registrar has in it.
+// accruedTax returns the tax on the untaxed amounts in a balance's row and on presentAmount, which
+// counts in the present month. It taxes each month at the highest rate that the registrar has in
+// it.
 func (tx *ReadTx) accruedTax(r *registry.Registrar, currency string, row []byte, presentAmount money.Amount) (tax money.Amount) {
 	books := tx.sharedBooks()
 	if books.SettingsRevision == 0 || r.House || tx.FeatureLevel() < registry.LevelAccruedTax {

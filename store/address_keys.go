@@ -2,8 +2,9 @@ package store
 
 import "cadastre/registry"
 
-// TaskAddressKeys brings the indexes by e-mail address to the keys of registry.LevelMailboxKeys. Its
-// subject names the index. The rows of the objects after its cursor still have the older key.
+// TaskAddressKeys converts the indexes by e-mail address to the keys of registry.LevelMailboxKeys.
+// The task's subject names the index. The index rows of the objects after its cursor still have the
+// older key.
 const TaskAddressKeys TaskKind = 82
 
 // The subjects of TaskAddressKeys.
@@ -35,7 +36,8 @@ func (tx *ReadTx) indexedAddressKey(index, id, address string) registry.AddressK
 	return tx.AddressKeyOf(address)
 }
 
-// BeginAddressKeys has the following ticks move the rows whose keys have changed.
+// BeginAddressKeys starts TaskAddressKeys, so that the following ticks move the index rows whose
+// keys have changed.
 func (tx *Tx) BeginAddressKeys() {
 	if tx.anyRow(tableContact.key()) {
 		tx.PutTask(TaskAddressKeys, indexOfContacts, "")
@@ -45,8 +47,8 @@ func (tx *Tx) BeginAddressKeys() {
 	}
 }
 
-// BackfillAddressKeys moves further rows. A session with an older key ends, since it reaches no
-// contact any more.
+// BackfillAddressKeys does one step of TaskAddressKeys. It ends the sessions that have an older
+// key, since they reach no contact any more.
 func (tx *Tx) BackfillAddressKeys() {
 	if cursor, found := tx.Task(TaskAddressKeys, indexOfContacts); found {
 		for _, c := range nextWithOlderKey(tx, indexOfContacts, tableContact, cursor, decodeContact, (*registry.Contact).MailAddress) {
@@ -65,7 +67,8 @@ func (tx *Tx) BackfillAddressKeys() {
 	}
 }
 
-// nextWithOlderKey moves the cursor over one step of objects, and returns those whose key changes.
+// nextWithOlderKey advances the task's cursor by up to contactNamesStep objects, and returns those
+// of them whose key changes. It ends the task after the last object.
 func nextWithOlderKey[T any](tx *Tx, index string, objects table, cursor string, decode func([]byte) T, addressOf func(T) string) (changed []T) {
 	seen := 0
 	tx.scan(objects.key(), append(objects.key().tail(cursor), 0), func(id, value []byte) bool {

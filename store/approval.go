@@ -2,7 +2,7 @@ package store
 
 import "cadastre/registry"
 
-// tableProposal has what waits for a second person, or did.
+// tableProposal has the proposals: the changes that wait, or have waited, for a second person.
 const tableProposal table = 0x98 // number → proposal
 
 const (
@@ -10,7 +10,7 @@ const (
 	counterProposals  = "proposals"
 )
 
-// ApprovalRules returns for what a second person is asked.
+// ApprovalRules returns the rules on which changes need a second person.
 func (tx *ReadTx) ApprovalRules() registry.ApprovalRules {
 	return valueOrZero(tx, tableMeta.key().tail(metaApprovalRules), "approval rules", approvalRulesFields)
 }
@@ -37,8 +37,8 @@ func (tx *ReadTx) EachProposal(fn func(*registry.Proposal) bool) {
 	tx.scan(tableProposal.key(), nil, func(rest, value []byte) bool { return fn(decodeProposal(decodeUint("proposal", rest), value)) })
 }
 
-// AddProposal numbers and keeps a proposal. Below registry.LevelProposalLife, of more than keep the
-// oldest is forgotten, whatever its state.
+// AddProposal gives a proposal its number and stores it. Below registry.LevelProposalLife, only the
+// latest keep proposals are kept, and the oldest is deleted whatever its state.
 func (tx *Tx) AddProposal(p *registry.Proposal, keep uint64) {
 	p.Number = tx.nextNumber(counterProposals)
 	if p.Number > keep && !tx.hasProposalQueues() {
@@ -47,7 +47,7 @@ func (tx *Tx) AddProposal(p *registry.Proposal, keep uint64) {
 	tx.PutProposal(p)
 }
 
-// PutProposal writes how a proposal stands.
+// PutProposal writes a proposal in its present state.
 func (tx *Tx) PutProposal(p *registry.Proposal) {
 	if tx.hasProposalQueues() {
 		old, _ := tx.Proposal(p.Number)

@@ -8,16 +8,19 @@ import (
 )
 
 // The tables of the past only grow, and their rows differ little from their neighbours: a version
-// from the one before it, a posting from the last. From registry.LevelArchive on, ticks move them into
-// compressed blocks (archive_pass.go). A row is either stored by itself or in one block.
+// from the version before it, a posting from the previous posting. From registry.LevelArchive on,
+// ticks move these rows into compressed blocks in tableArchive (archive_pass.go). A row is stored
+// either by itself or in one block.
 //
-// get, set, del, scan and scanBack find a row wherever it is, so that no other code knows of blocks.
+// get, set, del, scan and scanBack find a row wherever it is, so that no other code knows of
+// blocks.
 const tableArchive table = 0x15 // key of the last row of a block → the block
 
 // archivedTables are in the order of their keys.
 var archivedTables = []table{tableHistory, tableVersions, tablePostings, tablePostingsByAcc, tableChanges}
 
-// isArchived reports whether the table is one of archivedTables. Every read and write asks.
+// isArchived reports whether the table is one of archivedTables. It must be fast, because every
+// read and write calls it.
 func isArchived(t table) bool { return t == tableHistory || tableVersions <= t && t <= tableChanges }
 
 // blockBytes is about the most that the rows of a block have before they are compressed. Larger
@@ -29,11 +32,13 @@ func blockKey(last []byte) key { return tableArchive.key().bytes(last) }
 // keyAfter returns the first key after k.
 func keyAfter(k []byte) key { return append(slices.Clip(k), 0) }
 
-// recentBlocks keeps some of the blocks that a view has decoded. Those who read the past, such as the feed of
-// events, ask for one row after the other, and most lie in the block of the one before.
+// recentBlocks caches some of the blocks that a view has decoded. Readers of the past, such as the
+// feed of events, ask for one row after the other, and most rows lie in the same block as the
+// previous row.
 type recentBlocks [16]atomic.Pointer[[]storedRow]
 
-// rowsOfBlock is decodeBlock. In a view, whose blocks never change, the rows are shared and must not be changed.
+// rowsOfBlock decodes a block as decodeBlock does. In a view, whose blocks never change, the result
+// is cached, so the rows are shared and must not be changed.
 func (tx *ReadTx) rowsOfBlock(last, block []byte) []storedRow {
 	if tx.cache != nil {
 		return decodeBlock(last, block)
@@ -51,7 +56,8 @@ func (tx *ReadTx) rowsOfBlock(last, block []byte) []storedRow {
 	return rows
 }
 
-// blockFrom returns the rows of the first block of a table that ends at or after a key of it.
+// blockFrom returns the rows of the table's first block that ends at or after the key from, or nil
+// if there is none.
 func (tx *ReadTx) blockFrom(t table, from []byte) (rows []storedRow) {
 	prefix := blockKey(t.key())
 	tx.scanStored(prefix[:1], blockKey(from), prefixEnd(prefix), func(last, block []byte) bool {
@@ -61,8 +67,9 @@ func (tx *ReadTx) blockFrom(t table, from []byte) (rows []storedRow) {
 	return rows
 }
 
-// blockBefore returns the last block of a table that ends before a key, under the key of its last
-// row. That is nil if there is none.
+// blockBefore returns the table's last block that ends before the key before. The result's key is
+// that of the block's last row, and its value is the encoded block. The key is nil if there is no
+// such block.
 func (tx *ReadTx) blockBefore(t table, before []byte) (found storedRow) {
 	prefix := blockKey(t.key())
 	tx.scanStoredBack(prefix[:1], prefix, blockKey(before), func(last, block []byte) bool {
@@ -83,8 +90,8 @@ func rowsBetween(rows []storedRow, lower, upper []byte) []storedRow {
 	return rows[from:max(from, to)]
 }
 
-// getArchived takes its key as a string, like changeArchived, so that those of get and set stay on
-// the stack.
+// getArchived returns the value of a row from its block. It takes the key as a string, like
+// changeArchived, so that the keys in get and set do not escape to the heap.
 func (tx *ReadTx) getArchived(k string) ([]byte, bool) {
 	rows := tx.blockFrom(table(k[0]), []byte(k))
 	if at, found := placeOfRow(rows, []byte(k)); found {
@@ -124,9 +131,10 @@ func (tx *Tx) putBlocks(rows []storedRow) {
 	}
 }
 
-// scanArchived is scan for one of archivedTables. It takes the keys of one block at a time: the rows
-// that went into blocks are deleted, and a look for the next row that is stored by itself would step
-// over all of them.
+// scanArchived is scan for one of archivedTables: it merges the rows in blocks with the rows that
+// are stored by themselves. It covers the key range of one block at a time. The rows that went into
+// blocks are deleted, and a search for the next row that is stored by itself would otherwise step
+// over all these deletions.
 func (tx *ReadTx) scanArchived(prefix, lower, upper key, fn func(rest, value []byte) bool) {
 	for goesOn := true; goesOn && bytes.Compare(lower, upper) < 0; {
 		rows := tx.blockFrom(table(prefix[0]), lower)

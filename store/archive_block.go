@@ -19,8 +19,8 @@ import (
 // The state hash covers the text, and only sizes of the text decide which rows share a block. So
 // programs may compress differently, as long as each can expand the blocks of the others.
 const (
-	// matchBytes are hashed to find repetitions, into 1<<matchHashBits lists, of which the latest
-	// matchTries places are tried.
+	// To find repetitions, the matchBytes bytes at each place are hashed into one of
+	// 1<<matchHashBits lists. The latest matchTries places of a list are tried.
 	matchBytes, matchHashBits, matchTries = 4, 13, 12
 	// repeatCost and distanceCost are about the bytes that a repetition and its distance take.
 	repeatCost, distanceCost = 2, 2
@@ -42,7 +42,8 @@ func encodeBlock(rows []storedRow) []byte {
 		text = append(binary.AppendUvarint(text, uint64(len(row.value))), row.value...)
 	}
 	block := compress(text)
-	if back, ok := expand(block); !ok || !bytes.Equal(back, text) { // the rows are about to be deleted
+	// check the block, because the rows are about to be deleted
+	if back, ok := expand(block); !ok || !bytes.Equal(back, text) {
 		corrupt("new block of the archive", errRow)
 	}
 	return block
@@ -65,8 +66,8 @@ func decodeBlock(last, block []byte) (rows []storedRow) {
 	return rows
 }
 
-// hashedBlock returns what the state hash covers of a block. A damaged one counts as it is, and so
-// gives a wrong hash.
+// hashedBlock returns what the state hash covers of a block: its uncompressed text. A damaged block
+// is returned as it is, and so gives a wrong hash.
 func hashedBlock(block []byte) []byte {
 	if text, ok := expand(block); ok {
 		return text
@@ -81,7 +82,8 @@ func sizeOfRows(rows []storedRow) (size int) {
 	return size
 }
 
-// cutCounted cuts off a count and so many bytes.
+// cutCounted reads a varint count from b, and returns that many of the following bytes and the
+// rest.
 func cutCounted(b []byte) (counted, rest []byte, ok bool) {
 	count, n := binary.Uvarint(b)
 	if n <= 0 || count > uint64(len(b)-n) {
@@ -91,7 +93,9 @@ func cutCounted(b []byte) (counted, rest []byte, ok bool) {
 	return b[n:end:end], b[end:], true
 }
 
-// matcher finds where the bytes at a place of a text stood before. Its lists hold places plus one.
+// matcher finds earlier occurrences of the bytes at a place in a text, with hash chains. latest has
+// the head of each chain, and earlier links each place to the previous one. Both hold a place plus
+// one, so that 0 ends a chain.
 type matcher struct {
 	text    []byte
 	latest  [1 << matchHashBits]int32
@@ -126,7 +130,7 @@ func (m *matcher) longest(at int) (length, distance int) {
 	return length, distance
 }
 
-// commonBytes returns the length of the beginning that a has in common with b, which is not longer.
+// commonBytes returns the length of the common prefix of a and b. b must not be longer than a.
 func commonBytes(a, b []byte) (n int) {
 	for ; n+8 <= len(b); n += 8 {
 		if differing := binary.LittleEndian.Uint64(a[n:]) ^ binary.LittleEndian.Uint64(b[n:]); differing != 0 {
@@ -195,7 +199,8 @@ func expand(block []byte) (text []byte, ok bool) {
 			return nil, false
 		}
 		block = block[n:]
-		for from, end := len(text)-int(distance), len(text)+int(length); len(text) < end; { // it may repeat its own beginning
+		// a repetition may overlap its own output
+		for from, end := len(text)-int(distance), len(text)+int(length); len(text) < end; {
 			text = append(text, text[from:min(len(text), from+end-len(text))]...)
 		}
 	}

@@ -9,24 +9,26 @@ import (
 	"cadastre/registry"
 )
 
-// TaskArchive is an archivePass.
+// TaskArchive is the task whose cursor holds the current archivePass.
 const TaskArchive TaskKind = 181
 
 const (
-	// archiveStepBytes bounds the rows that one tick looks at, and those that it compresses: some
-	// milliseconds of work. Each row counts archiveRowBytes more than it has, for its deletion.
+	// archiveStepBytes limits the bytes of the rows that one tick looks at, and of those that it
+	// compresses, to some milliseconds of work. Each row counts as archiveRowBytes larger than it
+	// is, for its deletion.
 	archiveStepBytes = 256 << 10
 	archiveRowBytes  = 128
 )
 
-// archivePass moves into blocks what was written before it began. One begins each day. It reads only
-// rows that are in no block, so the first one converts what earlier levels wrote, and the work of
-// the others is that of one day.
+// archivePass is one pass over the archivedTables, which moves into blocks what was written before
+// it began. A pass begins each day. It reads only rows that are in no block, so the first pass
+// converts what earlier feature levels wrote, and each later pass has the rows of one day.
 type archivePass struct {
 	day time.Time
-	// entry is the index at which it began, and posting the last number of the ledger then.
+	// entry is the log index at which the pass began, and posting the last number of the ledger at
+	// that time.
 	entry, posting uint64
-	// next is the key at which it goes on, "" once it has ended.
+	// next is the key at which the pass goes on, "" once it has ended.
 	next string
 }
 
@@ -45,8 +47,9 @@ func (tx *ReadTx) lastArchivePass() archivePass {
 // IsArchiving reports whether ticks are moving rows of the past into compressed blocks.
 func (tx *ReadTx) IsArchiving() bool { return tx.lastArchivePass().next != "" }
 
-// ContinueArchive does a step of the pass that is under way, or of today's if that has not begun. It
-// waits for the index of changes by time, whose filling adds rows under old keys.
+// ContinueArchive does a step of the pass that is under way, or begins today's pass if that has not
+// begun. No pass begins until the index of changes by time is complete, because filling that index
+// adds rows under old keys.
 func (tx *Tx) ContinueArchive() {
 	if tx.FeatureLevel() < registry.LevelArchive {
 		return
@@ -78,13 +81,14 @@ func (p *archivePass) takes(k []byte) bool {
 	}
 }
 
-// archiveRows moves rows of the table at which the pass stands, and returns where it goes on.
+// archiveRows moves rows of the table that the pass has reached into blocks, within the budget. It
+// returns the key at which the pass goes on, or "" after the last table.
 func (tx *Tx) archiveRows(pass *archivePass, budget *int) (next string) {
 	t := table(pass.next[0])
 	if at := slices.Index(archivedTables, t) + 1; at < len(archivedTables) {
 		next = string(archivedTables[at].key())
 	}
-	var rows []storedRow // what is written is not to disturb the scan
+	var rows []storedRow // collected first, so that the writes do not disturb the scan
 	left := *budget
 	tx.scanStored(t.key(), key(pass.next), prefixEnd(t.key()), func(rest, value []byte) bool {
 		row := storedRow{key: t.key().bytes(rest), value: value}
@@ -98,7 +102,7 @@ func (tx *Tx) archiveRows(pass *archivePass, budget *int) (next string) {
 			return true
 		}
 		*budget -= row.size() + archiveRowBytes
-		return t == tableHistory || t == tablePostingsByAcc // in the others, only later rows follow
+		return t == tableHistory || t == tablePostingsByAcc // in the other tables, only later rows follow
 	})
 	for len(rows) > 0 {
 		if rows = tx.addToBlock(rows, budget); len(rows) > 0 && *budget <= 0 {
@@ -108,8 +112,9 @@ func (tx *Tx) archiveRows(pass *archivePass, budget *int) (next string) {
 	return next
 }
 
-// addToBlock moves the first of the rows into its block, with all that belong there too, and returns
-// the others. Those behind all blocks join the last one if that has room.
+// addToBlock moves the first of the rows into the block that covers its key, together with all rows
+// that belong there too, and returns the remaining rows. Rows that come after all blocks join the
+// last block if it has room.
 func (tx *Tx) addToBlock(rows []storedRow, budget *int) (others []storedRow) {
 	t := table(rows[0].key[0])
 	block := tx.blockFrom(t, rows[0].key)

@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// maxComparedPairs bounds the pairs of lines that are compared with each other, of which each takes
-// four bytes. Where more would be, lines that are there once on both sides divide the texts first.
+// maxComparedPairs limits the pairs of lines that are compared with each other, each of which takes
+// four bytes. Texts with more pairs are first split at the lines that occur exactly once on both
+// sides.
 const maxComparedPairs = 1 << 20
 
 // DiffLines lists the lines that differ, "-" for those only in old and "+" for those only
@@ -33,7 +34,7 @@ func appendDiff(out, a, b []string) []string {
 		return appendPairs(out, a, b)
 	}
 	anchors := commonOnce(a, b)
-	if len(anchors) == 0 { // nothing in common that would tell what belongs together
+	if len(anchors) == 0 { // no common line shows which parts belong together
 		return appendMarked(appendMarked(out, "- ", a), "+ ", b)
 	}
 	i := 0
@@ -53,7 +54,8 @@ func appendMarked(out []string, mark string, lines []string) []string {
 	return out
 }
 
-// appendPairs compares every line with every other: what stays is the longest common subsequence.
+// appendPairs appends the differences between a and b to out. It compares every line with every
+// other, and treats the longest common subsequence as unchanged.
 func appendPairs(out, a, b []string) []string {
 	width := len(b) + 1
 	length := make([]int32, (len(a)+1)*width)
@@ -84,8 +86,8 @@ func appendPairs(out, a, b []string) []string {
 	return out
 }
 
-// commonOnce returns the places in a and b of lines that are there once in each, as many of them as
-// come in the same order.
+// commonOnce returns the indexes in a and in b of lines that occur exactly once in each. Of these
+// lines it returns the largest set that has the same order in both.
 func commonOnce(a, b []string) [][2]int {
 	inA := uniqueLineIndexes(a)
 	inB := uniqueLineIndexes(b)
@@ -95,7 +97,8 @@ func commonOnce(a, b []string) [][2]int {
 			pairs = append(pairs, [2]int{i, j})
 		}
 	}
-	// The longest rising sequence of places in b: ends has the pair that ends the best one of each length.
+	// Find the longest increasing subsequence of the indexes in b. ends[n] is the pair that ends
+	// the best subsequence of length n+1.
 	before := make([]int, len(pairs))
 	var ends []int
 	for k, pair := range pairs {
@@ -120,7 +123,7 @@ func commonOnce(a, b []string) [][2]int {
 	return rising
 }
 
-// uniqueLineIndexes returns where each line is, -1 for one that is there several times.
+// uniqueLineIndexes maps each line to its index, or to -1 if the line occurs several times.
 func uniqueLineIndexes(lines []string) map[string]int {
 	places := make(map[string]int, len(lines))
 	for i, line := range lines {

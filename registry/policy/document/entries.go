@@ -21,10 +21,12 @@ type Entry struct {
 	Default string
 	// Off is the meaning of 0, where that is not a number.
 	Off string
-	// Value is a list with commas between its items, or has a line for each table.
+	// Value is the setting as text. A list has commas between its items, and a list of tables has a
+	// line for each table.
 	Value  string
 	IsFlag bool
-	// IsNested is set if no line of text can hold it: it is changed in the document.
+	// IsNested is set if the value does not fit into one line of text, so that it can be changed
+	// only in the document.
 	IsNested bool
 }
 
@@ -34,7 +36,8 @@ func Entries(tld *registry.TLD) (entries []Entry) {
 	return entries
 }
 
-// WithEntries returns the policy with other values, by key, checked as a document is.
+// WithEntries returns the TLD with the settings in values, by key, replacing its own. The result is
+// checked as a document is.
 func WithEntries(tld *registry.TLD, values map[string]string) (*registry.TLD, error) {
 	doc := Of(tld)[0]
 	var errs error
@@ -86,7 +89,7 @@ func entryText(v reflect.Value) string {
 		for i := range v.NumField() {
 			switch key, option, _ := strings.Cut(v.Type().Field(i).Tag.Get("toml"), ","); {
 			case v.Field(i).IsZero():
-			case option == "multiline": // a key of many lines: a digest shows that it has changed
+			case option == "multiline": // for a setting of many lines, a digest shows whether it has changed
 				parts = append(parts, fmt.Sprintf("%s with the digest %.8x", key, sha256.Sum256([]byte(v.Field(i).String()))))
 			default:
 				parts = append(parts, key+" "+entryText(v.Field(i)))

@@ -8,8 +8,8 @@ import (
 	"cadastre/registry"
 )
 
-// form is the representation of a registry type in documents. Types without one are shown as they
-// are.
+// form converts a type of package registry to and from the type that documents show for it. Types
+// without a form are shown as they are.
 type form struct {
 	displayType reflect.Type
 	write       func(stored reflect.Value) reflect.Value
@@ -50,6 +50,7 @@ func formsUnder(tld registry.DomainName, currency string) map[reflect.Type]form 
 	return forms
 }
 
+// add registers the form for the stored type K, which documents show as S.
 func add[K, S any](forms map[reflect.Type]form, write func(K) S, read func(key string, display S) (K, error)) {
 	forms[reflect.TypeFor[K]()] = form{
 		displayType: reflect.TypeFor[S](),
@@ -66,12 +67,12 @@ func addPriced[K, S any](forms map[reflect.Type]form, currency string, write fun
 	add(forms, func(stored K) S { return write(stored, currency) }, func(key string, display S) (K, error) { return read(key, display, currency) })
 }
 
-// present is the list for documents, which show an empty one too.
+// present returns a copy of the list that is never nil, so that documents show an empty list too.
 func present[T any](list []T) []T { return append([]T{}, list...) }
 
 func sameList[T any](_ string, list []T) ([]T, error) { return list, nil }
 
-// keyed lets errors name the key.
+// keyed wraps a parse function so that its errors name the key of the setting.
 func keyed[S, K any](parse func(S) (K, error)) func(string, S) (K, error) {
 	return func(key string, display S) (K, error) {
 		stored, err := parse(display)

@@ -43,7 +43,8 @@ func Model(model string, name registry.DomainName, servers []registry.ApexServer
 	if country := CountryOf(name); len(tld.Policy.RegistrantCountries) > 0 && country != "" {
 		tld.Policy.RegistrantCountries = []string{country}
 	}
-	if strings.HasPrefix(model, "country") && !policy.IsCountryCode(name) { // such as a country code that is newer than the program
+	// for example, a country code that is newer than the program
+	if strings.HasPrefix(model, "country") && !policy.IsCountryCode(name) {
 		tld.Policy.RDDS.ICANNNotices = registry.OmitICANNNotices
 	}
 	return tld, nil
@@ -61,7 +62,8 @@ func CountryOf(name registry.DomainName) string {
 	return country
 }
 
-// WithSettings returns a new TLD's policy with the settings in the place of its own, checked as a document is.
+// WithSettings returns the policy for a new TLD: base, with the given settings replacing its own.
+// The result is checked as a document is.
 func WithSettings(base *registry.TLD, settings tomlfile.Settings) (*registry.TLD, error) {
 	start := *base
 	if currency, isText := settings["currency"].(string); isText { // the remaining prices are written in its unit

@@ -57,7 +57,7 @@ func parsePromotions(key string, documents []Promotion, currency string) (promot
 			return nil, fmt.Errorf("key \"%s.until\" of %q: %w", key, p.Name, err)
 		}
 		p.From, p.Until = p.From.UTC().Truncate(time.Millisecond), p.Until.UTC().Truncate(time.Millisecond)
-		if (input.Price == "") == (input.DiscountPercent == 0) { // or a forgotten price would be 0.00
+		if (input.Price == "") == (input.DiscountPercent == 0) { // otherwise a forgotten price would be 0.00
 			return nil, &KeyError{Key: key, Err: fmt.Errorf("give %q either a price or a discount_percent", p.Name)}
 		}
 		if input.Price != "" {

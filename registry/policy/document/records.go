@@ -45,7 +45,8 @@ func parseOwnRecords(key string, input []ownRecord, tld registry.DomainName) ([]
 	return records, nil
 }
 
-// parseRecordName returns the absolute name. One that ends with a dot or with the TLD is so already.
+// parseRecordName returns the absolute name of a record. A name that ends with a dot or with the
+// TLD is absolute already.
 func parseRecordName(text string, tld registry.DomainName) (registry.DomainName, error) {
 	if text == "@" {
 		return tld, nil

@@ -11,13 +11,13 @@ import (
 	"cadastre/registry"
 )
 
-// nameField is the field of a document with the name of the TLD; the others have the names that
-// they have in registry.TLDPolicy.
+// nameField is the name of the document's field that holds the name of the TLD. The other fields
+// have the same names as in registry.TLDPolicy.
 const nameField = "Name"
 
-// Type returns the type of a policy document, which TOML and JSON are read and written by: a struct
-// of the settings that registry.TLDPolicy lists, with their keys and comments. Settings whose keys
-// name a table are fields of a struct in it.
+// Type returns the struct type through which a policy document is read and written as TOML and
+// JSON. It is built by reflection from the settings of registry.TLDPolicy, with their keys and
+// comments. Settings whose keys name a table become fields of a nested struct.
 func Type() reflect.Type {
 	name := reflect.StructField{Name: nameField, Type: reflect.TypeFor[string](), Tag: tag("name", `required:"yes" doc:"This is the name of the TLD."`)}
 	return reflect.StructOf(append([]reflect.StructField{name}, settings(reflect.TypeFor[registry.TLDPolicy]())...))
@@ -58,7 +58,7 @@ func settings(stored reflect.Type) []reflect.StructField {
 
 // tag returns the tag of a document's field, from the policy's description of the setting.
 func tag(key string, of reflect.StructTag) reflect.StructTag {
-	name, _, _ := strings.Cut(key, ",") // what follows is for TOML alone
+	name, _, _ := strings.Cut(key, ",") // the options after the comma are for TOML alone
 	// The first of two tags with the same name counts.
 	return reflect.StructTag(fmt.Sprintf("toml:%q json:%q comment:%q %s", key, name, comment(of), of))
 }
@@ -146,7 +146,7 @@ func showSettings(doc, stored reflect.Value, forms map[reflect.Type]form) {
 	}
 }
 
-// readSettings is the inverse of showSettings. The prefix is that of the keys.
+// readSettings is the inverse of showSettings. prefix is put before the keys in errors.
 func readSettings(doc, stored reflect.Value, prefix string, forms map[reflect.Type]form) error {
 	for i := range stored.NumField() {
 		f := stored.Type().Field(i)

@@ -10,8 +10,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// ParseLabel returns the label of the TLD that an operator means, who may have written the whole
-// name.
+// ParseLabel returns the label under the TLD that an operator means by text, which may be the label
+// or the whole name.
 func ParseLabel(text string, tld registry.DomainName) (string, error) {
 	name, err := registry.ParseTypedName(text)
 	if err != nil {
@@ -31,8 +31,9 @@ func ParseReservedLabel(text string, tld registry.DomainName) (string, error) {
 }
 
 // ParseAmount reads an amount of money as people and spreadsheets write it: 1500, 1500.00, 1.500,00
-// or 1 500,00. Where the last mark has three digits behind it, nobody can tell what it is, and the
-// amount is refused. In a currency with three decimals, a point is the decimal mark.
+// or 1 500,00. If three digits follow the last point or comma, it could be a decimal mark or a
+// thousands separator, and the amount is refused. In a currency with three decimals, a point is the
+// decimal mark.
 func ParseAmount(text, currency string) (int64, error) {
 	plain := strings.TrimSpace(text)
 	unit := registry.UnitOf(currency)
@@ -54,8 +55,8 @@ func ParseAmount(text, currency string) (int64, error) {
 	return minor, err
 }
 
-// withoutGroups takes the marks out that divide the digits of a whole number into groups of three,
-// if they do. decimal is none of them.
+// withoutGroups removes the thousands separators from a whole number. It reports false if they do
+// not divide the digits into groups of three. The character decimal is never taken for a separator.
 func withoutGroups(number string, decimal byte) (string, bool) {
 	for _, mark := range []string{",", ".", " ", "\u00a0", "\u202f", "'", "’"} {
 		groups := strings.Split(strings.TrimPrefix(number, "-"), mark)
