@@ -12,7 +12,7 @@ import (
 	"cadastre/test/faults"
 )
 
-// leader is the node that leads while something is measured. No other is nearer to a majority.
+// leader is the node that leads while something is measured. No other node is nearer to a majority.
 const leader = "n1"
 
 // system is Cadastre or etcd on the nodes of a world.
@@ -21,13 +21,16 @@ type system struct {
 	nodes []string
 	// connect returns a client that reaches the node without delay.
 	connect func(ctx context.Context, id string) (client, error)
-	// lead makes the leader lead, and leads reports whether it does.
+	// lead makes the node named by the constant leader take the lead, and leads reports whether it
+	// has it.
 	lead  func(ctx context.Context) error
 	leads func(ctx context.Context) bool
-	// process is the name of the leader's process, and ready waits until that serves.
+	// process is the name of the leader's process, and ready waits until that process serves
+	// requests.
 	process string
 	ready   func(ctx context.Context) error
-	// After a failure, so many clients try to write through each node, and each attempt lasts so long.
+	// After the leader is killed, probes clients try to write through each other node, and each
+	// attempt may last probeTimeout.
 	probes       int
 	probeTimeout time.Duration
 }
@@ -49,7 +52,7 @@ type world struct {
 	systems []*system // Cadastre is the first
 }
 
-// withWorld runs fn in a new world with signed zones, and removes that afterwards.
+// withWorld runs fn in a new world with signed zones, and removes the world afterwards.
 func withWorld(ctx context.Context, o *options, cfg faults.Config, fn func(w *world) error) (err error) {
 	cfg.Binary = o.bin
 	cfg.Loss = o.loss
@@ -95,12 +98,14 @@ func (w *world) commitLimit() time.Duration {
 	return trips[len(trips)/2]
 }
 
-// commandLimit is the least time of a command through the node: to the leader, to a majority and back.
+// commandLimit is the shortest possible time of a command through the node: to the leader, to a
+// majority and back.
 func (w *world) commandLimit(id string) time.Duration {
 	return w.commitLimit() + w.layout.RoundTrip(leader, id)
 }
 
-// newsLimit is the least time after which the node can know of a command that was sent to the leader.
+// newsLimit is the shortest possible time after which the node can know of a command that was sent
+// to the leader.
 func (w *world) newsLimit(id string) time.Duration {
 	return w.commitLimit() + w.layout.RoundTrip(leader, id)/2
 }

@@ -20,13 +20,14 @@ import (
 )
 
 const (
-	// deleteTime is left for deleting the names and reading the drop list.
+	// deleteTime is the time allowed for deleting the names and reading the drop list.
 	deleteTime = 4 * time.Second
-	// fillSessions register and delete the names.
+	// fillSessions is the number of sessions that register and delete the names.
 	fillSessions = 16
 )
 
-// prepare makes the registrars, logs them in, and has all names become free at one instant soon.
+// prepare creates the registrars, logs them in, and arranges for all names to become free at the
+// same instant, a few seconds later.
 func (r *race) prepare(ctx context.Context, rate int) error {
 	if err := r.addRacers(ctx, rate); err != nil {
 		return err
@@ -52,7 +53,8 @@ func (r *race) prepare(ctx context.Context, rate int) error {
 	return err
 }
 
-// addRacers puts every second registrar on all nodes, and the others on one node each, in turn.
+// addRacers creates the competing registrars. Every second one spreads its sessions over all nodes.
+// The others use one node each, and take the nodes in turn.
 func (r *race) addRacers(ctx context.Context, rate int) error {
 	leader, err := load.Leader(ctx, r.cluster)
 	if err != nil {
@@ -86,7 +88,8 @@ func (r *race) addRacers(ctx context.Context, rate int) error {
 	return logins.Wait()
 }
 
-// forAllNames logs the former holder in, calls first, and then sends a command for each name.
+// forAllNames logs in the registrar that holds the names before the race, calls the function first,
+// and then sends a command for each name.
 func (r *race) forAllNames(ctx context.Context, command func(name string) eppxml.Body, first func() error) error {
 	sessions := make([]*load.Session, fillSessions)
 	for i := range sessions {

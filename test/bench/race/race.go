@@ -26,7 +26,8 @@ const (
 	registrars, sessionsEach = 10, 20
 	// Each registrar tries one name every earlyPace during earlyTime before the release.
 	earlyTime, earlyPace = 100 * time.Millisecond, 10 * time.Millisecond
-	// restTime is for how long the bystander is measured before the race.
+	// restTime is how long the bystander, a registrar that takes no part in the race, is measured
+	// before the race.
 	restTime = 5 * time.Second
 	// Each session of the bystander sends a command every bystanderPace.
 	bystanderSessions, bystanderPace = 6, 20 * time.Millisecond
@@ -36,14 +37,15 @@ const (
 	codeDone, codeExists, codeOverRate = 1000, 2302, 2400
 )
 
-// racer is a registrar that wants all names, in an order of its own.
+// racer is a registrar that wants all names, and tries them in an order of its own.
 type racer struct {
 	account  devcluster.Registrar
 	place    string // "all", "leader" or "follower"
 	sessions []*load.Session
 	wanted   []string
 	next     atomic.Int64
-	// judged counts its creates that reached the log, and refused those that were over its rate.
+	// judged counts the racer's creates that reached the log, and refused counts those that
+	// exceeded its rate limit.
 	judged, refused atomic.Int64
 }
 
@@ -129,7 +131,8 @@ func (r *race) run(ctx context.Context) error {
 	return load.PrintCost(r.info, group.Wait)
 }
 
-// compete has one session try its registrar's next name as fast as it is answered.
+// compete has one session try its registrar's next name, as fast as the answers come. If
+// startsEarly is true, the session also tries a name shortly before the release.
 func (r *race) compete(ctx context.Context, one *racer, session *load.Session, startsEarly bool) error {
 	for before := earlyTime; startsEarly && before > 0; before -= earlyPace {
 		if err := pause.For(ctx, time.Until(r.freeAt.Add(-before))); err != nil {

@@ -12,12 +12,14 @@ import (
 )
 
 const (
-	// maxSlowdown is the target for the bystander's p99 in the race against that at rest.
+	// maxSlowdown is the target for the ratio of the bystander's p99 during the race to its p99 at
+	// rest.
 	maxSlowdown = 2.0
-	// maxMoreCreates is how many more creates a registrar on all nodes may have had judged than one
-	// on a single node: the race ends in the middle of their turns.
+	// maxMoreCreates is the factor by which a registrar on all nodes may have had more creates
+	// judged than a registrar on a single node. It is above 1 because the race ends in the middle
+	// of their turns.
 	maxMoreCreates = 1.02
-	// chance is by how many standard deviations the wins of equal registrars may differ.
+	// chance is the number of standard deviations by which the wins of equal registrars may differ.
 	chance = 2.0
 )
 
@@ -67,7 +69,7 @@ func (r *race) reportChances() error {
 		wins[one.place == "all"] += float64(won[one]) / group
 		judged[one.place == "all"] += float64(one.judged.Load()) / group
 	}
-	// Each name goes to either group as if by a coin.
+	// With equal chances, each name goes to either group as if by the toss of a coin.
 	deviation := math.Sqrt(float64(len(r.names))) / group
 	fmt.Printf("a registrar on all nodes: %.1f wins of %.1f creates; on one node: %.1f of %.1f; chance alone makes the wins differ by %.1f\n",
 		wins[true], judged[true], wins[false], judged[false], deviation)

@@ -60,8 +60,9 @@ func Run(ctx context.Context, args []string) (err error) {
 	return measure(ctx, &rehearsal.Job{Dir: dir, Days: *days, ParentDelay: rehearsal.DefaultParentDelay})
 }
 
-// changePolicy raises the feature level and changes the TLD's policy. The zone is left unsigned:
-// its first signing in the rehearsal takes the place of that with stand-in keys.
+// changePolicy raises the feature level and changes the TLD's policy. The zone is left unsigned, so
+// that its first signing in the rehearsal takes the place of the signing with stand-in keys that a
+// rehearsal begins with.
 func changePolicy(dir string, change func(*registry.TLDPolicy)) (err error) {
 	st, err := store.Open(dir)
 	if err != nil {

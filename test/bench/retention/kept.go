@@ -19,7 +19,7 @@ import (
 // Names in the directory that is kept between runs.
 const (
 	clusterDir = "cluster"     // the cluster that runs; its configuration names this path
-	emptyDir   = "empty"       // a copy of it from before the fill
+	emptyDir   = "empty"       // a copy of the cluster from before the fill
 	stateDir   = "filled"      // the store with the contacts
 	recordFile = "filled.json" // written last
 )
@@ -39,7 +39,8 @@ func (k *kept) config() devcluster.Config {
 	return devcluster.Config{Binary: k.bin, Dir: k.path(clusterDir), BasePort: k.BasePort, Args: []string{"--clock", "manual"}}
 }
 
-// openKept fills the directory, unless an earlier run has.
+// openKept returns the filled state in the directory. It fills the directory first, unless an
+// earlier run has.
 func openKept(ctx context.Context, bin, dir string, contacts int) (*kept, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
@@ -93,7 +94,8 @@ func (k *kept) fill(ctx context.Context) (err error) {
 	return os.WriteFile(k.path(recordFile), text, 0o600)
 }
 
-// start gives every node the filled state, whatever an earlier run has left, and starts them.
+// start gives every node a fresh copy of the filled state, replacing whatever an earlier run has
+// left, and starts the nodes.
 func (k *kept) start(ctx context.Context) (*devcluster.Cluster, error) {
 	if err := os.RemoveAll(k.path(clusterDir)); err != nil {
 		return nil, err
@@ -107,7 +109,7 @@ func (k *kept) start(ctx context.Context) (*devcluster.Cluster, error) {
 	return devcluster.Start(ctx, k.config())
 }
 
-// copyDir keeps the modes of private keys, which os.CopyFS does not.
+// copyDir copies a directory with cp, because os.CopyFS does not keep the modes of private keys.
 func copyDir(ctx context.Context, from, to string) error {
 	if out, err := exec.CommandContext(ctx, "cp", "-Rp", from, to).CombinedOutput(); err != nil {
 		return fmt.Errorf("copy %s: %w: %s", from, err, out)

@@ -1,6 +1,6 @@
-// Package retention measures how much the daily walk for retention delays registrars. On three nodes
-// with a million contacts it compares the latency of domain creates at rest with that while the walk
-// announces, deletes and erases those contacts.
+// Package retention measures how much the daily walk for retention delays registrars. On three
+// nodes with a million contacts, it compares the latency of domain creates at rest with their
+// latency while the walk announces, deletes and erases those contacts.
 //
 // Start with retention.go.
 package retention
@@ -22,7 +22,7 @@ import (
 	"cadastre/test/bench/load"
 )
 
-// maxSlowdown is the target: the p99 during a walk against that at rest.
+// maxSlowdown is the target for the ratio of the p99 during a walk to the p99 at rest.
 const maxSlowdown = 2
 
 type bench struct {
@@ -37,7 +37,7 @@ type bench struct {
 // walk is one kind of work that retention does.
 type walk struct {
 	what, flag string
-	// done returns for how many contacts it has been done.
+	// done returns the number of contacts for which the work has been done.
 	done func(context.Context) (int, error)
 }
 
@@ -98,8 +98,8 @@ func (b *bench) run(ctx context.Context) error {
 	return errors.Join(append(slow, load.EqualHashes(ctx, b.c, len(b.info.Nodes)))...)
 }
 
-// compare measures at rest, during a walk and at rest again. It returns the p99 during the walk over
-// that of both rests.
+// compare measures at rest, during a walk and at rest again. It returns the p99 during the walk
+// divided by the p99 of both measurements at rest.
 func (b *bench) compare(ctx context.Context, w walk) (float64, error) {
 	before, err := b.measure(ctx)
 	if err != nil {
@@ -148,8 +148,9 @@ func (b *bench) countMessages(ctx context.Context) (count int, err error) {
 	return count, err
 }
 
-// countWithHistory counts the contacts whose history has the text. A walk goes by id, so they are the
-// first ones; a dry run would read all the others too.
+// countWithHistory returns a function that counts the contacts whose history has the text. A walk
+// goes by id, so those contacts are the first ones, and a binary search finds their number. A dry
+// run would read all other contacts too.
 func (b *bench) countWithHistory(text string) func(context.Context) (int, error) {
 	return func(ctx context.Context) (count int, failure error) {
 		count = sort.Search(b.contacts, func(i int) bool {
@@ -161,7 +162,7 @@ func (b *bench) countWithHistory(text string) func(context.Context) (int, error)
 	}
 }
 
-// inSessions runs fn in so many sessions, spread over the nodes.
+// inSessions runs fn concurrently in count sessions, spread over the nodes.
 func (b *bench) inSessions(count int, fn func(number int, s *load.Session) error) error {
 	errs := make([]error, count)
 	var running sync.WaitGroup

@@ -14,12 +14,14 @@ import (
 )
 
 const (
-	// namesPerDailyChange: with a renewal and a few updates a year, one name in a hundred changes each day.
+	// namesPerDailyChange is the number of names for each name that changes on a day. With a
+	// renewal and a few updates a year, one name in a hundred changes each day.
 	namesPerDailyChange = 100
 	maxBackupTime       = 2 * time.Hour
 )
 
-// measureBackups has the node, which does not run, save an incremental backup before and after a day's changes.
+// measureBackups has the node save an incremental backup before and after a day's changes. The node
+// must be stopped when it is called.
 func (n *node) measureBackups(ctx context.Context) (err error) {
 	dir := filepath.Join(n.home, "backups")
 	if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700)); err != nil {
@@ -62,7 +64,8 @@ func (n *node) measureBackups(ctx context.Context) (err error) {
 	return nil
 }
 
-// newBytes adds up the files of a backup that are no links to those of the one before.
+// newBytes adds up the sizes of the files of a backup that are not hard links to files of the
+// backup before.
 func newBytes(backup, before string) (total int64, err error) {
 	entries, err := os.ReadDir(backup)
 	if err != nil {
@@ -80,7 +83,8 @@ func newBytes(backup, before string) (total int64, err error) {
 	return total, nil
 }
 
-// backUp starts the node, which makes up for the backup that it has missed, and waits for that.
+// backUp starts the node, which then makes up for the backup that it has missed, and waits for that
+// backup.
 func (n *node) backUp(ctx context.Context, dir string) (cost, error) {
 	ctx, cancel := context.WithTimeout(ctx, maxBackupTime)
 	defer cancel()
@@ -98,7 +102,7 @@ func (n *node) backUp(ctx context.Context, dir string) (cost, error) {
 	})
 }
 
-// createNames registers so many names among the others.
+// createNames registers count names that sort among the existing ones.
 func (n *node) createNames(ctx context.Context, count int) error {
 	if err := n.awaitPublished(ctx); err != nil {
 		return err

@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// idleTime is for how long a node must use less than a tenth of a processor to count as idle, and
-	// maxBusyTime how long that is waited for.
+	// A node counts as idle once it has used less than a tenth of a processor for idleTime.
+	// maxBusyTime bounds the wait for that.
 	idleTime    = 2 * time.Second
 	maxBusyTime = 30 * time.Minute
 )
@@ -30,7 +30,7 @@ type node struct {
 	names int
 	home  string
 
-	command *exec.Cmd // nil: it does not run
+	command *exec.Cmd // nil while the node is stopped
 	ended   chan struct{}
 }
 
@@ -38,7 +38,7 @@ func (n *node) name(i int) string { return bulk.Name(i) + "." + n.Info.TLDs[0] }
 
 func (n *node) pid() int { return n.command.Process.Pid }
 
-// create makes an empty cluster, in the place of one whose fill was cut off.
+// create makes an empty cluster, replacing any cluster whose fill was cut off.
 func (n *node) create(ctx context.Context) error {
 	if err := errors.Join(os.RemoveAll(n.home), os.MkdirAll(n.home, 0o700)); err != nil {
 		return err
@@ -60,7 +60,7 @@ func (n *node) create(ctx context.Context) error {
 // start starts the node with its memory_mb, and does not wait.
 func (n *node) start() error { return n.startWith("") }
 
-// sizedConfig is the configuration with which the node was last started.
+// sizedConfig returns the path of the configuration with which the node was last started.
 func (n *node) sizedConfig() string {
 	return filepath.Join(filepath.Dir(n.Info.Nodes[0].Config), "sized.toml")
 }
@@ -81,7 +81,7 @@ func (n *node) startWith(tables string) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = log.Close() }() // the process has its own
+	defer func() { _ = log.Close() }() // the process has its own descriptor
 	command := exec.Command(n.bin, "server", "--config", sized)
 	command.Stdout = log
 	command.Stderr = log
@@ -112,7 +112,8 @@ func (n *node) stop() error {
 	return nil
 }
 
-// watch returns what the node takes for some work. begin, unless nil, starts the node first.
+// watch runs work, and returns the time, processor time and memory that the node took meanwhile. If
+// begin is not nil, it is called first to start the node.
 func (n *node) watch(ctx context.Context, begin, work func() error) (c cost, err error) {
 	began := time.Now()
 	if begin != nil {

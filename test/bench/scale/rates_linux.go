@@ -44,7 +44,7 @@ func (c *caller) info(ctx context.Context) error {
 	return c.do(ctx, &eppxml.DomainInfo{Name: c.anyName()})
 }
 
-// newName returns a free name that lies anywhere among the others.
+// newName returns a free name that sorts at a random position among the existing names.
 func (n *node) newName() string {
 	return fmt.Sprintf("bulk-%07d-%x.%s", rand.IntN(n.names), rand.Uint64(), n.Info.TLDs[0])
 }

@@ -17,18 +17,20 @@ import (
 )
 
 const (
-	// copiesPerDay is what the default interval gives. They are sent at shortInterval here.
+	// copiesPerDay is the number of copies that the default interval gives in a day. Here the
+	// copies are sent at shortInterval.
 	copiesPerDay  = 288
 	shortInterval = 300 * time.Millisecond
 )
 
-// recovery has a node send its backups to a directory, and brings it back from there.
+// recovery has a node send its backups to a directory, and restores the node from there.
 type recovery struct {
 	*node
 	scratch, destination, file, recipient string
 }
 
-// measureRecovery needs a node that does not run.
+// measureRecovery measures the sending of backups and a restore from them. The node must be stopped
+// when it is called.
 func (n *node) measureRecovery(ctx context.Context) (err error) {
 	scratch, err := os.MkdirTemp(n.home, "recovery-")
 	if err != nil {
@@ -119,7 +121,8 @@ func (r *recovery) sendDay(ctx context.Context) (name string, err error) {
 	return name, nil
 }
 
-// restore times the way from an empty data directory until DNS has the name. The old data returns afterwards.
+// restore measures the time from an empty data directory until DNS has the name. It puts the old
+// data back afterwards.
 func (r *recovery) restore(ctx context.Context, name string) (err error) {
 	own := r.Info.Nodes[0]
 	aside := filepath.Join(r.scratch, "data")
@@ -149,7 +152,8 @@ func (r *recovery) restore(ctx context.Context, name string) (err error) {
 	return nil
 }
 
-// compareCreates starts the node with and without a destination in turns. Each turn sends changes twice.
+// compareCreates measures creates with and without a destination for backups, in alternating turns.
+// In a turn with a destination, the node sends its changes twice.
 func (r *recovery) compareCreates(ctx context.Context) error {
 	if r.turns == 0 {
 		return nil

@@ -10,7 +10,8 @@ import (
 	"cadastre/test/bench/load"
 )
 
-// The node is given saveTime, and saveTimePerName for each name, to save its zone. A small one is never saved.
+// The node is given saveTime, plus saveTimePerName for each name, to save its zone. A small zone is
+// never saved.
 const (
 	saveTime        = 15 * time.Second
 	saveTimePerName = 30 * time.Microsecond

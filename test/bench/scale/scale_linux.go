@@ -19,7 +19,8 @@ import (
 	"cadastre/test/bench/load"
 )
 
-// keptFile is written into a node's directory once that is filled, and again once it is published.
+// keptFile is written into a node's directory once the node is filled, and again once its zone is
+// published.
 const keptFile = "scale.json"
 
 type options struct {
@@ -41,7 +42,7 @@ func (c cost) String() string {
 	return fmt.Sprintf("%.1f s, %.1f s of CPU, at most %d MB", c.Took.Seconds(), c.CPU.Seconds(), c.PeakMB)
 }
 
-// kept is what a later run needs, and the figures that only the first can measure.
+// kept holds what a later run needs, and the figures that only the first run can measure.
 type kept struct {
 	Info        *devcluster.Info
 	Fill        time.Duration
@@ -112,7 +113,7 @@ func stopAll(nodes []*node) (err error) {
 	return err
 }
 
-// measureAlone prints the figures for which no other node may run.
+// measureAlone prints the figures that must be measured while no other node runs.
 func (n *node) measureAlone(ctx context.Context) error {
 	if n.backups {
 		if err := n.measureBackups(ctx); err != nil {
@@ -200,7 +201,8 @@ func (n *node) keep() error {
 	return os.WriteFile(filepath.Join(n.home, keptFile), content, 0o600)
 }
 
-// publish times the first publication. One that is cut off cannot be timed again, so the next run fills the node anew.
+// publish times the first publication. A publication that is cut off cannot be timed again, so in
+// that case the next run fills the node again.
 func (n *node) publish(ctx context.Context) (err error) {
 	if err := os.Remove(filepath.Join(n.home, keptFile)); err != nil {
 		return err

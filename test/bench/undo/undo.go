@@ -22,7 +22,7 @@ import (
 
 const (
 	thief = "ns.thief.invalid"
-	// sessions is how many of them redirect names side by side.
+	// sessions is the number of sessions that redirect names concurrently.
 	sessions = 16
 )
 
@@ -100,7 +100,8 @@ func redirect(ctx context.Context, info *devcluster.Info, names int) error {
 	return errors.Join(failures...)
 }
 
-// awaitDNS asks for each name, the nodes in turn.
+// awaitDNS waits until DNS shows each name with the thief's name server or, if isRedirected is
+// false, without it. It asks the nodes in turn.
 func awaitDNS(ctx context.Context, info *devcluster.Info, names int, isRedirected bool) (err error) {
 	for i := 0; i < names && err == nil; i++ {
 		name := bulk.Name(i) + ".example."

@@ -18,9 +18,10 @@ import (
 
 const (
 	hooks = 10
-	// minShare is the target: the rate of creates with webhooks against that without.
+	// minShare is the target for the ratio of the rate of creates with webhooks to the rate without
+	// them.
 	minShare = 0.95
-	// settleTime is for the sending node to begin or to stop.
+	// settleTime is the time given to the sending node to begin or to stop sending.
 	settleTime = 700 * time.Millisecond
 )
 
@@ -102,7 +103,8 @@ func (b *bench) compare(ctx context.Context, pairs int) error {
 	return nil
 }
 
-// measure returns the creates and the deliveries in a second.
+// measure resumes the outbox if sends is true and holds it otherwise. It then returns the creates
+// and the deliveries per second.
 func (b *bench) measure(ctx context.Context, sends bool) (creates, deliveries float64, err error) {
 	verb := "hold"
 	if sends {
