@@ -63,7 +63,7 @@ func (w *World) Close(month registry.Month) {
 	}
 }
 
-// Write returns the answer to the request.
+// Write returns what invoice.Write writes for the request.
 func (w *World) Write(r invoice.Request) string {
 	w.T.Helper()
 	var out bytes.Buffer
@@ -85,7 +85,8 @@ func (w *World) Documents() (all []*invoice.InvoiceDocument) {
 	return all
 }
 
-// January has a prepaid registrar at the standard rate, and postpaid ones in the other tax categories.
+// January returns a world with a month's sales to a prepaid registrar at the standard tax rate, and
+// to postpaid registrars in the other tax categories.
 func January(t testing.TB) *World {
 	w := New(t)
 	for _, r := range [][2]string{
@@ -108,7 +109,8 @@ func January(t testing.TB) *World {
 	return w
 }
 
-// CheckBooks runs what `cadastre check` does. It also works in a cleanup.
+// CheckBooks runs the checks of `cadastre check`, and fails the test for problems in the ledger. It
+// also works in a test's cleanup.
 func (w *World) CheckBooks() {
 	w.T.Helper()
 	w.Read(func(tx *store.ReadTx) error {
@@ -130,7 +132,8 @@ func (w *World) SetTaxes(rates string) {
 		"tax_currency": "CZK", "exchange_rates": [%s]`, rates)
 }
 
-// BankPayment is a payment of 9 January 2026 that quotes the references of the registrars.
+// BankPayment returns a payment of 9 January 2026 that quotes the payment references of the
+// registrars.
 func BankPayment(reference string, minor int64, registrars ...registry.RegistrarID) *fsmpb.BankPayment {
 	p := &fsmpb.BankPayment{
 		Id: fmt.Appendf(nil, "%16s", reference), Day: "2026-01-09", Currency: "EUR", AmountMinor: minor, Reference: reference, Payer: "A Payer", Text: "A text",
@@ -141,7 +144,8 @@ func BankPayment(reference string, minor int64, registrars ...registry.Registrar
 	return p
 }
 
-// Importing returns the command as a client sends it, and its plan in words.
+// Importing returns the command with which a client would import the payments, and the planned
+// outcome of each payment in words.
 func (w *World) Importing(payments ...*fsmpb.BankPayment) (command *fsmpb.Command, outcomes []string) {
 	w.T.Helper()
 	w.Read(func(tx *store.ReadTx) error {
@@ -158,7 +162,8 @@ func (w *World) Importing(payments ...*fsmpb.BankPayment) (command *fsmpb.Comman
 	return command, outcomes
 }
 
-// Invoiced has an unpaid invoice of 100.00 and 21 percent for January.
+// Invoiced returns a world in which the registrar acme has an unpaid invoice for January, of 100.00
+// plus 21 percent tax.
 func Invoiced(t testing.TB) *World {
 	w := New(t)
 	w.Do("operator", "registrar_create", `"id": "acme", "roid": "R", "currency": "EUR", "public": {"country_code": "NL"}`)

@@ -23,7 +23,8 @@ func TempFile(t *testing.T, name, content string) string {
 	return path
 }
 
-// ServeDNS answers over UDP on a port of its own.
+// ServeDNS runs a name server on a free UDP port of loopback until the test ends. The function
+// answer fills in the reply m for the type that is asked for.
 func ServeDNS(t *testing.T, answer func(question uint16, m *dns.Msg)) (address string) {
 	t.Helper()
 	conn, err := new(net.ListenConfig).ListenPacket(t.Context(), "udp", "127.0.0.1:0")

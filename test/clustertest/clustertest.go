@@ -31,10 +31,10 @@ func Main(m *testing.M) {
 	os.Exit(code)
 }
 
-// awaitGoroutines returns nil when no goroutine of a test is left. memberlist does not join the
-// probe that is under way when it is shut down, nor shorten it; that ends by itself after the
-// probe interval of two seconds, or up to eight times that on a machine so busy that earlier
-// probes failed.
+// awaitGoroutines returns nil when no goroutine of a test is left. When memberlist is shut down, it
+// neither waits for the probe that is under way nor cuts it short. The probe ends by itself after
+// the probe interval of two seconds, or after up to eight times that on a machine so busy that
+// earlier probes failed.
 func awaitGoroutines() error {
 	for deadline := time.Now().Add(probeEnd); ; {
 		err := goleak.Find()
@@ -44,7 +44,7 @@ func awaitGoroutines() error {
 	}
 }
 
-// probeEnd is the longest that memberlist's last probe goes on, and as much again.
+// probeEnd is twice the longest time that memberlist's last probe can go on.
 const probeEnd = 2 * 16 * time.Second
 
 // Timeout bounds every wait of the tests; a healthy run needs a small part of it.
@@ -121,7 +121,7 @@ func OpenStore(t *testing.T, dir string) *store.Store {
 	return st
 }
 
-// NewCA makes an authority of a cluster of its own.
+// NewCA creates the certificate authority of a new cluster.
 func NewCA(t *testing.T) *identity.CA {
 	t.Helper()
 	ca, err := identity.InitCA(filepath.Join(t.TempDir(), "ca"), "")
@@ -131,7 +131,7 @@ func NewCA(t *testing.T) *identity.CA {
 	return ca
 }
 
-// Issue issues a certificate, that of a node for this machine.
+// Issue issues a certificate. A node's certificate is valid for 127.0.0.1 and localhost.
 func Issue(t *testing.T, ca *identity.CA, kind identity.Kind, name string) *identity.Bundle {
 	t.Helper()
 	var hosts []string
@@ -151,7 +151,7 @@ func Credentials(t *testing.T, ca *identity.CA, kind identity.Kind, name string)
 	return LoadBundle(t, Issue(t, ca, kind, name), name)
 }
 
-// LoadBundle loads the credentials that a certificate of the name makes.
+// LoadBundle writes a bundle to a temporary directory, and loads it as the credentials of name.
 func LoadBundle(t *testing.T, b *identity.Bundle, name string) *identity.Credentials {
 	t.Helper()
 	dir := t.TempDir()

@@ -21,11 +21,12 @@ import (
 // verifyTimeout bounds the wait for a zone that verifies. Signatures may be due at the end of a test.
 const verifyTimeout = 20 * time.Second
 
-// LeaveZonesBroken tells that the test ends with a zone that does not verify, on purpose.
+// LeaveZonesBroken declares that the test ends on purpose with a zone that does not verify.
 func (c *Cluster) LeaveZonesBroken() { c.leavesZonesBroken = true }
 
-// VerifyZones has an outside verifier check each signed zone that the nodes serve, at registry time.
-// Start does so when the test ends; it is for tests that run the nodes themselves.
+// VerifyZones has an outside verifier check each signed zone that the nodes serve, at registry
+// time. Start does this when the test ends, so only tests that run the nodes themselves need to
+// call it.
 func (c *Cluster) VerifyZones(binary string, info *devcluster.Info) {
 	c.t.Helper()
 	if c.leavesZonesBroken || c.t.Failed() {

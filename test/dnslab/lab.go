@@ -20,12 +20,14 @@ import (
 	"cadastre/test/nameserver"
 )
 
-// outerVariable names, for the test inside, the network namespace from which it was started.
+// outerVariable is the environment variable that tells the test inside the new network namespace
+// from which namespace it was started.
 const outerVariable = "CADASTRE_DNSLAB_OUTER"
 
 // Lab is the network of one test. Its methods fail the test if they cannot do their work.
 type Lab struct {
-	// IgnoresDates makes the resolver accept signatures of any time, as a registry with a manual clock makes them.
+	// IgnoresDates makes the resolver accept signatures whatever their validity period, which a
+	// registry with a manual clock needs.
 	IgnoresDates bool
 
 	t testing.TB
@@ -115,7 +117,8 @@ func (l *Lab) must(err error) {
 	}
 }
 
-// Ask sends a query with the DNSSEC OK bit to a host and port. Recursion is asked of Resolver only.
+// Ask sends a query with the DNSSEC OK bit to a host and port. It asks for recursion only if the
+// address is Resolver.
 func Ask(address, name string, rrtype uint16) (*dns.Msg, error) {
 	query := new(dns.Msg).SetQuestion(dns.Fqdn(name), rrtype).SetEdns0(4096, true)
 	query.RecursionDesired = address == Resolver

@@ -19,9 +19,9 @@ type Registry struct {
 	lab     *Lab
 }
 
-// StartRegistry starts a dev cluster with further arguments of `cadastre dev`. The nodes with the
-// given ids have a prober that uses Resolver, and the last node's name server is also at TLDAddress.
-// Pass Delegation to StartResolver next.
+// StartRegistry starts a dev cluster with further arguments for `cadastre dev`. The nodes whose ids
+// are in probers have a prober that uses Resolver, and the last node's name server also answers at
+// TLDAddress. Next, pass the result of Registry.Delegation to StartResolver.
 func (l *Lab) StartRegistry(probers []string, args ...string) *Registry {
 	l.t.Helper()
 	program, err := devcluster.Build(l.t.Context(), l.t.TempDir())

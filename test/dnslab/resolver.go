@@ -54,7 +54,7 @@ func rootZone(key *Key, records []string) Zone {
 	return key.Sign(NewZone(".", 1, "root-server/"+RootAddress).With(records...))
 }
 
-// Publish replaces the further records of the root.
+// Publish replaces the records that the root zone has besides its own, such as delegations.
 func (r *Root) Publish(records ...string) { r.server.Restart(rootZone(r.key, records)) }
 
 // Log returns the end of unbound's log, which has a line for each failed validation.

@@ -15,7 +15,7 @@ import (
 	"cadastre/test/nameserver"
 )
 
-// startTimeout is what a server gets to load its zones on a busy machine.
+// startTimeout is the time that a server gets to load its zones on a busy machine.
 const startTimeout = time.Minute
 
 // Software is a name server program.
@@ -42,7 +42,7 @@ type Server struct {
 	process *nameserver.Process
 }
 
-// Serve starts a server with at least one zone, and returns when it answers for all.
+// Serve starts a server with at least one zone, and returns when it answers for all of its zones.
 func (l *Lab) Serve(s Server) *Server {
 	l.t.Helper()
 	dir, err := os.MkdirTemp("", "dnslab") // short enough for the path of a socket
@@ -131,7 +131,7 @@ func (l *Lab) start(program, dir string, args []string, config string, ready fun
 	return process
 }
 
-// Relay stands at port 53 of one address and passes queries on.
+// Relay listens on port 53 of one address and forwards queries to another server.
 type Relay struct {
 	Address string
 	// To is the host and port of the server behind it.

@@ -17,8 +17,9 @@ type Zone struct {
 	Options []string
 }
 
-// NewZone returns a zone with the serial, the name servers and an address for www. A name server
-// is a host name, followed by a slash and an address if the zone is to have that. TTLs are 5 seconds.
+// NewZone returns a zone with the serial, the name servers and an address for www. Each name server
+// is given as a host name, followed by a slash and an address if the zone is to have an address
+// record for it. TTLs are 5 seconds.
 func NewZone(name string, serial uint32, servers ...string) Zone {
 	origin := dns.Fqdn(name)
 	first, _, _ := strings.Cut(servers[0], "/")

@@ -27,20 +27,20 @@ const (
 	codeDone, codeExists = 1000, 2302
 )
 
-// gaps are times in which nothing was acknowledged.
+// gaps describes the intervals in which no registration was acknowledged.
 type gaps struct {
-	// before is the longest before the event: how quiet the machine is. during is the longest from
-	// its begin on.
+	// before is the longest gap before the event, which shows how quiet the machine is. during is
+	// the longest gap from the start of the event on.
 	before, during time.Duration
 	// ended is the time at which the longest gap ended, to find it in the logs.
 	ended time.Time
-	// waiting is the part of the time in which something waited for a processor, in percent: on a
-	// busy machine gaps say little.
+	// waiting is the percentage of the time in which some process waited for a processor. On a busy
+	// machine, gaps say little.
 	waiting int
 }
 
-// processorWait returns for how long something has waited for a processor since the machine was
-// started; 0 where the kernel does not count it.
+// processorWait returns the total time for which some process has waited for a processor since the
+// machine was started. It returns 0 if the kernel does not count this.
 func processorWait() time.Duration {
 	text, err := os.ReadFile("/proc/pressure/cpu")
 	if err != nil {
@@ -54,8 +54,8 @@ func processorWait() time.Duration {
 	return time.Duration(microseconds) * time.Microsecond
 }
 
-// writer registers names one after the other, with a session at each node: a careful registrar that
-// goes on at another node as soon as one does not answer.
+// writer registers names one after the other, with a session at each node. It acts as a careful
+// registrar that continues at another node as soon as one node does not answer.
 type writer struct {
 	registrar   *load.Registrar
 	prefix, tld string
@@ -168,8 +168,8 @@ func (w *writer) write(ctx context.Context) {
 	}
 }
 
-// create registers a name at the node number at, or the next that answers; false when it is not to
-// go on.
+// create registers a name at the node with the index *at, or at the next node that answers. It
+// returns false if the writer has to stop.
 func (w *writer) create(ctx context.Context, name string, at *int) bool {
 	for unknown := false; ctx.Err() == nil; *at++ {
 		l := w.nodes[*at%len(w.nodes)]

@@ -21,16 +21,19 @@ import (
 )
 
 const (
-	// objectLife is for how long all sessions work on the same contact and the same domain. Short
-	// histories of many objects are checked quickly, while one long history may take for ever.
+	// objectLife is how long all sessions work on the same contact and the same domain. Short
+	// histories of many objects are checked quickly, while checking one long history may take for
+	// ever.
 	objectLife = 2 * time.Second
-	// historyReaders is how many sessions on each node only read. Beside them, one writes.
+	// historyReaders is the number of sessions on each node that only read. One further session on
+	// each node writes.
 	historyReaders = 2
 	// failurePause follows a command without a definite answer.
 	failurePause = 300 * time.Millisecond
 	// objectCheckTimeout bounds the check of one object's history.
 	objectCheckTimeout = time.Minute
-	// registered is the value of a domain that exists. That of a contact is its e-mail address.
+	// registered is the value of a domain that exists. The value of a contact is its e-mail
+	// address.
 	registered = "registered"
 	// codeMissing is the result of EPP for an object that does not exist.
 	codeMissing = 2303
@@ -62,8 +65,9 @@ type operation struct {
 	sent, answered time.Time
 }
 
-// step is the specification: it reports whether one server whose object has the value could answer
-// so, and returns the value afterwards.
+// step is the specification against which histories are checked. It reports whether a single
+// server, whose object has the given value, could have given the operation's answer. It also
+// returns the object's value afterwards.
 func (o *operation) step(value string) (bool, string) {
 	if o.verb == verbRead {
 		return o.value == value, value
@@ -74,8 +78,8 @@ func (o *operation) step(value string) (bool, string) {
 	return o.outcome != outcomeDone, value
 }
 
-// history records what EPP sessions on all nodes were told about objects for which they compete.
-// A session stays with its node, however badly that is connected.
+// history records the answers that EPP sessions on all nodes got about objects for which they
+// compete. A session stays with its node, however badly the node is connected.
 type history struct {
 	began time.Time
 
@@ -84,8 +88,8 @@ type history struct {
 	unexpected error // the first answer that the specification does not know
 }
 
-// recordHistory works on the cluster with the mean pause between two commands of a session, until
-// stop is called.
+// recordHistory sends commands to the cluster and records the answers, until stop is called. pace
+// is the mean pause between two commands of a session.
 func recordHistory(r *load.Registrar, info *devcluster.Info, pace time.Duration) (h *history, stop func()) {
 	h = &history{began: time.Now()}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -112,7 +116,8 @@ func recordHistory(r *load.Registrar, info *devcluster.Info, pace time.Duration)
 	}
 }
 
-// choose returns the next operation, on the present objects or on those before them.
+// choose returns the next operation, on one of the present objects or on one of their predecessors.
+// If writes is false, the operation is a read.
 func (h *history) choose(node, tld string, writes bool) *operation {
 	number := int(time.Since(h.began)/objectLife) + min(rand.IntN(4), 1)
 	o := &operation{node: node, object: fmt.Sprintf("shared-%d", number), verb: verbRead}
@@ -234,7 +239,8 @@ func (h *history) checkObject(operations []*operation) error {
 	for _, o := range operations {
 		call := porcupine.Operation{Input: o, Call: int64(o.sent.Sub(h.began)), Return: int64(o.answered.Sub(h.began))}
 		if o.outcome == outcomeUnknown {
-			call.Return = math.MaxInt64 // it may be done at any later time, and last of all is as good as never
+			// it may take effect at any later time, and taking effect last is the same as never
+			call.Return = math.MaxInt64
 		}
 		calls = append(calls, call)
 	}

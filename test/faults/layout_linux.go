@@ -9,7 +9,7 @@ import (
 type Link struct {
 	A, B      string
 	RoundTrip time.Duration
-	// BitsPerSecond limits each direction; 0 does not.
+	// BitsPerSecond limits each direction. 0 means no limit.
 	BitsPerSecond int64
 }
 

@@ -18,9 +18,10 @@ import (
 // manualTimeout bounds the commands of the manual that make a cluster.
 const manualTimeout = 3 * time.Minute
 
-// StartManual makes a cluster by the commands of a page, the one on which the manual's examples run. Each node has a
-// network namespace and a disk of its own, so only the addresses and seal keys differ. The nodes are started again
-// afterwards, as processes of this one.
+// StartManual makes a cluster by running the commands of a page, which describes the cluster on
+// which the manual's examples run. Each node has a network namespace and a disk of its own, so only
+// the addresses and seal keys differ from the page. Afterwards the nodes are started again, as
+// children of this process.
 func StartManual(ctx context.Context, cfg Config, manual string) (_ *Cluster, err error) {
 	cfg.Voters = 3
 	cfg.Replicas = 0
@@ -68,7 +69,7 @@ func StartManual(ctx context.Context, cfg Config, manual string) (_ *Cluster, er
 	return c, c.WaitVotes(ctx)
 }
 
-// addManualNode makes the node's namespace and disk, and knows its ports.
+// addManualNode makes the node's namespace and disk, and records the node with its ports in c.info.
 func (c *Cluster) addManualNode(n int) error {
 	id := fmt.Sprintf("n%d", n)
 	if err := c.net.add(id); err != nil {
@@ -93,7 +94,7 @@ func (c *Cluster) addManualNode(n int) error {
 	return nil
 }
 
-// manualNode has the ports of the manual at an address.
+// manualNode describes node number n, with the manual's ports at the address ip.
 func manualNode(id, ip string, n int) devcluster.Node {
 	at := func(service int) string { return fmt.Sprintf("%s:7%d0%d", ip, n+1, service) }
 	return devcluster.Node{
@@ -122,16 +123,19 @@ func (c *Cluster) manualCommands(path string) (string, error) {
 	for n := 1; n <= c.cfg.Voters; n++ {
 		out = strings.ReplaceAll(out, fmt.Sprintf("--host 127.0.0.1 --out n%d", n), fmt.Sprintf("--host %s.%d --out n%d", c.net.subnet, n, n))
 	}
-	// They are all on one machine there: the hundreds of the port tell the node.
+	// In the manual all nodes are on one machine, and the hundreds digit of a port identifies the
+	// node.
 	out = regexp.MustCompile(`127\.0\.0\.1:7[234]`).ReplaceAllStringFunc(out, func(address string) string {
 		n := int(address[len(address)-1]-'0') - 1
 		return fmt.Sprintf("%s.%d:7%d", c.net.subnet, n, n+1)
 	})
-	// The function that writes a node's settings gets its id and those hundreds.
+	// The manual's shell function that writes a node's settings gets the node's id and the hundreds
+	// of its ports.
 	return strings.ReplaceAll(out, "127.0.0.1:${2}", c.net.subnet+".${1#n}:${2}"), nil
 }
 
-// runManual runs the commands, those of a node in its namespace, and stops the nodes.
+// runManual runs the commands and then stops the nodes. A command for one node runs in that node's
+// namespace.
 func (c *Cluster) runManual(ctx context.Context, commands string) error {
 	wrapper := "#!/bin/bash\ncase \"$*\" in\n"
 	for id := range c.nodes {

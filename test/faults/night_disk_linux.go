@@ -11,7 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// leave fills the file system until so many bytes are free; without any it is full to the brim.
+// leave fills the file system until only free bytes are left. If free is 0, it fills it to the
+// brim.
 func (d *disk) leave(free uint64) error {
 	f, err := os.OpenFile(d.ballast(), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
@@ -26,7 +27,7 @@ func (d *disk) leave(free uint64) error {
 		err = errors.Join(errSeek, unix.Fallocate(int(f.Fd()), 0, at, more))
 	}
 	zeros := make([]byte, fs.Bsize)
-	for free == 0 && err == nil { // what is kept for root, and the rests of blocks
+	for free == 0 && err == nil { // also fill the space that is reserved for root, and the remainders of blocks
 		_, err = f.Write(zeros)
 	}
 	if errors.Is(err, unix.ENOSPC) {
@@ -35,13 +36,13 @@ func (d *disk) leave(free uint64) error {
 	return errors.Join(err, f.Close())
 }
 
-// relieve ends what leave began.
+// relieve frees the space that leave has filled.
 func (d *disk) relieve() error { return os.Remove(d.ballast()) }
 
 func (d *disk) ballast() string { return filepath.Join(d.mount, "ballast") }
 
-// fullDisk fills the leader's disk below its low-water mark: another has to lead, and operators
-// have to see why.
+// fullDisk fills the leader's disk until its free space is below the low-water mark. Another node
+// then has to lead, and operators have to see why.
 func (n *Night) fullDisk(ctx context.Context) (string, error) {
 	leader, err := n.leader(ctx)
 	if err != nil {
@@ -77,7 +78,8 @@ func (n *Night) fullDisk(ctx context.Context) (string, error) {
 	return stats, errors.Join(err, shown, back, disk.relieve(), n.Cluster.WaitReady(ctx, leader))
 }
 
-// startOnFullDisk starts a node that cannot write: one line says why, and the others go on.
+// startOnFullDisk starts a node that cannot write. The node has to say why in one line, and the
+// other nodes go on.
 func (n *Night) startOnFullDisk(ctx context.Context) (string, error) {
 	leader, err := n.leader(ctx)
 	if err != nil {

@@ -20,7 +20,7 @@ const (
 	rollAt = 160
 	// A fifth of the names are new in a year.
 	namesPerHourlyCreate = 5 * 365 * 24
-	// maxPeak is how many times the mean an hour outside the rollover may have.
+	// maxPeak is how many times the mean traffic an hour outside the rollover may have.
 	maxPeak = 2
 )
 
@@ -29,7 +29,7 @@ type options struct {
 	names, signed, budget, mbitPS int
 }
 
-// hour is what crossed the link in one.
+// hour is the traffic that crossed the link in one hour of the manual clock.
 type hour struct {
 	bytes      float64
 	took       time.Duration
@@ -105,7 +105,8 @@ func (w *world) runWeek(ctx context.Context) ([]hour, error) {
 	return week, nil
 }
 
-// begin does what is to happen in an hour.
+// begin carries out the event that is planned for hour h, if any, and creates that hour's new
+// names.
 func (w *world) begin(ctx context.Context, h int) (err error) {
 	switch h {
 	case awayFrom:
@@ -136,7 +137,7 @@ func report(week []hour) error {
 			fmt.Printf("the rollover in hour %d: %.1f MB in %.0f s, %.1f Mbit/s\n", h, one.bytes/mb, one.took.Seconds(), 8*one.bytes/mb/one.took.Seconds())
 			continue
 		}
-		if h >= awayFrom && h <= awayUntil { // each of those hours gets its share
+		if h >= awayFrom && h <= awayUntil { // the hours without the link share the traffic of catching up
 			one.bytes = caughtUp.bytes / (awayUntil - awayFrom + 1)
 		}
 		usual = append(usual, one.bytes)

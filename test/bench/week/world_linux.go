@@ -26,8 +26,8 @@ const (
 	copiedMetric = "cadastre_seed_sent_bytes_total"
 	nsdPort      = "5353"
 	roundTrip    = 20 * time.Millisecond
-	// followTimeout bounds the wait for the replica and NSD, and settleTimeout that for the leader, which
-	// includes a rollover.
+	// followTimeout bounds the wait for the replica and NSD. settleTimeout bounds the wait for the
+	// leader, which includes a rollover.
 	followTimeout, settleTimeout = 30 * time.Minute, 24 * time.Hour
 	followInterval               = 20 * time.Millisecond
 	stopTimeout                  = time.Minute
@@ -90,7 +90,7 @@ func newWorld(ctx context.Context, o *options) (*world, error) {
 func (w *world) close() error {
 	w.session.Close()
 	var err error
-	if w.hasNSD { // it ends its children only if it is asked
+	if w.hasNSD { // NSD ends its child processes only on an orderly shutdown
 		err = w.stop("nsd")
 	}
 	return errors.Join(err, w.cluster.Close())
@@ -109,7 +109,8 @@ func (w *world) expand(text string) string {
 	return strings.NewReplacer("FAR", w.cluster.Address(far), "LEADER", w.cluster.Address(leader), "PORT", nsdPort, "DIR", w.dir).Replace(text)
 }
 
-// restart starts the leader again with another budget. meanwhile runs while it is stopped.
+// restart starts the leader again, with budget as its resign_kb_per_second. The function meanwhile
+// runs while the leader is stopped.
 func (w *world) restart(ctx context.Context, budget int, meanwhile func() error) error {
 	path := w.cluster.Info().Nodes[0].Config
 	config, err := os.ReadFile(path)
@@ -147,8 +148,10 @@ func (w *world) fill(ctx context.Context) error {
 	})
 }
 
-// age lets two weeks pass. Names that were signed together are first renewed from day 7 to day 10.5, and
-// again from day 14 to day 21, the week that is measured. Steps of an hour would leave every other hour of that empty.
+// age lets two weeks pass. The signatures of names that were signed together are first renewed from
+// day 7 to day 10.5, and again from day 14 to day 21, which is the week that is measured. The first
+// renewal advances in half hours, because steps of an hour would leave every other hour of the
+// measured week empty.
 func (w *world) age(ctx context.Context) error {
 	const halfHours = 84*2 + 1
 	err := w.advance(ctx, "7d")
@@ -190,7 +193,7 @@ func (w *world) copy(ctx context.Context) error {
 	return err
 }
 
-// pass moves the clock and returns the zone once all is published.
+// pass advances the clock by span, and returns the zone's status once everything is published.
 func (w *world) pass(ctx context.Context, span string) (load.ZoneStatus, error) {
 	if err := w.advance(ctx, span); err != nil {
 		return load.ZoneStatus{}, err
@@ -198,7 +201,8 @@ func (w *world) pass(ctx context.Context, span string) (load.ZoneStatus, error) 
 	return load.ReadZoneStatus(ctx, w.cli)
 }
 
-// advance moves the clock. The command stops waiting after some minutes, which a rollover may outlast.
+// advance moves the clock by span. "clock advance" stops waiting after some minutes, which a
+// rollover may outlast, so it is then repeated with a span of one second.
 func (w *world) advance(ctx context.Context, span string) error {
 	for first := time.Now(); ; span = "1s" {
 		began := time.Now()
