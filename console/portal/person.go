@@ -12,7 +12,8 @@ import (
 	"cadastre/registry"
 )
 
-// The maximum lengths of a postal line and a postal code (RFC 5733 section 4).
+// maxLineChars and maxPostalCodeChars are the maximum lengths of a postal line and of a postal code
+// (RFC 5733 section 4).
 const maxLineChars, maxPostalCodeChars = 255, 16
 
 // addressFields returns the form fields for a postal address and a telephone number, filled in from
