@@ -10,24 +10,26 @@ import (
 	"cadastre/store"
 )
 
-// Person is one of a registrar's people, whom another door has let in, with what goes with one
-// command.
+// Person is one of a registrar's people who was authenticated by another service, such as the
+// console, rather than by an EPP login. It also holds the options and the outcome of one command.
 type Person struct {
 	Registrar registry.RegistrarID
 	Name      string
-	// Staff or Contact, in the place of Name, is an agent of the house registrar.
+	// Staff or Contact is set instead of Name when a staff user or a contact acts for the house
+	// registrar.
 	Staff   string
 	Contact registry.ContactID
 	Reason  string
-	// Request makes a command that is sent again happen once; nil: each is a new one.
+	// Request is the request id, which makes a command that is sent again take effect only once. If
+	// it is nil, every command counts as a new one.
 	Request *fsmpb.RequestID
-	// Seen, if set, is the version of the object on which the person builds.
+	// Seen, if set, is the version of the object on which the person has based the command.
 	Seen *fsmpb.Seen
 	// IsCorrection marks the update of a contact as one that keeps its direct customer.
 	IsCorrection bool
 
-	// Result and Refusal are set by Exchange: what the log answered if the command got that far, and
-	// why the command failed if a rule refused it.
+	// Result and Refusal are set by Exchange. Result is the state machine's answer, if the command
+	// reached the log. Refusal is the reason why the command failed, if a rule refused it.
 	Result  *fsmpb.Result
 	Refusal error
 }
@@ -39,16 +41,18 @@ func (p *Person) sign(command *fsmpb.Command) {
 	if update := command.GetContactUpdate(); update != nil {
 		update.IsCorrection = p.IsCorrection
 	}
-	if command.GetAuthInfoFailure() == nil { // every wrong guess counts, also under the same request
+	// a wrong transfer code gets no request id, so that every guess counts, even within one request
+	if command.GetAuthInfoFailure() == nil {
 		command.Reason = strings.ToValidUTF8(p.Reason, "\uFFFD")
 		command.RequestId = p.Request
 		command.Seen = p.Seen
 	}
 }
 
-// Exchange answers a frame as a session of the registrar with all extensions would, within the same
-// rates. The person's roles are judged where a command is applied; who may query is the caller's to
-// say. The server need not listen.
+// Exchange answers an EPP frame for a person. It behaves like a session of the person's registrar
+// that has all extensions, and the same rate limits apply. The state machine checks the person's
+// roles when it applies a command, but the caller must decide who may send queries. The server does
+// not have to be listening.
 func (s *Server) Exchange(ctx context.Context, from *Person, frame []byte) []byte {
 	response, _ := s.sessionOf(from).answer(ctx, frame)
 	return response
@@ -57,8 +61,8 @@ func (s *Server) Exchange(ctx context.Context, from *Person, frame []byte) []byt
 // ResultCode returns the code of RFC 5730 with which the server answers a refusal.
 func ResultCode(code registry.Code) int { return resultCode(code) }
 
-// Message returns the sentence of a message anywhere in a queue, and the frame that a poll would
-// bring.
+// Message returns the text of a poll message at any position in its queue, and the frame that a
+// poll would deliver for it.
 func (s *Server) Message(tx *store.ReadTx, m *registry.PollMessage) (text string, frame []byte, err error) {
 	reader := s.sessionOf(&Person{Registrar: m.Registrar})
 	c := &call{server: s, registrar: m.Registrar, services: &reader.services, queue: tx.PollQueue(m.Registrar)}

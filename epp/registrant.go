@@ -10,7 +10,7 @@ import (
 	"cadastre/store"
 )
 
-// registrantElements are those of Cadastre's own extension of contacts.
+// registrantElements returns the elements of Cadastre's own extension for contacts.
 func registrantElements() []extensionElement {
 	decode := func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
 		x.registrant, err = eppxml.DecodeRegistrant(e, e.Name)
@@ -25,8 +25,8 @@ func standardExtensionURIs() []string {
 	return slices.DeleteFunc(extensionURIs(), func(uri string) bool { return uri == eppxml.NSRegistrant })
 }
 
-// offeredExtensionURIs returns the extensions of the greeting: the registrant extension is among
-// them only if a TLD uses it. A login may name it in any case.
+// offeredExtensionURIs returns the extensions that the greeting lists. The registrant extension is
+// among them only if a TLD uses it, although a login may always name it.
 func (s *Server) offeredExtensionURIs() []string {
 	isUsed := false
 	if err := s.cfg.Viewer.View(func(tx *store.ReadTx) error {
@@ -41,7 +41,8 @@ func (s *Server) offeredExtensionURIs() []string {
 	return standardExtensionURIs()
 }
 
-// kindAndIdentity returns what a create or update says of them; nil is not given.
+// kindAndIdentity returns the contact's kind and identity number from the registrant extension of a
+// create or update. A result is nil if the command does not give that value.
 func kindAndIdentity(given *eppxml.Registrant) (kind *string, number *fsmpb.IdentityNumber) {
 	if given == nil {
 		return nil, nil
@@ -52,8 +53,8 @@ func kindAndIdentity(given *eppxml.Registrant) (kind *string, number *fsmpb.Iden
 	return given.Kind, number
 }
 
-// shownRegistrant is what an info says of the contact's kind and, to its sponsor only, of its number
-// and its checks.
+// shownRegistrant returns the registrant extension of an info response. It has the contact's kind
+// and, only for the contact's sponsor, its identity number and its checks.
 func (c *call) shownRegistrant(contact *registry.Contact) []extensionData {
 	shown := eppxml.Registrant{Verifications: c.shownChecks(contact)}
 	if contact.Kind != "" {

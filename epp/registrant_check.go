@@ -18,8 +18,8 @@ func reportedChecks(given *eppxml.Registrant) (reports []*fsmpb.CheckReport) {
 	return reports
 }
 
-// shownChecks is what an info says of a contact's checks: all to its sponsor, but a reference only to
-// the registrar whose files it names.
+// shownChecks returns the checks of a contact for an info response. Only the contact's sponsor gets
+// them, and it sees a check's reference only if that refers to its own files.
 func (c *call) shownChecks(contact *registry.Contact) (shown []eppxml.RegistrantVerification) {
 	if contact.Sponsor != c.registrar {
 		return nil

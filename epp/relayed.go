@@ -2,11 +2,11 @@ package epp
 
 import "context"
 
-// Relayed is a session of a test registry. Another process holds its connection and has judged its
-// certificate, so the password alone says which registrar logs in.
+// Relayed is an EPP session of a test registry. Another process holds the connection and has
+// checked the client's certificate, so the password alone decides which registrar logs in.
 type Relayed struct{ session session }
 
-// Relay opens such a session.
+// Relay opens a Relayed session, and returns it with its greeting.
 func (s *Server) Relay() (r *Relayed, greeting []byte) {
 	return &Relayed{session{server: s, log: s.log, isRelayed: true}}, s.greeting()
 }

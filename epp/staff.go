@@ -9,9 +9,9 @@ import (
 	"cadastre/store"
 )
 
-// admitStaff keeps staff who act for the house registrar to what they may read. Their changes are
-// judged where they are applied. Personal data stay out of the answers, because a look at those has
-// to be put on record.
+// admitStaff restricts what staff may read when they act for the house registrar. Their changes are
+// authorised by the state machine instead. It refuses the queries whose answers could contain
+// personal data, because each access of staff to such data has to be recorded.
 func (c *call) admitStaff(ctx context.Context, body eppxml.Body) error {
 	if c.person == nil || c.person.Staff == "" {
 		return nil
@@ -36,7 +36,7 @@ func (c *call) admitStaff(ctx context.Context, body eppxml.Body) error {
 			return refuse(registry.CodeAuthorization, "role", registry.SupportRole.String(),
 				"this needs the role support, which %s does not have; see: cadastre person list", c.person.Staff)
 		}
-		parsed, _ := registry.ParseDomainName(name) // the command refuses what is no name
+		parsed, _ := registry.ParseDomainName(name) // the command itself refuses an invalid name
 		if tld, found := tx.TLDOf(parsed); found && len(person.TLDs) > 0 && !slices.Contains(person.TLDs, tld.Name) {
 			return refuse(registry.CodeAuthorization, "name", name, "the roles of %s are for some TLDs only", c.person.Staff)
 		}

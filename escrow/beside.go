@@ -10,13 +10,16 @@ import (
 	"cadastre/store"
 )
 
-// What the registry keeps beside its objects is counted as of the watermark, like the objects, so that
-// every node writes the same deposit of a midnight on whichever day it does so.
+// This file counts the data that the registry keeps besides its objects, and that a deposit does
+// not hold. These data are counted as of the watermark, like the objects, so that every node writes
+// the same deposit for a given midnight, on whichever day it does so.
 
-// countsBeside reports whether this is the content of a whole deposit.
+// countsBeside reports whether the data besides the objects are counted. That is done only for a
+// deposit of the whole TLD.
 func (c *content) countsBeside() bool { return c.request.scope() == ScopeWhole }
 
-// hasHappened reports whether an instant is set and lies before the watermark.
+// hasHappened reports whether an instant is set and lies before the watermark. For a deposit of the
+// present, any instant that is set counts.
 func (c *content) hasHappened(at time.Time) bool {
 	return !at.IsZero() && (c.request.At.IsZero() || at.Before(c.watermark))
 }
@@ -35,18 +38,20 @@ func (c *content) countVersions(roid registry.ROID, counts func(*store.Version) 
 	return count
 }
 
-// countHistory counts a written object that has versions before the one that the deposit holds. To
-// count those would take longer each year.
+// countHistory counts a written object if it has versions before the one that the deposit holds. It
+// counts objects rather than versions, because counting the versions would take longer each year.
 func (c *content) countHistory(p *registry.Provenance) {
 	if c.countsBeside() {
 		c.notHeld.count("histories of objects that were updated or transferred", !p.UpdatedAt.IsZero() || !p.TransferredAt.IsZero())
 	}
 }
 
-// countBeside counts what belongs to no object. Notes are those of the whole registry.
+// countBeside counts the data that belong to no object and that the deposit does not hold. Notes
+// are counted for the whole registry, not only for the TLD.
 func (c *content) countBeside() {
 	var last registry.TLDPolicy
-	policies := c.countVersions(c.tld.ROID, func(v *store.Version) bool { // a list of labels makes a version too
+	// loading a list of labels also creates a version, with the same policy
+	policies := c.countVersions(c.tld.ROID, func(v *store.Version) bool {
 		before := last
 		last = v.TLD().Policy
 		return !reflect.DeepEqual(before, last)
@@ -76,7 +81,8 @@ func (c *content) countBeside() {
 	c.countAccounts()
 }
 
-// countAccounts counts for the deposit's registrars, whose accounts are for all their TLDs.
+// countAccounts counts the credentials, accounts, invoices and balances of the deposit's
+// registrars. A registrar's accounts cover all its TLDs.
 func (c *content) countAccounts() {
 	held := map[store.Account]bool{}
 	for id, r := range c.registrars {

@@ -4,8 +4,8 @@ package eppxml
 // docs/schemas/registrant-1.0.xsd.
 const NSRegistrant = "urn:cadastre:epp:registrant-1.0"
 
-// Registrant is <registrant:create>, <registrant:update> or <registrant:infData>. A nil field is not
-// given; in an update, an empty one removes the value.
+// Registrant is <registrant:create>, <registrant:update> or <registrant:infData>. A nil field
+// stands for an absent element. In an update, an empty value removes the stored value.
 type Registrant struct {
 	// Kind is person or organisation.
 	Kind     *string

@@ -21,7 +21,8 @@ type RegistrantVerification struct {
 	RequestDate time.Time
 }
 
-// The bounds of the schema.
+// maxCheckedFields and maxCheckReference are limits of the schema: the number of fields or checks,
+// and the length of a reference.
 const maxCheckedFields, maxCheckReference = 4, 255
 
 func (d *decoder) checkedField(n int32, raw string) string {

@@ -6,9 +6,10 @@ import (
 	"time"
 )
 
-// keepSource notes the text of the signedMark that ends here. A signature covers prefixes and white
-// space, which the tree does not keep. Declarations from outside are added to its start tag, which
-// changes nothing of its exclusive canonical form.
+// keepSource stores the source text of the signedMark element that has just ended. The text is
+// needed because a signature covers prefixes and white space, which the tree does not keep.
+// Namespace declarations from enclosing elements are added to the start tag, which does not change
+// the element's exclusive canonical form.
 func (s *scanner) keepSource(top openTag) {
 	text := s.in[s.tree.nodes[top.node].offset:s.pos]
 	source := []byte("<" + top.qname)
@@ -16,7 +17,7 @@ func (s *scanner) keepSource(top openTag) {
 	for i, b := range slices.Backward(s.bindings) {
 		switch {
 		case slices.Contains(declared, b.prefix):
-		case i >= int(top.bindings): // the element's own
+		case i >= int(top.bindings): // the element declares this prefix itself
 		case b.prefix == "":
 			source = appendAttr(source, "xmlns", b.ns)
 		case strings.Contains(text, b.prefix+":"):
@@ -30,8 +31,9 @@ func (s *scanner) keepSource(top openTag) {
 	s.tree.setSource(top.node, string(source)+text[len("<")+len(top.qname):])
 }
 
-// isOutermostSignedMark reports whether the element that ends is one whose source is kept. Leaving
-// out those within others keeps all sources together about as small as the frame.
+// isOutermostSignedMark reports whether the element that has just ended is a signedMark whose
+// source is to be kept. A signedMark inside another is left out, so that all sources together stay
+// about as small as the frame.
 func (s *scanner) isOutermostSignedMark(top openTag) bool {
 	isSignedMark := func(tag openTag) bool {
 		nd := &s.tree.nodes[tag.node]
@@ -40,8 +42,9 @@ func (s *scanner) isOutermostSignedMark(top openTag) bool {
 	return isSignedMark(top) && len(s.tree.sources) < maxSources && !slices.ContainsFunc(s.open, isSignedMark)
 }
 
-// maxSources bounds the signed marks of a frame whose source is kept, since each repeats the
-// declarations around it. No more real ones fit into a frame.
+// maxSources limits the number of signed marks in a frame whose source is kept, since each source
+// repeats the namespace declarations around it. No more real signed marks than this fit into a
+// frame.
 const maxSources = 10
 
 func (t *tree) setSource(n int32, source string) {
@@ -51,7 +54,7 @@ func (t *tree) setSource(n int32, source string) {
 	t.sources[n] = source
 }
 
-// CheckSignedMark checks that an element is <smd:signedMark> as its schema has it.
+// CheckSignedMark checks that an element is a <smd:signedMark> that conforms to its schema.
 func CheckSignedMark(e *Element) error {
 	if err := decodeElement(e, func(d *decoder, n int32) { d.signedMark(d.rootOf(n, NSSignedMark, "signedMark")) }); err != nil {
 		return err
@@ -67,7 +70,8 @@ type SignedMarkContent struct {
 	Mark []byte
 }
 
-// ReadSignedMark reads <smd:signedMark> without its signature, as a verifier leaves it.
+// ReadSignedMark parses a <smd:signedMark> whose signature element has been removed, which is the
+// form that verification returns.
 func ReadSignedMark(verified []byte) (*SignedMarkContent, error) {
 	e, err := ParseElement(verified)
 	if err != nil {
@@ -97,10 +101,11 @@ func ReadSignedMark(verified []byte) (*SignedMarkContent, error) {
 type MarkRight struct {
 	// Kind is trademark, treatyOrStatute or court.
 	Kind, Name string
-	// Number is that of the registration or the reference, and Country where it holds, if in one.
+	// Number is the registration or reference number. Country is the country in which the right
+	// holds, if it is limited to one.
 	Number, Country  string
 	GoodsAndServices string
-	// Organisations are those of its holders.
+	// Organisations are the organisations of the right's holders.
 	Organisations []string
 	// Labels are in lower case.
 	Labels []string
@@ -108,7 +113,7 @@ type MarkRight struct {
 
 // DescribeMark returns the rights in a <mark:mark> element, none if it cannot be read.
 func DescribeMark(mark []byte) (rights []MarkRight) {
-	root, _ := ParseElement(mark) // without children then
+	root, _ := ParseElement(mark) // after an error, root has no children
 	for i := range root.Children {
 		right := MarkRight{Kind: root.Children[i].Name}
 		for _, e := range root.Children[i].Children {

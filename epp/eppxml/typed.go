@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// ParseDS reads the data of a DS record as FormatDS writes it (RFC 4034 section 5.3). What people
-// paste is read by zone.ParseDS.
+// ParseDS parses the data of a DS record in the form that FormatDS writes (RFC 4034 section 5.3).
+// For text that people paste, use zone.ParseDS.
 func ParseDS(text string) (DSData, bool) {
 	n, digest, ok := recordFields(text, hex.DecodeString)
 	return DSData{KeyTag: uint16(n[0]), Alg: uint8(n[1]), DigestType: uint8(n[2]), Digest: digest}, ok
@@ -22,7 +22,8 @@ func ParseKey(text string) (KeyData, bool) {
 	return KeyData{Flags: uint16(n[0]), Protocol: uint8(n[1]), Alg: uint8(n[2]), PublicKey: key}, ok
 }
 
-// recordFields reads three numbers, and bytes that white space may divide.
+// recordFields parses three numbers followed by encoded bytes. The encoded bytes may contain white
+// space.
 func recordFields(text string, decode func(string) ([]byte, error)) (numbers [3]uint64, raw []byte, ok bool) {
 	parts := strings.Fields(text)
 	if len(parts) < 4 {

@@ -13,9 +13,10 @@ import (
 	"cadastre/zone"
 )
 
-// The parts of a domain that are lists.
+// The indexes of Parts, one for each of a domain's lists.
 const (
-	// Servers are names, each with its addresses behind it where name servers are attributes.
+	// Servers are the names of the name servers. In a TLD with host attributes, each name is
+	// followed by its addresses.
 	Servers = iota
 	// Contacts are written like "admin:jd1".
 	Contacts
@@ -26,7 +27,8 @@ const (
 	partCount
 )
 
-// Parts has each list of a domain as people write it, in one spelling.
+// Parts holds a domain's lists as text, in the form in which people write them. Each item has one
+// canonical spelling, so items can be compared as strings.
 type Parts [partCount][]string
 
 // PartsOf returns the lists that a domain has.
@@ -69,8 +71,9 @@ func Server(name registry.DomainName, addresses []netip.Addr) string {
 	return strings.Join(words, " ")
 }
 
-// ParseSigners returns the records that somebody pasted for a domain in the spelling of Parts. They
-// are of the kind that the TLD takes. The error is that of zone.ParseDS.
+// ParseSigners parses the records that somebody pasted for a domain, and returns them in the
+// spelling of Parts. They are DS or DNSKEY records, whichever the TLD takes. The error is that of
+// zone.ParseDS or zone.ParseKeys.
 func ParseSigners(tld *registry.TLD, domain registry.DomainName, texts ...string) (_ []string, err error) {
 	var d registry.Domain
 	if tld.Policy.KeyDataInterface {
@@ -81,7 +84,8 @@ func ParseSigners(tld *registry.TLD, domain registry.DomainName, texts ...string
 	return PartsOf(&d)[Signers], err
 }
 
-// elements turns parts that were checked into elements.
+// elements converts the parts into EPP elements. The parts must have been validated. security is
+// nil if there are no Signers.
 func (p *Parts) elements(tld *registry.TLD) (out *eppxml.DomainAddRem, security *eppxml.SecDNS) {
 	out = &eppxml.DomainAddRem{Statuses: eppxml.StatusesOf(p[Statuses])}
 	for _, server := range p[Servers] {
@@ -99,7 +103,8 @@ func (p *Parts) elements(tld *registry.TLD) (out *eppxml.DomainAddRem, security 
 	}
 	for _, text := range p[Signers] {
 		security = cmp.Or(security, &eppxml.SecDNS{})
-		if ds, isDS := eppxml.ParseDS(text); isDS { // no key is made of hexadecimal digits alone
+		// a DNSKEY never parses as a DS, since no key consists of hexadecimal digits alone
+		if ds, isDS := eppxml.ParseDS(text); isDS {
 			security.DS = append(security.DS, ds)
 		} else if key, isKey := eppxml.ParseKey(text); isKey {
 			security.Keys = append(security.Keys, key)
@@ -124,18 +129,18 @@ func MissingHosts(tx *store.ReadTx, tld *registry.TLD, servers []string) (outsid
 	return outside, inside
 }
 
-// Registration is what a new domain is to have. Parts has no statuses.
+// Registration describes a domain to be created. Its Parts must have no statuses.
 type Registration struct {
 	Name, Registrant string
 	Years            uint32
 	Parts            Parts
-	// Token is an allocation token, and Phase one of a launch, such as "sunrise" or "custom/name".
+	// Token is an allocation token. Phase is a launch phase, such as "sunrise" or "custom/name".
 	Token, Phase string
 	IDNTable     string
 }
 
-// Command returns the create. It sets no transfer code: one is made when it is needed (RFC 9154
-// section 5.1).
+// Command returns the EPP create command. It sets no transfer code, since a code is made only when
+// it is needed (RFC 9154 section 5.1).
 func (r *Registration) Command(tld *registry.TLD) (body eppxml.Body, extensions [][]byte) {
 	add, security := r.Parts.elements(tld)
 	extensions = Token(r.Token)

@@ -23,7 +23,8 @@ type CheckedName struct {
 	// Obstacle says why the name cannot be registered, "" if it can.
 	Obstacle string
 	Currency string
-	// Quotes has at least one, and only those with a reason if any has one.
+	// Quotes has at least one element. If any quote has a Reason, only the quotes with a Reason are
+	// included.
 	Quotes []Quote
 }
 
@@ -40,7 +41,8 @@ func CheckWithFees(names []string, years uint32, commands ...eppxml.FeeCommandNa
 	return &eppxml.DomainCheck{Names: names}, eppxml.AppendFeeCheck(nil, fees)
 }
 
-// ReadCheck reads the answer to CheckWithFees for so many names.
+// ReadCheck parses the response to a command from CheckWithFees. count is the number of names that
+// were checked.
 func ReadCheck(answer *eppxml.ParsedResponse, count int) (checked []CheckedName, err error) {
 	at := slices.IndexFunc(answer.Extensions, func(e eppxml.Element) bool { return e.NS == eppxml.NSFee })
 	names := answer.Data(eppxml.NSDomain, "chkData")

@@ -28,7 +28,8 @@ func Frame(clTRID string, body eppxml.Body, extensions ...[]byte) ([]byte, error
 	return eppxml.AppendCommand(nil, command), nil
 }
 
-// Period returns a period of years; 0 leaves it to the TLD.
+// Period returns an EPP period of the given years. For 0 it returns no period, so that the TLD's
+// default applies.
 func Period(years uint32) eppxml.Period {
 	if years == 0 {
 		return eppxml.Period{}
@@ -36,7 +37,7 @@ func Period(years uint32) eppxml.Period {
 	return eppxml.Period{Count: int(years), Unit: eppxml.UnitYear}
 }
 
-// Missing returns the items of want that have lacks.
+// Missing returns the items of want that are not in have.
 func Missing(have, want []string) []string {
 	return slices.DeleteFunc(slices.Clone(want), func(text string) bool { return slices.Contains(have, text) })
 }
@@ -51,7 +52,8 @@ func ClientStatuses(kind registry.ObjectKind, all registry.Statuses) (names []st
 	return names
 }
 
-// Addresses turns IP addresses that were checked into elements.
+// Addresses converts IP addresses into EPP elements. It panics on an invalid address, so they must
+// have been validated.
 func Addresses(checked []string) (elements []eppxml.HostAddr) {
 	for _, text := range checked {
 		elements = append(elements, eppxml.HostAddrOf(netip.MustParseAddr(text)))
@@ -59,7 +61,8 @@ func Addresses(checked []string) (elements []eppxml.HostAddr) {
 	return elements
 }
 
-// WithPostalType gives an address the type that its characters allow.
+// WithPostalType returns the postal information with its Type set: "int" if it is all ASCII, and
+// "loc" otherwise.
 func WithPostalType(p eppxml.PostalInfo) eppxml.PostalInfo {
 	p.Type = eppxml.PostalInt
 	if strings.ContainsFunc(fmt.Sprint(p), func(r rune) bool { return r > '~' }) {

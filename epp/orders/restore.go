@@ -10,7 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// Restore returns the request for a restore or, with a report, that report (RFC 3915).
+// Restore returns the command that requests a restore or, if report is not nil, the command that
+// sends the restore report (RFC 3915).
 func Restore(name string, report *eppxml.RGPReport) (body eppxml.Body, extension []byte) {
 	restore := &eppxml.RGPRestore{Op: eppxml.RestoreRequest}
 	if report != nil {
@@ -24,7 +25,8 @@ func RestoreStatements() []string {
 	return []string{"We have not restored the name to use or sell it ourselves.", "This report is true as far as we know."}
 }
 
-// RestoreReport takes the data and times of a report from the domain's history.
+// RestoreReport builds a restore report for the domain, with cause as its reason. It takes the data
+// and times from the domain's history.
 func RestoreReport(tx *store.ReadTx, d *registry.Domain, cause string) *eppxml.RGPReport {
 	data := func(d *registry.Domain) string {
 		return fmt.Sprintf("registrant: %s; name servers: %s", d.Registrant, strings.Trim(fmt.Sprint(d.NameServerNames()), "[]"))

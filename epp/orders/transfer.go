@@ -7,7 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// Transfer returns a step of the transfer of a domain or a contact. Only a request has a code.
+// Transfer returns the command for one operation on the transfer of a domain or a contact. Only a
+// request has a transfer code.
 func Transfer(kind registry.ObjectKind, key string, op eppxml.TransferOp, years uint32, code *eppxml.AuthInfo) eppxml.Body {
 	if kind == registry.KindContact {
 		return &eppxml.ContactTransfer{Op: op, ID: key, AuthInfo: code}

@@ -9,14 +9,14 @@ import (
 )
 
 const (
-	// requestTimeout is the time after which a process that does not answer is killed, and
-	// stopTimeout the same for one that does not end.
+	// requestTimeout is the time after which a process that does not answer is killed. stopTimeout
+	// is the time after which a process that was told to stop is killed.
 	requestTimeout, stopTimeout = time.Minute, 5 * time.Second
-	// maxStderrBytes limits how much of a process's last output goes into the log.
+	// maxStderrBytes limits how much of a process's standard error is kept for the log.
 	maxStderrBytes = 2048
 )
 
-// child is the process of a test registry from without.
+// child is the Supervisor's handle on the process of a test registry.
 type child struct {
 	cmd      *exec.Cmd
 	requests io.WriteCloser

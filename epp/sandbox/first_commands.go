@@ -22,7 +22,8 @@ func operator() *fsmpb.Actor {
 }
 func system() *fsmpb.Actor { return &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "test"} }
 
-// partnerID names the second registrar, with which one tries transfers.
+// partnerID returns the id of a test registry's second registrar, which is there for trying out
+// transfers.
 func partnerID(id registry.RegistrarID) registry.RegistrarID {
 	if id == "partner" {
 		return "partner2"
@@ -30,8 +31,8 @@ func partnerID(id registry.RegistrarID) registry.RegistrarID {
 	return "partner"
 }
 
-// firstCommands make a registry with the time of the real one and the registrar's TLDs. No object
-// and no secret comes along.
+// firstCommands returns the marshalled commands that set up a test registry, with the real
+// registry's time and the owner's TLDs. No object and no secret is copied from the real registry.
 func firstCommands(tx *store.ReadTx, owner *registry.Registrar, password string) ([][]byte, error) {
 	commands := []*fsmpb.Command{{Actor: system(), Body: &fsmpb.Command_ClusterInit{ClusterInit: &fsmpb.ClusterInit{
 		ClusterId: "test-registry", ClockMode: uint32(registry.ClockManual), ClockStartMs: tx.Now().UnixMilli(), FeatureLevel: tx.FeatureLevel(),

@@ -5,8 +5,8 @@ import (
 	"cadastre/registry"
 )
 
-// passedOperation returns the operation of the technical test that an exchange shows to have
-// succeeded, "" for none.
+// passedOperation returns the operation of the registrars' technical test that the frame performs,
+// if the response says that it succeeded. Otherwise it returns "".
 func passedOperation(frame, response []byte) registry.TestOperation {
 	var decoder eppxml.Decoder
 	request, err := decoder.Decode(frame)

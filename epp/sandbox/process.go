@@ -21,17 +21,17 @@ import (
 )
 
 const (
-	// softMemoryBytes is the soft limit of the garbage collector; at maxMemoryBytes the process
-	// ends, and the next one starts with empty caches.
+	// softMemoryBytes is the soft limit of the garbage collector. At maxMemoryBytes the process
+	// exits, and its successor starts with empty caches.
 	softMemoryBytes, maxMemoryBytes = 128 << 20, 256 << 20
-	// maxTicks bounds the work of one request at some 100 000 events. The rest is done with the
-	// next ones.
+	// maxTicks limits the work of one request to about 100 000 events. The rest is done during
+	// later requests.
 	maxTicks = 500
 	// overviewRows is the number of domains, ledger rows and messages in an overview.
 	overviewRows = 20
 )
 
-// process is a test registry from within.
+// process is the state of a test registry inside its child process.
 type process struct {
 	store    *store.Store
 	machine  *fsm.Machine
@@ -39,8 +39,8 @@ type process struct {
 	sessions map[uint64]*epp.Relayed
 }
 
-// Serve is the process of the test registry in the directory. It answers requests until there are
-// no more.
+// Serve is the main loop of the child process for the test registry in dir. It answers requests
+// from in until in is closed.
 func Serve(ctx context.Context, dir string, in io.Reader, out io.Writer) (err error) {
 	runtime.GOMAXPROCS(1)
 	debug.SetMemoryLimit(softMemoryBytes)
@@ -93,7 +93,7 @@ func (p *process) answer(ctx context.Context, req *request, answer *reply) error
 			return err
 		}
 	}
-	if len(req.Commands) > 0 { // the keeper notes next that the registry exists
+	if len(req.Commands) > 0 { // flushed because the Supervisor records next that the registry exists
 		return p.store.Flush()
 	}
 	if req.Until.After(p.now()) {
@@ -130,7 +130,7 @@ func (p *process) relay(ctx context.Context, req *request, answer *reply) {
 	}
 }
 
-// settle does what is due, as a leader's ticker would.
+// settle applies ticks until no work is due, as a leader's ticker would.
 func (p *process) settle(ctx context.Context) error {
 	for range maxTicks {
 		isDue := false
@@ -156,7 +156,8 @@ func (p *process) carryOut(ctx context.Context, command *fsmpb.Command) error {
 	return fsm.ResultError(result)
 }
 
-// Propose applies the command at once, without waiting for the disk that the real registry needs.
+// Propose applies the command at once. It does not wait for the disk, which the real registry
+// needs.
 func (p *process) Propose(_ context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
 	data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: time.Now().UnixMilli(), Commands: []*fsmpb.Command{command}})
 	if err != nil {

@@ -17,18 +17,20 @@ import (
 )
 
 const (
-	// maxSessions is enough to try a pool of connections; maxHandshakes is the room for clients
-	// that are not known yet.
+	// maxSessions limits the connections to one test registry, and is enough to try out a
+	// connection pool. maxHandshakes is the number of further connections allowed for clients that
+	// are not identified yet.
 	maxSessions, maxHandshakes = 10, 256
-	// maxConnectionsOfClient keeps one stranger, or the network around it, from taking that room.
+	// maxConnectionsOfClient keeps one unidentified client, or its network, from using up those
+	// connections.
 	maxConnectionsOfClient = 2 * maxSessions
-	// These are as at the real EPP port.
+	// The timeouts are the same as at the real EPP port.
 	handshakeTimeout, idleTimeout, writeTimeout = 10 * time.Second, 10 * time.Minute, 15 * time.Second
 	acceptPause                                 = 50 * time.Millisecond
 )
 
-// Listen opens the ports, before Run. The certificate says whose registry a client reaches, so no
-// port leads to another's.
+// Listen opens the ports, and must be called before Run. The client's certificate, not the port,
+// decides which test registry it reaches, so no port leads to another registrar's registry.
 func (sup *Supervisor) Listen(ctx context.Context) error {
 	for i := range sup.cfg.MaxRunning {
 		listener, err := new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(sup.cfg.Host, strconv.Itoa(sup.cfg.FirstPort+i)))
@@ -52,10 +54,10 @@ func (sup *Supervisor) accept(ctx context.Context, listener net.Listener, work *
 	for ctx.Err() == nil {
 		raw, err := listener.Accept()
 		if err != nil {
-			_ = pause.For(ctx, acceptPause) // cut short at the end
+			_ = pause.For(ctx, acceptPause) // returns early when ctx ends
 			continue
 		}
-		hangUp := func() { _ = raw.Close() } // all was said
+		hangUp := func() { _ = raw.Close() } // nothing is left to send
 		leave, hasCapacity := sup.enter(sourceAddr(raw))
 		if !hasCapacity {
 			hangUp()
@@ -73,7 +75,8 @@ func (sup *Supervisor) accept(ctx context.Context, listener net.Listener, work *
 	}
 }
 
-// enter takes a place for a connection, unless all are taken or the client has its share.
+// enter reserves a slot for a connection, unless all slots are taken or the client has reached its
+// limit. leave releases the slot.
 func (sup *Supervisor) enter(client netip.Addr) (leave func(), hasCapacity bool) {
 	if !sup.shares.Enter(client) {
 		return nil, false
@@ -128,7 +131,7 @@ func (sup *Supervisor) serve(ctx context.Context, conn *tls.Conn) error {
 }
 
 func (sup *Supervisor) endSession(ctx context.Context, t *instance, session uint64) {
-	_ = t.use(ctx, func() (err error) { // a process that fails takes its sessions along
+	_ = t.use(ctx, func() (err error) { // the error is ignored: if the process fails, its sessions end with it
 		if t.child != nil {
 			_, err = sup.ask(t, &request{Session: session, Ends: true})
 		}
@@ -136,7 +139,8 @@ func (sup *Supervisor) endSession(ctx context.Context, t *instance, session uint
 	})
 }
 
-// admit returns the registrar of a client whom the real registry would let log in now.
+// admit returns the registrar of the client. It fails unless the real registry would let the client
+// log in now.
 func (sup *Supervisor) admit(conn *tls.Conn) (registry.RegistrarID, error) {
 	name, fingerprint, err := sup.cfg.Identify(conn.ConnectionState())
 	if err != nil {
@@ -157,7 +161,8 @@ func send(conn *tls.Conn, frame []byte) error {
 	return errors.Join(conn.SetWriteDeadline(time.Now().Add(writeTimeout)), eppxml.WriteFrame(conn, frame))
 }
 
-// farewell tells a client why it is sent away (RFC 5730 section 3).
+// farewell returns the response that tells a client why its connection is closed (RFC 5730 section
+// 3).
 func farewell(reason string) []byte {
 	return eppxml.AppendResponse(nil, &eppxml.Response{SvTRID: "test", Results: []eppxml.Result{{
 		Code: 2500, Msg: "Command failed; server closing connection",

@@ -7,15 +7,17 @@ import (
 	"cadastre/store"
 )
 
-// request is a request of the Supervisor to a process: one of the fields below.
+// request is a message from the Supervisor to a child process. It sets only one of Commands, Until,
+// Overview and Session.
 type request struct {
-	// Commands are marshalled ones of the state machine.
+	// Commands are marshalled commands for the state machine.
 	Commands [][]byte
 	// Until is the time to move the clock to.
 	Until time.Time
 	// Overview asks for the overview of a registrar.
 	Overview registry.RegistrarID
-	// Session numbers a connection, which sends Frame or Ends. With neither it is greeted.
+	// Session is the number of an EPP connection. Frame is a frame from its client, and Ends says
+	// that it has closed. A request with neither asks for the greeting.
 	Session uint64
 	Frame   []byte
 	Ends    bool
@@ -32,7 +34,8 @@ type reply struct {
 
 // Overview is the status of a test registry.
 type Overview struct {
-	// Now is its time, and NextEventAt when something next happens by itself; zero: never.
+	// Now is the test registry's time. NextEventAt is when something next happens automatically, or
+	// zero if nothing will.
 	Now, NextEventAt time.Time
 	BalanceMinor     int64
 	Currency         string

@@ -26,20 +26,21 @@ import (
 )
 
 const (
-	// idleTime is after how long an unused one stops.
+	// idleTime is the time without use after which a test registry is stopped.
 	idleTime = time.Hour
-	// roomBytes holds some ten thousand domains with their history. It also bounds the database's
-	// caches.
+	// roomBytes limits the size of a test registry on disk. It is enough for some ten thousand
+	// domains with their history. It also bounds the database's caches.
 	roomBytes = 64 << 20
-	// passwordChars is the most that EPP allows.
+	// passwordChars is the length of a test registry's password, which is the most that EPP allows.
 	passwordChars = 16
-	// loginFile has the port's place and the password. A test registry exists once it is written.
+	// loginFile is the name of the file that holds the index of the test registry's port and its
+	// password. A test registry exists once this file is written.
 	loginFile = "login"
 )
 
 // Config holds the location and the limits of the test registries.
 type Config struct {
-	// Dir gets a directory for each.
+	// Dir holds a subdirectory for each test registry.
 	Dir string
 	// MaxRunning limits how many run at once. As many ports are opened at Host, from FirstPort on.
 	MaxRunning int
@@ -49,7 +50,8 @@ type Config struct {
 	TLS      *tls.Config
 	Identify func(tls.ConnectionState) (registrarID string, fingerprintSHA256 []byte, err error)
 	State    *store.Store
-	// Passed, if set, learns of each operation of the technical test that succeeds, before the client does.
+	// Passed, if set, is called for each operation of the technical test that succeeds, before the
+	// client gets the response.
 	Passed func(context.Context, registry.RegistrarID, registry.TestOperation)
 	// Command returns a program that calls Serve for the directory.
 	Command func(dir string) *exec.Cmd
@@ -60,7 +62,8 @@ type Config struct {
 type Supervisor struct {
 	cfg       Config
 	listeners []net.Listener
-	// running and connections hold a place for each process and client.
+	// running and connections are semaphores, with a slot for each process and for each client
+	// connection.
 	running, connections chan struct{}
 	shares               *prefixlimit.Connections
 	lastSession          atomic.Uint64
@@ -73,13 +76,13 @@ type Supervisor struct {
 type instance struct {
 	dir      string
 	sessions atomic.Int32
-	// turn is held by who uses what follows.
+	// turn is a lock, which guards the fields that follow.
 	turn   chan struct{}
 	child  *child // nil while it is stopped
 	usedAt time.Time
 }
 
-// NewSupervisor opens and starts nothing.
+// NewSupervisor returns a Supervisor. It opens no port and starts no process.
 func NewSupervisor(cfg Config) *Supervisor {
 	return &Supervisor{
 		cfg: cfg, instances: map[registry.RegistrarID]*instance{}, shares: prefixlimit.NewConnections(maxConnectionsOfClient),
@@ -132,13 +135,15 @@ func (sup *Supervisor) stop(t *instance) {
 func (sup *Supervisor) of(id registry.RegistrarID) *instance {
 	sup.mu.Lock()
 	defer sup.mu.Unlock()
-	if sup.instances[id] == nil { // an id may hold what a file name must not
+	// the directory is named in hexadecimal, since an id may have characters that a file name must
+	// not
+	if sup.instances[id] == nil {
 		sup.instances[id] = &instance{dir: filepath.Join(sup.cfg.Dir, hex.EncodeToString([]byte(id))), turn: make(chan struct{}, 1)}
 	}
 	return sup.instances[id]
 }
 
-// use runs fn when it is the caller's turn.
+// use runs fn while it holds t.turn. It gives up waiting when ctx ends.
 func (t *instance) use(ctx context.Context, fn func() error) error {
 	select {
 	case t.turn <- struct{}{}:
@@ -149,8 +154,8 @@ func (t *instance) use(ctx context.Context, fn func() error) error {
 	return fn()
 }
 
-// wake starts the process of one that is stopped, with isFresh in an emptied directory. Without
-// room for it, the directory stays as it is.
+// wake starts the process of a stopped test registry. If isFresh is set, it empties the directory
+// first. If too many processes are running already, it fails and leaves the directory as it is.
 func (sup *Supervisor) wake(t *instance, isFresh bool) (err error) {
 	select {
 	case sup.running <- struct{}{}:
@@ -169,7 +174,8 @@ func (sup *Supervisor) wake(t *instance, isFresh bool) (err error) {
 	return err
 }
 
-// ask starts the process if it is stopped. The caller has the turn.
+// ask sends a request to the test registry's process, and starts the process first if it is
+// stopped. The caller must hold t.turn.
 func (sup *Supervisor) ask(t *instance, req *request) (answer *reply, err error) {
 	if t.child == nil {
 		if err := sup.wake(t, false); err != nil {
@@ -187,7 +193,8 @@ func (sup *Supervisor) ask(t *instance, req *request) (answer *reply, err error)
 	return answer, nil
 }
 
-// call is ask for a registry that must exist and have room.
+// call takes the turn and sends a request to the registrar's test registry. It fails if that
+// registry does not exist or has outgrown roomBytes.
 func (sup *Supervisor) call(ctx context.Context, id registry.RegistrarID, req *request) (answer *reply, err error) {
 	t := sup.of(id)
 	err = t.use(ctx, func() error {
@@ -214,7 +221,7 @@ func (sup *Supervisor) call(ctx context.Context, id registry.RegistrarID, req *r
 }
 
 func dirBytes(dir string) (sum int64) {
-	entries, _ := os.ReadDir(dir) // what has just gone takes no room
+	entries, _ := os.ReadDir(dir) // a directory that has just been removed counts as empty
 	for _, entry := range entries {
 		if entry.IsDir() {
 			sum += dirBytes(filepath.Join(dir, entry.Name()))
@@ -225,17 +232,17 @@ func dirBytes(dir string) (sum int64) {
 	return sum
 }
 
-// Start makes a new test registry for the registrar, in the place of the one that it has. Port and
-// password stay.
+// Start creates a new test registry for the registrar, replacing any that it has. The port and the
+// password stay the same.
 func (sup *Supervisor) Start(ctx context.Context, id registry.RegistrarID) error {
 	t := sup.of(id)
 	return t.use(ctx, func() error {
-		others, _ := os.ReadDir(sup.cfg.Dir) // there is none at first
+		others, _ := os.ReadDir(sup.cfg.Dir) // the directory does not exist at first
 		place := len(others)
 		password := rand.Text()[:passwordChars]
 		path := filepath.Join(t.dir, loginFile)
 		if login, err := os.ReadFile(path); err == nil {
-			_, _ = fmt.Sscan(string(login), &place, &password) // or else new ones
+			_, _ = fmt.Sscan(string(login), &place, &password) // if this fails, the new values are used
 		}
 		first := &request{}
 		err := sup.cfg.State.View(func(tx *store.ReadTx) (err error) {
@@ -271,7 +278,8 @@ func (sup *Supervisor) Status(ctx context.Context, id registry.RegistrarID) (*Ov
 	return answer.Overview, nil
 }
 
-// Pass moves its clock to a time, unless it is there already, and does what falls due.
+// Pass moves the clock of the registrar's test registry forward to until, unless it has reached
+// that time already, and does the work that falls due.
 func (sup *Supervisor) Pass(ctx context.Context, id registry.RegistrarID, until time.Time) error {
 	_, err := sup.call(ctx, id, &request{Until: until})
 	return err

@@ -42,7 +42,8 @@ func verifySignature(document []byte) (signed []byte, signer *x509.Certificate, 
 	validation := &dsig.ValidationContext{
 		CertificateStore: &dsig.MemoryX509CertificateStore{Roots: []*x509.Certificate{signer}},
 		IdAttribute:      "id",
-		Clock:            dsig.NewFakeClockAt(signer.NotBefore), // the time that counts is that of the log
+		// the dates are checked later, against the time of the log
+		Clock: dsig.NewFakeClockAt(signer.NotBefore),
 	}
 	verified, err := validation.Validate(root)
 	if err != nil {
@@ -52,8 +53,9 @@ func verifySignature(document []byte) (signed []byte, signer *x509.Certificate, 
 	return signed, signer, err
 }
 
-// partsOfSignature demands the only signature of the document as the last child of the root, with
-// nothing in it that could hide another mark.
+// partsOfSignature returns the SignedInfo and KeyInfo elements of the mark's signature. It requires
+// that the document has exactly one signature, that this is a child of the root, and that nothing
+// in it could hide another mark.
 func partsOfSignature(root *etree.Element) (info, keyInfo *etree.Element, err error) {
 	signatures := root.FindElements(".//Signature")
 	if len(signatures) != 1 || signatures[0].Parent() != root || len(root.FindElements(".//signedMark")) > 0 {
@@ -70,8 +72,9 @@ func partsOfSignature(root *etree.Element) (info, keyInfo *etree.Element, err er
 	return parts[0], parts[2], nil
 }
 
-// checkReferences demands one reference to the root, which the library verifies. The clearinghouse
-// adds one to KeyInfo, which the library would pass over.
+// checkReferences requires exactly one reference to the root, which the library verifies. The
+// clearinghouse adds a reference to KeyInfo. The library would ignore that reference, so its digest
+// is verified here.
 func checkReferences(root, info, keyInfo *etree.Element) error {
 	toRoot := 0
 	toKey := 0
@@ -102,7 +105,7 @@ func checkReferences(root, info, keyInfo *etree.Element) error {
 	return nil
 }
 
-// canonical returns an element in exclusive canonical form, and leaves it as it is.
+// canonical returns an element in exclusive canonical form, without modifying the element.
 func canonical(e *etree.Element) ([]byte, error) {
 	around, err := etreeutils.NSBuildParentContext(e)
 	if err == nil {

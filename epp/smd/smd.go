@@ -17,7 +17,7 @@ import (
 	"cadastre/registry"
 )
 
-// ErrUnreadable marks an error about what is no signed mark at all.
+// ErrUnreadable is wrapped by the errors for input that is not a signed mark at all.
 var ErrUnreadable = errors.New("the signed mark cannot be read")
 
 // Verify checks an element signedMark or encodedSignedMark, and returns what its signature covers.
@@ -63,8 +63,9 @@ func Verify(element, authority []byte) (*registry.SignedMark, error) {
 	return mark, nil
 }
 
-// decode returns the document that an element is or encodes. The codec of EPP reads it first: that
-// refuses a DTD, bounds the size, and demands one signedMark as the root with one signature.
+// decode returns the XML of the signed mark, decoding it first if the element is an
+// encodedSignedMark. It has the EPP codec parse the mark, which refuses a DTD, limits the size, and
+// requires one signedMark as the root with one signature.
 func decode(element []byte) ([]byte, error) {
 	e, err := eppxml.ParseElement(element)
 	if err != nil {
