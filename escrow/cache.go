@@ -12,9 +12,10 @@ import (
 	"cadastre/registry/policy"
 )
 
-// Cache keeps the totals of each TLD's latest deposit. With them a differential deposit reads only
-// the objects that changed since; without, it has to read all objects to count them. The deposit is
-// the same either way. A Cache is for one state, and its zero value is empty.
+// Cache keeps the totals of each TLD's latest deposit. With these totals, a differential deposit
+// reads only the objects that have changed since. Without them, it has to read all objects to count
+// them. The deposit is the same either way. A Cache must be used with only one state, and its zero
+// value is empty.
 type Cache struct {
 	mu     sync.Mutex // guards latest
 	latest map[memoKey]*cachedTotals
@@ -25,23 +26,25 @@ type memoKey struct {
 	allRegistrars bool
 }
 
-// cachedTotals is what is kept of a deposit. It never changes.
+// cachedTotals is what the Cache keeps of one deposit. It is never modified.
 type cachedTotals struct {
 	watermark time.Time
-	// applied is the last entry of the state from which the deposit was written.
+	// applied is the index of the last log entry in the state from which the deposit was written.
 	applied   uint64
 	rules     string
 	totals    totals
 	timetable *timetable
 }
 
-// isCached reports whether the deposit is one of a series. Only a walk over all objects tells
-// what a deposit of the present says about those that nobody uses.
+// isCached reports whether the deposit uses the Cache. That requires a deposit of the whole TLD as
+// of a midnight. A deposit of the present also reports on the objects that no domain uses, and only
+// a walk over all objects finds those.
 func (r *Request) isCached() bool {
 	return r.Cache != nil && !r.At.IsZero() && r.scope() == ScopeWhole
 }
 
-// get returns the cachedTotals from which the totals of a deposit follow, nil if there is none.
+// get returns the cached totals from which the totals of the deposit c can be derived, or nil if
+// there are none.
 func (m *Cache) get(c *content) *cachedTotals {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -52,7 +55,8 @@ func (m *Cache) get(c *content) *cachedTotals {
 	return known
 }
 
-// put keeps the totals of a deposit that was written, unless it has those of a later one.
+// put stores the totals of a deposit that was written, unless the cache has those of a later
+// deposit.
 func (m *Cache) put(c *content) {
 	applied, _ := c.tx.Applied()
 	next := &cachedTotals{watermark: c.watermark, applied: applied, rules: c.rules(), totals: c.ofObjects, timetable: c.timetable}
@@ -67,8 +71,9 @@ func (m *Cache) put(c *content) {
 	}
 }
 
-// rules describes all that decides how a domain, host or contact is deposited, apart from the objects
-// themselves and the time. When that changes, any object may.
+// rules returns a text that describes all settings which decide how a domain, host or contact is
+// deposited, apart from the objects themselves and the time. If the text changes, the deposited
+// form of any object may have changed.
 func (c *content) rules() string {
 	var text strings.Builder
 	p := &c.tld.Policy

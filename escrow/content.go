@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// contextInterval is the number of objects between two checks of the context: some
-	// milliseconds' worth.
+	// contextInterval is the number of objects between two checks of the context. Reading that many
+	// takes a few milliseconds.
 	contextInterval = 1024
 	// sortBytes limits the memory for sorting the keys of the hosts and contacts that names use.
 	sortBytes = 1 << 20
@@ -23,35 +23,38 @@ const (
 	recentNames = 4096
 )
 
-// content selects the objects of a deposit as of its watermark. The kinds must be read in their
-// order.
+// content selects and renders the objects of a deposit as of its watermark, the instant whose state
+// the deposit shows. The kinds of objects must be read in order, because later kinds depend on what
+// the earlier ones refer to.
 type content struct {
 	ctx      context.Context
 	tx       *store.ReadTx
 	register register
-	// past is nil for the present.
+	// past is nil for a deposit of the present state.
 	past      *store.Past
 	request   *Request
 	watermark time.Time
 	tld       *registry.TLD
-	// isOnly is set if there is no other TLD: what nobody uses belongs to this one.
+	// isOnly is set if the registry has no other TLD and the deposit is not limited to one
+	// registrar. Hosts and contacts that no domain uses then belong to this deposit.
 	isOnly     bool
 	registrars map[registry.RegistrarID]*registry.Registrar
-	// totals are those of what was written so far, and ofObjects those of the domains, hosts and
-	// contacts, once these are written.
+	// totals covers all that was written so far. ofObjects is a copy of totals, made once the
+	// domains, hosts and contacts are written.
 	totals
 	ofObjects totals
-	// timetable is nil unless the deposit is to be remembered.
+	// timetable is nil unless the deposit is to be stored in the Cache.
 	timetable *timetable
 	// used are the hosts and contacts of written domains.
 	used usedKeys
-	// standIns are hosts for the servers of redirects, by name. A case has 13 at most.
+	// standIns are made-up host objects for the name servers of redirected domains, sorted by name
+	// (see redirect.go). A case has at most 13 such servers.
 	standIns []*registry.Host
 	// takenLabels are the reserved labels whose names are registered, or are TLDs themselves.
 	takenLabels []registry.ReservedLabel
-	// notHeldNow is notHeld for what is known only of the present.
+	// notHeldNow is like notHeld, for the data that can be counted only in the present state.
 	notHeldNow tally
-	// hasVariantOrigins saves most registries a lookup for each name.
+	// hasVariantOrigins is false in most registries, which saves a lookup for each name.
 	hasVariantOrigins bool
 	scanned           int
 	err               error
@@ -84,8 +87,8 @@ func newContent(ctx context.Context, tx *store.ReadTx, request *Request, at time
 
 func (c *content) close() { c.used.close() }
 
-// kinds returns those that the deposit holds. Contacts and hosts are left out where the TLD has
-// none, and names alone have neither.
+// kinds returns the kinds of objects that the deposit holds. Contacts and hosts are left out if the
+// TLD has none, and a thin deposit has neither.
 func (c *content) kinds() []kind {
 	if c.request.Type == Thin {
 		return []kind{kindDomain, kindRegistrar}
@@ -112,7 +115,8 @@ func (c *content) requiresRegistrant() bool {
 	return c.tld.Policy.DataModel == registry.DataModelThick && c.tld.Policy.RegistrantRequired
 }
 
-// objects yields the objects of a kind, by their keys. The bytes are good until the next one.
+// objects yields the key and the XML of each object of a kind, in the order of the keys. The bytes
+// are valid only until the next object is yielded.
 func (c *content) objects(k kind) iter.Seq2[string, []byte] {
 	return func(yield func(string, []byte) bool) {
 		if !slices.Contains(c.kinds(), k) {
@@ -160,7 +164,9 @@ func (c *content) canContinue() bool {
 	return c.err == nil
 }
 
-// takesPart reports whether the registrar's objects are deposited for its own sake.
+// takesPart reports whether a registrar's objects are deposited in their own right, and not only
+// when a deposited domain uses them. That needs an IANA number, unless the request has
+// AllRegistrars.
 func (c *content) takesPart(id registry.RegistrarID) bool {
 	r, found := c.registrars[id]
 	return found && (c.request.AllRegistrars || r.IANAID != 0)
@@ -172,7 +178,8 @@ func (c *content) sponsor(id registry.RegistrarID) {
 	c.named[id]++
 }
 
-// by writes who did something, if that is a registrar of the deposit.
+// by writes an element that names the registrar who did something, if that registrar takes part in
+// the deposit.
 func (c *content) by(tag string, id registry.RegistrarID) {
 	if c.takesPart(id) {
 		c.w.leaf(tag, string(id))
@@ -180,7 +187,8 @@ func (c *content) by(tag string, id registry.RegistrarID) {
 	}
 }
 
-// provenance writes what objects know of their past. expires is of domains.
+// provenance writes an object's sponsor, and by whom and when it was created and last updated.
+// expires is the expiry of a domain, and zero for other objects.
 func (c *content) provenance(p *registry.Provenance, expires time.Time) {
 	c.sponsor(p.Sponsor)
 	c.by("crRr", p.Creator)

@@ -20,7 +20,8 @@ const (
 	xmlOpen = `<?xml version="1.0" encoding="UTF-8"?>` + "\n"
 )
 
-// Write writes a deposit. It ends with ctx. Memory does not grow with the register.
+// Write writes a deposit to out. It stops when ctx ends. Its use of memory does not grow with the
+// size of the registry.
 func Write(ctx context.Context, tx *store.ReadTx, request *Request, out io.Writer) (*Summary, error) {
 	now, err := newContent(ctx, tx, request, request.At)
 	if err != nil {
@@ -52,7 +53,7 @@ func (d *deposit) writeAll() (*Summary, error) {
 	return d.end()
 }
 
-// deposit is one that is being written.
+// deposit is the state of a deposit while it is being written.
 type deposit struct {
 	request *Request
 	content *content
@@ -63,18 +64,18 @@ type deposit struct {
 }
 
 func (d *deposit) write(object []byte) {
-	_, _ = d.out.Write(object) // Flush says what failed
+	_, _ = d.out.Write(object) // Flush reports any error
 	_ = d.out.WriteByte('\n')
 }
 
-// flush writes what d.w has.
+// flush writes the XML that has gathered in d.w, and empties d.w.
 func (d *deposit) flush() {
 	d.write(d.w.b)
 	d.w.b = d.w.b[:0]
 }
 
-// open writes all that stands before the contents. since is the id of the deposit that a
-// differential one builds on.
+// open writes all that comes before the objects. For a differential deposit, since is the id of the
+// deposit that it builds on; otherwise it is "".
 func (d *deposit) open(since string) {
 	_, _ = d.out.WriteString(xmlOpen)
 	attributes := []string{"type", "FULL", "id", d.request.idOf(d.content.watermark), "prevId", since}
@@ -136,7 +137,7 @@ func (d *deposit) end() (*Summary, error) {
 	return summary, nil
 }
 
-// watermarkAt is the instant that a deposit says it is of.
+// watermarkAt returns a deposit's watermark: at, or the registry's time if at is zero.
 func watermarkAt(tx *store.ReadTx, at time.Time) time.Time {
 	if at.IsZero() {
 		return tx.Now().UTC()

@@ -9,8 +9,10 @@ import (
 	"os"
 )
 
-// writeDiff writes what makes the content of the deposit out of that of the midnight before.
-// Deletions come first in a deposit, and counts are those of the whole.
+// writeDiff writes a differential deposit: the differences between the content at the previous
+// midnight and the content at the watermark. Deletions come first in a deposit, so the changed
+// objects wait in a temporary file. The header's counts are those of the whole content, not of the
+// differences.
 func (d *deposit) writeDiff() (*Summary, error) {
 	now := d.content
 	before, err := newContent(now.ctx, now.tx, d.request, previous(now.watermark))
@@ -23,15 +25,15 @@ func (d *deposit) writeDiff() (*Summary, error) {
 	if err != nil {
 		return nil, fmt.Errorf("write the deposit: %w", err)
 	}
-	defer func() { _ = rest.Close() }()            // what matters was read
-	if err := os.Remove(rest.Name()); err != nil { // it stays for who has it open, and no longer
+	defer func() { _ = rest.Close() }()            // the file has been read by then, so an error does not matter
+	if err := os.Remove(rest.Name()); err != nil { // the file lasts only as long as it is open
 		return nil, fmt.Errorf("write the deposit: %w", err)
 	}
 	changed := bufio.NewWriterSize(rest, bufferBytes)
 	d.open(d.request.idOf(before.watermark))
 	d.w.open("deletes")
 	d.flush()
-	for k := range kindHeader { // a kind may have come or gone with the policy
+	for k := range kindHeader { // all kinds, since a change of the policy may have added or removed one
 		d.compare(k, before, changed)
 	}
 	d.w.prefix = "rde"
@@ -53,8 +55,8 @@ func (d *deposit) writeDiff() (*Summary, error) {
 	return d.end()
 }
 
-// compare writes the objects of a kind that are gone as deletions, and to changed those that are
-// new or other than before.
+// compare compares the objects of a kind with those in before. It writes a deletion to the deposit
+// for each object that is gone, and writes each new or changed object to changed.
 func (d *deposit) compare(k kind, before *content, changed *bufio.Writer) {
 	nextOld, stop := iter.Pull2(before.objects(k))
 	defer stop()
@@ -75,16 +77,18 @@ func (d *deposit) compare(k kind, before *content, changed *bufio.Writer) {
 		for ; more && oldKey < key; oldKey, old, more = nextOld() {
 			gone()
 		}
-		// What cannot be deleted stands in each deposit, so that the last one tells what holds.
+		// An object without a key cannot be listed as deleted. It is therefore repeated in each
+		// deposit, so that the last deposit tells what is in force.
 		isSame := more && oldKey == key && bytes.Equal(old, object) && k.keyElement() != ""
 		if more && oldKey == key {
-			if !isSame && newFileName(k, key, old) != newFileName(k, key, object) { // an id in other letters
+			// the same id in a different letter case
+			if !isSame && newFileName(k, key, old) != newFileName(k, key, object) {
 				gone()
 			}
 			oldKey, old, more = nextOld()
 		}
 		if !isSame {
-			_, _ = changed.Write(object) // Flush says what failed
+			_, _ = changed.Write(object) // Flush reports any error
 			_ = changed.WriteByte('\n')
 		}
 	}
@@ -93,8 +97,8 @@ func (d *deposit) compare(k kind, before *content, changed *bufio.Writer) {
 	}
 }
 
-// newFileName returns what the object of the key is called, as XML: ids of contacts are sorted
-// without their case.
+// newFileName returns the name or id of an object as it is written in the object's XML. That can
+// differ from key, because the key of a contact ignores letter case.
 func newFileName(k kind, key string, object []byte) string {
 	tag := k.prefix() + ":" + k.keyElement() + ">"
 	if _, rest, found := bytes.Cut(object, []byte("<"+tag)); found {

@@ -9,7 +9,8 @@ import (
 	"cadastre/zone"
 )
 
-// eachDomain writes the domains, by name. What they use is noted.
+// eachDomain writes the domains in the order of their names, and records the hosts and contacts
+// that they use.
 func (c *content) eachDomain(emit func(key string) bool) {
 	c.register.EachDomain(func(d *registry.Domain) bool {
 		switch {
@@ -49,7 +50,8 @@ func (c *content) recordUse(d *registry.Domain) error {
 	return nil
 }
 
-// domain writes a domain as the zone has it, also where a case redirects it.
+// domain writes a domain with the delegation that the zone has. If a case redirects the domain,
+// that is the redirect's delegation, and the domain's own is added as an extra.
 func (c *content) domain(own *registry.Domain) {
 	w, d := &c.w, c.shown(own)
 	w.open("domain")
@@ -60,7 +62,7 @@ func (c *content) domain(own *registry.Domain) {
 	}
 	statuses(w, domainStatuses(d))
 	asOf := c.watermark
-	if !d.PausedAt.IsZero() { // the deposit says since when they stand still
+	if !d.PausedAt.IsZero() { // the periods stand still, and the deposit says since when (paused_at)
 		asOf = d.PausedAt
 	}
 	for _, period := range d.RGPPeriods(asOf) {
@@ -84,7 +86,7 @@ func (c *content) domain(own *registry.Domain) {
 	w.close("domain")
 }
 
-// thinDomain writes what everybody may have of all names.
+// thinDomain writes a domain for a thin deposit, which has only data that anybody may have.
 func (c *content) thinDomain(d *registry.Domain) {
 	c.w.open("domain")
 	c.domainName(d)
@@ -112,7 +114,7 @@ func domainStatuses(d *registry.Domain) []string {
 	for _, s := range d.Statuses.Shown() {
 		all = append(all, string(s))
 	}
-	const limit = 11 // that the schema allows
+	const limit = 11 // the most statuses that the schema allows
 	if !d.HasNameServers() && len(all) < limit {
 		all = append(all, string(registry.StatusInactive))
 	}
@@ -145,7 +147,9 @@ func (c *content) security(d *registry.Domain) {
 	if len(d.DS)+len(d.Keys) == 0 {
 		return
 	}
-	if len(d.DS) > 0 && len(d.Keys) > 0 { // the policy changed the interface; the schema takes one form, and the zone has DS records of both
+	// after a change of the policy a domain can have both; the schema takes only one form, so write
+	// the DS records that the zone has for both
+	if len(d.DS) > 0 && len(d.Keys) > 0 {
 		d = &registry.Domain{DS: zone.DelegationSigners(d), MaxSigLifeSeconds: d.MaxSigLifeSeconds}
 	}
 	w := &c.w

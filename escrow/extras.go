@@ -13,12 +13,13 @@ import (
 )
 
 const (
-	// EndDate begins the text of a grace period's status, as in EPP answers: the schema has no
-	// other place for its end.
+	// EndDate is the prefix of the text in a grace period's status, which gives the period's end as
+	// EPP responses do. The schema has no other place for that date.
 	EndDate = "endDate="
-	// ExtraTarget marks the processing instructions that hold what RFC 9022 has no element for and
-	// a rebuilt registry would miss: <?cadastre ttl_NS 300?>. Schemas and other programs pass over
-	// them, while ICANN's tests refuse further namespaces.
+	// ExtraTarget is the target of the XML processing instructions, called extras, that hold data
+	// for which RFC 9022 has no element but which a rebuilt registry would miss: <?cadastre ttl_NS
+	// 300?>. Schemas and other programs ignore processing instructions, whereas ICANN's tests
+	// refuse additional namespaces.
 	ExtraTarget = "cadastre"
 	// PatternSuffix follows the class in the name of the instruction for a reserved pattern.
 	PatternSuffix = "_pattern"
@@ -63,8 +64,9 @@ func (w *writer) domainExtras(d *registry.Domain) {
 	}
 }
 
-// variantOrigin links the variants that change hands together even without a registrant. The
-// originalName of RFC 9022 cannot say that, because the first name of a set may have been purged.
+// variantOrigin writes the extra that links variants which change hands together, even if they have
+// no registrant. The originalName of RFC 9022 cannot express that link, because the first name of a
+// set of variants may have been purged.
 func (c *content) variantOrigin(d *registry.Domain) {
 	if !c.hasVariantOrigins {
 		return
@@ -78,8 +80,8 @@ func (c *content) variantOrigin(d *registry.Domain) {
 	}
 }
 
-// ownDelegation writes what a redirected domain gets back when its case closes, in the words of a
-// zone file, and its holds.
+// ownDelegation writes, for a redirected domain, the delegation that it gets back when its case
+// closes, in the notation of a zone file. It also writes the domain's own holds.
 func (w *writer) ownDelegation(d *registry.Domain) {
 	if d.Redirect == nil {
 		return

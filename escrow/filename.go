@@ -17,9 +17,10 @@ type FileName struct {
 	TLD  registry.DomainName
 	Date string // YYYY-MM-DD
 	Type Type
-	// Part counts the files of a deposit from 1, Resend how often it was made again.
+	// Part numbers the files of a deposit from 1. Resend is the number of times that the deposit
+	// was made again.
 	Part, Resend uint64
-	// Registrar is whose names alone it has, "" for those of all.
+	// Registrar is set for a deposit that has only this registrar's names, and is "" otherwise.
 	Registrar registry.RegistrarID
 }
 
@@ -30,7 +31,7 @@ func NewFileName(request *Request, watermark time.Time) FileName {
 	}
 }
 
-// String returns the name without its ending.
+// String returns the file name without an extension.
 func (n FileName) String() string {
 	name := fmt.Sprintf("%s_%s_%s_S%d_R%d", n.TLD, n.Date, n.Type, n.Part, n.Resend)
 	if n.Registrar != "" {
@@ -39,8 +40,8 @@ func (n FileName) String() string {
 	return name
 }
 
-// Files returns the names of the files of a packed deposit in the order in which they are to
-// appear: the signatures first, since recipients look for the others.
+// Files returns the names of the files of a packed deposit, in the order in which they are to
+// appear at the recipient. The signatures come first, since recipients watch for the .ryde files.
 func (n FileName) Files(parts uint32) (names []string) {
 	for _, ending := range []string{".sig", ".ryde"} {
 		for n.Part = 1; n.Part <= uint64(parts); n.Part++ {
@@ -50,7 +51,7 @@ func (n FileName) Files(parts uint32) (names []string) {
 	return names
 }
 
-// ParseFileName reads the name of a file, with its ending or without.
+// ParseFileName parses the name of a deposit's file, with or without an extension.
 func ParseFileName(name string) (FileName, error) {
 	form := regexp.MustCompile(`^([a-z0-9.-]+)_(\d{4}-\d\d-\d\d)_(full|diff|thin)_S([1-9]\d{0,5})_R(\d{1,5})(?:_([A-Za-z0-9_-]{3,16}))?(?:\.\w+)*$`)
 	match := form.FindStringSubmatch(name)
@@ -65,10 +66,10 @@ func ParseFileName(name string) (FileName, error) {
 	return out, err
 }
 
-// GroupFiles returns the files of each deposit, in the order in which the deposits are first named.
-// The parts of a packed one (.ryde) are pieces of one message, and come in their order; a missing
-// one before the last is an error. What a pattern of the shell brings along is left out:
-// signatures, tables, reports and unfinished uploads.
+// GroupFiles groups paths by deposit, in the order in which the deposits are first named. The parts
+// of a packed deposit (.ryde) are pieces of one message, and are returned in order; it is an error
+// if a part before the last is missing. Other files that a shell pattern tends to match are left
+// out: signatures, tables, reports and unfinished uploads.
 func GroupFiles(paths []string) ([][]string, error) {
 	var groups [][]string
 	places := map[string]int{}

@@ -26,7 +26,8 @@ func (k kind) element() string {
 	return [kinds]string{"domain", "host", "contact", "registrar", "idnTableRef", "NNDN", "eppParams", "policy", "header"}[k]
 }
 
-// keyElement is the name of the element with the key of an object, in the list of deleted ones too.
+// keyElement returns the name of the element that holds an object's key, both in the object and in
+// a deletion. It is "" for kinds that have no key.
 func (k kind) keyElement() string {
 	return [kinds]string{"name", "name", "id", "id", "id", "aName", "", "", ""}[k]
 }

@@ -9,13 +9,14 @@ import (
 	"cadastre/registry"
 )
 
-// isWanted reports whether a contact or host is deposited: one that a written domain uses, or, of
-// the only TLD, one that nobody uses.
+// isWanted reports whether a contact or host is deposited. It is if a written domain uses it. If
+// the TLD is the only one, an unused object is deposited too, provided that its sponsor takes part.
 func (c *content) isWanted(isUsed bool, sponsor registry.RegistrarID) bool {
 	return isUsed || c.isOnly && c.takesPart(sponsor)
 }
 
-// eachHost writes the hosts, by name: also those below the TLD's own names, whoever uses them.
+// eachHost writes the hosts in the order of their names. Besides those that isWanted accepts, it
+// writes the hosts below the TLD's own domains, whoever uses them.
 func (c *content) eachHost(emit func(key string) bool) {
 	c.eachHostOrStandIn(func(h *registry.Host) bool {
 		if !c.canContinue() {
@@ -111,7 +112,7 @@ func (w *writer) address(prefix string, street []string, city, province, code, c
 	w.close(prefix + "addr")
 }
 
-// disclose writes what a contact says about showing it, in the order of the schema.
+// disclose writes a contact's disclosure preferences, in the order that the schema requires.
 func (w *writer) disclose(d *registry.Disclose) {
 	if d == nil {
 		return

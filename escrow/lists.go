@@ -39,7 +39,8 @@ func (c *content) eachTable(emit func(key string) bool) {
 	}
 }
 
-// pathSafe leaves of a text what can stand in the path of a URL.
+// pathSafe replaces each character other than an ASCII letter, a digit, a dot or a hyphen with a
+// hyphen, so that the text can be used in a URL path.
 func pathSafe(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '-' {
@@ -49,12 +50,14 @@ func pathSafe(s string) string {
 	}, s)
 }
 
-// maxTakenLabels bounds the reserved labels that a deposit carries although their names are taken.
-// They stand in one object, which must stay below maxObjectBytes. Further ones are counted.
+// maxTakenLabels limits the number of reserved labels that a deposit carries although their names
+// are registered. They are all written into one object, which must stay below maxObjectBytes.
+// Further labels are only counted.
 const maxTakenLabels = 50_000
 
-// eachReserved writes the names that nobody can register, by label. RFC 9022 has a name either as a
-// domain or as such a name, so the reserved labels of domains are kept for patterns to write.
+// eachReserved writes the names that nobody can register as NNDN objects, in the order of their
+// labels. RFC 9022 allows a name to be either a domain or an NNDN, not both. So a reserved label
+// whose name is registered is kept in takenLabels, for the method patterns to write.
 func (c *content) eachReserved(emit func(key string) bool) {
 	if c.request.Registrar != "" {
 		return
@@ -101,7 +104,7 @@ func (c *content) eachReserved(emit func(key string) bool) {
 			c.w.leaf("uName", display)
 		}
 		c.w.leaf("nameState", "blocked")
-		if isInCase || class == registry.ClassBlocked { // no token opens either
+		if isInCase || class == registry.ClassBlocked { // an allocation token cannot unlock either kind
 			c.w.extra("class", registry.ClassBlocked.String())
 		}
 		c.w.close("NNDN")
@@ -137,7 +140,8 @@ func (c *content) ownReserved(inCases []string) []string {
 	return slices.Compact(labels)
 }
 
-// services writes what EPP servers offer, as their greeting does.
+// services writes the eppParams object, which lists what the EPP servers offer, as their greeting
+// does.
 func (c *content) services() {
 	w := &c.w
 	w.open("eppParams")
@@ -168,8 +172,9 @@ func (c *content) services() {
 }
 
 // patterns writes the reserved patterns of the policy and of the list. RFC 9022 has no object for
-// them, so they stand in the one object that is about the whole TLD. So do the reserved labels whose
-// names are taken, each as a pattern that matches only itself.
+// them, so they go as extras into eppParams, the only object that is about the whole TLD. The
+// reserved labels whose names are taken are written there too, each as a pattern that matches only
+// itself.
 func (c *content) patterns() {
 	if c.request.Registrar != "" {
 		return

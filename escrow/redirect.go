@@ -9,8 +9,9 @@ import (
 	"cadastre/registry"
 )
 
-// The name servers to which a case redirects a domain need not be host objects of the registry. A
-// deposit must have a host for every hostObj, so that it gets stand-ins for them.
+// The name servers to which a case redirects a domain need not be host objects of the registry. But
+// a deposit must have a host for every hostObj. So it gets a made-up host object, a stand-in, for
+// each such server.
 
 // shown returns the domain as the zone has it, with the name servers in the form of its TLD.
 func (c *content) shown(own *registry.Domain) *registry.Domain {
@@ -25,8 +26,8 @@ func (c *content) shown(own *registry.Domain) *registry.Domain {
 	return d
 }
 
-// addRedirectServers makes stand-ins for the servers of a redirected domain. The identifier of each
-// follows from its name.
+// addRedirectServers makes stand-ins for the name servers of a redirected domain. The ROID of each
+// stand-in is derived from its name.
 func (c *content) addRedirectServers(d *registry.Domain) {
 	if d.Redirect == nil {
 		return
@@ -44,8 +45,9 @@ func (c *content) addRedirectServers(d *registry.Domain) {
 	}
 }
 
-// standInSponsor returns the registrar of the domain above the server (RFC 5732 section 2), or
-// otherwise that of the first domain that uses it.
+// standInSponsor returns the sponsor for a stand-in: the registrar of the server's superordinate
+// domain (RFC 5732 section 2), or otherwise the registrar of user, the first domain that uses the
+// server.
 func (c *content) standInSponsor(server registry.DomainName, user *registry.Domain) registry.RegistrarID {
 	for name := server; name.Labels() > 1; name = name.Parent() {
 		if above, found := c.register.Domain(name); found {

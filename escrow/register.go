@@ -7,7 +7,8 @@ import (
 	"cadastre/store"
 )
 
-// register is the register at an instant: as it is, or as it was.
+// register gives access to the registry's objects at one instant, either the present or a past
+// midnight.
 type register interface {
 	EachDomain(fn func(*registry.Domain) bool)
 	EachHost(fn func(*registry.Host) bool)
@@ -20,7 +21,7 @@ type register interface {
 	Registrars() []*registry.Registrar
 }
 
-// present is the register as it is.
+// present is the register of the present state.
 type present struct{ *store.ReadTx }
 
 // EachContact calls fn for the contacts, by the keys of their ids, until it returns false.

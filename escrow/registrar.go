@@ -9,7 +9,8 @@ import (
 	"cadastre/registry"
 )
 
-// What the schema allows. The record of a registrar may have more, which must not make the whole
+// maxLineChars, maxPostalCodeChars and maxPhoneChars are the lengths that the schema allows. A
+// registrar's record may have longer values. They are cut, so that they do not make the whole
 // deposit invalid.
 const maxLineChars, maxPostalCodeChars, maxPhoneChars = 255, 16, 17
 
@@ -83,7 +84,8 @@ func (c *content) registrar(r *registry.Registrar) {
 		w.extra("abuse_email", p.AbuseEmail)
 		w.extra("abuse_phone", p.AbusePhone)
 		w.extra("rdap_base_url", p.RDAPBaseURL)
-		account, found := r.Account(c.tld.Policy.Currency) // a rebuilt registry needs the one that pays for this TLD
+		// a rebuilt registry needs the account that pays for this TLD
+		account, found := r.Account(c.tld.Policy.Currency)
 		if !found {
 			account.Currency = r.Currency
 		}
@@ -101,7 +103,7 @@ func (c *content) registrar(r *registry.Registrar) {
 	w.close("registrar")
 }
 
-// addressForm reports whether an address is in ASCII or in a script of its own.
+// addressForm returns the postal type of an address: "int" if it is all ASCII, and "loc" otherwise.
 func addressForm(p *registry.RegistrarPublic) string {
 	for _, line := range append(slices.Clone(p.Street), p.City, p.StateProvince, p.PostalCode) {
 		for i := range len(line) {

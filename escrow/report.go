@@ -29,8 +29,9 @@ func ICANNReport(d *registry.Deposit) (id string, report []byte) {
 	return id, append(w.b, '\n')
 }
 
-// header writes the counts, as a deposit and its report have them. registrar is the IANA number of
-// the only one whose names are counted, or 0.
+// header writes the header with the counts of objects, which is the same in a deposit and in its
+// report. If only one registrar's names are counted, registrar is its IANA number; otherwise it is
+// 0.
 func (w *writer) header(tld registry.DomainName, counts []Count, registrar uint32) {
 	w.prefix = kindHeader.prefix()
 	w.open("header")

@@ -12,7 +12,7 @@ import (
 // Type is the type of a deposit.
 type Type = registry.DepositType
 
-// The types, in the words of file names.
+// The types of deposits. Their values are the words used in file names.
 const (
 	Full = registry.DepositFull // everything
 	Diff = registry.DepositDiff // what changed since the midnight before
@@ -33,12 +33,13 @@ func ParseType(s string) (Type, error) {
 type Request struct {
 	TLD  registry.DomainName
 	Type Type
-	// At is a midnight (UTC): the deposit holds what was there just before it. Zero: what is there
-	// now.
+	// At is a midnight (UTC), and the deposit holds the state just before it. If At is zero, the
+	// deposit holds the present state.
 	At time.Time
-	// Registrar leaves only its names, with what they use; "": those of all.
+	// Registrar, if set, limits the deposit to this registrar's domains and the objects that they
+	// use.
 	Registrar registry.RegistrarID
-	// AllRegistrars takes in registrars without a number of IANA, with their names.
+	// AllRegistrars also includes the registrars that have no IANA number, and their domains.
 	AllRegistrars bool
 	// Resend is the number of earlier versions of the deposit.
 	Resend uint32
@@ -46,7 +47,7 @@ type Request struct {
 	EPP Services
 	// Dir is the directory for temporary files; "" means the system's.
 	Dir string
-	// Cache, if set, has this deposit remembered, and makes a differential one faster.
+	// Cache, if set, stores this deposit's totals, and makes a differential deposit faster.
 	Cache *Cache
 }
 
@@ -64,9 +65,10 @@ type Summary struct {
 	Type      Type
 	Watermark time.Time
 	Counts    []Count
-	// Omitted are the names left out because their registrars have no number of IANA.
+	// Omitted is the number of domains that were left out because their registrars have no IANA
+	// number.
 	Omitted uint64
-	// NotHeld counts what else the registry has and the deposit has not.
+	// NotHeld counts the other data that the registry has and the deposit lacks.
 	NotHeld []NotHeld
 	// IsFromChanges is set if the request's Cache made it needless to read all objects.
 	IsFromChanges bool
@@ -81,8 +83,9 @@ func depositID(at time.Time) string {
 	return fmt.Sprintf("%s%0*d", at.Format("20060102"), secondsOfDayDigits, at.Hour()*3600+at.Minute()*60+at.Second())
 }
 
-// idOf returns the id of the requested deposit of an instant. Ids are unique (RFC 8909 section
-// 5.1) and have 13 characters at most, so that a part of the registry has a digest of the whole's.
+// idOf returns the id of the requested deposit at an instant. Ids must be unique (RFC 8909 section
+// 5.1) and have at most 13 characters, which the id of a whole deposit uses up. So the id of a
+// partial deposit is a digest of that id and the scope.
 func (r *Request) idOf(at time.Time) string {
 	if r.scope() == ScopeWhole {
 		return depositID(at)
@@ -91,7 +94,8 @@ func (r *Request) idOf(at time.Time) string {
 	return "P" + base32.StdEncoding.EncodeToString(sum[:])[:12]
 }
 
-// previous returns of when the deposit before that of the instant is: the midnight before.
+// previous returns the watermark of the deposit that precedes the deposit at the instant: the last
+// midnight before at.
 func previous(at time.Time) time.Time {
 	midnight := at.UTC().Truncate(24 * time.Hour)
 	if midnight.Equal(at) {

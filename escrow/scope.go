@@ -10,14 +10,16 @@ import (
 	"cadastre/registry"
 )
 
-// A deposit says before its header how much of the registry it holds, in processing instructions
-// of these names.
+// Before its header, a deposit says how much of the registry it holds. It does so in processing
+// instructions with these names.
 const (
 	// ExtraScope is ScopeWhole, ScopeThin, or ScopeRegistrar and an id.
 	ExtraScope = "scope"
-	// ExtraOmitted is the number of names that are left out for their registrars.
+	// ExtraOmitted is the number of domains that are left out because their registrars take no
+	// part.
 	ExtraOmitted = "omitted_names"
-	// ExtraNotHeld is a number, a space, and what the objects had so many of.
+	// ExtraNotHeld is a count, a space, and a description of the counted data, which the deposit
+	// lacks.
 	ExtraNotHeld = "not_held"
 
 	ScopeWhole     = "whole"
@@ -25,7 +27,7 @@ const (
 	ScopeRegistrar = "registrar "
 )
 
-// ErrNoNames is in the refusal of a deposit that would leave out every name.
+// ErrNoNames is wrapped by the error for a deposit that would leave out every name.
 var ErrNoNames = errors.New("the deposit would hold no name")
 
 type noNames struct{ error }
@@ -49,7 +51,8 @@ func (r *Request) scope() string {
 	}
 }
 
-// requireNames refuses a deposit that leaves out all names, of which an agent would take good care.
+// requireNames refuses a deposit that omits all of the TLD's names. An escrow agent would accept
+// and keep such a deposit, although it is useless.
 func (c *content) requireNames(written uint64) error {
 	if written > 0 || c.omitted == 0 {
 		return nil
@@ -59,7 +62,7 @@ func (c *content) requireNames(written uint64) error {
 			"give --all-registrars, or set all_registrars = true under [[escrow]] in the policy", c.omitted)}}
 }
 
-// tally counts what objects have and no deposit holds.
+// tally holds counts by description, mostly of the data that objects have and no deposit holds.
 type tally map[string]uint64
 
 func (t tally) count(what string, has bool) {
@@ -115,8 +118,9 @@ func (c *content) countContact(contact *registry.Contact) {
 	c.notHeld.count("marks of corrected values that staff found wrong", len(contact.WrongValues) > 0)
 }
 
-// countUnused counts a host or contact that is left out of the deposits of all TLDs. Who used it at
-// a past midnight is not known.
+// countUnused counts a host or contact that no domain uses, and that is therefore missing from the
+// deposits of all TLDs. It counts only for a deposit of the present, because it is not known who
+// used an object at a past midnight.
 func (c *content) countUnused(kind registry.ObjectKind, key string) {
 	if !c.request.At.IsZero() || c.request.Registrar != "" {
 		return
@@ -126,7 +130,8 @@ func (c *content) countUnused(kind registry.ObjectKind, key string) {
 	c.notHeldNow.count(kind.String()+"s that no name uses", !isUsed)
 }
 
-// allNotHeld completes what the deposit says of itself, and adds what is known only of the present.
+// allNotHeld completes the counts of the data that the deposit lacks, and returns them. They are
+// followed by the counts that are known only for the present state.
 func (c *content) allNotHeld() []NotHeld {
 	if c.countsBeside() {
 		c.countBeside()
@@ -137,8 +142,8 @@ func (c *content) allNotHeld() []NotHeld {
 	return append(c.notHeld.sorted(), c.notHeldNow.sorted()...)
 }
 
-// countPresent counts what is not known of a past midnight. Organisations and messages are those of
-// the deposit's registrars, for all their TLDs.
+// countPresent counts the data that cannot be counted for a past midnight. The organisations and
+// messages are those of the deposit's registrars, across all their TLDs.
 func (c *content) countPresent() {
 	c.tx.EachApplication(func(a *registry.Application) bool {
 		c.notHeldNow.count("undecided launch applications", a.Domain.TLD == c.tld.Name && !a.Status.IsFinal())
@@ -156,7 +161,8 @@ func (c *content) countPresent() {
 	}
 }
 
-// scope writes what the deposit is of, and what it lacks.
+// scope writes the extras that say which part of the registry the deposit covers, and what it
+// lacks.
 func (w *writer) scope(c *content) {
 	w.extra(ExtraScope, c.request.scope())
 	if c.omitted > 0 {

@@ -9,23 +9,25 @@ import (
 	"cadastre/store"
 )
 
-// maxSelected bounds the objects that are selected in memory: what ten million names change in some
-// days. With more, all are read.
+// maxSelected limits the number of objects in a selection, which is held in memory. It is about the
+// number of changes that ten million names see in a few days. If more objects have changed, all
+// objects are read.
 const maxSelected = 1_000_000
 
-// selection has the domains, hosts and contacts whose deposit may differ between some midnights. All
-// others are the same at each of them, and as they are now.
+// selection holds the domains, hosts and contacts whose deposited form may differ between some
+// midnights. Every other object is the same at each of these midnights as it is now.
 type selection struct {
 	// keys begin with domainKey, hostKey or contactKey.
 	keys map[string]bool
-	// sorted has the keys, and usedByOthers those of the hosts and contacts that a written domain uses
-	// which is not selected.
+	// sorted has the keys in order. usedByOthers has the keys of the selected hosts and contacts
+	// that are used by a deposited domain which is not selected.
 	sorted, usedByOthers []string
 }
 
-// narrow limits the two contents of a differential deposit to the objects that may differ, and has
-// their totals begin with those of all other objects. It reports false, and leaves them whole, if
-// those totals do not follow from the cachedTotals.
+// narrow limits the two contents of a differential deposit to the objects that may differ, and
+// starts their totals at the totals of all other objects. It derives these by subtracting the
+// selected objects from the cached totals. If that is not possible, it reports false and leaves
+// both contents complete.
 func narrow(known *cachedTotals, before, now *content) bool {
 	if known == nil || known.rules != before.rules() || known.rules != now.rules() || now.tx.HasRelinkedVariantsSince(before.watermark) {
 		return false
@@ -46,8 +48,9 @@ func narrow(known *cachedTotals, before, now *content) bool {
 		for range then.objects(k) { // only their totals are needed
 		}
 	}
-	// The totals of then must be as they were when the cachedTotals was made. Two things change the past: the state
-	// forgets a freeze that held up what was due, and an erasure takes a contact's right with its evidence.
+	// The totals of then must be what they were when the cached totals were made. Two things can
+	// change the past: the state forgets a freeze that delayed work that was due, and an erasure
+	// removes a contact's right to skip manual review together with its evidence.
 	hasChanged := then.past.LastLateEntry() > known.applied || then.past.HasReadErased() && known.totals.notHeld[rightsToSkipReview] > 0
 	rest, isPart := known.totals.without(&then.totals)
 	if then.err != nil || hasChanged || !isPart {
@@ -59,8 +62,9 @@ func narrow(known *cachedTotals, before, now *content) bool {
 	return true
 }
 
-// selectObjects selects for the contents of some midnights, the earliest first. It reports false if
-// the objects are too many, or if the state does not tell which changed.
+// selectObjects selects the objects that may differ between the given contents, which are of
+// midnights and sorted with the earliest first. It reports false if there are too many such
+// objects, or if the state cannot tell which objects changed.
 func selectObjects(times *timetable, contents []*content) (*selection, bool) {
 	s := &selection{keys: map[string]bool{}}
 	first := contents[0]
@@ -115,7 +119,7 @@ func eachChangedUse(name registry.DomainName, contents []*content, fn func(key s
 		for _, key := range slices.Compact(slices.Sorted(keysUsedBy(c.shown(d)))) {
 			if d.Redirect == nil || !strings.HasPrefix(key, hostKey) {
 				usedIn[key]++
-			} else if !fn(key) { // a stand-in gives way to a host of its name
+			} else if !fn(key) { // always selected, since a host of the same name replaces a stand-in
 				return false
 			}
 		}
@@ -128,8 +132,9 @@ func eachChangedUse(name registry.DomainName, contents []*content, fn func(key s
 	return contents[len(contents)-1].canContinue()
 }
 
-// isUsedByOthers reports whether a written domain that is not selected uses the host or contact. Such
-// a domain has no redirect, so that it is deposited with what the indexes say it uses.
+// isUsedByOthers reports whether the host or contact is used by a deposited domain that is not
+// selected. Such a domain has no redirect, so the store's indexes tell which objects its deposit
+// refers to.
 func (s *selection) isUsedByOthers(c *content, key string) (isUsed bool) {
 	look := func(name registry.DomainName) bool {
 		if name.Parent() == c.tld.Name && !s.keys[domainKey+string(name)] {
@@ -146,7 +151,8 @@ func (s *selection) isUsedByOthers(c *content, key string) (isUsed bool) {
 	return isUsed
 }
 
-// limit has the content read only the selected objects, and add them to the totals of the others.
+// limit makes the content read only the selected objects. Its totals start at others, the totals of
+// all other objects.
 func (c *content) limit(s *selection, others totals) {
 	c.register = selected{c.past, s.sorted}
 	c.totals = others
@@ -157,7 +163,8 @@ func (c *content) limit(s *selection, others totals) {
 	}
 }
 
-// selected is a past register whose walks find only the objects with some keys, which are sorted.
+// selected is a past register whose Each methods visit only the objects with the given keys. The
+// keys are sorted.
 type selected struct {
 	*store.Past
 	keys []string

@@ -9,21 +9,22 @@ import (
 	"cadastre/store"
 )
 
-// maxLookBack bounds the deposits among which the last one that arrived is sought: those of a year.
+// maxLookBack limits how many deposits are searched for the last one that arrived. It covers a
+// year.
 const maxLookBack = 366
 
 // Status is the status of a recipient's deposits.
 type Status struct {
 	Recipient *registry.EscrowRecipient
-	// Last is the one of the latest day that has arrived, nil if none has.
+	// Last is the most recent deposit that has arrived, or nil if none has.
 	Last *registry.Deposit
 	// Open lists the unfinished deposits, the oldest first.
 	Open []*registry.Deposit
-	// Next is the midnight of the next one.
+	// Next is the midnight of the next deposit.
 	Next time.Time
 }
 
-// Statuses returns one for each recipient of the TLD.
+// Statuses returns a Status for each of the TLD's recipients.
 func Statuses(tx *store.ReadTx, tld *registry.TLD) (all []Status) {
 	today := policy.Midnight(tx.Now())
 	open := tx.OpenDeposits(tld.Name)

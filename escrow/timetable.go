@@ -12,33 +12,37 @@ import (
 )
 
 const (
-	// maxTimetableBytes holds the grace periods of ten million names: one in eight is in one.
+	// maxTimetableBytes limits the size of a timetable. It is enough for ten million names of which
+	// one in eight is in a grace period.
 	maxTimetableBytes = 32 << 20
-	// everyDay stands for the day of a redirected domain, whose stand-ins follow from all such domains.
+	// everyDay is the day under which a redirected domain is listed, and matches all days. Such a
+	// domain is always read, because the stand-ins depend on all redirected domains.
 	everyDay = math.MinInt64
-	// endOfKey is in no name and no id.
+	// endOfKey terminates a key. It occurs in no name and no id.
 	endOfKey = "\x00"
 )
 
-// timetable lists, by day, the objects whose deposit changes without a new version: a grace period
-// or a transfer code ends. The state has no index of these. A nil timetable notes nothing.
+// timetable lists, by day, the objects whose deposited form changes without a new version, because
+// a grace period or a transfer code ends. The state has no index of these objects. A nil timetable
+// records nothing.
 type timetable struct {
 	// keys has those of a day one after another, each followed by endOfKey.
 	keys map[int64][]byte
 	size int
-	// The days from first up to, and without, end are complete. The latest ones are given up when
-	// there is no room.
+	// The days from first up to but excluding end are complete. When the timetable is full, the
+	// latest days are dropped.
 	first, end int64
 }
 
-// dayOf returns the day whose differential deposit shows what happens at the instant, or at a
-// midnight the day that ends there.
+// dayOf returns the number of the day whose differential deposit shows what happens at the instant.
+// A midnight belongs to the day that ends with it.
 func dayOf(at time.Time) int64 {
 	const secondsPerDay = 24 * 60 * 60
 	return at.Add(-time.Nanosecond).Unix() / secondsPerDay
 }
 
-// newTimetable begins with the day that ends at the watermark, for other deposits of that day.
+// newTimetable returns an empty timetable. Its first day is the day that ends at the watermark, so
+// that it also serves other deposits of that day.
 func newTimetable(watermark time.Time) *timetable {
 	return &timetable{keys: map[int64][]byte{}, first: dayOf(watermark), end: math.MaxInt64}
 }
@@ -79,7 +83,8 @@ func (t *timetable) add(day int64, prefix, name string) {
 
 func (t *timetable) reaches(watermark time.Time) bool { return dayOf(watermark) < t.end }
 
-// between yields the keys of the days from one midnight to another.
+// between yields the keys that are listed for the days from one midnight to another, and those
+// listed for everyDay.
 func (t *timetable) between(from, to time.Time) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for day, key := range t.all {
@@ -100,7 +105,8 @@ func (t *timetable) all(yield func(day int64, key []byte) bool) {
 	}
 }
 
-// without returns the timetable of a later watermark, less the objects that will be noted again.
+// without returns a copy of the timetable for a later watermark. It leaves out the given keys,
+// whose objects will be noted again.
 func (t *timetable) without(keys map[string]bool, watermark time.Time) *timetable {
 	rest := newTimetable(watermark)
 	rest.end = t.end

@@ -6,18 +6,18 @@ import (
 	"cadastre/registry"
 )
 
-// totals are all that a deposit says about its objects together. Each is a sum over the objects, so
-// that those of a part of the register can be taken off and added again.
+// totals holds all that a deposit says about its objects as a whole. Each field is a sum over the
+// objects, so the share of some objects can be subtracted and added again.
 type totals struct {
 	written [kinds]uint64
-	// omitted are the domains of registrars that take no part.
+	// omitted counts the domains that are left out because their registrars take no part.
 	omitted uint64
-	// withoutRegistrant are the written domains that have none.
+	// withoutRegistrant counts the written domains that have no registrant.
 	withoutRegistrant uint64
 	// named counts how often written objects name each registrar, and tables each IDN table.
 	named  map[registry.RegistrarID]uint64
 	tables tally
-	// notHeld counts what the objects have and the deposit has not.
+	// notHeld counts, by description, the data that the objects have and the deposit lacks.
 	notHeld tally
 }
 
@@ -31,8 +31,8 @@ func (t *totals) clone() totals {
 	return cloned
 }
 
-// without returns the totals less those of some of their objects. It reports false if those have more
-// of anything, which shows that they are no part of them.
+// without returns the totals minus part, the totals of some of their objects. It reports false if
+// any count in part is larger, which shows that part does not belong to these totals.
 func (t *totals) without(part *totals) (rest totals, isPart bool) {
 	rest = t.clone()
 	for k, count := range part.written {
@@ -52,7 +52,8 @@ func subtract(sum *uint64, part uint64) bool {
 	return true
 }
 
-// subtractAll leaves no key whose count is zero.
+// subtractAll subtracts parts from sums, and deletes the keys whose counts become zero. It reports
+// false if a part exceeds its sum.
 func subtractAll[K comparable](sums, parts map[K]uint64) bool {
 	for key, part := range parts {
 		switch sum := sums[key]; {

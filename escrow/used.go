@@ -8,8 +8,9 @@ import (
 	"cadastre/registry"
 )
 
-// What the keys begin with. They sort as a deposit has them, so that hosts and contacts share one
-// bound on memory.
+// domainKey, hostKey and contactKey are the prefixes of objects' keys. They sort in the order in
+// which a deposit has the kinds, so that hosts and contacts can share one sorter and its limit on
+// memory.
 const domainKey, hostKey, contactKey = "0", "1", "2"
 
 // keysUsedBy yields the keys of the contacts and hosts of a domain, some of them more than once.
@@ -54,7 +55,7 @@ func (u *usedKeys) add(key string) error {
 	return u.sorter.Add([]byte(key), "")
 }
 
-// has reports whether the key was noted. The keys asked for must grow.
+// has reports whether the key was added. It must be called with keys in ascending order.
 func (u *usedKeys) has(key string) bool {
 	if u.next == nil {
 		u.next, u.stop = iter.Pull(u.each)

@@ -8,8 +8,8 @@ import (
 	"cadastre/registry"
 )
 
-// RFC 9022 has no element for checks of contacts or for deadlines. Each is an extra whose value is
-// written like the query of a URL.
+// RFC 9022 has no element for the checks of contacts or for verification deadlines. Each is written
+// as an extra (see ExtraTarget) whose value is encoded like the query of a URL.
 
 // extraParts are the parts of one extra. Those that are empty are left out.
 type extraParts url.Values
@@ -59,7 +59,9 @@ func (w *writer) deadline(d *registry.Domain) {
 	p.text("fields", strings.Join(fields, " "))
 	p.time("requested_at", v.RequestedAt)
 	p.time("set_at", v.SetAt)
-	if d.Redirect == nil { // a redirect overrides the hold, and outlasts its case in a rebuilt registry
+	// no hold for a redirected domain: the redirect overrides it, and in a rebuilt registry
+	// outlasts its case
+	if d.Redirect == nil {
 		p.time("hold_at", v.HoldAt)
 		p.time("delete_at", v.DeleteAt)
 		p.flag("held", v.IsHeld)
