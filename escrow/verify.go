@@ -17,7 +17,8 @@ import (
 	"cadastre/registry"
 )
 
-// maxFindings limits the listed findings; one mistake of a program is often in every object.
+// maxFindings limits the number of findings that are listed. One mistake of a program often shows
+// in every object.
 const maxFindings = 100
 
 // verifySortBytes limits the memory for sorting the names that objects define and use.
@@ -35,18 +36,18 @@ type Report struct {
 	Type      string    `json:"type"` // FULL, DIFF or INCR
 	Watermark time.Time `json:"watermark"`
 	TLD       string    `json:"tld"`
-	// Objects counts what is there, by namespace.
+	// Objects counts the objects in the deposit, by namespace.
 	Objects  map[string]uint64 `json:"objects"`
 	Findings []Finding         `json:"findings"`
 	// More is the number of findings that are not listed.
 	More int `json:"more,omitempty"`
-	// Broken is the first finding against XML, the schema or the counts, listed or not: no
-	// recipient would take the deposit.
+	// Broken is the first finding, listed or not, for which no recipient would accept the deposit,
+	// such as a violation of XML, of the schema or of the counts.
 	Broken *Finding `json:"-"`
 }
 
-// IsWhole reports whether a deposit of Cadastre is a full one that is neither thin nor of one
-// registrar. Those have ids of another form.
+// IsWhole reports whether a deposit that Cadastre wrote is a full deposit of the whole TLD. It
+// tells by the id, which has another form for a thin deposit and for that of one registrar.
 func (r *Report) IsWhole() bool { return r.Type == "FULL" && r.ID == depositID(r.Watermark) }
 
 // Domains returns how many domains the deposit has, in either model.
@@ -54,9 +55,10 @@ func (r *Report) Domains() uint64 {
 	return r.Objects[kindDomain.uri()] + r.Objects[kindDomain.csvURI()]
 }
 
-// Verify checks a deposit: its form, its counts, and that what is named in it is there. name is the
-// field's name, with "other" in place of its "f" if it belongs to another kind of object; "" for an
-// extension's. The error is one of reading; what is wrong with the deposit is in the report.
+// Verify checks a deposit: its form, its counts, and that it contains every object that it refers
+// to. name is the name of the deposit's file, which is compared with the content unless its TLD is
+// empty. dir is the directory for temporary files. An error means that reading failed; what is
+// wrong with the deposit is in the report.
 func Verify(r io.Reader, name FileName, dir string) (*Report, error) {
 	return Check{Name: name, Dir: dir}.Verify(r)
 }
@@ -67,17 +69,18 @@ type Check struct {
 	Dir  string
 	// FilesDir has the files of the CSV model, unless the deposit is an archive.
 	FilesDir string
-	// TLD has the policy to which the deposit is held, as ICANN's tests hold it to what the
-	// registry says of itself; nil: to none.
+	// TLD, if not nil, has the policy that the deposit must agree with. ICANN's tests likewise
+	// compare a deposit with what the registry says of itself.
 	TLD *registry.TLD
 }
 
-// Verify is the function of that name, with all that is known.
+// Verify is like the function Verify, but uses all expectations in c.
 func (c Check) Verify(r io.Reader) (*Report, error) {
 	return c.VerifyArchive(func(member func(string, io.Reader) error) error { return member("deposit.xml", r) })
 }
 
-// VerifyArchive checks a deposit whose files unpack hands over, in any order.
+// VerifyArchive checks a deposit that consists of several files. unpack must call member for each
+// file, in any order.
 func (c Check) VerifyArchive(unpack func(member func(name string, content io.Reader) error) error) (*Report, error) {
 	v := &verifier{
 		Check: c, report: Report{Objects: map[string]uint64{}, Findings: []Finding{}}, grammar: grammar(), files: rdecsv.Files{Dir: c.FilesDir},
@@ -125,15 +128,17 @@ type verifier struct {
 	names  linesort.Sorter
 	recent map[string]bool
 	menu   []string
-	// counted has the header's counts, having the number of domains with each optional element, and
-	// policies the elements that all must have.
+	// counted has the counts that the header states. having has, for each element name, the number
+	// of domains with that element. policies lists the elements that the deposit's policy objects
+	// require of all domains.
 	counted  map[string]uint64
 	hasCount bool
 	having   map[string]uint64
 	policies []string
-	// tables has the policy's tables that were found.
+	// tables has the IDN tables of the TLD's policy that were found in the deposit.
 	tables map[string]bool
-	// csvTables name namedFiles files, which are sought among files.
+	// csvTables are the tables of the CSV model. Together they name namedFiles files, which are
+	// looked up in files.
 	csvTables  []*csvTable
 	namedFiles int
 	isInCSV    [kinds]bool
@@ -221,7 +226,8 @@ func (v *verifier) checkOutline(e *element) {
 	}
 }
 
-// checkShape holds an element to the schema, and reports whether that knows it.
+// checkShape validates an element against the schema, and reports whether the schema knows the
+// element at all.
 func (v *verifier) checkShape(e *element, what string) bool {
 	shape, known := v.grammar[e.space+" "+e.name]
 	if !known {
@@ -261,7 +267,7 @@ func (v *verifier) preface(e *element) {
 	v.checkShape(e, "the deposit")
 	switch e.name {
 	case "watermark":
-		at, _ := time.Parse(time.RFC3339, e.text) // the shape has told
+		at, _ := time.Parse(time.RFC3339, e.text) // checkShape has reported an invalid time
 		v.report.Watermark = at.UTC()
 	case "rdeMenu":
 		v.menu = nil
@@ -325,7 +331,7 @@ func (v *verifier) checkName() {
 	}
 }
 
-// header takes in the counts.
+// header records the TLD and the counts from the deposit's header.
 func (v *verifier) header(e *element) {
 	v.hasCount, v.report.TLD = true, e.one("tld")
 	if len(e.children) == 0 || e.children[0].name == "count" {
@@ -341,7 +347,8 @@ func (v *verifier) header(e *element) {
 	}
 }
 
-// checkDate returns the problem with a start date, if any.
+// checkDate parses a time. If the text is not a valid time, it adds a finding with the code and
+// returns the zero time.
 func (v *verifier) checkDate(code, what, text string) time.Time {
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
@@ -350,7 +357,8 @@ func (v *verifier) checkDate(code, what, text string) time.Time {
 	return at
 }
 
-// isCSV reports whether the objects are in files beside the document.
+// isCSV reports whether a namespace belongs to the CSV model, whose objects are in files beside the
+// XML document.
 func isCSV(uri string) bool { return strings.HasPrefix(uri, namespaceStart+"csv") }
 
 func isDomainName(name string) bool {

@@ -10,7 +10,8 @@ import (
 	"cadastre/internal/linesort"
 )
 
-// maxColumns bounds those of a table; the widest in RFC 9022 has about twenty.
+// maxColumns limits the number of columns in a table. The widest table in RFC 9022 has about
+// twenty.
 const maxColumns = 200
 
 // csvTable is the definition of a table in the CSV model (RFC 9022 section 4.6.2).
@@ -30,8 +31,8 @@ type csvColumn struct {
 	allows      func(string) bool
 }
 
-// csvTables names the tables of a kind, first that with a row for each object, and the field that
-// joins them.
+// csvTables returns the names of a kind's tables, and the name of the field that joins them. The
+// first table is the one with a row for each object.
 func (k kind) csvTables() (names []string, key string) {
 	return strings.Fields([kinds]string{
 		"domain domainContacts domainStatuses domainNameServers domainNameServersAddresses dnssec domainTransfer", "host hostStatuses hostAddresses",
@@ -39,8 +40,8 @@ func (k kind) csvTables() (names []string, key string) {
 	}[k]), [kinds]string{"fName", "fRoid", "fId", "fId", "fIdnTableId", "fAName"}[k]
 }
 
-// csvFields restates the types of fields in the notation of schemaTypes. Others are optional texts;
-// statuses are checked with their object.
+// csvFields restates the types of the CSV model's fields in the notation of schemaTypes. A field
+// that is not listed is optional text. Statuses are checked later, with their object.
 const csvFields = " fName:1..255 fAName:1..255 fUName:1..255? fOriginalName:1..255? fRoid:roid fId:3..16 fRegistrant:3..16? fGurid:positive?" +
 	" fClID:3..16 fCrRr:3..16? fCrID:3..16? fUpRr:3..16? fUpID:3..16? fReRr:3..16 fReID:3..16? fAcRr:3..16 fAcID:3..16?" +
 	" fCrDate:time? fUpDate:time? fExDate:time? fTrDate:time? fReDate:time fAcDate:time fLang:language? fStatus:text" +
@@ -73,8 +74,8 @@ func newCSVColumn(k kind, field *element) csvColumn {
 	return c
 }
 
-// csv takes in what the document says of tables. They are read after it: in an archive they may
-// follow it.
+// csv records the definitions of tables in the XML document. The tables themselves are read after
+// the document, because their files may come after it in an archive.
 func (v *verifier) csv(e *element, isDeletion bool) {
 	k := kindDomain
 	for k <= kindNNDN && k.csvURI() != e.space {
@@ -136,7 +137,8 @@ func (v *verifier) checkTables() error {
 	return v.joinRows(&rows)
 }
 
-// row checks one, and files it under its object: that of the object itself last.
+// row checks one row of a table, and adds it to rows under the key of its object. The row of the
+// object itself sorts after the object's other rows.
 func (v *verifier) row(t *csvTable, values []string, place string, rows *linesort.Sorter) error {
 	names, key := t.kind.csvTables()
 	row := csvRow{Kind: t.kind, Table: t.name, Place: place, IsObject: t.name == names[0], Values: map[string]string{}}

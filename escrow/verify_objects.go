@@ -13,7 +13,7 @@ import (
 	"golang.org/x/text/language"
 )
 
-// object checks one of the contents.
+// object checks one element of the deposit's contents.
 func (v *verifier) object(e *element) {
 	if isCSV(e.space) {
 		v.csv(e, false)
@@ -33,7 +33,7 @@ func (v *verifier) object(e *element) {
 	v.meaning(e, what)
 }
 
-// meaning checks what an object of either model says.
+// meaning checks the values and references of an object, in either the XML or the CSV model.
 func (v *verifier) meaning(e *element, what string) {
 	if v.TLD != nil {
 		v.objectByPolicy(e, what)
@@ -176,14 +176,15 @@ func (v *verifier) registrar(e *element, what string) {
 // roid checks what domains, hosts and contacts all have.
 func (v *verifier) roid(e *element, what, kind string) {
 	v.require(e, what, kind, "roid", "status", "clID")
-	if _, suffix, _ := strings.Cut(e.one("roid"), "-"); strings.Contains(suffix, "_") { // the first release made such ones, and ROIDs stay
+	// the first release made such ROIDs, and a ROID never changes
+	if _, suffix, _ := strings.Cut(e.one("roid"), "-"); strings.Contains(suffix, "_") {
 		v.find(kind+"_HAS_INVALID_ROID", "%s: the schema allows no underscore in the suffix of %s", what, e.one("roid"))
 	}
 	v.define("roid", e.one("roid"), kind+"_HAS_NON_UNIQUE_ROID")
 }
 
-// require finds children that are missing or not of their type, for which ICANN's tests have codes
-// of their own.
+// require adds a finding for each of the named children that is missing or does not have its type.
+// ICANN's tests have separate codes for these faults.
 func (v *verifier) require(e *element, what, kind string, names ...string) {
 	object := v.grammar[e.space+" "+e.name]
 	for _, name := range names {
@@ -199,7 +200,8 @@ func (v *verifier) require(e *element, what, kind string, names ...string) {
 	}
 }
 
-// registrars checks that those who did something with the object are there.
+// registrars records that the deposit must contain the registrars that the object names: its
+// sponsor, creator and updater, and the parties to a transfer.
 func (v *verifier) registrars(e *element, what, code string) {
 	for _, role := range []string{"clID", "crRr", "upRr"} {
 		v.refer("registrar", e.one(role), code+strings.ToUpper(role), what)
@@ -211,19 +213,23 @@ func (v *verifier) registrars(e *element, what, code string) {
 	}
 }
 
-// definition begins the lines of objects among those of references.
+// definition is the prefix of a line in v.names that records an object, as opposed to a reference
+// to one.
 const definition = "\x00"
 
-// alias is the line of another key by which an object may be named.
+// alias is the line in v.names that records an alternative key by which an object may be referred
+// to.
 const alias = "\x01"
 
-// define notes an object; code is for two of the same key.
+// define records that the deposit has an object with the key. code is the finding's code if the key
+// occurs twice.
 func (v *verifier) define(what, key, code string) {
 	v.record(what, key, definition+code)
 }
 
-// refer notes that something needs an object; code is for its absence. Other deposits than full
-// ones leave out what they need.
+// refer records that the object who refers to the object with the key. code is the finding's code
+// if that object is missing. Only full deposits are checked, since other deposits leave out objects
+// that they refer to.
 func (v *verifier) refer(what, key, code, who string) {
 	if key == "" || v.report.Type != "FULL" || !v.isOnMenu(targetKind(what)) {
 		return
@@ -247,7 +253,7 @@ func (v *verifier) record(what, key, line string) {
 	}
 }
 
-// checkNames finds what is there twice, and what is needed and not there.
+// checkNames finds the objects that are defined twice, and those that are referred to but missing.
 func (v *verifier) checkNames() error {
 	last := ""
 	definitions := []string(nil)

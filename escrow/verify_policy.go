@@ -8,15 +8,17 @@ import (
 	"cadastre/registry/policy"
 )
 
-// ICANN's tests are told the data model, the host model and the IDN tables of the TLD, and want a
-// deposit that shows all of them. Here its policy tells them.
+// ICANN's tests are told the TLD's data model, host model and IDN tables, and expect a deposit that
+// agrees with all of them. This file makes the same checks, and takes those facts from the TLD's
+// policy.
 
-// isMaximum reports whether every domain has a registrant.
+// isMaximum reports whether the TLD's policy requires a registrant for every domain.
 func (v *verifier) isMaximum() bool {
 	return v.TLD.Policy.DataModel == registry.DataModelThick && v.TLD.Policy.RegistrantRequired
 }
 
-// needsIANANumbers is false of a TLD that deposits only as ccTLDs do.
+// needsIANANumbers reports whether each registrar must have an IANA number. It need not if all
+// recipients of the TLD get all registrars, as is usual for a ccTLD.
 func (v *verifier) needsIANANumbers() bool {
 	return v.TLD == nil || len(v.TLD.Policy.Escrow) == 0 ||
 		slices.ContainsFunc(v.TLD.Policy.Escrow, func(r registry.EscrowRecipient) bool { return !r.AllRegistrars })
@@ -29,7 +31,7 @@ func (v *verifier) isOnMenu(k kind) bool {
 	return slices.Contains(v.menu, k.uri()) || slices.Contains(v.menu, k.csvURI())
 }
 
-// objectByPolicy checks one of the contents.
+// objectByPolicy checks one object of the contents against the TLD's policy.
 func (v *verifier) objectByPolicy(e *element, what string) {
 	switch e.space {
 	case kindDomain.uri():

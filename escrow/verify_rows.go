@@ -17,8 +17,8 @@ type csvRow struct {
 	Values       map[string]string
 }
 
-// joinRows puts each object together as the XML model has it, so that the same checks hold for
-// both.
+// joinRows assembles each object from its rows, in the form of the XML model, so that the same
+// checks apply to both models.
 func (v *verifier) joinRows(rows *linesort.Sorter) error {
 	var parts []csvRow
 	last := ""
@@ -77,7 +77,8 @@ func (v *verifier) objectOfRows(row csvRow, parts []csvRow) {
 	v.meaning(e, v.describe(e))
 }
 
-// element has the named children, as far as the row has their fields.
+// element builds an element from the row. children is a list of names separated by spaces; each
+// becomes a child if the row has a value in the corresponding field.
 func (r csvRow) element(name, children string) *element {
 	e := &element{name: name}
 	for child := range strings.FieldsSeq(children) {
@@ -88,7 +89,8 @@ func (r csvRow) element(name, children string) *element {
 	return e
 }
 
-// child returns the element that a row adds to its object, as far as it is checked.
+// child returns the element that a row adds to its object. The element has only the values that are
+// checked.
 func (r csvRow) child() *element {
 	switch r.Table {
 	case "domainStatuses", "hostStatuses", "contactStatuses":

@@ -95,7 +95,9 @@ func simpleType(name string) func(string) bool {
 		return func(s string) bool { _, err := time.Parse(time.RFC3339, s); return err == nil }
 	case "roid":
 		return func(s string) bool {
-			object, repository, _ := strings.Cut(strings.ReplaceAll(s, "_", "0"), "-") // one in the suffix is a finding that stops no deposit
+			// an underscore in the suffix is allowed here: verifier.roid reports it, with a finding
+			// that stops no deposit
+			object, repository, _ := strings.Cut(strings.ReplaceAll(s, "_", "0"), "-")
 			return isWord(object, 80) && isWord(repository, 8)
 		}
 	case "depositID":
@@ -127,18 +129,18 @@ func simpleType(name string) func(string) bool {
 	return func(s string) bool { return slices.Contains(words, s) }
 }
 
-// isWord is \w{1,most} of XML Schema.
+// isWord reports whether s matches \w{1,limit} of XML Schema.
 func isWord(s string, limit int) bool {
 	return s != "" && utf8.RuneCountInString(s) <= limit &&
 		!strings.ContainsFunc(s, func(r rune) bool { return !unicode.In(r, unicode.L, unicode.N, unicode.M, unicode.S) })
 }
 
-// shape is a type of the schema; nil allows anything.
+// shape is a type of the schema. A nil shape allows anything.
 type shape struct {
 	space                string
 	attributes, children []part
 	isEither             bool
-	// text is nil where there is none.
+	// text validates the element's text. It is nil if the element must have no text.
 	text func(string) bool
 }
 
@@ -149,7 +151,8 @@ type part struct {
 	shape    *shape
 }
 
-// grammar returns the shapes of what stands by itself in a deposit, by namespace and name.
+// grammar returns the shapes of a deposit's top-level elements and objects, keyed by namespace and
+// name.
 func grammar() map[string]*shape {
 	types := schemaTypes()
 	all := map[string]*shape{}
@@ -206,8 +209,8 @@ func newPart(types map[string]string, name, of string) part {
 	return p
 }
 
-// breaks returns the first thing in which an element is not of the shape, "" if there is none. It
-// repeats no value: nodes log it.
+// breaks describes the first way in which an element violates the shape, or returns "" if it
+// conforms. The description quotes no value, because nodes write it to their logs.
 func (s *shape) breaks(e *element) string {
 	if s == nil {
 		return ""
@@ -256,7 +259,7 @@ func (s *shape) breaksAttributes(e *element) string {
 	return ""
 }
 
-// child returns the shape of the children of a name.
+// child returns the shape of the children with the given name.
 func (s *shape) child(name string) *shape {
 	return s.children[slices.IndexFunc(s.children, func(p part) bool { return p.name == name })].shape
 }

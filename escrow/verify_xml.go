@@ -9,18 +9,19 @@ import (
 )
 
 const (
-	// These bound an object of a deposit, which is read whole: far more than any has.
+	// These limit the size of one object of a deposit, which is read into memory whole. They are
+	// far above the size of any real object.
 	maxObjectElements = 100_000
 	maxObjectDepth    = 16
 	maxObjectBytes    = 16 << 20
 )
 
-// element is one with what is in it.
+// element is an XML element with its attributes, text and children.
 type element struct {
 	space, name, text string
 	attributes        []xml.Attr
 	children          []*element
-	// hasText is true of blanks too, which the lines of an address may consist of.
+	// hasText is true even if the text is only white space, which a line of an address may be.
 	hasText bool
 }
 
@@ -47,7 +48,7 @@ func (e *element) all(name string) (found []*element) {
 	return found
 }
 
-// within returns what is in the children of the name.
+// within returns the children of all children with the given name.
 func (e *element) within(name string) (found []*element) {
 	for _, list := range e.all(name) {
 		found = append(found, list.children...)
@@ -99,7 +100,8 @@ func (v *verifier) elementWithin(start xml.StartElement, depth int, seen *int) (
 	}
 }
 
-// objectReader ends an object that does not end, before the decoder has gathered it.
+// objectReader fails once it has read left bytes. It stops an endless object before the decoder has
+// gathered it in memory.
 type objectReader struct {
 	r    io.Reader
 	left int

@@ -14,8 +14,8 @@ import (
 // timeLayout leaves out the milliseconds where there are none.
 const timeLayout = "2006-01-02T15:04:05.999Z"
 
-// writer appends XML. Its tags begin with the prefix of the object that is written, unless they
-// have one.
+// writer appends XML to b. A tag without a namespace prefix gets prefix, which is that of the
+// object being written.
 type writer struct {
 	b      []byte
 	prefix string
@@ -66,7 +66,7 @@ func (w *writer) leaf(tag, text string, attributes ...string) {
 	w.close(tag)
 }
 
-// optional is leaf that leaves out an empty text.
+// optional is like leaf, but appends nothing if the text is empty.
 func (w *writer) optional(tag, text string, attributes ...string) {
 	if text != "" {
 		w.leaf(tag, text, attributes...)

@@ -19,16 +19,17 @@ import (
 )
 
 const (
-	// renewInterval lets some renewals of the lease be lost.
+	// renewInterval is how often the lease is renewed. It is short enough that some renewals may be
+	// lost.
 	renewInterval = policy.EscrowLease / 4
-	// maxAttemptTime ends one with a recipient that takes a trickle, while the others can still be
-	// served that day. Ten million names need about an hour.
+	// maxAttemptTime ends an attempt whose recipient accepts data very slowly, early enough that
+	// the other recipients can still be served that day. Ten million names need about an hour.
 	maxAttemptTime = 4 * time.Hour
 )
 
 var errTakenAway = errors.New("the deposit went to another node, or an operator changed it")
 
-// failure is an error with what the state keeps of it.
+// failure is an error together with the problem code that the replicated state records for it.
 type failure struct {
 	problem registry.DepositProblem
 	error
@@ -36,7 +37,7 @@ type failure struct {
 
 func (f *failure) Unwrap() error { return f.error }
 
-// failed gives an error its problem, unless it has one.
+// failed wraps err in a failure with the problem, unless err is nil or already has one.
 func failed(problem registry.DepositProblem, err error) error {
 	if _, has := errors.AsType[*failure](err); has || err == nil {
 		return err
@@ -53,7 +54,7 @@ type attempt struct {
 	// abort ends the attempt and the renewals of its lease.
 	abort context.CancelCauseFunc
 
-	// What the state had after the last step.
+	// These hold what the state had after the last step.
 	deposit   *registry.Deposit
 	tld       *registry.TLD
 	recipient *registry.EscrowRecipient
@@ -91,7 +92,7 @@ func (a *attempt) load(ctx context.Context) error {
 		if lease, isHeld := tx.EscrowLease(); !isHeld || lease.Attempt != a.number {
 			return errTakenAway
 		}
-		// A lease ends with any of these.
+		// All three exist, since the lease ends when any of them is removed.
 		a.deposit, _ = tx.Deposit(a.key)
 		a.tld, _ = tx.TLD(a.key.TLD)
 		a.recipient, _ = policy.RecipientOf(a.tld, a.key)
@@ -99,7 +100,7 @@ func (a *attempt) load(ctx context.Context) error {
 	})
 }
 
-// run does what is left of the deposit, and notes how that ended.
+// run does the remaining work on the deposit, and records the outcome in the log.
 func (a *attempt) run(ctx context.Context) {
 	isReported, err := a.work(ctx)
 	step := &fsmpb.EscrowStep{Kind: fsmpb.EscrowStep_DONE, Reported: isReported}
@@ -122,7 +123,7 @@ func (a *attempt) run(ctx context.Context) {
 	}
 }
 
-// work delivers and reports, and keeps the lease meanwhile.
+// work delivers the deposit and reports it to ICANN, and renews the lease while it does so.
 func (a *attempt) work(ctx context.Context) (isReported bool, err error) {
 	var renewing sync.WaitGroup
 	defer renewing.Wait()
@@ -159,7 +160,8 @@ func (a *attempt) report(ctx context.Context) (isReported bool, _ error) {
 	err := a.ICANN.Put(ctx, icann.Escrow, a.key.TLD, id, report)
 	_, isRefused := errors.AsType[*icann.Refusal](err)
 	switch {
-	case errors.Is(err, icann.ErrNoPassword) && a.deposit.AllRegistrars: // a ccTLD beside gTLDs
+	case errors.Is(err, icann.ErrNoPassword) && a.deposit.AllRegistrars:
+		// a ccTLD in a registry that also has gTLDs needs no report
 		return false, nil
 	case errors.Is(err, icann.ErrNoPassword), errors.Is(err, icann.ErrLogin):
 		return false, failed(registry.ProblemICANNLogin, err)

@@ -1,11 +1,11 @@
-// Package courier sends the deposits that the replicated state orders, from any node that has the
-// keys.
+// Package courier sends the deposits that the replicated state says are due, from any node that has
+// the keys.
 //
-// A deposit arrives once and whole, wherever its node dies. The node takes the cluster's lease,
-// writes, checks and packs the deposit, and uploads it under provisional names that carry the
-// number of its attempt. Then the log decides that this upload is the one, and only then do the
-// files get their names. Before that entry a successor begins again; after it, it renames what is
-// left.
+// A deposit arrives once and whole, at whichever point its node dies. The node takes the cluster's
+// lease, writes, checks and packs the deposit, and uploads it under provisional names that carry
+// the number of its attempt. Then a log entry declares this upload the valid one, and only after
+// that do the files get their final names. If the node dies before that entry, a successor starts
+// again. If it dies after the entry, the successor renames the remaining files.
 //
 // Start with courier.go.
 package courier
@@ -30,31 +30,33 @@ const (
 	// pollInterval is how often the state is asked for work. It also keeps reports as far apart as
 	// ICANN wants them.
 	pollInterval = time.Second
-	// othersFirst is the extra wait of a node whose attempt failed, since the fault may be its own.
-	// It is more than between two ticks.
+	// othersFirst is how much longer a node waits before it retries its own failed attempt. Other
+	// nodes get to try first, since the fault may lie with this node. It is longer than the time
+	// between two ticks.
 	othersFirst = 6 * time.Second
 	// stallTimeout is how long an upload may make no progress.
 	stallTimeout = time.Minute
-	// turnTime is how long a node begins further deposits in one turn, so that small ones share it.
+	// turnTime is how long a node keeps starting further deposits within one turn (see
+	// Courier.InTurn), so that small deposits share a turn.
 	turnTime = time.Minute
 )
 
-// Cluster is the log, from any node.
+// Cluster gives access to the replicated log from any node.
 type Cluster interface {
 	Propose(ctx context.Context, command *fsmpb.Command) (*fsmpb.Result, error)
 	// Linearizable returns when the node's state has all that was committed.
 	Linearizable(ctx context.Context) error
 }
 
-// Courier sends deposits from one node. Keys are read for each, so that they can be replaced while
-// it runs.
+// Courier sends deposits from one node. It reads the key files anew for each deposit, so that they
+// can be replaced while it runs.
 type Courier struct {
 	Packer
 	NodeID  string
 	Cluster Cluster
 	// SSHKeyFile is "" on a node that serves no recipient over SFTP.
 	SSHKeyFile string
-	// ICANN is nil where reports go nowhere.
+	// ICANN is nil on a node that sends no reports to ICANN.
 	ICANN *icann.Client
 	// Stall is how long an upload may make no progress; 0 means stallTimeout.
 	Stall time.Duration
@@ -108,7 +110,8 @@ func (c *Courier) SendNext(ctx context.Context) {
 	a.run(ctx)
 }
 
-// next picks among the deposits that failed least often the oldest of the smallest TLD.
+// next picks the deposit to try next, or nil. It prefers the deposits that have failed least often,
+// then the TLD with the fewest names, then the oldest day.
 func (c *Courier) next(tx *store.ReadTx) *registry.Deposit {
 	if tx.Outbox().IsHeldByRestore() {
 		return nil

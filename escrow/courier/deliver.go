@@ -18,7 +18,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// provisionalEnding keeps a file from those who look for deposits.
+// provisionalEnding is the suffix of a file during its upload. It hides the file from programs that
+// look for deposits.
 const provisionalEnding = ".part"
 
 // destination is a recipient's directory.
@@ -31,7 +32,7 @@ type destination interface {
 	list(ctx context.Context) ([]string, error)
 }
 
-// watchdog aborts an attempt unless it is fed.
+// watchdog aborts an attempt if feed is not called within the timeout.
 type watchdog struct {
 	*time.Timer
 	timeout time.Duration
@@ -44,7 +45,7 @@ func (a *attempt) watch(problem registry.DepositProblem) watchdog {
 
 func (w watchdog) feed() { w.Reset(w.timeout) }
 
-// Write feeds it with what passes by.
+// Write feeds the watchdog and discards p, so that each chunk of an upload counts as progress.
 func (w watchdog) Write(p []byte) (int, error) {
 	w.feed()
 	return len(p), nil
@@ -66,7 +67,8 @@ func (a *attempt) deliver(ctx context.Context) error {
 			return failed(registry.ProblemRecipientKey, err)
 		}
 		request := a.request()
-		if a.recipient.Type == escrow.Diff { // its full deposits too
+		// a recipient of differential deposits uses the cache for its full deposits too
+		if a.recipient.Type == escrow.Diff {
 			request.Cache = &a.cache
 		}
 		if archive, err = a.Pack(ctx, request, to, a.recipient.PartMB); err != nil {
@@ -74,7 +76,8 @@ func (a *attempt) deliver(ctx context.Context) error {
 		}
 		a.log.Info("deposit written", "from_changes", archive.IsFromChanges)
 		defer archive.Close()
-		if len(archive.Findings) > 0 && !a.deposit.AllRegistrars { // the code alone: texts may have personal data
+		// only the code is logged, since the text may contain personal data
+		if len(archive.Findings) > 0 && !a.deposit.AllRegistrars {
 			a.log.Warn("ICANN's tests would find fault with the deposit; cadastre escrow write and verify say where", "first_code", archive.Findings[0].Code)
 		}
 	}
@@ -115,13 +118,14 @@ func provisional(name string, attempt uint64) string {
 	return fmt.Sprintf("%s.%d%s", name, attempt, provisionalEnding)
 }
 
-// upload puts all files there under provisional names, and has the log say that they are the ones.
+// upload puts all files into the recipient's directory under provisional names, and then records in
+// the log that this upload is the valid one.
 func (u *uploader) upload(ctx context.Context, archive *Archive) error {
 	u.sweep(ctx, u.number-1)
 	step := &fsmpb.EscrowStep{Kind: fsmpb.EscrowStep_UPLOADED, Parts: uint32(len(archive.Files) / 2), Omitted: archive.Omitted}
 	for _, file := range archive.Files {
 		if err := u.put(ctx, file); err != nil {
-			u.sweep(ctx, u.number) // a full disk needs the room
+			u.sweep(ctx, u.number) // frees the space, in case the disk is full
 			return failed(registry.ProblemUpload, fmt.Errorf("upload %s: %w", file.Name, err))
 		}
 		step.Octets += uint64(file.Size())
@@ -131,7 +135,8 @@ func (u *uploader) upload(ctx context.Context, archive *Archive) error {
 	}
 	_, err := u.commitStep(ctx, step)
 	u.watchdog.feed()
-	if errors.Is(err, errTakenAway) { // after another error the step may have been committed
+	// after any other error the step may have been committed, so the files must stay
+	if errors.Is(err, errTakenAway) {
 		u.sweep(ctx, u.number)
 	}
 	if err != nil {
@@ -155,8 +160,9 @@ func (u *uploader) put(ctx context.Context, file sealed.File) error {
 	return err
 }
 
-// sweep removes what attempts at this deposit have left, up to one of them. It is a courtesy, which
-// not every server allows.
+// sweep removes the provisional files that the attempts at this deposit have left behind, up to the
+// attempt with the number last. It ignores errors: sweeping is a courtesy, which not every server
+// allows.
 func (u *uploader) sweep(ctx context.Context, last uint64) {
 	names, _ := u.dest.list(ctx)
 	own := u.fileName()
@@ -173,7 +179,8 @@ func (u *uploader) sweep(ctx context.Context, last uint64) {
 	}
 }
 
-// name gives the uploaded files their names, as far as an earlier attempt has not.
+// name renames the uploaded files to their final names, except those that an earlier attempt has
+// renamed already.
 func (u *uploader) name() error {
 	upload := &u.deposit.Upload
 	var left []string

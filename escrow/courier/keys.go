@@ -14,7 +14,7 @@ import (
 	"cadastre/registry"
 )
 
-// ReadSSHKey reads a private key, which must not want a passphrase.
+// ReadSSHKey reads a private key, which must not be protected by a passphrase.
 func ReadSSHKey(file string) (ssh.Signer, error) {
 	text, err := textfile.ReadFile(file)
 	if err != nil {
@@ -27,9 +27,10 @@ func ReadSSHKey(file string) (ssh.Signer, error) {
 	return signer, nil
 }
 
-// CheckRecipients finds keys that cannot be used when a policy is given, rather than at midnight.
-// The state machine cannot: it has no clock. What the policy had before passes, so that an expired
-// key blocks no other change.
+// CheckRecipients checks the recipients' keys when a policy is set, so that an unusable key is
+// found then rather than at midnight. The state machine cannot do this, because it has no clock. A
+// recipient that is unchanged from the old policy is not checked, so that an expired key does not
+// block other changes.
 func CheckRecipients(old, next []registry.EscrowRecipient) error {
 	for i, r := range next {
 		if slices.Contains(old, r) {
@@ -46,8 +47,9 @@ func CheckRecipients(old, next []registry.EscrowRecipient) error {
 	return nil
 }
 
-// KeyEnd returns the first of the next days on which no deposit can be encrypted to a recipient's keys,
-// and zero if there is none. It asks as the encryption does, which chooses among the subkeys.
+// KeyEnd returns the first time, in steps of a day from now and up to days ahead, at which no
+// deposit can be encrypted to a recipient's keys. It returns the zero time if there is none. It
+// chooses among the subkeys in the same way as the encryption does.
 func KeyEnd(pgpKey string, now time.Time, days int) time.Time {
 	keys, err := sealed.ParseRecipient([]byte(pgpKey), "pgp_key")
 	if err != nil {

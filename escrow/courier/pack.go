@@ -34,13 +34,13 @@ type Packer struct {
 type Archive struct {
 	*escrow.Summary
 	Files []sealed.File
-	// Findings do not keep it back: they are true of the registry, such as of a name in its expiry
-	// grace period.
+	// Findings are the findings of the check that do not stop the deposit from being sent. They
+	// reflect the registry's real state, such as a name in its expiry grace period.
 	Findings []escrow.Finding
 	message  *scratch
 }
 
-// Close gives the room back.
+// Close frees the archive's disk space.
 func (ar *Archive) Close() { ar.message.close() }
 
 // Pack writes a deposit, checks what is on the disk, encrypts it and signs its parts.
@@ -94,14 +94,15 @@ func (p *Packer) Pack(ctx context.Context, request *escrow.Request, to sealed.Ke
 	return archive, nil
 }
 
-// scratch is a file without a name, so that a node that is killed leaves no personal data behind.
-// It stops short of filling the disk.
+// scratch is a temporary file that is unlinked as soon as it is created, so that a node that is
+// killed leaves no personal data behind. Its Write fails before the disk gets full.
 type scratch struct {
 	ctx    context.Context
 	packer *Packer
 	file   *os.File
 	out    io.Writer
-	// written are written, and up to allowed there was room.
+	// written is the number of bytes written. allowed is the size up to which the last check found
+	// room.
 	written, allowed int64
 }
 
@@ -119,7 +120,7 @@ func (p *Packer) newScratch(ctx context.Context) (*scratch, error) {
 	return &scratch{ctx: ctx, packer: p, file: file, out: evenwrite.New(file, 0)}, nil
 }
 
-func (s *scratch) close() { _ = s.file.Close() } // nothing of it is to stay
+func (s *scratch) close() { _ = s.file.Close() } // the content is discarded, so an error does not matter
 
 func (s *scratch) Write(p []byte) (int, error) {
 	if err := s.ctx.Err(); err != nil {
@@ -130,7 +131,8 @@ func (s *scratch) Write(p []byte) (int, error) {
 		if err != nil {
 			return 0, err
 		}
-		// Half as much again is for what the writer and the check sort on the disk.
+		// Half of the size written so far is kept free for the temporary files in which the writer
+		// and the check sort.
 		if free < uint64(diskCheckBytes+s.written/2) {
 			return 0, fmt.Errorf("%s has %d MiB above the low-water mark after %d MiB of the deposit: %w", s.packer.Dir, free>>20, s.written>>20, syscall.ENOSPC)
 		}
