@@ -9,14 +9,15 @@ import (
 	"cadastre/store"
 )
 
-// planStep bounds the items of one tick, which also ends once it has changed so many objects. That
-// holds up other commands for some tens of milliseconds.
+// planStep limits the items that one tick processes. The step also ends once it has changed this
+// many objects. A full step holds up other commands for some tens of milliseconds.
 const planStep = 200
 
 func isAnyPlanRunning(tx *store.ReadTx) bool { return len(tx.RunningPlans()) > 0 }
 
-// continuePlans does a step of the plan that has waited longest. So that each item is kept or dropped
-// by itself, it first keeps what the tick has written.
+// continuePlans does a step of the running plan that has waited longest. It first keeps what the
+// tick has written so far (Tx.Keep), so that the writes of each item can be kept or dropped
+// separately.
 func (r *Context) continuePlans() (more bool) {
 	plans := r.runningPlans()
 	if len(plans) == 0 {
@@ -52,7 +53,7 @@ func (r *Context) stepOfItems(p *store.Plan, action *fsmpb.PlanAction) registry.
 		if item.GetOutcome() == registry.ItemWaiting {
 			tried := r.tryItem(p, action, item, &r.tx.ReadTx)
 			changed, isRepeated := r.tx.StagedObjects()
-			if isRepeated { // the next tick can give the object another version
+			if isRepeated { // an object already has a version from this tick, so wait for the next
 				r.tx.Drop()
 				break
 			}

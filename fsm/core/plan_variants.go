@@ -9,10 +9,12 @@ import (
 	"cadastre/store"
 )
 
-// A new registrar or registrant reaches the variants of a listed name too. The name's item has a part
-// for each, with the version that the preview saw, so that the set changes as it was shown or not at all.
+// A new registrar or registrant also applies to the variants of a listed name. The name's item has
+// a part for each variant, with the version that the preview saw, so that the set of variants
+// changes as the preview showed it or not at all.
 
-// variantPrefix and the variant's name make the name of such a part. It is stored.
+// variantPrefix followed by a variant's name is the name of the item's part for that variant. It is
+// stored.
 const variantPrefix = "variant "
 
 // IsVariantPart reports whether a part stands for a variant that changes together with the item's name.

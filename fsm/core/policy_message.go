@@ -94,9 +94,9 @@ func PolicyToProto(p *registry.TLDPolicy) *fsmpb.TLDPolicy {
 	return out
 }
 
-// copyMatchingFields copies the fields of one struct to those of the other that have the same name,
-// but for capitals. It leaves out structs and lists of them, which differ between the registry and
-// its messages.
+// copyMatchingFields copies each field of the struct from to the field of the struct to that has
+// the same name, ignoring case. It skips structs and lists of structs, whose types differ between
+// package registry and the protobuf messages.
 func copyMatchingFields(to, from any) {
 	target := reflect.ValueOf(to).Elem()
 	source := reflect.ValueOf(from).Elem()
@@ -133,7 +133,7 @@ func staffApprovalFromProto(a *fsmpb.StaffApproval) registry.StaffApproval {
 
 func staffApprovalToProto(a *registry.StaffApproval) *fsmpb.StaffApproval {
 	if a.IsZero() {
-		return nil // older nodes do not know it
+		return nil // older nodes do not know this field
 	}
 	out := &fsmpb.StaffApproval{People: a.People, Days: a.Days, VerifiedPasses: a.VerifiedPasses, IsGiven: a.IsGiven}
 	for _, need := range a.NeededFor {

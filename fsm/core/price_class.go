@@ -7,14 +7,14 @@ import (
 	"cadastre/registry/policy"
 )
 
-// Staff and imports can give a registered name the prices of its entry on the list of premium
-// names, to which its registrar has agreed elsewhere.
+// Staff and imports can give a registered name the prices from its entry on the list of premium
+// names. The registrar's agreement to these prices is given outside this system.
 
 // maxAgreedMinor bounds an imported price, so that the renewals of a century do not overflow.
 const maxAgreedMinor = 1 << 50
 
-// setPriceClass gives the new version of a domain the present prices of the class, or the usual
-// ones for "".
+// setPriceClass gives the new version of a domain the current prices of the class, or the usual
+// prices if class is "".
 func (r *Context) setPriceClass(tld *registry.TLD, next *registry.Domain, class string) error {
 	listed := policy.PricesOfNew(r.tx, tld, next.Name, r.now)
 	switch {
@@ -33,8 +33,8 @@ func (r *Context) setPriceClass(tld *registry.TLD, next *registry.Domain, class 
 	return nil
 }
 
-// setPrices gives an imported domain its class, with the prices that the source has or else with
-// those of the list.
+// setPrices gives an imported domain its price class. It takes the prices from the source if it has
+// them, and otherwise from the list of premium names.
 func (m *importer) setPrices(tld *registry.TLD, d *registry.Domain, o *fsmpb.ImportedObject) {
 	class := o.GetPriceClass()
 	agreed := o.GetAgreedPrices()
@@ -65,8 +65,8 @@ func (m *importer) setPrices(tld *registry.TLD, d *registry.Domain, o *fsmpb.Imp
 	}
 }
 
-// reportUnpriced names a domain that is on the list and costs the usual prices, unless its source
-// says so.
+// reportUnpriced reports a loss for a domain that is on the list of premium names but costs the
+// usual prices, unless the source itself says that it has no special prices.
 func (m *importer) reportUnpriced(tld *registry.TLD, o *fsmpb.ImportedObject, d *registry.Domain) {
 	if d.PriceClass != "" || ImportFacts(o.GetUntold())&FactPrices == 0 {
 		return

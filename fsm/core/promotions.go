@@ -17,8 +17,9 @@ func (k *Checker) promotions(promotions []*fsmpb.Promotion) {
 	}
 }
 
-// requirePromotedRegistrars refuses a mistyped id, which would silently get no discount. A new TLD
-// may come before its registrars, as when a registry is rebuilt from a deposit.
+// requirePromotedRegistrars refuses a promotion for an unknown registrar, since a mistyped id would
+// silently get no discount. It is not called for a new TLD, which may be created before its
+// registrars, as when a registry is rebuilt from a deposit.
 func (r *Context) requirePromotedRegistrars(old, next *registry.TLD) error {
 	for _, p := range next.Policy.Promotions {
 		for _, id := range p.Registrars {

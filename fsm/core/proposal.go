@@ -12,10 +12,10 @@ import (
 	"cadastre/store"
 )
 
-// What whoever shows a proposal needs to know of the rules by which it is decided.
+// This file gives the code that displays proposals access to the rules by which they are decided.
 
-// LapsesAt returns from when on, by the leaders' time, a proposal of staff that waits cannot be
-// decided any more.
+// LapsesAt returns the time, by the leader's clock, from which a waiting staff proposal can no
+// longer be decided.
 func LapsesAt(tx *store.ReadTx, p *registry.Proposal) time.Time {
 	return p.At.AddDate(0, 0, int(cmp.Or(tx.ApprovalRules().LapseDays, defaultLapseDays)))
 }
@@ -25,8 +25,8 @@ func HasLapsed(tx *store.ReadTx, p *registry.Proposal) bool {
 	return p.IsOpen() && !p.IsUnsettled() && p.Group != registry.ApproveRegistration && !tx.LeaderNow().Before(LapsesAt(tx, p))
 }
 
-// CallTimeout is how long a node has for an approved call. If it has not told the outcome by then,
-// the call can be approved again.
+// CallTimeout is how long a node has to make an approved call. If it has not reported the outcome
+// by then, the call can be approved again.
 const CallTimeout = 10 * time.Minute
 
 // IsExecuting reports whether a node may still be making an approved call.
@@ -34,8 +34,8 @@ func IsExecuting(tx *store.ReadTx, p *registry.Proposal) bool {
 	return p.State == registry.ProposalRunning && tx.LeaderNow().Before(p.DecidedAt.Add(CallTimeout))
 }
 
-// IsOutdated reports whether the object of a proposal of staff that is not done yet, or another that
-// it names, has changed since, so that it cannot be approved.
+// IsOutdated reports whether a staff proposal that has not been carried out can no longer be
+// approved, because its object or another object that it names has changed.
 func (rules *Rules) IsOutdated(tx *store.ReadTx, p *registry.Proposal) bool {
 	switch {
 	case !p.IsOpen() || p.IsUnsettled() || p.Group == registry.ApproveRegistration || IsExecuting(tx, p):
@@ -58,9 +58,9 @@ func IsSender(p *registry.Proposal, operator string) bool {
 	return p.Group != registry.ApproveRegistration && (p.Author == operator || p.TokenCreator != "" && p.TokenCreator == operator)
 }
 
-// SeesProposal reports whether a member of staff may see a proposal. Those whose roles are limited
-// to some TLDs see their own, and those that stay within these TLDs and cite no secret case that is
-// hidden from them.
+// SeesProposal reports whether a member of staff may see a proposal. Staff whose roles are limited
+// to some TLDs see their own proposals. They also see proposals that stay within these TLDs and
+// cite no secret case that is hidden from them.
 func (rules *Rules) SeesProposal(tx *store.ReadTx, operator string, tlds []registry.DomainName, p *registry.Proposal) bool {
 	if len(tlds) == 0 || IsAuthor(p, operator) {
 		return true
@@ -78,8 +78,8 @@ func (rules *Rules) MayDecide(tx *store.ReadTx, operator string, p *registry.Pro
 	return rules.requireRoleToDecide(tx, operator, p) == nil
 }
 
-// DecisionError returns why a proposal that was approved has not taken effect, nil if it has or
-// still may. The decision itself is on record either way.
+// DecisionError returns why an approved proposal has not taken effect, or nil if it has or still
+// may. The decision itself is recorded either way.
 func DecisionError(result *fsmpb.Result) error {
 	state := registry.ProposalState(result.GetProposalState())
 	if state != registry.ProposalVoid && state != registry.ProposalFailed {

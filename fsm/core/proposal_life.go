@@ -25,8 +25,8 @@ func (r *Context) addProposal(p *registry.Proposal) error {
 	return nil
 }
 
-// endProposal records how an open proposal ended. code says why it failed or is void. Only the
-// first end counts, and none below registry.LevelProposalLife.
+// endProposal records how an open proposal ended. code says why it failed or is void. It does
+// nothing if the proposal has already ended, or below registry.LevelProposalLife.
 func (r *Context) endProposal(number uint64, state registry.ProposalState, code registry.Code) {
 	if r.tx.FeatureLevel() < registry.LevelProposalLife {
 		return
@@ -43,14 +43,14 @@ func (r *Context) moveProposal(p *registry.Proposal, state registry.ProposalStat
 		p.DecidedBy = ""
 	}
 	if !p.IsOpen() {
-		p.Bindings = nil // their digests are of personal data
+		p.Bindings = nil // their digests are derived from personal data
 		r.forgetData(p)
 	}
 	r.tx.PutProposal(p)
 }
 
-// lapseProposals ends the proposals of staff whose time is over, and reports whether there may be
-// more. Those of registrars end with what waits at their domains.
+// lapseProposals ends the staff proposals whose time is over, and reports whether there may be
+// more. A registrar's proposal instead ends together with the pending request of its domain.
 func (r *Context) lapseProposals() bool {
 	var lapsed []*registry.Proposal
 	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
@@ -79,8 +79,8 @@ func (r *Context) endUndecided(p *registry.Proposal, state registry.ProposalStat
 	}
 }
 
-// voidProposalsOf ends what a revoked operator has proposed. What was done at once stays to be
-// settled.
+// voidProposalsOf ends the open proposals of an operator who has been revoked. Urgent commands,
+// which have already taken effect, still have to be settled.
 func (r *Context) voidProposalsOf(operator string) {
 	if r.tx.FeatureLevel() < registry.LevelProposalLife {
 		return

@@ -8,13 +8,14 @@ import (
 	"cadastre/store"
 )
 
-// A proposal keeps the version of what it is about, and is void once that is another. Versions are
-// stored, so their form must not change.
+// A proposal stores the version of the object that it is about, and is void once the object has
+// another version. Versions are stored, so their form must not change.
 
-// NoObject is the version of what does not exist.
+// NoObject is the version of an object that does not exist.
 const NoObject = "none"
 
-// baseVersion names the version of what a command is about, "" for a command that is never held.
+// baseVersion returns the version of the object that a command is about, or "" for a command that
+// never waits for approval.
 func baseVersion(tx *store.ReadTx, command Command) string {
 	if tx.FeatureLevel() < registry.LevelProposalLife {
 		return versionAtLevel5(tx, command)
@@ -25,12 +26,14 @@ func baseVersion(tx *store.ReadTx, command Command) string {
 	return ""
 }
 
-// versionOfSubject changes with every change of the object that a command is about.
+// versionOfSubject returns a version that changes with every change of the object that a command is
+// about.
 func versionOfSubject(tx *store.ReadTx, command Command) string {
 	return LastVersionOf(tx, roidOfTarget(tx, command))
 }
 
-// Whole is the version of a command about something that the registry has once.
+// Whole adapts version to SecondPerson.Version, for a command about something that exists only once
+// in the registry.
 func Whole(version func(*store.ReadTx) string) func(*store.ReadTx, Command) string {
 	return func(tx *store.ReadTx, _ Command) string { return version(tx) }
 }
@@ -47,7 +50,7 @@ func LastVersionOf(tx *store.ReadTx, roid registry.ROID) string {
 	return version
 }
 
-// identityOfTLD tells a TLD from a later one of the same name.
+// identityOfTLD returns a string that distinguishes a TLD from a later TLD of the same name.
 func identityOfTLD(tx *store.ReadTx, name registry.DomainName) string {
 	if tld, found := tx.TLD(name); found {
 		return string(tld.ROID) + "/"
@@ -66,7 +69,8 @@ func currencyOfPrices(tx *store.ReadTx, command Command) string {
 	return ""
 }
 
-// VersionOfKeys changes when a zone gets or loses a key. The states of keys change by themselves.
+// VersionOfKeys returns a version that changes when a zone gets or loses a key. It ignores the
+// states of the keys, which change by themselves.
 func VersionOfKeys(tx *store.ReadTx, tld registry.DomainName) string {
 	parts := []string{identityOfTLD(tx, tld)}
 	for _, key := range tx.ZoneKeys(tld) {
@@ -90,7 +94,7 @@ func versionOfCall(tx *store.ReadTx, p *registry.Proposal) string {
 	return fmt.Sprintf("node/%s %d", node.ID, node.JoinedAt.UnixMilli())
 }
 
-// versionToKeep returns what a new proposal keeps of the object of its command.
+// versionToKeep returns the version that a new proposal stores for the object of its command.
 func versionToKeep(tx *store.ReadTx, command Command) string {
 	if level := tx.FeatureLevel(); level >= registry.LevelProposalLife && level < registry.LevelBindings {
 		return baseVersion(tx, command) + identitiesAtLevel6(tx, command)
@@ -98,8 +102,8 @@ func versionToKeep(tx *store.ReadTx, command Command) string {
 	return baseVersion(tx, command) + currencyOfPrices(tx, command)
 }
 
-// isKeptVersion reports whether the object of a proposal still has the version that was kept, in the
-// form of this level or of level 6.
+// isKeptVersion reports whether the object of a proposal still has the stored version, in the form
+// of the current feature level or of level 6.
 func (rules *Rules) isKeptVersion(tx *store.ReadTx, p *registry.Proposal) bool {
 	command := rules.Proposed(p)
 	return p.Seen == versionToKeep(tx, command) ||

@@ -5,10 +5,10 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// A name or an id can pass to somebody else while a command waits. This file finds all that a
-// command names, and binding.go says what has to stay the same about each.
+// A name or an id can pass to somebody else while a command waits. This file finds all objects that
+// a command names, and binding.go says what has to stay the same about each.
 
-// referent is what a field of a command stands for.
+// referent says what kind of object a field of a command refers to.
 type referent uint8
 
 const (
@@ -17,26 +17,31 @@ const (
 	anOrg
 	aRegistrar
 	aTLD
-	// aHost is a name server that may be a host object, and aServer one that is only a name.
+	// aHost is a name server that may be a host object. aServer is a name server that is only a
+	// name.
 	aHost
 	aServer
 	// aReturningHost is a host that is to get its former name again.
 	aReturningHost
 	// aDomain is a name that need not be registered.
 	aDomain
-	// aNewName is one that is to be registered.
+	// aNewName is a name that is to be registered.
 	aNewName
-	// aNameOnSite is one that somebody applies for, or that its holder offers.
+	// aNameOnSite is a name that somebody applies for, or that its holder offers, on the site for
+	// registrants.
 	aNameOnSite
-	// aRemoval is a list of what an object is to lose. It does not matter what has become of those.
+	// aRemoval is a list of links to remove from an object. It does not matter what has become of
+	// the linked objects.
 	aRemoval
 )
 
-// referents has the fields that name an object, other than the one that a command is about: the
-// version of a proposal covers that, and a request under review is stored in it. Numbers and hashes
-// are not given out twice, so only texts are here. TestEveryNameInACommandIsClassified fails for a
-// text that nobody has thought about. The table decides what is stored, so a new line for a
-// released field needs a feature level.
+// referents lists the fields of commands that name an object, other than the object that the
+// command is about. That object is covered by the version in a proposal, and a request under review
+// is stored in the object itself. Numbers and hashes are never given out twice, so only text fields
+// are listed.
+//
+// TestEveryNameInACommandIsClassified fails for a text field that has not been classified. The
+// table decides what is stored, so a new line for a released field needs a feature level.
 var referents = map[string]referent{
 	"DomainCreate.name":         aNewName,
 	"DomainCreate.registrant":   aRegistrant,
@@ -88,7 +93,8 @@ type reference struct {
 	name string
 }
 
-// referencesOf returns all that a command, or a part of one, names, in the order of its fields.
+// referencesOf returns all names and ids that a command, or a part of a command, refers to, in the
+// order of its fields.
 func referencesOf(command proto.Message) (references []reference) {
 	message := command.ProtoReflect()
 	fields := message.Descriptor().Fields()

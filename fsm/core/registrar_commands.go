@@ -86,7 +86,7 @@ func rolesForUpdate(command Command) []registry.PersonRole {
 		case "deposit_minor", "credit_limit_minor", "low_balance_minor", "add_currencies", "account_currency", "billing",
 			"deposit_reference", "deposit_booked_on", "deposit_differs_from_row":
 			money = true
-		case "house": // its credit has no limit
+		case "house": // the house registrar's credit has no limit
 			money = true
 			rest = true
 		default:
@@ -103,8 +103,8 @@ func rolesForUpdate(command Command) []registry.PersonRole {
 	return roles
 }
 
-// groupsOfAccess are the rules for a command that lets its sender act as a registrar: as the house
-// registrar's staff, or with a certificate that needs no CA.
+// groupsOfAccess returns the approval groups for a command that can let its sender act as a
+// registrar: as staff for the house registrar, or with a certificate that needs no CA.
 func groupsOfAccess(givesAccess bool) []registry.ApprovalGroup {
 	return GroupsIf(givesAccess, registry.ApprovePeople, registry.ApproveNames)
 }
@@ -133,8 +133,8 @@ func versionOfAccount(tx *store.ReadTx, command Command) string {
 	return LastVersionOf(tx, roid)
 }
 
-// isPureDeposit reports whether the update only books money. That depends on who the registrar is,
-// and on nothing else about it.
+// isPureDeposit reports whether the update only books money. Such an update depends only on the
+// identity of the registrar, and not on its other data.
 func isPureDeposit(c *fsmpb.RegistrarUpdate) bool {
 	return c.GetDepositMinor() != 0 && proto.Equal(c, &fsmpb.RegistrarUpdate{
 		Id: c.GetId(), DepositMinor: c.DepositMinor, DepositBookedOn: c.GetDepositBookedOn(), DepositDiffersFromRow: c.GetDepositDiffersFromRow(),

@@ -8,8 +8,9 @@ import (
 	"cadastre/store"
 )
 
-// registrarMove gives the objects of a registrar that stops or sells to another one. This command
-// ends the accreditation of the former, so that nothing new comes; ticks hand over what is there.
+// registrarMove gives the objects of a registrar that closes or is sold to another registrar. The
+// command itself ends the former registrar's accreditation, so that it gets no new objects. Ticks
+// then hand over the existing objects.
 func (r *Context) registrarMove(c *fsmpb.RegistrarMove) (*fsmpb.Result, error) {
 	from, found := r.tx.Registrar(registry.RegistrarID(c.GetId()))
 	if !found {
@@ -39,7 +40,8 @@ func (r *Context) registrarMove(c *fsmpb.RegistrarMove) (*fsmpb.Result, error) {
 			return nil, err
 		}
 	}
-	if receiver, found := r.tx.Registrar(move.To); !found || receiver.State != registry.RegistrarActive { // also where there are no names
+	// checked again for a move that has no TLDs with names
+	if receiver, found := r.tx.Registrar(move.To); !found || receiver.State != registry.RegistrarActive {
 		return nil, Refuse(registry.CodeNotTransferable, "to", c.GetTo(), "there is no such registrar, or it is not active")
 	}
 	if c.GetCheck() {
@@ -60,8 +62,8 @@ func (r *Context) registrarMove(c *fsmpb.RegistrarMove) (*fsmpb.Result, error) {
 	return pending, nil
 }
 
-// requireNoOtherMove refuses a move that would cross another one, and reports whether this one is
-// under way already.
+// requireNoOtherMove refuses a move that conflicts with a running move. same reports whether this
+// very move is already running.
 func (r *Context) requireNoOtherMove(move *store.RegistrarMove) (same bool, err error) {
 	if move.From == move.To {
 		return false, Refuse(registry.CodeParameterPolicy, "to", string(move.To), "the objects are to go to another registrar")
@@ -79,7 +81,7 @@ func (r *Context) requireNoOtherMove(move *store.RegistrarMove) (same bool, err 
 	return same, err
 }
 
-// movedTLDs returns the TLDs under which the registrar has names that go, or could have.
+// movedTLDs returns the TLDs in which the registrar has, or may have, names that are to move.
 func (r *Context) movedTLDs(move *store.RegistrarMove, from *registry.Registrar) ([]*registry.TLD, error) {
 	if move.TLD != "" {
 		tld, err := r.RequireTLD(move.TLD)
@@ -94,8 +96,8 @@ func (r *Context) movedTLDs(move *store.RegistrarMove, from *registry.Registrar)
 	return tlds, nil
 }
 
-// requireNotMoving refuses to accredit a registrar again whose objects are on their way to another
-// one.
+// requireNotMoving refuses to accredit a registrar again for a TLD whose objects are still moving
+// to another registrar.
 func (r *Context) requireNotMoving(id registry.RegistrarID, added []registry.DomainName) error {
 	if len(added) == 0 || !r.Has(registry.LevelRegistrarMove) {
 		return nil

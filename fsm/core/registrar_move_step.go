@@ -9,12 +9,13 @@ import (
 )
 
 const (
-	// moveStep bounds the objects that one tick hands over, and moveWindow those at which it looks
-	// where no index leads to a registrar's: with five ticks a second a million of others are passed in
-	// little more than two minutes.
+	// moveStep limits the objects that one tick hands over. moveWindow limits the objects that it
+	// examines where there is no index by registrar. At five ticks a second, a million objects of
+	// other registrars are skipped in little more than two minutes.
 	moveStep, moveWindow = 100, 1500
-	// maxMoveUsers bounds the users of a contact, host or organisation at which a move of one TLD
-	// looks to see whether other names need it. One with more stays, and is copied.
+	// maxMoveUsers limits how many users of a contact, host or organisation a move of one TLD
+	// examines to see whether other names need the object. An object with more users stays, and is
+	// copied.
 	maxMoveUsers = 1000
 )
 
@@ -32,8 +33,8 @@ func (r *Context) continueMoves() {
 	}
 }
 
-// continueMove hands over further objects of one registrar. The history names the operator who
-// wanted it.
+// continueMove hands over the next batch of one registrar's objects. The history names the operator
+// who started the move.
 func (r *Context) continueMove(move *store.RegistrarMove) {
 	defer r.actAs(&move.Cause)()
 	before := move.Part
@@ -78,11 +79,12 @@ func (r *Context) continueMove(move *store.RegistrarMove) {
 	r.tx.PutRegistrarMove(move)
 }
 
-// moveIndexed is movePart for the objects that each finds of the registrar.
+// moveIndexed is movePart for a kind of object that has an index by registrar, which each iterates
+// over.
 func moveIndexed[T any](
 	move *store.RegistrarMove, most int, each func(registry.RegistrarID, string, func(string, *T) bool), hand func(*store.RegistrarMove, *T) bool,
 ) bool {
-	var objects []*T // what is written is not to disturb the scan
+	var objects []*T // collected first, so that writes do not disturb the scan
 	each(move.From, move.Cursor, func(place string, object *T) bool {
 		objects = append(objects, object)
 		move.Cursor = place
@@ -94,10 +96,10 @@ func moveIndexed[T any](
 	return len(objects) < most
 }
 
-// movePart looks at the objects of a kind after the cursor. hand reports whether it handed one
-// over. It returns whether there are no more.
+// movePart calls hand for the next batch of objects of one kind, after the move's cursor. hand
+// reports whether it handed the object over. movePart reports whether no objects are left.
 func movePart[T any](move *store.RegistrarMove, each func(string, func(*T) bool), keyOf func(*T) string, hand func(*store.RegistrarMove, *T) bool) bool {
-	objects := make([]*T, 0, moveWindow) // what is written is not to disturb the scan
+	objects := make([]*T, 0, moveWindow) // collected first, so that writes do not disturb the scan
 	each(move.Cursor, func(object *T) bool {
 		objects = append(objects, object)
 		return len(objects) < moveWindow
@@ -121,15 +123,15 @@ func (r *Context) moveSet(move *store.RegistrarMove, d *registry.Domain) (isMove
 		return r.moveDomain(move, d)
 	}
 	for _, member := range append(policy.VariantsOfSameHolder(r.tx, d), d) {
-		if present, found := r.tx.Domain(member.Name); found { // it may have gone with a variant since it was read
+		if present, found := r.tx.Domain(member.Name); found { // read again: it may have moved with a variant since
 			isMoved = r.moveDomain(move, present) || isMoved
 		}
 	}
 	return isMoved
 }
 
-// moveDomain hands over a domain, or the request of the registrar for one. A transfer between the
-// two registrars is void.
+// moveDomain hands over a domain, or the former registrar's request to transfer a domain in. A
+// pending transfer between the two registrars is cancelled. It reports whether it changed anything.
 func (r *Context) moveDomain(move *store.RegistrarMove, d *registry.Domain) bool {
 	if !move.Concerns(d.TLD) {
 		return false
@@ -170,8 +172,8 @@ func (r *Context) moveDomain(move *store.RegistrarMove, d *registry.Domain) bool
 	return true
 }
 
-// movedContact hands a contact over with the first of its names, or returns what stands for it
-// where others need it.
+// movedContact returns the contact that a moved domain gets for id. It hands the contact itself
+// over with the first domain that uses it, or returns a copy if names that stay need the contact.
 func (r *Context) movedContact(move *store.RegistrarMove, id registry.ContactID) registry.ContactID {
 	contact, found := r.tx.Contact(id)
 	if !found || contact.Sponsor != move.From {
@@ -226,7 +228,7 @@ func (r *Context) handContact(move *store.RegistrarMove, c *registry.Contact) {
 func (r *Context) moveContact(move *store.RegistrarMove, c *registry.Contact) bool {
 	switch {
 	case move.TLD != "":
-		return false // those of its names went with them
+		return false // in a move of one TLD, contacts have moved with their domains
 	case c.Sponsor == move.From:
 		r.handContact(move, c)
 	case c.Transfer.IsPending() && c.Transfer.Requester == move.From:
@@ -237,7 +239,7 @@ func (r *Context) moveContact(move *store.RegistrarMove, c *registry.Contact) bo
 	return true
 }
 
-// moveHost hands over a host outside the TLDs: the others follow their domains.
+// moveHost hands over an external host. Subordinate hosts follow their domains.
 func (r *Context) moveHost(move *store.RegistrarMove, h *registry.Host) bool {
 	if h.Sponsor != move.From || move.TLD != "" && !r.hostServesOnly(move, h) {
 		return false
@@ -252,7 +254,8 @@ func (r *Context) moveHost(move *store.RegistrarMove, h *registry.Host) bool {
 	return true
 }
 
-// hostServesOnly reports whether the host is delegated to, and by names alone that go.
+// hostServesOnly reports whether at least one domain uses the host, and all domains that use it are
+// in the TLD that moves.
 func (r *Context) hostServesOnly(move *store.RegistrarMove, h *registry.Host) bool {
 	examined := 0
 	others := false
@@ -264,8 +267,8 @@ func (r *Context) hostServesOnly(move *store.RegistrarMove, h *registry.Host) bo
 	return examined > 0 && !others
 }
 
-// moveOrg hands over an organisation. Of those of one TLD's names the others stay, and the names
-// lose them.
+// moveOrg hands over an organisation. In a move of one TLD, an organisation that other objects use
+// stays, and the moved names lose their links to it.
 func (r *Context) moveOrg(move *store.RegistrarMove, o *registry.Org) bool {
 	if o.Sponsor != move.From || move.TLD != "" && !r.orgServesOnly(move, o) {
 		return false
@@ -297,8 +300,8 @@ func (r *Context) orgServesOnly(move *store.RegistrarMove, o *registry.Org) bool
 	return examined > 0 && !others
 }
 
-// orgsOf returns the links to organisations of the registrar: nobody else's have a part in its
-// objects.
+// orgsOf returns only the links to organisations of the sponsor, because a registrar's objects
+// cannot be linked to another registrar's organisations.
 func (r *Context) orgsOf(links []registry.OrgLink, sponsor registry.RegistrarID) []registry.OrgLink {
 	var own []registry.OrgLink
 	for _, link := range links {
@@ -309,8 +312,8 @@ func (r *Context) orgsOf(links []registry.OrgLink, sponsor registry.RegistrarID)
 	return own
 }
 
-// moveApplication hands over an application. What the former registrar had set aside for it goes
-// back; the new one pays.
+// moveApplication hands over a launch application. The former registrar gets back the price that
+// was reserved for it, and the new registrar pays it.
 func (r *Context) moveApplication(move *store.RegistrarMove, a *registry.Application) bool {
 	if a.Domain.Sponsor != move.From || !move.Concerns(a.Domain.TLD) {
 		return false

@@ -26,7 +26,7 @@ func (k *Checker) Party(p *fsmpb.BillingParty) {
 	k.Accept(new(PartyFromProto(p)).Check())
 }
 
-// buyer is party for the details of a registrar.
+// buyer is Party for the billing details of a registrar, with the additional checks for a buyer.
 func (k *Checker) buyer(details *fsmpb.BillingDetails) {
 	k.Party(details.GetParty())
 	if k.Level >= registry.LevelListedCodes {

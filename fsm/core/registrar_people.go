@@ -15,14 +15,15 @@ const (
 	maxPeopleOfRegistrar = 200
 	// assuredPeople is how many people a registrar can have even when the others have used up maxPeople.
 	assuredPeople = 20
-	// unlockAskTime is how long the first of two people waits for the second.
+	// unlockAskTime is how long the first person's request to lift a registry lock waits for the
+	// second person's.
 	unlockAskTime = 24 * time.Hour
-	// newPersonWait is how long its other people have to notice whom a manager has named, before
-	// that one counts for registry locks.
+	// newPersonWait is how long a person whom a registrar's manager has named must wait before they
+	// count for lifting registry locks. It gives the registrar's other people time to notice.
 	newPersonWait = 7 * 24 * time.Hour
 )
 
-// requirePersonOfRegistrar refuses a command that this one of a registrar's people may not send.
+// requirePersonOfRegistrar refuses a command that the acting person of a registrar may not send.
 func (r *Context) requirePersonOfRegistrar(command Command, from Senders) error {
 	person, found := r.tx.Person(r.RegistrarID(), r.actor.GetPerson())
 	if !found {
@@ -38,7 +39,8 @@ func (r *Context) requirePersonOfRegistrar(command Command, from Senders) error 
 	return nil
 }
 
-// The answers that rows give to the question which of a registrar's people may send a command.
+// The following functions are the values of Row.Person, which says which of a registrar's people
+// may send a command.
 
 func everyPerson(registry.RegistrarID, *registry.Person, Command) bool { return true }
 
@@ -72,8 +74,8 @@ func keepsNames(p *registry.Person) bool {
 	return p.Has(registry.TechnicalRole) || p.Has(registry.ManagerRole)
 }
 
-// maySetOwn reports whether all that the update sets is the person's to set at its own registrar.
-// What is not named here is the registry's.
+// maySetOwn reports whether the person may set every field of the update for their own registrar.
+// Only the registry may set the fields that are not listed here.
 func maySetOwn(p *registry.Person, c *fsmpb.RegistrarUpdate) bool {
 	may := true
 	c.ProtoReflect().Range(func(field protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
@@ -110,8 +112,8 @@ func requirePersonCapacity(people []*registry.Person, registrar registry.Registr
 	return nil
 }
 
-// unlockByTwo lifts a registry lock when two people of the registrar have asked for the same. The
-// first one's wish is kept for a day.
+// unlockByTwo lifts a registry lock for a while, once two people of the registrar have asked for
+// the same duration. The first person's request is kept for a day.
 func (r *Context) unlockByTwo(old *registry.Domain, c *fsmpb.DomainUnlock) (*fsmpb.Result, error) {
 	if err := r.requireSponsor(&old.Provenance, "name", c.GetName()); err != nil {
 		return nil, err

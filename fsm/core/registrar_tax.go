@@ -9,13 +9,14 @@ import (
 	"cadastre/store"
 )
 
-// maxTaxChanges bounds a list that every check of credit goes through.
+// maxTaxChanges limits the list of a registrar's tax changes, which every check of credit goes
+// through.
 const maxTaxChanges = 16
 
-// minTaxRate is half a percent. The rule BR-CO-17 of EN 16931 takes a lower rate for none.
+// minTaxRate is half a percent. The rule BR-CO-17 of EN 16931 treats a lower rate as zero.
 const minTaxRate = 50
 
-// Tax checks one that staff enter.
+// Tax checks a tax setting that staff enter.
 func (k *Checker) Tax(t *fsmpb.BillingTax) {
 	k.TaxCategory(t)
 	k.OptionalLine("tax_note", t.GetNote())
@@ -59,7 +60,8 @@ func TaxChangesFromProto(given []*fsmpb.BillingTaxChange) (changes []registry.Ta
 	return changes
 }
 
-// RequireOpenDays refuses a change of tax from a new day whose sales are already added up.
+// RequireOpenDays refuses a new change of tax that starts on a day whose sales have already been
+// added up, because its month is closed or being closed.
 func RequireOpenDays(books *store.Books, old, next []registry.TaxChange) error {
 	for _, c := range next {
 		month := registry.MonthOf(c.From)

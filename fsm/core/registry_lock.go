@@ -8,8 +8,8 @@ import (
 	"cadastre/registry"
 )
 
-// maxUnlockSeconds is how long a name can be without its registry lock before it comes back: some
-// days of work.
+// maxUnlockSeconds is the longest time for which a registry lock can be lifted before it comes
+// back. It allows for some days of work.
 const maxUnlockSeconds = 7 * 24 * 3600
 
 // domainLock puts a name under registry lock: no command of its registrar changes it or the hosts
@@ -80,7 +80,7 @@ func (r *Context) relock() {
 }
 
 // requireHostUnlocked refuses a registrar's change of a host below a name under registry lock,
-// which would take the name elsewhere.
+// because such a change could redirect the name.
 func (r *Context) requireHostUnlocked(name registry.DomainName) error {
 	above, inside := NameAbove(&r.tx.ReadTx, name)
 	if !inside || !r.Has(registry.LevelRegistryLock) {
