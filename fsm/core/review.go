@@ -8,14 +8,15 @@ import (
 	"cadastre/registry/policy"
 )
 
-// Where a TLD's policy asks for it, registrars' changes wait for the staff of the registry: the
-// answer is 1001, the status says what is pending, and the end comes as a message (RFC 5731 section
-// 3.3).
+// If a TLD's policy asks for manual review, registrars' changes wait for the staff of the registry.
+// The EPP result code is 1001, the domain's status says what is pending, and the outcome arrives as
+// a poll message (RFC 5731 section 3.3).
 
 // defaultStaffDays is how long a change waits before it is refused.
 const defaultStaffDays = 14
 
-// needsStaff reports whether the change waits. A registrant whose identity was checked may pass.
+// needsStaff reports whether a change of the kind need must wait for manual review. The policy may
+// exempt a registrant whose identity has been verified.
 func (r *Context) needsStaff(tld *registry.TLD, need registry.StaffNeed, registrant registry.ContactID) bool {
 	rules := &tld.Policy.Approval
 	if !rules.Needs(need) || r.isApproved {
@@ -28,7 +29,8 @@ func (r *Context) needsStaff(tld *registry.TLD, need registry.StaffNeed, registr
 	return !found || !contact.Verified.Until.After(r.now)
 }
 
-// pend returns what is to wait with its domain, and adds it to the proposals, where staff finds it.
+// pend adds a proposal for a registrar's command, so that staff find it, and returns the
+// PendingAction to store in the domain.
 func (r *Context) pend(tld *registry.TLD, need registry.StaffNeed, command *fsmpb.Command) (*registry.PendingAction, error) {
 	p := &registry.Proposal{
 		Group: registry.ApproveRegistration, State: registry.ProposalWaits, Author: string(r.RegistrarID()), At: r.tx.LeaderNow(), Command: Marshal(command),
@@ -54,8 +56,8 @@ func (r *Context) pend(tld *registry.TLD, need registry.StaffNeed, command *fsmp
 	return pending, nil
 }
 
-// staffNeedOf returns for which part of an update staff is asked, 0 for none. A registrar that
-// changes too much within an hour waits as well, and so does an order that takes a second person.
+// staffNeedOf returns the kind of manual review that an update needs, or 0 for none. An update also
+// waits if the registrar is over its change limit, or if it is an order that needs a second person.
 func (r *Context) staffNeedOf(tld *registry.TLD, old, next *registry.Domain, setsAuthInfo bool) registry.StaffNeed {
 	if !r.Has(registry.LevelGate) {
 		return r.staffNeedOfCommand(tld, old, next, setsAuthInfo)
@@ -69,7 +71,7 @@ func (r *Context) staffNeedOf(tld *registry.TLD, old, next *registry.Domain, set
 	return found.need
 }
 
-// createPending takes a name and sets its price aside until staff has decided.
+// createPending registers a name as pendingCreate, and reserves its price until staff have decided.
 func (r *Context) createPending(o *offer, c *fsmpb.DomainCreate) (*fsmpb.Result, error) {
 	pending, err := r.pend(o.tld, registry.NeedCreate, &fsmpb.Command{Actor: r.actor, Body: &fsmpb.Command_DomainCreate{DomainCreate: c}})
 	if err != nil {
@@ -89,7 +91,7 @@ func (r *Context) createPending(o *offer, c *fsmpb.DomainCreate) (*fsmpb.Result,
 	return result, nil
 }
 
-// updatePending keeps an update that could be done until staff has decided.
+// updatePending stores a valid update in the domain until staff have decided on it.
 func (r *Context) updatePending(old *registry.Domain, tld *registry.TLD, c *fsmpb.DomainUpdate, need registry.StaffNeed) (*fsmpb.Result, error) {
 	if old.Pending != nil {
 		return nil, Refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingUpdate), "another change of this name is waiting for manual review")
@@ -108,9 +110,9 @@ func (r *Context) updatePending(old *registry.Domain, tld *registry.TLD, c *fsmp
 	return r.accounted(result, tld, r.balance(tld)), nil
 }
 
-// transferNeedsStaff reports whether staff has to agree to a transfer that is about to complete:
-// the policy may have begun to ask for that since the request, or the sponsor is over its change
-// limit.
+// transferNeedsStaff reports whether staff have to approve a transfer that is about to complete.
+// The policy may have begun to require that since the transfer was requested, or the sponsor may be
+// over its change limit.
 func (r *Context) transferNeedsStaff(tld *registry.TLD, d *registry.Domain) bool {
 	if !r.Has(registry.LevelGate) {
 		return r.Has(registry.LevelRoles) && r.exceedsChangeLimit(d.Sponsor)
@@ -119,8 +121,9 @@ func (r *Context) transferNeedsStaff(tld *registry.TLD, d *registry.Domain) bool
 	return !d.Transfer.IsReviewed && (r.needsStaff(tld, registry.NeedTransfer, d.Registrant) || r.exceedsLimit(d.Sponsor, r.changeLimit(d.Sponsor), names))
 }
 
-// sendTransferToReview has a transfer that could be completed wait for staff, if it was sent there or its
-// sponsor is over its change limit. It returns the domain as it is then.
+// sendTransferToReview makes a transfer that could otherwise be completed wait for staff, and
+// returns the resulting domain. It does so if the transfer is already under review, or if counts is
+// set and transferNeedsStaff says so.
 func (r *Context) sendTransferToReview(tld *registry.TLD, d *registry.Domain, counts bool) (*registry.Domain, error) {
 	pending := d.Pending
 	if pending == nil && counts && r.transferNeedsStaff(tld, d) {
@@ -157,8 +160,8 @@ func (r *Context) sendTransferToReview(tld *registry.TLD, d *registry.Domain, co
 // waitsOnlyForStaff reports whether nothing but the consent of staff is missing for a transfer.
 func waitsOnlyForStaff(d *registry.Domain) bool { return d.Pending != nil && d.Pending.IsDue }
 
-// extendReview keeps a registration waiting that staff cannot approve while it is locked. Its term
-// begins only with the approval.
+// extendReview extends the review of a registration that staff cannot approve while it is locked.
+// It moves the expiry too, because the term begins only with the approval.
 func (r *Context) extendReview(d *registry.Domain) {
 	next := *d
 	pending := *d.Pending
@@ -167,7 +170,8 @@ func (r *Context) extendReview(d *registry.Domain) {
 	r.putDomain(d, &next)
 }
 
-// keepRequestedContacts begins the period anew for the contacts that a waiting update names.
+// keepRequestedContacts records a use of the contacts that a waiting update names, which restarts
+// the period for which they are kept.
 func (r *Context) keepRequestedContacts(d *registry.Domain, c *fsmpb.DomainUpdate) {
 	var ids []registry.ContactID
 	if c.GetRegistrant() != "" {

@@ -14,11 +14,12 @@ import (
 	"cadastre/store"
 )
 
-// How a registrar's request ends that waited for staff. It is judged again when it takes effect,
-// and its proposal records what became of it.
+// This file ends a registrar's request that has waited for staff. The request is checked again when
+// it takes effect, and its proposal records the outcome.
 
-// decideRegistration takes one voice of staff about a registrar's change. It happens once enough
-// agree, and is refused by the first who does not.
+// decideRegistration records one staff member's vote on a registrar's change. The change is made
+// once enough staff have approved it, and is refused at the first refusal. isDecided is false while
+// more approvals are needed.
 func (r *Context) decideRegistration(p *registry.Proposal, approve bool) (isDecided bool, err error) {
 	d, found := r.tx.Domain(registry.DomainName(r.rules.Proposed(p).Target()))
 	if !found || d.Pending == nil || d.Pending.Proposal != p.Number {
@@ -96,7 +97,7 @@ func (r *Context) grantRequest(tld *registry.TLD, d *registry.Domain, p *registr
 }
 
 // requireStillEntitled refuses a request whose registrar, or the person who sent it, could not send
-// it now. The receiver of a transfer is judged by grantTransfer.
+// it now. grantTransfer checks the receiver of a transfer.
 func (r *Context) requireStillEntitled(d *registry.Domain, request Command) error {
 	if !r.Has(registry.LevelRequestLife) {
 		return nil
@@ -128,8 +129,8 @@ func (r *Context) requireStillEntitled(d *registry.Domain, request Command) erro
 }
 
 // requireAsRequested refuses a request whose objects have changed, and a registration that its
-// registrar could not ask for today. grantUpdate judges an update again. A request that was imported,
-// or made below registry.LevelBindings, has no bindings.
+// registrar could not ask for now. An update is checked again by grantUpdate. A request that was
+// imported, or made below registry.LevelBindings, has no bindings.
 func (r *Context) requireAsRequested(tld *registry.TLD, d *registry.Domain, p *registry.Proposal) error {
 	if err := RequireUnchanged(&r.tx.ReadTx, p.Bindings); err != nil || len(p.Bindings) == 0 || d.Pending.Need != registry.NeedCreate {
 		return err
@@ -164,7 +165,8 @@ func (r *Context) grantCreate(tld *registry.TLD, d *registry.Domain) {
 	r.tellDecision(d, true)
 }
 
-// grantTransfer lets a transfer go on. Transfers have messages of their own.
+// grantTransfer lets a reviewed transfer continue. It sends no message about the decision, because
+// transfers have messages of their own.
 func (r *Context) grantTransfer(tld *registry.TLD, d *registry.Domain) error {
 	if !d.Transfer.IsPending() {
 		return Refuse(registry.CodeNotPendingTransfer, "name", string(d.Name), "no transfer of the name is pending")
@@ -244,8 +246,8 @@ func (r *Context) refuseRequest(tld *registry.TLD, d *registry.Domain, state reg
 	}
 }
 
-// closeRequest records how a request ended, gives back what was set aside for it, tells its
-// registrar, and returns the domain without it.
+// closeRequest records how a request ended, releases the money that was reserved for it, and tells
+// its registrar. It returns the domain without the request.
 func (r *Context) closeRequest(d *registry.Domain, state registry.ProposalState, code registry.Code) *registry.Domain {
 	r.endProposal(d.Pending.Proposal, state, code)
 	if d.Pending.Need == registry.NeedTransfer {
@@ -259,7 +261,8 @@ func (r *Context) closeRequest(d *registry.Domain, state registry.ProposalState,
 	return next
 }
 
-// voidUpdate ends an update that waits for a domain about which something else is decided.
+// voidUpdate ends a domain's waiting update, if it has one, because another change of the domain
+// overrides it. It returns the resulting domain.
 func (r *Context) voidUpdate(d *registry.Domain) *registry.Domain {
 	if !d.Pending.IsUpdate() || !r.Has(registry.LevelRequestLife) {
 		return d
@@ -267,8 +270,9 @@ func (r *Context) voidUpdate(d *registry.Domain) *registry.Domain {
 	return r.closeRequest(d, registry.ProposalVoid, registry.CodeConflict)
 }
 
-// endsUngranted ends a registration that waits and is to go to another registrar, which never asked
-// for it. It reports whether the domain was one.
+// endsUngranted is called when a domain is to go to another registrar. If the domain's registration
+// still waits for review, it ends the registration, because that registrar never asked for it. It
+// reports whether it did so.
 func (r *Context) endsUngranted(tld *registry.TLD, d *registry.Domain) bool {
 	if !IsUngranted(d) || !r.Has(registry.LevelRequestLife) {
 		return false

@@ -8,9 +8,9 @@ import (
 	"cadastre/store"
 )
 
-// RequireRole reports whether the acting operator has the roles that the command needs, for the TLD
-// that it is about. Without a person of that name, and without a word on all others, every operator
-// may do everything.
+// RequireRole refuses a command unless the acting operator has the roles that it needs, for the TLD
+// that it is about. If there is neither a person with the operator's name nor an entry for
+// registry.Others, the operator may do everything.
 func (r *Context) RequireRole(command Command, from Senders) error {
 	return requireRoleOf(&r.tx.ReadTx, r.actor.GetId(), command, from)
 }
@@ -24,7 +24,7 @@ func requireRoleOf(tx *store.ReadTx, operator string, command Command, from Send
 	if !found {
 		return nil
 	}
-	if isTokenForOther(command) { // also for whoever approves it
+	if isTokenForOther(command) { // this also applies to whoever approves the command
 		from &^= ForAnyStaff
 	}
 	if person.ReadsZoneOnly() {
@@ -51,7 +51,7 @@ func requireRoleOf(tx *store.ReadTx, operator string, command Command, from Send
 		"the roles of %s are for %s only, but this command affects more than that", operator, joinTLDs(person.TLDs))
 }
 
-// staysWithin reports whether all that an operator's command reaches lies in the TLDs.
+// staysWithin reports whether everything that an operator's command affects lies in the TLDs.
 func staysWithin(tx *store.ReadTx, operator string, tlds []registry.DomainName, command Command) bool {
 	if within := command.row.within; within != nil {
 		return within(tx, operator, tlds, command)
@@ -60,8 +60,9 @@ func staysWithin(tx *store.ReadTx, operator string, tlds []registry.DomainName, 
 	return isAboutOne && slices.Contains(tlds, tld)
 }
 
-// SeesCase reports whether a member of staff may see and work on a case. For those whose roles are
-// limited to some TLDs, all names that it ever had lie there, or it has none yet and is their own.
+// SeesCase reports whether a member of staff may see and work on a case. Staff whose roles are
+// limited to some TLDs may if all names that the case ever had lie in these TLDs, or if they opened
+// the case and it has no names yet.
 func SeesCase(tx *store.ReadTx, operator string, tlds []registry.DomainName, file *store.CaseFile) bool {
 	if len(tlds) == 0 {
 		return true
@@ -100,8 +101,8 @@ func rolesFor(command Command, from Senders) []registry.PersonRole {
 	}
 }
 
-// tldOfCommand returns the one TLD to which a command reaches, false if it reaches further: what
-// belongs to no TLD belongs to all.
+// tldOfCommand returns the single TLD that a command affects. It returns false if there is no such
+// TLD: a command that belongs to no TLD counts as affecting all of them.
 func (r *Context) tldOfCommand(command Command) (registry.DomainName, bool) {
 	return tldOf(&r.tx.ReadTx, command)
 }

@@ -9,8 +9,8 @@ import (
 	"cadastre/registry"
 )
 
-// approvalRulesFor returns the two-person rules, and whether they apply to the command. What a
-// second person approves is not asked about again.
+// approvalRulesFor returns the two-person rules, and whether they apply to the command. They do not
+// apply to a decision on a proposal, so an approved command is not held again.
 func (r *Context) approvalRulesFor(command Command) (rules registry.ApprovalRules, applies bool) {
 	if r.actor.GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR || !r.Has(registry.LevelRoles) || command.GetApprovalDecide() != nil {
 		return rules, false
@@ -19,9 +19,10 @@ func (r *Context) approvalRulesFor(command Command) (rules registry.ApprovalRule
 	return rules, len(rules.Groups) > 0
 }
 
-// runOrPropose does an operator's command, or keeps it for a second person if it or its effects come
-// under a rule. What would be refused is refused at once. An urgent one is done all the same, where
-// that is allowed, and is to be confirmed.
+// runOrPropose runs an operator's command. If the command or its effects come under a two-person
+// rule, it drops the writes and stores the command as a proposal. Because the command runs first, a
+// command that would be refused is refused at once. An urgent command takes effect all the same,
+// where that is allowed, and a second person has to confirm it.
 func (r *Context) runOrPropose(command Command, rules *registry.ApprovalRules) (*fsmpb.Result, error) {
 	groups := command.row.Second.groupsOf(command, rules)
 	later := r.laterEffects(command)
@@ -38,7 +39,8 @@ func (r *Context) runOrPropose(command Command, rules *registry.ApprovalRules) (
 	if invitesStaff(command.GetPersonSet()) {
 		request = []registry.ApprovalGroup{registry.ApprovePeople}
 	}
-	if len(request) == 0 || result.GetWaitingPayment() != 0 { // its assignment is what needs approval
+	// a waiting payment needs approval only when it is assigned
+	if len(request) == 0 || result.GetWaitingPayment() != 0 {
 		return result, nil
 	}
 	kept := &fsmpb.Command{Actor: command.GetActor(), Reason: command.GetReason(), Body: command.GetBody()}
@@ -76,8 +78,9 @@ func Marshal(m proto.Message) []byte {
 	return data
 }
 
-// groupsOfEffects returns the rules under which the effects come, those that allow no urgency
-// first. A redirect changes the delegation, overrides holds, and takes the name from its holder.
+// groupsOfEffects returns the approval groups that cover the effects. Groups that allow no urgent
+// command come first. A redirect is in all three groups, because it changes the delegation,
+// overrides holds, and takes the name from its holder.
 func groupsOfEffects(e Effect) []registry.ApprovalGroup {
 	var groups []registry.ApprovalGroup
 	if e.has(decisionEffects) {
@@ -92,8 +95,8 @@ func groupsOfEffects(e Effect) []registry.ApprovalGroup {
 	return groups
 }
 
-// laterEffects returns what a command has the following ticks do, which the gate does not see while
-// the command runs.
+// laterEffects returns the effects that a command causes in the following ticks. The gate does not
+// see these while the command runs.
 func (r *Context) laterEffects(command Command) Effect {
 	later := command.row.Second.Later
 	if later == nil || !r.Has(registry.LevelGate) {

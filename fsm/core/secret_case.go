@@ -6,7 +6,7 @@ import (
 	"cadastre/store"
 )
 
-// CitedCase returns the case that a decision names as the one that it belongs to, nil for none.
+// CitedCase returns the case that a staff decision cites, or nil if it cites none.
 func CitedCase(command Command) *fsmpb.Case {
 	if decision, is := command.body.(interface{ GetCase() *fsmpb.Case }); is {
 		return decision.GetCase()
@@ -14,8 +14,9 @@ func CitedCase(command Command) *fsmpb.Case {
 	return nil
 }
 
-// casesOfCause returns the id of the case that an operator's command cites or works on, and that id again
-// if the case is secret. The cause of the command keeps both, and messages and history go by the second alone.
+// casesOfCause returns the id of the case that an operator's command cites or works on. secret is
+// the same id if the case is secret, and otherwise "". The command's Cause stores both, and
+// messages and the history use only secret.
 func casesOfCause(tx *store.ReadTx, command Command) (cited, secret string) {
 	if command.GetActor().GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR || tx.FeatureLevel() < registry.LevelSecretReason {
 		return "", ""
@@ -36,8 +37,9 @@ func casesOfCause(tx *store.ReadTx, command Command) (cited, secret string) {
 	return cited, secret
 }
 
-// requireCitedCase refuses a decision that cites a case which the operator cannot see, or a secret
-// case that does not cover it. Otherwise any decision could be kept from its registrar.
+// requireCitedCase refuses a decision that cites a case that the operator cannot see, or a secret
+// case that does not cover the decision. Otherwise staff could hide any decision from its
+// registrar.
 func (r *Context) requireCitedCase(command Command) error {
 	cited := CitedCase(command)
 	if cited == nil || r.tx.FeatureLevel() < registry.LevelCitedCase {
@@ -49,7 +51,7 @@ func (r *Context) requireCitedCase(command Command) error {
 	}
 	file, found := r.tx.CaseFile(cited.GetId())
 	switch name := command.Target(); {
-	case !found && cited.GetType() != "": // it is kept elsewhere
+	case !found && cited.GetType() != "": // the case is tracked outside this registry
 		return nil
 	case !found || !SeesCase(&r.tx.ReadTx, r.actor.GetId(), tlds, file):
 		return noSuchCase(cited.GetId())

@@ -39,7 +39,8 @@ func (r *Context) endSecretOfPerson(id registry.SecretID) bool {
 	})
 }
 
-// endRequestWithLink ends the request itself, since nothing but its link could confirm it.
+// endRequestWithLink ends the whole request from the site that a link belongs to, since only that
+// link could confirm it.
 func (r *Context) endRequestWithLink(id registry.SecretID) bool {
 	_, key := id.Parts()
 	request, found := r.tx.PortalRequest(key)
@@ -79,7 +80,7 @@ func rolesToEndSecret(command Command) []registry.PersonRole {
 	return []registry.PersonRole{kind.Role()}
 }
 
-// secretEnd does not repeat a wrong id, which may be the secret itself.
+// secretEnd does not quote a wrong id in its refusal, because the id may be the secret itself.
 func (k *Checker) secretEnd(c *fsmpb.SecretEnd) {
 	kind, key := registry.SecretID(c.GetId()).Parts()
 	k.Require(slices.Contains(registry.SecretKinds(), kind) && IsLine(key) && len(key) <= MaxNoticeKeyBytes,

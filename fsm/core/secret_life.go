@@ -6,11 +6,12 @@ import (
 	"cadastre/registry"
 )
 
-// A secret ends for good when its maker, its holder or its object changes: it is deleted, so that it
-// cannot come back with the old values. This file does that for tokens, invitations and the links in
-// a contact's mail.
+// A secret ends for good when its maker, its holder or its object changes. It is deleted, so that
+// it cannot come back with the old values. This file ends tokens, invitations and the links in a
+// contact's mail.
 
-// secretMaker made a token or an invitation, and so has seen it or has chosen who gets it.
+// secretMaker identifies the person who made a token or an invitation, and who therefore has seen
+// it or has chosen who gets it.
 type secretMaker struct {
 	// registrar is empty for staff.
 	registrar registry.RegistrarID
@@ -56,7 +57,7 @@ func (r *Context) endSecretsOfMakers(ends func(owner *registry.Logins, m secretM
 // onRegistrarStateChanged ends the sessions, tokens and invitations of the people of a registrar that is
 // disabled. They would otherwise work again when it is enabled.
 func (r *Context) onRegistrarStateChanged(old, next *registry.Registrar) {
-	// Those of a registrar that was disabled at a lower level end when it is enabled.
+	// If the registrar was disabled at a lower feature level, the secrets end when it is enabled.
 	if (old.State == registry.RegistrarDisabled) == (next.State == registry.RegistrarDisabled) || !r.Has(registry.LevelSecretsEnd) {
 		return
 	}
@@ -69,10 +70,10 @@ func (r *Context) onRegistrarStateChanged(old, next *registry.Registrar) {
 	})
 }
 
-// changeLogins lets remove take sessions, tokens and invitations from everybody, and reports whether
-// it took any. maxPeople bounds the work.
+// changeLogins calls remove for everybody's logins, so that it can delete sessions, tokens and
+// invitations. It reports whether any were deleted. maxPeople bounds the work.
 func (r *Context) changeLogins(remove func(*registry.Logins)) (isChanged bool) {
-	var all []*registry.Logins // what is written is not to disturb the scan
+	var all []*registry.Logins // collected first, so that writes do not disturb the scan
 	r.tx.EachLogins(func(l *registry.Logins) { all = append(all, l) })
 	for _, l := range all {
 		sessions := len(l.Sessions)
@@ -87,8 +88,9 @@ func (r *Context) changeLogins(remove func(*registry.Logins)) (isChanged bool) {
 	return isChanged
 }
 
-// endStaleLinks ends the links in a contact's mail when it is deleted or gets another address, and those
-// that verify the address when that is settled in another way. Otherwise they would answer a later request.
+// endStaleLinks ends the links in a contact's mail when the contact is deleted or gets another
+// address. It ends the links that verify the address when the verification is settled in another
+// way. Otherwise the links could answer a later request.
 func (r *Context) endStaleLinks(old, next *registry.Contact) {
 	switch {
 	case old == nil || !r.Has(registry.LevelSecretsEnd):

@@ -42,7 +42,7 @@ func (r *Context) serversFollow(c *fsmpb.ServersFollow) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	defer r.As(byAutomation)()
-	r.behalf = old.Sponsor // whose hosts they are
+	r.behalf = old.Sponsor // the hosts belong to this registrar
 	if tld.Policy.HostAttributes {
 		next.HostAttributes = nil
 		err = r.addHostAttributes(tld, &next, c.GetServers())
@@ -76,7 +76,8 @@ func glueOf(server *fsmpb.HostAttribute) []netip.Addr {
 	return slices.Compact(slices.SortedFunc(slices.Values(addressesFromProto(server.GetAddresses())), netip.Addr.Compare))
 }
 
-// syncHosts gives the hosts in a domain their addresses, and then the domain its hosts.
+// syncHosts sets the addresses of the hosts inside a domain, and then sets the domain's name
+// servers.
 func (r *Context) syncHosts(tld *registry.TLD, domain *registry.Domain, servers []*fsmpb.HostAttribute) error {
 	var names []string
 	for _, server := range servers {

@@ -10,15 +10,15 @@ import (
 )
 
 const (
-	// maxSessions is more browsers than a person has; the session that was used longest ago gives
-	// way.
+	// maxSessions limits the sessions of one person, and is more than a person has browsers. Beyond
+	// it, the session that was used longest ago is dropped.
 	maxSessions = 16
-	// maxRefusedLogins is a megabyte of them.
+	// maxRefusedLogins limits the records of refused logins, to about a megabyte.
 	maxRefusedLogins = 10_000
 )
 
-// sessionOpen lets somebody into the console. The node has checked the proof; here it is about
-// whether that still counts.
+// sessionOpen opens a console session. The node has already verified the proof of identity. This
+// function checks that the proof is still valid in the state.
 func (r *Context) sessionOpen(c *fsmpb.SessionOpen) (*fsmpb.Result, error) {
 	person, found := r.tx.ConsolePerson(registry.RegistrarID(c.GetRegistrar()), c.GetName())
 	if !found {
@@ -42,7 +42,8 @@ func (r *Context) sessionOpen(c *fsmpb.SessionOpen) (*fsmpb.Result, error) {
 	return OK(), nil
 }
 
-// takeProof reports whether the proof is the person's, and uses up one that holds once.
+// takeProof reports whether the login proof belongs to the person and is still valid. It uses up a
+// proof that is valid only once.
 func (r *Context) takeProof(c *fsmpb.SessionOpen, person *registry.Person, logins *registry.Logins) bool {
 	createdAt := time.UnixMilli(c.GetProofAtMs()).UTC()
 	switch registry.LoginWay(c.GetWay()) {
@@ -66,7 +67,8 @@ func (r *Context) takeProof(c *fsmpb.SessionOpen, person *registry.Person, login
 		return isInvited
 	case registry.LoginByPasskey:
 		key := logins.Passkey(c.GetProof())
-		// A counter that does not rise tells of a copied key (WebAuthn section 6.1.1); keys that are meant to be copied have none.
+		// A counter that does not rise indicates a cloned key (WebAuthn section 6.1.1). Keys that
+		// are meant to be copied have no counter.
 		if key == nil || !createdAt.After(key.ChallengedAt) || key.SignCount > 0 && c.GetSignCount() <= key.SignCount {
 			return false
 		}
@@ -127,8 +129,8 @@ func (r *Context) actingPerson() (*registry.Person, bool) {
 	return r.tx.ConsolePerson(r.RegistrarID(), r.actor.GetPerson())
 }
 
-// onIdentityChanged ends the sessions, passkeys and tokens of somebody who loses a certificate or an
-// OpenID identity: whoever had that may have made them.
+// onIdentityChanged ends the sessions, passkeys and tokens of a person who loses a certificate or
+// an OpenID identity, because whoever had that credential may have created them.
 func (r *Context) onIdentityChanged(next *registry.Person) {
 	logins := r.tx.LoginsOf(next.Registrar, next.Name)
 	old, found := r.tx.Person(next.Registrar, next.Name)
@@ -148,7 +150,8 @@ func (r *Context) onIdentityChanged(next *registry.Person) {
 	r.tx.PutLogins(logins)
 }
 
-// onCertificateRevoked does the same for an operator of whom one certificate, or all, are revoked.
+// onCertificateRevoked ends the sessions, passkeys and tokens of an operator whose certificate is
+// revoked. isOfAll is set if all their certificates are revoked.
 func (r *Context) onCertificateRevoked(name string, isOfAll bool) {
 	person, found := r.tx.Person("", name)
 	isRevoked := isOfAll && found && person.OpenID.Subject != "" || r.tx.LoginsOf("", name).IsRevoked

@@ -9,12 +9,14 @@ import (
 	"cadastre/store"
 )
 
-// What made an entry halt the nodes is still in the state, or in a registrar's program, after the entry
-// is skipped. So a skip begins a hold of periods that only an operator ends. Until then the registrars
-// of the entry are stopped, and the leader tries each command before it proposes it: a job that fails in
-// a tick is stopped, and any other command that fails is refused.
+// After an entry that halted the nodes is skipped, the cause is still in the state or in a
+// registrar's program. So a skip begins a hold of periods that only an operator can end. Until then
+// the registrars that sent the entry's commands are stopped, and the leader tries each command
+// before it proposes it. A job that panics in such a trial of a tick is stopped, and any other
+// command that panics is refused.
 
-// HoldAfterSkip begins that hold, or adds to the one that there is.
+// HoldAfterSkip begins the hold that follows a skipped entry, or adds the registrars to the
+// existing hold.
 func HoldAfterSkip(tx *store.Tx, registrars []registry.RegistrarID) {
 	if tx.FeatureLevel() < registry.LevelSkipHold {
 		return
@@ -38,7 +40,8 @@ func (r *Context) stopJob(name string) {
 	}
 }
 
-// requireUnstopped comes before all that looks at a registrar's command.
+// requireUnstopped refuses every command of a registrar that the hold has stopped. It runs before
+// any other code looks at the command.
 func (r *Context) requireUnstopped() error {
 	if r.party != byRegistrar {
 		return nil
@@ -61,8 +64,8 @@ func (r *Context) resumeRegistrar(hold store.PeriodHold, id registry.RegistrarID
 	return nil
 }
 
-// Try runs a command at the leader's time on a trial of the state. It reports whether that panics, and in
-// which job, if in one.
+// Try runs a command at the leader's time on a trial of the state. fails reports whether the
+// command panics. job is the name of the job in which it panics, if any.
 func (rules *Rules) Try(tx *store.ReadTx, command *fsmpb.Command, now time.Time) (job string, fails bool) {
 	trial := tx.Trial()
 	effects := &Effects{}

@@ -9,10 +9,11 @@ import (
 	"cadastre/store"
 )
 
-// An invitation makes a member of staff without the CA's key. So that nobody invents their own second
-// person, the inviter never sees the link, and under any two-person rule a colleague checks the address.
+// An invitation creates a member of staff without the CA's key. To keep anybody from inventing
+// their own second person, the inviter never sees the link, and under any two-person rule a
+// colleague checks the address.
 
-// staffName matches the names that certificates can have, which are those that can be revoked.
+// staffName matches the names that certificates can have. Only such names can be revoked.
 var staffName = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]{0,62}$`)
 
 func invitesStaff(c *fsmpb.PersonSet) bool { return c.GetInvitation() != nil && c.GetRegistrar() == "" }
@@ -30,8 +31,9 @@ func (k *Checker) staffInvitation(c *fsmpb.PersonSet) {
 		"an administrator needs a certificate, because passkeys end with the CA; see: cadastre ca operator")
 }
 
-// mayApproveInvitation lets the second person of any rule approve an invitation of staff. Without the
-// rule "people" there may be only one administrator.
+// mayApproveInvitation reports whether the operator may approve an invitation of staff as the
+// second person of any enabled rule. This applies if the rule "people" is off, because there may
+// then be only one administrator.
 func mayApproveInvitation(tx *store.ReadTx, operator string) bool {
 	rules := tx.ApprovalRules()
 	person, found := tx.StaffPerson(operator)
@@ -41,8 +43,9 @@ func mayApproveInvitation(tx *store.ReadTx, operator string) bool {
 	return slices.ContainsFunc(rules.Groups, func(g registry.ApprovalGroup) bool { return person.Has(g.Role()) })
 }
 
-// acceptStaffInvitation ends what a lost device could still use. The address has now proved to work, and
-// gets the person's mail.
+// acceptStaffInvitation ends the person's passkeys and sessions, which a lost device could still
+// use. The invitation's address has proved to work, so it becomes the address for the person's
+// mail.
 func (r *Context) acceptStaffInvitation(logins *registry.Logins) {
 	logins.Passkeys = nil
 	logins.Sessions = nil
@@ -52,8 +55,9 @@ func (r *Context) acceptStaffInvitation(logins *registry.Logins) {
 	r.tx.PutMailSettings(settings)
 }
 
-// endMailTo keeps notices and waiting invitations from a member of staff who is shut out. Removing the
-// person may have to wait, or be refused for want of a successor.
+// endMailTo stops notices to a member of staff who is shut out, and ends the proposals to invite
+// them. This cannot be left to the removal of the person, which may have to wait for approval, or
+// be refused because there is no successor.
 func (r *Context) endMailTo(name string) {
 	r.tx.PutMailSettings(registry.MailSettings{Recipient: registry.StaffRecipient(name)})
 	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {

@@ -8,15 +8,15 @@ import (
 	"cadastre/store"
 )
 
-// A period does not run while its owner cannot act. This file says when that is so. periods.go and
-// the files of the single periods give the time back.
+// A period does not run while whoever has to act within it cannot act. This file says when that is
+// so. periods.go and the files of the individual periods extend the periods by that time.
 
-// period is a set of the kinds of time that run against somebody.
+// period is a set of the kinds of periods and deadlines that a domain can have.
 type period uint8
 
 const (
-	// AllPeriods stands for every period of a name at once. A tick asks about it before anything falls
-	// due, so what stops it need not name the others.
+	// AllPeriods stands for every period of a name at once. A tick checks it before anything falls
+	// due, so a standstill that stops AllPeriods need not list the other kinds.
 	AllPeriods period = 1 << iota
 	// gracePeriods are the grace periods, the time to renew, and the phases of a deletion.
 	gracePeriods
@@ -24,7 +24,7 @@ const (
 	reviewPeriod
 	// checkPeriod is the time to verify a registrant, up to the hold and then up to the deletion.
 	checkPeriod
-	// unverifiedDeletion is the deletion at the end of that time.
+	// unverifiedDeletion is the deletion at the end of checkPeriod.
 	unverifiedDeletion
 )
 
@@ -46,8 +46,8 @@ var standstills = []standstill{
 	{unverifiedDeletion, registry.LevelReviewStopsDeadline, (*Context).isInReview},
 }
 
-// StandsStill reports whether a period of the domain does not run now. For AllPeriods, a domain
-// with nothing but its TLD will do.
+// StandsStill reports whether a period of the domain is stopped now. For AllPeriods, d needs no
+// field but TLD.
 func (r *Context) StandsStill(p period, d *registry.Domain) bool {
 	for _, s := range standstills {
 		if s.stops&p != 0 && r.Has(s.since) && s.applies(r, d) {
@@ -59,8 +59,9 @@ func (r *Context) StandsStill(p period, d *registry.Domain) bool {
 
 func (r *Context) isFrozenOrRestored(d *registry.Domain) bool { return r.tx.IsTimeStopped(d.TLD) }
 
-// isLockedAgainstLoss reports whether a case locks the domain, or any lock a deleted one. Under a
-// registry lock, which lasts for years, a name still expires. A purge that has fallen due goes on.
+// isLockedAgainstLoss reports whether a case locks the domain, or the domain is deleted and has any
+// lock. A name under a registry lock, which lasts for years, still expires. A purge that has fallen
+// due goes on.
 func (r *Context) isLockedAgainstLoss(d *registry.Domain) bool {
 	switch {
 	case !d.IsLockInForce():
@@ -78,8 +79,9 @@ func (r *Context) isLockedBeforeGrant(d *registry.Domain) bool {
 	return d.Pending != nil && IsUngranted(d) && d.IsLockInForce()
 }
 
-// mayHaveFrozenRegistrant reports whether the freeze of another TLD may refuse the report of a
-// check: the registrant is used there, or by too many names to tell.
+// mayHaveFrozenRegistrant reports whether the freeze of another TLD may block the report of a check
+// of the registrant. That is so if a name in a frozen TLD uses the registrant, or too many names
+// use it to tell.
 func (r *Context) mayHaveFrozenRegistrant(d *registry.Domain) bool {
 	frozen := r.tx.Frozen()
 	if len(frozen) == 0 {
@@ -90,8 +92,9 @@ func (r *Context) mayHaveFrozenRegistrant(d *registry.Domain) bool {
 		slices.ContainsFunc(users, func(name registry.DomainName) bool { return slices.Contains(frozen, name.Parent()) })
 }
 
-// isHeldAtSuspendedRegistrar reports whether the name's deletion is next, and its registrar cannot
-// report a check, or has been able to for less than a week.
+// isHeldAtSuspendedRegistrar reports whether the name is on hold for verification, so that its
+// deletion is next, while its registrar is not active or has been active for less than a week. An
+// inactive registrar cannot report a check.
 func (r *Context) isHeldAtSuspendedRegistrar(d *registry.Domain) (wasSuspended bool) {
 	registrar, found := r.tx.Registrar(d.Sponsor)
 	if !found || d.Verification == nil || !d.Verification.IsHeld {
@@ -112,8 +115,9 @@ func (r *Context) isProtectedFromDeletion(d *registry.Domain) bool {
 		d.Statuses.Has(registry.StatusServerDeleteProhibited) || len(r.tx.CasesOf(d.Name)) > 0
 }
 
-// isInReview reports whether a request waits for staff. The registrar cannot send another meanwhile.
-// Only one request counts for each deadline, or a registrar could send a refused one again for ever.
+// isInReview reports whether a request waits for staff, during which the registrar cannot send
+// another. Only one request counts for each deadline, because a registrar could otherwise resend a
+// refused request for ever.
 func (*Context) isInReview(d *registry.Domain) bool {
 	return d.Pending != nil && (d.Verification == nil || d.Verification.PutOffFor == 0 || d.Verification.PutOffFor == d.Pending.Proposal)
 }

@@ -11,7 +11,8 @@ import (
 type Subject struct {
 	// Commands has a row for each field of the body of fsmpb.Command that the package applies.
 	Commands map[protoreflect.Name]Row
-	// Jobs that follow the same job of the core run in the order of the subjects, and then in this one.
+	// Jobs are the package's jobs. Jobs that follow the same job of the core run in the order of
+	// the subjects, and within a subject in the order of this list.
 	Jobs  []Job
 	Hooks Hooks
 }
@@ -23,7 +24,8 @@ type Rules struct {
 	hooks []*Hooks
 }
 
-// NewRules panics if two rows are for one command, or if a job follows none of the core.
+// NewRules combines the core with the subjects. It panics if two rows are for the same command, or
+// if a job's After names no job of the core.
 func NewRules(subjects ...Subject) *Rules {
 	rules := &Rules{rows: map[protoreflect.Name]*Row{}}
 	families := slices.Clone(commandFamilies)

@@ -11,7 +11,8 @@ import (
 // maxSurgeUsers bounds the names that are counted for new addresses of one host. That takes about a millisecond.
 const maxSurgeUsers = 2000
 
-// countDelegations counts the existing delegations that a registrar's change leads elsewhere.
+// countDelegations counts the existing delegations that a registrar's change points elsewhere. The
+// counts reveal a surge of such changes.
 func (r *Context) countDelegations(c change) {
 	if r.party != byRegistrar || !r.Has(registry.LevelSurges) {
 		return
@@ -22,7 +23,7 @@ func (r *Context) countDelegations(c change) {
 		if c.old != nil && c.old.HasNameServers() && c.effects().has(effectDelegation|effectDS) {
 			changes = 1
 		}
-	case *hostChange: // a rename is counted by its domains
+	case *hostChange: // a rename is counted through the changes of its domains
 		if c.old != nil && c.next != nil && c.old.Name == c.next.Name && !slices.Equal(c.old.Addresses, c.next.Addresses) {
 			changes = len(r.tx.HostUsers(c.old.Name, maxSurgeUsers))
 		}
@@ -34,7 +35,8 @@ func (r *Context) countDelegations(c change) {
 	}
 }
 
-// noteUndoneSurge tells the counts of a registrar that one of its own changes is being undone.
+// noteUndoneSurge records in a registrar's counts of changed delegations that one of its changes is
+// being undone.
 func (c *itemChange) noteUndoneSurge(undone *store.Version) {
 	if fsmpb.ActorKind(undone.ActorKind) != fsmpb.ActorKind_ACTOR_KIND_REGISTRAR || undone.Kind == registry.KindContact {
 		return

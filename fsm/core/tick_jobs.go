@@ -8,9 +8,9 @@ import (
 	"cadastre/store"
 )
 
-// tickJobs is what a tick does for the core, in order. The jobs of subjects come between them. The order is part of
-// the state machine: a new job may go anywhere if it has the unreleased level, but released jobs
-// never change places.
+// tickJobs lists the core's jobs in the order in which a tick runs them. The jobs of subjects run
+// between them. The order is part of the state machine: a new job may go anywhere if its Since is
+// the unreleased level, but released jobs never change places.
 var tickJobs = []Job{
 	{
 		// The end of the hold ends the tick, because the audit log records it only for a command that changes no object.
@@ -22,7 +22,7 @@ var tickJobs = []Job{
 		Since: EveryLevel, Tasks: Tasks(store.TaskThaw), Run: Step((*Context).continueThaw),
 	},
 	{
-		// Notices of expiry take turns with all else that is due, in the order of time.
+		// Expiry notices are interleaved with everything else that is due, in the order of time.
 		Name: "due", Title: "handling what has fallen due, such as expiries, renewals and transfers",
 		Since: EveryLevel, Tasks: Tasks(store.TaskExpiryNotices), Pending: isAnythingDue, InEveryPart: true, Run: (*Tick).runDue,
 	},
@@ -43,19 +43,20 @@ var tickJobs = []Job{
 		Since: EveryLevel, onlyIf: isAllDueDone, Tasks: Tasks(store.TaskHostReturn), Run: Step((*Context).carryOnReturn),
 	},
 	{
-		// The settlement of a month, which falls due, needs the counts.
+		// This waits for all due items, because the settlement of a month is one and needs the
+		// counts.
 		Name: "add_grace_months", Routine: "nothing reads the counts of refunds of old months",
 		Since: EveryLevel, onlyIf: isAllDueDone, Tasks: Tasks(store.TaskAddGraceMonths),
 		Run: func(t *Tick) { t.tx.PurgeAddGraceMonths(t.now, tickAddGraceLimit) },
 	},
 	{
-		// One of the stages of a move fills the index that only moves use.
+		// TaskOwned is for the stage of a move that fills an index that only moves use.
 		Name: "registrar_move", Title: "moving the names and other objects of one registrar to another",
 		Since: registry.LevelTickTasks, onlyIf: wasNothingDue, Tasks: Tasks(store.TaskOwned), Pending: isAnyRegistrarMoving,
 		Run: Step((*Context).continueMoves),
 	},
 	{
-		// A purge that is under way has hosts under two names, so it ends first.
+		// A purge that is under way has hosts under two names, so it has to finish first.
 		Name: "tld_removal", Title: "deleting the names and hosts of a TLD that is being removed",
 		Since: registry.LevelRemovalWithNames, onlyIf: wasNothingDue, Tasks: Tasks(store.TaskRemoveTLD), Run: Batch((*Context).continueRemoval),
 	},
@@ -233,7 +234,8 @@ var tickJobs = []Job{
 		Since: registry.LevelPlans, Run: Batch((*Context).forgetOldPlan),
 	},
 	{
-		// This job stays the last: it keeps what the tick has written, which HasVersion then no longer sees.
+		// This job must stay the last. It calls Tx.Keep, after which HasVersion no longer sees what
+		// the tick has written.
 		Name: "plans", Title: "changing the names of a plan",
 		Since: registry.LevelPlans, Pending: isAnyPlanRunning, InEveryPart: true, Run: Batch((*Context).continuePlans),
 	},
@@ -244,7 +246,8 @@ func isPeriodHoldOver(tx *store.ReadTx) bool {
 	return hold.EndsBy(tx.ClockGoal())
 }
 
-// isAnythingDue also holds while a manual clock is on its way to a later time.
+// isAnythingDue reports whether a tick has due items to handle. It is also true while a manual
+// clock is advancing to a later time.
 func isAnythingDue(tx *store.ReadTx) bool {
 	goal := tx.ClockGoal()
 	if look, found := tx.NoticeScan(); found && !look.Day.After(goal) {
