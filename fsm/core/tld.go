@@ -98,7 +98,8 @@ func (r *Context) publishNewPolicy(old, tld *registry.TLD) {
 	}
 }
 
-// checkROIDSuffix refuses a new suffix that makes answers and deposits fail their schemas. One that feature level 4 admitted can stay.
+// checkROIDSuffix refuses a new ROID suffix that would make answers and deposits fail their
+// schemas. A suffix that feature level 4 allowed can stay.
 func (r *Context) checkROIDSuffix(old, next *registry.TLD) error {
 	suffix := next.Policy.ROIDSuffix
 	if !r.Has(registry.LevelROIDSuffix) || !strings.Contains(suffix, "_") || old != nil && old.Policy.ROIDSuffix == suffix {
@@ -107,7 +108,8 @@ func (r *Context) checkROIDSuffix(old, next *registry.TLD) error {
 	return Refuse(registry.CodeParameterPolicy, "roid_suffix", suffix, "the schema of EPP allows no underscore in the suffix of a ROID (RFC 5730 section 4.2)")
 }
 
-// checkPolicyChange says whether what is there under a TLD allows its next policy.
+// checkPolicyChange refuses the next policy of a TLD if the existing data under the TLD does not
+// allow it.
 func (r *Context) checkPolicyChange(old, next *registry.TLD) error {
 	if err := r.checkIDNChange(old, next); err != nil {
 		return err
@@ -118,9 +120,8 @@ func (r *Context) checkPolicyChange(old, next *registry.TLD) error {
 	return r.checkCurrencyChange(old, next)
 }
 
-// checkSacrificialDomain says whether the sacrificial domain of a TLD can become another one:
-// nobody may have registered the new one, and no host may live on under the old one, which
-// can be registered from then on.
+// checkSacrificialDomain checks a change of a TLD's sacrificial domain. The new domain must not be
+// registered, and no host may remain under the old domain, which can be registered from then on.
 func (r *Context) checkSacrificialDomain(old, next *registry.TLD) error {
 	name := next.Policy.SacrificialDomain
 	if old != nil && old.Policy.SacrificialDomain == name {
@@ -159,9 +160,9 @@ func addressesFromProto(addresses [][]byte) []netip.Addr {
 	return out
 }
 
-// requireNobodyPays reports whether nobody has a name under the TLD, or money set aside for one,
-// whose account is in its present currency: renewals are charged to that account for as long as the
-// name lives.
+// requireNobodyPays refuses a new currency for the TLD while a registrar with an account in the
+// current currency has a name under it, or money reserved for a name. Renewals are charged to that
+// account for as long as the name exists.
 func (r *Context) requireNobodyPays(tld *registry.TLD, currency string) error {
 	if !r.tx.HasNameCounts() {
 		return Refuse(registry.CodeAssociationForbids, "currency", currency,
@@ -179,8 +180,9 @@ func (r *Context) requireNobodyPays(tld *registry.TLD, currency string) error {
 	return nil
 }
 
-// fillLeftOut keeps what a policy does not mention, where that matters, from
-// registry.LevelPolicyLeftOut on.
+// fillLeftOut keeps the old values of certain settings that the new policy does not mention, from
+// registry.LevelPolicyLeftOut on. It also sets the default for the ICANN notices of a new
+// country-code TLD.
 func (r *Context) fillLeftOut(old, next *registry.TLD) {
 	if r.Has(registry.LevelPolicyLeftOut) {
 		policy.FillLeftOut(old, next)
@@ -190,17 +192,18 @@ func (r *Context) fillLeftOut(old, next *registry.TLD) {
 	}
 }
 
-// beginContactCopies has the names of earlier transfers get contacts of their own registrar where a
-// policy begins to ask for that.
+// beginContactCopies is for a policy that begins to have contacts copied. It makes ticks give the
+// names of earlier transfers contacts of their own registrar.
 func (r *Context) beginContactCopies(old, next *registry.TLD) {
 	if next.Policy.ContactsAtTransfer == registry.ContactsCopied && old.Policy.ContactsAtTransfer != registry.ContactsCopied && !next.IsFollowing() {
 		r.tx.PutTask(store.TaskContactsCopy, string(next.Name), "")
 	}
 }
 
-// From registry.LevelNestedTLDs on a TLD can lie directly below another, such as com.xx below xx: it owns its names, and the other delegates it.
+// From registry.LevelNestedTLDs on, a TLD can lie directly below another, such as com.xx below xx.
+// The lower TLD owns its names, and the upper TLD delegates it.
 
-// checkNesting reports whether a new TLD can stand beside those that are served.
+// checkNesting refuses a new TLD that conflicts with the TLDs that are already served.
 func (r *Context) checkNesting(tld *registry.TLD) error {
 	name := string(tld.Name)
 	var below []*registry.TLD
@@ -235,8 +238,8 @@ func (r *Context) checkNesting(tld *registry.TLD) error {
 	return nil
 }
 
-// checkBelow reports whether a name can leave a TLD and become one itself: nobody has it, or the
-// name above it, nor may get it.
+// checkBelow refuses to turn a name under parent into a TLD if somebody has registered it or the
+// name above it, or may get it.
 func (r *Context) checkBelow(parent *registry.TLD, name registry.DomainName) error {
 	above := name.AncestorWithLabels(parent.Name.Labels() + 1)
 	if domain, found := r.tx.Domain(above); found {
@@ -266,8 +269,8 @@ func (r *Context) checkBelow(parent *registry.TLD, name registry.DomainName) err
 	return nil
 }
 
-// neighbours returns the other TLDs that lie in the zone of a new one or have a name server there.
-// It is asked before that one is written: afterwards all are read again.
+// neighbours returns the other TLDs that lie in the zone of a new TLD or have a name server there.
+// It is called before the new TLD is written, because afterwards all TLDs are read again.
 func (r *Context) neighbours(tld *registry.TLD) []*registry.TLD {
 	isInside := func(s registry.ApexServer) bool { return s.Name.IsBelow(tld.Name) }
 	return slices.DeleteFunc(slices.Clone(r.tx.TLDs()), func(other *registry.TLD) bool {
@@ -275,9 +278,9 @@ func (r *Context) neighbours(tld *registry.TLD) []*registry.TLD {
 	})
 }
 
-// takePlace has what was known before a new TLD follow it: its neighbours, of which its zone and
-// the one above tell something else now, and hosts that were known by names in it, or waited for a
-// domain of its name.
+// takePlace adapts existing data to a new TLD. It republishes the TLD's neighbours, for which the
+// new zone and the zone above it now have other records. It also makes ticks adopt the hosts whose
+// names lie in the TLD, or that waited for a domain of the TLD's name.
 func (r *Context) takePlace(tld *registry.TLD, neighbours []*registry.TLD) {
 	if !r.Has(registry.LevelNestedTLDs) {
 		return
@@ -306,8 +309,8 @@ func (r *Context) markApexDirty(tld *registry.TLD) {
 	}
 }
 
-// MarkDirty asks for what a zone has at a name to be published again. With an apex goes what the
-// zone above says of it: its name servers and keys.
+// MarkDirty marks the records that the TLD's zone has at the name owner for publication. For an
+// apex, it also marks what the zone above has for that name: its name servers and keys.
 func (r *Context) MarkDirty(tld, owner registry.DomainName) {
 	if r.party == ByImport && r.Has(registry.LevelImportBacklog) {
 		r.tx.MarkDirtyInBulk(tld, owner)
@@ -323,14 +326,15 @@ func (r *Context) MarkDirty(tld, owner registry.DomainName) {
 }
 
 const (
-	// maxRemovedOwners is above what a zone without registered names has.
+	// maxRemovedOwners is the number of published owner names at which a TLD cannot be removed yet.
+	// A zone without registered names has fewer.
 	maxRemovedOwners = 1000
 	// forgetListsStep bounds the labels of a removed TLD that one tick deletes.
 	forgetListsStep = 2000
 )
 
-// tldRemove takes away a TLD under which nobody has anything, and to which no resolver is led by
-// keys.
+// tldRemove removes a TLD under which no registrar has anything, and to whose keys no DS record
+// leads resolvers. With a deposit, it begins to remove the TLD together with its names instead.
 func (r *Context) tldRemove(c *fsmpb.TLDRemove) (*fsmpb.Result, error) {
 	tld, err := r.RequireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
@@ -386,8 +390,8 @@ func (r *Context) dropTLD(tld *registry.TLD) {
 	}
 }
 
-// requireUnused reports whether nothing of a registrar is under the TLD. Hosts cannot be there
-// without the domains above them, but for those under its sacrificial domain.
+// requireUnused refuses the removal of a TLD under which a registrar has anything. Hosts cannot be
+// there without the domains above them, except under the TLD's sacrificial domain.
 func (r *Context) requireUnused(tld *registry.TLD) error {
 	name := string(tld.Name)
 	switch {
@@ -406,11 +410,12 @@ func (r *Context) requireUnused(tld *registry.TLD) error {
 	return nil
 }
 
-// maxAwaitedDomains bounds the unregistered domains with hosts at which the removal of a TLD looks.
+// maxAwaitedDomains limits how many unregistered domains with waiting hosts the removal of a TLD
+// examines.
 const maxAwaitedDomains = 100_000
 
-// waitingHostWithAddresses returns a host that an import has put under the TLD without its domain.
-// Outside the TLDs it could not keep its addresses.
+// waitingHostWithAddresses returns a host with addresses that an import has put under the TLD
+// without its domain, or "" if there is none. As an external host it could not keep its addresses.
 func (r *Context) waitingHostWithAddresses(tld *registry.TLD) registry.DomainName {
 	if !r.Has(registry.LevelRemovalChecksHosts) {
 		return ""
@@ -427,7 +432,8 @@ func (r *Context) waitingHostWithAddresses(tld *registry.TLD) registry.DomainNam
 	return ""
 }
 
-// RequireUnsignedAbove reports whether the parent points to no key of the zone, nor caches do.
+// RequireUnsignedAbove refuses while the parent zone has a DS record for a key of the TLD's zone,
+// or caches may still hold such a record.
 func (r *Context) RequireUnsignedAbove(tld *registry.TLD) error {
 	guard := r.tx.ZoneGuard(tld.Name)
 	for _, k := range r.tx.ZoneKeys(tld.Name) {
@@ -445,16 +451,16 @@ func (r *Context) RequireUnsignedAbove(tld *registry.TLD) error {
 	return nil
 }
 
-// forgetLists deletes further labels of a TLD that is gone.
+// forgetLists deletes the next batch of premium and reserved labels of a removed TLD.
 func (r *Context) forgetLists() {
 	if task, found := r.tx.FirstTask(store.TaskForgetLists); found && !r.tx.ForgetLists(registry.DomainName(task.Subject), forgetListsStep) {
 		r.tx.EndTask(store.TaskForgetLists, task.Subject)
 	}
 }
 
-// checkRevision reports whether the policy in force, nil for none, is still the one that the
-// operator has seen, and whether all prices of the new one take effect. It gives the new one its
-// revision.
+// checkRevision refuses a new policy if the policy in force is no longer the one that the operator
+// has seen, or if some of its prices would not take effect. It also sets next.Revision. old is nil
+// for a new TLD.
 func (r *Context) checkRevision(old, next *registry.TLD, c *fsmpb.TLDPut) error {
 	if !r.Has(registry.LevelTLDRevision) {
 		return nil

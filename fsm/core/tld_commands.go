@@ -101,7 +101,7 @@ func rowsOfReserved[C withLabels](command Command) int {
 	return reservedRows(bodyOf[C](command).GetLabels())
 }
 
-// The version of a part of a list depends on its own labels only.
+// The version of a command that loads a part of a list depends only on the labels in that command.
 
 func versionOfPremiumLoad(tx *store.ReadTx, command Command) string {
 	var labels []string

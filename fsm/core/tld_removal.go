@@ -11,7 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// When a TLD may be removed together with its names. tld_removal_step.go does the work.
+// This file decides whether a TLD may be removed together with its names. tld_removal_step.go does
+// the work.
 
 func (k *Checker) tldRemove(c *fsmpb.TLDRemove) {
 	CheckTLD(k, c)
@@ -22,8 +23,8 @@ func (k *Checker) tldRemove(c *fsmpb.TLDRemove) {
 	}
 }
 
-// beginRemoval has the following ticks delete the TLD. Its zone is held meanwhile, so that whoever
-// still asks here is never told that a name does not exist.
+// beginRemoval makes the following ticks delete the TLD with its names. Publication of its zone is
+// held meanwhile, so that a resolver that still asks here is never told that a name does not exist.
 func (r *Context) beginRemoval(tld *registry.TLD, deposit *fsmpb.VerifiedDeposit) (*fsmpb.Result, error) {
 	if err := cmp.Or(r.requireParentElsewhere(tld), r.requireNothingUndecided(tld), r.tldChanging(tld, nil),
 		r.requireDeposited(tld, deposit), r.RequireUnsignedAbove(tld)); err != nil {
@@ -42,8 +43,9 @@ func (r *Context) beginRemoval(tld *registry.TLD, deposit *fsmpb.VerifiedDeposit
 	return OK(), nil
 }
 
-// requireParentElsewhere refuses a TLD below another one of this registry. Its delegation would go with
-// it, so no successor could be reached, and whoever registered its name would get the hosts that stay.
+// requireParentElsewhere refuses to remove a TLD that lies below another TLD of this registry. Its
+// delegation would be removed with it, so no successor could be reached, and whoever registered its
+// name would get the hosts that stay.
 func (r *Context) requireParentElsewhere(tld *registry.TLD) error {
 	for _, above := range r.tx.TLDs() {
 		if above.Name != tld.Name && tld.Name.IsBelow(above.Name) {
@@ -54,7 +56,8 @@ func (r *Context) requireParentElsewhere(tld *registry.TLD) error {
 	return nil
 }
 
-// requireNothingUndecided refuses while staff have work under the TLD that no deposit hands on.
+// requireNothingUndecided refuses the removal while the TLD has open launch applications or cases,
+// which no deposit hands on to a successor.
 func (r *Context) requireNothingUndecided(tld *registry.TLD) error {
 	name := string(tld.Name)
 	if !r.tx.HasNameCounts() {
@@ -106,8 +109,8 @@ func (r *Context) requireTLDStays(command Command) error {
 	return nil
 }
 
-// watchFrozen notes the changes that pass the freeze of a TLD, since earlier deposits lack them. Once
-// its removal has begun, it refuses those of staff and imports.
+// watchFrozen notes changes that are made in a frozen TLD despite the freeze, since earlier
+// deposits lack them. Once the TLD's removal has begun, it refuses changes by staff and imports.
 func (r *Context) watchFrozen(c change) {
 	if r.party == byRegistrar || !r.Has(registry.LevelRemovalWithNames) {
 		return

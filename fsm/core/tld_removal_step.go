@@ -11,11 +11,12 @@ import (
 const (
 	// removalStep bounds the objects that one tick deletes, like tickDueLimit.
 	removalStep = 200
-	// removalScan bounds the names of all TLDs that it reads to find them.
+	// removalScan limits the names, of all TLDs, that one tick reads to find the objects to delete.
 	removalScan = 5000
 )
 
-// The stages of a removal, with which the cursor of its task begins. The last name follows. Stored.
+// These are the stages of a removal. The cursor of its task is the stage followed by the last name
+// that was handled. The values are stored.
 const (
 	removingDomains = "domains "
 	removingHosts   = "hosts "
@@ -29,7 +30,8 @@ func (r *Context) continueRemoval() (more bool) {
 		return false
 	}
 	tld, found := r.tx.TLD(registry.DomainName(task.Subject))
-	if _, isReturning := r.tx.FirstTask(store.TaskHostReturn); isReturning || !found { // such a host has two names
+	// wait, because a returning host has two names
+	if _, isReturning := r.tx.FirstTask(store.TaskHostReturn); isReturning || !found {
 		return false
 	}
 	var cursor string
@@ -131,7 +133,8 @@ func (r *Context) removeHost(name registry.DomainName) bool {
 	return true
 }
 
-// finishRemoval deletes some records of released names or, after the last, the TLD and its freeze.
+// finishRemoval deletes a batch of the TLD's records of released names. When none are left, it
+// deletes the TLD and ends its freeze.
 func (r *Context) finishRemoval(tld *registry.TLD) {
 	var released []*registry.ReleasedName
 	r.tx.EachReleasedName(tld.Name, "", func(n *registry.ReleasedName) bool {

@@ -13,17 +13,18 @@ import (
 )
 
 const (
-	// MaxTrademarkChanges bounds the entries that one command puts into a list or takes out of it,
-	// so that it holds up others for some milliseconds only.
+	// MaxTrademarkChanges limits the entries that one command adds to a list or removes from it, so
+	// that the command holds up other commands for only some milliseconds.
 	MaxTrademarkChanges = 1000
 	// maxAuthorityBytes is several times the size of a certificate.
 	maxAuthorityBytes = 16 << 10
-	// maxMarkLabels is more than fit into a mark of maxMarkOctets.
+	// maxMarkLabels limits the labels of a signed mark. It is more than fit into a mark of
+	// maxMarkOctets.
 	maxMarkLabels = 2500
 )
 
-// noteTrademark applies the rules for sunrise and claims, and keeps with the domain what has to be
-// reported when it is registered.
+// noteTrademark applies the rules for sunrise and claims. It stores in the domain the data that has
+// to be reported to the Trademark Clearinghouse when the domain is registered.
 func (r *Context) noteTrademark(o *offer, phase *registry.LaunchPhase, c *fsmpb.DomainCreate) (err error) {
 	if len(o.tld.Policy.LaunchPhases) == 0 && c.GetSignedMark() == nil {
 		return nil
@@ -81,7 +82,7 @@ func (r *Context) tmchAuthority(c *fsmpb.TmchAuthority) (*fsmpb.Result, error) {
 	return OK(), nil
 }
 
-// versionOfAuthority is baseVersion for a change of that CA.
+// versionOfAuthority is baseVersion for a change of the clearinghouse's CA.
 func versionOfAuthority(tx *store.ReadTx) string {
 	return fmt.Sprintf("tmch %x", sha256.Sum256(tx.TrademarkAuthority()))
 }
@@ -121,9 +122,9 @@ func (r *Context) requireSender(lease *fsmpb.OutboxLease) error {
 	return r.RequireLease(lease)
 }
 
-// tmchLoad is one step by which a list becomes equal to a file. The sender has checked the whole
-// file before the first step, so a load that breaks off leaves each entry as one of two good lists
-// has it. A later load takes over from an earlier one.
+// tmchLoad applies one step of a load, which makes a trademark list equal to a file. The sender has
+// checked the whole file before the first step, so after a load that breaks off, each entry is as
+// either the old or the new list has it. A later load takes over from an earlier one.
 func (r *Context) tmchLoad(c *fsmpb.TmchLoad) (*fsmpb.Result, error) {
 	if err := r.requireSender(c.GetLease()); err != nil {
 		return nil, err
@@ -174,14 +175,15 @@ func (r *Context) changeTrademarkList(list registry.TrademarkList, s *registry.T
 	}
 }
 
-// failDelivery has a node try again after the same waits as for a deposit.
+// failDelivery records a failed exchange with the clearinghouse, and schedules the retry with the
+// same backoff as for a deposit.
 func (r *Context) failDelivery(d *registry.DeliveryFailures, problem uint32) {
 	d.Failures, d.Problem = d.Failures+1, registry.ClearinghouseProblem(problem)
 	d.RetryAt = r.now.Add(policy.EscrowRetry(d.Failures))
 }
 
-// TrademarkEntries returns the next entries of a list after a key, in the form of the log: none at
-// the end of the list.
+// TrademarkEntries returns the next page of a list's entries after a key, in their form in the log.
+// The page is empty at the end of the list.
 func TrademarkEntries(tx *store.ReadTx, list registry.TrademarkList, after string) (page []*fsmpb.TmchEntry) {
 	tx.EachTrademarkEntry(list, after, func(e registry.TrademarkEntry) bool {
 		entry := &fsmpb.TmchEntry{Key: e.Key, LookupKey: e.LookupKey}

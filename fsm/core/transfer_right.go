@@ -7,9 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// requireReceiver reports whether a registrar that asked for an object may still have it: whoever
-// may not ask any more does not get what he asked for before. tld is "" for a contact, which
-// belongs to none.
+// requireReceiver refuses to give an object to a registrar that asked for it earlier, but could not
+// ask for it now. tld is "" for a contact, which belongs to no TLD.
 func (r *Context) requireReceiver(id registry.RegistrarID, tld registry.DomainName) error {
 	if !r.Has(registry.LevelTransferRights) {
 		return nil
@@ -24,9 +23,9 @@ func (r *Context) requireReceiver(id registry.RegistrarID, tld registry.DomainNa
 	return nil
 }
 
-// endDomainTransfer gives a domain whose sponsor did not answer in time to the registrar that asked
-// for it, if that one may have it. It counts against the sponsor's change limit like a transfer
-// that it approved.
+// endDomainTransfer ends a transfer that the sponsor did not answer in time. It gives the domain to
+// the requester, if the requester may still have it. The transfer counts against the sponsor's
+// change limit as if the sponsor had approved it.
 func (r *Context) endDomainTransfer(tld *registry.TLD, d *registry.Domain) {
 	if d = r.withSuccessor(d); !d.Transfer.IsPending() {
 		return
@@ -46,9 +45,9 @@ func (r *Context) endDomainTransfer(tld *registry.TLD, d *registry.Domain) {
 	}
 }
 
-// deferExpiry leaves a domain as it is whose term ends while a transfer is pending, which was
-// promised to add to the term, or while a case locks it. If the transfer fails or the lock goes,
-// the domain expires then.
+// deferExpiry postpones the expiry of a domain whose term ends while a case locks it or a transfer
+// is pending, since the transfer was promised to extend the term. The domain expires when the
+// transfer fails or the lock is lifted.
 func (r *Context) deferExpiry(d *registry.Domain) {
 	next := *d
 	next.ExpiryWaits = true

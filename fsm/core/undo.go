@@ -13,7 +13,7 @@ import (
 // An undo is a plan whose items point into the history (undo_find.go). The former values are read
 // only when a step writes them, so nothing that has been erased by then comes back.
 
-// undoKind describes domains, hosts or contacts to the code that they share.
+// undoKind describes domains, hosts or contacts to the undo code that all three kinds share.
 type undoKind[T any] struct {
 	parts   []objectPart[T]
 	decode  func(*store.Version) *T
@@ -32,7 +32,8 @@ func undoContacts() undoKind[registry.Contact] {
 	return undoKind[registry.Contact]{contactParts(), (*store.Version).Contact, func(c *registry.Contact) registry.RegistrarID { return c.Sponsor }}
 }
 
-// actorsOf returns all names under which an undo finds a change.
+// actorsOf returns every actor name under which an undo finds the change with this cause, such as
+// "staff:NAME", "registrar:ID" or "token:ID".
 func actorsOf(c *store.Cause) (actors []string) {
 	switch fsmpb.ActorKind(c.ActorKind) {
 	case fsmpb.ActorKind_ACTOR_KIND_OPERATOR:
@@ -74,10 +75,12 @@ func isAutomaticChange(v *store.Version) bool {
 	return verb == "ds_follow" || verb == "ds_rollback" || verb == "servers_follow"
 }
 
-// PartVersions are the versions that a part of an undo refers to.
+// PartVersions are the versions that a part of an undo refers to. First and Last are the first and
+// the last change to undo, and Before is the version before First.
 type PartVersions struct{ Before, First, Last *store.Version }
 
-// VersionsOfPart reads them, and reports whether the history has all three.
+// VersionsOfPart reads the versions that a part of an undo refers to, and reports whether the
+// history has all three.
 func VersionsOfPart(tx *store.ReadTx, item *fsmpb.PlanItem, part *fsmpb.UndoPart) (v PartVersions, found bool) {
 	read := func(place registry.LogPlace) (at, before *store.Version) {
 		tx.VersionsBack(registry.ROID(item.GetRoid()), place.Index, place.InEntry+1, func(version *store.Version) bool {
@@ -100,7 +103,8 @@ func VersionsOfPart(tx *store.ReadTx, item *fsmpb.PlanItem, part *fsmpb.UndoPart
 	return v, v.Before != nil && v.Last != nil && !v.Before.Deleted
 }
 
-// versionsOf reads the versions of a part. It does not take the sender's word for whose they are.
+// versionsOf reads the versions of a part, and verifies that the undo's actor made them. It does
+// not trust the plan's sender on that.
 func (c *itemChange) versionsOf(part *fsmpb.UndoPart) (PartVersions, error) {
 	isOwn := func(v *store.Version) bool { return c.isActors(c.roid(), v) || isAutomaticChange(v) }
 	v, found := VersionsOfPart(c.past, c.item, part)
@@ -135,8 +139,8 @@ func (c *itemChange) undoObject() error {
 	}
 }
 
-// judgeUndo is the gate's rule for an undo: what the registry has locked stays as it is. A lock
-// against updates that the undo itself takes back protects nothing.
+// judgeUndo is the gate's rule for an undo: an object that the registry has locked stays as it is.
+// A lock against updates is ignored if the undo itself removes it.
 func (r *Context) judgeUndo(c change, reached reach) error {
 	const lock = registry.StatusServerUpdateProhibited
 	if d, is := c.(*domainChange); is && d.next != nil && !d.next.Statuses.Has(lock) && r.Has(registry.LevelUndoServerStatuses) {
@@ -149,8 +153,8 @@ func (r *Context) judgeUndo(c change, reached reach) error {
 	return nil
 }
 
-// takeBack gives next the former value of each part of the item that is still as the actor left it.
-// prepare is called first, and can refuse the part.
+// takeBack restores in next the former value of each part of the item that is still as the actor
+// left it. prepare is called before each part is restored, and can refuse that part.
 func (k undoKind[T]) takeBack(c *itemChange, next *T, prepare func(part string, former *T, v PartVersions) error) {
 	for _, part := range k.parts {
 		wanted := findPart(c.item.GetParts(), part.name)
@@ -177,7 +181,8 @@ func (k undoKind[T]) takeBack(c *itemChange, next *T, prepare func(part string, 
 	}
 }
 
-// formerValue returns an object with the value that a part is to get, nil if it has that or has to stay.
+// formerValue returns an object that has the value that a part is to get back. It returns nil if
+// the part already has that value, and nil with an error if the part has to stay as it is.
 func (k undoKind[T]) formerValue(c *itemChange, part objectPart[T], present *T, v PartVersions) (*T, error) {
 	former := k.decode(v.Before)
 	left := k.decode(v.Last)
@@ -188,7 +193,7 @@ func (k undoKind[T]) formerValue(c *itemChange, part objectPart[T], present *T, 
 	switch {
 	case hasMoved:
 		return nil, staysError(registry.LeftTransferred)
-	case isLinkPart(part.name) && part.same(former, left): // it is listed for noteReplacedContacts alone
+	case isLinkPart(part.name) && part.same(former, left): // the part is listed only for noteReplacedContacts
 		return nil, nil
 	case part.same(present, left) && !part.same(present, former):
 		return former, nil
@@ -203,7 +208,8 @@ func (k undoKind[T]) formerValue(c *itemChange, part objectPart[T], present *T, 
 	return nil, staysError(registry.LeftConflict)
 }
 
-// requireStatusFits refuses a status that forbids what is pending (RFC 5731 section 2.3).
+// requireStatusFits refuses to restore a status that forbids an operation that is pending (RFC 5731
+// section 2.3).
 func requireStatusFits(part string, present registry.Statuses) error {
 	switch status := registry.Status(part); {
 	case present.Has(status):
@@ -217,8 +223,9 @@ func requireStatusFits(part string, present registry.Statuses) error {
 	return nil
 }
 
-// lastContent returns the latest version of a host or contact that is not the plan's own, or the one
-// before its deletion if the item takes that back.
+// lastContent returns the latest version of a host or contact that the plan has not made itself. If
+// that is a deletion that the item undoes, it returns the version before the deletion, and
+// isDeleted is true.
 func (c *itemChange) lastContent() (last *store.Version, isDeleted bool, err error) {
 	last = c.versionBeforePlan(c.roid())
 	deletion := findPart(c.item.GetParts(), partDeletion)
@@ -237,8 +244,9 @@ func (c *itemChange) lastContent() (last *store.Version, isDeleted bool, err err
 	return v.Before, true, err
 }
 
-// overwrite returns the object that has taken the name of a deleted or renamed one, with the values of
-// that one. It returns nil if it has them already, and refuses unless it and its links are the actor's work alone.
+// overwrite is for a deleted or renamed object whose name another object, present, has taken. It
+// returns present with the values of wanted, or nil if present has these values already. It refuses
+// unless present and all links to it are the work of the actor alone.
 func (k undoKind[T]) overwrite(c *itemChange, roid registry.ROID, present, wanted *T, use usage) (*T, error) {
 	next := *present
 	differs := false
@@ -268,7 +276,8 @@ func (k undoKind[T]) overwrite(c *itemChange, roid registry.ROID, present, wante
 	return &next, nil
 }
 
-// createdAgain returns the provenance of an object that takes the place of a deleted one, and tells its registrar.
+// createdAgain returns the provenance for a new object that replaces a deleted one, and tells its
+// registrar.
 func (c *itemChange) createdAgain(kind registry.ObjectKind, letter, key string) (registry.Provenance, error) {
 	_, suffix, _ := strings.Cut(c.item.GetRoid(), "-")
 	roid, _ := c.furtherID(letter, suffix)

@@ -8,7 +8,8 @@ import (
 	"cadastre/store"
 )
 
-// Some versions are the work of an undo's actor although the history names another author.
+// An undo takes back the changes of one actor. This file finds the versions that count as that
+// actor's work although the history names another author.
 
 // grantsRequest reports whether a version carries out an update of the actor that had waited for review.
 func grantsRequest(tx *store.ReadTx, u *fsmpb.Undo, roid registry.ROID, v *store.Version) bool {
@@ -37,8 +38,9 @@ func grantsRequest(tx *store.ReadTx, u *fsmpb.Undo, roid registry.ROID, v *store
 	return CauseVerb(&v.Cause) == "approval_decide"
 }
 
-// isOfShorterUndo reports whether a version was written by an undo that covered no more than this one,
-// such as that of a later time or of one token. What it has restored may be an earlier value of the actor.
+// isOfShorterUndo reports whether a version was written by another undo that covered no more than
+// the undo u, such as an undo of a later period or of one token. The value that it restored may
+// itself be an earlier change by the actor.
 func isOfShorterUndo(tx *store.ReadTx, u *fsmpb.Undo, roid registry.ROID, v *store.Version) bool {
 	if v.Plan == 0 {
 		return false
@@ -65,14 +67,15 @@ func isOfShorterUndo(tx *store.ReadTx, u *fsmpb.Undo, roid registry.ROID, v *sto
 			isCovered = isToUndo(u, earlier)
 			return isCovered
 		}
-		return earlier.At.UnixMilli() >= other.GetSinceMs() || len(actorsOf(&earlier.Cause)) == 0 // timers can date their versions back
+		// versions that ticks write can be dated back
+		return earlier.At.UnixMilli() >= other.GetSinceMs() || len(actorsOf(&earlier.Cause)) == 0
 	})
 	return isCovered
 }
 
 func isStaffTransfer(v *store.Version) bool { return CauseVerb(&v.Cause) == "domain_server_transfer" }
 
-// isActors reports whether a version goes back to the actor, directly or not.
+// isActors reports whether a version is the work of the undo's actor, directly or indirectly.
 func (c *itemChange) isActors(roid registry.ROID, v *store.Version) bool {
 	u := c.action.GetUndo()
 	return isToUndo(u, v) || isOfShorterUndo(c.past, u, roid, v) || grantsRequest(c.past, u, roid, v)
@@ -80,16 +83,18 @@ func (c *itemChange) isActors(roid registry.ROID, v *store.Version) bool {
 
 // usage describes how domains refer to one host or contact.
 type usage struct {
-	// users has one more than maxRenameUsers if there are too many to examine.
+	// users are the domains that use the object. The list is longer than maxRenameUsers if there
+	// are too many to examine.
 	users []registry.DomainName
-	// roles returns what the object is to a domain, nothing if the domain does not use it.
+	// roles returns the roles that the object has in a domain. The result is empty if the domain
+	// does not use the object.
 	roles func(*registry.Domain) []string
 	// allowsNewNames is set if a name that the actor registered with the object may be affected.
 	allowsNewNames bool
 }
 
-// isUsedByActorOnly reports whether all links to an object are the actor's. Anybody else who has
-// linked it meant it as it is now.
+// isUsedByActorOnly reports whether the actor made all links to an object. Anybody else who has
+// linked to the object meant it as it is now.
 func (c *itemChange) isUsedByActorOnly(use usage) bool {
 	return len(use.users) <= maxRenameUsers && !slices.ContainsFunc(use.users, func(name registry.DomainName) bool {
 		d, found := c.tx.Domain(name)

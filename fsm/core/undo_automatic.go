@@ -9,8 +9,9 @@ import (
 	"cadastre/store"
 )
 
-// Whoever has led a name to their own servers can have the registry make further changes, with CDS and
-// CSYNC records. An undo counts those as the actor's. This is no part of Apply.
+// Whoever has pointed a name to their own servers can make the registry change it further, with CDS
+// and CSYNC records. An undo counts these automatic changes as the actor's. This is not part of
+// Apply.
 
 // undoSearch is what the search for an undo's objects has found so far.
 type undoSearch struct {
@@ -18,7 +19,7 @@ type undoSearch struct {
 	undo   *fsmpb.Undo
 	items  []*fsmpb.PlanItem
 	byROID map[registry.ROID]*fsmpb.PlanItem
-	// automatic has the places of the automatic changes that count as the actor's.
+	// automatic has the positions in the log of the automatic changes that count as the actor's.
 	automatic map[registry.LogPlace]bool
 }
 
@@ -30,7 +31,8 @@ func newUndoSearch(tx *store.ReadTx, u *fsmpb.Undo, items []*fsmpb.PlanItem) *un
 	return s
 }
 
-// include has the history of an object read from a version on, or from an earlier one.
+// include adds an object to the search, so that its history is read from the version v on. If the
+// object is already included from an earlier version, that version stays.
 func (s *undoSearch) include(roid registry.ROID, v *store.Version) {
 	if item := s.byROID[roid]; item == nil {
 		s.byROID[roid] = &fsmpb.PlanItem{Kind: uint32(v.Kind), Name: v.Key, Roid: string(roid), Seen: placeOfVersion(v)}
@@ -40,8 +42,9 @@ func (s *undoSearch) include(roid registry.ROID, v *store.Version) {
 	}
 }
 
-// includeNewlySigned adds the names that got their first DS records from a host with the actor's addresses.
-// That can happen after the undo's time, and to names that the actor never touched.
+// includeNewlySigned adds the names that got their first DS records from a host whose addresses the
+// actor had set. That can happen after the period that the undo covers, and to names that the actor
+// never touched.
 func (s *undoSearch) includeNewlySigned(interrupted func() error) (err error) {
 	if !slices.ContainsFunc(s.items, func(item *fsmpb.PlanItem) bool { return item.GetKind() == uint32(registry.KindHost) }) {
 		return nil
@@ -64,7 +67,8 @@ func (s *undoSearch) includeNewlySigned(interrupted func() error) (err error) {
 	return err
 }
 
-// hasActorsAddresses reports whether one of a domain's hosts had addresses from the actor just before a place.
+// hasActorsAddresses reports whether, just before the position at in the log, one of a domain's
+// hosts had addresses that the actor had set.
 func (s *undoSearch) hasActorsAddresses(d *registry.Domain, at registry.LogPlace) (has bool) {
 	for _, name := range d.NameServers {
 		for _, roid := range s.tx.ROIDsOf(registry.KindHost, string(name)) {
@@ -99,8 +103,9 @@ func (s *undoSearch) noteAutomatic(v *store.Version) {
 	}
 }
 
-// isAskedByActor reports whether a version is an automatic change that the actor's servers asked for.
-// Addresses alone give no power over a signed name, and DS records alone give none over its servers.
+// isAskedByActor reports whether a version is an automatic change that the actor's servers asked
+// for. Control of the hosts' addresses alone gives no power over a signed name, and control of the
+// DS records alone gives no power over its servers.
 func (f *runFinder[T]) isAskedByActor(v *store.Version) bool {
 	d, isDomain := any(f.present).(*registry.Domain)
 	if isDomain && isAutomaticChange(v) &&

@@ -56,7 +56,8 @@ func (c *itemChange) undoContact() error {
 	return nil
 }
 
-// createContactAgain keeps only the checks of values that the deleted contact had in the end.
+// createContactAgain creates a deleted contact again with the values of wanted. It keeps only the
+// checks of values that the contact still had when it was deleted.
 func (c *itemChange) createContactAgain(deleted, wanted *registry.Contact) (err error) {
 	if err := c.completeChecks(deleted, wanted, nil); err != nil {
 		return err
@@ -86,7 +87,8 @@ func (c *itemChange) usageOfContact(id registry.ContactID) usage {
 	}}
 }
 
-// contactAt returns the first version of the contact that had an id at a place of the log, nil if it finds none.
+// contactAt returns the first version of the contact that had the id at a position in the log, or
+// nil if it finds none.
 func contactAt(tx *store.ReadTx, id registry.ContactID, at registry.LogPlace) *registry.Contact {
 	holders := tx.ROIDsOf(registry.KindContact, id.Key())
 	for _, roid := range slices.Backward(holders[max(0, len(holders)-maxVersionsWalked):]) {
@@ -97,8 +99,9 @@ func contactAt(tx *store.ReadTx, id registry.ContactID, at registry.LogPlace) *r
 	return nil
 }
 
-// isSuccessor reports whether a contact stands for the one that had its id at a change: an undo has
-// made it from that one, or it has the data that that one had before the actor's changes.
+// isSuccessor reports whether a contact can stand for the original contact, which had the same id
+// at the time of change. It can if an undo has created it from the original, or if it has the data
+// that the original had before the actor's changes.
 func (c *itemChange) isSuccessor(contact *registry.Contact, change *store.Version) bool {
 	original := contactAt(c.past, contact.ID, change.Place())
 	if original == nil || c.tx.IsErased(original.ROID) || c.tx.IsBeingErased(original.ROID) {
