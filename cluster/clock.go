@@ -8,11 +8,11 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-// errNoClock is the answer of an older program.
-// clockTimeout is the time that a node has to tell its clock, beside that for the link. It is short,
-// because a new leader serves nothing meanwhile.
+// clockTimeout is the time that a node has to report its clock, in addition to the time for the
+// link. It is short, because a new leader serves nothing while it waits.
 const clockTimeout = time.Second
 
+// errNoClock is the error for a node that runs an older program, which does not report its clock.
 var errNoClock = errors.New("the node's program does not tell its clock")
 
 // Clock asks node nodeID for the time of its machine's clock.
@@ -29,7 +29,7 @@ func (p *Peers) Clock(ctx context.Context, nodeID string) (time.Time, error) {
 	return time.UnixMilli(status.GetClockMs()), nil
 }
 
-// ClockConfirm has registry time follow this node's clock; only the leader can.
+// ClockConfirm makes registry time follow this node's clock. It works only on the leader.
 func (s *AdminService) ClockConfirm(ctx context.Context, _ *clusterpb.ClockConfirmRequest) (*clusterpb.ClockConfirmResponse, error) {
 	moved, err := s.raft.ConfirmClock()
 	if err != nil {

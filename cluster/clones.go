@@ -11,14 +11,14 @@ import (
 	"cadastre/registry"
 )
 
-// refusedClones are the copies of nodes that this leader has kept from taking the originals'
-// places, by node id: where the latest asked to be reached.
+// refusedClones records the clones of nodes that this leader has kept from taking the place of
+// their originals. It maps a node id to the address that the latest clone of that node announced.
 type refusedClones struct {
 	mu sync.Mutex
 	at map[string]string
 }
 
-// record reports whether that is news: a copy asks every second.
+// record notes a refused clone, and reports whether it is new. A clone asks again every second.
 func (r *refusedClones) record(nodeID, address string) (isNew bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -46,9 +46,9 @@ func (r *refusedClones) list() (list []*clusterpb.RefusedClone) {
 	return list
 }
 
-// refuseClone refuses a node's new address while another run of the node answers at the one before:
-// two machines have the same certificate and data, and the one that is a member keeps its place.
-// Programs that do not tell their run are believed.
+// refuseClone refuses a node's new address while another process of the same node still answers at
+// the old address. Two machines then have the same certificate and data, and the one that is a
+// member keeps its place. The new address is accepted if a program does not report its boot epoch.
 func (s *Server) refuseClone(ctx context.Context, node *registry.Node, address string) error {
 	if node.GRPCAddress == address || node.GRPCAddress == "" {
 		return nil
@@ -75,7 +75,8 @@ func (s *Server) refuseClone(ctx context.Context, node *registry.Node, address s
 			node.ID, node.GRPCAddress))
 }
 
-// runAt returns which run of the node answers at an address, 0 if none does or it does not tell.
+// runAt returns the boot epoch of the node's process at an address, which tells one run of the node
+// from another. It returns 0 if no process answers, or if it reports no epoch.
 func (s *Server) runAt(ctx context.Context, nodeID, address string) uint64 {
 	reported, err := s.statusAt(ctx, nodeID, address)
 	if err != nil {
@@ -84,7 +85,8 @@ func (s *Server) runAt(ctx context.Context, nodeID, address string) uint64 {
 	return reported.GetBootEpoch()
 }
 
-// HasCopy logs what the operators of this machine have to know.
+// HasCopy serves the leader's warning that a clone of this node exists. It logs the warning for the
+// operators of this machine.
 func (s *peerService) HasCopy(ctx context.Context, req *clusterpb.HasCopyRequest) (*clusterpb.HasCopyResponse, error) {
 	s.log.Error("there is a copy of this node, with the same certificate: stop the copy", "copy", req.GetGrpcAddress(), "told_by", Caller(ctx).Name)
 	return &clusterpb.HasCopyResponse{}, nil

@@ -12,25 +12,28 @@ import (
 	"cadastre/registry"
 )
 
-// The leader counts each registrar's creates, from whichever node they come. The count is in its
-// memory only, so creates that fail count too, and those beyond the rate never reach the log.
+// The leader counts each registrar's creates, from whichever node they come. It keeps the count
+// only in memory, before the log. So creates that fail count too, and creates beyond the rate never
+// reach the log.
 
-// createBurst is the time whose creates a registrar can save up. All registrars spend them at the
-// instant at which names become free, and everybody else waits behind them.
+// createBurst limits a burst: a registrar can save up the creates of this much time. All registrars
+// spend their saved creates at the instant at which names become free, and everybody else waits
+// behind them.
 const createBurst = 100 * time.Millisecond
 
-// earlyMargin is how much too early a create may reach the leader. One that its own node has
-// spaced out arrives a little early or late, and should not make a second trip for that.
+// earlyMargin is how much too early a create may reach the leader. A create that its own node has
+// already paced arrives a little early or late, and should not need a second trip for that.
 const earlyMargin = 10 * time.Millisecond
 
-// earlyError tells that a create was counted and is to be sent again when its turn has come. The
-// leader does not wait itself, since the commands of other registrars share the call.
+// earlyError says that a create was counted, and must be sent again when its turn has come. The
+// leader does not wait for that itself, since the same call carries the commands of other
+// registrars.
 type earlyError struct{ turnIn time.Duration }
 
 func (e *earlyError) Error() string { return fmt.Sprintf("the command's turn comes in %v", e.turnIn) }
 
-// countCreate counts a command that this node has got as the leader. It returns nil if the command
-// can be proposed now.
+// countCreate counts a command that this node has received as the leader against its registrar's
+// rate of creates. It returns nil if the command can be proposed now.
 func (f *Forwarder) countCreate(command *fsmpb.Command) error {
 	perSecond := command.GetCreatesPerSecond()
 	if perSecond == 0 {
@@ -47,8 +50,9 @@ func (f *Forwarder) countCreate(command *fsmpb.Command) error {
 	}
 }
 
-// awaitTurn waits until a command that was sent at a time is due, and returns it in the form that is
-// not counted again. The wait begins when it was sent, so the way to the leader is not added to it.
+// awaitTurn waits until the turn of a command has come, and returns a copy of it that the leader
+// will not count again. The wait is measured from sentAt, so the trip to the leader is not added to
+// it.
 func awaitTurn(ctx context.Context, command *fsmpb.Command, sentAt time.Time, early *earlyError) (*fsmpb.Command, error) {
 	if err := pause.For(ctx, early.turnIn-time.Since(sentAt)); err != nil {
 		return nil, &registry.Error{Code: registry.CodeUnavailable, Reason: "the command's turn did not come in time; nothing was done", Err: err}

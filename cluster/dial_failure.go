@@ -13,12 +13,14 @@ import (
 	"google.golang.org/grpc/credentials"
 )
 
-// dialFailure keeps why a connection cannot be made: gRPC itself tells its state only.
+// dialFailure records why a connection cannot be made, because gRPC itself reports only the
+// connection's state.
 type dialFailure struct {
 	last atomic.Pointer[string]
-	// handshake is the latest that succeeded.
+	// handshake is the latest TLS handshake that succeeded.
 	handshake atomic.Pointer[tls.ConnectionState]
-	// answered, unless nil, is told how long the host took to accept or refuse a TCP connection.
+	// answered, unless nil, is called with the time that the host took to accept or refuse a TCP
+	// connection.
 	answered func(took time.Duration)
 }
 
@@ -35,7 +37,7 @@ func (f *dialFailure) record(err error) {
 	f.last.Store(&text)
 }
 
-// reason returns what is known beside the state.
+// reason returns the recorded failure, or the given state if none is recorded.
 func (f *dialFailure) reason(state string) string {
 	if text := f.last.Load(); text != nil {
 		return *text
@@ -43,7 +45,8 @@ func (f *dialFailure) reason(state string) string {
 	return state
 }
 
-// recordingCredentials notes how handshakes end.
+// recordingCredentials wraps transport credentials, and records the outcome of each handshake in
+// failure.
 type recordingCredentials struct {
 	credentials.TransportCredentials
 	failure *dialFailure

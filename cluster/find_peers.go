@@ -25,15 +25,15 @@ const (
 	findPause   = 200 * time.Millisecond
 )
 
-// AddressOverrides holds node addresses that an operator supplied, for when no node is at the
-// address in the state. It ends with the process: once the nodes have found each other, the state
-// learns their addresses from themselves.
+// AddressOverrides holds node addresses that an operator has supplied because the nodes are no
+// longer at the addresses in the state. It is kept only in memory: once the nodes have found each
+// other, they put their new addresses into the state themselves.
 type AddressOverrides struct {
 	mu     sync.Mutex
 	byNode map[string]gossip.Hint
 }
 
-// Of returns what was told of a node.
+// Of returns the addresses that were supplied for a node.
 func (t *AddressOverrides) Of(nodeID string) gossip.Hint {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -51,9 +51,9 @@ func (t *AddressOverrides) record(nodes []*clusterpb.NodeAddress) {
 	}
 }
 
-// FindPeers connects to the nodes where the operator says that they are, and has all of them know
-// each other's addresses. One that does not answer there, or is another, leaves everything as it
-// was.
+// FindPeers connects to the nodes at the addresses that the operator gives, and tells all of them
+// each other's addresses. If a node does not answer at its address, or another node does, nothing
+// is changed.
 func (s *AdminService) FindPeers(ctx context.Context, req *clusterpb.FindPeersRequest) (*clusterpb.FindPeersResponse, error) {
 	found := make([]*clusterpb.NodeAddress, len(req.GetPeers()))
 	if len(found) == 0 || len(found) > maxAddressOverrides {
@@ -86,7 +86,7 @@ func (s *AdminService) FindPeers(ctx context.Context, req *clusterpb.FindPeersRe
 	return &clusterpb.FindPeersResponse{Found: found}, nil
 }
 
-// findPeer asks a node where others reach it by Raft.
+// findPeer asks a node, at the given gRPC address, for its Raft address.
 func (s *Server) findPeer(ctx context.Context, peer *clusterpb.NodeAddress) (*clusterpb.NodeAddress, error) {
 	id := peer.GetNodeId()
 	address := peer.GetGrpcAddress()
@@ -143,8 +143,8 @@ func (s *Server) introduce(ctx context.Context, peer *clusterpb.NodeAddress, all
 	return nil
 }
 
-// Meet takes another member's word for addresses: at each of them a certificate has to prove who is
-// there.
+// Meet records the addresses that another member sends. It need not verify them, because whoever
+// answers at an address still has to prove its identity with a certificate.
 func (s *peerService) Meet(_ context.Context, req *clusterpb.MeetRequest) (*clusterpb.MeetResponse, error) {
 	if len(req.GetNodes()) > maxAddressOverrides+1 {
 		return nil, Refuse(registry.CodeParameterRange, "nodes", fmt.Sprint(len(req.GetNodes())), "too many nodes in one call")
@@ -174,7 +174,8 @@ func (s *Server) callAt(ctx context.Context, nodeID, address string, call func(c
 	return call(ctx, clusterpb.NewPeerClient(conn))
 }
 
-// statusAt asks the node at an address, wherever the state has it.
+// statusAt asks for the status of the node at an address, regardless of the address that the state
+// has for it.
 func (s *Server) statusAt(ctx context.Context, nodeID, address string) (reported *clusterpb.StatusResponse, err error) {
 	err = s.callAt(ctx, nodeID, address, func(ctx context.Context, client clusterpb.PeerClient) (err error) {
 		reported, err = client.Status(ctx, &clusterpb.StatusRequest{})

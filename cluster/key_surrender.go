@@ -13,11 +13,11 @@ import (
 )
 
 const (
-	// surrenderInterval is how often a node that votes no more asks whether the voters have the
-	// keys that it holds; until they do, its copies may be the last.
+	// surrenderInterval is how often a node that is no longer a voter asks whether the voters have
+	// the keys that it holds. Until they do, its copies may be the last.
 	surrenderInterval = 10 * time.Second
-	// keyCopyTimeout bounds the wait for voters that are still taking a key over, which they look
-	// for every keyReplicationInterval.
+	// keyCopyTimeout bounds the wait for voters that are still fetching a key. They look for
+	// missing keys every keyReplicationInterval.
 	keyCopyTimeout = 3 * time.Second
 )
 
@@ -31,9 +31,9 @@ func (c *KeyReplicator) ownCopies(keys []registry.ZoneKey) (own []registry.ZoneK
 	return own
 }
 
-// surrender deletes this node's copies of those keys that a majority of the voters says it has. A
-// copy that is gone cannot be brought back, so that neither the role of this node nor what its
-// state says of the others is enough.
+// surrender deletes this node's copies of the private keys that a majority of the voters says it
+// has. A deleted copy cannot be brought back, so surrender asks the voters themselves, rather than
+// relying on this node's role or on what its state says about them.
 func (c *KeyReplicator) surrender(ctx context.Context) error {
 	now, err := c.ReadKeyState()
 	if err != nil || len(c.ownCopies(now.keys)) == 0 {
@@ -62,9 +62,9 @@ func (c *KeyReplicator) surrender(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// keysWithout returns an error unless each key that the node has is also with a majority of the
-// voters that stay: a node that votes no more deletes its keys, and one that is removed is
-// emptied.
+// keysWithout returns an error unless a majority of the remaining voters has each key that the node
+// has. The check is needed because a node that stops voting deletes its keys, and a node that is
+// removed is emptied.
 func (s *Server) keysWithout(ctx context.Context, node *registry.Node) error {
 	until := time.Now().Add(keyCopyTimeout)
 	for {
@@ -83,8 +83,9 @@ func (s *Server) keysWithout(ctx context.Context, node *registry.Node) error {
 	}
 }
 
-// missingWithout names the keys that too few voters would have without the node. A voter that
-// does not answer may have them all. A retiring key signs nothing more.
+// missingWithout describes the keys that too few voters would have without the node. If the node is
+// a voter and does not answer, it is assumed to have all keys. Retiring keys are ignored, because
+// they sign nothing more.
 func (c *KeyReplicator) missingWithout(ctx context.Context, node *registry.Node) (missing []string, err error) {
 	now, err := c.ReadKeyState()
 	if err != nil || len(now.keys) == 0 {

@@ -43,9 +43,9 @@ func (l *linkTimes) to(nodeID string) time.Duration {
 	return MaxRoundTrip
 }
 
-// Timeout returns how long to wait for a call to the nodes: the time that they get for the work, and
-// what the way to the farthest may take. So a near node that hangs is given up soon, and a distant
-// one is not taken for dead. This node's own id and the empty one add nothing.
+// Timeout returns how long to wait for a call to the given nodes: the time for the work, plus the
+// time that the round trips to the farthest node may take. So a near node that hangs is given up on
+// soon, and a distant node is not taken for dead. This node's own id and the empty id add no time.
 func (p *Peers) Timeout(work time.Duration, nodeIDs ...string) time.Duration {
 	var farthest time.Duration
 	for _, id := range nodeIDs {

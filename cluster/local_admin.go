@@ -18,16 +18,16 @@ import (
 	"cadastre/store"
 )
 
-// LocalCaller is a person whom another part of this node has identified: of a registrar, or without
-// one of staff.
+// LocalCaller is a person whom another part of this node has identified. It is a user of a
+// registrar, or a member of staff if Registrar is empty.
 type LocalCaller struct {
 	Registrar registry.RegistrarID
 	Name      string
-	// ReadsLocally has reads take this node's state as it is, and so need no leader.
+	// ReadsLocally makes reads use this node's state as it is, so that they need no leader.
 	ReadsLocally bool
 	IsUrgent     bool
-	// FirstRequest, if set, is the id of the first command that the calls propose; the others count
-	// on from it.
+	// FirstRequest, if set, is the id of the first command that the calls propose. The ids of
+	// further commands count on from it.
 	FirstRequest *fsmpb.RequestID
 	// Seen is the version that the first command is based on, if any.
 	Seen *fsmpb.Seen
@@ -35,14 +35,14 @@ type LocalCaller struct {
 	ClTRID string
 }
 
-// LocalAdmin returns the Admin service without a connection. Calls pass the same gatekeeper as
-// those of the command line.
+// LocalAdmin returns a client that calls the Admin service within the process, without a
+// connection. Its calls pass the same gatekeeper as those of the command line.
 func (s *Server) LocalAdmin(caller LocalCaller) clusterpb.AdminClient {
 	return clusterpb.NewAdminClient(&localConn{LocalCaller: caller, server: s})
 }
 
-// AdmitLocal judges a call as LocalAdmin would, without making it. For a registrar's people it
-// narrows the request to what is that registrar's.
+// AdmitLocal checks the caller's rights for a call as LocalAdmin would, without making the call.
+// For a registrar's user, it also narrows the request to that registrar's data.
 func (s *Server) AdmitLocal(ctx context.Context, caller LocalCaller, method string, request any) error {
 	ctx, err := (&localConn{LocalCaller: caller, server: s}).admit(ctx, method)
 	if err != nil {
@@ -60,7 +60,8 @@ type localConn struct {
 
 type localKey struct{}
 
-// localConnFromContext returns through what a call has come, nil if over the network.
+// localConnFromContext returns the localConn through which a call has come, or nil if the call came
+// over the network.
 func localConnFromContext(ctx context.Context) *localConn {
 	c, _ := ctx.Value(localKey{}).(*localConn)
 	return c
@@ -73,7 +74,8 @@ func (c *localConn) context(ctx context.Context) context.Context {
 	return context.WithValue(ctx, localKey{}, c)
 }
 
-// mark gives a command its request id, where the caller names them.
+// mark gives a command the next request id, if the caller has set FirstRequest. It then also sets
+// the default ClTRID and, for the first command, Seen.
 func (c *localConn) mark(command *fsmpb.Command) {
 	if c == nil || c.FirstRequest == nil {
 		return
@@ -122,8 +124,8 @@ func (c *localConn) Invoke(ctx context.Context, method string, request, reply an
 	return Refuse(registry.CodeUnimplementedOption, "method", method, "there is no such call")
 }
 
-// NewStream makes a call that has one request and many answers. It runs until they are read or ctx
-// ends.
+// NewStream makes a call that has one request and many answers. The call runs until all answers are
+// read or ctx ends.
 func (c *localConn) NewStream(ctx context.Context, desc *grpc.StreamDesc, method string, _ ...grpc.CallOption) (grpc.ClientStream, error) {
 	if desc.ClientStreams {
 		return nil, Refuse(registry.CodeUnimplementedOption, "method", method, "this call needs a connection")
@@ -175,7 +177,8 @@ func (s *localServerStream) RecvMsg(m any) error      { return copyMessage(m, s.
 
 func (s *localServerStream) SendMsg(m any) error {
 	select {
-	case s.caller.answers <- proto.Clone(m.(proto.Message)): // the sender may use it again
+	case s.caller.answers <- proto.Clone(m.(proto.Message)):
+		// The message is cloned because the sender may reuse it.
 		return nil
 	case <-s.caller.ctx.Done():
 		return s.caller.ctx.Err()

@@ -24,7 +24,7 @@ func (s *Server) statusFor(req *clusterpb.StatusRequest) (*clusterpb.StatusRespo
 	return status, nil
 }
 
-// statusWithHealth asks a member, which may be this node.
+// statusWithHealth asks a member, which may be this node, for its status including its health.
 func (s *Server) statusWithHealth(ctx context.Context, nodeID string) (*clusterpb.StatusResponse, error) {
 	req := &clusterpb.StatusRequest{WithHealth: true}
 	if nodeID == s.nodeID {

@@ -14,7 +14,8 @@ import (
 	"cadastre/store"
 )
 
-// fieldRevoked tells the refusal of a revoked certificate from that of a node which is only no member.
+// fieldRevoked is the Field of the error for a revoked certificate. It distinguishes that error
+// from the refusal of a node that is merely not a member.
 const fieldRevoked = "certificate"
 
 // CheckNodeCertificate refuses a certificate that the removal of its node has revoked. A revocation is
@@ -33,7 +34,7 @@ func refuseIssuedBefore(cert *x509.Certificate, before time.Time) error {
 	if !issued.Before(before) {
 		return nil
 	}
-	name := cert.Subject.CommonName // the CA makes it that of the identity
+	name := cert.Subject.CommonName // The CA sets the common name to the name of the identity.
 	return Refuse(registry.CodeAuthorization, fieldRevoked, name, fmt.Sprintf(
 		"the certificate of node %s, issued at %s, was revoked by the node's removal at %s; "+
 			"issue a new one where the CA is: %s",
@@ -41,9 +42,10 @@ func refuseIssuedBefore(cert *x509.Certificate, before time.Time) error {
 		identity.NodeIssueAdvice(name, identity.Hosts(cert))))
 }
 
-// ApplyRevocations gives the credentials a copy of the revocations, so that no call between nodes waits
-// for the disk to learn of them. It covers the members and the names of the previous copy, which may be
-// nil. Other names are refused as no members.
+// ApplyRevocations gives the credentials an in-memory copy of the revocations, so that no call
+// between nodes has to read them from disk, and returns that copy. The copy covers the members and
+// the names in the previous copy, which may be nil. Other names need no entry, because they are
+// refused as non-members.
 func ApplyRevocations(
 	st *store.Store, creds *identity.Credentials, previous map[string]time.Time,
 ) (map[string]time.Time, error) {
@@ -66,8 +68,9 @@ func ApplyRevocations(
 	return before, nil
 }
 
-// AskIfRevoked returns the refusal of the node at the address if it knows that the certificate of creds
-// is revoked. Any other failure is left to the join that follows.
+// AskIfRevoked calls the node at the address, and returns its refusal if it knows that the
+// certificate of creds is revoked. It ignores any other failure of the call, which the join that
+// follows will meet.
 func AskIfRevoked(ctx context.Context, creds *identity.Credentials, address string) error {
 	conn, err := Dial(creds, "", address)
 	if err != nil {
@@ -84,7 +87,8 @@ func AskIfRevoked(ctx context.Context, creds *identity.Credentials, address stri
 	return nil
 }
 
-// checkNonMember asks the state itself about the certificate of a calling node that is no member.
+// checkNonMember checks in the state whether the certificate of a calling node is revoked. It is
+// for nodes that are not members, which the in-memory copy of the revocations may not cover.
 func (s *Server) checkNonMember(ctx context.Context) error {
 	cert, err := callerCertificate(ctx)
 	if err != nil {
@@ -96,7 +100,8 @@ func (s *Server) checkNonMember(ctx context.Context) error {
 // revocationPlan says what a removal does to the certificates of a name.
 type revocationPlan struct {
 	revokes bool
-	// isBelated: the node has left before, as by a restore, and only the revocation remains to be done.
+	// isBelated is true if the node has already left the cluster, for example by a restore, and
+	// only the revocation remains to be done.
 	isBelated bool
 }
 
@@ -109,8 +114,9 @@ func (s *Server) planRevocation(nodeID string, keepCertificate bool) (plan revoc
 	return plan, err
 }
 
-// awaitNextSecond goes before a revocation. Certificates tell their time in whole seconds, so this
-// separates those issued before the operator's command from those issued after it.
+// awaitNextSecond waits for the next full second, and is called before a revocation. The times in
+// certificates are whole seconds, so the wait separates the certificates issued before the
+// operator's command from those issued after it.
 func awaitNextSecond(ctx context.Context) error {
 	return pause.For(ctx, time.Until(time.Now().Truncate(time.Second).Add(time.Second)))
 }

@@ -19,9 +19,11 @@ const (
 	DefaultMoveAfter = time.Minute
 	// placementInterval is how often the voters ask each other where they are.
 	placementInterval = 2 * time.Second
-	// minPlacementLooks is how often the leader looks within a wait that is set shorter.
+	// minPlacementLooks is the least number of times that the leader compares the voters within
+	// MoveAfter. It shortens the interval if MoveAfter is set to a short time.
 	minPlacementLooks = 4
-	// chosenFor is how long a leader that an operator has named stays: the time for some maintenance.
+	// chosenFor is how long a node stays leader after an operator has chosen it. That leaves time
+	// for some maintenance.
 	chosenFor = time.Hour
 )
 
@@ -43,7 +45,7 @@ type placement struct {
 	chosenAt time.Time // when an operator named this node as leader; zero if none did
 }
 
-// SetPlacement takes over the settings; it may be called at any time.
+// SetPlacement replaces the settings. It may be called at any time.
 func (s *Server) SetPlacement(settings PlacementSettings) {
 	s.placement.mu.Lock()
 	defer s.placement.mu.Unlock()
@@ -76,13 +78,13 @@ func (s *Server) location() *clusterpb.Location {
 	return l
 }
 
-// RunPlacement keeps the leader where it serves best, until ctx ends. The leader ranks the voters and
-// hands over to a better one; the other voters take its order over for the next election. Because
-// each voter asks all others, it also has a connection to whoever leads next.
+// RunPlacement keeps the leadership on the best placed voter, until ctx ends. The leader ranks the
+// voters and hands over to a better one. The other voters adopt the leader's ranking for the next
+// election. Because each voter asks all others, it also has a connection to whichever leads next.
 func (s *Server) RunPlacement(ctx context.Context) error {
 	var (
 		timer   moveTimer
-		ledTerm uint64 // the term that this node led at the latest look, or 0
+		ledTerm uint64 // the term that this node led in the previous round, or 0
 	)
 	for pause.For(ctx, min(placementInterval, s.placement.get().MoveAfter/minPlacementLooks)) == nil {
 		servers, err := s.raft.Servers()
@@ -117,7 +119,8 @@ func (s *Server) askVoters(ctx context.Context, ids []string) map[string]*cluste
 		}
 		ctx, cancel := s.peers.withTimeout(ctx, StatusTimeout, id)
 		defer cancel()
-		status, _ := s.peers.Status(ctx, id) // a voter that does not answer is not to lead
+		// A voter that does not answer gets a nil status, and so is not fit to lead.
+		status, _ := s.peers.Status(ctx, id)
 		return status
 	})
 	told := make(map[string]*clusterpb.StatusResponse, len(ids))
@@ -127,7 +130,8 @@ func (s *Server) askVoters(ctx context.Context, ids []string) map[string]*cluste
 	return told
 }
 
-// contenders judges the voters, in their present order of succession.
+// contenders describes how well each voter is suited to lead. It returns them in their present
+// order of succession.
 func (s *Server) contenders(ctx context.Context, told map[string]*clusterpb.StatusResponse) (voters []contender) {
 	leader, err := s.raft.Status()
 	if err != nil {
@@ -144,15 +148,16 @@ func (s *Server) contenders(ctx context.Context, told map[string]*clusterpb.Stat
 	}
 	return askEach(order, func(id string) contender {
 		c := contender{id: id, priority: locations[id].GetLeaderPriority(), toMajority: locations.ToMajority(id, answering, len(order))}
-		// An older program tells no location. A voter that is short of disk would hand leadership back.
+		// A voter is not fit if it runs an older program, which reports no location. Nor is a voter
+		// that is short of disk space, because it would hand leadership back.
 		c.isFit = id == s.nodeID || c.toMajority > 0 && reachesAll(id, locations[id], answering) &&
 			len(told[id].GetUnready()) == 0 && diskOfStatus(told[id]) == diskAmple && s.hasOurKeys(ctx, id)
 		return c
 	})
 }
 
-// reachesAll reports whether a voter has itself reached all the others over the Raft port. As leader
-// it would cut off one that it cannot reach, which takes no commands then.
+// reachesAll reports whether a voter has itself reached all the others over the Raft port. If it
+// became leader, a voter that it cannot reach would be cut off and could take no commands.
 func reachesAll(id string, own *clusterpb.Location, voters []string) bool {
 	return !slices.ContainsFunc(voters, func(other string) bool { return other != id && own.GetRoundTripMicroseconds()[other] == 0 })
 }
@@ -204,5 +209,6 @@ func (s *Server) tellChosen(ctx context.Context, nodeID string) {
 	}
 	ctx, cancel := s.peers.withTimeout(ctx, StatusTimeout, nodeID)
 	defer cancel()
-	_ = s.peers.transferLeader(ctx, nodeID, nodeID) // if it does not hear, it may be moved again
+	// If the node does not get the message, it may hand over leadership again.
+	_ = s.peers.transferLeader(ctx, nodeID, nodeID)
 }

@@ -6,12 +6,14 @@ import (
 )
 
 const (
-	// minGain and minGainShare say by how much a voter must be nearer to a majority than another to
-	// count as better placed: by this much and by a fifth. Less is not worth a change of the leader,
-	// and the noise of a measurement or a changing route never adds up to it in both directions.
+	// A voter counts as better placed than another only if its round trip to a majority is shorter
+	// by at least minGain and by at least 1/minGainShare. Less is not worth a change of the leader,
+	// and the noise of a measurement or a changing route never adds up to that much in both
+	// directions.
 	minGain      = 10 * time.Millisecond
 	minGainShare = 5
-	// maxMoveAfter bounds the wait before a move, which doubles after each that failed.
+	// maxMoveAfter bounds the wait before a handover. The wait doubles after each handover that
+	// failed.
 	maxMoveAfter = time.Hour
 )
 
@@ -36,8 +38,9 @@ func (c contender) isBetterThan(other contender) bool {
 	}
 }
 
-// rank sorts the voters, which come in the order of before. One passes another only if it is better,
-// so that the order seldom changes and the followers agree on it when they need it.
+// rank sorts the voters, the best first, starting from their previous order. A voter passes another
+// only if it is better, so that the order seldom changes and the followers agree on it when they
+// need it.
 func rank(voters []contender) {
 	for i := range voters {
 		for at := i; at > 0 && voters[at].isBetterThan(voters[at-1]); at-- {
@@ -46,8 +49,9 @@ func rank(voters []contender) {
 	}
 }
 
-// moveTimer decides when a leader hands over: once one and the same voter has been better than it at
-// every look for some time. A new leader begins anew, so that no two moves are closer than that.
+// moveTimer decides when a leader hands over: when the same voter has been better than the leader
+// at every check for some time. A new leader starts the timer anew, so that two handovers are never
+// closer together than that time.
 type moveTimer struct {
 	target   string
 	since    time.Time
@@ -65,7 +69,8 @@ func (m *moveTimer) beginTerm(now time.Time) {
 	*m = moveTimer{failures: failures}
 }
 
-// look returns the voter that is to take over now, or "". ranked holds the leader too.
+// look records the latest ranking, and returns the voter that should take over now, or "". ranked
+// includes the leader. after is how long that voter must have been better.
 func (m *moveTimer) look(now time.Time, leaderID string, ranked []contender, after time.Duration) string {
 	target := ""
 	if own := slices.IndexFunc(ranked, func(c contender) bool { return c.id == leaderID }); own >= 0 {
@@ -87,7 +92,8 @@ func (m *moveTimer) look(now time.Time, leaderID string, ranked []contender, aft
 	return target
 }
 
-// failed has the next attempt wait twice as long: each one holds up commands for a second or two.
+// failed records a failed handover, so that the next attempt waits twice as long. Each attempt
+// holds up commands for a second or two.
 func (m *moveTimer) failed(now time.Time) {
 	m.since = now
 	m.failures++

@@ -16,15 +16,16 @@ import (
 )
 
 const (
-	// rollCallTimeout bounds the wait for a node to say whether it has a prober, beside the time
-	// for the link.
+	// rollCallTimeout bounds the wait for a node to say whether it has a prober. The time for the
+	// link is added to it.
 	rollCallTimeout = 2 * time.Second
 	// noProberCacheTime is for how long commands do not ask again after no node had a prober.
 	noProberCacheTime = 5 * time.Second
-	// returnMargin is the part of a caller's time that is kept for another node's answer, beside the
-	// round trip to it.
+	// returnMargin is the part of a caller's time that is kept back so that another node's answer
+	// arrives in time. The round trip to that node is kept back too.
 	returnMargin = 400 * time.Millisecond
-	// maxProbedServers and maxProbedRecords bound a delegation that is handed in, by what any TLD allows.
+	// maxProbedServers and maxProbedRecords bound the name servers and DS records of a delegation
+	// to test. No TLD allows more.
 	maxProbedServers = 13
 	maxProbedRecords = 16
 )
@@ -45,7 +46,8 @@ type Probers struct {
 	Local Prober
 
 	mu sync.Mutex
-	// nearest is the other node that answered first; noneAt is when none did.
+	// nearest is the other node with a prober that answered first in the last roll call. noneAt is
+	// when a roll call last found no prober.
 	nearest string
 	noneAt  time.Time
 }
@@ -104,8 +106,8 @@ func (p *Probers) call(ctx context.Context, nodeID string, req *clusterpb.ProbeR
 	return client.Probe(ctx, req)
 }
 
-// onAny calls do with this node if it has a prober, and otherwise with the nearest one that has. If
-// that has gone, it looks for another, once.
+// onAny calls do with the id of this node if it has a prober, and otherwise with the nearest node
+// that has one. If that call fails, it looks for another node, once.
 func (p *Probers) onAny(ctx context.Context, do func(nodeID string) error) error {
 	if p.Local != nil {
 		return do(p.NodeID)
@@ -137,8 +139,8 @@ func (p *Probers) onAny(ctx context.Context, do func(nodeID string) error) error
 	return do(nearest)
 }
 
-// Test has a delegation tested for somebody who waits. What is not done when ctx ends is reported as
-// not tested.
+// Test has a delegation tested urgently, for a caller who waits. Whatever is not done when ctx ends
+// is reported as not tested.
 func (p *Probers) Test(ctx context.Context, d *registry.Delegation) (test *registry.DelegationTest, err error) {
 	err = p.onAny(ctx, func(nodeID string) (err error) {
 		test, err = p.TestOn(ctx, nodeID, d, registry.Urgent)
@@ -220,7 +222,7 @@ func (p *Probers) answer(ctx context.Context, req *clusterpb.ProbeRequest) (*clu
 	return out, nil
 }
 
-// DelegationToProto converts a delegation to its form in calls.
+// DelegationToProto converts a delegation to its gRPC message.
 func DelegationToProto(d *registry.Delegation) *clusterpb.Delegation {
 	out := &clusterpb.Delegation{Name: string(d.Name)}
 	for _, s := range d.Servers {
@@ -269,7 +271,7 @@ func DelegationFromProto(d *clusterpb.Delegation) (*registry.Delegation, error) 
 	return out, nil
 }
 
-// TestToProto converts the result of a test to its form in calls.
+// TestToProto converts the result of a test to its gRPC message.
 func TestToProto(t *registry.DelegationTest) *clusterpb.DelegationTest {
 	out := &clusterpb.DelegationTest{Node: t.Node, Findings: core.FindingsToProto(t.Findings)}
 	for _, a := range t.Answers {

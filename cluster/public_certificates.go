@@ -24,7 +24,8 @@ func (s *peerService) PublicCertificate(_ context.Context, req *clusterpb.Public
 	return s.publicCertificate(req)
 }
 
-// PublicCertificates asks each of the nodes. The answer of one that is silent is nil.
+// PublicCertificates sends the request to each of the nodes. The answer is nil for a node that does
+// not respond.
 func (p *Peers) PublicCertificates(ctx context.Context, nodeIDs []string, req *clusterpb.PublicCertificateRequest) []*clusterpb.PublicCertificateResponse {
 	return askEach(nodeIDs, func(id string) *clusterpb.PublicCertificateResponse {
 		ctx, cancel := p.withTimeout(ctx, publicCertificateTimeout, id)

@@ -9,11 +9,12 @@ import (
 	"cadastre/store"
 )
 
-// readmissionPause is the time between two questions about a node that knocks again and again.
+// readmissionPause is the least time between two queries about a node that keeps trying to connect.
 const readmissionPause = time.Second
 
-// Readmission finds out whether a node whose removal the local state knows has come back since.
-// If it leads by now, only its own messages could tell this node, which would refuse them.
+// Readmission finds out whether a node that the local state lists as removed has rejoined since. It
+// asks the other nodes, because if the rejoined node is the leader by now, this node could learn of
+// its return only from the leader's own messages, which it refuses.
 type Readmission struct {
 	NodeID string
 	Store  *store.Store
@@ -26,12 +27,12 @@ type Readmission struct {
 // readmitted holds the other nodes' answer about a node.
 type readmitted struct {
 	queriedAt time.Time
-	// memberAt is the index of a state that has the node as a member; 0: none has.
+	// memberAt is the index of a state that has the node as a member, or 0 if none is known.
 	memberAt uint64
 }
 
 // isBack reports whether a state that is newer than the local one has the node as a member. Once
-// the local state is as new, it counts again.
+// the local state has caught up with that state, the local state decides again.
 func (r *Readmission) isBack(nodeID string) (bool, error) {
 	var (
 		applied uint64
@@ -67,14 +68,16 @@ func (r *Readmission) isBack(nodeID string) (bool, error) {
 	return memberAt > applied, nil
 }
 
-// ask returns the index of the newest state among the others, if it has the node as a member.
+// ask returns the applied index of the newest state among the other nodes, if that state has the
+// node as a member. Otherwise it returns 0.
 func (r *Readmission) ask(others []string, nodeID string) (memberAt uint64) {
 	ctx, cancel := context.WithTimeout(context.Background(), memberRecheckTimeout)
 	defer cancel()
 	answers := make([]*clusterpb.StatusResponse, len(others))
 	var asking sync.WaitGroup
 	for i, id := range others {
-		asking.Go(func() { answers[i], _ = r.Peers.statusAbout(ctx, id, nodeID) }) // silence says nothing
+		// A node that does not answer is ignored.
+		asking.Go(func() { answers[i], _ = r.Peers.statusAbout(ctx, id, nodeID) })
 	}
 	asking.Wait()
 	var newest *clusterpb.StatusResponse

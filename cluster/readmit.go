@@ -7,7 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// readmit refuses an admitted call whose caller has lost a right since it began.
+// readmit repeats the access check for a running call. It refuses the call if the caller has lost a
+// right since the call began.
 func (s *Server) readmit(ctx context.Context, method string) (err error) {
 	defer s.panics.Catch(&err, "method", method)
 	now, err := s.gate.admit(ctx, method)
@@ -17,8 +18,8 @@ func (s *Server) readmit(ctx context.Context, method string) (err error) {
 	return err
 }
 
-// whileAdmitted makes a call that only reads. It fails if its caller loses a right before it has
-// answered.
+// whileAdmitted makes a call that only reads. The call fails if its caller loses a right before it
+// has answered.
 func (s *Server) whileAdmitted(ctx context.Context, method string, call func(context.Context) error) error {
 	check := func() error { return s.readmit(ctx, method) }
 	if err := recheck.Run(ctx, check, call); err != nil {

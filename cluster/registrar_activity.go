@@ -14,7 +14,8 @@ import (
 const (
 	// activityTimeout is short, because a page waits for it.
 	activityTimeout = time.Second
-	// maxActivityBytes is a full ring with the longest texts.
+	// maxActivityBytes bounds a response. It has room for a full ring buffer of activity with the
+	// longest texts.
 	maxActivityBytes = 256 << 10
 )
 
@@ -35,8 +36,8 @@ func (s *Server) localActivity(id registry.RegistrarID) (*clusterpb.RegistrarAct
 	return s.activity(id), nil
 }
 
-// ActivityOf asks every node what it remembers of a registrar. It needs no leader; who may know is
-// the caller's to say.
+// ActivityOf asks every node what it remembers of a registrar's activity. It needs no leader. It
+// checks no rights; the caller has to do that.
 func (s *Server) ActivityOf(ctx context.Context, id registry.RegistrarID) ([]*clusterpb.RegistrarActivityResponse, error) {
 	var nodes []registry.Node
 	err := s.store.View(func(tx *store.ReadTx) error {

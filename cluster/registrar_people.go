@@ -11,7 +11,7 @@ import (
 	"cadastre/store"
 )
 
-// CallerPerson returns who calls, if it is one of a registrar's people.
+// CallerPerson returns the caller if it is a user of a registrar, and nil otherwise.
 func CallerPerson(ctx context.Context) *registry.Person {
 	person, _ := ctx.Value(staffKey{}).(*registry.Person)
 	if person == nil || person.Registrar == "" {
@@ -34,7 +34,8 @@ func (s *Server) personWith(cert *x509.Certificate) (person *registry.Person, er
 	return person, err
 }
 
-// admitPerson lets one of a registrar's people make the calls of its roles.
+// admitPerson admits a registrar's user, whom find returns, to a call that their roles allow. It
+// returns a context with that person.
 func admitPerson(ctx context.Context, find func() (*registry.Person, error), method string) (context.Context, error) {
 	person, err := find()
 	if err != nil {

@@ -16,8 +16,9 @@ import (
 // series for browsers.
 const maxRenewalBytes = 96 << 10
 
-// RenewCertificate returns the request of any member, or gives it the certificate that the
-// authority made of that.
+// RenewCertificate renews the certificate of any member, in two calls. Without a certificate in
+// req, it returns the member's certificate request. With one, it gives the member the certificate
+// that the CA has made from that request.
 func (s *AdminService) RenewCertificate(ctx context.Context, req *clusterpb.RenewCertificateRequest) (*clusterpb.RenewCertificateResponse, error) {
 	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
@@ -49,8 +50,9 @@ func (s *Server) renewAt(ctx context.Context, req *clusterpb.RenewCertificateReq
 	return resp, clusterpb.ErrorFromStatus(err)
 }
 
-// RenewCertificate is safe to offer to any member: the request holds no secret, and only the
-// authority can make what is accepted.
+// RenewCertificate returns this node's certificate request, or installs the renewed certificate. It
+// is safe to offer to any member: the request holds no secret, and only the CA can make a
+// certificate that is accepted.
 func (s *peerService) RenewCertificate(ctx context.Context, req *clusterpb.RenewCertificateRequest) (*clusterpb.RenewCertificateResponse, error) {
 	switch size := len(req.GetCertificate()); {
 	case size == 0:
@@ -66,8 +68,8 @@ func (s *peerService) RenewCertificate(ctx context.Context, req *clusterpb.Renew
 	return &clusterpb.RenewCertificateResponse{}, nil
 }
 
-// putOnRecord has the audit log keep what an operator did beside the log. The action is done and may
-// be what brings a leader back, so a failure here is only logged.
+// putOnRecord adds to the audit log an action that an operator took outside the Raft log. The
+// action is already done, and may be what brings a leader back, so a failure here is only logged.
 func (s *Server) putOnRecord(ctx context.Context, command *fsmpb.Command) {
 	s.onAdminAction()
 	command.Actor = CallerActor(ctx)

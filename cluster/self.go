@@ -19,8 +19,8 @@ import (
 // linkAttempts is how often a link is tried, since a busy node may miss one time limit.
 const linkAttempts = 2
 
-// Self connects a command to the node on its machine. It uses that node's certificate, because
-// nodes keep none of staff.
+// Self connects a command to the node on the same machine. It uses that node's certificate, because
+// nodes keep no certificates of staff.
 type Self struct {
 	ClusterID string
 
@@ -50,7 +50,8 @@ func (s *Self) Status(ctx context.Context) (*clusterpb.StatusResponse, error) {
 	return s.peer.Status(ctx, &clusterpb.StatusRequest{})
 }
 
-// StateHash returns the hash at an index, or for 0 the newest. It is empty if the node has forgotten it.
+// StateHash returns the node's state hash at an index, or its newest hash if index is 0. The hash
+// is empty if the node has forgotten it.
 func (s *Self) StateHash(ctx context.Context, index uint64) (*clusterpb.StateHashResponse, error) {
 	if index == 0 {
 		status, err := s.Status(ctx)
@@ -77,7 +78,8 @@ type LinkProblem struct {
 	IsBlocked bool
 }
 
-// CheckLinks tries the ports of all other members, and has these try the node's.
+// CheckLinks tries to connect to the ports of all other members, and has those members try this
+// node's ports.
 func (s *Self) CheckLinks(ctx context.Context) ([]LinkProblem, error) {
 	own, err := s.Status(ctx)
 	if err != nil {
@@ -145,7 +147,8 @@ func (s *Self) checkLink(ctx context.Context, own *clusterpb.StatusResponse, oth
 	return problems
 }
 
-// TryPort opens and closes a TCP connection. The empty address, of a service that is off, passes.
+// TryPort opens and closes a TCP connection. It accepts the empty address, which stands for a
+// service that is off.
 func TryPort(ctx context.Context, address string) error {
 	if address == "" {
 		return nil

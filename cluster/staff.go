@@ -10,14 +10,15 @@ import (
 	"cadastre/store"
 )
 
-// What staff may call follows from the roles that the state gives them. Commands are judged where
-// they are applied; here it is about calls that only read, which all staff may make, and about
-// those that do more than a command.
+// Which calls staff may make follows from the roles that the state gives them. Commands are
+// authorised where they are applied. This file checks the other calls: those that only read, which
+// all staff may make, and those that do more than send a command.
 
 // staffKey is the context key of the person who calls, where the state knows one.
 type staffKey struct{}
 
-// CallerTLDs returns the TLDs to which the roles of the caller are limited; none: all.
+// CallerTLDs returns the TLDs to which the caller's roles are limited. An empty result means all
+// TLDs.
 func CallerTLDs(ctx context.Context) []registry.DomainName {
 	person, _ := ctx.Value(staffKey{}).(*registry.Person)
 	if person == nil {
@@ -33,14 +34,16 @@ func CallerRoles(ctx context.Context) *registry.Person {
 		if person.Registrar != "" {
 			return person
 		}
-		named := *person // it may be the one that stands for all others
+		// The record may be the shared one for all operators without their own, so give a copy the
+		// caller's name.
+		named := *person
 		named.Name = Caller(ctx).Name
 		return &named
 	}
 	return &registry.Person{Name: Caller(ctx).Name, Roles: registry.StaffRoles()}
 }
 
-// staff returns what the state has of an operator, nil if that one may do everything.
+// staff returns the state's record of an operator, or nil if the operator may do everything.
 func (s *Server) staff(name string) (person *registry.Person, err error) {
 	err = s.store.View(func(tx *store.ReadTx) error {
 		person, _ = tx.StaffPerson(name)
@@ -49,7 +52,8 @@ func (s *Server) staff(name string) (person *registry.Person, err error) {
 	return person, err
 }
 
-// admitStaff reports whether an operator's roles allow the call.
+// admitStaff returns an error unless an operator's roles allow the call. A nil person may make
+// every call.
 func admitStaff(person *registry.Person, name, method string) error {
 	if person == nil {
 		return nil
@@ -91,7 +95,7 @@ func (s *Server) requireWithin(ctx context.Context, method string, request any) 
 	})
 }
 
-// RecvMsg receives a request and looks whether it is within what the caller may see.
+// RecvMsg receives a request, and refuses it if it reaches beyond what the caller may see.
 func (s *admittedStream) RecvMsg(m any) error {
 	if err := s.ServerStream.RecvMsg(m); err != nil {
 		return err
