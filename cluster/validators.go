@@ -11,11 +11,13 @@ import (
 // Validators are what the nodes know of the secondaries that validate zones.
 type Validators struct {
 	known []*clusterpb.ZoneSecondary
-	// silent are the members that did not answer. Each may feed a validator that no other knows.
+	// silent are the members that did not answer. Each of them may feed a validator that no other
+	// member knows.
 	silent []string
 }
 
-// AskValidators asks all members, since each has secondaries of its own.
+// AskValidators asks all members for their validators, since each member has secondaries of its
+// own.
 func (s *Server) AskValidators(ctx context.Context) Validators {
 	servers, _ := s.raft.Servers() // none before Raft has started
 	var others []string
@@ -48,8 +50,9 @@ func (all Validators) Of(zone registry.DomainName) string {
 	return ""
 }
 
-// Lagging returns the name of one that no node has seen serve the zone at the serial or a later one, or "".
-// While a member is silent, it describes the one that this member may have.
+// Lagging returns the name of a validator that no node has seen serve the zone at the given serial
+// or a later one, or "" if there is none. If a member did not answer, it may have such a validator,
+// and Lagging returns words that describe it in place of a name.
 func (all Validators) Lagging(zone registry.DomainName, serial uint32) string {
 	serves := map[string]bool{}
 	for _, v := range all.known {

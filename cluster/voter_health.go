@@ -13,8 +13,9 @@ import (
 	"cadastre/registry"
 )
 
-// raftProblem returns why the leader, whose status this is, cannot count on a server, nil if it
-// can: entries and votes travel over Raft's port, so that an answer from another says nothing.
+// raftProblem returns why the leader cannot count on a server, or nil if it can. It looks only at
+// the leader's Raft status, because entries and votes travel over the Raft port, and an answer on
+// another port proves nothing.
 func raftProblem(leader *raftnode.Status, server raftnode.Server) error {
 	contact := leader.Peers[server.ID]
 	if !contact.IsRecent {
@@ -27,7 +28,8 @@ func raftProblem(leader *raftnode.Status, server raftnode.Server) error {
 	return nil
 }
 
-// raftSilent lists the servers that do not answer this node by Raft; none unless it leads.
+// raftSilent lists the servers that do not answer this node over Raft. It returns none unless this
+// node is the leader.
 func (s *Server) raftSilent() (ids []string) {
 	if !s.raft.IsLeader() {
 		return nil
@@ -44,8 +46,9 @@ func (s *Server) raftSilent() (ids []string) {
 	return ids
 }
 
-// voterProblem returns why a voter does not count towards a majority, nil if it does. Besides
-// Raft it must answer here, where the leader has its term confirmed for reads.
+// voterProblem returns why a voter does not count towards a majority, or nil if it does. The voter
+// must answer over Raft, and also on its gRPC port, through which the leader has its term confirmed
+// for reads.
 func (s *Server) voterProblem(ctx context.Context, server raftnode.Server) error {
 	status, err := s.raft.Status()
 	if err == nil {
@@ -57,8 +60,8 @@ func (s *Server) voterProblem(ctx context.Context, server raftnode.Server) error
 	return err
 }
 
-// awaitVoter is voterProblem after up to StatusTimeout in which it may pass: the first answer
-// may be that of a connection that has been broken for long.
+// awaitVoter repeats voterProblem for up to StatusTimeout, until it finds no problem. The first
+// error may come from a connection that has been broken for a long time.
 func (s *Server) awaitVoter(ctx context.Context, server raftnode.Server) error {
 	ctx, cancel := s.peers.withTimeout(ctx, StatusTimeout, server.ID)
 	defer cancel()
@@ -72,8 +75,8 @@ func (s *Server) awaitVoter(ctx context.Context, server raftnode.Server) error {
 	}
 }
 
-// quorumWithout returns an error unless a majority of the voters that stay is well: taking a
-// vote away must never be what stops the cluster.
+// quorumWithout returns an error unless a majority of the voters that remain without the node is
+// healthy. Taking a vote away must never be what stops the cluster.
 func (s *Server) quorumWithout(ctx context.Context, servers []raftnode.Server, nodeID string) error {
 	var (
 		group    errgroup.Group

@@ -16,7 +16,7 @@ const (
 
 // advice is the CA's renewal information (RFC 9773), by which it asks for an early renewal.
 type advice struct {
-	about string // the PEM of a record
+	about string // the PEM of the record that the advice is about
 	info  acme.RenewalInfo
 	askAt time.Time
 }

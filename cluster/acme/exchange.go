@@ -9,10 +9,12 @@ import (
 // maxRetryAfter bounds the wait that a CA can ask for. Let's Encrypt's longest limits last a week.
 const maxRetryAfter = 7 * 24 * time.Hour
 
-// exchange sees the CA's answers to one attempt, for what the library does not pass on.
+// exchange is an http.RoundTripper that watches the CA's responses during one attempt, to get the
+// details that the ACME library does not pass on.
 type exchange struct {
 	next http.RoundTripper
-	// newOrder is the URL at which orders are made, and onOrder gets that of each new one.
+	// newOrder is the URL at which orders are made. onOrder is called with the URL of each new
+	// order.
 	newOrder string
 	onOrder  func(location string) error
 	// retryAt is when the CA wants the next request, if its latest answer was a refusal that says so (RFC 8555 section 6.6).

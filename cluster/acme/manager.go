@@ -28,8 +28,8 @@ import (
 )
 
 const (
-	// interval is how often a node compares its certificates with the others', and hurriedInterval
-	// how often while it lacks one.
+	// interval is how often a node compares its certificates with those of the other nodes.
+	// hurriedInterval replaces it while the node lacks a certificate.
 	interval        = time.Minute
 	hurriedInterval = 2 * time.Second
 	// requestTimeout bounds one request to the CA.
@@ -43,14 +43,15 @@ type Config struct {
 	Dir string
 	// Hosts get one certificate each. Challenges are answered for ServedHosts, which includes them.
 	Hosts, ServedHosts []string
-	// Directory is the URL of the CA, and Roots verify it; nil stands for the system's.
+	// Directory is the URL of the CA. Roots verify the CA's server; nil stands for the system's
+	// roots.
 	Directory string
 	Roots     *x509.CertPool
 	// Email may be empty.
 	Email string
 	// BindingID and BindingKey (base64url) name an external account, if the CA needs one.
 	BindingID, BindingKey string
-	// Ask returns the answers of the other nodes.
+	// Ask sends a request to the other nodes and returns their answers.
 	Ask func(context.Context, *clusterpb.PublicCertificateRequest) []*clusterpb.PublicCertificateResponse
 	Log *slog.Logger
 }
@@ -90,8 +91,9 @@ func New(cfg Config) *Manager {
 	return m
 }
 
-// newClient returns a client for one order or question. A client keeps the CA's directory for good,
-// while a new one reads it again once the library's copy is 12 hours old.
+// newClient returns a client for one order or query. Clients are not reused, because a client keeps
+// the CA's directory for good, while a new client reads it again once the library's copy is 12
+// hours old.
 func (m *Manager) newClient() *acme.Client {
 	return &acme.Client{Directory: m.cfg.Directory, UserAgent: "cadastre", HTTPClient: m.web}
 }
@@ -137,7 +139,8 @@ func (m *Manager) Run(ctx context.Context) {
 	defer m.web.CloseIdleConnections()
 	var spread time.Duration
 	for {
-		// Nodes that give way to each other spread out, the more the longer it takes to ask.
+		// Nodes that have given way to each other wait for a longer random time, so that they do
+		// not collide again. spread grows with the time that it takes to ask the others.
 		start := time.Now()
 		if m.refresh(ctx) {
 			spread = min(spread+time.Since(start), interval)
@@ -158,8 +161,10 @@ func (m *Manager) Run(ctx context.Context) {
 	}
 }
 
-// refresh copies what other nodes have, and orders what is still due. A node announces that it
-// will order before it asks the others, so of two that reach each other, at least one gives way.
+// refresh copies newer certificates from the other nodes, and orders the certificates that are
+// still due. A node announces that it will order before it asks the others. So if two nodes that
+// reach each other both want to order, at least one gives way. hasGivenWay reports that this node
+// did.
 func (m *Manager) refresh(ctx context.Context) (hasGivenWay bool) {
 	isDue := func(h *host) bool {
 		r := h.record.Load()

@@ -47,8 +47,8 @@ func (m *Manager) renew(ctx context.Context, h *host) {
 	m.adopt(h, &r)
 }
 
-// recordAttempt comes before the order, so that a node that keeps restarting, or cannot keep what
-// it gets, does not use up the CA's limits.
+// recordAttempt saves the attempt before the order is placed, so that a node that keeps restarting,
+// or cannot store what it gets, does not use up the CA's rate limits.
 func (m *Manager) recordAttempt(h *host) (err error) {
 	r := *h.record.Load()
 	for _, other := range m.hosts {
@@ -146,7 +146,7 @@ func resumeOrder(ctx context.Context, ca *acme.Client, account acme.Account, hos
 	order, err := ca.GetOrder(ctx, account, acme.Order{Location: r.Order})
 	if problem, isProblem := errors.AsType[acme.Problem](err); isProblem &&
 		problem.Status < http.StatusInternalServerError && problem.Type != acme.ProblemTypeRateLimited {
-		return false, nil // the CA has forgotten it, or it is of a former account
+		return false, nil // The CA has forgotten the order, or the order belongs to a former account.
 	}
 	switch {
 	case err != nil:
@@ -160,7 +160,7 @@ func resumeOrder(ctx context.Context, ca *acme.Client, account acme.Account, hos
 	if err != nil {
 		return false, fmt.Errorf("fetch the certificate of the earlier order: %w", err)
 	}
-	r.Order = "" // a certificate that is of no use is not fetched again
+	r.Order = "" // Forget the order first, so that an unusable certificate is not fetched again.
 	return true, r.takeCertificate(host, r.OrderKey, chains)
 }
 
@@ -171,8 +171,8 @@ func isOrderRefused(err error) bool {
 	return isProblem && problem.Type != acme.ProblemTypeRateLimited && strings.HasPrefix(err.Error(), "creating new order")
 }
 
-// replaceAccount opens an account in place of a deactivated one (RFC 8555 section 7.3.6). The record
-// keeps its key unless that succeeds.
+// replaceAccount opens an account in place of a deactivated one (RFC 8555 section 7.3.6). If that
+// fails, the record keeps its old account key.
 func (m *Manager) replaceAccount(ctx context.Context, ca *acme.Client, r *record) (acme.Account, error) {
 	_, der, err := newKey()
 	if err != nil {
@@ -186,7 +186,8 @@ func (m *Manager) replaceAccount(ctx context.Context, ca *acme.Client, r *record
 	return account, err
 }
 
-// account creates the account of a key. The CA answers with the one that it has, if it has one (RFC 8555 section 7.3.1).
+// account creates the account of a key. If the CA already has an account for the key, it answers
+// with that account (RFC 8555 section 7.3.1).
 func (m *Manager) account(ctx context.Context, ca *acme.Client, der []byte) (acme.Account, error) {
 	key, err := x509.ParseECPrivateKey(der)
 	if err != nil {

@@ -13,15 +13,20 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-// Answer tells another node what this one has. The caller must have checked that it is a member.
+// Answer tells another node about this node's record or pending challenge for a host. The caller
+// must have checked that the other node is a member.
 func (m *Manager) Answer(req *clusterpb.PublicCertificateRequest) (answer *clusterpb.PublicCertificateResponse, err error) {
 	answer = &clusterpb.PublicCertificateResponse{}
 	switch h := m.find(req.GetHost()); {
 	case h == nil:
-	case req.GetOnlyChallenge(): // of any CA, since nodes change theirs one after the other
+	case req.GetOnlyChallenge():
+		// A challenge is returned whichever CA the other node uses, since nodes change their CA one
+		// after the other.
 		answer.Challenge = h.pendingChallenge()
 	case req.GetDirectory() == m.cfg.Directory:
-		answer.Ordering = m.isOrdering.Load() // first, so that the record has the result of a finished order
+		// This is read before the record, so that the record has the result if the order has
+		// finished.
+		answer.Ordering = m.isOrdering.Load()
 		answer.Record, err = json.Marshal(h.record.Load())
 	}
 	return answer, err
@@ -50,7 +55,8 @@ func (m *Manager) Challenge(ctx context.Context, name string) (*tls.Certificate,
 	if h := m.find(name); h != nil {
 		found = h.pendingChallenge()
 	}
-	// Anybody can ask, so one search at a time serves all. The first may have begun before the order.
+	// Anybody can trigger a search, so concurrent requests share one. There are two tries, because
+	// the first shared search may have begun before the order.
 	for try := 0; try < 2 && found == "" && slices.Contains(m.cfg.ServedHosts, name); try++ {
 		result, _, _ := m.searches.Do(name, func() (any, error) { return m.searchChallenge(context.WithoutCancel(ctx), name), nil })
 		found = result.(string)

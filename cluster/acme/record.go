@@ -14,11 +14,13 @@ import (
 )
 
 const (
-	// firstRetry grows fourfold up to maxRetry. That makes five attempts in the first hour, which
-	// is as many failures as Let's Encrypt allows for a name.
+	// The wait after a failed order begins at firstRetry, and grows fourfold each time up to
+	// maxRetry. That makes five attempts in the first hour, which is as many failures as Let's
+	// Encrypt allows for a name.
 	firstRetry = 15 * time.Second
 	maxRetry   = time.Hour
-	// minAge keeps a wrong clock or wrong advice from causing one order after another.
+	// minAge is the least time from a successful order to the next. It keeps a wrong clock or wrong
+	// advice from causing one order after another.
 	minAge = 12 * time.Hour
 )
 
@@ -26,7 +28,8 @@ const (
 type record struct {
 	// Revision counts the changes.
 	Revision uint64 `json:"revision"`
-	// AccountKey (SEC 1) goes with the certificate, which only the same account may replace.
+	// AccountKey (SEC 1) is kept with the certificate, because only the same account may replace
+	// the certificate.
 	AccountKey []byte `json:"account_key"`
 	// PEM has the chain and its private key. It is empty until the first order succeeds.
 	PEM string `json:"pem"`
@@ -66,7 +69,8 @@ func (r *record) setCertificate(host, chainAndKey string) error {
 	return nil
 }
 
-// validity returns zero values if there is no certificate.
+// validity returns the start and the lifetime of the certificate, or zero values if there is no
+// certificate.
 func (r *record) validity() (from time.Time, lifetime time.Duration) {
 	if r.certificate == nil {
 		return time.Time{}, 0
@@ -75,14 +79,16 @@ func (r *record) validity() (from time.Time, lifetime time.Duration) {
 	return leaf.NotBefore, max(leaf.NotAfter.Sub(leaf.NotBefore), time.Second)
 }
 
-// isNewerThan goes by the CA's clock first, so that no failure displaces a newer certificate.
+// isNewerThan reports whether r should replace other. It compares the start dates of the
+// certificates first, which are by the CA's clock, so that the record of a failure never displaces
+// a newer certificate.
 func (r *record) isNewerThan(other *record) bool {
 	from, _ := r.validity()
 	otherFrom, _ := other.validity()
 	return cmp.Or(from.Compare(otherFrom), cmp.Compare(r.Revision, other.Revision), r.TriedAt.Compare(other.TriedAt)) > 0
 }
 
-// shorten limits a wait to one of so many parts of the certificate's lifetime.
+// shorten limits a wait to the certificate's lifetime divided by parts.
 func (r *record) shorten(wait time.Duration, parts int) time.Duration {
 	if _, lifetime := r.validity(); lifetime > 0 {
 		return min(wait, lifetime/time.Duration(parts))
@@ -90,7 +96,8 @@ func (r *record) shorten(wait time.Duration, parts int) time.Duration {
 	return wait
 }
 
-// isDue reports whether a node should order now. advised is the CA's time for that, or zero.
+// isDue reports whether a node should order now. advised is the time at which the CA advises a
+// renewal, or zero.
 func (r *record) isDue(node string, now, advised time.Time) bool {
 	waited := now.Sub(r.TriedAt).Abs() // a time far ahead is from a wrong clock
 	if r.Attempts > 0 {
@@ -108,7 +115,8 @@ func (r *record) isDue(node string, now, advised time.Time) bool {
 	return (isAdvised || now.Sub(from) >= lifetime/3*2) && waited >= r.shorten(minAge, 4)
 }
 
-// file differs from CA to CA, so that a certificate from a trial is not served afterwards.
+// file returns the path of a host's record. The name depends on the CA, so that a certificate from
+// a trial with another CA is not served afterwards.
 func (m *Manager) file(h *host) string {
 	sum := sha256.Sum256([]byte(m.cfg.Directory))
 	return filepath.Join(m.cfg.Dir, fmt.Sprintf("%s-%x.json", h.name, sum[:4]))

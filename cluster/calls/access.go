@@ -16,13 +16,14 @@ type Access struct {
 	Staff registry.PersonRole
 	// Scoped also admits staff whose roles are for some TLDs only.
 	Scoped bool
-	// Zone and Auction also admit the outsiders who have only that role.
+	// Zone and Auction also admit outsiders who have only the role zone or the role auction.
 	Zone, Auction bool
-	// Registrar has the roles of which a registrar's people need one. A manager has them all.
+	// Registrar lists the roles that admit a registrar's user; one of them is enough. A manager
+	// counts as having all of them.
 	Registrar []registry.PersonRole
 
-	// House marks a route on which staff act for the house registrar, and Public one that needs no
-	// login. Judge leaves both to the front end.
+	// House marks a route on which staff act for the house registrar, and Public marks a route that
+	// needs no login. Judge ignores both; the front end has to handle them.
 	House, Public bool
 }
 
@@ -35,24 +36,24 @@ func AccessToSend(body proto.Message) Access {
 	return Access{Staff: role, Scoped: ofSomeTLDs}
 }
 
-// ForStaff narrows the access for a route that has nothing for a registrar's people.
+// ForStaff narrows the access so that it admits no user of a registrar.
 func (a Access) ForStaff() Access {
 	a.Registrar = nil
 	return a
 }
 
-// ForAllTLDs narrows the access for a route that is about all TLDs.
+// ForAllTLDs narrows the access so that it admits no staff whose roles are limited to some TLDs.
 func (a Access) ForAllTLDs() Access {
 	a.Scoped = false
 	return a
 }
 
-// Technicians are the people who look after a registrar's names.
+// Technicians returns the roles of the people who look after a registrar's names.
 func Technicians() []registry.PersonRole {
 	return []registry.PersonRole{registry.TechnicalRole, registry.ManagerRole}
 }
 
-// Accountants are the people who look after a registrar's money.
+// Accountants returns the roles of the people who look after a registrar's money.
 func Accountants() []registry.PersonRole {
 	return []registry.PersonRole{registry.BillingRole, registry.ManagerRole}
 }

@@ -1,6 +1,7 @@
-// Package calls has one row for each call of the Admin service: who may make it, what keeps a caller
-// to one registrar or to some TLDs, and whether it can wait for a second person. A call without a row
-// is refused. The routes of the HTTP API and of the console take their access from the same rows.
+// Package calls has one row for each call of the Admin service. The row says who may make the call,
+// how a caller is limited to one registrar or to some TLDs, and whether the call can wait for a
+// second person. A call without a row is refused. The routes of the HTTP API and of the console
+// take their access from the same rows.
 //
 // Start with table.go.
 package calls
@@ -19,13 +20,14 @@ type Row struct {
 	staff                 registry.PersonRole
 	scoped, zone, auction bool
 	registrar             []registry.PersonRole
-	// within is needed by a row that sets scoped or registrar.
+	// within limits a caller to their registrar or their TLDs. A row that sets scoped or registrar
+	// needs it.
 	within within
 	// second is set if the registry's rules can make the call wait for a second person.
 	second second
 
-	// InParts has the answer sent in parts, so that it need not fit one message. It is for calls that
-	// change nothing and answer with rows.
+	// InParts has the answer sent in parts, so that it need not fit into one message. It is for
+	// calls that change nothing and answer with rows.
 	InParts bool
 	// isSlow marks a call that changes nothing and can take seconds, although its answer is short.
 	isSlow bool
@@ -47,8 +49,8 @@ func (r Row) Access() Access {
 	return Access{Staff: r.staff, Scoped: r.scoped, Zone: r.zone, Auction: r.auction, Registrar: r.registrar}
 }
 
-// ChecksAgain reports whether a call with one answer checks the caller's rights again before it gives
-// that. Streams always do, and no call that changes something does.
+// ChecksAgain reports whether a unary call checks the caller's rights again before it answers.
+// Streams always do. A call that changes something never does.
 func (r Row) ChecksAgain() bool { return (r.InParts || r.isSlow) && r.second.group == 0 }
 
 // second says how a call is proposed to a second person.
@@ -89,7 +91,8 @@ func (r Row) Title(request any) string {
 	return strings.TrimSpace(r.second.title + " " + r.Subject(request).String())
 }
 
-// field makes a getter of one type of request take any request. Another type reads as an empty one.
+// field turns a getter for one type of request into a function that takes any request. A request of
+// another type is read as an empty request.
 func field[R, V any](get func(*R) V) func(request any) V {
 	return func(request any) V {
 		typed, _ := request.(*R)

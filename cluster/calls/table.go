@@ -6,7 +6,8 @@ import (
 )
 
 const (
-	// viewer is for calls that only read, and for those that send a command, which is judged where it is applied.
+	// viewer is for calls that only read, and for calls that send a command, because a command is
+	// authorised where it is applied.
 	viewer = registry.ViewerRole
 	// support is for calls that hand out personal data.
 	support = registry.SupportRole
@@ -262,9 +263,10 @@ var rows = map[string]Row{
 	},
 
 	// Reports and deposits.
-	clusterpb.Admin_ReportSend_FullMethodName:   {staff: keeper},
-	clusterpb.Admin_EscrowWrite_FullMethodName:  {staff: keeper},
-	clusterpb.Admin_ExportTables_FullMethodName: {staff: viewer}, // personal data need the keeper
+	clusterpb.Admin_ReportSend_FullMethodName:  {staff: keeper},
+	clusterpb.Admin_EscrowWrite_FullMethodName: {staff: keeper},
+	// An export with personal data also needs the role keeper.
+	clusterpb.Admin_ExportTables_FullMethodName: {staff: viewer},
 	clusterpb.Admin_EscrowStatus_FullMethodName: {
 		staff: viewer, scoped: true, InParts: true,
 		within: within{tlds: inOwnTLD((*clusterpb.EscrowStatusRequest).GetTld)},
@@ -284,11 +286,12 @@ var rows = map[string]Row{
 		within: bothByHandler("events are filtered by their audience"),
 	},
 	clusterpb.Admin_Webhooks_FullMethodName: {
-		staff: keeper, registrar: Technicians(), InParts: true, // the address of a webhook may hold a secret
+		// Staff need the role keeper because the address of a webhook may hold a secret.
+		staff: keeper, registrar: Technicians(), InParts: true,
 		within: within{registrar: ownRegistrar(func(r *clusterpb.WebhooksRequest) *string { return &r.RegistrarId })},
 	},
 	clusterpb.Admin_SetWebhook_FullMethodName: {
-		staff: viewer, registrar: Technicians(), // the command that it sends needs more
+		staff: viewer, registrar: Technicians(), // The command that this call sends needs a further role.
 		within: within{registrar: ownRegistrar(func(r *clusterpb.SetWebhookRequest) *string { return &r.RegistrarId })},
 	},
 	clusterpb.Admin_MailSettings_FullMethodName: {

@@ -11,7 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// within keeps callers to their part of the registry. Where a limit is missing, they are refused.
+// within holds the checks that keep callers to their part of the registry. If the limit for a kind
+// of caller is nil, those callers are refused.
 type within struct {
 	// registrar is for a registrar's people, and tlds for staff whose roles are for some TLDs only.
 	registrar, tlds limit
@@ -20,8 +21,8 @@ type within struct {
 // limit refuses a request that reaches beyond what the caller may see. It may narrow the request.
 type limit func(tx *store.ReadTx, caller *registry.Person, request any) error
 
-// RequireWithin refuses a request that reaches beyond the caller's registrar or TLDs. Where a
-// registrar's people name no registrar, it may fill in theirs.
+// RequireWithin refuses a request that reaches beyond the caller's registrar or TLDs. If a
+// registrar's user names no registrar, it may fill in their registrar.
 func (r Row) RequireWithin(tx *store.ReadTx, caller *registry.Person, request any) error {
 	check := r.within.registrar
 	if caller.Registrar == "" {
@@ -40,7 +41,8 @@ func refuse(name, value, reason string) error {
 	return &registry.Error{Code: registry.CodeAuthorization, Field: name, Value: value, Reason: reason}
 }
 
-// byHandler lets every request pass. Its argument tells the reader of the row why that is safe.
+// byHandler returns a limit that lets every request pass. Its argument is not used; it tells the
+// reader of the row why that is safe.
 func byHandler(string) limit {
 	return func(*store.ReadTx, *registry.Person, any) error { return nil }
 }
@@ -129,8 +131,8 @@ func lastParameter(parameters []*clusterpb.ListParameter, name, otherwise string
 	return otherwise
 }
 
-// requireOwnObject also admits a contact that a name of the caller's TLDs uses, because staff have
-// to see the contacts that they verify.
+// requireOwnObject limits ReadObject to the objects in the caller's TLDs. It also admits a contact
+// that a name in those TLDs uses, because staff have to see the contacts that they verify.
 func requireOwnObject(tx *store.ReadTx, caller *registry.Person, request *clusterpb.ReadObjectRequest) error {
 	if request.GetKind() != uint32(registry.KindContact) {
 		return requireOwnTLD(tx, caller, request.GetName())

@@ -16,8 +16,9 @@ import (
 // Keys returns the gossip keys, the one in use first.
 func (g *Gossip) Keys() [][]byte { return g.options.Keyring.GetKeys() }
 
-// ChangeKey changes the keys, in the file first: a node that restarts half-way knows a key
-// too many rather than one too few.
+// ChangeKey installs a gossip key, makes it the key in use, or removes all other keys. A new key
+// goes into the file before it is used, and old keys leave the file last. So a node that restarts
+// half-way knows one key too many rather than one too few.
 func (g *Gossip) ChangeKey(change clusterpb.GossipKeyChange, key []byte) error {
 	g.keysMu.Lock()
 	defer g.keysMu.Unlock()
@@ -54,7 +55,8 @@ func (g *Gossip) ChangeKey(change clusterpb.GossipKeyChange, key []byte) error {
 			return &registry.Error{Code: registry.CodeConflict, Field: "key", Reason: "the key is not the one that this node uses"}
 		}
 		var errs []error
-		// From the end: removing any other key moves the later ones in a slice that memberlist reads without a lock.
+		// Keys are removed from the end, because removing any other key moves the later keys in a
+		// slice that memberlist reads without a lock.
 		for _, other := range slices.Backward(keys[1:]) {
 			errs = append(errs, ring.RemoveKey(other))
 		}

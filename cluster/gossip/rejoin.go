@@ -22,10 +22,10 @@ import (
 )
 
 const (
-	// seedInterval is how often others are looked for while we hear of nobody.
+	// seedInterval is how often this node looks for others while it hears of no other node.
 	seedInterval = 5 * time.Second
-	// rejoinInterval is how often members are looked for that we do not hear of: as often as
-	// memberlist compares its whole list with that of another node.
+	// rejoinInterval is how often this node looks for the members that it does not hear of. It is
+	// as often as memberlist compares its whole list with that of another node.
 	rejoinInterval = 30 * time.Second
 	// gossipDialTimeout bounds connecting to another node. The host of a missing member may
 	// swallow packets, and must not hold up the search for the others.
@@ -35,9 +35,9 @@ const (
 	maxGossipPeersFileBytes = 64 << 10
 )
 
-// knownAddresses are the gossip addresses at which nodes were heard, also of those that are
-// silent now: memberlist forgets a dead node after a minute, and then nobody would contact the
-// other side of a partition again.
+// knownAddresses holds the gossip addresses at which nodes were last heard, including nodes that
+// are silent now. memberlist forgets a dead node after a minute, and without these addresses nobody
+// would contact the other side of a partition again.
 type knownAddresses struct {
 	mu     sync.Mutex
 	byNode map[string]string
@@ -53,7 +53,7 @@ func (h *knownAddresses) record(node *memberlist.Node) {
 	h.byNode[node.Name] = node.Address()
 }
 
-// of returns the addresses of those nodes that were heard at one.
+// of returns the known addresses of the given nodes.
 func (h *knownAddresses) of(nodes []string) (addresses []string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -65,7 +65,7 @@ func (h *knownAddresses) of(nodes []string) (addresses []string) {
 	return addresses
 }
 
-// load takes over what an earlier run has heard; without a file that is nothing.
+// load reads the addresses that an earlier run has saved. A missing file is no error.
 func (h *knownAddresses) load(path string) error {
 	if path == "" {
 		return nil
@@ -87,13 +87,13 @@ func (h *knownAddresses) load(path string) error {
 	return nil
 }
 
-// keep writes the addresses of members to the file if they have changed, and forgets others.
+// keep forgets the addresses of non-members, and writes the rest to the file if they have changed.
 func (h *knownAddresses) keep(path string, members []string) error {
 	h.mu.Lock()
 	maps.DeleteFunc(h.byNode, func(id, _ string) bool { return !slices.Contains(members, id) })
 	now := maps.Clone(h.byNode)
 	changed := !maps.Equal(now, h.stored)
-	h.stored = now // a write that fails is not repeated before the next change: it is a help only
+	h.stored = now // A failed write is not repeated before the next change, because the file is only an aid.
 	h.mu.Unlock()
 	if !changed || path == "" {
 		return nil
@@ -116,7 +116,7 @@ func (g *Gossip) IsAlive(id string) bool {
 // maxAddressQueries bounds how many nodes askAddresses asks at once.
 const maxAddressQueries = 16
 
-// askAddresses asks nodes over their other port where they gossip.
+// askAddresses asks nodes for their gossip addresses, over a port other than the gossip port.
 func (g *Gossip) askAddresses(nodes []string) []string {
 	if g.cfg.AskAddress == nil {
 		return nil
@@ -160,9 +160,10 @@ func (g *Gossip) members() []string {
 	return g.cfg.Members()
 }
 
-// seed contacts the static peers, and the missing members where they were heard last, while we
-// see nobody, and at longer intervals while a member is missing: each side of a partition has
-// lost the other for good, unless somebody asks.
+// seed tries to join the static peers and the missing members, at the addresses where they were
+// last heard or that they report. It does so on every call while this node is alone, and at longer
+// intervals while a member is missing. Without that, each side of a partition would lose the other
+// for good.
 func (g *Gossip) seed(list *memberlist.Memberlist) {
 	missing := g.missing()
 	alone := list.NumMembers() <= 1
@@ -181,7 +182,8 @@ func (g *Gossip) seed(list *memberlist.Memberlist) {
 	}
 }
 
-// gossipTransport is memberlist's own but for connecting, which is short and ends with the node.
+// gossipTransport is memberlist's own transport, except that connecting has a short timeout and is
+// cancelled when the node stops.
 type gossipTransport struct {
 	*memberlist.NetTransport
 	stopping context.Context

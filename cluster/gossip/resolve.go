@@ -36,7 +36,8 @@ func resolve(listen, advertise, raft, privateIP string) (bind, advertised string
 	host, _, _ := net.SplitHostPort(listen) // lookUp has checked it
 	switch {
 	case told.IP != nil && !told.IP.IsUnspecified():
-		// Many machines map their own name to a loopback address, where nothing sent to the advertised one would arrive.
+		// Many machines map their own name to a loopback address. Bound to that, the node would get
+		// nothing that is sent to the advertised address.
 		if net.ParseIP(host) == nil && host != "localhost" && bound.IP.IsLoopback() && !told.IP.IsLoopback() {
 			bound.IP = net.IPv4zero
 		}

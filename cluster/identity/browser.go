@@ -8,19 +8,22 @@ import (
 	"time"
 )
 
-// Apple's browsers refuse a certificate of more than 825 days. So a longer one of a node is followed,
-// in its file, by a series of shorter ones for the same key and hosts, which together last as long.
-// They carry no identity: no node and no command accepts them, and their later dates cannot get round
-// a revocation.
+// Apple's browsers refuse a certificate that is valid for more than 825 days. So a node's
+// certificate with a longer lifetime is followed, in its file, by a series of shorter certificates
+// for the same key and hosts, which together last as long. The shorter ones carry no identity. So
+// no node and no command accepts them, and their later dates cannot be used to get round a
+// revocation.
 const (
 	maxBrowserLifetime = 825 * 24 * time.Hour
-	// browserTurn is how long each is shown.
+	// browserTurn is how long each certificate of the series is presented.
 	browserTurn = 730 * 24 * time.Hour
-	// browserMargin is how long each is valid before and after its turn, for browsers with wrong clocks.
+	// browserMargin is how long each certificate is valid before and after its turn, for browsers
+	// with wrong clocks.
 	browserMargin = 30 * 24 * time.Hour
 )
 
-// signForBrowsers returns the series for a certificate in PEM, or nothing if it needs none.
+// signForBrowsers returns, in PEM, the series of shorter certificates for a certificate, or nothing
+// if it needs none.
 func (ca *CA) signForBrowsers(own *x509.Certificate) (series []byte, err error) {
 	isServer := slices.Contains(own.ExtKeyUsage, x509.ExtKeyUsageServerAuth)
 	if !isServer || own.NotAfter.Sub(own.NotBefore) < maxBrowserLifetime {

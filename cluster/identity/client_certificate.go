@@ -19,8 +19,9 @@ func AdmitRegistrar(registrarID string) Admit {
 	}
 }
 
-// ReadClientCertificate reads the content of a PEM file by which somebody is to be known. Who
-// signed it is for handshakes to judge.
+// ReadClientCertificate parses the content of a PEM file with the certificate by which somebody is
+// to be recognised, and checks its identity with suits. It does not verify the signature; TLS
+// handshakes do that.
 func ReadClientCertificate(file string, content []byte, suits Admit) (*x509.Certificate, error) {
 	cert, err := readCertificate(file, content)
 	if err != nil {
@@ -38,7 +39,7 @@ func ReadClientCertificate(file string, content []byte, suits Admit) (*x509.Cert
 
 // readCertificate reads the first certificate of a PEM file, unless it has expired.
 func readCertificate(file string, content []byte) (*x509.Certificate, error) {
-	text, _ := textfile.Text(content) // what is no text is no PEM
+	text, _ := textfile.Text(content) // Content that is not text fails as PEM below.
 	block, _ := pem.Decode([]byte(text))
 	if block == nil {
 		return nil, fmt.Errorf("%s holds no PEM certificate", file)

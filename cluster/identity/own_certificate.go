@@ -13,7 +13,8 @@ import (
 // A registrar's own certificate comes from a public CA or is self-signed. It is known by its
 // fingerprint alone, and only the EPP ports accept it.
 
-// maxSubjectRunes is enough to recognise a certificate.
+// maxSubjectRunes bounds the subject that is kept of a certificate. It is enough to recognise the
+// certificate.
 const maxSubjectRunes = 200
 
 // certificateError is an error that can be a constant.
@@ -49,8 +50,9 @@ func ReadOwnCertificate(file string, content []byte) (*registry.PinnedCertificat
 	return &registry.PinnedCertificate{SHA256: Fingerprint(cert), Subject: string(subject[:min(len(subject), maxSubjectRunes)]), ExpiresAt: expires}, nil
 }
 
-// AdmitOwnCertificates extends a configuration from RegistrarServerTLS to the certificates that
-// owners returns, by fingerprint. While there are none, handshakes are as they were.
+// AdmitOwnCertificates extends a configuration from RegistrarServerTLS so that it also accepts the
+// pinned certificates that owners returns, by fingerprint. While there are none, handshakes are
+// unchanged.
 func (c *Credentials) AdmitOwnCertificates(cfg *tls.Config, owners func() map[string]registry.RegistrarID) *tls.Config {
 	usual := cfg.GetConfigForClient
 	cfg.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
@@ -59,7 +61,8 @@ func (c *Credentials) AdmitOwnCertificates(cfg *tls.Config, owners func() map[st
 		if err != nil || len(pinned) == 0 {
 			return now, err
 		}
-		// Clients send no certificate whose issuer the server does not name, so it names none.
+		// If the server names the issuers that it accepts, clients send no certificate from another
+		// issuer. So the server names none.
 		now.ClientAuth = tls.RequireAnyClientCert
 		now.ClientCAs = nil
 		verifyIssued := now.VerifyConnection
@@ -71,7 +74,8 @@ func (c *Credentials) AdmitOwnCertificates(cfg *tls.Config, owners func() map[st
 			leaf := cs.PeerCertificates[0]
 			at := time.Now()
 			owner, isPinned := pinned[string(Fingerprint(leaf))]
-			if _, noIdentity := ParseIdentity(leaf); !isPinned || noIdentity == nil { // one with an identity needs the CA
+			// A certificate with an identity must be verified by the CA, even if it is pinned.
+			if _, noIdentity := ParseIdentity(leaf); !isPinned || noIdentity == nil {
 				return err
 			}
 			if at.Before(leaf.NotBefore) || at.After(leaf.NotAfter) {
