@@ -9,9 +9,10 @@ import (
 	"cadastre/registry"
 )
 
-// tableChanges has, for each entry of the log, which objects it changed that were there before, and
-// what else operators did: with tableVersions it tells by time who changed what. Entries from
-// before registry.LevelAuditIndex have a row for each change, made later.
+// tableChanges records, for each entry of the log, which existing objects the entry changed, and
+// what else operators did. Together with tableVersions, which has the objects that an entry
+// created, it tells who changed what, in the order of time. Entries from before
+// registry.LevelAuditIndex have a row for each change instead, which BackfillAudit adds later.
 const tableChanges table = 0xAB
 
 // auditStep is the number of older versions that one tick indexes by time.
@@ -22,23 +23,24 @@ type Change struct {
 	Cause
 	Index   uint64
 	InEntry uint32
-	// Of an object; Kind is 0 for the cluster itself, and Key then what of it was changed, such as
-	// a node.
+	// Kind, Key, ROID and Deleted describe the object. For a change of the cluster itself, Kind is
+	// 0 and Key says what was changed, such as a node.
 	Kind    registry.ObjectKind
 	Key     string
 	ROID    registry.ROID
 	Deleted bool
 	// Employer is the registrar of the person whom Key names, "" for staff.
 	Employer registry.RegistrarID
-	// Proposal is the number of the one that the command made or decided.
+	// Proposal is the number of the proposal that the command made or decided.
 	Proposal uint64
-	// IsFirst is set if it made the object, and was read with its entry.
+	// IsFirst is set if the change created the object, and was read with its entry from
+	// tableVersions.
 	IsFirst bool
-	// Content is the version that it made of an object.
+	// Content is the version of the object that the change made.
 	Content *Version
 }
 
-// entryChanges holds the changes of one entry that have no first version.
+// entryChanges holds the changes of one log entry, except those that created an object.
 type entryChanges struct {
 	at      time.Time
 	changes []Change
@@ -49,7 +51,8 @@ func entryChangesFields(f *fields, e *entryChanges) {
 	messages(f, 2, &e.changes, entryChangeFields)
 }
 
-// entryChangeFields has of an object its ROID and place only: its version tells the rest.
+// entryChangeFields describes a stored Change. For the change of an object, only the ROID and the
+// place in the entry are set, because the object's version has the rest.
 func entryChangeFields(f *fields, c *Change) {
 	number(f, 1, &c.InEntry)
 	text(f, 2, &c.ROID)
@@ -65,8 +68,9 @@ func entryChangeFields(f *fields, c *Change) {
 	text(f, 351, &c.Employer)
 }
 
-// RecordClusterChange keeps what the present command did to something that has no versions, unless
-// it changed an object.
+// RecordClusterChange records that the present command changed what, which is something that has no
+// versions. It records nothing if the command has already recorded a change, such as that of an
+// object.
 func (tx *Tx) RecordClusterChange(what string) { tx.RecordPersonChange("", what) }
 
 // RecordPersonChange is RecordClusterChange for a person, whose name is unique only within a
@@ -79,8 +83,8 @@ func (tx *Tx) RecordPersonChange(employer registry.RegistrarID, name string) {
 	p.stagedChanges = append(p.stagedChanges, Change{Cause: tx.cause, InEntry: tx.at.InEntry, Key: name, Employer: employer})
 }
 
-// RecordEffect is RecordClusterChange for what is kept whatever else the command did, because an
-// event follows from it.
+// RecordEffect is like RecordClusterChange, but from registry.LevelAllEffects on it records the
+// change whatever else the command did, because an event follows from it.
 func (tx *Tx) RecordEffect(what string) {
 	if tx.FeatureLevel() < registry.LevelAllEffects {
 		tx.RecordClusterChange(what)
@@ -89,8 +93,8 @@ func (tx *Tx) RecordEffect(what string) {
 	tx.RecordProposal(what, 0)
 }
 
-// RecordProposal keeps that the present command made or decided a proposal, whatever else it did:
-// no version has the number, or the reason of the second person.
+// RecordProposal records that the present command made or decided a proposal, whatever else the
+// command did. No version has the proposal's number, or the reason that the second person gave.
 func (tx *Tx) RecordProposal(what string, number uint64) {
 	p := &tx.cache.packed
 	p.stagedChanges = append(p.stagedChanges, Change{Cause: tx.cause, InEntry: tx.at.InEntry, Key: what, Proposal: number})
@@ -116,12 +120,13 @@ func (tx *Tx) writeChanges() {
 	tx.noteReasons(tx.at.Index, p.changes)
 }
 
-// BeginAudit has the versions from before the present entry found by time too.
+// BeginAudit starts TaskAudit, which adds the versions from before the present entry to
+// tableChanges, so that they can be found by time too.
 func (tx *Tx) BeginAudit() {
 	tx.PutTask(TaskAudit, strconv.FormatUint(tx.at.Index, 10), "")
 }
 
-// BackfillAudit has some more of them found.
+// BackfillAudit does one step of TaskAudit: it indexes up to auditStep further versions.
 func (tx *Tx) BackfillAudit() {
 	task, found := tx.FirstTask(TaskAudit)
 	if !found {
@@ -154,8 +159,8 @@ func (tx *Tx) BackfillAudit() {
 	tx.PutTask(TaskAudit, task.Subject, seen[len(seen)-1])
 }
 
-// cutVersionKey parts the key of a version, without its table, into the object and the place in the
-// log.
+// cutVersionKey splits the key of a version, without its table, into the object and the place in
+// the log.
 func cutVersionKey(rest []byte) (roid registry.ROID, place []byte) {
 	if len(rest) < placeBytes+1 || rest[len(rest)-placeBytes-1] != separator {
 		corrupt("history", errRow)
@@ -190,7 +195,8 @@ func (tx *ReadTx) ChangesBack(before uint64, fn func(*Change) bool) {
 	}
 }
 
-// firstChanges returns what the entry made.
+// firstChanges returns a change for each object that the entry at index created. value is the
+// entry's row in tableVersions.
 func firstChanges(index uint64, value []byte) (changes []Change) {
 	eachFirstVersion(value, func(roid registry.ROID, v *Version) bool {
 		v.Index = index
@@ -201,7 +207,7 @@ func firstChanges(index uint64, value []byte) (changes []Change) {
 	return changes
 }
 
-// changesOfRow returns what a row of tableChanges holds itself.
+// changesOfRow returns the changes in a row of tableChanges, without reading their versions.
 func changesOfRow(row entryRow) (changes []Change) {
 	if len(row.rest) == 0 {
 		var entry entryChanges
@@ -256,7 +262,7 @@ type entryRow struct {
 	rest, value []byte
 }
 
-// entriesBack goes through such a table from an entry back, some rows at a time.
+// entriesBack reads a table of entryRows backwards, beginning before an entry, some rows at a time.
 type entriesBack struct {
 	tx     *ReadTx
 	table  table
@@ -312,8 +318,8 @@ func (e *entriesBack) take(index uint64) (taken []entryRow) {
 	return taken
 }
 
-// EntryAfter returns the first entry with changes after the instant, or one past all. The time of
-// the log never goes back.
+// EntryAfter returns the index of the first entry with changes after the instant, or an index past
+// all entries. It can use a binary search, because the time of the log never goes back.
 func (tx *ReadTx) EntryAfter(at time.Time) uint64 {
 	applied, _ := tx.Applied()
 	low := uint64(0)

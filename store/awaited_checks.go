@@ -6,14 +6,16 @@ import (
 	"cadastre/registry"
 )
 
-// tableAwaitedChecks leads from a contact to the deadlines of the names that it holds, from
-// registry.LevelLargeHolders on. It may hold a million names, of which one has a deadline.
+// tableAwaitedChecks leads from a contact to the verification deadlines of the names that it holds,
+// from registry.LevelLargeHolders on. The index is needed because a contact may hold a million
+// names, of which only one has a deadline.
 const tableAwaitedChecks table = 0xe6 // contact, one bit for each field, time of the request, domain
 
-// TaskAwaitedChecks adds the names from before that level. Its cursor is the last one.
+// TaskAwaitedChecks adds the names from before registry.LevelLargeHolders to tableAwaitedChecks.
+// Its cursor is the last name that it has looked at.
 const TaskAwaitedChecks TaskKind = 211
 
-// awaitedChecksStep bounds the domains that one tick looks at for that.
+// awaitedChecksStep limits the domains that one tick looks at for TaskAwaitedChecks.
 const awaitedChecksStep = 1000
 
 // awaitedChecksBytes is the length of the fields and the time in a key.
@@ -79,7 +81,8 @@ func (tx *ReadTx) AwaitedChecks(id registry.ContactID) map[registry.CheckedField
 	return latest
 }
 
-// HasAwaitedChecks reports whether any name has a deadline, as far as KnowsAwaitedChecks holds.
+// HasAwaitedChecks reports whether any name has a verification deadline. It may miss names unless
+// KnowsAwaitedChecks is true.
 func (tx *ReadTx) HasAwaitedChecks() bool {
 	return tx.anyRow(tableAwaitedChecks.key())
 }
@@ -93,20 +96,21 @@ func (tx *ReadTx) NamesWithDeadline(id registry.ContactID, limit int) (names []r
 	return names
 }
 
-// BeginAwaitedChecks has the names that are there when the level is raised indexed. In a small
+// BeginAwaitedChecks starts to index the names that exist when the level is raised. In a small
 // registry that is done at once.
 func (tx *Tx) BeginAwaitedChecks() {
 	tx.PutTask(TaskAwaitedChecks, "", "")
 	tx.BackfillAwaitedChecks()
 }
 
-// BackfillAwaitedChecks indexes further names. Those that changed meanwhile get the same row again.
+// BackfillAwaitedChecks does one step of TaskAwaitedChecks. Names that have changed meanwhile, and
+// so have their row already, get the same row again.
 func (tx *Tx) BackfillAwaitedChecks() {
 	cursor, found := tx.Task(TaskAwaitedChecks, "")
 	if !found {
 		return
 	}
-	var rows []key // what is written is not to disturb the scan
+	var rows []key // collected first, so that the writes do not disturb the scan
 	left := tx.Bound(awaitedChecksStep)
 	tx.EachDomainAfter(cursor, func(d *registry.Domain) bool {
 		rows = append(rows, awaitedChecksKeys(d)...)

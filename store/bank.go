@@ -9,7 +9,8 @@ import (
 	"cadastre/registry/money"
 )
 
-// Tables of the payments on bank statements. Only those that wait hold personal data.
+// Tables of the payments on bank statements. Only payments that wait for a decision hold personal
+// data.
 const (
 	tableBankPayment     table = 0xd4 // number → payment
 	tableBankDay         table = 0xd5 // currency, day, amount, id → number
@@ -18,7 +19,7 @@ const (
 	tableReportedPayment table = 0xdf // reference → number of a payment that came from no statement, and had to wait
 )
 
-// BankState says what became of a payment on a statement. Stored.
+// BankState says what became of a payment on a statement. The values are stored.
 type BankState string
 
 // The states.
@@ -28,7 +29,7 @@ const (
 	BankDismissed BankState = "dismissed"
 )
 
-// BankDoubt says why the import did not book a payment. Stored.
+// BankDoubt says why the import did not book a payment. The values are stored.
 type BankDoubt string
 
 // The doubts.
@@ -41,11 +42,12 @@ const (
 	DoubtSeveral     BankDoubt = "several_references"
 	DoubtCurrency    BankDoubt = "currency"
 	DoubtFraction    BankDoubt = "fraction"
-	// DoubtFormerPerson is for the request of a customer who no longer has its contact.
+	// DoubtFormerPerson is for a payment to a request whose contact no longer belongs to the
+	// request's customer.
 	DoubtFormerPerson BankDoubt = "former_person"
 	// DoubtReturned is for a customer's payment whose return is in the same file.
 	DoubtReturned BankDoubt = "returned"
-	// DoubtLarge is for a customer's payment that no one person may book.
+	// DoubtLarge is for a customer's payment that is too large for one person alone to book.
 	DoubtLarge BankDoubt = "large"
 	// DoubtTakenBack is for a payment that was booked to the wrong payer.
 	DoubtTakenBack BankDoubt = "taken_back"
@@ -55,19 +57,22 @@ const (
 // It is kept for ever, so that it is imported once.
 type BankPayment struct {
 	Number uint64
-	// ID tells it from other payments of the same day and amount.
+	// ID distinguishes the payment from other payments of the same day and amount.
 	ID  []byte
 	Day time.Time
-	// WrittenDay is the date that the file gave with an instant, if that is another day in the registry's time zone.
+	// WrittenDay is set if the file gave an instant whose date, as written there, is another day in
+	// the registry's time zone. It is the date as written.
 	WrittenDay time.Time
 	Currency   string
 	// Amount is negative for money that left the bank account.
 	Amount money.Amount
-	// Exact is the bank's amount if that is finer than its currency, and otherwise 0.
+	// Exact is the bank's amount if that is finer than the unit of its currency, and otherwise 0.
 	Exact money.Amount
-	// Reference is the bank's, and that of the ledger row unless another row had it before.
+	// Reference is the bank's reference. The ledger row gets it too, unless another row already had
+	// it.
 	Reference string
-	// OtherReferences are the bank's too: that of the transaction, and that of its batch.
+	// OtherReferences are further references of the bank: that of the transaction, and that of its
+	// batch.
 	OtherReferences []string
 	// Batch is the sum of the batch that it is a part of, or 0.
 	Batch money.Amount
@@ -75,10 +80,12 @@ type BankPayment struct {
 	IsReversal bool
 	State      BankState
 	Doubt      BankDoubt
-	// Registrar is the one that it was booked to, or else the one whose reference it quotes.
+	// Registrar is the registrar that the payment was booked to, or else the registrar whose
+	// reference it quotes.
 	Registrar registry.RegistrarID
 	Row       uint64
-	// Request is the reference of a direct customer's payment request, in the same way. Registrar is then the house registrar.
+	// Request is the reference of the direct customer's payment request that the payment was booked
+	// to, or else that it quotes. Registrar is then the house registrar.
 	Request string
 	// Customer is the number of that request's customer.
 	Customer uint64
@@ -86,14 +93,17 @@ type BankPayment struct {
 	Quoted []string
 	// IsByHand is set if a clerk or a card provider reported it.
 	IsByHand bool
-	// DismissedAt is when staff dismissed it, and DismissedAfter the last ledger row by then.
+	// DismissedAt is when staff dismissed the payment, and DismissedAfter is the last ledger row at
+	// that time.
 	DismissedAt    time.Time
 	DismissedAfter uint64
 	// Payer and Text help a person to decide, and are empty unless the payment waits.
 	Payer, Text string
-	// Account is the one of the billing settings that it came into, if that is known.
+	// Account is the bank account of the billing settings that received the payment, if that is
+	// known.
 	Account string
-	// Shares are set if it is divided. Row is then that of the first, and State is that of the rest.
+	// Shares is set if the payment is divided. Row is then the ledger row of the first share, and
+	// State is the state of the undivided rest.
 	Shares []BankShare
 }
 
@@ -110,7 +120,8 @@ func bankShareFields(f *fields, s *BankShare) {
 	number(f, 3, &s.Row)
 }
 
-// Bookings returns its shares, or the whole payment as one share if that is booked.
+// Bookings returns the booked parts of the payment: its shares or, if it is booked undivided, the
+// whole payment as one share.
 func (p *BankPayment) Bookings() []BankShare {
 	if len(p.Shares) > 0 || p.Row == 0 {
 		return p.Shares
@@ -168,7 +179,7 @@ func (p *BankPayment) dayKey() key {
 	return bankDayKey(p.Currency, p.Day).uint(uint64(p.Amount.Minor()))
 }
 
-// PutBankPayment writes a payment. It drops the payer and the text of one that does not wait.
+// PutBankPayment writes a payment. It drops the payer and the text unless the payment waits.
 func (tx *Tx) PutBankPayment(p BankPayment) {
 	waiting := tableBankWaiting.key().uint(p.Number)
 	if p.State == BankWaiting {
@@ -216,7 +227,8 @@ func (tx *ReadTx) ImportedAs(p *BankPayment) (number uint64, found bool) {
 	return tx.rowNumber(p.dayKey().bytes(p.ID))
 }
 
-// ReportedAs returns the number of the payment with a reference that came from no statement, and had to wait.
+// ReportedAs returns the number of the payment with the reference, among the payments that came
+// from no statement and had to wait.
 func (tx *ReadTx) ReportedAs(reference string) (number uint64, found bool) {
 	return tx.rowNumber(tableReportedPayment.key().tail(reference))
 }
@@ -248,7 +260,8 @@ func (tx *ReadTx) IsHandPayment(id registry.RegistrarID, currency string, amount
 	return tx.has(handPaymentKey(id, currency, amount).uint(row))
 }
 
-// HandPaymentsBack calls fn for those of an account and amount, newest first, until it returns false.
+// HandPaymentsBack calls fn for the rows that PutHandPayment has recorded for an account and an
+// amount, newest first, until fn returns false.
 func (tx *ReadTx) HandPaymentsBack(id registry.RegistrarID, currency string, amount money.Amount, fn func(*LedgerRow) bool) {
 	tx.scanBack(handPaymentKey(id, currency, amount), nil, func(rest, _ []byte) bool {
 		row, found := tx.LedgerRow(decodeUint("payment by hand", rest))
@@ -264,12 +277,13 @@ func (tx *ReadTx) IsBankPaymentQueued(number uint64) bool {
 	return tx.has(tableBankWaiting.key().uint(number))
 }
 
-// CountWaitingPayments returns the length of that list.
+// CountWaitingPayments returns the number of payments that wait for a decision.
 func (tx *ReadTx) CountWaitingPayments() int {
 	return tx.countRows(tableBankWaiting.key(), math.MaxInt)
 }
 
-// BankPaymentsAfter calls fn for the payments behind a number, until it returns false.
+// BankPaymentsAfter calls fn for the payments with higher numbers than number, until fn returns
+// false.
 func (tx *ReadTx) BankPaymentsAfter(number uint64, onlyWaiting bool, fn func(*BankPayment) bool) {
 	from := tableBankPayment
 	if onlyWaiting {

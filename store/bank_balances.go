@@ -32,21 +32,23 @@ func (b *BankBalances) key() key {
 		str(b.Account).uint(uint64(b.Opening.Minor())).uint(uint64(b.Closing.Minor()))
 }
 
-// PutBankBalances writes them. Statements that say the same of a day share a row.
+// PutBankBalances writes the balances of a statement. Statements that say the same of a day share a
+// row.
 func (tx *Tx) PutBankBalances(b BankBalances) { tx.set(b.key(), writeRow(&b, bankBalancesFields)) }
 
-// DeleteBankBalances removes them.
+// DeleteBankBalances removes the balances of a statement.
 func (tx *Tx) DeleteBankBalances(b BankBalances) { tx.del(b.key()) }
 
 // HasBankBalances reports whether an earlier statement said the same.
 func (tx *ReadTx) HasBankBalances(b BankBalances) bool { return tx.has(b.key()) }
 
-// AllBankBalances returns those of all statements: about one for each account and day with entries.
+// AllBankBalances returns the balances of all statements: about one for each account and day with
+// entries.
 func (tx *ReadTx) AllBankBalances() []BankBalances {
 	return allRows(tx, tableBankBalances.key(), func(value []byte) BankBalances { return readValue("bank balances", value, bankBalancesFields) })
 }
 
-// BankBalancesFrom returns those of a currency from a day on, by day.
+// BankBalancesFrom returns the balances in a currency from a day on, sorted by day.
 func (tx *ReadTx) BankBalancesFrom(currency string, day time.Time) (all []BankBalances) {
 	prefix := tableBankBalances.key().str(currency)
 	tx.scan(prefix, tableBankBalances.key().str(currency).uint(uint64(day.Unix())), func(_, value []byte) bool {
@@ -56,7 +58,7 @@ func (tx *ReadTx) BankBalancesFrom(currency string, day time.Time) (all []BankBa
 	return all
 }
 
-// AnyBankBalances reports whether those of any statement in a currency pass a filter.
+// AnyBankBalances reports whether the balances of any statement in a currency pass a filter.
 func (tx *ReadTx) AnyBankBalances(currency string, passes func(BankBalances) bool) (found bool) {
 	tx.scan(tableBankBalances.key().str(currency), nil, func(_, value []byte) bool {
 		found = passes(readValue("bank balances", value, bankBalancesFields))

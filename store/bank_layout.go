@@ -15,12 +15,13 @@ func bankLayoutFields(f *fields, l *BankLayout) {
 	text(f, 3, &l.DecimalMark)
 }
 
-// BankLayout returns it. It is zero if there was no such statement.
+// BankLayout returns the layout of the last CSV statement with named columns. It is zero if there
+// was no such statement.
 func (tx *ReadTx) BankLayout() BankLayout {
 	return valueOrZero(tx, tableMeta.key().tail(metaBankLayout), "bank layout", bankLayoutFields)
 }
 
-// PutBankLayout writes it.
+// PutBankLayout writes the layout of the last CSV statement with named columns.
 func (tx *Tx) PutBankLayout(l BankLayout) {
 	tx.set(tableMeta.key().tail(metaBankLayout), writeRow(&l, bankLayoutFields))
 }

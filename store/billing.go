@@ -28,8 +28,8 @@ const metaBooks = "books"
 
 // Books says how far the registry's bookkeeping has come.
 type Books struct {
-	// SettingsRevision is that of the settings in force, 0 if there are none. IssuesInvoices and
-	// CloseOnDay repeat what ticks need of them.
+	// SettingsRevision is the revision of the settings in force, 0 if there are none.
+	// IssuesInvoices and CloseOnDay are copies of the settings that ticks need.
 	SettingsRevision uint64
 	IssuesInvoices   bool
 	CloseOnDay       uint32
@@ -42,13 +42,16 @@ type Books struct {
 	LastInvoice uint64
 	// IsStopped is set from a restore until staff have said which invoices were issued after the backup.
 	IsStopped bool
-	// StopsMonths extends IsHeld to a registry without invoices, from registry.LevelRestoreHolds on.
+	// StopsMonths extends IsStopped to a registry without invoices, from registry.LevelRestoreHolds
+	// on.
 	StopsMonths bool
-	// FirstRecovered is the earliest month of such an invoice.
+	// FirstRecovered is the earliest month of an invoice that a restore had lost and that was
+	// recovered.
 	FirstRecovered registry.Month
 	// PredatesAccruedTax is set if the registry had a ledger before registry.LevelAccruedTax.
 	PredatesAccruedTax bool
-	// UncountedRows is the last ledger row from before that level or the first settings. No tax has accrued for those.
+	// UncountedRows is the last ledger row from before registry.LevelAccruedTax, or from before the
+	// first settings. No tax has accrued for the rows up to it.
 	UncountedRows uint64
 	// Closing is nil unless a month is being closed.
 	Closing *Closing
@@ -58,7 +61,8 @@ type Books struct {
 // then closes one account after the other.
 type Closing struct {
 	ClosedMonth
-	// BegunIndex is the entry that began it, whose own ledger rows were not written by then.
+	// BegunIndex is the log entry that began the closing. That entry's own ledger rows were not
+	// written yet at the time.
 	BegunIndex uint64
 	IsSummed   bool
 	// Account is the last account that is closed, or the one that is under way if Line is set.
@@ -67,8 +71,9 @@ type Closing struct {
 	Line []byte
 	// WaitsFor is the registrar whose invoice lacks something.
 	WaitsFor registry.RegistrarID
-	// IsBySale is set if the closing began at registry.LevelTaxOfSale or later. Only then has it the
-	// Sales of Account, by day, and the numbers of its Recovered documents.
+	// IsBySale is set if the closing began at registry.LevelTaxOfSale or later. Only then are Sales
+	// and Recovered filled in, with the sales of Account by day and the numbers of its recovered
+	// documents.
 	IsBySale  bool
 	Sales     []SalesFrom
 	Recovered []string
@@ -81,7 +86,7 @@ func (tx *ReadTx) Books() Books {
 	return valueOrZero(tx, tableMeta.key().tail(metaBooks), "books", booksFields)
 }
 
-// PutBooks writes it.
+// PutBooks writes the state of the bookkeeping.
 func (tx *Tx) PutBooks(b *Books) { tx.set(tableMeta.key().tail(metaBooks), writeRow(b, booksFields)) }
 
 // AwaitsResume reports whether no invoice may be issued and no month closed, because a restore may
@@ -90,8 +95,9 @@ func (b *Books) AwaitsResume() bool {
 	return b.IsStopped && (b.IssuesInvoices || b.StopsMonths && b.SettingsRevision != 0)
 }
 
-// NextMonth returns the month to close next. Before the first closing that is a matter of choice,
-// unless months close by themselves or a restore has lost the invoices of one.
+// NextMonth returns the month to close next. Before the first closing the result is only a
+// proposal, since staff may choose, unless months close by themselves or a restore has lost the
+// invoices of a month.
 func (tx *ReadTx) NextMonth(b *Books) registry.Month {
 	month := tx.Calendar().MonthOf(tx.Now()).Add(-1)
 	switch {
@@ -108,7 +114,7 @@ func (tx *ReadTx) NextMonth(b *Books) registry.Month {
 // FirstLedgerMonth returns the month in which the ledger begins; the present one if it is empty.
 func (tx *ReadTx) FirstLedgerMonth() registry.Month {
 	at := tx.Now()
-	tx.LedgerAfter(0, func(first *LedgerRow) bool { // after a restore, its number need not be 1
+	tx.LedgerAfter(0, func(first *LedgerRow) bool { // after a restore, the first row's number need not be 1
 		at = first.At
 		return false
 	})
@@ -184,7 +190,8 @@ func (tx *ReadTx) rowNumber(k key) (uint64, bool) {
 	return decodeUint("number of a ledger row", value), true
 }
 
-// indexLedgerRow records what may be booked only once.
+// indexLedgerRow writes the index rows of a ledger row. They include its reference and the row that
+// it reverses, which may each be booked only once.
 func (tx *Tx) indexLedgerRow(r *LedgerRow) {
 	tx.indexLedgerText(r)
 	if r.Request != "" && r.IsPayment() {

@@ -68,10 +68,11 @@ type Customer struct {
 	TaxCategory     registry.TaxCategory
 }
 
-// LineGroup says in which sum of an AccountMonth a line counts. Stored.
+// LineGroup says in which sum of an AccountMonth a line counts. The values are stored.
 type LineGroup uint8
 
-// The groups. Those of earlier rows exist only in the first closed month.
+// The groups. Those with Earlier in their names are for ledger rows from before the month, and
+// exist only in the first closed month.
 const (
 	LinesEarlierPayments LineGroup = 1
 	LinesEarlierCharges  LineGroup = 2
@@ -81,7 +82,8 @@ const (
 	LinesTax             LineGroup = 6
 	LinesCreditNotes     LineGroup = 7
 	LinesCharges         LineGroup = 8
-	// LinesRecovered are no ledger rows: each takes a recovered invoice off the month's new one.
+	// LinesRecovered have no ledger rows. Each takes the amount of a recovered invoice off the
+	// month's new invoice.
 	LinesRecovered LineGroup = 9
 )
 
@@ -100,12 +102,13 @@ type Product struct {
 	UnitPrice money.Amount
 	// ServiceFrom is the month in which the term that was paid for begins.
 	ServiceFrom registry.Month
-	// Row, Text and Invoice are set for what staff booked, which has a line for each row. Of
-	// LinesRecovered, Row is the invoice's place in the sequence.
+	// Row, Text and Invoice are set for what staff booked, which has a line for each ledger row.
+	// For LinesRecovered, Row is the invoice's place in the sequence.
 	Row           uint64
 	Text, Invoice string
-	// SoldFrom is, of LinesCharges from registry.LevelTaxOfSale on, the day of the last change of tax
-	// before the sale, or the first day of the sale's month. An undoing has that of the sale.
+	// SoldFrom is set for LinesCharges from registry.LevelTaxOfSale on. It is the day of the last
+	// change of tax before the sale, or the first day of the sale's month. A row that undoes a sale
+	// has the SoldFrom of that sale.
 	SoldFrom time.Time
 }
 
@@ -119,8 +122,8 @@ type BillingLine struct {
 	SoldAt time.Time
 }
 
-// LineOf returns the line that has only the row, for the month that is being closed. It reports
-// false for a row that touches no registrar's account.
+// LineOf returns a billing line for the single ledger row, in the month that is being closed. It
+// reports false for a row that touches no registrar's account.
 func (tx *ReadTx) LineOf(row *LedgerRow, month registry.Month) (BillingLine, bool) {
 	line := BillingLine{Quantity: 1}
 	other := row.To
@@ -211,8 +214,8 @@ func (tx *ReadTx) EachBillingLine(month registry.Month, fn func(*BillingLine) bo
 	})
 }
 
-// AccountLinesAfter is EachBillingLine for one account, from behind the line that has the cursor.
-// Lines that differ only in ServiceFrom and SoldFrom follow each other.
+// AccountLinesAfter is like EachBillingLine for one account, and begins after the line whose cursor
+// is after. Lines that differ only in ServiceFrom and SoldFrom follow each other.
 func (tx *ReadTx) AccountLinesAfter(
 	month registry.Month, id registry.RegistrarID, currency string, after []byte, fn func(cursor []byte, line *BillingLine) bool,
 ) {
@@ -292,12 +295,12 @@ func (tx *ReadTx) ClosedMonth(month registry.Month) (ClosedMonth, bool) {
 	return getValue(tx, tableClosedMonth.key().uint32(uint32(month)), "closed month", closedMonthFields)
 }
 
-// ClosedMonths returns all of them, the oldest first.
+// ClosedMonths returns all closed months, the oldest first.
 func (tx *ReadTx) ClosedMonths() []ClosedMonth {
 	return allRows(tx, tableClosedMonth.key(), func(value []byte) ClosedMonth { return readValue("closed month", value, closedMonthFields) })
 }
 
-// PutClosedMonth writes one.
+// PutClosedMonth writes a closed month.
 func (tx *Tx) PutClosedMonth(m *ClosedMonth) {
 	tx.set(tableClosedMonth.key().uint32(uint32(m.Month)), writeRow(m, closedMonthFields))
 }

@@ -15,7 +15,7 @@ func (tx *ReadTx) Calendar() registry.Calendar {
 	return decoded(tx, k, value, func(value []byte) registry.Calendar { return readValue("calendar", value, calendarFields) })
 }
 
-// PutCalendar replaces it.
+// PutCalendar replaces the calendar of the books.
 func (tx *Tx) PutCalendar(c registry.Calendar) {
 	tx.set(tableMeta.key().tail(metaCalendar), writeRow(&c, calendarFields))
 }

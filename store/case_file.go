@@ -18,7 +18,8 @@ const (
 // metaOpenCases counts the open cases, so that a registry without any looks for none.
 const metaOpenCases = "open-cases"
 
-// CaseFile is a case with who acted on it last and why, which the history of all that follows says.
+// CaseFile is a case as it is stored. Cause says who acted on it last and why. The history gives
+// that cause for all changes that follow from the action.
 type CaseFile struct {
 	registry.CaseFile
 	Cause Cause
@@ -27,7 +28,7 @@ type CaseFile struct {
 // CaseName records the one-time measures taken for a name of a case.
 type CaseName struct {
 	Name registry.DomainName
-	// IsRenewed is set if it has got the further year.
+	// IsRenewed is set if the name has got the further year that the case grants.
 	IsRenewed bool
 }
 
@@ -64,7 +65,8 @@ func (tx *Tx) PutCaseFile(c *CaseFile) {
 	tx.addHistory(registry.KindCase, CaseROID(c.ID), c.ID, row)
 }
 
-// CaseROID returns under what history keeps a case. No ROID has a slash.
+// CaseROID returns the key under which the history keeps a case. It cannot collide with a real
+// ROID, because no ROID has a slash.
 func CaseROID(id string) registry.ROID { return registry.ROID("case/" + id) }
 
 // CaseFile returns the case as of this version.
@@ -73,11 +75,11 @@ func (v *Version) CaseFile() *CaseFile { return decodeCase(v.Key, v.row) }
 // HasOpenCases reports whether any case is open.
 func (tx *ReadTx) HasOpenCases() bool { return tx.OpenCases() > 0 }
 
-// OpenCases returns how many are.
+// OpenCases returns the number of open cases.
 func (tx *ReadTx) OpenCases() uint64 { return tx.counted(tableMeta.key().tail(metaOpenCases)) }
 
-// IsInCase reports whether an open case is about the name, or redirects others to a server below
-// it.
+// IsInCase reports whether an open case is about the name, or redirects other names to a name
+// server below it.
 func (tx *ReadTx) IsInCase(name registry.DomainName) bool {
 	return tx.HasOpenCases() && (tx.anyRow(tableNameCase.key().str(string(name))) || tx.servesRedirect(name))
 }
@@ -160,7 +162,8 @@ func (tx *ReadTx) SecretCaseHadName(id string, name registry.DomainName) bool {
 	return tx.HasCaseName(id, name) || tx.has(tableCaseReleased.key().str(id).tail(string(name)))
 }
 
-// SecretCaseHadContact reports whether such a name uses or used a contact with the id.
+// SecretCaseHadContact reports whether a name that the secret case id is or was about uses or used
+// a contact with the given id.
 func (tx *ReadTx) SecretCaseHadContact(id string, contact registry.ContactID) bool {
 	return slices.ContainsFunc([]table{tableCaseName, tableCaseReleased}, func(names table) bool {
 		_, found := tx.findNameOfContact(names.key().str(id), contact, func(string) bool { return true })
@@ -168,7 +171,7 @@ func (tx *ReadTx) SecretCaseHadContact(id string, contact registry.ContactID) bo
 	})
 }
 
-// LeaveCase ends that a case counts for a name. The case goes on naming it.
+// LeaveCase makes a case no longer apply to a name. The name stays in the case's list of names.
 func (tx *Tx) LeaveCase(id string, name registry.DomainName) {
 	tx.recordInCase(name)
 	tx.del(tableNameCase.key().str(string(name)).tail(id))

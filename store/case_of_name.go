@@ -5,7 +5,8 @@ import "cadastre/registry"
 // tableCaseOfName leads from a name to its cases, open or closed, from registry.LevelConfirmedErasure on.
 const tableCaseOfName table = 0x6d // name, id
 
-// TaskCasesOfNames adds the cases from before that level. Its cursor is a key of tableCaseName, without the table.
+// TaskCasesOfNames adds the cases from before registry.LevelConfirmedErasure to tableCaseOfName.
+// Its cursor is a key of tableCaseName, without the table.
 const TaskCasesOfNames TaskKind = 84
 
 // casesOfNamesStep bounds the rows that one tick indexes.
@@ -38,7 +39,8 @@ func (tx *Tx) BackfillCasesOfNames() {
 	}
 }
 
-// partsOfCasesOf is for the searches that do not read all cases.
+// partsOfCasesOf returns the parts to search in the cases about a name. It returns nil for a wide
+// search, which reads all cases anyway.
 func (s *search) partsOfCasesOf(name string) (parts []searchPart) {
 	if s.isWide || s.level < registry.LevelConfirmedErasure {
 		return nil

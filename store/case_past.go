@@ -9,12 +9,13 @@ import (
 	"cadastre/registry"
 )
 
-// tableInCaseWas: TLD, label, midnight before a change → whether a case kept the name from being
-// registered at that midnight.
+// tableInCaseWas records whether a case kept a name from being registered at a past midnight. Its
+// keys are the TLD, the label and the midnight before a change.
 const tableInCaseWas table = 0x44
 
-// recordInCase keeps what held for a name when the day began, before a case takes it up or lets it
-// go, from registry.LevelWholeDeposits on.
+// recordInCase records whether a case kept the name when the day began, from
+// registry.LevelWholeDeposits on. It is called before a case takes the name up or lets it go, and
+// only the first call of a day writes.
 func (tx *Tx) recordInCase(name registry.DomainName) {
 	k := tableInCaseWas.key().str(string(name.Parent())).str(name.FirstLabel()).uint(uint64(tx.Now().Truncate(24 * time.Hour).UnixMilli()))
 	switch {
@@ -57,7 +58,8 @@ func (tx *ReadTx) LabelsInCases(tld registry.DomainName) []string {
 	return slices.Sorted(maps.Keys(tx.labelsInCases(tld)))
 }
 
-// LabelsInCases returns those that cases kept. The instant must be a midnight.
+// LabelsInCases returns, sorted, the labels below the TLD that cases kept from being registered at
+// the instant of p, which must be a midnight.
 func (p *Past) LabelsInCases(tld registry.DomainName) []string {
 	labels := p.tx.labelsInCases(tld)
 	last := ""

@@ -5,8 +5,8 @@ import "cadastre/registry"
 // tableCaseTLD says in which TLDs the names of a case lie, without reading all of them.
 const tableCaseTLD table = 0xeb // id, TLD
 
-// CaseTLDs returns the TLDs of all names that a case has had. It includes "" if the case had names
-// below registry.LevelOwnTLD, and is empty if it has got none since.
+// CaseTLDs returns the TLDs of all names that a case has had. The result includes "" if the case
+// had names below registry.LevelOwnTLD. It is empty if the case has got no name since that level.
 func (tx *ReadTx) CaseTLDs(id string) (tlds []registry.DomainName) {
 	tx.scan(tableCaseTLD.key().str(id), nil, func(rest, _ []byte) bool {
 		tlds = append(tlds, registry.DomainName(rest))
@@ -15,7 +15,8 @@ func (tx *ReadTx) CaseTLDs(id string) (tlds []registry.DomainName) {
 	return tlds
 }
 
-// noteCaseTLD is called before a name of the TLD is written to the case.
+// noteCaseTLD records that the case has a name in the TLD. It must be called before the name is
+// written to the case.
 func (tx *Tx) noteCaseTLD(id string, tld registry.DomainName) {
 	row := tableCaseTLD.key().str(id).tail(string(tld))
 	if tx.FeatureLevel() < registry.LevelOwnTLD || tx.has(row) {

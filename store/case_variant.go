@@ -32,8 +32,8 @@ func (tx *ReadTx) EachCaseVariant(tld registry.DomainName, fn func(label string,
 	variantIndex(tableCaseVariant).each(tx, tld, fn)
 }
 
-// EachIDNInCases calls fn for the internationalised names of all TLDs that are in open cases, from
-// behind a name on and once for each case, until it returns false.
+// EachIDNInCases calls fn for the internationalised names of all TLDs that are in open cases, once
+// for each case of a name, until fn returns false. It begins after the name after.
 func (tx *ReadTx) EachIDNInCases(after registry.DomainName, fn func(registry.DomainName) bool) {
 	var start key
 	if after != "" {

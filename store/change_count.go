@@ -20,13 +20,14 @@ func (tx *ReadTx) ChangeCount(id registry.RegistrarID) ChangeCount {
 	return valueOrZero(tx, tableChangeCount.key().tail(string(id)), "count of changes", changeCountFields)
 }
 
-// PutChangeCount writes it.
+// PutChangeCount writes the count of a registrar.
 func (tx *Tx) PutChangeCount(id registry.RegistrarID, count ChangeCount) {
 	tx.set(tableChangeCount.key().tail(string(id)), writeRow(&count, changeCountFields))
 }
 
-// RecentChanges returns the counts of a registrar by the minute, the oldest first. They take the
-// place of ChangeCount from registry.LevelGate on, and begin with the last of that.
+// RecentChanges returns the counts of a registrar by the minute, the oldest first. They replace
+// ChangeCount from registry.LevelGate on. If the row still holds a ChangeCount, that is returned as
+// the only count.
 func (tx *ReadTx) RecentChanges(id registry.RegistrarID) []ChangeCount {
 	value, found := tx.get(tableChangeCount.key().tail(string(id)))
 	if !found {
@@ -39,7 +40,7 @@ func (tx *ReadTx) RecentChanges(id registry.RegistrarID) []ChangeCount {
 	return row.counts
 }
 
-// PutRecentChanges writes them.
+// PutRecentChanges writes the counts of a registrar by the minute.
 func (tx *Tx) PutRecentChanges(id registry.RegistrarID, counts []ChangeCount) {
 	tx.set(tableChangeCount.key().tail(string(id)), writeRow(&recentChanges{counts: counts}, recentChangesFields))
 }

@@ -23,9 +23,10 @@ import (
 // records in the order of compareChanges: the length of the key, the key, and the numbers of a keyChange,
 // all as varints.
 const (
-	changeLogName  = "changed-keys"
-	unsentLogName  = "unsent-keys"
-	olderLogSuffix = ".older" // until a backup has what it lists
+	changeLogName = "changed-keys"
+	unsentLogName = "unsent-keys"
+	// the suffix of the previous file, which is kept until a backup has the rows that it lists
+	olderLogSuffix = ".older"
 	runHeaderBytes = 8
 	// changesPerRun is how many records are sorted in memory.
 	changesPerRun = 16384
@@ -37,8 +38,8 @@ const (
 type keyChange struct {
 	key   string
 	index uint64
-	// oldBytes is the size of the row until then with its key, 0 if there was none, and oldHash its
-	// share of the first word of the state hash.
+	// oldBytes is the size of the row with its key before the change, 0 if there was no row.
+	// oldHash is the old row's share of the first word of the state hash.
 	oldBytes, oldHash uint64
 }
 
@@ -54,7 +55,7 @@ type ChangeLog struct {
 
 	mu      sync.Mutex
 	pending []keyChange
-	// writing belongs to the goroutine that writer waits for.
+	// writing is the run that is being written. Only the goroutine that writer waits for uses it.
 	writing []keyChange
 	writer  sync.WaitGroup
 }
@@ -62,8 +63,8 @@ type ChangeLog struct {
 // ChangeLog returns the store's log of changed keys.
 func (s *Store) ChangeLog() *ChangeLog { return s.changes }
 
-// UnsentLog returns a second such log, for backups that are sent away. They trim it every few minutes,
-// whereas a local backup needs a whole day.
+// UnsentLog returns a second log of changed keys, for backups that are sent away. Those backups
+// trim it every few minutes, whereas a local backup needs the changes of a whole day.
 func (s *Store) UnsentLog() *ChangeLog { return s.unsent }
 
 func (s *Store) discardChangeLogs() error {
@@ -173,7 +174,8 @@ func (l *ChangeLog) Trim() error {
 	return os.RemoveAll(l.path(l.name + olderLogSuffix))
 }
 
-// Discard turns the log off and removes it. Keys can hold personal data, so a scrub does that too.
+// Discard turns the log off and removes it. Keys can hold personal data, so a scrub discards the
+// log too.
 func (l *ChangeLog) Discard() error {
 	l.isOn.Store(false)
 	return l.flushThen(func() error {
