@@ -13,7 +13,8 @@ import (
 	"os"
 )
 
-// ErrChangesUnknown is matched by the error that the change log cannot tell all that has changed.
+// ErrChangesUnknown is matched by the errors that say that the change log cannot tell all that has
+// changed.
 var ErrChangesUnknown = errors.New("the list of changed rows is incomplete")
 
 // ChangedRow is a row that differs from an earlier state.
@@ -28,9 +29,10 @@ type ChangedRow struct {
 // come first, and are neither in the state hash nor in the change log.
 func IsLocalRow(key []byte) bool { return isLocal(table(key[0])) }
 
-// EachChange calls fn, by key, for the rows in which the view differs from the state of an earlier
-// index and state hash. They are known to be all only if it returns nil: the changes then lead from
-// that hash to the view's. It is an error if fn stops it.
+// EachChange calls fn, by key, for the rows in which the view tx differs from the earlier state
+// with the index since and the state hash hash. The rows are known to be complete only if it
+// returns nil: the changes then lead from that hash to the view's. It returns an error if fn stops
+// it.
 func (l *ChangeLog) EachChange(tx *ReadTx, since uint64, hash []byte, fn func(ChangedRow) bool) error {
 	if len(hash) != len(tx.StateHash()) {
 		return fmt.Errorf("%w: %x is no state hash", ErrChangesUnknown, hash)
@@ -65,9 +67,11 @@ func (l *ChangeLog) EachChange(tx *ReadTx, since uint64, hash []byte, fn func(Ch
 	return nil
 }
 
-// each merges the runs of both files.
+// each calls fn for the records of both files in the order of compareChanges, by merging their
+// runs, until fn returns false.
 func (l *ChangeLog) each(fn func(keyChange) bool) error {
-	sizes := map[*os.File]int64{} // a run that is appended later may be seen in part
+	// only these sizes are read, because a run that is appended later might be seen in part
+	sizes := map[*os.File]int64{}
 	defer func() {
 		for f := range sizes {
 			_ = f.Close() // only read
@@ -100,7 +104,7 @@ func (l *ChangeLog) each(fn func(keyChange) bool) error {
 	return err
 }
 
-// changeRun is a run, at one of its records.
+// changeRun reads one run of the change log. keyChange is its current record.
 type changeRun struct {
 	keyChange
 	in *bufio.Reader
@@ -113,7 +117,7 @@ func (r *changeRun) next() error {
 	}
 	k, err := r.in.Peek(int(length))
 	r.key = string(k)
-	_, _ = r.in.Discard(len(k)) // they are in the buffer
+	_, _ = r.in.Discard(len(k)) // cannot fail: the bytes are in the buffer
 	for _, n := range [...]*uint64{&r.index, &r.oldBytes, &r.oldHash} {
 		if err == nil {
 			*n, err = binary.ReadUvarint(r.in)
@@ -122,7 +126,7 @@ func (r *changeRun) next() error {
 	return err
 }
 
-// changeRuns is a heap.
+// changeRuns is a heap of runs, ordered by their current records.
 type changeRuns []*changeRun
 
 // add checks the runs of a file and puts them on the heap.

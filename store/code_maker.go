@@ -81,8 +81,8 @@ func (tx *ReadTx) CodesMadeBy(maker CodeMaker, limit int) (objects []registry.Ob
 	return objects
 }
 
-// ContactsWithCode returns the contacts of a domain that belong to its registrar and have a transfer
-// code, which opens the domain as well. It may have expired.
+// ContactsWithCode returns the contacts of a domain that belong to its registrar and have a
+// transfer code. Such a code is valid for the domain as well. The code may have expired.
 func (tx *ReadTx) ContactsWithCode(d *registry.Domain) (contacts []*registry.Contact) {
 	ids := []registry.ContactID{d.Registrant}
 	for _, link := range d.Contacts {

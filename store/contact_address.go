@@ -6,10 +6,12 @@ import "cadastre/registry"
 // registry.LevelPortal on.
 const tableContactAddress table = 0x66 // address key, contact
 
-// TaskContactAddresses adds the contacts from before that level. Those after its cursor have no row.
+// TaskContactAddresses adds the contacts from before registry.LevelPortal to tableContactAddress.
+// The contacts after its cursor have no row yet.
 const TaskContactAddresses TaskKind = 81
 
-// BeginContactAddresses has the following ticks index the contacts that exist.
+// BeginContactAddresses starts TaskContactAddresses, so that the following ticks index the existing
+// contacts.
 func (tx *Tx) BeginContactAddresses() { tx.PutTask(TaskContactAddresses, "", "") }
 
 // KnowsAddresses reports whether EachContactWithAddress finds all contacts.
@@ -24,7 +26,8 @@ func (tx *Tx) BackfillContactAddresses() {
 	tx.indexContacts(TaskContactAddresses, func(c *registry.Contact) []key { return []key{tx.contactAddressKey(c)} })
 }
 
-// indexContacts writes the rows of the contacts after the cursor of a task, one step's worth.
+// indexContacts does one step of a task: it writes the index rows that rowsOf returns for up to
+// contactNamesStep contacts after the task's cursor.
 func (tx *Tx) indexContacts(task TaskKind, rowsOf func(*registry.Contact) []key) {
 	cursor, found := tx.Task(task, "")
 	if !found {

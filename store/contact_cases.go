@@ -11,8 +11,8 @@ import (
 	"cadastre/registry/idn/unicode15"
 )
 
-// A name passes from one registration to the next, and an id from one contact to the next. Cases and
-// notes have only the name, so their time has to tell which registration they are about.
+// A name passes from one registration to the next, and an id from one contact to the next. Cases
+// and notes record only the name, so their time has to tell which registration they are about.
 
 // NameInOpenCase returns a name in an open case whose latest registration uses or used the contact.
 // A name cannot be registered again while it is in a case.
@@ -29,7 +29,8 @@ func (tx *ReadTx) NameInOpenCase(contact registry.ROID) (registry.DomainName, bo
 	})
 }
 
-// aboutCase is about for the names of a case.
+// aboutCase is like search.about, for a case. The function that it returns reports whether one of
+// the case's names uses or used the contact.
 func (s *search) aboutCase(file *CaseFile) func() bool {
 	return func() bool {
 		*s.budget -= 4 * costScan
@@ -54,8 +55,9 @@ func (s *search) isOfOtherTime(q *Quote) bool {
 	return !s.wasContactDuring(name, q.At, q.At)
 }
 
-// wasContactDuring reports whether a domain named the contact at some time between the two instants. A deleted
-// one stays with its last contacts. It is also true if the name had not been registered by then.
+// wasContactDuring reports whether a domain named the contact at some time between the two
+// instants. A deleted domain counts as keeping its last contacts. The result is also true if the
+// name had not been registered by until.
 func (s *search) wasContactDuring(name string, from, until time.Time) bool {
 	if s.level < registry.LevelConfirmedErasure {
 		return true
@@ -99,8 +101,8 @@ func (s *search) isOfLaterRegistration(q *Quote) bool {
 	return s.tx.anyRow(formerUsePrefix(s.id, registry.KindDomain).str(name)) && !s.tx.wasNameOfContact(name, s.roid, at)
 }
 
-// findNameOfContact returns the first name that counts among those that follow the prefix in a key
-// and use or used the contact id.
+// findNameOfContact returns the first domain name that follows the prefix names in a key, uses or
+// used the contact id, and for which counts returns true.
 func (tx *ReadTx) findNameOfContact(names key, id registry.ContactID, counts func(name string) bool) (registry.DomainName, bool) {
 	for _, users := range []key{tableContactUse.key().str(id.Key()), formerUsePrefix(id, registry.KindDomain)} {
 		// Each list skips to the next name of the other, so that the shorter one bounds the work.
@@ -115,13 +117,13 @@ func (tx *ReadTx) findNameOfContact(names key, id registry.ContactID, counts fun
 			if counts(name) {
 				return registry.DomainName(name), true
 			}
-			other += "\x01" // behind all keys of this name
+			other += "\x01" // sorts after all keys of this name
 		}
 	}
 	return "", false
 }
 
-// firstNameFrom returns the first name that follows the prefix in a key, from the given one on.
+// firstNameFrom returns the first name, at or after from, that follows the prefix in a key.
 func (tx *ReadTx) firstNameFrom(prefix key, from string) (name string, found bool) {
 	tx.scan(prefix, slices.Clone(prefix).tail(from), func(rest, _ []byte) bool {
 		head, _, _ := bytes.Cut(rest, []byte{separator})

@@ -7,10 +7,11 @@ import (
 	"cadastre/registry"
 )
 
-// The id of a deleted contact can go to another one. Notes, messages and the index of former uses have
-// only the id, so their time has to tell which contact they are about.
+// The id of a deleted contact can go to another contact. Notes, messages and the index of former
+// uses record only the id, so their time has to tell which contact they are about.
 
-// ContactWithID returns the contact that had last got the id by that time, "" if none had.
+// ContactWithID returns the ROID of the latest contact that had got the id by the given time, or ""
+// if none had.
 func (tx *ReadTx) ContactWithID(id registry.ContactID, at time.Time) registry.ROID {
 	for _, roid := range slices.Backward(tx.ROIDsOf(registry.KindContact, id.Key())) {
 		if first := tx.FirstVersionOf(roid); first != nil && !first.At.After(at) {
@@ -20,8 +21,9 @@ func (tx *ReadTx) ContactWithID(id registry.ContactID, at time.Time) registry.RO
 	return ""
 }
 
-// deletedContactUntil returns the last instant at which the id stood for a deleted contact, or zero if no other
-// has got it since. An instant in which both existed counts for both.
+// deletedContactUntil returns the last instant at which the id stood for the given deleted contact,
+// or zero if no other contact has got the id since. An instant in which both contacts existed
+// counts for both.
 func (tx *ReadTx) deletedContactUntil(id registry.ContactID, contact registry.ROID) time.Time {
 	holders := tx.ROIDsOf(registry.KindContact, id.Key())
 	if next := slices.Index(holders, contact) + 1; next > 0 && next < len(holders) && tx.LastVersionOf(contact).Deleted {

@@ -2,15 +2,16 @@ package store
 
 import "cadastre/registry"
 
-// From registry.LevelContactNames on searches find contacts by all their names, folded otherwise
-// than before. The rows of contacts that were there are rewritten by ticks: until then those after
-// the cursor of the task have the old ones.
+// From registry.LevelContactNames on, searches find contacts by all their names, which are folded
+// differently than below that level. Ticks rewrite the index rows of the existing contacts. Until
+// that is done, the contacts after the cursor of TaskContactNames have the old rows.
 
 // contactNamesStep bounds the contacts whose rows one tick writes again. With five ticks a second a
 // million take seven minutes.
 const contactNamesStep = 500
 
-// BeginContactNames has the following ticks write the rows of the names of all contacts again.
+// BeginContactNames starts TaskContactNames, so that the following ticks rewrite the name index
+// rows of all contacts.
 func (tx *Tx) BeginContactNames() { tx.PutTask(TaskContactNames, "", "") }
 
 // BackfillContactNames writes the rows of further contacts again.
@@ -19,7 +20,7 @@ func (tx *Tx) BackfillContactNames() {
 	if !found {
 		return
 	}
-	var contacts []*registry.Contact // what is written is not to disturb the scan
+	var contacts []*registry.Contact // collected first, so that the writes do not disturb the scan
 	tx.EachContactFrom("", cursor, func(c *registry.Contact) bool {
 		contacts = append(contacts, c)
 		return len(contacts) < contactNamesStep
@@ -34,8 +35,8 @@ func (tx *Tx) BackfillContactNames() {
 	tx.PutTask(TaskContactNames, "", contacts[len(contacts)-1].ID.Key())
 }
 
-// ContactNameFolds returns how names are folded in the rows by which searches find contacts: in two
-// ways while the rows are rewritten.
+// ContactNameFolds returns the functions by which names are folded in the index rows for searches.
+// There are two while the rows are being rewritten.
 func (tx *ReadTx) ContactNameFolds() []func(string) string {
 	if tx.FeatureLevel() < registry.LevelContactNames {
 		return []func(string) string{registry.FoldNameBelow5}

@@ -8,14 +8,17 @@ import (
 	"cadastre/registry/idn/unicode15"
 )
 
-// tableContactValue finds contacts by their telephone, fax and identity numbers and their e-mail addresses,
-// whatever the case, from registry.LevelConfirmedErasure on. It lacks what tableContactAddress has.
+// tableContactValue finds contacts by their telephone, fax and identity numbers and their e-mail
+// addresses, ignoring case, from registry.LevelConfirmedErasure on. It leaves out the address that
+// tableContactAddress already has.
 const tableContactValue table = 0x6c // key of the value, contact
 
-// TaskContactValues adds the contacts from before that level. Those after its cursor have no rows.
+// TaskContactValues adds the contacts from before registry.LevelConfirmedErasure to
+// tableContactValue. The contacts after its cursor have no rows yet.
 const TaskContactValues TaskKind = 83
 
-// valueKey leaves out a calling code, as people do who quote a number.
+// valueKey returns the key of a value in tableContactValue. It leaves out the calling code of a
+// telephone number, as people do when they quote a number.
 func valueKey(value string) registry.AddressKey {
 	if _, national, found := strings.Cut(value, "."); found && value[0] == '+' && !strings.Contains(value, "@") {
 		value = national
@@ -52,7 +55,8 @@ func (tx *Tx) BeginContactValues() {
 	tx.BackfillContactValues()
 }
 
-// IsIndexingForErasures reports whether that, or BeginCasesOfNames, is still under way.
+// IsIndexingForErasures reports whether the indexing that BeginContactValues or BeginCasesOfNames
+// has started is still under way.
 func (tx *ReadTx) IsIndexingForErasures() bool {
 	_, lacksValues := tx.Task(TaskContactValues, "")
 	_, lacksCases := tx.Task(TaskCasesOfNames, "")
@@ -62,8 +66,8 @@ func (tx *ReadTx) IsIndexingForErasures() bool {
 // BackfillContactValues indexes further contacts.
 func (tx *Tx) BackfillContactValues() { tx.indexContacts(TaskContactValues, contactValueRows) }
 
-// EachContactWithValue calls fn for the contacts that have the number or the e-mail address, in capitals
-// or not, until it returns false.
+// EachContactWithValue calls fn for the contacts that have the number or the e-mail address,
+// ignoring case, until fn returns false.
 func (tx *ReadTx) EachContactWithValue(value string, fn func(*registry.Contact) bool) {
 	k := valueKey(value)
 	goesOn := true

@@ -15,7 +15,7 @@ const (
 	tableCustomerContact table = 0xee // number, contact
 )
 
-// TaskDueNames has a payment request made for each name that is due and has none.
+// TaskDueNames makes a payment request for each name that is due and has none.
 const TaskDueNames TaskKind = 239
 
 // TaskNoHolder notes a name that waits for staff because it has no holder to ask.
@@ -24,7 +24,8 @@ const TaskNoHolder TaskKind = 240
 // DirectCustomer is somebody who buys from the house registrar.
 type DirectCustomer struct {
 	Number uint64
-	// JoinedInto is set once staff have found that she is another customer, who then has all that was hers.
+	// JoinedInto is set once staff have found that this customer is the same as another. It is the
+	// number of the other customer, who then has all that was this customer's.
 	JoinedInto uint64
 }
 
@@ -33,17 +34,18 @@ func directCustomerFields(f *fields, c *DirectCustomer) {
 	number(f, 2, &c.JoinedInto)
 }
 
-// Customer returns the one with the number.
+// Customer returns the direct customer with the number.
 func (tx *ReadTx) Customer(number uint64) (DirectCustomer, bool) {
 	return getRow(tx, tableCustomer.key().uint(number), func(value []byte) DirectCustomer { return readValue("customer", value, directCustomerFields) })
 }
 
-// PutCustomer writes one.
+// PutCustomer writes a direct customer.
 func (tx *Tx) PutCustomer(c DirectCustomer) {
 	tx.set(tableCustomer.key().uint(c.Number), writeRow(&c, directCustomerFields))
 }
 
-// AddCustomer returns the number of a new one. After a restore, that is none which staff may have seen.
+// AddCustomer creates a direct customer and returns their number. After a restore, it gives out no
+// number that staff may already have seen.
 func (tx *Tx) AddCustomer() uint64 {
 	number := max(tx.lastNumber(counterCustomers), tx.NumberFloor().Floor) + 1
 	tx.set(tableMeta.key().tail("counter/").tail(counterCustomers), uintRow(number))
@@ -57,7 +59,8 @@ const counterCustomers = "customers"
 type CustomerLink struct {
 	Contact  registry.ContactID
 	Customer uint64
-	// HasNewName and HasNewAddress record what has changed since it became hers.
+	// HasNewName and HasNewAddress record what has changed in the contact since it became the
+	// customer's.
 	HasNewName, HasNewAddress bool
 }
 
@@ -79,7 +82,7 @@ func (l CustomerLink) indexKeys() []key {
 	return []key{tableCustomerContact.key().uint(l.Customer).tail(l.Contact.Key())}
 }
 
-// CustomerLink returns that of a contact. It is zero if the contact has none.
+// CustomerLink returns the link of a contact to its customer. It is zero if the contact has none.
 func (tx *ReadTx) CustomerLink(id registry.ContactID) CustomerLink {
 	link, _ := getRow(tx, tableCustomerLink.key().tail(id.Key()), decodeCustomerLink)
 	return link
@@ -119,21 +122,24 @@ func (tx *ReadTx) HasLostItsContact(p *registry.PaymentRequest) bool {
 	return p.Contact != "" && tx.CustomerOf(p.Contact) != p.CustomerNumber
 }
 
-// AccountCustomers is the other side of all rows of customers' accounts. Those divide up the part of the house
-// registrar's account that is the customers' money, and take nothing from it.
+// AccountCustomers is the other side of all ledger rows of customers' accounts. These accounts
+// divide up the part of the house registrar's account that is the customers' money, and take
+// nothing from that account.
 const AccountCustomers Account = "registry:customers"
 
-// CreditAccount has what a customer can spend. It is negative if the bank took back a payment that was spent.
+// CreditAccount returns the account with the money that a customer can spend. Its balance is
+// negative if the bank took back a payment that was spent.
 func CreditAccount(customer uint64) Account {
 	return Account("customer:" + strconv.FormatUint(customer, 10))
 }
 
-// RefundAccount has what is to be paid back to her.
+// RefundAccount returns the account with the money that is to be paid back to a customer.
 func RefundAccount(customer uint64) Account {
 	return Account("refund:" + strconv.FormatUint(customer, 10))
 }
 
-// DebtAccount is the negative sum of the debts that her requests have of their own.
+// DebtAccount returns the account whose balance is the negative sum of the debts that a customer's
+// payment requests have of their own.
 func DebtAccount(customer uint64) Account {
 	return Account("debt:" + strconv.FormatUint(customer, 10))
 }
@@ -141,7 +147,7 @@ func DebtAccount(customer uint64) Account {
 // IsDebt reports whether the account is a DebtAccount.
 func (a Account) IsDebt() bool { return strings.HasPrefix(string(a), "debt:") }
 
-// IsOfCustomer reports whether the account is one of those three.
+// IsOfCustomer reports whether the account is a CreditAccount, a RefundAccount or a DebtAccount.
 func (a Account) IsOfCustomer() bool {
 	return strings.HasPrefix(string(a), "customer:") || strings.HasPrefix(string(a), "refund:") || a.IsDebt()
 }
@@ -149,7 +155,7 @@ func (a Account) IsOfCustomer() bool {
 // CustomerMoney is what a customer has in one currency.
 type CustomerMoney struct{ Credit, Refund money.Amount }
 
-// Total is the sum of both.
+// Total returns the sum of Credit and Refund.
 func (m CustomerMoney) Total() money.Amount { return m.Credit.Plus(m.Refund) }
 
 // BalanceOf returns all the money of a request's customer, less the debt of that request.
@@ -157,7 +163,7 @@ func (tx *ReadTx) BalanceOf(p *registry.PaymentRequest) money.Amount {
 	return tx.MoneyOf(p).Total().Minus(money.Of(p.DebtMinor))
 }
 
-// MoneyOf returns that of a request's customer, in its currency.
+// MoneyOf returns the money of a request's customer, in the request's currency.
 func (tx *ReadTx) MoneyOf(p *registry.PaymentRequest) CustomerMoney {
 	return CustomerMoney{tx.AccountBalance(CreditAccount(p.CustomerNumber), p.Currency), tx.AccountBalance(RefundAccount(p.CustomerNumber), p.Currency)}
 }

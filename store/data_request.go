@@ -65,8 +65,8 @@ func dataRequestFields(f *fields, r *registry.DataRequest) {
 	text(f, 10, &r.Reason)
 }
 
-// dropOldDataRequests deletes the answered requests from the cursor on whose time in the log of
-// disclosures is over. It returns where to go on, and whether it is done.
+// dropOldDataRequests deletes the answered requests whose retention period, that of the disclosure
+// log, is over. It begins at the cursor from. It returns where to go on, and whether it is done.
 func (tx *Tx) dropOldDataRequests(period registry.RetentionPeriod, from string, budget *int) (cursor string, isDone bool) {
 	if tx.FeatureLevel() < registry.LevelRequestsInTime {
 		return "", tx.dropFirstDataRequests(period, budget)
@@ -99,7 +99,7 @@ func (s *search) dataRequest(k key, value []byte) {
 	r := s.redaction()
 	r.Words(&request.Purpose)
 	r.Words(&request.Reason)
-	if s.values.Identify(request.Requester) { // the person has asked
+	if s.values.Identify(request.Requester) { // the person who is searched for is the requester
 		r.Whole(&request.Requester)
 	}
 	if s.takes(r, Quote{Kind: QuoteDisclosure, Subject: request.Subject, At: request.ReceivedAt, By: request.Requester, IsOfRequest: true},

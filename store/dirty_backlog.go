@@ -9,20 +9,22 @@ import (
 	"cadastre/registry"
 )
 
-// Names that wait for publication are kept in memory (dirtyNames) up to maxDirtyInMemory. Further
-// ones, such as those of an import, are the backlog: a row each on disk. A name is in one of the
-// two, and stays there until it is clean.
+// Names that wait for publication, the dirty names, are kept in memory (dirtyNames) up to
+// maxDirtyInMemory. Further names, such as those of an import, form the backlog, which has a row on
+// disk for each. A name is in only one of the two places, and stays there until it is clean.
 const (
 	tableBacklog      table = 0x1b // zone, owner → the index since which it is dirty
 	tableBacklogCount table = 0x1c // zone → its rows in tableBacklog, if it has any
 )
 
-// maxDirtyInMemory is what registrars change in some seconds at full load, and takes about 10 MB.
-// It is part of the rules of the state: it decides which rows are written.
+// maxDirtyInMemory limits the dirty names in memory. It is what registrars change in some seconds
+// at full load, and takes about 10 MB. It is part of the rules of the state, because it decides
+// which rows are written.
 const maxDirtyInMemory = 50_000
 
-// maxDirtyBeforeBulk is how many names may wait in memory before those of an import begin a backlog. A registrar's
-// change waits behind them, for about a second. It is part of the rules too.
+// maxDirtyBeforeBulk is how many names may wait in memory before the names of an import begin a
+// backlog. A registrar's change waits behind that many names for about a second. Like
+// maxDirtyInMemory, it is part of the rules of the state.
 const maxDirtyBeforeBulk = 2000
 
 func backlogKey(tld, owner registry.DomainName) key {
@@ -99,8 +101,9 @@ func (tx *Tx) cleanBacklog(tld, owner registry.DomainName, readIndex uint64) {
 	}
 }
 
-// backlog returns up to limit owners of the backlog. It goes round, beginning behind the one that
-// was cleaned last: each gets its turn, and the deleted rows before that need not be passed.
+// backlog returns up to limit owners of the backlog. It begins after the owner that was cleaned
+// last, and wraps around. So each owner gets its turn, and the scan need not step over the deleted
+// rows before that point.
 func (tx *ReadTx) backlog(tld registry.DomainName, limit int) (owners []registry.DomainName) {
 	limit = int(min(uint64(limit), tx.CountBacklog(tld)))
 	if limit == 0 {
@@ -123,15 +126,17 @@ func (tx *ReadTx) backlog(tld registry.DomainName, limit int) (owners []registry
 	return owners
 }
 
-// EachInBacklog calls fn for the owners of the zone's backlog from one on, by name, until it returns false.
+// EachInBacklog calls fn for the owners of the zone's backlog, by name and beginning at from, until
+// fn returns false.
 func (tx *ReadTx) EachInBacklog(tld, from registry.DomainName, fn func(owner []byte) bool) {
 	tx.scan(tableBacklog.key().str(string(tld)), backlogKey(tld, from), func(rest, _ []byte) bool { return fn(rest) })
 }
 
-// EachDomainInBacklog is EachInBacklog with each owner's domain, or nil if it has none. It is for views.
+// EachDomainInBacklog is like EachInBacklog, but also passes each owner's domain, or nil if it has
+// none. Call it only on a view.
 //
-// The domains come from one iterator. Single reads would use each block several times, after which Pebble's cache
-// takes all blocks for hot ones and searches through them whenever it needs room.
+// The domains come from one iterator. Single reads would use each block several times, after which
+// Pebble's cache treats all blocks as hot, and searches through them whenever it needs room.
 func (tx *ReadTx) EachDomainInBacklog(tld, from registry.DomainName, fn func(owner registry.DomainName, d *registry.Domain) bool) {
 	domains, err := newIter(tx.source, tableDomain.key(), prefixEnd(tableDomain.key()))
 	if err != nil {
@@ -152,9 +157,9 @@ func (tx *ReadTx) EachDomainInBacklog(tld, from registry.DomainName, fn func(own
 	})
 }
 
-// DirtyWith is Dirty for a caller that picks the owners of the backlog: pick returns up to as many as
-// it is asked for. They alternate with those from memory, so that each gets its turn if only the first
-// of the list are published.
+// DirtyWith is like Dirty, for a caller that picks the owners of the backlog itself: pick returns
+// at most as many as it is asked for. In the result these alternate with the owners from memory, so
+// that both get their turn even if only the beginning of the list is published.
 func (tx *ReadTx) DirtyWith(tld registry.DomainName, limit int, pick func(limit int) []registry.DomainName) []registry.DomainName {
 	prefix := string(tableDirty.key().str(string(tld)))
 	var owners []registry.DomainName
@@ -180,8 +185,8 @@ func (tx *ReadTx) DirtyWith(tld registry.DomainName, limit int, pick func(limit 
 	return append(append(all, owners[both:]...), more[both:]...)
 }
 
-// forgetDirty has up to limit names of the backlog, and as many in memory, no longer wait for a zone
-// that is gone. It reports whether there may be more.
+// forgetDirty removes dirty names of a zone that is gone: up to limit from the backlog, and as many
+// from memory. It reports whether there may be more.
 func (tx *Tx) forgetDirty(tld registry.DomainName, limit int) (more bool) {
 	left := tx.CountBacklog(tld) - uint64(tx.delSome(tableBacklog.key().str(string(tld)), limit))
 	tx.setBacklogCount(tld, left)

@@ -2,7 +2,8 @@ package store
 
 import "cadastre/registry"
 
-// maxBacklogSearched is up to how many names a backlog is searched for its oldest.
+// maxBacklogSearched is the size of the largest backlog that OldestDirty searches for its oldest
+// name.
 const maxBacklogSearched = 256
 
 // OldestDirty returns the index of the entry that changed the owner which has waited longest for

@@ -8,13 +8,14 @@ import (
 	"cadastre/registry"
 )
 
-// Life yields the versions of a domain, the oldest first, each with the time from which on it held;
-// nil is its purge. What fell due holds from then on, even if it was done a little later.
+// Life yields the versions of a domain, the oldest first, each with the time from which it held. A
+// nil domain stands for the purge. A change that fell due holds from its due time, even if it was
+// made a little later.
 type Life = iter.Seq2[time.Time, *registry.Domain]
 
-// EachDomainVersions calls fn, until it returns false, for every domain of the TLD that was there
-// at the instant or at any time since. A life leaves out versions that have no bearing on the time
-// from the instant on.
+// EachDomainVersions calls fn with the Life of every domain of the TLD that existed at the instant
+// of p or at any time since, until fn returns false. A Life leaves out versions that have no
+// bearing on the time from that instant on.
 func (p *Past) EachDomainVersions(tld registry.DomainName, fn func(Life) bool) {
 	more := true
 	p.tx.EachDomain(func(d *registry.Domain) bool {
@@ -75,7 +76,7 @@ func (p *Past) isSettled(d *registry.Domain) bool {
 }
 
 // lastSettled returns the place of a domain's latest settled version from before the instant. It is
-// zero if only the first version can be that.
+// zero if no version but the first can be such a version.
 func (p *Past) lastSettled(roid registry.ROID) (at registry.LogPlace) {
 	p.tx.HistoryBack(roid, func(v *Version) bool {
 		if v.Deleted || !v.At.Before(p.before) || !p.isSettled(v.Domain()) {

@@ -8,11 +8,12 @@ import (
 )
 
 // tableEndedName has the domains, hosts and contacts that lost their names, by time, from
-// registry.LevelArchive on. With it a walk over a recent past need not read all names there ever were.
+// registry.LevelArchive on. With it, a walk over the state of a recent past need not read all names
+// that there ever were.
 const tableEndedName table = 0x16 // entry, kind, name, ROID
 
-// maxEndedNames bounds those that a walk sorts in memory: what ten million names lose in three
-// months.
+// maxEndedNames limits the ended names that a walk sorts in memory. It is what ten million names
+// lose in three months.
 const maxEndedNames = 500_000
 
 // holder is an object with a name that it has or had.
@@ -28,8 +29,9 @@ func (tx *Tx) noteEnded(kind registry.ObjectKind, name string, roid registry.ROI
 	}
 }
 
-// endedNames returns, by name, the objects of a kind that may have lost their names since. It reports
-// false if they are too many, or if the index does not reach back that far.
+// endedNames returns, by name, the objects of a kind that may have lost their names since the
+// instant of p. It reports false if they are too many, or if the index does not reach back that
+// far.
 func (p *Past) endedNames(kind registry.ObjectKind) (ended []holder, isKnown bool) {
 	p.tx.scan(tableEndedName.key(), nil, func(rest, _ []byte) bool {
 		isKnown = decodeUint("ended name", rest[:min(len(rest), 8)]) <= p.sure
@@ -52,8 +54,8 @@ func (p *Past) endedNames(kind registry.ObjectKind) (ended []holder, isKnown boo
 	return ended, true
 }
 
-// eachPossibleHolder calls fn, by name and until it returns false, for at least those hosts or
-// contacts that had a name at the instant. One may come more than once.
+// eachPossibleHolder calls fn, by name and until fn returns false, for at least those hosts or
+// contacts that had a name at the instant of p. It may pass an object more than once.
 func (p *Past) eachPossibleHolder(kind registry.ObjectKind, fn func(name string, roid registry.ROID) bool) {
 	ended, isKnown := p.endedNames(kind)
 	if !isKnown {
@@ -77,7 +79,7 @@ func (p *Past) eachPossibleHolder(kind registry.ObjectKind, fn func(name string,
 	}
 }
 
-// roidOfObject reads the first of objectFields and no other.
+// roidOfObject returns the ROID in the row of an object. It decodes only the first of objectFields.
 func roidOfObject(row []byte) registry.ROID {
 	d := decoder{b: row}
 	if !d.next() || d.num != 1 {

@@ -6,8 +6,8 @@ import "cadastre/registry"
 // last term ends. The ledger has the renewals; together they give the renewal rate.
 const tableEndedTerms table = 0xd7 // month, TLD → count
 
-// CountEndedTerm changes the count of a month. It stays at zero for the restore of a name whose
-// deletion was never counted.
+// CountEndedTerm adds by to the count of a TLD and a month. The count never goes below zero, as it
+// otherwise would for the restore of a name whose deletion was never counted.
 func (tx *Tx) CountEndedTerm(tld registry.DomainName, month registry.Month, by int64) {
 	k := tableEndedTerms.key().uint32(uint32(month)).tail(string(tld))
 	if value, found := tx.get(k); found {

@@ -16,11 +16,12 @@ const (
 const counterErasures = "erasures"
 
 const (
-	// maxComparedVersions bounds the versions of a contact that one command compares. Values in
-	// older ones count as former, whatever they are.
+	// maxComparedVersions limits the versions of a contact that one command compares. Values in
+	// older versions count as former values, whatever they are.
 	maxComparedVersions = 1000
-	// MaxErasedRanges bounds the fields of one erasure in the same way. Only a contact that has returned
-	// to its present values very often has that many.
+	// MaxErasedRanges limits the ErasedFields of one erasure. Beyond it too, all older values count
+	// as former values. Only a contact that has returned to its present values very often has that
+	// many.
 	MaxErasedRanges = 1000
 	// erasedAtOnce is how many versions of a contact share one search for their values.
 	erasedAtOnce = 100
@@ -31,10 +32,11 @@ type ErasureRecord struct {
 	registry.Erasure
 	Number uint64
 	By     string
-	// DoneAt is zero while ticks carry it on.
+	// DoneAt is when the erasure was completed. It is zero while ticks are still working on it.
 	DoneAt time.Time
-	// ordered is the command that began it. Later versions are not erased, although they precede the
-	// places in Fields if those are of a log that a restore has lost.
+	// ordered is the place of the command that began the erasure. Later versions are not erased.
+	// They can precede the places in Fields only if those places are of a log that a restore has
+	// lost.
 	ordered registry.LogPlace
 	// extended is what was erased in fact, if a restore had to depart from Fields.
 	extended registry.Erasure
@@ -50,8 +52,9 @@ type erasedMark struct {
 	unmet []uint64
 }
 
-// SparedVersion is a version of a related contact that describes an erased person, and that the erasure
-// has left. A later erasure knows the person by it, so that none of their values need be kept for that.
+// SparedVersion is a version of a related contact that describes an erased person, and that the
+// erasure has left untouched. A later erasure recognises the person by it, so that none of their
+// values need be kept for that purpose.
 type SparedVersion struct {
 	ROID  registry.ROID
 	Place registry.LogPlace
@@ -61,9 +64,10 @@ type SparedVersion struct {
 // from the versions, which are therefore erased last.
 type erasureJob struct {
 	registry.Erasure
-	// number is that of the record, 0 for an erasure by retention.
+	// number is the number of the ErasureRecord, or 0 for an erasure by retention.
 	number uint64
-	// ordered is the command that began it, and from the first version that is still to be erased.
+	// ordered is the place of the command that began the erasure, and from that of the first
+	// version that is still to be erased.
 	ordered, from registry.LogPlace
 	search        searchProgress
 }
@@ -128,12 +132,13 @@ func (tx *Tx) markErased(roid registry.ROID, through registry.LogPlace, isWhole 
 	tx.set(tableErased.key().tail(string(roid)), writeRow(&mark, erasedMarkFields))
 }
 
-// SparedVersions returns what the erasure of a contact has left of its person.
+// SparedVersions returns the versions that describe the person of an erased contact, and that the
+// erasure has left untouched.
 func (tx *ReadTx) SparedVersions(roid registry.ROID) []SparedVersion {
 	return tx.erasedMark(roid).spared
 }
 
-// PutSparedVersions replaces that.
+// PutSparedVersions replaces what SparedVersions returns for a contact.
 func (tx *Tx) PutSparedVersions(roid registry.ROID, spared []SparedVersion) {
 	mark := tx.erasedMark(roid)
 	mark.spared = spared
@@ -143,8 +148,9 @@ func (tx *Tx) PutSparedVersions(roid registry.ROID, spared []SparedVersion) {
 // IsErased reports whether a contact is deleted and staff has had all of it erased.
 func (tx *ReadTx) IsErased(roid registry.ROID) bool { return tx.erasedMark(roid).isWhole }
 
-// UnmetErasures returns the erasures of a contact that a restore repeated in a state that did not have
-// it yet. An import that is repeated too gives the same ROID again.
+// UnmetErasures returns the erasures of a contact that a restore repeated in a state that did not
+// have the contact yet. They still matter, because an import that is repeated too gives the contact
+// the same ROID again.
 func (tx *ReadTx) UnmetErasures(roid registry.ROID) (unmet []registry.Erasure) {
 	for _, number := range tx.erasedMark(roid).unmet {
 		value, _ := tx.get(tableErasure.key().uint(number)) // records are kept for ever
@@ -176,7 +182,8 @@ func (tx *ReadTx) Erasures() (all []registry.Erasure) {
 	return all
 }
 
-// CountErasures returns the last number given out. A restore makes it jump, so it is no exact count.
+// CountErasures returns the last number that was given to an erasure. A restore makes the number
+// jump, so it is no exact count.
 func (tx *ReadTx) CountErasures() uint64 { return tx.lastNumber(counterErasures) }
 
 // IsErasing reports whether an erasure is under way.
@@ -194,8 +201,8 @@ func (tx *ReadTx) IsBeingErased(roid registry.ROID) (found bool) {
 	return found
 }
 
-// FormerFields returns what has to be erased so that no version before the kept one has other
-// values than it: everything, if that is the deletion.
+// FormerFields returns the fields that have to be erased so that no version before kept has other
+// values than kept has. If kept is the contact's deletion, that is all fields.
 func (tx *ReadTx) FormerFields(roid registry.ROID, kept *Version) (former []registry.ErasedField) {
 	since := kept.Place()
 	if kept.Deleted {
@@ -241,10 +248,11 @@ func (tx *ReadTx) SubjectOf(e *registry.Erasure) *Version {
 	return tx.LastVersionOf(e.ROID)
 }
 
-// BeginErasure records an erasure that staff has ordered, and has the following ticks do it.
+// BeginErasure records an erasure that staff have ordered. The following ticks carry it out.
 func (tx *Tx) BeginErasure(e *registry.Erasure, by string) { tx.BeginExtendedErasure(e, e, by) }
 
-// BeginExtendedErasure records e, and has the following ticks erase all versions that extended covers.
+// BeginExtendedErasure records e, and makes the following ticks erase all versions that extended
+// covers.
 func (tx *Tx) BeginExtendedErasure(e, extended *registry.Erasure, by string) {
 	record := &ErasureRecord{Erasure: *e, Number: tx.nextNumber(counterErasures), By: by}
 	if !extended.Equal(e) {
@@ -275,7 +283,8 @@ func (tx *Tx) putErasureJob(job *erasureJob) {
 	tx.PutTask(TaskErase, job.subject(), string(writeRow(job, erasureJobFields)))
 }
 
-// ContinueErasures does about as much work as reading budget rows.
+// ContinueErasures works on the erasures that are under way. It does about as much work as reading
+// budget rows.
 func (tx *Tx) ContinueErasures(budget int, proposals RedactProposal) {
 	for budget > 0 && tx.KnowsFormerUses() {
 		task, found := tx.FirstTask(TaskErase)
@@ -284,7 +293,7 @@ func (tx *Tx) ContinueErasures(budget int, proposals RedactProposal) {
 		}
 		job := readValue("erasure under way", []byte(task.Cursor), erasureJobFields)
 		if job.ordered.Index == tx.at.Index {
-			return // what its entry records, with the reason for the erasure, is not written yet
+			return // the records of the ordering entry, which have the reason for the erasure, are not written yet
 		}
 		budget -= costScan
 		if !tx.erase(&job, &budget, proposals) {
@@ -356,8 +365,8 @@ func (tx *ReadTx) versionsToErase(job *erasureJob) (versions []*Version, isLast 
 	return versions, isLast
 }
 
-// valuesToErase returns the values that leave the versions, without those that the contact still
-// has.
+// valuesToErase returns the values that the job erases from the versions, without those that the
+// contact still has.
 func (tx *ReadTx) valuesToErase(job *erasureJob, versions []*Version) *registry.PersonalValues {
 	values := registry.NewPersonalValues(tx.FeatureLevel())
 	for _, v := range versions {
@@ -371,8 +380,9 @@ func (tx *ReadTx) valuesToErase(job *erasureJob, versions []*Version) *registry.
 	return values
 }
 
-// addValuesOfSameOrder adds what the following jobs of the same order will erase. A text may have the person's
-// values from several contacts, and once this job has been there, it no longer says whom it is about.
+// addValuesOfSameOrder adds the values that the following jobs of the same order will erase. A text
+// may have the person's values from several contacts, and once this job has redacted it, the text
+// no longer says whom it is about.
 func (tx *ReadTx) addValuesOfSameOrder(job *erasureJob, values *registry.PersonalValues) {
 	if job.number == 0 || tx.FeatureLevel() < registry.LevelConfirmedErasure {
 		return
@@ -392,8 +402,9 @@ func (tx *ReadTx) addValuesOfSameOrder(job *erasureJob, values *registry.Persona
 	})
 }
 
-// removeValuesOfNeighbours leaves in free text what the person shares with those who had the contact just
-// before and after them, such as a word of the name or the address of their reseller.
+// removeValuesOfNeighbours takes out of values what the person shares with the people whom the
+// contact described just before and after them, such as a word of the name or the address of their
+// reseller. These values thus stay in free text.
 func (tx *ReadTx) removeValuesOfNeighbours(e *registry.Erasure, values *registry.PersonalValues) {
 	if !e.IsOfSomeVersions() {
 		return

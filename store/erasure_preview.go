@@ -6,7 +6,7 @@ import (
 	"cadastre/registry"
 )
 
-// previewBudget bounds the rows that a preview reads: about a second's worth.
+// previewBudget limits the rows that a preview reads. That many take about a second.
 const previewBudget = 300_000
 
 // CountUnrelatedQuotes returns how many notes, reasons and cases the erasures would change although

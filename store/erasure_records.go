@@ -2,12 +2,13 @@ package store
 
 import "cadastre/registry"
 
-// recordErasers has every kind of erasure but that of contacts. The order of staff, its repetition after
-// a restore and `cadastre check` all go by this table.
+// recordErasers has every kind of erasure except that of contacts. An erasure that staff order, its
+// repetition after a restore and `cadastre check` all use this table.
 var recordErasers = []struct {
 	kind registry.ErasureKind
-	// find returns what removes the data, or nil if none is left. An erasure may come from a file, and
-	// numbers are given out again after a restore, so it never takes a record that is younger.
+	// find returns a function that removes the data, or nil if no data is left. An erasure may come
+	// from a file, and numbers are given out again after a restore, so find ignores a record that
+	// is younger than the erasure.
 	find func(*ReadTx, *registry.Erasure) (remove func(*Tx))
 }{
 	{registry.ErasureOfAbuseReport, findAbuseReport},
@@ -33,8 +34,8 @@ func (tx *ReadTx) findToErase(e *registry.Erasure) (remove func(*Tx)) {
 	return nil
 }
 
-// EraseRecord erases one record on the order of staff, and puts that on the list which a restore
-// repeats. The record need not exist.
+// EraseRecord erases one record on the order of staff, and puts the erasure on the list that a
+// restore repeats. The record need not exist.
 func (tx *Tx) EraseRecord(e *registry.Erasure, by string) {
 	if remove := tx.findToErase(e); remove != nil {
 		remove(tx)
@@ -46,7 +47,8 @@ func (tx *Tx) EraseRecord(e *registry.Erasure, by string) {
 	}
 }
 
-// findAbuseReport removes what the reporter wrote. That there was a report, and its decision, stay.
+// findAbuseReport returns a function that erases what the reporter wrote, or nil if there is
+// nothing to erase. The report itself and its decision stay.
 func findAbuseReport(tx *ReadTx, e *registry.Erasure) func(*Tx) {
 	old, found := tx.AbuseReport(e.Subject)
 	if !found || old.ReceivedAt.After(e.At) || old.Details == registry.ErasedText && old.Reporter == registry.ErasedText {

@@ -12,7 +12,8 @@ const MaxErasedCaseVersions = 1000
 // HasRecordToErase reports whether EraseRecord would find anything to remove.
 func (tx *ReadTx) HasRecordToErase(e *registry.Erasure) bool { return tx.findToErase(e) != nil }
 
-// findNote removes the text. Who wrote the note, and when, stay.
+// findNote returns a function that erases the text of a note, or nil if there is nothing to erase.
+// Who wrote the note, and when, stay.
 func findNote(tx *ReadTx, e *registry.Erasure) func(*Tx) {
 	k := tableNote.key().str(e.Subject).uint(e.Note)
 	value, found := tx.get(k)
@@ -37,7 +38,8 @@ func (tx *ReadTx) VersionMadeAt(roid registry.ROID, place registry.LogPlace) (ve
 	return version
 }
 
-// findReason removes the reason of a version from all that its command has recorded.
+// findReason returns a function that erases the reason of a version from all that the version's
+// command has recorded, or nil if there is nothing to erase.
 func findReason(tx *ReadTx, e *registry.Erasure) func(*Tx) {
 	v := tx.VersionMadeAt(registry.ROID(e.Subject), e.From)
 	if v == nil || v.At.After(e.At) {
@@ -81,12 +83,13 @@ func (tx *Tx) eraseReason(place registry.LogPlace, reason string) {
 	}
 }
 
-// eraseReasonOfCase is needed because a case holds its reasons itself, and so do its later versions.
+// eraseReasonOfCase erases a reason from a case and from all its versions. A case needs this
+// because it holds its reasons itself, and so do its later versions.
 func (tx *Tx) eraseReasonOfCase(id, reason string) {
 	if file, found := tx.CaseFile(id); found && eraseEqual(reason, &file.Reason, &file.Cause.Reason) {
 		tx.set(tableCase.key().tail(id), writeRow(file, caseFields))
 	}
-	versions, _ := tx.VersionsOfCase(id) // the command has refused a case with more
+	versions, _ := tx.VersionsOfCase(id) // the command has already refused a case with too many versions
 	for _, v := range versions {
 		if file := v.CaseFile(); eraseEqual(reason, &v.Reason, &file.Reason, &file.Cause.Reason) {
 			v.row = writeRow(file, caseFields)
@@ -107,7 +110,8 @@ func (tx *ReadTx) VersionsOfCase(id string) (versions []*Version, isComplete boo
 	return versions, isComplete
 }
 
-// eraseEqual erases those of the texts that are the reason, and reports whether there was one.
+// eraseEqual replaces each of the texts that equals reason with registry.ErasedText, and reports
+// whether there was any.
 func eraseEqual(reason string, texts ...*string) (found bool) {
 	for _, text := range texts {
 		if *text == reason {
