@@ -141,7 +141,7 @@ func (tx *Tx) BackfillAudit() {
 	if task.Cursor != "" {
 		start = append(tableHistory.key().tail(task.Cursor), 0)
 	}
-	var seen []string // what is written is not to disturb the scan
+	var seen []string // collected first, so that the writes do not disturb the scan
 	tx.scan(prefix, start, func(rest, _ []byte) bool {
 		seen = append(seen, string(rest))
 		return len(seen) < auditStep
